@@ -5,11 +5,15 @@ SHELL := /usr/bin/env bash
 .SHELLFLAGS := -euo pipefail -c
 .DEFAULT_GOAL := help
 
+# Builds and the linter use the same settings, so that they share compiled packages.
+BUILD_ENV := CGO_ENABLED=0 GOFLAGS='$(strip $(GOFLAGS) -trimpath)'
+GO_BUILD  := $(BUILD_ENV) go build
+
 # Tools run from the modules that pin them; Go builds each once and keeps it in its cache.
 CONTROLLER_GEN := go tool -modfile=hack/tools/go.mod controller-gen
 KUSTOMIZE      := go tool -modfile=$(CURDIR)/hack/tools/go.mod kustomize
 GOTESTSUM      := go tool -modfile=hack/tools/go.mod gotestsum --format pkgname
-GOLANGCI_LINT  := go tool -modfile=$(CURDIR)/hack/tools/golangci-lint/go.mod golangci-lint
+GOLANGCI_LINT  := $(BUILD_ENV) "$$(go tool -n -modfile=$(CURDIR)/hack/tools/golangci-lint/go.mod golangci-lint)"
 KUBECTL        ?= kubectl
 
 # The directory of etcd, kube-apiserver and kubectl, for test/framework/controlplane.
@@ -48,7 +52,7 @@ help: ## List the targets.
 
 .PHONY: build
 build: ## Build the operator: bin/crosswatch.
-	CGO_ENABLED=0 go build -trimpath -ldflags '$(LDFLAGS)' -o bin/crosswatch ./cmd/crosswatch
+	$(GO_BUILD) -ldflags '$(LDFLAGS)' -o bin/crosswatch ./cmd/crosswatch
 
 .PHONY: image
 image: ## Build image IMG into dist/image without a container engine (PLATFORMS=linux/amd64,linux/arm64; defaults to the host's).
@@ -152,7 +156,7 @@ test-e2e: controlplane ## Test installation, failover, outages and restore with 
 
 .PHONY: conformance
 conformance: build controlplane ## Run the conformance suite against the operator, or against the cluster in kubeconfig CLUSTER=.
-	go build -o bin/conformance ./test/conformance
+	$(GO_BUILD) -o bin/conformance ./test/conformance
 	KUBEBUILDER_ASSETS=$(ASSETS) bin/conformance --kubeconfig='$(CLUSTER)' --function=$(FUNCTION)
 
 .PHONY: test-image
@@ -189,12 +193,12 @@ bench: ## Run the benchmarks that match BENCH=., with their allocations.
 
 .PHONY: bench-e2e
 bench-e2e: build controlplane ## Benchmark the operator against a baseline controller (16 minutes plus two idle periods of IDLE=5m).
-	go build -o bin/bench ./test/bench
+	$(GO_BUILD) -o bin/bench ./test/bench
 	KUBEBUILDER_ASSETS=$(ASSETS) bin/bench --steady $(IDLE)
 
 .PHONY: bench-memory
 bench-memory: build controlplane ## Measure the operator's memory with XRS=20000 that compose ten objects each (half an hour).
-	go build -o bin/bench ./test/bench
+	$(GO_BUILD) -o bin/bench ./test/bench
 	KUBEBUILDER_ASSETS=$(ASSETS) bin/bench --memory --xrs $(XRS)
 
 .PHONY: bench-stores
@@ -214,7 +218,7 @@ bench-tracker: ## Benchmark the tracker's memory, event matching, updates and co
 .PHONY: bin/demo
 bin/demo: build
 	@$(CONTROLPLANE_BUILD) $(DEMO_CONTROLPLANE)
-	CGO_ENABLED=0 go build -trimpath -o bin/demo ./examples/scheduler/cmd/demo
+	$(GO_BUILD) -o bin/demo ./examples/scheduler/cmd/demo
 
 .PHONY: demo
 demo: bin/demo ## Run the scheduler demo on a local control plane until Ctrl-C.
