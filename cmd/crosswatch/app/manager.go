@@ -22,7 +22,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/metrics/filters"
 	metricsserver "sigs.k8s.io/controller-runtime/pkg/metrics/server"
 
-	functions "github.com/crosswatch-io/crosswatch/controllers/function"
+	pkgruntime "github.com/crosswatch-io/crosswatch/controllers/pkg/runtime"
 	"github.com/crosswatch-io/crosswatch/internal/function"
 	"github.com/crosswatch-io/crosswatch/internal/store"
 )
@@ -96,7 +96,7 @@ func cacheOptions(o Options, logger logr.Logger) cache.Options {
 	}
 	for _, kind := range runtimeKinds() {
 		options.ByObject[kind] = cache.ByObject{Namespaces: map[string]cache.Config{o.Namespace: {
-			LabelSelector: labels.SelectorFromSet(labels.Set{functions.LabelManagedBy: functions.ManagedBy}),
+			LabelSelector: labels.SelectorFromSet(labels.Set{pkgruntime.LabelManagedBy: pkgruntime.ManagedBy}),
 			Transform:     keepManagedFields,
 		}}}
 	}

@@ -20,7 +20,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/controllers/composite"
 	"github.com/crosswatch-io/crosswatch/controllers/composition"
 	"github.com/crosswatch-io/crosswatch/controllers/definition"
-	functions "github.com/crosswatch-io/crosswatch/controllers/function"
+	pkgruntime "github.com/crosswatch-io/crosswatch/controllers/pkg/runtime"
 	"github.com/crosswatch-io/crosswatch/controllers/rbac"
 	"github.com/crosswatch-io/crosswatch/controllers/watchpolicy"
 	"github.com/crosswatch-io/crosswatch/controllers/watchstatus"
@@ -150,7 +150,7 @@ func (op *operator) setUp(ctx context.Context) error {
 		return err
 	}
 	renewed := make(chan event.GenericEvent)
-	if err := functions.Setup(mgr, op.functionsConfig(renewed)); err != nil {
+	if err := pkgruntime.Setup(mgr, op.functionsConfig(renewed)); err != nil {
 		return err
 	}
 	if err := composite.SetupWatches(ctx, mgr, composite.WatchConfig{
@@ -195,10 +195,10 @@ func (op *operator) setUpDefinitions() error {
 	}, op.engine.KindChanged)
 }
 
-func (op *operator) functionsConfig(renewed chan<- event.GenericEvent) functions.Config {
-	config := functions.Config{Client: op.mgr.GetClient(), Connections: op.connections, Responses: op.responses, RolledOut: renewed}
+func (op *operator) functionsConfig(renewed chan<- event.GenericEvent) pkgruntime.Config {
+	config := pkgruntime.Config{Client: op.mgr.GetClient(), Connections: op.connections, Responses: op.responses, RolledOut: renewed}
 	if op.options.FunctionRuntime == FunctionRuntimeDeployment {
-		config.Runtime = &functions.RuntimeConfig{
+		config.Runtime = &pkgruntime.RuntimeConfig{
 			Live:             op.mgr.GetAPIReader(),
 			Dynamic:          op.clients.dynamic,
 			Namespace:        op.options.Namespace,

@@ -13,7 +13,7 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
-	functions "github.com/crosswatch-io/crosswatch/controllers/function"
+	pkgruntime "github.com/crosswatch-io/crosswatch/controllers/pkg/runtime"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
 	"github.com/crosswatch-io/crosswatch/webhooks"
 )
@@ -30,7 +30,7 @@ func (op *operator) setUpWebhooks(ctx context.Context) error {
 	}
 	var checker webhooks.FunctionChecker
 	if o.FunctionRuntime == FunctionRuntimeDeployment {
-		checker = functions.NewChecker(mgr.GetClient(), o.Namespace, o.AllowDevelopmentFunctions)
+		checker = pkgruntime.NewChecker(mgr.GetClient(), o.Namespace, o.AllowDevelopmentFunctions)
 	}
 	return webhooks.Setup(mgr, webhooks.Config{
 		Group:     o.APIGroup,

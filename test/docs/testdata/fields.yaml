@@ -241,7 +241,7 @@
   - RunFunctionResponse.conditions.message
 
 # Functions and FunctionRevisions
-- test: controllers/function.TestDeploymentMeetsRuntimeContract
+- test: controllers/pkg/runtime.TestDeploymentMeetsRuntimeContract
   fields:
   - Function.spec.package
   - FunctionRevision.spec.image
@@ -249,38 +249,38 @@
   - Function.spec.packagePullSecrets
   - FunctionRevision.spec.packagePullPolicy
   - FunctionRevision.spec.packagePullSecrets
-- test: controllers/function.TestRuntimeObjectsHaveCommonMetadata
+- test: controllers/pkg/runtime.TestRuntimeObjectsHaveCommonMetadata
   fields:
   - Function.spec.commonLabels
   - Function.spec.commonAnnotations
   - FunctionRevision.spec.commonLabels
   - FunctionRevision.spec.commonAnnotations
-- test: controllers/function.TestPlans
+- test: controllers/pkg/runtime.TestPlans
   fields:
   - Function.spec.revisionActivationPolicy
-- test: controllers/function.TestRevisionsToPrune
+- test: controllers/pkg/runtime.TestRevisionsToPrune
   fields:
   - Function.spec.revisionHistoryLimit
-- test: controllers/function.TestFunctionConditions
+- test: controllers/pkg/runtime.TestFunctionConditions
   fields:
   - Function.status.conditions
   - Function.status.currentRevision
   - Function.status.currentIdentifier
-- test: controllers/function.TestFunctionStatusReportsResolvedPackage
+- test: controllers/pkg/runtime.TestFunctionStatusReportsResolvedPackage
   fields:
   - Function.status.resolvedPackage
 - test: internal/function.TestActiveRevision
   fields:
   - FunctionRevision.spec.desiredState
   - FunctionRevision.spec.revision
-- test: controllers/function.TestDeploymentMountsTheNamedServerSecret
+- test: controllers/pkg/runtime.TestDeploymentMountsTheNamedServerSecret
   fields:
   - FunctionRevision.spec.tlsServerSecretName
-- test: controllers/function.TestPublishEndpointUsesLiveRead
+- test: controllers/pkg/runtime.TestPublishEndpointUsesLiveRead
   fields:
   - FunctionRevision.status.conditions
   - FunctionRevision.status.endpoint
-- test: controllers/function.TestRevisionStatusReportsImageAndServerSecret
+- test: controllers/pkg/runtime.TestRevisionStatusReportsImageAndServerSecret
   fields:
   - FunctionRevision.status.resolvedImage
   - FunctionRevision.status.tlsServerSecretName
@@ -295,11 +295,11 @@
   - FunctionRevision.spec.runtimeConfigRef.name
   - DeploymentRuntimeConfig.spec.deploymentTemplate.spec
   - DeploymentRuntimeConfig.spec.serviceAccountTemplate.metadata.name
-- test: controllers/function.TestDeploymentPreservesRuntimeConfig
+- test: controllers/pkg/runtime.TestDeploymentPreservesRuntimeConfig
   fields:
   - DeploymentRuntimeConfig.spec.deploymentTemplate.metadata.labels
   - DeploymentRuntimeConfig.spec.deploymentTemplate.metadata.annotations
-- test: controllers/function.TestServiceAndServiceAccountTemplateMetadata
+- test: controllers/pkg/runtime.TestServiceAndServiceAccountTemplateMetadata
   fields:
   - DeploymentRuntimeConfig.spec.serviceTemplate.metadata.labels
   - DeploymentRuntimeConfig.spec.serviceTemplate.metadata.annotations

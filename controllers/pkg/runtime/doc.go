@@ -1,7 +1,7 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package function installs and runs Functions. It has four controllers:
+// Package runtime installs and runs Functions. It has four controllers:
 //
 //   - connectionReconciler closes a function's connection when the Function or one of its revisions
 //     changes, so that the next call dials the current endpoint without backoff. Package composite
@@ -16,4 +16,4 @@
 //
 // Upgrades do not fail calls. The old revision stays active until the new one has an endpoint, and
 // then keeps its Deployment for DrainPeriod, which is longer than the call timeout.
-package function
+package runtime
