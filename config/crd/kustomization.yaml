@@ -5,6 +5,8 @@ resources:
   - bases/apiextensions.crossplane.io_compositionrevisions.yaml
   - bases/apiextensions.crossplane.io_compositions.yaml
   - bases/apiextensions.crossplane.io_environmentconfigs.yaml
+  - bases/apiextensions.crossplane.io_managedresourceactivationpolicies.yaml
+  - bases/apiextensions.crossplane.io_managedresourcedefinitions.yaml
   - bases/crosswatch.io_dependencywatchstatuses.yaml
   - bases/crosswatch.io_watchpolicies.yaml
   - bases/pkg.crossplane.io_deploymentruntimeconfigs.yaml

@@ -12,6 +12,7 @@ import (
 	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	extv1alpha1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1alpha1"
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	pkgv1beta1 "github.com/crosswatch-io/crosswatch/api/pkg/v1beta1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
@@ -24,6 +25,7 @@ func NewScheme(group v1.Group) (*runtime.Scheme, error) {
 		clientgoscheme.AddToScheme(scheme),
 		extv1.AddToScheme(scheme),
 		group.AddToScheme(scheme),
+		extv1alpha1.AddToScheme(scheme),
 		pkgv1.AddToScheme(scheme),
 		pkgv1beta1.AddToScheme(scheme),
 		v1alpha1.AddToScheme(scheme),

@@ -69,6 +69,15 @@ patches:
     - op: remove
       path: /spec/names/shortNames
 # Crossplane already installs these CRDs.
+- target:
+    kind: CustomResourceDefinition
+    name: managedresource.*
+  patch: |-
+    apiVersion: apiextensions.k8s.io/v1
+    kind: CustomResourceDefinition
+    metadata:
+      name: any
+    $patch: delete
 - patch: |-
     apiVersion: apiextensions.k8s.io/v1
     kind: CustomResourceDefinition
