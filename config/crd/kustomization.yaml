@@ -9,6 +9,12 @@ resources:
   - bases/apiextensions.crossplane.io_managedresourcedefinitions.yaml
   - bases/crosswatch.io_dependencywatchstatuses.yaml
   - bases/crosswatch.io_watchpolicies.yaml
+  - bases/pkg.crossplane.io_configurationrevisions.yaml
+  - bases/pkg.crossplane.io_configurations.yaml
   - bases/pkg.crossplane.io_deploymentruntimeconfigs.yaml
   - bases/pkg.crossplane.io_functionrevisions.yaml
   - bases/pkg.crossplane.io_functions.yaml
+  - bases/pkg.crossplane.io_imageconfigs.yaml
+  - bases/pkg.crossplane.io_locks.yaml
+  - bases/pkg.crossplane.io_providerrevisions.yaml
+  - bases/pkg.crossplane.io_providers.yaml

@@ -18,8 +18,8 @@ func TestValidPipeline(t *testing.T) {
 	function := func(name string, state pkgv1.RevisionDesiredState, capabilities ...string) pkgv1.FunctionRevision {
 		return pkgv1.FunctionRevision{
 			ObjectMeta: metav1.ObjectMeta{Labels: map[string]string{pkgv1.LabelParentPackage: name}},
-			Spec:       pkgv1.FunctionRevisionSpec{DesiredState: state},
-			Status:     pkgv1.FunctionRevisionStatus{Capabilities: capabilities},
+			Spec:       pkgv1.FunctionRevisionSpec{RevisionSpec: pkgv1.RevisionSpec{DesiredState: state}},
+			Status:     pkgv1.FunctionRevisionStatus{RevisionStatus: pkgv1.RevisionStatus{Capabilities: capabilities}},
 		}
 	}
 	pipeline := []v1.PipelineStep{

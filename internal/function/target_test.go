@@ -15,7 +15,7 @@ func TestActiveRevision(t *testing.T) {
 	revision := func(name string, number int64, state pkgv1.RevisionDesiredState, endpoint string) pkgv1.FunctionRevision {
 		return pkgv1.FunctionRevision{
 			ObjectMeta: metav1.ObjectMeta{Name: name},
-			Spec:       pkgv1.FunctionRevisionSpec{Revision: number, DesiredState: state},
+			Spec:       pkgv1.FunctionRevisionSpec{RevisionSpec: pkgv1.RevisionSpec{Revision: number, DesiredState: state}},
 			Status:     pkgv1.FunctionRevisionStatus{Endpoint: endpoint},
 		}
 	}

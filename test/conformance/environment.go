@@ -53,7 +53,7 @@ func startEnvironment(ctx context.Context, o options) (*environment, error) {
 		ObjectMeta: metav1.ObjectMeta{Name: o.function, Annotations: map[string]string{
 			pkgv1.AnnotationRuntime: pkgv1.RuntimeDevelopment, pkgv1.AnnotationRuntimeDevelopmentTarget: server.Target(),
 		}},
-		Spec: pkgv1.FunctionSpec{Package: "registry.example.org/scripted:v1"},
+		Spec: pkgv1.FunctionSpec{PackageSpec: pkgv1.PackageSpec{Package: "registry.example.org/scripted:v1"}},
 	}
 	if err := installed.Admin.Create(ctx, function); err != nil {
 		return s, err

@@ -28,12 +28,16 @@ const (
 	TypeOffered = "Offered"
 	// TypeValidPipeline indicates whether a revision's functions have the composition capability.
 	TypeValidPipeline = "ValidPipeline"
-	// TypeInstalled indicates whether a Function has an active revision.
+	// TypeInstalled indicates whether a package has an active revision.
 	TypeInstalled = "Installed"
-	// TypeRevisionHealthy indicates whether a FunctionRevision's package is usable.
+	// TypeRevisionHealthy indicates whether a revision's objects are installed.
 	TypeRevisionHealthy = "RevisionHealthy"
-	// TypeRuntimeHealthy indicates whether a FunctionRevision's server is running.
+	// TypeRuntimeHealthy indicates whether a revision's pods are running.
 	TypeRuntimeHealthy = "RuntimeHealthy"
+	// TypeRuntimeActive is False while a safe-start provider is scaled to zero.
+	TypeRuntimeActive = "RuntimeActive"
+	// TypeResolved indicates whether the dependencies in the Lock could be resolved.
+	TypeResolved = "Resolved"
 	// TypeConverged indicates whether every XR's dependencies have been tracked since startup.
 	TypeConverged = "Converged"
 	// TypeWatching indicates whether the watches on XRs and on all their dependencies are active.
@@ -87,7 +91,7 @@ const (
 	ReasonActivePackageRevision = "ActivePackageRevision"
 	// ReasonInactivePackageRevision is also used for RuntimeHealthy on an inactive revision.
 	ReasonInactivePackageRevision = "InactivePackageRevision"
-	// ReasonUnpackingPackage means that no revision has been created for the Function's image yet.
+	// ReasonUnpackingPackage means that the package's image cannot be pulled, verified or parsed.
 	ReasonUnpackingPackage = "UnpackingPackage"
 	// ReasonDevelopmentRuntime means that the user runs the function. Healthy also uses it.
 	ReasonDevelopmentRuntime = "DevelopmentRuntime"
@@ -104,6 +108,18 @@ const (
 const (
 	ReasonHealthyPackageRuntime   = "HealthyPackageRuntime"
 	ReasonUnhealthyPackageRuntime = "UnhealthyPackageRuntime"
+)
+
+// Reasons for RuntimeActive. Healthy also uses ReasonAwaitingActivation.
+const (
+	ReasonActiveRuntime      = "ActiveRuntime"
+	ReasonAwaitingActivation = "AwaitingActivation"
+)
+
+// Reasons for Resolved.
+const (
+	ReasonDependencyResolutionSucceeded = "DependencyResolutionSucceeded"
+	ReasonDependencyResolutionFailed    = "DependencyResolutionFailed"
 )
 
 // Reasons for Accepted.

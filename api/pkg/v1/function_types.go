@@ -3,85 +3,15 @@
 
 package v1
 
-import (
-	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-
-	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
-)
+import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 // FunctionSpec is the desired state of a Function.
 type FunctionSpec struct {
-	// Package is the fully qualified reference of the function's OCI image.
-	// +kubebuilder:validation:XValidation:rule="self.matches('^[^\\\\.\\\\/]+(\\\\.[^\\\\.\\\\/]+)+(\\\\/[^\\\\/:@]+)+(:[^:@]+(@sha256.+)?|@sha256.+)$')",message="package must be an image with registry and tag or digest, such as registry.example.org/team/function:v1.0.0"
-	Package string `json:"package"`
-
-	// RevisionActivationPolicy specifies whether new revisions are activated automatically or
-	// manually.
-	// +kubebuilder:default=Automatic
-	// +optional
-	RevisionActivationPolicy *RevisionActivationPolicy `json:"revisionActivationPolicy,omitempty"`
-
-	// RevisionHistoryLimit is the number of inactive revisions to retain. 0 retains all.
-	// +kubebuilder:default=1
-	// +optional
-	RevisionHistoryLimit *int64 `json:"revisionHistoryLimit,omitempty"`
-
-	// PackagePullSecrets for the image.
-	// +optional
-	PackagePullSecrets []corev1.LocalObjectReference `json:"packagePullSecrets,omitempty"`
-
-	// PackagePullPolicy for the image.
-	// +kubebuilder:default=IfNotPresent
-	// +optional
-	PackagePullPolicy *corev1.PullPolicy `json:"packagePullPolicy,omitempty"`
-
-	// IgnoreCrossplaneConstraints ignores the package's Crossplane version constraint.
-	// +kubebuilder:default=false
-	// +optional
-	IgnoreCrossplaneConstraints *bool `json:"ignoreCrossplaneConstraints,omitempty"`
-
-	// SkipDependencyResolution installs the function without its package dependencies.
-	// +kubebuilder:default=false
-	// +optional
-	SkipDependencyResolution *bool `json:"skipDependencyResolution,omitempty"`
-
-	// CommonLabels for all objects that run the function.
-	// +optional
-	CommonLabels map[string]string `json:"commonLabels,omitempty"`
-
-	// CommonAnnotations for all objects that run the function.
-	// +optional
-	CommonAnnotations map[string]string `json:"commonAnnotations,omitempty"`
-
-	// RuntimeConfigRef references the function's DeploymentRuntimeConfig.
-	// +kubebuilder:default={"name":"default"}
-	// +optional
-	RuntimeConfigRef *RuntimeConfigReference `json:"runtimeConfigRef,omitempty"`
+	PackageSpec        `json:",inline"`
+	PackageRuntimeSpec `json:",inline"`
 }
 
-// FunctionStatus is the observed state of a Function.
-type FunctionStatus struct {
-	commonv1.ConditionedStatus `json:",inline"`
-
-	// CurrentRevision is the name of the newest FunctionRevision.
-	// +optional
-	CurrentRevision string `json:"currentRevision,omitempty"`
-
-	// CurrentIdentifier is the spec.package from which CurrentRevision was created.
-	// +optional
-	CurrentIdentifier string `json:"currentIdentifier,omitempty"`
-
-	// ResolvedPackage is the image that is used for spec.package.
-	// +optional
-	ResolvedPackage string `json:"resolvedPackage,omitempty"`
-
-	// AppliedImageConfigRefs name configurations that changed how the package was fetched.
-	// +optional
-	AppliedImageConfigRefs []ImageConfigReference `json:"appliedImageConfigRefs,omitempty"`
-}
-
-// Function installs a composition function that pipeline steps can call.
+// Function installs a function that pipeline steps can call.
 // +kubebuilder:object:root=true
 // +kubebuilder:storageversion
 // +kubebuilder:subresource:status
@@ -97,7 +27,7 @@ type Function struct {
 	// +optional
 	Spec FunctionSpec `json:"spec,omitempty"`
 	// +optional
-	Status FunctionStatus `json:"status,omitempty"`
+	Status PackageStatus `json:"status,omitempty"`
 }
 
 // FunctionList is a list of Functions.
@@ -107,3 +37,86 @@ type FunctionList struct {
 	metav1.ListMeta `json:"metadata,omitempty"`
 	Items           []Function `json:"items"`
 }
+
+// FunctionRevisionSpec is the desired state of a FunctionRevision.
+type FunctionRevisionSpec struct {
+	RevisionSpec        `json:",inline"`
+	RevisionRuntimeSpec `json:",inline"`
+}
+
+// FunctionRevisionStatus is the observed state of a FunctionRevision.
+type FunctionRevisionStatus struct {
+	RevisionStatus        `json:",inline"`
+	RevisionRuntimeStatus `json:",inline"`
+
+	// Endpoint is the gRPC target at which the function is called.
+	// +optional
+	Endpoint string `json:"endpoint,omitempty"`
+}
+
+// FunctionRevision is one version of a Function.
+// +kubebuilder:object:root=true
+// +kubebuilder:storageversion
+// +kubebuilder:subresource:status
+// +kubebuilder:resource:scope=Cluster,categories=crossplane;pkgrev
+// +kubebuilder:printcolumn:name="HEALTHY",type="string",JSONPath=".status.conditions[?(@.type=='RevisionHealthy')].status"
+// +kubebuilder:printcolumn:name="RUNTIME-HEALTHY",type="string",JSONPath=".status.conditions[?(@.type=='RuntimeHealthy')].status"
+// +kubebuilder:printcolumn:name="RUNTIME-ACTIVE",type="string",JSONPath=".status.conditions[?(@.type=='RuntimeActive')].status"
+// +kubebuilder:printcolumn:name="IMAGE",type="string",JSONPath=".spec.image"
+// +kubebuilder:printcolumn:name="STATE",type="string",JSONPath=".spec.desiredState"
+// +kubebuilder:printcolumn:name="AGE",type="date",JSONPath=".metadata.creationTimestamp"
+// +kubebuilder:printcolumn:name="REVISION",type="string",priority=1,JSONPath=".spec.revision"
+// +kubebuilder:printcolumn:name="DEP-FOUND",type="string",priority=1,JSONPath=".status.foundDependencies"
+// +kubebuilder:printcolumn:name="DEP-INSTALLED",type="string",priority=1,JSONPath=".status.installedDependencies"
+type FunctionRevision struct {
+	metav1.TypeMeta   `json:",inline"`
+	metav1.ObjectMeta `json:"metadata,omitempty"`
+
+	// +optional
+	Spec FunctionRevisionSpec `json:"spec,omitempty"`
+	// +optional
+	Status FunctionRevisionStatus `json:"status,omitempty"`
+}
+
+// FunctionRevisionList is a list of FunctionRevisions.
+// +kubebuilder:object:root=true
+type FunctionRevisionList struct {
+	metav1.TypeMeta `json:",inline"`
+	metav1.ListMeta `json:"metadata,omitempty"`
+	Items           []FunctionRevision `json:"items"`
+}
+
+// PackageKind implements Package.
+func (*Function) PackageKind() *PackageKind { return Functions }
+
+// CommonSpec implements Package.
+func (p *Function) CommonSpec() *PackageSpec { return &p.Spec.PackageSpec }
+
+// CommonStatus implements Package.
+func (p *Function) CommonStatus() *PackageStatus { return &p.Status }
+
+// RuntimeSpec implements Package.
+func (p *Function) RuntimeSpec() *PackageRuntimeSpec { return &p.Spec.PackageRuntimeSpec }
+
+// Packages implements PackageList.
+func (l *FunctionList) Packages() []Package { return pointers[Package](l.Items) }
+
+// PackageKind implements Revision.
+func (*FunctionRevision) PackageKind() *PackageKind { return Functions }
+
+// CommonSpec implements Revision.
+func (r *FunctionRevision) CommonSpec() *RevisionSpec { return &r.Spec.RevisionSpec }
+
+// CommonStatus implements Revision.
+func (r *FunctionRevision) CommonStatus() *RevisionStatus { return &r.Status.RevisionStatus }
+
+// RuntimeSpec implements Revision.
+func (r *FunctionRevision) RuntimeSpec() *RevisionRuntimeSpec { return &r.Spec.RevisionRuntimeSpec }
+
+// RuntimeStatus implements Revision.
+func (r *FunctionRevision) RuntimeStatus() *RevisionRuntimeStatus {
+	return &r.Status.RevisionRuntimeStatus
+}
+
+// Revisions implements RevisionList.
+func (l *FunctionRevisionList) Revisions() []Revision { return pointers[Revision](l.Items) }

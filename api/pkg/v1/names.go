@@ -3,16 +3,35 @@
 
 package v1
 
-// Kinds of this group.
-const (
-	KindFunction         = "Function"
-	KindFunctionRevision = "FunctionRevision"
+import (
+	"slices"
+	"strings"
+	"unicode"
 )
 
-// LabelParentPackage names the Function of a FunctionRevision.
-const LabelParentPackage = "pkg.crossplane.io/package"
+// Kinds of this group.
+const (
+	KindProvider              = "Provider"
+	KindProviderRevision      = "ProviderRevision"
+	KindConfiguration         = "Configuration"
+	KindConfigurationRevision = "ConfigurationRevision"
+	KindFunction              = "Function"
+	KindFunctionRevision      = "FunctionRevision"
+)
 
-// FinalizerRevision is the finalizer that Crossplane's package manager adds to FunctionRevisions.
+// Labels of a revision.
+const (
+	// LabelParentPackage names the revision's package.
+	LabelParentPackage = "pkg.crossplane.io/package"
+	// LabelProviderFamily groups providers that may access each other's kinds.
+	LabelProviderFamily = "pkg.crossplane.io/provider-family"
+)
+
+// AnnotationDigest records on a revision the digest that its image resolved to. It is absent on a
+// revision whose image Crosswatch has not read.
+const AnnotationDigest = "crosswatch.io/package-digest"
+
+// FinalizerRevision keeps a revision until its entry is removed from the Lock.
 const FinalizerRevision = "revision.pkg.crossplane.io"
 
 // Annotations of a Function.
@@ -38,5 +57,46 @@ const (
 	FunctionCacheOff = "off"
 )
 
-// CapabilityComposition marks a function that can be used in a Composition's pipeline.
-const CapabilityComposition = "composition"
+// Reasons in appliedImageConfigRefs.
+const (
+	ImageConfigReasonRewrite    = "RewriteImage"
+	ImageConfigReasonPullSecret = "SetImagePullSecret"
+	ImageConfigReasonVerify     = "VerifyImage"
+	ImageConfigReasonRuntime    = "ConfigureRuntime"
+)
+
+// Capabilities that a package can declare.
+const (
+	// CapabilityComposition marks a function that can be used in a Composition's pipeline.
+	CapabilityComposition = "composition"
+	// CapabilityOperation marks a function that can be used in an Operation's pipeline.
+	CapabilityOperation = "operation"
+	// CapabilitySafeStart marks a provider that can run before all of its CRDs exist.
+	CapabilitySafeStart = "safe-start"
+)
+
+// HasCapability reports whether capabilities contains want, ignoring case and punctuation.
+func HasCapability(capabilities []string, want string) bool {
+	normalize := func(r rune) rune {
+		if unicode.IsLetter(r) || unicode.IsDigit(r) {
+			return unicode.ToLower(r)
+		}
+		return -1
+	}
+	want = strings.Map(normalize, want)
+	return slices.ContainsFunc(capabilities, func(c string) bool { return strings.Map(normalize, c) == want })
+}
+
+// DNSLabel converts s to a DNS label, as Crossplane does to name revisions and dependencies.
+func DNSLabel(s string) string {
+	const maxLength = 63
+	return strings.Trim(strings.Map(func(r rune) rune {
+		switch {
+		case 'a' <= r && r <= 'z', '0' <= r && r <= '9':
+			return r
+		case strings.ContainsRune("./:-", r):
+			return '-'
+		}
+		return -1
+	}, s[:min(len(s), maxLength)]), "-")
+}

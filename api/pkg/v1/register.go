@@ -14,7 +14,10 @@ var GroupVersion = schema.GroupVersion{Group: "pkg.crossplane.io", Version: "v1"
 
 // AddToScheme registers the kinds of this package.
 func AddToScheme(s *runtime.Scheme) error {
-	s.AddKnownTypes(GroupVersion, &Function{}, &FunctionList{}, &FunctionRevision{}, &FunctionRevisionList{})
+	s.AddKnownTypes(GroupVersion,
+		&Provider{}, &ProviderList{}, &ProviderRevision{}, &ProviderRevisionList{},
+		&Configuration{}, &ConfigurationList{}, &ConfigurationRevision{}, &ConfigurationRevisionList{},
+		&Function{}, &FunctionList{}, &FunctionRevision{}, &FunctionRevisionList{})
 	metav1.AddToGroupVersion(s, GroupVersion)
 	return nil
 }

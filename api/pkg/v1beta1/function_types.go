@@ -24,7 +24,7 @@ type Function struct {
 	// +optional
 	Spec pkgv1.FunctionSpec `json:"spec,omitempty"`
 	// +optional
-	Status pkgv1.FunctionStatus `json:"status,omitempty"`
+	Status pkgv1.PackageStatus `json:"status,omitempty"`
 }
 
 // FunctionList is a list of Functions.

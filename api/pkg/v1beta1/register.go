@@ -19,6 +19,7 @@ const KindDeploymentRuntimeConfig = "DeploymentRuntimeConfig"
 func AddToScheme(s *runtime.Scheme) error {
 	s.AddKnownTypes(GroupVersion,
 		&Function{}, &FunctionList{}, &FunctionRevision{}, &FunctionRevisionList{},
+		&Lock{}, &LockList{}, &ImageConfig{}, &ImageConfigList{},
 		&DeploymentRuntimeConfig{}, &DeploymentRuntimeConfigList{})
 	metav1.AddToGroupVersion(s, GroupVersion)
 	return nil

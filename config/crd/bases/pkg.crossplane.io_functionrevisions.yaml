@@ -76,12 +76,14 @@ spec:
               commonAnnotations:
                 additionalProperties:
                   type: string
-                description: CommonAnnotations for all objects that run the function.
+                description: CommonAnnotations are added to every object that the
+                  package installs.
                 type: object
               commonLabels:
                 additionalProperties:
                   type: string
-                description: CommonLabels for all objects that run the function.
+                description: CommonLabels are added to every object that the package
+                  installs.
                 type: object
               desiredState:
                 description: DesiredState is Active or Inactive.
@@ -92,7 +94,7 @@ spec:
                   version constraint.
                 type: boolean
               image:
-                description: Image is the function's OCI image.
+                description: Image is the package's OCI image.
                 type: string
               packagePullPolicy:
                 default: IfNotPresent
@@ -124,7 +126,7 @@ spec:
               runtimeConfigRef:
                 default:
                   name: default
-                description: RuntimeConfigRef references the function's DeploymentRuntimeConfig.
+                description: RuntimeConfigRef references the package's DeploymentRuntimeConfig.
                 properties:
                   apiVersion:
                     default: pkg.crossplane.io/v1beta1
@@ -142,15 +144,15 @@ spec:
                 type: object
               skipDependencyResolution:
                 default: false
-                description: SkipDependencyResolution installs the function without
-                  its package dependencies.
+                description: SkipDependencyResolution installs the package without
+                  its dependencies.
                 type: boolean
               tlsClientSecretName:
-                description: TLSClientSecretName names the Secret that holds the function's
+                description: TLSClientSecretName names the Secret that holds the package's
                   client certificate.
                 type: string
               tlsServerSecretName:
-                description: TLSServerSecretName names the Secret that holds the function's
+                description: TLSServerSecretName names the Secret that holds the package's
                   serving certificate.
                 type: string
             required:
@@ -270,11 +272,11 @@ spec:
                 description: ResolvedImage is the image that is used for spec.image.
                 type: string
               tlsClientSecretName:
-                description: TLSClientSecretName names the Secret that holds the function's
+                description: TLSClientSecretName names the Secret that holds the package's
                   client certificate.
                 type: string
               tlsServerSecretName:
-                description: TLSServerSecretName names the Secret that holds the function's
+                description: TLSServerSecretName names the Secret that holds the package's
                   serving certificate.
                 type: string
             type: object
@@ -342,12 +344,14 @@ spec:
               commonAnnotations:
                 additionalProperties:
                   type: string
-                description: CommonAnnotations for all objects that run the function.
+                description: CommonAnnotations are added to every object that the
+                  package installs.
                 type: object
               commonLabels:
                 additionalProperties:
                   type: string
-                description: CommonLabels for all objects that run the function.
+                description: CommonLabels are added to every object that the package
+                  installs.
                 type: object
               desiredState:
                 description: DesiredState is Active or Inactive.
@@ -358,7 +362,7 @@ spec:
                   version constraint.
                 type: boolean
               image:
-                description: Image is the function's OCI image.
+                description: Image is the package's OCI image.
                 type: string
               packagePullPolicy:
                 default: IfNotPresent
@@ -390,7 +394,7 @@ spec:
               runtimeConfigRef:
                 default:
                   name: default
-                description: RuntimeConfigRef references the function's DeploymentRuntimeConfig.
+                description: RuntimeConfigRef references the package's DeploymentRuntimeConfig.
                 properties:
                   apiVersion:
                     default: pkg.crossplane.io/v1beta1
@@ -408,15 +412,15 @@ spec:
                 type: object
               skipDependencyResolution:
                 default: false
-                description: SkipDependencyResolution installs the function without
-                  its package dependencies.
+                description: SkipDependencyResolution installs the package without
+                  its dependencies.
                 type: boolean
               tlsClientSecretName:
-                description: TLSClientSecretName names the Secret that holds the function's
+                description: TLSClientSecretName names the Secret that holds the package's
                   client certificate.
                 type: string
               tlsServerSecretName:
-                description: TLSServerSecretName names the Secret that holds the function's
+                description: TLSServerSecretName names the Secret that holds the package's
                   serving certificate.
                 type: string
             required:
@@ -536,11 +540,11 @@ spec:
                 description: ResolvedImage is the image that is used for spec.image.
                 type: string
               tlsClientSecretName:
-                description: TLSClientSecretName names the Secret that holds the function's
+                description: TLSClientSecretName names the Secret that holds the package's
                   client certificate.
                 type: string
               tlsServerSecretName:
-                description: TLSServerSecretName names the Secret that holds the function's
+                description: TLSServerSecretName names the Secret that holds the package's
                   serving certificate.
                 type: string
             type: object

@@ -33,8 +33,7 @@ spec:
     name: v1
     schema:
       openAPIV3Schema:
-        description: Function installs a composition function that pipeline steps
-          can call.
+        description: Function installs a function that pipeline steps can call.
         properties:
           apiVersion:
             description: |-
@@ -59,12 +58,14 @@ spec:
               commonAnnotations:
                 additionalProperties:
                   type: string
-                description: CommonAnnotations for all objects that run the function.
+                description: CommonAnnotations are added to every object that the
+                  package installs.
                 type: object
               commonLabels:
                 additionalProperties:
                   type: string
-                description: CommonLabels for all objects that run the function.
+                description: CommonLabels are added to every object that the package
+                  installs.
                 type: object
               ignoreCrossplaneConstraints:
                 default: false
@@ -72,12 +73,12 @@ spec:
                   version constraint.
                 type: boolean
               package:
-                description: Package is the fully qualified reference of the function's
+                description: Package is the fully qualified reference of the package's
                   OCI image.
                 type: string
                 x-kubernetes-validations:
                 - message: package must be an image with registry and tag or digest,
-                    such as registry.example.org/team/function:v1.0.0
+                    such as registry.example.org/team/package:v1.0.0
                   rule: self.matches('^[^\\.\\/]+(\\.[^\\.\\/]+)+(\\/[^\\/:@]+)+(:[^:@]+(@sha256.+)?|@sha256.+)$')
               packagePullPolicy:
                 default: IfNotPresent
@@ -117,7 +118,7 @@ spec:
               runtimeConfigRef:
                 default:
                   name: default
-                description: RuntimeConfigRef references the function's DeploymentRuntimeConfig.
+                description: RuntimeConfigRef references the package's DeploymentRuntimeConfig.
                 properties:
                   apiVersion:
                     default: pkg.crossplane.io/v1beta1
@@ -135,14 +136,14 @@ spec:
                 type: object
               skipDependencyResolution:
                 default: false
-                description: SkipDependencyResolution installs the function without
-                  its package dependencies.
+                description: SkipDependencyResolution installs the package without
+                  its dependencies.
                 type: boolean
             required:
             - package
             type: object
           status:
-            description: FunctionStatus is the observed state of a Function.
+            description: PackageStatus is the observed state of a package.
             properties:
               appliedImageConfigRefs:
                 description: AppliedImageConfigRefs name configurations that changed
@@ -208,7 +209,7 @@ spec:
                   was created.
                 type: string
               currentRevision:
-                description: CurrentRevision is the name of the newest FunctionRevision.
+                description: CurrentRevision is the name of the newest revision.
                 type: string
               resolvedPackage:
                 description: ResolvedPackage is the image that is used for spec.package.
@@ -261,12 +262,14 @@ spec:
               commonAnnotations:
                 additionalProperties:
                   type: string
-                description: CommonAnnotations for all objects that run the function.
+                description: CommonAnnotations are added to every object that the
+                  package installs.
                 type: object
               commonLabels:
                 additionalProperties:
                   type: string
-                description: CommonLabels for all objects that run the function.
+                description: CommonLabels are added to every object that the package
+                  installs.
                 type: object
               ignoreCrossplaneConstraints:
                 default: false
@@ -274,12 +277,12 @@ spec:
                   version constraint.
                 type: boolean
               package:
-                description: Package is the fully qualified reference of the function's
+                description: Package is the fully qualified reference of the package's
                   OCI image.
                 type: string
                 x-kubernetes-validations:
                 - message: package must be an image with registry and tag or digest,
-                    such as registry.example.org/team/function:v1.0.0
+                    such as registry.example.org/team/package:v1.0.0
                   rule: self.matches('^[^\\.\\/]+(\\.[^\\.\\/]+)+(\\/[^\\/:@]+)+(:[^:@]+(@sha256.+)?|@sha256.+)$')
               packagePullPolicy:
                 default: IfNotPresent
@@ -319,7 +322,7 @@ spec:
               runtimeConfigRef:
                 default:
                   name: default
-                description: RuntimeConfigRef references the function's DeploymentRuntimeConfig.
+                description: RuntimeConfigRef references the package's DeploymentRuntimeConfig.
                 properties:
                   apiVersion:
                     default: pkg.crossplane.io/v1beta1
@@ -337,14 +340,14 @@ spec:
                 type: object
               skipDependencyResolution:
                 default: false
-                description: SkipDependencyResolution installs the function without
-                  its package dependencies.
+                description: SkipDependencyResolution installs the package without
+                  its dependencies.
                 type: boolean
             required:
             - package
             type: object
           status:
-            description: FunctionStatus is the observed state of a Function.
+            description: PackageStatus is the observed state of a package.
             properties:
               appliedImageConfigRefs:
                 description: AppliedImageConfigRefs name configurations that changed
@@ -410,7 +413,7 @@ spec:
                   was created.
                 type: string
               currentRevision:
-                description: CurrentRevision is the name of the newest FunctionRevision.
+                description: CurrentRevision is the name of the newest revision.
                 type: string
               resolvedPackage:
                 description: ResolvedPackage is the image that is used for spec.package.

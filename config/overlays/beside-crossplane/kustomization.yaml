@@ -84,23 +84,14 @@ patches:
     metadata:
       name: environmentconfigs.apiextensions.crossplane.io
     $patch: delete
-- patch: |-
+- target:
+    kind: CustomResourceDefinition
+    name: .*\.pkg\.crossplane\.io
+  patch: |-
     apiVersion: apiextensions.k8s.io/v1
     kind: CustomResourceDefinition
     metadata:
-      name: functions.pkg.crossplane.io
-    $patch: delete
-- patch: |-
-    apiVersion: apiextensions.k8s.io/v1
-    kind: CustomResourceDefinition
-    metadata:
-      name: functionrevisions.pkg.crossplane.io
-    $patch: delete
-- patch: |-
-    apiVersion: apiextensions.k8s.io/v1
-    kind: CustomResourceDefinition
-    metadata:
-      name: deploymentruntimeconfigs.pkg.crossplane.io
+      name: any.pkg.crossplane.io
     $patch: delete
 - path: role_patch.yaml
   target:

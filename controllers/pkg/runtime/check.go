@@ -69,7 +69,7 @@ func (c *Checker) CheckConfig(ctx context.Context, config *v1beta1.DeploymentRun
 			Name:            "crosswatch-check",
 			OwnerReferences: []metav1.OwnerReference{{APIVersion: functionKind.GroupVersion().String(), Kind: functionKind.Kind, Name: "check", Controller: ptr.To(true)}},
 		},
-		Spec: pkgv1.FunctionRevisionSpec{Image: "registry.example.org/function:v1.0.0"},
+		Spec: pkgv1.FunctionRevisionSpec{RevisionSpec: pkgv1.RevisionSpec{Image: "registry.example.org/function:v1.0.0"}},
 	}
 	account, _ := buildServiceAccount(revision, config)
 	for _, object := range []client.Object{account, buildService(revision, revision.Name, config), buildDeployment(revision, config, account.Name, "")} {

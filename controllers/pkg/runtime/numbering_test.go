@@ -47,7 +47,7 @@ func TestPlans(t *testing.T) {
 		"AnotherConfiguration":   {fn: configured, revisions: []*pkgv1.FunctionRevision{revisionOf(two, 1, active)}, want: outcome{Number: 1, State: active, Config: "large"}},
 		"AdoptsOrphan":           {fn: two, revisions: []*pkgv1.FunctionRevision{orphan}, want: outcome{Number: 1, State: active}},
 		"OtherController":        {fn: two, revisions: []*pkgv1.FunctionRevision{another}, want: outcome{Create: true, Number: 2, State: active}},
-		"CountsUnownedRevisions": {fn: two, revisions: []*pkgv1.FunctionRevision{{ObjectMeta: metav1.ObjectMeta{Name: "by-hand"}, Spec: pkgv1.FunctionRevisionSpec{Revision: 7}}}, want: outcome{Create: true, Number: 8, State: active}},
+		"CountsUnownedRevisions": {fn: two, revisions: []*pkgv1.FunctionRevision{{ObjectMeta: metav1.ObjectMeta{Name: "by-hand"}, Spec: pkgv1.FunctionRevisionSpec{RevisionSpec: pkgv1.RevisionSpec{Revision: 7}}}}, want: outcome{Create: true, Number: 8, State: active}},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

@@ -71,7 +71,7 @@ func (c *testCluster) createDevelopmentFunction(ctx context.Context, name, targe
 		ObjectMeta: metav1.ObjectMeta{Name: name, Annotations: map[string]string{
 			pkgv1.AnnotationRuntime: pkgv1.RuntimeDevelopment, pkgv1.AnnotationRuntimeDevelopmentTarget: target,
 		}},
-		Spec: pkgv1.FunctionSpec{Package: "registry.example.org/" + name + ":v1"},
+		Spec: pkgv1.FunctionSpec{PackageSpec: pkgv1.PackageSpec{Package: "registry.example.org/" + name + ":v1"}},
 	})
 }
 

@@ -56,7 +56,7 @@ func newRuntimeEnv(t *testing.T, images map[string]functions.Handler) (*testEnv,
 	env.StartOperator(withDeploymentRuntime, env.forbidFullSecretLists)
 	fn := &pkgv1.Function{
 		ObjectMeta: metav1.ObjectMeta{Name: "builder-" + env.Namespace},
-		Spec:       pkgv1.FunctionSpec{Package: imageOne},
+		Spec:       pkgv1.FunctionSpec{PackageSpec: pkgv1.PackageSpec{Package: imageOne}},
 	}
 	env.Create(fn)
 	return env, k, fn
