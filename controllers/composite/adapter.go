@@ -19,40 +19,13 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/store"
 )
 
-// controllerAdapter adapts an engine.Controller, which returns concrete informers, to xrController.
+// controllerAdapter adapts an engine.Controller to xrController.
 type controllerAdapter struct{ *engine.Controller }
 
 var _ xrController = controllerAdapter{}
 
-func (c controllerAdapter) Require(ctx context.Context, xr types.NamespacedName, r dependency.Requirement) (pipeline.Reader, error) {
-	informer, err := c.Controller.Require(ctx, xr, r)
-	if err != nil {
-		return nil, err
-	}
-	if !informer.Kind().Namespaced {
-		r.Reference.Namespace = ""
-		return clusterReader{referenceReader{informer, c.Controller, xr, r.Reference}}, nil
-	}
-	return referenceReader{informer, c.Controller, xr, r.Reference}, nil
-}
-
-// clusterReader reads required objects of a cluster-scoped kind, ignoring the namespace.
-type clusterReader struct{ referenceReader }
-
-func (r clusterReader) Get(ctx context.Context, _, name string) (*unstructured.Unstructured, error) {
-	return r.referenceReader.Get(ctx, "", name)
-}
-
-func (r clusterReader) List(ctx context.Context, _ string, match map[string]string) ([]*unstructured.Unstructured, error) {
-	return r.referenceReader.List(ctx, "", match)
-}
-
-func (c controllerAdapter) Depend(ctx context.Context, xr types.NamespacedName, composed dependency.Reference) (composer.Objects, error) {
-	informer, err := c.Controller.Depend(ctx, xr, composed)
-	if err != nil {
-		return nil, err
-	}
-	return referenceReader{informer, c.Controller, xr, composed}, nil
+func (c controllerAdapter) Begin(xr types.NamespacedName) reconcileHandle {
+	return handleAdapter{c.Controller.Begin(xr)}
 }
 
 func (c controllerAdapter) Resource() (schema.GroupVersionResource, bool) {
@@ -70,27 +43,68 @@ func (c controllerAdapter) Epoch() uint64 {
 	return 0
 }
 
+// handleAdapter adapts an engine.Reconcile, which returns concrete informers, to reconcileHandle.
+type handleAdapter struct{ *engine.Reconcile }
+
+func (h handleAdapter) Requirements(_ types.NamespacedName, step string) []dependency.Requirement {
+	return h.Reconcile.Requirements(step)
+}
+
+func (h handleAdapter) ValidateCaches(ctx context.Context, _ types.NamespacedName, deleting bool) error {
+	return h.Reconcile.ValidateCaches(ctx, deleting)
+}
+
+func (h handleAdapter) Require(ctx context.Context, _ types.NamespacedName, r dependency.Requirement) (pipeline.Reader, error) {
+	informer, err := h.Reconcile.Require(ctx, r)
+	if err != nil {
+		return nil, err
+	}
+	if !informer.Kind().Namespaced {
+		r.Reference.Namespace = ""
+		return clusterReader{referenceReader{informer, h.Reconcile, r.Reference}}, nil
+	}
+	return referenceReader{informer, h.Reconcile, r.Reference}, nil
+}
+
+// clusterReader reads required objects of a cluster-scoped kind, ignoring the namespace.
+type clusterReader struct{ referenceReader }
+
+func (r clusterReader) Get(ctx context.Context, _, name string) (*unstructured.Unstructured, error) {
+	return r.referenceReader.Get(ctx, "", name)
+}
+
+func (r clusterReader) List(ctx context.Context, _ string, match map[string]string) ([]*unstructured.Unstructured, error) {
+	return r.referenceReader.List(ctx, "", match)
+}
+
+func (h handleAdapter) Depend(ctx context.Context, _ types.NamespacedName, composed dependency.Reference) (composer.Objects, error) {
+	informer, err := h.Reconcile.Depend(ctx, composed)
+	if err != nil {
+		return nil, err
+	}
+	return referenceReader{informer, h.Reconcile, composed}, nil
+}
+
 // referenceReader reads the objects that match one reference of an XR. If verification is enabled,
 // it reports them to the controller.
 type referenceReader struct {
 	*store.Informer
 
-	controller *engine.Controller
-	xr         types.NamespacedName
-	reference  dependency.Reference
+	handle    *engine.Reconcile
+	reference dependency.Reference
 }
 
 func (r referenceReader) Get(ctx context.Context, namespace, name string) (*unstructured.Unstructured, error) {
-	if r.controller.Verifies() && name == r.reference.Name && namespace == r.reference.Namespace {
-		r.controller.RecordRead(r.xr, r.reference, r.Informer.Get(namespace, name))
+	if r.handle.Verifies() && name == r.reference.Name && namespace == r.reference.Namespace {
+		r.handle.RecordRead(r.reference, r.Informer.Get(namespace, name))
 	}
 	found, err := r.Read(ctx, namespace, name)
 	return found, r.wrapError(err)
 }
 
 func (r referenceReader) List(ctx context.Context, namespace string, match map[string]string) ([]*unstructured.Unstructured, error) {
-	if r.controller.Verifies() {
-		r.controller.RecordRead(r.xr, r.reference, r.Informer.List(namespace, match)...)
+	if r.handle.Verifies() {
+		r.handle.RecordRead(r.reference, r.Informer.List(namespace, match)...)
 	}
 	found, err := r.ReadAll(ctx, namespace, match)
 	return found, r.wrapError(err)

@@ -22,7 +22,7 @@ import (
 // reconcileDelete removes the finalizer. The garbage collector deletes the composed resources
 // through their owner references. The XR stays in the tracker until its delete event arrives.
 func (s *scope) reconcileDelete(ctx context.Context) error {
-	s.controller.MarkTracked(s.key)
+	s.handle.MarkTracked()
 	// If the XRD is being deleted, the controller may stop before it sees the XR disappear.
 	s.config.Composer.Forget(s.before.GetUID())
 	remains := slices.ContainsFunc(s.before.GetFinalizers(), func(f string) bool { return f != v1.FinalizerComposite })
@@ -81,9 +81,8 @@ func (s *scope) client() dynamic.ResourceInterface {
 	return s.config.Dynamic.Resource(s.resource)
 }
 
-// forget drops all in-memory state of a deleted XR.
+// forget drops the reconciler's in-memory state of a deleted XR.
 func (r *Reconciler) forget(key types.NamespacedName) {
-	r.controller.Forget(key)
 	if uid, ok := r.state.forget(key); ok {
 		r.config.Composer.Forget(uid)
 	}

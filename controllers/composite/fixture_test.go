@@ -150,37 +150,59 @@ func (f *fixture) delete(t *testing.T) {
 	}
 }
 
-// Begin implements xrController. The cache is stale while lag is nonzero.
-func (f *fixture) Begin(xr types.NamespacedName) (*unstructured.Unstructured, bool) {
-	return f.Get(apps, xr.Namespace, xr.Name), f.lag == 0
+func (f *fixture) Begin(xr types.NamespacedName) reconcileHandle {
+	return &fakeHandle{fixture: f, xr: xr}
 }
 
-func (f *fixture) Lag(types.NamespacedName) time.Duration { return f.lag }
+// fakeHandle records one reconcile in the fixture.
+type fakeHandle struct {
+	*fixture
+	xr    types.NamespacedName
+	cause *engine.Cause
+}
+
+// Object reports a stale cache while lag is nonzero.
+func (h *fakeHandle) Object() (*unstructured.Unstructured, bool) {
+	return h.Get(apps, h.xr.Namespace, h.xr.Name), h.lag == 0
+}
+
+func (h *fakeHandle) Cause() *engine.Cause {
+	h.cause, h.trigger = h.trigger, nil
+	return h.cause
+}
+
+func (h *fakeHandle) Track(composed []dependency.Reference, required []dependency.Requirement) {
+	h.Tracker.Track(h.xr, composed, required)
+}
+
+func (h *fakeHandle) Fail()   { h.Tracker.Fail(h.xr) }
+func (h *fakeHandle) Forget() { h.Tracker.Forget(h.xr) }
+
+func (h *fakeHandle) Finish(o engine.Outcome) {
+	h.results = append(h.results, o.Result)
+	if h.cause != nil && !o.Exempt && len(o.Writes) > 0 {
+		h.triggeredWrites++
+	}
+	for _, item := range o.Writes {
+		h.wrote = append(h.wrote, item.GVK.Kind+" "+item.Name)
+	}
+	if o.Aborted && h.cause != nil {
+		h.trigger = h.cause
+	}
+	if o.Forbidden {
+		h.forbidden++
+	}
+}
+
+func (f *fixture) Lag() time.Duration { return f.lag }
 
 func (f *fixture) Wrote(*unstructured.Unstructured) { f.lag = 0 }
 
-func (f *fixture) Cause(types.NamespacedName) *engine.Cause {
-	trigger := f.trigger
-	f.trigger = nil
-	return trigger
-}
-func (f *fixture) RestoreCause(_ types.NamespacedName, trigger *engine.Cause) { f.trigger = trigger }
-func (f *fixture) MarkForbidden(types.NamespacedName)                         { f.forbidden++ }
-func (f *fixture) Reconciled(result string)                                   { f.results = append(f.results, result) }
-func (f *fixture) Circuit(types.NamespacedName) engine.Circuit                { return f.circuit }
-func (f *fixture) ThrottleDelay(types.NamespacedName) time.Duration           { return f.circuit.Wait }
-func (f *fixture) MarkTracked(types.NamespacedName)                           { f.settled++ }
-func (f *fixture) Epoch() uint64                                              { return 1 }
-func (f *fixture) Resource() (schema.GroupVersionResource, bool)              { return apps, true }
-
-func (f *fixture) RecordWrites(_ types.NamespacedName, trigger *engine.Cause, wrote []dependency.Write) {
-	if trigger != nil && len(wrote) > 0 {
-		f.triggeredWrites++
-	}
-	for _, item := range wrote {
-		f.wrote = append(f.wrote, item.GVK.Kind+" "+item.Name)
-	}
-}
+func (f *fixture) Circuit() engine.Circuit                       { return f.circuit }
+func (f *fixture) ThrottleDelay() time.Duration                  { return f.circuit.Wait }
+func (f *fixture) MarkTracked()                                  { f.settled++ }
+func (f *fixture) Epoch() uint64                                 { return 1 }
+func (f *fixture) Resource() (schema.GroupVersionResource, bool) { return apps, true }
 
 func (f *fixture) Require(_ context.Context, xr types.NamespacedName, r dependency.Requirement) (pipeline.Reader, error) {
 	f.Tracker.Require(xr, r)

@@ -15,12 +15,12 @@ const pausedMessage = "Reconciliation is paused by an annotation."
 
 // reconcilePaused updates only the Synced and Responsive conditions.
 func (s *scope) reconcilePaused(ctx context.Context) error {
-	s.controller.MarkTracked(s.key)
+	s.handle.MarkTracked()
 	status, previous := s.ownedStatus()
 	if status == nil {
 		status = map[string]any{}
 	}
-	s.conditions = replaceConditions(pausedConditions(previous), responsiveCondition(s.controller.Circuit(s.key)))
+	s.conditions = replaceConditions(pausedConditions(previous), responsiveCondition(s.handle.Circuit()))
 	setConditions(status, withTransitionTimes(s.conditions, s.xr.Conditions(), s.config.Clock.Now()))
 	if err := s.applyStatus(ctx, status); err != nil {
 		return fmt.Errorf("cannot set the Synced condition to ReconcilePaused: %w", err)

@@ -33,36 +33,32 @@ type Reconciler struct {
 
 // xrController is the part of engine.Controller that the reconciler uses.
 type xrController interface {
-	reconcileLifecycle
-	dependencyTracker
-	composer.Recorder
+	Begin(xr types.NamespacedName) reconcileHandle
 	// Resource returns the XR kind's resource, or false while its watch is stopped.
 	Resource() (schema.GroupVersionResource, bool)
 	// Epoch identifies the informer of the XRs. It is zero while there is none.
 	Epoch() uint64
 }
 
-// reconcileLifecycle supplies the cached XR at the start of a reconcile and receives the outcome.
-// See engine.Controller for the contract of each method.
-type reconcileLifecycle interface {
-	Begin(xr types.NamespacedName) (obj *unstructured.Unstructured, fresh bool)
-	Lag(xr types.NamespacedName) time.Duration
-	Cause(xr types.NamespacedName) *engine.Cause
-	RestoreCause(xr types.NamespacedName, trigger *engine.Cause)
-	MarkForbidden(xr types.NamespacedName)
+// reconcileHandle is the part of engine.Reconcile that the reconciler uses.
+type reconcileHandle interface {
+	composer.Recorder
+	dependencyTracker
+	Object() (obj *unstructured.Unstructured, fresh bool)
+	Lag() time.Duration
+	Cause() *engine.Cause
 	Wrote(obj *unstructured.Unstructured)
-	MarkTracked(xr types.NamespacedName)
-	RecordWrites(xr types.NamespacedName, trigger *engine.Cause, wrote []dependency.Write)
-	Circuit(xr types.NamespacedName) engine.Circuit
-	ThrottleDelay(xr types.NamespacedName) time.Duration
-	Reconciled(result string)
+	Circuit() engine.Circuit
+	ThrottleDelay() time.Duration
+	Finish(outcome engine.Outcome)
 }
 
 // dependencyTracker commits or discards the dependencies that a reconcile recorded.
 type dependencyTracker interface {
-	Track(xr types.NamespacedName, composed []dependency.Reference, required []dependency.Requirement)
-	Fail(xr types.NamespacedName)
-	Forget(xr types.NamespacedName)
+	Track(composed []dependency.Reference, required []dependency.Requirement)
+	MarkTracked()
+	Fail()
+	Forget()
 }
 
 // NewReconciler returns the reconciler of a controller's XRs.
@@ -90,34 +86,36 @@ const (
 // retry may help.
 func (r *Reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reconcile.Result, error) {
 	epoch := r.controller.Epoch() // first, so that an old XR is never paired with a new epoch
-	stored, fresh := r.controller.Begin(req.NamespacedName)
+	handle := r.controller.Begin(req.NamespacedName)
+	stored, fresh := handle.Object()
 	resource, served := r.controller.Resource()
 	switch {
 	case !served:
 		return reconcile.Result{}, nil // all XRs are enqueued when the watch restarts
 	case !fresh:
-		return r.requeueStale(ctx, req.NamespacedName, resource)
+		return r.requeueStale(ctx, handle, req.NamespacedName, resource)
 	}
-	trigger := r.controller.Cause(req.NamespacedName)
+	trigger := handle.Cause()
 	logStart(ctx, trigger)
 	if stored == nil {
+		handle.Forget()
 		r.forget(req.NamespacedName)
-		r.controller.Reconciled(resultForgotten)
+		handle.Finish(engine.Outcome{Result: resultForgotten})
 		return reconcile.Result{}, nil
 	}
 
 	s := r.newScope(req.NamespacedName, stored, resource)
-	s.trigger, s.epoch = trigger, epoch
+	s.handle, s.trigger, s.epoch = handle, trigger, epoch
 	s.startRefresh()
-	r.controller.Reconciled(s.reconcile(ctx))
+	label := s.reconcile(ctx)
 	s.finishRefresh()
-	r.controller.RecordWrites(req.NamespacedName, s.writeTrigger(), s.writes())
-	if (s.conflict || s.statusDeferred) && trigger != nil {
-		r.controller.RestoreCause(req.NamespacedName, trigger)
-	}
-	if isForbidden(s.err) {
-		r.controller.MarkForbidden(req.NamespacedName)
-	}
+	handle.Finish(engine.Outcome{
+		Result:    label,
+		Writes:    s.writes(),
+		Exempt:    s.recordRevision(),
+		Aborted:   s.conflict || s.statusDeferred,
+		Forbidden: isForbidden(s.err),
+	})
 	result, err := s.requeue()
 	result.RequeueAfter = min(result.RequeueAfter, r.config.SyncInterval)
 	return result, err
@@ -139,6 +137,7 @@ func logStart(ctx context.Context, trigger *engine.Cause) {
 // scope holds the state of one reconcile.
 type scope struct {
 	*Reconciler
+	handle   reconcileHandle
 	key      types.NamespacedName
 	resource schema.GroupVersionResource
 	epoch    uint64
@@ -253,7 +252,7 @@ func (s *scope) compose(ctx context.Context) error {
 		XR:       s.xr,
 		Kind:     s.kind(),
 		Revision: s.revision,
-		Record:   s.controller,
+		Record:   s.handle,
 
 		ConnectionKeys: s.definition.Spec.ConnectionSecretKeys,
 		BypassCache:    s.bypassCache,
@@ -263,10 +262,10 @@ func (s *scope) compose(ctx context.Context) error {
 		s.recordWrite(s.out.XR.Unstructured)
 	}
 	if err != nil {
-		s.controller.Fail(s.key)
+		s.handle.Fail()
 		return err
 	}
-	s.controller.Track(s.key, s.out.Composed, s.out.Required)
+	s.handle.Track(s.out.Composed, s.out.Required)
 	return nil
 }
 
@@ -274,17 +273,14 @@ func (s *scope) compose(ctx context.Context) error {
 func (s *scope) recordWrite(obj *unstructured.Unstructured) {
 	s.xr = s.asXR(obj)
 	s.wroteXR = true
-	s.controller.Wrote(obj)
+	s.handle.Wrote(obj)
 }
 
-// writeTrigger returns the trigger to which the circuit breaker attributes this reconcile's writes.
-// It is nil if the selected revision changed, because the new revision explains the writes.
-// Restoring a removed reference to the same revision does not count as a change.
-func (s *scope) writeTrigger() *engine.Cause {
-	if s.revision != nil && s.state.setRevision(s.key, s.revision.Name) {
-		return nil
-	}
-	return s.trigger
+// recordRevision stores the selected revision and reports whether it changed. A new revision
+// explains this reconcile's writes, so the circuit breaker does not count them. Restoring a removed
+// reference to the same revision is not a change.
+func (s *scope) recordRevision() bool {
+	return s.revision != nil && s.state.setRevision(s.key, s.revision.Name)
 }
 
 // writes returns the objects that this reconcile changed.

@@ -39,14 +39,14 @@ const minRequeueDelay = time.Second
 // requeueStale handles a cached XR that is older than the operator's last write. Normally the
 // write's event soon enqueues the XR. That event never arrives if etcd was restored from a backup,
 // so after StaleCacheTimeout the XR is read from the API server.
-func (r *Reconciler) requeueStale(ctx context.Context, key types.NamespacedName, resource schema.GroupVersionResource) (reconcile.Result, error) {
-	if r.controller.Lag(key) >= apply.StaleCacheTimeout {
+func (r *Reconciler) requeueStale(ctx context.Context, handle reconcileHandle, key types.NamespacedName, resource schema.GroupVersionResource) (reconcile.Result, error) {
+	if handle.Lag() >= apply.StaleCacheTimeout {
 		stored, err := r.config.Dynamic.Resource(resource).Namespace(key.Namespace).Get(ctx, key.Name, metav1.GetOptions{})
 		if client.IgnoreNotFound(err) != nil {
 			return reconcile.Result{}, fmt.Errorf("cannot read %s %q after the cache failed to observe a write: %w", resource.Resource, key, err)
 		}
 		if err == nil {
-			r.controller.Wrote(stored)
+			handle.Wrote(stored)
 		}
 	}
 	return fallbackRequeue(), nil
@@ -66,7 +66,7 @@ func (s *scope) requeue() (reconcile.Result, error) {
 	case s.statusDeferred:
 		return reconcile.Result{RequeueAfter: statusGracePeriod, Priority: ptr.To(engine.PriorityLow)}, nil
 	case s.conflict:
-		return reconcile.Result{RequeueAfter: max(conflictRetryDelay, s.controller.Circuit(s.key).Wait)}, nil
+		return reconcile.Result{RequeueAfter: max(conflictRetryDelay, s.handle.Circuit().Wait)}, nil
 	case s.notFound || s.out.DeleteNotFound:
 		// NotFound may be spurious. If it is not, a delete event arrives before this requeue.
 		return fallbackRequeue(), nil
@@ -84,7 +84,7 @@ func (s *scope) nextRequeue() reconcile.Result {
 	if before := s.state.countRecheck(s.key, s.trigger != nil || len(s.out.Wrote) == 0, s.out.CacheStale); s.out.CacheStale {
 		// The cache has not observed a write yet, so recheck in case its event is lost. The delay
 		// honors throttling, and doubles each time in case the function's output never stabilizes.
-		recheck = max(apply.StaleCacheTimeout, s.controller.ThrottleDelay(s.key)) << before
+		recheck = max(apply.StaleCacheTimeout, s.handle.ThrottleDelay()) << before
 	}
 	return reconcile.Result{RequeueAfter: soonest(expiry, poll, recheck, resync), Priority: ptr.To(engine.PriorityLow)}
 }

@@ -22,7 +22,7 @@ import (
 func (s *scope) selectRevision(ctx context.Context) error {
 	err := s.resolveRevision(ctx)
 	if err != nil {
-		s.controller.MarkTracked(s.key)
+		s.handle.MarkTracked()
 	}
 	return err
 }

@@ -88,7 +88,7 @@ func (s *scope) desiredStatus() map[string]any {
 	}
 	s.acknowledgeRequest(status)
 	s.conditions = buildConditions(previous, s.out, s.err, s.xr.GetGeneration())
-	s.conditions = append(s.conditions, responsiveCondition(s.controller.Circuit(s.key)))
+	s.conditions = append(s.conditions, responsiveCondition(s.handle.Circuit()))
 	setConditions(status, withTransitionTimes(s.conditions, s.xr.Conditions(), s.config.Clock.Now()))
 	return status
 }

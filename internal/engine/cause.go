@@ -104,19 +104,21 @@ func (c *Controller) trigger(cause *Cause, xrs ...types.NamespacedName) {
 	c.enqueueFor(cause, xrs)
 }
 
-// Cause returns and clears the XR's pending cause. Call it at the start of a reconcile. It returns
+// Cause returns and clears the XR's pending cause. Call it once, before other reads. It returns
 // nil if no event triggered the reconcile: at startup, after an informer sync, or on a requeue.
-func (c *Controller) Cause(xr types.NamespacedName) *Cause {
-	cause := c.causes.take(xr)
+func (r *Reconcile) Cause() *Cause {
+	c := r.controller
+	cause := c.causes.take(r.key)
+	r.cause = cause
 	if cause == nil {
 		return nil
 	}
 	now := c.engine.clock.Now()
-	if !c.Circuit(xr).Open { // throttling delays are intentional
+	if !r.Circuit().Open { // throttling delays are intentional
 		c.metrics.latency.Observe(now.Sub(cause.at).Seconds())
 	}
-	if cause.isOrdinary() && !c.isOnXR(cause, xr) {
-		c.recordTriggered(xr, cause, now)
+	if cause.isOrdinary() && !c.isOnXR(cause, r.key) {
+		c.recordTriggered(r.key, cause, now)
 	}
 	return cause
 }
@@ -151,9 +153,6 @@ func (state *objectState) minIntervalDelay(cause *Cause, now time.Time) time.Dur
 	}
 	return max(0, cause.minInterval-now.Sub(last))
 }
-
-// RestoreCause carries the cause of an aborted reconcile over to the next one.
-func (c *Controller) RestoreCause(xr types.NamespacedName, cause *Cause) { c.causes.add(cause, xr) }
 
 // causesShrinkThreshold is the peak size above which an emptied map is released.
 const causesShrinkThreshold = 1024

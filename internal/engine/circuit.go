@@ -24,10 +24,11 @@ type Circuit struct {
 }
 
 // Circuit returns the XR's circuit state as of the start of its last reconcile.
-func (c *Controller) Circuit(xr types.NamespacedName) Circuit {
+func (r *Reconcile) Circuit() Circuit {
+	c := r.controller
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	state, ok := c.states[xr]
+	state, ok := c.states[r.key]
 	if !ok || !state.isOpen() {
 		return Circuit{}
 	}
@@ -37,11 +38,12 @@ func (c *Controller) Circuit(xr types.NamespacedName) Circuit {
 
 // ThrottleDelay returns how long an ordinary event would currently be delayed by the XR's circuit
 // breaker or by a WatchPolicy's minimum interval.
-func (c *Controller) ThrottleDelay(xr types.NamespacedName) time.Duration {
+func (r *Reconcile) ThrottleDelay() time.Duration {
+	c := r.controller
 	now, policies := c.engine.clock.Now(), c.engine.watches.Policies()
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	state, ok := c.states[xr]
+	state, ok := c.states[r.key]
 	if !ok {
 		return 0
 	}
@@ -59,9 +61,9 @@ func writtenObject(w dependency.Write) breaker.Object {
 	return breaker.Object{Kind: w.GVK, Name: types.NamespacedName{Namespace: w.Namespace, Name: w.Name}}
 }
 
-// RecordWrites charges a finished reconcile's writes, including those to the XR, to the circuit
+// recordWrites charges a finished reconcile's writes, including those to the XR, to the circuit
 // breaker. If the circuit is open, it requeues the XR for when it can close, to update its status.
-func (c *Controller) RecordWrites(xr types.NamespacedName, cause *Cause, writes []dependency.Write) {
+func (c *Controller) recordWrites(xr types.NamespacedName, cause *Cause, writes []dependency.Write) {
 	now := c.engine.clock.Now()
 	c.mu.Lock()
 	state, ok := c.states[xr]

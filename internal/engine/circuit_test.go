@@ -39,7 +39,7 @@ func newOpenCircuit(t *testing.T, controller string, settings ...func(*engine.Co
 	t.Helper()
 	l := newLoopFixture(t, controller, settings...)
 	l.reconcile(l.contested)
-	for !l.c.Circuit(l.name).Open {
+	for !l.c.For(l.name).Circuit().Open {
 		l.change(l.contested)
 		l.reconcile(l.contested)
 	}
@@ -76,8 +76,9 @@ func (l *loopFixture) reconcile(wrote ...*unstructured.Unstructured) {
 
 func (l *loopFixture) begin(wrote ...*unstructured.Unstructured) {
 	l.t.Helper()
-	l.c.Begin(l.name)
-	l.c.RecordWrites(l.name, l.c.Cause(l.name), writes(wrote...))
+	r := l.c.Begin(l.name)
+	r.Cause()
+	r.Finish(engine.Outcome{Writes: writes(wrote...)})
 }
 
 func writes(objects ...*unstructured.Unstructured) []dependency.Write {
@@ -93,7 +94,7 @@ func TestCircuitReportsLoopObject(t *testing.T) {
 	before := seriesOf(t, "controller", "names")["crosswatch_circuit_openings_total"]
 	l := newOpenCircuit(t, "names")
 	want := breaker.Loop{Object: breaker.Object{Kind: secrets, Name: types.NamespacedName{Namespace: l.name.Namespace, Name: "contested"}}, Rewritten: true}
-	if diff := cmp.Diff(want, l.c.Circuit(l.name).Loop); diff != "" {
+	if diff := cmp.Diff(want, l.c.For(l.name).Circuit().Loop); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
 	if l.times > 10 {
@@ -112,28 +113,29 @@ func TestCircuitReportsDriftCorrectedObject(t *testing.T) {
 	restored := named(secrets, l.name.Namespace, "restored")
 	other := dependency.Write{Reference: named(secrets, l.name.Namespace, "other")}
 	l.expect(l.name)
-	for !l.c.Circuit(l.name).Open {
-		l.c.Begin(l.name)
-		l.c.RecordWrites(l.name, l.c.Cause(l.name), []dependency.Write{other, {Reference: restored, DriftCorrected: true}})
+	for !l.c.For(l.name).Circuit().Open {
+		r := l.c.Begin(l.name)
+		r.Cause()
+		r.Finish(engine.Outcome{Writes: []dependency.Write{other, {Reference: restored, DriftCorrected: true}}})
 		l.change(l.contested)
 		l.expect(l.name)
 	}
 	want := breaker.Loop{Object: breaker.Object{Kind: secrets, Name: types.NamespacedName{Namespace: l.name.Namespace, Name: "restored"}}, Rewritten: true}
-	if diff := cmp.Diff(want, l.c.Circuit(l.name).Loop); diff != "" {
+	if diff := cmp.Diff(want, l.c.For(l.name).Circuit().Loop); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
 }
 
 func TestOpenCircuitDelaysEvents(t *testing.T) {
 	l := newOpenCircuit(t, "waits")
-	wait := l.c.Circuit(l.name).Wait
+	wait := l.c.For(l.name).Circuit().Wait
 	start := time.Now()
 	l.change(l.contested)
 	l.expect(l.name)
 	if took := time.Since(start); took < wait-10*time.Millisecond {
 		t.Errorf("reconciled after %s, want %s", took, wait)
 	}
-	if cause := l.c.Cause(l.name); cause == nil || cause.Object.Name != "contested" {
+	if cause := l.c.For(l.name).Cause(); cause == nil || cause.Object.Name != "contested" {
 		t.Errorf("got cause %v, want the changed Secret", cause)
 	}
 }
@@ -160,10 +162,10 @@ func TestCircuitClosesWithoutEvents(t *testing.T) {
 	l := newOpenCircuit(t, "ends")
 	l.expect(l.name)
 	l.c.Begin(l.name)
-	if cause := l.c.Cause(l.name); cause != nil {
+	if cause := l.c.For(l.name).Cause(); cause != nil {
 		t.Errorf("got cause %v, want nil", cause)
 	}
-	if l.c.Circuit(l.name).Open {
+	if l.c.For(l.name).Circuit().Open {
 		t.Error("the circuit is still open after the reconcile")
 	}
 	if open := seriesOf(t, "controller", "ends")["crosswatch_circuits_open"]; open != 0 {
@@ -174,12 +176,12 @@ func TestCircuitClosesWithoutEvents(t *testing.T) {
 // Case F3: circuit breaker state is deleted with the XR.
 func TestF3RecreatedXRHasClosedCircuit(t *testing.T) {
 	for name, act := range map[string]func(*loopFixture){
-		"DeletionReconciled": func(l *loopFixture) { l.c.Forget(l.name) },
+		"DeletionReconciled": func(l *loopFixture) { l.c.For(l.name).Forget() },
 		"Recreated": func(l *loopFixture) {
 			must(l.t, l.client.Delete(l.t.Context(), l.obj))
 			l.create(configMaps, l.name.Namespace, l.name.Name, nil)
 			l.eventually(func() bool {
-				obj, _ := l.c.Begin(l.name)
+				obj, _ := l.c.Begin(l.name).Object()
 				return obj != nil && obj.GetUID() != l.obj.GetUID()
 			}, func() string { return "the informer never saw the other XR" })
 		},
@@ -187,7 +189,7 @@ func TestF3RecreatedXRHasClosedCircuit(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			l := newOpenCircuit(t, "forgets")
 			act(l)
-			if l.c.Circuit(l.name).Open {
+			if l.c.For(l.name).Circuit().Open {
 				t.Error("the circuit is open")
 			}
 			if open := seriesOf(t, "controller", "forgets")["crosswatch_circuits_open"]; open != 0 {
@@ -205,7 +207,7 @@ func TestCircuitChargesOnlyEventTriggeredWrites(t *testing.T) {
 	obj := fx.create(configMaps, ns, "xr", nil)
 	l := &loopFixture{fixture: fx, c: c, name: types.NamespacedName{Namespace: ns, Name: "xr"}, obj: obj}
 	fx.expect(l.name)
-	c.Cause(l.name)
+	c.For(l.name).Cause()
 	for range 10 {
 		c.Enqueue(l.name)
 		l.reconcile(obj)
@@ -214,7 +216,7 @@ func TestCircuitChargesOnlyEventTriggeredWrites(t *testing.T) {
 		l.change(obj)
 		l.reconcile()
 	}
-	if c.Circuit(l.name).Open {
+	if c.For(l.name).Circuit().Open {
 		t.Error("the circuit opened")
 	}
 }
@@ -224,8 +226,7 @@ func TestStatusEventDoesNotExtendOwnWriteWindow(t *testing.T) {
 	fx := newFixture(t, admin)
 	ns := fx.namespace()
 	c := fx.startWith("rested", secrets, func(c *engine.Controller, xr types.NamespacedName) {
-		c.Begin(xr)
-		c.Cause(xr)
+		c.Begin(xr).Cause()
 	})
 	fx.waitForState(secrets, watch.Active)
 	xr := types.NamespacedName{Namespace: ns, Name: "xr"}
@@ -257,8 +258,7 @@ func TestQueuePrioritizesAndCoalescesEvents(t *testing.T) {
 			<-leave
 			return
 		}
-		c.Begin(xr)
-		c.Cause(xr)
+		c.Begin(xr).Cause()
 	})
 	fx.waitForState(secrets, watch.Active)
 	all := make([]types.NamespacedName, 0, fanOut)

@@ -15,7 +15,6 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/apimachinery/pkg/util/resourceversion"
 	"k8s.io/client-go/util/workqueue"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/controller"
@@ -293,122 +292,6 @@ func (c *Controller) XRs() []*unstructured.Unstructured {
 	return informer.List("", nil)
 }
 
-// Begin starts a reconcile and returns the cached XR, or nil if it does not exist. The object must
-// not be modified. A recreated XR starts without state or dependencies.
-//
-// If fresh is false, the caller must end the reconcile: the cache is older than the last write, or
-// the watch is down. The XR is enqueued again when the cache catches up or the watch recovers.
-func (c *Controller) Begin(name types.NamespacedName) (obj *unstructured.Unstructured, fresh bool) {
-	began := time.Now() // orders reads and cache invalidations, so it must advance
-	informer := c.Informer()
-	if informer == nil {
-		return nil, false
-	}
-	c.mu.Lock()
-	if state, ok := c.states[name]; ok {
-		state.hashValid = false
-	}
-	c.mu.Unlock()
-
-	obj = informer.Get(name.Namespace, name.Name)
-	if obj == nil {
-		return nil, true
-	}
-	hash := c.hash(obj)
-
-	c.mu.Lock()
-	state, ok := c.states[name]
-	if ok && state.uid != obj.GetUID() {
-		c.dropLocked(name)
-		ok = false
-	}
-	if !ok {
-		state = &objectState{uid: obj.GetUID()}
-		c.states[name] = state
-	}
-	state.began = began
-	now := c.engine.clock.Now()
-	fresh = state.writtenVersion == "" || !older(obj.GetResourceVersion(), state.writtenVersion)
-	if fresh {
-		state.hash, state.hashValid, state.staleSince = hash, true, time.Time{}
-		c.startLocked(state, now)
-	} else if state.staleSince.IsZero() {
-		state.staleSince = now
-	}
-	c.mu.Unlock()
-
-	if !ok {
-		c.tracker.Forget(name)
-	}
-	return obj, fresh
-}
-
-// older reports whether resource version a precedes b. Incomparable versions count as current; the
-// XR's next event corrects any error.
-func older(a, b string) bool {
-	order, err := resourceversion.CompareResourceVersion(a, b)
-	return err == nil && order < 0
-}
-
-// Wrote records an XR returned by the API server, usually for a write, so that no reconcile starts
-// from an older version. If the hash changed, the next event always enqueues the XR: another client
-// may revert the write, and a relist would deliver only the reverted state.
-func (c *Controller) Wrote(obj *unstructured.Unstructured) {
-	hash := c.hash(obj)
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if state, ok := c.states[nameOf(obj)]; ok && state.uid == obj.GetUID() {
-		state.writtenVersion, state.staleSince = obj.GetResourceVersion(), time.Time{}
-		state.hashValid = state.hashValid && state.hash == hash
-	}
-}
-
-// Lag returns how long the cache has been older than the last write to the XR, or zero if the last
-// reconcile found it current. After an etcd restore, the cache may never catch up.
-func (c *Controller) Lag(name types.NamespacedName) time.Duration {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	state, ok := c.states[name]
-	if !ok || state.staleSince.IsZero() {
-		return 0
-	}
-	return c.engine.clock.Since(state.staleSince)
-}
-
-// Requirements returns the step's previous requirements, for seeding.
-func (c *Controller) Requirements(name types.NamespacedName, step string) []dependency.Requirement {
-	return c.tracker.Requirements(name, step)
-}
-
-// Track replaces the XR's dependencies after a successful reconcile.
-func (c *Controller) Track(name types.NamespacedName, composed []dependency.Reference, required []dependency.Requirement) {
-	required = c.engine.withClusterScoped(required)
-	c.tracker.Track(name, composed, required)
-	c.observer.tracked(name, composed, required)
-	c.mu.Lock()
-	if state, ok := c.states[name]; ok {
-		state.dependencies = len(composed) + len(required)
-	}
-	c.mu.Unlock()
-	c.MarkTracked(name)
-}
-
-// Fail ends a failed reconcile. The XR keeps the dependencies of both this reconcile and the last
-// successful one.
-func (c *Controller) Fail(name types.NamespacedName) {
-	c.tracker.Fail(name)
-}
-
-// Forget drops all state of a deleted XR. Only that XR's reconcile may call it.
-func (c *Controller) Forget(name types.NamespacedName) {
-	c.mu.Lock()
-	c.dropLocked(name)
-	c.mu.Unlock()
-	c.forbidden.drop(name)
-	c.tracker.Forget(name)
-	c.observer.forgotten(name)
-}
-
 func (c *Controller) dropLocked(name types.NamespacedName) {
 	if state, ok := c.states[name]; ok {
 		c.markUntrackedLocked(state)
@@ -417,17 +300,6 @@ func (c *Controller) dropLocked(name types.NamespacedName) {
 		}
 	}
 	delete(c.states, name)
-}
-
-// MarkTracked records that the XR's dependencies are known. Call it instead of Track for an XR that
-// is paused, is being deleted or has no usable revision.
-func (c *Controller) MarkTracked(name types.NamespacedName) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if state, ok := c.states[name]; ok && !state.tracked {
-		state.tracked = true
-		c.tracked++
-	}
 }
 
 func (c *Controller) markUntracked(name types.NamespacedName) {

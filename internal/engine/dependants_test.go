@@ -31,13 +31,13 @@ func xrsNamed(names ...string) []types.NamespacedName {
 func (fx *fixture) reconcile(c *engine.Controller, xr types.NamespacedName, composed []dependency.Reference, required ...dependency.Requirement) {
 	fx.t.Helper()
 	for _, ref := range composed {
-		_, err := c.Depend(fx.t.Context(), xr, ref)
+		_, err := c.For(xr).Depend(fx.t.Context(), ref)
 		must(fx.t, err)
 	}
 	for _, r := range required {
 		fx.require(c, xr, r)
 	}
-	c.Track(xr, composed, required)
+	c.For(xr).Track(composed, required)
 }
 
 func namesIn(d engine.Dependants) []types.NamespacedName {
@@ -121,7 +121,7 @@ func TestReferencedNotifiesOnChange(t *testing.T) {
 	}
 
 	_, changed = fx.engine.Referenced()
-	c.Forget(someXR)
+	c.For(someXR).Forget()
 	fx.engine.Sweep()
 	<-changed
 	if got := referenced(); len(got) != 0 {

@@ -69,7 +69,7 @@ func TestSweepStopsOnlyUnreferencedWatches(t *testing.T) {
 	fx.engine.Sweep()
 	fx.waitForState(configMaps, watch.Active)
 
-	c.Forget(someXR)
+	c.For(someXR).Forget()
 	fx.engine.Sweep()
 	fx.waitForState(configMaps, "")
 	fx.waitForState(secrets, watch.Active)
@@ -98,11 +98,11 @@ func TestWatchReportsMissingCRDAndRecovers(t *testing.T) {
 	if !errors.As(err, &watchErr) || watchErr.State != watch.NotFound || watchErr.GVK != widgets {
 		t.Fatalf("got %v, want a WatchError in state NotFound", err)
 	}
-	_, again := c.Require(t.Context(), someXR, requires(named(widgets, "", "a")))
+	_, again := c.For(someXR).Require(t.Context(), requires(named(widgets, "", "a")))
 	if again == nil || again.Error() != err.Error() {
 		t.Errorf("the error is not stable: %v, then %v", err, again)
 	}
-	c.Fail(someXR)
+	c.For(someXR).Fail()
 	fx.flush(c, marker)
 
 	crd := fx.install("Widget", apiextensionsv1.ClusterScoped, "v1")
@@ -121,7 +121,7 @@ func TestStoppedControllerStartsNoWatch(t *testing.T) {
 	fx.waitForState(secrets, watch.Active)
 	fx.engine.Stop(engine.CompositeID("xrs"))
 
-	if _, err := c.Require(t.Context(), someXR, requires(named(configMaps, "default", "a"))); err == nil {
+	if _, err := c.For(someXR).Require(t.Context(), requires(named(configMaps, "default", "a"))); err == nil {
 		t.Error("Require succeeded on a stopped controller")
 	}
 	if got := fx.engine.Watches(); len(got) != 0 {
@@ -181,7 +181,7 @@ func TestConcurrentSweepsMissNoChange(t *testing.T) {
 
 	for i := range 30 {
 		name := types.NamespacedName{Namespace: ns, Name: fmt.Sprintf("xr-%d", i)}
-		_, err := c.Require(t.Context(), name, requires(named(configMaps, ns, name.Name)))
+		_, err := c.For(name).Require(t.Context(), requires(named(configMaps, ns, name.Name)))
 		var waiting *apierror.WatchError
 		if errors.As(err, &waiting) && waiting.Waiting() {
 			fx.expect(name) // the sync timed out, so OnSynced enqueues the XR
@@ -190,7 +190,7 @@ func TestConcurrentSweepsMissNoChange(t *testing.T) {
 		}
 		fx.create(configMaps, ns, name.Name, nil)
 		fx.expect(name)
-		c.Forget(name)
+		c.For(name).Forget()
 	}
 }
 
@@ -202,7 +202,7 @@ func TestXREventsAreFilteredByHash(t *testing.T) {
 	name := types.NamespacedName{Namespace: ns, Name: "xr"}
 	fx.expect(name)
 
-	seen, fresh := c.Begin(name)
+	seen, fresh := c.Begin(name).Object()
 	if seen == nil || !fresh {
 		t.Fatalf("got %v, fresh %v; want the XR, fresh", seen, fresh)
 	}
@@ -241,8 +241,8 @@ func TestBeginRejectsStaleXR(t *testing.T) {
 	// Simulate a write that the cache has not seen yet.
 	ahead := obj.DeepCopy()
 	ahead.SetResourceVersion("9" + obj.GetResourceVersion())
-	c.Wrote(ahead)
-	if _, fresh := c.Begin(name); fresh || c.Lag(name) == 0 {
+	c.For(name).Wrote(ahead)
+	if _, fresh := c.Begin(name).Object(); fresh || c.For(name).Lag() == 0 {
 		t.Error("Begin accepted an XR older than the last write")
 	}
 	obj.SetAnnotations(map[string]string{"note": "new"})
@@ -261,14 +261,14 @@ func TestBeginRecoversFromResourceVersionRollback(t *testing.T) {
 	c.Begin(name)
 	forgotten := obj.DeepCopy()
 	forgotten.SetResourceVersion("9" + obj.GetResourceVersion())
-	c.Wrote(forgotten)
+	c.For(name).Wrote(forgotten)
 	c.Begin(name)
 
-	lag := c.Lag(name)
-	fx.eventually(func() bool { c.Begin(name); return c.Lag(name) > lag }, func() string { return "the lag does not grow" })
-	c.Wrote(obj)
-	if _, fresh := c.Begin(name); !fresh || c.Lag(name) != 0 {
-		t.Errorf("got lag %s, want Begin to accept the API server's current version", c.Lag(name))
+	lag := c.For(name).Lag()
+	fx.eventually(func() bool { c.Begin(name); return c.For(name).Lag() > lag }, func() string { return "the lag does not grow" })
+	c.For(name).Wrote(obj)
+	if _, fresh := c.Begin(name).Object(); !fresh || c.For(name).Lag() != 0 {
+		t.Errorf("got lag %s, want Begin to accept the API server's current version", c.For(name).Lag())
 	}
 }
 
@@ -304,18 +304,18 @@ func TestRevertedWriteEnqueuesXR(t *testing.T) {
 	c := fx.start("xrs", configMaps)
 	name := types.NamespacedName{Namespace: ns, Name: "xr"}
 	fx.expect(name)
-	began, _ := c.Begin(name)
+	began, _ := c.Begin(name).Object()
 
 	if engine.OnXR(c, began, began) {
 		t.Error("an unchanged XR was enqueued")
 	}
-	c.Wrote(response)
+	c.For(name).Wrote(response)
 	if engine.OnXR(c, began, began) {
 		t.Error("the XR was enqueued after a write that differs only in uncached fields")
 	}
 	written := began.DeepCopy()
 	written.SetAnnotations(map[string]string{"what": "written"})
-	c.Wrote(written)
+	c.For(name).Wrote(written)
 	if !engine.OnXR(c, began, began) {
 		t.Error("the XR was not enqueued after its write was reverted")
 	}
@@ -336,21 +336,21 @@ func TestVersionChangeKeepsDependenciesAndWatches(t *testing.T) {
 	c.Begin(name)
 	required := requires(named(configMaps, ns, "a"))
 	informer := fx.require(c, name, required)
-	c.Track(name, nil, []dependency.Requirement{required})
+	c.For(name).Track(nil, []dependency.Requirement{required})
 
 	restarted := fx.start("xrs", v2)
 	fx.waitForState(v1, "")
 	// No reconcile has required the kind since the restart.
 	fx.waitForState(configMaps, watch.Active)
-	if same, err := restarted.Require(t.Context(), name, required); err != nil || same != informer {
+	if same, err := restarted.For(name).Require(t.Context(), required); err != nil || same != informer {
 		t.Errorf("the required kind's informer was replaced (error: %v)", err)
 	}
 	fx.waitForState(v2, watch.Active)
 	fx.expect(name)
-	if seen, fresh := restarted.Begin(name); seen == nil || !fresh || seen.GroupVersionKind() != v2 {
+	if seen, fresh := restarted.Begin(name).Object(); seen == nil || !fresh || seen.GroupVersionKind() != v2 {
 		t.Fatalf("got %v, fresh %v; want the XR in version v2, fresh", seen, fresh)
 	}
-	if got := restarted.Requirements(name, "step"); len(got) != 1 {
+	if got := restarted.For(name).Requirements("step"); len(got) != 1 {
 		t.Errorf("the restart lost the XR's requirements: %v", got)
 	}
 	fx.flush(restarted, marker)
@@ -367,7 +367,7 @@ func TestRemoveDiscardsControllerState(t *testing.T) {
 	name := types.NamespacedName{Namespace: ns, Name: "xr"}
 	fx.expect(name)
 	c.Begin(name)
-	c.Track(name, nil, []dependency.Requirement{requires(named(secrets, ns, "a"))})
+	c.For(name).Track(nil, []dependency.Requirement{requires(named(secrets, ns, "a"))})
 	leaving := fx.create(configMaps, ns, "leaving", nil)
 	gone := types.NamespacedName{Namespace: ns, Name: "leaving"}
 	fx.expect(gone)
@@ -381,7 +381,7 @@ func TestRemoveDiscardsControllerState(t *testing.T) {
 		t.Error("the state of a deleted XR survived Remove")
 	}
 	again.Begin(name)
-	if got := again.Requirements(name, "step"); len(got) != 0 {
+	if got := again.For(name).Requirements("step"); len(got) != 0 {
 		t.Errorf("requirements survived Remove: %v", got)
 	}
 	fx.waitForState(secrets, "")
@@ -397,8 +397,8 @@ func TestRestartKeepsXRState(t *testing.T) {
 	fx.expect(staysName, deletedName)
 	c.Begin(staysName)
 	c.Begin(deletedName)
-	c.Track(staysName, nil, []dependency.Requirement{requires(named(secrets, ns, "a"))})
-	c.Track(deletedName, nil, nil)
+	c.For(staysName).Track(nil, []dependency.Requirement{requires(named(secrets, ns, "a"))})
+	c.For(deletedName).Track(nil, nil)
 
 	fx.engine.Stop(engine.CompositeID("xrs"))
 	must(t, fx.client.Delete(t.Context(), deleted))
@@ -406,10 +406,10 @@ func TestRestartKeepsXRState(t *testing.T) {
 	fx.waitForState(configMaps, watch.Active)
 	fx.expect(deletedName) // a reconcile must clean up the deleted XR
 
-	if seen, fresh := restarted.Begin(staysName); seen == nil || !fresh {
+	if seen, fresh := restarted.Begin(staysName).Object(); seen == nil || !fresh {
 		t.Fatalf("got %v, fresh %v; want the XR, fresh", seen, fresh)
 	}
-	if got := restarted.Requirements(staysName, "step"); len(got) != 1 {
+	if got := restarted.For(staysName).Requirements("step"); len(got) != 1 {
 		t.Errorf("the restart lost the XR's requirements: %v", got)
 	}
 }
@@ -432,11 +432,11 @@ func TestCountsReportsTrackedXRs(t *testing.T) {
 		}
 	}
 	check(before+1, 0)
-	c.Fail(name)
+	c.For(name).Fail()
 	check(before+1, 0)
-	c.Track(name, nil, nil)
+	c.For(name).Track(nil, nil)
 	check(before+1, 1)
-	c.Track(name, nil, nil)
+	c.For(name).Track(nil, nil)
 	check(before+1, 1)
 
 	must(t, fx.client.Delete(t.Context(), obj))

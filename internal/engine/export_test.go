@@ -11,11 +11,16 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
+// For returns a handle without starting a reconcile, so that a test can perform a single step.
+func (c *Controller) For(key types.NamespacedName) *Reconcile {
+	return &Reconcile{controller: c, key: key}
+}
+
 // OnXR delivers an XR event and reports whether it enqueued the XR.
 func OnXR(c *Controller, old, current *unstructured.Unstructured) bool { return c.onXR(old, current) }
 
 // DropState makes the XR look as if it had never been reconciled.
-func DropState(c *Controller, xr types.NamespacedName) { c.Forget(xr) }
+func DropState(c *Controller, xr types.NamespacedName) { c.For(xr).Forget() }
 
 // HavePendingCauses reports whether an event has enqueued each XR since its last reconcile started.
 func HavePendingCauses(c *Controller, xrs []types.NamespacedName) bool {

@@ -65,15 +65,6 @@ func (s *forbiddenSet) take() []types.NamespacedName {
 	return xrs
 }
 
-// MarkForbidden records that the XR's current reconcile got a Forbidden error. The XR is retried
-// when RBAC permissions or WatchPolicies change, or immediately if they changed during the
-// reconcile.
-func (c *Controller) MarkForbidden(xr types.NamespacedName) {
-	if c.forbidden.add(xr) {
-		c.retry(xr)
-	}
-}
-
 // retryForbidden enqueues the XRs that were marked as forbidden.
 func (c *Controller) retryForbidden() {
 	if xrs := c.forbidden.take(); len(xrs) > 0 {

@@ -92,8 +92,3 @@ func dropMetricsOf(controller string) {
 	circuitOpenings.DeletePartialMatch(labels)
 	circuitsOpen.DeletePartialMatch(labels)
 }
-
-// Reconciled counts a reconcile. The result is a label value and must have low cardinality.
-func (c *Controller) Reconciled(result string) {
-	c.metrics.reconciles.WithLabelValues(result).Inc()
-}

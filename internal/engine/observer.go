@@ -44,10 +44,10 @@ func (noopObserver) forgotten(types.NamespacedName)               {}
 func (noopObserver) tracked(types.NamespacedName, []dependency.Reference, []dependency.Requirement) {}
 
 // Verifies reports whether RecordRead has any effect, so callers can skip computing its arguments.
-func (c *Controller) Verifies() bool { return c.observer != noopObserver{} }
+func (r *Reconcile) Verifies() bool { return r.controller.observer != noopObserver{} }
 
 // RecordRead reports the objects to which a reference resolved in the XR's current reconcile. Nil
 // objects are ignored.
-func (c *Controller) RecordRead(xr types.NamespacedName, r dependency.Reference, objects ...*unstructured.Unstructured) {
-	c.observer.read(xr, resolvedReference{r, slices.DeleteFunc(objects, func(o *unstructured.Unstructured) bool { return o == nil })})
+func (r *Reconcile) RecordRead(ref dependency.Reference, objects ...*unstructured.Unstructured) {
+	r.controller.observer.read(r.key, resolvedReference{ref, slices.DeleteFunc(objects, func(o *unstructured.Unstructured) bool { return o == nil })})
 }

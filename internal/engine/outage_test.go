@@ -164,10 +164,10 @@ func TestXRsReplacedDuringOutageAreUntracked(t *testing.T) {
 	fx.waitForState(configMaps, watch.Active)
 	settle := func(obj types.NamespacedName) {
 		fx.expect(obj)
-		if xr, _ := c.Begin(obj); xr == nil {
+		if xr, _ := c.Begin(obj).Object(); xr == nil {
 			t.Fatalf("there is no XR %s", obj)
 		}
-		c.MarkTracked(obj)
+		c.For(obj).MarkTracked()
 	}
 	old := fx.create(configMaps, ns, "old", nil)
 	settle(types.NamespacedName{Namespace: ns, Name: "old"})
@@ -177,7 +177,7 @@ func TestXRsReplacedDuringOutageAreUntracked(t *testing.T) {
 	fx.waitForState(configMaps, watch.Failed)
 	must(t, fx.client.Delete(t.Context(), old))
 	fx.create(configMaps, ns, "new", nil)
-	if xr, fresh := c.Begin(types.NamespacedName{Namespace: ns, Name: "old"}); xr != nil || fresh {
+	if xr, fresh := c.Begin(types.NamespacedName{Namespace: ns, Name: "old"}).Object(); xr != nil || fresh {
 		t.Error("Begin used the cache of a failed watch")
 	}
 	o.end()

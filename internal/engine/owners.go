@@ -14,9 +14,9 @@ import (
 // ControlledBy returns the composed resources of all watched kinds whose controller has the UID,
 // oldest first. An object that is watched in two versions is returned twice. The objects are shared
 // and may contain metadata only. No dependency is recorded.
-func (c *Controller) ControlledBy(owner types.UID) []*unstructured.Unstructured {
+func (r *Reconcile) ControlledBy(owner types.UID) []*unstructured.Unstructured {
 	var out []*unstructured.Unstructured //nolint:prealloc // Almost always empty.
-	for _, informer := range c.engine.watches.SyncedInformers() {
+	for _, informer := range r.controller.engine.watches.SyncedInformers() {
 		out = append(out, informer.ControlledBy(owner)...)
 	}
 	slices.SortFunc(out, func(a, b *unstructured.Unstructured) int {

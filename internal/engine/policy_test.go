@@ -186,7 +186,7 @@ func TestPolicyChangesMissNoUpdate(t *testing.T) {
 		if xr.Namespace != ns || xr.Name != "xr" {
 			return
 		}
-		informer, err := c.Require(t.Context(), xr, requires(ref))
+		informer, err := c.For(xr).Require(t.Context(), requires(ref))
 		if err != nil {
 			return // enqueued again after the sync
 		}
@@ -196,7 +196,7 @@ func TestPolicyChangesMissNoUpdate(t *testing.T) {
 		} else {
 			c.Enqueue(xr)
 		}
-		c.Track(xr, nil, []dependency.Requirement{requires(ref)})
+		c.For(xr).Track(nil, []dependency.Requirement{requires(ref)})
 	})
 	hot := fx.create(configMaps, ns, "hot", nil)
 	fx.create(secrets, ns, "xr", nil)
@@ -228,12 +228,11 @@ func TestMinIntervalCoalescesChanges(t *testing.T) {
 	var runs atomic.Int64
 	var seen atomic.Value
 	c := fx.startWith("paced", secrets, func(c *engine.Controller, xr types.NamespacedName) {
-		c.Begin(xr)
-		c.Cause(xr)
+		c.Begin(xr).Cause()
 		if xr.Namespace != ns || xr.Name != "xr" {
 			return
 		}
-		if informer, err := c.Require(t.Context(), xr, requires(ref)); err == nil {
+		if informer, err := c.For(xr).Require(t.Context(), requires(ref)); err == nil {
 			runs.Add(1)
 			if obj := informer.Get(ref.Namespace, ref.Name); obj != nil {
 				value, _, _ := unstructured.NestedString(obj.Object, "data", "value")
@@ -284,7 +283,7 @@ func TestNamespacedXRRequiresSecretsOnlyInOwnNamespace(t *testing.T) {
 	} {
 		var err error
 		fx.eventually(func() bool {
-			_, err = c.Require(t.Context(), tc.xr, tc.r)
+			_, err = c.For(tc.xr).Require(t.Context(), tc.r)
 			return err == nil || !strings.Contains(err.Error(), "not complete yet")
 		}, func() string { return err.Error() })
 		if (err != nil) != tc.wantErr || err != nil && !strings.Contains(err.Error(), "requirableFrom: Cluster") {
@@ -312,7 +311,7 @@ func TestPolicyChangeRetriesForbiddenXR(t *testing.T) {
 	c := fx.start("refused", configMaps)
 	fx.waitForState(configMaps, watch.Active)
 	fx.flush(c, marker)
-	c.MarkForbidden(someXR)
+	c.For(someXR).Finish(engine.Outcome{Forbidden: true})
 	fx.engine.SetPolicies(nil)
 	fx.expect(someXR)
 }
@@ -333,7 +332,7 @@ func TestPolicyChangeDuringInitialSyncIsApplied(t *testing.T) {
 		})
 	}))
 	c := fx.start("early", secrets)
-	go func() { _, _ = c.Require(t.Context(), someXR, requires(named(configMaps, "default", "a"))) }()
+	go func() { _, _ = c.For(someXR).Require(t.Context(), requires(named(configMaps, "default", "a"))) }()
 	<-listing
 	fx.setPolicy(&store.Policy{Mode: store.OnDemand, CacheBytes: store.DefaultCacheBytes})
 	close(release)

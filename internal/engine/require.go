@@ -22,17 +22,18 @@ import (
 //
 // After an *apierror.WatchError or a context error, the requirement is still recorded. Require
 // returns a Forbidden error if the kind's policy denies the XR access.
-func (c *Controller) Require(ctx context.Context, xr types.NamespacedName, r dependency.Requirement) (*store.Informer, error) {
-	if err := c.engine.authorize(xr, r); err != nil {
+func (r *Reconcile) Require(ctx context.Context, required dependency.Requirement) (*store.Informer, error) {
+	c := r.controller
+	if err := c.engine.authorize(r.key, required); err != nil {
 		return nil, err
 	}
-	informer, err := c.engine.watches.Record(ctx, subscriber{c}, xr, r.Reference.GVK, func() { c.tracker.Require(xr, r) })
-	if err != nil || informer.Kind().Namespaced || r.Reference.Namespace == "" {
+	informer, err := c.engine.watches.Record(ctx, subscriber{c}, r.key, required.Reference.GVK, func() { c.tracker.Require(r.key, required) })
+	if err != nil || informer.Kind().Namespaced || required.Reference.Namespace == "" {
 		return informer, err
 	}
 	// The scope is known only now. The policy is checked again, because naming the XR's own
 	// namespace must not grant access to a cluster-scoped object.
-	return c.Require(ctx, xr, clusterScoped(r))
+	return r.Require(ctx, clusterScoped(required))
 }
 
 // clusterScoped returns the form of r that matches events of a cluster-scoped kind. It is tracked
@@ -57,8 +58,9 @@ func (e *Engine) withClusterScoped(required []dependency.Requirement) []dependen
 
 // Depend is like Require, for a composed resource. It returns an error if the informer's selection
 // may exclude the resource.
-func (c *Controller) Depend(ctx context.Context, xr types.NamespacedName, composed dependency.Reference) (*store.Informer, error) {
-	informer, err := c.engine.watches.Record(ctx, subscriber{c}, xr, composed.GVK, func() { c.tracker.Depend(xr, composed) })
+func (r *Reconcile) Depend(ctx context.Context, composed dependency.Reference) (*store.Informer, error) {
+	c := r.controller
+	informer, err := c.engine.watches.Record(ctx, subscriber{c}, r.key, composed.GVK, func() { c.tracker.Depend(r.key, composed) })
 	if err != nil {
 		return nil, err
 	}
@@ -93,16 +95,17 @@ func (e *Engine) authorize(xr types.NamespacedName, r dependency.Requirement) er
 //
 // Unless deleting is true, it relies on CRD events and normally makes no request. Those events may
 // be late, so with deleting it gets each CRD involved, and may block for a few seconds.
-func (c *Controller) ValidateCaches(ctx context.Context, xr types.NamespacedName, deleting bool) error {
+func (r *Reconcile) ValidateCaches(ctx context.Context, deleting bool) error {
+	c := r.controller
 	var began time.Time
 	c.mu.Lock()
-	if r, ok := c.states[xr]; ok {
-		began = r.began
+	if state, ok := c.states[r.key]; ok {
+		began = state.began
 	}
 	c.mu.Unlock()
 
 	kinds := []schema.GroupVersionKind{c.kind}
-	for _, ref := range c.tracker.References(xr) {
+	for _, ref := range c.tracker.References(r.key) {
 		if !slices.Contains(kinds, ref.GVK) {
 			kinds = append(kinds, ref.GVK)
 		}

@@ -31,7 +31,7 @@ func TestW8WatchClosedSoonAfterCRDUpdateInvalidatesCache(t *testing.T) {
 	c := fx.start("laggards", kind)
 	fx.expect(xr)
 	c.Begin(xr)
-	must(t, c.ValidateCaches(t.Context(), xr, false))
+	must(t, c.For(xr).ValidateCaches(t.Context(), false))
 
 	watches.mu.Lock()
 	for _, cancel := range watches.open {
@@ -39,9 +39,9 @@ func TestW8WatchClosedSoonAfterCRDUpdateInvalidatesCache(t *testing.T) {
 	}
 	watches.mu.Unlock()
 	fx.expect(xr)
-	if err := c.ValidateCaches(t.Context(), xr, false); !errors.Is(err, watch.ErrStaleCache) {
+	if err := c.For(xr).ValidateCaches(t.Context(), false); !errors.Is(err, watch.ErrStaleCache) {
 		t.Errorf("validating a reconcile that read the old cache: got %v, want ErrStaleCache", err)
 	}
 	c.Begin(xr)
-	must(t, c.ValidateCaches(t.Context(), xr, true))
+	must(t, c.For(xr).ValidateCaches(t.Context(), true))
 }

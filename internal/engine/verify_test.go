@@ -37,8 +37,8 @@ func TestVerifierDetectsMissedChange(t *testing.T) {
 		fx.flush(c, marker)
 		c.Begin(xr)
 		fx.require(c, xr, r)
-		c.RecordRead(xr, r.Reference, obj)
-		c.Track(xr, nil, []dependency.Requirement{r})
+		c.For(xr).RecordRead(r.Reference, obj)
+		c.For(xr).Track(nil, []dependency.Requirement{r})
 		return xr
 	}
 	informer := fx.require(c, someXR, r)
@@ -105,7 +105,7 @@ func TestVerifierIgnoresStaleCache(t *testing.T) {
 
 	wrote := obj.DeepCopy()
 	wrote.SetResourceVersion("999999999999")
-	c.Wrote(wrote)
+	c.For(types.NamespacedName{Namespace: wrote.GetNamespace(), Name: wrote.GetName()}).Wrote(wrote)
 	obj.SetAnnotations(map[string]string{"note": "new"})
 	must(t, fx.client.Update(t.Context(), obj))
 	fx.expect(behind)
@@ -127,7 +127,7 @@ func TestVerifierKeepsPendingRequestAfterForget(t *testing.T) {
 			return
 		}
 		c.Enqueue(xr) // reconciled again after this reconcile
-		c.Forget(xr)
+		c.For(xr).Forget()
 		queued <- engine.IsQueued(c, xr)
 	})
 	fx.waitForState(secrets, watch.Active)

@@ -126,6 +126,7 @@ type reconciler struct {
 
 // scope holds the state of one reconcile.
 type scope struct {
+	handle   *engine.Reconcile
 	xr       *unstructured.Unstructured
 	plan     soak.Plan
 	required []dependency.Requirement
@@ -133,21 +134,21 @@ type scope struct {
 }
 
 func (r *reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reconcile.Result, error) {
-	name := req.NamespacedName
-	xr, fresh := r.controller.Begin(name)
+	handle := r.controller.Begin(req.NamespacedName)
+	xr, fresh := handle.Object()
 	if !fresh {
 		return reconcile.Result{}, nil
 	}
-	r.controller.Cause(name)
+	handle.Cause()
 	if xr == nil {
-		r.controller.Forget(name)
+		handle.Forget()
 		return reconcile.Result{}, nil
 	}
-	x := &scope{xr: xr, plan: soak.PlanOf(xr)}
+	x := &scope{handle: handle, xr: xr, plan: soak.PlanOf(xr)}
 	digest, err := x.plan.Digest(func(ref dependency.Reference) ([]*unstructured.Unstructured, error) {
 		found, err := r.ordering.require(ctx, r.controller, x, ref)
 		if err == nil {
-			r.controller.RecordRead(name, ref, found...)
+			handle.RecordRead(ref, found...)
 		}
 		return found, err
 	})
@@ -155,12 +156,12 @@ func (r *reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 		err = r.compose(ctx, x, digest)
 	}
 	if err != nil {
-		r.controller.Fail(name)
+		handle.Fail()
 		digest = soak.ReadFailed
 	} else {
-		r.controller.Track(name, x.composed, x.required)
+		handle.Track(x.composed, x.required)
 	}
-	if ctx.Err() == nil && apierrors.IsConflict(r.publish(xr, digest)) {
+	if ctx.Err() == nil && apierrors.IsConflict(r.publish(x, digest)) {
 		return reconcile.Result{RequeueAfter: conflictRetryDelay}, nil
 	}
 	return reconcile.Result{}, nil
@@ -169,10 +170,6 @@ func (r *reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 // requirement returns the next requirement of the only pipeline step.
 func (s *scope) requirement(ref dependency.Reference) dependency.Requirement {
 	return dependency.Requirement{Step: "look", Name: strconv.Itoa(len(s.required)), From: dependency.Resources, Reference: ref}
-}
-
-func (s *scope) name() dependency.XR {
-	return dependency.XR{Namespace: s.xr.GetNamespace(), Name: s.xr.GetName()}
 }
 
 // read returns the cached objects that match the reference.
@@ -190,13 +187,13 @@ func read(informer *store.Informer, ref dependency.Reference) []*unstructured.Un
 func (r *reconciler) compose(ctx context.Context, x *scope, digest string) error {
 	for _, name := range composedOf(x.xr, x.plan) {
 		ref := dependency.Reference{GVK: soak.GVK(soak.ComposedKind), Namespace: x.xr.GetNamespace(), Name: name}
-		informer, err := r.controller.Depend(ctx, x.name(), ref)
+		informer, err := x.handle.Depend(ctx, ref)
 		if err != nil {
 			return err
 		}
 		x.composed = append(x.composed, ref)
 		live := informer.Get(ref.Namespace, ref.Name)
-		r.controller.RecordRead(x.name(), ref, live)
+		x.handle.RecordRead(ref, live)
 		if live != nil && soak.ValueOf(live) == digest {
 			continue
 		}
@@ -208,7 +205,8 @@ func (r *reconciler) compose(ctx context.Context, x *scope, digest string) error
 }
 
 // publish writes the digest to the XR's status or, for soak.SilentKind, to r.digests.
-func (r *reconciler) publish(xr *unstructured.Unstructured, digest string) error {
+func (r *reconciler) publish(x *scope, digest string) error {
+	xr := x.xr
 	if xr.GetKind() == soak.SilentKind {
 		r.digests.Store(xr.GetUID(), digest)
 		return nil
@@ -223,7 +221,7 @@ func (r *reconciler) publish(xr *unstructured.Unstructured, digest string) error
 	if err != nil {
 		return err
 	}
-	r.controller.Wrote(stored)
+	x.handle.Wrote(stored)
 	return nil
 }
 

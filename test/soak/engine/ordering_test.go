@@ -17,9 +17,9 @@ import (
 // recordFirst is the correct ordering: record, then read.
 type recordFirst struct{}
 
-func (recordFirst) require(ctx context.Context, c *engine.Controller, x *scope, ref dependency.Reference) ([]*unstructured.Unstructured, error) {
+func (recordFirst) require(ctx context.Context, _ *engine.Controller, x *scope, ref dependency.Reference) ([]*unstructured.Unstructured, error) {
 	requirement := x.requirement(ref)
-	informer, err := c.Require(ctx, x.name(), requirement)
+	informer, err := x.handle.Require(ctx, requirement)
 	if err != nil {
 		return nil, err
 	}

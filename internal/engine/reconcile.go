@@ -1,0 +1,204 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package engine
+
+import (
+	"time"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/resourceversion"
+
+	"github.com/crosswatch-io/crosswatch/internal/dependency"
+)
+
+// A Reconcile is the handle for one reconcile of one object. A reconciler calls, in order:
+//
+//  1. Object, and Cause if the object is fresh.
+//  2. Require or Depend before it reads another object, and Wrote after it writes its own.
+//  3. Track, Fail, MarkTracked or Forget, to commit the dependencies.
+//  4. Finish.
+//
+// Except for Cause and Finish, the methods are safe for concurrent use.
+type Reconcile struct {
+	controller *Controller
+	key        types.NamespacedName
+	object     *unstructured.Unstructured
+	fresh      bool
+	cause      *Cause // set by Cause
+}
+
+// Begin starts a reconcile. A recreated object starts without state or dependencies.
+func (c *Controller) Begin(key types.NamespacedName) *Reconcile {
+	object, fresh := c.load(key)
+	return &Reconcile{controller: c, key: key, object: object, fresh: fresh}
+}
+
+// Object returns the object that Begin read from the cache, or nil if it does not exist. It must
+// not be modified.
+//
+// If fresh is false, the caller must return without calling Finish: the cache is older than the
+// last write, or the watch is down. The object is enqueued again when the cache catches up or the
+// watch recovers.
+func (r *Reconcile) Object() (obj *unstructured.Unstructured, fresh bool) { return r.object, r.fresh }
+
+// An Outcome describes a finished reconcile.
+type Outcome struct {
+	// Result labels the reconcile counter, and must have low cardinality.
+	Result string
+	// Writes lists the changed objects, including the reconciled one, for the circuit breaker.
+	Writes []dependency.Write
+	// Exempt is true if the writes cannot be part of an update loop, whatever the cause.
+	Exempt bool
+	// Aborted carries the cause over to the next reconcile.
+	Aborted bool
+	// Forbidden retries the object when RBAC permissions or WatchPolicies change, or immediately if
+	// they changed during the reconcile.
+	Forbidden bool
+}
+
+// Finish records the outcome of the reconcile.
+func (r *Reconcile) Finish(o Outcome) {
+	c := r.controller
+	c.metrics.reconciles.WithLabelValues(o.Result).Inc()
+	charged := r.cause
+	if o.Exempt {
+		charged = nil
+	}
+	c.recordWrites(r.key, charged, o.Writes)
+	if o.Aborted && r.cause != nil {
+		c.causes.add(r.cause, r.key)
+	}
+	if o.Forbidden && c.forbidden.add(r.key) {
+		c.retry(r.key)
+	}
+}
+
+// load reads the object from the cache and resets its state for a new reconcile.
+func (c *Controller) load(name types.NamespacedName) (obj *unstructured.Unstructured, fresh bool) {
+	began := time.Now() // orders reads and cache invalidations, so it must advance
+	informer := c.Informer()
+	if informer == nil {
+		return nil, false
+	}
+	c.mu.Lock()
+	if state, ok := c.states[name]; ok {
+		state.hashValid = false
+	}
+	c.mu.Unlock()
+
+	obj = informer.Get(name.Namespace, name.Name)
+	if obj == nil {
+		return nil, true
+	}
+	hash := c.hash(obj)
+
+	c.mu.Lock()
+	state, ok := c.states[name]
+	if ok && state.uid != obj.GetUID() {
+		c.dropLocked(name)
+		ok = false
+	}
+	if !ok {
+		state = &objectState{uid: obj.GetUID()}
+		c.states[name] = state
+	}
+	state.began = began
+	now := c.engine.clock.Now()
+	fresh = state.writtenVersion == "" || !older(obj.GetResourceVersion(), state.writtenVersion)
+	if fresh {
+		state.hash, state.hashValid, state.staleSince = hash, true, time.Time{}
+		c.startLocked(state, now)
+	} else if state.staleSince.IsZero() {
+		state.staleSince = now
+	}
+	c.mu.Unlock()
+
+	if !ok {
+		c.tracker.Forget(name)
+	}
+	return obj, fresh
+}
+
+// older reports whether resource version a precedes b. Incomparable versions count as current; the
+// XR's next event corrects any error.
+func older(a, b string) bool {
+	order, err := resourceversion.CompareResourceVersion(a, b)
+	return err == nil && order < 0
+}
+
+// Wrote records an XR returned by the API server, usually for a write, so that no reconcile starts
+// from an older version. If the hash changed, the next event always enqueues the XR: another client
+// may revert the write, and a relist would deliver only the reverted state.
+func (r *Reconcile) Wrote(obj *unstructured.Unstructured) {
+	c := r.controller
+	hash := c.hash(obj)
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if state, ok := c.states[r.key]; ok && state.uid == obj.GetUID() {
+		state.writtenVersion, state.staleSince = obj.GetResourceVersion(), time.Time{}
+		state.hashValid = state.hashValid && state.hash == hash
+	}
+}
+
+// Lag returns how long the cache has been older than the last write to the XR, or zero if the last
+// reconcile found it current. After an etcd restore, the cache may never catch up.
+func (r *Reconcile) Lag() time.Duration {
+	c := r.controller
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	state, ok := c.states[r.key]
+	if !ok || state.staleSince.IsZero() {
+		return 0
+	}
+	return c.engine.clock.Since(state.staleSince)
+}
+
+// Requirements returns the step's previous requirements, for seeding.
+func (r *Reconcile) Requirements(step string) []dependency.Requirement {
+	return r.controller.tracker.Requirements(r.key, step)
+}
+
+// Track replaces the XR's dependencies after a successful reconcile.
+func (r *Reconcile) Track(composed []dependency.Reference, required []dependency.Requirement) {
+	c := r.controller
+	required = c.engine.withClusterScoped(required)
+	c.tracker.Track(r.key, composed, required)
+	c.observer.tracked(r.key, composed, required)
+	c.mu.Lock()
+	if state, ok := c.states[r.key]; ok {
+		state.dependencies = len(composed) + len(required)
+	}
+	c.mu.Unlock()
+	r.MarkTracked()
+}
+
+// Fail ends a failed reconcile. The XR keeps the dependencies of both this reconcile and the last
+// successful one.
+func (r *Reconcile) Fail() {
+	r.controller.tracker.Fail(r.key)
+}
+
+// Forget drops all state of a deleted XR. Only that XR's reconcile may call it.
+func (r *Reconcile) Forget() {
+	c := r.controller
+	c.mu.Lock()
+	c.dropLocked(r.key)
+	c.mu.Unlock()
+	c.forbidden.drop(r.key)
+	c.tracker.Forget(r.key)
+	c.observer.forgotten(r.key)
+}
+
+// MarkTracked records that the XR's dependencies are known. Call it instead of Track for an XR that
+// is paused, is being deleted or has no usable revision.
+func (r *Reconcile) MarkTracked() {
+	c := r.controller
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if state, ok := c.states[r.key]; ok && !state.tracked {
+		state.tracked = true
+		c.tracked++
+	}
+}
