@@ -22,7 +22,7 @@ import (
 // adoptOrReject handles a CRD that the XRD does not control. After an adoption, the CRD's update
 // event triggers the next reconcile, so the RBAC rules are computed from a cache that reflects it.
 func (r *reconciler) adoptOrReject(ctx context.Context, xrd *v1.CompositeResourceDefinition, crd *extv1.CustomResourceDefinition) error {
-	if !xcrd.IsAdoptable(crd, xrd) {
+	if !xcrd.CompositeKind(xrd).IsAdoptable(crd) {
 		// The CRD's controller is responsible for the XRs.
 		r.engine.Stop(engine.CompositeID(xrd.Name))
 		setCondition(xrd, commonv1.False(commonv1.TypeEstablished, ReasonNotControlled, validation.MessageCRDNotControlled(crd)))

@@ -18,6 +18,7 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/validation"
+	"github.com/crosswatch-io/crosswatch/internal/xcrd"
 )
 
 // discoveryGracePeriod is how long discovery may be stale after a CRD is deleted.
@@ -47,7 +48,7 @@ func newKindConflictChecker(api rest.Interface, access Access, clk clock.Passive
 
 // approve records that the XRD controls its CRD or that no API serves its resource.
 func (c *kindConflictChecker) approve(xrd *v1.CompositeResourceDefinition) {
-	c.access.Approve(xrd)
+	c.access.Approve(xcrd.CompositeKind(xrd))
 	c.forget(xrd.Name)
 }
 
@@ -61,7 +62,7 @@ func (c *kindConflictChecker) forget(name string) {
 // check queries discovery for an XRD that has no CRD and is not approved yet. It returns an
 // *accessError if another API serves the resource or discovery fails.
 func (c *kindConflictChecker) check(ctx context.Context, xrd *v1.CompositeResourceDefinition) error {
-	if c.access.IsApproved(xrd) {
+	if c.access.IsApproved(xcrd.CompositeKind(xrd)) {
 		return nil
 	}
 	group, plural := xrd.Spec.Group, xrd.Spec.Names.Plural

@@ -25,6 +25,7 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
+	"github.com/crosswatch-io/crosswatch/internal/xcrd"
 )
 
 // fakeDiscovery serves discovery documents for the API group example.org.
@@ -195,7 +196,7 @@ func TestRecreatedXRDLosesApproval(t *testing.T) {
 	f.syncRoles(t)
 	f.expectRules(t)
 	for _, xrd := range []*v1.CompositeResourceDefinition{first, second} {
-		if f.roles.IsApproved(xrd) {
+		if f.roles.IsApproved(xcrd.CompositeKind(xrd)) {
 			t.Errorf("the %s XRD is approved", xrd.UID)
 		}
 	}

@@ -73,7 +73,7 @@ func (r *reconciler) ensureAccess(ctx context.Context, xrd *v1.CompositeResource
 		return err
 	}
 	ruleErr := xcrd.ValidateNames(xrd)
-	role, rules := r.access.Describe(xrd)
+	role, rules := r.access.Describe(xcrd.CompositeKind(xrd))
 	cause := fmt.Sprintf("ClusterRole %q has these rules: check that it is bound to the operator's ServiceAccount", role)
 	switch {
 	case ruleErr != nil:

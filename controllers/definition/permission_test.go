@@ -19,6 +19,7 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	"github.com/crosswatch-io/crosswatch/controllers/rbac"
+	"github.com/crosswatch-io/crosswatch/internal/xcrd"
 )
 
 func TestAnXRDWaitsForPermission(t *testing.T) {
@@ -130,7 +131,7 @@ func TestAccessErrorReportsReservedGroup(t *testing.T) {
 	if err := f.ensureAccess(context.Background(), xrd, controlledCRD(t, xrd.Name)); !errors.As(err, &denied) {
 		t.Fatalf("want a denial, got %v", err)
 	}
-	_, rules := f.roles.Describe(xrd)
+	_, rules := f.roles.Describe(xcrd.CompositeKind(xrd))
 	want := `the operator is forbidden to list "rooms" in API group "apps.k8s.io"; it needs ` + rules +
 		`; the operator cannot grant itself these rules: spec.group "apps.k8s.io" is reserved for Kubernetes or the operator: ` +
 		`use a group in your own domain; while XRs exist, grant them in a ClusterRole with the label crosswatch.io/aggregate-to-crosswatch: "true"`

@@ -22,6 +22,7 @@ import (
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
 	"github.com/crosswatch-io/crosswatch/internal/watch"
+	"github.com/crosswatch-io/crosswatch/internal/xcrd"
 )
 
 // conflictRecheck is the requeue delay after a conflict, which lets the cache catch up.
@@ -40,14 +41,14 @@ type Engine interface {
 // Access manages the operator's RBAC permissions for XRs. It must be safe for concurrent use.
 type Access interface {
 	// Approve records that no other API serves the XRD's resource, so Grant may cover it.
-	Approve(xrd *v1.CompositeResourceDefinition)
-	IsApproved(xrd *v1.CompositeResourceDefinition) bool
+	Approve(k xcrd.Kind)
+	IsApproved(k xcrd.Kind) bool
 	// Grant updates the operator's ClusterRole if its rules are out of date.
 	Grant(ctx context.Context) error
 	// SinceGrant returns the time since that ClusterRole was last written.
 	SinceGrant() time.Duration
 	// Describe returns that ClusterRole's name and the rules it needs for the XRD, for messages.
-	Describe(xrd *v1.CompositeResourceDefinition) (roleName, rules string)
+	Describe(k xcrd.Kind) (roleName, rules string)
 }
 
 // Config holds the XRD controller's dependencies. All fields are required.

@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"math"
 	"sync"
 	"sync/atomic"
@@ -56,8 +57,16 @@ type Reconciler struct {
 	writeMu sync.Mutex
 
 	mu       sync.Mutex
-	approved sets.Set[types.UID] // XRDs passed to Approve; guarded by mu
+	approved sets.Set[approval] // guarded by mu
 }
+
+// approval identifies a kind that was passed to Approve.
+type approval struct {
+	xrd types.UID
+	crd string
+}
+
+func approvalOf(k xcrd.Kind) approval { return approval{xrd: k.XRD.UID, crd: k.CRDName()} }
 
 // role is a ClusterRole whose rules are derived from the XRDs.
 type role struct {
@@ -79,7 +88,7 @@ type roleWrite struct {
 func NewReconciler[R client.Reader](c client.Client, readers map[string]R, clk clock.PassiveClock) *Reconciler {
 	return &Reconciler{
 		client:   c,
-		approved: sets.New[types.UID](),
+		approved: sets.New[approval](),
 		clock:    clk,
 		operator: &role{name: RoleComposites, rules: operatorRules, reader: readers[RoleComposites]},
 		users: []*role{
@@ -134,20 +143,20 @@ func (r *Reconciler) SinceGrant() time.Duration {
 	return math.MaxInt64
 }
 
-// Approve allows the operator's role to cover the XRD's resource before its CRD is in the cache.
+// Approve allows the operator's role to cover the kind before its CRD is in the cache.
 // The caller must have verified that no other API serves the resource. The approval lasts until the
 // XRD is deleted.
-func (r *Reconciler) Approve(xrd *v1.CompositeResourceDefinition) {
+func (r *Reconciler) Approve(k xcrd.Kind) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.approved.Insert(xrd.UID)
+	r.approved.Insert(approvalOf(k))
 }
 
-// IsApproved reports whether Approve was called for an XRD with this UID.
-func (r *Reconciler) IsApproved(xrd *v1.CompositeResourceDefinition) bool {
+// IsApproved reports whether Approve was called for this kind of an XRD with this UID.
+func (r *Reconciler) IsApproved(k xcrd.Kind) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return r.approved.Has(xrd.UID)
+	return r.approved.Has(approvalOf(k))
 }
 
 func (r *Reconciler) pruneApprovals(existing []v1.CompositeResourceDefinition) {
@@ -157,47 +166,49 @@ func (r *Reconciler) pruneApprovals(existing []v1.CompositeResourceDefinition) {
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.approved = r.approved.Intersection(uids)
+	maps.DeleteFunc(r.approved, func(a approval, _ sets.Empty) bool { return !uids.Has(a.xrd) })
 }
 
 // Describe returns the name of the operator's ClusterRole and, as one line of YAML, the rules that
-// it needs for the XRD.
-func (r *Reconciler) Describe(xrd *v1.CompositeResourceDefinition) (roleName, rules string) {
-	return r.operator.name, formatRules(rulesOf(resourcesOf([]*v1.CompositeResourceDefinition{xrd}), r.operator.rules))
+// it needs for the kind.
+func (r *Reconciler) Describe(k xcrd.Kind) (roleName, rules string) {
+	return r.operator.name, formatRules(rulesOf(resourcesOf([]xcrd.Kind{k}), r.operator.rules))
 }
 
-// kinds are the XR kinds that XRDs define.
+// kinds are the XR and claim kinds that XRDs define.
 type kinds struct {
 	all     []resources // withCRD plus approved XRDs that have no CRD yet
 	withCRD []resources // XRDs that control their CRD
 }
 
-// listKinds returns the XR kinds that need rules, including those of terminating XRDs. It skips an
-// XRD that has invalid names, does not control its CRD, or has neither a CRD nor an approval.
+// listKinds returns the kinds that need rules, including those of terminating XRDs. It skips a kind
+// that has invalid names, a CRD that its XRD does not control, or neither a CRD nor an approval.
 func (r *Reconciler) listKinds(ctx context.Context) (kinds, error) {
 	list := &v1.CompositeResourceDefinitionList{}
 	if err := r.client.List(ctx, list, client.UnsafeDisableDeepCopy); err != nil {
 		return kinds{}, fmt.Errorf("cannot list XRDs: %w", err)
 	}
 	r.pruneApprovals(list.Items)
-	var all, withCRD []*v1.CompositeResourceDefinition
+	var defined, all, withCRD []xcrd.Kind
 	for i := range list.Items {
-		xrd := &list.Items[i]
-		if xcrd.ValidateNames(xrd) != nil {
+		defined = append(defined, xcrd.KindsOf(&list.Items[i])...)
+	}
+	for _, k := range defined {
+		if k.ValidateNames() != nil {
 			continue
 		}
 		crd := &metav1.PartialObjectMetadata{}
 		crd.SetGroupVersionKind(crdKind)
-		err := r.client.Get(ctx, client.ObjectKey{Name: xrd.Name}, crd, client.UnsafeDisableDeepCopy)
+		err := r.client.Get(ctx, client.ObjectKey{Name: k.CRDName()}, crd, client.UnsafeDisableDeepCopy)
 		switch {
 		case apierrors.IsNotFound(err):
-			if r.IsApproved(xrd) {
-				all = append(all, xrd)
+			if r.IsApproved(k) {
+				all = append(all, k)
 			}
 		case err != nil:
-			return kinds{}, fmt.Errorf("cannot get CRD %q: %w", xrd.Name, err)
-		case metav1.IsControlledBy(crd, xrd):
-			all, withCRD = append(all, xrd), append(withCRD, xrd)
+			return kinds{}, fmt.Errorf("cannot get CRD %q: %w", k.CRDName(), err)
+		case metav1.IsControlledBy(crd, k.XRD):
+			all, withCRD = append(all, k), append(withCRD, k)
 		}
 	}
 	return kinds{all: resourcesOf(all), withCRD: resourcesOf(withCRD)}, nil

@@ -17,6 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	"github.com/crosswatch-io/crosswatch/internal/xcrd"
 )
 
 func (f *fixture) role(t *testing.T, name string) *rbacv1.ClusterRole {
@@ -50,7 +51,11 @@ func (f *fixture) expectRules(t *testing.T, names ...string) {
 // expectRole checks that the role has the rules for the given XRDs.
 func (f *fixture) expectRole(t *testing.T, role string, xrds ...*v1.CompositeResourceDefinition) {
 	t.Helper()
-	if diff := cmp.Diff(rulesOf(resourcesOf(xrds), rulesByRole[role]), f.role(t, role).Rules, cmpopts.EquateEmpty()); diff != "" {
+	var defined []xcrd.Kind
+	for _, xrd := range xrds {
+		defined = append(defined, xcrd.KindsOf(xrd)...)
+	}
+	if diff := cmp.Diff(rulesOf(resourcesOf(defined), rulesByRole[role]), f.role(t, role).Rules, cmpopts.EquateEmpty()); diff != "" {
 		t.Errorf("rules of %s (-want +got):\n%s", role, diff)
 	}
 }
@@ -218,7 +223,7 @@ func TestMissingOrAggregatedRoles(t *testing.T) {
 func TestApprovalGrantsOnlyTheOperator(t *testing.T) {
 	xrd := newXRD("rooms.example.org")
 	f := newFixture(t, xrd)
-	f.access.Approve(xrd)
+	f.access.Approve(xcrd.CompositeKind(xrd))
 	f.syncRoles(t)
 	f.expectRole(t, RoleComposites, xrd)
 	f.expectRole(t, RoleView)

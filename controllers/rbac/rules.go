@@ -11,7 +11,7 @@ import (
 
 	rbacv1 "k8s.io/api/rbac/v1"
 
-	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	"github.com/crosswatch-io/crosswatch/internal/xcrd"
 )
 
 // Names of the managed ClusterRoles. They are installed without rules.
@@ -23,17 +23,17 @@ const (
 	RoleEdit = "crosswatch-composites-edit"
 )
 
-// resources holds the plural names of the XR kinds in one API group.
+// resources holds the plural names of the XR and claim kinds in one API group.
 type resources struct {
 	group   string
 	plurals []string
 }
 
-// resourcesOf groups the XRDs' resources by API group, in sorted order.
-func resourcesOf(xrds []*v1.CompositeResourceDefinition) []resources {
+// resourcesOf groups the kinds' resources by API group, in sorted order.
+func resourcesOf(kinds []xcrd.Kind) []resources {
 	plurals := map[string][]string{}
-	for _, xrd := range xrds {
-		plurals[xrd.Spec.Group] = append(plurals[xrd.Spec.Group], xrd.Spec.Names.Plural)
+	for _, k := range kinds {
+		plurals[k.XRD.Spec.Group] = append(plurals[k.XRD.Spec.Group], k.Names().Plural)
 	}
 	all := make([]resources, 0, len(plurals))
 	for _, group := range slices.Sorted(maps.Keys(plurals)) {

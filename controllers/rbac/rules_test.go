@@ -10,7 +10,7 @@ import (
 	"github.com/google/go-cmp/cmp/cmpopts"
 	rbacv1 "k8s.io/api/rbac/v1"
 
-	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	"github.com/crosswatch-io/crosswatch/internal/xcrd"
 )
 
 var rulesByRole = map[string]func(resources) []rbacv1.PolicyRule{RoleComposites: operatorRules, RoleView: viewRules, RoleEdit: editRules}
@@ -48,14 +48,14 @@ func TestRules(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			var xrds []*v1.CompositeResourceDefinition
+			var kinds []xcrd.Kind
 			for _, xrd := range tc.xrds {
-				xrds = append(xrds, newXRD(xrd))
+				kinds = append(kinds, xcrd.CompositeKind(newXRD(xrd)))
 			}
 			want := map[string][]rbacv1.PolicyRule{RoleComposites: tc.operator, RoleView: tc.view, RoleEdit: tc.edit}
 			got := map[string][]rbacv1.PolicyRule{}
 			for role, rules := range rulesByRole {
-				got[role] = rulesOf(resourcesOf(xrds), rules)
+				got[role] = rulesOf(resourcesOf(kinds), rules)
 			}
 			if diff := cmp.Diff(want, got, cmpopts.EquateEmpty()); diff != "" {
 				t.Errorf("rules (-want +got):\n%s", diff)

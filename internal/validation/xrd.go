@@ -59,7 +59,7 @@ func (c *XRDChecker) Check(ctx context.Context, xrd *v1.CompositeResourceDefinit
 			return nil, nil, err
 		}
 		violations = append(violations, nameConflicts...)
-	case metav1.IsControlledBy(crd, xrd), xcrd.IsAdoptable(crd, xrd):
+	case metav1.IsControlledBy(crd, xrd), xcrd.CompositeKind(xrd).IsAdoptable(crd):
 	case isControlledByXRD(crd):
 		// Only warn, because the CRD may be about to be transferred from Crossplane's XRD.
 		return violations, append(warnings, MessageCRDNotControlled(crd)), nil

@@ -11,32 +11,35 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 )
 
-// IsAdoptable reports whether the CRD of the XRD's name has no owner and was generated from this
+// IsAdoptable reports whether the CRD of the kind's name has no owner and was generated from this
 // XRD, by Crosswatch or by Crossplane. The XRD's schema may have changed since then.
 //
 // Adoption grants access to the CRD's objects and deletes them with the XRD, so an XRD must not be
-// able to match a CRD that was not generated for XRs.
-func IsAdoptable(crd *extv1.CustomResourceDefinition, xrd *v1.CompositeResourceDefinition) bool {
-	if len(crd.OwnerReferences) > 0 || ValidateNames(xrd) != nil {
+// able to match a CRD that was not generated for XRs or claims.
+func (k Kind) IsAdoptable(crd *extv1.CustomResourceDefinition) bool {
+	if len(crd.OwnerReferences) > 0 || k.ValidateNames() != nil {
 		return false
 	}
-	return crd.Spec.Names.Kind == xrd.Spec.Names.Kind &&
-		crd.Spec.Scope == renderScope(xrd.GetScope()) &&
-		slices.Contains(crd.Spec.Names.Categories, categoryComposite) &&
+	return crd.Spec.Names.Kind == k.Names().Kind &&
+		crd.Spec.Scope == k.scope() &&
+		slices.Contains(crd.Spec.Names.Categories, k.category()) &&
 		slices.ContainsFunc(crd.Spec.Versions, func(v extv1.CustomResourceDefinitionVersion) bool {
-			return v.Storage && isGeneratedVersion(v, xrd)
+			return v.Storage && isGeneratedVersion(v, k)
 		})
 }
 
 // isGeneratedVersion reports whether the XRD defines the version, and its schema has the
 // composition fields where the XRD's scope puts them.
-func isGeneratedVersion(version extv1.CustomResourceDefinitionVersion, xrd *v1.CompositeResourceDefinition) bool {
-	defined := slices.ContainsFunc(xrd.Spec.Versions, func(v v1.CompositeResourceDefinitionVersion) bool { return v.Name == version.Name })
+func isGeneratedVersion(version extv1.CustomResourceDefinitionVersion, k Kind) bool {
+	defined := slices.ContainsFunc(k.XRD.Spec.Versions, func(v v1.CompositeResourceDefinitionVersion) bool { return v.Name == version.Name })
 	if !defined || version.Schema == nil || version.Schema.OpenAPIV3Schema == nil {
 		return false
 	}
 	fields := version.Schema.OpenAPIV3Schema.Properties["spec"].Properties
-	if xrd.GetScope() != v1.ScopeLegacyCluster {
+	if k.IsClaim {
+		return fields["compositionRef"].Type == typeObject && fields["resourceRef"].Type == typeObject
+	}
+	if k.XRD.GetScope() != v1.ScopeLegacyCluster {
 		fields = fields["crossplane"].Properties
 	}
 	return fields["compositionRef"].Type == typeObject && fields["resourceRefs"].Type == "array"

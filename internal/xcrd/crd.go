@@ -14,25 +14,31 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 )
 
-// categoryComposite is the category of every XR kind, for kubectl get composite.
-const categoryComposite = "composite"
-
 // ForComposite returns the CRD that an XRD defines, without owner references or server defaults.
 // The CRD shares no memory with the XRD. It returns an error if a schema is missing, cannot be
 // parsed, or has a root, spec or status that is not an object. Other validation is left to the API
 // server.
 func ForComposite(xrd *v1.CompositeResourceDefinition) (*extv1.CustomResourceDefinition, error) {
-	xrd = xrd.DeepCopy()
+	return renderCRD(CompositeKind(xrd.DeepCopy()))
+}
+
+// ForClaim is like ForComposite, for the CRD of the XRD's claims. The XRD must have claimNames.
+func ForClaim(xrd *v1.CompositeResourceDefinition) (*extv1.CustomResourceDefinition, error) {
+	return renderCRD(ClaimKind(xrd.DeepCopy()))
+}
+
+func renderCRD(k Kind) (*extv1.CustomResourceDefinition, error) {
+	xrd := k.XRD
 	crd := &extv1.CustomResourceDefinition{
 		TypeMeta: metav1.TypeMeta{APIVersion: extv1.SchemeGroupVersion.String(), Kind: "CustomResourceDefinition"},
 		ObjectMeta: metav1.ObjectMeta{
-			Name:   xrd.Name,
+			Name:   k.CRDName(),
 			Labels: xrd.Labels,
 		},
 		Spec: extv1.CustomResourceDefinitionSpec{
 			Group:      xrd.Spec.Group,
-			Names:      xrd.Spec.Names,
-			Scope:      renderScope(xrd.GetScope()),
+			Names:      k.Names(),
+			Scope:      k.scope(),
 			Conversion: xrd.Spec.Conversion,
 		},
 	}
@@ -40,12 +46,12 @@ func ForComposite(xrd *v1.CompositeResourceDefinition) (*extv1.CustomResourceDef
 		crd.Labels = union(crd.Labels, m.Labels)
 		crd.Annotations = m.Annotations
 	}
-	if names := &crd.Spec.Names; !slices.Contains(names.Categories, categoryComposite) {
-		names.Categories = append(names.Categories, categoryComposite)
+	if names := &crd.Spec.Names; !slices.Contains(names.Categories, k.category()) {
+		names.Categories = append(names.Categories, k.category())
 	}
 
 	for _, v := range xrd.Spec.Versions {
-		version, err := renderVersion(xrd, v)
+		version, err := renderVersion(k, v)
 		if err != nil {
 			return nil, fmt.Errorf("version %q: %w", v.Name, err)
 		}
@@ -54,15 +60,8 @@ func ForComposite(xrd *v1.CompositeResourceDefinition) (*extv1.CustomResourceDef
 	return crd, nil
 }
 
-func renderScope(scope v1.Scope) extv1.ResourceScope {
-	if scope == v1.ScopeNamespaced {
-		return extv1.NamespaceScoped
-	}
-	return extv1.ClusterScoped
-}
-
-func renderVersion(xrd *v1.CompositeResourceDefinition, v v1.CompositeResourceDefinitionVersion) (extv1.CustomResourceDefinitionVersion, error) {
-	schema, err := renderSchema(xrd, v.Schema)
+func renderVersion(k Kind, v v1.CompositeResourceDefinitionVersion) (extv1.CustomResourceDefinitionVersion, error) {
+	schema, err := renderSchema(k, v.Schema)
 	if err != nil {
 		return extv1.CustomResourceDefinitionVersion{}, err
 	}
@@ -78,22 +77,29 @@ func renderVersion(xrd *v1.CompositeResourceDefinition, v v1.CompositeResourceDe
 		DeprecationWarning:       v.DeprecationWarning,
 		Schema:                   &extv1.CustomResourceValidation{OpenAPIV3Schema: schema},
 		Subresources:             subresources,
-		AdditionalPrinterColumns: append(v.AdditionalPrinterColumns, printerColumns(xrd.GetScope())...),
+		AdditionalPrinterColumns: append(v.AdditionalPrinterColumns, printerColumns(k)...),
 	}, nil
 }
 
-// printerColumns returns the columns that every XR kind has.
-func printerColumns(scope v1.Scope) []extv1.CustomResourceColumnDefinition {
+// printerColumns returns the columns that follow those of the XRD.
+func printerColumns(k Kind) []extv1.CustomResourceColumnDefinition {
+	type column = extv1.CustomResourceColumnDefinition
+	synced := column{Name: "SYNCED", Type: "string", JSONPath: ".status.conditions[?(@.type=='Synced')].status"}
+	ready := column{Name: "READY", Type: "string", JSONPath: ".status.conditions[?(@.type=='Ready')].status"}
+	age := column{Name: "AGE", Type: "date", JSONPath: ".metadata.creationTimestamp"}
+	if k.IsClaim {
+		return []column{synced, ready, {Name: "CONNECTION-SECRET", Type: "string", JSONPath: ".spec.writeConnectionSecretToRef.name"}, age}
+	}
 	reserved := ".spec.crossplane"
-	if scope == v1.ScopeLegacyCluster {
+	if k.XRD.GetScope() == v1.ScopeLegacyCluster {
 		reserved = ".spec"
 	}
-	return []extv1.CustomResourceColumnDefinition{
-		{Name: "SYNCED", Type: "string", JSONPath: ".status.conditions[?(@.type=='Synced')].status"},
-		{Name: "READY", Type: "string", JSONPath: ".status.conditions[?(@.type=='Ready')].status"},
+	return []column{
+		synced,
+		ready,
 		{Name: "COMPOSITION", Type: "string", JSONPath: reserved + ".compositionRef.name"},
 		{Name: "COMPOSITIONREVISION", Type: "string", JSONPath: reserved + ".compositionRevisionRef.name", Priority: 1},
-		{Name: "AGE", Type: "date", JSONPath: ".metadata.creationTimestamp"},
+		age,
 	}
 }
 

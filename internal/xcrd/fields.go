@@ -27,10 +27,33 @@ func specFields(scope v1.Scope, policy *v1.UpdatePolicy) map[string]extv1.JSONSc
 		reserved := object("Configures how the XR is composed.", nil, fields)
 		return map[string]extv1.JSONSchemaProps{"crossplane": reserved}
 	}
-	fields["claimRef"] = object("The claim bound to this XR. Crosswatch does not support claims.",
+	fields["claimRef"] = object("The claim bound to this XR.",
 		required("apiVersion", "kind", "namespace", "name"), stringFields("apiVersion", "kind", "namespace", "name"))
 	fields["writeConnectionSecretToRef"] = object("The Secret that connection details are written to.",
 		required("name", "namespace"), stringFields("name", "namespace"))
+	return fields
+}
+
+// claimSpecFields returns the reserved fields of a claim's spec.
+func claimSpecFields(deletePolicy *v1.CompositeDeletePolicy) map[string]extv1.JSONSchemaProps {
+	fields := specFields(v1.ScopeLegacyCluster, nil)
+	delete(fields, "claimRef")
+	delete(fields, "resourceRefs")
+
+	// A default would override a policy that is set on the XR.
+	policy := updatePolicy(nil)
+	policy.Default = nil
+	fields["compositionUpdatePolicy"] = policy
+
+	fields["compositeDeletePolicy"] = extv1.JSONSchemaProps{
+		Type:        "string",
+		Description: "The propagation policy with which the XR is deleted when the claim is deleted.",
+		Enum:        []extv1.JSON{quoted(string(v1.CompositeDeleteBackground)), quoted(string(v1.CompositeDeleteForeground))},
+		Default:     ptr.To(quoted(string(ptr.Deref(deletePolicy, v1.CompositeDeleteBackground)))),
+	}
+	fields["resourceRef"] = object("The XR bound to this claim.", required("apiVersion", "kind", "name"), stringFields("apiVersion", "kind", "name"))
+	fields["writeConnectionSecretToRef"] = object("The Secret in the claim's namespace that connection details are copied to.",
+		required("name"), stringFields("name"))
 	return fields
 }
 

@@ -4,10 +4,12 @@
 package xcrd
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
 
+	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	"k8s.io/apimachinery/pkg/util/validation"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
@@ -44,4 +46,21 @@ func isReserved(group string) bool {
 	return slices.Contains(reservedGroups, group) || slices.ContainsFunc(reservedDomains, func(domain string) bool {
 		return group == domain || strings.HasSuffix(group, "."+domain)
 	})
+}
+
+func validateClaimNames(claim, composite extv1.CustomResourceDefinitionNames) error {
+	if len(validation.IsDNS1035Label(claim.Plural)) > 0 {
+		return fmt.Errorf("spec.claimNames.plural %q must be a DNS label", claim.Plural)
+	}
+	for _, name := range []struct{ field, claim, composite string }{
+		{"kind", claim.Kind, composite.Kind},
+		{"plural", claim.Plural, composite.Plural},
+		{"singular", cmp.Or(claim.Singular, strings.ToLower(claim.Kind)), cmp.Or(composite.Singular, strings.ToLower(composite.Kind))},
+		{"listKind", cmp.Or(claim.ListKind, claim.Kind+"List"), cmp.Or(composite.ListKind, composite.Kind+"List")},
+	} {
+		if name.claim == name.composite {
+			return fmt.Errorf("spec.claimNames.%s %q must differ from spec.names.%s", name.field, name.claim, name.field)
+		}
+	}
+	return nil
 }

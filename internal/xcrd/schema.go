@@ -24,12 +24,11 @@ var errNoSchema = errors.New("no schema.openAPIV3Schema is specified")
 
 // renderSchema merges the spec and status of the XRD's schema with the reserved fields. Reserved
 // fields take precedence.
-func renderSchema(xrd *v1.CompositeResourceDefinition, validation *v1.CompositeResourceValidation) (*extv1.JSONSchemaProps, error) {
+func renderSchema(k Kind, validation *v1.CompositeResourceValidation) (*extv1.JSONSchemaProps, error) {
 	author, err := parseSchema(validation)
 	if err != nil {
 		return nil, err
 	}
-	scope := xrd.GetScope()
 	spec, status := author.Properties["spec"], author.Properties["status"]
 	return &extv1.JSONSchemaProps{
 		Type:         typeObject,
@@ -47,7 +46,7 @@ func renderSchema(xrd *v1.CompositeResourceDefinition, validation *v1.CompositeR
 				OneOf:                  spec.OneOf,
 				XValidations:           spec.XValidations,
 				XPreserveUnknownFields: spec.XPreserveUnknownFields,
-				Properties:             withProperties(spec.Properties, specFields(scope, xrd.Spec.DefaultCompositionUpdatePolicy)),
+				Properties:             withProperties(spec.Properties, k.specFields()),
 			},
 			"status": {
 				Type:         typeObject,
@@ -55,7 +54,7 @@ func renderSchema(xrd *v1.CompositeResourceDefinition, validation *v1.CompositeR
 				Required:     status.Required,
 				OneOf:        status.OneOf,
 				XValidations: status.XValidations,
-				Properties:   withProperties(status.Properties, statusFields(scope)),
+				Properties:   withProperties(status.Properties, statusFields(k.XRD.GetScope())),
 			},
 		},
 	}, nil
