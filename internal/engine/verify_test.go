@@ -105,7 +105,7 @@ func TestVerifierIgnoresStaleCache(t *testing.T) {
 
 	wrote := obj.DeepCopy()
 	wrote.SetResourceVersion("999999999999")
-	c.For(types.NamespacedName{Namespace: wrote.GetNamespace(), Name: wrote.GetName()}).Wrote(wrote)
+	c.For(behind).Wrote(wrote)
 	obj.SetAnnotations(map[string]string{"note": "new"})
 	must(t, fx.client.Update(t.Context(), obj))
 	fx.expect(behind)
