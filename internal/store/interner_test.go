@@ -108,7 +108,7 @@ func BenchmarkStoredObjectSize(b *testing.B) {
 				}
 				all = append(all, keep(obj))
 			}
-			fmt.Printf("figure kept_%s=%d bytes/object\n", name, (heap()-before)/uint64(len(all)))
+			fmt.Printf("figure cached_%s=%d bytes/object\n", name, (heap()-before)/uint64(len(all)))
 			runtime.KeepAlive(all)
 		})
 	}

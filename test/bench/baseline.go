@@ -38,7 +38,7 @@ import (
 
 // baselineCommand is the subcommand that runs the baseline controller. Its arguments are a
 // kubeconfig path and the function's address.
-const baselineCommand = "floor"
+const baselineCommand = "baseline"
 
 const (
 	// workers matches the operator's concurrency per XR kind.
@@ -48,7 +48,7 @@ const (
 )
 
 var (
-	baselineGVR = schema.GroupVersionResource{Group: group, Version: "v1", Resource: "flooreds"}
+	baselineGVR = schema.GroupVersionResource{Group: group, Version: "v1", Resource: "baselines"}
 	configMaps  = corev1.SchemeGroupVersion.WithResource("configmaps")
 )
 

@@ -5,7 +5,7 @@
 //
 // Each result is compared with a baseline: a minimal controller with two informers that calls the
 // same function once and applies the status. The operator and the baseline are measured alternately
-// in one run. Result keys refer to the baseline as "floor".
+// in one run.
 //
 // By default, each subject reconciles 1,000 objects that require ConfigMaps by name and by label.
 // The baseline's objects have the same references and conditions as XRs, because the cost of a

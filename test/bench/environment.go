@@ -133,7 +133,7 @@ func (env *environment) operator(binary string) *subject {
 
 func (env *environment) baseline() *subject {
 	return &subject{
-		name: "floor", kind: "Floored", agent: baselineCommand, resource: baselineGVR, crossplaneFields: crossplaneFields,
+		name: "baseline", kind: "Baseline", agent: baselineCommand, resource: baselineGVR, crossplaneFields: crossplaneFields,
 		start: func(context.Context) (*process, error) {
 			self, err := os.Executable()
 			if err != nil {
@@ -144,7 +144,7 @@ func (env *environment) baseline() *subject {
 				return nil, err
 			}
 			target := net.JoinHostPort(installation.FunctionHost, port)
-			return startProcess(filepath.Join(env.dir, "floor.log"), self, baselineCommand, env.Plane.Kubeconfig(), target)
+			return startProcess(filepath.Join(env.dir, "baseline.log"), self, baselineCommand, env.Plane.Kubeconfig(), target)
 		},
 	}
 }

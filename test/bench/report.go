@@ -33,7 +33,7 @@ func report(out io.Writer, operator, baseline results) {
 	for i, f := range operator {
 		_, _ = fmt.Fprintf(out, "figure %s=%.4g %s\n", f.name, f.value, f.unit)
 		if r := ratio(f, baseline[i]); r != "" {
-			_, _ = fmt.Fprintf(out, "figure %s_ratio_to_floor=%s ratio\n", f.name, r)
+			_, _ = fmt.Fprintf(out, "figure %s_ratio_to_baseline=%s ratio\n", f.name, r)
 		}
 	}
 }

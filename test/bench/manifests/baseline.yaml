@@ -1,11 +1,11 @@
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
-  name: flooreds.bench.crosswatch.io
+  name: baselines.bench.crosswatch.io
 spec:
   group: bench.crosswatch.io
   scope: Namespaced
-  names: {kind: Floored, plural: flooreds, singular: floored, listKind: FlooredList}
+  names: {kind: Baseline, plural: baselines, singular: baseline, listKind: BaselineList}
   versions:
   - name: v1
     served: true
