@@ -129,7 +129,7 @@ func (r *reconciler) compileAll(all []v1alpha1.WatchPolicy) map[types.UID]policy
 
 // updateStatus patches the status if it changed.
 func (r *reconciler) updateStatus(ctx context.Context, p *v1alpha1.WatchPolicy, compileErr error) error {
-	condition := commonv1.True(commonv1.TypeAccepted, commonv1.ReasonPolicyInForce)
+	condition := commonv1.True(commonv1.TypeAccepted, commonv1.ReasonPolicyActive)
 	if compileErr != nil {
 		condition = commonv1.False(commonv1.TypeAccepted, commonv1.ReasonInvalidPolicy, compileErr.Error())
 	}

@@ -67,11 +67,11 @@ func TestNormalUseIsNotThrottled(t *testing.T) {
 		reconciles   int
 		every        time.Duration
 	}{
-		"an XR is composed and each of its 100 objects gets ready at once":     {dependencies: 100, reconciles: 101},
-		"100 objects report 10 steps of progress each, all at once":            {dependencies: 100, reconciles: 1000},
-		"a rollout of 80 pods is shown in the status as quickly as it happens": {dependencies: 1, reconciles: 80},
-		"a scheduler writes every second for three hours":                      {dependencies: 1, reconciles: 3 * 3600, every: time.Second},
-		"a scheduler decides twice a second for a minute and a half":           {dependencies: 1, reconciles: 180, every: time.Second / 2},
+		"an XR is composed and each of its 100 objects gets ready at once": {dependencies: 100, reconciles: 101},
+		"100 objects report 10 steps of progress each, all at once":        {dependencies: 100, reconciles: 1000},
+		"status updates during a rollout of 80 pods are not throttled":     {dependencies: 1, reconciles: 80},
+		"a scheduler writes every second for three hours":                  {dependencies: 1, reconciles: 3 * 3600, every: time.Second},
+		"a scheduler decides twice a second for a minute and a half":       {dependencies: 1, reconciles: 180, every: time.Second / 2},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

@@ -133,7 +133,7 @@ func (c *connection) call(ctx context.Context, req *pipeline.Request, probe bool
 
 // unknownMethod matches the unknown-method errors of gRPC servers in various languages. The code
 // alone is ambiguous, because a function can also return Unimplemented.
-var unknownMethod = regexp.MustCompile(`(?i)unknown (service|method)|method not found|not implement the method|(service|method) is unimplemented|not know the method|^` + noReason + `$`)
+var unknownMethod = regexp.MustCompile(`(?i)unknown (service|method)|method not found|not implement the method|(service|method) is unimplemented|^` + noReason + `$`)
 
 // callWithFallback uses the protocol version that last worked, and falls back to the other one.
 func (c *connection) callWithFallback(ctx context.Context, req *pipeline.Request) (*pipeline.Response, *callError) {

@@ -62,7 +62,7 @@ func (c *connection) clientError(code codes.Code) *callError {
 	case codes.ResourceExhausted:
 		callErr.cause = "the response is larger than the limit of " + formatSize(c.messageLimit)
 	case codes.Unimplemented:
-		callErr.cause = "it does not know the method"
+		callErr.cause = "the server does not implement the method"
 	case codes.Canceled:
 		callErr.cause = "the connection was closed"
 	default:

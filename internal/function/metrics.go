@@ -41,7 +41,7 @@ var (
 		Help: "Total number of response cache lookups, by response source: cache (hit) or call (miss).",
 	}, []string{labelFunction, labelFrom})
 	iterations = prometheus.NewHistogramVec(prometheus.HistogramOpts{
-		Name:    "crosswatch_function_rounds",
+		Name:    "crosswatch_function_iterations",
 		Help:    "Number of iterations per pipeline step, including cache hits.",
 		Buckets: prometheus.LinearBuckets(1, 1, pipeline.MaxCalls),
 	}, []string{labelFunction})

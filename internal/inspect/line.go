@@ -17,9 +17,9 @@ type line struct {
 	XR              xr      `json:"xr"`
 	Step            string  `json:"step"`
 	Function        string  `json:"function"`
-	Round           int     `json:"round"`
+	Iteration       int     `json:"iteration"`
 	Tag             string  `json:"tag"`
-	Cached          bool    `json:"kept"`
+	Cached          bool    `json:"cached"`
 	DurationSeconds float64 `json:"durationSeconds"`
 	TooLarge        bool    `json:"tooLarge,omitempty"`
 	Request         any     `json:"request,omitempty"`
@@ -65,7 +65,7 @@ func lineOf(r *call) (line, error) {
 		XR:              xr{APIVersion: apiVersion, Kind: kind, Namespace: r.XR.Namespace, Name: r.XR.Name},
 		Step:            r.Step,
 		Function:        r.Function,
-		Round:           r.Iteration,
+		Iteration:       r.Iteration,
 		Cached:          r.Cached,
 		DurationSeconds: r.Duration.Seconds(),
 		TooLarge:        r.tooLarge,

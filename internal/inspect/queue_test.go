@@ -21,7 +21,7 @@ func takeAll(q *queue) []parsedLine {
 			all = append(all, parsedLine{Dropped: int(t.dropped)})
 		}
 		if t.call != nil {
-			all = append(all, parsedLine{Round: t.call.Iteration, TooLarge: t.call.tooLarge})
+			all = append(all, parsedLine{Iteration: t.call.Iteration, TooLarge: t.call.tooLarge})
 		}
 	}
 }
@@ -32,9 +32,9 @@ func TestFullQueueDropsOldest(t *testing.T) {
 		sizes []int // request sizes; calls are numbered from zero
 		want  []parsedLine
 	}{
-		"NotFull":  {sizes: []int{1, 1}, want: []parsedLine{{Round: 0}, {Round: 1}}},
-		"Bytes":    {sizes: []int{1, quarter, quarter, quarter, quarter, 2000}, want: []parsedLine{{Dropped: 2}, {Round: 2}, {Round: 3}, {Round: 4}, {Round: 5}}},
-		"TooLarge": {sizes: []int{1, maxBytes, 1}, want: []parsedLine{{Round: 0}, {Round: 1, TooLarge: true}, {Round: 2}}},
+		"NotFull":  {sizes: []int{1, 1}, want: []parsedLine{{Iteration: 0}, {Iteration: 1}}},
+		"Bytes":    {sizes: []int{1, quarter, quarter, quarter, quarter, 2000}, want: []parsedLine{{Dropped: 2}, {Iteration: 2}, {Iteration: 3}, {Iteration: 4}, {Iteration: 5}}},
+		"TooLarge": {sizes: []int{1, maxBytes, 1}, want: []parsedLine{{Iteration: 0}, {Iteration: 1, TooLarge: true}, {Iteration: 2}}},
 		"Empty":    {},
 	}
 	for name, tc := range cases {
@@ -57,7 +57,7 @@ func TestFullQueueDropsOldest(t *testing.T) {
 			q.put(newInspection(t, n, 1))
 		}
 		got := takeAll(q)
-		if diff := cmp.Diff([]parsedLine{{Dropped: 7}, {Round: 7}}, got[:2]); diff != "" || len(got) != 1+maxCalls {
+		if diff := cmp.Diff([]parsedLine{{Dropped: 7}, {Iteration: 7}}, got[:2]); diff != "" || len(got) != 1+maxCalls {
 			t.Errorf("%d are taken, first (-want +got):\n%s", len(got), diff)
 		}
 	})

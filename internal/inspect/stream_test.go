@@ -97,9 +97,9 @@ func encodeResponse(t testing.TB, message *fnv1.RunFunctionResponse) []byte {
 
 // parsedLine holds the fields of a line that tests check.
 type parsedLine struct {
-	Round    int
-	TooLarge bool
-	Dropped  int
+	Iteration int
+	TooLarge  bool
+	Dropped   int
 }
 
 func readLine(t *testing.T, text string) parsedLine {
@@ -168,7 +168,7 @@ func (v *viewer) lines(from *bufio.Reader, n int) []parsedLine {
 }
 
 func TestStreamWritesOneLinePerCall(t *testing.T) {
-	path := filepath.Join(t.TempDir(), "rounds.jsonl")
+	path := filepath.Join(t.TempDir(), "iterations.jsonl")
 	s := NewStream(parse(t, "file:"+path), logr.Discard())
 	stop := start(t, s)
 	i := newInspection(t, 2, 1)
@@ -184,8 +184,8 @@ func TestStreamWritesOneLinePerCall(t *testing.T) {
 		`"step":"greet","function":"greeter",`
 	const request = `"request":{"observed":{"composite":{"resource":{"apiVersion":"example.org/v1","kind":"Greeting","spec":"x"}}}},`
 	want := []string{
-		head + `"round":2,"tag":"` + i.Request.Tag() + `","kept":true,"durationSeconds":0.0015,` + request + `"error":"it <failed>"}`,
-		head + `"round":3,"tag":"` + i.Request.Tag() + `","kept":false,"durationSeconds":0.0015,` + request +
+		head + `"iteration":2,"tag":"` + i.Request.Tag() + `","cached":true,"durationSeconds":0.0015,` + request + `"error":"it <failed>"}`,
+		head + `"iteration":3,"tag":"` + i.Request.Tag() + `","cached":false,"durationSeconds":0.0015,` + request +
 			`"response":{"results":[{"message":"done","severity":"SEVERITY_NORMAL"}]}}`,
 	}
 	if diff := cmp.Diff(want, readFile(t, path)); diff != "" {
@@ -201,7 +201,7 @@ func TestStreamWritesOneLinePerCall(t *testing.T) {
 }
 
 func TestStreamTerminatesPartialLine(t *testing.T) {
-	path := filepath.Join(t.TempDir(), "rounds.jsonl")
+	path := filepath.Join(t.TempDir(), "iterations.jsonl")
 	for content, want := range map[string]int{"": 1, "{}\n": 2, "{}\n{\"half": 3} {
 		if err := os.WriteFile(path, []byte(content), 0o600); err != nil {
 			t.Fatal(err)
@@ -210,14 +210,14 @@ func TestStreamTerminatesPartialLine(t *testing.T) {
 		s.Inspect(newInspection(t, 1, 1))
 		start(t, s)()
 		lines := readFile(t, path)
-		if len(lines) != want || readLine(t, lines[len(lines)-1]).Round != 1 {
-			t.Errorf("after %q want %d lines, the last of which is round 1, got %q", content, want, lines)
+		if len(lines) != want || readLine(t, lines[len(lines)-1]).Iteration != 1 {
+			t.Errorf("after %q want %d lines, the last of which is iteration 1, got %q", content, want, lines)
 		}
 	}
 }
 
 func TestStreamFlushesOnShutdown(t *testing.T) {
-	path := filepath.Join(t.TempDir(), "rounds.jsonl")
+	path := filepath.Join(t.TempDir(), "iterations.jsonl")
 	s := NewStream(parse(t, "file:"+path), logr.Discard())
 	for n := range 100 {
 		s.Inspect(newInspection(t, n, 1))
@@ -235,7 +235,7 @@ func TestStreamFlushesOnShutdown(t *testing.T) {
 
 func TestStreamRetriesAndLogsOnce(t *testing.T) {
 	folder := filepath.Join(t.TempDir(), "later")
-	path := filepath.Join(folder, "rounds.jsonl")
+	path := filepath.Join(folder, "iterations.jsonl")
 	var mu sync.Mutex
 	var logged []string
 	log := funcr.New(func(_, args string) {
@@ -318,8 +318,8 @@ func TestStreamReportsDroppedCalls(t *testing.T) {
 			missed += l.Dropped
 			continue
 		}
-		if l.Round != seen+missed {
-			t.Fatalf("want call %d, after %d that were seen and %d that were missed, got %d", seen+missed, seen, missed, l.Round)
+		if l.Iteration != seen+missed {
+			t.Fatalf("want call %d, after %d that were seen and %d that were missed, got %d", seen+missed, seen, missed, l.Iteration)
 		}
 		seen++
 	}
@@ -337,7 +337,7 @@ func TestStreamReconnects(t *testing.T) {
 
 	late := listen(t, path)
 	conn := late.accept()
-	if got := late.lines(bufio.NewReader(conn), 1); got[0].Round != 1 {
+	if got := late.lines(bufio.NewReader(conn), 1); got[0].Iteration != 1 {
 		t.Errorf("want the call queued before the viewer started, got %v", got)
 	}
 	if err := errors.Join(conn.Close(), late.listener.Close()); err != nil {
@@ -349,7 +349,7 @@ func TestStreamReconnects(t *testing.T) {
 	conn = back.accept()
 	s.Inspect(newInspection(t, 3, 1))
 	got := back.lines(bufio.NewReader(conn), 2)
-	if diff := cmp.Diff([]parsedLine{{Round: 2}, {Round: 3}}, got); diff != "" {
+	if diff := cmp.Diff([]parsedLine{{Iteration: 2}, {Iteration: 3}}, got); diff != "" {
 		t.Errorf("after the viewer is back (-want +got):\n%s", diff)
 	}
 	stop()

@@ -47,7 +47,7 @@ func main() {
 	flags.StringVar(&o.operator, "operator", "bin/crosswatch", "Path to the operator binary. Ignored with --kubeconfig.")
 	flags.StringVar(&o.run, "run", "", "Run only cases whose name matches this regular expression.")
 	flags.BoolVar(&o.ours, "ours", false, "Also run cases in which Crosswatch intentionally differs from Crossplane. Implied without --kubeconfig.")
-	flags.DurationVar(&o.timeout, "patience", 2*time.Minute, "Timeout for each assertion. The garbage collector needs up to 30s to discover a new kind.")
+	flags.DurationVar(&o.timeout, "assertion-timeout", 2*time.Minute, "Timeout for each assertion. The garbage collector needs up to 30s to discover a new kind.")
 	flags.IntVar(&o.parallel, "parallel", 8, "Number of cases to run concurrently.")
 	_ = flags.Parse(os.Args[1:]) // exits on error
 	ctrl.SetLogger(logr.Discard())

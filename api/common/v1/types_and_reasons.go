@@ -124,7 +124,7 @@ const (
 
 // Reasons for Accepted.
 const (
-	ReasonPolicyInForce = "PolicyInForce"
+	ReasonPolicyActive = "PolicyActive"
 	// ReasonInvalidPolicy means that the WatchPolicy failed validation and is not in effect.
 	ReasonInvalidPolicy = "InvalidPolicy"
 )

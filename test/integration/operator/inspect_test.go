@@ -34,7 +34,7 @@ func secretReader(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, erro
 }
 
 func TestInspectRecordsCallsAndRedactsSecrets(t *testing.T) {
-	path := filepath.Join(t.TempDir(), "rounds.jsonl")
+	path := filepath.Join(t.TempDir(), "iterations.jsonl")
 	env := newEnv(t)
 	env.GrantSecretRead()
 	env.StartOperator(func(o *app.Options, _ *rest.Config) { o.Inspect = "file:" + path })
@@ -63,24 +63,24 @@ func TestInspectRecordsCallsAndRedactsSecrets(t *testing.T) {
 		}
 	}
 	lines := strings.Split(strings.TrimSpace(string(content)), "\n")
-	var rounds []int
+	var iterations []int
 	for _, text := range lines {
 		var line struct {
 			XR struct {
 				Kind, Namespace, Name string
 			}
-			Step  string
-			Round int
-			Tag   string
+			Step      string
+			Iteration int
+			Tag       string
 		}
 		env.Must(json.Unmarshal([]byte(text), &line))
 		if line.XR.Kind != kind.Kind || line.XR.Namespace != env.Namespace || line.XR.Name != "hello" || line.Step != "greeter" || line.Tag == "" {
 			t.Errorf("want a call of step greeter for the XR, got %s", text)
 		}
-		rounds = append(rounds, line.Round)
+		iterations = append(iterations, line.Iteration)
 	}
-	if len(rounds) < 2 || rounds[0] != 1 || rounds[1] != 2 {
-		t.Errorf("got iterations %v, want 1 and 2 first", rounds)
+	if len(iterations) < 2 || iterations[0] != 1 || iterations[1] != 2 {
+		t.Errorf("got iterations %v, want 1 and 2 first", iterations)
 	}
 	if !strings.Contains(lines[1], `"password":"[redacted]"`) {
 		t.Errorf("want the keys of secrets, got %s", lines[1])

@@ -47,7 +47,7 @@ func TestWatchPolicyControlsCachingAndTriggers(t *testing.T) {
 		},
 	}
 	env.Create(policy)
-	env.WaitCondition(policy, "Accepted", "True", "PolicyInForce")
+	env.WaitCondition(policy, "Accepted", "True", "PolicyActive")
 	env.Eventually("the Projected store mode", env.HasStoreMode(dws, "ConfigMap", watchv1alpha1.StoreProjected))
 	env.Eventually("the policy's status", func() (bool, string) {
 		s := env.Get(policy).Object["status"].(map[string]any)
