@@ -18,3 +18,6 @@ resources:
   - bases/pkg.crossplane.io_locks.yaml
   - bases/pkg.crossplane.io_providerrevisions.yaml
   - bases/pkg.crossplane.io_providers.yaml
+  - bases/apiextensions.crossplane.io_usages.yaml
+  - bases/protection.crossplane.io_clusterusages.yaml
+  - bases/protection.crossplane.io_usages.yaml

@@ -18,6 +18,7 @@ func AddToScheme(s *runtime.Scheme) error {
 		&ManagedResourceDefinition{}, &ManagedResourceDefinitionList{},
 		&ManagedResourceActivationPolicy{}, &ManagedResourceActivationPolicyList{},
 	)
+	s.AddKnownTypes(GroupVersion, &Usage{}, &UsageList{})
 	metav1.AddToGroupVersion(s, GroupVersion)
 	return nil
 }

@@ -9,12 +9,12 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 )
 
-// GroupVersion of the kind in this package.
+// GroupVersion of the kinds in this package.
 var GroupVersion = schema.GroupVersion{Group: "apiextensions.crossplane.io", Version: "v1beta1"}
 
-// AddToScheme registers the kind of this package.
+// AddToScheme registers the kinds of this package.
 func AddToScheme(s *runtime.Scheme) error {
-	s.AddKnownTypes(GroupVersion, &EnvironmentConfig{}, &EnvironmentConfigList{})
+	s.AddKnownTypes(GroupVersion, &EnvironmentConfig{}, &EnvironmentConfigList{}, &Usage{}, &UsageList{})
 	metav1.AddToGroupVersion(s, GroupVersion)
 	return nil
 }

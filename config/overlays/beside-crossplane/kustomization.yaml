@@ -71,6 +71,15 @@ patches:
 # Crossplane already installs these CRDs.
 - target:
     kind: CustomResourceDefinition
+    name: (cluster)?usages\..*
+  patch: |-
+    apiVersion: apiextensions.k8s.io/v1
+    kind: CustomResourceDefinition
+    metadata:
+      name: any
+    $patch: delete
+- target:
+    kind: CustomResourceDefinition
     name: managedresource.*
   patch: |-
     apiVersion: apiextensions.k8s.io/v1
