@@ -44,7 +44,7 @@ type sink interface {
 func ParseDestination(text string) (Destination, error) {
 	scheme, path, _ := strings.Cut(text, ":")
 	if scheme != schemeFile && scheme != schemeUnix || !filepath.IsAbs(path) {
-		return Destination{}, fmt.Errorf("%q is neither file: nor unix: with an absolute path, such as file:/tmp/rounds.jsonl", text)
+		return Destination{}, fmt.Errorf("%q is neither file: nor unix: with an absolute path, such as file:/tmp/iterations.jsonl", text)
 	}
 	if scheme == schemeUnix && len(path) > maxSocketPath {
 		return Destination{}, fmt.Errorf("%q has %d bytes in its path, and a unix socket can have no more than %d: choose a shorter one",

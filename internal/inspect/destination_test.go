@@ -13,13 +13,13 @@ func TestParseDestination(t *testing.T) {
 		text    string
 		wantErr string // substring of the error; empty for success
 	}{
-		"File":          {text: "file:/var/tmp/rounds.jsonl"},
+		"File":          {text: "file:/var/tmp/iterations.jsonl"},
 		"Socket":        {text: "unix:/run/rounds.sock"},
 		"LongestSocket": {text: "unix:/" + strings.Repeat("x", 106)},
 		"LongSocket":    {text: "unix:/" + strings.Repeat("x", 107), wantErr: "choose a shorter one"},
 		"LongFile":      {text: "file:/" + strings.Repeat("x", 107)},
-		"PathAlone":     {text: "/tmp/rounds.jsonl", wantErr: "neither file: nor unix:"},
-		"RelativePath":  {text: "file:rounds.jsonl", wantErr: "an absolute path"},
+		"PathAlone":     {text: "/tmp/iterations.jsonl", wantErr: "neither file: nor unix:"},
+		"RelativePath":  {text: "file:iterations.jsonl", wantErr: "an absolute path"},
 		"NoPath":        {text: "unix:", wantErr: "an absolute path"},
 		"OtherScheme":   {text: "tcp:/localhost", wantErr: "neither file: nor unix:"},
 		"Nothing":       {text: "", wantErr: "neither file: nor unix:"},

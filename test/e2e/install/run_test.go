@@ -71,7 +71,7 @@ func TestRun(t *testing.T) {
 	options := framework.OperatorOptions()
 	options.LeaderElect = true
 	options.StatusInterval = 200 * time.Millisecond
-	inspectFile := filepath.Join(t.TempDir(), "rounds.jsonl")
+	inspectFile := filepath.Join(t.TempDir(), "iterations.jsonl")
 	options.Inspect = "file:" + inspectFile
 
 	leaks := []goleak.Option{
