@@ -137,7 +137,7 @@ func kindStatus(k dependency.KindStats, w *watch.Info) v1alpha1.KindStatus {
 		Dependants: int64(k.Dependants),
 	}
 	if w != nil {
-		status.Watch = v1alpha1.WatchState(w.State)
+		status.Watch = w.State
 		status.Store = string(w.Store)
 		status.Objects = int64(w.Objects)
 		status.Message = truncate(w.Message, maxMessage)
@@ -157,7 +157,7 @@ func sharedWatches(watches []watch.Info) []v1alpha1.SharedWatch {
 		shared = append(shared, v1alpha1.SharedWatch{
 			APIVersion:  truncate(apiVersion, maxAPIVersion),
 			Kind:        truncate(kind, maxKind),
-			State:       v1alpha1.WatchState(w.State),
+			State:       w.State,
 			Objects:     int64(w.Objects),
 			Controllers: int64(w.Controllers),
 			Message:     truncate(w.Message, maxMessage),

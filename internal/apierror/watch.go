@@ -8,20 +8,8 @@ import (
 	"fmt"
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
-)
 
-// WatchState is the state of the shared watch of one kind.
-type WatchState string
-
-// The states of a watch.
-const (
-	WatchStarting    WatchState = "Starting"
-	WatchActive      WatchState = "Active"
-	WatchForbidden   WatchState = "Forbidden"
-	WatchNotFound    WatchState = "NotFound"
-	WatchUnwatchable WatchState = "Unwatchable"
-	WatchFailed      WatchState = "Failed"
-	WatchStopping    WatchState = "Stopping"
+	watchv1alpha1 "github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 )
 
 // WatchError reports that a kind cannot be read from its watch. Its text does not change while the
@@ -29,7 +17,7 @@ const (
 // that references the kind.
 type WatchError struct {
 	GVK     schema.GroupVersionKind
-	State   WatchState
+	State   watchv1alpha1.WatchState
 	Message string
 	// Served is another version in which the API server serves the kind, or empty.
 	Served string
@@ -40,7 +28,7 @@ func (e *WatchError) Error() string {
 }
 
 // Waiting reports whether the watch is still performing its initial sync.
-func (e *WatchError) Waiting() bool { return e.State == WatchStarting }
+func (e *WatchError) Waiting() bool { return e.State == watchv1alpha1.WatchStarting }
 
 // IsWatchStarting reports whether err wraps a WatchError for a watch that has not synced yet.
 func IsWatchStarting(err error) bool {

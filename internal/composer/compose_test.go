@@ -27,6 +27,7 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
+	watchv1alpha1 "github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/apply"
 	"github.com/crosswatch-io/crosswatch/internal/pipeline"
@@ -283,7 +284,7 @@ func TestComposePreservesNamesOfUnservedKinds(t *testing.T) {
 	f.desires("make", map[string]object{"a": thing("", object{"size": "large"})})
 	f.writes()
 
-	f.watches["Thing"] = apierror.WatchNotFound
+	f.watches["Thing"] = watchv1alpha1.WatchNotFound
 	for range 2 {
 		if _, err := f.compose(t); err == nil {
 			t.Error("want an error for an unserved kind")
@@ -809,12 +810,12 @@ func TestComposeCredentials(t *testing.T) {
 func TestComposeWithoutAWatch(t *testing.T) {
 	cases := map[string]struct {
 		reason  string
-		state   apierror.WatchState
+		state   watchv1alpha1.WatchState
 		attempt bool
 	}{
-		"Starting":  {reason: "The watch enqueues the XR once it has synced.", state: apierror.WatchStarting},
-		"Forbidden": {reason: "Only resources of the forbidden kind fail.", state: apierror.WatchForbidden, attempt: true},
-		"NotFound":  {reason: "Another desired resource may install the kind.", state: apierror.WatchNotFound, attempt: true},
+		"Starting":  {reason: "The watch enqueues the XR once it has synced.", state: watchv1alpha1.WatchStarting},
+		"Forbidden": {reason: "Only resources of the forbidden kind fail.", state: watchv1alpha1.WatchForbidden, attempt: true},
+		"NotFound":  {reason: "Another desired resource may install the kind.", state: watchv1alpha1.WatchNotFound, attempt: true},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

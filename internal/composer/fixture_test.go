@@ -18,6 +18,7 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
+	watchv1alpha1 "github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/apply"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
@@ -51,7 +52,7 @@ type fixture struct {
 
 	respond map[string]func(*fnv1.RunFunctionRequest) *fnv1.RunFunctionResponse
 	// watches are the kinds that can't be watched.
-	watches map[string]apierror.WatchState
+	watches map[string]watchv1alpha1.WatchState
 	// unserved is a version that is no longer served; all kinds are served in v1.
 	unserved schema.GroupVersion
 	// cached overrides the informers' objects, by name. A nil entry is not cached yet.
@@ -65,7 +66,7 @@ func newFixture(scope v1.Scope, steps ...string) *fixture {
 		Server:  fakeapi.New(),
 		scope:   scope,
 		respond: map[string]func(*fnv1.RunFunctionRequest) *fnv1.RunFunctionResponse{},
-		watches: map[string]apierror.WatchState{},
+		watches: map[string]watchv1alpha1.WatchState{},
 	}
 	for _, step := range steps {
 		f.pipeline = append(f.pipeline, v1.PipelineStep{Step: step, FunctionRef: v1.FunctionReference{Name: "fn-" + step}})
@@ -186,7 +187,7 @@ func (f *fixture) Depend(_ context.Context, _ types.NamespacedName, ref dependen
 func (f *fixture) watch(gvk schema.GroupVersionKind) (*fakeInformer, error) {
 	state, ok := f.watches[gvk.Kind]
 	if gvk.GroupVersion() == f.unserved {
-		return nil, &apierror.WatchError{GVK: gvk, State: apierror.WatchNotFound, Served: "v1"}
+		return nil, &apierror.WatchError{GVK: gvk, State: watchv1alpha1.WatchNotFound, Served: "v1"}
 	}
 	if ok {
 		return nil, &apierror.WatchError{GVK: gvk, State: state, Message: string(state)}

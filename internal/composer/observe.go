@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	watchv1alpha1 "github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/render"
@@ -101,7 +102,7 @@ func (s *scope) latest(ctx context.Context, objects Objects, ref dependency.Refe
 
 func isUnserved(err error) bool {
 	var watch *apierror.WatchError
-	return errors.As(err, &watch) && watch.State == apierror.WatchNotFound
+	return errors.As(err, &watch) && watch.State == watchv1alpha1.WatchNotFound
 }
 
 // servedInstead returns a served version of the kind if err reports an unserved one, or "".

@@ -11,22 +11,23 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	watchv1alpha1 "github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/store"
 )
 
 // State is the lifecycle state of a watch.
-type State = apierror.WatchState
+type State = watchv1alpha1.WatchState
 
 // The states of a watch.
 const (
-	Starting    = apierror.WatchStarting
-	Active      = apierror.WatchActive
-	Forbidden   = apierror.WatchForbidden
-	NotFound    = apierror.WatchNotFound
-	Unwatchable = apierror.WatchUnwatchable
-	Failed      = apierror.WatchFailed
-	Stopping    = apierror.WatchStopping
+	Starting    = watchv1alpha1.WatchStarting
+	Active      = watchv1alpha1.WatchActive
+	Forbidden   = watchv1alpha1.WatchForbidden
+	NotFound    = watchv1alpha1.WatchNotFound
+	Unwatchable = watchv1alpha1.WatchUnwatchable
+	Failed      = watchv1alpha1.WatchFailed
+	Stopping    = watchv1alpha1.WatchStopping
 )
 
 // Watch errors that do not come from the API server.
