@@ -193,6 +193,16 @@ linters:
             - github.com/crosswatch-io/crosswatch/internal/jsonhash$
             - github.com/crosswatch-io/crosswatch/internal/store$
             - github.com/crosswatch-io/crosswatch/internal/watch$
+        storepolicy:
+          list-mode: strict
+          files: ["**/internal/storepolicy/**", "!$test"]
+          allow:
+            - $gostd
+            - k8s.io/apimachinery/
+            - github.com/crosswatch-io/crosswatch/api/
+            - github.com/crosswatch-io/crosswatch/internal/changefilter$
+            - github.com/crosswatch-io/crosswatch/internal/store$
+            - github.com/crosswatch-io/crosswatch/internal/validation$
         validation:
           list-mode: strict
           files: ["**/internal/validation/**", "!$test"]
@@ -202,7 +212,7 @@ linters:
             - sigs.k8s.io/
             - github.com/crosswatch-io/crosswatch/api/
             - github.com/crosswatch-io/crosswatch/internal/apierror$
-            - github.com/crosswatch-io/crosswatch/internal/store$
+            - github.com/crosswatch-io/crosswatch/internal/changefilter$
             - github.com/crosswatch-io/crosswatch/internal/xcrd$
         # Layer 4: I/O.
         watch:
@@ -235,6 +245,7 @@ linters:
             - sigs.k8s.io/
             - github.com/crosswatch-io/crosswatch/api/
             - github.com/crosswatch-io/crosswatch/internal/apierror$
+            - github.com/crosswatch-io/crosswatch/internal/changefilter$
             - github.com/crosswatch-io/crosswatch/internal/jsonhash$
         function:
           list-mode: strict
@@ -305,6 +316,7 @@ linters:
             - "!**/internal/validation/**"
             - "!**/internal/watch/**"
             - "!**/internal/store/**"
+            - "!**/internal/storepolicy/**"
             - "!**/internal/function/**"
             - "!**/internal/inspect/**"
             - "!**/internal/adopt/**"
@@ -321,6 +333,7 @@ linters:
             - k8s.io/apiextensions-apiserver/pkg/apis/
             - k8s.io/apimachinery/
             - k8s.io/client-go/util/cert$
+            - k8s.io/client-go/util/jsonpath$
             - k8s.io/client-go/util/keyutil$
             - k8s.io/utils/
             - github.com/crosswatch-io/crosswatch/api/

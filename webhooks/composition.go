@@ -19,7 +19,7 @@ import (
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/store"
-	"github.com/crosswatch-io/crosswatch/internal/validation"
+	"github.com/crosswatch-io/crosswatch/internal/storepolicy"
 	"github.com/crosswatch-io/crosswatch/internal/watch"
 )
 
@@ -97,7 +97,7 @@ func (c *referenceChecker) missingKinds(ctx context.Context, composition *v1.Com
 	if err := c.client.List(ctx, all); err != nil {
 		return nil, fmt.Errorf("cannot list WatchPolicies: %w", err)
 	}
-	policies := validation.CompileWatchPolicies(all.Items)
+	policies := storepolicy.CompileAll(all.Items)
 	var missing []string
 	for _, step := range composition.Spec.Pipeline {
 		for _, r := range requirementsOf(step) {

@@ -25,7 +25,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
 	"github.com/crosswatch-io/crosswatch/internal/store"
-	"github.com/crosswatch-io/crosswatch/internal/validation"
+	"github.com/crosswatch-io/crosswatch/internal/storepolicy"
 )
 
 // +kubebuilder:rbac:groups=crosswatch.io,resources=watchpolicies,verbs=list;watch
@@ -120,7 +120,7 @@ func (r *reconciler) compileAll(all []v1alpha1.WatchPolicy) map[types.UID]policy
 		cached, ok := r.compiled[p.UID]
 		if !ok || cached.generation != p.Generation {
 			cached = policy{generation: p.Generation}
-			cached.rules, cached.err = validation.CompileWatchPolicy(p)
+			cached.rules, cached.err = storepolicy.Compile(p)
 		}
 		out[p.UID] = cached
 	}

@@ -19,6 +19,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/crosswatch-io/crosswatch/internal/changefilter"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
 	"github.com/crosswatch-io/crosswatch/internal/store"
@@ -90,7 +91,7 @@ func TestSecretsAreCachedOnDemand(t *testing.T) {
 
 func TestIgnoredFieldDoesNotEnqueueXR(t *testing.T) {
 	fx := newFixture(t, admin)
-	changes, err := store.NewChanges(nil, []string{".data.beat"})
+	changes, err := changefilter.New(nil, []string{".data.beat"})
 	must(t, err)
 	fx.setPolicy(&store.Policy{Mode: store.Projected, CacheBytes: store.DefaultCacheBytes, Changes: changes})
 	ns := fx.namespace()
@@ -150,7 +151,7 @@ func TestSoakIgnoredHeartbeatsCauseNoReconciles(t *testing.T) {
 		return took[len(took)/2]
 	}
 	before := medianLatency()
-	changes, err := store.NewChanges(nil, []string{".data.beat"})
+	changes, err := changefilter.New(nil, []string{".data.beat"})
 	must(t, err)
 	fx.setPolicy(&store.Policy{Mode: store.Projected, CacheBytes: store.DefaultCacheBytes, Changes: changes})
 	fx.expect(xrs...) // the policy change causes a relist

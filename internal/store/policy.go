@@ -14,6 +14,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/crosswatch-io/crosswatch/internal/changefilter"
 )
 
 // Mode controls how much of each object an Informer stores. Read returns full objects in every
@@ -44,7 +46,7 @@ type Policy struct {
 	// CacheBytes limits the cache of objects fetched on demand.
 	CacheBytes uint64
 	// Changes filters updates. If nil, all changes are relevant.
-	Changes *Changes
+	Changes *changefilter.Filter
 	// MinInterval is the minimum time between reconciles of an XR triggered by this kind.
 	MinInterval time.Duration
 	// OwnNamespaceOnly prevents a namespaced XR from requiring objects outside its namespace.
@@ -74,7 +76,7 @@ func (p *Policy) Differ(a, b *unstructured.Unstructured) bool {
 	case isPartial(a):
 		return a.Object[omittedVersionKey] != b.Object[omittedVersionKey] || a.GetUID() != b.GetUID() || !maps.Equal(a.GetLabels(), b.GetLabels())
 	}
-	return !reflect.DeepEqual(p.Changes.relevant(a), p.Changes.relevant(b))
+	return !reflect.DeepEqual(p.Changes.Relevant(a), p.Changes.Relevant(b))
 }
 
 // DefaultCacheBytes is the default for Policy.CacheBytes.

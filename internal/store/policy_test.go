@@ -4,13 +4,12 @@
 package store_test
 
 import (
-	"strconv"
-	"strings"
 	"testing"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"github.com/crosswatch-io/crosswatch/internal/changefilter"
 	"github.com/crosswatch-io/crosswatch/internal/store"
 )
 
@@ -139,7 +138,7 @@ func TestDifferAppliesChangeFilter(t *testing.T) {
 		},
 		{name: "Labels", ignore: []string{".metadata"}, relevant: []func(map[string]any){label, another, free}, ignored: []func(map[string]any){version}},
 	} {
-		changes, err := store.NewChanges(tc.reactTo, tc.ignore)
+		changes, err := changefilter.New(tc.reactTo, tc.ignore)
 		if err != nil {
 			t.Fatalf("%s: %v", tc.name, err)
 		}
@@ -158,20 +157,9 @@ func TestDifferAppliesChangeFilter(t *testing.T) {
 	}
 }
 
-func TestNewChangesRejectsInvalidPaths(t *testing.T) {
-	for _, path := range []string{"", ".status[", "{.status}", ".status.conditions[*]", `.a[?(@.b=="c")]`, "status", "'status'", "{.a}{.b}", "..a..b.c", ".a['b','c'].d", ".a[?(@.b[0,0]==1)].c", "status.free", ".metadata.labels['a.b/c']"} {
-		if _, err := store.NewChanges(nil, []string{path}); err == nil || !strings.Contains(err.Error(), strconv.Quote(path)) {
-			t.Errorf("want an error naming ignore path %q, got %v", path, err)
-		}
-	}
-	if _, err := store.NewChanges([]string{".status["}, nil); err == nil {
-		t.Error("an unterminated reactTo path was accepted")
-	}
-}
-
 // Adding or removing the only field that is not retained counts as a change.
 func TestDifferDetectsFullToPartial(t *testing.T) {
-	changes, err := store.NewChanges([]string{".status.free"}, nil)
+	changes, err := changefilter.New([]string{".status.free"}, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -185,7 +173,7 @@ func TestDifferDetectsFullToPartial(t *testing.T) {
 
 // Wildcards iterate over maps in random order.
 func TestDifferIgnoresMatchOrder(t *testing.T) {
-	changes, err := store.NewChanges([]string{".status.*", "..type"}, nil)
+	changes, err := changefilter.New([]string{".status.*", "..type"}, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -216,7 +204,7 @@ func FuzzChanges(f *testing.F) {
 		f.Add(path, path)
 	}
 	f.Fuzz(func(t *testing.T, reactTo, ignore string) {
-		changes, err := store.NewChanges([]string{reactTo}, []string{ignore})
+		changes, err := changefilter.New([]string{reactTo}, []string{ignore})
 		if err != nil {
 			return
 		}

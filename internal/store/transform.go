@@ -101,7 +101,7 @@ func (tr *transformer) metadata(partial *metav1.PartialObjectMetadata) (*unstruc
 
 // versionOf hashes the object's relevant fields.
 func (tr *transformer) versionOf(obj *unstructured.Unstructured) int64 {
-	return int64(jsonhash.Of(tr.policy.Changes.relevant(obj))) //nolint:gosec // overflow is harmless in a hash
+	return int64(jsonhash.Of(tr.policy.Changes.Relevant(obj))) //nolint:gosec // overflow is harmless in a hash
 }
 
 // compact interns the type, metadata, spec and status. Other fields, such as data, may contain

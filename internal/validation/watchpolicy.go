@@ -15,8 +15,11 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
-	"github.com/crosswatch-io/crosswatch/internal/store"
+	"github.com/crosswatch-io/crosswatch/internal/changefilter"
 )
+
+// wildcard matches every group or kind in a KindSelector.
+const wildcard = "*"
 
 // WatchPolicy returns the errors in a policy that its CRD schema cannot detect. Their order is
 // deterministic, because they are written to a status condition.
@@ -32,12 +35,12 @@ func WatchPolicy(p *v1alpha1.WatchPolicy) field.ErrorList {
 func validatePaths(spec *v1alpha1.WatchPolicySpec, path *field.Path) field.ErrorList {
 	var errs field.ErrorList
 	for i, value := range spec.ReactTo {
-		if _, err := store.NewChanges([]string{value}, nil); err != nil {
+		if _, err := changefilter.New([]string{value}, nil); err != nil {
 			errs = append(errs, invalidJSONPath(path.Child("reactTo").Index(i), value, err))
 		}
 	}
 	for i, value := range spec.Ignore {
-		if _, err := store.NewChanges(nil, []string{value}); err != nil {
+		if _, err := changefilter.New(nil, []string{value}); err != nil {
 			errs = append(errs, invalidJSONPath(path.Child("ignore").Index(i), value, err))
 		}
 	}
@@ -49,7 +52,7 @@ func validatePaths(spec *v1alpha1.WatchPolicySpec, path *field.Path) field.Error
 	return errs
 }
 
-// invalidJSONPath unwraps an error of store.NewChanges, which would repeat the value.
+// invalidJSONPath unwraps an error of changefilter.New, which would repeat the value.
 func invalidJSONPath(path *field.Path, value string, err error) *field.Error {
 	return field.Invalid(path, value, cmp.Or(errors.Unwrap(err), err).Error())
 }
@@ -73,15 +76,15 @@ func validateSelection(spec *v1alpha1.WatchPolicySpec, path *field.Path) field.E
 // validateStoreMode rejects fields that the store mode of any selected kind does not support.
 func validateStoreMode(p *v1alpha1.WatchPolicy, path *field.Path) field.ErrorList {
 	const metadataOnly = "the OnDemand store watches only metadata: use store: Projected"
-	modes := map[store.Mode]bool{}
+	modes := map[v1alpha1.StoreMode]bool{}
 	for _, k := range p.Spec.Kinds {
 		modes[storeMode(p, k)] = true
 	}
 	var errs field.ErrorList
-	if len(p.Spec.Retain) > 0 && (modes[store.Full] || modes[store.OnDemand]) {
+	if len(p.Spec.Retain) > 0 && (modes[v1alpha1.StoreFull] || modes[v1alpha1.StoreOnDemand]) {
 		errs = append(errs, field.Forbidden(path.Child("retain"), "requires store: Projected"))
 	}
-	if !modes[store.OnDemand] {
+	if !modes[v1alpha1.StoreOnDemand] {
 		return errs
 	}
 	if len(p.Spec.Ignore) > 0 {
@@ -93,6 +96,14 @@ func validateStoreMode(p *v1alpha1.WatchPolicy, path *field.Path) field.ErrorLis
 		}
 	}
 	return errs
+}
+
+// storeMode returns spec.store, or the API's default for the kind if it is unset.
+func storeMode(p *v1alpha1.WatchPolicy, k v1alpha1.KindSelector) v1alpha1.StoreMode {
+	if k == (v1alpha1.KindSelector{Kind: "Secret"}) {
+		return cmp.Or(p.Spec.Store, v1alpha1.StoreOnDemand)
+	}
+	return cmp.Or(p.Spec.Store, v1alpha1.StoreFull)
 }
 
 // WatchPolicyOverlaps returns a warning for each other policy that has the same kind selector as p,
@@ -120,17 +131,17 @@ func WatchPolicyOverlaps(p *v1alpha1.WatchPolicy, all []v1alpha1.WatchPolicy) []
 
 // isWithin reports whether other matches every kind that k matches.
 func isWithin(k, other v1alpha1.KindSelector) bool {
-	return (other.Group == store.Any || other.Group == k.Group) && (other.Kind == store.Any || other.Kind == k.Kind)
+	return (other.Group == wildcard || other.Group == k.Group) && (other.Kind == wildcard || other.Kind == k.Kind)
 }
 
 func formatKind(k v1alpha1.KindSelector) string {
 	group := cmp.Or(k.Group, "the core group")
 	switch {
-	case k.Group == store.Any && k.Kind == store.Any:
+	case k.Group == wildcard && k.Kind == wildcard:
 		return "all kinds"
-	case k.Group == store.Any:
+	case k.Group == wildcard:
 		return k.Kind + " of any group"
-	case k.Kind == store.Any:
+	case k.Kind == wildcard:
 		return "all kinds of " + group
 	}
 	return k.Kind + " of " + group

@@ -307,7 +307,7 @@
   - DeploymentRuntimeConfig.spec.serviceAccountTemplate.metadata.annotations
 
 # WatchPolicies
-- test: internal/validation.TestReactToFiltersChangesOfTheSelectedKind
+- test: internal/storepolicy.TestReactToFiltersChangesOfTheSelectedKind
   fields:
   - WatchPolicy.spec.kinds.group
   - WatchPolicy.spec.kinds.kind
@@ -337,7 +337,7 @@
   - WatchPolicy.status.reads.evictions
   - WatchPolicy.status.reads.bytesKept
 # The first test covers the conversion to a store.Policy, and the others cover its effect.
-- test: internal/validation.TestCompileWatchPolicyCopiesSettings
+- test: internal/storepolicy.TestCompileCopiesSettings
   fields:
   - WatchPolicy.spec.retain
   - WatchPolicy.spec.cacheBytes

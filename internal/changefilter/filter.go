@@ -1,7 +1,8 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package store
+// Package changefilter evaluates the reactTo and ignore paths of a WatchPolicy.
+package changefilter
 
 import (
 	"errors"
@@ -19,24 +20,24 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/jsonhash"
 )
 
-// Changes filters which changes to an object trigger a reconcile. Label changes always do, because
-// labels determine which XRs select the object, and so do UID changes. A nil *Changes treats every
-// change as relevant.
-type Changes struct {
+// A Filter selects which changes to an object trigger a reconcile. Label changes always do, because
+// labels determine which XRs select the object, and so do UID changes. A nil *Filter treats every
+// change as relevant. It is safe for concurrent use.
+type Filter struct {
 	// mu guards the paths, because evaluating a JSONPath mutates it.
 	mu      sync.Mutex
 	reactTo []*jsonpath.JSONPath
 	ignore  []mask
 }
 
-// NewChanges returns a filter that compares the fields at the reactTo JSONPaths, or all fields if
+// New returns a filter that compares the fields at the reactTo JSONPaths, or all fields if
 // reactTo is empty, except those at the ignore paths. It returns nil if both are empty. The error
 // names the invalid path.
-func NewChanges(reactTo, ignore []string) (*Changes, error) {
+func New(reactTo, ignore []string) (*Filter, error) {
 	if len(reactTo)+len(ignore) == 0 {
 		return nil, nil
 	}
-	c := &Changes{}
+	f := &Filter{}
 	for _, path := range reactTo {
 		if path == "" {
 			return nil, errors.New("cannot react to an empty path")
@@ -45,45 +46,45 @@ func NewChanges(reactTo, ignore []string) (*Changes, error) {
 		if err != nil {
 			return nil, fmt.Errorf("cannot react to the path %q: %w", path, err)
 		}
-		c.reactTo = append(c.reactTo, parsed)
+		f.reactTo = append(f.reactTo, parsed)
 	}
 	for _, path := range ignore {
 		m, err := newMask(path)
 		if err != nil {
 			return nil, fmt.Errorf("cannot ignore the path %q: %w", path, err)
 		}
-		c.ignore = append(c.ignore, m)
+		f.ignore = append(f.ignore, m)
 	}
-	return c, nil
+	return f, nil
 }
 
-// relevant returns the values to compare. The result may share memory with obj, which is not
+// Relevant returns the values to compare. The result may share memory with obj, which is not
 // modified.
-func (c *Changes) relevant(obj *unstructured.Unstructured) map[string]any {
+func (f *Filter) Relevant(obj *unstructured.Unstructured) map[string]any {
 	metadata, _ := obj.Object["metadata"].(map[string]any)
-	return map[string]any{"uid": metadata["uid"], "labels": metadata["labels"], "rest": c.filter(unversioned(obj.Object))}
+	return map[string]any{"uid": metadata["uid"], "labels": metadata["labels"], "rest": f.filter(unversioned(obj.Object))}
 }
 
-func (c *Changes) filter(object map[string]any) any {
-	if c == nil {
+func (f *Filter) filter(object map[string]any) any {
+	if f == nil {
 		return object
 	}
 	if metadata, ok := object["metadata"].(map[string]any); ok {
 		delete(metadata, "generation") // also incremented by ignored changes
 	}
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if len(c.ignore) > 0 {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if len(f.ignore) > 0 {
 		object = runtime.DeepCopyJSON(object)
-		for _, m := range c.ignore {
+		for _, m := range f.ignore {
 			m.apply(object)
 		}
 	}
-	if len(c.reactTo) == 0 {
+	if len(f.reactTo) == 0 {
 		return object
 	}
-	digests := make([]any, len(c.reactTo))
-	for i, path := range c.reactTo {
+	digests := make([]any, len(f.reactTo))
+	for i, path := range f.reactTo {
 		found, err := find(path, object)
 		if err != nil {
 			return object // prefer an extra reconcile to a missed one

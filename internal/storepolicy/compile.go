@@ -1,7 +1,8 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package validation
+// Package storepolicy compiles WatchPolicies into the store's rules.
+package storepolicy
 
 import (
 	"cmp"
@@ -9,13 +10,15 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/internal/changefilter"
 	"github.com/crosswatch-io/crosswatch/internal/store"
+	"github.com/crosswatch-io/crosswatch/internal/validation"
 )
 
-// CompileWatchPolicy returns one rule for each kind selector of a WatchPolicy. For an invalid
+// Compile returns one rule for each kind selector of a WatchPolicy. For an invalid
 // policy it returns an error, together with default rules that enforce requirableFrom:
 // SameNamespace if that is set. A typo must not expose the kinds to other namespaces.
-func CompileWatchPolicy(p *v1alpha1.WatchPolicy) ([]store.Rule, error) {
+func Compile(p *v1alpha1.WatchPolicy) ([]store.Rule, error) {
 	rules, err := compile(p)
 	if err == nil || p.Spec.RequirableFrom != v1alpha1.RequirableFromSameNamespace {
 		return rules, err
@@ -35,21 +38,21 @@ func defaultPolicy(p *v1alpha1.WatchPolicy, k v1alpha1.KindSelector) store.Polic
 	return policy
 }
 
-// CompileWatchPolicies compiles and combines all policies.
-func CompileWatchPolicies(all []v1alpha1.WatchPolicy) *store.Policies {
+// CompileAll compiles and combines all policies.
+func CompileAll(all []v1alpha1.WatchPolicy) *store.Policies {
 	var rules []store.Rule
 	for i := range all {
-		compiled, _ := CompileWatchPolicy(&all[i]) // the controller reports errors in status
+		compiled, _ := Compile(&all[i]) // the controller reports errors in status
 		rules = append(rules, compiled...)
 	}
 	return store.NewPolicies(rules)
 }
 
 func compile(p *v1alpha1.WatchPolicy) ([]store.Rule, error) {
-	if errs := WatchPolicy(p); len(errs) > 0 {
+	if errs := validation.WatchPolicy(p); len(errs) > 0 {
 		return nil, errs.ToAggregate()
 	}
-	changes, err := store.NewChanges(p.Spec.ReactTo, p.Spec.Ignore)
+	changes, err := changefilter.New(p.Spec.ReactTo, p.Spec.Ignore)
 	if err != nil {
 		return nil, err
 	}
@@ -61,7 +64,7 @@ func compile(p *v1alpha1.WatchPolicy) ([]store.Rule, error) {
 	for _, k := range p.Spec.Kinds {
 		policy := defaultPolicy(p, k)
 		policy.Selection, policy.Changes, policy.Retain = selection, changes, p.Spec.Retain
-		policy.Mode = storeMode(p, k)
+		policy.Mode = cmp.Or(store.Mode(p.Spec.Store), policy.Mode)
 		if p.Spec.MinInterval != nil {
 			policy.MinInterval = p.Spec.MinInterval.Duration
 		}
@@ -75,9 +78,4 @@ func compile(p *v1alpha1.WatchPolicy) ([]store.Rule, error) {
 		rules = append(rules, store.Rule{Group: k.Group, Kind: k.Kind, Policy: &policy})
 	}
 	return rules, nil
-}
-
-// storeMode returns spec.store, or the kind's default if it is unset.
-func storeMode(p *v1alpha1.WatchPolicy, k v1alpha1.KindSelector) store.Mode {
-	return cmp.Or(store.Mode(p.Spec.Store), defaultPolicy(p, k).Mode)
 }
