@@ -169,7 +169,7 @@ linters:
             - github.com/crosswatch-io/crosswatch/internal/apierror$
             - github.com/crosswatch-io/crosswatch/internal/apply$
             - github.com/crosswatch-io/crosswatch/internal/dependency$
-            - github.com/crosswatch-io/crosswatch/internal/function$
+            - github.com/crosswatch-io/crosswatch/internal/function/cache$
             - github.com/crosswatch-io/crosswatch/internal/jsonhash$
             - github.com/crosswatch-io/crosswatch/internal/openapi$
             - github.com/crosswatch-io/crosswatch/internal/pipeline$
@@ -402,6 +402,7 @@ linters:
             - sigs.k8s.io/
             - github.com/crosswatch-io/crosswatch/api/
             - github.com/crosswatch-io/crosswatch/cmd/crosswatch/app$
+            - github.com/crosswatch-io/crosswatch/internal/xr$
             - github.com/crosswatch-io/crosswatch/test/framework
 
   exclusions:

@@ -31,10 +31,11 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/composer"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
-	"github.com/crosswatch-io/crosswatch/internal/function"
+	functioncache "github.com/crosswatch-io/crosswatch/internal/function/cache"
 	"github.com/crosswatch-io/crosswatch/internal/pipeline"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 	"github.com/crosswatch-io/crosswatch/test/framework/fakeapi"
+	"github.com/crosswatch-io/crosswatch/test/framework/sample"
 )
 
 type object = map[string]any
@@ -80,7 +81,7 @@ func newFixture() *fixture {
 	w.ttl = 2 * time.Hour
 	w.reader.definition.Name = "apps.example.org"
 	w.reader.compositions = []v1.Composition{composition("apps-small", nil)}
-	w.reader.revisions = []v1.CompositionRevision{newRevision("apps-small", 1)}
+	w.reader.revisions = []v1.CompositionRevision{sample.Revision("apps-small", 1)}
 	w.restart()
 	w.Edit(apps, emptyXR(), "user", func(o object) { o["spec"] = object{"size": int64(1)} })
 	return w
@@ -232,7 +233,7 @@ func (o *fakeObjects) Epoch() uint64                         { return 1 }
 func (o *fakeObjects) Namespaced() bool                      { return true }
 
 // Run implements composer.StepRunner; each step requires all clusters.
-func (f *fixture) Run(ctx context.Context, step function.Step) (*pipeline.StepResult, error) {
+func (f *fixture) Run(ctx context.Context, step functioncache.Step) (*pipeline.StepResult, error) {
 	f.calls++
 	clusters := dependency.Requirement{Step: step.Name, Name: "clusters", Reference: dependency.Reference{
 		GVK: schema.GroupVersionKind{Group: "example.org", Version: "v1", Kind: "Cluster"},
@@ -292,18 +293,6 @@ func composition(name string, labels map[string]string) v1.Composition {
 	c.Labels = labels
 	c.Spec.CompositeTypeRef = v1.TypeReference{APIVersion: "example.org/v1", Kind: "App"}
 	return c
-}
-
-// newRevision returns a valid revision, named <composition>-<number>.
-func newRevision(composition string, number int64) v1.CompositionRevision {
-	var r v1.CompositionRevision
-	r.Name = fmt.Sprintf("%s-%d", composition, number)
-	r.Labels = map[string]string{v1.LabelCompositionName: composition}
-	r.Spec.Revision = number
-	r.Spec.CompositeTypeRef = v1.TypeReference{APIVersion: "example.org/v1", Kind: "App"}
-	r.Spec.Pipeline = []v1.PipelineStep{{Step: "make", FunctionRef: v1.FunctionReference{Name: "fn"}}}
-	r.Status.SetConditions(commonv1.True(commonv1.TypeValidPipeline, commonv1.ReasonValidPipeline))
-	return r
 }
 
 // fakeReader is a client.Reader for an XRD, Compositions and revisions.

@@ -29,6 +29,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/function"
 	"github.com/crosswatch-io/crosswatch/internal/watch"
 	"github.com/crosswatch-io/crosswatch/test/framework/fakeapi"
+	"github.com/crosswatch-io/crosswatch/test/framework/sample"
 )
 
 func TestReconcileConverges(t *testing.T) {
@@ -805,7 +806,7 @@ func TestReconcileS2WithoutComposition(t *testing.T) {
 
 // Applying a Composition and an XR together is normal and must not report an error.
 func TestReconcileDefersStatusForNewComposition(t *testing.T) {
-	unchecked := newRevision("apps-small", 1)
+	unchecked := sample.Revision("apps-small", 1)
 	unchecked.Status.Conditions = nil
 	for name, revisions := range map[string][]v1.CompositionRevision{"WithoutRevision": nil, "Unchecked": {unchecked}} {
 		t.Run(name, func(t *testing.T) {
@@ -832,7 +833,7 @@ func TestReconcileFollowsANewRevision(t *testing.T) {
 	w := newFixture()
 	w.mustReconcile(t)
 	w.writes()
-	w.reader.revisions = append(w.reader.revisions, newRevision("apps-small", 2))
+	w.reader.revisions = append(w.reader.revisions, sample.Revision("apps-small", 2))
 	w.mustReconcile(t)
 	if diff := cmp.Diff([]string{"apply apps"}, w.writes()); diff != "" {
 		t.Errorf("writes (-want +got):\n%s", diff)

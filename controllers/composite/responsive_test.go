@@ -16,6 +16,7 @@ import (
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	"github.com/crosswatch-io/crosswatch/internal/breaker"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
+	"github.com/crosswatch-io/crosswatch/test/framework/sample"
 )
 
 // updateLoop is the circuit of an XR whose writes another controller reverts.
@@ -95,7 +96,7 @@ func TestS3RevisionChangeIsNotAttributedToTrigger(t *testing.T) {
 	itself := func() *engine.Cause { return &engine.Cause{Kind: emptyXR().GroupVersionKind(), Object: key} }
 	w.trigger = itself()
 	w.mustReconcile(t)
-	w.reader.revisions = append(w.reader.revisions, newRevision("apps-small", 2))
+	w.reader.revisions = append(w.reader.revisions, sample.Revision("apps-small", 2))
 	w.trigger = itself()
 	w.mustReconcile(t)
 	if w.triggeredWrites != 0 {

@@ -8,22 +8,13 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
+	"github.com/crosswatch-io/crosswatch/test/framework/sample"
 )
-
-// app returns an XR with these fields under spec.crossplane.
-func app(name string, fields object) xr.XR {
-	x := xr.New(&unstructured.Unstructured{Object: object{
-		"apiVersion": "example.org/v1", "kind": "App", "spec": object{"crossplane": fields},
-	}}, false)
-	x.SetName(name)
-	return x
-}
 
 func named(name string) object { return object{"name": name} }
 
@@ -69,7 +60,7 @@ func TestFindComposition(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			d := &v1.CompositeResourceDefinition{Spec: tc.definition}
-			got, err := findComposition(t.Context(), &fakeReader{compositions: all}, app("x", tc.fields), d)
+			got, err := findComposition(t.Context(), &fakeReader{compositions: all}, sample.App("x", tc.fields), d)
 			if got != tc.want || (err != nil) != tc.fails {
 				t.Errorf("%s Got %q, %v", tc.reason, got, err)
 			}
@@ -89,14 +80,14 @@ func TestAffectedByRevisions(t *testing.T) {
 	manual := using("c", "c-1")
 	manual["compositionUpdatePolicy"] = "Manual"
 	xrs := []xr.XR{
-		synced(app("behind", using("c", "c-1"))),
-		synced(app("current", using("c", "c-2"))),
-		app("unsynced", using("c", "c-2")),
-		synced(app("elsewhere", using("d", "d-1"))),
-		app("undecided", object{}),
-		synced(app("manual", manual)),
+		synced(sample.App("behind", using("c", "c-1"))),
+		synced(sample.App("current", using("c", "c-2"))),
+		sample.App("unsynced", using("c", "c-2")),
+		synced(sample.App("elsewhere", using("d", "d-1"))),
+		sample.App("undecided", object{}),
+		synced(sample.App("manual", manual)),
 	}
-	got := affectedByRevisions(xrs, &v1.CompositeResourceDefinition{}, "c", []v1.CompositionRevision{newRevision("c", 1), newRevision("c", 2)})
+	got := affectedByRevisions(xrs, &v1.CompositeResourceDefinition{}, "c", []v1.CompositionRevision{sample.Revision("c", 1), sample.Revision("c", 2)})
 	want := []types.NamespacedName{{Name: "behind"}, {Name: "unsynced"}, {Name: "undecided"}}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("enqueued (-want +got):\n%s", diff)
@@ -107,9 +98,9 @@ func TestAffectedByRevisions(t *testing.T) {
 }
 
 func TestUsingRevisions(t *testing.T) {
-	synced := app("synced", object{"compositionRevisionRef": named("c-1")})
+	synced := sample.App("synced", object{"compositionRevisionRef": named("c-1")})
 	synced.SetConditions(commonv1.True(commonv1.TypeSynced, commonv1.ReasonReconcileSuccess))
-	xrs := []xr.XR{synced, app("unsynced", object{"compositionRevisionRef": named("c-1")}), app("other", object{"compositionRevisionRef": named("d-1")})}
+	xrs := []xr.XR{synced, sample.App("unsynced", object{"compositionRevisionRef": named("c-1")}), sample.App("other", object{"compositionRevisionRef": named("d-1")})}
 	using := map[string]bool{"c-1": true}
 	if diff := cmp.Diff([]types.NamespacedName{{Name: "unsynced"}}, usingRevisions(xrs, using, true)); diff != "" {
 		t.Errorf("enqueued after a health change (-want +got):\n%s", diff)

@@ -9,32 +9,17 @@ import (
 
 	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/runtime"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/internal/xcrd"
+	"github.com/crosswatch-io/crosswatch/test/framework/sample"
 )
 
 const roomSchema = `{"type": "object", "properties": {"spec": {"type": "object", "properties": {"size": {"type": "integer"}}}}}`
 
 // roomXRD returns a test XRD with the given scope and modifications.
 func roomXRD(scope v1.Scope, change ...func(*v1.CompositeResourceDefinition)) *v1.CompositeResourceDefinition {
-	xrd := &v1.CompositeResourceDefinition{
-		ObjectMeta: metav1.ObjectMeta{Name: "rooms.example.org", UID: "xrd-uid", Generation: 3},
-		Spec: v1.CompositeResourceDefinitionSpec{
-			Group: "example.org",
-			Names: extv1.CustomResourceDefinitionNames{Kind: "Room", Plural: "rooms"},
-			Scope: &scope,
-			Versions: []v1.CompositeResourceDefinitionVersion{{
-				Name: "v1", Served: true, Referenceable: true,
-				Schema: &v1.CompositeResourceValidation{OpenAPIV3Schema: runtime.RawExtension{Raw: []byte(roomSchema)}},
-			}},
-		},
-	}
-	for _, c := range change {
-		c(xrd)
-	}
-	return xrd
+	return sample.XRD(scope, roomSchema, change...)
 }
 
 func mustRender(t *testing.T, xrd *v1.CompositeResourceDefinition) *extv1.CustomResourceDefinition {

@@ -17,7 +17,7 @@ import (
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	"github.com/crosswatch-io/crosswatch/internal/apply"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
-	"github.com/crosswatch-io/crosswatch/internal/function"
+	functioncache "github.com/crosswatch-io/crosswatch/internal/function/cache"
 	"github.com/crosswatch-io/crosswatch/internal/pipeline"
 	"github.com/crosswatch-io/crosswatch/internal/render"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
@@ -36,7 +36,7 @@ type Objects interface {
 // A Recorder records a dependency of an XR and starts the kind's watch before it returns a reader.
 // If the watch fails, the error is an *apierror.WatchError and the dependency is still recorded.
 type Recorder interface {
-	function.SeedSource
+	functioncache.SeedSource
 	Require(ctx context.Context, xr types.NamespacedName, r dependency.Requirement) (pipeline.Reader, error)
 	Depend(ctx context.Context, xr types.NamespacedName, composed dependency.Reference) (Objects, error)
 	// ControlledBy returns the cached objects of all watched kinds whose controller has the UID,
@@ -49,7 +49,7 @@ type Recorder interface {
 
 // A StepRunner calls a step's function until its requirements are satisfied.
 type StepRunner interface {
-	Run(ctx context.Context, step function.Step) (*pipeline.StepResult, error)
+	Run(ctx context.Context, step functioncache.Step) (*pipeline.StepResult, error)
 	// Evict drops the XR's cached responses.
 	Evict(xr types.UID)
 	// Forget drops all state of a deleted XR.

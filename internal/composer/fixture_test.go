@@ -22,7 +22,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/apply"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
-	"github.com/crosswatch-io/crosswatch/internal/function"
+	functioncache "github.com/crosswatch-io/crosswatch/internal/function/cache"
 	"github.com/crosswatch-io/crosswatch/internal/pipeline"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 	"github.com/crosswatch-io/crosswatch/test/framework/fakeapi"
@@ -146,7 +146,7 @@ func (f *fixture) writes() []string {
 }
 
 // Run implements StepRunner.
-func (f *fixture) Run(_ context.Context, step function.Step) (*pipeline.StepResult, error) {
+func (f *fixture) Run(_ context.Context, step functioncache.Step) (*pipeline.StepResult, error) {
 	f.recorded = append(f.recorded, "run "+step.Name)
 	return &pipeline.StepResult{Response: f.respond[step.Name](roundTrip(step.Request)), Requirements: step.Bootstrap}, nil
 }

@@ -8,7 +8,7 @@ import (
 
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
-	"github.com/crosswatch-io/crosswatch/internal/function"
+	functioncache "github.com/crosswatch-io/crosswatch/internal/function/cache"
 	"github.com/crosswatch-io/crosswatch/internal/pipeline"
 	"github.com/crosswatch-io/crosswatch/internal/render"
 )
@@ -32,7 +32,7 @@ func (s *scope) runPipeline(ctx context.Context) error {
 
 // RunStep implements pipeline.StepRunner with the XR's cached responses and seeds.
 func (s *scope) RunStep(ctx context.Context, step pipeline.Step) (*pipeline.StepResult, error) {
-	return s.runner.Run(ctx, function.Step{
+	return s.runner.Run(ctx, functioncache.Step{
 		Step:        step,
 		XR:          s.key,
 		Kind:        s.in.XR.GroupVersionKind(),

@@ -110,7 +110,7 @@ func (c *Connections) Call(ctx context.Context, function string, req *pipeline.R
 	startTime := time.Now()
 	resp, err := c.callOn(ctx, conn, function, at, req, probe)
 	countCall(function, startTime, err)
-	return resp, err
+	return resp, explainSize(err, req)
 }
 
 func (c *Connections) callOn(

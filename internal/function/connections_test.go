@@ -21,14 +21,16 @@ import (
 	"google.golang.org/protobuf/types/known/structpb"
 
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
+	"github.com/crosswatch-io/crosswatch/test/framework/fakefunction"
+	"github.com/crosswatch-io/crosswatch/test/framework/sample"
 )
 
 func TestCallOverMutualTLS(t *testing.T) {
 	ca := newTestCA(t)
-	s := serve(t, serverConfig{creds: ca.server("localhost", time.Now().Add(time.Hour))}, reply)
-	i := newInstalled()
-	i.setSecret(ca.secret())
-	i.revise("f", 1, "dns:///"+s.address)
+	s := fakefunction.Serve(t, fakefunction.ServerConfig{Creds: ca.server("localhost", time.Now().Add(time.Hour))}, fakefunction.Empty)
+	i := fakefunction.NewInstalled()
+	i.SetSecret(ca.secret())
+	i.Revise("f", 1, "dns:///"+s.Address)
 	c := connect(t, i, nil)
 
 	var calls sync.WaitGroup
@@ -40,10 +42,10 @@ func TestCallOverMutualTLS(t *testing.T) {
 		})
 	}
 	calls.Wait()
-	if got := s.calls.Load(); got != 20 {
+	if got := s.Calls.Load(); got != 20 {
 		t.Errorf("the server was called %d times, want 20", got)
 	}
-	if got := s.listener.accepted.Load(); got != 1 {
+	if got := s.Listener.Accepted.Load(); got != 1 {
 		t.Errorf("the server saw %d connections, want 1", got)
 	}
 }
@@ -51,16 +53,18 @@ func TestCallOverMutualTLS(t *testing.T) {
 func TestCallFollowsTheActiveRevision(t *testing.T) {
 	started, finish := make(chan struct{}), make(chan struct{})
 	ca := newTestCA(t)
-	creds := func() serverConfig { return serverConfig{creds: ca.server("localhost", time.Now().Add(time.Hour))} }
-	before := serve(t, creds(), func(ctx context.Context, req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
+	creds := func() fakefunction.ServerConfig {
+		return fakefunction.ServerConfig{Creds: ca.server("localhost", time.Now().Add(time.Hour))}
+	}
+	before := fakefunction.Serve(t, creds(), func(ctx context.Context, req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 		close(started)
 		<-finish
-		return reply(ctx, req)
+		return fakefunction.Empty(ctx, req)
 	})
-	after := serve(t, creds(), reply)
-	i := newInstalled()
-	i.setSecret(ca.secret())
-	i.revise("f", 1, "dns:///"+before.address)
+	after := fakefunction.Serve(t, creds(), fakefunction.Empty)
+	i := fakefunction.NewInstalled()
+	i.SetSecret(ca.secret())
+	i.Revise("f", 1, "dns:///"+before.Address)
 	c := connect(t, i, nil)
 
 	var slow sync.WaitGroup
@@ -70,13 +74,13 @@ func TestCallFollowsTheActiveRevision(t *testing.T) {
 		}
 	})
 	<-started
-	i.revise("f", 2, "dns:///"+after.address)
+	i.Revise("f", 2, "dns:///"+after.Address)
 	if _, err := c.Call(t.Context(), "f", request(t, &fnv1.RunFunctionRequest{})); err != nil {
 		t.Fatal(err)
 	}
 	close(finish)
 	slow.Wait()
-	if got := after.calls.Load(); got != 1 {
+	if got := after.Calls.Load(); got != 1 {
 		t.Errorf("the new revision was called %d times, want 1", got)
 	}
 	if len(c.open) != 1 {
@@ -86,18 +90,18 @@ func TestCallFollowsTheActiveRevision(t *testing.T) {
 
 func TestCallUsesARotatedCertificate(t *testing.T) {
 	before, after := newTestCA(t), newTestCA(t)
-	i := newInstalled()
-	i.setSecret(before.secret())
-	old := serve(t, serverConfig{creds: before.server("localhost", time.Now().Add(time.Hour))}, reply)
-	i.revise("f", 1, "dns:///"+old.address)
+	i := fakefunction.NewInstalled()
+	i.SetSecret(before.secret())
+	old := fakefunction.Serve(t, fakefunction.ServerConfig{Creds: before.server("localhost", time.Now().Add(time.Hour))}, fakefunction.Empty)
+	i.Revise("f", 1, "dns:///"+old.Address)
 	c := connect(t, i, nil)
 	if _, err := c.Call(t.Context(), "f", request(t, &fnv1.RunFunctionRequest{})); err != nil {
 		t.Fatal(err)
 	}
 
-	i.setSecret(after.secret())
-	old.grpc.GracefulStop() // returns when our side has noticed
-	serve(t, serverConfig{creds: after.server("localhost", time.Now().Add(time.Hour)), address: old.address}, reply)
+	i.SetSecret(after.secret())
+	old.GRPC.GracefulStop() // returns when our side has noticed
+	fakefunction.Serve(t, fakefunction.ServerConfig{Creds: after.server("localhost", time.Now().Add(time.Hour)), Address: old.Address}, fakefunction.Empty)
 	if _, err := c.Call(t.Context(), "f", request(t, &fnv1.RunFunctionRequest{})); err != nil {
 		t.Errorf("with the rotated certificate: %v", err)
 	}
@@ -106,19 +110,19 @@ func TestCallUsesARotatedCertificate(t *testing.T) {
 // A long-lived connection must not keep using a replaced certificate.
 func TestCertificateRotationRedials(t *testing.T) {
 	ca := newTestCA(t)
-	s := serve(t, serverConfig{creds: ca.server("localhost", time.Now().Add(time.Hour))}, reply)
-	i := newInstalled()
-	i.revise("f", 1, "dns:///"+s.address)
+	s := fakefunction.Serve(t, fakefunction.ServerConfig{Creds: ca.server("localhost", time.Now().Add(time.Hour))}, fakefunction.Empty)
+	i := fakefunction.NewInstalled()
+	i.Revise("f", 1, "dns:///"+s.Address)
 	c := connect(t, i, nil)
 	for range 3 {
-		i.setSecret(ca.secret())
+		i.SetSecret(ca.secret())
 		for range 3 {
 			if _, err := c.Call(t.Context(), "f", request(t, &fnv1.RunFunctionRequest{})); err != nil {
 				t.Error(err)
 			}
 		}
 	}
-	if got := s.listener.accepted.Load(); got != 3 {
+	if got := s.Listener.Accepted.Load(); got != 3 {
 		t.Errorf("the server saw %d connections, want one for each certificate", got)
 	}
 }
@@ -134,51 +138,51 @@ func TestCallWithoutTrust(t *testing.T) {
 	expired[keyCertificate], expired[keyPrivate] = ours.issue("crosswatch", time.Now().Add(-time.Minute))
 
 	cases := map[string]struct {
-		server serverConfig
+		server fakefunction.ServerConfig
 		secret map[string][]byte
 		want   string
 	}{
 		"UnknownAuthority": {
-			server: serverConfig{creds: theirs.server("localhost", soon)},
+			server: fakefunction.ServerConfig{Creds: theirs.server("localhost", soon)},
 			secret: ours.secret(),
 			want:   "unknown authority",
 		},
 		"Expired": {
-			server: serverConfig{creds: ours.server("localhost", time.Now().Add(-time.Minute))},
+			server: fakefunction.ServerConfig{Creds: ours.server("localhost", time.Now().Add(-time.Minute))},
 			secret: ours.secret(),
 			want:   "has expired",
 		},
 		"OtherHost": {
-			server: serverConfig{creds: ours.server("elsewhere", soon)},
+			server: fakefunction.ServerConfig{Creds: ours.server("elsewhere", soon)},
 			secret: ours.secret(),
 			want:   "elsewhere",
 		},
 		"UntrustedClient": {
-			server: serverConfig{creds: theirs.server("localhost", soon)},
+			server: fakefunction.ServerConfig{Creds: theirs.server("localhost", soon)},
 			secret: mixed,
 			want:   messageHandshake,
 		},
 		"ExpiredClient": {
-			server: serverConfig{creds: ours.server("localhost", soon)},
+			server: fakefunction.ServerConfig{Creds: ours.server("localhost", soon)},
 			secret: expired,
 			want:   messageHandshake,
 		},
 		"PlainTextServer": {
-			server: serverConfig{},
+			server: fakefunction.ServerConfig{},
 			secret: ours.secret(),
 			want:   "does not look like a TLS handshake",
 		},
 		"NoSecret": {
-			server: serverConfig{creds: ours.server("localhost", soon)},
-			want:   testNamespace + "/" + ClientSecretName,
+			server: fakefunction.ServerConfig{Creds: ours.server("localhost", soon)},
+			want:   fakefunction.Namespace + "/" + ClientSecretName,
 		},
 		"EmptySecret": {
-			server: serverConfig{creds: ours.server("localhost", soon)},
+			server: fakefunction.ServerConfig{Creds: ours.server("localhost", soon)},
 			secret: map[string][]byte{},
 			want:   "tls.crt",
 		},
 		"NoAuthority": {
-			server: serverConfig{creds: ours.server("localhost", soon)},
+			server: fakefunction.ServerConfig{Creds: ours.server("localhost", soon)},
 			secret: map[string][]byte{keyCertificate: mixed[keyCertificate], keyPrivate: mixed[keyPrivate]},
 			want:   "ca.crt",
 		},
@@ -186,12 +190,12 @@ func TestCallWithoutTrust(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			s := serve(t, tc.server, reply)
-			i := newInstalled()
+			s := fakefunction.Serve(t, tc.server, fakefunction.Empty)
+			i := fakefunction.NewInstalled()
 			if tc.secret != nil {
-				i.setSecret(tc.secret)
+				i.SetSecret(tc.secret)
 			}
-			i.revise("f", 1, "dns:///"+s.address)
+			i.Revise("f", 1, "dns:///"+s.Address)
 
 			var texts []string
 			for range 2 {
@@ -206,7 +210,7 @@ func TestCallWithoutTrust(t *testing.T) {
 			if diff := cmp.Diff(texts[0], texts[1]); diff != "" {
 				t.Errorf("the text changes: %s", diff)
 			}
-			if got := s.calls.Load(); got != 0 {
+			if got := s.Calls.Load(); got != 0 {
 				t.Errorf("the function was called %d times, want none", got)
 			}
 		})
@@ -215,14 +219,14 @@ func TestCallWithoutTrust(t *testing.T) {
 
 func TestCallUnavailableFunction(t *testing.T) {
 	const connectTimeout = time.Second
-	s := serve(t, serverConfig{}, reply)
-	s.grpc.Stop()
-	i := newInstalled()
-	i.development("f", s.address)
+	s := fakefunction.Serve(t, fakefunction.ServerConfig{}, fakefunction.Empty)
+	s.GRPC.Stop()
+	i := fakefunction.NewInstalled()
+	i.Development("f", s.Address)
 	c := connect(t, i, func(config *ConnectionsConfig) { config.ConnectTimeout = connectTimeout })
 
 	_, err := c.Call(t.Context(), "f", request(t, &fnv1.RunFunctionRequest{}))
-	want := &CallError{Function: "f", Endpoint: s.address, Code: codes.Unavailable, Cause: `connection error: desc = "transport: Error while dialing: connect: connection refused"`}
+	want := &CallError{Function: "f", Endpoint: s.Address, Code: codes.Unavailable, Cause: `connection error: desc = "transport: Error while dialing: connect: connection refused"`}
 	got := &CallError{}
 	if !errors.As(err, &got) || !cmp.Equal(got, want) {
 		t.Fatalf("got %v, want %v", err, want)
@@ -240,7 +244,7 @@ func TestCallUnavailableFunction(t *testing.T) {
 		t.Errorf("got %v from the next call, want %v again", again, err)
 	}
 
-	serve(t, serverConfig{address: s.address}, reply)
+	fakefunction.Serve(t, fakefunction.ServerConfig{Address: s.Address}, fakefunction.Empty)
 	eventually(t, func() bool {
 		_, err := c.Call(t.Context(), "f", request(t, &fnv1.RunFunctionRequest{}))
 		return err == nil
@@ -249,10 +253,10 @@ func TestCallUnavailableFunction(t *testing.T) {
 
 func TestCallFindsAFunctionThatMoved(t *testing.T) {
 	// A failed connection is replaced on retry.
-	s := serve(t, serverConfig{}, reply)
-	s.grpc.Stop()
-	i := newInstalled()
-	i.development("f", s.address)
+	s := fakefunction.Serve(t, fakefunction.ServerConfig{}, fakefunction.Empty)
+	s.GRPC.Stop()
+	i := fakefunction.NewInstalled()
+	i.Development("f", s.Address)
 	c := connect(t, i, func(config *ConnectionsConfig) { config.ConnectTimeout = 50 * time.Millisecond })
 	if _, err := c.Call(t.Context(), "f", request(t, &fnv1.RunFunctionRequest{})); err == nil {
 		t.Fatal("calling a function that is down did not fail")
@@ -270,20 +274,20 @@ func TestD2CallFallsBackOnlyOnUnimplemented(t *testing.T) {
 	cases := map[string]struct {
 		reason   string
 		betaOnly bool
-		body     handlerFunc
+		body     fakefunction.Handler
 		want     calls
 		code     codes.Code // OK if the calls succeed
 		wantErr  string     // part of the error
 	}{
 		"V1": {
 			reason: "A v1 server receives only v1 calls.",
-			body:   reply,
+			body:   fakefunction.Empty,
 			want:   calls{V1: 3},
 		},
 		"BetaOnly": {
 			reason:   "A v1beta1 server is detected once.",
 			betaOnly: true,
-			body:     reply,
+			body:     fakefunction.Empty,
 			want:     calls{V1: 1, V1Beta1: 3},
 		},
 		"Unavailable": {
@@ -324,9 +328,9 @@ func TestD2CallFallsBackOnlyOnUnimplemented(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			s := serve(t, serverConfig{betaOnly: tc.betaOnly}, tc.body)
-			i := newInstalled()
-			i.development("f", s.address)
+			s := fakefunction.Serve(t, fakefunction.ServerConfig{BetaOnly: tc.betaOnly}, tc.body)
+			i := fakefunction.NewInstalled()
+			i.Development("f", s.Address)
 			c := connect(t, i, nil)
 			for range 3 {
 				_, err := c.Call(t.Context(), "f", request(t, &fnv1.RunFunctionRequest{}))
@@ -335,7 +339,7 @@ func TestD2CallFallsBackOnlyOnUnimplemented(t *testing.T) {
 					t.Errorf("%s\ngot error %v, want code %s and %q", tc.reason, err, tc.code, tc.wantErr)
 				}
 			}
-			if diff := cmp.Diff(tc.want, calls{V1: s.v1.Load(), V1Beta1: s.v1beta1.Load()}); diff != "" {
+			if diff := cmp.Diff(tc.want, calls{V1: s.V1.Load(), V1Beta1: s.V1Beta1.Load()}); diff != "" {
 				t.Errorf("%s\ncalls: -want +got:\n%s", tc.reason, diff)
 			}
 		})
@@ -343,9 +347,9 @@ func TestD2CallFallsBackOnlyOnUnimplemented(t *testing.T) {
 }
 
 func TestD2ProtocolVersionIsPerConnection(t *testing.T) {
-	old := serve(t, serverConfig{betaOnly: true}, reply)
-	i := newInstalled()
-	i.development("f", old.address)
+	old := fakefunction.Serve(t, fakefunction.ServerConfig{BetaOnly: true}, fakefunction.Empty)
+	i := fakefunction.NewInstalled()
+	i.Development("f", old.Address)
 	c := connect(t, i, nil)
 	for range 2 {
 		for range 3 {
@@ -355,23 +359,23 @@ func TestD2ProtocolVersionIsPerConnection(t *testing.T) {
 		}
 		c.Forget("f")
 	}
-	if v1, beta := old.v1.Load(), old.v1beta1.Load(); v1 != 2 || beta != 6 {
+	if v1, beta := old.V1.Load(), old.V1Beta1.Load(); v1 != 2 || beta != 6 {
 		t.Errorf("got %d v1 and %d v1beta1 calls, want 2 and 6", v1, beta)
 	}
 }
 
 // D2: older functions receive their resources in extra_resources.
 func TestD2LegacyFunctionReceivesExtraResources(t *testing.T) {
-	old := serve(t, serverConfig{betaOnly: true}, func(_ context.Context, req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
+	old := fakefunction.Serve(t, fakefunction.ServerConfig{BetaOnly: true}, func(_ context.Context, req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 		received := req.GetExtraResources()["it"].GetItems() //nolint:staticcheck // Older functions use only this field.
 		return &fnv1.RunFunctionResponse{
 			Results:      []*fnv1.Result{{Message: fmt.Sprintf("received %d", len(received))}},
-			Requirements: &fnv1.Requirements{ExtraResources: map[string]*fnv1.ResourceSelector{"it": byName("ns", "a")}}, //nolint:staticcheck // As above.
+			Requirements: &fnv1.Requirements{ExtraResources: map[string]*fnv1.ResourceSelector{"it": sample.ByName("ns", "a")}}, //nolint:staticcheck // As above.
 		}, nil
 	})
-	i := newInstalled()
-	i.development("f", old.address)
-	got, err := newRunner(t, connect(t, i, nil)).Run(t.Context(), step(newCluster(configMap("ns", "a", nil))))
+	i := fakefunction.NewInstalled()
+	i.Development("f", old.Address)
+	got, err := runStep(t.Context(), connect(t, i, nil), staticFetcher{sample.ConfigMap("ns", "a", nil)})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -381,10 +385,10 @@ func TestD2LegacyFunctionReceivesExtraResources(t *testing.T) {
 }
 
 func TestCallMisbehavingFunction(t *testing.T) {
-	var s *server // of the case that runs
+	var s *fakefunction.Server // of the case that runs
 	cases := map[string]struct {
 		timeout time.Duration // of the call; the default if zero
-		body    handlerFunc
+		body    fakefunction.Handler
 		want    CallError
 	}{
 		"Fails": {
@@ -395,7 +399,7 @@ func TestCallMisbehavingFunction(t *testing.T) {
 		},
 		"Crashes": {
 			body: func(ctx context.Context, _ *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
-				s.listener.breakAll()
+				s.Listener.BreakAll()
 				<-ctx.Done()
 				return nil, ctx.Err()
 			},
@@ -424,18 +428,18 @@ func TestCallMisbehavingFunction(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			s = serve(t, serverConfig{}, tc.body)
-			healthy := serve(t, serverConfig{}, reply)
-			i := newInstalled()
-			i.development("f", s.address)
-			i.development("healthy", healthy.address)
+			s = fakefunction.Serve(t, fakefunction.ServerConfig{}, tc.body)
+			healthy := fakefunction.Serve(t, fakefunction.ServerConfig{}, fakefunction.Empty)
+			i := fakefunction.NewInstalled()
+			i.Development("f", s.Address)
+			i.Development("healthy", healthy.Address)
 			c := connect(t, i, func(config *ConnectionsConfig) {
 				config.MessageLimit = 1 << 20
 				config.CallTimeout = tc.timeout
 			})
 
 			_, err := c.Call(t.Context(), "f", request(t, &fnv1.RunFunctionRequest{}))
-			tc.want.Function, tc.want.Endpoint = "f", s.address
+			tc.want.Function, tc.want.Endpoint = "f", s.Address
 			got := &CallError{}
 			if !errors.As(err, &got) {
 				t.Fatalf("got %v, want a CallError", err)
@@ -465,8 +469,8 @@ func TestCallToNonGRPCServer(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			address := listen(t, tc.accept)
-			i := newInstalled()
-			i.development("f", address)
+			i := fakefunction.NewInstalled()
+			i.Development("f", address)
 			c := connect(t, i, func(config *ConnectionsConfig) { config.ConnectTimeout = time.Second })
 			_, err := c.Call(t.Context(), "f", request(t, &fnv1.RunFunctionRequest{}))
 			call := &CallError{}
@@ -479,17 +483,17 @@ func TestCallToNonGRPCServer(t *testing.T) {
 
 func TestCallWithoutAnEndpoint(t *testing.T) {
 	cases := map[string]struct {
-		install func(*installed)
+		install func(*fakefunction.Installed)
 		want    string
 	}{
-		"NoFunction":  {install: func(*installed) {}, want: `function "f": no Function of that name is installed`},
-		"NoRevision":  {install: func(i *installed) { i.add("f", nil) }, want: `function "f": it has no active FunctionRevision`},
-		"NoEndpoint":  {install: func(i *installed) { i.revise("f", 1, "") }, want: `function "f": its FunctionRevision "f-1" has no endpoint yet`},
-		"Development": {install: func(i *installed) { i.development("f", "localhost:1") }, want: `function "f": it is annotated to run on a development server; start the operator with --allow-development-functions to call it there`},
+		"NoFunction":  {install: func(*fakefunction.Installed) {}, want: `function "f": no Function of that name is installed`},
+		"NoRevision":  {install: func(i *fakefunction.Installed) { i.Add("f", nil) }, want: `function "f": it has no active FunctionRevision`},
+		"NoEndpoint":  {install: func(i *fakefunction.Installed) { i.Revise("f", 1, "") }, want: `function "f": its FunctionRevision "f-1" has no endpoint yet`},
+		"Development": {install: func(i *fakefunction.Installed) { i.Development("f", "localhost:1") }, want: `function "f": it is annotated to run on a development server; start the operator with --allow-development-functions to call it there`},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			i := newInstalled()
+			i := fakefunction.NewInstalled()
 			tc.install(i)
 			c := connect(t, i, func(config *ConnectionsConfig) { config.AllowDevelopment = false })
 			_, err := c.Call(t.Context(), "f", request(t, &fnv1.RunFunctionRequest{}))
@@ -502,13 +506,13 @@ func TestCallWithoutAnEndpoint(t *testing.T) {
 
 func TestCallHonorsContext(t *testing.T) {
 	started := make(chan struct{})
-	s := serve(t, serverConfig{}, func(ctx context.Context, _ *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
+	s := fakefunction.Serve(t, fakefunction.ServerConfig{}, func(ctx context.Context, _ *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 		close(started)
 		<-ctx.Done()
 		return nil, ctx.Err()
 	})
-	i := newInstalled()
-	i.development("f", s.address)
+	i := fakefunction.NewInstalled()
+	i.Development("f", s.Address)
 	c := connect(t, i, nil)
 	ctx, cancel := context.WithCancel(t.Context())
 	go func() {
@@ -521,9 +525,9 @@ func TestCallHonorsContext(t *testing.T) {
 }
 
 func TestForgetAndClose(t *testing.T) {
-	s := serve(t, serverConfig{}, reply)
-	i := newInstalled()
-	i.development("f", s.address)
+	s := fakefunction.Serve(t, fakefunction.ServerConfig{}, fakefunction.Empty)
+	i := fakefunction.NewInstalled()
+	i.Development("f", s.Address)
 	c := connect(t, i, nil)
 	for range 2 {
 		if _, err := c.Call(t.Context(), "f", request(t, &fnv1.RunFunctionRequest{})); err != nil {
@@ -532,7 +536,7 @@ func TestForgetAndClose(t *testing.T) {
 		c.Forget("f")
 		c.Forget("f")
 	}
-	if got := s.listener.accepted.Load(); got != 2 {
+	if got := s.Listener.Accepted.Load(); got != 2 {
 		t.Errorf("the server saw %d connections, want one before the function was forgotten and one after", got)
 	}
 	c.Close()
@@ -544,14 +548,14 @@ func TestForgetAndClose(t *testing.T) {
 
 func TestCallsAreCountedWhileTheFunctionIsInstalled(t *testing.T) {
 	const function = "counted"
-	s := serve(t, serverConfig{}, func(_ context.Context, req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
+	s := fakefunction.Serve(t, fakefunction.ServerConfig{}, func(_ context.Context, req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 		if req.GetInput().GetFields()["say"].GetStringValue() == "bad" {
 			return nil, status.Error(codes.Aborted, "no")
 		}
 		return &fnv1.RunFunctionResponse{}, nil
 	})
-	i := newInstalled()
-	i.development(function, s.address)
+	i := fakefunction.NewInstalled()
+	i.Development(function, s.Address)
 	c := connect(t, i, nil)
 	for _, word := range []string{"good", "bad", "good"} {
 		input := &structpb.Struct{Fields: map[string]*structpb.Value{"say": structpb.NewStringValue(word)}}
@@ -577,11 +581,11 @@ func TestCallsAreCountedWhileTheFunctionIsInstalled(t *testing.T) {
 
 func TestCallCarriesLargeMessages(t *testing.T) {
 	const size = 8 << 20
-	s := serve(t, serverConfig{}, func(_ context.Context, req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
+	s := fakefunction.Serve(t, fakefunction.ServerConfig{}, func(_ context.Context, req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 		return &fnv1.RunFunctionResponse{Context: req.GetInput()}, nil
 	})
-	i := newInstalled()
-	i.development("f", s.address)
+	i := fakefunction.NewInstalled()
+	i.Development("f", s.Address)
 	c := connect(t, i, nil)
 	input := &structpb.Struct{Fields: map[string]*structpb.Value{"x": structpb.NewStringValue(strings.Repeat("x", size))}}
 	resp, err := c.Call(t.Context(), "f", request(t, &fnv1.RunFunctionRequest{Input: input}))
@@ -600,7 +604,7 @@ func listen(t *testing.T, accept func(net.Conn)) (address string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	counting := &countingListener{Listener: l}
+	counting := &fakefunction.CountingListener{Listener: l}
 	var accepting sync.WaitGroup
 	accepting.Go(func() {
 		for {
@@ -614,7 +618,7 @@ func listen(t *testing.T, accept func(net.Conn)) (address string) {
 	t.Cleanup(func() {
 		_ = l.Close()
 		accepting.Wait()
-		counting.breakAll()
+		counting.BreakAll()
 	})
 	return l.Addr().String()
 }
@@ -640,10 +644,10 @@ func TestCallOverUnixSocket(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s := serve(t, serverConfig{}, reply)
-	go func() { _ = s.grpc.Serve(listener) }()
-	i := newInstalled()
-	i.development("f", "unix://"+path)
+	s := fakefunction.Serve(t, fakefunction.ServerConfig{}, fakefunction.Empty)
+	go func() { _ = s.GRPC.Serve(listener) }()
+	i := fakefunction.NewInstalled()
+	i.Development("f", "unix://"+path)
 	if _, err := connect(t, i, nil).Call(t.Context(), "f", request(t, &fnv1.RunFunctionRequest{})); err != nil {
 		t.Error(err)
 	}

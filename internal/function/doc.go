@@ -1,16 +1,11 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package function calls composition functions over gRPC and caches their responses.
+// Package function calls composition functions over gRPC.
 //
-// Connections is a pipeline.Caller with one connection per function. Runner evaluates a step for an
-// XR: it wraps that Caller with the response cache, and stores the hints that allow seeding.
-//
-// # Response cache
-//
-// A request's tag is a hash of its encoding. ResponseCache holds the final response of each XR's
-// step until its TTL expires, and returns it for a request with the same tag. Required resources
-// are part of the request, so a change to one is a cache miss.
+// Connections is a pipeline.Caller with one connection per function. A pipeline.Evaluator that uses
+// it directly sends each request at most once, as functions with side effects require. Package
+// cache adds response caching and seeding for XRs.
 //
 // # Failure isolation
 //

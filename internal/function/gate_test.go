@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"google.golang.org/grpc/codes"
+
+	"github.com/crosswatch-io/crosswatch/test/framework/fakefunction"
 )
 
 const (
@@ -239,7 +241,7 @@ func TestGateResponseClearsLastError(t *testing.T) {
 }
 
 func TestGateIsPerVersion(t *testing.T) {
-	i := newInstalled()
+	i := fakefunction.NewInstalled()
 	c := connect(t, i, nil)
 	at := target{endpoint: "dns:///f.ns:9443", version: "one"}
 	gate := func(at target) *gate {

@@ -57,7 +57,13 @@ func countCall(function string, startTime time.Time, err error) {
 	calls.WithLabelValues(function, codeOf(err).String()).Inc()
 }
 
-func countLookup(function string, wasCalled bool) {
+// ObserveIterations records how many iterations a step of the function took.
+func ObserveIterations(function string, n int) {
+	iterations.WithLabelValues(function).Observe(float64(n))
+}
+
+// CountLookup counts a response cache lookup. wasCalled is true for a miss.
+func CountLookup(function string, wasCalled bool) {
 	from := fromCache
 	if wasCalled {
 		from = fromCall

@@ -20,6 +20,7 @@ import (
 
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
 	"github.com/crosswatch-io/crosswatch/internal/pipeline"
+	"github.com/crosswatch-io/crosswatch/test/framework/fakefunction"
 	"github.com/crosswatch-io/crosswatch/test/framework/nameserver"
 )
 
@@ -31,7 +32,7 @@ type tally struct {
 
 func newTally() *tally { return &tally{times: map[string]int{}} }
 
-func (c *tally) count(body handlerFunc) handlerFunc {
+func (c *tally) count(body fakefunction.Handler) fakefunction.Handler {
 	return func(ctx context.Context, req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 		c.mu.Lock()
 		c.times[req.GetMeta().GetTag()]++
@@ -65,9 +66,9 @@ func numbered(t *testing.T, n int) *pipeline.Request {
 func TestGracefulRestartFailsNoCalls(t *testing.T) {
 	const replacements, callers = 5, 4
 	arrived := newTally()
-	s := serve(t, serverConfig{}, arrived.count(reply))
-	i := newInstalled()
-	i.development("f", s.address)
+	s := fakefunction.Serve(t, fakefunction.ServerConfig{}, arrived.count(fakefunction.Empty))
+	i := fakefunction.NewInstalled()
+	i.Development("f", s.Address)
 	c := connect(t, i, nil)
 
 	done := make(chan struct{})
@@ -88,12 +89,12 @@ func TestGracefulRestartFailsNoCalls(t *testing.T) {
 		})
 	}
 	for range replacements {
-		before := s.calls.Load()
-		eventually(t, func() bool { return s.calls.Load() > before+20 })
-		s.grpc.GracefulStop()
-		s = serve(t, serverConfig{address: s.address}, arrived.count(reply))
+		before := s.Calls.Load()
+		eventually(t, func() bool { return s.Calls.Load() > before+20 })
+		s.GRPC.GracefulStop()
+		s = fakefunction.Serve(t, fakefunction.ServerConfig{Address: s.Address}, arrived.count(fakefunction.Empty))
 	}
-	eventually(t, func() bool { return s.calls.Load() > 20 })
+	eventually(t, func() bool { return s.Calls.Load() > 20 })
 	close(done)
 	calling.Wait()
 	calls := 0
@@ -106,14 +107,14 @@ func TestGracefulRestartFailsNoCalls(t *testing.T) {
 func TestDeliveredCallIsNotRetried(t *testing.T) {
 	const calls = 5
 	arrived := newTally()
-	var s *server
-	s = serve(t, serverConfig{}, arrived.count(func(ctx context.Context, _ *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
-		s.listener.breakAll()
+	var s *fakefunction.Server
+	s = fakefunction.Serve(t, fakefunction.ServerConfig{}, arrived.count(func(ctx context.Context, _ *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
+		s.Listener.BreakAll()
 		<-ctx.Done()
 		return nil, ctx.Err()
 	}))
-	i := newInstalled()
-	i.development("f", s.address)
+	i := fakefunction.NewInstalled()
+	i.Development("f", s.Address)
 	c := connect(t, i, nil)
 	for n := range calls {
 		call := &CallError{}
@@ -125,10 +126,10 @@ func TestDeliveredCallIsNotRetried(t *testing.T) {
 }
 
 func TestBlackholedConnectionIsReplaced(t *testing.T) {
-	s := serve(t, serverConfig{}, reply)
-	p := newProxy(t, s.address)
-	i := newInstalled()
-	i.development("f", p.address)
+	s := fakefunction.Serve(t, fakefunction.ServerConfig{}, fakefunction.Empty)
+	p := newProxy(t, s.Address)
+	i := fakefunction.NewInstalled()
+	i.Development("f", p.address)
 	c := connect(t, i, func(config *ConnectionsConfig) { config.CallTimeout = 500 * time.Millisecond })
 	call := func() error {
 		_, err := c.Call(t.Context(), "f", request(t, &fnv1.RunFunctionRequest{}))
@@ -147,7 +148,7 @@ func TestBlackholedConnectionIsReplaced(t *testing.T) {
 			t.Errorf("after that: %v", err)
 		}
 	}
-	if got := s.listener.accepted.Load(); got != 2 {
+	if got := s.Listener.Accepted.Load(); got != 2 {
 		t.Errorf("the server saw %d connections, want 2", got)
 	}
 }
@@ -221,7 +222,7 @@ func (p *proxy) blackhole() {
 func TestPingsAreTolerated(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		listener := bufconn.Listen(1 << 16)
-		s := &server{body: func(context.Context, *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
+		s := &fakefunction.Server{Body: func(context.Context, *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 			<-time.After(3 * time.Hour)
 			return &fnv1.RunFunctionResponse{}, nil
 		}}
@@ -247,35 +248,35 @@ func TestPingsAreTolerated(t *testing.T) {
 
 func TestCallsUseEachAddressOfAName(t *testing.T) {
 	names := nameserver.Start(t)
-	one := serve(t, serverConfig{address: "127.0.0.2:0"}, reply)
-	_, port, _ := net.SplitHostPort(one.address)
-	other := serve(t, serverConfig{address: "127.0.0.3:" + port}, reply)
+	one := fakefunction.Serve(t, fakefunction.ServerConfig{Address: "127.0.0.2:0"}, fakefunction.Empty)
+	_, port, _ := net.SplitHostPort(one.Address)
+	other := fakefunction.Serve(t, fakefunction.ServerConfig{Address: "127.0.0.3:" + port}, fakefunction.Empty)
 	names.Set("f.test", "127.0.0.2", "127.0.0.3")
-	i := newInstalled()
-	i.development("f", "dns:///f.test:"+port)
+	i := fakefunction.NewInstalled()
+	i.Development("f", "dns:///f.test:"+port)
 	c := connect(t, i, nil)
 	call := func() {
 		if _, err := c.Call(t.Context(), "f", request(t, &fnv1.RunFunctionRequest{})); err != nil {
 			t.Error(err)
 		}
 	}
-	bothAreCalled := func(a, b *server) {
+	bothAreCalled := func(a, b *fakefunction.Server) {
 		t.Helper()
-		beforeA, beforeB := a.calls.Load(), b.calls.Load()
+		beforeA, beforeB := a.Calls.Load(), b.Calls.Load()
 		eventually(t, func() bool {
 			call()
-			return a.calls.Load() > beforeA && b.calls.Load() > beforeB
+			return a.Calls.Load() > beforeA && b.Calls.Load() > beforeB
 		})
 	}
 
 	bothAreCalled(one, other)
-	other.grpc.GracefulStop()
-	before := one.calls.Load()
+	other.GRPC.GracefulStop()
+	before := one.Calls.Load()
 	for range 50 {
 		call()
 	}
-	if got := one.calls.Load() - before; got != 50 {
+	if got := one.Calls.Load() - before; got != 50 {
 		t.Errorf("the server that is left was called %d times, want 50", got)
 	}
-	bothAreCalled(one, serve(t, serverConfig{address: "127.0.0.3:" + port}, reply))
+	bothAreCalled(one, fakefunction.Serve(t, fakefunction.ServerConfig{Address: "127.0.0.3:" + port}, fakefunction.Empty))
 }

@@ -12,6 +12,8 @@ import (
 	"google.golang.org/protobuf/types/known/structpb"
 
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
+	"github.com/crosswatch-io/crosswatch/test/framework/fakefunction"
+	"github.com/crosswatch-io/crosswatch/test/framework/sample"
 )
 
 // D1: a pipeline of 5 to 10 MiB works if both ends allow it. If one doesn't, the
@@ -19,18 +21,18 @@ import (
 func TestD1LargeRequestsAndResponses(t *testing.T) {
 	const many, each = 250, 32 << 10
 	names := map[string]*structpb.Value{"x": structpb.NewStringValue(strings.Repeat("x", each))}
-	in := newCluster()
+	var in staticFetcher
 	for i := range many {
-		obj := configMap("ns", string(rune('a'+i%26))+strings.Repeat("b", i/26+1), map[string]string{"big": "yes"})
+		obj := sample.ConfigMap("ns", string(rune('a'+i%26))+strings.Repeat("b", i/26+1), map[string]string{"big": "yes"})
 		obj.Object["data"] = map[string]any{"x": strings.Repeat("x", each)}
-		in.add(obj)
+		in = append(in, obj)
 	}
-	want := resources(map[string]*fnv1.ResourceSelector{"big": byLabels(map[string]string{"big": "yes"})})
+	want := sample.Resources(map[string]*fnv1.ResourceSelector{"big": sample.ByLabels(map[string]string{"big": "yes"})})
 
 	cases := map[string]struct {
 		server []grpc.ServerOption
 		limit  int
-		reply  handlerFunc
+		reply  fakefunction.Handler
 		want   string // empty if it works
 	}{
 		"BothAllowIt": {
@@ -45,14 +47,14 @@ func TestD1LargeRequestsAndResponses(t *testing.T) {
 		},
 		"SDKLimit": {
 			server: []grpc.ServerOption{grpc.MaxRecvMsgSize(sdkMessageLimit)},
-			reply:  requires(want),
+			reply:  fakefunction.Requires(want),
 			want: `step "step": function "f" at passthrough:///ADDRESS: resource exhausted: the function accepts requests of at most 4 MiB; ` +
 				`the function's author can raise this limit; ` +
 				`the request exceeds 4 MiB, and its largest part is requirement "big" in resources: reduce its size`,
 		},
 		"RequestOverOurLimit": {
 			limit: 6 << 20,
-			reply: requires(want),
+			reply: fakefunction.Requires(want),
 			want: `step "step": function "f" at passthrough:///ADDRESS: resource exhausted: the request is larger than the limit of 6 MiB; ` +
 				`the request exceeds 4 MiB, and its largest part is requirement "big" in resources: reduce its size`,
 		},
@@ -68,15 +70,14 @@ func TestD1LargeRequestsAndResponses(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			s := serve(t, serverConfig{options: tc.server}, tc.reply)
-			i := newInstalled()
-			i.development("f", "passthrough:///"+s.address)
-			runner := newRunner(t, connect(t, i, func(c *ConnectionsConfig) { c.MessageLimit = tc.limit }))
-			in.tracker.Forget(testXR)
-			_, err := runner.Run(t.Context(), step(in))
+			s := fakefunction.Serve(t, fakefunction.ServerConfig{Options: tc.server}, tc.reply)
+			i := fakefunction.NewInstalled()
+			i.Development("f", "passthrough:///"+s.Address)
+			connections := connect(t, i, func(c *ConnectionsConfig) { c.MessageLimit = tc.limit })
+			_, err := runStep(t.Context(), connections, in)
 			got := ""
 			if err != nil {
-				got = strings.ReplaceAll(err.Error(), s.address, "ADDRESS")
+				got = strings.ReplaceAll(err.Error(), s.Address, "ADDRESS")
 			}
 			if got != tc.want {
 				t.Errorf("got error %q\nwant %q", got, tc.want)

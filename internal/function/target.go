@@ -40,12 +40,12 @@ func (c *Connections) resolveTarget(ctx context.Context, function string) (targe
 		return target{}, fmt.Errorf("cannot get the Function: %w", err)
 	}
 
-	development := developmentTarget(fn)
+	development := DevelopmentTarget(fn)
 	if development != "" && c.config.AllowDevelopment {
 		return target{endpoint: development, plain: true}, nil
 	}
 
-	active, err := getActiveRevision(ctx, c.config.Reader, function)
+	active, err := GetActiveRevision(ctx, c.config.Reader, function)
 	switch {
 	case err != nil:
 		return target{}, err
@@ -73,9 +73,9 @@ func (c *Connections) secretName() types.NamespacedName {
 	return types.NamespacedName{Namespace: c.config.Namespace, Name: ClientSecretName}
 }
 
-// getActiveRevision returns the function's active revision, or nil. The result must not be
+// GetActiveRevision returns the function's active revision, or nil. The result must not be
 // modified.
-func getActiveRevision(ctx context.Context, reader client.Reader, function string) (*pkgv1.FunctionRevision, error) {
+func GetActiveRevision(ctx context.Context, reader client.Reader, function string) (*pkgv1.FunctionRevision, error) {
 	list := &pkgv1.FunctionRevisionList{}
 	if err := reader.List(ctx, list, client.MatchingLabels{pkgv1.LabelParentPackage: function}, client.UnsafeDisableDeepCopy); err != nil {
 		return nil, fmt.Errorf("cannot list its FunctionRevisions: %w", err)
@@ -103,7 +103,8 @@ func isPreferred(a, b *pkgv1.FunctionRevision) bool {
 	return a.Spec.Revision > b.Spec.Revision
 }
 
-func developmentTarget(fn *pkgv1.Function) string {
+// DevelopmentTarget returns the gRPC target of the function's development server, or an empty string.
+func DevelopmentTarget(fn *pkgv1.Function) string {
 	if fn.Annotations[pkgv1.AnnotationRuntime] != pkgv1.RuntimeDevelopment {
 		return ""
 	}

@@ -17,6 +17,7 @@ import (
 	"google.golang.org/protobuf/types/known/structpb"
 
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
+	"github.com/crosswatch-io/crosswatch/test/framework/sample"
 )
 
 func addEncoded(f *testing.F, messages ...proto.Message) {
@@ -34,8 +35,8 @@ func addEncoded(f *testing.F, messages ...proto.Message) {
 func FuzzDecodeRequirements(f *testing.F) {
 	addEncoded(f,
 		&fnv1.Requirements{},
-		resources(map[string]*fnv1.ResourceSelector{"a": byName("ns", "a"), "b": byLabels(map[string]string{"x": "y"})}),
-		resources(map[string]*fnv1.ResourceSelector{"": {}, "a": {ApiVersion: "a/b/c", Kind: "X"}, "b": byName("", "")}),
+		sample.Resources(map[string]*fnv1.ResourceSelector{"a": sample.ByName("ns", "a"), "b": sample.ByLabels(map[string]string{"x": "y"})}),
+		sample.Resources(map[string]*fnv1.ResourceSelector{"": {}, "a": {ApiVersion: "a/b/c", Kind: "X"}, "b": sample.ByName("", "")}),
 		&fnv1.Requirements{
 			ExtraResources: map[string]*fnv1.ResourceSelector{"a": {ApiVersion: "apps/v1", Kind: "Deployment"}}, //nolint:staticcheck // Older functions use only this field.
 			Schemas:        map[string]*fnv1.SchemaSelector{"s": {ApiVersion: "example.org/v1", Kind: "Widget"}, "t": {}},
@@ -88,8 +89,8 @@ func FuzzDecodeResponse(f *testing.F) {
 		&fnv1.RunFunctionResponse{Meta: &fnv1.ResponseMeta{Ttl: &durationpb.Duration{Seconds: 1, Nanos: -1}}},
 		&fnv1.RunFunctionResponse{Desired: &fnv1.State{Resources: map[string]*fnv1.Resource{oversized: {}, "\x00": {}}}},
 		&fnv1.RunFunctionResponse{Context: &structpb.Struct{Fields: map[string]*structpb.Value{oversized: structpb.NewNumberValue(math.NaN())}}},
-		&fnv1.RunFunctionResponse{Requirements: resources(map[string]*fnv1.ResourceSelector{
-			oversized: {ApiVersion: oversized, Kind: oversized}, "labels": byLabels(map[string]string{oversized: oversized}),
+		&fnv1.RunFunctionResponse{Requirements: sample.Resources(map[string]*fnv1.ResourceSelector{
+			oversized: {ApiVersion: oversized, Kind: oversized}, "labels": sample.ByLabels(map[string]string{oversized: oversized}),
 		})},
 	)
 	f.Fuzz(func(t *testing.T, encoded []byte) {

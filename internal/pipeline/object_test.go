@@ -10,10 +10,12 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/structpb"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/crosswatch-io/crosswatch/test/framework/sample"
 )
 
 func TestAsStruct(t *testing.T) {
-	obj := configMap("ns", "a", map[string]string{"app": "web"})
+	obj := sample.ConfigMap("ns", "a", map[string]string{"app": "web"})
 	obj.Object["data"] = map[string]any{"n": int64(7), "f": 0.5, "b": true, "nothing": nil, "list": []any{"x", int64(1)}}
 	before := obj.DeepCopy()
 	s, err := AsStruct(obj)
@@ -46,7 +48,7 @@ func decoded(t *testing.T, s *structpb.Struct) *structpb.Struct {
 }
 
 func TestAsStructRejectsInvalidUTF8(t *testing.T) {
-	obj := configMap("ns", "a", nil)
+	obj := sample.ConfigMap("ns", "a", nil)
 	obj.Object["data"] = "\xff"
 	if _, err := AsStruct(obj); err == nil {
 		t.Error("text that is not UTF-8 was accepted")

@@ -10,18 +10,19 @@ import (
 	"testing"
 
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
+	"github.com/crosswatch-io/crosswatch/test/framework/sample"
 )
 
 func TestRequirementsAreLimited(t *testing.T) {
 	count := func(n int) *fnv1.Requirements {
 		selectors := map[string]*fnv1.ResourceSelector{}
 		for i := range n {
-			selectors[strconv.Itoa(i)] = byName("ns", strconv.Itoa(i))
+			selectors[strconv.Itoa(i)] = sample.ByName("ns", strconv.Itoa(i))
 		}
-		return resources(selectors)
+		return sample.Resources(selectors)
 	}
 	one := func(name string, selector *fnv1.ResourceSelector) *fnv1.Requirements {
-		return resources(map[string]*fnv1.ResourceSelector{name: selector})
+		return sample.Resources(map[string]*fnv1.ResourceSelector{name: selector})
 	}
 	oversized := strings.Repeat("x", maxName+1)
 	tooLong := fmt.Sprintf(`requirement "it" in resources: a name exceeds %d bytes`, maxName)
@@ -36,18 +37,18 @@ func TestRequirementsAreLimited(t *testing.T) {
 			want:      "the response has more than 10000 requirements: select similar resources by label or kind",
 		},
 		"TooLarge": {
-			requested: one("it", byLabels(map[string]string{"a": strings.Repeat("x", maxRequirementsSize)})),
+			requested: one("it", sample.ByLabels(map[string]string{"a": strings.Repeat("x", maxRequirementsSize)})),
 			want:      "the requirements exceed 4194304 bytes: use fewer and shorter selectors",
 		},
-		"LongName":      {requested: one("it", byName("ns", oversized)), want: tooLong},
-		"LongNamespace": {requested: one("it", byName(oversized, "a")), want: tooLong},
+		"LongName":      {requested: one("it", sample.ByName("ns", oversized)), want: tooLong},
+		"LongNamespace": {requested: one("it", sample.ByName(oversized, "a")), want: tooLong},
 		"LongKind":      {requested: one("it", &fnv1.ResourceSelector{ApiVersion: "v1", Kind: oversized}), want: tooLong},
 		"LongSchemaKind": {
 			requested: &fnv1.Requirements{Schemas: map[string]*fnv1.SchemaSelector{"it": {ApiVersion: "v1", Kind: oversized}}},
 			want:      strings.Replace(tooLong, "resources", "schemas", 1),
 		},
 		"LongRequirementName": {
-			requested: one(oversized, byName("ns", "a")),
+			requested: one(oversized, sample.ByName("ns", "a")),
 			taken:     1,
 		},
 	}

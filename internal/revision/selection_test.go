@@ -4,48 +4,25 @@
 package revision
 
 import (
-	"fmt"
 	"testing"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/utils/ptr"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
-	"github.com/crosswatch-io/crosswatch/internal/xr"
+	"github.com/crosswatch-io/crosswatch/test/framework/sample"
 )
 
 type object = map[string]any
 
-// app returns an XR with these fields under spec.crossplane.
-func app(name string, fields object) xr.XR {
-	x := xr.New(&unstructured.Unstructured{Object: object{
-		"apiVersion": "example.org/v1", "kind": "App", "spec": object{"crossplane": fields},
-	}}, false)
-	x.SetName(name)
-	return x
-}
-
 func named(name string) object { return object{"name": name} }
 
-// newRevision returns a valid revision, named <composition>-<number>.
-func newRevision(composition string, number int64) v1.CompositionRevision {
-	var r v1.CompositionRevision
-	r.Name = fmt.Sprintf("%s-%d", composition, number)
-	r.Labels = map[string]string{v1.LabelCompositionName: composition}
-	r.Spec.Revision = number
-	r.Spec.CompositeTypeRef = v1.TypeReference{APIVersion: "example.org/v1", Kind: "App"}
-	r.Spec.Pipeline = []v1.PipelineStep{{Step: "make", FunctionRef: v1.FunctionReference{Name: "fn"}}}
-	r.Status.SetConditions(commonv1.True(commonv1.TypeValidPipeline, commonv1.ReasonValidPipeline))
-	return r
-}
-
 func TestSelect(t *testing.T) {
-	labeled := newRevision("c", 2)
+	labeled := sample.Revision("c", 2)
 	labeled.Labels["channel"] = "stable"
-	all := []v1.CompositionRevision{newRevision("c", 1), newRevision("c", 3), labeled}
-	unchecked := newRevision("c", 4)
+	all := []v1.CompositionRevision{sample.Revision("c", 1), sample.Revision("c", 3), labeled}
+	unchecked := sample.Revision("c", 4)
 	unchecked.Status.Conditions = nil
 	stable := object{"matchLabels": object{"channel": "stable"}}
 	cases := map[string]struct {
@@ -92,7 +69,7 @@ func TestSelect(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			got, err := Select(app("x", tc.fields), &v1.CompositeResourceDefinition{Spec: tc.definition}, "c", tc.revisions)
+			got, err := Select(sample.App("x", tc.fields), &v1.CompositeResourceDefinition{Spec: tc.definition}, "c", tc.revisions)
 			if (got == nil) != (err != nil) {
 				t.Fatalf("%s Got %v, %v", tc.reason, got, err)
 			}
@@ -104,7 +81,7 @@ func TestSelect(t *testing.T) {
 }
 
 func TestCheckUsable(t *testing.T) {
-	valid, invalid, unchecked := newRevision("c", 1), newRevision("c", 2), newRevision("c", 3)
+	valid, invalid, unchecked := sample.Revision("c", 1), sample.Revision("c", 2), sample.Revision("c", 3)
 	invalid.Status.SetConditions(commonv1.False(commonv1.TypeValidPipeline, commonv1.ReasonMissingCapabilities, "why"))
 	unchecked.Status.Conditions = nil
 	if err := CheckUsable(&valid); err != nil {

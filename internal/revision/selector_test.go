@@ -10,10 +10,11 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	"github.com/crosswatch-io/crosswatch/test/framework/sample"
 )
 
 func TestDefaultRevisionSelectorMatchExpressions(t *testing.T) {
-	revisions := []v1.CompositionRevision{newRevision("c", 1), newRevision("c", 2), newRevision("c", 3)}
+	revisions := []v1.CompositionRevision{sample.Revision("c", 1), sample.Revision("c", 2), sample.Revision("c", 3)}
 	revisions[1].Labels["channel"], revisions[2].Labels["channel"] = "stable", "beta"
 	cases := map[string]struct {
 		operator      metav1.LabelSelectorOperator
@@ -36,7 +37,7 @@ func TestDefaultRevisionSelectorMatchExpressions(t *testing.T) {
 			xrd.Spec.DefaultCompositionRevisionSelector = &metav1.LabelSelector{
 				MatchExpressions: []metav1.LabelSelectorRequirement{{Key: "channel", Operator: tc.operator, Values: tc.values}},
 			}
-			got, err := Select(app("x", tc.xr), xrd, "c", revisions)
+			got, err := Select(sample.App("x", tc.xr), xrd, "c", revisions)
 			switch {
 			case tc.wantErr != "":
 				if err == nil || !strings.Contains(err.Error(), tc.wantErr) {

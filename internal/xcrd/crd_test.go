@@ -19,6 +19,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	"github.com/crosswatch-io/crosswatch/test/framework/sample"
 )
 
 const authorSchema = `{
@@ -49,22 +50,7 @@ const authorSchema = `{
 
 // roomXRD returns a test XRD with the given scope and modifications.
 func roomXRD(scope v1.Scope, change ...func(*v1.CompositeResourceDefinition)) *v1.CompositeResourceDefinition {
-	xrd := &v1.CompositeResourceDefinition{
-		ObjectMeta: metav1.ObjectMeta{Name: "rooms.example.org", UID: "xrd-uid", Generation: 3},
-		Spec: v1.CompositeResourceDefinitionSpec{
-			Group: "example.org",
-			Names: extv1.CustomResourceDefinitionNames{Kind: "Room", Plural: "rooms"},
-			Scope: &scope,
-			Versions: []v1.CompositeResourceDefinitionVersion{{
-				Name: "v1", Served: true, Referenceable: true,
-				Schema: &v1.CompositeResourceValidation{OpenAPIV3Schema: runtime.RawExtension{Raw: []byte(authorSchema)}},
-			}},
-		},
-	}
-	for _, c := range change {
-		c(xrd)
-	}
-	return xrd
+	return sample.XRD(scope, authorSchema, change...)
 }
 
 func withSchema(schema string) func(*v1.CompositeResourceDefinition) {

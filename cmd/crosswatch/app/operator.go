@@ -29,6 +29,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
 	"github.com/crosswatch-io/crosswatch/internal/function"
+	functioncache "github.com/crosswatch-io/crosswatch/internal/function/cache"
 	"github.com/crosswatch-io/crosswatch/internal/openapi"
 	"github.com/crosswatch-io/crosswatch/internal/pki"
 	"github.com/crosswatch-io/crosswatch/internal/store"
@@ -45,8 +46,8 @@ type operator struct {
 	roles       map[string]cache.Cache // keyed by ClusterRole name
 	engine      *engine.Engine
 	connections *function.Connections
-	responses   *function.ResponseCache
-	runner      *function.Runner
+	responses   *functioncache.Responses
+	runner      *functioncache.Runner
 }
 
 func newOperator(ctx context.Context, mgr ctrl.Manager, o Options, identity string) (*operator, error) {
@@ -74,11 +75,11 @@ func newOperator(ctx context.Context, mgr ctrl.Manager, o Options, identity stri
 	if err != nil {
 		return nil, err
 	}
-	responses, err := function.NewResponseCache(function.ResponseCacheConfig{Bytes: o.FunctionCacheBytes, Clock: o.Clock})
+	responses, err := functioncache.NewResponses(functioncache.ResponsesConfig{Bytes: o.FunctionCacheBytes, Clock: o.Clock})
 	if err != nil {
 		return nil, err
 	}
-	runner, err := newRunner(mgr, o, c, function.RunnerConfig{Caller: connections, Responses: responses, Inspector: inspector})
+	runner, err := newRunner(mgr, o, c, functioncache.RunnerConfig{Caller: connections, Responses: responses, Inspector: inspector})
 	if err != nil {
 		responses.Close()
 		return nil, err
@@ -114,7 +115,7 @@ func (op *operator) close() {
 }
 
 // newRunner completes config from the options and returns a function runner.
-func newRunner(mgr ctrl.Manager, o Options, c clients, config function.RunnerConfig) (*function.Runner, error) {
+func newRunner(mgr ctrl.Manager, o Options, c clients, config functioncache.RunnerConfig) (*functioncache.Runner, error) {
 	schemas, err := openapi.NewSchemas(openapi.SchemasConfig{Published: c.discovery.OpenAPIV3(), Clock: o.Clock})
 	if err != nil {
 		return nil, err
@@ -123,7 +124,7 @@ func newRunner(mgr ctrl.Manager, o Options, c clients, config function.RunnerCon
 	config.Clock = o.Clock
 	config.DefaultTTL = o.DefaultResponseTTL
 	config.Functions = mgr.GetClient()
-	return function.NewRunner(config)
+	return functioncache.NewRunner(config)
 }
 
 // setUp adds all controllers, webhooks and runnables to the manager.

@@ -14,6 +14,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/breaker"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
 	"github.com/crosswatch-io/crosswatch/internal/function"
+	functioncache "github.com/crosswatch-io/crosswatch/internal/function/cache"
 	"github.com/crosswatch-io/crosswatch/webhooks"
 )
 
@@ -136,7 +137,7 @@ func NewOptions() Options {
 		SyncInterval:             time.Hour,
 		SweepInterval:            time.Minute,
 		StatusInterval:           30 * time.Second,
-		FunctionCacheBytes:       function.DefaultResponseCacheBytes,
+		FunctionCacheBytes:       functioncache.DefaultBytes,
 		FunctionMessageLimit:     function.DefaultMessageLimit,
 		MaxConcurrentReconciles:  32,
 		FunctionRuntime:          FunctionRuntimeDeployment,

@@ -214,7 +214,7 @@
   - RunFunctionRequest.required_schemas.openapi_v3
   - RunFunctionResponse.requirements.schemas.api_version
   - RunFunctionResponse.requirements.schemas.kind
-- test: internal/function.TestC3FunctionIsCalledOncePerTTL
+- test: internal/function/cache.TestC3FunctionIsCalledOncePerTTL
   fields:
   - RunFunctionResponse.meta.ttl
 - case: a status field that functions no longer set is removed

@@ -1,7 +1,7 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package function
+package cache
 
 import (
 	"context"
@@ -22,6 +22,8 @@ import (
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	"github.com/crosswatch-io/crosswatch/internal/pipeline"
+	"github.com/crosswatch-io/crosswatch/test/framework/fakefunction"
+	"github.com/crosswatch-io/crosswatch/test/framework/sample"
 )
 
 // A cacheFixture is a Runner with a cacheable function and a fake clock.
@@ -30,19 +32,19 @@ type cacheFixture struct {
 
 	clock     *clocktesting.FakePassiveClock
 	fn        *fakeCaller
-	installed *installed
+	installed *fakefunction.Installed
 }
 
-func newCacheFixture(t *testing.T, reply handlerFunc) *cacheFixture {
+func newCacheFixture(t *testing.T, reply fakefunction.Handler) *cacheFixture {
 	t.Helper()
 	k := &cacheFixture{
 		clock:     clocktesting.NewFakePassiveClock(time.Date(2026, 1, 2, 3, 0, 0, 0, time.UTC)),
 		fn:        &fakeCaller{body: reply},
-		installed: newInstalled(),
+		installed: fakefunction.NewInstalled(),
 	}
-	k.installed.revise("f", 1, "dns:///f.ns:9443")
+	k.installed.Revise("f", 1, "dns:///f.ns:9443")
 	k.Runner = newRunner(t, k.fn)
-	responses, err := NewResponseCache(ResponseCacheConfig{Bytes: DefaultResponseCacheBytes, Clock: k.clock})
+	responses, err := NewResponses(ResponsesConfig{Bytes: DefaultBytes, Clock: k.clock})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -65,7 +67,7 @@ func (f *cacheFixture) run(t *testing.T, in *cluster) *pipeline.StepResult {
 func (f *cacheFixture) calls() int { return len(f.fn.requests) }
 
 // withTTL returns a function with a fixed TTL and fixed requirements.
-func withTTL(ttl time.Duration, r *fnv1.Requirements) handlerFunc {
+func withTTL(ttl time.Duration, r *fnv1.Requirements) fakefunction.Handler {
 	return func(context.Context, *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 		return &fnv1.RunFunctionResponse{Meta: &fnv1.ResponseMeta{Ttl: durationpb.New(ttl)}, Requirements: r}, nil
 	}
@@ -73,7 +75,7 @@ func withTTL(ttl time.Duration, r *fnv1.Requirements) handlerFunc {
 
 // C1: a response with unsatisfied requirements is not cached.
 func TestC1UnsatisfiedResponseIsNotCached(t *testing.T) {
-	want := resources(map[string]*fnv1.ResourceSelector{"it": byName("ns", "a")})
+	want := sample.Resources(map[string]*fnv1.ResourceSelector{"it": sample.ByName("ns", "a")})
 	k := newCacheFixture(t, func(_ context.Context, req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 		found := len(req.GetRequiredResources()["it"].GetItems())
 		return &fnv1.RunFunctionResponse{
@@ -82,7 +84,7 @@ func TestC1UnsatisfiedResponseIsNotCached(t *testing.T) {
 			Context:      &structpb.Struct{Fields: map[string]*structpb.Value{"found": structpb.NewNumberValue(float64(found))}},
 		}, nil
 	})
-	in := newCluster(configMap("ns", "a", nil))
+	in := newCluster(sample.ConfigMap("ns", "a", nil))
 	found := func(a *pipeline.StepResult) float64 {
 		return a.Response.GetContext().GetFields()["found"].GetNumberValue()
 	}
@@ -124,7 +126,7 @@ func TestC3FunctionIsCalledOncePerTTL(t *testing.T) {
 func TestUncacheableResponses(t *testing.T) {
 	cases := map[string]struct {
 		reason string
-		reply  handlerFunc
+		reply  fakefunction.Handler
 		change func(*cacheFixture)
 		fails  bool
 	}{
@@ -149,13 +151,13 @@ func TestUncacheableResponses(t *testing.T) {
 			reason: "the annotation disables caching",
 			reply:  withTTL(time.Hour, nil),
 			change: func(k *cacheFixture) {
-				k.installed.functions["f"].Annotations = map[string]string{pkgv1.AnnotationFunctionCache: pkgv1.FunctionCacheOff}
+				k.installed.Functions["f"].Annotations = map[string]string{pkgv1.AnnotationFunctionCache: pkgv1.FunctionCacheOff}
 			},
 		},
 		"Development": {
 			reason: "development servers are not cached",
 			reply:  withTTL(time.Hour, nil),
-			change: func(k *cacheFixture) { k.installed.development("f", "localhost:1") },
+			change: func(k *cacheFixture) { k.installed.Development("f", "localhost:1") },
 		},
 		"OtherRevision": {
 			reason: "a new revision invalidates the cache",
@@ -163,8 +165,8 @@ func TestUncacheableResponses(t *testing.T) {
 			change: func(k *cacheFixture) {
 				k.fn.body = func(ctx context.Context, req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 					n := int64(len(k.fn.requests) + 1)
-					k.installed.revise("f", n, "dns:///f.ns:9443")
-					k.installed.revisions[fmt.Sprintf("f-%d", n)].Spec.Image = strconv.FormatInt(n, 10)
+					k.installed.Revise("f", n, "dns:///f.ns:9443")
+					k.installed.Revisions[fmt.Sprintf("f-%d", n)].Spec.Image = strconv.FormatInt(n, 10)
 					return withTTL(time.Hour, nil)(ctx, req)
 				}
 			},
@@ -232,7 +234,7 @@ func TestCachedResponseMatchesFunction(t *testing.T) {
 func TestResponsesAreBoundedInBytes(t *testing.T) {
 	const bytes = 1 << 20
 	clock := clocktesting.NewFakePassiveClock(time.Now())
-	r, err := NewResponseCache(ResponseCacheConfig{Bytes: bytes, Clock: clock})
+	r, err := NewResponses(ResponsesConfig{Bytes: bytes, Clock: clock})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -282,13 +284,13 @@ func TestResponseDuringUpgradeIsNotCached(t *testing.T) {
 	var k *cacheFixture
 	k = newCacheFixture(t, func(ctx context.Context, req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 		if len(k.fn.requests) == 1 {
-			k.installed.revise("f", 2, "dns:///f.ns:9443")
-			k.installed.revisions["f-2"].UID = "another"
+			k.installed.Revise("f", 2, "dns:///f.ns:9443")
+			k.installed.Revisions["f-2"].UID = "another"
 		}
 		return withTTL(time.Hour, nil)(ctx, req)
 	})
 	k.run(t, newCluster())
-	delete(k.installed.revisions, "f-2") // Roll back.
+	delete(k.installed.Revisions, "f-2") // Roll back.
 	k.run(t, newCluster())
 	if k.calls() != 2 {
 		t.Errorf("%d calls, want another after the upgrade was taken back", k.calls())
@@ -299,7 +301,7 @@ func TestTTLAnnotationChangeInvalidatesResponse(t *testing.T) {
 	k := newCacheFixture(t, withTTL(sdkTTL, nil))
 	k.config.DefaultTTL = time.Hour
 	k.run(t, newCluster())
-	k.installed.functions["f"].Annotations = map[string]string{pkgv1.AnnotationResponseTTL: pkgv1.ResponseTTLAsReturned}
+	k.installed.Functions["f"].Annotations = map[string]string{pkgv1.AnnotationResponseTTL: pkgv1.ResponseTTLAsReturned}
 	if left := k.run(t, newCluster()).Expires.Sub(k.clock.Now()); left != sdkTTL {
 		t.Errorf("got TTL %s, want %s", left, sdkTTL)
 	}
@@ -309,9 +311,9 @@ func TestTTLAnnotationChangeInvalidatesResponse(t *testing.T) {
 func TestDisablingCacheInvalidatesResponses(t *testing.T) {
 	k := newCacheFixture(t, withTTL(time.Hour, nil))
 	k.run(t, newCluster())
-	k.installed.functions["f"].Annotations = map[string]string{pkgv1.AnnotationFunctionCache: pkgv1.FunctionCacheOff}
+	k.installed.Functions["f"].Annotations = map[string]string{pkgv1.AnnotationFunctionCache: pkgv1.FunctionCacheOff}
 	k.run(t, newCluster())
-	k.installed.functions["f"].Annotations = nil
+	k.installed.Functions["f"].Annotations = nil
 	k.run(t, newCluster())
 	if k.calls() != 3 {
 		t.Errorf("%d calls in 3 runs, of which the second was without the cache", k.calls())
@@ -333,8 +335,8 @@ func TestRolloutShortensTTL(t *testing.T) {
 			if left := k.run(t, newCluster()).Expires.Sub(k.clock.Now()); left != time.Hour {
 				t.Errorf("got TTL %s for the first version, want 1h", left)
 			}
-			k.installed.revise("f", 2, tc.endpoint)
-			k.installed.revisions["f-2"].UID = "another"
+			k.installed.Revise("f", 2, tc.endpoint)
+			k.installed.Revisions["f-2"].UID = "another"
 			if left := k.run(t, newCluster()).Expires.Sub(k.clock.Now()); left != tc.want {
 				t.Errorf("got TTL %s, want %s", left, tc.want)
 			}
@@ -350,7 +352,7 @@ func TestRolloutShortensTTL(t *testing.T) {
 func TestRolloutBeforeStartupShortensTTL(t *testing.T) {
 	k := newCacheFixture(t, withTTL(time.Hour, nil))
 	const age = rolloutPeriod / 4
-	k.installed.revisions["f-1"].CreationTimestamp = metav1.NewTime(k.clock.Now().Add(-age))
+	k.installed.Revisions["f-1"].CreationTimestamp = metav1.NewTime(k.clock.Now().Add(-age))
 	if left := k.run(t, newCluster()).Expires.Sub(k.clock.Now()); left != rolloutPeriod-age {
 		t.Errorf("got TTL %s, want %s", left, rolloutPeriod-age)
 	}
@@ -358,19 +360,19 @@ func TestRolloutBeforeStartupShortensTTL(t *testing.T) {
 
 // A function that drops a requirement once it is satisfied is not seeded.
 func TestDroppedRequirementIsNotSeeded(t *testing.T) {
-	want := resources(map[string]*fnv1.ResourceSelector{"it": byName("ns", "a")})
+	want := sample.Resources(map[string]*fnv1.ResourceSelector{"it": sample.ByName("ns", "a")})
 	k := newCacheFixture(t, func(ctx context.Context, req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 		if _, received := req.GetRequiredResources()["it"]; received {
 			return withTTL(time.Hour, nil)(ctx, req)
 		}
 		return withTTL(time.Hour, want)(ctx, req)
 	})
-	in := newCluster(configMap("ns", "a", nil))
+	in := newCluster(sample.ConfigMap("ns", "a", nil))
 	track := func(a *pipeline.StepResult) { in.tracker.Track(testXR, nil, a.Requirements) }
 	track(k.run(t, in))
 	for change := range 3 {
 		in.remove("a")
-		in.add(configMap("ns", "a", map[string]string{"change": strconv.Itoa(change)}))
+		in.add(sample.ConfigMap("ns", "a", map[string]string{"change": strconv.Itoa(change)}))
 		before := k.calls()
 		track(k.run(t, in))
 		if n := k.calls() - before; n > 2 {

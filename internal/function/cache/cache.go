@@ -1,7 +1,7 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package function
+package cache
 
 import (
 	"errors"
@@ -17,11 +17,11 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/pipeline"
 )
 
-// DefaultResponseCacheBytes is the default capacity of a ResponseCache.
-const DefaultResponseCacheBytes = 256 << 20
+// DefaultBytes is the default capacity of Responses.
+const DefaultBytes = 256 << 20
 
-// ResponseCacheConfig configures a ResponseCache.
-type ResponseCacheConfig struct {
+// ResponsesConfig configures Responses.
+type ResponsesConfig struct {
 	// Bytes limits the size of the encoded responses and their keys. The least used entries are
 	// evicted first. Zero disables the cache.
 	Bytes uint64
@@ -29,9 +29,9 @@ type ResponseCacheConfig struct {
 	Clock clock.PassiveClock
 }
 
-// ResponseCache holds the latest response of each XR's step until it expires. It is safe for
+// Responses holds the latest response of each XR's step until it expires. It is safe for
 // concurrent use. Call Close to stop its goroutines.
-type ResponseCache struct {
+type Responses struct {
 	entries *otter.Cache[stepKey, cacheEntry] // nil if the cache is disabled
 	clock   clock.PassiveClock
 
@@ -75,12 +75,12 @@ func (e cacheEntry) isFresh(now time.Time) bool {
 // entryOverhead is the estimated size of an entry in bytes, excluding its key and response.
 const entryOverhead = 256
 
-// NewResponseCache returns an empty cache.
-func NewResponseCache(config ResponseCacheConfig) (*ResponseCache, error) {
+// NewResponses returns an empty cache.
+func NewResponses(config ResponsesConfig) (*Responses, error) {
 	if config.Clock == nil {
 		return nil, errors.New("cannot create the response cache without a clock")
 	}
-	r := &ResponseCache{clock: config.Clock, epochs: map[string]int{}}
+	r := &Responses{clock: config.Clock, epochs: map[string]int{}}
 	if config.Bytes == 0 {
 		return r, nil
 	}
@@ -111,27 +111,27 @@ func (cleanupClock) NowNano() int64                      { return time.Now().Uni
 func (cleanupClock) Tick(time.Duration) <-chan time.Time { return time.Tick(time.Minute) }
 
 // Close ends the goroutines.
-func (r *ResponseCache) Close() {
+func (r *Responses) Close() {
 	if r.entries != nil {
 		r.entries.StopAllGoroutines()
 	}
 }
 
 // Forget invalidates the function's cached and in-flight responses.
-func (r *ResponseCache) Forget(function string) {
+func (r *Responses) Forget(function string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.epochs[function]++ // Cached responses no longer match their requestID.
 }
 
-func (r *ResponseCache) epochOf(function string) int {
+func (r *Responses) epochOf(function string) int {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.epochs[function]
 }
 
 // get returns a copy of the step's response if it is for this request and has not expired.
-func (r *ResponseCache) get(key stepKey, request requestID) (response, bool) {
+func (r *Responses) get(key stepKey, request requestID) (response, bool) {
 	if r.entries == nil {
 		return response{}, false
 	}
@@ -147,7 +147,7 @@ func (r *ResponseCache) get(key stepKey, request requestID) (response, bool) {
 }
 
 // put caches the step's response until it expires.
-func (r *ResponseCache) put(key stepKey, resp response) {
+func (r *Responses) put(key stepKey, resp response) {
 	entry := cacheEntry{request: resp.request, encoded: resp.Encoded(), created: r.clock.Now(), expires: resp.expires}
 	if r.entries == nil || !entry.isFresh(entry.created) {
 		return
@@ -155,7 +155,7 @@ func (r *ResponseCache) put(key stepKey, resp response) {
 	r.entries.Set(key, entry)
 }
 
-func (r *ResponseCache) evict(key stepKey) {
+func (r *Responses) evict(key stepKey) {
 	if r.entries != nil {
 		r.entries.Invalidate(key)
 	}

@@ -1,7 +1,7 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package function
+package cache
 
 import (
 	"cmp"
@@ -16,6 +16,7 @@ import (
 
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
+	"github.com/crosswatch-io/crosswatch/internal/function"
 )
 
 // sdkTTL is the TTL that the function SDKs return unless the function sets one.
@@ -28,7 +29,7 @@ const rolloutPeriod = 2 * time.Minute
 type functionVersion struct {
 	name     string
 	revision string // UID and image of the active FunctionRevision, or the development target
-	epoch    int    // incremented by ResponseCache.Forget
+	epoch    int    // incremented by Responses.Forget
 }
 
 // An installation describes a step's function and how its responses are cached.
@@ -58,11 +59,11 @@ func (r *Runner) describe(ctx context.Context, step Step) (installation, error) 
 		return out, err
 	}
 	// A development server's code changes without a new revision, so it is never cached.
-	if out.revision = developmentTarget(fn); out.revision != "" {
+	if out.revision = function.DevelopmentTarget(fn); out.revision != "" {
 		r.config.Responses.Forget(out.name)
 		return out, nil
 	}
-	active, err := getActiveRevision(ctx, r.config.Functions, out.name)
+	active, err := function.GetActiveRevision(ctx, r.config.Functions, out.name)
 	if err != nil || active == nil {
 		return out, err
 	}

@@ -1,7 +1,7 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package function
+package cache
 
 import (
 	"context"
@@ -20,24 +20,26 @@ import (
 
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
 	"github.com/crosswatch-io/crosswatch/internal/pipeline"
+	"github.com/crosswatch-io/crosswatch/test/framework/fakefunction"
+	"github.com/crosswatch-io/crosswatch/test/framework/sample"
 )
 
 // BenchmarkRunnerOverhead compares a full step with a plain gRPC call, for a 20 KiB request and a
 // no-op function. The two alternate, and the results are medians:
 //
-//	go test -run '^$' -bench RunnerOverhead ./internal/function | grep ^figure
+//	go test -run '^$' -bench RunnerOverhead ./internal/function/cache | grep ^figure
 func BenchmarkRunnerOverhead(b *testing.B) {
-	s := serve(b, serverConfig{}, func(_ context.Context, req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
+	s := fakefunction.Serve(b, fakefunction.ServerConfig{}, func(_ context.Context, req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 		return &fnv1.RunFunctionResponse{
 			Meta: &fnv1.ResponseMeta{Tag: req.GetMeta().GetTag(), Ttl: durationpb.New(time.Minute)}, Desired: req.GetDesired(), Context: req.GetContext(),
 		}, nil
 	})
-	i := newInstalled()
-	i.development("f", "passthrough:///"+s.address)
-	connections := connect(b, i, nil)
+	i := fakefunction.NewInstalled()
+	i.Development("f", "passthrough:///"+s.Address)
+	connections := connect(b, i)
 	runner := newRunner(b, connections)
 	in := newCluster()
-	composite, composed := object("example.org/v1", "App", "ns", "xr"), deployments(12)
+	composite, composed := sample.Object("example.org/v1", "App", "ns", "xr"), deployments(12)
 
 	request := func() *fnv1.RunFunctionRequest {
 		state := &fnv1.State{Composite: &fnv1.Resource{Resource: view(b, composite)}, Resources: map[string]*fnv1.Resource{}}
@@ -54,7 +56,7 @@ func BenchmarkRunnerOverhead(b *testing.B) {
 	if err != nil {
 		b.Fatal(err)
 	}
-	client := fnv1.NewFunctionRunnerServiceClient(dialPlain(b, "passthrough:///"+s.address))
+	client := fnv1.NewFunctionRunnerServiceClient(dialPlain(b, "passthrough:///"+s.Address))
 
 	var bares, steps []time.Duration
 	for b.Loop() {
@@ -78,7 +80,7 @@ func BenchmarkRunnerOverhead(b *testing.B) {
 		micros(call), micros(whole), micros(whole-call), float64(whole)/float64(call))
 }
 
-func kib(n int) float64 { return float64(n) / kibibyte }
+func kib(n int) float64 { return float64(n) / 1024 }
 
 // stripped returns the bytes saved by removing metadata from a request's objects.
 func stripped(b *testing.B, objects []*unstructured.Unstructured) int {
@@ -114,7 +116,7 @@ func view(b testing.TB, obj *unstructured.Unstructured) *structpb.Struct {
 func deployments(n int) []*unstructured.Unstructured {
 	out := make([]*unstructured.Unstructured, n)
 	for i := range out {
-		obj := object("apps/v1", "Deployment", "ns", fmt.Sprintf("deployment-%d", i))
+		obj := sample.Object("apps/v1", "Deployment", "ns", fmt.Sprintf("deployment-%d", i))
 		obj.SetLabels(map[string]string{"app.kubernetes.io/name": "web", "app.kubernetes.io/part-of": "shop"})
 		obj.SetUID("b2c9a1de-7f2b-4d6e-8d43-0f6f9a4f1c11")
 		env := make([]any, 12)
@@ -184,12 +186,12 @@ func dialPlain(b *testing.B, target string) *grpc.ClientConn {
 
 // BenchmarkRequiredResources measures a seeded step that requires 1,000 objects of about 2 KiB.
 func BenchmarkRequiredResources(b *testing.B) {
-	s := serve(b, serverConfig{}, requires(resources(map[string]*fnv1.ResourceSelector{
+	s := fakefunction.Serve(b, fakefunction.ServerConfig{}, fakefunction.Requires(sample.Resources(map[string]*fnv1.ResourceSelector{
 		"all": {ApiVersion: "apps/v1", Kind: "Deployment"},
 	})))
-	i := newInstalled()
-	i.development("f", s.address)
-	runner, in := newRunner(b, connect(b, i, nil)), newCluster(deployments(1000)...)
+	i := fakefunction.NewInstalled()
+	i.Development("f", s.Address)
+	runner, in := newRunner(b, connect(b, i)), newCluster(deployments(1000)...)
 	b.ReportAllocs()
 	for b.Loop() {
 		if _, err := runner.Run(b.Context(), step(in)); err != nil {

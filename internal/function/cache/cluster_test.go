@@ -1,7 +1,7 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package function
+package cache
 
 import (
 	"context"
@@ -21,8 +21,11 @@ import (
 
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
+	"github.com/crosswatch-io/crosswatch/internal/function"
 	"github.com/crosswatch-io/crosswatch/internal/openapi"
 	"github.com/crosswatch-io/crosswatch/internal/pipeline"
+	"github.com/crosswatch-io/crosswatch/test/framework/fakefunction"
+	"github.com/crosswatch-io/crosswatch/test/framework/sample"
 )
 
 var testXR = types.NamespacedName{Namespace: "ns", Name: "xr"}
@@ -118,26 +121,10 @@ type watchError struct {
 func (e *watchError) Error() string { return "cannot watch it" }
 func (e *watchError) Waiting() bool { return e.starting }
 
-func configMap(namespace, name string, labels map[string]string) *unstructured.Unstructured {
-	obj := object("v1", "ConfigMap", namespace, name)
-	obj.SetLabels(labels)
-	return obj
-}
-
-func object(apiVersion, kind, namespace, name string) *unstructured.Unstructured {
-	obj := &unstructured.Unstructured{}
-	obj.SetAPIVersion(apiVersion)
-	obj.SetKind(kind)
-	obj.SetNamespace(namespace)
-	obj.SetName(name)
-	obj.SetResourceVersion("42")
-	return obj
-}
-
 func newRunner(t testing.TB, caller pipeline.Caller) *Runner {
 	t.Helper()
 	clock := clocktesting.NewFakePassiveClock(time.Now())
-	responses, err := NewResponseCache(ResponseCacheConfig{Bytes: DefaultResponseCacheBytes, Clock: clock})
+	responses, err := NewResponses(ResponsesConfig{Bytes: DefaultBytes, Clock: clock})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -147,7 +134,7 @@ func newRunner(t testing.TB, caller pipeline.Caller) *Runner {
 		Responses: responses,
 		Clock:     clock,
 		Schemas:   newSchemas(t, openapitest.NewEmbeddedFileClient()),
-		Functions: newInstalled(),
+		Functions: fakefunction.NewInstalled(),
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -171,7 +158,7 @@ func step(c *cluster) Step {
 
 // A fakeCaller runs a function in-process and records its requests.
 type fakeCaller struct {
-	body     handlerFunc
+	body     fakefunction.Handler
 	requests []*fnv1.RunFunctionRequest
 }
 
@@ -195,25 +182,6 @@ func (c *fakeCaller) Call(ctx context.Context, function string, req *pipeline.Re
 	return pipeline.NewResponse(encoded)
 }
 
-// requires returns a function with fixed requirements.
-func requires(r *fnv1.Requirements) handlerFunc {
-	return func(context.Context, *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
-		return &fnv1.RunFunctionResponse{Requirements: r}, nil
-	}
-}
-
-func byName(namespace, name string) *fnv1.ResourceSelector {
-	return &fnv1.ResourceSelector{ApiVersion: "v1", Kind: "ConfigMap", Namespace: &namespace, Match: &fnv1.ResourceSelector_MatchName{MatchName: name}}
-}
-
-func byLabels(labels map[string]string) *fnv1.ResourceSelector {
-	return &fnv1.ResourceSelector{ApiVersion: "v1", Kind: "ConfigMap", Match: &fnv1.ResourceSelector_MatchLabels{MatchLabels: &fnv1.MatchLabels{Labels: labels}}}
-}
-
-func resources(selectors map[string]*fnv1.ResourceSelector) *fnv1.Requirements {
-	return &fnv1.Requirements{Resources: selectors}
-}
-
 // seeded makes the runner seed the step with the requirements in the cluster's tracker. It obtains
 // the hint from a function that has those requirements and writes the context in its final call.
 func seeded(t *testing.T, r *Runner, in *cluster) *Runner {
@@ -224,7 +192,7 @@ func seeded(t *testing.T, r *Runner, in *cluster) *Runner {
 	}
 	selectors := map[dependency.Source]map[string]*fnv1.ResourceSelector{dependency.Resources: {}, dependency.ExtraResources: {}}
 	for _, seed := range seeds {
-		selector := byName(seed.Reference.Namespace, seed.Reference.Name)
+		selector := sample.ByName(seed.Reference.Namespace, seed.Reference.Name)
 		selector.Kind = seed.Reference.GVK.Kind
 		if seed.Reference.Name == "" {
 			selector.Match = nil
@@ -233,7 +201,7 @@ func seeded(t *testing.T, r *Runner, in *cluster) *Runner {
 	}
 	fn := &fakeCaller{}
 	fn.body = func(context.Context, *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
-		resp := &fnv1.RunFunctionResponse{Requirements: resources(selectors[dependency.Resources])}
+		resp := &fnv1.RunFunctionResponse{Requirements: sample.Resources(selectors[dependency.Resources])}
 		resp.Requirements.ExtraResources = selectors[dependency.ExtraResources] //nolint:staticcheck // Older functions use this field.
 		if len(fn.requests) > 1 {
 			resp.Context = contextOf(1)
@@ -246,4 +214,15 @@ func seeded(t *testing.T, r *Runner, in *cluster) *Runner {
 	}
 	r.swapHint(step(in), &seedHint{function: functionVersion{name: "f"}, hint: result.Hint})
 	return r
+}
+
+// connect returns gRPC connections that are closed when the test ends.
+func connect(t testing.TB, i *fakefunction.Installed) *function.Connections {
+	t.Helper()
+	c, err := function.NewConnections(function.ConnectionsConfig{Reader: i, AllowDevelopment: true})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(c.Close)
+	return c
 }

@@ -1,7 +1,7 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package function
+package cache
 
 import (
 	"context"
@@ -13,7 +13,10 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
+	"github.com/crosswatch-io/crosswatch/internal/function"
 	"github.com/crosswatch-io/crosswatch/internal/pipeline"
+	"github.com/crosswatch-io/crosswatch/test/framework/fakefunction"
+	"github.com/crosswatch-io/crosswatch/test/framework/sample"
 )
 
 type recordingInspector struct {
@@ -32,7 +35,7 @@ type iterationSummary struct {
 	Err       string
 }
 
-func (i *recordingInspector) Inspect(in Inspection) {
+func (i *recordingInspector) Inspect(in function.Inspection) {
 	req, err := in.Request.Decode()
 	if err != nil {
 		i.t.Fatal(err)
@@ -55,7 +58,7 @@ func (i *recordingInspector) Inspect(in Inspection) {
 }
 
 func TestInspectorReceivesEachIteration(t *testing.T) {
-	want := resources(map[string]*fnv1.ResourceSelector{"it": byName("ns", "a")})
+	want := sample.Resources(map[string]*fnv1.ResourceSelector{"it": sample.ByName("ns", "a")})
 	base := iterationSummary{Kind: "App", Step: "step", Function: "f"}
 	iteration := func(change func(*iterationSummary)) iterationSummary {
 		r := base
@@ -63,7 +66,7 @@ func TestInspectorReceivesEachIteration(t *testing.T) {
 		return r
 	}
 	cases := map[string]struct {
-		reply handlerFunc
+		reply fakefunction.Handler
 		runs  int
 		want  []iterationSummary
 	}{
@@ -90,7 +93,7 @@ func TestInspectorReceivesEachIteration(t *testing.T) {
 			k := newCacheFixture(t, tc.reply)
 			inspector := &recordingInspector{t: t}
 			k.config.Inspector = inspector
-			in := newCluster(configMap("ns", "a", nil))
+			in := newCluster(sample.ConfigMap("ns", "a", nil))
 			for range tc.runs {
 				todo := step(in)
 				todo.Kind = schema.GroupVersionKind{Group: "example.org", Version: "v1", Kind: "App"}

@@ -1,7 +1,7 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package function
+package cache
 
 import (
 	"context"
@@ -15,6 +15,7 @@ import (
 
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
 	"github.com/crosswatch-io/crosswatch/internal/pipeline"
+	"github.com/crosswatch-io/crosswatch/test/framework/sample"
 )
 
 func (f *cacheFixture) runStep(t *testing.T, s Step) *pipeline.StepResult {
@@ -56,18 +57,18 @@ func TestSeedingDoesNotChangeResult(t *testing.T) {
 		},
 		"DerivedRequirementSustainsItself": func(req request, rsp response) {
 			if has(req, "a") || has(req, "b") {
-				rsp.Requirements.Resources["b"] = byName("ns", "b")
+				rsp.Requirements.Resources["b"] = sample.ByName("ns", "b")
 			}
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			fn := func(ctx context.Context, req request) (response, error) {
-				rsp, err := withTTL(time.Hour, resources(map[string]*fnv1.ResourceSelector{"a": byName("ns", "a")}))(ctx, req)
+				rsp, err := withTTL(time.Hour, sample.Resources(map[string]*fnv1.ResourceSelector{"a": sample.ByName("ns", "a")}))(ctx, req)
 				rsp.Context = req.GetContext()
 				edit(req, rsp)
 				return rsp, err
 			}
-			k, in := newCacheFixture(t, fn), newCluster(configMap("ns", "a", nil), configMap("ns", "b", nil))
+			k, in := newCacheFixture(t, fn), newCluster(sample.ConfigMap("ns", "a", nil), sample.ConfigMap("ns", "b", nil))
 			s := step(in)
 			for i, change := range []func(){func() {}, func() {}, func() { in.remove("a") }, func() { s.Request.Input = contextOf(1) }} {
 				change()
@@ -96,7 +97,7 @@ func TestCacheAndSeedInvalidation(t *testing.T) {
 		"Deleted":     {func(_ *testing.T, k *cacheFixture, s *Step) { k.Forget(s.UID) }, unseededCalls},
 		"Recreated":   {func(_ *testing.T, _ *cacheFixture, s *Step) { s.UID = "new" }, unseededCalls},
 		"Composition": {func(_ *testing.T, _ *cacheFixture, s *Step) { s.Revision = "new" }, unseededCalls},
-		"Function":    {func(_ *testing.T, k *cacheFixture, _ *Step) { k.installed.revisions["f-1"].UID = "new" }, unseededCalls},
+		"Function":    {func(_ *testing.T, k *cacheFixture, _ *Step) { k.installed.Revisions["f-1"].UID = "new" }, unseededCalls},
 		"Superseded": {func(t *testing.T, k *cacheFixture, s *Step) {
 			other := *s
 			other.Request = &fnv1.RunFunctionRequest{Input: contextOf(1)}
@@ -105,12 +106,12 @@ func TestCacheAndSeedInvalidation(t *testing.T) {
 		"SupersededByUncacheable": {func(t *testing.T, k *cacheFixture, s *Step) {
 			other := *s
 			other.BypassCache = true
-			k.fn.body = withTTL(0, resources(map[string]*fnv1.ResourceSelector{"a": byName("ns", "a")}))
+			k.fn.body = withTTL(0, sample.Resources(map[string]*fnv1.ResourceSelector{"a": sample.ByName("ns", "a")}))
 			k.runStep(t, other)
 		}, seededCall},
 	} {
 		t.Run(name, func(t *testing.T) {
-			k := newCacheFixture(t, withTTL(time.Hour, resources(map[string]*fnv1.ResourceSelector{"a": byName("ns", "a")})))
+			k := newCacheFixture(t, withTTL(time.Hour, sample.Resources(map[string]*fnv1.ResourceSelector{"a": sample.ByName("ns", "a")})))
 			s := step(newCluster())
 			k.runStep(t, s)
 			tc.change(t, k, &s)

@@ -1,7 +1,7 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package pipeline
+package sample
 
 import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -9,13 +9,15 @@ import (
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
 )
 
-func configMap(namespace, name string, labels map[string]string) *unstructured.Unstructured {
-	obj := object("v1", "ConfigMap", namespace, name)
+// ConfigMap returns a ConfigMap without data.
+func ConfigMap(namespace, name string, labels map[string]string) *unstructured.Unstructured {
+	obj := Object("v1", "ConfigMap", namespace, name)
 	obj.SetLabels(labels)
 	return obj
 }
 
-func object(apiVersion, kind, namespace, name string) *unstructured.Unstructured {
+// Object returns an object with resource version 42.
+func Object(apiVersion, kind, namespace, name string) *unstructured.Unstructured {
 	obj := &unstructured.Unstructured{}
 	obj.SetAPIVersion(apiVersion)
 	obj.SetKind(kind)
@@ -25,14 +27,17 @@ func object(apiVersion, kind, namespace, name string) *unstructured.Unstructured
 	return obj
 }
 
-func byName(namespace, name string) *fnv1.ResourceSelector {
+// ByName selects one ConfigMap.
+func ByName(namespace, name string) *fnv1.ResourceSelector {
 	return &fnv1.ResourceSelector{ApiVersion: "v1", Kind: "ConfigMap", Namespace: &namespace, Match: &fnv1.ResourceSelector_MatchName{MatchName: name}}
 }
 
-func byLabels(labels map[string]string) *fnv1.ResourceSelector {
+// ByLabels selects ConfigMaps in all namespaces.
+func ByLabels(labels map[string]string) *fnv1.ResourceSelector {
 	return &fnv1.ResourceSelector{ApiVersion: "v1", Kind: "ConfigMap", Match: &fnv1.ResourceSelector_MatchLabels{MatchLabels: &fnv1.MatchLabels{Labels: labels}}}
 }
 
-func resources(selectors map[string]*fnv1.ResourceSelector) *fnv1.Requirements {
+// Resources returns requirements with the selectors.
+func Resources(selectors map[string]*fnv1.ResourceSelector) *fnv1.Requirements {
 	return &fnv1.Requirements{Resources: selectors}
 }

@@ -1,7 +1,7 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package function
+package cache
 
 import (
 	"context"
@@ -15,7 +15,9 @@ import (
 
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
+	"github.com/crosswatch-io/crosswatch/internal/function"
 	"github.com/crosswatch-io/crosswatch/internal/pipeline"
+	"github.com/crosswatch-io/crosswatch/test/framework/sample"
 )
 
 // required returns a requirement for one ConfigMap.
@@ -37,10 +39,10 @@ func TestStaleSeedDoesNotLeakIntoContext(t *testing.T) {
 		}
 		return &fnv1.RunFunctionResponse{
 			Context:      &structpb.Struct{Fields: environment},
-			Requirements: resources(map[string]*fnv1.ResourceSelector{"environment": byName("ns", "new")}),
+			Requirements: sample.Resources(map[string]*fnv1.ResourceSelector{"environment": sample.ByName("ns", "new")}),
 		}, nil
 	}}
-	in := newCluster(configMap("ns", "old", nil), configMap("ns", "new", nil))
+	in := newCluster(sample.ConfigMap("ns", "old", nil), sample.ConfigMap("ns", "new", nil))
 	in.tracker.Track(testXR, nil, required("environment", "old"))
 	got, err := seeded(t, newRunner(t, fn), in).Run(t.Context(), step(in))
 	if err != nil {
@@ -57,9 +59,9 @@ func TestFatalResultFromStaleSeedIsIgnored(t *testing.T) {
 		if found, ok := req.GetRequiredResources()["settings"]; ok && len(found.GetItems()) == 0 {
 			return &fnv1.RunFunctionResponse{Results: []*fnv1.Result{{Severity: fnv1.Severity_SEVERITY_FATAL, Message: "no settings"}}}, nil
 		}
-		return &fnv1.RunFunctionResponse{Requirements: resources(map[string]*fnv1.ResourceSelector{"settings": byName("ns", "new")})}, nil
+		return &fnv1.RunFunctionResponse{Requirements: sample.Resources(map[string]*fnv1.ResourceSelector{"settings": sample.ByName("ns", "new")})}, nil
 	}}
-	in := newCluster(configMap("ns", "new", nil))
+	in := newCluster(sample.ConfigMap("ns", "new", nil))
 	in.tracker.Track(testXR, nil, required("settings", "deleted"))
 	got, err := seeded(t, newRunner(t, fn), in).Run(t.Context(), step(in))
 	if err != nil {
@@ -77,16 +79,16 @@ func TestDerivedStaleSeedDoesNotLeakIntoContext(t *testing.T) {
 		if seen == nil {
 			seen = map[string]*structpb.Value{}
 		}
-		wanted := map[string]*fnv1.ResourceSelector{"class": byName("ns", "new")}
+		wanted := map[string]*fnv1.ResourceSelector{"class": sample.ByName("ns", "new")}
 		for _, name := range summarize(req).Resources["details"] {
 			seen[name] = structpb.NewBoolValue(true)
 		}
 		for _, class := range summarize(req).Resources["class"] {
-			wanted["details"] = byName("ns", "details-of-"+strings.TrimPrefix(class, "ns/"))
+			wanted["details"] = sample.ByName("ns", "details-of-"+strings.TrimPrefix(class, "ns/"))
 		}
-		return &fnv1.RunFunctionResponse{Context: &structpb.Struct{Fields: seen}, Requirements: resources(wanted)}, nil
+		return &fnv1.RunFunctionResponse{Context: &structpb.Struct{Fields: seen}, Requirements: sample.Resources(wanted)}, nil
 	}}
-	in := newCluster(configMap("ns", "old", nil), configMap("ns", "details-of-old", nil), configMap("ns", "new", nil), configMap("ns", "details-of-new", nil))
+	in := newCluster(sample.ConfigMap("ns", "old", nil), sample.ConfigMap("ns", "details-of-old", nil), sample.ConfigMap("ns", "new", nil), sample.ConfigMap("ns", "details-of-new", nil))
 	in.tracker.Track(testXR, nil, append(required("class", "old"), required("details", "details-of-old")...))
 	got, err := seeded(t, newRunner(t, fn), in).Run(t.Context(), step(in))
 	if err != nil {
@@ -105,9 +107,9 @@ func TestDerivedStaleSeedDoesNotLeakIntoContext(t *testing.T) {
 // Otherwise every retry would send the same seeds and fail.
 func TestFailedSeededCallIsRetriedUnseeded(t *testing.T) {
 	for name, fail := range map[string]func() (*fnv1.RunFunctionResponse, error){
-		"WithAnError": func() (*fnv1.RunFunctionResponse, error) { return nil, &CallError{Code: codes.Unknown} },
+		"WithAnError": func() (*fnv1.RunFunctionResponse, error) { return nil, &function.CallError{Code: codes.Unknown} },
 		"WithAnInvalidRequirement": func() (*fnv1.RunFunctionResponse, error) {
-			return &fnv1.RunFunctionResponse{Requirements: resources(map[string]*fnv1.ResourceSelector{"settings": {Kind: "Incomplete"}})}, nil
+			return &fnv1.RunFunctionResponse{Requirements: sample.Resources(map[string]*fnv1.ResourceSelector{"settings": {Kind: "Incomplete"}})}, nil
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -132,13 +134,13 @@ func TestSeedsAreDroppedAfterCrash(t *testing.T) {
 	fn := &fakeCaller{body: func(_ context.Context, req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 		switch {
 		case isDown:
-			return nil, &CallError{Code: codes.Unavailable}
+			return nil, &function.CallError{Code: codes.Unavailable}
 		case len(summarize(req).Resources["settings"]) > 0:
-			return nil, &CallError{Code: codes.Unavailable}
+			return nil, &function.CallError{Code: codes.Unavailable}
 		}
 		return &fnv1.RunFunctionResponse{}, nil
 	}}
-	in := newCluster(configMap("ns", "huge", nil))
+	in := newCluster(sample.ConfigMap("ns", "huge", nil))
 	in.tracker.Track(testXR, nil, required("settings", "huge"))
 	runner := seeded(t, newRunner(t, fn), in)
 	for _, isDown = range []bool{false, true} {
@@ -174,20 +176,20 @@ func TestSeedingDoesNotPinSelection(t *testing.T) {
 			fn := &fakeCaller{body: func(_ context.Context, req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 				for _, name := range []string{"chosen", tc.candidates} {
 					if found := summarize(req).Resources[name]; len(found) > 0 {
-						chosen := byName("ns", strings.TrimPrefix(found[0], "ns/"))
-						resp := &fnv1.RunFunctionResponse{Requirements: resources(map[string]*fnv1.ResourceSelector{"chosen": chosen})}
+						chosen := sample.ByName("ns", strings.TrimPrefix(found[0], "ns/"))
+						resp := &fnv1.RunFunctionResponse{Requirements: sample.Resources(map[string]*fnv1.ResourceSelector{"chosen": chosen})}
 						if tc.isFatal {
 							resp.Results = []*fnv1.Result{{Severity: fnv1.Severity_SEVERITY_FATAL}}
 						}
 						return resp, nil
 					}
 				}
-				return &fnv1.RunFunctionResponse{Requirements: resources(map[string]*fnv1.ResourceSelector{tc.candidates: byLabels(candidate)})}, nil
+				return &fnv1.RunFunctionResponse{Requirements: sample.Resources(map[string]*fnv1.ResourceSelector{tc.candidates: sample.ByLabels(candidate)})}, nil
 			}}
 			in := newCluster()
 			runner := seeded(t, newRunner(t, fn), in)
 			for i, best := range []string{"c", "b", "a"} {
-				object := configMap("ns", best, candidate)
+				object := sample.ConfigMap("ns", best, candidate)
 				if i > 0 {
 					expectDependency(t, in, object)
 				}
@@ -215,12 +217,12 @@ func TestSchemaIsSeededAfterFailure(t *testing.T) {
 	fn := &fakeCaller{body: func(_ context.Context, req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 		requirements := &fnv1.Requirements{}
 		if len(req.GetRequiredSchemas()) > 0 {
-			requirements = resources(map[string]*fnv1.ResourceSelector{"settings": byName("ns", "settings")})
+			requirements = sample.Resources(map[string]*fnv1.ResourceSelector{"settings": sample.ByName("ns", "settings")})
 		}
 		requirements.Schemas = map[string]*fnv1.SchemaSelector{"schema": {ApiVersion: apiVersion, Kind: kind}}
 		return &fnv1.RunFunctionResponse{Requirements: requirements}, nil
 	}}
-	in := newCluster(widgets("widgetry.example.org"), configMap("ns", "settings", nil))
+	in := newCluster(widgets("widgetry.example.org"), sample.ConfigMap("ns", "settings", nil))
 	runner := seeded(t, newRunner(t, fn), in)
 	for _, want := range []int{3, 1} {
 		got, err := runner.Run(t.Context(), step(in))

@@ -1,7 +1,7 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package function
+package cache
 
 import (
 	"context"
@@ -26,7 +26,10 @@ import (
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
+	"github.com/crosswatch-io/crosswatch/internal/function"
 	"github.com/crosswatch-io/crosswatch/internal/pipeline"
+	"github.com/crosswatch-io/crosswatch/test/framework/fakefunction"
+	"github.com/crosswatch-io/crosswatch/test/framework/sample"
 )
 
 var (
@@ -37,9 +40,9 @@ var (
 // A seeded step makes one call, for every type of requirement.
 func TestRunCallsOnceWhenSeeded(t *testing.T) {
 	selectors := map[string]*fnv1.ResourceSelector{
-		"one":   byName("ns", "a"),
-		"none":  byName("ns", "missing"),
-		"some":  byLabels(map[string]string{"app": "web"}),
+		"one":   sample.ByName("ns", "a"),
+		"none":  sample.ByName("ns", "missing"),
+		"some":  sample.ByLabels(map[string]string{"app": "web"}),
 		"every": {ApiVersion: "v1", Kind: "ConfigMap"},
 	}
 	schemas := map[string]*fnv1.SchemaSelector{
@@ -57,16 +60,16 @@ func TestRunCallsOnceWhenSeeded(t *testing.T) {
 	for name, requirements := range cases {
 		t.Run(name, func(t *testing.T) {
 			var last *fnv1.RunFunctionRequest
-			s := serve(t, serverConfig{}, func(ctx context.Context, req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
+			s := fakefunction.Serve(t, fakefunction.ServerConfig{}, func(ctx context.Context, req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 				last = req
-				return requires(requirements)(ctx, req)
+				return fakefunction.Requires(requirements)(ctx, req)
 			})
-			i := newInstalled()
-			i.development("f", s.address)
-			runner := newRunner(t, connect(t, i, nil))
+			i := fakefunction.NewInstalled()
+			i.Development("f", s.Address)
+			runner := newRunner(t, connect(t, i))
 			in := newCluster(
-				configMap("ns", "a", map[string]string{"app": "web"}),
-				configMap("ns", "b", nil),
+				sample.ConfigMap("ns", "a", map[string]string{"app": "web"}),
+				sample.ConfigMap("ns", "b", nil),
 				widgets("widgets.example.org"),
 			)
 
@@ -78,8 +81,8 @@ func TestRunCallsOnceWhenSeeded(t *testing.T) {
 			if requirements == nil {
 				iterations = 1
 			}
-			if first.Iterations != iterations || s.calls.Load() != int64(iterations) {
-				t.Errorf("the first run took %d calls, of which the server saw %d; want %d", first.Iterations, s.calls.Load(), iterations)
+			if first.Iterations != iterations || s.Calls.Load() != int64(iterations) {
+				t.Errorf("the first run took %d calls, of which the server saw %d; want %d", first.Iterations, s.Calls.Load(), iterations)
 			}
 			in.tracker.Track(testXR, nil, first.Requirements)
 			unseeded := last
@@ -88,8 +91,8 @@ func TestRunCallsOnceWhenSeeded(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if second.Iterations != 1 || s.calls.Load() != int64(iterations)+1 {
-				t.Errorf("the second run took %d calls, the server saw %d in all; want 1 and %d", second.Iterations, s.calls.Load(), iterations+1)
+			if second.Iterations != 1 || s.Calls.Load() != int64(iterations)+1 {
+				t.Errorf("the second run took %d calls, the server saw %d in all; want 1 and %d", second.Iterations, s.Calls.Load(), iterations+1)
 			}
 			if diff := cmp.Diff(unseeded, last, protocmp.Transform()); diff != "" {
 				t.Errorf("the seeded request differs from the one that settled the first run:\n%s", diff)
@@ -143,7 +146,7 @@ func TestRunIterations(t *testing.T) {
 		_, ok := req.GetRequiredResources()[name]
 		return ok
 	}
-	a, b := byName("ns", "a"), byName("ns", "b")
+	a, b := sample.ByName("ns", "a"), sample.ByName("ns", "b")
 	seed := func(from dependency.Source, name, object string) dependency.Requirement {
 		return dependency.Requirement{
 			Step: "step", Name: name, From: from,
@@ -162,7 +165,7 @@ func TestRunIterations(t *testing.T) {
 		"B4Missing": {
 			reason: "A missing resource produces an empty entry.",
 			requires: func(*fnv1.RunFunctionRequest) *fnv1.Requirements {
-				return resources(map[string]*fnv1.ResourceSelector{"x": byName("ns", "missing")})
+				return sample.Resources(map[string]*fnv1.ResourceSelector{"x": sample.ByName("ns", "missing")})
 			},
 			want: []requestSummary{
 				{Resources: none(), Extra: none()},
@@ -173,7 +176,7 @@ func TestRunIterations(t *testing.T) {
 		"Chain": {
 			reason: "A required resource can lead to further requirements.",
 			requires: func(req *fnv1.RunFunctionRequest) *fnv1.Requirements {
-				r := resources(map[string]*fnv1.ResourceSelector{"a": a})
+				r := sample.Resources(map[string]*fnv1.ResourceSelector{"a": a})
 				if has(req, "a") {
 					r.Resources["b"] = b
 				}
@@ -190,9 +193,9 @@ func TestRunIterations(t *testing.T) {
 			reason: "Requirements of earlier iterations remain dependencies.",
 			requires: func(req *fnv1.RunFunctionRequest) *fnv1.Requirements {
 				if has(req, "a") || has(req, "b") {
-					return resources(map[string]*fnv1.ResourceSelector{"b": b})
+					return sample.Resources(map[string]*fnv1.ResourceSelector{"b": b})
 				}
-				return resources(map[string]*fnv1.ResourceSelector{"a": a})
+				return sample.Resources(map[string]*fnv1.ResourceSelector{"a": a})
 			},
 			want: []requestSummary{
 				{Resources: none(), Extra: none()},
@@ -205,7 +208,7 @@ func TestRunIterations(t *testing.T) {
 			reason: "A stale seed restarts the step and is not tracked.",
 			seeds:  []dependency.Requirement{seed(dependency.Resources, "a", "a"), seed(dependency.ExtraResources, "b", "b")},
 			requires: func(*fnv1.RunFunctionRequest) *fnv1.Requirements {
-				return resources(map[string]*fnv1.ResourceSelector{"a": a})
+				return sample.Resources(map[string]*fnv1.ResourceSelector{"a": a})
 			},
 			want: []requestSummary{
 				{Resources: map[string][]string{"a": {"ns/a"}}, Extra: map[string][]string{"b": {"ns/b"}}},
@@ -218,7 +221,7 @@ func TestRunIterations(t *testing.T) {
 			reason: "The same name with another selector is another requirement.",
 			seeds:  []dependency.Requirement{seed(dependency.Resources, "a", "b")},
 			requires: func(*fnv1.RunFunctionRequest) *fnv1.Requirements {
-				return resources(map[string]*fnv1.ResourceSelector{"a": a})
+				return sample.Resources(map[string]*fnv1.ResourceSelector{"a": a})
 			},
 			want: []requestSummary{
 				{Resources: map[string][]string{"a": {"ns/b"}}, Extra: none()},
@@ -256,7 +259,7 @@ func TestRunIterations(t *testing.T) {
 			reason:    "Only overriding a bootstrap requirement needs another call.",
 			bootstrap: []dependency.Requirement{seed(dependency.Bootstrap, "a", "a"), seed(dependency.Bootstrap, "b", "a")},
 			requires: func(*fnv1.RunFunctionRequest) *fnv1.Requirements {
-				return resources(map[string]*fnv1.ResourceSelector{"a": a, "b": b})
+				return sample.Resources(map[string]*fnv1.ResourceSelector{"a": a, "b": b})
 			},
 			want: []requestSummary{
 				{Resources: map[string][]string{"a": {"ns/a"}, "b": {"ns/a"}}, Extra: none()},
@@ -270,7 +273,7 @@ func TestRunIterations(t *testing.T) {
 				if has(req, "a") {
 					return nil
 				}
-				return resources(map[string]*fnv1.ResourceSelector{"a": a})
+				return sample.Resources(map[string]*fnv1.ResourceSelector{"a": a})
 			},
 			want: []requestSummary{
 				{Resources: none(), Extra: none()},
@@ -283,7 +286,7 @@ func TestRunIterations(t *testing.T) {
 			seeds:  []dependency.Requirement{seed(dependency.Resources, "a", "a")},
 			requires: func(req *fnv1.RunFunctionRequest) *fnv1.Requirements {
 				if has(req, "a") {
-					return resources(map[string]*fnv1.ResourceSelector{"b": b})
+					return sample.Resources(map[string]*fnv1.ResourceSelector{"b": b})
 				}
 				return nil
 			},
@@ -299,7 +302,7 @@ func TestRunIterations(t *testing.T) {
 				if has(req, "a") {
 					return nil
 				}
-				return resources(map[string]*fnv1.ResourceSelector{"a": a})
+				return sample.Resources(map[string]*fnv1.ResourceSelector{"a": a})
 			},
 			want: []requestSummary{
 				{Resources: map[string][]string{"a": {"ns/a"}}, Extra: none()},
@@ -314,9 +317,9 @@ func TestRunIterations(t *testing.T) {
 			requires: func(req *fnv1.RunFunctionRequest) *fnv1.Requirements {
 				switch {
 				case has(req, "a"):
-					return resources(map[string]*fnv1.ResourceSelector{"b": b})
+					return sample.Resources(map[string]*fnv1.ResourceSelector{"b": b})
 				case has(req, "b"):
-					return resources(map[string]*fnv1.ResourceSelector{"a": a})
+					return sample.Resources(map[string]*fnv1.ResourceSelector{"a": a})
 				}
 				return nil
 			},
@@ -328,7 +331,7 @@ func TestRunIterations(t *testing.T) {
 		"B2Order": {
 			reason: "Objects are sorted by namespace and name.",
 			requires: func(*fnv1.RunFunctionRequest) *fnv1.Requirements {
-				return resources(map[string]*fnv1.ResourceSelector{"all": byLabels(nil)})
+				return sample.Resources(map[string]*fnv1.ResourceSelector{"all": sample.ByLabels(nil)})
 			},
 			want: []requestSummary{
 				{Resources: none(), Extra: none()},
@@ -339,7 +342,7 @@ func TestRunIterations(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			in := newCluster(configMap("ns", "b", nil), configMap("above", "z", nil), configMap("ns", "a", nil))
+			in := newCluster(sample.ConfigMap("ns", "b", nil), sample.ConfigMap("above", "z", nil), sample.ConfigMap("ns", "a", nil))
 			in.tracker.Track(testXR, nil, tc.seeds)
 			fn := &fakeCaller{body: func(_ context.Context, req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 				return &fnv1.RunFunctionResponse{Requirements: tc.requires(req)}, nil
@@ -373,15 +376,15 @@ func TestRunIterations(t *testing.T) {
 
 func TestRunConvergesOnChangingObjects(t *testing.T) {
 	// The object changes with each call; the step reads it once all the same.
-	in := newCluster(configMap("ns", "a", nil))
+	in := newCluster(sample.ConfigMap("ns", "a", nil))
 	version := 0
 	fn := &fakeCaller{body: func(_ context.Context, _ *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 		version++
 		in.remove("a")
-		in.add(configMap("ns", "a", map[string]string{"version": strconv.Itoa(version)}))
-		r := resources(map[string]*fnv1.ResourceSelector{"a": byName("ns", "a")})
+		in.add(sample.ConfigMap("ns", "a", map[string]string{"version": strconv.Itoa(version)}))
+		r := sample.Resources(map[string]*fnv1.ResourceSelector{"a": sample.ByName("ns", "a")})
 		if version > 1 {
-			r.Resources["again"] = byName("ns", "a")
+			r.Resources["again"] = sample.ByName("ns", "a")
 		}
 		return &fnv1.RunFunctionResponse{Requirements: r}, nil
 	}}
@@ -405,7 +408,7 @@ func TestRunPropagatesContext(t *testing.T) {
 		saw = append(saw, number)
 		return &fnv1.RunFunctionResponse{
 			Context:      contextOf(number + 1),
-			Requirements: resources(map[string]*fnv1.ResourceSelector{"a": byName("ns", "a")}),
+			Requirements: sample.Resources(map[string]*fnv1.ResourceSelector{"a": sample.ByName("ns", "a")}),
 		}, nil
 	}}
 	s := step(newCluster())
@@ -427,11 +430,11 @@ func contextOf(n float64) *structpb.Struct {
 }
 
 func TestRunTagsRequests(t *testing.T) {
-	in := newCluster(configMap("ns", "a", map[string]string{"x": "1", "y": "2", "z": "3"}))
+	in := newCluster(sample.ConfigMap("ns", "a", map[string]string{"x": "1", "y": "2", "z": "3"}))
 	fn := &fakeCaller{body: func(_ context.Context, req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 		return &fnv1.RunFunctionResponse{
 			Meta:         &fnv1.ResponseMeta{Tag: req.GetMeta().GetTag()},
-			Requirements: resources(map[string]*fnv1.ResourceSelector{"a": byName("ns", "a")}),
+			Requirements: sample.Resources(map[string]*fnv1.ResourceSelector{"a": sample.ByName("ns", "a")}),
 		}, nil
 	}}
 	runner := newRunner(t, fn)
@@ -452,13 +455,13 @@ func TestRunTagsRequests(t *testing.T) {
 		t.Errorf("got tags %q, want two different SHA-256 sums", first)
 	}
 	in.remove("a")
-	same := configMap("ns", "a", map[string]string{"z": "3", "y": "2", "x": "1"})
+	same := sample.ConfigMap("ns", "a", map[string]string{"z": "3", "y": "2", "x": "1"})
 	in.add(same)
 	if diff := cmp.Diff(first, tags()); diff != "" {
 		t.Errorf("the tags differ although the view doesn't:\n%s", diff)
 	}
 	in.remove("a")
-	in.add(configMap("ns", "a", map[string]string{"x": "other"}))
+	in.add(sample.ConfigMap("ns", "a", map[string]string{"x": "other"}))
 	if got := tags(); got[0] != first[0] || got[1] == first[1] {
 		t.Errorf("got tags %q after a change of a required object, before %q", got, first)
 	}
@@ -471,8 +474,8 @@ func TestRunTagsRequests(t *testing.T) {
 func TestRunStopsAtFatal(t *testing.T) {
 	fn := &fakeCaller{body: func(context.Context, *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 		return &fnv1.RunFunctionResponse{
-			Requirements: resources(map[string]*fnv1.ResourceSelector{
-				"a": byName("ns", "a"),
+			Requirements: sample.Resources(map[string]*fnv1.ResourceSelector{
+				"a": sample.ByName("ns", "a"),
 				"x": {Kind: "Incomplete"},
 			}),
 			Results: []*fnv1.Result{{Severity: fnv1.Severity_SEVERITY_FATAL, Message: "no a"}},
@@ -495,16 +498,16 @@ func TestRunStopsAtFatal(t *testing.T) {
 		t.Errorf("got %d calls and %d results, want 1 of each", got.Iterations, len(got.Response.GetResults()))
 	}
 	in.tracker.Fail(testXR)
-	expectDependency(t, in, configMap("ns", "a", nil))
+	expectDependency(t, in, sample.ConfigMap("ns", "a", nil))
 }
 
 func TestRunFailsOnUnstableRequirements(t *testing.T) {
 	calls := 0
 	fn := &fakeCaller{body: func(context.Context, *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 		calls++
-		return &fnv1.RunFunctionResponse{Requirements: resources(map[string]*fnv1.ResourceSelector{
-			"same":   byName("ns", "a"),
-			"differ": byName("ns", "object-"+strconv.Itoa(calls)),
+		return &fnv1.RunFunctionResponse{Requirements: sample.Resources(map[string]*fnv1.ResourceSelector{
+			"same":   sample.ByName("ns", "a"),
+			"differ": sample.ByName("ns", "object-"+strconv.Itoa(calls)),
 		})}, nil
 	}}
 	in := newCluster()
@@ -518,7 +521,7 @@ func TestRunFailsOnUnstableRequirements(t *testing.T) {
 		t.Errorf("got %d calls, want %d", calls, pipeline.MaxCalls)
 	}
 	in.tracker.Fail(testXR)
-	expectDependency(t, in, configMap("ns", "object-6", nil))
+	expectDependency(t, in, sample.ConfigMap("ns", "object-6", nil))
 }
 
 func TestRunWithoutAWatch(t *testing.T) {
@@ -538,14 +541,14 @@ func TestRunWithoutAWatch(t *testing.T) {
 	}{
 		"Requested": {
 			reason:   "An unreadable requirement fails the step.",
-			requires: resources(map[string]*fnv1.ResourceSelector{"secrets": secrets, "a": byName("ns", "a")}),
+			requires: sample.Resources(map[string]*fnv1.ResourceSelector{"secrets": secrets, "a": sample.ByName("ns", "a")}),
 			calls:    1,
 			fails:    true,
 		},
 		"SeedStillRequested": {
 			reason:   "An unreadable seed fails the step if it is still required.",
 			seeds:    seeds,
-			requires: resources(map[string]*fnv1.ResourceSelector{"secrets": secrets, "a": byName("ns", "a")}),
+			requires: sample.Resources(map[string]*fnv1.ResourceSelector{"secrets": secrets, "a": sample.ByName("ns", "a")}),
 			calls:    1,
 			fails:    true,
 		},
@@ -559,7 +562,7 @@ func TestRunWithoutAWatch(t *testing.T) {
 			seeds: []dependency.Requirement{{
 				Step: "step", Name: "stale", From: dependency.Resources, Reference: dependency.Reference{GVK: kindConfigMap},
 			}},
-			derived: resources(map[string]*fnv1.ResourceSelector{"secrets": secrets}),
+			derived: sample.Resources(map[string]*fnv1.ResourceSelector{"secrets": secrets}),
 			calls:   2,
 		},
 		"SeedStarting": {
@@ -581,9 +584,9 @@ func TestRunWithoutAWatch(t *testing.T) {
 			in.tracker.Track(testXR, nil, tc.seeds)
 			fn := &fakeCaller{body: func(ctx context.Context, req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 				if len(req.GetRequiredResources()) > 0 && tc.derived != nil {
-					return requires(tc.derived)(ctx, req)
+					return fakefunction.Requires(tc.derived)(ctx, req)
 				}
-				return requires(tc.requires)(ctx, req)
+				return fakefunction.Requires(tc.requires)(ctx, req)
 			}}
 			s := step(in)
 			s.Bootstrap = tc.bootstrap
@@ -601,10 +604,10 @@ func TestRunWithoutAWatch(t *testing.T) {
 			}
 			if tc.fails {
 				in.tracker.Fail(testXR)
-				expectDependency(t, in, object("v1", "Secret", "ns", "any"))
+				expectDependency(t, in, sample.Object("v1", "Secret", "ns", "any"))
 			}
 			if _, ok := tc.requires.GetResources()["a"]; ok {
-				expectDependency(t, in, configMap("ns", "a", nil))
+				expectDependency(t, in, sample.ConfigMap("ns", "a", nil))
 			}
 		})
 	}
@@ -636,14 +639,14 @@ func TestRunOfMonotoneFunctions(t *testing.T) {
 			fn.body = func(_ context.Context, req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 				selectors := map[string]*fnv1.ResourceSelector{}
 				for _, name := range always {
-					selectors[name] = byName("ns", name)
+					selectors[name] = sample.ByName("ns", name)
 				}
 				for seen := range req.GetRequiredResources() {
 					for _, name := range derived[seen] {
-						selectors[name] = byName("ns", name)
+						selectors[name] = sample.ByName("ns", name)
 					}
 				}
-				return &fnv1.RunFunctionResponse{Requirements: resources(selectors)}, nil
+				return &fnv1.RunFunctionResponse{Requirements: sample.Resources(selectors)}, nil
 			}
 			for run := range 2 {
 				got, err := runner.Run(t.Context(), step(in))
@@ -678,19 +681,19 @@ func TestRunRejectsInvalidRequirements(t *testing.T) {
 		"Nothing":           {selector: &fnv1.ResourceSelector{}, want: `api_version is "" and kind is "": the function must set both`},
 		"InvalidAPIVersion": {selector: &fnv1.ResourceSelector{ApiVersion: "a/b/c", Kind: "X"}, want: `api_version "a/b/c" is neither a version nor a group and a version, as in apps/v1`},
 		"NoVersion":         {selector: &fnv1.ResourceSelector{ApiVersion: "apps/", Kind: "X"}, want: `api_version "apps/" is neither a version nor a group and a version, as in apps/v1`},
-		"EmptyName":         {selector: byName("ns", ""), want: `match_name is empty: set it, or leave it out to match by labels or everything`},
+		"EmptyName":         {selector: sample.ByName("ns", ""), want: `match_name is empty: set it, or leave it out to match by labels or everything`},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			in := newCluster()
-			fn := &fakeCaller{body: requires(resources(map[string]*fnv1.ResourceSelector{"bad": tc.selector, "good": byName("ns", "a")}))}
+			fn := &fakeCaller{body: fakefunction.Requires(sample.Resources(map[string]*fnv1.ResourceSelector{"bad": tc.selector, "good": sample.ByName("ns", "a")}))}
 			_, err := newRunner(t, fn).Run(t.Context(), step(in))
 			want := `step "step": function "f": requirement "bad" in resources: ` + tc.want
 			if err == nil || err.Error() != want {
 				t.Errorf("got  %v\nwant %s", err, want)
 			}
 			in.tracker.Fail(testXR)
-			expectDependency(t, in, configMap("ns", "a", nil))
+			expectDependency(t, in, sample.ConfigMap("ns", "a", nil))
 		})
 	}
 	for name, bad := range map[string]dependency.Requirement{
@@ -700,7 +703,7 @@ func TestRunRejectsInvalidRequirements(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			s := step(newCluster())
 			s.Bootstrap = []dependency.Requirement{bad}
-			_, err := newRunner(t, &fakeCaller{body: reply}).Run(t.Context(), s)
+			_, err := newRunner(t, &fakeCaller{body: fakefunction.Empty}).Run(t.Context(), s)
 			const want = `step "step": requirement "bad": apiVersion or kind is missing: the Composition must set both`
 			if err == nil || err.Error() != want {
 				t.Errorf("got  %v\nwant %s", err, want)
@@ -737,7 +740,7 @@ func TestRunTTL(t *testing.T) {
 				return &fnv1.RunFunctionResponse{Meta: &fnv1.ResponseMeta{Ttl: tc.stated}}, nil
 			})
 			k.config.DefaultTTL = tc.flag
-			k.installed.functions["f"].Annotations = map[string]string{pkgv1.AnnotationResponseTTL: tc.function}
+			k.installed.Functions["f"].Annotations = map[string]string{pkgv1.AnnotationResponseTTL: tc.function}
 			s := step(newCluster()) // The empty UID has no jitter.
 			s.ResponseTTL = tc.composition
 			got, err := k.Run(t.Context(), s)
@@ -756,7 +759,7 @@ func TestRunTTL(t *testing.T) {
 }
 
 func TestRunReturnsCallerError(t *testing.T) {
-	down := &CallError{Function: "f", Endpoint: "dns:///f.ns:9443", Cause: "connection refused"}
+	down := &function.CallError{Function: "f", Endpoint: "dns:///f.ns:9443", Cause: "connection refused"}
 	fn := &fakeCaller{body: func(context.Context, *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) { return nil, down }}
 	_, err := newRunner(t, fn).Run(t.Context(), step(newCluster()))
 	if !errors.Is(err, down) || !strings.HasPrefix(err.Error(), `step "step": function "f" at dns:///f.ns:9443: `) {

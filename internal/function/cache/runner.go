@@ -1,7 +1,7 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package function
+package cache
 
 import (
 	"context"
@@ -16,6 +16,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
+	"github.com/crosswatch-io/crosswatch/internal/function"
 	"github.com/crosswatch-io/crosswatch/internal/pipeline"
 )
 
@@ -24,7 +25,7 @@ type RunnerConfig struct {
 	Caller  pipeline.Caller
 	Schemas pipeline.SchemaSource
 
-	Responses *ResponseCache
+	Responses *Responses
 
 	// DefaultTTL replaces an absent TTL and the SDKs' default of 60 s. Zero honors TTLs as returned.
 	DefaultTTL time.Duration
@@ -35,7 +36,7 @@ type RunnerConfig struct {
 	Clock clock.PassiveClock
 
 	// Inspector is optional.
-	Inspector Inspector
+	Inspector function.Inspector
 }
 
 // A Runner adds response caching, seeding and inspection to a pipeline.Evaluator. It is safe for
@@ -120,7 +121,7 @@ func (r *Runner) Run(ctx context.Context, step Step) (*pipeline.StepResult, erro
 			r.config.Responses.put(key, caller.last)
 		}
 	}
-	iterations.WithLabelValues(step.Function).Observe(float64(result.Iterations))
+	function.ObserveIterations(step.Function, result.Iterations)
 	result.Expires = caller.last.expires
 	return result, nil
 }
@@ -138,14 +139,14 @@ type cachingCaller struct {
 }
 
 // Call obtains the response to one request and reports both to the Inspector.
-func (c *cachingCaller) Call(ctx context.Context, function string, req *pipeline.Request) (*pipeline.Response, error) {
+func (c *cachingCaller) Call(ctx context.Context, name string, req *pipeline.Request) (*pipeline.Response, error) {
 	c.iterations++
 	startTime := c.config.Clock.Now()
 	var err error
-	c.last, err = c.obtain(ctx, function, req)
+	c.last, err = c.obtain(ctx, name, req)
 	if c.config.Inspector != nil {
-		inspection := Inspection{
-			XR: c.step.XR, Kind: c.step.Kind, Step: c.step.Name, Function: function, Iteration: c.iterations,
+		inspection := function.Inspection{
+			XR: c.step.XR, Kind: c.step.Kind, Step: c.step.Name, Function: name, Iteration: c.iterations,
 			Cached: c.last.cached, Start: startTime, Duration: c.config.Clock.Since(startTime), Request: req.Compact(), Err: err,
 		}
 		if err == nil {
@@ -157,18 +158,18 @@ func (c *cachingCaller) Call(ctx context.Context, function string, req *pipeline
 }
 
 // obtain returns the cached response to the request, or else calls the function.
-func (c *cachingCaller) obtain(ctx context.Context, function string, req *pipeline.Request) (response, error) {
+func (c *cachingCaller) obtain(ctx context.Context, name string, req *pipeline.Request) (response, error) {
 	id := requestID{function: c.fn.functionVersion, defaultTTL: c.fn.defaultTTL, tag: req.Tag()}
 	if c.fn.cacheable && !c.step.BypassCache {
 		found, ok := c.config.Responses.get(c.key, id)
-		countLookup(function, !ok)
+		function.CountLookup(name, !ok)
 		if ok {
 			return found, nil
 		}
 	}
-	resp, err := c.config.Caller.Call(ctx, function, req)
+	resp, err := c.config.Caller.Call(ctx, name, req)
 	if err != nil {
-		return response{}, explainSize(err, req)
+		return response{}, err
 	}
 	return response{Response: resp, request: id, expires: c.expiry(resp.Message())}, nil
 }

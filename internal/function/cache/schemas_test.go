@@ -1,7 +1,7 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package function
+package cache
 
 import (
 	"testing"
@@ -14,6 +14,8 @@ import (
 
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
+	"github.com/crosswatch-io/crosswatch/test/framework/fakefunction"
+	"github.com/crosswatch-io/crosswatch/test/framework/sample"
 )
 
 var kindWidget = schema.GroupVersionKind{Group: "example.org", Version: "v1", Kind: "Widget"}
@@ -24,7 +26,7 @@ func widgets(name string) *unstructured.Unstructured {
 }
 
 func widgetsAs(name, description string) *unstructured.Unstructured {
-	obj := object("apiextensions.k8s.io/v1", "CustomResourceDefinition", "", name)
+	obj := sample.Object("apiextensions.k8s.io/v1", "CustomResourceDefinition", "", name)
 	obj.SetUID("uid")
 	obj.SetGeneration(1)
 	plural := name[:len(name)-len(".example.org")]
@@ -52,7 +54,7 @@ func widgetsAs(name, description string) *unstructured.Unstructured {
 func requireSchema(t *testing.T, in *cluster, kind schema.GroupVersionKind) (*fnv1.Schema, dependency.Reference) {
 	t.Helper()
 	apiVersion, k := kind.ToAPIVersionAndKind()
-	fn := &fakeCaller{body: requires(&fnv1.Requirements{Schemas: map[string]*fnv1.SchemaSelector{"s": {ApiVersion: apiVersion, Kind: k}}})}
+	fn := &fakeCaller{body: fakefunction.Requires(&fnv1.Requirements{Schemas: map[string]*fnv1.SchemaSelector{"s": {ApiVersion: apiVersion, Kind: k}}})}
 	got, err := newRunner(t, fn).Run(t.Context(), step(in))
 	if err != nil {
 		t.Fatal(err)
