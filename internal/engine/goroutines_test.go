@@ -13,7 +13,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 )
 
 // goroutines tracks the goroutines that a test started, directly or not. A pprof label separates
@@ -34,16 +33,9 @@ func ownGoroutines(t *testing.T) goroutines {
 func (g goroutines) expectNone() {
 	g.t.Helper()
 	pprof.SetGoroutineLabels(context.Background())
-	deadline := time.After(waitTimeout)
-	ticker := time.NewTicker(5 * time.Millisecond)
-	defer ticker.Stop()
-	for left := g.running(); len(left) > 0; left = g.running() {
-		select {
-		case <-ticker.C:
-		case <-deadline:
-			g.t.Fatalf("leaked goroutines:\n%s", strings.Join(left, "\n\n"))
-		}
-	}
+	eventually(g.t, func() bool { return len(g.running()) == 0 }, func() string {
+		return "leaked goroutines:\n" + strings.Join(g.running(), "\n\n")
+	})
 }
 
 // shared lists the functions of goroutines that may outlive a test: pooled HTTP connections.

@@ -25,6 +25,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/sets"
+	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/client-go/discovery"
 	"k8s.io/client-go/dynamic"
 	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
@@ -57,10 +58,10 @@ var admin *rest.Config
 const parallelism = 4
 
 func TestMain(m *testing.M) {
-	os.Exit(objectState(m))
+	os.Exit(runTests(m))
 }
 
-func objectState(m *testing.M) int {
+func runTests(m *testing.M) int {
 	ctrl.SetLogger(logr.Discard())
 	klog.SetLogger(clientGoLog.logger())
 	if err := flag.Set("test.parallel", strconv.Itoa(parallelism)); err != nil {
@@ -277,15 +278,12 @@ func (fx *fixture) eventually(ok func() bool, what func() string) {
 
 func eventually(t *testing.T, ok func() bool, what func() string) {
 	t.Helper()
-	ticker := time.NewTicker(5 * time.Millisecond)
-	defer ticker.Stop()
-	deadline := time.After(waitTimeout)
-	for !ok() {
-		select {
-		case <-ticker.C:
-		case <-deadline:
-			t.Fatal(what())
-		}
+	ctx := context.WithoutCancel(t.Context()) // also used in cleanup functions
+	err := wait.PollUntilContextTimeout(ctx, 5*time.Millisecond, waitTimeout, true, func(context.Context) (bool, error) {
+		return ok(), nil
+	})
+	if err != nil {
+		t.Fatal(what())
 	}
 }
 

@@ -6,6 +6,7 @@
 package engine
 
 import (
+	"context"
 	"fmt"
 	"sync"
 	"testing"
@@ -16,6 +17,7 @@ import (
 	"go.uber.org/goleak"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/klog/v2"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
@@ -160,21 +162,15 @@ func (f *fixture) checkpoint() {
 
 func (f *fixture) converge() (missed int) {
 	f.t.Helper()
-	ticker := time.NewTicker(time.Millisecond)
-	defer ticker.Stop()
-	deadline := time.After(f.waitTimeout)
-	for {
-		mismatches := f.mismatches()
-		if len(mismatches) == 0 {
-			// XRs that the verifier enqueued now match, but still missed a change.
-			return verifierMisses(f.t) - f.missedBefore
-		}
-		select {
-		case <-ticker.C:
-		case <-deadline:
-			return len(mismatches)
-		}
+	err := wait.PollUntilContextTimeout(f.t.Context(), time.Millisecond, f.waitTimeout, true, func(context.Context) (bool, error) {
+		missed = len(f.mismatches())
+		return missed == 0, nil
+	})
+	if err != nil {
+		return missed
 	}
+	// XRs that the verifier enqueued now match, but still missed a change.
+	return verifierMisses(f.t) - f.missedBefore
 }
 
 // mismatches describes the XRs whose digest or composed resources differ from the model.

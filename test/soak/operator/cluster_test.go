@@ -20,6 +20,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/client-go/dynamic"
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -230,15 +231,11 @@ const waitTimeout = time.Minute
 // eventually polls until ok returns true or an error.
 func eventually(what string, ok func() (bool, error)) error {
 	const interval = 10 * time.Millisecond
-	deadline := time.After(waitTimeout)
-	for {
-		if done, err := ok(); done || err != nil {
-			return err
-		}
-		select {
-		case <-deadline:
-			return fmt.Errorf("timed out waiting for %s", what)
-		case <-time.After(interval):
-		}
+	err := wait.PollUntilContextTimeout(context.Background(), interval, waitTimeout, true, func(context.Context) (bool, error) {
+		return ok()
+	})
+	if wait.Interrupted(err) {
+		return fmt.Errorf("timed out waiting for %s: %w", what, err)
 	}
+	return err
 }
