@@ -460,10 +460,12 @@ func (r *healthyXRs) expectReconciles(env *testEnv, times int) {
 // A hanging function may occupy only some of a controller's workers, even if more XRs call it than
 // there are workers.
 func TestHangingFunctionDoesNotExhaustWorkers(t *testing.T) {
-	const count = 40
+	const count, workers, callTimeout = 40, 32, 8 * time.Second
 	checkGoroutineLeaks(t)
 	env := newEnv(t)
-	env.StartOperator(framework.RetryAfter(time.Second), func(o *app.Options, _ *rest.Config) { o.FunctionCallTimeout = 8 * time.Second })
+	env.StartOperator(framework.RetryAfter(time.Second), func(o *app.Options, _ *rest.Config) {
+		o.MaxConcurrentReconciles, o.FunctionCallTimeout = workers, callTimeout
+	})
 	released := make(chan struct{})
 	release := sync.OnceFunc(func() { close(released) })
 	t.Cleanup(release)
@@ -473,6 +475,7 @@ func TestHangingFunctionDoesNotExhaustWorkers(t *testing.T) {
 		return respond.To(req), nil
 	})
 	composition := env.AddComposition(b.kinds[0], "hanging", framework.Step("hanging", nil))
+	start := time.Now()
 	env.Concurrently(count, func(i int) error {
 		xr := env.Object(b.kinds[0], fmt.Sprintf("hanging-%d", i))
 		xr.Object["spec"] = framework.ComposedBy(composition)
@@ -484,7 +487,12 @@ func TestHangingFunctionDoesNotExhaustWorkers(t *testing.T) {
 	env.WaitSyncError(xrs.XR(count-1), "function \"hanging\" at ")
 
 	b.expectReconciles(env, 40)
-	if calls := hanging.TotalCalls(); calls > count {
-		t.Errorf("the function that hangs was called %d times", calls)
+
+	// Calls that time out are retried, so the total grows with the test's duration. A quarter of the
+	// workers and one probe may call at a time. Each call holds its slot until the timeout, part of
+	// which may pass before the call is admitted.
+	calls, elapsed := hanging.TotalCalls(), time.Since(start)
+	if limit := (workers/4 + 1) * (1 + int(elapsed/(callTimeout*3/4))); calls > limit {
+		t.Errorf("the hanging function was called %d times in %s, want at most %d", calls, elapsed, limit)
 	}
 }
