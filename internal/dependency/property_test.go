@@ -339,10 +339,10 @@ type fataler interface {
 }
 
 func assertEqual(t fataler, what string, want, got any) {
-	t.Helper()
 	if reflect.DeepEqual(want, got) {
-		return // saves most of the time of a property test
+		return // Helper and Diff would take most of the time of a property test
 	}
+	t.Helper()
 	if diff := cmp.Diff(want, got, cmpopts.EquateEmpty()); diff != "" {
 		t.Fatalf("%s: -want +got:\n%s", what, diff)
 	}

@@ -14,7 +14,8 @@ import (
 func TestSetIsASortedList(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		var set set[uint32]
-		spec := map[uint32]bool{}
+		var spec [6000]bool
+		size := 0
 		span := func(t *rapid.T) (first, last, step uint32) {
 			first = rapid.Uint32Range(0, 3000).Draw(t, "first")
 			return first, first + rapid.Uint32Range(0, 2000).Draw(t, "length"), rapid.Uint32Range(1, 3).Draw(t, "step")
@@ -22,21 +23,33 @@ func TestSetIsASortedList(t *testing.T) {
 
 		t.Repeat(map[string]func(*rapid.T){
 			"": func(t *rapid.T) {
-				assertEqual(t, "len", len(spec), set.len())
+				assertEqual(t, "len", size, set.len())
 				chunksAreInOrder(t, &set)
 			},
 			"Add": func(t *rapid.T) {
 				first, last, step := span(t)
 				for n := first; n <= last; n += step {
-					assertEqual(t, "new", !spec[n], set.add(n))
+					added := set.add(n)
+					if added == spec[n] {
+						t.Fatalf("add(%d) = %t, want %t", n, added, !spec[n])
+					}
+					if added {
+						size++
+					}
 					spec[n] = true
 				}
 			},
 			"Remove": func(t *rapid.T) {
 				first, last, step := span(t)
 				for n := first; n <= last; n += step {
-					assertEqual(t, "was there", spec[n], set.remove(n))
-					delete(spec, n)
+					removed := set.remove(n)
+					if removed != spec[n] {
+						t.Fatalf("remove(%d) = %t, want %t", n, removed, spec[n])
+					}
+					if removed {
+						size--
+					}
+					spec[n] = false
 				}
 			},
 			"Each": func(t *rapid.T) {
