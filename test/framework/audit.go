@@ -56,7 +56,7 @@ func (env *Env) Requests(resource string) (all, forbidden []auditv1.Event) {
 	isAbout := func(entry *auditv1.Event) bool {
 		return IsOperatorRequest(entry) && entry.ObjectRef != nil && entry.ObjectRef.Resource == resource
 	}
-	all, err := env.AuditLog.Entries(isAbout)
+	all, err := env.AuditLog.Entries(isAbout, resource, OperatorUser)
 	env.Must(err)
 	// Filter as checkForbidden does, so that tests that expect denials also cover that filter.
 	forbidden, err = env.AuditLog.Entries(func(entry *auditv1.Event) bool { return isAbout(entry) && IsForbidden(entry) }, ReasonForbidden)

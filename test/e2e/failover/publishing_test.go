@@ -63,7 +63,7 @@ func (a *audit) writes() map[string]int {
 		return framework.IsOperatorRequest(e) && !e.RequestReceivedTimestamp.Time.Before(a.start) &&
 			e.ObjectRef != nil && e.ObjectRef.Resource == "dependencywatchstatuses" &&
 			slices.Contains([]string{"create", "update", "patch"}, e.Verb)
-	})
+	}, "dependencywatchstatuses")
 	a.env.Must(err)
 	writes := map[string]int{}
 	for _, e := range entries {

@@ -43,7 +43,7 @@ func TestDemoRunsOnDefaultInstallation(t *testing.T) {
 	}
 
 	log := controlplane.AuditLog{Path: auditLog}
-	requests, err := log.Entries(func(e *auditv1.Event) bool { return e.User.Username == operatorUser })
+	requests, err := log.Entries(func(e *auditv1.Event) bool { return e.User.Username == operatorUser }, operatorUser)
 	if err != nil {
 		t.Fatal(err)
 	}

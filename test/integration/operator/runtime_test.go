@@ -262,7 +262,7 @@ func TestUnchangedFunctionCausesNoRequests(t *testing.T) {
 	writes := func() int {
 		entries, err := env.AuditLog.Entries(func(e *auditv1.Event) bool {
 			return framework.IsOperatorRequest(e) && e.Verb != "watch" && e.ObjectRef != nil && e.ObjectRef.Resource != "dependencywatchstatuses"
-		})
+		}, framework.OperatorUser)
 		env.Must(err)
 		return len(entries)
 	}
