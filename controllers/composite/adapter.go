@@ -46,15 +46,7 @@ func (c controllerAdapter) Epoch() uint64 {
 // handleAdapter adapts an engine.Reconcile, which returns concrete informers, to reconcileHandle.
 type handleAdapter struct{ *engine.Reconcile }
 
-func (h handleAdapter) Requirements(_ types.NamespacedName, step string) []dependency.Requirement {
-	return h.Reconcile.Requirements(step)
-}
-
-func (h handleAdapter) ValidateCaches(ctx context.Context, _ types.NamespacedName, deleting bool) error {
-	return h.Reconcile.ValidateCaches(ctx, deleting)
-}
-
-func (h handleAdapter) Require(ctx context.Context, _ types.NamespacedName, r dependency.Requirement) (pipeline.Reader, error) {
+func (h handleAdapter) Require(ctx context.Context, r dependency.Requirement) (pipeline.Reader, error) {
 	informer, err := h.Reconcile.Require(ctx, r)
 	if err != nil {
 		return nil, err
@@ -77,7 +69,7 @@ func (r clusterReader) List(ctx context.Context, _ string, match map[string]stri
 	return r.referenceReader.List(ctx, "", match)
 }
 
-func (h handleAdapter) Depend(ctx context.Context, _ types.NamespacedName, composed dependency.Reference) (composer.Objects, error) {
+func (h handleAdapter) Depend(ctx context.Context, composed dependency.Reference) (composer.Objects, error) {
 	informer, err := h.Reconcile.Depend(ctx, composed)
 	if err != nil {
 		return nil, err

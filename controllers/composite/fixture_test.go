@@ -176,6 +176,10 @@ func (h *fakeHandle) Track(composed []dependency.Reference, required []dependenc
 	h.Tracker.Track(h.xr, composed, required)
 }
 
+func (h *fakeHandle) Requirements(step string) []dependency.Requirement {
+	return h.Tracker.Requirements(h.xr, step)
+}
+
 func (h *fakeHandle) Fail()   { h.Tracker.Fail(h.xr) }
 func (h *fakeHandle) Forget() { h.Tracker.Forget(h.xr) }
 
@@ -205,15 +209,15 @@ func (f *fixture) MarkTracked()                                  { f.settled++ }
 func (f *fixture) Epoch() uint64                                 { return 1 }
 func (f *fixture) Resource() (schema.GroupVersionResource, bool) { return apps, true }
 
-func (f *fixture) Require(_ context.Context, xr types.NamespacedName, r dependency.Requirement) (pipeline.Reader, error) {
-	f.Tracker.Require(xr, r)
+func (f *fixture) Require(_ context.Context, r dependency.Requirement) (pipeline.Reader, error) {
+	f.Tracker.Require(key, r)
 	return &fakeObjects{f, schema.GroupVersionResource{}}, nil
 }
 
-func (f *fixture) ValidateCaches(context.Context, types.NamespacedName, bool) error { return nil }
+func (f *fixture) ValidateCaches(context.Context, bool) error { return nil }
 
-func (f *fixture) Depend(_ context.Context, xr types.NamespacedName, ref dependency.Reference) (composer.Objects, error) {
-	f.Tracker.Depend(xr, ref)
+func (f *fixture) Depend(_ context.Context, ref dependency.Reference) (composer.Objects, error) {
+	f.Tracker.Depend(key, ref)
 	return &fakeObjects{f, ref.GVK.GroupVersion().WithResource(strings.ToLower(ref.GVK.Kind) + "s")}, nil
 }
 
@@ -238,7 +242,7 @@ func (f *fixture) Run(ctx context.Context, step functioncache.Step) (*pipeline.S
 	clusters := dependency.Requirement{Step: step.Name, Name: "clusters", Reference: dependency.Reference{
 		GVK: schema.GroupVersionKind{Group: "example.org", Version: "v1", Kind: "Cluster"},
 	}}
-	if _, err := f.Require(ctx, step.XR, clusters); err != nil {
+	if _, err := f.Require(ctx, clusters); err != nil {
 		return nil, err
 	}
 	if f.runErr != nil {

@@ -37,14 +37,14 @@ type Objects interface {
 // If the watch fails, the error is an *apierror.WatchError and the dependency is still recorded.
 type Recorder interface {
 	functioncache.SeedSource
-	Require(ctx context.Context, xr types.NamespacedName, r dependency.Requirement) (pipeline.Reader, error)
-	Depend(ctx context.Context, xr types.NamespacedName, composed dependency.Reference) (Objects, error)
+	Require(ctx context.Context, r dependency.Requirement) (pipeline.Reader, error)
+	Depend(ctx context.Context, composed dependency.Reference) (Objects, error)
 	// ControlledBy returns the cached objects of all watched kinds whose controller has the UID,
 	// oldest first. They are shared and may contain metadata only. No dependency is recorded.
 	ControlledBy(owner types.UID) []*unstructured.Unstructured
 	// ValidateCaches returns an error if this reconcile may have read from an invalid cache. With
 	// deleting, it checks against the API server.
-	ValidateCaches(ctx context.Context, xr types.NamespacedName, deleting bool) error
+	ValidateCaches(ctx context.Context, deleting bool) error
 }
 
 // A StepRunner calls a step's function until its requirements are satisfied.

@@ -165,21 +165,21 @@ func roundTrip(req *fnv1.RunFunctionRequest) *fnv1.RunFunctionRequest {
 }
 
 // Requirements implements Recorder.
-func (f *fixture) Requirements(types.NamespacedName, string) []dependency.Requirement { return nil }
+func (f *fixture) Requirements(string) []dependency.Requirement { return nil }
 
 func (f *fixture) Evict(types.UID)  {}
 func (f *fixture) Forget(types.UID) {}
 
 // Require implements Recorder.
-func (f *fixture) Require(_ context.Context, _ types.NamespacedName, r dependency.Requirement) (pipeline.Reader, error) {
+func (f *fixture) Require(_ context.Context, r dependency.Requirement) (pipeline.Reader, error) {
 	f.recorded = append(f.recorded, "require "+r.Reference.String())
 	return f.watch(r.Reference.GVK)
 }
 
-func (f *fixture) ValidateCaches(context.Context, types.NamespacedName, bool) error { return nil }
+func (f *fixture) ValidateCaches(context.Context, bool) error { return nil }
 
 // Depend implements Recorder.
-func (f *fixture) Depend(_ context.Context, _ types.NamespacedName, ref dependency.Reference) (Objects, error) {
+func (f *fixture) Depend(_ context.Context, ref dependency.Reference) (Objects, error) {
 	f.recorded = append(f.recorded, "depend "+ref.String())
 	return f.watch(ref.GVK)
 }

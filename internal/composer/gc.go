@@ -23,7 +23,7 @@ import (
 func (s *scope) garbageCollect(ctx context.Context) error {
 	// This precedes every write that depends on the pipeline's result.
 	deleting := slices.ContainsFunc(s.plan.Delete, func(o *render.Observation) bool { return o.Object.GetDeletionTimestamp() == nil })
-	if err := s.in.Record.ValidateCaches(ctx, s.key, deleting); err != nil {
+	if err := s.in.Record.ValidateCaches(ctx, deleting); err != nil {
 		return err
 	}
 	for _, o := range s.plan.Delete {

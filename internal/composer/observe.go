@@ -35,10 +35,10 @@ func (s *scope) observe(ctx context.Context) error {
 }
 
 func (s *scope) observeOne(ctx context.Context, ref dependency.Reference) error {
-	objects, err := s.in.Record.Depend(ctx, s.key, ref)
+	objects, err := s.in.Record.Depend(ctx, ref)
 	if version := servedInstead(err); version != "" {
 		ref.GVK.Version = version
-		objects, err = s.in.Record.Depend(ctx, s.key, ref)
+		objects, err = s.in.Record.Depend(ctx, ref)
 	}
 	if isUnserved(err) {
 		s.state.Missing = append(s.state.Missing, ref)

@@ -46,7 +46,7 @@ func (s *scope) RunStep(ctx context.Context, step pipeline.Step) (*pipeline.Step
 
 // Require implements pipeline.Fetcher. It records the requirement as a dependency of the XR.
 func (s *scope) Require(ctx context.Context, requirement dependency.Requirement) (pipeline.Reader, error) {
-	return s.in.Record.Require(ctx, s.key, requirement)
+	return s.in.Record.Require(ctx, requirement)
 }
 
 func (s *scope) render(ctx context.Context) (err error) {
@@ -59,7 +59,7 @@ func (s *scope) render(ctx context.Context) (err error) {
 
 // startWatch is a render.ScopeLookup that records the dependency and starts the kind's watch.
 func (s *scope) startWatch(ctx context.Context, ref dependency.Reference) (namespaced bool, err error) {
-	objects, err := s.in.Record.Depend(ctx, s.key, ref)
+	objects, err := s.in.Record.Depend(ctx, ref)
 	if err != nil {
 		return false, err
 	}

@@ -52,7 +52,7 @@ func (s *scope) observeConnection(ctx context.Context) error {
 		return nil
 	}
 	ref := dependency.Reference{GVK: secretKind, Namespace: name.Namespace, Name: name.Name}
-	secrets, err := s.in.Record.Depend(ctx, s.key, ref)
+	secrets, err := s.in.Record.Depend(ctx, ref)
 	if err != nil {
 		return fmt.Errorf("cannot observe connection Secret %q: %w", name, err)
 	}
@@ -77,7 +77,7 @@ func (s *scope) mayPublishTo(secret *unstructured.Unstructured) bool {
 func (s *scope) publishTo(ctx context.Context, name types.NamespacedName) error {
 	ref := dependency.Reference{GVK: secretKind, Namespace: name.Namespace, Name: name.Name}
 	s.out.Composed = append(s.out.Composed, ref)
-	secrets, err := s.in.Record.Depend(ctx, s.key, ref)
+	secrets, err := s.in.Record.Depend(ctx, ref)
 	if err != nil {
 		return err
 	}

@@ -57,7 +57,7 @@ func (s *scope) observeIfVerified(ctx context.Context, o *render.Observation) er
 	if o.Ref.Namespace == s.key.Namespace {
 		return s.observeOne(ctx, o.Ref)
 	}
-	objects, err := s.in.Record.Depend(ctx, s.key, o.Ref)
+	objects, err := s.in.Record.Depend(ctx, o.Ref)
 	if err != nil {
 		return fmt.Errorf("cannot observe composed %s: %w", o.Ref, err)
 	}

@@ -56,8 +56,8 @@ func (c *cluster) Require(_ context.Context, r dependency.Requirement) (pipeline
 	return &kindReader{cluster: c, kind: r.Reference.GVK}, nil
 }
 
-func (c *cluster) Requirements(xr types.NamespacedName, step string) []dependency.Requirement {
-	return c.tracker.Requirements(xr, step)
+func (c *cluster) Requirements(step string) []dependency.Requirement {
+	return c.tracker.Requirements(testXR, step)
 }
 
 func (c *cluster) add(objects ...*unstructured.Unstructured) {
@@ -186,7 +186,7 @@ func (c *fakeCaller) Call(ctx context.Context, function string, req *pipeline.Re
 // the hint from a function that has those requirements and writes the context in its final call.
 func seeded(t *testing.T, r *Runner, in *cluster) *Runner {
 	t.Helper()
-	seeds := in.Requirements(testXR, "step")
+	seeds := in.Requirements("step")
 	if len(seeds) == 0 {
 		return r
 	}

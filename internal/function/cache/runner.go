@@ -51,7 +51,7 @@ type Runner struct {
 
 // A SeedSource returns the requirements that an XR's step had in its previous reconcile.
 type SeedSource interface {
-	Requirements(xr types.NamespacedName, step string) []dependency.Requirement
+	Requirements(step string) []dependency.Requirement
 }
 
 // A Step of a pipeline, to run once for one XR.
@@ -103,7 +103,7 @@ func (r *Runner) Run(ctx context.Context, step Step) (*pipeline.StepResult, erro
 		return nil, fmt.Errorf("step %q: %w", step.Name, err)
 	}
 	if previous != nil && previous.function == fn.functionVersion {
-		step.Hint, step.Seeds = previous.hint, step.From.Requirements(step.XR, step.Name)
+		step.Hint, step.Seeds = previous.hint, step.From.Requirements(step.Name)
 	}
 
 	caller := &cachingCaller{config: &r.config, step: step, key: key, fn: fn}
