@@ -127,6 +127,7 @@ linters:
           allow:
             - $gostd
             - github.com/go-logr/
+            - github.com/google/go-containerregistry/
             - github.com/prometheus/
             - go.uber.org/zap
             - golang.org/x/
@@ -284,6 +285,23 @@ linters:
             - github.com/crosswatch-io/crosswatch/internal/jsonhash$
             - github.com/crosswatch-io/crosswatch/internal/pipeline$
             - github.com/crosswatch-io/crosswatch/internal/xr$
+        xpkg:
+          list-mode: strict
+          files: ["**/internal/xpkg/**", "!$test"]
+          allow:
+            - $gostd
+            - github.com/distribution/reference$
+            - github.com/google/go-containerregistry/
+            - github.com/klauspost/compress/zstd$
+            - github.com/prometheus/
+            - github.com/sigstore/
+            - go.yaml.in/yaml/v3$
+            - golang.org/x/
+            - google.golang.org/
+            - k8s.io/
+            - sigs.k8s.io/
+            - github.com/crosswatch-io/crosswatch/api/
+            - github.com/crosswatch-io/crosswatch/internal/xpkg$
         # Layer 5: no Kubernetes client, gRPC or metrics.
         logic:
           list-mode: strict
@@ -326,6 +344,7 @@ linters:
             - "!**/internal/render/**"
             - "!**/internal/revision/**"
             - "!**/internal/xcrd/**"
+            - "!**/internal/xpkg/**"
             - "!$test"
           allow:
             - $gostd

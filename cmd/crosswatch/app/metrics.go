@@ -13,6 +13,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/inspect"
 	"github.com/crosswatch-io/crosswatch/internal/store"
 	"github.com/crosswatch-io/crosswatch/internal/watch"
+	"github.com/crosswatch-io/crosswatch/internal/xpkg"
 )
 
 // registerMetrics adds the process-wide metrics to controller-runtime's registry. It does so only
@@ -24,4 +25,5 @@ var registerMetrics = sync.OnceFunc(func() {
 	metrics.Registry.MustRegister(inspect.Collectors()...)
 	metrics.Registry.MustRegister(store.Collectors()...)
 	metrics.Registry.MustRegister(watch.Collectors()...)
+	metrics.Registry.MustRegister(xpkg.Collectors()...)
 })

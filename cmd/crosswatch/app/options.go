@@ -80,6 +80,9 @@ type Options struct {
 	// AllowDevelopmentFunctions allows plaintext calls to a Function's development target.
 	AllowDevelopmentFunctions bool
 
+	// Registry configures how packages are pulled.
+	Registry RegistryOptions
+
 	// Inspect is the destination for function requests and responses: file:/path or unix:/path.
 	// Empty disables inspection.
 	Inspect string
@@ -141,6 +144,7 @@ func NewOptions() Options {
 		FunctionMessageLimit:     function.DefaultMessageLimit,
 		MaxConcurrentReconciles:  32,
 		FunctionRuntime:          FunctionRuntimeDeployment,
+		Registry:                 defaultRegistryOptions(),
 		LogLevel:                 LogLevelInfo,
 		LogFormat:                LogFormatJSON,
 		RetryBaseDelay:           time.Second,
@@ -206,6 +210,7 @@ func (o *Options) AddFlags(fs *flag.FlagSet) {
 		"Namespace of the client certificate Secret crossplane-tls-client, for the External runtime. Defaults to --namespace.")
 	fs.BoolVar(&o.AllowDevelopmentFunctions, "allow-development-functions", o.AllowDevelopmentFunctions,
 		"Allow plaintext calls to the address in a Function's development annotations. Do not use on shared clusters.")
+	o.Registry.addFlags(fs)
 	fs.StringVar(&o.Inspect, "inspect", o.Inspect,
 		"Write redacted function requests and responses as JSON lines to file:/path or unix:/path.")
 	fs.StringVar(&o.LogLevel, "log-level", o.LogLevel,

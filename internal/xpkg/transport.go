@@ -1,0 +1,130 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package xpkg
+
+import (
+	"cmp"
+	"context"
+	"crypto/tls"
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"os"
+	"path"
+	"strconv"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+)
+
+// maxMetadataBytes limits manifests, pages of tags and tokens, which are held in memory.
+const maxMetadataBytes = 4 * mib
+
+var (
+	errStalled          = errors.New("timed out waiting for the registry")
+	errResponseTooLarge = errors.New("the registry's response is too large")
+
+	requests = prometheus.NewCounterVec(prometheus.CounterOpts{
+		Name: "crosswatch_registry_requests_total",
+		Help: "Total number of requests to package registries, by HTTP status code, or error if there was no response.",
+	}, []string{"code"})
+)
+
+// Collectors returns the package's process-wide metrics, for the caller to register.
+func Collectors() []prometheus.Collector { return []prometheus.Collector{requests} }
+
+// limitedTransport fails requests that make no progress, and responses that are too large.
+type limitedTransport struct {
+	base    *http.Transport
+	timeout time.Duration
+}
+
+func newTransport(caBundlePath string, timeout time.Duration) (*limitedTransport, error) {
+	base := &http.Transport{
+		Proxy:           http.ProxyFromEnvironment,
+		IdleConnTimeout: time.Minute,
+		// A handshake outlives a canceled request, so it needs a timeout of its own.
+		TLSHandshakeTimeout: 2 * timeout,
+		ForceAttemptHTTP2:   true,
+		HTTP2:               &http.HTTP2Config{SendPingTimeout: timeout},
+	}
+	if caBundlePath != "" {
+		bundle, err := os.ReadFile(caBundlePath)
+		if err != nil {
+			return nil, fmt.Errorf("cannot read the registry CA bundle: %w", err)
+		}
+		pool, err := x509.SystemCertPool()
+		if err != nil {
+			return nil, fmt.Errorf("cannot read the system's CA certificates: %w", err)
+		}
+		if !pool.AppendCertsFromPEM(bundle) {
+			return nil, fmt.Errorf("the registry CA bundle %s contains no PEM certificate", caBundlePath)
+		}
+		base.TLSClientConfig = &tls.Config{RootCAs: pool}
+	}
+	return &limitedTransport{base: base, timeout: timeout}, nil
+}
+
+func (t *limitedTransport) RoundTrip(req *http.Request) (*http.Response, error) {
+	ctx, cancel := context.WithCancelCause(req.Context())
+	timer := time.AfterFunc(t.timeout, func() { cancel(errStalled) })
+	defer timer.Stop()
+	resp, err := t.base.RoundTrip(req.WithContext(ctx))
+	if err != nil {
+		requests.WithLabelValues("error").Inc()
+		cancel(err)
+		return nil, context.Cause(ctx)
+	}
+	requests.WithLabelValues(strconv.Itoa(resp.StatusCode)).Inc()
+	body := resp.Body
+	limited := &limitedReader{Reader: body, remaining: responseLimit(req), exceeded: errResponseTooLarge}
+	resp.Body = readCloser{
+		read: func(p []byte) (int, error) {
+			timer.Reset(t.timeout)
+			defer timer.Stop()
+			n, err := limited.Read(p)
+			return n, cmp.Or(context.Cause(ctx), err)
+		},
+		close: func() error {
+			defer cancel(nil)
+			return body.Close()
+		},
+	}
+	return resp, nil
+}
+
+func responseLimit(req *http.Request) int64 {
+	for req.Response != nil { // Undo redirects.
+		req = req.Response.Request
+	}
+	if path.Base(path.Dir(req.URL.Path)) == "blobs" {
+		return maxLayerBytes
+	}
+	return maxMetadataBytes
+}
+
+type readCloser struct {
+	read  func([]byte) (int, error)
+	close func() error
+}
+
+func (r readCloser) Read(p []byte) (int, error) { return r.read(p) }
+func (r readCloser) Close() error               { return r.close() }
+
+// limitedReader is like io.LimitedReader, but fails instead of silently truncating.
+type limitedReader struct {
+	io.Reader
+	remaining int64
+	exceeded  error
+}
+
+func (r *limitedReader) Read(p []byte) (int, error) {
+	n, err := r.Reader.Read(p)
+	if r.remaining -= int64(n); r.remaining < 0 {
+		return 0, r.exceeded
+	}
+	return n, err
+}
