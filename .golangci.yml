@@ -302,17 +302,28 @@ linters:
             - sigs.k8s.io/
             - github.com/crosswatch-io/crosswatch/api/
             - github.com/crosswatch-io/crosswatch/internal/xpkg$
+        pkglock:
+          list-mode: strict
+          files: ["**/internal/pkglock/**", "!$test"]
+          allow:
+            - $gostd
+            - k8s.io/
+            - sigs.k8s.io/
+            - github.com/crosswatch-io/crosswatch/api/
+            - github.com/crosswatch-io/crosswatch/internal/pkggraph$
         # Layer 5: no Kubernetes client, gRPC or metrics.
         logic:
           list-mode: strict
           files:
             - "**/internal/pipeline/**"
+            - "**/internal/pkggraph/**"
             - "**/internal/render/**"
             - "**/internal/revision/**"
             - "**/internal/xcrd/**"
             - "!$test"
           allow:
             - $gostd
+            - github.com/Masterminds/semver/
             - google.golang.org/protobuf/
             - k8s.io/api/
             - k8s.io/apiextensions-apiserver/pkg/apis/
@@ -341,6 +352,8 @@ linters:
             - "!**/internal/apply/**"
             - "!**/internal/openapi/**"
             - "!**/internal/pipeline/**"
+            - "!**/internal/pkggraph/**"
+            - "!**/internal/pkglock/**"
             - "!**/internal/render/**"
             - "!**/internal/revision/**"
             - "!**/internal/xcrd/**"

@@ -53,6 +53,16 @@ var (
 // PackageKinds returns all kinds of package.
 func PackageKinds() []*PackageKind { return []*PackageKind{Providers, Configurations, Functions} }
 
+// PackageKindNamed returns the kind with the name, such as Provider, or nil if there is none.
+func PackageKindNamed(name string) *PackageKind {
+	for _, kind := range PackageKinds() {
+		if kind.Name == name {
+			return kind
+		}
+	}
+	return nil
+}
+
 // PackageList is a list of packages of one kind.
 // +kubebuilder:object:generate=false
 type PackageList interface {
