@@ -16,6 +16,7 @@ import (
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/composer"
+	"github.com/crosswatch-io/crosswatch/internal/event"
 	"github.com/crosswatch-io/crosswatch/internal/pipeline"
 )
 
@@ -68,7 +69,7 @@ func syncedCondition(previous []commonv1.Condition, err error, generation int64)
 	if apierror.IsWatchStarting(err) {
 		reason = commonv1.ReasonWaitingForWatch
 	}
-	c := commonv1.False(commonv1.TypeSynced, reason, truncate(err.Error(), maxMessage))
+	c := commonv1.False(commonv1.TypeSynced, reason, event.Truncate(err.Error(), maxMessage))
 	if last := findCondition(previous, commonv1.TypeSynced); last != nil {
 		c.ObservedGeneration = last.ObservedGeneration
 	}
@@ -112,15 +113,6 @@ func joinNames(names []string) string {
 		return strings.Join(names, ", ")
 	}
 	return fmt.Sprintf("%s and %d more", strings.Join(names[:maxNames], ", "), len(names)-maxNames)
-}
-
-// truncate shortens text to at most limit bytes, at a rune boundary.
-func truncate(text string, limit int) string {
-	const mark = "…"
-	if len(text) <= limit {
-		return text
-	}
-	return strings.ToValidUTF8(text[:limit-len(mark)], "") + mark
 }
 
 // withTransitionTimes returns a sorted copy of conditions with lastTransitionTime set. A condition

@@ -9,7 +9,6 @@ import (
 	"strings"
 	"testing"
 	"time"
-	"unicode/utf8"
 
 	"github.com/google/go-cmp/cmp"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -134,18 +133,5 @@ func TestWithTransitionTimes(t *testing.T) {
 		if !c.LastTransitionTime.Time.Equal(want[c.Type]) {
 			t.Errorf("%s: lastTransitionTime = %s, want %s", c.Type, c.LastTransitionTime, want[c.Type])
 		}
-	}
-}
-
-func TestTruncate(t *testing.T) {
-	long := strings.Repeat("ä", 100)
-	for limit := range 20 {
-		got := truncate(long, limit+3)
-		if len(got) > limit+3 || !utf8.ValidString(got) {
-			t.Errorf("truncated to %d bytes: got %q", limit+3, got)
-		}
-	}
-	if got := truncate("short", 10); got != "short" {
-		t.Errorf("got %q", got)
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"context"
 	"time"
 
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/dynamic"
 	"k8s.io/client-go/tools/events"
@@ -36,6 +37,8 @@ type Config struct {
 	Applier *apply.Applier
 	Events  events.EventRecorder
 	Clock   clock.PassiveClock
+	// Claim returns a cached claim of the XRD, or nil.
+	Claim func(types.NamespacedName) *unstructured.Unstructured
 
 	// SyncInterval is the time between two resyncs of an XR.
 	SyncInterval time.Duration

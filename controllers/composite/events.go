@@ -6,11 +6,11 @@ package composite
 import (
 	"cmp"
 	"fmt"
-	"hash/fnv"
 
 	corev1 "k8s.io/api/core/v1"
 
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
+	"github.com/crosswatch-io/crosswatch/internal/event"
 	"github.com/crosswatch-io/crosswatch/internal/pipeline"
 )
 
@@ -18,11 +18,7 @@ import (
 // reconcile.
 const ReasonDependencyChanged = "DependencyChanged"
 
-const (
-	actionCompose = "Compose"
-	// maxNote is the API server's limit on an event's note, in bytes.
-	maxNote = 1024
-)
+const actionCompose = "Compose"
 
 // recordEvents records events for the trigger, new function results and changed conditions. Each
 // event costs a write, so the first reconcile after a restart records none unless it changed the
@@ -36,6 +32,7 @@ func (s *scope) recordEvents() {
 	s.recordTriggerEvent()
 	for _, result := range newResults(last, s.out.Results) {
 		s.event(eventType(result.Severity), result.Reason, noteOf(result))
+		s.recordClaimEvent(result)
 	}
 	if s.statusCurrent {
 		s.recordConditionEvents()
@@ -108,13 +105,8 @@ func noteOfCondition(c commonv1.Condition) string {
 	return note
 }
 
-// event records one event. The recorder merges events that differ only in their note and keeps the
-// first note, so the action includes a hash of the note.
 func (s *scope) event(eventType, reason, note string) {
-	h := fnv.New32a()
-	_, _ = h.Write([]byte(note))
-	action := fmt.Sprintf("%s-%08x", actionCompose, h.Sum32())
-	s.config.Events.Eventf(s.before.Unstructured, nil, eventType, reason, action, "%s", truncate(note, maxNote))
+	event.Record(s.config.Events, s.before.Unstructured, eventType, reason, actionCompose, note)
 }
 
 // newResults returns the distinct results whose hash is not in last.

@@ -87,6 +87,7 @@ func (s *scope) desiredStatus() map[string]any {
 		status[connectionDetails] = published
 	}
 	s.acknowledgeRequest(status)
+	s.addClaimConditionTypes(status)
 	s.conditions = buildConditions(previous, s.out, s.err, s.xr.GetGeneration())
 	s.conditions = append(s.conditions, responsiveCondition(s.handle.Circuit()))
 	setConditions(status, withTransitionTimes(s.conditions, s.xr.Conditions(), s.config.Clock.Now()))

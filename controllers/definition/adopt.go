@@ -7,29 +7,25 @@ import (
 	"context"
 	"fmt"
 
-	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
-	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	"github.com/crosswatch-io/crosswatch/internal/adopt"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
-	"github.com/crosswatch-io/crosswatch/internal/engine"
 	"github.com/crosswatch-io/crosswatch/internal/validation"
-	"github.com/crosswatch-io/crosswatch/internal/xcrd"
 )
 
 // adoptOrReject handles a CRD that the XRD does not control. After an adoption, the CRD's update
 // event triggers the next reconcile, so the RBAC rules are computed from a cache that reflects it.
-func (r *reconciler) adoptOrReject(ctx context.Context, xrd *v1.CompositeResourceDefinition, crd *extv1.CustomResourceDefinition) error {
-	if !xcrd.CompositeKind(xrd).IsAdoptable(crd) {
-		// The CRD's controller is responsible for the XRs.
-		r.engine.Stop(engine.CompositeID(xrd.Name))
-		setCondition(xrd, commonv1.False(commonv1.TypeEstablished, ReasonNotControlled, validation.MessageCRDNotControlled(crd)))
+func (r *reconciler) adoptOrReject(ctx context.Context, k *kind) error {
+	if !k.IsAdoptable(k.crd) {
+		// The CRD's controller is responsible for its objects.
+		r.engine.Stop(k.id())
+		k.setFalse(ReasonNotControlled, validation.MessageCRDNotControlled(k.Kind, k.crd))
 		return nil
 	}
-	if err := adopt.Applied(ctx, r.client, crd, r.controllerRef(xrd), string(fieldOwner)); err != nil {
-		return setApplyError(xrd, fmt.Errorf("cannot adopt CRD %q: %w", crd.Name, apierror.Stable(err)))
+	if err := adopt.Applied(ctx, r.client, k.crd, r.controllerRef(k.XRD), string(fieldOwner)); err != nil {
+		return setApplyError(k, fmt.Errorf("cannot adopt CRD %q: %w", k.crd.Name, apierror.Stable(err)))
 	}
 	return nil
 }

@@ -15,7 +15,6 @@ import (
 	"k8s.io/client-go/rest"
 	"k8s.io/utils/clock"
 
-	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/validation"
 	"github.com/crosswatch-io/crosswatch/internal/xcrd"
@@ -47,9 +46,9 @@ func newKindConflictChecker(api rest.Interface, access Access, clk clock.Passive
 }
 
 // approve records that the XRD controls its CRD or that no API serves its resource.
-func (c *kindConflictChecker) approve(xrd *v1.CompositeResourceDefinition) {
-	c.access.Approve(xcrd.CompositeKind(xrd))
-	c.forget(xrd.Name)
+func (c *kindConflictChecker) approve(k xcrd.Kind) {
+	c.access.Approve(k)
+	c.forget(k.XRD.Name)
 }
 
 // forget drops the pending lookup of the named XRD.
@@ -61,11 +60,11 @@ func (c *kindConflictChecker) forget(name string) {
 
 // check queries discovery for an XRD that has no CRD and is not approved yet. It returns an
 // *accessError if another API serves the resource or discovery fails.
-func (c *kindConflictChecker) check(ctx context.Context, xrd *v1.CompositeResourceDefinition) error {
-	if c.access.IsApproved(xcrd.CompositeKind(xrd)) {
+func (c *kindConflictChecker) check(ctx context.Context, k xcrd.Kind) error {
+	if c.access.IsApproved(k) {
 		return nil
 	}
-	group, plural := xrd.Spec.Group, xrd.Spec.Names.Plural
+	group, plural := k.XRD.Spec.Group, k.Names().Plural
 	version, err := c.servedIn(ctx, group, plural)
 	switch {
 	case err != nil:
@@ -73,29 +72,29 @@ func (c *kindConflictChecker) check(ctx context.Context, xrd *v1.CompositeResour
 			reason: ReasonWaitingForPermission,
 			message: fmt.Sprintf("the operator cannot grant itself access to %q in API group %q because the check for a conflicting API failed: %s",
 				plural, group, apierror.Text(err)),
-			transient: c.inGracePeriod(xrd),
+			transient: c.inGracePeriod(k),
 		}
 	case version != "":
 		return &accessError{
 			reason: ReasonNotControlled,
-			message: fmt.Sprintf("APIService %q serves %q in API group %q without a CRD: rename the XR kind",
-				version+"."+group, plural, group),
-			transient: c.inGracePeriod(xrd),
+			message: fmt.Sprintf("APIService %q serves %q in API group %q without a CRD: rename the %s kind",
+				version+"."+group, plural, group, k.Noun()),
+			transient: c.inGracePeriod(k),
 		}
 	}
-	c.approve(xrd)
+	c.approve(k)
 	return nil
 }
 
 // inGracePeriod reports whether the XRD's first failed check is recent. The first call starts the
 // period.
-func (c *kindConflictChecker) inGracePeriod(xrd *v1.CompositeResourceDefinition) bool {
+func (c *kindConflictChecker) inGracePeriod(k xcrd.Kind) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	first, ok := c.pending[xrd.Name]
-	if !ok || first.uid != xrd.UID {
-		first = firstLookup{uid: xrd.UID, at: c.clock.Now()}
-		c.pending[xrd.Name] = first
+	first, ok := c.pending[k.XRD.Name]
+	if !ok || first.uid != k.XRD.UID {
+		first = firstLookup{uid: k.XRD.UID, at: c.clock.Now()}
+		c.pending[k.XRD.Name] = first
 	}
 	return c.clock.Since(first.at) < discoveryGracePeriod
 }

@@ -13,4 +13,7 @@
 // When an XRD is deleted, the reconciler first deletes the XRs and waits for the XR controller to
 // remove their finalizers. It then removes the controller and its tracker, deletes the CRD, and
 // removes the XRD's finalizer.
+//
+// An XRD with claimNames has a second CRD and controller with the same lifecycle. They start after
+// those of the XRs and are deleted before them.
 package definition

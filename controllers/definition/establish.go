@@ -8,8 +8,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
-	"strings"
 	"time"
 
 	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
@@ -20,13 +18,11 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
-	"github.com/crosswatch-io/crosswatch/internal/engine"
 	"github.com/crosswatch-io/crosswatch/internal/validation"
 	"github.com/crosswatch-io/crosswatch/internal/watch"
-	"github.com/crosswatch-io/crosswatch/internal/xcrd"
 )
 
-// Crosswatch-specific reasons for the Established condition.
+// Crosswatch-specific reasons for the Established and Offered conditions.
 const (
 	// ReasonNotControlled means that the XRD does not control its CRD, or that an aggregated API
 	// serves the resource.
@@ -41,82 +37,73 @@ const (
 	failedWatchRecheck   = 5 * time.Second
 )
 
-// establish applies the CRD and starts the XR controller once the CRD is established. It does not
+// establish applies the CRD and starts the controller once the CRD is established. It does not
 // block: a CRD event triggers the next reconcile.
-func (r *reconciler) establish(ctx context.Context, xrd *v1.CompositeResourceDefinition, crd *extv1.CustomResourceDefinition) (reconcile.Result, error) {
-	setOffered(xrd)
-	if crd != nil && !metav1.IsControlledBy(crd, xrd) {
-		return reconcile.Result{}, r.adoptOrReject(ctx, xrd, crd)
+func (r *reconciler) establish(ctx context.Context, k *kind) (reconcile.Result, error) {
+	if k.crd != nil && !k.controlsCRD() {
+		return reconcile.Result{}, r.adoptOrReject(ctx, k)
 	}
-	if err := xcrd.ValidateNames(xrd); err != nil {
-		setInvalid(xrd, err.Error())
-		return reconcile.Result{}, r.startIfServed(ctx, xrd, crd)
+	if err := k.ValidateNames(); err != nil {
+		k.setFalse(commonv1.ReasonInvalidDefinition, err.Error())
+		return reconcile.Result{}, r.startIfServed(ctx, k)
 	}
-	if crd != nil && crd.DeletionTimestamp != nil {
-		setWaiting(xrd, fmt.Sprintf("CRD %q is being deleted and will be recreated", crd.Name))
-		return reconcile.Result{}, r.startIfServed(ctx, xrd, crd)
+	if k.crd != nil && k.crd.DeletionTimestamp != nil {
+		k.setFalse(ReasonWaitingForCRD, fmt.Sprintf("CRD %q is being deleted and will be recreated", k.crd.Name))
+		return reconcile.Result{}, r.startIfServed(ctx, k)
 	}
 
-	rendered, err := xcrd.ForComposite(xrd)
+	rendered, err := k.CRD()
 	if err != nil {
-		setInvalid(xrd, validation.MessageCRDNotGenerated(err))
-		return reconcile.Result{}, r.startIfServed(ctx, xrd, crd)
+		k.setFalse(commonv1.ReasonInvalidDefinition, validation.MessageCRDNotGenerated(err))
+		return reconcile.Result{}, r.startIfServed(ctx, k)
 	}
-	rendered.OwnerReferences = []metav1.OwnerReference{r.controllerRef(xrd)}
+	rendered.OwnerReferences = []metav1.OwnerReference{r.controllerRef(k.XRD)}
 	// Other XRs may already depend on this kind, so the operator needs list permission before the
 	// kind is served.
-	if err := r.ensureAccess(ctx, xrd, crd); err != nil {
-		return reconcile.Result{}, setDenied(xrd, err)
+	if err := r.ensureAccess(ctx, k); err != nil {
+		return reconcile.Result{}, setDenied(k, err)
 	}
-	applied, err := r.apply(ctx, rendered, crd)
+	applied, err := r.apply(ctx, rendered, k.crd)
 	if err != nil {
-		return reconcile.Result{}, errors.Join(setApplyError(xrd, err), r.startIfServed(ctx, xrd, crd))
+		return reconcile.Result{}, errors.Join(setApplyError(k, err), r.startIfServed(ctx, k))
 	}
 	if ok, message := established(applied); !ok {
-		setWaiting(xrd, message)
+		k.setFalse(ReasonWaitingForCRD, message)
 		return reconcile.Result{}, nil
 	}
-	return r.start(xrd)
+	return r.start(k)
 }
 
-// start starts the XR controller and sets Established to True once the XR watch is active.
-func (r *reconciler) start(xrd *v1.CompositeResourceDefinition) (reconcile.Result, error) {
-	options := r.controller(xrd)
-	if _, err := r.engine.Start(engine.CompositeID(xrd.Name), options); err != nil {
-		return reconcile.Result{}, fmt.Errorf("cannot start the XR controller of XRD %q: %w", xrd.Name, err)
+// start starts the kind's controller and sets its condition to True once the watch is active.
+func (r *reconciler) start(k *kind) (reconcile.Result, error) {
+	gvk := k.GroupVersionKind()
+	if err := r.startController(k, gvk.Version); err != nil {
+		return reconcile.Result{}, err
 	}
-	xrd.Status.Controllers.CompositeResourceType = v1.TypeReferenceTo(options.Kind)
-
-	switch info := r.engine.Watch(options.Kind); info.State {
+	switch info := r.engine.Watch(gvk); info.State {
 	case watch.Active:
-		setCondition(xrd, commonv1.True(commonv1.TypeEstablished, commonv1.ReasonWatchingCompositeResource).
-			WithMessage(strings.Join(xcrd.OverriddenFields(xrd), "; ")))
+		k.setWatching()
 		return reconcile.Result{}, nil
 	case watch.Starting:
 		return reconcile.Result{RequeueAfter: startingWatchRecheck}, nil
 	default:
-		setCondition(xrd, commonv1.False(commonv1.TypeEstablished, commonv1.ReasonWaitingForWatch,
-			fmt.Sprintf("cannot watch XRs of kind %q: %s", options.Kind.Kind, info.Message)))
+		k.setFalse(commonv1.ReasonWaitingForWatch, fmt.Sprintf("cannot watch %ss of kind %q: %s", k.Noun(), gvk.Kind, info.Message))
 		return reconcile.Result{RequeueAfter: failedWatchRecheck}, nil
 	}
 }
 
-// startIfServed starts the XR controller of an XRD that is not Established, provided that the
-// existing CRD is served. An invalid XRD update must not stop the reconciliation of existing XRs,
-// and a terminating CRD needs their finalizers removed.
-func (r *reconciler) startIfServed(ctx context.Context, xrd *v1.CompositeResourceDefinition, crd *extv1.CustomResourceDefinition) error {
-	options := r.controller(xrd)
-	if options.Kind.Version = servedVersion(xrd, crd); options.Kind.Version == "" {
+// startIfServed starts the controller of a kind that is not established, provided that the existing
+// CRD is served. An invalid XRD update must not stop the reconciliation of existing objects, and a
+// terminating CRD needs their finalizers removed.
+func (r *reconciler) startIfServed(ctx context.Context, k *kind) error {
+	version := servedVersion(k.XRD, k.crd)
+	if version == "" {
 		return nil
 	}
-	if err := r.ensureAccess(ctx, xrd, crd); err != nil {
+	if err := r.ensureAccess(ctx, k); err != nil {
 		return err
 	}
-	if _, err := r.engine.Start(engine.CompositeID(xrd.Name), options); err != nil {
-		return fmt.Errorf("cannot start the XR controller of XRD %q: %w", xrd.Name, err)
-	}
-	xrd.Status.Controllers.CompositeResourceType = v1.TypeReferenceTo(options.Kind)
-	return nil
+	return r.startController(k, version)
 }
 
 // servedVersion returns a version that the CRD serves, preferring the XRD's referenceable version
@@ -157,37 +144,16 @@ func established(crd *extv1.CustomResourceDefinition) (ok bool, message string) 
 	return ok, message
 }
 
-// setInvalid reports an invalid XRD. No retry is needed, because a fix triggers a reconcile.
-func setInvalid(xrd *v1.CompositeResourceDefinition, message string) {
-	setCondition(xrd, commonv1.False(commonv1.TypeEstablished, commonv1.ReasonInvalidDefinition, message))
-}
-
-// setApplyError reports a failed CRD write in the Established condition. It returns err if a retry
+// setApplyError reports a failed CRD write in the kind's condition. It returns err if a retry
 // can succeed.
-func setApplyError(xrd *v1.CompositeResourceDefinition, err error) error {
+func setApplyError(k *kind, err error) error {
 	switch {
 	case apierrors.IsInvalid(err), apierrors.IsBadRequest(err):
-		setInvalid(xrd, validation.MessageCRDRejected(xrd.Name, apierror.Text(err)))
+		k.setFalse(commonv1.ReasonInvalidDefinition, validation.MessageCRDRejected(k.CRDName(), apierror.Text(err)))
 		return nil
 	case apierrors.IsConflict(err):
 		return err
 	}
-	setCondition(xrd, commonv1.False(commonv1.TypeEstablished, commonv1.ReasonReconcileError, apierror.Text(err)))
+	k.setFalse(commonv1.ReasonReconcileError, apierror.Text(err))
 	return err
-}
-
-func setWaiting(xrd *v1.CompositeResourceDefinition, message string) {
-	setCondition(xrd, commonv1.False(commonv1.TypeEstablished, ReasonWaitingForCRD, message))
-}
-
-// setOffered sets Offered to False if the XRD requests a claim kind, and removes the condition
-// otherwise.
-func setOffered(xrd *v1.CompositeResourceDefinition) {
-	if xrd.Spec.ClaimNames != nil {
-		setCondition(xrd, commonv1.False(commonv1.TypeOffered, commonv1.ReasonClaimsNotOffered, validation.MessageClaimsNotOffered))
-		return
-	}
-	xrd.Status.Conditions = slices.DeleteFunc(xrd.Status.Conditions, func(c commonv1.Condition) bool {
-		return c.Type == commonv1.TypeOffered
-	})
 }

@@ -13,25 +13,18 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 )
 
-func (r *reconciler) addFinalizer(ctx context.Context, xrd *v1.CompositeResourceDefinition) error {
+func (r *reconciler) addFinalizers(ctx context.Context, xrd *v1.CompositeResourceDefinition) error {
 	return r.patchFinalizers(ctx, xrd, "add", func(patched client.Object) bool {
-		return controllerutil.AddFinalizer(patched, r.group.FinalizerDefinition())
+		defined := controllerutil.AddFinalizer(patched, r.group.FinalizerDefinition())
+		offered := xrd.Spec.ClaimNames != nil && controllerutil.AddFinalizer(patched, r.group.FinalizerOffered())
+		return defined || offered
 	})
 }
 
-func (r *reconciler) removeFinalizers(ctx context.Context, xrd *v1.CompositeResourceDefinition) error {
+func (r *reconciler) removeFinalizer(ctx context.Context, xrd *v1.CompositeResourceDefinition, finalizer string) error {
 	return r.patchFinalizers(ctx, xrd, "remove", func(patched client.Object) bool {
-		changed := false
-		for _, finalizer := range r.finalizers() {
-			changed = controllerutil.RemoveFinalizer(patched, finalizer) || changed
-		}
-		return changed
+		return controllerutil.RemoveFinalizer(patched, finalizer)
 	})
-}
-
-// finalizers returns this controller's finalizer and that of Crossplane's claim controller.
-func (r *reconciler) finalizers() []string {
-	return []string{r.group.FinalizerDefinition(), r.group.FinalizerOffered()}
 }
 
 // patchFinalizers patches a copy of xrd, so the response does not overwrite pending status changes.

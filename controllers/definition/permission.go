@@ -10,14 +10,9 @@ import (
 	"time"
 
 	authorizationv1 "k8s.io/api/authorization/v1"
-	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
-	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
-	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
-	"github.com/crosswatch-io/crosswatch/internal/engine"
-	"github.com/crosswatch-io/crosswatch/internal/xcrd"
 )
 
 // ReasonWaitingForPermission means that the operator lacks RBAC permissions for the XRD's XRs.
@@ -37,7 +32,7 @@ const (
 // accessError means that the operator cannot access an XRD's XRs. The XRD is requeued after a fixed
 // interval instead of with backoff.
 type accessError struct {
-	reason, message string // for the Established condition
+	reason, message string // for the kind's condition
 	// transient is true during a grace period, in which the error is not reported in status.
 	transient bool
 }
@@ -58,22 +53,22 @@ func (e *accessError) requeueAfter() time.Duration {
 // A failed grant is not fatal: another role may provide access, and the RBAC controller logs and
 // retries the failure. Checking with an access review keeps forbidden requests out of the audit
 // log.
-func (r *reconciler) ensureAccess(ctx context.Context, xrd *v1.CompositeResourceDefinition, crd *extv1.CustomResourceDefinition) error {
-	if _, running := r.engine.Controller(engine.CompositeID(xrd.Name)); running {
+func (r *reconciler) ensureAccess(ctx context.Context, k *kind) error {
+	if _, running := r.engine.Controller(k.id()); running {
 		return nil
 	}
-	if crd != nil {
-		r.conflicts.approve(xrd) // the cache may not have the CRD yet
-	} else if err := r.conflicts.check(ctx, xrd); err != nil {
+	if k.crd != nil {
+		r.conflicts.approve(k.Kind) // the cache may not have the CRD yet
+	} else if err := r.conflicts.check(ctx, k.Kind); err != nil {
 		return err
 	}
 	grantErr := r.access.Grant(ctx)
-	allowed, err := r.canList(ctx, xrd)
+	allowed, err := r.canList(ctx, k)
 	if err != nil || allowed {
 		return err
 	}
-	ruleErr := xcrd.ValidateNames(xrd)
-	role, rules := r.access.Describe(xcrd.CompositeKind(xrd))
+	ruleErr := k.ValidateNames()
+	role, rules := r.access.Describe(k.Kind)
 	cause := fmt.Sprintf("ClusterRole %q has these rules: check that it is bound to the operator's ServiceAccount", role)
 	switch {
 	case ruleErr != nil:
@@ -85,14 +80,14 @@ func (r *reconciler) ensureAccess(ctx context.Context, xrd *v1.CompositeResource
 	return &accessError{
 		reason: ReasonWaitingForPermission,
 		message: fmt.Sprintf("the operator is forbidden to list %q in API group %q; it needs %s; %s",
-			xrd.Spec.Names.Plural, xrd.Spec.Group, rules, cause),
+			k.Names().Plural, k.XRD.Spec.Group, rules, cause),
 		transient: ruleErr == nil && r.access.SinceGrant() < grantGracePeriod,
 	}
 }
 
 // canList checks with a SelfSubjectAccessReview whether the operator can list the XRs.
-func (r *reconciler) canList(ctx context.Context, xrd *v1.CompositeResourceDefinition) (bool, error) {
-	resource := resourceOf(xrd)
+func (r *reconciler) canList(ctx context.Context, k *kind) (bool, error) {
+	resource := k.Resource()
 	review := &authorizationv1.SelfSubjectAccessReview{Spec: authorizationv1.SelfSubjectAccessReviewSpec{
 		ResourceAttributes: &authorizationv1.ResourceAttributes{
 			Verb: "list", Group: resource.Group, Version: resource.Version, Resource: resource.Resource,
@@ -104,11 +99,11 @@ func (r *reconciler) canList(ctx context.Context, xrd *v1.CompositeResourceDefin
 	return review.Status.Allowed, nil
 }
 
-// setDenied reports a persistent *accessError in the Established condition. It returns err.
-func setDenied(xrd *v1.CompositeResourceDefinition, err error) error {
+// setDenied reports a persistent *accessError in the kind's condition. It returns err.
+func setDenied(k *kind, err error) error {
 	var d *accessError
 	if errors.As(err, &d) && !d.transient {
-		setCondition(xrd, commonv1.False(commonv1.TypeEstablished, d.reason, d.message))
+		k.setFalse(d.reason, d.message)
 	}
 	return err
 }

@@ -128,7 +128,7 @@ func TestAccessErrorReportsReservedGroup(t *testing.T) {
 	xrd := newXRD("rooms.apps.k8s.io")
 	f := newFixture(t, nil, xrd, controlledCRD(t, xrd.Name))
 	var denied *accessError
-	if err := f.ensureAccess(context.Background(), xrd, controlledCRD(t, xrd.Name)); !errors.As(err, &denied) {
+	if err := f.ensureAccess(context.Background(), &kind{Kind: xcrd.CompositeKind(xrd), crd: controlledCRD(t, xrd.Name)}); !errors.As(err, &denied) {
 		t.Fatalf("want a denial, got %v", err)
 	}
 	_, rules := f.roles.Describe(xcrd.CompositeKind(xrd))

@@ -4,16 +4,17 @@
 package definition
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"time"
 
-	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/client-go/metadata"
+	"k8s.io/client-go/tools/events"
 	"k8s.io/utils/clock"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
@@ -28,7 +29,7 @@ import (
 // conflictRecheck is the requeue delay after a conflict, which lets the cache catch up.
 const conflictRecheck = 100 * time.Millisecond
 
-// Engine runs one XR controller per XRD. Start, Stop and Remove are idempotent.
+// Engine runs the XR and claim controllers. Start, Stop and Remove are idempotent.
 type Engine interface {
 	Start(id engine.ID, o engine.ControllerOptions) (*engine.Controller, error)
 	Controller(id engine.ID) (running *engine.Controller, ok bool)
@@ -66,8 +67,9 @@ type Config struct {
 	Access Access
 	// Engine runs the XR controllers.
 	Engine Engine
-	// Controller returns the options for the XRD's XR controller.
-	Controller func(xrd *v1.CompositeResourceDefinition) engine.ControllerOptions
+	// Controller returns the options for the controller of an XR or claim kind.
+	Controller func(k xcrd.Kind) engine.ControllerOptions
+	Events     events.EventRecorder
 	Clock      clock.PassiveClock
 }
 
@@ -85,6 +87,8 @@ func (c Config) validate() error {
 		return errors.New("cannot reconcile XRDs without an engine")
 	case c.Controller == nil:
 		return errors.New("cannot reconcile XRDs without XR controllers")
+	case c.Events == nil:
+		return errors.New("cannot reconcile XRDs without an event recorder")
 	case c.Clock == nil:
 		return errors.New("cannot reconcile XRDs without a clock")
 	case c.Access == nil:
@@ -99,18 +103,20 @@ type reconciler struct {
 	live       client.Reader
 	metadata   metadata.Interface
 	engine     Engine
+	events     events.EventRecorder
 	access     Access
 	conflicts  *kindConflictChecker
-	controller func(xrd *v1.CompositeResourceDefinition) engine.ControllerOptions
+	controller func(k xcrd.Kind) engine.ControllerOptions
 }
 
-// Reconcile syncs the CRD and XR controller of one XRD and writes its status at most once. A
+// Reconcile syncs the CRDs and controllers of one XRD and writes its status at most once. A
 // conflict indicates a stale cache and causes a requeue instead of an error.
 func (r *reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reconcile.Result, error) {
 	xrd := &v1.CompositeResourceDefinition{}
 	err := r.client.Get(ctx, req.NamespacedName, xrd)
 	switch {
 	case apierrors.IsNotFound(err):
+		r.engine.Remove(engine.ClaimID(req.Name))
 		r.engine.Remove(engine.CompositeID(req.Name))
 		r.conflicts.forget(req.Name)
 		return reconcile.Result{}, nil
@@ -132,7 +138,7 @@ func (r *reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 
 func (r *reconciler) reconcile(ctx context.Context, xrd *v1.CompositeResourceDefinition) (reconcile.Result, error) {
 	if xrd.DeletionTimestamp == nil {
-		if err := r.addFinalizer(ctx, xrd); err != nil {
+		if err := r.addFinalizers(ctx, xrd); err != nil {
 			return reconcile.Result{}, err
 		}
 	}
@@ -142,18 +148,16 @@ func (r *reconciler) reconcile(ctx context.Context, xrd *v1.CompositeResourceDef
 }
 
 func (r *reconciler) sync(ctx context.Context, xrd *v1.CompositeResourceDefinition) (reconcile.Result, error) {
-	crd := &extv1.CustomResourceDefinition{}
-	err := r.live.Get(ctx, client.ObjectKey{Name: xrd.Name}, crd)
-	switch {
-	case apierrors.IsNotFound(err):
-		crd = nil
-	case err != nil:
-		return reconcile.Result{}, fmt.Errorf("cannot get CRD %q: %w", xrd.Name, err)
+	xrs, err := r.getKind(ctx, xcrd.CompositeKind(xrd))
+	if err != nil {
+		return reconcile.Result{}, err
 	}
 	if xrd.DeletionTimestamp != nil {
-		return r.terminate(ctx, xrd, crd)
+		return r.terminate(ctx, xrs)
 	}
-	return r.establish(ctx, xrd, crd)
+	result, err := r.establish(ctx, xrs)
+	offerResult, offerErr := r.offer(ctx, xrd)
+	return cmp.Or(result, offerResult), errors.Join(err, offerErr)
 }
 
 // writeStatus patches the status if it changed. The optimistic lock prevents overwriting newer
@@ -167,6 +171,7 @@ func (r *reconciler) writeStatus(ctx context.Context, before, xrd *v1.CompositeR
 	if err := r.client.Status().Patch(ctx, xrd, patch); client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("cannot write the status of XRD %q: %w", xrd.Name, err)
 	}
+	r.recordOfferEvent(before, xrd)
 	return nil
 }
 

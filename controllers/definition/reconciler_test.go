@@ -22,6 +22,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 	metadatafake "k8s.io/client-go/metadata/fake"
+	"k8s.io/client-go/tools/events"
 	clocktesting "k8s.io/utils/clock/testing"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
@@ -33,6 +34,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/controllers/rbac"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
 	"github.com/crosswatch-io/crosswatch/internal/watch"
+	"github.com/crosswatch-io/crosswatch/internal/xcrd"
 )
 
 // fakeEngine is an Engine with a configurable watch state.
@@ -44,27 +46,27 @@ type fakeEngine struct {
 }
 
 func (e *fakeEngine) Start(id engine.ID, o engine.ControllerOptions) (*engine.Controller, error) {
-	if !slices.Contains(e.running, id.Name) {
-		e.running = append(e.running, id.Name)
+	if !slices.Contains(e.running, id.String()) {
+		e.running = append(e.running, id.String())
 	}
-	if !slices.Contains(e.tracked, id.Name) {
-		e.tracked = append(e.tracked, id.Name)
+	if !slices.Contains(e.tracked, id.String()) {
+		e.tracked = append(e.tracked, id.String())
 	}
 	e.watch.GVK = o.Kind
 	return nil, nil
 }
 
 func (e *fakeEngine) Controller(id engine.ID) (*engine.Controller, bool) {
-	return nil, slices.Contains(e.running, id.Name)
+	return nil, slices.Contains(e.running, id.String())
 }
 
 func (e *fakeEngine) Stop(id engine.ID) {
-	e.running = slices.DeleteFunc(e.running, func(n string) bool { return n == id.Name })
+	e.running = slices.DeleteFunc(e.running, func(n string) bool { return n == id.String() })
 }
 
 func (e *fakeEngine) Remove(id engine.ID) {
 	e.Stop(id)
-	e.tracked = slices.DeleteFunc(e.tracked, func(n string) bool { return n == id.Name })
+	e.tracked = slices.DeleteFunc(e.tracked, func(n string) bool { return n == id.String() })
 }
 
 func (e *fakeEngine) Watch(gvk schema.GroupVersionKind) watch.Info {
@@ -127,8 +129,9 @@ func newFixture(t *testing.T, xrs []runtime.Object, objects ...client.Object) *f
 		engine:    f.engine,
 		access:    f.roles,
 		conflicts: newKindConflictChecker(f.discovery.client(t), f.roles, f.clock),
-		controller: func(xrd *v1.CompositeResourceDefinition) engine.ControllerOptions {
-			return engine.ControllerOptions{Kind: xrd.GetCompositeGroupVersionKind()}
+		events:    &events.FakeRecorder{},
+		controller: func(k xcrd.Kind) engine.ControllerOptions {
+			return engine.ControllerOptions{Kind: k.GroupVersionKind()}
 		},
 	}
 	return f

@@ -19,6 +19,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	"github.com/crosswatch-io/crosswatch/internal/xcrd"
 )
 
 // +kubebuilder:rbac:groups=apiextensions.crossplane.io,resources=compositeresourcedefinitions,verbs=list;watch;patch
@@ -46,12 +47,12 @@ func Setup(mgr ctrl.Manager, c Config, kindChanged func(crd schema.GroupResource
 		return fmt.Errorf("cannot set up discovery for the XRD controller: %w", err)
 	}
 	r := &reconciler{
-		group: c.Group, client: c.Client, live: c.Live, metadata: c.Metadata, engine: c.Engine, controller: c.Controller,
+		group: c.Group, client: c.Client, live: c.Live, metadata: c.Metadata, engine: c.Engine, controller: c.Controller, events: c.Events,
 		access: c.Access, conflicts: newKindConflictChecker(api.RESTClient(), c.Access, c.Clock),
 	}
-	onCRD := func(_ context.Context, crd client.Object) []reconcile.Request {
+	onCRD := func(ctx context.Context, crd client.Object) []reconcile.Request {
 		kindChanged(schema.ParseGroupResource(crd.GetName()))
-		return mapCRDToXRD(crd)
+		return r.mapCRDToXRDs(ctx, crd)
 	}
 	err = ctrl.NewControllerManagedBy(mgr).
 		Named("definition").
@@ -69,8 +70,18 @@ func rateLimiter() workqueue.TypedRateLimiter[reconcile.Request] {
 	return workqueue.NewTypedItemExponentialFailureRateLimiter[reconcile.Request](minRetryDelay, maxRetryDelay)
 }
 
-// mapCRDToXRD maps by name instead of by owner, so that an XRD is also enqueued when a conflicting
+// mapCRDToXRDs maps by name instead of by owner, so that an XRD is also enqueued when a conflicting
 // CRD is deleted.
-func mapCRDToXRD(crd client.Object) []reconcile.Request {
-	return []reconcile.Request{{NamespacedName: client.ObjectKey{Name: crd.GetName()}}}
+func (r *reconciler) mapCRDToXRDs(ctx context.Context, crd client.Object) []reconcile.Request {
+	requests := []reconcile.Request{{NamespacedName: client.ObjectKey{Name: crd.GetName()}}}
+	var xrds v1.CompositeResourceDefinitionList
+	if err := r.client.List(ctx, &xrds, client.UnsafeDisableDeepCopy); err != nil {
+		ctrl.LoggerFrom(ctx).Error(err, "Cannot list the XRDs that may offer a claim CRD", "crd", crd.GetName())
+	}
+	for i := range xrds.Items {
+		if xrd := &xrds.Items[i]; xrd.Spec.ClaimNames != nil && xcrd.ClaimKind(xrd).CRDName() == crd.GetName() {
+			requests = append(requests, reconcile.Request{NamespacedName: client.ObjectKeyFromObject(xrd)})
+		}
+	}
+	return requests
 }

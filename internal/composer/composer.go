@@ -117,6 +117,8 @@ type Output struct {
 
 	// Conditions are the functions' custom conditions, sorted by type.
 	Conditions []commonv1.Condition
+	// ClaimConditionTypes are the types of the Conditions that also target the claim.
+	ClaimConditionTypes []string
 	// Results are in order of occurrence. A fatal result is returned as an error instead.
 	Results []pipeline.Result
 

@@ -105,7 +105,7 @@ func (e *Engine) DeletionEffects(kind schema.GroupKind, obj metav1.Object) Effec
 func (e *Engine) NamespaceDeletionEffects(ctx context.Context, namespace string) Effects {
 	type found struct{ composing, requiring map[Dependant]bool }
 	byKind := map[schema.GroupKind]found{}
-	for _, c := range e.allControllers() {
+	for _, c := range e.Controllers(RoleComposite) {
 		for _, ref := range c.tracker.ReferencesIn(namespace) {
 			if ctx.Err() != nil {
 				return Effects{}
@@ -132,6 +132,9 @@ func (e *Engine) NamespaceDeletionEffects(ctx context.Context, namespace string)
 }
 
 func (c *Controller) addDependants(in map[Dependant]bool, xrs []types.NamespacedName) {
+	if c.id.Role != RoleComposite {
+		return
+	}
 	for _, xr := range xrs {
 		in[Dependant{Kind: c.kind, XR: xr}] = true
 	}
@@ -152,7 +155,7 @@ func (e *Engine) exists(ref dependency.Reference) bool {
 // AllReconciled reports whether every XR has at least started its first reconcile. Dependencies are
 // then known, except those of failing or in-progress reconciles.
 func (e *Engine) AllReconciled() bool {
-	return !slices.ContainsFunc(e.allControllers(), func(c *Controller) bool { return !c.allReconciled() })
+	return !slices.ContainsFunc(e.Controllers(RoleComposite), func(c *Controller) bool { return !c.allReconciled() })
 }
 
 func (c *Controller) allReconciled() bool {

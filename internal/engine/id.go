@@ -10,6 +10,9 @@ type Role string
 // RoleComposite is the role of XR controllers, which are named after their XRDs.
 const RoleComposite Role = "composite"
 
+// RoleClaim is the role of claim controllers, which are also named after their XRDs.
+const RoleClaim Role = "claim"
+
 // ID identifies a controller within an Engine.
 type ID struct {
 	Role Role
@@ -19,6 +22,9 @@ type ID struct {
 
 // CompositeID returns the ID of an XRD's XR controller.
 func CompositeID(xrd string) ID { return ID{Role: RoleComposite, Name: xrd} }
+
+// ClaimID returns the ID of an XRD's claim controller.
+func ClaimID(xrd string) ID { return ID{Role: RoleClaim, Name: xrd} }
 
 // String returns the controller's name in logs, metrics and the tracker registry: the XRD's name
 // for an XR controller, and "role/name" otherwise.

@@ -31,6 +31,8 @@ type Output struct {
 	Desired *fnv1.State
 	// Conditions are sorted by type, and contain no system conditions.
 	Conditions []commonv1.Condition
+	// ClaimConditionTypes are the types of the Conditions that also target the claim.
+	ClaimConditionTypes []string
 	// Results are in the order in which the steps returned them. None is fatal.
 	Results []Result
 	// Requirements lists the requirements and the credential Secrets of all steps.

@@ -78,6 +78,9 @@ func (o *Output) setCondition(step string, c *fnv1.Condition) {
 		o.Results = append(o.Results, Warningf(ReasonInvalidCondition, "pipeline step %q returned condition %q, which functions can't set", step, c.GetType()))
 		return
 	}
+	if c.GetTarget() == fnv1.Target_TARGET_COMPOSITE_AND_CLAIM && !slices.Contains(o.ClaimConditionTypes, c.GetType()) {
+		o.ClaimConditionTypes = append(o.ClaimConditionTypes, c.GetType())
+	}
 	condition := commonv1.Condition{
 		Type: c.GetType(), Status: statusOf(c.GetStatus()), Reason: c.GetReason(), Message: c.GetMessage(),
 	}

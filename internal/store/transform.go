@@ -162,6 +162,9 @@ func trimLastApplied(metadata map[string]any) {
 // Crossplane's. On an XR it also reads what users applied, to avoid co-owning their fields.
 func isRelevantEntry(entry map[string]any, isXR bool) bool {
 	manager, _ := entry["manager"].(string)
+	if manager == v1.ClaimFieldManager {
+		return true
+	}
 	if entry["operation"] != string(metav1.ManagedFieldsOperationApply) {
 		return manager == v1.ClientSideManager
 	}

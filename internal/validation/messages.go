@@ -9,22 +9,20 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	"github.com/crosswatch-io/crosswatch/internal/xcrd"
 )
-
-// MessageClaimsNotOffered is reported for an XRD that sets spec.claimNames.
-const MessageClaimsNotOffered = "claims are not supported: create XRs directly, and use scope: Namespaced for namespaced XRs"
 
 // MessageCRDNotControlled explains why an XRD cannot use an existing CRD. It must not advise
 // deleting the CRD, which would delete all of its objects.
-func MessageCRDNotControlled(crd metav1.Object) string {
-	if owner := metav1.GetControllerOfNoCopy(crd); owner != nil && owner.Kind == v1.KindCompositeResourceDefinition {
-		return fmt.Sprintf("CRD %q is controlled by an XRD of %s: transfer the CRD as described in docs/beside-crossplane.md, or rename the XR kind",
-			crd.GetName(), owner.APIVersion)
+func MessageCRDNotControlled(k xcrd.Kind, crd metav1.Object) string {
+	if owner := metav1.GetControllerOfNoCopy(crd); owner != nil && owner.Kind == v1.KindCompositeResourceDefinition && owner.Name == k.XRD.Name {
+		return fmt.Sprintf("CRD %q is controlled by an XRD of %s: transfer the CRD as described in docs/beside-crossplane.md, or rename the %s kind",
+			crd.GetName(), owner.APIVersion, k.Noun())
 	}
-	return fmt.Sprintf("CRD %q has another owner or was not generated from this XRD: choose another group or name for the XR kind", crd.GetName())
+	return fmt.Sprintf("CRD %q has another owner or was not generated from this XRD: choose another group or name for the %s kind", crd.GetName(), k.Noun())
 }
 
-// MessageCRDNotGenerated describes an error returned by xcrd.ForComposite.
+// MessageCRDNotGenerated describes an error returned by xcrd.Kind.CRD.
 func MessageCRDNotGenerated(err error) string { return "cannot generate the CRD: " + err.Error() }
 
 // MessageCRDRejected reports why the API server rejected the named CRD.

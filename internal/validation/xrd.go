@@ -41,41 +41,56 @@ func NewXRDChecker(c client.Client, live client.Reader, api rest.Interface) *XRD
 // Check returns the violations that make the XRD invalid, and warnings for its author. An error
 // means that the check could not be completed.
 func (c *XRDChecker) Check(ctx context.Context, xrd *v1.CompositeResourceDefinition) (violations, warnings []string, err error) {
-	if xrd.Spec.ClaimNames != nil {
-		warnings = append(warnings, MessageClaimsNotOffered)
-	}
-	if err := xcrd.ValidateNames(xrd); err != nil {
-		return []string{err.Error()}, warnings, nil //nolint:nilerr // reported as a violation
+	kinds := xcrd.KindsOf(xrd)
+	for _, k := range kinds {
+		if err := k.ValidateNames(); err != nil {
+			return []string{err.Error()}, nil, nil //nolint:nilerr // reported as a violation
+		}
 	}
 	violations = append(unservedVersion(xrd), xcrd.OverriddenFields(xrd)...)
-	warnings = append(warnings, unknownSchemaFields(xrd)...)
-	crd, err := c.crd(ctx, xrd.Name)
+	warnings = unknownSchemaFields(xrd)
+	if offered := xrd.Status.Controllers.CompositeResourceClaimType.Kind; offered != "" && xrd.Spec.ClaimNames == nil {
+		warnings = append(warnings, fmt.Sprintf("without spec.claimNames, existing claims of kind %q are neither reconciled nor finalized", offered))
+	}
+	for _, k := range kinds {
+		kindViolations, kindWarnings, err := c.checkKind(ctx, k)
+		violations, warnings = append(violations, kindViolations...), append(warnings, kindWarnings...)
+		if err != nil || len(kindViolations) > 0 {
+			return violations, warnings, err // the claim CRD would repeat the errors in the schema
+		}
+	}
+	return violations, warnings, nil
+}
+
+// checkKind checks that the kind's CRD can be applied.
+func (c *XRDChecker) checkKind(ctx context.Context, k xcrd.Kind) (violations, warnings []string, err error) {
+	crd, err := c.crd(ctx, k.CRDName())
 	switch {
 	case err != nil:
 		return nil, nil, err
 	case crd == nil:
-		nameConflicts, err := c.nameConflicts(ctx, xrd)
+		nameConflicts, err := c.nameConflicts(ctx, k)
 		if err != nil {
 			return nil, nil, err
 		}
 		violations = append(violations, nameConflicts...)
-	case metav1.IsControlledBy(crd, xrd), xcrd.CompositeKind(xrd).IsAdoptable(crd):
-	case isControlledByXRD(crd):
+	case metav1.IsControlledBy(crd, k.XRD), k.IsAdoptable(crd):
+	case isControlledByXRD(crd, k.XRD.Name):
 		// Only warn, because the CRD may be about to be transferred from Crossplane's XRD.
-		return violations, append(warnings, MessageCRDNotControlled(crd)), nil
+		return violations, append(warnings, MessageCRDNotControlled(k, crd)), nil
 	default:
-		return append(violations, MessageCRDNotControlled(crd)), warnings, nil
+		return append(violations, MessageCRDNotControlled(k, crd)), warnings, nil
 	}
-	rendered, err := xcrd.ForComposite(xrd)
+	rendered, err := k.CRD()
 	if err != nil {
 		return append(violations, MessageCRDNotGenerated(err)), warnings, nil
 	}
 	violation, warning, err := apierror.ClassifyDryRun(c.dryRunApply(ctx, rendered))
 	if violation != "" {
-		violations = append(violations, MessageCRDRejected(xrd.Name, violation))
+		violations = append(violations, MessageCRDRejected(k.CRDName(), violation))
 	}
 	if warning != "" {
-		warnings = append(warnings, MessageCRDRejected(xrd.Name, warning))
+		warnings = append(warnings, MessageCRDRejected(k.CRDName(), warning))
 	}
 	return violations, warnings, err
 }
@@ -93,20 +108,23 @@ func (c *XRDChecker) crd(ctx context.Context, name string) (*extv1.CustomResourc
 	return crd, nil
 }
 
-// isControlledByXRD reports whether an XRD in any API group controls the CRD.
-func isControlledByXRD(crd *extv1.CustomResourceDefinition) bool {
+// isControlledByXRD reports whether an XRD of the name in any API group controls the CRD.
+func isControlledByXRD(crd *extv1.CustomResourceDefinition, name string) bool {
 	owner := metav1.GetControllerOfNoCopy(crd)
-	return owner != nil && owner.Kind == v1.KindCompositeResourceDefinition
+	return owner != nil && owner.Kind == v1.KindCompositeResourceDefinition && owner.Name == name
 }
 
 // nameConflicts reports the XRD's names that other CRDs in its API group already use. Each match is
 // confirmed with a live read, because discovery is briefly stale after a CRD is deleted.
-func (c *XRDChecker) nameConflicts(ctx context.Context, xrd *v1.CompositeResourceDefinition) ([]string, error) {
-	served, err := ServedResources(ctx, c.api, xrd.Spec.Group)
+func (c *XRDChecker) nameConflicts(ctx context.Context, k xcrd.Kind) ([]string, error) {
+	served, err := ServedResources(ctx, c.api, k.XRD.Spec.Group)
 	if err != nil {
 		return nil, err
 	}
-	names := xrd.Spec.Names
+	names, field := k.Names(), "spec.names"
+	if k.IsClaim {
+		field = "spec.claimNames"
+	}
 	wanted := append([]string{names.Plural, cmp.Or(names.Singular, strings.ToLower(names.Kind))}, names.ShortNames...)
 	violations := map[string]bool{}
 	for _, r := range served {
@@ -120,13 +138,13 @@ func (c *XRDChecker) nameConflicts(ctx context.Context, xrd *v1.CompositeResourc
 		case r.Kind != names.Kind || strings.Contains(r.Name, "/"):
 			continue
 		}
-		owner := r.Name + "." + xrd.Spec.Group
+		owner := r.Name + "." + k.XRD.Spec.Group
 		crd, err := c.crd(ctx, owner)
 		if err != nil {
 			return nil, err
 		}
 		if crd != nil {
-			violations[fmt.Sprintf("spec.names: %q is already used by %q: choose another name", name, owner)] = true
+			violations[fmt.Sprintf("%s: %q is already used by %q: choose another name", field, name, owner)] = true
 		}
 	}
 	return slices.Sorted(maps.Keys(violations)), nil

@@ -35,6 +35,15 @@ const (
 // all groups so that it can still be removed after the XR migrates to another installation.
 const FinalizerComposite = "composite.apiextensions.crossplane.io"
 
+// The claim controller's names are also the same in all groups, so that a claim needs no migration
+// when it moves to another installation.
+const (
+	// FinalizerClaim blocks a claim's deletion until its XR has been deleted.
+	FinalizerClaim = "finalizer.apiextensions.crossplane.io"
+	// ClaimFieldManager is the field manager for writes on behalf of a claim.
+	ClaimFieldManager = "apiextensions.crossplane.io/claim"
+)
+
 // ClientSideManager is the field manager of Crossplane's writes that do not use server-side apply.
 const ClientSideManager = "crossplane"
 
@@ -67,7 +76,8 @@ func (g Group) AddToScheme(s *runtime.Scheme) error {
 // deleted.
 func (g Group) FinalizerDefinition() string { return "defined." + string(g) }
 
-// FinalizerOffered returns the finalizer that Crossplane adds to XRDs that offer claims.
+// FinalizerOffered returns the finalizer that blocks an XRD's deletion until its claims and their
+// CRD are deleted.
 func (g Group) FinalizerOffered() string { return "offered." + string(g) }
 
 // OwnerComposite returns the field manager for writes to an XR.

@@ -15,7 +15,7 @@ const (
 	// LabelComposite holds the name of the root XR. It is set on the XR and on all of its composed
 	// resources, including nested XRs.
 	LabelComposite = "crossplane.io/composite"
-	// LabelClaimName and LabelClaimNamespace are set on an XR that Crossplane created for a claim,
+	// LabelClaimName and LabelClaimNamespace are set on an XR that is bound to a claim,
 	// and on its composed resources.
 	LabelClaimName      = "crossplane.io/claim-name"
 	LabelClaimNamespace = "crossplane.io/claim-namespace"

@@ -3,7 +3,9 @@
 
 package v1
 
-import corev1 "k8s.io/api/core/v1"
+import (
+	corev1 "k8s.io/api/core/v1"
+)
 
 // Conditions of composite resources.
 const (
@@ -23,8 +25,7 @@ const (
 const (
 	// TypeEstablished indicates whether an XRD's kind is served and its controller is running.
 	TypeEstablished = "Established"
-	// TypeOffered indicates whether an XRD's claim kind is served. Crosswatch never sets it to
-	// True.
+	// TypeOffered indicates whether an XRD's claim kind is served.
 	TypeOffered = "Offered"
 	// TypeValidPipeline indicates whether a revision's functions have the composition capability.
 	TypeValidPipeline = "ValidPipeline"
@@ -61,6 +62,8 @@ const (
 	ReasonAvailable = "Available"
 	ReasonCreating  = "Creating"
 	ReasonDeleting  = "Deleting"
+	// ReasonWaiting means that a claim's XR or connection Secret is not ready.
+	ReasonWaiting = "Waiting"
 )
 
 // Reasons for Responsive.
@@ -75,8 +78,9 @@ const (
 	ReasonTerminatingCompositeResource = "TerminatingCompositeResource"
 	// ReasonInvalidDefinition means that the CRD cannot be generated or the API server rejected it.
 	ReasonInvalidDefinition = "InvalidDefinition"
-	// ReasonClaimsNotOffered means that the XRD sets claimNames, which is not supported.
-	ReasonClaimsNotOffered = "ClaimsNotOffered"
+
+	ReasonWatchingCompositeResourceClaim    = "WatchingCompositeResourceClaim"
+	ReasonTerminatingCompositeResourceClaim = "TerminatingCompositeResourceClaim"
 )
 
 // Reasons for ValidPipeline, and for custom conditions left unset because of a fatal result.

@@ -33,6 +33,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/openapi"
 	"github.com/crosswatch-io/crosswatch/internal/pki"
 	"github.com/crosswatch-io/crosswatch/internal/store"
+	"github.com/crosswatch-io/crosswatch/internal/xcrd"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
@@ -192,6 +193,7 @@ func (op *operator) setUpDefinitions() error {
 		Access:     access,
 		Engine:     op.engine,
 		Controller: op.controllerOptions,
+		Events:     mgr.GetEventRecorder("crosswatch"),
 		Clock:      op.options.Clock,
 	}, op.engine.KindChanged)
 }
@@ -211,8 +213,27 @@ func (op *operator) functionsConfig(renewed chan<- event.GenericEvent) pkgruntim
 	return config
 }
 
-// controllerOptions returns the options for the XRD's XR controller.
-func (op *operator) controllerOptions(xrd *v1.CompositeResourceDefinition) engine.ControllerOptions {
+// controllerOptions returns the options for the controller of an XR or claim kind.
+func (op *operator) controllerOptions(k xcrd.Kind) engine.ControllerOptions {
+	o := op.options
+	// A failing object is also reconciled in every sync interval.
+	maxDelay := min(o.RetryMaxDelay, o.SyncInterval)
+	return engine.ControllerOptions{
+		Kind:                    k.GroupVersionKind(),
+		Hash:                    xr.ChangeHash,
+		MaxConcurrentReconciles: o.MaxConcurrentReconciles,
+		ReconciliationTimeout:   reconciliationTimeout,
+		RateLimiter:             workqueue.NewTypedItemExponentialFailureRateLimiter[reconcile.Request](o.RetryBaseDelay, maxDelay),
+		Reconciler: func(c *engine.Controller) reconcile.Reconciler {
+			if k.IsClaim {
+				return op.claimReconciler(k.XRD, c)
+			}
+			return op.compositeReconciler(k.XRD, c)
+		},
+	}
+}
+
+func (op *operator) compositeReconciler(xrd *v1.CompositeResourceDefinition, c *engine.Controller) reconcile.Reconciler {
 	o := op.options
 	// Each controller has its own applier, so per-XR state is freed when the controller stops.
 	applier := apply.NewApplier(op.clients.dynamic)
@@ -227,15 +248,7 @@ func (op *operator) controllerOptions(xrd *v1.CompositeResourceDefinition) engin
 		Group:        o.APIGroup,
 		Definition:   xrd.Name,
 		Scope:        xrd.GetScope(),
+		Claim:        op.claimLookup(xrd.Name),
 	}
-	// A failing XR is also reconciled in every sync interval.
-	maxDelay := min(o.RetryMaxDelay, o.SyncInterval)
-	return engine.ControllerOptions{
-		Kind:                    xrd.GetCompositeGroupVersionKind(),
-		Hash:                    xr.ChangeHash,
-		MaxConcurrentReconciles: o.MaxConcurrentReconciles,
-		ReconciliationTimeout:   reconciliationTimeout,
-		RateLimiter:             workqueue.NewTypedItemExponentialFailureRateLimiter[reconcile.Request](o.RetryBaseDelay, maxDelay),
-		Reconciler:              func(c *engine.Controller) reconcile.Reconciler { return composite.NewReconciler(config, c) },
-	}
+	return composite.NewReconciler(config, c)
 }

@@ -1,0 +1,158 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package claim
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"reflect"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/dynamic"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
+	"github.com/crosswatch-io/crosswatch/internal/apierror"
+	"github.com/crosswatch-io/crosswatch/internal/dependency"
+	"github.com/crosswatch-io/crosswatch/internal/store"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
+)
+
+// legacy gives typed access to the fields that claims and LegacyCluster XRs have in common.
+func legacy(u *unstructured.Unstructured) xr.XR { return xr.New(u, true) }
+
+// field returns the value at the path without copying it, or the zero value. u may be nil.
+func field[T any](u *unstructured.Unstructured, path ...string) (value T) {
+	if u != nil {
+		found, _, _ := unstructured.NestedFieldNoCopy(u.Object, path...)
+		value, _ = found.(T)
+	}
+	return value
+}
+
+// compositeName returns the name in the claim's resourceRef, or "".
+func compositeName(claim *unstructured.Unstructured) string {
+	return field[string](claim, "spec", "resourceRef", "name")
+}
+
+func conditionOf(u *unstructured.Unstructured, conditionType string) commonv1.Condition {
+	status := commonv1.ConditionedStatus{Conditions: legacy(u).Conditions()}
+	return status.GetCondition(conditionType)
+}
+
+func isReady(composite *unstructured.Unstructured) bool {
+	return composite != nil && composite.GetDeletionTimestamp() == nil &&
+		conditionOf(composite, commonv1.TypeReady).Status == corev1.ConditionTrue
+}
+
+// compositeRef refers to an XR in the claim's API version, so that both have the same schema.
+func (s *scope) compositeRef(name string) dependency.Reference {
+	return dependency.Reference{GVK: s.controller.Kind().GroupVersion().WithKind(s.xrd.Spec.Names.Kind), Name: name}
+}
+
+func (s *scope) composites() dynamic.ResourceInterface {
+	return s.config.Dynamic.Resource(s.controller.Kind().GroupVersion().WithResource(s.xrd.Spec.Names.Plural))
+}
+
+// depend makes changes to the object enqueue the claim, and returns the informer of its kind.
+func (s *scope) depend(ctx context.Context, ref dependency.Reference) (*store.Informer, error) {
+	s.dependencies = append(s.dependencies, ref)
+	return s.handle.Depend(ctx, ref)
+}
+
+// read returns an object from the informer, or nil if the API server confirms that it is absent.
+func (s *scope) read(ctx context.Context, informer *store.Informer, ref dependency.Reference) (*unstructured.Unstructured, error) {
+	s.handle.RecordRead(ref, informer.Get(ref.Namespace, ref.Name))
+	obj, err := informer.Read(ctx, ref.Namespace, ref.Name)
+	if err == nil && obj == nil {
+		obj, err = getLive(ctx, s.config.Dynamic.Resource(informer.Kind().Resource).Namespace(ref.Namespace), ref.Name)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("cannot read %s: %w", ref, apierror.Stable(err))
+	}
+	return obj, nil
+}
+
+// getLive returns an object from the API server, or nil if it does not exist.
+func getLive(ctx context.Context, objects dynamic.ResourceInterface, name string) (*unstructured.Unstructured, error) {
+	obj, err := objects.Get(ctx, name, metav1.GetOptions{})
+	if apierror.IsObjectNotFound(err) {
+		return nil, nil
+	}
+	return obj, apierror.Stable(err)
+}
+
+// confirmClaim returns errOutdated unless the claim is current. An XR must not be created or
+// deleted because of a stale cache.
+func (s *scope) confirmClaim(ctx context.Context) error {
+	if s.confirmed {
+		return nil
+	}
+	live, err := getLive(ctx, s.claims, s.claim.GetName())
+	if err != nil {
+		return fmt.Errorf("cannot read the claim: %w", err)
+	}
+	if live == nil || live.GetResourceVersion() != s.claim.GetResourceVersion() {
+		return errOutdated
+	}
+	return nil
+}
+
+// changes maps JSON pointers to the values that replace them. Informers trim objects, so a cached
+// object cannot be sent as an update.
+type changes map[string]any
+
+// patch writes the changes, provided that obj is the current version of the object.
+func patch(ctx context.Context, objects dynamic.ResourceInterface, obj *unstructured.Unstructured, c changes, subresource ...string,
+) (*unstructured.Unstructured, error) {
+	operations := make([]map[string]any, 0, len(c)+1)
+	operations = append(operations, map[string]any{"op": "replace", "path": "/metadata/resourceVersion", "value": obj.GetResourceVersion()})
+	for path, value := range c {
+		operations = append(operations, map[string]any{"op": "add", "path": path, "value": value})
+	}
+	body, err := json.Marshal(operations)
+	if err != nil {
+		return nil, err
+	}
+	stored, err := objects.Patch(ctx, obj.GetName(), types.JSONPatchType, body, metav1.PatchOptions{FieldManager: v1.ClaimFieldManager}, subresource...)
+	return stored, writeError(err)
+}
+
+// writeError returns errOutdated if the precondition of a write failed. Admission webhooks can also
+// respond with 409, as for an object that is in use, but their status has no details.
+func writeError(err error) error {
+	var status apierrors.APIStatus
+	if errors.As(err, &status) && status.Status().Details != nil &&
+		(apierrors.IsConflict(err) || apierrors.IsAlreadyExists(err) || apierror.IsObjectNotFound(err)) {
+		return errOutdated
+	}
+	return apierror.Stable(err)
+}
+
+// updateClaim writes the difference between the stored claim and desired, if there is any.
+func (s *scope) updateClaim(ctx context.Context, desired *unstructured.Unstructured) error {
+	if reflect.DeepEqual(s.claim.Object, desired.Object) {
+		return nil
+	}
+	body, err := client.MergeFromWithOptions(s.claim, client.MergeFromWithOptimisticLock{}).Data(desired)
+	if err != nil {
+		return fmt.Errorf("cannot encode the claim: %w", err)
+	}
+	stored, err := s.claims.Patch(ctx, s.claim.GetName(), types.MergePatchType, body, metav1.PatchOptions{FieldManager: v1.ClaimFieldManager})
+	if err != nil {
+		return fmt.Errorf("cannot update the claim: %w", writeError(err))
+	}
+	s.claim, s.confirmed = stored, true
+	s.handle.Wrote(stored)
+	ref := dependency.Reference{GVK: stored.GroupVersionKind(), Namespace: stored.GetNamespace(), Name: stored.GetName()}
+	s.writes = append(s.writes, dependency.Write{Reference: ref})
+	return nil
+}

@@ -1,0 +1,124 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package claim
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/utils/ptr"
+	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	"github.com/crosswatch-io/crosswatch/internal/dependency"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
+)
+
+const annotationExternalName = "crossplane.io/external-name"
+
+// Spec fields whose direction depends on the state of the claim and the XR.
+const (
+	compositionRef   = "compositionRef"
+	revisionRef      = "compositionRevisionRef"
+	revisionSelector = "compositionRevisionSelector"
+	updatePolicy     = "compositionUpdatePolicy"
+)
+
+var (
+	// localFields never reach the XR. A claim can contain resourceRefs if its schema preserves
+	// unknown fields, and could then make the XR adopt arbitrary objects.
+	localFields = []string{"resourceRef", "compositeDeletePolicy", "writeConnectionSecretToRef", "resourceRefs"}
+	// localKeys are labels and annotations that describe only the object that has them.
+	localKeys = []string{v1.AnnotationPaused, v1.AnnotationGeneratedNames, v1.AnnotationRestoreAfter, "crossplane.io/in-use"}
+)
+
+// desiredClaim returns a copy of the claim with its finalizer, its resourceRef, and the fields that
+// it takes from the XR. composite is nil if the XR does not exist.
+func desiredClaim(xrd *v1.CompositeResourceDefinition, claim, composite *unstructured.Unstructured, ref dependency.Reference) *unstructured.Unstructured {
+	desired := claim.DeepCopy()
+	controllerutil.AddFinalizer(desired, v1.FinalizerClaim)
+	if name := field[string](composite, "metadata", "annotations", annotationExternalName); name != "" {
+		desired.SetAnnotations(labels.Merge(desired.GetAnnotations(), labels.Set{annotationExternalName: name}))
+	}
+	spec := specOf(desired)
+	spec["resourceRef"] = map[string]any{"apiVersion": ref.GVK.GroupVersion().String(), "kind": ref.GVK.Kind, "name": ref.Name}
+	for name, fromComposite := range map[string]bool{
+		compositionRef: spec[compositionRef] == nil || xrd.Spec.EnforcedCompositionRef != nil,
+		// A selector that came from the claim has been removed from it, and must not return.
+		revisionSelector: spec[revisionSelector] == nil && !appliedByClaim(composite, "spec", revisionSelector),
+		revisionRef:      effectivePolicy(xrd, claim, composite) == v1.UpdateAutomatic,
+	} {
+		if value := field[any](composite, "spec", name); fromComposite && value != nil {
+			spec[name] = value
+		}
+	}
+	desired.Object["spec"] = spec
+	return desired
+}
+
+// desiredComposite returns the XR's apply configuration. claim must be the result of desiredClaim,
+// so that it has the XR's external name. The result shares memory with it.
+func desiredComposite(xrd *v1.CompositeResourceDefinition, claim, composite *unstructured.Unstructured, ref dependency.Reference) *unstructured.Unstructured {
+	spec := specOf(claim)
+	for _, name := range localFields {
+		delete(spec, name)
+	}
+	if xrd.Spec.EnforcedCompositionRef != nil {
+		delete(spec, compositionRef)
+	}
+	if effectivePolicy(xrd, claim, composite) != v1.UpdateManual {
+		delete(spec, revisionRef)
+	}
+	spec["claimRef"] = map[string]any{
+		"apiVersion": claim.GetAPIVersion(), "kind": claim.GetKind(), "namespace": claim.GetNamespace(), "name": claim.GetName(),
+	}
+	desired := &unstructured.Unstructured{Object: map[string]any{"spec": spec}}
+	desired.SetGroupVersionKind(ref.GVK)
+	desired.SetName(ref.Name)
+	desired.SetLabels(labels.Merge(dropLocalKeys(claim.GetLabels()), claimLabels(claim)))
+	if annotations := dropLocalKeys(claim.GetAnnotations()); len(annotations) > 0 {
+		desired.SetAnnotations(annotations)
+	}
+	return desired
+}
+
+// specOf returns a shallow copy of the spec. It is never nil.
+func specOf(claim *unstructured.Unstructured) map[string]any {
+	spec := map[string]any{}
+	maps.Copy(spec, field[map[string]any](claim, "spec"))
+	return spec
+}
+
+func claimLabels(claim *unstructured.Unstructured) map[string]string {
+	return map[string]string{v1.LabelClaimName: claim.GetName(), v1.LabelClaimNamespace: claim.GetNamespace()}
+}
+
+// dropLocalKeys also drops Kubernetes' keys, by which deployment tools recognize their objects.
+func dropLocalKeys(metadata map[string]string) map[string]string {
+	maps.DeleteFunc(metadata, func(key, _ string) bool {
+		prefix, _, _ := strings.Cut(key, "/")
+		return strings.HasSuffix(prefix, "kubernetes.io") || strings.HasSuffix(prefix, "k8s.io") || slices.Contains(localKeys, key)
+	})
+	return metadata
+}
+
+// effectivePolicy returns the update policy that the XR has once the claim is applied to it.
+func effectivePolicy(xrd *v1.CompositeResourceDefinition, claim, composite *unstructured.Unstructured) v1.UpdatePolicy {
+	policy := field[string](claim, "spec", updatePolicy)
+	if policy == "" && !appliedByClaim(composite, "spec", updatePolicy) {
+		policy = field[string](composite, "spec", updatePolicy)
+	}
+	return cmp.Or(v1.UpdatePolicy(policy), ptr.Deref(xrd.Spec.DefaultCompositionUpdatePolicy, v1.UpdateAutomatic))
+}
+
+// appliedByClaim reports whether a claim applied a field at or below the path. composite may be nil.
+func appliedByClaim(composite *unstructured.Unstructured, path ...string) bool {
+	return composite != nil && slices.ContainsFunc(xr.ManagedFields(composite), func(e xr.ManagedFieldsEntry) bool {
+		return e.Applied && e.Manager == v1.ClaimFieldManager && e.Owns(path...)
+	})
+}

@@ -1,0 +1,209 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package claim
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/wait"
+	"k8s.io/client-go/dynamic"
+	"k8s.io/utils/clock"
+	"k8s.io/utils/ptr"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
+	"github.com/crosswatch-io/crosswatch/internal/apierror"
+	"github.com/crosswatch-io/crosswatch/internal/apply"
+	"github.com/crosswatch-io/crosswatch/internal/dependency"
+	"github.com/crosswatch-io/crosswatch/internal/engine"
+	"github.com/crosswatch-io/crosswatch/internal/event"
+	"github.com/crosswatch-io/crosswatch/internal/watch"
+)
+
+// Config holds the dependencies of a Reconciler. All fields are required.
+type Config struct {
+	// Client reads XRDs from a cache.
+	Client client.Reader
+	// Dynamic accesses claims, XRs and Secrets on the API server.
+	Dynamic dynamic.Interface
+	Events  event.Recorder
+	Clock   clock.PassiveClock
+	// SyncInterval is the longest time between two reconciles of a claim.
+	SyncInterval time.Duration
+	// Definition is the name of the XRD.
+	Definition string
+}
+
+// A Reconciler reconciles the claims of one kind.
+type Reconciler struct {
+	config     Config
+	controller *engine.Controller
+	applier    *apply.Applier
+}
+
+// NewReconciler returns the reconciler of a controller's claims.
+func NewReconciler(config Config, controller *engine.Controller) *Reconciler {
+	return &Reconciler{config: config, controller: controller, applier: apply.NewApplier(config.Dynamic)}
+}
+
+// conflictRetryDelay gives the informers time to catch up after a conflict.
+const conflictRetryDelay = 100 * time.Millisecond
+
+// errOutdated ends a reconcile whose inputs changed while it ran.
+var errOutdated = errors.New("the claim or its XR changed during the reconcile")
+
+// Reasons of events on claims.
+const (
+	eventBind      = "BindCompositeResource"
+	eventPropagate = "PropagateConnectionSecret"
+	eventDelete    = "DeleteCompositeResource"
+	eventPaused    = "ReconciliationPaused"
+)
+
+// scope holds the state of one reconcile.
+type scope struct {
+	*Reconciler
+	handle *engine.Reconcile
+	claims dynamic.ResourceInterface
+	xrd    *v1.CompositeResourceDefinition
+
+	// claim is the latest stored claim. Like composite, it may be shared and must not be modified.
+	claim *unstructured.Unstructured
+	// confirmed is true if claim came from the API server during this reconcile.
+	confirmed bool
+	// composite is the XR, once it is known to be bound to the claim.
+	composite *unstructured.Unstructured
+
+	// step is the reason of the event that reports a failure.
+	step string
+	// ready is the new Ready condition. If it is zero, the stored condition remains.
+	ready commonv1.Condition
+	// published is true if lastPublishedTime must be updated.
+	published bool
+
+	dependencies []dependency.Reference
+	writes       []dependency.Write
+}
+
+// Reconcile synchronizes one claim with its XR.
+func (r *Reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reconcile.Result, error) {
+	handle := r.controller.Begin(req.NamespacedName)
+	claim, fresh := handle.Object()
+	informer := r.controller.Informer()
+	if informer == nil {
+		return reconcile.Result{}, nil // all claims are enqueued when the watch restarts
+	}
+	s := &scope{
+		Reconciler: r, handle: handle, claim: claim, step: eventBind,
+		claims: r.config.Dynamic.Resource(informer.Kind().Resource).Namespace(req.Namespace),
+	}
+	if !fresh {
+		return s.requeueStale(ctx, req.Name)
+	}
+	handle.Cause() // observes the event latency, and attributes writes for the circuit breaker
+	if claim == nil {
+		r.applier.Forget(applyOwner(req.NamespacedName))
+		handle.Forget()
+		handle.Finish(engine.Outcome{Result: "forgotten"})
+		return reconcile.Result{}, nil
+	}
+	return s.finish(s.reconcile(ctx))
+}
+
+// applyOwner groups the applier's records by claim name, because a deleted claim's UID is unknown.
+func applyOwner(claim types.NamespacedName) types.UID { return types.UID(claim.String()) }
+
+// requeueStale waits for the cache to observe the last write. After an etcd restore it never does,
+// so the expected version is eventually read from the API server.
+func (s *scope) requeueStale(ctx context.Context, name string) (reconcile.Result, error) {
+	if s.handle.Lag() >= apply.StaleCacheTimeout {
+		stored, err := getLive(ctx, s.claims, name)
+		if err != nil {
+			return reconcile.Result{}, fmt.Errorf("cannot read the claim: %w", err)
+		}
+		if stored != nil {
+			s.handle.Wrote(stored)
+		}
+	}
+	return reconcile.Result{RequeueAfter: apply.StaleCacheTimeout, Priority: ptr.To(engine.PriorityLow)}, nil
+}
+
+// reconcile returns the result label that applies if there is no error.
+func (s *scope) reconcile(ctx context.Context) (result string, err error) {
+	s.xrd = &v1.CompositeResourceDefinition{}
+	if err := s.config.Client.Get(ctx, client.ObjectKey{Name: s.config.Definition}, s.xrd, client.UnsafeDisableDeepCopy); err != nil {
+		return "", fmt.Errorf("cannot read XRD %q: %w", s.config.Definition, err)
+	}
+	synced := commonv1.True(commonv1.TypeSynced, commonv1.ReasonReconcileSuccess)
+	switch {
+	case legacy(s.claim).Paused():
+		result = "paused"
+		synced = commonv1.False(commonv1.TypeSynced, commonv1.ReasonReconcilePaused, "Reconciliation is paused by an annotation.")
+	case s.claim.GetDeletionTimestamp() != nil:
+		result = "deleting"
+		var gone bool
+		if gone, err = s.reconcileDelete(ctx); gone {
+			return result, nil
+		}
+	default:
+		result, err = "synced", s.reconcileNormal(ctx)
+	}
+	if isOutdated(err) || apierror.IsWatchStarting(err) {
+		return result, err
+	}
+	if err != nil {
+		synced = commonv1.False(commonv1.TypeSynced, commonv1.ReasonReconcileError, event.Truncate(err.Error(), maxMessage))
+	}
+	return result, cmp.Or(s.writeStatus(ctx, synced), err)
+}
+
+func (s *scope) reconcileNormal(ctx context.Context) error {
+	if err := s.bind(ctx); err != nil || !isReady(s.composite) {
+		return err
+	}
+	s.step = eventPropagate
+	if err := s.copySecret(ctx); err != nil {
+		return err
+	}
+	s.ready = commonv1.True(commonv1.TypeReady, commonv1.ReasonAvailable)
+	return nil
+}
+
+// finish commits the dependencies, counts the reconcile and schedules the next one.
+func (s *scope) finish(result string, err error) (reconcile.Result, error) {
+	outcome := engine.Outcome{Result: result, Writes: s.writes, Forbidden: apierrors.IsForbidden(err)}
+	defer func() { s.handle.Finish(outcome) }()
+	if err == nil {
+		s.handle.Track(s.dependencies, nil)
+		return reconcile.Result{RequeueAfter: wait.Jitter(s.config.SyncInterval/2, 1), Priority: ptr.To(engine.PriorityLow)}, nil
+	}
+	s.handle.Fail()
+	switch {
+	case isOutdated(err):
+		outcome.Result, outcome.Aborted = "outdated", true
+		return reconcile.Result{RequeueAfter: max(conflictRetryDelay, s.handle.Circuit().Wait)}, nil
+	case apierror.IsWatchStarting(err):
+		outcome.Result = "waiting"
+		return reconcile.Result{}, nil // the watch enqueues the claim when it syncs or fails
+	}
+	outcome.Result = "failed"
+	return reconcile.Result{}, err
+}
+
+func isOutdated(err error) bool {
+	return errors.Is(err, errOutdated) || errors.Is(err, watch.ErrStaleCache)
+}
+
+func (s *scope) event(eventType, reason, note string) {
+	event.Record(s.config.Events, s.claim, eventType, reason, "Reconcile", note)
+}

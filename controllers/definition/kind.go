@@ -1,0 +1,87 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package definition
+
+import (
+	"context"
+	"fmt"
+	"strings"
+
+	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
+	"github.com/crosswatch-io/crosswatch/internal/engine"
+	"github.com/crosswatch-io/crosswatch/internal/xcrd"
+)
+
+// kind is the XR or claim kind of an XRD during one reconcile. Both have the same lifecycle, and
+// report it in the Established and Offered conditions respectively.
+type kind struct {
+	xcrd.Kind
+	// crd is the CRD of the kind's name at the start of the reconcile, or nil. The XRD may not
+	// control it.
+	crd *extv1.CustomResourceDefinition
+}
+
+func (r *reconciler) getKind(ctx context.Context, k xcrd.Kind) (*kind, error) {
+	if k.IsClaim && k.ValidateNames() != nil {
+		return &kind{Kind: k}, nil // the name may be that of the XR's CRD
+	}
+	crd := &extv1.CustomResourceDefinition{}
+	err := r.live.Get(ctx, client.ObjectKey{Name: k.CRDName()}, crd)
+	switch {
+	case apierrors.IsNotFound(err):
+		crd = nil
+	case err != nil:
+		return nil, fmt.Errorf("cannot get CRD %q: %w", k.CRDName(), err)
+	}
+	return &kind{Kind: k, crd: crd}, nil
+}
+
+func (k *kind) id() engine.ID {
+	if k.IsClaim {
+		return engine.ClaimID(k.XRD.Name)
+	}
+	return engine.CompositeID(k.XRD.Name)
+}
+
+// controlsCRD reports whether the CRD exists and the XRD controls it.
+func (k *kind) controlsCRD() bool { return k.crd != nil && metav1.IsControlledBy(k.crd, k.XRD) }
+
+func (k *kind) setWatching() {
+	if k.IsClaim {
+		setCondition(k.XRD, commonv1.True(commonv1.TypeOffered, commonv1.ReasonWatchingCompositeResourceClaim))
+		return
+	}
+	setCondition(k.XRD, commonv1.True(commonv1.TypeEstablished, commonv1.ReasonWatchingCompositeResource).
+		WithMessage(strings.Join(xcrd.OverriddenFields(k.XRD), "; ")))
+}
+
+// setFalse sets the kind's condition to False.
+func (k *kind) setFalse(reason, message string) {
+	conditionType := commonv1.TypeEstablished
+	if k.IsClaim {
+		conditionType = commonv1.TypeOffered
+	}
+	setCondition(k.XRD, commonv1.False(conditionType, reason, message))
+}
+
+// startController starts the kind's controller in the version, and records it in the XRD's status.
+func (r *reconciler) startController(k *kind, version string) error {
+	options := r.controller(k.Kind)
+	options.Kind.Version = version
+	if _, err := r.engine.Start(k.id(), options); err != nil {
+		return fmt.Errorf("cannot start the %s controller of XRD %q: %w", k.Noun(), k.XRD.Name, err)
+	}
+	if k.IsClaim {
+		k.XRD.Status.Controllers.CompositeResourceClaimType = v1.TypeReferenceTo(options.Kind)
+	} else {
+		k.XRD.Status.Controllers.CompositeResourceType = v1.TypeReferenceTo(options.Kind)
+	}
+	return nil
+}

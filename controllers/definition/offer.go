@@ -1,0 +1,117 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package definition
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
+	"github.com/crosswatch-io/crosswatch/internal/engine"
+	"github.com/crosswatch-io/crosswatch/internal/event"
+	"github.com/crosswatch-io/crosswatch/internal/xcrd"
+)
+
+// Reasons of the events about an XRD's claim kind.
+const (
+	eventRenderCRD   = "RenderCRD"
+	eventOfferClaim  = "OfferClaim"
+	eventRedactClaim = "RedactClaim"
+)
+
+// offer establishes the claim kind, provided that this operator reconciles the XRs.
+func (r *reconciler) offer(ctx context.Context, xrd *v1.CompositeResourceDefinition) (reconcile.Result, error) {
+	if xrd.Spec.ClaimNames == nil {
+		r.withdrawOffer(xrd)
+		return reconcile.Result{}, nil
+	}
+	claims, err := r.getKind(ctx, xcrd.ClaimKind(xrd))
+	if err != nil {
+		return reconcile.Result{}, err
+	}
+	if _, running := r.engine.Controller(engine.CompositeID(xrd.Name)); running {
+		return r.establish(ctx, claims)
+	}
+	r.engine.Stop(claims.id())
+	if xrd.Status.GetCondition(commonv1.TypeEstablished).Status == corev1.ConditionFalse {
+		claims.setFalse(ReasonWaitingForCRD, "claims are offered once the XR kind is established: see the Established condition")
+	}
+	return reconcile.Result{}, nil
+}
+
+// withdrawOffer stops the claim controller after claimNames was removed. It keeps the CRD, because
+// deleting claims would delete their XRs.
+func (r *reconciler) withdrawOffer(xrd *v1.CompositeResourceDefinition) {
+	r.engine.Remove(engine.ClaimID(xrd.Name))
+	xrd.Status.Controllers.CompositeResourceClaimType = v1.TypeReference{}
+	xrd.Status.Conditions = slices.DeleteFunc(xrd.Status.Conditions, func(c commonv1.Condition) bool {
+		return c.Type == commonv1.TypeOffered
+	})
+}
+
+// finalizeClaims advances the deletion of the claims and their CRD. It must be done before the XRs
+// are deleted, so that each claim's delete policy applies.
+func (r *reconciler) finalizeClaims(ctx context.Context, xrs *kind) (done bool, result reconcile.Result, err error) {
+	xrd := xrs.XRD
+	if xrd.Spec.ClaimNames != nil {
+		claims, err := r.getKind(ctx, xcrd.ClaimKind(xrd))
+		if err != nil {
+			return false, result, err
+		}
+		claims.setFalse(commonv1.ReasonTerminatingCompositeResourceClaim, "")
+		if err := cmp.Or(checkTransfer(xrs, claims), checkTransfer(claims, xrs)); err != nil {
+			return false, result, err
+		}
+		if claims.controlsCRD() {
+			// A claim with the Foreground policy waits for the XR controller to finalize its XR.
+			if err := r.startIfServed(ctx, xrs); err != nil {
+				return false, result, err
+			}
+			result, err = r.deleteKind(ctx, claims)
+			return false, result, err
+		}
+	}
+	r.engine.Remove(engine.ClaimID(xrd.Name))
+	err = r.removeFinalizer(ctx, xrd, r.group.FinalizerOffered())
+	return err == nil, result, err
+}
+
+// checkTransfer returns an error if only one of the two CRDs was transferred to another
+// installation. Deleting the objects of the other would destroy XRs that were meant to be moved.
+func checkTransfer(kept, moved *kind) error {
+	if !kept.controlsCRD() || moved.crd == nil || moved.controlsCRD() {
+		return nil
+	}
+	if owner := metav1.GetControllerOfNoCopy(moved.crd); moved.IsClaim && (owner == nil || owner.Name != moved.XRD.Name) {
+		return nil // an unrelated CRD that the claim names collide with
+	}
+	return fmt.Errorf("this XRD controls CRD %q but not CRD %q, so nothing is deleted: give both CRDs the same owner",
+		kept.CRDName(), moved.CRDName())
+}
+
+// recordOfferEvent records an event if the reason of the Offered condition changed.
+func (r *reconciler) recordOfferEvent(before, xrd *v1.CompositeResourceDefinition) {
+	c := xrd.Status.GetCondition(commonv1.TypeOffered)
+	if c.Reason == before.Status.GetCondition(commonv1.TypeOffered).Reason {
+		return
+	}
+	switch c.Reason {
+	case "", ReasonWaitingForCRD:
+	case commonv1.ReasonWatchingCompositeResourceClaim:
+		event.Record(r.events, xrd, corev1.EventTypeNormal, eventOfferClaim, "Offer", "Claims are served and reconciled")
+	case commonv1.ReasonTerminatingCompositeResourceClaim:
+		event.Record(r.events, xrd, corev1.EventTypeNormal, eventRedactClaim, "Offer", "Deleting the claims and their CRD")
+	case commonv1.ReasonInvalidDefinition:
+		event.Record(r.events, xrd, corev1.EventTypeWarning, eventRenderCRD, "Offer", c.Message)
+	default:
+		event.Record(r.events, xrd, corev1.EventTypeWarning, eventOfferClaim, "Offer", c.Message)
+	}
+}

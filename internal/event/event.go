@@ -1,0 +1,38 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Package event records Kubernetes events whose notes contain arbitrary text.
+package event
+
+import (
+	"fmt"
+	"hash/fnv"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/runtime"
+)
+
+// maxNote is the API server's limit on an event's note, in bytes.
+const maxNote = 1024
+
+// A Recorder sends events, like client-go's events.EventRecorder.
+type Recorder interface {
+	Eventf(regarding, related runtime.Object, eventType, reason, action, note string, args ...any)
+}
+
+// Record records one event. client-go merges events that differ only in their note and keeps the
+// first note, so a hash of the note is appended to the action.
+func Record(r Recorder, regarding runtime.Object, eventType, reason, action, note string) {
+	h := fnv.New32a()
+	_, _ = h.Write([]byte(note))
+	r.Eventf(regarding, nil, eventType, reason, fmt.Sprintf("%s-%08x", action, h.Sum32()), "%s", Truncate(note, maxNote))
+}
+
+// Truncate shortens text to at most limit bytes, at a rune boundary.
+func Truncate(text string, limit int) string {
+	const mark = "…"
+	if len(text) <= limit {
+		return text
+	}
+	return strings.ToValidUTF8(text[:limit-len(mark)], "") + mark
+}
