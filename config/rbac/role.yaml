@@ -106,35 +106,11 @@ rules:
 - apiGroups:
   - pkg.crossplane.io
   resources:
-  - deploymentruntimeconfigs
+  - functionrevisions
   - functions
   verbs:
   - list
   - watch
-- apiGroups:
-  - pkg.crossplane.io
-  resources:
-  - functionrevisions
-  verbs:
-  - create
-  - delete
-  - list
-  - patch
-  - watch
-- apiGroups:
-  - pkg.crossplane.io
-  resources:
-  - functionrevisions/finalizers
-  - functions/finalizers
-  verbs:
-  - update
-- apiGroups:
-  - pkg.crossplane.io
-  resources:
-  - functionrevisions/status
-  - functions/status
-  verbs:
-  - patch
 - apiGroups:
   - rbac.authorization.k8s.io
   resourceNames:
@@ -165,6 +141,132 @@ rules:
   verbs:
   - list
   - patch
+  - watch
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: crosswatch-package-manager
+rules:
+- apiGroups:
+  - admissionregistration.k8s.io
+  resources:
+  - mutatingwebhookconfigurations
+  - validatingwebhookconfigurations
+  verbs:
+  - create
+  - delete
+  - get
+  - patch
+  - update
+- apiGroups:
+  - apiextensions.crossplane.io
+  resources:
+  - compositeresourcedefinitions
+  - compositions
+  - managedresourcedefinitions
+  verbs:
+  - create
+  - delete
+  - get
+  - patch
+  - update
+- apiGroups:
+  - apiextensions.crossplane.io
+  resources:
+  - managedresourceactivationpolicies
+  verbs:
+  - create
+  - delete
+  - get
+  - list
+  - patch
+  - update
+  - watch
+- apiGroups:
+  - apiextensions.k8s.io
+  resources:
+  - customresourcedefinitions
+  verbs:
+  - create
+  - delete
+  - get
+  - patch
+  - update
+- apiGroups:
+  - ops.crossplane.io
+  resources:
+  - cronoperations
+  - operations
+  - watchoperations
+  verbs:
+  - create
+  - delete
+  - get
+  - patch
+  - update
+- apiGroups:
+  - pkg.crossplane.io
+  resources:
+  - configurationrevisions
+  - functionrevisions
+  - providerrevisions
+  verbs:
+  - create
+  - delete
+  - get
+  - list
+  - patch
+  - watch
+- apiGroups:
+  - pkg.crossplane.io
+  resources:
+  - configurationrevisions/finalizers
+  - configurations/finalizers
+  - functionrevisions/finalizers
+  - functions/finalizers
+  - providerrevisions/finalizers
+  - providers/finalizers
+  verbs:
+  - update
+- apiGroups:
+  - pkg.crossplane.io
+  resources:
+  - configurationrevisions/status
+  - configurations/status
+  - functionrevisions/status
+  - functions/status
+  - providerrevisions/status
+  - providers/status
+  verbs:
+  - patch
+- apiGroups:
+  - pkg.crossplane.io
+  resources:
+  - configurations
+  - functions
+  - locks
+  - providers
+  verbs:
+  - create
+  - get
+  - list
+  - patch
+  - watch
+- apiGroups:
+  - pkg.crossplane.io
+  resources:
+  - deploymentruntimeconfigs
+  verbs:
+  - create
+  - list
+  - watch
+- apiGroups:
+  - pkg.crossplane.io
+  resources:
+  - imageconfigs
+  verbs:
+  - list
   - watch
 ---
 apiVersion: rbac.authorization.k8s.io/v1

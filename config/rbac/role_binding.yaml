@@ -28,3 +28,18 @@ subjects:
 - kind: ServiceAccount
   name: crosswatch
   namespace: crosswatch-system
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: crosswatch-package-manager
+  labels:
+    app.kubernetes.io/name: crosswatch
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: ClusterRole
+  name: crosswatch-package-manager
+subjects:
+- kind: ServiceAccount
+  name: crosswatch
+  namespace: crosswatch-system

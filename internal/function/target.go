@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -15,6 +16,10 @@ import (
 
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 )
+
+// DrainPeriod is how long an inactive FunctionRevision keeps running, so that in-flight calls can
+// finish.
+const DrainPeriod = time.Minute
 
 // A target is where and how a function is called.
 type target struct {

@@ -23,7 +23,6 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
-	pkgv1beta1 "github.com/crosswatch-io/crosswatch/api/pkg/v1beta1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 )
 
@@ -40,7 +39,7 @@ func ownKinds(o Options) []client.Object {
 	if o.FunctionRuntime == FunctionRuntimeExternal {
 		return append(kinds, &corev1.Secret{})
 	}
-	return append(append(kinds, &pkgv1beta1.DeploymentRuntimeConfig{}), runtimeKinds()...)
+	return append(append(kinds, packageKinds()...), runtimeKinds()...)
 }
 
 // runtimeKinds returns the kinds that the operator creates in its namespace to run functions.

@@ -5,6 +5,7 @@ package app
 
 import (
 	"context"
+	"errors"
 	"fmt"
 
 	"k8s.io/client-go/util/workqueue"
@@ -145,7 +146,7 @@ func (op *operator) setUp(ctx context.Context) error {
 			return fmt.Errorf("cannot watch ClusterRole %q: %w", name, err)
 		}
 	}
-	if err := op.setUpDefinitions(); err != nil {
+	if err := errors.Join(op.setUpDefinitions(), op.setUpPackages()); err != nil {
 		return err
 	}
 	if err := composition.Setup(mgr, composition.Config{Group: op.options.APIGroup, Client: mgr.GetClient(), Live: mgr.GetAPIReader()}); err != nil {

@@ -83,6 +83,9 @@ type Options struct {
 	// Registry configures how packages are pulled.
 	Registry RegistryOptions
 
+	// Packages lists the objects to create at startup.
+	Packages PackageOptions
+
 	// Inspect is the destination for function requests and responses: file:/path or unix:/path.
 	// Empty disables inspection.
 	Inspect string
@@ -145,6 +148,7 @@ func NewOptions() Options {
 		MaxConcurrentReconciles:  32,
 		FunctionRuntime:          FunctionRuntimeDeployment,
 		Registry:                 defaultRegistryOptions(),
+		Packages:                 PackageOptions{DefaultActivations: "*"},
 		LogLevel:                 LogLevelInfo,
 		LogFormat:                LogFormatJSON,
 		RetryBaseDelay:           time.Second,
@@ -211,6 +215,7 @@ func (o *Options) AddFlags(fs *flag.FlagSet) {
 	fs.BoolVar(&o.AllowDevelopmentFunctions, "allow-development-functions", o.AllowDevelopmentFunctions,
 		"Allow plaintext calls to the address in a Function's development annotations. Do not use on shared clusters.")
 	o.Registry.addFlags(fs)
+	o.Packages.addFlags(fs)
 	fs.StringVar(&o.Inspect, "inspect", o.Inspect,
 		"Write redacted function requests and responses as JSON lines to file:/path or unix:/path.")
 	fs.StringVar(&o.LogLevel, "log-level", o.LogLevel,

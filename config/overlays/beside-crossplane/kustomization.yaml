@@ -102,6 +102,15 @@ patches:
     metadata:
       name: any.pkg.crossplane.io
     $patch: delete
+# Crossplane's package manager installs the packages.
+- target:
+    name: crosswatch-package-manager
+  patch: |-
+    apiVersion: rbac.authorization.k8s.io/v1
+    kind: ClusterRole
+    metadata:
+      name: crosswatch-package-manager
+    $patch: delete
 - path: role_patch.yaml
   target:
     kind: ClusterRole

@@ -1,4 +1,4 @@
-# Moves the operator's permissions to its own API group and makes Functions read-only. role.yaml is
+# Moves the operator's permissions to its own API group. role.yaml is
 # generated, so the test operations verify that each index still refers to the intended rule.
 - op: test
   path: /rules/1/resources/0
@@ -30,19 +30,3 @@
 - op: replace
   path: /rules/5/apiGroups
   value: [apiextensions.crosswatch.io]
-- op: test
-  path: /rules/15/resources/0
-  value: functionrevisions/status
-- op: remove
-  path: /rules/15
-- op: test
-  path: /rules/14/resources/0
-  value: functionrevisions/finalizers
-- op: remove
-  path: /rules/14
-- op: test
-  path: /rules/13/resources/0
-  value: functionrevisions
-- op: replace
-  path: /rules/13/verbs
-  value: [list, watch]

@@ -31,11 +31,11 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/function"
 )
 
-// +kubebuilder:rbac:groups=pkg.crossplane.io,resources=functionrevisions,verbs=create;patch;delete
-// +kubebuilder:rbac:groups=pkg.crossplane.io,resources=functions/status,verbs=patch
+// +kubebuilder:rbac:groups=pkg.crossplane.io,resources=functionrevisions,verbs=create;patch;delete,roleName=crosswatch-package-manager
+// +kubebuilder:rbac:groups=pkg.crossplane.io,resources=functions/status,verbs=patch,roleName=crosswatch-package-manager
 
 // The OwnerReferencesPermissionEnforcement admission plugin requires this for blockOwnerDeletion.
-// +kubebuilder:rbac:groups=pkg.crossplane.io,resources=functions/finalizers;functionrevisions/finalizers,verbs=update
+// +kubebuilder:rbac:groups=pkg.crossplane.io,resources=functions/finalizers;functionrevisions/finalizers,verbs=update,roleName=crosswatch-package-manager
 
 // installer reconciles the FunctionRevisions of a Function.
 type installer struct {

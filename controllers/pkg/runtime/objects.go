@@ -30,7 +30,7 @@ import (
 
 // +kubebuilder:rbac:groups=apps,namespace=crosswatch-system,resources=deployments,verbs=get;list;watch;create;patch;delete
 // +kubebuilder:rbac:groups="",namespace=crosswatch-system,resources=services;serviceaccounts,verbs=get;list;watch;create;patch;delete
-// +kubebuilder:rbac:groups=pkg.crossplane.io,resources=deploymentruntimeconfigs,verbs=list;watch
+// +kubebuilder:rbac:groups=pkg.crossplane.io,resources=deploymentruntimeconfigs,verbs=list;watch,roleName=crosswatch-package-manager
 
 // fieldManager is the server-side apply field manager of runtime objects.
 const fieldManager = "crosswatch.io/function-runtime"

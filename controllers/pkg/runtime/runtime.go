@@ -34,7 +34,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
 )
 
-// +kubebuilder:rbac:groups=pkg.crossplane.io,resources=functionrevisions/status,verbs=patch
+// +kubebuilder:rbac:groups=pkg.crossplane.io,resources=functionrevisions/status,verbs=patch,roleName=crosswatch-package-manager
 
 var revisionKind = pkgv1.GroupVersion.WithKind(pkgv1.KindFunctionRevision)
 

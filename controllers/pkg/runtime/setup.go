@@ -116,7 +116,6 @@ func newRuntime(c Config) []managedController {
 	o := &objectManager{client: c.Client, live: r.Live, applier: apply.NewApplier(r.Dynamic), namespace: r.Namespace}
 	certs := &certificateManager{client: c.Client, live: r.Live, namespace: r.Namespace, lifetimes: r.Lifetimes, clock: r.Clock}
 	return []managedController{
-		&installer{client: c.Client, live: r.Live, objects: o, clock: r.Clock, allowDevelopment: r.AllowDevelopment},
 		&runtimeReconciler{client: c.Client, live: r.Live, objects: o, certificates: certs, clock: r.Clock},
 		&caReconciler{client: c.Client, certificates: certs},
 	}

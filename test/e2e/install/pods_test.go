@@ -8,6 +8,7 @@ package install
 import (
 	"flag"
 	"io"
+	"reflect"
 	"slices"
 	"strconv"
 	"strings"
@@ -112,7 +113,7 @@ func TestFlags(t *testing.T) {
 			want.PodName = "crosswatch-0"
 			tc.want(&want)
 
-			if got := optionsOf(t, podOf(t, dir)); got != want {
+			if got := optionsOf(t, podOf(t, dir)); !reflect.DeepEqual(got, want) {
 				t.Errorf("options: got %+v, want %+v", got, want)
 			}
 		})

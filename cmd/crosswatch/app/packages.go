@@ -1,0 +1,98 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package app
+
+import (
+	"errors"
+	"flag"
+	"fmt"
+	"strings"
+
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	extv1alpha1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1alpha1"
+	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
+	pkgv1beta1 "github.com/crosswatch-io/crosswatch/api/pkg/v1beta1"
+	pkgmanager "github.com/crosswatch-io/crosswatch/controllers/pkg/manager"
+	pkgrevision "github.com/crosswatch-io/crosswatch/controllers/pkg/revision"
+	"github.com/crosswatch-io/crosswatch/internal/pkglock"
+	"github.com/crosswatch-io/crosswatch/internal/xpkg"
+)
+
+// PackageOptions lists the objects that the package manager creates at startup.
+type PackageOptions struct {
+	// Providers, Configurations and Functions are images to install.
+	Providers, Configurations, Functions []string
+	// DefaultActivations are the comma-separated patterns of the default activation policy. If empty,
+	// no policy is created.
+	DefaultActivations string
+}
+
+func (o *PackageOptions) addFlags(fs *flag.FlagSet) {
+	fs.Func("provider", "Image of a Provider to install at startup. Can be repeated.", appendImage(&o.Providers))
+	fs.Func("configuration", "Image of a Configuration to install at startup. Can be repeated.", appendImage(&o.Configurations))
+	fs.Func("function", "Image of a Function to install at startup. Can be repeated.", appendImage(&o.Functions))
+	fs.StringVar(&o.DefaultActivations, "default-activations", o.DefaultActivations,
+		"Comma-separated patterns of the default ManagedResourceActivationPolicy, which is created if absent. Set to an empty string to create none.")
+}
+
+func appendImage(images *[]string) func(string) error {
+	return func(image string) error {
+		ref, err := xpkg.ParseReference(image)
+		if err != nil {
+			return err
+		}
+		if ref.Tag == "" && ref.Digest == "" {
+			return errors.New("the image must have a tag or a digest")
+		}
+		*images = append(*images, image)
+		return nil
+	}
+}
+
+// packageKinds returns the kinds that the package manager adds to the cache.
+func packageKinds() []client.Object {
+	return []client.Object{
+		&pkgv1.Provider{}, &pkgv1.ProviderRevision{}, &pkgv1.Configuration{}, &pkgv1.ConfigurationRevision{},
+		&pkgv1beta1.Lock{}, &pkgv1beta1.ImageConfig{}, &pkgv1beta1.DeploymentRuntimeConfig{},
+		&extv1alpha1.ManagedResourceActivationPolicy{},
+	}
+}
+
+// setUpPackages adds the package manager, unless the cluster has another one.
+func (op *operator) setUpPackages() error {
+	mgr, o := op.mgr, op.options
+	if o.FunctionRuntime == FunctionRuntimeExternal {
+		return nil
+	}
+	puller, err := newPackageClient(mgr, o)
+	if err != nil {
+		return err
+	}
+	c, live, recorder := mgr.GetClient(), mgr.GetAPIReader(), mgr.GetEventRecorder("crosswatch")
+	lock := pkglock.New(c, live)
+	for _, kind := range pkgv1.PackageKinds() {
+		hasRuntime := kind == pkgv1.Functions
+		err := errors.Join(
+			pkgmanager.Setup(mgr, pkgmanager.Config{
+				Kind: kind, Client: c, Live: live, Puller: puller, Events: recorder, Clock: o.Clock,
+				HasRuntime: hasRuntime, AllowDevelopment: o.AllowDevelopmentFunctions,
+			}),
+			pkgrevision.Setup(mgr, pkgrevision.Config{
+				Kind: kind, Client: c, Live: live, Puller: puller, Events: recorder, Clock: o.Clock,
+				HasRuntime: hasRuntime, Lock: lock, Group: o.APIGroup, Namespace: o.Namespace,
+			}),
+		)
+		if err != nil {
+			return fmt.Errorf("cannot set up the %s controllers: %w", kind.Name, err)
+		}
+	}
+	return mgr.Add(pkgmanager.Bootstrap{
+		Client:      c,
+		Activations: strings.Fields(strings.ReplaceAll(o.Packages.DefaultActivations, ",", " ")),
+		Images: map[*pkgv1.PackageKind][]string{
+			pkgv1.Providers: o.Packages.Providers, pkgv1.Configurations: o.Packages.Configurations, pkgv1.Functions: o.Packages.Functions,
+		},
+	})
+}

@@ -1,0 +1,63 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package manager
+
+import (
+	"context"
+	"strings"
+
+	"k8s.io/client-go/tools/events"
+	"k8s.io/utils/clock"
+	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/handler"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+
+	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
+	pkgv1beta1 "github.com/crosswatch-io/crosswatch/api/pkg/v1beta1"
+	"github.com/crosswatch-io/crosswatch/internal/adopt"
+	"github.com/crosswatch-io/crosswatch/internal/pkgreconcile"
+)
+
+// +kubebuilder:rbac:groups=pkg.crossplane.io,resources=providers;configurations;functions,verbs=get;list;watch;create;patch,roleName=crosswatch-package-manager
+// +kubebuilder:rbac:groups=pkg.crossplane.io,resources=providers/status;configurations/status;functions/status,verbs=patch,roleName=crosswatch-package-manager
+// +kubebuilder:rbac:groups=pkg.crossplane.io,resources=providers/finalizers;configurations/finalizers;functions/finalizers,verbs=update,roleName=crosswatch-package-manager
+// +kubebuilder:rbac:groups=pkg.crossplane.io,resources=providerrevisions;configurationrevisions;functionrevisions,verbs=list;watch;create;patch;delete,roleName=crosswatch-package-manager
+// +kubebuilder:rbac:groups=pkg.crossplane.io,resources=imageconfigs,verbs=list;watch,roleName=crosswatch-package-manager
+
+// Config holds the dependencies of the controller for one kind of package.
+type Config struct {
+	Kind *pkgv1.PackageKind
+	// Client reads from the cache, and writes.
+	Client client.Client
+	// Live reads from the API server.
+	Live   client.Reader
+	Puller pkgreconcile.Puller
+	Events events.EventRecorder
+	Clock  clock.PassiveClock
+	// HasRuntime is true if the operator runs pods for packages of this kind.
+	HasRuntime bool
+	// AllowDevelopment enables the development runtime annotation of Functions.
+	AllowDevelopment bool
+}
+
+// Setup adds the controller to the manager.
+func Setup(mgr ctrl.Manager, c Config) error {
+	r := &reconciler{Config: c}
+	return ctrl.NewControllerManagedBy(mgr).
+		Named("package-"+strings.ToLower(c.Kind.Name)).
+		For(c.Kind.NewPackage()).
+		Watches(c.Kind.NewRevision(), adopt.EnqueueByLabel(pkgv1.LabelParentPackage)).
+		Watches(&pkgv1beta1.ImageConfig{}, handler.EnqueueRequestsFromMapFunc(r.allPackages)).
+		WithOptions(pkgreconcile.Options()).
+		Complete(r)
+}
+
+func (r *reconciler) allPackages(ctx context.Context, _ client.Object) []reconcile.Request {
+	list := r.Kind.NewPackageList()
+	if err := r.Client.List(ctx, list, client.UnsafeDisableDeepCopy); err != nil {
+		ctrl.LoggerFrom(ctx).Error(err, "Cannot list packages", "kind", r.Kind.Name)
+	}
+	return pkgreconcile.Requests(list.Packages())
+}

@@ -1,0 +1,218 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package revision
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"sync"
+	"sync/atomic"
+
+	"golang.org/x/sync/errgroup"
+	corev1 "k8s.io/api/core/v1"
+	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/client-go/util/retry"
+	"k8s.io/utils/ptr"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	extv1alpha1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1alpha1"
+	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
+	"github.com/crosswatch-io/crosswatch/internal/pkgreconcile"
+	"github.com/crosswatch-io/crosswatch/internal/xpkg"
+)
+
+const (
+	// fieldManager is Crossplane's, so that a takeover in either direction keeps field ownership.
+	fieldManager = "crossplane"
+	// concurrency limits the requests in flight for one revision.
+	concurrency = 10
+)
+
+// An establisher makes one pass over the objects of one revision. Objects are decoded only while
+// they are being written, because a provider's decoded schemas can take gigabytes.
+type establisher struct {
+	Config
+
+	revision  pkgv1.Revision
+	server    *webhookServer
+	safeStart bool
+	// replaceable holds the UIDs of the controllers from which the revision may take objects.
+	replaceable sync.Map
+}
+
+func (r *reconciler) newEstablisher(revision pkgv1.Revision, server *webhookServer) *establisher {
+	e := &establisher{Config: r.Config, revision: revision, server: server}
+	e.Client = client.WithFieldOwner(r.Client, fieldManager)
+	return e
+}
+
+// A target is an object of the package and the state of establishing it.
+type target struct {
+	source xpkg.Object
+	ref    pkgv1.ObjectReference // UID is nil unless the object exists
+	// outdated is true if the object must be written.
+	outdated bool
+}
+
+// establish creates or replaces the package's objects, and returns sorted references to them. It
+// writes nothing unless a dry run of every write succeeds.
+func (e *establisher) establish(ctx context.Context, content *xpkg.Package) ([]pkgv1.ObjectReference, error) {
+	e.safeStart = pkgv1.HasCapability(content.Capabilities, pkgv1.CapabilitySafeStart)
+	objects, err := content.Objects()
+	if err != nil {
+		return nil, err
+	}
+	targets := e.targets(objects)
+	for _, writer := range []client.Writer{client.NewDryRunClient(e.Client), e.Client} {
+		err := forEach(targets, func(t *target) error {
+			if !t.outdated {
+				return nil
+			}
+			if err := e.write(ctx, writer, t); err != nil {
+				return fmt.Errorf("cannot establish %s %q: %w", t.source.Kind, t.source.Name, err)
+			}
+			return nil
+		})
+		if err != nil {
+			return nil, err
+		}
+	}
+	refs := make([]pkgv1.ObjectReference, len(targets))
+	for i, t := range targets {
+		refs[i] = t.ref
+	}
+	slices.SortFunc(refs, func(a, b pkgv1.ObjectReference) int {
+		return cmp.Or(cmp.Compare(b.APIVersion, a.APIVersion), cmp.Compare(b.Kind, a.Kind), cmp.Compare(b.Name, a.Name))
+	})
+	return refs, nil
+}
+
+// targets returns a target for each object. Of objects with the same kind and name, the last wins.
+func (e *establisher) targets(objects []xpkg.Object) []*target {
+	targets := make([]*target, 0, len(objects))
+	byID := map[string]*target{}
+	for _, object := range objects {
+		if isWebhookConfiguration(object.Kind) {
+			object.Name = "crossplane-provider-" + packageName(e.revision)
+		}
+		id := object.Kind + " " + object.Name
+		if byID[id] == nil {
+			byID[id] = &target{outdated: true}
+			targets = append(targets, byID[id])
+		} else if !isHealthy(e.revision) {
+			pkgreconcile.Event(e.Events, e.revision, corev1.EventTypeWarning, reasonLint, "The package has more than one "+id+"; only the last is installed")
+		}
+		byID[id].source = object
+	}
+	return targets
+}
+
+// write creates or replaces one object if necessary, and updates t.
+func (e *establisher) write(ctx context.Context, writer client.Writer, t *target) error {
+	desired, err := e.render(t.source)
+	if err != nil {
+		return err
+	}
+	t.ref = pkgv1.ObjectReference{APIVersion: desired.GetAPIVersion(), Kind: desired.GetKind(), Name: desired.GetName()}
+	live, err := e.get(ctx, t.ref)
+	if err != nil {
+		return err
+	}
+	exists := live.GetUID() != ""
+	if exists {
+		t.ref.UID = ptr.To(live.GetUID())
+	}
+	if !isActive(e.revision) {
+		if t.outdated = exists; !exists {
+			return nil
+		}
+		return pkgreconcile.Patch(ctx, writer, live, func() { live.SetOwnerReferences(owners(live, e.revision)) })
+	}
+	if err := e.prepare(ctx, desired, live); err != nil {
+		return err
+	}
+	switch {
+	case !exists:
+		err = writer.Create(ctx, desired)
+		t.ref.UID = ptr.To(desired.GetUID())
+	case isUpToDate(desired, live):
+		t.outdated = false
+	default:
+		err = writer.Update(ctx, desired)
+		t.outdated = !sameContent(desired, live)
+	}
+	return err
+}
+
+// prepare checks that the revision may control the object, and completes desired from the live
+// state. live is empty if the object does not exist.
+func (e *establisher) prepare(ctx context.Context, desired, live *unstructured.Unstructured) error {
+	if err := e.checkControl(ctx, live); err != nil {
+		return err
+	}
+	desired.SetResourceVersion(live.GetResourceVersion())
+	desired.SetFinalizers(live.GetFinalizers())
+	desired.SetOwnerReferences(owners(live, e.revision))
+	if desired.GetKind() == kindMRD {
+		if err := e.setState(ctx, desired, live); err != nil {
+			return err
+		}
+	}
+	return e.server.configure(desired, live)
+}
+
+// setState activates an MRD if the provider cannot run without its CRD or if it is already in use.
+func (e *establisher) setState(ctx context.Context, desired, live *unstructured.Unstructured) error {
+	state, exists, _ := unstructured.NestedString(live.Object, "spec", "state")
+	active := !e.safeStart || state == string(extv1alpha1.StateActive)
+	if !exists {
+		// A cluster that came from Crossplane v1 has CRDs without MRDs.
+		crd := &metav1.PartialObjectMetadata{}
+		crd.SetGroupVersionKind(extv1.SchemeGroupVersion.WithKind(kindCRD))
+		if err := e.Client.Get(ctx, client.ObjectKeyFromObject(desired), crd); client.IgnoreNotFound(err) != nil {
+			return err
+		}
+		if err := e.checkControl(ctx, crd); err != nil {
+			return err
+		}
+		active = active || crd.UID != ""
+	}
+	if !active {
+		return nil
+	}
+	return unstructured.SetNestedField(desired.Object, string(extv1alpha1.StateActive), "spec", "state")
+}
+
+// get reads an object from the API server. The result has no UID if the object does not exist.
+func (e *establisher) get(ctx context.Context, ref pkgv1.ObjectReference) (*unstructured.Unstructured, error) {
+	object := &unstructured.Unstructured{}
+	object.SetGroupVersionKind(schema.FromAPIVersionAndKind(ref.APIVersion, ref.Kind))
+	return object, client.IgnoreNotFound(e.Live.Get(ctx, client.ObjectKey{Name: ref.Name}, object))
+}
+
+// forEach calls do concurrently until a call fails, and retries conflicts. It returns the error of
+// the first item that fails in list order, so that condition messages are stable.
+func forEach[T any](items []T, do func(T) error) error {
+	errs := make([]error, len(items))
+	var failed atomic.Bool
+	var group errgroup.Group
+	group.SetLimit(concurrency)
+	for i := 0; i < len(items) && !failed.Load(); i++ {
+		group.Go(func() error {
+			if errs[i] = retry.RetryOnConflict(retry.DefaultRetry, func() error { return do(items[i]) }); errs[i] != nil {
+				failed.Store(true)
+			}
+			return errs[i]
+		})
+	}
+	if group.Wait() == nil {
+		return nil
+	}
+	return cmp.Or(errs...)
+}

@@ -1,0 +1,103 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package revision
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
+	"github.com/crosswatch-io/crosswatch/internal/pkgreconcile"
+)
+
+// owners returns the object's owner references with the revision and its package added. The
+// revision is the controller only if it is active. The reference to the package keeps the object
+// from being garbage collected with the last revision that contained it.
+func owners(object metav1.Object, revision pkgv1.Revision) []metav1.OwnerReference {
+	self := *metav1.NewControllerRef(revision, pkgv1.GroupVersion.WithKind(revision.PackageKind().RevisionName))
+	self.Controller = ptr.To(isActive(revision))
+	parent := *metav1.GetControllerOf(revision)
+	parent.Controller = ptr.To(false)
+
+	refs := slices.Clone(object.GetOwnerReferences())
+	for _, added := range []metav1.OwnerReference{self, parent} {
+		if !slices.ContainsFunc(refs, func(ref metav1.OwnerReference) bool { return ref.UID == added.UID }) {
+			refs = append(refs, added)
+		}
+	}
+	for i, ref := range refs {
+		switch {
+		case ref.UID == self.UID:
+			refs[i].Controller = self.Controller
+		case isActive(revision) && ptr.Deref(ref.Controller, false):
+			refs[i].Controller = ptr.To(false)
+		}
+	}
+	return refs
+}
+
+// checkControl returns an error unless the revision controls the object or may take control of it.
+func (e *establisher) checkControl(ctx context.Context, object metav1.Object) error {
+	if object.GetDeletionTimestamp() != nil {
+		return errors.New("it is being deleted, and is created again once the deletion completes")
+	}
+	owner := metav1.GetControllerOf(object)
+	if owner == nil || owner.UID == e.revision.GetUID() {
+		return nil
+	}
+	if _, ok := e.replaceable.Load(owner.UID); ok {
+		return nil
+	}
+	if err := e.checkReplaceable(ctx, owner); err != nil {
+		return err
+	}
+	e.replaceable.Store(owner.UID, nil)
+	return nil
+}
+
+// checkReplaceable accepts a deleted revision, and a revision of the same package that is not
+// active. The latter may have been interrupted before it recorded its objects, and then never
+// releases them.
+func (e *establisher) checkReplaceable(ctx context.Context, owner *metav1.OwnerReference) error {
+	name := packageName(e.revision)
+	if owner.Kind != e.Kind.RevisionName || !strings.HasPrefix(owner.APIVersion, pkgv1.GroupVersion.Group+"/") {
+		return fmt.Errorf("it is controlled by %s %q, so %s %q cannot install it", owner.Kind, owner.Name, e.Kind.Name, name)
+	}
+	other := e.Kind.NewRevision()
+	err := e.Live.Get(ctx, client.ObjectKey{Name: owner.Name}, other)
+	switch {
+	case client.IgnoreNotFound(err) != nil:
+		return fmt.Errorf("cannot get its controller, %s %q: %w", owner.Kind, owner.Name, err)
+	case other.GetUID() != owner.UID:
+		return nil
+	case packageName(other) != name:
+		return fmt.Errorf("it is controlled by revision %q of %s %q, so %[2]s %[4]q cannot install it: only one package may contain it",
+			owner.Name, e.Kind.Name, packageName(other), name)
+	case isActive(other):
+		return fmt.Errorf("it is controlled by revision %q, which is still active", owner.Name)
+	}
+	return nil
+}
+
+// release makes an inactive revision a plain owner of the objects that it controls.
+func (e *establisher) release(ctx context.Context) error {
+	return forEach(e.revision.CommonStatus().ObjectRefs, func(ref pkgv1.ObjectReference) error {
+		object := &metav1.PartialObjectMetadata{TypeMeta: metav1.TypeMeta{APIVersion: ref.APIVersion, Kind: ref.Kind}}
+		err := e.Live.Get(ctx, client.ObjectKey{Name: ref.Name}, object)
+		if err == nil && metav1.IsControlledBy(object, e.revision) {
+			err = pkgreconcile.Patch(ctx, e.Client, object, func() { object.OwnerReferences = owners(object, e.revision) })
+		}
+		if client.IgnoreNotFound(err) != nil {
+			return fmt.Errorf("cannot release %s %q: %w", ref.Kind, ref.Name, err)
+		}
+		return nil
+	})
+}

@@ -1,0 +1,63 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package revision
+
+import (
+	"crypto/sha256"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
+)
+
+// passCache records the last successful pass over each revision's objects. A pass costs a request
+// per object, while every change to the Lock or to a status triggers a reconcile. It is safe for
+// concurrent use with different revisions.
+type passCache struct {
+	byName sync.Map // revision name to pass
+}
+
+type pass struct {
+	key     [sha256.Size]byte
+	expires time.Time
+	refs    []pkgv1.ObjectReference
+}
+
+// run calls do, unless it succeeded within resyncInterval for the same input and revision. A change
+// to the revision's annotations forces a pass.
+func (c *passCache) run(
+	revision pkgv1.Revision, input string, now time.Time, do func() ([]pkgv1.ObjectReference, error),
+) ([]pkgv1.ObjectReference, error) {
+	key := sha256.Sum256(fmt.Appendln(nil,
+		input, revision.GetUID(), revision.GetGeneration(), metav1.GetControllerOfNoCopy(revision).UID, revision.GetAnnotations()))
+	if last := c.get(revision.GetName()); last.key == key && now.Before(last.expires) {
+		return slices.Clone(last.refs), nil
+	}
+	c.forget(revision.GetName())
+	refs, err := do()
+	if err == nil {
+		c.byName.Store(revision.GetName(), pass{key: key, expires: now.Add(resyncInterval), refs: slices.Clone(refs)})
+	}
+	return refs, err
+}
+
+// untilResync returns the time until the revision's next pass is due.
+func (c *passCache) untilResync(name string, now time.Time) time.Duration {
+	if last := c.get(name); now.Before(last.expires) {
+		return last.expires.Sub(now)
+	}
+	return resyncInterval
+}
+
+func (c *passCache) get(name string) pass {
+	value, _ := c.byName.Load(name)
+	last, _ := value.(pass)
+	return last
+}
+
+func (c *passCache) forget(name string) { c.byName.Delete(name) }

@@ -1,0 +1,268 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package revision
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/Masterminds/semver/v3"
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/utils/ptr"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
+	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
+	pkgv1beta1 "github.com/crosswatch-io/crosswatch/api/pkg/v1beta1"
+	"github.com/crosswatch-io/crosswatch/internal/apierror"
+	"github.com/crosswatch-io/crosswatch/internal/event"
+	"github.com/crosswatch-io/crosswatch/internal/pkglock"
+	"github.com/crosswatch-io/crosswatch/internal/pkgreconcile"
+	"github.com/crosswatch-io/crosswatch/internal/xpkg"
+)
+
+// CrossplaneVersion is the version against which the constraints of packages are checked.
+const CrossplaneVersion = "v2.4.0"
+
+// resyncInterval is how often established objects are checked for drift. They are not watched.
+const resyncInterval = time.Hour
+
+// maxMessage limits a condition message, in bytes. A validation error can quote a whole schema.
+const maxMessage = 4096
+
+// Event reasons.
+const (
+	reasonParse        = "ParsePackage"
+	reasonValidate     = "ValidatePackage"
+	reasonLint         = "LintPackage"
+	reasonDependencies = "ResolveDependencies"
+	reasonSync         = "SyncPackage"
+	reasonDeactivate   = "DeactivateRevision"
+)
+
+type reconciler struct {
+	Config
+
+	passes passCache
+}
+
+// Reconcile installs the revision's package, or releases its objects if it is inactive.
+func (r *reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reconcile.Result, error) {
+	revision := r.Kind.NewRevision()
+	if err := r.Client.Get(ctx, req.NamespacedName, revision); err != nil {
+		r.passes.forget(req.Name)
+		return reconcile.Result{}, client.IgnoreNotFound(err)
+	}
+	// The status is built separately, because a metadata patch overwrites the revision.
+	status := revision.CommonStatus().DeepCopy()
+	err := r.sync(ctx, revision, status)
+	if apierrors.IsConflict(err) {
+		return reconcile.Result{RequeueAfter: time.Second}, nil
+	}
+	before := pkgreconcile.Copy(revision)
+	*revision.CommonStatus() = *status
+	if err := errors.Join(err, pkgreconcile.PatchStatus(ctx, r.Client, before, revision)); err != nil {
+		return reconcile.Result{}, err
+	}
+	return reconcile.Result{RequeueAfter: r.passes.untilResync(req.Name, r.Clock.Now())}, nil
+}
+
+func (r *reconciler) sync(ctx context.Context, revision pkgv1.Revision, status *pkgv1.RevisionStatus) error {
+	switch parent := metav1.GetControllerOfNoCopy(revision); {
+	case pkgreconcile.SyncPaused(revision, &status.ConditionedStatus):
+		r.passes.forget(revision.GetName())
+		return nil
+	case revision.GetDeletionTimestamp() != nil:
+		return r.finalize(ctx, revision)
+	case parent == nil || parent.Kind != r.Kind.Name:
+		return nil // adoption by a package enqueues the revision
+	case isInactive(revision):
+		return r.fail(revision, status, reasonDeactivate, r.deactivate(ctx, revision))
+	}
+	return r.install(ctx, revision, status)
+}
+
+func (r *reconciler) finalize(ctx context.Context, revision pkgv1.Revision) error {
+	if err := r.Lock.Leave(ctx, revision.GetName()); err != nil {
+		return err
+	}
+	return client.IgnoreNotFound(pkgreconcile.Patch(ctx, r.Client, revision, func() {
+		controllerutil.RemoveFinalizer(revision, pkgv1.FinalizerRevision)
+	}))
+}
+
+// deactivate leaves the Lock and gives up control of the revision's objects. It needs no registry.
+func (r *reconciler) deactivate(ctx context.Context, revision pkgv1.Revision) error {
+	_, err := r.passes.run(revision, "release", r.Clock.Now(), func() ([]pkgv1.ObjectReference, error) {
+		return nil, r.newEstablisher(revision, nil).release(ctx)
+	})
+	return errors.Join(err, r.Lock.Leave(ctx, revision.GetName()))
+}
+
+func (r *reconciler) install(ctx context.Context, revision pkgv1.Revision, status *pkgv1.RevisionStatus) error {
+	spec := revision.CommonSpec()
+	// The recorded digest keeps a tag that has moved from changing the revision's content.
+	content, err := pkgreconcile.Pull(ctx, r.Puller, r.Client, r.Kind, xpkg.Request{
+		Image:       spec.Image,
+		Digest:      revision.GetAnnotations()[pkgv1.AnnotationDigest],
+		PullSecrets: spec.PackagePullSecrets,
+		PullPolicy:  ptr.Deref(spec.PackagePullPolicy, corev1.PullIfNotPresent),
+	})
+	switch {
+	case err != nil && isHealthy(revision):
+		// An installed revision must not depend on its registry.
+		return errors.Join(err, r.renewCABundles(ctx, revision))
+	case err != nil:
+		return r.fail(revision, status, reasonParse, err)
+	}
+	if err := pkgreconcile.Patch(ctx, r.Client, revision, func() { setMetadata(revision, content.Meta) }); err != nil {
+		return r.fail(revision, status, reasonParse, fmt.Errorf("cannot copy the package's labels and annotations: %w", err))
+	}
+	reportImage(status, content)
+	if err := checkVersion(revision, content.CrossplaneVersion); err != nil {
+		return reconcile.TerminalError(r.fail(revision, status, reasonValidate, err))
+	}
+	err = r.fail(revision, status, reasonDependencies, r.checkDependencies(ctx, revision, status, content.Dependencies))
+	switch {
+	case pkglock.IsUnresolved(err):
+		// A change to the Lock enqueues the revision. Its pods may still be serving webhooks.
+		return r.renewCABundles(ctx, revision)
+	case err != nil:
+		return err
+	}
+	return r.fail(revision, status, reasonSync, r.establish(ctx, revision, status, content))
+}
+
+// setMetadata adds the finalizer and the package's labels and annotations, except for those that
+// would let an image control the package manager.
+func setMetadata(revision pkgv1.Revision, meta xpkg.Meta) {
+	merge := func(existing, added map[string]string) map[string]string {
+		added = maps.Clone(added)
+		for _, reserved := range []string{pkgv1.LabelParentPackage, pkgv1.AnnotationDigest, v1.AnnotationPaused} {
+			delete(added, reserved)
+		}
+		return labels.Merge(existing, added)
+	}
+	revision.SetLabels(merge(revision.GetLabels(), meta.Labels))
+	revision.SetAnnotations(merge(revision.GetAnnotations(), meta.Annotations))
+	controllerutil.AddFinalizer(revision, pkgv1.FinalizerRevision)
+}
+
+// reportImage publishes the image to run. A verified image is pinned to the verified digest.
+func reportImage(status *pkgv1.RevisionStatus, content *xpkg.Package) {
+	status.Capabilities = slices.Clone(content.Capabilities)
+	status.ResolvedImage = content.Config.Image
+	if content.Verified {
+		image, _, _ := strings.Cut(content.Config.Image, "@")
+		status.ResolvedImage = image + "@" + content.Digest
+	}
+	// The runtime controller owns the ConfigureRuntime entry.
+	status.AppliedImageConfigRefs = slices.Concat(content.Config.Applied, slices.DeleteFunc(status.AppliedImageConfigRefs,
+		func(ref pkgv1.ImageConfigReference) bool { return ref.Reason != pkgv1.ImageConfigReasonRuntime }))
+}
+
+func checkVersion(revision pkgv1.Revision, constraint string) error {
+	if constraint == "" || ptr.Deref(revision.CommonSpec().IgnoreCrossplaneConstraints, false) {
+		return nil
+	}
+	const remedy = "install another version of the package, or set ignoreCrossplaneConstraints"
+	parsed, err := semver.NewConstraint(constraint)
+	if err != nil {
+		return fmt.Errorf("the package has the invalid Crossplane version constraint %.100q: %s", constraint, remedy)
+	}
+	if !parsed.Check(semver.MustParse(CrossplaneVersion)) {
+		return fmt.Errorf("the package requires Crossplane %s, but the operator implements %s: %s", constraint, CrossplaneVersion, remedy)
+	}
+	return nil
+}
+
+func (r *reconciler) checkDependencies(ctx context.Context, revision pkgv1.Revision, status *pkgv1.RevisionStatus, declared []xpkg.Dependency) error {
+	spec := revision.CommonSpec()
+	if ptr.Deref(spec.SkipDependencyResolution, false) {
+		return r.Lock.Leave(ctx, revision.GetName())
+	}
+	dependencies := make([]pkgv1beta1.Dependency, len(declared))
+	for i, d := range declared {
+		dependencies[i] = pkgv1beta1.Dependency{APIVersion: d.APIVersion, Kind: d.Kind, Package: d.Package, Constraints: d.Version}
+	}
+	counts, err := r.Lock.Enter(ctx, pkglock.Entry(revision.GetName(), r.Kind.Name, spec.Image, dependencies))
+	if err == nil || pkglock.IsUnresolved(err) {
+		status.FoundDependencies, status.InstalledDependencies, status.InvalidDependencies = counts.Found, counts.Installed, counts.Invalid
+	}
+	return err
+}
+
+// establish writes the package's objects and marks the revision healthy.
+func (r *reconciler) establish(ctx context.Context, revision pkgv1.Revision, status *pkgv1.RevisionStatus, content *xpkg.Package) error {
+	server, err := r.webhookServer(ctx, revision)
+	if err != nil {
+		return err
+	}
+	if server.secret != "" && server.certificate == "" && r.HasRuntime {
+		return nil // the runtime controller creates the Secret, or reports why it cannot
+	}
+	refs, err := r.passes.run(revision, content.Digest+server.certificate+server.ca, r.Clock.Now(), func() ([]pkgv1.ObjectReference, error) {
+		if r.Kind == pkgv1.Functions {
+			return nil, nil
+		}
+		return r.newEstablisher(revision, server).establish(ctx, content)
+	})
+	if err != nil {
+		return err
+	}
+	status.ObjectRefs = refs
+	if !isHealthy(revision) {
+		if len(content.Skipped) > 0 {
+			pkgreconcile.Event(r.Events, revision, corev1.EventTypeWarning, reasonLint,
+				fmt.Sprintf("Skipped objects that a %s cannot install: %s", r.Kind.Name, strings.Join(content.Skipped, ", ")))
+		}
+		pkgreconcile.Event(r.Events, revision, corev1.EventTypeNormal, reasonSync, fmt.Sprintf("Synced the package's %d objects", len(refs)))
+	}
+	status.SetConditions(commonv1.True(commonv1.TypeRevisionHealthy, commonv1.ReasonHealthyPackageRevision).WithObservedGeneration(revision.GetGeneration()))
+	return nil
+}
+
+// fail reports err, unless it is nil or transient, and returns it.
+func (r *reconciler) fail(revision pkgv1.Revision, status *pkgv1.RevisionStatus, reason string, err error) error {
+	if err == nil || apierrors.IsConflict(err) || errors.Is(err, context.Canceled) {
+		return err
+	}
+	c := commonv1.False(commonv1.TypeRevisionHealthy, commonv1.ReasonUnhealthyPackageRevision, event.Truncate(apierror.Text(err), maxMessage))
+	if !c.Same(status.GetCondition(c.Type)) {
+		pkgreconcile.Event(r.Events, revision, corev1.EventTypeWarning, reason, c.Message)
+	}
+	status.SetConditions(c.WithObservedGeneration(revision.GetGeneration()))
+	return err
+}
+
+func isHealthy(revision pkgv1.Revision) bool {
+	return pkgreconcile.CurrentCondition(revision, commonv1.TypeRevisionHealthy).Status == corev1.ConditionTrue
+}
+
+func isActive(revision pkgv1.Revision) bool {
+	return revision.CommonSpec().DesiredState == pkgv1.RevisionActive
+}
+
+// isInactive is not the negation of isActive: a revision that awaits manual activation is neither.
+func isInactive(revision pkgv1.Revision) bool {
+	return revision.CommonSpec().DesiredState == pkgv1.RevisionInactive
+}
+
+func packageName(revision metav1.Object) string {
+	if parent := metav1.GetControllerOfNoCopy(revision); parent != nil {
+		return parent.Name
+	}
+	return revision.GetLabels()[pkgv1.LabelParentPackage]
+}

@@ -1,0 +1,87 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package revision
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/client-go/tools/events"
+	"k8s.io/utils/clock"
+	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/handler"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
+	pkgv1beta1 "github.com/crosswatch-io/crosswatch/api/pkg/v1beta1"
+	"github.com/crosswatch-io/crosswatch/internal/pkglock"
+	"github.com/crosswatch-io/crosswatch/internal/pkgreconcile"
+)
+
+// +kubebuilder:rbac:groups=pkg.crossplane.io,resources=providerrevisions;configurationrevisions;functionrevisions,verbs=get;list;watch;patch,roleName=crosswatch-package-manager
+// +kubebuilder:rbac:groups=pkg.crossplane.io,resources=providerrevisions/status;configurationrevisions/status;functionrevisions/status,verbs=patch,roleName=crosswatch-package-manager
+// +kubebuilder:rbac:groups=pkg.crossplane.io,resources=locks,verbs=get;list;watch;create;patch,roleName=crosswatch-package-manager
+
+// The OwnerReferencesPermissionEnforcement admission plugin requires update on the owner's
+// finalizers, and delete on an object whose owner references change.
+// +kubebuilder:rbac:groups=pkg.crossplane.io,resources=providerrevisions/finalizers;configurationrevisions/finalizers;functionrevisions/finalizers,verbs=update,roleName=crosswatch-package-manager
+// +kubebuilder:rbac:groups=apiextensions.k8s.io,resources=customresourcedefinitions,verbs=get;create;update;patch;delete,roleName=crosswatch-package-manager
+// +kubebuilder:rbac:groups=admissionregistration.k8s.io,resources=validatingwebhookconfigurations;mutatingwebhookconfigurations,verbs=get;create;update;patch;delete,roleName=crosswatch-package-manager
+// +kubebuilder:rbac:groups=apiextensions.crossplane.io,resources=compositeresourcedefinitions;compositions;managedresourcedefinitions;managedresourceactivationpolicies,verbs=get;create;update;patch;delete,roleName=crosswatch-package-manager
+// +kubebuilder:rbac:groups=ops.crossplane.io,resources=operations;cronoperations;watchoperations,verbs=get;create;update;patch;delete,roleName=crosswatch-package-manager
+
+// Config holds the dependencies of the controller for one kind of revision.
+type Config struct {
+	Kind *pkgv1.PackageKind
+	// Client reads from the cache, and writes.
+	Client client.Client
+	// Live reads from the API server.
+	Live   client.Reader
+	Puller pkgreconcile.Puller
+	Lock   *pkglock.Lock
+	Events events.EventRecorder
+	Clock  clock.PassiveClock
+	// Group is the API group in which XRDs and Compositions are established.
+	Group v1.Group
+	// Namespace holds the Services and TLS Secrets of providers.
+	Namespace string
+	// HasRuntime is true if the operator runs pods for packages of this kind.
+	HasRuntime bool
+}
+
+// Setup adds the controller to the manager.
+func Setup(mgr ctrl.Manager, c Config) error {
+	r := &reconciler{Config: c}
+	return ctrl.NewControllerManagedBy(mgr).
+		Named("package-"+strings.ToLower(c.Kind.RevisionName)).
+		For(c.Kind.NewRevision()).
+		Watches(&pkgv1beta1.Lock{}, r.enqueueIf(always)).
+		Watches(&pkgv1beta1.ImageConfig{}, r.enqueueIf(always)).
+		Watches(&corev1.Secret{}, r.enqueueIf(usesSecret)).
+		WithOptions(pkgreconcile.Options()).
+		Complete(r)
+}
+
+// enqueueIf enqueues the revisions that a changed object affects, except for inactive ones.
+func (r *reconciler) enqueueIf(affected func(pkgv1.Revision, client.Object) bool) handler.EventHandler {
+	return handler.EnqueueRequestsFromMapFunc(func(ctx context.Context, changed client.Object) []reconcile.Request {
+		list := r.Kind.NewRevisionList()
+		if err := r.Client.List(ctx, list, client.UnsafeDisableDeepCopy); err != nil {
+			ctrl.LoggerFrom(ctx).Error(err, "Cannot list revisions", "kind", r.Kind.RevisionName)
+		}
+		return pkgreconcile.Requests(slices.DeleteFunc(list.Revisions(), func(revision pkgv1.Revision) bool {
+			return isInactive(revision) || !affected(revision, changed)
+		}))
+	})
+}
+
+func always(pkgv1.Revision, client.Object) bool { return true }
+
+func usesSecret(revision pkgv1.Revision, secret client.Object) bool {
+	return webhookSecretName(revision) == secret.GetName()
+}
