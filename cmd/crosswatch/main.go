@@ -1,7 +1,8 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Command crosswatch is the operator. It parses flags; package app does the rest.
+// Command crosswatch is the operator, and "crosswatch rbac-manager" is its RBAC manager. It parses
+// flags; package app does the rest.
 package main
 
 import (
@@ -35,10 +36,17 @@ func main() {
 func run(ctx context.Context, args []string) error {
 	options := app.NewOptions()
 	flags := flag.NewFlagSet("crosswatch", flag.ExitOnError)
-	options.AddFlags(flags)
+	addFlags, start := options.AddFlags, app.Run
+	if len(args) > 0 && args[0] == app.RBACManagerCommand {
+		addFlags, start, args = options.AddRBACManagerFlags, app.RunRBACManager, args[1:]
+	}
+	addFlags(flags)
 	version := flags.Bool("version", false, "Print the version and exit.")
 	if err := flags.Parse(args); err != nil {
 		return err
+	}
+	if flags.NArg() > 0 {
+		return fmt.Errorf("unexpected argument %q: usage: crosswatch [%s] [flags]", flags.Arg(0), app.RBACManagerCommand)
 	}
 	if *version {
 		fmt.Println(app.Version())
@@ -62,7 +70,7 @@ func run(ctx context.Context, args []string) error {
 	if err != nil {
 		return err
 	}
-	return app.Run(logr.NewContext(ctx, logger), cfg, options)
+	return start(logr.NewContext(ctx, logger), cfg, options)
 }
 
 func clusterConfig(kubeconfig string) (*rest.Config, error) {

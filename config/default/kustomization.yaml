@@ -11,6 +11,7 @@ resources:
 - ../crd
 - ../rbac
 - ../manager
+- ../rbac-manager
 - ../webhook
 - ../network-policy
 components:

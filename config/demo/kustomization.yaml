@@ -6,4 +6,5 @@ kind: Kustomization
 resources:
 - ../crd
 - ../rbac
+- ../rbac-manager/permissions
 - ../webhook

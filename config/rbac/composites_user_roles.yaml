@@ -1,8 +1,5 @@
-# User access to XRs, aggregated into the built-in view, edit and admin ClusterRoles. The operator
-# generates the rules from the XRDs. To bind these roles separately, remove the labels.
-#
-# Both roles are optional. Reapplying this file recreates a deleted role, so remove it with a patch
-# in an overlay:
+# These roles add XRs and claims to Kubernetes' view, edit and admin roles. Both are optional.
+# Reapplying this file recreates a deleted role, so remove it with a patch in an overlay:
 #
 #   patches:
 #   - patch: |-
@@ -10,19 +7,27 @@
 #       apiVersion: rbac.authorization.k8s.io/v1
 #       kind: ClusterRole
 #       metadata:
-#         name: crosswatch-composites-edit
+#         name: crosswatch-xr-edit
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
-  name: crosswatch-composites-view
+  name: crosswatch-xr-view
   labels:
     app.kubernetes.io/name: crosswatch
     rbac.authorization.k8s.io/aggregate-to-view: "true"
+aggregationRule:
+  clusterRoleSelectors:
+  - matchLabels:
+      crosswatch.io/aggregate-to-xr-view: "true"
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
-  name: crosswatch-composites-edit
+  name: crosswatch-xr-edit
   labels:
     app.kubernetes.io/name: crosswatch
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
+aggregationRule:
+  clusterRoleSelectors:
+  - matchLabels:
+      crosswatch.io/aggregate-to-xr-edit: "true"

@@ -2,8 +2,6 @@
 #
 # To use another namespace or ServiceAccount, also patch these values, which kustomize's namespace
 # field does not change:
-#   composites_policy.yaml               variable byTheOperator
-#   rbac_policy.yaml                     match condition the-operator
 #   config/manager/flow_schema.yaml      subjects, and the namespace of the leases
 #   config/cert-manager/certificate.yaml dnsNames
 apiVersion: kustomize.config.k8s.io/v1beta1
@@ -13,14 +11,11 @@ resources:
 - service_account.yaml
 - role.yaml
 - role_binding.yaml
-- composites_policy.yaml
-- rbac_policy.yaml
-- composites_role.yaml
-- composites_role_binding.yaml
 - composites_user_roles.yaml
 - composed_role.yaml
 - composed_role_binding.yaml
 - user_roles.yaml
+- crossplane_roles.yaml
 - metrics_auth_role.yaml
 - metrics_auth_role_binding.yaml
 - metrics_reader_role.yaml

@@ -120,28 +120,6 @@ rules:
   verbs:
   - list
   - watch
-- apiGroups:
-  - rbac.authorization.k8s.io
-  resourceNames:
-  - crosswatch-composites
-  resources:
-  - clusterroles
-  verbs:
-  - escalate
-  - list
-  - patch
-  - watch
-- apiGroups:
-  - rbac.authorization.k8s.io
-  resourceNames:
-  - crosswatch-composites-edit
-  - crosswatch-composites-view
-  resources:
-  - clusterroles
-  verbs:
-  - list
-  - patch
-  - watch
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole

@@ -16,7 +16,7 @@ import (
 )
 
 // adoptOrReject handles a CRD that the XRD does not control. After an adoption, the CRD's update
-// event triggers the next reconcile, so the RBAC rules are computed from a cache that reflects it.
+// event triggers the next reconcile.
 func (r *reconciler) adoptOrReject(ctx context.Context, k *kind) error {
 	if !k.IsAdoptable(k.crd) {
 		// The CRD's controller is responsible for its objects.

@@ -6,26 +6,23 @@ package definition
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"net/http"
 	"net/http/httptest"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/discovery"
 	metadatafake "k8s.io/client-go/metadata/fake"
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
-	"github.com/crosswatch-io/crosswatch/internal/xcrd"
 )
 
 // fakeDiscovery serves discovery documents for the API group example.org.
@@ -95,23 +92,23 @@ func TestXRDWaitsForConflictingAPI(t *testing.T) {
 		"an aggregated API serves it": {
 			serve:   func(a *fakeDiscovery) { a.versions = map[string][]string{"v1": {"desks", "rooms"}} },
 			reason:  ReasonNotControlled,
-			message: `APIService "v1.example.org" serves "rooms" in API group "example.org" without a CRD: rename the XR kind`,
+			message: `APIService "v1.example.org" serves "rooms" in API group "example.org" without a CRD: rename the kind`,
 		},
 		"another version serves it": {
 			serve:   func(a *fakeDiscovery) { a.versions = map[string][]string{"v1": {"desks"}, "v9": {"rooms"}} },
 			reason:  ReasonNotControlled,
-			message: `APIService "v9.example.org" serves "rooms" in API group "example.org" without a CRD: rename the XR kind`,
+			message: `APIService "v9.example.org" serves "rooms" in API group "example.org" without a CRD: rename the kind`,
 		},
 		"an aggregated API is unavailable": {
 			serve:  func(a *fakeDiscovery) { a.versions = map[string][]string{"v1": nil} },
 			reason: ReasonWaitingForPermission,
-			message: `the operator cannot grant itself access to "rooms" in API group "example.org" because the check for a conflicting API failed: ` +
+			message: `the operator cannot be granted access to "rooms" in API group "example.org" because the check for a conflicting API failed: ` +
 				`cannot read /apis/example.org/v1: the server is currently unable to handle the request; check the availability of APIService "v1.example.org"`,
 		},
 		"discovery is unavailable": {
 			serve:  func(a *fakeDiscovery) { a.unavailable = true },
 			reason: ReasonWaitingForPermission,
-			message: `the operator cannot grant itself access to "rooms" in API group "example.org" because the check for a conflicting API failed: ` +
+			message: `the operator cannot be granted access to "rooms" in API group "example.org" because the check for a conflicting API failed: ` +
 				`cannot read /apis/example.org: the server is currently unable to handle the request`,
 		},
 	}
@@ -126,7 +123,7 @@ func TestXRDWaitsForConflictingAPI(t *testing.T) {
 				t.Errorf("a transient error was reported in status: %q", c.Message)
 			}
 
-			f.clock.SetTime(f.clock.Now().Add(discoveryGracePeriod))
+			f.clock.SetTime(f.clock.Now().Add(time.Minute))
 			if result := f.reconcile(t); result.RequeueAfter != permissionRecheck {
 				t.Errorf("want a requeue after %s, got %s", permissionRecheck, result.RequeueAfter)
 			}
@@ -134,8 +131,6 @@ func TestXRDWaitsForConflictingAPI(t *testing.T) {
 			if diff := cmp.Diff(tc.message, f.xrd(t).Status.GetCondition(commonv1.TypeEstablished).Message); diff != "" {
 				t.Errorf("message (-want +got):\n%s", diff)
 			}
-			f.syncRoles(t)
-			f.expectRules(t)
 			if f.applies > 0 {
 				t.Error("a CRD was applied")
 			}
@@ -143,21 +138,7 @@ func TestXRDWaitsForConflictingAPI(t *testing.T) {
 			f.discovery.unavailable, f.discovery.versions = false, map[string][]string{"v1": {"desks"}}
 			f.reconcile(t)
 			f.expect(t, corev1.ConditionFalse, ReasonWaitingForCRD)
-			f.syncRoles(t)
-			f.expectRules(t, "rooms.example.org")
 		})
-	}
-}
-
-// An approval lasts for the XRD's lifetime, because a later check would find the XRD's own CRD.
-func TestConflictCheckRunsOnce(t *testing.T) {
-	f := newFixture(t, nil, newXRD("rooms.example.org"))
-	f.denied = true
-	f.reconcile(t)
-	requests := f.discovery.requests
-	f.reconcile(t)
-	if requests == 0 || f.discovery.requests != requests {
-		t.Errorf("want discovery requests only in the first reconcile, got %d and %d requests", requests, f.discovery.requests-requests)
 	}
 }
 
@@ -168,40 +149,6 @@ func TestConflictCheckSkipsControlledCRD(t *testing.T) {
 	f.expect(t, corev1.ConditionFalse, ReasonWaitingForCRD)
 	if f.discovery.requests > 0 {
 		t.Error("discovery was queried although the XRD controls its CRD")
-	}
-}
-
-// A recreated XRD has a new UID and must be checked again.
-func TestRecreatedXRDLosesApproval(t *testing.T) {
-	f := newFixture(t, nil)
-	create := func(uid types.UID) *v1.CompositeResourceDefinition {
-		xrd := newXRD("rooms.example.org")
-		xrd.UID = uid
-		if err := f.client.Create(context.Background(), xrd); err != nil {
-			t.Fatal(err)
-		}
-		return xrd
-	}
-	first := create("first")
-	f.reconcile(t)
-	xrd := f.xrd(t)
-	xrd.Finalizers = nil
-	if err := errors.Join(f.client.Update(context.Background(), xrd), f.client.Delete(context.Background(), f.crd(t)),
-		f.client.Delete(context.Background(), f.xrd(t))); err != nil {
-		t.Fatal(err)
-	}
-	second := create("second")
-	f.discovery.unavailable = true
-	f.reconcile(t)
-	f.syncRoles(t)
-	f.expectRules(t)
-	for _, xrd := range []*v1.CompositeResourceDefinition{first, second} {
-		if f.roles.IsApproved(xcrd.CompositeKind(xrd)) {
-			t.Errorf("the %s XRD is approved", xrd.UID)
-		}
-	}
-	if got := len(f.conflicts.pending); got != 1 {
-		t.Errorf("got %d pending XRDs, want 1", got)
 	}
 }
 

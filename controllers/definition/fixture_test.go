@@ -39,3 +39,9 @@ func newXRD(name string) *v1.CompositeResourceDefinition {
 		xrd.Spec.Names.Plural, xrd.Spec.Group, _ = strings.Cut(name, ".")
 	})
 }
+
+// controlledCRD returns a CRD that is controlled by the named XRD.
+func controlledCRD(t *testing.T, name string) *extv1.CustomResourceDefinition {
+	t.Helper()
+	return mustRender(t, newXRD(name))
+}

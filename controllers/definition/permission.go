@@ -7,12 +7,15 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
+	"sync"
 	"time"
 
 	authorizationv1 "k8s.io/api/authorization/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/utils/clock"
 
-	"github.com/crosswatch-io/crosswatch/internal/apierror"
+	"github.com/crosswatch-io/crosswatch/internal/engine"
 )
 
 // ReasonWaitingForPermission means that the operator lacks RBAC permissions for the XRD's XRs.
@@ -21,82 +24,102 @@ const ReasonWaitingForPermission = "WaitingForPermission"
 // labelAggregate aggregates a ClusterRole into the operator's permissions.
 const labelAggregate = `crosswatch.io/aggregate-to-crosswatch: "true"`
 
-// RBAC changes take a moment to reach the authorizer, so access is polled quickly after a grant. A
-// denial that outlasts the grace period needs an administrator and is polled slowly.
+// A grant takes a moment to pass through the RBAC manager, role aggregation and the authorizer, and
+// discovery lags behind a deleted CRD. Access is therefore polled, at a growing interval, and a
+// denial is reported only after the grace period.
 const (
-	grantGracePeriod  = 2 * time.Second
+	grantGracePeriod  = 5 * time.Second
 	grantRecheck      = 50 * time.Millisecond
 	permissionRecheck = 5 * time.Second
 )
 
-// accessError means that the operator cannot access an XRD's XRs. The XRD is requeued after a fixed
-// interval instead of with backoff.
+// accessError means that the operator cannot access a kind that an XRD defines.
 type accessError struct {
-	reason, message string // for the kind's condition
-	// transient is true during a grace period, in which the error is not reported in status.
+	reason, message string        // for the XRD's condition
+	waited          time.Duration // since the first denial
+	// transient is true during the grace period, in which the error is not reported in status.
 	transient bool
 }
 
 func (e *accessError) Error() string { return e.message }
 
 func (e *accessError) requeueAfter() time.Duration {
-	if e.transient {
-		return grantRecheck
-	}
-	return permissionRecheck
+	return min(max(e.waited/4, grantRecheck), permissionRecheck)
 }
 
-// ensureAccess grants the operator access to the XRD's XRs and returns an *accessError if it still
-// lacks access. crd must be controlled by the XRD, or nil. If it is nil, no other API may serve the
-// resource.
-//
-// A failed grant is not fatal: another role may provide access, and the RBAC controller logs and
-// retries the failure. Checking with an access review keeps forbidden requests out of the audit
-// log.
-func (r *reconciler) ensureAccess(ctx context.Context, k *kind) error {
+// denials records since when access has been denied. It is safe for concurrent use.
+type denials struct {
+	clock clock.PassiveClock
+
+	mu    sync.Mutex
+	since map[engine.ID]time.Time // guarded by mu
+}
+
+func newDenials(clk clock.PassiveClock) *denials {
+	return &denials{clock: clk, since: map[engine.ID]time.Time{}}
+}
+
+// observe records the result of an access check, and sets the age of an *accessError.
+func (d *denials) observe(key engine.ID, err error) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	var denied *accessError
+	switch {
+	case err == nil:
+		delete(d.since, key)
+	case errors.As(err, &denied):
+		if _, ok := d.since[key]; !ok {
+			d.since[key] = d.clock.Now()
+		}
+		denied.waited = d.clock.Since(d.since[key])
+		denied.transient = denied.waited < grantGracePeriod
+	}
+}
+
+func (d *denials) forget(xrd string) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	maps.DeleteFunc(d.since, func(key engine.ID, _ time.Time) bool { return key.Name == xrd })
+}
+
+// ensureAccess returns an *accessError if the operator cannot list the kind, or if the kind has no
+// CRD and another API serves it. The XRD must control the CRD if it exists.
+func (r *reconciler) ensureAccess(ctx context.Context, k *kind) (err error) {
 	if _, running := r.engine.Controller(k.id()); running {
 		return nil
 	}
-	if k.crd != nil {
-		r.conflicts.approve(k.Kind) // the cache may not have the CRD yet
-	} else if err := r.conflicts.check(ctx, k.Kind); err != nil {
-		return err
+	if k.crd == nil {
+		err = r.checkConflict(ctx, k.XRD.Spec.Group, k.Names().Plural)
 	}
-	grantErr := r.access.Grant(ctx)
-	allowed, err := r.canList(ctx, k)
-	if err != nil || allowed {
-		return err
+	if err == nil {
+		err = r.reviewAccess(ctx, k)
 	}
-	ruleErr := k.ValidateNames()
-	role, rules := r.access.Describe(k.Kind)
-	cause := fmt.Sprintf("ClusterRole %q has these rules: check that it is bound to the operator's ServiceAccount", role)
-	switch {
-	case ruleErr != nil:
-		cause = fmt.Sprintf("the operator cannot grant itself these rules: %s; while XRs exist, grant them in a ClusterRole with the label %s",
-			ruleErr, labelAggregate)
-	case grantErr != nil:
-		cause = "cannot update the operator's ClusterRole: " + apierror.Text(grantErr)
-	}
-	return &accessError{
-		reason: ReasonWaitingForPermission,
-		message: fmt.Sprintf("the operator is forbidden to list %q in API group %q; it needs %s; %s",
-			k.Names().Plural, k.XRD.Spec.Group, rules, cause),
-		transient: ruleErr == nil && r.access.SinceGrant() < grantGracePeriod,
-	}
+	r.denials.observe(k.id(), err)
+	return err
 }
 
-// canList checks with a SelfSubjectAccessReview whether the operator can list the XRs.
-func (r *reconciler) canList(ctx context.Context, k *kind) (bool, error) {
-	resource := k.Resource()
+// reviewAccess uses an access review, which keeps forbidden requests out of the audit log.
+func (r *reconciler) reviewAccess(ctx context.Context, k *kind) error {
+	group, plural := k.XRD.Spec.Group, k.Names().Plural
 	review := &authorizationv1.SelfSubjectAccessReview{Spec: authorizationv1.SelfSubjectAccessReviewSpec{
-		ResourceAttributes: &authorizationv1.ResourceAttributes{
-			Verb: "list", Group: resource.Group, Version: resource.Version, Resource: resource.Resource,
-		},
+		ResourceAttributes: &authorizationv1.ResourceAttributes{Verb: "list", Group: group, Resource: plural},
 	}}
 	if err := r.client.Create(ctx, review); err != nil {
-		return false, fmt.Errorf("cannot check whether the operator can list %q in API group %q: %w", resource.Resource, resource.Group, err)
+		return fmt.Errorf("cannot check whether the operator can list %q in API group %q: %w", plural, group, err)
 	}
-	return review.Status.Allowed, nil
+	if review.Status.Allowed {
+		return nil
+	}
+	remedy := "check that Deployment crosswatch-rbac-manager is running, or"
+	if err := k.ValidateNames(); err != nil {
+		remedy = fmt.Sprintf("the RBAC manager refuses access: %s; while XRs exist,", err)
+	}
+	rule := fmt.Sprintf(`{apiGroups: [%s], resources: [%[2]s, %[2]s/status, %[2]s/finalizers], verbs: ["*"]}`, group, plural)
+	return &accessError{
+		reason: ReasonWaitingForPermission,
+		message: fmt.Sprintf("the operator is forbidden to list %q in API group %q; %s add %s to a ClusterRole with the label %s",
+			plural, group, remedy, rule, labelAggregate),
+	}
 }
 
 // setDenied reports a persistent *accessError in the kind's condition. It returns err.

@@ -8,17 +8,15 @@ import (
 	"errors"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 	corev1 "k8s.io/api/core/v1"
-	rbacv1 "k8s.io/api/rbac/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
-	"github.com/crosswatch-io/crosswatch/controllers/rbac"
 	"github.com/crosswatch-io/crosswatch/internal/xcrd"
 )
 
@@ -28,14 +26,11 @@ func TestAnXRDWaitsForPermission(t *testing.T) {
 	if result := f.reconcile(t); result.RequeueAfter != grantRecheck {
 		t.Errorf("want a requeue after %s during the grace period, got %s", grantRecheck, result.RequeueAfter)
 	}
-	if diff := cmp.Diff([]string{rbac.RoleComposites}, f.grants); diff != "" {
-		t.Errorf("roles written before the access review (-want +got):\n%s", diff)
-	}
 	if c := f.xrd(t).Status.GetCondition(commonv1.TypeEstablished); c.Reason == ReasonWaitingForPermission {
 		t.Errorf("a transient error was reported in status: %q", c.Message)
 	}
 
-	f.clock.SetTime(f.clock.Now().Add(grantGracePeriod))
+	f.clock.SetTime(f.clock.Now().Add(time.Minute))
 	if result := f.reconcile(t); result.RequeueAfter != permissionRecheck {
 		t.Errorf("want a requeue after %s, got %s", permissionRecheck, result.RequeueAfter)
 	}
@@ -63,35 +58,16 @@ func TestAnXRDWaitsForPermission(t *testing.T) {
 
 func TestConditionReportsMissingPermissions(t *testing.T) {
 	f := newFixture(t, nil, roomXRD(v1.ScopeNamespaced))
-	if err := f.client.Delete(context.Background(), f.role(t, rbac.RoleComposites)); err != nil {
-		t.Fatal(err)
-	}
+	f.denied = true
+	f.reconcile(t)
+	f.clock.SetTime(f.clock.Now().Add(grantGracePeriod))
 	f.reconcile(t)
 	f.expect(t, corev1.ConditionFalse, ReasonWaitingForPermission)
-	want := `the operator is forbidden to list "rooms" in API group "example.org"; it needs ` +
-		`{apiGroups: [example.org], resources: [rooms], verbs: [get, list, watch, create, update, patch, delete]} and ` +
-		`{apiGroups: [example.org], resources: [rooms/status, rooms/finalizers], verbs: [get, update, patch]}; ` +
-		`cannot update the operator's ClusterRole: ClusterRole "crosswatch-composites" does not exist: reapply the installation manifests`
+	want := `the operator is forbidden to list "rooms" in API group "example.org"; check that Deployment crosswatch-rbac-manager is running, ` +
+		`or add {apiGroups: [example.org], resources: [rooms, rooms/status, rooms/finalizers], verbs: ["*"]} ` +
+		`to a ClusterRole with the label crosswatch.io/aggregate-to-crosswatch: "true"`
 	if diff := cmp.Diff(want, f.xrd(t).Status.GetCondition(commonv1.TypeEstablished).Message); diff != "" {
 		t.Errorf("message (-want +got):\n%s", diff)
-	}
-}
-
-// A stricter admission policy may deny role updates while the operator already has access.
-func TestXRDIsEstablishedWhenRoleUpdateIsDenied(t *testing.T) {
-	f := newFixture(t, nil, roomXRD(v1.ScopeNamespaced))
-	f.reconcile(t)
-	f.roleErr = apierrors.NewForbidden(rbacv1.Resource("clusterroles"), rbac.RoleComposites, errors.New("by a policy"))
-	role := f.role(t, rbac.RoleComposites)
-	role.Rules = append(role.Rules, rbacv1.PolicyRule{APIGroups: []string{"other.example.org"}, Resources: []string{"others"}, Verbs: []string{"get"}})
-	if err := f.client.Update(context.Background(), role); err != nil {
-		t.Fatal(err)
-	}
-	f.serve(t)
-	f.reconcile(t)
-	f.expect(t, corev1.ConditionTrue, commonv1.ReasonWatchingCompositeResource)
-	if _, err := f.roles.Reconcile(context.Background(), reconcile.Request{}); err == nil || !strings.Contains(err.Error(), "by a policy") {
-		t.Errorf("want the RBAC controller to return the denial, got %v", err)
 	}
 }
 
@@ -102,7 +78,8 @@ func TestXRsOfAnXRDAreNotDeletedWithoutPermission(t *testing.T) {
 	f.reconcile(t)
 	f.engine.running = nil // simulate a restart
 	f.denied = true
-	f.clock.SetTime(f.clock.Now().Add(grantGracePeriod))
+	f.reconcile(t)
+	f.clock.SetTime(f.clock.Now().Add(time.Minute))
 	if err := f.client.Delete(context.Background(), f.xrd(t)); err != nil {
 		t.Fatal(err)
 	}
@@ -127,19 +104,13 @@ func TestXRsOfAnXRDAreNotDeletedWithoutPermission(t *testing.T) {
 func TestAccessErrorReportsReservedGroup(t *testing.T) {
 	xrd := newXRD("rooms.apps.k8s.io")
 	f := newFixture(t, nil, xrd, controlledCRD(t, xrd.Name))
+	f.denied = true
 	var denied *accessError
 	if err := f.ensureAccess(context.Background(), &kind{Kind: xcrd.CompositeKind(xrd), crd: controlledCRD(t, xrd.Name)}); !errors.As(err, &denied) {
 		t.Fatalf("want a denial, got %v", err)
 	}
-	_, rules := f.roles.Describe(xcrd.CompositeKind(xrd))
-	want := `the operator is forbidden to list "rooms" in API group "apps.k8s.io"; it needs ` + rules +
-		`; the operator cannot grant itself these rules: spec.group "apps.k8s.io" is reserved for Kubernetes or the operator: ` +
-		`use a group in your own domain; while XRs exist, grant them in a ClusterRole with the label crosswatch.io/aggregate-to-crosswatch: "true"`
-	if diff := cmp.Diff(want, denied.message); diff != "" {
-		t.Errorf("message (-want +got):\n%s", diff)
-	}
-	if denied.transient {
-		t.Error("the error is transient, want a persistent error for a reserved group")
+	if want := `the RBAC manager refuses access: spec.group "apps.k8s.io" is reserved`; !strings.Contains(denied.message, want) {
+		t.Errorf("got message %q, want it to contain %q", denied.message, want)
 	}
 }
 
@@ -157,7 +128,6 @@ func TestReservedGroupIsInvalid(t *testing.T) {
 	if diff := cmp.Diff(condition{corev1.ConditionFalse, commonv1.ReasonInvalidDefinition}, condition{c.Status, c.Reason}); diff != "" {
 		t.Errorf("Established (-want +got), message %q:\n%s", c.Message, diff)
 	}
-	f.expectRules(t)
 	if f.applies > 0 {
 		t.Error("a CRD was applied")
 	}

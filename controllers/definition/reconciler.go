@@ -14,6 +14,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/client-go/metadata"
+	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/events"
 	"k8s.io/utils/clock"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -39,19 +40,6 @@ type Engine interface {
 	Watch(gvk schema.GroupVersionKind) watch.Info
 }
 
-// Access manages the operator's RBAC permissions for XRs. It must be safe for concurrent use.
-type Access interface {
-	// Approve records that no other API serves the XRD's resource, so Grant may cover it.
-	Approve(k xcrd.Kind)
-	IsApproved(k xcrd.Kind) bool
-	// Grant updates the operator's ClusterRole if its rules are out of date.
-	Grant(ctx context.Context) error
-	// SinceGrant returns the time since that ClusterRole was last written.
-	SinceGrant() time.Duration
-	// Describe returns that ClusterRole's name and the rules it needs for the XRD, for messages.
-	Describe(k xcrd.Kind) (roleName, rules string)
-}
-
 // Config holds the XRD controller's dependencies. All fields are required.
 type Config struct {
 	// Group is the API group of XRDs.
@@ -63,8 +51,6 @@ type Config struct {
 	// Metadata lists and deletes the XRs of a terminating XRD. It uses no REST mapping, which would
 	// be stale after a CRD is recreated with a different scope.
 	Metadata metadata.Interface
-	// Access grants the operator access to XRs.
-	Access Access
 	// Engine runs the XR controllers.
 	Engine Engine
 	// Controller returns the options for the controller of an XR or claim kind.
@@ -91,8 +77,6 @@ func (c Config) validate() error {
 		return errors.New("cannot reconcile XRDs without an event recorder")
 	case c.Clock == nil:
 		return errors.New("cannot reconcile XRDs without a clock")
-	case c.Access == nil:
-		return errors.New("cannot reconcile XRDs without the RBAC controller")
 	}
 	return nil
 }
@@ -104,8 +88,8 @@ type reconciler struct {
 	metadata   metadata.Interface
 	engine     Engine
 	events     events.EventRecorder
-	access     Access
-	conflicts  *kindConflictChecker
+	api        rest.Interface // for discovery
+	denials    *denials
 	controller func(k xcrd.Kind) engine.ControllerOptions
 }
 
@@ -118,7 +102,7 @@ func (r *reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 	case apierrors.IsNotFound(err):
 		r.engine.Remove(engine.ClaimID(req.Name))
 		r.engine.Remove(engine.CompositeID(req.Name))
-		r.conflicts.forget(req.Name)
+		r.denials.forget(req.Name)
 		return reconcile.Result{}, nil
 	case err != nil:
 		return reconcile.Result{}, fmt.Errorf("cannot get XRD %q: %w", req.Name, err)

@@ -13,13 +13,11 @@ import (
 	"github.com/google/go-cmp/cmp"
 	authorizationv1 "k8s.io/api/authorization/v1"
 	corev1 "k8s.io/api/core/v1"
-	rbacv1 "k8s.io/api/rbac/v1"
 	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
-	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 	metadatafake "k8s.io/client-go/metadata/fake"
 	"k8s.io/client-go/tools/events"
@@ -31,7 +29,6 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
-	"github.com/crosswatch-io/crosswatch/controllers/rbac"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
 	"github.com/crosswatch-io/crosswatch/internal/watch"
 	"github.com/crosswatch-io/crosswatch/internal/xcrd"
@@ -79,17 +76,15 @@ func (e *fakeEngine) Watch(gvk schema.GroupVersionKind) watch.Info {
 // fixture is a reconciler with fake dependencies.
 type fixture struct {
 	*reconciler
-	roles   *rbac.Reconciler
 	client  client.Client
 	engine  *fakeEngine
 	clock   *clocktesting.FakePassiveClock
 	applies int // number of CRD applies
-	// crdErr and roleErr are returned when a CRD or a role is applied.
-	crdErr, roleErr error
+	// crdErr is returned when a CRD is applied.
+	crdErr error
 
-	grants  []string // names of the applied roles
-	reviews int      // number of access reviews
-	// denied makes access reviews fail regardless of the role's rules.
+	reviews int // number of access reviews
+	// denied makes access reviews fail.
 	denied    bool
 	discovery *fakeDiscovery
 }
@@ -97,15 +92,12 @@ type fixture struct {
 func newFixture(t *testing.T, xrs []runtime.Object, objects ...client.Object) *fixture {
 	t.Helper()
 	scheme := runtime.NewScheme()
-	if err := errors.Join(v1.AddToScheme(scheme), extv1.AddToScheme(scheme), metav1.AddMetaToScheme(scheme), rbacv1.AddToScheme(scheme),
+	if err := errors.Join(v1.AddToScheme(scheme), extv1.AddToScheme(scheme), metav1.AddMetaToScheme(scheme),
 		authorizationv1.AddToScheme(scheme)); err != nil {
 		t.Fatal(err)
 	}
 	f := &fixture{
 		engine: &fakeEngine{watch: watch.Info{State: watch.Active}}, clock: clocktesting.NewFakePassiveClock(time.Now()), discovery: newFakeDiscovery(t),
-	}
-	for _, role := range roleNames {
-		objects = append(objects, &rbacv1.ClusterRole{ObjectMeta: metav1.ObjectMeta{Name: role, UID: types.UID(role)}})
 	}
 	f.client = fake.NewClientBuilder().
 		WithScheme(scheme).
@@ -116,20 +108,15 @@ func newFixture(t *testing.T, xrs []runtime.Object, objects ...client.Object) *f
 			Create: f.review,
 		}).
 		Build()
-	readers := map[string]client.Reader{}
-	for _, role := range roleNames {
-		readers[role] = f.client
-	}
-	f.roles = rbac.NewReconciler(f.client, readers, f.clock)
 	f.reconciler = &reconciler{
-		group:     v1.DefaultGroup,
-		client:    f.client,
-		live:      f.client,
-		metadata:  metadatafake.NewSimpleMetadataClient(scheme, xrs...),
-		engine:    f.engine,
-		access:    f.roles,
-		conflicts: newKindConflictChecker(f.discovery.client(t), f.roles, f.clock),
-		events:    &events.FakeRecorder{},
+		group:    v1.DefaultGroup,
+		client:   f.client,
+		live:     f.client,
+		metadata: metadatafake.NewSimpleMetadataClient(scheme, xrs...),
+		engine:   f.engine,
+		api:      f.discovery.client(t),
+		denials:  newDenials(f.clock),
+		events:   &events.FakeRecorder{},
 		controller: func(k xcrd.Kind) engine.ControllerOptions {
 			return engine.ControllerOptions{Kind: k.GroupVersionKind()}
 		},
@@ -139,17 +126,6 @@ func newFixture(t *testing.T, xrs []runtime.Object, objects ...client.Object) *f
 
 // apply records each apply and returns the injected error, if any.
 func (f *fixture) apply(ctx context.Context, c client.WithWatch, obj runtime.ApplyConfiguration, opts ...client.ApplyOption) error {
-	object := obj.(interface {
-		GetKind() string
-		GetName() string
-	})
-	if object.GetKind() == "ClusterRole" {
-		if f.roleErr != nil {
-			return f.roleErr
-		}
-		f.grants = append(f.grants, object.GetName())
-		return c.Apply(ctx, obj, opts...)
-	}
 	f.applies++
 	if f.crdErr != nil {
 		return f.crdErr
@@ -157,21 +133,14 @@ func (f *fixture) apply(ctx context.Context, c client.WithWatch, obj runtime.App
 	return c.Apply(ctx, obj, opts...)
 }
 
-// review evaluates access reviews against the operator's role.
+// review responds to access reviews.
 func (f *fixture) review(ctx context.Context, c client.WithWatch, obj client.Object, opts ...client.CreateOption) error {
 	review, ok := obj.(*authorizationv1.SelfSubjectAccessReview)
 	if !ok {
 		return c.Create(ctx, obj, opts...)
 	}
 	f.reviews++
-	role := &rbacv1.ClusterRole{}
-	if err := client.IgnoreNotFound(c.Get(ctx, client.ObjectKey{Name: rbac.RoleComposites}, role)); err != nil {
-		return err
-	}
-	attrs := review.Spec.ResourceAttributes
-	review.Status.Allowed = !f.denied && slices.ContainsFunc(role.Rules, func(r rbacv1.PolicyRule) bool {
-		return slices.Contains(r.APIGroups, attrs.Group) && slices.Contains(r.Resources, attrs.Resource) && slices.Contains(r.Verbs, attrs.Verb)
-	})
+	review.Status.Allowed = !f.denied
 	return nil
 }
 

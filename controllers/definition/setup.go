@@ -48,7 +48,7 @@ func Setup(mgr ctrl.Manager, c Config, kindChanged func(crd schema.GroupResource
 	}
 	r := &reconciler{
 		group: c.Group, client: c.Client, live: c.Live, metadata: c.Metadata, engine: c.Engine, controller: c.Controller, events: c.Events,
-		access: c.Access, conflicts: newKindConflictChecker(api.RESTClient(), c.Access, c.Clock),
+		api: api.RESTClient(), denials: newDenials(c.Clock),
 	}
 	onCRD := func(ctx context.Context, crd client.Object) []reconcile.Request {
 		kindChanged(schema.ParseGroupResource(crd.GetName()))

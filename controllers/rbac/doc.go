@@ -1,10 +1,9 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package rbac maintains the rules of the three ClusterRoles that grant access to XRs: one for the
-// operator, and two that aggregate to the view and edit roles.
+// Package rbac implements the RBAC manager, which maintains the ClusterRoles of each XRD and
+// ProviderRevision. Role names, labels and rules are those that Crossplane documents.
 //
-// Users get rules only for CRDs that an XRD controls. The operator needs its rules before the CRD
-// is created, so the XRD controller calls Approve and Grant once it has verified that no other API
-// serves the resource.
+// These controllers need the escalate and bind verbs, so they run in a separate process under their
+// own ServiceAccount. Its permissions are in config/rbac-manager and are not generated from markers.
 package rbac

@@ -4,82 +4,85 @@
 package rbac
 
 import (
-	"fmt"
 	"maps"
 	"slices"
-	"strings"
 
 	rbacv1 "k8s.io/api/rbac/v1"
-
-	"github.com/crosswatch-io/crosswatch/internal/xcrd"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/sets"
 )
 
-// Names of the managed ClusterRoles. They are installed without rules.
+// Labels that aggregate a role into another.
 const (
-	// RoleComposites is bound to the operator and grants it access to XRs.
-	RoleComposites = "crosswatch-composites"
-	// RoleView and RoleEdit aggregate to the built-in view and edit roles.
-	RoleView = "crosswatch-composites-view"
-	RoleEdit = "crosswatch-composites-edit"
+	toCrossplane     = "rbac.crossplane.io/aggregate-to-crossplane"
+	toAdmin          = "rbac.crossplane.io/aggregate-to-admin"
+	toEdit           = "rbac.crossplane.io/aggregate-to-edit"
+	toView           = "rbac.crossplane.io/aggregate-to-view"
+	toBrowse         = "rbac.crossplane.io/aggregate-to-browse"
+	toNamespaceAdmin = "rbac.crossplane.io/aggregate-to-ns-admin"
+	toNamespaceEdit  = "rbac.crossplane.io/aggregate-to-ns-edit"
+	toNamespaceView  = "rbac.crossplane.io/aggregate-to-ns-view"
+	// These two lead to Kubernetes' view and edit roles, through ClusterRoles that are optional.
+	toXRView = "crosswatch.io/aggregate-to-xr-view"
+	toXREdit = "crosswatch.io/aggregate-to-xr-edit"
 )
 
-// resources holds the plural names of the XR and claim kinds in one API group.
-type resources struct {
-	group   string
-	plurals []string
-}
+// The last segments of role names.
+const (
+	roleOperator = "aggregate-to-crossplane"
+	roleEdit     = "aggregate-to-edit"
+	roleView     = "aggregate-to-view"
+	roleBrowse   = "aggregate-to-browse"
+	roleXREdit   = "aggregate-to-xr-edit"
+	roleSystem   = "system"
+)
 
-// resourcesOf groups the kinds' resources by API group, in sorted order.
-func resourcesOf(kinds []xcrd.Kind) []resources {
-	plurals := map[string][]string{}
-	for _, k := range kinds {
-		plurals[k.XRD.Spec.Group] = append(plurals[k.XRD.Spec.Group], k.Names().Plural)
+var (
+	verbsAll    = []string{rbacv1.VerbAll}
+	verbsRead   = []string{"get", "list", "watch"}
+	verbsUpdate = []string{"update"}
+	verbsSystem = []string{"get", "list", "watch", "update", "patch", "create"}
+	verbsEdit   = []string{"get", "list", "watch", "create", "update", "patch", "delete"}
+)
+
+// resources maps API groups to plural resource names.
+type resources map[string]sets.Set[string]
+
+func (r resources) add(resource schema.GroupResource) {
+	if r[resource.Group] == nil {
+		r[resource.Group] = sets.New[string]()
 	}
-	all := make([]resources, 0, len(plurals))
-	for _, group := range slices.Sorted(maps.Keys(plurals)) {
-		all = append(all, resources{group: group, plurals: slices.Sorted(slices.Values(plurals[group]))})
+	r[resource.Group].Insert(resource.Resource)
+}
+
+func (r resources) groups() []string { return slices.Sorted(maps.Keys(r)) }
+
+// rules returns one rule per API group, in a stable order, on each resource name followed by each
+// suffix.
+func (r resources) rules(verbs []string, suffixes ...string) []rbacv1.PolicyRule {
+	rules := make([]rbacv1.PolicyRule, 0, len(r))
+	for _, group := range r.groups() {
+		rule := rbacv1.PolicyRule{APIGroups: []string{group}, Verbs: verbs}
+		for _, plural := range sets.List(r[group]) {
+			for _, suffix := range suffixes {
+				rule.Resources = append(rule.Resources, plural+suffix)
+			}
+		}
+		rules = append(rules, rule)
 	}
-	return all
+	return rules
 }
 
-// rulesOf concatenates the rules for each API group.
-func rulesOf(all []resources, rules func(resources) []rbacv1.PolicyRule) []rbacv1.PolicyRule {
-	out := make([]rbacv1.PolicyRule, 0, 2*len(all))
-	for _, r := range all {
-		out = append(out, rules(r)...)
+// rulesWithStatus returns rules on the resources and their status subresources.
+func (r resources) rulesWithStatus(verbs []string) []rbacv1.PolicyRule {
+	return r.rules(verbs, "", "/status")
+}
+
+func newRole(name string, rules []rbacv1.PolicyRule, aggregateTo ...string) *rbacv1.ClusterRole {
+	role := &rbacv1.ClusterRole{ObjectMeta: metav1.ObjectMeta{Name: name, Labels: map[string]string{}}, Rules: rules}
+	for _, label := range aggregateTo {
+		role.Labels[label] = "true"
 	}
-	return out
-}
-
-func operatorRules(r resources) []rbacv1.PolicyRule {
-	subresources := make([]string, 0, 2*len(r.plurals))
-	for _, plural := range r.plurals {
-		subresources = append(subresources, plural+"/status", plural+"/finalizers")
-	}
-	return []rbacv1.PolicyRule{
-		rule(r.group, r.plurals, "get", "list", "watch", "create", "update", "patch", "delete"),
-		rule(r.group, subresources, "get", "update", "patch"),
-	}
-}
-
-func viewRules(r resources) []rbacv1.PolicyRule {
-	return []rbacv1.PolicyRule{rule(r.group, r.plurals, "get", "list", "watch")}
-}
-
-func editRules(r resources) []rbacv1.PolicyRule {
-	return []rbacv1.PolicyRule{rule(r.group, r.plurals, "get", "list", "watch", "create", "update", "patch", "delete")}
-}
-
-func rule(group string, resources []string, verbs ...string) rbacv1.PolicyRule {
-	return rbacv1.PolicyRule{APIGroups: []string{group}, Resources: resources, Verbs: verbs}
-}
-
-// formatRules formats rules as single-line YAML.
-func formatRules(rules []rbacv1.PolicyRule) string {
-	formatted := make([]string, 0, len(rules))
-	for _, r := range rules {
-		formatted = append(formatted, fmt.Sprintf("{apiGroups: [%s], resources: [%s], verbs: [%s]}",
-			strings.Join(r.APIGroups, ", "), strings.Join(r.Resources, ", "), strings.Join(r.Verbs, ", ")))
-	}
-	return strings.Join(formatted, " and ")
+	return role
 }

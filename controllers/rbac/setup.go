@@ -6,49 +6,118 @@ package rbac
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
+	appsv1 "k8s.io/api/apps/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
 	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/client-go/discovery"
 	"k8s.io/client-go/util/workqueue"
-	"k8s.io/utils/clock"
 	ctrl "sigs.k8s.io/controller-runtime"
-	"sigs.k8s.io/controller-runtime/pkg/cache"
+	"sigs.k8s.io/controller-runtime/pkg/builder"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller"
 	"sigs.k8s.io/controller-runtime/pkg/handler"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
-	"sigs.k8s.io/controller-runtime/pkg/source"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
+	"github.com/crosswatch-io/crosswatch/internal/validation"
 )
 
 const (
+	concurrency   = 5
 	minRetryDelay = 100 * time.Millisecond
 	maxRetryDelay = 30 * time.Second
 )
 
-// Setup adds a controller that reconciles all roles when an XRD, a CRD or one of the roles changes.
-// caches must hold a single-object cache for each of RoleComposites, RoleView and RoleEdit.
-func Setup(mgr ctrl.Manager, caches map[string]cache.Cache, clk clock.PassiveClock) (*Reconciler, error) {
-	for _, name := range []string{RoleComposites, RoleView, RoleEdit} {
-		if caches[name] == nil {
-			return nil, fmt.Errorf("cannot set up the RBAC controller without a cache of ClusterRole %q", name)
+// SetupDefinitions adds the controller for the roles of the XRDs in group.
+func SetupDefinitions(mgr ctrl.Manager, group v1.Group) error {
+	api, err := discovery.NewDiscoveryClientForConfigAndClient(mgr.GetConfig(), mgr.GetHTTPClient())
+	if err != nil {
+		return fmt.Errorf("cannot set up discovery for XRD roles: %w", err)
+	}
+	r := &definitionReconciler{
+		client: mgr.GetClient(), group: group, events: mgr.GetEventRecorder(managerName),
+		discover: func(ctx context.Context, group string) ([]metav1.APIResource, error) {
+			return validation.ServedResources(ctx, api.RESTClient(), group)
+		},
+	}
+	err = newController(mgr, "rbac-definition").
+		For(&v1.CompositeResourceDefinition{}).
+		WatchesMetadata(&extv1.CustomResourceDefinition{}, handler.EnqueueRequestsFromMapFunc(r.mapCRD)).
+		Watches(&rbacv1.ClusterRole{}, enqueueOwner(r.prefix())).
+		Complete(r)
+	if err != nil {
+		return fmt.Errorf("cannot set up the controller for XRD roles: %w", err)
+	}
+	return nil
+}
+
+// SetupProviders adds the controller for the roles of the providers that run in namespace.
+func SetupProviders(mgr ctrl.Manager, namespace string) error {
+	r := &providerReconciler{client: mgr.GetClient(), namespace: namespace, events: mgr.GetEventRecorder(managerName)}
+	err := newController(mgr, "rbac-provider").
+		For(&pkgv1.ProviderRevision{}).
+		Watches(&pkgv1.ProviderRevision{}, handler.EnqueueRequestsFromMapFunc(r.mapFamily)).
+		Owns(&appsv1.Deployment{}, builder.MatchEveryOwner).
+		Watches(&rbacv1.ClusterRole{}, enqueueOwner(providerPrefix)).
+		Watches(&rbacv1.ClusterRoleBinding{}, enqueueOwner(providerPrefix)).
+		Complete(r)
+	if err != nil {
+		return fmt.Errorf("cannot set up the controller for provider roles: %w", err)
+	}
+	return nil
+}
+
+func newController(mgr ctrl.Manager, name string) *builder.Builder {
+	return ctrl.NewControllerManagedBy(mgr).Named(name).WithOptions(controller.Options{
+		MaxConcurrentReconciles: concurrency,
+		RateLimiter:             workqueue.NewTypedItemExponentialFailureRateLimiter[reconcile.Request](minRetryDelay, maxRetryDelay),
+	})
+}
+
+// enqueueOwner maps by name, which also covers objects that have no owner reference.
+func enqueueOwner(prefix namePrefix) handler.EventHandler {
+	return handler.EnqueueRequestsFromMapFunc(func(_ context.Context, object client.Object) []reconcile.Request {
+		if owner, ok := prefix.owner(object.GetName()); ok {
+			return []reconcile.Request{request(owner)}
+		}
+		return nil
+	})
+}
+
+// mapCRD returns the XRDs that define the CRD's resource, whether or not they control it.
+func (r *definitionReconciler) mapCRD(ctx context.Context, crd client.Object) []reconcile.Request {
+	xrds := &v1.CompositeResourceDefinitionList{}
+	if err := r.client.List(ctx, xrds, client.UnsafeDisableDeepCopy); err != nil {
+		ctrl.LoggerFrom(ctx).Error(err, "Cannot enqueue the XRD of a CRD", "crd", crd.GetName())
+	}
+	resource := schema.ParseGroupResource(crd.GetName())
+	var requests []reconcile.Request
+	for i := range xrds.Items {
+		if xrd := &xrds.Items[i]; xrd.Spec.Group == resource.Group && slices.Contains(definedResources(xrd), resource) {
+			requests = append(requests, request(xrd.Name))
 		}
 	}
-	r := NewReconciler(mgr.GetClient(), caches, clk)
-	limiter := workqueue.NewTypedItemExponentialFailureRateLimiter[reconcile.Request](minRetryDelay, maxRetryDelay)
-	anyChange := func(context.Context, client.Object) []reconcile.Request { return []reconcile.Request{{}} }
-	b := ctrl.NewControllerManagedBy(mgr).
-		Named("access").
-		Watches(&v1.CompositeResourceDefinition{}, handler.EnqueueRequestsFromMapFunc(anyChange)).
-		WatchesMetadata(&extv1.CustomResourceDefinition{}, handler.EnqueueRequestsFromMapFunc(anyChange)).
-		WithOptions(controller.Options{RateLimiter: limiter})
-	for _, c := range caches {
-		b = b.WatchesRawSource(source.Kind[client.Object](c, &rbacv1.ClusterRole{}, handler.EnqueueRequestsFromMapFunc(anyChange)))
+	return requests
+}
+
+func (r *providerReconciler) mapFamily(ctx context.Context, revision client.Object) []reconcile.Request {
+	family, err := r.family(ctx, revision)
+	if err != nil {
+		ctrl.LoggerFrom(ctx).Error(err, "Cannot enqueue the family of a provider", "revision", revision.GetName())
 	}
-	if err := b.Complete(r); err != nil {
-		return nil, fmt.Errorf("cannot set up the RBAC controller: %w", err)
+	requests := make([]reconcile.Request, 0, len(family))
+	for i := range family {
+		requests = append(requests, request(family[i].Name))
 	}
-	return r, nil
+	return requests
+}
+
+func request(name string) reconcile.Request {
+	return reconcile.Request{NamespacedName: client.ObjectKey{Name: name}}
 }

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/validation"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
@@ -19,9 +20,12 @@ import (
 
 // An XRD in an API group of the operator or of Kubernetes would escalate the privileges of the
 // operator and of users who can edit XRs. Keep these lists in sync with the admission policy in
-// config/rbac.
+// config/rbac-manager.
 var (
-	reservedGroups  = []string{string(v1.DefaultGroup), string(v1.BesideGroup), pkgv1.GroupVersion.Group, v1alpha1.GroupVersion.Group}
+	reservedGroups = []string{
+		string(v1.DefaultGroup), string(v1.BesideGroup), pkgv1.GroupVersion.Group, v1alpha1.GroupVersion.Group,
+		"ops.crossplane.io", "protection.crossplane.io",
+	}
 	reservedDomains = []string{"k8s.io", "kubernetes.io"}
 )
 
@@ -40,6 +44,13 @@ func ValidateNames(xrd *v1.CompositeResourceDefinition) error {
 		return fmt.Errorf("spec.group %q is reserved for Kubernetes or the operator: use a group in your own domain", group)
 	}
 	return nil
+}
+
+// IsGrantable reports whether an XRD or a package may be granted access to the resource: it must be
+// a well-formed custom resource outside the reserved API groups.
+func IsGrantable(r schema.GroupResource) bool {
+	return len(validation.IsDNS1035Label(r.Resource)) == 0 && len(validation.IsDNS1123Subdomain(r.Group)) == 0 &&
+		strings.Contains(r.Group, ".") && !isReserved(r.Group)
 }
 
 func isReserved(group string) bool {

@@ -29,9 +29,14 @@ func checkCrossplaneConflict(ctx context.Context, reader client.Reader, o Option
 	if o.APIGroup != v1.DefaultGroup && o.FunctionRuntime == FunctionRuntimeExternal {
 		return nil
 	}
+	return checkLeaseExpired(ctx, reader, o, crossplaneLease)
+}
+
+// checkLeaseExpired returns an error if Crossplane holds the named Lease.
+func checkLeaseExpired(ctx context.Context, reader client.Reader, o Options, name string) error {
 	leases := &coordinationv1.LeaseList{}
-	if err := reader.List(ctx, leases, client.InNamespace(o.CrossplaneNamespace), client.MatchingFields{"metadata.name": crossplaneLease}); err != nil {
-		return fmt.Errorf("cannot check Crossplane's lease %q: %w", crossplaneLease, err)
+	if err := reader.List(ctx, leases, client.InNamespace(o.CrossplaneNamespace), client.MatchingFields{"metadata.name": name}); err != nil {
+		return fmt.Errorf("cannot check Crossplane's lease %q: %w", name, err)
 	}
 	for i := range leases.Items {
 		lease := &leases.Items[i]

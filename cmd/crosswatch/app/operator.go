@@ -10,7 +10,6 @@ import (
 
 	"k8s.io/client-go/util/workqueue"
 	ctrl "sigs.k8s.io/controller-runtime"
-	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/event"
 	"sigs.k8s.io/controller-runtime/pkg/manager"
 	"sigs.k8s.io/controller-runtime/pkg/metrics"
@@ -22,7 +21,6 @@ import (
 	"github.com/crosswatch-io/crosswatch/controllers/composition"
 	"github.com/crosswatch-io/crosswatch/controllers/definition"
 	pkgruntime "github.com/crosswatch-io/crosswatch/controllers/pkg/runtime"
-	"github.com/crosswatch-io/crosswatch/controllers/rbac"
 	"github.com/crosswatch-io/crosswatch/controllers/watchpolicy"
 	"github.com/crosswatch-io/crosswatch/controllers/watchstatus"
 	"github.com/crosswatch-io/crosswatch/internal/apply"
@@ -45,19 +43,14 @@ type operator struct {
 	readiness   *readiness
 	mgr         ctrl.Manager
 	clients     clients
-	roles       map[string]cache.Cache // keyed by ClusterRole name
 	engine      *engine.Engine
 	connections *function.Connections
 	responses   *functioncache.Responses
 	runner      *functioncache.Runner
 }
 
-func newOperator(ctx context.Context, mgr ctrl.Manager, o Options, identity string) (*operator, error) {
+func newOperator(mgr ctrl.Manager, o Options, identity string) (*operator, error) {
 	c, err := newClients(mgr)
-	if err != nil {
-		return nil, err
-	}
-	roles, err := addRoleCaches(ctx, mgr)
 	if err != nil {
 		return nil, err
 	}
@@ -92,7 +85,6 @@ func newOperator(ctx context.Context, mgr ctrl.Manager, o Options, identity stri
 		readiness:   &readiness{},
 		mgr:         mgr,
 		clients:     c,
-		roles:       roles,
 		connections: connections,
 		responses:   responses,
 		runner:      runner,
@@ -141,10 +133,8 @@ func (op *operator) setUp(ctx context.Context) error {
 		}
 	}
 	// Retry forbidden requests as soon as the RBAC rules change.
-	for _, name := range []string{roleComposed, rbac.RoleComposites} {
-		if err := onRulesChanged(ctx, op.roles[name], op.engine.RBACChanged); err != nil {
-			return fmt.Errorf("cannot watch ClusterRole %q: %w", name, err)
-		}
+	if err := onPermissionsChanged(ctx, mgr, op.engine.RBACChanged); err != nil {
+		return fmt.Errorf("cannot watch ClusterRole %q: %w", roleComposed, err)
 	}
 	if err := errors.Join(op.setUpDefinitions(), op.setUpPackages()); err != nil {
 		return err
@@ -179,19 +169,14 @@ func (op *operator) setUp(ctx context.Context) error {
 	})
 }
 
-// setUpDefinitions adds the XRD controller and the RBAC controller that it calls.
+// setUpDefinitions adds the XRD controller.
 func (op *operator) setUpDefinitions() error {
 	mgr := op.mgr
-	access, err := rbac.Setup(mgr, op.roles, op.options.Clock)
-	if err != nil {
-		return err
-	}
 	return definition.Setup(mgr, definition.Config{
 		Group:      op.options.APIGroup,
 		Client:     mgr.GetClient(),
 		Live:       mgr.GetAPIReader(),
 		Metadata:   op.clients.metadata,
-		Access:     access,
 		Engine:     op.engine,
 		Controller: op.controllerOptions,
 		Events:     mgr.GetEventRecorder("crosswatch"),

@@ -11,23 +11,20 @@ import (
 	toolscache "k8s.io/client-go/tools/cache"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/cache"
-
-	"github.com/crosswatch-io/crosswatch/controllers/rbac"
 )
 
-// roleComposed aggregates the operator's permissions on composed and required resources.
+// roleComposed aggregates the operator's permissions on XRs and on composed and required resources.
 const roleComposed = "crosswatch-composed"
 
 // The API server authorizes a list with a metadata.name field selector against resourceNames.
 // +kubebuilder:rbac:groups=rbac.authorization.k8s.io,resources=clusterroles,resourceNames=crosswatch-composed,verbs=list;watch
 
-// addRoleCaches adds a cache to the manager for each ClusterRole that the operator watches.
-func addRoleCaches(ctx context.Context, mgr ctrl.Manager) (map[string]cache.Cache, error) {
-	return addCaches(ctx, mgr, &rbacv1.ClusterRole{}, roleComposed, rbac.RoleComposites, rbac.RoleView, rbac.RoleEdit)
-}
-
-// onRulesChanged calls f when the cached ClusterRole is created or its rules change.
-func onRulesChanged(ctx context.Context, c cache.Cache, f func()) error {
+// onPermissionsChanged calls f when ClusterRole roleComposed is created or its rules change.
+func onPermissionsChanged(ctx context.Context, mgr ctrl.Manager, f func()) error {
+	c, err := newSingleCache(ctx, mgr, &rbacv1.ClusterRole{}, roleComposed)
+	if err != nil {
+		return err
+	}
 	informer, err := c.GetInformer(ctx, &rbacv1.ClusterRole{}, cache.BlockUntilSynced(false))
 	if err != nil {
 		return err

@@ -46,7 +46,7 @@ func Run(ctx context.Context, cfg *rest.Config, o Options) error {
 	if err := startInformers(ctx, mgr.GetCache(), o); err != nil {
 		return err
 	}
-	op, err := newOperator(ctx, mgr, o, identity)
+	op, err := newOperator(mgr, o, identity)
 	if err != nil {
 		return err
 	}

@@ -25,6 +25,22 @@ patches:
     - op: add
       path: /spec/template/spec/containers/0/args/-
       value: --function-certificate-namespace=crossplane-system
+- target:
+    kind: Deployment
+    name: crosswatch-rbac-manager
+  patch: |-
+    - op: add
+      path: /spec/template/spec/containers/0/args/-
+      value: --api-group=apiextensions.crosswatch.io
+# Crossplane already installs these roles and bindings.
+- target:
+    labelSelector: app.kubernetes.io/component=crossplane-roles
+  patch: |-
+    apiVersion: rbac.authorization.k8s.io/v1
+    kind: ClusterRole
+    metadata:
+      name: selected-by-label
+    $patch: delete
 # Leave the short names to Crossplane, so that kubectl delete xrd is unambiguous.
 - target:
     kind: CustomResourceDefinition

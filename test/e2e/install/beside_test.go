@@ -29,8 +29,7 @@ const (
 )
 
 // This test runs the commands in docs/beside-crossplane.md. An operator with the default API group
-// and admin permissions stands in for Crossplane. Both operators manage the same ClusterRole, so
-// only one runs at a time.
+// and admin permissions stands in for Crossplane. Only one operator runs at a time.
 func TestMigrateXRKindFromCrossplaneAndBack(t *testing.T) {
 	log := controlplane.AuditLog{Path: filepath.Join(t.TempDir(), "audit.log")}
 	s := newTestCluster(t, log.Path)
@@ -105,6 +104,9 @@ func (c *testCluster) installCrossplane() {
 	c.kubectl("create", "deployment", "crossplane", "--namespace", crossplaneNamespace, "--image=crossplane")
 	installed, err := installation.Install(c.t.Context(), c.plane, filepath.Join(configDir, "default"))
 	if err != nil {
+		c.t.Fatal(err)
+	}
+	if err := installed.StopRBACManager(); err != nil { // each operator starts its own
 		c.t.Fatal(err)
 	}
 	function, err := installed.Serve(c.t.Context(), scripted.Handle)

@@ -23,6 +23,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/examples/scheduler/function/server"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/controlplane"
+	"github.com/crosswatch-io/crosswatch/test/framework/installation"
 )
 
 const exampleDir = "../../../examples/scheduler/manifests"
@@ -83,14 +84,21 @@ func (c *testCluster) serviceAccount() *rest.Config {
 	return cfg
 }
 
-// run starts an operator with all listeners disabled, to avoid port conflicts.
+// run starts an operator and its RBAC manager with all listeners disabled, to avoid port conflicts.
 func (c *testCluster) run(cfg *rest.Config, o app.Options) {
 	c.t.Helper()
 	o.MetricsBindAddress, o.HealthProbeBindAddress, o.WebhookBindAddress = "0", "0", "0"
 	o.LogLevel = app.LogLevelError
 	o.StatusInterval = time.Second
 	o.PodName = ""
-	c.stop = framework.RunOperator(cfg, o, c.t.Errorf).Stop
+	operator := framework.RunOperator(cfg, o, c.t.Errorf)
+	o.Namespace = namespace
+	stopRBAC, err := installation.StartRBACManager(c.t.Context(), c.plane, o)
+	framework.Must(c.t, err)
+	c.stop = func() {
+		operator.Stop()
+		framework.Must(c.t, stopRBAC())
+	}
 }
 
 // serveScheduler serves the example's function and returns its address.

@@ -20,6 +20,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/cmd/crosswatch/app"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/controlplane"
+	"github.com/crosswatch-io/crosswatch/test/framework/installation"
 )
 
 // operatorTest runs operators on a control plane with config/demo installed.
@@ -82,6 +83,9 @@ func TestRun(t *testing.T) {
 	// The second operator must tolerate the process and cluster state that the first leaves behind.
 	for _, operator := range []string{"First", "Second"} {
 		t.Run(operator, func(t *testing.T) {
+			stopRBAC, err := installation.StartRBACManager(t.Context(), o.plane, options)
+			framework.Must(t, err)
+			defer func() { framework.Must(t, stopRBAC()) }()
 			stop := framework.RunOperator(o.config, options, t.Errorf).Stop
 			func() {
 				defer stop()

@@ -75,6 +75,8 @@ func (c *cluster) startOperator() {
 	cfg, err := c.plane.ServiceAccountConfig(c.t.Context(), installation.Namespace, installation.ServiceAccount)
 	framework.Must(c.t, err)
 	o := framework.OperatorOptions()
+	_, err = installation.StartRBACManager(c.t.Context(), c.plane, o)
+	framework.Must(c.t, err)
 	o.StatusInterval = time.Second
 	o.RetryMaxDelay = 2 * time.Second
 	o.WebhookBindAddress, err = controlplane.FreeAddress(c.t.Context())

@@ -51,6 +51,7 @@ type ControlPlane struct {
 	client   kubernetes.Interface
 	manager  *process // nil without a controller manager
 	stop     func() error
+	onStop   []func() error
 }
 
 // Start starts a control plane and waits until it is ready. ctx applies only to startup. The
@@ -118,8 +119,18 @@ func (c *ControlPlane) Stop() error {
 	return c.stop()
 }
 
+// OnStop registers a function that Stop calls before it stops the servers. It is not safe for
+// concurrent use.
+func (c *ControlPlane) OnStop(stop func() error) { c.onStop = append(c.onStop, stop) }
+
+// HasControllerManager reports whether kube-controller-manager runs.
+func (c *ControlPlane) HasControllerManager() bool { return c.manager != nil }
+
 func (c *ControlPlane) shutDown(removeDir bool) error {
-	var errs []error
+	errs := make([]error, 0, len(c.onStop))
+	for _, stop := range c.onStop {
+		errs = append(errs, stop())
+	}
 	if c.manager != nil {
 		errs = append(errs, c.manager.stop())
 	}

@@ -40,12 +40,14 @@ type Installation struct {
 	Plane  *controlplane.ControlPlane
 	Scheme *runtime.Scheme  // includes all types that the operator uses
 	Admin  client.WithWatch // has cluster-admin permissions
+	// StopRBACManager stops the RBAC manager, which otherwise runs until the control plane stops.
+	StopRBACManager func() error
 
 	function certificates.Bundle // serving certificate for functions
 }
 
-// Install applies the kustomization directories in order and issues the certificates for mutual TLS
-// between the operator and functions.
+// Install applies the kustomization directories in order, starts the RBAC manager and issues the
+// certificates for mutual TLS between the operator and functions.
 func Install(ctx context.Context, plane *controlplane.ControlPlane, kustomizations ...string) (*Installation, error) {
 	for _, dir := range kustomizations {
 		if err := plane.ApplyKustomize(ctx, dir); err != nil {
@@ -61,6 +63,9 @@ func Install(ctx context.Context, plane *controlplane.ControlPlane, kustomizatio
 		return nil, fmt.Errorf("cannot create the admin's client: %w", err)
 	}
 	i := &Installation{Plane: plane, Scheme: scheme, Admin: admin}
+	if err := i.RestartRBACManager(ctx); err != nil {
+		return nil, err
+	}
 	return i, i.issueCertificates(ctx)
 }
 

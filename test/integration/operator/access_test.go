@@ -19,6 +19,7 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+	authorizationv1 "k8s.io/api/authorization/v1"
 	corev1 "k8s.io/api/core/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -29,6 +30,7 @@ import (
 	"k8s.io/client-go/discovery"
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
@@ -39,10 +41,11 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework/installation"
 )
 
+// Aggregated ClusterRoles.
 const (
-	roleComposites = "crosswatch-composites"
-	roleView       = "crosswatch-composites-view"
-	roleEdit       = "crosswatch-composites-edit"
+	roleComposites = "crossplane"
+	roleView       = "crossplane-view"
+	roleEdit       = "crossplane-edit"
 )
 
 func (env *testEnv) rulesOf(role string) []rbacv1.PolicyRule {
@@ -105,25 +108,24 @@ func TestXRPermissionsFollowXRDLifecycle(t *testing.T) {
 	xr := env.CreateXR(kind, "xr", nil)
 	env.WaitReady(xr)
 
-	read, all := []string{"get", "list", "watch"}, []string{"get", "list", "watch", "create", "update", "patch", "delete"}
-	want := map[string][]string{
-		roleComposites + " " + plural:                 all,
-		roleComposites + " " + plural + "/status":     {"get", "update", "patch"},
-		roleComposites + " " + plural + "/finalizers": {"get", "update", "patch"},
-		roleView + " " + plural:                       read,
-		roleEdit + " " + plural:                       all,
+	read, all := []string{"get", "list", "watch"}, []string{"*"}
+	want := map[string][]string{roleComposites + " " + plural + "/finalizers": {"update"}}
+	verbsByRole := map[string][]string{roleComposites: all, "crossplane-admin": all, roleEdit: all, roleView: read, "crossplane-browse": read}
+	for role, verbs := range verbsByRole {
+		want[role+" "+plural], want[role+" "+plural+"/status"] = verbs, verbs
 	}
-	got := map[string][]string{}
-	for _, role := range []string{roleComposites, roleView, roleEdit} {
-		for _, resource := range []string{plural, plural + "/status", plural + "/finalizers", plural + "/scale", "*"} {
-			if verbs := env.grantedVerbs(role, resource); verbs != nil {
-				got[role+" "+resource] = verbs
+	env.Eventually("the roles to be aggregated", func() (bool, string) {
+		got := map[string][]string{}
+		for role := range verbsByRole {
+			for _, resource := range []string{plural, plural + "/status", plural + "/finalizers", plural + "/scale", "*"} {
+				if verbs := env.grantedVerbs(role, resource); verbs != nil {
+					got[role+" "+resource] = verbs
+				}
 			}
 		}
-	}
-	if diff := cmp.Diff(want, got); diff != "" {
-		t.Errorf("granted verbs (-want +got):\n%s", diff)
-	}
+		diff := cmp.Diff(want, got)
+		return diff == "", diff
+	})
 
 	env.Delete(framework.XRD("Granted", v1.ScopeNamespaced, framework.OpenSchema))
 	for _, role := range []string{roleComposites, roleView, roleEdit} {
@@ -168,9 +170,6 @@ func TestXRDChurnCausesNoForbiddenRequests(t *testing.T) {
 		if len(requests) == 0 || len(forbidden) > 0 {
 			t.Errorf("%s: of %d requests, these were denied: %v", xrd.Name, len(requests), forbidden)
 		}
-	}
-	if _, forbidden := env.Requests("clusterroles"); len(forbidden) > 0 {
-		t.Errorf("the API server denied writes of roles: %v", forbidden)
 	}
 }
 
@@ -328,7 +327,9 @@ func TestClusterRoleDriftIsCorrected(t *testing.T) {
 	env := newEnv(t)
 	env.StartOperator()
 	env.DefineKind("Kept")
-	for _, name := range []string{roleComposites, roleView, roleEdit} {
+	for _, to := range []string{"crossplane", "view", "edit"} {
+		name := "crossplane:composite:kepts." + framework.Group + ":aggregate-to-" + to
+		env.Eventually(name+" to exist", env.HasField(framework.ClusterRole(name), name, "metadata", "name"))
 		want := env.rulesOf(name)
 		framework.Update(env.Env, framework.ClusterRole(name), func(r *rbacv1.ClusterRole) {
 			r.Rules = []rbacv1.PolicyRule{{APIGroups: []string{"example.org"}, Resources: []string{"others"}, Verbs: []string{"get"}}}
@@ -340,182 +341,118 @@ func TestClusterRoleDriftIsCorrected(t *testing.T) {
 	}
 }
 
-func TestReapplyingManifestsPreservesRules(t *testing.T) {
+func TestOperatorWorksWithoutRBACManager(t *testing.T) {
 	env := newEnv(t)
-	op := env.StartOperator()
-	env.DefineKind("Lasting")
-	op.Stop() // a running operator would restore the rules
-	want := env.rulesOf(roleComposites)
-	if len(want) == 0 {
-		t.Fatal("the role has no rules")
-	}
-	for _, flags := range [][]string{{"--server-side"}, {"--server-side", "--force-conflicts"}, {}} {
-		apply := append([]string{"apply", "-k", "../../../config/rbac"}, flags...)
-		_, err := env.Cluster.Plane.Kubectl(t.Context(), apply...)
-		env.Must(err)
-		if diff := cmp.Diff(want, env.rulesOf(roleComposites)); diff != "" {
-			t.Errorf("after kubectl %q (-want +got):\n%s", apply, diff)
-		}
-	}
-	env.StartOperator() // finalizes the XRD during cleanup
-}
-
-func TestMissingClusterRoleIsReported(t *testing.T) {
-	env := newEnv(t)
+	env.Must(env.Cluster.StopRBACManager())
+	t.Cleanup(func() { env.Must(env.Cluster.RestartRBACManager(framework.CleanupContext(t))) })
 	env.StartOperator()
-	env.DeleteSharedKinds() // requests for these XRs would be forbidden
-	env.Must(env.Client.Delete(t.Context(), framework.ClusterRole(roleComposites)))
-	t.Cleanup(func() {
-		env.Must(env.Cluster.Plane.ApplyKustomize(framework.CleanupContext(t), "../../../config/rbac"))
-	})
-	xrd := framework.XRD("Orphaned", v1.ScopeNamespaced, framework.OpenSchema)
+	xrd := framework.XRD("Manual", v1.ScopeNamespaced, framework.OpenSchema)
 	env.Create(xrd)
-	message := env.WaitCondition(xrd, "Established", "False", "WaitingForPermission")
-	for _, wantText := range []string{
-		"{apiGroups: [" + framework.Group + "], resources: [orphaneds], verbs: [get, list, watch, create, update, patch, delete]}",
-		"{apiGroups: [" + framework.Group + "], resources: [orphaneds/status, orphaneds/finalizers], verbs: [get, update, patch]}",
-		`ClusterRole "crosswatch-composites" does not exist: reapply the installation manifests`,
-	} {
-		if !strings.Contains(message, wantText) {
-			t.Errorf("the message lacks %q: %s", wantText, message)
-		}
-	}
-	if _, forbidden := env.Requests("orphaneds"); len(forbidden) > 0 {
-		t.Errorf("the API server denied requests about the XRs: %v", forbidden)
-	}
+	env.WaitCondition(xrd, "Established", "False", "WaitingForPermission")
+	env.WaitConditionMessage(xrd, "Established", "crosswatch-rbac-manager", "[manuals, manuals/status, manuals/finalizers]")
 
-	env.Grant(
-		rbacv1.PolicyRule{APIGroups: []string{framework.Group}, Resources: []string{"orphaneds"}, Verbs: []string{"list", "watch", "patch", "delete"}},
-		rbacv1.PolicyRule{APIGroups: []string{framework.Group}, Resources: []string{"orphaneds/status"}, Verbs: []string{"patch"}},
-	)
-	env.WaitCondition(xrd, "Established", "True", "WatchingCompositeResource")
-	env.Must(env.Cluster.Plane.ApplyKustomize(t.Context(), "../../../config/rbac"))
-	env.Eventually("the rules to be back", func() (bool, string) {
-		verbs := env.grantedVerbs(roleComposites, "orphaneds")
-		return verbs != nil, fmt.Sprint(env.rulesOf(roleComposites))
-	})
-}
-
-// The policy limits how a stolen operator token can use the escalate verb.
-func TestRBACPolicyDeniesExcessiveRules(t *testing.T) {
-	env := newEnv(t)
-	cfg, err := env.Cluster.OperatorConfig(t.Context())
-	env.Must(err)
-	operator := env.clientFor(cfg)
-	apply := func(role, patch string) func() error {
-		return func() error {
-			return operator.Patch(t.Context(), framework.ClusterRole(role), client.RawPatch(types.MergePatchType, []byte(patch)), client.DryRunAll)
-		}
-	}
-	rules := func(groups, resources, verbs string) string {
-		return fmt.Sprintf(`{"rules":[{"apiGroups":[%q],"resources":[%q],"verbs":[%q]}]}`, groups, resources, verbs)
-	}
-
-	good := map[string]string{
-		"main resource": rules("example.org", "rooms", "create"),
-		"status":        rules("example.org", "rooms/status", "patch"),
-		"finalizers":    rules("example.org", "rooms/finalizers", "update"),
-		"one name":      `{"rules":[{"apiGroups":["example.org"],"resources":["rooms"],"resourceNames":["one"],"verbs":["get"]}]}`,
-		"no rules":      `{"rules":[]}`,
-	}
-	for name, patch := range good {
-		env.Eventually(name+" to be allowed", framework.Succeeds(apply(roleComposites, patch)))
-	}
-
-	bad := []struct {
-		name, role, patch, wantMessage string
-	}{
-		{"any group", roleComposites, rules("*", "rooms", "get"), "API groups [*]"},
-		{"core group", roleComposites, rules("", "secrets", "get"), "API groups []"},
-		{"built-in group", roleComposites, rules("apps", "deployments", "get"), "API groups [apps]"},
-		{"RBAC", roleComposites, rules("rbac.authorization.k8s.io", "clusterroles", "patch"), "API groups [rbac.authorization.k8s.io]"},
-		{"CRDs", roleComposites, rules("apiextensions.k8s.io", "customresourcedefinitions", "get"), "API groups [apiextensions.k8s.io]"},
-		{"kubernetes.io", roleComposites, rules("x.kubernetes.io", "rooms", "get"), "API groups [x.kubernetes.io]"},
-		{"XRDs", roleComposites, rules("apiextensions.crossplane.io", "compositions", "get"), "API groups [apiextensions.crossplane.io]"},
-		{"Functions", roleComposites, rules("pkg.crossplane.io", "functions", "get"), "API groups [pkg.crossplane.io]"},
-		{"own kinds", roleComposites, rules("crosswatch.io", "dependencywatchstatuses", "get"), "API groups [crosswatch.io]"},
-		{"second group", roleComposites, `{"rules":[{"apiGroups":["example.org","*"],"resources":["rooms"],"verbs":["get"]}]}`, "API groups [example.org, *]"},
-		{"second rule", roleComposites, `{"rules":[{"apiGroups":["example.org"],"resources":["rooms"],"verbs":["get"]},` +
-			`{"apiGroups":["batch"],"resources":["jobs"],"verbs":["get"]}]}`, "API groups [batch]"},
-		{"any resource", roleComposites, rules("example.org", "*", "get"), "resources [*]"},
-		{"any status", roleComposites, rules("example.org", "*/status", "get"), "resources [*/status]"},
-		{"any subresource", roleComposites, rules("example.org", "rooms/*", "get"), "resources [rooms/*]"},
-		{"scale", roleComposites, rules("example.org", "rooms/scale", "get"), "resources [rooms/scale]"},
-		{"any verb", roleComposites, rules("example.org", "rooms", "*"), "verbs [*]"},
-		{"deletecollection", roleComposites, rules("example.org", "rooms", "deletecollection"), "verbs [deletecollection]"},
-		{"escalate", roleComposites, rules("example.org", "rooms", "escalate"), "verbs [escalate]"},
-		{"delete of a status", roleComposites, rules("example.org", "rooms/status", "delete"), "verbs [delete]"},
-		{"URLs", roleComposites, `{"rules":[{"nonResourceURLs":["/metrics"],"verbs":["get"]}]}`, "nonResourceURLs"},
-		{"aggregation", roleComposites, `{"aggregationRule":{"clusterRoleSelectors":[{"matchLabels":{"a":"b"}}]}}`, "not aggregated"},
-		{"labels", roleComposites, `{"metadata":{"labels":{"rbac.authorization.k8s.io/aggregate-to-view":"true"}}}`, "not its labels"},
-		{"delete by viewers", roleView, rules(framework.Group, "gadgets", "delete"), "verbs [delete]"},
-		{"any verb by editors", roleEdit, rules("example.org", "rooms", "*"), "attempting to grant"},
-	}
-	for _, tc := range bad {
-		env.Eventually(tc.name+" to be denied", isForbidden(apply(tc.role, tc.patch), tc.wantMessage))
-	}
-}
-
-// The operator may run under a different ServiceAccount, so the policy validates the rules for
-// every user.
-func TestRBACPolicyValidatesRulesForAllUsers(t *testing.T) {
-	env := newEnv(t)
-	apply := func(role, patch string) func() error {
-		return func() error {
-			return env.Client.Patch(t.Context(), framework.ClusterRole(role), client.RawPatch(types.MergePatchType, []byte(patch)), client.DryRunAll)
-		}
-	}
-	const (
-		secrets     = `{"rules":[{"apiGroups":[""],"resources":["secrets"],"verbs":["get"]}]}`
-		aggregation = `{"aggregationRule":{"clusterRoleSelectors":[{"matchLabels":{"a":"b"}}]}}`
-	)
-	for _, role := range []string{roleComposites, roleView, roleEdit} {
-		env.Eventually(role+" to reject other rules", isForbidden(apply(role, secrets), "API groups []"))
-		env.Eventually(role+" to reject aggregation", isForbidden(apply(role, aggregation), "not aggregated"))
-		env.Eventually(role+" to reject URLs", isForbidden(apply(role, `{"rules":[{"nonResourceURLs":["/metrics"],"verbs":["get"]}]}`), "nonResourceURLs"))
-		// Administrators control role aggregation through labels.
-		env.Eventually(role+" to accept a new label", framework.Succeeds(apply(role, `{"metadata":{"labels":{"a":"b"}}}`)))
-	}
-}
-
-// The policy denies these writes even if RBAC allows them.
-func TestRBACPolicyDeniesOtherRBACWrites(t *testing.T) {
-	env := newEnv(t)
 	env.Grant(rbacv1.PolicyRule{
-		APIGroups: []string{rbacv1.GroupName},
-		Resources: []string{"clusterroles", "clusterrolebindings", "roles", "rolebindings"},
-		Verbs:     []string{"get", "create", "update", "patch", "delete", "bind", "escalate"},
+		APIGroups: []string{framework.Group}, Resources: []string{"manuals", "manuals/status", "manuals/finalizers"}, Verbs: []string{"*"},
 	})
+	env.ServeFunction("reader", framework.ReaderFunction)
+	kind := env.WaitEstablished("Manual")
+	env.CreateComposition(kind, framework.Step("reader", nil))
+	env.WaitReady(env.CreateXR(kind, "xr", nil))
+	env.Delete(xrd) // while the grant exists
+}
+
+// Argo CD deletes in the foreground, which deletes the XRD's roles before its XRs are finalized.
+func TestXRDForegroundDeletionCompletes(t *testing.T) {
+	env := newEnv(t)
+	env.ExpectForbidden("pruneds") // until the RBAC manager has recreated the role
+	env.Must(env.Cluster.Plane.RestartControllerManager(t.Context()))
+	env.StartOperator()
+	env.ServeFunction("reader", framework.ReaderFunction)
+	kind := env.DefineKind("Pruned")
+	env.CreateComposition(kind, framework.Step("reader", nil))
+	xr := env.CreateXR(kind, "xr", nil)
+	env.WaitReady(xr)
+	const hold = "example.org/hold"
+	framework.Update(env.Env, xr, func(xr *unstructured.Unstructured) { controllerutil.AddFinalizer(xr, hold) })
+
+	xrd := framework.XRD("Pruned", v1.ScopeNamespaced, framework.OpenSchema)
+	role := framework.ClusterRole("crossplane:composite:" + xrd.Name + ":aggregate-to-crossplane")
+	env.Must(env.Client.Delete(t.Context(), xrd, client.PropagationPolicy(metav1.DeletePropagationForeground)))
+	env.Eventually("the role to exist without an owner", func() (bool, string) {
+		live := env.Get(role)
+		return live.GetName() != "" && len(live.GetOwnerReferences()) == 0, fmt.Sprint(live)
+	})
+	framework.Update(env.Env, xr, func(xr *unstructured.Unstructured) { controllerutil.RemoveFinalizer(xr, hold) })
+	env.Eventually("the XRD to be deleted", env.HasField(xrd, nil, "metadata", "name"))
+	env.Eventually("the role to be deleted", env.HasField(role, nil, "metadata", "name"))
+}
+
+func TestRBACPolicyLimitsRBACManager(t *testing.T) {
+	env := newEnv(t)
+	cfg, err := env.Cluster.Plane.ServiceAccountConfig(t.Context(), installation.Namespace, installation.RBACManagerServiceAccount)
+	env.Must(err)
+	manager := client.NewDryRunClient(env.clientFor(cfg))
+	create := func(object client.Object) func() error {
+		return func() error { return manager.Create(t.Context(), object.DeepCopyObject().(client.Object)) }
+	}
+	role := func(name string, rules ...rbacv1.PolicyRule) func() error {
+		return create(&rbacv1.ClusterRole{ObjectMeta: metav1.ObjectMeta{Name: name}, Rules: rules})
+	}
+	rule := func(groups, resources, verbs string) rbacv1.PolicyRule {
+		return rbacv1.PolicyRule{APIGroups: strings.Split(groups, ","), Resources: strings.Split(resources, ","), Verbs: strings.Split(verbs, ",")}
+	}
+	const system, composite = "crossplane:provider:p:system", "crossplane:composite:x:aggregate-to-edit"
+	bind := func(role string, subjects ...rbacv1.Subject) func() error {
+		return create(&rbacv1.ClusterRoleBinding{
+			ObjectMeta: metav1.ObjectMeta{Name: system}, RoleRef: rbacv1.RoleRef{Kind: "ClusterRole", Name: role}, Subjects: subjects,
+		})
+	}
+	rooms, fixed := rule("example.org", "rooms", "*"), rule(",coordination.k8s.io", "secrets,configmaps,events,leases", "*")
+	account := rbacv1.Subject{Kind: "ServiceAccount", Namespace: installation.Namespace, Name: "p"}
+	aggregated := framework.ClusterRole(composite)
+	aggregated.AggregationRule = &rbacv1.AggregationRule{ClusterRoleSelectors: []metav1.LabelSelector{{}}}
+
+	denied := map[string]func() error{
+		"another name":           role("other", rooms),
+		"fixed rules for an XRD": role(composite, fixed),
+		"writing CRDs":           role(system, rule("apiextensions.k8s.io", "customresourcedefinitions", "*")),
+		"URLs":                   role(system, rbacv1.PolicyRule{NonResourceURLs: []string{"/metrics"}, Verbs: []string{"get"}}),
+		"aggregation":            create(aggregated),
+		"binding cluster-admin":  bind("cluster-admin", account),
+		"binding a user":         bind(system, rbacv1.Subject{Kind: "User", Name: "u"}),
+		"binding a tenant":       bind(system, rbacv1.Subject{Kind: "ServiceAccount", Namespace: "tenant", Name: "p"}),
+		"deleting another role":  func() error { return manager.Delete(t.Context(), framework.ClusterRole("view")) },
+	}
+	for _, group := range []string{
+		"*", "", "apps", "example.org,*", rbacv1.GroupName, "x.kubernetes.io", "crosswatch.io",
+		"apiextensions.crossplane.io", "pkg.crossplane.io", "ops.crossplane.io", "protection.crossplane.io",
+	} {
+		denied["group "+group] = role(system, rooms, rule(group, "pods", "get"))
+	}
+	for name, write := range denied {
+		env.Eventually(name+" to be denied", isForbidden(write, "the RBAC manager may"))
+	}
+	env.Must(role(composite, rooms)())
+	env.Must(role(system, rooms, fixed, rule("apiextensions.k8s.io", "customresourcedefinitions", "get,list,watch"))())
+	env.Must(bind(system, account)())
+	env.Must(bind(system)())
+}
+
+func TestOperatorCannotWriteRBACObjects(t *testing.T) {
+	env := newEnv(t)
+	env.WaitAllowed("create", "apps", "deployments") // the roles are aggregated
 	cfg, err := env.Cluster.OperatorConfig(t.Context())
 	env.Must(err)
-	operator := env.clientFor(cfg)
-	ref := rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: "cluster-admin"}
-	namespaced := metav1.ObjectMeta{Namespace: env.Namespace, Name: "new"}
-	label := client.RawPatch(types.MergePatchType, []byte(`{"metadata":{"labels":{"a":"b"}}}`))
-
-	writes := map[string]func() error{
-		"create ClusterRole": func() error { return operator.Create(t.Context(), framework.ClusterRole("new"), client.DryRunAll) },
-		"create Role": func() error {
-			return operator.Create(t.Context(), &rbacv1.Role{ObjectMeta: namespaced}, client.DryRunAll)
-		},
-		"create RoleBinding": func() error {
-			return operator.Create(t.Context(), &rbacv1.RoleBinding{ObjectMeta: namespaced, RoleRef: ref}, client.DryRunAll)
-		},
-		"create ClusterRoleBinding": func() error {
-			return operator.Create(t.Context(), &rbacv1.ClusterRoleBinding{ObjectMeta: metav1.ObjectMeta{Name: "new"}, RoleRef: ref}, client.DryRunAll)
-		},
-		"change its own role": func() error {
-			return operator.Patch(t.Context(), framework.ClusterRole("crosswatch"), label, client.DryRunAll)
-		},
-		"change cluster-admin": func() error {
-			return operator.Patch(t.Context(), framework.ClusterRole("cluster-admin"), label, client.DryRunAll)
-		},
-		"delete a managed role": func() error {
-			return operator.Delete(t.Context(), framework.ClusterRole(roleComposites), client.DryRunAll)
-		},
+	review := &authorizationv1.SelfSubjectRulesReview{Spec: authorizationv1.SelfSubjectRulesReviewSpec{Namespace: installation.Namespace}}
+	env.Must(env.clientFor(cfg).Create(t.Context(), review))
+	var verbs []string
+	for _, rule := range review.Status.ResourceRules {
+		if slices.Contains(rule.APIGroups, rbacv1.GroupName) || slices.Contains(rule.APIGroups, "*") {
+			verbs = append(verbs, rule.Verbs...)
+		}
 	}
-	for what, write := range writes {
-		env.Eventually(what+" to be denied", isForbidden(write, "ValidatingAdmissionPolicy 'crosswatch-rbac'", "no RBAC object except"))
+	if diff := cmp.Diff([]string{"list", "watch"}, verbs); diff != "" {
+		t.Errorf("the operator's verbs on RBAC objects (-want +got):\n%s", diff)
 	}
 }
 

@@ -407,6 +407,9 @@ func (r *failingXR) expectStableError(t *testing.T, env *testEnv) {
 // checkGoroutineLeaks checks for leaks after all cleanups that are registered later have run.
 func checkGoroutineLeaks(t *testing.T) {
 	t.Helper()
+	// The RBAC manager renews its watches, so it must not run while goroutines are counted.
+	cluster := framework.SharedCluster()
+	framework.Must(t, cluster.StopRBACManager())
 	leaks := []goleak.Option{
 		goleak.IgnoreCurrent(),
 		// client-go leaks this goroutine if a metadata informer stops with an event in flight.
@@ -415,7 +418,12 @@ func checkGoroutineLeaks(t *testing.T) {
 		// connections.
 		goleak.IgnoreAnyFunction("golang.org/x/net/http2.(*clientConnReadLoop).run"),
 	}
-	t.Cleanup(func() { goleak.VerifyNone(t, leaks...) })
+	framework.Must(t, cluster.RestartRBACManager(t.Context()))
+	t.Cleanup(func() {
+		framework.Must(t, cluster.StopRBACManager())
+		goleak.VerifyNone(t, leaks...)
+		framework.Must(t, cluster.RestartRBACManager(framework.CleanupContext(t)))
+	})
 }
 
 // healthyXRs are XRs of two kinds that use a working function.

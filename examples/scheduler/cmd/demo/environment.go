@@ -11,13 +11,17 @@ import (
 	"os"
 	"path/filepath"
 
+	"github.com/go-logr/logr"
 	"k8s.io/client-go/dynamic"
 	"k8s.io/client-go/rest"
+	ctrl "sigs.k8s.io/controller-runtime"
 
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
+	"github.com/crosswatch-io/crosswatch/cmd/crosswatch/app"
 	"github.com/crosswatch-io/crosswatch/examples/scheduler/function/scheduler"
 	"github.com/crosswatch-io/crosswatch/examples/scheduler/function/server"
 	"github.com/crosswatch-io/crosswatch/test/framework/controlplane"
+	"github.com/crosswatch-io/crosswatch/test/framework/installation"
 )
 
 const (
@@ -55,6 +59,7 @@ func startEnvironment(ctx context.Context, o options, p *printer) (*environment,
 	}{
 		{"etcd and kube-apiserver", s.startControlPlane},
 		{"the operator's CRDs, RBAC and namespace", s.installOperator},
+		{"the RBAC manager", s.startRBACManager},
 		{"the operator, running as its ServiceAccount", s.startOperator},
 		{"the scheduler function", s.startFunction},
 		{"the example's kinds, composition and function", s.applyExample},
@@ -120,6 +125,12 @@ func (env *environment) startControlPlane(o options) error {
 
 func (env *environment) installOperator(o options) error {
 	return env.plane.ApplyKustomize(env.ctx, o.config)
+}
+
+func (env *environment) startRBACManager(options) error {
+	ctrl.SetLogger(logr.Discard()) // the RBAC manager has its own logger
+	_, err := installation.StartRBACManager(env.ctx, env.plane, app.NewOptions())
+	return err
 }
 
 func (env *environment) startOperator(o options) error {

@@ -1,0 +1,110 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package app
+
+import (
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+
+	"github.com/go-logr/logr"
+	utilnet "k8s.io/apimachinery/pkg/util/net"
+	"k8s.io/client-go/rest"
+	"k8s.io/utils/ptr"
+	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/cache"
+	"sigs.k8s.io/controller-runtime/pkg/config"
+	"sigs.k8s.io/controller-runtime/pkg/healthz"
+	"sigs.k8s.io/controller-runtime/pkg/log"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	"github.com/crosswatch-io/crosswatch/controllers/rbac"
+	"github.com/crosswatch-io/crosswatch/internal/store"
+)
+
+// RBACManagerCommand is the subcommand that runs the RBAC manager instead of the operator.
+const RBACManagerCommand = "rbac-manager"
+
+const (
+	// rbacManagerName is the RBAC manager's user agent and the name of its Lease.
+	rbacManagerName = "crosswatch-rbac-manager"
+	// crossplaneRBACLease is the leader election Lease of Crossplane's RBAC manager.
+	crossplaneRBACLease = "crossplane-leader-election-rbac"
+)
+
+// AddRBACManagerFlags registers the subset of the operator's flags that RunRBACManager uses.
+func (o *Options) AddRBACManagerFlags(fs *flag.FlagSet) {
+	all := flag.NewFlagSet("", flag.ContinueOnError)
+	o.AddFlags(all)
+	for _, name := range []string{
+		"kubeconfig", "namespace", "api-group", "crossplane-namespace", "leader-elect",
+		"metrics-bind-address", "health-probe-bind-address", "log-level", "log-format",
+	} {
+		f := all.Lookup(name)
+		fs.Var(f.Value, f.Name, f.Usage)
+	}
+}
+
+// RunRBACManager runs the RBAC manager until ctx is canceled or a fatal error occurs, and waits for
+// shutdown. It uses the logger in ctx if there is one.
+func RunRBACManager(ctx context.Context, cfg *rest.Config, o Options) error {
+	logger, err := loggerOf(ctx, o)
+	if err != nil {
+		return err
+	}
+	mgr, err := newRBACManager(cfg, o, logger)
+	if err != nil {
+		return fmt.Errorf("cannot create the RBAC manager: %w", err)
+	}
+	defer utilnet.CloseIdleConnectionsFor(mgr.GetHTTPClient().Transport)
+	// Beside Crossplane, its RBAC manager keeps running and remains responsible for providers.
+	if o.APIGroup == v1.DefaultGroup {
+		if err := checkLeaseExpired(ctx, mgr.GetAPIReader(), o, crossplaneRBACLease); err != nil {
+			return err
+		}
+		if err := rbac.SetupProviders(mgr, o.Namespace); err != nil {
+			return err
+		}
+	}
+	err = errors.Join(
+		rbac.SetupDefinitions(mgr, o.APIGroup),
+		mgr.AddHealthzCheck("ping", healthz.Ping),
+		mgr.AddReadyzCheck("ping", healthz.Ping),
+	)
+	if err != nil {
+		return err
+	}
+	if err := mgr.Start(ctx); err != nil {
+		return fmt.Errorf("RBAC manager stopped: %w", err)
+	}
+	return nil
+}
+
+func newRBACManager(cfg *rest.Config, o Options, logger logr.Logger) (ctrl.Manager, error) {
+	scheme, err := NewScheme(o.APIGroup)
+	if err != nil {
+		return nil, err
+	}
+	cfg = rest.CopyConfig(cfg)
+	cfg.QPS, cfg.RateLimiter, cfg.UserAgent = -1, nil, rbacManagerName
+	cfg.WarningHandlerWithContext = log.NewKubeAPIWarningLogger(log.KubeAPIWarningLoggerOptions{Deduplicate: true})
+	return ctrl.NewManager(cfg, ctrl.Options{
+		Scheme:   scheme,
+		Logger:   logger,
+		NewCache: newCache,
+		Cache: cache.Options{
+			NewInformer:       store.Informers(logger),
+			DefaultNamespaces: map[string]cache.Config{o.Namespace: {}},
+			DefaultTransform:  cache.TransformStripManagedFields(),
+		},
+		Metrics:                       metricsOptions(o),
+		HealthProbeBindAddress:        o.HealthProbeBindAddress,
+		LeaderElection:                o.LeaderElect,
+		LeaderElectionID:              rbacManagerName,
+		LeaderElectionNamespace:       o.Namespace,
+		LeaderElectionReleaseOnCancel: true,
+		Controller:                    config.Controller{SkipNameValidation: ptr.To(true), ReconciliationTimeout: reconciliationTimeout, Logger: logger},
+	})
+}

@@ -1,0 +1,110 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package rbac
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	rbacv1 "k8s.io/api/rbac/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
+)
+
+const (
+	labelManagedBy = "app.kubernetes.io/managed-by"
+	managerName    = "crosswatch-rbac-manager"
+	// annotationWithheld explains on a provider's system role which permissions were not granted.
+	annotationWithheld = "crosswatch.io/withheld-permissions"
+)
+
+// syncRole creates or updates a ClusterRole and reports whether it wrote. A role without rules is
+// deleted instead. controller may be nil.
+func syncRole(ctx context.Context, c client.Client, want *rbacv1.ClusterRole, controller *metav1.OwnerReference) (bool, error) {
+	if len(want.Rules) == 0 {
+		return false, deleteRole(ctx, c, want.Name)
+	}
+	role := &rbacv1.ClusterRole{ObjectMeta: metav1.ObjectMeta{Name: want.Name}}
+	result, err := controllerutil.CreateOrUpdate(ctx, c, role, func() error {
+		setOwnership(&role.ObjectMeta, controller)
+		maps.Copy(role.Labels, want.Labels)
+		delete(role.Annotations, annotationWithheld)
+		for key, value := range want.Annotations {
+			metav1.SetMetaDataAnnotation(&role.ObjectMeta, key, value)
+		}
+		// The response is decoded into role, so it must not share the package's verb slices.
+		role.Rules, role.AggregationRule = want.DeepCopy().Rules, nil
+		return nil
+	})
+	if ignoreStale(err) != nil {
+		return false, fmt.Errorf("cannot write ClusterRole %q: %w", want.Name, err)
+	}
+	return result != controllerutil.OperationResultNone, nil
+}
+
+// deleteRole deletes a ClusterRole if the RBAC manager wrote it.
+func deleteRole(ctx context.Context, c client.Client, name string) error {
+	role := &rbacv1.ClusterRole{}
+	err := c.Get(ctx, client.ObjectKey{Name: name}, role)
+	if err == nil && role.Labels[labelManagedBy] == managerName && role.DeletionTimestamp == nil {
+		err = c.Delete(ctx, role, client.Preconditions{UID: &role.UID})
+	}
+	if ignoreStale(err) != nil {
+		return fmt.Errorf("cannot delete ClusterRole %q: %w", name, err)
+	}
+	return nil
+}
+
+// syncBinding binds the named ClusterRole to exactly these subjects and reports whether it wrote.
+func syncBinding(ctx context.Context, c client.Client, name string, subjects []rbacv1.Subject, controller *metav1.OwnerReference) (bool, error) {
+	binding := &rbacv1.ClusterRoleBinding{ObjectMeta: metav1.ObjectMeta{Name: name}}
+	result, err := controllerutil.CreateOrUpdate(ctx, c, binding, func() error {
+		setOwnership(&binding.ObjectMeta, controller)
+		binding.RoleRef = rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: name}
+		binding.Subjects = subjects
+		return nil
+	})
+	if ignoreStale(err) != nil {
+		return false, fmt.Errorf("cannot write ClusterRoleBinding %q: %w", name, err)
+	}
+	return result != controllerutil.OperationResultNone, nil
+}
+
+// setOwnership labels the object and replaces its controller reference. The object's name
+// identifies its owner, so any other controller is a deleted predecessor of the same name.
+func setOwnership(object *metav1.ObjectMeta, controller *metav1.OwnerReference) {
+	metav1.SetMetaDataLabel(object, labelManagedBy, managerName)
+	object.OwnerReferences = slices.DeleteFunc(object.OwnerReferences, func(ref metav1.OwnerReference) bool {
+		return ref.Controller != nil && *ref.Controller
+	})
+	if controller != nil {
+		object.OwnerReferences = append(object.OwnerReferences, *controller.DeepCopy())
+	}
+}
+
+// ignoreStale drops the errors that a stale cache causes. The event that updates the cache also
+// enqueues the owner.
+func ignoreStale(err error) error {
+	if apierrors.IsConflict(err) || apierrors.IsAlreadyExists(err) {
+		return nil
+	}
+	return client.IgnoreNotFound(err)
+}
+
+// namePrefix starts the names of the roles for one kind of owner: <prefix>:<owner>:<role>.
+type namePrefix string
+
+func (p namePrefix) name(owner, role string) string { return string(p) + ":" + owner + ":" + role }
+
+// owner is the inverse of name.
+func (p namePrefix) owner(name string) (string, bool) {
+	rest, hasPrefix := strings.CutPrefix(name, string(p)+":")
+	owner, _, hasRole := strings.Cut(rest, ":")
+	return owner, hasPrefix && hasRole
+}
