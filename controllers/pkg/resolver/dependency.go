@@ -1,0 +1,146 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package resolver
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/log"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+
+	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
+	"github.com/crosswatch-io/crosswatch/internal/apierror"
+	"github.com/crosswatch-io/crosswatch/internal/pkggraph"
+)
+
+// ReasonResolveDependencies is the reason of events on packages that the resolver creates or changes.
+const ReasonResolveDependencies = "ResolveDependencies"
+
+// dependencyReconciler installs or upgrades one source, which is the name in the request.
+type dependencyReconciler struct {
+	Config
+	results *results
+}
+
+// pendingSources returns the unsatisfied sources, and those with a problem that may need clearing.
+func (r *dependencyReconciler) pendingSources(ctx context.Context, _ client.Object) []reconcile.Request {
+	s, err := r.loadState(ctx, r.Client)
+	if err != nil {
+		log.FromContext(ctx).Error(err, "Cannot enqueue package dependencies")
+		return nil
+	}
+	sources := slices.AppendSeq(s.Unsatisfied(), maps.Keys(r.results.snapshot()))
+	requests := make([]reconcile.Request, len(sources))
+	for i, source := range sources {
+		requests[i].Name = source
+	}
+	return requests
+}
+
+// Reconcile implements reconcile.Reconciler. Errors are retried, because no event reports a new tag
+// or the recovery of a registry.
+func (r *dependencyReconciler) Reconcile(ctx context.Context, req reconcile.Request) (reconcile.Result, error) {
+	source := req.Name
+	s, err := r.loadState(ctx, r.Client)
+	if err != nil {
+		return reconcile.Result{}, err
+	}
+	var problem string
+	if !s.isSatisfied(source) {
+		if problem = s.blocker(source, r.Upgrades); problem == "" {
+			if err = r.resolve(ctx, s, source); err != nil {
+				problem = err.Error()
+			}
+		}
+	}
+	if problem != "" {
+		problem = fmt.Sprintf("%s. Required by %s", problem, s.Requirements(source))
+	}
+	r.results.set(source, problem)
+	return reconcile.Result{}, err
+}
+
+// resolve selects a version of the source, and creates or updates its package.
+func (r *dependencyReconciler) resolve(ctx context.Context, cached *state, source string) error {
+	version, err := r.selectVersion(ctx, cached, source)
+	if err != nil {
+		return err
+	}
+	// Listing tags takes time, and the cache may be stale. Any difference enqueues the source again.
+	live, err := r.loadState(ctx, r.Live)
+	if err != nil {
+		return err
+	}
+	requirements := live.Requirements(source)
+	before, _ := cached.Version(source)
+	current, installed := live.Version(source)
+	if current != before || !slices.Equal(requirements, cached.Requirements(source)) || live.blocker(source, r.Upgrades) != "" {
+		return nil
+	}
+	if installed {
+		return r.upgrade(ctx, live.packages[source][0], version.Image(source), requirements)
+	}
+	return r.install(ctx, version.Image(source), requirements)
+}
+
+func (r *dependencyReconciler) selectVersion(ctx context.Context, s *state, source string) (pkggraph.Version, error) {
+	requirements := s.Requirements(source)
+	if digest, err := requirements.Digest(); digest != "" || err != nil {
+		return pkggraph.Version{Digest: digest}, err
+	}
+	tags, err := r.Registry.Tags(ctx, source)
+	if err != nil {
+		return pkggraph.Version{}, err
+	}
+	if current, installed := s.Version(source); installed {
+		return requirements.Nearest(tags, current, r.Downgrades)
+	}
+	return requirements.Highest(tags)
+}
+
+func (r *dependencyReconciler) install(ctx context.Context, image string, requirements pkggraph.Requirements) error {
+	dependency := requirements[0]
+	kindName := cmp.Or(dependency.Kind, dependency.Type)
+	kind := pkgv1.PackageKindNamed(kindName)
+	if kind == nil {
+		return fmt.Errorf("its kind %q is not Provider, Configuration or Function", kindName)
+	}
+	p := kind.NewPackage()
+	_, path, _ := strings.Cut(dependency.Package, "/")
+	p.SetName(pkgv1.DNSLabel(path))
+	p.CommonSpec().Package = image
+
+	err := r.Client.Get(ctx, client.ObjectKeyFromObject(p), kind.NewPackage())
+	if err == nil {
+		return fmt.Errorf("%s already exists with another source; change its spec.package, or install %s under another name", describe(p), image)
+	}
+	if apierrors.IsNotFound(err) {
+		err = r.Client.Create(ctx, p)
+	}
+	if err != nil {
+		return fmt.Errorf("cannot create %s: %w", describe(p), apierror.Stable(err))
+	}
+	r.Events.Eventf(p, nil, corev1.EventTypeNormal, ReasonResolveDependencies, "Install", "Installed as a dependency of %s", dependency.Dependent)
+	return nil
+}
+
+func (r *dependencyReconciler) upgrade(ctx context.Context, p pkgv1.Package, image string, requirements pkggraph.Requirements) error {
+	before := p.DeepCopyObject().(pkgv1.Package)
+	p.CommonSpec().Package = image
+	if err := r.Client.Patch(ctx, p, client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{})); err != nil {
+		return fmt.Errorf("cannot change %s to %s: %w", describe(p), image, apierror.Stable(err))
+	}
+	// The API server rejects a note of more than 1,024 bytes.
+	note := fmt.Sprintf("Changed from %s to %s to satisfy %s", before.CommonSpec().Package, image, requirements)
+	r.Events.Eventf(p, nil, corev1.EventTypeNormal, ReasonResolveDependencies, "ChangeVersion", "%.1000s", note)
+	return nil
+}
