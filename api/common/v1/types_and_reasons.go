@@ -126,6 +126,20 @@ const (
 	ReasonDependencyResolutionFailed    = "DependencyResolutionFailed"
 )
 
+// Reasons for Established on a ManagedResourceDefinition.
+const (
+	ReasonEstablishedManagedResource = "EstablishedManagedResource"
+	ReasonPendingManagedResource     = "PendingManagedResource"
+	ReasonInactiveManagedResource    = "InactiveManagedResource"
+	ReasonTerminatingManagedResource = "TerminatingManagedResource"
+)
+
+// Reasons for Healthy on a ManagedResourceActivationPolicy.
+const (
+	ReasonRunning           = "Running"
+	ReasonEncounteredErrors = "EncounteredErrors"
+)
+
 // Reasons for Accepted.
 const (
 	ReasonPolicyActive = "PolicyActive"

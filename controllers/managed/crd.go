@@ -1,0 +1,167 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package managed
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+
+	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+	"k8s.io/apimachinery/pkg/api/equality"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/util/sets"
+	"k8s.io/client-go/util/csaupgrade"
+	"k8s.io/utils/ptr"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	extv1alpha1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1alpha1"
+	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
+	"github.com/crosswatch-io/crosswatch/internal/apierror"
+)
+
+// crdFieldManager is the name that Crossplane uses, so its CRDs need no migration.
+const crdFieldManager = "apiextensions.crossplane.io/managed"
+
+var crdKind = extv1.SchemeGroupVersion.WithKind("CustomResourceDefinition")
+
+// renderCRD returns the defaulted CRD of an MRD.
+func renderCRD(mrd *extv1alpha1.ManagedResourceDefinition) (*extv1.CustomResourceDefinition, error) {
+	crd := &extv1.CustomResourceDefinition{ObjectMeta: metav1.ObjectMeta{
+		Name: mrd.Name, OwnerReferences: []metav1.OwnerReference{ownerReference(mrd)},
+	}}
+	if owner := metav1.GetControllerOf(mrd); owner != nil {
+		crd.OwnerReferences = append(crd.OwnerReferences, *owner)
+	}
+	spec, err := json.Marshal(mrd.Spec)
+	if err == nil {
+		err = json.Unmarshal(spec, &crd.Spec)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("spec.versions has an invalid schema: %w", err)
+	}
+	slices.SortFunc(crd.Spec.Versions, func(a, b extv1.CustomResourceDefinitionVersion) int { return strings.Compare(a.Name, b.Name) })
+	extv1.SetObjectDefaults_CustomResourceDefinition(crd)
+	return crd, nil
+}
+
+func ownerReference(mrd *extv1alpha1.ManagedResourceDefinition) metav1.OwnerReference {
+	return metav1.OwnerReference{
+		APIVersion: extv1alpha1.GroupVersion.String(), Kind: extv1alpha1.ManagedResourceDefinitionKind, Name: mrd.Name, UID: mrd.UID,
+	}
+}
+
+// syncCRD returns the MRD's CRD, after applying it if it is missing or differs.
+func (r *definitionReconciler) syncCRD(ctx context.Context, mrd *extv1alpha1.ManagedResourceDefinition) (*extv1.CustomResourceDefinition, error) {
+	desired, err := renderCRD(mrd)
+	if err != nil {
+		return nil, err
+	}
+	live := &extv1.CustomResourceDefinition{}
+	switch err := r.live.Get(ctx, client.ObjectKeyFromObject(mrd), live); {
+	case apierrors.IsNotFound(err):
+		return r.applyCRD(ctx, desired, "")
+	case err != nil:
+		return nil, fmt.Errorf("cannot get the CRD: %w", apierror.Stable(err))
+	case live.DeletionTimestamp != nil || isUpToDate(live, desired):
+		return live, nil
+	}
+	if err := r.checkController(ctx, live, mrd); err != nil {
+		return nil, err
+	}
+	if err := r.takeOver(ctx, live, desired); err != nil {
+		return nil, fmt.Errorf("cannot take over the CRD: %w", apierror.Stable(err))
+	}
+	return r.applyCRD(ctx, desired, live.ResourceVersion)
+}
+
+// isUpToDate tolerates additional owners. That saves a write per CRD during an upgrade, when the MRD
+// briefly has no controller.
+func isUpToDate(live, desired *extv1.CustomResourceDefinition) bool {
+	for _, want := range desired.OwnerReferences {
+		if !slices.ContainsFunc(live.OwnerReferences, func(got metav1.OwnerReference) bool {
+			return got.UID == want.UID && ptr.Deref(got.Controller, false) == ptr.Deref(want.Controller, false)
+		}) {
+			return false
+		}
+	}
+	return equality.Semantic.DeepEqual(live.Spec, desired.Spec)
+}
+
+// checkController refuses a CRD that belongs to an XRD, another package or any other controller.
+func (r *definitionReconciler) checkController(ctx context.Context, crd *extv1.CustomResourceDefinition, mrd *extv1alpha1.ManagedResourceDefinition) error {
+	owner := metav1.GetControllerOf(crd)
+	if owner == nil || hasOwner(crd, extv1alpha1.ManagedResourceDefinitionKind, mrd.Name) || hasOwner(mrd, owner.Kind, owner.Name) {
+		return nil
+	}
+	if owner.Kind == pkgv1.KindProviderRevision {
+		revision := &pkgv1.ProviderRevision{}
+		if err := r.live.Get(ctx, client.ObjectKey{Name: owner.Name}, revision); client.IgnoreNotFound(err) != nil {
+			return fmt.Errorf("cannot get the CRD's controller: %w", apierror.Stable(err))
+		}
+		if revision.UID != owner.UID || hasOwner(mrd, pkgv1.KindProvider, revision.Labels[pkgv1.LabelParentPackage]) {
+			return nil
+		}
+	}
+	return fmt.Errorf("the CRD is controlled by %s %q; a kind can have only one definition", owner.Kind, owner.Name)
+}
+
+func hasOwner(object metav1.Object, kind, name string) bool {
+	return slices.ContainsFunc(object.GetOwnerReferences(), func(o metav1.OwnerReference) bool { return o.Kind == kind && o.Name == name })
+}
+
+// takeOver prepares a CRD that another client wrote, because an apply cannot remove that client's
+// fields. Before the first apply it transfers them to crdFieldManager. It also demotes a previous
+// controller whose reference an apply would leave in place.
+func (r *definitionReconciler) takeOver(ctx context.Context, live, desired *extv1.CustomResourceDefinition) error {
+	before := live.DeepCopy()
+	managers := sets.New[string]()
+	for _, entry := range live.ManagedFields {
+		if entry.Subresource == "" {
+			managers.Insert(entry.Manager)
+		}
+	}
+	if managers.Equal(sets.New(crdFieldManager)) {
+		return nil
+	}
+	if !managers.Has(crdFieldManager) {
+		if err := csaupgrade.UpgradeManagedFields(live, managers, crdFieldManager); err != nil {
+			return err
+		}
+	}
+	current, next := metav1.GetControllerOfNoCopy(live), metav1.GetControllerOfNoCopy(desired)
+	if current != nil && next != nil && current.UID != next.UID {
+		current.Controller = ptr.To(false)
+	}
+	if equality.Semantic.DeepEqual(before.ObjectMeta, live.ObjectMeta) {
+		return nil
+	}
+	return r.client.Patch(ctx, live, lockedPatch(before))
+}
+
+// applyCRD applies the CRD if it still has the resource version, which is empty for a new CRD.
+func (r *definitionReconciler) applyCRD(ctx context.Context, desired *extv1.CustomResourceDefinition, resourceVersion string) (*extv1.CustomResourceDefinition, error) {
+	spec, err := runtime.DefaultUnstructuredConverter.ToUnstructured(&desired.Spec)
+	if err != nil {
+		return nil, fmt.Errorf("cannot encode the CRD: %w", err)
+	}
+	object := &unstructured.Unstructured{Object: map[string]any{"spec": spec}}
+	object.SetGroupVersionKind(crdKind)
+	object.SetName(desired.Name)
+	object.SetResourceVersion(resourceVersion)
+	object.SetOwnerReferences(desired.OwnerReferences)
+	if err := r.client.Apply(ctx, client.ApplyConfigurationFromUnstructured(object), client.FieldOwner(crdFieldManager), client.ForceOwnership); err != nil {
+		return nil, fmt.Errorf("cannot apply the CRD: %w", apierror.Stable(err))
+	}
+	stored := &extv1.CustomResourceDefinition{}
+	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(object.Object, stored); err != nil {
+		return nil, fmt.Errorf("cannot decode the CRD: %w", err)
+	}
+	return stored, nil
+}

@@ -1,0 +1,115 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Package managed contains the controllers for ManagedResourceDefinitions (MRDs). They activate the
+// MRDs that match a policy, maintain the CRD of each active MRD, and optionally protect a Provider
+// from deletion while its managed resources exist.
+package managed
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/client-go/util/workqueue"
+	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/controller"
+	"sigs.k8s.io/controller-runtime/pkg/handler"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	extv1alpha1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1alpha1"
+	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
+	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
+)
+
+// +kubebuilder:rbac:groups=apiextensions.crossplane.io,resources=managedresourcedefinitions,verbs=get;list;watch;patch
+// +kubebuilder:rbac:groups=apiextensions.crossplane.io,resources=managedresourceactivationpolicies,verbs=get;list;watch
+// +kubebuilder:rbac:groups=apiextensions.crossplane.io,resources=managedresourcedefinitions/status;managedresourceactivationpolicies/status,verbs=patch
+// +kubebuilder:rbac:groups=apiextensions.k8s.io,resources=customresourcedefinitions,verbs=get;list;watch;create;patch
+// +kubebuilder:rbac:groups=pkg.crossplane.io,resources=providerrevisions,verbs=get;list;watch
+// +kubebuilder:rbac:groups=pkg.crossplane.io,resources=providerrevisions/finalizers,verbs=update
+
+const concurrency = 5
+
+// Setup adds the MRD and activation policy controllers to the manager, whose cache should transform
+// MRDs with StripDefinition.
+func Setup(mgr ctrl.Manager) error {
+	definitions := &definitionReconciler{client: mgr.GetClient(), live: mgr.GetAPIReader()}
+	policies := &policyReconciler{client: mgr.GetClient(), live: mgr.GetAPIReader()}
+	err := errors.Join(
+		ctrl.NewControllerManagedBy(mgr).
+			Named("managed-definition").
+			For(&extv1alpha1.ManagedResourceDefinition{}).
+			WatchesMetadata(&extv1.CustomResourceDefinition{}, &handler.EnqueueRequestForObject{}).
+			Watches(&pkgv1.ProviderRevision{}, handler.Funcs{UpdateFunc: enqueueInstalled}).
+			WithOptions(controllerOptions()).
+			Complete(definitions),
+		ctrl.NewControllerManagedBy(mgr).
+			Named("managed-activation").
+			For(&extv1alpha1.ManagedResourceActivationPolicy{}).
+			Watches(&extv1alpha1.ManagedResourceDefinition{}, handler.EnqueueRequestsFromMapFunc(policies.matching)).
+			WithOptions(controllerOptions()).
+			Complete(policies),
+	)
+	if err != nil {
+		return fmt.Errorf("cannot set up the ManagedResourceDefinition controllers: %w", err)
+	}
+	return nil
+}
+
+func controllerOptions() controller.Options {
+	return controller.Options{
+		MaxConcurrentReconciles: concurrency,
+		RateLimiter:             workqueue.NewTypedItemExponentialFailureRateLimiter[reconcile.Request](100*time.Millisecond, time.Minute),
+	}
+}
+
+// StripDefinition is a cache transform that drops the large fields of an MRD, because a provider can
+// have thousands. A cached MRD may be patched, but must never be sent in an update.
+func StripDefinition(object any) (any, error) {
+	if mrd, ok := object.(*extv1alpha1.ManagedResourceDefinition); ok {
+		mrd.ManagedFields, mrd.Spec.Conversion, mrd.Spec.ConnectionDetails = nil, nil, nil
+		delete(mrd.Annotations, corev1.LastAppliedConfigAnnotation)
+		for i, v := range mrd.Spec.Versions {
+			mrd.Spec.Versions[i] = extv1alpha1.ManagedResourceVersion{Name: v.Name, Served: v.Served, Storage: v.Storage}
+		}
+	}
+	return object, nil
+}
+
+func isPaused(object metav1.Object) bool {
+	return object.GetAnnotations()[v1.AnnotationPaused] == "true"
+}
+
+// setPaused adds the Synced condition to a paused object and removes it from any other.
+func setPaused(object metav1.Object, status *commonv1.ConditionedStatus) {
+	if !isPaused(object) {
+		status.Conditions = slices.DeleteFunc(status.Conditions, func(c commonv1.Condition) bool { return c.Type == commonv1.TypeSynced })
+		return
+	}
+	paused := commonv1.False(commonv1.TypeSynced, commonv1.ReasonReconcilePaused, "Reconciliation is paused by the annotation "+v1.AnnotationPaused)
+	status.SetConditions(paused.WithObservedGeneration(object.GetGeneration()))
+}
+
+func lockedPatch(before client.Object) client.Patch {
+	return client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{})
+}
+
+// isStale reports whether a request failed because a watched object has changed. The event for that
+// change causes another reconcile.
+func isStale(err error) bool { return apierrors.IsConflict(err) || apierrors.IsNotFound(err) }
+
+func patchStatus(ctx context.Context, c client.Client, before, after client.Object) error {
+	if err := c.Status().Patch(ctx, after, lockedPatch(before)); err != nil && !isStale(err) {
+		return fmt.Errorf("cannot update the status: %w", err)
+	}
+	return nil
+}
