@@ -19,6 +19,7 @@ import (
 
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
+	"github.com/crosswatch-io/crosswatch/internal/event"
 	"github.com/crosswatch-io/crosswatch/internal/pkggraph"
 )
 
@@ -129,7 +130,7 @@ func (r *dependencyReconciler) install(ctx context.Context, image string, requir
 	if err != nil {
 		return fmt.Errorf("cannot create %s: %w", describe(p), apierror.Stable(err))
 	}
-	r.Events.Eventf(p, nil, corev1.EventTypeNormal, ReasonResolveDependencies, "Install", "Installed as a dependency of %s", dependency.Dependent)
+	event.Record(r.Events, p, corev1.EventTypeNormal, ReasonResolveDependencies, "Install", "Installed as a dependency of "+dependency.Dependent)
 	return nil
 }
 
@@ -139,8 +140,7 @@ func (r *dependencyReconciler) upgrade(ctx context.Context, p pkgv1.Package, ima
 	if err := r.Client.Patch(ctx, p, client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{})); err != nil {
 		return fmt.Errorf("cannot change %s to %s: %w", describe(p), image, apierror.Stable(err))
 	}
-	// The API server rejects a note of more than 1,024 bytes.
 	note := fmt.Sprintf("Changed from %s to %s to satisfy %s", before.CommonSpec().Package, image, requirements)
-	r.Events.Eventf(p, nil, corev1.EventTypeNormal, ReasonResolveDependencies, "ChangeVersion", "%.1000s", note)
+	event.Record(r.Events, p, corev1.EventTypeNormal, ReasonResolveDependencies, "ChangeVersion", note)
 	return nil
 }
