@@ -35,6 +35,8 @@ rules:
   resources:
   - compositeresourcedefinitions/status
   - compositionrevisions/status
+  - managedresourceactivationpolicies/status
+  - managedresourcedefinitions/status
   verbs:
   - patch
 - apiGroups:
@@ -52,6 +54,23 @@ rules:
   - compositions
   verbs:
   - list
+  - watch
+- apiGroups:
+  - apiextensions.crossplane.io
+  resources:
+  - managedresourceactivationpolicies
+  verbs:
+  - get
+  - list
+  - watch
+- apiGroups:
+  - apiextensions.crossplane.io
+  resources:
+  - managedresourcedefinitions
+  verbs:
+  - get
+  - list
+  - patch
   - watch
 - apiGroups:
   - apiextensions.k8s.io
@@ -106,10 +125,54 @@ rules:
 - apiGroups:
   - pkg.crossplane.io
   resources:
+  - configurationrevisions
   - functionrevisions
+  - providerrevisions
+  verbs:
+  - get
+  - list
+  - watch
+- apiGroups:
+  - pkg.crossplane.io
+  resources:
+  - configurations
   - functions
+  - locks
+  - providers
+  verbs:
+  - create
+  - get
+  - list
+  - patch
+  - watch
+- apiGroups:
+  - pkg.crossplane.io
+  resources:
+  - imageconfigs
   verbs:
   - list
+  - watch
+- apiGroups:
+  - pkg.crossplane.io
+  resources:
+  - locks/status
+  verbs:
+  - patch
+- apiGroups:
+  - pkg.crossplane.io
+  resources:
+  - providerrevisions/finalizers
+  verbs:
+  - update
+- apiGroups:
+  - protection.crossplane.io
+  resources:
+  - clusterusages
+  verbs:
+  - create
+  - delete
+  - list
+  - patch
   - watch
 - apiGroups:
   - rbac.authorization.k8s.io

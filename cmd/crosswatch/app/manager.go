@@ -22,6 +22,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/metrics/filters"
 	metricsserver "sigs.k8s.io/controller-runtime/pkg/metrics/server"
 
+	extv1alpha1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/controllers/managed"
 	pkgruntime "github.com/crosswatch-io/crosswatch/controllers/pkg/runtime"
 	"github.com/crosswatch-io/crosswatch/internal/function"
 	"github.com/crosswatch-io/crosswatch/internal/store"
@@ -94,6 +96,7 @@ func cacheOptions(o Options, logger logr.Logger) cache.Options {
 		}}}
 		return options
 	}
+	options.ByObject[&extv1alpha1.ManagedResourceDefinition{}] = cache.ByObject{Transform: managed.StripDefinition}
 	for _, kind := range runtimeKinds() {
 		options.ByObject[kind] = cache.ByObject{Namespaces: map[string]cache.Config{o.Namespace: {
 			LabelSelector: labels.SelectorFromSet(labels.Set{pkgruntime.LabelManagedBy: pkgruntime.ManagedBy}),

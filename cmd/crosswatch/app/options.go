@@ -83,7 +83,7 @@ type Options struct {
 	// Registry configures how packages are pulled.
 	Registry RegistryOptions
 
-	// Packages lists the objects to create at startup.
+	// Packages configures the package manager.
 	Packages PackageOptions
 
 	// Inspect is the destination for function requests and responses: file:/path or unix:/path.

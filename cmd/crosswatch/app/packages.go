@@ -14,19 +14,26 @@ import (
 	extv1alpha1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1alpha1"
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	pkgv1beta1 "github.com/crosswatch-io/crosswatch/api/pkg/v1beta1"
+	"github.com/crosswatch-io/crosswatch/controllers/managed"
 	pkgmanager "github.com/crosswatch-io/crosswatch/controllers/pkg/manager"
+	"github.com/crosswatch-io/crosswatch/controllers/pkg/resolver"
 	pkgrevision "github.com/crosswatch-io/crosswatch/controllers/pkg/revision"
 	"github.com/crosswatch-io/crosswatch/internal/pkglock"
 	"github.com/crosswatch-io/crosswatch/internal/xpkg"
 )
 
-// PackageOptions lists the objects that the package manager creates at startup.
+// PackageOptions configures the package manager.
 type PackageOptions struct {
 	// Providers, Configurations and Functions are images to install.
 	Providers, Configurations, Functions []string
 	// DefaultActivations are the comma-separated patterns of the default activation policy. If empty,
 	// no policy is created.
 	DefaultActivations string
+	// DependencyUpgrades allows upgrading a package to satisfy its dependents. DependencyDowngrades
+	// extends that to downgrades.
+	DependencyUpgrades, DependencyDowngrades bool
+	// ProviderDeletionProtection blocks the deletion of a Provider that has managed resources.
+	ProviderDeletionProtection bool
 }
 
 func (o *PackageOptions) addFlags(fs *flag.FlagSet) {
@@ -35,6 +42,12 @@ func (o *PackageOptions) addFlags(fs *flag.FlagSet) {
 	fs.Func("function", "Image of a Function to install at startup. Can be repeated.", appendImage(&o.Functions))
 	fs.StringVar(&o.DefaultActivations, "default-activations", o.DefaultActivations,
 		"Comma-separated patterns of the default ManagedResourceActivationPolicy, which is created if absent. Set to an empty string to create none.")
+	fs.BoolVar(&o.DependencyUpgrades, "enable-dependency-version-upgrades", o.DependencyUpgrades,
+		"Upgrade an installed package whose version does not satisfy its dependents.")
+	fs.BoolVar(&o.DependencyDowngrades, "enable-dependency-version-downgrades", o.DependencyDowngrades,
+		"Downgrade a package if no upgrade satisfies its dependents. Has no effect unless upgrades are enabled.")
+	fs.BoolVar(&o.ProviderDeletionProtection, "enable-provider-deletion-protection", o.ProviderDeletionProtection,
+		"Deny the deletion of a Provider while its managed resources exist. Requires the admission webhooks.")
 }
 
 func appendImage(images *[]string) func(string) error {
@@ -56,7 +69,7 @@ func packageKinds() []client.Object {
 	return []client.Object{
 		&pkgv1.Provider{}, &pkgv1.ProviderRevision{}, &pkgv1.Configuration{}, &pkgv1.ConfigurationRevision{},
 		&pkgv1beta1.Lock{}, &pkgv1beta1.ImageConfig{}, &pkgv1beta1.DeploymentRuntimeConfig{},
-		&extv1alpha1.ManagedResourceActivationPolicy{},
+		&extv1alpha1.ManagedResourceDefinition{}, &extv1alpha1.ManagedResourceActivationPolicy{},
 	}
 }
 
@@ -87,6 +100,16 @@ func (op *operator) setUpPackages() error {
 		if err != nil {
 			return fmt.Errorf("cannot set up the %s controllers: %w", kind.Name, err)
 		}
+	}
+	err = errors.Join(managed.Setup(mgr), resolver.Setup(mgr, resolver.Config{
+		Client: c, Live: live, Registry: puller, Events: recorder,
+		Upgrades: o.Packages.DependencyUpgrades, Downgrades: o.Packages.DependencyDowngrades,
+	}))
+	if o.Packages.ProviderDeletionProtection {
+		err = errors.Join(err, managed.SetupProtection(mgr, op.clients.metadata))
+	}
+	if err != nil {
+		return err
 	}
 	return mgr.Add(pkgmanager.Bootstrap{
 		Client:      c,
