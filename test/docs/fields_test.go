@@ -34,6 +34,11 @@ var kubernetesTypes = []string{
 	"CompositeResourceDefinition.spec.defaultCompositionRevisionSelector",
 	"CompositeResourceDefinition.spec.versions.additionalPrinterColumns",
 	"CompositeResourceDefinition.spec.versions.subresources.scale",
+	"ManagedResourceDefinition.spec.names",
+	"ManagedResourceDefinition.spec.conversion",
+	"ManagedResourceDefinition.spec.versions.additionalPrinterColumns",
+	"ManagedResourceDefinition.spec.versions.selectableFields",
+	"ManagedResourceDefinition.spec.versions.subresources",
 	"DeploymentRuntimeConfig.spec.deploymentTemplate.spec",
 }
 

@@ -4,6 +4,49 @@
 # List a field only under a test that would fail if the operator ignored it or, for an output field,
 # did not set it. Fields without an effect belong in "Not implemented" in docs/compatibility.md.
 
+# Package dependencies and managed resources
+- test: test/integration/pkg.TestMissingDependenciesAreInstalled
+  fields:
+  - Lock.packages.name
+  - Lock.packages.apiVersion
+  - Lock.packages.kind
+  - Lock.packages.source
+  - Lock.packages.version
+  - Lock.packages.dependencies.apiVersion
+  - Lock.packages.dependencies.kind
+  - Lock.packages.dependencies.package
+  - Lock.packages.dependencies.constraints
+- test: test/integration/pkg.TestLegacyLockEntriesAreResolvedAndOrphansRemoved
+  fields:
+  - Lock.packages.type
+  - Lock.packages.dependencies.type
+- test: test/integration/pkg.TestDependencyVersionChangesAreOptIn
+  fields:
+  - Lock.status.conditions
+- test: test/integration/pkg.TestActiveMRDMaintainsItsCRD
+  fields:
+  - ManagedResourceDefinition.status.conditions
+  - ManagedResourceDefinition.spec.group
+  - ManagedResourceDefinition.spec.names
+  - ManagedResourceDefinition.spec.scope
+  - ManagedResourceDefinition.spec.conversion
+  - ManagedResourceDefinition.spec.preserveUnknownFields
+  - ManagedResourceDefinition.spec.state
+  - ManagedResourceDefinition.spec.versions.name
+  - ManagedResourceDefinition.spec.versions.served
+  - ManagedResourceDefinition.spec.versions.storage
+  - ManagedResourceDefinition.spec.versions.deprecated
+  - ManagedResourceDefinition.spec.versions.deprecationWarning
+  - ManagedResourceDefinition.spec.versions.schema.openAPIV3Schema
+  - ManagedResourceDefinition.spec.versions.subresources
+  - ManagedResourceDefinition.spec.versions.additionalPrinterColumns
+  - ManagedResourceDefinition.spec.versions.selectableFields
+- test: test/integration/pkg.TestNarrowedPolicyAffectsOnlyNewDefinitions
+  fields:
+  - ManagedResourceActivationPolicy.spec.activate
+  - ManagedResourceActivationPolicy.status.activated
+  - ManagedResourceActivationPolicy.status.conditions
+
 # XRDs
 - case: an XRD controls a CRD with the same name
   fields:
