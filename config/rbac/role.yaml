@@ -205,7 +205,6 @@ rules:
   resources:
   - compositeresourcedefinitions
   - compositions
-  - managedresourcedefinitions
   verbs:
   - create
   - delete
@@ -216,6 +215,7 @@ rules:
   - apiextensions.crossplane.io
   resources:
   - managedresourceactivationpolicies
+  - managedresourcedefinitions
   verbs:
   - create
   - delete
@@ -323,6 +323,7 @@ rules:
   verbs:
   - list
   - patch
+  - watch
 - apiGroups:
   - ""
   resources:

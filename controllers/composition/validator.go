@@ -6,7 +6,6 @@ package composition
 import (
 	"context"
 	"fmt"
-	"slices"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/api/equality"
@@ -64,7 +63,7 @@ func validPipeline(pipeline []v1.PipelineStep, functions []pkgv1.FunctionRevisio
 	for i := range functions {
 		f := &functions[i]
 		capabilities := f.Status.Capabilities
-		if f.Spec.DesiredState == pkgv1.RevisionActive && len(capabilities) > 0 && !slices.Contains(capabilities, pkgv1.CapabilityComposition) {
+		if f.Spec.DesiredState == pkgv1.RevisionActive && len(capabilities) > 0 && !pkgv1.HasCapability(capabilities, pkgv1.CapabilityComposition) {
 			incapable[f.Labels[pkgv1.LabelParentPackage]] = true
 		}
 	}

@@ -10,12 +10,24 @@ import (
 	"slices"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/handler"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 )
 
-// Object adds the controller reference to an object that has none, and updates object from the
+// SetController replaces the object's controller reference in memory. Other owners remain.
+func SetController(object metav1.Object, controller metav1.OwnerReference) {
+	if current := metav1.GetControllerOfNoCopy(object); current != nil && current.UID == controller.UID {
+		return
+	}
+	others := slices.DeleteFunc(slices.Clone(object.GetOwnerReferences()), func(ref metav1.OwnerReference) bool {
+		return ref.UID == controller.UID || ptr.Deref(ref.Controller, false)
+	})
+	object.SetOwnerReferences(append(others, controller))
+}
+
+// Object writes the controller reference, which replaces any other, and updates object from the
 // response. It returns a conflict error if the object has changed since it was read.
 func Object(ctx context.Context, c client.Client, object client.Object, controller metav1.OwnerReference) error {
 	return patch(ctx, c, object, controller, object.GetManagedFields())
@@ -36,10 +48,10 @@ func Applied(ctx context.Context, c client.Client, object client.Object, control
 		return e.Manager != manager || e.Operation != metav1.ManagedFieldsOperationApply
 	})
 	if len(entries) == 0 {
-		// Without any entry, the API server would assign all fields to "before-first-apply".
+		// Without a non-empty entry, the API server assigns all fields to "before-first-apply".
 		entries = []metav1.ManagedFieldsEntry{{
 			Manager: manager, Operation: metav1.ManagedFieldsOperationApply,
-			APIVersion: gvk.GroupVersion().String(), FieldsType: "FieldsV1", FieldsV1: metav1.NewFieldsV1("{}"),
+			APIVersion: gvk.GroupVersion().String(), FieldsType: "FieldsV1", FieldsV1: metav1.NewFieldsV1(`{"f:metadata":{"f:ownerReferences":{}}}`),
 		}}
 	}
 	return patch(ctx, c, object, controller, entries)
@@ -47,7 +59,7 @@ func Applied(ctx context.Context, c client.Client, object client.Object, control
 
 func patch(ctx context.Context, c client.Client, object client.Object, controller metav1.OwnerReference, entries []metav1.ManagedFieldsEntry) error {
 	before := object.DeepCopyObject().(client.Object)
-	object.SetOwnerReferences(append(object.GetOwnerReferences(), controller))
+	SetController(object, controller)
 	object.SetManagedFields(entries)
 	return c.Patch(ctx, object, client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{}))
 }

@@ -4,6 +4,7 @@
 package function
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"crypto/x509"
@@ -37,16 +38,18 @@ func (c *Connections) credentials(at target) credentials.TransportCredentials {
 		TransportCredentials: credentials.NewTLS(&tls.Config{MinVersion: tls.VersionTLS13}),
 		secret:               c.secretName(),
 		reader:               c.config.Reader,
+		serverName:           at.serverName,
 	}
 }
 
 // mutualTLS loads the client certificate on each handshake, so that automatic reconnects use the
-// current one. The server certificate is verified against the endpoint's host.
+// current one. The server certificate is verified against serverName or else the endpoint's host.
 type mutualTLS struct {
 	credentials.TransportCredentials // for all but the handshake
 
-	secret types.NamespacedName
-	reader client.Reader
+	secret     types.NamespacedName
+	reader     client.Reader
+	serverName string
 }
 
 // ClientHandshake presents the Secret's current certificate.
@@ -55,7 +58,7 @@ func (m *mutualTLS) ClientHandshake(ctx context.Context, authority string, raw n
 	if err != nil {
 		return nil, nil, err
 	}
-	return credentials.NewTLS(config).ClientHandshake(ctx, authority, raw)
+	return credentials.NewTLS(config).ClientHandshake(ctx, cmp.Or(m.serverName, authority), raw)
 }
 
 // Clone implements credentials.TransportCredentials.

@@ -12,8 +12,10 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/validation"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 )
 
@@ -25,6 +27,9 @@ const DrainPeriod = time.Minute
 type target struct {
 	endpoint string // a gRPC target
 	plain    bool   // without TLS
+
+	// serverName, if set, replaces the endpoint's host when the server certificate is verified.
+	serverName string
 
 	// version is the FunctionRevision's UID. A new revision is redialed even at the same endpoint.
 	version string
@@ -61,7 +66,27 @@ func (c *Connections) resolveTarget(ctx context.Context, function string) (targe
 	case active.Status.Endpoint == "":
 		return target{}, fmt.Errorf("its FunctionRevision %q has no endpoint yet", active.Name)
 	}
-	return target{endpoint: active.Status.Endpoint, version: string(active.UID), certificate: c.certificate(ctx)}, nil
+	at := target{endpoint: active.Status.Endpoint, version: string(active.UID), certificate: c.certificate(ctx)}
+	if at.endpoint == Endpoint(active.Name, c.config.Namespace) {
+		// All revisions share a certificate, which is issued for the Function's name.
+		at.serverName = function + "." + c.config.Namespace
+	}
+	return at, nil
+}
+
+// ServiceName returns the name of the Service that selects only the pods of a FunctionRevision. With
+// a shared Service, cached DNS records would route calls for a new revision to the old one.
+func ServiceName(revision string) string {
+	if revision == "" || revision[0] >= 'a' {
+		return revision
+	}
+	// A Service name must start with a letter. The revision's hash is at the end.
+	return "f" + revision[max(0, len(revision)+1-validation.DNS1035LabelMaxLength):]
+}
+
+// Endpoint returns the gRPC target of a FunctionRevision that the operator runs in the namespace.
+func Endpoint(revision, namespace string) string {
+	return "dns:///" + ServiceName(revision) + "." + namespace + ":9443"
 }
 
 // certificate returns the resource version of the client certificate Secret. Read errors are
@@ -114,4 +139,17 @@ func DevelopmentTarget(fn *pkgv1.Function) string {
 		return ""
 	}
 	return fn.Annotations[pkgv1.AnnotationRuntimeDevelopmentTarget]
+}
+
+// RemainingDrain returns how much longer an inactive revision may have function calls in flight.
+// The period starts at the transition of RuntimeHealthy, so it survives operator restarts.
+func RemainingDrain(revision pkgv1.Revision, now time.Time) time.Duration {
+	if revision.PackageKind() != pkgv1.Functions {
+		return 0
+	}
+	c := revision.CommonStatus().GetCondition(commonv1.TypeRuntimeHealthy)
+	if c.Reason != commonv1.ReasonInactivePackageRevision {
+		return DrainPeriod
+	}
+	return max(0, DrainPeriod-now.Sub(c.LastTransitionTime.Time))
 }

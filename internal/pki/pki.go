@@ -8,6 +8,7 @@ import (
 	"crypto/ecdsa"
 	"crypto/elliptic"
 	"crypto/rand"
+	"crypto/rsa"
 	"crypto/tls"
 	"crypto/x509"
 	"crypto/x509/pkix"
@@ -50,6 +51,15 @@ type Request struct {
 
 // NewCA creates a self-signed CA that expires after lifetime.
 func NewCA(name string, now time.Time, lifetime time.Duration) (*CA, error) {
+	return newCA(name, now, lifetime, generateECDSA)
+}
+
+type keyGenerator func() (crypto.Signer, error)
+
+func generateECDSA() (crypto.Signer, error) { return ecdsa.GenerateKey(elliptic.P256(), rand.Reader) }
+func generateRSA() (crypto.Signer, error)   { return rsa.GenerateKey(rand.Reader, 2048) }
+
+func newCA(name string, now time.Time, lifetime time.Duration, generate keyGenerator) (*CA, error) {
 	template, err := newTemplate(name, now, now.Add(lifetime))
 	if err != nil {
 		return nil, err
@@ -57,7 +67,7 @@ func NewCA(name string, now time.Time, lifetime time.Duration) (*CA, error) {
 	template.IsCA = true
 	template.BasicConstraintsValid = true
 	template.KeyUsage = x509.KeyUsageCertSign | x509.KeyUsageDigitalSignature
-	pair, err := sign(template, nil)
+	pair, err := sign(template, nil, generate)
 	if err != nil {
 		return nil, fmt.Errorf("cannot create CA %q: %w", name, err)
 	}
@@ -103,7 +113,7 @@ func (a *CA) Issue(r Request, now time.Time, lifetime time.Duration) (Pair, erro
 	template.DNSNames = r.DNSNames
 	template.KeyUsage = x509.KeyUsageDigitalSignature
 	template.ExtKeyUsage = []x509.ExtKeyUsage{r.Use}
-	pair, err := sign(template, a)
+	pair, err := sign(template, a, generateECDSA)
 	if err != nil {
 		return Pair{}, fmt.Errorf("cannot issue a certificate for %q: %w", r.Name, err)
 	}
@@ -178,12 +188,12 @@ func newTemplate(name string, now, end time.Time) (*x509.Certificate, error) {
 }
 
 // sign generates a key and a certificate, which is self-signed if issuer is nil.
-func sign(template *x509.Certificate, issuer *CA) (Pair, error) {
-	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
+func sign(template *x509.Certificate, issuer *CA, generate keyGenerator) (Pair, error) {
+	key, err := generate()
 	if err != nil {
 		return Pair{}, err
 	}
-	parent, signer := template, crypto.Signer(key)
+	parent, signer := template, key
 	if issuer != nil {
 		parent, signer = issuer.certificate, issuer.signer
 	}

@@ -54,6 +54,15 @@ type Rotator struct {
 	// Name is the common name of the CA certificates.
 	Name      string
 	Lifetimes Lifetimes
+	// RSA gives new CAs a 2048-bit RSA key in PKCS #1 form.
+	RSA bool
+}
+
+func (r Rotator) newCA(now time.Time) (*CA, error) {
+	if r.RSA {
+		return newCA(r.Name, now, r.Lifetimes.CA, generateRSA)
+	}
+	return NewCA(r.Name, now, r.Lifetimes.CA)
 }
 
 // RotateLeaf returns the key pair to use and the time until it must be renewed. It returns current
@@ -91,9 +100,9 @@ func (r Rotator) RotateCA(current map[string][]byte, known []*x509.Certificate, 
 	case active == nil && next != nil:
 		active, next = next, nil
 	case active == nil:
-		active, err = NewCA(r.Name, now, r.Lifetimes.CA)
+		active, err = r.newCA(now)
 	case next == nil && !now.Before(RenewalTime(active.Certificate())):
-		next, err = NewCA(r.Name, now, r.Lifetimes.CA)
+		next, err = r.newCA(now)
 	case next != nil && !now.Before(r.activationTime(next)):
 		active, next = next, nil
 	}

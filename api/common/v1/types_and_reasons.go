@@ -108,12 +108,6 @@ const (
 	ReasonUnknownPackageRevisionHealth = "UnknownPackageRevisionHealth"
 )
 
-// Reasons for RuntimeHealthy.
-const (
-	ReasonHealthyPackageRuntime   = "HealthyPackageRuntime"
-	ReasonUnhealthyPackageRuntime = "UnhealthyPackageRuntime"
-)
-
 // Reasons for RuntimeActive. Healthy also uses ReasonAwaitingActivation.
 const (
 	ReasonActiveRuntime      = "ActiveRuntime"

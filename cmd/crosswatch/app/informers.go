@@ -10,7 +10,6 @@ import (
 	"net/http"
 	"sync/atomic"
 
-	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -40,11 +39,6 @@ func ownKinds(o Options) []client.Object {
 		return append(kinds, &corev1.Secret{})
 	}
 	return append(append(kinds, packageKinds()...), runtimeKinds()...)
-}
-
-// runtimeKinds returns the kinds that the operator creates in its namespace to run functions.
-func runtimeKinds() []client.Object {
-	return []client.Object{&appsv1.Deployment{}, &corev1.Secret{}, &corev1.Service{}, &corev1.ServiceAccount{}}
 }
 
 // startInformers registers an informer for each of ownKinds. They start with the cache.

@@ -11,7 +11,6 @@ import (
 	"github.com/go-logr/logr"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/fields"
-	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/client-go/rest"
 	"k8s.io/utils/ptr"
 	ctrl "sigs.k8s.io/controller-runtime"
@@ -24,7 +23,6 @@ import (
 
 	extv1alpha1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/controllers/managed"
-	pkgruntime "github.com/crosswatch-io/crosswatch/controllers/pkg/runtime"
 	"github.com/crosswatch-io/crosswatch/internal/function"
 	"github.com/crosswatch-io/crosswatch/internal/store"
 )
@@ -98,10 +96,7 @@ func cacheOptions(o Options, logger logr.Logger) cache.Options {
 	}
 	options.ByObject[&extv1alpha1.ManagedResourceDefinition{}] = cache.ByObject{Transform: managed.StripDefinition}
 	for _, kind := range runtimeKinds() {
-		options.ByObject[kind] = cache.ByObject{Namespaces: map[string]cache.Config{o.Namespace: {
-			LabelSelector: labels.SelectorFromSet(labels.Set{pkgruntime.LabelManagedBy: pkgruntime.ManagedBy}),
-			Transform:     keepManagedFields,
-		}}}
+		options.ByObject[kind] = cache.ByObject{Namespaces: map[string]cache.Config{o.Namespace: runtimeCacheConfig(kind)}}
 	}
 	return options
 }

@@ -30,7 +30,6 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/function"
 	functioncache "github.com/crosswatch-io/crosswatch/internal/function/cache"
 	"github.com/crosswatch-io/crosswatch/internal/openapi"
-	"github.com/crosswatch-io/crosswatch/internal/pki"
 	"github.com/crosswatch-io/crosswatch/internal/store"
 	"github.com/crosswatch-io/crosswatch/internal/xcrd"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
@@ -143,7 +142,7 @@ func (op *operator) setUp(ctx context.Context) error {
 		return err
 	}
 	renewed := make(chan event.GenericEvent)
-	if err := pkgruntime.Setup(mgr, op.functionsConfig(renewed)); err != nil {
+	if err := pkgruntime.Setup(mgr, op.runtimeConfig(renewed)); err != nil {
 		return err
 	}
 	if err := composite.SetupWatches(ctx, mgr, composite.WatchConfig{
@@ -182,21 +181,6 @@ func (op *operator) setUpDefinitions() error {
 		Events:     mgr.GetEventRecorder("crosswatch"),
 		Clock:      op.options.Clock,
 	}, op.engine.KindChanged)
-}
-
-func (op *operator) functionsConfig(renewed chan<- event.GenericEvent) pkgruntime.Config {
-	config := pkgruntime.Config{Client: op.mgr.GetClient(), Connections: op.connections, Responses: op.responses, RolledOut: renewed}
-	if op.options.FunctionRuntime == FunctionRuntimeDeployment {
-		config.Runtime = &pkgruntime.RuntimeConfig{
-			Live:             op.mgr.GetAPIReader(),
-			Dynamic:          op.clients.dynamic,
-			Namespace:        op.options.Namespace,
-			Lifetimes:        pki.DefaultLifetimes(),
-			Clock:            op.options.Clock,
-			AllowDevelopment: op.options.AllowDevelopmentFunctions,
-		}
-	}
-	return config
 }
 
 // controllerOptions returns the options for the controller of an XR or claim kind.

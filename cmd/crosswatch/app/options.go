@@ -74,6 +74,8 @@ type Options struct {
 	MaxConcurrentReconciles int
 	// FunctionRuntime is FunctionRuntimeDeployment or FunctionRuntimeExternal.
 	FunctionRuntime string
+	// PackageRuntime selects the kinds of installed package that the operator also runs.
+	PackageRuntime string
 	// FunctionCertificateNamespace is the namespace of the client certificate Secret for the
 	// External runtime. It defaults to Namespace.
 	FunctionCertificateNamespace string
@@ -147,6 +149,7 @@ func NewOptions() Options {
 		FunctionMessageLimit:     function.DefaultMessageLimit,
 		MaxConcurrentReconciles:  32,
 		FunctionRuntime:          FunctionRuntimeDeployment,
+		PackageRuntime:           FunctionRuntimeDeployment,
 		Registry:                 defaultRegistryOptions(),
 		Packages:                 PackageOptions{DefaultActivations: "*"},
 		LogLevel:                 LogLevelInfo,
@@ -210,6 +213,8 @@ func (o *Options) AddFlags(fs *flag.FlagSet) {
 		"Maximum number of concurrent reconciles per XR kind.")
 	fs.StringVar(&o.FunctionRuntime, "function-runtime", o.FunctionRuntime,
 		"Deployment runs Functions in the operator's namespace. External uses the FunctionRevisions of another package manager.")
+	fs.StringVar(&o.PackageRuntime, "package-runtime", o.PackageRuntime,
+		"Deployment runs installed packages. External leaves that to another controller. Can be set by kind: Provider=External;Function=Deployment.")
 	fs.StringVar(&o.FunctionCertificateNamespace, "function-certificate-namespace", o.FunctionCertificateNamespace,
 		"Namespace of the client certificate Secret crossplane-tls-client, for the External runtime. Defaults to --namespace.")
 	fs.BoolVar(&o.AllowDevelopmentFunctions, "allow-development-functions", o.AllowDevelopmentFunctions,

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"slices"
 	"strings"
 
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -86,7 +87,7 @@ func (op *operator) setUpPackages() error {
 	c, live, recorder := mgr.GetClient(), mgr.GetAPIReader(), mgr.GetEventRecorder("crosswatch")
 	lock := pkglock.New(c, live)
 	for _, kind := range pkgv1.PackageKinds() {
-		hasRuntime := kind == pkgv1.Functions
+		hasRuntime := slices.Contains(o.deployedKinds(), kind)
 		err := errors.Join(
 			pkgmanager.Setup(mgr, pkgmanager.Config{
 				Kind: kind, Client: c, Live: live, Puller: puller, Events: recorder, Clock: o.Clock,

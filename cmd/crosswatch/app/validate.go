@@ -45,6 +45,7 @@ func (o *Options) Validate() error {
 		o.validateMessageLimit(),
 		o.validateConcurrency(),
 		validateOneOf("--function-runtime", o.FunctionRuntime, FunctionRuntimeDeployment, FunctionRuntimeExternal),
+		o.validatePackageRuntime(),
 		o.validateCertificateNamespace(),
 		o.validateInspect(),
 		validateOneOf("--log-level", o.LogLevel, LogLevelDebug, LogLevelInfo, LogLevelError),

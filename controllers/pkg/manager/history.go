@@ -13,7 +13,6 @@ import (
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/function"
@@ -62,7 +61,7 @@ func (r *reconciler) setState(ctx context.Context, pkg pkgv1.Package, state pkgv
 // called again, or zero.
 func (r *reconciler) prune(ctx context.Context, pkg pkgv1.Package, others []pkgv1.Revision) (time.Duration, error) {
 	for _, revision := range excessRevisions(pkg, others) {
-		if delay := remainingDrain(revision, r.Clock.Now()); r.HasRuntime && delay > 0 {
+		if delay := function.RemainingDrain(revision, r.Clock.Now()); r.HasRuntime && delay > 0 {
 			return delay, nil
 		}
 		// The preconditions protect a revision that was activated concurrently.
@@ -84,18 +83,6 @@ func excessRevisions(pkg pkgv1.Package, others []pkgv1.Revision) []pkgv1.Revisio
 	}
 	inactive := slices.DeleteFunc(slices.Clone(others), isActive)
 	return inactive[:max(0, int64(len(inactive))-limit)]
-}
-
-// remainingDrain returns how much longer an inactive revision may have function calls in flight.
-func remainingDrain(revision pkgv1.Revision, now time.Time) time.Duration {
-	if revision.PackageKind() != pkgv1.Functions {
-		return 0
-	}
-	c := revision.CommonStatus().GetCondition(commonv1.TypeRuntimeHealthy)
-	if c.Reason != commonv1.ReasonInactivePackageRevision {
-		return function.DrainPeriod
-	}
-	return max(0, function.DrainPeriod-now.Sub(c.LastTransitionTime.Time))
 }
 
 func isAutomatic(pkg pkgv1.Package) bool {

@@ -4,6 +4,7 @@
 package runtime
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 
@@ -11,8 +12,15 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/utils/ptr"
 
+	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
 )
+
+// isAvailable reports whether the revision's Deployment is healthy. A function needs a pod, whereas
+// scaling a provider to zero is the usual way to pause it.
+func isAvailable(revision pkgv1.Revision, d *appsv1.Deployment) bool {
+	return unavailableReason(d) == "" || !isFunction(revision) && ptr.Deref(d.Spec.Replicas, 1) == 0
+}
 
 // unavailableReason explains why the Deployment has no available pod, or returns "" if it has one.
 // Old pods count during a rollout.
@@ -47,7 +55,7 @@ func degradedMessage(d *appsv1.Deployment) string {
 }
 
 func kubectlHint(d *appsv1.Deployment) string {
-	return fmt.Sprintf("see kubectl describe pods -n %s -l %s=%s", d.Namespace, labelRevision, d.Name)
+	return describePodsHint(d.Namespace, cmp.Or(d.Labels[LabelRevision], d.Name))
 }
 
 const reasonDeadlineExceeded = "ProgressDeadlineExceeded"

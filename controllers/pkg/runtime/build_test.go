@@ -13,6 +13,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/intstr"
 	"k8s.io/utils/ptr"
+	"sigs.k8s.io/yaml"
 
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	"github.com/crosswatch-io/crosswatch/api/pkg/v1beta1"
@@ -29,7 +30,7 @@ func TestDeploymentMeetsRuntimeContract(t *testing.T) {
 	fn.Spec.PackagePullPolicy = ptr.To(corev1.PullAlways)
 	fn.Spec.PackagePullSecrets = []corev1.LocalObjectReference{{Name: "registry"}}
 	revision := revisionOf(fn, 1, pkgv1.RevisionActive)
-	d := buildDeployment(revision, &v1beta1.DeploymentRuntimeConfig{}, "account", "a-hash")
+	d := buildDeployment(revision, settings{config: configured(nil), pullSecrets: fn.Spec.PackagePullSecrets}, "a-hash")
 
 	pod, container := d.Spec.Template.Spec, d.Spec.Template.Spec.Containers[0]
 	environment := map[string]string{}
@@ -40,13 +41,15 @@ func TestDeploymentMeetsRuntimeContract(t *testing.T) {
 		}
 	}
 	wantEnvironment := map[string]string{
-		"FUNCTION_NAME": "walls", "REVISION_NAME": revision.Name, "REVISION_UID": string(revision.UID),
-		"TLS_SERVER_CERTS_DIR": "/tls/server", "POD_NAMESPACE": "metadata.namespace",
+		"FUNCTION_NAME":        "metadata.labels['pkg.crossplane.io/function']",
+		"REVISION_NAME":        "metadata.labels['pkg.crossplane.io/revision']",
+		"REVISION_UID":         string(revision.UID),
+		"TLS_SERVER_CERTS_DIR": "/tls/server",
 	}
 	if diff := cmp.Diff(wantEnvironment, environment); diff != "" {
 		t.Errorf("environment (-want +got):\n%s", diff)
 	}
-	if want := []corev1.ContainerPort{{Name: "grpc", ContainerPort: 9443, Protocol: "TCP"}}; !slices.Equal(container.Ports, want) {
+	if want := []corev1.ContainerPort{{Name: "metrics", ContainerPort: 8080, Protocol: "TCP"}, {Name: "grpc", ContainerPort: 9443, Protocol: "TCP"}}; !slices.Equal(container.Ports, want) {
 		t.Errorf("ports are %v", container.Ports)
 	}
 	if got := container.VolumeMounts; len(got) != 1 || got[0].MountPath != "/tls/server" || got[0].Name != pod.Volumes[0].Name {
@@ -58,7 +61,7 @@ func TestDeploymentMeetsRuntimeContract(t *testing.T) {
 	if container.Name != "package-runtime" || container.Image != imageOne || container.ImagePullPolicy != corev1.PullAlways {
 		t.Errorf("the container is %s of %s, pulled %s", container.Name, container.Image, container.ImagePullPolicy)
 	}
-	if !slices.Equal(pod.ImagePullSecrets, fn.Spec.PackagePullSecrets) || pod.ServiceAccountName != "account" {
+	if !slices.Equal(pod.ImagePullSecrets, fn.Spec.PackagePullSecrets) || pod.ServiceAccountName != revision.Name {
 		t.Errorf("the pod has pull secrets %v and ServiceAccount %q", pod.ImagePullSecrets, pod.ServiceAccountName)
 	}
 	if user := pod.SecurityContext; *user.RunAsUser != 2000 || *user.RunAsGroup != 2000 || !*user.RunAsNonRoot {
@@ -86,7 +89,7 @@ func TestDeploymentMeetsRuntimeContract(t *testing.T) {
 
 func TestDeploymentPreservesRuntimeConfig(t *testing.T) {
 	template := &v1beta1.DeploymentTemplate{
-		Metadata: &v1beta1.TemplateMetadata{Labels: map[string]string{"team": "a", labelRevision: "forged"}, Annotations: map[string]string{"note": "x"}},
+		Metadata: &v1beta1.TemplateMetadata{Labels: map[string]string{"team": "a", LabelRevision: "forged"}, Annotations: map[string]string{"note": "x"}},
 		Spec: &appsv1.DeploymentSpec{
 			Replicas: ptr.To[int32](3),
 			Strategy: appsv1.DeploymentStrategy{Type: appsv1.RecreateDeploymentStrategyType},
@@ -106,7 +109,7 @@ func TestDeploymentPreservesRuntimeConfig(t *testing.T) {
 	config := configured(template)
 	before := config.DeepCopy()
 	revision := revisionOf(newFunction(imageOne), 1, pkgv1.RevisionActive)
-	d := buildDeployment(revision, config, "account", "a-hash")
+	d := buildDeployment(revision, settings{config: config}, "a-hash")
 
 	if diff := cmp.Diff(before, config); diff != "" {
 		t.Errorf("the shared config was modified (-before +after):\n%s", diff)
@@ -118,14 +121,14 @@ func TestDeploymentPreservesRuntimeConfig(t *testing.T) {
 	if *pod.SecurityContext.RunAsUser != 3000 {
 		t.Errorf("the pod runs as %v, want the configured user", pod.SecurityContext)
 	}
-	if d.Labels["team"] != "a" || d.Labels[labelRevision] != revision.Name || d.Annotations["note"] != "x" {
+	if d.Labels["team"] != "a" || d.Labels[LabelRevision] != revision.Name || d.Annotations["note"] != "x" {
 		t.Errorf("labels are %v, annotations %v", d.Labels, d.Annotations)
 	}
-	if len(pod.Containers) != 2 || pod.Containers[1].Image != "debug:v1" || !slices.Equal(pod.Containers[1].Args, []string{"--debug"}) {
+	if len(pod.Containers) != 2 || pod.Containers[0].Image != "debug:v1" || !slices.Equal(pod.Containers[0].Args, []string{"--debug"}) {
 		t.Errorf("containers are %v", pod.Containers)
 	}
-	for _, variable := range pod.Containers[1].Env {
-		if variable.Name == "FUNCTION_NAME" && variable.Value != "walls" {
+	for _, variable := range pod.Containers[0].Env {
+		if variable.Name == "FUNCTION_NAME" && variable.Value != "" {
 			t.Errorf("FUNCTION_NAME was overridden: %s", variable.Value)
 		}
 	}
@@ -137,14 +140,14 @@ func TestDeploymentEnforcesPortAndTLSMount(t *testing.T) {
 		Containers: []corev1.Container{{
 			Name: "package-runtime",
 			Ports: []corev1.ContainerPort{
-				{Name: "grpc", ContainerPort: 8443}, {Name: "mine", ContainerPort: 9443}, {Name: "metrics", ContainerPort: 8080},
+				{Name: "mine", ContainerPort: 9443}, {Name: "metrics", ContainerPort: 8080},
 			},
 			VolumeMounts: []corev1.VolumeMount{{Name: "scratch", MountPath: "/tls/server"}, {Name: "scratch", MountPath: "/tmp"}},
 		}},
 	}
 	config := configured(&v1beta1.DeploymentTemplate{Spec: &appsv1.DeploymentSpec{Template: corev1.PodTemplateSpec{Spec: pod}}})
 	revision := revisionOf(newFunction(imageOne), 1, pkgv1.RevisionActive)
-	got := buildDeployment(revision, config, "account", "a-hash").Spec.Template.Spec
+	got := buildDeployment(revision, settings{config: config}, "a-hash").Spec.Template.Spec
 
 	wantPorts := []corev1.ContainerPort{{Name: "metrics", ContainerPort: 8080}, {Name: "grpc", ContainerPort: 9443, Protocol: "TCP"}}
 	if diff := cmp.Diff(wantPorts, got.Containers[0].Ports); diff != "" {
@@ -159,18 +162,53 @@ func TestDeploymentEnforcesPortAndTLSMount(t *testing.T) {
 	}
 }
 
-func TestRuntimeObjectsHaveCommonMetadata(t *testing.T) {
-	fn := newFunction(imageOne)
-	fn.Spec.CommonLabels, fn.Spec.CommonAnnotations = map[string]string{"team": "a"}, map[string]string{"note": "x"}
-	revision, none := revisionOf(fn, 1, pkgv1.RevisionActive), &v1beta1.DeploymentRuntimeConfig{}
-	d := buildDeployment(revision, none, "account", "a-hash")
-	account, _ := buildServiceAccount(revision, none)
-	for what, object := range map[string]metav1.Object{
-		"Deployment": d, "Pod": &d.Spec.Template, "Service": buildService(revision, "walls", none), "ServiceAccount": account,
-	} {
-		if object.GetLabels()["team"] != "a" || object.GetAnnotations()["note"] != "x" {
-			t.Errorf("the %s has labels %v and annotations %v", what, object.GetLabels(), object.GetAnnotations())
-		}
+func TestProviderDeploymentMeetsRuntimeContract(t *testing.T) {
+	revision := &pkgv1.ProviderRevision{ObjectMeta: metav1.ObjectMeta{Name: "cloud-1", UID: "uid"}}
+	revision.OwnerReferences = []metav1.OwnerReference{*metav1.NewControllerRef(&metav1.ObjectMeta{Name: "cloud"}, pkgv1.GroupVersion.WithKind(pkgv1.KindProvider))}
+	revision.Spec.Image, revision.Status.ResolvedImage = imageOne, imageTwo
+	pod := corev1.PodSpec{Containers: []corev1.Container{{
+		Name: containerName, Env: []corev1.EnvVar{{Name: "MODE", Value: "x"}}, Ports: []corev1.ContainerPort{{Name: "metrics", ContainerPort: 9090}},
+	}}}
+	config := configured(&v1beta1.DeploymentTemplate{Spec: &appsv1.DeploymentSpec{Template: corev1.PodTemplateSpec{Spec: pod}}})
+	got := buildDeployment(revision, settings{config: config}, "hash").Spec.Template
+	got.Spec.SecurityContext, got.Spec.Containers[0].SecurityContext = nil, nil // tested separately
+
+	var want corev1.PodTemplateSpec
+	if err := yaml.UnmarshalStrict([]byte(`
+metadata:
+  labels: {pkg.crossplane.io/provider: cloud, pkg.crossplane.io/revision: cloud-1}
+  annotations: {crosswatch.io/certificates: hash, prometheus.io/scrape: "true", prometheus.io/port: "9090", prometheus.io/path: /metrics}
+spec:
+  serviceAccountName: cloud-1
+  containers:
+  - name: package-runtime
+    image: registry.example.org/walls:v2
+    imagePullPolicy: IfNotPresent
+    ports: [{name: metrics, containerPort: 9090}, {name: webhook, containerPort: 9443, protocol: TCP}]
+    env:
+    - {name: MODE, value: x}
+    - {name: TLS_CLIENT_CERTS_DIR, value: /tls/client}
+    - {name: TLS_SERVER_CERTS_DIR, value: /tls/server}
+    - {name: POD_NAMESPACE, valueFrom: {fieldRef: {apiVersion: v1, fieldPath: metadata.namespace}}}
+    - {name: PROVIDER_NAME, valueFrom: {fieldRef: {apiVersion: v1, fieldPath: "metadata.labels['pkg.crossplane.io/provider']"}}}
+    - {name: REVISION_NAME, valueFrom: {fieldRef: {apiVersion: v1, fieldPath: "metadata.labels['pkg.crossplane.io/revision']"}}}
+    - {name: REVISION_UID, value: uid}
+    - {name: WEBHOOK_TLS_CERT_DIR, value: $(TLS_SERVER_CERTS_DIR)}
+    volumeMounts:
+    - {name: tls-client-certs, mountPath: /tls/client, readOnly: true}
+    - {name: tls-server-certs, mountPath: /tls/server, readOnly: true}
+  volumes:
+  - name: tls-client-certs
+    secret:
+      secretName: cloud-tls-client
+      items: &items [{key: tls.crt, path: tls.crt}, {key: tls.key, path: tls.key}, {key: ca.crt, path: ca.crt}]
+  - name: tls-server-certs
+    secret: {secretName: cloud-tls-server, items: *items}
+`), &want); err != nil {
+		t.Fatal(err)
+	}
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Errorf("pod template (-want +got):\n%s", diff)
 	}
 }
 
@@ -179,8 +217,14 @@ func TestPullSecretsAreDeduplicated(t *testing.T) {
 	fn.Spec.PackagePullSecrets = []corev1.LocalObjectReference{{Name: "both"}, {Name: "package"}, {Name: "package"}}
 	pod := corev1.PodSpec{ImagePullSecrets: []corev1.LocalObjectReference{{Name: "config"}, {Name: "both"}}}
 	config := configured(&v1beta1.DeploymentTemplate{Spec: &appsv1.DeploymentSpec{Template: corev1.PodTemplateSpec{Spec: pod}}})
-	d := buildDeployment(revisionOf(fn, 1, pkgv1.RevisionActive), config, "account", "a-hash")
-	want := []corev1.LocalObjectReference{{Name: "config"}, {Name: "both"}, {Name: "package"}}
+	config.Name = defaultConfigName
+	revision := revisionOf(fn, 1, pkgv1.RevisionActive)
+	s, err := resolveSettings(t.Context(), newClient(t, config), revision)
+	if err != nil {
+		t.Fatal(err)
+	}
+	d := buildDeployment(revision, s, "a-hash")
+	want := []corev1.LocalObjectReference{{Name: "both"}, {Name: "package"}}
 	if diff := cmp.Diff(want, d.Spec.Template.Spec.ImagePullSecrets); diff != "" {
 		t.Errorf("pull secrets (-want +got):\n%s", diff)
 	}
@@ -205,7 +249,7 @@ func TestDeploymentStrategy(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			config := configured(&v1beta1.DeploymentTemplate{Spec: &appsv1.DeploymentSpec{Strategy: tc.strategy}})
-			d := buildDeployment(revisionOf(newFunction(imageOne), 1, pkgv1.RevisionActive), config, "account", "a-hash")
+			d := buildDeployment(revisionOf(newFunction(imageOne), 1, pkgv1.RevisionActive), settings{config: config}, "a-hash")
 			if diff := cmp.Diff(tc.want, d.Spec.Strategy); diff != "" {
 				t.Errorf("strategy (-want +got):\n%s", diff)
 			}
@@ -216,7 +260,7 @@ func TestDeploymentStrategy(t *testing.T) {
 func TestCertificateChangeTriggersRollout(t *testing.T) {
 	revision := revisionOf(newFunction(imageOne), 1, pkgv1.RevisionActive)
 	build := func(certificates string) *appsv1.Deployment {
-		return buildDeployment(revision, configured(nil), "account", certificates)
+		return buildDeployment(revision, settings{config: configured(nil)}, certificates)
 	}
 	if diff := cmp.Diff(build("a").Spec.Template, build("a").Spec.Template); diff != "" {
 		t.Errorf("the pod template is not deterministic:\n%s", diff)
@@ -229,13 +273,13 @@ func TestCertificateChangeTriggersRollout(t *testing.T) {
 func TestServiceIsHeadlessAndSelectsRevision(t *testing.T) {
 	revision := revisionOf(newFunction(imageOne), 1, pkgv1.RevisionActive)
 	s := buildService(revision, "walls", &v1beta1.DeploymentRuntimeConfig{})
-	pods := buildDeployment(revision, configured(nil), "account", "").Spec.Template.Labels
+	pods := buildDeployment(revision, settings{config: configured(nil)}, "").Spec.Template.Labels
 	for label, value := range s.Spec.Selector {
 		if pods[label] != value {
 			t.Errorf("the Service wants label %s=%s, the pods have %v", label, value, pods)
 		}
 	}
-	if s.Name != "walls" || s.Spec.ClusterIP != corev1.ClusterIPNone || s.Spec.Ports[0].Port != 9443 || s.Spec.Selector[labelRevision] != revision.Name {
+	if s.Name != "walls" || s.Spec.ClusterIP != corev1.ClusterIPNone || s.Spec.Ports[0].Port != 9443 || s.Spec.Selector[LabelRevision] != revision.Name {
 		t.Errorf("the Service %q is %+v", s.Name, s.Spec)
 	}
 }
@@ -248,7 +292,7 @@ func TestNamedServiceAccountIsShared(t *testing.T) {
 	}
 	config.Spec.ServiceAccountTemplate = &v1beta1.ServiceAccountTemplate{Metadata: &v1beta1.TemplateMetadata{Name: ptr.To("shared")}}
 	account, named := buildServiceAccount(revision, config)
-	if !named || account.Name != "shared" || account.Labels[labelRevision] != "" {
+	if !named || account.Name != "shared" || account.Labels[LabelRevision] != "" {
 		t.Errorf("got %q, named %t, with labels %v", account.Name, named, account.Labels)
 	}
 }

@@ -4,6 +4,7 @@
 package runtime
 
 import (
+	"cmp"
 	"context"
 	"crypto/x509"
 	"errors"
@@ -23,10 +24,13 @@ import (
 
 const (
 	clientSecretName = function.ClientSecretName
-	caName           = "crosswatch functions"
+	caName           = "crosswatch packages"
 )
 
-// caReconciler maintains the CA and the operator's client certificate while any Function exists.
+// +kubebuilder:rbac:groups=pkg.crossplane.io,resources=providers,verbs=list;watch,roleName=crosswatch-package-manager
+
+// caReconciler maintains the CA and the operator's client certificate while any Function or
+// Provider exists.
 type caReconciler struct {
 	client       client.Client
 	certificates *certificateManager
@@ -36,7 +40,8 @@ func (r *caReconciler) setupWithManager(mgr ctrl.Manager) error {
 	opts := options()
 	opts.MaxConcurrentReconciles = 1
 	return ctrl.NewControllerManagedBy(mgr).
-		Named("function-trust").
+		Named("package-ca").
+		Watches(&pkgv1.Provider{}, handler.EnqueueRequestsFromMapFunc(singletonRequest)).
 		Watches(&pkgv1.Function{}, handler.EnqueueRequestsFromMapFunc(singletonRequest)).
 		Watches(&corev1.Secret{}, handler.EnqueueRequestsFromMapFunc(func(ctx context.Context, secret client.Object) []reconcile.Request {
 			if name := secret.GetName(); name != CASecretName && name != clientSecretName {
@@ -55,16 +60,16 @@ func singletonRequest(context.Context, client.Object) []reconcile.Request {
 
 // Reconcile creates or renews the CA and the operator's client certificate.
 func (r *caReconciler) Reconcile(ctx context.Context, _ reconcile.Request) (reconcile.Result, error) {
-	functions := &pkgv1.FunctionList{}
-	if err := r.client.List(ctx, functions); err != nil {
-		return reconcile.Result{}, fmt.Errorf("cannot list Functions: %w", err)
+	functions, providers := &pkgv1.FunctionList{}, &pkgv1.ProviderList{}
+	if err := cmp.Or(r.client.List(ctx, functions, client.Limit(1)), r.client.List(ctx, providers, client.Limit(1))); err != nil {
+		return reconcile.Result{}, fmt.Errorf("cannot list packages: %w", err)
 	}
-	if len(functions.Items) == 0 {
+	if len(functions.Items)+len(providers.Items) == 0 {
 		return reconcile.Result{}, nil
 	}
 	_, untilCA, err := r.certificates.caSecret(ctx)
 	if err != nil {
-		return reconcile.Result{}, ignoreConflict(err)
+		return reconcile.Result{}, err
 	}
 	// A new CA may not be cached yet. Its watch event triggers another reconcile.
 	_, untilClient, err := r.certificates.clientSecret(ctx)
@@ -73,7 +78,7 @@ func (r *caReconciler) Reconcile(ctx context.Context, _ reconcile.Request) (reco
 	case errors.As(err, &notYetValid):
 		untilClient = notYetValid.notBefore.Sub(r.certificates.clock.Now())
 	case err != nil && !errors.Is(err, errNoCA):
-		return reconcile.Result{}, ignoreConflict(err)
+		return reconcile.Result{}, err
 	}
 	return reconcile.Result{RequeueAfter: sooner(untilCA, untilClient)}, nil
 }
@@ -85,7 +90,7 @@ func (c *certificateManager) trustedCAs(ctx context.Context, have map[string][]b
 	if known := pki.ParseBundle(have[keyBundle]); len(known) > 0 {
 		return known, nil
 	}
-	secret, err := c.get(ctx, c.client, certificateSpec{name: clientSecretName})
+	secret, err := c.get(ctx, c.live, certificateSpec{name: clientSecretName})
 	if err != nil {
 		return nil, err
 	}
@@ -93,5 +98,5 @@ func (c *certificateManager) trustedCAs(ctx context.Context, have map[string][]b
 }
 
 func (c *certificateManager) rotator() pki.Rotator {
-	return pki.Rotator{Name: caName, Lifetimes: c.lifetimes}
+	return pki.Rotator{Name: caName, Lifetimes: c.lifetimes, RSA: true} // Crossplane reads only RSA keys.
 }

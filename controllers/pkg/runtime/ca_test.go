@@ -7,6 +7,7 @@ import (
 	"bytes"
 	"context"
 	"crypto/x509"
+	"encoding/pem"
 	"errors"
 	"fmt"
 	"strings"
@@ -58,11 +59,11 @@ func (tt *trustTest) reconcile() time.Duration {
 	if err != nil {
 		tt.t.Fatal(err)
 	}
-	_, wait, err := tt.certs.serverSecret(context.Background(), tt.revision)
+	mounted, err := tt.certs.ensureRevision(context.Background(), owner{revision: tt.revision}, []string{"walls"})
 	if err != nil {
 		tt.t.Fatal(err)
 	}
-	return sooner(result.RequeueAfter, wait)
+	return sooner(result.RequeueAfter, mounted.renewAfter)
 }
 
 func (tt *trustTest) secret(name string) *corev1.Secret {
@@ -76,7 +77,7 @@ func (tt *trustTest) secret(name string) *corev1.Secret {
 
 func (tt *trustTest) clientSecret() *corev1.Secret { return tt.secret(clientSecretName) }
 func (tt *trustTest) serverSecret() *corev1.Secret {
-	return tt.secret(serverSecretName(tt.revision.Name))
+	return tt.secret(serverSecretOf(tt.revision))
 }
 
 // assertTrusts fails unless the verifier's CA bundle accepts the peer's certificate at the current
@@ -92,7 +93,7 @@ func (tt *trustTest) assertTrusts(verifier, peer *corev1.Secret, request pki.Req
 func TestMutualTrust(t *testing.T) {
 	s := newTrustTest(t)
 	s.reconcile()
-	names := append(dnsNames("walls", testNamespace), dnsNames(s.revision.Name, testNamespace)...)
+	names := dnsNames("walls", testNamespace)
 	s.assertTrusts(s.clientSecret(), s.serverSecret(), pki.Request{DNSNames: names, Use: x509.ExtKeyUsageServerAuth})
 	s.assertTrusts(s.serverSecret(), s.clientSecret(), pki.Request{Use: x509.ExtKeyUsageClientAuth})
 }
@@ -222,7 +223,7 @@ func TestNoCAWithoutFunctions(t *testing.T) {
 
 func TestServerSecretRequiresCA(t *testing.T) {
 	s := newTrustTest(t)
-	if _, _, err := s.certs.serverSecret(context.Background(), s.revision); !errors.Is(err, errNoCA) {
+	if _, err := s.certs.ensureRevision(context.Background(), owner{revision: s.revision}, nil); !errors.Is(err, errNoCA) {
 		t.Errorf("got error %v, want %v", err, errNoCA)
 	}
 }
@@ -234,12 +235,9 @@ func (tt *trustTest) condition() (commonv1.Condition, time.Duration) {
 	if err := tt.client.Create(context.Background(), tt.revision.DeepCopy()); err != nil && !apierrors.IsAlreadyExists(err) {
 		tt.t.Fatal(err)
 	}
-	r := &runtimeReconciler{
-		client: tt.client, live: tt.client, certificates: tt.certs, clock: tt.clock,
-		objects: &objectManager{client: tt.client, live: tt.client, namespace: testNamespace},
-	}
+	r := newReconciler(tt.client, tt.clock)
 	// The condition reports any error.
-	result, _ := r.Reconcile(context.Background(), reconcile.Request{NamespacedName: client.ObjectKeyFromObject(tt.revision)})
+	result, _ := r.Reconcile(context.Background(), requestsFor(tt.revision)[0])
 	after := &pkgv1.FunctionRevision{}
 	if err := tt.client.Get(context.Background(), client.ObjectKeyFromObject(tt.revision), after); err != nil {
 		tt.t.Fatal(err)
@@ -331,7 +329,7 @@ func TestCertificateHash(t *testing.T) {
 }
 
 func TestUnownedServerSecretIsNotModified(t *testing.T) {
-	another := revisionOf(newFunction(imageTwo), 2, pkgv1.RevisionActive)
+	another := unrelatedRevision()
 	cases := map[string][]metav1.OwnerReference{
 		"Unowned":         nil,
 		"OtherController": {*metav1.NewControllerRef(another, revisionKind)},
@@ -340,16 +338,16 @@ func TestUnownedServerSecretIsNotModified(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			s := newTrustTest(t)
 			foreign := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{
-				Namespace: testNamespace, Name: serverSecretName(s.revision.Name), OwnerReferences: owners,
+				Namespace: testNamespace, Name: serverSecretOf(s.revision), OwnerReferences: owners,
 				Labels: map[string]string{LabelManagedBy: ManagedBy},
 			}}
-			if err := s.client.Create(context.Background(), foreign); err != nil {
+			if err := errors.Join(s.client.Create(t.Context(), foreign), s.client.Create(t.Context(), another.DeepCopy())); err != nil {
 				t.Fatal(err)
 			}
 			if _, err := s.reconciler.Reconcile(context.Background(), reconcile.Request{}); err != nil {
 				t.Fatal(err)
 			}
-			if c, _ := s.condition(); !strings.Contains(c.Message, "was not created for this revision") {
+			if c, _ := s.condition(); !strings.Contains(c.Message, "was not created for Function") {
 				t.Errorf("the condition message is %q", c.Message)
 			}
 			if after := s.serverSecret(); after.ResourceVersion != foreign.ResourceVersion {
@@ -359,14 +357,23 @@ func TestUnownedServerSecretIsNotModified(t *testing.T) {
 	}
 }
 
-func TestRevisionReportsCapabilities(t *testing.T) {
+func TestCAKeyIsReadableByCrossplane(t *testing.T) {
 	s := newTrustTest(t)
-	s.condition()
-	after := &pkgv1.FunctionRevision{}
-	if err := s.client.Get(context.Background(), client.ObjectKeyFromObject(s.revision), after); err != nil {
-		t.Fatal(err)
+	s.reconcile()
+	block, _ := pem.Decode(s.secret(CASecretName).Data[keyPrivate])
+	if _, err := x509.ParsePKCS1PrivateKey(block.Bytes); err != nil {
+		t.Error(err)
 	}
-	if diff := cmp.Diff([]string{"composition"}, after.Status.Capabilities); diff != "" {
-		t.Errorf("capabilities (-want +got):\n%s", diff)
+}
+
+func TestRestoredSecretIsAdoptedUnchanged(t *testing.T) {
+	s := newTrustTest(t)
+	s.reconcile()
+	restored := s.serverSecret()
+	restored.Labels, restored.OwnerReferences = nil, nil
+	update(t, s.client, restored)
+	s.reconcile()
+	if got := s.serverSecret(); !metav1.IsControlledBy(got, s.revision) || !cmp.Equal(got.Data, restored.Data) || got.Labels[labelIssued] != "" {
+		t.Errorf("the Secret was reissued or not adopted: %v", got.ObjectMeta)
 	}
 }

@@ -12,9 +12,11 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -23,6 +25,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
+	"github.com/crosswatch-io/crosswatch/internal/adopt"
 	"github.com/crosswatch-io/crosswatch/internal/pki"
 )
 
@@ -35,6 +38,9 @@ const (
 	keyBundle      = pki.KeyBundle
 )
 
+// labelIssued marks a Secret whose certificate the operator issued rather than adopted.
+const labelIssued = "crosswatch.io/issued"
+
 var errNoCA = errors.New("has not been created yet")
 
 // caNotYetValidError indicates that the local clock is before the CA's NotBefore time.
@@ -45,7 +51,7 @@ func (e *caNotYetValidError) Error() string {
 		CASecretName, e.notBefore.UTC().Format(time.RFC3339))
 }
 
-// certificateManager maintains the Secrets of the CA, the operator and the function servers.
+// certificateManager maintains the Secrets of the CA, the operator and the packages.
 //
 // It uses create and update instead of server-side apply. Each writer generates a different key, so
 // only one of two concurrent writes may succeed, or the pods would restart twice.
@@ -60,41 +66,67 @@ type certificateManager struct {
 // certificateSpec describes the desired state of a TLS Secret.
 type certificateSpec struct {
 	name  string
-	meta  metav1.ObjectMeta // only the labels are used
-	owner *owner            // its controller; nil for the operator's own Secrets
+	owner *owner // its controller; nil for the operator's own Secrets
 	// data computes the desired data from the current data, and returns the time until the next
 	// renewal.
 	data func(have map[string][]byte) (want map[string][]byte, wait time.Duration, err error)
 }
 
-// serverSecret ensures the revision's server certificate. It returns the Secret and the time until
-// renewal.
-func (c *certificateManager) serverSecret(ctx context.Context, revision *pkgv1.FunctionRevision) (*corev1.Secret, time.Duration, error) {
+// mountedCertificates summarizes the Secrets that a revision's pods mount.
+type mountedCertificates struct {
+	hash       string
+	issued     bool // at least one has labelIssued
+	renewAfter time.Duration
+}
+
+// ensureRevision ensures the revision's server certificate for the Services and a provider's client
+// certificate, and records the Secrets' names in the revision's status.
+func (c *certificateManager) ensureRevision(ctx context.Context, parent owner, services []string) (mountedCertificates, error) {
 	if err := c.checkOperatorSecrets(ctx); err != nil {
-		return nil, 0, err
+		return mountedCertificates{}, err
 	}
-	function := functionOwning(revision)
-	request := pki.Request{Name: revision.Name, DNSNames: dnsNames(revision.Name, c.namespace), Use: x509.ExtKeyUsageServerAuth}
-	if isValidServiceName(function) {
-		request.DNSNames = append(request.DNSNames, dnsNames(function, c.namespace)...)
+	revision, rotator := parent.revision, c.rotator()
+	if primary := parent.primary(); serverSecretOf(primary.revision) == serverSecretOf(revision) {
+		parent = primary
 	}
-	return c.ensure(ctx, certificateSpec{
-		name:  ptr.Deref(revision.Spec.TLSServerSecretName, serverSecretName(revision.Name)),
-		meta:  metav1.ObjectMeta{Labels: mergeMaps(revision.Spec.CommonLabels, labelsOf(revision))},
-		owner: &owner{kind: revisionKind, object: revision},
-		data:  c.leafData(ctx, request),
-	})
+	server := pki.Request{Name: packageOf(revision), Use: x509.ExtKeyUsageServerAuth}
+	for _, service := range services {
+		server.DNSNames = append(server.DNSNames, dnsNames(service, c.namespace)...)
+	}
+	requests := map[string]pki.Request{serverSecretOf(revision): server}
+	status := pkgv1.RevisionRuntimeStatus{TLSServerSecretName: ptr.To(serverSecretOf(revision))}
+	if !isFunction(revision) {
+		requests[clientSecretOf(revision)] = pki.Request{Name: revision.GetName(), Use: x509.ExtKeyUsageClientAuth}
+		status.TLSClientSecretName = ptr.To(clientSecretOf(revision))
+		// A renewal restarts the provider, which can interrupt the creation of a cloud resource.
+		rotator.Lifetimes.Leaf = rotator.Lifetimes.CA
+	}
+
+	var mounted mountedCertificates
+	secrets := make([]*corev1.Secret, 0, len(requests))
+	for _, name := range slices.Sorted(maps.Keys(requests)) {
+		secret, wait, err := c.ensure(ctx, certificateSpec{name: name, owner: &parent, data: c.leafData(ctx, rotator, requests[name])})
+		if err != nil {
+			return mountedCertificates{}, err
+		}
+		secrets = append(secrets, secret)
+		mounted.issued = mounted.issued || secret.Labels[labelIssued] != ""
+		mounted.renewAfter = sooner(mounted.renewAfter, wait)
+	}
+	mounted.hash = certificateHash(secrets...)
+	*revision.RuntimeStatus() = status
+	return mounted, nil
 }
 
 // clientSecret ensures the operator's client certificate.
 func (c *certificateManager) clientSecret(ctx context.Context) (*corev1.Secret, time.Duration, error) {
 	request := pki.Request{Name: ManagedBy, Use: x509.ExtKeyUsageClientAuth}
-	return c.ensure(ctx, certificateSpec{name: clientSecretName, meta: operatorMetadata(), data: c.leafData(ctx, request)})
+	return c.ensure(ctx, certificateSpec{name: clientSecretName, data: c.leafData(ctx, c.rotator(), request)})
 }
 
 // caSecret ensures the CA.
 func (c *certificateManager) caSecret(ctx context.Context) (*corev1.Secret, time.Duration, error) {
-	return c.ensure(ctx, certificateSpec{name: CASecretName, meta: operatorMetadata(), data: func(have map[string][]byte) (map[string][]byte, time.Duration, error) {
+	return c.ensure(ctx, certificateSpec{name: CASecretName, data: func(have map[string][]byte) (map[string][]byte, time.Duration, error) {
 		known, err := c.trustedCAs(ctx, have)
 		if err != nil {
 			return nil, 0, err
@@ -103,8 +135,8 @@ func (c *certificateManager) caSecret(ctx context.Context) (*corev1.Secret, time
 	}})
 }
 
-// checkOperatorSecrets returns an error if the CA or client Secret exists but was not created by
-// this operator. The cache holds only labeled Secrets, so a miss is confirmed with a live read.
+// checkOperatorSecrets returns an error if the CA or client Secret exists but cannot be adopted.
+// The cache holds only labeled Secrets, so a miss is confirmed with a live read.
 func (c *certificateManager) checkOperatorSecrets(ctx context.Context) error {
 	for _, name := range []string{CASecretName, clientSecretName} {
 		for _, reader := range []client.Reader{c.client, c.live} {
@@ -120,10 +152,6 @@ func (c *certificateManager) checkOperatorSecrets(ctx context.Context) error {
 	return nil
 }
 
-func operatorMetadata() metav1.ObjectMeta {
-	return metav1.ObjectMeta{Labels: map[string]string{LabelManagedBy: ManagedBy}}
-}
-
 // ensure creates or updates a Secret. It trusts the cache if no change is needed, and repeats the
 // check with a live read before it writes.
 func (c *certificateManager) ensure(ctx context.Context, spec certificateSpec) (*corev1.Secret, time.Duration, error) {
@@ -137,7 +165,7 @@ func (c *certificateManager) ensure(ctx context.Context, spec certificateSpec) (
 			return nil, 0, fmt.Errorf("cannot generate the data of Secret %q in namespace %q: %w", spec.name, c.namespace, err)
 		}
 		switch {
-		case have.ResourceVersion != "" && secretsEqual(have, want):
+		case have.ResourceVersion != "" && equality.Semantic.DeepEqual(have, want):
 			return have, wait, nil
 		case reader == c.live:
 			return want, wait, c.write(ctx, want)
@@ -157,34 +185,41 @@ func (c *certificateManager) get(ctx context.Context, reader client.Reader, spec
 	case err != nil:
 		return nil, fmt.Errorf("cannot get Secret %q in namespace %q: %w", spec.name, c.namespace, err)
 	}
-	switch {
-	case spec.owner == nil && secret.Labels[LabelManagedBy] != ManagedBy:
-		return nil, fmt.Errorf("cannot use Secret %q in namespace %q, which this operator did not create: install the operator in its own "+
-			"namespace or, if another package manager runs functions, start it with --function-runtime=External", spec.name, c.namespace)
-	case spec.owner != nil && !metav1.IsControlledBy(secret, spec.owner.object) && !spec.owner.canAdopt(secret):
-		return nil, fmt.Errorf("cannot use Secret %q in namespace %q, which was not created for this revision: rename the Function", spec.name, c.namespace)
+	return secret, spec.checkOwnership(secret)
+}
+
+// checkOwnership returns an error if the operator must not modify the Secret.
+func (spec certificateSpec) checkOwnership(secret *corev1.Secret) error {
+	if spec.owner == nil {
+		// Crossplane's Helm chart creates these Secrets empty, and Crossplane fills them in.
+		if secret.Labels[LabelManagedBy] == ManagedBy || len(secret.Data) == 0 || len(pki.ParseBundle(secret.Data[keyCertificate])) > 0 {
+			return nil
+		}
+		return fmt.Errorf("cannot use %s, which holds no certificate and was not created by this operator: delete it or, "+
+			"if another package manager runs functions, start the operator with --function-runtime=External", describe(secret))
 	}
-	return secret, nil
+	// A Secret from a backup of Crossplane has no owner or label, but is valid as it is.
+	if metav1.GetControllerOfNoCopy(secret) == nil && !spec.owner.recognizes(secret) && spec.name != clientSecretName {
+		if data, _, err := spec.data(secret.Data); err != nil || maps.EqualFunc(data, secret.Data, bytes.Equal) {
+			return err
+		}
+	}
+	return spec.owner.checkControl(secret)
 }
 
 func (spec certificateSpec) desired(have *corev1.Secret) (*corev1.Secret, time.Duration, error) {
 	want := have.DeepCopy()
-	for key, value := range spec.meta.Labels {
-		metav1.SetMetaDataLabel(&want.ObjectMeta, key, value)
-	}
-	if want.ResourceVersion == "" {
-		want.Type = corev1.SecretTypeTLS
-	}
-	if spec.owner != nil && metav1.GetControllerOfNoCopy(want) == nil {
-		want.OwnerReferences = append(want.OwnerReferences, spec.owner.reference())
+	metav1.SetMetaDataLabel(&want.ObjectMeta, LabelManagedBy, ManagedBy)
+	if spec.owner != nil {
+		maps.Copy(want.Labels, labelsOf(spec.owner.revision))
+		adopt.SetController(want, spec.owner.reference())
 	}
 	data, wait, err := spec.data(have.Data)
 	want.Data = data
+	if !bytes.Equal(data[keyCertificate], have.Data[keyCertificate]) {
+		want.Labels[labelIssued] = "true"
+	}
 	return want, wait, err
-}
-
-func secretsEqual(a, b *corev1.Secret) bool {
-	return len(a.OwnerReferences) == len(b.OwnerReferences) && maps.Equal(a.Labels, b.Labels) && maps.EqualFunc(a.Data, b.Data, bytes.Equal)
 }
 
 func (c *certificateManager) write(ctx context.Context, secret *corev1.Secret) error {
@@ -202,14 +237,14 @@ func (c *certificateManager) write(ctx context.Context, secret *corev1.Secret) e
 
 // leafData returns a certificateSpec.data function that issues or renews the requested certificate
 // and adds the CA bundle.
-func (c *certificateManager) leafData(ctx context.Context, request pki.Request) func(map[string][]byte) (map[string][]byte, time.Duration, error) {
+func (c *certificateManager) leafData(ctx context.Context, rotator pki.Rotator, request pki.Request) func(map[string][]byte) (map[string][]byte, time.Duration, error) {
 	return func(have map[string][]byte) (map[string][]byte, time.Duration, error) {
 		ca, bundle, err := c.loadCA(ctx)
 		if err != nil {
 			return nil, 0, err
 		}
 		now, current, trusted := c.clock.Now(), pki.PairFromSecret(have), pki.ParseBundle(bundle)
-		pair, renewAfter, err := c.rotator().RotateLeaf(current, request, ca, trusted, now)
+		pair, renewAfter, err := rotator.RotateLeaf(current, request, ca, trusted, now)
 		if err != nil {
 			return nil, 0, err
 		}
@@ -240,11 +275,13 @@ func (c *certificateManager) loadCA(ctx context.Context) (*pki.CA, []byte, error
 	return ca, secret.Data[keyBundle], nil
 }
 
-// certificateHash hashes the Secret data whose change requires a function restart. The key is
+// certificateHash hashes the Secret data whose change requires a pod restart. The key is
 // omitted, because it changes only with the certificate.
-func certificateHash(secret *corev1.Secret) string {
+func certificateHash(secrets ...*corev1.Secret) string {
 	sum := sha256.New()
-	sum.Write(secret.Data[keyCertificate])
-	sum.Write(secret.Data[keyBundle])
+	for _, secret := range secrets {
+		sum.Write(secret.Data[keyCertificate])
+		sum.Write(secret.Data[keyBundle])
+	}
 	return hex.EncodeToString(sum.Sum(nil))
 }

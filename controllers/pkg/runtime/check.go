@@ -7,9 +7,11 @@ import (
 	"context"
 	"fmt"
 
+	"github.com/distribution/reference"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/validation"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/apiutil"
@@ -53,7 +55,7 @@ func (c *Checker) Check(ctx context.Context, fn *pkgv1.Function) (violations, wa
 	err = c.client.Get(ctx, types.NamespacedName{Name: ref.Name}, &v1beta1.DeploymentRuntimeConfig{})
 	switch {
 	case apierrors.IsNotFound(err):
-		return violations, []string{configNotFound(ref.Name).Error()}, nil
+		return violations, []string{configNotFound(ref.Name, "spec.runtimeConfigRef").Error()}, nil
 	case err != nil:
 		return nil, nil, fmt.Errorf("cannot get DeploymentRuntimeConfig %q: %w", ref.Name, err)
 	}
@@ -67,12 +69,14 @@ func (c *Checker) CheckConfig(ctx context.Context, config *v1beta1.DeploymentRun
 	revision := &pkgv1.FunctionRevision{
 		ObjectMeta: metav1.ObjectMeta{
 			Name:            "crosswatch-check",
-			OwnerReferences: []metav1.OwnerReference{{APIVersion: functionKind.GroupVersion().String(), Kind: functionKind.Kind, Name: "check", Controller: ptr.To(true)}},
+			OwnerReferences: []metav1.OwnerReference{{APIVersion: pkgv1.GroupVersion.String(), Kind: pkgv1.KindFunction, Name: "check", Controller: ptr.To(true)}},
 		},
 		Spec: pkgv1.FunctionRevisionSpec{RevisionSpec: pkgv1.RevisionSpec{Image: "registry.example.org/function:v1.0.0"}},
 	}
+	deployment := buildDeployment(revision, settings{config: config}, "")
+	deployment.Name = revision.Name // A Deployment with the configured name may exist with another selector.
 	account, _ := buildServiceAccount(revision, config)
-	for _, object := range []client.Object{account, buildService(revision, revision.Name, config), buildDeployment(revision, config, account.Name, "")} {
+	for _, object := range []client.Object{account, buildService(revision, revision.Name, config), deployment} {
 		problem, warning, err := apierror.ClassifyDryRun(c.dryRun(ctx, object))
 		if err != nil {
 			return nil, nil, fmt.Errorf("cannot dry-run %s: %w", describe(object), err)
@@ -99,4 +103,23 @@ func (c *Checker) dryRun(ctx context.Context, object client.Object) error {
 		return err
 	}
 	return c.client.Apply(ctx, client.ApplyConfigurationFromUnstructured(request), client.FieldOwner(fieldManager), client.ForceOwnership, client.DryRunAll)
+}
+
+func isDevelopment(fn *pkgv1.Function) bool {
+	return fn.Annotations[pkgv1.AnnotationRuntime] == pkgv1.RuntimeDevelopment
+}
+
+// validate returns an error if no revision can be created for the Function.
+func validate(fn *pkgv1.Function) error {
+	if violations := validation.IsValidLabelValue(fn.Name); len(violations) > 0 {
+		return fmt.Errorf("the Function's name must be a valid label value: %s; use a shorter name", violations[0])
+	}
+	ref, err := reference.Parse(fn.Spec.Package)
+	if err != nil {
+		return fmt.Errorf("spec.package %q is not a valid image reference: %w", fn.Spec.Package, err)
+	}
+	if named, ok := ref.(reference.Named); !ok || reference.IsNameOnly(named) || reference.Domain(named) == "" {
+		return fmt.Errorf("spec.package %q is not a valid image reference: it must include a registry and a tag or digest", fn.Spec.Package)
+	}
+	return nil
 }

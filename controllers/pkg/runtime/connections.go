@@ -19,6 +19,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
+	"github.com/crosswatch-io/crosswatch/internal/adopt"
 )
 
 // +kubebuilder:rbac:groups=pkg.crossplane.io,resources=functions;functionrevisions,verbs=list;watch
@@ -68,7 +69,7 @@ func (r *connectionReconciler) setupWithManager(mgr ctrl.Manager) error {
 	b := ctrl.NewControllerManagedBy(mgr).
 		Named("function").
 		For(&pkgv1.Function{}).
-		Watches(&pkgv1.FunctionRevision{}, byLabel(pkgv1.LabelParentPackage))
+		Watches(&pkgv1.FunctionRevision{}, adopt.EnqueueByLabel(pkgv1.LabelParentPackage))
 	if r.responses != nil {
 		b = b.Watches(&appsv1.Deployment{}, handler.EnqueueRequestsFromMapFunc(r.onRollout), builder.WithPredicates(rolloutCompleted))
 	}
@@ -96,13 +97,6 @@ var rolloutCompleted = predicate.Funcs{
 		after, newOK := e.ObjectNew.(*appsv1.Deployment)
 		return oldOK && newOK && !rolledOut(before) && rolledOut(after)
 	},
-}
-
-// byLabel enqueues the Function named by the value of the label.
-func byLabel(label string) handler.EventHandler {
-	return handler.EnqueueRequestsFromMapFunc(func(_ context.Context, object client.Object) []reconcile.Request {
-		return requestsForLabel(object, label)
-	})
 }
 
 func requestsForLabel(object client.Object, label string) []reconcile.Request {

@@ -39,34 +39,24 @@ func TestServiceAndServiceAccountTemplateMetadata(t *testing.T) {
 func TestDeploymentMountsTheNamedServerSecret(t *testing.T) {
 	revision := revisionOf(newFunction(imageOne), 1, pkgv1.RevisionActive)
 	revision.Spec.TLSServerSecretName = ptr.To("custom")
-	volumes := buildDeployment(revision, configured(nil), "account", "").Spec.Template.Spec.Volumes
+	volumes := buildDeployment(revision, settings{config: configured(nil)}, "").Spec.Template.Spec.Volumes
 	for _, volume := range volumes {
-		if volume.Name == certificatesVolume && volume.Secret.SecretName == "custom" {
+		if volume.Name == serverVolume && volume.Secret.SecretName == "custom" {
 			return
 		}
 	}
 	t.Errorf("volumes = %v, want Secret custom", volumes)
 }
 
-func TestFunctionStatusReportsResolvedPackage(t *testing.T) {
-	fn := newFunction(imageOne)
-	report(fn, []pkgv1.FunctionRevision{*revisionOf(fn, 1, pkgv1.RevisionActive)}, nil)
-	if got := fn.Status.ResolvedPackage; got != imageOne {
-		t.Errorf("resolvedPackage = %q, want %q", got, imageOne)
-	}
-}
-
-func TestRevisionStatusReportsImageAndServerSecret(t *testing.T) {
+func TestRevisionStatusReportsServerSecret(t *testing.T) {
 	s := newTrustTest(t)
+	s.reconcile()
 	s.condition() // reconciles the revision
 	revision := &pkgv1.FunctionRevision{}
 	if err := s.client.Get(t.Context(), client.ObjectKeyFromObject(s.revision), revision); err != nil {
 		t.Fatal(err)
 	}
-	if got := revision.Status.ResolvedImage; got != imageOne {
-		t.Errorf("resolvedImage = %q, want %q", got, imageOne)
-	}
-	if got, want := ptr.Deref(revision.Status.TLSServerSecretName, ""), serverSecretName(revision.Name); got != want {
+	if got, want := ptr.Deref(revision.Status.TLSServerSecretName, ""), serverSecretOf(revision); got != want {
 		t.Errorf("tlsServerSecretName = %q, want %q", got, want)
 	}
 }

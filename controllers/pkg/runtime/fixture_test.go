@@ -4,6 +4,7 @@
 package runtime
 
 import (
+	"fmt"
 	"testing"
 	"time"
 
@@ -14,12 +15,15 @@ import (
 	apiruntime "k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
 	testclock "k8s.io/utils/clock/testing"
+	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	"github.com/crosswatch-io/crosswatch/api/pkg/v1beta1"
+	"github.com/crosswatch-io/crosswatch/internal/apply"
 	"github.com/crosswatch-io/crosswatch/internal/pki"
+	"github.com/crosswatch-io/crosswatch/test/framework/fakeapi"
 )
 
 const (
@@ -55,10 +59,32 @@ func newFunction(image string) *pkgv1.Function {
 	return fn
 }
 
-// revisionOf returns the revision that the installer would create for the Function.
+var revisionKind = pkgv1.GroupVersion.WithKind(pkgv1.KindFunctionRevision)
+
+// revisionOf returns a revision that the Function controls.
 func revisionOf(fn *pkgv1.Function, number int64, state pkgv1.RevisionDesiredState) *pkgv1.FunctionRevision {
-	r := planFor(fn, nil).want
+	r := &pkgv1.FunctionRevision{}
+	r.Name = fmt.Sprintf("%s-%d", fn.Name, number)
 	r.UID = types.UID(r.Name)
-	r.Spec.Revision, r.Spec.DesiredState = number, state
+	r.OwnerReferences = []metav1.OwnerReference{*metav1.NewControllerRef(fn, pkgv1.GroupVersion.WithKind(pkgv1.KindFunction))}
+	r.Spec.RevisionSpec = pkgv1.RevisionSpec{
+		Revision: number, DesiredState: state, Image: fn.Spec.Package,
+		PackagePullPolicy: fn.Spec.PackagePullPolicy, PackagePullSecrets: fn.Spec.PackagePullSecrets,
+	}
+	r.Spec.TLSServerSecretName = ptr.To(fn.Name + "-tls-server")
 	return r
+}
+
+// unrelatedRevision returns a revision of another Function.
+func unrelatedRevision() *pkgv1.FunctionRevision {
+	fn := newFunction(imageTwo)
+	fn.Name, fn.UID = "roofs", "of-roofs"
+	return revisionOf(fn, 1, pkgv1.RevisionActive)
+}
+
+func newReconciler(c client.Client, clock *testclock.FakePassiveClock) *runtimeReconciler {
+	return &runtimeReconciler{
+		kind: pkgv1.Functions, client: c, live: c, clock: clock, certificates: newCertificates(c, clock),
+		objects: &objectManager{client: c, live: c, applier: apply.NewApplier(fakeapi.New()), namespace: testNamespace},
+	}
 }

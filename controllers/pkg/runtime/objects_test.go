@@ -15,6 +15,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	apiruntime "k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
@@ -44,18 +45,22 @@ func (s *sharedTest) account() *corev1.ServiceAccount {
 	return account
 }
 
+// ignorePatches drops the update of owner references, which integration tests cover.
+type ignorePatches struct{ client.Client }
+
+func (ignorePatches) Patch(context.Context, client.Object, client.Patch, ...client.PatchOption) error {
+	return nil
+}
+
 // share applies one config's metadata to the ServiceAccount.
 func (s *sharedTest) share(config string, labels, annotations map[string]string) {
 	s.t.Helper()
-	var existing []client.Object
-	if account := s.account(); account != nil {
-		existing = append(existing, account)
-	}
-	c := newClient(s.t, existing...)
+	have := ptr.Deref(s.account(), corev1.ServiceAccount{})
+	c := ignorePatches{newClient(s.t)}
 	o := &objectManager{client: c, live: c, applier: apply.NewApplier(s.api), namespace: testNamespace}
-	parent := owner{kind: revisionKind, object: revisionOf(newFunction(imageOne), 1, pkgv1.RevisionActive)}
+	parent := owner{revision: revisionOf(newFunction(imageOne), 1, pkgv1.RevisionActive)}
 	want := &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Name: "shared", Labels: labels, Annotations: annotations}}
-	if err := o.applyShared(context.Background(), parent, config, want); err != nil {
+	if err := o.applyShared(context.Background(), parent, config, want, &have); err != nil {
 		s.t.Fatal(err)
 	}
 }
@@ -124,40 +129,41 @@ func TestAttributeToConfig(t *testing.T) {
 }
 
 func TestUnownedObjectIsNotModified(t *testing.T) {
-	revision, another := revisionOf(newFunction(imageOne), 1, pkgv1.RevisionActive), revisionOf(newFunction(imageTwo), 2, pkgv1.RevisionActive)
-	parent := owner{kind: revisionKind, object: revision}
+	fn := newFunction(imageOne)
+	deleted, previous := revisionOf(fn, 1, pkgv1.RevisionInactive), revisionOf(fn, 2, pkgv1.RevisionInactive)
+	revision, unrelated := revisionOf(fn, 3, pkgv1.RevisionActive), unrelatedRevision()
+	parent := owner{revision: revision, all: []pkgv1.Revision{previous, revision, unrelated}}
+	controlledBy := func(r pkgv1.Revision) []metav1.OwnerReference {
+		return []metav1.OwnerReference{owner{revision: r}.reference()}
+	}
 	cases := map[string]struct {
-		cached bool // the object has the managed-by label
-		owners []metav1.OwnerReference
-		ours   bool
+		owners   []metav1.OwnerReference
+		selector map[string]string
+		ours     bool
 	}{
-		"Unowned":           {},
-		"UnownedWithLabel":  {cached: true},
-		"OtherController":   {cached: true, owners: []metav1.OwnerReference{*metav1.NewControllerRef(another, revisionKind)}},
-		"OwnedWithoutLabel": {owners: []metav1.OwnerReference{*metav1.NewControllerRef(revision, revisionKind)}, ours: true},
-		"Owned":             {cached: true, owners: []metav1.OwnerReference{*metav1.NewControllerRef(revision, revisionKind)}, ours: true},
+		"Unowned":              {},
+		"OtherPackage":         {owners: unrelated.OwnerReferences},
+		"OtherPackageRevision": {owners: controlledBy(unrelated)},
+		"Restored":             {selector: selectorOf(previous), ours: true},
+		"OwnPackage":           {owners: revision.OwnerReferences, ours: true},
+		"PreviousRevision":     {owners: controlledBy(previous), ours: true},
+		"DeletedRevision":      {owners: controlledBy(deleted), ours: true},
+		"Owned":                {owners: controlledBy(revision), ours: true},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			existing := &corev1.Service{ObjectMeta: metav1.ObjectMeta{Namespace: testNamespace, Name: "walls", OwnerReferences: tc.owners}}
-			live, cache, api := newClient(t, existing), newClient(t), fakeapi.New()
-			if tc.cached {
-				cache = live
+			existing.Spec.Selector = tc.selector
+			if err := parent.checkControl(existing); (err == nil) != tc.ours {
+				t.Errorf("got error %v, want control: %t", err, tc.ours)
 			}
-			o := &objectManager{client: cache, live: live, applier: apply.NewApplier(api), namespace: testNamespace}
-			err := o.apply(context.Background(), parent, &corev1.Service{ObjectMeta: metav1.ObjectMeta{Name: "walls"}}, &corev1.Service{})
-			if (err == nil) != tc.ours || (len(api.Writes()) > 0) != tc.ours {
-				t.Errorf("apply: got error %v, want it written: %t", err, tc.ours)
-			}
-			if !tc.cached {
+			if tc.ours {
 				return
 			}
-			if err := o.remove(context.Background(), parent, &corev1.Service{}, "walls"); err != nil {
-				t.Fatal(err)
-			}
-			err = live.Get(context.Background(), client.ObjectKeyFromObject(existing), &corev1.Service{})
-			if apierrors.IsNotFound(err) != tc.ours {
-				t.Errorf("remove: got error %v, want it deleted: %t", err, tc.ours)
+			api := fakeapi.New()
+			o := &objectManager{client: newClient(t), live: newClient(t, existing), applier: apply.NewApplier(api), namespace: testNamespace}
+			if err := o.applyService(t.Context(), parent, buildService(revision, "walls", configured(nil))); err == nil || len(api.Writes()) > 0 {
+				t.Errorf("with a stale cache: got error %v and writes %v", err, api.Writes())
 			}
 		})
 	}

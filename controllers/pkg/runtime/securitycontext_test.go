@@ -36,7 +36,7 @@ func TestW27SecurityContextsDefaultAsInCrossplane(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			pod := corev1.PodSpec{SecurityContext: tc.pod, Containers: []corev1.Container{{Name: containerName, SecurityContext: tc.container}}}
 			config := configured(&v1beta1.DeploymentTemplate{Spec: &appsv1.DeploymentSpec{Template: corev1.PodTemplateSpec{Spec: pod}}})
-			got := buildDeployment(revisionOf(newFunction(imageOne), 1, pkgv1.RevisionActive), config, "account", "a-hash").Spec.Template.Spec
+			got := buildDeployment(revisionOf(newFunction(imageOne), 1, pkgv1.RevisionActive), settings{config: config}, "a-hash").Spec.Template.Spec
 			if diff := gocmp.Diff(cmp.Or(tc.pod, defaultPod), got.SecurityContext); diff != "" {
 				t.Errorf("pod (-want +got):\n%s", diff)
 			}

@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"time"
 
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/client-go/dynamic"
 	"k8s.io/client-go/util/workqueue"
 	"k8s.io/utils/clock"
@@ -18,6 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/event"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
+	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	"github.com/crosswatch-io/crosswatch/internal/apply"
 	"github.com/crosswatch-io/crosswatch/internal/pki"
 )
@@ -25,6 +25,8 @@ import (
 const (
 	minRetryDelay = 100 * time.Millisecond
 	maxRetryDelay = 30 * time.Second
+	// conflictRetryDelay is needed because not every change to a shared object triggers a reconcile.
+	conflictRetryDelay = time.Second
 )
 
 // Config holds the dependencies of the controllers. All fields except Runtime are required.
@@ -40,19 +42,21 @@ type Config struct {
 	Runtime *RuntimeConfig
 }
 
-// RuntimeConfig configures how functions are run. All fields except AllowDevelopment are required.
+// RuntimeConfig configures how packages are run. Only Kinds and ServiceAccount are optional.
 type RuntimeConfig struct {
 	// Live reads from the API server, bypassing the cache.
 	Live client.Reader
 	// Dynamic applies objects.
 	Dynamic dynamic.Interface
-	// Namespace is where functions run. The cache must hold its Secrets, Deployments, Services and
-	// ServiceAccounts that have LabelManagedBy set to ManagedBy, including their managed fields.
+	// Namespace is where packages run. The cache must hold its Deployments, Services and
+	// ServiceAccounts with their managed fields, and its labeled Secrets and pods.
 	Namespace string
 	Lifetimes pki.Lifetimes
 	Clock     clock.PassiveClock
-	// AllowDevelopment skips deploying Functions that are annotated to use a development server.
-	AllowDevelopment bool
+	// Kinds lists the kinds of package to run: Providers, Functions, both or neither.
+	Kinds []*pkgv1.PackageKind
+	// ServiceAccount names the operator's ServiceAccount, whose pull secrets packages inherit.
+	ServiceAccount string
 }
 
 func (c Config) validate() error {
@@ -74,16 +78,16 @@ func (c Config) validate() error {
 func (c *RuntimeConfig) validate() error {
 	switch {
 	case c.Live == nil:
-		return errors.New("cannot run Functions without a live reader")
+		return errors.New("cannot run packages without a live reader")
 	case c.Dynamic == nil:
-		return errors.New("cannot run Functions without a dynamic client")
+		return errors.New("cannot run packages without a dynamic client")
 	case c.Namespace == "":
-		return errors.New("cannot run Functions without a namespace")
+		return errors.New("cannot run packages without a namespace")
 	case c.Clock == nil:
-		return errors.New("cannot run Functions without a clock")
+		return errors.New("cannot run packages without a clock")
 	}
 	if err := c.Lifetimes.Validate(); err != nil {
-		return fmt.Errorf("cannot run Functions: %w", err)
+		return fmt.Errorf("cannot run packages: %w", err)
 	}
 	return nil
 }
@@ -92,7 +96,7 @@ type managedController interface {
 	setupWithManager(mgr ctrl.Manager) error
 }
 
-// Setup adds the controllers of Functions to the manager.
+// Setup adds the package runtime controllers to the manager.
 func Setup(mgr ctrl.Manager, c Config) error {
 	if err := c.validate(); err != nil {
 		return err
@@ -105,7 +109,7 @@ func Setup(mgr ctrl.Manager, c Config) error {
 	}
 	for _, controller := range controllers {
 		if err := controller.setupWithManager(mgr); err != nil {
-			return fmt.Errorf("cannot set up the controllers of Functions: %w", err)
+			return fmt.Errorf("cannot set up the package runtime controllers: %w", err)
 		}
 	}
 	return nil
@@ -115,10 +119,13 @@ func newRuntime(c Config) []managedController {
 	r := c.Runtime
 	o := &objectManager{client: c.Client, live: r.Live, applier: apply.NewApplier(r.Dynamic), namespace: r.Namespace}
 	certs := &certificateManager{client: c.Client, live: r.Live, namespace: r.Namespace, lifetimes: r.Lifetimes, clock: r.Clock}
-	return []managedController{
-		&runtimeReconciler{client: c.Client, live: r.Live, objects: o, certificates: certs, clock: r.Clock},
-		&caReconciler{client: c.Client, certificates: certs},
+	controllers := make([]managedController, 0, len(r.Kinds)+1)
+	for _, kind := range r.Kinds {
+		controllers = append(controllers, &runtimeReconciler{
+			kind: kind, client: c.Client, live: r.Live, objects: o, certificates: certs, clock: r.Clock, operatorAccount: r.ServiceAccount,
+		})
 	}
+	return append(controllers, &caReconciler{client: c.Client, certificates: certs})
 }
 
 func options() controller.Options {
@@ -128,10 +135,10 @@ func options() controller.Options {
 	}
 }
 
-// ignoreConflict drops conflict errors. The conflicting change triggers another reconcile.
-func ignoreConflict(err error) error {
-	if apierrors.IsConflict(err) {
-		return nil
+// sooner returns the shorter of two delays, treating zero as unset.
+func sooner(a, b time.Duration) time.Duration {
+	if a == 0 || b != 0 && b < a {
+		return b
 	}
-	return err
+	return a
 }

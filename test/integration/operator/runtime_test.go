@@ -56,7 +56,7 @@ func newRuntimeEnv(t *testing.T, images map[string]functions.Handler) (*testEnv,
 	env.StartOperator(withDeploymentRuntime, env.forbidFullSecretLists)
 	fn := &pkgv1.Function{
 		ObjectMeta: metav1.ObjectMeta{Name: "builder-" + env.Namespace},
-		Spec:       pkgv1.FunctionSpec{PackageSpec: pkgv1.PackageSpec{Package: imageOne}},
+		Spec:       pkgv1.FunctionSpec{PackageSpec: pkgv1.PackageSpec{Package: imageOne, PackagePullPolicy: ptr.To(corev1.PullNever)}},
 	}
 	env.Create(fn)
 	return env, k, fn
@@ -94,11 +94,12 @@ func TestInstalledFunctionComposesXR(t *testing.T) {
 	}
 }
 
-// revision returns the Function's revision for an image; nil if there is none.
+// revision returns the Function's newest revision for an image; nil if there is none.
 func (k *fakeKubelet) revision(fn *pkgv1.Function, image string) *pkgv1.FunctionRevision {
 	k.env.T.Helper()
 	list := &pkgv1.FunctionRevisionList{}
 	k.env.Must(k.env.Client.List(k.env.T.Context(), list, client.MatchingLabels{pkgv1.LabelParentPackage: fn.Name}))
+	slices.SortFunc(list.Items, func(a, b pkgv1.FunctionRevision) int { return int(b.Spec.Revision - a.Spec.Revision) })
 	for i := range list.Items {
 		if list.Items[i].Spec.Image == image {
 			return &list.Items[i]
@@ -203,7 +204,7 @@ func TestFailedUpgradeKeepsOldRevisionServing(t *testing.T) {
 		t.Errorf("the XR was composed by %v, want v1", got)
 	}
 
-	// A rollback gives the old revision the highest revision number.
+	// A rollback creates a revision with the highest number.
 	env.upgrade(fn, imageOne)
 	env.WaitCondition(fn, "Healthy", "True", "HealthyPackageRevision")
 	env.Eventually("the broken revision to be inactive", func() (bool, string) {
@@ -233,7 +234,7 @@ func TestFunctionRuntimeDriftIsCorrected(t *testing.T) {
 	env.Eventually("the Service to select the revision", env.HasField(service, name, "spec", "selector", "pkg.crossplane.io/revision"))
 	for _, obj := range []client.Object{
 		deployment, service, object(&corev1.Service{}, name), object(&corev1.ServiceAccount{}, name),
-		object(&corev1.Secret{}, name+"-tls-server"), object(&corev1.Secret{}, installation.ClientSecret),
+		object(&corev1.Secret{}, fn.Name+"-tls-server"), object(&corev1.Secret{}, installation.ClientSecret),
 	} {
 		env.Must(env.Client.Get(t.Context(), client.ObjectKeyFromObject(obj), obj))
 		before := obj.GetUID()
@@ -249,7 +250,7 @@ func TestFunctionRuntimeDriftIsCorrected(t *testing.T) {
 		return deployment.Spec.Template.Annotations["crosswatch.io/certificates"]
 	}
 	before := certificate()
-	secret := object(&corev1.Secret{}, name+"-tls-server")
+	secret := object(&corev1.Secret{}, fn.Name+"-tls-server")
 	framework.Update(env.Env, secret, func(s *corev1.Secret) { s.Data[corev1.TLSCertKey] = []byte("nonsense") })
 	env.Eventually("pods with another certificate", func() (bool, string) { return certificate() != before, before })
 	env.WaitCondition(fn, "Healthy", "True", "HealthyPackageRevision")
@@ -334,7 +335,8 @@ func TestDeploymentRuntimeConfigIsApplied(t *testing.T) {
 	env.Eventually("one replica again", env.HasField(deployment, 1, "spec", "replicas"))
 	env.Eventually("the pods to have the ServiceAccount", env.HasField(deployment, name, "spec", "template", "spec", "serviceAccountName"))
 	env.Eventually("the Function's Service to be annotated", env.HasField(object(&corev1.Service{}, fn.Name), "off", "metadata", "annotations", "mesh"))
-	env.Delete(object(&corev1.ServiceAccount{}, name))
+	env.Delete(fn)
+	env.Eventually("the ServiceAccount to be deleted with its last user", env.HasField(object(&corev1.ServiceAccount{}, name), nil, "metadata", "uid"))
 }
 
 // A runtime configuration change can alter a function's responses, so it must invalidate cached

@@ -17,8 +17,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
+	"github.com/crosswatch-io/crosswatch/internal/function"
 )
 
 // runtimeObjects returns a revision's runtime objects. The revision controls all but the last.
@@ -39,10 +41,10 @@ func TestInactiveRevisionDrains(t *testing.T) {
 	deployment, others := runtimeObjects(revision)
 	c := newClient(t, append(others, revision, deployment)...)
 	clock := testclock.NewFakePassiveClock(start)
-	r := &runtimeReconciler{client: c, live: c, objects: &objectManager{client: c, live: c, namespace: testNamespace}, clock: clock}
+	r := newReconciler(c, clock)
 	reconciled := func() time.Duration {
 		t.Helper()
-		result, err := r.Reconcile(context.Background(), reconcile.Request{NamespacedName: types.NamespacedName{Name: revision.Name}})
+		result, err := r.Reconcile(context.Background(), requestsFor(revision)[0])
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -57,33 +59,34 @@ func TestInactiveRevisionDrains(t *testing.T) {
 		return !apierrors.IsNotFound(err)
 	}
 
-	if wait := reconciled(); wait != DrainPeriod {
-		t.Errorf("RequeueAfter = %s, want %s", wait, DrainPeriod)
+	if wait := reconciled(); wait != function.DrainPeriod {
+		t.Errorf("RequeueAfter = %s, want %s", wait, function.DrainPeriod)
 	}
 	if !exists(revision) || revision.Status.Endpoint != "" {
 		t.Errorf("the inactive revision still has endpoint %q", revision.Status.Endpoint)
 	}
-	clock.SetTime(start.Add(DrainPeriod - time.Second))
+	clock.SetTime(start.Add(function.DrainPeriod - time.Second))
 	if wait := reconciled(); wait != time.Second || !exists(deployment) {
 		t.Errorf("1s before the drain ends: RequeueAfter = %s, Deployment exists: %t", wait, exists(deployment))
 	}
-	clock.SetTime(start.Add(DrainPeriod))
+	clock.SetTime(start.Add(function.DrainPeriod))
 	reconciled()
-	for _, object := range []client.Object{deployment, others[0], others[1]} {
-		if exists(object) {
-			t.Errorf("%s was not deleted", describe(object))
-		}
+	if exists(deployment) {
+		t.Error("the Deployment was not deleted")
 	}
-	if !exists(others[2]) {
-		t.Error("a ServiceAccount that the revision does not control was deleted")
+	for _, object := range others {
+		if !exists(object) {
+			t.Errorf("%s was deleted", describe(object))
+		}
 	}
 }
 
 func TestUnownedRevisionIsIgnored(t *testing.T) {
 	byHand := &pkgv1.FunctionRevision{ObjectMeta: metav1.ObjectMeta{Name: "by-hand"}}
+	byHand.Labels = map[string]string{pkgv1.LabelParentPackage: "by-hand"}
 	byHand.Spec.DesiredState, byHand.Status.Endpoint = pkgv1.RevisionActive, "dns:///elsewhere:9443"
 	c := newClient(t, byHand)
-	r := &runtimeReconciler{client: c, live: c, objects: &objectManager{client: c, live: c, namespace: testNamespace}, clock: testclock.NewFakePassiveClock(start)}
+	r := newReconciler(c, testclock.NewFakePassiveClock(start))
 	if _, err := r.Reconcile(context.Background(), reconcile.Request{NamespacedName: types.NamespacedName{Name: "by-hand"}}); err != nil {
 		t.Fatal(err)
 	}
@@ -96,26 +99,13 @@ func TestUnownedRevisionIsIgnored(t *testing.T) {
 	}
 }
 
-func TestCrossplaneRevisionFinalizerIsRemoved(t *testing.T) {
-	foreign := revisionOf(newFunction(imageOne), 1, pkgv1.RevisionInactive)
-	foreign.Finalizers = []string{pkgv1.FinalizerRevision}
-	foreign.DeletionTimestamp = &metav1.Time{Time: start}
-	c := newClient(t, foreign)
-	r := &runtimeReconciler{client: c, live: c, objects: &objectManager{client: c, live: c, namespace: testNamespace}, clock: testclock.NewFakePassiveClock(start)}
-	if _, err := r.Reconcile(context.Background(), reconcile.Request{NamespacedName: client.ObjectKeyFromObject(foreign)}); err != nil {
-		t.Fatal(err)
-	}
-	if err := c.Get(context.Background(), client.ObjectKeyFromObject(foreign), foreign); !apierrors.IsNotFound(err) {
-		t.Errorf("want the revision to be deleted, got error %v", err)
-	}
-}
-
 func TestPublishEndpointUsesLiveRead(t *testing.T) {
 	revision := revisionOf(newFunction(imageOne), 1, pkgv1.RevisionActive)
 	deployment, _ := runtimeObjects(revision)
+	deployment.Annotations = map[string]string{annotationPodTemplate: podTemplateManaged}
 	deployment.Status = appsv1.DeploymentStatus{
-		AvailableReplicas: 1,
-		Conditions:        []appsv1.DeploymentCondition{{Type: appsv1.DeploymentAvailable, Status: corev1.ConditionTrue}},
+		Replicas: 1, UpdatedReplicas: 1, AvailableReplicas: 1,
+		Conditions: []appsv1.DeploymentCondition{{Type: appsv1.DeploymentAvailable, Status: corev1.ConditionTrue}},
 	}
 	ours := "dns:///" + revision.Name + ".crosswatch-system:9443"
 	const earlier = "dns:///walls.of-an-earlier-installation:9443"
@@ -131,9 +121,9 @@ func TestPublishEndpointUsesLiveRead(t *testing.T) {
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			got := revision.DeepCopy()
-			r := &runtimeReconciler{live: newClient(t, tc.live...), objects: &objectManager{namespace: testNamespace}, clock: testclock.NewFakePassiveClock(start)}
+			r := &runtimeReconciler{client: newClient(t), live: newClient(t, tc.live...), objects: &objectManager{namespace: testNamespace}, clock: testclock.NewFakePassiveClock(start)}
 			got.Status.Endpoint = tc.before
-			if err := r.markServing(context.Background(), got, deployment); err != nil {
+			if err := r.reportHealth(context.Background(), got, deployment); err != nil {
 				t.Fatal(err)
 			}
 			if got.Status.Endpoint != tc.endpoint {
@@ -146,28 +136,14 @@ func TestPublishEndpointUsesLiveRead(t *testing.T) {
 	}
 }
 
-func TestDevelopmentFunctionsAreNotRun(t *testing.T) {
-	fn := newFunction(imageOne)
-	fn.Annotations = map[string]string{
-		pkgv1.AnnotationRuntime: pkgv1.RuntimeDevelopment, pkgv1.AnnotationRuntimeDevelopmentTarget: "127.0.0.1:9443",
-	}
-	earlier := revisionOf(fn, 1, pkgv1.RevisionActive)
-	c := newClient(t, fn, earlier)
-	r := &installer{client: c, live: c, objects: &objectManager{client: c, live: c, namespace: testNamespace}, clock: testclock.NewFakePassiveClock(start), allowDevelopment: true}
-	if _, err := r.Reconcile(context.Background(), reconcile.Request{NamespacedName: types.NamespacedName{Name: fn.Name}}); err != nil {
+func TestPausedRevisionIsIgnored(t *testing.T) {
+	revision := revisionOf(newFunction(imageOne), 1, pkgv1.RevisionInactive)
+	revision.Annotations = map[string]string{v1.AnnotationPaused: "true"}
+	c := newClient(t, revision)
+	if _, err := newReconciler(c, testclock.NewFakePassiveClock(start)).Reconcile(t.Context(), requestsFor(revision)[0]); err != nil {
 		t.Fatal(err)
 	}
-	revisions := &pkgv1.FunctionRevisionList{}
-	if err := c.List(context.Background(), revisions); err != nil {
-		t.Fatal(err)
-	}
-	if len(revisions.Items) != 1 || revisions.Items[0].Spec.DesiredState != pkgv1.RevisionInactive {
-		t.Errorf("its revisions are %v, want only the earlier one, inactive", revisions.Items)
-	}
-	if err := c.Get(context.Background(), client.ObjectKeyFromObject(fn), fn); err != nil {
-		t.Fatal(err)
-	}
-	if reason := fn.Status.GetCondition(commonv1.TypeInstalled).Reason; reason != commonv1.ReasonDevelopmentRuntime {
-		t.Errorf("Installed has reason %q", reason)
+	if err := c.Get(t.Context(), client.ObjectKeyFromObject(revision), revision); err != nil || len(revision.Status.Conditions) > 0 {
+		t.Errorf("got conditions %v, error %v", revision.Status.Conditions, err)
 	}
 }

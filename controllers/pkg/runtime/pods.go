@@ -1,0 +1,73 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package runtime
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/utils/ptr"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
+)
+
+// +kubebuilder:rbac:groups="",namespace=crosswatch-system,resources=pods,verbs=list;watch
+
+// podProblem explains why a pod of the revision does not run, or returns "". The text omits pod names
+// and restart counts, so that it is stable while the kubelet retries.
+func (r *runtimeReconciler) podProblem(ctx context.Context, revision pkgv1.Revision) (string, error) {
+	pods, namespace := &corev1.PodList{}, r.objects.namespace
+	if err := r.client.List(ctx, pods, client.InNamespace(namespace), client.MatchingLabels(selectorOf(revision)), client.UnsafeDisableDeepCopy); err != nil {
+		return "", fmt.Errorf("cannot list pods in namespace %q: %w", namespace, err)
+	}
+	var problem string
+	for i := range pods.Items {
+		problem = max(problem, diagnosePod(&pods.Items[i])) // independent of the list's order
+	}
+	if problem == "" {
+		return "", nil
+	}
+	return problem + "; " + describePodsHint(namespace, revision.GetName()), nil
+}
+
+func describePodsHint(namespace, revision string) string {
+	return fmt.Sprintf("see kubectl describe pods -n %s -l %s=%s", namespace, LabelRevision, revision)
+}
+
+func diagnosePod(pod *corev1.Pod) string {
+	// Evicted pods remain after they have been replaced.
+	if pod.DeletionTimestamp != nil || pod.Status.Phase == corev1.PodFailed || pod.Status.Phase == corev1.PodSucceeded {
+		return ""
+	}
+	for _, c := range pod.Status.Conditions {
+		if c.Type == corev1.PodScheduled && c.Reason == corev1.PodReasonUnschedulable {
+			return "a pod cannot be scheduled: " + c.Message
+		}
+	}
+	for _, c := range slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses) {
+		if problem := diagnoseContainer(&c); problem != "" {
+			return fmt.Sprintf("container %q %s", c.Name, problem)
+		}
+	}
+	return ""
+}
+
+func diagnoseContainer(c *corev1.ContainerStatus) string {
+	waiting := ptr.Deref(c.State.Waiting, corev1.ContainerStateWaiting{})
+	switch waiting.Reason {
+	case "ErrImagePull", "ImagePullBackOff", "InvalidImageName":
+		return fmt.Sprintf("cannot pull image %q: check the pull secrets and that nodes can reach the registry", c.Image)
+	case "ErrImageNeverPull":
+		return fmt.Sprintf("needs image %q, which is not on the node: load it, or change packagePullPolicy", c.Image)
+	case "CreateContainerConfigError":
+		return "cannot be created: " + waiting.Message
+	}
+	if last := c.LastTerminationState.Terminated; last != nil && !c.Ready {
+		return fmt.Sprintf("is restarting after exit code %d (%s): check its logs", last.ExitCode, last.Reason)
+	}
+	return ""
+}

@@ -1,0 +1,264 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package runtime
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/validation"
+	"k8s.io/utils/clock"
+	"k8s.io/utils/ptr"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
+	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
+	"github.com/crosswatch-io/crosswatch/internal/apierror"
+	"github.com/crosswatch-io/crosswatch/internal/function"
+	"github.com/crosswatch-io/crosswatch/internal/pkgreconcile"
+)
+
+// +kubebuilder:rbac:groups=pkg.crossplane.io,resources=providerrevisions;functionrevisions,verbs=list;watch,roleName=crosswatch-package-manager
+// +kubebuilder:rbac:groups=pkg.crossplane.io,resources=providerrevisions/status;functionrevisions/status,verbs=patch,roleName=crosswatch-package-manager
+
+// runtimeReconciler runs the revisions of one kind of package. A request names a package, so that
+// revisions that share objects are never reconciled concurrently. Revisions that no package controls
+// are ignored.
+type runtimeReconciler struct {
+	kind         *pkgv1.PackageKind
+	client       client.Client
+	live         client.Reader
+	objects      *objectManager
+	certificates *certificateManager
+	clock        clock.PassiveClock
+	// operatorAccount names the ServiceAccount whose pull secrets packages inherit.
+	operatorAccount string
+}
+
+// Reconcile runs the package's active revisions and stops the others, oldest first.
+func (r *runtimeReconciler) Reconcile(ctx context.Context, req reconcile.Request) (reconcile.Result, error) {
+	all, err := r.listRevisions(ctx)
+	if err != nil {
+		return reconcile.Result{}, err
+	}
+	revisions := slices.DeleteFunc(slices.Clone(all), func(revision pkgv1.Revision) bool {
+		return packageOf(revision) != req.Name || revision.GetDeletionTimestamp() != nil || revision.GetAnnotations()[v1.AnnotationPaused] == "true"
+	})
+	if len(revisions) == 0 {
+		r.objects.applier.Forget(applierKey(r.kind, req.Name))
+	}
+	slices.SortFunc(revisions, compareRevisions)
+
+	var result reconcile.Result
+	var failures error
+	for _, cached := range revisions {
+		parent := owner{revision: pkgreconcile.Copy(cached), all: all}
+		step := r.reconcileInactive
+		if isActive(cached) {
+			step = r.reconcileActive
+		}
+		wait, err := step(ctx, parent)
+		if apierrors.IsConflict(err) {
+			wait, err = conflictRetryDelay, nil
+		}
+		failures = errors.Join(failures, err, r.writeStatus(ctx, cached, parent.revision))
+		result.RequeueAfter = sooner(result.RequeueAfter, wait)
+	}
+	if failures != nil {
+		return reconcile.Result{}, failures
+	}
+	return result, nil
+}
+
+// listRevisions returns the cached revisions of all packages. They must not be modified.
+func (r *runtimeReconciler) listRevisions(ctx context.Context) ([]pkgv1.Revision, error) {
+	list := r.kind.NewRevisionList()
+	if err := r.client.List(ctx, list, client.UnsafeDisableDeepCopy); err != nil {
+		return nil, fmt.Errorf("cannot list %ss: %w", r.kind.RevisionName, err)
+	}
+	return list.Revisions(), nil
+}
+
+// reconcileActive applies the revision's runtime objects and reports failures in its condition. A
+// failure does not clear the endpoint, because existing pods may still be serving.
+func (r *runtimeReconciler) reconcileActive(ctx context.Context, parent owner) (time.Duration, error) {
+	// Certificates are renewed even if the config is missing.
+	s, configErr := resolveSettings(ctx, r.client, parent.revision)
+	certs, err := r.certificates.ensureRevision(ctx, parent, serviceNames(parent.revision, s.config))
+	if err = cmp.Or(err, configErr); err == nil {
+		err = attributeToConfig(r.run(ctx, parent, s, certs), s.config)
+	}
+	var notYetValid *caNotYetValidError
+	switch {
+	case errors.As(err, &notYetValid):
+		r.setUnhealthy(parent.revision, notYetValid.Error())
+		return notYetValid.notBefore.Sub(r.clock.Now()), nil
+	case errors.Is(err, errNoCA):
+		// During a takeover the CA is about to be adopted, and running pods are unaffected.
+		if parent.revision.CommonStatus().GetCondition(commonv1.TypeRuntimeHealthy).Status != corev1.ConditionTrue {
+			r.setUnhealthy(parent.revision, err.Error())
+		}
+		return 0, nil // The CA's watch event enqueues the package.
+	case errors.Is(err, errNoConfig):
+		r.setUnhealthy(parent.revision, err.Error())
+		return certs.renewAfter, nil // Creating the config enqueues the package.
+	case err != nil && !apierrors.IsConflict(err):
+		r.setUnhealthy(parent.revision, apierror.Text(err))
+	}
+	return certs.renewAfter, err
+}
+
+// run applies the Services and the workload. A failure of a shared Service is reported but does not
+// block the workload, because functions are called through their revision's Service.
+func (r *runtimeReconciler) run(ctx context.Context, parent owner, s settings, certs mountedCertificates) error {
+	revision := parent.revision
+	serviceErr := r.applySharedServices(ctx, parent, s)
+	if isFunction(revision) {
+		if err := r.objects.applyService(ctx, parent, buildService(revision, function.ServiceName(revision.GetName()), s.config)); err != nil {
+			return err
+		}
+	}
+	existing, err := r.objects.deploymentsOf(ctx, revision)
+	if err != nil {
+		return err
+	}
+	// A revision that is already running stays managed if it later becomes unhealthy.
+	if len(existing) == 0 && !isEstablished(revision) {
+		r.setCondition(revision, commonv1.Unknown(commonv1.TypeRuntimeHealthy, commonv1.ReasonUnknownPackageRevisionHealth,
+			"the Deployment is created once RevisionHealthy is True"))
+		return serviceErr
+	}
+	// A Deployment with a fixed name belongs to the newest revision that can run.
+	if successor := parent.newest(isEstablished); deploymentMetadata(s.config).Name != nil && successor != nil && compareRevisions(successor, revision) > 0 {
+		return serviceErr
+	}
+	return cmp.Or(r.runWorkload(ctx, parent, s, certs, existing), serviceErr)
+}
+
+// isEstablished reports whether the revision controller has installed the revision since its last
+// activation.
+func isEstablished(revision pkgv1.Revision) bool {
+	return pkgreconcile.CurrentCondition(revision, commonv1.TypeRevisionHealthy).Status == corev1.ConditionTrue
+}
+
+func (r *runtimeReconciler) applySharedServices(ctx context.Context, parent owner, s settings) error {
+	if parent.primary().revision.GetUID() != parent.revision.GetUID() {
+		return nil
+	}
+	for _, name := range serviceNames(parent.revision, s.config) {
+		if name == packageOf(parent.revision) && len(validation.IsDNS1035Label(name)) > 0 {
+			continue // Such a package can still run, unless it serves webhooks.
+		}
+		if err := r.objects.applyService(ctx, parent, buildService(parent.revision, name, s.config)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// runWorkload applies the ServiceAccount and the Deployment, and reports their health. If the config
+// has renamed the Deployment, the existing one is deleted once the new one is available.
+func (r *runtimeReconciler) runWorkload(ctx context.Context, parent owner, s settings, certs mountedCertificates, existing []*appsv1.Deployment) error {
+	revision := parent.revision
+	awaiting, err := awaitsActivation(ctx, r.client, revision)
+	if err != nil {
+		return err
+	}
+	want := buildDeployment(revision, s, certs.hash)
+	if awaiting {
+		want.Spec.Replicas = ptr.To[int32](0)
+	}
+	if err := r.applyServiceAccount(ctx, parent, s, want); err != nil {
+		return err
+	}
+	d, err := r.objects.applyDeployment(ctx, parent, want, s, certs)
+	if err != nil {
+		return err
+	}
+	if awaiting {
+		r.setHealthy(revision, "")
+		r.setCondition(revision, commonv1.False(commonv1.TypeRuntimeActive, commonv1.ReasonAwaitingActivation,
+			"the provider is scaled to zero until a ManagedResourceActivationPolicy activates one of its ManagedResourceDefinitions"))
+		return nil
+	}
+	r.setCondition(revision, commonv1.True(commonv1.TypeRuntimeActive, commonv1.ReasonActiveRuntime))
+	for _, old := range existing {
+		if old.Name != want.Name && isAvailable(revision, d) {
+			err = errors.Join(err, r.objects.remove(ctx, old))
+		}
+	}
+	return cmp.Or(r.reportHealth(ctx, revision, d), err)
+}
+
+// reportHealth sets RuntimeHealthy from the Deployment and its pods.
+func (r *runtimeReconciler) reportHealth(ctx context.Context, revision pkgv1.Revision, d *appsv1.Deployment) error {
+	problem, err := r.podProblem(ctx, revision)
+	if err != nil {
+		return err
+	}
+	if fn, ok := revision.(*pkgv1.FunctionRevision); ok && isAvailable(revision, d) {
+		if d, err = r.publishEndpoint(ctx, fn, d); err != nil {
+			return err
+		}
+	}
+	if isAvailable(revision, d) {
+		r.setHealthy(revision, cmp.Or(problem, degradedMessage(d)))
+	} else {
+		r.setUnhealthy(revision, cmp.Or(problem, unavailableReason(d)))
+	}
+	return nil
+}
+
+// publishEndpoint sets the revision's endpoint if a pod is available, and returns the Deployment that
+// it checked. It uses a live read, because the cache may still hold a Deployment that was deleted
+// while the revision was inactive.
+func (r *runtimeReconciler) publishEndpoint(ctx context.Context, revision *pkgv1.FunctionRevision, cached *appsv1.Deployment) (*appsv1.Deployment, error) {
+	endpoint := function.Endpoint(revision.Name, r.objects.namespace)
+	// An adopted revision keeps its working endpoint until its pods have been replaced, because the
+	// revision's new Service may have no DNS record yet.
+	replaced := cached.Annotations[annotationPodTemplate] == podTemplateManaged && rolledOut(cached)
+	if current := revision.Status.Endpoint; current == endpoint || current != "" && !replaced {
+		return cached, nil
+	}
+	d := &appsv1.Deployment{}
+	if err := r.live.Get(ctx, client.ObjectKeyFromObject(cached), d); client.IgnoreNotFound(err) != nil {
+		return nil, fmt.Errorf("cannot get %s: %w", describe(cached), err)
+	}
+	if isAvailable(revision, d) {
+		revision.Status.Endpoint = endpoint
+	}
+	return d, nil
+}
+
+func (r *runtimeReconciler) setHealthy(revision pkgv1.Revision, message string) {
+	r.setCondition(revision, commonv1.True(commonv1.TypeRuntimeHealthy, commonv1.ReasonHealthyPackageRevision).WithMessage(message))
+}
+
+func (r *runtimeReconciler) setUnhealthy(revision pkgv1.Revision, message string) {
+	r.setCondition(revision, commonv1.False(commonv1.TypeRuntimeHealthy, commonv1.ReasonUnhealthyPackageRevision, message))
+}
+
+func (r *runtimeReconciler) setCondition(revision pkgv1.Revision, c commonv1.Condition) {
+	c.LastTransitionTime = metav1.NewTime(r.clock.Now())
+	revision.CommonStatus().SetConditions(c.WithObservedGeneration(revision.GetGeneration()))
+}
+
+func (r *runtimeReconciler) writeStatus(ctx context.Context, before, revision pkgv1.Revision) error {
+	// RuntimeHealthy can be set twice in one reconcile. Only a net change is a transition.
+	status, previous := revision.CommonStatus(), before.CommonStatus().GetCondition(commonv1.TypeRuntimeHealthy)
+	if i := slices.IndexFunc(status.Conditions, previous.Same); i >= 0 {
+		status.Conditions[i].LastTransitionTime = previous.LastTransitionTime
+	}
+	return pkgreconcile.PatchStatus(ctx, r.client, before, revision)
+}
