@@ -35,8 +35,6 @@ rules:
   resources:
   - compositeresourcedefinitions/status
   - compositionrevisions/status
-  - managedresourceactivationpolicies/status
-  - managedresourcedefinitions/status
   verbs:
   - patch
 - apiGroups:
@@ -54,23 +52,6 @@ rules:
   - compositions
   verbs:
   - list
-  - watch
-- apiGroups:
-  - apiextensions.crossplane.io
-  resources:
-  - managedresourceactivationpolicies
-  verbs:
-  - get
-  - list
-  - watch
-- apiGroups:
-  - apiextensions.crossplane.io
-  resources:
-  - managedresourcedefinitions
-  verbs:
-  - get
-  - list
-  - patch
   - watch
 - apiGroups:
   - apiextensions.k8s.io
@@ -125,54 +106,10 @@ rules:
 - apiGroups:
   - pkg.crossplane.io
   resources:
-  - configurationrevisions
   - functionrevisions
-  - providerrevisions
-  verbs:
-  - get
-  - list
-  - watch
-- apiGroups:
-  - pkg.crossplane.io
-  resources:
-  - configurations
   - functions
-  - locks
-  - providers
-  verbs:
-  - create
-  - get
-  - list
-  - patch
-  - watch
-- apiGroups:
-  - pkg.crossplane.io
-  resources:
-  - imageconfigs
   verbs:
   - list
-  - watch
-- apiGroups:
-  - pkg.crossplane.io
-  resources:
-  - locks/status
-  verbs:
-  - patch
-- apiGroups:
-  - pkg.crossplane.io
-  resources:
-  - providerrevisions/finalizers
-  verbs:
-  - update
-- apiGroups:
-  - protection.crossplane.io
-  resources:
-  - clusterusages
-  verbs:
-  - create
-  - delete
-  - list
-  - patch
   - watch
 - apiGroups:
   - rbac.authorization.k8s.io
@@ -225,6 +162,13 @@ rules:
   - update
   - watch
 - apiGroups:
+  - apiextensions.crossplane.io
+  resources:
+  - managedresourceactivationpolicies/status
+  - managedresourcedefinitions/status
+  verbs:
+  - patch
+- apiGroups:
   - apiextensions.k8s.io
   resources:
   - customresourcedefinitions
@@ -232,8 +176,10 @@ rules:
   - create
   - delete
   - get
+  - list
   - patch
   - update
+  - watch
 - apiGroups:
   - ops.crossplane.io
   resources:
@@ -277,6 +223,7 @@ rules:
   - configurations/status
   - functionrevisions/status
   - functions/status
+  - locks/status
   - providerrevisions/status
   - providers/status
   verbs:
@@ -308,6 +255,16 @@ rules:
   - imageconfigs
   verbs:
   - list
+  - watch
+- apiGroups:
+  - protection.crossplane.io
+  resources:
+  - clusterusages
+  verbs:
+  - create
+  - delete
+  - list
+  - patch
   - watch
 ---
 apiVersion: rbac.authorization.k8s.io/v1

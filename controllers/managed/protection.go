@@ -32,7 +32,7 @@ import (
 	protectionv1beta1 "github.com/crosswatch-io/crosswatch/api/protection/v1beta1"
 )
 
-// +kubebuilder:rbac:groups=protection.crossplane.io,resources=clusterusages,verbs=list;watch;create;patch;delete
+// +kubebuilder:rbac:groups=protection.crossplane.io,resources=clusterusages,verbs=list;watch;create;patch;delete,roleName=crosswatch-package-manager
 
 // These names are the same as in Crossplane, whose ClusterUsages are adopted.
 const (

@@ -30,12 +30,12 @@ import (
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 )
 
-// +kubebuilder:rbac:groups=apiextensions.crossplane.io,resources=managedresourcedefinitions,verbs=get;list;watch;patch
-// +kubebuilder:rbac:groups=apiextensions.crossplane.io,resources=managedresourceactivationpolicies,verbs=get;list;watch
-// +kubebuilder:rbac:groups=apiextensions.crossplane.io,resources=managedresourcedefinitions/status;managedresourceactivationpolicies/status,verbs=patch
-// +kubebuilder:rbac:groups=apiextensions.k8s.io,resources=customresourcedefinitions,verbs=get;list;watch;create;patch
-// +kubebuilder:rbac:groups=pkg.crossplane.io,resources=providerrevisions,verbs=get;list;watch
-// +kubebuilder:rbac:groups=pkg.crossplane.io,resources=providerrevisions/finalizers,verbs=update
+// +kubebuilder:rbac:groups=apiextensions.crossplane.io,resources=managedresourcedefinitions,verbs=get;list;watch;patch,roleName=crosswatch-package-manager
+// +kubebuilder:rbac:groups=apiextensions.crossplane.io,resources=managedresourceactivationpolicies,verbs=get;list;watch,roleName=crosswatch-package-manager
+// +kubebuilder:rbac:groups=apiextensions.crossplane.io,resources=managedresourcedefinitions/status;managedresourceactivationpolicies/status,verbs=patch,roleName=crosswatch-package-manager
+// +kubebuilder:rbac:groups=apiextensions.k8s.io,resources=customresourcedefinitions,verbs=get;list;watch;create;patch,roleName=crosswatch-package-manager
+// +kubebuilder:rbac:groups=pkg.crossplane.io,resources=providerrevisions,verbs=get;list;watch,roleName=crosswatch-package-manager
+// +kubebuilder:rbac:groups=pkg.crossplane.io,resources=providerrevisions/finalizers,verbs=update,roleName=crosswatch-package-manager
 
 const concurrency = 5
 

@@ -31,10 +31,10 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/xpkg"
 )
 
-// +kubebuilder:rbac:groups=pkg.crossplane.io,resources=locks;providers;configurations;functions,verbs=get;list;watch;create;patch
-// +kubebuilder:rbac:groups=pkg.crossplane.io,resources=locks/status,verbs=patch
-// +kubebuilder:rbac:groups=pkg.crossplane.io,resources=providerrevisions;configurationrevisions;functionrevisions,verbs=get;list;watch
-// +kubebuilder:rbac:groups=pkg.crossplane.io,resources=imageconfigs,verbs=list;watch
+// +kubebuilder:rbac:groups=pkg.crossplane.io,resources=locks;providers;configurations;functions,verbs=get;list;watch;create;patch,roleName=crosswatch-package-manager
+// +kubebuilder:rbac:groups=pkg.crossplane.io,resources=locks/status,verbs=patch,roleName=crosswatch-package-manager
+// +kubebuilder:rbac:groups=pkg.crossplane.io,resources=providerrevisions;configurationrevisions;functionrevisions,verbs=get;list;watch,roleName=crosswatch-package-manager
+// +kubebuilder:rbac:groups=pkg.crossplane.io,resources=imageconfigs,verbs=list;watch,roleName=crosswatch-package-manager
 
 var lockKey = client.ObjectKey{Name: pkgv1beta1.LockName}
 
