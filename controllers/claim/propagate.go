@@ -15,6 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	protection "github.com/crosswatch-io/crosswatch/api/protection/v1beta1"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
@@ -34,7 +35,10 @@ var (
 	// unknown fields, and could then make the XR adopt arbitrary objects.
 	localFields = []string{"resourceRef", "compositeDeletePolicy", "writeConnectionSecretToRef", "resourceRefs"}
 	// localKeys are labels and annotations that describe only the object that has them.
-	localKeys = []string{v1.AnnotationPaused, v1.AnnotationGeneratedNames, v1.AnnotationRestoreAfter, "crossplane.io/in-use"}
+	localKeys = []string{
+		v1.AnnotationPaused, v1.AnnotationGeneratedNames, v1.AnnotationRestoreAfter,
+		protection.LabelInUse, protection.AnnotationDeletionAttempt,
+	}
 )
 
 // desiredClaim returns a copy of the claim with its finalizer, its resourceRef, and the fields that
