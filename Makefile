@@ -196,6 +196,11 @@ bench-e2e: build controlplane ## Benchmark the operator against a baseline contr
 	$(GO_BUILD) -o bin/bench ./test/bench
 	KUBEBUILDER_ASSETS=$(ASSETS) bin/bench --steady $(IDLE)
 
+.PHONY: bench-claim
+bench-claim: build controlplane ## Run only the part of bench-e2e that measures propagation to a claim (one minute).
+	$(GO_BUILD) -o bin/bench ./test/bench
+	KUBEBUILDER_ASSETS=$(ASSETS) bin/bench --claim
+
 .PHONY: bench-memory
 bench-memory: build controlplane ## Measure the operator's memory with XRS=20000 that compose ten objects each (half an hour).
 	$(GO_BUILD) -o bin/bench ./test/bench

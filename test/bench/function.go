@@ -28,6 +28,9 @@ func runFunction(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error
 	xr := functions.XR(req)
 	rsp := respond.To(req)
 	spec, _ := respond.Observed(req)["spec"].(map[string]any)
+	if claim, ok := spec["claimRef"].(map[string]any); ok {
+		xr.Namespace, _ = claim["namespace"].(string)
+	}
 	shown, measure := map[string]any{}, "none"
 	wanted, _ := spec["requires"].([]any)
 	for _, want := range wanted {
@@ -51,7 +54,7 @@ func runFunction(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error
 	for i := range count {
 		respond.Desire(rsp, strconv.Itoa(i), map[string]any{
 			"apiVersion": "v1", "kind": "ConfigMap",
-			"metadata": map[string]any{"name": composedName(xr.Name, i)},
+			"metadata": map[string]any{"namespace": xr.Namespace, "name": composedName(xr.Name, i)},
 			"data":     map[string]any{"size": map[bool]string{true: measure, false: "constant"}[i == 0]},
 		}, fnv1.Ready_READY_TRUE)
 	}

@@ -22,6 +22,7 @@ type options struct {
 	xrs      int
 	steady   time.Duration
 	memory   bool
+	claim    bool
 }
 
 func main() {
@@ -46,11 +47,15 @@ func start(ctx context.Context, args []string) error {
 	flags.IntVar(&o.xrs, "xrs", 1000, "Number of XRs.")
 	flags.DurationVar(&o.steady, "steady", 5*time.Minute, "Duration of the steady-state measurement.")
 	flags.BoolVar(&o.memory, "memory", false, "Measure only the operator's memory usage.")
+	flags.BoolVar(&o.claim, "claim", false, "Measure only the propagation of a change to a claim.")
 	if err := flags.Parse(args); err != nil {
 		return err
 	}
 	if o.memory {
 		return measureMemory(ctx, o)
+	}
+	if err := measureClaim(ctx, o); err != nil || o.claim {
+		return err
 	}
 	return measure(ctx, o)
 }
