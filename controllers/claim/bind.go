@@ -159,7 +159,7 @@ func (s *scope) applyComposite(ctx context.Context, informer *store.Informer, re
 	case !isBound(s.claim, stored):
 		return errOutdated // the cache has not observed the binding yet
 	case s.composite == nil:
-		s.event(corev1.EventTypeNormal, eventBind, fmt.Sprintf("Bound to XR %q", ref.Name))
+		s.event(corev1.EventTypeNormal, ReasonBind, fmt.Sprintf("Bound to XR %q", ref.Name))
 	}
 	if outcome != apply.Unchanged {
 		s.writes = append(s.writes, dependency.Write{Reference: ref, DriftCorrected: outcome == apply.DriftCorrected})

@@ -25,7 +25,7 @@ var crdResource = extv1.SchemeGroupVersion.WithResource("customresourcedefinitio
 // reconcileDelete deletes the XR, removes the finalizer, and reports whether the claim is gone. The
 // garbage collector deletes the claim's Secrets.
 func (s *scope) reconcileDelete(ctx context.Context) (gone bool, err error) {
-	s.step = eventDelete
+	s.step = ReasonDelete
 	s.ready = commonv1.False(commonv1.TypeReady, commonv1.ReasonDeleting, "")
 	desired := s.claim.DeepCopy()
 	if !controllerutil.RemoveFinalizer(desired, v1.FinalizerClaim) {
@@ -83,6 +83,6 @@ func (s *scope) deleteComposite(ctx context.Context, composite *unstructured.Uns
 	if err != nil {
 		return fmt.Errorf("cannot delete XR %q: %w", composite.GetName(), writeError(err))
 	}
-	s.event(corev1.EventTypeNormal, eventDelete, fmt.Sprintf("Deleted XR %q with policy %s", composite.GetName(), policy))
+	s.event(corev1.EventTypeNormal, ReasonDelete, fmt.Sprintf("Deleted XR %q with policy %s", composite.GetName(), policy))
 	return nil
 }

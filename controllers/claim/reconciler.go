@@ -64,10 +64,10 @@ var errOutdated = errors.New("the claim or its XR changed during the reconcile")
 
 // Reasons of events on claims.
 const (
-	eventBind      = "BindCompositeResource"
-	eventPropagate = "PropagateConnectionSecret"
-	eventDelete    = "DeleteCompositeResource"
-	eventPaused    = "ReconciliationPaused"
+	ReasonBind      = "BindCompositeResource"
+	ReasonPropagate = "PropagateConnectionSecret"
+	ReasonDelete    = "DeleteCompositeResource"
+	ReasonPaused    = "ReconciliationPaused"
 )
 
 // scope holds the state of one reconcile.
@@ -104,7 +104,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 		return reconcile.Result{}, nil // all claims are enqueued when the watch restarts
 	}
 	s := &scope{
-		Reconciler: r, handle: handle, claim: claim, step: eventBind,
+		Reconciler: r, handle: handle, claim: claim, step: ReasonBind,
 		claims: r.config.Dynamic.Resource(informer.Kind().Resource).Namespace(req.Namespace),
 	}
 	if !fresh {
@@ -171,7 +171,7 @@ func (s *scope) reconcileNormal(ctx context.Context) error {
 	if err := s.bind(ctx); err != nil || !isReady(s.composite) {
 		return err
 	}
-	s.step = eventPropagate
+	s.step = ReasonPropagate
 	if err := s.copySecret(ctx); err != nil {
 		return err
 	}

@@ -51,7 +51,7 @@ func (s *scope) copySecret(ctx context.Context) error {
 	s.published = wrote || field[any](s.claim, "status", connectionDetails) == nil
 	if wrote {
 		s.writes = append(s.writes, dependency.Write{Reference: to})
-		s.event(corev1.EventTypeNormal, eventPropagate, fmt.Sprintf("Copied the connection details to Secret %q", to.Name))
+		s.event(corev1.EventTypeNormal, ReasonPropagate, fmt.Sprintf("Copied the connection details to Secret %q", to.Name))
 	}
 	return nil
 }

@@ -42,7 +42,7 @@ func (s *scope) writeStatus(ctx context.Context, synced commonv1.Condition) erro
 	switch {
 	case synced.Same(conditionOf(s.claim, commonv1.TypeSynced)):
 	case synced.Reason == commonv1.ReasonReconcilePaused:
-		s.event(corev1.EventTypeNormal, eventPaused, synced.Message)
+		s.event(corev1.EventTypeNormal, ReasonPaused, synced.Message)
 	case synced.Reason == commonv1.ReasonReconcileError:
 		s.event(corev1.EventTypeWarning, s.step, synced.Message)
 	}

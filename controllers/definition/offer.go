@@ -22,9 +22,9 @@ import (
 
 // Reasons of the events about an XRD's claim kind.
 const (
-	eventRenderCRD   = "RenderCRD"
-	eventOfferClaim  = "OfferClaim"
-	eventRedactClaim = "RedactClaim"
+	ReasonRenderCRD   = "RenderCRD"
+	ReasonOfferClaim  = "OfferClaim"
+	ReasonRedactClaim = "RedactClaim"
 )
 
 // offer establishes the claim kind, provided that this operator reconciles the XRs.
@@ -106,12 +106,12 @@ func (r *reconciler) recordOfferEvent(before, xrd *v1.CompositeResourceDefinitio
 	switch c.Reason {
 	case "", ReasonWaitingForCRD:
 	case commonv1.ReasonWatchingCompositeResourceClaim:
-		event.Record(r.events, xrd, corev1.EventTypeNormal, eventOfferClaim, "Offer", "Claims are served and reconciled")
+		event.Record(r.events, xrd, corev1.EventTypeNormal, ReasonOfferClaim, "Offer", "Claims are served and reconciled")
 	case commonv1.ReasonTerminatingCompositeResourceClaim:
-		event.Record(r.events, xrd, corev1.EventTypeNormal, eventRedactClaim, "Offer", "Deleting the claims and their CRD")
+		event.Record(r.events, xrd, corev1.EventTypeNormal, ReasonRedactClaim, "Offer", "Deleting the claims and their CRD")
 	case commonv1.ReasonInvalidDefinition:
-		event.Record(r.events, xrd, corev1.EventTypeWarning, eventRenderCRD, "Offer", c.Message)
+		event.Record(r.events, xrd, corev1.EventTypeWarning, ReasonRenderCRD, "Offer", c.Message)
 	default:
-		event.Record(r.events, xrd, corev1.EventTypeWarning, eventOfferClaim, "Offer", c.Message)
+		event.Record(r.events, xrd, corev1.EventTypeWarning, ReasonOfferClaim, "Offer", c.Message)
 	}
 }

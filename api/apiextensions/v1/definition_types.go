@@ -67,8 +67,8 @@ type CompositeResourceDefinitionSpec struct {
 	// +optional
 	Scope *Scope `json:"scope,omitempty"`
 
-	// ClaimNames are the names of the claim kind. The field is accepted for compatibility with
-	// existing XRDs, but claims are not supported.
+	// ClaimNames are the names of the claim kind. A claim is a namespaced proxy for one XR.
+	// The names must differ from those of the XR kind.
 	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="claimNames are immutable"
 	// +kubebuilder:validation:XValidation:rule="self.plural == self.plural.lowerAscii()",message="plural must be lower case"
 	// +kubebuilder:validation:XValidation:rule="!has(self.singular) || self.singular == self.singular.lowerAscii()",message="singular must be lower case"
@@ -144,8 +144,8 @@ type CompositeResourceDefinitionControllerStatus struct {
 	// +optional
 	CompositeResourceType TypeReference `json:"compositeResourceType,omitzero"`
 
-	// CompositeResourceClaimType exists for compatibility with Crossplane. Crosswatch never sets
-	// it.
+	// CompositeResourceClaimType is the claim kind that a controller reconciles, in its
+	// referenceable version.
 	// +optional
 	CompositeResourceClaimType TypeReference `json:"compositeResourceClaimType,omitzero"`
 }

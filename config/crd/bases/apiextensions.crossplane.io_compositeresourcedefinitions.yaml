@@ -57,8 +57,8 @@ spec:
             properties:
               claimNames:
                 description: |-
-                  ClaimNames are the names of the claim kind. The field is accepted for compatibility with
-                  existing XRDs, but claims are not supported.
+                  ClaimNames are the names of the claim kind. A claim is a namespaced proxy for one XR.
+                  The names must differ from those of the XR kind.
                 properties:
                   categories:
                     description: |-
@@ -581,8 +581,8 @@ spec:
                 properties:
                   compositeResourceClaimType:
                     description: |-
-                      CompositeResourceClaimType exists for compatibility with Crossplane. Crosswatch never sets
-                      it.
+                      CompositeResourceClaimType is the claim kind that a controller reconciles, in its
+                      referenceable version.
                     properties:
                       apiVersion:
                         description: APIVersion is group/version, or just the version
@@ -1166,8 +1166,8 @@ spec:
                 properties:
                   compositeResourceClaimType:
                     description: |-
-                      CompositeResourceClaimType exists for compatibility with Crossplane. Crosswatch never sets
-                      it.
+                      CompositeResourceClaimType is the claim kind that a controller reconciles, in its
+                      referenceable version.
                     properties:
                       apiVersion:
                         description: APIVersion is group/version, or just the version

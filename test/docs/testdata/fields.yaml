@@ -102,6 +102,25 @@
   - CompositeResourceDefinition.status.controllers.compositeResourceType.apiVersion
   - CompositeResourceDefinition.status.controllers.compositeResourceType.kind
 
+# Claims
+- case: an XRD with claim names offers a claim kind
+  fields:
+  - CompositeResourceDefinition.spec.claimNames
+  - CompositeResourceDefinition.spec.defaultCompositeDeletePolicy
+  - CompositeResourceDefinition.status.controllers.compositeResourceClaimType.apiVersion
+  - CompositeResourceDefinition.status.controllers.compositeResourceClaimType.kind
+- case: a claim binds an existing XR and deletes it
+  fields:
+  - XR.spec.claimRef.apiVersion
+  - XR.spec.claimRef.kind
+  - XR.spec.claimRef.namespace
+  - XR.spec.claimRef.name
+- test: test/integration/claim.TestFunctionsTargetConditionsAndEventsAtTheClaim
+  fields:
+  - XR.status.claimConditionTypes
+  - RunFunctionResponse.conditions.target
+  - RunFunctionResponse.results.target
+
 # Fields that the operator adds to XRs
 - test: internal/revision.TestSelect
   fields:
