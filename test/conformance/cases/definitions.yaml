@@ -139,22 +139,6 @@ given:
 then:
 - object: {apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition, metadata: {name: IDs.conformance.example.org}, spec: {versions: [{schema: {openAPIV3Schema: {description: all, properties: {spec: {description: it, required: [size], x-kubernetes-validations: [{rule: self.size > 0}], properties: {size: {type: integer}}}}}}}]}}
 ---
-case: an XRD with claim names reports that claims are unsupported
-contract: "Claims are unsupported, and the XRD reports this"
-ours: Crossplane supports claims
-given:
-- apiVersion: apiextensions.crossplane.io/v1
-  kind: CompositeResourceDefinition
-  metadata: {name: IDs.conformance.example.org}
-  spec:
-    group: conformance.example.org
-    names: {kind: Kind-ID, plural: IDs}
-    claimNames: {kind: Claim-ID, plural: claims-ID}
-    versions:
-    - {name: v1, served: true, referenceable: true, schema: {openAPIV3Schema: {type: object, properties: {spec: {type: object}}}}}
-then:
-- object: {apiVersion: apiextensions.crossplane.io/v1, kind: CompositeResourceDefinition, metadata: {name: IDs.conformance.example.org}, status: {conditions: [{type: Established, status: "True"}, {type: Offered, status: "False"}]}}
----
 case: deleting an XRD deletes its XRs and its CRD
 contract: "Deleting an XRD deletes its XRs, waits for them to be gone, stops the controller, then deletes the CRD"
 ours: Crossplane does not delete namespaced XRs, so the XRD waits for them

@@ -47,6 +47,7 @@ metadata:
 spec:
   group: conformance.example.org
   names: {kind: LegacyWidget, plural: legacywidgets}
+  claimNames: {kind: WidgetClaim, plural: widgetclaims}
   connectionSecretKeys: [user]
   versions:
   - name: v1

@@ -6,6 +6,7 @@
 package install
 
 import (
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -31,6 +32,17 @@ const (
 // This test runs the commands in docs/beside-crossplane.md. An operator with the default API group
 // and admin permissions stands in for Crossplane. Only one operator runs at a time.
 func TestMigrateXRKindFromCrossplaneAndBack(t *testing.T) {
+	migrateAndBack(t, "testdata/moved", "databases.example.org")
+}
+
+// In this test, Database is the claim kind.
+func TestMigrateKindWithClaimsFromCrossplaneAndBack(t *testing.T) {
+	migrateAndBack(t, "testdata/moved-claims", "xdatabases.example.org", "databases.example.org")
+}
+
+// migrateAndBack moves the XRD in the directory manifests. The CRD of the XRs must come first.
+func migrateAndBack(t *testing.T, manifests string, crds ...string) {
+	variables := fmt.Sprintf("xrd=%s crds=(%s)\n", crds[0], strings.Join(crds, " "))
 	log := controlplane.AuditLog{Path: filepath.Join(t.TempDir(), "audit.log")}
 	s := newTestCluster(t, log.Path)
 	s.installCrossplane()
@@ -38,14 +50,16 @@ func TestMigrateXRKindFromCrossplaneAndBack(t *testing.T) {
 	crossplane, crosswatch := s.startCrossplane, func() { s.run(s.serviceAccount(), optionsOf(t, podOf(t, besideDir))) }
 
 	crossplane()
-	s.kubectl("apply", "-f", "testdata/moved/objects.yaml", "-f", "testdata/moved/definition.yaml", "-f", "testdata/moved/compositions.yaml")
-	s.kubectl("wait", "--for=condition=Established", "--timeout=1m", "xrd/databases.example.org")
+	s.kubectl("apply", "-f", "testdata/moved/objects.yaml", "-f", manifests+"/definition.yaml", "-f", manifests+"/compositions.yaml")
+	s.kubectl("wait", "--for=condition=Established", "--timeout=1m", "xrd/"+crds[0])
+	if len(crds) > 1 {
+		s.kubectl("wait", "--for=condition=Offered", "--timeout=1m", "xrd/"+crds[0])
+	}
 	s.kubectl("apply", "-f", "testdata/moved/databases.yaml")
 	s.waitDatabases("small")
 	composed := s.composed()
 
-	const manifests = "testdata/moved"
-	over := s.commands(manifests, "Moving an XR kind over", "xrd", "for", "scale", "uid", "delete")
+	over := s.commands(manifests, variables, "Moving an XR kind over", "xrd", "for", "scale", "uid", "delete")
 	over["for"]()
 	s.stop()
 	over["scale"]()
@@ -62,7 +76,7 @@ func TestMigrateXRKindFromCrossplaneAndBack(t *testing.T) {
 	crosswatch()
 	s.resize("large")
 
-	back := s.commands(manifests, "Moving it back", "apply", "scale", "uid", "delete")
+	back := s.commands(manifests, variables, "Moving it back", "apply", "scale", "uid", "delete")
 	back["apply"]()
 	s.stop()
 	back["scale"]()
@@ -82,7 +96,7 @@ func TestMigrateXRKindFromCrossplaneAndBack(t *testing.T) {
 	}
 	deletions, err := log.Entries(func(e *auditv1.Event) bool {
 		return strings.HasPrefix(e.Verb, "delete") && e.ObjectRef != nil &&
-			slices.Contains([]string{"databases", "configmaps", "customresourcedefinitions"}, e.ObjectRef.Resource)
+			slices.Contains([]string{"databases", "xdatabases", "configmaps", "customresourcedefinitions"}, e.ObjectRef.Resource)
 	}, "delete")
 	if err != nil {
 		t.Fatal(err)
@@ -91,7 +105,7 @@ func TestMigrateXRKindFromCrossplaneAndBack(t *testing.T) {
 		t.Errorf("%s asked to %s %s %s", e.User.Username, e.Verb, e.ObjectRef.Resource, e.ObjectRef.Name)
 	}
 
-	s.commands(root, "Removing it", "delete")["delete"]()
+	s.commands(root, variables, "Removing it", "delete")["delete"]()
 	s.resize("tiny")
 	s.kubectl("delete", "-f", "testdata/moved/databases.yaml", "--timeout=1m")
 }
@@ -137,7 +151,7 @@ func (c *testCluster) startCrossplane() {
 
 // commands returns functions that run the shell snippets under a heading in dir. Each is keyed by
 // its first word other than kubectl. The test fails unless the keys equal known.
-func (c *testCluster) commands(dir, heading string, known ...string) map[string]func() {
+func (c *testCluster) commands(dir, variables, heading string, known ...string) map[string]func() {
 	c.t.Helper()
 	document, err := os.ReadFile("../../../docs/beside-crossplane.md")
 	if err != nil {
@@ -149,7 +163,7 @@ func (c *testCluster) commands(dir, heading string, known ...string) map[string]
 	for _, block := range regexp.MustCompile("(?s)```sh\n(.*?)```").FindAllStringSubmatch(section, -1) {
 		for _, paragraph := range strings.Split(block[1], "\n\n") {
 			word := regexp.MustCompile(`^\s*(kubectl )?(\w+)`).FindStringSubmatch(paragraph)
-			all[word[2]] = func() { c.bash(dir, paragraph) }
+			all[word[2]] = func() { c.bash(dir, variables+paragraph) }
 		}
 	}
 	for _, word := range known {
@@ -165,7 +179,7 @@ func (c *testCluster) commands(dir, heading string, known ...string) map[string]
 
 func (c *testCluster) bash(dir, script string) {
 	c.t.Helper()
-	cmd := exec.CommandContext(c.t.Context(), "bash", "-euo", "pipefail", "-c", "xrd=databases.example.org\n"+script)
+	cmd := exec.CommandContext(c.t.Context(), "bash", "-euo", "pipefail", "-c", script)
 	cmd.Dir = dir
 	cmd.Env = append(os.Environ(), "KUBECONFIG="+c.plane.Kubeconfig(), "PATH="+filepath.Dir(c.plane.KubectlPath())+":"+os.Getenv("PATH"))
 	if out, err := cmd.CombinedOutput(); err != nil {

@@ -1,4 +1,4 @@
-# The XRD is valid, but claims are not supported.
+# The XRD is valid and offers claims.
 apiVersion: apiextensions.crossplane.io/v1
 kind: CompositeResourceDefinition
 metadata:
