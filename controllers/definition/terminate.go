@@ -4,7 +4,9 @@
 package definition
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -20,6 +22,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
+	"github.com/crosswatch-io/crosswatch/internal/apierror"
 )
 
 // XR deletions do not enqueue the XRD, so it polls. The interval is one millisecond per remaining
@@ -67,6 +70,9 @@ func (r *reconciler) deleteKind(ctx context.Context, k *kind) (reconcile.Result,
 	}
 	remaining, err := r.deleteObjects(ctx, k, version)
 	switch {
+	case apierror.IsWebhookDenial(err):
+		// A Usage denies with 409. Only the text is returned, so that it is not taken for a conflict.
+		return reconcile.Result{}, errors.Join(errors.New(err.Error()), r.startController(k, version))
 	case apierrors.IsNotFound(err):
 		return reconcile.Result{RequeueAfter: minTerminationRecheck}, nil // the version is not served yet
 	case err != nil:
@@ -95,6 +101,7 @@ func (r *reconciler) deleteObjects(ctx context.Context, k *kind, version string)
 	}
 	objects := r.metadata.Resource(k.Resource().GroupResource().WithVersion(version))
 	page := func(ctx context.Context, o metav1.ListOptions) (runtime.Object, error) { return objects.List(ctx, o) }
+	var denied error
 	err = pager.New(page).EachListItem(ctx, metav1.ListOptions{}, func(item runtime.Object) error {
 		obj, err := meta.Accessor(item)
 		if err != nil {
@@ -106,12 +113,16 @@ func (r *reconciler) deleteObjects(ctx context.Context, k *kind, version string)
 		}
 		options := metav1.DeleteOptions{Preconditions: &metav1.Preconditions{UID: ptr.To(obj.GetUID())}}
 		err = objects.Namespace(obj.GetNamespace()).Delete(ctx, obj.GetName(), options)
+		if apierror.IsWebhookDenial(err) {
+			denied = cmp.Or(denied, err) // a later object may be the one that uses this one
+			return nil
+		}
 		if err == nil || apierrors.IsNotFound(err) || apierrors.IsConflict(err) {
 			return nil
 		}
 		return fmt.Errorf("cannot delete %s %q in namespace %q: %w", k.Noun(), obj.GetName(), obj.GetNamespace(), err)
 	})
-	if err != nil {
+	if err := cmp.Or(err, denied); err != nil {
 		return remaining, fmt.Errorf("cannot delete the %ss of XRD %q: %w", k.Noun(), k.XRD.Name, err)
 	}
 	return remaining, nil

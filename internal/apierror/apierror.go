@@ -30,6 +30,13 @@ func IsObjectNotFound(err error) bool {
 	return apierrors.IsNotFound(err) && !apierrors.HasStatusCause(err, metav1.CauseTypeUnexpectedServerResponse)
 }
 
+// IsWebhookDenial reports whether an admission webhook denied the request. The status code does not
+// show that: a Usage denies a deletion with 409, like a failed precondition.
+func IsWebhookDenial(err error) bool {
+	var statusErr status
+	return errors.As(err, &statusErr) && denial.MatchString(statusErr.Status().Message)
+}
+
 type stable struct{ err error }
 
 func (s *stable) Error() string { return Text(s.err) }

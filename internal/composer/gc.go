@@ -11,9 +11,12 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/dynamic"
 	"k8s.io/utils/ptr"
 
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	protectionv1beta1 "github.com/crosswatch-io/crosswatch/api/protection/v1beta1"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/render"
@@ -38,6 +41,9 @@ func (s *scope) garbageCollect(ctx context.Context) error {
 // remove uses foreground deletion, so that dependents are deleted first. The UID precondition
 // protects a recreated object.
 func (s *scope) remove(ctx context.Context, o *render.Observation) error {
+	if err := s.detachUsage(ctx, o); err != nil {
+		return err
+	}
 	if o.Object.GetDeletionTimestamp() != nil {
 		return nil
 	}
@@ -51,7 +57,22 @@ func (s *scope) remove(ctx context.Context, o *render.Observation) error {
 	}
 	s.out.DeleteNotFound = s.out.DeleteNotFound || apierrors.IsNotFound(err)
 	// In both cases the observed object was already deleted, and a watch event will follow.
-	if apierrors.IsNotFound(err) || apierrors.IsConflict(err) {
+	if apierrors.IsNotFound(err) || apierrors.IsConflict(err) && !apierror.IsWebhookDenial(err) {
+		return nil
+	}
+	return apierror.Stable(err)
+}
+
+// detachUsage removes the labels that mark a Usage as composed. With them, its deletion would wait
+// for its using object, which may still be desired. Other kinds keep the labels, which saves a write.
+func (s *scope) detachUsage(ctx context.Context, o *render.Observation) error {
+	if !protectionv1beta1.IsUsage(o.Ref.GVK.GroupKind()) || o.Object.GetLabels()[v1.LabelComposite] == "" {
+		return nil
+	}
+	patch := fmt.Appendf(nil, `{"metadata":{"uid":%q,"labels":{%q:null,%q:null,%q:null}}}`,
+		o.Object.GetUID(), v1.LabelComposite, v1.LabelClaimName, v1.LabelClaimNamespace)
+	_, err := s.clientFor(o.Ref, o.Resource).Patch(ctx, o.Ref.Name, types.MergePatchType, patch, metav1.PatchOptions{})
+	if apierrors.IsNotFound(err) {
 		return nil
 	}
 	return apierror.Stable(err)
