@@ -102,12 +102,7 @@ func deletionWebhooks(r endpoint, operator string, resources []schema.GroupResou
 			w.Rules[last].Resources = append(w.Rules[last].Resources, resource.Resource)
 			continue
 		}
-		w.Rules = append(w.Rules, admissionv1.RuleWithOperations{
-			Operations: []admissionv1.OperationType{admissionv1.Delete},
-			Rule: admissionv1.Rule{
-				APIGroups: []string{resource.Group}, APIVersions: []string{"*"}, Resources: []string{resource.Resource}, Scope: ptr.To(admissionv1.AllScopes),
-			},
-		})
+		w.Rules = append(w.Rules, deleteRule(resource.Group, resource.Resource))
 	}
 	w.NamespaceSelector.MatchExpressions = []metav1.LabelSelectorRequirement{{
 		Key: "kubernetes.io/metadata.name", Operator: metav1.LabelSelectorOpNotIn,
@@ -121,6 +116,14 @@ func deletionWebhooks(r endpoint, operator string, resources []schema.GroupResou
 		},
 	}
 	return []admissionv1.ValidatingWebhook{w}
+}
+
+// deleteRule matches deletions of the resources in all versions and scopes.
+func deleteRule(group string, resources ...string) admissionv1.RuleWithOperations {
+	return admissionv1.RuleWithOperations{
+		Operations: []admissionv1.OperationType{admissionv1.Delete},
+		Rule:       admissionv1.Rule{APIGroups: []string{group}, APIVersions: []string{"*"}, Resources: resources, Scope: ptr.To(admissionv1.AllScopes)},
+	}
 }
 
 // newWebhook sets all defaults explicitly, so the result can be compared with the stored webhook.

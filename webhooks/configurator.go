@@ -27,6 +27,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 	"sigs.k8s.io/controller-runtime/pkg/source"
 
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/internal/watch"
 )
 
@@ -47,6 +48,7 @@ type configurator struct {
 	client       client.Client
 	caches       map[string]cache.Cache // single-object caches, by configuration name
 	engine       Engine
+	group        v1.Group
 	certificates *certificates
 	validated    []schema.GroupVersionResource
 	endpoint     endpoint // bundle is not set
@@ -100,7 +102,7 @@ func (c *configurator) watchChanges(ctx context.Context, changes chan<- event.Ge
 	}
 }
 
-// Reconcile syncs both configurations.
+// Reconcile syncs all configurations.
 func (c *configurator) Reconcile(ctx context.Context, _ reconcile.Request) (reconcile.Result, error) {
 	r := c.endpoint
 	if r.bundle, _ = c.certificates.bundle(); len(r.bundle) == 0 {
@@ -118,8 +120,13 @@ func (c *configurator) Reconcile(ctx context.Context, _ reconcile.Request) (reco
 	if omitted := len(resources) - maxResources; omitted > 0 {
 		ctrl.LoggerFrom(ctx).Info("XRs depend on more kinds than the deletion webhook can cover", "covered", maxResources, "omitted", omitted)
 	}
+	var usageErr error
+	if c.caches[UsageName] != nil {
+		usageErr = c.apply(ctx, UsageName, usageWebhooks(r))
+	}
 	return result, errors.Join(
-		c.apply(ctx, ValidationName, validationWebhooks(r, c.validated)),
+		usageErr,
+		c.apply(ctx, ValidationName, append(validationWebhooks(r, c.validated), impactWebhook(r, c.group))),
 		c.apply(ctx, DeletionName, deletionWebhooks(r, c.operator, resources)),
 	)
 }

@@ -1,15 +1,18 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package webhooks implements the operator's admission webhooks, which are registered in two
+// Package webhooks implements the operator's admission webhooks, which are registered in three
 // ValidatingWebhookConfigurations:
 //
 //   - Validation checks XRDs, Compositions, WatchPolicies, Functions and DeploymentRuntimeConfigs.
 //     Every replica serves it. Updates to an object that was already invalid are allowed.
+//     The leader also warns about the deletion of XRDs, Compositions and Functions that XRs use.
 //   - Deletion warns about or denies the deletion of objects that XRs depend on. Only the leader
 //     serves it, from its in-memory trackers.
+//   - Usage denies the deletion of objects that Usages protect. Every replica serves it from the
+//     stored Usages, and it fails closed.
 //
-// All webhooks have short timeouts and fail open. Correctness does not depend on them, because
+// The other webhooks have short timeouts and fail open. Correctness does not depend on them, because
 // controllers report invalid objects in status conditions.
 //
 // Serving certificates are self-managed or read from an external Secret. The leader injects the CA

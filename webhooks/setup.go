@@ -10,9 +10,11 @@ import (
 	"net/url"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/discovery"
+	"k8s.io/client-go/metadata"
 	"k8s.io/utils/clock"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/cache"
@@ -47,7 +49,7 @@ type FunctionChecker interface {
 	CheckConfig(ctx context.Context, config *v1beta1.DeploymentRuntimeConfig) (violations, warnings []string, err error)
 }
 
-// Config configures the webhooks. All fields except URL, Secret and Functions are required.
+// Config configures the webhooks. All fields except URL, Secret, Functions and Usages are required.
 type Config struct {
 	// Group is the API group of XRDs and Compositions.
 	Group v1.Group
@@ -68,10 +70,16 @@ type Config struct {
 	Client client.Client
 	// Live reads from the API server.
 	Live client.Reader
-	// Caches holds a single-object cache for each of ValidationName and DeletionName.
+	// Caches holds a single-object cache for each of ValidationName, DeletionName and, if Usages is
+	// set, UsageName.
 	Caches    map[string]cache.Cache
 	Discovery *discovery.DiscoveryClient
+	Metadata  metadata.Interface
 	Engine    Engine
+	// XRs returns the cached XRs of an XRD, which must not be modified. A standby replica has none.
+	XRs func(xrd string) []*unstructured.Unstructured
+	// Usages is nil if Crossplane enforces Usages.
+	Usages UsageIndex
 	// IsSynced reports whether the cache has synced.
 	IsSynced func() bool
 	// Functions is nil if another package manager runs Functions. Their webhooks are then disabled.
@@ -80,9 +88,9 @@ type Config struct {
 
 func (c *Config) validate() error {
 	for name, isSet := range map[string]bool{
-		"clients":              c.Client != nil && c.Live != nil && c.Discovery != nil,
+		"clients":              c.Client != nil && c.Live != nil && c.Discovery != nil && c.Metadata != nil,
 		"configuration caches": c.Caches[ValidationName] != nil && c.Caches[DeletionName] != nil,
-		"an engine":            c.Engine != nil,
+		"an engine":            c.Engine != nil && c.XRs != nil,
 		"a cache sync check":   c.IsSynced != nil,
 		"a clock":              c.Clock != nil,
 		"a namespace":          c.Namespace != "",
@@ -124,7 +132,7 @@ func Setup(mgr ctrl.Manager, c Config) error {
 	validated := c.register(s)
 	reconciler := &configurator{
 		client: c.Client, caches: c.Caches, engine: c.Engine, certificates: certs, validated: validated,
-		endpoint: endpoint{namespace: c.Namespace, url: c.URL},
+		endpoint: endpoint{namespace: c.Namespace, url: c.URL}, group: c.Group,
 	}
 	if err := errors.Join(mgr.Add(s), mgr.AddReadyzCheck("webhooks", s.ready), reconciler.setUp(mgr)); err != nil {
 		return fmt.Errorf("cannot set up the webhooks: %w", err)
@@ -156,5 +164,9 @@ func (c *Config) register(s *server) []schema.GroupVersionResource {
 	}
 	always, allow := func() bool { return true }, func() admission.Response { return admission.Allowed("") }
 	s.Register(deletionPath, &admission.Webhook{Handler: newFailOpenHandler(&deletionHandler{engine: c.Engine}, always, allow)})
+	s.Register(impactPath, &admission.Webhook{Handler: newFailOpenHandler(&impactHandler{client: c.Client, xrs: c.XRs}, c.IsSynced, allow)})
+	if c.Usages != nil {
+		s.Register(usagePath, &admission.Webhook{Handler: &usageHandler{usages: c.Usages, client: c.Metadata, isSynced: c.IsSynced}})
+	}
 	return kinds
 }

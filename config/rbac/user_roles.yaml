@@ -17,6 +17,9 @@ rules:
 - apiGroups: [crosswatch.io]
   resources: [dependencywatchstatuses, watchpolicies]
   verbs: [get, list, watch]
+- apiGroups: [protection.crossplane.io, apiextensions.crossplane.io]
+  resources: [usages, clusterusages]
+  verbs: [get, list, watch]
 ---
 # Bind this role to platform engineers. It is not aggregated into edit or admin because it is
 # privileged: a Composition acts with the operator's permissions, an XRD extends other users'
@@ -46,3 +49,7 @@ rules:
 - apiGroups: [crosswatch.io]
   resources: [dependencywatchstatuses]
   verbs: [get, list, watch]
+# A Usage can block, and replay, the deletion of an object in any namespace.
+- apiGroups: [protection.crossplane.io, apiextensions.crossplane.io]
+  resources: [usages, clusterusages]
+  verbs: [get, list, watch, create, update, patch, delete]

@@ -13,3 +13,10 @@ metadata:
   name: crosswatch-deletion
   labels:
     app.kubernetes.io/name: crosswatch
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingWebhookConfiguration
+metadata:
+  name: crossplane-no-usages
+  labels:
+    app.kubernetes.io/name: crosswatch

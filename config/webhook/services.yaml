@@ -1,4 +1,4 @@
-# Any replica can serve the validation webhooks.
+# Any replica can serve the validation and Usage webhooks.
 apiVersion: v1
 kind: Service
 metadata:

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/client-go/util/workqueue"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/event"
@@ -30,6 +31,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/function"
 	functioncache "github.com/crosswatch-io/crosswatch/internal/function/cache"
 	"github.com/crosswatch-io/crosswatch/internal/openapi"
+	"github.com/crosswatch-io/crosswatch/internal/protection"
 	"github.com/crosswatch-io/crosswatch/internal/store"
 	"github.com/crosswatch-io/crosswatch/internal/xcrd"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
@@ -43,6 +45,7 @@ type operator struct {
 	mgr         ctrl.Manager
 	clients     clients
 	engine      *engine.Engine
+	usages      *protection.Index // nil beside Crossplane
 	connections *function.Connections
 	responses   *functioncache.Responses
 	runner      *functioncache.Runner
@@ -153,6 +156,9 @@ func (op *operator) setUp(ctx context.Context) error {
 	if err := watchpolicy.Setup(mgr, mgr.GetClient(), op.engine, op.options.StatusInterval); err != nil {
 		return err
 	}
+	if err := op.setUpUsages(ctx); err != nil {
+		return err
+	}
 	if err := op.setUpWebhooks(ctx); err != nil {
 		return err
 	}
@@ -185,21 +191,27 @@ func (op *operator) setUpDefinitions() error {
 
 // controllerOptions returns the options for the controller of an XR or claim kind.
 func (op *operator) controllerOptions(k xcrd.Kind) engine.ControllerOptions {
+	options := op.baseControllerOptions(k.GroupVersionKind())
+	options.Reconciler = func(c *engine.Controller) reconcile.Reconciler {
+		if k.IsClaim {
+			return op.claimReconciler(k.XRD, c)
+		}
+		return op.compositeReconciler(k.XRD, c)
+	}
+	return options
+}
+
+// baseControllerOptions returns the options of an engine controller, except for its reconciler.
+func (op *operator) baseControllerOptions(kind schema.GroupVersionKind) engine.ControllerOptions {
 	o := op.options
 	// A failing object is also reconciled in every sync interval.
 	maxDelay := min(o.RetryMaxDelay, o.SyncInterval)
 	return engine.ControllerOptions{
-		Kind:                    k.GroupVersionKind(),
+		Kind:                    kind,
 		Hash:                    xr.ChangeHash,
 		MaxConcurrentReconciles: o.MaxConcurrentReconciles,
 		ReconciliationTimeout:   reconciliationTimeout,
 		RateLimiter:             workqueue.NewTypedItemExponentialFailureRateLimiter[reconcile.Request](o.RetryBaseDelay, maxDelay),
-		Reconciler: func(c *engine.Controller) reconcile.Reconciler {
-			if k.IsClaim {
-				return op.claimReconciler(k.XRD, c)
-			}
-			return op.compositeReconciler(k.XRD, c)
-		},
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 
 	admissionv1 "k8s.io/api/admissionregistration/v1"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
@@ -24,7 +25,12 @@ func (op *operator) setUpWebhooks(ctx context.Context) error {
 	if o.WebhookBindAddress == "0" {
 		return nil
 	}
-	configurations, err := addCaches(ctx, mgr, &admissionv1.ValidatingWebhookConfiguration{}, webhooks.ValidationName, webhooks.DeletionName)
+	names := []string{webhooks.ValidationName, webhooks.DeletionName}
+	var usages webhooks.UsageIndex
+	if op.usages != nil {
+		names, usages = append(names, webhooks.UsageName), op.usages
+	}
+	configurations, err := addCaches(ctx, mgr, &admissionv1.ValidatingWebhookConfiguration{}, names...)
 	if err != nil {
 		return err
 	}
@@ -47,7 +53,17 @@ func (op *operator) setUpWebhooks(ctx context.Context) error {
 		Engine:    trackerReadiness{op.engine, mgr.GetClient()},
 		IsSynced:  op.readiness.synced.Load,
 		Functions: checker,
+		Usages:    usages,
+		Metadata:  op.clients.metadata,
+		XRs:       op.cachedXRs,
 	})
+}
+
+func (op *operator) cachedXRs(xrd string) []*unstructured.Unstructured {
+	if c, ok := op.engine.Controller(engine.CompositeID(xrd)); ok {
+		return c.XRs()
+	}
+	return nil
 }
 
 // trackerReadiness wraps the engine to account for XRDs whose controllers have not started.

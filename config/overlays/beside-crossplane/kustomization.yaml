@@ -139,6 +139,19 @@ patches:
   target:
     kind: ClusterRole
     name: crosswatch-edit
+# Crossplane reconciles and enforces Usages. Crosswatch only composes them.
+- patch: |-
+    apiVersion: admissionregistration.k8s.io/v1
+    kind: ValidatingWebhookConfiguration
+    metadata:
+      name: crossplane-no-usages
+    $patch: delete
+- target:
+    kind: ClusterRole
+    name: crosswatch-usages
+  patch: |-
+    - {op: remove, path: /rules/2}
+    - {op: remove, path: /rules/1}
 # Crossplane's system role has the aggregation label too. Exclude it, because it
 # grants write access to Crossplane's own XRDs, Compositions and packages.
 - target:

@@ -1,0 +1,108 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package usage
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/client-go/metadata"
+	"k8s.io/client-go/rest"
+
+	watchv1alpha1 "github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/internal/apierror"
+	"github.com/crosswatch-io/crosswatch/internal/dependency"
+	"github.com/crosswatch-io/crosswatch/internal/protection"
+	"github.com/crosswatch-io/crosswatch/internal/store"
+)
+
+// watched gives access to an object whose changes enqueue the Usage. The object need not exist.
+type watched struct {
+	protection.Target // without a namespace if the kind is cluster-scoped
+
+	informer *store.Informer
+	client   metadata.ResourceInterface
+}
+
+func referenceTo(t protection.Target) dependency.Reference {
+	return dependency.Reference{GVK: t.GVK(), Namespace: t.Namespace, Name: t.Name}
+}
+
+// watch records a dependency on the target or, if it has no name, on the objects with the labels.
+func (s *scope) watch(ctx context.Context, t protection.Target, labels map[string]string) (*watched, error) {
+	ref := referenceTo(t)
+	ref.Labels = labels
+	if ref.GVK.Version == "" || ref.GVK.Kind == "" {
+		return nil, blockedf("apiVersion %q and kind %q do not identify a kind: set both", t.APIVersion, t.Kind)
+	}
+	if len(rest.IsValidPathSegmentName(t.Namespace))+len(rest.IsValidPathSegmentName(t.Name)) > 0 {
+		return nil, blockedf("%s has an invalid name or namespace", t)
+	}
+	// Like a Composition, a Usage is written by a privileged user, so requirableFrom does not apply.
+	requirement := dependency.Requirement{Name: ref.String(), From: dependency.Bootstrap, Reference: ref}
+	s.required = append(s.required, requirement)
+	informer, err := s.handle.Require(ctx, requirement)
+	var watchErr *apierror.WatchError
+	if errors.As(err, &watchErr) && watchErr.Served != "" {
+		// A Usage outlives the API version that it names.
+		requirement.Reference.GVK.Version = watchErr.Served
+		requirement.Name, t.APIVersion = requirement.Reference.String(), requirement.Reference.GVK.GroupVersion().String()
+		s.required = append(s.required, requirement)
+		informer, err = s.handle.Require(ctx, requirement)
+	}
+	switch {
+	case err != nil:
+		return nil, err
+	case !informer.Kind().Namespaced:
+		t.Namespace = ""
+	case t.Namespace == "":
+		return nil, blockedf("kind %s is namespaced: use a namespaced Usage of protection.crossplane.io", t.Kind)
+	}
+	return &watched{Target: t, informer: informer, client: s.Metadata.Resource(informer.Kind().Resource).Namespace(t.Namespace)}, nil
+}
+
+// watchUsed is like watch, but does not let a namespaced Usage affect a cluster-scoped object.
+func (s *scope) watchUsed(ctx context.Context, t protection.Target, labels map[string]string) (*watched, error) {
+	w, err := s.watch(ctx, t, labels)
+	if err == nil && w.Namespace == "" && s.usage.Namespace != "" {
+		return nil, blockedf("kind %s is cluster-scoped, so a namespaced Usage cannot protect it: use a ClusterUsage", t.Kind)
+	}
+	return w, err
+}
+
+// cached returns the shared, possibly metadata-only object, or a blockedError if it does not exist.
+func (w *watched) cached() (*unstructured.Unstructured, error) {
+	if obj := w.informer.Get(w.Namespace, w.Name); obj != nil {
+		return obj, nil
+	}
+	if err := w.informer.CheckCovers(w.Namespace, w.Name); err != nil {
+		return nil, err
+	}
+	return nil, blockedf("%s does not exist", w.Target)
+}
+
+// live reads the object's metadata from the API server.
+func (w *watched) live(ctx context.Context) (*metav1.PartialObjectMetadata, error) {
+	obj, err := w.client.Get(ctx, w.Name, metav1.GetOptions{})
+	if err != nil {
+		return nil, fmt.Errorf("cannot get %s: %w", w.Target, apierror.Stable(err))
+	}
+	return obj, nil
+}
+
+func hasWatchState(err error, state watchv1alpha1.WatchState) bool {
+	var watchErr *apierror.WatchError
+	return errors.As(err, &watchErr) && watchErr.State == state
+}
+
+// ignoreAbsent returns nil if err means that the object does not exist, or cannot exist.
+func ignoreAbsent(err error) error {
+	if errors.As(err, new(blockedError)) || apierror.IsObjectNotFound(err) || hasWatchState(err, watchv1alpha1.WatchNotFound) {
+		return nil
+	}
+	return err
+}

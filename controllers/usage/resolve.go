@@ -1,0 +1,91 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package usage
+
+import (
+	"context"
+	"fmt"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/utils/ptr"
+
+	"github.com/crosswatch-io/crosswatch/api/protection/v1beta1"
+)
+
+// resolve sets the missing references of the working copy from its selectors.
+func (s *scope) resolve(ctx context.Context) error {
+	if err := s.resolveUsed(ctx); err != nil {
+		return fmt.Errorf("cannot resolve spec.of: %w", err)
+	}
+	if err := s.resolveUsing(ctx); err != nil {
+		return fmt.Errorf("cannot resolve spec.by: %w", err)
+	}
+	return nil
+}
+
+const errNoSelector = blockedError("set resourceRef.name or resourceSelector")
+
+func (s *scope) resolveUsed(ctx context.Context) error {
+	of, target := &s.usage.Spec.Of, s.usage.Used()
+	switch {
+	case target.Name != "":
+		return nil
+	case of.ResourceSelector == nil:
+		return errNoSelector
+	}
+	candidates, err := s.watchUsed(ctx, target, of.ResourceSelector.MatchLabels)
+	if err != nil {
+		return err
+	}
+	ref, err := s.firstMatch(candidates, &of.ResourceSelector.ResourceSelector)
+	if err != nil {
+		return err
+	}
+	of.ResourceRef = &v1beta1.NamespacedResourceRef{ResourceRef: *ref}
+	if target.Namespace != s.usage.Namespace {
+		of.ResourceRef.Namespace = target.Namespace
+	}
+	return nil
+}
+
+func (s *scope) resolveUsing(ctx context.Context) error {
+	by, target := s.usage.Spec.By, s.usage.Using()
+	switch {
+	case by == nil || target.Name != "":
+		return nil
+	case by.ResourceSelector == nil:
+		return errNoSelector
+	}
+	candidates, err := s.watch(ctx, target, by.ResourceSelector.MatchLabels)
+	if err != nil {
+		return err
+	}
+	ref, err := s.firstMatch(candidates, by.ResourceSelector)
+	if err == nil {
+		by.ResourceRef = ref
+	}
+	return err
+}
+
+func (s *scope) firstMatch(candidates *watched, selector *v1beta1.ResourceSelector) (*v1beta1.ResourceRef, error) {
+	if err := candidates.informer.CheckCoversAll(candidates.Namespace, selector.MatchLabels); err != nil {
+		return nil, err
+	}
+	matchController := ptr.Deref(selector.MatchControllerRef, false)
+	own := metav1.GetControllerOfNoCopy(s.usage)
+	if matchController && own == nil {
+		return nil, blockedf("matchControllerRef is set, but this %s has no controller", s.usage.Kind)
+	}
+	for _, obj := range candidates.informer.List(candidates.Namespace, selector.MatchLabels) {
+		if controller := metav1.GetControllerOfNoCopy(obj); !matchController || controller != nil && controller.UID == own.UID {
+			return &v1beta1.ResourceRef{Name: obj.GetName()}, nil
+		}
+	}
+	criteria := fmt.Sprintf("the labels {%s}", labels.Set(selector.MatchLabels))
+	if matchController {
+		criteria += fmt.Sprintf(" and the controller %s %q", own.Kind, own.Name)
+	}
+	return nil, blockedf("no %s has %s yet", candidates.Kind, criteria)
+}

@@ -1,0 +1,117 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package usage
+
+import (
+	"context"
+	"slices"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	"github.com/crosswatch-io/crosswatch/api/protection/v1beta1"
+	"github.com/crosswatch-io/crosswatch/internal/protection"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
+)
+
+// waitsForUsing reports whether a deleted Usage must keep protecting its object. A composed Usage
+// waits until its using object is deleted.
+//
+// If the using object is an XR or claim that composes the Usage, its foreground deletion waits for
+// the Usage in turn. The Usage then waits for that object's other resources instead.
+func (s *scope) waitsForUsing(ctx context.Context) (bool, error) {
+	s.step = eventGetUsing
+	if s.usage.Labels[v1.LabelComposite] == "" || s.usage.Using().Name == "" || s.usage.Used().Name == "" {
+		return false, nil
+	}
+	t := &teardown{scope: s, visited: sets.New[types.UID]()}
+	if err := t.visit(ctx, s.usage.Using(), nil); err != nil {
+		return false, err
+	}
+	exists := t.visited.Len() > 0
+	return exists && (t.pending || !t.containsUsage), nil
+}
+
+// teardown walks the tree of resources below the using object.
+type teardown struct {
+	*scope
+
+	visited sets.Set[types.UID]
+	// containsUsage is true if the Usage is in the tree, and all its ancestors are being deleted.
+	containsUsage bool
+	// pending is true if a resource remains that can be deleted before the using object.
+	pending bool
+}
+
+// visit examines one object. If controller is set, an object that it does not control is skipped,
+// because the garbage collector does not wait for it.
+func (t *teardown) visit(ctx context.Context, target protection.Target, controller metav1.Object) error {
+	obj, err := t.read(ctx, target)
+	if err != nil {
+		return ignoreAbsent(err)
+	}
+	if t.visited.Has(obj.GetUID()) || controller != nil && !metav1.IsControlledBy(obj, controller) {
+		return nil
+	}
+	t.visited.Insert(obj.GetUID())
+	children, owner := childrenOf(obj)
+	if obj.GetDeletionTimestamp() == nil || len(children) == 0 {
+		return t.visitLeaf(ctx, target)
+	}
+	for _, child := range children {
+		if v1beta1.IsUsage(child.Key().GroupKind) {
+			t.containsUsage = t.containsUsage || child.Key() == t.usage.Self().Key()
+		} else if err := t.visit(ctx, child, owner); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// visitLeaf counts a resource as pending, unless Usages order its deletion after that of the using
+// object.
+func (t *teardown) visitLeaf(ctx context.Context, target protection.Target) error {
+	blocking, err := t.Index.Blocking(ctx, target.Key())
+	using := t.usage.Using().Key()
+	if !slices.ContainsFunc(blocking, func(u *protection.Usage) bool { return u.Using().Key() == using }) {
+		t.pending = true
+	}
+	return err
+}
+
+// read returns an object, which may hold only metadata. Absence ends a protection, so the API server
+// must confirm it.
+func (t *teardown) read(ctx context.Context, target protection.Target) (*unstructured.Unstructured, error) {
+	w, err := t.watch(ctx, target, nil)
+	if err != nil {
+		return nil, err
+	}
+	obj, err := w.cached()
+	if obj != nil || ignoreAbsent(err) != nil {
+		return obj, err
+	}
+	return t.Dynamic.Resource(w.informer.Kind().Resource).Namespace(w.Namespace).Get(ctx, w.Name, metav1.GetOptions{})
+}
+
+// childrenOf returns an XR's composed resources and the XR as their controller, or a claim's XR,
+// which has no controller.
+func childrenOf(obj *unstructured.Unstructured) (children []protection.Target, controller metav1.Object) {
+	if ref, _, _ := unstructured.NestedStringMap(obj.Object, "spec", "resourceRef"); ref["name"] != "" {
+		if policy, _, _ := unstructured.NestedString(obj.Object, "spec", "compositeDeletePolicy"); policy != "" {
+			return []protection.Target{{APIVersion: ref["apiVersion"], Kind: ref["kind"], Name: ref["name"]}}, nil
+		}
+	}
+	for _, ref := range slices.Concat(xr.New(obj, false).ResourceRefs(), xr.New(obj, true).ResourceRefs()) {
+		if obj.GetNamespace() != "" {
+			ref.Namespace = obj.GetNamespace()
+		}
+		if ref.Name != "" {
+			children = append(children, protection.Target(ref))
+		}
+	}
+	return children, obj
+}

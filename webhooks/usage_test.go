@@ -1,0 +1,53 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package webhooks
+
+import (
+	"context"
+	"errors"
+	"net/http"
+	"testing"
+
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/client-go/metadata/fake"
+	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
+
+	"github.com/crosswatch-io/crosswatch/internal/protection"
+)
+
+// staleIndex has an empty cache.
+type staleIndex struct {
+	live []*protection.Usage
+	err  error
+}
+
+func (staleIndex) Protecting(context.Context, protection.Key) ([]*protection.Usage, error) {
+	return nil, nil
+}
+
+func (i staleIndex) ProtectingLive(context.Context, protection.Key) ([]*protection.Usage, error) {
+	return i.live, i.err
+}
+
+func TestUsageHandlerFailsClosed(t *testing.T) {
+	for name, tc := range map[string]struct {
+		index  staleIndex
+		dryRun bool
+		want   int32
+	}{
+		"NoUsage":          {want: http.StatusOK},
+		"UsageIsNotCached": {index: staleIndex{live: []*protection.Usage{{}}}, dryRun: true, want: http.StatusConflict},
+		"LookupFails":      {index: staleIndex{err: errors.New("unavailable")}, want: http.StatusInternalServerError},
+		"AnnotationFails":  {index: staleIndex{live: []*protection.Usage{{}}}, want: http.StatusInternalServerError},
+	} {
+		t.Run(name, func(t *testing.T) {
+			h := &usageHandler{usages: tc.index, client: fake.NewSimpleMetadataClient(runtime.NewScheme()), isSynced: func() bool { return true }}
+			var req admission.Request
+			req.OldObject.Raw, req.DryRun = []byte(`{"metadata":{"name":"a"}}`), &tc.dryRun
+			if got := h.Handle(t.Context(), req); got.Result.Code != tc.want || got.Allowed != (tc.want == http.StatusOK) {
+				t.Errorf("allowed is %t with %v, want code %d", got.Allowed, got.Result, tc.want)
+			}
+		})
+	}
+}
