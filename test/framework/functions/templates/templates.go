@@ -21,6 +21,9 @@ import (
 // annotationName holds a resource's name in the desired state. It is removed from the object.
 const annotationName = "gotemplating.fn.crossplane.io/composition-resource-name"
 
+// annotationReady marks a resource as ready if it is "True". It is removed from the object.
+const annotationReady = "gotemplating.fn.crossplane.io/ready"
+
 // Input is the function's input in a pipeline step.
 type Input struct {
 	Inline struct {
@@ -48,8 +51,13 @@ func Handle(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 			respond.Fatal(rsp, "a %v has no annotation %s", object["kind"], annotationName)
 			return rsp, nil
 		}
+		ready := fnv1.Ready_READY_UNSPECIFIED
+		if annotations[annotationReady] == "True" {
+			ready = fnv1.Ready_READY_TRUE
+		}
 		delete(annotations, annotationName)
-		respond.Desire(rsp, name, object, fnv1.Ready_READY_UNSPECIFIED)
+		delete(annotations, annotationReady)
+		respond.Desire(rsp, name, object, ready)
 	}
 	return rsp, nil
 }
