@@ -269,7 +269,7 @@ linters:
             - github.com/crosswatch-io/crosswatch/internal/xr$
         clients:
           list-mode: strict
-          files: ["**/internal/adopt/**", "**/internal/apply/**", "**/internal/openapi/**", "!$test"]
+          files: ["**/internal/adopt/**", "**/internal/apply/**", "**/internal/openapi/**", "**/internal/protection/**", "!$test"]
           allow:
             - $gostd
             - github.com/go-logr/
@@ -351,6 +351,7 @@ linters:
             - "!**/internal/adopt/**"
             - "!**/internal/apply/**"
             - "!**/internal/openapi/**"
+            - "!**/internal/protection/**"
             - "!**/internal/pipeline/**"
             - "!**/internal/pkggraph/**"
             - "!**/internal/pkglock/**"

@@ -7,7 +7,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"hash/crc32"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -25,6 +24,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
+	"github.com/crosswatch-io/crosswatch/internal/event"
 	"github.com/crosswatch-io/crosswatch/internal/protection"
 )
 
@@ -185,11 +185,9 @@ func (s *scope) setReady(ctx context.Context, ready commonv1.Condition, eventTyp
 	return nil
 }
 
-// event records an event. The recorder merges events that differ only in their note, so the action
-// includes a checksum of the note. The API server limits notes to 1 KiB.
 func (s *scope) event(eventType, reason, note string) {
 	obj, _ := s.handle.Object()
-	s.Events.Eventf(obj, nil, eventType, reason, fmt.Sprintf("Protect-%08x", crc32.ChecksumIEEE([]byte(note))), "%.900s", note)
+	event.Record(s.Events, obj, eventType, reason, "Protect", note)
 }
 
 // save patches the Usage if the working copy has changed.

@@ -15,6 +15,7 @@ import (
 	extv1alpha1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1alpha1"
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	pkgv1beta1 "github.com/crosswatch-io/crosswatch/api/pkg/v1beta1"
+	protectionv1beta1 "github.com/crosswatch-io/crosswatch/api/protection/v1beta1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 )
 
@@ -28,6 +29,7 @@ func NewScheme(group v1.Group) (*runtime.Scheme, error) {
 		extv1alpha1.AddToScheme(scheme),
 		pkgv1.AddToScheme(scheme),
 		pkgv1beta1.AddToScheme(scheme),
+		protectionv1beta1.AddToScheme(scheme),
 		v1alpha1.AddToScheme(scheme),
 	)
 	if err != nil {
