@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -70,12 +71,25 @@ func (env *environment) startOperator(ctx context.Context, installed *installati
 	if err := env.plane.WriteKubeconfig(kubeconfig, cfg); err != nil {
 		return err
 	}
+	// Usages need their webhook. Validation stays off, because cases check how controllers report
+	// invalid objects.
+	if _, err := env.plane.Kubectl(ctx, "delete", "validatingwebhookconfiguration", "crosswatch-validation"); err != nil {
+		return err
+	}
+	webhooks, err := controlplane.FreeAddress(ctx)
+	if err != nil {
+		return err
+	}
+	_, port, err := net.SplitHostPort(webhooks)
+	if err != nil {
+		return err
+	}
 	log, err := os.Create(filepath.Join(dir, "operator.log"))
 	if err != nil {
 		return err
 	}
 	operator := exec.Command(binary, "--kubeconfig="+kubeconfig, "--allow-development-functions", "--function-runtime=External", "--log-level=error",
-		"--metrics-bind-address=0", "--health-probe-bind-address=0")
+		"--metrics-bind-address=0", "--health-probe-bind-address=0", "--webhook-bind-address="+webhooks, "--webhook-url=https://localhost:"+port)
 	operator.Stdout, operator.Stderr = log, log
 	if err := operator.Start(); err != nil {
 		return errors.Join(fmt.Errorf("cannot start the operator, was it built? %w", err), log.Close())

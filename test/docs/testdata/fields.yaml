@@ -47,6 +47,40 @@
   - ManagedResourceActivationPolicy.status.activated
   - ManagedResourceActivationPolicy.status.conditions
 
+# Usages
+- test: test/integration/usage.TestSelectors
+  fields:
+  - Usage.spec.of.apiVersion
+  - Usage.spec.of.kind
+  - Usage.spec.of.resourceRef.name
+  - Usage.spec.of.resourceSelector.matchLabels
+  - Usage.spec.of.resourceSelector.matchControllerRef
+  - Usage.spec.by.apiVersion
+  - Usage.spec.by.kind
+  - Usage.spec.by.resourceRef.name
+  - Usage.spec.by.resourceSelector.matchLabels
+  - Usage.spec.by.resourceSelector.matchControllerRef
+  - Usage.spec.reason
+  - Usage.spec.replayDeletion
+  - Usage.status.conditions
+  - ClusterUsage.spec.of.apiVersion
+  - ClusterUsage.spec.of.kind
+  - ClusterUsage.spec.of.resourceRef.name
+  - ClusterUsage.spec.of.resourceSelector.matchLabels
+  - ClusterUsage.spec.of.resourceSelector.matchControllerRef
+  - ClusterUsage.spec.by.apiVersion
+  - ClusterUsage.spec.by.kind
+  - ClusterUsage.spec.by.resourceRef.name
+  - ClusterUsage.spec.by.resourceSelector.matchLabels
+  - ClusterUsage.spec.by.resourceSelector.matchControllerRef
+  - ClusterUsage.spec.reason
+  - ClusterUsage.spec.replayDeletion
+  - ClusterUsage.status.conditions
+- test: test/integration/usage.TestUS6OtherNamespace
+  fields:
+  - Usage.spec.of.resourceRef.namespace
+  - Usage.spec.of.resourceSelector.namespace
+
 # XRDs
 - case: an XRD controls a CRD with the same name
   fields:

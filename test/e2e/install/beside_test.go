@@ -19,6 +19,7 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/cmd/crosswatch/app"
+	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/controlplane"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/scripted"
 	"github.com/crosswatch-io/crosswatch/test/framework/installation"
@@ -93,6 +94,10 @@ func migrateAndBack(t *testing.T, manifests string, crds ...string) {
 
 	if now := s.composed(); now != composed {
 		t.Errorf("composed objects were\n%s, and are\n%s", composed, now)
+	}
+	usageRequests, err := log.Entries(framework.IsOperatorRequest, "usages")
+	if err != nil || len(usageRequests) > 0 {
+		t.Errorf("the operator made %d requests for Usages beside Crossplane (error: %v)", len(usageRequests), err)
 	}
 	deletions, err := log.Entries(func(e *auditv1.Event) bool {
 		return strings.HasPrefix(e.Verb, "delete") && e.ObjectRef != nil &&

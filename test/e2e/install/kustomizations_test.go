@@ -56,6 +56,16 @@ func TestOverlaysAreAccepted(t *testing.T) {
 	}
 }
 
+// Applying or deleting the overlay must not touch Crossplane's Usage CRDs or its webhook.
+func TestBesideOverlayLeavesUsagesToCrossplane(t *testing.T) {
+	for _, object := range render(t, besideDir) {
+		rules, _, _ := unstructured.NestedSlice(object.Object, "rules")
+		if strings.Contains(object.GetName(), "usages") && (object.GetName() != "crosswatch-usages" || len(rules) > 1) {
+			t.Errorf("the overlay has %s %s with rules %v", object.GetKind(), object.GetName(), rules)
+		}
+	}
+}
+
 // The cert-manager CRDs are installed only here, because config/default must not need them.
 func TestCertManagerIsAccepted(t *testing.T) {
 	crds := filepath.Join(t.TempDir(), "crds")

@@ -79,6 +79,23 @@ func TestOrderedTeardown(t *testing.T) {
 	}
 }
 
+func TestUS4UsedByItsClaim(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t)
+	kind := stackKind.GroupVersion().WithKind("Team")
+	claim := f.create(kind, "team", "%s", stackSpec(ref(f.Object(kind, "team"))))
+	a, b, usage := f.Object(configMapKind, "a"), f.Object(configMapKind, "b"), f.Object(usageKind, "usage")
+	f.waitAvailable(usage, claim)
+	f.patch(claim, "spec: {compositeDeletePolicy: Foreground}")
+	f.patch(b, hold)
+	f.Must(f.Client.Delete(t.Context(), claim))
+	f.waitTerminating(b)
+	f.WaitCondition(usage, "Ready", "False", "Deleting")
+	f.assertIntact(a)
+	f.patch(b, unhold)
+	f.waitDeleted(b, a, usage, claim)
+}
+
 func TestUS3UsageIsNoLongerDesired(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)

@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
@@ -68,7 +69,11 @@ func TestMain(m *testing.M) {
 }
 
 func installPlatform(ctx context.Context, c *framework.Cluster) error {
+	teams := framework.XRD("XTeam", v1.ScopeLegacyCluster, framework.OpenSchema)
+	teams.Spec.ClaimNames = &extv1.CustomResourceDefinitionNames{Kind: "Team", Plural: "teams"}
 	err := errors.Join(
+		c.Admin.Create(ctx, teams),
+		c.Admin.Create(ctx, installation.Composition(stackKind.GroupVersion().WithKind("XTeam"), framework.Step("echo", nil))),
 		c.Admin.Create(ctx, framework.XRD(stackKind.Kind, v1.ScopeNamespaced, framework.OpenSchema)),
 		c.Admin.Create(ctx, installation.Composition(stackKind, framework.Step("echo", nil))),
 		c.Plane.ApplyKustomize(ctx, framework.Path("examples/platform")),
@@ -78,6 +83,7 @@ func installPlatform(ctx context.Context, c *framework.Cluster) error {
 	}
 	for _, condition := range [][]string{
 		{"--for=condition=Established", "xrd", "--all"},
+		{"--for=condition=Offered", "xrd", teams.Name, "xshops.platform.example.org"},
 		{"--for=jsonpath={.webhooks[0].failurePolicy}=Fail", "validatingwebhookconfiguration/crossplane-no-usages"},
 	} {
 		if _, err := c.Plane.Kubectl(ctx, append([]string{"wait", "--timeout=2m"}, condition...)...); err != nil {
@@ -109,9 +115,11 @@ func startOperator(ctx context.Context, options ...framework.OperatorOption) err
 func echo(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 	rsp := respond.To(req)
 	resources, _, _ := unstructured.NestedMap(respond.Observed(req), "spec", "resources")
+	namespace, _, _ := unstructured.NestedString(respond.Observed(req), "spec", "claimRef", "namespace")
 	for name, resource := range resources {
 		obj := unstructured.Unstructured{Object: resource.(map[string]any)}
 		obj.SetName(name)
+		obj.SetNamespace(namespace)
 		respond.Desire(rsp, name, obj.Object, fnv1.Ready_READY_TRUE)
 	}
 	value, _, _ := unstructured.NestedString(respond.Observed(req), "spec", "value")

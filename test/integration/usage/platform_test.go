@@ -21,12 +21,8 @@ import (
 func TestExamplePlatform(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
-	kubectl := func(args ...string) error {
-		_, err := f.Cluster.Plane.Kubectl(t.Context(), append(args, "--namespace", f.Namespace)...)
-		return err
-	}
-	f.Must(kubectl("wait", "--for=condition=Offered", "--timeout=2m", "xrd/xshops.platform.example.org"))
-	f.Must(kubectl("apply", "-f", framework.Path("examples/platform/claim.yaml")))
+	_, err := f.Cluster.Plane.Kubectl(t.Context(), "apply", "--namespace", f.Namespace, "-f", framework.Path("examples/platform/claim.yaml"))
+	f.Must(err)
 	claim := f.Object(schema.FromAPIVersionAndKind("platform.example.org/v1", "Shop"), "books")
 	f.waitAvailable(claim)
 

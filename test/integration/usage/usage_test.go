@@ -104,6 +104,18 @@ func TestWebhook(t *testing.T) {
 	f.Delete(f.create(framework.GadgetKind, "a", `metadata: {labels: {crossplane.io/in-use: "true"}}`))
 }
 
+func TestNamespaceDeletionIsDenied(t *testing.T) {
+	t.Parallel()
+	f, other := newFixture(t), newFixture(t)
+	used := other.configMap("a")
+	u := f.usage("u", "of: {apiVersion: v1, kind: ConfigMap, resourceRef: {name: a, namespace: %s}}, by: %s, replayDeletion: true", other.Namespace, ref(f.configMap("b")))
+	f.Must(f.Client.Delete(t.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: other.Namespace}}))
+	f.waitAttempt(used, "Background")
+	f.assertIntact(used)
+	f.Delete(u)
+	f.waitDeleted(used)
+}
+
 func TestKindsCountTogether(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
