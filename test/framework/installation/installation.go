@@ -8,17 +8,13 @@ import (
 	"fmt"
 
 	corev1 "k8s.io/api/core/v1"
-	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
-	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
-	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
-	pkgv1beta1 "github.com/crosswatch-io/crosswatch/api/pkg/v1beta1"
-	watchv1alpha1 "github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/cmd/crosswatch/app"
 	"github.com/crosswatch-io/crosswatch/test/framework/controlplane"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/certificates"
 )
@@ -54,7 +50,7 @@ func Install(ctx context.Context, plane *controlplane.ControlPlane, kustomizatio
 			return nil, err
 		}
 	}
-	scheme, err := newScheme()
+	scheme, err := app.NewScheme(v1.DefaultGroup)
 	if err != nil {
 		return nil, err
 	}
@@ -67,18 +63,6 @@ func Install(ctx context.Context, plane *controlplane.ControlPlane, kustomizatio
 		return nil, err
 	}
 	return i, i.issueCertificates(ctx)
-}
-
-func newScheme() (*runtime.Scheme, error) {
-	scheme := runtime.NewScheme()
-	for _, add := range []func(*runtime.Scheme) error{
-		clientgoscheme.AddToScheme, apiextensionsv1.AddToScheme, v1.AddToScheme, pkgv1.AddToScheme, pkgv1beta1.AddToScheme, watchv1alpha1.AddToScheme,
-	} {
-		if err := add(scheme); err != nil {
-			return nil, fmt.Errorf("cannot create a scheme: %w", err)
-		}
-	}
-	return scheme, nil
 }
 
 func (i *Installation) issueCertificates(ctx context.Context) error {

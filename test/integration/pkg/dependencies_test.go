@@ -85,7 +85,9 @@ func (c catalog) waitImage(kind *pkgv1.PackageKind, repository, version string) 
 
 func (c catalog) lock() *pkgv1beta1.Lock {
 	lock := &pkgv1beta1.Lock{}
-	c.env.Must(c.env.Client.Get(c.env.T.Context(), client.ObjectKey{Name: pkgv1beta1.LockName}, lock))
+	c.env.Eventually("the Lock", framework.Succeeds(func() error {
+		return c.env.Client.Get(c.env.T.Context(), client.ObjectKey{Name: pkgv1beta1.LockName}, lock)
+	}))
 	return lock
 }
 
