@@ -14,9 +14,10 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"sigs.k8s.io/controller-runtime/pkg/client"
+	"k8s.io/utils/ptr"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
@@ -75,6 +76,10 @@ func TestW21Restore(t *testing.T) {
 		owners, dependents := shuffled(original, 2).split(func(o *unstructured.Unstructured) bool {
 			return o.GetKind() == "Database" || len(o.GetOwnerReferences()) == 0 && o.GetKind() != "Secret"
 		})
+		// A revision's name depends on its package's generation, which a restore resets. An upgraded
+		// Function would therefore get an additional revision.
+		upgraded, _ := original.split(func(o *unstructured.Unstructured) bool { return o.GetLabels()[pkgv1.LabelParentPackage] == "database" })
+		c.restore(upgraded, false)
 		c.restore(owners, false)
 		c.waitHealthy(pinnedXR)
 		c.restore(dependents, false)
@@ -89,14 +94,15 @@ func (c *cluster) populate() {
 	const compositions, scheduler = "../../../examples/compositions/", "../../../examples/scheduler/manifests/"
 	c.install()
 	c.startOperator()
+	for name := range c.handlers() {
+		fn := &pkgv1.Function{ObjectMeta: metav1.ObjectMeta{Name: name}}
+		fn.Spec.Package = "registry.example.org/functions/" + name + ":v0.1.0"
+		fn.Spec.PackagePullPolicy = ptr.To(corev1.PullNever)
+		framework.Must(c.t, c.client.Create(c.t.Context(), fn))
+	}
 	framework.Must(c.t, c.plane.ApplyKustomize(c.t.Context(), scheduler+"base"))
 	framework.Must(c.t, c.plane.ApplyKustomize(c.t.Context(), scheduler+"samples"))
 	c.kubectl("label", "inferencecluster", "west", "ready=true", "--overwrite")
-	for name := range c.handlers() {
-		fn := &pkgv1.Function{ObjectMeta: metav1.ObjectMeta{Name: name}}
-		fn.Spec.Package = "registry.example.org/" + name + ":v1"
-		framework.Must(c.t, client.IgnoreAlreadyExists(c.client.Create(c.t.Context(), fn)))
-	}
 	// The example's access.yaml is left out: config/default grants these kinds (W18).
 	c.apply("testdata/platform.yaml", compositions+"definition.yaml", compositions+"patches.yaml",
 		compositions+"template.yaml", compositions+"expression.yaml", compositions+"environment.yaml")
@@ -109,7 +115,7 @@ func (c *cluster) populate() {
 	c.waitHealthy()
 
 	// The upgrade leaves an inactive FunctionRevision whose Deployment is still draining.
-	c.kubectl("patch", "functions.pkg.crossplane.io/database", "--type=merge", "-p", `{"spec":{"package":"registry.example.org/database:v2"}}`)
+	c.kubectl("patch", "functions.pkg.crossplane.io/database", "--type=merge", "-p", `{"spec":{"package":"registry.example.org/functions/database:v0.2.0"}}`)
 	c.waitHealthy()
 	c.kubectl("wait", "--for=create", "--timeout="+framework.Timeout.String(), "dws/cluster", "dws/databases.example.org",
 		"dws/stacks.example.org", "dws/websites.example.org", "dws/modeldeployments.inference.example.org")
@@ -168,7 +174,7 @@ func (c *cluster) checkFieldsCanBeRemoved() {
 }
 
 // draining returns the keys of the objects that inactive FunctionRevisions control. The operator
-// does not update them, and deletes them after a minute.
+// does not update them, and deletes their Deployments after a minute.
 func (b backup) draining() map[string]bool {
 	keys := map[string]bool{}
 	for _, revision := range b {

@@ -1,0 +1,38 @@
+# Installs Crosswatch in Crossplane's namespace, where it takes over the packages, their pods and the
+# CA. Stop Crossplane first, as described in docs/replace-crossplane.md.
+#
+#   kubectl apply --server-side --force-conflicts -k config/overlays/replace-crossplane
+#
+# Do not run kubectl delete -k on this directory to go back. That deletes the CRDs of packages and
+# XRDs, and with them your managed resources.
+apiVersion: kustomize.config.k8s.io/v1beta1
+kind: Kustomization
+# If Crossplane is in another namespace, change only this value.
+namespace: crossplane-system
+resources:
+- ../../default
+patches:
+# The namespace exists, and keeps its Pod Security level.
+- patch: |-
+    apiVersion: v1
+    kind: Namespace
+    metadata:
+      name: crosswatch-system
+    $patch: delete
+- target:
+    kind: Deployment
+  patch: |-
+    - op: add
+      path: /spec/template/spec/containers/0/args/-
+      value: --crossplane-namespace=$(POD_NAMESPACE)
+replacements:
+- source:
+    kind: ServiceAccount
+    name: crosswatch
+    fieldPath: metadata.namespace
+  targets:
+  - select:
+      kind: FlowSchema
+    fieldPaths:
+    - spec.rules.*.subjects.*.serviceAccount.namespace
+    - spec.rules.*.resourceRules.*.namespaces.0
