@@ -56,7 +56,11 @@ func newRuntimeEnv(t *testing.T, images map[string]functions.Handler) (*testEnv,
 	env.StartOperator(withDeploymentRuntime, env.forbidFullSecretLists)
 	fn := &pkgv1.Function{
 		ObjectMeta: metav1.ObjectMeta{Name: "builder-" + env.Namespace},
-		Spec:       pkgv1.FunctionSpec{PackageSpec: pkgv1.PackageSpec{Package: imageOne, PackagePullPolicy: ptr.To(corev1.PullNever)}},
+		Spec: pkgv1.FunctionSpec{PackageSpec: pkgv1.PackageSpec{
+			Package: imageOne, PackagePullPolicy: ptr.To(corev1.PullNever),
+			// The revision of an earlier test may still be in the Lock with the same source.
+			SkipDependencyResolution: ptr.To(true),
+		}},
 	}
 	env.Create(fn)
 	return env, k, fn
