@@ -10,7 +10,7 @@ import (
 
 // TemplateMetadata is the metadata of an object created from a template.
 type TemplateMetadata struct {
-	// Name of the object. Supported only for ServiceAccounts.
+	// Name of the object.
 	// +optional
 	Name *string `json:"name,omitempty"`
 
@@ -23,49 +23,49 @@ type TemplateMetadata struct {
 	Annotations map[string]string `json:"annotations,omitempty"`
 }
 
-// DeploymentTemplate customizes a function's Deployment.
+// DeploymentTemplate customizes a package's Deployment.
 type DeploymentTemplate struct {
 	// Metadata of the Deployment.
 	// +optional
 	Metadata *TemplateMetadata `json:"metadata,omitempty"`
 
-	// Spec of the Deployment. The function runs in the container named package-runtime, whose image
+	// Spec of the Deployment. The package runs in the container named package-runtime, whose image
 	// is optional.
 	// +optional
 	Spec *appsv1.DeploymentSpec `json:"spec,omitempty"`
 }
 
-// ServiceTemplate customizes a function's Services.
+// ServiceTemplate customizes a package's Services.
 type ServiceTemplate struct {
 	// Metadata of the Services.
 	// +optional
 	Metadata *TemplateMetadata `json:"metadata,omitempty"`
 }
 
-// ServiceAccountTemplate customizes a function's ServiceAccount.
+// ServiceAccountTemplate customizes a package's ServiceAccount.
 type ServiceAccountTemplate struct {
-	// Metadata of the ServiceAccount. A named ServiceAccount may already exist, and is not deleted
-	// with the function.
+	// Metadata of the ServiceAccount. A named ServiceAccount may already exist, and packages can
+	// share it.
 	// +optional
 	Metadata *TemplateMetadata `json:"metadata,omitempty"`
 }
 
-// DeploymentRuntimeConfigSpec specifies how functions are deployed.
+// DeploymentRuntimeConfigSpec specifies how packages are deployed.
 type DeploymentRuntimeConfigSpec struct {
-	// DeploymentTemplate customizes the function's Deployment.
+	// DeploymentTemplate customizes the package's Deployment.
 	// +optional
 	DeploymentTemplate *DeploymentTemplate `json:"deploymentTemplate,omitempty"`
 
-	// ServiceTemplate customizes the function's Services.
+	// ServiceTemplate customizes the package's Services.
 	// +optional
 	ServiceTemplate *ServiceTemplate `json:"serviceTemplate,omitempty"`
 
-	// ServiceAccountTemplate customizes the function's ServiceAccount.
+	// ServiceAccountTemplate customizes the package's ServiceAccount.
 	// +optional
 	ServiceAccountTemplate *ServiceAccountTemplate `json:"serviceAccountTemplate,omitempty"`
 }
 
-// DeploymentRuntimeConfig customizes the workloads of the Functions that reference it. Functions
+// DeploymentRuntimeConfig customizes the workloads of the packages that reference it. Packages
 // without a reference use the one named "default", if it exists.
 // +kubebuilder:object:root=true
 // +kubebuilder:resource:scope=Cluster,categories=crossplane

@@ -376,7 +376,7 @@
   fields:
   - FunctionRevision.status.conditions
   - FunctionRevision.status.endpoint
-- test: controllers/pkg/runtime.TestRevisionStatusReportsImageAndServerSecret
+- test: controllers/pkg/runtime.TestRevisionStatusReportsServerSecret
   fields:
   - FunctionRevision.status.resolvedImage
   - FunctionRevision.status.tlsServerSecretName
@@ -385,6 +385,10 @@
   - FunctionRevision.status.capabilities
 
 # DeploymentRuntimeConfigs
+- test: test/integration/pkg.TestImageConfigSelectsRuntimeConfigWithFixedNames
+  fields:
+  - DeploymentRuntimeConfig.spec.deploymentTemplate.metadata.name
+  - DeploymentRuntimeConfig.spec.serviceTemplate.metadata.name
 - test: test/integration/operator.TestDeploymentRuntimeConfigIsApplied
   fields:
   - Function.spec.runtimeConfigRef.name
