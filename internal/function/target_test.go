@@ -4,6 +4,7 @@
 package function
 
 import (
+	"strings"
 	"testing"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -42,5 +43,14 @@ func TestActiveRevision(t *testing.T) {
 				t.Errorf("got revision %q, want %q", got, tc.want)
 			}
 		})
+	}
+}
+
+func TestServiceNameStartsWithLetter(t *testing.T) {
+	long := strings.Repeat("a", 62)
+	for revision, want := range map[string]string{"walls-abc": "walls-abc", "3d-abc": "f3d-abc", "3" + long: "f" + long} {
+		if got := ServiceName(revision); got != want {
+			t.Errorf("ServiceName(%q) = %q, want %q", revision, got, want)
+		}
 	}
 }

@@ -133,10 +133,9 @@ func (r *runtimeReconciler) run(ctx context.Context, parent owner, s settings, c
 	if err != nil {
 		return err
 	}
-	// A revision that is already running stays managed if it later becomes unhealthy.
-	if len(existing) == 0 && !isEstablished(revision) {
+	if !canRun(revision, len(existing) > 0) {
 		r.setCondition(revision, commonv1.Unknown(commonv1.TypeRuntimeHealthy, commonv1.ReasonUnknownPackageRevisionHealth,
-			"the Deployment is created once RevisionHealthy is True"))
+			"the Deployment is applied once RevisionHealthy is True"))
 		return serviceErr
 	}
 	// A Deployment with a fixed name belongs to the newest revision that can run.
@@ -144,6 +143,12 @@ func (r *runtimeReconciler) run(ctx context.Context, parent owner, s settings, c
 		return serviceErr
 	}
 	return cmp.Or(r.runWorkload(ctx, parent, s, certs, existing), serviceErr)
+}
+
+// canRun reports whether the revision's Deployment may be applied. A revision that is running stays
+// managed if it becomes unhealthy. A restored one must wait, because it has lost its resolved image.
+func canRun(revision pkgv1.Revision, hasDeployment bool) bool {
+	return isEstablished(revision) || hasDeployment && hasRun(revision.CommonStatus())
 }
 
 // isEstablished reports whether the revision controller has installed the revision since its last

@@ -147,3 +147,24 @@ func TestPausedRevisionIsIgnored(t *testing.T) {
 		t.Errorf("got conditions %v, error %v", revision.Status.Conditions, err)
 	}
 }
+
+func TestCanRun(t *testing.T) {
+	established := commonv1.True(commonv1.TypeRevisionHealthy, commonv1.ReasonHealthyPackageRevision)
+	active := commonv1.True(commonv1.TypeRuntimeActive, commonv1.ReasonActiveRuntime)
+	for name, tc := range map[string]struct {
+		condition           commonv1.Condition
+		hasDeployment, want bool
+	}{
+		"Established":         {condition: established.WithObservedGeneration(2), want: true},
+		"Reactivated":         {condition: established.WithObservedGeneration(1)},
+		"UnhealthyAndRunning": {condition: active, hasDeployment: true, want: true},
+		"UnhealthyAndStopped": {condition: active},
+		"Restored":            {hasDeployment: true},
+	} {
+		revision := &pkgv1.ProviderRevision{ObjectMeta: metav1.ObjectMeta{Generation: 2}}
+		revision.Status.SetConditions(tc.condition)
+		if got := canRun(revision, tc.hasDeployment); got != tc.want {
+			t.Errorf("%s: got %t, want %t", name, got, tc.want)
+		}
+	}
+}
