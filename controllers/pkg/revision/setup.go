@@ -60,7 +60,7 @@ func Setup(mgr ctrl.Manager, c Config) error {
 	return ctrl.NewControllerManagedBy(mgr).
 		Named("package-"+strings.ToLower(c.Kind.RevisionName)).
 		For(c.Kind.NewRevision()).
-		Watches(&pkgv1beta1.Lock{}, r.enqueueIf(always)).
+		Watches(&pkgv1beta1.Lock{}, r.enqueueIf(dependsOnLock)).
 		Watches(&pkgv1beta1.ImageConfig{}, r.enqueueIf(always)).
 		Watches(&corev1.Secret{}, r.enqueueIf(usesSecret)).
 		WithOptions(pkgreconcile.Options()).
@@ -81,6 +81,17 @@ func (r *reconciler) enqueueIf(affected func(pkgv1.Revision, client.Object) bool
 }
 
 func always(pkgv1.Revision, client.Object) bool { return true }
+
+// dependsOnLock excludes healthy revisions that have an entry without dependencies. During a
+// registry outage, reconciling them would repeat their pulls at every change to the Lock.
+func dependsOnLock(revision pkgv1.Revision, changed client.Object) bool {
+	lock, ok := changed.(*pkgv1beta1.Lock)
+	if !ok || lock.DeletionTimestamp != nil || !isHealthy(revision) {
+		return true
+	}
+	i := slices.IndexFunc(lock.Packages, func(entry pkgv1beta1.LockPackage) bool { return entry.Name == revision.GetName() })
+	return i < 0 || len(lock.Packages[i].Dependencies) > 0
+}
 
 func usesSecret(revision pkgv1.Revision, secret client.Object) bool {
 	return webhookSecretName(revision) == secret.GetName()

@@ -1,0 +1,271 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+//go:build integration
+
+package pkg_test
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+
+	admissionv1 "k8s.io/api/admissionregistration/v1"
+	corev1 "k8s.io/api/core/v1"
+	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+	"k8s.io/apimachinery/pkg/api/equality"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/client-go/rest"
+	"k8s.io/utils/ptr"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
+	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
+	"github.com/crosswatch-io/crosswatch/cmd/crosswatch/app"
+	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/controlplane"
+	"github.com/crosswatch-io/crosswatch/test/framework/functions"
+	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
+	"github.com/crosswatch-io/crosswatch/test/framework/installation"
+	"github.com/crosswatch-io/crosswatch/test/framework/registry"
+)
+
+func TestStartupCreatesDefaultsAndListedPackages(t *testing.T) {
+	p := newPublisher(serialEnv(t))
+	existing := p.install(pkgv1.Configurations, "existing:v1")
+	images := []string{p.push(pkgv1.Configurations, "existing:v2"), p.push(pkgv1.Configurations, "listed:v1")}
+	startOperator(p.Env, func(o *app.Options, _ *rest.Config) { o.Packages.Configurations = images })
+	listed := &pkgv1.Configuration{ObjectMeta: metav1.ObjectMeta{Name: "acme-listed"}}
+	defer p.Delete(listed)
+	waitHealthy(p.Env, listed)
+	p.expect(existing, "spec.package", images[0])
+	p.expect(p.decode("{apiVersion: pkg.crossplane.io/v1beta1, kind: DeploymentRuntimeConfig, metadata: {name: default}}"), "metadata.name", "default")
+	p.expect(p.decode("{apiVersion: apiextensions.crossplane.io/v1alpha1, kind: ManagedResourceActivationPolicy, metadata: {name: default}}"), "spec.activate", "[*]")
+}
+
+func TestPK6UpgradeFromWithdrawnVersion(t *testing.T) {
+	p := newPublisher(serialEnv(t))
+	operator := startOperator(p.Env)
+	pkg := p.install(pkgv1.Providers, "provider:v1", p.crd("Bucket"), p.crd("Legacy"))
+	one := waitHealthy(p.Env, pkg)
+	operator.Stop()
+	p.Must(p.registry.Delete("acme/provider:v1"))
+	before := p.registry.Requests()
+	startOperator(p.Env)
+	p.Eventually("pulls to fail", func() (bool, string) { return p.registry.Requests() > before+2, "" })
+	p.expect(one, "metadata.resourceVersion", one.GetResourceVersion())
+
+	setImage(p.Env, pkg, p.push(pkgv1.Providers, "provider:v2", p.crd("Bucket")))
+	p.waitControlledBy(waitHealthy(p.Env, pkg), p.mrd("Bucket"), p.crd("Bucket"))
+	p.Eventually("v1 to step down", func() (bool, string) {
+		return p.lockSource(one) == "" && metav1.GetControllerOf(p.Get(p.mrd("Legacy"))) == nil, p.lockSource(one)
+	})
+}
+
+func TestRegistryOutageLeavesPackagesHealthy(t *testing.T) {
+	p := newPublisher(serialEnv(t))
+	operator := startOperator(p.Env)
+	address, err := controlplane.FreeAddress(t.Context())
+	p.Must(err)
+	server, err := functions.Start(func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) { return respond.To(req), nil },
+		functions.Options{Address: address})
+	p.Must(err)
+	t.Cleanup(server.Stop)
+	installPackage(p.Env, pkgv1.Functions, p.Namespace, p.registry.Ref("acme/development:v1"), func(pkg pkgv1.Package) {
+		pkg.SetAnnotations(map[string]string{pkgv1.AnnotationRuntime: pkgv1.RuntimeDevelopment, pkgv1.AnnotationRuntimeDevelopmentTarget: address})
+	})
+	converted := p.crd("Bucket")
+	converted.Spec.Conversion = &extv1.CustomResourceConversion{
+		Strategy: extv1.WebhookConverter, Webhook: &extv1.WebhookConversion{ConversionReviewVersions: []string{"v1"}},
+	}
+	provider := p.install(pkgv1.Providers, "provider:v1", converted, p.webhooks("packaged"))
+	packages := []pkgv1.Package{
+		provider, p.install(pkgv1.Functions, "function:v1"),
+		p.install(pkgv1.Configurations, "platform:v1", p.xrd(), p.composition("app", p.Namespace)),
+	}
+	var unchanged []client.Object
+	for _, pkg := range packages {
+		unchanged = append(unchanged, waitHealthy(p.Env, pkg), pkg)
+	}
+	secret := p.waitWebhooksTrusted(provider, converted.Name)
+	kind := schema.GroupVersionKind{Group: p.group, Version: "v1", Kind: "App"}
+	p.WaitCondition(p.xrd(), "Established", "True", "WatchingCompositeResource")
+	p.WaitCreatable(kind)
+
+	p.registry.SetFault(registry.Status(http.StatusServiceUnavailable))
+	p.WaitReady(p.CreateXR(kind, "before-restart", nil))
+	operator.Stop()
+	before := p.registry.Requests()
+	startOperator(p.Env)
+	p.WaitReady(p.CreateXR(kind, "after-restart", nil))
+	p.Eventually("pulls to be retried", func() (bool, string) { return p.registry.Requests() > before+3*len(packages), "" })
+	for _, object := range unchanged {
+		p.expect(object, "metadata.resourceVersion", object.GetResourceVersion())
+	}
+
+	t.Log("A new certificate reaches the CA bundles without the image.")
+	p.Must(p.Client.Delete(t.Context(), secret))
+	p.waitWebhooksTrusted(provider, converted.Name)
+
+	t.Log("An upgrade that cannot be pulled leaves the revision running.")
+	setImage(p.Env, provider, p.registry.Ref("acme/provider:v2"))
+	p.WaitCondition(provider, "Installed", "False", "UnpackingPackage")
+	p.WaitCondition(provider, "Healthy", "True", "HealthyPackageRevision")
+	p.expect(unchanged[0], "spec.desiredState", "Active")
+}
+
+// waitWebhooksTrusted waits until the provider's admission webhook and the CRD's conversion webhook
+// use its Service and certificate, and returns the certificate's Secret.
+func (p *publisher) waitWebhooksTrusted(provider pkgv1.Package, crdName string) *corev1.Secret {
+	p.T.Helper()
+	ctx, name := p.T.Context(), provider.GetName()
+	secret, crd, webhooks := &corev1.Secret{}, &extv1.CustomResourceDefinition{}, &admissionv1.ValidatingWebhookConfiguration{}
+	p.Eventually("the CA bundles to contain the certificate", func() (bool, string) {
+		err := errors.Join(
+			p.Client.Get(ctx, client.ObjectKey{Namespace: installation.Namespace, Name: name + "-tls-server"}, secret),
+			p.Client.Get(ctx, client.ObjectKey{Name: crdName}, crd),
+			p.Client.Get(ctx, client.ObjectKey{Name: "crossplane-provider-" + name}, webhooks))
+		certificate := secret.Data[corev1.TLSCertKey]
+		return err == nil && len(certificate) > 0 && bytes.HasPrefix(webhooks.Webhooks[0].ClientConfig.CABundle, certificate) &&
+			bytes.HasPrefix(crd.Spec.Conversion.Webhook.ClientConfig.CABundle, certificate), fmt.Sprint(err)
+	})
+	want := admissionv1.ServiceReference{Namespace: installation.Namespace, Name: name, Path: ptr.To("/validate"), Port: ptr.To[int32](9443)}
+	if got := webhooks.Webhooks[0].ClientConfig.Service; !equality.Semantic.DeepEqual(*got, want) {
+		p.T.Errorf("the admission webhook uses %v", got)
+	}
+	p.expect(crd, "spec.conversion.webhook.clientConfig.service", map[string]any{"namespace": installation.Namespace, "name": name, "port": 9443})
+	return secret
+}
+
+func TestTwentyPackagesAreSilentAtRest(t *testing.T) {
+	p := newPublisher(serialEnv(t))
+	var writes atomic.Int64
+	var atRest atomic.Bool
+	defer atRest.Store(false)
+	observe := interceptWrites(func(next http.RoundTripper, req *http.Request) (*http.Response, error) {
+		// A DependencyWatchStatus of another test's XRD names the leader, which a restart changes.
+		if writes.Add(1); atRest.Load() && !strings.Contains(req.URL.Path, "dependencywatchstatuses") {
+			t.Errorf("write at rest: %s %s", req.Method, req.URL)
+		}
+		return next.RoundTrip(req)
+	})
+	cache := t.TempDir()
+	keepCache := func(o *app.Options, _ *rest.Config) { o.Registry.CacheDir = cache }
+	operator := startOperator(p.Env, observe, keepCache)
+	var packages []pkgv1.Package
+	for i := range 20 {
+		name, kind := fmt.Sprintf("p%d", i), pkgv1.PackageKinds()[i%3]
+		objects := map[*pkgv1.PackageKind][]any{
+			pkgv1.Providers: {p.crd("Kind" + name), p.webhooks(name)}, pkgv1.Configurations: {p.composition(name, "one")},
+		}
+		packages = append(packages, p.install(kind, name+":v1", objects[kind]...))
+	}
+	var objects []client.Object
+	for i, pkg := range packages {
+		objects = append(objects, waitHealthy(p.Env, pkg), pkg)
+		if pkg.PackageKind() == pkgv1.Providers {
+			p.WaitCondition(p.mrd(fmt.Sprintf("Kindp%d", i)), "Established", "True", "EstablishedManagedResource")
+		}
+	}
+	reconciles := func() (n int) {
+		for _, kind := range pkgv1.PackageKinds() {
+			for _, name := range []string{kind.Name, kind.RevisionName} {
+				n += int(framework.Metric(t, "controller_runtime_reconcile_total", map[string]string{"controller": "package-" + strings.ToLower(name)}))
+			}
+		}
+		return n
+	}
+	activity := func() int { return reconciles() + int(writes.Load()) }
+	reconcileAll := func(trigger func()) {
+		before := reconciles()
+		trigger()
+		p.Eventually("every object to be reconciled", func() (bool, string) { return reconciles() >= before+len(objects), "" })
+		p.WaitStable(activity)
+	}
+	p.WaitStable(activity)
+	requests := p.registry.Requests()
+	atRest.Store(true)
+	reconcileAll(func() {
+		for _, object := range objects {
+			p.annotate(object, "example.org/resync", "1")
+		}
+	})
+	operator.Stop()
+	reconcileAll(func() { startOperator(p.Env, observe, keepCache) })
+	if n := p.registry.Requests() - requests; n != 0 {
+		t.Errorf("%d registry requests at rest", n)
+	}
+}
+
+// writeKiller lets one write of an operator succeed, and fails its response and all later writes.
+type writeKiller struct {
+	mu     sync.Mutex // serializes writes, so that only one can succeed
+	killed atomic.Bool
+}
+
+func (k *writeKiller) intercept(next http.RoundTripper, req *http.Request) (*http.Response, error) {
+	if req.URL.Query().Has("dryRun") || strings.Contains(req.URL.Path, "/events") || strings.Contains(req.URL.Path, "dependencywatchstatuses") {
+		return next.RoundTrip(req)
+	}
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	if !k.killed.Load() {
+		rsp, err := next.RoundTrip(req)
+		if err != nil || rsp.StatusCode >= http.StatusBadRequest {
+			return rsp, err
+		}
+		_ = rsp.Body.Close()
+		k.killed.Store(true)
+	}
+	return nil, context.Canceled
+}
+
+func TestInstallAndUpgradeSurviveKillAtEachWrite(t *testing.T) {
+	p := newPublisher(serialEnv(t))
+	// Finish the cleanup of earlier tests, whose writes would each cost a restart.
+	operator := startOperator(p.Env)
+	waitHealthy(p.Env, p.install(pkgv1.Configurations, "marker:v1"))
+	p.WaitStable(func() int { return int(framework.Metric(t, "controller_runtime_reconcile_total", nil)) })
+	operator.Stop()
+
+	pkg := p.install(pkgv1.Providers, "provider:v1", p.crd("Bucket"), p.crd("ProviderConfig"))
+	converged := func() bool {
+		p.Must(p.Client.Get(t.Context(), client.ObjectKeyFromObject(pkg), pkg))
+		status, revision := pkg.CommonStatus(), &pkgv1.ProviderRevision{}
+		if status.CurrentIdentifier != pkg.CommonSpec().Package {
+			return false
+		}
+		p.Must(p.Client.Get(t.Context(), client.ObjectKey{Name: status.CurrentRevision}, revision))
+		markDeploymentsAvailable(p.Env, revision)
+		return status.GetCondition("Healthy").Status == corev1.ConditionTrue && metav1.IsControlledBy(p.Get(p.crd("Bucket")), revision)
+	}
+	converge := func() {
+		kills := 0
+		for ; !converged(); kills++ {
+			if kills > 100 {
+				t.Fatalf("no convergence after %d writes: %v", kills, pkg.CommonStatus())
+			}
+			killer := &writeKiller{}
+			operator := startOperator(p.Env, interceptWrites(killer.intercept))
+			p.Eventually("the next write", func() (bool, string) { return killer.killed.Load(), fmt.Sprint(pkg.CommonStatus()) })
+			operator.Stop()
+		}
+		t.Logf("%s converged after %d kills", pkg.CommonSpec().Package, kills)
+	}
+	converge()
+	originals := []client.Object{
+		p.Get(p.mrd("Bucket")), p.Get(p.crd("Bucket")), p.Get(p.crd("ProviderConfig")), p.createResource("Bucket"), p.createResource("ProviderConfig"),
+	}
+	setImage(p.Env, pkg, p.push(pkgv1.Providers, "provider:v2", p.crd("Bucket")))
+	converge()
+	startOperator(p.Env)
+	p.expect(waitHealthy(p.Env, pkg), "spec.revision", 2)
+	p.expectSameUID(originals...)
+}

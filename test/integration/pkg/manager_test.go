@@ -1,0 +1,269 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+//go:build integration
+
+package pkg_test
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/ptr"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
+	pkgv1beta1 "github.com/crosswatch-io/crosswatch/api/pkg/v1beta1"
+	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/installation"
+	"github.com/crosswatch-io/crosswatch/test/framework/registry"
+)
+
+func TestConfigurationLifecycle(t *testing.T) {
+	p := newPublisher(parallelEnv(t))
+	kept, dropped := p.composition("kept", "one"), p.composition("dropped", "one")
+	first := p.push(pkgv1.Configurations, "platform:v1", p.xrd(), kept, dropped, p.crd("Misplaced"))
+	pkg := installPackage(p.Env, pkgv1.Configurations, p.Namespace, first, func(pkg pkgv1.Package) {
+		pkg.CommonSpec().CommonLabels = map[string]string{"team": "common"}
+		pkg.CommonSpec().CommonAnnotations = map[string]string{"note": "common"}
+	})
+	one := waitHealthy(p.Env, pkg)
+	p.waitControlledBy(one, p.xrd(), kept, dropped)
+	p.expect(kept, "metadata.labels.team", "common")
+	p.expect(kept, "metadata.annotations.note", "common")
+	p.expect(p.crd("Misplaced"), "metadata.uid", nil)
+	if got := one.GetAnnotations()["meta.crossplane.io/description"]; got != "platform:v1" {
+		t.Errorf("the revision's description is %q", got)
+	}
+	var refs []string
+	for _, ref := range one.CommonStatus().ObjectRefs {
+		refs = append(refs, ref.Name+string(*ref.UID))
+	}
+	var want []string
+	for _, object := range []client.Object{p.xrd(), kept, dropped} {
+		want = append(want, object.GetName()+string(p.Get(object).GetUID()))
+	}
+	if !slices.Equal(refs, want) {
+		t.Errorf("objectRefs = %v, want %v", refs, want)
+	}
+	p.WaitCondition(p.xrd(), "Established", "True", "WatchingCompositeResource")
+	originals := []client.Object{p.Get(p.xrd()), p.Get(kept), p.Get(dropped)}
+
+	t.Log("An added field lasts until the next pass.")
+	p.Must(p.Client.Patch(t.Context(), kept.DeepCopy(), client.RawPatch(types.MergePatchType, []byte(`{"spec":{"writeConnectionSecretsToNamespace":"x"}}`))))
+	p.annotate(one, "example.org/resync", "1")
+	p.Eventually("drift to be reverted", p.HasField(kept, nil, "spec", "writeConnectionSecretsToNamespace"))
+
+	t.Log("An upgrade replaces objects, and keeps those that it no longer contains.")
+	changed := p.composition("kept", "two")
+	setImage(p.Env, pkg, p.push(pkgv1.Configurations, "platform:v2", p.xrd(), changed))
+	two := waitHealthy(p.Env, pkg)
+	p.expect(kept, "spec.pipeline", changed.Object["spec"].(map[string]any)["pipeline"])
+	p.expect(one, "spec.desiredState", "Inactive")
+	p.Eventually("the dropped object to be released", func() (bool, string) { return metav1.GetControllerOf(p.Get(dropped)) == nil, "" })
+
+	t.Log("A changed setting creates a revision, and the oldest is pruned.")
+	framework.Update(p.Env, pkg, func(pkg pkgv1.Package) { pkg.CommonSpec().CommonLabels = nil })
+	p.expect(waitHealthy(p.Env, pkg), "spec.revision", 3)
+	p.expect(kept, "metadata.labels.team", "packaged")
+	p.waitDeleted(one)
+	p.Eventually("garbage collection", func() (bool, string) { return len(p.Get(dropped).GetOwnerReferences()) == 1, "" })
+	p.expectSameUID(two)
+
+	t.Log("A rollback takes the dropped object back.")
+	setImage(p.Env, pkg, first)
+	four := waitHealthy(p.Env, pkg)
+	p.waitControlledBy(four, originals...)
+	p.expectSameUID(originals...)
+
+	p.Delete(pkg)
+	p.waitDeleted(append(originals, four)...)
+	if source := p.lockSource(four); source != "" {
+		t.Errorf("%s is still in the Lock", source)
+	}
+}
+
+func TestManualActivationAndPause(t *testing.T) {
+	p := newPublisher(parallelEnv(t))
+	existing, absent := p.composition("existing", "manual"), p.composition("absent", "one")
+	p.Create(existing)
+	image := p.push(pkgv1.Configurations, "platform:v1", p.composition("existing", "one"), absent)
+	pkg := installPackage(p.Env, pkgv1.Configurations, p.Namespace, image, func(pkg pkgv1.Package) {
+		pkg.CommonSpec().RevisionActivationPolicy = ptr.To(pkgv1.ActivationManual)
+	})
+	revision := waitEstablished(p.Env, pkg)
+	p.WaitCondition(pkg, "Installed", "False", "InactivePackageRevision")
+	p.expect(revision, "spec.desiredState", "")
+	p.expect(absent, "metadata.uid", nil)
+	p.expect(existing, "metadata.generation", 1)
+	if live := p.Get(existing); len(live.GetOwnerReferences()) != 2 || metav1.GetControllerOf(live) != nil || p.lockSource(revision) == "" {
+		t.Errorf("want two plain owners and a Lock entry, got %v and %q", live.GetOwnerReferences(), p.lockSource(revision))
+	}
+	framework.Update(p.Env, revision, func(r pkgv1.Revision) { r.CommonSpec().DesiredState = pkgv1.RevisionActive })
+	p.waitControlledBy(revision, existing, absent)
+
+	waitPaused := func(object client.Object) {
+		p.Eventually("the pause to be reported", func() (bool, string) {
+			c := p.Condition(object, "Synced")
+			return c["reason"] == "ReconcilePaused" && c["observedGeneration"] == p.Get(object).GetGeneration(), fmt.Sprint(c)
+		})
+	}
+	p.annotate(pkg, v1.AnnotationPaused, "true")
+	setImage(p.Env, pkg, p.push(pkgv1.Configurations, "platform:v2"))
+	waitPaused(pkg)
+	p.expect(revision, "spec.desiredState", "Active")
+	p.annotate(pkg, v1.AnnotationPaused, "false")
+	p.expect(currentRevision(p.Env, pkg), "spec.desiredState", "")
+	p.expect(revision, "spec.desiredState", "Inactive")
+	if c := p.Condition(pkg, "Synced"); len(c) > 0 {
+		t.Errorf("the package still has %v", c)
+	}
+
+	p.annotate(revision, v1.AnnotationPaused, "true")
+	p.Must(p.Client.Delete(t.Context(), revision))
+	waitPaused(revision)
+	p.annotate(revision, v1.AnnotationPaused, "false")
+	p.waitDeleted(revision)
+}
+
+func TestRejectedPackageEstablishesNothing(t *testing.T) {
+	p := newPublisher(parallelEnv(t))
+	valid, invalid := p.composition("valid", "one"), p.composition("invalid", "[]")
+	p.WaitConditionMessage(p.install(pkgv1.Configurations, "invalid:v1", valid, invalid), "Healthy", invalid.GetName(), "functionRef")
+
+	mismatched := installPackage(p.Env, pkgv1.Providers, p.Namespace, p.push(pkgv1.Configurations, "mismatched:v1", valid))
+	p.WaitConditionMessage(mismatched, "Installed", "contains a Configuration, not a Provider")
+
+	own := registry.CRD("pkg.crossplane.io", "Lock")
+	p.WaitConditionMessage(p.install(pkgv1.Providers, "reserved:v1", own), "Healthy", "reserved for the operator")
+	p.expect(own, "metadata.ownerReferences", nil)
+
+	meta := registry.Meta("Configuration", map[string]any{"crossplane": map[string]any{"version": ">=v3.0.0-0"}})
+	future := installPackage(p.Env, pkgv1.Configurations, p.Namespace, p.registry.MustPush(t, "acme/future:v1", registry.Package(meta, valid)))
+	p.WaitConditionMessage(future, "Healthy", ">=v3.0.0-0", "v2.4.0")
+	p.expect(valid, "metadata.uid", nil)
+	framework.Update(p.Env, future, func(pkg pkgv1.Package) { pkg.CommonSpec().IgnoreCrossplaneConstraints = ptr.To(true) })
+	p.waitControlledBy(waitHealthy(p.Env, future), valid)
+}
+
+func TestPK1ControlPassesFromDeletedRevision(t *testing.T) {
+	p := newPublisher(parallelEnv(t))
+	image := p.push(pkgv1.Providers, "first:v1", p.crd("Bucket"), p.crd("ProviderConfig"))
+	pkg := installPackage(p.Env, pkgv1.Providers, p.Namespace+"-first", image, func(pkg pkgv1.Package) {
+		pkg.SetAnnotations(map[string]string{v1.AnnotationPaused: "true"})
+	})
+	var originals []client.Object
+	for _, kind := range []string{"Bucket", "ProviderConfig"} {
+		crd := p.crd(kind)
+		// The garbage collector cannot resolve this version, so it leaves the reference in place.
+		crd.OwnerReferences = []metav1.OwnerReference{{
+			APIVersion: "pkg.crossplane.io/v1alpha1", Kind: "ProviderRevision", Name: pkg.GetName() + "-old", UID: "deleted", Controller: ptr.To(true),
+		}}
+		p.Must(p.Client.Create(t.Context(), crd))
+		originals = append(originals, crd, p.createResource(kind))
+	}
+	p.annotate(pkg, v1.AnnotationPaused, "false")
+	revision := waitHealthy(p.Env, pkg)
+	p.waitControlledBy(revision, p.mrd("Bucket"), p.crd("Bucket"), p.crd("ProviderConfig"))
+	p.expectSameUID(originals...)
+	p.expect(p.mrd("ProviderConfig"), "metadata.uid", nil)
+
+	t.Log("A live revision of another package keeps control.")
+	owners := p.Field(p.mrd("Bucket"), "metadata", "ownerReferences")
+	second := p.install(pkgv1.Providers, "second:v1", p.crd("Queue"), p.crd("Bucket"))
+	p.WaitConditionMessage(second, "Healthy", strconv.Quote(pkg.GetName()), strconv.Quote(second.GetName()), p.crd("Bucket").Name)
+	p.expect(p.mrd("Queue"), "metadata.uid", nil)
+	p.expect(p.mrd("Bucket"), "metadata.ownerReferences", owners)
+}
+
+func TestPK7NewRewriteRuleInstallsPackage(t *testing.T) {
+	p := newPublisher(parallelEnv(t))
+	origin := registry.New(t)
+	mirrored := p.push(pkgv1.Providers, "provider:v1")
+	pkg := installPackage(p.Env, pkgv1.Providers, p.Namespace, origin.Ref("acme/provider:v1"))
+	p.WaitCondition(pkg, "Installed", "False", "UnpackingPackage")
+	config := &pkgv1beta1.ImageConfig{ObjectMeta: metav1.ObjectMeta{Name: p.Namespace}, Spec: pkgv1beta1.ImageConfigSpec{
+		MatchImages:  []pkgv1beta1.ImageMatch{{Prefix: origin.Host + "/"}},
+		RewriteImage: &pkgv1beta1.ImageRewrite{Prefix: p.registry.Host + "/"},
+	}}
+	p.Create(config)
+	revision := waitHealthy(p.Env, pkg)
+	p.expect(pkg, "spec.package", origin.Ref("acme/provider:v1"))
+	p.expect(pkg, "status.resolvedPackage", mirrored)
+	p.expect(pkg, "status.appliedImageConfigRefs", []map[string]string{{"name": config.Name, "reason": "RewriteImage"}})
+	p.expect(revision, "status.resolvedImage", mirrored)
+	d := &appsv1.Deployment{}
+	p.Must(p.Client.Get(t.Context(), client.ObjectKey{Namespace: installation.Namespace, Name: revision.GetName()}, d))
+	if image, source := d.Spec.Template.Spec.Containers[0].Image, p.lockSource(revision); image != mirrored || source != origin.Ref("acme/provider") {
+		t.Errorf("the pod runs %s and the Lock has %s", image, source)
+	}
+
+	// A healthy package has no pending retry, so only the watch on ImageConfigs can cause this.
+	p.Delete(config)
+	p.Eventually("the rule's removal to apply", p.HasField(pkg, origin.Ref("acme/provider:v1"), "status", "resolvedPackage"))
+}
+
+func TestOnlyPullPolicyAlwaysFollowsTag(t *testing.T) {
+	p := newPublisher(parallelEnv(t))
+	pkg := p.install(pkgv1.Configurations, "platform:v1")
+	first := waitHealthy(p.Env, pkg)
+	p.push(pkgv1.Configurations, "platform:v1", p.composition("second", "one"))
+	framework.Update(p.Env, pkg, func(pkg pkgv1.Package) { pkg.CommonSpec().RevisionHistoryLimit = ptr.To[int64](0) })
+	p.expect(waitHealthy(p.Env, pkg), "metadata.uid", first.GetUID())
+
+	framework.Update(p.Env, pkg, func(pkg pkgv1.Package) { pkg.CommonSpec().PackagePullPolicy = ptr.To(corev1.PullAlways) })
+	p.waitControlledBy(waitHealthy(p.Env, pkg), p.composition("second", "one"))
+	p.push(pkgv1.Configurations, "platform:v1", p.composition("third", "one"))
+	p.annotate(pkg, "example.org/poll", "now")
+	p.Eventually("the moved tag to be installed", p.HasField(p.composition("third", "one"), 1, "metadata", "generation"))
+	p.expect(waitHealthy(p.Env, pkg), "spec.revision", 3)
+	p.expectSameUID(first)
+}
+
+func TestFunctionsRunWithoutRegistry(t *testing.T) {
+	p := newPublisher(parallelEnv(t))
+	pkg := installPackage(p.Env, pkgv1.Functions, p.Namespace, p.registry.Ref("acme/local:v1"), func(pkg pkgv1.Package) {
+		pkg.CommonSpec().PackagePullPolicy = ptr.To(corev1.PullNever)
+	})
+	revision := waitHealthy(p.Env, pkg)
+	p.annotate(pkg, pkgv1.AnnotationRuntime, pkgv1.RuntimeDevelopment)
+	p.WaitCondition(pkg, "Installed", "True", "DevelopmentRuntime")
+	p.expect(revision, "spec.desiredState", "Inactive")
+	p.annotate(pkg, pkgv1.AnnotationRuntime, "")
+	p.expect(waitHealthy(p.Env, pkg), "metadata.uid", revision.GetUID())
+	if n := p.registry.Requests(); n != 0 {
+		t.Errorf("the registry received %d requests", n)
+	}
+}
+
+func TestRecreatedPackageAdoptsOrphanedRevision(t *testing.T) {
+	p := newPublisher(parallelEnv(t))
+	object := p.composition("app", "one")
+	pkg := p.install(pkgv1.Configurations, "platform:v1", object)
+	waitHealthy(p.Env, pkg)
+	image := p.push(pkgv1.Configurations, "platform:v2", object)
+	setImage(p.Env, pkg, image)
+	revision := waitHealthy(p.Env, pkg)
+	original := p.Get(object)
+	p.annotate(pkg, v1.AnnotationPaused, "true")
+	p.WaitCondition(pkg, "Synced", "False", "ReconcilePaused")
+	framework.Update(p.Env, revision, func(r pkgv1.Revision) { r.SetOwnerReferences(nil) })
+	p.Delete(pkg)
+
+	// The generation starts at 1 again, so a new revision would have another name.
+	restored := installPackage(p.Env, pkgv1.Configurations, pkg.GetName(), image)
+	p.expect(waitHealthy(p.Env, restored), "metadata.uid", revision.GetUID())
+	p.Eventually("the package to own the object", func() (bool, string) {
+		owners := fmt.Sprint(p.Get(object).GetOwnerReferences())
+		return strings.Contains(owners, string(restored.GetUID())), owners
+	})
+	p.expectSameUID(original)
+}
