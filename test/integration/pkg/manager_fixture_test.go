@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
@@ -166,6 +167,22 @@ func (p *publisher) lockSource(revision pkgv1.Revision) string {
 	return ""
 }
 
+// waitEarlierTestsCleanedUp waits until the revisions of deleted packages are gone. Removing their
+// finalizers takes writes that are not the current test's.
+func (p *publisher) waitEarlierTestsCleanedUp() {
+	p.T.Helper()
+	for _, kind := range pkgv1.PackageKinds() {
+		list := kind.NewRevisionList()
+		p.Must(p.Client.List(p.T.Context(), list))
+		for _, revision := range list.Revisions() {
+			owner := metav1.GetControllerOf(revision)
+			if owner != nil && apierrors.IsNotFound(p.Client.Get(p.T.Context(), client.ObjectKey{Name: owner.Name}, kind.NewPackage())) {
+				p.waitDeleted(revision)
+			}
+		}
+	}
+}
+
 // writeInterceptor passes the operator's writes, including dry runs, to a function.
 type writeInterceptor struct {
 	next      http.RoundTripper
@@ -178,6 +195,8 @@ func (w writeInterceptor) RoundTrip(req *http.Request) (*http.Response, error) {
 	}
 	return w.intercept(w.next, req)
 }
+
+func (w writeInterceptor) WrappedRoundTripper() http.RoundTripper { return w.next }
 
 func interceptWrites(intercept func(http.RoundTripper, *http.Request) (*http.Response, error)) framework.OperatorOption {
 	return func(_ *app.Options, cfg *rest.Config) {

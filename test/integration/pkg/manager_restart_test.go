@@ -189,6 +189,7 @@ func TestTwentyPackagesAreSilentAtRest(t *testing.T) {
 		p.Eventually("every object to be reconciled", func() (bool, string) { return reconciles() >= before+len(objects), "" })
 		p.WaitStable(activity)
 	}
+	p.waitEarlierTestsCleanedUp()
 	p.WaitStable(activity)
 	requests := p.registry.Requests()
 	atRest.Store(true)
@@ -229,9 +230,9 @@ func (k *writeKiller) intercept(next http.RoundTripper, req *http.Request) (*htt
 
 func TestInstallAndUpgradeSurviveKillAtEachWrite(t *testing.T) {
 	p := newPublisher(serialEnv(t))
-	// Finish the cleanup of earlier tests, whose writes would each cost a restart.
 	operator := startOperator(p.Env)
 	waitHealthy(p.Env, p.install(pkgv1.Configurations, "marker:v1"))
+	p.waitEarlierTestsCleanedUp()
 	p.WaitStable(func() int { return int(framework.Metric(t, "controller_runtime_reconcile_total", nil)) })
 	operator.Stop()
 

@@ -267,3 +267,42 @@ func TestRecreatedPackageAdoptsOrphanedRevision(t *testing.T) {
 	})
 	p.expectSameUID(original)
 }
+
+func TestSettingsApplyToEveryPackageKind(t *testing.T) {
+	p := newPublisher(parallelEnv(t))
+	waitHealthy(p.Env, p.install(pkgv1.Configurations, "base:v1.0.0"))
+	private := registry.NewPrivate(t)
+	secret := private.PullSecret(installation.Namespace, p.Namespace)
+	p.Create(secret)
+	p.Create(&pkgv1beta1.ImageConfig{ObjectMeta: metav1.ObjectMeta{Name: p.Namespace}, Spec: pkgv1beta1.ImageConfigSpec{
+		MatchImages:  []pkgv1beta1.ImageMatch{{Prefix: private.Ref("original/")}},
+		RewriteImage: &pkgv1beta1.ImageRewrite{Prefix: private.Ref("mirror/")},
+	}})
+	for _, kind := range pkgv1.PackageKinds() {
+		name := p.Namespace + "-" + strings.ToLower(kind.Name)
+		mirrored := private.MustPush(t, "mirror/"+name+":v1", registry.Package(registry.Meta(kind.Name, map[string]any{
+			"crossplane":   map[string]any{"version": "<v1.0.0"},
+			"capabilities": []string{"Custom"},
+			"dependsOn":    []any{map[string]any{"configuration": p.registry.Ref("acme/base"), "version": ">=v2.0.0"}},
+		})))
+		pkg := installPackage(p.Env, kind, name, private.Ref("original/"+name+":v1"), func(pkg pkgv1.Package) {
+			pkg.CommonSpec().PackagePullSecrets = []corev1.LocalObjectReference{{Name: secret.Name}}
+			pkg.CommonSpec().IgnoreCrossplaneConstraints = ptr.To(true)
+		})
+		p.WaitConditionMessage(pkg, "Healthy", ">=v2.0.0")
+		revision := currentRevision(p.Env, pkg)
+		applied := []map[string]string{{"name": p.Namespace, "reason": "RewriteImage"}}
+		p.expect(pkg, "status.resolvedPackage", mirrored)
+		p.expect(pkg, "status.appliedImageConfigRefs", applied)
+		for field, want := range map[string]any{
+			"resolvedImage": mirrored, "appliedImageConfigRefs": applied, "capabilities": "[Custom]",
+			"foundDependencies": 1, "installedDependencies": 1, "invalidDependencies": 1,
+		} {
+			p.expect(revision, "status."+field, want)
+		}
+		framework.Update(p.Env, pkg, func(pkg pkgv1.Package) { pkg.CommonSpec().SkipDependencyResolution = ptr.To(true) })
+		if source := p.lockSource(waitHealthy(p.Env, pkg)); source != "" {
+			t.Errorf("%s is in the Lock", source)
+		}
+	}
+}
