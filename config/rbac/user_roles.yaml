@@ -12,7 +12,7 @@ rules:
   resources: [compositeresourcedefinitions, compositions, compositionrevisions]
   verbs: [get, list, watch]
 - apiGroups: [pkg.crossplane.io]
-  resources: [functions, functionrevisions, deploymentruntimeconfigs]
+  resources: [functions, functionrevisions, providers, providerrevisions, configurations, configurationrevisions, deploymentruntimeconfigs, imageconfigs, locks]
   verbs: [get, list, watch]
 - apiGroups: [crosswatch.io]
   resources: [dependencywatchstatuses, watchpolicies]
@@ -23,7 +23,7 @@ rules:
 ---
 # Bind this role to platform engineers. It is not aggregated into edit or admin because it is
 # privileged: a Composition acts with the operator's permissions, an XRD extends other users'
-# permissions, and a Function runs an image in the operator's namespace.
+# permissions, and a package installs webhooks and runs an image in the operator's namespace.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -38,10 +38,10 @@ rules:
   resources: [compositionrevisions]
   verbs: [get, list, watch]
 - apiGroups: [pkg.crossplane.io]
-  resources: [functions, deploymentruntimeconfigs]
+  resources: [functions, providers, configurations, deploymentruntimeconfigs, imageconfigs]
   verbs: [get, list, watch, create, update, patch, delete]
 - apiGroups: [pkg.crossplane.io]
-  resources: [functionrevisions]
+  resources: [functionrevisions, providerrevisions, configurationrevisions]
   verbs: [get, list, watch, update, patch]
 - apiGroups: [crosswatch.io]
   resources: [watchpolicies]
