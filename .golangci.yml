@@ -145,6 +145,7 @@ linters:
           files: ["**/controllers/**", "**/webhooks/**", "!$test"]
           allow:
             - $gostd
+            - github.com/Masterminds/semver/
             - github.com/distribution/reference$
             - github.com/go-logr/
             - github.com/prometheus/
@@ -215,6 +216,16 @@ linters:
             - github.com/crosswatch-io/crosswatch/internal/apierror$
             - github.com/crosswatch-io/crosswatch/internal/changefilter$
             - github.com/crosswatch-io/crosswatch/internal/xcrd$
+        pkgreconcile:
+          list-mode: strict
+          files: ["**/internal/pkgreconcile/**", "!$test"]
+          allow:
+            - $gostd
+            - k8s.io/
+            - sigs.k8s.io/
+            - github.com/crosswatch-io/crosswatch/api/
+            - github.com/crosswatch-io/crosswatch/internal/event$
+            - github.com/crosswatch-io/crosswatch/internal/xpkg$
         # Layer 4: I/O.
         watch:
           list-mode: strict
@@ -355,6 +366,7 @@ linters:
             - "!**/internal/pipeline/**"
             - "!**/internal/pkggraph/**"
             - "!**/internal/pkglock/**"
+            - "!**/internal/pkgreconcile/**"
             - "!**/internal/render/**"
             - "!**/internal/revision/**"
             - "!**/internal/xcrd/**"

@@ -157,6 +157,7 @@ func testedFields(t *testing.T) sets.Set[string] {
 	var entries []struct {
 		Case   string   `json:"case"`
 		Test   string   `json:"test"`
+		Kinds  []string `json:"kinds"`
 		Fields []string `json:"fields"`
 	}
 	if err := yaml.UnmarshalStrict([]byte(read(t, fieldMapping)), &entries); err != nil {
@@ -176,7 +177,14 @@ func testedFields(t *testing.T) sets.Set[string] {
 		if !strings.Contains("\n"+strings.Join(readAll(t, files), "\n"), "\n"+declaration) {
 			t.Errorf("%s: %q not found in %s", fieldMapping, declaration, files)
 		}
-		fields.Insert(entry.Fields...)
+		if len(entry.Kinds) == 0 {
+			fields.Insert(entry.Fields...)
+		}
+		for _, kind := range entry.Kinds {
+			for _, field := range entry.Fields {
+				fields.Insert(kind + "." + field)
+			}
+		}
 	}
 	return fields
 }

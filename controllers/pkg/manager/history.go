@@ -52,7 +52,7 @@ func (r *reconciler) setState(ctx context.Context, pkg pkgv1.Package, state pkgv
 		if err := pkgreconcile.Patch(ctx, r.Client, revision, func() { revision.CommonSpec().DesiredState = state }); err != nil {
 			return fmt.Errorf("cannot set %s to %s: %w", describe(revision), state, err)
 		}
-		pkgreconcile.Event(r.Events, pkg, corev1.EventTypeNormal, reasonTransition, fmt.Sprintf("Set %s to %s", describe(revision), state))
+		pkgreconcile.Event(r.Events, pkg, corev1.EventTypeNormal, ReasonTransition, fmt.Sprintf("Set %s to %s", describe(revision), state))
 	}
 	return nil
 }
@@ -70,7 +70,7 @@ func (r *reconciler) prune(ctx context.Context, pkg pkgv1.Package, others []pkgv
 			// A Usage denies deletion with a conflict, which must not suppress the status update.
 			return 0, fmt.Errorf("cannot delete %s: %s", describe(revision), apierror.Text(err))
 		}
-		pkgreconcile.Event(r.Events, pkg, corev1.EventTypeNormal, reasonGarbageCollect, "Deleted "+describe(revision))
+		pkgreconcile.Event(r.Events, pkg, corev1.EventTypeNormal, ReasonGarbageCollect, "Deleted "+describe(revision))
 	}
 	return 0, nil
 }

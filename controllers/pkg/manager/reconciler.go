@@ -27,10 +27,10 @@ const pollInterval = time.Minute
 
 // Event reasons.
 const (
-	reasonUnpack         = "UnpackPackage"
-	reasonInstall        = "InstallPackageRevision"
-	reasonTransition     = "TransitionRevision"
-	reasonGarbageCollect = "GarbageCollect"
+	ReasonUnpack         = "UnpackPackage"
+	ReasonInstall        = "InstallPackageRevision"
+	ReasonTransition     = "TransitionRevision"
+	ReasonGarbageCollect = "GarbageCollect"
 )
 
 type reconciler struct{ Config }
@@ -60,7 +60,7 @@ func (r *reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 func (r *reconciler) sync(ctx context.Context, pkg pkgv1.Package) (time.Duration, error) {
 	revisions, err := r.claimRevisions(ctx, pkg)
 	if err != nil {
-		return 0, r.reportFailure(pkg, nil, reasonInstall, err)
+		return 0, r.reportFailure(pkg, nil, ReasonInstall, err)
 	}
 	if r.AllowDevelopment && isDevelopment(pkg) {
 		reportDevelopment(pkg)
@@ -69,15 +69,15 @@ func (r *reconciler) sync(ctx context.Context, pkg pkgv1.Package) (time.Duration
 	current := upToDateRevision(pkg, revisions)
 	image, err := r.resolve(ctx, pkg, current)
 	if err != nil {
-		return 0, r.reportFailure(pkg, revisions, reasonUnpack, err)
+		return 0, r.reportFailure(pkg, revisions, ReasonUnpack, err)
 	}
 	current, err = r.ensureRevision(ctx, pkg, revisions, current, image.digest)
 	if err != nil {
-		return 0, r.reportFailure(pkg, revisions, reasonInstall, err)
+		return 0, r.reportFailure(pkg, revisions, ReasonInstall, err)
 	}
 	others := without(revisions, current)
 	if err := r.activate(ctx, pkg, current, others); err != nil {
-		return 0, r.reportFailure(pkg, revisions, reasonTransition, err)
+		return 0, r.reportFailure(pkg, revisions, ReasonTransition, err)
 	}
 	r.report(pkg, current, others, image.config)
 	delay, err := r.prune(ctx, pkg, others)

@@ -168,7 +168,7 @@ func (r *reconciler) createRevision(ctx context.Context, pkg pkgv1.Package, othe
 	if err := r.Client.Create(ctx, revision); err != nil {
 		return nil, fmt.Errorf("cannot create %s: %w", describe(revision), err)
 	}
-	pkgreconcile.Event(r.Events, pkg, corev1.EventTypeNormal, reasonInstall, "Created "+describe(revision))
+	pkgreconcile.Event(r.Events, pkg, corev1.EventTypeNormal, ReasonInstall, "Created "+describe(revision))
 	return revision, nil
 }
 

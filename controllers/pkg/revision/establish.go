@@ -106,7 +106,7 @@ func (e *establisher) targets(objects []xpkg.Object) []*target {
 			byID[id] = &target{outdated: true}
 			targets = append(targets, byID[id])
 		} else if !isHealthy(e.revision) {
-			pkgreconcile.Event(e.Events, e.revision, corev1.EventTypeWarning, reasonLint, "The package has more than one "+id+"; only the last is installed")
+			pkgreconcile.Event(e.Events, e.revision, corev1.EventTypeWarning, ReasonLint, "The package has more than one "+id+"; only the last is installed")
 		}
 		byID[id].source = object
 	}

@@ -44,12 +44,12 @@ const maxMessage = 4096
 
 // Event reasons.
 const (
-	reasonParse        = "ParsePackage"
-	reasonValidate     = "ValidatePackage"
-	reasonLint         = "LintPackage"
-	reasonDependencies = "ResolveDependencies"
-	reasonSync         = "SyncPackage"
-	reasonDeactivate   = "DeactivateRevision"
+	ReasonParse        = "ParsePackage"
+	ReasonValidate     = "ValidatePackage"
+	ReasonLint         = "LintPackage"
+	ReasonDependencies = "ResolveDependencies"
+	ReasonSync         = "SyncPackage"
+	ReasonDeactivate   = "DeactivateRevision"
 )
 
 type reconciler struct {
@@ -89,7 +89,7 @@ func (r *reconciler) sync(ctx context.Context, revision pkgv1.Revision, status *
 	case parent == nil || parent.Kind != r.Kind.Name:
 		return nil // adoption by a package enqueues the revision
 	case isInactive(revision):
-		return r.fail(revision, status, reasonDeactivate, r.deactivate(ctx, revision))
+		return r.fail(revision, status, ReasonDeactivate, r.deactivate(ctx, revision))
 	}
 	return r.install(ctx, revision, status)
 }
@@ -125,16 +125,16 @@ func (r *reconciler) install(ctx context.Context, revision pkgv1.Revision, statu
 		// An installed revision must not depend on its registry.
 		return errors.Join(err, r.renewCABundles(ctx, revision))
 	case err != nil:
-		return r.fail(revision, status, reasonParse, err)
+		return r.fail(revision, status, ReasonParse, err)
 	}
 	if err := pkgreconcile.Patch(ctx, r.Client, revision, func() { setMetadata(revision, content.Meta) }); err != nil {
-		return r.fail(revision, status, reasonParse, fmt.Errorf("cannot copy the package's labels and annotations: %w", err))
+		return r.fail(revision, status, ReasonParse, fmt.Errorf("cannot copy the package's labels and annotations: %w", err))
 	}
 	reportImage(status, content)
 	if err := checkVersion(revision, content.CrossplaneVersion); err != nil {
-		return reconcile.TerminalError(r.fail(revision, status, reasonValidate, err))
+		return reconcile.TerminalError(r.fail(revision, status, ReasonValidate, err))
 	}
-	err = r.fail(revision, status, reasonDependencies, r.checkDependencies(ctx, revision, status, content.Dependencies))
+	err = r.fail(revision, status, ReasonDependencies, r.checkDependencies(ctx, revision, status, content.Dependencies))
 	switch {
 	case pkglock.IsUnresolved(err):
 		// A change to the Lock enqueues the revision. Its pods may still be serving webhooks.
@@ -142,7 +142,7 @@ func (r *reconciler) install(ctx context.Context, revision pkgv1.Revision, statu
 	case err != nil:
 		return err
 	}
-	return r.fail(revision, status, reasonSync, r.establish(ctx, revision, status, content))
+	return r.fail(revision, status, ReasonSync, r.establish(ctx, revision, status, content))
 }
 
 // setMetadata adds the finalizer and the package's labels and annotations, except for those that
@@ -225,10 +225,10 @@ func (r *reconciler) establish(ctx context.Context, revision pkgv1.Revision, sta
 	status.ObjectRefs = refs
 	if !isHealthy(revision) {
 		if len(content.Skipped) > 0 {
-			pkgreconcile.Event(r.Events, revision, corev1.EventTypeWarning, reasonLint,
+			pkgreconcile.Event(r.Events, revision, corev1.EventTypeWarning, ReasonLint,
 				fmt.Sprintf("Skipped objects that a %s cannot install: %s", r.Kind.Name, strings.Join(content.Skipped, ", ")))
 		}
-		pkgreconcile.Event(r.Events, revision, corev1.EventTypeNormal, reasonSync, fmt.Sprintf("Synced the package's %d objects", len(refs)))
+		pkgreconcile.Event(r.Events, revision, corev1.EventTypeNormal, ReasonSync, fmt.Sprintf("Synced the package's %d objects", len(refs)))
 	}
 	status.SetConditions(commonv1.True(commonv1.TypeRevisionHealthy, commonv1.ReasonHealthyPackageRevision).WithObservedGeneration(revision.GetGeneration()))
 	return nil

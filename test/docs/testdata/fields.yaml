@@ -4,6 +4,62 @@
 # List a field only under a test that would fail if the operator ignored it or, for an output field,
 # did not set it. Fields without an effect belong in "Not implemented" in docs/compatibility.md.
 
+# Packages and revisions. The kinds of an entry share one implementation of its fields.
+- test: test/integration/pkg.TestSettingsApplyToEveryPackageKind
+  kinds: [Provider, Configuration, Function, ProviderRevision, ConfigurationRevision, FunctionRevision]
+  fields:
+  - spec.packagePullSecrets
+  - spec.skipDependencyResolution
+  - spec.ignoreCrossplaneConstraints
+  - status.conditions
+  - status.appliedImageConfigRefs.name
+  - status.appliedImageConfigRefs.reason
+- test: test/integration/pkg.TestSettingsApplyToEveryPackageKind
+  kinds: [Provider, Configuration, Function]
+  fields:
+  - spec.package
+  - status.currentRevision
+  - status.currentIdentifier
+  - status.resolvedPackage
+- test: test/integration/pkg.TestSettingsApplyToEveryPackageKind
+  kinds: [ProviderRevision, ConfigurationRevision, FunctionRevision]
+  fields:
+  - spec.image
+  - status.resolvedImage
+  - status.capabilities
+  - status.foundDependencies
+  - status.installedDependencies
+  - status.invalidDependencies
+- test: test/integration/pkg.TestConfigurationLifecycle
+  kinds: [Provider, Configuration, Function, ProviderRevision, ConfigurationRevision, FunctionRevision]
+  fields:
+  - spec.commonLabels
+  - spec.commonAnnotations
+- test: test/integration/pkg.TestConfigurationLifecycle
+  kinds: [ProviderRevision, ConfigurationRevision, FunctionRevision]
+  fields:
+  - spec.revision
+  - spec.desiredState
+- test: test/integration/pkg.TestConfigurationLifecycle
+  kinds: [ProviderRevision, ConfigurationRevision]
+  fields:
+  - status.objectRefs.apiVersion
+  - status.objectRefs.kind
+  - status.objectRefs.name
+  - status.objectRefs.uid
+- test: test/integration/pkg.TestManualActivationAndPause
+  kinds: [Provider, Configuration, Function]
+  fields:
+  - spec.revisionActivationPolicy
+- test: test/integration/pkg.TestOnlyPullPolicyAlwaysFollowsTag
+  kinds: [Provider, Configuration, Function]
+  fields:
+  - spec.revisionHistoryLimit
+- test: test/integration/pkg.TestFunctionsRunWithoutRegistry
+  kinds: [Provider, Configuration, Function, ProviderRevision, ConfigurationRevision, FunctionRevision]
+  fields:
+  - spec.packagePullPolicy
+
 # Package dependencies and managed resources
 - test: test/integration/pkg.TestMissingDependenciesAreInstalled
   fields:
@@ -345,26 +401,6 @@
   - Function.spec.packagePullSecrets
   - FunctionRevision.spec.packagePullPolicy
   - FunctionRevision.spec.packagePullSecrets
-- test: controllers/pkg/runtime.TestRuntimeObjectsHaveCommonMetadata
-  fields:
-  - Function.spec.commonLabels
-  - Function.spec.commonAnnotations
-  - FunctionRevision.spec.commonLabels
-  - FunctionRevision.spec.commonAnnotations
-- test: controllers/pkg/runtime.TestPlans
-  fields:
-  - Function.spec.revisionActivationPolicy
-- test: controllers/pkg/runtime.TestRevisionsToPrune
-  fields:
-  - Function.spec.revisionHistoryLimit
-- test: controllers/pkg/runtime.TestFunctionConditions
-  fields:
-  - Function.status.conditions
-  - Function.status.currentRevision
-  - Function.status.currentIdentifier
-- test: controllers/pkg/runtime.TestFunctionStatusReportsResolvedPackage
-  fields:
-  - Function.status.resolvedPackage
 - test: internal/function.TestActiveRevision
   fields:
   - FunctionRevision.spec.desiredState
