@@ -46,6 +46,7 @@ spec:
         - --metrics-bind-address=:8443
         - --health-probe-bind-address=:8081
         - --webhook-bind-address=:9443
+        - --xpkg-cache-dir=/cache/xpkg
         - --pod-name=$(POD_NAME)
         env:
         - name: POD_NAMESPACE
@@ -106,3 +107,10 @@ spec:
           readOnlyRootFilesystem: true
           capabilities:
             drop: [ALL]
+        volumeMounts:
+        - name: package-cache
+          mountPath: /cache/xpkg
+      # The operator evicts cached packages itself. Exceeding a sizeLimit would evict the pod.
+      volumes:
+      - name: package-cache
+        emptyDir: {}
