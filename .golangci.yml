@@ -306,6 +306,7 @@ linters:
             - github.com/klauspost/compress/zstd$
             - github.com/prometheus/
             - github.com/sigstore/
+            - github.com/theupdateframework/go-tuf/
             - go.yaml.in/yaml/v3$
             - golang.org/x/
             - google.golang.org/
