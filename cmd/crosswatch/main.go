@@ -66,6 +66,9 @@ func run(ctx context.Context, args []string) error {
 	ctrl.SetLogger(logger)
 	klog.SetLogger(logger)
 
+	if err := completeRegistryOptions(ctx, &options.Registry); err != nil {
+		return err
+	}
 	cfg, err := clusterConfig(options.Kubeconfig)
 	if err != nil {
 		return err

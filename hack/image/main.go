@@ -8,8 +8,6 @@
 //
 //	image                  an OCI image layout, for crane push and skopeo copy
 //	image-linux-amd64.tar  one archive per platform, for docker load and ctr images import
-//
-// It is a separate module so that the operator does not depend on registry libraries.
 package main
 
 import (
