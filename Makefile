@@ -214,6 +214,10 @@ bench-stores: controlplane ## Measure memory per store mode with 2,000 Secrets a
 bench-deletions: controlplane ## Measure the deletion webhook's latency with 100,000 tracked XRs (2 minutes).
 	MEASURE=1 KUBEBUILDER_ASSETS=$(ASSETS) go test -tags integration -count 1 -timeout 30m -run TestMeasureDeletionLatency -v ./test/integration/admission
 
+.PHONY: bench-packages
+bench-packages: controlplane ## Measure the install time and memory of a provider with 1,000 definitions (3 minutes).
+	MEASURE=1 KUBEBUILDER_ASSETS=$(ASSETS) go test -tags integration -count 1 -timeout 30m -run TestMeasureLargeProvider -v ./test/integration/pkg
+
 .PHONY: bench-tracker
 bench-tracker: ## Benchmark the tracker's memory, event matching, updates and contention (2 minutes).
 	go test -run '^$$' -bench . -benchmem -timeout 30m ./internal/dependency
