@@ -1,8 +1,8 @@
 # Restricts ingress to the operator. The health probe port is open to all sources because kubelet
 # addresses are not known in advance. It exposes only health status.
 #
-# Egress is not restricted. The operator must reach the API server, DNS and functions, and a
-# portable policy cannot select their addresses.
+# Egress is not restricted. The operator must reach the API server, DNS, functions and
+# package registries, and a portable policy cannot select their addresses.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:

@@ -137,6 +137,32 @@
   - Usage.spec.of.resourceRef.namespace
   - Usage.spec.of.resourceSelector.namespace
 
+# ImageConfigs
+- test: internal/xpkg.TestConfigFor
+  fields:
+  - ImageConfig.spec.matchImages.prefix
+  - ImageConfig.spec.matchImages.type
+  - ImageConfig.spec.runtime.configRef.name
+- test: internal/xpkg.TestCredentials
+  fields:
+  - ImageConfig.spec.registry.authentication.pullSecretRef.name
+  - ImageConfig.spec.rewriteImage.prefix
+- test: internal/xpkg/cosign.TestVerify
+  fields:
+  - ImageConfig.spec.verification.provider
+  - ImageConfig.spec.verification.cosign.authorities.attestations.predicateType
+  - ImageConfig.spec.verification.cosign.authorities.key.hashAlgorithm
+  - ImageConfig.spec.verification.cosign.authorities.key.secretRef.key
+  - ImageConfig.spec.verification.cosign.authorities.key.secretRef.name
+  - ImageConfig.spec.verification.cosign.authorities.keyless.identities.issuer
+  - ImageConfig.spec.verification.cosign.authorities.keyless.identities.issuerRegExp
+  - ImageConfig.spec.verification.cosign.authorities.keyless.identities.subject
+  - ImageConfig.spec.verification.cosign.authorities.keyless.identities.subjectRegExp
+  - ImageConfig.spec.verification.cosign.authorities.keyless.insecureIgnoreSCT
+- test: test/integration/pkg.TestPK8MovedTagCannotBypassVerification
+  fields:
+  - ImageConfig.spec.verification.cosign.authorities.name
+
 # XRDs
 - case: an XRD controls a CRD with the same name
   fields:
