@@ -6,7 +6,6 @@ package claim
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"reflect"
 
@@ -127,11 +126,9 @@ func patch(ctx context.Context, objects dynamic.ResourceInterface, obj *unstruct
 }
 
 // writeError returns errOutdated if the precondition of a write failed. Admission webhooks can also
-// respond with 409, as for an object that is in use, but their status has no details.
+// respond with 409, as for an XR that is in use, which the claim must report.
 func writeError(err error) error {
-	var status apierrors.APIStatus
-	if errors.As(err, &status) && status.Status().Details != nil &&
-		(apierrors.IsConflict(err) || apierrors.IsAlreadyExists(err) || apierror.IsObjectNotFound(err)) {
+	if !apierror.IsWebhookDenial(err) && (apierrors.IsConflict(err) || apierrors.IsAlreadyExists(err) || apierror.IsObjectNotFound(err)) {
 		return errOutdated
 	}
 	return apierror.Stable(err)
