@@ -11,7 +11,6 @@ resources:
 - ../crd
 - ../rbac
 - ../manager
-- ../rbac-manager
 - ../webhook
 - ../network-policy
 components:

@@ -7,6 +7,7 @@ resources:
 - metrics_service.yaml
 - priority_class.yaml
 - flow_schema.yaml
+- ../rbac-manager # optional
 images:
 - name: crosswatch
   newName: ghcr.io/crosswatch-io/crosswatch
