@@ -1,6 +1,6 @@
 # Grants the kinds that Compositions can use on a default Crossplane installation.
 # config/default includes this component. To grant each kind yourself, remove it
-# there, or delete the ClusterRole in your overlay:
+# there, or delete its two ClusterRoles in your overlay, each with a patch like this:
 #
 #   patches:
 #   - patch: |-

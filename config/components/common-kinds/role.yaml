@@ -8,10 +8,33 @@ metadata:
 rules:
 - apiGroups: [""]
   resources: [configmaps, secrets, serviceaccounts, services]
-  verbs: [get, list, watch, create, patch, delete]
+  verbs: [get, list, watch, create, update, patch, delete]
 - apiGroups: [apps]
   resources: [deployments]
-  verbs: [get, list, watch, create, patch, delete]
+  verbs: [get, list, watch, create, update, patch, delete]
 - apiGroups: [apiextensions.crossplane.io]
   resources: [environmentconfigs]
   verbs: [get, list, watch]
+---
+# Crossplane can also compose its own kinds and these cluster-level kinds without a ClusterRole.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: crosswatch-platform-kinds
+  labels:
+    app.kubernetes.io/name: crosswatch
+    app.kubernetes.io/component: crossplane-roles
+    rbac.crossplane.io/aggregate-to-crossplane: "true"
+rules:
+- apiGroups: [apiextensions.crossplane.io, pkg.crossplane.io, ops.crossplane.io, protection.crossplane.io]
+  resources: ["*"]
+  verbs: [get, list, watch, create, update, patch, delete]
+- apiGroups: [apiextensions.k8s.io]
+  resources: [customresourcedefinitions]
+  verbs: [get, list, watch, create, update, patch, delete]
+- apiGroups: [admissionregistration.k8s.io]
+  resources: [mutatingwebhookconfigurations, validatingwebhookconfigurations]
+  verbs: [get, list, watch, create, update, patch, delete]
+- apiGroups: [coordination.k8s.io]
+  resources: [leases]
+  verbs: [get, list, watch, create, update, patch, delete]

@@ -23,3 +23,10 @@ rules:
 - apiGroups: [late.crosswatch.io]
   resources: [lates]
   verbs: [get, list, watch, create, patch, delete]
+---
+# Empty this optional role, which would hide permissions that are missing from the operator's own.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: crosswatch-platform-kinds
+rules: []
