@@ -7,12 +7,14 @@ package install
 
 import (
 	"context"
+	"flag"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	appsv1 "k8s.io/api/apps/v1"
 	coordinationv1 "k8s.io/api/coordination/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -34,7 +36,9 @@ func (c *testCluster) waitAllowed(verb, resource string) {
 
 func TestW18DefaultInstallGrantsCommonKinds(t *testing.T) {
 	s := &testCluster{t: t, plane: plane}
-	for _, resource := range []string{"deployments.apps", "services", "serviceaccounts", "configmaps", "secrets"} {
+	for _, resource := range []string{
+		"deployments.apps", "services", "serviceaccounts", "configmaps", "secrets", "leases", "environmentconfigs", "imageconfigs",
+	} {
 		s.waitAllowed("watch", resource)
 		s.waitAllowed("patch", resource)
 	}
@@ -67,6 +71,55 @@ func TestW18BesideCrossplaneExcludesItsSystemRole(t *testing.T) {
 	}
 	if aggregates(labels.Set{labelAggregateToCrossplane: "true", "crossplane.io/scope": "system"}) {
 		t.Error("Crossplane's system role is aggregated")
+	}
+}
+
+// Removing the overlay must not delete a role or binding that Crossplane needs.
+func TestBesideCrossplaneLeavesItsRolesAlone(t *testing.T) {
+	for _, object := range render(t, besideDir) {
+		if object.GroupVersionKind().Group == rbacv1.GroupName &&
+			(strings.Contains(object.GetName(), "crossplane") || object.GetName() == "crosswatch-platform-kinds") {
+			t.Errorf("the overlay installs %s %q", object.GetKind(), object.GetName())
+		}
+	}
+}
+
+func TestCrossplaneUserRoles(t *testing.T) {
+	s := &testCluster{t: t, plane: plane}
+	for role, tc := range map[string]struct{ allowed, denied string }{
+		"admin":  {"create rolebindings", "create clusterroles"},
+		"edit":   {"create providers", "create rolebindings"},
+		"view":   {"list providers", "get secrets"},
+		"browse": {"list compositions", "list providers"},
+	} {
+		as := " --as=" + role
+		if role == "admin" {
+			as += " --as-group=crossplane:masters"
+		} else {
+			s.kubectl("create", "clusterrolebinding", "user-"+role, "--clusterrole=crossplane-"+role, "--user="+role)
+		}
+		s.eventually(equals("yes"), strings.Fields("auth can-i "+tc.allowed+as)...)
+		if out, err := plane.Kubectl(t.Context(), strings.Fields("auth can-i "+tc.denied+as)...); !strings.HasPrefix(out, "no") {
+			t.Errorf("can crossplane-%s %s? Got %q and error %v, want no", role, tc.denied, out, err)
+		}
+	}
+}
+
+func TestRBACManagerDeploymentMatchesOperator(t *testing.T) {
+	for _, dir := range []string{"default", "dev", besideDir} {
+		deployment, operator := &appsv1.Deployment{}, podOf(t, dir)
+		for _, object := range render(t, dir) {
+			if object.GetKind() == "Deployment" && object.GetName() == "crosswatch-rbac-manager" {
+				framework.Must(t, runtime.DefaultUnstructuredConverter.FromUnstructured(object.Object, deployment))
+			}
+		}
+		container := deployment.Spec.Template.Spec.Containers[0]
+		o, flags := app.NewOptions(), flag.NewFlagSet(dir, flag.ContinueOnError)
+		o.AddRBACManagerFlags(flags)
+		framework.Must(t, flags.Parse(container.Args[1:]))
+		if container.Args[0] != app.RBACManagerCommand || container.Image != operator.Spec.Containers[0].Image || o.APIGroup != optionsOf(t, operator).APIGroup {
+			t.Errorf("config/%s runs %s %q, want the RBAC manager with the operator's image and API group", dir, container.Image, container.Args)
+		}
 	}
 }
 

@@ -8,7 +8,6 @@ package composite
 import (
 	"testing"
 
-	admissionv1 "k8s.io/api/admissionregistration/v1"
 	corev1 "k8s.io/api/core/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -43,7 +42,7 @@ func TestWatchPolicyAllowsSecretsAcrossNamespaces(t *testing.T) {
 	env.Eventually("the function to receive the Secret", env.HasField(xr, "YQ==", "status", "value"))
 }
 
-func TestDeletingThePolicyBindingAllowsComposingRBACObjects(t *testing.T) {
+func TestGrantAllowsComposingRBACObjects(t *testing.T) {
 	env := newEnv(t)
 	env.ExpectForbidden("roles")
 	env.Grant(rbacv1.PolicyRule{
@@ -61,15 +60,6 @@ func TestDeletingThePolicyBindingAllowsComposingRBACObjects(t *testing.T) {
 	kind := env.SharedKind(framework.Sample)
 	env.CreateComposition(kind, framework.Step("role", nil))
 	xr := env.CreateXR(kind, "xr", nil)
-	env.WaitSyncError(xr, "ValidatingAdmissionPolicyBinding crosswatch-rbac")
-
-	binding := &admissionv1.ValidatingAdmissionPolicyBinding{ObjectMeta: metav1.ObjectMeta{Name: "crosswatch-rbac"}}
-	env.Must(env.Client.Get(t.Context(), client.ObjectKeyFromObject(binding), binding))
-	env.Must(env.Client.Delete(t.Context(), binding.DeepCopy()))
-	t.Cleanup(func() {
-		binding.ResourceVersion = ""
-		env.Must(env.Client.Create(framework.CleanupContext(t), binding))
-	})
 	env.WaitCondition(xr, "Synced", "True", "ReconcileSuccess")
 	role := &rbacv1.Role{ObjectMeta: metav1.ObjectMeta{Namespace: env.Namespace, Name: "composed"}}
 	env.Must(env.Client.Get(t.Context(), client.ObjectKeyFromObject(role), role))
