@@ -72,7 +72,7 @@ controlplane: ## Install etcd, kube-apiserver, kubectl and kube-controller-manag
 
 .PHONY: clean
 clean: ## Remove build output, except the control plane binaries.
-	rm -rf bin/crosswatch bin/demo bin/bench bin/conformance dist
+	rm -rf bin/crosswatch bin/demo bin/packages bin/bench bin/conformance dist
 
 .PHONY: clean-controlplane
 clean-controlplane: ## Remove the control plane binaries. Rebuilding them takes minutes.
@@ -236,6 +236,11 @@ demo: bin/demo ## Run the scheduler demo on a local control plane until Ctrl-C.
 .PHONY: demo-check
 demo-check: bin/demo ## Run the demo, check its results and measure propagation latency.
 	@KUBEBUILDER_ASSETS=$(ASSETS) bin/demo --check
+
+.PHONY: demo-platform
+demo-platform: build controlplane ## Install, upgrade, roll back and uninstall a platform from a local registry, and check each step.
+	$(GO_BUILD) -ldflags '-s -w' -o bin/packages/ ./examples/packages/cmd/...
+	@KUBEBUILDER_ASSETS=$(ASSETS) bin/packages/demo
 
 ##@ Deploy to the current kubectl context
 

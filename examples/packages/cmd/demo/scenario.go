@@ -1,0 +1,205 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"k8s.io/apimachinery/pkg/util/wait"
+)
+
+const (
+	claim    = "archives.platform.example.org/invoices"
+	packages = "configurations,providers,functions"
+)
+
+// install applies the Configuration and waits until it and its dependencies are healthy.
+func (d *demo) install(ctx context.Context, version string) error {
+	if err := d.apply(ctx, "install.yaml", version); err != nil {
+		return err
+	}
+	want := fmt.Sprintf("%[1]s/platform:%[2]s=True %[1]s/provider-storage:%[2]s=True %[1]s/function-patch:%[3]s=True %[1]s/function-ready:%[3]s=True",
+		d.registry.Ref("acme"), version, oldVersion)
+	err := d.waitFor(ctx, packages, `{range .items[*]}{.status.currentIdentifier}={.status.conditions[?(@.type=="Healthy")].status} {end}`, want)
+	if err != nil {
+		return err
+	}
+	return d.show(ctx, "get", "pkg")
+}
+
+// checkWebhook proves that the API server reaches the provider and trusts its certificate.
+func (d *demo) checkWebhook(ctx context.Context) error {
+	return d.eventually(ctx, func() error {
+		out, _ := d.plane.KubectlCombinedOutput(ctx, "create", "--dry-run=server", "-f", filepath.Join(manifests, "invalid-bucket.yaml"))
+		if !strings.Contains(out, "must not contain a dot") {
+			return fmt.Errorf("the provider's webhook did not deny an invalid Bucket: %s", out)
+		}
+		return nil
+	})
+}
+
+func (d *demo) createClaim(ctx context.Context) error {
+	if err := errors.Join(d.apply(ctx, "providerconfig.yaml", ""), d.apply(ctx, "claim.yaml", "")); err != nil {
+		return err
+	}
+	if err := d.waitClaim(ctx, oldVersion); err != nil {
+		return err
+	}
+	bucket, err := d.get(ctx, claim, "{.status.bucket.path}")
+	if err != nil {
+		return err
+	}
+	d.userFile = filepath.Join(bucket, "invoice.txt")
+	if err := os.WriteFile(d.userFile, []byte("paid"), 0o600); err != nil {
+		return err
+	}
+	if d.uids, err = d.listUIDs(ctx); err != nil {
+		return err
+	}
+	// The garbage collector must know the new kinds for the later checks to be meaningful.
+	return d.plane.RestartControllerManager(ctx)
+}
+
+// waitClaim waits until the claim is Ready and reflects this version of both the Composition and the
+// provider.
+func (d *demo) waitClaim(ctx context.Context, version string) error {
+	err := d.waitFor(ctx, claim, `{.status.conditions[?(@.type=="Ready")].status}: {.status.bucket.description}, provider {.status.bucket.providerVersion}`,
+		fmt.Sprintf("True: billing on platform %[1]s, provider %[1]s", version))
+	if err != nil {
+		return err
+	}
+	return d.show(ctx, "get", claim)
+}
+
+// changeVersion installs another version and checks that no object was recreated and no data lost.
+func (d *demo) changeVersion(ctx context.Context, version string) error {
+	if err := d.install(ctx, version); err != nil {
+		return err
+	}
+	if err := d.waitClaim(ctx, version); err != nil {
+		return err
+	}
+	uids, err := d.listUIDs(ctx)
+	if err != nil {
+		return err
+	}
+	if uids != d.uids {
+		return fmt.Errorf("objects were recreated; before:\n%s\nafter:\n%s", d.uids, uids)
+	}
+	if _, err := os.Stat(d.userFile); err != nil {
+		return fmt.Errorf("the bucket lost its content: %w", err)
+	}
+	return d.checkWebhook(ctx)
+}
+
+func (d *demo) listUIDs(ctx context.Context) (string, error) {
+	return d.get(ctx, "crds,xrds,archives,xarchives,buckets",
+		`{range .items[*]}{.kind} {.metadata.name} {.metadata.uid} {.metadata.deletionTimestamp}{"\n"}{end}`)
+}
+
+func (d *demo) deleteClaim(ctx context.Context) error {
+	if err := d.show(ctx, "delete", "--wait=false", claim); err != nil {
+		return err
+	}
+	if err := d.waitFor(ctx, "archives,xarchives,buckets", "{.items[*].metadata.name}", ""); err != nil {
+		return err
+	}
+	if _, err := os.Stat(filepath.Dir(d.userFile)); !errors.Is(err, os.ErrNotExist) {
+		return fmt.Errorf("the provider did not delete %s", filepath.Dir(d.userFile))
+	}
+	return nil
+}
+
+// uninstall deletes the Configuration first, because it would reinstall its dependencies.
+func (d *demo) uninstall(ctx context.Context) error {
+	if err := d.show(ctx, "delete", "configuration/platform"); err != nil {
+		return err
+	}
+	if err := d.waitFor(ctx, "configurationrevisions,xrds,compositions", "{.items[*].metadata.name}", ""); err != nil {
+		return err
+	}
+	if err := d.show(ctx, "delete", "providers,functions", "--all"); err != nil {
+		return err
+	}
+	if err := d.waitFor(ctx, "lock/lock", "{.packages[*].name}", ""); err != nil {
+		return err
+	}
+	return d.eventually(ctx, func() error {
+		out, err := d.plane.Kubectl(ctx, "get", "-o=name", "--namespace="+namespace, packages+",providerrevisions,functionrevisions,crds,mrds,"+
+			"clusterroles,clusterrolebindings,validatingwebhookconfigurations,deployments,services,serviceaccounts,secrets")
+		for object := range strings.FieldsSeq(out) {
+			if strings.Contains(object, "acme-") || strings.Contains(object, "example.org") {
+				err = errors.Join(err, fmt.Errorf("%s was left behind", object))
+			}
+		}
+		return err
+	})
+}
+
+// apply applies a manifest, retrying until its kind is served.
+func (d *demo) apply(ctx context.Context, name, version string) error {
+	content, err := d.manifest(name, version)
+	if err != nil {
+		return err
+	}
+	file := filepath.Join(d.dir, name)
+	if err := os.WriteFile(file, []byte(content), 0o600); err != nil {
+		return err
+	}
+	return d.eventually(ctx, func() error { return d.show(ctx, "apply", "-f", file) })
+}
+
+// show runs kubectl and prints its output.
+func (d *demo) show(ctx context.Context, args ...string) error {
+	out, err := d.plane.Kubectl(ctx, args...)
+	for line := range strings.Lines(out) {
+		fmt.Print("    ", line)
+	}
+	return err
+}
+
+func (d *demo) get(ctx context.Context, objects, jsonPath string) (string, error) {
+	out, err := d.plane.Kubectl(ctx, "get", objects, "-o=jsonpath="+jsonPath)
+	return strings.TrimSpace(out), err
+}
+
+func (d *demo) waitFor(ctx context.Context, objects, jsonPath, want string) error {
+	return d.eventually(ctx, func() error {
+		got, err := d.get(ctx, objects, jsonPath)
+		if err == nil && got != want {
+			return fmt.Errorf("%s: got %q, want %q", objects, got, want)
+		}
+		return err
+	})
+}
+
+// eventually retries check until it succeeds, and returns its last error after the timeout.
+func (d *demo) eventually(ctx context.Context, check func() error) error {
+	var last error
+	err := wait.PollUntilContextTimeout(ctx, time.Second, d.timeout, true, func(context.Context) (bool, error) {
+		last = check()
+		return last == nil, nil
+	})
+	return errors.Join(last, err)
+}
+
+// conditions describes the platform's objects after a failure.
+func (d *demo) conditions(ctx context.Context) string {
+	if d.plane == nil {
+		return ""
+	}
+	var all strings.Builder
+	for _, objects := range []string{"pkg", "pkgrev", "locks", "xrds", "xarchives", "archives"} {
+		// The kind may not exist yet.
+		out, _ := d.get(ctx, objects, `{range .items[*]}{.kind} {.metadata.name}{"\n"}{range .status.conditions[*]}  {.type}={.status} {.message}{"\n"}{end}{end}`)
+		fmt.Fprintf(&all, "\n%s", out)
+	}
+	return all.String()
+}

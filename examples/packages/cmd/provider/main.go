@@ -1,0 +1,58 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Command provider is a small provider whose managed resource, Bucket, is a local directory. It
+// also serves an admission webhook for Buckets.
+package main
+
+import (
+	"cmp"
+	"flag"
+	"fmt"
+	"log/slog"
+	"net/netip"
+	"os"
+
+	"github.com/go-logr/logr"
+	ctrl "sigs.k8s.io/controller-runtime"
+	metricsserver "sigs.k8s.io/controller-runtime/pkg/metrics/server"
+	"sigs.k8s.io/controller-runtime/pkg/webhook"
+	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
+)
+
+func main() {
+	if err := run(); err != nil {
+		fmt.Fprintln(os.Stderr, "provider:", err)
+		os.Exit(1)
+	}
+}
+
+func run() error {
+	version := flag.String("package-version", "", "Version to report in the status of Buckets.")
+	flag.Parse()
+	ctrl.SetLogger(logr.FromSlogHandler(slog.Default().Handler()))
+	address, err := netip.ParseAddrPort(cmp.Or(os.Getenv("LISTEN_ADDRESS"), "0.0.0.0:9443"))
+	if err != nil {
+		return fmt.Errorf("invalid LISTEN_ADDRESS: %w", err)
+	}
+	mgr, err := ctrl.NewManager(ctrl.GetConfigOrDie(), ctrl.Options{
+		Metrics: metricsserver.Options{BindAddress: "0"},
+		WebhookServer: webhook.NewServer(webhook.Options{
+			Host: address.Addr().String(), Port: int(address.Port()), CertDir: os.Getenv("WEBHOOK_TLS_CERT_DIR"),
+		}),
+		// The pods of two revisions can overlap during an upgrade.
+		LeaderElection:                true,
+		LeaderElectionID:              os.Getenv("PROVIDER_NAME"),
+		LeaderElectionNamespace:       os.Getenv("POD_NAMESPACE"),
+		LeaderElectionReleaseOnCancel: true,
+	})
+	if err != nil {
+		return err
+	}
+	mgr.GetWebhookServer().Register("/validate-bucket", &admission.Webhook{Handler: admission.HandlerFunc(validateBucket)})
+	r := &bucketReconciler{client: mgr.GetClient(), version: *version}
+	if err := ctrl.NewControllerManagedBy(mgr).For(newObject("Bucket")).Complete(r); err != nil {
+		return err
+	}
+	return mgr.Start(ctrl.SetupSignalHandler())
+}
