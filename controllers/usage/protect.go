@@ -106,7 +106,7 @@ func (s *scope) addOwner(ctx context.Context) error {
 		return err
 	}
 	cached, err := using.cached()
-	if err != nil || !needsOwner(s.usage, cached) {
+	if err != nil || !needsOwner(s.usage, cached) || isOwnClaim(s.usage, cached) {
 		return err
 	}
 	// An outdated UID would make the garbage collector delete the Usage.

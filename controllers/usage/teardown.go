@@ -100,10 +100,8 @@ func (t *teardown) read(ctx context.Context, target protection.Target) (*unstruc
 // childrenOf returns an XR's composed resources and the XR as their controller, or a claim's XR,
 // which has no controller.
 func childrenOf(obj *unstructured.Unstructured) (children []protection.Target, controller metav1.Object) {
-	if ref, _, _ := unstructured.NestedStringMap(obj.Object, "spec", "resourceRef"); ref["name"] != "" {
-		if policy, _, _ := unstructured.NestedString(obj.Object, "spec", "compositeDeletePolicy"); policy != "" {
-			return []protection.Target{{APIVersion: ref["apiVersion"], Kind: ref["kind"], Name: ref["name"]}}, nil
-		}
+	if bound, ok := boundXR(obj); ok {
+		return []protection.Target{bound}, nil
 	}
 	for _, ref := range slices.Concat(xr.New(obj, false).ResourceRefs(), xr.New(obj, true).ResourceRefs()) {
 		if obj.GetNamespace() != "" {
@@ -114,4 +112,19 @@ func childrenOf(obj *unstructured.Unstructured) (children []protection.Target, c
 		}
 	}
 	return children, obj
+}
+
+// boundXR returns the XR of a claim, or false if the object is not a bound claim.
+func boundXR(obj *unstructured.Unstructured) (protection.Target, bool) {
+	ref, _, _ := unstructured.NestedStringMap(obj.Object, "spec", "resourceRef")
+	policy, _, _ := unstructured.NestedString(obj.Object, "spec", "compositeDeletePolicy")
+	return protection.Target{APIVersion: ref["apiVersion"], Kind: ref["kind"], Name: ref["name"]}, ref["name"] != "" && policy != ""
+}
+
+// isOwnClaim reports whether the Usage was composed for the claim obj. That claim must not own the
+// Usage: the garbage collector would keep the Usage until the claim is deleted, while a Foreground
+// claim waits for the used object.
+func isOwnClaim(u *protection.Usage, obj *unstructured.Unstructured) bool {
+	bound, ok := boundXR(obj)
+	return ok && bound.Name == u.Labels[v1.LabelComposite] && metav1.GetControllerOfNoCopy(u) != nil
 }
