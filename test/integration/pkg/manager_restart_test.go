@@ -207,6 +207,7 @@ func TestTwentyPackagesAreSilentAtRest(t *testing.T) {
 
 // writeKiller lets one write of an operator succeed, and fails its response and all later writes.
 type writeKiller struct {
+	t      *testing.T
 	mu     sync.Mutex // serializes writes, so that only one can succeed
 	killed atomic.Bool
 }
@@ -223,6 +224,7 @@ func (k *writeKiller) intercept(next http.RoundTripper, req *http.Request) (*htt
 			return rsp, err
 		}
 		_ = rsp.Body.Close()
+		k.t.Logf("killed after %s %s", req.Method, req.URL.Path)
 		k.killed.Store(true)
 	}
 	return nil, context.Canceled
@@ -253,7 +255,7 @@ func TestInstallAndUpgradeSurviveKillAtEachWrite(t *testing.T) {
 			if kills > 100 {
 				t.Fatalf("no convergence after %d writes: %v", kills, pkg.CommonStatus())
 			}
-			killer := &writeKiller{}
+			killer := &writeKiller{t: t}
 			operator := startOperator(p.Env, interceptWrites(killer.intercept))
 			p.Eventually("the next write", func() (bool, string) { return killer.killed.Load(), fmt.Sprint(pkg.CommonStatus()) })
 			operator.Stop()
