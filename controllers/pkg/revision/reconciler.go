@@ -89,7 +89,7 @@ func (r *reconciler) sync(ctx context.Context, revision pkgv1.Revision, status *
 	case parent == nil || parent.Kind != r.Kind.Name:
 		return nil // adoption by a package enqueues the revision
 	case isInactive(revision):
-		return r.fail(revision, status, ReasonDeactivate, r.deactivate(ctx, revision))
+		return r.deactivate(ctx, revision)
 	}
 	return r.install(ctx, revision, status)
 }
@@ -108,7 +108,11 @@ func (r *reconciler) deactivate(ctx context.Context, revision pkgv1.Revision) er
 	_, err := r.passes.run(revision, "release", r.Clock.Now(), func() ([]pkgv1.ObjectReference, error) {
 		return nil, r.newEstablisher(revision, nil).release(ctx)
 	})
-	return errors.Join(err, r.Lock.Leave(ctx, revision.GetName()))
+	err = errors.Join(err, r.Lock.Leave(ctx, revision.GetName()))
+	if err != nil && !apierrors.IsConflict(err) {
+		pkgreconcile.Event(r.Events, revision, corev1.EventTypeWarning, ReasonDeactivate, apierror.Text(err))
+	}
+	return err
 }
 
 func (r *reconciler) install(ctx context.Context, revision pkgv1.Revision, status *pkgv1.RevisionStatus) error {
