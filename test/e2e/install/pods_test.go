@@ -111,6 +111,7 @@ func TestFlags(t *testing.T) {
 			want.HealthProbeBindAddress = ":8081"
 			want.WebhookBindAddress = ":9443"
 			want.PodName = "crosswatch-0"
+			want.Registry.CacheDir = "/cache/xpkg"
 			tc.want(&want)
 
 			if got := optionsOf(t, podOf(t, dir)); !reflect.DeepEqual(got, want) {
