@@ -59,6 +59,17 @@
   kinds: [Provider, Configuration, Function, ProviderRevision, ConfigurationRevision, FunctionRevision]
   fields:
   - spec.packagePullPolicy
+- test: test/integration/pkg.TestPK4ProvidersShareServiceAccount
+  kinds: [Provider, ProviderRevision]
+  fields:
+  - spec.runtimeConfigRef.name
+- test: test/integration/pkg.TestProviderCertificates
+  kinds: [ProviderRevision]
+  fields:
+  - spec.tlsServerSecretName
+  - spec.tlsClientSecretName
+  - status.tlsServerSecretName
+  - status.tlsClientSecretName
 
 # Package dependencies and managed resources
 - test: test/integration/pkg.TestMissingDependenciesAreInstalled
