@@ -20,6 +20,9 @@ rules:
 - apiGroups: [protection.crossplane.io, apiextensions.crossplane.io]
   resources: [usages, clusterusages]
   verbs: [get, list, watch]
+- apiGroups: [apiextensions.crossplane.io]
+  resources: [managedresourcedefinitions, managedresourceactivationpolicies]
+  verbs: [get, list, watch]
 ---
 # Bind this role to platform engineers. It is not aggregated into edit or admin because it is
 # privileged: a Composition acts with the operator's permissions, an XRD extends other users'
@@ -52,4 +55,7 @@ rules:
 # A Usage can block, and replay, the deletion of an object in any namespace.
 - apiGroups: [protection.crossplane.io, apiextensions.crossplane.io]
   resources: [usages, clusterusages]
+  verbs: [get, list, watch, create, update, patch, delete]
+- apiGroups: [apiextensions.crossplane.io]
+  resources: [managedresourcedefinitions, managedresourceactivationpolicies]
   verbs: [get, list, watch, create, update, patch, delete]

@@ -1,5 +1,10 @@
 # Crossplane's own roles cover Functions and EnvironmentConfigs.
 - op: test
+  path: /rules/7/resources/0
+  value: managedresourcedefinitions
+- op: remove
+  path: /rules/7
+- op: test
   path: /rules/0/resources
   value: [compositeresourcedefinitions, compositions, environmentconfigs]
 - op: replace

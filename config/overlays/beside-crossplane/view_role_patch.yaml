@@ -1,5 +1,10 @@
 # Crossplane's own roles cover Functions.
 - op: test
+  path: /rules/4/resources/0
+  value: managedresourcedefinitions
+- op: remove
+  path: /rules/4
+- op: test
   path: /rules/0/resources/0
   value: compositeresourcedefinitions
 - op: replace
