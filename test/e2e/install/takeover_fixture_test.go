@@ -82,9 +82,8 @@ type installedPackage struct {
 	objects map[string]*unstructured.Unstructured
 }
 
-func newInstalledPackage(t *testing.T, r *registry.Registry, ca crossplaneCA, origin, kind string) *installedPackage {
+func newInstalledPackage(t *testing.T, r *registry.Registry, ca crossplaneCA, name, origin, kind string) *installedPackage {
 	t.Helper()
-	name := pkgv1.DNSLabel(strings.ToLower(kind) + "-" + origin)
 	p := &installedPackage{
 		Origin: origin, Kind: kind, Name: name, ServerSecret: name + "-tls-server", CRD: registry.CRD(name+".example.org", "Bucket"),
 		ServerData: ca.issue(name, x509.ExtKeyUsageServerAuth), ClientData: ca.issue(name, x509.ExtKeyUsageClientAuth),

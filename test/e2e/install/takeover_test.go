@@ -41,6 +41,9 @@ func TestReplaceOverlayUsesOnlyCrossplaneNamespace(t *testing.T) {
 	}
 }
 
+// withdrawnPackage is running, but its image can no longer be pulled.
+const withdrawnPackage = "provider-withdrawn"
+
 // takeover is a cluster with the replace-crossplane overlay and packages that others installed.
 type takeover struct {
 	*framework.Env
@@ -74,8 +77,11 @@ func newTakeover(t *testing.T) *takeover {
 		s.Must(admin.Create(t.Context(), secret, ctrlclient.FieldOwner("helm")))
 	}
 	var entries []any
-	for _, c := range [][2]string{{"2.3", "Provider"}, {"2.4", "Provider"}, {"2.3", "Function"}, {"2.4", "Function"}, {"crosswatch", "Function"}} {
-		p := newInstalledPackage(t, s.registry, s.ca, c[0], c[1])
+	for _, c := range []struct{ name, origin, kind string }{
+		{"provider-a", "2.3", "Provider"}, {"provider-b", "2.4", "Provider"}, {withdrawnPackage, "2.3", "Provider"},
+		{"function-a", "2.3", "Function"}, {"function-b", "2.4", "Function"}, {"function-c", "crosswatch", "Function"},
+	} {
+		p := newInstalledPackage(t, s.registry, s.ca, c.name, c.origin, c.kind)
 		s.packages, s.objects = append(s.packages, p), append(s.objects, p.create(s.Env)...)
 		if p.Origin != "crosswatch" {
 			entries = append(entries, map[string]any{
@@ -87,6 +93,7 @@ func newTakeover(t *testing.T) *takeover {
 	s.Must(admin.Create(t.Context(), &unstructured.Unstructured{Object: map[string]any{
 		"apiVersion": "pkg.crossplane.io/v1beta1", "kind": "Lock", "metadata": map[string]any{"name": "lock"}, "packages": entries,
 	}}))
+	s.Must(s.registry.Delete("acme/" + withdrawnPackage + ":v1.0.0"))
 	return s
 }
 
@@ -120,7 +127,7 @@ func (s *takeover) start(marker string) {
 		s.Eventually("the adoption of "+p.Name, func() (bool, string) {
 			template := s.Field(p.objects["Deployment"], "metadata", "annotations", "crosswatch.io/pod-template")
 			digest := s.Field(p.objects[p.Kind+"Revision"], "metadata", "annotations", pkgv1.AnnotationDigest)
-			return template != nil && digest != nil, fmt.Sprint(s.Field(p.objects[p.Kind+"Revision"], "status"))
+			return template != nil && (digest != nil || p.Name == withdrawnPackage), fmt.Sprint(s.Field(p.objects[p.Kind+"Revision"], "status"))
 		})
 	}
 	s.WaitStable(func() int { return len(s.writes()) })
