@@ -192,10 +192,21 @@ func checkVersion(revision pkgv1.Revision, constraint string) error {
 	return nil
 }
 
+// leaveIfListed avoids the live read of Leave. If the cached Lock is stale, its next event enqueues
+// the revision.
+func (r *reconciler) leaveIfListed(ctx context.Context, revision pkgv1.Revision) error {
+	lock := &pkgv1beta1.Lock{}
+	err := r.Client.Get(ctx, client.ObjectKey{Name: pkgv1beta1.LockName}, lock)
+	if err != nil || !slices.ContainsFunc(lock.Packages, func(p pkgv1beta1.LockPackage) bool { return p.Name == revision.GetName() }) {
+		return client.IgnoreNotFound(err)
+	}
+	return r.Lock.Leave(ctx, revision.GetName())
+}
+
 func (r *reconciler) checkDependencies(ctx context.Context, revision pkgv1.Revision, status *pkgv1.RevisionStatus, declared []xpkg.Dependency) error {
 	spec := revision.CommonSpec()
 	if ptr.Deref(spec.SkipDependencyResolution, false) {
-		return r.Lock.Leave(ctx, revision.GetName())
+		return r.leaveIfListed(ctx, revision)
 	}
 	dependencies := make([]pkgv1beta1.Dependency, len(declared))
 	for i, d := range declared {
