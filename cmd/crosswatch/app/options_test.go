@@ -29,6 +29,9 @@ func TestAddFlags(t *testing.T) {
 		"--sync-interval=1m", "--sweep-interval=2m", "--verify-interval=5m", "--status-interval=3m", "--default-response-ttl=4m",
 		"--function-cache-bytes=6", "--function-message-limit=7", "--max-concurrent-reconciles=5", "--function-runtime=External",
 		"--allow-development-functions", "--inspect=unix:/i", "--log-level=debug", "--log-format=console",
+		"--package-runtime=External", "--xpkg-cache-dir=d", "--ca-bundle-path=b", "--service-account=a", "--registry-timeout=6m", "--sigstore-trusted-root=t",
+		"--provider=r.io/acme/p:v1", "--configuration=r.io/acme/c:v1", "--function=r.io/acme/f:v1", "--default-activations=m",
+		"--enable-dependency-version-upgrades", "--enable-dependency-version-downgrades", "--enable-provider-deletion-protection",
 	}
 	got := NewOptions()
 	flags := flag.NewFlagSet("test", flag.ContinueOnError)
@@ -46,6 +49,12 @@ func TestAddFlags(t *testing.T) {
 		AllowDevelopmentFunctions: true, Inspect: "unix:/i", LogLevel: LogLevelDebug, LogFormat: LogFormatConsole,
 		RetryBaseDelay: got.RetryBaseDelay, RetryMaxDelay: got.RetryMaxDelay, FunctionCallTimeout: got.FunctionCallTimeout,
 		FailureTolerance: got.FailureTolerance, Clock: got.Clock, Breaker: got.Breaker, WebhookLifetimes: got.WebhookLifetimes,
+		PackageRuntime: "External",
+		Registry:       RegistryOptions{CacheDir: "d", CABundlePath: "b", ServiceAccount: "a", Timeout: 6 * time.Minute, TrustedRootPath: "t"},
+		Packages: PackageOptions{
+			Providers: []string{"r.io/acme/p:v1"}, Configurations: []string{"r.io/acme/c:v1"}, Functions: []string{"r.io/acme/f:v1"},
+			DefaultActivations: "m", DependencyUpgrades: true, DependencyDowngrades: true, ProviderDeletionProtection: true,
+		},
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
