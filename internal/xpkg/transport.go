@@ -34,7 +34,10 @@ var (
 )
 
 // Collectors returns the package's process-wide metrics, for the caller to register.
-func Collectors() []prometheus.Collector { return []prometheus.Collector{requests} }
+func Collectors() []prometheus.Collector {
+	requests.WithLabelValues("error") // export zero, so that rate() sees the first failure
+	return []prometheus.Collector{requests}
+}
 
 // limitedTransport fails requests that make no progress, and responses that are too large.
 type limitedTransport struct {
