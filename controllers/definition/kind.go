@@ -30,7 +30,7 @@ type kind struct {
 
 func (r *reconciler) getKind(ctx context.Context, k xcrd.Kind) (*kind, error) {
 	if k.IsClaim && k.ValidateNames() != nil {
-		return &kind{Kind: k}, nil // the name may be that of the XR's CRD
+		return &kind{Kind: k}, nil //nolint:nilerr // An invalid name may be that of the XR's CRD, so nothing is read.
 	}
 	crd := &extv1.CustomResourceDefinition{}
 	err := r.live.Get(ctx, client.ObjectKey{Name: k.CRDName()}, crd)

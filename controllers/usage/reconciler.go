@@ -157,7 +157,7 @@ func isStale(err error) bool {
 func (s *scope) report(ctx context.Context, err error) error {
 	switch {
 	case apierror.IsWatchStarting(err), ctx.Err() != nil:
-		return nil
+		return nil //nolint:nilerr // The watch enqueues the Usage once it has synced, or the operator is stopping.
 	case isStale(err):
 		return err
 	}

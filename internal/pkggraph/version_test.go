@@ -50,7 +50,7 @@ func TestSatisfies(t *testing.T) {
 func TestDigest(t *testing.T) {
 	for constraints, want := range map[string]string{
 		">=v1 <v2":          "",
-		"sha256:a sha256:a": "sha256:a",
+		"sha256:a sha256:a": "sha256:a", //nolint:dupword // Two dependents have one constraint.
 		"sha256:a sha256:b": "error",
 		">=v1 sha256:a":     "error",
 		"newest":            "error",

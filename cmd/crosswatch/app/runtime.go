@@ -56,7 +56,7 @@ func (op *operator) runtimeConfig(rolledOut chan<- event.GenericEvent) pkgruntim
 	o := op.options
 	config := pkgruntime.Config{Client: op.mgr.GetClient(), Connections: op.connections, Responses: op.responses, RolledOut: rolledOut}
 	if o.FunctionRuntime == FunctionRuntimeDeployment {
-		config.Runtime = &pkgruntime.RuntimeConfig{
+		config.Runtime = &pkgruntime.Workloads{
 			Live:           op.mgr.GetAPIReader(),
 			Dynamic:        op.clients.dynamic,
 			Namespace:      o.Namespace,

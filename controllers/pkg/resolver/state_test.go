@@ -37,7 +37,7 @@ func TestBlocker(t *testing.T) {
 		"already changed":   {graph: outdated, images: "app:v1 base:v3", blocked: true},
 		"dependent changed": {graph: outdated, images: "app:v2 base:v1", blocked: true},
 		"deleted":           {graph: outdated, images: "app:v1", blocked: true},
-		"duplicate":         {graph: outdated, images: "app:v1 base:v1 base:v1", blocked: true},
+		"duplicate":         {graph: outdated, images: "app:v1 base:v1 base:v1", blocked: true}, //nolint:dupword // Two packages have one image.
 		"paused":            {graph: outdated, images: "app:v1 base:v1", paused: "true", blocked: true},
 	} {
 		s := &state{Graph: tc.graph, packages: map[string][]pkgv1.Package{}}

@@ -39,11 +39,11 @@ type Config struct {
 	// evicted. Sends block, so the channel must have a reader.
 	RolledOut chan<- event.GenericEvent
 	// Runtime is nil if an external package manager creates and runs FunctionRevisions.
-	Runtime *RuntimeConfig
+	Runtime *Workloads
 }
 
-// RuntimeConfig configures how packages are run. Only Kinds and ServiceAccount are optional.
-type RuntimeConfig struct {
+// Workloads configures how packages are run. Only Kinds and ServiceAccount are optional.
+type Workloads struct {
 	// Live reads from the API server, bypassing the cache.
 	Live client.Reader
 	// Dynamic applies objects.
@@ -75,7 +75,7 @@ func (c Config) validate() error {
 	return c.Runtime.validate()
 }
 
-func (c *RuntimeConfig) validate() error {
+func (c *Workloads) validate() error {
 	switch {
 	case c.Live == nil:
 		return errors.New("cannot run packages without a live reader")

@@ -106,7 +106,7 @@ func TestHangingRegistryDelaysNoOtherPackage(t *testing.T) {
 	for i := range hanging {
 		hanging[i] = installPackage(env, pkgv1.Providers, fmt.Sprint("hanging-", i), r.Ref(fmt.Sprintf("acme/p%d:v1", i)))
 	}
-	env.Eventually("all pulls to hang", func() (bool, string) { return r.Requests() >= len(hanging), fmt.Sprint(r.Requests()) })
+	env.Eventually("all pulls to hang", func() (bool, string) { return r.Requests() >= len(hanging), fmt.Sprint(r.Requests(), " requests") })
 	waitHealthy(env, installPackage(env, pkgv1.Providers, "not-hanging", registry.New(t).MustPush(t, "acme/p:v1", imageWithKind("Prompt"))))
 
 	operator.Stop()

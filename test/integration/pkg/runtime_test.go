@@ -210,6 +210,7 @@ func TestPodProblemIsReportedOnPackage(t *testing.T) {
 }
 
 func TestImageConfigSelectsRuntimeConfigWithFixedNames(t *testing.T) {
+	t.Parallel()
 	for _, kind := range []*pkgv1.PackageKind{pkgv1.Providers, pkgv1.Functions} {
 		t.Run(kind.Name, func(t *testing.T) {
 			env, r := parallelEnv(t), registry.New(t)

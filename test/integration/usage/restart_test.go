@@ -96,7 +96,7 @@ func TestCrashAtEachWrite(t *testing.T) {
 			act(i)
 		}
 		f.Eventually("every Usage to reach its limit", func() (bool, string) {
-			return int(limiter.blocked.Load()) == len(limiter.writes), fmt.Sprint(limiter.blocked.Load())
+			return int(limiter.blocked.Load()) == len(limiter.writes), fmt.Sprint(limiter.blocked.Load(), " blocked")
 		})
 	}
 	crash(func(i int) {
@@ -146,7 +146,9 @@ func TestUsagesAtRest(t *testing.T) {
 	assertNoRequests := func(when string, trigger func(), verbs ...string) {
 		before, log := f.WaitStable(reconciles), f.auditFromNow()
 		trigger()
-		f.Eventually("all Usages to be reconciled", func() (bool, string) { return reconciles() >= before+count, fmt.Sprint(reconciles() - before) })
+		f.Eventually("all Usages to be reconciled", func() (bool, string) {
+			return reconciles() >= before+count, fmt.Sprint(reconciles()-before, " reconciles")
+		})
 		f.WaitStable(reconciles)
 		if requests := f.requests(log, verbs...); len(requests) > 0 {
 			t.Errorf("%d requests %s, such as %s", len(requests), when, requests[0])
