@@ -49,7 +49,7 @@ func (s *scope) recordTriggerEvent() {
 	if s.trigger.Object == s.key && s.trigger.Kind == s.before.GroupVersionKind() {
 		return
 	}
-	if trigger := s.trigger.String(); s.state.addTrigger(s.key, trigger) {
+	if trigger := s.trigger.Describe(s.key.Namespace); s.state.addTrigger(s.key, trigger) {
 		s.event(corev1.EventTypeNormal, ReasonDependencyChanged, "Reconciled because of "+trigger)
 	}
 }

@@ -20,7 +20,7 @@ func (s *scope) reconcilePaused(ctx context.Context) error {
 	if status == nil {
 		status = map[string]any{}
 	}
-	s.conditions = replaceConditions(pausedConditions(previous), responsiveCondition(s.handle.Circuit()))
+	s.conditions = replaceConditions(pausedConditions(previous), s.responsiveCondition())
 	setConditions(status, withTransitionTimes(s.conditions, s.xr.Conditions(), s.config.Clock.Now()))
 	if err := s.applyStatus(ctx, status); err != nil {
 		return fmt.Errorf("cannot set the Synced condition to ReconcilePaused: %w", err)

@@ -549,7 +549,7 @@ func TestReconcileRecordsTriggerEvent(t *testing.T) {
 		replicas int
 		want     []string
 	}{
-		"ChangedSomething":   {trigger: cluster, replicas: 3, want: []string{"Normal DependencyChanged: Reconciled because of Cluster infra/east"}},
+		"ChangedSomething":   {trigger: cluster, replicas: 3, want: []string{"Normal DependencyChanged: Reconciled because of Cluster in another namespace"}},
 		"ChangedNothing":     {trigger: cluster, replicas: 2},
 		"Itself":             {trigger: itself, replicas: 3},
 		"NoTrigger":          {replicas: 3},

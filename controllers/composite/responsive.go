@@ -11,21 +11,18 @@ import (
 )
 
 // responsiveCondition reports whether the XR's reconciles are throttled.
-func responsiveCondition(circuit engine.Circuit) commonv1.Condition {
-	if circuit.Open {
-		return commonv1.False(commonv1.TypeResponsive, commonv1.ReasonWatchCircuitOpen, loopMessage(circuit))
+func (s *scope) responsiveCondition() commonv1.Condition {
+	if circuit := s.handle.Circuit(); circuit.Open {
+		return commonv1.False(commonv1.TypeResponsive, commonv1.ReasonWatchCircuitOpen, loopMessage(circuit, s.key.Namespace))
 	}
 	return commonv1.True(commonv1.TypeResponsive, commonv1.ReasonWatchCircuitClosed)
 }
 
 // loopMessage names the object that causes the throttling. It cannot name the competing field
 // manager, because the cache holds only the operator's own managed fields.
-func loopMessage(circuit engine.Circuit) string {
-	o := circuit.Object
-	name := o.Kind.Kind + " " + o.Name.Name
-	if o.Name.Namespace != "" {
-		name = o.Kind.Kind + " " + o.Name.String()
-	}
+func loopMessage(circuit engine.Circuit, namespace string) string {
+	cause := engine.Cause{Kind: circuit.Object.Kind, Object: circuit.Object.Name}
+	name := cause.Describe(namespace)
 	if circuit.Rewritten {
 		return fmt.Sprintf("Reconciliation is throttled: %s is in an update loop. "+
 			"Check metadata.managedFields for a competing field manager, and check that the pipeline's output is deterministic.", name)

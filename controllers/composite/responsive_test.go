@@ -125,7 +125,7 @@ func TestLoopMessage(t *testing.T) {
 		"FrequentWrites": {circuit: frequentWrites, want: "Reconciliation is throttled by up to one second: changes to Deployment team/shop-web cause too many writes"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			if got := loopMessage(tc.circuit); !strings.HasPrefix(got, tc.want) {
+			if got := loopMessage(tc.circuit, "team"); !strings.HasPrefix(got, tc.want) {
 				t.Errorf("got %q, want %q", got, tc.want)
 			}
 		})

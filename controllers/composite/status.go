@@ -89,7 +89,7 @@ func (s *scope) desiredStatus() map[string]any {
 	s.acknowledgeRequest(status)
 	s.addClaimConditionTypes(status)
 	s.conditions = buildConditions(previous, s.out, s.err, s.xr.GetGeneration())
-	s.conditions = append(s.conditions, responsiveCondition(s.handle.Circuit()))
+	s.conditions = append(s.conditions, s.responsiveCondition())
 	setConditions(status, withTransitionTimes(s.conditions, s.xr.Conditions(), s.config.Clock.Now()))
 	return status
 }

@@ -141,7 +141,11 @@ func (s *scope) validate(ctx context.Context) error {
 	blocking, err := s.Index.Blocking(ctx, s.usage.Self().Key(), s.usage.Using().Key())
 	for _, other := range blocking {
 		if other.Using().Key() == used.Key() || other.Self().Key() == used.Key() {
-			return blockedf("%s cannot be deleted because this %s is in a cycle with %s: change or remove one of them", used, s.usage.Kind, other.Self())
+			name := other.Self().String()
+			if other.Namespace != "" && other.Namespace != s.usage.Namespace {
+				name = "a Usage in another namespace"
+			}
+			return blockedf("%s cannot be deleted because this %s is in a cycle with %s: change or remove one of them", used, s.usage.Kind, name)
 		}
 	}
 	return err

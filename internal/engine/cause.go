@@ -91,6 +91,15 @@ func (c *Cause) String() string {
 	return fmt.Sprintf("%s %s", c.Kind.Kind, name)
 }
 
+// Describe is like String, for the events and conditions of an XR in the namespace. It does not name
+// an object in another namespace, which the XR's readers may not be allowed to see.
+func (c *Cause) Describe(namespace string) string {
+	if namespace != "" && c.Object.Namespace != "" && c.Object.Namespace != namespace {
+		return c.Kind.Kind + " in another namespace"
+	}
+	return c.String()
+}
+
 // EnqueueForChange enqueues XRs for a change to an object that is watched outside the engine, such
 // as a Composition. It bypasses the circuit breaker, because a new revision may fix an update loop.
 func (c *Controller) EnqueueForChange(kind schema.GroupVersionKind, object types.NamespacedName, xrs ...types.NamespacedName) {
