@@ -23,10 +23,15 @@ func (s *scope) responsiveCondition() commonv1.Condition {
 func loopMessage(circuit engine.Circuit, namespace string) string {
 	cause := engine.Cause{Kind: circuit.Object.Kind, Object: circuit.Object.Name}
 	name := cause.Describe(namespace)
+	if circuit.Unstable {
+		return fmt.Sprintf("Reconciliation is throttled: %s is in an update loop, because the pipeline's output for it changes on every call. "+
+			"Check the functions for a random value, a timestamp, or a value that is derived from the object itself.", name)
+	}
 	if circuit.Rewritten {
 		return fmt.Sprintf("Reconciliation is throttled: %s is in an update loop. "+
-			"Check metadata.managedFields for a competing field manager, and check that the pipeline's output is deterministic.", name)
+			"Check metadata.managedFields for a competing field manager.", name)
 	}
 	return fmt.Sprintf("Reconciliation is throttled by up to one second: changes to %s cause too many writes. "+
-		"Check for a controller that updates the object in response to this XR's writes, or make the function depend on fewer of its fields.", name)
+		"Check for random names or values in the pipeline's output, and for a controller that updates the object in response to this XR's writes, "+
+		"or make the function depend on fewer of its fields.", name)
 }

@@ -73,6 +73,8 @@ type Loop struct {
 	Object Object
 	// Rewritten is true if those reconciles wrote to Object.
 	Rewritten bool
+	// Unstable is true if they wrote a new desired state, instead of reverting an external change.
+	Unstable bool
 }
 
 // A Charge describes an event-triggered reconcile that wrote something.
@@ -81,6 +83,8 @@ type Charge struct {
 	Cause Object
 	// Rewrote is true if the reconcile wrote to Cause.
 	Rewrote bool
+	// Unstable is true if that write had a new desired state.
+	Unstable bool
 	// Dependencies is how many objects the XR depends on.
 	Dependencies int
 }
@@ -192,9 +196,9 @@ type candidate struct {
 func (s *candidate) vote(c Charge, limit int) {
 	switch {
 	case s.votes == 0:
-		*s = candidate{Loop: Loop{Object: c.Cause, Rewritten: c.Rewrote}, votes: 1}
+		*s = candidate{Loop: Loop{Object: c.Cause, Rewritten: c.Rewrote, Unstable: c.Unstable}, votes: 1}
 	case s.Object == c.Cause:
-		s.Rewritten = c.Rewrote
+		s.Rewritten, s.Unstable = c.Rewrote, c.Unstable
 		s.votes = min(s.votes+1, max(1, limit))
 	default:
 		s.votes--

@@ -88,10 +88,12 @@ func (c *Controller) chargeLocked(state *objectState, cause *Cause, writes []dep
 		state.breaker = breaker.New(c.engine.breaker)
 	}
 	charge := breaker.Charge{Cause: breaker.Object{Kind: cause.Kind, Name: cause.Object}, Dependencies: state.dependencies}
-	if i := slices.IndexFunc(writes, func(w dependency.Write) bool { return w.DriftCorrected }); i >= 0 {
-		charge.Cause = writtenObject(writes[i]) // report the contested object, not the trigger
+	drifted := slices.IndexFunc(writes, func(w dependency.Write) bool { return w.DriftCorrected })
+	if drifted >= 0 {
+		charge.Cause = writtenObject(writes[drifted]) // report the contested object, not the trigger
 	}
 	charge.Rewrote = slices.ContainsFunc(writes, func(w dependency.Write) bool { return writtenObject(w) == charge.Cause })
+	charge.Unstable = charge.Rewrote && drifted < 0
 	opened := state.breaker.Charge(now, charge)
 	if opened {
 		c.metrics.circuitOpenings.Inc()

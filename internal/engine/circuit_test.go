@@ -93,7 +93,7 @@ func writes(objects ...*unstructured.Unstructured) []dependency.Write {
 func TestCircuitReportsLoopObject(t *testing.T) {
 	before := seriesOf(t, "controller", "names")["crosswatch_circuit_openings_total"]
 	l := newOpenCircuit(t, "names")
-	want := breaker.Loop{Object: breaker.Object{Kind: secrets, Name: types.NamespacedName{Namespace: l.name.Namespace, Name: "contested"}}, Rewritten: true}
+	want := breaker.Loop{Object: breaker.Object{Kind: secrets, Name: types.NamespacedName{Namespace: l.name.Namespace, Name: "contested"}}, Rewritten: true, Unstable: true}
 	if diff := cmp.Diff(want, l.c.For(l.name).Circuit().Loop); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
