@@ -224,7 +224,7 @@ func (m *Manager) fail(ctx context.Context, w *watch, resource string, err error
 	if w.live {
 		w.live, w.invalidatedAt = false, time.Now()
 	}
-	if state == Failed && w.state == Failed {
+	if state == Failed && w.state == Failed && !apierrors.IsUnauthorized(err) {
 		message = w.message // keep conditions stable during an outage
 	}
 	w.served = servedVersion(err)

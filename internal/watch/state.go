@@ -62,7 +62,10 @@ func classify(gvk schema.GroupVersionKind, resource string, err error) (State, s
 	switch {
 	case errors.Is(err, errReplaced):
 		return Starting, messageStarting
-	case apierrors.IsForbidden(err), apierrors.IsUnauthorized(err):
+	case apierrors.IsUnauthorized(err):
+		return Failed, "the API server rejected the operator's credentials (401 Unauthorized): " +
+			"check that its ServiceAccount exists and its token is valid, or restart its pod"
+	case apierrors.IsForbidden(err):
 		return Forbidden, ForbiddenMessage(verbOf(err), schema.GroupResource{Group: gvk.Group, Resource: resource})
 	case servedVersion(err) != "":
 		return NotFound, fmt.Sprintf("the API server serves this kind in version %s, not in the requested version: correct the apiVersion",
