@@ -43,6 +43,7 @@ const serviceConfig = `{"loadBalancingConfig":[{"round_robin":{}}]}`
 type connection struct {
 	target         target
 	client         *grpc.ClientConn
+	dns            *dnsRefresher
 	gate           *gate
 	callTimeout    time.Duration
 	connectTimeout time.Duration
@@ -64,6 +65,7 @@ type connection struct {
 // dial creates a connection without blocking. down is the previous connection's error, if any.
 func (c *Connections) dial(at target, g *gate, down *callError) (*connection, error) {
 	conn := &connection{
+		dns:            newDNSRefresher(),
 		target:         at,
 		gate:           g,
 		callTimeout:    c.config.CallTimeout,
@@ -75,6 +77,7 @@ func (c *Connections) dial(at target, g *gate, down *callError) (*connection, er
 	retry := backoff.Config{BaseDelay: 100 * time.Millisecond, Multiplier: 1.6, Jitter: 0.2, MaxDelay: c.config.ConnectTimeout}
 	client, err := grpc.NewClient(at.endpoint,
 		grpc.WithTransportCredentials(c.credentials(at)),
+		grpc.WithResolvers(conn.dns),
 		grpc.WithNoProxy(), // HTTPS_PROXY must not apply to functions.
 		grpc.WithConnectParams(grpc.ConnectParams{Backoff: retry, MinConnectTimeout: c.config.ConnectTimeout}),
 		grpc.WithKeepaliveParams(keepaliveParams),
@@ -117,6 +120,7 @@ func (c *connection) call(ctx context.Context, req *pipeline.Request, probe bool
 	if callErr := c.waitReady(ctx, probe); callErr != nil {
 		return nil, callErr
 	}
+	c.dns.refresh()
 	if req.Size() > c.messageLimit {
 		return nil, &callError{code: codes.ResourceExhausted, cause: "the request is larger than the limit of " + formatSize(c.messageLimit)}
 	}

@@ -17,6 +17,7 @@ import (
 	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/grpc/test/bufconn"
 	"google.golang.org/protobuf/types/known/structpb"
+	"k8s.io/apimachinery/pkg/util/wait"
 
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
 	"github.com/crosswatch-io/crosswatch/internal/pipeline"
@@ -279,4 +280,25 @@ func TestCallsUseEachAddressOfAName(t *testing.T) {
 		t.Errorf("the server that is left was called %d times, want 50", got)
 	}
 	bothAreCalled(one, fakefunction.Serve(t, fakefunction.ServerConfig{Address: "127.0.0.3:" + port}, fakefunction.Empty))
+}
+
+// This test waits for gRPC's minimum interval between lookups, which is 30 seconds.
+func TestR10NewReplicaReceivesCalls(t *testing.T) {
+	names := nameserver.Start(t)
+	first := fakefunction.Serve(t, fakefunction.ServerConfig{Address: "127.0.0.2:0"}, fakefunction.Empty)
+	_, port, _ := net.SplitHostPort(first.Address)
+	added := fakefunction.Serve(t, fakefunction.ServerConfig{Address: "127.0.0.3:" + port}, fakefunction.Empty)
+	names.Set("f.test", "127.0.0.2")
+	i := fakefunction.NewInstalled()
+	i.Development("f", "dns:///f.test:"+port)
+	c := connect(t, i, nil)
+
+	err := wait.PollUntilContextTimeout(t.Context(), 200*time.Millisecond, time.Minute, true, func(ctx context.Context) (bool, error) {
+		_, err := c.Call(ctx, "f", request(t, &fnv1.RunFunctionRequest{}))
+		names.Set("f.test", "127.0.0.2", "127.0.0.3") // only after the first lookup
+		return added.Calls.Load() > 0, err
+	})
+	if err != nil {
+		t.Fatalf("the new replica received none of %d calls: %v", first.Calls.Load(), err)
+	}
 }

@@ -1,0 +1,37 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package function
+
+import (
+	"sync/atomic"
+
+	"google.golang.org/grpc/resolver"
+)
+
+// dnsRefresher exposes the DNS resolver of one connection. By itself, gRPC resolves a name again
+// only after a disconnect, so it would never find the new replicas of a healthy function.
+type dnsRefresher struct {
+	resolver.Builder
+
+	current atomic.Pointer[resolver.Resolver]
+}
+
+func newDNSRefresher() *dnsRefresher { return &dnsRefresher{Builder: resolver.Get("dns")} }
+
+// Build implements resolver.Builder. gRPC calls it whenever the connection stops being idle.
+func (d *dnsRefresher) Build(target resolver.Target, conn resolver.ClientConn, o resolver.BuildOptions) (resolver.Resolver, error) {
+	built, err := d.Builder.Build(target, conn, o)
+	if err == nil {
+		d.current.Store(&built)
+	}
+	return built, err
+}
+
+// refresh requests a lookup without blocking. gRPC makes at most one every 30 seconds, and keeps
+// the previous addresses if the DNS server is unavailable.
+func (d *dnsRefresher) refresh() {
+	if current := d.current.Load(); current != nil {
+		(*current).ResolveNow(resolver.ResolveNowOptions{})
+	}
+}
