@@ -377,3 +377,7 @@ func (uncachedRunner) Forget(types.UID) {}
 
 // ControlledBy finds nothing. The end-to-end tests cover the recovery of lost references.
 func (f *fixture) ControlledBy(types.UID) []*unstructured.Unstructured { return nil }
+
+func (f *fixture) Probe(_ context.Context, ref dependency.Reference, _ bool) (string, error) {
+	return ref.GVK.Version, nil
+}

@@ -39,6 +39,10 @@ type Recorder interface {
 	functioncache.SeedSource
 	Require(ctx context.Context, r dependency.Requirement) (pipeline.Reader, error)
 	Depend(ctx context.Context, composed dependency.Reference) (Objects, error)
+	// Probe returns the version in which to watch the reference's kind, or "" if it is not served.
+	// With checkAccess, it fails if the operator cannot list the kind. It records no dependency and
+	// starts no watch.
+	Probe(ctx context.Context, ref dependency.Reference, checkAccess bool) (version string, err error)
 	// ControlledBy returns the cached objects of all watched kinds whose controller has the UID,
 	// oldest first. They are shared and may contain metadata only. No dependency is recorded.
 	ControlledBy(owner types.UID) []*unstructured.Unstructured
@@ -188,6 +192,8 @@ type scope struct {
 	out Output
 	// rediscovered are desired objects that an earlier attempt found without a reference.
 	rediscovered []dependency.Reference
+	// versions holds the result of Recorder.Probe for each kind that the XR references.
+	versions map[schema.GroupVersionKind]string
 
 	state      render.State                // set by the observe phases
 	pipeline   pipeline.Output             // set by runPipeline

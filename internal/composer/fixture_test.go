@@ -243,3 +243,7 @@ func before(t *testing.T, order []string, first, second string) {
 
 // ControlledBy finds nothing. The end-to-end tests cover the recovery of lost references.
 func (f *fixture) ControlledBy(types.UID) []*unstructured.Unstructured { return nil }
+
+func (f *fixture) Probe(_ context.Context, ref dependency.Reference, _ bool) (string, error) {
+	return ref.GVK.Version, nil
+}

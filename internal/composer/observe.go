@@ -21,12 +21,21 @@ import (
 // observe reads the XR's referenced resources. It skips those that are missing or have another
 // controller.
 func (s *scope) observe(ctx context.Context) error {
+	refs := append(s.state.ResourceRefs(), s.rediscovered...)
+	if err := s.probeKinds(ctx, refs); err != nil {
+		return err
+	}
 	seen := map[render.Identity]bool{}
-	for _, reference := range append(s.state.ResourceRefs(), s.rediscovered...) {
+	for _, reference := range refs {
 		if seen[render.IdentityOf(reference)] {
 			continue
 		}
 		seen[render.IdentityOf(reference)] = true
+		if s.versions[reference.GVK] == "" {
+			s.state.Missing = append(s.state.Missing, reference)
+			continue
+		}
+		reference.GVK.Version = s.versions[reference.GVK]
 		if err := s.observeOne(ctx, reference); err != nil {
 			return err
 		}

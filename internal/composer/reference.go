@@ -23,7 +23,7 @@ import (
 // updateResourceRefs writes the XR's references before any resource is created, so that an
 // interrupted reconcile cannot leak one.
 func (s *scope) updateResourceRefs(ctx context.Context) error {
-	s.out.Composed = s.plan.Dependencies
+	s.out.Composed = slices.DeleteFunc(slices.Clone(s.plan.Dependencies), s.isUnwatched)
 	refs := s.plan.Refs
 	next := s.in.XR.Fork()
 	next.SetGeneratedNames(s.plan.GeneratedNames)

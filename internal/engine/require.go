@@ -70,6 +70,11 @@ func (r *Reconcile) Depend(ctx context.Context, composed dependency.Reference) (
 	return informer, nil
 }
 
+// Probe checks the kind of a reference without recording it. See watch.Manager.Probe.
+func (r *Reconcile) Probe(ctx context.Context, ref dependency.Reference, checkAccess bool) (version string, err error) {
+	return r.controller.engine.watches.Probe(ctx, ref, checkAccess)
+}
+
 // authorize enforces the kind's requirableFrom policy. References declared in a Composition are
 // trusted. All others, including connection Secrets, may be controlled by the XR's author. The
 // error is Forbidden, so that the XR is retried when policies or RBAC permissions change.
