@@ -212,6 +212,9 @@ func (s *scope) reconcile(ctx context.Context) string {
 	if s.statusDeferred = s.shouldDeferStatus(); s.statusDeferred {
 		return resultWaiting
 	}
+	if s.err != nil && !apierror.IsWatchStarting(s.err) {
+		s.handle.MarkTracked() // the XR reports its own failure, which must not affect Converged
+	}
 	s.err = s.writeStatus(ctx)
 	if !s.conflict && !s.notFound {
 		s.recordEvents()

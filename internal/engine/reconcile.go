@@ -191,8 +191,8 @@ func (r *Reconcile) Forget() {
 	c.observer.forgotten(r.key)
 }
 
-// MarkTracked records that the XR's dependencies are known. Call it instead of Track for an XR that
-// is paused, is being deleted or has no usable revision.
+// MarkTracked counts the XR as settled. Call it instead of Track for an XR that is paused, is being
+// deleted or reports a failure.
 func (r *Reconcile) MarkTracked() {
 	c := r.controller
 	c.mu.Lock()
