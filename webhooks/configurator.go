@@ -113,7 +113,7 @@ func (c *configurator) Reconcile(ctx context.Context, _ reconcile.Request) (reco
 	}
 	resources, _ := c.engine.Referenced()
 	result := reconcile.Result{}
-	if !c.engine.AllReconciled(ctx) {
+	if !c.engine.AllReconciled(ctx) || c.engine.IncompleteXRs() > 0 {
 		// The trackers are incomplete after a restart or failover, so keep the existing rules.
 		resources, result.RequeueAfter = merge(resources, c.covered(ctx)), recheck
 	}

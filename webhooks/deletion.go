@@ -72,6 +72,9 @@ func (e effect) warnings() []string {
 		}
 		all = append(all, fmt.Sprintf("%s: composed by %s, %s", e.subject, formatDependants(e.Composing), consequence))
 	}
+	if e.Unchecked > 0 {
+		all = append(all, fmt.Sprintf("%s: deletion protection did not consider %s, whose requirements are unknown", e.subject, plural(e.Unchecked, "new, failing or paused XR")))
+	}
 	return all
 }
 

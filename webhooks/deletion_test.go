@@ -30,6 +30,7 @@ func (e fakeEngine) NamespaceDeletionEffects(context.Context, string) engine.Eff
 	return e.ofNamespace
 }
 func (e fakeEngine) AllReconciled(context.Context) bool { return !e.incomplete }
+func (e fakeEngine) IncompleteXRs() int                 { return 0 }
 func (e fakeEngine) Referenced() (resources []schema.GroupResource, _ <-chan struct{}) {
 	return nil, nil
 }

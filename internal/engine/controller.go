@@ -85,6 +85,8 @@ type objectState struct {
 	// staleSince is when a reconcile first found the cache older than writtenVersion, or zero.
 	staleSince time.Time
 	tracked    bool
+	// succeeded is true once Track has recorded all of the XR's dependencies.
+	succeeded bool
 	// lastTriggered is when the last reconcile for an ordinary dependency event started.
 	lastTriggered time.Time
 	// lastTriggeredByKind is lastTriggered for each kind that has a minimum interval. May be nil.

@@ -58,6 +58,8 @@ type Effects struct {
 	// names that policy, and is empty if the subset is.
 	Protecting Dependants
 	DeniedBy   string
+	// Unchecked is the result of IncompleteXRs if a WatchPolicy could deny the deletion, or zero.
+	Unchecked int
 }
 
 // add counts the dependants of one kind according to the kind's deletion policy.
@@ -96,7 +98,11 @@ func (e *Engine) DeletionEffects(kind schema.GroupKind, obj metav1.Object) Effec
 		}
 	}
 	var effects Effects
-	effects.add(e.watches.Policies().Of(kind), composing, requiring)
+	policy := e.watches.Policies().Of(kind)
+	effects.add(policy, composing, requiring)
+	if policy.Deletion == store.Deny {
+		effects.Unchecked = e.IncompleteXRs()
+	}
 	return effects
 }
 
@@ -122,6 +128,9 @@ func (e *Engine) NamespaceDeletionEffects(ctx context.Context, namespace string)
 		}
 	}
 	var effects Effects
+	if e.watches.Policies().DenyDeletions() {
+		effects.Unchecked = e.IncompleteXRs()
+	}
 	isInside := func(entry Dependant, _ bool) bool { return entry.XR.Namespace == namespace }
 	for kind, f := range byKind {
 		maps.DeleteFunc(f.composing, isInside)
@@ -167,4 +176,20 @@ func (c *Controller) allReconciled() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return len(c.states) >= informer.Len()
+}
+
+// IncompleteXRs counts the XRs whose reconciles have not succeeded since their controller started,
+// typically because they are paused or failing. They may have dependencies that are not tracked.
+func (e *Engine) IncompleteXRs() int {
+	count := 0
+	for _, c := range e.Controllers(RoleComposite) {
+		c.mu.Lock()
+		for _, state := range c.states {
+			if !state.succeeded {
+				count++
+			}
+		}
+		c.mu.Unlock()
+	}
+	return count
 }

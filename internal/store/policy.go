@@ -159,3 +159,8 @@ func Default(kind schema.GroupKind) *Policy {
 // XRPolicy returns the policy for XR kinds, which are cached in full because every reconcile reads
 // them.
 func XRPolicy() *Policy { return fullPolicy }
+
+// DenyDeletions reports whether the policy of any kind is Deny.
+func (p *Policies) DenyDeletions() bool {
+	return p != nil && slices.ContainsFunc(p.rules, func(r Rule) bool { return r.Policy.Deletion == Deny })
+}
