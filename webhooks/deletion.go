@@ -8,6 +8,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -20,7 +21,10 @@ import (
 )
 
 // deletionHandler warns about or denies the deletion of objects that XRs depend on.
-type deletionHandler struct{ engine Engine }
+type deletionHandler struct {
+	engine    Engine
+	isVisible visibility
+}
 
 var namespaceKind = schema.GroupKind{Kind: "Namespace"}
 
@@ -42,6 +46,7 @@ func (d *deletionHandler) Handle(ctx context.Context, req admission.Request) adm
 	if kind == namespaceKind {
 		impacts = append(impacts, effect{subject: "objects in namespace " + obj.Name, plural: true, Effects: d.engine.NamespaceDeletionEffects(ctx, obj.Name)})
 	}
+	d.redact(ctx, req, impacts)
 	var warnings []string
 	for _, e := range impacts {
 		if e.DeniedBy != "" && obj.Annotations[v1alpha1.AnnotationAllowDeletion] != "true" && d.engine.AllReconciled(ctx) {
@@ -50,6 +55,20 @@ func (d *deletionHandler) Handle(ctx context.Context, req admission.Request) adm
 		warnings = append(warnings, e.warnings()...)
 	}
 	return admission.Allowed("").WithWarnings(warnings...)
+}
+
+// redact removes the names of the XRs that the user may not list. It uses only part of the
+// webhook's timeout, because a late denial would allow the deletion.
+func (d *deletionHandler) redact(ctx context.Context, req admission.Request, effects []effect) {
+	ctx, cancel := context.WithTimeout(ctx, deletionTimeout/2)
+	defer cancel()
+	for i := range effects {
+		for _, xrs := range []*engine.Dependants{&effects[i].Protecting, &effects[i].Requiring, &effects[i].Composing} {
+			xrs.First = slices.DeleteFunc(slices.Clone(xrs.First), func(x engine.Dependant) bool {
+				return !d.isVisible(ctx, req, schema.GroupResource{Group: x.Kind.Group, Resource: x.Resource}, x.XR.Namespace)
+			})
+		}
+	}
 }
 
 // effect formats the impact of a deletion on XRs.
@@ -85,6 +104,9 @@ func (e effect) denial() string {
 
 // formatDependants lists the first few XRs and counts the rest.
 func formatDependants(d engine.Dependants) string {
+	if len(d.First) == 0 {
+		return plural(d.Count, "XR")
+	}
 	names := make([]string, 0, len(d.First)+1)
 	for _, item := range d.First {
 		names = append(names, item.Kind.Kind+" "+formatName(item.XR.Namespace, item.XR.Name))

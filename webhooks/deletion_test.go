@@ -13,6 +13,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
 	"github.com/crosswatch-io/crosswatch/internal/engine"
 )
@@ -34,6 +35,8 @@ func (e fakeEngine) IncompleteXRs() int                 { return 0 }
 func (e fakeEngine) Referenced() (resources []schema.GroupResource, _ <-chan struct{}) {
 	return nil, nil
 }
+
+func allVisible(context.Context, admission.Request, schema.GroupResource, string) bool { return true }
 
 func dependants(count int, names ...string) engine.Dependants {
 	d := engine.Dependants{Count: count}
@@ -80,7 +83,7 @@ func TestDeletionHandler(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			d := &deletionHandler{engine: tc.effects}
+			d := &deletionHandler{engine: tc.effects, isVisible: allVisible}
 			req := request(admissionv1.Delete, tc.object, "")
 			req.Kind.Kind = tc.kind
 			got := d.Handle(t.Context(), req)

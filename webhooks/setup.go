@@ -131,7 +131,11 @@ func Setup(mgr ctrl.Manager, c Config) error {
 	if err != nil {
 		return fmt.Errorf("cannot serve webhooks at %q: %w", c.Address, err)
 	}
-	validated := c.register(s)
+	isVisible, err := newVisibility(mgr, c.Namespace)
+	if err != nil {
+		return fmt.Errorf("cannot create the webhooks' authorizer: %w", err)
+	}
+	validated := c.register(s, isVisible)
 	reconciler := &configurator{
 		client: c.Client, caches: c.Caches, engine: c.Engine, certificates: certs, validated: validated,
 		endpoint: endpoint{namespace: c.Namespace, url: c.URL}, group: c.Group,
@@ -143,7 +147,7 @@ func Setup(mgr ctrl.Manager, c Config) error {
 }
 
 // register registers all handlers with the server and returns the validated resources.
-func (c *Config) register(s *server) []schema.GroupVersionResource {
+func (c *Config) register(s *server, isVisible visibility) []schema.GroupVersionResource {
 	type validated struct {
 		kind    schema.GroupVersionResource
 		handler admission.Handler
@@ -165,10 +169,10 @@ func (c *Config) register(s *server) []schema.GroupVersionResource {
 		kinds = append(kinds, item.kind)
 	}
 	always, allow := func() bool { return true }, func() admission.Response { return admission.Allowed("") }
-	s.Register(deletionPath, &admission.Webhook{Handler: newFailOpenHandler(&deletionHandler{engine: c.Engine}, always, allow)})
+	s.Register(deletionPath, &admission.Webhook{Handler: newFailOpenHandler(&deletionHandler{engine: c.Engine, isVisible: isVisible}, always, allow)})
 	s.Register(impactPath, &admission.Webhook{Handler: newFailOpenHandler(&impactHandler{client: c.Client, xrs: c.XRs}, c.IsSynced, allow)})
 	if c.Usages != nil {
-		s.Register(usagePath, &admission.Webhook{Handler: &usageHandler{usages: c.Usages, client: c.Metadata, isSynced: c.IsSynced}})
+		s.Register(usagePath, &admission.Webhook{Handler: &usageHandler{usages: c.Usages, client: c.Metadata, isSynced: c.IsSynced, isVisible: isVisible}})
 	}
 	return kinds
 }

@@ -8,6 +8,8 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
+	"slices"
+	"strings"
 	"time"
 
 	admissionv1 "k8s.io/api/admissionregistration/v1"
@@ -52,9 +54,10 @@ func usageWebhooks(e endpoint) []admissionv1.ValidatingWebhook {
 
 // usageHandler denies the deletion of used objects. It needs no state from the leader.
 type usageHandler struct {
-	usages   UsageIndex
-	client   metadata.Interface
-	isSynced func() bool
+	usages    UsageIndex
+	client    metadata.Interface
+	isSynced  func() bool
+	isVisible visibility
 }
 
 // Handle implements admission.Handler.
@@ -73,7 +76,7 @@ func (h *usageHandler) Handle(ctx context.Context, req admission.Request) admiss
 	if len(usages) == 0 {
 		return admission.Allowed("")
 	}
-	message := usageDenial(usages)
+	message := h.denial(ctx, req, usages)
 	if err := h.recordAttempt(ctx, req, obj); err != nil {
 		return admission.Errored(http.StatusInternalServerError, fmt.Errorf("%s; cannot record the deletion attempt: %w", message, err))
 	}
@@ -116,8 +119,17 @@ func (h *usageHandler) recordAttempt(ctx context.Context, req admission.Request,
 	return err
 }
 
-func usageDenial(usages []*protection.Usage) string {
-	u := usages[0]
+// denial counts the Usages, and describes the first that the user may list.
+func (h *usageHandler) denial(ctx context.Context, req admission.Request, usages []*protection.Usage) string {
+	ctx, cancel := context.WithTimeout(ctx, usageTimeout/2)
+	defer cancel()
+	i := slices.IndexFunc(usages, func(u *protection.Usage) bool {
+		return h.isVisible(ctx, req, schema.GroupResource{Group: u.GroupVersionKind().Group, Resource: strings.ToLower(u.Kind) + "s"}, u.Namespace)
+	})
+	if i < 0 {
+		return fmt.Sprintf("%s is in use and protected by %s: for details, ask an administrator who can list Usages", usages[0].Used(), plural(len(usages), "Usage"))
+	}
+	u := usages[i]
 	message := fmt.Sprintf("%s is in use and protected by %s, including %s", u.Used(), plural(len(usages), "Usage"), u.Self())
 	if len(usages) == 1 {
 		message = fmt.Sprintf("%s is in use and protected by 1 Usage, %s", u.Used(), u.Self())

@@ -42,7 +42,7 @@ func TestUsageHandlerFailsClosed(t *testing.T) {
 		"AnnotationFails":  {index: staleIndex{live: []*protection.Usage{{}}}, want: http.StatusInternalServerError},
 	} {
 		t.Run(name, func(t *testing.T) {
-			h := &usageHandler{usages: tc.index, client: fake.NewSimpleMetadataClient(runtime.NewScheme()), isSynced: func() bool { return true }}
+			h := &usageHandler{isVisible: allVisible, usages: tc.index, client: fake.NewSimpleMetadataClient(runtime.NewScheme()), isSynced: func() bool { return true }}
 			var req admission.Request
 			req.OldObject.Raw, req.DryRun = []byte(`{"metadata":{"name":"a"}}`), &tc.dryRun
 			if got := h.Handle(t.Context(), req); got.Result.Code != tc.want || got.Allowed != (tc.want == http.StatusOK) {

@@ -1,4 +1,5 @@
-# Lets the metrics endpoint authenticate and authorize scrapers.
+# Lets the metrics endpoint authenticate and authorize scrapers, and the webhooks check which names
+# a user may see.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:

@@ -22,6 +22,8 @@ import (
 type Dependant struct {
 	Kind schema.GroupVersionKind
 	XR   types.NamespacedName
+	// Resource is the plural of Kind. It is empty if the kind has not been discovered.
+	Resource string
 }
 
 func compareDependants(a, b Dependant) int {
@@ -93,7 +95,7 @@ func (e *Engine) DeletionEffects(kind schema.GroupKind, obj metav1.Object) Effec
 			c.addDependants(composing, c.tracker.Composing(nil, ref))
 			c.addDependants(requiring, c.tracker.Dependants(nil, gvk, obj))
 			if c.kind.GroupKind() == kind {
-				delete(requiring, Dependant{Kind: c.kind, XR: types.NamespacedName{Namespace: ref.Namespace, Name: ref.Name}}) // ignore self-references
+				delete(requiring, Dependant{Kind: c.kind, Resource: c.resource(), XR: types.NamespacedName{Namespace: ref.Namespace, Name: ref.Name}}) // ignore self-references
 			}
 		}
 	}
@@ -144,9 +146,17 @@ func (c *Controller) addDependants(in map[Dependant]bool, xrs []types.Namespaced
 	if c.id.Role != RoleComposite {
 		return
 	}
+	resource := c.resource()
 	for _, xr := range xrs {
-		in[Dependant{Kind: c.kind, XR: xr}] = true
+		in[Dependant{Kind: c.kind, Resource: resource, XR: xr}] = true
 	}
+}
+
+func (c *Controller) resource() string {
+	if informer, _ := c.lastInformer(); informer != nil {
+		return informer.Kind().Resource.Resource
+	}
+	return ""
 }
 
 // exists reports whether any cached object matches the namespaced reference.
