@@ -23,7 +23,11 @@ type server struct {
 }
 
 // newServer returns a server for a host:port address.
-func newServer(address string, c *certificates) (*server, error) {
+func newServer(address string, c *certificates, auth ClientAuth) (*server, error) {
+	authenticate, err := auth.tlsOption()
+	if err != nil {
+		return nil, err
+	}
 	host, port, err := net.SplitHostPort(address)
 	if err != nil {
 		return nil, err
@@ -34,7 +38,7 @@ func newServer(address string, c *certificates) (*server, error) {
 	}
 	return &server{certificates: c, Server: webhook.NewServer(webhook.Options{
 		Host: host, Port: number,
-		TLSOpts: []func(*tls.Config){func(config *tls.Config) { config.GetCertificate = c.get }},
+		TLSOpts: []func(*tls.Config){func(config *tls.Config) { config.GetCertificate = c.get }, authenticate},
 	})}, nil
 }
 

@@ -51,7 +51,8 @@ type FunctionChecker interface {
 	CheckConfig(ctx context.Context, config *v1beta1.DeploymentRuntimeConfig) (violations, warnings []string, err error)
 }
 
-// Config configures the webhooks. All fields except URL, Secret, Functions and Usages are required.
+// Config configures the webhooks. All fields except URL, ClientAuth, Secret, Functions and Usages
+// are required.
 type Config struct {
 	// Group is the API group of XRDs and Compositions.
 	Group v1.Group
@@ -60,6 +61,8 @@ type Config struct {
 	// URL is the base URL that the API server calls. Its host must be a DNS name. If it is empty,
 	// the Services in Namespace are used.
 	URL string
+	// ClientAuth restricts the clients of the server.
+	ClientAuth ClientAuth
 	// Namespace is the operator's namespace.
 	Namespace string
 	// Secret names an externally managed TLS Secret in Namespace. If it is empty, the operator
@@ -127,7 +130,7 @@ func Setup(mgr ctrl.Manager, c Config) error {
 	if c.Secret != "" {
 		certs.secret.Name, certs.external = c.Secret, true
 	}
-	s, err := newServer(c.Address, certs)
+	s, err := newServer(c.Address, certs, c.ClientAuth)
 	if err != nil {
 		return fmt.Errorf("cannot serve webhooks at %q: %w", c.Address, err)
 	}

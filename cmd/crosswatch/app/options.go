@@ -41,6 +41,8 @@ type Options struct {
 	// WebhookURL is the external URL of the webhook server. If empty, the API server uses the
 	// Services in Namespace.
 	WebhookURL string
+	// WebhookClientAuth describes the client certificate that the webhook server requires, if any.
+	WebhookClientAuth webhooks.ClientAuth
 	// WebhookCertificateSecret names an externally managed TLS Secret in Namespace. If empty, the
 	// operator issues its own certificate.
 	WebhookCertificateSecret string
@@ -183,6 +185,10 @@ func (o *Options) AddFlags(fs *flag.FlagSet) {
 		"Address the admission webhook server listens on. Set to 0 to disable webhooks.")
 	fs.StringVar(&o.WebhookURL, "webhook-url", o.WebhookURL,
 		"URL the API server uses to call the webhooks, such as https://localhost:9443. Defaults to the Services in the operator's namespace.")
+	fs.StringVar(&o.WebhookClientAuth.CAFile, "webhook-client-ca-file", o.WebhookClientAuth.CAFile,
+		"PEM file with the CA of the API server's client certificate. If set, the webhook server rejects other clients.")
+	fs.StringVar(&o.WebhookClientAuth.Name, "webhook-client-name", o.WebhookClientAuth.Name,
+		"Common name that the API server's client certificate must have. If unset, any certificate of the CA is accepted.")
 	fs.StringVar(&o.WebhookCertificateSecret, "webhook-certificate-secret", o.WebhookCertificateSecret,
 		"Externally managed Secret with the webhooks' tls.crt, tls.key and ca.crt. If unset, the operator issues its own certificate.")
 	fs.StringVar(&o.PodName, "pod-name", o.PodName,

@@ -56,6 +56,8 @@ func (op *operator) setUpWebhooks(ctx context.Context) error {
 		Usages:    usages,
 		Metadata:  op.clients.metadata,
 		XRs:       op.cachedXRs,
+
+		ClientAuth: o.WebhookClientAuth,
 	})
 }
 
