@@ -19,6 +19,20 @@ patches:
     metadata:
       name: crosswatch-system
     $patch: delete
+# Crossplane adds nothing to Kubernetes' view, edit and admin roles. Remove these two patches to let
+# their users access XRs and claims, as in config/default.
+- target:
+    kind: ClusterRole
+    name: crosswatch-(xr-)?view
+  patch: |-
+    - op: remove
+      path: /metadata/labels/rbac.authorization.k8s.io~1aggregate-to-view
+- target:
+    kind: ClusterRole
+    name: crosswatch-xr-edit
+  patch: |-
+    - op: remove
+      path: /metadata/labels/rbac.authorization.k8s.io~1aggregate-to-edit
 - target:
     kind: Deployment
   patch: |-
