@@ -8,6 +8,7 @@ package admission
 import (
 	"context"
 	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -28,6 +29,8 @@ type testCluster struct {
 	*installation.Installation
 
 	network *network
+	// clientCAFile holds the CA of the client certificate that the API server offers to webhooks.
+	clientCAFile string
 }
 
 var cluster *testCluster
@@ -45,16 +48,22 @@ func run(m *testing.M) int {
 		panic(err)
 	}
 	defer net.stop()
+	admissionConfig, err := writeAdmissionConfig(dir)
+	if err != nil {
+		panic(err)
+	}
 	server, err := functions.Start(deploy, functions.Options{})
 	if err != nil {
 		panic(err)
 	}
 	defer server.Stop()
 	return framework.Main(m, framework.Options{
-		ControlPlane:   controlplane.Config{APIServerFlags: map[string][]string{"egress-selector-config-file": {egress}}},
+		ControlPlane: controlplane.Config{APIServerFlags: map[string][]string{
+			"egress-selector-config-file": {egress}, "admission-control-config-file": {admissionConfig},
+		}},
 		Kustomizations: []string{framework.Path("config/default"), "manifests"},
 		Setup: func(ctx context.Context, c *framework.Cluster) error {
-			cluster = &testCluster{Installation: c.Installation, network: net}
+			cluster = &testCluster{Installation: c.Installation, network: net, clientCAFile: filepath.Join(dir, "ca.crt")}
 			// These operators run functions themselves and issue their own client certificate.
 			secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: installation.Namespace, Name: installation.ClientSecret}}
 			if err := c.Admin.Delete(ctx, secret); err != nil {

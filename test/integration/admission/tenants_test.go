@@ -1,0 +1,181 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+//go:build integration
+
+package admission
+
+import (
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/client-go/rest"
+
+	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/cmd/crosswatch/app"
+	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/functions/certificates"
+	"github.com/crosswatch-io/crosswatch/webhooks"
+)
+
+const apiServerName = "kube-apiserver"
+
+// writeAdmissionConfig gives the API server a client certificate for all webhooks.
+func writeAdmissionConfig(dir string) (string, error) {
+	ca, err := certificates.NewCA("webhook clients")
+	if err != nil {
+		return "", err
+	}
+	bundle, err := ca.Issue(certificates.Request{Name: apiServerName})
+	if err != nil {
+		return "", err
+	}
+	kubeconfig, config := filepath.Join(dir, "webhooks.kubeconfig"), filepath.Join(dir, "admission.yaml")
+	return config, errors.Join(bundle.WriteDir(dir), os.WriteFile(kubeconfig, []byte(`
+apiVersion: v1
+kind: Config
+users:
+- name: "*"
+  user: {client-certificate: tls.crt, client-key: tls.key}
+`), 0o600), os.WriteFile(config, fmt.Appendf(nil, `
+apiVersion: apiserver.config.k8s.io/v1
+kind: AdmissionConfiguration
+plugins:
+- name: ValidatingAdmissionWebhook
+  configuration: {apiVersion: apiserver.config.k8s.io/v1, kind: WebhookAdmissionConfiguration, kubeConfigFile: %q}
+`, kubeconfig), 0o600))
+}
+
+// postDeletion sends a request without a user for the namespace's ConfigMap "settings".
+func postDeletion(url, namespace string, clientCertificates ...tls.Certificate) (string, error) {
+	transport := &http.Transport{DisableKeepAlives: true, TLSClientConfig: &tls.Config{InsecureSkipVerify: true, Certificates: clientCertificates}}
+	review := fmt.Sprintf(`{"apiVersion":"admission.k8s.io/v1","kind":"AdmissionReview","request":{"operation":"DELETE","dryRun":true,
+		"kind":{"version":"v1","kind":"ConfigMap"},"oldObject":{"metadata":{"namespace":%q,"name":"settings"}}}}`, namespace)
+	response, err := (&http.Client{Transport: transport}).Post(url, "application/json", strings.NewReader(review))
+	if err != nil {
+		return "", err
+	}
+	defer response.Body.Close()
+	body, err := io.ReadAll(response.Body)
+	return string(body), err
+}
+
+func runKubectl(t *testing.T, command string) {
+	t.Helper()
+	_, err := cluster.Plane.Kubectl(t.Context(), strings.Fields(command)...)
+	framework.Must(t, err)
+}
+
+// waitForDeletionOutput repeats a dry-run deletion until its output contains want, and returns it.
+func waitForDeletionOutput(t *testing.T, args, want string) (output string) {
+	t.Helper()
+	framework.Eventually(t, "the message "+want, func() (bool, string) {
+		output = dryRunDelete(t, strings.Fields(args)...)
+		return strings.Contains(output, want), output
+	})
+	return output
+}
+
+func TestR9WebhooksNameOnlyWhatTheUserMayList(t *testing.T) {
+	op := startOperator(t)
+	createApps(t, "r9", "hidden")
+	create(t, newApp("r9-common", "own", "r9-common/settings"))
+	runKubectl(t, "create role tenant -n r9-common --verb=list,delete --resource=configmaps,apps.shop.example.org,usages.protection.crossplane.io")
+	runKubectl(t, "create rolebinding tenant -n r9-common --role=tenant --user=tenant")
+	const asAdmin = "configmap settings -n r9-common"
+	const asTenant = asAdmin + " --as=tenant"
+	expectRedacted := func(t *testing.T, output, want string) {
+		t.Helper()
+		if strings.Contains(output, "hidden") || !strings.Contains(output, want) {
+			t.Errorf("want %q and no name from another namespace, got %s", want, output)
+		}
+	}
+
+	t.Run("warning", func(t *testing.T) {
+		waitForDeletionOutput(t, asAdmin, "required by App r9/hidden, App r9-common/own")
+		expectRedacted(t, waitForDeletionOutput(t, asTenant, "App r9-common/own"), "and 1 more")
+		body, err := postDeletion(op.url+"/deletion", "r9-common")
+		framework.Must(t, err)
+		expectRedacted(t, body, "required by 2 XRs")
+	})
+	t.Run("denial", func(t *testing.T) {
+		create(t, policy(v1alpha1.DeletionDeny))
+		expectRedacted(t, waitForDeletionOutput(t, asTenant, "denied"), "WatchPolicy")
+	})
+	t.Run("usage", func(t *testing.T) {
+		usage := &unstructured.Unstructured{}
+		framework.Must(t, usage.UnmarshalJSON([]byte(`{"apiVersion":"protection.crossplane.io/v1beta1","kind":"Usage",
+			"metadata":{"namespace":"r9","name":"hidden"},"spec":{"reason":"hidden reason",
+			"of":{"apiVersion":"v1","kind":"ConfigMap","resourceRef":{"namespace":"r9-common","name":"settings"}},
+			"by":{"apiVersion":"v1","kind":"ConfigMap","resourceRef":{"name":"hidden-page"}}}}`)))
+		create(t, usage)
+		waitForDeletionOutput(t, asAdmin, `Usage "r9/hidden"`)
+		for _, args := range []string{asTenant, asAdmin + " --as=" + framework.OperatorUser} {
+			expectRedacted(t, waitForDeletionOutput(t, args, "is in use"), "protected by 1 Usage")
+		}
+		body, err := postDeletion(op.url+"/validate-no-usages", "r9-common")
+		framework.Must(t, err)
+		expectRedacted(t, body, "protected by 1 Usage")
+	})
+}
+
+func TestR9WebhooksRequireClientCertificate(t *testing.T) {
+	start := func(name string) *operator {
+		return startOperator(t, func(o *app.Options, _ *rest.Config) {
+			o.WebhookClientAuth = webhooks.ClientAuth{CAFile: cluster.clientCAFile, Name: name}
+		})
+	}
+	op := start(apiServerName)
+	op.waitForWebhooks() // the API server is accepted
+	for _, path := range []string{"/deletion", "/validate-no-usages"} {
+		if body, err := postDeletion(op.url+path, "default"); err == nil {
+			t.Errorf("%s responded to a client without a certificate: %s", path, body)
+		}
+	}
+	op.Stop()
+
+	op = start("another-name")
+	dir := filepath.Dir(cluster.clientCAFile)
+	certificate, err := tls.LoadX509KeyPair(filepath.Join(dir, "tls.crt"), filepath.Join(dir, "tls.key"))
+	framework.Must(t, err)
+	framework.Eventually(t, "a certificate with the wrong name to be rejected", func() (bool, string) {
+		body, err := postDeletion(op.url+"/deletion", "default", certificate)
+		return err != nil && strings.Contains(err.Error(), "bad certificate"), fmt.Sprint(body, err)
+	})
+}
+
+func TestR11DenyWarnsAboutPausedXRsAfterRestart(t *testing.T) {
+	op := startOperator(t)
+	createApps(t, "r11", "art")
+	create(t, policy(v1alpha1.DeletionDeny))
+	const settings = "configmap settings -n r11-common"
+	op.waitForWebhooks("configmaps")
+	waitForDeletionOutput(t, settings, "denied")
+	op.Stop()
+	runKubectl(t, "annotate apps.shop.example.org art -n r11 crossplane.io/paused=true")
+
+	op = startOperator(t)
+	runKubectl(t, `wait apps.shop.example.org art -n r11 --for=condition=Synced=False --timeout=2m`)
+	// The reverted timeout shows that the rules were recomputed after every XR was reconciled.
+	runKubectl(t, `patch validatingwebhookconfiguration crosswatch-deletion --type=json -p [{"op":"replace","path":"/webhooks/0/timeoutSeconds","value":9}]`)
+	framework.Eventually(t, "the deletion webhook to be updated", func() (bool, string) {
+		all := configuration(t, webhooks.DeletionName)
+		return len(all) == 0 || *all[0].TimeoutSeconds != 9, fmt.Sprint(all)
+	})
+	op.waitForWebhooks("configmaps")
+	for _, args := range []string{settings, "namespace r11-common"} {
+		waitForDeletionOutput(t, args, "did not consider 1 new, failing or paused XR")
+	}
+
+	runKubectl(t, "annotate apps.shop.example.org art -n r11 crossplane.io/paused-")
+	waitForDeletionOutput(t, settings, "denied")
+	remove(t, newApp("r11", "art", "")) // before the second operator stops
+}

@@ -1,0 +1,183 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+//go:build integration
+
+package safeguards
+
+import (
+	"crypto/rand"
+	"fmt"
+	"net/http"
+	"strings"
+	"testing"
+	"time"
+
+	authorizationv1 "k8s.io/api/authorization/v1"
+	rbacv1 "k8s.io/api/rbac/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/client-go/rest"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
+	"github.com/crosswatch-io/crosswatch/cmd/crosswatch/app"
+	"github.com/crosswatch-io/crosswatch/internal/breaker"
+	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/faults"
+	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
+)
+
+func specWithRefs(refs ...any) map[string]any {
+	return map[string]any{"crossplane": map[string]any{"resourceRefs": refs}}
+}
+
+func TestR7InventedKindsAffectOnlyTheirXR(t *testing.T) {
+	env := framework.New(t)
+	env.StartOperator(framework.RetryAfter(time.Hour))
+	env.ServeFunction("reader", framework.ReaderFunction)
+	kind := env.DefineKind("Inventor")
+	env.CreateComposition(kind, framework.Step("reader", nil))
+	env.WaitReady(env.CreateXR(kind, "honest", nil))
+	env.ExpectForbidden("persistentvolumeclaims")
+
+	var kinds, versions []any
+	for i := range 300 {
+		name := fmt.Sprint("x", i)
+		kinds = append(kinds, map[string]any{"apiVersion": name + ".invented.example.org/v1", "kind": "Invented", "name": name})
+		versions = append(versions, map[string]any{"apiVersion": "apps/" + name, "kind": "Deployment", "name": name})
+	}
+	hostile := env.CreateXR(kind, "kinds", specWithRefs(kinds...))
+	env.WaitSyncError(hostile, "resourceRefs", "does not serve")
+	env.WaitSyncError(env.CreateXR(kind, "versions", specWithRefs(versions...)), "resourceRefs", "does not serve")
+	forbidden := map[string]any{"apiVersion": "v1", "kind": "PersistentVolumeClaim", "name": "x"}
+	env.WaitSyncError(env.CreateXR(kind, "forbidden", specWithRefs(forbidden)), "forbidden to list")
+	// The annotation makes the XR keep its reference, as after a restore.
+	retained := env.Object(kind, "retained")
+	retained.Object["spec"] = specWithRefs(kinds[0])
+	retained.SetAnnotations(map[string]string{v1.AnnotationGeneratedNames: `{"later":"x0"}`})
+	env.Create(retained)
+	env.WaitReady(retained)
+
+	status := framework.WatchStatus(kind)
+	env.Eventually("all XRs to be counted", env.HasField(status, 5, "status", "composites", "known"))
+	for _, name := range []string{status.Name, "cluster"} {
+		status.Name = name
+		env.WaitCondition(status, "Converged", "True", "Tracked")
+		env.WaitCondition(status, "Watching", "True", "WatchesActive")
+	}
+	if watches := fmt.Sprint(env.Field(status, "status", "sharedWatches")); strings.Contains(watches, "Invented") || strings.Contains(watches, "PersistentVolumeClaim") {
+		t.Errorf("a reference started a failing watch: %s", watches)
+	}
+	requests, err := env.AuditLog.Entries(framework.IsOperatorRequest, ".invented.example.org")
+	env.Must(err)
+	if n := len(requests); n == 0 || n >= len(kinds) {
+		t.Errorf("got %d discovery requests, want some, but fewer than one per kind", n)
+	}
+
+	framework.Update(env, hostile, func(u *unstructured.Unstructured) { u.Object["spec"] = map[string]any{} })
+	env.WaitReady(hostile)
+}
+
+func TestR9EventsOmitNamesFromOtherNamespaces(t *testing.T) {
+	env, other := framework.New(t), framework.New(t)
+	env.StartOperator()
+	env.ServeFunction("reader", framework.ReaderFunction)
+	kind := env.SharedKind(framework.Sample)
+	env.CreateComposition(kind, framework.Step("reader", nil))
+	xr := env.CreateXR(kind, "curious", map[string]any{"color": env.Namespace})
+	env.WaitReady(xr)
+
+	var events string
+	// A reconcile that is already running may read an object before its event arrives.
+	env.Eventually("an event for a ConfigMap", func() (bool, string) {
+		other.Create(other.ConfigMap("hidden-"+strings.ToLower(rand.Text()), map[string]string{"color": env.Namespace}, nil))
+		events = strings.Join(env.EventsFor(xr), "\n")
+		return strings.Contains(events, "because of ConfigMap"), events
+	})
+	if strings.Contains(events, "hidden") || strings.Contains(events, other.Namespace) {
+		t.Errorf("events name an object in another namespace:\n%s", events)
+	}
+}
+
+func TestR12RejectedCredentialsAreNotReportedAsRBAC(t *testing.T) {
+	cfg, err := framework.New(t).Cluster.OperatorConfig(t.Context())
+	framework.Must(t, err)
+	proxy, err := faults.Start(cfg, 1)
+	framework.Must(t, err)
+	t.Cleanup(func() { _ = proxy.Stop() })
+	fault := proxy.Inject(faults.Fault{On: faults.Resource("", "configmaps"), Status: http.StatusUnauthorized})
+
+	env := framework.New(t) // its operator stops before the proxy does
+	env.StartOperator(func(_ *app.Options, cfg *rest.Config) { *cfg = *proxy.Config() })
+	env.ServeFunction("reader", framework.ReaderFunction)
+	kind := env.SharedKind(framework.Sample)
+	env.CreateComposition(kind, framework.Step("reader", nil))
+	xr := env.CreateXR(kind, "rejected", map[string]any{"settings": "settings"})
+	env.WaitSyncError(xr, "rejected the operator's credentials")
+	fault.Heal()
+	env.WaitReady(xr)
+}
+
+func TestR12RandomOutputIsNotBlamedOnAnotherWriter(t *testing.T) {
+	env := framework.New(t)
+	env.StartOperator(func(o *app.Options, _ *rest.Config) {
+		o.Breaker = breaker.Settings{Budget: 5, Refill: 3 * time.Second, MaxDelay: 3 * time.Second, Recovery: time.Hour}
+	})
+	env.ServeFunction("random", func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
+		rsp := respond.To(req)
+		if spec, _ := respond.Observed(req)["spec"].(map[string]any); spec["in"] == "status" {
+			respond.Status(rsp, map[string]any{"value": rand.Text()})
+		} else {
+			respond.Desire(rsp, "random", framework.Gadget("random", map[string]any{"color": rand.Text()}), fnv1.Ready_READY_TRUE)
+		}
+		return rsp, nil
+	})
+	kind := env.SharedKind(framework.Sample)
+	env.CreateComposition(kind, framework.Step("random", nil))
+	for _, in := range []string{"resource", "status"} {
+		message := env.WaitCondition(env.CreateXR(kind, in, map[string]any{"in": in}), "Responsive", "False", "WatchCircuitOpen")
+		if !strings.Contains(message, "changes on every call") || strings.Contains(message, "field manager") {
+			t.Errorf("random value in the %s: got message %q", in, message)
+		}
+	}
+}
+
+// The threat model in docs/security.md relies on these limits of the edit role.
+func TestTenantCannotWriteStatusOrUsages(t *testing.T) {
+	env := framework.New(t)
+	env.StartOperator()
+	env.SharedKind(framework.Sample)
+	env.Create(&rbacv1.RoleBinding{
+		ObjectMeta: metav1.ObjectMeta{Namespace: env.Namespace, Name: "tenant"},
+		RoleRef:    rbacv1.RoleRef{Kind: "ClusterRole", Name: "edit"},
+		Subjects:   []rbacv1.Subject{{Kind: rbacv1.UserKind, Name: "tenant"}},
+	})
+	may := func(verb, group, resource, subresource string) bool {
+		review := &authorizationv1.SubjectAccessReview{Spec: authorizationv1.SubjectAccessReviewSpec{
+			User: "tenant",
+			ResourceAttributes: &authorizationv1.ResourceAttributes{
+				Namespace: env.Namespace, Verb: verb, Group: group, Resource: resource, Subresource: subresource,
+			},
+		}}
+		env.Must(env.Client.Create(t.Context(), review))
+		return review.Status.Allowed
+	}
+	env.Eventually("access to XRs", func() (bool, string) { return may("create", framework.Group, "samples", ""), "denied" })
+	for _, verb := range []string{"create", "update", "patch", "delete"} {
+		if may(verb, framework.Group, "samples", "status") || may(verb, "protection.crossplane.io", "usages", "") {
+			t.Errorf("a tenant may %s the status of an XR, or a Usage", verb)
+		}
+	}
+}
+
+func TestReplaceOverlayDoesNotExtendBuiltInRoles(t *testing.T) {
+	env := framework.New(t)
+	for dir, want := range map[string]bool{"config/default": true, "config/overlays/replace-crossplane": false} {
+		manifests, err := env.Cluster.Plane.Kubectl(t.Context(), "kustomize", framework.Path(dir))
+		env.Must(err)
+		if got := strings.Contains(manifests, "  rbac.authorization.k8s.io/aggregate-to-"); got != want {
+			t.Errorf("%s aggregates into built-in roles: got %t, want %t", dir, got, want)
+		}
+	}
+}
