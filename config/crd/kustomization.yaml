@@ -9,6 +9,9 @@ resources:
   - bases/apiextensions.crossplane.io_managedresourcedefinitions.yaml
   - bases/crosswatch.io_dependencywatchstatuses.yaml
   - bases/crosswatch.io_watchpolicies.yaml
+  - bases/ops.crossplane.io_cronoperations.yaml
+  - bases/ops.crossplane.io_operations.yaml
+  - bases/ops.crossplane.io_watchoperations.yaml
   - bases/pkg.crossplane.io_configurationrevisions.yaml
   - bases/pkg.crossplane.io_configurations.yaml
   - bases/pkg.crossplane.io_deploymentruntimeconfigs.yaml

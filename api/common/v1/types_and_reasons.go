@@ -152,6 +152,35 @@ const (
 	ReasonWatchesFailed = "WatchesFailed"
 )
 
+// Conditions of Operations and CronOperations.
+const (
+	// TypeSucceeded is Unknown until an Operation has finished.
+	TypeSucceeded = "Succeeded"
+	// TypeScheduling indicates whether a CronOperation creates Operations.
+	TypeScheduling = "Scheduling"
+)
+
+// Reasons for Succeeded.
+const (
+	ReasonPipelineRunning = "PipelineRunning"
+	ReasonPipelineSuccess = "PipelineSuccess"
+	ReasonPipelineError   = "PipelineError"
+)
+
+// Reasons for Scheduling.
+const (
+	ReasonScheduleActive  = "ScheduleActive"
+	ReasonScheduleInvalid = "ScheduleInvalid"
+	ReasonSchedulePaused  = "SchedulePaused"
+)
+
+// Reasons for Watching on a WatchOperation.
+const (
+	ReasonWatchActive = "WatchActive"
+	ReasonWatchFailed = "WatchFailed"
+	ReasonWatchPaused = "WatchPaused"
+)
+
 // IsSystemConditionType reports whether the type is reserved, so that functions cannot set it.
 func IsSystemConditionType(conditionType string) bool {
 	switch conditionType {
