@@ -41,7 +41,14 @@ type ControllerOptions struct {
 	// Reconciler is called once to build the reconciler. The Controller must not be used before the
 	// first reconcile.
 	Reconciler func(*Controller) reconcile.Reconciler
+
+	// OnDependencyChange, if set, is called before the dependants of a changed object are enqueued.
+	OnDependencyChange ChangeHandler
 }
+
+// A ChangeHandler receives each change that passes the kind's policy. For a creation old is nil; for
+// a deletion, current is. It is called concurrently, and must not block or modify its arguments.
+type ChangeHandler func(dependants []types.NamespacedName, policy *store.Policy, old, current *unstructured.Unstructured)
 
 // Controller reconciles one XR kind. It is safe for concurrent use.
 type Controller struct {
@@ -51,6 +58,8 @@ type Controller struct {
 	tracker *dependency.Tracker
 	engine  *Engine
 	log     logr.Logger
+
+	onChange ChangeHandler // may be nil
 
 	cancel context.CancelFunc
 	done   chan struct{}
@@ -102,6 +111,7 @@ func newController(e *Engine, id ID, o ControllerOptions) *Controller {
 	c := &Controller{
 		id:         id,
 		hash:       o.Hash,
+		onChange:   o.OnDependencyChange,
 		kind:       o.Kind,
 		engine:     e,
 		log:        e.log.WithValues("controller", id.String()),
@@ -251,6 +261,9 @@ func (c *Controller) onDependency(gvk schema.GroupVersionKind, policy *store.Pol
 	}
 	if len(found) == 0 || old != nil && current != nil && !policy.Differ(old, current) {
 		return false
+	}
+	if c.onChange != nil {
+		c.onChange(found, policy, old, current)
 	}
 	cause := c.causeOf(gvk, latest)
 	cause.minInterval = policy.MinInterval

@@ -13,6 +13,9 @@ const RoleComposite Role = "composite"
 // RoleClaim is the role of claim controllers, which are also named after their XRDs.
 const RoleClaim Role = "claim"
 
+// RoleWatchOperation is the role of the one controller that reconciles WatchOperations.
+const RoleWatchOperation Role = "watchoperation"
+
 // ID identifies a controller within an Engine.
 type ID struct {
 	Role Role
