@@ -51,7 +51,7 @@ func statusOf(f xrdState, byKind watchesByKind) v1alpha1.DependencyWatchStatusSt
 
 // clusterStatusOf returns the aggregate status of all XR controllers, without timestamps.
 func clusterStatusOf(v snapshot, operator v1alpha1.OperatorInfo) v1alpha1.DependencyWatchStatusStatus {
-	status, missing := summarize(v.xrds, v.byKind)
+	status, missing := summarize(slices.Concat(v.xrds, v.watchOperations), v.byKind)
 	// An XRD without a CRD has no XRs, so it affects only its own status.
 	addUnwatchedXRKinds(missing, slices.DeleteFunc(slices.Clone(v.xrds), func(f xrdState) bool { return f.NoCRD }), v.byKind)
 	status.Conditions = []commonv1.Condition{clusterConvergedCondition(v.xrds), watchingCondition(missing)}

@@ -326,11 +326,13 @@ func (p *Publisher) duePublications(ctx context.Context, xrds []*v1.CompositeRes
 	if clusterDue {
 		seen = xrds
 	}
+	watchOperations := referencesOf(p.engine.Controllers(engine.RoleWatchOperation))
 	v, err := takeSnapshot(seen, p.engine.Controllers(engine.RoleComposite), p.engine.Watches, p.hasCRD(ctx))
 	if err != nil {
 		return nil, err
 	}
 	if clusterDue {
+		v.watchOperations = watchOperations
 		p.collector.setStalled(v.xrds)
 	}
 

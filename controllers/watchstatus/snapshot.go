@@ -57,6 +57,8 @@ type snapshot struct {
 	xrds    []xrdState // one per XRD
 	watches []watch.Info
 	byKind  watchesByKind
+	// watchOperations counts only toward the cluster's references and watches.
+	watchOperations []xrdState
 }
 
 // takeSnapshot reads the trackers, then the watches, then the XR counts. This order guarantees that
@@ -93,6 +95,16 @@ func takeSnapshot[C controller](xrds []*v1.CompositeResourceDefinition, controll
 		}
 	}
 	return snapshot{xrds: all, watches: infos, byKind: byKind}, nil
+}
+
+// referencesOf returns the references of controllers whose objects are not XRs.
+func referencesOf[C controller](controllers []C) []xrdState {
+	all := make([]xrdState, len(controllers))
+	for i, c := range controllers {
+		all[i].Stats = c.Tracker().Stats()
+		all[i].Stats.XRs = 0
+	}
+	return all
 }
 
 // downReason explains why an XRD has no controller. It returns "" for an established XRD, whose
