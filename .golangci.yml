@@ -226,6 +226,16 @@ linters:
             - github.com/crosswatch-io/crosswatch/api/
             - github.com/crosswatch-io/crosswatch/internal/event$
             - github.com/crosswatch-io/crosswatch/internal/xpkg$
+        operationset:
+          list-mode: strict
+          files: ["**/internal/operationset/**", "!$test"]
+          allow:
+            - $gostd
+            - k8s.io/
+            - sigs.k8s.io/
+            - github.com/crosswatch-io/crosswatch/api/
+            - github.com/crosswatch-io/crosswatch/internal/apierror$
+            - github.com/crosswatch-io/crosswatch/internal/event$
         # Layer 4: I/O.
         watch:
           list-mode: strict
@@ -331,11 +341,13 @@ linters:
             - "**/internal/pkggraph/**"
             - "**/internal/render/**"
             - "**/internal/revision/**"
+            - "**/internal/schedule/**"
             - "**/internal/xcrd/**"
             - "!$test"
           allow:
             - $gostd
             - github.com/Masterminds/semver/
+            - github.com/robfig/cron/v3$
             - google.golang.org/protobuf/
             - k8s.io/api/
             - k8s.io/apiextensions-apiserver/pkg/apis/
@@ -370,6 +382,8 @@ linters:
             - "!**/internal/pkgreconcile/**"
             - "!**/internal/render/**"
             - "!**/internal/revision/**"
+            - "!**/internal/operationset/**"
+            - "!**/internal/schedule/**"
             - "!**/internal/xcrd/**"
             - "!**/internal/xpkg/**"
             - "!$test"

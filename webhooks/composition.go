@@ -93,11 +93,10 @@ func (c *referenceChecker) missingFunctions(ctx context.Context, composition *v1
 
 // missingKinds returns a warning for each required resource or schema that cannot be read.
 func (c *referenceChecker) missingKinds(ctx context.Context, composition *v1.Composition) ([]string, error) {
-	all := &v1alpha1.WatchPolicyList{}
-	if err := c.client.List(ctx, all); err != nil {
-		return nil, fmt.Errorf("cannot list WatchPolicies: %w", err)
+	policies, err := c.policies(ctx)
+	if err != nil {
+		return nil, err
 	}
-	policies := storepolicy.CompileAll(all.Items)
 	var missing []string
 	for _, step := range composition.Spec.Pipeline {
 		for _, r := range requirementsOf(step) {
@@ -111,6 +110,14 @@ func (c *referenceChecker) missingKinds(ctx context.Context, composition *v1.Com
 		}
 	}
 	return missing, nil
+}
+
+func (c *referenceChecker) policies(ctx context.Context) (*store.Policies, error) {
+	all := &v1alpha1.WatchPolicyList{}
+	if err := c.client.List(ctx, all); err != nil {
+		return nil, fmt.Errorf("cannot list WatchPolicies: %w", err)
+	}
+	return storepolicy.CompileAll(all.Items), nil
 }
 
 // requirement is a kind that a step requires.

@@ -82,6 +82,9 @@ func validationWebhooks(r endpoint, kinds []schema.GroupVersionResource) []admis
 		w.MatchConditions = []admissionv1.MatchCondition{{
 			Name: "spec-changed", Expression: `request.operation == "CREATE" || object.?spec != oldObject.?spec`,
 		}}
+		if kind == operationsResource {
+			w.MatchConditions = append(w.MatchConditions, notFromTemplate)
+		}
 		all = append(all, w)
 	}
 	return all

@@ -22,6 +22,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	opsv1alpha1 "github.com/crosswatch-io/crosswatch/api/ops/v1alpha1"
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	"github.com/crosswatch-io/crosswatch/api/pkg/v1beta1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
@@ -89,6 +90,8 @@ type Config struct {
 	IsSynced func() bool
 	// Functions is nil if another package manager runs Functions. Their webhooks are then disabled.
 	Functions FunctionChecker
+	// Operations enables the validation of Operations, CronOperations and WatchOperations.
+	Operations bool
 }
 
 func (c *Config) validate() error {
@@ -164,6 +167,14 @@ func (c *Config) register(s *server, isVisible visibility) []schema.GroupVersion
 		all = append(all,
 			validated{pkgv1.GroupVersion.WithResource("functions"), newValidator(c.Functions.Check)},
 			validated{v1beta1.GroupVersion.WithResource("deploymentruntimeconfigs"), newValidator(c.Functions.CheckConfig)},
+		)
+	}
+	if c.Operations {
+		checker := &operationChecker{referenceChecker{client: c.Client, discovery: c.Discovery}, c.Clock}
+		all = append(all,
+			validated{operationsResource, newValidator(checker.checkOperation)},
+			validated{opsv1alpha1.GroupVersion.WithResource("cronoperations"), newValidator(checker.checkCronOperation)},
+			validated{opsv1alpha1.GroupVersion.WithResource("watchoperations"), newValidator(checker.checkWatchOperation)},
 		)
 	}
 	kinds := make([]schema.GroupVersionResource, 0, len(all))

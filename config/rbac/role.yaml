@@ -124,6 +124,55 @@ rules:
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
+  name: crosswatch-operations
+rules:
+- apiGroups:
+  - ops.crossplane.io
+  resources:
+  - cronoperations
+  verbs:
+  - get
+  - list
+  - watch
+- apiGroups:
+  - ops.crossplane.io
+  resources:
+  - cronoperations/finalizers
+  - cronoperations/status
+  - watchoperations/finalizers
+  - watchoperations/status
+  verbs:
+  - update
+- apiGroups:
+  - ops.crossplane.io
+  resources:
+  - operations
+  verbs:
+  - create
+  - delete
+  - get
+  - list
+  - watch
+- apiGroups:
+  - ops.crossplane.io
+  resources:
+  - operations/status
+  verbs:
+  - patch
+  - update
+- apiGroups:
+  - ops.crossplane.io
+  resources:
+  - watchoperations
+  verbs:
+  - get
+  - list
+  - patch
+  - watch
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
   name: crosswatch-package-manager
 rules:
 - apiGroups:

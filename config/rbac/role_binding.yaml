@@ -43,3 +43,18 @@ subjects:
 - kind: ServiceAccount
   name: crosswatch
   namespace: crosswatch-system
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: crosswatch-operations
+  labels:
+    app.kubernetes.io/name: crosswatch
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: ClusterRole
+  name: crosswatch-operations
+subjects:
+- kind: ServiceAccount
+  name: crosswatch
+  namespace: crosswatch-system

@@ -23,6 +23,9 @@ rules:
 - apiGroups: [apiextensions.crossplane.io]
   resources: [managedresourcedefinitions, managedresourceactivationpolicies]
   verbs: [get, list, watch]
+- apiGroups: [ops.crossplane.io]
+  resources: [operations, cronoperations, watchoperations]
+  verbs: [get, list, watch]
 ---
 # Bind this role to platform engineers. It is not aggregated into edit or admin because it is
 # privileged: a Composition acts with the operator's permissions, an XRD extends other users'
@@ -58,4 +61,8 @@ rules:
   verbs: [get, list, watch, create, update, patch, delete]
 - apiGroups: [apiextensions.crossplane.io]
   resources: [managedresourcedefinitions, managedresourceactivationpolicies]
+  verbs: [get, list, watch, create, update, patch, delete]
+# An Operation acts with the operator's permissions.
+- apiGroups: [ops.crossplane.io]
+  resources: [operations, cronoperations, watchoperations]
   verbs: [get, list, watch, create, update, patch, delete]

@@ -6,6 +6,7 @@ package pipeline
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"time"
 
@@ -41,6 +42,9 @@ type Output struct {
 	Expires time.Time
 }
 
+// ErrInvalidInput means that a step's input cannot be converted for the function.
+var ErrInvalidInput = errors.New("cannot read its input")
+
 // A FatalError reports that a function returned a fatal result.
 type FatalError struct{ Step, Message string }
 
@@ -58,7 +62,7 @@ func Run(ctx context.Context, runner StepRunner, steps []v1.PipelineStep, observ
 		req := &fnv1.RunFunctionRequest{Observed: observed, Desired: desired, Context: pipelineContext}
 		var err error
 		if req.Input, err = inputOf(step); err != nil {
-			return out, fmt.Errorf("pipeline: step %q: cannot read its input: %w", step.Step, err)
+			return out, fmt.Errorf("pipeline: step %q: %w: %w", step.Step, ErrInvalidInput, err)
 		}
 		if req.Credentials, err = out.credentials(ctx, step, fetcher); err != nil {
 			return out, fmt.Errorf("pipeline: step %q: %w", step.Step, err)

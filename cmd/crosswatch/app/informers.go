@@ -21,6 +21,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/healthz"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	opsv1alpha1 "github.com/crosswatch-io/crosswatch/api/ops/v1alpha1"
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 )
@@ -34,6 +35,9 @@ func ownKinds(o Options) []client.Object {
 		&pkgv1.Function{}, &pkgv1.FunctionRevision{},
 		&v1alpha1.DependencyWatchStatus{}, &v1alpha1.WatchPolicy{},
 		crd,
+	}
+	if o.runsOperations() {
+		kinds = append(kinds, &opsv1alpha1.Operation{}, &opsv1alpha1.CronOperation{}, &opsv1alpha1.WatchOperation{})
 	}
 	if o.FunctionRuntime == FunctionRuntimeExternal {
 		return append(kinds, &corev1.Secret{})

@@ -8,6 +8,7 @@ import (
 
 	"sigs.k8s.io/controller-runtime/pkg/metrics"
 
+	"github.com/crosswatch-io/crosswatch/controllers/operation"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
 	"github.com/crosswatch-io/crosswatch/internal/function"
 	"github.com/crosswatch-io/crosswatch/internal/inspect"
@@ -23,6 +24,7 @@ var registerMetrics = sync.OnceFunc(func() {
 	metrics.Registry.MustRegister(engine.Collectors()...)
 	metrics.Registry.MustRegister(function.Collectors()...)
 	metrics.Registry.MustRegister(inspect.Collectors()...)
+	metrics.Registry.MustRegister(operation.Collectors()...)
 	metrics.Registry.MustRegister(store.Collectors()...)
 	metrics.Registry.MustRegister(watch.Collectors()...)
 	metrics.Registry.MustRegister(xpkg.Collectors()...)

@@ -46,7 +46,8 @@ type operator struct {
 	clients     clients
 	engine      *engine.Engine
 	usages      *protection.Index // nil beside Crossplane
-	connections *function.Connections
+	connections functionConnections
+	inspector   function.Inspector // nil unless --inspect is set
 	responses   *functioncache.Responses
 	runner      *functioncache.Runner
 }
@@ -56,7 +57,7 @@ func newOperator(mgr ctrl.Manager, o Options, identity string) (*operator, error
 	if err != nil {
 		return nil, err
 	}
-	connections, err := function.NewConnections(function.ConnectionsConfig{
+	connections, err := newFunctionConnections(function.ConnectionsConfig{
 		Reader:           mgr.GetClient(),
 		Namespace:        o.certificateNamespace(),
 		AllowDevelopment: o.AllowDevelopmentFunctions,
@@ -76,7 +77,7 @@ func newOperator(mgr ctrl.Manager, o Options, identity string) (*operator, error
 	if err != nil {
 		return nil, err
 	}
-	runner, err := newRunner(mgr, o, c, functioncache.RunnerConfig{Caller: connections, Responses: responses, Inspector: inspector})
+	runner, err := newRunner(mgr, o, c, functioncache.RunnerConfig{Caller: connections.composites, Responses: responses, Inspector: inspector})
 	if err != nil {
 		responses.Close()
 		return nil, err
@@ -88,6 +89,7 @@ func newOperator(mgr ctrl.Manager, o Options, identity string) (*operator, error
 		mgr:         mgr,
 		clients:     c,
 		connections: connections,
+		inspector:   inspector,
 		responses:   responses,
 		runner:      runner,
 		engine: engine.New(engine.Config{
@@ -138,7 +140,7 @@ func (op *operator) setUp(ctx context.Context) error {
 	if err := onPermissionsChanged(ctx, mgr, op.engine.RBACChanged); err != nil {
 		return fmt.Errorf("cannot watch ClusterRole %q: %w", roleComposed, err)
 	}
-	if err := errors.Join(op.setUpDefinitions(), op.setUpPackages()); err != nil {
+	if err := errors.Join(op.setUpDefinitions(), op.setUpPackages(), op.setUpOperations()); err != nil {
 		return err
 	}
 	if err := composition.Setup(mgr, composition.Config{Group: op.options.APIGroup, Client: mgr.GetClient(), Live: mgr.GetAPIReader()}); err != nil {

@@ -89,6 +89,8 @@ type Options struct {
 
 	// Packages configures the package manager.
 	Packages PackageOptions
+	// EnableOperations runs Operations. It has no effect beside Crossplane.
+	EnableOperations bool
 
 	// Inspect is the destination for function requests and responses: file:/path or unix:/path.
 	// Empty disables inspection.
@@ -154,6 +156,7 @@ func NewOptions() Options {
 		PackageRuntime:           FunctionRuntimeDeployment,
 		Registry:                 defaultRegistryOptions(),
 		Packages:                 PackageOptions{DefaultActivations: "*"},
+		EnableOperations:         true,
 		LogLevel:                 LogLevelInfo,
 		LogFormat:                LogFormatJSON,
 		RetryBaseDelay:           time.Second,
@@ -227,6 +230,8 @@ func (o *Options) AddFlags(fs *flag.FlagSet) {
 		"Allow plaintext calls to the address in a Function's development annotations. Do not use on shared clusters.")
 	o.Registry.addFlags(fs)
 	o.Packages.addFlags(fs)
+	fs.BoolVar(&o.EnableOperations, "enable-operations", o.EnableOperations,
+		"Run Operations, CronOperations and WatchOperations. Has no effect beside Crossplane.")
 	fs.StringVar(&o.Inspect, "inspect", o.Inspect,
 		"Write redacted function requests and responses as JSON lines to file:/path or unix:/path.")
 	fs.StringVar(&o.LogLevel, "log-level", o.LogLevel,

@@ -13,6 +13,7 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	extv1alpha1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1alpha1"
+	opsv1alpha1 "github.com/crosswatch-io/crosswatch/api/ops/v1alpha1"
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	pkgv1beta1 "github.com/crosswatch-io/crosswatch/api/pkg/v1beta1"
 	protectionv1beta1 "github.com/crosswatch-io/crosswatch/api/protection/v1beta1"
@@ -27,6 +28,7 @@ func NewScheme(group v1.Group) (*runtime.Scheme, error) {
 		extv1.AddToScheme(scheme),
 		group.AddToScheme(scheme),
 		extv1alpha1.AddToScheme(scheme),
+		opsv1alpha1.AddToScheme(scheme),
 		pkgv1.AddToScheme(scheme),
 		pkgv1beta1.AddToScheme(scheme),
 		protectionv1beta1.AddToScheme(scheme),

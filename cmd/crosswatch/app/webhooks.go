@@ -58,6 +58,7 @@ func (op *operator) setUpWebhooks(ctx context.Context) error {
 		XRs:       op.cachedXRs,
 
 		ClientAuth: o.WebhookClientAuth,
+		Operations: o.runsOperations(),
 	})
 }
 

@@ -1,4 +1,9 @@
-# Crossplane's own roles cover Functions and EnvironmentConfigs.
+# Crossplane's own roles cover Operations, Functions and EnvironmentConfigs.
+- op: test
+  path: /rules/8/resources/0
+  value: operations
+- op: remove
+  path: /rules/8
 - op: test
   path: /rules/7/resources/0
   value: managedresourcedefinitions

@@ -111,16 +111,16 @@ patches:
     $patch: delete
 - target:
     kind: CustomResourceDefinition
-    name: .*\.pkg\.crossplane\.io
+    name: .*\.(ops|pkg)\.crossplane\.io
   patch: |-
     apiVersion: apiextensions.k8s.io/v1
     kind: CustomResourceDefinition
     metadata:
       name: any.pkg.crossplane.io
     $patch: delete
-# Crossplane's package manager installs the packages.
+# Crossplane installs the packages and runs Operations.
 - target:
-    name: crosswatch-package-manager
+    name: crosswatch-(package-manager|operations)
   patch: |-
     apiVersion: rbac.authorization.k8s.io/v1
     kind: ClusterRole

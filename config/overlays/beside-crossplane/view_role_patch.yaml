@@ -1,4 +1,9 @@
-# Crossplane's own roles cover Functions.
+# Crossplane's own roles cover Operations and Functions.
+- op: test
+  path: /rules/5/resources/0
+  value: operations
+- op: remove
+  path: /rules/5
 - op: test
   path: /rules/4/resources/0
   value: managedresourcedefinitions

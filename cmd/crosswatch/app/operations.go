@@ -1,0 +1,54 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package app
+
+import (
+	"errors"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	opsv1alpha1 "github.com/crosswatch-io/crosswatch/api/ops/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/controllers/cronoperation"
+	"github.com/crosswatch-io/crosswatch/controllers/operation"
+	"github.com/crosswatch-io/crosswatch/controllers/watchoperation"
+	"github.com/crosswatch-io/crosswatch/internal/apply"
+	"github.com/crosswatch-io/crosswatch/internal/openapi"
+	"github.com/crosswatch-io/crosswatch/internal/operationset"
+)
+
+// runsOperations is false beside Crossplane, where both would otherwise run each Operation.
+func (o *Options) runsOperations() bool { return o.EnableOperations && o.APIGroup == v1.DefaultGroup }
+
+// setUpOperations adds the Operation, CronOperation and WatchOperation controllers, if enabled.
+func (op *operator) setUpOperations() error {
+	o, mgr := op.options, op.mgr
+	if !o.runsOperations() {
+		return nil
+	}
+	schemas, err := openapi.NewSchemas(openapi.SchemasConfig{Published: op.clients.discovery.OpenAPIV3(), Clock: o.Clock})
+	if err != nil {
+		return err
+	}
+	c := operationset.Clients{Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Events: mgr.GetEventRecorder("crosswatch")}
+	return errors.Join(
+		operation.Setup(mgr, operation.Config{
+			Client:                  c.Client,
+			Live:                    c.Live,
+			Events:                  c.Events,
+			Applier:                 apply.NewApplier(op.clients.dynamic),
+			Caller:                  op.connections.operations,
+			Schemas:                 schemas,
+			Inspector:               op.inspector,
+			MaxConcurrentReconciles: o.MaxConcurrentReconciles,
+			RetryBaseDelay:          o.RetryBaseDelay,
+			RetryMaxDelay:           o.RetryMaxDelay,
+		}),
+		cronoperation.Setup(mgr, &cronoperation.Reconciler{Clients: c, Clock: o.Clock}),
+		watchoperation.Setup(mgr, watchoperation.Config{
+			Clients: c,
+			Engine:  op.engine,
+			Clock:   o.Clock,
+			Options: op.baseControllerOptions(opsv1alpha1.GroupVersion.WithKind(opsv1alpha1.KindWatchOperation)),
+		}),
+	)
+}

@@ -1,0 +1,152 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package operation
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
+	opsv1alpha1 "github.com/crosswatch-io/crosswatch/api/ops/v1alpha1"
+	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
+	"github.com/crosswatch-io/crosswatch/internal/apierror"
+	"github.com/crosswatch-io/crosswatch/internal/apply"
+	"github.com/crosswatch-io/crosswatch/internal/event"
+	"github.com/crosswatch-io/crosswatch/internal/function"
+	"github.com/crosswatch-io/crosswatch/internal/pipeline"
+)
+
+// Reasons of events.
+const (
+	ReasonRunPipelineStep       = "RunPipelineStep"
+	ReasonInvalidPipeline       = "InvalidPipeline"
+	ReasonFunctionInvocation    = "FunctionInvocation"
+	ReasonBootstrapRequirements = "BootstrapRequirements"
+	ReasonInvalidOutput         = "InvalidOutput"
+	ReasonInvalidResource       = "InvalidResource"
+)
+
+const eventAction = "RunPipeline"
+
+// An attempt is one run of an Operation's pipeline. It updates the Operation's status in memory.
+type attempt struct {
+	Config
+
+	op      *opsv1alpha1.Operation
+	secrets redactor
+	// failureReason is the event reason for a failure of the phase in progress.
+	failureReason string
+	// called is true once a request may have reached a function.
+	called bool
+}
+
+func (a *attempt) run(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, AttemptTimeout)
+	defer cancel()
+
+	a.failureReason = ReasonInvalidPipeline
+	if err := a.checkCapabilities(ctx); err != nil {
+		return err
+	}
+
+	a.failureReason = ReasonFunctionInvocation
+	out, err := pipeline.Run(ctx, a, a.op.Spec.Steps(), nil, liveFetcher{a.Live, a.Client.RESTMapper()})
+	a.recordResults(out.Results)
+	if err != nil {
+		return err
+	}
+
+	a.failureReason = ReasonInvalidResource
+	defer a.Applier.Forget(a.op.UID)
+	resources := out.Desired.GetResources()
+	for _, name := range slices.Sorted(maps.Keys(resources)) {
+		if err := a.apply(ctx, &unstructured.Unstructured{Object: resources[name].GetResource().AsMap()}); err != nil {
+			return fmt.Errorf("cannot apply desired resource %q: %w", name, explainForbidden(err))
+		}
+	}
+	return nil
+}
+
+// checkCapabilities sets the ValidPipeline condition. A function without an active revision passes.
+func (a *attempt) checkCapabilities(ctx context.Context) error {
+	var violations []string
+	for _, step := range a.op.Spec.Pipeline {
+		name := step.FunctionRef.Name
+		revision, err := function.GetActiveRevision(ctx, a.Client, name)
+		if err != nil {
+			return fmt.Errorf("function %q: %w", name, err)
+		}
+		if revision != nil && !pkgv1.HasCapability(revision.Status.Capabilities, pkgv1.CapabilityOperation) {
+			violations = append(violations, fmt.Sprintf("step %q: function %q lacks the capability %q", step.Step, name, pkgv1.CapabilityOperation))
+		}
+	}
+	if len(violations) > 0 {
+		message := strings.Join(violations, "; ") + "; install a version whose package declares it in spec.capabilities"
+		setConditions(a.op, commonv1.False(commonv1.TypeValidPipeline, commonv1.ReasonMissingCapabilities, message))
+		return errors.New(message)
+	}
+	setConditions(a.op, commonv1.True(commonv1.TypeValidPipeline, commonv1.ReasonValidPipeline))
+	return nil
+}
+
+func (a *attempt) recordResults(results []pipeline.Result) {
+	for _, result := range results {
+		if result.Step == "" {
+			continue // The pipeline's own warnings concern conditions, which Operations ignore.
+		}
+		eventType := corev1.EventTypeWarning
+		if result.Severity == pipeline.Normal {
+			eventType = corev1.EventTypeNormal
+		}
+		note := fmt.Sprintf("step %q: %s", result.Step, a.secrets.redact(result.Message))
+		event.Record(a.Events, a.op, eventType, ReasonRunPipelineStep, eventAction, note)
+	}
+}
+
+func (a *attempt) apply(ctx context.Context, obj *unstructured.Unstructured) error {
+	gvk := obj.GroupVersionKind()
+	if gvk.Version == "" || gvk.Kind == "" || obj.GetName() == "" {
+		return errors.New("the function must set apiVersion, kind and metadata.name")
+	}
+	mapping, err := a.Client.RESTMapper().RESTMapping(gvk.GroupKind(), gvk.Version)
+	switch {
+	case err != nil:
+		return apierror.Stable(err)
+	case mapping.Scope.Name() == meta.RESTScopeNameRoot:
+		obj.SetNamespace("")
+	case obj.GetNamespace() == "":
+		return fmt.Errorf("kind %q is namespaced, so the function must set metadata.namespace", gvk.Kind)
+	}
+	request := apply.Request{Owner: a.op.UID, Object: obj, Resource: mapping.Resource, FieldManager: opsv1alpha1.FieldManagerPrefix + string(a.op.UID)}
+	if _, _, err := a.Applier.Apply(ctx, request); err != nil {
+		return err
+	}
+	ref := opsv1alpha1.AppliedResourceRef{APIVersion: obj.GetAPIVersion(), Kind: gvk.Kind, Namespace: obj.GetNamespace(), Name: obj.GetName()}
+	if refs := a.op.Status.AppliedResourceRefs; !slices.Contains(refs, ref) {
+		i, _ := slices.BinarySearchFunc(refs, ref, compareRefs)
+		a.op.Status.AppliedResourceRefs = slices.Insert(refs, i, ref)
+	}
+	return nil
+}
+
+func compareRefs(a, b opsv1alpha1.AppliedResourceRef) int {
+	return strings.Compare(a.APIVersion+a.Kind+a.Namespace+a.Name, b.APIVersion+b.Kind+b.Namespace+b.Name)
+}
+
+// explainForbidden adds the remedy to an RBAC denial.
+func explainForbidden(err error) error {
+	if !apierrors.IsForbidden(err) || !strings.Contains(err.Error(), "in API group") {
+		return err
+	}
+	return fmt.Errorf("%w: add the permission to a ClusterRole with the label crosswatch.io/aggregate-to-crosswatch=true", err)
+}

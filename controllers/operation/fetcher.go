@@ -1,0 +1,100 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package operation
+
+import (
+	"context"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/crosswatch-io/crosswatch/internal/apierror"
+	"github.com/crosswatch-io/crosswatch/internal/dependency"
+	"github.com/crosswatch-io/crosswatch/internal/pipeline"
+)
+
+// liveFetcher reads required resources from the API server. An Operation runs once, so it needs no
+// watch, and no later reconcile would correct a stale read.
+type liveFetcher struct {
+	client client.Reader
+	mapper meta.RESTMapper
+}
+
+// Require implements pipeline.Fetcher.
+func (f liveFetcher) Require(_ context.Context, r dependency.Requirement) (pipeline.Reader, error) {
+	gvk := r.Reference.GVK
+	mapping, err := f.mapper.RESTMapping(gvk.GroupKind(), gvk.Version)
+	if err != nil {
+		return nil, readError(err)
+	}
+	reader := liveReader{liveFetcher: f, gvk: gvk, namespaced: mapping.Scope.Name() == meta.RESTScopeNameNamespace}
+	if !r.Subject.Empty() {
+		return crdReader{reader, r.Subject.GroupKind()}, nil
+	}
+	return reader, nil
+}
+
+type liveReader struct {
+	liveFetcher
+
+	gvk        schema.GroupVersionKind
+	namespaced bool
+}
+
+func (r liveReader) Get(ctx context.Context, namespace, name string) (*unstructured.Unstructured, error) {
+	if r.namespaced && namespace == "" {
+		return nil, nil
+	}
+	obj := &unstructured.Unstructured{}
+	obj.SetGroupVersionKind(r.gvk)
+	if err := r.client.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, obj); err != nil {
+		return nil, readError(client.IgnoreNotFound(err))
+	}
+	return obj, nil
+}
+
+func (r liveReader) List(ctx context.Context, namespace string, match map[string]string) ([]*unstructured.Unstructured, error) {
+	selector, err := labels.ValidatedSelectorFromSet(match)
+	if err != nil {
+		return nil, err
+	}
+	list := &unstructured.UnstructuredList{}
+	list.SetGroupVersionKind(r.gvk.GroupVersion().WithKind(r.gvk.Kind + "List"))
+	if err := r.client.List(ctx, list, &client.ListOptions{Namespace: namespace, LabelSelector: selector}); err != nil {
+		return nil, readError(err)
+	}
+	objects := make([]*unstructured.Unstructured, len(list.Items))
+	for i := range list.Items {
+		objects[i] = &list.Items[i]
+	}
+	return objects, nil
+}
+
+// crdReader serves a schema requirement. Its List returns only the subject's CRD, because all CRDs
+// together can take hundreds of megabytes.
+type crdReader struct {
+	liveReader
+
+	subject schema.GroupKind
+}
+
+func (r crdReader) List(ctx context.Context, _ string, _ map[string]string) ([]*unstructured.Unstructured, error) {
+	mapping, err := r.mapper.RESTMapping(r.subject)
+	if meta.IsNoMatchError(err) {
+		return nil, nil
+	}
+	if err != nil {
+		return nil, readError(err)
+	}
+	crd, err := r.Get(ctx, "", mapping.Resource.GroupResource().String())
+	if crd == nil {
+		return nil, err
+	}
+	return []*unstructured.Unstructured{crd}, nil
+}
+
+func readError(err error) error { return explainForbidden(apierror.Stable(err)) }

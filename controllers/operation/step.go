@@ -1,0 +1,118 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package operation
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"google.golang.org/protobuf/types/known/structpb"
+	"k8s.io/apimachinery/pkg/runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	opsv1alpha1 "github.com/crosswatch-io/crosswatch/api/ops/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/internal/function"
+	"github.com/crosswatch-io/crosswatch/internal/pipeline"
+)
+
+// maxOutputs limits the outputs of all steps, in bytes, so that the Operation fits into etcd.
+const maxOutputs = 1 << 20
+
+// RunStep implements pipeline.StepRunner. It also stores the step's output.
+func (a *attempt) RunStep(ctx context.Context, step pipeline.Step) (*pipeline.StepResult, error) {
+	a.secrets.add(step.Request.GetCredentials())
+	caller := &stepCaller{attempt: a, step: step.Name}
+	result, err := pipeline.Evaluator{Caller: caller, Schemas: a.Schemas}.RunStep(ctx, step)
+	if err != nil {
+		if caller.iterations == 0 {
+			a.failureReason = ReasonBootstrapRequirements
+		}
+		return nil, err
+	}
+	function.ObserveIterations(step.Function, result.Iterations)
+	if output := result.Response.GetOutput(); output != nil && !pipeline.IsFatal(result.Response) {
+		if err := a.setOutput(step.Name, output); err != nil {
+			a.failureReason = ReasonInvalidOutput
+			return nil, fmt.Errorf("step %q: cannot store its output: %w", step.Name, err)
+		}
+	}
+	return result, nil
+}
+
+func (a *attempt) setOutput(step string, output *structpb.Struct) error {
+	raw, err := json.Marshal(a.secrets.redactJSON(output.AsMap()))
+	if err != nil {
+		return err
+	}
+	steps := slices.Clone(a.op.Status.Pipeline)
+	i := slices.IndexFunc(steps, func(s opsv1alpha1.PipelineStepStatus) bool { return s.Step == step })
+	if i < 0 {
+		i, steps = len(steps), append(steps, opsv1alpha1.PipelineStepStatus{Step: step})
+	}
+	steps[i].Output = &runtime.RawExtension{Raw: raw}
+	size := 0
+	for _, s := range steps {
+		size += s.Output.Size()
+	}
+	if size > maxOutputs {
+		return fmt.Errorf("the outputs of all steps exceed %d bytes: the function must return less", maxOutputs)
+	}
+	a.op.Status.Pipeline = steps
+	return nil
+}
+
+// A stepCaller makes the calls of one step and passes them to the inspector.
+type stepCaller struct {
+	*attempt
+
+	step       string
+	iterations int
+}
+
+// Call implements pipeline.Caller.
+func (c *stepCaller) Call(ctx context.Context, name string, req *pipeline.Request) (*pipeline.Response, error) {
+	c.iterations++
+	start := time.Now()
+	resp, err := c.callWhenAdmitted(ctx, name, req)
+	if c.Inspector != nil {
+		inspection := function.Inspection{
+			XR: client.ObjectKeyFromObject(c.op), Kind: opsv1alpha1.GroupVersion.WithKind(opsv1alpha1.KindOperation),
+			Step: c.step, Function: name, Iteration: c.iterations, Start: start, Duration: time.Since(start), Request: req.Compact(), Err: err,
+		}
+		if resp != nil {
+			inspection.Response = resp.Encoded()
+		}
+		c.Inspector.Inspect(inspection)
+	}
+	return resp, err
+}
+
+// callWhenAdmitted sends the request at most once. A throttled call was not sent. If it is the
+// attempt's first, the worker is released. A later one waits, to avoid repeating the earlier calls.
+func (a *attempt) callWhenAdmitted(ctx context.Context, name string, req *pipeline.Request) (*pipeline.Response, error) {
+	for {
+		resp, err := a.Caller.Call(ctx, name, req)
+		if !isThrottled(err) {
+			a.called = true
+			return resp, err
+		}
+		if !a.called {
+			return nil, err
+		}
+		select {
+		case <-ctx.Done():
+			return nil, err
+		case <-time.After(throttleDelay):
+		}
+	}
+}
+
+func isThrottled(err error) bool {
+	failed, ok := errors.AsType[*function.CallError](err)
+	return ok && failed.Throttled
+}

@@ -1,0 +1,130 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package watchoperation
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"encoding/hex"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/labels"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	opsv1alpha1 "github.com/crosswatch-io/crosswatch/api/ops/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/internal/apierror"
+	"github.com/crosswatch-io/crosswatch/internal/changefilter"
+	"github.com/crosswatch-io/crosswatch/internal/jsonhash"
+)
+
+// handleChange creates an Operation for the current state of a changed object, if it needs one.
+func (s *scope) handleChange(ctx context.Context, c change) error {
+	if s.informer.Get(c.key.Namespace, c.key.Name) == nil {
+		return s.handleDeletion(ctx, c)
+	}
+	obj, err := s.informer.Read(ctx, c.key.Namespace, c.key.Name)
+	if err != nil {
+		return fmt.Errorf("cannot read %s %q: %w", s.selection.GVK.Kind, c.key, apierror.Stable(err))
+	}
+	if obj == nil || s.backlog.isOwn(obj) {
+		return nil
+	}
+	selected := matches(s.selection, obj)
+	last := s.backlog.handled[c.key]
+	if last.resourceVersion != obj.GetResourceVersion() && (c.confirmed || selected && last.hash != versionOf(obj, last.filter).hash) {
+		if err := s.create(ctx, obj); err != nil {
+			return err
+		}
+	}
+	if selected {
+		s.backlog.handled[c.key] = versionOf(obj, s.informer.Policy().Changes)
+	} else {
+		delete(s.backlog.handled, c.key)
+	}
+	return nil
+}
+
+// versionOf ignores the field managers of Operations, which informers do not cache.
+func versionOf(obj *unstructured.Unstructured, filter *changefilter.Filter) version {
+	return version{resourceVersion: obj.GetResourceVersion(), hash: jsonhash.Of(filter.Relevant(obj)), filter: filter}
+}
+
+func (s *scope) handleDeletion(ctx context.Context, c change) error {
+	if !c.deleted {
+		return nil // The cache is ahead of its events, and the deletion is yet to be delivered.
+	}
+	deleted := &unstructured.Unstructured{}
+	deleted.SetGroupVersionKind(s.selection.GVK)
+	deleted.SetNamespace(c.key.Namespace)
+	deleted.SetName(c.key.Name)
+	deleted.SetResourceVersion(opsv1alpha1.ResourceVersionDeleted)
+	deleted.SetDeletionTimestamp(&metav1.Time{Time: s.clock.Now()})
+	if err := s.create(ctx, deleted); err != nil {
+		return err
+	}
+	delete(s.backlog.handled, c.key)
+	return nil
+}
+
+// create creates the Operation for this version of the object, unless it exists.
+func (s *scope) create(ctx context.Context, obj *unstructured.Unstructured) error {
+	op := s.set.New()
+	addWatchedObject(op, obj)
+	for collisions := 0; ; collisions++ {
+		op.Name = operationName(s.owner.Name, obj, collisions)
+		existing, err := s.set.Create(ctx, op)
+		if existing == nil || s.isFor(existing, obj) {
+			return err
+		}
+	}
+}
+
+// isFor reports whether an Operation was created for this version of the object. Equal names do not
+// prove that: the hash has only 28 bits, and two deletions can fall into one second.
+func (s *scope) isFor(op *opsv1alpha1.Operation, obj *unstructured.Unstructured) bool {
+	resourceVersion := op.Annotations[opsv1alpha1.AnnotationWatchedResourceVersion]
+	return resourceVersion == obj.GetResourceVersion() && resourceVersion != opsv1alpha1.ResourceVersionDeleted && metav1.IsControlledBy(op, s.owner)
+}
+
+// operationName equals Crossplane's if there was no collision, so that a takeover repeats no run.
+func operationName(owner string, obj *unstructured.Unstructured, collisions int) string {
+	parts := []string{obj.GroupVersionKind().String(), obj.GetNamespace(), obj.GetName(), string(obj.GetUID()), obj.GetResourceVersion()}
+	if t := obj.GetDeletionTimestamp(); t != nil {
+		parts = append(parts, t.UTC().Format(time.RFC3339))
+	}
+	if collisions > 0 {
+		parts = append(parts, strconv.Itoa(collisions))
+	}
+	sum := sha256.Sum256([]byte(strings.Join(parts, "/")))
+	return owner + "-" + hex.EncodeToString(sum[:])[:7]
+}
+
+// addWatchedObject annotates the Operation and makes each of its steps require the object.
+func addWatchedObject(op *opsv1alpha1.Operation, obj *unstructured.Unstructured) {
+	op.Annotations = labels.Merge(op.Annotations, labels.Set{
+		opsv1alpha1.AnnotationWatchedAPIVersion:      obj.GetAPIVersion(),
+		opsv1alpha1.AnnotationWatchedKind:            obj.GetKind(),
+		opsv1alpha1.AnnotationWatchedName:            obj.GetName(),
+		opsv1alpha1.AnnotationWatchedResourceVersion: obj.GetResourceVersion(),
+	})
+	watched := v1.RequiredResourceSelector{
+		RequirementName: opsv1alpha1.RequirementWatchedResource, APIVersion: obj.GetAPIVersion(), Kind: obj.GetKind(), Name: new(obj.GetName()),
+	}
+	if namespace := obj.GetNamespace(); namespace != "" {
+		op.Annotations[opsv1alpha1.AnnotationWatchedNamespace], watched.Namespace = namespace, &namespace
+	}
+	isReserved := func(r v1.RequiredResourceSelector) bool { return r.RequirementName == watched.RequirementName }
+	for i := range op.Spec.Pipeline {
+		step := &op.Spec.Pipeline[i]
+		step.Requirements = cmp.Or(step.Requirements, &v1.FunctionRequirements{})
+		step.Requirements.RequiredResources = append(slices.DeleteFunc(step.Requirements.RequiredResources, isReserved), watched)
+	}
+}
