@@ -218,6 +218,10 @@ bench-deletions: controlplane ## Measure the deletion webhook's latency with 100
 bench-packages: controlplane ## Measure the install time and memory of a provider with 1,000 definitions (3 minutes).
 	MEASURE=1 KUBEBUILDER_ASSETS=$(ASSETS) go test -tags integration -count 1 -timeout 30m -run TestMeasureLargeProvider -v ./test/integration/pkg
 
+.PHONY: bench-operations
+bench-operations: controlplane ## Measure a WatchOperation's latency, and the heap over 10,000 Operations (5 minutes).
+	MEASURE=1 KUBEBUILDER_ASSETS=$(ASSETS) go test -tags integration -count 1 -timeout 30m -run TestMeasureOperations -v ./test/integration/operation
+
 .PHONY: bench-tracker
 bench-tracker: ## Benchmark the tracker's memory, event matching, updates and contention (2 minutes).
 	go test -run '^$$' -bench . -benchmem -timeout 30m ./internal/dependency

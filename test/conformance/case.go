@@ -16,7 +16,7 @@ import (
 type object = map[string]any
 
 // A testCase verifies one rule of the API contract. In all its strings, ID is replaced with a
-// unique name and NAMESPACE with the namespace of the case.
+// unique name, NAMESPACE with the namespace of the case, and FUNCTION with the Function's name.
 type testCase struct {
 	Case string `json:"case"`
 	// Contract is the rule under test.
@@ -82,7 +82,7 @@ type event struct {
 var files embed.FS
 
 // loadCases returns all cases and the shared XRDs from kinds.yaml.
-func loadCases() (cases []testCase, shared []object, err error) {
+func loadCases(function string) (cases []testCase, shared []object, err error) {
 	names, err := fs.Glob(files, "cases/*.yaml")
 	if err != nil {
 		return nil, nil, err
@@ -92,7 +92,7 @@ func loadCases() (cases []testCase, shared []object, err error) {
 		if err != nil {
 			return nil, nil, err
 		}
-		for _, document := range strings.Split(string(content), "\n---\n") {
+		for _, document := range strings.Split(strings.ReplaceAll(string(content), "FUNCTION", function), "\n---\n") {
 			if name == "cases/kinds.yaml" {
 				var o object
 				if err := yaml.Unmarshal([]byte(document), &o); err != nil {

@@ -46,7 +46,7 @@ func newSuite(cfg *rest.Config, o options) (*suite, error) {
 
 // run runs the selected cases, prints their results and returns the counts.
 func (s *suite) run(ctx context.Context, filter *regexp.Regexp) (passed, failed int, err error) {
-	cases, shared, err := loadCases()
+	cases, shared, err := loadCases(s.function)
 	if err != nil {
 		return 0, 0, err
 	}

@@ -479,6 +479,83 @@
   - DeploymentRuntimeConfig.spec.serviceAccountTemplate.metadata.labels
   - DeploymentRuntimeConfig.spec.serviceAccountTemplate.metadata.annotations
 
+# Operations
+- test: test/integration/operation.TestPipeline
+  kinds: [Operation, CronOperation.spec.operationTemplate, WatchOperation.spec.operationTemplate]
+  fields:
+  - spec.mode
+  - spec.pipeline.step
+  - spec.pipeline.functionRef.name
+  - spec.pipeline.input
+  - spec.pipeline.credentials.name
+  - spec.pipeline.credentials.source
+  - spec.pipeline.credentials.secretRef.name
+  - spec.pipeline.credentials.secretRef.namespace
+  - spec.pipeline.requirements.requiredResources.requirementName
+  - spec.pipeline.requirements.requiredResources.apiVersion
+  - spec.pipeline.requirements.requiredResources.kind
+  - spec.pipeline.requirements.requiredResources.name
+  - spec.pipeline.requirements.requiredResources.namespace
+  - spec.pipeline.requirements.requiredResources.matchLabels
+  - spec.pipeline.requirements.requiredSchemas.requirementName
+  - spec.pipeline.requirements.requiredSchemas.apiVersion
+  - spec.pipeline.requirements.requiredSchemas.kind
+- test: test/integration/operation.TestPipeline
+  fields:
+  - RunFunctionResponse.output
+  - Operation.status.conditions
+  - Operation.status.pipeline.step
+  - Operation.status.pipeline.output
+  - Operation.status.appliedResourceRefs.apiVersion
+  - Operation.status.appliedResourceRefs.kind
+  - Operation.status.appliedResourceRefs.namespace
+  - Operation.status.appliedResourceRefs.name
+- test: test/integration/operation.TestPipeline
+  kinds: [CronOperation, WatchOperation]
+  fields:
+  - spec.operationTemplate.metadata.labels
+  - spec.operationTemplate.metadata.annotations
+  - spec.operationTemplate.spec.retryLimit
+  - status.lastScheduleTime
+  - status.lastSuccessfulTime
+- test: test/integration/operation.TestOP7Backoff
+  kinds: [Operation]
+  fields:
+  - spec.retryLimit
+  - status.failures
+- test: test/integration/operation.TestOP2Outage
+  kinds: [CronOperation]
+  fields:
+  - spec.schedule
+  - spec.startingDeadlineSeconds
+  - status.conditions
+- test: test/integration/operation.TestOP3Forbid
+  kinds: [CronOperation]
+  fields:
+  - spec.concurrencyPolicy
+  - status.runningOperationRefs.name
+- test: test/integration/operation.TestCronHistoryAndReplace
+  kinds: [CronOperation]
+  fields:
+  - spec.successfulHistoryLimit
+  - spec.failedHistoryLimit
+- test: test/integration/operation.TestWatchSelection
+  kinds: [WatchOperation]
+  fields:
+  - spec.watch.apiVersion
+  - spec.watch.kind
+  - spec.watch.namespace
+  - spec.watch.matchLabels
+  - spec.successfulHistoryLimit
+  - status.conditions
+  - status.watchingResources
+- test: test/integration/operation.TestWatchConcurrencyPolicies
+  kinds: [WatchOperation]
+  fields:
+  - spec.concurrencyPolicy
+  - spec.failedHistoryLimit
+  - status.runningOperationRefs.name
+
 # WatchPolicies
 - test: internal/storepolicy.TestReactToFiltersChangesOfTheSelectedKind
   fields:

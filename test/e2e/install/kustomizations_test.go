@@ -8,6 +8,7 @@ package install
 import (
 	"bytes"
 	"errors"
+	"fmt"
 	"io"
 	"os"
 	"path/filepath"
@@ -62,6 +63,14 @@ func TestBesideOverlayLeavesUsagesToCrossplane(t *testing.T) {
 		rules, _, _ := unstructured.NestedSlice(object.Object, "rules")
 		if strings.Contains(object.GetName(), "usages") && (object.GetName() != "crosswatch-usages" || len(rules) > 1) {
 			t.Errorf("the overlay has %s %s with rules %v", object.GetKind(), object.GetName(), rules)
+		}
+	}
+}
+
+func TestBesideOverlayLeavesOperationsToCrossplane(t *testing.T) {
+	for _, object := range render(t, besideDir) {
+		if strings.Contains(fmt.Sprint(object.GetName(), object.Object["rules"]), "operations") {
+			t.Errorf("the overlay's %s %s refers to Operations", object.GetKind(), object.GetName())
 		}
 	}
 }

@@ -44,7 +44,7 @@ type Input struct {
 
 	// Show maps fields of the XR's status.shown to paths in the JSON form of the request, such as
 	// requiredResources.settings.items.0.resource.data.color. A trailing # yields the length of a
-	// map or list. A missing value yields "none".
+	// map or list. A missing value yields "none". The fields are also the step's output.
 	Show map[string]string `json:"show"`
 }
 
@@ -194,6 +194,7 @@ func (in *Input) show(req *fnv1.RunFunctionRequest, rsp *fnv1.RunFunctionRespons
 	for field, path := range in.Show {
 		status[field] = lookup(request, strings.Split(path, "."))
 	}
+	rsp.Output = respond.Struct(status)
 	respond.Status(rsp, map[string]any{"shown": status})
 	return nil
 }

@@ -12,6 +12,7 @@ import (
 	"text/template"
 
 	"google.golang.org/protobuf/encoding/protojson"
+	"k8s.io/apimachinery/pkg/util/rand"
 	"sigs.k8s.io/yaml"
 
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
@@ -63,7 +64,7 @@ func Handle(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 }
 
 func render(text string, req *fnv1.RunFunctionRequest) ([]map[string]any, error) {
-	parsed, err := template.New("input").Option("missingkey=error").Parse(text)
+	parsed, err := template.New("input").Funcs(template.FuncMap{"randAlphaNum": rand.String}).Option("missingkey=error").Parse(text)
 	if err != nil {
 		return nil, fmt.Errorf("cannot read the template: %w", err)
 	}

@@ -1,0 +1,173 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+//go:build integration
+
+package operation
+
+import (
+	"context"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/client-go/tools/events"
+	clocktesting "k8s.io/utils/clock/testing"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+
+	"github.com/crosswatch-io/crosswatch/controllers/cronoperation"
+	"github.com/crosswatch-io/crosswatch/internal/operationset"
+)
+
+// cronFixture calls the CronOperation reconciler with a fake clock and the operator's permissions.
+// No operator runs, so an Operation stays unfinished until the test finishes it. The fake date is in
+// the future, so the API server stamps every Operation before its slot.
+type cronFixture struct {
+	*fixture
+
+	owner      object
+	reconciler *cronoperation.Reconciler
+}
+
+const cronDate = "2080-01-01T"
+
+// newCron creates a CronOperation that last ran at 10:00.
+func newCron(t *testing.T, spec string) *cronFixture {
+	f := &cronFixture{fixture: serial(t)}
+	cfg := f.operatorConfig()
+	cfg.QPS = -1
+	c, err := client.New(cfg, client.Options{Scheme: f.Client.Scheme()})
+	f.Must(err)
+	f.reconciler = &cronoperation.Reconciler{Clients: operationset.Clients{Client: c, Live: c, Events: &events.FakeRecorder{}}}
+	f.owner = f.create("CronOperation", "cron", spec, template(plainStep))
+	f.patchStatus(f.owner, "lastScheduleTime: '"+cronDate+"10:00:00Z'")
+	return f
+}
+
+// at reconciles twice at a time of day, and checks the slots of the existing Operations.
+func (f *cronFixture) at(timeOfDay string, want ...string) {
+	f.T.Helper()
+	now, err := time.Parse(time.RFC3339, cronDate+timeOfDay+"Z")
+	f.Must(err)
+	f.reconciler.Clock = clocktesting.NewFakePassiveClock(now)
+	for range 2 {
+		_, err = f.reconciler.Reconcile(f.T.Context(), reconcile.Request{NamespacedName: client.ObjectKeyFromObject(f.owner)})
+		f.Must(err)
+	}
+	var slots []string
+	for _, op := range f.operationsOf(f.owner) {
+		seconds, err := strconv.ParseInt(strings.TrimPrefix(op.Name, f.owner.GetName()+"-"), 10, 64)
+		f.Must(err)
+		slots = append(slots, time.Unix(seconds, 0).UTC().Format("15:04"))
+	}
+	f.expect("slots at "+timeOfDay, slots, want)
+	f.expect("Synced", f.Condition(f.owner, "Synced")["status"], "True")
+}
+
+// setSucceeded sets the Succeeded condition of all unfinished Operations.
+func (f *cronFixture) setSucceeded(status string) {
+	for _, op := range f.operationsOf(f.owner) {
+		if op.IsActive() {
+			f.patchStatus(&op, "conditions: [{type: Succeeded, status: '"+status+"', reason: Test, lastTransitionTime: '2030-01-01T00:00:00Z'}]")
+		}
+	}
+}
+
+func TestOP1ClockSkew(t *testing.T) {
+	f := newCron(t, "schedule: '*/5 * * * *'")
+	f.at("10:04:59")
+	f.at("10:05:00", "10:05")
+	f.patchStatus(f.owner, "lastScheduleTime: '"+cronDate+"10:04:58Z'")
+	f.at("10:05:01", "10:05")
+	f.at("10:10:00", "10:05", "10:10")
+}
+
+func TestOP2Outage(t *testing.T) {
+	f := newCron(t, "schedule: '* * * * *'")
+	f.at("13:00:30", "13:00")
+	f.at("13:01:00", "13:00", "13:01")
+
+	f = newCron(t, "schedule: '* * * * *', startingDeadlineSeconds: 10")
+	f.at("13:00:30")
+	f.at("13:01:00", "13:01")
+	f.at("13:02:10", "13:01", "13:02")
+}
+
+// staleCache has no Operations and, if owner is set, an old CronOperation.
+type staleCache struct {
+	client.Client
+
+	owner object
+}
+
+func (staleCache) List(context.Context, client.ObjectList, ...client.ListOption) error { return nil }
+
+func (c staleCache) Get(ctx context.Context, key client.ObjectKey, obj client.Object, _ ...client.GetOption) error {
+	if c.owner == nil {
+		return c.Client.Get(ctx, key, obj)
+	}
+	return runtime.DefaultUnstructuredConverter.FromUnstructured(c.owner.Object, obj)
+}
+
+func TestOP3Forbid(t *testing.T) {
+	f := newCron(t, "schedule: '* * * * *', concurrencyPolicy: Forbid")
+	f.at("10:01:00", "10:01")
+	f.at("10:02:00", "10:01")
+	f.expect("running", f.Field(f.owner, "status", "runningOperationRefs"), "[map[name:"+f.operationsOf(f.owner)[0].Name+"]]")
+	f.setSucceeded("Unknown")
+	f.at("10:03:00", "10:01")
+	f.reconciler.Client = staleCache{Client: f.reconciler.Client}
+	f.at("10:04:00", "10:01")
+}
+
+func TestOP4DelayedSlot(t *testing.T) {
+	for deadline, want := range map[string][]string{"null": {"11:00", "12:00"}, "10": {"11:00"}} {
+		f := newCron(t, "schedule: '@hourly', concurrencyPolicy: Forbid, startingDeadlineSeconds: "+deadline)
+		f.at("11:00:00", "11:00")
+		f.at("12:00:00", "11:00")
+		f.setSucceeded("True")
+		f.at("12:00:40", want...)
+		f.setSucceeded("True")
+		f.at("13:00:00", append(want, "13:00")...)
+	}
+}
+
+func TestCronHistoryAndReplace(t *testing.T) {
+	f := newCron(t, "schedule: '* * * * *', concurrencyPolicy: Replace, successfulHistoryLimit: 1")
+	original := f.owner.DeepCopy()
+	f.at("10:01:00", "10:01")
+	f.at("10:02:00", "10:02")
+	f.setSucceeded("False")
+	f.at("10:03:00", "10:02", "10:03")
+	f.setSucceeded("True")
+	f.at("10:04:00", "10:02", "10:03", "10:04")
+	f.setSucceeded("True")
+	f.at("10:04:10", "10:02", "10:04")
+	f.patch(f.owner, "spec: {successfulHistoryLimit: 0, failedHistoryLimit: 0}")
+	f.at("10:04:20")
+	f.expect("lastScheduleTime", f.Field(f.owner, "status", "lastScheduleTime"), cronDate+"10:04:00Z")
+	f.expect("lastSuccessfulTime", f.Field(f.owner, "status", "lastSuccessfulTime"), "2030-01-01T00:00:00Z")
+	f.reconciler.Client = staleCache{Client: f.reconciler.Client, owner: original}
+	f.at("10:04:30")
+}
+
+func TestCronInvalidPausedAndResumed(t *testing.T) {
+	f := parallel(t)
+	owner := f.create("CronOperation", "cron", "schedule: TZ=UTC", template(plainStep))
+	f.WaitCondition(owner, "Scheduling", "False", "ScheduleInvalid")
+	f.WaitConditionMessage(owner, "Synced", "invalid schedule")
+	f.waitEvent(owner, "Warning", "InvalidSchedule")
+
+	f.patchStatus(owner, "lastScheduleTime: '2020-01-01T00:00:00Z'")
+	f.patch(owner, "{metadata: {annotations: {crossplane.io/paused: 'true'}}, spec: {schedule: '@every 1s'}}")
+	f.WaitCondition(owner, "Scheduling", "False", "SchedulePaused")
+	f.WaitCondition(owner, "Synced", "False", "ReconcilePaused")
+	f.expect("Operations while paused", len(f.operationsOf(owner)), 0)
+
+	f.setPaused(owner, false)
+	f.WaitCondition(owner, "Scheduling", "True", "ScheduleActive")
+	f.waitCalls(3)
+}
