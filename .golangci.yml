@@ -290,7 +290,7 @@ linters:
             - github.com/crosswatch-io/crosswatch/internal/xr$
         clients:
           list-mode: strict
-          files: ["**/internal/adopt/**", "**/internal/apply/**", "**/internal/openapi/**", "**/internal/protection/**", "!$test"]
+          files: ["**/internal/adopt/**", "**/internal/apply/**", "**/internal/deletion/**", "**/internal/openapi/**", "**/internal/protection/**", "!$test"]
           allow:
             - $gostd
             - github.com/go-logr/
@@ -374,6 +374,7 @@ linters:
             - "!**/internal/inspect/**"
             - "!**/internal/adopt/**"
             - "!**/internal/apply/**"
+            - "!**/internal/deletion/**"
             - "!**/internal/openapi/**"
             - "!**/internal/protection/**"
             - "!**/internal/pipeline/**"

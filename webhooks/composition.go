@@ -35,6 +35,9 @@ func compositionValidator(c client.Client, d store.Discovery) validator[v1.Compo
 		if _, err := pkgv1.ParseResponseTTL(composition.Annotations[pkgv1.AnnotationResponseTTL]); err != nil {
 			out.violations = append(out.violations, err.Error())
 		}
+		if _, err := v1.DeletionGracePeriod(composition.Annotations, 0); err != nil {
+			out.violations = append(out.violations, err.Error())
+		}
 		if _, err := schema.ParseGroupVersion(composition.Spec.CompositeTypeRef.APIVersion); err != nil {
 			out.violations = append(out.violations, "spec.compositeTypeRef.apiVersion: "+err.Error())
 			return out, nil //nolint:nilerr // reported as a violation

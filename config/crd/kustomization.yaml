@@ -7,6 +7,7 @@ resources:
   - bases/apiextensions.crossplane.io_environmentconfigs.yaml
   - bases/apiextensions.crossplane.io_managedresourceactivationpolicies.yaml
   - bases/apiextensions.crossplane.io_managedresourcedefinitions.yaml
+  - bases/crosswatch.io_deletionbudgets.yaml
   - bases/crosswatch.io_dependencywatchstatuses.yaml
   - bases/crosswatch.io_watchpolicies.yaml
   - bases/ops.crossplane.io_cronoperations.yaml

@@ -97,6 +97,17 @@ spec:
           failing. The XRs keep their last applied state.
         runbook_url: https://github.com/crosswatch-io/crosswatch/blob/main/docs/runbook.md#crosswatchreconcilesfail
 
+    - alert: CrosswatchDeletionsHeld
+      expr: max without (instance, pod) (crosswatch_deletions_held) > 0
+      for: 1m
+      labels:
+        severity: warning
+      annotations:
+        summary: Deletions of composed resources are waiting for approval.
+        description: >-
+          The XRs of {{ $labels.controller }} exceeded their DeletionBudget. Held deletions: {{ $value }}.
+        runbook_url: https://github.com/crosswatch-io/crosswatch/blob/main/docs/runbook.md#crosswatchdeletionsheld
+
     - alert: CrosswatchLoops
       expr: max without (instance, pod) (crosswatch_circuits_open) > 0
       for: 15m

@@ -75,6 +75,20 @@ rules:
 - apiGroups:
   - crosswatch.io
   resources:
+  - deletionbudgets
+  verbs:
+  - get
+  - list
+  - watch
+- apiGroups:
+  - crosswatch.io
+  resources:
+  - deletionbudgets/status
+  verbs:
+  - update
+- apiGroups:
+  - crosswatch.io
+  resources:
   - dependencywatchstatuses
   verbs:
   - create

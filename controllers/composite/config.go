@@ -17,6 +17,7 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/internal/apply"
 	"github.com/crosswatch-io/crosswatch/internal/composer"
+	"github.com/crosswatch-io/crosswatch/internal/deletion"
 )
 
 // Composer runs an XR's pipeline and applies the composed resources.
@@ -42,6 +43,13 @@ type Config struct {
 
 	// SyncInterval is the time between two resyncs of an XR.
 	SyncInterval time.Duration
+
+	// Deletions delays and limits the deletion of composed resources.
+	Deletions *deletion.Guard
+	// DeletionGracePeriod applies to Compositions that do not set their own.
+	DeletionGracePeriod time.Duration
+	// ForbidAdoption prevents XRs from taking over existing objects by name.
+	ForbidAdoption bool
 
 	// Group is the API group of XRDs and Compositions.
 	Group v1.Group

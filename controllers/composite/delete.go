@@ -13,6 +13,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/dynamic"
+	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
@@ -37,6 +38,7 @@ func (s *scope) reconcileDelete(ctx context.Context) error {
 	}
 	generation := s.xr.GetGeneration()
 	deleting := commonv1.False(commonv1.TypeReady, commonv1.ReasonDeleting, "").WithObservedGeneration(generation)
+	conditions = slices.DeleteFunc(conditions, func(c commonv1.Condition) bool { return c.Type == commonv1.TypeDeletionsHeld })
 	conditions = replaceConditions(conditions, deleting, syncedCondition(conditions, nil, generation))
 	setConditions(status, withTransitionTimes(conditions, s.xr.Conditions(), s.config.Clock.Now()))
 	if err := s.applyStatus(ctx, status); err != nil && !apierrors.IsNotFound(err) {
@@ -71,6 +73,9 @@ func (s *scope) removeFinalizer(ctx context.Context) error {
 		return fmt.Errorf("cannot remove the finalizer: %w", apierror.Stable(err))
 	}
 	s.recordWrite(stored)
+	if refs := s.before.ResourceRefs(); len(refs) > 0 {
+		log.FromContext(ctx).Info("Released composed resources to the garbage collector", "objects", refs, "trigger", "the deletion of the XR")
+	}
 	return nil
 }
 
@@ -85,6 +90,7 @@ func (s *scope) client() dynamic.ResourceInterface {
 func (r *Reconciler) forget(key types.NamespacedName) {
 	if uid, ok := r.state.forget(key); ok {
 		r.config.Composer.Forget(uid)
+		r.config.Deletions.Forget(uid)
 	}
 }
 
@@ -92,5 +98,6 @@ func (r *Reconciler) forget(key types.NamespacedName) {
 func (r *Reconciler) resetIfRecreated(key types.NamespacedName, uid types.UID) {
 	if earlier, ok := r.state.resetIfRecreated(key, uid); ok {
 		r.config.Composer.Forget(earlier)
+		r.config.Deletions.Forget(earlier)
 	}
 }

@@ -46,7 +46,7 @@ func (s *scope) recordTriggerEvent() {
 	if s.trigger == nil || len(s.out.Wrote) == 0 && !s.statusSent {
 		return
 	}
-	if s.trigger.Object == s.key && s.trigger.Kind == s.before.GroupVersionKind() {
+	if s.isTriggeredByXR() {
 		return
 	}
 	if trigger := s.trigger.Describe(s.key.Namespace); s.state.addTrigger(s.key, trigger) {
@@ -58,7 +58,7 @@ func (s *scope) recordTriggerEvent() {
 func (s *scope) recordConditionEvents() {
 	for _, c := range s.conditions {
 		old := findCondition(s.before.Conditions(), c.Type)
-		isNew := conditionChanged(old, c)
+		isNew := conditionChanged(old, c) || old == nil && c.Type == commonv1.TypeDeletionsHeld
 		if c.Type == commonv1.TypeSynced && !isWaitingForWatch(c) {
 			// Report recovery even if the XR was WaitingForWatch between the failure and now.
 			failureReported := s.state.swapFailureReported(s.key, c.Status == corev1.ConditionFalse && c.Reason != commonv1.ReasonReconcilePaused)
@@ -91,7 +91,7 @@ func conditionChanged(old *commonv1.Condition, c commonv1.Condition) bool {
 }
 
 func eventTypeOf(c commonv1.Condition) string {
-	if c.Status == corev1.ConditionTrue || c.Reason == commonv1.ReasonReconcilePaused {
+	if c.Status == corev1.ConditionTrue && c.Type != commonv1.TypeDeletionsHeld || c.Reason == commonv1.ReasonReconcilePaused {
 		return corev1.EventTypeNormal
 	}
 	return corev1.EventTypeWarning

@@ -27,8 +27,10 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
+	watchv1alpha1 "github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/apply"
 	"github.com/crosswatch-io/crosswatch/internal/composer"
+	"github.com/crosswatch-io/crosswatch/internal/deletion"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
 	functioncache "github.com/crosswatch-io/crosswatch/internal/function/cache"
@@ -98,6 +100,7 @@ func (f *fixture) restart() {
 		Events:       f,
 		Clock:        f.clock,
 		SyncInterval: time.Hour,
+		Deletions:    deletion.NewGuard(noBudget{}, f.clock),
 		Group:        v1.DefaultGroup,
 		Definition:   "apps.example.org",
 		Scope:        v1.ScopeNamespaced,
@@ -380,4 +383,13 @@ func (f *fixture) ControlledBy(types.UID) []*unstructured.Unstructured { return 
 
 func (f *fixture) Probe(_ context.Context, ref dependency.Reference, _ bool) (string, error) {
 	return ref.GVK.Version, nil
+}
+
+func (f *fixture) Counts() (total, tracked int) { return 1, 1 }
+
+// noBudget is the store of an XRD without a DeletionBudget.
+type noBudget struct{}
+
+func (noBudget) Update(context.Context, func(*watchv1alpha1.DeletionBudget) bool) (bool, error) {
+	return false, nil
 }

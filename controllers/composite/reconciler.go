@@ -38,6 +38,8 @@ type xrController interface {
 	Resource() (schema.GroupVersionResource, bool)
 	// Epoch identifies the informer of the XRs. It is zero while there is none.
 	Epoch() uint64
+	// Counts returns the number of cached XRs, and of those whose dependencies are known.
+	Counts() (total, tracked int)
 }
 
 // reconcileHandle is the part of engine.Reconcile that the reconciler uses.
@@ -101,11 +103,12 @@ func (r *Reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 		handle.Forget()
 		r.forget(req.NamespacedName)
 		handle.Finish(engine.Outcome{Result: resultForgotten})
-		return reconcile.Result{}, nil
+		return reconcile.Result{}, r.releaseHold(ctx)
 	}
 
 	s := r.newScope(req.NamespacedName, stored, resource)
 	s.handle, s.trigger, s.epoch = handle, trigger, epoch
+	s.deletions.queue = r.config.Deletions.Begin(s.before, s.deletionTrigger())
 	s.startRefresh()
 	label := s.reconcile(ctx)
 	s.finishRefresh()
@@ -116,6 +119,9 @@ func (r *Reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 		Aborted:   s.conflict || s.statusDeferred,
 		Forbidden: isForbidden(s.err),
 	})
+	if err := r.releaseHold(ctx); err != nil {
+		return reconcile.Result{}, errors.Join(s.err, err)
+	}
 	result, err := s.requeue()
 	result.RequeueAfter = min(result.RequeueAfter, r.config.SyncInterval)
 	return result, err
@@ -158,6 +164,8 @@ type scope struct {
 
 	refresh     refreshState // set by startRefresh
 	bypassCache bool         // set by startRefresh
+
+	deletions deletionScope
 
 	// trigger is the event that enqueued the XR, or nil.
 	trigger *engine.Cause
@@ -239,7 +247,7 @@ func (s *scope) resultOr(success string) string {
 
 // reconcileNormal runs the phases in order and stops at the first error.
 func (s *scope) reconcileNormal(ctx context.Context) error {
-	for _, phase := range []func(context.Context) error{s.selectRevision, s.initialize, s.compose} {
+	for _, phase := range []func(context.Context) error{s.selectRevision, s.initialize, s.prepareDeletions, s.compose} {
 		if err := phase(ctx); err != nil {
 			return err
 		}
@@ -258,9 +266,13 @@ func (s *scope) compose(ctx context.Context) error {
 		Record:   s.handle,
 
 		ConnectionKeys: s.definition.Spec.ConnectionSecretKeys,
-		BypassCache:    s.bypassCache,
-		AlwaysApply:    s.refresh.requested,
+		Deletions:      s,
+		ForbidAdoption: s.config.ForbidAdoption,
+		// A cached response cannot confirm that a resource is still undesired.
+		BypassCache: s.bypassCache || s.deletions.queue.IsDue(s.deletions.grace),
+		AlwaysApply: s.refresh.requested,
 	})
+	s.reportDeletionsAndAdoptions(ctx)
 	if s.out.XR.Unstructured != s.xr.Unstructured {
 		s.recordWrite(s.out.XR.Unstructured)
 	}

@@ -74,7 +74,8 @@ func (s *scope) requeue() (reconcile.Result, error) {
 	return s.nextRequeue(), nil
 }
 
-// nextRequeue schedules the earliest of response expiry, poll, write recheck and resync.
+// nextRequeue schedules the earliest of response expiry, poll, write recheck, resync and the end of
+// a deletion grace period.
 func (s *scope) nextRequeue() reconcile.Result {
 	now := s.config.Clock.Now()
 	resync := until(s.refresh.nextResync, now)
@@ -86,7 +87,7 @@ func (s *scope) nextRequeue() reconcile.Result {
 		// honors throttling, and doubles each time in case the function's output never stabilizes.
 		recheck = max(apply.StaleCacheTimeout, s.handle.ThrottleDelay()) << before
 	}
-	return reconcile.Result{RequeueAfter: soonest(expiry, poll, recheck, resync), Priority: ptr.To(engine.PriorityLow)}
+	return reconcile.Result{RequeueAfter: soonest(expiry, poll, recheck, resync, until(s.deletions.deadline, now)), Priority: ptr.To(engine.PriorityLow)}
 }
 
 // ignoreConflict sets conflict and returns nil if err is a conflict on the XR or a stale cache

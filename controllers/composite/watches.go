@@ -24,6 +24,7 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
+	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
 	"github.com/crosswatch-io/crosswatch/internal/function"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
@@ -42,7 +43,8 @@ type WatchConfig struct {
 }
 
 // SetupWatches adds controllers that enqueue the affected XRs when an XRD, Composition,
-// CompositionRevision or Function changes. It also registers the cache index that Reconciler needs.
+// CompositionRevision, DeletionBudget or Function changes. It also registers the cache index that
+// Reconciler needs.
 func SetupWatches(ctx context.Context, mgr ctrl.Manager, config WatchConfig) error {
 	if err := indexRevisions(ctx, mgr.GetFieldIndexer()); err != nil {
 		return err
@@ -52,7 +54,7 @@ func SetupWatches(ctx context.Context, mgr ctrl.Manager, config WatchConfig) err
 	err := ctrl.NewControllerManagedBy(mgr).
 		Named("enqueue-by-definition").
 		Watches(&v1.CompositeResourceDefinition{}, &handler.EnqueueRequestForObject{}, builder.WithPredicates(specChanged)).
-		Complete(&definitionHandler{base})
+		Complete(&definitionHandler{base, config.Group.WithKind(v1.KindCompositeResourceDefinition)})
 	if err != nil {
 		return fmt.Errorf("cannot watch CompositeResourceDefinitions: %w", err)
 	}
@@ -63,6 +65,13 @@ func SetupWatches(ctx context.Context, mgr ctrl.Manager, config WatchConfig) err
 		Complete(&revisionHandler{base})
 	if err != nil {
 		return fmt.Errorf("cannot watch Compositions and their revisions: %w", err)
+	}
+	err = ctrl.NewControllerManagedBy(mgr).
+		Named("enqueue-by-budget").
+		Watches(&v1alpha1.DeletionBudget{}, &handler.EnqueueRequestForObject{}, builder.WithPredicates(budgetChanged)).
+		Complete(&definitionHandler{base, v1alpha1.GroupVersion.WithKind(v1alpha1.KindDeletionBudget)})
+	if err != nil {
+		return fmt.Errorf("cannot watch DeletionBudgets: %w", err)
 	}
 	functions := &functionHandler{enqueuer: base, seen: map[string]functionState{}}
 	err = ctrl.NewControllerManagedBy(mgr).
@@ -144,19 +153,37 @@ var specChanged = predicate.Funcs{
 	UpdateFunc: func(e event.UpdateEvent) bool { return e.ObjectOld.GetGeneration() != e.ObjectNew.GetGeneration() },
 }
 
+// budgetChanged accepts the events that can affect held deletions, and ignores updates of the count.
+var budgetChanged = predicate.Funcs{
+	CreateFunc: func(event.CreateEvent) bool { return false },
+	UpdateFunc: func(e event.UpdateEvent) bool {
+		return specChanged.Update(e) || holdID(e.ObjectOld) != holdID(e.ObjectNew)
+	},
+}
+
+func holdID(obj client.Object) string {
+	if budget, ok := obj.(*v1alpha1.DeletionBudget); ok && budget.Status.Hold != nil {
+		return budget.Status.Hold.ID
+	}
+	return ""
+}
+
 // deleteOnly rejects create and update events.
 var deleteOnly = predicate.Funcs{
 	CreateFunc: func(event.CreateEvent) bool { return false },
 	UpdateFunc: func(event.UpdateEvent) bool { return false },
 }
 
-// definitionHandler enqueues all XRs of an XRD whose spec changed, because the change may affect
-// Composition selection. Unaffected XRs reconcile without API requests.
-type definitionHandler struct{ enqueuer }
+// definitionHandler enqueues all XRs of an XRD when the XRD or its DeletionBudget changes.
+// Unaffected XRs reconcile without API requests.
+type definitionHandler struct {
+	enqueuer
+	// kind is the kind of the changed object, which has the name of the XRD.
+	kind schema.GroupVersionKind
+}
 
 func (h *definitionHandler) Reconcile(ctx context.Context, req reconcile.Request) (reconcile.Result, error) {
-	definition := h.group.WithKind(v1.KindCompositeResourceDefinition)
-	return reconcile.Result{}, h.enqueue(ctx, definition, req.NamespacedName, func(d *v1.CompositeResourceDefinition, xrs []xr.XR) []types.NamespacedName {
+	return reconcile.Result{}, h.enqueue(ctx, h.kind, req.NamespacedName, func(d *v1.CompositeResourceDefinition, xrs []xr.XR) []types.NamespacedName {
 		if d.Name != req.Name {
 			return nil
 		}

@@ -81,6 +81,7 @@ func summarize(all []xrdState, byKind watchesByKind) (v1alpha1.DependencyWatchSt
 		status.References.Required += int64(f.Stats.Required)
 		status.References.ByName += int64(f.Stats.ByName)
 		status.References.ByLabels += int64(f.Stats.ByLabels)
+		status.HeldDeletions += int64(f.HeldDeletions)
 	}
 
 	kinds := kindsOf(all)

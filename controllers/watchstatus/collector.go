@@ -33,6 +33,8 @@ var (
 		"Number of tracked references, by role.", []string{"controller", "role"}, nil)
 	trackerBytesDesc = prometheus.NewDesc("crosswatch_tracker_bytes",
 		"Estimated memory used by the dependency tracker, in bytes.", []string{"controller"}, nil)
+	heldDesc = prometheus.NewDesc("crosswatch_deletions_held",
+		"Number of composed resources whose deletion a DeletionBudget holds.", []string{"controller"}, nil)
 	watchesDesc = prometheus.NewDesc("crosswatch_watches",
 		"Number of watched kinds, by watch state.", []string{"state"}, nil)
 	objectsDesc = prometheus.NewDesc("crosswatch_watch_objects",
@@ -71,7 +73,7 @@ func (c *collector) setStalled(all []xrdState) {
 // Describe implements prometheus.Collector.
 func (*collector) Describe(ch chan<- *prometheus.Desc) {
 	for _, desc := range []*prometheus.Desc{
-		knownDesc, trackedDesc, settledDesc, convergedDesc, referencesDesc, trackerBytesDesc,
+		knownDesc, trackedDesc, settledDesc, convergedDesc, referencesDesc, trackerBytesDesc, heldDesc,
 		watchesDesc, objectsDesc, storeObjectsDesc, successDesc, intervalDesc,
 	} {
 		ch <- desc
@@ -126,4 +128,5 @@ func collectController(gauge func(*prometheus.Desc, float64, ...string), c contr
 	gauge(referencesDesc, float64(f.Stats.Composed), name, "composed")
 	gauge(referencesDesc, float64(f.Stats.Required), name, "required")
 	gauge(trackerBytesDesc, float64(f.Stats.Bytes), name)
+	gauge(heldDesc, float64(c.HeldDeletions()), name)
 }

@@ -35,6 +35,7 @@ type xrdState struct {
 	Synced bool
 	// Known is the number of XRs, and Settled the number whose dependencies are known.
 	Known, Settled int
+	HeldDeletions  int
 	Stats          dependency.Stats
 }
 
@@ -50,6 +51,7 @@ type controller interface {
 	Kind() schema.GroupVersionKind
 	Tracker() *dependency.Tracker
 	Counts() (known, settled int)
+	HeldDeletions() int
 }
 
 // snapshot holds the state from which one round of statuses is built.
@@ -92,6 +94,7 @@ func takeSnapshot[C controller](xrds []*v1.CompositeResourceDefinition, controll
 		if c, ok := running[f.XRD]; ok {
 			all[i].Synced = byKind.isActive(f.Kind)
 			all[i].Known, all[i].Settled = c.Counts()
+			all[i].HeldDeletions = c.HeldDeletions()
 		}
 	}
 	return snapshot{xrds: all, watches: infos, byKind: byKind}, nil

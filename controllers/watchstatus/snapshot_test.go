@@ -31,6 +31,7 @@ func (c fakeController) Name() string                  { return c.name }
 func (c fakeController) Kind() schema.GroupVersionKind { return c.kind }
 func (c fakeController) Tracker() *dependency.Tracker  { return c.tracker }
 func (c fakeController) Counts() (known, settled int)  { return c.known, c.settled }
+func (c fakeController) HeldDeletions() int            { return 0 }
 
 // definitionsOf returns an established XRD for each controller.
 func definitionsOf(controllers []fakeController) []*v1.CompositeResourceDefinition {

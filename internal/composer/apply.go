@@ -18,6 +18,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	"github.com/crosswatch-io/crosswatch/internal/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/apply"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/render"
@@ -50,9 +51,9 @@ func (s *scope) applyOne(ctx context.Context, res *render.Resource, objects Obje
 	if s.applier.IsStale(req) {
 		req.Live = s.state.ObservedAt(res.Ref)
 	}
-	if req.Live != nil && s.state.IsForeign(req.Live) {
-		controller := metav1.GetControllerOfNoCopy(req.Live)
-		return fmt.Errorf("%s is controlled by %s %q", res.Ref, controller.Kind, controller.Name)
+	adopting, err := s.checkOwner(ctx, res.Ref, req)
+	if err != nil {
+		return err
 	}
 	if req.Live, err = s.applier.MigrateManagedFields(ctx, req); err != nil {
 		return fmt.Errorf("cannot take over the fields of %s: %w", res.Ref, err)
@@ -72,7 +73,39 @@ func (s *scope) applyOne(ctx context.Context, res *render.Resource, objects Obje
 	if err != nil {
 		return fmt.Errorf("cannot apply %s: %w", res.Ref, err)
 	}
+	if adopting {
+		s.out.Adopted = append(s.out.Adopted, res.Ref)
+	}
 	return nil
+}
+
+// checkOwner returns an error if the XR may not write the object. It reports whether the request
+// would adopt an object that is not marked as the XR's.
+func (s *scope) checkOwner(ctx context.Context, ref dependency.Reference, req apply.Request) (adopting bool, err error) {
+	existing := req.Live
+	if existing == nil && s.in.ForbidAdoption {
+		// An apply would also overwrite an object that is not cached yet.
+		existing, err = s.clientFor(ref, req.Resource).Get(ctx, ref.Name, metav1.GetOptions{})
+		if apierror.IsObjectNotFound(err) {
+			return false, nil
+		}
+		if err != nil {
+			return false, fmt.Errorf("cannot check whether %s exists: %w", ref, apierror.Stable(err))
+		}
+	}
+	switch {
+	case existing == nil, s.owns(existing):
+		return false, nil
+	case s.state.IsForeign(existing):
+		controller := metav1.GetControllerOfNoCopy(existing)
+		return false, fmt.Errorf("%s is controlled by %s %q", ref, controller.Kind, controller.Name)
+	case render.IdentityOf(ref) == render.IdentityOf(s.state.ConnectionSecret.Ref):
+		return false, nil // Connection Secrets have no label; see mayPublishTo.
+	case s.in.ForbidAdoption:
+		return false, fmt.Errorf("%s already exists and the operator runs with --forbid-adoption: use another name, or label the object %s=%s",
+			ref, v1.LabelComposite, s.in.XR.CompositeLabel())
+	}
+	return true, nil
 }
 
 func (s *scope) applyRequest(object *unstructured.Unstructured, resource schema.GroupVersionResource) apply.Request {

@@ -60,6 +60,13 @@ type StepRunner interface {
 	Forget(xr types.UID)
 }
 
+// A DeletionGate decides which undesired objects are deleted now. The others stay referenced.
+type DeletionGate interface {
+	// AdmitDeletions is called once for each completed pipeline, even if no object is undesired.
+	// The allowed objects are deleted even if there is an error.
+	AdmitDeletions(ctx context.Context, undesired []*render.Observation) (allowed []*render.Observation, err error)
+}
+
 // Config configures a Composer. All fields are required.
 type Config struct {
 	Runner  StepRunner
@@ -94,11 +101,14 @@ type Input struct {
 	// ConnectionKeys are the connection details that a LegacyCluster XR publishes; all if there are none.
 	ConnectionKeys []string
 	Record         Recorder
+	Deletions      DeletionGate
 
 	// BypassCache calls every function even if its response is cached.
 	BypassCache bool
 	// AlwaysApply applies every composed resource even if it matches its desired state.
 	AlwaysApply bool
+	// ForbidAdoption fails a resource whose name is taken by an object that is not marked as the XR's.
+	ForbidAdoption bool
 }
 
 // Output is the result of Compose. It is partial after an error.
@@ -128,6 +138,10 @@ type Output struct {
 
 	// Wrote lists the modified objects. It includes the XR if its references changed.
 	Wrote []dependency.Write
+	// Deleted lists the objects that this call deleted.
+	Deleted []*render.Observation
+	// Adopted lists the objects that this call took over only because they have a desired name.
+	Adopted []dependency.Reference
 
 	// DeleteNotFound is true if deleting a cached object returned NotFound. The object may still
 	// exist, because a starting API server returns NotFound for kinds that it does not serve yet.

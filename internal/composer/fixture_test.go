@@ -24,6 +24,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	functioncache "github.com/crosswatch-io/crosswatch/internal/function/cache"
 	"github.com/crosswatch-io/crosswatch/internal/pipeline"
+	"github.com/crosswatch-io/crosswatch/internal/render"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 	"github.com/crosswatch-io/crosswatch/test/framework/fakeapi"
 )
@@ -98,10 +99,11 @@ func (f *fixture) app() xr.XR {
 func (f *fixture) compose(t *testing.T) (Output, error) {
 	t.Helper()
 	return f.composer.Compose(t.Context(), Input{
-		XR:       f.app(),
-		Kind:     Kind{Group: v1.DefaultGroup, Resource: apps, Scope: f.scope},
-		Revision: &v1.CompositionRevision{Spec: v1.CompositionRevisionSpec{Pipeline: f.pipeline}},
-		Record:   f,
+		XR:        f.app(),
+		Kind:      Kind{Group: v1.DefaultGroup, Resource: apps, Scope: f.scope},
+		Revision:  &v1.CompositionRevision{Spec: v1.CompositionRevisionSpec{Pipeline: f.pipeline}},
+		Record:    f,
+		Deletions: f,
 	})
 }
 
@@ -246,4 +248,9 @@ func (f *fixture) ControlledBy(types.UID) []*unstructured.Unstructured { return 
 
 func (f *fixture) Probe(_ context.Context, ref dependency.Reference, _ bool) (string, error) {
 	return ref.GVK.Version, nil
+}
+
+// AdmitDeletions implements DeletionGate and allows every deletion.
+func (f *fixture) AdmitDeletions(_ context.Context, undesired []*render.Observation) ([]*render.Observation, error) {
+	return undesired, nil
 }

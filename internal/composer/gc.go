@@ -22,14 +22,30 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/render"
 )
 
-// garbageCollect deletes the objects that are no longer desired.
+// garbageCollect deletes the objects that are no longer desired, if the DeletionGate allows it.
 func (s *scope) garbageCollect(ctx context.Context) error {
 	// This precedes every write that depends on the pipeline's result.
-	deleting := slices.ContainsFunc(s.plan.Delete, func(o *render.Observation) bool { return o.Object.GetDeletionTimestamp() == nil })
-	if err := s.in.Record.ValidateCaches(ctx, deleting); err != nil {
+	if err := s.in.Record.ValidateCaches(ctx, false); err != nil {
 		return err
 	}
+	var undesired, terminating []*render.Observation
 	for _, o := range s.plan.Delete {
+		if o.Object.GetDeletionTimestamp() == nil {
+			undesired = append(undesired, o)
+		} else {
+			terminating = append(terminating, o)
+		}
+	}
+	allowed, err := s.in.Deletions.AdmitDeletions(ctx, undesired)
+	if err != nil {
+		s.deleteErrs = append(s.deleteErrs, fmt.Errorf("cannot delete the resources that are no longer desired: %w", err))
+	}
+	if len(allowed) > 0 {
+		if err := s.in.Record.ValidateCaches(ctx, true); err != nil {
+			return err
+		}
+	}
+	for _, o := range slices.Concat(allowed, terminating) {
 		s.applier.ForgetObject(s.applyRequest(o.Object, o.Resource))
 		if err := s.remove(ctx, o); err != nil {
 			s.deleteErrs = append(s.deleteErrs, fmt.Errorf("resource %q: cannot delete %s, which is no longer desired: %w", o.Name, o.Ref, err))
@@ -53,6 +69,7 @@ func (s *scope) remove(ctx context.Context, o *render.Observation) error {
 	})
 	if err == nil {
 		s.out.Wrote = append(s.out.Wrote, dependency.Write{Reference: o.Ref})
+		s.out.Deleted = append(s.out.Deleted, o)
 		s.applier.MarkDeleted(s.applyRequest(o.Object, o.Resource))
 	}
 	s.out.DeleteNotFound = s.out.DeleteNotFound || apierrors.IsNotFound(err)

@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -16,12 +17,14 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/render"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
-// observe reads the XR's referenced resources. It skips those that are missing or have another
-// controller.
+// observe reads the XR's referenced resources. It skips those that are missing or not marked as
+// the XR's, because users can edit the references. Of two objects with one resource name, functions
+// receive the first, so rediscovered objects come first.
 func (s *scope) observe(ctx context.Context) error {
-	refs := append(s.state.ResourceRefs(), s.rediscovered...)
+	refs := slices.Concat(s.rediscovered, s.state.ResourceRefs())
 	if err := s.probeKinds(ctx, refs); err != nil {
 		return err
 	}
@@ -64,7 +67,7 @@ func (s *scope) observeOne(ctx context.Context, ref dependency.Reference) error 
 		s.state.Missing = append(s.state.Missing, ref)
 		return nil
 	}
-	if s.state.IsForeign(object) {
+	if !s.owns(object) {
 		return nil
 	}
 	name := object.GetAnnotations()[v1.AnnotationCompositionResourceName]
@@ -80,6 +83,22 @@ func (s *scope) observeOne(ctx context.Context, ref dependency.Reference) error 
 	}
 	s.state.Observed = append(s.state.Observed, o)
 	return nil
+}
+
+// owns reports whether the object is marked as the XR's: by its controller reference or, if it has
+// none, as after a restore, by its composite label.
+func (s *scope) owns(object *unstructured.Unstructured) bool {
+	if s.state.Controls(object) {
+		return true
+	}
+	root := s.key
+	root.Name = s.in.XR.CompositeLabel()
+	if s.state.IsForeign(object) || object.GetLabels()[v1.LabelComposite] != root.Name {
+		return false
+	}
+	// A nested XR has its root's label, but a user can also copy the label of another XR.
+	rootManager := fieldManagerOf(s.in.Group, s.in.XR.GroupVersionKind().GroupKind(), root)
+	return root == s.key || !slices.ContainsFunc(xr.ManagedFields(object), func(e xr.ManagedFieldsEntry) bool { return e.Manager == rootManager })
 }
 
 // latest returns the cached object, or reads it from the API server if the cache predates this XR's

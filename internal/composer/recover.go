@@ -96,10 +96,25 @@ func (s *scope) checkObservation(ctx context.Context) error {
 			return err
 		}
 	}
-	if len(s.state.Observed) > before {
+	if s.rediscoverShadowed(observed) || len(s.state.Observed) > before {
 		return errObservationIncomplete
 	}
 	return nil
+}
+
+// rediscoverShadowed reports whether the functions received an object that awaits deletion in place
+// of the desired object with the same resource name. The next attempt prefers the desired one.
+func (s *scope) rediscoverShadowed(sent map[string]*render.Observation) (found bool) {
+	for _, o := range s.state.Observed {
+		same := func(ref dependency.Reference) bool { return render.IdentityOf(ref) == render.IdentityOf(o.Ref) }
+		if sent[o.Name] == o || o.Object.GetDeletionTimestamp() != nil || slices.ContainsFunc(s.rediscovered, same) {
+			continue
+		}
+		if slices.ContainsFunc(s.draft.Resources, func(res *render.Resource) bool { return res.Name == o.Name && same(res.Ref) }) {
+			s.rediscovered, found = append(s.rediscovered, o.Ref), true
+		}
+	}
+	return found
 }
 
 // isMarkedAs reports whether the object's label and annotation identify it as the XR's resource.

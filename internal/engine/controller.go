@@ -38,6 +38,8 @@ type ControllerOptions struct {
 	ReconciliationTimeout time.Duration
 	// RateLimiter determines the backoff after a failed reconcile.
 	RateLimiter workqueue.TypedRateLimiter[reconcile.Request]
+	// HeldDeletions, if set, returns the number of deletions that wait for approval.
+	HeldDeletions func() int
 	// Reconciler is called once to build the reconciler. The Controller must not be used before the
 	// first reconcile.
 	Reconciler func(*Controller) reconcile.Reconciler
@@ -73,6 +75,7 @@ type Controller struct {
 	causes    causes
 	observer  observer
 	forbidden forbiddenSet
+	held      func() int // may be nil
 
 	mu     sync.Mutex
 	states map[types.NamespacedName]*objectState // guarded by mu
@@ -112,6 +115,7 @@ func newController(e *Engine, id ID, o ControllerOptions) *Controller {
 		id:         id,
 		hash:       o.Hash,
 		onChange:   o.OnDependencyChange,
+		held:       o.HeldDeletions,
 		kind:       o.Kind,
 		engine:     e,
 		log:        e.log.WithValues("controller", id.String()),
@@ -340,6 +344,14 @@ func (c *Controller) Counts() (total, tracked int) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return total, c.tracked
+}
+
+// HeldDeletions returns the number of composed resources whose deletion waits for approval.
+func (c *Controller) HeldDeletions() int {
+	if c.held == nil {
+		return 0
+	}
+	return c.held()
 }
 
 func nameOf(obj *unstructured.Unstructured) types.NamespacedName {

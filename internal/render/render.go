@@ -31,7 +31,7 @@ func (d *Draft) render() error {
 	observed := d.state.ByName()
 	var errs []error
 	for _, name := range slices.Sorted(maps.Keys(d.desired)) {
-		res, err := d.renderOne(name, objects[name], observed[name])
+		res, err := d.renderOne(name, objects[name], d.preferSameKind(objects[name], observed[name]))
 		if err != nil {
 			errs = append(errs, fmt.Errorf("resource %q: %w", name, err))
 			continue
@@ -39,6 +39,21 @@ func (d *Draft) render() error {
 		d.Resources = append(d.Resources, res)
 	}
 	return errors.Join(errs...)
+}
+
+// preferSameKind returns the observation that a desired object corresponds to. After a resource
+// changes its kind, two objects have its resource name until the old one is deleted.
+func (d *Draft) preferSameKind(object *unstructured.Unstructured, observed *Observation) *Observation {
+	kind := object.GroupVersionKind().GroupKind()
+	if observed == nil || observed.Ref.GVK.GroupKind() == kind {
+		return observed
+	}
+	for _, o := range d.state.Observed {
+		if o.Name == observed.Name && o.Ref.GVK.GroupKind() == kind && o.Object.GetDeletionTimestamp() == nil {
+			return o
+		}
+	}
+	return observed
 }
 
 // namesOf returns the identities of the explicitly named objects.

@@ -72,3 +72,14 @@ func withoutMessages(conditions []any) []any {
 	}
 	return out
 }
+
+// SpecHash returns a hash of the spec without the references that the operator keeps up to date.
+// Hashes are comparable only within one process.
+func (x XR) SpecHash() uint64 {
+	x = x.Fork()
+	x.set(nil, x.machinery("resourceRefs")...)
+	if x.CompositionUpdatePolicy() != string(v1.UpdateManual) {
+		x.SetCompositionRevisionRef("")
+	}
+	return jsonhash.Of(x.Object["spec"])
+}

@@ -37,6 +37,7 @@ var healthy = scenario{
 	`crosswatch_publication_success_timestamp_seconds`:                              `0+30x120`,
 	`crosswatch_converged{controller="xbuckets"}`:                                   `1x120`,
 	`crosswatch_converged{controller="xclusters"}`:                                  `1x120`,
+	`crosswatch_deletions_held{controller="xbuckets"}`:                              `0x120`,
 	`crosswatch_watches{state="Starting"}`:                                          `0x120`,
 	`crosswatch_watches{state="Active"}`:                                            `7x120`,
 	`crosswatch_watches{state="Forbidden"}`:                                         `0x120`,
@@ -109,6 +110,12 @@ func TestAlerts(t *testing.T) {
 		{
 			name: "XRs settle again and again",
 			with: scenario{`crosswatch_converged{controller="xbuckets"}`: strings.Repeat(`0x10 1x10 `, 6)},
+		},
+
+		{
+			name: "a budget holds deletions",
+			with: scenario{`crosswatch_deletions_held{controller="xbuckets"}`: `190x120`},
+			want: firing{`CrosswatchDeletionsHeld{controller="xbuckets"}`: time.Minute},
 		},
 
 		{

@@ -88,7 +88,7 @@ func (env *environment) startOperator(ctx context.Context, installed *installati
 	if err != nil {
 		return err
 	}
-	operator := exec.Command(binary, "--kubeconfig="+kubeconfig, "--allow-development-functions", "--function-runtime=External", "--log-level=error",
+	operator := exec.Command(binary, "--kubeconfig="+kubeconfig, "--deletion-grace-period=0", "--allow-development-functions", "--function-runtime=External", "--log-level=error",
 		"--metrics-bind-address=0", "--health-probe-bind-address=0", "--webhook-bind-address="+webhooks, "--webhook-url=https://localhost:"+port)
 	operator.Stdout, operator.Stderr = log, log
 	if err := operator.Start(); err != nil {

@@ -15,12 +15,13 @@ import (
 )
 
 // OperatorOptions returns the base options for tests: no listeners, no resync that could hide a
-// missed event, and a lease that survives an overloaded machine.
+// missed event, no deletion grace period, and a lease that survives an overloaded machine.
 func OperatorOptions() app.Options {
 	o := app.NewOptions()
 	o.MetricsBindAddress, o.HealthProbeBindAddress = "0", "0"
 	o.LogLevel = app.LogLevelError
 	o.SyncInterval = 10 * 365 * 24 * time.Hour
+	o.DeletionGracePeriod = 0
 	o.LeaderElectLeaseDuration, o.LeaderElectRenewDeadline = time.Minute, 50*time.Second
 	return o
 }

@@ -15,6 +15,8 @@ const (
 	TypeReady = "Ready"
 	// TypeResponsive is False while reconciliation is throttled because of an update loop.
 	TypeResponsive = "Responsive"
+	// TypeDeletionsHeld is True while a DeletionBudget holds deletions, and absent otherwise.
+	TypeDeletionsHeld = "DeletionsHeld"
 	// TypeHealthy indicates whether an object, such as a Function, is healthy.
 	TypeHealthy = "Healthy"
 	// TypeUpToDate is reserved: functions can't set it.
@@ -64,6 +66,11 @@ const (
 	ReasonDeleting  = "Deleting"
 	// ReasonWaiting means that a claim's XR or connection Secret is not ready.
 	ReasonWaiting = "Waiting"
+)
+
+// Reasons for DeletionsHeld.
+const (
+	ReasonBudgetExceeded = "BudgetExceeded"
 )
 
 // Reasons for Responsive.
@@ -184,7 +191,7 @@ const (
 // IsSystemConditionType reports whether the type is reserved, so that functions cannot set it.
 func IsSystemConditionType(conditionType string) bool {
 	switch conditionType {
-	case TypeSynced, TypeReady, TypeResponsive, TypeHealthy, TypeUpToDate:
+	case TypeSynced, TypeReady, TypeResponsive, TypeDeletionsHeld, TypeHealthy, TypeUpToDate:
 		return true
 	}
 	return false

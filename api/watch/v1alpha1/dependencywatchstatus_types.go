@@ -155,6 +155,10 @@ type DependencyWatchStatusStatus struct {
 	// +optional
 	Watches WatchCounts `json:"watches"`
 
+	// HeldDeletions is the number of composed resources whose deletion a DeletionBudget holds.
+	// +optional
+	HeldDeletions int64 `json:"heldDeletions,omitempty"`
+
 	// Kinds that XRs depend on, in descending order of references.
 	// +listType=atomic
 	// +optional

@@ -26,6 +26,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/controllers/watchstatus"
 	"github.com/crosswatch-io/crosswatch/internal/apply"
 	"github.com/crosswatch-io/crosswatch/internal/composer"
+	"github.com/crosswatch-io/crosswatch/internal/deletion"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
 	"github.com/crosswatch-io/crosswatch/internal/function"
@@ -194,11 +195,13 @@ func (op *operator) setUpDefinitions() error {
 // controllerOptions returns the options for the controller of an XR or claim kind.
 func (op *operator) controllerOptions(k xcrd.Kind) engine.ControllerOptions {
 	options := op.baseControllerOptions(k.GroupVersionKind())
+	deletions := deletion.NewGuard(deletion.NewBudgetStore(op.mgr.GetClient(), op.mgr.GetAPIReader(), k.XRD.Name), op.options.Clock)
+	options.HeldDeletions = deletions.Held
 	options.Reconciler = func(c *engine.Controller) reconcile.Reconciler {
 		if k.IsClaim {
 			return op.claimReconciler(k.XRD, c)
 		}
-		return op.compositeReconciler(k.XRD, c)
+		return op.compositeReconciler(k.XRD, c, deletions)
 	}
 	return options
 }
@@ -217,7 +220,7 @@ func (op *operator) baseControllerOptions(kind schema.GroupVersionKind) engine.C
 	}
 }
 
-func (op *operator) compositeReconciler(xrd *v1.CompositeResourceDefinition, c *engine.Controller) reconcile.Reconciler {
+func (op *operator) compositeReconciler(xrd *v1.CompositeResourceDefinition, c *engine.Controller, deletions *deletion.Guard) reconcile.Reconciler {
 	o := op.options
 	// Each controller has its own applier, so per-XR state is freed when the controller stops.
 	applier := apply.NewApplier(op.clients.dynamic)
@@ -233,6 +236,10 @@ func (op *operator) compositeReconciler(xrd *v1.CompositeResourceDefinition, c *
 		Definition:   xrd.Name,
 		Scope:        xrd.GetScope(),
 		Claim:        op.claimLookup(xrd.Name),
+
+		Deletions:           deletions,
+		DeletionGracePeriod: o.DeletionGracePeriod,
+		ForbidAdoption:      o.ForbidAdoption,
 	}
 	return composite.NewReconciler(config, c)
 }

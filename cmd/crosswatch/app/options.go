@@ -84,6 +84,11 @@ type Options struct {
 	// AllowDevelopmentFunctions allows plaintext calls to a Function's development target.
 	AllowDevelopmentFunctions bool
 
+	// DeletionGracePeriod is how long a composed resource must remain undesired before it is deleted.
+	DeletionGracePeriod time.Duration
+	// ForbidAdoption prevents XRs from taking over existing objects by name.
+	ForbidAdoption bool
+
 	// Registry configures how packages are pulled.
 	Registry RegistryOptions
 
@@ -149,6 +154,7 @@ func NewOptions() Options {
 		SyncInterval:             time.Hour,
 		SweepInterval:            time.Minute,
 		StatusInterval:           30 * time.Second,
+		DeletionGracePeriod:      10 * time.Second,
 		FunctionCacheBytes:       functioncache.DefaultBytes,
 		FunctionMessageLimit:     function.DefaultMessageLimit,
 		MaxConcurrentReconciles:  32,
@@ -228,6 +234,7 @@ func (o *Options) AddFlags(fs *flag.FlagSet) {
 		"Namespace of the client certificate Secret crossplane-tls-client, for the External runtime. Defaults to --namespace.")
 	fs.BoolVar(&o.AllowDevelopmentFunctions, "allow-development-functions", o.AllowDevelopmentFunctions,
 		"Allow plaintext calls to the address in a Function's development annotations. Do not use on shared clusters.")
+	o.addSafeguardFlags(fs)
 	o.Registry.addFlags(fs)
 	o.Packages.addFlags(fs)
 	fs.BoolVar(&o.EnableOperations, "enable-operations", o.EnableOperations,
@@ -238,6 +245,13 @@ func (o *Options) AddFlags(fs *flag.FlagSet) {
 		"Minimum log level: debug, info or error.")
 	fs.StringVar(&o.LogFormat, "log-format", o.LogFormat,
 		"Log format: json or console.")
+}
+
+func (o *Options) addSafeguardFlags(fs *flag.FlagSet) {
+	fs.DurationVar(&o.DeletionGracePeriod, "deletion-grace-period", o.DeletionGracePeriod,
+		"How long a composed resource must remain undesired before it is deleted, unless its XR's spec or revision changed. Compositions can override it.")
+	fs.BoolVar(&o.ForbidAdoption, "forbid-adoption", o.ForbidAdoption,
+		"Report an error instead of adopting an existing object that has the name of a desired resource and is not labeled as the XR's.")
 }
 
 // certificateNamespace returns the namespace of the client certificate for function calls.

@@ -42,6 +42,7 @@ func (o *Options) Validate() error {
 		validateOptionalInterval("--verify-interval", o.VerifyInterval),
 		o.validateStatusInterval(),
 		validateOptionalInterval("--default-response-ttl", o.DefaultResponseTTL),
+		validateOptionalInterval("--deletion-grace-period", o.DeletionGracePeriod),
 		o.validateMessageLimit(),
 		o.validateConcurrency(),
 		validateOneOf("--function-runtime", o.FunctionRuntime, FunctionRuntimeDeployment, FunctionRuntimeExternal),

@@ -148,6 +148,11 @@ spec:
                 x-kubernetes-list-map-keys:
                 - type
                 x-kubernetes-list-type: map
+              heldDeletions:
+                description: HeldDeletions is the number of composed resources whose
+                  deletion a DeletionBudget holds.
+                format: int64
+                type: integer
               kinds:
                 description: Kinds that XRs depend on, in descending order of references.
                 items:

@@ -562,6 +562,21 @@
   - WatchPolicy.spec.kinds.group
   - WatchPolicy.spec.kinds.kind
   - WatchPolicy.spec.reactTo
+- test: test/integration/safeguards.TestBudgetLimitsFunctionUpgrade
+  fields:
+  - DeletionBudget.spec.maxDeletions
+  - DeletionBudget.status.recentDeletions
+  - DependencyWatchStatus.status.heldDeletions
+- test: test/integration/safeguards.TestHeldDeletionsNeedApproval
+  fields:
+  - DeletionBudget.spec.approval.hold
+  - DeletionBudget.spec.approval.deletions
+  - DeletionBudget.status.hold.id
+  - DeletionBudget.status.hold.approvalsUsed
+- test: internal/deletion.TestWindowSlidesButHoldPersists
+  fields:
+  - DeletionBudget.spec.window
+  - DeletionBudget.status.hold.since
 - test: test/integration/operator.TestWatchPolicyControlsCachingAndTriggers
   fields:
   - WatchPolicy.spec.store

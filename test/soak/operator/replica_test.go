@@ -68,6 +68,7 @@ func options() app.Options {
 	o.MetricsBindAddress, o.HealthProbeBindAddress = "0", "0"
 	o.LogLevel = app.LogLevelError
 	o.FunctionRuntime = app.FunctionRuntimeExternal
+	o.DeletionGracePeriod = 0 // a grace period would hide wrong deletions
 	o.SyncInterval = 10 * 365 * 24 * time.Hour
 	o.VerifyInterval = 3 * time.Second
 	o.SweepInterval = 100 * time.Millisecond

@@ -1,0 +1,56 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package composite
+
+import (
+	"errors"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/go-logr/logr/funcr"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/log"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+
+	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
+	"github.com/crosswatch-io/crosswatch/internal/engine"
+)
+
+// The trigger must survive a failed reconcile and the grace period.
+func TestDeletionReportsOriginalTrigger(t *testing.T) {
+	f := newFixture()
+	f.reconciler.config.DeletionGracePeriod = 2 * time.Second
+	desired := map[string]*fnv1.Resource{"db": {Resource: toStruct(object{"apiVersion": "example.org/v1", "kind": "Thing"})}}
+	f.respond = func(*fnv1.RunFunctionRequest) *fnv1.RunFunctionResponse {
+		return &fnv1.RunFunctionResponse{Desired: &fnv1.State{Resources: desired}}
+	}
+	f.mustReconcile(t)
+
+	desired, f.runErr = nil, errors.New("unavailable")
+	f.trigger = &engine.Cause{Kind: schema.GroupVersionKind{Kind: "ConfigMap"}, Object: types.NamespacedName{Namespace: "other", Name: "private"}}
+	if _, err := f.reconcile(t); err == nil {
+		t.Fatal("the reconcile succeeded")
+	}
+	f.trigger, f.runErr = &engine.Cause{Kind: emptyXR().GroupVersionKind(), Object: key}, nil
+	if result := f.mustReconcile(t); result.RequeueAfter != 2*time.Second {
+		t.Errorf("requeued after %s, want the grace period", result.RequeueAfter)
+	}
+	f.takeEvents()
+
+	f.clock.SetTime(f.clock.Now().Add(2 * time.Second))
+	var logged string
+	ctx := log.IntoContext(t.Context(), funcr.New(func(_, line string) { logged += line }, funcr.Options{}))
+	if _, err := f.reconciler.Reconcile(ctx, reconcile.Request{NamespacedName: key}); err != nil {
+		t.Fatal(err)
+	}
+	if !strings.Contains(logged, "Deleted a composed resource") || !strings.Contains(logged, "ConfigMap other/private") {
+		t.Errorf("the log does not name the deletion and its trigger: %s", logged)
+	}
+	events := strings.Join(f.takeEvents(), "\n")
+	if !strings.Contains(events, ReasonResourceDeleted) || !strings.Contains(events, "ConfigMap") || strings.Contains(events, "private") {
+		t.Errorf("want a deletion event with only the kind of the trigger, got: %s", events)
+	}
+}

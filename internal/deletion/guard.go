@@ -1,0 +1,120 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package deletion
+
+import (
+	"context"
+	"slices"
+	"sync"
+	"sync/atomic"
+
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/clock"
+
+	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
+	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
+)
+
+// A Guard tracks the pending deletions of all XRs of one XRD. It is safe for concurrent use for
+// different XRs.
+type Guard struct {
+	budget BudgetStore
+	clock  clock.PassiveClock
+
+	// held is the sum of Queue.held.
+	held atomic.Int64
+	// spending counts the XRs that may have started a hold and have yet to update held.
+	spending atomic.Int64
+
+	mu     sync.Mutex
+	queues map[types.UID]*Queue // guarded by mu
+}
+
+// NewGuard returns a Guard without pending deletions.
+func NewGuard(budget BudgetStore, c clock.PassiveClock) *Guard {
+	return &Guard{budget: budget, clock: c, queues: map[types.UID]*Queue{}}
+}
+
+// Begin starts a reconcile of the XR and returns its queue. The trigger may be zero.
+func (g *Guard) Begin(x xr.XR, trigger Trigger) *Queue {
+	q := g.queueOf(x)
+	generation, spec := q.generation, q.spec
+	q.SetBaseline(x)
+	// Both must differ: resourceRefs changes only the generation, and a new default only the spec.
+	q.edited = q.edited || q.revision != "" && q.generation != generation && q.spec != spec
+	q.began = g.clock.Now()
+	if q.trigger.Log == "" || trigger.Log != "" && !trigger.OnXR {
+		q.trigger = trigger
+	}
+	if x.GetDeletionTimestamp() != nil {
+		q.pending = nil
+		q.setHeld(0)
+	}
+	return q
+}
+
+func (g *Guard) queueOf(x xr.XR) *Queue {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	q := g.queues[x.GetUID()]
+	if q == nil {
+		q = &Queue{guard: g}
+		g.queues[x.GetUID()] = q
+		// After a restart, the exact number is unknown until the XR's pipeline completes.
+		if slices.ContainsFunc(x.Conditions(), func(c commonv1.Condition) bool { return c.Type == commonv1.TypeDeletionsHeld }) {
+			q.setHeld(1)
+		}
+	}
+	return q
+}
+
+// Forget drops the queue of a deleted XR.
+func (g *Guard) Forget(uid types.UID) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if q := g.queues[uid]; q != nil {
+		q.setHeld(0)
+		delete(g.queues, uid)
+	}
+}
+
+// Held returns the number of deletions that wait for approval.
+func (g *Guard) Held() int { return int(g.held.Load()) }
+
+// ReleaseHold ends the budget's hold if no deletion is held. It does nothing until Begin has been
+// called for each of the XRD's xrCount XRs.
+func (g *Guard) ReleaseHold(ctx context.Context, xrCount int) error {
+	_, err := g.budget.Update(ctx, func(budget *v1alpha1.DeletionBudget) bool {
+		if budget.Status.Hold == nil || !g.isIdle(xrCount) {
+			return false
+		}
+		budget.Status.Hold = nil
+		return true
+	})
+	return err
+}
+
+func (g *Guard) isIdle(xrCount int) bool {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	return len(g.queues) >= xrCount && g.spending.Load() == 0 && g.held.Load() == 0
+}
+
+// charge allows as many of the deletions as the budget grants, and holds the others.
+func (g *Guard) charge(ctx context.Context, due []*Pending) error {
+	var granted int
+	found, err := g.budget.Update(ctx, func(budget *v1alpha1.DeletionBudget) (changed bool) {
+		granted, changed = spend(budget, len(due), g.clock.Now())
+		return changed
+	})
+	if err != nil {
+		return err
+	}
+	for i, p := range due {
+		p.Allowed = !found || i < granted
+		p.Held = !p.Allowed
+	}
+	return nil
+}
