@@ -9,6 +9,7 @@ import (
 	"errors"
 	"reflect"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/go-logr/logr"
@@ -31,6 +32,8 @@ import (
 type ControllerOptions struct {
 	Kind                    schema.GroupVersionKind
 	MaxConcurrentReconciles int
+	// Serial runs a single worker, regardless of MaxConcurrentReconciles.
+	Serial bool
 	// Hash digests the parts of an object that its reconcile depends on. An update is ignored if
 	// its hash equals that of the object last reconciled. Required; called concurrently.
 	Hash func(*unstructured.Unstructured) uint64
@@ -57,6 +60,8 @@ type Controller struct {
 	id      ID
 	hash    func(*unstructured.Unstructured) uint64
 	kind    schema.GroupVersionKind
+	serial  bool
+	workers int
 	tracker *dependency.Tracker
 	engine  *Engine
 	log     logr.Logger
@@ -70,6 +75,8 @@ type Controller struct {
 	// queue may be used once queueReady is closed.
 	queue      priorityqueue.PriorityQueue[reconcile.Request]
 	queueReady chan struct{}
+	// synced is the latest XR informer, or nil. The queue reads it without locking the watches.
+	synced atomic.Pointer[store.Informer]
 
 	metrics   controllerMetrics
 	causes    causes
@@ -117,12 +124,17 @@ func newController(e *Engine, id ID, o ControllerOptions) *Controller {
 		onChange:   o.OnDependencyChange,
 		held:       o.HeldDeletions,
 		kind:       o.Kind,
+		serial:     o.Serial,
+		workers:    max(1, o.MaxConcurrentReconciles),
 		engine:     e,
 		log:        e.log.WithValues("controller", id.String()),
 		done:       make(chan struct{}),
 		queueReady: make(chan struct{}),
 		states:     map[types.NamespacedName]*objectState{},
 		observer:   noopObserver{},
+	}
+	if o.Serial {
+		c.workers = 1
 	}
 	if e.verifyInterval > 0 {
 		c.observer = newVerifier(c, e.verifyInterval)
@@ -132,13 +144,16 @@ func newController(e *Engine, id ID, o ControllerOptions) *Controller {
 
 // build creates the controller-runtime controller and returns its Start method.
 func (c *Controller) build(o ControllerOptions) (func(context.Context) error, error) {
+	queue := func(name string, limiter workqueue.TypedRateLimiter[reconcile.Request]) workqueue.TypedRateLimitingInterface[reconcile.Request] {
+		return newQueue(name, limiter, c.workers, c.tenantOf)
+	}
 	inner, err := controller.NewUnmanaged(c.id.String(), controller.Options{
 		// The name is reused when an XRD is recreated.
 		SkipNameValidation:      ptr.To(true),
-		MaxConcurrentReconciles: o.MaxConcurrentReconciles,
+		MaxConcurrentReconciles: c.workers,
 		RateLimiter:             o.RateLimiter,
 		Reconciler:              c.wrap(o.Reconciler(c)),
-		NewQueue:                newQueue,
+		NewQueue:                queue,
 		ReconciliationTimeout:   o.ReconciliationTimeout,
 		RecoverPanic:            ptr.To(true),
 		Logger:                  c.engine.log,
@@ -162,6 +177,7 @@ func (c *Controller) wrap(r reconcile.Reconciler) reconcile.Reconciler {
 	return reconcile.Func(func(ctx context.Context, req reconcile.Request) (reconcile.Result, error) {
 		c.observer.started(req.NamespacedName)
 		defer c.observer.finished(req.NamespacedName)
+		defer c.engine.pacer.acquire(ctx, c.tenantOf(req), c.workers)()
 		defer c.forbidden.begin(req.NamespacedName)()
 		result, err := r.Reconcile(ctx, req)
 		if err == nil && errors.Is(ctx.Err(), context.DeadlineExceeded) {
@@ -184,6 +200,9 @@ func (c *Controller) Name() string { return c.id.Name }
 // Kind returns the kind of the XRs that the controller reconciles.
 func (c *Controller) Kind() schema.GroupVersionKind { return c.kind }
 
+// Serial reports whether the controller was started with ControllerOptions.Serial.
+func (c *Controller) Serial() bool { return c.serial }
+
 // Tracker returns the controller's dependency tracker.
 func (c *Controller) Tracker() *dependency.Tracker { return c.tracker }
 
@@ -195,6 +214,7 @@ func (c *Controller) Enqueue(xrs ...types.NamespacedName) {
 // enqueueAll enqueues every XR at low priority. This includes XRs that have state but no longer
 // exist: they may have been deleted while the watch was down, and only a reconcile cleans them up.
 func (c *Controller) enqueueAll(informer *store.Informer) {
+	c.synced.Store(informer)
 	present := map[types.NamespacedName]types.UID{}
 	for _, obj := range informer.List("", nil) {
 		present[nameOf(obj)] = obj.GetUID()

@@ -50,8 +50,8 @@
 // to an XR, any event therefore enqueues it (Wrote). After a write to a composed resource, the XR
 // is requeued, and reads from the API server if the cache is still stale.
 //
-// As a backstop, every XR is also reconciled once per sync interval. Throttling (circuit.go) and
-// priorities (priority.go) can delay a reconcile but never drop it.
+// As a backstop, every XR is also reconciled once per sync interval. Throttling (circuit.go),
+// priorities (priority.go) and fairness (fairness.go) can delay a reconcile but never drop it.
 //
 // # Locks
 //

@@ -63,6 +63,7 @@ type Engine struct {
 	breaker        breaker.Settings
 	clock          clock.WithTicker
 	log            logr.Logger
+	pacer          pacer
 
 	// ctx is the parent of every controller's context. It is canceled before Run returns.
 	ctx    context.Context
@@ -133,11 +134,11 @@ func (e *Engine) shutdown() {
 // errStopped is returned when a stopped engine or controller is used.
 var errStopped = errors.New("the controller has stopped")
 
-// Start starts a controller, or returns the running one with the same ID and kind. A controller
-// with the same ID but another kind is replaced, keeping its tracker and dependency watches. Start
+// Start starts a controller, or returns the running one with the same ID, Kind and Serial. Any
+// other controller with the ID is replaced, keeping its tracker and dependency watches. Start
 // returns an error if the controller is stopped concurrently.
 func (e *Engine) Start(id ID, o ControllerOptions) (*Controller, error) {
-	if running := e.reuseOrStop(id, o.Kind); running != nil {
+	if running := e.reuseOrStop(id, o); running != nil {
 		return running, nil
 	}
 	defer e.Sweep() // stop the watches that only the replaced controller needed
@@ -164,13 +165,13 @@ func (e *Engine) Start(id ID, o ControllerOptions) (*Controller, error) {
 	return c, nil
 }
 
-// reuseOrStop returns the running controller with the ID if it reconciles the kind. Otherwise it
+// reuseOrStop returns the running controller with the ID if it matches the options. Otherwise it
 // stops any controller with the ID, waits for it and returns nil.
-func (e *Engine) reuseOrStop(id ID, kind schema.GroupVersionKind) *Controller {
+func (e *Engine) reuseOrStop(id ID, o ControllerOptions) *Controller {
 	for {
 		e.mu.Lock()
 		c, ok := e.controllers[id]
-		wanted := ok && c.kind == kind && e.isRunningLocked(c)
+		wanted := ok && c.kind == o.Kind && c.serial == o.Serial && e.isRunningLocked(c)
 		e.mu.Unlock()
 		switch {
 		case wanted:

@@ -5,7 +5,7 @@ package engine
 
 import (
 	"sync"
-	"sync/atomic"
+	"time"
 
 	"k8s.io/client-go/util/workqueue"
 	"k8s.io/utils/ptr"
@@ -13,75 +13,127 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 )
 
-// maxHighPriorityStreak is how many high-priority requests may be dequeued in a row before new
-// requests are demoted.
-const maxHighPriorityStreak = 100
-
-// fairQueue prevents starvation in controller-runtime's priority queue, whose priorities are
-// strict. After a long streak of high-priority requests, it adds all requests at low priority until
-// a low-priority request has been dequeued. This has no effect while the workers keep up.
+// fairQueue is a client-go work queue that dequeues in a fairOrder. Like controller-runtime's
+// priority queue, whose order cannot be changed, it holds a request once, with the earliest time
+// and the highest priority requested for it.
 type fairQueue struct {
-	priorityqueue.PriorityQueue[reconcile.Request]
+	workqueue.TypedInterface[reconcile.Request]
+	workqueue.TypedRateLimiter[reconcile.Request]
 
-	streak atomic.Int64
+	order    *fairOrder
+	tenantOf func(reconcile.Request) string
+	retries  workqueue.CounterMetric
 
-	mu sync.Mutex
-	// ready holds the priority of each request that was added without a delay and has not been
-	// returned to a worker yet. Guarded by mu.
-	ready map[reconcile.Request]int
+	// mu serializes additions. It is acquired before the locks of the work queue and of order.
+	mu      sync.Mutex
+	delayed map[reconcile.Request]*delayedRequest // guarded by mu; nil after ShutDown
 }
 
-func newQueue(name string, limiter workqueue.TypedRateLimiter[reconcile.Request]) workqueue.TypedRateLimitingInterface[reconcile.Request] {
-	queue := priorityqueue.New(name, func(o *priorityqueue.Opts[reconcile.Request]) {
-		o.RateLimiter = limiter
-	})
-	return &fairQueue{PriorityQueue: queue, ready: map[reconcile.Request]int{}}
+var _ priorityqueue.PriorityQueue[reconcile.Request] = &fairQueue{}
+
+type delayedRequest struct {
+	due      time.Time
+	priority int
+	timer    *time.Timer
 }
 
-// AddWithOpts implements priorityqueue.PriorityQueue.
+func newQueue(name string, limiter workqueue.TypedRateLimiter[reconcile.Request], workers int, tenantOf func(reconcile.Request) string) *fairQueue {
+	order := newFairOrder(workers)
+	config := workqueue.TypedQueueConfig[reconcile.Request]{Name: name, Queue: order, MetricsProvider: queueMetrics()}
+	return &fairQueue{
+		TypedInterface:   workqueue.NewTypedWithConfig(config),
+		TypedRateLimiter: limiter,
+		order:            order,
+		tenantOf:         tenantOf,
+		retries:          config.MetricsProvider.NewRetriesMetric(name),
+		delayed:          map[reconcile.Request]*delayedRequest{},
+	}
+}
+
+// queueMetrics returns the provider of controller-runtime's workqueue_* metrics, which it exposes
+// only as a default option. client-go's global provider is that of k8s.io/component-base, whose
+// registry is not served.
+func queueMetrics() workqueue.MetricsProvider {
+	var defaults *priorityqueue.Opts[reconcile.Request]
+	priorityqueue.New("", func(o *priorityqueue.Opts[reconcile.Request]) { defaults = o }).ShutDown()
+	return defaults.MetricProvider
+}
+
+// Add implements priorityqueue.PriorityQueue.
+func (q *fairQueue) Add(request reconcile.Request) { q.AddAfter(request, 0) }
+
+// AddAfter implements priorityqueue.PriorityQueue.
+func (q *fairQueue) AddAfter(request reconcile.Request, after time.Duration) {
+	q.AddWithOpts(priorityqueue.AddOpts{After: after}, request)
+}
+
+// AddRateLimited implements priorityqueue.PriorityQueue.
+func (q *fairQueue) AddRateLimited(request reconcile.Request) { q.AddAfter(request, q.When(request)) }
+
+// AddWithOpts implements priorityqueue.PriorityQueue. RateLimited overrides After.
 func (q *fairQueue) AddWithOpts(o priorityqueue.AddOpts, requests ...reconcile.Request) {
-	if q.streak.Load() >= maxHighPriorityStreak {
-		o.Priority = ptr.To(PriorityLow)
-	}
-	if o.After <= 0 && !o.RateLimited {
-		requests = q.markReady(requests, ptr.Deref(o.Priority, 0))
-	}
-	q.PriorityQueue.AddWithOpts(o, requests...)
-}
-
-// markReady returns the requests that were not yet ready at this priority or a higher one.
-// controller-runtime 0.25 buffers duplicates without limit and reinserts each under the lock that
-// workers need, so frequent events with a large fan-out would stall the workers.
-func (q *fairQueue) markReady(requests []reconcile.Request, priority int) []reconcile.Request {
-	q.mu.Lock()
-	defer q.mu.Unlock()
-	var added []reconcile.Request
 	for _, request := range requests {
-		if current, ok := q.ready[request]; !ok || priority > current {
-			q.ready[request] = priority
-			added = append(added, request)
+		if o.RateLimited {
+			o.After = q.When(request)
 		}
+		q.mu.Lock()
+		q.addLocked(request, o.After, ptr.Deref(o.Priority, priorityHigh))
+		q.mu.Unlock()
 	}
-	return added
 }
 
-// Get implements priorityqueue.PriorityQueue.
-func (q *fairQueue) Get() (request reconcile.Request, shutdown bool) {
-	request, _, shutdown = q.GetWithPriority()
-	return request, shutdown
+func (q *fairQueue) addLocked(request reconcile.Request, after time.Duration, priority int) {
+	if q.delayed == nil || q.order.promote(request, priority) {
+		return
+	}
+	now := time.Now()
+	if earlier, ok := q.delayed[request]; ok {
+		earlier.timer.Stop()
+		delete(q.delayed, request)
+		after, priority = min(after, earlier.due.Sub(now)), max(priority, earlier.priority)
+	}
+	if after <= 0 {
+		q.order.register(request, q.tenantOf(request), priority)
+		q.TypedInterface.Add(request)
+		return
+	}
+	q.retries.Inc()
+	delayed := &delayedRequest{due: now.Add(after), priority: priority}
+	q.delayed[request] = delayed
+	delayed.timer = time.AfterFunc(after, func() {
+		q.mu.Lock()
+		defer q.mu.Unlock()
+		if q.delayed[request] == delayed {
+			q.addLocked(request, 0, priority)
+		}
+	})
 }
 
-// GetWithPriority implements priorityqueue.PriorityQueue.
+// GetWithPriority implements priorityqueue.PriorityQueue. It does not drain the queue at shutdown.
 func (q *fairQueue) GetWithPriority() (request reconcile.Request, priority int, shutdown bool) {
-	request, priority, shutdown = q.PriorityQueue.GetWithPriority()
-	// The reconcile starts after this, so it covers every duplicate that markReady dropped.
-	q.mu.Lock()
-	delete(q.ready, request)
-	q.mu.Unlock()
-	if priority > PriorityLow {
-		q.streak.Add(1)
-	} else {
-		q.streak.Store(0)
+	if request, shutdown = q.Get(); shutdown || q.ShuttingDown() {
+		return reconcile.Request{}, 0, true
 	}
-	return request, priority, shutdown
+	return request, q.order.priorityOf(request), false
+}
+
+// Done implements priorityqueue.PriorityQueue. It may bring a tenant below its share. No idle
+// worker has to be woken for that, because the calling worker requests more work next.
+func (q *fairQueue) Done(request reconcile.Request) {
+	q.order.finish(request)
+	q.TypedInterface.Done(request)
+}
+
+// Len returns the number of requests that are due and have not been started.
+func (q *fairQueue) Len() int { return q.order.backlog() }
+
+// ShutDown implements priorityqueue.PriorityQueue.
+func (q *fairQueue) ShutDown() {
+	q.mu.Lock()
+	for _, delayed := range q.delayed {
+		delayed.timer.Stop()
+	}
+	q.delayed = nil
+	q.mu.Unlock()
+	q.TypedInterface.ShutDown()
 }

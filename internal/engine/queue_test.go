@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"strconv"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
@@ -19,7 +20,7 @@ import (
 func newQueuedController(t *testing.T, clk clock.WithTicker) *Controller {
 	t.Helper()
 	c := newController(New(Config{Clock: clk}), CompositeID(t.Name()), ControllerOptions{})
-	c.queue = newQueue("", nil).(*fairQueue)
+	c.queue = newQueue("", nil, 32, c.tenantOf)
 	close(c.queueReady)
 	t.Cleanup(c.queue.ShutDown)
 	return c
@@ -96,4 +97,60 @@ func TestQueueDropsOnlyRedundantRequests(t *testing.T) {
 	if got := c.queue.Len(); got != 2 {
 		t.Errorf("got %d requests, want 2, including the one added during its reconcile", got)
 	}
+}
+
+func inNamespace(namespace string, n int) []types.NamespacedName {
+	names := xrNames("xr", n)
+	for i := range names {
+		names[i].Namespace = namespace
+	}
+	return names
+}
+
+func TestQueueServesNamespacesInTurn(t *testing.T) {
+	c := newQueuedController(t, nil)
+	c.add(PriorityLow, inNamespace("a", 100)...)
+	c.add(PriorityLow, inNamespace("b", 2)...)
+	for i, want := range []string{"a", "b", "a", "b", "a", "a"} {
+		request, _ := c.queue.Get()
+		c.queue.Done(request)
+		if request.Namespace != want {
+			t.Errorf("request %d is %s, want namespace %s", i, request, want)
+		}
+	}
+}
+
+func TestQueueKeepsWorkersForOtherNamespaces(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newQueuedController(t, nil)
+		for range 32 {
+			go c.queue.Get() // a worker that never finishes
+		}
+		for i, want := range []int{TenantShare(32), 6, 2} {
+			before := c.queue.Len()
+			c.add(priorityHigh, inNamespace(strconv.Itoa(i), 100)...)
+			<-time.After(time.Minute)
+			if got := before + 100 - c.queue.Len(); got != want {
+				t.Errorf("namespace %d got %d workers, want %d", i, got, want)
+			}
+		}
+	})
+}
+
+func TestQueueMergesDelayedRequests(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c, xr, start := newQueuedController(t, nil), xrNames("xr", 1)[0], time.Now()
+		c.addAfter(time.Minute, priorityHigh, xr)
+		c.addAfter(time.Second, PriorityLow, xr)
+		c.addAfter(2*time.Second, PriorityLow, xr)
+		request, priority, _ := c.queue.GetWithPriority()
+		if priority != priorityHigh || time.Since(start) != time.Second {
+			t.Errorf("got priority %d after %s, want the highest priority and the shortest delay", priority, time.Since(start))
+		}
+		c.queue.Done(request)
+		<-time.After(2 * time.Minute)
+		if c.queue.Len() != 0 {
+			t.Error("a superseded delay enqueued the request again")
+		}
+	})
 }
