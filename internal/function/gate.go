@@ -5,7 +5,6 @@ package function
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"sync"
 	"time"
@@ -26,6 +25,10 @@ const minOverdueAfter = time.Second
 // between two responses. Each response adds one to this allowance, up to three times limit. Excess
 // calls wait for the next response, unless the function is known to be slow but healthy.
 //
+// The function may hang only for one tenant's input. Another limit permits are therefore reserved
+// for tenants with few calls in flight. A gate per tenant would not protect the workers from a
+// function that hangs for all of them.
+//
 // A fixed semaphore would also throttle a slow but healthy function, and XRs whose calls hang could
 // fill it and block every other XR that uses the function.
 //
@@ -45,7 +48,12 @@ type gate struct {
 	probing         bool          // a probe is in flight
 	waiting         int           // number of calls blocked in acquire
 	changed         chan struct{} // closed, and replaced, when a call ends
+	// failures holds the error of each XR whose last call got no response.
+	failures map[Origin]*callError
 }
+
+// reserveShares is the number of tenants that it takes to exhaust the reserved permits.
+const reserveShares = 3
 
 // halfLife is the decay period of the peak latency.
 const halfLife = time.Minute
@@ -54,23 +62,25 @@ const halfLife = time.Minute
 type permit struct {
 	number    int
 	startTime time.Time
+	origin    Origin
 	probe     bool
+	reserved  bool
 }
 
 func newGate(limit int, deadline time.Duration) *gate {
-	return &gate{limit: limit, deadline: deadline, changed: make(chan struct{})}
+	return &gate{limit: limit, deadline: deadline, changed: make(chan struct{}), failures: map[Origin]*callError{}}
 }
 
 // acquire admits or rejects a call. The caller must release the permit.
 func (g *gate) acquire(ctx context.Context) (*permit, *callError) {
-	arrived := time.Now()
+	origin, arrived := originFrom(ctx), time.Now()
 	for {
-		p, changed, wait := g.tryAcquire(arrived)
+		p, changed, wait := g.tryAcquire(origin, arrived)
 		switch {
 		case p != nil:
 			return p, nil
 		case changed == nil:
-			return nil, g.rejection()
+			return nil, g.rejection(origin)
 		}
 		timer := time.NewTimer(wait)
 		select {
@@ -81,27 +91,31 @@ func (g *gate) acquire(ctx context.Context) (*permit, *callError) {
 		timer.Stop()
 		g.endWait()
 		if ctx.Err() != nil {
-			return nil, g.rejection()
+			return nil, g.rejection(origin)
 		}
 	}
 }
 
 // tryAcquire returns a permit, or a channel and a timeout to wait on, or neither if the call is
 // rejected. A caller that receives a channel must call endWait.
-func (g *gate) tryAcquire(arrived time.Time) (p *permit, changed <-chan struct{}, wait time.Duration) {
+func (g *gate) tryAcquire(origin Origin, arrived time.Time) (p *permit, changed <-chan struct{}, wait time.Duration) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	now := time.Now()
-	probe := false
+	p = &permit{origin: origin, startTime: now}
 	if len(g.inFlight) >= g.limit {
 		overdueAfter := g.overdueAfter(now)
 		left := g.inFlight[g.limit-1].startTime.Add(overdueAfter).Sub(now) // until limit calls are overdue
 		switch {
-		case left > 0 && g.burstExhausted(now):
-			return g.waitLocked(min(left, arrived.Add(overdueAfter).Sub(now)))
+		case left > 0 && !g.burstExhausted(now):
+		case g.mayUseReserve(origin.Tenant):
+			p.reserved = true
 		case left > 0:
+			return g.waitLocked(min(left, arrived.Add(overdueAfter).Sub(now)))
 		case !g.probing:
-			probe = true
+			p.probe, g.probing = true, true
+		case g.hasReservedSince(origin.Tenant, now.Add(-overdueAfter)):
+			return g.waitLocked(arrived.Add(overdueAfter).Sub(now))
 		case g.waiting < max(1, g.limit/2):
 			return g.waitLocked(arrived.Add(minOverdueAfter).Sub(now))
 		default:
@@ -109,10 +123,31 @@ func (g *gate) tryAcquire(arrived time.Time) (p *permit, changed <-chan struct{}
 		}
 	}
 	g.started++
-	p = &permit{number: g.started, startTime: now, probe: probe}
+	p.number = g.started
 	g.inFlight = append(g.inFlight, p)
-	g.probing = g.probing || probe
 	return p, nil, 0
+}
+
+// mayUseReserve reports whether the tenant is below its share and a reserved permit is available.
+func (g *gate) mayUseReserve(tenant string) bool {
+	var own, reserved int
+	for _, p := range g.inFlight {
+		if p.origin.Tenant == tenant {
+			own++
+		}
+		if p.reserved {
+			reserved++
+		}
+	}
+	return own < max(1, g.limit/reserveShares) && reserved < g.limit
+}
+
+// hasReservedSince reports whether the tenant holds a reserved permit that it acquired after since.
+// That call is expected to end soon, so the tenant's other calls wait for it.
+func (g *gate) hasReservedSince(tenant string, since time.Time) bool {
+	return slices.ContainsFunc(g.inFlight, func(p *permit) bool {
+		return p.reserved && p.origin.Tenant == tenant && p.startTime.After(since)
+	})
 }
 
 func (g *gate) waitLocked(wait time.Duration) (*permit, <-chan struct{}, time.Duration) {
@@ -160,27 +195,32 @@ func (g *gate) release(p *permit, result *callError) {
 	switch {
 	case result == nil || result.responded:
 		g.lastResponseSeq, g.credit, g.lastErr = g.started, min(g.credit+1, 2*g.limit), nil
+		delete(g.failures, p.origin)
+		if len(g.inFlight) == 0 {
+			clear(g.failures) // the function has recovered, and some of the XRs may no longer exist
+		}
 		if took := time.Since(p.startTime); took >= g.expectedLatency(time.Now()) {
 			g.peak, g.peakAt = took, time.Now()
 		}
 	case result.code != codes.Canceled:
 		g.credit, g.lastErr = 0, result
+		g.failures[p.origin] = result
 	}
 	close(g.changed)
 	g.changed = make(chan struct{})
 }
 
-// rejection repeats the last call's error, so that an XR's status is the same whether its call
-// failed or was rejected. Until a call fails, the function may only be slow.
-func (g *gate) rejection() *callError {
+// rejection returns the error for a call that was not sent. If the XR's own last call failed, it
+// repeats that error, so that the XR's status does not alternate between the two.
+func (g *gate) rejection(origin Origin) *callError {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if g.lastErr != nil {
-		return &callError{code: g.lastErr.code, cause: g.lastErr.cause}
+	if last, ok := g.failures[origin]; ok {
+		return &callError{code: last.code, cause: last.cause}
 	}
 	return &callError{
-		code:      codes.DeadlineExceeded,
-		cause:     fmt.Sprintf("%d pending calls are overdue", g.limit),
-		throttled: true,
+		code:      codes.Unavailable,
+		cause:     "the call was not sent, because too many calls for other XRs are waiting for a response",
+		throttled: g.lastErr == nil, // until a call fails, the function may only be slow
 	}
 }

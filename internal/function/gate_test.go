@@ -4,6 +4,8 @@
 package function
 
 import (
+	"strconv"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -11,6 +13,7 @@ import (
 	"time"
 
 	"google.golang.org/grpc/codes"
+	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/crosswatch-io/crosswatch/test/framework/fakefunction"
 )
@@ -37,8 +40,12 @@ type gateDriver struct {
 
 // call starts a call with the given latency and result.
 func (d *gateDriver) call(t *testing.T, took time.Duration, result *callError) {
+	d.callFrom(t, Origin{}, took, result)
+}
+
+func (d *gateDriver) callFrom(t *testing.T, origin Origin, took time.Duration, result *callError) {
 	d.calls.Go(func() {
-		permit, callErr := d.acquire(t.Context())
+		permit, callErr := d.acquire(WithOrigin(t.Context(), origin))
 		if callErr != nil {
 			d.rejected.Add(1)
 			if callErr.throttled {
@@ -234,7 +241,7 @@ func TestGateResponseClearsLastError(t *testing.T) {
 		p.calls.Wait()
 		p.callN(t, 1, time.Millisecond, &callError{code: codes.Unknown, cause: "no", responded: true})
 		p.calls.Wait()
-		if callErr := p.rejection(); !callErr.throttled {
+		if callErr := p.rejection(Origin{}); !callErr.throttled {
 			t.Errorf("got stale error %q", callErr.cause)
 		}
 	})
@@ -333,5 +340,43 @@ func TestGateToleratesTailLatency(t *testing.T) {
 		}
 		p.calls.Wait()
 		p.expect(t, "after all calls", 1001, 0)
+	})
+}
+
+// hang starts n calls that time out, for different XRs of a tenant.
+func (d *gateDriver) hang(t *testing.T, tenant string, n int) {
+	for i := range n {
+		d.callFrom(t, Origin{Tenant: tenant, XR: types.UID(strconv.Itoa(i))}, testDeadline, timeoutError())
+	}
+}
+
+func TestGateReservesCallsForOtherTenants(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		slow := &gateDriver{gate: newGate(testLimit, testDeadline)}
+		for _, tenant := range []string{"slow", "also-slow"} {
+			slow.hang(t, tenant, 12)
+			<-time.After(3 * minOverdueAfter)
+		}
+		other := &gateDriver{gate: slow.gate}
+		for range 20 {
+			other.callFrom(t, Origin{Tenant: "other"}, 10*time.Millisecond, nil)
+		}
+		other.calls.Wait()
+		other.expect(t, "while two tenants hang", 20, 0)
+		slow.calls.Wait()
+	})
+}
+
+func TestGateLimitsFunctionThatHangsForAllTenants(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p := &gateDriver{gate: newGate(testLimit, testDeadline)}
+		for i := range 100 {
+			p.hang(t, strconv.Itoa(i), 1)
+		}
+		p.calls.Wait()
+		p.expect(t, "with the reserve and one probe", 2*testLimit+1, 100-2*testLimit-1)
+		if got := p.rejection(Origin{Tenant: "other"}); got.code != codes.Unavailable || !strings.Contains(got.cause, "not sent") {
+			t.Errorf("an XR that made no call got %s: %s", got.code, got.cause)
+		}
 	})
 }
