@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/utils/ptr"
 
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 )
 
@@ -68,7 +69,8 @@ func hosts(namespace string) []string {
 	return []string{validationService + "." + namespace + ".svc", deletionService + "." + namespace + ".svc"}
 }
 
-// validationWebhooks returns one webhook per kind, which matches creates and spec updates.
+// validationWebhooks returns one webhook per kind, which matches creates, and updates of the spec
+// or of a validated annotation.
 func validationWebhooks(r endpoint, kinds []schema.GroupVersionResource) []admissionv1.ValidatingWebhook {
 	all := make([]admissionv1.ValidatingWebhook, 0, len(kinds))
 	for _, kind := range kinds {
@@ -80,7 +82,9 @@ func validationWebhooks(r endpoint, kinds []schema.GroupVersionResource) []admis
 			},
 		}}
 		w.MatchConditions = []admissionv1.MatchCondition{{
-			Name: "spec-changed", Expression: `request.operation == "CREATE" || object.?spec != oldObject.?spec`,
+			Name: "spec-changed",
+			Expression: fmt.Sprintf(`request.operation == "CREATE" || object.?spec != oldObject.?spec || `+
+				`object.metadata.?annotations[?%[1]q] != oldObject.metadata.?annotations[?%[1]q]`, v1.AnnotationReconcileMode),
 		}}
 		if kind == operationsResource {
 			w.MatchConditions = append(w.MatchConditions, notFromTemplate)

@@ -20,12 +20,16 @@ import (
 )
 
 // controllerAdapter adapts an engine.Controller to xrController.
-type controllerAdapter struct{ *engine.Controller }
+type controllerAdapter struct {
+	*engine.Controller
+
+	barrier *writeBarrier
+}
 
 var _ xrController = controllerAdapter{}
 
 func (c controllerAdapter) Begin(xr types.NamespacedName) reconcileHandle {
-	return handleAdapter{c.Controller.Begin(xr)}
+	return handleAdapter{c.Controller.Begin(xr), c.barrier}
 }
 
 func (c controllerAdapter) Resource() (schema.GroupVersionResource, bool) {
@@ -44,7 +48,11 @@ func (c controllerAdapter) Epoch() uint64 {
 }
 
 // handleAdapter adapts an engine.Reconcile, which returns concrete informers, to reconcileHandle.
-type handleAdapter struct{ *engine.Reconcile }
+type handleAdapter struct {
+	*engine.Reconcile
+
+	barrier *writeBarrier
+}
 
 func (h handleAdapter) Require(ctx context.Context, r dependency.Requirement) (pipeline.Reader, error) {
 	informer, err := h.Reconcile.Require(ctx, r)
@@ -53,9 +61,9 @@ func (h handleAdapter) Require(ctx context.Context, r dependency.Requirement) (p
 	}
 	if !informer.Kind().Namespaced {
 		r.Reference.Namespace = ""
-		return clusterReader{referenceReader{informer, h.Reconcile, r.Reference}}, nil
+		return clusterReader{referenceReader{informer, h, r.Reference}}, nil
 	}
-	return referenceReader{informer, h.Reconcile, r.Reference}, nil
+	return referenceReader{informer, h, r.Reference}, nil
 }
 
 // clusterReader reads required objects of a cluster-scoped kind, ignoring the namespace.
@@ -74,7 +82,7 @@ func (h handleAdapter) Depend(ctx context.Context, composed dependency.Reference
 	if err != nil {
 		return nil, err
 	}
-	return referenceReader{informer, h.Reconcile, composed}, nil
+	return referenceReader{informer, h, composed}, nil
 }
 
 // referenceReader reads the objects that match one reference of an XR. If verification is enabled,
@@ -82,7 +90,7 @@ func (h handleAdapter) Depend(ctx context.Context, composed dependency.Reference
 type referenceReader struct {
 	*store.Informer
 
-	handle    *engine.Reconcile
+	handle    handleAdapter
 	reference dependency.Reference
 }
 
@@ -91,7 +99,18 @@ func (r referenceReader) Get(ctx context.Context, namespace, name string) (*unst
 		r.handle.RecordRead(r.reference, r.Informer.Get(namespace, name))
 	}
 	found, err := r.Read(ctx, namespace, name)
-	return found, r.wrapError(err)
+	if err != nil || r.handle.barrier == nil || name == "" {
+		return found, r.wrapError(err)
+	}
+	var cached []*unstructured.Unstructured
+	if found != nil {
+		cached = append(cached, found)
+	}
+	current, err := r.handle.barrier.read(ctx, r.Kind(), dependency.Reference{Namespace: namespace, Name: name}, cached)
+	if len(current) == 0 {
+		return nil, r.wrapError(err)
+	}
+	return current[0], nil
 }
 
 func (r referenceReader) List(ctx context.Context, namespace string, match map[string]string) ([]*unstructured.Unstructured, error) {
@@ -99,11 +118,13 @@ func (r referenceReader) List(ctx context.Context, namespace string, match map[s
 		r.handle.RecordRead(r.reference, r.Informer.List(namespace, match)...)
 	}
 	found, err := r.ReadAll(ctx, namespace, match)
+	if err == nil && r.handle.barrier != nil {
+		found, err = r.handle.barrier.read(ctx, r.Kind(), dependency.Reference{Namespace: namespace, Labels: match}, found)
+	}
 	return found, r.wrapError(err)
 }
 
-// wrapError adds the reference to a read error. Only reads of objects that are not fully cached
-// reach the API server and can fail.
+// wrapError adds the reference to a read error.
 func (r referenceReader) wrapError(err error) error {
 	if err == nil {
 		return nil

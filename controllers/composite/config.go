@@ -56,4 +56,6 @@ type Config struct {
 	// Definition is the name of the XRD, and Scope the scope of its kind.
 	Definition string
 	Scope      v1.Scope
+	// HasPredecessor is true if a controller, in any process, has reconciled the kind before.
+	HasPredecessor bool
 }

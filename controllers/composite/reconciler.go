@@ -20,6 +20,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/composer"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
+	"github.com/crosswatch-io/crosswatch/internal/function"
 	"github.com/crosswatch-io/crosswatch/internal/pipeline"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
@@ -29,6 +30,7 @@ type Reconciler struct {
 	config     Config
 	controller xrController
 	state      stateStore
+	barrier    *writeBarrier // nil unless the controller is serial
 }
 
 // xrController is the part of engine.Controller that the reconciler uses.
@@ -65,7 +67,13 @@ type dependencyTracker interface {
 
 // NewReconciler returns the reconciler of a controller's XRs.
 func NewReconciler(config Config, controller *engine.Controller) *Reconciler {
-	return newReconciler(config, controllerAdapter{controller})
+	var barrier *writeBarrier
+	if controller.Serial() {
+		barrier = newWriteBarrier(config)
+	}
+	r := newReconciler(config, controllerAdapter{controller, barrier})
+	r.barrier = barrier
+	return r
 }
 
 func newReconciler(config Config, s xrController) *Reconciler {
@@ -87,6 +95,9 @@ const (
 // Reconcile moves one XR toward the state that its pipeline desires. It returns an error only if a
 // retry may help.
 func (r *Reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reconcile.Result, error) {
+	if !r.barrier.wait(ctx) {
+		return reconcile.Result{}, nil
+	}
 	epoch := r.controller.Epoch() // first, so that an old XR is never paired with a new epoch
 	handle := r.controller.Begin(req.NamespacedName)
 	stored, fresh := handle.Object()
@@ -110,7 +121,8 @@ func (r *Reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 	s.handle, s.trigger, s.epoch = handle, trigger, epoch
 	s.deletions.queue = r.config.Deletions.Begin(s.before, s.deletionTrigger())
 	s.startRefresh()
-	label := s.reconcile(ctx)
+	label := s.reconcile(function.WithOrigin(ctx, function.Origin{Tenant: v1.TenantOf(stored), XR: stored.GetUID()}))
+	r.barrier.finish(s, label)
 	s.finishRefresh()
 	handle.Finish(engine.Outcome{
 		Result:    label,

@@ -48,6 +48,7 @@ func (c *XRDChecker) Check(ctx context.Context, xrd *v1.CompositeResourceDefinit
 		}
 	}
 	violations = append(unservedVersion(xrd), xcrd.OverriddenFields(xrd)...)
+	violations = append(violations, invalidReconcileMode(xrd)...)
 	warnings = unknownSchemaFields(xrd)
 	if offered := xrd.Status.Controllers.CompositeResourceClaimType.Kind; offered != "" && xrd.Spec.ClaimNames == nil {
 		warnings = append(warnings, fmt.Sprintf("without spec.claimNames, existing claims of kind %q are neither reconciled nor finalized", offered))
@@ -60,6 +61,14 @@ func (c *XRDChecker) Check(ctx context.Context, xrd *v1.CompositeResourceDefinit
 		}
 	}
 	return violations, warnings, nil
+}
+
+func invalidReconcileMode(xrd *v1.CompositeResourceDefinition) []string {
+	mode := xrd.Annotations[v1.AnnotationReconcileMode]
+	if !xrd.IsSerial() || mode == v1.ReconcileModeSerial {
+		return nil
+	}
+	return []string{fmt.Sprintf("annotation %s must be %s or %s, not %q", v1.AnnotationReconcileMode, v1.ReconcileModeParallel, v1.ReconcileModeSerial, mode)}
 }
 
 // checkKind checks that the kind's CRD can be applied.

@@ -64,8 +64,8 @@ func newOperator(mgr ctrl.Manager, o Options, identity string) (*operator, error
 		AllowDevelopment: o.AllowDevelopmentFunctions,
 		CallTimeout:      o.FunctionCallTimeout,
 		MessageLimit:     o.FunctionMessageLimit,
-		// A hung function must not occupy most of a controller's workers.
-		HangingCalls: max(1, o.MaxConcurrentReconciles/4),
+		// A hung function must not occupy most of a namespace's workers.
+		HangingCalls: max(1, engine.TenantShare(o.MaxConcurrentReconciles)/4),
 	})
 	if err != nil {
 		return nil, err
@@ -197,6 +197,7 @@ func (op *operator) controllerOptions(k xcrd.Kind) engine.ControllerOptions {
 	options := op.baseControllerOptions(k.GroupVersionKind())
 	deletions := deletion.NewGuard(deletion.NewBudgetStore(op.mgr.GetClient(), op.mgr.GetAPIReader(), k.XRD.Name), op.options.Clock)
 	options.HeldDeletions = deletions.Held
+	options.Serial = !k.IsClaim && k.XRD.IsSerial()
 	options.Reconciler = func(c *engine.Controller) reconcile.Reconciler {
 		if k.IsClaim {
 			return op.claimReconciler(k.XRD, c)
@@ -240,6 +241,7 @@ func (op *operator) compositeReconciler(xrd *v1.CompositeResourceDefinition, c *
 		Deletions:           deletions,
 		DeletionGracePeriod: o.DeletionGracePeriod,
 		ForbidAdoption:      o.ForbidAdoption,
+		HasPredecessor:      xrd.Status.Controllers.CompositeResourceType.Kind != "",
 	}
 	return composite.NewReconciler(config, c)
 }

@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 )
@@ -78,4 +79,18 @@ func TestUnvalidatedXRDReportsReservedField(t *testing.T) {
 		return false, ""
 	})
 	remove(t, xrd) // finalizing the XRD needs an operator
+}
+
+func TestInvalidReconcileModeIsDenied(t *testing.T) {
+	startOperator(t).waitForWebhooks()
+	xrd := framework.XRD("Queue", v1.ScopeNamespaced, framework.OpenSchema)
+	create(t, xrd)
+	for mode, valid := range map[string]bool{v1.ReconcileModeSerial: true, v1.ReconcileModeParallel: true, "true": false} {
+		annotated := xrd.DeepCopy()
+		annotated.Annotations = map[string]string{v1.AnnotationReconcileMode: mode}
+		err := cluster.Admin.Patch(t.Context(), annotated, client.MergeFrom(xrd), client.DryRunAll)
+		if valid && err != nil || !valid && !apierrors.IsInvalid(err) {
+			t.Errorf("mode %q: got error %v, want valid=%t", mode, err, valid)
+		}
+	}
 }
