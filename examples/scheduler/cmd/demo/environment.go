@@ -118,6 +118,7 @@ func (env *environment) startControlPlane(o options) error {
 	env.plane = plane
 	env.cleanups = append(env.cleanups, plane.Stop)
 	cfg := plane.AdminConfig()
+	cfg.QPS = -1                           // the burst must arrive at once
 	cfg.WarningHandler = rest.NoWarnings{} // the demo shows a deletion warning with kubectl later
 	env.client, err = dynamic.NewForConfig(cfg)
 	return err

@@ -42,6 +42,7 @@ func (s *scenario) run(ctx context.Context) error {
 		s.measure,
 		s.createEmbed,
 		s.deleteNotebook,
+		s.runBurst,
 		s.checkFinalState,
 	}
 	for _, part := range parts {

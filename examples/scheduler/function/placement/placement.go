@@ -4,10 +4,10 @@
 // Package placement assigns a deployment's replicas to clusters. It is stateless, and its result
 // does not depend on the order of the clusters or of other deployments' replicas.
 //
-// Deployments are placed concurrently from possibly stale data and cannot move each other's
-// replicas, so they can overcommit a cluster. They all resolve this by the same rule: replicas keep
-// their place, oldest first, as long as they fit. The conflict ends once each deployment has been
-// placed again.
+// A cluster is overcommitted if it shrinks, or if deployments are placed concurrently. Deployments
+// cannot move each other's replicas, so they all resolve this by the same rule: replicas keep their
+// place, oldest first, as long as they fit. The conflict ends once each deployment has been placed
+// again.
 package placement
 
 import (

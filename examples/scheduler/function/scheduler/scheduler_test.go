@@ -189,7 +189,7 @@ func TestRunFunction(t *testing.T) {
 			},
 		},
 		"ScaledDown": {
-			reason:   "a replica that is no longer wanted is left out, and its capacity is reused",
+			reason:   "a replica that is no longer wanted is left out, but keeps its GPUs until it is gone",
 			replicas: 1,
 			observed: map[string]map[string]any{
 				"replica-0": replica("team-a", "chat-0", ""),
@@ -201,10 +201,10 @@ func TestRunFunction(t *testing.T) {
 				replica("team-a", "chat-1", "east"),
 			},
 			want: summary{
-				Replicas:  map[string]string{"replica-0": "chat-0: 4 GPUs on east"},
-				Ready:     map[string]bool{"replica-0": true},
-				Status:    map[string]any{"scheduled": 1.0, "unschedulable": 0.0},
-				Condition: "Scheduled STATUS_CONDITION_TRUE AllReplicasScheduled ",
+				Replicas:  map[string]string{"replica-0": "chat-0: 4 GPUs on <nil>"},
+				Ready:     map[string]bool{"replica-0": false},
+				Status:    map[string]any{"scheduled": 0.0, "unschedulable": 1.0},
+				Condition: "Scheduled STATUS_CONDITION_FALSE InsufficientCapacity 1 of 1 replicas: no ready cluster has 4 GPUs free",
 			},
 		},
 	}
@@ -220,6 +220,16 @@ func TestRunFunction(t *testing.T) {
 				t.Errorf("%s\nRunFunction(...): -want, +got:\n%s", tc.reason, diff)
 			}
 		})
+	}
+}
+
+func TestGrowingReplicaDoesNotDisplaceOthers(t *testing.T) {
+	small := replica("team-a", "chat-0", "east")
+	small["spec"] = map[string]any{"gpus": 2, "clusterName": "east"}
+	req := request(t, deployment(1), resources(t, cluster("east", 6), cluster("west", 4)), resources(t, small, replica("team-b", "embed-0", "east")))
+	req.Observed.Resources = map[string]*fnv1.Resource{"replica-0": resource(t, small)}
+	if got, want := summarize(run(t, req)).Replicas["replica-0"], "chat-0: 4 GPUs on west"; got != want {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }
 

@@ -5,6 +5,7 @@ package scheduler
 
 import (
 	"fmt"
+	"time"
 
 	"k8s.io/apimachinery/pkg/types"
 
@@ -18,7 +19,7 @@ type view struct {
 	clusters   []placement.Cluster
 	// own lists the desired replicas in order, each with its current cluster, if any.
 	own []placement.Replica
-	// others are all replicas that are not the deployment's.
+	// others are all replicas that are not in own.
 	others []placement.Replica
 }
 
@@ -45,7 +46,7 @@ func newView(req *fnv1.RunFunctionRequest) (view, error) {
 	for _, c := range clusters {
 		v.clusters = append(v.clusters, placement.Cluster{Name: c.Metadata.Name, GPUs: c.Spec.GPUs})
 	}
-	v.others = withoutOwn(replicas, v.own, observed)
+	v.others = withoutOwn(replicas, v.own)
 	return v, nil
 }
 
@@ -74,19 +75,19 @@ func wanted(d modelDeployment, observed map[string]modelReplica) []placement.Rep
 			Cluster:   exists.Spec.ClusterName,
 			Created:   exists.Metadata.CreationTimestamp.Time,
 		}
+		if exists.Spec.GPUs < own[i].GPUs {
+			own[i].Created = time.Time{} // a replica that grows must not displace newer ones
+		}
 	}
 	return own
 }
 
-// withoutOwn filters out the deployment's desired and observed replicas, because it can reuse their
-// capacity.
-func withoutOwn(all []modelReplica, own []placement.Replica, observed map[string]modelReplica) []placement.Replica {
-	ours := make(map[types.NamespacedName]bool, len(own)+len(observed))
+// withoutOwn filters out the deployment's desired replicas. A replica that is no longer desired
+// keeps its GPUs until it is gone, because its deletion may be delayed or held.
+func withoutOwn(all []modelReplica, own []placement.Replica) []placement.Replica {
+	ours := make(map[types.NamespacedName]bool, len(own))
 	for _, r := range own {
 		ours[types.NamespacedName{Namespace: r.Namespace, Name: r.Name}] = true
-	}
-	for _, r := range observed {
-		ours[types.NamespacedName{Namespace: r.Metadata.Namespace, Name: r.Metadata.Name}] = true
 	}
 
 	var others []placement.Replica
