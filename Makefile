@@ -183,6 +183,10 @@ test-stores: controlplane ## Run the XR tests with the Projected and OnDemand st
 		STORE=$$store $(CLUSTER_TEST) -tags integration,e2e $(SLOWEST) ./test/e2e/failover || exit 1; \
 	done
 
+.PHONY: test-burst
+test-burst: controlplane ## Run the scheduler example's burst 20 times, with restarts and other faults (3 minutes).
+	KUBEBUILDER_ASSETS=$(ASSETS) go test -tags integration -count 1 -timeout 30m -run TestR2 -v ./test/integration/safeguards -burst-rounds 20
+
 .PHONY: fuzz
 fuzz: ## Run each fuzz target for FUZZTIME=60s.
 	hack/fuzz.sh $(FUZZTIME)
@@ -221,6 +225,9 @@ bench-packages: controlplane ## Measure the install time and memory of a provide
 .PHONY: bench-operations
 bench-operations: controlplane ## Measure a WatchOperation's latency, and the heap over 10,000 Operations (5 minutes).
 	MEASURE=1 KUBEBUILDER_ASSETS=$(ASSETS) go test -tags integration -count 1 -timeout 30m -run TestMeasureOperations -v ./test/integration/operation
+.PHONY: bench-scheduling
+bench-scheduling: controlplane ## Measure a serial burst, and propagation while another namespace floods the operator (1 minute).
+	MEASURE=1 KUBEBUILDER_ASSETS=$(ASSETS) go test -tags integration -count 1 -timeout 30m -run TestMeasure -v ./test/integration/safeguards
 
 .PHONY: bench-tracker
 bench-tracker: ## Benchmark the tracker's memory, event matching, updates and contention (2 minutes).
