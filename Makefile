@@ -225,6 +225,7 @@ bench-packages: controlplane ## Measure the install time and memory of a provide
 .PHONY: bench-operations
 bench-operations: controlplane ## Measure a WatchOperation's latency, and the heap over 10,000 Operations (5 minutes).
 	MEASURE=1 KUBEBUILDER_ASSETS=$(ASSETS) go test -tags integration -count 1 -timeout 30m -run TestMeasureOperations -v ./test/integration/operation
+
 .PHONY: bench-scheduling
 bench-scheduling: controlplane ## Measure a serial burst, and propagation while another namespace floods the operator (1 minute).
 	MEASURE=1 KUBEBUILDER_ASSETS=$(ASSETS) go test -tags integration -count 1 -timeout 30m -run TestMeasure -v ./test/integration/safeguards
