@@ -129,7 +129,7 @@ then:
 - xr: {status: {conditions: [{type: Synced, status: "False", message: /restore the referenced objects/}]}}
 steps:
 - when:
-  - apply: {apiVersion: v1, kind: ConfigMap, metadata: {name: ID-aaaaaaaaaaaa, namespace: NAMESPACE, annotations: {crossplane.io/composition-resource-name: two}}}
+  - apply: {apiVersion: v1, kind: ConfigMap, metadata: {name: ID-aaaaaaaaaaaa, namespace: NAMESPACE, labels: {crossplane.io/composite: ID}, annotations: {crossplane.io/composition-resource-name: two}}}
   then:
   - {composed: one, is: {metadata: {name: ID-bbbbbbbbbbbb}}}
   - {composed: two, is: {metadata: {name: ID-aaaaaaaaaaaa, ownerReferences: [{name: ID}]}}}
