@@ -10,7 +10,9 @@ import (
 	"slices"
 	"strings"
 
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -87,17 +89,41 @@ func (e *establisher) checkReplaceable(ctx context.Context, owner *metav1.OwnerR
 	return nil
 }
 
-// release makes an inactive revision a plain owner of the objects that it controls.
+// release makes an inactive revision a plain owner of the objects that it controls. It also restores
+// their reference to the package, which they lose if the package is orphan-deleted and recreated.
 func (e *establisher) release(ctx context.Context) error {
 	return forEach(e.revision.CommonStatus().ObjectRefs, func(ref pkgv1.ObjectReference) error {
 		object := &metav1.PartialObjectMetadata{TypeMeta: metav1.TypeMeta{APIVersion: ref.APIVersion, Kind: ref.Kind}}
 		err := e.Live.Get(ctx, client.ObjectKey{Name: ref.Name}, object)
-		if err == nil && metav1.IsControlledBy(object, e.revision) {
+		if err == nil && needsRelease(object, e.revision) {
 			err = pkgreconcile.Patch(ctx, e.Client, object, func() { object.OwnerReferences = owners(object, e.revision) })
 		}
-		if client.IgnoreNotFound(err) != nil {
+		if client.IgnoreNotFound(err) != nil && !meta.IsNoMatchError(err) {
 			return fmt.Errorf("cannot release %s %q: %w", ref.Kind, ref.Name, err)
 		}
 		return nil
 	})
+}
+
+func needsRelease(object metav1.Object, revision pkgv1.Revision) bool {
+	ownedBy := func(uid types.UID) bool {
+		return slices.ContainsFunc(object.GetOwnerReferences(), func(ref metav1.OwnerReference) bool { return ref.UID == uid })
+	}
+	return metav1.IsControlledBy(object, revision) || ownedBy(revision.GetUID()) && !ownedBy(metav1.GetControllerOfNoCopy(revision).UID)
+}
+
+// retainObjects ensures that the package owns the objects of a revision that is being deleted, so
+// that the garbage collector keeps them. It does nothing if the package is being uninstalled.
+func (r *reconciler) retainObjects(ctx context.Context, revision pkgv1.Revision) error {
+	parent, pkg := metav1.GetControllerOfNoCopy(revision), r.Kind.NewPackage()
+	if parent == nil || len(revision.CommonStatus().ObjectRefs) == 0 {
+		return nil
+	}
+	err := r.Live.Get(ctx, client.ObjectKey{Name: parent.Name}, pkg)
+	if err != nil || pkg.GetUID() != parent.UID || pkg.GetDeletionTimestamp() != nil {
+		return client.IgnoreNotFound(err)
+	}
+	inactive := pkgreconcile.Copy(revision)
+	inactive.CommonSpec().DesiredState = pkgv1.RevisionInactive
+	return r.newEstablisher(inactive, nil).release(ctx)
 }

@@ -95,7 +95,7 @@ func (r *reconciler) sync(ctx context.Context, revision pkgv1.Revision, status *
 }
 
 func (r *reconciler) finalize(ctx context.Context, revision pkgv1.Revision) error {
-	if err := r.Lock.Leave(ctx, revision.GetName()); err != nil {
+	if err := errors.Join(r.Lock.Leave(ctx, revision.GetName()), r.retainObjects(ctx, revision)); err != nil {
 		return err
 	}
 	return client.IgnoreNotFound(pkgreconcile.Patch(ctx, r.Client, revision, func() {
