@@ -12,8 +12,10 @@ import (
 	"sync/atomic"
 
 	"golang.org/x/sync/errgroup"
+	"golang.org/x/sync/semaphore"
 	corev1 "k8s.io/api/core/v1"
 	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -32,7 +34,13 @@ const (
 	fieldManager = "crossplane"
 	// concurrency limits the requests in flight for one revision.
 	concurrency = 10
+	// totalConcurrency limits the requests in flight for all revisions.
+	totalConcurrency = 4 * concurrency
 )
+
+// requestSlots bounds the memory of decoded schemas when a restart reconciles dozens of providers at
+// once. It is fair and is held for one object, so a large package does not hold up a small one.
+var requestSlots = semaphore.NewWeighted(totalConcurrency)
 
 // An establisher makes one pass over the objects of one revision. Objects are decoded only while
 // they are being written, because a provider's decoded schemas can take gigabytes.
@@ -58,6 +66,8 @@ type target struct {
 	ref    pkgv1.ObjectReference // UID is nil unless the object exists
 	// outdated is true if the object must be written.
 	outdated bool
+	// absent is true if the object is expected not to exist, so that it can be created without a read.
+	absent bool
 }
 
 // establish creates or replaces the package's objects, and returns sorted references to them. It
@@ -68,9 +78,9 @@ func (e *establisher) establish(ctx context.Context, content *xpkg.Package) ([]p
 	if err != nil {
 		return nil, err
 	}
-	targets := e.targets(objects)
+	targets := e.targets(ctx, objects)
 	for _, writer := range []client.Writer{client.NewDryRunClient(e.Client), e.Client} {
-		err := forEach(targets, func(t *target) error {
+		err := forEach(ctx, targets, func(t *target) error {
 			if !t.outdated {
 				return nil
 			}
@@ -94,7 +104,7 @@ func (e *establisher) establish(ctx context.Context, content *xpkg.Package) ([]p
 }
 
 // targets returns a target for each object. Of objects with the same kind and name, the last wins.
-func (e *establisher) targets(objects []xpkg.Object) []*target {
+func (e *establisher) targets(ctx context.Context, objects []xpkg.Object) []*target {
 	targets := make([]*target, 0, len(objects))
 	byID := map[string]*target{}
 	for _, object := range objects {
@@ -103,7 +113,7 @@ func (e *establisher) targets(objects []xpkg.Object) []*target {
 		}
 		id := object.Kind + " " + object.Name
 		if byID[id] == nil {
-			byID[id] = &target{outdated: true}
+			byID[id] = &target{outdated: true, absent: isActive(e.revision) && e.isNewDefinition(ctx, object)}
 			targets = append(targets, byID[id])
 		} else if !isHealthy(e.revision) {
 			pkgreconcile.Event(e.Events, e.revision, corev1.EventTypeWarning, ReasonLint, "The package has more than one "+id+"; only the last is installed")
@@ -113,6 +123,18 @@ func (e *establisher) targets(objects []xpkg.Object) []*target {
 	return targets
 }
 
+// isNewDefinition reports whether the object is a CRD or an MRD, and the cache has neither.
+func (e *establisher) isNewDefinition(ctx context.Context, object xpkg.Object) bool {
+	key := client.ObjectKey{Name: object.Name}
+	return (object.Kind == kindCRD || object.Kind == kindMRD) &&
+		apierrors.IsNotFound(e.Client.Get(ctx, key, &extv1alpha1.ManagedResourceDefinition{})) &&
+		apierrors.IsNotFound(e.Client.Get(ctx, key, crdMetadata()))
+}
+
+func crdMetadata() *metav1.PartialObjectMetadata {
+	return &metav1.PartialObjectMetadata{TypeMeta: metav1.TypeMeta{APIVersion: extv1.SchemeGroupVersion.String(), Kind: kindCRD}}
+}
+
 // write creates or replaces one object if necessary, and updates t.
 func (e *establisher) write(ctx context.Context, writer client.Writer, t *target) error {
 	desired, err := e.render(t.source)
@@ -120,9 +142,13 @@ func (e *establisher) write(ctx context.Context, writer client.Writer, t *target
 		return err
 	}
 	t.ref = pkgv1.ObjectReference{APIVersion: desired.GetAPIVersion(), Kind: desired.GetKind(), Name: desired.GetName()}
-	live, err := e.get(ctx, t.ref)
-	if err != nil {
-		return err
+	// An existing object is read again after its dry run, because the previous revision releases it
+	// concurrently and a conflicting update costs more than a read.
+	live := &unstructured.Unstructured{}
+	if !t.absent {
+		if live, err = e.get(ctx, t.ref); err != nil {
+			return err
+		}
 	}
 	exists := live.GetUID() != ""
 	if exists {
@@ -140,7 +166,7 @@ func (e *establisher) write(ctx context.Context, writer client.Writer, t *target
 	switch {
 	case !exists:
 		err = writer.Create(ctx, desired)
-		t.ref.UID = ptr.To(desired.GetUID())
+		t.ref.UID, t.absent = ptr.To(desired.GetUID()), err == nil
 	case isUpToDate(desired, live):
 		t.outdated = false
 	default:
@@ -173,8 +199,7 @@ func (e *establisher) setState(ctx context.Context, desired, live *unstructured.
 	active := !e.safeStart || state == string(extv1alpha1.StateActive)
 	if !exists {
 		// A cluster that came from Crossplane v1 has CRDs without MRDs.
-		crd := &metav1.PartialObjectMetadata{}
-		crd.SetGroupVersionKind(extv1.SchemeGroupVersion.WithKind(kindCRD))
+		crd := crdMetadata()
 		if err := e.Client.Get(ctx, client.ObjectKeyFromObject(desired), crd); client.IgnoreNotFound(err) != nil {
 			return err
 		}
@@ -198,14 +223,14 @@ func (e *establisher) get(ctx context.Context, ref pkgv1.ObjectReference) (*unst
 
 // forEach calls do concurrently until a call fails, and retries conflicts. It returns the error of
 // the first item that fails in list order, so that condition messages are stable.
-func forEach[T any](items []T, do func(T) error) error {
+func forEach[T any](ctx context.Context, items []T, do func(T) error) error {
 	errs := make([]error, len(items))
 	var failed atomic.Bool
 	var group errgroup.Group
 	group.SetLimit(concurrency)
 	for i := 0; i < len(items) && !failed.Load(); i++ {
 		group.Go(func() error {
-			if errs[i] = retry.RetryOnConflict(retry.DefaultRetry, func() error { return do(items[i]) }); errs[i] != nil {
+			if errs[i] = withRequestSlot(ctx, func() error { return do(items[i]) }); errs[i] != nil {
 				failed.Store(true)
 			}
 			return errs[i]
@@ -215,4 +240,14 @@ func forEach[T any](items []T, do func(T) error) error {
 		return nil
 	}
 	return cmp.Or(errs...)
+}
+
+// withRequestSlot calls do, and calls it again if it lost a race with another writer.
+func withRequestSlot(ctx context.Context, do func() error) error {
+	if err := requestSlots.Acquire(ctx, 1); err != nil {
+		return err
+	}
+	defer requestSlots.Release(1)
+	isRace := func(err error) bool { return apierrors.IsConflict(err) || apierrors.IsAlreadyExists(err) }
+	return retry.OnError(retry.DefaultRetry, isRace, do)
 }

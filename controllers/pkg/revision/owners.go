@@ -92,7 +92,7 @@ func (e *establisher) checkReplaceable(ctx context.Context, owner *metav1.OwnerR
 // release makes an inactive revision a plain owner of the objects that it controls. It also restores
 // their reference to the package, which they lose if the package is orphan-deleted and recreated.
 func (e *establisher) release(ctx context.Context) error {
-	return forEach(e.revision.CommonStatus().ObjectRefs, func(ref pkgv1.ObjectReference) error {
+	return forEach(ctx, e.revision.CommonStatus().ObjectRefs, func(ref pkgv1.ObjectReference) error {
 		object := &metav1.PartialObjectMetadata{TypeMeta: metav1.TypeMeta{APIVersion: ref.APIVersion, Kind: ref.Kind}}
 		err := e.Live.Get(ctx, client.ObjectKey{Name: ref.Name}, object)
 		if err == nil && needsRelease(object, e.revision) {

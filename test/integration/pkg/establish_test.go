@@ -7,10 +7,15 @@ package pkg_test
 
 import (
 	"fmt"
+	"net/http"
 	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
 	"testing"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	auditv1 "k8s.io/apiserver/pkg/apis/audit/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
@@ -68,4 +73,30 @@ func TestMRDAdoptsCRDOfPreviousRevision(t *testing.T) {
 	p.Delete(old)
 	p.waitOwners(crd, current, p.Get(p.mrd("Bucket")))
 	p.expectSameUID(crd, resource)
+}
+
+func TestNewDefinitionIsReadOnlyAfterLostRace(t *testing.T) {
+	p := newPublisher(serialEnv(t))
+	// These kinds stay CRDs, which no other controller reads.
+	plain, raced := p.crd("ProviderConfig"), p.crd("ProviderConfigUsage")
+	createFirst := sync.OnceValue(func() error { return p.Client.Create(t.Context(), raced.DeepCopy()) })
+	var dryRuns atomic.Int64
+	startOperator(p.Env, interceptWrites(func(next http.RoundTripper, req *http.Request) (*http.Response, error) {
+		if req.URL.Query().Has("dryRun") && strings.Contains(req.URL.Path, "/customresourcedefinitions") {
+			dryRuns.Add(1)
+			if err := createFirst(); err != nil {
+				return nil, err
+			}
+		}
+		return next.RoundTrip(req)
+	}))
+	p.waitControlledBy(waitEstablished(p.Env, p.install(pkgv1.Providers, "provider:v1", plain, raced)), plain, raced)
+	requests, _ := p.Requests("customresourcedefinitions")
+	wasRead := func(name string) bool {
+		return slices.ContainsFunc(requests, func(e auditv1.Event) bool { return e.Verb == "get" && e.ObjectRef.Name == name })
+	}
+	// The raced CRD has a dry run of both its creation and its update.
+	if wasRead(plain.Name) || !wasRead(raced.Name) || dryRuns.Load() < 3 {
+		t.Errorf("read the new CRD: %t, read the raced CRD: %t, dry runs: %d", wasRead(plain.Name), wasRead(raced.Name), dryRuns.Load())
+	}
 }
