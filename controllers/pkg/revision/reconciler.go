@@ -4,6 +4,7 @@
 package revision
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -73,7 +74,8 @@ func (r *reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 	}
 	before := pkgreconcile.Copy(revision)
 	*revision.CommonStatus() = *status
-	if err := errors.Join(err, pkgreconcile.PatchStatus(ctx, r.Client, before, revision)); err != nil {
+	// A terminal error from sync must not prevent the retry of a failed status update.
+	if err := cmp.Or(pkgreconcile.PatchStatus(ctx, r.Client, before, revision), err); err != nil {
 		return reconcile.Result{}, err
 	}
 	return reconcile.Result{RequeueAfter: r.passes.untilResync(req.Name, r.Clock.Now())}, nil
@@ -125,8 +127,11 @@ func (r *reconciler) install(ctx context.Context, revision pkgv1.Revision, statu
 		PullPolicy:  ptr.Deref(spec.PackagePullPolicy, corev1.PullIfNotPresent),
 	})
 	switch {
+	case ctx.Err() != nil:
+		return ctx.Err()
 	case err != nil && isHealthy(revision):
 		// An installed revision must not depend on its registry.
+		pkgreconcile.Event(r.Events, revision, corev1.EventTypeWarning, ReasonParse, "The revision stays installed, but its image cannot be read: "+apierror.Text(err))
 		return errors.Join(err, r.renewCABundles(ctx, revision))
 	case err != nil:
 		return r.fail(revision, status, ReasonParse, err)

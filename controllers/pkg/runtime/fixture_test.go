@@ -14,6 +14,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	apiruntime "k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/tools/events"
 	testclock "k8s.io/utils/clock/testing"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -84,7 +85,7 @@ func unrelatedRevision() *pkgv1.FunctionRevision {
 
 func newReconciler(c client.Client, clock *testclock.FakePassiveClock) *runtimeReconciler {
 	return &runtimeReconciler{
-		kind: pkgv1.Functions, client: c, live: c, clock: clock, certificates: newCertificates(c, clock),
+		kind: pkgv1.Functions, client: c, live: c, clock: clock, events: &events.FakeRecorder{}, certificates: newCertificates(c, clock),
 		objects: &objectManager{client: c, live: c, applier: apply.NewApplier(fakeapi.New()), namespace: testNamespace},
 	}
 }

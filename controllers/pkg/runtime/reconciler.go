@@ -16,6 +16,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/validation"
+	"k8s.io/client-go/tools/events"
 	"k8s.io/utils/clock"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -32,6 +33,9 @@ import (
 // +kubebuilder:rbac:groups=pkg.crossplane.io,resources=providerrevisions;functionrevisions,verbs=list;watch,roleName=crosswatch-package-manager
 // +kubebuilder:rbac:groups=pkg.crossplane.io,resources=providerrevisions/status;functionrevisions/status,verbs=patch,roleName=crosswatch-package-manager
 
+// ReasonSync is the reason of events about a revision's runtime.
+const ReasonSync = "SyncPackage"
+
 // runtimeReconciler runs the revisions of one kind of package. A request names a package, so that
 // revisions that share objects are never reconciled concurrently. Revisions that no package controls
 // are ignored.
@@ -42,6 +46,7 @@ type runtimeReconciler struct {
 	objects      *objectManager
 	certificates *certificateManager
 	clock        clock.PassiveClock
+	events       events.EventRecorder
 	// operatorAccount names the ServiceAccount whose pull secrets packages inherit.
 	operatorAccount string
 }
@@ -102,7 +107,7 @@ func (r *runtimeReconciler) reconcileActive(ctx context.Context, parent owner) (
 	var notYetValid *caNotYetValidError
 	switch {
 	case errors.As(err, &notYetValid):
-		r.setUnhealthy(parent.revision, notYetValid.Error())
+		r.reportFailure(parent.revision, notYetValid.Error())
 		return notYetValid.notBefore.Sub(r.clock.Now()), nil
 	case errors.Is(err, errNoCA):
 		// During a takeover the CA is about to be adopted, and running pods are unaffected.
@@ -111,10 +116,10 @@ func (r *runtimeReconciler) reconcileActive(ctx context.Context, parent owner) (
 		}
 		return 0, nil // The CA's watch event enqueues the package.
 	case errors.Is(err, errNoConfig):
-		r.setUnhealthy(parent.revision, err.Error())
+		r.reportFailure(parent.revision, err.Error())
 		return certs.renewAfter, nil // Creating the config enqueues the package.
 	case err != nil && !apierrors.IsConflict(err):
-		r.setUnhealthy(parent.revision, apierror.Text(err))
+		r.reportFailure(parent.revision, apierror.Text(err))
 	}
 	return certs.renewAfter, err
 }
@@ -217,10 +222,13 @@ func (r *runtimeReconciler) reportHealth(ctx context.Context, revision pkgv1.Rev
 			return err
 		}
 	}
-	if isAvailable(revision, d) {
+	switch {
+	case isAvailable(revision, d):
 		r.setHealthy(revision, cmp.Or(problem, degradedMessage(d)))
-	} else {
-		r.setUnhealthy(revision, cmp.Or(problem, unavailableReason(d)))
+	case problem != "" || deploymentCondition(d, appsv1.DeploymentReplicaFailure).Status == corev1.ConditionTrue:
+		r.reportFailure(revision, cmp.Or(problem, unavailableReason(d)))
+	default:
+		r.setUnhealthy(revision, unavailableReason(d))
 	}
 	return nil
 }
@@ -250,6 +258,14 @@ func (r *runtimeReconciler) setHealthy(revision pkgv1.Revision, message string) 
 	r.setCondition(revision, commonv1.True(commonv1.TypeRuntimeHealthy, commonv1.ReasonHealthyPackageRevision).WithMessage(message))
 }
 
+// reportFailure is like setUnhealthy, and records an event. It is not used while pods are starting.
+func (r *runtimeReconciler) reportFailure(revision pkgv1.Revision, message string) {
+	if revision.CommonStatus().GetCondition(commonv1.TypeRuntimeHealthy).Message != message {
+		pkgreconcile.Event(r.events, revision, corev1.EventTypeWarning, ReasonSync, message)
+	}
+	r.setUnhealthy(revision, message)
+}
+
 func (r *runtimeReconciler) setUnhealthy(revision pkgv1.Revision, message string) {
 	r.setCondition(revision, commonv1.False(commonv1.TypeRuntimeHealthy, commonv1.ReasonUnhealthyPackageRevision, message))
 }
@@ -264,6 +280,9 @@ func (r *runtimeReconciler) writeStatus(ctx context.Context, before, revision pk
 	status, previous := revision.CommonStatus(), before.CommonStatus().GetCondition(commonv1.TypeRuntimeHealthy)
 	if i := slices.IndexFunc(status.Conditions, previous.Same); i >= 0 {
 		status.Conditions[i].LastTransitionTime = previous.LastTransitionTime
+	}
+	if previous.Status != corev1.ConditionTrue && status.GetCondition(commonv1.TypeRuntimeHealthy).Status == corev1.ConditionTrue {
+		pkgreconcile.Event(r.events, revision, corev1.EventTypeNormal, ReasonSync, "The package's runtime is healthy")
 	}
 	return pkgreconcile.PatchStatus(ctx, r.client, before, revision)
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"k8s.io/client-go/dynamic"
+	"k8s.io/client-go/tools/events"
 	"k8s.io/client-go/util/workqueue"
 	"k8s.io/utils/clock"
 	ctrl "sigs.k8s.io/controller-runtime"
@@ -105,7 +106,7 @@ func Setup(mgr ctrl.Manager, c Config) error {
 	controllers := []managedController{connections}
 	if c.Runtime != nil {
 		connections.responses, connections.rolledOut = c.Responses, c.RolledOut
-		controllers = append(controllers, newRuntime(c)...)
+		controllers = append(controllers, newRuntime(c, mgr.GetEventRecorder(ManagedBy))...)
 	}
 	for _, controller := range controllers {
 		if err := controller.setupWithManager(mgr); err != nil {
@@ -115,14 +116,14 @@ func Setup(mgr ctrl.Manager, c Config) error {
 	return nil
 }
 
-func newRuntime(c Config) []managedController {
+func newRuntime(c Config, recorder events.EventRecorder) []managedController {
 	r := c.Runtime
 	o := &objectManager{client: c.Client, live: r.Live, applier: apply.NewApplier(r.Dynamic), namespace: r.Namespace}
 	certs := &certificateManager{client: c.Client, live: r.Live, namespace: r.Namespace, lifetimes: r.Lifetimes, clock: r.Clock}
 	controllers := make([]managedController, 0, len(r.Kinds)+1)
 	for _, kind := range r.Kinds {
 		controllers = append(controllers, &runtimeReconciler{
-			kind: kind, client: c.Client, live: r.Live, objects: o, certificates: certs, clock: r.Clock, operatorAccount: r.ServiceAccount,
+			kind: kind, client: c.Client, live: r.Live, objects: o, certificates: certs, clock: r.Clock, events: recorder, operatorAccount: r.ServiceAccount,
 		})
 	}
 	return append(controllers, &caReconciler{client: c.Client, certificates: certs})

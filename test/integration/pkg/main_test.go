@@ -9,12 +9,15 @@ import (
 	"context"
 	"fmt"
 	"os"
+	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	eventsv1 "k8s.io/api/events/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/rest"
@@ -178,4 +181,14 @@ func markDeploymentsAvailable(env *framework.Env, revision pkgv1.Revision) {
 			env.Must(client.IgnoreNotFound(err))
 		}
 	}
+}
+
+// waitPackageEvent waits for an event about a package or a revision whose note contains the text.
+func waitPackageEvent(env *framework.Env, object client.Object, eventType, reason, text string) {
+	env.T.Helper()
+	env.Eventually(fmt.Sprintf("a %s event %s with %q", eventType, reason, text), func() (bool, string) {
+		list := &eventsv1.EventList{}
+		env.Must(env.Client.List(env.T.Context(), list, client.MatchingFields{"regarding.uid": string(object.GetUID()), "type": eventType, "reason": reason}))
+		return slices.ContainsFunc(list.Items, func(e eventsv1.Event) bool { return strings.Contains(e.Note, text) }), fmt.Sprint(list.Items)
+	})
 }

@@ -60,6 +60,7 @@ func TestPK6UpgradeFromWithdrawnVersion(t *testing.T) {
 	before := p.registry.Requests()
 	startOperator(p.Env)
 	p.Eventually("pulls to fail", func() (bool, string) { return p.registry.Requests() > before+2, "" })
+	waitPackageEvent(p.Env, one, "Warning", "ParsePackage", "404")
 	p.expect(one, "metadata.resourceVersion", one.GetResourceVersion())
 
 	setImage(p.Env, pkg, p.push(pkgv1.Providers, "provider:v2", p.crd("Bucket")))

@@ -77,6 +77,11 @@ func TestConfigurationLifecycle(t *testing.T) {
 	p.waitDeleted(one)
 	p.Eventually("garbage collection", func() (bool, string) { return len(p.Get(dropped).GetOwnerReferences()) == 1, "" })
 	p.expectSameUID(two)
+	waitPackageEvent(p.Env, pkg, "Normal", "InstallPackageRevision", two.GetName())
+	waitPackageEvent(p.Env, pkg, "Normal", "TransitionRevision", one.GetName())
+	waitPackageEvent(p.Env, pkg, "Normal", "GarbageCollect", one.GetName())
+	waitPackageEvent(p.Env, one, "Normal", "SyncPackage", "3 objects")
+	waitPackageEvent(p.Env, one, "Warning", "LintPackage", p.crd("Misplaced").Name)
 
 	t.Log("A rollback takes the dropped object back.")
 	setImage(p.Env, pkg, first)
@@ -149,6 +154,8 @@ func TestRejectedPackageEstablishesNothing(t *testing.T) {
 	meta := registry.Meta("Configuration", map[string]any{"crossplane": map[string]any{"version": ">=v3.0.0-0"}})
 	future := installPackage(p.Env, pkgv1.Configurations, p.Namespace, p.registry.MustPush(t, "acme/future:v1", registry.Package(meta, valid)))
 	p.WaitConditionMessage(future, "Healthy", ">=v3.0.0-0", "v2.4.0")
+	waitPackageEvent(p.Env, currentRevision(p.Env, future), "Warning", "ValidatePackage", ">=v3.0.0-0")
+	waitPackageEvent(p.Env, mismatched, "Warning", "UnpackPackage", "not a Provider")
 	p.expect(valid, "metadata.uid", nil)
 	framework.Update(p.Env, future, func(pkg pkgv1.Package) { pkg.CommonSpec().IgnoreCrossplaneConstraints = ptr.To(true) })
 	p.waitControlledBy(waitHealthy(p.Env, future), valid)
@@ -291,6 +298,7 @@ func TestSettingsApplyToEveryPackageKind(t *testing.T) {
 		})
 		p.WaitConditionMessage(pkg, "Healthy", ">=v2.0.0")
 		revision := currentRevision(p.Env, pkg)
+		waitPackageEvent(p.Env, revision, "Warning", "ResolveDependencies", ">=v2.0.0")
 		applied := []map[string]string{{"name": p.Namespace, "reason": "RewriteImage"}}
 		p.expect(pkg, "status.resolvedPackage", mirrored)
 		p.expect(pkg, "status.appliedImageConfigRefs", applied)

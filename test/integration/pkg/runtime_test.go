@@ -207,6 +207,8 @@ func TestPodProblemIsReportedOnPackage(t *testing.T) {
 	}}
 	env.Must(env.Client.Status().Update(t.Context(), pod))
 	env.WaitConditionMessage(p, "Healthy", "cannot pull image", image)
+	waitPackageEvent(env, currentRevision(env, p), "Warning", "SyncPackage", "cannot pull image")
+	waitPackageEvent(env, waitHealthy(env, p), "Normal", "SyncPackage", "runtime is healthy")
 }
 
 func TestImageConfigSelectsRuntimeConfigWithFixedNames(t *testing.T) {
