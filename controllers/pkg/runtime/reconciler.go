@@ -100,7 +100,7 @@ func (r *runtimeReconciler) listRevisions(ctx context.Context) ([]pkgv1.Revision
 func (r *runtimeReconciler) reconcileActive(ctx context.Context, parent owner) (time.Duration, error) {
 	// Certificates are renewed even if the config is missing.
 	s, configErr := resolveSettings(ctx, r.client, parent.revision)
-	certs, err := r.certificates.ensureRevision(ctx, parent, serviceNames(parent.revision, s.config))
+	certs, err := r.certificates.ensureRevision(ctx, parent, r.certifiedServices(ctx, parent.revision, s))
 	if err = cmp.Or(err, configErr); err == nil {
 		err = attributeToConfig(r.run(ctx, parent, s, certs), s.config)
 	}
@@ -122,6 +122,23 @@ func (r *runtimeReconciler) reconcileActive(ctx context.Context, parent owner) (
 		r.reportFailure(parent.revision, apierror.Text(err))
 	}
 	return certs.renewAfter, err
+}
+
+// certifiedServices returns the Services that the server certificate must name. If a config renames
+// the Service, Crossplane's certificate has only that name. Adding the package's name restarts the
+// pods, so it waits until an adopted Deployment is replaced for another reason.
+func (r *runtimeReconciler) certifiedServices(ctx context.Context, revision pkgv1.Revision, s settings) []string {
+	names := serviceNames(revision, s.config)
+	configured := names[len(names)-1]
+	if fn, ok := revision.(*pkgv1.FunctionRevision); ok && fn.Status.Endpoint != function.Endpoint(configured, r.objects.namespace) {
+		return names // Calls verify the package's name.
+	}
+	key := client.ObjectKey{Namespace: r.objects.namespace, Name: ptr.Deref(deploymentMetadata(s.config).Name, revision.GetName())}
+	d := &appsv1.Deployment{}
+	if r.client.Get(ctx, key, d) == nil && d.Annotations[annotationPodTemplate] != podTemplateManaged {
+		return []string{configured}
+	}
+	return names
 }
 
 // run applies the Services and the workload. A failure of a shared Service is reported but does not

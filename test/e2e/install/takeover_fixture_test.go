@@ -74,6 +74,7 @@ type installedPackage struct {
 	// Origin is a Crossplane version, or "crosswatch" for a release that could not read packages.
 	Origin, Kind                        string
 	Name, Revision, Image, ServerSecret string
+	Config, Service                     string
 	Selector                            map[string]string
 	CRD                                 *extv1.CustomResourceDefinition
 	ServerData, ClientData              map[string][]byte
@@ -84,9 +85,14 @@ type installedPackage struct {
 
 func newInstalledPackage(t *testing.T, r *registry.Registry, ca crossplaneCA, name, origin, kind string) *installedPackage {
 	t.Helper()
+	config, service := "default", name
+	if strings.HasSuffix(name, renamedService) {
+		config, service = name, "custom-"+name
+	}
 	p := &installedPackage{
+		Config: config, Service: service,
 		Origin: origin, Kind: kind, Name: name, ServerSecret: name + "-tls-server", CRD: registry.CRD(name+".example.org", "Bucket"),
-		ServerData: ca.issue(name, x509.ExtKeyUsageServerAuth), ClientData: ca.issue(name, x509.ExtKeyUsageClientAuth),
+		ServerData: ca.issue(service, x509.ExtKeyUsageServerAuth), ClientData: ca.issue(name, x509.ExtKeyUsageClientAuth),
 		objects: map[string]*unstructured.Unstructured{},
 	}
 	image := registry.Package(registry.Meta(kind, nil), p.CRD)

@@ -41,8 +41,13 @@ func TestReplaceOverlayUsesOnlyCrossplaneNamespace(t *testing.T) {
 	}
 }
 
-// withdrawnPackage is running, but its image can no longer be pulled.
-const withdrawnPackage = "provider-withdrawn"
+// Suffixes of package names.
+const (
+	// notInRegistry marks a running package whose image was withdrawn or exists only on the nodes.
+	notInRegistry = "-not-in-registry"
+	// renamedService marks a package whose runtime config names its Service.
+	renamedService = "-renamed-service"
+)
 
 // takeover is a cluster with the replace-crossplane overlay and packages that others installed.
 type takeover struct {
@@ -78,11 +83,16 @@ func newTakeover(t *testing.T) *takeover {
 	}
 	var entries []any
 	for _, c := range []struct{ name, origin, kind string }{
-		{"provider-a", "2.3", "Provider"}, {"provider-b", "2.4", "Provider"}, {withdrawnPackage, "2.3", "Provider"},
+		{"provider-a", "2.3", "Provider"}, {"provider-b", "2.4", "Provider"},
+		{"provider" + notInRegistry, "2.3", "Provider"}, {"function" + notInRegistry, "crosswatch", "Function"},
+		{"provider" + renamedService, "2.4", "Provider"}, {"function" + renamedService, "2.3", "Function"},
 		{"function-a", "2.3", "Function"}, {"function-b", "2.4", "Function"}, {"function-c", "crosswatch", "Function"},
 	} {
 		p := newInstalledPackage(t, s.registry, s.ca, c.name, c.origin, c.kind)
 		s.packages, s.objects = append(s.packages, p), append(s.objects, p.create(s.Env)...)
+		if strings.HasSuffix(p.Name, notInRegistry) {
+			s.Must(s.registry.Delete("acme/" + p.Name + ":v1.0.0"))
+		}
 		if p.Origin != "crosswatch" {
 			entries = append(entries, map[string]any{
 				"name": p.Revision, "apiVersion": "pkg.crossplane.io/v1", "kind": p.Kind,
@@ -93,7 +103,6 @@ func newTakeover(t *testing.T) *takeover {
 	s.Must(admin.Create(t.Context(), &unstructured.Unstructured{Object: map[string]any{
 		"apiVersion": "pkg.crossplane.io/v1beta1", "kind": "Lock", "metadata": map[string]any{"name": "lock"}, "packages": entries,
 	}}))
-	s.Must(s.registry.Delete("acme/" + withdrawnPackage + ":v1.0.0"))
 	return s
 }
 
@@ -127,7 +136,7 @@ func (s *takeover) start(marker string) {
 		s.Eventually("the adoption of "+p.Name, func() (bool, string) {
 			template := s.Field(p.objects["Deployment"], "metadata", "annotations", "crosswatch.io/pod-template")
 			digest := s.Field(p.objects[p.Kind+"Revision"], "metadata", "annotations", pkgv1.AnnotationDigest)
-			return template != nil && (digest != nil || p.Name == withdrawnPackage), fmt.Sprint(s.Field(p.objects[p.Kind+"Revision"], "status"))
+			return template != nil && (digest != nil || strings.HasSuffix(p.Name, notInRegistry)), fmt.Sprint(s.Field(p.objects[p.Kind+"Revision"], "status"))
 		})
 	}
 	s.WaitStable(func() int { return len(s.writes()) })
@@ -187,7 +196,7 @@ func TestTakeOverInstalledPackages(t *testing.T) {
 
 	// A config change replaces the whole template, and later changes can remove what it added.
 	for _, env := range []string{`[{"name":"NEW_SETTING","value":"true"}]`, `[]`} {
-		s.cluster.kubectl("patch", "deploymentruntimeconfig/default", "--type=merge", "-p",
+		s.cluster.kubectl("patch", "deploymentruntimeconfig", "default", "provider"+renamedService, "function"+renamedService, "--type=merge", "-p",
 			`{"spec":{"deploymentTemplate":{"spec":{"selector":{},"template":{"spec":{"containers":[{"name":"package-runtime","env":`+env+`}]}}}}}}`)
 		s.waitTemplatesReplaced(env != "[]")
 	}
@@ -202,5 +211,10 @@ func (s *takeover) waitTemplatesReplaced(wantSetting bool) {
 			return d.GetUID() == p.objects["Deployment"].GetUID() && d.GetAnnotations()["crosswatch.io/pod-template"] == "managed" &&
 				!strings.Contains(spec, "LEGACY_SETTING") && strings.Contains(spec, "NEW_SETTING") == wantSetting, spec
 		})
+		s.Eventually("a certificate for the name "+p.Name, framework.Succeeds(func() error {
+			secret := &corev1.Secret{}
+			s.Must(s.Client.Get(s.T.Context(), ctrlclient.ObjectKey{Namespace: crossplaneNamespace, Name: p.ServerSecret}, secret))
+			return pki.ParseBundle(secret.Data[corev1.TLSCertKey])[0].VerifyHostname(p.Name + "." + crossplaneNamespace)
+		}))
 	}
 }
