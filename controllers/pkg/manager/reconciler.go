@@ -22,7 +22,8 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/xpkg"
 )
 
-// pollInterval is how often the tag of a package with pull policy Always is resolved.
+// pollInterval is how often the tag of a package with pull policy Always is resolved, and how
+// often public keys are read. Their Secrets are not watched, to keep credentials out of the cache.
 const pollInterval = time.Minute
 
 // Event reasons.
@@ -81,7 +82,7 @@ func (r *reconciler) sync(ctx context.Context, pkg pkgv1.Package) (time.Duration
 	}
 	r.report(pkg, current, others, image.config)
 	delay, err := r.prune(ctx, pkg, others)
-	if pullPolicy(pkg) == corev1.PullAlways {
+	if pullPolicy(pkg) == corev1.PullAlways || image.config.Verification != nil {
 		delay = min(cmp.Or(delay, pollInterval), pollInterval)
 	}
 	return delay, errors.Join(err, image.outage)
