@@ -30,6 +30,7 @@ const ReasonResolveDependencies = "ResolveDependencies"
 type dependencyReconciler struct {
 	Config
 	results *results
+	tags    *tagBackoff
 }
 
 // pendingSources returns the unsatisfied sources, and those with a problem that may need clearing.
@@ -67,6 +68,12 @@ func (r *dependencyReconciler) Reconcile(ctx context.Context, req reconcile.Requ
 		problem = fmt.Sprintf("%s. Required by %s", problem, s.Requirements(source))
 	}
 	r.results.set(source, problem)
+	if err == nil {
+		r.tags.forget(source)
+	} else if delay := r.tags.remaining(source); delay > 0 {
+		log.FromContext(ctx).Error(err, "Cannot resolve a package dependency", "retryAfter", delay)
+		return reconcile.Result{RequeueAfter: delay}, nil
+	}
 	return reconcile.Result{}, err
 }
 
@@ -98,7 +105,7 @@ func (r *dependencyReconciler) selectVersion(ctx context.Context, s *state, sour
 	if digest, err := requirements.Digest(); digest != "" || err != nil {
 		return pkggraph.Version{Digest: digest}, err
 	}
-	tags, err := r.Registry.Tags(ctx, source)
+	tags, err := r.tags.list(ctx, source)
 	if err != nil {
 		return pkggraph.Version{}, err
 	}

@@ -12,9 +12,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"time"
 
 	"k8s.io/client-go/util/workqueue"
+	"k8s.io/utils/clock"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/builder"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -67,7 +67,7 @@ func Setup(mgr ctrl.Manager, c Config) error {
 		Watches(&pkgv1beta1.Lock{}, enqueueLock).
 		WatchesRawSource(source.Channel(results.changed, enqueueLock))
 
-	r := &dependencyReconciler{Config: c, results: results}
+	r := &dependencyReconciler{Config: c, results: results, tags: &tagBackoff{registry: c.Registry, configs: c.Client, clock: clock.RealClock{}}}
 	enqueueSources := handler.EnqueueRequestsFromMapFunc(r.pendingSources)
 	dependencies := ctrl.NewControllerManagedBy(mgr).
 		Named("package-dependency").
@@ -76,7 +76,7 @@ func Setup(mgr ctrl.Manager, c Config) error {
 		WithEventFilter(predicate.Or[client.Object](predicate.GenerationChangedPredicate{}, predicate.AnnotationChangedPredicate{})).
 		WithOptions(controller.Options{
 			MaxConcurrentReconciles: xpkg.Workers,
-			RateLimiter:             workqueue.NewTypedItemExponentialFailureRateLimiter[reconcile.Request](time.Second, time.Minute),
+			RateLimiter:             workqueue.NewTypedItemExponentialFailureRateLimiter[reconcile.Request](minRetryDelay, maxRetryDelay),
 		})
 	for _, kind := range pkgv1.PackageKinds() {
 		locks.Watches(kind.NewRevision(), enqueueLock, builder.WithPredicates(predicate.GenerationChangedPredicate{}))
