@@ -21,6 +21,12 @@ const (
 	kindFunction      = "Function"
 )
 
+// All packages record their dependencies in the Lock, so one package must not be able to fill it.
+const (
+	maxDependencies    = 300
+	maxDependencyBytes = 512
+)
+
 // metaVersions lists the API versions of each kind of meta object.
 var metaVersions = map[string][]string{
 	kindProvider:      {"v1", "v1alpha1"},
@@ -91,10 +97,16 @@ func parseMeta(data []byte) (Meta, error) {
 	if meta.Kind == kindFunction && meta.Capabilities == nil {
 		meta.Capabilities = []string{"composition"}
 	}
+	if len(obj.Spec.DependsOn) > maxDependencies {
+		return Meta{}, fmt.Errorf("spec.dependsOn has more than %d entries", maxDependencies)
+	}
 	for i, entry := range obj.Spec.DependsOn {
 		dependency, err := entry.normalize()
 		if err != nil {
 			return Meta{}, fmt.Errorf("spec.dependsOn[%d]: %w", i, err)
+		}
+		if encoded, err := json.Marshal(dependency); err != nil || len(encoded) > maxDependencyBytes {
+			return Meta{}, fmt.Errorf("spec.dependsOn[%d] is larger than %d bytes", i, maxDependencyBytes)
 		}
 		meta.Dependencies = append(meta.Dependencies, dependency)
 	}

@@ -120,6 +120,8 @@ func TestParseRejects(t *testing.T) {
 		"two meta objects":      {providerMeta + "\n---\n" + providerMeta, "document 2 of package.yaml: found a second meta object"},
 		"unknown meta version":  {"{apiVersion: meta.pkg.crossplane.io/v9, kind: Provider}", "unsupported meta object"},
 		"empty dependency":      {fullMeta + "\n  - {version: v1}", "dependsOn[4]"},
+		"many dependencies":     {fullMeta + strings.Repeat("\n  - {provider: a}", maxDependencies), "more than 300 entries"},
+		"large dependency":      {fullMeta + "\n  - provider: " + strings.Repeat("a", maxDependencyBytes), "dependsOn[4] is larger"},
 		"unrelated kind":        {"{apiVersion: v1, kind: ConfigMap, metadata: {name: x}}", `ConfigMap "x" (v1) is not allowed`},
 		"no kind":               {"a: b", "kind are required"},
 		"no name":               {strings.Replace(crd, "name: a", "", 1), "metadata.name"},
