@@ -1,4 +1,4 @@
-# Adds a ServiceMonitor and alerts for the Prometheus operator, and a dashboard for Grafana's
+# Adds ServiceMonitors and alerts for the Prometheus operator, and a dashboard for Grafana's
 # sidecar. Apply it after config/default:
 #
 #   kubectl apply -k config/prometheus
@@ -19,6 +19,7 @@ kind: Kustomization
 namespace: crosswatch-system
 resources:
 - service_monitor.yaml
+- rbac_manager_service_monitor.yaml
 - rules.yaml
 configMapGenerator:
 - name: crosswatch-dashboard

@@ -5,3 +5,4 @@ kind: Kustomization
 resources:
 - permissions
 - deployment.yaml
+- metrics_service.yaml

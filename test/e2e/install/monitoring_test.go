@@ -10,6 +10,7 @@ import (
 	"encoding/json"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -87,4 +88,27 @@ func run(t *testing.T, dir, command string, args ...string) string {
 		t.Fatalf("%s: %v: %s", cmd, err, stderr.Bytes())
 	}
 	return stdout.String()
+}
+
+func TestRBACManagerIsIsolatedAndScraped(t *testing.T) {
+	objects := map[string]map[string]any{}
+	for _, object := range slices.Concat(render(t, "default"), render(t, "prometheus")) {
+		if strings.HasPrefix(object.GetName(), "crosswatch-rbac-manager") && object.GetNamespace() == namespace {
+			objects[object.GetKind()] = object.Object
+		}
+	}
+	labelsAt := func(field string) labels.Set {
+		path := strings.Split(field, ".")
+		set, _, _ := unstructured.NestedStringMap(objects[path[0]], path[1:]...)
+		return set
+	}
+	for from, to := range map[string]string{
+		"NetworkPolicy.spec.podSelector.matchLabels": "Deployment.spec.template.metadata.labels",
+		"Service.spec.selector":                      "Deployment.spec.template.metadata.labels",
+		"ServiceMonitor.spec.selector.matchLabels":   "Service.metadata.labels",
+	} {
+		if selector := labelsAt(from).AsSelector(); selector.Empty() || !selector.Matches(labelsAt(to)) {
+			t.Errorf("%s is %q, which does not select %s", from, selector, to)
+		}
+	}
 }

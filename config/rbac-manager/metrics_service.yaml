@@ -1,0 +1,14 @@
+apiVersion: v1
+kind: Service
+metadata:
+  name: crosswatch-rbac-manager-metrics
+  namespace: crosswatch-system
+  labels:
+    app.kubernetes.io/name: crosswatch-rbac-manager
+spec:
+  selector:
+    app.kubernetes.io/name: crosswatch-rbac-manager
+  ports:
+  - name: metrics
+    port: 8443
+    targetPort: metrics
