@@ -81,7 +81,8 @@ func (e *establisher) checkReplaceable(ctx context.Context, owner *metav1.OwnerR
 	case other.GetUID() != owner.UID:
 		return nil
 	case packageName(other) != name:
-		return fmt.Errorf("it is controlled by revision %q of %s %q, so %[2]s %[4]q cannot install it: only one package may contain it",
+		return fmt.Errorf("it is controlled by revision %q of %s %q, so %[2]s %[4]q cannot install it: only one package may contain it; "+
+			"deleting %[3]q would delete it too, so change that package's spec.package instead",
 			owner.Name, e.Kind.Name, packageName(other), name)
 	case isActive(other):
 		return fmt.Errorf("it is controlled by revision %q, which is still active", owner.Name)

@@ -186,7 +186,7 @@ func TestPK1ControlPassesFromDeletedRevision(t *testing.T) {
 	t.Log("A live revision of another package keeps control.")
 	owners := p.Field(p.mrd("Bucket"), "metadata", "ownerReferences")
 	second := p.install(pkgv1.Providers, "second:v1", p.crd("Queue"), p.crd("Bucket"))
-	p.WaitConditionMessage(second, "Healthy", strconv.Quote(pkg.GetName()), strconv.Quote(second.GetName()), p.crd("Bucket").Name)
+	p.WaitConditionMessage(second, "Healthy", strconv.Quote(pkg.GetName()), strconv.Quote(second.GetName()), p.crd("Bucket").Name, "would delete it")
 	p.expect(p.mrd("Queue"), "metadata.uid", nil)
 	p.expect(p.mrd("Bucket"), "metadata.ownerReferences", owners)
 }
