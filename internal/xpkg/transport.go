@@ -15,8 +15,10 @@ import (
 	"os"
 	"path"
 	"strconv"
+	"strings"
 	"time"
 
+	"github.com/google/go-containerregistry/pkg/name"
 	"github.com/prometheus/client_golang/prometheus"
 )
 
@@ -82,6 +84,7 @@ func (t *limitedTransport) RoundTrip(req *http.Request) (*http.Response, error) 
 		return nil, context.Cause(ctx)
 	}
 	requests.WithLabelValues(strconv.Itoa(resp.StatusCode)).Inc()
+	normalizeLink(resp)
 	body := resp.Body
 	limited := &limitedReader{Reader: body, remaining: responseLimit(req), exceeded: errResponseTooLarge}
 	resp.Body = readCloser{
@@ -97,6 +100,23 @@ func (t *limitedTransport) RoundTrip(req *http.Request) (*http.Response, error) 
 		},
 	}
 	return resp, nil
+}
+
+// normalizeLink works around the registry library, which assumes plain HTTP for private addresses and
+// then rejects an HTTPS link to the next page of tags. It restores HTTPS when it follows the link.
+func normalizeLink(resp *http.Response) {
+	target, parameters, ok := strings.Cut(strings.TrimPrefix(resp.Header.Get("Link"), "<"), ">")
+	if !ok {
+		return
+	}
+	next, err := resp.Request.URL.Parse(target)
+	if err != nil {
+		return
+	}
+	if registry, err := name.NewRegistry(next.Host); err == nil {
+		next.Scheme = registry.Scheme()
+		resp.Header.Set("Link", "<"+next.String()+">"+parameters)
+	}
 }
 
 func responseLimit(req *http.Request) int64 {
