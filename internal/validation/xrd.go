@@ -47,9 +47,8 @@ func (c *XRDChecker) Check(ctx context.Context, xrd *v1.CompositeResourceDefinit
 			return []string{err.Error()}, nil, nil //nolint:nilerr // reported as a violation
 		}
 	}
-	violations = append(unservedVersion(xrd), xcrd.OverriddenFields(xrd)...)
-	violations = append(violations, invalidReconcileMode(xrd)...)
-	warnings = unknownSchemaFields(xrd)
+	violations = append(unservedVersion(xrd), invalidReconcileMode(xrd)...)
+	warnings = slices.Concat(xcrd.OverriddenFields(xrd), unknownSchemaFields(xrd))
 	if offered := xrd.Status.Controllers.CompositeResourceClaimType.Kind; offered != "" && xrd.Spec.ClaimNames == nil {
 		warnings = append(warnings, fmt.Sprintf("without spec.claimNames, existing claims of kind %q are neither reconciled nor finalized", offered))
 	}

@@ -108,7 +108,10 @@ func withProperties(author, reserved map[string]extv1.JSONSchemaProps) map[strin
 // generated CRD ignores these definitions.
 func OverriddenFields(xrd *v1.CompositeResourceDefinition) []string {
 	var all []string
-	reserved := specFields(xrd.GetScope(), nil)
+	reserved := map[string]extv1.JSONSchemaProps{}
+	for _, k := range KindsOf(xrd) {
+		maps.Copy(reserved, k.specFields())
+	}
 	for _, v := range xrd.Spec.Versions {
 		author, err := parseSchema(v.Schema)
 		if err != nil {
@@ -116,7 +119,7 @@ func OverriddenFields(xrd *v1.CompositeResourceDefinition) []string {
 		}
 		for _, field := range slices.Sorted(maps.Keys(author.Properties["spec"].Properties)) {
 			if _, ok := reserved[field]; ok {
-				all = append(all, fmt.Sprintf("version %q: field spec.%s is reserved: remove it from the schema", v.Name, field))
+				all = append(all, fmt.Sprintf("version %q: field spec.%s is reserved, so its definition is ignored: remove it from the schema", v.Name, field))
 			}
 		}
 	}
