@@ -53,6 +53,11 @@ func (k *kind) id() engine.ID {
 // controlsCRD reports whether the CRD exists and the XRD controls it.
 func (k *kind) controlsCRD() bool { return k.crd != nil && metav1.IsControlledBy(k.crd, k.XRD) }
 
+// replacesClaimKind reports whether the XRD's claim controller was started for another kind.
+func (k *kind) replacesClaimKind() bool {
+	return k.IsClaim && k.XRD.Status.Controllers.CompositeResourceClaimType.Kind != k.Names().Kind
+}
+
 func (k *kind) setWatching() {
 	if k.IsClaim {
 		setCondition(k.XRD, commonv1.True(commonv1.TypeOffered, commonv1.ReasonWatchingCompositeResourceClaim))

@@ -10,7 +10,9 @@ import (
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
+	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
@@ -27,11 +29,13 @@ const (
 	ReasonRedactClaim = "RedactClaim"
 )
 
+// ReasonClaimNamesRemoved means that the XRD has no claimNames, but still controls a claim CRD.
+const ReasonClaimNamesRemoved = "ClaimNamesRemoved"
+
 // offer establishes the claim kind, provided that this operator reconciles the XRs.
 func (r *reconciler) offer(ctx context.Context, xrd *v1.CompositeResourceDefinition) (reconcile.Result, error) {
 	if xrd.Spec.ClaimNames == nil {
-		r.withdrawOffer(xrd)
-		return reconcile.Result{}, nil
+		return reconcile.Result{}, r.withdrawOffer(ctx, xrd)
 	}
 	claims, err := r.getKind(ctx, xcrd.ClaimKind(xrd))
 	if err != nil {
@@ -47,25 +51,75 @@ func (r *reconciler) offer(ctx context.Context, xrd *v1.CompositeResourceDefinit
 	return reconcile.Result{}, nil
 }
 
-// withdrawOffer stops the claim controller after claimNames was removed. It keeps the CRD, because
-// deleting claims would delete their XRs.
-func (r *reconciler) withdrawOffer(xrd *v1.CompositeResourceDefinition) {
+// withdrawOffer handles an XRD without claimNames. It keeps an existing claim CRD, because deleting
+// claims would delete their XRs, and runs the claim controller until a user deletes that CRD.
+func (r *reconciler) withdrawOffer(ctx context.Context, xrd *v1.CompositeResourceDefinition) error {
+	kinds, err := r.claimKinds(ctx, xrd)
+	if err != nil {
+		return err
+	}
+	if _, running := r.engine.Controller(engine.CompositeID(xrd.Name)); running && len(kinds) > 0 {
+		claims := kinds[0]
+		claims.setFalse(ReasonClaimNamesRemoved, fmt.Sprintf("spec.claimNames was removed, so CRD %q is no longer updated; "+
+			"its claims are still reconciled, and deleting one deletes its XR", claims.CRDName()))
+		return setDenied(claims, r.startIfServed(ctx, claims))
+	}
 	r.engine.Remove(engine.ClaimID(xrd.Name))
 	xrd.Status.Controllers.CompositeResourceClaimType = v1.TypeReference{}
 	xrd.Status.Conditions = slices.DeleteFunc(xrd.Status.Conditions, func(c commonv1.Condition) bool {
 		return c.Type == commonv1.TypeOffered
 	})
+	return nil
+}
+
+// claimKinds returns the kind in the XRD's claimNames, if any, followed by its former claim kinds.
+func (r *reconciler) claimKinds(ctx context.Context, xrd *v1.CompositeResourceDefinition) ([]*kind, error) {
+	former, err := r.formerClaimKinds(ctx, xrd)
+	if err != nil || xrd.Spec.ClaimNames == nil {
+		return former, err
+	}
+	current, err := r.getKind(ctx, xcrd.ClaimKind(xrd))
+	return slices.Insert(former, 0, current), err
+}
+
+// formerClaimKinds returns the claim kinds that the XRD controls and no longer names, newest first.
+func (r *reconciler) formerClaimKinds(ctx context.Context, xrd *v1.CompositeResourceDefinition) ([]*kind, error) {
+	if !slices.Contains(xrd.Finalizers, r.group.FinalizerOffered()) {
+		return nil, nil
+	}
+	cached := &metav1.PartialObjectMetadataList{}
+	cached.SetGroupVersionKind(extv1.SchemeGroupVersion.WithKind("CustomResourceDefinitionList"))
+	if err := r.client.List(ctx, cached, client.UnsafeDisableDeepCopy); err != nil {
+		return nil, fmt.Errorf("cannot list CRDs: %w", err)
+	}
+	var kinds []*kind
+	for _, candidate := range cached.Items {
+		if !xcrd.IsFormerClaimCRD(xrd, &candidate) {
+			continue
+		}
+		crd := &extv1.CustomResourceDefinition{}
+		if err := r.live.Get(ctx, client.ObjectKey{Name: candidate.Name}, crd); client.IgnoreNotFound(err) != nil {
+			return nil, fmt.Errorf("cannot get CRD %q: %w", candidate.Name, err)
+		}
+		if xcrd.IsFormerClaimCRD(xrd, crd) {
+			kinds = append(kinds, &kind{Kind: xcrd.FormerClaimKind(xrd, crd), crd: crd})
+		}
+	}
+	slices.SortFunc(kinds, func(a, b *kind) int {
+		return cmp.Or(b.crd.CreationTimestamp.Compare(a.crd.CreationTimestamp.Time), cmp.Compare(a.crd.Name, b.crd.Name))
+	})
+	return kinds, nil
 }
 
 // finalizeClaims advances the deletion of the claims and their CRD. It must be done before the XRs
 // are deleted, so that each claim's delete policy applies.
 func (r *reconciler) finalizeClaims(ctx context.Context, xrs *kind) (done bool, result reconcile.Result, err error) {
 	xrd := xrs.XRD
-	if xrd.Spec.ClaimNames != nil {
-		claims, err := r.getKind(ctx, xcrd.ClaimKind(xrd))
-		if err != nil {
-			return false, result, err
-		}
+	kinds, err := r.claimKinds(ctx, xrd)
+	if err != nil {
+		return false, result, err
+	}
+	for _, claims := range kinds {
 		claims.setFalse(commonv1.ReasonTerminatingCompositeResourceClaim, "")
 		if err := cmp.Or(checkTransfer(xrs, claims), checkTransfer(claims, xrs)); err != nil {
 			return false, result, err

@@ -85,7 +85,7 @@ func (d *denials) forget(xrd string) {
 // ensureAccess returns an *accessError if the operator cannot list the kind, or if the kind has no
 // CRD and another API serves it. The XRD must control the CRD if it exists.
 func (r *reconciler) ensureAccess(ctx context.Context, k *kind) (err error) {
-	if _, running := r.engine.Controller(k.id()); running {
+	if _, running := r.engine.Controller(k.id()); running && !k.replacesClaimKind() {
 		return nil
 	}
 	if k.crd == nil {

@@ -131,7 +131,27 @@ func (r *definitionReconciler) grantsFor(ctx context.Context, xrd *v1.CompositeR
 			}
 		}
 	}
-	return g, nil
+	return g, r.grantFormerClaims(ctx, xrd, g)
+}
+
+// grantFormerClaims keeps the access to claims that exist after claimNames was removed, so that
+// users can delete them and the operator can finalize them.
+func (r *definitionReconciler) grantFormerClaims(ctx context.Context, xrd *v1.CompositeResourceDefinition, g grants) error {
+	if !controllerutil.ContainsFinalizer(xrd, r.group.FinalizerOffered()) {
+		return nil
+	}
+	crds := &metav1.PartialObjectMetadataList{}
+	crds.SetGroupVersionKind(crdKind.GroupVersion().WithKind(crdKind.Kind + "List"))
+	if err := r.client.List(ctx, crds, client.UnsafeDisableDeepCopy); err != nil {
+		return fmt.Errorf("cannot list CRDs: %w", err)
+	}
+	for i := range crds.Items {
+		if crd := &crds.Items[i]; xcrd.IsFormerClaimCRD(xrd, crd) {
+			g.operator.add(schema.ParseGroupResource(crd.Name))
+			g.users.add(schema.ParseGroupResource(crd.Name))
+		}
+	}
+	return nil
 }
 
 // isUnserved reports whether discovery proves that no API serves the resource. The operator makes

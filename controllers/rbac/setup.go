@@ -26,6 +26,7 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	"github.com/crosswatch-io/crosswatch/internal/validation"
+	"github.com/crosswatch-io/crosswatch/internal/xcrd"
 )
 
 const (
@@ -99,7 +100,7 @@ func (r *definitionReconciler) mapCRD(ctx context.Context, crd client.Object) []
 	resource := schema.ParseGroupResource(crd.GetName())
 	var requests []reconcile.Request
 	for i := range xrds.Items {
-		if xrd := &xrds.Items[i]; xrd.Spec.Group == resource.Group && slices.Contains(definedResources(xrd), resource) {
+		if xrd := &xrds.Items[i]; xcrd.IsFormerClaimCRD(xrd, crd) || xrd.Spec.Group == resource.Group && slices.Contains(definedResources(xrd), resource) {
 			requests = append(requests, request(xrd.Name))
 		}
 	}

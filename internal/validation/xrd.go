@@ -48,10 +48,7 @@ func (c *XRDChecker) Check(ctx context.Context, xrd *v1.CompositeResourceDefinit
 		}
 	}
 	violations = append(unservedVersion(xrd), invalidReconcileMode(xrd)...)
-	warnings = slices.Concat(xcrd.OverriddenFields(xrd), unknownSchemaFields(xrd))
-	if offered := xrd.Status.Controllers.CompositeResourceClaimType.Kind; offered != "" && xrd.Spec.ClaimNames == nil {
-		warnings = append(warnings, fmt.Sprintf("without spec.claimNames, existing claims of kind %q are neither reconciled nor finalized", offered))
-	}
+	warnings = slices.Concat(xcrd.OverriddenFields(xrd), unknownSchemaFields(xrd), formerClaims(xrd))
 	for _, k := range kinds {
 		kindViolations, kindWarnings, err := c.checkKind(ctx, k)
 		violations, warnings = append(violations, kindViolations...), append(warnings, kindWarnings...)
@@ -176,6 +173,18 @@ func unservedVersion(xrd *v1.CompositeResourceDefinition) []string {
 		if v.Referenceable && !v.Served {
 			return []string{fmt.Sprintf("version %q is referenceable and must be served", v.Name)}
 		}
+	}
+	return nil
+}
+
+// formerClaims returns a warning if the XRD no longer names the claim kind that is being reconciled.
+func formerClaims(xrd *v1.CompositeResourceDefinition) []string {
+	switch kind := xrd.Status.Controllers.CompositeResourceClaimType.Kind; {
+	case kind == "":
+	case xrd.Spec.ClaimNames == nil:
+		return []string{fmt.Sprintf("removing spec.claimNames does not remove the claim kind %q, and deleting a claim still deletes its XR", kind)}
+	case xrd.Spec.ClaimNames.Kind != kind:
+		return []string{fmt.Sprintf("claims of the former kind %q are not reconciled or finalized while spec.claimNames names another kind", kind)}
 	}
 	return nil
 }

@@ -4,7 +4,11 @@
 package xcrd
 
 import (
+	"cmp"
+	"slices"
+
 	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
@@ -15,6 +19,9 @@ type Kind struct {
 	XRD *v1.CompositeResourceDefinition
 	// IsClaim is true for the claim kind.
 	IsClaim bool
+
+	// formerNames is set for a claim kind that the XRD no longer names.
+	formerNames *extv1.CustomResourceDefinitionNames
 }
 
 // CompositeKind returns the XRD's XR kind.
@@ -22,6 +29,19 @@ func CompositeKind(xrd *v1.CompositeResourceDefinition) Kind { return Kind{XRD: 
 
 // ClaimKind returns the XRD's claim kind. The XRD must have claimNames.
 func ClaimKind(xrd *v1.CompositeResourceDefinition) Kind { return Kind{XRD: xrd, IsClaim: true} }
+
+// FormerClaimKind returns the kind of a CRD for which IsFormerClaimCRD is true. That CRD is no
+// longer generated, so the kind's CRD method must not be called.
+func FormerClaimKind(xrd *v1.CompositeResourceDefinition, crd *extv1.CustomResourceDefinition) Kind {
+	return Kind{XRD: xrd, IsClaim: true, formerNames: &crd.Spec.Names}
+}
+
+// IsFormerClaimCRD reports whether the XRD controls the CRD, but no longer has its claimNames.
+func IsFormerClaimCRD(xrd *v1.CompositeResourceDefinition, crd metav1.Object) bool {
+	resource := schema.ParseGroupResource(crd.GetName())
+	return resource.Group == xrd.Spec.Group && metav1.IsControlledBy(crd, xrd) && IsGrantable(resource) &&
+		!slices.ContainsFunc(KindsOf(xrd), func(k Kind) bool { return k.CRDName() == crd.GetName() })
+}
 
 // KindsOf returns the XRD's XR kind, followed by its claim kind if it offers one.
 func KindsOf(xrd *v1.CompositeResourceDefinition) []Kind {
@@ -34,7 +54,7 @@ func KindsOf(xrd *v1.CompositeResourceDefinition) []Kind {
 // Names returns the kind's names as the XRD specifies them.
 func (k Kind) Names() extv1.CustomResourceDefinitionNames {
 	if k.IsClaim {
-		return *k.XRD.Spec.ClaimNames
+		return *cmp.Or(k.formerNames, k.XRD.Spec.ClaimNames)
 	}
 	return k.XRD.Spec.Names
 }

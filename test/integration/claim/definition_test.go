@@ -111,14 +111,43 @@ func TestClaimsSurviveARemovedOfferAndAnOrphanedCRD(t *testing.T) {
 	xrd := newXRD("Bucket")
 	claim := env.offer(xrd)
 	env.merge(xrd, `spec: {claimNames: null}`)
-	env.waitField(xrd, nil, "status", "controllers", "compositeResourceClaimType")
 	env.merge(crdOf("buckets"), `metadata: {ownerReferences: null}`) // as after a restore
+	env.waitField(xrd, nil, "status", "controllers", "compositeResourceClaimType")
 	env.merge(xrd, `spec: {claimNames: {kind: Bucket, plural: buckets}}`)
 	env.merge(claim, `spec: {size: marker}`)
 	env.waitField(claim, "marker", "status", "value")
 	if !metav1.IsControlledBy(env.Get(crdOf("buckets")), xrd) {
 		t.Error("the XRD did not adopt the claim CRD")
 	}
+}
+
+func TestClaimsAreReconciledAfterClaimNamesIsRemoved(t *testing.T) {
+	env := newEnv(t)
+	xrd := newXRD("Volume")
+	claim := env.offer(xrd)
+	xr := env.xrOf(claim)
+	env.merge(xrd, `spec: {claimNames: null}`)
+	env.WaitCondition(xrd, "Offered", "False", "ClaimNamesRemoved")
+	env.restartOperator()
+	env.merge(claim, `spec: {size: marker}`)
+	env.waitField(claim, "marker", "status", "value")
+	env.Delete(crdOf("volumes"))
+	env.waitGone(xr)
+	env.waitField(xrd, nil, "status", "controllers", "compositeResourceClaimType")
+	env.expectField(crdOf("volumes"), nil, "metadata")
+}
+
+func TestDeletingAnXRDFinalizesFormerClaims(t *testing.T) {
+	t.Parallel()
+	env := newEnv(t)
+	xrd := newXRD("Disk")
+	env.offer(xrd)
+	env.merge(xrd, `spec: {claimNames: null}`)
+	env.merge(xrd, `spec: {claimNames: {kind: Drive, plural: drives}}`)
+	env.waitField(xrd, "Drive", "status", "controllers", "compositeResourceClaimType", "kind")
+	env.WaitReady(env.CreateXR(claimKind.GroupVersion().WithKind("Drive"), "db", object{"size": "s"}))
+	env.Delete(xrd)
+	env.waitGone(crdOf("disks"), crdOf("drives"), crdOf("xdisks"))
 }
 
 func TestEditorsCanManageClaimsButNotTheirStatus(t *testing.T) {
