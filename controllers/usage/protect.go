@@ -7,7 +7,6 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -63,6 +62,9 @@ func (s *scope) recordUsed(ctx context.Context) error {
 	}
 	metav1.SetMetaDataAnnotation(&s.usage.ObjectMeta, v1beta1.AnnotationUsed, string(encoded))
 	metav1.SetMetaDataAnnotation(&s.usage.ObjectMeta, v1beta1.AnnotationDetails, s.usage.Details())
+	if err := recordUsing(s.usage); err != nil {
+		return err
+	}
 	controllerutil.AddFinalizer(s.usage, v1beta1.Finalizer)
 	return s.save(ctx)
 }
@@ -93,39 +95,6 @@ func (s *scope) labelUsed(ctx context.Context) error {
 	}
 	s.writes = append(s.writes, dependency.Write{Reference: referenceTo(used.Target)})
 	return nil
-}
-
-// addOwner makes the using object an owner of the Usage.
-func (s *scope) addOwner(ctx context.Context) error {
-	if s.usage.Spec.By == nil {
-		return nil
-	}
-	s.step = eventGetUsing
-	using, err := s.watch(ctx, s.usage.Using(), nil)
-	if err != nil {
-		return err
-	}
-	cached, err := using.cached()
-	if err != nil || !needsOwner(s.usage, cached) || isOwnClaim(s.usage, cached) {
-		return err
-	}
-	// An outdated UID would make the garbage collector delete the Usage.
-	live, err := using.live(ctx)
-	if err != nil || !needsOwner(s.usage, live) {
-		return err
-	}
-	s.usage.OwnerReferences = append(s.usage.OwnerReferences,
-		metav1.OwnerReference{APIVersion: using.APIVersion, Kind: using.Kind, Name: using.Name, UID: live.UID})
-	return s.save(ctx)
-}
-
-// needsOwner reports whether to add the using object as an owner. It does not restore a reference
-// that the garbage collector removes during an orphaning or foreground deletion.
-func needsOwner(u *protection.Usage, using metav1.Object) bool {
-	if using.GetDeletionTimestamp() != nil {
-		return len(u.OwnerReferences) == 0 && !slices.Contains(using.GetFinalizers(), metav1.FinalizerOrphanDependents)
-	}
-	return !slices.ContainsFunc(u.OwnerReferences, func(o metav1.OwnerReference) bool { return o.UID == using.GetUID() })
 }
 
 // validate returns an error if the protection is not enforced, or can never end by itself.

@@ -120,11 +120,3 @@ func boundXR(obj *unstructured.Unstructured) (protection.Target, bool) {
 	policy, _, _ := unstructured.NestedString(obj.Object, "spec", "compositeDeletePolicy")
 	return protection.Target{APIVersion: ref["apiVersion"], Kind: ref["kind"], Name: ref["name"]}, ref["name"] != "" && policy != ""
 }
-
-// isOwnClaim reports whether the Usage was composed for the claim obj. That claim must not own the
-// Usage: the garbage collector would keep the Usage until the claim is deleted, while a Foreground
-// claim waits for the used object.
-func isOwnClaim(u *protection.Usage, obj *unstructured.Unstructured) bool {
-	bound, ok := boundXR(obj)
-	return ok && bound.Name == u.Labels[v1.LabelComposite] && metav1.GetControllerOfNoCopy(u) != nil
-}

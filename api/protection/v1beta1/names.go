@@ -20,6 +20,9 @@ const (
 	// AnnotationUsed identifies the object that was labeled for the Usage, as JSON, so that the
 	// label can be removed after spec.of changes.
 	AnnotationUsed = "crosswatch.io/used-object"
+	// AnnotationUsing identifies the object in spec.by, as JSON, so that its owner reference can be
+	// removed after spec.by changes.
+	AnnotationUsing = "crosswatch.io/using-object"
 	// AnnotationReleased holds the Usage's own UID once it is being deleted and no longer protects
 	// its object. A copy of the Usage has a different UID, so it does not inherit that state.
 	AnnotationReleased = "crosswatch.io/usage-released"

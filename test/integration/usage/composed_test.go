@@ -6,6 +6,7 @@
 package usage
 
 import (
+	"encoding/json"
 	"fmt"
 	"strings"
 	"testing"
@@ -81,19 +82,49 @@ func TestOrderedTeardown(t *testing.T) {
 
 func TestUS4UsedByItsClaim(t *testing.T) {
 	t.Parallel()
-	f := newFixture(t)
-	kind := stackKind.GroupVersion().WithKind("Team")
-	claim := f.create(kind, "team", "%s", stackSpec(ref(f.Object(kind, "team"))))
-	a, b, usage := f.Object(configMapKind, "a"), f.Object(configMapKind, "b"), f.Object(usageKind, "usage")
-	f.waitAvailable(usage, claim)
-	f.patch(claim, "spec: {compositeDeletePolicy: Foreground}")
-	f.patch(b, hold)
-	f.Must(f.Client.Delete(t.Context(), claim))
-	f.waitTerminating(b)
-	f.WaitCondition(usage, "Ready", "False", "Deleting")
-	f.assertIntact(a)
-	f.patch(b, unhold)
-	f.waitDeleted(b, a, usage, claim)
+	for name, prepare := range map[string]func(f fixture, claim, usage object){
+		"New": func(fixture, object, object) {},
+		"ComposedClaim": func(f fixture, claim, usage object) {
+			f.patch(claim, "metadata: {labels: {crossplane.io/composite: parent}}")
+			f.Eventually("the label to propagate", f.HasField(usage, "parent", "metadata", "labels", v1.LabelComposite))
+		},
+		"MigratedFromCrossplane": func(f fixture, claim, usage object) {
+			controller := metav1.GetControllerOf(f.Get(usage))
+			encoded, err := json.Marshal(controller)
+			f.Must(err)
+			f.patch(usage, "metadata: {ownerReferences: [%s, %s]}", encoded, ownerRef(claim))
+			f.waitOwners(usage, controller.Name)
+		},
+		// The garbage collector has left the claim as the only owner.
+		"MigratedDuringDeletion": func(f fixture, claim, usage object) {
+			xr := f.Object(stackKind.GroupVersion().WithKind("XTeam"), metav1.GetControllerOf(f.Get(usage)).Name)
+			xr.SetNamespace("")
+			f.patch(xr, `metadata: {annotations: {crossplane.io/paused: "true"}}`)
+			f.WaitCondition(xr, "Synced", "False", "ReconcilePaused")
+			f.patch(usage, "metadata: {ownerReferences: [%s]}", ownerRef(claim))
+			f.Must(f.Client.Delete(f.T.Context(), claim))
+			f.waitTerminating(xr)
+			f.patch(xr, `metadata: {annotations: {crossplane.io/paused: null}}`)
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			f := newFixture(t)
+			kind := stackKind.GroupVersion().WithKind("Team")
+			claim := f.create(kind, "team", "%s", stackSpec(ref(f.Object(kind, "team"))))
+			a, b, usage := f.Object(configMapKind, "a"), f.Object(configMapKind, "b"), f.Object(usageKind, "usage")
+			f.waitAvailable(usage, claim)
+			f.patch(claim, "spec: {compositeDeletePolicy: Foreground}")
+			f.patch(b, hold)
+			prepare(f, claim, usage)
+			f.Must(f.Client.Delete(t.Context(), claim))
+			f.waitTerminating(b)
+			f.WaitCondition(usage, "Ready", "False", "Deleting")
+			f.assertIntact(a)
+			f.patch(b, unhold)
+			f.waitDeleted(b, a, usage, claim)
+		})
+	}
 }
 
 func TestUS3UsageIsNoLongerDesired(t *testing.T) {

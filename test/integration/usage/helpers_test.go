@@ -14,6 +14,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
@@ -121,6 +122,18 @@ func (f fixture) waitAvailable(objects ...object) {
 	for _, obj := range objects {
 		f.WaitCondition(obj, "Ready", "True", "Available")
 	}
+}
+
+func ownerRef(obj object) string {
+	return fmt.Sprintf("{apiVersion: %s, kind: %s, name: %s, uid: %q}", obj.GetAPIVersion(), obj.GetKind(), obj.GetName(), obj.GetUID())
+}
+
+func (f fixture) waitOwners(obj object, want ...string) {
+	f.T.Helper()
+	f.Eventually(fmt.Sprint("the owners ", want), func() (bool, string) {
+		owners := f.Get(obj).GetOwnerReferences()
+		return slices.EqualFunc(owners, want, func(o metav1.OwnerReference, name string) bool { return o.Name == name }), fmt.Sprint(owners)
+	})
 }
 
 func (f fixture) waitLabel(obj object, want any) {

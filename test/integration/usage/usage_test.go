@@ -152,6 +152,18 @@ func TestEditingTheUsedObjectMovesTheLabel(t *testing.T) {
 	f.assertIntact(a)
 }
 
+func TestEditingTheUsingObjectReplacesTheOwner(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t)
+	a, b, c, other := f.configMap("a"), f.configMap("b"), f.configMap("c"), f.configMap("other")
+	u := f.create(usageKind, "u", "metadata: {ownerReferences: [%s]}, spec: {of: %s, by: %s, reason: edited}", ownerRef(other), ref(a), ref(b))
+	f.waitOwners(u, "other", "b")
+	f.patch(u, "spec: {by: %s}", ref(c))
+	f.waitOwners(u, "other", "c")
+	f.patch(u, "spec: {by: null}")
+	f.waitOwners(u, "other")
+}
+
 func TestReplayUsesTheRecordedPolicy(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
