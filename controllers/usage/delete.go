@@ -65,6 +65,8 @@ func (s *scope) release(ctx context.Context, target protection.Target) error {
 	if target.Name == "" {
 		return nil
 	}
+	s.releases.begin(target.Key())
+	defer s.releases.end(target.Key())
 	usages, err := s.Index.Referencing(ctx, target.Key())
 	if err != nil || slices.ContainsFunc(usages, func(u *protection.Usage) bool { return !u.IsReleased() }) {
 		return err

@@ -39,6 +39,9 @@ func (s *scope) protect(ctx context.Context) error {
 	if err := s.validate(ctx); err != nil {
 		return err
 	}
+	if err := s.confirmLabel(ctx); err != nil {
+		return fmt.Errorf("cannot protect the object in spec.of: %w", err)
+	}
 	return s.setReady(ctx, commonv1.True(commonv1.TypeReady, commonv1.ReasonAvailable),
 		corev1.EventTypeNormal, eventConfigured, fmt.Sprintf("%s is protected from deletion", s.usage.Used()))
 }
@@ -82,9 +85,15 @@ func (s *scope) labelUsed(ctx context.Context) error {
 	if err != nil || protection.IsLabeled(obj) {
 		return err
 	}
+	return s.addLabel(ctx, used)
+}
+
+// addLabel labels the object, unless the API server shows that it has the label.
+func (s *scope) addLabel(ctx context.Context, used *watched) error {
 	s.step = eventAddLabel
-	_, err = protection.UpdateMetadata(ctx, used.client, used.Name, func(m *metav1.ObjectMeta) {
-		if !protection.IsLabeled(m) {
+	var missing bool
+	_, err := protection.UpdateMetadata(ctx, used.client, used.Name, func(m *metav1.ObjectMeta) {
+		if missing = !protection.IsLabeled(m); missing {
 			metav1.SetMetaDataLabel(m, v1beta1.LabelInUse, "true")
 			// An attempt that predates this protection must not be replayed.
 			delete(m.Annotations, v1beta1.AnnotationDeletionAttempt)
@@ -93,8 +102,26 @@ func (s *scope) labelUsed(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("cannot label %s: %w", used.Target, apierror.Stable(err))
 	}
-	s.writes = append(s.writes, dependency.Write{Reference: referenceTo(used.Target)})
+	if missing {
+		s.writes = append(s.writes, dependency.Write{Reference: referenceTo(used.Target)})
+	}
 	return nil
+}
+
+// confirmLabel keeps a Usage from becoming Ready because of a cached label that the object's
+// previous Usage has removed, or is about to remove.
+func (s *scope) confirmLabel(ctx context.Context) error {
+	if ready := s.usage.Status.GetCondition(commonv1.TypeReady); ready.Status == corev1.ConditionTrue && ready.ObservedGeneration == s.usage.Generation {
+		return nil
+	}
+	if s.releases.isActive(s.usage.Used().Key()) {
+		return errReleasing
+	}
+	used, err := s.watchUsed(ctx, s.usage.Used(), nil)
+	if err != nil {
+		return err
+	}
+	return s.addLabel(ctx, used)
 }
 
 // validate returns an error if the protection is not enforced, or can never end by itself.

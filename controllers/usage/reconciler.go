@@ -148,9 +148,9 @@ func (s *scope) finish(ctx context.Context, err error) (reconcile.Result, error)
 	return result, err
 }
 
-// isStale reports whether a request failed because its object had changed or was deleted.
+// isStale reports whether a step failed because of a concurrent change or deletion.
 func isStale(err error) bool {
-	return (apierrors.IsConflict(err) || apierror.IsObjectNotFound(err)) && !apierror.IsWebhookDenial(err)
+	return errors.Is(err, errReleasing) || (apierrors.IsConflict(err) || apierror.IsObjectNotFound(err)) && !apierror.IsWebhookDenial(err)
 }
 
 // report shows err in the Ready condition, and returns an error if the reconcile needs a retry.

@@ -27,7 +27,7 @@ import (
 
 const role engine.Role = "usage"
 
-// Config holds the dependencies of the Usage controllers. All fields are required.
+// Config holds the dependencies of the Usage controllers. All exported fields are required.
 type Config struct {
 	Engine   *engine.Engine
 	Index    *protection.Index
@@ -40,11 +40,14 @@ type Config struct {
 	SyncInterval time.Duration
 	// WebhookEnabled is false if no webhook enforces Usages. They then do not become Ready.
 	WebhookEnabled bool
+
+	releases *releaseTracker // set by Setup
 }
 
 // Setup runs the Usage controllers on the leader. A kind's controller starts with its first Usage,
 // so that unused kinds cost no workers and no second watch.
 func Setup(mgr ctrl.Manager, c Config) error {
+	c.releases = &releaseTracker{active: map[protection.Key]int{}}
 	log := mgr.GetLogger().WithName("usage")
 	return mgr.Add(manager.RunnableFunc(func(ctx context.Context) error {
 		err := c.Index.OnChange(ctx, func(u *protection.Usage) {

@@ -6,6 +6,7 @@
 package usage
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"net/http"
@@ -109,6 +110,41 @@ func TestCrashAtEachWrite(t *testing.T) {
 	}
 	crash(func(i int) { f.Must(f.Client.Delete(t.Context(), usages[i])) })
 	f.waitDeleted(slices.Concat(usages, used)...)
+}
+
+func TestUsageIsNotReadyWhileItsPredecessorRemovesTheLabel(t *testing.T) {
+	f := newFixture(t)
+	a := f.configMap("handover")
+	previous := f.usage("previous", "of: %s, reason: previous", ref(a))
+	var removing atomic.Bool
+	held, resume := context.WithCancel(t.Context())
+	defer resume() // the transport then has no effect on later tests
+	f.restart(func(_ *app.Options, cfg *rest.Config) {
+		cfg.Wrap(func(next http.RoundTripper) http.RoundTripper {
+			return framework.RoundTripperFunc(func(req *http.Request) (*http.Response, error) {
+				if req.Method == http.MethodPatch && strings.HasSuffix(req.URL.Path, "/handover") {
+					removing.Store(true)
+					<-held.Done()
+				}
+				return next.RoundTrip(req)
+			})
+		})
+	})
+	f.Must(f.Client.Delete(t.Context(), previous))
+	f.Eventually("the request that removes the label", func() (bool, string) { return removing.Load(), "" })
+
+	u := f.create(usageKind, "next", "spec: {of: %s, reason: first}", ref(a))
+	// The second annotation shows that the first reconcile has ended.
+	for _, reason := range []string{"first", "second"} {
+		f.patch(u, "spec: {reason: %s}", reason)
+		f.Eventually("the details", f.HasField(u, reason, "metadata", "annotations", "crossplane.io/usage-details"))
+	}
+	if f.Condition(u, "Ready")["status"] == "True" {
+		t.Error("the Usage is Ready although its object is about to lose the label")
+	}
+	resume()
+	f.waitAvailable(u)
+	f.assertDenied(a, "second")
 }
 
 func TestMissingPermission(t *testing.T) {
