@@ -72,13 +72,19 @@ func (s *scope) release(ctx context.Context, target protection.Target) error {
 		return err
 	}
 	// The last of several Usages that are deleted together replays on behalf of all of them.
-	replay := slices.ContainsFunc(usages, func(u *protection.Usage) bool { return ptr.Deref(u.Spec.ReplayDeletion, false) })
+	replay := slices.ContainsFunc(usages, replaysDeletion)
 	err = ignoreAbsent(s.unlabel(ctx, target, replay))
 	if apierrors.IsForbidden(err) || apierror.IsWebhookDenial(err) || hasWatchState(err, watchv1alpha1.WatchForbidden) || hasWatchState(err, watchv1alpha1.WatchUnwatchable) {
 		s.event(corev1.EventTypeWarning, s.step, err.Error())
 		return nil
 	}
 	return err
+}
+
+// replaysDeletion is false while spec.by is unresolved. Such a Usage has not labeled its object, so
+// a recorded attempt may be an old one, which Crossplane never clears.
+func replaysDeletion(u *protection.Usage) bool {
+	return ptr.Deref(u.Spec.ReplayDeletion, false) && (u.Spec.By == nil || u.Using().Name != "")
 }
 
 // unlabel removes the in-use label, and either replays or discards a recorded deletion attempt.

@@ -183,6 +183,12 @@ func TestReplayIgnoresAnEarlierAttempt(t *testing.T) {
 	a := f.create(configMapKind, "a", "metadata: {annotations: {%s: Background}}", v1beta1.AnnotationDeletionAttempt)
 	f.Delete(f.usage("u", "of: %s, reason: replayed, replayDeletion: true", ref(a)))
 	f.assertIntact(a)
+
+	f.patch(a, "metadata: {annotations: {%s: Background}}", v1beta1.AnnotationDeletionAttempt)
+	unresolved := f.create(usageKind, "unresolved", "spec: {of: %s, by: %s, replayDeletion: true}", ref(a), selector(configMapKind, "matchLabels: {role: none}"))
+	f.WaitConditionMessage(unresolved, "Ready", "spec.by")
+	f.Delete(unresolved)
+	f.assertIntact(a)
 }
 
 func TestUS2LiftingProtectionDeletesNothing(t *testing.T) {
@@ -211,6 +217,7 @@ func TestInvalidUsageIsReportedAndCanBeDeleted(t *testing.T) {
 		"no-controller": {usageKind, selector(configMapKind, "matchControllerRef: true"), "has no controller"},
 		"no-kind":       {usageKind, "{resourceRef: {name: a}}", "do not identify a kind"},
 		"unknown-kind":  {usageKind, "{apiVersion: unknown.example.org/v1, kind: Nothing, resourceRef: {name: a}}", "Nothing"},
+		"lower-case":    {usageKind, "{apiVersion: v1, kind: configmap, resourceRef: {name: a}}", "configmap"},
 		"invalid-name":  {usageKind, "{apiVersion: v1, kind: ConfigMap, resourceRef: {name: a/b}}", "invalid name"},
 		"itself":        {usageKind, ref(f.Object(usageKind, "itself")), "cannot protect itself"},
 	} {
