@@ -104,8 +104,8 @@ func (c *cluster) list(gvk schema.GroupVersionKind, opts ...client.ListOption) (
 	return list.Items, err
 }
 
-// waitHealthy runs the function pods and waits until all XRDs, Functions and XRs are healthy,
-// except those with the given names.
+// waitHealthy runs the function pods and waits until all XRDs, Functions, XRs, claims and Usages
+// are healthy, except those with the given names.
 func (c *cluster) waitHealthy(except ...string) {
 	c.t.Helper()
 	kinds := []struct {
@@ -117,6 +117,8 @@ func (c *cluster) waitHealthy(except ...string) {
 		{"apiextensions.crossplane.io/v1", "CompositionRevision", []string{"ValidPipeline"}},
 		{"example.org/v1", "Stack", []string{"Synced", "Ready"}},
 		{"example.org/v1", "Database", []string{"Synced", "Ready"}},
+		{"example.org/v1", "DatabaseClaim", []string{"Synced", "Ready"}},
+		{"protection.crossplane.io/v1beta1", "ClusterUsage", []string{"Ready"}},
 		{"example.org/v1", "Website", []string{"Synced", "Ready"}},
 		{"inference.example.org/v1alpha1", "ModelDeployment", []string{"Synced", "Ready"}},
 	}

@@ -11,6 +11,7 @@ import (
 	"maps"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -73,8 +74,9 @@ func TestW21Restore(t *testing.T) {
 		c.install()
 		c.startOperator()
 		// The nested XR counts as an owner: its parent does not become healthy without it.
+		// A claim must follow its XR, which it would otherwise create.
 		owners, dependents := shuffled(original, 2).split(func(o *unstructured.Unstructured) bool {
-			return o.GetKind() == "Database" || len(o.GetOwnerReferences()) == 0 && o.GetKind() != "Secret"
+			return o.GetKind() == "Database" || len(o.GetOwnerReferences()) == 0 && o.GetKind() != "Secret" && o.GetKind() != "DatabaseClaim"
 		})
 		// A revision's name depends on its package's generation, which a restore resets. An upgraded
 		// Function would therefore get an additional revision.
@@ -142,6 +144,13 @@ func (c *cluster) checkRestored(original backup) {
 	c.t.Helper()
 	c.waitHealthy()
 	c.eventually(func() error { return diff(original, c.export(), backup.owners) })
+	c.eventually(func() error {
+		out, _ := c.plane.KubectlCombinedOutput(c.t.Context(), "delete", "databases.example.org/orders", "--dry-run=server")
+		if !strings.Contains(out, "shop-uses-orders") {
+			return fmt.Errorf("the restored Usage did not deny a deletion: %s", out)
+		}
+		return nil
+	})
 	for key := range c.calls.Range {
 		call, want := key.(databaseCall), currentVersion
 		if call.xr == pinnedXR {
@@ -158,6 +167,7 @@ func (c *cluster) checkRestored(original backup) {
 func (c *cluster) checkFieldsCanBeRemoved() {
 	c.t.Helper()
 	c.kubectl("label", "compositeresourcedefinitions.v1.apiextensions.crossplane.io/databases.example.org", labelOptional+"-")
+	c.kubectl("label", "--namespace=default", "databaseclaims.example.org/orders", labelOptional+"-")
 	c.kubectl("delete", "deploymentruntimeconfig/default")
 	c.setVersion("v4")
 	c.eventually(func() error {

@@ -9,6 +9,7 @@ spec:
   group: example.org
   scope: LegacyCluster
   names: {kind: Database, plural: databases}
+  claimNames: {kind: DatabaseClaim, plural: databaseclaims}
   versions:
   - name: v1
     served: true
