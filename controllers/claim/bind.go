@@ -131,8 +131,11 @@ func (s *scope) isReserved(name string) bool {
 		if compositeName(other) != name || other.GetUID() == s.claim.GetUID() || other.GetDeletionTimestamp() != nil {
 			return false
 		}
-		synced := conditionOf(other, commonv1.TypeSynced)
-		return synced.Status == corev1.ConditionTrue && synced.ObservedGeneration == other.GetGeneration()
+		// A paused claim is not Synced, but stays Ready.
+		return slices.ContainsFunc([]string{commonv1.TypeSynced, commonv1.TypeReady}, func(conditionType string) bool {
+			c := conditionOf(other, conditionType)
+			return c.Status == corev1.ConditionTrue && c.ObservedGeneration == other.GetGeneration()
+		})
 	})
 }
 

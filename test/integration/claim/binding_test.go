@@ -120,6 +120,22 @@ func TestDeletedXRIsRecreatedForItsClaim(t *testing.T) {
 	}
 }
 
+func TestPausedClaimReservesTheNameOfItsDeletedXR(t *testing.T) {
+	t.Parallel()
+	env, other := newEnv(t), newEnv(t)
+	claim := env.createClaim("db", object{"size": "s"})
+	env.WaitReady(claim)
+	xr := env.xrOf(claim)
+	env.merge(claim, `metadata: {annotations: {crossplane.io/paused: "true"}}`)
+	env.WaitCondition(claim, "Synced", "False", "ReconcilePaused")
+	env.Delete(xr)
+	thief := other.createClaim("db", object{"resourceRef": refTo(xr)})
+	other.WaitSyncError(thief, "belongs to another claim")
+	other.Delete(thief)
+	env.merge(claim, `metadata: {annotations: null}`)
+	env.waitField(xr, env.Namespace, "spec", "claimRef", "namespace")
+}
+
 func TestClaimDoesNotBindAControlledXR(t *testing.T) {
 	t.Parallel()
 	env := newEnv(t)
