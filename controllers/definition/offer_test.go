@@ -47,3 +47,18 @@ func TestPartialTransferBlocksXRDDeletion(t *testing.T) {
 		})
 	}
 }
+
+func TestOrphaningDeletionWaitsForTheGarbageCollector(t *testing.T) {
+	xrd := roomXRD(v1.ScopeLegacyCluster, func(xrd *v1.CompositeResourceDefinition) {
+		xrd.Finalizers = []string{v1.DefaultGroup.FinalizerDefinition(), metav1.FinalizerOrphanDependents}
+		xrd.DeletionTimestamp = ptr.To(metav1.Now())
+	})
+	crd := mustRender(t, xrd)
+	f := newFixture(t, nil, xrd, crd)
+	if result, err := f.Reconcile(t.Context(), requestOf(xrd.Name)); err != nil || !result.IsZero() {
+		t.Errorf("Reconcile returned %v and %v, want it to wait for an event", result, err)
+	}
+	if err := f.client.Get(t.Context(), client.ObjectKeyFromObject(crd), crd); err != nil {
+		t.Error(err)
+	}
+}

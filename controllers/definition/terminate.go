@@ -48,6 +48,10 @@ func (r *reconciler) terminate(ctx context.Context, xrs *kind) (reconcile.Result
 }
 
 func (r *reconciler) finalize(ctx context.Context, xrs *kind) (reconcile.Result, error) {
+	if slices.Contains(xrs.XRD.Finalizers, metav1.FinalizerOrphanDependents) {
+		// The garbage collector is about to release the CRDs, whose objects must then remain.
+		return reconcile.Result{}, nil
+	}
 	if done, result, err := r.finalizeClaims(ctx, xrs); !done {
 		return result, err
 	}

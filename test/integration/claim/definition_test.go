@@ -150,6 +150,20 @@ func TestDeletingAnXRDFinalizesFormerClaims(t *testing.T) {
 	env.waitGone(crdOf("disks"), crdOf("drives"), crdOf("xdisks"))
 }
 
+func TestOrphaningAnXRDKeepsClaimsAndXRs(t *testing.T) {
+	t.Parallel()
+	env := newEnv(t)
+	xrd := newXRD("Table")
+	claim := env.offer(xrd)
+	xr := env.Get(env.xrOf(claim))
+	env.Must(env.Client.Delete(t.Context(), xrd, client.PropagationPolicy(metav1.DeletePropagationOrphan)))
+	env.waitGone(xrd)
+	env.Must(env.Client.Create(t.Context(), newXRD("Table")))
+	env.merge(claim, `spec: {size: marker}`)
+	env.waitField(claim, "marker", "status", "value")
+	env.expectField(xr, xr.GetUID(), "metadata", "uid")
+}
+
 func TestEditorsCanManageClaimsButNotTheirStatus(t *testing.T) {
 	t.Parallel()
 	env := newEnv(t)
