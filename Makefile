@@ -260,22 +260,9 @@ demo-platform: build controlplane ## Install, upgrade, roll back and uninstall a
 install: ## Install the CRDs.
 	$(KUSTOMIZE) build config/crd | $(KUBECTL) apply --server-side -f -
 
-# Only the operator removes the finalizers of XRDs and XRs, so uninstalling it first would block CRD
-# deletion. Fail if the API group still has XRDs, or on any error except a missing XRD CRD.
-define REQUIRE_NO_XRDS
-	xrd=$$($(KUSTOMIZE) build $(1) | sed -n 's/^  name: \(compositeresourcedefinitions\..*\)/\1/p'); \
-	crd=$$($(KUBECTL) get crd "$$xrd" --ignore-not-found -o name); \
-	if [[ -n $$crd ]]; then \
-		xrds=$$($(KUBECTL) get "$$xrd" -o name); \
-		if [[ -n $$xrds ]]; then \
-			echo "XRDs are left: delete them first, while the operator runs (kubectl delete $$xrd --all); this also deletes their XRs" >&2; exit 1; \
-		fi; \
-	fi
-endef
-
 .PHONY: uninstall
-uninstall: ## Delete the CRDs and all their objects. Delete all XRDs first.
-	@$(call REQUIRE_NO_XRDS,config/crd)
+uninstall: ## Delete the CRDs and all their objects. Delete all XRDs, Usages and packages first.
+	$(KUSTOMIZE) build config/crd | hack/check-uninstall.sh $(KUBECTL)
 	$(KUSTOMIZE) build config/crd | $(KUBECTL) delete --ignore-not-found -f -
 
 .PHONY: deploy
@@ -283,6 +270,6 @@ deploy: build-installer ## Install the CRDs and the operator from CONFIG=config/
 	$(KUBECTL) apply --server-side -f dist/install.yaml
 
 .PHONY: undeploy
-undeploy: ## Delete the operator and CRDs in CONFIG=config/default, and all their objects. Delete all XRDs first.
-	@$(call REQUIRE_NO_XRDS,$(CONFIG))
+undeploy: ## Delete the operator and CRDs in CONFIG=config/default, and all their objects. Delete all XRDs, Usages and packages first.
+	$(KUSTOMIZE) build $(CONFIG) | hack/check-uninstall.sh $(KUBECTL)
 	$(KUSTOMIZE) build $(CONFIG) | $(KUBECTL) delete --ignore-not-found -f -
