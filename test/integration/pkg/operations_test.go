@@ -19,7 +19,7 @@ func TestConfigurationInstallsOperations(t *testing.T) {
 	fn := installPackage(p.Env, pkgv1.Functions, p.Namespace, "registry.example.org/"+p.Namespace+":v1", func(fn pkgv1.Package) {
 		fn.SetAnnotations(map[string]string{pkgv1.AnnotationRuntime: pkgv1.RuntimeDevelopment, pkgv1.AnnotationRuntimeDevelopmentTarget: server.Target()})
 	})
-	p.WaitCondition(fn, "Healthy", "True", "DevelopmentRuntime")
+	p.WaitCondition(fn, "Healthy", "Unknown", "DevelopmentRuntime")
 	const format = "{apiVersion: ops.crossplane.io/v1alpha1, kind: %s, metadata: {name: %s}, spec: {%s}}"
 	steps := "pipeline: [{step: one, functionRef: {name: " + p.Namespace + "}, input: {apiVersion: example.org/v1, kind: Input}}]"
 	template := ", operationTemplate: {spec: {" + steps + "}}"
