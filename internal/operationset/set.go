@@ -30,10 +30,10 @@ import (
 
 // Reasons of warning events.
 const (
-	ReasonCreate         = "CreateOperation"
-	ReasonReplace        = "ReplaceRunningOperation"
-	ReasonList           = "ListOperations"
-	ReasonGarbageCollect = "GarbageCollectOperations"
+	ReasonCreate          = "CreateOperation"
+	ReasonReplace         = "ReplaceRunningOperation"
+	ReasonList            = "ListOperations"
+	ReasonPruneOperations = "GarbageCollectOperations"
 )
 
 // ErrBlocked means that the Forbid policy delays an Operation. The caller needs no timer, because a
@@ -180,7 +180,7 @@ func (s *Set) prune(ctx context.Context) error {
 			room[result]--
 		default:
 			if err := s.delete(ctx, op); err != nil {
-				return Failure(ReasonGarbageCollect, err)
+				return Failure(ReasonPruneOperations, err)
 			}
 		}
 	}
