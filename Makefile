@@ -273,3 +273,5 @@ deploy: build-installer ## Install the CRDs and the operator from CONFIG=config/
 undeploy: ## Delete the operator and CRDs in CONFIG=config/default, and all their objects. Delete all XRDs, Usages and packages first.
 	$(KUSTOMIZE) build $(CONFIG) | hack/check-uninstall.sh $(KUBECTL)
 	$(KUSTOMIZE) build $(CONFIG) | $(KUBECTL) delete --ignore-not-found -f -
+	@# Kubernetes can recreate an aggregated ClusterRole that is deleted together with its sources.
+	$(KUSTOMIZE) build $(CONFIG) | $(KUBECTL) delete --ignore-not-found -f -

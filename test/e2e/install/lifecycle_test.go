@@ -218,6 +218,8 @@ func TestUpgradeAndUninstall(t *testing.T) {
 	s.stop()
 	// The XRD CRD has been terminating since the first attempt, and may already be deleted.
 	s.uninstall("--timeout=2m")
+	// As documented, a second pass deletes the aggregated ClusterRoles that Kubernetes recreated.
+	s.uninstall("--timeout=2m")
 	left := s.kubectl("get", "crds,namespaces,clusterroles,clusterrolebindings,flowschemas,priorityclasses,"+
 		"validatingadmissionpolicies,validatingadmissionpolicybindings", "-o", "name")
 	for _, object := range strings.Fields(left) {
