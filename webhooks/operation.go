@@ -66,7 +66,7 @@ func (c *operationChecker) checkWatchOperation(ctx context.Context, op *opsv1alp
 	))
 	gvk, err := op.Spec.Watch.GroupVersionKind()
 	if err != nil {
-		return append(violations, err.Error()), nil, nil //nolint:nilerr // reported as a violation
+		return append(violations, err.Error()), nil, nil
 	}
 	if warnings, err = c.unusableFunctions(ctx, &op.Spec.OperationTemplate.Spec); err != nil {
 		return nil, nil, err

@@ -94,7 +94,7 @@ func (r *reconciler) run(ctx context.Context, op *opsv1alpha1.Operation) (reconc
 			commonv1.True(commonv1.TypeSynced, commonv1.ReasonReconcileSuccess))
 	case ctx.Err() != nil, isThrottled(err) && !a.called:
 		// An attempt that was interrupted, or that could not start, is not the Operation's failure.
-		return reconcile.Result{RequeueAfter: throttleDelay}, nil
+		return reconcile.Result{RequeueAfter: throttleDelay}, nil //nolint:nilerr // The attempt did not fail; it is requeued.
 	default:
 		message := event.Truncate(a.secrets.redact(err.Error()), maxMessage)
 		event.Record(r.Events, op, corev1.EventTypeWarning, a.failureReason, eventAction, message)

@@ -123,7 +123,7 @@ func TestWindowSlidesButHoldPersists(t *testing.T) {
 	f := newFixture(t, 2, 0)
 	f.expect("allowed", "a")
 	f.clock.Step(40 * time.Minute)
-	f.expect("allowed allowed", "a", "b") // retrying a is free
+	f.expect("allowed allowed", "a", "b") //nolint:dupword // Retrying a does not count again.
 	f.clock.Step(40 * time.Minute)
 	f.restart()
 	f.expect("allowed held", "c", "d")

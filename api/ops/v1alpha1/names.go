@@ -32,6 +32,6 @@ const (
 	ResourceVersionDeleted = "ops.crossplane.io/synthetic-deleted"
 	// FinalizerWatchOperation blocks a WatchOperation's deletion until it has released its watch.
 	FinalizerWatchOperation = "watchoperation.ops.crossplane.io"
-	// FieldManagerPrefix, followed by an Operation's UID, is the field manager of its applies.
+	// FieldManagerPrefix followed by an Operation's UID is the field manager of its applies.
 	FieldManagerPrefix = "ops.crossplane.io/operation/"
 )

@@ -204,7 +204,7 @@ func (f *fixture) waitFinished(owner object, n int) (all []opsv1alpha1.Operation
 		if i >= 0 {
 			return false, fmt.Sprint(all[i].Status)
 		}
-		return len(all) == n, fmt.Sprint(len(all))
+		return len(all) == n, fmt.Sprint(len(all), " Operations")
 	})
 	return all
 }
@@ -257,7 +257,7 @@ func (f *fixture) waitFailed(op client.Object) string {
 
 func (f *fixture) waitCalls(n int64) {
 	f.T.Helper()
-	f.Eventually(fmt.Sprint(n, " calls"), func() (bool, string) { return f.calls.Load() >= n, fmt.Sprint(f.calls.Load()) })
+	f.Eventually(fmt.Sprint(n, " calls"), func() (bool, string) { return f.calls.Load() >= n, fmt.Sprint(f.calls.Load(), " calls") })
 }
 
 // waitEvent waits for an event and returns the notes of all the object's events.

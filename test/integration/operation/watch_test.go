@@ -248,7 +248,7 @@ func TestThousandChanges(t *testing.T) {
 					got++
 				}
 			}
-			return got >= want, fmt.Sprint(got)
+			return got >= want, fmt.Sprint("got ", got)
 		})
 		f.waitFinished(owners[policy], 1)
 	}

@@ -65,7 +65,7 @@ func TestR6SlowTenantDoesNotBlockOthers(t *testing.T) {
 
 			slow.CreateXRs(kind, "slow", tc.xrs, readsSettings)
 			env.Eventually("the slow tenant's calls", func() (bool, string) {
-				return int(blocked.Load()) >= tc.blocked, fmt.Sprint(blocked.Load())
+				return int(blocked.Load()) >= tc.blocked, fmt.Sprint(blocked.Load(), " blocked")
 			})
 			env.WaitStable(func() int { return int(blocked.Load()) })
 
