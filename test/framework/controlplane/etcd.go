@@ -7,8 +7,10 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"net/http"
+	"os"
 )
 
 // CompactEtcd compacts etcd to its current revision, which expires older resource versions. The API
@@ -53,4 +55,38 @@ func (c *ControlPlane) callEtcd(ctx context.Context, path string, payload, resul
 		return nil
 	}
 	return json.NewDecoder(response.Body).Decode(result)
+}
+
+// BackUpEtcd copies etcd's data into an empty directory. etcd is suspended meanwhile, so the copy is
+// crash-consistent.
+func (c *ControlPlane) BackUpEtcd(dir string) error {
+	resume, err := suspend(c.binaries.etcd)
+	if err != nil {
+		return err
+	}
+	return errors.Join(os.CopyFS(dir, os.DirFS(c.servers.Etcd.DataDir)), resume())
+}
+
+// RestoreEtcd restarts the control plane from a backup, without bumping etcd's revision.
+func (c *ControlPlane) RestoreEtcd(ctx context.Context, dir string) error {
+	log, err := openLog(c.dir, "etcd")
+	if err != nil {
+		return err
+	}
+	defer log.Close()
+	etcd := c.servers.Etcd
+	etcd.Out, etcd.Err = log, log
+	if c.manager != nil {
+		err = c.manager.stop()
+	}
+	if err := errors.Join(err, c.StopAPIServer(), etcd.Stop()); err != nil {
+		return err
+	}
+	if err := errors.Join(os.RemoveAll(etcd.DataDir), os.CopyFS(etcd.DataDir, os.DirFS(dir)), etcd.Start()); err != nil {
+		return fmt.Errorf("cannot restore etcd: %w: log: %s", err, tail(log.Name()))
+	}
+	if err := c.StartAPIServer(ctx); err != nil || c.manager == nil {
+		return err
+	}
+	return c.startControllerManager(ctx)
 }

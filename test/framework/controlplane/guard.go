@@ -10,6 +10,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"syscall"
 )
@@ -73,4 +74,17 @@ func (g *guard) stop() error {
 		return fmt.Errorf("cannot stop the guard: %w", err)
 	}
 	return nil
+}
+
+// suspend pauses the process that a launcher started, until resume is called.
+func suspend(launcher string) (resume func() error, err error) {
+	text, err := os.ReadFile(launcher + ".pid")
+	if err != nil {
+		return nil, err
+	}
+	pid, err := strconv.Atoi(strings.TrimSpace(string(text)))
+	if err != nil {
+		return nil, err
+	}
+	return func() error { return syscall.Kill(pid, syscall.SIGCONT) }, syscall.Kill(pid, syscall.SIGSTOP)
 }

@@ -157,6 +157,11 @@ func (c *ControlPlane) StopAPIServer() error {
 	return nil
 }
 
+// SuspendAPIServer pauses the API server until resume is called. Its connections stay open.
+func (c *ControlPlane) SuspendAPIServer() (resume func() error, err error) {
+	return suspend(c.binaries.apiServer)
+}
+
 // StartAPIServer restarts a stopped API server with the same address, data and credentials, and
 // waits until it is ready.
 func (c *ControlPlane) StartAPIServer(ctx context.Context) error {

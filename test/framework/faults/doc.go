@@ -7,6 +7,7 @@
 // unchanged, including credentials, and supports HTTP/2 and streaming watches.
 //   - [Proxy.Down] closes and refuses connections until [Proxy.Up].
 //   - [Proxy.Cut] terminates open watches.
+//   - [Proxy.Freeze] keeps watches open but forwards nothing.
 //   - [Proxy.Inject] delays, hangs or fails requests, or drops their responses.
 //
 // To simulate compaction, inject status 410 on [Continuing] and cut the open watches. Check

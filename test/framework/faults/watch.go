@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"strings"
 	"sync"
+	"sync/atomic"
 )
 
 // CutMode selects how a watch is terminated.
@@ -36,6 +37,21 @@ func (p *Proxy) Cut(how CutMode, on Predicate) int {
 		s.cut(how)
 	}
 	return len(cut)
+}
+
+// Freeze makes the matching open watches forward nothing, not even their end, until they are cut or
+// the client disconnects. It returns their number. New watches are unaffected.
+func (p *Proxy) Freeze(on Predicate) int {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	n := 0
+	for s, request := range p.watches {
+		if on.matches(request) {
+			s.frozen.Store(true)
+			n++
+		}
+	}
+	return n
 }
 
 // Watching returns the number of matching open watches.
@@ -94,6 +110,7 @@ type stream struct {
 	source     io.ReadCloser
 	clientDone <-chan struct{} // closed when the client disconnects
 	fragment   []byte
+	frozen     atomic.Bool
 
 	mu    sync.Mutex
 	how   CutMode       // guarded by mu
@@ -125,6 +142,12 @@ func (s *stream) end(how CutMode) {
 // Read implements io.Reader.
 func (s *stream) Read(into []byte) (int, error) {
 	n, err := s.source.Read(into)
+	if s.frozen.Load() {
+		select {
+		case <-s.ended:
+		case <-s.clientDone:
+		}
+	}
 	if held := s.proxy.findHang(s.request); held != nil {
 		select {
 		case <-held.healed:
