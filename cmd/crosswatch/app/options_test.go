@@ -115,7 +115,7 @@ func TestValidate(t *testing.T) {
 			want:   []string{"--leader-elect-renew-deadline"},
 		},
 		"RetriedTooLate": {
-			change: func(o *Options) { o.LeaderElectRetryPeriod = 6 * time.Second },
+			change: func(o *Options) { o.LeaderElectRetryPeriod = 35 * time.Second },
 			want:   []string{"--leader-elect-retry-period"},
 		},
 		"NoLease": {
