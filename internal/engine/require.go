@@ -116,7 +116,11 @@ func (r *Reconcile) ValidateCaches(ctx context.Context, deleting bool) error {
 		}
 	}
 	for _, gvk := range kinds {
-		if err := c.engine.watches.ValidateCache(ctx, gvk, began, deleting); err != nil {
+		err := c.engine.watches.ValidateCache(ctx, gvk, began, deleting)
+		if err == nil && deleting {
+			err = c.engine.watches.CheckRollback(ctx, gvk)
+		}
+		if err != nil {
 			return fmt.Errorf("cannot validate the cache of %s: %w", kindText(gvk), err)
 		}
 	}

@@ -5,6 +5,7 @@ package engine
 
 import (
 	"context"
+	"maps"
 	"slices"
 	"time"
 
@@ -14,6 +15,7 @@ import (
 
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/store"
+	"github.com/crosswatch-io/crosswatch/internal/watch"
 )
 
 // verifier is the observer behind --verify-interval. It periodically compares the objects that each
@@ -139,4 +141,16 @@ func cachedObjects(informer *store.Informer, r dependency.Reference) []*unstruct
 // sameObjects compares objects like the event filter, which ignores resource versions.
 func sameObjects(policy *store.Policy, a, b []*unstructured.Unstructured) bool {
 	return slices.EqualFunc(a, b, func(x, y *unstructured.Unstructured) bool { return x == y || !policy.Differ(x, y) })
+}
+
+// ReportStaleCache counts a missed change for each controller that watches the kind. Any other kind
+// is one of the operator's own, such as Composition, and counts for all controllers.
+func (e *Engine) ReportStaleCache(kind schema.GroupKind) {
+	watches := e.watches.Subscribers(kind)
+	subscribers := slices.Concat(slices.Collect(maps.Values(watches))...)
+	for _, c := range e.allControllers() {
+		if len(watches) == 0 || slices.Contains(subscribers, watch.Subscriber(subscriber{c})) {
+			c.metrics.missed.Inc()
+		}
+	}
 }

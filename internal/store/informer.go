@@ -34,6 +34,11 @@ type Handler interface {
 type Clients struct {
 	Dynamic  dynamic.Interface
 	Metadata metadata.Interface
+	// Monitor, if set, monitors the informer unless its kind is polled.
+	Monitor *Monitor
+	// UnorderedVersions exempts the informer from the detection of etcd restores. The resource
+	// versions of an aggregated API need not increase.
+	UnorderedVersions bool
 }
 
 // Informer caches the objects of one kind that its policy selects. All methods are safe for
@@ -87,6 +92,13 @@ func Start(ctx context.Context, c Clients, kind Kind, policy *Policy, h Handler,
 		i.informers = append(i.informers, p)
 	}
 	ctx, i.cancel = context.WithCancel(ctx)
+	if c.Monitor != nil && kind.Watchable {
+		for _, n := range i.informers {
+			p := &probe{kind: kind.GVK.GroupKind(), informer: n.shared, client: n.source.retryClient, dynamic: true, unordered: c.UnorderedVersions}
+			c.Monitor.add(p)
+			context.AfterFunc(ctx, func() { c.Monitor.remove(p) })
+		}
+	}
 	go i.run(ctx, h)
 	return i, nil
 }
@@ -133,6 +145,20 @@ func (i *Informer) Watching() <-chan struct{} { return i.watching }
 // Interrupted is closed when a watch request ends for the first time. The informer resumes from
 // its last resource version by itself.
 func (i *Informer) Interrupted() <-chan struct{} { return i.interrupted }
+
+// CheckRollback returns an error unless an etcd restore can be ruled out. It makes no request while
+// the watches are connected, or without a Monitor.
+func (i *Informer) CheckRollback(ctx context.Context) error {
+	for _, p := range i.informers {
+		if p.isForbidden() {
+			continue
+		}
+		if err := p.source.probe.checkRollback(ctx); err != nil {
+			return err
+		}
+	}
+	return nil
+}
 
 // Epoch is unique to this informer. Equal resource versions imply equal content only within one
 // epoch, because a schema change alters objects without writing them.

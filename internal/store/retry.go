@@ -37,18 +37,32 @@ type retryClient struct {
 	// ended, if set, is called when a watch ends that had delivered its initial events.
 	ended func()
 
+	// probe and reconnect are nil unless the informer has a Monitor.
+	probe     *probe
+	reconnect chan struct{}
+
 	emptyWatches   atomic.Int32 // consecutive watches that failed without an event
 	healthyWatches atomic.Int64 // healthy watches that have ended
 }
 
 // List implements a reflector's list.
 func (r *retryClient) List(ctx context.Context, o metav1.ListOptions) (runtime.Object, error) {
-	return retryWithBackoff(ctx, verbList, r.failed, func() (runtime.Object, error) {
-		ctx, cancel := context.WithTimeout(ctx, r.timing.List)
-		defer cancel()
-		r.selection.applyTo(&o)
-		return r.list(ctx, o)
-	})
+	return retryWithBackoff(ctx, verbList, r.failed, func() (runtime.Object, error) { return r.listOnce(ctx, o) })
+}
+
+func (r *retryClient) listOnce(ctx context.Context, o metav1.ListOptions) (runtime.Object, error) {
+	ctx, cancel := context.WithTimeout(ctx, r.timing.List)
+	defer cancel()
+	r.selection.applyTo(&o)
+	return r.list(ctx, o)
+}
+
+// requestReconnect ends the current watch if it is waiting for an event.
+func (r *retryClient) requestReconnect() {
+	select {
+	case r.reconnect <- struct{}{}:
+	default:
+	}
 }
 
 // Watch implements a reflector's watch. A watch that is interrupted or exceeds Timing.Idle appears
@@ -62,6 +76,7 @@ func (r *retryClient) Watch(ctx context.Context, o metav1.ListOptions) (watch.In
 		source: w, retryClient: r, listing: o.SendInitialEvents != nil && *o.SendInitialEvents,
 		events: make(chan watch.Event), stopped: make(chan struct{}), done: make(chan struct{}),
 	}
+	r.probe.setConnected(true)
 	go s.run()
 	return s, nil
 }
@@ -69,6 +84,10 @@ func (r *retryClient) Watch(ctx context.Context, o metav1.ListOptions) (watch.In
 // open starts one watch. It sets a timeout because the API server checks RBAC only when a watch
 // starts, and also enforces that timeout on the client side.
 func (r *retryClient) open(ctx context.Context, o metav1.ListOptions) (watch.Interface, error) {
+	// The watch request reports permanent errors, such as Forbidden, itself.
+	if err := r.probe.checkRollback(ctx); err != nil && isTransient(err) {
+		return nil, err
+	}
 	timeout := r.timing.Watch/2 + rand.N(r.timing.Watch/2+1) //nolint:gosec // jitter
 	seconds := max(1, int64(timeout.Seconds()))
 	o.TimeoutSeconds = &seconds
@@ -185,6 +204,7 @@ func (w *retryWatcher) run() {
 	defer minDuration.Stop()
 	start := time.Now()
 	delivered, watchErr := w.forwardAll()
+	w.retryClient.probe.setConnected(false)
 	if !w.listing {
 		w.recordEnd(time.Since(start), watchErr)
 	}
@@ -229,12 +249,13 @@ func (w *retryWatcher) forwardAll() (delivered bool, watchErr error) {
 			if err := transientError(event); err != nil && !w.listing {
 				return delivered, err
 			}
-			w.listing = w.listing && !isEndOfList(event)
 			if ok, err := w.forward(event); !ok {
 				return delivered, err
 			}
 			delivered = delivered || event.Type != watch.Bookmark
 			idle.Reset(w.retryClient.timing.Idle)
+		case <-w.retryClient.reconnect:
+			return delivered, nil
 		case <-idle.C:
 			// The connection may be dead although it is open. Start a new watch.
 			return delivered, nil
@@ -246,6 +267,8 @@ func (w *retryWatcher) forwardAll() (delivered bool, watchErr error) {
 
 // forward transforms and sends an event, and reports whether to continue.
 func (w *retryWatcher) forward(event watch.Event) (ok bool, err error) {
+	w.listing = w.listing && !isEndOfList(event)
+	w.retryClient.probe.observe(event)
 	if w.retryClient.transform != nil && event.Type != watch.Error {
 		if event.Object, err = w.retryClient.transform(event.Object); err != nil {
 			return false, err

@@ -4,6 +4,7 @@
 package watch
 
 import (
+	"context"
 	"slices"
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -147,4 +148,12 @@ func (m *Manager) SyncedInformers() []*store.Informer {
 		}
 	}
 	return informers
+}
+
+// CheckRollback returns an error if the kind's cache may predate an etcd restore.
+func (m *Manager) CheckRollback(ctx context.Context, gvk schema.GroupVersionKind) error {
+	if s := m.Snapshot(gvk); s.Live {
+		return s.Informer.CheckRollback(ctx)
+	}
+	return nil
 }

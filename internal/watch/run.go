@@ -10,6 +10,7 @@ import (
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/client-go/kubernetes/scheme"
 
 	"github.com/crosswatch-io/crosswatch/internal/store"
 )
@@ -103,7 +104,9 @@ func (m *Manager) runInformer(ctx context.Context, w *watch, kind store.Kind) er
 	h := &informerHandler{watch: w, ch: make(chan error, 1)}
 	policy := m.policy(w.gvk)
 	w.policy.Store(policy)
-	informer, err := store.Start(ctx, m.clients, kind, policy, h, m.timing)
+	clients := m.clients
+	clients.UnorderedVersions = crd == crdRevision{} && !scheme.Scheme.IsGroupRegistered(w.gvk.Group)
+	informer, err := store.Start(ctx, clients, kind, policy, h, m.timing)
 	if err != nil {
 		return err
 	}

@@ -4,21 +4,27 @@
 package app
 
 import (
+	"context"
 	"fmt"
 	"os"
 	"time"
 
+	coordinationv1 "k8s.io/api/coordination/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/uuid"
-	coordinationv1 "k8s.io/client-go/kubernetes/typed/coordination/v1"
+	coordinationclient "k8s.io/client-go/kubernetes/typed/coordination/v1"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/leaderelection/resourcelock"
+
+	"github.com/crosswatch-io/crosswatch/internal/store"
 )
 
 const (
 	leaseName = "crosswatch-leader-election"
 	// minLeaseTimeout is the lower bound of the Lease request timeout.
 	minLeaseTimeout = time.Second
+	// catchUpTimeout limits how long a candidate waits for outdated caches before it rebuilds them.
+	catchUpTimeout = 5 * time.Second
 )
 
 // newIdentity returns a leader election identity: the hostname and a suffix unique to this process.
@@ -32,18 +38,18 @@ func newIdentity() (string, error) {
 
 // newLock returns the leader election lock. Unlike the manager's default lock, it has a known
 // identity, which DependencyWatchStatus reports, and it records no events.
-func newLock(cfg *rest.Config, o Options, identity string) (resourcelock.Interface, error) {
+func newLock(cfg *rest.Config, o Options, name, identity string, monitor *store.Monitor) (resourcelock.Interface, error) {
 	cfg = rest.CopyConfig(cfg)
 	cfg.UserAgent += "/leader-election"
 	// A hung request must leave time for a retry before the Lease is lost.
 	cfg.Timeout = o.leaseTimeout()
-	client, err := coordinationv1.NewForConfig(cfg)
+	client, err := coordinationclient.NewForConfig(cfg)
 	if err != nil {
-		return nil, fmt.Errorf("cannot create the client for lease %q: %w", leaseName, err)
+		return nil, fmt.Errorf("cannot create the client for lease %q: %w", name, err)
 	}
 	return &resourcelock.LeaseLock{
-		LeaseMeta:  metav1.ObjectMeta{Namespace: o.Namespace, Name: leaseName},
-		Client:     client,
+		LeaseMeta:  metav1.ObjectMeta{Namespace: o.Namespace, Name: name},
+		Client:     &monitoredLeases{LeaseInterface: client.Leases(o.Namespace), monitor: monitor},
 		LockConfig: resourcelock.ResourceLockConfig{Identity: identity},
 	}, nil
 }
@@ -54,4 +60,54 @@ func newLock(cfg *rest.Config, o Options, identity string) (resourcelock.Interfa
 func (o *Options) leaseTimeout() time.Duration {
 	untilExpiry := o.LeaderElectLeaseDuration - o.LeaderElectRenewDeadline - o.LeaderElectRetryPeriod
 	return max(min(o.LeaderElectRenewDeadline, untilExpiry)/2, minLeaseTimeout)
+}
+
+// monitoredLeases is the leader elector's client, which it calls from one goroutine. It keeps a
+// standby with stale caches from acquiring the Lease. It also detects etcd restores: the Lease is
+// renewed so often that every backup has an older version.
+type monitoredLeases struct {
+	coordinationclient.LeaseInterface
+
+	monitor  *store.Monitor
+	version  string // last observed resource version
+	attempts int    // calls to Get; each attempt to acquire the Lease makes one
+	acquired bool
+}
+
+// Leases implements coordinationclient.LeasesGetter.
+func (l *monitoredLeases) Leases(string) coordinationclient.LeaseInterface { return l }
+
+// Get implements coordinationclient.LeaseInterface.
+func (l *monitoredLeases) Get(ctx context.Context, name string, o metav1.GetOptions) (*coordinationv1.Lease, error) {
+	l.attempts++
+	lease, err := l.LeaseInterface.Get(ctx, name, o)
+	if err == nil {
+		l.monitor.CheckVersion("Lease "+name, l.version, lease.ResourceVersion)
+		l.version = lease.ResourceVersion
+	}
+	return lease, err
+}
+
+// Create implements coordinationclient.LeaseInterface.
+func (l *monitoredLeases) Create(ctx context.Context, lease *coordinationv1.Lease, o metav1.CreateOptions) (*coordinationv1.Lease, error) {
+	return l.write(ctx, func() (*coordinationv1.Lease, error) { return l.LeaseInterface.Create(ctx, lease, o) })
+}
+
+// Update implements coordinationclient.LeaseInterface.
+func (l *monitoredLeases) Update(ctx context.Context, lease *coordinationv1.Lease, o metav1.UpdateOptions) (*coordinationv1.Lease, error) {
+	return l.write(ctx, func() (*coordinationv1.Lease, error) { return l.LeaseInterface.Update(ctx, lease, o) })
+}
+
+func (l *monitoredLeases) write(ctx context.Context, request func() (*coordinationv1.Lease, error)) (*coordinationv1.Lease, error) {
+	// The first attempt directly follows the initial lists.
+	if !l.acquired && l.attempts > 1 {
+		if err := l.monitor.Relist(ctx, catchUpTimeout); err != nil {
+			return nil, fmt.Errorf("cannot verify the caches before leading: %w", err)
+		}
+	}
+	lease, err := request()
+	if err == nil {
+		l.acquired, l.version = true, lease.ResourceVersion
+	}
+	return lease, err
 }

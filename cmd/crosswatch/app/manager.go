@@ -45,12 +45,12 @@ func clientConfig(cfg *rest.Config) *rest.Config {
 }
 
 // newManager returns a manager that uses identity for leader election.
-func newManager(cfg *rest.Config, o Options, identity string, logger logr.Logger) (ctrl.Manager, error) {
+func newManager(cfg *rest.Config, o Options, identity string, monitor *store.Monitor, logger logr.Logger) (ctrl.Manager, error) {
 	scheme, err := NewScheme(o.APIGroup)
 	if err != nil {
 		return nil, err
 	}
-	lock, err := newLock(cfg, o, identity)
+	lock, err := newLock(cfg, o, leaseName, identity, monitor)
 	if err != nil {
 		return nil, err
 	}
@@ -58,7 +58,7 @@ func newManager(cfg *rest.Config, o Options, identity string, logger logr.Logger
 		Scheme:                              scheme,
 		Logger:                              logger,
 		NewCache:                            newCache,
-		Cache:                               cacheOptions(o, logger),
+		Cache:                               cacheOptions(o, monitor.Informers(logger, scheme)),
 		Metrics:                             metricsOptions(o),
 		HealthProbeBindAddress:              o.HealthProbeBindAddress,
 		PprofBindAddress:                    o.PprofBindAddress,
@@ -80,10 +80,10 @@ func newManager(cfg *rest.Config, o Options, identity string, logger logr.Logger
 
 // cacheOptions restricts the cache to ownKinds, and namespaced kinds to the operator's objects.
 // Reading any other kind fails instead of starting a cluster-wide informer that never stops.
-func cacheOptions(o Options, logger logr.Logger) cache.Options {
+func cacheOptions(o Options, newInformer store.NewInformer) cache.Options {
 	options := cache.Options{
 		ReaderFailOnMissingInformer: true,
-		NewInformer:                 store.Informers(logger),
+		NewInformer:                 newInformer,
 		DefaultTransform:            cache.TransformStripManagedFields(),
 		SyncPeriod:                  ptr.To(time.Duration(0)), // no resync: informers relist after a gap
 		ByObject:                    map[client.Object]cache.ByObject{},

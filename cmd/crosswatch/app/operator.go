@@ -43,6 +43,7 @@ type operator struct {
 	options     Options
 	identity    string
 	readiness   *readiness
+	monitor     *store.Monitor
 	mgr         ctrl.Manager
 	clients     clients
 	engine      *engine.Engine
@@ -53,7 +54,7 @@ type operator struct {
 	runner      *functioncache.Runner
 }
 
-func newOperator(mgr ctrl.Manager, o Options, identity string) (*operator, error) {
+func newOperator(mgr ctrl.Manager, o Options, identity string, monitor *store.Monitor) (*operator, error) {
 	c, err := newClients(mgr)
 	if err != nil {
 		return nil, err
@@ -87,6 +88,7 @@ func newOperator(mgr ctrl.Manager, o Options, identity string) (*operator, error
 		options:     o,
 		identity:    identity,
 		readiness:   &readiness{},
+		monitor:     monitor,
 		mgr:         mgr,
 		clients:     c,
 		connections: connections,
@@ -94,7 +96,7 @@ func newOperator(mgr ctrl.Manager, o Options, identity string) (*operator, error
 		responses:   responses,
 		runner:      runner,
 		engine: engine.New(engine.Config{
-			Clients:          store.Clients{Dynamic: c.dynamic, Metadata: c.metadata},
+			Clients:          store.Clients{Dynamic: c.dynamic, Metadata: c.metadata, Monitor: monitor},
 			Discovery:        c.discovery,
 			Trackers:         dependency.NewRegistry(),
 			SweepInterval:    o.SweepInterval,
@@ -129,7 +131,7 @@ func newRunner(mgr ctrl.Manager, o Options, c clients, config functioncache.Runn
 // setUp adds all controllers, webhooks and runnables to the manager.
 func (op *operator) setUp(ctx context.Context) error {
 	mgr := op.mgr
-	if err := mgr.Add(manager.RunnableFunc(op.engine.Run)); err != nil {
+	if err := errors.Join(mgr.Add(manager.RunnableFunc(op.engine.Run)), mgr.Add(manager.RunnableFunc(op.monitorWatches))); err != nil {
 		return fmt.Errorf("cannot set up the engine: %w", err)
 	}
 	if op.options.PodName != "" {
@@ -138,7 +140,7 @@ func (op *operator) setUp(ctx context.Context) error {
 		}
 	}
 	// Retry forbidden requests as soon as the RBAC rules change.
-	if err := onPermissionsChanged(ctx, mgr, op.engine.RBACChanged); err != nil {
+	if err := op.onPermissionsChanged(ctx, op.engine.RBACChanged); err != nil {
 		return fmt.Errorf("cannot watch ClusterRole %q: %w", roleComposed, err)
 	}
 	if err := errors.Join(op.setUpDefinitions(), op.setUpPackages(), op.setUpOperations()); err != nil {

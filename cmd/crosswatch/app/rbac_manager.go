@@ -40,6 +40,7 @@ func (o *Options) AddRBACManagerFlags(fs *flag.FlagSet) {
 	o.AddFlags(all)
 	for _, name := range []string{
 		"kubeconfig", "namespace", "api-group", "crossplane-namespace", "leader-elect",
+		"leader-elect-lease-duration", "leader-elect-renew-deadline", "leader-elect-retry-period",
 		"metrics-bind-address", "health-probe-bind-address", "log-level", "log-format",
 	} {
 		f := all.Lookup(name)
@@ -50,11 +51,12 @@ func (o *Options) AddRBACManagerFlags(fs *flag.FlagSet) {
 // RunRBACManager runs the RBAC manager until ctx is canceled or a fatal error occurs, and waits for
 // shutdown. It uses the logger in ctx if there is one.
 func RunRBACManager(ctx context.Context, cfg *rest.Config, o Options) error {
-	logger, err := loggerOf(ctx, o)
-	if err != nil {
-		return err
-	}
-	mgr, err := newRBACManager(cfg, o, logger)
+	return runMonitored(ctx, cfg, o, runRBACManager)
+}
+
+func runRBACManager(ctx context.Context, cfg *rest.Config, o Options, monitor *store.Monitor) error {
+	logger := logr.FromContextOrDiscard(ctx)
+	mgr, err := newRBACManager(cfg, o, monitor, logger)
 	if err != nil {
 		return fmt.Errorf("cannot create the RBAC manager: %w", err)
 	}
@@ -82,7 +84,7 @@ func RunRBACManager(ctx context.Context, cfg *rest.Config, o Options) error {
 	return nil
 }
 
-func newRBACManager(cfg *rest.Config, o Options, logger logr.Logger) (ctrl.Manager, error) {
+func newRBACManager(cfg *rest.Config, o Options, monitor *store.Monitor, logger logr.Logger) (ctrl.Manager, error) {
 	scheme, err := NewScheme(o.APIGroup)
 	if err != nil {
 		return nil, err
@@ -90,21 +92,32 @@ func newRBACManager(cfg *rest.Config, o Options, logger logr.Logger) (ctrl.Manag
 	cfg = rest.CopyConfig(cfg)
 	cfg.QPS, cfg.RateLimiter, cfg.UserAgent = -1, nil, rbacManagerName
 	cfg.WarningHandlerWithContext = log.NewKubeAPIWarningLogger(log.KubeAPIWarningLoggerOptions{Deduplicate: true})
+	identity, err := newIdentity()
+	if err != nil {
+		return nil, err
+	}
+	lock, err := newLock(cfg, o, rbacManagerName, identity, monitor)
+	if err != nil {
+		return nil, err
+	}
 	return ctrl.NewManager(cfg, ctrl.Options{
 		Scheme:   scheme,
 		Logger:   logger,
 		NewCache: newCache,
 		Cache: cache.Options{
-			NewInformer:       store.Informers(logger),
+			NewInformer:       monitor.Informers(logger, scheme),
 			DefaultNamespaces: map[string]cache.Config{o.Namespace: {}},
 			DefaultTransform:  cache.TransformStripManagedFields(),
 		},
-		Metrics:                       metricsOptions(o),
-		HealthProbeBindAddress:        o.HealthProbeBindAddress,
-		LeaderElection:                o.LeaderElect,
-		LeaderElectionID:              rbacManagerName,
-		LeaderElectionNamespace:       o.Namespace,
-		LeaderElectionReleaseOnCancel: true,
-		Controller:                    config.Controller{SkipNameValidation: ptr.To(true), ReconciliationTimeout: reconciliationTimeout, Logger: logger},
+		Metrics:                             metricsOptions(o),
+		HealthProbeBindAddress:              o.HealthProbeBindAddress,
+		LeaderElection:                      o.LeaderElect,
+		LeaderElectionID:                    rbacManagerName,
+		LeaderElectionResourceLockInterface: lock,
+		LeaseDuration:                       &o.LeaderElectLeaseDuration,
+		RenewDeadline:                       &o.LeaderElectRenewDeadline,
+		RetryPeriod:                         &o.LeaderElectRetryPeriod,
+		LeaderElectionReleaseOnCancel:       true,
+		Controller:                          config.Controller{SkipNameValidation: ptr.To(true), ReconciliationTimeout: reconciliationTimeout, Logger: logger},
 	})
 }

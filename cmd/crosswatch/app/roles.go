@@ -9,7 +9,6 @@ import (
 	rbacv1 "k8s.io/api/rbac/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
 	toolscache "k8s.io/client-go/tools/cache"
-	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/cache"
 )
 
@@ -20,8 +19,8 @@ const roleComposed = "crosswatch-composed"
 // +kubebuilder:rbac:groups=rbac.authorization.k8s.io,resources=clusterroles,resourceNames=crosswatch-composed,verbs=list;watch
 
 // onPermissionsChanged calls f when ClusterRole roleComposed is created or its rules change.
-func onPermissionsChanged(ctx context.Context, mgr ctrl.Manager, f func()) error {
-	c, err := newSingleCache(ctx, mgr, &rbacv1.ClusterRole{}, roleComposed)
+func (op *operator) onPermissionsChanged(ctx context.Context, f func()) error {
+	c, err := op.newSingleCache(ctx, &rbacv1.ClusterRole{}, roleComposed)
 	if err != nil {
 		return err
 	}

@@ -10,6 +10,8 @@ import (
 	"github.com/go-logr/logr"
 	utilnet "k8s.io/apimachinery/pkg/util/net"
 	"k8s.io/client-go/rest"
+
+	"github.com/crosswatch-io/crosswatch/internal/store"
 )
 
 // +kubebuilder:rbac:groups=events.k8s.io,resources=events,verbs=create;patch
@@ -22,20 +24,19 @@ func Run(ctx context.Context, cfg *rest.Config, o Options) error {
 	if err := o.Validate(); err != nil {
 		return fmt.Errorf("invalid options: %w", err)
 	}
-	logger, err := loggerOf(ctx, o)
-	if err != nil {
-		return err
-	}
-	ctx = logr.NewContext(ctx, logger)
 	registerMetrics()
+	return runMonitored(ctx, cfg, o, runOperator)
+}
 
+func runOperator(ctx context.Context, cfg *rest.Config, o Options, monitor *store.Monitor) error {
+	logger := logr.FromContextOrDiscard(ctx)
 	identity, err := newIdentity()
 	if err != nil {
 		return err
 	}
 	cfg, api := clientConfig(cfg), newAPIServerHealth(o)
 	cfg.Wrap(api.wrap)
-	mgr, err := newManager(cfg, o, identity, logger)
+	mgr, err := newManager(cfg, o, identity, monitor, logger)
 	if err != nil {
 		return err
 	}
@@ -46,7 +47,7 @@ func Run(ctx context.Context, cfg *rest.Config, o Options) error {
 	if err := startInformers(ctx, mgr.GetCache(), o); err != nil {
 		return err
 	}
-	op, err := newOperator(mgr, o, identity)
+	op, err := newOperator(mgr, o, identity, monitor)
 	if err != nil {
 		return err
 	}

@@ -8,11 +8,8 @@ import (
 	"fmt"
 
 	"k8s.io/apimachinery/pkg/fields"
-	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-
-	"github.com/crosswatch-io/crosswatch/internal/store"
 )
 
 // singleCache caches one cluster-scoped object. RBAC resourceNames authorize a list only if it
@@ -23,10 +20,10 @@ type singleCache struct{ cache.Cache }
 func (c singleCache) GetCache() cache.Cache { return c.Cache }
 
 // addCaches adds a singleCache to the manager for each named object.
-func addCaches(ctx context.Context, mgr ctrl.Manager, kind client.Object, names ...string) (map[string]cache.Cache, error) {
+func (op *operator) addCaches(ctx context.Context, kind client.Object, names ...string) (map[string]cache.Cache, error) {
 	caches := map[string]cache.Cache{}
 	for _, name := range names {
-		c, err := newSingleCache(ctx, mgr, kind, name)
+		c, err := op.newSingleCache(ctx, kind, name)
 		if err != nil {
 			return nil, fmt.Errorf("cannot watch %T %q: %w", kind, name, err)
 		}
@@ -35,13 +32,14 @@ func addCaches(ctx context.Context, mgr ctrl.Manager, kind client.Object, names 
 	return caches, nil
 }
 
-func newSingleCache(ctx context.Context, mgr ctrl.Manager, kind client.Object, name string) (cache.Cache, error) {
+func (op *operator) newSingleCache(ctx context.Context, kind client.Object, name string) (cache.Cache, error) {
+	mgr := op.mgr
 	c, err := newCache(mgr.GetConfig(), cache.Options{
 		HTTPClient:                  mgr.GetHTTPClient(),
 		Scheme:                      mgr.GetScheme(),
 		Mapper:                      mgr.GetRESTMapper(),
 		ReaderFailOnMissingInformer: true,
-		NewInformer:                 store.Informers(mgr.GetLogger()),
+		NewInformer:                 op.monitor.Informers(mgr.GetLogger(), mgr.GetScheme()),
 		DefaultFieldSelector:        fields.OneTermEqualSelector("metadata.name", name),
 		DefaultTransform:            cache.TransformStripManagedFields(),
 	})

@@ -30,7 +30,7 @@ func (op *operator) setUpWebhooks(ctx context.Context) error {
 	if op.usages != nil {
 		names, usages = append(names, webhooks.UsageName), op.usages
 	}
-	configurations, err := addCaches(ctx, mgr, &admissionv1.ValidatingWebhookConfiguration{}, names...)
+	configurations, err := op.addCaches(ctx, &admissionv1.ValidatingWebhookConfiguration{}, names...)
 	if err != nil {
 		return err
 	}

@@ -4,7 +4,7 @@
 // Package outage tests that the operator recovers from API server failures without a restart or a
 // missed change, and reports its health accurately in the meantime.
 //
-// All tests share one operator behind a fault-injecting proxy. Tests bypass the proxy to modify
+// Most tests share one operator behind a fault-injecting proxy. Tests bypass the proxy to modify
 // objects. Each XR must then converge without a resync or poll. Set SOAK to also run the long
 // variants.
 package outage

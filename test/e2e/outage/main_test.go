@@ -72,6 +72,12 @@ func (c *testCluster) startOperator(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	c.runOperator()
+	return nil
+}
+
+// runOperator runs the shared operator behind the proxy.
+func (c *testCluster) runOperator() {
 	o := framework.OperatorOptions()
 	o.DefaultResponseTTL = 4 * time.Hour
 	o.HealthProbeBindAddress = c.probes
@@ -86,7 +92,6 @@ func (c *testCluster) startOperator(ctx context.Context) error {
 		c.exitErr = fmt.Errorf(format, args...)
 		fmt.Fprintln(os.Stderr, c.exitErr) // explains the test failures that follow
 	})
-	return nil
 }
 
 // stop shuts everything down and reports errors and leaked goroutines.

@@ -1,0 +1,83 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package app
+
+import (
+	"context"
+	"net/http"
+
+	"github.com/go-logr/logr"
+	"k8s.io/client-go/rest"
+	"sigs.k8s.io/controller-runtime/pkg/metrics"
+
+	"github.com/crosswatch-io/crosswatch/internal/store"
+)
+
+// runFunc builds a manager and runs it until ctx is canceled. ctx has a logger.
+type runFunc func(ctx context.Context, cfg *rest.Config, o Options, monitor *store.Monitor) error
+
+// runMonitored calls run, and calls it again whenever its caches become invalid. Relisting in place
+// would not be enough after an etcd restore: controllers also remember resource versions,
+// generations and their own writes, and would mix restored kinds with stale ones in the meantime.
+func runMonitored(ctx context.Context, cfg *rest.Config, o Options, run runFunc) error {
+	logger, err := loggerOf(ctx, o)
+	if err != nil {
+		return err
+	}
+	ctx, cancel := context.WithCancel(logr.NewContext(ctx, logger))
+	defer cancel()
+	for ctx.Err() == nil {
+		monitor, runCtx := store.NewMonitor(ctx)
+		guarded := rest.CopyConfig(cfg)
+		guarded.Wrap(func(next http.RoundTripper) http.RoundTripper { return writeGuard{monitor, next} })
+		// After an error, controllers may still be running, so the process must exit.
+		if err := run(runCtx, guarded, o, monitor); err != nil || monitor.Err() == nil {
+			return err
+		}
+		logger.Error(monitor.Err(), "Restarting all controllers with empty caches")
+	}
+	return nil
+}
+
+// writeGuard rejects writes that may be based on the state before an etcd restore.
+type writeGuard struct {
+	monitor *store.Monitor
+	next    http.RoundTripper
+}
+
+// RoundTrip implements http.RoundTripper.
+func (g writeGuard) RoundTrip(r *http.Request) (*http.Response, error) {
+	err := g.monitor.Err()
+	if err == nil && r.Method == http.MethodDelete {
+		// A retried deletion can reach the API server before any watch has reconnected.
+		err = g.monitor.CheckRollback(r.Context())
+	}
+	if err == nil || r.Method == http.MethodGet {
+		return g.next.RoundTrip(r)
+	}
+	if _, reason := classify(r); reason == "lease" { // the leader must release its Lease
+		return g.next.RoundTrip(r)
+	}
+	if r.Body != nil {
+		_ = r.Body.Close()
+	}
+	return nil, err
+}
+
+// WrappedRoundTripper lets client-go close the underlying transport's idle connections.
+func (g writeGuard) WrappedRoundTripper() http.RoundTripper { return g.next }
+
+// monitorWatches exports the idle time of watches and, with --verify-interval, compares the caches
+// with the API server. It runs on the leader until ctx is canceled.
+func (op *operator) monitorWatches(ctx context.Context) error {
+	// Registration fails only if a test runs several leaders in one process.
+	if metrics.Registry.Register(op.monitor) == nil {
+		defer metrics.Registry.Unregister(op.monitor)
+	}
+	if interval := op.options.VerifyInterval; interval > 0 {
+		op.monitor.Verify(ctx, interval, op.mgr.GetLogger().WithName("verifier"), op.engine.ReportStaleCache)
+	}
+	<-ctx.Done()
+	return nil
+}

@@ -1,0 +1,255 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+//go:build e2e
+
+package outage
+
+import (
+	"fmt"
+	"net/http"
+	"strconv"
+	"testing"
+	"time"
+
+	coordinationv1 "k8s.io/api/coordination/v1"
+	corev1 "k8s.io/api/core/v1"
+	rbacv1 "k8s.io/api/rbac/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/rest"
+	"k8s.io/utils/ptr"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
+	"github.com/crosswatch-io/crosswatch/cmd/crosswatch/app"
+	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/faults"
+	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
+	"github.com/crosswatch-io/crosswatch/test/framework/installation"
+)
+
+func TestR3LeaderSurvivesSuspendedAPIServer(t *testing.T) {
+	env := newReplicaEnv(t, "Survivor")
+	env.startReplica(elected) // fails the test if it exits
+	env.populate()
+	leader := env.leader()
+
+	resume, err := cluster.Plane.SuspendAPIServer()
+	env.Must(err)
+	<-time.After(30 * time.Second)
+	env.Must(resume())
+
+	env.expectPropagation()
+	if got := env.leader(); got != leader {
+		t.Errorf("the leader changed from %q to %q", leader, got)
+	}
+}
+
+func TestR4LoneReplicaRecoversFromEtcdRestore(t *testing.T) {
+	env := newReplicaEnv(t, "Loner")
+	env.startReplica()
+	env.populate()
+	uid, backup := env.gadgetUID(), t.TempDir()
+	env.Must(cluster.Plane.BackUpEtcd(backup))
+	env.setEmpty(true)
+	// The RBAC manager must also forget the changes after the backup.
+	xrd := installation.Definition(framework.Group, "Lost", v1.ScopeNamespaced, `{"type":"object"}`)
+	env.createShared(xrd.DeepCopy())
+	env.waitRoles(xrd.Name)
+
+	env.restore(backup)
+	env.expectPreserved(uid)
+	env.createShared(xrd)
+	env.waitRoles(xrd.Name)
+}
+
+func TestR4StandbyPreservesRestoredObject(t *testing.T) {
+	env := newReplicaEnv(t, "Heir")
+	leader := env.startReplica(elected, func(o *app.Options, _ *rest.Config) {
+		// The standby must wait for the restored Lease to expire.
+		o.LeaderElectLeaseDuration, o.LeaderElectRenewDeadline = 15*time.Second, 10*time.Second
+	})
+	env.populate()
+	env.startReplica(elected, proxied)
+	uid, backup := env.gadgetUID(), t.TempDir()
+	env.Must(cluster.Plane.BackUpEtcd(backup))
+	env.setEmpty(true)
+
+	cluster.proxy.Down()
+	t.Cleanup(func() { env.Must(cluster.proxy.Up()) })
+	leader.Stop()
+	env.restore(backup)
+	env.Must(cluster.proxy.Up())
+	env.expectPreserved(uid)
+}
+
+// No resource version decreases here, so only the lists before the election reveal the stale cache.
+func TestR4StandbyRelistsOnElection(t *testing.T) {
+	env := newReplicaEnv(t, "Candidate")
+	leader := env.startReplica(elected)
+	env.populate()
+	env.setEmpty(true)
+	env.startReplica(elected, proxied)
+	env.freeze(nil)
+	env.setEmpty(false)
+	uid := env.gadgetUID()
+
+	leader.Stop()
+	env.expectPreserved(uid)
+}
+
+func TestR5FrozenWatchIsReportedAndReconnected(t *testing.T) {
+	env := newReplicaEnv(t, "Sleeper")
+	env.startReplica(proxied, func(o *app.Options, _ *rest.Config) { o.VerifyInterval = 2 * time.Second })
+	env.populate()
+	idle := func() int { return env.gauge("crosswatch_watch_idle_seconds", "kind", "ConfigMap") }
+	missed := func() int { return env.gauge("crosswatch_missed_changes_total", "controller", env.name) }
+
+	before := missed()
+	env.freeze(faults.Resource("", "configmaps"))
+	env.Eventually("the idle time to grow", func() (bool, string) { return idle() >= 2, strconv.Itoa(idle()) })
+	changed := time.Now()
+	env.expectPropagation()
+	if got := idle(); got > int(time.Since(changed).Seconds()) {
+		t.Errorf("the idle time is %d s, want it reset by the event", got)
+	}
+	if missed() == before {
+		t.Error("no missed change was reported for the dependency's cache")
+	}
+
+	before = missed()
+	env.freeze(faults.Resource(definitions.Group, "compositions"))
+	env.setEmpty(true)
+	if missed() == before {
+		t.Error("no missed change was reported for the manager's cache")
+	}
+}
+
+// replicaEnv has one XR that composes a Gadget, and runs its own operators instead of the shared one.
+type replicaEnv struct {
+	*testEnv
+
+	changes int
+}
+
+func newReplicaEnv(t *testing.T, kind string) *replicaEnv {
+	t.Helper()
+	cluster.operator.Stop()
+	t.Cleanup(cluster.runOperator)
+	return &replicaEnv{testEnv: newEnv(t, kind, func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
+		if empty, _ := req.GetInput().AsMap()["empty"].(bool); empty {
+			return respond.To(req), nil
+		}
+		return mirror(req)
+	})}
+}
+
+// elected enables leader election with the default timing.
+func elected(o *app.Options, _ *rest.Config) {
+	defaults := app.NewOptions()
+	o.LeaderElect = true
+	o.LeaderElectLeaseDuration, o.LeaderElectRenewDeadline = defaults.LeaderElectLeaseDuration, defaults.LeaderElectRenewDeadline
+}
+
+func proxied(_ *app.Options, cfg *rest.Config) { *cfg = *cluster.proxy.Config() }
+
+// startReplica starts an operator and waits until its caches have synced.
+func (env *replicaEnv) startReplica(options ...framework.OperatorOption) *framework.Operator {
+	env.T.Helper()
+	probes := framework.FreeAddress(env.T)
+	op := env.StartOperator(append(options, func(o *app.Options, _ *rest.Config) { o.HealthProbeBindAddress = probes })...)
+	env.WaitHTTPStatus("http://"+probes+"/readyz", "", http.StatusOK)
+	return op
+}
+
+func (env *replicaEnv) populate() {
+	env.T.Helper()
+	env.define()
+	env.createShared(env.ConfigMap("settings", nil, map[string]string{"value": "0"}))
+	xr := env.Object(env.kind, "xr")
+	xr.Object["spec"] = map[string]any{"settings": "settings", "color": "red"}
+	env.createFirstXR(xr)
+	env.expectPropagation()
+}
+
+// gadgetField returns a field of the composed Gadget, or "" if it is deleted or terminating.
+func (env *replicaEnv) gadgetField(path ...string) string {
+	env.T.Helper()
+	for _, gadget := range env.list(framework.GadgetKind) {
+		if gadget.GetDeletionTimestamp() == nil {
+			return fieldOf(gadget, path...)
+		}
+	}
+	return ""
+}
+
+func (env *replicaEnv) gadgetUID() string { return env.gadgetField("metadata", "uid") }
+
+// setEmpty sets whether the Composition desires nothing, and waits for the effect.
+func (env *replicaEnv) setEmpty(empty bool) {
+	env.T.Helper()
+	framework.Update(env.Env, installation.Composition(env.kind), func(c *v1.Composition) {
+		c.Spec.Pipeline[0].Input = &runtime.RawExtension{Raw: fmt.Appendf(nil, `{"apiVersion":"example.org/v1","kind":"Input","empty":%t}`, empty)}
+	})
+	env.Eventually("the Composition to take effect", func() (bool, string) {
+		uid := env.gadgetUID()
+		return (uid == "") == empty, "Gadget UID: " + uid
+	})
+}
+
+// expectPropagation changes the required ConfigMap and waits for the Gadget to follow.
+func (env *replicaEnv) expectPropagation() {
+	env.T.Helper()
+	env.changes++
+	want := strconv.Itoa(env.changes)
+	framework.Update(env.Env, env.ConfigMap("settings", nil, nil), func(cm *corev1.ConfigMap) { cm.Data["value"] = want })
+	env.Eventually("the Gadget to have size "+want, func() (bool, string) {
+		got := env.gadgetField("spec", "size")
+		return got == want, got
+	})
+}
+
+// expectPreserved checks that the Gadget is reconciled and was not recreated.
+func (env *replicaEnv) expectPreserved(uid string) {
+	env.T.Helper()
+	env.expectPropagation()
+	if got := env.gadgetUID(); got != uid {
+		env.T.Errorf("the Gadget was deleted: its UID changed from %q to %q", uid, got)
+	}
+}
+
+func (env *replicaEnv) restore(backup string) {
+	env.T.Helper()
+	env.Must(cluster.Plane.RestoreEtcd(env.T.Context(), backup))
+}
+
+func (env *replicaEnv) freeze(on faults.Predicate) {
+	env.T.Helper()
+	env.Eventually("a watch to freeze", func() (bool, string) { return cluster.proxy.Freeze(on) > 0, "no open watch" })
+}
+
+// waitRoles waits until the RBAC manager has created a ClusterRole for the XRD's current UID.
+func (env *replicaEnv) waitRoles(name string) {
+	env.T.Helper()
+	xrd := &v1.CompositeResourceDefinition{}
+	env.Must(env.Client.Get(env.T.Context(), types.NamespacedName{Name: name}, xrd))
+	env.Eventually("the ClusterRoles of "+name, func() (bool, string) {
+		roles := &rbacv1.ClusterRoleList{}
+		env.Must(env.Client.List(env.T.Context(), roles))
+		for _, role := range roles.Items {
+			if len(role.OwnerReferences) > 0 && role.OwnerReferences[0].UID == xrd.UID {
+				return true, ""
+			}
+		}
+		return false, "none"
+	})
+}
+
+func (env *replicaEnv) leader() string {
+	env.T.Helper()
+	lease := &coordinationv1.Lease{}
+	env.Must(env.Client.Get(env.T.Context(), client.ObjectKey{Namespace: installation.Namespace, Name: "crosswatch-leader-election"}, lease))
+	return ptr.Deref(lease.Spec.HolderIdentity, "")
+}
