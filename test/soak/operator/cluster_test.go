@@ -108,12 +108,13 @@ func (c *cluster) createKinds(ctx context.Context) error {
 			return err
 		}
 	}
-	kinds := slices.Concat(soak.CommonKinds, soak.RareKinds, []string{soak.ComposedKind})
+	kinds := slices.Concat(soak.CommonKinds, soak.RareKinds, []string{soak.ComposedKind, anchorKind})
 	return errors.Join(c.kinds.permit(ctx, kinds...), c.kinds.install(ctx, kinds...))
 }
 
 func unlimited(cfg *rest.Config) *rest.Config {
 	cfg.QPS = -1
+	cfg.WarningHandler = rest.NoWarnings{} // schema changes cause warnings about unknown fields
 	return cfg
 }
 
@@ -226,11 +227,11 @@ func (c *cluster) updateXRD(ctx context.Context, kind, description string) error
 const shutdownTimeout = 30 * time.Second
 
 // waitTimeout exceeds the lease duration and the longest retry backoff.
-const waitTimeout = time.Minute
+const waitTimeout = 2 * time.Minute
 
 // eventually polls until ok returns true or an error.
 func eventually(what string, ok func() (bool, error)) error {
-	const interval = 10 * time.Millisecond
+	const interval = 50 * time.Millisecond
 	err := wait.PollUntilContextTimeout(context.Background(), interval, waitTimeout, true, func(context.Context) (bool, error) {
 		return ok()
 	})

@@ -9,11 +9,16 @@ import (
 	"context"
 	"errors"
 	"net/http"
+	"os"
+	"path/filepath"
+	"slices"
 	"strconv"
 	"syscall"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
 
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
@@ -37,7 +42,7 @@ type weighted struct {
 }
 
 func (fx *fixture) faults() []weighted {
-	return []weighted{
+	return append(fx.staleCacheFaults(), []weighted{
 		{weight: 20, begin: fx.cut, disruptive: true},
 		{weight: 5, begin: fx.down, reconcilesAll: true, disruptive: true},
 		{weight: 5, begin: fx.inject(faults.Fault{Status: http.StatusInternalServerError, Probability: 0.5}), disruptive: true},
@@ -55,6 +60,15 @@ func (fx *fixture) faults() []weighted {
 		{weight: 5, begin: fx.updateXRD, reconcilesAll: true},
 		{weight: 5, begin: fx.updateComposition, reconcilesAll: true},
 		{weight: 1, begin: fx.restartAPIServer, reconcilesAll: true, disruptive: true},
+	}...)
+}
+
+// staleCacheFaults returns the faults that make a cache wrong without failing its watch.
+func (fx *fixture) staleCacheFaults() []weighted {
+	return []weighted{
+		{weight: 15, begin: fx.changeSchema},
+		{weight: 15, begin: fx.freeze, disruptive: true},
+		{weight: 8, begin: fx.restoreEtcd, reconcilesAll: true, disruptive: true},
 	}
 }
 
@@ -171,4 +185,54 @@ func (fx *fixture) restartAPIServer(ctx context.Context) (func() error, error) {
 		return healed, err
 	}
 	return healed, errors.Join(fx.cluster.Plane.StopAPIServer(), fx.cluster.Plane.StartAPIServer(ctx))
+}
+
+// changeSchema removes spec.value from a kind's schema until it is healed. The API server prunes
+// the field on reads, so objects change without an event or a new resource version.
+func (fx *fixture) changeSchema(ctx context.Context) (func() error, error) {
+	kinds, kind := fx.cluster.kinds, soak.Pick(fx.Script, soak.CommonKinds)
+	if kinds.uninstalled[kind] {
+		return healed, nil
+	}
+	fx.schemaChanges++
+	pruned, described := objectSchema.DeepCopy(), objectSchema.DeepCopy()
+	delete(pruned.Properties["spec"].Properties, "value")
+	described.Description = strconv.Itoa(fx.schemaChanges) // replaces the anchors' informer
+	heal := func() error { return kinds.setSchema(ctx, kind, objectSchema) }
+	return heal, errors.Join(kinds.setSchema(ctx, kind, pruned), kinds.setSchema(ctx, anchorKind, described))
+}
+
+// freeze silences the open watches of one kind. Nothing heals them: the operator must reconnect.
+func (fx *fixture) freeze(context.Context) (func() error, error) {
+	kind := soak.Pick(fx.Script, slices.Concat(soak.CommonKinds, soak.XRKinds, []string{soak.ComposedKind}))
+	fx.freezes += fx.cluster.proxy.Freeze(faults.Resource(soak.GVK(kind).Group, soak.Resource(kind)))
+	return healed, nil
+}
+
+// restoreEtcd takes a backup, and restores it when healed. The anchors are undesired only in the
+// history that the restore discards, so an operator that remembers it deletes them.
+func (fx *fixture) restoreEtcd(ctx context.Context) (func() error, error) {
+	fx.restores++
+	backup := filepath.Join(fx.cluster.dir, "backup")
+	return func() error {
+		fx.checkAnchors()
+		err := errors.Join(fx.cluster.Admin.Delete(ctx, prerequisite()), fx.cluster.Plane.RestoreEtcd(ctx, backup), os.RemoveAll(backup))
+		if err != nil {
+			return err
+		}
+		return fx.reloadObjects(ctx)
+	}, fx.cluster.Plane.BackUpEtcd(backup)
+}
+
+// reloadObjects replaces the script's view with the objects in the API server.
+func (fx *fixture) reloadObjects(ctx context.Context) error {
+	for _, kind := range soak.AllKinds() {
+		existing, err := fx.cluster.kinds.listConsistent(ctx, kind)
+		if client.IgnoreNotFound(err) != nil {
+			return err
+		}
+		existing = slices.DeleteFunc(existing, func(obj *unstructured.Unstructured) bool { return obj.GetNamespace() == anchorNamespace })
+		fx.objects.reset(kind, fx.cluster.kinds.uninstalled[kind], existing)
+	}
+	return nil
 }

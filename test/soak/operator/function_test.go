@@ -33,6 +33,7 @@ func (f *digestFunction) handle(req *fnv1.RunFunctionRequest) (*fnv1.RunFunction
 	respond.TTL(rsp, longTTL)
 	respond.Ready(rsp, fnv1.Ready_READY_TRUE)
 	xr := &unstructured.Unstructured{Object: respond.Observed(req)}
+	desireAnchor(req, rsp, xr)
 	plan, complete := soak.PlanOf(xr), true
 	if extra, err := extraRequirement(req.GetInput().AsMap()); err != nil {
 		return nil, err

@@ -85,6 +85,14 @@ func (k *kinds) install(ctx context.Context, kinds ...string) error {
 	return nil
 }
 
+// setSchema replaces the schema of a kind.
+func (k *kinds) setSchema(ctx context.Context, kind string, schema *apiextensionsv1.JSONSchemaProps) error {
+	definition := definitionOf(kind)
+	definition.Spec.Versions[0].Schema.OpenAPIV3Schema = schema
+	before := &apiextensionsv1.CustomResourceDefinition{ObjectMeta: definition.ObjectMeta}
+	return k.admin.Patch(ctx, definition, client.MergeFrom(before))
+}
+
 // served waits until a kind is served.
 func (k *kinds) served(ctx context.Context, kind string) error {
 	return eventually("kind "+kind+" to be served", func() (bool, error) {

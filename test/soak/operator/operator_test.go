@@ -20,6 +20,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -65,6 +66,9 @@ type fixture struct {
 	cluster    *cluster
 	objects    *objects
 	faultCount int
+	anchors    map[string]types.UID // by name
+
+	schemaChanges, freezes, restores int
 }
 
 func soakOperator(t *testing.T, seed uint64, length time.Duration) {
@@ -82,13 +86,17 @@ func soakOperator(t *testing.T, seed uint64, length time.Duration) {
 	s.Script = soak.NewScript(seed, s.objects)
 	s.XRs = xrs
 	defer s.report()
-	s.Deadline = time.Now().Add(length)
-	s.changeWithFault(300) // guarantees at least one fault
+	s.createAnchors()
+	for _, fault := range s.staleCacheFaults() { // even a short run has each of these
+		s.Deadline = time.Now().Add(length)
+		s.changeWithFault(fault, 300)
+		s.checkpoint()
+	}
 	// Most batches are small, so that a later change is unlikely to hide a missed one.
 	s.Run(length, []soak.Weighted{
 		{Weight: 55, Do: func(*soak.Script) { s.change(1 + s.Rand.IntN(300)) }},
 		{Weight: 5, Do: func(*soak.Script) { s.change(5_000) }},
-		{Weight: 40, Do: func(*soak.Script) { s.changeWithFault(1 + s.Rand.IntN(1_500)) }},
+		{Weight: 40, Do: func(*soak.Script) { s.changeWithFault(s.fault(), 1+s.Rand.IntN(1_500)) }},
 	}, s.checkpoint)
 	s.completed = true
 	if minChanges := int(length.Seconds()) * 10; s.objects.changes() < minChanges {
@@ -111,10 +119,9 @@ func (fx *fixture) change(times int) {
 
 // changeWithFault makes changes before, during and after a fault. A fault that reconciles all XRs
 // hides earlier misses, so half of those faults are preceded by a checkpoint.
-func (fx *fixture) changeWithFault(times int) {
+func (fx *fixture) changeWithFault(fault weighted, times int) {
 	fx.t.Helper()
 	fx.faultCount++
-	fault := fx.fault()
 	fx.change(times / 3)
 	if fault.reconcilesAll && fx.Rand.IntN(2) == 0 {
 		fx.checkpoint()
@@ -138,6 +145,7 @@ func (fx *fixture) changeWithFault(times int) {
 func (fx *fixture) checkpoint() {
 	fx.t.Helper()
 	fx.Checkpoint(fx.converge)
+	fx.checkAnchors()
 	for _, r := range fx.cluster.replicas {
 		found, err := r.check()
 		fx.must(err)
@@ -153,9 +161,14 @@ func (fx *fixture) converge() (missed int) {
 	model := soak.Model{
 		Objects: map[schema.GroupVersionKind][]*unstructured.Unstructured{}, Unreadable: fx.cluster.kinds.unreadable, Extra: fx.cluster.extra,
 	}
-	fx.must(fx.load(model, soak.CommonKinds, soak.RareKinds))
+	var loaded time.Time
 	var mismatches []*unstructured.Unstructured
 	err := eventually("all XRs to match the model", func() (bool, error) {
+		// The API server applies a schema change asynchronously, which alters the objects it returns.
+		if time.Since(loaded) > 3*time.Second {
+			fx.must(fx.load(model, soak.CommonKinds, soak.RareKinds))
+			loaded = time.Now()
+		}
 		err := fx.load(model, soak.XRKinds, []string{soak.ComposedKind})
 		mismatches = fx.mismatches(model)
 		return len(mismatches) == 0, err
@@ -287,6 +300,7 @@ func (fx *fixture) report() {
 	}
 	fx.t.Logf("%d faults; %d checkpoints (total %s, longest %s); %s leader changes; unrequested exits: %v",
 		fx.faultCount, fx.Checkpoints, fx.CheckpointTime.Round(time.Second), fx.LongestCheckpoint.Round(time.Millisecond), fx.leaseTransitions(), exits)
+	fx.t.Logf("%d schema changes; %d frozen watches; %d etcd restores; %d always-desired objects", fx.schemaChanges, fx.freezes, fx.restores, len(fx.anchors))
 	if !fx.completed {
 		fx.t.Log("the test was aborted, so the count of missed changes is incomplete")
 	}

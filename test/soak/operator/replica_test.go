@@ -75,7 +75,7 @@ func options() app.Options {
 	o.StatusInterval = time.Second
 	o.RetryBaseDelay, o.RetryMaxDelay = 100*time.Millisecond, time.Second
 	o.LeaderElect = true
-	o.LeaderElectLeaseDuration, o.LeaderElectRenewDeadline, o.LeaderElectRetryPeriod = 4*time.Second, 2*time.Second, 500*time.Millisecond
+	o.LeaderElectLeaseDuration, o.LeaderElectRenewDeadline, o.LeaderElectRetryPeriod = 8*time.Second, 5*time.Second, 500*time.Millisecond
 	return o
 }
 
@@ -120,6 +120,7 @@ func (r *replica) run() error {
 		if err := r.recordExit(p, p.wait()); err != nil {
 			return err
 		}
+		<-time.After(time.Until(p.started.Add(time.Second))) // a crash loop must not starve the API server
 	}
 }
 
