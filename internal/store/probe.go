@@ -36,11 +36,16 @@ type probe struct {
 	// disconnected is true from the end of one watch until the next is established.
 	disconnected atomic.Bool
 
-	mu        sync.Mutex // guards the fields below
-	lastEvent time.Time
-	// changed is the object that was last updated or deleted, at resource version changedAt.
-	changed   cache.ObjectName
-	changedAt string
+	mu         sync.Mutex // guards the fields below
+	lastEvent  time.Time
+	lastChange change
+}
+
+// A change is the creation, update or deletion of an object.
+type change struct {
+	name    cache.ObjectName
+	version string
+	deleted bool
 }
 
 // observe records a watch event. It does nothing on a nil probe.
@@ -52,8 +57,8 @@ func (p *probe) observe(event watch.Event) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.lastEvent = time.Now()
-	if event.Type == watch.Modified || event.Type == watch.Deleted {
-		p.changed, p.changedAt = cache.MetaObjectToName(object), object.GetResourceVersion()
+	if event.Type != watch.Bookmark {
+		p.lastChange = change{cache.MetaObjectToName(object), object.GetResourceVersion(), event.Type == watch.Deleted}
 	}
 }
 
@@ -81,10 +86,10 @@ func (p *probe) checkRollback(ctx context.Context) error {
 	}
 	observed := p.informer.LastSyncResourceVersion()
 	p.mu.Lock()
-	changed, changedAt := p.changed, p.changedAt
+	last := p.lastChange
 	p.mu.Unlock()
 
-	list, err := p.client.listOnce(ctx, metav1.ListOptions{Limit: 1, FieldSelector: selectorOf(changed)})
+	list, err := p.client.listOnce(ctx, metav1.ListOptions{Limit: 1, FieldSelector: selectorOf(last.name)})
 	if err != nil {
 		return fmt.Errorf("cannot check the resourceVersion of %s: %w", p.kind, apierror.Stable(err))
 	}
@@ -94,11 +99,29 @@ func (p *probe) checkRollback(ctx context.Context) error {
 		return err
 	}
 	for _, item := range items {
-		if object := item.(metav1.Object); cache.MetaObjectToName(object) == changed {
-			p.monitor.CheckVersion("an object of kind "+p.kind.String(), changedAt, object.GetResourceVersion())
+		if object := item.(metav1.Object); cache.MetaObjectToName(object) == last.name {
+			p.monitor.CheckVersion("an object of kind "+p.kind.String(), last.version, object.GetResourceVersion())
 		}
 	}
+	if len(items) == 0 {
+		p.checkExisted(ctx, last)
+	}
 	return p.monitor.Err()
+}
+
+// checkExisted distinguishes an object that was deleted from one whose creation a restore discarded:
+// only the former is in etcd's history. A failed request, as after a compaction, proves nothing.
+func (p *probe) checkExisted(ctx context.Context, c change) {
+	if c.version == "" || c.deleted || p.monitor.Err() != nil {
+		return
+	}
+	list, err := p.client.listOnce(ctx, metav1.ListOptions{
+		FieldSelector: selectorOf(c.name), ResourceVersion: c.version, ResourceVersionMatch: metav1.ResourceVersionMatchExact,
+	})
+	if err == nil && meta.LenList(list) == 0 {
+		p.monitor.invalidate(fmt.Errorf("%w: a cached object of kind %s did not exist at its resourceVersion %s, as after an etcd restore",
+			ErrInvalidated, p.kind, c.version))
+	}
 }
 
 // selectorOf returns the field selector of an object. An empty name selects all objects.
