@@ -107,7 +107,7 @@ func TestValidate(t *testing.T) {
 			},
 		},
 		"FractionalLeaseDuration": {
-			change: func(o *Options) { o.LeaderElectLeaseDuration = 10500 * time.Millisecond },
+			change: func(o *Options) { o.LeaderElectLeaseDuration = 50500 * time.Millisecond },
 			want:   []string{"--leader-elect-lease-duration"},
 		},
 		"RenewedTooLate": {
