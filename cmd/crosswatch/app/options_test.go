@@ -12,6 +12,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	"github.com/crosswatch-io/crosswatch/webhooks"
 )
 
 func TestDefaultsAreValid(t *testing.T) {
@@ -29,7 +30,8 @@ func TestAddFlags(t *testing.T) {
 		"--sync-interval=1m", "--sweep-interval=2m", "--verify-interval=5m", "--status-interval=3m", "--default-response-ttl=4m",
 		"--function-cache-bytes=6", "--function-message-limit=7", "--max-concurrent-reconciles=5", "--function-runtime=External",
 		"--allow-development-functions", "--inspect=unix:/i", "--log-level=debug", "--log-format=console",
-		"--deletion-grace-period=7m", "--forbid-adoption",
+		"--deletion-grace-period=7m", "--forbid-adoption", "--enable-operations=false",
+		"--webhook-client-ca-file=w", "--webhook-client-name=apiserver",
 		"--package-runtime=External", "--xpkg-cache-dir=d", "--ca-bundle-path=b", "--service-account=a", "--registry-timeout=6m", "--sigstore-trusted-root=t",
 		"--provider=r.io/acme/p:v1", "--configuration=r.io/acme/c:v1", "--function=r.io/acme/f:v1", "--default-activations=m",
 		"--enable-dependency-version-upgrades", "--enable-dependency-version-downgrades", "--enable-provider-deletion-protection",
@@ -48,7 +50,7 @@ func TestAddFlags(t *testing.T) {
 		DefaultResponseTTL: 4 * time.Minute,
 		FunctionCacheBytes: 6, FunctionMessageLimit: 7, MaxConcurrentReconciles: 5, FunctionRuntime: FunctionRuntimeExternal,
 		AllowDevelopmentFunctions: true, Inspect: "unix:/i", LogLevel: LogLevelDebug, LogFormat: LogFormatConsole,
-		DeletionGracePeriod: 7 * time.Minute, ForbidAdoption: true,
+		DeletionGracePeriod: 7 * time.Minute, ForbidAdoption: true, WebhookClientAuth: webhooks.ClientAuth{CAFile: "w", Name: "apiserver"},
 		RetryBaseDelay: got.RetryBaseDelay, RetryMaxDelay: got.RetryMaxDelay, FunctionCallTimeout: got.FunctionCallTimeout,
 		FailureTolerance: got.FailureTolerance, Clock: got.Clock, Breaker: got.Breaker, WebhookLifetimes: got.WebhookLifetimes,
 		PackageRuntime: "External",
