@@ -14,6 +14,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 )
 
@@ -81,17 +82,26 @@ func validationWebhooks(r endpoint, kinds []schema.GroupVersionResource) []admis
 				APIGroups: []string{kind.Group}, APIVersions: []string{kind.Version}, Resources: []string{kind.Resource}, Scope: ptr.To(admissionv1.AllScopes),
 			},
 		}}
-		w.MatchConditions = []admissionv1.MatchCondition{{
-			Name: "spec-changed",
-			Expression: fmt.Sprintf(`request.operation == "CREATE" || object.?spec != oldObject.?spec || `+
-				`object.metadata.?annotations[?%[1]q] != oldObject.metadata.?annotations[?%[1]q]`, v1.AnnotationReconcileMode),
-		}}
+		w.MatchConditions = []admissionv1.MatchCondition{validatedFieldChanged()}
 		if kind == operationsResource {
 			w.MatchConditions = append(w.MatchConditions, notFromTemplate)
 		}
 		all = append(all, w)
 	}
 	return all
+}
+
+// validatedFieldChanged must list every annotation that a validator reads.
+func validatedFieldChanged() admissionv1.MatchCondition {
+	annotations := []string{v1.AnnotationReconcileMode, v1.AnnotationDeletionGracePeriod, pkgv1.AnnotationResponseTTL}
+	changed := make([]string, len(annotations))
+	for i, key := range annotations {
+		changed[i] = fmt.Sprintf("object.metadata.?annotations[?%[1]q] != oldObject.metadata.?annotations[?%[1]q]", key)
+	}
+	return admissionv1.MatchCondition{
+		Name:       "validated-field-changed",
+		Expression: `request.operation == "CREATE" || object.?spec != oldObject.?spec || ` + strings.Join(changed, " || "),
+	}
 }
 
 // deletionWebhooks returns the webhook for deletions of the given resources, which must be sorted
