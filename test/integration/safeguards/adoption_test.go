@@ -18,7 +18,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
 )
 
-func TestReferenceToAnotherXRsOrphanIsIgnored(t *testing.T) {
+func TestR8ReferenceToAnotherXRsOrphanIsIgnored(t *testing.T) {
 	env := newDeletionEnv(t, func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 		observed, _ := respond.ObservedComposed(req, "0")
 		if name, _, _ := unstructured.NestedString(observed, "metadata", "name"); name == "victim-0" && functions.XR(req).Name != "victim" {
@@ -48,7 +48,7 @@ func TestReferenceToAnotherXRsOrphanIsIgnored(t *testing.T) {
 	}
 }
 
-func TestAdoptionByName(t *testing.T) {
+func TestR8AdoptionByName(t *testing.T) {
 	env := newDeletionEnv(t, composeParts)
 	first, second := env.ConfigMap("first-0", nil, nil), env.ConfigMap("second-0", nil, nil)
 	env.Create(first)

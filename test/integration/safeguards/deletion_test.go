@@ -135,7 +135,7 @@ func withManualGrace() (*clocktesting.FakeClock, framework.OperatorOption) {
 	}
 }
 
-func TestReplacingRequiredResourceDeletesNothing(t *testing.T) {
+func TestR1ReplacingRequiredResourceDeletesNothing(t *testing.T) {
 	clock, option := withManualGrace()
 	env := newDeletionEnv(t, composeParts, option)
 	xrs := env.createXRs(20, 5)
