@@ -117,8 +117,8 @@ func (q *fairQueue) GetWithPriority() (request reconcile.Request, priority int, 
 	return request, q.order.priorityOf(request), false
 }
 
-// Done implements priorityqueue.PriorityQueue. It may bring a tenant below its share. No idle
-// worker has to be woken for that, because the calling worker requests more work next.
+// Done implements priorityqueue.PriorityQueue. It may bring tenants below their share, but wakes no
+// idle worker: the caller starts one request next, and others wait for the next Add or Done.
 func (q *fairQueue) Done(request reconcile.Request) {
 	q.order.finish(request)
 	q.TypedInterface.Done(request)
