@@ -15,6 +15,7 @@ import (
 	"k8s.io/client-go/tools/cache"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	opsv1alpha1 "github.com/crosswatch-io/crosswatch/api/ops/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/jsonhash"
 )
 
@@ -160,6 +161,9 @@ func trimLastApplied(metadata map[string]any) {
 
 // isRelevantEntry reports whether the operator reads a managed fields entry. It reads its own and
 // Crossplane's. On an XR it also reads what users applied, to avoid co-owning their fields.
+//
+// Operations do not count as users. Each adds an entry even if it changes nothing, so a
+// WatchOperation that applies to the watched XR would trigger itself forever.
 func isRelevantEntry(entry map[string]any, isXR bool) bool {
 	manager, _ := entry["manager"].(string)
 	if manager == v1.ClaimFieldManager {
@@ -168,5 +172,5 @@ func isRelevantEntry(entry map[string]any, isXR bool) bool {
 	if entry["operation"] != string(metav1.ManagedFieldsOperationApply) {
 		return manager == v1.ClientSideManager
 	}
-	return isXR || v1.IsOwner(manager)
+	return v1.IsOwner(manager) || isXR && !opsv1alpha1.IsFieldManager(manager)
 }

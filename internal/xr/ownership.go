@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	opsv1alpha1 "github.com/crosswatch-io/crosswatch/api/ops/v1alpha1"
 )
 
 // A ManagedFieldsEntry is one entry of metadata.managedFields.
@@ -94,10 +95,11 @@ func (x XR) appliedOnlyBy(manager string, path []string) bool {
 
 // appliedByUsers returns the field sets that users applied to the XR. A user who applies the value
 // that the operator selected changes nothing else, and the operator must then release the field.
+// Operations are omitted, as they are in the cache.
 func appliedByUsers(u *unstructured.Unstructured) map[string]any {
 	sets := map[string]any{}
 	for _, entry := range ManagedFields(u) {
-		if entry.Applied && entry.Subresource == "" && !v1.IsOwner(entry.Manager) {
+		if entry.Applied && entry.Subresource == "" && !v1.IsOwner(entry.Manager) && !opsv1alpha1.IsFieldManager(entry.Manager) {
 			sets[entry.Manager] = entry.Fields
 		}
 	}

@@ -3,6 +3,8 @@
 
 package v1alpha1
 
+import "strings"
+
 // The kinds in this package.
 const (
 	KindOperation      = "Operation"
@@ -35,3 +37,6 @@ const (
 	// FieldManagerPrefix followed by an Operation's UID is the field manager of its applies.
 	FieldManagerPrefix = "ops.crossplane.io/operation/"
 )
+
+// IsFieldManager reports whether a field manager belongs to an Operation.
+func IsFieldManager(manager string) bool { return strings.HasPrefix(manager, FieldManagerPrefix) }

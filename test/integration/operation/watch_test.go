@@ -166,6 +166,23 @@ func TestOP9FixedLabel(t *testing.T) {
 	}
 }
 
+// The informer caches more of an XR's managed fields than of other kinds.
+func TestOP9FixedLabelOnXR(t *testing.T) {
+	f := parallel(t)
+	kind := f.DefineKind(framework.Sample)
+	f.CreateComposition(kind, framework.Step("capable", map[string]any{"fixture": f.Namespace}))
+	a, marker := f.CreateXR(kind, "a", nil), f.CreateXR(kind, "marker", nil)
+	f.WaitReady(a, marker)
+	typeMeta := fmt.Sprintf("apiVersion: %s, kind: %s", kind.GroupVersion(), kind.Kind)
+	owner := f.createWatch("watch", "watch: {"+typeMeta+", namespace: $NS, matchLabels: {watched: one}}", keepAll, template(step("one",
+		"desire: {a: {object: {"+typeMeta+", metadata: {namespace: $NS, name: a, labels: {seen: fixed}}}}}", "")))
+	f.patch(a, "metadata: {labels: {watched: one}}")
+	f.waitFinished(owner, 2)
+	f.patch(marker, "metadata: {labels: {watched: one}}")
+	f.expectRuns(owner, "a", "a", "marker")
+	f.waitFinished(owner, 3)
+}
+
 func TestWatchConcurrencyPolicies(t *testing.T) {
 	f := parallel(t)
 	release := f.blockCalls()
