@@ -37,7 +37,23 @@ func (r *redactor) add(credentials map[string]*fnv1.Credentials) {
 
 func (r *redactor) redact(text string) string {
 	for _, value := range r.values {
-		text = strings.ReplaceAll(text, value, inspect.Redacted)
+		text = redactTruncated(strings.ReplaceAll(text, value, inspect.Redacted), value)
+	}
+	return text
+}
+
+// redactTruncated redacts the start of value at the end of a truncated text. A function's gRPC error
+// is truncated before it is redacted, which can split a long key or token.
+func redactTruncated(text, value string) string {
+	const ellipsis = "…"
+	head, truncated := strings.CutSuffix(text, ellipsis)
+	if !truncated {
+		return text
+	}
+	for n := min(len(head), len(value)); n >= minSecretLength; n-- {
+		if before, found := strings.CutSuffix(head, value[:n]); found {
+			return before + inspect.Redacted + ellipsis
+		}
 	}
 	return text
 }

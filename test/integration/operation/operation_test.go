@@ -262,6 +262,17 @@ func TestCredentialsAreNotDisclosed(t *testing.T) {
 	check(read("log"), op.GetName())
 }
 
+func TestTruncatedCredentialIsNotDisclosed(t *testing.T) {
+	f := parallel(t)
+	token := strings.Repeat("long-token.", 200)
+	f.createLogin(token)
+	f.handle(func(request) (response, error) { return nil, errors.New("cannot log in with " + token) })
+	op := f.create("Operation", "op", "retryLimit: 1", steps(step("one", "", credentials)))
+	const want = "cannot log in with [redacted]…"
+	f.expectContains(f.waitFailed(op), want)
+	f.expectContains(f.waitEvent(op, "Warning", "FunctionInvocation"), want)
+}
+
 type warningRecorder struct{ all []string }
 
 func (w *warningRecorder) HandleWarningHeaderWithContext(_ context.Context, _ int, _, text string) {
