@@ -14,6 +14,7 @@ import (
 	"github.com/go-logr/logr"
 	"github.com/prometheus/client_golang/prometheus"
 	"golang.org/x/sync/errgroup"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/resourceversion"
 	"k8s.io/apimachinery/pkg/util/sets"
@@ -64,7 +65,13 @@ func (m *Monitor) CheckRollback(ctx context.Context) error {
 	for _, p := range m.synced() {
 		// A failing dependency watch must not affect unrelated XRs. See Informer.CheckRollback.
 		if !p.dynamic {
-			checks.Go(func() error { return p.checkRollback(ctx) })
+			checks.Go(func() error {
+				// A deleted CRD, as during removal, must not block the finalizers of other kinds.
+				if err := p.checkRollback(ctx); !apierrors.IsNotFound(err) {
+					return err
+				}
+				return nil
+			})
 		}
 	}
 	return checks.Wait()
