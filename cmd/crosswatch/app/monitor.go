@@ -5,10 +5,13 @@ package app
 
 import (
 	"context"
+	"net"
 	"net/http"
+	"time"
 
 	"github.com/go-logr/logr"
 	"k8s.io/client-go/rest"
+	"k8s.io/client-go/util/connrotation"
 	"sigs.k8s.io/controller-runtime/pkg/metrics"
 
 	"github.com/crosswatch-io/crosswatch/internal/store"
@@ -27,17 +30,30 @@ func runMonitored(ctx context.Context, cfg *rest.Config, o Options, run runFunc)
 	}
 	ctx, cancel := context.WithCancel(logr.NewContext(ctx, logger))
 	defer cancel()
+	dialer := newDialer(cfg)
 	for ctx.Err() == nil {
 		monitor, runCtx := store.NewMonitor(ctx)
 		guarded := rest.CopyConfig(cfg)
+		guarded.Dial = dialer.DialContext
 		guarded.Wrap(func(next http.RoundTripper) http.RoundTripper { return writeGuard{monitor, next} })
+		err := run(runCtx, guarded, o, monitor)
+		// Closing only idle connections would miss those whose canceled watches have not ended yet.
+		dialer.CloseAll()
 		// After an error, controllers may still be running, so the process must exit.
-		if err := run(runCtx, guarded, o, monitor); err != nil || monitor.Err() == nil {
+		if err != nil || monitor.Err() == nil {
 			return err
 		}
 		logger.Error(monitor.Err(), "Restarting all controllers with empty caches")
 	}
 	return nil
+}
+
+// newDialer returns a dialer that tracks its connections. The timeouts are client-go's defaults.
+func newDialer(cfg *rest.Config) *connrotation.Dialer {
+	if cfg.Dial != nil {
+		return connrotation.NewDialer(cfg.Dial)
+	}
+	return connrotation.NewDialer((&net.Dialer{Timeout: 30 * time.Second, KeepAlive: 30 * time.Second}).DialContext)
 }
 
 // writeGuard rejects writes that may be based on the state before an etcd restore.

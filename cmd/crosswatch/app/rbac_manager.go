@@ -10,7 +10,6 @@ import (
 	"fmt"
 
 	"github.com/go-logr/logr"
-	utilnet "k8s.io/apimachinery/pkg/util/net"
 	"k8s.io/client-go/rest"
 	"k8s.io/utils/ptr"
 	ctrl "sigs.k8s.io/controller-runtime"
@@ -60,7 +59,6 @@ func runRBACManager(ctx context.Context, cfg *rest.Config, o Options, monitor *s
 	if err != nil {
 		return fmt.Errorf("cannot create the RBAC manager: %w", err)
 	}
-	defer utilnet.CloseIdleConnectionsFor(mgr.GetHTTPClient().Transport)
 	// Beside Crossplane, its RBAC manager keeps running and remains responsible for providers.
 	if o.APIGroup == v1.DefaultGroup {
 		if err := checkLeaseExpired(ctx, mgr.GetAPIReader(), o, crossplaneRBACLease); err != nil {

@@ -8,7 +8,6 @@ import (
 	"fmt"
 
 	"github.com/go-logr/logr"
-	utilnet "k8s.io/apimachinery/pkg/util/net"
 	"k8s.io/client-go/rest"
 
 	"github.com/crosswatch-io/crosswatch/internal/store"
@@ -40,7 +39,6 @@ func runOperator(ctx context.Context, cfg *rest.Config, o Options, monitor *stor
 	if err != nil {
 		return err
 	}
-	defer utilnet.CloseIdleConnectionsFor(mgr.GetHTTPClient().Transport)
 	if err := checkCrossplaneConflict(ctx, mgr.GetAPIReader(), o); err != nil {
 		return err
 	}
