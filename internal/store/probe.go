@@ -94,34 +94,42 @@ func (p *probe) checkRollback(ctx context.Context) error {
 		return fmt.Errorf("cannot check the resourceVersion of %s: %w", p.kind, apierror.Stable(err))
 	}
 	p.monitor.CheckVersion(p.kind.String(), observed, list.(metav1.ListInterface).GetResourceVersion())
-	items, err := meta.ExtractList(list)
-	if err != nil {
-		return err
-	}
-	for _, item := range items {
-		if object := item.(metav1.Object); cache.MetaObjectToName(object) == last.name {
-			p.monitor.CheckVersion("an object of kind "+p.kind.String(), last.version, object.GetResourceVersion())
-		}
-	}
-	if len(items) == 0 {
-		p.checkExisted(ctx, last)
+	if current := versionIn(list, last.name); current != last.version {
+		p.monitor.CheckVersion("an object of kind "+p.kind.String(), last.version, current)
+		p.checkHistory(ctx, last)
 	}
 	return p.monitor.Err()
 }
 
-// checkExisted distinguishes an object that was deleted from one whose creation a restore discarded:
-// only the former is in etcd's history. A failed request, as after a compaction, proves nothing.
-func (p *probe) checkExisted(ctx context.Context, c change) {
+// checkHistory distinguishes a change that a later write superseded from one that a restore
+// discarded: only the former is in etcd's history. A failed request, as after a compaction, proves
+// nothing.
+func (p *probe) checkHistory(ctx context.Context, c change) {
 	if c.version == "" || c.deleted || p.monitor.Err() != nil {
 		return
 	}
 	list, err := p.client.listOnce(ctx, metav1.ListOptions{
 		FieldSelector: selectorOf(c.name), ResourceVersion: c.version, ResourceVersionMatch: metav1.ResourceVersionMatchExact,
 	})
-	if err == nil && meta.LenList(list) == 0 {
+	if err != nil {
+		return
+	}
+	if meta.LenList(list) == 0 {
 		p.monitor.invalidate(fmt.Errorf("%w: a cached object of kind %s did not exist at its resourceVersion %s, as after an etcd restore",
 			ErrInvalidated, p.kind, c.version))
 	}
+	p.monitor.CheckVersion("an object of kind "+p.kind.String(), c.version, versionIn(list, c.name))
+}
+
+// versionIn returns the resource version of the named object, or "" if it is not in the list.
+func versionIn(list runtime.Object, name cache.ObjectName) string {
+	items, _ := meta.ExtractList(list) // fails only for an object that is not a list
+	for _, item := range items {
+		if object := item.(metav1.Object); cache.MetaObjectToName(object) == name {
+			return object.GetResourceVersion()
+		}
+	}
+	return ""
 }
 
 // selectorOf returns the field selector of an object. An empty name selects all objects.

@@ -85,8 +85,9 @@ func (r *retryClient) Watch(ctx context.Context, o metav1.ListOptions) (watch.In
 // starts, and also enforces that timeout on the client side.
 func (r *retryClient) open(ctx context.Context, o metav1.ListOptions) (watch.Interface, error) {
 	// The watch request reports permanent errors, such as Forbidden, itself.
-	if err := r.probe.checkRollback(ctx); err != nil && isTransient(err) {
-		return nil, err
+	checkErr := r.probe.checkRollback(ctx)
+	if checkErr != nil && isTransient(checkErr) {
+		return nil, checkErr
 	}
 	timeout := r.timing.Watch/2 + rand.N(r.timing.Watch/2+1) //nolint:gosec // jitter
 	seconds := max(1, int64(timeout.Seconds()))
@@ -102,6 +103,11 @@ func (r *retryClient) open(ctx context.Context, o metav1.ListOptions) (watch.Int
 		return nil, err
 	}
 	deadline.Reset(time.Duration(seconds)*time.Second + r.timing.Response)
+	if checkErr != nil {
+		// A starting API server denies requests until it has loaded the RBAC rules. The monitor
+		// receives the result.
+		_ = r.probe.checkRollback(ctx)
+	}
 	return &deadlineWatcher{Interface: w, deadline: deadline, cancel: cancel}, nil
 }
 
