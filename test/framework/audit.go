@@ -17,6 +17,8 @@ import (
 
 // ExpectForbidden declares that the test makes the operator request a resource without permission.
 func (env *Env) ExpectForbidden(resource string) {
+	env.Cluster.forbiddenMu.Lock()
+	defer env.Cluster.forbiddenMu.Unlock()
 	env.Cluster.expectedForbidden.Insert(resource)
 }
 

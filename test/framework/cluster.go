@@ -65,6 +65,7 @@ type Cluster struct {
 	SharedKinds sets.Set[string]
 
 	expectedForbidden sets.Set[string]       // resource names
+	forbiddenMu       sync.Mutex             // guards expectedForbidden while tests run
 	binary            func() (string, error) // builds the operator on first use
 }
 

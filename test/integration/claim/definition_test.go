@@ -57,6 +57,7 @@ func TestClaimsAreFinalizedAfterTheXRKindIsGone(t *testing.T) {
 	t.Parallel()
 	env := newEnv(t)
 	xrd := newXRD("Topic")
+	env.expectAccessGap(xrd)
 	claim := env.offer(xrd)
 	env.merge(claim, `metadata: {annotations: {crossplane.io/paused: "true"}}`)
 	env.Must(env.Client.Delete(t.Context(), xrd, client.PropagationPolicy(metav1.DeletePropagationForeground)))
@@ -109,6 +110,7 @@ func TestClaimsSurviveARemovedOfferAndAnOrphanedCRD(t *testing.T) {
 	t.Parallel()
 	env := newEnv(t)
 	xrd := newXRD("Bucket")
+	env.expectAccessGap(xrd)
 	claim := env.offer(xrd)
 	env.merge(xrd, `spec: {claimNames: null}`)
 	env.merge(crdOf("buckets"), `metadata: {ownerReferences: null}`) // as after a restore
@@ -154,6 +156,7 @@ func TestOrphaningAnXRDKeepsClaimsAndXRs(t *testing.T) {
 	t.Parallel()
 	env := newEnv(t)
 	xrd := newXRD("Table")
+	env.expectAccessGap(xrd)
 	claim := env.offer(xrd)
 	xr := env.Get(env.xrOf(claim))
 	env.Must(env.Client.Delete(t.Context(), xrd, client.PropagationPolicy(metav1.DeletePropagationOrphan)))
@@ -186,4 +189,12 @@ func TestEditorsCanManageClaimsButNotTheirStatus(t *testing.T) {
 	if canPatch("status") {
 		t.Error("the edit role can write the status of claims")
 	}
+}
+
+// expectAccessGap declares that the test revokes the operator's access to the XRD's kinds until the
+// RBAC manager restores it. Foreground deletion removes the XRD's roles, and they cover only the CRDs
+// that the XRD controls.
+func (env *testEnv) expectAccessGap(xrd *v1.CompositeResourceDefinition) {
+	env.ExpectForbidden(xrd.Spec.Names.Plural)
+	env.ExpectForbidden(xrd.Spec.ClaimNames.Plural)
 }
