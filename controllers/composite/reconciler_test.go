@@ -267,8 +267,8 @@ func TestReconcileDefersStatusForBusyFunction(t *testing.T) {
 	w.writes()
 	w.annotate("touched", "true")
 	w.runErr = fmt.Errorf("step: %w", &function.CallError{Function: "f", Throttled: true})
-	if _, err := w.reconcile(t); err == nil {
-		t.Error("the XR is not retried")
+	if result, err := w.reconcile(t); err != nil || result.RequeueAfter < busyRetryDelay || result.RequeueAfter > 2*busyRetryDelay {
+		t.Errorf("got %+v and error %v, want a prompt retry without backoff", result, err)
 	}
 	if got := w.writes(); len(got) > 0 {
 		t.Errorf("unexpected writes: %q", got)

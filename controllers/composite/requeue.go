@@ -16,6 +16,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
@@ -31,6 +32,10 @@ import (
 
 // conflictRetryDelay gives the informer time to catch up after a conflict.
 const conflictRetryDelay = 100 * time.Millisecond
+
+// busyRetryDelay is the minimum delay after a call was not sent because its function was busy. The
+// XR did not fail and no event follows, so it does not back off until statusGracePeriod has passed.
+const busyRetryDelay = 2 * time.Second
 
 // minRequeueDelay is the lower bound for response TTLs and poll intervals, so that a function or a
 // user cannot keep a worker busy.
@@ -61,6 +66,8 @@ func fallbackRequeue() reconcile.Result {
 // watch enqueues its XRs when it recovers.
 func (s *scope) requeue() (reconcile.Result, error) {
 	switch {
+	case s.statusDeferred && isFunctionBusy(s.err):
+		return reconcile.Result{RequeueAfter: wait.Jitter(busyRetryDelay, 1), Priority: ptr.To(engine.PriorityLow)}, nil
 	case s.err != nil && !isOnlyWatchErrors(s.err):
 		return reconcile.Result{}, s.err
 	case s.statusDeferred:
