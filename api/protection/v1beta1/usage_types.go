@@ -44,7 +44,7 @@ type UsageSpec struct {
 	// +optional
 	By *Resource `json:"by,omitempty"`
 
-	// Reason explains the protection. It is shown when a deletion is denied.
+	// Reason explains the protection. The admission webhook includes it when it denies a deletion.
 	// +optional
 	Reason *string `json:"reason,omitempty"`
 
@@ -88,7 +88,7 @@ type ClusterUsageSpec struct {
 	// +optional
 	By *Resource `json:"by,omitempty"`
 
-	// Reason explains the protection. It is shown when a deletion is denied.
+	// Reason explains the protection. The admission webhook includes it when it denies a deletion.
 	// +optional
 	Reason *string `json:"reason,omitempty"`
 

@@ -134,8 +134,8 @@ spec:
                 - message: set resourceRef or resourceSelector
                   rule: has(self.resourceRef) || has(self.resourceSelector)
               reason:
-                description: Reason explains the protection. It is shown when a deletion
-                  is denied.
+                description: Reason explains the protection. The admission webhook
+                  includes it when it denies a deletion.
                 type: string
               replayDeletion:
                 description: |-
@@ -319,8 +319,8 @@ spec:
                 - message: set resourceRef or resourceSelector
                   rule: has(self.resourceRef) || has(self.resourceSelector)
               reason:
-                description: Reason explains the protection. It is shown when a deletion
-                  is denied.
+                description: Reason explains the protection. The admission webhook
+                  includes it when it denies a deletion.
                 type: string
               replayDeletion:
                 description: |-

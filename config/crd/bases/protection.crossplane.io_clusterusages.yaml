@@ -129,8 +129,8 @@ spec:
                 - message: set resourceRef or resourceSelector
                   rule: has(self.resourceRef) || has(self.resourceSelector)
               reason:
-                description: Reason explains the protection. It is shown when a deletion
-                  is denied.
+                description: Reason explains the protection. The admission webhook
+                  includes it when it denies a deletion.
                 type: string
               replayDeletion:
                 description: |-
