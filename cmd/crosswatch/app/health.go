@@ -117,7 +117,7 @@ func (t *healthTransport) RoundTrip(request *http.Request) (*http.Response, erro
 	return response, err
 }
 
-// WrappedRoundTripper lets client-go close the underlying transport's idle connections.
+// WrappedRoundTripper implements the RoundTripperWrapper interface of k8s.io/apimachinery.
 func (t *healthTransport) WrappedRoundTripper() http.RoundTripper { return t.next }
 
 // isHealthyStatus reports whether the API server processed the request, even if it rejected it.

@@ -81,7 +81,7 @@ func (g writeGuard) RoundTrip(r *http.Request) (*http.Response, error) {
 	return nil, err
 }
 
-// WrappedRoundTripper lets client-go close the underlying transport's idle connections.
+// WrappedRoundTripper implements the RoundTripperWrapper interface of k8s.io/apimachinery.
 func (g writeGuard) WrappedRoundTripper() http.RoundTripper { return g.next }
 
 // monitorWatches exports the idle time of watches and, with --verify-interval, compares the caches

@@ -44,7 +44,7 @@ func (c countingTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 	return response, err
 }
 
-// WrappedRoundTripper lets client-go close the underlying transport's idle connections.
+// WrappedRoundTripper implements the RoundTripperWrapper interface of k8s.io/apimachinery.
 func (c countingTransport) WrappedRoundTripper() http.RoundTripper { return c.next }
 
 // classify returns the verb and reason labels for a request.
