@@ -177,7 +177,6 @@ func (c *Controller) wrap(r reconcile.Reconciler) reconcile.Reconciler {
 	return reconcile.Func(func(ctx context.Context, req reconcile.Request) (reconcile.Result, error) {
 		c.observer.started(req.NamespacedName)
 		defer c.observer.finished(req.NamespacedName)
-		defer c.engine.pacer.acquire(ctx, c.tenantOf(req), c.workers)()
 		defer c.forbidden.begin(req.NamespacedName)()
 		result, err := r.Reconcile(ctx, req)
 		if err == nil && errors.Is(ctx.Err(), context.DeadlineExceeded) {

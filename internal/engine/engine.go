@@ -63,7 +63,6 @@ type Engine struct {
 	breaker        breaker.Settings
 	clock          clock.WithTicker
 	log            logr.Logger
-	pacer          pacer
 
 	// ctx is the parent of every controller's context. It is canceled before Run returns.
 	ctx    context.Context
