@@ -1,0 +1,111 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Package manifest reads Kubernetes objects from YAML and JSON files.
+package manifest
+
+import (
+	"bufio"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/util/yaml"
+)
+
+// Load returns the objects at the paths, in order. A path is a YAML stream, a directory, or "-" for
+// stdin. A directory contributes its .yaml and .yml files, but not its subdirectories. Lists are
+// flattened and empty documents are skipped. Errors name the file and the document.
+func Load(stdin io.Reader, paths ...string) ([]*unstructured.Unstructured, error) {
+	var objects []*unstructured.Unstructured
+	for _, path := range paths {
+		found, err := load(stdin, path)
+		if err != nil {
+			return nil, err
+		}
+		objects = append(objects, found...)
+	}
+	return objects, nil
+}
+
+func load(stdin io.Reader, path string) ([]*unstructured.Unstructured, error) {
+	if path == "-" {
+		return decodeStream("standard input", stdin)
+	}
+	if info, err := os.Stat(path); err == nil && info.IsDir() {
+		return loadDirectory(path)
+	}
+	file, err := os.Open(path)
+	if err != nil {
+		return nil, err
+	}
+	defer file.Close()
+	return decodeStream(path, file)
+}
+
+func loadDirectory(dir string) ([]*unstructured.Unstructured, error) {
+	entries, err := os.ReadDir(dir)
+	if err != nil {
+		return nil, err
+	}
+	var paths []string
+	for _, entry := range entries {
+		if ext := filepath.Ext(entry.Name()); !entry.IsDir() && (ext == ".yaml" || ext == ".yml") {
+			paths = append(paths, filepath.Join(dir, entry.Name()))
+		}
+	}
+	if len(paths) == 0 {
+		return nil, fmt.Errorf("directory %s contains no .yaml or .yml file", dir)
+	}
+	return Load(nil, paths...)
+}
+
+func decodeStream(name string, stream io.Reader) ([]*unstructured.Unstructured, error) {
+	var objects []*unstructured.Unstructured
+	reader := yaml.NewYAMLReader(bufio.NewReader(stream))
+	for n := 1; ; n++ {
+		document, err := reader.Read()
+		if errors.Is(err, io.EOF) {
+			return objects, nil
+		}
+		var content any
+		if err == nil {
+			err = yaml.Unmarshal(document, &content)
+		}
+		if err == nil && content != nil {
+			objects, err = appendObjects(objects, content)
+		}
+		if err != nil {
+			return nil, fmt.Errorf("%s: document %d: %w", name, n, err)
+		}
+	}
+}
+
+// appendObjects appends an object, or the items of a list.
+func appendObjects(objects []*unstructured.Unstructured, content any) ([]*unstructured.Unstructured, error) {
+	fields, _ := content.(map[string]any)
+	object := &unstructured.Unstructured{Object: fields}
+	if gvk := object.GroupVersionKind(); gvk.Version == "" || gvk.Kind == "" {
+		return nil, errors.New("not a Kubernetes object: a valid apiVersion and kind are required")
+	}
+	items, isList := fields["items"].([]any)
+	if !isList || object.GetName() != "" {
+		// The accessors of Unstructured would silently drop all labels if one were not a string.
+		if err := runtime.DefaultUnstructuredConverter.FromUnstructured(fields, &metav1.PartialObjectMetadata{}); err != nil {
+			return nil, fmt.Errorf("%s %q has invalid metadata (names, labels and annotations must be strings): %w", object.GetKind(), object.GetName(), err)
+		}
+		return append(objects, object), nil
+	}
+	for i, item := range items {
+		var err error
+		if objects, err = appendObjects(objects, item); err != nil {
+			return nil, fmt.Errorf("item %d: %w", i+1, err)
+		}
+	}
+	return objects, nil
+}
