@@ -139,6 +139,19 @@ linters:
             - github.com/crosswatch-io/crosswatch/controllers/
             - github.com/crosswatch-io/crosswatch/internal/
             - github.com/crosswatch-io/crosswatch/webhooks$
+        # The plugin runs on workstations. It links no controller, registry client or API server.
+        plugin:
+          list-mode: lax
+          files: ["**/cmd/kubectl-crosswatch/**", "!$test"]
+          deny:
+            - pkg: github.com/crosswatch-io/crosswatch/cmd/crosswatch/
+              desc: the plugin does not link the operator
+            - pkg: github.com/crosswatch-io/crosswatch/controllers/
+              desc: the plugin does not link controllers
+            - pkg: github.com/crosswatch-io/crosswatch/internal/xpkg
+              desc: the plugin does not link the registry client
+            - pkg: k8s.io/apiserver/
+              desc: the plugin does not link an API server
         # Layer 2: no controller or webhook imports another.
         controllers:
           list-mode: strict

@@ -24,7 +24,7 @@ TEST_CONTROLPLANE  := $(DEMO_CONTROLPLANE) kube-controller-manager
 
 # The output of crosswatch --version.
 VERSION ?= $(shell git describe --tags --always --dirty 2>/dev/null)
-LDFLAGS  = -X github.com/crosswatch-io/crosswatch/cmd/crosswatch/app.version=$(VERSION)
+LDFLAGS  = -X github.com/crosswatch-io/crosswatch/internal/version.version=$(VERSION)
 
 # The operator image. Defaults to the one in config/manager.
 CONFIG_IMG_NAME    := $(shell awk '{ gsub(/"/, "") } /newName:/ { print $$2 }' config/manager/kustomization.yaml)
@@ -54,6 +54,11 @@ help: ## List the targets.
 build: ## Build the operator: bin/crosswatch.
 	$(GO_BUILD) -ldflags '$(LDFLAGS)' -o bin/crosswatch ./cmd/crosswatch
 
+.PHONY: build-plugin
+build-plugin: ## Build the kubectl plugin and its completion helper: bin/kubectl-crosswatch.
+	$(GO_BUILD) -ldflags '-s -w $(LDFLAGS)' -o bin/kubectl-crosswatch ./cmd/kubectl-crosswatch
+	ln -sf kubectl-crosswatch bin/kubectl_complete-crosswatch
+
 .PHONY: image
 image: ## Build image IMG into dist/image without a container engine (PLATFORMS=linux/amd64,linux/arm64; defaults to the host's).
 	go -C hack/image run . --source=$(CURDIR) --output=$(CURDIR)/dist --tag=$(IMG) --platforms=$(PLATFORMS) \
@@ -72,7 +77,7 @@ controlplane: ## Install etcd, kube-apiserver, kubectl and kube-controller-manag
 
 .PHONY: clean
 clean: ## Remove build output, except the control plane binaries.
-	rm -rf bin/crosswatch bin/demo bin/packages bin/bench bin/conformance dist
+	rm -rf bin/crosswatch bin/kubectl*-crosswatch bin/demo bin/packages bin/bench bin/conformance dist
 
 .PHONY: clean-controlplane
 clean-controlplane: ## Remove the control plane binaries. Rebuilding them takes minutes.

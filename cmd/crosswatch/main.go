@@ -21,6 +21,7 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 
 	"github.com/crosswatch-io/crosswatch/cmd/crosswatch/app"
+	"github.com/crosswatch-io/crosswatch/internal/version"
 )
 
 func main() {
@@ -41,15 +42,15 @@ func run(ctx context.Context, args []string) error {
 		addFlags, start, args = options.AddRBACManagerFlags, app.RunRBACManager, args[1:]
 	}
 	addFlags(flags)
-	version := flags.Bool("version", false, "Print the version and exit.")
+	printVersion := flags.Bool("version", false, "Print the version and exit.")
 	if err := flags.Parse(args); err != nil {
 		return err
 	}
 	if flags.NArg() > 0 {
 		return fmt.Errorf("unexpected argument %q: usage: crosswatch [%s] [flags]", flags.Arg(0), app.RBACManagerCommand)
 	}
-	if *version {
-		fmt.Println(app.Version())
+	if *printVersion {
+		fmt.Println(version.Get())
 		return nil
 	}
 	if err := options.Validate(); err != nil {

@@ -34,6 +34,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/openapi"
 	"github.com/crosswatch-io/crosswatch/internal/protection"
 	"github.com/crosswatch-io/crosswatch/internal/store"
+	"github.com/crosswatch-io/crosswatch/internal/version"
 	"github.com/crosswatch-io/crosswatch/internal/xcrd"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
@@ -171,7 +172,7 @@ func (op *operator) setUp(ctx context.Context) error {
 		Group:    op.options.APIGroup,
 		Client:   mgr.GetClient(),
 		Engine:   op.engine,
-		Operator: v1alpha1.OperatorInfo{Version: Version(), Leader: op.identity},
+		Operator: v1alpha1.OperatorInfo{Version: version.Get(), Leader: op.identity},
 		Interval: op.options.StatusInterval,
 		Metrics:  metrics.Registry,
 		Clock:    op.options.Clock,

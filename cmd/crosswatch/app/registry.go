@@ -13,6 +13,7 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/manager"
 
+	"github.com/crosswatch-io/crosswatch/internal/version"
 	"github.com/crosswatch-io/crosswatch/internal/xpkg"
 )
 
@@ -64,7 +65,7 @@ func newPackageClient(mgr ctrl.Manager, o Options) (*xpkg.Client, error) {
 		CacheDir:       o.Registry.CacheDir,
 		CABundlePath:   o.Registry.CABundlePath,
 		Timeout:        o.Registry.Timeout,
-		UserAgent:      "crosswatch/" + Version(),
+		UserAgent:      "crosswatch/" + version.Get(),
 	})
 	if err != nil {
 		return nil, err

@@ -28,7 +28,7 @@ import (
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
 	watchv1alpha1 "github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
-	"github.com/crosswatch-io/crosswatch/cmd/crosswatch/app"
+	"github.com/crosswatch-io/crosswatch/internal/version"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/controlplane"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions"
@@ -285,7 +285,7 @@ func TestStatusDriftIsCorrected(t *testing.T) {
 	env.Eventually("the new leader to recreate the cluster-wide status", func() (bool, string) {
 		err := env.Client.Get(t.Context(), client.ObjectKeyFromObject(all), all)
 		o := all.Status.Operator
-		return err == nil && o != nil && o.Leader != leader && o.Version == app.Version(), fmt.Sprint(err, o)
+		return err == nil && o != nil && o.Leader != leader && o.Version == version.Get(), fmt.Sprint(err, o)
 	})
 
 	env.Must(env.Client.Delete(t.Context(), own))

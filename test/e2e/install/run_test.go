@@ -17,7 +17,7 @@ import (
 	"go.uber.org/goleak"
 	"k8s.io/client-go/rest"
 
-	"github.com/crosswatch-io/crosswatch/cmd/crosswatch/app"
+	"github.com/crosswatch-io/crosswatch/internal/version"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/controlplane"
 	"github.com/crosswatch-io/crosswatch/test/framework/installation"
@@ -116,7 +116,7 @@ func (o *operatorTest) waitLeader(t *testing.T) {
 		identity, err = o.plane.Kubectl(t.Context(), holder...)
 		return err == nil && strings.HasPrefix(identity, host+"_"), fmt.Sprintf("%q, error %v", identity, err)
 	})
-	o.expect(t, app.Version()+" "+identity, "get", "dws", "cluster", "-o", "jsonpath={.status.operator.version} {.status.operator.leader}")
+	o.expect(t, version.Get()+" "+identity, "get", "dws", "cluster", "-o", "jsonpath={.status.operator.version} {.status.operator.leader}")
 }
 
 // lifecycle defines an XR kind, uses it, and deletes it.

@@ -1,7 +1,8 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package app
+// Package version reports the version of the operator and the kubectl plugin.
+package version
 
 import (
 	"cmp"
@@ -11,8 +12,8 @@ import (
 // version is set with -ldflags; see the Makefile.
 var version string
 
-// Version returns the version set at link time, falling back to the module version.
-func Version() string {
+// Get returns the version set at link time, falling back to the module version.
+func Get() string {
 	return cmp.Or(version, moduleVersion(), "unknown")
 }
 

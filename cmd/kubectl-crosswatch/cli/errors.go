@@ -1,0 +1,41 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package cli
+
+import (
+	"fmt"
+
+	"github.com/spf13/cobra"
+)
+
+// Exit codes. They are the same as those of crossplane-diff.
+const (
+	// ExitOK means that the command succeeded and found nothing to report.
+	ExitOK = 0
+	// ExitFailure means that the command failed.
+	ExitFailure = 1
+	// ExitInvalid means that an object is invalid against its schema.
+	ExitInvalid = 2
+	// ExitDifferences means that the command succeeded and found differences.
+	ExitDifferences = 3
+)
+
+// ExitError sets the plugin's exit code. Any other error results in ExitFailure.
+type ExitError struct {
+	Code int
+	// Err is printed to standard error unless it is nil.
+	Err error
+}
+
+func (e *ExitError) Error() string {
+	if e.Err == nil {
+		return fmt.Sprintf("exit code %d", e.Code)
+	}
+	return e.Err.Error()
+}
+
+// UsageError adds a pointer to the command's help to an error in its arguments.
+func UsageError(cmd *cobra.Command, err error) error {
+	return fmt.Errorf("%w\nSee '%s --help' for usage", err, cmd.CommandPath())
+}
