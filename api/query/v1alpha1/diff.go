@@ -1,0 +1,111 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package v1alpha1
+
+import (
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+)
+
+// DefaultMaxNestedDepth is the default of DiffRequest.MaxNestedDepth.
+const DefaultMaxNestedDepth = 10
+
+// A DiffRequest proposes changes that are made together. Nothing is stored.
+//
+// The server responds with one page of results, normally within a few seconds. Repeat the request
+// with the response's Continue token until that is empty. The status code is 422 if a proposed
+// object is invalid, and 400 for an unknown kind or the deletion of an object that does not exist.
+type DiffRequest struct {
+	// Apply lists manifests, which are merged into the stored objects as by kubectl apply.
+	Apply  []*unstructured.Unstructured `json:"apply,omitempty"`
+	Delete []DiffObject                 `json:"delete,omitempty"`
+	// DefaultNamespace applies to objects of namespaced kinds that have no namespace.
+	DefaultNamespace string `json:"defaultNamespace,omitempty"`
+
+	// IncludeManual previews XRs with the Manual update policy as if they were moved to the revision
+	// of a proposed Composition.
+	IncludeManual bool `json:"includeManual,omitempty"`
+	// MaxNestedDepth limits how many levels of nested XRs are followed. Zero means the default.
+	MaxNestedDepth int `json:"maxNestedDepth,omitempty"`
+
+	// Limit is the most top-level XRs in a page. Zero lets the server choose.
+	Limit    int    `json:"limit,omitempty"`
+	Continue string `json:"continue,omitempty"`
+}
+
+// A DiffResponse is one page of the predicted effects of a DiffRequest.
+type DiffResponse struct {
+	metav1.TypeMeta `json:",inline"`
+
+	// Proposed lists the changes to the proposed objects themselves, on the first page only.
+	Proposed []ResourceChange `json:"proposed,omitempty"`
+	// XRs lists the affected XRs and claims, including unchanged ones. A parent precedes its children.
+	XRs []XRDiff `json:"xrs,omitempty"`
+	// Warnings concern the proposal as a whole, and are on the first page only.
+	Warnings []string `json:"warnings,omitempty"`
+
+	// Done and Total count top-level XRs. Done includes earlier pages.
+	Done  int `json:"done"`
+	Total int `json:"total"`
+	// Partial is true if affected XRs may be missing, because the tracker has not converged.
+	Partial  bool   `json:"partial,omitempty"`
+	Continue string `json:"continue,omitempty"`
+}
+
+// A DiffObject identifies an object.
+type DiffObject struct {
+	APIVersion string `json:"apiVersion"`
+	Kind       string `json:"kind"`
+	Namespace  string `json:"namespace,omitempty"`
+	Name       string `json:"name"`
+}
+
+// String returns "Kind/name", followed by any namespace in parentheses.
+func (o DiffObject) String() string {
+	if o.Namespace == "" {
+		return o.Kind + "/" + o.Name
+	}
+	return o.Kind + "/" + o.Name + " (" + o.Namespace + ")"
+}
+
+// An XRDiff predicts the next reconcile of an XR or claim.
+type XRDiff struct {
+	XR DiffObject `json:"xr"`
+	// Parent is the XR or claim whose predicted write affects this XR, if any.
+	Parent *DiffObject `json:"parent,omitempty"`
+	// Changes lists deletions first.
+	Changes []ResourceChange `json:"changes,omitempty"`
+	// Held explains why the XR would not follow the proposal: it is paused, or pinned to a revision.
+	Held string `json:"held,omitempty"`
+	// Warnings include those that functions returned.
+	Warnings []string `json:"warnings,omitempty"`
+	// Error is why the reconcile would fail, or could not be predicted. Changes still apply.
+	Error string `json:"error,omitempty"`
+	// Invalid is true if Error reports a composed resource that fails validation.
+	Invalid bool `json:"invalid,omitempty"`
+}
+
+// ChangeType is the kind of write that a ResourceChange predicts.
+type ChangeType string
+
+// The values match the JSON output of crossplane-diff.
+const (
+	ChangeAdded    ChangeType = "added"
+	ChangeModified ChangeType = "modified"
+	ChangeRemoved  ChangeType = "removed"
+)
+
+// A ResourceChange is a predicted write to one object.
+type ResourceChange struct {
+	Type       ChangeType `json:"type"`
+	DiffObject `json:",inline"`
+	// ResourceName is the object's name in the desired state, if it has one.
+	ResourceName string `json:"resourceName,omitempty"`
+	// Before is nil for an added object, and After for a removed one. Both omit server-set metadata
+	// and an unchanged status. Secret values are redacted, but differ if they would change.
+	Before map[string]any `json:"before,omitempty"`
+	After  map[string]any `json:"after,omitempty"`
+	// Held explains what would delay or block a deletion.
+	Held string `json:"held,omitempty"`
+}
