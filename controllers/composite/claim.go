@@ -4,28 +4,19 @@
 package composite
 
 import (
-	"slices"
-
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
 	"github.com/crosswatch-io/crosswatch/internal/event"
 	"github.com/crosswatch-io/crosswatch/internal/pipeline"
+	"github.com/crosswatch-io/crosswatch/internal/render"
 )
 
 // addClaimConditionTypes lists the conditions that target the claim in the status. It keeps the
 // types that status already has, which after a failed pipeline are those of the last reconcile.
 func (s *scope) addClaimConditionTypes(status map[string]any) {
-	if s.config.Scope != v1.ScopeLegacyCluster || len(s.out.ClaimConditionTypes) == 0 {
-		return
+	if s.config.Scope == v1.ScopeLegacyCluster {
+		render.AddClaimConditionTypes(status, s.out.ClaimConditionTypes)
 	}
-	listed, _ := status["claimConditionTypes"].([]any)
-	listed = slices.Clone(listed)
-	for _, conditionType := range slices.Sorted(slices.Values(s.out.ClaimConditionTypes)) {
-		if !slices.Contains(listed, any(conditionType)) {
-			listed = append(listed, conditionType)
-		}
-	}
-	status["claimConditionTypes"] = listed
 }
 
 // recordClaimEvent records a result on the XR's claim, if the result targets it.
@@ -35,6 +26,6 @@ func (s *scope) recordClaimEvent(result pipeline.Result) {
 		return
 	}
 	if claim := s.config.Claim(key); claim != nil {
-		event.Record(s.config.Events, claim, eventType(result.Severity), result.Reason, actionCompose, result.Message)
+		event.Record(s.config.Events, claim, result.EventType(), result.Reason, actionCompose, result.Message)
 	}
 }

@@ -18,6 +18,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/composer"
 	"github.com/crosswatch-io/crosswatch/internal/event"
 	"github.com/crosswatch-io/crosswatch/internal/pipeline"
+	"github.com/crosswatch-io/crosswatch/internal/render"
 )
 
 const (
@@ -85,16 +86,7 @@ func readyCondition(previous []commonv1.Condition, out composer.Output, generati
 		}
 		return commonv1.False(commonv1.TypeReady, commonv1.ReasonCreating, "Nothing has been composed yet.")
 	}
-	unready := unreadyNames(out.Resources)
-	switch {
-	case out.Ready != nil && !*out.Ready:
-		return commonv1.False(commonv1.TypeReady, commonv1.ReasonCreating, "The pipeline marked the XR as not ready.").
-			WithObservedGeneration(generation)
-	case out.Ready == nil && len(unready) > 0:
-		return commonv1.False(commonv1.TypeReady, commonv1.ReasonCreating, "Unready resources: "+joinNames(unready)).
-			WithObservedGeneration(generation)
-	}
-	return commonv1.True(commonv1.TypeReady, commonv1.ReasonAvailable).WithObservedGeneration(generation)
+	return render.ReadyCondition(out.Ready, joinNames(unreadyNames(out.Resources))).WithObservedGeneration(generation)
 }
 
 func unreadyNames(resources []composer.ComposedStatus) []string {

@@ -31,7 +31,7 @@ func (s *scope) recordEvents() {
 	}
 	s.recordTriggerEvent()
 	for _, result := range newResults(last, s.out.Results) {
-		s.event(eventType(result.Severity), result.Reason, noteOf(result))
+		s.event(result.EventType(), result.Reason, result.Note())
 		s.recordClaimEvent(result)
 	}
 	if s.statusCurrent {
@@ -123,18 +123,4 @@ func newResults(last map[uint64]struct{}, results []pipeline.Result) []pipeline.
 		}
 	}
 	return out
-}
-
-func eventType(s pipeline.Severity) string {
-	if s == pipeline.Normal {
-		return corev1.EventTypeNormal
-	}
-	return corev1.EventTypeWarning
-}
-
-func noteOf(r pipeline.Result) string {
-	if r.Step == "" {
-		return r.Message
-	}
-	return "Pipeline step \"" + r.Step + "\": " + r.Message
 }

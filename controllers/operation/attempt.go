@@ -11,12 +11,11 @@ import (
 	"slices"
 	"strings"
 
-	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
+	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
 	opsv1alpha1 "github.com/crosswatch-io/crosswatch/api/ops/v1alpha1"
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
@@ -24,11 +23,12 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/event"
 	"github.com/crosswatch-io/crosswatch/internal/function"
 	"github.com/crosswatch-io/crosswatch/internal/pipeline"
+	"github.com/crosswatch-io/crosswatch/internal/render"
 )
 
 // Reasons of events.
 const (
-	ReasonRunPipelineStep       = "RunPipelineStep"
+	ReasonRunPipelineStep       = render.ReasonRunPipelineStep
 	ReasonInvalidPipeline       = "InvalidPipeline"
 	ReasonFunctionInvocation    = "FunctionInvocation"
 	ReasonBootstrapRequirements = "BootstrapRequirements"
@@ -70,7 +70,7 @@ func (a *attempt) run(ctx context.Context) error {
 	defer a.Applier.Forget(a.op.UID)
 	resources := out.Desired.GetResources()
 	for _, name := range slices.Sorted(maps.Keys(resources)) {
-		if err := a.apply(ctx, &unstructured.Unstructured{Object: resources[name].GetResource().AsMap()}); err != nil {
+		if err := a.apply(ctx, resources[name]); err != nil {
 			return fmt.Errorf("cannot apply desired resource %q: %w", name, explainForbidden(err))
 		}
 	}
@@ -104,20 +104,17 @@ func (a *attempt) recordResults(results []pipeline.Result) {
 		if result.Step == "" {
 			continue // The pipeline's own warnings concern conditions, which Operations ignore.
 		}
-		eventType := corev1.EventTypeWarning
-		if result.Severity == pipeline.Normal {
-			eventType = corev1.EventTypeNormal
-		}
 		note := fmt.Sprintf("step %q: %s", result.Step, a.secrets.redact(result.Message))
-		event.Record(a.Events, a.op, eventType, ReasonRunPipelineStep, eventAction, note)
+		event.Record(a.Events, a.op, result.EventType(), ReasonRunPipelineStep, eventAction, note)
 	}
 }
 
-func (a *attempt) apply(ctx context.Context, obj *unstructured.Unstructured) error {
-	gvk := obj.GroupVersionKind()
-	if gvk.Version == "" || gvk.Kind == "" || obj.GetName() == "" {
-		return errors.New("the function must set apiVersion, kind and metadata.name")
+func (a *attempt) apply(ctx context.Context, desired *fnv1.Resource) error {
+	obj, err := render.OperationResource(desired)
+	if err != nil {
+		return err
 	}
+	gvk := obj.GroupVersionKind()
 	mapping, err := a.Client.RESTMapper().RESTMapping(gvk.GroupKind(), gvk.Version)
 	switch {
 	case err != nil:
@@ -131,16 +128,8 @@ func (a *attempt) apply(ctx context.Context, obj *unstructured.Unstructured) err
 	if _, _, err := a.Applier.Apply(ctx, request); err != nil {
 		return err
 	}
-	ref := opsv1alpha1.AppliedResourceRef{APIVersion: obj.GetAPIVersion(), Kind: gvk.Kind, Namespace: obj.GetNamespace(), Name: obj.GetName()}
-	if refs := a.op.Status.AppliedResourceRefs; !slices.Contains(refs, ref) {
-		i, _ := slices.BinarySearchFunc(refs, ref, compareRefs)
-		a.op.Status.AppliedResourceRefs = slices.Insert(refs, i, ref)
-	}
+	render.AddAppliedResource(a.op, obj)
 	return nil
-}
-
-func compareRefs(a, b opsv1alpha1.AppliedResourceRef) int {
-	return strings.Compare(a.APIVersion+a.Kind+a.Namespace+a.Name, b.APIVersion+b.Kind+b.Namespace+b.Name)
 }
 
 // explainForbidden adds the remedy to an RBAC denial.

@@ -4,25 +4,22 @@
 package watchoperation
 
 import (
-	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
 	"fmt"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/labels"
 
-	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	opsv1alpha1 "github.com/crosswatch-io/crosswatch/api/ops/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/changefilter"
 	"github.com/crosswatch-io/crosswatch/internal/jsonhash"
+	"github.com/crosswatch-io/crosswatch/internal/render"
 )
 
 // handleChange creates an Operation for the current state of a changed object, if it needs one.
@@ -77,7 +74,7 @@ func (s *scope) handleDeletion(ctx context.Context, c change) error {
 // create creates the Operation for this version of the object, unless it exists.
 func (s *scope) create(ctx context.Context, obj *unstructured.Unstructured) error {
 	op := s.set.New()
-	addWatchedObject(op, obj)
+	render.AddWatchedObject(op, obj)
 	for collisions := 0; ; collisions++ {
 		op.Name = operationName(s.owner.Name, obj, collisions)
 		existing, err := s.set.Create(ctx, op)
@@ -105,26 +102,4 @@ func operationName(owner string, obj *unstructured.Unstructured, collisions int)
 	}
 	sum := sha256.Sum256([]byte(strings.Join(parts, "/")))
 	return owner + "-" + hex.EncodeToString(sum[:])[:7]
-}
-
-// addWatchedObject annotates the Operation and makes each of its steps require the object.
-func addWatchedObject(op *opsv1alpha1.Operation, obj *unstructured.Unstructured) {
-	op.Annotations = labels.Merge(op.Annotations, labels.Set{
-		opsv1alpha1.AnnotationWatchedAPIVersion:      obj.GetAPIVersion(),
-		opsv1alpha1.AnnotationWatchedKind:            obj.GetKind(),
-		opsv1alpha1.AnnotationWatchedName:            obj.GetName(),
-		opsv1alpha1.AnnotationWatchedResourceVersion: obj.GetResourceVersion(),
-	})
-	watched := v1.RequiredResourceSelector{
-		RequirementName: opsv1alpha1.RequirementWatchedResource, APIVersion: obj.GetAPIVersion(), Kind: obj.GetKind(), Name: new(obj.GetName()),
-	}
-	if namespace := obj.GetNamespace(); namespace != "" {
-		op.Annotations[opsv1alpha1.AnnotationWatchedNamespace], watched.Namespace = namespace, &namespace
-	}
-	isReserved := func(r v1.RequiredResourceSelector) bool { return r.RequirementName == watched.RequirementName }
-	for i := range op.Spec.Pipeline {
-		step := &op.Spec.Pipeline[i]
-		step.Requirements = cmp.Or(step.Requirements, &v1.FunctionRequirements{})
-		step.Requirements.RequiredResources = append(slices.DeleteFunc(step.Requirements.RequiredResources, isReserved), watched)
-	}
 }

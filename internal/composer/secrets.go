@@ -8,8 +8,6 @@ import (
 	"fmt"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/pipeline"
@@ -21,13 +19,9 @@ var secretKind = corev1.SchemeGroupVersion.WithKind("Secret")
 // connectionOf returns the data of an observed resource's connection Secret, or nil if there is
 // none.
 func (s *scope) connectionOf(ctx context.Context, o *render.Observation) (map[string][]byte, error) {
-	ref, ok, err := unstructured.NestedStringMap(o.Object.Object, "spec", "writeConnectionSecretToRef")
-	if err != nil || !ok || ref["name"] == "" {
-		return nil, nil //nolint:nilerr // A field of another type is not a Secret reference.
-	}
-	secret := types.NamespacedName{Namespace: ref["namespace"], Name: ref["name"]}
-	if secret.Namespace == "" {
-		secret.Namespace = o.Ref.Namespace
+	secret, ok := o.ConnectionSecretRef()
+	if !ok {
+		return nil, nil
 	}
 	requirement := pipeline.SecretRequirement(dependency.Connection, "", o.Name, secret)
 	s.out.Required = append(s.out.Required, requirement)

@@ -31,6 +31,10 @@ type ConnectionsConfig struct {
 	// every call, so it should be a cache.
 	Reader client.Reader
 
+	// Endpoints replaces Reader where there is no cluster. It maps function names to gRPC targets,
+	// which are called without TLS.
+	Endpoints map[string]string
+
 	// Namespace contains the client certificate Secret.
 	Namespace string
 
@@ -75,7 +79,7 @@ var _ pipeline.Caller = &Connections{}
 
 // NewConnections returns a Connections that dials each function on first use.
 func NewConnections(config ConnectionsConfig) (*Connections, error) {
-	if config.Reader == nil {
+	if config.Reader == nil && config.Endpoints == nil {
 		return nil, errors.New("cannot reach functions without a reader for them")
 	}
 	if config.CallTimeout == 0 {

@@ -41,6 +41,17 @@ type target struct {
 
 // resolveTarget returns the function's current target.
 func (c *Connections) resolveTarget(ctx context.Context, function string) (target, error) {
+	if c.config.Endpoints == nil {
+		return c.installedTarget(ctx, function)
+	}
+	endpoint, ok := c.config.Endpoints[function]
+	if !ok {
+		return target{}, errors.New("it has no endpoint")
+	}
+	return target{endpoint: endpoint, plain: true}, nil
+}
+
+func (c *Connections) installedTarget(ctx context.Context, function string) (target, error) {
 	fn := &pkgv1.Function{}
 	err := c.config.Reader.Get(ctx, types.NamespacedName{Name: function}, fn, client.UnsafeDisableDeepCopy)
 	if apierrors.IsNotFound(err) {

@@ -14,6 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
+	"github.com/crosswatch-io/crosswatch/internal/openapi/document"
 )
 
 // buildSchema builds a CRD's OpenAPI schema in the same way as the API server.
@@ -33,7 +34,7 @@ func buildSchema(obj *unstructured.Unstructured, subject schema.GroupVersionKind
 	if err != nil {
 		return nil, fmt.Errorf("cannot encode the OpenAPI document: %w", err)
 	}
-	content, err := resolveKind(encoded, subject)
+	content, err := document.ResolveKind(encoded, subject)
 	if err != nil {
 		return nil, err
 	}

@@ -16,6 +16,7 @@ import (
 	"k8s.io/utils/clock"
 
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
+	"github.com/crosswatch-io/crosswatch/internal/openapi/document"
 )
 
 const (
@@ -116,14 +117,14 @@ func (p *published) refresh(ctx context.Context, age time.Duration) error {
 	return err
 }
 
-func (p *published) fetch(ctx context.Context, document openapi.GroupVersionWithContext, kind schema.GroupVersionKind) (*fnv1.Schema, error) {
+func (p *published) fetch(ctx context.Context, source openapi.GroupVersionWithContext, kind schema.GroupVersionKind) (*fnv1.Schema, error) {
 	ctx, cancel := detachedContext(ctx)
 	defer cancel()
-	encoded, err := document.SchemaWithContext(ctx, runtime.ContentTypeJSON)
+	encoded, err := source.SchemaWithContext(ctx, runtime.ContentTypeJSON)
 	if err != nil {
 		return nil, err
 	}
-	content, err := resolveKind(encoded, kind)
+	content, err := document.ResolveKind(encoded, kind)
 	if err != nil {
 		return nil, err
 	}
@@ -135,7 +136,7 @@ func (p *published) fetch(ctx context.Context, document openapi.GroupVersionWith
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.schemas[kind] = publishedSchema{url: document.ServerRelativeURL(), schema: found}
+	p.schemas[kind] = publishedSchema{url: source.ServerRelativeURL(), schema: found}
 	return found, nil
 }
 

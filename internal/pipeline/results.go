@@ -42,6 +42,22 @@ type Result struct {
 	Target fnv1.Target
 }
 
+// EventType returns the type of the Kubernetes event that reports the result.
+func (r Result) EventType() string {
+	if r.Severity == Normal {
+		return corev1.EventTypeNormal
+	}
+	return corev1.EventTypeWarning
+}
+
+// Note returns the message, prefixed with the step that returned it.
+func (r Result) Note() string {
+	if r.Step == "" {
+		return r.Message
+	}
+	return "Pipeline step \"" + r.Step + "\": " + r.Message
+}
+
 // Warningf returns a warning that originates in the operator rather than in a function.
 func Warningf(reason, format string, args ...any) Result {
 	return Result{Severity: Warning, Reason: reason, Message: fmt.Sprintf(format, args...)}

@@ -4,12 +4,14 @@
 package render
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/ptr"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
@@ -46,6 +48,13 @@ type Observation struct {
 	// Object may be shared with an informer, and must not be modified.
 	Object            *unstructured.Unstructured
 	ConnectionDetails map[string][]byte
+}
+
+// ConnectionSecretRef returns the Secret that the resource writes its connection details to. A
+// writeConnectionSecretToRef field of another type is not a Secret reference.
+func (o *Observation) ConnectionSecretRef() (secret types.NamespacedName, ok bool) {
+	ref, _, _ := unstructured.NestedStringMap(o.Object.Object, "spec", "writeConnectionSecretToRef")
+	return types.NamespacedName{Namespace: cmp.Or(ref["namespace"], o.Ref.Namespace), Name: ref["name"]}, ref["name"] != ""
 }
 
 // ObservedState returns the observed state for a function request.

@@ -1,7 +1,9 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package openapi
+// Package document extracts schemas from OpenAPI v3 documents. It is separate from its parent, which
+// links the API server's schema builder.
+package document
 
 import (
 	"encoding/json"
@@ -25,12 +27,12 @@ type openAPI struct {
 	} `json:"components"`
 }
 
-// resolveKind returns the schema of a kind from an OpenAPI v3 document, with
+// ResolveKind returns the schema of a kind from an OpenAPI v3 document, with
 // references resolved; nil if the document doesn't have the kind.
 //
 // The API server's resolver.PopulateRefs is not used, because it drops the description and the
 // default of every field that is a reference.
-func resolveKind(document []byte, subject schema.GroupVersionKind) (map[string]any, error) {
+func ResolveKind(document []byte, subject schema.GroupVersionKind) (map[string]any, error) {
 	doc := &openAPI{}
 	if err := json.Unmarshal(document, doc); err != nil {
 		return nil, fmt.Errorf("cannot decode the OpenAPI document: %w", err)
