@@ -129,6 +129,7 @@ linters:
             - github.com/go-logr/
             - github.com/google/go-containerregistry/
             - github.com/prometheus/
+            - go.opentelemetry.io/otel$
             - go.uber.org/zap
             - golang.org/x/
             - google.golang.org/
@@ -185,6 +186,7 @@ linters:
             - github.com/crosswatch-io/crosswatch/internal/apply$
             - github.com/crosswatch-io/crosswatch/internal/dependency$
             - github.com/crosswatch-io/crosswatch/internal/function/cache$
+            - github.com/crosswatch-io/crosswatch/internal/history$
             - github.com/crosswatch-io/crosswatch/internal/jsonhash$
             - github.com/crosswatch-io/crosswatch/internal/openapi$
             - github.com/crosswatch-io/crosswatch/internal/pipeline$
@@ -298,6 +300,7 @@ linters:
             - github.com/crosswatch-io/crosswatch/internal/apierror$
             - github.com/crosswatch-io/crosswatch/internal/dependency$
             - github.com/crosswatch-io/crosswatch/internal/function$
+            - github.com/crosswatch-io/crosswatch/internal/history$
             - github.com/crosswatch-io/crosswatch/internal/jsonhash$
             - github.com/crosswatch-io/crosswatch/internal/pipeline$
             - github.com/crosswatch-io/crosswatch/internal/xr$
@@ -316,9 +319,21 @@ linters:
             - github.com/crosswatch-io/crosswatch/api/
             - github.com/crosswatch-io/crosswatch/internal/apierror$
             - github.com/crosswatch-io/crosswatch/internal/dependency$
+            - github.com/crosswatch-io/crosswatch/internal/history$
             - github.com/crosswatch-io/crosswatch/internal/jsonhash$
             - github.com/crosswatch-io/crosswatch/internal/pipeline$
             - github.com/crosswatch-io/crosswatch/internal/xr$
+        telemetry:
+          list-mode: strict
+          files: ["**/internal/history/**", "**/internal/tracing/**", "!$test"]
+          allow:
+            - $gostd
+            - github.com/prometheus/
+            - go.opentelemetry.io/
+            - google.golang.org/grpc$
+            - k8s.io/apimachinery/
+            - github.com/crosswatch-io/crosswatch/api/
+            - github.com/crosswatch-io/crosswatch/internal/event$
         xpkg:
           list-mode: strict
           files: ["**/internal/xpkg/**", "!$test"]
@@ -384,6 +399,8 @@ linters:
             - "!**/internal/store/**"
             - "!**/internal/storepolicy/**"
             - "!**/internal/function/**"
+            - "!**/internal/history/**"
+            - "!**/internal/tracing/**"
             - "!**/internal/inspect/**"
             - "!**/internal/adopt/**"
             - "!**/internal/apply/**"
@@ -470,6 +487,7 @@ linters:
             - github.com/go-logr/
             - github.com/google/
             - github.com/prometheus/
+            - go.opentelemetry.io/
             - golang.org/x/
             - google.golang.org/
             - k8s.io/

@@ -15,6 +15,7 @@ import (
 	"syscall"
 
 	"github.com/go-logr/logr"
+	"go.opentelemetry.io/otel"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/clientcmd"
 	"k8s.io/klog/v2"
@@ -66,6 +67,7 @@ func run(ctx context.Context, args []string) error {
 	// Set the global loggers that libraries fall back to.
 	ctrl.SetLogger(logger)
 	klog.SetLogger(logger)
+	otel.SetErrorHandler(otel.ErrorHandlerFunc(func(err error) { logger.Error(err, "Cannot export traces") }))
 
 	if err := completeRegistryOptions(ctx, &options.Registry); err != nil {
 		return err

@@ -18,6 +18,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/apply"
 	"github.com/crosswatch-io/crosswatch/internal/composer"
 	"github.com/crosswatch-io/crosswatch/internal/deletion"
+	"github.com/crosswatch-io/crosswatch/internal/history"
 )
 
 // Composer runs an XR's pipeline and applies the composed resources.
@@ -38,6 +39,8 @@ type Config struct {
 	Applier *apply.Applier
 	Events  events.EventRecorder
 	Clock   clock.PassiveClock
+	// History records reconciles, unless it is zero.
+	History history.Recorder
 	// Claim returns a cached claim of the XRD, or nil.
 	Claim func(types.NamespacedName) *unstructured.Unstructured
 

@@ -17,7 +17,9 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
+	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
+	"github.com/crosswatch-io/crosswatch/internal/history"
 )
 
 // reconcileDelete removes the finalizer. The garbage collector deletes the composed resources
@@ -62,9 +64,11 @@ func (s *scope) removeFinalizer(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("cannot remove the finalizer: %w", err)
 	}
+	write := history.StartWrite(ctx, "patch", s.before.Unstructured, "")
 	stored, err := s.client().Patch(ctx, s.key.Name, types.MergePatchType, patch, metav1.PatchOptions{
 		FieldManager: s.config.Group.OwnerComposite(),
 	})
+	write.End(queryv1alpha1.WriteUpdate, err)
 	if apierrors.IsNotFound(err) {
 		s.notFound = true
 		return nil
@@ -91,6 +95,7 @@ func (r *Reconciler) forget(key types.NamespacedName) {
 	if uid, ok := r.state.forget(key); ok {
 		r.config.Composer.Forget(uid)
 		r.config.Deletions.Forget(uid)
+		r.config.History.Forget(uid)
 	}
 }
 
@@ -99,5 +104,6 @@ func (r *Reconciler) resetIfRecreated(key types.NamespacedName, uid types.UID) {
 	if earlier, ok := r.state.resetIfRecreated(key, uid); ok {
 		r.config.Composer.Forget(earlier)
 		r.config.Deletions.Forget(earlier)
+		r.config.History.Forget(earlier)
 	}
 }

@@ -120,8 +120,11 @@ func (r *Reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 	s := r.newScope(req.NamespacedName, stored, resource)
 	s.handle, s.trigger, s.epoch = handle, trigger, epoch
 	s.deletions.queue = r.config.Deletions.Begin(s.before, s.deletionTrigger())
-	s.startRefresh()
+	last := s.state.refreshOf(s.key)
+	s.startRefresh(last)
+	ctx, recording := r.config.History.Start(ctx, stored, s.describeTrigger(last))
 	label := s.reconcile(function.WithOrigin(ctx, function.Origin{Tenant: v1.TenantOf(stored), XR: stored.GetUID()}))
+	recording.End(s.historyOutcome(label))
 	r.barrier.finish(s, label)
 	s.finishRefresh()
 	handle.Finish(engine.Outcome{

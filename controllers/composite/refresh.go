@@ -20,12 +20,17 @@ type refreshState struct {
 	// requested is true from a request by annotation until the pipeline has completed, so that the
 	// retries after a failure still honor the request.
 	requested bool
+
+	// reconciled is false before the first reconcile, and failed is true if the last needs a retry.
+	reconciled, failed bool
+	// expires is when the first of the last reconcile's function responses expires, or zero.
+	expires time.Time
 }
 
 // startRefresh decides which cached results this reconcile must not use.
-func (s *scope) startRefresh() {
+func (s *scope) startRefresh(last refreshState) {
 	now := s.config.Clock.Now()
-	s.refresh = s.state.refreshOf(s.key)
+	s.refresh = last
 
 	token := s.xr.ReconcileRequestedAt()
 	s.refresh.requested = s.refresh.requested || token != "" && token != s.xr.LastHandledReconcileAt()
@@ -46,6 +51,7 @@ func (s *scope) finishRefresh() {
 	if s.bypassCache && s.out.Complete {
 		s.refresh.requested, s.refresh.lastPoll = false, s.config.Clock.Now()
 	}
+	s.refresh.reconciled, s.refresh.failed, s.refresh.expires = true, s.err != nil || s.conflict, s.out.Expires
 	s.state.setRefresh(s.key, s.refresh)
 }
 

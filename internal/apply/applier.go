@@ -14,7 +14,9 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/dynamic"
 
+	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
+	"github.com/crosswatch-io/crosswatch/internal/history"
 	"github.com/crosswatch-io/crosswatch/internal/jsonhash"
 )
 
@@ -70,7 +72,7 @@ const (
 // Fields that only other managers own are ignored.
 type Applier struct {
 	client  dynamic.Interface
-	history history
+	history recordStore
 	now     func() time.Time
 }
 
@@ -80,7 +82,7 @@ const StaleCacheTimeout = 10 * time.Second
 
 // NewApplier returns an Applier that writes through client.
 func NewApplier(client dynamic.Interface) *Applier {
-	return &Applier{client: client, history: history{byOwner: map[types.UID]ownerRecords{}}, now: time.Now}
+	return &Applier{client: client, history: recordStore{byOwner: map[types.UID]ownerRecords{}}, now: time.Now}
 }
 
 // Apply applies the desired object. It returns the API server's response, or Live if no
@@ -94,6 +96,27 @@ func (a *Applier) Apply(ctx context.Context, in Request) (*unstructured.Unstruct
 	if !in.Always && in.Live != nil && a.isApplied(in, rec) {
 		return in.Live, Unchanged, nil
 	}
+	write := history.StartWrite(ctx, "apply", in.Object, in.Subresource)
+	result, outcome, err := a.sendAndRecord(ctx, in, rec)
+	write.End(actionOf(in, outcome, err), err)
+	return result, outcome, err
+}
+
+// actionOf classifies an apply that was sent, for the reconcile history.
+func actionOf(in Request, outcome Outcome, err error) queryv1alpha1.WriteAction {
+	switch {
+	case in.Live == nil:
+		return queryv1alpha1.WriteCreate
+	case outcome == DriftCorrected:
+		return queryv1alpha1.WriteCorrectDrift
+	case outcome == Unchanged && err == nil:
+		return queryv1alpha1.WriteNoOp
+	}
+	return queryv1alpha1.WriteUpdate
+}
+
+// sendAndRecord sends the apply and, if it succeeds, completes and stores its record.
+func (a *Applier) sendAndRecord(ctx context.Context, in Request, rec record) (*unstructured.Unstructured, Outcome, error) {
 	last, _, known := a.history.get(in.Owner, rec.key)
 
 	result, err := a.sendAllowingEmpty(ctx, in)

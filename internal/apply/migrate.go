@@ -17,7 +17,9 @@ import (
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
+	"github.com/crosswatch-io/crosswatch/internal/history"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
@@ -48,7 +50,9 @@ func (a *Applier) MigrateManagedFields(ctx context.Context, in Request) (*unstru
 		if err != nil {
 			return fmt.Errorf("cannot write managed fields: %w", err)
 		}
+		write := history.StartWrite(ctx, "patch", live, "")
 		stored, err = objects.Patch(ctx, name, types.MergePatchType, patch, metav1.PatchOptions{FieldManager: in.FieldManager})
+		write.End(queryv1alpha1.WriteUpdate, err)
 		return err
 	})
 	if apierror.IsObjectNotFound(err) {

@@ -17,8 +17,10 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	protectionv1beta1 "github.com/crosswatch-io/crosswatch/api/protection/v1beta1"
+	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
+	"github.com/crosswatch-io/crosswatch/internal/history"
 	"github.com/crosswatch-io/crosswatch/internal/render"
 )
 
@@ -63,10 +65,12 @@ func (s *scope) remove(ctx context.Context, o *render.Observation) error {
 	if o.Object.GetDeletionTimestamp() != nil {
 		return nil
 	}
+	write := history.StartWrite(ctx, "delete", o.Object, "")
 	err := s.clientFor(o.Ref, o.Resource).Delete(ctx, o.Ref.Name, metav1.DeleteOptions{
 		PropagationPolicy: ptr.To(metav1.DeletePropagationForeground),
 		Preconditions:     &metav1.Preconditions{UID: ptr.To(o.Object.GetUID())},
 	})
+	write.End(queryv1alpha1.WriteDelete, err)
 	if err == nil {
 		s.out.Wrote = append(s.out.Wrote, dependency.Write{Reference: o.Ref})
 		s.out.Deleted = append(s.out.Deleted, o)
@@ -88,7 +92,9 @@ func (s *scope) detachUsage(ctx context.Context, o *render.Observation) error {
 	}
 	patch := fmt.Appendf(nil, `{"metadata":{"uid":%q,"labels":{%q:null,%q:null,%q:null}}}`,
 		o.Object.GetUID(), v1.LabelComposite, v1.LabelClaimName, v1.LabelClaimNamespace)
+	write := history.StartWrite(ctx, "patch", o.Object, "")
 	_, err := s.clientFor(o.Ref, o.Resource).Patch(ctx, o.Ref.Name, types.MergePatchType, patch, metav1.PatchOptions{})
+	write.End(queryv1alpha1.WriteUpdate, err)
 	if apierrors.IsNotFound(err) {
 		return nil
 	}

@@ -22,6 +22,8 @@ type Cause struct {
 	// Kind and Object identify the changed object, which may be the XR itself.
 	Kind   schema.GroupVersionKind
 	Object types.NamespacedName
+	// Created and Deleted are both false for an update, and for an event from outside the engine.
+	Created, Deleted bool
 
 	at time.Time
 
@@ -40,9 +42,16 @@ type Cause struct {
 	byUser bool
 }
 
-func (c *Controller) causeOf(kind schema.GroupVersionKind, obj *unstructured.Unstructured) *Cause {
-	return &Cause{Kind: kind, Object: nameOf(obj), at: c.engine.clock.Now(), owner: controllerOf(obj)}
+func (c *Controller) causeOf(kind schema.GroupVersionKind, old, current *unstructured.Unstructured) *Cause {
+	obj := cmp.Or(current, old)
+	return &Cause{
+		Kind: kind, Object: nameOf(obj), Created: old == nil, Deleted: current == nil,
+		at: c.engine.clock.Now(), owner: controllerOf(obj),
+	}
 }
+
+// Time returns when the first of the coalesced events arrived.
+func (c *Cause) Time() time.Time { return c.at }
 
 // controllerOf returns the name of the object's controller, with the object's namespace. The kind
 // is ignored: a mix-up needs a same-named XR of another kind that also depends on the object.
@@ -55,7 +64,7 @@ func controllerOf(obj *unstructured.Unstructured) types.NamespacedName {
 
 // causeOnXR returns the cause for an event on an XR itself.
 func (c *Controller) causeOnXR(old, current *unstructured.Unstructured) *Cause {
-	cause := c.causeOf(c.kind, cmp.Or(current, old))
+	cause := c.causeOf(c.kind, old, current)
 	cause.owner = cause.Object
 	switch {
 	case old == nil || current == nil || old.GetUID() != current.GetUID():

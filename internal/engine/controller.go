@@ -288,7 +288,7 @@ func (c *Controller) onDependency(gvk schema.GroupVersionKind, policy *store.Pol
 	if c.onChange != nil {
 		c.onChange(found, policy, old, current)
 	}
-	cause := c.causeOf(gvk, latest)
+	cause := c.causeOf(gvk, old, current)
 	cause.minInterval = policy.MinInterval
 	c.trigger(cause, found...)
 	return true

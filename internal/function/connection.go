@@ -7,6 +7,7 @@ import (
 	"context"
 	"fmt"
 	"regexp"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -75,7 +76,7 @@ func (c *Connections) dial(at target, g *gate, down *callError) (*connection, er
 		retryAt:        time.Now().Add(c.config.ConnectTimeout),
 	}
 	retry := backoff.Config{BaseDelay: 100 * time.Millisecond, Multiplier: 1.6, Jitter: 0.2, MaxDelay: c.config.ConnectTimeout}
-	client, err := grpc.NewClient(at.endpoint,
+	options := []grpc.DialOption{
 		grpc.WithTransportCredentials(c.credentials(at)),
 		grpc.WithResolvers(conn.dns),
 		grpc.WithNoProxy(), // HTTPS_PROXY must not apply to functions.
@@ -91,7 +92,8 @@ func (c *Connections) dial(at target, g *gate, down *callError) (*connection, er
 			grpc.MaxCallSendMsgSize(c.config.MessageLimit),
 			grpc.MaxCallRecvMsgSize(c.config.MessageLimit),
 		),
-	)
+	}
+	client, err := grpc.NewClient(at.endpoint, slices.Concat(options, c.config.DialOptions)...)
 	if err != nil {
 		return nil, fmt.Errorf("cannot use the endpoint: %w", err)
 	}

@@ -10,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	"google.golang.org/grpc"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/crosswatch-io/crosswatch/internal/pipeline"
@@ -58,6 +59,9 @@ type ConnectionsConfig struct {
 	// HangingCalls is the number of overdue calls to a function at which new calls are rejected. It
 	// must be well below the number of workers. Zero means DefaultHangingCalls.
 	HangingCalls int
+
+	// DialOptions are added to every connection, for example to trace calls.
+	DialOptions []grpc.DialOption
 }
 
 // Connections is a pipeline.Caller with one gRPC connection per function. It redials when the

@@ -11,6 +11,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/controllers/operation"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
 	"github.com/crosswatch-io/crosswatch/internal/function"
+	"github.com/crosswatch-io/crosswatch/internal/history"
 	"github.com/crosswatch-io/crosswatch/internal/inspect"
 	"github.com/crosswatch-io/crosswatch/internal/store"
 	"github.com/crosswatch-io/crosswatch/internal/watch"
@@ -23,6 +24,7 @@ var registerMetrics = sync.OnceFunc(func() {
 	metrics.Registry.MustRegister(apiRequests)
 	metrics.Registry.MustRegister(engine.Collectors()...)
 	metrics.Registry.MustRegister(function.Collectors()...)
+	metrics.Registry.MustRegister(history.Collectors()...)
 	metrics.Registry.MustRegister(inspect.Collectors()...)
 	metrics.Registry.MustRegister(operation.Collectors()...)
 	metrics.Registry.MustRegister(store.Collectors()...)

@@ -31,9 +31,11 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/engine"
 	"github.com/crosswatch-io/crosswatch/internal/function"
 	functioncache "github.com/crosswatch-io/crosswatch/internal/function/cache"
+	"github.com/crosswatch-io/crosswatch/internal/history"
 	"github.com/crosswatch-io/crosswatch/internal/openapi"
 	"github.com/crosswatch-io/crosswatch/internal/protection"
 	"github.com/crosswatch-io/crosswatch/internal/store"
+	"github.com/crosswatch-io/crosswatch/internal/tracing"
 	"github.com/crosswatch-io/crosswatch/internal/version"
 	"github.com/crosswatch-io/crosswatch/internal/xcrd"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
@@ -53,9 +55,10 @@ type operator struct {
 	inspector   function.Inspector // nil unless --inspect is set
 	responses   *functioncache.Responses
 	runner      *functioncache.Runner
+	history     history.Recorder
 }
 
-func newOperator(mgr ctrl.Manager, o Options, identity string, monitor *store.Monitor) (*operator, error) {
+func newOperator(mgr ctrl.Manager, o Options, identity string, monitor *store.Monitor, traces tracing.Provider) (*operator, error) {
 	c, err := newClients(mgr)
 	if err != nil {
 		return nil, err
@@ -66,6 +69,7 @@ func newOperator(mgr ctrl.Manager, o Options, identity string, monitor *store.Mo
 		AllowDevelopment: o.AllowDevelopmentFunctions,
 		CallTimeout:      o.FunctionCallTimeout,
 		MessageLimit:     o.FunctionMessageLimit,
+		DialOptions:      traces.DialOptions,
 		// A hung function must not occupy most of a namespace's workers.
 		HangingCalls: max(1, engine.TenantShare(o.MaxConcurrentReconciles)/4),
 	})
@@ -96,6 +100,7 @@ func newOperator(mgr ctrl.Manager, o Options, identity string, monitor *store.Mo
 		inspector:   inspector,
 		responses:   responses,
 		runner:      runner,
+		history:     history.Recorder{Store: newHistoryStore(o), Tracer: traces.Tracer},
 		engine: engine.New(engine.Config{
 			Clients:          store.Clients{Dynamic: c.dynamic, Metadata: c.metadata, Monitor: monitor},
 			Discovery:        c.discovery,
@@ -108,6 +113,14 @@ func newOperator(mgr ctrl.Manager, o Options, identity string, monitor *store.Mo
 			Log:              mgr.GetLogger().WithName("engine"),
 		}),
 	}, nil
+}
+
+// newHistoryStore returns nil if the reconcile history is disabled.
+func newHistoryStore(o Options) *history.Store {
+	if o.HistoryBytes <= 0 {
+		return nil
+	}
+	return history.NewStore(o.HistoryBytes)
 }
 
 // close releases shared resources. Call it after the controllers have stopped.
@@ -235,6 +248,7 @@ func (op *operator) compositeReconciler(xrd *v1.CompositeResourceDefinition, c *
 		Applier:      applier,
 		Events:       op.mgr.GetEventRecorder("crosswatch"),
 		Clock:        o.Clock,
+		History:      op.history,
 		SyncInterval: o.SyncInterval,
 		Group:        o.APIGroup,
 		Definition:   xrd.Name,

@@ -15,6 +15,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/engine"
 	"github.com/crosswatch-io/crosswatch/internal/function"
 	functioncache "github.com/crosswatch-io/crosswatch/internal/function/cache"
+	"github.com/crosswatch-io/crosswatch/internal/history"
 	"github.com/crosswatch-io/crosswatch/webhooks"
 )
 
@@ -100,6 +101,8 @@ type Options struct {
 	// Inspect is the destination for function requests and responses: file:/path or unix:/path.
 	// Empty disables inspection.
 	Inspect string
+	// HistoryBytes limits the size of the reconcile history. Zero disables it.
+	HistoryBytes int
 
 	// LogLevel is the least severe level that is logged: debug, info or error.
 	LogLevel string
@@ -163,6 +166,7 @@ func NewOptions() Options {
 		Registry:                 defaultRegistryOptions(),
 		Packages:                 PackageOptions{DefaultActivations: "*"},
 		EnableOperations:         true,
+		HistoryBytes:             history.DefaultBytes,
 		LogLevel:                 LogLevelInfo,
 		LogFormat:                LogFormatJSON,
 		RetryBaseDelay:           time.Second,
@@ -239,6 +243,12 @@ func (o *Options) AddFlags(fs *flag.FlagSet) {
 	o.Packages.addFlags(fs)
 	fs.BoolVar(&o.EnableOperations, "enable-operations", o.EnableOperations,
 		"Run Operations, CronOperations and WatchOperations. Has no effect beside Crossplane.")
+	o.addDiagnosticFlags(fs)
+}
+
+func (o *Options) addDiagnosticFlags(fs *flag.FlagSet) {
+	fs.IntVar(&o.HistoryBytes, "history-bytes", o.HistoryBytes,
+		"Maximum size of the reconcile history that the query API serves, in bytes. Set to 0 to disable it.")
 	fs.StringVar(&o.Inspect, "inspect", o.Inspect,
 		"Write redacted function requests and responses as JSON lines to file:/path or unix:/path.")
 	fs.StringVar(&o.LogLevel, "log-level", o.LogLevel,

@@ -45,7 +45,9 @@ func runOperator(ctx context.Context, cfg *rest.Config, o Options, monitor *stor
 	if err := startInformers(ctx, mgr.GetCache(), o); err != nil {
 		return err
 	}
-	op, err := newOperator(mgr, o, identity, monitor)
+	traces, stopTracing := startTracing(ctx, identity)
+	defer stopTracing()
+	op, err := newOperator(mgr, o, identity, monitor, traces)
 	if err != nil {
 		return err
 	}

@@ -17,6 +17,7 @@ import (
 
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/function"
+	"github.com/crosswatch-io/crosswatch/internal/history"
 	"github.com/crosswatch-io/crosswatch/internal/pipeline"
 )
 
@@ -94,6 +95,17 @@ func NewRunner(config RunnerConfig) (*Runner, error) {
 
 // Run evaluates one step for an XR; see pipeline.Evaluator. It sets the step's Seeds and Hint.
 func (r *Runner) Run(ctx context.Context, step Step) (*pipeline.StepResult, error) {
+	ctx, recording := history.StartStep(ctx, step.Name, step.Function)
+	var counts callCounts
+	result, err := r.run(ctx, step, &counts)
+	recording.End(counts.calls, counts.cacheHits, err != nil || pipeline.IsFatal(result.Response))
+	return result, err
+}
+
+// callCounts counts how the requests of one step were answered.
+type callCounts struct{ calls, cacheHits int }
+
+func (r *Runner) run(ctx context.Context, step Step, counts *callCounts) (*pipeline.StepResult, error) {
 	// Only a success restores the hint, so seeds that crash a function are not sent again.
 	previous := r.swapHint(step, nil)
 	key := stepKey{xr: step.UID, step: step.Name}
@@ -106,7 +118,7 @@ func (r *Runner) Run(ctx context.Context, step Step) (*pipeline.StepResult, erro
 		step.Hint, step.Seeds = previous.hint, step.From.Requirements(step.Name)
 	}
 
-	caller := &cachingCaller{config: &r.config, step: step, key: key, fn: fn}
+	caller := &cachingCaller{config: &r.config, step: step, key: key, fn: fn, counts: counts}
 	result, err := pipeline.Evaluator{Caller: caller, Schemas: r.config.Schemas}.RunStep(ctx, step.Step)
 	if err != nil {
 		r.config.Responses.evict(key)
@@ -134,19 +146,18 @@ type cachingCaller struct {
 	key    stepKey
 	fn     installation
 
-	iterations int
-	last       response
+	counts *callCounts
+	last   response
 }
 
 // Call obtains the response to one request and reports both to the Inspector.
 func (c *cachingCaller) Call(ctx context.Context, name string, req *pipeline.Request) (*pipeline.Response, error) {
-	c.iterations++
 	startTime := c.config.Clock.Now()
 	var err error
 	c.last, err = c.obtain(ctx, name, req)
 	if c.config.Inspector != nil {
 		inspection := function.Inspection{
-			XR: c.step.XR, Kind: c.step.Kind, Step: c.step.Name, Function: name, Iteration: c.iterations,
+			XR: c.step.XR, Kind: c.step.Kind, Step: c.step.Name, Function: name, Iteration: c.counts.calls + c.counts.cacheHits,
 			Cached: c.last.cached, Start: startTime, Duration: c.config.Clock.Since(startTime), Request: req.Compact(), Err: err,
 		}
 		if err == nil {
@@ -164,9 +175,11 @@ func (c *cachingCaller) obtain(ctx context.Context, name string, req *pipeline.R
 		found, ok := c.config.Responses.get(c.key, id)
 		function.CountLookup(name, !ok)
 		if ok {
+			c.counts.cacheHits++
 			return found, nil
 		}
 	}
+	c.counts.calls++
 	resp, err := c.config.Caller.Call(ctx, name, req)
 	if err != nil {
 		return response{}, err

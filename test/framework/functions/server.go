@@ -37,6 +37,8 @@ type Options struct {
 	MaxMessageSize int
 	// OnlyCounts disables request recording, which would distort benchmarks.
 	OnlyCounts bool
+	// ServerOptions are passed to the gRPC server.
+	ServerOptions []grpc.ServerOption
 }
 
 // Server serves a function at one address, with any number of stops and
@@ -162,10 +164,10 @@ func (s *Server) Restart() error {
 	if s.options.TLS != nil {
 		transport = credentials.NewTLS(s.options.TLS)
 	}
-	running, served := grpc.NewServer(
+	running, served := grpc.NewServer(append([]grpc.ServerOption{
 		grpc.Creds(transport),
 		grpc.MaxRecvMsgSize(s.options.MaxMessageSize),
-	), make(chan struct{})
+	}, s.options.ServerOptions...)...), make(chan struct{})
 	fnv1.RegisterFunctionRunnerServiceServer(running, &service{server: s, running: running})
 	s.running, s.served = running, served
 	go func() {

@@ -14,9 +14,9 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
-// history holds a 32-byte record per applied object, grouped by owner. Losing it costs at most one
-// extra apply per object.
-type history struct {
+// recordStore holds a 32-byte record per applied object, grouped by owner. Losing it costs at most
+// one extra apply per object.
+type recordStore struct {
 	mu      sync.Mutex
 	byOwner map[types.UID]ownerRecords // guarded by mu
 }
@@ -39,7 +39,7 @@ type record struct {
 const versionDeleted = math.MaxUint64
 
 // get returns a record and the time of the owner's last write.
-func (h *history) get(owner types.UID, key uint64) (r record, last time.Time, known bool) {
+func (h *recordStore) get(owner types.UID, key uint64) (r record, last time.Time, known bool) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 
@@ -51,7 +51,7 @@ func (h *history) get(owner types.UID, key uint64) (r record, last time.Time, kn
 }
 
 // put records the result of an apply.
-func (h *history) put(owner types.UID, r record, now time.Time) {
+func (h *recordStore) put(owner types.UID, r record, now time.Time) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 
@@ -62,7 +62,7 @@ func (h *history) put(owner types.UID, r record, now time.Time) {
 }
 
 // confirm stores a record without updating the time of the last write.
-func (h *history) confirm(owner types.UID, r record) {
+func (h *recordStore) confirm(owner types.UID, r record) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 
@@ -80,7 +80,7 @@ func (o *ownerRecords) set(r record) {
 }
 
 // markDeleted stores a tombstone and prunes those older than StaleCacheTimeout.
-func (h *history) markDeleted(owner types.UID, key uint64, now time.Time) {
+func (h *recordStore) markDeleted(owner types.UID, key uint64, now time.Time) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 
@@ -93,7 +93,7 @@ func (h *history) markDeleted(owner types.UID, key uint64, now time.Time) {
 	h.byOwner[owner] = have
 }
 
-func (h *history) drop(owner types.UID, key uint64) {
+func (h *recordStore) drop(owner types.UID, key uint64) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 
@@ -105,7 +105,7 @@ func (h *history) drop(owner types.UID, key uint64) {
 }
 
 // expire clears the desired-state hashes. Versions remain, to detect an informer that lags.
-func (h *history) expire(owner types.UID) {
+func (h *recordStore) expire(owner types.UID) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	records := h.byOwner[owner].records
@@ -114,7 +114,7 @@ func (h *history) expire(owner types.UID) {
 	}
 }
 
-func (h *history) forget(owner types.UID) {
+func (h *recordStore) forget(owner types.UID) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 

@@ -1,0 +1,72 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package composite
+
+import (
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/internal/event"
+	"github.com/crosswatch-io/crosswatch/internal/history"
+)
+
+// messageUnreportedError replaces an error that the XR's Synced condition does not report.
+const messageUnreportedError = "cannot update the XR: see the operator's log"
+
+// describeTrigger returns the cause of the reconcile, given the state that the last one left.
+func (s *scope) describeTrigger(last refreshState) queryv1alpha1.Trigger {
+	now, cause := s.config.Clock.Now(), s.trigger
+	if cause == nil {
+		return queryv1alpha1.Trigger{Reason: s.requeueReason(last, now)}
+	}
+	trigger := queryv1alpha1.Trigger{
+		Reason: queryv1alpha1.TriggerChanged,
+		Object: queryv1alpha1.NewObjectReference(cause.Kind, cause.Object.Namespace, cause.Object.Name),
+		Delay:  metav1.Duration{Duration: now.Sub(cause.Time())},
+	}
+	switch {
+	case cause.Created:
+		trigger.Reason = queryv1alpha1.TriggerCreated
+	case cause.Deleted:
+		trigger.Reason = queryv1alpha1.TriggerDeleted
+	}
+	return trigger
+}
+
+// requeueReason infers why the work queue released an XR for which there was no event.
+func (s *scope) requeueReason(last refreshState, now time.Time) queryv1alpha1.TriggerReason {
+	isDue := func(t time.Time) bool { return !t.IsZero() && !now.Before(t) }
+	switch {
+	case !last.reconciled:
+		return queryv1alpha1.TriggerStartup
+	case last.failed:
+		return queryv1alpha1.TriggerRetry
+	case s.bypassCache && !s.refresh.requested:
+		return queryv1alpha1.TriggerPoll
+	case isDue(last.expires):
+		return queryv1alpha1.TriggerResponseExpired
+	case isDue(last.nextResync):
+		return queryv1alpha1.TriggerResync
+	}
+	return queryv1alpha1.TriggerRequeue
+}
+
+// historyOutcome describes the finished reconcile. Every reader of the XR can read its history, so
+// an error is included only if Synced reports it, or will do so unless it is transient.
+func (s *scope) historyOutcome(result string) history.Outcome {
+	outcome := history.Outcome{Result: result}
+	if s.revision != nil {
+		outcome.Revision = s.revision.Name
+	}
+	switch {
+	case s.err == nil:
+	case s.statusCurrent || s.statusDeferred:
+		outcome.Error = event.Truncate(s.err.Error(), maxMessage)
+	default:
+		outcome.Error = messageUnreportedError
+	}
+	return outcome
+}
