@@ -5,6 +5,7 @@ package webhooks
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/tls"
 	"crypto/x509"
@@ -53,14 +54,15 @@ func (l Lifetimes) validate() error {
 	return nil
 }
 
-// certificates provides a replica's serving certificate and CA bundle.
+// Certificates provides the serving certificate and CA bundle of a replica's webhook server or
+// query API. It is safe for concurrent use.
 //
 // By default the Secret holds only the CA and, during rotation, the next CA. Any replica can update
 // it, and each replica issues its own certificate in memory. An external Secret, such as one
 // managed by cert-manager, holds the serving certificate and is never written.
 //
 // It depends on neither the cache nor leader election, so webhooks can respond soon after startup.
-type certificates struct {
+type Certificates struct {
 	reader   client.Reader // uncached
 	writer   client.Writer
 	secret   types.NamespacedName
@@ -70,7 +72,7 @@ type certificates struct {
 	recheck  time.Duration
 	clock    clock.Clock
 	log      logr.Logger
-	leaf     pki.Pair // accessed only by the goroutine that calls run
+	leaf     pki.Pair // accessed only by the goroutine that calls Run
 
 	mu            sync.Mutex // guards the fields below
 	data          map[string][]byte
@@ -78,10 +80,34 @@ type certificates struct {
 	bundleChanged chan struct{}    // closed and replaced when the CA bundle changes
 }
 
-var errNoCertificate = errors.New("the webhooks have no certificate yet")
+// CertificatesConfig configures Certificates. All fields except Secret are required.
+type CertificatesConfig struct {
+	// Reader must not be cached.
+	Reader client.Reader
+	Writer client.Writer
+	// Namespace and Secret are as in Config.
+	Namespace, Secret string
+	// Hosts are the DNS names of a self-issued serving certificate.
+	Hosts     []string
+	Lifetimes Lifetimes
+	Clock     clock.Clock
+	Log       logr.Logger
+}
 
-// run renews the certificates until ctx is canceled.
-func (c *certificates) run(ctx context.Context) {
+// NewCertificates returns certificates that are empty until Run has loaded them.
+func NewCertificates(c CertificatesConfig) *Certificates {
+	return &Certificates{
+		reader: c.Reader, writer: c.Writer,
+		secret: types.NamespacedName{Namespace: c.Namespace, Name: cmp.Or(c.Secret, SecretName)}, external: c.Secret != "",
+		rotator: pki.Rotator{Name: "crosswatch webhooks", Lifetimes: c.Lifetimes.Lifetimes}, recheck: c.Lifetimes.Recheck,
+		hosts: c.Hosts, clock: c.Clock, log: c.Log, bundleChanged: make(chan struct{}),
+	}
+}
+
+var errNoCertificate = errors.New("the serving certificate is not loaded yet")
+
+// Run renews the certificates until ctx is canceled.
+func (c *Certificates) Run(ctx context.Context) {
 	const minRetry, maxRetry = 100 * time.Millisecond, 30 * time.Second
 	retry := minRetry
 	for {
@@ -106,7 +132,7 @@ func (c *certificates) run(ctx context.Context) {
 }
 
 // renew syncs the Secret and the serving certificate and returns the time until the next check.
-func (c *certificates) renew(ctx context.Context) (time.Duration, error) {
+func (c *Certificates) renew(ctx context.Context) (time.Duration, error) {
 	secret := &corev1.Secret{}
 	err := c.reader.Get(ctx, c.secret, secret)
 	if apierrors.IsNotFound(err) && !c.external {
@@ -138,7 +164,7 @@ func (c *certificates) renew(ctx context.Context) (time.Duration, error) {
 }
 
 // rotate rotates the self-managed CA and the serving certificate if they are due.
-func (c *certificates) rotate(ctx context.Context, secret *corev1.Secret) (time.Duration, error) {
+func (c *Certificates) rotate(ctx context.Context, secret *corev1.Secret) (time.Duration, error) {
 	now := c.clock.Now()
 	have := secret.Data
 	if secret.ResourceVersion == "" {
@@ -162,7 +188,7 @@ func (c *certificates) rotate(ctx context.Context, secret *corev1.Secret) (time.
 	return min(untilNext, untilDue, c.recheck), err
 }
 
-func (c *certificates) write(ctx context.Context, secret *corev1.Secret) error {
+func (c *Certificates) write(ctx context.Context, secret *corev1.Secret) error {
 	if secret.ResourceVersion == "" {
 		return c.writer.Create(ctx, secret)
 	}
@@ -171,7 +197,7 @@ func (c *certificates) write(ctx context.Context, secret *corev1.Secret) error {
 
 // sign issues a serving certificate if the current one is due or was not signed by the CA in data.
 // It returns the time until the next renewal.
-func (c *certificates) sign(data map[string][]byte, now time.Time) (time.Duration, error) {
+func (c *Certificates) sign(data map[string][]byte, now time.Time) (time.Duration, error) {
 	ca, err := pki.ParseCA(pki.PairFromSecret(data))
 	if err != nil {
 		return 0, err
@@ -191,7 +217,7 @@ func (c *certificates) sign(data map[string][]byte, now time.Time) (time.Duratio
 	return renewAfter, nil
 }
 
-func (c *certificates) serve(certificate *tls.Certificate, data map[string][]byte) {
+func (c *Certificates) serve(certificate *tls.Certificate, data map[string][]byte) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	isNew := !bytes.Equal(c.data[pki.KeyBundle], data[pki.KeyBundle])
@@ -203,19 +229,19 @@ func (c *certificates) serve(certificate *tls.Certificate, data map[string][]byt
 }
 
 // lastData returns the most recently loaded Secret data.
-func (c *certificates) lastData() map[string][]byte {
+func (c *Certificates) lastData() map[string][]byte {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.data
 }
 
 // trustedCAs returns the CAs in the current bundle.
-func (c *certificates) trustedCAs() []*x509.Certificate {
+func (c *Certificates) trustedCAs() []*x509.Certificate {
 	return pki.ParseBundle(c.lastData()[pki.KeyBundle])
 }
 
-// get implements tls.Config.GetCertificate.
-func (c *certificates) get(*tls.ClientHelloInfo) (*tls.Certificate, error) {
+// Get implements tls.Config.GetCertificate.
+func (c *Certificates) Get(*tls.ClientHelloInfo) (*tls.Certificate, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.serving == nil {
@@ -224,9 +250,9 @@ func (c *certificates) get(*tls.ClientHelloInfo) (*tls.Certificate, error) {
 	return c.serving, nil
 }
 
-// bundle returns the PEM CA bundle, which is nil until loaded, and a channel that is closed when it
+// Bundle returns the PEM CA bundle, which is nil until loaded, and a channel that is closed when it
 // changes.
-func (c *certificates) bundle() (bundle []byte, changed <-chan struct{}) {
+func (c *Certificates) Bundle() (bundle []byte, changed <-chan struct{}) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.data[pki.KeyBundle], c.bundleChanged

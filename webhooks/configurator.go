@@ -49,7 +49,7 @@ type configurator struct {
 	caches       map[string]cache.Cache // single-object caches, by configuration name
 	engine       Engine
 	group        v1.Group
-	certificates *certificates
+	certificates *Certificates
 	validated    []schema.GroupVersionResource
 	endpoint     endpoint // bundle is not set
 	operator     string   // the operator's username; resolved on first use
@@ -82,7 +82,7 @@ func (c *configurator) setUp(mgr ctrl.Manager) error {
 func (c *configurator) watchChanges(ctx context.Context, changes chan<- event.GenericEvent) {
 	for {
 		_, referenced := c.engine.Referenced()
-		_, trusted := c.certificates.bundle()
+		_, trusted := c.certificates.Bundle()
 		select {
 		case changes <- event.GenericEvent{Object: &metav1.PartialObjectMetadata{}}:
 		case <-ctx.Done():
@@ -105,7 +105,7 @@ func (c *configurator) watchChanges(ctx context.Context, changes chan<- event.Ge
 // Reconcile syncs all configurations.
 func (c *configurator) Reconcile(ctx context.Context, _ reconcile.Request) (reconcile.Result, error) {
 	r := c.endpoint
-	if r.bundle, _ = c.certificates.bundle(); len(r.bundle) == 0 {
+	if r.bundle, _ = c.certificates.Bundle(); len(r.bundle) == 0 {
 		return reconcile.Result{}, nil // loading the bundle triggers a reconcile
 	}
 	if err := c.resolveUsername(ctx); err != nil {

@@ -19,11 +19,11 @@ import (
 type server struct {
 	webhook.Server
 
-	certificates *certificates
+	certificates *Certificates
 }
 
 // newServer returns a server for a host:port address.
-func newServer(address string, c *certificates, auth ClientAuth) (*server, error) {
+func newServer(address string, c *Certificates, auth ClientAuth) (*server, error) {
 	authenticate, err := auth.tlsOption()
 	if err != nil {
 		return nil, err
@@ -38,7 +38,7 @@ func newServer(address string, c *certificates, auth ClientAuth) (*server, error
 	}
 	return &server{certificates: c, Server: webhook.NewServer(webhook.Options{
 		Host: host, Port: number,
-		TLSOpts: []func(*tls.Config){func(config *tls.Config) { config.GetCertificate = c.get }, authenticate},
+		TLSOpts: []func(*tls.Config){func(config *tls.Config) { config.GetCertificate = c.Get }, authenticate},
 	})}, nil
 }
 
@@ -48,13 +48,13 @@ func (s *server) Start(ctx context.Context) error {
 	var renewing sync.WaitGroup
 	defer renewing.Wait()
 	defer cancel()
-	renewing.Go(func() { s.certificates.run(ctx) })
+	renewing.Go(func() { s.certificates.Run(ctx) })
 	return s.Server.Start(ctx)
 }
 
 // ready is a healthz.Checker. It checks only the certificate, because a failure to listen stops the
 // operator.
 func (s *server) ready(*http.Request) error {
-	_, err := s.certificates.get(nil)
+	_, err := s.certificates.Get(nil)
 	return err
 }

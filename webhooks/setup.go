@@ -12,7 +12,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
-	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/discovery"
 	"k8s.io/client-go/metadata"
 	"k8s.io/utils/clock"
@@ -27,7 +26,6 @@ import (
 	"github.com/crosswatch-io/crosswatch/api/pkg/v1beta1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
-	"github.com/crosswatch-io/crosswatch/internal/pki"
 	"github.com/crosswatch-io/crosswatch/internal/validation"
 )
 
@@ -125,14 +123,10 @@ func Setup(mgr ctrl.Manager, c Config) error {
 		}
 		names = []string{target.Hostname()}
 	}
-	certs := &certificates{
-		reader: c.Live, writer: c.Client, secret: types.NamespacedName{Namespace: c.Namespace, Name: SecretName},
-		rotator: pki.Rotator{Name: "crosswatch webhooks", Lifetimes: c.Lifetimes.Lifetimes}, recheck: c.Lifetimes.Recheck,
-		hosts: names, clock: c.Clock, log: mgr.GetLogger().WithName("webhooks"), bundleChanged: make(chan struct{}),
-	}
-	if c.Secret != "" {
-		certs.secret.Name, certs.external = c.Secret, true
-	}
+	certs := NewCertificates(CertificatesConfig{
+		Reader: c.Live, Writer: c.Client, Namespace: c.Namespace, Secret: c.Secret,
+		Hosts: names, Lifetimes: c.Lifetimes, Clock: c.Clock, Log: mgr.GetLogger().WithName("webhooks"),
+	})
 	s, err := newServer(c.Address, certs, c.ClientAuth)
 	if err != nil {
 		return fmt.Errorf("cannot serve webhooks at %q: %w", c.Address, err)
