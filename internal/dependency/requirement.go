@@ -102,6 +102,17 @@ func (x *index) internRequirement(r *Requirement) requirement {
 	}
 }
 
+// requirement reverses internRequirement.
+func (x *index) requirement(q requirement) Requirement {
+	return Requirement{
+		Step:      x.names.get(q.step),
+		Name:      x.names.get(q.name),
+		From:      q.from,
+		Reference: x.reference(q.entry),
+		Subject:   x.subject(q.origin),
+	}
+}
+
 // retain increments the reference counts of the requirement's origin.
 func (x *index) retain(q requirement) {
 	x.names.retain(q.step)
@@ -204,13 +215,7 @@ func (x *index) seeds(rec *record, step string) []Requirement {
 
 	seeds := make([]Requirement, 0, len(latest))
 	for _, q := range latest {
-		seeds = append(seeds, Requirement{
-			Step:      step,
-			Name:      x.names.get(q.name),
-			From:      q.from,
-			Reference: x.reference(q.entry),
-			Subject:   x.subject(q.origin),
-		})
+		seeds = append(seeds, x.requirement(q))
 	}
 	slices.SortFunc(seeds, func(a, b Requirement) int {
 		return cmp.Or(cmp.Compare(a.From, b.From), strings.Compare(a.Name, b.Name))

@@ -1,0 +1,88 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package engine
+
+import (
+	"maps"
+	"slices"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/crosswatch-io/crosswatch/internal/dependency"
+	"github.com/crosswatch-io/crosswatch/internal/store"
+)
+
+// Graph is a read-only view of the trackers and caches. Its methods are safe for concurrent use.
+// They record no dependency, start no watch and make no request.
+type Graph struct{ engine *Engine }
+
+// Graph returns the engine's dependency graph.
+func (e *Engine) Graph() Graph { return Graph{e} }
+
+// Dependants returns the XRs and claims that reference an object in any version, with one element
+// per kind. Selectors are matched against labels or, if there are none, the cached object's labels.
+func (g Graph) Dependants(kind schema.GroupKind, key types.NamespacedName, labels map[string]string) []dependency.KindDependants {
+	byKind := map[schema.GroupVersionKind]dependency.KindDependants{}
+	for gvk, subscribers := range g.engine.watches.Subscribers(kind) {
+		ref := dependency.Reference{GVK: gvk, Namespace: key.Namespace, Name: key.Name}
+		var object metav1.Object = &metav1.ObjectMeta{Namespace: key.Namespace, Name: key.Name, Labels: labels}
+		if cached, _ := g.Matches(ref); len(cached) > 0 && len(labels) == 0 {
+			object = cached[0]
+		}
+		for _, s := range subscribers {
+			c := s.(subscriber)
+			if c.id.Role != RoleComposite && c.id.Role != RoleClaim {
+				continue
+			}
+			found := byKind[c.kind]
+			if found.All = c.tracker.Dependants(found.All, gvk, object); len(found.All) > 0 {
+				found.Kind, found.IsClaim = c.kind, c.id.Role == RoleClaim
+				found.Composing = c.tracker.Composing(found.Composing, ref)
+				byKind[c.kind] = found
+			}
+		}
+	}
+	return slices.Collect(maps.Values(byKind))
+}
+
+// Requirements returns the live requirements of an XR, possibly with duplicates.
+func (g Graph) Requirements(kind schema.GroupKind, key types.NamespacedName) []dependency.Requirement {
+	for _, c := range g.engine.Controllers(RoleComposite) {
+		if c.kind.GroupKind() == kind {
+			// Omit the copies made by clusterScoped.
+			return slices.DeleteFunc(c.tracker.AllRequirements(key), func(r dependency.Requirement) bool {
+				return r.Step == "" && r.From != dependency.Connection
+			})
+		}
+	}
+	return nil
+}
+
+// Matches returns the cached objects that match the reference, sorted by namespace and name, and
+// whether the cache is live and covers it. The objects may be partial and must not be modified.
+func (g Graph) Matches(ref dependency.Reference) (objects []*unstructured.Unstructured, complete bool) {
+	snapshot := g.engine.watches.Snapshot(ref.GVK)
+	informer := snapshot.Informer
+	if informer == nil {
+		return nil, false
+	}
+	if ref.Name == "" {
+		return informer.List(ref.Namespace, ref.Labels), snapshot.Live && informer.CheckCoversAll(ref.Namespace, ref.Labels) == nil
+	}
+	if object := informer.Get(ref.Namespace, ref.Name); object != nil {
+		return []*unstructured.Unstructured{object}, snapshot.Live
+	}
+	return nil, snapshot.Live && informer.CheckCovers(ref.Namespace, ref.Name) == nil
+}
+
+// Kind returns the discovery information of a kind, if it has a live watch.
+func (g Graph) Kind(gvk schema.GroupVersionKind) (store.Kind, bool) {
+	if snapshot := g.engine.watches.Snapshot(gvk); snapshot.Live {
+		return snapshot.Informer.Kind(), true
+	}
+	return store.Kind{}, false
+}
