@@ -210,6 +210,19 @@ linters:
             - github.com/crosswatch-io/crosswatch/internal/jsonhash$
             - github.com/crosswatch-io/crosswatch/internal/store$
             - github.com/crosswatch-io/crosswatch/internal/watch$
+        query:
+          list-mode: strict
+          files: ["**/internal/query/**", "!$test"]
+          allow:
+            - $gostd
+            - github.com/go-logr/
+            - github.com/prometheus/
+            - k8s.io/
+            - sigs.k8s.io/
+            - github.com/crosswatch-io/crosswatch/api/
+            - github.com/crosswatch-io/crosswatch/internal/dependency$
+            - github.com/crosswatch-io/crosswatch/internal/history$
+            - github.com/crosswatch-io/crosswatch/internal/store$
         storepolicy:
           list-mode: strict
           files: ["**/internal/storepolicy/**", "!$test"]
@@ -394,6 +407,7 @@ linters:
             - "**/internal/**"
             - "!**/internal/composer/**"
             - "!**/internal/engine/**"
+            - "!**/internal/query/**"
             - "!**/internal/validation/**"
             - "!**/internal/watch/**"
             - "!**/internal/store/**"

@@ -50,6 +50,7 @@ spec:
   dnsNames:
   - crosswatch-webhook.crosswatch-system.svc
   - crosswatch-webhook-leader.crosswatch-system.svc
+  - crosswatch-query.crosswatch-system.svc # for config/components/query-api
   privateKey:
     algorithm: ECDSA
     rotationPolicy: Always

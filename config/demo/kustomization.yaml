@@ -8,3 +8,5 @@ resources:
 - ../rbac
 - ../rbac-manager/permissions
 - ../webhook
+components:
+- ../components/query-api

@@ -99,3 +99,6 @@ type Page struct {
 	// Results may be missing until then.
 	Partial bool `json:"partial,omitempty"`
 }
+
+// MarkPartial sets Partial.
+func (p *Page) MarkPartial() { p.Partial = true }

@@ -16,6 +16,7 @@ import (
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/leaderelection/resourcelock"
 
+	"github.com/crosswatch-io/crosswatch/internal/query"
 	"github.com/crosswatch-io/crosswatch/internal/store"
 )
 
@@ -49,7 +50,7 @@ func newLock(cfg *rest.Config, o Options, name, identity string, monitor *store.
 	}
 	return &resourcelock.LeaseLock{
 		LeaseMeta:  metav1.ObjectMeta{Namespace: o.Namespace, Name: name},
-		Client:     &monitoredLeases{LeaseInterface: client.Leases(o.Namespace), monitor: monitor},
+		Client:     &monitoredLeases{LeaseInterface: client.Leases(o.Namespace), monitor: monitor, queryAddress: o.queryAddress()},
 		LockConfig: resourcelock.ResourceLockConfig{Identity: identity},
 	}, nil
 }
@@ -67,6 +68,9 @@ func (o *Options) leaseTimeout() time.Duration {
 // renewed so often that every backup has an older version.
 type monitoredLeases struct {
 	coordinationclient.LeaseInterface
+
+	// queryAddress is published with each write, so that it changes together with the holder.
+	queryAddress string
 
 	monitor  *store.Monitor
 	version  string // last observed resource version
@@ -90,20 +94,24 @@ func (l *monitoredLeases) Get(ctx context.Context, name string, o metav1.GetOpti
 
 // Create implements coordinationclient.LeaseInterface.
 func (l *monitoredLeases) Create(ctx context.Context, lease *coordinationv1.Lease, o metav1.CreateOptions) (*coordinationv1.Lease, error) {
-	return l.write(ctx, func() (*coordinationv1.Lease, error) { return l.LeaseInterface.Create(ctx, lease, o) })
+	return l.write(ctx, lease, func() (*coordinationv1.Lease, error) { return l.LeaseInterface.Create(ctx, lease, o) })
 }
 
 // Update implements coordinationclient.LeaseInterface.
 func (l *monitoredLeases) Update(ctx context.Context, lease *coordinationv1.Lease, o metav1.UpdateOptions) (*coordinationv1.Lease, error) {
-	return l.write(ctx, func() (*coordinationv1.Lease, error) { return l.LeaseInterface.Update(ctx, lease, o) })
+	return l.write(ctx, lease, func() (*coordinationv1.Lease, error) { return l.LeaseInterface.Update(ctx, lease, o) })
 }
 
-func (l *monitoredLeases) write(ctx context.Context, request func() (*coordinationv1.Lease, error)) (*coordinationv1.Lease, error) {
+func (l *monitoredLeases) write(ctx context.Context, desired *coordinationv1.Lease, request func() (*coordinationv1.Lease, error)) (*coordinationv1.Lease, error) {
 	// The first attempt directly follows the initial lists.
 	if !l.acquired && l.attempts > 1 {
 		if err := l.monitor.Relist(ctx, catchUpTimeout); err != nil {
 			return nil, fmt.Errorf("cannot verify the caches before leading: %w", err)
 		}
+	}
+	delete(desired.Annotations, query.AnnotationAddress)
+	if l.queryAddress != "" {
+		metav1.SetMetaDataAnnotation(&desired.ObjectMeta, query.AnnotationAddress, l.queryAddress)
 	}
 	lease, err := request()
 	if err == nil {

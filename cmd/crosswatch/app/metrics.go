@@ -13,6 +13,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/function"
 	"github.com/crosswatch-io/crosswatch/internal/history"
 	"github.com/crosswatch-io/crosswatch/internal/inspect"
+	"github.com/crosswatch-io/crosswatch/internal/query"
 	"github.com/crosswatch-io/crosswatch/internal/store"
 	"github.com/crosswatch-io/crosswatch/internal/watch"
 	"github.com/crosswatch-io/crosswatch/internal/xpkg"
@@ -27,6 +28,7 @@ var registerMetrics = sync.OnceFunc(func() {
 	metrics.Registry.MustRegister(history.Collectors()...)
 	metrics.Registry.MustRegister(inspect.Collectors()...)
 	metrics.Registry.MustRegister(operation.Collectors()...)
+	metrics.Registry.MustRegister(query.Collectors()...)
 	metrics.Registry.MustRegister(store.Collectors()...)
 	metrics.Registry.MustRegister(watch.Collectors()...)
 	metrics.Registry.MustRegister(xpkg.Collectors()...)

@@ -178,7 +178,7 @@ func (op *operator) setUp(ctx context.Context) error {
 	if err := op.setUpUsages(ctx); err != nil {
 		return err
 	}
-	if err := op.setUpWebhooks(ctx); err != nil {
+	if err := errors.Join(op.setUpWebhooks(ctx), op.setUpQueryAPI(ctx)); err != nil {
 		return err
 	}
 	return watchstatus.Setup(mgr, watchstatus.Config{

@@ -47,6 +47,10 @@ type Options struct {
 	// WebhookCertificateSecret names an externally managed TLS Secret in Namespace. If empty, the
 	// operator issues its own certificate.
 	WebhookCertificateSecret string
+	// QueryBindAddress is the address of the aggregated query API. "0" disables it.
+	QueryBindAddress string
+	// QueryAdvertiseHost is the host at which other replicas reach QueryBindAddress.
+	QueryAdvertiseHost string
 	// PodName is the pod to label when this replica becomes leader. It is empty outside a cluster.
 	PodName string
 	// LeaderElect enables leader election.
@@ -150,6 +154,7 @@ func NewOptions() Options {
 		HealthProbeBindAddress:   ":8081",
 		PprofBindAddress:         "0",
 		WebhookBindAddress:       "0",
+		QueryBindAddress:         "0",
 		WebhookLifetimes:         webhooks.DefaultLifetimes(),
 		LeaderElectLeaseDuration: 50 * time.Second,
 		LeaderElectRenewDeadline: 40 * time.Second,
@@ -239,6 +244,7 @@ func (o *Options) AddFlags(fs *flag.FlagSet) {
 	fs.BoolVar(&o.AllowDevelopmentFunctions, "allow-development-functions", o.AllowDevelopmentFunctions,
 		"Allow plaintext calls to the address in a Function's development annotations. Do not use on shared clusters.")
 	o.addSafeguardFlags(fs)
+	o.addQueryFlags(fs)
 	o.Registry.addFlags(fs)
 	o.Packages.addFlags(fs)
 	fs.BoolVar(&o.EnableOperations, "enable-operations", o.EnableOperations,

@@ -36,6 +36,7 @@ func (o *Options) Validate() error {
 		validateAddress("--pprof-bind-address", o.PprofBindAddress),
 		validateAddress("--webhook-bind-address", o.WebhookBindAddress),
 		o.validateWebhookURL(),
+		o.validateQuery(),
 		o.validateLease(),
 		validateInterval("--sync-interval", o.SyncInterval),
 		validateInterval("--sweep-interval", o.SweepInterval),

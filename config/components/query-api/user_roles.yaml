@@ -1,0 +1,39 @@
+# These queries return only objects that the caller can already read.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: crosswatch-query
+  labels:
+    app.kubernetes.io/name: crosswatch
+rules:
+- apiGroups: [query.crosswatch.io]
+  resources: [dependentsqueries, requirementsqueries, historyqueries]
+  verbs: [create]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: crosswatch-query
+  labels:
+    app.kubernetes.io/name: crosswatch
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: ClusterRole
+  name: crosswatch-query
+subjects:
+- apiGroup: rbac.authorization.k8s.io
+  kind: Group
+  name: system:authenticated
+---
+# A diff runs a pipeline of the caller's choice, so this role equals the operator's read access,
+# including Secrets. It is neither bound nor aggregated into another role.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: crosswatch-diff
+  labels:
+    app.kubernetes.io/name: crosswatch
+rules:
+- apiGroups: [query.crosswatch.io]
+  resources: [diffs]
+  verbs: [create]

@@ -1,0 +1,171 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package query
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/internal/dependency"
+)
+
+// Dependents returns the endpoint of v1alpha1.DependentsQueries.
+func Dependents(graph Graph) Endpoint {
+	return NewEndpoint(v1alpha1.DependentsQueries, func(ctx context.Context, caller *Caller, spec *v1alpha1.DependentsSpec) (*v1alpha1.DependentsStatus, error) {
+		if err := caller.CheckGet(ctx, spec.Object); err != nil {
+			return nil, err
+		}
+		t := &traversal{graph: graph, caller: caller, spec: spec}
+		if err := DecodeToken(spec.Continue, &t.after); err != nil {
+			return nil, err
+		}
+		return &t.page, t.run(ctx)
+	})
+}
+
+// A traversal computes one page of a breadth-first search. It neither reports nor follows objects
+// that the caller may not list. The server keeps no state between pages, so each starts at the root.
+type traversal struct {
+	graph  Graph
+	caller *Caller
+	spec   *v1alpha1.DependentsSpec
+	after  edge // the last edge of the previous page
+
+	visited map[objectID]*node
+	next    []*node // the nodes of the next depth
+	page    v1alpha1.DependentsStatus
+}
+
+// A node is a visited object.
+type node struct {
+	id      objectID
+	version string
+	depth   int
+	parent  *node
+	labels  map[string]string // overrides the object's labels
+}
+
+func (n *node) reference() v1alpha1.ObjectReference {
+	return v1alpha1.NewObjectReference(n.id.Kind.WithVersion(n.version), n.id.Key.Namespace, n.id.Key.Name)
+}
+
+// descendsFrom reports whether other is n or one of its ancestors.
+func (n *node) descendsFrom(other *node) bool {
+	for n.depth > other.depth {
+		n = n.parent
+	}
+	return n == other
+}
+
+// An edge is a position in the results.
+type edge struct {
+	Depth       int
+	Via, Object objectID
+}
+
+func (t *traversal) run(ctx context.Context) error {
+	root := &node{id: idOf(t.spec.Object), version: t.spec.Object.GroupVersionKind().Version, labels: t.spec.Labels}
+	t.visited = map[objectID]*node{root.id: root}
+	for level := []*node{root}; len(level) > 0; level, t.next = t.next, nil {
+		slices.SortFunc(level, func(a, b *node) int { return compareIDs(a.id, b.id) })
+		for _, via := range level {
+			if err := t.expand(ctx, via); err != nil || t.page.Continue != "" {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// expand adds the direct dependents of a node until the page is full.
+func (t *traversal) expand(ctx context.Context, via *node) error {
+	kinds := t.graph.Dependants(via.id.Kind, via.id.Key, via.labels)
+	slices.SortFunc(kinds, func(a, b dependency.KindDependants) int { return compareKinds(a.Kind.GroupKind(), b.Kind.GroupKind()) })
+	for i := range kinds {
+		if err := t.skipReported(ctx, via, &kinds[i]); err != nil {
+			return err
+		}
+		if err := t.report(ctx, via, &kinds[i]); err != nil || t.page.Continue != "" {
+			return err
+		}
+	}
+	return ctx.Err()
+}
+
+// skipReported removes the dependents that belong to earlier pages. A transitive query still has to
+// visit them.
+func (t *traversal) skipReported(ctx context.Context, via *node, found *dependency.KindDependants) error {
+	order := cmp.Or(cmp.Compare(via.depth+1, t.after.Depth), compareIDs(via.id, t.after.Via), compareKinds(found.Kind.GroupKind(), t.after.Object.Kind))
+	if order > 0 {
+		return nil
+	}
+	remaining := found.All[:0]
+	for _, key := range found.All {
+		if order == 0 && compareKeys(key, t.after.Object.Key) > 0 {
+			remaining = append(remaining, key)
+		} else if t.spec.Transitive {
+			if _, _, err := t.visit(ctx, via, found.Kind, key); err != nil {
+				return err
+			}
+		}
+	}
+	found.All = remaining
+	return nil
+}
+
+// report adds dependents to the page. It sets the continue token only when a visible one does not
+// fit, so that the token does not reveal hidden ones.
+func (t *traversal) report(ctx context.Context, via *node, found *dependency.KindDependants) error {
+	for key := range ascending(found.All) {
+		n, repeated, err := t.visit(ctx, via, found.Kind, key)
+		if err != nil {
+			return err
+		}
+		if n == nil {
+			continue
+		}
+		if size := t.spec.Size(); len(t.page.Items) == size {
+			last := t.page.Items[size-1]
+			t.page.Continue = EncodeToken(edge{Depth: last.Depth, Via: idOf(last.Via), Object: idOf(last.Object)})
+			return nil
+		}
+		t.page.Items = append(t.page.Items, v1alpha1.Dependent{
+			Object: n.reference(), Relation: relationOf(found, key, via), Via: via.reference(), Depth: via.depth + 1,
+			Repeated: repeated, Cycle: via.descendsFrom(n),
+		})
+	}
+	return nil
+}
+
+// visit returns the node of a dependent, or nil if the caller may not list it.
+func (t *traversal) visit(ctx context.Context, via *node, kind schema.GroupVersionKind, key types.NamespacedName) (n *node, repeated bool, err error) {
+	if visible, err := t.caller.CanList(ctx, kind, key.Namespace); !visible {
+		return nil, false, err
+	}
+	id := objectID{kind.GroupKind(), key}
+	if n, repeated = t.visited[id]; repeated {
+		return n, true, nil
+	}
+	n = &node{id: id, version: kind.Version, depth: via.depth + 1, parent: via}
+	t.visited[id] = n
+	if t.spec.Transitive {
+		t.next = append(t.next, n)
+	}
+	return n, false, nil
+}
+
+func relationOf(found *dependency.KindDependants, key types.NamespacedName, via *node) v1alpha1.Relation {
+	switch {
+	case found.IsClaim && via.id.Kind.Group == found.Kind.Group: // a claim also depends on Secrets
+		return v1alpha1.RelationClaims
+	case !found.IsClaim && slices.Contains(found.Composing, key):
+		return v1alpha1.RelationComposes
+	}
+	return v1alpha1.RelationRequires
+}
