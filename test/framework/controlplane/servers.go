@@ -53,7 +53,7 @@ func (c *ControlPlane) startServers(ctx context.Context, cfg Config) error {
 	if err := errors.Join(os.MkdirAll(etcd.DataDir, 0o700), os.MkdirAll(apiServer.CertDir, 0o700)); err != nil {
 		return fmt.Errorf("cannot create a directory: %w", err)
 	}
-	if err := errors.Join(configureEtcd(ctx, etcd), c.configureAPIServer(ctx, apiServer, cfg)); err != nil {
+	if err := errors.Join(configureEtcd(ctx, etcd), configureAggregation(apiServer), c.configureAPIServer(ctx, apiServer, cfg)); err != nil {
 		return err
 	}
 	etcdLog, err := openLog(c.dir, "etcd")
