@@ -6,20 +6,16 @@ package webhooks
 import (
 	"context"
 	"fmt"
-	"slices"
 
 	admissionv1 "k8s.io/api/admissionregistration/v1"
-	apivalidation "k8s.io/apimachinery/pkg/api/validation"
-	metavalidation "k8s.io/apimachinery/pkg/apis/meta/v1/validation"
-	utilvalidation "k8s.io/apimachinery/pkg/util/validation"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 	"k8s.io/utils/clock"
-	"k8s.io/utils/ptr"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	opsv1alpha1 "github.com/crosswatch-io/crosswatch/api/ops/v1alpha1"
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	"github.com/crosswatch-io/crosswatch/internal/function"
+	"github.com/crosswatch-io/crosswatch/internal/operationspec"
 	"github.com/crosswatch-io/crosswatch/internal/schedule"
 )
 
@@ -43,27 +39,20 @@ type operationChecker struct {
 
 func (c *operationChecker) checkOperation(ctx context.Context, op *opsv1alpha1.Operation) (violations, warnings []string, err error) {
 	warnings, err = c.unusableFunctions(ctx, &op.Spec)
-	return messagesOf(validateOperationSpec(&op.Spec, field.NewPath("spec"))), warnings, err
+	return messagesOf(operationspec.Validate(op)), warnings, err
 }
 
 func (c *operationChecker) checkCronOperation(ctx context.Context, op *opsv1alpha1.CronOperation) (violations, warnings []string, err error) {
-	errs := slices.Concat(
-		validateOperationSet(op.Name, &op.Spec.OperationSetSpec),
-		validateNonnegative(op.Spec.StartingDeadlineSeconds, field.NewPath("spec", "startingDeadlineSeconds")),
-	)
 	warnings, err = c.unusableFunctions(ctx, &op.Spec.OperationTemplate.Spec)
 	// Crossplane admits an invalid schedule and reports it in the Scheduling condition.
 	if _, invalid := schedule.Parse(op.Spec.Schedule, c.clock.Now()); invalid != nil {
 		warnings = append(warnings, "no Operation will be created: "+invalid.Error())
 	}
-	return messagesOf(errs), warnings, err
+	return messagesOf(operationspec.ValidateCron(op)), warnings, err
 }
 
 func (c *operationChecker) checkWatchOperation(ctx context.Context, op *opsv1alpha1.WatchOperation) (violations, warnings []string, err error) {
-	violations = messagesOf(slices.Concat(
-		validateOperationSet(op.Name, &op.Spec.OperationSetSpec),
-		metavalidation.ValidateLabels(op.Spec.Watch.MatchLabels, field.NewPath("spec", "watch", "matchLabels")),
-	))
+	violations = messagesOf(operationspec.ValidateWatch(op))
 	gvk, err := op.Spec.Watch.GroupVersionKind()
 	if err != nil {
 		return append(violations, err.Error()), nil, nil
@@ -98,37 +87,6 @@ func (c *operationChecker) unusableFunctions(ctx context.Context, spec *opsv1alp
 		}
 	}
 	return warnings, nil
-}
-
-func validateOperationSpec(spec *opsv1alpha1.OperationSpec, path *field.Path) field.ErrorList {
-	errs := validateNonnegative(spec.RetryLimit, path.Child("retryLimit"))
-	for i, step := range spec.Pipeline {
-		for j, c := range step.Credentials {
-			if c.Source == v1.CredentialsSourceSecret && c.SecretRef == nil {
-				errs = append(errs, field.Required(path.Child("pipeline").Index(i).Child("credentials").Index(j).Child("secretRef"), "the source is Secret"))
-			}
-		}
-	}
-	return errs
-}
-
-func validateOperationSet(name string, spec *opsv1alpha1.OperationSetSpec) field.ErrorList {
-	template, path := &spec.OperationTemplate, field.NewPath("spec", "operationTemplate")
-	errs := slices.Concat(
-		validateNonnegative(spec.SuccessfulHistoryLimit, field.NewPath("spec", "successfulHistoryLimit")),
-		validateNonnegative(spec.FailedHistoryLimit, field.NewPath("spec", "failedHistoryLimit")),
-		metavalidation.ValidateLabels(template.Metadata.Labels, path.Child("metadata", "labels")),
-		apivalidation.ValidateAnnotations(template.Metadata.Annotations, path.Child("metadata", "annotations")),
-		validateOperationSpec(&template.Spec, path.Child("spec")),
-	)
-	for _, message := range utilvalidation.IsValidLabelValue(name) {
-		errs = append(errs, field.Invalid(field.NewPath("metadata", "name"), name, "the name becomes a label of each Operation: "+message))
-	}
-	return errs
-}
-
-func validateNonnegative[T int32 | int64](value *T, path *field.Path) field.ErrorList {
-	return apivalidation.ValidateNonnegativeField(int64(ptr.Deref(value, 0)), path)
 }
 
 func messagesOf(errs field.ErrorList) []string {
