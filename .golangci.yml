@@ -264,6 +264,19 @@ linters:
             - github.com/crosswatch-io/crosswatch/api/
             - github.com/crosswatch-io/crosswatch/internal/apierror$
             - github.com/crosswatch-io/crosswatch/internal/event$
+        preflight:
+          list-mode: strict
+          files: ["**/internal/preflight/**", "!$test"]
+          allow:
+            - $gostd
+            - k8s.io/
+            - github.com/crosswatch-io/crosswatch/api/
+            - github.com/crosswatch-io/crosswatch/internal/operationspec$
+            - github.com/crosswatch-io/crosswatch/internal/pkggraph$
+            - github.com/crosswatch-io/crosswatch/internal/revision$
+            - github.com/crosswatch-io/crosswatch/internal/schedule$
+            - github.com/crosswatch-io/crosswatch/internal/xcrd$
+            - github.com/crosswatch-io/crosswatch/internal/xr$
         # Layer 4: I/O.
         watch:
           list-mode: strict
@@ -421,6 +434,7 @@ linters:
             - "!**/internal/deletion/**"
             - "!**/internal/openapi/**"
             - "!**/internal/protection/**"
+            - "!**/internal/preflight/**"
             - "!**/internal/pipeline/**"
             - "!**/internal/pkggraph/**"
             - "!**/internal/pkglock/**"

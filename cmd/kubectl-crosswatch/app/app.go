@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 	"k8s.io/cli-runtime/pkg/genericiooptions"
 
+	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/check"
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/cli"
 	"github.com/crosswatch-io/crosswatch/internal/version"
 )
@@ -63,6 +64,7 @@ func newRootCommand(o *cli.Options) *cobra.Command {
 	root.SetFlagErrorFunc(cli.UsageError)
 	root.PersistentFlags().BoolVar(&o.NoColor, "no-color", false, "Disable color. Setting NO_COLOR has the same effect.")
 	root.AddCommand(
+		check.NewCommand(o),
 		newVersionCommand(o),
 	)
 	return root

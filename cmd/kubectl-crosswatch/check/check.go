@@ -1,0 +1,111 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Package check implements "kubectl crosswatch check".
+package check
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+	utilruntime "k8s.io/apimachinery/pkg/util/runtime"
+
+	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/cli"
+	"github.com/crosswatch-io/crosswatch/internal/preflight"
+)
+
+type command struct {
+	*cli.Options
+
+	preflight preflight.Options
+	ignore    []string
+	output    string
+	strict    bool
+}
+
+// NewCommand returns the check command.
+func NewCommand(o *cli.Options) *cobra.Command {
+	c := &command{Options: o}
+	cmd := &cobra.Command{
+		Use:   "check",
+		Short: "Report what would block a migration from Crossplane, or behave differently",
+		Long: `Report what would block replacing Crossplane with Crosswatch, or behave differently afterwards,
+with a fix for each finding. The command changes nothing and reads no Secrets. Crosswatch need not
+be installed.
+
+The exit code is 3 if there are blockers, 1 if the check failed or is incomplete, and otherwise 0.`,
+		Example: `  # Check the cluster of the current context.
+  kubectl crosswatch check
+
+  # Fail on warnings too, except those about Crossplane's flags.
+  kubectl crosswatch check --strict --ignore=flags -o json`,
+		Args:              cobra.NoArgs,
+		ValidArgsFunction: cobra.NoFileCompletions,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			if err := c.complete(); err != nil {
+				return cli.UsageError(cmd, err)
+			}
+			return c.run(cmd.Context())
+		},
+	}
+	o.AddClusterFlags(cmd)
+	cli.EnumFlag(cmd, &c.output, "output", "o", "Output format.", "default", "wide", "json", "yaml")
+	flags := cmd.Flags()
+	flags.StringVar(&c.preflight.Namespace, "crossplane-namespace", "", "Namespace of Crossplane's Deployment. By default, all namespaces are searched.")
+	flags.Int64Var(&c.preflight.PageSize, "chunk-size", 500, "Number of objects per list request. Pass 0 to disable pagination.")
+	flags.StringSliceVar(&c.ignore, "ignore", nil, "Checks to leave out of the report and the exit code.")
+	flags.BoolVar(&c.strict, "strict", false, "Also exit with code 3 if there are warnings.")
+	utilruntime.Must(flags.MarkHidden("namespace"))
+	utilruntime.Must(cmd.RegisterFlagCompletionFunc("ignore", cobra.FixedCompletions(checkNames(), cobra.ShellCompDirectiveNoFileComp)))
+	return cmd
+}
+
+func checkNames() []string {
+	checks := preflight.Checks()
+	names := make([]string, len(checks))
+	for i, check := range checks {
+		names[i] = string(check)
+	}
+	return names
+}
+
+func (c *command) complete() error {
+	if *c.Config.Namespace != "" {
+		return errors.New("the check covers all namespaces: use --crossplane-namespace to say where Crossplane runs")
+	}
+	if c.preflight.PageSize < 0 {
+		return errors.New("--chunk-size must not be negative")
+	}
+	for _, name := range c.ignore {
+		if !slices.Contains(checkNames(), name) {
+			return fmt.Errorf("unknown check %q: --ignore accepts %s", name, strings.Join(checkNames(), ", "))
+		}
+		c.preflight.Ignore = append(c.preflight.Ignore, preflight.Check(name))
+	}
+	return nil
+}
+
+func (c *command) run(ctx context.Context) error {
+	cfg, err := c.Config.ToRESTConfig()
+	if err != nil {
+		return fmt.Errorf("cannot load the kubeconfig: %w", err)
+	}
+	report, err := preflight.Run(ctx, cfg, c.preflight)
+	if err != nil {
+		return err
+	}
+	if err := c.printReport(report); err != nil {
+		return err
+	}
+	if report.Count(preflight.Blocker) > 0 || c.strict && report.Count(preflight.Warning) > 0 {
+		return &cli.ExitError{Code: cli.ExitDifferences}
+	}
+	if report.Inconclusive() {
+		return errors.New("the check is incomplete: resolve the findings marked incomplete, or pass --ignore=incomplete")
+	}
+	return nil
+}

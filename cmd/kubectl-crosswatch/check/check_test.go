@@ -1,0 +1,147 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package check
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"maps"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path"
+	"slices"
+	"strings"
+	"testing"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/cli-runtime/pkg/genericiooptions"
+
+	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/cli"
+	"github.com/crosswatch-io/crosswatch/internal/manifest"
+	"github.com/crosswatch-io/crosswatch/test/framework/golden"
+)
+
+// fixture serves the objects in testdata files, which need not match this project's CRDs. A later
+// object replaces an earlier one.
+type fixture struct {
+	files []string
+	// failures maps the last element of a URL path to an HTTP status.
+	failures      map[string]int
+	oldKubernetes bool
+}
+
+func (f fixture) serve(t *testing.T) string {
+	t.Helper()
+	responses := map[string]any{"/version": map[string]string{"gitVersion": "v1.34.1-eks-1"}}
+	if f.oldKubernetes {
+		responses["/version"] = map[string]string{"gitVersion": "v1.29.3"}
+	}
+	resources, lists := map[string][]metav1.APIResource{}, map[string]map[string]any{}
+	declare := func(gvk schema.GroupVersionKind) (root, resource string) {
+		gvr, _ := meta.UnsafeGuessKindToResource(gvk)
+		root = "/apis/" + gvk.GroupVersion().String()
+		if gvk.Group == "" {
+			root = "/api/v1"
+		}
+		resources[root] = append(resources[root], metav1.APIResource{Name: gvr.Resource, Kind: gvk.Kind})
+		responses[root] = metav1.APIResourceList{APIResources: resources[root]}
+		return root, gvr.Resource
+	}
+	declare(schema.GroupVersionKind{Version: "v1", Kind: "Secret"}) // listing it fails
+	for _, file := range f.files {
+		objects, err := manifest.Load(nil, "testdata/"+file+".yaml")
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, u := range objects {
+			root, resource := declare(u.GroupVersionKind())
+			responses[path.Join(root, resource, u.GetName())] = u
+			for _, url := range []string{path.Join(root, resource), path.Join(root, "namespaces", u.GetNamespace(), resource)} {
+				if lists[url] == nil {
+					lists[url] = map[string]any{}
+				}
+				lists[url][u.GetName()] = u
+				responses[url] = map[string]any{"apiVersion": "v1", "kind": "List", "items": slices.Collect(maps.Values(lists[url]))}
+			}
+		}
+	}
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		switch status := f.failures[path.Base(r.URL.Path)]; {
+		case status != 0:
+			w.WriteHeader(status)
+		case responses[r.URL.Path] == nil:
+			w.WriteHeader(http.StatusNotFound)
+		default:
+			w.Header().Set("Content-Type", "application/json")
+			_ = json.NewEncoder(w).Encode(responses[r.URL.Path])
+		}
+	}))
+	t.Cleanup(server.Close)
+	return server.URL
+}
+
+func TestCheck(t *testing.T) {
+	healthy, problems := []string{"healthy"}, []string{"healthy", "problems"}
+	unbound := []string{"healthy", "custom-binding"}
+	tests := map[string]struct {
+		fixture fixture
+		args    string
+		code    int
+		// contains is part of the output. If it is empty, a golden file has the whole output.
+		contains string
+	}{
+		"healthy":  {fixture: fixture{files: healthy}, args: "--strict"},
+		"problems": {fixture: fixture{files: problems}, code: 3},
+		"v1":       {fixture: fixture{files: []string{"healthy", "v1"}, oldKubernetes: true}, args: "--ignore=ttl,run-time,xrds,composed-resources", code: 3},
+		"json":     {fixture: fixture{files: unbound}, args: "-o json --ignore=ttl,run-time", code: 3},
+		"yaml":     {fixture: fixture{files: unbound}, args: "-o yaml --ignore=ttl,run-time", code: 3},
+		"unreadable": {
+			fixture: fixture{files: unbound, failures: map[string]int{
+				"clusterroles": 403, "roles": 403, "deployments": 403, "functions": 403, "providers": 403, "ingresses": 403, "buckets": 503,
+			}},
+			args: "--ignore=ttl,run-time,xrds,composed-resources", code: 1,
+		},
+		"wide": {
+			fixture: fixture{files: healthy, failures: map[string]int{"apps": 403, "clusterroles": 403, "deployments": 403, "functions": 403, "providers": 403, "roles": 403}},
+			args:    "-o wide", code: 1, contains: "- Resource roles.rbac",
+		},
+		"failed discovery": {fixture: fixture{files: healthy, failures: map[string]int{"v1alpha1": 503}}, code: 1, contains: "- API ops.crossplane.io/v1alpha1"},
+		"ignored failure":  {fixture: fixture{files: healthy, failures: map[string]int{"apps": 403}}, args: "--ignore=incomplete", contains: "blockers may be missing"},
+		"warning":          {fixture: fixture{files: unbound}, args: "--ignore=rbac", contains: "Blockers: 0, warnings: 1"},
+		"strict warning":   {fixture: fixture{files: unbound}, args: "--ignore=rbac --strict", code: 3, contains: "Blockers: 0, warnings: 1"},
+		"copied binding":   {fixture: fixture{files: []string{"healthy", "custom-binding", "operator-binding"}}, contains: "Blockers: 0, warnings: 0"},
+		"given namespace":  {fixture: fixture{files: healthy}, args: "--crossplane-namespace=crossplane-system", contains: "Crossplane: v2.4.3"},
+		"no Crossplane":    {code: 1, contains: "select a context in which Crossplane is installed"},
+		"unauthenticated":  {fixture: fixture{failures: map[string]int{"v1": 401}}, code: 1, contains: "provide credentials"},
+		"unknown check":    {args: "--ignore=typo", code: 1, contains: `unknown check "typo"`},
+		"namespace":        {args: "-n shop", code: 1, contains: "covers all namespaces"},
+	}
+	for name, tc := range tests {
+		t.Run(name, func(t *testing.T) {
+			var out bytes.Buffer
+			o := cli.NewOptions(genericiooptions.IOStreams{Out: &out, ErrOut: &out})
+			o.NoColor = true
+			cmd := NewCommand(o)
+			cmd.SilenceErrors, cmd.SilenceUsage = true, true
+			cmd.SetArgs(append(strings.Fields(tc.args), "--kubeconfig", os.DevNull, "--server", tc.fixture.serve(t)))
+			code, err := cli.ExitOK, cmd.ExecuteContext(t.Context())
+			if exit, ok := errors.AsType[*cli.ExitError](err); ok {
+				code = exit.Code
+			} else if err != nil {
+				code = cli.ExitFailure
+				out.WriteString("error: " + err.Error() + "\n")
+			}
+			if code != tc.code || !strings.Contains(out.String(), tc.contains) {
+				t.Errorf("got exit code %d, want %d and %q in:\n%s", code, tc.code, tc.contains, &out)
+			}
+			if tc.contains == "" {
+				golden.Assert(t, name, out.String())
+			}
+		})
+	}
+}

@@ -1,0 +1,79 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package check
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"strings"
+
+	"github.com/fatih/color"
+
+	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/cli"
+	"github.com/crosswatch-io/crosswatch/internal/preflight"
+)
+
+const (
+	// maxObjects limits the objects per finding in the default format.
+	maxObjects = 5
+	lineWidth  = 100
+)
+
+var colors = map[preflight.Severity]color.Attribute{
+	preflight.Blocker: color.FgRed, preflight.Warning: color.FgYellow, preflight.Unknown: color.FgMagenta, preflight.Info: color.FgCyan,
+}
+
+func (c *command) printReport(r *preflight.Report) error {
+	if c.output == "json" || c.output == "yaml" {
+		return cli.PrintStructured(c.Out, c.output, r)
+	}
+	var b strings.Builder
+	for _, f := range r.Findings {
+		c.printFinding(&b, f)
+	}
+	fmt.Fprintf(&b, "Crossplane: %s, namespace: %s, XRs checked: %d\n", cmp.Or(r.CrossplaneVersion, "unknown"), cmp.Or(r.CrossplaneNamespace, "unknown"), r.XRs)
+	fmt.Fprintf(&b, "Blockers: %d, warnings: %d, unknown: %d, info: %d, ignored: %d\n",
+		r.Count(preflight.Blocker), r.Count(preflight.Warning), r.Count(preflight.Unknown), r.Count(preflight.Info), r.Ignored)
+	if !r.Complete {
+		b.WriteString("Some checks were skipped, so blockers may be missing.\n")
+	}
+	_, err := io.WriteString(c.Out, b.String())
+	return err
+}
+
+func (c *command) printFinding(b *strings.Builder, f preflight.Finding) {
+	severity := strings.ToUpper(string(f.Severity))
+	b.WriteString(c.Colorize(colors[f.Severity], severity))
+	wrap(b, len(severity), "  ", fmt.Sprintf("[%s] %s", f.Check, f.Message))
+	for i, object := range f.Objects {
+		if i == maxObjects && c.output != "wide" {
+			fmt.Fprintf(b, "  - and %d more (use -o wide)\n", len(f.Objects)-i)
+			break
+		}
+		fmt.Fprintln(b, "  -", cli.SingleLine(object))
+	}
+	const label = "  Fix:"
+	lines := strings.Split(f.Fix, "\n")
+	b.WriteString(label)
+	wrap(b, len(label), "    ", lines[0])
+	for _, shell := range lines[1:] {
+		fmt.Fprintln(b, "   ", cli.SingleLine(shell))
+	}
+	b.WriteString("\n")
+}
+
+// wrap appends text to a line that already has the given width, and indents further lines.
+func wrap(b *strings.Builder, width int, indent, text string) {
+	for word := range strings.FieldsSeq(cli.SingleLine(text)) {
+		if width += 1 + len(word); width > lineWidth {
+			b.WriteString("\n" + indent)
+			width = len(indent) + len(word)
+		} else {
+			b.WriteString(" ")
+		}
+		b.WriteString(word)
+	}
+	b.WriteString("\n")
+}

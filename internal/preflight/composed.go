@@ -1,0 +1,76 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package preflight
+
+import (
+	"context"
+	"fmt"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	rbacv1 "k8s.io/api/rbac/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/types"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+)
+
+const secretsPolicyFix = "To lift the restriction for all tenants, " +
+	"install a WatchPolicy with \"kinds: [{kind: Secret}]\" and \"requirableFrom: Cluster\", and pass --ignore=" + string(checkSecrets) + "."
+
+var secretKind = corev1.SchemeGroupVersion.WithKind("Secret")
+
+// composite is the part of an XR that stays in memory while its resources are listed.
+type composite struct{ object, namespace, label string }
+
+// composedObjects maps the composed objects of one kind to their XRs.
+type composedObjects map[types.NamespacedName]*composite
+
+// inspectComposed lists each composed kind once, instead of getting each object.
+func (c *checker) inspectComposed(ctx context.Context) {
+	for gvk, objects := range c.composed {
+		if gvk == secretKind {
+			c.add(Unknown, checkRunTime, "", "Composed Secrets were not read. Crosswatch removes keys that are no longer in their stringData; Crossplane keeps them.",
+				"Check that functions return every key in every reconcile, including generated passwords.")
+			continue
+		}
+		c.list(ctx, gvk, "", func(u *unstructured.Unstructured) {
+			if parent := objects[types.NamespacedName{Namespace: u.GetNamespace(), Name: u.GetName()}]; parent != nil {
+				c.inspectComposedObject(u, parent)
+			}
+		})
+	}
+}
+
+func (c *checker) inspectComposedObject(u *unstructured.Unstructured, parent *composite) {
+	if metav1.GetControllerOf(u) == nil && u.GetLabels()[v1.LabelComposite] != parent.label {
+		c.add(Blocker, checkComposed, describe(u),
+			"These composed resources have neither a controller nor their XR's label, so Crosswatch would ignore them and could create duplicates.",
+			"Copy the label "+v1.LabelComposite+" from the XR that references them.")
+	}
+	if namespace := stringAt(u.Object, "spec", "writeConnectionSecretToRef", "namespace"); namespace != "" && parent.namespace != "" && namespace != parent.namespace {
+		c.add(Blocker, checkSecrets, parent.object,
+			fmt.Sprintf("A composed %s writes its connection Secret outside the XR's namespace, where Crosswatch refuses to read it.", u.GetKind()),
+			"Write the Secret to the XR's namespace. "+secretsPolicyFix)
+	}
+	if u.GroupVersionKind().Group == rbacv1.GroupName {
+		c.inspectComposedRole(u)
+	}
+}
+
+// inspectComposedRole checks wildcard verbs, which Kubernetes lets the operator grant only if it
+// has them. Bindings have no rules.
+func (c *checker) inspectComposedRole(u *unstructured.Unstructured) {
+	var role rbacv1.ClusterRole
+	if !c.decode(u, &role) || c.access.allows("escalate", rbacv1.Resource(strings.ToLower(u.GetKind())+"s"), role.Namespace) {
+		return
+	}
+	for _, r := range resourcesWithVerb(role.Rules, rbacv1.VerbAll) {
+		if missing := c.access.missing([]string{rbacv1.VerbAll}, r, role.Namespace); len(missing) > 0 {
+			c.add(c.access.severity(Blocker), checkRBAC, describe(u),
+				fmt.Sprintf("These composed roles grant every verb on %s, which Crosswatch cannot do without having that permission.", r), grantFix(missing, r))
+		}
+	}
+}

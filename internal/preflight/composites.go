@@ -1,0 +1,141 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package preflight
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	"github.com/crosswatch-io/crosswatch/internal/revision"
+	"github.com/crosswatch-io/crosswatch/internal/xcrd"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
+)
+
+func (c *checker) inspectDefinitions(ctx context.Context) {
+	gvk := extensionsV1.WithKind(v1.KindCompositeResourceDefinition)
+	c.access.recordList(listAs(ctx, c, gvk, "", func(object string, d *v1.CompositeResourceDefinition) {
+		c.definitions = append(c.definitions, d)
+		for _, k := range xcrd.KindsOf(d) {
+			c.inspectKind(ctx, object, k)
+		}
+		if d.Spec.DefaultCompositionRevisionSelector != nil {
+			c.add(Warning, checkDefinitions, object,
+				"Crosswatch reads defaultCompositionRevisionSelector in every reconcile, including its matchExpressions, so XRs can change revisions.",
+				"Set compositionRevisionSelector on the XRs that must not follow it.")
+		}
+		if d.GetScope() == v1.ScopeNamespaced {
+			c.add(Info, checkDefinitions, object, "Deleting a namespaced XRD deletes its XRs and their resources. Crossplane waits for you to delete them.",
+				"Exclude these XRDs from pruning in your GitOps tool, or protect them with ClusterUsages.")
+		}
+		if d.Spec.ClaimNames == nil && d.Status.Controllers.CompositeResourceClaimType.Kind != "" {
+			c.add(Warning, checkDefinitions, object, "claimNames was removed, but Crosswatch reconciles the remaining claims, and deleting one deletes its XR.",
+				"Restore spec.claimNames, or see docs/claims.md before you delete a claim.")
+		}
+	}))
+}
+
+func (c *checker) inspectKind(ctx context.Context, object string, k xcrd.Kind) {
+	c.access.generate(k.CRDName())
+	err := k.ValidateNames()
+	if err == nil {
+		_, err = k.CRD()
+	}
+	if err != nil {
+		c.add(Blocker, checkDefinitions, object, fmt.Sprintf("Crosswatch rejects the XRD: %v.", err),
+			"Correct the XRD. To change its group or names, move its XRs to a new XRD.")
+		return
+	}
+	if crd := c.crd(ctx, k.CRDName()); crd != nil && !metav1.IsControlledBy(crd, k.XRD) && !k.IsAdoptable(crd) {
+		c.add(Blocker, checkDefinitions, object, "The XRD does not control its CRD, and Crosswatch would not adopt the CRD.",
+			"If the CRD belongs to this XRD, make the XRD its controller in metadata.ownerReferences.")
+	}
+}
+
+func (c *checker) inspectComposites(ctx context.Context) {
+	for _, d := range c.definitions {
+		gvk := d.GetCompositeGroupVersionKind()
+		if _, ok := c.resourceOf(ctx, gvk); !ok {
+			c.add(Unknown, checkIncomplete, d.Kind+" "+d.Name, "The XRD's referenceable version is not served, so its XRs were not checked.",
+				"Serve that version, and wait until the XRD is established.")
+		}
+		c.list(ctx, gvk, "", func(u *unstructured.Unstructured) {
+			c.xrs++
+			x := xr.New(u, d.GetScope() == v1.ScopeLegacyCluster)
+			c.inspectComposite(x)
+			c.inspectSelection(x, d)
+			c.inspectResourceRefs(ctx, x)
+		})
+	}
+}
+
+func (c *checker) inspectComposite(x xr.XR) {
+	object := describe(x.Unstructured)
+	if conditionStatus(x.Unstructured, "Synced") == "False" && !x.Paused() {
+		c.add(Warning, checkComposites, object, "These XRs are not synced. Crosswatch continues past a resource that fails, so it may apply changes that are pending.",
+			"Resolve the errors first, or annotate the XRs with crossplane.io/paused=true.")
+	}
+	if conditionStatus(x.Unstructured, "DeletionsHeld") != "" {
+		c.add(Warning, checkComposites, object, "Crosswatch reserves the condition type DeletionsHeld.", "Rename the condition in the function that sets it.")
+	}
+	if _, claim := x.ClaimRef(); claim.Name != "" && metav1.GetControllerOf(x) != nil {
+		c.add(Blocker, checkComposites, object, "A claim cannot bind an XR that has a controller owner.",
+			"Remove the XR's controller reference. Do not delete the claim, because Crossplane would delete the XR.")
+	}
+	if stringAt(x.Object, "spec", "publishConnectionDetailsTo", "name") != "" {
+		c.add(Blocker, checkRemoved, object, "Crosswatch does not publish connection details to external secret stores.",
+			"Replace publishConnectionDetailsTo with writeConnectionSecretToRef, and copy the Secret with a tool such as External Secrets Operator.")
+	}
+	if x.ConnectionSecretRef().Name != "" {
+		c.add(Unknown, checkRunTime, object,
+			"Connection Secrets were not read. Crosswatch removes keys that functions no longer return or that connectionSecretKeys omits; Crossplane keeps them.",
+			"Check that your applications use only keys that the pipeline returns in every reconcile.")
+	}
+}
+
+// inspectSelection records the XR as a user of its Composition and revision.
+func (c *checker) inspectSelection(x xr.XR, d *v1.CompositeResourceDefinition) {
+	name, current := revision.NamedComposition(x, d), c.revisions[x.CompositionRevisionRef()]
+	manual := x.CompositionUpdatePolicy() == string(v1.UpdateManual)
+	used := c.compositions[name]
+	if current != nil && (manual || len(x.CompositionRevisionSelector()) > 0) {
+		used = current
+		if manual && name != "" && current.parent != name {
+			c.add(Blocker, checkComposites, describe(x.Unstructured), "These XRs are pinned to a revision of another Composition, which Crosswatch reports as an error.",
+				"Make compositionRef and compositionRevisionRef refer to the same Composition.")
+		}
+	}
+	if used != nil {
+		used.namespaces.Insert(x.GetNamespace())
+	}
+}
+
+func (c *checker) inspectResourceRefs(ctx context.Context, x xr.XR) {
+	parent := &composite{object: describe(x.Unstructured), namespace: x.GetNamespace(), label: x.CompositeLabel()}
+	seen := sets.New[xr.Ref]()
+	for _, ref := range x.ResourceRefs() {
+		if ref.Name == "" {
+			continue
+		}
+		if seen.Has(ref) {
+			c.add(Blocker, checkComposed, parent.object, "Two desired resources name the same object, so Crosswatch would apply nothing for these XRs.",
+				"Change the Composition to return each object once.")
+		}
+		seen.Insert(ref)
+		gvk := schema.FromAPIVersionAndKind(ref.APIVersion, ref.Kind)
+		key := types.NamespacedName{Namespace: cmp.Or(parent.namespace, ref.Namespace), Name: ref.Name}
+		c.need(ctx, Blocker, parent.object, gvk, key.Namespace, composeVerbs)
+		if c.composed[gvk] == nil {
+			c.composed[gvk] = composedObjects{}
+		}
+		c.composed[gvk][key] = parent
+	}
+}

@@ -1,0 +1,161 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package preflight
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	networkingv1 "k8s.io/api/networking/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/version"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	"github.com/crosswatch-io/crosswatch/internal/pkggraph"
+)
+
+const defaultNamespace = "crossplane-system"
+
+// installation describes Crossplane's Deployment. If that was not found, flags is nil.
+type installation struct {
+	namespace, serviceAccount, version string
+	flags                              flags
+}
+
+// inspectCluster checks that Crosswatch's manifests can be applied.
+func (c *checker) inspectCluster(ctx context.Context) {
+	text, err := c.cluster.Version(ctx)
+	if err != nil {
+		c.unreadable("API /version", err)
+	}
+	if v, err := version.ParseGeneric(text); err == nil && v.LessThan(version.MajorMinor(1, 30)) {
+		c.add(Blocker, checkVersions, "", fmt.Sprintf("Kubernetes %s is too old.", text), "Upgrade to Kubernetes 1.30 or later.")
+	}
+	if _, ok := c.resourceOf(ctx, schema.GroupVersionKind{Group: string(v1.BesideGroup), Version: "v1", Kind: "Composition"}); ok {
+		c.add(Blocker, checkInstallation, "", "Crosswatch is installed beside Crossplane.",
+			"Move its XR kinds back and remove it first. See docs/beside-crossplane.md.")
+	}
+	for name, shipped := range shippedVersions {
+		crd := c.crd(ctx, name)
+		if crd == nil {
+			continue
+		}
+		for _, v := range crd.Spec.Versions {
+			switch object := "CustomResourceDefinition " + name; {
+			case slices.Contains(shipped, v.Name):
+			case slices.Contains(crd.Status.StoredVersions, v.Name):
+				c.add(Blocker, checkStoredVersions, object,
+					fmt.Sprintf("Objects may be stored as %s. Crosswatch's CRD lacks that version, so the API server would reject the CRD.", v.Name),
+					"Run a Crossplane release that stores another version, rewrite every object of the kind, and then remove the version from status.storedVersions. Never delete the CRD.")
+			case v.Served:
+				c.add(Warning, checkStoredVersions, object, fmt.Sprintf("Crosswatch does not serve version %s.", v.Name),
+					fmt.Sprintf("Change manifests and functions that use it to %s.", shipped[0]))
+			}
+		}
+	}
+}
+
+// inspectInstallation finds Crossplane by its command line, because charts and distributions change
+// its name, labels and image.
+func (c *checker) inspectInstallation(ctx context.Context, namespace string) {
+	c.crossplane.namespace = namespace
+	var found []*appsv1.Deployment
+	listAs(ctx, c, appsv1.SchemeGroupVersion.WithKind("Deployment"), namespace, func(_ string, d *appsv1.Deployment) {
+		if coreContainer(d) != nil {
+			found = append(found, d)
+		}
+	})
+	if len(found) != 1 {
+		c.add(Unknown, checkIncomplete, "",
+			fmt.Sprintf("Found %d Deployments that run \"crossplane core start\", so Crossplane's version and settings are unknown.", len(found)),
+			"Set --crossplane-namespace, or compare the settings yourself. See docs/replace-crossplane.md.")
+		return
+	}
+	d, container := found[0], coreContainer(found[0])
+	object := "Deployment " + d.Namespace + "/" + d.Name
+	c.crossplane = installation{
+		namespace: d.Namespace, serviceAccount: cmp.Or(d.Spec.Template.Spec.ServiceAccountName, "default"), flags: parseFlags(container),
+	}
+	_, image := pkggraph.SplitImage(container.Image)
+	c.inspectVersion(object, image.Tag, d.Labels["app.kubernetes.io/version"])
+	c.inspectFlags(object)
+	c.inspectEnvironment(object, container)
+	c.inspectDeployment(object, d)
+	listAs(ctx, c, corev1.SchemeGroupVersion.WithKind("ServiceAccount"), d.Namespace, c.inspectServiceAccount)
+	c.list(ctx, networkingv1.SchemeGroupVersion.WithKind("NetworkPolicy"), d.Namespace, func(u *unstructured.Unstructured) {
+		c.add(Warning, checkInstallation, describe(u), "Network policies that select Crossplane's pods by label do not select Crosswatch's.",
+			"Check that pods labeled app.kubernetes.io/name=crosswatch can reach the API server, DNS, functions and registries.")
+	})
+}
+
+func coreContainer(d *appsv1.Deployment) *corev1.Container {
+	for _, container := range d.Spec.Template.Spec.Containers {
+		args := slices.Concat(container.Command, container.Args)
+		if i := slices.Index(args, "core"); i >= 0 && slices.Contains(args[i:], "start") {
+			return &container
+		}
+	}
+	return nil
+}
+
+// inspectVersion checks the first candidate that is a version number.
+func (c *checker) inspectVersion(object string, candidates ...string) {
+	for _, text := range candidates {
+		v, err := version.ParseGeneric(text)
+		if err != nil {
+			continue
+		}
+		c.crossplane.version = "v" + v.String()
+		message := fmt.Sprintf("Crosswatch can take over from Crossplane 2.3 and 2.4, but this is %s.", v)
+		if v.LessThan(version.MajorMinor(2, 3)) {
+			c.add(Blocker, checkVersions, object, message, "Resolve any removed-features findings, then upgrade Crossplane one minor version at a time.")
+		} else if v.AtLeast(version.MajorMinor(2, 5)) {
+			c.add(Warning, checkVersions, object, message, "Rehearse on a copy of the cluster. Fields that were added after 2.4 are pruned.")
+		}
+		return
+	}
+	c.add(Unknown, checkIncomplete, object, "Neither the image tag nor the labels give Crossplane's version.", "Check that it is 2.3 or 2.4.")
+}
+
+func (c *checker) inspectDeployment(object string, d *appsv1.Deployment) {
+	if d.Namespace != defaultNamespace {
+		c.add(Warning, checkInstallation, object, "Crossplane does not run in "+defaultNamespace+".",
+			fmt.Sprintf("Set \"namespace: %s\" in config/overlays/replace-crossplane/kustomization.yaml.", d.Namespace))
+	}
+	if slices.ContainsFunc(slices.AppendSeq(slices.Collect(maps.Keys(d.Labels)), maps.Keys(d.Annotations)), isGitOpsKey) {
+		c.add(Warning, checkInstallation, object, "A GitOps tool manages Crossplane, and would start it again.",
+			"Suspend its Application, HelmRelease or Kustomization. Do not delete it, because that uninstalls the release.")
+	}
+	if pod := d.Spec.Template.Spec; len(pod.ImagePullSecrets)+len(pod.NodeSelector)+len(pod.Tolerations) > 0 || pod.HostNetwork {
+		c.add(Warning, checkInstallation, object, "Crossplane's pod sets imagePullSecrets, nodeSelector, tolerations or hostNetwork.",
+			"Copy the settings that you need to Crosswatch's Deployments.")
+	}
+}
+
+func isGitOpsKey(key string) bool {
+	return strings.HasPrefix(key, "argocd.argoproj.io/") || strings.Contains(key, ".toolkit.fluxcd.io/")
+}
+
+func (c *checker) inspectServiceAccount(object string, account *corev1.ServiceAccount) {
+	if account.Name != c.crossplane.serviceAccount {
+		return
+	}
+	if len(account.ImagePullSecrets) > 0 {
+		c.add(Warning, checkInstallation, object, "Crossplane pulls packages with the imagePullSecrets of its ServiceAccount.",
+			"Add them to ServiceAccount crosswatch.")
+	}
+	for _, key := range []string{"eks.amazonaws.com/role-arn", "iam.gke.io/gcp-service-account", "azure.workload.identity/client-id"} {
+		if account.Annotations[key] != "" {
+			c.add(Warning, checkInstallation, object, "Crossplane has a cloud identity for package registries.",
+				fmt.Sprintf("Copy annotation %s to ServiceAccount crosswatch, and let that ServiceAccount assume the identity.", key))
+		}
+	}
+}

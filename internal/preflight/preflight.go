@@ -1,0 +1,98 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Package preflight reports what would break or behave differently if Crosswatch replaced the
+// Crossplane installation in a cluster. It only reads, never reads Secrets, and calls no function.
+//
+// The checks follow docs/compatibility.md and docs/replace-crossplane.md. Fields that exist only in
+// Crossplane v1 are read from unstructured objects.
+package preflight
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/client-go/rest"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+)
+
+var (
+	extensionsV1       = schema.GroupVersion{Group: string(v1.DefaultGroup), Version: "v1"}
+	extensionsV1alpha1 = schema.GroupVersion{Group: string(v1.DefaultGroup), Version: "v1alpha1"}
+)
+
+// Options configure Run.
+type Options struct {
+	// Namespace is where Crossplane runs. If it is empty, all namespaces are searched.
+	Namespace string
+	// Ignore lists the checks whose findings are left out.
+	Ignore []Check
+	// PageSize is the number of objects per list request. Zero disables pagination.
+	PageSize int64
+}
+
+// checker holds the state of one run. It is not safe for concurrent use.
+type checker struct {
+	findings
+
+	cluster    *apiServer
+	discovered map[schema.GroupVersion][]metav1.APIResource
+
+	crossplane  installation
+	access      access
+	definitions []*v1.CompositeResourceDefinition
+	// compositions and revisions are indexed by name.
+	compositions, revisions map[string]*composition
+	composed                map[schema.GroupVersionKind]composedObjects
+	xrs                     int
+}
+
+// Run checks the cluster. It returns an error if the cluster is unreachable or lacks Crossplane's
+// API, or if the context ends. Any other failure to read is a finding in an incomplete report.
+func Run(ctx context.Context, cfg *rest.Config, o Options) (*Report, error) {
+	cluster, err := newAPIServer(cfg, o.PageSize)
+	if err != nil {
+		return nil, err
+	}
+	resources, err := cluster.Resources(ctx, extensionsV1)
+	if apierrors.IsNotFound(err) {
+		return nil, errors.New("the cluster does not serve apiextensions.crossplane.io/v1: select a context in which Crossplane is installed")
+	}
+	if err != nil {
+		return nil, fmt.Errorf("cannot discover Crossplane's API: %w", err)
+	}
+	c := &checker{
+		findings:   findings{},
+		access:     newAccess(),
+		cluster:    cluster,
+		discovered: map[schema.GroupVersion][]metav1.APIResource{extensionsV1: resources},
+		composed:   map[schema.GroupVersionKind]composedObjects{},
+	}
+	c.inspectCluster(ctx)
+	c.inspectInstallation(ctx, o.Namespace)
+
+	// These determine the operator's permissions, which the later steps test.
+	c.inspectPackages(ctx)
+	c.inspectDefinitions(ctx)
+	c.inspectRBAC(ctx)
+
+	// XRs determine which Compositions are in use and which objects are composed.
+	c.compositions, c.revisions = c.loadCompositions(ctx, "Composition"), c.loadCompositions(ctx, "CompositionRevision")
+	c.inspectComposites(ctx)
+	c.inspectCompositions(ctx)
+	c.inspectComposed(ctx)
+	c.inspectUsages(ctx)
+	c.inspectOperations(ctx)
+	if err := ctx.Err(); err != nil {
+		return nil, fmt.Errorf("the check was interrupted: %w", err)
+	}
+
+	report := c.report(o.Ignore)
+	report.CrossplaneVersion, report.CrossplaneNamespace, report.XRs = c.crossplane.version, c.crossplane.namespace, c.xrs
+	return report, nil
+}

@@ -1,0 +1,42 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package preflight
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/utils/ptr"
+
+	"github.com/crosswatch-io/crosswatch/api/protection/v1beta1"
+)
+
+// inspectUsages decodes all three kinds as the namespaced one, whose schema is a superset.
+func (c *checker) inspectUsages(ctx context.Context) {
+	for _, gvk := range []schema.GroupVersionKind{
+		v1beta1.GroupVersion.WithKind("Usage"), v1beta1.GroupVersion.WithKind("ClusterUsage"), extensionsV1alpha1.WithKind("Usage"),
+	} {
+		listAs(ctx, c, gvk, "", func(object string, u *v1beta1.Usage) { c.inspectUsage(ctx, object, u) })
+	}
+}
+
+func (c *checker) inspectUsage(ctx context.Context, object string, u *v1beta1.Usage) {
+	used, namespace := schema.FromAPIVersionAndKind(u.Spec.Of.APIVersion, u.Spec.Of.Kind), u.Namespace
+	if ref := u.Spec.Of.ResourceRef; ref != nil {
+		namespace = cmp.Or(ref.Namespace, namespace)
+		if used.GroupKind() == u.GroupVersionKind().GroupKind() && ref.Name == u.Name && namespace == u.Namespace {
+			c.add(Warning, checkUsages, object, "A Usage of itself reports an error and protects nothing.", "Point spec.of at the object to protect.")
+		}
+	}
+	verbs := append(slices.Clone(readVerbs), "patch")
+	if ptr.Deref(u.Spec.ReplayDeletion, false) {
+		verbs = append(verbs, "delete")
+	}
+	c.need(ctx, Blocker, object, used, namespace, verbs)
+	if by := u.Spec.By; by != nil {
+		c.need(ctx, Blocker, object, schema.FromAPIVersionAndKind(by.APIVersion, by.Kind), u.Namespace, readVerbs)
+	}
+}
