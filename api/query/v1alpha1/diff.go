@@ -4,9 +4,11 @@
 package v1alpha1
 
 import (
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 )
+
+// Diffs previews changes. Its spec is a DiffRequest and its status a DiffResponse.
+var Diffs = Resource{Name: "diffs", Kind: "Diff"}
 
 // DefaultMaxNestedDepth is the default of DiffRequest.MaxNestedDepth.
 const DefaultMaxNestedDepth = 10
@@ -36,7 +38,7 @@ type DiffRequest struct {
 
 // A DiffResponse is one page of the predicted effects of a DiffRequest.
 type DiffResponse struct {
-	metav1.TypeMeta `json:",inline"`
+	Page `json:",inline"`
 
 	// Proposed lists the changes to the proposed objects themselves, on the first page only.
 	Proposed []ResourceChange `json:"proposed,omitempty"`
@@ -48,9 +50,6 @@ type DiffResponse struct {
 	// Done and Total count top-level XRs. Done includes earlier pages.
 	Done  int `json:"done"`
 	Total int `json:"total"`
-	// Partial is true if affected XRs may be missing, because the tracker has not converged.
-	Partial  bool   `json:"partial,omitempty"`
-	Continue string `json:"continue,omitempty"`
 }
 
 // A DiffObject identifies an object.
