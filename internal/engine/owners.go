@@ -15,8 +15,12 @@ import (
 // oldest first. An object that is watched in two versions is returned twice. The objects are shared
 // and may contain metadata only. No dependency is recorded.
 func (r *Reconcile) ControlledBy(owner types.UID) []*unstructured.Unstructured {
+	return r.controller.engine.controlledBy(owner)
+}
+
+func (e *Engine) controlledBy(owner types.UID) []*unstructured.Unstructured {
 	var out []*unstructured.Unstructured //nolint:prealloc // Almost always empty.
-	for _, informer := range r.controller.engine.watches.SyncedInformers() {
+	for _, informer := range e.watches.SyncedInformers() {
 		out = append(out, informer.ControlledBy(owner)...)
 	}
 	slices.SortFunc(out, func(a, b *unstructured.Unstructured) int {

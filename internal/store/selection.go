@@ -12,6 +12,7 @@ import (
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/fields"
 	"k8s.io/apimachinery/pkg/labels"
 )
@@ -104,6 +105,20 @@ func NewForbidden(format string, args ...any) error {
 	return &apierrors.StatusError{ErrStatus: metav1.Status{
 		Status: metav1.StatusFailure, Code: http.StatusForbidden, Reason: metav1.StatusReasonForbidden, Message: fmt.Sprintf(format, args...),
 	}}
+}
+
+// Selects reports whether the informer would cache the object.
+func (i *Informer) Selects(obj *unstructured.Unstructured) bool {
+	for path, want := range i.policy.Selection.Fields {
+		value, found, _ := unstructured.NestedFieldNoCopy(obj.Object, strings.Split(path, ".")...)
+		if !found {
+			value = ""
+		}
+		if fmt.Sprint(value) != want {
+			return false
+		}
+	}
+	return i.checkCovers(obj.GetNamespace(), hasLabels(obj, i.policy.Selection.Labels)) == nil
 }
 
 // CheckCovers returns a Forbidden error if the informer cannot determine whether the object exists.

@@ -1,0 +1,113 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package watch
+
+import (
+	"context"
+	"errors"
+	"sync"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/crosswatch-io/crosswatch/internal/apierror"
+	"github.com/crosswatch-io/crosswatch/internal/store"
+)
+
+// A View reads any kind for the duration of one query, without changing the shared watches. A kind
+// that is not watched gets a private informer with the same policy. It is safe for concurrent use.
+type View struct {
+	manager *Manager
+	ctx     context.Context
+	cancel  context.CancelFunc
+	running sync.WaitGroup // one per private informer
+
+	mu      sync.Mutex
+	private map[schema.GroupVersionKind]func() (*store.Informer, error) // guarded by mu
+}
+
+// NewView returns a View that is usable until ctx ends. The caller must call Close.
+func (m *Manager) NewView(ctx context.Context) *View {
+	ctx, cancel := context.WithCancel(ctx)
+	return &View{manager: m, ctx: ctx, cancel: cancel, private: map[schema.GroupVersionKind]func() (*store.Informer, error){}}
+}
+
+// Close stops the private informers and waits for them. No other call may be in progress.
+func (v *View) Close() {
+	v.cancel()
+	v.running.Wait()
+}
+
+// Informer returns a synced informer of the kind, or an *apierror.WatchError.
+func (v *View) Informer(gvk schema.GroupVersionKind) (*store.Informer, error) {
+	if shared := v.manager.Snapshot(gvk); shared.Live {
+		return shared.Informer, nil
+	}
+	v.mu.Lock()
+	get, ok := v.private[gvk]
+	if !ok {
+		get = sync.OnceValues(func() (*store.Informer, error) {
+			informer, err := v.start(gvk)
+			if err != nil {
+				return nil, asWatchError(gvk, err)
+			}
+			return informer, nil
+		})
+		v.private[gvk] = get
+	}
+	v.mu.Unlock()
+	return get()
+}
+
+func (v *View) start(gvk schema.GroupVersionKind) (*store.Informer, error) {
+	m := v.manager
+	kind, err := store.Resolve(v.ctx, m.discovery, gvk)
+	if err != nil {
+		return nil, err
+	}
+	if !kind.Listable {
+		return nil, errUnlistable
+	}
+	failed := make(firstFailure, 1)
+	informer, err := store.Start(v.ctx, store.Clients{Dynamic: m.clients.Dynamic, Metadata: m.clients.Metadata}, kind, m.policy(gvk), failed, m.timing)
+	if err != nil {
+		return nil, err
+	}
+	select {
+	case <-informer.Synced():
+		v.running.Go(func() {
+			<-v.ctx.Done()
+			informer.Stop()
+		})
+		return informer, nil
+	case err = <-failed:
+	case <-v.ctx.Done():
+		err = v.ctx.Err()
+	}
+	informer.Stop()
+	if apierrors.IsForbidden(err) {
+		err = errors.New(ForbiddenMessage("list", kind.Resource.GroupResource()))
+	}
+	return nil, err
+}
+
+func asWatchError(gvk schema.GroupVersionKind, err error) error {
+	if apierrors.IsNotFound(err) {
+		return &apierror.WatchError{GVK: gvk, State: NotFound, Message: "the API server does not serve it"}
+	}
+	return &apierror.WatchError{GVK: gvk, State: Failed, Message: apierror.Text(err)}
+}
+
+// firstFailure is a store.Handler that ignores events and buffers one error.
+type firstFailure chan error
+
+func (firstFailure) OnEvent(_, _ *unstructured.Unstructured) {}
+
+func (f firstFailure) OnFailure(err error) {
+	select {
+	case f <- err:
+	default:
+	}
+}
