@@ -169,6 +169,18 @@ linters:
             - sigs.k8s.io/
             - github.com/crosswatch-io/crosswatch/api/
             - github.com/crosswatch-io/crosswatch/internal/
+        # Between layers 2 and 3: the controllers run in its sandbox.
+        preview:
+          list-mode: strict
+          files: ["**/internal/preview/**", "!$test"]
+          allow:
+            - $gostd
+            - github.com/evanphx/json-patch/v5$
+            - golang.org/x/
+            - k8s.io/
+            - sigs.k8s.io/
+            - github.com/crosswatch-io/crosswatch/api/
+            - github.com/crosswatch-io/crosswatch/internal/
         # Layer 3: composer, engine and validation do not import each other.
         composer:
           list-mode: strict
@@ -433,6 +445,7 @@ linters:
             - "!**/internal/apply/**"
             - "!**/internal/deletion/**"
             - "!**/internal/openapi/**"
+            - "!**/internal/preview/**"
             - "!**/internal/protection/**"
             - "!**/internal/preflight/**"
             - "!**/internal/pipeline/**"

@@ -47,7 +47,7 @@ func (s *scope) bind(ctx context.Context) error {
 	if err := s.checkBindable(ref.Name, live); err != nil {
 		return err
 	}
-	if live != nil && live.GetDeletionTimestamp() != nil {
+	if isTerminating(live) {
 		return nil // the XR is created again when it is gone
 	}
 	if err := s.handle.ValidateCaches(ctx, false); err != nil {

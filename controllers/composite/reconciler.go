@@ -273,20 +273,12 @@ func (s *scope) reconcileNormal(ctx context.Context) error {
 // compose runs the pipeline and commits the XR's dependencies to the tracker. After a failure, the
 // tracker also retains the previous dependencies.
 func (s *scope) compose(ctx context.Context) error {
+	in := s.composerInput(s.handle, s)
+	// A cached response cannot confirm that a resource is still undesired.
+	in.BypassCache = s.bypassCache || s.deletions.queue.IsDue(s.deletions.grace)
+	in.AlwaysApply = s.refresh.requested
 	var err error
-	s.out, err = s.config.Composer.Compose(ctx, composer.Input{
-		XR:       s.xr,
-		Kind:     s.kind(),
-		Revision: s.revision,
-		Record:   s.handle,
-
-		ConnectionKeys: s.definition.Spec.ConnectionSecretKeys,
-		Deletions:      s,
-		ForbidAdoption: s.config.ForbidAdoption,
-		// A cached response cannot confirm that a resource is still undesired.
-		BypassCache: s.bypassCache || s.deletions.queue.IsDue(s.deletions.grace),
-		AlwaysApply: s.refresh.requested,
-	})
+	s.out, err = s.config.Composer.Compose(ctx, in)
 	s.reportDeletionsAndAdoptions(ctx)
 	if s.out.XR.Unstructured != s.xr.Unstructured {
 		s.recordWrite(s.out.XR.Unstructured)
@@ -297,6 +289,14 @@ func (s *scope) compose(ctx context.Context) error {
 	}
 	s.handle.Track(s.out.Composed, s.out.Required)
 	return nil
+}
+
+// composerInput returns the input that a reconcile and a preview have in common.
+func (s *scope) composerInput(record composer.Recorder, deletions composer.DeletionGate) composer.Input {
+	return composer.Input{
+		XR: s.xr, Kind: s.kind(), Revision: s.revision, Record: record, Deletions: deletions,
+		ConnectionKeys: s.definition.Spec.ConnectionSecretKeys, ForbidAdoption: s.config.ForbidAdoption,
+	}
 }
 
 // recordWrite records the API server's response to a write to the XR.

@@ -89,7 +89,7 @@ func NewApplier(client dynamic.Interface) *Applier {
 // request was needed. Errors wrap the API server's, have a stable text and contain no Secret data.
 func (a *Applier) Apply(ctx context.Context, in Request) (*unstructured.Unstructured, Outcome, error) {
 	var err error
-	if in.Object, err = foldStringData(in.Object); err != nil {
+	if in.Object, err = FoldStringData(in.Object); err != nil {
 		return nil, Unchanged, apierror.Stable(err)
 	}
 	rec := record{key: keyOf(in), desired: hashOf(in)}
@@ -121,7 +121,7 @@ func (a *Applier) sendAndRecord(ctx context.Context, in Request, rec record) (*u
 
 	result, err := a.sendAllowingEmpty(ctx, in)
 	if err != nil {
-		return nil, Unchanged, apierror.Stable(redactSecretError(err, in.Object))
+		return nil, Unchanged, apierror.Stable(RedactSecretError(err, in.Object))
 	}
 	rec.owned = hashOwned(in, result)
 	rec.version = versionOf(result)

@@ -26,12 +26,12 @@ func isSecret(object *unstructured.Unstructured) bool {
 	return object.GroupVersionKind() == secretKind
 }
 
-// foldStringData returns a Secret with stringData merged into data, and any other object unchanged.
+// FoldStringData returns a Secret with stringData merged into data, and any other object unchanged.
 // The API server never stores stringData, so a field manager that applies it owns no stored field:
 // drift would be invisible, and a key that is no longer desired would never be removed.
 //
 // The error has reason Invalid and contains paths only, whereas the API server would quote values.
-func foldStringData(object *unstructured.Unstructured) (*unstructured.Unstructured, error) {
+func FoldStringData(object *unstructured.Unstructured) (*unstructured.Unstructured, error) {
 	if !isSecret(object) {
 		return object, nil
 	}
@@ -85,9 +85,9 @@ func secretEntries(secret *unstructured.Unstructured, name string) (map[string]s
 var admissionDenial = regexp.MustCompile(
 	`admission webhook "[^"]*" denied the request|\w*[Pp]olicy '[^']*'( with binding '[^']*')? denied request`)
 
-// redactSecretError removes Secret values from the API server's response to an apply, which ends
+// RedactSecretError removes Secret values from the API server's response to an apply, which ends
 // up in conditions, events and logs. The status code and reason are preserved.
-func redactSecretError(err error, object *unstructured.Unstructured) error {
+func RedactSecretError(err error, object *unstructured.Unstructured) error {
 	var response apierrors.APIStatus
 	if !isSecret(object) || !errors.As(err, &response) {
 		return err
@@ -112,7 +112,7 @@ func redactSecretError(err error, object *unstructured.Unstructured) error {
 func quotesData(message string, secret *unstructured.Unstructured) bool {
 	data, _ := secretEntries(secret, "data")
 	for _, encoded := range data {
-		plain, _ := base64.StdEncoding.DecodeString(encoded) // Validated by foldStringData.
+		plain, _ := base64.StdEncoding.DecodeString(encoded) // Validated by FoldStringData.
 		if len(plain) > 0 && (strings.Contains(message, encoded) || strings.Contains(message, string(plain))) {
 			return true
 		}

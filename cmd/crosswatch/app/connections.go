@@ -6,12 +6,14 @@ package app
 import (
 	"github.com/crosswatch-io/crosswatch/controllers/operation"
 	"github.com/crosswatch-io/crosswatch/internal/function"
+	"github.com/crosswatch-io/crosswatch/internal/preview"
 )
 
-// functionConnections holds separate pools for XRs and Operations. An Operation's call may take
-// minutes, which must not throttle the XRs that use the same function.
+// functionConnections holds separate pools for XRs, Operations and previews. An Operation's call may
+// take minutes, and a proposed input may make a function hang. Neither must throttle the XRs that use
+// the same function.
 type functionConnections struct {
-	composites, operations *function.Connections
+	composites, operations, previews *function.Connections
 }
 
 func newFunctionConnections(config function.ConnectionsConfig) (functionConnections, error) {
@@ -19,22 +21,31 @@ func newFunctionConnections(config function.ConnectionsConfig) (functionConnecti
 	if err != nil {
 		return functionConnections{}, err
 	}
+	previewConfig := config
+	previewConfig.HangingCalls = preview.MaxWorkers // Previews limit their own concurrency.
+	previews, err := function.NewConnections(previewConfig)
+	if err != nil {
+		return functionConnections{}, err
+	}
 	config.CallTimeout = operation.AttemptTimeout
 	operations, err := function.NewConnections(config)
-	return functionConnections{composites: composites, operations: operations}, err
+	return functionConnections{composites: composites, operations: operations, previews: previews}, err
 }
 
 func (c functionConnections) Forget(name string) {
 	c.composites.Forget(name)
 	c.operations.Forget(name)
+	c.previews.Forget(name)
 }
 
 func (c functionConnections) Remove(name string) {
 	c.composites.Remove(name)
 	c.operations.Remove(name)
+	c.previews.Remove(name)
 }
 
 func (c functionConnections) Close() {
 	c.composites.Close()
 	c.operations.Close()
+	c.previews.Close()
 }

@@ -1,0 +1,55 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package claim
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	"github.com/crosswatch-io/crosswatch/internal/apply"
+	"github.com/crosswatch-io/crosswatch/internal/preview"
+)
+
+// Preview applies a claim to its XR in a sandbox, or deletes the XR of a deleted claim.
+func Preview(ctx context.Context, box *preview.Sandbox) error {
+	s := &scope{Reconciler: &Reconciler{controller: box.Controller}, xrd: box.Definition, claim: cmp.Or(box.Object, box.Stored)}
+	ref := s.compositeRef(cmp.Or(compositeName(s.claim), generateName(s.claim.GetName())))
+	composites, err := box.Depend(ctx, ref)
+	if err != nil {
+		return err
+	}
+	live, err := composites.Get(ctx, "", ref.Name)
+	if err != nil {
+		return err
+	}
+	if isBound(s.claim, live) {
+		s.composite = live
+	}
+	if box.Object == nil {
+		if s.composite == nil {
+			return nil
+		}
+		return box.Client().Resource(composites.Resource()).Delete(ctx, ref.Name, metav1.DeleteOptions{})
+	}
+	if err := s.checkBindable(ref.Name, live); err != nil || isTerminating(live) {
+		return err
+	}
+	_, _, err = apply.NewApplier(box.Client()).Apply(ctx, apply.Request{
+		Object:   desiredComposite(s.xrd, desiredClaim(s.xrd, s.claim, live, ref), live, ref),
+		Resource: composites.Resource(), Live: live, FieldManager: v1.ClaimFieldManager,
+	})
+	if err != nil {
+		return fmt.Errorf("cannot apply the claim to XR %q: %w", ref.Name, err)
+	}
+	return nil
+}
+
+func isTerminating(obj *unstructured.Unstructured) bool {
+	return obj != nil && obj.GetDeletionTimestamp() != nil
+}

@@ -1,0 +1,193 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package preview
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/watch"
+	"k8s.io/client-go/dynamic"
+
+	"github.com/crosswatch-io/crosswatch/internal/apply"
+)
+
+var dryRun = []string{metav1.DryRunAll}
+
+// dryRunClient sends a Sandbox's writes as dry runs and records their results. It does not embed a
+// real client, so that no method can persist anything by default.
+type dryRunClient struct {
+	unsupportedVerbs
+	box       *Sandbox
+	resource  schema.GroupVersionResource
+	namespace string
+}
+
+func (c dryRunClient) Resource(resource schema.GroupVersionResource) dynamic.NamespaceableResourceInterface {
+	c.resource = resource
+	return c
+}
+
+func (c dryRunClient) Namespace(namespace string) dynamic.ResourceInterface {
+	c.namespace = namespace
+	return c
+}
+
+func (c dryRunClient) server() dynamic.ResourceInterface {
+	return c.box.walk.config.Dynamic.Resource(c.resource).Namespace(c.namespace)
+}
+
+func (c dryRunClient) isSelf(name string) bool {
+	return c.resource == c.box.Resource && c.namespace == c.box.key.Namespace && name == c.box.key.Name
+}
+
+// state returns the object before this reconcile and after its writes so far. If simulated is true,
+// the API server has a different object, so a dry run would start from the wrong state.
+func (c dryRunClient) state(ctx context.Context, name string) (current change, simulated bool, err error) {
+	if c.isSelf(name) {
+		return change{before: c.box.Object, after: c.box.Object}, true, nil
+	}
+	r, ok := c.box.readers[c.resource]
+	if !ok {
+		return change{}, false, fmt.Errorf("cannot preview a write to %s, which the reconcile has not read", c.resource.GroupResource())
+	}
+	key := newKey(r.Kind().GVK.GroupKind(), c.namespace, name)
+	if written, ok := c.box.writes[key]; ok {
+		return written, true, nil
+	}
+	obj, err := r.Get(ctx, c.namespace, name)
+	_, simulated = r.overlay[key]
+	return change{before: obj, after: obj}, simulated, err
+}
+
+func (c dryRunClient) Get(ctx context.Context, name string, o metav1.GetOptions, subresources ...string) (*unstructured.Unstructured, error) {
+	switch current, simulated, err := c.state(ctx, name); {
+	case err != nil:
+		return nil, err
+	case !simulated:
+		return c.server().Get(ctx, name, o, subresources...)
+	case current.after == nil:
+		return nil, apierrors.NewNotFound(c.resource.GroupResource(), name)
+	default:
+		return current.after, nil
+	}
+}
+
+func (c dryRunClient) Apply(ctx context.Context, name string, desired *unstructured.Unstructured, o metav1.ApplyOptions, subresources ...string,
+) (*unstructured.Unstructured, error) {
+	o.DryRun = dryRun
+	if c.isSelf(name) {
+		return c.applyToSelf(ctx, desired, o, subresources)
+	}
+	current, simulated, err := c.state(ctx, name)
+	switch {
+	case err != nil:
+	case simulated && current.after != nil:
+		current.after, err = merge(apply.Owned(current.after, o.FieldManager, ""), desired, current.after)
+	case c.isNamespaceNew():
+		current.after = asCreated(desired)
+	default:
+		current.after, err = c.server().Apply(ctx, name, desired, o, subresources...)
+	}
+	if err != nil {
+		return nil, err
+	}
+	c.box.writes[keyOf(desired)] = current
+	return current.after, nil
+}
+
+// isNamespaceNew reports whether the namespace exists only in the preview.
+func (c dryRunClient) isNamespaceNew() bool {
+	isCreation := func(c change) bool { return c.before == nil && c.after != nil }
+	key := namespaceKey(c.namespace)
+	return isCreation(c.box.writes[key]) || isCreation(c.box.walk.overlay[key])
+}
+
+// applyToSelf records only a change of status. The other fields are the operator's bookkeeping.
+func (c dryRunClient) applyToSelf(ctx context.Context, desired *unstructured.Unstructured, o metav1.ApplyOptions, subresources []string,
+) (*unstructured.Unstructured, error) {
+	box := c.box
+	if len(subresources) == 0 {
+		merged, err := merge(nil, desired, box.Object)
+		if err != nil {
+			return nil, err
+		}
+		merged.SetResourceVersion("") // The applier takes an equal version for a no-op.
+		box.Object = merged
+		return merged, nil
+	}
+	var result *unstructured.Unstructured
+	var err error
+	if written, ok := box.writes[box.key]; ok {
+		result, err = merge(apply.Owned(written.after, o.FieldManager, "status"), desired, written.after)
+	} else {
+		result, err = c.server().Apply(ctx, box.key.Name, desired, o, subresources...)
+	}
+	if err == nil {
+		box.writes[box.key] = change{before: box.Stored, after: result}
+	}
+	return result, err
+}
+
+// Patch serves the requests that prepare an object for an apply or a deletion. They are not needed
+// for a simulated object, to which applies are merged locally.
+func (c dryRunClient) Patch(ctx context.Context, name string, pt types.PatchType, data []byte, o metav1.PatchOptions, subresources ...string,
+) (*unstructured.Unstructured, error) {
+	current, simulated, err := c.state(ctx, name)
+	if err == nil && !simulated {
+		o.DryRun = dryRun
+		current.after, err = c.server().Patch(ctx, name, pt, data, o, subresources...)
+	}
+	if err == nil && current.after != nil {
+		c.box.writes[keyOf(current.after)] = current
+	}
+	return current.after, err
+}
+
+// Delete sends no request. The dry-run option of a deletion is in the request body, so most audit
+// logs would not distinguish it from a real one.
+func (c dryRunClient) Delete(ctx context.Context, name string, _ metav1.DeleteOptions, _ ...string) error {
+	current, _, err := c.state(ctx, name)
+	if current.before != nil {
+		c.box.writes[keyOf(current.before)] = deletionOf(current.before)
+	}
+	return err
+}
+
+// unsupportedVerbs rejects the requests that no previewed reconcile makes.
+type unsupportedVerbs struct{}
+
+func (unsupportedVerbs) Create(context.Context, *unstructured.Unstructured, metav1.CreateOptions, ...string) (*unstructured.Unstructured, error) {
+	return nil, errors.ErrUnsupported
+}
+
+func (unsupportedVerbs) Update(context.Context, *unstructured.Unstructured, metav1.UpdateOptions, ...string) (*unstructured.Unstructured, error) {
+	return nil, errors.ErrUnsupported
+}
+
+func (unsupportedVerbs) UpdateStatus(context.Context, *unstructured.Unstructured, metav1.UpdateOptions) (*unstructured.Unstructured, error) {
+	return nil, errors.ErrUnsupported
+}
+
+func (unsupportedVerbs) ApplyStatus(context.Context, string, *unstructured.Unstructured, metav1.ApplyOptions) (*unstructured.Unstructured, error) {
+	return nil, errors.ErrUnsupported
+}
+
+func (unsupportedVerbs) DeleteCollection(context.Context, metav1.DeleteOptions, metav1.ListOptions) error {
+	return errors.ErrUnsupported
+}
+
+func (unsupportedVerbs) List(context.Context, metav1.ListOptions) (*unstructured.UnstructuredList, error) {
+	return nil, errors.ErrUnsupported
+}
+
+func (unsupportedVerbs) Watch(context.Context, metav1.ListOptions) (watch.Interface, error) {
+	return nil, errors.ErrUnsupported
+}

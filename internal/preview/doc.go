@@ -1,0 +1,14 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Package preview predicts what XRs would write if a set of proposed changes were made.
+//
+// A request has three stages:
+//
+//	propose   resolves the manifests into an overlay on the operator's caches
+//	affected  lists the XRs that the overlay affects, grouped into trees of nested XRs
+//	preview   reconciles the XRs of one tree, each in a Sandbox
+//
+// A Sandbox runs the controllers' own code. Its reads see the overlay and are not tracked, and its
+// writes are dry runs. No state outlives a request. See docs/diff.md.
+package preview

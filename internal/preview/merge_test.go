@@ -1,0 +1,32 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package preview
+
+import (
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+)
+
+func TestMergeManifestRemovesOnlyAppliedFields(t *testing.T) {
+	const removed = `{kind: ConfigMap, metadata: {labels: {other: x}}, data: {other: x, new: x}}`
+	for name, tc := range map[string]struct{ metadata, want string }{
+		"client-side apply": {`annotations: {kubectl.kubernetes.io/last-applied-configuration:
+  '{"kind":"ConfigMap","metadata":{"labels":{"old":"x"}},"data":{"old":"x"}}'}`, removed},
+		"server-side apply": {`managedFields: [{manager: flux, operation: Apply,
+  fieldsV1: {"f:data": {"f:old": {}}, "f:metadata": {"f:labels": {"f:old": {}}}}}]`, removed},
+		"never applied": {`uid: a`, `{kind: ConfigMap, metadata: {labels: {old: x, other: x}}, data: {old: x, other: x, new: x}}`},
+	} {
+		t.Run(name, func(t *testing.T) {
+			live := parse(t, `{kind: ConfigMap, data: {old: x, other: x}, metadata: {labels: {old: x, other: x}, `+tc.metadata+`}}`)
+			got, err := mergeManifest(parse(t, `{kind: ConfigMap, metadata: {}, data: {new: x}}`), live)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if diff := cmp.Diff(parse(t, tc.want).Object, editable(got)); diff != "" {
+				t.Error(diff)
+			}
+		})
+	}
+}

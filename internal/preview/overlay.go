@@ -1,0 +1,127 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package preview
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	protection "github.com/crosswatch-io/crosswatch/api/protection/v1beta1"
+	"github.com/crosswatch-io/crosswatch/internal/apierror"
+	"github.com/crosswatch-io/crosswatch/internal/store"
+)
+
+// objectKey identifies an object in all of its API versions.
+type objectKey struct {
+	kind schema.GroupKind
+	types.NamespacedName
+}
+
+func keyOf(obj *unstructured.Unstructured) objectKey {
+	return objectKey{obj.GroupVersionKind().GroupKind(), client.ObjectKeyFromObject(obj)}
+}
+
+func newKey(kind schema.GroupKind, namespace, name string) objectKey {
+	return objectKey{kind, types.NamespacedName{Namespace: namespace, Name: name}}
+}
+
+func namespaceKey(name string) objectKey {
+	return newKey(schema.GroupKind{Kind: "Namespace"}, "", name)
+}
+
+func (k objectKey) String() string { return k.kind.String() + " " + k.NamespacedName.String() }
+
+// A change is a proposed or predicted write. For a creation before is nil; for a deletion, after
+// is. The objects may be shared with an informer and must not be modified.
+type change struct {
+	before, after *unstructured.Unstructured
+	// held explains what would delay or block a deletion.
+	held string
+}
+
+func deletionOf(obj *unstructured.Unstructured) change {
+	if obj.GetLabels()[protection.LabelInUse] != "" {
+		return change{before: obj, held: "denied while a Usage protects the object"}
+	}
+	return change{before: obj}
+}
+
+// An overlay holds the objects that differ from the stored ones.
+type overlay map[objectKey]change
+
+// inVersion relabels an object, which may be nil, like the None conversion strategy of a CRD.
+func inVersion(obj *unstructured.Unstructured, gvk schema.GroupVersionKind) *unstructured.Unstructured {
+	if obj == nil {
+		return nil
+	}
+	converted := &unstructured.Unstructured{Object: maps.Clone(obj.Object)}
+	converted.SetGroupVersionKind(gvk)
+	return converted
+}
+
+// A reader reads one kind as its informer would after the overlay was stored.
+type reader struct {
+	*store.Informer
+	overlay overlay
+	secrets *redactor
+}
+
+func (r reader) Resource() schema.GroupVersionResource { return r.Kind().Resource }
+func (r reader) Namespaced() bool                      { return r.Kind().Namespaced }
+
+func (r reader) Get(ctx context.Context, namespace, name string) (*unstructured.Unstructured, error) {
+	if !r.Namespaced() {
+		namespace = ""
+	}
+	c, changed := r.overlay[newKey(r.Kind().GVK.GroupKind(), namespace, name)]
+	if !changed {
+		obj, err := r.Read(ctx, namespace, name)
+		r.secrets.add(obj)
+		return obj, r.wrapError(err)
+	}
+	r.secrets.add(c.before, c.after)
+	if c.after == nil || !r.Selects(c.after) {
+		return nil, r.wrapError(r.CheckCovers(namespace, name))
+	}
+	return inVersion(c.after, r.Kind().GVK), nil
+}
+
+func (r reader) List(ctx context.Context, namespace string, match map[string]string) ([]*unstructured.Unstructured, error) {
+	if !r.Namespaced() {
+		namespace = ""
+	}
+	found, err := r.ReadAll(ctx, namespace, match)
+	if err != nil {
+		return nil, r.wrapError(err)
+	}
+	r.secrets.add(found...)
+	found = slices.DeleteFunc(found, func(obj *unstructured.Unstructured) bool {
+		_, changed := r.overlay[keyOf(obj)]
+		return changed
+	})
+	selector := labels.SelectorFromValidatedSet(match)
+	for key, c := range r.overlay {
+		inScope := key.kind == r.Kind().GVK.GroupKind() && (namespace == "" || namespace == key.Namespace)
+		if inScope && c.after != nil && selector.Matches(labels.Set(c.after.GetLabels())) {
+			r.secrets.add(c.after)
+			found = append(found, inVersion(c.after, r.Kind().GVK))
+		}
+	}
+	return found, nil
+}
+
+func (r reader) wrapError(err error) error {
+	if err == nil {
+		return nil
+	}
+	return fmt.Errorf("cannot read %s: %w", r.Resource().GroupResource(), apierror.Stable(err))
+}

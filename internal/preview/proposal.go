@@ -1,0 +1,291 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package preview
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"net/http"
+	"reflect"
+	"slices"
+	"strings"
+
+	"golang.org/x/sync/errgroup"
+	authorizationv1 "k8s.io/api/authorization/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/fields"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/dynamic"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/internal/apierror"
+	"github.com/crosswatch-io/crosswatch/internal/apply"
+	"github.com/crosswatch-io/crosswatch/internal/store"
+)
+
+// A proposal is one object of a request.
+type proposal struct {
+	manifest *unstructured.Unstructured // only identifies the object if isDelete is true
+	isDelete bool
+	kind     store.Kind
+	client   dynamic.ResourceInterface
+
+	change
+	warnings []string
+}
+
+func (p *proposal) warnf(format string, args ...any) {
+	p.warnings = append(p.warnings, identify(p.manifest).String()+": "+fmt.Sprintf(format, args...))
+}
+
+// errorf returns an API error that names the object.
+func (p *proposal) errorf(code int32, format string, args ...any) error {
+	reasons := map[int32]metav1.StatusReason{
+		http.StatusBadRequest: metav1.StatusReasonBadRequest, http.StatusUnprocessableEntity: metav1.StatusReasonInvalid,
+	}
+	return &apierrors.StatusError{ErrStatus: metav1.Status{
+		Status: metav1.StatusFailure, Code: code, Reason: reasons[code],
+		Message: identify(p.manifest).String() + ": " + fmt.Sprintf(format, args...),
+	}}
+}
+
+// propose fills the session's overlay and Compositions, and returns the proposals in request order.
+func (s *session) propose(ctx context.Context) ([]*proposal, error) {
+	proposals, err := proposalsOf(s.request)
+	if err != nil {
+		return nil, err
+	}
+	if err := s.locate(ctx, proposals); err != nil {
+		return nil, err
+	}
+	errs := make([]error, len(proposals))
+	var resolving errgroup.Group
+	resolving.SetLimit(MaxWorkers / maxRequests)
+	for i, p := range proposals {
+		resolving.Go(func() error {
+			errs[i] = recovering(ctx, func() error { return s.resolve(ctx, p) })
+			return errs[i]
+		})
+	}
+	if resolving.Wait() != nil {
+		return nil, cmp.Or(errs...) // The first in request order, so that the message is stable.
+	}
+	for _, p := range proposals {
+		if reflect.DeepEqual(editable(p.before), editable(p.after)) {
+			continue
+		}
+		s.proposed[keyOf(p.manifest)] = p.change
+		s.warnOfLimits(p)
+		if err := s.addComposition(ctx, p); err != nil {
+			return nil, err
+		}
+	}
+	return proposals, nil
+}
+
+func proposalsOf(request *queryv1alpha1.DiffRequest) ([]*proposal, error) {
+	proposals := make([]*proposal, 0, len(request.Apply)+len(request.Delete))
+	for _, manifest := range request.Apply {
+		proposals = append(proposals, &proposal{manifest: &unstructured.Unstructured{Object: editable(manifest)}})
+	}
+	for _, o := range request.Delete {
+		proposals = append(proposals, &proposal{isDelete: true, manifest: &unstructured.Unstructured{Object: map[string]any{
+			"apiVersion": o.APIVersion, "kind": o.Kind, "metadata": map[string]any{"namespace": o.Namespace, "name": o.Name},
+		}}})
+	}
+	if len(proposals) == 0 {
+		return nil, apierrors.NewBadRequest("the request proposes no change: set apply or delete")
+	}
+	for i, p := range proposals {
+		if prefix := p.manifest.GetGenerateName(); prefix != "" && p.manifest.GetName() == "" {
+			p.manifest.SetName(fmt.Sprintf("%sx%04d", prefix, i)) // The name must be the same on each page.
+		}
+		if gvk := p.manifest.GroupVersionKind(); gvk.Version == "" || gvk.Kind == "" || p.manifest.GetName() == "" {
+			return nil, apierrors.NewBadRequest(fmt.Sprintf("object %d of the request needs an apiVersion, a kind and a name", i+1))
+		}
+	}
+	return proposals, nil
+}
+
+// locate discovers the kind and the namespace of each proposal.
+func (s *session) locate(ctx context.Context, proposals []*proposal) error {
+	kinds := map[schema.GroupVersionKind]store.Kind{}
+	for _, p := range proposals {
+		gvk := p.manifest.GroupVersionKind()
+		if _, ok := kinds[gvk]; !ok {
+			kind, err := store.Resolve(ctx, s.config.Discovery, gvk)
+			if apierrors.IsNotFound(err) {
+				return p.errorf(http.StatusBadRequest, "the API server does not serve kind %q of %s: correct the manifest, or install the CRD or XRD first",
+					gvk.Kind, gvk.GroupVersion())
+			}
+			if err != nil {
+				return err
+			}
+			kinds[gvk] = kind
+		}
+		namespace := ""
+		if p.kind = kinds[gvk]; p.kind.Namespaced {
+			namespace = cmp.Or(p.manifest.GetNamespace(), s.request.DefaultNamespace, metav1.NamespaceDefault)
+		}
+		p.manifest.SetNamespace(namespace)
+		p.client = s.config.Dynamic.Resource(p.kind.Resource).Namespace(namespace)
+		if s.requested.Has(keyOf(p.manifest)) {
+			return p.errorf(http.StatusBadRequest, "the object is proposed more than once")
+		}
+		s.requested.Insert(keyOf(p.manifest))
+	}
+	return nil
+}
+
+// resolve sets the proposal's change.
+func (s *session) resolve(ctx context.Context, p *proposal) error {
+	if allowed, err := s.isAllowed(ctx, "list", p); err != nil || !allowed {
+		p.warnf("skipped, because the operator may not read %s", p.kind.Resource.GroupResource())
+		return err
+	}
+	// Informers drop the applied configuration, and the operator lacks the get verb for some kinds.
+	stored, err := p.client.List(ctx, metav1.ListOptions{FieldSelector: fields.OneTermEqualSelector("metadata.name", p.manifest.GetName()).String()})
+	if err != nil {
+		return p.errorf(http.StatusInternalServerError, "cannot read the object: %v", err)
+	}
+	if len(stored.Items) > 0 {
+		p.before = &stored.Items[0]
+	}
+	if p.isDelete {
+		return s.resolveDelete(p)
+	}
+	desired, err := apply.FoldStringData(p.manifest)
+	switch {
+	case err != nil:
+	case p.before == nil:
+		p.after = asCreated(desired)
+	default:
+		p.after, err = mergeManifest(desired, p.before)
+	}
+	if err != nil {
+		return p.errorf(http.StatusUnprocessableEntity, "%s", apierror.Text(err))
+	}
+	if reflect.DeepEqual(editable(p.before), editable(p.after)) {
+		return nil
+	}
+	return s.admit(ctx, p)
+}
+
+func (s *session) resolveDelete(p *proposal) error {
+	if p.before == nil {
+		return p.errorf(http.StatusBadRequest, "cannot preview the deletion, because the object does not exist")
+	}
+	p.change = deletionOf(p.before)
+	if policy := s.config.Engine.DeletionEffects(p.kind.GVK.GroupKind(), p.before).DeniedBy; policy != "" {
+		p.held = cmp.Or(p.held, fmt.Sprintf("WatchPolicy %q denies the deletion while XRs require the object", policy))
+	}
+	return nil
+}
+
+// admit replaces p.after with the result of a dry run, which adds defaults and validates it.
+func (s *session) admit(ctx context.Context, p *proposal) error {
+	verb := "patch"
+	if p.before == nil {
+		verb = "create"
+	}
+	allowed, err := s.isAllowed(ctx, verb, p)
+	if err != nil {
+		return err
+	}
+	if !allowed {
+		p.warnf("not validated, because the operator may not %s %s", verb, p.kind.Resource.GroupResource())
+		return s.applySchema(ctx, p)
+	}
+	admitted, err := p.dryRun(ctx)
+	switch {
+	case err == nil:
+		p.after = admitted
+		return nil
+	case apierrors.IsNotFound(err) && s.requested.Has(namespaceKey(p.manifest.GetNamespace())):
+		p.warnf("not validated, because its namespace does not exist yet")
+		return s.applySchema(ctx, p)
+	case apierrors.IsInvalid(err), apierrors.IsBadRequest(err), apierror.IsWebhookDenial(err):
+		return p.errorf(http.StatusUnprocessableEntity, "%s", p.rejection(err))
+	}
+	return p.errorf(http.StatusBadRequest, "the dry run failed: %s", p.rejection(err))
+}
+
+// rejection returns the text of an error, which can quote the whole object, without Secret values.
+func (p *proposal) rejection(err error) string {
+	return apierror.Text(apply.RedactSecretError(err, p.after))
+}
+
+func (p *proposal) dryRun(ctx context.Context) (*unstructured.Unstructured, error) {
+	if p.before == nil {
+		return p.client.Create(ctx, p.manifest, metav1.CreateOptions{DryRun: dryRun, FieldValidation: metav1.FieldValidationStrict})
+	}
+	patch, err := client.MergeFrom(p.before).Data(p.after)
+	if err != nil {
+		return nil, err
+	}
+	return p.client.Patch(ctx, p.before.GetName(), types.MergePatchType, patch,
+		metav1.PatchOptions{DryRun: dryRun, FieldValidation: metav1.FieldValidationStrict})
+}
+
+// isAllowed reports whether the operator may make a request. It needs only read access to required
+// kinds, and a denied attempt would look like an intrusion in the audit log.
+func (s *session) isAllowed(ctx context.Context, verb string, p *proposal) (bool, error) {
+	attributes := authorizationv1.ResourceAttributes{
+		Verb: verb, Group: p.kind.Resource.Group, Resource: p.kind.Resource.Resource, Namespace: p.manifest.GetNamespace(),
+	}
+	if allowed, ok := s.permissions.Load(attributes); ok {
+		return allowed.(bool), nil
+	}
+	review := &authorizationv1.SelfSubjectAccessReview{Spec: authorizationv1.SelfSubjectAccessReviewSpec{ResourceAttributes: attributes.DeepCopy()}}
+	if err := s.config.Client.Create(ctx, review, client.DryRunAll); err != nil {
+		return false, fmt.Errorf("cannot check the operator's permissions: %w", err)
+	}
+	s.permissions.Store(attributes, review.Status.Allowed)
+	return review.Status.Allowed, nil
+}
+
+// configurationKinds change the behavior of the operator or the API server when they are stored.
+var configurationKinds = []string{
+	"CompositeResourceDefinition", "CustomResourceDefinition", "CompositionRevision", "Function", "Provider", "Configuration",
+	"WatchPolicy", "DeletionBudget",
+}
+
+// warnOfLimits names the effects of a proposal that the preview omits.
+func (s *session) warnOfLimits(p *proposal) {
+	kind := p.kind.GVK.GroupKind()
+	isPlatform := slices.ContainsFunc([]string{"crossplane.io", "crosswatch.io", "k8s.io"}, func(domain string) bool {
+		return strings.HasSuffix(kind.Group, domain)
+	})
+	switch {
+	case isPlatform && slices.Contains(configurationKinds, kind.Kind):
+		p.warnf("the effects of changing or deleting a %s are not previewed, except on XRs that require it", kind.Kind)
+	case p.isDelete && kind == namespaceKey("").kind:
+		p.warnf("the deletion of the objects in the namespace is not previewed")
+	case p.before != nil && p.after != nil && !s.view.Policy(kind).Differ(p.before, p.after):
+		p.warnf("WatchPolicy %q ignores this change, so it takes effect when each XR is next reconciled", s.view.Policy(kind).Name)
+	}
+}
+
+func (s *session) addComposition(ctx context.Context, p *proposal) (err error) {
+	if p.kind.GVK.GroupKind() != s.config.Group.WithKind(v1.KindComposition).GroupKind() {
+		return nil
+	}
+	var c Composition
+	if p.after != nil {
+		c.Object = &v1.Composition{}
+		if err := runtime.DefaultUnstructuredConverter.FromUnstructured(p.after.Object, c.Object); err != nil {
+			return p.errorf(http.StatusUnprocessableEntity, "%v", err)
+		}
+		c.Revisions, err = s.config.Revisions(ctx, s.config.Client, s.config.Group, c.Object)
+	}
+	s.compositions[p.manifest.GetName()] = c
+	return err
+}

@@ -1,0 +1,133 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package preview
+
+import (
+	"cmp"
+	"context"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/dynamic"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	"github.com/crosswatch-io/crosswatch/internal/composer"
+	"github.com/crosswatch-io/crosswatch/internal/deletion"
+	"github.com/crosswatch-io/crosswatch/internal/dependency"
+	"github.com/crosswatch-io/crosswatch/internal/engine"
+	"github.com/crosswatch-io/crosswatch/internal/pipeline"
+	"github.com/crosswatch-io/crosswatch/internal/render"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
+)
+
+// A Reconciler reconciles the object of a Sandbox once. It must write only through Sandbox.Client.
+type Reconciler func(context.Context, *Sandbox) error
+
+// A Composition is a proposed Composition with all of its revisions. Object is nil for a deletion.
+type Composition struct {
+	Object    *v1.Composition
+	Revisions []v1.CompositionRevision
+}
+
+// A Sandbox is the environment of one previewed reconcile. All objects are shared and must not be
+// modified. Only Require is safe for concurrent use.
+type Sandbox struct {
+	// Object is the XR or claim in the proposed state, or nil if it would be deleted. Stored is its
+	// current state, or nil if it is new.
+	Object, Stored *unstructured.Unstructured
+	Resource       schema.GroupVersionResource
+	Definition     *v1.CompositeResourceDefinition
+	// Controller is the running controller of the kind. It may only be read from.
+	Controller *engine.Controller
+	// Compositions holds the proposed Compositions by name.
+	Compositions  map[string]Composition
+	IncludeManual bool
+
+	// The Reconciler sets Held, Warnings and Deletions.
+	Held      string
+	Warnings  []string
+	Deletions deletion.Forecast
+
+	walk    *walk
+	key     objectKey
+	readers map[schema.GroupVersionResource]reader // the kinds passed to Depend
+	writes  overlay
+}
+
+// Client returns a client whose writes are recorded and not persisted. It can write the sandbox's
+// own object and the kinds that were passed to Depend.
+func (b *Sandbox) Client() dynamic.Interface { return dryRunClient{box: b} }
+
+// Require implements composer.Recorder.
+func (b *Sandbox) Require(_ context.Context, r dependency.Requirement) (pipeline.Reader, error) {
+	informer, err := b.walk.view.Require(b.key.NamespacedName, r)
+	if err != nil {
+		return nil, err
+	}
+	return reader{informer, b.walk.overlay, &b.walk.secrets}, nil
+}
+
+// Depend implements composer.Recorder.
+func (b *Sandbox) Depend(_ context.Context, composed dependency.Reference) (composer.Objects, error) {
+	informer, err := b.walk.view.Depend(composed)
+	if err != nil {
+		return nil, err
+	}
+	r := reader{informer, b.walk.overlay, &b.walk.secrets}
+	b.readers[r.Resource()] = r
+	return r, nil
+}
+
+// Requirements implements composer.Recorder.
+func (b *Sandbox) Requirements(step string) []dependency.Requirement {
+	return b.Controller.Tracker().Requirements(b.key.NamespacedName, step)
+}
+
+// Probe implements composer.Recorder.
+func (b *Sandbox) Probe(ctx context.Context, ref dependency.Reference, checkAccess bool) (string, error) {
+	return b.walk.view.Probe(ctx, ref, checkAccess)
+}
+
+// ControlledBy implements composer.Recorder.
+func (b *Sandbox) ControlledBy(owner types.UID) []*unstructured.Unstructured {
+	return b.walk.view.ControlledBy(owner)
+}
+
+// ValidateCaches implements composer.Recorder. A stale cache cannot do harm in a preview.
+func (*Sandbox) ValidateCaches(context.Context, bool) error { return nil }
+
+// AdmitDeletions implements composer.DeletionGate. A preview also lists the deletions that a
+// safeguard would hold.
+func (*Sandbox) AdmitDeletions(_ context.Context, undesired []*render.Observation) ([]*render.Observation, error) {
+	return undesired, nil
+}
+
+// collectGarbage records the objects that the garbage collector would delete with the XR or claim.
+func (b *Sandbox) collectGarbage(ctx context.Context) error {
+	scope := b.Definition.GetScope()
+	state := render.State{XR: xr.New(b.Stored, scope == v1.ScopeLegacyCluster), Scope: scope}
+	var firstErr error
+	// The tracker adds connection Secrets, which resourceRefs does not list.
+	for _, ref := range append(state.ResourceRefs(), b.Controller.Tracker().References(b.key.NamespacedName)...) {
+		if ref.Name == "" {
+			continue
+		}
+		obj, err := b.read(ctx, ref)
+		firstErr = cmp.Or(firstErr, err)
+		if obj != nil && metav1.IsControlledBy(obj, b.Stored) {
+			b.writes[keyOf(obj)] = deletionOf(obj)
+		}
+	}
+	return firstErr
+}
+
+func (b *Sandbox) read(ctx context.Context, ref dependency.Reference) (*unstructured.Unstructured, error) {
+	informer, err := b.walk.view.Informer(ref.GVK)
+	if err != nil {
+		return nil, err
+	}
+	return reader{informer, b.walk.overlay, &b.walk.secrets}.Get(ctx, ref.Namespace, ref.Name)
+}

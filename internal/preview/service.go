@@ -1,0 +1,216 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package preview
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"runtime/debug"
+	"slices"
+	"sync"
+	"time"
+
+	"golang.org/x/sync/semaphore"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/sets"
+	"k8s.io/client-go/dynamic"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/log"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/internal/engine"
+	"github.com/crosswatch-io/crosswatch/internal/store"
+)
+
+const (
+	// MaxWorkers limits the XRs that are previewed concurrently, across all requests.
+	MaxWorkers = 16
+	// maxRequests limits the pages that are computed concurrently. Other requests wait.
+	maxRequests = 4
+	// maxPageSize limits the trees in a page.
+	maxPageSize = 500
+	// A page starts no more trees after a time in this range. It grows with the time that it takes
+	// to resolve the proposal, because each page repeats that work.
+	minPageTime, maxPageTime = 2 * time.Second, 10 * time.Second
+	// pageTimeout leaves time to respond before kube-apiserver ends the request after 60 seconds.
+	pageTimeout = 50 * time.Second
+)
+
+var errPageTimeout = fmt.Errorf("the preview did not finish within %s: check the latency of the functions, or propose fewer objects", pageTimeout)
+
+// Config holds the dependencies of a Service. All fields are required.
+type Config struct {
+	Engine *engine.Engine
+	// Client reads XRDs, revisions and DeletionBudgets from a cache, and sends access reviews.
+	Client    client.Client
+	Dynamic   dynamic.Interface
+	Discovery store.Discovery
+	Group     v1.Group
+
+	Composite, Claim Reconciler
+	// Revisions returns the revisions that a Composition would have if it were stored.
+	Revisions func(context.Context, client.Reader, v1.Group, *v1.Composition) ([]v1.CompositionRevision, error)
+}
+
+// A Service serves diff requests on the leader. It is safe for concurrent use.
+type Service struct {
+	config            Config
+	requests, workers *semaphore.Weighted
+}
+
+// NewService returns a Service.
+func NewService(config Config) *Service {
+	return &Service{config: config, requests: semaphore.NewWeighted(maxRequests), workers: semaphore.NewWeighted(MaxWorkers)}
+}
+
+// A session holds the state of one request. It is read-only after propose.
+type session struct {
+	*Service
+	request *queryv1alpha1.DiffRequest
+	view    *engine.View
+	kinds   map[schema.GroupKind]*reconciledKind
+	// partial is true if the XRs of a kind cannot be read.
+	partial bool
+
+	permissions  sync.Map            // caches isAllowed
+	requested    sets.Set[objectKey] // includes the objects that would not change
+	proposed     overlay
+	compositions map[string]Composition
+}
+
+// A reconciledKind is a kind of XR or claim.
+type reconciledKind struct {
+	controller *engine.Controller
+	informer   *store.Informer
+	definition *v1.CompositeResourceDefinition
+	isClaim    bool
+}
+
+// Diff returns one page of the proposal's effects. It does not authorize the caller. An error in the
+// request is an *apierrors.StatusError. No work continues after Diff returns.
+func (s *Service) Diff(ctx context.Context, request *queryv1alpha1.DiffRequest) (*queryv1alpha1.DiffResponse, error) {
+	if request.Limit < 0 || request.MaxNestedDepth < 0 {
+		return nil, apierrors.NewBadRequest("limit and maxNestedDepth must not be negative")
+	}
+	ctx, cancel := context.WithTimeoutCause(ctx, pageTimeout, errPageTimeout)
+	defer cancel()
+	waiting, stopWaiting := context.WithTimeout(ctx, maxPageTime)
+	defer stopWaiting()
+	if s.requests.Acquire(waiting, 1) != nil {
+		return nil, apierrors.NewTooManyRequests("too many previews are running: try again later", 1)
+	}
+	defer s.requests.Release(1)
+
+	current := &session{
+		Service: s, request: request, view: s.config.Engine.NewView(ctx), kinds: map[schema.GroupKind]*reconciledKind{},
+		requested: sets.New[objectKey](), proposed: overlay{}, compositions: map[string]Composition{},
+	}
+	defer current.view.Close()
+	current.loadKinds(ctx)
+	return current.page(ctx)
+}
+
+func (s *session) loadKinds(ctx context.Context) {
+	for _, role := range []engine.Role{engine.RoleComposite, engine.RoleClaim} {
+		for _, c := range s.config.Engine.Controllers(role) {
+			k := &reconciledKind{controller: c, informer: c.Informer(), definition: &v1.CompositeResourceDefinition{}, isClaim: role == engine.RoleClaim}
+			err := s.config.Client.Get(ctx, client.ObjectKey{Name: c.Name()}, k.definition, client.UnsafeDisableDeepCopy)
+			if err != nil || k.informer == nil {
+				s.partial = true
+				continue
+			}
+			s.kinds[c.Kind().GroupKind()] = k
+		}
+	}
+}
+
+func (s *session) page(ctx context.Context) (*queryv1alpha1.DiffResponse, error) {
+	start := time.Now()
+	position, err := decodeCursor(s.request.Continue)
+	if err != nil {
+		return nil, err
+	}
+	proposals, err := s.propose(ctx)
+	if err != nil {
+		return nil, err
+	}
+	trees := s.affected()
+	response := &queryv1alpha1.DiffResponse{Total: len(trees), Page: queryv1alpha1.Page{Partial: s.partial}}
+	if s.request.Continue == "" {
+		s.describeProposals(proposals, response)
+	}
+	trees = slices.DeleteFunc(trees, func(t tree) bool { return t.id <= position.After })
+	size := min(len(trees), cmp.Or(s.request.Limit, maxPageSize), maxPageSize)
+	previews := s.previewAll(ctx, trees[:size], min(max(minPageTime, 4*time.Since(start)), maxPageTime))
+	if len(previews) == 0 && size > 0 {
+		return nil, apierrors.NewTimeoutError(errPageTimeout.Error(), 0)
+	}
+	for _, r := range slices.Concat(previews...) {
+		if err := position.charge(ctx, s.config.Client, &r); err != nil {
+			return nil, err
+		}
+		response.XRs = append(response.XRs, r.XRDiff)
+	}
+	response.Done = response.Total - len(trees) + len(previews)
+	if response.Done < response.Total {
+		position.After = trees[len(previews)-1].id
+		response.Continue, err = position.encode()
+	}
+	return response, err
+}
+
+func (s *session) describeProposals(proposals []*proposal, response *queryv1alpha1.DiffResponse) {
+	for _, p := range proposals {
+		view := editable
+		if p.isDelete {
+			view = withoutStatus
+		}
+		if described, differs := describe(p.change, view, &redactor{}); differs {
+			response.Proposed = append(response.Proposed, described)
+		}
+		response.Warnings = append(response.Warnings, p.warnings...)
+	}
+	if count := s.config.Engine.IncompleteXRs(); count > 0 {
+		response.Warnings = append(response.Warnings,
+			fmt.Sprintf("paused or failing XRs may have dependencies that are not tracked, and may be missing from the result: %d in the cluster", count))
+	}
+}
+
+// previewAll previews the trees in order, and starts no more after the duration. It returns the
+// results of those that it started.
+func (s *session) previewAll(ctx context.Context, trees []tree, duration time.Duration) [][]result {
+	pageCtx, cancel := context.WithTimeout(ctx, duration)
+	defer cancel()
+	results := make([][]result, len(trees))
+	var running sync.WaitGroup
+	defer running.Wait()
+	for i, t := range trees {
+		waitCtx := pageCtx
+		if i == 0 {
+			waitCtx = ctx // Each page must make progress.
+		}
+		if s.workers.Acquire(waitCtx, 1) != nil {
+			return results[:i]
+		}
+		running.Go(func() {
+			defer s.workers.Release(1)
+			results[i] = s.preview(ctx, t)
+		})
+	}
+	return results
+}
+
+// recovering turns a panic into an error, so that a proposal cannot crash the operator.
+func recovering(ctx context.Context, f func() error) (err error) {
+	defer func() {
+		if cause := recover(); cause != nil {
+			err = fmt.Errorf("internal error: %v", cause)
+			log.FromContext(ctx).Error(err, "Preview panicked", "stack", string(debug.Stack()))
+		}
+	}()
+	return f()
+}

@@ -1,0 +1,251 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package preview
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"reflect"
+	"slices"
+	"strings"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/sets"
+	"k8s.io/utils/ptr"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
+)
+
+// maxTreeSize bounds the memory for a Composition that recursively composes several XRs.
+const maxTreeSize = 5000
+
+// A result is the preview of one XR or claim.
+type result struct {
+	queryv1alpha1.XRDiff
+	// budget names the DeletionBudget that the deletions count against, if any.
+	budget string
+}
+
+// A walk previews one tree, depth first. It is not safe for concurrent use.
+type walk struct {
+	*session
+	// overlay holds the proposal and the writes that were predicted for this tree so far.
+	overlay overlay
+	secrets redactor
+	visited sets.Set[objectKey]
+	results []result
+}
+
+// preview predicts the next reconcile of the tree's members and of the XRs that they would change.
+func (s *session) preview(ctx context.Context, t tree) []result {
+	w := &walk{session: s, overlay: maps.Clone(s.proposed), visited: sets.New[objectKey]()}
+	for _, key := range t.members {
+		w.visit(ctx, key, nil)
+	}
+	return w.results
+}
+
+// visit previews an XR or claim. The path lists the ancestors whose writes lead to it.
+func (w *walk) visit(ctx context.Context, key objectKey, path []queryv1alpha1.DiffObject) {
+	box := w.newSandbox(key)
+	if box.Object == nil && box.Stored == nil {
+		return // It was deleted during the request.
+	}
+	r := result{XRDiff: queryv1alpha1.XRDiff{XR: identify(cmp.Or(box.Object, box.Stored))}}
+	if len(path) > 0 {
+		r.Parent = ptr.To(path[len(path)-1])
+	}
+	if w.visited.Has(key) && !slices.Contains(path, r.XR) {
+		return
+	}
+	w.visited.Insert(key)
+	path = append(slices.Clip(path), r.XR)
+	err := cmp.Or(context.Cause(ctx), w.checkNesting(path))
+	if err == nil {
+		err = recovering(ctx, func() error { return w.reconcile(ctx, box) })
+	}
+	changed := w.commit(box, &r)
+	if err != nil {
+		r.Error, r.Invalid = w.secrets.text(err.Error()), isInvalid(err)
+	}
+	w.results = append(w.results, r)
+	for _, child := range changed {
+		if w.kinds[child.kind] != nil {
+			w.visit(ctx, child, path)
+		}
+	}
+}
+
+// isInvalid reports whether an object does not match its schema. Server-side apply reports unknown
+// fields and wrong types as an internal error.
+func isInvalid(err error) bool {
+	return apierrors.IsInvalid(err) || strings.Contains(err.Error(), "failed to create typed patch object")
+}
+
+func (w *walk) newSandbox(key objectKey) *Sandbox {
+	k := w.kinds[key.kind]
+	stored := k.informer.Get(key.Namespace, key.Name)
+	box := &Sandbox{
+		Object: stored, Stored: stored, Resource: k.informer.Kind().Resource, Definition: k.definition, Controller: k.controller,
+		Compositions: w.compositions, IncludeManual: w.request.IncludeManual,
+		walk: w, key: key, readers: map[schema.GroupVersionResource]reader{}, writes: overlay{},
+	}
+	if c, ok := w.overlay[key]; ok {
+		box.Object = inVersion(c.after, k.controller.Kind())
+	}
+	return box
+}
+
+// checkNesting returns an error if the last XR of the path must not be followed.
+func (w *walk) checkNesting(path []queryv1alpha1.DiffObject) error {
+	names := make([]string, len(path))
+	for i, o := range path {
+		names[i] = o.Kind + "/" + o.Name
+	}
+	depth, limit := len(path)-1, cmp.Or(w.request.MaxNestedDepth, queryv1alpha1.DefaultMaxNestedDepth)
+	switch {
+	case slices.Contains(path[:depth], path[depth]):
+		return fmt.Errorf("the XRs compose each other in a cycle: %s", strings.Join(names, " -> "))
+	case depth > limit:
+		return fmt.Errorf("XRs are nested more than %d levels deep: %s; check the Compositions for a cycle, or raise --max-nested-depth",
+			limit, strings.Join(names, " -> "))
+	case len(w.results) >= maxTreeSize:
+		return fmt.Errorf("%s has more than %d nested XRs: check the Compositions for a cycle", names[0], maxTreeSize)
+	}
+	return nil
+}
+
+func (w *walk) reconcile(ctx context.Context, box *Sandbox) error {
+	reconcile := w.config.Composite
+	if w.kinds[box.key.kind].isClaim {
+		reconcile = w.config.Claim
+	}
+	if xr.New(cmp.Or(box.Object, box.Stored), false).Paused() {
+		box.Held = "paused by the annotation " + v1.AnnotationPaused
+	}
+	switch {
+	case box.Object == nil:
+		return errors.Join(reconcile(ctx, box), box.collectGarbage(ctx))
+	case box.Object.GetDeletionTimestamp() != nil:
+		box.Held = "being deleted"
+	case box.Held == "":
+		return reconcile(ctx, box)
+	}
+	return nil
+}
+
+// commit adds the sandbox's writes to the result and the overlay. It returns the changed objects,
+// other than the sandbox's own.
+func (w *walk) commit(box *Sandbox, r *result) (changed []objectKey) {
+	for _, c := range box.writes {
+		w.secrets.add(c.before, c.after)
+	}
+	r.Held = box.Held
+	for _, warning := range box.Warnings {
+		r.Warnings = append(r.Warnings, w.secrets.text(warning))
+	}
+	if box.Deletions.Budgeted {
+		r.budget = box.Definition.Name
+	}
+	for _, key := range slices.SortedFunc(maps.Keys(box.writes), compareKeys) {
+		c, view := box.writes[key], withoutStatus
+		if key == box.key {
+			view = onlyStatus
+		}
+		if c.after == nil {
+			c.held = joinReasons(c.held, w.deletionDelay(box))
+		}
+		described, differs := describe(c, view, &w.secrets)
+		if !differs {
+			continue
+		}
+		r.Changes = append(r.Changes, described)
+		r.Warnings = append(r.Warnings, w.indirectEffects(box.key, c)...)
+		if key != box.key {
+			w.overlay[key], changed = c, append(changed, key)
+		}
+	}
+	order := []queryv1alpha1.ChangeType{queryv1alpha1.ChangeRemoved, queryv1alpha1.ChangeModified, queryv1alpha1.ChangeAdded}
+	slices.SortStableFunc(r.Changes, func(a, b queryv1alpha1.ResourceChange) int {
+		return cmp.Compare(slices.Index(order, a.Type), slices.Index(order, b.Type))
+	})
+	return changed
+}
+
+func (w *walk) deletionDelay(box *Sandbox) string {
+	switch {
+	case box.Object == nil && w.overlay[box.key].held != "":
+		return "waits for the deletion of its owner"
+	case box.Deletions.Delay > 0:
+		return fmt.Sprintf("waits for the deletion grace period of %s", box.Deletions.Delay)
+	}
+	return ""
+}
+
+func joinReasons(a, b string) string {
+	if a == "" || b == "" {
+		return a + b
+	}
+	return a + "; " + b
+}
+
+// indirectEffects returns a warning if a predicted write would enqueue XRs other than its writer
+// and the writer's ancestors. Their result depends on the order of reconciles.
+func (w *walk) indirectEffects(writer objectKey, c change) []string {
+	isOther := func(key objectKey) bool { return key != writer && !slices.Contains(w.ancestors(writer), key) }
+	if !slices.ContainsFunc(w.dependents(c), isOther) {
+		return nil
+	}
+	return []string{fmt.Sprintf("other XRs require a %s that this XR would change; their reaction is not previewed", cmp.Or(c.after, c.before).GetKind())}
+}
+
+// describe returns the redacted form of a change, or false if the view of the object is unchanged.
+func describe(c change, view func(*unstructured.Unstructured) map[string]any, secrets *redactor) (queryv1alpha1.ResourceChange, bool) {
+	before, after := view(c.before), view(c.after)
+	if reflect.DeepEqual(before, after) {
+		return queryv1alpha1.ResourceChange{}, false
+	}
+	obj := cmp.Or(c.after, c.before)
+	out := queryv1alpha1.ResourceChange{
+		Type: queryv1alpha1.ChangeModified, DiffObject: identify(obj), Held: c.held,
+		ResourceName: obj.GetAnnotations()[v1.AnnotationCompositionResourceName],
+	}
+	switch {
+	case c.before == nil:
+		out.Type = queryv1alpha1.ChangeAdded
+	case c.after == nil:
+		out.Type = queryv1alpha1.ChangeRemoved
+	case reflect.DeepEqual(before["status"], after["status"]):
+		delete(before, "status")
+		delete(after, "status")
+	}
+	out.Before, out.After = secrets.objects(before, after)
+	return out, true
+}
+
+func withoutStatus(obj *unstructured.Unstructured) map[string]any {
+	view := editable(obj)
+	delete(view, "status")
+	return view
+}
+
+// onlyStatus returns the status of an XR without its conditions.
+func onlyStatus(obj *unstructured.Unstructured) map[string]any {
+	stored, _ := obj.Object["status"].(map[string]any)
+	status := map[string]any{}
+	maps.Copy(status, stored)
+	delete(status, "conditions")
+	return map[string]any{"status": status}
+}
+
+func identify(obj *unstructured.Unstructured) queryv1alpha1.DiffObject {
+	return queryv1alpha1.DiffObject{APIVersion: obj.GetAPIVersion(), Kind: obj.GetKind(), Namespace: obj.GetNamespace(), Name: obj.GetName()}
+}
