@@ -16,6 +16,7 @@ import (
 
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/check"
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/cli"
+	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/dependents"
 	"github.com/crosswatch-io/crosswatch/internal/version"
 )
 
@@ -64,6 +65,7 @@ func newRootCommand(o *cli.Options) *cobra.Command {
 	root.SetFlagErrorFunc(cli.UsageError)
 	root.PersistentFlags().BoolVar(&o.NoColor, "no-color", false, "Disable color. Setting NO_COLOR has the same effect.")
 	root.AddCommand(
+		dependents.NewCommand(o),
 		check.NewCommand(o),
 		newVersionCommand(o),
 	)

@@ -1,0 +1,41 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package cli
+
+import (
+	"fmt"
+
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/internal/query/queryclient"
+)
+
+// PartialMessage explains a result that the query API marked as partial.
+const PartialMessage = "the result may be incomplete, because the operator has not reconciled every XR since it started; try again shortly"
+
+// QueryClient returns a client for the operator's query API.
+func (o *Options) QueryClient() (*queryclient.Client, error) {
+	config, err := o.Config.ToRESTConfig()
+	if err != nil {
+		return nil, fmt.Errorf("cannot load the kubeconfig: %w", err)
+	}
+	return queryclient.New(config)
+}
+
+// Reference returns the target in the format of the query API.
+func (t Target) Reference() queryv1alpha1.ObjectReference {
+	return queryv1alpha1.NewObjectReference(t.GVK, t.Namespace, t.Name)
+}
+
+// ObjectKey identifies an object in all of its API versions.
+type ObjectKey struct {
+	Kind            schema.GroupKind
+	Namespace, Name string
+}
+
+// KeyOf returns the key of the referenced object.
+func KeyOf(ref queryv1alpha1.ObjectReference) ObjectKey {
+	return ObjectKey{Kind: ref.GroupVersionKind().GroupKind(), Namespace: ref.Namespace, Name: ref.Name}
+}
