@@ -17,6 +17,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/check"
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/cli"
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/dependents"
+	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/trace"
 	"github.com/crosswatch-io/crosswatch/internal/version"
 )
 
@@ -65,6 +66,7 @@ func newRootCommand(o *cli.Options) *cobra.Command {
 	root.SetFlagErrorFunc(cli.UsageError)
 	root.PersistentFlags().BoolVar(&o.NoColor, "no-color", false, "Disable color. Setting NO_COLOR has the same effect.")
 	root.AddCommand(
+		trace.NewCommand(o),
 		dependents.NewCommand(o),
 		check.NewCommand(o),
 		newVersionCommand(o),

@@ -1,0 +1,124 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package trace
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/cli"
+	"github.com/crosswatch-io/crosswatch/internal/query/queryclient"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
+)
+
+// querier returns all requirements of an XR.
+type querier interface {
+	Requirements(ctx context.Context, spec queryv1alpha1.RequirementsSpec) (*queryv1alpha1.RequirementsStatus, error)
+}
+
+type requirement struct {
+	queryv1alpha1.Requirement
+
+	// shown holds the objects of the first matches, for tables and graphs.
+	shown []*node
+}
+
+// childReferences returns a claim's XR or an XR's composed resources. Tenants usually cannot read
+// XRDs, so claims and XRs are recognized by their fields.
+func (b *builder) childReferences(n *node) []queryv1alpha1.ObjectReference {
+	namespace := n.Object.GetNamespace()
+	stored := slices.Concat(xr.New(n.Object, false).ResourceRefs(), xr.New(n.Object, true).ResourceRefs())
+	if namespace != "" {
+		field := func(name string) string { return n.field("spec", "resourceRef", name) }
+		stored = append(stored, xr.Ref{APIVersion: field("apiVersion"), Kind: field("kind"), Name: field("name")})
+	}
+	if b.connectionSecrets {
+		field := func(name string) string { return n.field("spec", "writeConnectionSecretToRef", name) }
+		stored = append(stored, xr.Ref{APIVersion: "v1", Kind: "Secret", Namespace: field("namespace"), Name: field("name")})
+	}
+	refs := make([]queryv1alpha1.ObjectReference, 0, len(stored))
+	for _, s := range stored {
+		if s.APIVersion == "" || s.Kind == "" || s.Name == "" {
+			continue
+		}
+		ref := queryv1alpha1.ObjectReference{APIVersion: s.APIVersion, Kind: s.Kind, Namespace: cmp.Or(s.Namespace, namespace), Name: s.Name}
+		if c, err := b.reader.collectionOf(ref.GroupVersionKind(), ref.Namespace); err == nil {
+			ref.Namespace = c.namespace
+		}
+		refs = append(refs, ref)
+	}
+	slices.SortFunc(refs, func(x, y queryv1alpha1.ObjectReference) int {
+		return cmp.Or(cmp.Compare(x.APIVersion, y.APIVersion), cmp.Compare(x.Kind, y.Kind), cmp.Compare(x.Name, y.Name), cmp.Compare(x.Namespace, y.Namespace))
+	})
+	return slices.Compact(refs)
+}
+
+// hasPipeline reports whether the object is an XR that has selected a Composition. A namespaced
+// object with the legacy field is a claim.
+func (n *node) hasPipeline() bool {
+	return xr.New(n.Object, false).CompositionRef() != "" ||
+		(n.Object.GetNamespace() == "" && xr.New(n.Object, true).CompositionRef() != "")
+}
+
+func (b *builder) addRequirements(ctx context.Context, n *node) {
+	if !b.required || !n.hasPipeline() {
+		return
+	}
+	status := b.queryRequirements(ctx, n.reference())
+	n.Partial = status == nil || status.Partial
+	if status == nil {
+		return
+	}
+	for _, item := range status.Items {
+		// --watch must notice objects that start to match.
+		gvk := schema.FromAPIVersionAndKind(item.Selector.APIVersion, item.Selector.Kind)
+		if c, err := b.reader.collectionOf(gvk, item.Selector.Namespace); err == nil {
+			b.reader.markSelected(c)
+		}
+		n.Requirements = append(n.Requirements, requirement{Requirement: item, shown: b.readAll(ctx, b.matchesToShow(item))})
+	}
+}
+
+func (b *builder) matchesToShow(item queryv1alpha1.Requirement) []queryv1alpha1.ObjectReference {
+	switch {
+	case b.output == "json", b.output == "yaml":
+		return nil
+	case b.maxMatches > 0:
+		return item.Matches[:min(b.maxMatches, len(item.Matches))]
+	default:
+		return item.Matches
+	}
+}
+
+// queryRequirements returns nil and records a warning if the query fails.
+func (b *builder) queryRequirements(ctx context.Context, ref queryv1alpha1.ObjectReference) *queryv1alpha1.RequirementsStatus {
+	if b.queryFailed.Load() {
+		return nil
+	}
+	status, err := b.query.Requirements(ctx, queryv1alpha1.RequirementsSpec{
+		PageRequest: queryv1alpha1.PageRequest{Limit: queryv1alpha1.MaxLimit},
+		Object:      ref,
+	})
+	if err != nil {
+		b.warn("required resources are not shown: " + err.Error())
+		if !apierrors.IsForbidden(err) {
+			b.queryFailed.Store(true)
+		}
+		if retriable(err) && !errors.Is(err, queryclient.ErrNotInstalled) {
+			b.retry.Store(true)
+		}
+		return nil
+	}
+	if status.Partial {
+		b.warn(cli.PartialMessage)
+		b.retry.Store(true)
+	}
+	return status
+}

@@ -1,0 +1,119 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package trace
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/labels"
+
+	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
+	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
+)
+
+// maxMessageLength is the number of characters of a message that narrow output shows.
+const maxMessageLength = 64
+
+// condition returns the zero value if the object has no condition of the type.
+func (n *node) condition(conditionType string) commonv1.Condition {
+	for _, c := range xr.New(n.Object, false).Conditions() {
+		if c.Type == conditionType {
+			return c
+		}
+	}
+	return commonv1.Condition{}
+}
+
+// health returns Synced and Ready, or Installed and Healthy for a package or package revision.
+func (n *node) health() (first, second commonv1.Condition) {
+	if n.Object.GroupVersionKind().Group != pkgv1.GroupVersion.Group {
+		return n.condition(commonv1.TypeSynced), n.condition(commonv1.TypeReady)
+	}
+	healthy := cmp.Or(n.condition(commonv1.TypeRevisionHealthy), n.condition(commonv1.TypeHealthy))
+	if runtime := n.condition(commonv1.TypeRuntimeHealthy); failing(runtime) && !failing(healthy) {
+		healthy = runtime
+	}
+	return n.condition(commonv1.TypeInstalled), healthy
+}
+
+func failing(c commonv1.Condition) bool { return c.Type != "" && c.Status != corev1.ConditionTrue }
+
+// status returns the STATUS column.
+func (n *node) status(wide bool) string {
+	first, second := n.health()
+	switch {
+	case n.Object.GetDeletionTimestamp() != nil:
+		return "Deleting"
+	case n.Error != "":
+		return formatStatus("Error", n.Error, wide)
+	case failing(first), second.Type == "":
+		return formatStatus(first.Reason, first.Message, wide)
+	case first.Type != "" && !failing(second):
+		return second.Reason
+	default:
+		return formatStatus(second.Reason, second.Message, wide)
+	}
+}
+
+// formatStatus keeps the end of a long message, which is where wrapped errors have their cause.
+func formatStatus(reason, message string, wide bool) string {
+	if runes := []rune(message); !wide && len(runes) > maxMessageLength {
+		message = "..." + string(runes[len(runes)-maxMessageLength:])
+	}
+	if reason == "" || message == "" {
+		return reason + message
+	}
+	return reason + ": " + message
+}
+
+// selector formats the selector as "Kind/name (namespace)" or "Kind[labels] (namespace)".
+func (r requirement) selector() string {
+	s := r.Selector
+	text := s.Kind + "/" + s.Name
+	if s.Name == "" {
+		text = s.Kind + "[" + cmp.Or(labels.Set(s.MatchLabels).String(), "*") + "]"
+	}
+	if s.Namespace != "" {
+		text += " (" + s.Namespace + ")"
+	}
+	return text
+}
+
+// origin names the step that has the requirement.
+func (r requirement) origin() string {
+	switch {
+	case r.Step == "":
+		return r.Source
+	case r.Source == "Credential", r.Source == "Schema":
+		return fmt.Sprintf("Step %s (%s)", r.Step, strings.ToLower(r.Source))
+	default:
+		return "Step " + r.Step
+	}
+}
+
+// outcome says how many objects match.
+func (r requirement) outcome(wide bool) string {
+	var text string
+	switch {
+	case r.Error != "":
+		return formatStatus("error", r.Error, wide)
+	case len(r.Matches) == 0:
+		text = "no matches"
+	case len(r.Matches) == 1:
+		text = "1 match"
+	default:
+		text = fmt.Sprintf("%d matches", len(r.Matches))
+	}
+	if r.Restricted {
+		text += " that you may read"
+	}
+	if len(r.shown) < len(r.Matches) {
+		text += fmt.Sprintf(", %d shown (see --max-matches)", len(r.shown))
+	}
+	return text
+}

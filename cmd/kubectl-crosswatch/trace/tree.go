@@ -1,0 +1,167 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package trace
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"sync"
+	"sync/atomic"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/client-go/util/workqueue"
+
+	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
+	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/cli"
+)
+
+// cycleMessage is the error of an object that is its own ancestor.
+const cycleMessage = "cycle: this object is one of its own ancestors"
+
+// node is an object in the tree. Apart from requirements, its JSON form is that of Crossplane's CLI.
+type node struct {
+	// Object has only a type and a name if it could not be read.
+	Object       *unstructured.Unstructured `json:"object"`
+	Error        string                     `json:"error,omitempty"`
+	Children     []*node                    `json:"children,omitempty"`
+	Requirements []requirement              `json:"requirements,omitempty"`
+	// Partial is true if requirements may be missing.
+	Partial bool `json:"partial,omitempty"`
+}
+
+func (n *node) reference() queryv1alpha1.ObjectReference {
+	return queryv1alpha1.NewObjectReference(n.Object.GroupVersionKind(), n.Object.GetNamespace(), n.Object.GetName())
+}
+
+func (n *node) key() cli.ObjectKey { return cli.KeyOf(n.reference()) }
+
+// field returns a string field of the object, or "".
+func (n *node) field(path ...string) string {
+	value, _, _ := unstructured.NestedString(n.Object.Object, path...)
+	return value
+}
+
+// errorNode represents an object that is missing or cannot be read.
+func errorNode(ref queryv1alpha1.ObjectReference, message string) *node {
+	object := &unstructured.Unstructured{}
+	object.SetGroupVersionKind(ref.GroupVersionKind())
+	object.SetNamespace(ref.Namespace)
+	object.SetName(ref.Name)
+	return &node{Object: object, Error: message}
+}
+
+// snapshot is the result of tracing the target once.
+type snapshot struct {
+	roots    []*node
+	warnings []string
+	// retry is true if tracing again may succeed where this attempt failed.
+	retry bool
+}
+
+// builder builds one snapshot. Its methods are safe for concurrent use on different trees.
+type builder struct {
+	*command
+
+	retry atomic.Bool
+	// queryFailed prevents further requests to a query API that is missing or unavailable.
+	queryFailed atomic.Bool
+
+	// mu guards warnings.
+	mu       sync.Mutex
+	warnings []string
+}
+
+// trace fails only if the target itself cannot be read. Other errors become part of the snapshot.
+func (c *command) trace(ctx context.Context) (*snapshot, error) {
+	objects, err := c.readRoots(ctx)
+	if err != nil {
+		return nil, err
+	}
+	b := &builder{command: c}
+	roots := make([]*node, len(objects))
+	workqueue.ParallelizeUntil(ctx, c.concurrency, len(objects), func(i int) {
+		roots[i] = &node{Object: objects[i]}
+		b.expand(ctx, roots[i], nil, map[cli.ObjectKey]bool{})
+	})
+	if err := ctx.Err(); err != nil {
+		return nil, err
+	}
+	slices.Sort(b.warnings)
+	return &snapshot{roots: roots, warnings: slices.Compact(b.warnings), retry: b.retry.Load()}, nil
+}
+
+func (c *command) readRoots(ctx context.Context) ([]*unstructured.Unstructured, error) {
+	if c.target.Name == "" {
+		objects, err := c.reader.list(ctx, c.target.GVK, c.target.Namespace, "")
+		if err != nil {
+			return nil, fmt.Errorf("cannot list %s: %w", c.target.Resource.GroupResource(), err)
+		}
+		return objects, nil
+	}
+	object, err := c.reader.get(ctx, c.target.Reference())
+	if err != nil {
+		return nil, fmt.Errorf("cannot get %s: %w", c.target, err)
+	}
+	return []*unstructured.Unstructured{object}, nil
+}
+
+// tracesPackages reports whether the tree consists of packages instead of composed resources.
+func (c *command) tracesPackages() bool { return c.target.GVK.Group == pkgv1.GroupVersion.Group }
+
+// expand adds the descendants of n, depth first. seen holds the objects already in the tree.
+func (b *builder) expand(ctx context.Context, n *node, ancestors []cli.ObjectKey, seen map[cli.ObjectKey]bool) {
+	seen[n.key()] = true
+	ancestors = append(ancestors, n.key())
+	var children []*node
+	if b.tracesPackages() {
+		children = b.packageChildren(ctx, n)
+	} else {
+		children = b.readAll(ctx, b.childReferences(n))
+		b.addRequirements(ctx, n)
+	}
+	for _, child := range children {
+		dependency := b.tracesPackages() && pkgv1.PackageKindNamed(child.Object.GetKind()) != nil
+		switch {
+		case child.Error != "":
+		case slices.Contains(ancestors, child.key()):
+			child.Error = cycleMessage
+		case !seen[child.key()], dependency && b.dependencies == showAll:
+			b.expand(ctx, child, ancestors, seen)
+		case dependency:
+			continue
+		}
+		n.Children = append(n.Children, child)
+	}
+}
+
+func (b *builder) read(ctx context.Context, ref queryv1alpha1.ObjectReference) *node {
+	object, err := b.reader.get(ctx, ref)
+	if err != nil {
+		return b.failed(ref, err)
+	}
+	return &node{Object: object}
+}
+
+func (b *builder) readAll(ctx context.Context, refs []queryv1alpha1.ObjectReference) []*node {
+	nodes := make([]*node, len(refs))
+	// Every node must be set, even after ctx is canceled.
+	workqueue.ParallelizeUntil(context.WithoutCancel(ctx), b.concurrency, len(refs), func(i int) { nodes[i] = b.read(ctx, refs[i]) })
+	return nodes
+}
+
+// failed returns the node for a failed request.
+func (b *builder) failed(ref queryv1alpha1.ObjectReference, err error) *node {
+	if retriable(err) {
+		b.retry.Store(true)
+	}
+	return errorNode(ref, err.Error())
+}
+
+func (b *builder) warn(message string) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.warnings = append(b.warnings, message)
+}
