@@ -17,6 +17,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/check"
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/cli"
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/dependents"
+	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/diff"
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/trace"
 	"github.com/crosswatch-io/crosswatch/internal/version"
 )
@@ -66,6 +67,7 @@ func newRootCommand(o *cli.Options) *cobra.Command {
 	root.SetFlagErrorFunc(cli.UsageError)
 	root.PersistentFlags().BoolVar(&o.NoColor, "no-color", false, "Disable color. Setting NO_COLOR has the same effect.")
 	root.AddCommand(
+		diff.NewCommand(o),
 		trace.NewCommand(o),
 		dependents.NewCommand(o),
 		check.NewCommand(o),

@@ -1,0 +1,59 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package app
+
+import (
+	"os"
+	"strings"
+	"testing"
+
+	"k8s.io/cli-runtime/pkg/genericiooptions"
+
+	"github.com/crosswatch-io/crosswatch/internal/version"
+)
+
+func TestCommandLinesThatNeedNoCluster(t *testing.T) {
+	t.Setenv("KUBECONFIG", os.DevNull)
+	t.Setenv("KUBECACHEDIR", t.TempDir())
+	const plugin, complete = "kubectl-crosswatch ", "bin/kubectl_complete-crosswatch "
+	for _, tc := range []struct {
+		line, stdin string
+		code        int
+		want        string
+	}{
+		{line: plugin + "version", want: version.Get()},
+		{line: plugin + "trace --help", want: "kubectl crosswatch trace TYPE"},
+		{line: plugin + "completion bash", want: "bash completion"},
+		{line: complete + "dep", want: "dependents\t"},
+		{line: complete + "trace -o m", want: "mermaid\n"},
+		{line: plugin + "tarce", code: 1, want: "Did you mean this?\n\ttrace"},
+		{line: plugin + "trace", code: 1, want: "specify an object as TYPE/NAME"},
+		{line: plugin + "trace a/b/c", code: 1, want: "-n for the namespace"},
+		{line: plugin + "trace a/b -o xml", code: 1, want: "must be one of: default, wide"},
+		{line: plugin + "trace a/b --concurrency 0", code: 1, want: "at least 1"},
+		{line: plugin + "trace a/b -c nowhere", code: 1, want: `context "nowhere" does not exist`},
+		{line: plugin + "trace a/b --server http://127.0.0.1:1", code: 1, want: `cannot look up resource type "a"`},
+		{line: plugin + "dependents configmap", code: 1, want: "does not name an object"},
+		{line: plugin + "diff", code: 1, want: "specify a change"},
+		{line: plugin + "diff app.yaml", code: 1, want: "use -f FILE"},
+		{line: plugin + "diff xr missing.yaml", code: 1, want: "open missing.yaml"},
+		{line: plugin + "diff -f -", stdin: "a: [", code: 1, want: "standard input: document 1"},
+		{line: plugin + "diff comp -", stdin: "a: b", code: 1, want: "not a Kubernetes object"},
+		{line: plugin + "diff -f -", code: 1, want: "no objects found"},
+		{line: plugin + "diff -f - --ignore-paths a[b", code: 1, want: "is not a path"},
+	} {
+		t.Run(tc.line, func(t *testing.T) {
+			streams, in, out, errOut := genericiooptions.NewTestIOStreams()
+			in.WriteString(tc.stdin)
+			code := Run(t.Context(), Args(strings.Fields(tc.line)), streams)
+			got := out
+			if tc.code != 0 {
+				got = errOut
+			}
+			if code != tc.code || !strings.Contains(got.String(), tc.want) {
+				t.Errorf("want exit code %d and %q, got %d\nstdout: %s\nstderr: %s", tc.code, tc.want, code, out, errOut)
+			}
+		})
+	}
+}

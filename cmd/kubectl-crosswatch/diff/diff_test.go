@@ -1,0 +1,153 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package diff
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	"github.com/spf13/cobra"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/cli-runtime/pkg/genericiooptions"
+	"sigs.k8s.io/yaml"
+
+	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/cli"
+	"github.com/crosswatch-io/crosswatch/test/framework/golden"
+)
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+// run serves a YAML list of responses to the command. A request for a missing page fails with
+// failure, or blocks if that is nil.
+func run(t *testing.T, args, responses string, failure error) (stdout, stderr string, code int) {
+	t.Helper()
+	var pages []*queryv1alpha1.DiffResponse
+	must(t, yaml.Unmarshal([]byte(responses), &pages))
+	streams, _, out, errOut := genericiooptions.NewTestIOStreams()
+	c, cmd := &command{Options: cli.NewOptions(streams)}, &cobra.Command{}
+	c.addFlags(cmd)
+	must(t, cmd.ParseFlags(strings.Fields(args)))
+	err := c.run(t.Context(), func(ctx context.Context, request queryv1alpha1.DiffRequest) (*queryv1alpha1.DiffResponse, error) {
+		if i, _ := strconv.Atoi(request.Continue); i < len(pages) {
+			return pages[i], nil
+		}
+		if failure != nil {
+			return nil, failure
+		}
+		<-ctx.Done()
+		return nil, ctx.Err()
+	})
+	if exit, ok := errors.AsType[*cli.ExitError](err); ok {
+		return out.String(), errOut.String() + exit.Error() + "\n", exit.Code
+	}
+	must(t, err)
+	return out.String(), errOut.String(), cli.ExitOK
+}
+
+func TestOutput(t *testing.T) {
+	t.Setenv("NO_COLOR", "1")
+	pages, err := os.ReadFile("testdata/pages.yaml")
+	must(t, err)
+	for name, args := range map[string]string{
+		"default":  "",
+		"compact":  "--compact --minimize-composition",
+		"filtered": "--resource shop/web --ignore-paths spec.pipeline[*].input,spec.size",
+		"json":     "-o json --resource web,broken",
+		"yaml":     "-o yaml --resource paused",
+	} {
+		t.Run(name, func(t *testing.T) {
+			stdout, stderr, _ := run(t, args, string(pages), nil)
+			golden.Assert(t, name, stdout+"== stderr\n"+stderr)
+		})
+	}
+}
+
+func TestExitCodes(t *testing.T) {
+	const labeled = `xrs: [{changes: [{type: modified, before: {a: 1}, after: {a: 1, metadata: {labels: {a.b/c: d}}}}]}]`
+	for name, tc := range map[string]struct {
+		args, pages string
+		failure     error
+		want        int
+		message     string
+	}{
+		"unchanged":        {pages: `[{xrs: [{}]}]`, want: 0, message: "1 unchanged"},
+		"changed":          {pages: `[{` + labeled + `}]`, want: 3, message: "1 modified"},
+		"ignored":          {pages: `[{` + labeled + `}]`, args: "--ignore-paths metadata.labels[a.b/c]", want: 0},
+		"proposed XR":      {pages: `[{proposed: [{type: added, name: a}], xrs: [{xr: {name: a}, changes: [{type: modified, name: a}]}]}]`, want: 3, message: "1 added, 0 modified. XRs: 1 changed"},
+		"invalid resource": {pages: `[{xrs: [{error: a, invalid: true}]}]`, want: 2},
+		"invalid proposal": {failure: apierrors.NewInvalid(schema.GroupKind{Kind: "App"}, "web", nil), want: 2, message: `"web" is invalid`},
+		"failed XR":        {pages: `[{xrs: [{error: a, invalid: true}, {error: b}]}]`, want: 1, message: "2 of 2"},
+		"not converged":    {pages: `[{partial: true}]`, want: 1, message: "may be incomplete"},
+		"later page fails": {pages: `[{continue: "1", ` + labeled + `}]`, failure: errors.New("EOF"), want: 1, message: "Incomplete summary"},
+		"timeout":          {args: "--timeout 1ms", want: 1, message: "raise --timeout"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			stdout, stderr, code := run(t, tc.args, tc.pages, tc.failure)
+			if code != tc.want || !strings.Contains(stdout+stderr, tc.message) {
+				t.Errorf("want exit code %d and %q, got %d and:\n%s%s", tc.want, tc.message, code, stdout, stderr)
+			}
+		})
+	}
+}
+
+func TestLargeGroupsListEveryDeletion(t *testing.T) {
+	var changes []string
+	for i := range 25 {
+		changes = append(changes, fmt.Sprintf("{type: added, name: a%d}, {type: removed, name: r%d}", i, i))
+	}
+	stdout, _, _ := run(t, "", "[{proposed: ["+strings.Join(changes, ",")+"]}]", nil)
+	if strings.Count(stdout, "---") != 25 || !strings.Contains(stdout, "+++ and 15 more") {
+		t.Errorf("want all 25 deletions and 10 additions, got:\n%s", stdout)
+	}
+}
+
+func TestColor(t *testing.T) {
+	for _, tc := range []struct {
+		force, noColor string
+		want           bool
+	}{{"", "", false}, {"1", "", true}, {"1", "1", false}} {
+		t.Setenv("CLICOLOR_FORCE", tc.force)
+		t.Setenv("NO_COLOR", tc.noColor)
+		stdout, _, _ := run(t, "", `[{proposed: [{type: added, after: {a: b}}]}]`, nil)
+		if strings.Contains(stdout, "\x1b[") != tc.want {
+			t.Errorf("%+v: got %q", tc, stdout)
+		}
+	}
+}
+
+func TestWithoutPaths(t *testing.T) {
+	const original = `{a: {b.c: 1}, list: [{d: 1, e: 2}, {d: 3, e: 4}]}`
+	parse := func(text string) (object map[string]any) {
+		must(t, yaml.Unmarshal([]byte(text), &object))
+		return object
+	}
+	for flag, want := range map[string]string{
+		"a[b.c],list[0]":      `{list: [{d: 3, e: 4}]}`,
+		"a['b.c'],list[*].d":  `{list: [{e: 2}, {e: 4}]}`,
+		"a.b,a[b.c].d,list.d": original,
+	} {
+		var paths fieldPaths
+		must(t, paths.Set(flag))
+		object := parse(original)
+		if diff := cmp.Diff(parse(want), withoutPaths(object, paths)); diff != "" {
+			t.Errorf("%s (-want +got):\n%s", flag, diff)
+		}
+		if !cmp.Equal(object, parse(original)) {
+			t.Errorf("%s modified the object: %v", flag, object)
+		}
+	}
+}

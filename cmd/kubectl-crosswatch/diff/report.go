@@ -1,0 +1,167 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package diff
+
+import (
+	"fmt"
+	"slices"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+
+	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/cli"
+)
+
+// Values of xrReport.Status.
+const (
+	statusChanged   = "changed"
+	statusUnchanged = "unchanged"
+	statusError     = "error"
+)
+
+// report is the result of a preview. Its JSON form extends that of "crossplane-diff xr".
+type report struct {
+	Summary summary       `json:"summary"`
+	Errors  []reportError `json:"errors"`
+	XRs     []xrReport    `json:"xrs"`
+	// Proposed lists the changes to proposed objects that are not XRs or claims.
+	Proposed []change `json:"proposed,omitempty"`
+	Warnings []string `json:"warnings,omitempty"`
+	// Partial is true if affected XRs may be missing.
+	Partial bool `json:"partial,omitempty"`
+
+	// err is why the report is partial.
+	err error
+}
+
+type summary struct {
+	Added    int `json:"added"`
+	Modified int `json:"modified"`
+	Removed  int `json:"removed"`
+}
+
+type reportError struct {
+	// ResourceID is empty if the error concerns the whole preview.
+	ResourceID string `json:"resourceID,omitempty"`
+	Message    string `json:"message"`
+
+	invalid bool
+}
+
+type xrReport struct {
+	XR       queryv1alpha1.DiffObject  `json:"xr"`
+	Parent   *queryv1alpha1.DiffObject `json:"parent,omitempty"`
+	Status   string                    `json:"status"`
+	Summary  summary                   `json:"summary"`
+	Changes  []change                  `json:"changes"`
+	Held     string                    `json:"held,omitempty"`
+	Warnings []string                  `json:"warnings,omitempty"`
+}
+
+type change struct {
+	Type queryv1alpha1.ChangeType `json:"type"`
+	queryv1alpha1.DiffObject
+	ResourceName string `json:"resourceName,omitempty"`
+	Held         string `json:"held,omitempty"`
+	// Diff has the keys "old" and "new" for a modified object, and otherwise "spec".
+	Diff map[string]any `json:"diff"`
+
+	before, after map[string]any
+	// cause is "proposed", or names the XR that would make the change.
+	cause string
+}
+
+func newChange(c queryv1alpha1.ResourceChange, cause string) change {
+	result := change{Type: c.Type, DiffObject: c.DiffObject, ResourceName: c.ResourceName, Held: c.Held, before: c.Before, after: c.After, cause: cause}
+	switch c.Type {
+	case queryv1alpha1.ChangeAdded:
+		result.Diff = map[string]any{"spec": c.After}
+	case queryv1alpha1.ChangeRemoved:
+		result.Diff = map[string]any{"spec": c.Before}
+	case queryv1alpha1.ChangeModified:
+		result.Diff = map[string]any{"old": c.Before, "new": c.After}
+	}
+	return result
+}
+
+// newReport summarizes a response. err is why the response is incomplete, or nil.
+func newReport(response queryv1alpha1.DiffResponse, err error) *report {
+	r := &report{Errors: []reportError{}, XRs: []xrReport{}, Warnings: response.Warnings, Partial: err != nil, err: err}
+	if err != nil {
+		r.Errors = append(r.Errors, reportError{Message: err.Error(), invalid: apierrors.IsInvalid(err)})
+	}
+	for _, c := range response.Proposed {
+		r.Proposed = append(r.Proposed, newChange(c, "proposed"))
+	}
+	for _, x := range response.XRs {
+		r.addXR(x)
+	}
+	r.Summary = summarize(r.changes())
+	return r
+}
+
+func (r *report) addXR(x queryv1alpha1.XRDiff) {
+	entry := xrReport{XR: x.XR, Parent: x.Parent, Status: statusUnchanged, Changes: []change{}, Held: x.Held, Warnings: x.Warnings}
+	for _, c := range x.Changes {
+		cause := "by " + x.XR.String()
+		if c.DiffObject == x.XR {
+			cause = "by its own pipeline"
+		}
+		entry.Changes = append(entry.Changes, newChange(c, cause))
+	}
+	// As in crossplane-diff, a proposed XR is one of its own changes.
+	if i := slices.IndexFunc(r.Proposed, func(c change) bool { return c.DiffObject == x.XR }); i >= 0 {
+		entry.Changes = append(entry.Changes, r.Proposed[i])
+		r.Proposed = slices.Delete(r.Proposed, i, i+1)
+	}
+	entry.Summary = summarize(entry.Changes)
+	if x.Error != "" {
+		entry.Status = statusError
+		r.Errors = append(r.Errors, reportError{ResourceID: x.XR.String(), Message: x.Error, invalid: x.Invalid})
+	} else if len(entry.Changes) > 0 {
+		entry.Status = statusChanged
+	}
+	r.XRs = append(r.XRs, entry)
+}
+
+func (r *report) changes() []change {
+	all := slices.Clone(r.Proposed)
+	for _, x := range r.XRs {
+		all = append(all, x.Changes...)
+	}
+	return all
+}
+
+// summarize counts objects. An XR can have two changes: one to its spec and one to its status.
+func summarize(changes []change) summary {
+	types := map[queryv1alpha1.DiffObject]queryv1alpha1.ChangeType{}
+	for _, c := range changes {
+		if types[c.DiffObject] == "" || c.Type != queryv1alpha1.ChangeModified {
+			types[c.DiffObject] = c.Type
+		}
+	}
+	count := map[queryv1alpha1.ChangeType]int{}
+	for _, changeType := range types {
+		count[changeType]++
+	}
+	return summary{Added: count[queryv1alpha1.ChangeAdded], Modified: count[queryv1alpha1.ChangeModified], Removed: count[queryv1alpha1.ChangeRemoved]}
+}
+
+// exitError ranks a failure above an invalid object, and both above differences.
+func (r *report) exitError() error {
+	if len(r.Errors) == 0 {
+		if r.Summary == (summary{}) {
+			return nil
+		}
+		return &cli.ExitError{Code: cli.ExitDifferences}
+	}
+	exit := &cli.ExitError{Code: cli.ExitInvalid, Err: r.err}
+	if slices.ContainsFunc(r.Errors, func(e reportError) bool { return !e.invalid }) {
+		exit.Code = cli.ExitFailure
+	}
+	if exit.Err == nil {
+		exit.Err = fmt.Errorf("%d of %d affected XRs would fail or could not be previewed", len(r.Errors), len(r.XRs))
+	}
+	return exit
+}

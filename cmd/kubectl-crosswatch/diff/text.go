@@ -1,0 +1,179 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package diff
+
+import (
+	"bufio"
+	"fmt"
+	"io"
+	"strings"
+
+	"github.com/aymanbagabas/go-udiff"
+	"github.com/fatih/color"
+	"sigs.k8s.io/yaml"
+
+	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/cli"
+)
+
+// maxListed limits the names that are printed for one group. Deletions are always listed in full.
+const maxListed = 10
+
+var headings = map[queryv1alpha1.ChangeType]struct {
+	marker string
+	color  color.Attribute
+}{
+	queryv1alpha1.ChangeRemoved:  {"---", color.FgRed},
+	queryv1alpha1.ChangeAdded:    {"+++", color.FgGreen},
+	queryv1alpha1.ChangeModified: {"~~~", color.FgYellow},
+}
+
+func (c *command) printText(r *report) error {
+	if r.Partial && len(r.XRs)+len(r.Proposed) == 0 {
+		return nil // the error is the only result
+	}
+	w := bufio.NewWriter(c.Out)
+	for _, group := range groupChanges(r.changes()) {
+		c.printHeading(w, group)
+		if c.showsContent(group[0]) {
+			if err := c.printContent(w, group); err != nil {
+				return fmt.Errorf("cannot format the change to %s: %w", group[0].DiffObject, err)
+			}
+		}
+		fmt.Fprintln(w)
+	}
+	c.printNotes(w, r)
+
+	count := map[string]int{}
+	for _, x := range r.XRs {
+		count[x.Status]++
+	}
+	title := "Summary"
+	if r.Partial {
+		title = "Incomplete summary"
+	}
+	fmt.Fprintf(w, "%s: %d removed, %d added, %d modified. XRs: %d changed, %d unchanged, %d failed.\n", title,
+		r.Summary.Removed, r.Summary.Added, r.Summary.Modified, count[statusChanged], count[statusUnchanged], count[statusError])
+	return w.Flush()
+}
+
+func (c *command) printHeading(w io.Writer, group []change) {
+	heading := headings[group[0].Type]
+	for i, member := range group {
+		if i == maxListed && member.Type != queryv1alpha1.ChangeRemoved {
+			fmt.Fprintln(w, c.Colorize(heading.color, heading.marker+" "+omitted(len(group))))
+			return
+		}
+		line := fmt.Sprintf("%s %s, %s", heading.marker, member.DiffObject, member.cause)
+		if member.Held != "" {
+			line += "; held: " + member.Held
+		}
+		fmt.Fprintln(w, c.Colorize(heading.color, cli.SingleLine(line)))
+	}
+}
+
+func omitted(total int) string {
+	return fmt.Sprintf("and %d more (-o yaml lists all)", total-maxListed)
+}
+
+func (c *command) showsContent(first change) bool {
+	if c.minimizeComposition && first.Kind == "Composition" {
+		return false
+	}
+	return !c.compact || first.Type != queryv1alpha1.ChangeRemoved
+}
+
+// printContent prints the line diff of a group's first change.
+func (c *command) printContent(w io.Writer, group []change) error {
+	hunks, err := c.hunks(group[0])
+	if err != nil {
+		return err
+	}
+	if len(group) > 1 {
+		fmt.Fprintf(w, "# %d identical changes; the first is shown.\n", len(group))
+	}
+	for _, hunk := range hunks {
+		if hunk.FromLine > 1 {
+			fmt.Fprintln(w, "  ...")
+		}
+		for _, line := range hunk.Lines {
+			text := strings.TrimSuffix(line.Content, "\n")
+			switch line.Kind {
+			case udiff.Delete:
+				fmt.Fprintln(w, c.Colorize(color.FgRed, "- "+text))
+			case udiff.Insert:
+				fmt.Fprintln(w, c.Colorize(color.FgGreen, "+ "+text))
+			case udiff.Equal:
+				fmt.Fprintln(w, "  "+text)
+			}
+		}
+	}
+	return nil
+}
+
+func (c *command) hunks(first change) ([]*udiff.Hunk, error) {
+	before, err := toYAML(first.before)
+	if err != nil {
+		return nil, err
+	}
+	after, err := toYAML(first.after)
+	if err != nil {
+		return nil, err
+	}
+	contextLines := strings.Count(before, "\n")
+	if c.compact {
+		contextLines = udiff.DefaultContextLines
+	}
+	unified, err := udiff.ToUnifiedDiff("", "", before, udiff.Lines(before, after), contextLines)
+	return unified.Hunks, err
+}
+
+func toYAML(object map[string]any) (string, error) {
+	if object == nil {
+		return "", nil
+	}
+	data, err := yaml.Marshal(object)
+	return string(data), err
+}
+
+// note is a message about an XR.
+type note struct {
+	xr, text string
+	color    color.Attribute
+}
+
+func (r *report) notes() []note {
+	var notes []note
+	for _, x := range r.XRs {
+		if x.Held != "" {
+			notes = append(notes, note{x.XR.String(), "Held: " + x.Held, color.FgYellow})
+		}
+		for _, warning := range x.Warnings {
+			notes = append(notes, note{x.XR.String(), "Warning: " + warning, color.FgYellow})
+		}
+	}
+	for _, e := range r.Errors {
+		if e.ResourceID != "" {
+			notes = append(notes, note{e.ResourceID, "Error: " + e.Message, color.FgRed})
+		}
+	}
+	return notes
+}
+
+// printNotes prints each distinct message once, followed by the XRs that it concerns.
+func (c *command) printNotes(w io.Writer, r *report) {
+	for _, warning := range r.Warnings {
+		fmt.Fprintf(w, "%s\n\n", c.Colorize(color.FgYellow, "Warning: "+cli.SingleLine(warning)))
+	}
+	for _, group := range groupBy(r.notes(), func(n note) string { return n.text }) {
+		fmt.Fprintln(w, c.Colorize(group[0].color, cli.SingleLine(group[0].text)))
+		for _, n := range group[:min(len(group), maxListed)] {
+			fmt.Fprintln(w, " ", cli.SingleLine(n.xr))
+		}
+		if len(group) > maxListed {
+			fmt.Fprintln(w, " ", omitted(len(group)))
+		}
+		fmt.Fprintln(w)
+	}
+}
