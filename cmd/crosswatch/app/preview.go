@@ -6,20 +6,22 @@ package app
 import (
 	"context"
 
+	"github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/controllers/claim"
 	"github.com/crosswatch-io/crosswatch/controllers/composite"
 	"github.com/crosswatch-io/crosswatch/controllers/composition"
 	"github.com/crosswatch-io/crosswatch/internal/preview"
+	"github.com/crosswatch-io/crosswatch/internal/query"
 )
 
-// previewService returns the service behind the diffs resource of the query API.
-func (op *operator) previewService() *preview.Service {
+// diffEndpoint does not filter results by caller: its permission equals the operator's read access.
+func (op *operator) diffEndpoint() query.Endpoint {
 	o := op.options
 	runner := op.runner.ForPreview(op.connections.previews)
 	config := composite.Config{
 		Client: op.mgr.GetClient(), Group: o.APIGroup, DeletionGracePeriod: o.DeletionGracePeriod, ForbidAdoption: o.ForbidAdoption,
 	}
-	return preview.NewService(preview.Config{
+	service := preview.NewService(preview.Config{
 		Engine:    op.engine,
 		Client:    op.mgr.GetClient(),
 		Dynamic:   op.clients.dynamic,
@@ -30,5 +32,8 @@ func (op *operator) previewService() *preview.Service {
 		Composite: func(ctx context.Context, box *preview.Sandbox) error {
 			return composite.Preview(ctx, config, runner, box)
 		},
+	})
+	return query.NewEndpoint(v1alpha1.Diffs, func(ctx context.Context, _ *query.Caller, request *v1alpha1.DiffRequest) (*v1alpha1.DiffResponse, error) {
+		return service.Diff(ctx, request)
 	})
 }

@@ -60,6 +60,7 @@ func (o *Options) validateQuery() error {
 func (op *operator) queryEndpoints() []query.Endpoint {
 	return []query.Endpoint{
 		query.Dependents(op.engine.Graph()),
+		op.diffEndpoint(),
 		query.Requirements(op.engine.Graph()),
 	}
 }
