@@ -86,3 +86,26 @@ func (g Graph) Kind(gvk schema.GroupVersionKind) (store.Kind, bool) {
 	}
 	return store.Kind{}, false
 }
+
+// XR returns a cached XR, which must not be modified, or nil if it does not exist. isXRKind is
+// false unless a controller has listed the XRs of the kind.
+func (g Graph) XR(kind schema.GroupKind, key types.NamespacedName) (xr *unstructured.Unstructured, isXRKind bool) {
+	return g.reconciled(RoleComposite, kind, key)
+}
+
+// Claim is like XR, for claims.
+func (g Graph) Claim(kind schema.GroupKind, key types.NamespacedName) (claim *unstructured.Unstructured, isClaimKind bool) {
+	return g.reconciled(RoleClaim, kind, key)
+}
+
+func (g Graph) reconciled(role Role, kind schema.GroupKind, key types.NamespacedName) (*unstructured.Unstructured, bool) {
+	for _, c := range g.engine.Controllers(role) {
+		if c.kind.GroupKind() != kind {
+			continue
+		}
+		if informer, _ := c.lastInformer(); informer != nil {
+			return informer.Get(key.Namespace, key.Name), true
+		}
+	}
+	return nil, false
+}

@@ -79,7 +79,7 @@ const (
 type Trigger struct {
 	Reason TriggerReason `json:"reason"`
 	// Object is zero if there was no event. It has no namespace and name if the caller may not
-	// read the object.
+	// read the object, and is zero if such an object is in another namespace than the XR.
 	Object ObjectReference `json:"object,omitzero"`
 	// Delay is the time from the event to the start of the reconcile.
 	Delay metav1.Duration `json:"delay,omitzero"`

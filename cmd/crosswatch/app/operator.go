@@ -115,9 +115,9 @@ func newOperator(mgr ctrl.Manager, o Options, identity string, monitor *store.Mo
 	}, nil
 }
 
-// newHistoryStore returns nil if the reconcile history is disabled.
+// newHistoryStore returns nil if the reconcile history is disabled or cannot be queried.
 func newHistoryStore(o Options) *history.Store {
-	if o.HistoryBytes <= 0 {
+	if o.HistoryBytes <= 0 || o.QueryBindAddress == "0" {
 		return nil
 	}
 	return history.NewStore(o.HistoryBytes)

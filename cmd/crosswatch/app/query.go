@@ -61,6 +61,7 @@ func (op *operator) queryEndpoints() []query.Endpoint {
 	return []query.Endpoint{
 		query.Dependents(op.engine.Graph()),
 		op.diffEndpoint(),
+		query.History(op.engine.Graph(), op.history.Store),
 		query.Requirements(op.engine.Graph()),
 	}
 }

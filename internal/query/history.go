@@ -1,0 +1,111 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package query
+
+import (
+	"context"
+	"fmt"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/internal/history"
+)
+
+// messageHiddenFailure replaces an error that names an object that the caller may not read.
+const messageHiddenFailure = "cannot write an object that you may not read"
+
+// Composites looks up cached XRs and claims, without authorization. See engine.Graph.
+type Composites interface {
+	XR(kind schema.GroupKind, key types.NamespacedName) (xr *unstructured.Unstructured, isXRKind bool)
+	Claim(kind schema.GroupKind, key types.NamespacedName) (claim *unstructured.Unstructured, isClaimKind bool)
+}
+
+// History returns the endpoint for v1alpha1.HistoryQueries. store is nil if the history is disabled.
+func History(composites Composites, store *history.Store) Endpoint {
+	return NewEndpoint(v1alpha1.HistoryQueries, func(ctx context.Context, caller *Caller, spec *v1alpha1.HistorySpec) (*v1alpha1.HistoryStatus, error) {
+		if store == nil {
+			return nil, apierrors.NewBadRequest("the reconcile history is disabled: set the operator's --history-bytes")
+		}
+		xr, err := findXR(ctx, caller, composites, spec.Object)
+		if err != nil {
+			return nil, err
+		}
+		reconciles := store.Reconciles(xr.GetUID())
+		if spec.Limit > 0 {
+			reconciles = reconciles[:min(spec.Limit, len(reconciles))]
+		}
+		for i := range reconciles {
+			if err := redactReconcile(ctx, caller, xr.GetNamespace(), &reconciles[i]); err != nil {
+				return nil, err
+			}
+		}
+		ref := v1alpha1.NewObjectReference(xr.GroupVersionKind(), xr.GetNamespace(), xr.GetName())
+		return &v1alpha1.HistoryStatus{XR: ref, Reconciles: reconciles}, nil
+	})
+}
+
+// findXR authorizes the caller and returns the referenced XR, or that of the referenced claim.
+func findXR(ctx context.Context, caller *Caller, composites Composites, ref v1alpha1.ObjectReference) (*unstructured.Unstructured, error) {
+	if err := caller.CheckGet(ctx, ref); err != nil {
+		return nil, err
+	}
+	id := idOf(ref)
+	claim, isClaimKind := composites.Claim(id.Kind, id.Key)
+	if claim != nil {
+		bound, _, _ := unstructured.NestedStringMap(claim.Object, "spec", "resourceRef")
+		if bound["name"] == "" {
+			return nil, apierrors.NewBadRequest("the claim is not bound to a composite resource: see its Synced condition")
+		}
+		// The claim's author can name any XR.
+		ref = v1alpha1.ObjectReference{APIVersion: bound["apiVersion"], Kind: bound["kind"], Name: bound["name"]}
+		if err := caller.CheckGet(ctx, ref); err != nil {
+			return nil, err
+		}
+		id = idOf(ref)
+	}
+	xr, isXRKind := composites.XR(id.Kind, id.Key)
+	switch {
+	case !isXRKind && !isClaimKind:
+		return nil, apierrors.NewBadRequest(fmt.Sprintf("the operator is not reconciling kind %q as a composite resource or claim", ref.Kind))
+	case xr == nil:
+		return nil, apierrors.NewNotFound(schema.GroupResource{Group: id.Kind.Group, Resource: ref.Kind}, ref.Name)
+	}
+	return xr, nil
+}
+
+// redactReconcile removes what the caller may not know from a reconcile of an XR in the namespace.
+func redactReconcile(ctx context.Context, caller *Caller, namespace string, r *v1alpha1.Reconcile) error {
+	for i, write := range r.Writes {
+		hidden, err := hideUnreadable(ctx, caller, &r.Writes[i].Object)
+		if err != nil {
+			return err
+		}
+		if hidden && write.Failure != "" && r.Error != "" {
+			r.Error = messageHiddenFailure
+		}
+	}
+	trigger := r.Trigger.Object
+	if trigger.Kind == "" {
+		return nil
+	}
+	hidden, err := hideUnreadable(ctx, caller, &r.Trigger.Object)
+	if hidden && trigger.Namespace != "" && trigger.Namespace != namespace {
+		// Even the kind and the type of event would describe another tenant's objects.
+		r.Trigger = v1alpha1.Trigger{Reason: v1alpha1.TriggerChanged}
+	}
+	return err
+}
+
+// hideUnreadable clears the namespace and name unless the caller may read the object.
+func hideUnreadable(ctx context.Context, caller *Caller, ref *v1alpha1.ObjectReference) (hidden bool, err error) {
+	allowed, err := caller.CanGet(ctx, *ref)
+	if !allowed {
+		ref.Namespace, ref.Name = "", ""
+	}
+	return !allowed, err
+}
