@@ -19,6 +19,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/dependents"
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/diff"
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/trace"
+	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/why"
 	"github.com/crosswatch-io/crosswatch/internal/version"
 )
 
@@ -71,6 +72,7 @@ func newRootCommand(o *cli.Options) *cobra.Command {
 		trace.NewCommand(o),
 		dependents.NewCommand(o),
 		check.NewCommand(o),
+		why.NewCommand(o),
 		newVersionCommand(o),
 	)
 	return root

@@ -1,0 +1,51 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package why
+
+import (
+	"os"
+	"testing"
+	"time"
+
+	"k8s.io/cli-runtime/pkg/genericiooptions"
+	"sigs.k8s.io/yaml"
+
+	"github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/cli"
+	"github.com/crosswatch-io/crosswatch/test/framework/golden"
+)
+
+func TestPrint(t *testing.T) {
+	data, err := os.ReadFile("testdata/history.yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	var history v1alpha1.HistoryStatus
+	if err := yaml.UnmarshalStrict(data, &history); err != nil {
+		t.Fatal(err)
+	}
+	cases := map[string]struct {
+		output, noColor string
+		reconciles      int
+	}{
+		"default": {output: "default", noColor: "1", reconciles: 4},
+		"color":   {output: "default", reconciles: 2},
+		"empty":   {output: "default"},
+		"json":    {output: "json", reconciles: 2},
+		"yaml":    {output: "yaml", reconciles: 1},
+	}
+	for name, tc := range cases {
+		t.Run(name, func(t *testing.T) {
+			t.Setenv("CLICOLOR_FORCE", "1")
+			t.Setenv("NO_COLOR", tc.noColor)
+			streams, _, stdout, stderr := genericiooptions.NewTestIOStreams()
+			o := &options{Options: cli.NewOptions(streams), output: tc.output}
+			shown := &v1alpha1.HistoryStatus{XR: history.XR, Reconciles: history.Reconciles[:tc.reconciles]}
+			if err := o.print(shown, time.Date(2026, 1, 2, 3, 5, 0, 0, time.UTC)); err != nil {
+				t.Fatal(err)
+			}
+			golden.Assert(t, name, stdout.String()+stderr.String())
+		})
+	}
+}
