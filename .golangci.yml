@@ -266,6 +266,26 @@ linters:
             - github.com/crosswatch-io/crosswatch/api/
             - github.com/crosswatch-io/crosswatch/internal/event$
             - github.com/crosswatch-io/crosswatch/internal/xpkg$
+        offline:
+          list-mode: strict
+          files: ["**/internal/offline/**", "!$test"]
+          allow:
+            - $gostd
+            - github.com/google/uuid$
+            - google.golang.org/protobuf/
+            - k8s.io/api/
+            - k8s.io/apiextensions-apiserver/
+            - k8s.io/apimachinery/
+            - k8s.io/utils/
+            - github.com/crosswatch-io/crosswatch/api/
+            - github.com/crosswatch-io/crosswatch/internal/dependency$
+            - github.com/crosswatch-io/crosswatch/internal/manifest$
+            - github.com/crosswatch-io/crosswatch/internal/openapi/document$
+            - github.com/crosswatch-io/crosswatch/internal/pipeline$
+            - github.com/crosswatch-io/crosswatch/internal/render$
+            - github.com/crosswatch-io/crosswatch/internal/revision$
+            - github.com/crosswatch-io/crosswatch/internal/xcrd$
+            - github.com/crosswatch-io/crosswatch/internal/xr$
         operationset:
           list-mode: strict
           files: ["**/internal/operationset/**", "!$test"]
@@ -359,6 +379,7 @@ linters:
             - github.com/crosswatch-io/crosswatch/internal/dependency$
             - github.com/crosswatch-io/crosswatch/internal/history$
             - github.com/crosswatch-io/crosswatch/internal/jsonhash$
+            - github.com/crosswatch-io/crosswatch/internal/openapi/document$
             - github.com/crosswatch-io/crosswatch/internal/pipeline$
             - github.com/crosswatch-io/crosswatch/internal/xr$
         telemetry:
@@ -444,6 +465,7 @@ linters:
             - "!**/internal/adopt/**"
             - "!**/internal/apply/**"
             - "!**/internal/deletion/**"
+            - "!**/internal/offline/**"
             - "!**/internal/openapi/**"
             - "!**/internal/preview/**"
             - "!**/internal/protection/**"

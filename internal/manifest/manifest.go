@@ -14,7 +14,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/util/json"
 	"k8s.io/apimachinery/pkg/util/yaml"
 )
 
@@ -31,6 +31,16 @@ func Load(stdin io.Reader, paths ...string) ([]*unstructured.Unstructured, error
 		objects = append(objects, found...)
 	}
 	return objects, nil
+}
+
+// Decode converts unstructured content to an API type. Unlike those of the unstructured converter,
+// its errors name the invalid field.
+func Decode(fields map[string]any, into any) error {
+	encoded, err := json.Marshal(fields)
+	if err != nil {
+		return err
+	}
+	return json.Unmarshal(encoded, into)
 }
 
 func load(stdin io.Reader, path string) ([]*unstructured.Unstructured, error) {
@@ -96,8 +106,8 @@ func appendObjects(objects []*unstructured.Unstructured, content any) ([]*unstru
 	items, isList := fields["items"].([]any)
 	if !isList || object.GetName() != "" {
 		// The accessors of Unstructured would silently drop all labels if one were not a string.
-		if err := runtime.DefaultUnstructuredConverter.FromUnstructured(fields, &metav1.PartialObjectMetadata{}); err != nil {
-			return nil, fmt.Errorf("%s %q has invalid metadata (names, labels and annotations must be strings): %w", object.GetKind(), object.GetName(), err)
+		if err := Decode(fields, &metav1.PartialObjectMetadata{}); err != nil {
+			return nil, fmt.Errorf("%s %q has invalid metadata: %w", object.GetKind(), object.GetName(), err)
 		}
 		return append(objects, object), nil
 	}

@@ -18,6 +18,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/cli"
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/dependents"
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/diff"
+	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/render"
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/trace"
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/why"
 	"github.com/crosswatch-io/crosswatch/internal/version"
@@ -75,6 +76,7 @@ func newRootCommand(o *cli.Options) *cobra.Command {
 		why.NewCommand(o),
 		newVersionCommand(o),
 	)
+	root.AddCommand(render.NewCommands(o)...)
 	return root
 }
 

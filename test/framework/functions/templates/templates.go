@@ -48,6 +48,10 @@ func Handle(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 		metadata, _ := object["metadata"].(map[string]any)
 		annotations, _ := metadata["annotations"].(map[string]any)
 		name, _ := annotations[annotationName].(string)
+		if status, ok := object["status"].(map[string]any); ok && name == "" && object["kind"] == respond.Observed(req)["kind"] {
+			respond.Status(rsp, status)
+			continue
+		}
 		if name == "" {
 			respond.Fatal(rsp, "a %v has no annotation %s", object["kind"], annotationName)
 			return rsp, nil

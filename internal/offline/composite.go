@@ -1,0 +1,179 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package offline
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/google/uuid"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/ptr"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
+	"github.com/crosswatch-io/crosswatch/internal/dependency"
+	"github.com/crosswatch-io/crosswatch/internal/render"
+	"github.com/crosswatch-io/crosswatch/internal/revision"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
+)
+
+// CompositeInput describes an XR to render. Its contents are not modified.
+type CompositeInput struct {
+	XR *unstructured.Unstructured
+	// Compositions must include one that matches the XR's type and selector.
+	Compositions []v1.Composition
+	// Definitions are XRDs of either API version. If there are any, one must define the XR.
+	Definitions []v1.CompositeResourceDefinition
+	// Observed are the composed resources that exist, and connection Secrets.
+	Observed []*unstructured.Unstructured
+}
+
+// A Composite is a validated XR. It is not safe for concurrent use.
+type Composite struct {
+	original *unstructured.Unstructured // with defaults, but without the operator's changes
+	legacy   bool
+	steps    []v1.PipelineStep
+	state    render.State
+	secrets  []*unstructured.Unstructured
+}
+
+// NewComposite validates the input, and initializes the XR as the API server and the operator would.
+func NewComposite(in CompositeInput) (*Composite, error) {
+	if in.XR.GetName() == "" {
+		return nil, errors.New("the XR has no metadata.name")
+	}
+	original := in.XR.DeepCopy()
+	legacy, err := applyDefaults(original, in.Definitions)
+	if err != nil {
+		return nil, err
+	}
+	x := xr.New(original.DeepCopy(), legacy)
+	composition, err := selectComposition(x, in.Compositions)
+	if err != nil {
+		return nil, err
+	}
+	if err := validateSteps(composition.Spec.Pipeline); err != nil {
+		return nil, fmt.Errorf("cannot use Composition %q: %w", composition.Name, err)
+	}
+	if x.GetUID() == "" {
+		// Generated names depend on the UID, so it is derived in the same way as in Crossplane's CLI.
+		identity := x.GroupVersionKind().String() + "\x00" + x.GetNamespace() + "\x00" + x.GetName()
+		x.SetUID(types.UID(uuid.NewSHA1(uuid.Nil, []byte(identity)).String()))
+	}
+	x.SetLabels(labels.Merge(x.GetLabels(), labels.Set{v1.LabelComposite: x.CompositeLabel()}))
+	x.SetCompositionRef(composition.Name)
+	x.DefaultConnectionSecretRef(ptr.Deref(composition.Spec.WriteConnectionSecretsToNamespace, ""))
+
+	c := &Composite{original: original, legacy: legacy, steps: composition.Spec.Pipeline, state: render.State{XR: x, Scope: v1.ScopeCluster}}
+	if x.GetNamespace() != "" {
+		c.state.Scope = v1.ScopeNamespaced
+	}
+	for _, object := range in.Observed {
+		if err := c.observe(asStored(object)); err != nil {
+			return nil, fmt.Errorf("observed %s %q: %w", object.GetKind(), object.GetName(), err)
+		}
+	}
+	return c, nil
+}
+
+func selectComposition(x xr.XR, all []v1.Composition) (*v1.Composition, error) {
+	if i := slices.IndexFunc(all, func(c v1.Composition) bool { return c.Name == x.CompositionRef() }); i >= 0 {
+		all = all[i : i+1]
+	}
+	name, err := revision.SelectComposition(x, all)
+	if err != nil {
+		return nil, fmt.Errorf("%w: check the Composition's compositeTypeRef and labels", err)
+	}
+	return &all[slices.IndexFunc(all, func(c v1.Composition) bool { return c.Name == name })], nil
+}
+
+// Steps returns the steps of the selected Composition.
+func (c *Composite) Steps() []v1.PipelineStep { return c.steps }
+
+// Render runs the pipeline. A fatal result is returned as a *pipeline.FatalError.
+func (c *Composite) Render(ctx context.Context, env Environment) (*Output, error) {
+	if err := c.observeConnections(ctx, Environment{Required: slices.Concat(env.Required, env.Credentials, c.secrets)}); err != nil {
+		return nil, err
+	}
+	state := c.state
+	observed, err := state.ObservedState()
+	if err != nil {
+		return nil, err
+	}
+	run, err := env.run(ctx, c.steps, observed)
+	if err != nil {
+		return nil, err
+	}
+	draft, err := render.Render(ctx, &state, run.Output, guessScope)
+	if err != nil {
+		return nil, err
+	}
+	state.Observed = nil // Omit the references to resources that would be deleted.
+	plan, err := draft.Plan()
+	if err != nil {
+		return nil, err
+	}
+
+	resources := make([]*unstructured.Unstructured, len(plan.Apply))
+	for i, resource := range plan.Apply {
+		resources[i] = resource.Object
+	}
+	out := run.newOutput(c.withStatus(plan, run.ClaimConditionTypes), resources, slices.Concat(run.Results, draft.Results))
+	for _, x := range []xr.XR{xr.New(out.Summary, c.legacy), xr.New(out.Full, c.legacy)} {
+		if x.SetResourceRefs(plan.Refs); len(plan.Refs) == 0 {
+			x.SetNoResourceRefs()
+		}
+	}
+	return out, nil
+}
+
+// guessScope is a render.ScopeLookup that trusts the pipeline, because there is no API discovery.
+func guessScope(_ context.Context, ref dependency.Reference) (bool, error) {
+	return ref.Namespace != "", nil
+}
+
+// withStatus returns a copy of the original XR with the status that the operator would apply.
+func (c *Composite) withStatus(plan *render.Plan, claimConditionTypes []string) *unstructured.Unstructured {
+	status := map[string]any{}
+	maps.Copy(status, plan.Status.Fields)
+	if c.legacy {
+		render.AddClaimConditionTypes(status, claimConditionTypes)
+	}
+	x := xr.New(c.original.DeepCopy(), c.legacy)
+	x.Object["status"] = status
+	x.SetLastHandledReconcileAt(x.ReconcileRequestedAt())
+	x.SetConditions(commonv1.True(commonv1.TypeResponsive, commonv1.ReasonWatchCircuitClosed))
+	x.SetConditions(plan.Status.Conditions...)
+	x.SetConditions(
+		commonv1.True(commonv1.TypeSynced, commonv1.ReasonReconcileSuccess).WithObservedGeneration(x.GetGeneration()),
+		render.ReadyCondition(plan.Status.Ready, listUnready(plan.Apply)).WithObservedGeneration(x.GetGeneration()),
+	)
+	return x.Unstructured
+}
+
+// listUnready names at most three resources. The operator names more, but users' golden files
+// contain this format.
+func listUnready(resources []*render.Resource) string {
+	const limit = 3
+	var names []string
+	for _, resource := range resources {
+		if !resource.Ready {
+			names = append(names, resource.Name)
+		}
+	}
+	if len(names) > limit {
+		names = append(names[:limit], fmt.Sprintf("%d more", len(names)-limit))
+	}
+	if len(names) >= limit {
+		names[len(names)-1] = "and " + names[len(names)-1]
+	}
+	return strings.Join(names, ", ")
+}
