@@ -8,6 +8,7 @@ package templates
 import (
 	"encoding/json"
 	"fmt"
+	"strconv"
 	"strings"
 	"text/template"
 
@@ -68,7 +69,7 @@ func Handle(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 }
 
 func render(text string, req *fnv1.RunFunctionRequest) ([]map[string]any, error) {
-	parsed, err := template.New("input").Funcs(template.FuncMap{"randAlphaNum": rand.String}).Option("missingkey=error").Parse(text)
+	parsed, err := template.New("input").Funcs(template.FuncMap{"randAlphaNum": rand.String, "quote": strconv.Quote}).Option("missingkey=error").Parse(text)
 	if err != nil {
 		return nil, fmt.Errorf("cannot read the template: %w", err)
 	}
