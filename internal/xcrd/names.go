@@ -24,7 +24,7 @@ import (
 var (
 	reservedGroups = []string{
 		string(v1.DefaultGroup), string(v1.BesideGroup), pkgv1.GroupVersion.Group, v1alpha1.GroupVersion.Group,
-		"ops.crossplane.io", "protection.crossplane.io",
+		"ops.crossplane.io", "protection.crossplane.io", "query.crosswatch.io",
 	}
 	reservedDomains = []string{"k8s.io", "kubernetes.io"}
 )

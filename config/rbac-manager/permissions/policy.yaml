@@ -35,7 +35,7 @@ spec:
       variables.rules.filter(r, !has(r.apiGroups) || r.apiGroups.exists(g,
       !g.contains(".") || ("." + g).endsWith(".k8s.io") || ("." + g).endsWith(".kubernetes.io") ||
       g in ["apiextensions.crossplane.io", "apiextensions.crosswatch.io", "pkg.crossplane.io",
-      "ops.crossplane.io", "protection.crossplane.io", "crosswatch.io"]))
+      "ops.crossplane.io", "protection.crossplane.io", "crosswatch.io", "query.crosswatch.io"]))
   validations:
   - expression: variables.target.metadata.name.matches("^(crossplane:provider|crossplane:composite|crosswatch:composite):")
     reason: Forbidden

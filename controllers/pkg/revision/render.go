@@ -30,7 +30,7 @@ var providerConfigKinds = []string{"ProviderConfig", "ClusterProviderConfig", "P
 // otherwise adopt them, and uninstalling it would delete them.
 var reservedGroups = []string{
 	"apiextensions.crossplane.io", "ops.crossplane.io", "pkg.crossplane.io", "protection.crossplane.io",
-	"crosswatch.io", "apiextensions.crosswatch.io",
+	"crosswatch.io", "apiextensions.crosswatch.io", "query.crosswatch.io",
 }
 
 // render returns the object to establish, without the fields that depend on the live state.
