@@ -196,6 +196,7 @@ func (s *scope) finish(result string, err error) (reconcile.Result, error) {
 		outcome.Result = "waiting"
 		return reconcile.Result{}, nil // the watch enqueues the claim when it syncs or fails
 	}
+	s.handle.MarkTracked()
 	outcome.Result = "failed"
 	return reconcile.Result{}, err
 }
