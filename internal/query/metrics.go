@@ -26,6 +26,9 @@ var (
 
 // Collectors returns the package's process-wide metrics, for the caller to register.
 func Collectors() []prometheus.Collector {
+	// Export both metrics before the first request.
+	requestsTotal.WithLabelValues(v1alpha1.DependentsQueries.Name, "201")
+	requestSeconds.WithLabelValues(v1alpha1.DependentsQueries.Name)
 	return []prometheus.Collector{requestsTotal, requestSeconds}
 }
 
