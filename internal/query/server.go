@@ -27,9 +27,10 @@ const (
 	// connectTimeout limits connecting to the leader, and reading a client's handshake and headers.
 	connectTimeout = 5 * time.Second
 	// idleTimeout exceeds that of Go clients, so that they do not post to a closing connection.
-	idleTimeout     = 2 * time.Minute
-	startupTimeout  = 30 * time.Second
-	shutdownTimeout = 10 * time.Second
+	idleTimeout    = 2 * time.Minute
+	startupTimeout = 30 * time.Second
+	// shutdownTimeout is short, because the Lease is released only after the server has stopped.
+	shutdownTimeout = time.Second
 )
 
 // ServerName returns the DNS name that kube-apiserver and standby replicas expect in the serving
@@ -98,7 +99,7 @@ func (s *Server) Ready(*http.Request) error {
 	return nil
 }
 
-// Start serves until ctx is canceled. It then cancels the queries in progress and waits for them.
+// Start serves until ctx is canceled. That also cancels the queries in progress.
 func (s *Server) Start(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(logr.NewContext(ctx, s.config.Log))
 	var running sync.WaitGroup
