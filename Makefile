@@ -223,6 +223,10 @@ bench-stores: controlplane ## Measure memory per store mode with 2,000 Secrets a
 bench-deletions: controlplane ## Measure the deletion webhook's latency with 100,000 tracked XRs (2 minutes).
 	MEASURE=1 KUBEBUILDER_ASSETS=$(ASSETS) go test -tags integration -count 1 -timeout 30m -run TestMeasureDeletionLatency -v ./test/integration/admission
 
+.PHONY: bench-query
+bench-query: controlplane ## Measure dependents among 100,000 tracked XRs, and a diff of 1,000 XRs.
+	MEASURE=1 KUBEBUILDER_ASSETS=$(ASSETS) go test -tags e2e -count 1 -timeout 30m -run TestMeasure -v ./test/e2e/plugin
+
 .PHONY: bench-packages
 bench-packages: controlplane ## Measure the install time and memory of a provider with 1,000 definitions (3 minutes).
 	MEASURE=1 KUBEBUILDER_ASSETS=$(ASSETS) go test -tags integration -count 1 -timeout 30m -run TestMeasureLargeProvider -v ./test/integration/pkg

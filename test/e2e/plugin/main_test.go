@@ -7,6 +7,7 @@ package plugin
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"testing"
@@ -16,9 +17,11 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/apiserver/pkg/authentication/serviceaccount"
 	"k8s.io/client-go/rest"
 
+	"github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/cmd/crosswatch/app"
 	"github.com/crosswatch-io/crosswatch/internal/query/queryclient"
 	"github.com/crosswatch-io/crosswatch/test/framework"
@@ -61,7 +64,21 @@ func startSharedOperator(ctx context.Context, c *framework.Cluster) error {
 	}
 	sharedOperator.queryAddress = o.QueryBindAddress
 	sharedOperator.Operator = framework.RunOperator(cfg, o, func(format string, args ...any) { panic(fmt.Sprintf(format, args...)) })
-	return c.WaitForQueryAPI(ctx)
+	if err := c.WaitForQueryAPI(ctx); err != nil {
+		return err
+	}
+	admin, err := queryclient.New(c.Plane.AdminConfig())
+	if err != nil {
+		return err
+	}
+	// Wait until results are no longer partial.
+	return wait.PollUntilContextTimeout(ctx, 50*time.Millisecond, framework.Timeout, true, func(ctx context.Context) (bool, error) {
+		page, err := admin.Dependents(ctx, v1alpha1.DependentsSpec{Object: v1alpha1.ObjectReference{APIVersion: "v1", Kind: "Node", Name: "any"}})
+		if errors.Is(err, queryclient.ErrUnavailable) {
+			return false, nil
+		}
+		return err == nil && !page.Partial, err
+	})
 }
 
 // userConfig returns the configuration of a new ServiceAccount that has the permissions in the
