@@ -9,12 +9,16 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/internal/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/event"
 	"github.com/crosswatch-io/crosswatch/internal/history"
 )
 
-// messageUnreportedError replaces an error that the XR's Synced condition does not report.
-const messageUnreportedError = "cannot update the XR: see the operator's log"
+// These messages replace errors that the XR's Synced condition does not report.
+const (
+	messageUnreportedError = "cannot update the XR: see the operator's log"
+	messageWatchStarting   = "waiting for a watch to start"
+)
 
 // describeTrigger returns the cause of the reconcile, given the state that the last one left.
 func (s *scope) describeTrigger(last refreshState) queryv1alpha1.Trigger {
@@ -55,7 +59,7 @@ func (s *scope) requeueReason(last refreshState, now time.Time) queryv1alpha1.Tr
 }
 
 // historyOutcome describes the finished reconcile. Every reader of the XR can read its history, so
-// an error is included only if Synced reports it, or will do so unless it is transient.
+// an error is included only if Synced reports it, or if it is a busy function or pending revision.
 func (s *scope) historyOutcome(result string) history.Outcome {
 	outcome := history.Outcome{Result: result}
 	if s.revision != nil {
@@ -63,6 +67,8 @@ func (s *scope) historyOutcome(result string) history.Outcome {
 	}
 	switch {
 	case s.err == nil:
+	case s.statusDeferred && apierror.IsWatchStarting(s.err):
+		outcome.Error = messageWatchStarting // the error may name a required resource
 	case s.statusCurrent || s.statusDeferred:
 		outcome.Error = event.Truncate(s.err.Error(), maxMessage)
 	default:
