@@ -48,6 +48,9 @@ func (o *Options) queryAddress() string {
 }
 
 func (o *Options) validateQuery() error {
+	if o.HistoryBytes < 0 {
+		return errors.New("--history-bytes: must not be negative")
+	}
 	if err := validateAddress("--query-bind-address", o.QueryBindAddress); err != nil {
 		return err
 	}
