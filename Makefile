@@ -246,7 +246,7 @@ bench-tracker: ## Benchmark the tracker's memory, event matching, updates and co
 ##@ Demo
 
 .PHONY: bin/demo
-bin/demo: build
+bin/demo: build build-plugin
 	@$(CONTROLPLANE_BUILD) $(DEMO_CONTROLPLANE)
 	$(GO_BUILD) -o bin/demo ./examples/scheduler/cmd/demo
 

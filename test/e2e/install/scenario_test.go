@@ -36,7 +36,7 @@ func TestDemoRunsOnDefaultInstallation(t *testing.T) {
 	dir := t.TempDir()
 	auditLog := filepath.Join(dir, "audit.log")
 	demo := exec.CommandContext(t.Context(), build(t, dir, "./examples/scheduler/cmd/demo"), "--check", "--rounds=3",
-		"--operator="+build(t, dir, "./cmd/crosswatch"), "--config=config/default", "--audit-log="+auditLog)
+		"--operator="+build(t, dir, "./cmd/crosswatch"), "--config=config/default", "--plugin-dir=", "--audit-log="+auditLog)
 	demo.Dir = root
 	if out, err := demo.CombinedOutput(); err != nil {
 		t.Fatalf("the demo failed: %v\n%s", err, out)

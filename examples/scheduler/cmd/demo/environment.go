@@ -15,6 +15,7 @@ import (
 	"k8s.io/client-go/dynamic"
 	"k8s.io/client-go/rest"
 	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	"github.com/crosswatch-io/crosswatch/cmd/crosswatch/app"
@@ -41,6 +42,11 @@ type environment struct {
 	operatorLog string
 	// functionAddress is where the function listens.
 	functionAddress string
+	// path lists the directories of kubectl and the plugin, as in PATH.
+	path string
+	// installation routes the query API to queryAddress. It is nil if the demo runs no plugin.
+	installation *installation.Installation
+	queryAddress string
 
 	// cleanups run in reverse order in tearDown.
 	cleanups []func() error
@@ -48,7 +54,7 @@ type environment struct {
 
 // startEnvironment starts all components and installs the example. It cleans up on failure.
 func startEnvironment(ctx context.Context, o options, p *printer) (*environment, error) {
-	s := &environment{}
+	s := &environment{queryAddress: app.NewOptions().QueryBindAddress}
 	s.ctx, s.cancel = context.WithCancelCause(ctx)
 	if err := s.makeDir(o); err != nil {
 		return nil, fmt.Errorf("create a directory for data and logs: %w", err)
@@ -115,7 +121,7 @@ func (env *environment) startControlPlane(o options) error {
 	if err != nil {
 		return err
 	}
-	env.plane = plane
+	env.plane, env.path = plane, filepath.Dir(plane.KubectlPath())
 	env.cleanups = append(env.cleanups, plane.Stop)
 	cfg := plane.AdminConfig()
 	cfg.QPS = -1                           // the burst must arrive at once
@@ -125,7 +131,24 @@ func (env *environment) startControlPlane(o options) error {
 }
 
 func (env *environment) installOperator(o options) error {
-	return env.plane.ApplyKustomize(env.ctx, o.config)
+	if err := env.plane.ApplyKustomize(env.ctx, o.config); err != nil {
+		return err
+	}
+	if o.pluginDir == "" {
+		return nil
+	}
+	pluginDir, err := filepath.Abs(o.pluginDir)
+	if err != nil {
+		return err
+	}
+	env.path += string(filepath.ListSeparator) + pluginDir
+	admin, err := client.NewWithWatch(env.plane.AdminConfig(), client.Options{})
+	if err != nil {
+		return err
+	}
+	env.installation = &installation.Installation{Plane: env.plane, Admin: admin}
+	env.queryAddress, err = env.installation.RouteQueryAPI(env.ctx)
+	return err
 }
 
 func (env *environment) startRBACManager(options) error {
@@ -166,6 +189,7 @@ func (env *environment) startOperator(o options) error {
 		"--health-probe-bind-address="+health,
 		"--webhook-bind-address="+webhooks,
 		"--webhook-url=https://localhost:"+webhooksPort,
+		"--query-bind-address="+env.queryAddress,
 	)
 	if err != nil {
 		return err
@@ -175,7 +199,10 @@ func (env *environment) startOperator(o options) error {
 		<-operator.done
 		env.cancel(operator.exitError())
 	}()
-	return ready(env.ctx, "http://"+health+"/readyz")
+	if err := ready(env.ctx, "http://"+health+"/readyz"); err != nil || env.installation == nil {
+		return err
+	}
+	return env.installation.WaitForQueryAPI(env.ctx)
 }
 
 // startFunction serves the function in this process and sets functionAddress.

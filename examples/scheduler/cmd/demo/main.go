@@ -24,6 +24,7 @@ type options struct {
 	check     bool
 	rounds    int
 	operator  string
+	pluginDir string
 	config    string
 	manifests string
 	dir       string
@@ -58,6 +59,7 @@ func parse(args []string) (options, error) {
 	flags.BoolVar(&o.check, "check", false, "measure how long a change takes to propagate, and exit")
 	flags.IntVar(&o.rounds, "rounds", 20, "with --check: number of measurements")
 	flags.StringVar(&o.operator, "operator", "bin/crosswatch", "the operator's binary")
+	flags.StringVar(&o.pluginDir, "plugin-dir", "bin", "directory of kubectl-crosswatch; empty if --config does not include the query API")
 	flags.StringVar(&o.config, "config", "config/demo", "kustomization with the operator's CRDs and RBAC")
 	flags.StringVar(&o.manifests, "manifests", "examples/scheduler/manifests", "directory of the example's manifests")
 	flags.StringVar(&o.dir, "dir", "", "directory for data and logs, kept after exit; default: a temporary directory")
@@ -100,7 +102,7 @@ func run(ctx context.Context, o options, p *printer) (err error) {
 		latencies = demo.latencies
 		return nil
 	}
-	p.nextSteps(s.plane.Kubeconfig(), s.plane.KubectlPath(), s.operatorLog)
+	p.nextSteps(s.plane.Kubeconfig(), s.path, s.operatorLog)
 	<-s.ctx.Done()
 	return context.Cause(s.ctx)
 }

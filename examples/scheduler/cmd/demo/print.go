@@ -6,7 +6,6 @@ package main
 import (
 	"fmt"
 	"io"
-	"path/filepath"
 	"strings"
 	"time"
 )
@@ -96,12 +95,13 @@ func (p *printer) steps(steps []step) {
 }
 
 // nextSteps prints commands for exploring the running demo.
-func (p *printer) nextSteps(kubeconfig, kubectl, operatorLog string) {
+func (p *printer) nextSteps(kubeconfig, path, operatorLog string) {
 	p.title("Explore from another terminal")
 	p.line("export KUBECONFIG=%s", kubeconfig)
-	p.line("export PATH=%s:$PATH", filepath.Dir(kubectl))
+	p.line("export PATH=%s:$PATH", path)
 	p.line("kubectl get dws -o wide")
 	p.line("kubectl get inferenceclusters")
+	p.line("kubectl crosswatch why modeldeployment/chat -n team-a")
 	p.line("kubectl label inferencecluster west ready=false --overwrite")
 	p.line("kubectl get modelreplicas -A --watch")
 	p.line("tail -f %s", operatorLog)

@@ -173,6 +173,9 @@ func (s *scenario) show(ctx context.Context) error {
 		}
 		s.printer.command("kubectl", c.args, strings.TrimRight(output, "\n")+"\n")
 	}
+	if err := s.showPlugin(ctx); err != nil {
+		return err
+	}
 	s.printer.title("Summary")
 	s.printer.steps(s.steps)
 	return nil
