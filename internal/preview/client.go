@@ -99,6 +99,10 @@ func (c dryRunClient) Apply(ctx context.Context, name string, desired *unstructu
 	if err != nil {
 		return nil, err
 	}
+	if simulated && current.before == nil {
+		// The dry run updated the stored object, which the preview has deleted.
+		current.after = asCreated(&unstructured.Unstructured{Object: withoutStatus(current.after)})
+	}
 	c.box.writes[keyOf(desired)] = current
 	return current.after, nil
 }

@@ -47,6 +47,12 @@ type walk struct {
 // preview predicts the next reconcile of the tree's members and of the XRs that they would change.
 func (s *session) preview(ctx context.Context, t tree) []result {
 	w := &walk{session: s, overlay: maps.Clone(s.proposed), visited: sets.New[objectKey]()}
+	// A deleted XR loses its composed resources, even if its parent then creates it again.
+	for _, key := range t.members {
+		if c, ok := s.proposed[key]; ok && c.after == nil {
+			w.visit(ctx, key, nil)
+		}
+	}
 	for _, key := range t.members {
 		w.visit(ctx, key, nil)
 	}
@@ -100,6 +106,9 @@ func (w *walk) newSandbox(key objectKey) *Sandbox {
 	}
 	if c, ok := w.overlay[key]; ok {
 		box.Object = inVersion(c.after, k.controller.Kind())
+		if c.before == nil {
+			box.Stored = nil
+		}
 	}
 	return box
 }
@@ -169,6 +178,9 @@ func (w *walk) commit(box *Sandbox, r *result) (changed []objectKey) {
 		}
 		r.Changes = append(r.Changes, described)
 		r.Warnings = append(r.Warnings, w.indirectEffects(box.key, c)...)
+		if c.before == nil {
+			w.visited.Delete(key) // It may replace a deleted XR.
+		}
 		if key != box.key {
 			w.overlay[key], changed = c, append(changed, key)
 		}
