@@ -23,6 +23,7 @@ import (
 
 	"github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/cmd/crosswatch/app"
+	"github.com/crosswatch-io/crosswatch/internal/breaker"
 	"github.com/crosswatch-io/crosswatch/internal/query/queryclient"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 )
@@ -50,6 +51,7 @@ func operatorOptions() app.Options {
 	o.StatusInterval = 200 * time.Millisecond
 	o.FunctionRuntime = app.FunctionRuntimeExternal
 	o.DefaultResponseTTL = 4 * time.Hour
+	o.Breaker = breaker.Settings{} // It would throttle the tests that change an XR's inputs in a loop.
 	return o
 }
 

@@ -1,0 +1,28 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package preview
+
+import (
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+	"sigs.k8s.io/yaml"
+)
+
+func TestConformToDefaultsPrunesAndKeepsStatus(t *testing.T) {
+	var version extv1.CustomResourceDefinitionVersion
+	if err := yaml.UnmarshalStrict([]byte(`{subresources: {status: {}}, schema: {openAPIV3Schema: {type: object, properties: {
+  status: {type: string}, spec: {type: object, properties: {size: {type: string, default: small}}}}}}}`), &version); err != nil {
+		t.Fatal(err)
+	}
+	manifest := parse(t, `{spec: {typo: large}, status: proposed}`)
+	p := &proposal{manifest: manifest, change: change{before: parse(t, `{status: stored}`), after: manifest}}
+	if err := p.conformTo(version); err != nil {
+		t.Fatal(err)
+	}
+	if diff := cmp.Diff(parse(t, `{spec: {size: small}, status: stored}`), p.after); diff != "" || len(p.warnings) != 1 {
+		t.Errorf("got warnings %q and the difference %s", p.warnings, diff)
+	}
+}

@@ -1,0 +1,307 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+//go:build e2e
+
+package plugin
+
+import (
+	"context"
+	"encoding/base64"
+	"encoding/json"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	rbacv1 "k8s.io/api/rbac/v1"
+	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	auditv1 "k8s.io/apiserver/pkg/apis/audit/v1"
+	"k8s.io/utils/ptr"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
+	"github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
+	watchv1alpha1 "github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/internal/preview"
+	"github.com/crosswatch-io/crosswatch/internal/query/queryclient"
+	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
+)
+
+func blueTeam(int) map[string]any { return map[string]any{"team": "blue"} }
+
+// This test is not parallel, because it reads process-wide metrics.
+func TestPreviewHasNoSideEffects(t *testing.T) {
+	env := newPreviewEnv(t, "AuditedFleet")
+	env.function.Handle(func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
+		rsp, err := fleetFunction(env.Namespace)(req)
+		if team, _, _ := unstructured.NestedString(respond.Observed(req), "spec", "team"); team == "green" {
+			respond.Require(rsp, "unwatched", respond.Selector{APIVersion: "autoscaling/v2", Kind: "HorizontalPodAutoscaler"})
+		}
+		return rsp, err
+	})
+	xr := env.xr("one", map[string]any{"team": "blue", "flagship": "a"})
+	env.apply(env.site("east", "blue", nil), env.site("west", "green", nil), xr)
+	env.WaitReady(xr)
+	reconciles := func() int { return int(framework.Metric(t, "crosswatch_reconciles_total", nil)) }
+	env.WaitStable(reconciles)
+	state := func() string {
+		text := fmt.Sprint(reconciles(), framework.Metric(t, "crosswatch_watch_starts_total", nil),
+			framework.Metric(t, "crosswatch_function_cache_lookups_total", nil), env.list(env.kind), env.list(framework.GadgetKind))
+		for _, site := range []string{"east", "west"} {
+			tracked, err := env.queries.Dependents(t.Context(), v1alpha1.DependentsSpec{
+				Object: v1alpha1.ObjectReference{APIVersion: "v1", Kind: "ConfigMap", Namespace: env.Namespace, Name: site},
+			})
+			env.Must(err)
+			text += fmt.Sprintln(site, len(tracked.Items))
+		}
+		return text
+	}
+	before := state()
+	audit, err := env.AuditLog.FromNow()
+	env.Must(err)
+
+	env.expect(proposeDelete(xr), "removed east, removed flagship")
+	env.expect(proposeApply(env.xr("one", map[string]any{"team": "green"}), env.composition("teal")), "added west, removed east, removed flagship")
+	env.expect(proposeApply(env.composition("teal"), env.xr("two", blueTeam(0))), "modified flagship", "added east")
+
+	if after := state(); after != before || !strings.HasSuffix(after, "east 1\nwest 0\n") {
+		t.Errorf("the state changed from\n%s\nto\n%s", before, after)
+	}
+	writes, err := audit.Entries(func(e *auditv1.Event) bool {
+		// Reviews are not stored, and the other writes are periodic.
+		return framework.IsOperatorRequest(e) && !slices.Contains([]string{"get", "list", "watch"}, e.Verb) &&
+			!slices.Contains([]string{"subjectaccessreviews", "leases", "dependencywatchstatuses"}, e.ObjectRef.Resource)
+	})
+	env.Must(err)
+	if len(writes) == 0 {
+		t.Error("the audit log has no dry runs")
+	}
+	for _, write := range writes {
+		if !strings.Contains(write.RequestURI, "dryRun=All") {
+			t.Errorf("the operator sent %s %s", write.Verb, write.RequestURI)
+		}
+	}
+}
+
+// This test is not parallel, because it occupies all preview workers.
+func TestPreviewIsBoundedAndCanBeCanceled(t *testing.T) {
+	env := newPreviewEnv(t, "HungFleet")
+	var hung atomic.Int32
+	env.function.Handle(func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
+		if req.GetInput().GetFields()["color"].GetStringValue() == "hang" {
+			hung.Add(1)
+			<-t.Context().Done()
+		}
+		return fleetFunction(env.Namespace)(req)
+	})
+	xrs := env.CreateXRs(env.kind, "xr", preview.MaxWorkers+4, blueTeam)
+	xrs.WaitReady()
+	canceled := func() float64 {
+		return framework.Metric(t, "crosswatch_function_calls_total", map[string]string{"function": env.Namespace, "code": "Canceled"})
+	}
+
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	done := make(chan error, 1)
+	go func() {
+		_, err := queryclient.Do[v1alpha1.DiffResponse](ctx, env.queries, v1alpha1.Diffs, proposeApply(env.composition("hang")))
+		done <- err
+	}()
+	env.Eventually("all preview workers to hang", func() (bool, string) { return hung.Load() >= preview.MaxWorkers, fmt.Sprint(hung.Load()) })
+
+	// The same XRs still reconcile, with the same function.
+	env.apply(env.composition("teal"))
+	xrs.WaitValue(fleetDigest(blueTeam(0), "teal", nil))
+
+	cancel()
+	if err := <-done; err == nil {
+		t.Fatal("the preview finished before it was canceled")
+	}
+	env.Eventually("the function calls to be canceled", func() (bool, string) { return canceled() == preview.MaxWorkers, fmt.Sprint(canceled()) })
+	request := proposeApply(env.site("east", "blue", nil))
+	request.Limit = 7
+	env.expect(request, slices.Repeat([]string{"added east"}, xrs.Count)...)
+	if got := hung.Load(); got != preview.MaxWorkers {
+		t.Errorf("the canceled preview made %d calls, want %d", got, preview.MaxWorkers)
+	}
+}
+
+func TestPreviewFollowsNestedXRs(t *testing.T) {
+	t.Parallel()
+	env := newPreviewEnv(t, "NestedFleet")
+	parent := func(team string) *unstructured.Unstructured {
+		return env.xr("parent", map[string]any{"child": map[string]any{"team": team}})
+	}
+	env.apply(env.site("east", "blue", nil))
+	env.expect(proposeApply(parent("blue")), "added child", "added east")
+	env.apply(parent("blue"))
+	// The child is affected both directly and through its parent, and appears once.
+	env.expect(proposeApply(parent("green"), env.site("east", "green", map[string]any{"size": "b"})), "modified child", "modified east")
+	env.expect(proposeDelete(parent("")), "removed child", "removed east")
+	env.expect(proposeDelete(&env.list(framework.GadgetKind)[0]), "added east")
+	env.expect(proposeDelete(&env.list(env.kind)[1]), "removed east", "added child", "added east")
+
+	request := proposeApply(env.xr("loop", map[string]any{"child": "again"}))
+	request.MaxNestedDepth = 2
+	if got := env.diff(request); len(got) != 4 || !strings.Contains(got[3].Error, "more than 2 levels deep: NestedFleet/loop -> ") {
+		t.Errorf("got %+v, want three XRs and then the depth limit", got)
+	}
+}
+
+func TestPreviewReportsHolds(t *testing.T) {
+	t.Parallel()
+	env := newPreviewEnv(t, "HeldFleet")
+	graceful := env.composition("red")
+	graceful.SetAnnotations(map[string]string{v1.AnnotationDeletionGracePeriod: "1h"})
+	budget := &watchv1alpha1.DeletionBudget{Spec: watchv1alpha1.DeletionBudgetSpec{MaxDeletions: 1}}
+	budget.Name = "heldfleets." + framework.Group
+	env.Create(budget)
+	site := env.site("east", "blue", nil)
+	automatic := env.xr("automatic", map[string]any{"team": "blue", "flagship": "a"})
+	manual := env.xr("manual", map[string]any{"team": "blue", "flagship": "a", "crossplane": map[string]any{"compositionUpdatePolicy": "Manual"}})
+	paused := env.xr("paused", blueTeam(0))
+	env.apply(site, automatic, manual, paused)
+	env.WaitReady(automatic, manual, paused)
+	paused.SetAnnotations(map[string]string{v1.AnnotationPaused: "true"})
+	env.apply(paused, graceful)
+
+	request := proposeDelete(site)
+	request.Limit = 1 // The budget spans pages.
+	env.expect(request, "removed east (waits for the deletion grace period of 1h0m0s)",
+		fmt.Sprintf("removed east (exceeds DeletionBudget %q and needs approval)", budget.Name), "paused")
+	// An edit of the XR is exempt from both safeguards.
+	env.expect(proposeApply(env.xr("automatic", map[string]any{"team": "none"})), "removed east, removed flagship")
+
+	request = proposeApply(env.composition("teal"))
+	env.expect(request, "modified flagship", "pinned", "paused")
+	request.IncludeManual = true
+	env.expect(request, "modified flagship", "modified flagship", "paused")
+	missing := fmt.Sprintf("cannot find Composition %q", env.Namespace)
+	env.expect(proposeDelete(graceful), missing, missing, "paused")
+	env.apply(env.xr("paused", blueTeam(0))) // A paused XR cannot be deleted.
+}
+
+func TestPreviewOfClaims(t *testing.T) {
+	t.Parallel()
+	env := newPreviewEnv(t, "ClaimedFleet", func(xrd *v1.CompositeResourceDefinition) {
+		xrd.Spec.Scope = ptr.To(v1.ScopeLegacyCluster)
+		xrd.Spec.ClaimNames = &extv1.CustomResourceDefinitionNames{Kind: "FleetClaim", Plural: "fleetclaims"}
+	})
+	env.WaitCondition(framework.XRD(env.kind.Kind, v1.ScopeLegacyCluster, framework.OpenSchema), "Offered", "True", "WatchingCompositeResourceClaim")
+	claim := func(size string) *unstructured.Unstructured {
+		obj := env.xr("mine", map[string]any{"flagship": size})
+		obj.SetKind("FleetClaim")
+		return obj
+	}
+	env.expect(proposeApply(claim("a")), "added ClaimedFleet", "added flagship")
+	env.apply(claim("a"))
+	env.WaitReady(claim("a"))
+	env.expect(proposeApply(claim("a")))
+	env.expect(proposeApply(claim("b")), "modified ClaimedFleet", "modified flagship")
+	env.expect(proposeDelete(claim("a")), "removed ClaimedFleet", "removed flagship")
+}
+
+func TestPreviewProtectsSecrets(t *testing.T) {
+	t.Parallel()
+	// The permission outlives the test, as does the shared operator's watch.
+	setup, role := framework.New(t), framework.ClusterRole("")
+	role.Name, role.Labels = setup.Namespace, map[string]string{"crosswatch.io/aggregate-to-crosswatch": "true"}
+	role.Rules = []rbacv1.PolicyRule{{APIGroups: []string{""}, Resources: []string{"secrets"}, Verbs: []string{"get", "list", "watch"}}}
+	setup.Must(setup.Client.Create(t.Context(), role))
+	setup.WaitAllowed("watch", "", "secrets")
+	env := newPreviewEnv(t, "SecretFleet")
+	env.function.Handle(framework.LoginFunction)
+	login := func(user string) *unstructured.Unstructured {
+		secret := env.Object(corev1.SchemeGroupVersion.WithKind("Secret"), "login")
+		secret.Object["stringData"] = map[string]any{"user": user}
+		return secret
+	}
+	env.Create(login("first-value"))
+	env.WaitReady(env.CreateXR(env.kind, "one", nil))
+
+	env.Eventually("a redacted change of the Secret and of the XR's status", func() (bool, string) {
+		page, err := queryclient.Do[v1alpha1.DiffResponse](t.Context(), env.queries, v1alpha1.Diffs, proposeApply(login("second-value")))
+		env.Must(err)
+		encoded, err := json.Marshal(page)
+		env.Must(err)
+		text := string(encoded)
+		for _, value := range []string{"first-value", "second-value"} {
+			if strings.Contains(text, value) || strings.Contains(text, base64.StdEncoding.EncodeToString([]byte(value))) {
+				t.Fatalf("the response reveals %q: %s", value, text)
+			}
+		}
+		return strings.Count(text, "[redacted: old value]") == 2 && strings.Count(text, "[redacted: new value]") == 2, text
+	})
+	got := env.diff(proposeApply(env.xr("one", map[string]any{"settings": "kube-system"})))
+	if len(got) != 1 || !strings.Contains(got[0].Error, "requirableFrom") {
+		t.Errorf("got %+v, want the denial of a Secret in another namespace", got)
+	}
+}
+
+func TestPreviewRejectsBadInput(t *testing.T) {
+	t.Parallel()
+	env := newPreviewEnv(t, "InvalidFleet")
+	site := env.site("east", "blue", nil)
+	for want, tc := range map[string]struct {
+		request v1alpha1.DiffRequest
+		is      func(error) bool
+	}{
+		"proposes no change": {proposeApply(), apierrors.IsBadRequest},
+		"more than once":     {proposeApply(site, site), apierrors.IsBadRequest},
+		"does not exist":     {proposeDelete(site), apierrors.IsBadRequest},
+		"continue token":     {v1alpha1.DiffRequest{Continue: "?"}, apierrors.IsBadRequest},
+		"does not serve":     {proposeApply(env.Object(schema.GroupVersionKind{Group: "example.org", Version: "v1", Kind: "Typo"}, "a")), apierrors.IsBadRequest},
+		"Sometimes":          {proposeApply(env.xr("a", map[string]any{"crossplane": map[string]any{"compositionUpdatePolicy": "Sometimes"}})), apierrors.IsInvalid},
+	} {
+		_, err := queryclient.Do[v1alpha1.DiffResponse](t.Context(), env.queries, v1alpha1.Diffs, tc.request)
+		if !tc.is(err) || !strings.Contains(err.Error(), want) {
+			t.Errorf("got %v, want an error with %q", err, want)
+		}
+	}
+	env.Eventually("an invalid composed resource", func() (bool, string) {
+		got := env.diff(proposeApply(env.xr("a", map[string]any{"flagship": true})))
+		return len(got) == 1 && got[0].Invalid, fmt.Sprint(got)
+	})
+
+	everything := rbacv1.PolicyRule{APIGroups: []string{"*"}, Resources: []string{"*"}, Verbs: []string{"*"}}
+	tenant := newQueryClient(env.Env, userConfig(env.Env, "tenant", everything))
+	if _, err := queryclient.Do[v1alpha1.DiffResponse](t.Context(), tenant, v1alpha1.Diffs, proposeApply(site)); !apierrors.IsForbidden(err) {
+		t.Errorf("a namespace administrator got %v, want Forbidden", err)
+	}
+}
+
+func TestMeasureDiff(t *testing.T) {
+	if os.Getenv("MEASURE") == "" {
+		t.Skip("run make bench-query")
+	}
+	env := newPreviewEnv(t, "MeasuredFleet")
+	env.apply(env.site("east", "blue", map[string]any{"size": "a"}))
+	xrs := env.CreateXRs(env.kind, "xr", 1000, blueTeam)
+	xrs.WaitReady()
+	env.WaitStable(env.function.TotalCalls)
+	changed := env.site("east", "blue", map[string]any{"size": "b"})
+
+	start := time.Now()
+	results := env.diff(proposeApply(changed))
+	previewed := time.Since(start)
+	if len(results) != xrs.Count || slices.ContainsFunc(results, func(xr v1alpha1.XRDiff) bool { return len(xr.Changes) != 2 }) {
+		t.Fatalf("got %d results, want %d that each change a Gadget and the status", len(results), xrs.Count)
+	}
+
+	start = time.Now()
+	env.apply(changed)
+	xrs.WaitValue(fleetDigest(blueTeam(0), "red", map[string]any{"east": changed.Object["data"]}))
+	applied := time.Since(start)
+	t.Logf("figure diff_1000_xrs=%.2f s", previewed.Seconds())
+	t.Logf("figure apply_1000_xrs=%.2f s", applied.Seconds())
+	t.Logf("figure diff_to_apply=%.2f ratio", previewed.Seconds()/applied.Seconds())
+}
