@@ -60,7 +60,7 @@ func (s *session) preview(ctx context.Context, t tree) []result {
 }
 
 // visit previews an XR or claim. The path lists the ancestors whose writes lead to it.
-func (w *walk) visit(ctx context.Context, key objectKey, path []queryv1alpha1.DiffObject) {
+func (w *walk) visit(ctx context.Context, key objectKey, path []queryv1alpha1.ObjectReference) {
 	box := w.newSandbox(key)
 	if box.Object == nil && box.Stored == nil {
 		return // It was deleted during the request.
@@ -114,7 +114,7 @@ func (w *walk) newSandbox(key objectKey) *Sandbox {
 }
 
 // checkNesting returns an error if the last XR of the path must not be followed.
-func (w *walk) checkNesting(path []queryv1alpha1.DiffObject) error {
+func (w *walk) checkNesting(path []queryv1alpha1.ObjectReference) error {
 	names := make([]string, len(path))
 	for i, o := range path {
 		names[i] = o.Kind + "/" + o.Name
@@ -227,7 +227,7 @@ func describe(c change, view func(*unstructured.Unstructured) map[string]any, se
 	}
 	obj := cmp.Or(c.after, c.before)
 	out := queryv1alpha1.ResourceChange{
-		Type: queryv1alpha1.ChangeModified, DiffObject: identify(obj), Held: c.held,
+		Type: queryv1alpha1.ChangeModified, ObjectReference: identify(obj), Held: c.held,
 		ResourceName: obj.GetAnnotations()[v1.AnnotationCompositionResourceName],
 	}
 	switch {
@@ -258,6 +258,6 @@ func onlyStatus(obj *unstructured.Unstructured) map[string]any {
 	return map[string]any{"status": status}
 }
 
-func identify(obj *unstructured.Unstructured) queryv1alpha1.DiffObject {
-	return queryv1alpha1.DiffObject{APIVersion: obj.GetAPIVersion(), Kind: obj.GetKind(), Namespace: obj.GetNamespace(), Name: obj.GetName()}
+func identify(obj *unstructured.Unstructured) queryv1alpha1.ObjectReference {
+	return queryv1alpha1.ObjectReference{APIVersion: obj.GetAPIVersion(), Kind: obj.GetKind(), Namespace: obj.GetNamespace(), Name: obj.GetName()}
 }

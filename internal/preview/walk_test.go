@@ -12,11 +12,11 @@ import (
 
 func TestCycleIsNamed(t *testing.T) {
 	w := &walk{session: &session{request: &queryv1alpha1.DiffRequest{}}}
-	a, b := queryv1alpha1.DiffObject{Kind: "App", Name: "a"}, queryv1alpha1.DiffObject{Kind: "App", Name: "b"}
-	if err := w.checkNesting([]queryv1alpha1.DiffObject{a, b}); err != nil {
+	a, b := queryv1alpha1.ObjectReference{Kind: "App", Name: "a"}, queryv1alpha1.ObjectReference{Kind: "App", Name: "b"}
+	if err := w.checkNesting([]queryv1alpha1.ObjectReference{a, b}); err != nil {
 		t.Error(err)
 	}
-	err := w.checkNesting([]queryv1alpha1.DiffObject{a, b, a})
+	err := w.checkNesting([]queryv1alpha1.ObjectReference{a, b, a})
 	if err == nil || !strings.Contains(err.Error(), "cycle: App/a -> App/b -> App/a") {
 		t.Errorf("got %v, want the cycle", err)
 	}

@@ -21,7 +21,7 @@ const DefaultMaxNestedDepth = 10
 type DiffRequest struct {
 	// Apply lists manifests, which are merged into the stored objects as by kubectl apply.
 	Apply  []*unstructured.Unstructured `json:"apply,omitempty"`
-	Delete []DiffObject                 `json:"delete,omitempty"`
+	Delete []ObjectReference            `json:"delete,omitempty"`
 	// DefaultNamespace applies to objects of namespaced kinds that have no namespace.
 	DefaultNamespace string `json:"defaultNamespace,omitempty"`
 
@@ -52,27 +52,11 @@ type DiffResponse struct {
 	Total int `json:"total"`
 }
 
-// A DiffObject identifies an object.
-type DiffObject struct {
-	APIVersion string `json:"apiVersion"`
-	Kind       string `json:"kind"`
-	Namespace  string `json:"namespace,omitempty"`
-	Name       string `json:"name"`
-}
-
-// String returns "Kind/name", followed by any namespace in parentheses.
-func (o DiffObject) String() string {
-	if o.Namespace == "" {
-		return o.Kind + "/" + o.Name
-	}
-	return o.Kind + "/" + o.Name + " (" + o.Namespace + ")"
-}
-
 // An XRDiff predicts the next reconcile of an XR or claim.
 type XRDiff struct {
-	XR DiffObject `json:"xr"`
+	XR ObjectReference `json:"xr"`
 	// Parent is the XR or claim whose predicted write affects this XR, if any.
-	Parent *DiffObject `json:"parent,omitempty"`
+	Parent *ObjectReference `json:"parent,omitempty"`
 	// Changes lists deletions first.
 	Changes []ResourceChange `json:"changes,omitempty"`
 	// Held explains why the XR would not follow the proposal: it is paused, or pinned to a revision.
@@ -97,8 +81,8 @@ const (
 
 // A ResourceChange is a predicted write to one object.
 type ResourceChange struct {
-	Type       ChangeType `json:"type"`
-	DiffObject `json:",inline"`
+	Type            ChangeType `json:"type"`
+	ObjectReference `json:",inline"`
 	// ResourceName is the object's name in the desired state, if it has one.
 	ResourceName string `json:"resourceName,omitempty"`
 	// Before is nil for an added object, and After for a removed one. Both omit server-set metadata

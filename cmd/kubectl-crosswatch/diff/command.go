@@ -125,7 +125,7 @@ func (c *command) complete(cmd *cobra.Command, args []string) (err error) {
 		if err != nil {
 			return err
 		}
-		c.request.Delete = append(c.request.Delete, queryv1alpha1.DiffObject(target.Reference()))
+		c.request.Delete = append(c.request.Delete, queryv1alpha1.ObjectReference(target.Reference()))
 	}
 	if cmd.Name() == "comp" {
 		c.filter.namespace = *c.Config.Namespace

@@ -23,7 +23,7 @@ type filter struct {
 func (f filter) apply(response queryv1alpha1.DiffResponse) queryv1alpha1.DiffResponse {
 	all := response.XRs
 	response.Proposed, response.XRs = f.changes(response.Proposed), nil
-	selected := map[queryv1alpha1.DiffObject]bool{}
+	selected := map[queryv1alpha1.ObjectReference]bool{}
 	for _, x := range all {
 		if f.selects(x.XR) || (x.Parent != nil && selected[*x.Parent]) {
 			selected[x.XR] = true
@@ -37,7 +37,7 @@ func (f filter) apply(response queryv1alpha1.DiffResponse) queryv1alpha1.DiffRes
 	return response
 }
 
-func (f filter) selects(x queryv1alpha1.DiffObject) bool {
+func (f filter) selects(x queryv1alpha1.ObjectReference) bool {
 	if f.namespace != "" && f.namespace != x.Namespace {
 		return false
 	}

@@ -50,18 +50,18 @@ type reportError struct {
 }
 
 type xrReport struct {
-	XR       queryv1alpha1.DiffObject  `json:"xr"`
-	Parent   *queryv1alpha1.DiffObject `json:"parent,omitempty"`
-	Status   string                    `json:"status"`
-	Summary  summary                   `json:"summary"`
-	Changes  []change                  `json:"changes"`
-	Held     string                    `json:"held,omitempty"`
-	Warnings []string                  `json:"warnings,omitempty"`
+	XR       queryv1alpha1.ObjectReference  `json:"xr"`
+	Parent   *queryv1alpha1.ObjectReference `json:"parent,omitempty"`
+	Status   string                         `json:"status"`
+	Summary  summary                        `json:"summary"`
+	Changes  []change                       `json:"changes"`
+	Held     string                         `json:"held,omitempty"`
+	Warnings []string                       `json:"warnings,omitempty"`
 }
 
 type change struct {
 	Type queryv1alpha1.ChangeType `json:"type"`
-	queryv1alpha1.DiffObject
+	queryv1alpha1.ObjectReference
 	ResourceName string `json:"resourceName,omitempty"`
 	Held         string `json:"held,omitempty"`
 	// Diff has the keys "old" and "new" for a modified object, and otherwise "spec".
@@ -73,7 +73,7 @@ type change struct {
 }
 
 func newChange(c queryv1alpha1.ResourceChange, cause string) change {
-	result := change{Type: c.Type, DiffObject: c.DiffObject, ResourceName: c.ResourceName, Held: c.Held, before: c.Before, after: c.After, cause: cause}
+	result := change{Type: c.Type, ObjectReference: c.ObjectReference, ResourceName: c.ResourceName, Held: c.Held, before: c.Before, after: c.After, cause: cause}
 	switch c.Type {
 	case queryv1alpha1.ChangeAdded:
 		result.Diff = map[string]any{"spec": c.After}
@@ -105,13 +105,13 @@ func (r *report) addXR(x queryv1alpha1.XRDiff) {
 	entry := xrReport{XR: x.XR, Parent: x.Parent, Status: statusUnchanged, Changes: []change{}, Held: x.Held, Warnings: x.Warnings}
 	for _, c := range x.Changes {
 		cause := "by " + x.XR.String()
-		if c.DiffObject == x.XR {
+		if c.ObjectReference == x.XR {
 			cause = "by its own pipeline"
 		}
 		entry.Changes = append(entry.Changes, newChange(c, cause))
 	}
 	// As in crossplane-diff, a proposed XR is one of its own changes.
-	if i := slices.IndexFunc(r.Proposed, func(c change) bool { return c.DiffObject == x.XR }); i >= 0 {
+	if i := slices.IndexFunc(r.Proposed, func(c change) bool { return c.ObjectReference == x.XR }); i >= 0 {
 		entry.Changes = append(entry.Changes, r.Proposed[i])
 		r.Proposed = slices.Delete(r.Proposed, i, i+1)
 	}
@@ -135,10 +135,10 @@ func (r *report) changes() []change {
 
 // summarize counts objects. An XR can have two changes: one to its spec and one to its status.
 func summarize(changes []change) summary {
-	types := map[queryv1alpha1.DiffObject]queryv1alpha1.ChangeType{}
+	types := map[queryv1alpha1.ObjectReference]queryv1alpha1.ChangeType{}
 	for _, c := range changes {
-		if types[c.DiffObject] == "" || c.Type != queryv1alpha1.ChangeModified {
-			types[c.DiffObject] = c.Type
+		if types[c.ObjectReference] == "" || c.Type != queryv1alpha1.ChangeModified {
+			types[c.ObjectReference] = c.Type
 		}
 	}
 	count := map[queryv1alpha1.ChangeType]int{}

@@ -38,7 +38,7 @@ func (c *command) printText(r *report) error {
 		c.printHeading(w, group)
 		if c.showsContent(group[0]) {
 			if err := c.printContent(w, group); err != nil {
-				return fmt.Errorf("cannot format the change to %s: %w", group[0].DiffObject, err)
+				return fmt.Errorf("cannot format the change to %s: %w", group[0].ObjectReference, err)
 			}
 		}
 		fmt.Fprintln(w)
@@ -65,7 +65,7 @@ func (c *command) printHeading(w io.Writer, group []change) {
 			fmt.Fprintln(w, c.Colorize(heading.color, heading.marker+" "+omitted(len(group))))
 			return
 		}
-		line := fmt.Sprintf("%s %s, %s", heading.marker, member.DiffObject, member.cause)
+		line := fmt.Sprintf("%s %s, %s", heading.marker, member.ObjectReference, member.cause)
 		if member.Held != "" {
 			line += "; held: " + member.Held
 		}

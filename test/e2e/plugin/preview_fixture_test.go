@@ -138,7 +138,7 @@ func proposeApply(manifests ...*unstructured.Unstructured) v1alpha1.DiffRequest 
 }
 
 func proposeDelete(obj *unstructured.Unstructured) v1alpha1.DiffRequest {
-	return v1alpha1.DiffRequest{Delete: []v1alpha1.DiffObject{
+	return v1alpha1.DiffRequest{Delete: []v1alpha1.ObjectReference{
 		{APIVersion: obj.GetAPIVersion(), Kind: obj.GetKind(), Namespace: obj.GetNamespace(), Name: obj.GetName()},
 	}}
 }
@@ -169,7 +169,7 @@ func (env *previewEnv) expect(request v1alpha1.DiffRequest, want ...string) {
 				if name == "" {
 					name = c.Kind
 				}
-				if c.DiffObject != xr.XR {
+				if c.ObjectReference != xr.XR {
 					parts = append(parts, strings.TrimSuffix(fmt.Sprintf("%s %s (%s)", c.Type, name, c.Held), " ()"))
 				}
 			}

@@ -153,7 +153,7 @@ func TestPreviewPredictsRandomChanges(t *testing.T) {
 				t.Fatalf("change %d: %s: %s", i, xr.XR, xr.Error)
 			}
 			for _, c := range xr.Changes {
-				if c.DiffObject != xr.XR {
+				if c.ObjectReference != xr.XR {
 					predicted[xr.XR.Name+"/"+c.Name] = gadgetWrite{c.Type, c.Before, c.After}
 					counts[c.Type]++
 				}
