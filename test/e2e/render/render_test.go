@@ -3,7 +3,7 @@
 
 //go:build e2e
 
-package plugin
+package render
 
 import (
 	"encoding/base64"
