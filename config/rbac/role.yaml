@@ -394,6 +394,9 @@ rules:
   - leases
   verbs:
   - create
+  - get
+  - list
+  - watch
 - apiGroups:
   - coordination.k8s.io
   resourceNames:
@@ -401,5 +404,4 @@ rules:
   resources:
   - leases
   verbs:
-  - get
   - update

@@ -10,6 +10,8 @@ import (
 	"net/http"
 	"sync/atomic"
 
+	appsv1 "k8s.io/api/apps/v1"
+	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
 	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -34,13 +36,16 @@ func ownKinds(o Options) []client.Object {
 		&v1.CompositeResourceDefinition{}, &v1.Composition{}, &v1.CompositionRevision{},
 		&pkgv1.Function{}, &pkgv1.FunctionRevision{},
 		&v1alpha1.DependencyWatchStatus{}, &v1alpha1.WatchPolicy{}, &v1alpha1.DeletionBudget{},
-		crd,
+		&coordinationv1.Lease{}, crd,
 	}
 	if o.runsOperations() {
 		kinds = append(kinds, &opsv1alpha1.Operation{}, &opsv1alpha1.CronOperation{}, &opsv1alpha1.WatchOperation{})
 	}
 	if o.FunctionRuntime == FunctionRuntimeExternal {
 		return append(kinds, &corev1.Secret{})
+	}
+	if !o.isDefaultShard() {
+		return append(kinds, &corev1.Secret{}, &appsv1.Deployment{})
 	}
 	return append(append(kinds, packageKinds()...), runtimeKinds()...)
 }

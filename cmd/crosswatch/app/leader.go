@@ -17,11 +17,11 @@ import (
 	"k8s.io/client-go/tools/leaderelection/resourcelock"
 
 	"github.com/crosswatch-io/crosswatch/internal/query"
+	"github.com/crosswatch-io/crosswatch/internal/shard"
 	"github.com/crosswatch-io/crosswatch/internal/store"
 )
 
 const (
-	leaseName = "crosswatch-leader-election"
 	// minLeaseTimeout is the lower bound of the Lease request timeout.
 	minLeaseTimeout = time.Second
 	// catchUpTimeout limits how long a candidate waits for outdated caches before it rebuilds them.
@@ -48,7 +48,12 @@ func newLock(cfg *rest.Config, o Options, name, identity string, monitor *store.
 	if err != nil {
 		return nil, fmt.Errorf("cannot create the client for lease %q: %w", name, err)
 	}
+	var labels map[string]string
+	if !o.isDefaultShard() {
+		labels = map[string]string{shard.Label: string(o.Shard)}
+	}
 	return &resourcelock.LeaseLock{
+		Labels:     labels,
 		LeaseMeta:  metav1.ObjectMeta{Namespace: o.Namespace, Name: name},
 		Client:     &monitoredLeases{LeaseInterface: client.Leases(o.Namespace), monitor: monitor, queryAddress: o.queryAddress()},
 		LockConfig: resourcelock.ResourceLockConfig{Identity: identity},

@@ -6,13 +6,12 @@ package app
 import (
 	"context"
 	"fmt"
-	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
-	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	"github.com/crosswatch-io/crosswatch/internal/shard"
 )
 
 // crossplaneLease is the name of Crossplane's leader election Lease.
@@ -40,7 +39,7 @@ func checkLeaseExpired(ctx context.Context, reader client.Reader, o Options, nam
 	}
 	for i := range leases.Items {
 		lease := &leases.Items[i]
-		if isLive(lease, o.Clock.Now()) {
+		if shard.IsLive(lease, o.Clock.Now()) {
 			return fmt.Errorf("cannot start while Crossplane is running: it holds lease %q in namespace %q; "+
 				"stop it, for example by scaling its Deployment to 0, and wait until the lease has expired; "+
 				"or install Crosswatch with config/overlays/beside-crossplane",
@@ -48,12 +47,4 @@ func checkLeaseExpired(ctx context.Context, reader client.Reader, o Options, nam
 		}
 	}
 	return nil
-}
-
-func isLive(lease *coordinationv1.Lease, now time.Time) bool {
-	if ptr.Deref(lease.Spec.HolderIdentity, "") == "" || lease.Spec.RenewTime == nil {
-		return false
-	}
-	duration := time.Duration(ptr.Deref(lease.Spec.LeaseDurationSeconds, 0)) * time.Second
-	return lease.Spec.RenewTime.Add(duration).After(now)
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/go-logr/logr"
+	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/fields"
 	"k8s.io/client-go/rest"
@@ -50,7 +51,7 @@ func newManager(cfg *rest.Config, o Options, identity string, monitor *store.Mon
 	if err != nil {
 		return nil, err
 	}
-	lock, err := newLock(cfg, o, leaseName, identity, monitor)
+	lock, err := newLock(cfg, o, o.Shard.LeaseName(), identity, monitor)
 	if err != nil {
 		return nil, err
 	}
@@ -63,7 +64,7 @@ func newManager(cfg *rest.Config, o Options, identity string, monitor *store.Mon
 		HealthProbeBindAddress:              o.HealthProbeBindAddress,
 		PprofBindAddress:                    o.PprofBindAddress,
 		LeaderElection:                      o.LeaderElect,
-		LeaderElectionID:                    leaseName, // names the lease in metrics
+		LeaderElectionID:                    o.Shard.LeaseName(), // names the lease in metrics
 		LeaderElectionResourceLockInterface: lock,
 		LeaderElectionReleaseOnCancel:       true,
 		LeaseDuration:                       &o.LeaderElectLeaseDuration,
@@ -86,7 +87,7 @@ func cacheOptions(o Options, newInformer store.NewInformer) cache.Options {
 		NewInformer:                 newInformer,
 		DefaultTransform:            cache.TransformStripManagedFields(),
 		SyncPeriod:                  ptr.To(time.Duration(0)), // no resync: informers relist after a gap
-		ByObject:                    map[client.Object]cache.ByObject{},
+		ByObject:                    map[client.Object]cache.ByObject{&coordinationv1.Lease{}: shardLeases(o.Namespace)},
 	}
 	if o.FunctionRuntime == FunctionRuntimeExternal {
 		options.ByObject[&corev1.Secret{}] = cache.ByObject{Namespaces: map[string]cache.Config{o.certificateNamespace(): {

@@ -17,7 +17,9 @@ import (
 )
 
 // runsOperations is false beside Crossplane, where both would otherwise run each Operation.
-func (o *Options) runsOperations() bool { return o.EnableOperations && o.APIGroup == v1.DefaultGroup }
+func (o *Options) runsOperations() bool {
+	return o.EnableOperations && o.APIGroup == v1.DefaultGroup && o.isDefaultShard()
+}
 
 // setUpOperations adds the Operation, CronOperation and WatchOperation controllers, if enabled.
 func (op *operator) setUpOperations() error {

@@ -148,19 +148,11 @@ func (op *operator) setUp(ctx context.Context) error {
 	if err := errors.Join(mgr.Add(manager.RunnableFunc(op.engine.Run)), mgr.Add(manager.RunnableFunc(op.monitorWatches))); err != nil {
 		return fmt.Errorf("cannot set up the engine: %w", err)
 	}
-	if op.options.PodName != "" {
-		if err := mgr.Add(manager.RunnableFunc(op.labelLeaderPod)); err != nil {
-			return fmt.Errorf("cannot set up the label of the leader's pod: %w", err)
-		}
-	}
 	// Retry forbidden requests as soon as the RBAC rules change.
 	if err := op.onPermissionsChanged(ctx, op.engine.RBACChanged); err != nil {
 		return fmt.Errorf("cannot watch ClusterRole %q: %w", roleComposed, err)
 	}
-	if err := errors.Join(op.setUpDefinitions(), op.setUpPackages(), op.setUpOperations()); err != nil {
-		return err
-	}
-	if err := composition.Setup(mgr, composition.Config{Group: op.options.APIGroup, Client: mgr.GetClient(), Live: mgr.GetAPIReader()}); err != nil {
+	if err := op.setUpDefinitions(); err != nil {
 		return err
 	}
 	renewed := make(chan event.GenericEvent)
@@ -175,10 +167,7 @@ func (op *operator) setUp(ctx context.Context) error {
 	if err := watchpolicy.Setup(mgr, mgr.GetClient(), op.engine, op.options.StatusInterval); err != nil {
 		return err
 	}
-	if err := op.setUpUsages(ctx); err != nil {
-		return err
-	}
-	if err := errors.Join(op.setUpWebhooks(ctx), op.setUpQueryAPI(ctx)); err != nil {
+	if err := errors.Join(op.setUpGlobal(ctx), op.setUpQueryAPI(ctx)); err != nil {
 		return err
 	}
 	return watchstatus.Setup(mgr, watchstatus.Config{
@@ -191,6 +180,26 @@ func (op *operator) setUp(ctx context.Context) error {
 		Clock:    op.options.Clock,
 		Log:      mgr.GetLogger().WithName("watchstatus"),
 	})
+}
+
+// setUpGlobal adds the components that run once per cluster, in the default shard.
+func (op *operator) setUpGlobal(ctx context.Context) error {
+	if !op.options.isDefaultShard() {
+		return nil
+	}
+	mgr := op.mgr
+	if op.options.PodName != "" {
+		if err := mgr.Add(manager.RunnableFunc(op.labelLeaderPod)); err != nil {
+			return fmt.Errorf("cannot set up the label of the leader's pod: %w", err)
+		}
+	}
+	if err := composition.Setup(mgr, composition.Config{Group: op.options.APIGroup, Client: mgr.GetClient(), Live: mgr.GetAPIReader()}); err != nil {
+		return err
+	}
+	if err := errors.Join(op.setUpPackages(), op.setUpOperations(), op.setUpUsages(ctx)); err != nil {
+		return err
+	}
+	return op.setUpWebhooks(ctx)
 }
 
 // setUpDefinitions adds the XRD controller.

@@ -16,6 +16,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/function"
 	functioncache "github.com/crosswatch-io/crosswatch/internal/function/cache"
 	"github.com/crosswatch-io/crosswatch/internal/history"
+	"github.com/crosswatch-io/crosswatch/internal/shard"
 	"github.com/crosswatch-io/crosswatch/webhooks"
 )
 
@@ -53,6 +54,8 @@ type Options struct {
 	QueryAdvertiseHost string
 	// PodName is the pod to label when this replica becomes leader. It is empty outside a cluster.
 	PodName string
+	// Shard selects the XRDs to reconcile and the Lease to hold.
+	Shard shard.Name
 	// LeaderElect enables leader election.
 	LeaderElect bool
 	// LeaderElectLeaseDuration is how long an unrenewed Lease stays valid, in whole seconds.
@@ -156,6 +159,7 @@ func NewOptions() Options {
 		WebhookBindAddress:       "0",
 		QueryBindAddress:         "0",
 		WebhookLifetimes:         webhooks.DefaultLifetimes(),
+		Shard:                    shard.Default,
 		LeaderElectLeaseDuration: 50 * time.Second,
 		LeaderElectRenewDeadline: 40 * time.Second,
 		LeaderElectRetryPeriod:   time.Second,
@@ -245,6 +249,7 @@ func (o *Options) AddFlags(fs *flag.FlagSet) {
 		"Allow plaintext calls to the address in a Function's development annotations. Do not use on shared clusters.")
 	o.addSafeguardFlags(fs)
 	o.addQueryFlags(fs)
+	o.addShardFlags(fs)
 	o.Registry.addFlags(fs)
 	o.Packages.addFlags(fs)
 	fs.BoolVar(&o.EnableOperations, "enable-operations", o.EnableOperations,

@@ -93,7 +93,7 @@ func (op *operator) setUpQueryAPI(ctx context.Context) error {
 		Namespace:    o.Namespace,
 		REST:         mgr.GetConfig(),
 		Certificates: certificates,
-		Leader:       query.LeaseHolder{Reader: mgr.GetAPIReader(), Lease: client.ObjectKey{Namespace: o.Namespace, Name: leaseName}, Elected: mgr.Elected()},
+		Leader:       query.LeaseHolder{Reader: mgr.GetAPIReader(), Lease: client.ObjectKey{Namespace: o.Namespace, Name: o.Shard.LeaseName()}, Elected: mgr.Elected()},
 		Kinds:        op.resolveKind,
 		Converged:    converged.Load,
 		Endpoints:    op.queryEndpoints(),
@@ -102,11 +102,14 @@ func (op *operator) setUpQueryAPI(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("cannot set up the query API: %w", err)
 	}
+	if err := errors.Join(mgr.Add(server), mgr.Add(awaitConvergence), mgr.AddReadyzCheck("query", server.Ready)); err != nil || !o.isDefaultShard() {
+		return err
+	}
 	cached, err := op.newSingleCache(ctx, apiservice.Object(), v1alpha1.APIServiceName)
 	if err != nil {
 		return fmt.Errorf("cannot watch APIService %q: %w", v1alpha1.APIServiceName, err)
 	}
-	return errors.Join(mgr.Add(server), mgr.Add(awaitConvergence), mgr.AddReadyzCheck("query", server.Ready), apiservice.Setup(mgr, cached, certificates.Bundle))
+	return apiservice.Setup(mgr, cached, certificates.Bundle)
 }
 
 // allTracked reports whether every XR and claim has finished its first reconcile.

@@ -15,7 +15,7 @@ import (
 
 // +kubebuilder:rbac:groups=events.k8s.io,resources=events,verbs=create;patch
 // +kubebuilder:rbac:groups=coordination.k8s.io,namespace=crosswatch-system,resources=leases,verbs=create
-// +kubebuilder:rbac:groups=coordination.k8s.io,namespace=crosswatch-system,resources=leases,resourceNames=crosswatch-leader-election,verbs=get;update
+// +kubebuilder:rbac:groups=coordination.k8s.io,namespace=crosswatch-system,resources=leases,resourceNames=crosswatch-leader-election,verbs=update
 
 // Run runs the operator until ctx is canceled or a fatal error occurs, and waits for shutdown. It
 // uses the logger in ctx if there is one.

@@ -55,7 +55,8 @@ func (o *Options) deployedKinds() []*pkgv1.PackageKind {
 func (op *operator) runtimeConfig(rolledOut chan<- event.GenericEvent) pkgruntime.Config {
 	o := op.options
 	config := pkgruntime.Config{Client: op.mgr.GetClient(), Connections: op.connections, Responses: op.responses, RolledOut: rolledOut}
-	if o.FunctionRuntime == FunctionRuntimeDeployment {
+	config.WatchRollouts = o.FunctionRuntime == FunctionRuntimeDeployment
+	if config.WatchRollouts && o.isDefaultShard() {
 		config.Runtime = &pkgruntime.Workloads{
 			Live:           op.mgr.GetAPIReader(),
 			Dynamic:        op.clients.dynamic,

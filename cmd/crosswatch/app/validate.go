@@ -38,6 +38,7 @@ func (o *Options) Validate() error {
 		o.validateWebhookURL(),
 		o.validateQuery(),
 		o.validateLease(),
+		o.validateShard(),
 		validateInterval("--sync-interval", o.SyncInterval),
 		validateInterval("--sweep-interval", o.SweepInterval),
 		validateOptionalInterval("--verify-interval", o.VerifyInterval),

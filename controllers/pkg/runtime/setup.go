@@ -30,7 +30,7 @@ const (
 	conflictRetryDelay = time.Second
 )
 
-// Config holds the dependencies of the controllers. All fields except Runtime are required.
+// Config holds the dependencies of the controllers. All fields except the last two are required.
 type Config struct {
 	// Client reads from the cache, and writes.
 	Client      client.Client
@@ -39,7 +39,9 @@ type Config struct {
 	// RolledOut receives each Function whose rollout completed, after its cached responses were
 	// evicted. Sends block, so the channel must have a reader.
 	RolledOut chan<- event.GenericEvent
-	// Runtime is nil if an external package manager creates and runs FunctionRevisions.
+	// WatchRollouts watches the Deployments of Functions even if Runtime is nil.
+	WatchRollouts bool
+	// Runtime is nil if another shard or package manager creates and runs FunctionRevisions.
 	Runtime *Workloads
 }
 
@@ -104,8 +106,10 @@ func Setup(mgr ctrl.Manager, c Config) error {
 	}
 	connections := &connectionReconciler{client: c.Client, connections: c.Connections}
 	controllers := []managedController{connections}
-	if c.Runtime != nil {
+	if c.Runtime != nil || c.WatchRollouts {
 		connections.responses, connections.rolledOut = c.Responses, c.RolledOut
+	}
+	if c.Runtime != nil {
 		controllers = append(controllers, newRuntime(c, mgr.GetEventRecorder(ManagedBy))...)
 	}
 	for _, controller := range controllers {
