@@ -21,62 +21,119 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/apply"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
+	"github.com/crosswatch-io/crosswatch/internal/history"
 	"github.com/crosswatch-io/crosswatch/internal/render"
 )
 
+// An applyTask is the apply of one resource. Only send may run on another goroutine.
+type applyTask struct {
+	resource *render.Resource
+	request  apply.Request
+
+	outcome apply.Outcome
+	adopted bool
+	invalid bool // the API server rejected the object as invalid
+	err     error
+	writes  history.Buffer
+}
+
 // apply applies every planned resource. It continues after an error, so that a consequent failure
-// cannot hide the root cause.
+// cannot hide the root cause. Results are reported in plan order, whichever request ends first.
 func (s *scope) apply(ctx context.Context) error {
-	for _, res := range s.plan.Apply {
-		err := res.Err
-		if err == nil {
-			err = s.applyOne(ctx, res, s.informers[render.IdentityOf(res.Ref)])
+	tasks := make([]*applyTask, len(s.plan.Apply))
+	var stages [stageCount][]*applyTask
+	for i, res := range s.plan.Apply {
+		tasks[i] = &applyTask{resource: res, err: res.Err}
+		if res.Err == nil {
+			stage := stageOf(res.Ref.GVK.GroupKind())
+			stages[stage] = append(stages[stage], tasks[i])
 		}
+	}
+	for _, stage := range stages {
+		s.limiter.run(len(stage), func(i int) func() {
+			task := stage[i]
+			s.prepare(ctx, task, s.informers[render.IdentityOf(task.resource.Ref)])
+			return func() { s.send(ctx, task) }
+		})
+		for _, task := range stage {
+			task.writes.Flush()
+		}
+	}
+	for _, task := range tasks {
+		s.report(task)
+		res := task.resource
 		// A failed update leaves the existing resource as ready as the pipeline found it.
-		exists := err == nil || s.state.ObservedAt(res.Ref) != nil
+		exists := task.err == nil || s.state.ObservedAt(res.Ref) != nil
 		s.out.Resources = append(s.out.Resources, ComposedStatus{
-			Name: res.Name, Ref: res.Ref, Ready: res.Ready && exists, Err: err,
+			Name: res.Name, Ref: res.Ref, Ready: res.Ready && exists, Err: task.err,
 		})
 	}
 	return nil
 }
 
+// applyOne applies a resource that is not part of the plan.
 func (s *scope) applyOne(ctx context.Context, res *render.Resource, objects Objects) error {
+	task := &applyTask{resource: res}
+	s.prepare(ctx, task, objects)
+	s.send(ctx, task)
+	task.writes.Flush()
+	s.report(task)
+	return task.err
+}
+
+// prepare builds the request. It is separate from send because Objects need not be safe for
+// concurrent use.
+func (s *scope) prepare(ctx context.Context, task *applyTask, objects Objects) {
+	res := task.resource
 	req := s.applyRequest(res.Object, objects.Resource())
 	req.Epoch = objects.Epoch()
-	var err error
-	if req.Live, err = objects.Get(ctx, res.Ref.Namespace, res.Ref.Name); err != nil {
-		return err
-	}
+	req.Live, task.err = objects.Get(ctx, res.Ref.Namespace, res.Ref.Name)
 	if s.applier.IsStale(req) {
 		req.Live = s.state.ObservedAt(res.Ref)
 	}
-	adopting, err := s.checkOwner(ctx, res.Ref, req)
+	task.request = req
+}
+
+// send makes the task's API requests, if any are needed. It must not modify the scope.
+func (s *scope) send(ctx context.Context, task *applyTask) {
+	if task.err != nil {
+		return
+	}
+	ctx = task.writes.Capture(ctx)
+	ref, req := task.resource.Ref, task.request
+	adopting, err := s.checkOwner(ctx, ref, req)
 	if err != nil {
-		return err
+		task.err = err
+		return
 	}
 	if req.Live, err = s.applier.MigrateManagedFields(ctx, req); err != nil {
-		return fmt.Errorf("cannot take over the fields of %s: %w", res.Ref, err)
+		task.err = fmt.Errorf("cannot take over the fields of %s: %w", ref, err)
+		return
 	}
 	if req.Live == nil {
 		// A response never creates an object twice. Even an apply that fails may create it.
 		s.runner.Evict(req.Owner)
 	}
-	_, outcome, err := s.applier.Apply(ctx, req)
-	if outcome != apply.Unchanged {
+	if _, task.outcome, err = s.applier.Apply(ctx, req); err != nil {
+		task.err, task.invalid = fmt.Errorf("cannot apply %s: %w", ref, err), apierrors.IsInvalid(err)
+		return
+	}
+	task.adopted = adopting
+}
+
+// report adds the effects of a finished task to the output.
+func (s *scope) report(task *applyTask) {
+	res := task.resource
+	if task.outcome != apply.Unchanged {
 		s.out.CacheStale = true
-		s.out.Wrote = append(s.out.Wrote, dependency.Write{Reference: res.Ref, DriftCorrected: outcome == apply.DriftCorrected})
+		s.out.Wrote = append(s.out.Wrote, dependency.Write{Reference: res.Ref, DriftCorrected: task.outcome == apply.DriftCorrected})
 	}
-	if apierrors.IsInvalid(err) {
-		s.warn(ReasonInvalidResource, "resource %q: cannot apply %s: %s", res.Name, res.Ref, err)
+	if task.invalid {
+		s.warn(ReasonInvalidResource, "resource %q: %s", res.Name, task.err)
 	}
-	if err != nil {
-		return fmt.Errorf("cannot apply %s: %w", res.Ref, err)
-	}
-	if adopting {
+	if task.adopted {
 		s.out.Adopted = append(s.out.Adopted, res.Ref)
 	}
-	return nil
 }
 
 // checkOwner returns an error if the XR may not write the object. It reports whether the request

@@ -54,7 +54,7 @@ type Recorder interface {
 // A StepRunner calls a step's function until its requirements are satisfied.
 type StepRunner interface {
 	Run(ctx context.Context, step functioncache.Step) (*pipeline.StepResult, error)
-	// Evict drops the XR's cached responses.
+	// Evict drops the XR's cached responses. It may be called concurrently.
 	Evict(xr types.UID)
 	// Forget drops all state of a deleted XR.
 	Forget(xr types.UID)
@@ -67,11 +67,13 @@ type DeletionGate interface {
 	AdmitDeletions(ctx context.Context, undesired []*render.Observation) (allowed []*render.Observation, err error)
 }
 
-// Config configures a Composer. All fields are required.
+// Config configures a Composer. All fields but Limiter are required.
 type Config struct {
 	Runner  StepRunner
 	Applier *apply.Applier
 	Client  dynamic.Interface
+	// Limiter enables concurrent applies. Without it, Client is used by one goroutine for each XR.
+	Limiter *ApplyLimiter
 }
 
 // A Composer reconciles composed resources. It is safe for concurrent use for different XRs.
@@ -79,11 +81,12 @@ type Composer struct {
 	runner  StepRunner
 	applier *apply.Applier
 	client  dynamic.Interface
+	limiter *ApplyLimiter
 }
 
 // New returns a Composer.
 func New(c Config) *Composer {
-	return &Composer{runner: c.Runner, applier: c.Applier, client: c.Client}
+	return &Composer{runner: c.Runner, applier: c.Applier, client: c.Client, limiter: c.Limiter}
 }
 
 // Forget drops the in-memory state of a deleted XR.

@@ -98,13 +98,17 @@ func (f *fixture) app() xr.XR {
 
 func (f *fixture) compose(t *testing.T) (Output, error) {
 	t.Helper()
-	return f.composer.Compose(t.Context(), Input{
+	return f.composer.Compose(t.Context(), f.input())
+}
+
+func (f *fixture) input() Input {
+	return Input{
 		XR:        f.app(),
 		Kind:      Kind{Group: v1.DefaultGroup, Resource: apps, Scope: f.scope},
 		Revision:  &v1.CompositionRevision{Spec: v1.CompositionRevisionSpec{Pipeline: f.pipeline}},
 		Record:    f,
 		Deletions: f,
-	})
+	}
 }
 
 // desires makes a step return these resources, which are ready.

@@ -172,6 +172,10 @@ func (w Write) End(action v1alpha1.WriteAction, err error) {
 	if w.span != nil {
 		endWriteSpan(w.span, write)
 	}
+	r.addWrite(write)
+}
+
+func (r *Recording) addWrite(write v1alpha1.Write) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if len(r.reconcile.Writes) == maxWrites {
@@ -179,6 +183,30 @@ func (w Write) End(action v1alpha1.WriteAction, err error) {
 		return
 	}
 	r.reconcile.Writes = append(r.reconcile.Writes, write)
+}
+
+// A Buffer holds the writes of one concurrent task, so that the caller can record them in an order
+// that does not depend on timing. Spans are not delayed. The zero value is ready to use.
+type Buffer struct {
+	parent *Recording
+	held   Recording
+}
+
+// Capture returns a context whose writes go to the buffer.
+func (b *Buffer) Capture(ctx context.Context) context.Context {
+	parent, ok := ctx.Value(recordingKey{}).(*Recording)
+	if !ok {
+		return ctx
+	}
+	b.parent, b.held.recorder = parent, parent.recorder
+	return context.WithValue(ctx, recordingKey{}, &b.held)
+}
+
+// Flush adds the writes to the reconcile's Recording. Call it once, after they have ended.
+func (b *Buffer) Flush() {
+	for _, write := range b.held.reconcile.Writes {
+		b.parent.addWrite(write)
+	}
 }
 
 // failureReason derives the reason from the HTTP status code. The response's own reason is not

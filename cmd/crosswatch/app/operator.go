@@ -55,6 +55,7 @@ type operator struct {
 	inspector   function.Inspector // nil unless --inspect is set
 	responses   *functioncache.Responses
 	runner      *functioncache.Runner
+	applies     *composer.ApplyLimiter
 	history     history.Recorder
 }
 
@@ -100,6 +101,7 @@ func newOperator(mgr ctrl.Manager, o Options, identity string, monitor *store.Mo
 		inspector:   inspector,
 		responses:   responses,
 		runner:      runner,
+		applies:     composer.NewApplyLimiter(o.MaxConcurrentApplies),
 		history:     history.Recorder{Store: newHistoryStore(o), Tracer: traces.Tracer},
 		engine: engine.New(engine.Config{
 			Clients:          store.Clients{Dynamic: c.dynamic, Metadata: c.metadata, Monitor: monitor},
@@ -253,7 +255,7 @@ func (op *operator) compositeReconciler(xrd *v1.CompositeResourceDefinition, c *
 	config := composite.Config{
 		Client:       op.mgr.GetClient(),
 		Dynamic:      op.clients.dynamic,
-		Composer:     composer.New(composer.Config{Runner: op.runner, Applier: applier, Client: op.clients.dynamic}),
+		Composer:     composer.New(composer.Config{Runner: op.runner, Applier: applier, Client: op.clients.dynamic, Limiter: op.applies}),
 		Applier:      applier,
 		Events:       op.mgr.GetEventRecorder("crosswatch"),
 		Clock:        o.Clock,

@@ -12,6 +12,7 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/internal/breaker"
+	"github.com/crosswatch-io/crosswatch/internal/composer"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
 	"github.com/crosswatch-io/crosswatch/internal/function"
 	functioncache "github.com/crosswatch-io/crosswatch/internal/function/cache"
@@ -82,6 +83,8 @@ type Options struct {
 	FunctionMessageLimit int
 	// MaxConcurrentReconciles is how many XRs of one kind are reconciled at once.
 	MaxConcurrentReconciles int
+	// MaxConcurrentApplies is how many composed resources of one XR are applied at once.
+	MaxConcurrentApplies int
 	// FunctionRuntime is FunctionRuntimeDeployment or FunctionRuntimeExternal.
 	FunctionRuntime string
 	// PackageRuntime selects the kinds of installed package that the operator also runs.
@@ -170,6 +173,7 @@ func NewOptions() Options {
 		FunctionCacheBytes:       functioncache.DefaultBytes,
 		FunctionMessageLimit:     function.DefaultMessageLimit,
 		MaxConcurrentReconciles:  32,
+		MaxConcurrentApplies:     composer.DefaultConcurrentApplies,
 		FunctionRuntime:          FunctionRuntimeDeployment,
 		PackageRuntime:           FunctionRuntimeDeployment,
 		Registry:                 defaultRegistryOptions(),
@@ -233,12 +237,7 @@ func (o *Options) AddFlags(fs *flag.FlagSet) {
 		"Minimum interval between updates of a DependencyWatchStatus.")
 	fs.DurationVar(&o.DefaultResponseTTL, "default-response-ttl", o.DefaultResponseTTL,
 		"TTL for function responses that have none or the SDKs' default of 60s. Set it only if functions depend solely on their request. 0 honors TTLs as returned.")
-	fs.Uint64Var(&o.FunctionCacheBytes, "function-cache-bytes", o.FunctionCacheBytes,
-		"Maximum size of the function response cache, in bytes. Set to 0 to disable caching.")
-	fs.IntVar(&o.FunctionMessageLimit, "function-message-limit", o.FunctionMessageLimit,
-		"Maximum size of a function request or response, in bytes. Functions also enforce their own limits.")
-	fs.IntVar(&o.MaxConcurrentReconciles, "max-concurrent-reconciles", o.MaxConcurrentReconciles,
-		"Maximum number of concurrent reconciles per XR kind.")
+	o.addLimitFlags(fs)
 	fs.StringVar(&o.FunctionRuntime, "function-runtime", o.FunctionRuntime,
 		"Deployment runs Functions in the operator's namespace. External uses the FunctionRevisions of another package manager.")
 	fs.StringVar(&o.PackageRuntime, "package-runtime", o.PackageRuntime,
@@ -255,6 +254,17 @@ func (o *Options) AddFlags(fs *flag.FlagSet) {
 	fs.BoolVar(&o.EnableOperations, "enable-operations", o.EnableOperations,
 		"Run Operations, CronOperations and WatchOperations. Has no effect beside Crossplane.")
 	o.addDiagnosticFlags(fs)
+}
+
+func (o *Options) addLimitFlags(fs *flag.FlagSet) {
+	fs.Uint64Var(&o.FunctionCacheBytes, "function-cache-bytes", o.FunctionCacheBytes,
+		"Maximum size of the function response cache, in bytes. Set to 0 to disable caching.")
+	fs.IntVar(&o.FunctionMessageLimit, "function-message-limit", o.FunctionMessageLimit,
+		"Maximum size of a function request or response, in bytes. Functions also enforce their own limits.")
+	fs.IntVar(&o.MaxConcurrentReconciles, "max-concurrent-reconciles", o.MaxConcurrentReconciles,
+		"Maximum number of concurrent reconciles per XR kind.")
+	fs.IntVar(&o.MaxConcurrentApplies, "max-concurrent-applies", o.MaxConcurrentApplies,
+		"Maximum number of composed resources of one XR that are applied concurrently.")
 }
 
 func (o *Options) addDiagnosticFlags(fs *flag.FlagSet) {

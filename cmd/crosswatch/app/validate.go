@@ -135,6 +135,9 @@ func (o *Options) validateMessageLimit() error {
 }
 
 func (o *Options) validateConcurrency() error {
+	if o.MaxConcurrentApplies < 1 {
+		return fmt.Errorf("--max-concurrent-applies: must be at least 1, not %d", o.MaxConcurrentApplies)
+	}
 	if o.MaxConcurrentReconciles < 1 {
 		return fmt.Errorf("--max-concurrent-reconciles: must be at least 1, not %d", o.MaxConcurrentReconciles)
 	}
