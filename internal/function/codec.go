@@ -22,8 +22,13 @@ func (codec) Marshal(v any) (mem.BufferSlice, error) {
 	if !ok {
 		return nil, fmt.Errorf("cannot send a %T", v)
 	}
-	meta, rest := req.Encoded()
-	return mem.BufferSlice{mem.SliceBuffer(meta), mem.SliceBuffer(rest)}, nil
+	buffers := make(mem.BufferSlice, 0, len(req.Encoded()))
+	for _, chunk := range req.Encoded() {
+		if len(chunk) > 0 {
+			buffers = append(buffers, mem.SliceBuffer(chunk)) // gRPC never recycles a SliceBuffer.
+		}
+	}
+	return buffers, nil
 }
 
 // Unmarshal decodes into a *pipeline.Response.

@@ -28,3 +28,12 @@ type Reader interface {
 	// the namespace is empty.
 	List(ctx context.Context, namespace string, labels map[string]string) ([]*unstructured.Unstructured, error)
 }
+
+// A SharedReader is a Reader that can share encoded results between pipelines.
+type SharedReader interface {
+	Reader
+
+	// ReadShared returns what Get or List would return for the requirement that was passed to
+	// Require, sorted by namespace and name. If it returns nil, the pipeline calls Get or List.
+	ReadShared() (*Resources, error)
+}

@@ -4,8 +4,10 @@
 package pipeline
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 
 	"google.golang.org/protobuf/types/known/structpb"
@@ -52,29 +54,39 @@ func (r *iteration) request(step *fnv1.RunFunctionRequest) (*Request, error) {
 		Context:     r.context,
 		Credentials: step.GetCredentials(),
 
-		ExtraResources:    map[string]*fnv1.Resources{}, //nolint:staticcheck // Older functions read nothing else.
-		RequiredResources: map[string]*fnv1.Resources{},
-		RequiredSchemas:   map[string]*fnv1.Schema{},
+		RequiredSchemas: map[string]*fnv1.Schema{},
 	}
-	// The function's requirements override bootstrap requirements with the same name.
-	for _, items := range [][]item{r.bootstrap, r.requested} {
-		for _, it := range items {
-			it.putInto(req)
+	var required []item
+	for _, it := range r.items() {
+		if field(it.requirement) == fieldSchemas {
+			req.RequiredSchemas[it.requirement.Name] = it.schema
+		} else {
+			required = append(required, it)
 		}
 	}
-	return NewRequest(req)
+	slices.SortFunc(required, func(a, b item) int {
+		return cmp.Or(cmp.Compare(field(a.requirement), field(b.requirement)), cmp.Compare(a.requirement.Name, b.requirement.Name))
+	})
+	return newRequestWith(req, required)
+}
+
+// items returns what the request contains. The function's requirements override bootstrap
+// requirements with the same name.
+func (r *iteration) items() map[slot]item {
+	sent := map[slot]item{}
+	for _, items := range [][]item{r.bootstrap, r.requested} {
+		for _, it := range items {
+			sent[slotOf(it.requirement)] = it
+		}
+	}
+	return sent
 }
 
 // satisfies reports whether the iteration's request contains all of the requirements.
 func (r *iteration) satisfies(requested []dependency.Requirement) bool {
-	sent := map[slot]dependency.Requirement{}
-	for _, items := range [][]item{r.bootstrap, r.requested} {
-		for _, it := range items {
-			sent[slotOf(it.requirement)] = it.requirement
-		}
-	}
+	sent := r.items()
 	for _, a := range requested {
-		if s, ok := sent[slotOf(a)]; !ok || !sameSelector(s, a) {
+		if s, ok := sent[slotOf(a)]; !ok || !sameSelector(s.requirement, a) {
 			return false
 		}
 	}

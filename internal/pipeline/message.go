@@ -23,43 +23,57 @@ var capabilities = []fnv1.Capability{
 	fnv1.Capability_CAPABILITY_REQUIRED_SCHEMAS,
 }
 
-// A Request is an immutable, encoded RunFunctionRequest. Its tag is a hash of the encoding.
+// A Request is an immutable, encoded RunFunctionRequest. Its tag is a hash of its content.
 type Request struct {
-	tag     string
-	message *fnv1.RunFunctionRequest // nil after Compact
-	meta    []byte                   // field meta
-	rest    []byte                   // all other fields; encoded fields can be in any order
+	tag    string
+	chunks [][]byte // the wire format, in which fields can be in any order
+
+	// These fields are nil after Compact.
+	message  *fnv1.RunFunctionRequest
+	required []item // the required resources, which are not in message
 }
 
 // NewRequest tags and encodes a message whose meta is not set yet, and sets it.
 // The message must not be modified afterwards. Equal messages have equal tags.
 func NewRequest(message *fnv1.RunFunctionRequest) (*Request, error) {
-	rest, err := proto.MarshalOptions{Deterministic: true}.Marshal(message)
+	return newRequestWith(message, nil)
+}
+
+// newRequestWith also includes required resources, at a cost that is independent of their size.
+func newRequestWith(message *fnv1.RunFunctionRequest, required []item) (*Request, error) {
+	body, err := proto.MarshalOptions{Deterministic: true}.Marshal(message)
 	if err != nil {
 		return nil, fmt.Errorf("cannot encode the request: %w", err)
 	}
-	sum := sha256.Sum256(rest)
-	tag := hex.EncodeToString(sum[:])
+	hash := sha256.New()
+	hash.Write(body)
+	chunks := append(make([][]byte, 0, 2+2*len(required)), body)
+	for _, it := range required {
+		header := it.header()
+		hash.Write(header)
+		hash.Write(it.resources.digest[:])
+		chunks = append(chunks, header, it.resources.encoded)
+	}
+	tag := hex.EncodeToString(hash.Sum(nil))
 	message.Meta = &fnv1.RequestMeta{Tag: tag, Capabilities: capabilities}
 	meta, err := proto.Marshal(&fnv1.RunFunctionRequest{Meta: message.GetMeta()})
 	if err != nil {
 		return nil, fmt.Errorf("cannot encode the request's meta: %w", err)
 	}
-	return &Request{tag: tag, message: message, meta: meta, rest: rest}, nil
+	return &Request{tag: tag, chunks: append(chunks, meta), message: message, required: required}, nil
 }
 
 // Compact returns a copy that retains only the encoded request. It does not support LargestPart.
-func (r *Request) Compact() *Request {
-	return &Request{tag: r.tag, meta: r.meta, rest: r.rest}
-}
+func (r *Request) Compact() *Request { return &Request{tag: r.tag, chunks: r.chunks} }
 
-// Encoded returns the wire format in two parts, which must not be modified.
-func (r *Request) Encoded() (meta, rest []byte) { return r.meta, r.rest }
+// Encoded returns the wire format in consecutive chunks. They may be shared with the requests of
+// other XRs, and must not be modified.
+func (r *Request) Encoded() [][]byte { return r.chunks }
 
 // Decode returns a copy of the message as the function receives it.
 func (r *Request) Decode() (*fnv1.RunFunctionRequest, error) {
 	message := &fnv1.RunFunctionRequest{}
-	if err := proto.Unmarshal(slices.Concat(r.meta, r.rest), message); err != nil {
+	if err := proto.Unmarshal(slices.Concat(r.chunks...), message); err != nil {
 		return nil, fmt.Errorf("cannot decode the request: %w", err)
 	}
 	return message, nil
@@ -69,7 +83,13 @@ func (r *Request) Decode() (*fnv1.RunFunctionRequest, error) {
 func (r *Request) Tag() string { return r.tag }
 
 // Size returns the encoded size in bytes.
-func (r *Request) Size() int { return len(r.meta) + len(r.rest) }
+func (r *Request) Size() int {
+	size := 0
+	for _, chunk := range r.chunks {
+		size += len(chunk)
+	}
+	return size
+}
 
 // A Response is a RunFunctionResponse with its encoding.
 type Response struct {

@@ -21,20 +21,9 @@ import (
 // An item is a requirement with its resources, schema or read error.
 type item struct {
 	requirement dependency.Requirement
-	resources   *fnv1.Resources
+	resources   *Resources
 	schema      *fnv1.Schema
 	err         error
-}
-
-func (it item) putInto(req *fnv1.RunFunctionRequest) {
-	switch field(it.requirement) {
-	case fieldSchemas:
-		req.RequiredSchemas[it.requirement.Name] = it.schema
-	case fieldExtraResources:
-		req.ExtraResources[it.requirement.Name] = it.resources //nolint:staticcheck // Older functions read nothing else.
-	default:
-		req.RequiredResources[it.requirement.Name] = it.resources
-	}
 }
 
 func firstError(items []item) error {
@@ -52,12 +41,12 @@ type readCache struct {
 	step    Step
 	schemas SchemaSource
 
-	fetched   map[string][]item          // by requirement name
-	resources map[string]*fnv1.Resources // by reference
+	fetched   map[string][]item     // by requirement name
+	resources map[string]*Resources // by reference
 }
 
 func newReadCache(step Step, schemas SchemaSource) *readCache {
-	return &readCache{step: step, schemas: schemas, fetched: map[string][]item{}, resources: map[string]*fnv1.Resources{}}
+	return &readCache{step: step, schemas: schemas, fetched: map[string][]item{}, resources: map[string]*Resources{}}
 }
 
 // fetch records each requirement as a dependency and then reads it.
@@ -133,25 +122,36 @@ func (r *readCache) read(ctx context.Context, it *item, from Reader) error {
 	return err
 }
 
-func (r *readCache) readResources(ctx context.Context, ref dependency.Reference, from Reader) (*fnv1.Resources, error) {
+func (r *readCache) readResources(ctx context.Context, ref dependency.Reference, from Reader) (*Resources, error) {
 	key := ref.String()
 	if found, ok := r.resources[key]; ok {
 		return found, nil
+	}
+	found, err := readEncoded(ctx, ref, from)
+	if err != nil {
+		return nil, err
+	}
+	r.resources[key] = found
+	return found, nil
+}
+
+func readEncoded(ctx context.Context, ref dependency.Reference, from Reader) (*Resources, error) {
+	if shared, ok := from.(SharedReader); ok {
+		if found, err := shared.ReadShared(); found != nil || err != nil {
+			return found, err
+		}
 	}
 	objects, err := readObjects(ctx, ref, from)
 	if err != nil {
 		return nil, err
 	}
-	found := &fnv1.Resources{}
-	for _, obj := range objects {
-		s, err := requiredStruct(obj)
-		if err != nil {
+	encoded := make([]*Resources, len(objects))
+	for i, obj := range objects {
+		if encoded[i], err = EncodeResource(obj); err != nil {
 			return nil, err
 		}
-		found.Items = append(found.Items, &fnv1.Resource{Resource: s})
 	}
-	r.resources[key] = found
-	return found, nil
+	return JoinResources(encoded), nil
 }
 
 // readObjects returns the selected objects, sorted so that requests are deterministic.

@@ -14,7 +14,7 @@ import (
 )
 
 // LargestPart describes the part that contributes most to the request's size.
-func (r *Request) LargestPart() string { return largest(r.message) }
+func (r *Request) LargestPart() string { return largest(r.message, r.required) }
 
 // A part of a request.
 type part struct {
@@ -27,26 +27,23 @@ const tieRatio = 0.75
 
 // largest names the largest part of a request. Near ties are broken by name to keep messages
 // stable.
-func largest(req *fnv1.RunFunctionRequest) string {
-	parts := partsOf(req)
+func largest(req *fnv1.RunFunctionRequest, required []item) string {
+	parts := partsOf(req, required)
 	most := slices.MaxFunc(parts, func(a, b part) int { return cmp.Compare(a.size, b.size) })
 	parts = slices.DeleteFunc(parts, func(p part) bool { return float64(p.size) < tieRatio*float64(most.size) })
 	return slices.MinFunc(parts, func(a, b part) int { return cmp.Compare(a.name, b.name) }).name
 }
 
-func partsOf(req *fnv1.RunFunctionRequest) []part {
-	parts := make([]part, 0, 4+len(req.GetRequiredResources())+len(req.GetRequiredSchemas()))
+func partsOf(req *fnv1.RunFunctionRequest, required []item) []part {
+	parts := make([]part, 0, 4+len(required)+len(req.GetRequiredSchemas()))
 	parts = append(parts, []part{
 		{"the observed state", proto.Size(req.GetObserved())},
 		{"the desired state of previous steps", proto.Size(req.GetDesired())},
 		{"the context of previous steps", proto.Size(req.GetContext())},
 		{"the step's input", proto.Size(req.GetInput())},
 	}...)
-	for name, found := range req.GetRequiredResources() {
-		parts = append(parts, part{fmt.Sprintf("requirement %s in %s", quote(name), fieldResources), proto.Size(found)})
-	}
-	for name, found := range req.GetExtraResources() { //nolint:staticcheck // Older functions read nothing else.
-		parts = append(parts, part{fmt.Sprintf("requirement %s in %s", quote(name), fieldExtraResources), proto.Size(found)})
+	for _, it := range required {
+		parts = append(parts, part{fmt.Sprintf("requirement %s in %s", quote(it.requirement.Name), field(it.requirement)), it.resources.Size()})
 	}
 	for name, found := range req.GetRequiredSchemas() {
 		parts = append(parts, part{fmt.Sprintf("requirement %s in %s", quote(name), fieldSchemas), proto.Size(found)})
