@@ -37,7 +37,8 @@ type Reconcile struct {
 	Revision string `json:"revision,omitempty"`
 	// Steps are in pipeline order, and end at the first failure.
 	Steps []ReconcileStep `json:"steps,omitempty"`
-	// Writes are in order of completion. An apply that needed no request is not a write.
+	// Writes are in order of completion, except that concurrent applies are sorted by resource
+	// name. An apply that needed no request is not a write.
 	Writes []Write `json:"writes,omitempty"`
 	// OmittedWrites counts the writes that exceeded the length limit of Writes.
 	OmittedWrites int `json:"omittedWrites,omitempty"`
