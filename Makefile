@@ -37,7 +37,6 @@ FUZZTIME ?= 60s
 BENCH    ?= .
 SOAK     ?= 20m
 IDLE     ?= 5m
-XRS      ?= 20000
 FUNCTION ?= scripted
 
 ##@ General
@@ -77,7 +76,7 @@ controlplane: ## Install etcd, kube-apiserver, kubectl and kube-controller-manag
 
 .PHONY: clean
 clean: ## Remove build output, except the control plane binaries.
-	rm -rf bin/crosswatch bin/kubectl*-crosswatch bin/demo bin/packages bin/bench bin/conformance dist
+	rm -rf bin/crosswatch bin/kubectl*-crosswatch bin/demo bin/packages bin/bench bin/scale bin/conformance dist
 
 .PHONY: clean-controlplane
 clean-controlplane: ## Remove the control plane binaries. Rebuilding them takes minutes.
@@ -210,10 +209,16 @@ bench-claim: build controlplane ## Run only the part of bench-e2e that measures 
 	$(GO_BUILD) -o bin/bench ./test/bench
 	KUBEBUILDER_ASSETS=$(ASSETS) bin/bench --claim
 
-.PHONY: bench-memory
-bench-memory: build controlplane ## Measure the operator's memory with XRS=20000 that compose ten objects each (half an hour).
+.PHONY: bench-propagation
+bench-propagation: build controlplane ## Run only the part of bench-e2e that measures propagation to one XR (one minute).
 	$(GO_BUILD) -o bin/bench ./test/bench
-	KUBEBUILDER_ASSETS=$(ASSETS) bin/bench --memory --xrs $(XRS)
+	KUBEBUILDER_ASSETS=$(ASSETS) bin/bench --propagation --xrs 100
+
+.PHONY: bench-scale
+bench-scale: build controlplane ## Measure large selections, wide XRs and memory (half an hour). See docs/scaling.md for options.
+	$(GO_BUILD) -o bin/bench ./test/bench
+	KUBEBUILDER_ASSETS=$(ASSETS) bin/bench scale $(WORKLOADS:%=--workloads=%) $(XRS:%=--xrs=%) $(WIDTH:%=--width=%) \
+		$(BEFORE:%=--before=%) $(OUT:%=--out=%) $(PROFILES:%=--profiles=%) $(SCALE_FLAGS)
 
 .PHONY: bench-stores
 bench-stores: controlplane ## Measure memory per store mode with 2,000 Secrets and 100,000 ConfigMaps (3 minutes).

@@ -20,7 +20,7 @@ import (
 // measureClaim compares the time that a change to a required resource takes to reach a claim's
 // status with the time that the same change takes to reach the status of its XR.
 func measureClaim(ctx context.Context, o options) (err error) {
-	env, err := newEnvironment(ctx)
+	env, err := newEnvironment(ctx, auditedPlane)
 	if err != nil {
 		return err
 	}

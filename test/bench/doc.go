@@ -11,4 +11,7 @@
 // The baseline's objects have the same references and conditions as XRs, because the cost of a
 // write depends on object size. A change has propagated when it appears in an object's status. API
 // requests are counted from the audit log.
+//
+// "bench scale" runs the workloads in docs/scaling.md instead. It compares the operator with an
+// earlier build of itself, if one is given.
 package main

@@ -21,6 +21,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/client-go/dynamic"
+	"k8s.io/client-go/rest"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/test/framework/controlplane"
@@ -49,13 +50,27 @@ type environment struct {
 	lastCall time.Time // last function call seen by waitIdle
 }
 
-func newEnvironment(ctx context.Context) (*environment, error) {
+// planeMode selects the optional parts of the control plane.
+type planeMode int
+
+const (
+	// minimalPlane runs only etcd and the API server.
+	minimalPlane planeMode = iota
+	// auditedPlane adds an audit log and kube-controller-manager.
+	auditedPlane
+)
+
+func newEnvironment(ctx context.Context, mode planeMode) (*environment, error) {
 	dir, err := os.MkdirTemp("", "crosswatch-bench-")
 	if err != nil {
 		return nil, err
 	}
 	l := &environment{dir: dir, audit: controlplane.AuditLog{Path: filepath.Join(dir, "audit.log")}}
-	plane, err := controlplane.Start(ctx, controlplane.Config{AuditLog: l.audit.Path, ControllerManager: true})
+	var cfg controlplane.Config
+	if mode == auditedPlane {
+		cfg.AuditLog, cfg.ControllerManager = l.audit.Path, true
+	}
+	plane, err := controlplane.Start(ctx, cfg)
 	if err != nil {
 		return nil, errors.Join(err, os.RemoveAll(dir))
 	}
@@ -121,14 +136,19 @@ func (env *environment) operator(binary string) *subject {
 			if err != nil {
 				return nil, err
 			}
-			kubeconfig := filepath.Join(env.dir, "operator.kubeconfig")
-			if err := env.Plane.WriteKubeconfig(kubeconfig, cfg); err != nil {
-				return nil, err
-			}
-			return startProcess(filepath.Join(env.dir, "operator.log"), binary, "--kubeconfig="+kubeconfig, "--namespace="+installation.Namespace,
-				"--leader-elect", "--default-response-ttl=4h", "--function-runtime=External", "--metrics-bind-address=0", "--health-probe-bind-address=0")
+			return env.startOperator(binary, cfg)
 		},
 	}
+}
+
+func (env *environment) startOperator(binary string, cfg *rest.Config, flags ...string) (*process, error) {
+	kubeconfig := filepath.Join(env.dir, "operator.kubeconfig")
+	if err := env.Plane.WriteKubeconfig(kubeconfig, cfg); err != nil {
+		return nil, err
+	}
+	flags = append(flags, "--kubeconfig="+kubeconfig, "--namespace="+installation.Namespace,
+		"--leader-elect", "--default-response-ttl=4h", "--function-runtime=External", "--health-probe-bind-address=0")
+	return startProcess(filepath.Join(env.dir, "operator.log"), binary, flags...)
 }
 
 func (env *environment) baseline() *subject {
@@ -188,19 +208,6 @@ func (env *environment) populate(ctx context.Context, s *subject, count int) err
 			spec["crossplane"] = s.crossplaneFields(name)
 		}
 		return env.create(ctx, s, name, spec)
-	})
-}
-
-// populateForMemory creates XRs with no requirements and more composed resources.
-func (env *environment) populateForMemory(ctx context.Context, s *subject, count int) error {
-	if err := env.Admin.Create(ctx, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: s.name}}); err != nil {
-		return err
-	}
-	if err := env.waitServed(ctx, s); err != nil {
-		return err
-	}
-	return env.each(count, func(name string, _ int) error {
-		return env.create(ctx, s, name, map[string]any{"composes": int64(composes)})
 	})
 }
 

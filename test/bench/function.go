@@ -19,6 +19,8 @@ const (
 	pool    = "pool"
 	// size names the ConfigMap that is copied to a composed resource instead of the status.
 	size = "size"
+	// broadcast names the ConfigMap that is copied to the status and to every composed resource.
+	broadcast = "broadcast"
 	// composed is the default number of ConfigMaps per XR.
 	composed = 5
 )
@@ -36,13 +38,15 @@ func runFunction(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error
 	for _, want := range wanted {
 		name, _ := want.(string)
 		respond.Require(rsp, name, selector(xr.Namespace, name))
-		found, _ := respond.Required(req, name)
-		switch {
-		case len(found) == 0:
-		case name == size:
-			measure = valueOf(found[0])
-		default:
-			shown[name] = valueOf(found[0])
+		found := req.GetRequiredResources()[name].GetItems()
+		if len(found) == 0 {
+			continue
+		}
+		value := valueOf(found[0].GetResource().AsMap())
+		if name == size {
+			measure = value
+		} else {
+			shown[name] = value
 		}
 	}
 	respond.Status(rsp, map[string]any{"shown": shown})
@@ -52,10 +56,17 @@ func runFunction(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error
 		count = int(n)
 	}
 	for i := range count {
+		data := map[string]any{"size": "constant"}
+		if i == 0 {
+			data["size"] = measure
+		}
+		if value, ok := shown[broadcast]; ok {
+			data[broadcast] = value
+		}
 		respond.Desire(rsp, strconv.Itoa(i), map[string]any{
 			"apiVersion": "v1", "kind": "ConfigMap",
 			"metadata": map[string]any{"namespace": xr.Namespace, "name": composedName(xr.Name, i)},
-			"data":     map[string]any{"size": map[bool]string{true: measure, false: "constant"}[i == 0]},
+			"data":     data,
 		}, fnv1.Ready_READY_TRUE)
 	}
 	return rsp, nil

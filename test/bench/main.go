@@ -18,11 +18,11 @@ import (
 )
 
 type options struct {
-	operator string
-	xrs      int
-	steady   time.Duration
-	memory   bool
-	claim    bool
+	operator    string
+	xrs         int
+	steady      time.Duration
+	propagation bool
+	claim       bool
 }
 
 func main() {
@@ -41,29 +41,32 @@ func start(ctx context.Context, args []string) error {
 	if len(args) == 3 && args[0] == baselineCommand {
 		return runBaseline(ctx, args[1], args[2])
 	}
+	if len(args) > 0 && args[0] == scaleCommand {
+		return runScale(ctx, args[1:])
+	}
 	o := options{}
 	flags := flag.NewFlagSet("bench", flag.ContinueOnError)
 	flags.StringVar(&o.operator, "operator", "bin/crosswatch", "Path to the operator binary.")
 	flags.IntVar(&o.xrs, "xrs", 1000, "Number of XRs.")
 	flags.DurationVar(&o.steady, "steady", 5*time.Minute, "Duration of the steady-state measurement.")
-	flags.BoolVar(&o.memory, "memory", false, "Measure only the operator's memory usage.")
+	flags.BoolVar(&o.propagation, "propagation", false, "Measure only the propagation of a change to one XR.")
 	flags.BoolVar(&o.claim, "claim", false, "Measure only the propagation of a change to a claim.")
 	if err := flags.Parse(args); err != nil {
 		return err
 	}
-	if o.memory {
-		return measureMemory(ctx, o)
+	if o.propagation {
+		return measure(ctx, o, propagationStages())
 	}
 	if err := measureClaim(ctx, o); err != nil || o.claim {
 		return err
 	}
-	return measure(ctx, o)
+	return measure(ctx, o, allStages())
 }
 
 // measure benchmarks the operator and the baseline and prints a comparison. They alternate in each
 // stage because machine speed varies over time.
-func measure(ctx context.Context, o options) (err error) {
-	l, err := newEnvironment(ctx)
+func measure(ctx context.Context, o options, stages []stage) (err error) {
+	l, err := newEnvironment(ctx, auditedPlane)
 	if err != nil {
 		return err
 	}
@@ -79,7 +82,7 @@ func measure(ctx context.Context, o options) (err error) {
 		}
 		trials = append(trials, t)
 	}
-	for _, stage := range stages() {
+	for _, stage := range stages {
 		for _, t := range trials {
 			if err := stage(t, ctx); err != nil {
 				return t.withLog(err)

@@ -46,23 +46,32 @@ func (t *trial) withLog(err error) error {
 	return fmt.Errorf("%s: %w\nits log ends with:\n%s", t.subject.name, err, t.process.logTail())
 }
 
-// stages returns the measurements in order. Long ones are split into alternating turns so that
-// drift in machine speed affects both subjects equally.
-func stages() []func(*trial, context.Context) error {
-	out := []func(*trial, context.Context) error{(*trial).warmUp}
-	for _, c := range []struct {
-		suffix        string
-		turns, rounds int
-	}{{"1", 1, 100}, {"100", 5, 2}, {"all", 9, 1}} {
-		for _, by := range []string{"name", "label"} {
-			requirement := map[string]string{"name": "named-", "label": byLabel}[by] + c.suffix
-			for range c.turns {
-				out = append(out, func(t *trial, ctx context.Context) error { return t.measurePropagation(ctx, requirement, c.rounds) })
-			}
-			out = append(out, func(t *trial, _ context.Context) error { t.reportPropagation(requirement, by); return nil })
+// A stage is one step of a trial. Every subject completes it before the next stage starts.
+type stage func(*trial, context.Context) error
+
+// propagationStages measures only the propagation of a change to one XR.
+func propagationStages() []stage {
+	return append([]stage{(*trial).warmUp}, propagationTurns("1", 5, 20)...)
+}
+
+// allStages returns all measurements in order.
+func allStages() []stage {
+	return slices.Concat(propagationStages(), propagationTurns("100", 5, 2), propagationTurns("all", 9, 1),
+		[]stage{(*trial).measureFieldChange, (*trial).measureNoop, (*trial).measureSteadyState, (*trial).measureRestarts})
+}
+
+// propagationTurns splits a measurement into alternating turns, so that drift in machine speed
+// affects both subjects equally.
+func propagationTurns(suffix string, turns, rounds int) []stage {
+	var out []stage
+	for _, by := range []string{"name", "label"} {
+		requirement := map[string]string{"name": "named-", "label": byLabel}[by] + suffix
+		for range turns {
+			out = append(out, func(t *trial, ctx context.Context) error { return t.measurePropagation(ctx, requirement, rounds) })
 		}
+		out = append(out, func(t *trial, _ context.Context) error { t.reportPropagation(requirement, by); return nil })
 	}
-	return append(out, (*trial).measureFieldChange, (*trial).measureNoop, (*trial).measureSteadyState, (*trial).measureRestarts)
+	return out
 }
 
 // warmUp waits until all objects have been reconciled.

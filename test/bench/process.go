@@ -74,14 +74,20 @@ func (p *process) cpu() (time.Duration, error) {
 }
 
 // memory returns the resident set size in MiB.
-func (p *process) memory() (float64, error) {
-	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/statm", p.cmd.Process.Pid))
+func (p *process) memory() (float64, error) { return p.statusMiB("VmRSS") }
+
+// peakMemory returns the largest resident set size since the process started, in MiB.
+func (p *process) peakMemory() (float64, error) { return p.statusMiB("VmHWM") }
+
+func (p *process) statusMiB(field string) (float64, error) {
+	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", p.cmd.Process.Pid))
 	if err != nil {
 		return 0, fmt.Errorf("cannot read memory usage: %w", err)
 	}
-	pages, err := strconv.Atoi(strings.Fields(string(text))[1])
-	if err != nil {
-		return 0, fmt.Errorf("cannot read memory usage: %w", err)
+	_, value, _ := strings.Cut(string(text), field+":")
+	var kib float64
+	if _, err := fmt.Sscan(value, &kib); err != nil {
+		return 0, fmt.Errorf("cannot parse %s: %w", field, err)
 	}
-	return float64(pages*os.Getpagesize()) / (1 << 20), nil
+	return kib / 1024, nil
 }

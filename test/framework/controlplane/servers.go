@@ -33,6 +33,8 @@ rules:
 `
 	// auditMegabytes keeps a test's whole audit log in one file.
 	auditMegabytes = "100000"
+	// etcdQuotaBytes is 8 GiB. The default of 2 GiB is too small for the largest benchmarks.
+	etcdQuotaBytes = "8589934592"
 )
 
 // startServers starts etcd and the API server and creates the admin client. It sets explicit data
@@ -89,6 +91,7 @@ func configureEtcd(ctx context.Context, etcd *envtest.Etcd) error {
 	}
 	etcd.URL = &url.URL{Scheme: "http", Host: clients}
 	etcd.Configure().Set("listen-peer-urls", "http://"+peers)
+	etcd.Configure().Set("quota-backend-bytes", etcdQuotaBytes)
 	return nil
 }
 

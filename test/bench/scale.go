@@ -1,0 +1,172 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"os/exec"
+	"strconv"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/client-go/rest"
+)
+
+const (
+	scaleCommand = "scale"
+	allWorkloads = "selection,wide,unreferenced,fleet"
+)
+
+var workloads = map[string]func(*scaleRun, context.Context) error{
+	"selection":    (*scaleRun).measureSelection,
+	"wide":         (*scaleRun).measureWide,
+	"unreferenced": (*scaleRun).measureUnreferenced,
+	"fleet":        (*scaleRun).measureFleet,
+}
+
+// A build is an operator binary under test.
+type build struct {
+	path string
+	// suffix is appended to the names of figures and profiles. It is empty for the current build.
+	suffix string
+}
+
+type scaleOptions struct {
+	builds           []build // the current build is first
+	workloads        []string
+	fleetSizes       []int // ascending
+	fleetWidth       int
+	selectionXRs     int
+	selectionObjects int
+	wideResources    int
+	rounds           int
+	out, profiles    string
+}
+
+func parseScaleOptions(args []string) (*scaleOptions, error) {
+	o := &scaleOptions{}
+	flags := flag.NewFlagSet("bench scale", flag.ContinueOnError)
+	operator := flags.String("operator", "bin/crosswatch", "Path to the operator binary.")
+	before := flags.String("before", "", "Path to an earlier operator binary to compare with.")
+	names := flags.String("workloads", allWorkloads, "Comma-separated workloads to run.")
+	sizes := flags.String("xrs", "2000,6000,20000", "Comma-separated, ascending XR counts at which the fleet is measured.")
+	flags.IntVar(&o.fleetWidth, "width", 10, "Composed resources per XR of the fleet.")
+	flags.IntVar(&o.selectionXRs, "selection-xrs", 200, "Number of XRs that share the selection.")
+	flags.IntVar(&o.selectionObjects, "selection-objects", 1000, "Number of objects in the selection.")
+	flags.IntVar(&o.wideResources, "wide-resources", 200, "Composed resources of the wide XR.")
+	flags.IntVar(&o.rounds, "rounds", 3, "Number of measured changes in the selection and wide workloads.")
+	flags.StringVar(&o.out, "out", "bin/scale", "Directory for the fleet's sizing table and plots.")
+	flags.StringVar(&o.profiles, "profiles", "", "Directory for CPU and heap profiles. If empty, none are recorded.")
+	if err := flags.Parse(args); err != nil {
+		return nil, err
+	}
+	if min(o.fleetWidth, o.selectionXRs, o.selectionObjects, o.wideResources, o.rounds) < 1 {
+		return nil, errors.New("all counts must be at least 1")
+	}
+	o.builds = []build{{path: *operator}}
+	if *before != "" {
+		o.builds = append(o.builds, build{path: *before, suffix: "_before"})
+	}
+	for _, b := range o.builds {
+		if _, err := exec.LookPath(b.path); err != nil {
+			return nil, err
+		}
+	}
+	o.workloads = strings.Split(*names, ",")
+	for _, name := range o.workloads {
+		if workloads[name] == nil {
+			return nil, fmt.Errorf("--workloads: %q is not one of %s", name, allWorkloads)
+		}
+	}
+	previous := 0
+	for text := range strings.SplitSeq(*sizes, ",") {
+		count, err := strconv.Atoi(text)
+		if err != nil || count <= previous {
+			return nil, fmt.Errorf("--xrs: %q is not a list of ascending positive integers", *sizes)
+		}
+		o.fleetSizes, previous = append(o.fleetSizes, count), count
+	}
+	return o, nil
+}
+
+// scaleRun is one workload on its own control plane, so that the operator does not cache the
+// objects of other workloads. The builds run one after the other against the same objects.
+type scaleRun struct {
+	*environment
+	*scaleOptions
+
+	subject *subject
+	config  *rest.Config       // of the operator's ServiceAccount
+	created int                // number of XRs
+	figures map[string]float64 // of the current build, by name
+}
+
+func runScale(ctx context.Context, args []string) error {
+	o, err := parseScaleOptions(args)
+	if err != nil {
+		return err
+	}
+	for _, name := range o.workloads {
+		if err := runWorkload(ctx, o, name); err != nil {
+			return fmt.Errorf("workload %s: %w", name, err)
+		}
+	}
+	return nil
+}
+
+func runWorkload(ctx context.Context, o *scaleOptions, name string) (err error) {
+	env, err := newEnvironment(ctx, minimalPlane)
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, env.close()) }()
+	r := &scaleRun{environment: env, scaleOptions: o, subject: env.operator(o.builds[0].path), figures: map[string]float64{}}
+	if r.config, err = env.OperatorConfig(ctx); err != nil {
+		return err
+	}
+	if err := env.Admin.Create(ctx, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: r.subject.name}}); err != nil {
+		return err
+	}
+	return workloads[name](r, ctx)
+}
+
+// figure prints a result. For the earlier build, it also prints the ratio of the current build's
+// result to this one.
+func (r *scaleRun) figure(b build, name string, value float64, unit string) {
+	fmt.Printf("figure %s%s=%.1f %s\n", name, b.suffix, value, unit)
+	if b.suffix == "" {
+		r.figures[name] = value
+	} else if value > 0 {
+		fmt.Printf("figure %s_ratio_to_before=%.3f ratio\n", name, r.figures[name]/value)
+	}
+}
+
+// growTo creates XRs until count exist, and waits until the operator has reconciled all of them.
+func (r *scaleRun) growTo(ctx context.Context, op *monitoredOperator, count, width int, requires ...any) error {
+	if err := r.waitServed(ctx, r.subject); err != nil {
+		return err
+	}
+	spec := map[string]any{"composes": int64(width)}
+	if len(requires) > 0 {
+		spec["requires"] = requires
+	}
+	err := r.each(count, func(name string, i int) error {
+		if i < r.created {
+			return nil
+		}
+		return r.create(ctx, r.subject, name, spec)
+	})
+	if err != nil {
+		return err
+	}
+	r.created = count
+	if err := op.waitTracked(ctx, count, width); err != nil {
+		return err
+	}
+	return op.waitIdle(ctx)
+}
