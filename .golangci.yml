@@ -331,7 +331,9 @@ linters:
           files: ["**/internal/store/**", "!$test"]
           allow:
             - $gostd
+            - github.com/fxamacker/cbor/
             - github.com/go-logr/
+            - github.com/klauspost/compress/s2$
             - github.com/maypok86/otter/
             - github.com/prometheus/
             - golang.org/x/
@@ -342,6 +344,7 @@ linters:
             - github.com/crosswatch-io/crosswatch/internal/apierror$
             - github.com/crosswatch-io/crosswatch/internal/changefilter$
             - github.com/crosswatch-io/crosswatch/internal/jsonhash$
+            - github.com/crosswatch-io/crosswatch/internal/xr$
         function:
           list-mode: strict
           files: ["**/internal/function/**", "**/internal/inspect/**", "!$test"]

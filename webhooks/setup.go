@@ -80,7 +80,7 @@ type Config struct {
 	Discovery *discovery.DiscoveryClient
 	Metadata  metadata.Interface
 	Engine    Engine
-	// XRs returns the cached XRs of an XRD, which must not be modified. A standby replica has none.
+	// XRs returns the store.Summaries of an XRD's XRs. A standby replica has none.
 	XRs func(xrd string) []*unstructured.Unstructured
 	// Usages is nil if Crossplane enforces Usages.
 	Usages UsageIndex

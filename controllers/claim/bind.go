@@ -127,8 +127,12 @@ func (s *scope) checkBindable(name string, live *unstructured.Unstructured) erro
 // isReserved reports whether another claim was bound to the XR, and is about to create it again. It
 // relies on status, which tenants cannot write.
 func (s *scope) isReserved(name string) bool {
-	return slices.ContainsFunc(s.controller.XRs(), func(other *unstructured.Unstructured) bool {
-		if compositeName(other) != name || other.GetUID() == s.claim.GetUID() || other.GetDeletionTimestamp() != nil {
+	return slices.ContainsFunc(s.controller.XRs(), func(entry *store.Entry) bool {
+		if entry.Relations().Composite != name || entry.GetUID() == s.claim.GetUID() {
+			return false
+		}
+		other := entry.Object()
+		if other.GetDeletionTimestamp() != nil {
 			return false
 		}
 		// A paused claim is not Synced, but stays Ready.

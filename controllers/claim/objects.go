@@ -69,7 +69,7 @@ func (s *scope) depend(ctx context.Context, ref dependency.Reference) (*store.In
 
 // read returns an object from the informer, or nil if the API server confirms that it is absent.
 func (s *scope) read(ctx context.Context, informer *store.Informer, ref dependency.Reference) (*unstructured.Unstructured, error) {
-	s.handle.RecordRead(ref, informer.Get(ref.Namespace, ref.Name))
+	s.handle.RecordRead(ref, informer.Entry(ref.Namespace, ref.Name))
 	obj, err := informer.Read(ctx, ref.Namespace, ref.Name)
 	if err == nil && obj == nil {
 		obj, err = getLive(ctx, s.config.Dynamic.Resource(informer.Kind().Resource).Namespace(ref.Namespace), ref.Name)

@@ -96,7 +96,7 @@ type referenceReader struct {
 
 func (r referenceReader) Get(ctx context.Context, namespace, name string) (*unstructured.Unstructured, error) {
 	if r.handle.Verifies() && name == r.reference.Name && namespace == r.reference.Namespace {
-		r.handle.RecordRead(r.reference, r.Informer.Get(namespace, name))
+		r.handle.RecordRead(r.reference, r.Entry(namespace, name))
 	}
 	found, err := r.Read(ctx, namespace, name)
 	if err != nil || r.handle.barrier == nil || name == "" {
@@ -115,7 +115,7 @@ func (r referenceReader) Get(ctx context.Context, namespace, name string) (*unst
 
 func (r referenceReader) List(ctx context.Context, namespace string, match map[string]string) ([]*unstructured.Unstructured, error) {
 	if r.handle.Verifies() {
-		r.handle.RecordRead(r.reference, r.Informer.List(namespace, match)...)
+		r.handle.RecordRead(r.reference, r.Entries(namespace, match)...)
 	}
 	found, err := r.ReadAll(ctx, namespace, match)
 	if err == nil && r.handle.barrier != nil {

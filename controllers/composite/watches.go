@@ -10,7 +10,6 @@ import (
 	"strings"
 	"sync"
 
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	ctrl "sigs.k8s.io/controller-runtime"
@@ -27,6 +26,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
 	"github.com/crosswatch-io/crosswatch/internal/function"
+	"github.com/crosswatch-io/crosswatch/internal/store"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
@@ -100,7 +100,7 @@ func byLabel(label string) handler.EventHandler {
 // runningController is a running XR controller, named after its XRD.
 type runningController interface {
 	Name() string
-	XRs() []*unstructured.Unstructured
+	XRs() []*store.Entry
 	EnqueueForChange(kind schema.GroupVersionKind, object types.NamespacedName, xrs ...types.NamespacedName)
 }
 
@@ -120,7 +120,7 @@ type enqueuer struct {
 	controllers func() []runningController
 }
 
-// An xrFilter selects which XRs of one kind to enqueue.
+// An xrFilter selects which XRs of one kind to enqueue. It receives store.Summaries.
 type xrFilter func(*v1.CompositeResourceDefinition, []xr.XR) []types.NamespacedName
 
 // enqueue enqueues the XRs that filter selects, with the given object as the trigger. It skips
@@ -135,7 +135,7 @@ func (e enqueuer) enqueue(ctx context.Context, kind schema.GroupVersionKind, obj
 		if err != nil {
 			continue
 		}
-		stored := c.XRs()
+		stored := store.Summaries(c.XRs())
 		xrs := make([]xr.XR, 0, len(stored))
 		for _, obj := range stored {
 			xrs = append(xrs, xr.New(obj, d.GetScope() == v1.ScopeLegacyCluster))

@@ -78,8 +78,8 @@ func (s *scope) firstMatch(candidates *watched, selector *v1beta1.ResourceSelect
 	if matchController && own == nil {
 		return nil, blockedf("matchControllerRef is set, but this %s has no controller", s.usage.Kind)
 	}
-	for _, obj := range candidates.informer.List(candidates.Namespace, selector.MatchLabels) {
-		if controller := metav1.GetControllerOfNoCopy(obj); !matchController || controller != nil && controller.UID == own.UID {
+	for _, obj := range candidates.informer.Entries(candidates.Namespace, selector.MatchLabels) {
+		if !matchController || obj.Relations().ControllerUID == own.UID {
 			return &v1beta1.ResourceRef{Name: obj.GetName()}, nil
 		}
 	}

@@ -104,7 +104,7 @@ func (b *backlog) resync(informer *store.Informer, selection dependency.Referenc
 	}
 	b.epoch, b.selection = informer.Epoch(), selection.String()
 	for key := range b.handled {
-		switch obj := informer.Get(key.Namespace, key.Name); {
+		switch obj := informer.Entry(key.Namespace, key.Name); {
 		case obj != nil && matches(selection, obj):
 		case reselected:
 			delete(b.handled, key)
@@ -112,13 +112,19 @@ func (b *backlog) resync(informer *store.Informer, selection dependency.Referenc
 			b.requeue(change{key: key, deleted: obj == nil, confirmed: true}, false)
 		}
 	}
-	for _, obj := range informer.List(selection.Namespace, selection.Labels) {
+	for _, obj := range informer.Entries(selection.Namespace, selection.Labels) {
 		// Unlike push, requeue does not override a deletion that arrived after the list.
-		b.requeue(change{key: client.ObjectKeyFromObject(obj)}, false)
+		b.requeue(change{key: obj.Key()}, false)
 	}
 }
 
-func matches(selection dependency.Reference, obj *unstructured.Unstructured) bool {
+// labeled is an object or its store.Entry.
+type labeled interface {
+	GetNamespace() string
+	GetLabels() map[string]string
+}
+
+func matches(selection dependency.Reference, obj labeled) bool {
 	return (selection.Namespace == "" || selection.Namespace == obj.GetNamespace()) &&
 		labels.SelectorFromValidatedSet(selection.Labels).Matches(labels.Set(obj.GetLabels()))
 }

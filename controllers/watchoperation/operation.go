@@ -24,7 +24,7 @@ import (
 
 // handleChange creates an Operation for the current state of a changed object, if it needs one.
 func (s *scope) handleChange(ctx context.Context, c change) error {
-	if s.informer.Get(c.key.Namespace, c.key.Name) == nil {
+	if s.informer.Entry(c.key.Namespace, c.key.Name) == nil {
 		return s.handleDeletion(ctx, c)
 	}
 	obj, err := s.informer.Read(ctx, c.key.Namespace, c.key.Name)

@@ -215,8 +215,8 @@ func (c *Controller) Enqueue(xrs ...types.NamespacedName) {
 func (c *Controller) enqueueAll(informer *store.Informer) {
 	c.synced.Store(informer)
 	present := map[types.NamespacedName]types.UID{}
-	for _, obj := range informer.List("", nil) {
-		present[nameOf(obj)] = obj.GetUID()
+	for _, obj := range informer.Entries("", nil) {
+		present[obj.Key()] = obj.GetUID()
 	}
 	for _, name := range c.untrackDeleted(present) {
 		c.add(PriorityLow, name)
@@ -321,13 +321,13 @@ func (c *Controller) lastInformer() (informer *store.Informer, isLive bool) {
 	return nil, false
 }
 
-// XRs returns all cached XRs. The objects are shared and must not be modified.
-func (c *Controller) XRs() []*unstructured.Unstructured {
+// XRs returns the entries of all cached XRs, sorted by namespace and name.
+func (c *Controller) XRs() []*store.Entry {
 	informer, _ := c.lastInformer()
 	if informer == nil {
 		return nil
 	}
-	return informer.List("", nil)
+	return informer.Entries("", nil)
 }
 
 func (c *Controller) dropLocked(name types.NamespacedName) {

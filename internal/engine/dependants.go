@@ -166,9 +166,9 @@ func (e *Engine) exists(ref dependency.Reference) bool {
 	case informer == nil:
 		return false
 	case ref.Name != "":
-		return informer.Get(ref.Namespace, ref.Name) != nil
+		return informer.Entry(ref.Namespace, ref.Name) != nil
 	}
-	return len(informer.List(ref.Namespace, ref.Labels)) > 0
+	return len(informer.Entries(ref.Namespace, ref.Labels)) > 0
 }
 
 // AllReconciled reports whether every XR has at least started its first reconcile. Dependencies are

@@ -7,6 +7,7 @@ import (
 	"container/list"
 	"sync"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
@@ -26,8 +27,8 @@ func TenantShare(workers int) int { return workers * workersPerIdleWorker / (wor
 // tenantOf returns the tenant of the requested object; see v1.TenantOf.
 func (c *Controller) tenantOf(request reconcile.Request) string {
 	if informer := c.synced.Load(); informer != nil && request.Namespace == "" {
-		if obj := informer.Get("", request.Name); obj != nil {
-			return v1.TenantOf(obj)
+		if entry := informer.Entry("", request.Name); entry != nil {
+			return v1.TenantOf(&metav1.ObjectMeta{Labels: entry.GetLabels()})
 		}
 	}
 	return request.Namespace

@@ -29,9 +29,9 @@ func (g Graph) Dependants(kind schema.GroupKind, key types.NamespacedName, label
 	byKind := map[schema.GroupVersionKind]dependency.KindDependants{}
 	for gvk, subscribers := range g.engine.watches.Subscribers(kind) {
 		ref := dependency.Reference{GVK: gvk, Namespace: key.Namespace, Name: key.Name}
-		var object metav1.Object = &metav1.ObjectMeta{Namespace: key.Namespace, Name: key.Name, Labels: labels}
+		object := &metav1.ObjectMeta{Namespace: key.Namespace, Name: key.Name, Labels: labels}
 		if cached, _ := g.Matches(ref); len(cached) > 0 && len(labels) == 0 {
-			object = cached[0]
+			object.Labels = cached[0].GetLabels()
 		}
 		for _, s := range subscribers {
 			c := s.(subscriber)
@@ -63,18 +63,18 @@ func (g Graph) Requirements(kind schema.GroupKind, key types.NamespacedName) []d
 }
 
 // Matches returns the cached objects that match the reference, sorted by namespace and name, and
-// whether the cache is live and covers it. The objects may be partial and must not be modified.
-func (g Graph) Matches(ref dependency.Reference) (objects []*unstructured.Unstructured, complete bool) {
+// whether the cache is live and covers it.
+func (g Graph) Matches(ref dependency.Reference) (objects []*store.Entry, complete bool) {
 	snapshot := g.engine.watches.Snapshot(ref.GVK)
 	informer := snapshot.Informer
 	if informer == nil {
 		return nil, false
 	}
 	if ref.Name == "" {
-		return informer.List(ref.Namespace, ref.Labels), snapshot.Live && informer.CheckCoversAll(ref.Namespace, ref.Labels) == nil
+		return informer.Entries(ref.Namespace, ref.Labels), snapshot.Live && informer.CheckCoversAll(ref.Namespace, ref.Labels) == nil
 	}
-	if object := informer.Get(ref.Namespace, ref.Name); object != nil {
-		return []*unstructured.Unstructured{object}, snapshot.Live
+	if object := informer.Entry(ref.Namespace, ref.Name); object != nil {
+		return []*store.Entry{object}, snapshot.Live
 	}
 	return nil, snapshot.Live && informer.CheckCovers(ref.Namespace, ref.Name) == nil
 }

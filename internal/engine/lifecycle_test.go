@@ -233,7 +233,7 @@ func TestNewCRDDefaultEnqueuesXRAndDependants(t *testing.T) {
 		}
 	})
 	fx.expect(someXR, types.NamespacedName{Name: "a"})
-	if got := c.XRs()[0].Object["size"]; got != "small" {
+	if got := c.XRs()[0].Object().Object["size"]; got != "small" {
 		t.Errorf("the size is %v, want the default", got)
 	}
 }

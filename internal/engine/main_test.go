@@ -27,9 +27,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/client-go/discovery"
-	"k8s.io/client-go/dynamic"
 	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
-	"k8s.io/client-go/metadata"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/util/workqueue"
 	"k8s.io/klog/v2"
@@ -121,16 +119,14 @@ func newFixture(t *testing.T, cfg *rest.Config, settings ...func(*engine.Config)
 	owned := ownGoroutines(t)
 	httpClient, err := rest.HTTPClientFor(cfg)
 	must(t, err)
-	dyn, err := dynamic.NewForConfigAndClient(cfg, httpClient)
-	must(t, err)
-	meta, err := metadata.NewForConfigAndClient(cfg, httpClient)
+	clients, err := store.NewClients(cfg, httpClient)
 	must(t, err)
 	disco, err := discovery.NewDiscoveryClientForConfigAndClient(cfg, httpClient)
 	must(t, err)
 
 	fx := &fixture{t: t, client: newClient(t), reconciled: make(chan types.NamespacedName, 10_000), trackers: dependency.NewRegistry()}
 	config := engine.Config{
-		Clients: store.Clients{Dynamic: dyn, Metadata: meta}, Discovery: disco, Trackers: fx.trackers, SweepInterval: time.Hour, FailureTolerance: tolerance, Log: logr.Discard(),
+		Clients: clients, Discovery: disco, Trackers: fx.trackers, SweepInterval: time.Hour, FailureTolerance: tolerance, Log: logr.Discard(),
 		Breaker: quickBreaker,
 	}
 	for _, set := range settings {

@@ -6,7 +6,6 @@
 package engine_test
 
 import (
-	"bytes"
 	"context"
 	"fmt"
 	"os"
@@ -19,6 +18,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/rand"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/crosswatch-io/crosswatch/internal/engine"
@@ -34,7 +34,7 @@ func (fx *fixture) createSecrets(count, size int) string {
 	ns := fx.namespace()
 	var all errgroup.Group
 	all.SetLimit(8)
-	body := bytes.Repeat([]byte("x"), size)
+	body := []byte(rand.String(size)) // incompressible
 	for i := range count {
 		all.Go(func() error {
 			return fx.client.Create(fx.t.Context(), &corev1.Secret{
@@ -130,10 +130,10 @@ func TestMeasureConfigMapMemory(t *testing.T) {
 	var all errgroup.Group
 	all.SetLimit(16)
 	for i := range count {
-		all.Go(func() error { // unique content defeats interning
-			text := fmt.Sprintf("%d ", i) + strings.Repeat("x", size)
+		all.Go(func() error {
+			text := rand.String(size)
 			return fx.client.Create(t.Context(), &corev1.ConfigMap{
-				ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: fmt.Sprintf("config-%d", i)}, Data: map[string]string{"body": text[:size]},
+				ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: fmt.Sprintf("config-%d", i)}, Data: map[string]string{"body": text},
 			})
 		})
 	}

@@ -9,11 +9,11 @@ import (
 	"sync"
 	"time"
 
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
+	"github.com/crosswatch-io/crosswatch/internal/store"
 )
 
 // observations records the objects that each XR read in its last reconcile. Only the verifier uses
@@ -55,7 +55,7 @@ func (m mismatch) confirms(first mismatch) bool {
 // resolvedReference is a reference and the objects it matched when an XR read it.
 type resolvedReference struct {
 	reference dependency.Reference
-	objects   []*unstructured.Unstructured // shared with the informer
+	objects   []*store.Entry // shared with the informer
 }
 
 func (o *observations) getOrCreate(name types.NamespacedName) *observation {
@@ -131,11 +131,11 @@ func (o *observations) forgotten(name types.NamespacedName) {
 
 // idle returns the reads of the XRs that are neither queued nor being reconciled, including XRs in
 // present that were never enqueued.
-func (o *observations) idle(present []*unstructured.Unstructured) map[types.NamespacedName][]resolvedReference {
+func (o *observations) idle(present []*store.Entry) map[types.NamespacedName][]resolvedReference {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	for _, xr := range present {
-		o.getOrCreate(nameOf(xr))
+		o.getOrCreate(xr.Key())
 	}
 	out := make(map[types.NamespacedName][]resolvedReference, len(o.byXR))
 	for name, entry := range o.byXR {

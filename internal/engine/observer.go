@@ -8,10 +8,10 @@ import (
 	"slices"
 	"time"
 
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
+	"github.com/crosswatch-io/crosswatch/internal/store"
 )
 
 // observer is notified of one controller's activity. Its methods are called concurrently.
@@ -48,6 +48,6 @@ func (r *Reconcile) Verifies() bool { return r.controller.observer != noopObserv
 
 // RecordRead reports the objects to which a reference resolved in the XR's current reconcile. Nil
 // objects are ignored.
-func (r *Reconcile) RecordRead(ref dependency.Reference, objects ...*unstructured.Unstructured) {
-	r.controller.observer.read(r.key, resolvedReference{ref, slices.DeleteFunc(objects, func(o *unstructured.Unstructured) bool { return o == nil })})
+func (r *Reconcile) RecordRead(ref dependency.Reference, objects ...*store.Entry) {
+	r.controller.observer.read(r.key, resolvedReference{ref, slices.DeleteFunc(objects, func(o *store.Entry) bool { return o == nil })})
 }

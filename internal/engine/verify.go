@@ -128,19 +128,19 @@ func (w watchSnapshot) mismatch() *mismatch {
 	return s
 }
 
-func cachedObjects(informer *store.Informer, r dependency.Reference) []*unstructured.Unstructured {
+func cachedObjects(informer *store.Informer, r dependency.Reference) []*store.Entry {
 	if r.Name == "" {
-		return informer.List(r.Namespace, r.Labels)
+		return informer.Entries(r.Namespace, r.Labels)
 	}
-	if obj := informer.Get(r.Namespace, r.Name); obj != nil {
-		return []*unstructured.Unstructured{obj}
+	if obj := informer.Entry(r.Namespace, r.Name); obj != nil {
+		return []*store.Entry{obj}
 	}
 	return nil
 }
 
 // sameObjects compares objects like the event filter, which ignores resource versions.
-func sameObjects(policy *store.Policy, a, b []*unstructured.Unstructured) bool {
-	return slices.EqualFunc(a, b, func(x, y *unstructured.Unstructured) bool { return x == y || !policy.Differ(x, y) })
+func sameObjects(policy *store.Policy, a, b []*store.Entry) bool {
+	return slices.EqualFunc(a, b, func(x, y *store.Entry) bool { return x == y || !policy.Differ(x.Object(), y.Object()) })
 }
 
 // ReportStaleCache counts a missed change for each controller that watches the kind. Any other kind

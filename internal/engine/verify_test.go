@@ -14,6 +14,7 @@ import (
 
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
+	"github.com/crosswatch-io/crosswatch/internal/store"
 	"github.com/crosswatch-io/crosswatch/internal/watch"
 )
 
@@ -37,7 +38,9 @@ func TestVerifierDetectsMissedChange(t *testing.T) {
 		fx.flush(c, marker)
 		c.Begin(xr)
 		fx.require(c, xr, r)
-		c.For(xr).RecordRead(r.Reference, obj)
+		entry, err := store.NewEntry(obj)
+		must(t, err)
+		c.For(xr).RecordRead(r.Reference, entry)
 		c.For(xr).Track(nil, []dependency.Requirement{r})
 		return xr
 	}

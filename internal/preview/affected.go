@@ -8,13 +8,12 @@ import (
 	"maps"
 	"slices"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/internal/revision"
+	"github.com/crosswatch-io/crosswatch/internal/store"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
@@ -94,7 +93,7 @@ func (s *session) usersOfCompositions() sets.Set[objectKey] {
 		if k.isClaim {
 			continue
 		}
-		for _, obj := range k.informer.List("", nil) {
+		for _, obj := range store.Summaries(k.informer.Entries("", nil)) {
 			x := xr.New(obj, k.definition.GetScope() == v1.ScopeLegacyCluster)
 			name := revision.NamedComposition(x, k.definition)
 			if name == "" {
@@ -121,14 +120,12 @@ func (s *session) ancestors(key objectKey) []objectKey {
 }
 
 func (s *session) parent(key objectKey) (parent objectKey, ok bool) {
-	obj := s.kinds[key.kind].informer.Get(key.Namespace, key.Name)
-	if obj == nil {
+	entry := s.kinds[key.kind].informer.Entry(key.Namespace, key.Name)
+	if entry == nil {
 		return parent, false
 	}
-	parent.kind, parent.NamespacedName = xr.New(obj, true).ClaimRef()
-	if owner := metav1.GetControllerOfNoCopy(obj); owner != nil {
-		parent = newKey(schema.FromAPIVersionAndKind(owner.APIVersion, owner.Kind).GroupKind(), key.Namespace, owner.Name)
-	}
+	relations := entry.Relations()
+	parent = objectKey{relations.ParentKind, relations.Parent}
 	k, ok := s.kinds[parent.kind]
 	if ok && !k.informer.Kind().Namespaced {
 		parent.Namespace = ""

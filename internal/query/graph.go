@@ -9,12 +9,12 @@ import (
 	"iter"
 	"strings"
 
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
+	"github.com/crosswatch-io/crosswatch/internal/store"
 )
 
 // Graph provides the dependencies of all XRs, without authorization. See engine.Graph. Callers may
@@ -22,7 +22,7 @@ import (
 type Graph interface {
 	Dependants(kind schema.GroupKind, key types.NamespacedName, labels map[string]string) []dependency.KindDependants
 	Requirements(kind schema.GroupKind, key types.NamespacedName) []dependency.Requirement
-	Matches(ref dependency.Reference) (objects []*unstructured.Unstructured, complete bool)
+	Matches(ref dependency.Reference) (objects []*store.Entry, complete bool)
 }
 
 // objectID identifies an object regardless of its API version.

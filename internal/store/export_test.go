@@ -11,37 +11,13 @@ import (
 	"k8s.io/client-go/dynamic"
 )
 
-// Interner exposes interner to tests.
-type Interner struct{ *interner }
-
-const MaxInterned = maxInterned
-
-func NewInterner() Interner { return Interner{newInterner()} }
-
-func (in Interner) Intern(value any) any { return in.intern(value) }
-
 // Transform returns the object as it is stored under the policy.
-func (in Interner) Transform(policy *Policy, obj *unstructured.Unstructured) *unstructured.Unstructured {
-	k := &transformer{interner: in.interner, policy: policy}
-	stored, err := k.transform(obj)
+func Transform(policy *Policy, obj *unstructured.Unstructured) *unstructured.Unstructured {
+	stored, err := (&transformer{policy: policy}).transform(obj)
 	if err != nil {
 		panic(err)
 	}
-	return stored.(*unstructured.Unstructured)
-}
-
-// Len returns the number of interned maps and lists, and of interned strings.
-func (in Interner) Len() (parts, texts int) {
-	in.mu.Lock()
-	defer in.mu.Unlock()
-	return len(in.recent) + len(in.past), len(in.recentStrings) + len(in.pastStrings)
-}
-
-// Contains reports whether the string is interned.
-func (in Interner) Contains(text string) bool {
-	in.mu.Lock()
-	defer in.mu.Unlock()
-	return in.recentStrings[text] != nil || in.pastStrings[text] != nil
+	return stored.Object()
 }
 
 // ObjectCache exposes objectCache to tests.

@@ -7,6 +7,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"net/http"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -16,6 +17,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/resourceversion"
 	"k8s.io/client-go/dynamic"
 	"k8s.io/client-go/metadata"
+	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/cache"
 )
 
@@ -30,8 +32,9 @@ type Handler interface {
 	OnFailure(err error)
 }
 
-// Clients holds an informer's API clients. Metadata is required for the OnDemand mode.
+// Clients holds an informer's API clients. Use NewClients to create them.
 type Clients struct {
+	REST     rest.Interface
 	Dynamic  dynamic.Interface
 	Metadata metadata.Interface
 	// Monitor, if set, monitors the informer unless its kind is polled.
@@ -39,6 +42,25 @@ type Clients struct {
 	// UnorderedVersions exempts the informer from the detection of etcd restores. The resource
 	// versions of an aggregated API need not increase.
 	UnorderedVersions bool
+}
+
+// NewClients returns Clients that share an HTTP client. If that is nil, it is created from cfg.
+func NewClients(cfg *rest.Config, httpClient *http.Client) (Clients, error) {
+	var err error
+	if httpClient == nil {
+		if httpClient, err = rest.HTTPClientFor(dynamic.ConfigFor(cfg)); err != nil {
+			return Clients{}, fmt.Errorf("cannot create the HTTP client: %w", err)
+		}
+	}
+	var c Clients
+	if c.REST, err = rest.UnversionedRESTClientForConfigAndClient(dynamic.ConfigFor(cfg), httpClient); err != nil {
+		return Clients{}, fmt.Errorf("cannot create the REST client: %w", err)
+	}
+	if c.Metadata, err = metadata.NewForConfigAndClient(cfg, httpClient); err != nil {
+		return Clients{}, fmt.Errorf("cannot create the metadata client: %w", err)
+	}
+	c.Dynamic = dynamic.New(c.REST)
+	return c, nil
 }
 
 // Informer caches the objects of one kind that its policy selects. All methods are safe for
@@ -77,7 +99,7 @@ func Start(ctx context.Context, c Clients, kind Kind, policy *Policy, h Handler,
 			return nil, err
 		}
 	}
-	transformer := newTransformer(kind.GVK, policy)
+	transformer := &transformer{kind: kind.GVK, policy: policy}
 	for _, namespace := range policy.Selection.namespaces(kind) {
 		p := newNamespaceInformer(c, kind, namespace, transformer, t, h.OnFailure)
 		p.source.ended = interrupt
@@ -197,8 +219,8 @@ func (i *Informer) Watches() int64 {
 func (i *Informer) Len() int { return int(i.count.Load()) }
 
 // Read returns the full object, or nil if it does not exist. The result is at least as new as that
-// of Get, is shared, and must not be modified. Read returns a Forbidden error if the informer does
-// not cover the object, and an API or context error if an on-demand fetch fails.
+// of Get, may be shared, and must not be modified. Read returns a Forbidden error if the informer
+// does not cover the object, and an API or context error if an on-demand fetch fails.
 func (i *Informer) Read(ctx context.Context, namespace, name string) (*unstructured.Unstructured, error) {
 	known := i.Get(namespace, name)
 	if known == nil {
@@ -229,13 +251,17 @@ func (i *Informer) ReadAll(ctx context.Context, namespace string, match map[stri
 
 // isDeleted reports whether the object was deleted or recreated.
 func (i *Informer) isDeleted(obj *unstructured.Unstructured) bool {
-	now := i.Get(obj.GetNamespace(), obj.GetName())
+	now := i.Entry(obj.GetNamespace(), obj.GetName())
 	return now == nil || now.GetUID() != obj.GetUID()
 }
 
-// Get returns the stored object, which may be partial, or nil. The namespace is empty for a
-// cluster-scoped kind. The object is shared and must not be modified.
+// Get decodes the stored object, which may be partial. It returns nil if there is none.
 func (i *Informer) Get(namespace, name string) *unstructured.Unstructured {
+	return i.Entry(namespace, name).Object()
+}
+
+// Entry returns an object's entry, or nil. The namespace is empty for a cluster-scoped kind.
+func (i *Informer) Entry(namespace, name string) *Entry {
 	key := name
 	if namespace != "" {
 		key = namespace + "/" + name
@@ -249,26 +275,36 @@ func (i *Informer) Get(namespace, name string) *unstructured.Unstructured {
 	if !ok {
 		return nil
 	}
-	return obj.(*unstructured.Unstructured)
+	return obj.(*Entry)
 }
 
-// List returns the stored, possibly partial, objects that have all the labels, sorted by namespace
-// and name. An empty namespace means all namespaces. The objects are shared and must not be
-// modified. Label indexes make the cost independent of the total number of objects.
+// List decodes the result of Entries. The objects may be partial. Use Entries to count or search.
 func (i *Informer) List(namespace string, match map[string]string) []*unstructured.Unstructured {
-	var out []*unstructured.Unstructured
+	entries := i.Entries(namespace, match)
+	out := slices.Grow([]*unstructured.Unstructured(nil), len(entries))
+	for _, e := range entries {
+		out = append(out, e.Object())
+	}
+	return out
+}
+
+// Entries returns the entries that have all the labels, sorted by namespace and name. An empty
+// namespace means all namespaces. Label indexes make the cost independent of the total number of
+// objects.
+func (i *Informer) Entries(namespace string, match map[string]string) []*Entry {
+	var out []*Entry
 	for _, p := range i.informers {
 		if !p.has(namespace) && namespace != "" {
 			continue
 		}
 		for _, o := range p.candidates(namespace, match) {
-			obj := o.(*unstructured.Unstructured)
-			if (namespace == "" || obj.GetNamespace() == namespace) && hasLabels(obj, match) {
+			obj := o.(*Entry)
+			if (namespace == "" || obj.GetNamespace() == namespace) && obj.labels.hasAll(match) {
 				out = append(out, obj)
 			}
 		}
 	}
-	slices.SortFunc(out, byName)
+	slices.SortFunc(out, compareEntries)
 	return out
 }
 
@@ -286,7 +322,7 @@ func (i *Informer) isolate(p *namespaceInformer, err error, h Handler) bool {
 	}
 	if changed := p.markForbidden(); changed {
 		for _, obj := range p.shared.GetIndexer().List() {
-			adapter{h, i}.notify(obj.(*unstructured.Unstructured), nil)
+			adapter{h, i}.notify(obj.(*Entry), nil)
 		}
 	}
 	return true
@@ -306,7 +342,7 @@ func (i *Informer) notifyWhenGranted(ctx context.Context, p *namespaceInformer, 
 	select {
 	case <-p.firstForbidden:
 		for _, obj := range p.shared.GetIndexer().List() {
-			adapter{h, i}.notify(nil, obj.(*unstructured.Unstructured))
+			adapter{h, i}.notify(nil, obj.(*Entry))
 		}
 	default:
 	}
@@ -322,14 +358,14 @@ type adapter struct {
 func (a adapter) OnAdd(obj any, initial bool) {
 	a.informer.count.Add(1)
 	if !initial {
-		a.notify(nil, obj.(*unstructured.Unstructured))
+		a.notify(nil, obj.(*Entry))
 	}
 }
 
 func (a adapter) OnUpdate(old, current any) {
 	// Do not skip equal resource versions: a relist after a schema change can return new defaults.
 	a.invalidate(old)
-	a.notify(old.(*unstructured.Unstructured), current.(*unstructured.Unstructured))
+	a.notify(old.(*Entry), current.(*Entry))
 }
 
 func (a adapter) OnDelete(obj any) {
@@ -338,21 +374,21 @@ func (a adapter) OnDelete(obj any) {
 		// The delete event was missed, so use the last known state.
 		obj = gone.Obj
 	}
-	if u, ok := obj.(*unstructured.Unstructured); ok {
+	if u, ok := obj.(*Entry); ok {
 		a.invalidate(obj)
 		a.notify(u, nil)
 	}
 }
 
-func (a adapter) notify(old, current *unstructured.Unstructured) {
+func (a adapter) notify(old, current *Entry) {
 	a.informer.handlerMu.Lock()
 	defer a.informer.handlerMu.Unlock()
-	a.OnEvent(old, current)
+	a.OnEvent(old.Object(), current.Object())
 }
 
 // invalidate removes a changed or deleted object from the object cache.
 func (a adapter) invalidate(old any) {
 	if a.informer.objects != nil {
-		a.informer.objects.invalidate(old.(*unstructured.Unstructured).GetUID())
+		a.informer.objects.invalidate(old.(*Entry).GetUID())
 	}
 }

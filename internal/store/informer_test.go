@@ -20,7 +20,6 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/watch"
-	"k8s.io/client-go/dynamic"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/cache"
 
@@ -53,9 +52,9 @@ func refuse(*http.Request) (*http.Response, error) {
 	return nil, &net.OpError{Op: "dial", Net: "tcp", Err: syscall.ECONNREFUSED}
 }
 
-func clientOf(t *testing.T, transport http.RoundTripper) dynamic.Interface {
+func clientsOf(t *testing.T, transport http.RoundTripper) store.Clients {
 	t.Helper()
-	client, err := dynamic.NewForConfigAndClient(&rest.Config{Host: "http://127.0.0.1:1", QPS: -1}, &http.Client{Transport: transport})
+	client, err := store.NewClients(&rest.Config{Host: "http://127.0.0.1:1", QPS: -1}, &http.Client{Transport: transport})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -67,7 +66,7 @@ func TestInformerStopsBeforeSync(t *testing.T) {
 		ctx, cancel := context.WithCancel(t.Context())
 		var stops sync.WaitGroup
 		stops.Go(cancel)
-		informer, err := store.Start(ctx, store.Clients{Dynamic: clientOf(t, roundTripper(refuse))}, widgets, store.XRPolicy(), failureHandler{}, store.Timing{})
+		informer, err := store.Start(ctx, clientsOf(t, roundTripper(refuse)), widgets, store.XRPolicy(), failureHandler{}, store.Timing{})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -98,7 +97,7 @@ func TestInformerStopsDuringBackoff(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				h := failureHandler{make(chan struct{})}
-				informer, err := store.Start(t.Context(), store.Clients{Dynamic: clientOf(t, transport)}, widgets, store.XRPolicy(), h, store.Timing{})
+				informer, err := store.Start(t.Context(), clientsOf(t, transport), widgets, store.XRPolicy(), h, store.Timing{})
 				if err != nil {
 					t.Fatal(err)
 				}
@@ -125,7 +124,7 @@ func TestManagerInformerStopsDuringBackoffAndLogsOnce(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				tried := make(chan struct{})
-				resource := clientOf(t, transport).Resource(widgets.Resource)
+				resource := clientsOf(t, transport).Dynamic.Resource(widgets.Resource)
 				logged := make(chan string, 100)
 				log := funcr.New(func(_, args string) { logged <- args }, funcr.Options{})
 				informer := store.Informers(log)(&cache.ListWatch{

@@ -4,11 +4,57 @@
 package store
 
 import (
+	"strings"
 	"sync"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/client-go/tools/cache"
 )
+
+// packedLabels holds labels as one string of terminated keys and values. A map would take several
+// times their serialized size.
+type packedLabels string
+
+// labelTerminator cannot occur in UTF-8 text.
+const labelTerminator = "\xff"
+
+func packLabels(labels map[string]string) packedLabels {
+	var packed []byte
+	for key, value := range labels {
+		packed = append(packed, key+labelTerminator+value+labelTerminator...)
+	}
+	return packedLabels(packed)
+}
+
+// all is an iter.Seq2 of keys and values.
+func (p packedLabels) all(yield func(key, value string) bool) {
+	for rest := string(p); rest != ""; {
+		var key, value string
+		key, rest, _ = strings.Cut(rest, labelTerminator)
+		value, rest, _ = strings.Cut(rest, labelTerminator)
+		if !yield(key, value) {
+			return
+		}
+	}
+}
+
+func (p packedLabels) get(label string) (string, bool) {
+	for key, value := range p.all {
+		if key == label {
+			return value, true
+		}
+	}
+	return "", false
+}
+
+func (p packedLabels) hasAll(match map[string]string) bool {
+	for label, wanted := range match {
+		if value, ok := p.get(label); !ok || value != wanted {
+			return false
+		}
+	}
+	return true
+}
 
 // labelIndexes tracks the indexes by label value. An index is created when a label key is first
 // used in a selector, up to maxLabelIndexes.
@@ -58,8 +104,8 @@ func (n *namespaceInformer) ensureIndex(label string) bool {
 		n.labels.known = map[string]bool{}
 	}
 	err := n.shared.GetIndexer().AddIndexers(cache.Indexers{indexOf(label): func(o any) ([]string, error) {
-		if value, ok := labelOf(o.(*unstructured.Unstructured), label); ok {
-			return []string{value}, nil
+		if value, ok := o.(*Entry).labels.get(label); ok {
+			return []string{strings.Clone(value)}, nil // the index may outlive the entry
 		}
 		return nil, nil
 	}})
@@ -70,18 +116,5 @@ func (n *namespaceInformer) ensureIndex(label string) bool {
 func indexOf(label string) string { return "label " + label }
 
 func hasLabels(obj *unstructured.Unstructured, match map[string]string) bool {
-	for label, wanted := range match {
-		if value, ok := labelOf(obj, label); !ok || value != wanted {
-			return false
-		}
-	}
-	return true
-}
-
-// labelOf reads a label without the copy of all labels that GetLabels makes.
-func labelOf(obj *unstructured.Unstructured, label string) (value string, ok bool) {
-	metadata, _ := obj.Object["metadata"].(map[string]any)
-	labels, _ := metadata["labels"].(map[string]any)
-	value, ok = labels[label].(string)
-	return value, ok
+	return packLabels(obj.GetLabels()).hasAll(match)
 }

@@ -8,7 +8,6 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/client-go/tools/cache"
 )
 
@@ -33,7 +32,8 @@ func newNamespaceInformer(c Clients, kind Kind, namespace string, k *transformer
 	if k.policy.Mode == OnDemand {
 		client = c.Metadata
 	}
-	p.shared = cache.NewSharedIndexInformerWithOptions(p.source.listerWatcher(client), &unstructured.Unstructured{},
+	// There is no expected type, because bookmarks are not converted to entries.
+	p.shared = cache.NewSharedIndexInformerWithOptions(p.source.listerWatcher(client), nil,
 		cache.SharedIndexInformerOptions{
 			Indexers:          cache.Indexers{cache.NamespaceIndex: cache.MetaNamespaceIndexFunc, controllerIndex: indexByController},
 			ObjectDescription: kind.GVK.String(),

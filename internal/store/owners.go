@@ -6,34 +6,57 @@ package store
 import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
+
+// Relations identifies the objects that own or are bound to an object. Any field may be empty.
+type Relations struct {
+	// ParentKind and Parent identify the object's controller or, without one, an XR's claim. A
+	// controller is given the object's namespace, even if it is cluster-scoped.
+	ParentKind schema.GroupKind
+	Parent     types.NamespacedName
+	// ControllerUID is the UID of the object's controller.
+	ControllerUID types.UID
+	// Composite is the name of a claim's XR.
+	Composite string
+}
+
+func relationsOf(obj *unstructured.Unstructured) Relations {
+	r := Relations{Composite: field[string](obj.Object, "spec", "resourceRef", "name")}
+	r.ParentKind, r.Parent = xr.New(obj, true).ClaimRef()
+	if owner := metav1.GetControllerOfNoCopy(obj); owner != nil {
+		r.ParentKind = schema.FromAPIVersionAndKind(owner.APIVersion, owner.Kind).GroupKind()
+		r.Parent = types.NamespacedName{Namespace: obj.GetNamespace(), Name: owner.Name}
+		r.ControllerUID = owner.UID
+	}
+	return r
+}
 
 // controllerIndex indexes composed resources by the UID of their controller. Other objects, such
 // as Pods, are left out to save memory.
 const controllerIndex = "controller"
 
 func indexByController(o any) ([]string, error) {
-	obj := o.(*unstructured.Unstructured)
-	if _, composed := labelOf(obj, v1.LabelComposite); !composed {
+	e := o.(*Entry)
+	uid := e.Relations().ControllerUID
+	if _, composed := e.labels.get(v1.LabelComposite); !composed || uid == "" {
 		return nil, nil
 	}
-	if controller := metav1.GetControllerOfNoCopy(obj); controller != nil {
-		return []string{string(controller.UID)}, nil
-	}
-	return nil, nil
+	return []string{string(uid)}, nil
 }
 
 // ControlledBy returns the cached composed resources whose controller has the UID, in no particular
-// order. The objects are shared and must not be modified.
+// order.
 func (i *Informer) ControlledBy(owner types.UID) []*unstructured.Unstructured {
 	var out []*unstructured.Unstructured
 	for _, p := range i.informers {
 		found, _ := p.shared.GetIndexer().ByIndex(controllerIndex, string(owner)) // The index always exists.
 		for _, o := range found {
-			out = append(out, o.(*unstructured.Unstructured))
+			out = append(out, o.(*Entry).Object())
 		}
 	}
 	return out

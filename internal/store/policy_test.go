@@ -144,11 +144,10 @@ func TestDifferAppliesChangeFilter(t *testing.T) {
 		}
 		for _, mode := range []store.Mode{store.Full, store.Projected} {
 			policy := &store.Policy{Mode: mode, Changes: changes}
-			interner := store.NewInterner()
-			before := interner.Transform(policy, node(nil))
+			before := store.Transform(policy, node(nil))
 			for want, all := range map[bool][]func(map[string]any){true: tc.relevant, false: tc.ignored} {
 				for i, change := range all {
-					if got := policy.Differ(before, interner.Transform(policy, node(change))); got != want {
+					if got := policy.Differ(before, store.Transform(policy, node(change))); got != want {
 						t.Errorf("%s, %s: change %d has relevance %t, but Differ() = %t", tc.name, mode, i, want, got)
 					}
 				}
@@ -164,9 +163,8 @@ func TestDifferDetectsFullToPartial(t *testing.T) {
 		t.Fatal(err)
 	}
 	policy := &store.Policy{Mode: store.Projected, Retain: []string{"spec"}, Changes: changes}
-	interner := store.NewInterner()
-	whole := interner.Transform(policy, node(func(object map[string]any) { delete(object, "status") }))
-	if partial := interner.Transform(policy, node(nil)); !policy.Differ(whole, partial) || !policy.Differ(partial, whole) {
+	whole := store.Transform(policy, node(func(object map[string]any) { delete(object, "status") }))
+	if partial := store.Transform(policy, node(nil)); !policy.Differ(whole, partial) || !policy.Differ(partial, whole) {
 		t.Error("adding or removing status was not detected")
 	}
 }
@@ -192,7 +190,7 @@ func TestProjectedRetainsFields(t *testing.T) {
 		want    int
 		partial bool
 	}{{want: 5, partial: true}, {retain: []string{"spec"}, want: 6, partial: true}, {retain: []string{"status", "spec"}, want: 5}} {
-		stored := store.NewInterner().Transform(&store.Policy{Mode: store.Projected, Retain: tc.retain}, node(nil))
+		stored := store.Transform(&store.Policy{Mode: store.Projected, Retain: tc.retain}, node(nil))
 		if len(stored.Object) != tc.want || store.IsPartial(stored) != tc.partial {
 			t.Errorf("with %q retained, got %v", tc.retain, stored.Object)
 		}
@@ -221,23 +219,22 @@ func FuzzChanges(f *testing.F) {
 
 // A user's field must not be mistaken for the store's marker field.
 func TestMarkerFieldCannotBeSpoofed(t *testing.T) {
-	policy, interner := &store.Policy{Mode: store.Full}, store.NewInterner()
+	policy := &store.Policy{Mode: store.Full}
 	with := func(spec string) *unstructured.Unstructured {
-		return interner.Transform(policy, node(func(object map[string]any) { object[store.OmittedVersionKey], object["spec"] = "x", spec }))
+		return store.Transform(policy, node(func(object map[string]any) { object[store.OmittedVersionKey], object["spec"] = "x", spec }))
 	}
 	if a, b := with("a"), with("b"); store.IsPartial(a) || !policy.Differ(a, b) {
 		t.Error("the object was treated as partial")
 	}
 }
 
-// Secret data must not survive in the interner or in the last-applied annotation.
+// Secret data must not survive in the last-applied annotation.
 func TestSecretDataIsNotDuplicated(t *testing.T) {
-	interner := store.NewInterner()
-	stored := interner.Transform(&store.Policy{Mode: store.Full}, node(func(object map[string]any) {
+	stored := store.Transform(&store.Policy{Mode: store.Full}, node(func(object map[string]any) {
 		object["data"] = map[string]any{"password": "c2VjcmV0"}
 		object["metadata"].(map[string]any)["annotations"] = map[string]any{"kubectl.kubernetes.io/last-applied-configuration": "c2VjcmV0"}
 	}))
-	if interner.Contains("c2VjcmV0") || stored.GetAnnotations() != nil {
+	if stored.GetAnnotations() != nil {
 		t.Errorf("the password is stored twice: %v", stored.Object)
 	}
 }

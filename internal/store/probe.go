@@ -125,11 +125,17 @@ func (p *probe) checkHistory(ctx context.Context, c change) {
 func versionIn(list runtime.Object, name cache.ObjectName) string {
 	items, _ := meta.ExtractList(list) // fails only for an object that is not a list
 	for _, item := range items {
-		if object := item.(metav1.Object); cache.MetaObjectToName(object) == name {
+		if object := metadataOf(item); cache.MetaObjectToName(object) == name {
 			return object.GetResourceVersion()
 		}
 	}
 	return ""
+}
+
+// metadataOf returns the metadata of an API object or an Entry.
+func metadataOf(item any) metav1.Object {
+	object, _ := meta.Accessor(item) // fails only for other types
+	return object
 }
 
 // selectorOf returns the field selector of an object. An empty name selects all objects.
@@ -157,14 +163,14 @@ type difference struct {
 func (p *probe) compare(ctx context.Context) (sets.Set[difference], error) {
 	cached := map[cache.ObjectName]string{}
 	for _, item := range p.informer.GetStore().List() {
-		object := item.(metav1.Object)
+		object := metadataOf(item)
 		cached[cache.MetaObjectToName(object)] = object.GetResourceVersion()
 	}
 	found := sets.New[difference]()
 	pages := pager.New(p.client.listOnce)
 	pages.PageBufferSize = 0 // limits memory use
 	err := pages.EachListItem(ctx, metav1.ListOptions{}, func(item runtime.Object) error {
-		object := item.(metav1.Object)
+		object := metadataOf(item)
 		name := cache.MetaObjectToName(object)
 		if version, ok := cached[name]; !ok {
 			found.Insert(difference{name: name, missing: object.GetUID()})

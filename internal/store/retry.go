@@ -32,7 +32,7 @@ type retryClient struct {
 	list      func(context.Context, metav1.ListOptions) (runtime.Object, error)
 	watch     func(context.Context, metav1.ListOptions) (watch.Interface, error)
 	// transform, if set, converts each event's object to its stored form.
-	transform func(runtime.Object) (runtime.Object, error)
+	transform func(runtime.Object) (*Entry, error)
 
 	// ended, if set, is called when a watch ends that had delivered its initial events.
 	ended func()
@@ -275,7 +275,7 @@ func (w *retryWatcher) forwardAll() (delivered bool, watchErr error) {
 func (w *retryWatcher) forward(event watch.Event) (ok bool, err error) {
 	w.listing = w.listing && !isEndOfList(event)
 	w.retryClient.probe.observe(event)
-	if w.retryClient.transform != nil && event.Type != watch.Error {
+	if w.retryClient.transform != nil && event.Type != watch.Error && event.Type != watch.Bookmark {
 		if event.Object, err = w.retryClient.transform(event.Object); err != nil {
 			return false, err
 		}

@@ -109,7 +109,7 @@ func TestWatchReconnectsWithoutBackoff(t *testing.T) {
 				server := &flakyServer{sends: tc.sends, ends: tc.ends, watches: breaks, opened: make(chan struct{}, 1)}
 				h := eventHandler{received: make(chan struct{}, 1)}
 				begun := time.Now()
-				informer, err := store.Start(t.Context(), store.Clients{Dynamic: clientOf(t, server)}, widgets, store.XRPolicy(), h, store.Timing{})
+				informer, err := store.Start(t.Context(), clientsOf(t, server), widgets, store.XRPolicy(), h, store.Timing{})
 				if err != nil {
 					t.Fatal(err)
 				}
@@ -135,7 +135,7 @@ func TestIdleWatchIsRestarted(t *testing.T) {
 	t.Parallel()
 	server := &flakyServer{opened: make(chan struct{}, 1)}
 	h := failureHandler{make(chan struct{}, 1)}
-	informer, err := store.Start(t.Context(), store.Clients{Dynamic: clientOf(t, server)}, widgets, store.XRPolicy(), h, store.Timing{Idle: 1100 * time.Millisecond})
+	informer, err := store.Start(t.Context(), clientsOf(t, server), widgets, store.XRPolicy(), h, store.Timing{Idle: 1100 * time.Millisecond})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -155,7 +155,7 @@ func TestShortWatchReportsFailure(t *testing.T) {
 	t.Parallel()
 	h := failureHandler{make(chan struct{})}
 	server := &flakyServer{ends: io.EOF, watches: 100, opened: make(chan struct{}, 1)}
-	informer, err := store.Start(t.Context(), store.Clients{Dynamic: clientOf(t, server)}, widgets, store.XRPolicy(), h, store.Timing{})
+	informer, err := store.Start(t.Context(), clientsOf(t, server), widgets, store.XRPolicy(), h, store.Timing{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -237,7 +237,7 @@ func always(status int, body string) func(string) (int, string) {
 func start(t *testing.T, s *scriptedServer) (*store.Informer, <-chan struct{}) {
 	t.Helper()
 	h := failureHandler{make(chan struct{}, 1)}
-	informer, err := store.Start(t.Context(), store.Clients{Dynamic: clientOf(t, s)}, widgets, store.XRPolicy(), h, store.Timing{})
+	informer, err := store.Start(t.Context(), clientsOf(t, s), widgets, store.XRPolicy(), h, store.Timing{})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -10,10 +10,7 @@ import (
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/apimachinery/pkg/watch"
 	"k8s.io/client-go/tools/cache"
@@ -52,40 +49,13 @@ type source struct {
 
 func newSource(c Clients, kind Kind, namespace string, k *transformer, t Timing, failed func(error), opened func()) *source {
 	r := &retryClient{timing: t.OrDefaults(), failed: failed, selection: k.policy.Selection, transform: k.transform}
+	r.list = lister{client: c.REST, resource: kind.Resource, namespace: namespace, transformer: k}.list
 	if k.policy.Mode == OnDemand {
-		resource := c.Metadata.Resource(kind.Resource).Namespace(namespace)
-		r.watch, r.list = resource.Watch, transformList(k, resource.List)
+		r.watch = c.Metadata.Resource(kind.Resource).Namespace(namespace).Watch
 	} else {
-		resource := c.Dynamic.Resource(kind.Resource).Namespace(namespace)
-		r.watch, r.list = resource.Watch, transformList(k, resource.List)
+		r.watch = c.Dynamic.Resource(kind.Resource).Namespace(namespace).Watch
 	}
 	return &source{retryClient: r, kind: kind, watching: make(chan struct{}), opened: opened}
-}
-
-// transformList wraps list to transform each item.
-func transformList[T runtime.Object](k *transformer, list func(context.Context, metav1.ListOptions) (T, error)) func(context.Context, metav1.ListOptions) (runtime.Object, error) {
-	return func(ctx context.Context, o metav1.ListOptions) (runtime.Object, error) {
-		all, err := list(ctx, o)
-		if err != nil {
-			return nil, err
-		}
-		listMeta, err := meta.ListAccessor(all)
-		if err != nil {
-			return nil, err
-		}
-		out := &unstructured.UnstructuredList{Object: map[string]any{}}
-		out.SetResourceVersion(listMeta.GetResourceVersion())
-		out.SetContinue(listMeta.GetContinue())
-		out.SetRemainingItemCount(listMeta.GetRemainingItemCount())
-		err = meta.EachListItem(all, func(o runtime.Object) error {
-			stored, err := k.transform(o)
-			if err == nil {
-				out.Items = append(out.Items, *stored.(*unstructured.Unstructured))
-			}
-			return err
-		})
-		return out, err
-	}
 }
 
 // listerWatcher adapts the source for a reflector.

@@ -19,17 +19,10 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/jsonhash"
 )
 
-// transformer shrinks objects in place before they are stored. It must receive each object exactly
-// once, before it is shared, so it cannot be an informer's transform function, which may run twice.
+// transformer converts the objects that the API server sends to entries. It modifies its input.
 type transformer struct {
-	*interner
-
 	kind   schema.GroupVersionKind
 	policy *Policy
-}
-
-func newTransformer(kind schema.GroupVersionKind, policy *Policy) *transformer {
-	return &transformer{interner: newInterner(), kind: kind, policy: policy}
 }
 
 // omittedVersionKey marks a partial object. Its value changes whenever the omitted fields have a
@@ -41,21 +34,21 @@ const omittedSizeKey = "\x00size"
 
 func isPartial(obj *unstructured.Unstructured) bool { return obj.Object[omittedVersionKey] != nil }
 
-// transform returns the stored form of an object, always as an *unstructured.Unstructured.
-func (tr *transformer) transform(o runtime.Object) (runtime.Object, error) {
+// transform returns the stored form of an object.
+func (tr *transformer) transform(o runtime.Object) (*Entry, error) {
 	switch o := o.(type) {
 	case *metav1.PartialObjectMetadata:
 		obj, err := tr.metadata(o)
 		if err != nil {
 			return nil, fmt.Errorf("cannot convert the metadata of %s %s: %w", tr.kind.Kind, cache.MetaObjectToName(o), err)
 		}
-		return tr.compact(obj), nil
+		return NewEntry(obj)
 	case *unstructured.Unstructured:
 		trimFields(o)
 		if tr.policy.Mode == Projected {
 			o = tr.project(o)
 		}
-		return tr.compact(o), nil
+		return NewEntry(o)
 	}
 	return nil, fmt.Errorf("unexpected object type %T", o)
 }
@@ -105,20 +98,6 @@ func (tr *transformer) versionOf(obj *unstructured.Unstructured) int64 {
 	return int64(jsonhash.Of(tr.policy.Changes.Relevant(obj))) //nolint:gosec // overflow is harmless in a hash
 }
 
-// compact interns the type, metadata, spec and status. Other fields, such as data, may contain
-// secrets and must not outlive their object.
-func (tr *transformer) compact(obj *unstructured.Unstructured) *unstructured.Unstructured {
-	if metadata, ok := obj.Object["metadata"].(map[string]any); ok {
-		tr.internFields(metadata)
-	}
-	for _, block := range []string{"apiVersion", "kind", "spec", "status"} {
-		if value, ok := obj.Object[block]; ok {
-			obj.Object[block] = tr.intern(value)
-		}
-	}
-	return obj
-}
-
 func trimFields(obj *unstructured.Unstructured) {
 	delete(obj.Object, omittedVersionKey)
 	delete(obj.Object, omittedSizeKey)
@@ -135,7 +114,7 @@ func trimFields(obj *unstructured.Unstructured) {
 	var own []any
 	for _, e := range entries {
 		if entry, ok := e.(map[string]any); ok && isRelevantEntry(entry, isXR) {
-			delete(entry, "time") // timestamps would defeat interning
+			delete(entry, "time") // never read
 			own = append(own, entry)
 		}
 	}

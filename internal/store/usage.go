@@ -7,13 +7,10 @@ import (
 	"sync/atomic"
 
 	"github.com/prometheus/client_golang/prometheus"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-
-	"github.com/crosswatch-io/crosswatch/internal/jsonhash"
 )
 
-// Usage describes an informer's memory use. Sizes approximate the JSON encoding and are
-// extrapolated from about 1,000 objects.
+// Usage describes an informer's memory use. Sizes approximate the JSON encoding, before
+// compression.
 type Usage struct {
 	Objects int
 	// StoredBytes and OmittedBytes are the sizes of the received fields that were stored and
@@ -46,27 +43,15 @@ func (u *Usage) Add(other Usage) {
 	u.Reads.CachedBytes += other.Reads.CachedBytes
 }
 
-// Usage estimates memory use. It takes a few milliseconds, and its sampling is deterministic.
+// Usage adds up the sizes of all entries, without decoding them.
 func (i *Informer) Usage() Usage {
-	const sampleSize = 1000
 	u := Usage{Objects: i.Len()}
-	stride := uint64(u.Objects/sampleSize + 1)
-	seen := 0
 	for _, p := range i.informers {
 		for _, o := range p.shared.GetIndexer().List() {
-			obj := o.(*unstructured.Unstructured)
-			if stride > 1 && jsonhash.Of(obj.GetName())%stride != 0 {
-				continue
-			}
-			seen++
-			left, _ := obj.Object[omittedSizeKey].(int64)
-			u.StoredBytes += sizeOf(obj.Object)
-			u.OmittedBytes += left
+			e := o.(*Entry)
+			u.StoredBytes += int64(e.storedBytes)
+			u.OmittedBytes += int64(e.omittedBytes)
 		}
-	}
-	if seen > 0 {
-		u.StoredBytes = u.StoredBytes * int64(u.Objects) / int64(seen)
-		u.OmittedBytes = u.OmittedBytes * int64(u.Objects) / int64(seen)
 	}
 	if i.objects != nil {
 		u.Reads = i.objects.counts.reads()

@@ -71,7 +71,9 @@ func (v *View) start(gvk schema.GroupVersionKind) (*store.Informer, error) {
 		return nil, errUnlistable
 	}
 	failed := make(firstFailure, 1)
-	informer, err := store.Start(v.ctx, store.Clients{Dynamic: m.clients.Dynamic, Metadata: m.clients.Metadata}, kind, m.policy(gvk), failed, m.timing)
+	clients := m.clients
+	clients.Monitor = nil
+	informer, err := store.Start(v.ctx, clients, kind, m.policy(gvk), failed, m.timing)
 	if err != nil {
 		return nil, err
 	}

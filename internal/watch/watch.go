@@ -40,8 +40,8 @@ type watch struct {
 
 	// policy is the policy of the current informer.
 	policy atomic.Pointer[store.Policy]
-	// delivered is the object of the last event that OnEvent finished.
-	delivered atomic.Pointer[unstructured.Unstructured]
+	// delivered is the resource version of the last event that OnEvent finished.
+	delivered atomic.Pointer[string]
 
 	// crdEvents counts notifications about the kind's CRD. crdEventsChecked is its value when the
 	// informer was last known to match the CRD.
@@ -149,13 +149,14 @@ func (w *watch) OnEvent(old, current *unstructured.Unstructured) {
 	for _, s := range *w.subscribers.Load() {
 		s.OnEvent(w.gvk, policy, old, current)
 	}
-	w.delivered.Store(cmp.Or(current, old))
+	version := cmp.Or(current, old).GetResourceVersion()
+	w.delivered.Store(&version)
 }
 
 // lastDelivered returns the resource version of the last delivered event, or "".
 func (w *watch) lastDelivered() string {
-	if obj := w.delivered.Load(); obj != nil {
-		return obj.GetResourceVersion()
+	if version := w.delivered.Load(); version != nil {
+		return *version
 	}
 	return ""
 }

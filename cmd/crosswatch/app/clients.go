@@ -10,23 +10,26 @@ import (
 	"k8s.io/client-go/discovery"
 	"k8s.io/client-go/dynamic"
 	"k8s.io/client-go/metadata"
+	"k8s.io/client-go/rest"
 	ctrl "sigs.k8s.io/controller-runtime"
+
+	"github.com/crosswatch-io/crosswatch/internal/store"
 )
 
 // clients access kinds that are known only at runtime. They share the manager's HTTP client.
 type clients struct {
-	dynamic   *dynamic.DynamicClient
+	rest      rest.Interface
+	dynamic   dynamic.Interface
 	metadata  metadata.Interface
 	discovery *discovery.DiscoveryClient
 }
 
 func newClients(mgr ctrl.Manager) (clients, error) {
 	cfg, http := mgr.GetConfig(), mgr.GetHTTPClient()
-	dyn, dynamicErr := dynamic.NewForConfigAndClient(cfg, http)
-	meta, metadataErr := metadata.NewForConfigAndClient(cfg, http)
+	c, storeErr := store.NewClients(cfg, http)
 	disco, discoveryErr := discovery.NewDiscoveryClientForConfigAndClient(cfg, http)
-	if err := errors.Join(dynamicErr, metadataErr, discoveryErr); err != nil {
+	if err := errors.Join(storeErr, discoveryErr); err != nil {
 		return clients{}, fmt.Errorf("cannot create the API clients: %w", err)
 	}
-	return clients{dynamic: dyn, metadata: meta, discovery: disco}, nil
+	return clients{rest: c.REST, dynamic: c.Dynamic, metadata: c.Metadata, discovery: disco}, nil
 }

@@ -104,7 +104,7 @@ func newOperator(mgr ctrl.Manager, o Options, identity string, monitor *store.Mo
 		applies:     composer.NewApplyLimiter(o.MaxConcurrentApplies),
 		history:     history.Recorder{Store: newHistoryStore(o), Tracer: traces.Tracer},
 		engine: engine.New(engine.Config{
-			Clients:          store.Clients{Dynamic: c.dynamic, Metadata: c.metadata, Monitor: monitor},
+			Clients:          store.Clients{REST: c.rest, Dynamic: c.dynamic, Metadata: c.metadata, Monitor: monitor},
 			Discovery:        c.discovery,
 			Trackers:         dependency.NewRegistry(),
 			SweepInterval:    o.SweepInterval,

@@ -16,6 +16,7 @@ import (
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	pkgruntime "github.com/crosswatch-io/crosswatch/controllers/pkg/runtime"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
+	"github.com/crosswatch-io/crosswatch/internal/store"
 	"github.com/crosswatch-io/crosswatch/webhooks"
 )
 
@@ -64,7 +65,7 @@ func (op *operator) setUpWebhooks(ctx context.Context) error {
 
 func (op *operator) cachedXRs(xrd string) []*unstructured.Unstructured {
 	if c, ok := op.engine.Controller(engine.CompositeID(xrd)); ok {
-		return c.XRs()
+		return store.Summaries(c.XRs())
 	}
 	return nil
 }

@@ -19,8 +19,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/client-go/discovery"
-	"k8s.io/client-go/dynamic"
-	"k8s.io/client-go/metadata"
 	"k8s.io/client-go/util/workqueue"
 	"k8s.io/utils/clock"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
@@ -94,8 +92,10 @@ func serveTrackers(env *framework.Env, trackers *dependency.Registry) {
 	cfg, err := env.Cluster.OperatorConfig(ctx)
 	env.Must(err)
 	disco := discovery.NewDiscoveryClientForConfigOrDie(cfg)
+	clients, err := store.NewClients(cfg, nil)
+	env.Must(err)
 	e := engine.New(engine.Config{
-		Clients:   store.Clients{Dynamic: dynamic.NewForConfigOrDie(cfg), Metadata: metadata.NewForConfigOrDie(cfg)},
+		Clients:   clients,
 		Discovery: disco, Trackers: trackers, SweepInterval: time.Minute, FailureTolerance: time.Minute, Log: logr.Discard(),
 	})
 	elected := make(chan struct{})

@@ -19,8 +19,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/fields"
 	"k8s.io/client-go/discovery"
-	"k8s.io/client-go/dynamic"
-	"k8s.io/client-go/metadata"
 	"k8s.io/client-go/util/workqueue"
 	"k8s.io/utils/clock"
 	ctrl "sigs.k8s.io/controller-runtime"
@@ -111,8 +109,10 @@ func startWebhooks(t *testing.T, trackers *dependency.Registry) *operator {
 	framework.Must(t, err)
 	disco, err := discovery.NewDiscoveryClientForConfig(cfg)
 	framework.Must(t, err)
+	clients, err := store.NewClients(cfg, nil)
+	framework.Must(t, err)
 	e := engine.New(engine.Config{
-		Clients:   store.Clients{Dynamic: dynamic.NewForConfigOrDie(cfg), Metadata: metadata.NewForConfigOrDie(cfg)},
+		Clients:   clients,
 		Discovery: disco, Trackers: trackers, SweepInterval: time.Minute, FailureTolerance: time.Minute, Log: logr.Discard(),
 	})
 	caches := map[string]cache.Cache{}

@@ -19,8 +19,6 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/client-go/discovery"
-	"k8s.io/client-go/dynamic"
-	"k8s.io/client-go/metadata"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/util/workqueue"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
@@ -53,20 +51,16 @@ func startOperator(server *watchserver.Server, log logr.Logger, reconciler func(
 	if err != nil {
 		return nil, err
 	}
-	dyn, err := dynamic.NewForConfigAndClient(cfg, httpClient)
-	if err != nil {
-		return nil, err
-	}
 	disco, err := discovery.NewDiscoveryClientForConfigAndClient(cfg, httpClient)
 	if err != nil {
 		return nil, err
 	}
-	meta, err := metadata.NewForConfigAndClient(cfg, httpClient)
+	clients, err := store.NewClients(cfg, httpClient)
 	if err != nil {
 		return nil, err
 	}
 	e := engine.New(engine.Config{
-		Clients: store.Clients{Dynamic: dyn, Metadata: meta}, Discovery: disco, Trackers: dependency.NewRegistry(), SweepInterval: sweepInterval,
+		Clients: clients, Discovery: disco, Trackers: dependency.NewRegistry(), SweepInterval: sweepInterval,
 		FailureTolerance: engine.DefaultFailureTolerance, VerifyInterval: verifyInterval, Log: log,
 	})
 	ctx, cancel := context.WithCancel(context.Background())
@@ -148,7 +142,7 @@ func (r *reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 	digest, err := x.plan.Digest(func(ref dependency.Reference) ([]*unstructured.Unstructured, error) {
 		found, err := r.ordering.require(ctx, r.controller, x, ref)
 		if err == nil {
-			handle.RecordRead(ref, found...)
+			err = x.recordRead(ref, found)
 		}
 		return found, err
 	})
@@ -165,6 +159,17 @@ func (r *reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 		return reconcile.Result{RequeueAfter: conflictRetryDelay}, nil
 	}
 	return reconcile.Result{}, nil
+}
+
+func (s *scope) recordRead(ref dependency.Reference, found []*unstructured.Unstructured) (err error) {
+	entries := make([]*store.Entry, len(found))
+	for i, obj := range found {
+		if entries[i], err = store.NewEntry(obj); err != nil {
+			return err
+		}
+	}
+	s.handle.RecordRead(ref, entries...)
+	return nil
 }
 
 // requirement returns the next requirement of the only pipeline step.
@@ -192,8 +197,9 @@ func (r *reconciler) compose(ctx context.Context, x *scope, digest string) error
 			return err
 		}
 		x.composed = append(x.composed, ref)
-		live := informer.Get(ref.Namespace, ref.Name)
-		x.handle.RecordRead(ref, live)
+		entry := informer.Entry(ref.Namespace, ref.Name)
+		x.handle.RecordRead(ref, entry)
+		live := entry.Object()
 		if live != nil && soak.ValueOf(live) == digest {
 			continue
 		}

@@ -1,0 +1,128 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package store
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"unique"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
+)
+
+// An Entry is one version of a cached object, in serialized form. It is immutable, so an unchanged
+// pointer implies unchanged content. Of its methods, only Object decodes.
+type Entry struct {
+	namespace       unique.Handle[string]
+	name            string
+	uid             types.UID
+	resourceVersion string
+	labels          packedLabels
+	relations       unique.Handle[Relations]
+	summary         unique.Handle[string] // the encoded result of summarize
+
+	// encoded is the object without its UID and labels, which would otherwise be stored twice.
+	encoded []byte
+	// storedBytes and omittedBytes are the entry's share of the informer's Usage.
+	storedBytes, omittedBytes int32
+	partial                   bool
+}
+
+// NewEntry serializes an object, which it does not modify. It fails only for content that is not
+// JSON-compatible.
+func NewEntry(obj *unstructured.Unstructured) (*Entry, error) {
+	omitted, _ := obj.Object[omittedSizeKey].(int64)
+	e := &Entry{
+		namespace:       unique.Make(obj.GetNamespace()),
+		name:            obj.GetName(),
+		uid:             obj.GetUID(),
+		resourceVersion: obj.GetResourceVersion(),
+		labels:          packLabels(obj.GetLabels()),
+		relations:       unique.Make(relationsOf(obj)),
+		storedBytes:     int32(sizeOf(obj.Object)), //nolint:gosec // objects have a few MiB at most
+		omittedBytes:    int32(omitted),            //nolint:gosec // as above
+		partial:         isPartial(obj),
+	}
+	content := maps.Clone(obj.Object)
+	if metadata, ok := content["metadata"].(map[string]any); ok {
+		metadata = maps.Clone(metadata)
+		delete(metadata, "uid")
+		if e.labels != "" {
+			delete(metadata, "labels")
+		}
+		content["metadata"] = metadata
+	}
+	encoded, contentErr := entryCodec.encode(content)
+	summary, summaryErr := entryCodec.encode(summarize(obj))
+	if err := cmp.Or(contentErr, summaryErr); err != nil {
+		return nil, fmt.Errorf("cannot encode %s %s: %w", obj.GetKind(), e.Key(), err)
+	}
+	e.encoded, e.summary = encoded, unique.Make(string(summary))
+	return e, nil
+}
+
+// Object decodes a new copy of the object, which may be partial. It returns nil for a nil Entry.
+func (e *Entry) Object() *unstructured.Unstructured {
+	if e == nil {
+		return nil
+	}
+	obj := &unstructured.Unstructured{Object: entryCodec.decode(e.encoded)}
+	if e.uid != "" {
+		obj.SetUID(e.uid)
+	}
+	if e.labels != "" {
+		obj.SetLabels(e.GetLabels())
+	}
+	return obj
+}
+
+// Key returns the object's namespace and name.
+func (e *Entry) Key() types.NamespacedName {
+	return types.NamespacedName{Namespace: e.GetNamespace(), Name: e.name}
+}
+
+// GetNamespace returns the object's namespace, or "" if it is cluster-scoped.
+func (e *Entry) GetNamespace() string { return e.namespace.Value() }
+
+// GetName returns the object's name.
+func (e *Entry) GetName() string { return e.name }
+
+// GetUID returns the object's UID.
+func (e *Entry) GetUID() types.UID { return e.uid }
+
+// GetResourceVersion returns the object's resource version.
+func (e *Entry) GetResourceVersion() string { return e.resourceVersion }
+
+// GetLabels returns a copy of the object's labels.
+func (e *Entry) GetLabels() map[string]string { return maps.Collect(e.labels.all) }
+
+// Relations returns the objects that own or are bound to this one.
+func (e *Entry) Relations() Relations { return e.relations.Value() }
+
+// Partial reports whether the informer's policy omitted fields. Informer.Read fetches them.
+func (e *Entry) Partial() bool { return e.partial }
+
+// GetObjectMeta implements metav1.ObjectMetaAccessor for client-go's caches. The result has only
+// the object's identity and resource version.
+func (e *Entry) GetObjectMeta() metav1.Object {
+	return &metav1.ObjectMeta{Namespace: e.GetNamespace(), Name: e.name, UID: e.uid, ResourceVersion: e.resourceVersion}
+}
+
+// GetObjectKind implements runtime.Object.
+func (*Entry) GetObjectKind() schema.ObjectKind { return schema.EmptyObjectKind }
+
+// DeepCopyObject implements runtime.Object. An immutable value needs no copy.
+func (e *Entry) DeepCopyObject() runtime.Object { return e }
+
+func compareEntries(a, b *Entry) int {
+	if a.namespace != b.namespace {
+		return cmp.Compare(a.GetNamespace(), b.GetNamespace())
+	}
+	return cmp.Compare(a.name, b.name)
+}
