@@ -18,14 +18,17 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/client-go/util/retry"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	extv1alpha1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1alpha1"
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	"github.com/crosswatch-io/crosswatch/internal/pkgreconcile"
+	"github.com/crosswatch-io/crosswatch/internal/shard"
 	"github.com/crosswatch-io/crosswatch/internal/xpkg"
 )
 
@@ -184,6 +187,10 @@ func (e *establisher) prepare(ctx context.Context, desired, live *unstructured.U
 	}
 	desired.SetResourceVersion(live.GetResourceVersion())
 	desired.SetFinalizers(live.GetFinalizers())
+	if name, ok := live.GetLabels()[shard.Label]; ok && desired.GetKind() == v1.KindCompositeResourceDefinition {
+		// An upgrade must not move an XRD that an administrator assigned to a shard.
+		desired.SetLabels(labels.Merge(labels.Set{shard.Label: name}, desired.GetLabels()))
+	}
 	desired.SetOwnerReferences(owners(live, e.revision))
 	if desired.GetKind() == kindMRD {
 		if err := e.setState(ctx, desired, live); err != nil {
