@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/go-logr/logr"
+	"golang.org/x/sync/semaphore"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
@@ -70,6 +71,8 @@ type Controller struct {
 
 	cancel context.CancelFunc
 	done   chan struct{}
+	// inFlight counts the running reconciles. Drain acquires all of it.
+	inFlight *semaphore.Weighted
 	// stopping is true once a stop has been requested. Guarded by Engine.mu.
 	stopping bool
 	// queue may be used once queueReady is closed.
@@ -129,6 +132,7 @@ func newController(e *Engine, id ID, o ControllerOptions) *Controller {
 		engine:     e,
 		log:        e.log.WithValues("controller", id.String()),
 		done:       make(chan struct{}),
+		inFlight:   newInFlight(),
 		queueReady: make(chan struct{}),
 		states:     map[types.NamespacedName]*objectState{},
 		observer:   noopObserver{},
@@ -175,6 +179,10 @@ func (c *Controller) build(o ControllerOptions) (func(context.Context) error, er
 // wrap adds the controller's bookkeeping to a reconciler, and sets the priority of its requeues.
 func (c *Controller) wrap(r reconcile.Reconciler) reconcile.Reconciler {
 	return reconcile.Func(func(ctx context.Context, req reconcile.Request) (reconcile.Result, error) {
+		if !c.inFlight.TryAcquire(1) {
+			return reconcile.Result{}, nil // The next controller reconciles every object.
+		}
+		defer c.inFlight.Release(1)
 		c.observer.started(req.NamespacedName)
 		defer c.observer.finished(req.NamespacedName)
 		defer c.forbidden.begin(req.NamespacedName)()
