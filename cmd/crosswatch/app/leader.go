@@ -15,6 +15,7 @@ import (
 	coordinationclient "k8s.io/client-go/kubernetes/typed/coordination/v1"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/leaderelection/resourcelock"
+	"k8s.io/utils/ptr"
 
 	"github.com/crosswatch-io/crosswatch/internal/query"
 	"github.com/crosswatch-io/crosswatch/internal/shard"
@@ -39,7 +40,7 @@ func newIdentity() (string, error) {
 
 // newLock returns the leader election lock. Unlike the manager's default lock, it has a known
 // identity, which DependencyWatchStatus reports, and it records no events.
-func newLock(cfg *rest.Config, o Options, name, identity string, monitor *store.Monitor) (resourcelock.Interface, error) {
+func newLock(cfg *rest.Config, o Options, name, identity string, monitor *store.Monitor, fence *leaseFence) (resourcelock.Interface, error) {
 	cfg = rest.CopyConfig(cfg)
 	cfg.UserAgent += "/leader-election"
 	// A hung request must leave time for a retry before the Lease is lost.
@@ -55,7 +56,7 @@ func newLock(cfg *rest.Config, o Options, name, identity string, monitor *store.
 	return &resourcelock.LeaseLock{
 		Labels:     labels,
 		LeaseMeta:  metav1.ObjectMeta{Namespace: o.Namespace, Name: name},
-		Client:     &monitoredLeases{LeaseInterface: client.Leases(o.Namespace), monitor: monitor, queryAddress: o.queryAddress()},
+		Client:     &monitoredLeases{LeaseInterface: client.Leases(o.Namespace), monitor: monitor, fence: fence, queryAddress: o.queryAddress()},
 		LockConfig: resourcelock.ResourceLockConfig{Identity: identity},
 	}, nil
 }
@@ -78,6 +79,7 @@ type monitoredLeases struct {
 	queryAddress string
 
 	monitor  *store.Monitor
+	fence    *leaseFence
 	version  string // last observed resource version
 	attempts int    // calls to Get; each attempt to acquire the Lease makes one
 	acquired bool
@@ -118,8 +120,13 @@ func (l *monitoredLeases) write(ctx context.Context, desired *coordinationv1.Lea
 	if l.queryAddress != "" {
 		metav1.SetMetaDataAnnotation(&desired.ObjectMeta, query.AnnotationAddress, l.queryAddress)
 	}
+	if ptr.Deref(desired.Spec.HolderIdentity, "") == "" {
+		l.fence.release()
+	}
+	sent := time.Now()
 	lease, err := request()
 	if err == nil {
+		l.fence.renewed(sent)
 		l.acquired, l.version = true, lease.ResourceVersion
 	}
 	return lease, err

@@ -41,7 +41,7 @@ func TestIdentityIsHostnameWithUniqueSuffix(t *testing.T) {
 func TestNewLockDoesNotMutateConfig(t *testing.T) {
 	cfg := clientConfig(&rest.Config{Host: "https://127.0.0.1:1"})
 	agent, timeout := cfg.UserAgent, cfg.Timeout
-	lock, err := newLock(cfg, NewOptions(), NewOptions().Shard.LeaseName(), "replica", nil)
+	lock, err := newLock(cfg, NewOptions(), NewOptions().Shard.LeaseName(), "replica", nil, nil)
 	if err != nil {
 		t.Fatal(err)
 	}

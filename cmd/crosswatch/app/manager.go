@@ -51,7 +51,10 @@ func newManager(cfg *rest.Config, o Options, identity string, monitor *store.Mon
 	if err != nil {
 		return nil, err
 	}
-	lock, err := newLock(cfg, o, o.Shard.LeaseName(), identity, monitor)
+	cfg = rest.CopyConfig(cfg)
+	fence := newLeaseFence(o)
+	cfg.Wrap(guardWrites(fence.check))
+	lock, err := newLock(cfg, o, o.Shard.LeaseName(), identity, monitor, fence)
 	if err != nil {
 		return nil, err
 	}
@@ -76,7 +79,7 @@ func newManager(cfg *rest.Config, o Options, identity string, monitor *store.Mon
 	if err != nil {
 		return nil, fmt.Errorf("cannot create the manager: %w", err)
 	}
-	return mgr, nil
+	return mgr, mgr.Add(fence)
 }
 
 // cacheOptions restricts the cache to ownKinds, and namespaced kinds to the operator's objects.

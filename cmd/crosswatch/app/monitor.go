@@ -35,7 +35,7 @@ func runMonitored(ctx context.Context, cfg *rest.Config, o Options, run runFunc)
 		monitor, runCtx := store.NewMonitor(ctx)
 		guarded := rest.CopyConfig(cfg)
 		guarded.Dial = dialer.DialContext
-		guarded.Wrap(func(next http.RoundTripper) http.RoundTripper { return writeGuard{monitor, next} })
+		guarded.Wrap(guardWrites(func(r *http.Request) error { return checkRestore(monitor, r) }))
 		err := run(runCtx, guarded, o, monitor)
 		// Closing only idle connections would miss those whose canceled watches have not ended yet.
 		dialer.CloseAll()
@@ -56,19 +56,28 @@ func newDialer(cfg *rest.Config) *connrotation.Dialer {
 	return connrotation.NewDialer((&net.Dialer{Timeout: 30 * time.Second, KeepAlive: 30 * time.Second}).DialContext)
 }
 
-// writeGuard rejects writes that may be based on the state before an etcd restore.
+// checkRestore returns an error if the request may be based on the state before an etcd restore.
+func checkRestore(monitor *store.Monitor, r *http.Request) error {
+	if err := monitor.Err(); err != nil || r.Method != http.MethodDelete {
+		return err
+	}
+	// A retried deletion can reach the API server before any watch has reconnected.
+	return monitor.CheckRollback(r.Context())
+}
+
+// writeGuard rejects the writes for which check returns an error.
 type writeGuard struct {
-	monitor *store.Monitor
-	next    http.RoundTripper
+	check func(*http.Request) error
+	next  http.RoundTripper
+}
+
+func guardWrites(check func(*http.Request) error) func(http.RoundTripper) http.RoundTripper {
+	return func(next http.RoundTripper) http.RoundTripper { return writeGuard{check, next} }
 }
 
 // RoundTrip implements http.RoundTripper.
 func (g writeGuard) RoundTrip(r *http.Request) (*http.Response, error) {
-	err := g.monitor.Err()
-	if err == nil && r.Method == http.MethodDelete {
-		// A retried deletion can reach the API server before any watch has reconnected.
-		err = g.monitor.CheckRollback(r.Context())
-	}
+	err := g.check(r)
 	if err == nil || r.Method == http.MethodGet {
 		return g.next.RoundTrip(r)
 	}

@@ -94,11 +94,13 @@ func newRBACManager(cfg *rest.Config, o Options, monitor *store.Monitor, logger 
 	if err != nil {
 		return nil, err
 	}
-	lock, err := newLock(cfg, o, rbacManagerName, identity, monitor)
+	fence := newLeaseFence(o)
+	cfg.Wrap(guardWrites(fence.check))
+	lock, err := newLock(cfg, o, rbacManagerName, identity, monitor, fence)
 	if err != nil {
 		return nil, err
 	}
-	return ctrl.NewManager(cfg, ctrl.Options{
+	mgr, err := ctrl.NewManager(cfg, ctrl.Options{
 		Scheme:   scheme,
 		Logger:   logger,
 		NewCache: newCache,
@@ -118,4 +120,8 @@ func newRBACManager(cfg *rest.Config, o Options, monitor *store.Monitor, logger 
 		LeaderElectionReleaseOnCancel:       true,
 		Controller:                          config.Controller{SkipNameValidation: ptr.To(true), ReconciliationTimeout: reconciliationTimeout, Logger: logger},
 	})
+	if err != nil {
+		return nil, err
+	}
+	return mgr, mgr.Add(fence)
 }

@@ -1,0 +1,77 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package app
+
+import (
+	"context"
+	"errors"
+	"net/http"
+	"sync"
+	"time"
+)
+
+// errLeaseLost has the text of the manager's own error for a missed renew deadline.
+var errLeaseLost = errors.New("leader election lost")
+
+// leaseFence rejects the writes of a leader whose Lease may have expired. Leader election alone
+// does not: a process that was paused keeps reconciling, and can even renew the Lease after another
+// shard has taken over its XRDs. It is safe for concurrent use.
+type leaseFence struct {
+	validity time.Duration
+	expired  chan struct{}
+
+	mu       sync.Mutex // guards the fields below
+	deadline time.Time  // zero until the Lease is acquired
+	closed   bool       // never reset
+}
+
+// newLeaseFence returns a fence that closes halfway between the last renewal attempt and the Lease's
+// expiry, which leaves time for requests in flight.
+func newLeaseFence(o Options) *leaseFence {
+	lastAttempt := min(o.LeaderElectRetryPeriod+o.LeaderElectRenewDeadline, o.LeaderElectLeaseDuration)
+	return &leaseFence{validity: (lastAttempt + o.LeaderElectLeaseDuration) / 2, expired: make(chan struct{})}
+}
+
+// renewed records a successful Lease request that was sent at the given time.
+func (f *leaseFence) renewed(sent time.Time) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.expireLocked()
+	f.deadline = sent.Add(f.validity)
+}
+
+// release must precede the request that releases the Lease. After a missed renew deadline,
+// client-go sends it while the controllers are still running.
+func (f *leaseFence) release() {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.closed = true
+}
+
+func (f *leaseFence) expireLocked() {
+	if !f.closed && !f.deadline.IsZero() && time.Now().After(f.deadline) {
+		f.closed = true
+		close(f.expired)
+	}
+}
+
+// check implements writeGuard.check.
+func (f *leaseFence) check(*http.Request) error {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if f.expireLocked(); f.closed {
+		return errLeaseLost
+	}
+	return nil
+}
+
+// Start implements manager.Runnable. It stops the manager once the fence has expired.
+func (f *leaseFence) Start(ctx context.Context) error {
+	select {
+	case <-f.expired:
+		return errLeaseLost
+	case <-ctx.Done():
+		return nil
+	}
+}
