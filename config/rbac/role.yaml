@@ -20,6 +20,7 @@ rules:
   resources:
   - compositeresourcedefinitions
   verbs:
+  - get
   - list
   - patch
   - watch
@@ -396,12 +397,5 @@ rules:
   - create
   - get
   - list
-  - watch
-- apiGroups:
-  - coordination.k8s.io
-  resourceNames:
-  - crosswatch-leader-election
-  resources:
-  - leases
-  verbs:
   - update
+  - watch

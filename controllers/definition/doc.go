@@ -16,4 +16,6 @@
 //
 // An XRD with claimNames has a second CRD and controller with the same lifecycle. They start after
 // those of the XRs and are deleted before them.
+//
+// Every shard runs the reconciler, but only the shard that owns an XRD does any of the above.
 package definition

@@ -30,11 +30,12 @@ import (
 // conflictRecheck is the requeue delay after a conflict, which lets the cache catch up.
 const conflictRecheck = 100 * time.Millisecond
 
-// Engine runs the XR and claim controllers. Start, Stop and Remove are idempotent.
+// Engine runs the XR and claim controllers. Start, Stop, Drain and Remove are idempotent.
 type Engine interface {
 	Start(id engine.ID, o engine.ControllerOptions) (*engine.Controller, error)
 	Controller(id engine.ID) (running *engine.Controller, ok bool)
 	Stop(id engine.ID)
+	Drain(ctx context.Context, id engine.ID)
 	Remove(id engine.ID)
 	// Watch returns the state of the kind's watch.
 	Watch(gvk schema.GroupVersionKind) watch.Info
@@ -46,7 +47,7 @@ type Config struct {
 	Group v1.Group
 	// Client reads XRDs and CRD metadata from the cache and writes to the API server.
 	Client client.Client
-	// Live reads CRDs from the API server, because only their metadata is cached.
+	// Live reads CRDs from the API server, because only their metadata is cached. Handoffs also use it.
 	Live client.Reader
 	// Metadata lists and deletes the XRs of a terminating XRD. It uses no REST mapping, which would
 	// be stale after a CRD is recreated with a different scope.
@@ -57,6 +58,7 @@ type Config struct {
 	Controller func(k xcrd.Kind) engine.ControllerOptions
 	Events     events.EventRecorder
 	Clock      clock.PassiveClock
+	Shard      ShardConfig
 }
 
 func (c Config) validate() error {
@@ -77,6 +79,8 @@ func (c Config) validate() error {
 		return errors.New("cannot reconcile XRDs without an event recorder")
 	case c.Clock == nil:
 		return errors.New("cannot reconcile XRDs without a clock")
+	case c.Shard.Name == "" || c.Shard.CatchUp == nil:
+		return errors.New("cannot reconcile XRDs without a shard")
 	}
 	return nil
 }
@@ -90,6 +94,7 @@ type reconciler struct {
 	events     events.EventRecorder
 	api        rest.Interface // for discovery
 	denials    *denials
+	handoff    *handoff
 	controller func(k xcrd.Kind) engine.ControllerOptions
 }
 
@@ -103,6 +108,7 @@ func (r *reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 		r.engine.Remove(engine.ClaimID(req.Name))
 		r.engine.Remove(engine.CompositeID(req.Name))
 		r.denials.forget(req.Name)
+		r.handoff.forget(req.Name)
 		return reconcile.Result{}, nil
 	case err != nil:
 		return reconcile.Result{}, fmt.Errorf("cannot get XRD %q: %w", req.Name, err)
@@ -121,6 +127,9 @@ func (r *reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 }
 
 func (r *reconciler) reconcile(ctx context.Context, xrd *v1.CompositeResourceDefinition) (reconcile.Result, error) {
+	if owned, result, err := r.handoff.sync(ctx, xrd); !owned {
+		return result, err
+	}
 	if xrd.DeletionTimestamp == nil {
 		if err := r.addFinalizers(ctx, xrd); err != nil {
 			return reconcile.Result{}, err

@@ -30,6 +30,7 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
+	"github.com/crosswatch-io/crosswatch/internal/shard"
 	"github.com/crosswatch-io/crosswatch/internal/watch"
 	"github.com/crosswatch-io/crosswatch/internal/xcrd"
 )
@@ -60,6 +61,8 @@ func (e *fakeEngine) Controller(id engine.ID) (*engine.Controller, bool) {
 func (e *fakeEngine) Stop(id engine.ID) {
 	e.running = slices.DeleteFunc(e.running, func(n string) bool { return n == id.String() })
 }
+
+func (e *fakeEngine) Drain(_ context.Context, id engine.ID) { e.Stop(id) }
 
 func (e *fakeEngine) Remove(id engine.ID) {
 	e.Stop(id)
@@ -116,6 +119,7 @@ func newFixture(t *testing.T, xrs []runtime.Object, objects ...client.Object) *f
 		engine:   f.engine,
 		api:      f.discovery.client(t),
 		denials:  newDenials(f.clock),
+		handoff:  &handoff{ShardConfig: ShardConfig{Name: shard.Default}, client: f.client, live: f.client, engine: f.engine},
 		events:   &events.FakeRecorder{},
 		controller: func(k xcrd.Kind) engine.ControllerOptions {
 			return engine.ControllerOptions{Kind: k.GroupVersionKind()}

@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/client-go/discovery"
 	"k8s.io/client-go/util/workqueue"
+	"k8s.io/utils/clock"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller"
@@ -22,7 +23,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/xcrd"
 )
 
-// +kubebuilder:rbac:groups=apiextensions.crossplane.io,resources=compositeresourcedefinitions,verbs=list;watch;patch
+// +kubebuilder:rbac:groups=apiextensions.crossplane.io,resources=compositeresourcedefinitions,verbs=get;list;watch;patch
 // +kubebuilder:rbac:groups=apiextensions.crossplane.io,resources=compositeresourcedefinitions/status,verbs=patch
 // +kubebuilder:rbac:groups=apiextensions.k8s.io,resources=customresourcedefinitions,verbs=get;list;watch;create;patch;delete
 
@@ -49,6 +50,7 @@ func Setup(mgr ctrl.Manager, c Config, kindChanged func(crd schema.GroupResource
 	r := &reconciler{
 		group: c.Group, client: c.Client, live: c.Live, metadata: c.Metadata, engine: c.Engine, controller: c.Controller, events: c.Events,
 		api: api.RESTClient(), denials: newDenials(c.Clock),
+		handoff: &handoff{ShardConfig: c.Shard, client: c.Client, live: c.Live, engine: c.Engine, clock: clock.RealClock{}},
 	}
 	onCRD := func(ctx context.Context, crd client.Object) []reconcile.Request {
 		kindChanged(schema.ParseGroupResource(crd.GetName()))

@@ -80,11 +80,27 @@ func (p *Process) Stop() { p.end(syscall.SIGTERM) }
 // Kill sends SIGKILL and waits for the process to exit.
 func (p *Process) Kill() { p.end(syscall.SIGKILL) }
 
-func (p *Process) end(signal os.Signal) {
+// Signal sends a signal, such as SIGSTOP, without waiting. It does nothing after the process has exited.
+func (p *Process) Signal(signal os.Signal) {
 	p.t.Helper()
 	if err := p.cmd.Process.Signal(signal); err != nil && !errors.Is(err, os.ErrProcessDone) {
-		p.t.Errorf("cannot stop the operator: %v", err)
+		p.t.Errorf("cannot signal the operator: %v", err)
 	}
+}
+
+// Exited is a Check that the process has exited.
+func (p *Process) Exited() (bool, string) {
+	select {
+	case <-p.done:
+		return true, p.cmd.ProcessState.String()
+	default:
+		return false, "running"
+	}
+}
+
+func (p *Process) end(signal os.Signal) {
+	p.t.Helper()
+	p.Signal(signal)
 	select {
 	case <-p.done:
 	case <-time.After(Timeout):

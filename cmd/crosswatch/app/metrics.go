@@ -8,6 +8,7 @@ import (
 
 	"sigs.k8s.io/controller-runtime/pkg/metrics"
 
+	"github.com/crosswatch-io/crosswatch/controllers/definition"
 	"github.com/crosswatch-io/crosswatch/controllers/operation"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
 	"github.com/crosswatch-io/crosswatch/internal/function"
@@ -23,6 +24,7 @@ import (
 // once, because tests run several operators in one process.
 var registerMetrics = sync.OnceFunc(func() {
 	metrics.Registry.MustRegister(apiRequests)
+	metrics.Registry.MustRegister(definition.Collectors()...)
 	metrics.Registry.MustRegister(engine.Collectors()...)
 	metrics.Registry.MustRegister(function.Collectors()...)
 	metrics.Registry.MustRegister(history.Collectors()...)

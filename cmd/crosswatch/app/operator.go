@@ -22,6 +22,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/controllers/composition"
 	"github.com/crosswatch-io/crosswatch/controllers/definition"
 	pkgruntime "github.com/crosswatch-io/crosswatch/controllers/pkg/runtime"
+	"github.com/crosswatch-io/crosswatch/controllers/shardstatus"
 	"github.com/crosswatch-io/crosswatch/controllers/watchpolicy"
 	"github.com/crosswatch-io/crosswatch/controllers/watchstatus"
 	"github.com/crosswatch-io/crosswatch/internal/apply"
@@ -198,7 +199,7 @@ func (op *operator) setUpGlobal(ctx context.Context) error {
 	if err := composition.Setup(mgr, composition.Config{Group: op.options.APIGroup, Client: mgr.GetClient(), Live: mgr.GetAPIReader()}); err != nil {
 		return err
 	}
-	if err := errors.Join(op.setUpPackages(), op.setUpOperations(), op.setUpUsages(ctx)); err != nil {
+	if err := errors.Join(op.setUpPackages(), op.setUpOperations(), op.setUpUsages(ctx), shardstatus.Setup(mgr, op.options.Namespace)); err != nil {
 		return err
 	}
 	return op.setUpWebhooks(ctx)
@@ -216,6 +217,7 @@ func (op *operator) setUpDefinitions() error {
 		Controller: op.controllerOptions,
 		Events:     mgr.GetEventRecorder("crosswatch"),
 		Clock:      op.options.Clock,
+		Shard:      op.shardConfig(),
 	}, op.engine.KindChanged)
 }
 

@@ -14,8 +14,7 @@ import (
 )
 
 // +kubebuilder:rbac:groups=events.k8s.io,resources=events,verbs=create;patch
-// +kubebuilder:rbac:groups=coordination.k8s.io,namespace=crosswatch-system,resources=leases,verbs=create
-// +kubebuilder:rbac:groups=coordination.k8s.io,namespace=crosswatch-system,resources=leases,resourceNames=crosswatch-leader-election,verbs=update
+// +kubebuilder:rbac:groups=coordination.k8s.io,namespace=crosswatch-system,resources=leases,verbs=get;create;update
 
 // Run runs the operator until ctx is canceled or a fatal error occurs, and waits for shutdown. It
 // uses the logger in ctx if there is one.
@@ -35,6 +34,10 @@ func runOperator(ctx context.Context, cfg *rest.Config, o Options, monitor *stor
 	}
 	cfg, api := clientConfig(cfg), newAPIServerHealth(o)
 	cfg.Wrap(api.wrap)
+	if !o.isDefaultShard() {
+		// The default field manager ends at the slash, so all shards share it.
+		cfg.UserAgent += "/shard-" + string(o.Shard)
+	}
 	mgr, err := newManager(cfg, o, identity, monitor, logger)
 	if err != nil {
 		return err

@@ -4,15 +4,22 @@
 package app
 
 import (
+	"context"
 	"errors"
 	"flag"
 	"fmt"
+	"time"
 
 	"k8s.io/apimachinery/pkg/labels"
 	"sigs.k8s.io/controller-runtime/pkg/cache"
+	"sigs.k8s.io/controller-runtime/pkg/log"
 
+	"github.com/crosswatch-io/crosswatch/controllers/definition"
 	"github.com/crosswatch-io/crosswatch/internal/shard"
 )
+
+// handoffCatchUpTimeout limits how long a failing watch can delay the handoff of an XRD.
+const handoffCatchUpTimeout = 30 * time.Second
 
 // +kubebuilder:rbac:groups=coordination.k8s.io,namespace=crosswatch-system,resources=leases,verbs=get;list;watch
 
@@ -31,6 +38,21 @@ func (o *Options) validateShard() error {
 		return errors.New("--shard: requires --leader-elect, because a shard without a Lease counts as not running")
 	}
 	return nil
+}
+
+func (op *operator) shardConfig() definition.ShardConfig {
+	o := op.options
+	return definition.ShardConfig{Name: o.Shard, Namespace: o.Namespace, LeaseDuration: o.LeaderElectLeaseDuration, CatchUp: op.catchUp}
+}
+
+// catchUp waits for the running informers, which may lag behind those of another shard.
+func (op *operator) catchUp(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, handoffCatchUpTimeout)
+	defer cancel()
+	// The context ends first, so one slow informer does not restart all controllers.
+	if err := op.monitor.Relist(ctx, 2*handoffCatchUpTimeout); err != nil {
+		log.FromContext(ctx).Error(err, "Cannot verify every cache before acquiring the XRD, continuing")
+	}
 }
 
 // shardLeases selects the Leases of all shards except the default, so an unsharded installation

@@ -179,7 +179,7 @@ type leaseRollback struct {
 func (l *leaseRollback) wrap(next http.RoundTripper) http.RoundTripper {
 	return framework.RoundTripperFunc(func(r *http.Request) (*http.Response, error) {
 		response, err := next.RoundTrip(r)
-		if strings.HasSuffix(r.URL.Path, "/leases") && l.starts.Add(1) > 1 {
+		if strings.HasSuffix(r.URL.Path, "/crossplane-system/leases") && l.starts.Add(1) > 1 {
 			l.replay.Store(false)
 		}
 		if err != nil || r.Method != http.MethodGet || !strings.Contains(r.URL.Path, "/leases/") {
