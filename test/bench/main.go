@@ -71,6 +71,8 @@ func measure(ctx context.Context, o options, stages []stage) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, l.close()) }()
+	ctx, stopObservers := context.WithCancel(ctx)
+	defer stopObservers()
 	var trials []*trial
 	for _, s := range []*subject{l.operator(o.operator), l.baseline()} {
 		t, err := l.startTrial(ctx, s, o)
