@@ -364,6 +364,7 @@ linters:
             - github.com/crosswatch-io/crosswatch/internal/history$
             - github.com/crosswatch-io/crosswatch/internal/jsonhash$
             - github.com/crosswatch-io/crosswatch/internal/pipeline$
+            - github.com/crosswatch-io/crosswatch/internal/store$
             - github.com/crosswatch-io/crosswatch/internal/xr$
         clients:
           list-mode: strict

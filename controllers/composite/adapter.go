@@ -15,6 +15,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/composer"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
+	functioncache "github.com/crosswatch-io/crosswatch/internal/function/cache"
 	"github.com/crosswatch-io/crosswatch/internal/pipeline"
 	"github.com/crosswatch-io/crosswatch/internal/store"
 )
@@ -23,13 +24,14 @@ import (
 type controllerAdapter struct {
 	*engine.Controller
 
-	barrier *writeBarrier
+	barrier    *writeBarrier
+	selections *functioncache.Selections
 }
 
 var _ xrController = controllerAdapter{}
 
 func (c controllerAdapter) Begin(xr types.NamespacedName) reconcileHandle {
-	return handleAdapter{c.Controller.Begin(xr), c.barrier}
+	return handleAdapter{c.Controller.Begin(xr), c.barrier, c.selections}
 }
 
 func (c controllerAdapter) Resource() (schema.GroupVersionResource, bool) {
@@ -51,7 +53,8 @@ func (c controllerAdapter) Epoch() uint64 {
 type handleAdapter struct {
 	*engine.Reconcile
 
-	barrier *writeBarrier
+	barrier    *writeBarrier
+	selections *functioncache.Selections
 }
 
 func (h handleAdapter) Require(ctx context.Context, r dependency.Requirement) (pipeline.Reader, error) {

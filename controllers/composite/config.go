@@ -18,6 +18,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/apply"
 	"github.com/crosswatch-io/crosswatch/internal/composer"
 	"github.com/crosswatch-io/crosswatch/internal/deletion"
+	functioncache "github.com/crosswatch-io/crosswatch/internal/function/cache"
 	"github.com/crosswatch-io/crosswatch/internal/history"
 )
 
@@ -39,6 +40,8 @@ type Config struct {
 	Applier *apply.Applier
 	Events  events.EventRecorder
 	Clock   clock.PassiveClock
+	// Selections shares encoded required resources between XRs.
+	Selections *functioncache.Selections
 	// History records reconciles, unless it is zero.
 	History history.Recorder
 	// Claim returns a cached claim of the XRD, or nil.

@@ -35,6 +35,7 @@ func Preview(ctx context.Context, config Config, runner composer.StepRunner, box
 	config.Definition, config.Scope = box.Definition.Name, box.Definition.GetScope()
 	config.Dynamic = box.Client()
 	config.Applier = apply.NewApplier(config.Dynamic)
+	// The composer has no Limiter, because the sandbox's client is not safe for concurrent use.
 	config.Composer = composer.New(composer.Config{Runner: runner, Applier: config.Applier, Client: config.Dynamic})
 	s := newReconciler(config, nil).newScope(client.ObjectKeyFromObject(box.Object), box.Object, box.Resource)
 	s.handle = previewHandle{}

@@ -71,7 +71,7 @@ func NewReconciler(config Config, controller *engine.Controller) *Reconciler {
 	if controller.Serial() {
 		barrier = newWriteBarrier(config)
 	}
-	r := newReconciler(config, controllerAdapter{controller, barrier})
+	r := newReconciler(config, controllerAdapter{controller, barrier, config.Selections})
 	r.barrier = barrier
 	return r
 }

@@ -10,6 +10,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/dynamic"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
@@ -78,6 +79,15 @@ func (b *writeBarrier) wait(ctx context.Context) bool {
 	}
 }
 
+// confirms reports whether the cached entries that match ref include all earlier writes.
+func (b *writeBarrier) confirms(ref dependency.Reference, cached []*store.Entry) bool {
+	if b == nil {
+		return true
+	}
+	hash, ok := b.confirmed[readScopeOf(ref)][ref.String()]
+	return ok && hash == versionHash(cached)
+}
+
 // read returns the objects that match ref, given the cached ones.
 func (b *writeBarrier) read(ctx context.Context, kind store.Kind, ref dependency.Reference, cached []*unstructured.Unstructured) ([]*unstructured.Unstructured, error) {
 	if ref.Name != "" && kind.Namespaced != (ref.Namespace != "") {
@@ -123,8 +133,13 @@ func (b *writeBarrier) finish(s *scope, result string) {
 	}
 }
 
+type versioned interface {
+	GetUID() types.UID
+	GetResourceVersion() string
+}
+
 // versionHash identifies a sorted list of objects and their resource versions.
-func versionHash(objects []*unstructured.Unstructured) uint64 {
+func versionHash[T versioned](objects []T) uint64 {
 	versions := make([]any, 0, 2*len(objects))
 	for _, obj := range objects {
 		versions = append(versions, string(obj.GetUID()), obj.GetResourceVersion())

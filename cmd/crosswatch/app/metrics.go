@@ -12,6 +12,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/controllers/operation"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
 	"github.com/crosswatch-io/crosswatch/internal/function"
+	functioncache "github.com/crosswatch-io/crosswatch/internal/function/cache"
 	"github.com/crosswatch-io/crosswatch/internal/history"
 	"github.com/crosswatch-io/crosswatch/internal/inspect"
 	"github.com/crosswatch-io/crosswatch/internal/query"
@@ -27,6 +28,7 @@ var registerMetrics = sync.OnceFunc(func() {
 	metrics.Registry.MustRegister(definition.Collectors()...)
 	metrics.Registry.MustRegister(engine.Collectors()...)
 	metrics.Registry.MustRegister(function.Collectors()...)
+	metrics.Registry.MustRegister(functioncache.Collectors()...)
 	metrics.Registry.MustRegister(history.Collectors()...)
 	metrics.Registry.MustRegister(inspect.Collectors()...)
 	metrics.Registry.MustRegister(operation.Collectors()...)

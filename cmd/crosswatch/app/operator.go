@@ -55,6 +55,7 @@ type operator struct {
 	connections functionConnections
 	inspector   function.Inspector // nil unless --inspect is set
 	responses   *functioncache.Responses
+	selections  *functioncache.Selections
 	runner      *functioncache.Runner
 	applies     *composer.ApplyLimiter
 	history     history.Recorder
@@ -91,6 +92,11 @@ func newOperator(mgr ctrl.Manager, o Options, identity string, monitor *store.Mo
 		responses.Close()
 		return nil, err
 	}
+	selections, err := functioncache.NewSelections(o.SelectionCacheBytes)
+	if err != nil {
+		responses.Close()
+		return nil, err
+	}
 	return &operator{
 		options:     o,
 		identity:    identity,
@@ -101,6 +107,7 @@ func newOperator(mgr ctrl.Manager, o Options, identity string, monitor *store.Mo
 		connections: connections,
 		inspector:   inspector,
 		responses:   responses,
+		selections:  selections,
 		runner:      runner,
 		applies:     composer.NewApplyLimiter(o.MaxConcurrentApplies),
 		history:     history.Recorder{Store: newHistoryStore(o), Tracer: traces.Tracer},
@@ -130,6 +137,7 @@ func newHistoryStore(o Options) *history.Store {
 func (op *operator) close() {
 	op.connections.Close()
 	op.responses.Close()
+	op.selections.Close()
 }
 
 // newRunner completes config from the options and returns a function runner.
@@ -261,6 +269,7 @@ func (op *operator) compositeReconciler(xrd *v1.CompositeResourceDefinition, c *
 		Applier:      applier,
 		Events:       op.mgr.GetEventRecorder("crosswatch"),
 		Clock:        o.Clock,
+		Selections:   op.selections,
 		History:      op.history,
 		SyncInterval: o.SyncInterval,
 		Group:        o.APIGroup,

@@ -79,6 +79,8 @@ type Options struct {
 	DefaultResponseTTL time.Duration
 	// FunctionCacheBytes limits the size of the function response cache. Zero disables the cache.
 	FunctionCacheBytes uint64
+	// SelectionCacheBytes limits the cache of encoded required resources. Zero disables the cache.
+	SelectionCacheBytes uint64
 	// FunctionMessageLimit is the maximum size of a function request or response, in bytes.
 	FunctionMessageLimit int
 	// MaxConcurrentReconciles is how many XRs of one kind are reconciled at once.
@@ -171,6 +173,7 @@ func NewOptions() Options {
 		StatusInterval:           30 * time.Second,
 		DeletionGracePeriod:      10 * time.Second,
 		FunctionCacheBytes:       functioncache.DefaultBytes,
+		SelectionCacheBytes:      functioncache.DefaultSelectionBytes,
 		FunctionMessageLimit:     function.DefaultMessageLimit,
 		MaxConcurrentReconciles:  32,
 		MaxConcurrentApplies:     composer.DefaultConcurrentApplies,
@@ -259,6 +262,8 @@ func (o *Options) AddFlags(fs *flag.FlagSet) {
 func (o *Options) addLimitFlags(fs *flag.FlagSet) {
 	fs.Uint64Var(&o.FunctionCacheBytes, "function-cache-bytes", o.FunctionCacheBytes,
 		"Maximum size of the function response cache, in bytes. Set to 0 to disable caching.")
+	fs.Uint64Var(&o.SelectionCacheBytes, "selection-cache-bytes", o.SelectionCacheBytes,
+		"Maximum size of the cache of encoded required resources, in bytes. Set to 0 to disable it.")
 	fs.IntVar(&o.FunctionMessageLimit, "function-message-limit", o.FunctionMessageLimit,
 		"Maximum size of a function request or response, in bytes. Functions also enforce their own limits.")
 	fs.IntVar(&o.MaxConcurrentReconciles, "max-concurrent-reconciles", o.MaxConcurrentReconciles,

@@ -79,6 +79,9 @@ func TestOperatorMatchesReference(t *testing.T) {
 	if hits == 0 {
 		t.Error("the operator never used a cached response, so the test does not cover the cache")
 	}
+	if framework.Metric(t, "crosswatch_selection_cache_lookups_total", map[string]string{"result": "hit"}) == 0 {
+		t.Error("the operator never reused an encoded resource, so the test does not cover the selection cache")
+	}
 }
 
 // eventually retries check until it succeeds, and returns its last error after a timeout.

@@ -1,0 +1,148 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package cache
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"time"
+	"weak"
+
+	"github.com/maypok86/otter/v2"
+	"golang.org/x/sync/singleflight"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/crosswatch-io/crosswatch/internal/dependency"
+	"github.com/crosswatch-io/crosswatch/internal/pipeline"
+	"github.com/crosswatch-io/crosswatch/internal/store"
+)
+
+// DefaultSelectionBytes is the default capacity of Selections.
+const DefaultSelectionBytes = 64 << 20
+
+const (
+	// selectionIdleTimeout frees the memory of deleted objects and unused selectors.
+	selectionIdleTimeout = 10 * time.Minute
+	// sourceOverhead is the estimated size of a weak pointer and its runtime state, in bytes.
+	sourceOverhead = 64
+)
+
+// Selections caches the encoded form of required objects, and of the lists that selectors match,
+// for all XRs. It is safe for concurrent use. Call Close to stop its goroutines.
+//
+// It never decides what an XR reads, and needs no invalidation: a value is returned only to a
+// caller that presents the same immutable store entries that it was built from. Resource versions
+// would not suffice, because a schema change or an etcd restore can reuse them for other content.
+type Selections struct {
+	values  *otter.Cache[selectionKey, selection] // nil if the cache is disabled
+	flights singleflight.Group
+}
+
+// A selectionKey has either an object or a selector. A new version replaces the previous one.
+type selectionKey struct {
+	kind     schema.GroupVersionKind
+	object   types.NamespacedName
+	selector string
+}
+
+type selection struct {
+	// sources are weak so that old versions of objects do not use memory outside the cache's limit.
+	sources   []weak.Pointer[store.Entry]
+	resources *pipeline.Resources
+}
+
+func (s selection) isBuiltFrom(entries []*store.Entry) bool {
+	return slices.EqualFunc(s.sources, entries, func(source weak.Pointer[store.Entry], e *store.Entry) bool { return source.Value() == e })
+}
+
+func weighSelection(key selectionKey, s selection) uint32 {
+	bytes := entryOverhead + len(key.object.Name) + len(key.selector) + len(s.sources)*sourceOverhead + s.resources.Size()
+	return uint32(min(bytes, math.MaxUint32))
+}
+
+// NewSelections returns an empty cache with a capacity in bytes. Zero disables it.
+func NewSelections(bytes uint64) (*Selections, error) {
+	if bytes == 0 {
+		return &Selections{}, nil
+	}
+	values, err := otter.New(&otter.Options[selectionKey, selection]{
+		MaximumWeight:    bytes,
+		Weigher:          weighSelection,
+		Clock:            cleanupClock{},
+		ExpiryCalculator: otter.ExpiryAccessing[selectionKey, selection](selectionIdleTimeout),
+		OnAtomicDeletion: func(e otter.DeletionEvent[selectionKey, selection]) {
+			selectionBytes.Sub(float64(weighSelection(e.Key, e.Value)))
+		},
+	})
+	if err != nil {
+		return nil, fmt.Errorf("cannot create the selection cache: %w", err)
+	}
+	return &Selections{values: values}, nil
+}
+
+// Close empties the cache and stops its goroutines.
+func (s *Selections) Close() {
+	if s.values != nil {
+		s.values.InvalidateAll()
+		s.values.StopAllGoroutines()
+	}
+}
+
+// Encode returns the encoded form of the entries that ref matches. It returns nil if the cache is
+// disabled, and for content that must not stay in memory: Secrets, and objects that a WatchPolicy
+// stores only in part.
+func (s *Selections) Encode(ref dependency.Reference, entries []*store.Entry) (*pipeline.Resources, error) {
+	if s.values == nil || ref.GVK.GroupKind() == (schema.GroupKind{Kind: "Secret"}) || slices.ContainsFunc(entries, (*store.Entry).Partial) {
+		return nil, nil
+	}
+	if len(entries) <= 1 {
+		found, err := s.join(ref.GVK, entries)
+		return found.resources, err
+	}
+	// A change enqueues all of its XRs at once. Only the first builds the new list.
+	key := selectionKey{kind: ref.GVK, selector: ref.String()}
+	load := func() (selection, error) {
+		return s.load(typeList, key, entries, func() (selection, error) { return s.join(ref.GVK, entries) })
+	}
+	result, err, shared := s.flights.Do(key.selector, func() (any, error) { return load() })
+	found := result.(selection)
+	if shared && !found.isBuiltFrom(entries) {
+		found, err = load() // The other XR read the informer at a different time.
+	}
+	return found.resources, err
+}
+
+// join builds a list, and encodes only the objects that are not cached.
+func (s *Selections) join(kind schema.GroupVersionKind, entries []*store.Entry) (selection, error) {
+	sources, objects := make([]weak.Pointer[store.Entry], len(entries)), make([]*pipeline.Resources, len(entries))
+	for i, entry := range entries {
+		object, err := s.load(typeObject, selectionKey{kind: kind, object: entry.Key()}, entries[i:i+1], func() (selection, error) {
+			encoded, err := pipeline.EncodeResource(entry.Object())
+			return selection{sources: []weak.Pointer[store.Entry]{weak.Make(entry)}, resources: encoded}, err
+		})
+		if err != nil {
+			return selection{}, err
+		}
+		sources[i], objects[i] = object.sources[0], object.resources
+	}
+	return selection{sources: sources, resources: pipeline.JoinResources(objects)}, nil
+}
+
+// load returns the cached value if it was built from the entries, and otherwise replaces it.
+func (s *Selections) load(valueType string, key selectionKey, entries []*store.Entry, build func() (selection, error)) (selection, error) {
+	if found, ok := s.values.GetIfPresent(key); ok && found.isBuiltFrom(entries) {
+		selectionLookups.WithLabelValues(valueType, resultHit).Inc()
+		return found, nil
+	}
+	selectionLookups.WithLabelValues(valueType, resultMiss).Inc()
+	built, err := build()
+	if err != nil {
+		return selection{}, err
+	}
+	selectionBytes.Add(float64(weighSelection(key, built)))
+	s.values.Set(key, built)
+	return built, nil
+}

@@ -1,0 +1,159 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package cache
+
+import (
+	"fmt"
+	"reflect"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+
+	dto "github.com/prometheus/client_model/go"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/crosswatch-io/crosswatch/internal/dependency"
+	"github.com/crosswatch-io/crosswatch/internal/pipeline"
+	"github.com/crosswatch-io/crosswatch/internal/store"
+	"github.com/crosswatch-io/crosswatch/test/framework/watchserver"
+)
+
+var allPools = dependency.Reference{GVK: schema.GroupVersionKind{Group: "example.org", Version: "v1", Kind: "Pool"}}
+
+type ignoreEvents struct{}
+
+func (ignoreEvents) OnEvent(_, _ *unstructured.Unstructured) {}
+func (ignoreEvents) OnFailure(error)                         {}
+
+func noError(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+// poolEntries returns ten entries from a new informer. Every call uses the same names, UIDs and
+// resource versions, as after a schema change or an etcd restore.
+func poolEntries(t *testing.T, mode store.Mode, value string) []*store.Entry {
+	t.Helper()
+	server, err := watchserver.Start(t.Context())
+	noError(t, err)
+	defer server.Close()
+	server.Serve(watchserver.Kind{GVK: allPools.GVK, Resource: "pools"})
+	for i := range 10 {
+		obj := &unstructured.Unstructured{Object: map[string]any{"spec": map[string]any{"value": value}}}
+		obj.SetGroupVersionKind(allPools.GVK)
+		obj.SetName(fmt.Sprintf("pool-%d", i))
+		_, _, err := server.Put(obj)
+		noError(t, err)
+	}
+	kind := store.Kind{GVK: allPools.GVK, Resource: allPools.GVK.GroupVersion().WithResource("pools"), Listable: true, Watchable: true}
+	clients, err := store.NewClients(server.Config(), nil)
+	noError(t, err)
+	informer, err := store.Start(t.Context(), clients, kind, &store.Policy{Mode: mode}, ignoreEvents{}, store.Timing{})
+	noError(t, err)
+	defer informer.Stop()
+	<-informer.Synced()
+	return informer.Entries("", nil)
+}
+
+func newTestSelections(t *testing.T, bytes uint64) *Selections {
+	t.Helper()
+	s, err := NewSelections(bytes)
+	noError(t, err)
+	t.Cleanup(s.Close)
+	return s
+}
+
+// checkEncode compares the bytes and digest from the cache with those computed without it.
+func checkEncode(t *testing.T, s *Selections, entries []*store.Entry) *pipeline.Resources {
+	t.Helper()
+	got, err := s.Encode(allPools, entries)
+	objects := make([]*pipeline.Resources, len(entries))
+	for i := 0; i < len(entries) && err == nil; i++ {
+		objects[i], err = pipeline.EncodeResource(entries[i].Object())
+	}
+	if err != nil || !reflect.DeepEqual(got, pipeline.JoinResources(objects)) {
+		t.Errorf("the cache changed the result for %d entries; error: %v", len(entries), err)
+	}
+	return got
+}
+
+func metricValue(t *testing.T, metric interface{ Write(*dto.Metric) error }) int {
+	t.Helper()
+	var m dto.Metric
+	noError(t, metric.Write(&m))
+	return int(m.GetCounter().GetValue() + m.GetGauge().GetValue())
+}
+
+func TestSelectionsEncodeOnlyChangedObjects(t *testing.T) {
+	s := newTestSelections(t, DefaultSelectionBytes)
+	old, current := poolEntries(t, store.Full, "old"), poolEntries(t, store.Full, "new")
+	misses := selectionLookups.WithLabelValues(typeObject, resultMiss)
+	for _, change := range []struct {
+		name    string
+		entries []*store.Entry
+		encoded int
+	}{
+		{"first read", old[:9], 9},
+		{"creation", old, 1},
+		{"deletion", old[1:], 0},
+		{"one match", old[:1], 0},
+		{"update", slices.Concat(old[1:9], current[9:]), 1},
+		{"relist at the same resource versions", current, 9},
+	} {
+		before := metricValue(t, misses)
+		first := checkEncode(t, s, change.entries)
+		if checkEncode(t, s, slices.Clone(change.entries)) != first {
+			t.Errorf("%s: two reads do not share the result", change.name)
+		}
+		if got := metricValue(t, misses) - before; got != change.encoded {
+			t.Errorf("%s: encoded %d objects, want %d", change.name, got, change.encoded)
+		}
+	}
+	checkEncode(t, s, nil)
+}
+
+func TestSelectionsAreCorrectAndBoundedUnderConcurrentChanges(t *testing.T) {
+	versions := [][]*store.Entry{poolEntries(t, store.Full, strings.Repeat("a", 1000)), poolEntries(t, store.Full, strings.Repeat("b", 1000))}
+	for _, limit := range []uint64{1, 8 << 10, 20 << 10, DefaultSelectionBytes} {
+		s, before := newTestSelections(t, limit), metricValue(t, selectionBytes)
+		var readers sync.WaitGroup
+		for i := range 8 {
+			readers.Go(func() {
+				for range 50 {
+					checkEncode(t, s, versions[i%2])
+				}
+			})
+		}
+		readers.Wait()
+		s.values.CleanUp()
+		var size uint64
+		for key, value := range s.values.All() {
+			size += uint64(weighSelection(key, value))
+		}
+		if reported := metricValue(t, selectionBytes) - before; size > limit || uint64(reported) != size {
+			t.Errorf("a cache of %d bytes holds %d and reports %d", limit, size, reported)
+		}
+	}
+}
+
+func TestSelectionsDeclineUncacheableReads(t *testing.T) {
+	full := poolEntries(t, store.Full, "x")
+	for name, tc := range map[string]struct {
+		bytes   uint64
+		ref     dependency.Reference
+		entries []*store.Entry
+	}{
+		"Disabled": {0, allPools, full},
+		"Secrets":  {DefaultSelectionBytes, dependency.Reference{GVK: schema.GroupVersionKind{Version: "v1", Kind: "Secret"}}, full},
+		"Partial":  {DefaultSelectionBytes, allPools, slices.Concat(full[:9], poolEntries(t, store.Projected, "x")[9:])},
+	} {
+		if got, err := newTestSelections(t, tc.bytes).Encode(tc.ref, tc.entries); got != nil || err != nil {
+			t.Errorf("%s: got %v, %v; want neither a result nor an error", name, got, err)
+		}
+	}
+}
