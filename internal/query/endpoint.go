@@ -10,11 +10,15 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"net/http"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
 )
+
+// maxUntrustedBytes leaves room for an object's labels and a continue token.
+const maxUntrustedBytes = 64 << 10
 
 // An Endpoint answers the queries of one resource.
 type Endpoint struct {
@@ -26,21 +30,51 @@ type Endpoint struct {
 // may create the resource. The context is canceled if the client disconnects. Kubernetes API errors
 // are returned to the client, and other errors are only logged. If Status embeds v1alpha1.Page, the
 // server marks it as partial until the trackers have converged.
+//
+// The endpoint limits the size of a request and the concurrency of each tenant, so it can be
+// granted to untrusted users.
 func NewEndpoint[Spec, Status any](resource v1alpha1.Resource, handle func(context.Context, *Caller, *Spec) (*Status, error)) Endpoint {
+	limiter := newTenantLimiter()
 	return Endpoint{resource: resource, handle: func(ctx context.Context, caller *Caller, body io.Reader) (any, error) {
-		// net/http notices a disconnected client only after the body has been read to its end.
-		data, err := io.ReadAll(body)
+		spec, err := decodeSpec[Spec](resource, body, maxUntrustedBytes)
 		if err != nil {
-			return nil, apierrors.NewBadRequest(fmt.Sprintf("cannot read the %s, which is limited to %d bytes: %v", resource.Kind, maxRequestBytes, err))
+			return nil, err
 		}
-		spec := new(Spec)
-		decoder := json.NewDecoder(bytes.NewReader(data))
-		decoder.DisallowUnknownFields()
-		if err := decoder.Decode(&v1alpha1.Query{Spec: spec}); err != nil {
-			return nil, apierrors.NewBadRequest(fmt.Sprintf("cannot decode the %s: %v", resource.Kind, err))
+		release, err := limiter.acquire(ctx, caller.user)
+		if err != nil {
+			return nil, err
+		}
+		defer release()
+		return handle(ctx, caller, spec)
+	}}
+}
+
+// NewPrivilegedEndpoint is like NewEndpoint, for a resource that only administrators may create. It
+// accepts large requests, and handle must limit its own concurrency.
+func NewPrivilegedEndpoint[Spec, Status any](resource v1alpha1.Resource, handle func(context.Context, *Caller, *Spec) (*Status, error)) Endpoint {
+	return Endpoint{resource: resource, handle: func(ctx context.Context, caller *Caller, body io.Reader) (any, error) {
+		spec, err := decodeSpec[Spec](resource, body, maxRequestBytes)
+		if err != nil {
+			return nil, err
 		}
 		return handle(ctx, caller, spec)
 	}}
+}
+
+func decodeSpec[Spec any](resource v1alpha1.Resource, body io.Reader, maxBytes int64) (*Spec, error) {
+	// net/http notices a disconnected client only after the body has been read to its end.
+	data, err := io.ReadAll(http.MaxBytesReader(nil, io.NopCloser(body), maxBytes))
+	if err != nil {
+		return nil, apierrors.NewBadRequest(fmt.Sprintf("cannot read the %s, which is limited to %d bytes: %v", resource.Kind, maxBytes, err))
+	}
+	spec := new(Spec)
+	decoder := json.NewDecoder(bytes.NewReader(data))
+	decoder.DisallowUnknownFields()
+	// An untyped status could take 50 times its size in memory.
+	if err := decoder.Decode(&v1alpha1.Query{Spec: spec, Status: &struct{}{}}); err != nil {
+		return nil, apierrors.NewBadRequest(fmt.Sprintf("cannot decode the %s: %v", resource.Kind, err))
+	}
+	return spec, nil
 }
 
 // EncodeToken returns a continue token for a position, which must be encodable as JSON. Clients can

@@ -8,6 +8,7 @@ import (
 	"encoding/json"
 	"errors"
 	"net/http"
+	"strconv"
 
 	"github.com/go-logr/logr"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -111,6 +112,9 @@ func writeError(w http.ResponseWriter, r *http.Request, err error) {
 		public = apierrors.NewInternalError(errors.New("the query failed: see the operator's log"))
 	}
 	status := public.Status()
+	if seconds, ok := apierrors.SuggestsClientDelay(public); ok {
+		w.Header().Set("Retry-After", strconv.Itoa(seconds)) // client-go retries only with this header
+	}
 	status.TypeMeta = metav1.TypeMeta{APIVersion: "v1", Kind: "Status"}
 	writeJSON(w, r, int(status.Code), status)
 }

@@ -33,7 +33,7 @@ func (op *operator) diffEndpoint() query.Endpoint {
 			return composite.Preview(ctx, config, runner, box)
 		},
 	})
-	return query.NewEndpoint(v1alpha1.Diffs, func(ctx context.Context, _ *query.Caller, request *v1alpha1.DiffRequest) (*v1alpha1.DiffResponse, error) {
-		return service.Diff(ctx, request)
+	return query.NewPrivilegedEndpoint(v1alpha1.Diffs, func(ctx context.Context, _ *query.Caller, spec *v1alpha1.DiffRequest) (*v1alpha1.DiffResponse, error) {
+		return service.Diff(ctx, spec)
 	})
 }
