@@ -134,12 +134,13 @@ func (s *Store) evictLocked(h *xrHistory) {
 		return
 	}
 	old := h.reconciles[:max(0, len(h.reconciles)-protectedReconciles)]
-	i := max(0, slices.IndexFunc(old, changedNothing))
+	i := max(0, slices.IndexFunc(old, ChangedNothing))
 	s.resizeLocked(h, -sizeOf(h.reconciles[i]))
 	h.reconciles = slices.Delete(h.reconciles, i, i+1)
 }
 
-func changedNothing(r *v1alpha1.Reconcile) bool {
+// ChangedNothing reports whether all writes of a reconcile, if any, failed or had no effect.
+func ChangedNothing(r *v1alpha1.Reconcile) bool {
 	return !slices.ContainsFunc(r.Writes, func(w v1alpha1.Write) bool { return w.Failure == "" && w.Action != v1alpha1.WriteNoOp })
 }
 

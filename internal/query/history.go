@@ -19,6 +19,9 @@ import (
 // messageHiddenFailure replaces an error that names an object that the caller may not read.
 const messageHiddenFailure = "cannot write an object that you may not read"
 
+// hiddenTrigger replaces an event on an unreadable object in another namespace.
+var hiddenTrigger = v1alpha1.Trigger{Reason: v1alpha1.TriggerChanged}
+
 // Composites looks up cached XRs and claims, without authorization. See engine.Graph.
 type Composites interface {
 	XR(kind schema.GroupKind, key types.NamespacedName) (xr *unstructured.Unstructured, isXRKind bool)
@@ -35,16 +38,14 @@ func History(composites Composites, store *history.Store) Endpoint {
 		if err != nil {
 			return nil, err
 		}
-		reconciles := store.Reconciles(xr.GetUID())
+		ref := v1alpha1.NewObjectReference(xr.GroupVersionKind(), xr.GetNamespace(), xr.GetName())
+		reconciles, err := visibleReconciles(ctx, caller, ref, store.Reconciles(xr.GetUID()))
+		if err != nil {
+			return nil, err
+		}
 		if spec.Limit > 0 {
 			reconciles = reconciles[:min(spec.Limit, len(reconciles))]
 		}
-		for i := range reconciles {
-			if err := redactReconcile(ctx, caller, xr.GetNamespace(), &reconciles[i]); err != nil {
-				return nil, err
-			}
-		}
-		ref := v1alpha1.NewObjectReference(xr.GroupVersionKind(), xr.GetNamespace(), xr.GetName())
 		return &v1alpha1.HistoryStatus{XR: ref, Reconciles: reconciles}, nil
 	})
 }
@@ -78,6 +79,30 @@ func findXR(ctx context.Context, caller *Caller, composites Composites, ref v1al
 	return xr, nil
 }
 
+// visibleReconciles redacts a history. It omits the reconciles that would only reveal when an
+// unreadable object in another namespace changed.
+func visibleReconciles(ctx context.Context, caller *Caller, xr v1alpha1.ObjectReference, all []v1alpha1.Reconcile) ([]v1alpha1.Reconcile, error) {
+	clusterWide, err := caller.CanList(ctx, xr.GroupVersionKind(), "")
+	if err != nil {
+		return nil, err
+	}
+	visible := make([]v1alpha1.Reconcile, 0, len(all))
+	for _, r := range all {
+		if err := redactReconcile(ctx, caller, xr.Namespace, &r); err != nil {
+			return nil, err
+		}
+		if r.Trigger != hiddenTrigger || !history.ChangedNothing(&r) {
+			visible = append(visible, r)
+		}
+	}
+	if !clusterWide || len(visible) < len(all) {
+		for i := range visible {
+			visible[i].Number = 0 // The gaps would count the omitted reconciles.
+		}
+	}
+	return visible, nil
+}
+
 // redactReconcile removes what the caller may not know from a reconcile of an XR in the namespace.
 func redactReconcile(ctx context.Context, caller *Caller, namespace string, r *v1alpha1.Reconcile) error {
 	for i, write := range r.Writes {
@@ -96,7 +121,7 @@ func redactReconcile(ctx context.Context, caller *Caller, namespace string, r *v
 	hidden, err := hideUnreadable(ctx, caller, &r.Trigger.Object)
 	if hidden && trigger.Namespace != "" && trigger.Namespace != namespace {
 		// Even the kind and the type of event would describe another tenant's objects.
-		r.Trigger = v1alpha1.Trigger{Reason: v1alpha1.TriggerChanged}
+		r.Trigger = hiddenTrigger
 	}
 	return err
 }

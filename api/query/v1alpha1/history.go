@@ -29,7 +29,8 @@ type HistoryStatus struct {
 // A Reconcile describes one finished reconcile of an XR.
 type Reconcile struct {
 	// Number counts the reconciles since the XR's history began. A gap means that some were dropped.
-	Number    int64            `json:"number"`
+	// It is zero if the caller may not list the XRs of all namespaces, or may not see every reconcile.
+	Number    int64            `json:"number,omitempty"`
 	StartTime metav1.MicroTime `json:"startTime"`
 	Duration  metav1.Duration  `json:"duration"`
 	Trigger   Trigger          `json:"trigger"`

@@ -44,8 +44,12 @@ func (o *options) print(history *v1alpha1.HistoryStatus, now time.Time) error {
 
 func (o *options) printReconcile(r v1alpha1.Reconcile, now time.Time) {
 	age := duration.HumanDuration(max(0, now.Sub(r.StartTime.Time))) // the clocks may differ
-	fmt.Fprintf(o.Out, "\n#%d  %s (%s ago)  %s in %s\n",
-		r.Number, r.StartTime.UTC().Format(time.RFC3339), age, o.Colorize(resultColor(r), r.Result), formatDuration(r.Duration))
+	fmt.Fprintln(o.Out)
+	if r.Number > 0 {
+		fmt.Fprintf(o.Out, "#%d  ", r.Number)
+	}
+	fmt.Fprintf(o.Out, "%s (%s ago)  %s in %s\n",
+		r.StartTime.UTC().Format(time.RFC3339), age, o.Colorize(resultColor(r), r.Result), formatDuration(r.Duration))
 	o.printField("Trigger:", describeTrigger(r.Trigger))
 	o.printField("Revision:", r.Revision)
 	o.printField("Steps:", describeSteps(r.Steps)...)

@@ -103,7 +103,7 @@ func TestWhy(t *testing.T) {
 		}
 	}
 	set("fatal")
-	tenant.waitFor(cli.ExitOK, `(?s)^[^#]*#[^#]* fatal in [^#]*, failed\n[^#]*no capacity\n$`, shop, "--limit=1")
+	tenant.waitFor(cli.ExitOK, `^.+\n\n[^#].* fatal in (.+\n)+.*, failed\n(.+\n)+.*no capacity\n$`, shop, "--limit=1")
 	other.Delete(settings)
 	admin.waitFor(cli.ExitOK, `ConfigMap/private-settings \S+ was deleted`, shop)
 	t.Log(admin.waitFor(cli.ExitOK, `Delete Gadget/private-gadget`, shop))
