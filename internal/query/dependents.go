@@ -10,6 +10,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
@@ -21,7 +22,7 @@ func Dependents(graph Graph) Endpoint {
 		if err := caller.CheckGet(ctx, spec.Object); err != nil {
 			return nil, err
 		}
-		t := &traversal{graph: graph, caller: caller, spec: spec}
+		t := &traversal{graph: graph, caller: caller, spec: spec, namespaces: sets.New(spec.Namespaces...)}
 		if err := DecodeToken(spec.Continue, &t.after); err != nil {
 			return nil, err
 		}
@@ -32,10 +33,11 @@ func Dependents(graph Graph) Endpoint {
 // A traversal computes one page of a breadth-first search. It neither reports nor follows objects
 // that the caller may not list. The server keeps no state between pages, so each starts at the root.
 type traversal struct {
-	graph  Graph
-	caller *Caller
-	spec   *v1alpha1.DependentsSpec
-	after  edge // the last edge of the previous page
+	graph      Graph
+	caller     *Caller
+	spec       *v1alpha1.DependentsSpec
+	namespaces sets.Set[string] // empty for all
+	after      edge             // the last edge of the previous page
 
 	visited map[objectID]*node
 	next    []*node // the nodes of the next depth
@@ -143,8 +145,11 @@ func (t *traversal) report(ctx context.Context, via *node, found *dependency.Kin
 	return nil
 }
 
-// visit returns the node of a dependent, or nil if the caller may not list it.
+// visit returns the node of a dependent, or nil if it is out of scope or the caller may not list it.
 func (t *traversal) visit(ctx context.Context, via *node, kind schema.GroupVersionKind, key types.NamespacedName) (n *node, repeated bool, err error) {
+	if len(t.namespaces) > 0 && key.Namespace != "" && !t.namespaces.Has(key.Namespace) {
+		return nil, false, nil
+	}
 	if visible, err := t.caller.CanList(ctx, kind, key.Namespace); !visible {
 		return nil, false, err
 	}

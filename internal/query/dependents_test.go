@@ -148,3 +148,13 @@ func TestRoleBindingDoesNotCoverClusterScopedObjects(t *testing.T) {
 		t.Errorf("CanGet() = %v, %v, want false", allowed, err)
 	}
 }
+
+func TestNamespacesOutOfScopeAreNotReviewed(t *testing.T) {
+	own, broken := queried, queried
+	own.Name, broken.Namespace = "b", "broken"
+	body, _ := json.Marshal(v1alpha1.Query{Spec: v1alpha1.DependentsSpec{Object: queried, Namespaces: []string{"own"}}})
+	status, err := Dependents(linkGraph{links: []link{{own, queried}, {broken, queried}}}).handle(t.Context(), tenantCaller(), bytes.NewReader(body))
+	if err != nil || len(status.(*v1alpha1.DependentsStatus).Items) != 1 {
+		t.Errorf("got %+v and error %v, want one dependent", status, err)
+	}
+}

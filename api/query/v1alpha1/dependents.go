@@ -14,6 +14,8 @@ type DependentsSpec struct {
 	Object ObjectReference `json:"object"`
 	// Labels, if not empty, replace the object's labels when selectors are matched.
 	Labels map[string]string `json:"labels,omitempty"`
+	// Namespaces, if not empty, limits the search to these namespaces and to cluster-scoped XRs.
+	Namespaces []string `json:"namespaces,omitempty"`
 	// Transitive includes the dependents of dependents.
 	Transitive bool `json:"transitive,omitempty"`
 }

@@ -67,6 +67,7 @@ The object does not have to exist. The output includes only objects that you may
 	cli.EnumFlag(cmd, &c.output, "output", "o", "Output format.", "default", "json", "yaml", "dot", "mermaid")
 	cmd.Flags().BoolVar(&c.spec.Transitive, "transitive", true, "Include the dependents of dependents.")
 	cmd.Flags().StringToStringVar(&c.spec.Labels, "labels", nil, "Match selectors against these labels instead of the object's.")
+	cmd.Flags().StringSliceVar(&c.spec.Namespaces, "in-namespaces", nil, "Search only these namespaces and cluster-scoped XRs.")
 	cmd.Flags().IntVar(&c.limit, "limit", 0, "Maximum number of dependents to show. 0 shows all.")
 	return cmd
 }
