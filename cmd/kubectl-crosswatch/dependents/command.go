@@ -8,6 +8,8 @@ package dependents
 import (
 	"context"
 	"fmt"
+	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -80,6 +82,9 @@ func (c *command) run(ctx context.Context, client querier) error {
 	if err := c.print(r); err != nil {
 		return err
 	}
+	if isPipelineConfiguration(r.Object) {
+		c.Warnf("XRs that use this %s for their pipeline are not listed; 'diff --delete composition/NAME' shows the XRs of a Composition", r.Object.Kind)
+	}
 	if r.Truncated {
 		c.Warnf("there are more dependents; raise --limit to see them")
 	}
@@ -87,6 +92,13 @@ func (c *command) run(ctx context.Context, client querier) error {
 		c.Warnf(cli.PartialMessage)
 	}
 	return nil
+}
+
+// isPipelineConfiguration reports whether XRs can use the object without composing or requiring it.
+func isPipelineConfiguration(ref queryv1alpha1.ObjectReference) bool {
+	_, domain, _ := strings.Cut(ref.GroupVersionKind().Group, ".")
+	return (domain == "crossplane.io" || domain == "crosswatch.io") &&
+		slices.Contains([]string{"CompositeResourceDefinition", "Composition", "CompositionRevision", "Function"}, ref.Kind)
 }
 
 func (c *command) fetch(ctx context.Context, client querier) (*result, error) {

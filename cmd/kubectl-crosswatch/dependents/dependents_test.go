@@ -69,3 +69,12 @@ func TestOutput(t *testing.T) {
 		})
 	}
 }
+
+func TestCompositionIsNotReportedAsUnused(t *testing.T) {
+	streams, _, _, stderr := genericiooptions.NewTestIOStreams()
+	c := &command{Options: cli.NewOptions(streams)}
+	c.spec.Object = queryv1alpha1.ObjectReference{APIVersion: "apiextensions.crossplane.io/v1", Kind: "Composition", Name: "apps"}
+	if err := c.run(t.Context(), pages{}); err != nil || !strings.Contains(stderr.String(), "Warning: XRs that use this Composition") {
+		t.Errorf("got %q and error %v, want a warning", stderr, err)
+	}
+}
