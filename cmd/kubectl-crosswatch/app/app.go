@@ -77,6 +77,10 @@ func newRootCommand(o *cli.Options) *cobra.Command {
 		newVersionCommand(o),
 	)
 	root.AddCommand(render.NewCommands(o)...)
+	// Crossplane's CLI has "resource trace", formerly "beta trace".
+	resource := &cobra.Command{Use: "resource", Aliases: []string{"beta"}, Hidden: true}
+	resource.AddCommand(trace.NewCommand(o))
+	root.AddCommand(resource)
 	return root
 }
 

@@ -29,6 +29,8 @@ func TestCommandLinesThatNeedNoCluster(t *testing.T) {
 		{line: complete + "trace -o m", want: "mermaid\n"},
 		{line: plugin + "tarce", code: 1, want: "Did you mean this?\n\ttrace"},
 		{line: plugin + "trace", code: 1, want: "specify an object as TYPE/NAME"},
+		{line: plugin + "resource trace", code: 1, want: "specify an object as TYPE/NAME"},
+		{line: plugin + "beta trace", code: 1, want: "specify an object as TYPE/NAME"},
 		{line: plugin + "trace a/b/c", code: 1, want: "-n for the namespace"},
 		{line: plugin + "trace a/b -o xml", code: 1, want: "must be one of: default, wide"},
 		{line: plugin + "trace a/b --concurrency 0", code: 1, want: "at least 1"},
