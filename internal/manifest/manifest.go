@@ -6,6 +6,8 @@ package manifest
 
 import (
 	"bufio"
+	"bytes"
+	stdjson "encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -83,17 +85,28 @@ func decodeStream(name string, stream io.Reader) ([]*unstructured.Unstructured, 
 		if errors.Is(err, io.EOF) {
 			return objects, nil
 		}
-		var content any
-		if err == nil {
-			err = yaml.Unmarshal(document, &content)
-		}
-		if err == nil && content != nil {
-			objects, err = appendObjects(objects, content)
+		for err == nil && len(document) > 0 {
+			var first []byte
+			var content any
+			first, document = cutJSONObject(document)
+			if err = yaml.Unmarshal(first, &content); err == nil && content != nil {
+				objects, err = appendObjects(objects, content)
+			}
 		}
 		if err != nil {
 			return nil, fmt.Errorf("%s: document %d: %w", name, n, err)
 		}
 	}
+}
+
+// cutJSONObject splits a document after a leading JSON object, if it has one. Tools such as jq print
+// objects without a separator, and the YAML parser would ignore all but the first.
+func cutJSONObject(document []byte) (first, rest []byte) {
+	decoder := stdjson.NewDecoder(bytes.NewReader(document))
+	if !yaml.IsJSONBuffer(document) || decoder.Decode(&struct{}{}) != nil {
+		return document, nil
+	}
+	return document[:decoder.InputOffset()], bytes.TrimSpace(document[decoder.InputOffset():])
 }
 
 // appendObjects appends an object, or the items of a list.

@@ -55,3 +55,13 @@ func TestLoadErrors(t *testing.T) {
 		t.Error("an empty directory was accepted")
 	}
 }
+
+func TestLoadJSONStream(t *testing.T) {
+	const object = `{"apiVersion": "v1", "kind": "Pod"}`
+	if objects, err := Load(strings.NewReader(object+"\n"+object+object+" # comment\n"), "-"); err != nil || len(objects) != 3 {
+		t.Errorf("got %d objects and error %v, want 3", len(objects), err)
+	}
+	if _, err := Load(strings.NewReader(object+object[:20]), "-"); err == nil {
+		t.Error("a truncated stream was accepted")
+	}
+}
