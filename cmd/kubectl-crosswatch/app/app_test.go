@@ -42,6 +42,8 @@ func TestCommandLinesThatNeedNoCluster(t *testing.T) {
 		{line: plugin + "diff xr missing.yaml", code: 1, want: "open missing.yaml"},
 		{line: plugin + "diff -f -", stdin: "a: [", code: 1, want: "standard input: document 1"},
 		{line: plugin + "diff comp -", stdin: "a: b", code: 1, want: "not a Kubernetes object"},
+		{line: plugin + "diff -f -", stdin: "{apiVersion: v1, kind: Pod}", code: 1, want: "Pod has no metadata.name"},
+		{line: plugin + "diff -f ../../../config/default", code: 1, want: "kubectl kustomize ../../../config/default |"},
 		{line: plugin + "diff -f -", code: 1, want: "no objects found"},
 		{line: plugin + "diff -f - --ignore-paths a[b", code: 1, want: "is not a path"},
 	} {

@@ -20,7 +20,6 @@ import (
 
 	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/cli"
-	"github.com/crosswatch-io/crosswatch/internal/manifest"
 	"github.com/crosswatch-io/crosswatch/internal/query/queryclient"
 )
 
@@ -40,6 +39,7 @@ type command struct {
 	filter              filter
 	timeout             time.Duration
 	output              string
+	recursive           bool
 	compact             bool
 	minimizeComposition bool
 }
@@ -91,6 +91,7 @@ func (c *command) addFlags(cmd *cobra.Command) {
 	cli.EnumFlag(cmd, &c.output, "output", "o", "Output format.", "diff", "json", "yaml")
 	flags := cmd.Flags()
 	flags.StringSliceVarP(&c.files, "filename", "f", nil, "File or directory with objects to apply, or - for standard input. Repeatable.")
+	flags.BoolVarP(&c.recursive, "recursive", "R", false, "Read the subdirectories of directories too.")
 	flags.StringSliceVar(&c.deletions, "delete", nil, "Object to delete, as TYPE/NAME. Repeatable.")
 	flags.BoolVar(&c.compact, "compact", false, "Show only the lines around each change, and only the names of deleted objects.")
 	flags.BoolVar(&c.minimizeComposition, "minimize-composition", false, "Show only the name of a changed Composition.")
@@ -114,8 +115,10 @@ func (c *command) complete(cmd *cobra.Command, args []string) (err error) {
 	if c.request.MaxNestedDepth < 1 {
 		return cli.UsageError(cmd, errors.New("--max-nested-depth must be at least 1"))
 	}
-	if c.request.Apply, err = manifest.Load(c.In, files...); err != nil {
-		return err
+	for _, path := range files {
+		if err := c.addPath(path); err != nil {
+			return err
+		}
 	}
 	if len(files) > 0 && len(c.request.Apply) == 0 {
 		return fmt.Errorf("no objects found in %s", strings.Join(files, ", "))
@@ -125,7 +128,7 @@ func (c *command) complete(cmd *cobra.Command, args []string) (err error) {
 		if err != nil {
 			return err
 		}
-		c.request.Delete = append(c.request.Delete, queryv1alpha1.ObjectReference(target.Reference()))
+		c.request.Delete = append(c.request.Delete, target.Reference())
 	}
 	if cmd.Name() == "comp" {
 		c.filter.namespace = *c.Config.Namespace

@@ -11,6 +11,7 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+	"testing/fstest"
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/spf13/cobra"
@@ -148,6 +149,19 @@ func TestWithoutPaths(t *testing.T) {
 		}
 		if !cmp.Equal(object, parse(original)) {
 			t.Errorf("%s modified the object: %v", flag, object)
+		}
+	}
+}
+
+func TestDirectories(t *testing.T) {
+	dir, pod := t.TempDir(), &fstest.MapFile{Data: []byte(`{"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "a"}}`)}
+	must(t, os.CopyFS(dir, fstest.MapFS{"a.yaml": pod, "b.json": pod, "README.md": pod, "nested/c.yml": pod}))
+	for recursive, want := range map[bool]int{false: 2, true: 3} {
+		streams, _, _, stderr := genericiooptions.NewTestIOStreams()
+		c := &command{Options: cli.NewOptions(streams), recursive: recursive}
+		must(t, c.addPath(dir))
+		if warned := strings.Contains(stderr.String(), "nested"); len(c.request.Apply) != want || warned == recursive {
+			t.Errorf("recursive=%t: got %d objects and warnings %q, want %d objects", recursive, len(c.request.Apply), stderr, want)
 		}
 	}
 }
