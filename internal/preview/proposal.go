@@ -78,6 +78,7 @@ func (s *session) propose(ctx context.Context) ([]*proposal, error) {
 	if resolving.Wait() != nil {
 		return nil, cmp.Or(errs...) // The first in request order, so that the message is stable.
 	}
+	proposals = append(proposals, s.namespaceContents(proposals)...)
 	for _, p := range proposals {
 		if reflect.DeepEqual(editable(p.before), editable(p.after)) {
 			continue
@@ -148,7 +149,7 @@ func (s *session) locate(ctx context.Context, proposals []*proposal) error {
 // resolve sets the proposal's change.
 func (s *session) resolve(ctx context.Context, p *proposal) error {
 	if allowed, err := s.isAllowed(ctx, "list", p); err != nil || !allowed {
-		p.warnf("skipped, because the operator may not read %s", p.kind.Resource.GroupResource())
+		p.resolveUnreadable()
 		return err
 	}
 	// Informers drop the applied configuration, and the operator lacks the get verb for some kinds.
@@ -177,6 +178,35 @@ func (s *session) resolve(ctx context.Context, p *proposal) error {
 		return nil
 	}
 	return s.admit(ctx, p)
+}
+
+// resolveUnreadable handles an object that the operator may not read, and so no XR can require. A
+// deletion still counts as a change.
+func (p *proposal) resolveUnreadable() {
+	outcome := "skipped"
+	if p.isDelete {
+		p.before, outcome = p.manifest, "assumed to exist"
+	}
+	p.warnf("%s, because the operator may not read %s", outcome, p.kind.Resource.GroupResource())
+}
+
+// namespaceContents returns the deletions of the XRs and claims in the deleted namespaces.
+func (s *session) namespaceContents(proposals []*proposal) (contents []*proposal) {
+	for _, p := range proposals {
+		name := p.manifest.GetName()
+		if !p.isDelete || keyOf(p.manifest) != namespaceKey(name) {
+			continue
+		}
+		for _, k := range s.kinds {
+			for _, obj := range k.informer.List(name, nil) {
+				if obj.GetNamespace() == name && !s.requested.Has(keyOf(obj)) {
+					contents = append(contents, &proposal{manifest: obj, isDelete: true, kind: k.informer.Kind(), change: deletionOf(obj)})
+				}
+			}
+		}
+	}
+	slices.SortFunc(contents, func(a, b *proposal) int { return compareKeys(keyOf(a.manifest), keyOf(b.manifest)) })
+	return contents
 }
 
 func (s *session) resolveDelete(p *proposal) error {
@@ -268,7 +298,7 @@ func (s *session) warnOfLimits(p *proposal) {
 	case isPlatform && slices.Contains(configurationKinds, kind.Kind):
 		p.warnf("the effects of changing or deleting a %s are not previewed, except on XRs that require it", kind.Kind)
 	case p.isDelete && kind == namespaceKey("").kind:
-		p.warnf("the deletion of the objects in the namespace is not previewed")
+		p.warnf("all objects in the namespace would be deleted, but only XRs, claims and their resources are previewed")
 	case p.before != nil && p.after != nil && !s.view.Policy(kind).Differ(p.before, p.after):
 		p.warnf("WatchPolicy %q ignores this change, so it takes effect when each XR is next reconciled", s.view.Policy(kind).Name)
 	}

@@ -157,6 +157,20 @@ func TestPreviewFollowsNestedXRs(t *testing.T) {
 	}
 }
 
+func TestPreviewOfNamespaces(t *testing.T) {
+	t.Parallel()
+	env := newPreviewEnv(t, "TenantFleet")
+	xr := env.xr("one", map[string]any{"flagship": "a"})
+	env.apply(xr)
+	namespace := env.Object(corev1.SchemeGroupVersion.WithKind("Namespace"), env.Namespace)
+	env.expect(proposeDelete(namespace), "removed flagship")
+
+	namespace.SetName(env.Namespace + "-new")
+	xr.SetNamespace(namespace.GetName())
+	env.function.Handle(fleetFunction(namespace.GetName()))
+	env.expect(proposeApply(namespace, xr), "added flagship")
+}
+
 func TestPreviewReportsHolds(t *testing.T) {
 	t.Parallel()
 	env := newPreviewEnv(t, "HeldFleet")
