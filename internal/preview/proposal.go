@@ -250,6 +250,10 @@ func (s *session) admit(ctx context.Context, p *proposal) error {
 
 // rejection returns the text of an error, which can quote the whole object, without Secret values.
 func (p *proposal) rejection(err error) string {
+	// The error for an unknown field in a patch begins with a copy of the patched object.
+	if i := strings.LastIndex(err.Error(), "strict decoding error: "); i >= 0 && !apierror.IsWebhookDenial(err) {
+		return err.Error()[i:]
+	}
 	return apierror.Text(apply.RedactSecretError(err, p.after))
 }
 

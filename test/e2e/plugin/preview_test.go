@@ -286,6 +286,14 @@ func TestPreviewRejectsBadInput(t *testing.T) {
 		return len(got) == 1 && got[0].Invalid, fmt.Sprint(got)
 	})
 
+	stored := env.xr("stored", map[string]any{"team": "private"})
+	env.apply(stored)
+	stored.Object["spek"] = "typo"
+	_, err := queryclient.Do[v1alpha1.DiffResponse](t.Context(), env.queries, v1alpha1.Diffs, proposeApply(stored))
+	if !apierrors.IsInvalid(err) || !strings.Contains(err.Error(), `unknown field "spek"`) || strings.Contains(err.Error(), "private") {
+		t.Errorf("got %v, want the unknown field without the object's content", err)
+	}
+
 	everything := rbacv1.PolicyRule{APIGroups: []string{"*"}, Resources: []string{"*"}, Verbs: []string{"*"}}
 	tenant := newQueryClient(env.Env, userConfig(env.Env, "tenant", everything))
 	if _, err := queryclient.Do[v1alpha1.DiffResponse](t.Context(), tenant, v1alpha1.Diffs, proposeApply(site)); !apierrors.IsForbidden(err) {
