@@ -231,7 +231,7 @@ func (s *session) admit(ctx context.Context, p *proposal) error {
 		return err
 	}
 	if !allowed {
-		p.warnf("not validated, because the operator may not %s %s", verb, p.kind.Resource.GroupResource())
+		p.warnf("not fully validated, because the operator may not %s %s", verb, p.kind.Resource.GroupResource())
 		return s.applySchema(ctx, p)
 	}
 	admitted, err := p.dryRun(ctx)
@@ -240,7 +240,7 @@ func (s *session) admit(ctx context.Context, p *proposal) error {
 		p.after = admitted
 		return nil
 	case apierrors.IsNotFound(err) && s.requested.Has(namespaceKey(p.manifest.GetNamespace())):
-		p.warnf("not validated, because its namespace does not exist yet")
+		p.warnf("not fully validated, because its namespace does not exist yet")
 		return s.applySchema(ctx, p)
 	case apierrors.IsInvalid(err), apierrors.IsBadRequest(err), apierror.IsWebhookDenial(err):
 		return p.errorf(http.StatusUnprocessableEntity, "%s", p.rejection(err))

@@ -6,18 +6,20 @@ package preview
 import (
 	"context"
 	"fmt"
+	"net/http"
 
 	"k8s.io/apiextensions-apiserver/pkg/apis/apiextensions"
 	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	structuralschema "k8s.io/apiextensions-apiserver/pkg/apiserver/schema"
 	"k8s.io/apiextensions-apiserver/pkg/apiserver/schema/defaulting"
 	"k8s.io/apiextensions-apiserver/pkg/apiserver/schema/pruning"
+	"k8s.io/apiextensions-apiserver/pkg/apiserver/validation"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// applySchema prunes and defaults a custom resource for which a dry run is not possible.
+// applySchema prunes, defaults and validates a custom resource for which a dry run is not possible.
 func (s *session) applySchema(ctx context.Context, p *proposal) error {
 	name := p.kind.Resource.GroupResource().String()
 	stored, err := s.config.Dynamic.Resource(extv1.SchemeGroupVersion.WithResource("customresourcedefinitions")).Get(ctx, name, metav1.GetOptions{})
@@ -49,12 +51,28 @@ func (p *proposal) conformTo(version extv1.CustomResourceDefinitionVersion) erro
 	for _, path := range pruning.PruneWithOptions(after, structural, true, structuralschema.UnknownFieldPathOptions{TrackUnknownFieldPaths: true}) {
 		p.warnf("unknown field %q", path)
 	}
+	defaulting.PruneNonNullableNullsWithoutDefaults(after, structural)
 	defaulting.Default(after, structural)
 	if version.Subresources != nil && version.Subresources.Status != nil {
 		delete(after, "status")
 		if p.before != nil && p.before.Object["status"] != nil {
 			after["status"] = p.before.Object["status"]
 		}
+	}
+	return p.validate(props)
+}
+
+// validate checks the OpenAPI schema, without its CEL rules.
+func (p *proposal) validate(props *apiextensions.JSONSchemaProps) error {
+	validator, _, err := validation.NewSchemaValidator(props)
+	if err != nil {
+		return fmt.Errorf("cannot use the schema of %s: %w", p.kind.GVK.Kind, err)
+	}
+	if p.before != nil && !validator.Validate(p.before.Object).IsValid() {
+		return nil // The API server tolerates invalid fields that do not change.
+	}
+	if errs := validation.ValidateCustomResource(nil, p.after.Object, validator); len(errs) > 0 {
+		return p.errorf(http.StatusUnprocessableEntity, "%v", errs.ToAggregate())
 	}
 	return nil
 }

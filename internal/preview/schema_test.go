@@ -8,6 +8,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/yaml"
 )
 
@@ -24,5 +25,11 @@ func TestConformToDefaultsPrunesAndKeepsStatus(t *testing.T) {
 	}
 	if diff := cmp.Diff(parse(t, `{spec: {size: small}, status: stored}`), p.after); diff != "" || len(p.warnings) != 1 {
 		t.Errorf("got warnings %q and the difference %s", p.warnings, diff)
+	}
+	for spec, invalid := range map[string]bool{`{size: true}`: true, `null`: false} {
+		p.after = parse(t, `{spec: `+spec+`}`)
+		if err := p.conformTo(version); apierrors.IsInvalid(err) != invalid {
+			t.Errorf("spec %s: got error %v, want invalid=%t", spec, err, invalid)
+		}
 	}
 }
