@@ -82,10 +82,14 @@ func mergeManifest(manifest, live *unstructured.Unstructured) (*unstructured.Uns
 	previous := lastApplied(live)
 	manifest = manifest.DeepCopy()
 	// Omitting one of these maps removes the entries that were applied, not those of controllers.
-	for _, path := range [][]string{{"metadata", "labels"}, {"metadata", "annotations"}} {
+	shared := [][]string{{"metadata", "labels"}, {"metadata", "annotations"}}
+	if live.GetAnnotations()[corev1.LastAppliedConfigAnnotation] == "" {
+		shared = append(shared, []string{"spec", "crossplane"}) // A client-side apply does remove all of it.
+	}
+	for _, path := range shared {
 		_, applied, _ := unstructured.NestedFieldNoCopy(previous, path...)
 		if _, desired, _ := unstructured.NestedFieldNoCopy(manifest.Object, path...); applied && !desired {
-			_ = unstructured.SetNestedMap(manifest.Object, map[string]any{}, path...) // metadata is a map.
+			_ = unstructured.SetNestedMap(manifest.Object, map[string]any{}, path...) // Validation reports a wrong type.
 		}
 	}
 	return merge(previous, manifest, live)

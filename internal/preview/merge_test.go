@@ -30,3 +30,15 @@ func TestMergeManifestRemovesOnlyAppliedFields(t *testing.T) {
 		})
 	}
 }
+
+func TestMergeManifestKeepsTheOperatorsFields(t *testing.T) {
+	live := parse(t, `{kind: App, spec: {crossplane: {compositionUpdatePolicy: Manual, resourceRefs: [{name: a}]}}, metadata: {
+  managedFields: [{manager: flux, operation: Apply, fieldsV1: {"f:spec": {"f:crossplane": {"f:compositionUpdatePolicy": {}}}}}]}}`)
+	got, err := mergeManifest(parse(t, `{kind: App, metadata: {}, spec: {}}`), live)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if diff := cmp.Diff(parse(t, `{crossplane: {resourceRefs: [{name: a}]}}`).Object, got.Object["spec"]); diff != "" {
+		t.Error(diff)
+	}
+}
