@@ -6,8 +6,11 @@ package preview
 import (
 	"cmp"
 	"encoding/base64"
+	"encoding/json"
+	"net/url"
 	"reflect"
 	"slices"
+	"strconv"
 	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -44,6 +47,12 @@ func (r *redactor) add(objects ...*unstructured.Unstructured) {
 			if plain := strings.TrimSpace(string(value)); len(plain) >= minSecretLength {
 				r.addValue(plain)
 				r.addValue(base64.StdEncoding.EncodeToString(value))
+				// Error messages quote values, and templates embed them in JSON and URLs.
+				inJSON, _ := json.Marshal(plain) // A string is always encodable.
+				for _, quoted := range []string{string(inJSON), strconv.Quote(plain)} {
+					r.addValue(quoted[1 : len(quoted)-1])
+				}
+				r.addValue(url.QueryEscape(plain))
 			}
 		}
 	}

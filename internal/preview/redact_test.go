@@ -47,3 +47,13 @@ func TestRedaction(t *testing.T) {
 		})
 	}
 }
+
+func TestRedactionOfEscapedValues(t *testing.T) {
+	r := &redactor{}
+	r.add(parse(t, `{apiVersion: v1, kind: Secret, data: {password: YSZiImMKZA==}}`))
+	for _, escaped := range []string{`a&b\"c\nd`, `a\u0026b\"c\nd`, `a%26b%22c%0Ad`} {
+		if got := r.text(escaped); got != redacted {
+			t.Errorf("got %s, want %s", got, redacted)
+		}
+	}
+}

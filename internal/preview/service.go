@@ -164,12 +164,16 @@ func (s *session) page(ctx context.Context) (*queryv1alpha1.DiffResponse, error)
 }
 
 func (s *session) describeProposals(proposals []*proposal, response *queryv1alpha1.DiffResponse) {
+	secrets := &redactor{}
+	for _, p := range proposals {
+		secrets.add(p.before, p.after)
+	}
 	for _, p := range proposals {
 		view := editable
 		if p.isDelete {
 			view = withoutStatus
 		}
-		if described, differs := describe(p.change, view, &redactor{}); differs {
+		if described, differs := describe(p.change, view, secrets); differs {
 			response.Proposed = append(response.Proposed, described)
 		}
 		response.Warnings = append(response.Warnings, p.warnings...)
