@@ -185,6 +185,7 @@ func (w *walk) commit(box *Sandbox, r *result) (changed []objectKey) {
 			w.overlay[key], changed = c, append(changed, key)
 		}
 	}
+	r.Warnings = slices.Compact(r.Warnings) // Changes to objects of one kind repeat a warning.
 	order := []queryv1alpha1.ChangeType{queryv1alpha1.ChangeRemoved, queryv1alpha1.ChangeModified, queryv1alpha1.ChangeAdded}
 	slices.SortStableFunc(r.Changes, func(a, b queryv1alpha1.ResourceChange) int {
 		return cmp.Compare(slices.Index(order, a.Type), slices.Index(order, b.Type))
