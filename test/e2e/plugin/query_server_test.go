@@ -253,10 +253,18 @@ func TestQueryStandbyAndFailover(t *testing.T) {
 	env.Eventually("the standby to restart its manager", func() (bool, string) { return rollback.starts.Load() > 1, "" })
 	env.Must(env.Cluster.WaitForQueryAPI(t.Context()))
 	waitForPage("the restarted standby to forward", 1, false)
-	_, err := newQueryClient(env, userConfig(env, "tenant")).Dependents(t.Context(), spec)
-	if !apierrors.IsForbidden(err) || !strings.Contains(err.Error(), `:tenant" cannot get configmaps`) {
-		t.Errorf("error of a forwarded query = %v, want the leader to deny the original user", err)
-	}
+	// The API server can briefly mark the APIService as unavailable after the restart.
+	tenant := newQueryClient(env, userConfig(env, "tenant"))
+	env.Eventually("the leader to deny the original user of a forwarded query", func() (bool, string) {
+		_, err := tenant.Dependents(t.Context(), spec)
+		if errors.Is(err, queryclient.ErrUnavailable) {
+			return false, err.Error()
+		}
+		if !apierrors.IsForbidden(err) || !strings.Contains(err.Error(), `:tenant" cannot get configmaps`) {
+			t.Errorf("error of a forwarded query = %v, want Forbidden", err)
+		}
+		return true, ""
+	})
 
 	blocked.Store(true)
 	leader.Stop()
