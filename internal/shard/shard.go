@@ -43,8 +43,14 @@ type Name string
 // Default is the shard of unlabeled XRDs. It also runs the cluster-wide controllers.
 const Default Name = "default"
 
-// Validate returns an error unless the name is a DNS label.
+// maxNameLength keeps the name of the shard's webhook Service within 63 characters.
+const maxNameLength = 37
+
+// Validate returns an error unless the name is a DNS label of at most 37 characters.
 func (n Name) Validate() error {
+	if len(n) > maxNameLength {
+		return fmt.Errorf("%q is not a valid shard name: %s", n, validation.MaxLenError(maxNameLength))
+	}
 	if errs := validation.IsDNS1123Label(string(n)); len(errs) > 0 {
 		return fmt.Errorf("%q is not a valid shard name: %s", n, strings.Join(errs, ", "))
 	}
