@@ -14,7 +14,7 @@ spec:
   - name: crosswatch
     rules:
     - alert: CrosswatchNoLeader
-      expr: absent(crosswatch_publication_interval_seconds)
+      expr: absent(crosswatch_shard_running) # only the default shard's leader exports it
       for: 5m
       labels:
         severity: critical
@@ -23,6 +23,17 @@ spec:
         description: >-
           Either no XRs are being reconciled, or Prometheus cannot scrape the leader.
         runbook_url: https://github.com/crosswatch-io/crosswatch/blob/main/docs/runbook.md#crosswatchnoleader
+
+    - alert: CrosswatchShardNotRunning
+      expr: max without (instance, pod) (crosswatch_shard_running) == 0
+      for: 5m
+      labels:
+        severity: critical
+      annotations:
+        summary: A Crosswatch shard has no leader.
+        description: >-
+          The XRDs that are assigned to shard {{ $labels.shard }} are not being reconciled.
+        runbook_url: https://github.com/crosswatch-io/crosswatch/blob/main/docs/runbook.md#crosswatchshardnotrunning
 
     - alert: CrosswatchNotConverged
       expr: max without (instance, pod) (crosswatch_converged) == 0

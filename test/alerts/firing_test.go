@@ -33,6 +33,7 @@ type scenario map[string]string
 
 // healthy is a healthy leader with two XRDs and one function.
 var healthy = scenario{
+	`crosswatch_shard_running{shard="default"}`:                                     `1x120`,
 	`crosswatch_publication_interval_seconds`:                                       `30x120`,
 	`crosswatch_publication_success_timestamp_seconds`:                              `0+30x120`,
 	`crosswatch_converged{controller="xbuckets"}`:                                   `1x120`,
@@ -72,6 +73,7 @@ func TestAlerts(t *testing.T) {
 		{
 			name: "no replica leads",
 			with: scenario{
+				`crosswatch_shard_running{shard="default"}`:        ``,
 				`crosswatch_publication_interval_seconds`:          ``,
 				`crosswatch_publication_success_timestamp_seconds`: ``,
 				`crosswatch_converged{controller="xbuckets"}`:      ``,
@@ -80,8 +82,15 @@ func TestAlerts(t *testing.T) {
 			want: firing{`CrosswatchNoLeader`: 5 * time.Minute},
 		},
 		{
+			name: "a shard has no leader",
+			with: scenario{`crosswatch_shard_running{shard="a"}`: `0x120`, `crosswatch_shard_running{shard="b"}`: `0x4 1x116`},
+			want: firing{`CrosswatchShardNotRunning{shard="a"}`: 5 * time.Minute},
+		},
+		{
 			name: "failover takes two minutes",
 			with: scenario{
+				`crosswatch_shard_running{shard="default"}`:                            `1x40`,
+				`crosswatch_shard_running{shard="default",pod="crosswatch-1"}`:         `_x44 1x76`,
 				`crosswatch_publication_interval_seconds`:                              `30x40`,
 				`crosswatch_publication_success_timestamp_seconds`:                     `0+30x40`,
 				`crosswatch_publication_interval_seconds{pod="crosswatch-1"}`:          `_x44 30x76`,
