@@ -25,7 +25,7 @@ const handoffCatchUpTimeout = 30 * time.Second
 
 func (o *Options) addShardFlags(fs *flag.FlagSet) {
 	fs.StringVar((*string)(&o.Shard), "shard", string(o.Shard),
-		"Reconcile the XRDs whose crosswatch.io/shard label has this value. The default shard also runs unlabeled XRDs, webhooks and all other controllers.")
+		"Reconcile the XRDs whose crosswatch.io/shard label has this value. The default shard also runs unlabeled XRDs and all other controllers.")
 }
 
 func (o *Options) isDefaultShard() bool { return o.Shard == shard.Default }
