@@ -1,0 +1,197 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+//go:build e2e
+
+package sharding
+
+import (
+	"context"
+	"fmt"
+	"strconv"
+	"sync"
+	"syscall"
+	"testing"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/wait"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
+	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
+	pkgruntime "github.com/crosswatch-io/crosswatch/controllers/pkg/runtime"
+	"github.com/crosswatch-io/crosswatch/internal/shard"
+	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/functions"
+	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
+	"github.com/crosswatch-io/crosswatch/test/framework/installation"
+)
+
+// outerFunction composes an Inner XR and copies its status.value.
+func outerFunction(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
+	rsp := respond.To(req)
+	respond.Desire(rsp, "inner", map[string]any{
+		"apiVersion": framework.Group + "/v1", "kind": "Inner", "spec": map[string]any{"settings": "settings"},
+	}, fnv1.Ready_READY_TRUE)
+	inner, _ := respond.ObservedComposed(req, "inner")
+	value, _, _ := unstructured.NestedString(inner, "status", "value")
+	respond.Status(rsp, map[string]any{"value": value})
+	return rsp, nil
+}
+
+// innerFunction copies the value of a ConfigMap to the XR's status and to a Gadget.
+func innerFunction(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
+	rsp, err := framework.ReaderFunction(req)
+	found, _ := respond.Required(req, "settings")
+	respond.Desire(rsp, "gadget", framework.Gadget(functions.XR(req).Name, map[string]any{"color": framework.Value(found)}), fnv1.Ready_READY_TRUE)
+	return rsp, err
+}
+
+// underLoad changes the ConfigMap continuously while disrupt runs, and then waits until every XR
+// shows the last value. No later change or resync can hide a missed one.
+func (env *testEnv) underLoad(cm *corev1.ConfigMap, xrs *framework.XRSet, disrupt func()) {
+	env.T.Helper()
+	before := env.Field(xrs.XR(0), "status", "value")
+	ctx, stop := context.WithCancel(env.T.Context())
+	var load sync.WaitGroup
+	defer load.Wait()
+	defer stop()
+	var value string
+	load.Go(func() {
+		wait.Until(func() {
+			value = strconv.FormatInt(time.Now().UnixNano(), 10)
+			patch := client.RawPatch(types.MergePatchType, fmt.Appendf(nil, `{"data":{"value":%q}}`, value))
+			if err := env.Client.Patch(env.T.Context(), cm.DeepCopy(), patch); err != nil {
+				env.T.Error(err)
+			}
+		}, 250*time.Millisecond, ctx.Done())
+	})
+	env.Eventually("the load to reach the XRs", func() (bool, string) { return env.Field(xrs.XR(0), "status", "value") != before, "no change" })
+	disrupt()
+	stop()
+	load.Wait()
+	xrs.WaitValue(value)
+}
+
+// Each change passes from a ConfigMap through an Inner XR to an Outer XR on another shard.
+func TestMoveKillAndAddShardsUnderLoad(t *testing.T) {
+	env := newEnv(t)
+	env.startShard(shard.Default)
+	env.startShard("a")
+	b := env.startShard("b", shortLease...)
+	outer, inner := env.defineKind("Outer", shard.Default), env.defineKind("Inner", "a")
+	env.ServeFunction("outer", outerFunction)
+	env.ServeFunction("inner", innerFunction)
+	env.CreateComposition(outer, framework.Step("outer", nil))
+	env.CreateComposition(inner, framework.Step("inner", nil))
+	cm := env.ConfigMap("settings", nil, map[string]string{"value": "initial"})
+	env.Create(cm)
+	xrs := env.CreateXRs(outer, "xr", 20, func(int) map[string]any { return map[string]any{} })
+	xrs.WaitValue("initial")
+	watched, written := []string{"outers", "inners", "gadgets", "configmaps"}, []string{"inners", "gadgets"}
+	env.waitWatches(watched, "default/outers", "default/inners", "a/inners", "a/gadgets", "a/configmaps")
+	// From now on, the default shard has no reason to apply the Inner XRs.
+	steady := newEnv(t)
+
+	t.Log("Move the XRD from a to b")
+	env.underLoad(cm, xrs, func() {
+		env.assign(inner, "b")
+		env.waitOwner(inner, "b")
+	})
+	env.waitWatches(watched, "default/outers", "default/inners", "b/inners", "b/gadgets", "b/configmaps")
+	steady.expectReleaseLast("a", written)
+
+	t.Log("Kill b, and add c to take over")
+	var c *framework.Process
+	env.underLoad(cm, xrs, func() {
+		b.Kill()
+		env.assign(inner, "c")
+		env.WaitConditionMessage(xrdOf(inner), "ShardReady", `no replica of shard "c"`, "--shard=c")
+		c = env.startShard("c", shortLease...)
+		env.waitOwner(inner, "c")
+	})
+	env.WaitCondition(xrdOf(inner), "ShardReady", "True", "ShardRunning")
+
+	// c is paused while idle, because a request that it was already sending could not be stopped.
+	t.Log("Pause c until a has taken over")
+	c.Signal(syscall.SIGSTOP)
+	defer c.Signal(syscall.SIGCONT)
+	framework.Update(env.Env, cm, func(cm *corev1.ConfigMap) { cm.Data["value"] = "paused" })
+	env.assign(inner, "a")
+	env.WaitCondition(xrdOf(inner), "ShardReady", "False", "WaitingForHandoff")
+	xrs.WaitValue("paused")
+	c.Signal(syscall.SIGCONT)
+	env.Eventually("the resumed shard to exit", c.Exited)
+
+	steady.expectWriters(written, "a", "b", "c", "a")
+	env.expectWriters([]string{"outers", "compositionrevisions"}, shard.Default)
+	if condition := env.Condition(xrdOf(outer), "ShardReady"); len(condition) > 0 {
+		t.Errorf("an unlabeled XRD has the condition %v", condition)
+	}
+}
+
+func TestClaimsAndHeldDeletionsFollowASerialXRD(t *testing.T) {
+	env := newEnv(t)
+	env.startShard(shard.Default)
+	// With the default runtime, a shard caches only the Secrets that the operator issued.
+	certificate := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: installation.Namespace, Name: installation.ClientSecret}}
+	framework.Update(env.Env, certificate, func(s *corev1.Secret) { s.Labels = map[string]string{pkgruntime.LabelManagedBy: pkgruntime.ManagedBy} })
+	a := env.startShard("a", "--function-runtime=Deployment")
+	xrd := framework.XRD("Vault", v1.ScopeLegacyCluster, framework.OpenSchema)
+	xrd.Annotations = map[string]string{v1.AnnotationReconcileMode: v1.ReconcileModeSerial}
+	xrd.Spec.ClaimNames = &extv1.CustomResourceDefinitionNames{Kind: "VaultClaim", Plural: "vaultclaims"}
+	env.Create(xrd)
+	kind := env.WaitEstablished("Vault")
+	env.WaitCondition(xrd, "Offered", "True", "WatchingCompositeResourceClaim")
+	budget := &v1alpha1.DeletionBudget{ObjectMeta: metav1.ObjectMeta{Name: xrd.Name}}
+	budget.Spec.Window.Duration = time.Hour
+	env.Create(budget)
+	cm := env.ConfigMap("settings", nil, map[string]string{"value": "desired"})
+	env.Create(cm)
+	env.ServeFunction("vault", func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
+		rsp := respond.To(req)
+		respond.Require(rsp, "settings", framework.ConfigMapSelector(env.Namespace, "settings"))
+		found, _ := respond.Required(req, "settings")
+		respond.Status(rsp, map[string]any{"value": framework.Value(found)})
+		if framework.Value(found) == "desired" {
+			respond.Desire(rsp, "data", env.Object(framework.GadgetKind, "data").Object, fnv1.Ready_READY_TRUE)
+		}
+		return rsp, nil
+	})
+	env.CreateComposition(kind, framework.Step("vault", nil))
+	claim := env.CreateXR(kind.GroupVersion().WithKind("VaultClaim"), "claim", nil)
+	env.WaitReady(claim)
+	propagate := func(value string) {
+		framework.Update(env.Env, cm, func(c *corev1.ConfigMap) { c.Data["value"] = value })
+		env.Eventually("the claim's status", env.HasField(claim, value, "status", "value"))
+	}
+	propagate("undesired")
+	hold := env.Field(budget, "status", "hold", "id")
+
+	env.assign(kind, "a")
+	env.waitOwner(kind, "a")
+	propagate("moved")
+	gadget := env.Get(env.Object(framework.GadgetKind, "data"))
+	if now := env.Field(budget, "status", "hold", "id"); hold == nil || now != hold || gadget.GetName() == "" {
+		t.Errorf("the move changed hold %v to %v; the held resource is %v", hold, now, gadget)
+	}
+
+	t.Log("Delete the XRD while its shard is down")
+	a.Stop()
+	env.Must(env.Client.Delete(t.Context(), xrd))
+	env.WaitCondition(xrd, "ShardReady", "False", "ShardNotRunning")
+	env.assign(kind, "Not_Valid")
+	env.WaitCondition(xrd, "ShardReady", "False", "InvalidShard")
+	if got := env.Get(claim); got.GetName() == "" || got.GetDeletionTimestamp() != nil {
+		t.Error("the claim was deleted while no shard owned its XRD")
+	}
+	env.assign(kind, shard.Default)
+	env.Delete(xrd)
+	env.expectWriters([]string{"vaults", "vaultclaims"}, shard.Default, "a", shard.Default)
+}
