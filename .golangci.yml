@@ -234,6 +234,7 @@ linters:
             - github.com/crosswatch-io/crosswatch/api/
             - github.com/crosswatch-io/crosswatch/internal/dependency$
             - github.com/crosswatch-io/crosswatch/internal/history$
+            - github.com/crosswatch-io/crosswatch/internal/shard$
             - github.com/crosswatch-io/crosswatch/internal/store$
         storepolicy:
           list-mode: strict

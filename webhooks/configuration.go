@@ -16,6 +16,7 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/internal/shard"
 )
 
 // Names of the ValidatingWebhookConfigurations. They are installed empty, so the operator needs no
@@ -53,6 +54,7 @@ type endpoint struct {
 	namespace string // namespace of the Services
 	url       string // overrides the Services if set
 	bundle    []byte // PEM CA bundle
+	shard     shard.Name
 }
 
 func (e endpoint) clientConfig(service, path string) admissionv1.WebhookClientConfig {
@@ -65,9 +67,13 @@ func (e endpoint) clientConfig(service, path string) admissionv1.WebhookClientCo
 	}
 }
 
-// hosts returns the DNS names of the webhook Services.
-func hosts(namespace string) []string {
-	return []string{validationService + "." + namespace + ".svc", deletionService + "." + namespace + ".svc"}
+// hosts returns the DNS names of the webhook Services that select the shard's replicas.
+func hosts(namespace string, name shard.Name) []string {
+	leader := leaderService(name) + "." + namespace + ".svc"
+	if name != shard.Default {
+		return []string{leader}
+	}
+	return []string{validationService + "." + namespace + ".svc", leader}
 }
 
 // validationWebhooks returns one webhook per kind, which matches creates, and updates of the spec
@@ -111,7 +117,7 @@ func deletionWebhooks(r endpoint, operator string, resources []schema.GroupResou
 	if len(resources) == 0 {
 		return nil
 	}
-	w := newWebhook("deletion", deletionTimeout, r.clientConfig(deletionService, deletionPath))
+	w := newLeaderWebhook(r, "deletion", deletionPath)
 	w.MatchPolicy = ptr.To(admissionv1.Exact) // the rules match all versions
 	for _, resource := range resources[:min(len(resources), maxResources)] {
 		last := len(w.Rules) - 1
@@ -141,6 +147,13 @@ func deleteRule(group string, resources ...string) admissionv1.RuleWithOperation
 		Operations: []admissionv1.OperationType{admissionv1.Delete},
 		Rule:       admissionv1.Rule{APIGroups: []string{group}, APIVersions: []string{"*"}, Resources: resources, Scope: ptr.To(admissionv1.AllScopes)},
 	}
+}
+
+// newLeaderWebhook returns a webhook that the leader of the endpoint's shard serves.
+func newLeaderWebhook(e endpoint, name, path string) admissionv1.ValidatingWebhook {
+	w := newWebhook(name, deletionTimeout, e.clientConfig(leaderService(e.shard), path))
+	w.Name = webhookName(name, e.shard)
+	return w
 }
 
 // newWebhook sets all defaults explicitly, so the result can be compared with the stored webhook.

@@ -18,16 +18,19 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/client-go/util/workqueue"
 	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/builder"
 	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller"
 	"sigs.k8s.io/controller-runtime/pkg/event"
 	"sigs.k8s.io/controller-runtime/pkg/handler"
 	"sigs.k8s.io/controller-runtime/pkg/manager"
+	"sigs.k8s.io/controller-runtime/pkg/predicate"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 	"sigs.k8s.io/controller-runtime/pkg/source"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	"github.com/crosswatch-io/crosswatch/internal/shard"
 	"github.com/crosswatch-io/crosswatch/internal/watch"
 )
 
@@ -43,11 +46,12 @@ const debounce = time.Second
 // recheck is the requeue interval until every XR has been reconciled since startup.
 const recheck = 2 * time.Second
 
-// configurator reconciles the ValidatingWebhookConfigurations. It runs only on the leader.
+// configurator reconciles the ValidatingWebhookConfigurations. It runs on the leader of each shard.
 type configurator struct {
 	client       client.Client
 	caches       map[string]cache.Cache // single-object caches, by configuration name
 	engine       Engine
+	topology     shard.TopologyFunc
 	group        v1.Group
 	certificates *Certificates
 	validated    []schema.GroupVersionResource
@@ -68,6 +72,7 @@ func (c *configurator) setUp(mgr ctrl.Manager) error {
 	b := ctrl.NewControllerManagedBy(mgr).
 		Named("webhooks").
 		WatchesRawSource(source.Channel(changes, handler.EnqueueRequestsFromMapFunc(item))).
+		Watches(&v1.CompositeResourceDefinition{}, handler.EnqueueRequestsFromMapFunc(item), builder.WithPredicates(predicate.LabelChangedPredicate{})).
 		WithOptions(controller.Options{
 			RateLimiter: workqueue.NewTypedItemExponentialFailureRateLimiter[reconcile.Request](100*time.Millisecond, 30*time.Second),
 		})
@@ -111,34 +116,65 @@ func (c *configurator) Reconcile(ctx context.Context, _ reconcile.Request) (reco
 	if err := c.resolveUsername(ctx); err != nil {
 		return reconcile.Result{}, err
 	}
-	resources, _ := c.engine.Referenced()
+	t, err := c.topology(ctx)
+	if err != nil {
+		return reconcile.Result{}, err
+	}
+	complete := c.engine.AllReconciled(ctx) && c.engine.IncompleteXRs() == 0
 	result := reconcile.Result{}
-	if !c.engine.AllReconciled(ctx) || c.engine.IncompleteXRs() > 0 {
+	if !complete || len(t.Missing) > 0 {
+		result.RequeueAfter = recheck
+	}
+	var usageErr, validationErr error
+	if c.caches[UsageName] != nil {
+		usageErr = c.apply(ctx, UsageName, usageWebhooks(r))
+	}
+	if t.Self == shard.Default {
+		validationErr = c.apply(ctx, ValidationName, append(validationWebhooks(r, c.validated), impactWebhook(r, c.group)))
+	}
+	deletionErr := c.update(ctx, DeletionName, func(live []admissionv1.ValidatingWebhook) []admissionv1.ValidatingWebhook {
+		return c.deletionConfiguration(r, t, live, c.deletionResources(ctx, live, complete))
+	})
+	return result, errors.Join(usageErr, validationErr, deletionErr)
+}
+
+// deletionResources returns the resources that this shard's deletion webhook must match.
+func (c *configurator) deletionResources(ctx context.Context, live []admissionv1.ValidatingWebhook, complete bool) []schema.GroupResource {
+	resources, _ := c.engine.Referenced()
+	for _, w := range live {
 		// The trackers are incomplete after a restart or failover, so keep the existing rules.
-		resources, result.RequeueAfter = merge(resources, c.covered(ctx)), recheck
+		if !complete && w.Name == webhookName("deletion", c.endpoint.shard) {
+			resources = merge(resources, covered(w))
+		}
 	}
 	if omitted := len(resources) - maxResources; omitted > 0 {
 		ctrl.LoggerFrom(ctx).Info("XRs depend on more kinds than the deletion webhook can cover", "covered", maxResources, "omitted", omitted)
 	}
-	var usageErr error
-	if c.caches[UsageName] != nil {
-		usageErr = c.apply(ctx, UsageName, usageWebhooks(r))
-	}
-	return result, errors.Join(
-		usageErr,
-		c.apply(ctx, ValidationName, append(validationWebhooks(r, c.validated), impactWebhook(r, c.group))),
-		c.apply(ctx, DeletionName, deletionWebhooks(r, c.operator, resources)),
-	)
+	return resources
 }
 
-// covered returns the resources that the deletion webhook currently matches.
-func (c *configurator) covered(ctx context.Context) []schema.GroupResource {
-	live := &admissionv1.ValidatingWebhookConfiguration{}
-	if err := c.caches[DeletionName].Get(ctx, client.ObjectKey{Name: DeletionName}, live); err != nil {
-		return nil // apply reports this error
+// deletionConfiguration returns the webhooks of all shards, given the resources of this one.
+func (c *configurator) deletionConfiguration(e endpoint, t shard.Topology, live []admissionv1.ValidatingWebhook, resources []schema.GroupResource) []admissionv1.ValidatingWebhook {
+	own, impact := deletionWebhooks(e, c.operator, resources), impactWebhook(e, c.group)
+	if t.Self != shard.Default {
+		return replaceOwn(t, live, append(own, impact))
 	}
+	all := replaceOwn(t, live, own)
+	if !t.IsSharded() {
+		return all
+	}
+	union := merge(covered(all...), covered(impact))
+	if len(t.Missing) > 0 {
+		// An XRD may have moved to a missing shard, which cannot add the rules for it.
+		union = merge(union, covered(live...))
+	}
+	return sortWebhooks(append(all, missingShardsWebhook(e, c.operator, union)))
+}
+
+// covered returns the resources that the webhooks match.
+func covered(webhooks ...admissionv1.ValidatingWebhook) []schema.GroupResource {
 	var all []schema.GroupResource
-	for _, webhook := range live.Webhooks {
+	for _, webhook := range webhooks {
 		for _, rule := range webhook.Rules {
 			for _, resource := range rule.Resources {
 				all = append(all, schema.GroupResource{Group: rule.APIGroups[0], Resource: resource})
@@ -170,6 +206,11 @@ func (c *configurator) resolveUsername(ctx context.Context) error {
 
 // apply patches the configuration if its webhooks differ from want.
 func (c *configurator) apply(ctx context.Context, name string, want []admissionv1.ValidatingWebhook) error {
+	return c.update(ctx, name, func([]admissionv1.ValidatingWebhook) []admissionv1.ValidatingWebhook { return want })
+}
+
+// update is like apply, but derives the webhooks from the live ones, which desired must not modify.
+func (c *configurator) update(ctx context.Context, name string, desired func(live []admissionv1.ValidatingWebhook) []admissionv1.ValidatingWebhook) error {
 	live := &admissionv1.ValidatingWebhookConfiguration{}
 	err := c.caches[name].Get(ctx, client.ObjectKey{Name: name}, live)
 	switch {
@@ -177,14 +218,17 @@ func (c *configurator) apply(ctx context.Context, name string, want []admissionv
 		return reconcile.TerminalError(fmt.Errorf("ValidatingWebhookConfiguration %q is missing: install it from config/webhook", name))
 	case err != nil:
 		return fmt.Errorf("cannot get ValidatingWebhookConfiguration %q: %w", name, err)
-	case equality.Semantic.DeepEqual(live.Webhooks, want):
+	}
+	want := desired(live.Webhooks)
+	if equality.Semantic.DeepEqual(live.Webhooks, want) {
 		return nil
 	}
 	// A merge patch replaces the whole list. An apply would keep the webhooks that another field
 	// manager owns, such as the tool that restored the configuration.
-	patch := client.MergeFrom(live.DeepCopy())
+	patch := client.MergeFromWithOptions(live.DeepCopy(), client.MergeFromWithOptimisticLock{})
 	live.Webhooks = want
-	if err := c.client.Patch(ctx, live, patch, fieldOwner); err != nil {
+	// After a conflict, the event for the newer version triggers another reconcile.
+	if err := c.client.Patch(ctx, live, patch, fieldOwner); err != nil && !apierrors.IsConflict(err) {
 		return fmt.Errorf("cannot apply ValidatingWebhookConfiguration %q: %w", name, err)
 	}
 	return nil

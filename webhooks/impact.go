@@ -26,7 +26,7 @@ const impactPath = "/impact"
 
 // impactWebhook matches deletions of XRDs, Compositions and Functions. Only the leader caches XRs.
 func impactWebhook(e endpoint, group v1.Group) admissionv1.ValidatingWebhook {
-	w := newWebhook("impact", deletionTimeout, e.clientConfig(deletionService, impactPath))
+	w := newLeaderWebhook(e, "impact", impactPath)
 	w.Rules = []admissionv1.RuleWithOperations{
 		deleteRule(string(group), "compositeresourcedefinitions", "compositions"),
 		deleteRule(pkgv1.GroupVersion.Group, "functions"),

@@ -26,6 +26,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/api/pkg/v1beta1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
+	"github.com/crosswatch-io/crosswatch/internal/shard"
 	"github.com/crosswatch-io/crosswatch/internal/validation"
 )
 
@@ -55,6 +56,9 @@ type FunctionChecker interface {
 type Config struct {
 	// Group is the API group of XRDs and Compositions.
 	Group v1.Group
+	// Shard is the replica's shard. Any but the default serves only the deletion and impact webhooks.
+	Shard    shard.Name
+	Topology shard.TopologyFunc
 	// Address is the host:port to listen on.
 	Address string
 	// URL is the base URL that the API server calls. Its host must be a DNS name. If it is empty,
@@ -75,7 +79,7 @@ type Config struct {
 	// Live reads from the API server.
 	Live client.Reader
 	// Caches holds a single-object cache for each of ValidationName, DeletionName and, if Usages is
-	// set, UsageName.
+	// set, UsageName. A named shard needs only DeletionName.
 	Caches    map[string]cache.Cache
 	Discovery *discovery.DiscoveryClient
 	Metadata  metadata.Interface
@@ -95,9 +99,10 @@ type Config struct {
 func (c *Config) validate() error {
 	for name, isSet := range map[string]bool{
 		"clients":              c.Client != nil && c.Live != nil && c.Discovery != nil && c.Metadata != nil,
-		"configuration caches": c.Caches[ValidationName] != nil && c.Caches[DeletionName] != nil,
+		"configuration caches": (c.Caches[ValidationName] != nil || c.Shard != shard.Default) && c.Caches[DeletionName] != nil,
 		"an engine":            c.Engine != nil && c.XRs != nil,
 		"a cache sync check":   c.IsSynced != nil,
+		"a shard":              c.Shard != "" && c.Topology != nil,
 		"a clock":              c.Clock != nil,
 		"a namespace":          c.Namespace != "",
 		"an API group":         c.Group != "",
@@ -115,7 +120,7 @@ func Setup(mgr ctrl.Manager, c Config) error {
 	if err := c.validate(); err != nil {
 		return err
 	}
-	names := hosts(c.Namespace)
+	names := hosts(c.Namespace, c.Shard)
 	if c.URL != "" {
 		target, err := url.Parse(c.URL)
 		if err != nil {
@@ -135,10 +140,14 @@ func Setup(mgr ctrl.Manager, c Config) error {
 	if err != nil {
 		return fmt.Errorf("cannot create the webhooks' authorizer: %w", err)
 	}
-	validated := c.register(s, isVisible)
+	c.registerDeletions(s, isVisible)
+	var validated []schema.GroupVersionResource
+	if c.Shard == shard.Default {
+		validated = c.register(s, isVisible)
+	}
 	reconciler := &configurator{
 		client: c.Client, caches: c.Caches, engine: c.Engine, certificates: certs, validated: validated,
-		endpoint: endpoint{namespace: c.Namespace, url: c.URL}, group: c.Group,
+		endpoint: endpoint{namespace: c.Namespace, url: c.URL, shard: c.Shard}, group: c.Group, topology: c.Topology,
 	}
 	if err := errors.Join(mgr.Add(s), mgr.AddReadyzCheck("webhooks", s.ready), reconciler.setUp(mgr)); err != nil {
 		return fmt.Errorf("cannot set up the webhooks: %w", err)
@@ -146,7 +155,17 @@ func Setup(mgr ctrl.Manager, c Config) error {
 	return nil
 }
 
-// register registers all handlers with the server and returns the validated resources.
+func allowSilently() admission.Response { return admission.Allowed("") }
+
+// registerDeletions registers the handlers that answer for the XRs of this shard.
+func (c *Config) registerDeletions(s *server, isVisible visibility) {
+	deletion := withShardName(c.Shard, &deletionHandler{engine: c.Engine, isVisible: isVisible})
+	s.Register(deletionPath, &admission.Webhook{Handler: newFailOpenHandler(deletion, func() bool { return true }, allowSilently)})
+	impact := withShardName(c.Shard, &impactHandler{client: c.Client, xrs: c.XRs})
+	s.Register(impactPath, &admission.Webhook{Handler: newFailOpenHandler(impact, c.IsSynced, allowSilently)})
+}
+
+// register registers the cluster-wide handlers and returns the validated resources.
 func (c *Config) register(s *server, isVisible visibility) []schema.GroupVersionResource {
 	type validated struct {
 		kind    schema.GroupVersionResource
@@ -176,9 +195,7 @@ func (c *Config) register(s *server, isVisible visibility) []schema.GroupVersion
 		s.Register(validationPath(item.kind), &admission.Webhook{Handler: newFailOpenHandler(item.handler, c.IsSynced, validationSkipped)})
 		kinds = append(kinds, item.kind)
 	}
-	always, allow := func() bool { return true }, func() admission.Response { return admission.Allowed("") }
-	s.Register(deletionPath, &admission.Webhook{Handler: newFailOpenHandler(&deletionHandler{engine: c.Engine, isVisible: isVisible}, always, allow)})
-	s.Register(impactPath, &admission.Webhook{Handler: newFailOpenHandler(&impactHandler{client: c.Client, xrs: c.XRs}, c.IsSynced, allow)})
+	s.Register(missingShardsPath, &admission.Webhook{Handler: newFailOpenHandler(missingShardsHandler(c.Topology), c.IsSynced, allowSilently)})
 	if c.Usages != nil {
 		s.Register(usagePath, &admission.Webhook{Handler: &usageHandler{usages: c.Usages, client: c.Metadata, isSynced: c.IsSynced, isVisible: isVisible}})
 	}

@@ -127,6 +127,9 @@ func (s *scope) checkBindable(name string, live *unstructured.Unstructured) erro
 // isReserved reports whether another claim was bound to the XR, and is about to create it again. It
 // relies on status, which tenants cannot write.
 func (s *scope) isReserved(name string) bool {
+	if s.controller == nil {
+		return false // The preview of another shard's claim has no controller.
+	}
 	return slices.ContainsFunc(s.controller.XRs(), func(entry *store.Entry) bool {
 		if entry.Relations().Composite != name || entry.GetUID() == s.claim.GetUID() {
 			return false

@@ -54,7 +54,7 @@ func isReady(composite *unstructured.Unstructured) bool {
 
 // compositeRef refers to an XR in the claim's API version, so that both have the same schema.
 func (s *scope) compositeRef(name string) dependency.Reference {
-	return dependency.Reference{GVK: s.controller.Kind().GroupVersion().WithKind(s.xrd.Spec.Names.Kind), Name: name}
+	return dependency.Reference{GVK: s.claim.GroupVersionKind().GroupVersion().WithKind(s.xrd.Spec.Names.Kind), Name: name}
 }
 
 func (s *scope) composites() dynamic.ResourceInterface {

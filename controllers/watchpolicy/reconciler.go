@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/equality"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/util/workqueue"
@@ -24,6 +25,7 @@ import (
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
+	"github.com/crosswatch-io/crosswatch/internal/shard"
 	"github.com/crosswatch-io/crosswatch/internal/store"
 	"github.com/crosswatch-io/crosswatch/internal/storepolicy"
 )
@@ -32,8 +34,9 @@ import (
 // +kubebuilder:rbac:groups=crosswatch.io,resources=watchpolicies/status,verbs=patch
 
 const (
-	minRetryDelay = 100 * time.Millisecond
-	maxRetryDelay = 30 * time.Second
+	minRetryDelay      = 100 * time.Millisecond
+	maxRetryDelay      = 30 * time.Second
+	conflictRetryDelay = 500 * time.Millisecond
 )
 
 // watcher applies policies to watches and reports their cache usage.
@@ -45,8 +48,9 @@ type watcher interface {
 // reconciler passes all policies to the watcher whenever one changes. It is not safe for concurrent
 // use.
 type reconciler struct {
-	client  client.Client
-	watcher watcher
+	client   client.Client
+	watcher  watcher
+	topology shard.TopologyFunc
 	// interval is the time between status refreshes.
 	interval time.Duration
 	// compiled caches the compiled policies. It is nil before the first reconcile. An unchanged
@@ -62,7 +66,7 @@ type policy struct {
 
 // Setup adds the WatchPolicy controller to the manager. The controller calls SetPolicies at startup
 // even if no policy exists, and refreshes each policy's status every interval.
-func Setup(mgr ctrl.Manager, c client.Client, e *engine.Engine, interval time.Duration) error {
+func Setup(mgr ctrl.Manager, c client.Client, e *engine.Engine, topology shard.TopologyFunc, interval time.Duration) error {
 	atStart := source.Func(func(_ context.Context, q workqueue.TypedRateLimitingInterface[reconcile.Request]) error {
 		q.Add(reconcile.Request{})
 		return nil
@@ -74,7 +78,7 @@ func Setup(mgr ctrl.Manager, c client.Client, e *engine.Engine, interval time.Du
 		WithOptions(controller.Options{
 			RateLimiter: workqueue.NewTypedItemExponentialFailureRateLimiter[reconcile.Request](minRetryDelay, maxRetryDelay),
 		}).
-		Complete(&reconciler{client: c, watcher: e, interval: interval})
+		Complete(&reconciler{client: c, watcher: e, topology: topology, interval: interval})
 	if err != nil {
 		return fmt.Errorf("cannot set up the WatchPolicy controller: %w", err)
 	}
@@ -94,7 +98,11 @@ func (r *reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 
 	for i := range all.Items {
 		if p := &all.Items[i]; p.Name == req.Name {
-			if err := r.updateStatus(ctx, p, r.compiled[p.UID].err); err != nil {
+			err := r.updateStatus(ctx, p, r.compiled[p.UID].err)
+			if apierrors.IsConflict(err) { // expected, because every shard writes the status
+				return reconcile.Result{RequeueAfter: conflictRetryDelay}, nil
+			}
+			if err != nil {
 				return reconcile.Result{}, err
 			}
 			return reconcile.Result{RequeueAfter: r.interval}, nil
@@ -133,11 +141,15 @@ func (r *reconciler) updateStatus(ctx context.Context, p *v1alpha1.WatchPolicy, 
 	if compileErr != nil {
 		condition = commonv1.False(commonv1.TypeAccepted, commonv1.ReasonInvalidPolicy, compileErr.Error())
 	}
+	t, err := r.topology(ctx)
+	if err != nil {
+		return err
+	}
 	after := p.DeepCopy()
-	conditions := after.Status.ConditionedStatus
-	after.Status = statusOf(r.watcher.Usage(p.Name))
-	after.Status.ConditionedStatus = conditions
-	after.Status.SetConditions(condition.WithObservedGeneration(p.Generation))
+	setUsage(&after.Status, t, statusOf(r.watcher.Usage(p.Name)))
+	if t.Self == shard.Default {
+		after.Status.SetConditions(condition.WithObservedGeneration(p.Generation))
+	}
 	if equality.Semantic.DeepEqual(p.Status, after.Status) {
 		return nil
 	}

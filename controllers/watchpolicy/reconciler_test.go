@@ -4,6 +4,7 @@
 package watchpolicy
 
 import (
+	"context"
 	"testing"
 	"time"
 
@@ -15,6 +16,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/internal/shard"
 	"github.com/crosswatch-io/crosswatch/internal/store"
 )
 
@@ -32,7 +34,8 @@ func TestPoliciesAreSetAtStartupAndOnChange(t *testing.T) {
 	}
 	c := fake.NewClientBuilder().WithScheme(scheme).WithStatusSubresource(&v1alpha1.WatchPolicy{}).Build()
 	l := &fakeWatcher{}
-	r := &reconciler{client: c, watcher: l, interval: time.Minute}
+	unsharded := func(context.Context) (shard.Topology, error) { return shard.Topology{Self: shard.Default}, nil }
+	r := &reconciler{client: c, topology: unsharded, watcher: l, interval: time.Minute}
 	policy := newPolicy(v1alpha1.WatchPolicySpec{})
 	for _, tc := range []struct {
 		reason string

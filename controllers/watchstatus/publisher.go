@@ -26,6 +26,7 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
+	"github.com/crosswatch-io/crosswatch/internal/shard"
 	"github.com/crosswatch-io/crosswatch/internal/watch"
 )
 
@@ -53,9 +54,10 @@ type Engine interface {
 type Config struct {
 	// Group is the API group of XRDs.
 	Group v1.Group
-	// Client reads XRDs, the metadata of CRDs and DependencyWatchStatuses from the cache, and writes the latter.
-	Client client.Client
-	Engine Engine
+	// Client reads the metadata of CRDs and DependencyWatchStatuses from the cache, and writes the latter.
+	Client   client.Client
+	Engine   Engine
+	Topology shard.TopologyFunc
 	// Operator identifies this replica.
 	Operator v1alpha1.OperatorInfo
 	// Interval is the minimum time between two publications of an object.
@@ -74,6 +76,8 @@ func (c Config) validate() error {
 		return errors.New("cannot publish dependency watch statuses without a client")
 	case c.Engine == nil:
 		return errors.New("cannot publish dependency watch statuses without an engine")
+	case c.Topology == nil:
+		return errors.New("cannot publish dependency watch statuses without a topology")
 	case c.Operator.Version == "" || c.Operator.Leader == "":
 		return errors.New("cannot publish dependency watch statuses without a version and an identity")
 	case c.Interval <= 0:
@@ -91,6 +95,7 @@ type Publisher struct {
 	group    v1.Group
 	client   client.Client
 	engine   Engine
+	topology shard.TopologyFunc
 	operator v1alpha1.OperatorInfo
 	interval time.Duration
 	metrics  prometheus.Registerer
@@ -114,6 +119,7 @@ func NewPublisher(c Config) (*Publisher, error) {
 	}
 	return &Publisher{
 		group: c.Group, client: c.Client, engine: c.Engine, operator: c.Operator, interval: c.Interval, metrics: c.Metrics, clock: c.Clock, log: c.Log,
+		topology:  c.Topology,
 		collector: &collector{engine: c.Engine, interval: c.Interval},
 		due:       map[string]time.Time{},
 		failing:   map[string]bool{},
@@ -172,7 +178,7 @@ func (p *Publisher) nextDelay() time.Duration {
 // Publish updates every DependencyWatchStatus that is due and deletes those whose XRD was deleted.
 // An error on one object does not block the others. Publish must not be called concurrently.
 func (p *Publisher) Publish(ctx context.Context) error {
-	xrds, err := p.definitions(ctx)
+	t, err := p.topology(ctx)
 	if err != nil {
 		return err
 	}
@@ -180,12 +186,22 @@ func (p *Publisher) Publish(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	p.schedule(xrds, published)
-	errs := []error{p.deleteStale(ctx, published)}
+	xrds := assignedXRDs(t)
+	p.schedule(aggregateNames(t), xrds, published)
+	var errs []error
+	if t.Self == shard.Default {
+		errs = append(errs, p.deleteStale(ctx, published, foreignNames(t)))
+	}
+	if len(xrds) == 0 {
+		p.collector.setStalled(nil) // A named shard without XRDs takes no more snapshots.
+	}
 
-	desired, err := p.duePublications(ctx, xrds)
+	desired, err := p.duePublications(ctx, aggregateNames(t), xrds)
 	errs = append(errs, err)
 	for _, w := range desired {
+		if w.name == v1alpha1.NameCluster {
+			addShards(&w.status, t, published)
+		}
 		err := p.write(ctx, w, published[w.name])
 		errs = append(errs, err)
 		p.recordResult(w.name, err)
@@ -202,19 +218,16 @@ func (p *Publisher) recordResult(name string, err error) {
 	delete(p.failing, name)
 }
 
-// definitions returns all XRDs, sorted by name. They are shared with the cache and must not be
-// modified.
-func (p *Publisher) definitions(ctx context.Context) ([]*v1.CompositeResourceDefinition, error) {
-	list := &v1.CompositeResourceDefinitionList{}
-	if err := p.client.List(ctx, list, client.UnsafeDisableDeepCopy); err != nil {
-		return nil, fmt.Errorf("cannot list XRDs: %w", err)
-	}
-	xrds := make([]*v1.CompositeResourceDefinition, len(list.Items))
-	for i := range list.Items {
-		xrds[i] = &list.Items[i]
+// assignedXRDs returns the XRDs of this shard, sorted by name. They must not be modified.
+func assignedXRDs(t shard.Topology) []*v1.CompositeResourceDefinition {
+	xrds := make([]*v1.CompositeResourceDefinition, 0, len(t.XRDs))
+	for i := range t.XRDs {
+		if shard.Assigned(&t.XRDs[i]) == t.Self {
+			xrds = append(xrds, &t.XRDs[i])
+		}
 	}
 	slices.SortFunc(xrds, func(a, b *v1.CompositeResourceDefinition) int { return cmp.Compare(a.Name, b.Name) })
-	return xrds, nil
+	return xrds
 }
 
 // published returns the stored statuses by name. They are shared with the cache and must not be
@@ -231,8 +244,8 @@ func (p *Publisher) published(ctx context.Context) (map[string]*v1alpha1.Depende
 	return published, nil
 }
 
-// schedule updates p.due to contain exactly the objects that should exist.
-func (p *Publisher) schedule(xrds []*v1.CompositeResourceDefinition, published map[string]*v1alpha1.DependencyWatchStatus) {
+// schedule updates p.due to contain exactly the objects that this shard should publish.
+func (p *Publisher) schedule(aggregates []string, xrds []*v1.CompositeResourceDefinition, published map[string]*v1alpha1.DependencyWatchStatus) {
 	due := make(map[string]time.Time, len(xrds)+1)
 	add := func(name string) {
 		at, ok := p.due[name]
@@ -241,7 +254,9 @@ func (p *Publisher) schedule(xrds []*v1.CompositeResourceDefinition, published m
 		}
 		due[name] = at
 	}
-	add(v1alpha1.NameCluster)
+	for _, name := range aggregates {
+		add(name)
+	}
 	for _, xrd := range xrds {
 		// Foreground deletion removes the object before its XRD. Do not recreate it.
 		if xrd.DeletionTimestamp == nil || published[xrd.Name] != nil {
@@ -285,13 +300,13 @@ func maxJittered(interval time.Duration) time.Duration {
 	return time.Duration(float64(interval) * (1 + jitter))
 }
 
-// deleteStale deletes the objects that have no XRD, with at most one attempt per object and
+// deleteStale deletes the objects that no shard publishes, with at most one attempt per object and
 // interval.
-func (p *Publisher) deleteStale(ctx context.Context, published map[string]*v1alpha1.DependencyWatchStatus) error {
+func (p *Publisher) deleteStale(ctx context.Context, published map[string]*v1alpha1.DependencyWatchStatus, foreign map[string]bool) error {
 	var errs []error
 	attempts := make(map[string]time.Time, len(p.deleteAttempts))
 	for name, stale := range published {
-		if _, ok := p.due[name]; ok || stale.DeletionTimestamp != nil {
+		if _, ok := p.due[name]; ok || foreign[name] || stale.DeletionTimestamp != nil {
 			continue
 		}
 		attempts[name] = p.deleteAttempts[name]
@@ -310,20 +325,21 @@ func (p *Publisher) deleteStale(ctx context.Context, published map[string]*v1alp
 // publication is the desired state of one DependencyWatchStatus.
 type publication struct {
 	name   string
-	owner  *metav1.OwnerReference // nil for the cluster object
+	owner  *metav1.OwnerReference // nil for an aggregate
 	status v1alpha1.DependencyWatchStatusStatus
 }
 
 // duePublications returns the desired state of the objects that are due. It reads all controllers
-// only if the cluster object is due.
-func (p *Publisher) duePublications(ctx context.Context, xrds []*v1.CompositeResourceDefinition) ([]publication, error) {
+// only if an aggregate is due.
+func (p *Publisher) duePublications(ctx context.Context, aggregates []string, xrds []*v1.CompositeResourceDefinition) ([]publication, error) {
 	due := slices.DeleteFunc(slices.Clone(xrds), func(xrd *v1.CompositeResourceDefinition) bool { return !p.isDue(xrd.Name) })
-	clusterDue := p.isDue(v1alpha1.NameCluster)
-	if len(due) == 0 && !clusterDue {
+	aggregates = slices.DeleteFunc(aggregates, func(name string) bool { return !p.isDue(name) })
+	aggregateDue := len(aggregates) > 0
+	if len(due) == 0 && !aggregateDue {
 		return nil, nil
 	}
 	seen := due
-	if clusterDue {
+	if aggregateDue {
 		seen = xrds
 	}
 	watchOperations := referencesOf(p.engine.Controllers(engine.RoleWatchOperation))
@@ -331,7 +347,7 @@ func (p *Publisher) duePublications(ctx context.Context, xrds []*v1.CompositeRes
 	if err != nil {
 		return nil, err
 	}
-	if clusterDue {
+	if aggregateDue {
 		v.watchOperations = watchOperations
 		p.collector.setStalled(v.xrds)
 	}
@@ -343,8 +359,8 @@ func (p *Publisher) duePublications(ctx context.Context, xrds []*v1.CompositeRes
 			desired = append(desired, publication{name: xrd.Name, owner: owner, status: statusOf(v.xrds[i], v.byKind)})
 		}
 	}
-	if clusterDue {
-		desired = append(desired, publication{name: v1alpha1.NameCluster, status: clusterStatusOf(v, p.operator)})
+	for _, name := range aggregates {
+		desired = append(desired, publication{name: name, status: clusterStatusOf(v, p.operator)})
 	}
 	return desired, nil
 }

@@ -32,6 +32,7 @@ import (
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
+	"github.com/crosswatch-io/crosswatch/internal/shard"
 	"github.com/crosswatch-io/crosswatch/internal/watch"
 )
 
@@ -89,7 +90,7 @@ func newPublisherTest(t *testing.T, objects ...client.Object) *publisherTest {
 func (p *publisherTest) restart(operator v1alpha1.OperatorInfo) {
 	p.t.Helper()
 	publisher, err := NewPublisher(Config{
-		Group:  v1.DefaultGroup,
+		Group: v1.DefaultGroup, Topology: topologyOf(p.client),
 		Client: p.client, Engine: p.engine, Operator: operator, Interval: interval, Metrics: p.metrics,
 		Clock: p.clock, Log: logr.Discard(),
 	})
@@ -601,7 +602,7 @@ func TestStartPublishesUntilItIsStopped(t *testing.T) {
 func TestNewPublisherValidatesConfig(t *testing.T) {
 	p := newPublisherTest(t)
 	complete := Config{
-		Group:  v1.DefaultGroup,
+		Group: v1.DefaultGroup, Topology: topologyOf(p.client),
 		Client: p.client, Engine: p.engine, Operator: operator, Interval: interval, Metrics: p.metrics, Clock: p.clock, Log: logr.Discard(),
 	}
 	if _, err := NewPublisher(complete); err != nil {
@@ -611,6 +612,7 @@ func TestNewPublisherValidatesConfig(t *testing.T) {
 		"group":    func(c *Config) { c.Group = "" },
 		"client":   func(c *Config) { c.Client = nil },
 		"engine":   func(c *Config) { c.Engine = nil },
+		"topology": func(c *Config) { c.Topology = nil },
 		"identity": func(c *Config) { c.Operator.Leader = "" },
 		"version":  func(c *Config) { c.Operator.Version = "" },
 		"interval": func(c *Config) { c.Interval = 0 },
@@ -641,5 +643,13 @@ func TestPublishAfterClockMovesBackward(t *testing.T) {
 	}
 	if _, ok := after[gone.Name]; ok {
 		t.Error("the failed deletion was not retried")
+	}
+}
+
+func topologyOf(c client.Reader) shard.TopologyFunc {
+	return func(ctx context.Context) (shard.Topology, error) {
+		xrds := &v1.CompositeResourceDefinitionList{}
+		err := c.List(ctx, xrds)
+		return shard.Topology{Self: shard.Default, Shards: shard.Names(xrds.Items), XRDs: xrds.Items}, err
 	}
 }

@@ -13,6 +13,7 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/internal/revision"
+	"github.com/crosswatch-io/crosswatch/internal/shard"
 	"github.com/crosswatch-io/crosswatch/internal/store"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
@@ -22,25 +23,42 @@ import (
 type tree struct {
 	// id orders the trees across pages.
 	id string
-	// members lists ancestors before their descendants.
-	members []objectKey
+	// owner is the shard that reconciles the root.
+	owner shard.Name
+	// Members lists ancestors before their descendants.
+	Members []objectKey
 }
 
-// affected returns the trees of XRs and claims that the proposal would enqueue, sorted by ID.
-func (s *session) affected() []tree {
+// affected returns the lineages of this shard's XRs and claims that the proposal would enqueue.
+func (s *session) affected() [][]objectKey {
 	keys := s.usersOfCompositions()
 	for key, c := range s.proposed {
-		if s.kinds[key.kind] != nil {
+		if s.kinds[key.Kind].isLocal() {
 			keys.Insert(key)
 		}
 		keys.Insert(s.dependents(c)...)
 	}
-	depths, byRoot := map[objectKey]int{}, map[string][]objectKey{}
+	lineages := make([][]objectKey, 0, len(keys))
 	for key := range keys {
+		lineages = append(lineages, s.lineage(key))
+	}
+	return lineages
+}
+
+// treesOf groups the affected XRs and claims of all shards into trees, sorted by ID.
+func treesOf(impacts map[shard.Name]Impact) []tree {
+	owners, ancestors := map[objectKey]shard.Name{}, map[objectKey][]objectKey{}
+	for name, impact := range impacts {
+		for _, lineage := range impact.Lineages {
+			owners[lineage[0]], ancestors[lineage[0]] = name, lineage[1:]
+		}
+	}
+	depths, byRoot := map[objectKey]int{}, map[string][]objectKey{}
+	for key := range owners {
 		root := key
-		for _, ancestor := range s.ancestors(key) {
+		for _, ancestor := range ancestors[key] {
 			depths[key]++
-			if keys.Has(ancestor) {
+			if _, isAffected := owners[ancestor]; isAffected {
 				root = ancestor
 			}
 		}
@@ -49,7 +67,7 @@ func (s *session) affected() []tree {
 	trees := make([]tree, 0, len(byRoot))
 	for _, id := range slices.Sorted(maps.Keys(byRoot)) {
 		slices.SortFunc(byRoot[id], func(a, b objectKey) int { return cmp.Or(cmp.Compare(depths[a], depths[b]), compareKeys(a, b)) })
-		trees = append(trees, tree{id: id, members: byRoot[id]})
+		trees = append(trees, tree{id: id, owner: owners[byRoot[id][0]], Members: byRoot[id]})
 	}
 	return trees
 }
@@ -90,7 +108,7 @@ func (s *session) usersOfCompositions() sets.Set[objectKey] {
 		}
 	}
 	for _, k := range s.kinds {
-		if k.isClaim {
+		if k.isClaim || !k.isLocal() {
 			continue
 		}
 		for _, obj := range store.Summaries(k.informer.Entries("", nil)) {
@@ -107,27 +125,32 @@ func (s *session) usersOfCompositions() sets.Set[objectKey] {
 	return keys
 }
 
-// ancestors returns the stored XRs and claims above an object, nearest first.
-func (s *session) ancestors(key objectKey) []objectKey {
+// lineage returns an object, followed by the stored XRs and claims above it, nearest first.
+func (s *session) lineage(key objectKey) []objectKey {
 	path := []objectKey{key}
 	for {
 		parent, ok := s.parent(path[len(path)-1])
 		if !ok || slices.Contains(path, parent) {
-			return path[1:]
+			return path
 		}
 		path = append(path, parent)
 	}
 }
 
 func (s *session) parent(key objectKey) (parent objectKey, ok bool) {
-	entry := s.kinds[key.kind].informer.Entry(key.Namespace, key.Name)
+	informer, err := s.informerOf(s.kinds[key.Kind])
+	if err != nil {
+		s.partial.Store(true)
+		return parent, false
+	}
+	entry := informer.Entry(key.Namespace, key.Name)
 	if entry == nil {
 		return parent, false
 	}
 	relations := entry.Relations()
 	parent = objectKey{relations.ParentKind, relations.Parent}
-	k, ok := s.kinds[parent.kind]
-	if ok && !k.informer.Kind().Namespaced {
+	k, ok := s.kinds[parent.Kind]
+	if ok && !k.isClaim && k.definition.GetScope() != v1.ScopeNamespaced {
 		parent.Namespace = ""
 	}
 	return parent, ok

@@ -46,15 +46,15 @@ func (c *cursor) encode() (string, error) {
 func (c *cursor) charge(ctx context.Context, budgets client.Reader, r *result) error {
 	for i := range r.Changes {
 		predicted := &r.Changes[i]
-		if r.budget == "" || predicted.Type != queryv1alpha1.ChangeRemoved {
+		if r.Budget == "" || predicted.Type != queryv1alpha1.ChangeRemoved {
 			continue
 		}
 		budget := &v1alpha1.DeletionBudget{}
-		if err := budgets.Get(ctx, client.ObjectKey{Name: r.budget}, budget); err != nil {
+		if err := budgets.Get(ctx, client.ObjectKey{Name: r.Budget}, budget); err != nil {
 			return client.IgnoreNotFound(err)
 		}
-		if c.Deletions[r.budget]++; c.Deletions[r.budget] > deletion.Remaining(budget, time.Now()) {
-			predicted.Held = joinReasons(predicted.Held, fmt.Sprintf("exceeds DeletionBudget %q and needs approval", r.budget))
+		if c.Deletions[r.Budget]++; c.Deletions[r.Budget] > deletion.Remaining(budget, time.Now()) {
+			predicted.Held = joinReasons(predicted.Held, fmt.Sprintf("exceeds DeletionBudget %q and needs approval", r.Budget))
 		}
 	}
 	return nil

@@ -9,6 +9,9 @@
 //	affected  lists the XRs that the overlay affects, grouped into trees of nested XRs
 //	preview   reconciles the XRs of one tree, each in a Sandbox
 //
+// With several shards, each lists its own affected XRs. The shard of a tree's root previews the
+// whole tree, including nested XRs of other shards.
+//
 // A Sandbox runs the controllers' own code. Its reads see the overlay and are not tracked, and its
 // writes are dry runs. No state outlives a request. See docs/diff.md.
 package preview

@@ -22,7 +22,7 @@ import (
 
 // objectKey identifies an object in all of its API versions.
 type objectKey struct {
-	kind schema.GroupKind
+	Kind schema.GroupKind
 	types.NamespacedName
 }
 
@@ -38,7 +38,7 @@ func namespaceKey(name string) objectKey {
 	return newKey(schema.GroupKind{Kind: "Namespace"}, "", name)
 }
 
-func (k objectKey) String() string { return k.kind.String() + " " + k.NamespacedName.String() }
+func (k objectKey) String() string { return k.Kind.String() + " " + k.NamespacedName.String() }
 
 // A change is a proposed or predicted write. For a creation before is nil; for a deletion, after
 // is. The objects may be shared with an informer and must not be modified.
@@ -110,7 +110,7 @@ func (r reader) List(ctx context.Context, namespace string, match map[string]str
 	})
 	selector := labels.SelectorFromValidatedSet(match)
 	for key, c := range r.overlay {
-		inScope := key.kind == r.Kind().GVK.GroupKind() && (namespace == "" || namespace == key.Namespace)
+		inScope := key.Kind == r.Kind().GVK.GroupKind() && (namespace == "" || namespace == key.Namespace)
 		if inScope && c.after != nil && selector.Matches(labels.Set(c.after.GetLabels())) {
 			r.secrets.add(c.after)
 			found = append(found, inVersion(c.after, r.Kind().GVK))

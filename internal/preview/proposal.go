@@ -78,7 +78,11 @@ func (s *session) propose(ctx context.Context) ([]*proposal, error) {
 	if resolving.Wait() != nil {
 		return nil, cmp.Or(errs...) // The first in request order, so that the message is stable.
 	}
-	proposals = append(proposals, s.namespaceContents(proposals)...)
+	contents, err := s.namespaceContents(ctx, proposals)
+	if err != nil {
+		return nil, err
+	}
+	proposals = append(proposals, contents...)
 	for _, p := range proposals {
 		if reflect.DeepEqual(editable(p.before), editable(p.after)) {
 			continue
@@ -191,22 +195,26 @@ func (p *proposal) resolveUnreadable() {
 }
 
 // namespaceContents returns the deletions of the XRs and claims in the deleted namespaces.
-func (s *session) namespaceContents(proposals []*proposal) (contents []*proposal) {
+func (s *session) namespaceContents(ctx context.Context, proposals []*proposal) (contents []*proposal, _ error) {
 	for _, p := range proposals {
 		name := p.manifest.GetName()
 		if !p.isDelete || keyOf(p.manifest) != namespaceKey(name) {
 			continue
 		}
 		for _, k := range s.kinds {
-			for _, obj := range k.informer.List(name, nil) {
+			kind, objects, err := s.listNamespace(ctx, k, name)
+			if err != nil {
+				return nil, p.errorf(http.StatusInternalServerError, "cannot list its objects of kind %s: %v", k.gvk.Kind, err)
+			}
+			for _, obj := range objects {
 				if obj.GetNamespace() == name && !s.requested.Has(keyOf(obj)) {
-					contents = append(contents, &proposal{manifest: obj, isDelete: true, kind: k.informer.Kind(), change: deletionOf(obj)})
+					contents = append(contents, &proposal{manifest: obj, isDelete: true, kind: kind, change: deletionOf(obj)})
 				}
 			}
 		}
 	}
 	slices.SortFunc(contents, func(a, b *proposal) int { return compareKeys(keyOf(a.manifest), keyOf(b.manifest)) })
-	return contents
+	return contents, nil
 }
 
 func (s *session) resolveDelete(p *proposal) error {
@@ -301,7 +309,7 @@ func (s *session) warnOfLimits(p *proposal) {
 	switch {
 	case isPlatform && slices.Contains(configurationKinds, kind.Kind):
 		p.warnf("the effects of changing or deleting a %s are not previewed, except on XRs that require it", kind.Kind)
-	case p.isDelete && kind == namespaceKey("").kind:
+	case p.isDelete && kind == namespaceKey("").Kind:
 		p.warnf("all objects in the namespace would be deleted, but only XRs, claims and their resources are previewed")
 	case p.before != nil && p.after != nil && !s.view.Policy(kind).Differ(p.before, p.after):
 		p.warnf("WatchPolicy %q ignores this change, so it takes effect when each XR is next reconciled", s.view.Policy(kind).Name)

@@ -40,7 +40,8 @@ type Sandbox struct {
 	Object, Stored *unstructured.Unstructured
 	Resource       schema.GroupVersionResource
 	Definition     *v1.CompositeResourceDefinition
-	// Controller is the running controller of the kind. It may only be read from.
+	// Controller is the running controller of the kind. It may only be read from. It is nil for a
+	// nested XR or claim of another shard.
 	Controller *engine.Controller
 	// Compositions holds the proposed Compositions by name.
 	Compositions  map[string]Composition
@@ -83,6 +84,9 @@ func (b *Sandbox) Depend(_ context.Context, composed dependency.Reference) (comp
 
 // Requirements implements composer.Recorder.
 func (b *Sandbox) Requirements(step string) []dependency.Requirement {
+	if b.Controller == nil {
+		return nil
+	}
 	return b.Controller.Tracker().Requirements(b.key.NamespacedName, step)
 }
 
@@ -110,8 +114,7 @@ func (b *Sandbox) collectGarbage(ctx context.Context) error {
 	scope := b.Definition.GetScope()
 	state := render.State{XR: xr.New(b.Stored, scope == v1.ScopeLegacyCluster), Scope: scope}
 	var firstErr error
-	// The tracker adds connection Secrets, which resourceRefs does not list.
-	for _, ref := range append(state.ResourceRefs(), b.Controller.Tracker().References(b.key.NamespacedName)...) {
+	for _, ref := range append(state.ResourceRefs(), b.otherReferences(state.XR)...) {
 		if ref.Name == "" {
 			continue
 		}
@@ -122,6 +125,17 @@ func (b *Sandbox) collectGarbage(ctx context.Context) error {
 		}
 	}
 	return firstErr
+}
+
+// otherReferences includes the connection Secret, which resourceRefs does not list.
+func (b *Sandbox) otherReferences(x xr.XR) []dependency.Reference {
+	if b.Controller != nil {
+		return b.Controller.Tracker().References(b.key.NamespacedName)
+	}
+	secret := x.ConnectionSecretRef()
+	return []dependency.Reference{{
+		GVK: schema.GroupVersionKind{Version: "v1", Kind: "Secret"}, Namespace: cmp.Or(b.key.Namespace, secret.Namespace), Name: secret.Name,
+	}}
 }
 
 func (b *Sandbox) read(ctx context.Context, ref dependency.Reference) (*unstructured.Unstructured, error) {

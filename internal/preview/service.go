@@ -10,6 +10,7 @@ import (
 	"runtime/debug"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"golang.org/x/sync/semaphore"
@@ -23,6 +24,7 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
+	"github.com/crosswatch-io/crosswatch/internal/shard"
 	"github.com/crosswatch-io/crosswatch/internal/store"
 )
 
@@ -67,14 +69,15 @@ func NewService(config Config) *Service {
 	return &Service{config: config, requests: semaphore.NewWeighted(maxRequests), workers: semaphore.NewWeighted(MaxWorkers)}
 }
 
-// A session holds the state of one request. It is read-only after propose.
+// A session holds the state of one request. It is read-only once the previews start.
 type session struct {
 	*Service
+	peers   shard.Peers
 	request *queryv1alpha1.DiffRequest
 	view    *engine.View
 	kinds   map[schema.GroupKind]*reconciledKind
 	// partial is true if the XRs of a kind cannot be read.
-	partial bool
+	partial atomic.Bool
 
 	permissions  sync.Map            // caches isAllowed
 	requested    sets.Set[objectKey] // includes the objects that would not change
@@ -84,15 +87,19 @@ type session struct {
 
 // A reconciledKind is a kind of XR or claim.
 type reconciledKind struct {
+	gvk schema.GroupVersionKind
+	// controller and informer are nil if another shard reconciles the kind.
 	controller *engine.Controller
 	informer   *store.Informer
 	definition *v1.CompositeResourceDefinition
 	isClaim    bool
 }
 
+func (k *reconciledKind) isLocal() bool { return k != nil && k.controller != nil }
+
 // Diff returns one page of the proposal's effects. It does not authorize the caller. An error in the
 // request is an *apierrors.StatusError. No work continues after Diff returns.
-func (s *Service) Diff(ctx context.Context, request *queryv1alpha1.DiffRequest) (*queryv1alpha1.DiffResponse, error) {
+func (s *Service) Diff(ctx context.Context, peers shard.Peers, request *queryv1alpha1.DiffRequest) (*queryv1alpha1.DiffResponse, error) {
 	if request.Limit < 0 || request.MaxNestedDepth < 0 {
 		return nil, apierrors.NewBadRequest("limit and maxNestedDepth must not be negative")
 	}
@@ -105,22 +112,29 @@ func (s *Service) Diff(ctx context.Context, request *queryv1alpha1.DiffRequest) 
 	}
 	defer s.requests.Release(1)
 
+	current := s.newSession(ctx, peers, request)
+	defer current.view.Close()
+	return current.page(ctx)
+}
+
+// newSession returns a session whose view the caller must close.
+func (s *Service) newSession(ctx context.Context, peers shard.Peers, request *queryv1alpha1.DiffRequest) *session {
 	current := &session{
-		Service: s, request: request, view: s.config.Engine.NewView(ctx), kinds: map[schema.GroupKind]*reconciledKind{},
+		Service: s, peers: peers, request: request, view: s.config.Engine.NewView(ctx), kinds: map[schema.GroupKind]*reconciledKind{},
 		requested: sets.New[objectKey](), proposed: overlay{}, compositions: map[string]Composition{},
 	}
-	defer current.view.Close()
 	current.loadKinds(ctx)
-	return current.page(ctx)
+	current.loadRemoteKinds()
+	return current
 }
 
 func (s *session) loadKinds(ctx context.Context) {
 	for _, role := range []engine.Role{engine.RoleComposite, engine.RoleClaim} {
 		for _, c := range s.config.Engine.Controllers(role) {
-			k := &reconciledKind{controller: c, informer: c.Informer(), definition: &v1.CompositeResourceDefinition{}, isClaim: role == engine.RoleClaim}
+			k := &reconciledKind{gvk: c.Kind(), controller: c, informer: c.Informer(), definition: &v1.CompositeResourceDefinition{}, isClaim: role == engine.RoleClaim}
 			err := s.config.Client.Get(ctx, client.ObjectKey{Name: c.Name()}, k.definition, client.UnsafeDisableDeepCopy)
 			if err != nil || k.informer == nil {
-				s.partial = true
+				s.partial.Store(true)
 				continue
 			}
 			s.kinds[c.Kind().GroupKind()] = k
@@ -138,14 +152,14 @@ func (s *session) page(ctx context.Context) (*queryv1alpha1.DiffResponse, error)
 	if err != nil {
 		return nil, err
 	}
-	trees := s.affected()
-	response := &queryv1alpha1.DiffResponse{Total: len(trees), Page: queryv1alpha1.Page{Partial: s.partial}}
+	trees, incomplete := s.gather(ctx, proposals)
+	response := &queryv1alpha1.DiffResponse{Total: len(trees), Page: queryv1alpha1.Page{Partial: s.partial.Load()}}
 	if s.request.Continue == "" {
-		s.describeProposals(proposals, response)
+		s.describeProposals(proposals, incomplete, response)
 	}
 	trees = slices.DeleteFunc(trees, func(t tree) bool { return t.id <= position.After })
 	size := min(len(trees), cmp.Or(s.request.Limit, maxPageSize), maxPageSize)
-	previews := s.previewAll(ctx, trees[:size], min(max(minPageTime, 4*time.Since(start)), maxPageTime))
+	previews := s.previewOnOwner(ctx, proposals, trees[:size], min(max(minPageTime, 4*time.Since(start)), maxPageTime))
 	if len(previews) == 0 && size > 0 {
 		return nil, apierrors.NewTimeoutError(errPageTimeout.Error(), 0)
 	}
@@ -163,7 +177,7 @@ func (s *session) page(ctx context.Context) (*queryv1alpha1.DiffResponse, error)
 	return response, err
 }
 
-func (s *session) describeProposals(proposals []*proposal, response *queryv1alpha1.DiffResponse) {
+func (s *session) describeProposals(proposals []*proposal, incomplete int, response *queryv1alpha1.DiffResponse) {
 	secrets := &redactor{}
 	for _, p := range proposals {
 		secrets.add(p.before, p.after)
@@ -178,34 +192,37 @@ func (s *session) describeProposals(proposals []*proposal, response *queryv1alph
 		}
 		response.Warnings = append(response.Warnings, p.warnings...)
 	}
-	if count := s.config.Engine.IncompleteXRs(); count > 0 {
+	if incomplete > 0 {
 		response.Warnings = append(response.Warnings,
-			fmt.Sprintf("paused or failing XRs may have dependencies that are not tracked, and may be missing from the result: %d in the cluster", count))
+			fmt.Sprintf("paused or failing XRs may have dependencies that are not tracked, and may be missing from the result: %d in the cluster", incomplete))
 	}
 }
 
 // previewAll previews the trees in order, and starts no more after the duration. It returns the
 // results of those that it started.
-func (s *session) previewAll(ctx context.Context, trees []tree, duration time.Duration) [][]result {
+func (s *session) previewAll(ctx context.Context, trees []tree, duration time.Duration) Results {
 	pageCtx, cancel := context.WithTimeout(ctx, duration)
 	defer cancel()
-	results := make([][]result, len(trees))
+	results := make(Results, len(trees))
 	var running sync.WaitGroup
-	defer running.Wait()
+	started := 0
 	for i, t := range trees {
 		waitCtx := pageCtx
 		if i == 0 {
 			waitCtx = ctx // Each page must make progress.
 		}
 		if s.workers.Acquire(waitCtx, 1) != nil {
-			return results[:i]
+			break
 		}
+		started++
 		running.Go(func() {
 			defer s.workers.Release(1)
 			results[i] = s.preview(ctx, t)
 		})
 	}
-	return results
+	running.Wait()
+	s.warnOfRemoteEffects(ctx, results)
+	return results[:started]
 }
 
 // recovering turns a panic into an error, so that a proposal cannot crash the operator.

@@ -30,8 +30,10 @@ const maxTreeSize = 5000
 // A result is the preview of one XR or claim.
 type result struct {
 	queryv1alpha1.XRDiff
-	// budget names the DeletionBudget that the deletions count against, if any.
-	budget string
+	// Budget names the DeletionBudget that the deletions count against, if any.
+	Budget string
+	// unchecked lists the writes that XRs of other shards may require.
+	unchecked []Write
 }
 
 // A walk previews one tree, depth first. It is not safe for concurrent use.
@@ -48,12 +50,12 @@ type walk struct {
 func (s *session) preview(ctx context.Context, t tree) []result {
 	w := &walk{session: s, overlay: maps.Clone(s.proposed), visited: sets.New[objectKey]()}
 	// A deleted XR loses its composed resources, even if its parent then creates it again.
-	for _, key := range t.members {
+	for _, key := range t.Members {
 		if c, ok := s.proposed[key]; ok && c.after == nil {
 			w.visit(ctx, key, nil)
 		}
 	}
-	for _, key := range t.members {
+	for _, key := range t.Members {
 		w.visit(ctx, key, nil)
 	}
 	return w.results
@@ -61,7 +63,12 @@ func (s *session) preview(ctx context.Context, t tree) []result {
 
 // visit previews an XR or claim. The path lists the ancestors whose writes lead to it.
 func (w *walk) visit(ctx context.Context, key objectKey, path []queryv1alpha1.ObjectReference) {
-	box := w.newSandbox(key)
+	box, err := w.newSandbox(ctx, key)
+	if err != nil {
+		ref := queryv1alpha1.NewObjectReference(key.Kind.WithVersion(""), key.Namespace, key.Name)
+		w.results = append(w.results, result{XRDiff: queryv1alpha1.XRDiff{XR: ref, Error: "cannot read the XR of another shard: " + err.Error()}})
+		return
+	}
 	if box.Object == nil && box.Stored == nil {
 		return // It was deleted during the request.
 	}
@@ -74,7 +81,7 @@ func (w *walk) visit(ctx context.Context, key objectKey, path []queryv1alpha1.Ob
 	}
 	w.visited.Insert(key)
 	path = append(slices.Clip(path), r.XR)
-	err := cmp.Or(context.Cause(ctx), w.checkNesting(path))
+	err = cmp.Or(context.Cause(ctx), w.checkNesting(path))
 	if err == nil {
 		err = recovering(ctx, func() error { return w.reconcile(ctx, box) })
 	}
@@ -84,7 +91,7 @@ func (w *walk) visit(ctx context.Context, key objectKey, path []queryv1alpha1.Ob
 	}
 	w.results = append(w.results, r)
 	for _, child := range changed {
-		if w.kinds[child.kind] != nil {
+		if w.kinds[child.Kind] != nil {
 			w.visit(ctx, child, path)
 		}
 	}
@@ -96,21 +103,31 @@ func isInvalid(err error) bool {
 	return apierrors.IsInvalid(err) || strings.Contains(err.Error(), "failed to create typed patch object")
 }
 
-func (w *walk) newSandbox(key objectKey) *Sandbox {
-	k := w.kinds[key.kind]
-	stored := k.informer.Get(key.Namespace, key.Name)
+func (w *walk) newSandbox(ctx context.Context, key objectKey) (*Sandbox, error) {
+	k := w.kinds[key.Kind]
+	if k == nil {
+		return nil, errors.New("its XRD has just changed; try again")
+	}
+	informer, err := w.informerOf(k)
+	if err != nil {
+		return nil, err
+	}
+	stored, err := informer.Read(ctx, key.Namespace, key.Name)
+	if err != nil {
+		return nil, err
+	}
 	box := &Sandbox{
-		Object: stored, Stored: stored, Resource: k.informer.Kind().Resource, Definition: k.definition, Controller: k.controller,
+		Object: stored, Stored: stored, Resource: informer.Kind().Resource, Definition: k.definition, Controller: k.controller,
 		Compositions: w.compositions, IncludeManual: w.request.IncludeManual,
 		walk: w, key: key, readers: map[schema.GroupVersionResource]reader{}, writes: overlay{},
 	}
 	if c, ok := w.overlay[key]; ok {
-		box.Object = inVersion(c.after, k.controller.Kind())
+		box.Object = inVersion(c.after, k.gvk)
 		if c.before == nil {
 			box.Stored = nil
 		}
 	}
-	return box
+	return box, nil
 }
 
 // checkNesting returns an error if the last XR of the path must not be followed.
@@ -134,7 +151,7 @@ func (w *walk) checkNesting(path []queryv1alpha1.ObjectReference) error {
 
 func (w *walk) reconcile(ctx context.Context, box *Sandbox) error {
 	reconcile := w.config.Composite
-	if w.kinds[box.key.kind].isClaim {
+	if w.kinds[box.key.Kind].isClaim {
 		reconcile = w.config.Claim
 	}
 	if xr.New(cmp.Or(box.Object, box.Stored), false).Paused() {
@@ -162,7 +179,7 @@ func (w *walk) commit(box *Sandbox, r *result) (changed []objectKey) {
 		r.Warnings = append(r.Warnings, w.secrets.text(warning))
 	}
 	if box.Deletions.Budgeted {
-		r.budget = box.Definition.Name
+		r.Budget = box.Definition.Name
 	}
 	for _, key := range slices.SortedFunc(maps.Keys(box.writes), compareKeys) {
 		c, view := box.writes[key], withoutStatus
@@ -177,7 +194,7 @@ func (w *walk) commit(box *Sandbox, r *result) (changed []objectKey) {
 			continue
 		}
 		r.Changes = append(r.Changes, described)
-		r.Warnings = append(r.Warnings, w.indirectEffects(box.key, c)...)
+		w.checkIndirectEffects(r, box.key, c)
 		if c.before == nil {
 			w.visited.Delete(key) // It may replace a deleted XR.
 		}
@@ -210,14 +227,27 @@ func joinReasons(a, b string) string {
 	return a + "; " + b
 }
 
-// indirectEffects returns a warning if a predicted write would enqueue XRs other than its writer
+// checkIndirectEffects adds a warning if a predicted write would enqueue XRs other than its writer
 // and the writer's ancestors. Their result depends on the order of reconciles.
-func (w *walk) indirectEffects(writer objectKey, c change) []string {
-	isOther := func(key objectKey) bool { return key != writer && !slices.Contains(w.ancestors(writer), key) }
-	if !slices.ContainsFunc(w.dependents(c), isOther) {
-		return nil
+func (w *walk) checkIndirectEffects(r *result, writer objectKey, c change) {
+	lineage := w.lineage(writer)
+	if w.enqueuesOthers(c, lineage) {
+		r.Warnings = append(r.Warnings, indirectWarning(cmp.Or(c.after, c.before).GetKind()))
+		return
 	}
-	return []string{fmt.Sprintf("other XRs require a %s that this XR would change; their reaction is not previewed", cmp.Or(c.after, c.before).GetKind())}
+	for _, obj := range []*unstructured.Unstructured{c.before, c.after} {
+		if obj != nil && w.peers.Topology().IsSharded() {
+			r.unchecked = append(r.unchecked, Write{Object: identify(obj), Labels: obj.GetLabels(), Writer: lineage})
+		}
+	}
+}
+
+func (s *session) enqueuesOthers(c change, except []objectKey) bool {
+	return slices.ContainsFunc(s.dependents(c), func(key objectKey) bool { return !slices.Contains(except, key) })
+}
+
+func indirectWarning(kind string) string {
+	return fmt.Sprintf("other XRs require a %s that this XR would change; their reaction is not previewed", kind)
 }
 
 // describe returns the redacted form of a change, or false if the view of the object is unchanged.

@@ -15,6 +15,7 @@ import (
 	"k8s.io/apiserver/pkg/authorization/authorizer"
 
 	"github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/internal/shard"
 	"github.com/crosswatch-io/crosswatch/internal/store"
 )
 
@@ -29,6 +30,7 @@ type Caller struct {
 	resolveKind KindResolver
 	kinds       map[schema.GroupVersionKind]resolvedKind
 	decisions   map[permission]bool
+	peers       *peers
 }
 
 type resolvedKind struct {
@@ -46,10 +48,13 @@ type permission struct {
 // NewCaller returns the Caller for one query.
 func NewCaller(u user.Info, a authorizer.UnconditionalAuthorizer, kinds KindResolver) *Caller {
 	return &Caller{
-		user: u, authorizer: a, resolveKind: kinds,
+		user: u, authorizer: a, resolveKind: kinds, peers: &peers{},
 		kinds: map[schema.GroupVersionKind]resolvedKind{}, decisions: map[permission]bool{},
 	}
 }
+
+// Peers returns the other shards. Their responses are not filtered for the caller.
+func (c *Caller) Peers() shard.Peers { return c.peers }
 
 // CheckGet validates and authorizes the subject of a query. It returns a BadRequest or Forbidden
 // error that does not depend on whether the object exists.

@@ -76,18 +76,22 @@ func (t *traversal) run(ctx context.Context) error {
 	t.visited = map[objectID]*node{root.id: root}
 	for level := []*node{root}; len(level) > 0; level, t.next = t.next, nil {
 		slices.SortFunc(level, func(a, b *node) int { return compareIDs(a.id, b.id) })
-		for _, via := range level {
-			if err := t.expand(ctx, via); err != nil || t.page.Continue != "" {
-				return err
+		for batch := range slices.Chunk(level, lookupBatch) {
+			remote := lookUpRemote(ctx, t.caller.Peers(), batch)
+			for i, via := range batch {
+				if err := t.expand(ctx, via, remote[i]); err != nil || t.page.Continue != "" {
+					return err
+				}
 			}
 		}
 	}
 	return nil
 }
 
-// expand adds the direct dependents of a node until the page is full.
-func (t *traversal) expand(ctx context.Context, via *node) error {
-	kinds := t.graph.Dependants(via.id.Kind, via.id.Key, via.labels)
+// expand adds the direct dependents of a node, including those on other shards, until the page is
+// full.
+func (t *traversal) expand(ctx context.Context, via *node, remote []dependency.KindDependants) error {
+	kinds := mergeKinds(t.graph.Dependants(via.id.Kind, via.id.Key, via.labels), remote)
 	slices.SortFunc(kinds, func(a, b dependency.KindDependants) int { return compareKinds(a.Kind.GroupKind(), b.Kind.GroupKind()) })
 	for i := range kinds {
 		if err := t.skipReported(ctx, via, &kinds[i]); err != nil {

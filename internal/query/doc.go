@@ -5,6 +5,9 @@
 // leader's in-memory state. Every replica runs a Server. It authenticates a request, and then
 // either calls an Endpoint or forwards the request to the Leader.
 //
+// With several shards, a query about one XR is forwarded to that XR's shard. For any other query,
+// the leader that receives it calls a PeerMethod on the other shards and merges the responses.
+//
 // The package uses the delegating authenticator and authorizer of k8s.io/apiserver, but not its
 // generic server, because there is no storage, admission or conversion.
 //

@@ -24,12 +24,38 @@ const maxUntrustedBytes = 64 << 10
 type Endpoint struct {
 	resource v1alpha1.Resource
 	handle   func(ctx context.Context, caller *Caller, body io.Reader) (status any, err error)
+	// routed is true if only the shard that reconciles spec.object can answer.
+	routed bool
+	// paged is true if the status of a routed endpoint embeds v1alpha1.Page.
+	paged bool
+}
+
+type pagedStatus interface{ MergeGaps(other v1alpha1.Page) }
+
+// newRoutedEndpoint is like NewEndpoint, but calls handle on the shard that reconciles spec.object.
+func newRoutedEndpoint[Spec, Status any](resource v1alpha1.Resource, handle func(context.Context, *Caller, *Spec) (*Status, error)) Endpoint {
+	e := NewEndpoint(resource, handle)
+	e.routed = true
+	_, e.paged = any(new(Status)).(pagedStatus)
+	return e
+}
+
+// peekSubject returns the spec.object of a query without consuming the body. The endpoint reports
+// malformed and oversized queries.
+func peekSubject(r *http.Request) v1alpha1.ObjectReference {
+	var peeked bytes.Buffer
+	var query struct {
+		Spec struct{ Object v1alpha1.ObjectReference }
+	}
+	_ = json.NewDecoder(io.TeeReader(io.LimitReader(r.Body, maxUntrustedBytes), &peeked)).Decode(&query)
+	r.Body = io.NopCloser(io.MultiReader(&peeked, r.Body))
+	return query.Spec.Object
 }
 
 // NewEndpoint returns an endpoint that calls handle on the leader, concurrently, for callers that
 // may create the resource. The context is canceled if the client disconnects. Kubernetes API errors
 // are returned to the client, and other errors are only logged. If Status embeds v1alpha1.Page, the
-// server marks it as partial until the trackers have converged.
+// server marks it as partial until the trackers have converged, or if a shard does not respond.
 //
 // The endpoint limits the size of a request and the concurrency of each tenant, so it can be
 // granted to untrusted users.

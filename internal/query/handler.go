@@ -30,6 +30,9 @@ func (s *Server) handler() http.Handler {
 	for _, e := range s.config.Endpoints {
 		mux.Handle("POST "+e.resource.Path(), instrument(e.resource, s.authenticated(s.route(e))))
 	}
+	for name, method := range s.config.PeerMethods {
+		mux.Handle("POST "+peerPath+"{shard}/"+name, s.authenticated(s.servePeer(method)))
+	}
 	documents := discoveryDocuments(s.config.Endpoints)
 	mux.Handle("/", s.authenticated(func(w http.ResponseWriter, r *http.Request, _ *Caller) error {
 		document, ok := documents[r.URL.Path]
@@ -84,20 +87,52 @@ func (s *Server) route(e Endpoint) handlerFunc {
 		if err := caller.check(r.Context(), create); err != nil {
 			return err
 		}
-		if !s.config.Leader.IsLocal() {
-			return s.forwarder.forward(w, r, s.config.Leader, caller.user)
-		}
-		converged := s.config.Converged()
-		status, err := e.handle(r.Context(), caller, r.Body)
-		if err != nil {
+		var err error
+		if caller.peers, err = s.newPeers(r.Context()); err != nil {
 			return err
 		}
-		if page, ok := status.(interface{ MarkPartial() }); ok && !converged {
-			page.MarkPartial()
+		topology := caller.peers.topology
+		if e.routed {
+			if subject := peekSubject(r); topology.OwnerOfKind(idOf(subject).Kind) != topology.Self {
+				return s.forwardToOwner(w, r, e, caller, subject)
+			}
 		}
-		writeJSON(w, r, http.StatusCreated, v1alpha1.Query{TypeMeta: e.resource.TypeMeta(), Status: status})
+		if leader := s.config.Leader(topology.Self); !leader.IsLocal() {
+			return s.forwarder.forward(w, r, leader, caller.user)
+		}
+		return answer(w, r, e, caller)
+	}
+}
+
+func answer(w http.ResponseWriter, r *http.Request, e Endpoint, caller *Caller) error {
+	status, err := e.handle(r.Context(), caller, r.Body)
+	if err != nil {
+		return err
+	}
+	if page, ok := status.(pagedStatus); ok {
+		page.MergeGaps(caller.peers.currentGaps())
+	}
+	writeJSON(w, r, http.StatusCreated, v1alpha1.Query{TypeMeta: e.resource.TypeMeta(), Status: status})
+	return nil
+}
+
+// forwardToOwner sends a query to the shard that reconciles its subject.
+func (s *Server) forwardToOwner(w http.ResponseWriter, r *http.Request, e Endpoint, caller *Caller, subject v1alpha1.ObjectReference) error {
+	if err := caller.CheckGet(r.Context(), subject); err != nil {
+		return err
+	}
+	topology := caller.peers.topology
+	owner := topology.OwnerOfKind(idOf(subject).Kind)
+	if !topology.IsMissing(owner) && s.forwarder.forward(w, r, s.config.Leader(owner), caller.user) == nil {
 		return nil
 	}
+	if !e.paged {
+		return errShardUnavailable(owner)
+	}
+	// An empty page lets a client continue with the XRs of other shards.
+	empty := v1alpha1.Page{Partial: true, MissingShards: []string{string(owner)}}
+	writeJSON(w, r, http.StatusCreated, v1alpha1.Query{TypeMeta: e.resource.TypeMeta(), Status: empty})
+	return nil
 }
 
 // writeError responds with a Status. Unexpected errors may name any object, so they are only logged.

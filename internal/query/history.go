@@ -30,7 +30,7 @@ type Composites interface {
 
 // History returns the endpoint for v1alpha1.HistoryQueries. store is nil if the history is disabled.
 func History(composites Composites, store *history.Store) Endpoint {
-	return NewEndpoint(v1alpha1.HistoryQueries, func(ctx context.Context, caller *Caller, spec *v1alpha1.HistorySpec) (*v1alpha1.HistoryStatus, error) {
+	return newRoutedEndpoint(v1alpha1.HistoryQueries, func(ctx context.Context, caller *Caller, spec *v1alpha1.HistorySpec) (*v1alpha1.HistoryStatus, error) {
 		if store == nil {
 			return nil, apierrors.NewBadRequest("the reconcile history is disabled: set the operator's --history-bytes")
 		}

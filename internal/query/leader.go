@@ -28,7 +28,7 @@ type LeaseHolder struct {
 	// Reader must not be cached.
 	Reader client.Reader
 	Lease  client.ObjectKey
-	// Elected is closed when this replica acquires the Lease.
+	// Elected is closed when this replica acquires the Lease. It is nil for another shard.
 	Elected <-chan struct{}
 }
 

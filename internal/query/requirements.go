@@ -18,7 +18,7 @@ import (
 
 // Requirements returns the endpoint of v1alpha1.RequirementsQueries.
 func Requirements(graph Graph) Endpoint {
-	return NewEndpoint(v1alpha1.RequirementsQueries, func(ctx context.Context, caller *Caller, spec *v1alpha1.RequirementsSpec) (*v1alpha1.RequirementsStatus, error) {
+	return newRoutedEndpoint(v1alpha1.RequirementsQueries, func(ctx context.Context, caller *Caller, spec *v1alpha1.RequirementsSpec) (*v1alpha1.RequirementsStatus, error) {
 		if err := caller.CheckGet(ctx, spec.Object); err != nil {
 			return nil, err
 		}

@@ -19,6 +19,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/rest"
+
+	"github.com/crosswatch-io/crosswatch/internal/shard"
 )
 
 const (
@@ -56,12 +58,16 @@ type Config struct {
 	// REST is the operator's client configuration. Forwarding requires that it has a bearer token.
 	REST         *rest.Config
 	Certificates Certificates
-	Leader       Leader
-	Kinds        KindResolver
+	Topology     shard.TopologyFunc
+	// Leader returns the leader of a shard.
+	Leader func(shard.Name) Leader
+	Kinds  KindResolver
 	// Converged reports whether the trackers have been rebuilt since this replica was elected.
 	Converged func() bool
 	Endpoints []Endpoint
-	Log       logr.Logger
+	// PeerMethods are the methods that endpoints call on other shards, by name.
+	PeerMethods map[string]PeerMethod
+	Log         logr.Logger
 }
 
 // Server serves the query API on one replica. It is a manager.Runnable.

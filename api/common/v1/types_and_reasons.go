@@ -152,6 +152,8 @@ const (
 const (
 	ReasonTracked  = "Tracked"
 	ReasonStarting = "Starting"
+	// ReasonShardMissing means that the totals omit a shard.
+	ReasonShardMissing = "ShardMissing"
 	// ReasonNotEstablished means that the XRD has no controller because its CRD is not served.
 	ReasonNotEstablished = "NotEstablished"
 	// ReasonWatchesActive means that all needed watches are active.

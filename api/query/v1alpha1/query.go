@@ -4,6 +4,8 @@
 package v1alpha1
 
 import (
+	"slices"
+
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 )
@@ -96,9 +98,16 @@ type Page struct {
 	// Continue is set if there are more results.
 	Continue string `json:"continue,omitempty"`
 	// Partial is true until the operator has reconciled every XR after a restart or failover.
-	// Results may be missing until then.
+	// Results may be missing until then. It is also true if MissingShards is set.
 	Partial bool `json:"partial,omitempty"`
+	// MissingShards names the shards that did not respond. The results omit their XRs.
+	MissingShards []string `json:"missingShards,omitempty"`
 }
 
-// MarkPartial sets Partial.
-func (p *Page) MarkPartial() { p.Partial = true }
+// MergeGaps adds the Partial and MissingShards of another page to p.
+func (p *Page) MergeGaps(other Page) {
+	p.MissingShards = slices.Concat(p.MissingShards, other.MissingShards)
+	slices.Sort(p.MissingShards)
+	p.MissingShards = slices.Compact(p.MissingShards)
+	p.Partial = p.Partial || other.Partial || len(p.MissingShards) > 0
+}

@@ -17,6 +17,10 @@ const KindDependencyWatchStatus = "DependencyWatchStatus"
 // cannot collide with an XRD name, which always contains a dot.
 const NameCluster = "cluster"
 
+// NamePrefixShard, followed by a shard's name, names the DependencyWatchStatus that aggregates the
+// XR controllers of that shard. These objects exist only in a sharded installation.
+const NamePrefixShard = "shard-"
+
 // CompositeCounts counts XRs.
 type CompositeCounts struct {
 	// Known is the total number of XRs.
@@ -198,7 +202,8 @@ type DependencyWatchStatusStatus struct {
 }
 
 // DependencyWatchStatus reports dependency and watch statistics for the XRs of one XRD, and has
-// that XRD's name. The object named "cluster" aggregates all XRDs. It is informational and does not
+// that XRD's name. The object named "cluster" aggregates all XRDs. In a sharded installation,
+// "shard-<name>" has the same fields as "cluster", for one shard. It is informational and does not
 // affect reconciliation.
 // +kubebuilder:object:root=true
 // +kubebuilder:storageversion

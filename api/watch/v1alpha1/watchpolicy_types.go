@@ -193,6 +193,30 @@ type ReadCounts struct {
 type WatchPolicyStatus struct {
 	commonv1.ConditionedStatus `json:",inline"`
 
+	CacheUsage `json:",inline"`
+
+	// Shards lists the usage of each shard in a sharded installation. The other fields sum the
+	// shards that are not missing.
+	// +listType=map
+	// +listMapKey=name
+	// +optional
+	Shards []ShardUsage `json:"shards,omitempty"`
+}
+
+// ShardUsage is the cache usage that one shard last reported.
+type ShardUsage struct {
+	// Name of the shard.
+	Name string `json:"name"`
+
+	// Missing is true if the shard has XRDs but is not running.
+	// +optional
+	Missing bool `json:"missing,omitempty"`
+
+	CacheUsage `json:",inline"`
+}
+
+// CacheUsage describes the caches that a WatchPolicy applies to.
+type CacheUsage struct {
 	// Kinds lists the watched kinds that the policy applies to, up to the 100 with the most
 	// objects.
 	// +listType=atomic

@@ -18,7 +18,6 @@ import (
 const (
 	// labelLeader marks the leader's pod so that a Service can select it.
 	labelLeader        = "crosswatch.io/leader"
-	isLeader           = "true"
 	labelRetryInterval = 2 * time.Second
 )
 
@@ -36,8 +35,12 @@ func (op *operator) labelLeaderPod(ctx context.Context) error {
 	return nil
 }
 
-// moveLeaderLabel labels the named pod and removes the label from previous leaders.
+// moveLeaderLabel labels the named pod and removes the label from the shard's previous leaders.
 func (op *operator) moveLeaderLabel(ctx context.Context, name string) error {
+	isLeader := "true"
+	if !op.options.isDefaultShard() {
+		isLeader = "shard-" + string(op.options.Shard)
+	}
 	labeled := &corev1.PodList{}
 	err := op.mgr.GetAPIReader().List(ctx, labeled, client.InNamespace(op.options.Namespace), client.MatchingLabels{labelLeader: isLeader})
 	if err != nil {

@@ -159,6 +159,11 @@ func (op *operator) setUp(ctx context.Context) error {
 	if err := errors.Join(mgr.Add(manager.RunnableFunc(op.engine.Run)), mgr.Add(manager.RunnableFunc(op.monitorWatches))); err != nil {
 		return fmt.Errorf("cannot set up the engine: %w", err)
 	}
+	if op.options.PodName != "" {
+		if err := mgr.Add(manager.RunnableFunc(op.labelLeaderPod)); err != nil {
+			return fmt.Errorf("cannot set up the label of the leader's pod: %w", err)
+		}
+	}
 	// Retry forbidden requests as soon as the RBAC rules change.
 	if err := op.onPermissionsChanged(ctx, op.engine.RBACChanged); err != nil {
 		return fmt.Errorf("cannot watch ClusterRole %q: %w", roleComposed, err)
@@ -175,16 +180,17 @@ func (op *operator) setUp(ctx context.Context) error {
 	}); err != nil {
 		return err
 	}
-	if err := watchpolicy.Setup(mgr, mgr.GetClient(), op.engine, op.options.StatusInterval); err != nil {
+	if err := watchpolicy.Setup(mgr, mgr.GetClient(), op.engine, op.topology, op.options.StatusInterval); err != nil {
 		return err
 	}
-	if err := errors.Join(op.setUpGlobal(ctx), op.setUpQueryAPI(ctx)); err != nil {
+	if err := errors.Join(op.setUpGlobal(ctx), op.setUpWebhooks(ctx), op.setUpQueryAPI(ctx)); err != nil {
 		return err
 	}
 	return watchstatus.Setup(mgr, watchstatus.Config{
 		Group:    op.options.APIGroup,
 		Client:   mgr.GetClient(),
 		Engine:   op.engine,
+		Topology: op.topology,
 		Operator: v1alpha1.OperatorInfo{Version: version.Get(), Leader: op.identity},
 		Interval: op.options.StatusInterval,
 		Metrics:  metrics.Registry,
@@ -199,18 +205,10 @@ func (op *operator) setUpGlobal(ctx context.Context) error {
 		return nil
 	}
 	mgr := op.mgr
-	if op.options.PodName != "" {
-		if err := mgr.Add(manager.RunnableFunc(op.labelLeaderPod)); err != nil {
-			return fmt.Errorf("cannot set up the label of the leader's pod: %w", err)
-		}
-	}
 	if err := composition.Setup(mgr, composition.Config{Group: op.options.APIGroup, Client: mgr.GetClient(), Live: mgr.GetAPIReader()}); err != nil {
 		return err
 	}
-	if err := errors.Join(op.setUpPackages(), op.setUpOperations(), op.setUpUsages(ctx), shardstatus.Setup(mgr, op.options.Namespace)); err != nil {
-		return err
-	}
-	return op.setUpWebhooks(ctx)
+	return errors.Join(op.setUpPackages(), op.setUpOperations(), op.setUpUsages(ctx), shardstatus.Setup(mgr, op.options.Namespace))
 }
 
 // setUpDefinitions adds the XRD controller.

@@ -14,14 +14,13 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/query"
 )
 
-// diffEndpoint does not filter results by caller: its permission equals the operator's read access.
-func (op *operator) diffEndpoint() query.Endpoint {
+func (op *operator) newPreviewService() *preview.Service {
 	o := op.options
 	runner := op.runner.ForPreview(op.connections.previews)
 	config := composite.Config{
 		Client: op.mgr.GetClient(), Group: o.APIGroup, DeletionGracePeriod: o.DeletionGracePeriod, ForbidAdoption: o.ForbidAdoption,
 	}
-	service := preview.NewService(preview.Config{
+	return preview.NewService(preview.Config{
 		Engine:    op.engine,
 		Client:    op.mgr.GetClient(),
 		Dynamic:   op.clients.dynamic,
@@ -33,7 +32,11 @@ func (op *operator) diffEndpoint() query.Endpoint {
 			return composite.Preview(ctx, config, runner, box)
 		},
 	})
-	return query.NewPrivilegedEndpoint(v1alpha1.Diffs, func(ctx context.Context, _ *query.Caller, spec *v1alpha1.DiffRequest) (*v1alpha1.DiffResponse, error) {
-		return service.Diff(ctx, spec)
+}
+
+// diffEndpoint does not filter results by caller: its permission equals the operator's read access.
+func diffEndpoint(service *preview.Service) query.Endpoint {
+	return query.NewPrivilegedEndpoint(v1alpha1.Diffs, func(ctx context.Context, caller *query.Caller, spec *v1alpha1.DiffRequest) (*v1alpha1.DiffResponse, error) {
+		return service.Diff(ctx, caller.Peers(), spec)
 	})
 }

@@ -10,25 +10,18 @@ import (
 	"flag"
 	"fmt"
 	"net"
-	"slices"
-	"sync/atomic"
-	"time"
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
-	"k8s.io/apimachinery/pkg/util/wait"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/controller-runtime/pkg/manager"
 
 	"github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/controllers/apiservice"
-	"github.com/crosswatch-io/crosswatch/internal/engine"
+	"github.com/crosswatch-io/crosswatch/internal/preview"
 	"github.com/crosswatch-io/crosswatch/internal/query"
+	"github.com/crosswatch-io/crosswatch/internal/shard"
 	"github.com/crosswatch-io/crosswatch/internal/store"
 	"github.com/crosswatch-io/crosswatch/webhooks"
 )
-
-// convergenceInterval is how often a new leader checks whether its trackers have converged.
-const convergenceInterval = 100 * time.Millisecond
 
 func (o *Options) addQueryFlags(fs *flag.FlagSet) {
 	fs.StringVar(&o.QueryBindAddress, "query-bind-address", o.QueryBindAddress,
@@ -60,12 +53,21 @@ func (o *Options) validateQuery() error {
 	return nil
 }
 
-func (op *operator) queryEndpoints() []query.Endpoint {
+func (op *operator) queryEndpoints(previews *preview.Service) []query.Endpoint {
 	return []query.Endpoint{
 		query.Dependents(op.engine.Graph()),
-		op.diffEndpoint(),
+		diffEndpoint(previews),
 		query.History(op.engine.Graph(), op.history.Store),
 		query.Requirements(op.engine.Graph()),
+	}
+}
+
+func (op *operator) peerMethods(previews *preview.Service) map[string]query.PeerMethod {
+	return map[string]query.PeerMethod{
+		query.MethodLookup:     query.Lookup(op.engine.Graph()),
+		preview.MethodImpact:   query.NewPeerMethod(previews.Impact),
+		preview.MethodPreview:  query.NewPeerMethod(previews.Preview),
+		preview.MethodRequired: query.NewPeerMethod(previews.Required),
 	}
 }
 
@@ -80,29 +82,28 @@ func (op *operator) setUpQueryAPI(ctx context.Context) error {
 		Reader: mgr.GetAPIReader(), Writer: mgr.GetClient(), Namespace: o.Namespace, Secret: o.WebhookCertificateSecret,
 		Hosts: []string{query.ServerName(o.Namespace)}, Lifetimes: o.WebhookLifetimes, Clock: o.Clock, Log: log,
 	})
-	// converged is never reset. Otherwise it would disclose when other tenants create XRs.
-	var converged atomic.Bool
-	awaitConvergence := manager.RunnableFunc(func(ctx context.Context) error {
-		converged.Store(wait.PollUntilContextCancel(ctx, convergenceInterval, true, func(ctx context.Context) (bool, error) {
-			return op.allTracked(ctx), nil
-		}) == nil)
-		return nil
-	})
+	trackers, err := op.addConvergence(ctx)
+	if err != nil {
+		return err
+	}
+	previews := op.newPreviewService()
 	server, err := query.NewServer(query.Config{
 		Address:      o.QueryBindAddress,
 		Namespace:    o.Namespace,
 		REST:         mgr.GetConfig(),
 		Certificates: certificates,
-		Leader:       query.LeaseHolder{Reader: mgr.GetAPIReader(), Lease: client.ObjectKey{Namespace: o.Namespace, Name: o.Shard.LeaseName()}, Elected: mgr.Elected()},
+		Topology:     op.topology,
+		Leader:       op.leaderOf,
 		Kinds:        op.resolveKind,
-		Converged:    converged.Load,
-		Endpoints:    op.queryEndpoints(),
+		Converged:    trackers.isConverged,
+		Endpoints:    op.queryEndpoints(previews),
+		PeerMethods:  op.peerMethods(previews),
 		Log:          log,
 	})
 	if err != nil {
 		return fmt.Errorf("cannot set up the query API: %w", err)
 	}
-	if err := errors.Join(mgr.Add(server), mgr.Add(awaitConvergence), mgr.AddReadyzCheck("query", server.Ready)); err != nil || !o.isDefaultShard() {
+	if err := errors.Join(mgr.Add(server), mgr.AddReadyzCheck("query", server.Ready)); err != nil || !o.isDefaultShard() {
 		return err
 	}
 	cached, err := op.newSingleCache(ctx, apiservice.Object(), v1alpha1.APIServiceName)
@@ -112,16 +113,13 @@ func (op *operator) setUpQueryAPI(ctx context.Context) error {
 	return apiservice.Setup(mgr, cached, certificates.Bundle)
 }
 
-// allTracked reports whether every XR and claim has finished its first reconcile.
-func (op *operator) allTracked(ctx context.Context) bool {
-	if !(trackerReadiness{op.engine, op.mgr.GetClient()}).AllReconciled(ctx) {
-		return false
+// leaderOf locates the leader of a shard.
+func (op *operator) leaderOf(name shard.Name) query.Leader {
+	holder := query.LeaseHolder{Reader: op.mgr.GetAPIReader(), Lease: client.ObjectKey{Namespace: op.options.Namespace, Name: name.LeaseName()}}
+	if name == op.options.Shard {
+		holder.Elected = op.mgr.Elected()
 	}
-	controllers := slices.Concat(op.engine.Controllers(engine.RoleComposite), op.engine.Controllers(engine.RoleClaim))
-	return !slices.ContainsFunc(controllers, func(c *engine.Controller) bool {
-		total, tracked := c.Counts()
-		return c.Informer() == nil || tracked < total
-	})
+	return holder
 }
 
 // resolveKind implements query.KindResolver. It avoids the manager's RESTMapper, which does not

@@ -10,12 +10,12 @@ import (
 	admissionv1 "k8s.io/api/admissionregistration/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	pkgruntime "github.com/crosswatch-io/crosswatch/controllers/pkg/runtime"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
+	"github.com/crosswatch-io/crosswatch/internal/shard"
 	"github.com/crosswatch-io/crosswatch/internal/store"
 	"github.com/crosswatch-io/crosswatch/webhooks"
 )
@@ -26,7 +26,10 @@ func (op *operator) setUpWebhooks(ctx context.Context) error {
 	if o.WebhookBindAddress == "0" {
 		return nil
 	}
-	names := []string{webhooks.ValidationName, webhooks.DeletionName}
+	names := []string{webhooks.DeletionName}
+	if o.isDefaultShard() {
+		names = append(names, webhooks.ValidationName)
+	}
 	var usages webhooks.UsageIndex
 	if op.usages != nil {
 		names, usages = append(names, webhooks.UsageName), op.usages
@@ -51,7 +54,9 @@ func (op *operator) setUpWebhooks(ctx context.Context) error {
 		Live:      mgr.GetAPIReader(),
 		Caches:    configurations,
 		Discovery: op.clients.discovery,
-		Engine:    trackerReadiness{op.engine, mgr.GetClient()},
+		Engine:    trackerReadiness{op.engine, op.topology},
+		Shard:     o.Shard,
+		Topology:  op.topology,
 		IsSynced:  op.readiness.synced.Load,
 		Functions: checker,
 		Usages:    usages,
@@ -74,18 +79,18 @@ func (op *operator) cachedXRs(xrd string) []*unstructured.Unstructured {
 type trackerReadiness struct {
 	*engine.Engine
 
-	definitions client.Reader
+	topology shard.TopologyFunc
 }
 
-// AllReconciled implements webhooks.Engine. It returns false while an established XRD has no
-// controller, as during startup and on standby replicas.
+// AllReconciled implements webhooks.Engine. It returns false while an established XRD of this
+// shard has no controller, as during startup and on standby replicas.
 func (r trackerReadiness) AllReconciled(ctx context.Context) bool {
-	all := &v1.CompositeResourceDefinitionList{}
-	if err := r.definitions.List(ctx, all, client.UnsafeDisableDeepCopy); err != nil {
+	t, err := r.topology(ctx)
+	if err != nil {
 		return false
 	}
-	return r.Engine.AllReconciled() && !slices.ContainsFunc(all.Items, func(xrd v1.CompositeResourceDefinition) bool {
+	return r.Engine.AllReconciled() && !slices.ContainsFunc(t.XRDs, func(xrd v1.CompositeResourceDefinition) bool {
 		_, runs := r.Controller(engine.CompositeID(xrd.Name))
-		return !runs && xrd.Status.GetCondition(commonv1.TypeEstablished).Status == corev1.ConditionTrue
+		return !runs && t.Self.Owns(&xrd) && xrd.Status.GetCondition(commonv1.TypeEstablished).Status == corev1.ConditionTrue
 	})
 }

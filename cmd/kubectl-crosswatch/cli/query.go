@@ -5,6 +5,7 @@ package cli
 
 import (
 	"fmt"
+	"strings"
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
@@ -13,7 +14,12 @@ import (
 )
 
 // PartialMessage explains a result that the query API marked as partial.
-const PartialMessage = "the result may be incomplete, because the operator has not reconciled every XR since it started; try again shortly"
+func PartialMessage(page queryv1alpha1.Page) string {
+	if len(page.MissingShards) > 0 {
+		return fmt.Sprintf("the result omits the XRs of shards that did not respond: %s; check their pods", strings.Join(page.MissingShards, ", "))
+	}
+	return "the result may be incomplete, because the operator has not reconciled every XR since it started; try again shortly"
+}
 
 // QueryClient returns a client for the operator's query API.
 func (o *Options) QueryClient() (*queryclient.Client, error) {

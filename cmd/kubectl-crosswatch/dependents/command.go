@@ -32,10 +32,10 @@ type command struct {
 
 // result is the JSON and YAML output.
 type result struct {
-	Object    queryv1alpha1.ObjectReference `json:"object"`
-	Items     []queryv1alpha1.Dependent     `json:"items"`
-	Partial   bool                          `json:"partial,omitempty"`
-	Truncated bool                          `json:"truncated,omitempty"`
+	Object             queryv1alpha1.ObjectReference `json:"object"`
+	Items              []queryv1alpha1.Dependent     `json:"items"`
+	queryv1alpha1.Page `json:",inline"`
+	Truncated          bool `json:"truncated,omitempty"`
 }
 
 // NewCommand returns the dependents command.
@@ -89,7 +89,7 @@ func (c *command) run(ctx context.Context, client querier) error {
 		c.Warnf("there are more dependents; raise --limit to see them")
 	}
 	if r.Partial {
-		c.Warnf(cli.PartialMessage)
+		c.Warnf("%s", cli.PartialMessage(r.Page))
 	}
 	return nil
 }
@@ -118,7 +118,7 @@ func (c *command) fetch(ctx context.Context, client querier) (*result, error) {
 			return nil, err
 		}
 		r.Items = append(r.Items, page.Items...)
-		r.Partial = r.Partial || page.Partial
+		r.MergeGaps(page.Page)
 		if spec.Continue = page.Continue; spec.Continue == "" {
 			return r, nil
 		}

@@ -148,7 +148,7 @@ func (c *command) run(ctx context.Context, nextPage pageFunc) error {
 	if err != nil {
 		err = c.explain(ctx, err)
 	} else if response.Partial {
-		err = errors.New(cli.PartialMessage)
+		err = errors.New(cli.PartialMessage(response.Page))
 	}
 	r := newReport(c.filter.apply(response), err)
 	if c.output == "diff" {
@@ -181,7 +181,7 @@ func (c *command) fetch(ctx context.Context, nextPage pageFunc) (queryv1alpha1.D
 		all.Proposed = append(all.Proposed, page.Proposed...)
 		all.XRs = append(all.XRs, page.XRs...)
 		all.Warnings = append(all.Warnings, page.Warnings...)
-		all.Partial = all.Partial || page.Partial
+		all.MergeGaps(page.Page)
 		if request.Continue = page.Continue; request.Continue == "" {
 			return all, nil
 		}

@@ -117,7 +117,7 @@ func (b *builder) queryRequirements(ctx context.Context, ref queryv1alpha1.Objec
 		return nil
 	}
 	if status.Partial {
-		b.warn(cli.PartialMessage)
+		b.warn(cli.PartialMessage(status.Page))
 		b.retry.Store(true)
 	}
 	return status

@@ -51,7 +51,8 @@ spec:
       openAPIV3Schema:
         description: |-
           DependencyWatchStatus reports dependency and watch statistics for the XRs of one XRD, and has
-          that XRD's name. The object named "cluster" aggregates all XRDs. It is informational and does not
+          that XRD's name. The object named "cluster" aggregates all XRDs. In a sharded installation,
+          "shard-<name>" has the same fields as "cluster", for one shard. It is informational and does not
           affect reconciliation.
         properties:
           apiVersion:

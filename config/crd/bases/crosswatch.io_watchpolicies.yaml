@@ -316,6 +316,102 @@ spec:
                 - liveReads
                 - misses
                 type: object
+              shards:
+                description: |-
+                  Shards lists the usage of each shard in a sharded installation. The other fields sum the
+                  shards that are not missing.
+                items:
+                  description: ShardUsage is the cache usage that one shard last reported.
+                  properties:
+                    bytesKept:
+                      description: |-
+                        BytesKept is the approximate JSON size of the cached content. Memory usage differs because
+                        objects share identical values.
+                      format: int64
+                      type: integer
+                    bytesNotKept:
+                      description: |-
+                        BytesNotKept is the approximate size of the content that was received but not cached.
+                        OnDemand watches receive only metadata.
+                      format: int64
+                      type: integer
+                    kinds:
+                      description: |-
+                        Kinds lists the watched kinds that the policy applies to, up to the 100 with the most
+                        objects.
+                      items:
+                        description: GovernedKind is a watched kind that a policy
+                          applies to.
+                        properties:
+                          apiVersion:
+                            type: string
+                          kind:
+                            type: string
+                          objects:
+                            format: int64
+                            type: integer
+                        required:
+                        - apiVersion
+                        - kind
+                        - objects
+                        type: object
+                      type: array
+                      x-kubernetes-list-type: atomic
+                    missing:
+                      description: Missing is true if the shard has XRDs but is not
+                        running.
+                      type: boolean
+                    name:
+                      description: Name of the shard.
+                      type: string
+                    objects:
+                      description: Objects is the total number of objects of these
+                        kinds.
+                      format: int64
+                      type: integer
+                    reads:
+                      description: Reads reports on-demand reads of partially cached
+                        objects.
+                      properties:
+                        bytesKept:
+                          description: BytesKept is the current size of the cache,
+                            at most cacheBytes per kind.
+                          format: int64
+                          type: integer
+                        evictions:
+                          description: Evictions is the number of objects evicted
+                            from the cache. Increase cacheBytes to reduce it.
+                          format: int64
+                          type: integer
+                        hits:
+                          description: Hits is the number of objects served from the
+                            cache.
+                          format: int64
+                          type: integer
+                        liveReads:
+                          description: LiveReads is the number of API requests that
+                            the misses caused.
+                          format: int64
+                          type: integer
+                        misses:
+                          description: Misses is the number of objects read from the
+                            API server.
+                          format: int64
+                          type: integer
+                      required:
+                      - bytesKept
+                      - evictions
+                      - hits
+                      - liveReads
+                      - misses
+                      type: object
+                  required:
+                  - name
+                  type: object
+                type: array
+                x-kubernetes-list-map-keys:
+                - name
+                x-kubernetes-list-type: map
             type: object
         required:
         - spec

@@ -601,6 +601,21 @@
   - WatchPolicy.status.reads.liveReads
   - WatchPolicy.status.reads.evictions
   - WatchPolicy.status.reads.bytesKept
+- test: controllers/watchpolicy.TestStatusSumsShards
+  fields:
+  - WatchPolicy.status.shards.name
+  - WatchPolicy.status.shards.missing
+  - WatchPolicy.status.shards.kinds.apiVersion
+  - WatchPolicy.status.shards.kinds.kind
+  - WatchPolicy.status.shards.kinds.objects
+  - WatchPolicy.status.shards.objects
+  - WatchPolicy.status.shards.bytesKept
+  - WatchPolicy.status.shards.bytesNotKept
+  - WatchPolicy.status.shards.reads.hits
+  - WatchPolicy.status.shards.reads.misses
+  - WatchPolicy.status.shards.reads.liveReads
+  - WatchPolicy.status.shards.reads.evictions
+  - WatchPolicy.status.shards.reads.bytesKept
 # The first test covers the conversion to a store.Policy, and the others cover its effect.
 - test: internal/storepolicy.TestCompileCopiesSettings
   fields:

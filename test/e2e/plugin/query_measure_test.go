@@ -27,6 +27,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
 	"github.com/crosswatch-io/crosswatch/internal/query"
+	"github.com/crosswatch-io/crosswatch/internal/shard"
 	"github.com/crosswatch-io/crosswatch/internal/store"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 	"github.com/crosswatch-io/crosswatch/test/framework"
@@ -106,7 +107,8 @@ func serveTrackers(env *framework.Env, trackers *dependency.Registry) {
 			Reader: env.Client, Writer: env.Client, Namespace: installation.Namespace,
 			Hosts: []string{query.ServerName(installation.Namespace)}, Lifetimes: webhooks.DefaultLifetimes(), Clock: clock.RealClock{},
 		}),
-		Leader: query.LeaseHolder{Elected: elected},
+		Topology: func(context.Context) (shard.Topology, error) { return shard.Topology{Self: shard.Default}, nil },
+		Leader:   func(shard.Name) query.Leader { return query.LeaseHolder{Elected: elected} },
 		Kinds: func(ctx context.Context, gvk schema.GroupVersionKind) (store.Kind, error) {
 			return store.Resolve(ctx, disco, gvk)
 		},

@@ -17,6 +17,7 @@ import (
 	"github.com/go-logr/logr"
 	admissionv1 "k8s.io/api/admissionregistration/v1"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/fields"
 	"k8s.io/client-go/discovery"
 	"k8s.io/client-go/util/workqueue"
@@ -32,6 +33,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/cmd/crosswatch/app"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
+	"github.com/crosswatch-io/crosswatch/internal/shard"
 	"github.com/crosswatch-io/crosswatch/internal/store"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 	"github.com/crosswatch-io/crosswatch/test/framework"
@@ -126,9 +128,14 @@ func startWebhooks(t *testing.T, trackers *dependency.Registry) *operator {
 	o := app.NewOptions()
 	op := &operator{t: t, url: "https://localhost:" + portOf(t, framework.FreeAddress(t))}
 	framework.Must(t, webhooks.Setup(mgr, webhooks.Config{
+		Shard: shard.Default,
+		Topology: func(context.Context) (shard.Topology, error) {
+			return shard.Topology{Self: shard.Default, Shards: shard.Names(nil)}, nil
+		},
 		Address: "127.0.0.1:" + portOf(t, op.url[len("https://"):]), URL: op.url, Namespace: o.Namespace, Lifetimes: o.WebhookLifetimes, Clock: clock.RealClock{},
 		Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Caches: caches, Discovery: disco, Engine: reconciledEngine{e},
 		Group: v1.DefaultGroup, IsSynced: func() bool { return true },
+		Metadata: clients.Metadata, XRs: func(string) []*unstructured.Unstructured { return nil },
 	}))
 	framework.Must(t, mgr.Add(manager.RunnableFunc(e.Run)))
 	done := make(chan error, 1)

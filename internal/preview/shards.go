@@ -1,0 +1,243 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package preview
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/internal/shard"
+	"github.com/crosswatch-io/crosswatch/internal/store"
+	"github.com/crosswatch-io/crosswatch/internal/xcrd"
+)
+
+// The names under which shards call each other's Service methods.
+const (
+	MethodImpact   = "diff-impact"
+	MethodPreview  = "diff-preview"
+	MethodRequired = "diff-required"
+)
+
+const (
+	// broadcastTimeout leaves time to preview the XRs of the shards that respond.
+	broadcastTimeout = 20 * time.Second
+	// responseMargin is how much earlier than its caller a shard stops previewing.
+	responseMargin = 3 * time.Second
+	// maxWrites limits the writes in one call to Required.
+	maxWrites = 2000
+)
+
+// Impact describes the direct effects of a proposal on the XRs of one shard.
+type Impact struct {
+	// Lineages lists each affected XR or claim, followed by its ancestors in any shard.
+	Lineages [][]objectKey
+	// Held explains what blocks proposed deletions, by index in the request.
+	Held map[int]string
+	// Incomplete counts the XRs whose dependencies are unknown.
+	Incomplete int
+	Partial    bool
+}
+
+// Impact resolves a proposal for the shard that serves the request. That shard limits concurrency.
+func (s *Service) Impact(ctx context.Context, peers shard.Peers, request queryv1alpha1.DiffRequest) (Impact, error) {
+	current := s.newSession(ctx, peers, &request)
+	defer current.view.Close()
+	proposals, err := current.propose(ctx)
+	if err != nil {
+		return Impact{}, err
+	}
+	return current.impact(proposals), nil
+}
+
+func (s *session) impact(proposals []*proposal) Impact {
+	lineages := s.affected()
+	return Impact{Lineages: lineages, Held: s.holdsOf(proposals), Incomplete: s.config.Engine.IncompleteXRs(), Partial: s.partial.Load()}
+}
+
+// gather returns the affected trees and the number of incomplete XRs in all shards.
+func (s *session) gather(ctx context.Context, proposals []*proposal) (trees []tree, incomplete int) {
+	impacts := shard.Broadcast[Impact](ctx, s.peers, broadcastTimeout, MethodImpact, s.request)
+	impacts[s.peers.Topology().Self] = s.impact(proposals)
+	for _, impact := range impacts {
+		s.hold(proposals, impact.Held)
+		s.partial.CompareAndSwap(false, impact.Partial)
+		incomplete += impact.Incomplete
+	}
+	return treesOf(impacts), incomplete
+}
+
+// holdsOf omits the contents of deleted namespaces, whose indexes can differ between shards.
+func (s *session) holdsOf(proposals []*proposal) map[int]string {
+	held := map[int]string{}
+	for i, p := range proposals[:s.requested.Len()] {
+		if p.held != "" {
+			held[i] = p.held
+		}
+	}
+	return held
+}
+
+// hold marks the proposed deletions that another shard would deny.
+func (s *session) hold(proposals []*proposal, held map[int]string) {
+	for i, p := range proposals {
+		if p.held == "" && held[i] != "" && p.before != nil {
+			p.held = held[i]
+			s.proposed[keyOf(p.manifest)] = p.change
+		}
+	}
+}
+
+// A Batch asks a shard to preview trees whose roots it reconciles.
+type Batch struct {
+	Request queryv1alpha1.DiffRequest
+	Held    map[int]string
+	Trees   []tree
+	// No tree starts after Duration, and all are canceled after Timeout.
+	Duration, Timeout time.Duration
+}
+
+// Results holds the previews of the first trees of a Batch, with one element per tree.
+type Results [][]result
+
+// Preview previews a batch for the shard that serves the request.
+func (s *Service) Preview(ctx context.Context, peers shard.Peers, batch Batch) (Results, error) {
+	ctx, cancel := context.WithTimeoutCause(ctx, batch.Timeout, errPageTimeout)
+	defer cancel()
+	current := s.newSession(ctx, peers, &batch.Request)
+	defer current.view.Close()
+	proposals, err := current.propose(ctx)
+	if err != nil {
+		return nil, err
+	}
+	current.hold(proposals, batch.Held)
+	return current.previewAll(ctx, batch.Trees, batch.Duration), nil
+}
+
+// previewOnOwner is like previewAll, but runs on the shard of the first tree, which has its objects
+// cached. It stops at the first tree of another shard. ctx must have a deadline.
+func (s *session) previewOnOwner(ctx context.Context, proposals []*proposal, trees []tree, duration time.Duration) Results {
+	if len(trees) == 0 {
+		return nil
+	}
+	owner := trees[0].owner
+	if end := slices.IndexFunc(trees, func(t tree) bool { return t.owner != owner }); end >= 0 {
+		trees = trees[:end]
+	}
+	if owner == s.peers.Topology().Self {
+		return s.previewAll(ctx, trees, duration)
+	}
+	deadline, _ := ctx.Deadline()
+	batch := Batch{Request: *s.request, Held: s.holdsOf(proposals), Trees: trees, Duration: duration, Timeout: time.Until(deadline) - responseMargin}
+	var results Results
+	if !s.peers.Call(ctx, owner, MethodPreview, batch, &results) {
+		return make(Results, len(trees)) // Skip them. The response names the shard as missing.
+	}
+	return results
+}
+
+// A Write is one state of an object that an XR would change.
+type Write struct {
+	Object queryv1alpha1.ObjectReference
+	Labels map[string]string
+	// Writer lists the XR and its ancestors.
+	Writer []objectKey
+}
+
+// Required returns the indexes of the writes that would enqueue other XRs of this shard.
+func (s *Service) Required(ctx context.Context, peers shard.Peers, writes []Write) ([]int, error) {
+	current := s.newSession(ctx, peers, nil)
+	defer current.view.Close()
+	var required []int
+	for i, w := range writes {
+		obj := &unstructured.Unstructured{}
+		obj.SetGroupVersionKind(w.Object.GroupVersionKind())
+		obj.SetNamespace(w.Object.Namespace)
+		obj.SetName(w.Object.Name)
+		obj.SetLabels(w.Labels)
+		if current.enqueuesOthers(change{after: obj}, w.Writer) {
+			required = append(required, i)
+		}
+	}
+	return required, nil
+}
+
+// warnOfRemoteEffects completes checkIndirectEffects for the XRs of other shards.
+func (s *session) warnOfRemoteEffects(ctx context.Context, results Results) {
+	var writes []Write
+	var writers []*result // parallel to writes
+	for _, ofTree := range results {
+		for i := range ofTree {
+			for _, w := range ofTree[i].unchecked {
+				writes, writers = append(writes, w), append(writers, &ofTree[i])
+			}
+		}
+	}
+	for batch := range slices.Chunk(writes, maxWrites) {
+		if ctx.Err() != nil {
+			return // The results report the timeout. A failed call would blame another shard.
+		}
+		var required []int
+		for _, indexes := range shard.Broadcast[[]int](ctx, s.peers, broadcastTimeout, MethodRequired, batch) {
+			required = append(required, indexes...)
+		}
+		slices.Sort(required)
+		for _, i := range required {
+			if warning := indirectWarning(batch[i].Object.Kind); !slices.Contains(writers[i].Warnings, warning) {
+				writers[i].Warnings = append(writers[i].Warnings, warning)
+			}
+		}
+		writers = writers[len(batch):]
+	}
+}
+
+// loadRemoteKinds adds the kinds of other shards, so that a walk can follow nested XRs into them.
+func (s *session) loadRemoteKinds() {
+	t := s.peers.Topology()
+	for i := range t.XRDs {
+		xrd := &t.XRDs[i]
+		if shard.Assigned(xrd) == t.Self || xrd.Status.Controllers.CompositeResourceType.Kind == "" {
+			continue
+		}
+		for _, k := range xcrd.KindsOf(xrd) {
+			if gvk := k.GroupVersionKind(); s.kinds[gvk.GroupKind()] == nil {
+				s.kinds[gvk.GroupKind()] = &reconciledKind{gvk: gvk, definition: xrd, isClaim: k.IsClaim}
+			}
+		}
+	}
+}
+
+// informerOf returns the informer of a kind. That of another shard's kind is started on first use.
+func (s *session) informerOf(k *reconciledKind) (*store.Informer, error) {
+	if k.isLocal() {
+		return k.informer, nil
+	}
+	return s.view.Informer(k.gvk)
+}
+
+// listNamespace returns at least the objects of a kind in the namespace. For the kind of another
+// shard, it avoids an informer, which would list all namespaces.
+func (s *session) listNamespace(ctx context.Context, k *reconciledKind, namespace string) (store.Kind, []*unstructured.Unstructured, error) {
+	if k.isLocal() {
+		return k.informer.Kind(), k.informer.List(namespace, nil), nil
+	}
+	kind, err := store.Resolve(ctx, s.config.Discovery, k.gvk)
+	if err != nil || !kind.Namespaced {
+		return kind, nil, client.IgnoreNotFound(err)
+	}
+	list, err := s.config.Dynamic.Resource(kind.Resource).Namespace(namespace).List(ctx, metav1.ListOptions{})
+	if err != nil {
+		return kind, nil, err
+	}
+	objects := make([]*unstructured.Unstructured, len(list.Items))
+	for i := range list.Items {
+		objects[i] = &list.Items[i]
+	}
+	return kind, objects, nil
+}

@@ -1,0 +1,74 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package query
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/crosswatch-io/crosswatch/internal/dependency"
+	"github.com/crosswatch-io/crosswatch/internal/shard"
+)
+
+// MethodLookup is the name of the PeerMethod that Lookup returns.
+const MethodLookup = "dependents"
+
+const (
+	// lookupBatch limits the objects in one call to another shard.
+	lookupBatch   = 1000
+	lookupTimeout = 10 * time.Second
+)
+
+// A lookup holds the arguments of Graph.Dependants.
+type lookup struct {
+	Object objectID
+	Labels map[string]string `json:",omitempty"`
+}
+
+// lookupResults holds the results of lookups, by their index. Empty results are omitted.
+type lookupResults map[int][]dependency.KindDependants
+
+// Lookup returns the method through which the Dependents endpoint of another shard reads the graph.
+func Lookup(graph Graph) PeerMethod {
+	return NewPeerMethod(func(_ context.Context, _ shard.Peers, lookups []lookup) (lookupResults, error) {
+		results := lookupResults{}
+		for i, l := range lookups {
+			if found := graph.Dependants(l.Object.Kind, l.Object.Key, l.Labels); len(found) > 0 {
+				results[i] = found
+			}
+		}
+		return results, nil
+	})
+}
+
+// lookUpRemote returns the dependents of the nodes on all other shards.
+func lookUpRemote(ctx context.Context, others shard.Peers, nodes []*node) lookupResults {
+	lookups := make([]lookup, len(nodes))
+	for i, n := range nodes {
+		lookups[i] = lookup{n.id, n.labels}
+	}
+	all := lookupResults{}
+	for _, results := range shard.Broadcast[lookupResults](ctx, others, lookupTimeout, MethodLookup, lookups) {
+		for i, found := range results {
+			all[i] = append(all[i], found...)
+		}
+	}
+	return all
+}
+
+// mergeKinds adds more to kinds, with one element per kind. Two shards can report the same kind if
+// its XRD moves during a query.
+func mergeKinds(kinds, more []dependency.KindDependants) []dependency.KindDependants {
+	for _, found := range more {
+		i := slices.IndexFunc(kinds, func(k dependency.KindDependants) bool { return k.Kind.GroupKind() == found.Kind.GroupKind() })
+		if i < 0 {
+			kinds = append(kinds, found)
+			continue
+		}
+		kinds[i].All = append(kinds[i].All, found.All...)
+		kinds[i].Composing = append(kinds[i].Composing, found.Composing...)
+	}
+	return kinds
+}

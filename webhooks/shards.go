@@ -1,0 +1,106 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package webhooks
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	admissionv1 "k8s.io/api/admissionregistration/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
+
+	"github.com/crosswatch-io/crosswatch/internal/shard"
+)
+
+const missingShardsPath = "/missing-shards"
+
+// shardDomain ends the names of the webhooks of named shards: <webhook>.<shard>.shard.crosswatch.io.
+const shardDomain = ".shard.crosswatch.io"
+
+// leaderService returns the name of the Service that selects the shard's leader.
+func leaderService(name shard.Name) string {
+	if name == shard.Default {
+		return deletionService
+	}
+	return deletionService + "-" + string(name)
+}
+
+// webhookName returns the qualified name of one of the shard's webhooks.
+func webhookName(webhook string, owner shard.Name) string {
+	if owner == shard.Default {
+		return webhook + ".crosswatch.io"
+	}
+	return webhook + "." + string(owner) + shardDomain
+}
+
+// ownerOf returns the shard that maintains a webhook.
+func ownerOf(w admissionv1.ValidatingWebhook) shard.Name {
+	prefix, isNamed := strings.CutSuffix(w.Name, shardDomain)
+	if !isNamed {
+		return shard.Default
+	}
+	_, name, _ := strings.Cut(prefix, ".")
+	return shard.Name(name)
+}
+
+// replaceOwn returns the live webhooks with those of this shard replaced. The default shard also
+// removes the webhooks of shards without XRDs, which may never run again.
+func replaceOwn(t shard.Topology, live, own []admissionv1.ValidatingWebhook) []admissionv1.ValidatingWebhook {
+	all := slices.DeleteFunc(slices.Clone(live), func(w admissionv1.ValidatingWebhook) bool {
+		return ownerOf(w) == t.Self || t.Self == shard.Default && !t.Has(ownerOf(w))
+	})
+	if t.Has(t.Self) {
+		all = append(all, own...)
+	}
+	return sortWebhooks(all)
+}
+
+// sortWebhooks sorts in place. Shards that disagreed on the order would overwrite each other forever.
+func sortWebhooks(all []admissionv1.ValidatingWebhook) []admissionv1.ValidatingWebhook {
+	slices.SortFunc(all, func(a, b admissionv1.ValidatingWebhook) int { return cmp.Compare(a.Name, b.Name) })
+	return all
+}
+
+// missingShardsWebhook is served by every replica of the default shard. It is needed because the API
+// server tells the client nothing when it skips an unreachable webhook. resources must not be empty.
+func missingShardsWebhook(e endpoint, operator string, resources []schema.GroupResource) admissionv1.ValidatingWebhook {
+	w := deletionWebhooks(e, operator, resources)[0]
+	w.Name, w.ClientConfig = webhookName("missing-shards", shard.Default), e.clientConfig(validationService, missingShardsPath)
+	return w
+}
+
+// missingShardsHandler warns that a deletion was not checked by the shards that are not running.
+func missingShardsHandler(topology shard.TopologyFunc) admission.HandlerFunc {
+	return func(ctx context.Context, _ admission.Request) admission.Response {
+		t, err := topology(ctx)
+		if err != nil {
+			ctrl.LoggerFrom(ctx).Error(err, "Cannot determine which shards are running")
+		}
+		response := admission.Allowed("")
+		for _, name := range t.Missing {
+			response = response.WithWarnings(fmt.Sprintf("Crosswatch shard %q is not running: the deletion was not checked against its XRs", name))
+		}
+		return response
+	}
+}
+
+// withShardName adds the name of a named shard to its warnings. The API server would otherwise drop
+// a warning that equals another shard's, such as "required by 1 XR".
+func withShardName(name shard.Name, next admission.Handler) admission.Handler {
+	if name == shard.Default {
+		return next
+	}
+	return admission.HandlerFunc(func(ctx context.Context, req admission.Request) admission.Response {
+		response := next.Handle(ctx, req)
+		for i := range response.Warnings {
+			response.Warnings[i] += fmt.Sprintf(" (shard %s)", name)
+		}
+		return response
+	})
+}
