@@ -21,6 +21,9 @@ func OperatorOptions() app.Options {
 	o.MetricsBindAddress, o.HealthProbeBindAddress = "0", "0"
 	o.LogLevel = app.LogLevelError
 	o.SyncInterval = 10 * 365 * 24 * time.Hour
+	// Otherwise all responses expire two minutes into a test. That adds calls to a slow test, and
+	// repairs a missed event just before Eventually times out.
+	o.FunctionRolloutPeriod = 0
 	o.DeletionGracePeriod = 0
 	o.LeaderElectLeaseDuration, o.LeaderElectRenewDeadline = time.Minute, 50*time.Second
 	return o

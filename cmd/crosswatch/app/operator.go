@@ -149,6 +149,7 @@ func newRunner(mgr ctrl.Manager, o Options, c clients, config functioncache.Runn
 	config.Schemas = schemas
 	config.Clock = o.Clock
 	config.DefaultTTL = o.DefaultResponseTTL
+	config.RolloutPeriod = o.FunctionRolloutPeriod
 	config.Functions = mgr.GetClient()
 	return functioncache.NewRunner(config)
 }

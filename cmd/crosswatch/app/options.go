@@ -126,6 +126,9 @@ type Options struct {
 	RetryBaseDelay, RetryMaxDelay time.Duration
 	// FunctionCallTimeout limits one function call.
 	FunctionCallTimeout time.Duration
+	// FunctionRolloutPeriod is the age of a FunctionRevision at which its first responses expire,
+	// because the previous revision may have sent them. Zero disables this.
+	FunctionRolloutPeriod time.Duration
 	// FailureTolerance is how long errors may persist before a watch is reported as failed, or an
 	// unreachable API server makes the operator unready.
 	FailureTolerance time.Duration
@@ -188,6 +191,7 @@ func NewOptions() Options {
 		RetryBaseDelay:           time.Second,
 		RetryMaxDelay:            time.Minute,
 		FunctionCallTimeout:      function.DefaultCallTimeout,
+		FunctionRolloutPeriod:    functioncache.DefaultRolloutPeriod,
 		FailureTolerance:         engine.DefaultFailureTolerance,
 		Clock:                    clock.RealClock{},
 		Breaker:                  breaker.DefaultSettings(),

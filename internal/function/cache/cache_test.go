@@ -326,7 +326,7 @@ func TestRolloutShortensTTL(t *testing.T) {
 		endpoint string
 		want     time.Duration // effective TTL
 	}{
-		"SameAddress":    {endpoint: "dns:///f.ns:9443", want: rolloutPeriod},
+		"SameAddress":    {endpoint: "dns:///f.ns:9443", want: DefaultRolloutPeriod},
 		"AnotherAddress": {endpoint: "dns:///f-2.ns:9443", want: time.Hour},
 	}
 	for name, tc := range cases {
@@ -351,10 +351,10 @@ func TestRolloutShortensTTL(t *testing.T) {
 // A rollout may have started before the operator did.
 func TestRolloutBeforeStartupShortensTTL(t *testing.T) {
 	k := newCacheFixture(t, withTTL(time.Hour, nil))
-	const age = rolloutPeriod / 4
+	const age = DefaultRolloutPeriod / 4
 	k.installed.Revisions["f-1"].CreationTimestamp = metav1.NewTime(k.clock.Now().Add(-age))
-	if left := k.run(t, newCluster()).Expires.Sub(k.clock.Now()); left != rolloutPeriod-age {
-		t.Errorf("got TTL %s, want %s", left, rolloutPeriod-age)
+	if left := k.run(t, newCluster()).Expires.Sub(k.clock.Now()); left != DefaultRolloutPeriod-age {
+		t.Errorf("got TTL %s, want %s", left, DefaultRolloutPeriod-age)
 	}
 }
 

@@ -135,6 +135,8 @@ func newRunner(t testing.TB, caller pipeline.Caller) *Runner {
 		Clock:     clock,
 		Schemas:   newSchemas(t, openapitest.NewEmbeddedFileClient()),
 		Functions: fakefunction.NewInstalled(),
+
+		RolloutPeriod: DefaultRolloutPeriod,
 	})
 	if err != nil {
 		t.Fatal(err)

@@ -31,6 +31,10 @@ type RunnerConfig struct {
 	// DefaultTTL replaces an absent TTL and the SDKs' default of 60 s. Zero honors TTLs as returned.
 	DefaultTTL time.Duration
 
+	// RolloutPeriod is how long a function's previous version may still respond at a shared endpoint.
+	// Responses that arrive during the period expire at its end. Zero disables this.
+	RolloutPeriod time.Duration
+
 	// Functions reads Functions and FunctionRevisions, for each step that runs.
 	Functions client.Reader
 

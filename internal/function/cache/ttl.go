@@ -22,8 +22,8 @@ import (
 // sdkTTL is the TTL that the function SDKs return unless the function sets one.
 const sdkTTL = time.Minute
 
-// rolloutPeriod is how long the previous version may still respond at a shared endpoint.
-const rolloutPeriod = 2 * time.Minute
+// DefaultRolloutPeriod is the operator's RunnerConfig.RolloutPeriod.
+const DefaultRolloutPeriod = 2 * time.Minute
 
 // A functionVersion identifies the code and configuration that serve a function.
 type functionVersion struct {
@@ -75,7 +75,7 @@ func (r *Runner) describe(ctx context.Context, step Step) (installation, error) 
 	out.epoch = r.config.Responses.epochOf(out.name)
 	out.rolloutEnd = r.versions.observe(out.name, version{
 		name: out.revision, endpoint: active.Status.Endpoint, created: active.CreationTimestamp.Time,
-	}, r.config.Clock.Now())
+	}, r.config.Clock.Now(), r.config.RolloutPeriod)
 	out.cacheable = true
 	return out, nil
 }

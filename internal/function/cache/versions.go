@@ -25,7 +25,7 @@ type version struct {
 
 // observe records the active version. It returns the end of its rollout, or zero if that has
 // passed.
-func (v *versions) observe(function string, now version, at time.Time) time.Time {
+func (v *versions) observe(function string, now version, at time.Time, rolloutPeriod time.Duration) time.Time {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	before, known := v.last[function]
@@ -37,7 +37,7 @@ func (v *versions) observe(function string, now version, at time.Time) time.Time
 	case before.endpoint == now.endpoint:
 		now.rolloutEnd = at.Add(rolloutPeriod)
 	}
-	if !at.Before(now.rolloutEnd) {
+	if rolloutPeriod == 0 || !at.Before(now.rolloutEnd) {
 		now.rolloutEnd = time.Time{}
 	}
 	if v.last == nil {

@@ -126,7 +126,6 @@ func (c *skewedClock) Since(t time.Time) time.Duration { return c.Now().Sub(t) }
 
 func TestW5GrantIsDeletedWhenTTLExpires(t *testing.T) {
 	now := &skewedClock{}
-	now.offset.Store(int64(time.Hour)) // Responses of a new FunctionRevision expire early.
 	var ended atomic.Bool
 	env := newEnv(t)
 	env.StartOperator(func(o *app.Options, _ *rest.Config) {
