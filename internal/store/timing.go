@@ -25,6 +25,9 @@ type Timing struct {
 	// Poll is the minimum interval between lists of a kind that cannot be watched. Defaults to a
 	// minute.
 	Poll time.Duration
+	// Sync limits how long a reconcile blocks on the initial sync. After a timeout, the XR is
+	// enqueued again when the informer has synced. Defaults to a second.
+	Sync time.Duration
 }
 
 // OrDefaults returns the timing with defaults in place of zeros.
@@ -35,5 +38,6 @@ func (t Timing) OrDefaults() Timing {
 		List:     cmp.Or(t.List, 75*time.Second),
 		Idle:     cmp.Or(t.Idle, 3*time.Minute),
 		Poll:     cmp.Or(t.Poll, time.Minute),
+		Sync:     cmp.Or(t.Sync, time.Second),
 	}
 }

@@ -14,11 +14,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/store"
 )
 
-// cacheSyncTimeout limits how long a reconcile blocks on an informer's initial sync. After a
-// timeout, the XR is enqueued again when the informer has synced.
-const cacheSyncTimeout = time.Second
-
-// Record calls track, starts the kind's watch for the subscriber, waits up to a second for it to
+// Record calls track, starts the kind's watch for the subscriber, waits up to Timing.Sync for it to
 // sync, and returns its informer. The key names the object being reconciled. The error is an
 // *apierror.WatchError or the context's.
 //
@@ -51,10 +47,10 @@ func (m *Manager) awaitLocked(ctx context.Context, w *watch, x waiter) (*store.I
 	return nil, &apierror.WatchError{GVK: w.gvk, State: w.state, Message: w.message, Served: w.served}
 }
 
-// waitForSyncLocked blocks until the watch leaves Starting or cacheSyncTimeout expires. It returns
+// waitForSyncLocked blocks until the watch leaves Starting or Timing.Sync expires. It returns
 // ctx.Err() unless the watch became live.
 func (m *Manager) waitForSyncLocked(ctx context.Context, w *watch, x waiter) error {
-	timeout := time.NewTimer(cacheSyncTimeout)
+	timeout := time.NewTimer(m.timing.Sync)
 	defer timeout.Stop()
 	w.waiting[x]++
 	defer func() {

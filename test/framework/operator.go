@@ -21,6 +21,9 @@ func OperatorOptions() app.Options {
 	o.MetricsBindAddress, o.HealthProbeBindAddress = "0", "0"
 	o.LogLevel = app.LogLevelError
 	o.SyncInterval = 10 * 365 * 24 * time.Hour
+	// A reconcile that stops waiting for a watch is repeated, so the number of calls, writes and
+	// events would depend on the machine's load.
+	o.WatchSyncTimeout = Timeout
 	// Otherwise all responses expire two minutes into a test. That adds calls to a slow test, and
 	// repairs a missed event just before Eventually times out.
 	o.FunctionRolloutPeriod = 0
@@ -74,6 +77,9 @@ func (env *Env) StartOperator(options ...OperatorOption) *Operator {
 	o.StatusInterval = 200 * time.Millisecond
 	o.FunctionRuntime = app.FunctionRuntimeExternal
 	o.DefaultResponseTTL = 4 * time.Hour
+	// A reconcile that stops waiting for a watch is repeated, so the number of calls, writes and
+	// events would depend on the machine's load.
+	o.WatchSyncTimeout = Timeout
 	for _, apply := range options {
 		apply(&o, cfg)
 	}

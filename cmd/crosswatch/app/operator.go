@@ -119,6 +119,7 @@ func newOperator(mgr ctrl.Manager, o Options, identity string, monitor *store.Mo
 			AwaitPolicies:    true,
 			VerifyInterval:   o.VerifyInterval,
 			FailureTolerance: o.FailureTolerance,
+			Timing:           store.Timing{Sync: o.WatchSyncTimeout},
 			Breaker:          o.Breaker,
 			Log:              mgr.GetLogger().WithName("engine"),
 		}),

@@ -132,6 +132,8 @@ type Options struct {
 	// FailureTolerance is how long errors may persist before a watch is reported as failed, or an
 	// unreachable API server makes the operator unready.
 	FailureTolerance time.Duration
+	// WatchSyncTimeout limits how long a reconcile waits for a new watch. Zero means one second.
+	WatchSyncTimeout time.Duration
 	// Clock is the time source.
 	Clock clock.Clock
 	// WebhookLifetimes are the validity periods of the webhook certificates.

@@ -76,16 +76,13 @@ func TestFatalXRsAreEnqueuedByRequiredResources(t *testing.T) {
 		t.Errorf("retries with an unchanged fatal result caused %d writes", got)
 	}
 	first.Stop()
-	before, waits := env.fatalReconciles(), env.reconcileCount("waiting")
+	before = env.fatalReconciles()
 	// Use one worker per XR, so that no XR queues behind slow writes.
 	env.StartOperator(framework.RetryAfter(time.Hour), func(o *app.Options, _ *rest.Config) { o.MaxConcurrentReconciles = total })
 	env.waitFatalReconciles(before + total)
 	env.WaitStable(func() int { return int(env.fatalReconciles()) })
-	// On a busy machine, the informer can be slow to sync. XRs then report that they are waiting
-	// before they report the fatal result again.
-	waited := int(env.reconcileCount("waiting") - waits)
-	if got := allWrites(); got > 3*waited {
-		t.Errorf("the restart caused %d writes for unchanged fatal results; %d XRs waited for an informer", got, waited)
+	if got := allWrites(); got != 0 {
+		t.Errorf("the restart caused %d writes for unchanged fatal results", got)
 	}
 
 	before = env.fatalReconciles()
@@ -100,7 +97,7 @@ func TestFatalXRsAreEnqueuedByRequiredResources(t *testing.T) {
 	}
 	env.setValue(common, "two")
 	xrs.WaitValue("good two")
-	env.expectOneEventEach(total, waited, "settings are none")
+	env.expectOneEventEach(total, "settings are none")
 
 	xr := xrs.XR(0)
 	env.setValue(xr.GetName(), "bad")
@@ -122,9 +119,8 @@ func (env *testEnv) reconcileCount(result string) float64 {
 	return framework.Metric(env.T, "crosswatch_reconciles_total", map[string]string{"result": result})
 }
 
-// expectOneEventEach checks that total objects each have one event that contains substring. It
-// tolerates up to duplicates additional events overall.
-func (env *testEnv) expectOneEventEach(total, duplicates int, substring string) {
+// expectOneEventEach checks that total objects each have one event that contains substring.
+func (env *testEnv) expectOneEventEach(total int, substring string) {
 	env.T.Helper()
 	eventCounts := map[string]int{}
 	for _, e := range env.Events() {
@@ -136,7 +132,7 @@ func (env *testEnv) expectOneEventEach(total, duplicates int, substring string) 
 		env.T.Errorf("%d objects have events with %q, want %d", len(eventCounts), substring, total)
 	}
 	for name, n := range eventCounts {
-		if duplicates -= n - 1; n > 1 && duplicates < 0 {
+		if n > 1 {
 			env.T.Errorf("%d events of %s have %q", n, name, substring)
 		}
 	}
