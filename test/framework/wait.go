@@ -63,7 +63,8 @@ func (env *Env) Consistently(what string, duration time.Duration, check Check) {
 	}
 }
 
-// WaitStable waits until the counter stops changing, and returns its value.
+// WaitStable waits until the counter stops changing, and returns its value. The counter must come
+// to rest: on a slow machine, the quiet period outlasts any short TTL, poll or retry interval.
 //
 // The quiet period is counted in API server round trips, so it grows when the machine is slow. It
 // is ten times longer while an in-process operator is reconciling. It cannot require an idle
@@ -87,7 +88,7 @@ func (env *Env) WaitStable(counter func() int) int {
 		return quiet >= required || quiet >= minPolls*busyWeight && time.Since(changed) > maxQuietPeriod, err
 	})
 	if err != nil {
-		env.T.Fatalf("the counter did not stabilize, last value %d: %v", last, err)
+		env.T.Fatalf("the counter did not stabilize, last value %d (does a timer advance it?): %v", last, err)
 	}
 	return last
 }

@@ -147,7 +147,8 @@ func TestW5GrantIsDeletedWhenTTLExpires(t *testing.T) {
 	kind := env.SharedKind(framework.Sample)
 	env.CreateComposition(kind, framework.Step("grant", nil), framework.Step("skip", nil))
 	env.WaitReady(env.CreateXR(kind, "xr", nil))
-	env.WaitStable(server.TotalCalls)
+	// The XR's own writes cause at most two more calls. After those, only expiry causes a call.
+	env.awaitMoreCalls(server, 3)
 	grant := env.Object(framework.GadgetKind, "grant")
 	env.Eventually("the grant", env.HasField(grant, "1", "spec", "size"))
 
@@ -175,9 +176,9 @@ func TestExpiryWithoutChangeMakesNoAPIRequest(t *testing.T) {
 	env.CreateComposition(kind, framework.Step("password", nil))
 	env.WaitReady(env.CreateXR(kind, "xr", nil))
 	expire := func() { env.awaitMoreCalls(server, 3) }
-	expire()
-	if got := env.measureCost(server, expire); len(got.requests) > 0 {
-		t.Errorf("expiries made API requests: %v", got.requests)
+	env.requestsDuring(expire) // discard the requests of the creation
+	if got := env.requestsDuring(expire); len(got) > 0 {
+		t.Errorf("expiries made API requests: %v", got)
 	}
 }
 
