@@ -32,7 +32,8 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework/installation"
 )
 
-// withBreaker overrides the circuit breaker settings.
+// withBreaker overrides the circuit breaker settings. A loop opens the circuit only if each round
+// is faster than Refill, so Refill must be at least a second to allow for a busy machine.
 func withBreaker(s breaker.Settings) framework.OperatorOption {
 	return func(o *app.Options, _ *rest.Config) { o.Breaker = s }
 }
@@ -155,7 +156,7 @@ func (env *testEnv) openCircuits(kind string) float64 {
 // and the circuit closes when the loop ends.
 func TestF1UpdateLoopIsThrottledAndReported(t *testing.T) {
 	s := breaker.DefaultSettings()
-	s.Budget, s.Refill, s.MaxDelay, s.Recovery = 30, 300*time.Millisecond, time.Second/2, 3*time.Second/2
+	s.Budget, s.Refill, s.MaxDelay, s.Recovery = 30, time.Second, 2*time.Second, 5*time.Second
 	env, kind, _ := newEnvWithFunction(t, "writer", writer, withBreaker(s))
 	env.Create(env.ConfigMap("settings", nil, map[string]string{"value": "one"}))
 	other := env.CreateXR(kind, "other", map[string]any{"settings": "settings"})
@@ -205,7 +206,7 @@ func TestF1UpdateLoopIsThrottledAndReported(t *testing.T) {
 // Continuous updates of a required resource throttle the XR, but the last update is still
 // reconciled without a further event.
 func TestF1ThrottledXRReconcilesLastChange(t *testing.T) {
-	const refill = 500 * time.Millisecond
+	const refill = 2 * time.Second
 	env, kind, _ := newEnvWithFunction(t, "writer", writer, withBreaker(breaker.Settings{
 		Budget: 10, Refill: refill, MaxDelay: time.Minute, Recovery: time.Hour,
 	}))
@@ -292,12 +293,12 @@ func TestF2ChangesWithoutWritesDoNotThrottle(t *testing.T) {
 	env.WaitReady(xr)
 	env.WaitStable(server.TotalCalls)
 	server.Reset()
-	for i := range 200 {
+	// Wait for each call, because changes that share a reconcile do not exercise the breaker.
+	for i := range 50 {
 		env.setValue("settings", strconv.Itoa(i))
+		env.Eventually("a call for each change", func() (bool, string) { n := server.TotalCalls(); return n > i, strconv.Itoa(n) })
 	}
-	if calls := env.WaitStable(server.TotalCalls); calls < 20 {
-		t.Errorf("200 changes led to %d calls: too few to exercise the breaker", calls)
-	}
+	env.WaitStable(server.TotalCalls)
 	if n := env.circuitOpenings() - opened; n != 0 {
 		t.Errorf("the circuit opened %v times", n)
 	}
@@ -309,7 +310,7 @@ func TestF2ChangesWithoutWritesDoNotThrottle(t *testing.T) {
 // Spec changes and deletion bypass throttling, and a recreated XR starts with a closed circuit.
 func TestF3RecreatedXRIsNotThrottled(t *testing.T) {
 	env, kind, _ := newEnvWithFunction(t, "writer", writer, withBreaker(breaker.Settings{
-		Budget: 10, Refill: 100 * time.Millisecond, MaxDelay: time.Hour, Recovery: 2 * time.Hour,
+		Budget: 10, Refill: time.Second, MaxDelay: time.Hour, Recovery: 2 * time.Hour,
 	}))
 	written := env.ConfigMap("xr-written", nil, nil)
 	xr := env.CreateXR(kind, "xr", map[string]any{"value": "ours"})
