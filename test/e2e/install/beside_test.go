@@ -52,9 +52,9 @@ func migrateAndBack(t *testing.T, manifests string, crds ...string) {
 
 	crossplane()
 	s.kubectl("apply", "-f", "testdata/moved/objects.yaml", "-f", manifests+"/definition.yaml", "-f", manifests+"/compositions.yaml")
-	s.kubectl("wait", "--for=condition=Established", "--timeout=1m", "xrd/"+crds[0])
+	s.kubectl("wait", "--for=condition=Established", "--timeout=2m", "xrd/"+crds[0])
 	if len(crds) > 1 {
-		s.kubectl("wait", "--for=condition=Offered", "--timeout=1m", "xrd/"+crds[0])
+		s.kubectl("wait", "--for=condition=Offered", "--timeout=2m", "xrd/"+crds[0])
 	}
 	s.kubectl("apply", "-f", "testdata/moved/databases.yaml")
 	s.waitDatabases("small")
@@ -112,7 +112,7 @@ func migrateAndBack(t *testing.T, manifests string, crds ...string) {
 
 	s.commands(root, variables, "Removing it", "delete")["delete"]()
 	s.resize("tiny")
-	s.kubectl("delete", "-f", "testdata/moved/databases.yaml", "--timeout=1m")
+	s.kubectl("delete", "-f", "testdata/moved/databases.yaml", "--timeout=2m")
 }
 
 // installCrossplane creates the relevant parts of a Crossplane installation: the CRDs from

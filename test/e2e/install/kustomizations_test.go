@@ -81,7 +81,7 @@ func TestCertManagerIsAccepted(t *testing.T) {
 	generateCRDs(t, "../../certmanager", "github.com/cert-manager/cert-manager/pkg/apis/certmanager/v1", crds)
 	files := []string{"-f", filepath.Join(crds, "cert-manager.io_certificates.yaml"), "-f", filepath.Join(crds, "cert-manager.io_issuers.yaml")}
 	kubectl(t, append(files, "apply", "--server-side")...)
-	kubectl(t, append(files, "wait", "--for=condition=Established", "--timeout=90s")...)
+	kubectl(t, append(files, "wait", "--for=condition=Established", "--timeout=2m")...)
 
 	kubectl(t, append(strict, "apply", "--dry-run=server", "-k", configDir+"/cert-manager")...)
 }

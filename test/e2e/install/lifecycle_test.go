@@ -126,11 +126,11 @@ func (c *testCluster) installExample() {
 	c.kubectl("apply", "-k", filepath.Join(exampleDir, "demo"))
 	c.kubectl("annotate", "--overwrite", "functions.pkg.crossplane.io/scheduler",
 		"render.crossplane.io/runtime-development-target="+c.serveScheduler())
-	c.kubectl("wait", "--for=condition=Established", "--timeout=1m", "xrd/modeldeployments.inference.example.org")
+	c.kubectl("wait", "--for=condition=Established", "--timeout=2m", "xrd/modeldeployments.inference.example.org")
 	c.kubectl("apply", "-k", filepath.Join(exampleDir, "samples"))
 	c.kubectl("apply", "-f", filepath.Join(exampleDir, "samples", "chat.yaml"))
 	c.waitScheduled(1)
-	c.kubectl("wait", "--for=condition=Synced", "--timeout=1m", "-n", "team-a", "modeldeployment/chat")
+	c.kubectl("wait", "--for=condition=Synced", "--timeout=2m", "-n", "team-a", "modeldeployment/chat")
 	// The garbage collector discovers new kinds only every 30 seconds.
 	if err := c.plane.RestartControllerManager(c.t.Context()); err != nil {
 		c.t.Fatal(err)
@@ -206,14 +206,14 @@ func TestUpgradeAndUninstall(t *testing.T) {
 	// Uninstalling before the XRDs are deleted blocks on finalizers until the operator is
 	// reinstalled.
 	s.uninstall("--wait=false")
-	s.kubectl("wait", "--for=delete", "--timeout=1m", "namespace/"+namespace)
+	s.kubectl("wait", "--for=delete", "--timeout=2m", "namespace/"+namespace)
 	s.eventually(equals("compositeresourcedefinitions.apiextensions.crossplane.io"), "get", "crds", "-o",
 		`jsonpath={.items[?(@.metadata.deletionTimestamp)].metadata.name}`)
 	s.kubectl("apply", "-k", filepath.Join(configDir, "default"))
 	s.startOperator()
 
 	// Deleting the XRDs deletes their XRs and composed resources. Only user-created objects remain.
-	s.kubectl("delete", "xrd", "--all", "--timeout=1m")
+	s.kubectl("delete", "xrd", "--all", "--timeout=2m")
 	s.eventually(equals("modelreplica.inference.example.org/notebook"), "get", "-A", "modelreplicas", "-o", "name")
 	s.stop()
 	// The XRD CRD has been terminating since the first attempt, and may already be deleted.

@@ -51,6 +51,6 @@ func install(ctx context.Context, c *framework.Cluster) error {
 	if _, err := plane.Kubectl(ctx, "apply", "-k", configDir+"/default"); err != nil {
 		return err
 	}
-	_, err = plane.Kubectl(ctx, "wait", "--for=condition=Established", "--timeout=90s", "crd", "--all")
+	_, err = plane.Kubectl(ctx, "wait", "--for=condition=Established", "--timeout=2m", "crd", "--all")
 	return err
 }

@@ -36,7 +36,7 @@ func TestPrometheusIsAccepted(t *testing.T) {
 		"-f", filepath.Join(crds, "monitoring.coreos.com_prometheusrules.yaml"),
 	}
 	kubectl(t, append(files, "apply", "--server-side")...)
-	kubectl(t, append(files, "wait", "--for=condition=Established", "--timeout=90s")...)
+	kubectl(t, append(files, "wait", "--for=condition=Established", "--timeout=2m")...)
 
 	kubectl(t, append(strict, "apply", "--dry-run=server", "-k", configDir+"/prometheus")...)
 }

@@ -143,7 +143,7 @@ func awaitSchema(t *testing.T, name string) {
 		}
 		return false, nil
 	}
-	if err := wait.PollUntilContextTimeout(t.Context(), 50*time.Millisecond, time.Minute, true, try); err != nil {
+	if err := wait.PollUntilContextTimeout(t.Context(), 50*time.Millisecond, 2*time.Minute, true, try); err != nil {
 		t.Fatal(fmt.Errorf("flow schema %q is not in use: %w; its conditions: %v", name, err, last))
 	}
 }

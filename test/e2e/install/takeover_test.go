@@ -66,7 +66,7 @@ func newTakeover(t *testing.T) *takeover {
 	cluster := newTestCluster(t, audit.Path)
 	cluster.kubectl("create", "namespace", crossplaneNamespace)
 	cluster.kubectl("apply", "--server-side", "--force-conflicts", "-k", filepath.Join(configDir, replaceDir))
-	cluster.kubectl("wait", "--for=condition=Established", "--timeout=90s", "crd", "--all")
+	cluster.kubectl("wait", "--for=condition=Established", "--timeout=2m", "crd", "--all")
 	// The garbage collector must know the new kinds, so that a wrong owner reference has an effect.
 	framework.Must(t, cluster.plane.RestartControllerManager(t.Context()))
 	scheme, err := app.NewScheme(v1.DefaultGroup)

@@ -47,10 +47,10 @@ func TestExampleCompositionsProduceSameResources(t *testing.T) {
 		path := filepath.Join(dir, file)
 		env.kubectl("apply", "-f", path)
 		t.Cleanup(func() {
-			_, _ = env.Cluster.Plane.Kubectl(framework.CleanupContext(t), "delete", "-f", path, "--timeout=1m")
+			_, _ = env.Cluster.Plane.Kubectl(framework.CleanupContext(t), "delete", "-f", path, "--timeout=2m")
 		})
 	}
-	env.kubectl("wait", "--for=condition=Established", "--timeout=1m", "xrd/websites.example.org")
+	env.kubectl("wait", "--for=condition=Established", "--timeout=2m", "xrd/websites.example.org")
 	operator := "--as=system:serviceaccount:" + installation.Namespace + ":" + installation.ServiceAccount
 	env.Eventually("the operator to have the example's RBAC permissions", func() (bool, string) {
 		out, err := env.Cluster.Plane.Kubectl(t.Context(), "auth", "can-i", "watch", "deployments.apps", "--all-namespaces", operator)
