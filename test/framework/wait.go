@@ -18,7 +18,10 @@ import (
 // Timeout limits every wait. It only detects hangs, so it is long enough for an overloaded machine.
 const Timeout = 2 * time.Minute
 
-const pollInterval = 50 * time.Millisecond
+const (
+	pollInterval    = 50 * time.Millisecond
+	maxPollInterval = 500 * time.Millisecond
+)
 
 // Check reports whether a condition holds, and describes the observed state for failure messages.
 type Check = func() (ok bool, observed string)
@@ -31,10 +34,15 @@ func Eventually(t *testing.T, what string, check Check) {
 	defer cancel()
 	var ok bool
 	var observed string
-	// Back off, because polling competes with the operator for CPU.
+	// Polling competes with the operator for CPU. Back off, and pause longer after an expensive
+	// check, such as one that runs kubectl, gathers metrics or parses the audit log.
+	var cost time.Duration
 	backoff := wait.Backoff{Duration: 3 * time.Millisecond, Factor: 1.2, Steps: math.MaxInt32, Cap: 2 * pollInterval}
-	err := backoff.DelayFunc().Until(ctx, true, true, func(context.Context) (bool, error) {
+	delay := wait.DelayFunc(func() time.Duration { return max(backoff.Step(), min(2*cost, maxPollInterval)) })
+	err := delay.Until(ctx, true, true, func(context.Context) (bool, error) {
+		start := time.Now()
 		ok, observed = check()
+		cost = time.Since(start)
 		return ok, nil
 	})
 	if err != nil {
