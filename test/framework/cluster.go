@@ -95,7 +95,7 @@ func run(m *testing.M, o Options) (err error) {
 	if o.Audit {
 		o.ControlPlane.AuditLog = filepath.Join(dir, "audit.log")
 	}
-	plane, err := controlplane.Start(ctx, o.ControlPlane)
+	plane, err := startControlPlane(ctx, o.ControlPlane)
 	if err != nil {
 		return err
 	}
@@ -134,10 +134,17 @@ func run(m *testing.M, o Options) (err error) {
 func StartControlPlane(t *testing.T, cfg controlplane.Config) *controlplane.ControlPlane {
 	t.Helper()
 	ctrl.SetLogger(logr.Discard())
-	plane, err := controlplane.Start(t.Context(), cfg)
+	plane, err := startControlPlane(t.Context(), cfg)
 	Must(t, err)
 	t.Cleanup(func() { Must(t, plane.Stop()) })
 	return plane
+}
+
+// startControlPlane trades memory for CPU, which limits the tests. By default, the API server and
+// kubectl spend a fifth to a third of their CPU time on garbage collection.
+func startControlPlane(ctx context.Context, cfg controlplane.Config) (*controlplane.ControlPlane, error) {
+	cfg.Env = append([]string{"GOGC=400", "GOMEMLIMIT=1GiB"}, cfg.Env...)
+	return controlplane.Start(ctx, cfg)
 }
 
 // Path resolves a path relative to the repository root. It panics outside a Go module.
