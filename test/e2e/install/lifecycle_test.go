@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/rest"
 
 	"github.com/crosswatch-io/crosswatch/cmd/crosswatch/app"
@@ -167,10 +168,13 @@ func (c *testCluster) resourceVersions() string {
 // skipped because listing them may fail.
 func (c *testCluster) uninstall(flags ...string) {
 	c.t.Helper()
+	api := kubernetes.NewForConfigOrDie(c.plane.AdminConfig()).RESTClient()
 	for _, crd := range strings.Split(strings.TrimSpace(c.kubectl("get", "crds", "-o", `jsonpath={range .items[*]}`+
 		`/apis/{.spec.group}/{.spec.versions[?(@.storage==true)].name}/{.spec.names.plural} {.metadata.deletionTimestamp}{"\n"}{end}`)), "\n") {
 		if list, deleted, _ := strings.Cut(crd, " "); deleted == "" {
-			c.eventually(func(string) bool { return true }, "get", "--raw", list+"?resourceVersion=0")
+			framework.Eventually(c.t, "a list of "+list, framework.Succeeds(func() error {
+				return api.Get().AbsPath(list).Param("resourceVersion", "0").Do(c.t.Context()).Error()
+			}))
 		}
 	}
 	c.kubectl(append([]string{"delete", "-k", filepath.Join(configDir, "default"), "--ignore-not-found"}, flags...)...)

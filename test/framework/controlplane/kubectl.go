@@ -6,11 +6,17 @@ package controlplane
 import (
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"os/exec"
 	"path/filepath"
 	"strings"
 	"time"
+
+	"k8s.io/apiextensions-apiserver/pkg/apihelpers"
+	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+	apiextensionsclient "k8s.io/apiextensions-apiserver/pkg/client/clientset/clientset/typed/apiextensions/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
 const (
@@ -56,17 +62,26 @@ func (c *ControlPlane) ApplyKustomize(ctx context.Context, dir string) error {
 	if err != nil {
 		return err
 	}
-	wait := []string{"wait", "--for=condition=Established", "--timeout=" + processTimeout.String()}
-	crds := 0
+	// kubectl wait would take at least 100 ms for each CRD.
+	crds, err := apiextensionsclient.NewForConfig(c.admin)
+	if err != nil {
+		return err
+	}
 	for _, object := range strings.Fields(applied) {
-		if strings.HasPrefix(object, crdPrefix) {
-			wait = append(wait, object)
-			crds++
+		name, isCRD := strings.CutPrefix(object, crdPrefix)
+		if !isCRD {
+			continue
+		}
+		err := poll(ctx, "CRD "+name, func(ctx context.Context) error {
+			crd, err := crds.CustomResourceDefinitions().Get(ctx, name, metav1.GetOptions{})
+			if err == nil && !apihelpers.IsCRDConditionTrue(crd, apiextensionsv1.Established) {
+				return errors.New("it is not established")
+			}
+			return err
+		})
+		if err != nil {
+			return err
 		}
 	}
-	if crds == 0 {
-		return nil
-	}
-	_, err = c.Kubectl(ctx, wait...)
-	return err
+	return nil
 }
