@@ -11,12 +11,15 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
+	"github.com/crosswatch-io/crosswatch/cmd/crosswatch/app"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
@@ -140,6 +143,23 @@ func TestB4MissingRequiredResourceHasEmptyEntry(t *testing.T) {
 
 	env.Create(env.ConfigMap("absent", nil, map[string]string{"value": "present"}))
 	env.Eventually("the creation's effect", env.HasField(xr, "present", "status", "value"))
+}
+
+// A reconcile that stops waiting for a watch is repeated when the watch has synced, without a retry.
+func TestSlowWatchEnqueuesXRWhenSynced(t *testing.T) {
+	env, kind, server := newEnvWithFunction(t, "reader", framework.ReaderFunction, framework.RetryAfter(time.Hour),
+		func(o *app.Options, _ *rest.Config) { o.WatchSyncTimeout = time.Nanosecond })
+	env.setValue("settings", "present")
+	xr := env.CreateXR(kind, "xr", map[string]any{"settings": "settings"})
+	env.WaitReady(xr)
+	env.Eventually("the required value", env.HasField(xr, "present", "status", "value"))
+	for i, req := range server.Requests(client.ObjectKeyFromObject(xr)) {
+		found, requested := respond.Required(req, "settings")
+		t.Logf("request %d has an entry: %t", i, requested)
+		if requested && len(found) == 0 {
+			t.Errorf("request %d reports an existing resource as missing", i)
+		}
+	}
 }
 
 func TestRequirementsAreNotStoredInXR(t *testing.T) {
