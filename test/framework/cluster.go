@@ -4,6 +4,7 @@
 package framework
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -143,7 +144,7 @@ func StartControlPlane(t *testing.T, cfg controlplane.Config) *controlplane.Cont
 // startControlPlane trades memory for CPU, which limits the tests. By default, the API server and
 // kubectl spend a fifth to a third of their CPU time on garbage collection.
 func startControlPlane(ctx context.Context, cfg controlplane.Config) (*controlplane.ControlPlane, error) {
-	cfg.Env = append([]string{"GOGC=400", "GOMEMLIMIT=1GiB"}, cfg.Env...)
+	cfg.Env = append([]string{"GOGC=" + cmp.Or(os.Getenv("GOGC"), "300")}, cfg.Env...)
 	return controlplane.Start(ctx, cfg)
 }
 
