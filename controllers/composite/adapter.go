@@ -80,6 +80,18 @@ func (r clusterReader) List(ctx context.Context, _ string, match map[string]stri
 	return r.referenceReader.List(ctx, "", match)
 }
 
+var _ pipeline.NameLister = clusterReader{}
+
+func (r clusterReader) Names() ([]string, error) {
+	entries := r.Entries("", nil)
+	r.handle.RecordRead(r.reference, entries...)
+	names := make([]string, 0, len(entries))
+	for _, entry := range entries {
+		names = append(names, entry.GetName())
+	}
+	return names, r.wrapError(r.CheckCoversAll("", nil))
+}
+
 func (h handleAdapter) Depend(ctx context.Context, composed dependency.Reference) (composer.Objects, error) {
 	informer, err := h.Reconcile.Depend(ctx, composed)
 	if err != nil {

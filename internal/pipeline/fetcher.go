@@ -29,6 +29,15 @@ type Reader interface {
 	List(ctx context.Context, namespace string, labels map[string]string) ([]*unstructured.Unstructured, error)
 }
 
+// A NameLister is a Reader that can list names without decoding objects.
+type NameLister interface {
+	Reader
+
+	// Names returns the sorted names of all objects of a cluster-scoped kind. It may include names
+	// for which Get returns nil.
+	Names() ([]string, error)
+}
+
 // A SharedReader is a Reader that can share encoded results between pipelines.
 type SharedReader interface {
 	Reader

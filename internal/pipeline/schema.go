@@ -72,23 +72,48 @@ func (l crdLookup) find(ctx context.Context, subject schema.GroupVersionKind) (*
 	if err != nil {
 		return nil, every, err
 	}
-	all, err := in.List(ctx, "", nil)
-	if err != nil {
+	name, err := searchCRDs(ctx, in, subject)
+	if err != nil || name == "" {
 		return nil, every, err
 	}
-	for _, crd := range all {
-		if !defines(crd, subject) {
-			continue
-		}
-		ref := crdRef(crd.GetName())
-		if in, err = l.require(ref); err != nil {
-			return nil, ref, err
-		}
-		if crd, err = in.Get(ctx, "", ref.Name); err != nil || defines(crd, subject) {
-			return crd, ref, err
-		}
+	ref := crdRef(name)
+	if in, err = l.require(ref); err != nil {
+		return nil, ref, err
+	}
+	if crd, err := in.Get(ctx, "", name); err != nil || defines(crd, subject) {
+		return crd, ref, err
 	}
 	return nil, every, nil
+}
+
+// searchCRDs returns the name of a kind's CRD, or "". It reads only the CRDs of the kind's group,
+// because providers install thousands of large ones.
+func searchCRDs(ctx context.Context, in Reader, subject schema.GroupVersionKind) (string, error) {
+	names, err := listNames(ctx, in)
+	if err != nil {
+		return "", err
+	}
+	for _, name := range names {
+		if schema.ParseGroupResource(name).Group != subject.Group {
+			continue
+		}
+		if crd, err := in.Get(ctx, "", name); err != nil || defines(crd, subject) {
+			return name, err
+		}
+	}
+	return "", nil
+}
+
+func listNames(ctx context.Context, in Reader) ([]string, error) {
+	if lister, ok := in.(NameLister); ok {
+		return lister.Names()
+	}
+	all, err := in.List(ctx, "", nil)
+	names := make([]string, 0, len(all))
+	for _, obj := range all {
+		names = append(names, obj.GetName())
+	}
+	return names, err
 }
 
 // isValidCRDGroup reports whether a CRD can use the group, which must contain a dot.

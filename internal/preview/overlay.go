@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	protection "github.com/crosswatch-io/crosswatch/api/protection/v1beta1"
@@ -117,6 +118,20 @@ func (r reader) List(ctx context.Context, namespace string, match map[string]str
 		}
 	}
 	return found, nil
+}
+
+// Names implements pipeline.NameLister.
+func (r reader) Names() ([]string, error) {
+	names := sets.New[string]()
+	for _, entry := range r.Entries("", nil) {
+		names.Insert(entry.GetName())
+	}
+	for key := range r.overlay {
+		if key.Kind == r.Kind().GVK.GroupKind() {
+			names.Insert(key.Name)
+		}
+	}
+	return sets.List(names), r.wrapError(r.CheckCoversAll("", nil))
 }
 
 func (r reader) wrapError(err error) error {
