@@ -352,6 +352,7 @@ linters:
           allow:
             - $gostd
             - github.com/go-logr/
+            - github.com/klauspost/compress/s2$
             - github.com/maypok86/otter/
             - github.com/prometheus/
             - golang.org/x/

@@ -7,9 +7,11 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"slices"
 	"sync"
 	"time"
 
+	"github.com/klauspost/compress/s2"
 	"github.com/maypok86/otter/v2"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/clock"
@@ -22,7 +24,7 @@ const DefaultBytes = 256 << 20
 
 // ResponsesConfig configures Responses.
 type ResponsesConfig struct {
-	// Bytes limits the size of the encoded responses and their keys. The least used entries are
+	// Bytes limits the size of the compressed responses and their keys. The least used entries are
 	// evicted first. Zero disables the cache.
 	Bytes uint64
 
@@ -62,8 +64,16 @@ type response struct {
 
 type cacheEntry struct {
 	request          requestID
-	encoded          []byte
+	compressed       []byte // the wire format, in S2
 	created, expires time.Time
+}
+
+func (e cacheEntry) decode() (*pipeline.Response, error) {
+	encoded, err := s2.Decode(nil, e.compressed)
+	if err != nil {
+		return nil, err
+	}
+	return pipeline.NewResponse(encoded)
 }
 
 // isFresh reports whether the entry can be reused. If the clock was set back to before its
@@ -88,7 +98,7 @@ func NewResponses(config ResponsesConfig) (*Responses, error) {
 	r.entries, err = otter.New(&otter.Options[stepKey, cacheEntry]{
 		MaximumWeight: config.Bytes,
 		Weigher: func(key stepKey, value cacheEntry) uint32 {
-			bytes := entryOverhead + len(key.xr) + len(key.step) + len(value.request.function.revision) + len(value.request.tag) + len(value.encoded)
+			bytes := entryOverhead + len(key.xr) + len(key.step) + len(value.request.function.revision) + len(value.request.tag) + len(value.compressed)
 			return uint32(min(bytes, math.MaxUint32))
 		},
 		Clock: cleanupClock{},
@@ -139,7 +149,7 @@ func (r *Responses) get(key stepKey, request requestID) (response, bool) {
 	if !ok || found.request != request || !found.isFresh(r.clock.Now()) {
 		return response{}, false
 	}
-	resp, err := pipeline.NewResponse(found.encoded)
+	resp, err := found.decode()
 	if err != nil {
 		return response{}, false // Treat a corrupt entry as a miss.
 	}
@@ -148,10 +158,12 @@ func (r *Responses) get(key stepKey, request requestID) (response, bool) {
 
 // put caches the step's response until it expires.
 func (r *Responses) put(key stepKey, resp response) {
-	entry := cacheEntry{request: resp.request, encoded: resp.Encoded(), created: r.clock.Now(), expires: resp.expires}
+	entry := cacheEntry{request: resp.request, created: r.clock.Now(), expires: resp.expires}
 	if r.entries == nil || !entry.isFresh(entry.created) {
 		return
 	}
+	// Desired resources repeat most of their field names. Clone drops the spare capacity.
+	entry.compressed = slices.Clone(s2.Encode(nil, resp.Encoded()))
 	r.entries.Set(key, entry)
 }
 

@@ -16,6 +16,7 @@ import (
 	"google.golang.org/protobuf/types/known/durationpb"
 	"google.golang.org/protobuf/types/known/structpb"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	utilrand "k8s.io/apimachinery/pkg/util/rand"
 	clocktesting "k8s.io/utils/clock/testing"
 	"pgregory.net/rapid"
 
@@ -239,7 +240,7 @@ func TestResponsesAreBoundedInBytes(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer r.Close()
-	resp, err := pipeline.NewResponse(protowire.AppendBytes(protowire.AppendTag(nil, 1000, protowire.BytesType), make([]byte, 10_000)))
+	resp, err := pipeline.NewResponse(protowire.AppendBytes(protowire.AppendTag(nil, 1000, protowire.BytesType), []byte(utilrand.String(10_000))))
 	if err != nil {
 		t.Fatal(err)
 	}
