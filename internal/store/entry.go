@@ -27,7 +27,7 @@ type Entry struct {
 	relations       unique.Handle[Relations]
 	summary         unique.Handle[string] // the encoded result of summarize
 
-	// encoded is the object without its UID and labels, which would otherwise be stored twice.
+	// encoded is the object without the identity, version and labels above.
 	encoded []byte
 	// storedBytes and omittedBytes are the entry's share of the informer's Usage.
 	storedBytes, omittedBytes int32
@@ -52,7 +52,9 @@ func NewEntry(obj *unstructured.Unstructured) (*Entry, error) {
 	content := maps.Clone(obj.Object)
 	if metadata, ok := content["metadata"].(map[string]any); ok {
 		metadata = maps.Clone(metadata)
-		delete(metadata, "uid")
+		for _, name := range []string{"namespace", "name", "uid", "resourceVersion"} {
+			delete(metadata, name)
+		}
 		if e.labels != "" {
 			delete(metadata, "labels")
 		}
@@ -73,9 +75,11 @@ func (e *Entry) Object() *unstructured.Unstructured {
 		return nil
 	}
 	obj := &unstructured.Unstructured{Object: entryCodec.decode(e.encoded)}
-	if e.uid != "" {
-		obj.SetUID(e.uid)
-	}
+	// These setters omit empty values.
+	obj.SetNamespace(e.GetNamespace())
+	obj.SetName(e.name)
+	obj.SetUID(e.uid)
+	obj.SetResourceVersion(e.resourceVersion)
 	if e.labels != "" {
 		obj.SetLabels(e.GetLabels())
 	}

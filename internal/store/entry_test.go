@@ -57,7 +57,7 @@ func TestEntryRoundTrip(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		labels := rapid.MapOf(rapid.String(), rapid.String().AsAny()).Draw(t, "labels")
 		want := map[string]any{
-			"metadata": map[string]any{"name": "a", "uid": "b", "labels": labels},
+			"metadata": map[string]any{"name": "a", "uid": "b", "namespace": "c", "resourceVersion": "1", "labels": labels},
 			"spec":     values(4).Draw(t, "spec"),
 			"status":   map[string]any{"conditions": values(2).Draw(t, "conditions")},
 		}
