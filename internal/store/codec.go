@@ -4,7 +4,6 @@
 package store
 
 import (
-	"bytes"
 	_ "embed"
 	"fmt"
 	"math"
@@ -54,20 +53,19 @@ func newCodec() codec {
 	return codec{encoder: encoder, decoder: decoder, dictionary: s2.MakeDict(dictionary, nil)}
 }
 
-func (c codec) encode(content map[string]any) ([]byte, error) {
+func (c codec) encode(content map[string]any) (string, error) {
 	plain, err := c.encoder.Marshal(content)
 	if err != nil {
-		return nil, err
+		return "", err
 	}
-	// Encode's buffer has the capacity for incompressible input.
-	return bytes.Clone(c.dictionary.Encode(nil, plain)), nil
+	return string(c.dictionary.Encode(nil, plain)), nil
 }
 
 // decode panics unless encode produced the data. Treating a corrupt object as missing could delete
 // the resources that are derived from it.
-func (c codec) decode(data []byte) map[string]any {
+func (c codec) decode(data string) map[string]any {
 	var content map[string]any
-	plain, err := c.dictionary.Decode(nil, data)
+	plain, err := c.dictionary.Decode(nil, []byte(data))
 	if err == nil {
 		err = c.decoder.Unmarshal(plain, &content)
 	}

@@ -19,16 +19,17 @@ import (
 // An Entry is one version of a cached object, in serialized form. It is immutable, so an unchanged
 // pointer implies unchanged content. Of its methods, only Object decodes.
 type Entry struct {
+	// Handles hold the values that the resources of an XR, or the XRs of a kind, usually share.
 	namespace       unique.Handle[string]
 	name            string
 	uid             types.UID
 	resourceVersion string
-	labels          packedLabels
+	labels          unique.Handle[packedLabels]
 	relations       unique.Handle[Relations]
 	summary         unique.Handle[string] // the encoded result of summarize
 
 	// encoded is the object without the identity, version and labels above.
-	encoded []byte
+	encoded string
 	// storedBytes and omittedBytes are the entry's share of the informer's Usage.
 	storedBytes, omittedBytes int32
 	partial                   bool
@@ -43,7 +44,7 @@ func NewEntry(obj *unstructured.Unstructured) (*Entry, error) {
 		name:            obj.GetName(),
 		uid:             obj.GetUID(),
 		resourceVersion: obj.GetResourceVersion(),
-		labels:          packLabels(obj.GetLabels()),
+		labels:          unique.Make(packLabels(obj.GetLabels())),
 		relations:       unique.Make(relationsOf(obj)),
 		storedBytes:     int32(sizeOf(obj.Object)), //nolint:gosec // objects have a few MiB at most
 		omittedBytes:    int32(omitted),            //nolint:gosec // as above
@@ -55,7 +56,7 @@ func NewEntry(obj *unstructured.Unstructured) (*Entry, error) {
 		for _, name := range []string{"namespace", "name", "uid", "resourceVersion"} {
 			delete(metadata, name)
 		}
-		if e.labels != "" {
+		if e.labels.Value() != "" {
 			delete(metadata, "labels")
 		}
 		content["metadata"] = metadata
@@ -65,7 +66,7 @@ func NewEntry(obj *unstructured.Unstructured) (*Entry, error) {
 	if err := cmp.Or(contentErr, summaryErr); err != nil {
 		return nil, fmt.Errorf("cannot encode %s %s: %w", obj.GetKind(), e.Key(), err)
 	}
-	e.encoded, e.summary = encoded, unique.Make(string(summary))
+	e.encoded, e.summary = encoded, unique.Make(summary)
 	return e, nil
 }
 
@@ -80,7 +81,7 @@ func (e *Entry) Object() *unstructured.Unstructured {
 	obj.SetName(e.name)
 	obj.SetUID(e.uid)
 	obj.SetResourceVersion(e.resourceVersion)
-	if e.labels != "" {
+	if e.labels.Value() != "" {
 		obj.SetLabels(e.GetLabels())
 	}
 	return obj
@@ -104,7 +105,7 @@ func (e *Entry) GetUID() types.UID { return e.uid }
 func (e *Entry) GetResourceVersion() string { return e.resourceVersion }
 
 // GetLabels returns a copy of the object's labels.
-func (e *Entry) GetLabels() map[string]string { return maps.Collect(e.labels.all) }
+func (e *Entry) GetLabels() map[string]string { return maps.Collect(e.labels.Value().all) }
 
 // Relations returns the objects that own or are bound to this one.
 func (e *Entry) Relations() Relations { return e.relations.Value() }

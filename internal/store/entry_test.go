@@ -107,7 +107,12 @@ func TestEntrySize(t *testing.T) {
 			}
 			entries, before := make([]*store.Entry, copies), heap()
 			for i := range entries {
-				entries[i] = newEntry(t, kruntime.DeepCopyJSON(content))
+				obj := kruntime.DeepCopyJSON(content)
+				// Equal labels would be stored only once.
+				if err := unstructured.SetNestedField(obj, rand.String(8), "metadata", "labels", "copy"); err != nil {
+					t.Fatal(err)
+				}
+				entries[i] = newEntry(t, obj)
 			}
 			if got := (heap() - before) / copies; got > len(serialized) {
 				t.Errorf("an object of %d bytes retains %d", len(serialized), got)

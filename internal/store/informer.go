@@ -299,7 +299,7 @@ func (i *Informer) Entries(namespace string, match map[string]string) []*Entry {
 		}
 		for _, o := range p.candidates(namespace, match) {
 			obj := o.(*Entry)
-			if (namespace == "" || obj.GetNamespace() == namespace) && obj.labels.hasAll(match) {
+			if (namespace == "" || obj.GetNamespace() == namespace) && obj.labels.Value().hasAll(match) {
 				out = append(out, obj)
 			}
 		}

@@ -4,6 +4,8 @@
 package store
 
 import (
+	"maps"
+	"slices"
 	"strings"
 	"sync"
 
@@ -11,8 +13,8 @@ import (
 	"k8s.io/client-go/tools/cache"
 )
 
-// packedLabels holds labels as one string of terminated keys and values. A map would take several
-// times their serialized size.
+// packedLabels holds labels as one string of terminated keys and values, sorted by key. A map would
+// take several times their serialized size.
 type packedLabels string
 
 // labelTerminator cannot occur in UTF-8 text.
@@ -20,8 +22,8 @@ const labelTerminator = "\xff"
 
 func packLabels(labels map[string]string) packedLabels {
 	var packed []byte
-	for key, value := range labels {
-		packed = append(packed, key+labelTerminator+value+labelTerminator...)
+	for _, key := range slices.Sorted(maps.Keys(labels)) {
+		packed = append(packed, key+labelTerminator+labels[key]+labelTerminator...)
 	}
 	return packedLabels(packed)
 }
@@ -104,7 +106,7 @@ func (n *namespaceInformer) ensureIndex(label string) bool {
 		n.labels.known = map[string]bool{}
 	}
 	err := n.shared.GetIndexer().AddIndexers(cache.Indexers{indexOf(label): func(o any) ([]string, error) {
-		if value, ok := o.(*Entry).labels.get(label); ok {
+		if value, ok := o.(*Entry).labels.Value().get(label); ok {
 			return []string{strings.Clone(value)}, nil // the index may outlive the entry
 		}
 		return nil, nil

@@ -43,7 +43,7 @@ const controllerIndex = "controller"
 func indexByController(o any) ([]string, error) {
 	e := o.(*Entry)
 	uid := e.Relations().ControllerUID
-	if _, composed := e.labels.get(v1.LabelComposite); !composed || uid == "" {
+	if _, composed := e.labels.Value().get(v1.LabelComposite); !composed || uid == "" {
 		return nil, nil
 	}
 	return []string{string(uid)}, nil

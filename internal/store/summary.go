@@ -24,7 +24,7 @@ func Summaries(xrs []*Entry) []*unstructured.Unstructured {
 	for _, e := range xrs {
 		shared, ok := decoded[e.summary]
 		if !ok {
-			shared = entryCodec.decode([]byte(e.summary.Value()))
+			shared = entryCodec.decode(e.summary.Value())
 			decoded[e.summary] = shared
 		}
 		content, metadata := maps.Clone(shared), maps.Clone(shared["metadata"].(map[string]any))
