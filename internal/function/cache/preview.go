@@ -45,8 +45,9 @@ func (PreviewRunner) Forget(types.UID) {}
 func (r *Runner) peekHint(step Step) *seedHint {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if state := r.xrs[step.UID]; state.revision == step.Revision {
-		return state.steps[step.Name]
+	state := r.xrs[step.UID]
+	if known := state.step(step.Name); known != nil && state.revision == step.Revision {
+		return known.hint
 	}
 	return nil
 }

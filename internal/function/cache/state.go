@@ -13,9 +13,24 @@ import (
 type xrState struct {
 	revision string
 
-	// steps has a key for every step that has run, which makes it the index of the XR's cached
-	// responses. The value is nil if the step must not be seeded.
-	steps map[string]*seedHint
+	// steps lists every step that has run, which makes it the index of the XR's cached responses.
+	// A map would be several times larger.
+	steps []stepState
+}
+
+type stepState struct {
+	name string
+	hint *seedHint // nil if the step must not be seeded
+}
+
+// step returns the state of the named step, or nil if it has not run.
+func (s xrState) step(name string) *stepState {
+	for i := range s.steps {
+		if s.steps[i].name == name {
+			return &s.steps[i]
+		}
+	}
+	return nil
 }
 
 // A seedHint is valid only for the function version that produced it.
@@ -41,8 +56,8 @@ func (r *Runner) Forget(xr types.UID) {
 }
 
 func (r *Runner) evictLocked(xr types.UID) {
-	for step := range r.xrs[xr].steps {
-		r.config.Responses.evict(stepKey{xr: xr, step: step})
+	for _, step := range r.xrs[xr].steps {
+		r.config.Responses.evict(stepKey{xr: xr, step: step.name})
 	}
 }
 
@@ -54,10 +69,14 @@ func (r *Runner) swapHint(step Step, hint *seedHint) *seedHint {
 	state, ok := r.xrs[step.UID]
 	if !ok || state.revision != step.Revision {
 		r.evictLocked(step.UID)
-		state = xrState{revision: step.Revision, steps: map[string]*seedHint{}}
-		r.xrs[step.UID] = state
+		state = xrState{revision: step.Revision}
 	}
-	previous := state.steps[step.Name]
-	state.steps[step.Name] = hint
-	return previous
+	if known := state.step(step.Name); known != nil {
+		previous := known.hint
+		known.hint = hint
+		return previous
+	}
+	state.steps = append(state.steps, stepState{name: step.Name, hint: hint})
+	r.xrs[step.UID] = state
+	return nil
 }
