@@ -47,6 +47,11 @@ func build(ctx context.Context, o options) (v1.Hash, error) {
 	if err := write(o, index, images); err != nil {
 		return v1.Hash{}, fmt.Errorf("cannot write the image into %q: %w", o.output, err)
 	}
+	if o.push {
+		if err := push(ctx, o.tag, index); err != nil {
+			return v1.Hash{}, err
+		}
+	}
 	return index.Digest()
 }
 

@@ -35,6 +35,7 @@ type options struct {
 	ldflags   string        // linker flags in addition to -s -w
 	revision  string        // source revision label; optional
 	created   time.Time     // timestamp of the image and its files
+	push      bool          // also push the image to the registry in tag
 }
 
 func main() {
@@ -72,6 +73,7 @@ func parse(args []string) (options, error) {
 	flags.StringVar(&o.ldflags, "ldflags", "", "more flags for the linker")
 	flags.StringVar(&o.revision, "revision", "", "revision of the sources")
 	flags.Int64Var(&created, "created", 0, "Unix timestamp of the image and its files")
+	flags.BoolVar(&o.push, "push", false, "push the image, with the credentials of docker login or podman login")
 	if err := flags.Parse(args); err != nil {
 		return options{}, err
 	}
