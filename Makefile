@@ -32,6 +32,7 @@ CONFIG_IMG_VERSION := $(shell awk '{ gsub(/"/, "") } /newTag:/ { print ":" $$2 }
 IMG                ?= $(CONFIG_IMG_NAME)$(CONFIG_IMG_VERSION)
 PLATFORMS          ?= linux/$(shell go env GOARCH)
 CONFIG             ?= config/default
+WAIT               ?= 5m
 
 FUZZTIME ?= 60s
 BENCH    ?= .
@@ -59,8 +60,8 @@ build-plugin: ## Build the kubectl plugin and its completion helper: bin/kubectl
 	ln -sf kubectl-crosswatch bin/kubectl_complete-crosswatch
 
 .PHONY: image
-image: ## Build image IMG into dist/image without a container engine (PLATFORMS=linux/amd64,linux/arm64; defaults to the host's).
-	go -C hack/image run . --source=$(CURDIR) --output=$(CURDIR)/dist --tag=$(IMG) --platforms=$(PLATFORMS) \
+image: ## Build image IMG into dist/image without a container engine (PLATFORMS=linux/amd64,linux/arm64; defaults to the host's). PUSH=true pushes it.
+	go -C hack/image run . --source=$(CURDIR) --output=$(CURDIR)/dist --tag=$(IMG) --platforms=$(PLATFORMS) $(PUSH:%=--push=%) \
 		--ldflags='$(LDFLAGS)' --revision=$$(git rev-parse HEAD) --created=$$(git log -1 --format=%ct)
 
 .PHONY: build-installer
@@ -270,6 +271,14 @@ demo-platform: build controlplane ## Install, upgrade, roll back and uninstall a
 
 ##@ Deploy to the current kubectl context
 
+.PHONY: require-image
+require-image:
+	@$(if $(filter file,$(origin IMG)),$(error No image is published. Set IMG to a name for your own build, such as registry.example.org/crosswatch:v1))
+
+.PHONY: quickstart
+quickstart: require-image ## Build image IMG, push it or load it into KIND_CLUSTER=, deploy it with the query API, and wait.
+	@CONFIG=$(if $(filter file,$(origin CONFIG)),config/quickstart,$(CONFIG)) hack/quickstart.sh $(KUBECTL)
+
 .PHONY: install
 install: ## Install the CRDs.
 	$(KUSTOMIZE) build config/crd | $(KUBECTL) apply --server-side -f -
@@ -280,12 +289,15 @@ uninstall: ## Delete the CRDs and all their objects. Delete all XRDs, Usages and
 	$(KUSTOMIZE) build config/crd | $(KUBECTL) delete --ignore-not-found -f -
 
 .PHONY: deploy
-deploy: build-installer ## Install the CRDs and the operator from CONFIG=config/default with image IMG.
+deploy: require-image build-installer ## Install the CRDs and the operator from CONFIG=config/default with image IMG, and wait up to WAIT=5m.
 	$(KUBECTL) apply --server-side -f dist/install.yaml
+	WAIT=$(WAIT) hack/wait-deployed.sh $(KUBECTL) <dist/install.yaml
 
 .PHONY: undeploy
 undeploy: ## Delete the operator and CRDs in CONFIG=config/default, and all their objects. Delete all XRDs, Usages and packages first.
 	$(KUSTOMIZE) build $(CONFIG) | hack/check-uninstall.sh $(KUBECTL)
+	@# An APIService without a server blocks the deletion of all namespaces, even if CONFIG omits it.
+	$(KUBECTL) delete apiservice v1alpha1.query.crosswatch.io --ignore-not-found
 	$(KUSTOMIZE) build $(CONFIG) | $(KUBECTL) delete --ignore-not-found -f -
 	@# Kubernetes can recreate an aggregated ClusterRole that is deleted together with its sources.
 	$(KUSTOMIZE) build $(CONFIG) | $(KUBECTL) delete --ignore-not-found -f -

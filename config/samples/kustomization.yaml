@@ -1,5 +1,5 @@
-# A kind whose XRs compose a ConfigMap each. Apply them in this order, and wait
-# for the CompositeResourceDefinition to be Established before the XR.
+# Defines the kind Greeting, whose XRs each compose a ConfigMap. Apply the XR in greeting.yaml after
+# the XRD is established. See docs/getting-started.md.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:
@@ -9,4 +9,3 @@ resources:
 - apiextensions_v1_composition.yaml
 - apiextensions_v1beta1_environmentconfig.yaml
 - crosswatch_v1alpha1_watchpolicy.yaml
-- greeting.yaml

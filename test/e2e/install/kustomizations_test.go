@@ -6,11 +6,9 @@
 package install
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -50,7 +48,7 @@ func TestDefaultIsApplied(t *testing.T) {
 // The overlays are applied as dry runs on top of config/default.
 func TestOverlaysAreAccepted(t *testing.T) {
 	kubectl(t, "create", "namespace", crossplaneNamespace)
-	for _, dir := range []string{"dev", "ha", "demo", besideDir} {
+	for _, dir := range []string{"dev", "ha", "demo", "quickstart", besideDir} {
 		t.Run(dir, func(t *testing.T) {
 			kubectl(t, append(strict, "apply", "--dry-run=server", "-k", filepath.Join(configDir, dir))...)
 		})
@@ -86,21 +84,8 @@ func TestCertManagerIsAccepted(t *testing.T) {
 	kubectl(t, append(strict, "apply", "--dry-run=server", "-k", configDir+"/cert-manager")...)
 }
 
-// No operator runs to create the XR's CRD, so the sample XR is skipped.
 func TestSamples(t *testing.T) {
-	const xrGroup = "samples.crosswatch.io"
-	var known []unstructured.Unstructured
-	for _, object := range render(t, "samples") {
-		if object.GroupVersionKind().Group != xrGroup {
-			known = append(known, object)
-		}
-	}
-	if want := len(render(t, "samples")) - 1; len(known) != want {
-		t.Errorf("%d samples are outside group %q, want %d", len(known), xrGroup, want)
-	}
-	path := filepath.Join(t.TempDir(), "samples.yaml")
-	writeObjects(t, path, known)
-	kubectl(t, append(strict, "apply", "--dry-run=server", "-f", path)...)
+	kubectl(t, append(strict, "apply", "--dry-run=server", "-k", configDir+"/samples")...)
 }
 
 // rendered caches the results of render by directory. Tests in this package do not run in parallel.
@@ -141,22 +126,6 @@ func find[T any](t *testing.T, dir, kind string) *T {
 	}
 	t.Fatalf("config/%s has no %s of the operator", dir, kind)
 	return nil
-}
-
-func writeObjects(t *testing.T, path string, objects []unstructured.Unstructured) {
-	t.Helper()
-	var content bytes.Buffer
-	for i := range objects {
-		json, err := objects[i].MarshalJSON()
-		if err != nil {
-			t.Fatal(err)
-		}
-		content.Write(json) // ends with a newline
-		content.WriteString("---\n")
-	}
-	if err := os.WriteFile(path, content.Bytes(), 0o600); err != nil {
-		t.Fatal(err)
-	}
 }
 
 func kubectl(t *testing.T, args ...string) string {
