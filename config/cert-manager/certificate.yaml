@@ -51,6 +51,7 @@ spec:
   - crosswatch-webhook.crosswatch-system.svc
   - crosswatch-webhook-leader.crosswatch-system.svc
   - crosswatch-query.crosswatch-system.svc # for config/components/query-api
+  - "*.crosswatch-system.svc" # for the Services of shards, whose names are not known here
   privateKey:
     algorithm: ECDSA
     rotationPolicy: Always
