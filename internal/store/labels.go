@@ -78,7 +78,10 @@ func (n *namespaceInformer) candidates(namespace string, match map[string]string
 			continue
 		}
 		// These lookups fail only if the index does not exist.
-		keys, _ := indexer.IndexKeys(indexOf(label), wanted)
+		var keys []string
+		if len(match) > 1 { // counting costs as much as the lookup itself
+			keys, _ = indexer.IndexKeys(indexOf(label), wanted)
+		}
 		if fewest < 0 || len(keys) < fewest {
 			best, value, fewest = label, wanted, len(keys)
 		}
