@@ -4,7 +4,6 @@
 package framework
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -96,7 +95,7 @@ func run(m *testing.M, o Options) (err error) {
 	if o.Audit {
 		o.ControlPlane.AuditLog = filepath.Join(dir, "audit.log")
 	}
-	plane, err := startControlPlane(ctx, o.ControlPlane)
+	plane, err := controlplane.Start(ctx, o.ControlPlane)
 	if err != nil {
 		return err
 	}
@@ -135,17 +134,10 @@ func run(m *testing.M, o Options) (err error) {
 func StartControlPlane(t *testing.T, cfg controlplane.Config) *controlplane.ControlPlane {
 	t.Helper()
 	ctrl.SetLogger(logr.Discard())
-	plane, err := startControlPlane(t.Context(), cfg)
+	plane, err := controlplane.Start(t.Context(), cfg)
 	Must(t, err)
 	t.Cleanup(func() { Must(t, plane.Stop()) })
 	return plane
-}
-
-// startControlPlane trades memory for CPU, which limits the tests. By default, the API server and
-// kubectl spend a fifth to a third of their CPU time on garbage collection.
-func startControlPlane(ctx context.Context, cfg controlplane.Config) (*controlplane.ControlPlane, error) {
-	cfg.Env = append([]string{"GOGC=" + cmp.Or(os.Getenv("GOGC"), "300")}, cfg.Env...)
-	return controlplane.Start(ctx, cfg)
 }
 
 // Path resolves a path relative to the repository root. It panics outside a Go module.

@@ -38,16 +38,12 @@ type Config struct {
 	// APIServerFlags are set on kube-apiserver, in place of the defaults of
 	// the same name. Names carry no leading dashes.
 	APIServerFlags map[string][]string
-
-	// Env holds additional NAME=value environment variables for the servers and kubectl.
-	Env []string
 }
 
 // ControlPlane is a running control plane. Its methods are safe for concurrent use, except those
 // that start or stop a process.
 type ControlPlane struct {
 	dir      string
-	env      []string
 	binaries binaries // server paths point to the guard's launcher scripts
 	guard    *guard
 	servers  *envtest.ControlPlane
@@ -70,7 +66,7 @@ func Start(ctx context.Context, cfg Config) (*ControlPlane, error) {
 	if err != nil {
 		return nil, fmt.Errorf("cannot start the control plane: %w", err)
 	}
-	c := &ControlPlane{dir: dir, env: cfg.Env, binaries: found}
+	c := &ControlPlane{dir: dir, binaries: found}
 	c.stop = sync.OnceValue(func() error { return c.shutDown(cfg.Dir == "") })
 	if err := c.start(ctx, cfg); err != nil {
 		return nil, errors.Join(fmt.Errorf("cannot start the control plane: %w", err), c.Stop())
@@ -109,7 +105,7 @@ func (c *ControlPlane) startGuard(cfg Config) error {
 		if *path == "" {
 			continue
 		}
-		*path, err = c.guard.launcher(*path, c.env)
+		*path, err = c.guard.launcher(*path)
 		if err != nil {
 			return err
 		}

@@ -49,15 +49,11 @@ func startGuard(dir, tempDir string) (*guard, error) {
 	return &guard{cmd: cmd, release: input, dir: dir}, nil
 }
 
-// launcher writes a script that records its PID and execs the binary with additional environment
-// variables. It returns the script's path, which has the same base name as the binary.
-func (g *guard) launcher(binary string, env []string) (string, error) {
-	quote := func(word string) string { return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'" }
-	exports := make([]string, len(env))
-	for i, variable := range env {
-		exports[i] = "export " + quote(variable) + "\n"
-	}
-	script := "#!/bin/sh\necho $$ >\"$0.pid\"\n" + strings.Join(exports, "") + "exec " + quote(binary) + " \"$@\"\n"
+// launcher writes a script that records its PID and execs the binary. It returns the script's path,
+// which has the same base name as the binary.
+func (g *guard) launcher(binary string) (string, error) {
+	quoted := "'" + strings.ReplaceAll(binary, "'", `'\''`) + "'"
+	script := "#!/bin/sh\necho $$ >\"$0.pid\"\nexec " + quoted + " \"$@\"\n"
 	path := filepath.Join(g.dir, filepath.Base(binary))
 	// A process that is forked while the script is open for writing would hold
 	// it open, and the script could not be run.

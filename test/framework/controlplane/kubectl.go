@@ -50,7 +50,6 @@ func (c *ControlPlane) KubectlCombinedOutput(ctx context.Context, args ...string
 func (c *ControlPlane) kubectl(ctx context.Context, args []string) *exec.Cmd {
 	access := []string{"--kubeconfig=" + c.Kubeconfig(), "--cache-dir=" + filepath.Join(c.dir, "kubectl")}
 	cmd := exec.CommandContext(ctx, c.binaries.kubectl, append(access, args...)...)
-	cmd.Env = append(cmd.Environ(), c.env...)
 	cmd.WaitDelay = kubectlGrace
 	return cmd
 }
