@@ -129,3 +129,14 @@ func Requests[T client.Object](objects []T) []reconcile.Request {
 	}
 	return requests
 }
+
+// IsActive reports whether the revision's desired state is Active.
+func IsActive(revision pkgv1.Revision) bool {
+	return revision.CommonSpec().DesiredState == pkgv1.RevisionActive
+}
+
+// IsEstablished reports whether the revision controller has installed the revision since its spec
+// last changed.
+func IsEstablished(revision pkgv1.Revision) bool {
+	return CurrentCondition(revision, commonv1.TypeRevisionHealthy).Status == corev1.ConditionTrue
+}

@@ -81,7 +81,7 @@ func excessRevisions(pkg pkgv1.Package, others []pkgv1.Revision) []pkgv1.Revisio
 	if limit <= 0 {
 		return nil
 	}
-	inactive := slices.DeleteFunc(slices.Clone(others), isActive)
+	inactive := slices.DeleteFunc(slices.Clone(others), pkgreconcile.IsActive)
 	return inactive[:max(0, int64(len(inactive))-limit)]
 }
 
@@ -89,11 +89,7 @@ func isAutomatic(pkg pkgv1.Package) bool {
 	return ptr.Deref(pkg.CommonSpec().RevisionActivationPolicy, pkgv1.ActivationAutomatic) == pkgv1.ActivationAutomatic
 }
 
-func isActive(revision pkgv1.Revision) bool {
-	return revision.CommonSpec().DesiredState == pkgv1.RevisionActive
-}
-
 func isServing(revision pkgv1.Revision) bool {
 	fn, ok := revision.(*pkgv1.FunctionRevision)
-	return ok && isActive(fn) && fn.Status.Endpoint != ""
+	return ok && pkgreconcile.IsActive(fn) && fn.Status.Endpoint != ""
 }

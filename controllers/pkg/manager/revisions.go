@@ -36,7 +36,7 @@ func (r *reconciler) claimRevisions(ctx context.Context, pkg pkgv1.Package) ([]p
 		return nil, err
 	}
 	// The cache may lack a recent write, so revisions are numbered and activated from a live read.
-	if current := upToDateRevision(pkg, revisions); current == nil || !isActive(current) {
+	if current := upToDateRevision(pkg, revisions); current == nil || !pkgreconcile.IsActive(current) {
 		if revisions, err = listRevisions(ctx, r.Live, pkg); err != nil {
 			return nil, err
 		}
@@ -161,7 +161,7 @@ func (r *reconciler) createRevision(ctx context.Context, pkg pkgv1.Package, othe
 	configure(revision, pkg, others, digest)
 	if isAutomatic(pkg) {
 		revision.CommonSpec().DesiredState = pkgv1.RevisionActive
-		if r.Kind != pkgv1.Functions && slices.ContainsFunc(others, isActive) {
+		if r.Kind != pkgv1.Functions && slices.ContainsFunc(others, pkgreconcile.IsActive) {
 			revision.CommonSpec().DesiredState = pkgv1.RevisionInactive
 		}
 	}

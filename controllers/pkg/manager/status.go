@@ -27,7 +27,7 @@ func (r *reconciler) report(pkg pkgv1.Package, current pkgv1.Revision, others []
 	status.AppliedImageConfigRefs = config.Applied
 
 	installed := commonv1.True(commonv1.TypeInstalled, commonv1.ReasonActivePackageRevision)
-	if !isActive(current) {
+	if !pkgreconcile.IsActive(current) {
 		installed = commonv1.False(commonv1.TypeInstalled, commonv1.ReasonInactivePackageRevision,
 			describe(current)+" is not active: set its spec.desiredState to Active")
 	}
@@ -80,7 +80,7 @@ func (r *reconciler) packageHealth(current pkgv1.Revision, others []pkgv1.Revisi
 	switch {
 	case serving == nil:
 		return r.revisionHealth(current)
-	case !isActive(current):
+	case !pkgreconcile.IsActive(current):
 		return r.revisionHealth(serving)
 	}
 	return appendMessage(r.revisionHealth(current), describe(serving)+" is still serving")

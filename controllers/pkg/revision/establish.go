@@ -116,9 +116,9 @@ func (e *establisher) targets(ctx context.Context, objects []xpkg.Object) []*tar
 		}
 		id := object.Kind + " " + object.Name
 		if byID[id] == nil {
-			byID[id] = &target{outdated: true, absent: isActive(e.revision) && e.isNewDefinition(ctx, object)}
+			byID[id] = &target{outdated: true, absent: pkgreconcile.IsActive(e.revision) && e.isNewDefinition(ctx, object)}
 			targets = append(targets, byID[id])
-		} else if !isHealthy(e.revision) {
+		} else if !pkgreconcile.IsEstablished(e.revision) {
 			pkgreconcile.Event(e.Events, e.revision, corev1.EventTypeWarning, ReasonLint, "The package has more than one "+id+"; only the last is installed")
 		}
 		byID[id].source = object
@@ -157,7 +157,7 @@ func (e *establisher) write(ctx context.Context, writer client.Writer, t *target
 	if exists {
 		t.ref.UID = ptr.To(live.GetUID())
 	}
-	if !isActive(e.revision) {
+	if !pkgreconcile.IsActive(e.revision) {
 		if t.outdated = exists; !exists {
 			return nil
 		}

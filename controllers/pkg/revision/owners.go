@@ -25,7 +25,7 @@ import (
 // from being garbage collected with the last revision that contained it.
 func owners(object metav1.Object, revision pkgv1.Revision) []metav1.OwnerReference {
 	self := *metav1.NewControllerRef(revision, pkgv1.GroupVersion.WithKind(revision.PackageKind().RevisionName))
-	self.Controller = ptr.To(isActive(revision))
+	self.Controller = ptr.To(pkgreconcile.IsActive(revision))
 	parent := *metav1.GetControllerOf(revision)
 	parent.Controller = ptr.To(false)
 
@@ -39,7 +39,7 @@ func owners(object metav1.Object, revision pkgv1.Revision) []metav1.OwnerReferen
 		switch {
 		case ref.UID == self.UID:
 			refs[i].Controller = self.Controller
-		case isActive(revision) && ptr.Deref(ref.Controller, false):
+		case pkgreconcile.IsActive(revision) && ptr.Deref(ref.Controller, false):
 			refs[i].Controller = ptr.To(false)
 		}
 	}
@@ -84,7 +84,7 @@ func (e *establisher) checkReplaceable(ctx context.Context, owner *metav1.OwnerR
 		return fmt.Errorf("it is controlled by revision %q of %s %q, so %[2]s %[4]q cannot install it: only one package may contain it; "+
 			"deleting %[3]q would delete it too, so change that package's spec.package instead",
 			owner.Name, e.Kind.Name, packageName(other), name)
-	case isActive(other):
+	case pkgreconcile.IsActive(other):
 		return fmt.Errorf("it is controlled by revision %q, which is still active", owner.Name)
 	}
 	return nil

@@ -129,7 +129,7 @@ func (r *reconciler) install(ctx context.Context, revision pkgv1.Revision, statu
 	switch {
 	case ctx.Err() != nil:
 		return ctx.Err()
-	case err != nil && isHealthy(revision):
+	case err != nil && pkgreconcile.IsEstablished(revision):
 		// An installed revision must not depend on its registry.
 		pkgreconcile.Event(r.Events, revision, corev1.EventTypeWarning, ReasonParse, "The revision stays installed, but its image cannot be read: "+apierror.Text(err))
 		return errors.Join(err, r.renewCABundles(ctx, revision))
@@ -243,7 +243,7 @@ func (r *reconciler) establish(ctx context.Context, revision pkgv1.Revision, sta
 		return err
 	}
 	status.ObjectRefs = refs
-	if !isHealthy(revision) {
+	if !pkgreconcile.IsEstablished(revision) {
 		if len(content.Skipped) > 0 {
 			pkgreconcile.Event(r.Events, revision, corev1.EventTypeWarning, ReasonLint,
 				fmt.Sprintf("Skipped objects that a %s cannot install: %s", r.Kind.Name, strings.Join(content.Skipped, ", ")))
@@ -267,15 +267,7 @@ func (r *reconciler) fail(revision pkgv1.Revision, status *pkgv1.RevisionStatus,
 	return err
 }
 
-func isHealthy(revision pkgv1.Revision) bool {
-	return pkgreconcile.CurrentCondition(revision, commonv1.TypeRevisionHealthy).Status == corev1.ConditionTrue
-}
-
-func isActive(revision pkgv1.Revision) bool {
-	return revision.CommonSpec().DesiredState == pkgv1.RevisionActive
-}
-
-// isInactive is not the negation of isActive: a revision that awaits manual activation is neither.
+// isInactive is not the negation of IsActive: a revision that awaits manual activation is neither.
 func isInactive(revision pkgv1.Revision) bool {
 	return revision.CommonSpec().DesiredState == pkgv1.RevisionInactive
 }

@@ -86,7 +86,7 @@ func always(pkgv1.Revision, client.Object) bool { return true }
 // registry outage, reconciling them would repeat their pulls at every change to the Lock.
 func dependsOnLock(revision pkgv1.Revision, changed client.Object) bool {
 	lock, ok := changed.(*pkgv1beta1.Lock)
-	if !ok || lock.DeletionTimestamp != nil || !isHealthy(revision) {
+	if !ok || lock.DeletionTimestamp != nil || !pkgreconcile.IsEstablished(revision) {
 		return true
 	}
 	i := slices.IndexFunc(lock.Packages, func(entry pkgv1beta1.LockPackage) bool { return entry.Name == revision.GetName() })

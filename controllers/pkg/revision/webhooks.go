@@ -19,6 +19,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
+	"github.com/crosswatch-io/crosswatch/internal/pkgreconcile"
 )
 
 const webhookPort int64 = 9443
@@ -34,7 +35,7 @@ type webhookServer struct {
 }
 
 func webhookSecretName(revision pkgv1.Revision) string {
-	if revision.PackageKind() != pkgv1.Providers || !isActive(revision) {
+	if revision.PackageKind() != pkgv1.Providers || !pkgreconcile.IsActive(revision) {
 		return ""
 	}
 	return ptr.Deref(revision.RuntimeSpec().TLSServerSecretName, packageName(revision)+"-tls-server")

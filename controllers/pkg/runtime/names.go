@@ -31,10 +31,6 @@ const CASecretName = "crossplane-root-ca"
 
 func isFunction(revision pkgv1.Revision) bool { return revision.PackageKind() == pkgv1.Functions }
 
-func isActive(revision pkgv1.Revision) bool {
-	return revision.CommonSpec().DesiredState == pkgv1.RevisionActive
-}
-
 // packageLabel returns the label that names the package of a runtime object.
 func packageLabel(kind *pkgv1.PackageKind) string {
 	if kind == pkgv1.Functions {

@@ -18,6 +18,7 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	"github.com/crosswatch-io/crosswatch/internal/adopt"
+	"github.com/crosswatch-io/crosswatch/internal/pkgreconcile"
 )
 
 // The OwnerReferencesPermissionEnforcement admission plugin requires this for blockOwnerDeletion.
@@ -38,7 +39,7 @@ func (o owner) reference() metav1.OwnerReference {
 func (o owner) newest(matches func(pkgv1.Revision) bool) pkgv1.Revision {
 	var newest pkgv1.Revision
 	for _, r := range o.all {
-		if packageOf(r) != packageOf(o.revision) || !isActive(r) || r.GetDeletionTimestamp() != nil || !matches(r) {
+		if packageOf(r) != packageOf(o.revision) || !pkgreconcile.IsActive(r) || r.GetDeletionTimestamp() != nil || !matches(r) {
 			continue
 		}
 		if newest == nil || compareRevisions(r, newest) > 0 {
@@ -59,7 +60,7 @@ func (o owner) primary() owner {
 		fn, ok := r.(*pkgv1.FunctionRevision)
 		return ok && fn.Status.Endpoint != ""
 	})
-	o.revision = cmp.Or(serving, o.newest(isActive), o.revision)
+	o.revision = cmp.Or(serving, o.newest(pkgreconcile.IsActive), o.revision)
 	return o
 }
 

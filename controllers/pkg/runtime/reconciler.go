@@ -70,7 +70,7 @@ func (r *runtimeReconciler) Reconcile(ctx context.Context, req reconcile.Request
 	for _, cached := range revisions {
 		parent := owner{revision: pkgreconcile.Copy(cached), all: all}
 		step := r.reconcileInactive
-		if isActive(cached) {
+		if pkgreconcile.IsActive(cached) {
 			step = r.reconcileActive
 		}
 		wait, err := step(ctx, parent)
@@ -161,7 +161,7 @@ func (r *runtimeReconciler) run(ctx context.Context, parent owner, s settings, c
 		return serviceErr
 	}
 	// A Deployment with a fixed name belongs to the newest revision that can run.
-	if successor := parent.newest(isEstablished); deploymentMetadata(s.config).Name != nil && successor != nil && compareRevisions(successor, revision) > 0 {
+	if successor := parent.newest(pkgreconcile.IsEstablished); deploymentMetadata(s.config).Name != nil && successor != nil && compareRevisions(successor, revision) > 0 {
 		return serviceErr
 	}
 	return cmp.Or(r.runWorkload(ctx, parent, s, certs, existing), serviceErr)
@@ -170,13 +170,7 @@ func (r *runtimeReconciler) run(ctx context.Context, parent owner, s settings, c
 // canRun reports whether the revision's Deployment may be applied. A revision that is running stays
 // managed if it becomes unhealthy. A restored one must wait, because it has lost its resolved image.
 func canRun(revision pkgv1.Revision, hasDeployment bool) bool {
-	return isEstablished(revision) || hasDeployment && hasRun(revision.CommonStatus())
-}
-
-// isEstablished reports whether the revision controller has installed the revision since its last
-// activation.
-func isEstablished(revision pkgv1.Revision) bool {
-	return pkgreconcile.CurrentCondition(revision, commonv1.TypeRevisionHealthy).Status == corev1.ConditionTrue
+	return pkgreconcile.IsEstablished(revision) || hasDeployment && hasRun(revision.CommonStatus())
 }
 
 func (r *runtimeReconciler) applySharedServices(ctx context.Context, parent owner, s settings) error {
