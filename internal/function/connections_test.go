@@ -19,6 +19,7 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/types/known/structpb"
+	"k8s.io/apimachinery/pkg/util/wait"
 
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
 	"github.com/crosswatch-io/crosswatch/test/framework/fakefunction"
@@ -626,15 +627,11 @@ func listen(t *testing.T, accept func(net.Conn)) (address string) {
 // eventually polls a condition that another goroutine brings about.
 func eventually(t *testing.T, condition func() bool) {
 	t.Helper()
-	tick := time.NewTicker(10 * time.Millisecond)
-	defer tick.Stop()
-	timeout := time.After(30 * time.Second)
-	for !condition() {
-		select {
-		case <-tick.C:
-		case <-timeout:
-			t.Fatal("it did not happen within 30s")
-		}
+	err := wait.PollUntilContextTimeout(t.Context(), 10*time.Millisecond, 30*time.Second, true, func(context.Context) (bool, error) {
+		return condition(), nil
+	})
+	if err != nil {
+		t.Fatalf("waiting for the condition: %v", err)
 	}
 }
 
