@@ -81,9 +81,9 @@ steps:
 ---
 case: an XR can be deleted when its function is missing
 contract: "XR: when an XR is being deleted no function runs"
-pipeline: [{step: {functionRef: {name: nobody-ID}}}]
+pipeline: [{step: {functionRef: {name: missing-ID}}}]
 then:
-- xr: {status: {conditions: [{type: Synced, status: "False", message: /nobody-ID/}]}}
+- xr: {status: {conditions: [{type: Synced, status: "False", message: /missing-ID/}]}}
 steps:
 - when:
   - delete: {apiVersion: conformance.example.org/v1, kind: Widget, metadata: {name: ID, namespace: NAMESPACE}}
@@ -108,10 +108,10 @@ then:
 - xr: {status: {note: one}}
 steps:
 - when:
-  - status: {other: somebody's}
+  - status: {other: external}
   - pipeline: [{status: {note: two}}]
   then:
-  - xr: {status: {note: two, other: somebody's}}
+  - xr: {status: {note: two, other: external}}
 ---
 case: a LegacyCluster XR has the Crossplane fields directly in spec
 contract: "Crossplane fields: LegacyCluster directly in spec"

@@ -232,9 +232,9 @@ then:
 ---
 case: an XR reports a missing function and recovers when it is installed
 contract: "CompositionRevision: a missing function does not invalidate the revision; the reconcile fails with an error that names it"
-pipeline: [{step: {functionRef: {name: nobody-ID}}, status: {note: one}}]
+pipeline: [{step: {functionRef: {name: missing-ID}}, status: {note: one}}]
 then:
-- xr: {status: {conditions: [{type: Synced, status: "False", message: /nobody-ID/}]}}
+- xr: {status: {conditions: [{type: Synced, status: "False", message: /missing-ID/}]}}
 steps:
 - when:
   - pipeline: [{status: {note: one}}]

@@ -79,9 +79,9 @@ then:
 steps:
 - when:
   - status: {conditions: [{type: Audited, status: "True", reason: Done, message: "", lastTransitionTime: "2026-01-01T00:00:00Z"}]}
-  - pipeline: [{step: {functionRef: {name: nobody-ID}}}]
+  - pipeline: [{step: {functionRef: {name: missing-ID}}}]
   then:
-  - xr: {status: {conditions: [{type: Synced, status: "False", message: /nobody-ID/}, {type: Audited, status: "True", reason: Done}]}}
+  - xr: {status: {conditions: [{type: Synced, status: "False", message: /missing-ID/}, {type: Audited, status: "True", reason: Done}]}}
 ---
 case: S2 an XR recovers when its deleted Composition is recreated
 contract: "Composition selection: the XR's compositionRef"
