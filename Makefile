@@ -5,13 +5,14 @@ SHELL := /usr/bin/env bash
 .SHELLFLAGS := -euo pipefail -c
 .DEFAULT_GOAL := help
 
-# Builds and the linter use the same settings, so that they share compiled packages.
+# Builds, the linter and hack/controlplane use the same settings, so that they share compiled packages.
 BUILD_ENV := CGO_ENABLED=0 GOFLAGS='$(strip $(GOFLAGS) -trimpath)'
 GO_BUILD  := $(BUILD_ENV) go build
 
 # Tools run from the modules that pin them; Go builds each once and keeps it in its cache.
 CONTROLLER_GEN := go tool -modfile=hack/tools/go.mod controller-gen
 KUSTOMIZE      := go tool -modfile=$(CURDIR)/hack/tools/go.mod kustomize
+CRD_REF_DOCS   := go tool -modfile=hack/tools/go.mod crd-ref-docs
 GOTESTSUM      := go tool -modfile=hack/tools/go.mod gotestsum --format pkgname
 GOLANGCI_LINT  := $(BUILD_ENV) "$$(go tool -n -modfile=$(CURDIR)/hack/tools/golangci-lint/go.mod golangci-lint)"
 KUBECTL        ?= kubectl
@@ -84,10 +85,32 @@ clean-controlplane: ## Remove the control plane binaries. Rebuilding them takes 
 	@if [[ -d bin/k8s ]]; then chmod -R u+w bin/k8s; fi
 	rm -rf bin/k8s
 
+##@ Release
+
+# GoReleaser takes minutes to compile, so an installed binary is preferred.
+GORELEASER        ?= $(or $(shell command -v goreleaser),go run github.com/goreleaser/goreleaser/v2@v2.11.2)
+RELEASE_VERSION    = $(if $(filter v%,$(VERSION)),$(VERSION),v0.0.0-g$(VERSION))
+RELEASE_IMG       ?= $(CONFIG_IMG_NAME):$(RELEASE_VERSION)
+RELEASE_PLATFORMS ?= linux/amd64,linux/arm64
+RELEASE_URL       ?= https://github.com/crosswatch-io/crosswatch/releases/download/$(RELEASE_VERSION)
+
+.PHONY: release
+release: ## Build the images, install.yaml, plugin archives, krew manifest and checksums into dist/release. Publishes nothing.
+	@[[ '$(RELEASE_VERSION)' =~ ^v[0-9]+\.[0-9]+\.[0-9]+(-[0-9A-Za-z.-]+)?$$ && ! '$(VERSION)' =~ ^[0-9]+\. ]] || \
+		{ echo 'release: VERSION=$(VERSION) must have the form v1.2.3 or v1.2.3-rc.1' >&2; exit 1; }
+	$(GORELEASER) --version >/dev/null
+	rm -rf dist/release dist/image-*.tar
+	$(MAKE) --no-print-directory image build-installer VERSION=$(RELEASE_VERSION) IMG=$(RELEASE_IMG) PLATFORMS=$(RELEASE_PLATFORMS) PUSH=false
+	mkdir dist/release
+	cp dist/install.yaml dist/image-*.tar dist/release
+	VERSION=$(RELEASE_VERSION) RELEASE_URL=$(RELEASE_URL) $(GORELEASER) release --snapshot --clean --timeout=3h $(GORELEASER_FLAGS)
+	cp dist/goreleaser/{kubectl-crosswatch_v*,krew/crosswatch.yaml,checksums.txt} dist/release
+	@echo "release: built $(RELEASE_VERSION) in dist/release; see docs/releasing.md to publish it"
+
 ##@ Develop
 
 .PHONY: generate
-generate: generate-api generate-rbac generate-function ## Generate code and manifests from types, markers and the .proto.
+generate: generate-api generate-rbac generate-function generate-docs ## Generate code, manifests and the API reference from types, markers and the .proto.
 
 # This CRD embeds the Deployment schema. With field descriptions it is too large for kubectl apply.
 # It needs a schema for the pod template's metadata, or the API server would prune that.
@@ -108,6 +131,11 @@ generate-rbac: ## Generate the operator's RBAC roles from kubebuilder markers.
 .PHONY: generate-function
 generate-function: ## Generate the function protocol's Go code from its .proto file.
 	hack/generate-function.sh
+
+.PHONY: generate-docs
+generate-docs: ## Generate the API reference, docs/api.md, from the types in api.
+	$(CRD_REF_DOCS) --config=hack/api-reference/config.yaml --templates-dir=hack/api-reference --renderer=markdown \
+		--source-path=api --max-depth=30 --log-level=WARN --output-path=docs/api.md
 
 .PHONY: format
 format: ## Format the Go code.
@@ -254,7 +282,7 @@ bench-tracker: ## Benchmark the tracker's memory, event matching, updates and co
 .PHONY: bin/demo
 bin/demo: build build-plugin
 	@$(CONTROLPLANE_BUILD) $(DEMO_CONTROLPLANE)
-	$(GO_BUILD) -o bin/demo ./examples/scheduler/cmd/demo
+	$(GO_BUILD) -ldflags '-s -w' -o bin/demo ./examples/scheduler/cmd/demo
 
 .PHONY: demo
 demo: bin/demo ## Run the scheduler demo on a local control plane until Ctrl-C.
