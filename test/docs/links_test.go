@@ -15,11 +15,8 @@ import (
 var link = regexp.MustCompile(`\[([^\]]+)\]\(([^):#]+)?(?:#([^)]+))?\)`)
 
 func TestLinksResolve(t *testing.T) {
-	documents, err := filepath.Glob(filepath.Join(root, "docs/*.md"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, name := range []string{"README.md", "CONTRIBUTING.md", "examples/compositions/README.md"} {
+	documents := glob(t, "docs/*.md")
+	for _, name := range []string{"README.md", "CHANGELOG.md", "CONTRIBUTING.md", "SECURITY.md", "examples/compositions/README.md"} {
 		documents = append(documents, filepath.Join(root, name))
 	}
 	for _, document := range documents {
@@ -37,6 +34,36 @@ func TestLinksResolve(t *testing.T) {
 			}
 		}
 	}
+}
+
+func TestIndexListsEveryPage(t *testing.T) {
+	index := read(t, filepath.Join(root, "docs/README.md"))
+	for _, page := range glob(t, "docs/*.md") {
+		if name := filepath.Base(page); name != "README.md" && !strings.Contains(index, "("+name+")") {
+			t.Errorf("docs/README.md does not link to %s", name)
+		}
+	}
+}
+
+func TestArchitectureListsEveryPackage(t *testing.T) {
+	architecture := read(t, filepath.Join(root, "docs/architecture.md"))
+	for _, parent := range []string{"cmd", "controllers", "controllers/pkg", "internal"} {
+		for _, dir := range glob(t, parent+"/*") {
+			name := parent + "/" + filepath.Base(dir)
+			if !strings.Contains(architecture, "`"+name+"`") && !strings.Contains(architecture, "`"+name+"/") {
+				t.Errorf("docs/architecture.md does not describe %s", name)
+			}
+		}
+	}
+}
+
+func glob(t *testing.T, pattern string) []string {
+	t.Helper()
+	paths, err := filepath.Glob(filepath.Join(root, pattern))
+	if err != nil || len(paths) == 0 {
+		t.Fatalf("nothing matches %s: %v", pattern, err)
+	}
+	return paths
 }
 
 func hasHeading(document, anchor string) bool {
