@@ -2,10 +2,13 @@
 # the XRD is established. See docs/getting-started.md.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
+# The Composition is last, because admission warns if its XRD or Function does not exist yet.
+sortOptions:
+  order: fifo
 resources:
-- access.yaml
 - apiextensions_v2_compositeresourcedefinition.yaml
 - pkg_v1_function.yaml
-- apiextensions_v1_composition.yaml
+- access.yaml
 - apiextensions_v1beta1_environmentconfig.yaml
 - crosswatch_v1alpha1_watchpolicy.yaml
+- apiextensions_v1_composition.yaml
