@@ -136,7 +136,8 @@ func (c *Connections) callOn(
 	case ctx.Err() != nil:
 		return nil, fmt.Errorf("function %q at %s: %w", function, at.endpoint, ctx.Err())
 	default:
-		return nil, &CallError{Function: function, Endpoint: at.endpoint, Code: callErr.code, Cause: callErr.cause, Throttled: callErr.throttled}
+		cause := c.explainFailure(ctx, function, at, callErr)
+		return nil, &CallError{Function: function, Endpoint: at.endpoint, Code: callErr.code, Cause: cause, Throttled: callErr.throttled}
 	}
 }
 

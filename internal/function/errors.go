@@ -107,6 +107,7 @@ func stable(message string) string {
 
 const (
 	messageConnectTimeout = "timed out waiting for a connection"
+	messageNoAddresses    = "no server was found: either no pod is ready, or the host name cannot be resolved"
 	messageHandshake      = "the server ended the handshake: check that it serves gRPC and trusts the operator's client certificate"
 )
 
@@ -119,6 +120,9 @@ var (
 	connectDetails = regexp.MustCompile(`dial tcp \S+: |: current time [^"]*`)
 )
 
+// noServer matches the results of stableConnectError that mean that no server was reached.
+var noServer = regexp.MustCompile(messageNoAddresses + "|" + messageConnectTimeout + "|lookup |while dialing")
+
 // stableConnectError returns the same text for every attempt that fails for the same reason, so
 // that a retry does not update the XR's status.
 func stableConnectError(message string) string {
@@ -128,7 +132,7 @@ func stableConnectError(message string) string {
 	case handshakeEnded.MatchString(message):
 		return messageHandshake
 	case strings.Contains(message, "no children to pick from"): // round_robin, in gRPC 1.85
-		return "the host name resolves to no addresses"
+		return messageNoAddresses
 	}
 	return stable(connectDetails.ReplaceAllString(message, ""))
 }

@@ -4,6 +4,7 @@
 package function
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -75,7 +76,7 @@ func (c *Connections) installedTarget(ctx context.Context, function string) (tar
 	case active == nil:
 		return target{}, errors.New("it has no active FunctionRevision")
 	case active.Status.Endpoint == "":
-		return target{}, fmt.Errorf("its FunctionRevision %q has no endpoint yet", active.Name)
+		return target{}, errors.New(cmp.Or(noReadyPods(active), fmt.Sprintf("its FunctionRevision %q has no endpoint yet", active.Name)))
 	}
 	at := target{endpoint: active.Status.Endpoint, version: string(active.UID), certificate: c.certificate(ctx)}
 	if at.endpoint == Endpoint(active.Name, c.config.Namespace) {
@@ -83,6 +84,28 @@ func (c *Connections) installedTarget(ctx context.Context, function string) (tar
 		at.serverName = function + "." + c.config.Namespace
 	}
 	return at, nil
+}
+
+// explainFailure returns the cause of a failed call. A headless Service without ready pods has no DNS
+// records, or stale ones, so only the revision's health distinguishes it from a network problem.
+func (c *Connections) explainFailure(ctx context.Context, function string, at target, callErr *callError) string {
+	if at.plain || callErr.responded || !noServer.MatchString(callErr.cause) {
+		return callErr.cause
+	}
+	active, err := GetActiveRevision(ctx, c.config.Reader, function)
+	if err != nil || active == nil {
+		return callErr.cause
+	}
+	return cmp.Or(noReadyPods(active), callErr.cause)
+}
+
+// noReadyPods returns a message if the revision's runtime is unhealthy, or "". It omits the pod's
+// problem, which tenants may not be allowed to read, and whose every change would update all XRs.
+func noReadyPods(revision *pkgv1.FunctionRevision) string {
+	if revision.Status.GetCondition(commonv1.TypeRuntimeHealthy).Status != corev1.ConditionFalse {
+		return ""
+	}
+	return "it has no ready pods; see kubectl describe functionrevision " + revision.Name
 }
 
 // ServiceName returns the name of the Service that selects only the pods of a FunctionRevision. With
