@@ -269,10 +269,17 @@ func (r *runtimeReconciler) setHealthy(revision pkgv1.Revision, message string) 
 	r.setCondition(revision, commonv1.True(commonv1.TypeRuntimeHealthy, commonv1.ReasonHealthyPackageRevision).WithMessage(message))
 }
 
-// reportFailure is like setUnhealthy, and records an event. It is not used while pods are starting.
+// reportFailure is like setUnhealthy, and records an event on the revision and its package. It is not
+// used while pods are starting.
 func (r *runtimeReconciler) reportFailure(revision pkgv1.Revision, message string) {
 	if revision.CommonStatus().GetCondition(commonv1.TypeRuntimeHealthy).Message != message {
 		pkgreconcile.Event(r.events, revision, corev1.EventTypeWarning, ReasonSync, message)
+		if owner := metav1.GetControllerOf(revision); owner != nil && owner.Kind == r.kind.Name {
+			pkg := r.kind.NewPackage()
+			pkg.SetName(owner.Name)
+			pkg.SetUID(owner.UID)
+			pkgreconcile.Event(r.events, pkg, corev1.EventTypeWarning, ReasonSync, message)
+		}
 	}
 	r.setUnhealthy(revision, message)
 }

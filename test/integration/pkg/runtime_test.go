@@ -202,12 +202,23 @@ func TestPodProblemIsReportedOnPackage(t *testing.T) {
 	env.Eventually("the Deployment", framework.Succeeds(func() error { return env.Client.Get(t.Context(), client.ObjectKeyFromObject(d), d) }))
 	pod := runtimeObject(&corev1.Pod{ObjectMeta: d.Spec.Template.ObjectMeta, Spec: d.Spec.Template.Spec}, d.Name)
 	env.Create(pod)
-	pod.Status.ContainerStatuses = []corev1.ContainerStatus{{
-		Name: "package-runtime", Image: image, State: corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: "ImagePullBackOff"}},
-	}}
-	env.Must(env.Client.Status().Update(t.Context(), pod))
-	env.WaitConditionMessage(p, "Healthy", "cannot pull image", image)
-	waitPackageEvent(env, currentRevision(env, p), "Warning", "SyncPackage", "cannot pull image")
+	for problem, status := range map[string]corev1.PodStatus{
+		`cannot pull image "` + image: {ContainerStatuses: []corev1.ContainerStatus{{
+			Name: "package-runtime", Image: image, State: corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: "ImagePullBackOff"}},
+		}}},
+		"exit code 137 (OOMKilled)": {ContainerStatuses: []corev1.ContainerStatus{{
+			Name: "package-runtime", LastTerminationState: corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{ExitCode: 137, Reason: "OOMKilled"}},
+		}}},
+		"cannot be scheduled: Insufficient cpu": {Conditions: []corev1.PodCondition{{
+			Type: corev1.PodScheduled, Status: corev1.ConditionFalse, Reason: corev1.PodReasonUnschedulable, Message: "Insufficient cpu",
+		}}},
+	} {
+		pod.Status.Conditions, pod.Status.ContainerStatuses = status.Conditions, status.ContainerStatuses
+		env.Must(env.Client.Status().Update(t.Context(), pod))
+		env.WaitConditionMessage(p, "Healthy", problem)
+		waitPackageEvent(env, p, "Warning", "SyncPackage", problem)
+		waitPackageEvent(env, currentRevision(env, p), "Warning", "SyncPackage", problem)
+	}
 	waitPackageEvent(env, waitHealthy(env, p), "Normal", "SyncPackage", "runtime is healthy")
 }
 
