@@ -813,8 +813,8 @@ func TestReconcileDefersStatusForNewComposition(t *testing.T) {
 			w := newFixture()
 			w.reader.revisions = revisions
 			w.writes()
-			if _, err := w.reconcile(t); err == nil {
-				t.Error("the XR is not retried")
+			if result, err := w.reconcile(t); err != nil || result.RequeueAfter == 0 || result.RequeueAfter > 2*busyRetryDelay {
+				t.Errorf("got %+v and error %v, want a prompt retry without an error", result, err)
 			}
 			if writes, reported := w.writes(), w.takeEvents(); len(writes)+len(reported) > 0 {
 				t.Errorf("the first reconcile writes %q and records events %q", writes, reported)

@@ -33,8 +33,8 @@ import (
 // conflictRetryDelay gives the informer time to catch up after a conflict.
 const conflictRetryDelay = 100 * time.Millisecond
 
-// busyRetryDelay is the minimum delay after a call was not sent because its function was busy. The
-// XR did not fail and no event follows, so it does not back off until statusGracePeriod has passed.
+// busyRetryDelay is the minimum delay while a function is busy or a first revision is pending. The XR
+// did not fail, so it neither logs an error nor backs off until statusGracePeriod has passed.
 const busyRetryDelay = 2 * time.Second
 
 // minRequeueDelay is the lower bound for response TTLs and poll intervals, so that a function or a
@@ -66,7 +66,7 @@ func fallbackRequeue() reconcile.Result {
 // watch enqueues its XRs when it recovers.
 func (s *scope) requeue() (reconcile.Result, error) {
 	switch {
-	case s.statusDeferred && isFunctionBusy(s.err):
+	case s.statusDeferred && !isOnlyWatchErrors(s.err):
 		return reconcile.Result{RequeueAfter: wait.Jitter(busyRetryDelay, 1), Priority: ptr.To(engine.PriorityLow)}, nil
 	case s.err != nil && !isOnlyWatchErrors(s.err):
 		return reconcile.Result{}, s.err
