@@ -158,15 +158,9 @@ func (c *testCluster) startCrossplane() {
 // its first word other than kubectl. The test fails unless the keys equal known.
 func (c *testCluster) commands(dir, variables, heading string, known ...string) map[string]func() {
 	c.t.Helper()
-	document, err := os.ReadFile("../../../docs/beside-crossplane.md")
-	if err != nil {
-		c.t.Fatal(err)
-	}
-	_, section, _ := strings.Cut(string(document), "\n## "+heading+"\n")
-	section, _, _ = strings.Cut(section, "\n## ")
 	all := map[string]func(){}
-	for _, block := range regexp.MustCompile("(?s)```sh\n(.*?)```").FindAllStringSubmatch(section, -1) {
-		for _, paragraph := range strings.Split(block[1], "\n\n") {
+	for _, block := range shellBlocks(c.t, "beside-crossplane.md", heading) {
+		for _, paragraph := range strings.Split(block, "\n\n") {
 			word := regexp.MustCompile(`^\s*(kubectl )?(\w+)`).FindStringSubmatch(paragraph)
 			all[word[2]] = func() { c.bash(dir, variables+paragraph) }
 		}

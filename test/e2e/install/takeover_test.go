@@ -106,14 +106,13 @@ func newTakeover(t *testing.T) *takeover {
 	return s
 }
 
-// start runs the operator and the RBAC manager, and returns when they are idle. A new Function shows
-// that the operator has started and issues certificates from Crossplane's CA.
-func (s *takeover) start(marker string) {
+// startOperator runs the operator and the RBAC manager.
+func (s *takeover) startOperator() {
 	s.T.Helper()
 	ctx, o := s.T.Context(), framework.OperatorOptions()
 	cfg, err := s.cluster.plane.ServiceAccountConfig(ctx, crossplaneNamespace, name)
 	s.Must(err)
-	o.Namespace = crossplaneNamespace
+	o.Namespace, o.StatusInterval = crossplaneNamespace, time.Second
 	o.Registry.CABundlePath, err = registry.WriteCA(s.T.TempDir())
 	s.Must(err)
 	stopRBAC, err := installation.StartRBACManager(ctx, s.cluster.plane, o)
@@ -123,14 +122,21 @@ func (s *takeover) start(marker string) {
 		operator.Stop()
 		s.Must(stopRBAC())
 	}
+}
 
+// start calls startOperator, and returns when the operator is idle. A new Function shows that it has
+// started and issues certificates from Crossplane's CA.
+func (s *takeover) start(marker string) {
+	s.T.Helper()
+	ctx := s.T.Context()
+	s.startOperator()
 	fn := &pkgv1.Function{ObjectMeta: metav1.ObjectMeta{Name: marker}}
 	fn.Spec.Package = s.registry.MustPush(s.T, "acme/"+marker+":v1.0.0", registry.Package(registry.Meta(pkgv1.KindFunction, nil)))
 	s.Must(s.Client.Create(ctx, fn))
 	s.WaitConditionMessage(fn, "Healthy", "Deployment")
 	secret := &corev1.Secret{}
 	s.Must(s.Client.Get(ctx, ctrlclient.ObjectKey{Namespace: crossplaneNamespace, Name: marker + "-tls-server"}, secret))
-	_, err = pki.Request{Use: x509.ExtKeyUsageServerAuth}.Check(pki.PairFromSecret(secret.Data), []*x509.Certificate{s.ca.ca.Certificate()}, time.Now())
+	_, err := pki.Request{Use: x509.ExtKeyUsageServerAuth}.Check(pki.PairFromSecret(secret.Data), []*x509.Certificate{s.ca.ca.Certificate()}, time.Now())
 	s.Must(err)
 	for _, p := range s.packages {
 		s.Eventually("the adoption of "+p.Name, func() (bool, string) {

@@ -1,0 +1,22 @@
+#!/usr/bin/env bash
+# Copyright The Crosswatch Authors
+# SPDX-License-Identifier: Apache-2.0
+#
+# Prints one sorted line for each package, revision, XRD, claim, XR and managed resource in the
+# current kubectl context, to compare a cluster before and after a migration. It only reads.
+set -euo pipefail
+
+line='{.kind} {.metadata.namespace}/{.metadata.name} uid={.metadata.uid} deleted={.metadata.deletionTimestamp}'
+line+=' external-name={.metadata.annotations.crossplane\.io/external-name}'
+for condition in Healthy Established Offered Synced Ready; do
+	line+=" $condition={.status.conditions[?(@.type==\"$condition\")].status}"
+done
+
+# kubectl get fails for a category without kinds, so ask only for those that a CRD declares.
+categories=$(kubectl get crds -o jsonpath='{.items[*].spec.names.categories[*]}')
+types=compositeresourcedefinitions.apiextensions.crossplane.io
+for category in pkg pkgrev claim composite managed; do
+	if [[ " $categories " == *" $category "* ]]; then types+=,$category; fi
+done
+kubectl get "$types" --all-namespaces -o jsonpath="{range .items[*]}$line{\" \\n\"}{end}" |
+	awk '{ out = $1; for (i = 2; i <= NF; i++) if ($i !~ /^[A-Za-z-]+=$/) out = out " " $i; print out }' | sort
