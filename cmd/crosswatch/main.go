@@ -38,9 +38,9 @@ func main() {
 func run(ctx context.Context, args []string) error {
 	options := app.NewOptions()
 	flags := flag.NewFlagSet("crosswatch", flag.ExitOnError)
-	addFlags, start := options.AddFlags, app.Run
+	component, addFlags, start := "operator", options.AddFlags, app.Run
 	if len(args) > 0 && args[0] == app.RBACManagerCommand {
-		addFlags, start, args = options.AddRBACManagerFlags, app.RunRBACManager, args[1:]
+		component, addFlags, start, args = args[0], options.AddRBACManagerFlags, app.RunRBACManager, args[1:]
 	}
 	addFlags(flags)
 	printVersion := flags.Bool("version", false, "Print the version and exit.")
@@ -69,6 +69,8 @@ func run(ctx context.Context, args []string) error {
 	klog.SetLogger(logger)
 	otel.SetErrorHandler(otel.ErrorHandlerFunc(func(err error) { logger.Error(err, "Cannot export traces") }))
 
+	logger.Info("Starting Crosswatch", "component", component, "version", version.Get(), "namespace", options.Namespace)
+	defer logger.Info("Stopped Crosswatch")
 	if err := completeRegistryOptions(ctx, &options.Registry); err != nil {
 		return err
 	}

@@ -77,7 +77,7 @@ func (r *retryClient) Watch(ctx context.Context, o metav1.ListOptions) (watch.In
 		events: make(chan watch.Event), stopped: make(chan struct{}), done: make(chan struct{}),
 	}
 	r.probe.setConnected(true)
-	go s.run()
+	go s.run(ctx)
 	return s, nil
 }
 
@@ -203,7 +203,7 @@ var (
 	errIncompleteList = errors.New("the API server ended the watch before it had sent all objects")
 )
 
-func (w *retryWatcher) run() {
+func (w *retryWatcher) run(ctx context.Context) {
 	defer close(w.done)
 	defer close(w.events)
 	minDuration := time.NewTimer(minWatchDuration)
@@ -214,7 +214,8 @@ func (w *retryWatcher) run() {
 	if !w.listing {
 		w.recordEnd(time.Since(start), watchErr)
 	}
-	if delivered || watchErr == nil {
+	// Stopping the informer interrupts the stream, which is not a failure.
+	if delivered || watchErr == nil || ctx.Err() != nil {
 		w.retryClient.emptyWatches.Store(0)
 		return
 	}

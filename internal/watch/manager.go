@@ -168,7 +168,7 @@ func (m *Manager) ensureWatchLocked(gvk schema.GroupVersionKind, s Subscriber) *
 		ctx, cancel := context.WithCancel(m.ctx)
 		w = newWatch(gvk, m.log, cancel)
 		m.watches[gvk] = w
-		w.log.Info("Watch starting")
+		w.log.V(1).Info("Watch starting")
 		watchStarts.Inc()
 		watchTransitions.WithLabelValues(string(Starting)).Inc()
 		m.running.Go(func() { m.runWatch(ctx, w) })

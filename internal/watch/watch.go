@@ -107,7 +107,11 @@ func (w *watch) setLocked(s State, message string) bool {
 		return false
 	}
 	if w.state != s {
-		w.log.Info("Watch changed state", "from", w.state, "to", s, "message", message)
+		log := w.log
+		if s == Stopping || w.state == Starting && s == Active {
+			log = log.V(1) // neither a failure nor a recovery
+		}
+		log.Info("Watch changed state", "from", w.state, "to", s, "message", message)
 		watchTransitions.WithLabelValues(string(s)).Inc()
 	}
 	w.state, w.message = s, message

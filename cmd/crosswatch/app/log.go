@@ -20,7 +20,7 @@ func NewLogger(o Options) (logr.Logger, error) {
 		return logr.Logger{}, fmt.Errorf("--log-level: %w", err)
 	}
 	core := zapcore.NewCore(newEncoder(o.LogFormat), zapcore.Lock(os.Stderr), level)
-	return zapr.NewLogger(zap.New(core)), nil
+	return zapr.NewLogger(zap.New(lifecycleCore{core})), nil
 }
 
 func newEncoder(format string) zapcore.Encoder {

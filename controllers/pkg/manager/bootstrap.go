@@ -42,7 +42,7 @@ func (b Bootstrap) Start(ctx context.Context) error {
 	_ = wait.PollUntilContextCancel(ctx, bootstrapRetryInterval, true, func(context.Context) (bool, error) {
 		steps = slices.DeleteFunc(steps, func(step func() error) bool {
 			err := step()
-			if err != nil {
+			if err != nil && ctx.Err() == nil {
 				ctrl.LoggerFrom(ctx).Error(err, "Cannot create a default object or package")
 			}
 			return err == nil
