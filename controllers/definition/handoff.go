@@ -125,8 +125,11 @@ func (h *handoff) confirm(ctx context.Context, xrd *v1.CompositeResourceDefiniti
 func (h *handoff) release(ctx context.Context, xrd *v1.CompositeResourceDefinition) error {
 	drainCtx, cancel := context.WithTimeout(ctx, drainTimeout)
 	defer cancel()
-	h.engine.Drain(drainCtx, engine.ClaimID(xrd.Name))
+	// In sequence, a slow claim would use up the timeout while XR reconciles keep starting.
+	var draining sync.WaitGroup
+	draining.Go(func() { h.engine.Drain(drainCtx, engine.ClaimID(xrd.Name)) })
 	h.engine.Drain(drainCtx, engine.CompositeID(xrd.Name))
+	draining.Wait()
 	return h.record(ctx, xrd, stepRelease, h.Name.Release)
 }
 

@@ -7,7 +7,9 @@ import (
 	"context"
 	"errors"
 	"math/rand/v2"
+	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
@@ -187,4 +189,32 @@ func TestTakeoverWaitsForLeaseExpiry(t *testing.T) {
 	if s.reconcile(shard.Default, 0) {
 		t.Error("the restarted shard trusted a cache that predates the takeover")
 	}
+}
+
+// slowEngine has reconciles that need most of the drain timeout.
+type slowEngine struct {
+	Engine
+
+	drained atomic.Int32
+}
+
+func (e *slowEngine) Drain(ctx context.Context, _ engine.ID) {
+	select {
+	case <-time.After(drainTimeout - time.Second):
+		e.drained.Add(1)
+	case <-ctx.Done():
+	}
+}
+
+func TestReleaseGivesClaimsAndXRsTheWholeDrainTimeout(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s, slow := newSimulation(t, 0), &slowEngine{}
+		s.start(shard.Default)
+		h := s.processes[shard.Default]
+		h.engine = slow
+		s.must(h.release(t.Context(), s.latest().DeepCopy()))
+		if got := slow.drained.Load(); got != 2 {
+			t.Errorf("%d controllers finished their reconciles, want 2", got)
+		}
+	})
 }

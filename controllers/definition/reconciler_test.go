@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"sync"
 	"testing"
 	"time"
 
@@ -37,6 +38,8 @@ import (
 
 // fakeEngine is an Engine with a configurable watch state.
 type fakeEngine struct {
+	drainMu sync.Mutex // only Drain is called concurrently
+
 	running []string
 	// tracked lists the controllers that have a tracker.
 	tracked []string
@@ -62,7 +65,11 @@ func (e *fakeEngine) Stop(id engine.ID) {
 	e.running = slices.DeleteFunc(e.running, func(n string) bool { return n == id.String() })
 }
 
-func (e *fakeEngine) Drain(_ context.Context, id engine.ID) { e.Stop(id) }
+func (e *fakeEngine) Drain(_ context.Context, id engine.ID) {
+	e.drainMu.Lock()
+	defer e.drainMu.Unlock()
+	e.Stop(id)
+}
 
 func (e *fakeEngine) Remove(id engine.ID) {
 	e.Stop(id)
