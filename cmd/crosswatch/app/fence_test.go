@@ -5,9 +5,16 @@ package app
 
 import (
 	"errors"
+	"net/http"
+	"net/http/httptest"
 	"testing"
 	"testing/synctest"
 	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	coordinationclient "k8s.io/client-go/kubernetes/typed/coordination/v1"
+	"k8s.io/client-go/rest"
+	"k8s.io/client-go/tools/leaderelection/resourcelock"
 )
 
 func TestFenceClosesBeforeLeaseExpiresAndStaysClosed(t *testing.T) {
@@ -41,5 +48,26 @@ func TestFenceRejectsWritesAfterRelease(t *testing.T) {
 	f.renewed(time.Now())
 	if f.check(nil) == nil {
 		t.Error("a write was allowed")
+	}
+}
+
+func TestFenceExemptsOnlyLeaderElection(t *testing.T) {
+	server := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
+	defer server.Close()
+	o := NewOptions()
+	fence, cfg := newLeaseFence(o), &rest.Config{Host: server.URL}
+	cfg.Wrap(guardWrites(fence.check))
+	lock, err := newLock(cfg, o, "own", "leader", nil, fence)
+	if err != nil {
+		t.Fatal(err)
+	}
+	fence.release()
+
+	if err = lock.(*resourcelock.LeaseLock).Client.Leases(o.Namespace).Delete(t.Context(), "own", metav1.DeleteOptions{}); err != nil {
+		t.Errorf("a write by leader election failed: %v", err)
+	}
+	err = coordinationclient.NewForConfigOrDie(cfg).Leases("shop").Delete(t.Context(), "composed", metav1.DeleteOptions{})
+	if !errors.Is(err, errLeaseLost) {
+		t.Errorf("deleting a composed Lease returned %v, want %v", err, errLeaseLost)
 	}
 }

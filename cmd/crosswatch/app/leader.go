@@ -23,6 +23,8 @@ import (
 )
 
 const (
+	// leaderElectionAgent ends the user agent of requests for the process's own Lease.
+	leaderElectionAgent = "/leader-election"
 	// minLeaseTimeout is the lower bound of the Lease request timeout.
 	minLeaseTimeout = time.Second
 	// catchUpTimeout limits how long a candidate waits for outdated caches before it rebuilds them.
@@ -42,7 +44,7 @@ func newIdentity() (string, error) {
 // identity, which DependencyWatchStatus reports, and it records no events.
 func newLock(cfg *rest.Config, o Options, name, identity string, monitor *store.Monitor, fence *leaseFence) (resourcelock.Interface, error) {
 	cfg = rest.CopyConfig(cfg)
-	cfg.UserAgent += "/leader-election"
+	cfg.UserAgent += leaderElectionAgent
 	// A hung request must leave time for a retry before the Lease is lost.
 	cfg.Timeout = o.leaseTimeout()
 	client, err := coordinationclient.NewForConfig(cfg)

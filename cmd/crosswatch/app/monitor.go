@@ -7,6 +7,7 @@ import (
 	"context"
 	"net"
 	"net/http"
+	"strings"
 	"time"
 
 	"github.com/go-logr/logr"
@@ -81,7 +82,8 @@ func (g writeGuard) RoundTrip(r *http.Request) (*http.Response, error) {
 	if err == nil || r.Method == http.MethodGet {
 		return g.next.RoundTrip(r)
 	}
-	if _, reason := classify(r); reason == "lease" { // the leader must release its Lease
+	// The leader must release its Lease. Leases that XRs compose are not exempt.
+	if strings.HasSuffix(r.UserAgent(), leaderElectionAgent) {
 		return g.next.RoundTrip(r)
 	}
 	if r.Body != nil {
