@@ -48,7 +48,7 @@ func (r *redactor) add(objects ...*unstructured.Unstructured) {
 				r.addValue(plain)
 				r.addValue(base64.StdEncoding.EncodeToString(value))
 				// Error messages quote values, and templates embed them in JSON and URLs.
-				inJSON, _ := json.Marshal(plain) // A string is always encodable.
+				inJSON, _ := json.Marshal(plain) //nolint:errchkjson // a string is always encodable
 				for _, quoted := range []string{string(inJSON), strconv.Quote(plain)} {
 					r.addValue(quoted[1 : len(quoted)-1])
 				}

@@ -17,8 +17,8 @@ const KindDependencyWatchStatus = "DependencyWatchStatus"
 // cannot collide with an XRD name, which always contains a dot.
 const NameCluster = "cluster"
 
-// NamePrefixShard, followed by a shard's name, names the DependencyWatchStatus that aggregates the
-// XR controllers of that shard. These objects exist only in a sharded installation.
+// NamePrefixShard and a shard's name form the name of the DependencyWatchStatus that
+// aggregates the shard's XR controllers. These objects exist only in a sharded installation.
 const NamePrefixShard = "shard-"
 
 // CompositeCounts counts XRs.

@@ -54,16 +54,17 @@ func TestPreviewHasNoSideEffects(t *testing.T) {
 	reconciles := func() int { return int(framework.Metric(t, "crosswatch_reconciles_total", nil)) }
 	env.WaitStable(reconciles)
 	state := func() string {
-		text := fmt.Sprint(reconciles(), framework.Metric(t, "crosswatch_watch_starts_total", nil),
+		var text strings.Builder
+		fmt.Fprint(&text, reconciles(), framework.Metric(t, "crosswatch_watch_starts_total", nil),
 			framework.Metric(t, "crosswatch_function_cache_lookups_total", nil), env.list(env.kind), env.list(framework.GadgetKind))
 		for _, site := range []string{"east", "west"} {
 			tracked, err := env.queries.Dependents(t.Context(), v1alpha1.DependentsSpec{
 				Object: v1alpha1.ObjectReference{APIVersion: "v1", Kind: "ConfigMap", Namespace: env.Namespace, Name: site},
 			})
 			env.Must(err)
-			text += fmt.Sprintln(site, len(tracked.Items))
+			fmt.Fprintln(&text, site, len(tracked.Items))
 		}
-		return text
+		return text.String()
 	}
 	before := state()
 	audit, err := env.AuditLog.FromNow()
@@ -116,7 +117,7 @@ func TestPreviewIsBoundedAndCanBeCanceled(t *testing.T) {
 		_, err := queryclient.Do[v1alpha1.DiffResponse](ctx, env.queries, v1alpha1.Diffs, proposeApply(env.composition("hang")))
 		done <- err
 	}()
-	env.Eventually("all preview workers to hang", func() (bool, string) { return hung.Load() >= preview.MaxWorkers, fmt.Sprint(hung.Load()) })
+	env.Eventually("all preview workers to hang", func() (bool, string) { return hung.Load() >= preview.MaxWorkers, fmt.Sprint(hung.Load(), " calls") })
 
 	// The same XRs still reconcile, with the same function.
 	env.apply(env.composition("teal"))

@@ -71,13 +71,15 @@ func (env *testEnv) waitUsage(name, want string) {
 	env.Eventually("the usage "+want, func() (bool, string) {
 		policy := &v1alpha1.WatchPolicy{}
 		env.Must(env.Client.Get(env.T.Context(), client.ObjectKey{Name: name}, policy))
-		got := fmt.Sprintf("total=%d", policy.Status.Objects)
+		var got strings.Builder
+		fmt.Fprintf(&got, "total=%d", policy.Status.Objects)
 		for _, s := range policy.Status.Shards {
-			if got += fmt.Sprintf(" %s=%d", s.Name, s.Objects); s.Missing {
-				got += "(missing)"
+			fmt.Fprintf(&got, " %s=%d", s.Name, s.Objects)
+			if s.Missing {
+				got.WriteString("(missing)")
 			}
 		}
-		return got == want, got
+		return got.String() == want, got.String()
 	})
 }
 
