@@ -78,7 +78,7 @@ controlplane: ## Install etcd, kube-apiserver, kubectl and kube-controller-manag
 
 .PHONY: clean
 clean: ## Remove build output, except the control plane binaries.
-	rm -rf bin/crosswatch bin/kubectl*-crosswatch bin/demo bin/packages bin/bench bin/scale bin/conformance dist
+	rm -rf bin/crosswatch bin/kubectl*-crosswatch bin/demo bin/packages bin/previous bin/bench bin/scale bin/conformance dist
 
 .PHONY: clean-controlplane
 clean-controlplane: ## Remove the control plane binaries. Rebuilding them takes minutes.
@@ -191,6 +191,24 @@ test-e2e: controlplane ## Test installation, failover, outages and restore with 
 conformance: build controlplane ## Run the conformance suite against the operator, or against the cluster in kubeconfig CLUSTER=.
 	$(GO_BUILD) -o bin/conformance ./test/conformance
 	KUBEBUILDER_ASSETS=$(ASSETS) bin/conformance --kubeconfig='$(CLUSTER)' --function=$(FUNCTION)
+
+# The commit from which test-cluster upgrades.
+PREVIOUS := f46bbbb
+
+bin/previous/$(PREVIOUS):
+	dir=$$(mktemp -d) && trap 'rm -rf $$dir' EXIT && git clone -q . $$dir && git -C $$dir checkout -q $(PREVIOUS) && \
+		$(MAKE) -C $$dir image build-installer IMG=registry.test/crosswatch:previous && \
+		cp -r $$dir/config/samples $$dir/dist && mkdir -p $(@D) && mv $$dir/dist $@
+
+# The node's network namespace is offline, so download the modules for the guide's builds first.
+.PHONY: test-cluster
+test-cluster: ## Run the getting-started guide, packages and an upgrade on a QEMU node, or on kubeconfig CLUSTER= with REGISTRY=.
+	$(if $(CLUSTER),,hack/node/node.sh check)
+	$(MAKE) --no-print-directory bin/previous/$(PREVIOUS)
+	go mod download && go -C hack/image mod download && $(KUSTOMIZE) version
+	$(GO_BUILD) -ldflags '-s -w' -o bin/packages/ ./examples/packages/cmd/{function,provider}
+	$(BUILD_ENV) CLUSTER='$(abspath $(CLUSTER))' PREVIOUS_BUILD=bin/previous/$(PREVIOUS) go test -tags cluster -count 1 -timeout 90m -failfast -v \
+		$(if $(CLUSTER),,-exec '$(CURDIR)/hack/node/node.sh run') ./test/cluster
 
 .PHONY: test-image
 test-image: ## Check the image's contents and that its build is reproducible.

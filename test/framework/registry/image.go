@@ -10,6 +10,7 @@ import (
 	"errors"
 	"io"
 	"maps"
+	"runtime"
 	"slices"
 	"strings"
 
@@ -48,6 +49,15 @@ func WithBaseLayer(image v1.Image, layer v1.Layer) v1.Image {
 // WithFiles adds an ordinary layer.
 func WithFiles(image v1.Image, files map[string][]byte) v1.Image {
 	return must(mutate.AppendLayers(image, Layer(files)))
+}
+
+// WithEntrypoint makes the image runnable on Linux with this machine's architecture. It adds the
+// binary at entrypoint[0], which must be an absolute path.
+func WithEntrypoint(image v1.Image, binary []byte, entrypoint ...string) v1.Image {
+	image = WithFiles(image, map[string][]byte{strings.TrimPrefix(entrypoint[0], "/"): binary})
+	config := must(image.ConfigFile())
+	config.OS, config.Architecture, config.Config.Entrypoint = "linux", runtime.GOARCH, entrypoint
+	return must(mutate.ConfigFile(image, config))
 }
 
 // Layer returns a gzip-compressed layer of executable files.

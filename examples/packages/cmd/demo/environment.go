@@ -15,8 +15,6 @@ import (
 	"time"
 
 	"github.com/go-logr/logr"
-	v1 "github.com/google/go-containerregistry/pkg/v1"
-	"github.com/google/go-containerregistry/pkg/v1/mutate"
 	"google.golang.org/grpc/resolver"
 	"k8s.io/client-go/kubernetes"
 
@@ -92,10 +90,7 @@ func (d *demo) push(name, version, manifest string, entrypoint ...string) error 
 		if err != nil {
 			return err
 		}
-		image = registry.WithFiles(image, map[string][]byte{filepath.Base(entrypoint[0]): binary})
-		if image, err = mutate.Config(image, v1.Config{Entrypoint: entrypoint}); err != nil {
-			return err
-		}
+		image = registry.WithEntrypoint(image, binary, entrypoint...)
 	}
 	_, err = d.registry.Push("acme/"+name+":"+version, image)
 	return err

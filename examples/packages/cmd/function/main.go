@@ -1,9 +1,9 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Command function serves one of the example's two composition functions with mutual TLS.
+// Command function serves one of three composition functions with mutual TLS.
 //
-// Usage: function patch|ready
+// Usage: function patch|ready|template
 package main
 
 import (
@@ -20,6 +20,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/examples/scheduler/function/server"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/autoready"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/patches"
+	"github.com/crosswatch-io/crosswatch/test/framework/functions/templates"
 )
 
 type function struct {
@@ -39,9 +40,13 @@ func main() {
 }
 
 func run(args []string) error {
-	functions := map[string]*function{"patch": {handle: patches.Handle}, "ready": {handle: autoready.Handle}}
+	functions := map[string]*function{
+		"patch":    {handle: patches.Handle},
+		"ready":    {handle: autoready.Handle},
+		"template": {handle: templates.Handle},
+	}
 	if len(args) != 1 || functions[args[0]] == nil {
-		return errors.New("usage: function patch|ready")
+		return errors.New("usage: function patch|ready|template")
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()

@@ -1,0 +1,63 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+//go:build cluster
+
+// Package cluster tests Crosswatch as pods on a cluster with a real node. See README.md.
+package cluster
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"strings"
+	"testing"
+	"time"
+)
+
+// tag is unique to the run, because nodes cache images by tag.
+var tag = fmt.Sprintf("v1.0.%d", time.Now().Unix())
+
+func TestMain(m *testing.M) {
+	if err := setUp(); err != nil {
+		fmt.Fprintln(os.Stderr, "test-cluster:", err)
+		os.Exit(1)
+	}
+	m.Run()
+}
+
+// setUp sets the working directory and the environment that the documented commands expect.
+func setUp() error {
+	if os.Getenv("CLUSTER") == "" || os.Getenv("REGISTRY") == "" {
+		return errors.New("set CLUSTER to a kubeconfig file, and REGISTRY to the host of a registry that this machine, the nodes and pods can reach")
+	}
+	return errors.Join(
+		os.Chdir("../.."),
+		os.Setenv("KUBECONFIG", os.Getenv("CLUSTER")),
+		os.Setenv("IMG", os.Getenv("REGISTRY")+"/crosswatch:"+tag),
+	)
+}
+
+// requireUnusedCluster stops the test if uninstalling would delete another installation.
+func requireUnusedCluster(t *testing.T) {
+	t.Helper()
+	for name := range strings.FieldsSeq(run(t, "kubectl get crds,namespaces -o jsonpath='{.items[*].metadata.name}'")) {
+		if strings.HasSuffix(name, ".crossplane.io") || strings.HasSuffix(name, ".crosswatch.io") || name == "crosswatch-system" {
+			t.Fatalf("refusing to use this cluster, because it has %s and the test ends by uninstalling: use a disposable cluster", name)
+		}
+	}
+}
+
+// step runs a subtest on which the later steps depend. If it fails, step logs the cluster's state
+// and stops the test.
+func step(t *testing.T, name string, test func(*testing.T)) {
+	t.Helper()
+	if t.Run(name, test) {
+		return
+	}
+	state, _ := shell(t, `set +e
+		kubectl get pods,pkg,pkgrev,xrd -A
+		kubectl get events -A --field-selector type=Warning
+		kubectl logs -n crosswatch-system deployment/crosswatch --tail=50`)
+	t.Fatalf("state of the cluster:\n%s", state)
+}
