@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"regexp"
+	"strings"
 
 	"go.uber.org/zap/zapcore"
 	"k8s.io/apimachinery/pkg/util/sets"
@@ -63,7 +64,7 @@ func (c lifecycleCore) Check(entry zapcore.Entry, checked *zapcore.CheckedEntry)
 
 // Write implements zapcore.Core.
 func (c lifecycleCore) Write(entry zapcore.Entry, fields []zapcore.Field) error {
-	if isRoutine(entry.Message, errorField(fields)) {
+	if isRoutine(entry.Message, errorField(fields)) || isUntrustedQueryCertificate(entry) {
 		entry.Level = zapcore.DebugLevel
 	}
 	if !c.Enabled(entry.Level) {
@@ -86,6 +87,12 @@ func isRoutine(message string, err error) bool {
 		return errors.Is(err, context.Canceled)
 	}
 	return false
+}
+
+// isUntrustedQueryCertificate matches the handshakes that fail on a first start, when kube-apiserver
+// connects before the APIService has its CA bundle. A lasting mismatch is reported to each caller.
+func isUntrustedQueryCertificate(entry zapcore.Entry) bool {
+	return entry.LoggerName == "query" && strings.HasSuffix(entry.Message, "remote error: tls: bad certificate")
 }
 
 func errorField(fields []zapcore.Field) error {
