@@ -79,7 +79,7 @@ func checkUsage(t *testing.T) {
 func checkPodProblems(t *testing.T) {
 	problems := []struct{ name, container, want string }{
 		{"bad-image", `image: "` + os.Getenv("REGISTRY") + `/missing:v1"`, `pull.*missing:v1`},
-		{"bad-argument", `args: [invalid]`, `(?i)crash`},
+		{"bad-argument", `args: [invalid]`, `restarting after exit code 1`},
 		{"bad-request", `resources: {requests: {cpu: "1000"}}`, `Insufficient cpu`},
 	}
 	image := runnablePackage(t, "function", "ready")
