@@ -56,7 +56,8 @@ func TestAddFlags(t *testing.T) {
 		AllowDevelopmentFunctions: true, Inspect: "unix:/i", LogLevel: LogLevelDebug, LogFormat: LogFormatConsole,
 		DeletionGracePeriod: 7 * time.Minute, ForbidAdoption: true, WebhookClientAuth: webhooks.ClientAuth{CAFile: "w", Name: "apiserver"},
 		RetryBaseDelay: got.RetryBaseDelay, RetryMaxDelay: got.RetryMaxDelay, FunctionCallTimeout: got.FunctionCallTimeout,
-		FailureTolerance: got.FailureTolerance, Clock: got.Clock, Breaker: got.Breaker, WebhookLifetimes: got.WebhookLifetimes,
+		FunctionRolloutPeriod: got.FunctionRolloutPeriod, FailureTolerance: got.FailureTolerance,
+		Clock: got.Clock, Breaker: got.Breaker, WebhookLifetimes: got.WebhookLifetimes,
 		PackageRuntime: "External",
 		Registry:       RegistryOptions{CacheDir: "d", CABundlePath: "b", ServiceAccount: "a", Timeout: 6 * time.Minute, TrustedRootPath: "t"},
 		Packages: PackageOptions{
