@@ -7,9 +7,11 @@
 package cluster
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"os"
+	"os/exec"
 	"strings"
 	"testing"
 	"time"
@@ -19,21 +21,46 @@ import (
 var tag = fmt.Sprintf("v1.0.%d", time.Now().Unix())
 
 func TestMain(m *testing.M) {
-	if err := setUp(); err != nil {
+	if err := runTests(m); err != nil {
 		fmt.Fprintln(os.Stderr, "test-cluster:", err)
 		os.Exit(1)
 	}
-	m.Run()
 }
 
-// setUp sets the working directory and the environment that the documented commands expect.
-func setUp() error {
+// runTests runs the tests with a copy of the kubeconfig, so that switching the context in another
+// terminal cannot redirect the uninstall commands to another cluster.
+func runTests(m *testing.M) error {
 	if os.Getenv("CLUSTER") == "" || os.Getenv("REGISTRY") == "" {
 		return errors.New("set CLUSTER to a kubeconfig file, and REGISTRY to the host of a registry that this machine, the nodes and pods can reach")
 	}
+	kubeconfig, err := os.CreateTemp("", "kubeconfig")
+	if err != nil {
+		return err
+	}
+	defer func() { _ = os.Remove(kubeconfig.Name()) }()
+	view := exec.CommandContext(context.Background(), "kubectl", "config", "view", "--minify", "--flatten", "--kubeconfig", os.Getenv("CLUSTER"))
+	view.Stdout, view.Stderr = kubeconfig, os.Stderr
+	if err := errors.Join(view.Run(), kubeconfig.Close()); err != nil {
+		return fmt.Errorf("cannot copy the current context of kubeconfig CLUSTER: %w", err)
+	}
+	if err := setUp(kubeconfig.Name()); err != nil {
+		return err
+	}
+	m.Run()
+	return nil
+}
+
+// setUp sets the working directory and the environment that the documented commands expect.
+func setUp(kubeconfig string) error {
+	// With these variables, the guide's make commands could use another cluster, image or overlay.
+	for _, name := range []string{"MAKEFLAGS", "MAKEOVERRIDES", "KUBECTL", "KIND_CLUSTER", "CONFIG", "VERSION"} {
+		if err := os.Unsetenv(name); err != nil {
+			return err
+		}
+	}
 	return errors.Join(
 		os.Chdir("../.."),
-		os.Setenv("KUBECONFIG", os.Getenv("CLUSTER")),
+		os.Setenv("KUBECONFIG", kubeconfig),
 		os.Setenv("IMG", os.Getenv("REGISTRY")+"/crosswatch:"+tag),
 	)
 }
