@@ -207,7 +207,7 @@ test-cluster: ## Run the getting-started guide, packages and an upgrade on a QEM
 	$(MAKE) --no-print-directory bin/previous/$(PREVIOUS)
 	go mod download && go -C hack/image mod download && $(KUSTOMIZE) version
 	$(GO_BUILD) -ldflags '-s -w' -o bin/packages/ ./examples/packages/cmd/{function,provider}
-	$(BUILD_ENV) CLUSTER='$(abspath $(CLUSTER))' PREVIOUS_BUILD=bin/previous/$(PREVIOUS) go test -tags cluster -count 1 -timeout 90m -failfast -v \
+	$(BUILD_ENV) CLUSTER='$(abspath $(CLUSTER))' PREVIOUS_BUILD=bin/previous/$(PREVIOUS) go test -tags cluster -count 1 -timeout 90m -vet=off -v \
 		$(if $(CLUSTER),,-exec '$(CURDIR)/hack/node/node.sh run') ./test/cluster
 
 .PHONY: test-image

@@ -146,7 +146,7 @@ up() (
 	start_guest
 	start_control_plane
 	wait_for kubectl wait --for=condition=Ready node/guest
-	wait_for kubectl get serviceaccount default
+	wait_for kubectl get serviceaccount/default configmap/kube-root-ca.crt
 	echo "node: ready; the logs are in $state"
 )
 

@@ -82,6 +82,8 @@ func checkPodProblems(t *testing.T) {
 		{"bad-argument", `args: [invalid]`, `restarting after exit code 1`},
 		{"bad-request", `resources: {requests: {cpu: "1000"}}`, `Insufficient cpu`},
 	}
+	// A remaining Function would block the uninstallation.
+	defer run(t, "kubectl delete --ignore-not-found function,deploymentruntimeconfig bad-{image,argument,request}")
 	image := runnablePackage(t, "function", "ready")
 	for _, p := range problems {
 		push(t, p.name+":"+tag, image)
@@ -90,7 +92,6 @@ func checkPodProblems(t *testing.T) {
 	for _, p := range problems {
 		waitForOutput(t, fmt.Sprintf(`kubectl get function/%s -o jsonpath='{range .status.conditions[?(@.type=="Healthy")]}{.status} {.message}{end}'`, p.name), "^False .*"+p.want)
 		waitForOutput(t, "kubectl get events -A -o custom-columns=:message --field-selector type=Warning,involvedObject.name="+p.name, p.want)
-		run(t, "kubectl delete function,deploymentruntimeconfig "+p.name)
 	}
 }
 
@@ -101,4 +102,7 @@ func removeConfiguration(t *testing.T) {
 	run(t, "kubectl delete configuration/platform")
 	waitForOutput(t, "kubectl get configurationrevisions -o name", "^$")
 	run(t, "kubectl delete provider/acme-provider-storage function/acme-function-{patch,ready}")
+	// make undeploy fails until the garbage collector has deleted these objects.
+	waitForOutput(t, "kubectl get providerrevisions,managedresourcedefinitions -o name", "^$")
+	waitForOutput(t, "kubectl get --ignore-not-found xrd/xarchives.platform.example.org -o name", "^$")
 }
