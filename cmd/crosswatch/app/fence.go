@@ -49,6 +49,16 @@ func (f *leaseFence) release() {
 	f.closed = true
 }
 
+// expire closes the fence before its deadline and stops the manager.
+func (f *leaseFence) expire() {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if !f.closed {
+		f.closed = true
+		close(f.expired)
+	}
+}
+
 func (f *leaseFence) expireLocked() {
 	if !f.closed && !f.deadline.IsZero() && time.Now().After(f.deadline) {
 		f.closed = true

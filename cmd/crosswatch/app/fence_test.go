@@ -15,6 +15,8 @@ import (
 	coordinationclient "k8s.io/client-go/kubernetes/typed/coordination/v1"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/leaderelection/resourcelock"
+
+	"github.com/crosswatch-io/crosswatch/internal/store"
 )
 
 func TestFenceClosesBeforeLeaseExpiresAndStaysClosed(t *testing.T) {
@@ -39,6 +41,29 @@ func TestFenceClosesBeforeLeaseExpiresAndStaysClosed(t *testing.T) {
 				t.Error("the leader continues after a pause")
 			}
 		})
+	}
+}
+
+func TestFenceClosesWhenLeaderSeesAnotherHolder(t *testing.T) {
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		w.Header().Set("Content-Type", "application/json")
+		_, _ = w.Write([]byte(`{"apiVersion":"coordination.k8s.io/v1","kind":"Lease","spec":{"holderIdentity":"other"}}`))
+	}))
+	defer server.Close()
+	fence := newLeaseFence(NewOptions())
+	monitor, ctx := store.NewMonitor(t.Context())
+	lock, err := newLock(&rest.Config{Host: server.URL}, NewOptions(), "own", "leader", monitor, fence)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, _, err = lock.Get(ctx); err != nil || fence.check(nil) != nil {
+		t.Fatalf("on standby, Get returned %v and the fence returned %v", err, fence.check(nil))
+	}
+	if err = lock.Create(ctx, resourcelock.LeaderElectionRecord{HolderIdentity: "leader"}); err != nil {
+		t.Fatal(err)
+	}
+	if _, _, err = lock.Get(ctx); !errors.Is(err, errLeaseLost) || fence.check(nil) == nil {
+		t.Errorf("after a takeover, Get returned %v and the fence returned %v", err, fence.check(nil))
 	}
 }
 

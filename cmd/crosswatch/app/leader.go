@@ -58,7 +58,7 @@ func newLock(cfg *rest.Config, o Options, name, identity string, monitor *store.
 	return &resourcelock.LeaseLock{
 		Labels:     labels,
 		LeaseMeta:  metav1.ObjectMeta{Namespace: o.Namespace, Name: name},
-		Client:     &monitoredLeases{LeaseInterface: client.Leases(o.Namespace), monitor: monitor, fence: fence, queryAddress: o.queryAddress()},
+		Client:     &monitoredLeases{LeaseInterface: client.Leases(o.Namespace), identity: identity, monitor: monitor, fence: fence, queryAddress: o.queryAddress()},
 		LockConfig: resourcelock.ResourceLockConfig{Identity: identity},
 	}, nil
 }
@@ -80,6 +80,7 @@ type monitoredLeases struct {
 	// queryAddress is published with each write, so that it changes together with the holder.
 	queryAddress string
 
+	identity string
 	monitor  *store.Monitor
 	fence    *leaseFence
 	version  string // last observed resource version
@@ -94,11 +95,20 @@ func (l *monitoredLeases) Leases(string) coordinationclient.LeaseInterface { ret
 func (l *monitoredLeases) Get(ctx context.Context, name string, o metav1.GetOptions) (*coordinationv1.Lease, error) {
 	l.attempts++
 	lease, err := l.LeaseInterface.Get(ctx, name, o)
-	if err == nil {
-		l.monitor.CheckVersion("Lease "+name, l.version, lease.ResourceVersion)
-		l.version = lease.ResourceVersion
+	if err != nil {
+		return nil, err
 	}
-	return lease, err
+	l.monitor.CheckVersion("Lease "+name, l.version, lease.ResourceVersion)
+	l.version = lease.ResourceVersion
+
+	// client-go would keep a replaced leader running until its renew deadline, and could release the
+	// successor's Lease. After an etcd restore, the monitor restarts the manager instead.
+	holder := ptr.Deref(lease.Spec.HolderIdentity, "")
+	if l.acquired && holder != "" && holder != l.identity && l.monitor.Err() == nil {
+		l.fence.expire()
+		return nil, errLeaseLost
+	}
+	return lease, nil
 }
 
 // Create implements coordinationclient.LeaseInterface.
