@@ -123,7 +123,10 @@ func (s *Server) forwardToOwner(w http.ResponseWriter, r *http.Request, e Endpoi
 	}
 	topology := caller.peers.topology
 	owner := topology.OwnerOfKind(idOf(subject).Kind)
-	if !topology.IsMissing(owner) && s.forwarder.forward(w, r, s.config.Leader(owner), caller.user) == nil {
+	// Leave time to name a shard that hangs, before the API server times out.
+	ctx, cancel := context.WithTimeout(r.Context(), requestTimeout/3)
+	defer cancel()
+	if !topology.IsMissing(owner) && s.forwarder.forward(w, r.WithContext(ctx), s.config.Leader(owner), caller.user) == nil {
 		return nil
 	}
 	if !e.paged {
