@@ -64,10 +64,13 @@ have the annotation render.crossplane.io/runtime: Development.`,
 
   # Render an Operation, a CronOperation or a WatchOperation.
   kubectl crosswatch render operation.yaml functions.yaml`,
-		Args: expectArgs(2, 3),
+		Args: cobra.MatchAll(expectArgs(2, 3), o.checkStandardInput),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if len(args) == 2 {
 				return o.runOperation(cmd, args)
+			}
+			if o.watched != "" {
+				return cli.UsageError(cmd, errors.New("--watched-resource applies only to Operations"))
 			}
 			composite, err := o.loadComposite(args[0], args[1])
 			if err != nil {
@@ -92,7 +95,7 @@ func newOperationCommand(shared *cli.Options) *cobra.Command {
 		Long: `Run the pipeline of an Operation, a CronOperation or a WatchOperation once, and print the result.
 No resource is applied, but the functions' own side effects do occur.`,
 		Example: "  kubectl crosswatch operation render watchoperation.yaml functions.yaml -w secret.yaml",
-		Args:    expectArgs(2),
+		Args:    cobra.MatchAll(expectArgs(2), o.checkStandardInput),
 		RunE:    o.runOperation,
 	}
 	flags := cmd.Flags()
@@ -119,6 +122,15 @@ func (o *options) addSharedFlags(flags *pflag.FlagSet) {
 		flags.String(name, "", "Ignored, because the plugin contains the engine.")
 		flags.Lookup(name).Hidden = true
 	}
+}
+
+// checkStandardInput rejects a second read of standard input, which would silently be empty.
+func (o *options) checkStandardInput(cmd *cobra.Command, args []string) error {
+	paths := slices.Concat(args, o.required, []string{o.observed, o.watched, o.xrd, o.credentials})
+	if i := slices.Index(paths, "-"); i >= 0 && slices.Contains(paths[i+1:], "-") {
+		return cli.UsageError(cmd, errors.New("only one path can be - (standard input)"))
+	}
+	return nil
 }
 
 func (o *options) runOperation(cmd *cobra.Command, args []string) error {
