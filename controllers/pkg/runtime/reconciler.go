@@ -272,7 +272,8 @@ func (r *runtimeReconciler) setHealthy(revision pkgv1.Revision, message string) 
 // reportFailure is like setUnhealthy, and records an event on the revision and its package. It is not
 // used while pods are starting.
 func (r *runtimeReconciler) reportFailure(revision pkgv1.Revision, message string) {
-	if revision.CommonStatus().GetCondition(commonv1.TypeRuntimeHealthy).Message != message {
+	previous := revision.CommonStatus().GetCondition(commonv1.TypeRuntimeHealthy)
+	if previous.Reason != commonv1.ReasonUnhealthyPackageRevision || previous.Message != message {
 		pkgreconcile.Event(r.events, revision, corev1.EventTypeWarning, ReasonSync, message)
 		if owner := metav1.GetControllerOf(revision); owner != nil && owner.Kind == r.kind.Name {
 			pkg := r.kind.NewPackage()
