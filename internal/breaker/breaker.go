@@ -5,9 +5,9 @@
 // reverts or reacts to the write, and the resulting event makes the XR write again.
 //
 // Each XR has one Breaker, a token bucket with no goroutine, timer, client or logger. A reconcile
-// is charged only if an event triggered it and it wrote something, so frequent events alone cost
-// nothing. When the budget is exhausted, the breaker opens and event-triggered reconciles are
-// throttled. The caller must delay them, never drop them.
+// is charged only if an event triggered it and it wrote something, or if it reverted an external
+// change, so frequent events alone cost nothing. When the budget is exhausted, the breaker opens and
+// event-triggered reconciles are throttled. The caller must delay them, never drop them.
 //
 // # Budget
 //

@@ -79,7 +79,7 @@ func (c *Controller) causeOnXR(old, current *unstructured.Unstructured) *Cause {
 }
 
 // isChargeable reports whether the reconcile's writes count against the circuit breaker. A
-// reconcile that no event triggered (c is nil) cannot be part of an update loop.
+// reconcile that no event triggered (c is nil) is not charged.
 func (c *Cause) isChargeable() bool { return c != nil && !c.exempt }
 
 // isOrdinary reports whether the event is subject to full throttling.

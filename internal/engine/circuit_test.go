@@ -126,6 +126,20 @@ func TestCircuitReportsDriftCorrectedObject(t *testing.T) {
 	}
 }
 
+func TestDriftCorrectionWithoutEventIsCharged(t *testing.T) {
+	l := newLoopFixture(t, "requeued")
+	l.reconcile()
+	write := dependency.Write{Reference: named(secrets, l.name.Namespace, "contested")}
+	for _, write.DriftCorrected = range []bool{false, true} {
+		for range 100 {
+			l.c.Begin(l.name).Finish(engine.Outcome{Writes: []dependency.Write{write}})
+		}
+		if open := l.c.For(l.name).Circuit().Open; open != write.DriftCorrected {
+			t.Errorf("the circuit is open: %v, after writes that correct drift: %v", open, write.DriftCorrected)
+		}
+	}
+}
+
 func TestOpenCircuitDelaysEvents(t *testing.T) {
 	l := newOpenCircuit(t, "waits")
 	wait := l.c.For(l.name).Circuit().Wait

@@ -4,6 +4,7 @@
 package engine
 
 import (
+	"slices"
 	"time"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -63,6 +64,10 @@ func (r *Reconcile) Finish(o Outcome) {
 	c := r.controller
 	c.metrics.reconciles.WithLabelValues(o.Result).Inc()
 	charged := r.cause
+	// A requeued reconcile can read and revert an external change before its event is delivered.
+	if charged == nil && slices.ContainsFunc(o.Writes, func(w dependency.Write) bool { return w.DriftCorrected }) {
+		charged = &Cause{}
+	}
 	if o.Exempt {
 		charged = nil
 	}
