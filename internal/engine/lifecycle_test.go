@@ -25,8 +25,10 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/watch"
 )
 
-// logRecorder collects log lines at the default verbosity.
+// logRecorder collects log lines up to a verbosity.
 type logRecorder struct {
+	verbosity int
+
 	mu  sync.Mutex
 	all []string // guarded by mu
 }
@@ -36,7 +38,7 @@ func (l *logRecorder) logger() logr.Logger {
 		l.mu.Lock()
 		defer l.mu.Unlock()
 		l.all = append(l.all, args)
-	}, funcr.Options{})
+	}, funcr.Options{Verbosity: l.verbosity})
 }
 
 func (l *logRecorder) with(substr string) []string {
@@ -52,7 +54,7 @@ func (l *logRecorder) with(substr string) []string {
 }
 
 func TestWatchTransitionsAreLoggedAndCounted(t *testing.T) {
-	log := &logRecorder{}
+	log := &logRecorder{verbosity: 1}
 	fx := newFixture(t, admin, func(c *engine.Config) { c.Log = log.logger() })
 	c := fx.start("xrs", leases)
 	fx.waitForState(leases, watch.Active)
@@ -76,9 +78,12 @@ func TestWatchTransitionsAreLoggedAndCounted(t *testing.T) {
 	for _, line := range log.with(`"watch"="` + gvk.String()) {
 		_, to, _ := strings.Cut(line, `"to"="`)
 		to, _, _ = strings.Cut(to, `"`)
+		if strings.Contains(line, `"level"=1`) {
+			to = "debug:" + to
+		}
 		got = append(got, to)
 	}
-	if diff := cmp.Diff([]string{"", "NotFound", "Active", "Stopping"}, got); diff != "" {
+	if diff := cmp.Diff([]string{"debug:", "NotFound", "Active", "debug:Stopping"}, got); diff != "" {
 		t.Errorf("logged state transitions (-want +got):\n%s", diff)
 	}
 }
