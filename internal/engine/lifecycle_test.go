@@ -76,6 +76,9 @@ func TestWatchTransitionsAreLoggedAndCounted(t *testing.T) {
 	}
 	var got []string
 	for _, line := range log.with(`"watch"="` + gvk.String()) {
+		if strings.Contains(line, `"level"=1 "msg"="Watch failed"`) {
+			continue // a retry, not a transition
+		}
 		_, to, _ := strings.Cut(line, `"to"="`)
 		to, _, _ = strings.Cut(to, `"`)
 		if strings.Contains(line, `"level"=1`) {
