@@ -69,7 +69,7 @@ func (r Recorder) Forget(xr types.UID) {
 // An Outcome holds the fields of a v1alpha1.Reconcile that are known only at its end.
 type Outcome struct {
 	Result, Revision string
-	// Error is shown to every user who may read the XR. The caller limits its length.
+	// The query API returns Error to every user who can read the XR. The caller limits its length.
 	Error string
 }
 
