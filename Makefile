@@ -5,7 +5,7 @@ SHELL := /usr/bin/env bash
 .SHELLFLAGS := -euo pipefail -c
 .DEFAULT_GOAL := help
 
-# Builds and the linter use the same settings, so that they share compiled packages.
+# Builds, the linter and hack/controlplane use the same settings, so that they share compiled packages.
 BUILD_ENV := CGO_ENABLED=0 GOFLAGS='$(strip $(GOFLAGS) -trimpath)'
 GO_BUILD  := $(BUILD_ENV) go build
 

@@ -15,8 +15,7 @@
 #                          kube-controller-manager that it lacks is built
 set -euo pipefail
 
-kubernetes_version=v1.37.2 # must match k8s.io/kubernetes in go.mod
-envtest_version=1.37.0     # the closest published version
+envtest_version=1.37.0 # the published version closest to k8s.io/kubernetes in go.mod
 envtest_index=https://raw.githubusercontent.com/kubernetes-sigs/controller-tools/v0.23.0/envtest-releases.yaml
 download_seconds=15
 
@@ -42,9 +41,22 @@ cleanup() {
 trap cleanup EXIT
 trap 'exit 130' INT TERM
 
-# The stamps that identify a binary's source. git provides a portable hash command.
-build_stamp="build $(cat "$here/go.mod" "$here/go.sum" | git hash-object --stdin)"
+# The Makefile's settings, so that the operator reuses the packages compiled here. See also sync.sh.
+export CGO_ENABLED=0 GOFLAGS="${GOFLAGS:-$(go env GOFLAGS)} -trimpath"
+
+pinned_version() { # module
+	awk -v module="$1" '$1 == module && $2 ~ /^v/ { print $2 }' "$here/go.mod"
+}
+
+kubernetes_version=$(pinned_version k8s.io/kubernetes)
 download_stamp="download $envtest_version"
+
+# Only a new version of Kubernetes or etcd is worth a rebuild, not one of their dependencies.
+has_pinned_version() { # name
+	local module version
+	read -r module version < <(go version -m "$bin/$1" | awk '$1 == "mod" { print $2, $3 }') &&
+		[[ $version == "$(pinned_version "$module")" ]]
+}
 
 # A binary is current if its stamp is one that the mode accepts.
 current() { # name
@@ -52,7 +64,7 @@ current() { # name
 	[[ -x $bin/$1 && -f $bin/.stamp/$1 ]] || return 1
 	stamp=$(<"$bin/.stamp/$1")
 	case $stamp in
-	"$build_stamp") [[ $mode != download || $1 == kube-controller-manager ]] ;;
+	build*) [[ $mode != download || $1 == kube-controller-manager ]] && has_pinned_version "$1" ;;
 	"$download_stamp") [[ $mode != build ]] ;;
 	*) return 1 ;;
 	esac
@@ -98,7 +110,7 @@ build() { # name
 	package=$(package_of "$1")
 	local version=k8s.io/component-base/version
 	info "building $1 from $package"
-	CGO_ENABLED=0 go build -C "$here" -v -trimpath \
+	go build -C "$here" -v \
 		-ldflags="-s -w -X $version.gitVersion=$kubernetes_version -X $version.gitMajor=1 -X $version.gitMinor=${minor%.*}" \
 		-o "$bin/$1" "$package" >"$log" 2>&1 &
 	child=$!
@@ -106,7 +118,7 @@ build() { # name
 		tail -n 20 "$log" >&2
 		die "building $1 failed: see above"
 	}
-	stamp "$1" "$build_stamp"
+	stamp "$1" build
 	info "built $1 in $((SECONDS - began))s"
 }
 
@@ -114,14 +126,15 @@ build() { # name
 # against the checksum in the index, whose version is pinned as well.
 download() {
 	local log=$work/download.log found name
-	(cd "$root" && exec go tool -modfile=hack/tools/go.mod -n setup-envtest) >"$work/setup-envtest" 2>"$log" &
+	go build -C "$root/hack/tools" -v -ldflags='-s -w' -o "$work/setup-envtest" \
+		sigs.k8s.io/controller-runtime/tools/setup-envtest >"$log" 2>&1 &
 	child=$!
 	wait_for_child 0 "building setup-envtest" "$log" || {
 		info "setup-envtest does not build$(reason "$log")"
 		return 1
 	}
 	info "downloading the envtest binaries $envtest_version, ${download_seconds}s at most"
-	"$(<"$work/setup-envtest")" use "$envtest_version" \
+	"$work/setup-envtest" use "$envtest_version" \
 		--bin-dir "$bin/.envtest" --index "$envtest_index" -p path >"$work/found" 2>"$log" &
 	child=$!
 	wait_for_child "$download_seconds" downloading "$log" || {
