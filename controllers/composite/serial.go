@@ -79,13 +79,14 @@ func (b *writeBarrier) wait(ctx context.Context) bool {
 	}
 }
 
-// confirms reports whether the cached entries that match ref include all earlier writes.
+// confirms reports whether the cached entries that match ref include all earlier writes. It may
+// reorder the entries.
 func (b *writeBarrier) confirms(ref dependency.Reference, cached []*store.Entry) bool {
 	if b == nil {
 		return true
 	}
 	hash, ok := b.confirmed[readScopeOf(ref)][ref.String()]
-	return ok && hash == versionHash(cached)
+	return ok && hash == versionHash(store.SortEntries(cached))
 }
 
 // read returns the objects that match ref, given the cached ones.

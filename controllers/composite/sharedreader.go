@@ -19,19 +19,19 @@ func (r referenceReader) ReadShared() (*pipeline.Resources, error) {
 	}
 	found, err := r.handle.selections.Encode(r.reference, entries)
 	if found != nil && r.handle.Verifies() {
-		r.handle.RecordRead(r.reference, entries...)
+		r.handle.RecordRead(r.reference, store.SortEntries(entries)...)
 	}
 	return found, err
 }
 
-// coveredEntries returns the entries that the reference matches, and whether the informer is
-// certain to have all of them.
+// coveredEntries returns the entries that the reference matches, in any order, and whether the
+// informer is certain to have all of them.
 func (r referenceReader) coveredEntries() (entries []*store.Entry, covered bool) {
 	// Check first: a namespace that has just become readable may still be syncing.
 	ref := r.reference
 	if ref.Name == "" {
 		covered = r.CheckCoversAll(ref.Namespace, ref.Labels) == nil
-		return r.Entries(ref.Namespace, ref.Labels), covered
+		return r.UnsortedEntries(ref.Namespace, ref.Labels), covered
 	}
 	covered = r.CheckCovers(ref.Namespace, ref.Name) == nil
 	if entry := r.Entry(ref.Namespace, ref.Name); entry != nil {

@@ -155,7 +155,7 @@ func (s *scope) watch(ctx context.Context, handle *engine.Reconcile) error {
 		return err
 	}
 	s.backlog.resync(s.informer, s.selection)
-	s.owner.Status.WatchingResources = int64(len(s.informer.Entries(s.selection.Namespace, s.selection.Labels)))
+	s.owner.Status.WatchingResources = int64(len(s.informer.UnsortedEntries(s.selection.Namespace, s.selection.Labels)))
 	return nil
 }
 

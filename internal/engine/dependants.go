@@ -168,7 +168,7 @@ func (e *Engine) exists(ref dependency.Reference) bool {
 	case ref.Name != "":
 		return informer.Entry(ref.Namespace, ref.Name) != nil
 	}
-	return len(informer.Entries(ref.Namespace, ref.Labels)) > 0
+	return len(informer.UnsortedEntries(ref.Namespace, ref.Labels)) > 0
 }
 
 // AllReconciled reports whether every XR has at least started its first reconcile. Dependencies are

@@ -7,6 +7,8 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"slices"
+	"sync/atomic"
 	"unique"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -19,6 +21,7 @@ import (
 // An Entry is one version of a cached object, in serialized form. It is immutable, so an unchanged
 // pointer implies unchanged content. Of its methods, only Object decodes.
 type Entry struct {
+	id uint64
 	// Handles hold the values that the resources of an XR, or the XRs of a kind, usually share.
 	namespace       unique.Handle[string]
 	name            string
@@ -35,11 +38,15 @@ type Entry struct {
 	partial                   bool
 }
 
+// entryIDs numbers the entries of this process.
+var entryIDs atomic.Uint64
+
 // NewEntry serializes an object, which it does not modify. It fails only for content that is not
 // JSON-compatible.
 func NewEntry(obj *unstructured.Unstructured) (*Entry, error) {
 	omitted, _ := obj.Object[omittedSizeKey].(int64)
 	e := &Entry{
+		id:              entryIDs.Add(1),
 		namespace:       unique.Make(obj.GetNamespace()),
 		name:            obj.GetName(),
 		uid:             obj.GetUID(),
@@ -87,6 +94,9 @@ func (e *Entry) Object() *unstructured.Unstructured {
 	return obj
 }
 
+// ID is unique to this entry. Unlike a pointer, it does not keep the entry in memory.
+func (e *Entry) ID() uint64 { return e.id }
+
 // Key returns the object's namespace and name.
 func (e *Entry) Key() types.NamespacedName {
 	return types.NamespacedName{Namespace: e.GetNamespace(), Name: e.name}
@@ -124,6 +134,12 @@ func (*Entry) GetObjectKind() schema.ObjectKind { return schema.EmptyObjectKind 
 
 // DeepCopyObject implements runtime.Object. An immutable value needs no copy.
 func (e *Entry) DeepCopyObject() runtime.Object { return e }
+
+// SortEntries sorts entries in place by namespace and name, and returns them.
+func SortEntries(entries []*Entry) []*Entry {
+	slices.SortFunc(entries, compareEntries)
+	return entries
+}
 
 func compareEntries(a, b *Entry) int {
 	if a.namespace != b.namespace {

@@ -292,6 +292,11 @@ func (i *Informer) List(namespace string, match map[string]string) []*unstructur
 // namespace means all namespaces. Label indexes make the cost independent of the total number of
 // objects.
 func (i *Informer) Entries(namespace string, match map[string]string) []*Entry {
+	return SortEntries(i.UnsortedEntries(namespace, match))
+}
+
+// UnsortedEntries is like Entries, but the order is arbitrary.
+func (i *Informer) UnsortedEntries(namespace string, match map[string]string) []*Entry {
 	var out []*Entry
 	for _, p := range i.informers {
 		if !p.has(namespace) && namespace != "" {
@@ -304,7 +309,6 @@ func (i *Informer) Entries(namespace string, match map[string]string) []*Entry {
 			}
 		}
 	}
-	slices.SortFunc(out, compareEntries)
 	return out
 }
 

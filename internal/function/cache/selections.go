@@ -8,7 +8,6 @@ import (
 	"math"
 	"slices"
 	"time"
-	"weak"
 
 	"github.com/maypok86/otter/v2"
 	"golang.org/x/sync/singleflight"
@@ -26,8 +25,8 @@ const DefaultSelectionBytes = 64 << 20
 const (
 	// selectionIdleTimeout frees the memory of deleted objects and unused selectors.
 	selectionIdleTimeout = 10 * time.Minute
-	// sourceOverhead is the estimated size of a weak pointer and its runtime state, in bytes.
-	sourceOverhead = 64
+	// sourceBytes is the size of an entry's ID.
+	sourceBytes = 8
 )
 
 // Selections caches the encoded form of required objects, and of the lists that selectors match,
@@ -49,17 +48,21 @@ type selectionKey struct {
 }
 
 type selection struct {
-	// sources are weak so that old versions of objects do not use memory outside the cache's limit.
-	sources   []weak.Pointer[store.Entry]
+	// sources are the sorted IDs of the entries. Pointers would keep old versions of objects in
+	// memory, outside the cache's limit.
+	sources   []uint64
 	resources *pipeline.Resources
 }
 
 func (s selection) isBuiltFrom(entries []*store.Entry) bool {
-	return slices.EqualFunc(s.sources, entries, func(source weak.Pointer[store.Entry], e *store.Entry) bool { return source.Value() == e })
+	return len(entries) == len(s.sources) && !slices.ContainsFunc(entries, func(e *store.Entry) bool {
+		_, found := slices.BinarySearch(s.sources, e.ID())
+		return !found
+	})
 }
 
 func weighSelection(key selectionKey, s selection) uint32 {
-	bytes := entryOverhead + len(key.object.Name) + len(key.selector) + len(s.sources)*sourceOverhead + s.resources.Size()
+	bytes := entryOverhead + len(key.object.Name) + len(key.selector) + len(s.sources)*sourceBytes + s.resources.Size()
 	return uint32(min(bytes, math.MaxUint32))
 }
 
@@ -91,9 +94,10 @@ func (s *Selections) Close() {
 	}
 }
 
-// Encode returns the encoded form of the entries that ref matches. It returns nil if the cache is
-// disabled, and for content that must not stay in memory: Secrets, and objects that a WatchPolicy
-// stores only in part.
+// Encode returns the encoded form of the entries that ref matches, sorted by namespace and name.
+// The entries must be distinct and can be in any order. Encode returns nil if the cache is disabled,
+// and for content that must not stay in memory: Secrets, and objects that a WatchPolicy stores only
+// in part.
 func (s *Selections) Encode(ref dependency.Reference, entries []*store.Entry) (*pipeline.Resources, error) {
 	if s.values == nil || ref.GVK.GroupKind() == (schema.GroupKind{Kind: "Secret"}) || slices.ContainsFunc(entries, (*store.Entry).Partial) {
 		return nil, nil
@@ -117,17 +121,19 @@ func (s *Selections) Encode(ref dependency.Reference, entries []*store.Entry) (*
 
 // join builds a list, and encodes only the objects that are not cached.
 func (s *Selections) join(kind schema.GroupVersionKind, entries []*store.Entry) (selection, error) {
-	sources, objects := make([]weak.Pointer[store.Entry], len(entries)), make([]*pipeline.Resources, len(entries))
+	entries = store.SortEntries(slices.Clone(entries))
+	sources, objects := make([]uint64, len(entries)), make([]*pipeline.Resources, len(entries))
 	for i, entry := range entries {
 		object, err := s.load(typeObject, selectionKey{kind: kind, object: entry.Key()}, entries[i:i+1], func() (selection, error) {
 			encoded, err := pipeline.EncodeResource(entry.Object())
-			return selection{sources: []weak.Pointer[store.Entry]{weak.Make(entry)}, resources: encoded}, err
+			return selection{sources: []uint64{entry.ID()}, resources: encoded}, err
 		})
 		if err != nil {
 			return selection{}, err
 		}
-		sources[i], objects[i] = object.sources[0], object.resources
+		sources[i], objects[i] = entry.ID(), object.resources
 	}
+	slices.Sort(sources)
 	return selection{sources: sources, resources: pipeline.JoinResources(objects)}, nil
 }
 

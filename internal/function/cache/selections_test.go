@@ -5,6 +5,7 @@ package cache
 
 import (
 	"fmt"
+	"math/rand/v2"
 	"reflect"
 	"slices"
 	"strings"
@@ -69,9 +70,12 @@ func newTestSelections(t *testing.T, bytes uint64) *Selections {
 }
 
 // checkEncode compares the bytes and digest from the cache with those computed without it.
+// The entries must be sorted. The cache receives them in a random order, as from an informer.
 func checkEncode(t *testing.T, s *Selections, entries []*store.Entry) *pipeline.Resources {
 	t.Helper()
-	got, err := s.Encode(allPools, entries)
+	shuffled := slices.Clone(entries)
+	rand.Shuffle(len(shuffled), reflect.Swapper(shuffled))
+	got, err := s.Encode(allPools, shuffled)
 	objects := make([]*pipeline.Resources, len(entries))
 	for i := 0; i < len(entries) && err == nil; i++ {
 		objects[i], err = pipeline.EncodeResource(entries[i].Object())
@@ -107,7 +111,7 @@ func TestSelectionsEncodeOnlyChangedObjects(t *testing.T) {
 	} {
 		before := metricValue(t, misses)
 		first := checkEncode(t, s, change.entries)
-		if checkEncode(t, s, slices.Clone(change.entries)) != first {
+		if checkEncode(t, s, change.entries) != first {
 			t.Errorf("%s: two reads do not share the result", change.name)
 		}
 		if got := metricValue(t, misses) - before; got != change.encoded {
