@@ -158,6 +158,8 @@ func TestErrors(t *testing.T) {
 		{"no functions argument", "render @xr.yaml @composition.yaml", ""},
 		{"swapped arguments", "render @composition.yaml @xr.yaml @functions.yaml", ""},
 		{"missing file", renderXR + "-e @missing.yaml", ""},
+		{"standard input twice", xrFromStdin + "-e -", ""},
+		{"watched resource for an XR", renderXR + "-w @required.yaml", ""},
 		{"empty file", xrFromStdin, ""},
 		{"malformed file", xrFromStdin, "a: ["},
 		{"unnamed XR", xrFromStdin, "{apiVersion: example.org/v1, kind: App}"},
