@@ -7,7 +7,6 @@ import (
 	"cmp"
 	"context"
 	"crypto/sha256"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -22,6 +21,7 @@ import (
 
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
+	"github.com/crosswatch-io/crosswatch/internal/adopt"
 	"github.com/crosswatch-io/crosswatch/internal/pkgreconcile"
 )
 
@@ -73,13 +73,8 @@ func belongsTo(revision pkgv1.Revision, pkg pkgv1.Package) bool {
 
 func (r *reconciler) adopt(ctx context.Context, pkg pkgv1.Package, revision pkgv1.Revision) error {
 	if !metav1.IsControlledBy(revision, pkg) {
-		// A reference to a deleted package would make the garbage collector delete the revision.
-		live := r.Kind.NewPackage()
-		if err := r.Live.Get(ctx, client.ObjectKeyFromObject(pkg), live); err != nil {
+		if err := adopt.ConfirmOwner(ctx, r.Live, pkg); err != nil {
 			return err
-		}
-		if live.GetUID() != pkg.GetUID() || live.GetDeletionTimestamp() != nil {
-			return errors.New("the package has been deleted")
 		}
 	}
 	return pkgreconcile.Patch(ctx, r.Client, revision, func() { setParent(revision, pkg) })
