@@ -24,7 +24,11 @@ func (r *reconciler) adoptOrReject(ctx context.Context, k *kind) error {
 		k.setFalse(ReasonNotControlled, validation.MessageCRDNotControlled(k.Kind, k.crd))
 		return nil
 	}
-	if err := adopt.Applied(ctx, r.client, k.crd, r.controllerRef(k.XRD), string(fieldOwner)); err != nil {
+	err := adopt.ConfirmOwner(ctx, r.live, k.XRD)
+	if err == nil {
+		err = adopt.Applied(ctx, r.client, k.crd, r.controllerRef(k.XRD), string(fieldOwner))
+	}
+	if err != nil {
 		return setApplyError(k, fmt.Errorf("cannot adopt CRD %q: %w", k.crd.Name, apierror.Stable(err)))
 	}
 	return nil

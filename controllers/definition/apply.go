@@ -35,16 +35,18 @@ func (r *reconciler) apply(ctx context.Context, rendered, live *extv1.CustomReso
 		if done {
 			return r.removeConversion(ctx, rendered, live)
 		}
-		// Force ownership only of the CRD that the XRD is known to control. The UID causes a
-		// conflict if the CRD was recreated.
+		// Force ownership only of the CRD that the XRD is known to control. The preconditions cause
+		// a conflict if the CRD was recreated, or if the garbage collector has orphaned it.
 		desired.SetUID(live.UID)
+		desired.SetResourceVersion(live.ResourceVersion)
 		options = append(options, client.ForceOwnership)
 	}
 	err = r.client.Apply(ctx, client.ApplyConfigurationFromUnstructured(desired), options...)
 	if live != nil && xcrd.IsStaleConversionError(err, rendered) {
-		if _, err := r.removeConversion(ctx, rendered, live); err != nil {
+		if live, err = r.removeConversion(ctx, rendered, live); err != nil {
 			return nil, err
 		}
+		desired.SetResourceVersion(live.ResourceVersion)
 		err = r.client.Apply(ctx, client.ApplyConfigurationFromUnstructured(desired), options...)
 	}
 	if err != nil {
