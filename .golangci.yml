@@ -194,6 +194,7 @@ linters:
             - k8s.io/
             - sigs.k8s.io/
             - github.com/crosswatch-io/crosswatch/api/
+            - github.com/crosswatch-io/crosswatch/internal/adopt$
             - github.com/crosswatch-io/crosswatch/internal/apierror$
             - github.com/crosswatch-io/crosswatch/internal/apply$
             - github.com/crosswatch-io/crosswatch/internal/dependency$

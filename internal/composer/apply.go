@@ -18,6 +18,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	"github.com/crosswatch-io/crosswatch/internal/adopt"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/apply"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
@@ -106,6 +107,12 @@ func (s *scope) send(ctx context.Context, task *applyTask) {
 		task.err = err
 		return
 	}
+	if req.Live != nil && !s.state.Controls(req.Live) {
+		if err := s.confirmXR(ctx); err != nil {
+			task.err = fmt.Errorf("cannot adopt %s: %w", ref, err)
+			return
+		}
+	}
 	if req.Live, err = s.applier.MigrateManagedFields(ctx, req); err != nil {
 		task.err = fmt.Errorf("cannot take over the fields of %s: %w", ref, err)
 		return
@@ -163,6 +170,13 @@ func (s *scope) checkOwner(ctx context.Context, ref dependency.Reference, req ap
 			ref, v1.LabelComposite, s.in.XR.CompositeLabel())
 	}
 	return true, nil
+}
+
+// confirmXR returns adopt.ErrOwnerDeleted if the cache has yet to see the XR's deletion.
+func (s *scope) confirmXR(ctx context.Context) error {
+	return adopt.ConfirmOwnerFunc(s.in.XR, func() (metav1.Object, error) {
+		return s.clientFor(dependency.Reference{Namespace: s.key.Namespace}, s.in.Resource).Get(ctx, s.key.Name, metav1.GetOptions{})
+	})
 }
 
 func (s *scope) applyRequest(object *unstructured.Unstructured, resource schema.GroupVersionResource) apply.Request {

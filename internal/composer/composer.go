@@ -15,6 +15,7 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
+	"github.com/crosswatch-io/crosswatch/internal/adopt"
 	"github.com/crosswatch-io/crosswatch/internal/apply"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	functioncache "github.com/crosswatch-io/crosswatch/internal/function/cache"
@@ -173,7 +174,8 @@ type ComposedStatus struct {
 }
 
 // Compose runs the XR's pipeline and applies the result. It returns a *pipeline.FatalError if a
-// function returned a fatal result. Errors of individual resources are joined, sorted by name.
+// function returned a fatal result, and adopt.ErrOwnerDeleted if it finds that the XR was deleted.
+// Errors of individual resources are joined, sorted by name.
 func (c *Composer) Compose(ctx context.Context, in Input) (Output, error) {
 	var rediscovered []dependency.Reference
 	for attempt := 1; ; attempt++ {
@@ -197,8 +199,12 @@ func (s *scope) compose(ctx context.Context) error {
 			return err
 		}
 	}
+	err := s.failures()
+	if errors.Is(err, adopt.ErrOwnerDeleted) {
+		return adopt.ErrOwnerDeleted // The whole reconcile is outdated, so no resource is reported as failed.
+	}
 	s.out.Complete = true
-	return s.failures()
+	return err
 }
 
 // scope holds the state of one attempt to compose an XR.

@@ -15,6 +15,7 @@ import (
 	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/rest"
@@ -124,6 +125,36 @@ func TestR5FrozenWatchIsReportedAndReconnected(t *testing.T) {
 	env.setEmpty(true)
 	if missed() == before {
 		t.Error("no missed change was reported for the manager's cache")
+	}
+}
+
+func TestStaleXRDoesNotAdoptItsOrphanedResources(t *testing.T) {
+	env := newReplicaEnv(t, "Parent")
+	env.startReplica(proxied)
+	env.populate()
+	env.Must(cluster.Plane.RestartControllerManager(t.Context()))
+	uid, xr, xrWatch := env.gadgetUID(), env.Object(env.kind, "xr"), faults.Resource(framework.Group, "parents")
+	outdated := func() float64 {
+		return framework.Metric(t, "crosswatch_reconciles_total", map[string]string{"controller": env.name, "result": "outdated"})
+	}
+	env.WaitReady(xr)
+	env.WaitStable(env.server.TotalCalls)
+
+	env.freeze(xrWatch)
+	before := outdated()
+	env.Must(env.Client.Delete(t.Context(), xr, client.PropagationPolicy(metav1.DeletePropagationOrphan)))
+	env.Eventually("a reconcile to find that the XR was deleted", func() (bool, string) {
+		return outdated() > before, fmt.Sprint(env.list(framework.GadgetKind))
+	})
+	cluster.proxy.Cut(faults.Gracefully, xrWatch)
+	env.Eventually("the XR to be deleted", env.HasField(xr, nil, "metadata", "uid"))
+
+	gadget := env.Object(framework.GadgetKind, env.gadgetField("metadata", "name"))
+	if got := env.gadgetUID(); got != uid {
+		t.Fatalf("the Gadget was deleted: its UID changed from %q to %q", uid, got)
+	}
+	if owners := env.Get(gadget).GetOwnerReferences(); len(owners) > 0 {
+		t.Errorf("the Gadget has owners %v, want none", owners)
 	}
 }
 
