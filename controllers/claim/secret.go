@@ -15,6 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	"github.com/crosswatch-io/crosswatch/internal/adopt"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
@@ -79,6 +80,10 @@ func (s *scope) writeSecret(ctx context.Context, ref dependency.Reference, exist
 
 	switch controller := metav1.GetControllerOfNoCopy(existing); {
 	case controller == nil && existing.Object["type"] == xr.SecretTypeConnection:
+		err := adopt.ConfirmOwnerFunc(s.claim, func() (metav1.Object, error) { return s.claims.Get(ctx, s.claim.GetName(), metav1.GetOptions{}) })
+		if err != nil {
+			return false, writeError(err)
+		}
 	case controller == nil || controller.UID != owner.UID:
 		return false, errors.New("it exists and does not belong to this claim: name another Secret in spec.writeConnectionSecretToRef")
 	case controller.APIVersion == owner.APIVersion && maps.Equal(field[map[string]any](existing, "data"), data):

@@ -5,6 +5,7 @@ package composition
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -52,6 +53,13 @@ func (r *reconciler) syncRevisions(ctx context.Context, c *v1.Composition, hash 
 	}
 	if revisions, err = listRevisions(ctx, r.live, c); err != nil {
 		return err
+	}
+	if slices.ContainsFunc(revisions, isOrphan) {
+		if err := adopt.ConfirmOwner(ctx, r.live, c); errors.Is(err, adopt.ErrOwnerDeleted) {
+			return nil
+		} else if err != nil {
+			return fmt.Errorf("cannot adopt a revision of Composition %q: %w", c.Name, err)
+		}
 	}
 	if p := planFor(c, hash, revisions); !p.isNoop() {
 		return r.applyPlan(ctx, c, hash, p) // The write triggers another reconcile.

@@ -91,6 +91,21 @@ func TestRevisionNumberingUsesLiveRead(t *testing.T) {
 	}
 }
 
+func TestDeletedCompositionDoesNotAdoptItsOrphanedRevision(t *testing.T) {
+	orphan := Snapshot(v1.DefaultGroup, newComposition(), hashOf(t, newComposition()), 1)
+	orphan.OwnerReferences = nil
+	cached := newClient(t, newComposition(), orphan)
+	r := &reconciler{group: v1.DefaultGroup, client: cached, live: newClient(t, orphan)}
+
+	_, err := r.Reconcile(t.Context(), requestFor("rooms"))
+	if err := errors.Join(err, cached.Get(t.Context(), client.ObjectKeyFromObject(orphan), orphan)); err != nil {
+		t.Fatal(err)
+	}
+	if !isOrphan(*orphan) {
+		t.Errorf("the revision has owners %v, want none", orphan.OwnerReferences)
+	}
+}
+
 // staleClient lists from a stale cache.
 type staleClient struct {
 	client.Client

@@ -23,6 +23,7 @@ import (
 
 	extv1alpha1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1alpha1"
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
+	"github.com/crosswatch-io/crosswatch/internal/adopt"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
 )
 
@@ -74,6 +75,11 @@ func (r *definitionReconciler) syncCRD(ctx context.Context, mrd *extv1alpha1.Man
 	}
 	if err := r.checkController(ctx, live, mrd); err != nil {
 		return nil, err
+	}
+	if !slices.ContainsFunc(live.OwnerReferences, func(o metav1.OwnerReference) bool { return o.UID == mrd.UID }) {
+		if err := adopt.ConfirmOwner(ctx, r.live, mrd); err != nil {
+			return nil, fmt.Errorf("cannot adopt the CRD: %w", err)
+		}
 	}
 	if err := r.takeOver(ctx, live, desired); err != nil {
 		return nil, fmt.Errorf("cannot take over the CRD: %w", apierror.Stable(err))
