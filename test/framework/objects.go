@@ -38,6 +38,19 @@ func (env *Env) Delete(obj client.Object) {
 	})
 }
 
+// DeleteAll deletes all objects of a kind in the test's namespace, without waiting for finalizers. It
+// sends one request per object, because deleting a large collection can exceed the request timeout.
+func (env *Env) DeleteAll(kind schema.GroupVersionKind) {
+	env.T.Helper()
+	ctx := CleanupContext(env.T)
+	list := &metav1.PartialObjectMetadataList{}
+	list.SetGroupVersionKind(kind)
+	env.Must(env.Client.List(ctx, list, client.InNamespace(env.Namespace)))
+	env.Concurrently(len(list.Items), func(i int) error {
+		return client.IgnoreNotFound(env.Client.Delete(ctx, env.Object(kind, list.Items[i].Name)))
+	})
+}
+
 // Update reads, changes and updates the object, and retries on conflicts.
 func Update[T client.Object](env *Env, obj T, change func(T)) {
 	env.T.Helper()

@@ -83,15 +83,11 @@ func (s *XRSet) WaitValue(value string) {
 // Delete deletes the XRs and waits until they no longer exist.
 func (s *XRSet) Delete() {
 	s.Env.T.Helper()
-	ctx := CleanupContext(s.Env.T)
-	in := client.InNamespace(s.Env.Namespace)
-	xr := &unstructured.Unstructured{}
-	xr.SetGroupVersionKind(s.Kind)
-	s.Env.Must(s.Env.Client.DeleteAllOf(ctx, xr, in))
+	s.Env.DeleteAll(s.Kind)
 	s.Env.Eventually("the XRs to be deleted", func() (bool, string) {
 		left := &metav1.PartialObjectMetadataList{}
 		left.SetGroupVersionKind(s.Kind)
-		s.Env.Must(s.Env.Client.List(ctx, left, in, client.Limit(1)))
+		s.Env.Must(s.Env.Client.List(CleanupContext(s.Env.T), left, client.InNamespace(s.Env.Namespace), client.Limit(1)))
 		return len(left.Items) == 0, fmt.Sprintf("%d and %v more", len(left.Items), left.RemainingItemCount)
 	})
 }

@@ -104,9 +104,7 @@ func TestL2StatusIsSmallRateLimitedAndOmitsSecrets(t *testing.T) {
 	)
 	env := newEnv(t)
 	// This cleanup runs after the XRs are deleted, so it triggers no reconciles.
-	t.Cleanup(func() {
-		env.Must(env.Client.DeleteAllOf(framework.CleanupContext(t), &corev1.ConfigMap{}, client.InNamespace(env.Namespace)))
-	})
+	t.Cleanup(func() { env.DeleteAll(corev1.SchemeGroupVersion.WithKind("ConfigMap")) })
 	// Use the binary, because the race detector would double the duration of this test.
 	env.StartProcess("--status-interval="+interval.String(), "--leader-elect-lease-duration=1m", "--leader-elect-renew-deadline=50s")
 	server := env.ServeFunction("hoarder", requireMany)
