@@ -77,9 +77,6 @@ func (env *Env) StartOperator(options ...OperatorOption) *Operator {
 	o.StatusInterval = 200 * time.Millisecond
 	o.FunctionRuntime = app.FunctionRuntimeExternal
 	o.DefaultResponseTTL = 4 * time.Hour
-	// A reconcile that stops waiting for a watch is repeated, so the number of calls, writes and
-	// events would depend on the machine's load.
-	o.WatchSyncTimeout = Timeout
 	for _, apply := range options {
 		apply(&o, cfg)
 	}

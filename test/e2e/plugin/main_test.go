@@ -48,7 +48,6 @@ func TestMain(m *testing.M) {
 
 func operatorOptions() app.Options {
 	o := framework.OperatorOptions()
-	o.WatchSyncTimeout = framework.Timeout
 	o.StatusInterval = 200 * time.Millisecond
 	o.FunctionRuntime = app.FunctionRuntimeExternal
 	o.DefaultResponseTTL = 4 * time.Hour

@@ -79,7 +79,6 @@ func startOperator(ctx context.Context, options ...framework.OperatorOption) err
 		return err
 	}
 	o := framework.OperatorOptions()
-	o.WatchSyncTimeout = framework.Timeout
 	o.FunctionRuntime, o.DefaultResponseTTL = app.FunctionRuntimeExternal, 4*time.Hour
 	for _, option := range options {
 		option(&o, cfg)

@@ -124,7 +124,6 @@ func parallel(t *testing.T) *fixture {
 	defer s.Unlock()
 	if s.users++; s.users == 1 {
 		o := framework.OperatorOptions()
-		o.WatchSyncTimeout = framework.Timeout
 		o.FunctionRuntime, o.RetryBaseDelay = app.FunctionRuntimeExternal, 50*time.Millisecond
 		s.operator = framework.RunOperator(f.operatorConfig(), o, func(format string, args ...any) { panic(fmt.Sprintf(format, args...)) })
 	}

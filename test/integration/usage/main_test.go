@@ -101,7 +101,6 @@ func startOperator(ctx context.Context, options ...framework.OperatorOption) err
 		return err
 	}
 	o := framework.OperatorOptions()
-	o.WatchSyncTimeout = framework.Timeout
 	o.FunctionRuntime = app.FunctionRuntimeExternal
 	o.DefaultResponseTTL, o.RetryBaseDelay, o.RetryMaxDelay = 4*time.Hour, 4*time.Hour, 4*time.Hour
 	o.WebhookBindAddress, o.WebhookURL = webhookAddress, "https://localhost"+webhookAddress[strings.LastIndex(webhookAddress, ":"):]
