@@ -271,7 +271,7 @@ func TestComposePreservesExistingNames(t *testing.T) {
 	if diff := cmp.Diff([]string{"apply things/one"}, f.writes()); diff != "" {
 		t.Errorf("writes (-want +got):\n%s", diff)
 	}
-	if len(out.Results) != 1 || out.Results[0].Reason != render.ReasonNameKept {
+	if len(out.Results) != 1 || out.Results[0].Reason != render.ReasonRenameIgnored {
 		t.Errorf("results %+v", out.Results)
 	}
 }

@@ -21,7 +21,7 @@ import (
 // Reasons of the warnings in Draft.Results.
 const (
 	ReasonNamespaceOverride = "NamespaceOverridden"
-	ReasonNameKept          = "NameKept"
+	ReasonRenameIgnored     = "RenameIgnored"
 )
 
 // A Resource is a desired composed resource.

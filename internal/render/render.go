@@ -159,7 +159,7 @@ func (d *Draft) isSameObject(object *unstructured.Unstructured, observed *Observ
 func (d *Draft) keepName(object *unstructured.Unstructured, name string, observed *Observation) {
 	current, desiredRef := observed.Ref, d.desiredRefFor(object, observed)
 	if desiredRef.Name != "" && IdentityOf(desiredRef) != IdentityOf(current) {
-		d.warn(ReasonNameKept, "resource %q cannot be renamed to %s; keeping %s", name, desiredRef, current)
+		d.warn(ReasonRenameIgnored, "resource %q cannot be renamed to %s; keeping %s", name, desiredRef, current)
 	}
 	object.SetName(current.Name)
 	object.SetGenerateName(observed.Object.GetGenerateName())
