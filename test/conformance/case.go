@@ -21,8 +21,8 @@ type testCase struct {
 	Case string `json:"case"`
 	// Contract is the rule under test.
 	Contract string `json:"contract"`
-	// Ours describes Crossplane's behavior if Crosswatch differs intentionally.
-	Ours string `json:"ours"`
+	// InCrossplane describes Crossplane's behavior if Crosswatch differs intentionally.
+	InCrossplane string `json:"inCrossplane"`
 
 	// Given lists objects to create before the XR.
 	Given []object `json:"given"`
@@ -45,7 +45,7 @@ type step struct {
 	Then []outcome `json:"then"`
 }
 
-// An action is one write. Set exactly one field, and optionally Refused.
+// An action is one write. Set exactly one field, and optionally WantError.
 type action struct {
 	Apply object `json:"apply"` // applied with server-side apply
 	// Pipeline replaces the Composition's pipeline.
@@ -55,15 +55,15 @@ type action struct {
 	Delete   object   `json:"delete"` // names an object
 	// Status is applied to the XR's status by a different field manager.
 	Status object `json:"status"`
-	// Refused is a substring of the expected error.
-	Refused string `json:"refused"`
+	// WantError is a substring of the expected error.
+	WantError string `json:"wantError"`
 }
 
 // An outcome is one assertion that must eventually hold.
 type outcome struct {
-	XR     object `json:"xr"`     // expected subset of the XR
-	Object object `json:"object"` // expected subset of the named object
-	Gone   object `json:"gone"`   // object that must not exist
+	XR       object `json:"xr"`       // expected subset of the XR
+	Object   object `json:"object"`   // expected subset of the named object
+	NotFound object `json:"notFound"` // object that must not exist
 	// Composed names a desired resource whose object must match Is.
 	Composed string `json:"composed"`
 	Is       object `json:"is"`

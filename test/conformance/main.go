@@ -30,13 +30,13 @@ import (
 )
 
 type options struct {
-	kubeconfig string
-	function   string
-	operator   string
-	run        string
-	ours       bool
-	timeout    time.Duration
-	parallel   int
+	kubeconfig         string
+	function           string
+	operator           string
+	run                string
+	includeDifferences bool
+	timeout            time.Duration
+	parallel           int
 }
 
 func main() {
@@ -46,7 +46,7 @@ func main() {
 	flags.StringVar(&o.function, "function", "scripted", "Name of the Function that the cases call.")
 	flags.StringVar(&o.operator, "operator", "bin/crosswatch", "Path to the operator binary. Ignored with --kubeconfig.")
 	flags.StringVar(&o.run, "run", "", "Run only cases whose name matches this regular expression.")
-	flags.BoolVar(&o.ours, "ours", false, "Also run cases in which Crosswatch intentionally differs from Crossplane. Implied without --kubeconfig.")
+	flags.BoolVar(&o.includeDifferences, "include-differences", false, "Also run cases in which Crosswatch intentionally differs from Crossplane. Implied without --kubeconfig.")
 	flags.DurationVar(&o.timeout, "assertion-timeout", 2*time.Minute, "Timeout for each assertion. The garbage collector needs up to 30s to discover a new kind.")
 	flags.IntVar(&o.parallel, "parallel", 8, "Number of cases to run concurrently.")
 	_ = flags.Parse(os.Args[1:]) // exits on error
@@ -71,7 +71,7 @@ func run(ctx context.Context, o options) (err error) {
 		if err != nil {
 			return err
 		}
-		o.kubeconfig, o.ours = s.plane.Kubeconfig(), true
+		o.kubeconfig, o.includeDifferences = s.plane.Kubeconfig(), true
 	}
 	cfg, err := clientcmd.BuildConfigFromFlags("", o.kubeconfig)
 	if err != nil {

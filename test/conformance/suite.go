@@ -62,7 +62,9 @@ func (s *suite) run(ctx context.Context, filter *regexp.Regexp) (passed, failed 
 			return 0, 0, err
 		}
 	}
-	cases = slices.DeleteFunc(cases, func(c testCase) bool { return !filter.MatchString(c.Case) || c.Ours != "" && !s.ours })
+	cases = slices.DeleteFunc(cases, func(c testCase) bool {
+		return !filter.MatchString(c.Case) || c.InCrossplane != "" && !s.includeDifferences
+	})
 	results := make([]error, len(cases))
 	took := make([]time.Duration, len(cases))
 	var running errgroup.Group
@@ -106,31 +108,31 @@ func (s *suite) runCase(ctx context.Context, one testCase, id string) error {
 	if err := s.apply(ctx, object{"apiVersion": "v1", "kind": "Namespace", "metadata": object{"name": namespace}}); err != nil {
 		return err
 	}
-	p := &caseRunner{suite: s, id: id, namespace: namespace}
+	r := &caseRunner{suite: s, id: id, namespace: namespace}
 	for _, o := range one.Given {
-		if err := p.apply(ctx, o); err != nil {
+		if err := r.apply(ctx, o); err != nil {
 			return fmt.Errorf("given: %w", err)
 		}
 	}
 	if len(one.Pipeline) > 0 {
-		if err := p.compose(ctx, one); err != nil {
+		if err := r.compose(ctx, one); err != nil {
 			return fmt.Errorf("given: %w", err)
 		}
 	}
-	if err := p.expect(ctx, one.Then); err != nil {
+	if err := r.expect(ctx, one.Then); err != nil {
 		return fmt.Errorf("then: %w", err)
 	}
 	for i, next := range one.Steps {
 		// Clients cache REST mappings, and a kind may have been recreated with another scope.
-		if p.suite, err = newSuite(s.cfg, s.options); err != nil {
+		if r.suite, err = newSuite(s.cfg, s.options); err != nil {
 			return err
 		}
 		for _, a := range next.When {
-			if err := p.do(ctx, a); err != nil {
+			if err := r.do(ctx, a); err != nil {
 				return fmt.Errorf("step %d: when: %w", i+1, err)
 			}
 		}
-		if err := p.expect(ctx, next.Then); err != nil {
+		if err := r.expect(ctx, next.Then); err != nil {
 			return fmt.Errorf("step %d: then: %w", i+1, err)
 		}
 	}
@@ -193,12 +195,12 @@ func (r *caseRunner) do(ctx context.Context, a action) error {
 		err = r.client.Delete(ctx, &unstructured.Unstructured{Object: a.Delete})
 	}
 	switch {
-	case a.Refused == "":
+	case a.WantError == "":
 		return err
 	case err == nil:
-		return fmt.Errorf("want an error containing %q", a.Refused)
-	case !strings.Contains(err.Error(), a.Refused):
-		return fmt.Errorf("want an error containing %q: %w", a.Refused, err)
+		return fmt.Errorf("want an error containing %q", a.WantError)
+	case !strings.Contains(err.Error(), a.WantError):
+		return fmt.Errorf("want an error containing %q: %w", a.WantError, err)
 	}
 	return nil
 }
@@ -219,12 +221,12 @@ func (r *caseRunner) check(ctx context.Context, one outcome) (string, error) {
 		return r.checkObject(ctx, r.xr, one.XR)
 	case one.Object != nil:
 		return r.checkObject(ctx, one.Object, one.Object)
-	case one.Gone != nil:
-		err := r.client.Get(ctx, client.ObjectKeyFromObject(&unstructured.Unstructured{Object: one.Gone}), &unstructured.Unstructured{Object: deepCopy(one.Gone)})
+	case one.NotFound != nil:
+		err := r.client.Get(ctx, client.ObjectKeyFromObject(&unstructured.Unstructured{Object: one.NotFound}), &unstructured.Unstructured{Object: deepCopy(one.NotFound)})
 		if apierrors.IsNotFound(err) || meta.IsNoMatchError(err) {
 			return "", nil
 		}
-		return text(one.Gone) + " still exists", err
+		return text(one.NotFound) + " still exists", err
 	case one.Event != nil:
 		return r.checkEvent(ctx, *one.Event)
 	case one.Composed != "":

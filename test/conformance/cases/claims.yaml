@@ -49,8 +49,8 @@ steps:
 - when:
   - delete: {apiVersion: apiextensions.crossplane.io/v1, kind: CompositeResourceDefinition, metadata: {name: IDs.conformance.example.org}}
   then:
-  - gone: {apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition, metadata: {name: claims-ID.conformance.example.org}}
-  - gone: {apiVersion: apiextensions.crossplane.io/v1, kind: CompositeResourceDefinition, metadata: {name: IDs.conformance.example.org}}
+  - notFound: {apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition, metadata: {name: claims-ID.conformance.example.org}}
+  - notFound: {apiVersion: apiextensions.crossplane.io/v1, kind: CompositeResourceDefinition, metadata: {name: IDs.conformance.example.org}}
 ---
 case: a claim binds an existing XR and deletes it
 contract: "Claims: an XR without a claimRef is bound and gets the claim's spec; deleting the claim deletes it"
@@ -67,8 +67,8 @@ steps:
 - when:
   - delete: {apiVersion: conformance.example.org/v1, kind: WidgetClaim, metadata: {namespace: NAMESPACE, name: ID}}
   then:
-  - gone: {apiVersion: conformance.example.org/v1, kind: LegacyWidget, metadata: {name: ID}}
-  - gone: {apiVersion: conformance.example.org/v1, kind: WidgetClaim, metadata: {namespace: NAMESPACE, name: ID}}
+  - notFound: {apiVersion: conformance.example.org/v1, kind: LegacyWidget, metadata: {name: ID}}
+  - notFound: {apiVersion: conformance.example.org/v1, kind: WidgetClaim, metadata: {namespace: NAMESPACE, name: ID}}
 ---
 case: a claim passes its spec and metadata to the XR and receives its status
 contract: "Claims: what leaves the claim leaves the XR; Kubernetes' keys stay behind; the XR's external name wins"

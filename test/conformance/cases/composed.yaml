@@ -46,7 +46,7 @@ steps:
 - when:
   - pipeline: [{desire: {one: {object: {apiVersion: v1, kind: ConfigMap}}}}]
   then:
-  - gone: {apiVersion: v1, kind: ConfigMap, metadata: {name: two-ID, namespace: NAMESPACE}}
+  - notFound: {apiVersion: v1, kind: ConfigMap, metadata: {name: two-ID, namespace: NAMESPACE}}
   - {composed: one, is: {}}
 ---
 case: a field that a function stops returning is removed

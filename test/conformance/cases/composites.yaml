@@ -56,7 +56,7 @@ steps:
 ---
 case: a reconcile can be requested, and is acknowledged
 contract: "XR: crossplane.io/reconcile-requested-at: <token>, acknowledged in status.lastHandledReconcileAt"
-ours: Crossplane omits the field from the schema, so it is pruned
+inCrossplane: Crossplane omits the field from the schema, so it is pruned
 pipeline: [{status: {note: one}}]
 xr: {metadata: {annotations: {crossplane.io/reconcile-requested-at: first}}}
 then:
@@ -76,8 +76,8 @@ steps:
 - when:
   - delete: {apiVersion: conformance.example.org/v1, kind: Widget, metadata: {name: ID, namespace: NAMESPACE}}
   then:
-  - gone: {apiVersion: conformance.example.org/v1, kind: Widget, metadata: {name: ID, namespace: NAMESPACE}}
-  - gone: {apiVersion: v1, kind: ConfigMap, metadata: {name: one-ID, namespace: NAMESPACE}}
+  - notFound: {apiVersion: conformance.example.org/v1, kind: Widget, metadata: {name: ID, namespace: NAMESPACE}}
+  - notFound: {apiVersion: v1, kind: ConfigMap, metadata: {name: one-ID, namespace: NAMESPACE}}
 ---
 case: an XR can be deleted when its function is missing
 contract: "XR: when an XR is being deleted no function runs"
@@ -88,7 +88,7 @@ steps:
 - when:
   - delete: {apiVersion: conformance.example.org/v1, kind: Widget, metadata: {name: ID, namespace: NAMESPACE}}
   then:
-  - gone: {apiVersion: conformance.example.org/v1, kind: Widget, metadata: {name: ID, namespace: NAMESPACE}}
+  - notFound: {apiVersion: conformance.example.org/v1, kind: Widget, metadata: {name: ID, namespace: NAMESPACE}}
 ---
 case: a status field that functions no longer set is removed
 contract: "XR: the desired status is applied; omitted fields are removed"

@@ -140,13 +140,13 @@ contract: "Composition: compositeTypeRef (immutable)"
 pipeline: [{status: {note: one}}]
 steps:
 - when:
-  - {merge: {apiVersion: apiextensions.crossplane.io/v1, kind: Composition, metadata: {name: ID}, spec: {compositeTypeRef: {kind: ClusterWidget}}}, refused: immutable}
+  - {merge: {apiVersion: apiextensions.crossplane.io/v1, kind: Composition, metadata: {name: ID}, spec: {compositeTypeRef: {kind: ClusterWidget}}}, wantError: immutable}
 ---
 case: step names must be unique
 contract: "Composition: pipeline, step unique"
 steps:
 - when:
-  - {apply: {apiVersion: apiextensions.crossplane.io/v1, kind: Composition, metadata: {name: ID}, spec: {compositeTypeRef: {apiVersion: conformance.example.org/v1, kind: Widget}, pipeline: [{step: one, functionRef: {name: scripted}}, {step: one, functionRef: {name: scripted}}]}}, refused: duplicate}
+  - {apply: {apiVersion: apiextensions.crossplane.io/v1, kind: Composition, metadata: {name: ID}, spec: {compositeTypeRef: {apiVersion: conformance.example.org/v1, kind: Widget}, pipeline: [{step: one, functionRef: {name: scripted}}, {step: one, functionRef: {name: scripted}}]}}, wantError: duplicate}
 ---
 case: switching Compositions preserves the resources that both compose
 contract: "Composed resources: names are stable for the same XR and resource name; resources that are no longer desired are deleted"
@@ -167,5 +167,5 @@ case: a Composition must use Pipeline mode
 contract: "Composition: only mode: Pipeline exists"
 steps:
 - when:
-  - {apply: {apiVersion: apiextensions.crossplane.io/v1, kind: Composition, metadata: {name: ID}, spec: {compositeTypeRef: {apiVersion: conformance.example.org/v1, kind: Widget}, mode: Resources, pipeline: [{step: one, functionRef: {name: scripted}}]}}, refused: mode}
-  - {apply: {apiVersion: apiextensions.crossplane.io/v1, kind: Composition, metadata: {name: ID}, spec: {compositeTypeRef: {apiVersion: conformance.example.org/v1, kind: Widget}, mode: Pipeline, pipeline: []}}, refused: pipeline}
+  - {apply: {apiVersion: apiextensions.crossplane.io/v1, kind: Composition, metadata: {name: ID}, spec: {compositeTypeRef: {apiVersion: conformance.example.org/v1, kind: Widget}, mode: Resources, pipeline: [{step: one, functionRef: {name: scripted}}]}}, wantError: mode}
+  - {apply: {apiVersion: apiextensions.crossplane.io/v1, kind: Composition, metadata: {name: ID}, spec: {compositeTypeRef: {apiVersion: conformance.example.org/v1, kind: Widget}, mode: Pipeline, pipeline: []}}, wantError: pipeline}

@@ -141,7 +141,7 @@ then:
 ---
 case: deleting an XRD deletes its XRs and its CRD
 contract: "Deleting an XRD deletes its XRs, waits for them to be gone, stops the controller, then deletes the CRD"
-ours: Crossplane does not delete namespaced XRs, so the XRD waits for them
+inCrossplane: Crossplane does not delete namespaced XRs, so the XRD waits for them
 given:
 - apiVersion: apiextensions.crossplane.io/v2
   kind: CompositeResourceDefinition
@@ -161,8 +161,8 @@ steps:
 - when:
   - delete: {apiVersion: apiextensions.crossplane.io/v1, kind: CompositeResourceDefinition, metadata: {name: IDs.conformance.example.org}}
   then:
-  - gone: {apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition, metadata: {name: IDs.conformance.example.org}}
-  - gone: {apiVersion: apiextensions.crossplane.io/v1, kind: CompositeResourceDefinition, metadata: {name: IDs.conformance.example.org}}
+  - notFound: {apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition, metadata: {name: IDs.conformance.example.org}}
+  - notFound: {apiVersion: apiextensions.crossplane.io/v1, kind: CompositeResourceDefinition, metadata: {name: IDs.conformance.example.org}}
 ---
 case: group, names and scope of an XRD are immutable
 contract: "XRD immutable: group, all of names, scope"
@@ -179,9 +179,9 @@ then:
 - object: {apiVersion: apiextensions.crossplane.io/v1, kind: CompositeResourceDefinition, metadata: {name: IDs.conformance.example.org}, status: {conditions: [{type: Established, status: "True"}]}}
 steps:
 - when:
-  - {merge: {apiVersion: apiextensions.crossplane.io/v1, kind: CompositeResourceDefinition, metadata: {name: IDs.conformance.example.org}, spec: {scope: Cluster}}, refused: immutable}
-  - {merge: {apiVersion: apiextensions.crossplane.io/v1, kind: CompositeResourceDefinition, metadata: {name: IDs.conformance.example.org}, spec: {group: example.com}}, refused: immutable}
-  - {merge: {apiVersion: apiextensions.crossplane.io/v1, kind: CompositeResourceDefinition, metadata: {name: IDs.conformance.example.org}, spec: {names: {kind: Other}}}, refused: immutable}
+  - {merge: {apiVersion: apiextensions.crossplane.io/v1, kind: CompositeResourceDefinition, metadata: {name: IDs.conformance.example.org}, spec: {scope: Cluster}}, wantError: immutable}
+  - {merge: {apiVersion: apiextensions.crossplane.io/v1, kind: CompositeResourceDefinition, metadata: {name: IDs.conformance.example.org}, spec: {group: example.com}}, wantError: immutable}
+  - {merge: {apiVersion: apiextensions.crossplane.io/v1, kind: CompositeResourceDefinition, metadata: {name: IDs.conformance.example.org}, spec: {names: {kind: Other}}}, wantError: immutable}
 ---
 case: an XR kind has all of its versions
 contract: "XRD: versions: name, served, referenceable (it is the CRD's storage version and the version that Compositions name)"
@@ -286,7 +286,7 @@ then:
 ---
 case: a CRD that the XRD does not control is not modified
 contract: "Deleting an XRD: a CRD that the XRD does not control is never touched"
-ours: Crossplane adopts a CRD that has no controller
+inCrossplane: Crossplane adopts a CRD that has no controller
 given:
 - {apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition, metadata: {name: IDs.conformance.example.org}, spec: {group: conformance.example.org, scope: Namespaced, names: {kind: Kind-ID, plural: IDs}, versions: [{name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object}}}]}}
 - apiVersion: apiextensions.crossplane.io/v2
@@ -304,7 +304,7 @@ steps:
 - when:
   - delete: {apiVersion: apiextensions.crossplane.io/v1, kind: CompositeResourceDefinition, metadata: {name: IDs.conformance.example.org}}
   then:
-  - gone: {apiVersion: apiextensions.crossplane.io/v1, kind: CompositeResourceDefinition, metadata: {name: IDs.conformance.example.org}}
+  - notFound: {apiVersion: apiextensions.crossplane.io/v1, kind: CompositeResourceDefinition, metadata: {name: IDs.conformance.example.org}}
   - object: {apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition, metadata: {name: IDs.conformance.example.org, deletionTimestamp: ~absent}}
 ---
 case: an enforced Composition is immutable
@@ -321,4 +321,4 @@ given:
     - {name: v1, served: true, referenceable: true, schema: {openAPIV3Schema: {type: object}}}
 steps:
 - when:
-  - {merge: {apiVersion: apiextensions.crossplane.io/v1, kind: CompositeResourceDefinition, metadata: {name: IDs.conformance.example.org}, spec: {enforcedCompositionRef: {name: other}}}, refused: immutable}
+  - {merge: {apiVersion: apiextensions.crossplane.io/v1, kind: CompositeResourceDefinition, metadata: {name: IDs.conformance.example.org}, spec: {enforcedCompositionRef: {name: other}}}, wantError: immutable}

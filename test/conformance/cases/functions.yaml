@@ -243,7 +243,7 @@ steps:
 ---
 case: an XR reports a missing kind and waits for it
 contract: "Behavior: an XR recovers when a kind becomes watchable"
-ours: Crossplane composes nothing and does not detect when the kind is installed
+inCrossplane: Crossplane composes nothing and does not detect when the kind is installed
 pipeline: [{desire: {one: {object: {apiVersion: late.example.org/v1, kind: Late-ID}}, two: {object: {apiVersion: v1, kind: ConfigMap}}}}]
 then:
 - {composed: two, is: {}}

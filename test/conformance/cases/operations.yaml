@@ -18,7 +18,7 @@ given:
 - {apiVersion: ops.crossplane.io/v1alpha1, kind: Operation, metadata: {name: ID}, spec: {retryLimit: 2, pipeline: [{step: one, functionRef: {name: FUNCTION}, input: {apiVersion: example.org/v1, kind: Input, desire: {a: {object: {apiVersion: v1, kind: ConfigMap, metadata: {name: a-ID, namespace: NAMESPACE}, data: {color: blue}}}}, results: [{severity: fatal, message: broken}]}}]}}
 then:
 - object: {apiVersion: ops.crossplane.io/v1alpha1, kind: Operation, metadata: {name: ID}, status: {failures: 2, conditions: [{type: Succeeded, status: "False", reason: PipelineError}, {type: Synced, status: "True", reason: ReconcileSuccess}]}}
-- gone: {apiVersion: v1, kind: ConfigMap, metadata: {name: a-ID, namespace: NAMESPACE}}
+- notFound: {apiVersion: v1, kind: ConfigMap, metadata: {name: a-ID, namespace: NAMESPACE}}
 ---
 case: a CronOperation runs once its schedule is valid
 contract: "CronOperations: an invalid schedule is admitted and reported until it is edited"
@@ -45,7 +45,7 @@ then:
 - object: {apiVersion: ops.crossplane.io/v1alpha1, kind: WatchOperation, metadata: {name: ID, finalizers: [watchoperation.ops.crossplane.io]}, status: {watchingResources: 1, conditions: [{type: Watching, status: "True", reason: WatchActive}]}}
 steps:
 - when:
-  - {merge: {apiVersion: ops.crossplane.io/v1alpha1, kind: WatchOperation, metadata: {name: ID}, spec: {watch: {kind: Secret}}}, refused: immutable}
+  - {merge: {apiVersion: ops.crossplane.io/v1alpha1, kind: WatchOperation, metadata: {name: ID}, spec: {watch: {kind: Secret}}}, wantError: immutable}
   - delete: {apiVersion: ops.crossplane.io/v1alpha1, kind: WatchOperation, metadata: {name: ID}}
   then:
-  - gone: {apiVersion: ops.crossplane.io/v1alpha1, kind: WatchOperation, metadata: {name: ID}}
+  - notFound: {apiVersion: ops.crossplane.io/v1alpha1, kind: WatchOperation, metadata: {name: ID}}

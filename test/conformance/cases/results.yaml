@@ -19,7 +19,7 @@ steps:
 ---
 case: W1 a key that leaves stringData is removed
 contract: "Composed resources: a field that a function stops returning is removed"
-ours: Crossplane leaves the key in the Secret
+inCrossplane: Crossplane leaves the key in the Secret
 pipeline: [{desire: {one: {object: {apiVersion: v1, kind: Secret, stringData: {pw: right, old: ann}}}}}]
 then:
 - {composed: one, is: {data: {pw: cmlnaHQ=, old: YW5u}}}
@@ -31,7 +31,7 @@ steps:
 ---
 case: W3 a map in the status is emptied
 contract: "XR: the desired status is applied; omitted fields are removed"
-ours: the API server rejects Crossplane's apply
+inCrossplane: the API server rejects Crossplane's apply
 pipeline: [{status: {note: one, shown: {a: x}}}]
 then:
 - xr: {status: {shown: {a: x}}}
@@ -52,7 +52,7 @@ then:
 ---
 case: W10 a function does not receive an unrelated Secret as connection details
 contract: "The function contract: observed.composite.connection_details"
-ours: Crossplane sends any Secret that the XR names
+inCrossplane: Crossplane sends any Secret that the XR names
 kind: LegacyWidget
 given:
 - {apiVersion: v1, kind: Secret, metadata: {name: unrelated, namespace: NAMESPACE}, data: {user: Ym9i}}
@@ -75,7 +75,7 @@ steps:
 - when:
   - xr: {metadata: {finalizers: null}}
   then:
-  - gone: {apiVersion: conformance.example.org/v1, kind: Widget, metadata: {name: ID, namespace: NAMESPACE}}
+  - notFound: {apiVersion: conformance.example.org/v1, kind: Widget, metadata: {name: ID, namespace: NAMESPACE}}
 ---
 case: W16 generateName is the prefix of a derived name
 contract: "Composed resources: without a name one is derived"
@@ -114,7 +114,7 @@ steps:
 ---
 case: W22 a restored XR creates its resource under the referenced name
 contract: "Composed resources: references are persisted to resourceRefs before anything is created"
-ours: Crossplane derives a new name
+inCrossplane: Crossplane derives a new name
 pipeline: [{desire: {one: {object: {apiVersion: v1, kind: ConfigMap}}}}]
 xr: {spec: {crossplane: {resourceRefs: [{apiVersion: v1, kind: ConfigMap, name: ID-0123456789ab}]}}}
 then:
@@ -122,7 +122,7 @@ then:
 ---
 case: W22 a restored XR waits if its references are ambiguous
 contract: "Composed resources: references are persisted to resourceRefs before anything is created"
-ours: Crossplane derives new names
+inCrossplane: Crossplane derives new names
 pipeline: [{desire: {one: {object: {apiVersion: v1, kind: ConfigMap}}, two: {object: {apiVersion: v1, kind: ConfigMap}}}}]
 xr: {spec: {crossplane: {resourceRefs: [{apiVersion: v1, kind: ConfigMap, name: ID-aaaaaaaaaaaa}, {apiVersion: v1, kind: ConfigMap, name: ID-bbbbbbbbbbbb}]}}}
 then:
@@ -136,7 +136,7 @@ steps:
 ---
 case: W24 an error about a Secret gives the path and not the value
 contract: "Composed resources: an invalid resource causes a warning and Synced False"
-ours: Crossplane reports the API server's message, which contains the value
+inCrossplane: Crossplane reports the API server's message, which contains the value
 pipeline: [{desire: {one: {object: {apiVersion: v1, kind: Secret, metadata: {name: login}, stringData: {pin: 1234}}}}}]
 then:
 - xr: {status: {conditions: [{type: Synced, status: "False", message: '/login\D*stringData.pin\D*$/'}]}}

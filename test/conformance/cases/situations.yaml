@@ -1,6 +1,6 @@
 case: E1 the root cause is reported despite subsequent errors
 contract: "Composed resources: an invalid resource causes a warning and Synced False for that resource; other resources are still applied"
-ours: Crossplane reports the first error, which may not be the root cause
+inCrossplane: Crossplane reports the first error, which may not be the root cause
 kind: ClusterWidget
 pipeline: [{desire: {a-first: {object: {apiVersion: v1, kind: ConfigMap, metadata: {name: first, namespace: made-ID}}}, space: {object: {apiVersion: v1, kind: Namespace, metadata: {name: made-ID, labels: {wrong: "a b"}}}}, z-last: {object: {apiVersion: v1, kind: ConfigMap, metadata: {name: last, namespace: made-ID}}}, independent: {object: {apiVersion: v1, kind: ConfigMap, metadata: {namespace: NAMESPACE}}}}}]
 then:
@@ -16,7 +16,7 @@ steps:
 ---
 case: H1 recreating an XRD with another scope needs no restart
 contract: "XRD: scope"
-ours: Crossplane does not delete namespaced XRs, so the XRD waits for them
+inCrossplane: Crossplane does not delete namespaced XRs, so the XRD waits for them
 given:
 - {apiVersion: apiextensions.crossplane.io/v2, kind: CompositeResourceDefinition, metadata: {name: IDs.conformance.example.org}, spec: {group: conformance.example.org, scope: Namespaced, names: {kind: Kind-ID, plural: IDs}, defaultCompositionRef: {name: ID}, versions: [{name: v1, served: true, referenceable: true, schema: {openAPIV3Schema: {type: object}}}]}}
 - {apiVersion: apiextensions.crossplane.io/v1, kind: Composition, metadata: {name: ID}, spec: {compositeTypeRef: {apiVersion: conformance.example.org/v1, kind: Kind-ID}, mode: Pipeline, pipeline: [{step: one, functionRef: {name: scripted}, input: {apiVersion: conformance.example.org/v1, kind: Script, desire: {one: {object: {apiVersion: v1, kind: ConfigMap, metadata: {namespace: NAMESPACE}}}}}}]}}
@@ -30,7 +30,7 @@ steps:
 - when:
   - delete: {apiVersion: apiextensions.crossplane.io/v1, kind: CompositeResourceDefinition, metadata: {name: IDs.conformance.example.org}}
   then:
-  - gone: {apiVersion: apiextensions.crossplane.io/v1, kind: CompositeResourceDefinition, metadata: {name: IDs.conformance.example.org}}
+  - notFound: {apiVersion: apiextensions.crossplane.io/v1, kind: CompositeResourceDefinition, metadata: {name: IDs.conformance.example.org}}
 - when:
   - apply: {apiVersion: apiextensions.crossplane.io/v2, kind: CompositeResourceDefinition, metadata: {name: IDs.conformance.example.org}, spec: {group: conformance.example.org, scope: Cluster, names: {kind: Kind-ID, plural: IDs}, defaultCompositionRef: {name: ID}, versions: [{name: v1, served: true, referenceable: true, schema: {openAPIV3Schema: {type: object}}}]}}
   then:
@@ -72,7 +72,7 @@ steps:
 ---
 case: L1 a condition of another manager survives a failed reconcile
 contract: "Behavior: conditions of other managers are preserved"
-ours: Crossplane sets the condition to Unknown
+inCrossplane: Crossplane sets the condition to Unknown
 pipeline: [{conditions: [{type: Ours, status: "true", reason: Done}]}]
 then:
 - xr: {status: {conditions: [{type: Ours, status: "True"}]}}
@@ -106,11 +106,11 @@ pipeline: [{desire: {a: {object: {apiVersion: v1, kind: ConfigMap}}, b: {object:
 then:
 - xr: {status: {conditions: [{type: Synced, status: "False", message: /cluster.scoped/}]}}
 - uncomposed: a
-- gone: {apiVersion: v1, kind: Namespace, metadata: {name: made-ID}}
+- notFound: {apiVersion: v1, kind: Namespace, metadata: {name: made-ID}}
 ---
 case: S7 unpublished connection details are reported
 contract: "XRD, legacy only: connection secrets; v2 XRs get none"
-ours: Crossplane drops them silently
+inCrossplane: Crossplane drops them silently
 pipeline: [{connection: {user: ann}}]
 then:
 - event: {type: Warning, message: connection details}
@@ -118,7 +118,7 @@ then:
 ---
 case: S7 a change to connectionSecretKeys takes effect
 contract: "XRD, legacy only: connectionSecretKeys"
-ours: Crossplane retains keys that are no longer listed
+inCrossplane: Crossplane retains keys that are no longer listed
 given:
 - {apiVersion: apiextensions.crossplane.io/v1, kind: CompositeResourceDefinition, metadata: {name: IDs.conformance.example.org}, spec: {group: conformance.example.org, names: {kind: Kind-ID, plural: IDs}, connectionSecretKeys: [user], defaultCompositionRef: {name: ID}, versions: [{name: v1, served: true, referenceable: true, schema: {openAPIV3Schema: {type: object}}}]}}
 - {apiVersion: apiextensions.crossplane.io/v1, kind: Composition, metadata: {name: ID}, spec: {compositeTypeRef: {apiVersion: conformance.example.org/v1, kind: Kind-ID}, mode: Pipeline, pipeline: [{step: one, functionRef: {name: scripted}, input: {apiVersion: conformance.example.org/v1, kind: Script, connection: {user: ann, port: "80"}}}]}}
@@ -136,7 +136,7 @@ steps:
 ---
 case: S9 a nested XR that is no longer desired is deleted after its resources
 contract: "Composed resources: an observed resource that no step desires is deleted (foreground)"
-ours: Crossplane drops the reference without waiting for the deletion
+inCrossplane: Crossplane drops the reference without waiting for the deletion
 given:
 - {apiVersion: apiextensions.crossplane.io/v1, kind: Composition, metadata: {name: inner-ID}, spec: {compositeTypeRef: {apiVersion: conformance.example.org/v1, kind: Widget}, mode: Pipeline, pipeline: [{step: one, functionRef: {name: scripted}, input: {apiVersion: conformance.example.org/v1, kind: Script, desire: {leaf: {object: {apiVersion: v1, kind: ConfigMap, metadata: {name: leaf-ID}}}}}}]}}
 pipeline: [{desire: {inner: {object: {apiVersion: conformance.example.org/v1, kind: Widget, metadata: {name: inner-ID}, spec: {crossplane: {compositionRef: {name: inner-ID}}}}}}}]
@@ -152,5 +152,5 @@ steps:
 - when:
   - merge: {apiVersion: v1, kind: ConfigMap, metadata: {name: leaf-ID, namespace: NAMESPACE, finalizers: null}}
   then:
-  - gone: {apiVersion: conformance.example.org/v1, kind: Widget, metadata: {name: inner-ID, namespace: NAMESPACE}}
+  - notFound: {apiVersion: conformance.example.org/v1, kind: Widget, metadata: {name: inner-ID, namespace: NAMESPACE}}
   - xr: {spec: {crossplane: {resourceRefs: []}}}
