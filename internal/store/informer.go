@@ -101,17 +101,17 @@ func Start(ctx context.Context, c Clients, kind Kind, policy *Policy, h Handler,
 	}
 	transformer := &transformer{kind: kind.GVK, policy: policy}
 	for _, namespace := range policy.Selection.namespaces(kind) {
-		p := newNamespaceInformer(c, kind, namespace, transformer, t, h.OnFailure)
-		p.source.ended = interrupt
+		n := newNamespaceInformer(c, kind, namespace, transformer, t, h.OnFailure)
+		n.source.ended = interrupt
 		onFailure := func(err error) {
-			if !i.isolate(p, err, h) {
+			if !i.isolate(n, err, h) {
 				h.OnFailure(err)
 			}
 		}
-		if err := p.setHandlers(adapter{h, i}, onFailure); err != nil {
+		if err := n.setHandlers(adapter{h, i}, onFailure); err != nil {
 			return nil, fmt.Errorf("cannot set the handlers for %s: %w", kind.GVK, err)
 		}
-		i.informers = append(i.informers, p)
+		i.informers = append(i.informers, n)
 	}
 	ctx, i.cancel = context.WithCancel(ctx)
 	if c.Monitor != nil && kind.Watchable {
@@ -132,18 +132,18 @@ func (i *Informer) run(ctx context.Context, h Handler) {
 	}
 	var running sync.WaitGroup
 	defer running.Wait()
-	for _, p := range i.informers {
-		running.Go(func() { p.shared.RunWithContext(ctx) })
-		running.Go(func() { i.notifyWhenGranted(ctx, p, h) })
+	for _, n := range i.informers {
+		running.Go(func() { n.shared.RunWithContext(ctx) })
+		running.Go(func() { i.notifyWhenGranted(ctx, n, h) })
 	}
-	for _, p := range i.informers {
-		if !p.await(ctx, p.synced) {
+	for _, n := range i.informers {
+		if !n.await(ctx, n.synced) {
 			return
 		}
 	}
 	close(i.synced)
-	for _, p := range i.informers {
-		if !p.await(ctx, p.source.watching) {
+	for _, n := range i.informers {
+		if !n.await(ctx, n.source.watching) {
 			return
 		}
 	}
@@ -171,11 +171,11 @@ func (i *Informer) Interrupted() <-chan struct{} { return i.interrupted }
 // CheckRollback returns an error unless an etcd restore can be ruled out. It makes no request while
 // the watches are connected, or without a Monitor.
 func (i *Informer) CheckRollback(ctx context.Context) error {
-	for _, p := range i.informers {
-		if p.isForbidden() {
+	for _, n := range i.informers {
+		if n.isForbidden() {
 			continue
 		}
-		if err := p.source.probe.checkRollback(ctx); err != nil {
+		if err := n.source.probe.checkRollback(ctx); err != nil {
 			return err
 		}
 	}
@@ -196,8 +196,8 @@ func (i *Informer) Policy() *Policy { return i.policy }
 // as often as the API server sends bookmarks.
 func (i *Informer) Version() string {
 	least := i.informers[0].shared.LastSyncResourceVersion()
-	for _, p := range i.informers[1:] {
-		version := p.shared.LastSyncResourceVersion()
+	for _, n := range i.informers[1:] {
+		version := n.shared.LastSyncResourceVersion()
 		if order, err := resourceversion.CompareResourceVersion(version, least); err == nil && order < 0 {
 			least = version
 		}
@@ -209,8 +209,8 @@ func (i *Informer) Version() string {
 // with occasional disconnects from one that cannot watch at all.
 func (i *Informer) Watches() int64 {
 	var lasted int64
-	for _, p := range i.informers {
-		lasted += p.source.healthyWatches.Load()
+	for _, n := range i.informers {
+		lasted += n.source.healthyWatches.Load()
 	}
 	return lasted
 }
@@ -266,12 +266,12 @@ func (i *Informer) Entry(namespace, name string) *Entry {
 	if namespace != "" {
 		key = namespace + "/" + name
 	}
-	p := i.informerFor(namespace)
-	if p == nil {
+	n := i.informerFor(namespace)
+	if n == nil {
 		return nil
 	}
 	// GetByKey never returns an error.
-	obj, ok, _ := p.shared.GetIndexer().GetByKey(key)
+	obj, ok, _ := n.shared.GetIndexer().GetByKey(key)
 	if !ok {
 		return nil
 	}
@@ -298,11 +298,11 @@ func (i *Informer) Entries(namespace string, match map[string]string) []*Entry {
 // UnsortedEntries is like Entries, but the order is arbitrary.
 func (i *Informer) UnsortedEntries(namespace string, match map[string]string) []*Entry {
 	var out []*Entry
-	for _, p := range i.informers {
-		if !p.has(namespace) && namespace != "" {
+	for _, n := range i.informers {
+		if !n.has(namespace) && namespace != "" {
 			continue
 		}
-		for _, o := range p.candidates(namespace, match) {
+		for _, o := range n.candidates(namespace, match) {
 			obj := o.(*Entry)
 			if (namespace == "" || obj.GetNamespace() == namespace) && obj.labels.Value().hasAll(match) {
 				out = append(out, obj)
@@ -319,13 +319,13 @@ func byName(a, b *unstructured.Unstructured) int {
 // isolate handles a Forbidden error in one namespace while others remain readable, and reports
 // whether it did. It emits delete events for the namespace's objects so that dependent XRs are
 // reconciled.
-func (i *Informer) isolate(p *namespaceInformer, err error, h Handler) bool {
-	isOpen := func(other *namespaceInformer) bool { return other != p && !other.forbidden.Load() }
+func (i *Informer) isolate(n *namespaceInformer, err error, h Handler) bool {
+	isOpen := func(other *namespaceInformer) bool { return other != n && !other.forbidden.Load() }
 	if !apierrors.IsForbidden(err) || !slices.ContainsFunc(i.informers, isOpen) {
 		return false
 	}
-	if changed := p.markForbidden(); changed {
-		for _, obj := range p.shared.GetIndexer().List() {
+	if changed := n.markForbidden(); changed {
+		for _, obj := range n.shared.GetIndexer().List() {
 			adapter{h, i}.notify(obj.(*Entry), nil)
 		}
 	}
@@ -335,8 +335,8 @@ func (i *Informer) isolate(p *namespaceInformer, err error, h Handler) bool {
 // notifyWhenGranted emits create events for the objects of a namespace that was forbidden at
 // startup, once it is readable. client-go delivers the initial list too early for that purpose:
 // before HasSynced is true, and possibly before the watch is established.
-func (i *Informer) notifyWhenGranted(ctx context.Context, p *namespaceInformer, h Handler) {
-	for _, ready := range []<-chan struct{}{p.synced, p.source.watching} {
+func (i *Informer) notifyWhenGranted(ctx context.Context, n *namespaceInformer, h Handler) {
+	for _, ready := range []<-chan struct{}{n.synced, n.source.watching} {
 		select {
 		case <-ready:
 		case <-ctx.Done():
@@ -344,8 +344,8 @@ func (i *Informer) notifyWhenGranted(ctx context.Context, p *namespaceInformer, 
 		}
 	}
 	select {
-	case <-p.firstForbidden:
-		for _, obj := range p.shared.GetIndexer().List() {
+	case <-n.firstForbidden:
+		for _, obj := range n.shared.GetIndexer().List() {
 			adapter{h, i}.notify(nil, obj.(*Entry))
 		}
 	default:

@@ -26,19 +26,19 @@ type namespaceInformer struct {
 }
 
 func newNamespaceInformer(c Clients, kind Kind, namespace string, k *transformer, t Timing, failed func(error)) *namespaceInformer {
-	p := &namespaceInformer{namespace: namespace, firstForbidden: make(chan struct{})}
-	p.source = newSource(c, kind, namespace, k, t, failed, func() { p.forbidden.Store(false) })
+	n := &namespaceInformer{namespace: namespace, firstForbidden: make(chan struct{})}
+	n.source = newSource(c, kind, namespace, k, t, failed, func() { n.forbidden.Store(false) })
 	var client any = c.Dynamic
 	if k.policy.Mode == OnDemand {
 		client = c.Metadata
 	}
 	// There is no expected type, because bookmarks are not converted to entries.
-	p.shared = cache.NewSharedIndexInformerWithOptions(p.source.listerWatcher(client), nil,
+	n.shared = cache.NewSharedIndexInformerWithOptions(n.source.listerWatcher(client), nil,
 		cache.SharedIndexInformerOptions{
 			Indexers:          cache.Indexers{cache.NamespaceIndex: cache.MetaNamespaceIndexFunc, controllerIndex: indexByController},
 			ObjectDescription: kind.GVK.String(),
 		})
-	return p
+	return n
 }
 
 // setHandlers must be called before the informer runs.
@@ -87,9 +87,9 @@ func (n *namespaceInformer) has(namespace string) bool {
 
 // informerFor returns the informer that covers the namespace, or nil.
 func (i *Informer) informerFor(namespace string) *namespaceInformer {
-	for _, p := range i.informers {
-		if p.has(namespace) {
-			return p
+	for _, n := range i.informers {
+		if n.has(namespace) {
+			return n
 		}
 	}
 	return nil

@@ -53,8 +53,8 @@ func indexByController(o any) ([]string, error) {
 // order.
 func (i *Informer) ControlledBy(owner types.UID) []*unstructured.Unstructured {
 	var out []*unstructured.Unstructured
-	for _, p := range i.informers {
-		found, _ := p.shared.GetIndexer().ByIndex(controllerIndex, string(owner)) // The index always exists.
+	for _, n := range i.informers {
+		found, _ := n.shared.GetIndexer().ByIndex(controllerIndex, string(owner)) // The index always exists.
 		for _, o := range found {
 			out = append(out, o.(*Entry).Object())
 		}

@@ -132,11 +132,11 @@ func (i *Informer) CheckCoversAll(namespace string, match map[string]string) err
 }
 
 func (i *Informer) checkCovers(namespace string, isSelected bool) error {
-	p := i.informerFor(namespace)
+	n := i.informerFor(namespace)
 	switch {
-	case p == nil || !isSelected:
+	case n == nil || !isSelected:
 		return i.notSelectedError()
-	case p.isForbidden():
+	case n.isForbidden():
 		return i.forbiddenError(namespace)
 	}
 	return nil

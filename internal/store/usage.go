@@ -46,8 +46,8 @@ func (u *Usage) Add(other Usage) {
 // Usage adds up the sizes of all entries, without decoding them.
 func (i *Informer) Usage() Usage {
 	u := Usage{Objects: i.Len()}
-	for _, p := range i.informers {
-		for _, o := range p.shared.GetIndexer().List() {
+	for _, n := range i.informers {
+		for _, o := range n.shared.GetIndexer().List() {
 			e := o.(*Entry)
 			u.StoredBytes += int64(e.storedBytes)
 			u.OmittedBytes += int64(e.omittedBytes)
