@@ -56,14 +56,14 @@ const (
 type reconciler struct {
 	Config
 
-	passes passCache
+	syncs syncCache
 }
 
 // Reconcile installs the revision's package, or releases its objects if it is inactive.
 func (r *reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reconcile.Result, error) {
 	revision := r.Kind.NewRevision()
 	if err := r.Client.Get(ctx, req.NamespacedName, revision); err != nil {
-		r.passes.forget(req.Name)
+		r.syncs.forget(req.Name)
 		return reconcile.Result{}, client.IgnoreNotFound(err)
 	}
 	// The status is built separately, because a metadata patch overwrites the revision.
@@ -78,13 +78,13 @@ func (r *reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 	if err := cmp.Or(pkgreconcile.PatchStatus(ctx, r.Client, before, revision), err); err != nil {
 		return reconcile.Result{}, err
 	}
-	return reconcile.Result{RequeueAfter: r.passes.untilResync(req.Name, r.Clock.Now())}, nil
+	return reconcile.Result{RequeueAfter: r.syncs.untilResync(req.Name, r.Clock.Now())}, nil
 }
 
 func (r *reconciler) sync(ctx context.Context, revision pkgv1.Revision, status *pkgv1.RevisionStatus) error {
 	switch parent := metav1.GetControllerOfNoCopy(revision); {
 	case pkgreconcile.SyncPaused(revision, &status.ConditionedStatus):
-		r.passes.forget(revision.GetName())
+		r.syncs.forget(revision.GetName())
 		return nil
 	case revision.GetDeletionTimestamp() != nil:
 		return r.finalize(ctx, revision)
@@ -107,7 +107,7 @@ func (r *reconciler) finalize(ctx context.Context, revision pkgv1.Revision) erro
 
 // deactivate leaves the Lock and gives up control of the revision's objects. It needs no registry.
 func (r *reconciler) deactivate(ctx context.Context, revision pkgv1.Revision) error {
-	_, err := r.passes.run(revision, "release", r.Clock.Now(), func() ([]pkgv1.ObjectReference, error) {
+	_, err := r.syncs.run(revision, "release", r.Clock.Now(), func() ([]pkgv1.ObjectReference, error) {
 		return nil, r.newEstablisher(revision, nil).release(ctx)
 	})
 	err = errors.Join(err, r.Lock.Leave(ctx, revision.GetName()))
@@ -233,7 +233,7 @@ func (r *reconciler) establish(ctx context.Context, revision pkgv1.Revision, sta
 	if server.secret != "" && server.certificate == "" && r.HasRuntime {
 		return nil // the runtime controller creates the Secret, or reports why it cannot
 	}
-	refs, err := r.passes.run(revision, content.Digest+server.certificate+server.ca, r.Clock.Now(), func() ([]pkgv1.ObjectReference, error) {
+	refs, err := r.syncs.run(revision, content.Digest+server.certificate+server.ca, r.Clock.Now(), func() ([]pkgv1.ObjectReference, error) {
 		if r.Kind == pkgv1.Functions {
 			return nil, nil
 		}

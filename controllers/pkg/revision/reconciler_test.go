@@ -39,7 +39,7 @@ func TestImageCannotSetReservedMetadata(t *testing.T) {
 func TestPassRepeatsHourlyAndAfterChangeOrFailure(t *testing.T) {
 	revision := &pkgv1.ProviderRevision{}
 	revision.OwnerReferences = []metav1.OwnerReference{{Controller: ptr.To(true)}}
-	var cache passCache
+	var cache syncCache
 	start := time.Now()
 	for i, step := range []struct {
 		input   string

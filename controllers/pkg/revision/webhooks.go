@@ -125,7 +125,7 @@ func (r *reconciler) renewCABundles(ctx context.Context, revision pkgv1.Revision
 		return err
 	}
 	e := r.newEstablisher(revision, server)
-	_, err = r.passes.run(revision, server.certificate+server.ca, r.Clock.Now(), func() ([]pkgv1.ObjectReference, error) {
+	_, err = r.syncs.run(revision, server.certificate+server.ca, r.Clock.Now(), func() ([]pkgv1.ObjectReference, error) {
 		return nil, forEach(ctx, revision.CommonStatus().ObjectRefs, func(ref pkgv1.ObjectReference) error {
 			if err := e.renewCABundle(ctx, ref); err != nil {
 				return fmt.Errorf("cannot update the CA bundle of %s %q: %w", ref.Kind, ref.Name, err)

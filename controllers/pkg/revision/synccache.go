@@ -15,22 +15,22 @@ import (
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 )
 
-// passCache records the last successful pass over each revision's objects. A pass costs a request
+// syncCache records the last successful sync of each revision's objects. A sync costs a request
 // per object, while every change to the Lock or to a status triggers a reconcile. It is safe for
 // concurrent use with different revisions.
-type passCache struct {
-	byName sync.Map // revision name to pass
+type syncCache struct {
+	byName sync.Map // revision name to syncRecord
 }
 
-type pass struct {
+type syncRecord struct {
 	key     [sha256.Size]byte
 	expires time.Time
 	refs    []pkgv1.ObjectReference
 }
 
 // run calls do, unless it succeeded within resyncInterval for the same input and revision. A change
-// to the revision's annotations forces a pass.
-func (c *passCache) run(
+// to the revision's annotations forces a sync.
+func (c *syncCache) run(
 	revision pkgv1.Revision, input string, now time.Time, do func() ([]pkgv1.ObjectReference, error),
 ) ([]pkgv1.ObjectReference, error) {
 	key := sha256.Sum256(fmt.Appendln(nil,
@@ -41,23 +41,23 @@ func (c *passCache) run(
 	c.forget(revision.GetName())
 	refs, err := do()
 	if err == nil {
-		c.byName.Store(revision.GetName(), pass{key: key, expires: now.Add(resyncInterval), refs: slices.Clone(refs)})
+		c.byName.Store(revision.GetName(), syncRecord{key: key, expires: now.Add(resyncInterval), refs: slices.Clone(refs)})
 	}
 	return refs, err
 }
 
-// untilResync returns the time until the revision's next pass is due.
-func (c *passCache) untilResync(name string, now time.Time) time.Duration {
+// untilResync returns the time until the revision's next sync is due.
+func (c *syncCache) untilResync(name string, now time.Time) time.Duration {
 	if last := c.get(name); now.Before(last.expires) {
 		return last.expires.Sub(now)
 	}
 	return resyncInterval
 }
 
-func (c *passCache) get(name string) pass {
+func (c *syncCache) get(name string) syncRecord {
 	value, _ := c.byName.Load(name)
-	last, _ := value.(pass)
+	last, _ := value.(syncRecord)
 	return last
 }
 
-func (c *passCache) forget(name string) { c.byName.Delete(name) }
+func (c *syncCache) forget(name string) { c.byName.Delete(name) }
