@@ -12,7 +12,7 @@ for condition in Healthy Established Offered Synced Ready; do
 	line+=" $condition={.status.conditions[?(@.type==\"$condition\")].status}"
 done
 
-# kubectl get fails for a category without kinds, so ask only for those that a CRD declares.
+# kubectl get fails for a category without kinds, so request only those that a CRD declares.
 categories=$(kubectl get crds -o jsonpath='{.items[*].spec.names.categories[*]}')
 types=compositeresourcedefinitions.apiextensions.crossplane.io
 for category in pkg pkgrev claim composite managed; do

@@ -157,7 +157,7 @@ func Setup(mgr ctrl.Manager, c Config) error {
 
 func allowSilently() admission.Response { return admission.Allowed("") }
 
-// registerDeletions registers the handlers that answer for the XRs of this shard.
+// registerDeletions registers the handlers that check deletions against this shard's XRs.
 func (c *Config) registerDeletions(s *server, isVisible visibility) {
 	deletion := withShardName(c.Shard, &deletionHandler{engine: c.Engine, isVisible: isVisible})
 	s.Register(deletionPath, &admission.Webhook{Handler: newFailOpenHandler(deletion, func() bool { return true }, allowSilently)})

@@ -10,7 +10,7 @@ import (
 
 var _ pipeline.SharedReader = referenceReader{}
 
-// ReadShared implements pipeline.SharedReader. It serves only reads that the informer can answer
+// ReadShared implements pipeline.SharedReader. It serves only reads that the informer can satisfy
 // alone. Get and List handle those that need the API server or are forbidden.
 func (r referenceReader) ReadShared() (*pipeline.Resources, error) {
 	entries, covered := r.coveredEntries()

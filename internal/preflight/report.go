@@ -10,7 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 )
 
-// Severity says how a finding affects the migration.
+// Severity describes how a finding affects the migration.
 type Severity string
 
 const (

@@ -20,11 +20,11 @@ import (
 // maxUntrustedBytes leaves room for an object's labels and a continue token.
 const maxUntrustedBytes = 64 << 10
 
-// An Endpoint answers the queries of one resource.
+// An Endpoint serves the queries of one resource.
 type Endpoint struct {
 	resource v1alpha1.Resource
 	handle   func(ctx context.Context, caller *Caller, body io.Reader) (status any, err error)
-	// routed is true if only the shard that reconciles spec.object can answer.
+	// routed is true if only the shard that reconciles spec.object can serve the query.
 	routed bool
 	// paged is true if the status of a routed endpoint embeds v1alpha1.Page.
 	paged bool

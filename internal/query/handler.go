@@ -79,7 +79,7 @@ func (s *Server) authenticate(r *http.Request) (*Caller, error) {
 	return NewCaller(original, s.delegation.authorizer, s.config.Kinds), nil
 }
 
-// route authorizes a query, and answers or forwards it.
+// route authorizes a query, and serves or forwards it.
 func (s *Server) route(e Endpoint) handlerFunc {
 	create := permission{verb: "create", resource: schema.GroupResource{Group: v1alpha1.Group, Resource: e.resource.Name}}
 	return func(w http.ResponseWriter, r *http.Request, caller *Caller) error {
@@ -100,11 +100,11 @@ func (s *Server) route(e Endpoint) handlerFunc {
 		if leader := s.config.Leader(topology.Self); !leader.IsLocal() {
 			return s.forwarder.forward(w, r, leader, caller.user)
 		}
-		return answer(w, r, e, caller)
+		return serveLocally(w, r, e, caller)
 	}
 }
 
-func answer(w http.ResponseWriter, r *http.Request, e Endpoint, caller *Caller) error {
+func serveLocally(w http.ResponseWriter, r *http.Request, e Endpoint, caller *Caller) error {
 	status, err := e.handle(r.Context(), caller, r.Body)
 	if err != nil {
 		return err

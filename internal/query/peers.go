@@ -22,7 +22,7 @@ import (
 // peerPath is outside /apis, so kube-apiserver never proxies a request to it.
 const peerPath = "/shard/v1alpha1/"
 
-// A PeerMethod answers the calls of other shards. Its responses are not filtered, so the sender
+// A PeerMethod serves requests from other shards. Its responses are not filtered, so the sender
 // needs the permission to query on behalf of any user.
 type PeerMethod func(ctx context.Context, peers shard.Peers, body []byte) (any, error)
 

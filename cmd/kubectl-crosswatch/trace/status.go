@@ -96,7 +96,7 @@ func (r requirement) origin() string {
 	}
 }
 
-// outcome says how many objects match.
+// outcome reports how many objects match.
 func (r requirement) outcome(wide bool) string {
 	var text string
 	switch {

@@ -80,7 +80,7 @@ type Step struct {
 	BypassCache bool
 }
 
-// NewRunner returns a Runner, or an error that names what the config lacks.
+// NewRunner returns a Runner, or an error that names the missing config fields.
 func NewRunner(config RunnerConfig) (*Runner, error) {
 	switch {
 	case config.Caller == nil:
@@ -106,7 +106,7 @@ func (r *Runner) Run(ctx context.Context, step Step) (*pipeline.StepResult, erro
 	return result, err
 }
 
-// callCounts counts how the requests of one step were answered.
+// callCounts counts how the requests of one step were served.
 type callCounts struct{ calls, cacheHits int }
 
 func (r *Runner) run(ctx context.Context, step Step, counts *callCounts) (*pipeline.StepResult, error) {

@@ -107,7 +107,7 @@ func migrateAndBack(t *testing.T, manifests string, crds ...string) {
 		t.Fatal(err)
 	}
 	for _, e := range deletions {
-		t.Errorf("%s asked to %s %s %s", e.User.Username, e.Verb, e.ObjectRef.Resource, e.ObjectRef.Name)
+		t.Errorf("%s attempted to %s %s %s", e.User.Username, e.Verb, e.ObjectRef.Resource, e.ObjectRef.Name)
 	}
 
 	s.commands(root, variables, "Removing it", "delete")["delete"]()

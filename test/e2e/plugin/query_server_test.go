@@ -243,7 +243,7 @@ func TestQueryStandbyAndFailover(t *testing.T) {
 	}
 
 	leader := startReplica()
-	waitForPage("the leader to answer", 1, false)
+	waitForPage("the leader to respond", 1, false)
 	rollback := &leaseRollback{}
 	startReplica(func(_ *app.Options, cfg *rest.Config) { cfg.Wrap(rollback.wrap) })
 	env.Eventually("the standby to read the Lease", func() (bool, string) { return rollback.first.Load() != nil, "" })

@@ -132,7 +132,7 @@ func TestPluginCoversAllShards(t *testing.T) {
 	p.checkTenantQueries(tenant)
 	env.checkPeerMethodsAreForbidden(tenant, westAddress)
 
-	t.Log("A shard that stops is named, and the others still answer.")
+	t.Log("A shard that stops is named, and the others still respond.")
 	east.Stop()
 	const missing = "shards that did not respond: east;"
 	env.runPlugin(pluginCase{line: "dependents configmap/settings", want: []string{"Stack/shop", missing}})

@@ -161,7 +161,7 @@ func TestStaleClaimDoesNotCreateASecondXR(t *testing.T) {
 	}
 }
 
-// serveSnapshot answers a list or watch request with one object that never changes.
+// serveSnapshot responds to a list or watch request with one object that never changes.
 func serveSnapshot(r *http.Request, obj *unstructured.Unstructured) *http.Response {
 	metadata := object{"resourceVersion": obj.GetResourceVersion(), "annotations": object{metav1.InitialEventsAnnotationKey: "true"}}
 	var body bytes.Buffer

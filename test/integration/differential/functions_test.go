@@ -55,7 +55,7 @@ func render(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 
 // summarize requires ConfigMaps by label, a ConfigMap by name, and the Secret that this ConfigMap
 // names. It composes a ConfigMap from all required resources in the request, including any that it
-// did not ask for, so a stale seed changes the result.
+// did not request, so a stale seed changes the result.
 func summarize(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 	rsp := respond.To(req)
 	respond.TTL(rsp, responseTTL)
