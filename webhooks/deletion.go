@@ -57,7 +57,7 @@ func (d *deletionHandler) Handle(ctx context.Context, req admission.Request) adm
 	return admission.Allowed("").WithWarnings(warnings...)
 }
 
-// redact removes the names of the XRs that the user may not list. It uses only part of the
+// redact removes the names of the XRs that the user cannot list. It uses only part of the
 // webhook's timeout, because a late denial would allow the deletion.
 func (d *deletionHandler) redact(ctx context.Context, req admission.Request, effects []effect) {
 	ctx, cancel := context.WithTimeout(ctx, deletionTimeout/2)

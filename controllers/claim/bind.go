@@ -107,8 +107,8 @@ func isBound(claim, composite *unstructured.Unstructured) bool {
 	return kind == claim.GroupVersionKind().GroupKind() && key == client.ObjectKeyFromObject(claim)
 }
 
-// checkBindable returns an error if the claim may not use the XR. The error reveals nothing about
-// other tenants.
+// checkBindable returns an error if the claim is not allowed to use the XR. The error reveals
+// nothing about other tenants.
 func (s *scope) checkBindable(name string, live *unstructured.Unstructured) error {
 	const remedy = "remove spec.resourceRef to get a new XR"
 	switch {

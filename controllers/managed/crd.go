@@ -100,7 +100,7 @@ func isUpToDate(live, desired *extv1.CustomResourceDefinition) bool {
 	return equality.Semantic.DeepEqual(live.Spec, desired.Spec)
 }
 
-// checkController refuses a CRD that belongs to an XRD, another package or any other controller.
+// checkController rejects a CRD that belongs to an XRD, another package or any other controller.
 func (r *definitionReconciler) checkController(ctx context.Context, crd *extv1.CustomResourceDefinition, mrd *extv1alpha1.ManagedResourceDefinition) error {
 	owner := metav1.GetControllerOf(crd)
 	if owner == nil || hasOwner(crd, extv1alpha1.ManagedResourceDefinitionKind, mrd.Name) || hasOwner(mrd, owner.Kind, owner.Name) {

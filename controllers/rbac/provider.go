@@ -180,9 +180,9 @@ func providerResources(revision *pkgv1.ProviderRevision, family []pkgv1.Provider
 }
 
 // addDefinitions adds the resources of the revision's CRDs and MRDs, and returns the names of those
-// that it refused.
+// that it rejected.
 func addDefinitions(granted resources, revision *pkgv1.ProviderRevision) sets.Set[string] {
-	refused := sets.New[string]()
+	rejected := sets.New[string]()
 	for _, ref := range revision.Status.ObjectRefs {
 		if kind := schema.FromAPIVersionAndKind(ref.APIVersion, ref.Kind).GroupKind(); kind != crdKind.GroupKind() && kind != mrdKind {
 			continue
@@ -190,10 +190,10 @@ func addDefinitions(granted resources, revision *pkgv1.ProviderRevision) sets.Se
 		if resource := schema.ParseGroupResource(ref.Name); xcrd.IsGrantable(resource) {
 			granted.add(resource)
 		} else {
-			refused.Insert(ref.Name)
+			rejected.Insert(ref.Name)
 		}
 	}
-	return refused
+	return rejected
 }
 
 // organization returns the registry host and the first path element of an image reference. A

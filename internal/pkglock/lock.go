@@ -50,7 +50,7 @@ type Lock struct {
 // New returns a Lock. c must cache the Lock, packages and revisions; live must bypass the cache.
 func New(c client.Client, live client.Reader) *Lock { return &Lock{client: c, live: live} }
 
-// Enter records the entry and returns an error unless its dependencies are satisfied. It refuses an
+// Enter records the entry and returns an error unless its dependencies are satisfied. It rejects an
 // entry whose source another package has installed. It sends no request if the entry is up to date.
 func (l *Lock) Enter(ctx context.Context, entry pkgv1beta1.LockPackage) (pkggraph.Counts, error) {
 	lock := &pkgv1beta1.Lock{}

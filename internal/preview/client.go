@@ -95,7 +95,7 @@ func (c dryRunClient) Apply(ctx context.Context, name string, desired *unstructu
 		current.after = asCreated(desired)
 	default:
 		current.after, err = c.server().Apply(ctx, name, desired, o, subresources...)
-		// A proposed namespace is not in the overlay if the operator may not read namespaces.
+		// A proposed namespace is not in the overlay if the operator cannot read namespaces.
 		if apierrors.IsNotFound(err) && c.box.walk.requested.Has(namespaceKey(c.namespace)) {
 			current.after, err = asCreated(desired), nil
 		}

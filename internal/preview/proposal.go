@@ -181,17 +181,17 @@ func (s *session) resolve(ctx context.Context, p *proposal) error {
 	if reflect.DeepEqual(editable(p.before), editable(p.after)) {
 		return nil
 	}
-	return s.admit(ctx, p)
+	return s.validate(ctx, p)
 }
 
-// resolveUnreadable handles an object that the operator may not read, and so no XR can require. A
-// deletion still counts as a change.
+// resolveUnreadable handles an object that the operator is not allowed to read. No XR can require
+// such an object, but its deletion still counts as a change.
 func (p *proposal) resolveUnreadable() {
 	outcome := "skipped"
 	if p.isDelete {
 		p.before, outcome = p.manifest, "assumed to exist"
 	}
-	p.warnf("%s, because the operator may not read %s", outcome, p.kind.Resource.GroupResource())
+	p.warnf("%s, because the operator is not allowed to read %s", outcome, p.kind.Resource.GroupResource())
 }
 
 // namespaceContents returns the deletions of the XRs and claims in the deleted namespaces.
@@ -228,8 +228,8 @@ func (s *session) resolveDelete(p *proposal) error {
 	return nil
 }
 
-// admit replaces p.after with the result of a dry run, which adds defaults and validates it.
-func (s *session) admit(ctx context.Context, p *proposal) error {
+// validate replaces p.after with the result of a dry run, which adds defaults and validates it.
+func (s *session) validate(ctx context.Context, p *proposal) error {
 	verb := "patch"
 	if p.before == nil {
 		verb = "create"
@@ -239,7 +239,7 @@ func (s *session) admit(ctx context.Context, p *proposal) error {
 		return err
 	}
 	if !allowed {
-		p.warnf("not fully validated, because the operator may not %s %s", verb, p.kind.Resource.GroupResource())
+		p.warnf("not fully validated, because the operator is not allowed to %s %s", verb, p.kind.Resource.GroupResource())
 		return s.applySchema(ctx, p)
 	}
 	admitted, err := p.dryRun(ctx)

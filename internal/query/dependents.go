@@ -31,7 +31,7 @@ func Dependents(graph Graph) Endpoint {
 }
 
 // A traversal computes one page of a breadth-first search. It neither reports nor follows objects
-// that the caller may not list. The server keeps no state between pages, so each starts at the root.
+// that the caller cannot list. The server keeps no state between pages, so each starts at the root.
 type traversal struct {
 	graph      Graph
 	caller     *Caller
@@ -149,7 +149,7 @@ func (t *traversal) report(ctx context.Context, via *node, found *dependency.Kin
 	return nil
 }
 
-// visit returns the node of a dependent, or nil if it is out of scope or the caller may not list it.
+// visit returns the node of a dependent, or nil if it is out of scope or the caller cannot list it.
 func (t *traversal) visit(ctx context.Context, via *node, kind schema.GroupVersionKind, key types.NamespacedName) (n *node, repeated bool, err error) {
 	if len(t.namespaces) > 0 && key.Namespace != "" && !t.namespaces.Has(key.Namespace) {
 		return nil, false, nil

@@ -16,8 +16,8 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/history"
 )
 
-// messageHiddenFailure replaces an error that names an object that the caller may not read.
-const messageHiddenFailure = "cannot write an object that you may not read"
+// messageHiddenFailure replaces an error that names an object that the caller cannot read.
+const messageHiddenFailure = "cannot write an object that you are not allowed to read"
 
 // hiddenTrigger replaces an event on an unreadable object in another namespace.
 var hiddenTrigger = v1alpha1.Trigger{Reason: v1alpha1.TriggerChanged}
@@ -103,7 +103,7 @@ func visibleReconciles(ctx context.Context, caller *Caller, xr v1alpha1.ObjectRe
 	return visible, nil
 }
 
-// redactReconcile removes what the caller may not know from a reconcile of an XR in the namespace.
+// redactReconcile hides the objects that the caller is not allowed to read. namespace is the XR's.
 func redactReconcile(ctx context.Context, caller *Caller, namespace string, r *v1alpha1.Reconcile) error {
 	for i, write := range r.Writes {
 		hidden, err := hideUnreadable(ctx, caller, &r.Writes[i].Object)
@@ -126,7 +126,7 @@ func redactReconcile(ctx context.Context, caller *Caller, namespace string, r *v
 	return err
 }
 
-// hideUnreadable clears the namespace and name unless the caller may read the object.
+// hideUnreadable clears the namespace and name unless the caller can read the object.
 func hideUnreadable(ctx context.Context, caller *Caller, ref *v1alpha1.ObjectReference) (hidden bool, err error) {
 	allowed, err := caller.CanGet(ctx, *ref)
 	if !allowed {

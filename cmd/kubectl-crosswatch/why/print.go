@@ -18,7 +18,7 @@ import (
 
 // triggerDescriptions describes the triggers that have no object.
 var triggerDescriptions = map[v1alpha1.TriggerReason]string{
-	v1alpha1.TriggerChanged:         "a change to an object that you may not read",
+	v1alpha1.TriggerChanged:         "a change to an object that you are not allowed to read",
 	v1alpha1.TriggerStartup:         "the controller started",
 	v1alpha1.TriggerRetry:           "retry of the previous reconcile",
 	v1alpha1.TriggerPoll:            "the poll interval elapsed",

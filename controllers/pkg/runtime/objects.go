@@ -66,7 +66,7 @@ func (o *objectManager) applyService(ctx context.Context, parent owner, want *co
 }
 
 // apply applies want with the owner as its controller. have is the result of get, and receives the
-// stored object. An object that the owner may not control is an error and is not modified.
+// stored object. If the owner is not allowed to control the object, apply fails without writing.
 func (o *objectManager) apply(ctx context.Context, parent owner, want, have client.Object) error {
 	if exists(have) {
 		if err := o.takeControl(ctx, parent, have); err != nil {

@@ -87,7 +87,7 @@ func TestWhy(t *testing.T) {
 	set("large")
 	admin.waitFor(cli.ExitOK, `ConfigMap/private-settings \S+ was changed`, shop)
 	admin.waitFor(cli.ExitOK, `why \(why\): \S+, 1 call, 0 cache hits\n.*Update Gadget/private-gadget`, shop)
-	tenant.waitFor(cli.ExitOK, `a change to an object that you may not read`, shop)
+	tenant.waitFor(cli.ExitOK, `a change to an object that you are not allowed to read`, shop)
 	tenant.waitFor(cli.ExitOK, `Create Gadget/<hidden>.*\n +Update status of Journal/shop`, shop)
 	framework.Update(env, env.Object(framework.GadgetKind, "private-gadget"), func(u *unstructured.Unstructured) {
 		u.Object["spec"] = map[string]any{"size": "drifted"}
@@ -96,7 +96,7 @@ func TestWhy(t *testing.T) {
 
 	set("invalid")
 	admin.waitFor(cli.ExitOK, `(?s)private-gadget [^\n]*failed \(.*Error: [^\n]*private-field`, shop)
-	output := tenant.waitFor(cli.ExitOK, `cannot write an object that you may not read`, shop, "-o=json")
+	output := tenant.waitFor(cli.ExitOK, `cannot write an object that you are not allowed to read`, shop, "-o=json")
 	for _, hidden := range []string{"private", "ConfigMap", other.Namespace} {
 		if strings.Contains(output, hidden) {
 			t.Errorf("the tenant sees %q:\n%s", hidden, output)
