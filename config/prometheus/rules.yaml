@@ -53,10 +53,10 @@ spec:
       labels:
         severity: warning
       annotations:
-        summary: Crosswatch can't watch a kind that XRs depend on.
+        summary: Crosswatch cannot watch a kind that XRs depend on.
         description: >-
           Watches in state {{ $labels.state }}: {{ $value }}. XRs that compose or require these kinds fail,
-          or don't notice changes.
+          or are not reconciled when the objects change.
         runbook_url: https://github.com/crosswatch-io/crosswatch/blob/main/docs/runbook.md#crosswatchwatchnotactive
 
     - alert: CrosswatchSlowToReact

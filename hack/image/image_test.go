@@ -65,7 +65,7 @@ func TestBuild(t *testing.T) {
 			WorkingDir: "/",
 			Labels: map[string]string{
 				"org.opencontainers.image.title":       "Crosswatch",
-				"org.opencontainers.image.description": "Composes resources, and reconciles them when what they depend on changes",
+				"org.opencontainers.image.description": "Composes resources, and reconciles them when their dependencies change",
 				"org.opencontainers.image.source":      "https://github.com/crosswatch-io/crosswatch",
 				"org.opencontainers.image.licenses":    "Apache-2.0",
 				"org.opencontainers.image.version":     "v9.8.7",

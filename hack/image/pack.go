@@ -79,7 +79,7 @@ func layerOf(binary []byte, created time.Time) (v1.Layer, error) {
 func labels(o options) map[string]string {
 	all := map[string]string{
 		"org.opencontainers.image.title":       "Crosswatch",
-		"org.opencontainers.image.description": "Composes resources, and reconciles them when what they depend on changes",
+		"org.opencontainers.image.description": "Composes resources, and reconciles them when their dependencies change",
 		"org.opencontainers.image.source":      "https://github.com/crosswatch-io/crosswatch",
 		"org.opencontainers.image.licenses":    "Apache-2.0",
 		"org.opencontainers.image.version":     o.tag.TagStr(),

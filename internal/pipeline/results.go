@@ -91,7 +91,7 @@ func (o *Output) addResults(step string, response *fnv1.RunFunctionResponse) err
 // setCondition adds a condition or replaces the one with the same type.
 func (o *Output) setCondition(step string, c *fnv1.Condition) {
 	if c.GetType() == "" || commonv1.IsSystemConditionType(c.GetType()) {
-		o.Results = append(o.Results, Warningf(ReasonInvalidCondition, "pipeline step %q returned condition %q, which functions can't set", step, c.GetType()))
+		o.Results = append(o.Results, Warningf(ReasonInvalidCondition, "pipeline step %q returned condition %q, which functions cannot set", step, c.GetType()))
 		return
 	}
 	if c.GetTarget() == fnv1.Target_TARGET_COMPOSITE_AND_CLAIM && !slices.Contains(o.ClaimConditionTypes, c.GetType()) {

@@ -54,7 +54,7 @@ func (d *Draft) restoreNames() error {
 		}
 		// A guess could swap two names, and a managed resource's name often identifies its database.
 		if len(candidates) > 1 || claimed[IdentityOf(candidates[0])] {
-			return fmt.Errorf("resource %q: cannot tell whether it is %s, which the XR references and which does not exist: "+
+			return fmt.Errorf("resource %q: cannot determine whether it is %s, which the XR references but which does not exist: "+
 				"restore the referenced objects, or remove them from resourceRefs to create new ones", res.Name, candidates[0])
 		}
 		claimed[IdentityOf(candidates[0])] = true

@@ -36,7 +36,7 @@ func unavailableReason(d *appsv1.Deployment) string {
 		return fmt.Sprintf("Deployment %q has a new generation that its controller has not observed yet", d.Name)
 	}
 	if failure := deploymentCondition(d, appsv1.DeploymentReplicaFailure); failure.Status == corev1.ConditionTrue {
-		return fmt.Sprintf("Deployment %q: its pods can't be created: %s", d.Name, withoutPodName(failure.Message))
+		return fmt.Sprintf("Deployment %q: its pods cannot be created: %s", d.Name, withoutPodName(failure.Message))
 	}
 	if deploymentCondition(d, appsv1.DeploymentProgressing).Reason == reasonDeadlineExceeded {
 		return fmt.Sprintf("Deployment %q: its pods did not become ready in time; %s", d.Name, kubectlHint(d))

@@ -38,7 +38,7 @@ func TestUnavailableReason(t *testing.T) {
 			d.Status.AvailableReplicas = 0
 			d.Status.Conditions = []appsv1.DeploymentCondition{unavailable, condition(appsv1.DeploymentReplicaFailure, corev1.ConditionTrue,
 				"FailedCreate", `pods "walls-7d9f8c-x2v4k" is forbidden: exceeded quota: small`)}
-		}, want: `Deployment "walls": its pods can't be created: pods is forbidden: exceeded quota: small`},
+		}, want: `Deployment "walls": its pods cannot be created: pods is forbidden: exceeded quota: small`},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
