@@ -48,7 +48,7 @@ func (s *scope) bind(ctx context.Context) error {
 		return err
 	}
 	if isTerminating(live) {
-		return nil // the XR is created again when it is gone
+		return nil // the XR is created again after its deletion completes
 	}
 	if err := s.handle.ValidateCaches(ctx, false); err != nil {
 		return err

@@ -22,9 +22,9 @@ import (
 
 var crdResource = extv1.SchemeGroupVersion.WithResource("customresourcedefinitions")
 
-// reconcileDelete deletes the XR, removes the finalizer, and reports whether the claim is gone. The
-// garbage collector deletes the claim's Secrets.
-func (s *scope) reconcileDelete(ctx context.Context) (gone bool, err error) {
+// reconcileDelete deletes the XR, removes the finalizer, and reports whether the claim was deleted.
+// The garbage collector deletes the claim's Secrets.
+func (s *scope) reconcileDelete(ctx context.Context) (deleted bool, err error) {
 	s.step = ReasonDelete
 	s.ready = commonv1.False(commonv1.TypeReady, commonv1.ReasonDeleting, "")
 	desired := s.claim.DeepCopy()
@@ -62,7 +62,7 @@ func (s *scope) liveComposite(ctx context.Context) (*unstructured.Unstructured, 
 	return getLive(ctx, s.composites(), name)
 }
 
-// isCompositeKindDeleted reports whether the XR's CRD is gone. If an XRD is deleted in the
+// isCompositeKindDeleted reports whether the XR's CRD was deleted. If an XRD is deleted in the
 // foreground, the garbage collector deletes both CRDs at once.
 func (s *scope) isCompositeKindDeleted(ctx context.Context) bool {
 	crd, err := getLive(ctx, s.config.Dynamic.Resource(crdResource), s.xrd.Name)

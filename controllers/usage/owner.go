@@ -94,7 +94,7 @@ func isOwnClaim(u *protection.Usage, obj *unstructured.Unstructured) bool {
 }
 
 // detachFromClaim undoes the ownership that Crossplane gives a Usage's own claim. The garbage
-// collector would keep the Usage until the claim is gone, while a Foreground claim waits for the
+// collector would keep the Usage until the claim is deleted, while a Foreground claim waits for the
 // used object.
 func (s *scope) detachFromClaim(ctx context.Context) error {
 	if metav1.GetControllerOfNoCopy(s.usage) != nil {
@@ -102,7 +102,7 @@ func (s *scope) detachFromClaim(ctx context.Context) error {
 		return s.save(ctx)
 	}
 	// The garbage collector has already removed the XR's owner reference. A deleted Usage that was
-	// composed still protects its object until the claim's other resources are gone.
+	// composed still protects its object until the claim's other resources are deleted.
 	preconditions := &metav1.Preconditions{UID: &s.usage.UID, ResourceVersion: &s.usage.ResourceVersion}
 	return apierror.Stable(s.client.Delete(ctx, s.usage.Name, metav1.DeleteOptions{Preconditions: preconditions}))
 }

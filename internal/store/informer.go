@@ -374,9 +374,9 @@ func (a adapter) OnUpdate(old, current any) {
 
 func (a adapter) OnDelete(obj any) {
 	a.informer.count.Add(-1)
-	if gone, ok := obj.(cache.DeletedFinalStateUnknown); ok {
+	if tombstone, ok := obj.(cache.DeletedFinalStateUnknown); ok {
 		// The delete event was missed, so use the last known state.
-		obj = gone.Obj
+		obj = tombstone.Obj
 	}
 	if u, ok := obj.(*Entry); ok {
 		a.invalidate(obj)

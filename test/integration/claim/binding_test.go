@@ -43,7 +43,7 @@ func TestClaimCreatesAndDeletesItsXR(t *testing.T) {
 	env.Delete(claim)
 	env.waitEvent(claim, "DeleteCompositeResource")
 	env.merge(xr, `metadata: {finalizers: null}`)
-	env.waitGone(xr, &composed[0], env.secret("login"))
+	env.waitDeleted(xr, &composed[0], env.secret("login"))
 }
 
 func TestPropagationPolicyOfTheRequestDoesNotReachTheXR(t *testing.T) {
@@ -53,7 +53,7 @@ func TestPropagationPolicyOfTheRequestDoesNotReachTheXR(t *testing.T) {
 	env.WaitReady(claim)
 	xr, composed := env.xrOf(claim), env.composed()
 	env.Must(env.Client.Delete(t.Context(), claim, client.PropagationPolicy(metav1.DeletePropagationOrphan)))
-	env.waitGone(claim, xr, &composed[0])
+	env.waitDeleted(claim, xr, &composed[0])
 }
 
 // CL7.
@@ -69,7 +69,7 @@ func TestForegroundDeletionWaitsForComposedResources(t *testing.T) {
 	env.waitField(held, 0, "metadata", "deletionGracePeriodSeconds")
 	env.expectField(claim, claim.GetUID(), "metadata", "uid")
 	env.merge(held, `metadata: {finalizers: null}`)
-	env.waitGone(claim)
+	env.waitDeleted(claim)
 	env.expectField(xr, nil, "metadata", "uid")
 }
 
@@ -205,5 +205,5 @@ func TestPauseStopsPropagationAndDeletion(t *testing.T) {
 	env.expectField(xr, "l", "spec", "size")
 	env.expectField(xr, nil, "metadata", "deletionTimestamp")
 	env.merge(claim, `metadata: {annotations: null}`)
-	env.waitGone(claim, xr)
+	env.waitDeleted(claim, xr)
 }

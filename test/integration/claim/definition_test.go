@@ -50,7 +50,7 @@ func TestDeletingAnXRDDeletesClaimsFirst(t *testing.T) {
 	env.waitField(xr, "marker", "status", "value")
 	env.expectField(xrd, []string{"defined.apiextensions.crossplane.io", "offered.apiextensions.crossplane.io"}, "metadata", "finalizers")
 	env.merge(claim, `metadata: {annotations: null}`)
-	env.waitGone(xrd, crdOf("queues"), crdOf("xqueues"))
+	env.waitDeleted(xrd, crdOf("queues"), crdOf("xqueues"))
 }
 
 func TestClaimsAreFinalizedAfterTheXRKindIsGone(t *testing.T) {
@@ -61,9 +61,9 @@ func TestClaimsAreFinalizedAfterTheXRKindIsGone(t *testing.T) {
 	claim := env.offer(xrd)
 	env.merge(claim, `metadata: {annotations: {crossplane.io/paused: "true"}}`)
 	env.Must(env.Client.Delete(t.Context(), xrd, client.PropagationPolicy(metav1.DeletePropagationForeground)))
-	env.waitGone(crdOf("xtopics"))
+	env.waitDeleted(crdOf("xtopics"))
 	env.merge(claim, `metadata: {annotations: null}`)
-	env.waitGone(xrd, crdOf("topics"))
+	env.waitDeleted(xrd, crdOf("topics"))
 }
 
 func TestCollidingClaimNamesDeleteNothing(t *testing.T) {
@@ -134,7 +134,7 @@ func TestClaimsAreReconciledAfterClaimNamesIsRemoved(t *testing.T) {
 	env.merge(claim, `spec: {size: marker}`)
 	env.waitField(claim, "marker", "status", "value")
 	env.Delete(crdOf("volumes"))
-	env.waitGone(xr)
+	env.waitDeleted(xr)
 	env.waitField(xrd, nil, "status", "controllers", "compositeResourceClaimType")
 	env.expectField(crdOf("volumes"), nil, "metadata")
 }
@@ -149,7 +149,7 @@ func TestDeletingAnXRDFinalizesFormerClaims(t *testing.T) {
 	env.waitField(xrd, "Drive", "status", "controllers", "compositeResourceClaimType", "kind")
 	env.WaitReady(env.CreateXR(claimKind.GroupVersion().WithKind("Drive"), "db", object{"size": "s"}))
 	env.Delete(xrd)
-	env.waitGone(crdOf("disks"), crdOf("drives"), crdOf("xdisks"))
+	env.waitDeleted(crdOf("disks"), crdOf("drives"), crdOf("xdisks"))
 }
 
 func TestOrphaningAnXRDKeepsClaimsAndXRs(t *testing.T) {
@@ -160,7 +160,7 @@ func TestOrphaningAnXRDKeepsClaimsAndXRs(t *testing.T) {
 	claim := env.offer(xrd)
 	xr := env.Get(env.xrOf(claim))
 	env.Must(env.Client.Delete(t.Context(), xrd, client.PropagationPolicy(metav1.DeletePropagationOrphan)))
-	env.waitGone(xrd)
+	env.waitDeleted(xrd)
 	env.Must(env.Client.Create(t.Context(), newXRD("Table")))
 	env.merge(claim, `spec: {size: marker}`)
 	env.waitField(claim, "marker", "status", "value")

@@ -231,7 +231,7 @@ func (env *testEnv) expectField(obj client.Object, want any, path ...string) {
 	}
 }
 
-func (env *testEnv) waitGone(objects ...client.Object) {
+func (env *testEnv) waitDeleted(objects ...client.Object) {
 	env.T.Helper()
 	for _, obj := range objects {
 		env.waitField(obj, nil, "metadata", "uid")

@@ -151,7 +151,7 @@ func TestConnectionSecretIsCopiedWhileTheXRIsReady(t *testing.T) {
 	env.waitField(env.secret("renamed"), nil, "data")
 	env.waitSecret("login", "s")
 	env.Delete(claim)
-	env.waitGone(env.secret("login"), env.secret("renamed"))
+	env.waitDeleted(env.secret("login"), env.secret("renamed"))
 }
 
 func TestForeignSecretsAreNeitherReadNorWritten(t *testing.T) {

@@ -136,7 +136,7 @@ func TestCrashAtEachWriteLeavesOneXR(t *testing.T) {
 
 	crashAll(deletionWrites, func(_ int, p *crashPoint) { env.Must(env.Client.Delete(t.Context(), p.claim)) },
 		func(p *crashPoint) bool { return env.Get(p.claim).GetName() == "" })
-	env.waitGone(created...)
+	env.waitDeleted(created...)
 }
 
 // CL2. The informer receives only a version of the claim that has no resourceRef yet.

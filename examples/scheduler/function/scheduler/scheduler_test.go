@@ -189,7 +189,7 @@ func TestRunFunction(t *testing.T) {
 			},
 		},
 		"ScaledDown": {
-			reason:   "a replica that is no longer wanted is left out, but keeps its GPUs until it is gone",
+			reason:   "a replica that is no longer wanted is left out, but keeps its GPUs while it exists",
 			replicas: 1,
 			observed: map[string]map[string]any{
 				"replica-0": replica("team-a", "chat-0", ""),

@@ -83,7 +83,7 @@ func wanted(d modelDeployment, observed map[string]modelReplica) []placement.Rep
 }
 
 // withoutOwn filters out the deployment's desired replicas. A replica that is no longer desired
-// keeps its GPUs until it is gone, because its deletion may be delayed or held.
+// keeps its GPUs while it exists, because its deletion may be delayed or held.
 func withoutOwn(all []modelReplica, own []placement.Replica) []placement.Replica {
 	ours := make(map[types.NamespacedName]bool, len(own))
 	for _, r := range own {
