@@ -65,17 +65,17 @@ func newEnvironment(ctx context.Context, mode planeMode) (*environment, error) {
 	if err != nil {
 		return nil, err
 	}
-	l := &environment{dir: dir, audit: controlplane.AuditLog{Path: filepath.Join(dir, "audit.log")}}
+	env := &environment{dir: dir, audit: controlplane.AuditLog{Path: filepath.Join(dir, "audit.log")}}
 	var cfg controlplane.Config
 	if mode == auditedPlane {
-		cfg.AuditLog, cfg.ControllerManager = l.audit.Path, true
+		cfg.AuditLog, cfg.ControllerManager = env.audit.Path, true
 	}
 	plane, err := controlplane.Start(ctx, cfg)
 	if err != nil {
 		return nil, errors.Join(err, os.RemoveAll(dir))
 	}
-	l.Installation = &installation.Installation{Plane: plane}
-	return l, errors.Join(err, l.install(ctx))
+	env.Installation = &installation.Installation{Plane: plane}
+	return env, errors.Join(err, env.install(ctx))
 }
 
 // install sets up the manifests, function, XRD and Composition.
@@ -92,7 +92,7 @@ func (env *environment) install(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if env.function, err = functions.Start(runFunction, functions.Options{TLS: tlsConfig, OnlyCounts: true}); err != nil {
+	if env.function, err = functions.Start(runFunction, functions.Options{TLS: tlsConfig, CountOnly: true}); err != nil {
 		return err
 	}
 	if _, err := env.RegisterFunction(ctx, functionName, env.function.Target()); err != nil {
@@ -174,12 +174,12 @@ func required(all int) map[string]int {
 	return map[string]int{
 		"named-1": 1, "named-100": min(100, all), "named-all": all,
 		byLabel + "1": 1, byLabel + "100": min(100, all), byLabel + "all": all,
-		size: min(polled, all),
+		size: min(noopXRs, all),
 	}
 }
 
-// polled is the number of objects in the no-op reconcile benchmark.
-const polled = 20
+// noopXRs is the number of objects in the no-op reconcile benchmark.
+const noopXRs = 20
 
 // populate creates a subject's objects and their required ConfigMaps.
 func (env *environment) populate(ctx context.Context, s *subject, count int) error {

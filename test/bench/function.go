@@ -15,7 +15,7 @@ import (
 
 const (
 	// byLabel is the prefix of requirements that select by label. Others select by name.
-	byLabel = "labelled-"
+	byLabel = "labeled-"
 	pool    = "pool"
 	// size names the ConfigMap that is copied to a composed resource instead of the status.
 	size = "size"

@@ -66,16 +66,16 @@ func start(ctx context.Context, args []string) error {
 // measure benchmarks the operator and the baseline and prints a comparison. They alternate in each
 // stage because machine speed varies over time.
 func measure(ctx context.Context, o options, stages []stage) (err error) {
-	l, err := newEnvironment(ctx, auditedPlane)
+	env, err := newEnvironment(ctx, auditedPlane)
 	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, l.close()) }()
+	defer func() { err = errors.Join(err, env.close()) }()
 	ctx, stopObservers := context.WithCancel(ctx)
 	defer stopObservers()
 	var trials []*trial
-	for _, s := range []*subject{l.operator(o.operator), l.baseline()} {
-		t, err := l.startTrial(ctx, s, o)
+	for _, s := range []*subject{env.operator(o.operator), env.baseline()} {
+		t, err := env.startTrial(ctx, s, o)
 		if t != nil {
 			defer func() { _ = t.process.stop() }() // does not affect the results
 		}

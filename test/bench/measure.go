@@ -179,7 +179,7 @@ func (t *trial) measureFieldChange(ctx context.Context) error {
 // measureNoop measures the cost of a reconcile that changes nothing.
 func (t *trial) measureNoop(ctx context.Context) error {
 	const seconds = 30
-	count := min(polled, t.xrs)
+	count := min(noopXRs, t.xrs)
 	if err := t.patch(ctx, count, `{"metadata":{"annotations":{"`+pollInterval+`":"1s"}}}`); err != nil {
 		return err
 	}

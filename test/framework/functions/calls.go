@@ -13,9 +13,9 @@ import (
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
 )
 
-// callLog counts calls per XR and, unless onlyCounts is set, records their requests.
+// callLog counts calls per XR and, unless countOnly is set, records their requests.
 type callLog struct {
-	onlyCounts bool
+	countOnly bool
 
 	mu       sync.Mutex
 	count    map[types.NamespacedName]int                        // guarded by mu
@@ -24,7 +24,7 @@ type callLog struct {
 
 func (l *callLog) record(req *fnv1.RunFunctionRequest) {
 	var copied *fnv1.RunFunctionRequest
-	if !l.onlyCounts {
+	if !l.countOnly {
 		copied = proto.CloneOf(req)
 	}
 	xr := XR(req)

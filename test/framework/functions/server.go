@@ -35,8 +35,8 @@ type Options struct {
 	Address string
 	// MaxMessageSize limits requests, in bytes. It defaults to 64 MiB.
 	MaxMessageSize int
-	// OnlyCounts disables request recording, which would distort benchmarks.
-	OnlyCounts bool
+	// CountOnly disables request recording, which would distort benchmarks.
+	CountOnly bool
 	// ServerOptions are passed to the gRPC server.
 	ServerOptions []grpc.ServerOption
 }
@@ -77,7 +77,7 @@ func Start(handler Handler, o Options) (*Server, error) {
 	if o.Address == "" {
 		o.Address = "127.0.0.1:0"
 	}
-	s := &Server{options: o, address: o.Address, handler: handler, log: callLog{onlyCounts: o.OnlyCounts}}
+	s := &Server{options: o, address: o.Address, handler: handler, log: callLog{countOnly: o.CountOnly}}
 	if err := s.Restart(); err != nil {
 		return nil, err
 	}

@@ -62,7 +62,7 @@ func TestMain(m *testing.M) {
 		if err != nil {
 			return err
 		}
-		if server, err = functions.Start(dispatch, functions.Options{TLS: tlsConfig, OnlyCounts: true}); err != nil {
+		if server, err = functions.Start(dispatch, functions.Options{TLS: tlsConfig, CountOnly: true}); err != nil {
 			return err
 		}
 		both := []string{pkgv1.CapabilityComposition, pkgv1.CapabilityOperation}

@@ -45,7 +45,7 @@ func report(name string, ratio, target float64) {
 	}
 }
 
-// TestMeasureOperations prints figures, and does not fail if one misses its target.
+// TestMeasureOperations prints benchmark results, and does not fail if one misses its target.
 func TestMeasureOperations(t *testing.T) {
 	if os.Getenv("MEASURE") == "" {
 		t.Skip("run with make bench-operations")
