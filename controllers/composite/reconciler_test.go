@@ -122,7 +122,7 @@ func TestReconcileFatal(t *testing.T) {
 	}
 	w.mustReconcile(t)
 	// L1: conditions owned by other field managers are preserved.
-	w.EditStatus(apps, emptyXR(), "someone", func(o object) {
+	w.EditStatus(apps, emptyXR(), "other-manager", func(o object) {
 		have, _, _ := unstructured.NestedSlice(o, "status", "conditions")
 		theirs := object{"type": "Theirs", "status": "True", "reason": "Sure", "lastTransitionTime": "2025-01-01T00:00:00Z"}
 		if err := unstructured.SetNestedSlice(o, append(have, theirs), "status", "conditions"); err != nil {

@@ -209,7 +209,7 @@ func TestApplierCorrects(t *testing.T) {
 				applyTo(t, a, s, spec)
 				s.Writes()
 				applied := hashOwned(requestFor(s, spec), s.Get(things, namespace, "one"))
-				s.Edit(things, s.Get(things, namespace, "one"), "someone", func(o object) { tc.edit(specOf(o)) })
+				s.Edit(things, s.Get(things, namespace, "one"), "other-manager", func(o object) { tc.edit(specOf(o)) })
 				want := tc.want
 				if restart {
 					a = NewApplier(s)
@@ -270,7 +270,7 @@ func TestApplierKeepsTheOrder(t *testing.T) {
 				a := NewApplier(s)
 				applyTo(t, a, s, tc.before)
 				if tc.edit != nil {
-					s.Edit(things, s.Get(things, namespace, "one"), "someone", func(o object) { tc.edit(specOf(o)) })
+					s.Edit(things, s.Get(things, namespace, "one"), "other-manager", func(o object) { tc.edit(specOf(o)) })
 				}
 				if restart {
 					a = NewApplier(s)
@@ -477,7 +477,7 @@ func TestOwned(t *testing.T) {
 		"size": int64(1), "tags": []any{"a"}, "ports": []any{object{"port": int64(80), "protocol": "UDP", "name": "q"}},
 	}
 	applyTo(t, a, s, spec)
-	s.Edit(things, s.Get(things, namespace, "one"), "someone", func(o object) {
+	s.Edit(things, s.Get(things, namespace, "one"), "other-manager", func(o object) {
 		theirs := specOf(o)
 		theirs["theirs"] = true
 		theirs["tags"] = []any{"theirs", "a"}
@@ -492,7 +492,7 @@ func TestOwned(t *testing.T) {
 	if diff := cmp.Diff(object{"spec": spec}, Owned(later, fieldManager, "")); diff != "" {
 		t.Errorf("owned in a later version (-want +got):\n%s", diff)
 	}
-	if got := Owned(s.Get(things, namespace, "one"), "somebody-else", ""); len(got) != 0 {
+	if got := Owned(s.Get(things, namespace, "one"), "unknown-manager", ""); len(got) != 0 {
 		t.Errorf("unknown manager owns %v", got)
 	}
 }

@@ -77,7 +77,7 @@ func TestComposeCreatesDesiredResources(t *testing.T) {
 	}
 }
 
-// E3: nothing changed, nothing is written.
+// E3: a reconcile without changes makes no writes.
 func TestComposeE3WritesNothingWhenNothingChanged(t *testing.T) {
 	f := newFixture(v1.ScopeNamespaced, "make")
 	resources := map[string]object{}
@@ -97,7 +97,7 @@ func TestComposeE3WritesNothingWhenNothingChanged(t *testing.T) {
 	}
 
 	res := f.app().ResourceRefs()[7].Name
-	f.Edit(things, f.Get(things, namespace, res), "someone", func(o object) { o["spec"].(object)["n"] = int64(99) })
+	f.Edit(things, f.Get(things, namespace, res), "other-manager", func(o object) { o["spec"].(object)["n"] = int64(99) })
 	if wrote := mustCompose(t, f).Wrote; len(wrote) != 1 || !wrote[0].DriftCorrected {
 		t.Errorf("got writes %+v, want one drift correction", wrote)
 	}
@@ -244,8 +244,8 @@ func TestComposeDeletesOnlyControlledResources(t *testing.T) {
 	f := newFixture(v1.ScopeNamespaced, "make")
 	f.desires("make", map[string]object{"a": thing("a", object{}), "b": thing("b", object{})})
 	mustCompose(t, f)
-	f.Edit(things, f.Get(things, namespace, "a"), "someone", func(o object) { delete(o["metadata"].(object), "ownerReferences") })
-	f.Edit(things, f.Get(things, namespace, "b"), "someone", func(o object) {
+	f.Edit(things, f.Get(things, namespace, "a"), "other-manager", func(o object) { delete(o["metadata"].(object), "ownerReferences") })
+	f.Edit(things, f.Get(things, namespace, "b"), "other-manager", func(o object) {
 		o["metadata"].(object)["ownerReferences"] = []any{owner("Other", "other", "other-uid")}
 	})
 	f.writes()
@@ -344,7 +344,7 @@ func TestComposeHandlesMissingNameAnnotation(t *testing.T) {
 			f := newFixture(v1.ScopeNamespaced, "make")
 			f.desires("make", map[string]object{"a": thing("one", object{})})
 			mustCompose(t, f)
-			f.Edit(things, f.Get(things, namespace, "one"), "someone", func(o object) { delete(o["metadata"].(object), "annotations") })
+			f.Edit(things, f.Get(things, namespace, "one"), "other-manager", func(o object) { delete(o["metadata"].(object), "annotations") })
 			f.writes()
 
 			f.desires("make", map[string]object{"a": thing(tc.desired, object{})})
@@ -617,7 +617,7 @@ func TestComposeRejectsInvalidResources(t *testing.T) {
 			names:  `resource "broken"`,
 		},
 		"InvalidName": {
-			reason: "A name that is no path segment can't be applied to.",
+			reason: "An object cannot be applied if its name is not a valid path segment.",
 			desire: map[string]object{"broken": thing("a/b", object{}), "fine": thing("fine", object{})},
 			names:  `resource "broken"`,
 		},
@@ -644,7 +644,7 @@ func TestComposeRejectsInvalidResources(t *testing.T) {
 			names: `controller`,
 		},
 		"S6ClusterScopedFromNamespaced": {
-			reason: "Owner references don't reach from a cluster-scoped object to a namespaced one.",
+			reason: "A cluster-scoped object cannot have a namespaced owner.",
 			desire: map[string]object{
 				"broken": {"apiVersion": "example.org/v1", "kind": "Cluster"}, "fine": thing("fine", object{}),
 			},
@@ -681,7 +681,7 @@ func TestComposeNeverAdopts(t *testing.T) {
 	f := newFixture(v1.ScopeNamespaced, "make")
 	theirs := &unstructured.Unstructured{Object: thing("theirs", object{})}
 	theirs.SetNamespace(namespace)
-	f.Edit(things, theirs, "someone", func(o object) {
+	f.Edit(things, theirs, "other-manager", func(o object) {
 		o["metadata"].(object)["ownerReferences"] = []any{owner("Other", "other", "other-uid")}
 	})
 	f.desires("make", map[string]object{"a": thing("theirs", object{"ours": true}), "b": thing("b", object{})})
@@ -799,7 +799,7 @@ func TestComposeCredentials(t *testing.T) {
 	secret := &unstructured.Unstructured{Object: object{"apiVersion": "v1", "kind": "Secret"}}
 	secret.SetNamespace("keys")
 	secret.SetName("cloud-key")
-	f.Edit(secrets, secret, "someone", func(o object) { o["data"] = object{"token": "c2VjcmV0"} })
+	f.Edit(secrets, secret, "other-manager", func(o object) { o["data"] = object{"token": "c2VjcmV0"} })
 	mustCompose(t, f)
 	if token := got["cloud"].GetCredentialData().GetData()["token"]; string(token) != "secret" {
 		t.Errorf("token %q", token)
@@ -841,7 +841,7 @@ func TestComposeWithoutAWatch(t *testing.T) {
 	}
 }
 
-// K1: names don't change with attempts, and are valid whatever the key.
+// K1: generated names are stable across retries, and are valid for any key.
 func TestComposeK1NamesAreStable(t *testing.T) {
 	f := newFixture(v1.ScopeNamespaced, "make")
 	keys := []string{"Capitals", "dots.and.dots", "bang!", strings.Repeat("long", 50)}

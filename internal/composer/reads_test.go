@@ -38,7 +38,7 @@ func TestComposeRecordsConnectionSecretsBeforeItReadsThem(t *testing.T) {
 	secret := &unstructured.Unstructured{Object: object{"apiVersion": "v1", "kind": "Secret"}}
 	secret.SetNamespace(namespace)
 	secret.SetName("db-access")
-	f.Edit(secrets, secret, "someone", func(o object) { o["data"] = object{"token": "c2VjcmV0"} })
+	f.Edit(secrets, secret, "other-manager", func(o object) { o["data"] = object{"token": "c2VjcmV0"} })
 	f.recorded = nil
 	mustCompose(t, f)
 	if string(details["token"]) != "secret" {

@@ -61,12 +61,12 @@ func TestReferenceMatches(t *testing.T) {
 			obj:    object("a", "x", nil),
 		},
 		"LabelsOfNameReference": {
-			reason: "labels don't count where there is a name",
+			reason: "labels are ignored if the reference has a name",
 			ref:    Reference{GVK: clusters, Namespace: "a", Name: "x", Labels: ready},
 			kind:   clusters, obj: object("a", "x", nil), want: true,
 		},
 		"Labels": {
-			reason: "an object that carries the labels matches, whatever else it carries",
+			reason: "an object with additional labels matches",
 			ref:    labeled("a", ready), kind: clusters,
 			obj: object("a", "y", map[string]string{"ready": "true", "zone": "1"}), want: true,
 		},

@@ -212,7 +212,7 @@ func TestXREventsAreFilteredByHash(t *testing.T) {
 	before := obj.GetResourceVersion()
 	claim := object(configMaps, ns, "xr")
 	claim.SetLabels(map[string]string{"color": "blue"})
-	must(t, fx.client.Apply(t.Context(), client.ApplyConfigurationFromUnstructured(claim), client.FieldOwner("someone")))
+	must(t, fx.client.Apply(t.Context(), client.ApplyConfigurationFromUnstructured(claim), client.FieldOwner("other-manager")))
 	must(t, fx.client.Get(t.Context(), client.ObjectKeyFromObject(obj), obj))
 	if obj.GetResourceVersion() == before {
 		t.Fatal("the write did not change the resource version")

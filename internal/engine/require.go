@@ -37,7 +37,7 @@ func (r *Reconcile) Require(ctx context.Context, required dependency.Requirement
 }
 
 // clusterScoped returns the form of r that matches events of a cluster-scoped kind. It is tracked
-// in addition to r and belongs to no step, so that seeds equal what the function requested.
+// in addition to r and belongs to no step, so that seeds equal the function's requirements.
 func clusterScoped(r dependency.Requirement) dependency.Requirement {
 	r.Step, r.Reference.Namespace = "", ""
 	return r

@@ -113,7 +113,7 @@ func carries(obj *unstructured.Unstructured, labels map[string]string) bool {
 	return true
 }
 
-// watchError is what the engine returns for a kind that it can't watch (yet).
+// watchError is the engine's error for a kind that it cannot watch yet.
 type watchError struct {
 	starting bool
 }

@@ -152,7 +152,7 @@ func TestSeedsAreDroppedAfterCrash(t *testing.T) {
 	}
 	isDown = false
 	if _, err := runner.Run(t.Context(), step(in)); err != nil {
-		t.Errorf("once it is back: %v", err)
+		t.Errorf("after the function recovered: %v", err)
 	}
 }
 
