@@ -31,7 +31,7 @@ func TestWatchPolicyControlsCachingAndTriggers(t *testing.T) {
 	env := newEnv(t)
 	env.StartOperator()
 	server := env.ServeFunction("reader", framework.ReaderFunction)
-	kind := env.DefineKind("Policed")
+	kind := env.DefineKind("PolicyTarget")
 	env.CreateComposition(kind, framework.Step("reader", nil))
 	cm := env.ConfigMap("settings", nil, map[string]string{"value": "one", "beat": "0"})
 	env.Create(cm)

@@ -167,7 +167,7 @@ func (p *publisher) lockSource(revision pkgv1.Revision) string {
 	return ""
 }
 
-// waitEarlierTestsCleanedUp waits until the revisions of deleted packages are removed. Removing their
+// waitEarlierTestsCleanedUp waits until deleted packages have no revisions left. Removing their
 // finalizers takes writes that are not the current test's.
 func (p *publisher) waitEarlierTestsCleanedUp() {
 	p.T.Helper()
