@@ -35,7 +35,7 @@ spec:
       requiredResources:
       - {requirementName: all, apiVersion: v1, kind: ConfigMap}
       - {requirementName: named, apiVersion: v1, kind: ConfigMap, namespace: default, name: a}
-      - {requirementName: labelled, apiVersion: v1, kind: ConfigMap, matchLabels: {a: b}}
+      - {requirementName: labeled, apiVersion: v1, kind: ConfigMap, matchLabels: {a: b}}
       requiredSchemas:
       - {requirementName: all, apiVersion: v1, kind: ConfigMap}
 `

@@ -27,10 +27,10 @@ func statusOf(usage map[schema.GroupVersionKind]store.Usage) v1alpha1.CacheUsage
 		status.Kinds = append(status.Kinds, v1alpha1.GovernedKind{APIVersion: apiVersion, Kind: kind, Objects: int64(item.Objects)})
 	}
 	status.Kinds = largest(status.Kinds)
-	status.Objects, status.BytesKept, status.BytesNotKept = int64(all.Objects), all.StoredBytes, all.OmittedBytes
+	status.Objects, status.StoredBytes, status.OmittedBytes = int64(all.Objects), all.StoredBytes, all.OmittedBytes
 	if all.Reads != (store.Reads{}) {
 		status.Reads = &v1alpha1.ReadCounts{
-			Hits: all.Reads.Hits, Misses: all.Reads.Misses, LiveReads: all.Reads.Requests, Evictions: all.Reads.Evictions, BytesKept: all.Reads.CachedBytes,
+			Hits: all.Reads.Hits, Misses: all.Reads.Misses, LiveReads: all.Reads.Requests, Evictions: all.Reads.Evictions, CachedBytes: all.Reads.CachedBytes,
 		}
 	}
 	return status
@@ -83,8 +83,8 @@ func sumShards(shards []v1alpha1.ShardUsage) v1alpha1.CacheUsage {
 			continue
 		}
 		total.Objects += s.Objects
-		total.BytesKept += s.BytesKept
-		total.BytesNotKept += s.BytesNotKept
+		total.StoredBytes += s.StoredBytes
+		total.OmittedBytes += s.OmittedBytes
 		for _, k := range s.Kinds {
 			objects[v1alpha1.GovernedKind{APIVersion: k.APIVersion, Kind: k.Kind}] += k.Objects
 		}
@@ -94,7 +94,7 @@ func sumShards(shards []v1alpha1.ShardUsage) v1alpha1.CacheUsage {
 			total.Reads.Misses += s.Reads.Misses
 			total.Reads.LiveReads += s.Reads.LiveReads
 			total.Reads.Evictions += s.Reads.Evictions
-			total.Reads.BytesKept += s.Reads.BytesKept
+			total.Reads.CachedBytes += s.Reads.CachedBytes
 		}
 	}
 	for k, count := range objects {

@@ -22,7 +22,7 @@ func TestStatusSumsUsage(t *testing.T) {
 	})
 	want := v1alpha1.CacheUsage{
 		Kinds:   []v1alpha1.GovernedKind{{APIVersion: "v1", Kind: "Many", Objects: 2}, {APIVersion: "example.org/v1", Kind: "Few", Objects: 1}},
-		Objects: 3, BytesKept: 30, BytesNotKept: 5, Reads: &v1alpha1.ReadCounts{Hits: 1, Misses: 2, LiveReads: 3, Evictions: 4, BytesKept: 5},
+		Objects: 3, StoredBytes: 30, OmittedBytes: 5, Reads: &v1alpha1.ReadCounts{Hits: 1, Misses: 2, LiveReads: 3, Evictions: 4, CachedBytes: 5},
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("-want +got:\n%s", diff)
@@ -42,8 +42,8 @@ func TestStatusLimitsListedKinds(t *testing.T) {
 func TestStatusSumsShards(t *testing.T) {
 	usage := func(n int64) v1alpha1.CacheUsage {
 		return v1alpha1.CacheUsage{
-			Kinds: []v1alpha1.GovernedKind{{APIVersion: "v1", Kind: "Secret", Objects: n}}, Objects: n, BytesKept: 2 * n, BytesNotKept: 3 * n,
-			Reads: &v1alpha1.ReadCounts{Hits: 4 * n, Misses: 5 * n, LiveReads: 6 * n, Evictions: 7 * n, BytesKept: 8 * n},
+			Kinds: []v1alpha1.GovernedKind{{APIVersion: "v1", Kind: "Secret", Objects: n}}, Objects: n, StoredBytes: 2 * n, OmittedBytes: 3 * n,
+			Reads: &v1alpha1.ReadCounts{Hits: 4 * n, Misses: 5 * n, LiveReads: 6 * n, Evictions: 7 * n, CachedBytes: 8 * n},
 		}
 	}
 	shards := []shard.Name{shard.Default, "down", "up"}

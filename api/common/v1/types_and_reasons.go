@@ -19,7 +19,7 @@ const (
 	TypeDeletionsHeld = "DeletionsHeld"
 	// TypeHealthy indicates whether an object, such as a Function, is healthy.
 	TypeHealthy = "Healthy"
-	// TypeUpToDate is reserved: functions can't set it.
+	// TypeUpToDate is reserved: functions cannot set it.
 	TypeUpToDate = "UpToDate"
 )
 

@@ -29,7 +29,7 @@ type HistoryStatus struct {
 // A Reconcile describes one finished reconcile of an XR.
 type Reconcile struct {
 	// Number counts the reconciles since the XR's history began. A gap means that some were dropped.
-	// It is zero if the caller may not list the XRs of all namespaces, or may not see every reconcile.
+	// It is zero if the caller cannot list the XRs of all namespaces, or cannot see every reconcile.
 	Number    int64            `json:"number,omitempty"`
 	StartTime metav1.MicroTime `json:"startTime"`
 	Duration  metav1.Duration  `json:"duration"`
@@ -80,7 +80,7 @@ const (
 // A Trigger is the cause of a reconcile. It describes only one of several coalesced events.
 type Trigger struct {
 	Reason TriggerReason `json:"reason"`
-	// Object is zero if there was no event. It has no namespace and name if the caller may not
+	// Object is zero if there was no event. It has no namespace and name if the caller cannot
 	// read the object, and is zero if such an object is in another namespace than the XR.
 	Object ObjectReference `json:"object,omitzero"`
 	// Delay is the time from the event to the start of the reconcile.
@@ -117,7 +117,7 @@ const (
 // A Write describes a request to change the XR, a composed resource or a connection Secret.
 type Write struct {
 	Action WriteAction `json:"action"`
-	// Object has no namespace and name if the caller may not read the object.
+	// Object has no namespace and name if the caller cannot read the object.
 	Object      ObjectReference `json:"object"`
 	Subresource string          `json:"subresource,omitempty"`
 	Duration    metav1.Duration `json:"duration"`

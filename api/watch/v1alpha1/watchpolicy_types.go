@@ -185,8 +185,10 @@ type ReadCounts struct {
 	LiveReads int64 `json:"liveReads"`
 	// Evictions is the number of objects evicted from the cache. Increase cacheBytes to reduce it.
 	Evictions int64 `json:"evictions"`
-	// BytesKept is the current size of the cache, at most cacheBytes per kind.
-	BytesKept int64 `json:"bytesKept"`
+	// CachedBytes is the current size of the cache, at most cacheBytes per kind.
+	//
+	// +optional
+	CachedBytes int64 `json:"cachedBytes"`
 }
 
 // WatchPolicyStatus is the observed state of a WatchPolicy.
@@ -227,15 +229,15 @@ type CacheUsage struct {
 	// +optional
 	Objects int64 `json:"objects,omitempty"`
 
-	// BytesKept is the approximate JSON size of the cached content. Memory usage differs because
+	// StoredBytes is the approximate JSON size of the cached content. Memory usage differs because
 	// objects share identical values.
 	// +optional
-	BytesKept int64 `json:"bytesKept,omitempty"`
+	StoredBytes int64 `json:"storedBytes,omitempty"`
 
-	// BytesNotKept is the approximate size of the content that was received but not cached.
+	// OmittedBytes is the approximate size of the content that was received but not cached.
 	// OnDemand watches receive only metadata.
 	// +optional
-	BytesNotKept int64 `json:"bytesNotKept,omitempty"`
+	OmittedBytes int64 `json:"omittedBytes,omitempty"`
 
 	// Reads reports on-demand reads of partially cached objects.
 	// +optional
@@ -251,7 +253,7 @@ type CacheUsage struct {
 // +kubebuilder:resource:scope=Cluster,categories=crosswatch,shortName=wp,path=watchpolicies
 // +kubebuilder:printcolumn:name="STORE",type="string",JSONPath=".spec.store"
 // +kubebuilder:printcolumn:name="OBJECTS",type="integer",JSONPath=".status.objects"
-// +kubebuilder:printcolumn:name="KEPT",type="integer",JSONPath=".status.bytesKept"
+// +kubebuilder:printcolumn:name="BYTES",type="integer",JSONPath=".status.storedBytes"
 // +kubebuilder:printcolumn:name="ACCEPTED",type="string",JSONPath=".status.conditions[?(@.type=='Accepted')].status"
 // +kubebuilder:printcolumn:name="AGE",type="date",JSONPath=".metadata.creationTimestamp"
 type WatchPolicy struct {

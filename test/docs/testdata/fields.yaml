@@ -594,13 +594,13 @@
   - WatchPolicy.status.kinds.kind
   - WatchPolicy.status.kinds.objects
   - WatchPolicy.status.objects
-  - WatchPolicy.status.bytesKept
-  - WatchPolicy.status.bytesNotKept
+  - WatchPolicy.status.storedBytes
+  - WatchPolicy.status.omittedBytes
   - WatchPolicy.status.reads.hits
   - WatchPolicy.status.reads.misses
   - WatchPolicy.status.reads.liveReads
   - WatchPolicy.status.reads.evictions
-  - WatchPolicy.status.reads.bytesKept
+  - WatchPolicy.status.reads.cachedBytes
 - test: controllers/watchpolicy.TestStatusSumsShards
   fields:
   - WatchPolicy.status.shards.name
@@ -609,13 +609,13 @@
   - WatchPolicy.status.shards.kinds.kind
   - WatchPolicy.status.shards.kinds.objects
   - WatchPolicy.status.shards.objects
-  - WatchPolicy.status.shards.bytesKept
-  - WatchPolicy.status.shards.bytesNotKept
+  - WatchPolicy.status.shards.storedBytes
+  - WatchPolicy.status.shards.omittedBytes
   - WatchPolicy.status.shards.reads.hits
   - WatchPolicy.status.shards.reads.misses
   - WatchPolicy.status.shards.reads.liveReads
   - WatchPolicy.status.shards.reads.evictions
-  - WatchPolicy.status.shards.reads.bytesKept
+  - WatchPolicy.status.shards.reads.cachedBytes
 # The first test covers the conversion to a store.Policy, and the others cover its effect.
 - test: internal/storepolicy.TestCompileCopiesSettings
   fields:

@@ -53,7 +53,7 @@ func TestWatchPolicyControlsCachingAndTriggers(t *testing.T) {
 		s := env.Get(policy).Object["status"].(map[string]any)
 		reads, _ := s["reads"].(map[string]any)
 		kinds, _ := s["kinds"].([]any)
-		return len(kinds) == 1 && s["objects"] != nil && s["bytesKept"] != nil && s["bytesNotKept"] != nil && reads["liveReads"] != nil, fmt.Sprint(s)
+		return len(kinds) == 1 && s["objects"] != nil && s["storedBytes"] != nil && s["omittedBytes"] != nil && reads["liveReads"] != nil, fmt.Sprint(s)
 	})
 	env.WaitStable(server.TotalCalls)
 
