@@ -34,6 +34,11 @@ type loopFixture struct {
 	times     int
 }
 
+// withoutRefill makes the circuit open after a fixed number of writes, and stay open, at any speed.
+func withoutRefill(c *engine.Config) {
+	c.Breaker = breaker.Settings{Budget: 3, Refill: time.Hour, MaxDelay: time.Hour, Recovery: 2 * time.Hour}
+}
+
 // newOpenCircuit returns a fixture whose circuit has just opened.
 func newOpenCircuit(t *testing.T, controller string, settings ...func(*engine.Config)) *loopFixture {
 	t.Helper()
@@ -92,7 +97,7 @@ func writes(objects ...*unstructured.Unstructured) []dependency.Write {
 
 func TestCircuitReportsLoopObject(t *testing.T) {
 	before := seriesOf(t, "controller", "names")["crosswatch_circuit_openings_total"]
-	l := newOpenCircuit(t, "names")
+	l := newOpenCircuit(t, "names", withoutRefill)
 	want := breaker.Loop{Object: breaker.Object{Kind: secrets, Name: types.NamespacedName{Namespace: l.name.Namespace, Name: "contested"}}, Rewritten: true, Unstable: true}
 	if diff := cmp.Diff(want, l.c.For(l.name).Circuit().Loop); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
@@ -109,16 +114,15 @@ func TestCircuitReportsLoopObject(t *testing.T) {
 // The loop names the object whose drift is corrected, even if another object triggers the
 // reconciles.
 func TestCircuitReportsDriftCorrectedObject(t *testing.T) {
-	l := newLoopFixture(t, "restores")
+	l := newLoopFixture(t, "restores", withoutRefill)
 	restored := named(secrets, l.name.Namespace, "restored")
 	other := dependency.Write{Reference: named(secrets, l.name.Namespace, "other")}
-	l.expect(l.name)
 	for !l.c.For(l.name).Circuit().Open {
+		l.expect(l.name)
 		r := l.c.Begin(l.name)
 		r.Cause()
 		r.Finish(engine.Outcome{Writes: []dependency.Write{other, {Reference: restored, DriftCorrected: true}}})
 		l.change(l.contested)
-		l.expect(l.name)
 	}
 	want := breaker.Loop{Object: breaker.Object{Kind: secrets, Name: types.NamespacedName{Namespace: l.name.Namespace, Name: "restored"}}, Rewritten: true}
 	if diff := cmp.Diff(want, l.c.For(l.name).Circuit().Loop); diff != "" {
@@ -142,8 +146,8 @@ func TestDriftCorrectionWithoutEventIsCharged(t *testing.T) {
 
 func TestOpenCircuitDelaysEvents(t *testing.T) {
 	l := newOpenCircuit(t, "waits")
-	wait := l.c.For(l.name).Circuit().Wait
 	start := time.Now()
+	wait := l.c.For(l.name).Circuit().Wait
 	l.change(l.contested)
 	l.expect(l.name)
 	if took := time.Since(start); took < wait-10*time.Millisecond {
@@ -155,9 +159,6 @@ func TestOpenCircuitDelaysEvents(t *testing.T) {
 }
 
 func TestExemptEventsBypassOpenCircuit(t *testing.T) {
-	long := func(c *engine.Config) {
-		c.Breaker = breaker.Settings{Budget: 3, Refill: time.Hour, MaxDelay: time.Hour, Recovery: 2 * time.Hour}
-	}
 	for name, act := range map[string]func(*loopFixture){
 		"NewRevision": func(l *loopFixture) {
 			l.c.EnqueueForChange(configMaps, types.NamespacedName{Name: "composition"}, l.name)
@@ -165,7 +166,7 @@ func TestExemptEventsBypassOpenCircuit(t *testing.T) {
 		"XRDeleted": func(l *loopFixture) { must(l.t, l.client.Delete(l.t.Context(), l.obj)) },
 	} {
 		t.Run(name, func(t *testing.T) {
-			l := newOpenCircuit(t, "exempt", long)
+			l := newOpenCircuit(t, "exempt", withoutRefill)
 			act(l)
 			l.expect(l.name)
 		})
@@ -201,7 +202,7 @@ func TestF3RecreatedXRHasClosedCircuit(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			l := newOpenCircuit(t, "forgets")
+			l := newOpenCircuit(t, "forgets", withoutRefill)
 			act(l)
 			if l.c.For(l.name).Circuit().Open {
 				t.Error("the circuit is open")

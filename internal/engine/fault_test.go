@@ -83,8 +83,8 @@ func (s status) RoundTrip(r *http.Request) (*http.Response, error) {
 	}, nil
 }
 
-// shortTimeout makes hung requests time out quickly.
-func shortTimeout(c *engine.Config) { c.Timing = store.Timing{Response: 300 * time.Millisecond} }
+// shortTimeout makes hung requests time out quickly. It also applies to the requests that must succeed.
+func shortTimeout(c *engine.Config) { c.Timing = store.Timing{Response: 2 * time.Second} }
 
 // leases is in an API group that these faults do not affect.
 var leases = schema.GroupVersionKind{Group: "coordination.k8s.io", Version: "v1", Kind: "Lease"}

@@ -32,7 +32,7 @@ type outage struct {
 	broken bool                 // guarded by mu
 	failed bool                 // a request failed; guarded by mu
 	open   []context.CancelFunc // cancels requests for the resource; guarded by mu
-	opened time.Time            // start of the last request; guarded by mu
+	opened time.Time            // time of the last response; guarded by mu
 }
 
 func (o *outage) RoundTrip(r *http.Request) (*http.Response, error) {
@@ -50,8 +50,9 @@ func (o *outage) RoundTrip(r *http.Request) (*http.Response, error) {
 	}
 	defer o.mu.Unlock()
 	ctx, cancel := context.WithCancel(r.Context())
+	response, err := o.next.RoundTrip(r.WithContext(ctx))
 	o.open, o.opened = append(o.open, cancel), time.Now()
-	return o.next.RoundTrip(r.WithContext(ctx))
+	return response, err
 }
 
 // awaitRequest waits until a request has failed.
@@ -67,7 +68,7 @@ func (o *outage) awaitRequest(t *testing.T) {
 // awaitOpen waits until the last request has been open long enough to count as a healthy watch.
 func (o *outage) awaitOpen(t *testing.T) {
 	t.Helper()
-	const lasts = 1100 * time.Millisecond
+	const lasts = 2 * time.Second
 	eventually(t, func() bool {
 		o.mu.Lock()
 		defer o.mu.Unlock()
