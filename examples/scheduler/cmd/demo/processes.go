@@ -18,7 +18,7 @@ import (
 )
 
 const (
-	stopTimeout  = 15 * time.Second
+	stopTimeout  = time.Minute
 	readyTimeout = time.Minute
 	// tailBytes is how much of a log is shown when its process fails.
 	tailBytes = 3000

@@ -184,7 +184,7 @@ func (s *scenario) show(ctx context.Context) error {
 // kubectl runs kubectl and checks that its output contains want. It retries a call that was slow
 // enough for the deletion webhook to have timed out.
 func (s *scenario) kubectl(ctx context.Context, args []string, want string) (output string, err error) {
-	for late, left := true, 3; late && left > 0; left-- {
+	for late, left := true, 10; late && left > 0; left-- {
 		began := time.Now()
 		output, err = s.plane.KubectlCombinedOutput(ctx, args...)
 		if err != nil {

@@ -18,7 +18,7 @@ import (
 
 const (
 	// waitTimeout limits each wait for an expectation.
-	waitTimeout = 30 * time.Second
+	waitTimeout = 2 * time.Minute
 	// quietTime is how long objects must be unchanged for the system to count as idle.
 	quietTime = 150 * time.Millisecond
 )
