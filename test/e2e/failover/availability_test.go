@@ -140,7 +140,7 @@ func (env *testEnv) waitWatchStates(leader string, want map[string]watchv1alpha1
 func TestS12FailoverUnderLoadRestoresWatchesAndMissesNoChange(t *testing.T) {
 	const xrs = 200
 	env := newEnv(t)
-	first := env.StartProcess("--status-interval=1s", "--leader-elect-lease-duration=12s", "--leader-elect-renew-deadline=7s")
+	first := env.StartProcess("--status-interval=1s", "--leader-elect-lease-duration=20s", "--leader-elect-renew-deadline=10s")
 	firstName := env.waitNewLeader("")
 	second := env.StartProcess("--status-interval=1s")
 

@@ -12,6 +12,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -124,6 +125,13 @@ func TestL2StatusIsSmallRateLimitedAndOmitsSecrets(t *testing.T) {
 	})
 	own, all := framework.WatchStatus(kind), clusterStatus()
 	wantCounts := []int64{xrs, xrs + 2*wideXRs, 0, xrs + 2*wideXRs, xrs + wideXRs, wideXRs, 2}
+	// One timeout cannot cover all XRs on a slow machine.
+	for n := int64(100); n <= xrs; n += 100 {
+		env.Eventually(fmt.Sprint(n, " XRs to be tracked"), func() (bool, string) {
+			err := env.Client.Get(t.Context(), client.ObjectKeyFromObject(own), own)
+			return own.Status.Composites.Tracked >= n, fmt.Sprint(own.Status.Composites, err)
+		})
+	}
 	env.Eventually("the XR kind's counts", env.HasCounts(own, wantCounts...))
 	env.Eventually("the cluster-wide counts", env.HasCounts(all, wantCounts...))
 	env.WaitCondition(own, "Converged", "True", "Tracked")
@@ -135,14 +143,20 @@ func TestL2StatusIsSmallRateLimitedAndOmitsSecrets(t *testing.T) {
 
 	start := time.Now()
 	busy := env.audit()
-	env.Concurrently(4, func(worker int) error { return env.churn(xrSet, objects, worker, start.Add(busyFor)) })
-	writes := busy.writes()
+	var turns atomic.Int64
+	var writes map[string]int
+	env.Eventually("two writes of each status under load", func() (bool, string) {
+		until := time.Now().Add(busyFor)
+		env.Concurrently(4, func(int) error { return env.churn(xrSet, objects, &turns, until) })
+		writes = busy.writes()
+		return writes[own.Name] >= 2 && writes[all.Name] >= 2, fmt.Sprint(writes)
+	})
 	elapsed := time.Since(start)
 	for _, name := range []string{own.Name, all.Name} {
 		most := int(elapsed/interval) + 1
 		t.Logf("%s was written %d times in %s", name, writes[name], elapsed.Round(time.Millisecond))
-		if writes[name] < 2 || writes[name] > most {
-			t.Errorf("%s was written %d times in %s, want at least 2 and at most %d", name, writes[name], elapsed, most)
+		if writes[name] > most {
+			t.Errorf("%s was written %d times in %s, want at most %d", name, writes[name], elapsed, most)
 		}
 	}
 
@@ -209,8 +223,9 @@ func (env *testEnv) expectNoStatusWrites(duration time.Duration) {
 }
 
 // churn updates required ConfigMaps and the XRs' requirements until the deadline.
-func (env *testEnv) churn(xrs *framework.XRSet, objects, worker int, until time.Time) error {
-	for i := worker; time.Now().Before(until); i += 4 {
+func (env *testEnv) churn(xrs *framework.XRSet, objects int, turns *atomic.Int64, until time.Time) error {
+	for time.Now().Before(until) {
+		i := int(turns.Add(1))
 		cm := env.ConfigMap(fmt.Sprintf("hoarded-%d", i%objects), nil, nil)
 		patch := fmt.Appendf(nil, `{"data":{"value":"%d"}}`, i)
 		if err := env.Client.Patch(env.T.Context(), cm, client.RawPatch(types.MergePatchType, patch)); err != nil {

@@ -70,7 +70,7 @@ func TestR4StandbyPreservesRestoredObject(t *testing.T) {
 	env := newReplicaEnv(t, "Heir")
 	leader := env.startReplica(elected, func(o *app.Options, _ *rest.Config) {
 		// The standby must wait for the restored Lease to expire.
-		o.LeaderElectLeaseDuration, o.LeaderElectRenewDeadline = 15*time.Second, 10*time.Second
+		o.LeaderElectLeaseDuration, o.LeaderElectRenewDeadline = 20*time.Second, 10*time.Second
 	})
 	env.populate()
 	env.startReplica(elected, proxied)

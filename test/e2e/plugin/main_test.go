@@ -48,6 +48,7 @@ func TestMain(m *testing.M) {
 
 func operatorOptions() app.Options {
 	o := framework.OperatorOptions()
+	o.FunctionCallTimeout = framework.Timeout // One test keeps calls hanging until it cancels them.
 	o.StatusInterval = 200 * time.Millisecond
 	o.FunctionRuntime = app.FunctionRuntimeExternal
 	o.DefaultResponseTTL = 4 * time.Hour

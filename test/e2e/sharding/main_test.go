@@ -21,8 +21,9 @@ import (
 
 func TestMain(m *testing.M) { os.Exit(framework.Main(m, framework.DefaultOptions())) }
 
-// shortLease holds the flags of a shard whose Lease a test lets expire.
-var shortLease = []string{"--leader-elect-lease-duration=12s", "--leader-elect-renew-deadline=8s"}
+// shortLease holds the flags of a shard whose Lease a test lets expire. Shorter values would
+// also shorten the timeout of each Lease request.
+var shortLease = []string{"--leader-elect-lease-duration=20s", "--leader-elect-renew-deadline=10s"}
 
 // testEnv adds this package's helpers to framework.Env. Each test starts its own shards, so tests
 // cannot run in parallel. Cleanup needs every XRD to be assigned to a running shard.

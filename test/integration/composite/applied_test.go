@@ -207,7 +207,7 @@ func TestW6PollsAndRequestsCallTheFunction(t *testing.T) {
 	env.Eventually("the value after a request", env.HasField(xr, "1", "status", "value"))
 
 	env.setAnnotation(xr, v1.AnnotationPollInterval, "1s")
-	env.WaitStable(server.TotalCalls)
+	env.awaitMoreCalls(server, 3)
 	external.Store(2)
 	env.Eventually("the value after a poll", env.HasField(xr, "2", "status", "value"))
 }

@@ -156,7 +156,7 @@ func (env *testEnv) openCircuits(kind string) float64 {
 // and the circuit closes when the loop ends.
 func TestF1UpdateLoopIsThrottledAndReported(t *testing.T) {
 	s := breaker.DefaultSettings()
-	s.Budget, s.Refill, s.MaxDelay, s.Recovery = 30, time.Second, 2*time.Second, 5*time.Second
+	s.Budget, s.Refill, s.MaxDelay, s.Recovery = 30, time.Second, 2*time.Second, 10*time.Second
 	env, kind, _ := newEnvWithFunction(t, "writer", writer, withBreaker(s))
 	env.Create(env.ConfigMap("settings", nil, map[string]string{"value": "one"}))
 	other := env.CreateXR(kind, "other", map[string]any{"settings": "settings"})
