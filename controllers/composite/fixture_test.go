@@ -73,20 +73,20 @@ type fixture struct {
 }
 
 func newFixture() *fixture {
-	w := &fixture{
+	f := &fixture{
 		Server:  fakeapi.New(),
 		Tracker: dependency.NewTracker(),
 		sent:    map[string]bool{},
 		clock:   clocktesting.NewFakePassiveClock(time.Date(2026, 1, 2, 3, 0, 0, 0, time.UTC)),
 		respond: func(*fnv1.RunFunctionRequest) *fnv1.RunFunctionResponse { return &fnv1.RunFunctionResponse{} },
 	}
-	w.ttl = 2 * time.Hour
-	w.reader.definition.Name = "apps.example.org"
-	w.reader.compositions = []v1.Composition{composition("apps-small", nil)}
-	w.reader.revisions = []v1.CompositionRevision{sample.Revision("apps-small", 1)}
-	w.restart()
-	w.Edit(apps, emptyXR(), "user", func(o object) { o["spec"] = object{"size": int64(1)} })
-	return w
+	f.ttl = 2 * time.Hour
+	f.reader.definition.Name = "apps.example.org"
+	f.reader.compositions = []v1.Composition{composition("apps-small", nil)}
+	f.reader.revisions = []v1.CompositionRevision{sample.Revision("apps-small", 1)}
+	f.restart()
+	f.Edit(apps, emptyXR(), "user", func(o object) { o["spec"] = object{"size": int64(1)} })
+	return f
 }
 
 // restart discards the reconciler's in-memory state.

@@ -33,13 +33,13 @@ import (
 )
 
 func TestReconcileConverges(t *testing.T) {
-	w := newFixture()
-	w.respond = withStatus(object{"replicas": 2})
-	w.mustReconcile(t)
-	if diff := cmp.Diff([]string{"apply apps", "apply apps/status"}, w.writes()); diff != "" {
+	f := newFixture()
+	f.respond = withStatus(object{"replicas": 2})
+	f.mustReconcile(t)
+	if diff := cmp.Diff([]string{"apply apps", "apply apps/status"}, f.writes()); diff != "" {
 		t.Errorf("writes of the first reconcile (-want +got):\n%s", diff)
 	}
-	app := w.app()
+	app := f.app()
 	if app.CompositionRef() != "apps-small" || app.CompositionRevisionRef() != "apps-small-1" {
 		t.Errorf("composed with %q, %q", app.CompositionRef(), app.CompositionRevisionRef())
 	}
@@ -49,19 +49,19 @@ func TestReconcileConverges(t *testing.T) {
 	for conditionType, reason := range map[string]string{
 		commonv1.TypeSynced: commonv1.ReasonReconcileSuccess, commonv1.TypeReady: commonv1.ReasonAvailable,
 	} {
-		if c := w.condition(t, conditionType); c.Reason != reason || c.Status != corev1.ConditionTrue {
+		if c := f.condition(t, conditionType); c.Reason != reason || c.Status != corev1.ConditionTrue {
 			t.Errorf("condition %+v", c)
 		}
 	}
 
-	w.clock.SetTime(w.clock.Now().Add(time.Hour))
-	w.mustReconcile(t)
-	w.restart()
-	w.mustReconcile(t)
-	if got := w.writes(); len(got) > 0 {
+	f.clock.SetTime(f.clock.Now().Add(time.Hour))
+	f.mustReconcile(t)
+	f.restart()
+	f.mustReconcile(t)
+	if got := f.writes(); len(got) > 0 {
 		t.Errorf("unexpected writes: %q", got)
 	}
-	if got := w.takeEvents(); len(got) > 0 {
+	if got := f.takeEvents(); len(got) > 0 {
 		t.Errorf("unexpected events: %q", got)
 	}
 }
@@ -69,8 +69,8 @@ func TestReconcileConverges(t *testing.T) {
 // Each reconcile reads the status that the previous one wrote. Every hop takes one reconcile, and
 // the final reconcile writes nothing.
 func TestReconcileStatusFeedbackConverges(t *testing.T) {
-	w := newFixture()
-	w.respond = func(req *fnv1.RunFunctionRequest) *fnv1.RunFunctionResponse {
+	f := newFixture()
+	f.respond = func(req *fnv1.RunFunctionRequest) *fnv1.RunFunctionResponse {
 		status, _ := req.GetObserved().GetComposite().GetResource().AsMap()["status"].(object)
 		next := object{"first": "a"}
 		for from, to := range map[string]string{"first": "second", "second": "third"} {
@@ -81,38 +81,38 @@ func TestReconcileStatusFeedbackConverges(t *testing.T) {
 		return withStatus(next)(req)
 	}
 	for hop := range 3 {
-		w.mustReconcile(t)
-		if got := w.writes(); len(got) == 0 || got[len(got)-1] != "apply apps/status" {
+		f.mustReconcile(t)
+		if got := f.writes(); len(got) == 0 || got[len(got)-1] != "apply apps/status" {
 			t.Errorf("hop %d writes %q", hop, got)
 		}
 	}
-	w.mustReconcile(t)
-	if got := w.writes(); len(got) > 0 {
+	f.mustReconcile(t)
+	if got := f.writes(); len(got) > 0 {
 		t.Errorf("unexpected writes: %q", got)
 	}
-	if got, _, _ := unstructured.NestedString(w.app().Object, "status", "third"); got != "a" {
+	if got, _, _ := unstructured.NestedString(f.app().Object, "status", "third"); got != "a" {
 		t.Errorf("the third hop has %q", got)
 	}
 }
 
 func TestReconcileDoesNotPersistRequirements(t *testing.T) {
-	w := newFixture()
-	w.mustReconcile(t)
-	stored, err := json.Marshal(w.app().Object)
+	f := newFixture()
+	f.mustReconcile(t)
+	stored, err := json.Marshal(f.app().Object)
 	if err != nil {
 		t.Fatal(err)
 	}
 	if strings.Contains(string(stored), "luster") {
 		t.Errorf("the stored XR contains requirements: %s", stored)
 	}
-	if got := w.Stats().Required; got != 1 {
+	if got := f.Stats().Required; got != 1 {
 		t.Errorf("%d references are tracked, want 1", got)
 	}
 }
 
 func TestReconcileFatal(t *testing.T) {
-	w := newFixture()
-	w.respond = func(req *fnv1.RunFunctionRequest) *fnv1.RunFunctionResponse {
+	f := newFixture()
+	f.respond = func(req *fnv1.RunFunctionRequest) *fnv1.RunFunctionResponse {
 		r := withStatus(object{"replicas": 2})(req)
 		r.Conditions = []*fnv1.Condition{
 			{Type: "Placed", Status: fnv1.Status_STATUS_CONDITION_TRUE, Reason: "Fits"},
@@ -120,24 +120,24 @@ func TestReconcileFatal(t *testing.T) {
 		}
 		return r
 	}
-	w.mustReconcile(t)
+	f.mustReconcile(t)
 	// L1: conditions owned by other field managers are preserved.
-	w.EditStatus(apps, emptyXR(), "other-manager", func(o object) {
+	f.EditStatus(apps, emptyXR(), "other-manager", func(o object) {
 		have, _, _ := unstructured.NestedSlice(o, "status", "conditions")
 		theirs := object{"type": "Theirs", "status": "True", "reason": "Sure", "lastTransitionTime": "2025-01-01T00:00:00Z"}
 		if err := unstructured.SetNestedSlice(o, append(have, theirs), "status", "conditions"); err != nil {
 			t.Fatal(err)
 		}
 	})
-	w.writes()
+	f.writes()
 
-	w.respond = func(*fnv1.RunFunctionRequest) *fnv1.RunFunctionResponse {
+	f.respond = func(*fnv1.RunFunctionRequest) *fnv1.RunFunctionResponse {
 		return &fnv1.RunFunctionResponse{
 			Conditions: []*fnv1.Condition{{Type: "Placed", Status: fnv1.Status_STATUS_CONDITION_FALSE, Reason: "NoRoom"}},
 			Results:    []*fnv1.Result{{Severity: fnv1.Severity_SEVERITY_FATAL, Message: "no cluster is ready"}},
 		}
 	}
-	if _, err := w.reconcile(t); err == nil {
+	if _, err := f.reconcile(t); err == nil {
 		t.Error("want an error so that a fatal result is retried")
 	}
 	want := map[string]string{
@@ -145,29 +145,29 @@ func TestReconcileFatal(t *testing.T) {
 		"Placed": "NoRoom", "Responsive": "WatchCircuitClosed", "Paid": commonv1.ReasonFatalError, "Theirs": "Sure",
 	}
 	got := map[string]string{}
-	for _, c := range w.app().Conditions() {
+	for _, c := range f.app().Conditions() {
 		got[c.Type] = c.Reason
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("conditions (-want +got):\n%s", diff)
 	}
-	if replicas, _, _ := unstructured.NestedInt64(w.app().Object, "status", "replicas"); replicas != 2 {
-		t.Errorf("the XR did not keep its status: %v", w.app().Object["status"])
+	if replicas, _, _ := unstructured.NestedInt64(f.app().Object, "status", "replicas"); replicas != 2 {
+		t.Errorf("the XR did not keep its status: %v", f.app().Object["status"])
 	}
 	wantEvents := []string{
 		"Warning NoRoom: Placed is False",
 		`Warning ReconcileError: Synced is False: pipeline: step "make" returned a fatal result: no cluster is ready`,
 	}
-	if diff := cmp.Diff(wantEvents, w.takeEvents()); diff != "" {
+	if diff := cmp.Diff(wantEvents, f.takeEvents()); diff != "" {
 		t.Errorf("events (-want +got):\n%s", diff)
 	}
-	if w.Stats().Required != 1 {
-		t.Errorf("a failed reconcile dropped dependencies: %+v", w.Stats())
+	if f.Stats().Required != 1 {
+		t.Errorf("a failed reconcile dropped dependencies: %+v", f.Stats())
 	}
 
-	w.writes()
-	_, _ = w.reconcile(t)
-	if writes, reported := w.writes(), w.takeEvents(); len(writes)+len(reported) > 0 {
+	f.writes()
+	_, _ = f.reconcile(t)
+	if writes, reported := f.writes(), f.takeEvents(); len(writes)+len(reported) > 0 {
 		t.Errorf("a repeated failure writes %q and records events %q", writes, reported)
 	}
 }
@@ -198,20 +198,20 @@ func TestReconcileErrors(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			w := newFixture()
-			w.runErr = tc.err
-			_, err := w.reconcile(t)
+			f := newFixture()
+			f.runErr = tc.err
+			_, err := f.reconcile(t)
 			if got := err != nil; got != tc.retried {
 				t.Errorf("%s Error: %v", tc.reason, err)
 			}
-			if got := w.forbidden == 1; got != tc.forbidden {
-				t.Errorf("%s Marked forbidden %d times", tc.reason, w.forbidden)
+			if got := f.forbidden == 1; got != tc.forbidden {
+				t.Errorf("%s Marked forbidden %d times", tc.reason, f.forbidden)
 			}
-			if c := w.condition(t, commonv1.TypeSynced); c.Reason != tc.want || c.Status != corev1.ConditionFalse {
+			if c := f.condition(t, commonv1.TypeSynced); c.Reason != tc.want || c.Status != corev1.ConditionFalse {
 				t.Errorf("%s Condition: %+v", tc.reason, c)
 			}
-			if w.Stats().Required != 1 {
-				t.Errorf("%s Not recorded: %+v", tc.reason, w.Stats())
+			if f.Stats().Required != 1 {
+				t.Errorf("%s Not recorded: %+v", tc.reason, f.Stats())
 			}
 		})
 	}
@@ -219,79 +219,79 @@ func TestReconcileErrors(t *testing.T) {
 
 // If a watch fails before it delivers a new object, it may never deliver the object's deletion.
 func TestReconcileRequeuesForUnobservedWrites(t *testing.T) {
-	w := newFixture()
-	w.respond = func(*fnv1.RunFunctionRequest) *fnv1.RunFunctionResponse {
+	f := newFixture()
+	f.respond = func(*fnv1.RunFunctionRequest) *fnv1.RunFunctionResponse {
 		return &fnv1.RunFunctionResponse{Desired: &fnv1.State{Resources: map[string]*fnv1.Resource{
 			"a": {Resource: toStruct(object{"apiVersion": "example.org/v1", "kind": "Thing", "metadata": object{"name": "a"}})},
 		}}}
 	}
-	if result := w.mustReconcile(t); result.RequeueAfter != apply.StaleCacheTimeout {
+	if result := f.mustReconcile(t); result.RequeueAfter != apply.StaleCacheTimeout {
 		t.Errorf("the XR is requeued after %s, want %s", result.RequeueAfter, apply.StaleCacheTimeout)
 	}
-	w.Remove(schema.GroupVersionResource{Group: "example.org", Version: "v1", Resource: "things"}, key.Namespace, "a")
-	if result := w.mustReconcile(t); result.RequeueAfter != 2*apply.StaleCacheTimeout {
+	f.Remove(schema.GroupVersionResource{Group: "example.org", Version: "v1", Resource: "things"}, key.Namespace, "a")
+	if result := f.mustReconcile(t); result.RequeueAfter != 2*apply.StaleCacheTimeout {
 		t.Errorf("an XR that writes again each time is requeued after %s", result.RequeueAfter)
 	}
-	w.Remove(schema.GroupVersionResource{Group: "example.org", Version: "v1", Resource: "things"}, key.Namespace, "a")
-	w.circuit.Wait, w.trigger = time.Minute, &engine.Cause{}
-	if result := w.mustReconcile(t); result.RequeueAfter != time.Minute {
+	f.Remove(schema.GroupVersionResource{Group: "example.org", Version: "v1", Resource: "things"}, key.Namespace, "a")
+	f.circuit.Wait, f.trigger = time.Minute, &engine.Cause{}
+	if result := f.mustReconcile(t); result.RequeueAfter != time.Minute {
 		t.Errorf("a throttled XR is requeued after %s", result.RequeueAfter)
 	}
-	if result := w.mustReconcile(t); result.RequeueAfter <= apply.StaleCacheTimeout {
+	if result := f.mustReconcile(t); result.RequeueAfter <= apply.StaleCacheTimeout {
 		t.Errorf("the object is cached, but the XR is requeued after %s", result.RequeueAfter)
 	}
 }
 
 // An XR migrated from Crossplane stays Ready even if its first reconcile fails.
 func TestReconcilePreservesReadyAfterMigration(t *testing.T) {
-	w := newFixture()
-	w.Edit(apps, emptyXR(), "crossplane", func(o object) {
+	f := newFixture()
+	f.Edit(apps, emptyXR(), "crossplane", func(o object) {
 		o["status"] = object{"conditions": []any{object{"type": "Ready", "status": "True", "reason": "Available"}}}
 	})
-	w.runErr = errors.New("unreachable")
-	if _, err := w.reconcile(t); err == nil {
+	f.runErr = errors.New("unreachable")
+	if _, err := f.reconcile(t); err == nil {
 		t.Error("the XR is not retried")
 	}
-	if c := w.condition(t, commonv1.TypeReady); c.Status != corev1.ConditionTrue {
+	if c := f.condition(t, commonv1.TypeReady); c.Status != corev1.ConditionTrue {
 		t.Errorf("Ready is %+v", c)
 	}
-	if c := w.condition(t, commonv1.TypeSynced); c.Status != corev1.ConditionFalse {
+	if c := f.condition(t, commonv1.TypeSynced); c.Status != corev1.ConditionFalse {
 		t.Errorf("Synced is %+v", c)
 	}
 }
 
 // A function at its concurrency limit may be healthy, so the XR is retried without a status update.
 func TestReconcileDefersStatusForBusyFunction(t *testing.T) {
-	w := newFixture()
-	w.mustReconcile(t)
-	w.writes()
-	w.annotate("touched", "true")
-	w.runErr = fmt.Errorf("step: %w", &function.CallError{Function: "f", Throttled: true})
-	if result, err := w.reconcile(t); err != nil || result.RequeueAfter < busyRetryDelay || result.RequeueAfter > 2*busyRetryDelay {
+	f := newFixture()
+	f.mustReconcile(t)
+	f.writes()
+	f.annotate("touched", "true")
+	f.runErr = fmt.Errorf("step: %w", &function.CallError{Function: "f", Throttled: true})
+	if result, err := f.reconcile(t); err != nil || result.RequeueAfter < busyRetryDelay || result.RequeueAfter > 2*busyRetryDelay {
 		t.Errorf("got %+v and error %v, want a prompt retry without backoff", result, err)
 	}
-	if got := w.writes(); len(got) > 0 {
+	if got := f.writes(); len(got) > 0 {
 		t.Errorf("unexpected writes: %q", got)
 	}
-	if c := w.condition(t, commonv1.TypeSynced); c.Status != corev1.ConditionTrue {
+	if c := f.condition(t, commonv1.TypeSynced); c.Status != corev1.ConditionTrue {
 		t.Errorf("Synced is %+v", c)
 	}
 
 	reported := func(why string) {
 		t.Helper()
-		if _, err := w.reconcile(t); err == nil {
+		if _, err := f.reconcile(t); err == nil {
 			t.Error("the XR is not retried")
 		}
-		if c := w.condition(t, commonv1.TypeSynced); c.Status != corev1.ConditionFalse {
+		if c := f.condition(t, commonv1.TypeSynced); c.Status != corev1.ConditionFalse {
 			t.Errorf("%s, but Synced is %+v", why, c)
 		}
 	}
-	w.clock.SetTime(w.clock.Now().Add(statusGracePeriod))
+	f.clock.SetTime(f.clock.Now().Add(statusGracePeriod))
 	reported("the grace period expired")
 
-	w.runErr = nil
-	w.mustReconcile(t)
-	w.runErr = &function.CallError{Function: "f"}
+	f.runErr = nil
+	f.mustReconcile(t)
+	f.runErr = &function.CallError{Function: "f"}
 	reported("the function is known to hang")
 }
 
@@ -301,35 +301,35 @@ func TestReconcileDefersStatusAfterRestart(t *testing.T) {
 	waiting := &apierror.WatchError{GVK: schema.GroupVersionKind{Kind: "Cluster"}, State: watch.Starting, Message: "why"}
 	for name, tc := range map[string]struct {
 		reason   string
-		since    func(w *fixture)
+		since    func(f *fixture)
 		reported bool
 	}{
 		"AfterRestart": {reason: "Nothing happened to the XR.", since: func(*fixture) {}},
-		"AfterFirstReconcile": {reason: "The operator has been running.", reported: true, since: func(w *fixture) {
-			w.runErr = nil
-			w.mustReconcile(t)
-			w.writes()
-			w.runErr = waiting
+		"AfterFirstReconcile": {reason: "The operator has been running.", reported: true, since: func(f *fixture) {
+			f.runErr = nil
+			f.mustReconcile(t)
+			f.writes()
+			f.runErr = waiting
 		}},
-		"Changed": {reason: "The spec has changed.", reported: true, since: func(w *fixture) {
-			w.Edit(apps, emptyXR(), "user", func(o object) { o["metadata"].(object)["generation"] = int64(7) })
-			w.writes()
+		"Changed": {reason: "The spec has changed.", reported: true, since: func(f *fixture) {
+			f.Edit(apps, emptyXR(), "user", func(o object) { o["metadata"].(object)["generation"] = int64(7) })
+			f.writes()
 		}},
-		"GracePeriodExpired": {reason: "The grace period has expired.", reported: true, since: func(w *fixture) {
-			w.mustReconcile(t)
-			w.clock.SetTime(w.clock.Now().Add(statusGracePeriod))
+		"GracePeriodExpired": {reason: "The grace period has expired.", reported: true, since: func(f *fixture) {
+			f.mustReconcile(t)
+			f.clock.SetTime(f.clock.Now().Add(statusGracePeriod))
 		}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			w := newFixture()
-			w.mustReconcile(t)
-			w.writes()
-			w.restart()
-			w.runErr = waiting
-			tc.since(w)
-			result := w.mustReconcile(t)
-			reported := w.condition(t, commonv1.TypeSynced).Status == corev1.ConditionFalse
-			if wrote := len(w.writes()) > 0; reported != tc.reported || wrote != tc.reported {
+			f := newFixture()
+			f.mustReconcile(t)
+			f.writes()
+			f.restart()
+			f.runErr = waiting
+			tc.since(f)
+			result := f.mustReconcile(t)
+			reported := f.condition(t, commonv1.TypeSynced).Status == corev1.ConditionFalse
+			if wrote := len(f.writes()) > 0; reported != tc.reported || wrote != tc.reported {
 				t.Errorf("%s Reported: %t, written: %t", tc.reason, reported, wrote)
 			}
 			if !tc.reported && result.RequeueAfter != statusGracePeriod {
@@ -340,80 +340,80 @@ func TestReconcileDefersStatusAfterRestart(t *testing.T) {
 }
 
 func TestReconcileDeletion(t *testing.T) {
-	w := newFixture()
-	w.mustReconcile(t)
-	w.writes()
-	runs := w.calls
-	w.delete(t)
-	w.writes()
+	f := newFixture()
+	f.mustReconcile(t)
+	f.writes()
+	runs := f.calls
+	f.delete(t)
+	f.writes()
 
-	w.mustReconcile(t)
-	if diff := cmp.Diff([]string{"patch apps"}, w.writes()); diff != "" {
+	f.mustReconcile(t)
+	if diff := cmp.Diff([]string{"patch apps"}, f.writes()); diff != "" {
 		t.Errorf("writes (-want +got):\n%s", diff)
 	}
-	if w.calls != runs || w.Get(apps, key.Namespace, key.Name) != nil {
-		t.Errorf("the function ran %d times more, and the XR is %v", w.calls-runs, w.Get(apps, key.Namespace, key.Name))
+	if f.calls != runs || f.Get(apps, key.Namespace, key.Name) != nil {
+		t.Errorf("the function ran %d times more, and the XR is %v", f.calls-runs, f.Get(apps, key.Namespace, key.Name))
 	}
-	w.mustReconcile(t)
-	if w.Stats().XRs != 0 || len(w.reconciler.state.byXR) != 0 {
-		t.Errorf("state remains after deletion: %+v, %v", w.Stats(), w.reconciler.state.byXR)
+	f.mustReconcile(t)
+	if f.Stats().XRs != 0 || len(f.reconciler.state.byXR) != 0 {
+		t.Errorf("state remains after deletion: %+v, %v", f.Stats(), f.reconciler.state.byXR)
 	}
 }
 
 // An API server that just started returns NotFound for kinds that it does not serve yet.
 func TestReconcileRequeuesOnNotFound(t *testing.T) {
-	w := newFixture()
-	w.mustReconcile(t)
-	w.delete(t)
-	w.Admit = func(write fakeapi.Write, _ *unstructured.Unstructured) error {
+	f := newFixture()
+	f.mustReconcile(t)
+	f.delete(t)
+	f.Admit = func(write fakeapi.Write, _ *unstructured.Unstructured) error {
 		return apierrors.NewNotFound(schema.GroupResource{Resource: write.Resource}, write.Name)
 	}
-	if result := w.mustReconcile(t); result.RequeueAfter != apply.StaleCacheTimeout {
+	if result := f.mustReconcile(t); result.RequeueAfter != apply.StaleCacheTimeout {
 		t.Errorf("it is requeued after %s, want %s", result.RequeueAfter, apply.StaleCacheTimeout)
 	}
-	w.Admit = nil
-	w.mustReconcile(t)
-	if w.Get(apps, key.Namespace, key.Name) != nil {
+	f.Admit = nil
+	f.mustReconcile(t)
+	if f.Get(apps, key.Namespace, key.Name) != nil {
 		t.Error("the finalizer was not removed")
 	}
 }
 
 func TestReconcilePause(t *testing.T) {
-	w := newFixture()
-	w.respond = withStatus(object{"replicas": 2})
-	w.mustReconcile(t)
-	w.writes()
-	runs := w.calls
+	f := newFixture()
+	f.respond = withStatus(object{"replicas": 2})
+	f.mustReconcile(t)
+	f.writes()
+	runs := f.calls
 
-	w.annotate(v1.AnnotationPaused, "true")
-	w.mustReconcile(t)
-	w.mustReconcile(t)
-	if diff := cmp.Diff([]string{"apply apps/status"}, w.writes()); diff != "" {
+	f.annotate(v1.AnnotationPaused, "true")
+	f.mustReconcile(t)
+	f.mustReconcile(t)
+	if diff := cmp.Diff([]string{"apply apps/status"}, f.writes()); diff != "" {
 		t.Errorf("writes (-want +got):\n%s", diff)
 	}
-	if c := w.condition(t, commonv1.TypeSynced); c.Reason != commonv1.ReasonReconcilePaused {
+	if c := f.condition(t, commonv1.TypeSynced); c.Reason != commonv1.ReasonReconcilePaused {
 		t.Errorf("condition %+v", c)
 	}
-	if w.calls != runs || w.condition(t, commonv1.TypeReady).Reason != commonv1.ReasonAvailable {
+	if f.calls != runs || f.condition(t, commonv1.TypeReady).Reason != commonv1.ReasonAvailable {
 		t.Error("a paused XR ran its pipeline or lost its Ready condition")
 	}
 
-	w.annotate(v1.AnnotationPaused, "false")
-	w.mustReconcile(t)
+	f.annotate(v1.AnnotationPaused, "false")
+	f.mustReconcile(t)
 	want := []string{"Normal ReconcilePaused: Synced is False: " + pausedMessage, "Normal ReconcileSuccess: Synced is True"}
-	if diff := cmp.Diff(want, w.takeEvents()); diff != "" {
+	if diff := cmp.Diff(want, f.takeEvents()); diff != "" {
 		t.Errorf("events (-want +got):\n%s", diff)
 	}
 }
 
 // A failure event is followed by a recovery event, even if the XR waited for a watch in between.
 func TestReconcileRecordsRecoveryEvent(t *testing.T) {
-	w := newFixture()
+	f := newFixture()
 	var reported []string
 	for _, err := range []error{errors.New("unreachable"), &apierror.WatchError{State: watch.Starting}, nil, nil} {
-		w.runErr = err
-		_, _ = w.reconcile(t)
-		reported = append(reported, w.takeEvents()...)
+		f.runErr = err
+		_, _ = f.reconcile(t)
+		reported = append(reported, f.takeEvents()...)
 	}
 	want := []string{
 		"Warning ReconcileError: Synced is False: pipeline: unreachable",
@@ -426,67 +426,67 @@ func TestReconcileRecordsRecoveryEvent(t *testing.T) {
 }
 
 func TestReconcileSkipsEventsForUnwrittenConditions(t *testing.T) {
-	w := newFixture()
+	f := newFixture()
 	status := fnv1.Status_STATUS_CONDITION_TRUE
-	w.respond = func(*fnv1.RunFunctionRequest) *fnv1.RunFunctionResponse {
+	f.respond = func(*fnv1.RunFunctionRequest) *fnv1.RunFunctionResponse {
 		return &fnv1.RunFunctionResponse{Conditions: []*fnv1.Condition{{Type: "Placed", Status: status, Reason: "Moved"}}}
 	}
-	w.mustReconcile(t)
-	w.takeEvents()
+	f.mustReconcile(t)
+	f.takeEvents()
 
 	status = fnv1.Status_STATUS_CONDITION_FALSE
-	w.Admit = func(write fakeapi.Write, _ *unstructured.Unstructured) error {
+	f.Admit = func(write fakeapi.Write, _ *unstructured.Unstructured) error {
 		if write.Subresource == "status" {
 			return apierrors.NewServiceUnavailable("busy")
 		}
 		return nil
 	}
 	for range 2 {
-		if _, err := w.reconcile(t); err == nil {
+		if _, err := f.reconcile(t); err == nil {
 			t.Error("want an error so that the status write is retried")
 		}
 	}
-	if got := w.takeEvents(); len(got) > 0 {
+	if got := f.takeEvents(); len(got) > 0 {
 		t.Errorf("got events for conditions that were not written: %q", got)
 	}
-	w.Admit = nil
-	w.mustReconcile(t)
-	if diff := cmp.Diff([]string{"Warning Moved: Placed is False"}, w.takeEvents()); diff != "" {
+	f.Admit = nil
+	f.mustReconcile(t)
+	if diff := cmp.Diff([]string{"Warning Moved: Placed is False"}, f.takeEvents()); diff != "" {
 		t.Errorf("events (-want +got):\n%s", diff)
 	}
 }
 
 // After a conflict, the retry inherits the trigger.
 func TestReconcilePreservesTriggerOnConflict(t *testing.T) {
-	w := newFixture()
-	w.mustReconcile(t)
-	w.takeEvents()
-	w.respond = withStatus(object{"replicas": 2})
-	w.trigger = &engine.Cause{Kind: schema.GroupVersionKind{Kind: "Cluster"}, Object: types.NamespacedName{Name: "east"}}
-	w.Admit = func(write fakeapi.Write, _ *unstructured.Unstructured) error {
+	f := newFixture()
+	f.mustReconcile(t)
+	f.takeEvents()
+	f.respond = withStatus(object{"replicas": 2})
+	f.trigger = &engine.Cause{Kind: schema.GroupVersionKind{Kind: "Cluster"}, Object: types.NamespacedName{Name: "east"}}
+	f.Admit = func(write fakeapi.Write, _ *unstructured.Unstructured) error {
 		return apierrors.NewConflict(schema.GroupResource{Resource: write.Resource}, write.Name, errors.New("it was modified"))
 	}
-	w.mustReconcile(t)
-	w.Admit = nil
-	w.mustReconcile(t)
-	if diff := cmp.Diff([]string{"Normal DependencyChanged: Reconciled because of Cluster east"}, w.takeEvents()); diff != "" {
+	f.mustReconcile(t)
+	f.Admit = nil
+	f.mustReconcile(t)
+	if diff := cmp.Diff([]string{"Normal DependencyChanged: Reconciled because of Cluster east"}, f.takeEvents()); diff != "" {
 		t.Errorf("events (-want +got):\n%s", diff)
 	}
 }
 
 func TestReconcileDeduplicatesTriggerEvents(t *testing.T) {
-	w := newFixture()
-	w.mustReconcile(t)
-	w.takeEvents()
+	f := newFixture()
+	f.mustReconcile(t)
+	f.takeEvents()
 	trigger := func(i int) *engine.Cause {
 		return &engine.Cause{Kind: schema.GroupVersionKind{Kind: "Cluster"}, Object: types.NamespacedName{Name: strconv.Itoa(i)}}
 	}
 	replicas := 10
 	change := func(by *engine.Cause) []string {
 		replicas++
-		w.trigger, w.respond = by, withStatus(object{"replicas": replicas})
-		w.mustReconcile(t)
-		return w.takeEvents()
+		f.trigger, f.respond = by, withStatus(object{"replicas": replicas})
+		f.mustReconcile(t)
+		return f.takeEvents()
 	}
 	for i := range maxTriggers + 1 {
 		if reported := change(trigger(i)); len(reported) != 1 {
@@ -502,17 +502,17 @@ func TestReconcileDeduplicatesTriggerEvents(t *testing.T) {
 }
 
 func TestReconcileAcknowledgesRequests(t *testing.T) {
-	w := newFixture()
-	w.annotate(v1.AnnotationReconcileRequestedAt, "token")
-	w.mustReconcile(t)
-	if got := w.app().LastHandledReconcileAt(); got != "token" {
+	f := newFixture()
+	f.annotate(v1.AnnotationReconcileRequestedAt, "token")
+	f.mustReconcile(t)
+	if got := f.app().LastHandledReconcileAt(); got != "token" {
 		t.Errorf("acknowledged %q", got)
 	}
 }
 
 func TestReconcileDeduplicatesResultEvents(t *testing.T) {
-	w := newFixture()
-	w.respond = func(*fnv1.RunFunctionRequest) *fnv1.RunFunctionResponse {
+	f := newFixture()
+	f.respond = func(*fnv1.RunFunctionRequest) *fnv1.RunFunctionResponse {
 		return &fnv1.RunFunctionResponse{Results: []*fnv1.Result{
 			{Severity: fnv1.Severity_SEVERITY_WARNING, Message: "hot"},
 			{Severity: fnv1.Severity_SEVERITY_NORMAL, Message: "placed", Reason: ptr.To("Placed")},
@@ -520,19 +520,19 @@ func TestReconcileDeduplicatesResultEvents(t *testing.T) {
 			{Severity: fnv1.Severity_SEVERITY_WARNING, Message: "loud"},
 		}}
 	}
-	w.mustReconcile(t)
+	f.mustReconcile(t)
 	want := []string{
 		`Warning ComposeResources: Pipeline step "make": hot`,
 		`Normal Placed: Pipeline step "make": placed`,
 		`Warning ComposeResources: Pipeline step "make": loud`,
 	}
-	if diff := cmp.Diff(want, w.takeEvents()); diff != "" {
+	if diff := cmp.Diff(want, f.takeEvents()); diff != "" {
 		t.Errorf("events (-want +got):\n%s", diff)
 	}
-	w.mustReconcile(t)
-	w.restart()
-	w.mustReconcile(t)
-	if got := w.takeEvents(); len(got) > 0 {
+	f.mustReconcile(t)
+	f.restart()
+	f.mustReconcile(t)
+	if got := f.takeEvents(); len(got) > 0 {
 		t.Errorf("want no events for unchanged results, got %q", got)
 	}
 }
@@ -557,15 +557,15 @@ func TestReconcileRecordsTriggerEvent(t *testing.T) {
 	}
 	for name, tc := range tests {
 		t.Run(name, func(t *testing.T) {
-			w := newFixture()
-			w.respond = withStatus(object{"replicas": 2})
-			w.mustReconcile(t)
-			w.takeEvents()
+			f := newFixture()
+			f.respond = withStatus(object{"replicas": 2})
+			f.mustReconcile(t)
+			f.takeEvents()
 
-			w.trigger = tc.trigger
-			w.respond = withStatus(object{"replicas": tc.replicas})
-			w.mustReconcile(t)
-			if diff := cmp.Diff(tc.want, w.takeEvents()); diff != "" {
+			f.trigger = tc.trigger
+			f.respond = withStatus(object{"replicas": tc.replicas})
+			f.mustReconcile(t)
+			if diff := cmp.Diff(tc.want, f.takeEvents()); diff != "" {
 				t.Errorf("events (-want +got):\n%s", diff)
 			}
 		})
@@ -614,47 +614,47 @@ func TestConditionChanged(t *testing.T) {
 }
 
 func TestReconcileCountsResults(t *testing.T) {
-	w := newFixture()
+	f := newFixture()
 	steps := []struct {
 		want string
 		set  func()
 	}{
 		{resultSynced, func() {}},
 		{resultFatal, func() {
-			w.respond = func(*fnv1.RunFunctionRequest) *fnv1.RunFunctionResponse {
+			f.respond = func(*fnv1.RunFunctionRequest) *fnv1.RunFunctionResponse {
 				return &fnv1.RunFunctionResponse{Results: []*fnv1.Result{{Severity: fnv1.Severity_SEVERITY_FATAL, Message: "no"}}}
 			}
 		}},
-		{resultFailed, func() { w.runErr = errors.New("unreachable") }},
-		{resultWaiting, func() { w.runErr = &apierror.WatchError{State: watch.Starting} }},
-		{resultPaused, func() { w.annotate("crossplane.io/paused", "true") }},
-		{resultPaused, func() { w.delete(t) }},
-		{resultDeleting, func() { w.annotate("crossplane.io/paused", "false") }},
+		{resultFailed, func() { f.runErr = errors.New("unreachable") }},
+		{resultWaiting, func() { f.runErr = &apierror.WatchError{State: watch.Starting} }},
+		{resultPaused, func() { f.annotate("crossplane.io/paused", "true") }},
+		{resultPaused, func() { f.delete(t) }},
+		{resultDeleting, func() { f.annotate("crossplane.io/paused", "false") }},
 		{resultForgotten, func() {}},
 	}
 	for _, s := range steps {
 		s.set()
-		_, _ = w.reconcile(t)
-		if diff := cmp.Diff([]string{s.want}, w.results); diff != "" {
+		_, _ = f.reconcile(t)
+		if diff := cmp.Diff([]string{s.want}, f.results); diff != "" {
 			t.Errorf("results (-want +got):\n%s", diff)
 		}
-		w.results = nil
+		f.results = nil
 	}
 }
 
 func TestReconcileRejectedStatus(t *testing.T) {
-	w := newFixture()
-	w.respond = withStatus(object{"replicas": "many"})
-	w.Admit = func(write fakeapi.Write, obj *unstructured.Unstructured) error {
+	f := newFixture()
+	f.respond = withStatus(object{"replicas": "many"})
+	f.Admit = func(write fakeapi.Write, obj *unstructured.Unstructured) error {
 		if _, found, _ := unstructured.NestedString(obj.Object, "status", "replicas"); write.Subresource == "status" && found {
 			return apierrors.NewInvalid(schema.GroupKind{Kind: "App"}, key.Name, nil)
 		}
 		return nil
 	}
-	if _, err := w.reconcile(t); !apierrors.IsInvalid(err) {
+	if _, err := f.reconcile(t); !apierrors.IsInvalid(err) {
 		t.Errorf("error %v", err)
 	}
-	if c := w.condition(t, commonv1.TypeSynced); !strings.Contains(c.Message, "cannot write the status") {
+	if c := f.condition(t, commonv1.TypeSynced); !strings.Contains(c.Message, "cannot write the status") {
 		t.Errorf("condition %+v", c)
 	}
 }
@@ -687,30 +687,30 @@ func TestReconcileConflicts(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			w := newFixture()
-			w.runErr = tc.err
-			w.respond = func(*fnv1.RunFunctionRequest) *fnv1.RunFunctionResponse {
+			f := newFixture()
+			f.runErr = tc.err
+			f.respond = func(*fnv1.RunFunctionRequest) *fnv1.RunFunctionResponse {
 				return &fnv1.RunFunctionResponse{Desired: &fnv1.State{Resources: map[string]*fnv1.Resource{
 					"a": {Resource: toStruct(object{"apiVersion": "example.org/v1", "kind": "Thing", "metadata": object{"name": "a"}})},
 				}}}
 			}
-			w.Admit = func(write fakeapi.Write, _ *unstructured.Unstructured) error {
+			f.Admit = func(write fakeapi.Write, _ *unstructured.Unstructured) error {
 				if write == tc.write {
 					return conflict
 				}
 				return nil
 			}
-			result, err := w.reconcile(t)
+			result, err := f.reconcile(t)
 			if got := err == nil; got != tc.quiet {
 				t.Errorf("%s Error: %v", tc.reason, err)
 			}
 			if got := result.RequeueAfter == conflictRetryDelay; got != tc.quiet {
 				t.Errorf("%s Result: %+v", tc.reason, result)
 			}
-			if got := findCondition(w.app().Conditions(), commonv1.TypeSynced) != nil; got != tc.status {
-				t.Errorf("%s Conditions: %v", tc.reason, w.app().Conditions())
+			if got := findCondition(f.app().Conditions(), commonv1.TypeSynced) != nil; got != tc.status {
+				t.Errorf("%s Conditions: %v", tc.reason, f.app().Conditions())
 			}
-			if got := len(w.takeEvents()) > 0; got != tc.status {
+			if got := len(f.takeEvents()) > 0; got != tc.status {
 				t.Errorf("%s Reported: %v", tc.reason, got)
 			}
 		})
@@ -719,15 +719,15 @@ func TestReconcileConflicts(t *testing.T) {
 
 // A rejected status must not hide other errors.
 func TestReconcileConflictWithRejectedStatus(t *testing.T) {
-	w := newFixture()
-	w.respond = func(*fnv1.RunFunctionRequest) *fnv1.RunFunctionResponse {
+	f := newFixture()
+	f.respond = func(*fnv1.RunFunctionRequest) *fnv1.RunFunctionResponse {
 		r := withStatus(object{"replicas": "many"})(nil)
 		r.Desired.Resources = map[string]*fnv1.Resource{
 			"a": {Resource: toStruct(object{"apiVersion": "example.org/v1", "kind": "Thing", "metadata": object{"name": "a"}})},
 		}
 		return r
 	}
-	w.Admit = func(write fakeapi.Write, obj *unstructured.Unstructured) error {
+	f.Admit = func(write fakeapi.Write, obj *unstructured.Unstructured) error {
 		switch _, found, _ := unstructured.NestedString(obj.Object, "status", "replicas"); {
 		case write.Resource == "things":
 			return apierrors.NewConflict(schema.GroupResource{Resource: "things"}, "a", errors.New("it was modified"))
@@ -736,11 +736,11 @@ func TestReconcileConflictWithRejectedStatus(t *testing.T) {
 		}
 		return nil
 	}
-	if _, err := w.reconcile(t); err == nil {
+	if _, err := f.reconcile(t); err == nil {
 		t.Error("the XR is not retried")
 	}
 	for _, part := range []string{"it was modified", "cannot write the status"} {
-		if c := w.condition(t, commonv1.TypeSynced); !strings.Contains(c.Message, part) {
+		if c := f.condition(t, commonv1.TypeSynced); !strings.Contains(c.Message, part) {
 			t.Errorf("condition %+v", c)
 		}
 	}
@@ -748,58 +748,58 @@ func TestReconcileConflictWithRejectedStatus(t *testing.T) {
 
 // A failed reconcile preserves the status that was written through an older API version.
 func TestReconcileKeepsStatusAcrossVersions(t *testing.T) {
-	w := newFixture()
-	w.respond = withStatus(object{"replicas": 2})
-	w.mustReconcile(t)
-	w.Edit(apps, emptyXR(), "user", func(o object) {
+	f := newFixture()
+	f.respond = withStatus(object{"replicas": 2})
+	f.mustReconcile(t)
+	f.Edit(apps, emptyXR(), "user", func(o object) {
 		for _, entry := range o["metadata"].(object)["managedFields"].([]any) {
 			entry.(object)["apiVersion"] = "example.org/v0"
 		}
 	})
-	w.runErr = errors.New("unreachable")
-	_, _ = w.reconcile(t)
-	if replicas, _, _ := unstructured.NestedInt64(w.app().Object, "status", "replicas"); replicas != 2 {
-		t.Errorf("the status is lost: %v", w.app().Object["status"])
+	f.runErr = errors.New("unreachable")
+	_, _ = f.reconcile(t)
+	if replicas, _, _ := unstructured.NestedInt64(f.app().Object, "status", "replicas"); replicas != 2 {
+		t.Errorf("the status is lost: %v", f.app().Object["status"])
 	}
 }
 
 func TestReconcileDropsUnnamedReferences(t *testing.T) {
-	w := newFixture()
-	w.Edit(apps, emptyXR(), "user", func(o object) {
+	f := newFixture()
+	f.Edit(apps, emptyXR(), "user", func(o object) {
 		o["spec"].(object)["crossplane"] = object{"resourceRefs": []any{object{"apiVersion": "example.org/v1", "kind": "Thing"}}}
 	})
 	for range 3 {
-		w.mustReconcile(t)
+		f.mustReconcile(t)
 	}
-	w.writes()
-	w.mustReconcile(t)
-	if got := w.writes(); len(got) > 0 || len(w.app().ResourceRefs()) > 0 {
-		t.Errorf("writes %q, references %v", got, w.app().ResourceRefs())
+	f.writes()
+	f.mustReconcile(t)
+	if got := f.writes(); len(got) > 0 || len(f.app().ResourceRefs()) > 0 {
+		t.Errorf("writes %q, references %v", got, f.app().ResourceRefs())
 	}
 }
 
 // S2: a missing Composition causes one status write, and the XR recovers when it is recreated.
 func TestReconcileS2WithoutComposition(t *testing.T) {
-	w := newFixture()
-	w.mustReconcile(t)
-	compositions := w.reader.compositions
-	w.reader.compositions = nil
-	w.writes()
+	f := newFixture()
+	f.mustReconcile(t)
+	compositions := f.reader.compositions
+	f.reader.compositions = nil
+	f.writes()
 
 	for range 3 {
-		if _, err := w.reconcile(t); err == nil || w.settled == 0 {
-			t.Errorf("error %v, settled %d", err, w.settled)
+		if _, err := f.reconcile(t); err == nil || f.settled == 0 {
+			t.Errorf("error %v, settled %d", err, f.settled)
 		}
 	}
-	if diff := cmp.Diff([]string{"apply apps/status"}, w.writes()); diff != "" {
+	if diff := cmp.Diff([]string{"apply apps/status"}, f.writes()); diff != "" {
 		t.Errorf("writes (-want +got):\n%s", diff)
 	}
-	if c := w.condition(t, commonv1.TypeSynced); !strings.Contains(c.Message, `"apps-small"`) {
+	if c := f.condition(t, commonv1.TypeSynced); !strings.Contains(c.Message, `"apps-small"`) {
 		t.Errorf("condition %+v", c)
 	}
-	w.reader.compositions = compositions
-	w.mustReconcile(t)
-	if c := w.condition(t, commonv1.TypeSynced); c.Status != corev1.ConditionTrue {
+	f.reader.compositions = compositions
+	f.mustReconcile(t)
+	if c := f.condition(t, commonv1.TypeSynced); c.Status != corev1.ConditionTrue {
 		t.Errorf("condition %+v", c)
 	}
 }
@@ -810,19 +810,19 @@ func TestReconcileDefersStatusForNewComposition(t *testing.T) {
 	unchecked.Status.Conditions = nil
 	for name, revisions := range map[string][]v1.CompositionRevision{"WithoutRevision": nil, "Unchecked": {unchecked}} {
 		t.Run(name, func(t *testing.T) {
-			w := newFixture()
-			w.reader.revisions = revisions
-			w.writes()
-			if result, err := w.reconcile(t); err != nil || result.RequeueAfter == 0 || result.RequeueAfter > 2*busyRetryDelay {
+			f := newFixture()
+			f.reader.revisions = revisions
+			f.writes()
+			if result, err := f.reconcile(t); err != nil || result.RequeueAfter == 0 || result.RequeueAfter > 2*busyRetryDelay {
 				t.Errorf("got %+v and error %v, want a prompt retry without an error", result, err)
 			}
-			if writes, reported := w.writes(), w.takeEvents(); len(writes)+len(reported) > 0 {
+			if writes, reported := f.writes(), f.takeEvents(); len(writes)+len(reported) > 0 {
 				t.Errorf("the first reconcile writes %q and records events %q", writes, reported)
 			}
 
-			w.clock.SetTime(w.clock.Now().Add(statusGracePeriod))
-			_, _ = w.reconcile(t)
-			if c := w.condition(t, commonv1.TypeSynced); c.Status != corev1.ConditionFalse || len(w.takeEvents()) == 0 {
+			f.clock.SetTime(f.clock.Now().Add(statusGracePeriod))
+			_, _ = f.reconcile(t)
+			if c := f.condition(t, commonv1.TypeSynced); c.Status != corev1.ConditionFalse || len(f.takeEvents()) == 0 {
 				t.Errorf("want Synced=False and an event after the grace period: %+v", c)
 			}
 		})
@@ -830,27 +830,27 @@ func TestReconcileDefersStatusForNewComposition(t *testing.T) {
 }
 
 func TestReconcileFollowsANewRevision(t *testing.T) {
-	w := newFixture()
-	w.mustReconcile(t)
-	w.writes()
-	w.reader.revisions = append(w.reader.revisions, sample.Revision("apps-small", 2))
-	w.mustReconcile(t)
-	if diff := cmp.Diff([]string{"apply apps"}, w.writes()); diff != "" {
+	f := newFixture()
+	f.mustReconcile(t)
+	f.writes()
+	f.reader.revisions = append(f.reader.revisions, sample.Revision("apps-small", 2))
+	f.mustReconcile(t)
+	if diff := cmp.Diff([]string{"apply apps"}, f.writes()); diff != "" {
 		t.Errorf("writes (-want +got):\n%s", diff)
 	}
-	if got := w.app().CompositionRevisionRef(); got != "apps-small-2" {
+	if got := f.app().CompositionRevisionRef(); got != "apps-small-2" {
 		t.Errorf("revision %q", got)
 	}
 }
 
 func TestReconcileDoesNotRecreateDeletedXR(t *testing.T) {
-	w := newFixture()
-	w.respond = func(*fnv1.RunFunctionRequest) *fnv1.RunFunctionResponse {
-		w.Remove(apps, key.Namespace, key.Name)
+	f := newFixture()
+	f.respond = func(*fnv1.RunFunctionRequest) *fnv1.RunFunctionResponse {
+		f.Remove(apps, key.Namespace, key.Name)
 		return withStatus(object{"replicas": 1})(nil)
 	}
-	w.mustReconcile(t)
-	if w.Get(apps, key.Namespace, key.Name) != nil {
+	f.mustReconcile(t)
+	if f.Get(apps, key.Namespace, key.Name) != nil {
 		t.Error("the deleted XR was recreated")
 	}
 }

@@ -98,22 +98,22 @@ func TestIsOnlyWatchErrors(t *testing.T) {
 }
 
 func TestReconcileRequeue(t *testing.T) {
-	w := newFixture()
-	resync := untilResync(w.clock.Now(), w.app().GetUID(), time.Hour)
-	if result := w.mustReconcile(t); result.RequeueAfter != resync || result.Priority == nil || *result.Priority != engine.PriorityLow {
+	f := newFixture()
+	resync := untilResync(f.clock.Now(), f.app().GetUID(), time.Hour)
+	if result := f.mustReconcile(t); result.RequeueAfter != resync || result.Priority == nil || *result.Priority != engine.PriorityLow {
 		t.Errorf("want a resync in %s at low priority: %+v", resync, result)
 	}
-	w.annotate("crossplane.io/poll-interval", "1s")
-	if result := w.mustReconcile(t); result.RequeueAfter != time.Second || result.Priority == nil || *result.Priority != engine.PriorityLow {
+	f.annotate("crossplane.io/poll-interval", "1s")
+	if result := f.mustReconcile(t); result.RequeueAfter != time.Second || result.Priority == nil || *result.Priority != engine.PriorityLow {
 		t.Errorf("want a low-priority requeue after the 1s poll interval: %+v", result)
 	}
-	w.annotate("crossplane.io/poll-interval", "1ns")
-	if result := w.mustReconcile(t); result.RequeueAfter != time.Second {
+	f.annotate("crossplane.io/poll-interval", "1ns")
+	if result := f.mustReconcile(t); result.RequeueAfter != time.Second {
 		t.Errorf("want the poll interval raised to 1s: %+v", result)
 	}
-	w.annotate("crossplane.io/poll-interval", "1h")
-	w.ttl = time.Nanosecond
-	if result := w.mustReconcile(t); result.RequeueAfter != time.Second {
+	f.annotate("crossplane.io/poll-interval", "1h")
+	f.ttl = time.Nanosecond
+	if result := f.mustReconcile(t); result.RequeueAfter != time.Second {
 		t.Errorf("want the response TTL raised to 1s: %+v", result)
 	} else if result.Priority == nil || *result.Priority != engine.PriorityLow {
 		t.Errorf("want low priority for an expired response: %+v", result)
@@ -122,17 +122,17 @@ func TestReconcileRequeue(t *testing.T) {
 
 // The XR is read from the API server once the cache has been stale for StaleCacheTimeout.
 func TestReconcileRecoversFromStaleCache(t *testing.T) {
-	w := newFixture()
-	w.lag = apply.StaleCacheTimeout - time.Second
-	if result := w.mustReconcile(t); w.lag == 0 || len(w.writes()) > 0 || result.RequeueAfter != apply.StaleCacheTimeout {
+	f := newFixture()
+	f.lag = apply.StaleCacheTimeout - time.Second
+	if result := f.mustReconcile(t); f.lag == 0 || len(f.writes()) > 0 || result.RequeueAfter != apply.StaleCacheTimeout {
 		t.Fatalf("want a requeue while the informer catches up: %v", result)
 	}
-	w.lag = apply.StaleCacheTimeout
-	if result := w.mustReconcile(t); w.lag != 0 || result.RequeueAfter == 0 {
+	f.lag = apply.StaleCacheTimeout
+	if result := f.mustReconcile(t); f.lag != 0 || result.RequeueAfter == 0 {
 		t.Fatalf("the XR was not read from the API server: %v", result)
 	}
-	w.mustReconcile(t)
-	if got := w.condition(t, "Synced"); got.Status != "True" {
+	f.mustReconcile(t)
+	if got := f.condition(t, "Synced"); got.Status != "True" {
 		t.Errorf("the XR is not synced: %v", got)
 	}
 }

@@ -29,85 +29,85 @@ var updateLoop = engine.Circuit{Open: true, Loop: breaker.Loop{
 }}
 
 func TestReconcileReportsThrottling(t *testing.T) {
-	w := newFixture()
-	w.mustReconcile(t)
-	if c := w.condition(t, commonv1.TypeResponsive); c.Status != corev1.ConditionTrue {
+	f := newFixture()
+	f.mustReconcile(t)
+	if c := f.condition(t, commonv1.TypeResponsive); c.Status != corev1.ConditionTrue {
 		t.Fatalf("before throttling: Responsive = %+v", c)
 	}
-	w.writes()
-	w.takeEvents()
+	f.writes()
+	f.takeEvents()
 
-	w.circuit = updateLoop
-	w.mustReconcile(t)
-	w.mustReconcile(t)
-	open := w.condition(t, commonv1.TypeResponsive)
+	f.circuit = updateLoop
+	f.mustReconcile(t)
+	f.mustReconcile(t)
+	open := f.condition(t, commonv1.TypeResponsive)
 	if open.Status != corev1.ConditionFalse || open.Reason != commonv1.ReasonWatchCircuitOpen || !strings.Contains(open.Message, "Deployment team/shop-web") {
 		t.Errorf("while throttled: Responsive = %+v", open)
 	}
 
-	w.circuit = engine.Circuit{}
-	w.mustReconcile(t)
-	w.restart()
-	w.mustReconcile(t)
-	closed := w.condition(t, commonv1.TypeResponsive)
+	f.circuit = engine.Circuit{}
+	f.mustReconcile(t)
+	f.restart()
+	f.mustReconcile(t)
+	closed := f.condition(t, commonv1.TypeResponsive)
 	if closed.Status != corev1.ConditionTrue || closed.Reason != commonv1.ReasonWatchCircuitClosed || closed.Message != "" {
 		t.Errorf("after throttling: Responsive = %+v", closed)
 	}
-	if diff := cmp.Diff([]string{"apply apps/status", "apply apps/status"}, w.writes()); diff != "" {
+	if diff := cmp.Diff([]string{"apply apps/status", "apply apps/status"}, f.writes()); diff != "" {
 		t.Errorf("writes (-want +got):\n%s", diff)
 	}
 	want := []string{"Warning WatchCircuitOpen: Responsive is False: " + open.Message, "Normal WatchCircuitClosed: Responsive is True"}
-	if diff := cmp.Diff(want, w.takeEvents()); diff != "" {
+	if diff := cmp.Diff(want, f.takeEvents()); diff != "" {
 		t.Errorf("events (-want +got):\n%s", diff)
 	}
 }
 
 func TestReconcileUpdatesResponsiveWhilePaused(t *testing.T) {
-	w := newFixture()
-	w.circuit = updateLoop
-	w.mustReconcile(t)
-	w.annotate(v1.AnnotationPaused, "true")
-	w.mustReconcile(t)
-	if c := w.condition(t, commonv1.TypeResponsive); c.Status != corev1.ConditionFalse {
+	f := newFixture()
+	f.circuit = updateLoop
+	f.mustReconcile(t)
+	f.annotate(v1.AnnotationPaused, "true")
+	f.mustReconcile(t)
+	if c := f.condition(t, commonv1.TypeResponsive); c.Status != corev1.ConditionFalse {
 		t.Errorf("paused and throttled: Responsive = %+v", c)
 	}
-	w.circuit = engine.Circuit{}
-	w.mustReconcile(t)
-	if c := w.condition(t, commonv1.TypeResponsive); c.Status != corev1.ConditionTrue {
+	f.circuit = engine.Circuit{}
+	f.mustReconcile(t)
+	if c := f.condition(t, commonv1.TypeResponsive); c.Status != corev1.ConditionTrue {
 		t.Errorf("paused and no longer throttled: Responsive = %+v", c)
 	}
 }
 
 func TestReconcileReportsWrites(t *testing.T) {
-	w := newFixture()
-	w.mustReconcile(t)
-	w.wrote = nil
-	w.respond = withStatus(object{"replicas": 2})
-	w.mustReconcile(t)
-	w.mustReconcile(t)
-	if diff := cmp.Diff([]string{"App shop"}, w.wrote); diff != "" {
+	f := newFixture()
+	f.mustReconcile(t)
+	f.wrote = nil
+	f.respond = withStatus(object{"replicas": 2})
+	f.mustReconcile(t)
+	f.mustReconcile(t)
+	if diff := cmp.Diff([]string{"App shop"}, f.wrote); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
 }
 
 // S3: writes caused by a new revision are not attributed to the trigger.
 func TestS3RevisionChangeIsNotAttributedToTrigger(t *testing.T) {
-	w := newFixture()
+	f := newFixture()
 	itself := func() *engine.Cause { return &engine.Cause{Kind: emptyXR().GroupVersionKind(), Object: key} }
-	w.trigger = itself()
-	w.mustReconcile(t)
-	w.reader.revisions = append(w.reader.revisions, sample.Revision("apps-small", 2))
-	w.trigger = itself()
-	w.mustReconcile(t)
-	if w.triggeredWrites != 0 {
-		t.Errorf("%d revision changes were attributed to a trigger, want 0", w.triggeredWrites)
+	f.trigger = itself()
+	f.mustReconcile(t)
+	f.reader.revisions = append(f.reader.revisions, sample.Revision("apps-small", 2))
+	f.trigger = itself()
+	f.mustReconcile(t)
+	if f.triggeredWrites != 0 {
+		t.Errorf("%d revision changes were attributed to a trigger, want 0", f.triggeredWrites)
 	}
 
-	w.Edit(apps, emptyXR(), "tool", func(o object) { delete(o["spec"].(object)["crossplane"].(object), "compositionRevisionRef") })
-	w.trigger = itself()
-	w.mustReconcile(t)
-	if w.triggeredWrites != 1 {
-		t.Errorf("%d drift corrections were attributed to a trigger, want 1", w.triggeredWrites)
+	f.Edit(apps, emptyXR(), "tool", func(o object) { delete(o["spec"].(object)["crossplane"].(object), "compositionRevisionRef") })
+	f.trigger = itself()
+	f.mustReconcile(t)
+	if f.triggeredWrites != 1 {
+		t.Errorf("%d drift corrections were attributed to a trigger, want 1", f.triggeredWrites)
 	}
 }
 

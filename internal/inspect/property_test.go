@@ -138,8 +138,8 @@ func (g *generator) response() *fnv1.RunFunctionResponse {
 func TestSecretsAreNeverWrittenProperty(t *testing.T) {
 	encodedMark := base64.StdEncoding.EncodeToString([]byte(secretMark))[:8]
 	rapid.Check(t, func(rt *rapid.T) {
-		w := &generator{T: rt}
-		req, resp := w.request(), w.response()
+		g := &generator{T: rt}
+		req, resp := g.request(), g.response()
 
 		var out bytes.Buffer
 		r := newCall(function.Inspection{Request: encode(t, req), Response: encodeResponse(t, resp), Err: errors.New("no")})
@@ -151,8 +151,8 @@ func TestSecretsAreNeverWrittenProperty(t *testing.T) {
 				rt.Fatalf("a secret is written: ...%s", out.String()[max(0, at-200):at+20])
 			}
 		}
-		if n := strings.Count(out.String(), publicMark); n != w.public {
-			rt.Fatalf("%d of %d public values are written: %s", n, w.public, out.String())
+		if n := strings.Count(out.String(), publicMark); n != g.public {
+			rt.Fatalf("%d of %d public values are written: %s", n, g.public, out.String())
 		}
 	})
 }

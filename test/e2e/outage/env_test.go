@@ -35,9 +35,9 @@ type testEnv struct {
 // newEnv returns an environment whose function runs until the control plane stops.
 func newEnv(t *testing.T, kind string, handler functions.Handler) *testEnv {
 	t.Helper()
-	w := &testEnv{Env: framework.New(t), kind: schema.GroupVersionKind{Group: framework.Group, Version: "v1", Kind: kind}}
-	w.serve(strings.ToLower(kind), handler)
-	return w
+	env := &testEnv{Env: framework.New(t), kind: schema.GroupVersionKind{Group: framework.Group, Version: "v1", Kind: kind}}
+	env.serve(strings.ToLower(kind), handler)
+	return env
 }
 
 // serve starts a function server and creates its Function object.

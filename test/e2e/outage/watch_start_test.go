@@ -25,24 +25,24 @@ var definitions = schema.GroupVersionKind{
 // If a new controller's XR watch fails, Established and Watching must not be True until it
 // recovers.
 func TestA2FailedXRWatchIsRetried(t *testing.T) {
-	w := newEnv(t, "Latecomer", mirror)
+	env := newEnv(t, "Latecomer", mirror)
 	fails := cluster.proxy.Inject(faults.Fault{Status: http.StatusInternalServerError, On: faults.Resource(framework.Group, "latecomers")})
 	t.Cleanup(fails.Heal)
-	w.define()
-	w.Eventually("the watch to fail", func() (bool, string) { return fails.Hits() > 0, "no requests" })
-	w.Consistently("the XRs are not reported as watched", time.Second, func() (bool, string) {
-		established, watching := w.condition(definitions, w.name, "Established"), w.condition(statuses, w.name, "Watching")
+	env.define()
+	env.Eventually("the watch to fail", func() (bool, string) { return fails.Hits() > 0, "no requests" })
+	env.Consistently("the XRs are not reported as watched", time.Second, func() (bool, string) {
+		established, watching := env.condition(definitions, env.name, "Established"), env.condition(statuses, env.name, "Watching")
 		return established["status"] != "True" && watching["status"] != "True", fmt.Sprint(established, watching)
 	})
 	fails.Heal()
 
-	xr := w.Object(w.kind, "xr")
+	xr := env.Object(env.kind, "xr")
 	xr.Object["spec"] = map[string]any{"settings": "missing", "color": "red"}
-	w.createFirstXR(xr)
-	w.Eventually("the XR to be composed", func() (bool, string) {
-		value := fieldOf(w.list(w.kind)["xr"], "status", "value")
+	env.createFirstXR(xr)
+	env.Eventually("the XR to be composed", func() (bool, string) {
+		value := fieldOf(env.list(env.kind)["xr"], "status", "value")
 		return value == "none", value
 	})
-	w.waitCondition(definitions, w.name, "Established", "True")
-	w.waitCondition(statuses, w.name, "Watching", "True")
+	env.waitCondition(definitions, env.name, "Established", "True")
+	env.waitCondition(statuses, env.name, "Watching", "True")
 }

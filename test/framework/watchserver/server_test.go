@@ -108,29 +108,29 @@ func (f *fixture) expect(open watch.Interface, what watch.EventType, version str
 }
 
 func TestWatchReplaysFromResourceVersion(t *testing.T) {
-	w := newFixture(t)
-	before := w.put(first, "a")
-	created := w.put(types.NamespacedName{Namespace: "ns", Name: "second"}, "b")
-	changed := w.put(first, "c")
-	if again := w.put(first, "c"); again != changed {
+	f := newFixture(t)
+	before := f.put(first, "a")
+	created := f.put(types.NamespacedName{Namespace: "ns", Name: "second"}, "b")
+	changed := f.put(first, "c")
+	if again := f.put(first, "c"); again != changed {
 		t.Errorf("a write that changes nothing made version %s of %s", again, changed)
 	}
-	open := w.watch(before)
-	w.expect(open, watch.Added, created)
-	w.expect(open, watch.Modified, changed)
-	if !w.Delete(things.GVK, first) {
+	open := f.watch(before)
+	f.expect(open, watch.Added, created)
+	f.expect(open, watch.Modified, changed)
+	if !f.Delete(things.GVK, first) {
 		t.Error("there was nothing to delete")
 	}
-	if event, _ := w.next(open); event.Type != watch.Deleted {
+	if event, _ := f.next(open); event.Type != watch.Deleted {
 		t.Errorf("got event %+v, want a deletion", event)
 	}
 }
 
 func TestListReturnsCurrentObjects(t *testing.T) {
-	w := newFixture(t)
-	w.put(first, "a")
-	version := w.put(first, "b")
-	list, err := w.client.List(t.Context(), metav1.ListOptions{})
+	f := newFixture(t)
+	f.put(first, "a")
+	version := f.put(first, "b")
+	list, err := f.client.List(t.Context(), metav1.ListOptions{})
 	must(t, err)
 	if len(list.Items) != 1 || list.Items[0].GetResourceVersion() != version || list.GetResourceVersion() != version {
 		t.Errorf("listed %+v, want one of version %s", list, version)
@@ -138,83 +138,83 @@ func TestListReturnsCurrentObjects(t *testing.T) {
 }
 
 func TestCompactExpiresOlderVersions(t *testing.T) {
-	w := newFixture(t)
-	old := w.put(first, "a")
-	present := w.put(first, "b")
-	w.Compact(things.GVK)
-	event, _ := w.next(w.watch(old))
+	f := newFixture(t)
+	old := f.put(first, "a")
+	present := f.put(first, "b")
+	f.Compact(things.GVK)
+	event, _ := f.next(f.watch(old))
 	if event.Type != watch.Error || !apierrors.IsResourceExpired(apierrors.FromObject(event.Object)) {
 		t.Errorf("got event %+v, want that its version has expired", event)
 	}
-	open := w.watch(present)
-	w.expect(open, watch.Modified, w.put(first, "c"))
+	open := f.watch(present)
+	f.expect(open, watch.Modified, f.put(first, "c"))
 }
 
 func TestStalePutConflicts(t *testing.T) {
-	w := newFixture(t)
-	stored, _, err := w.Put(thing(first, "a"))
+	f := newFixture(t)
+	stored, _, err := f.Put(thing(first, "a"))
 	must(t, err)
 	stale := stored.DeepCopy()
-	w.put(first, "b")
-	if _, _, err := w.Put(stale.DeepCopy()); !apierrors.IsConflict(err) {
+	f.put(first, "b")
+	if _, _, err := f.Put(stale.DeepCopy()); !apierrors.IsConflict(err) {
 		t.Errorf("an older version was written: %v", err)
 	}
-	w.Delete(things.GVK, first)
-	if _, _, err := w.Put(stale.DeepCopy()); !apierrors.IsNotFound(err) {
+	f.Delete(things.GVK, first)
+	if _, _, err := f.Put(stale.DeepCopy()); !apierrors.IsNotFound(err) {
 		t.Errorf("a deleted object was written: %v", err)
 	}
-	w.put(first, "c")
+	f.put(first, "c")
 	stale.SetResourceVersion("")
-	if _, _, err := w.Put(stale); !apierrors.IsConflict(err) {
+	if _, _, err := f.Put(stale); !apierrors.IsConflict(err) {
 		t.Errorf("another object of that name was written: %v", err)
 	}
 }
 
 func TestRejectAppliesUntilCleared(t *testing.T) {
-	w := newFixture(t)
-	version := w.put(first, "a")
-	open := w.watch(version)
+	f := newFixture(t)
+	version := f.put(first, "a")
+	open := f.watch(version)
 	for _, status := range []int{http.StatusForbidden, http.StatusInternalServerError} {
-		w.Reject(things.GVK, status)
-		_, err := w.client.List(t.Context(), metav1.ListOptions{})
+		f.Reject(things.GVK, status)
+		_, err := f.client.List(t.Context(), metav1.ListOptions{})
 		if got := apierrors.ReasonForError(err); status == http.StatusForbidden && got != metav1.StatusReasonForbidden || err == nil {
 			t.Errorf("a list returned %v, want status %d", err, status)
 		}
 	}
 	// An open watch is not authorized again.
-	w.expect(open, watch.Modified, w.put(first, "b"))
-	w.Reject(things.GVK, 0)
-	_, err := w.client.List(t.Context(), metav1.ListOptions{})
+	f.expect(open, watch.Modified, f.put(first, "b"))
+	f.Reject(things.GVK, 0)
+	_, err := f.client.List(t.Context(), metav1.ListOptions{})
 	must(t, err)
 }
 
 func TestHangBlocksUntilReleased(t *testing.T) {
-	w := newFixture(t)
-	w.Hang(things.GVK, true)
+	f := newFixture(t)
+	f.Hang(things.GVK, true)
 	ctx, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
 	defer cancel()
-	if _, err := w.client.List(ctx, metav1.ListOptions{}); err == nil {
+	if _, err := f.client.List(ctx, metav1.ListOptions{}); err == nil {
 		t.Fatal("the list did not hang")
 	}
 	responded := make(chan error, 1)
 	go func() {
-		_, err := w.client.List(context.Background(), metav1.ListOptions{})
+		_, err := f.client.List(context.Background(), metav1.ListOptions{})
 		responded <- err
 	}()
-	w.Hang(things.GVK, false)
+	f.Hang(things.GVK, false)
 	must(t, <-responded)
 }
 
 func TestRemoveKindDeletesObjects(t *testing.T) {
-	w := newFixture(t)
-	disco, err := discovery.NewDiscoveryClientForConfigAndClient(w.cfg, w.http)
+	f := newFixture(t)
+	disco, err := discovery.NewDiscoveryClientForConfigAndClient(f.cfg, f.http)
 	must(t, err)
-	open := w.watch(w.put(first, "a"))
-	w.RemoveKind(things.GVK)
-	if event, isOpen := w.next(open); isOpen {
+	open := f.watch(f.put(first, "a"))
+	f.RemoveKind(things.GVK)
+	if event, isOpen := f.next(open); isOpen {
 		t.Errorf("got event %+v, want its end", event)
 	}
-	if _, err := w.client.List(t.Context(), metav1.ListOptions{}); !apierrors.IsNotFound(err) {
+	if _, err := f.client.List(t.Context(), metav1.ListOptions{}); !apierrors.IsNotFound(err) {
 		t.Errorf("a list returned %v, want that the kind is not found", err)
 	}
 	resources, err := disco.ServerResourcesForGroupVersion("example.org/v1")
@@ -222,8 +222,8 @@ func TestRemoveKindDeletesObjects(t *testing.T) {
 	if len(resources.APIResources) != 0 {
 		t.Errorf("still discovered: %+v", resources.APIResources)
 	}
-	w.Serve(things)
-	list, err := w.client.List(t.Context(), metav1.ListOptions{})
+	f.Serve(things)
+	list, err := f.client.List(t.Context(), metav1.ListOptions{})
 	must(t, err)
 	if len(list.Items) != 0 {
 		t.Errorf("objects still exist: %+v", list.Items)

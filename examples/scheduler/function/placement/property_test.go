@@ -23,9 +23,9 @@ type fleet struct {
 func drawFleet(t *rapid.T) fleet {
 	names := []string{"east", "north", "south", "west"}
 	ready := rapid.IntRange(0, len(names)).Draw(t, "ready")
-	w := fleet{}
+	f := fleet{}
 	for _, name := range names[:ready] {
-		w.clusters = append(w.clusters, Cluster{Name: name, GPUs: rapid.Int64Range(0, 12).Draw(t, "capacity")})
+		f.clusters = append(f.clusters, Cluster{Name: name, GPUs: rapid.Int64Range(0, 12).Draw(t, "capacity")})
 	}
 	for d := range rapid.IntRange(1, 4).Draw(t, "deployments") {
 		var replicas []Replica
@@ -38,9 +38,9 @@ func drawFleet(t *rapid.T) fleet {
 			}
 			replicas = append(replicas, r)
 		}
-		w.deployments = append(w.deployments, replicas)
+		f.deployments = append(f.deployments, replicas)
 	}
-	return w
+	return f
 }
 
 // others returns the replicas of all other deployments.
@@ -79,14 +79,14 @@ func used(replicas ...[]Replica) map[string]int64 {
 
 func TestPropertyPlacementIsSound(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		w := drawFleet(t)
-		others, before := w.others(0), slices.Clone(w.deployments[0])
-		w.place(0, others)
-		after := w.deployments[0]
+		f := drawFleet(t)
+		others, before := f.others(0), slices.Clone(f.deployments[0])
+		f.place(0, others)
+		after := f.deployments[0]
 
 		sums, occupied := used(others, after), used(others, before)
 		capacity := map[string]int64{}
-		for _, c := range w.clusters {
+		for _, c := range f.clusters {
 			capacity[c.Name] = c.GPUs
 		}
 		for i, r := range after {
@@ -112,12 +112,12 @@ func TestPropertyPlacementIsSound(t *testing.T) {
 
 func TestPropertyNoRoomIsLeftUnused(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		w := drawFleet(t)
-		others := w.others(0)
-		w.place(0, others)
-		sums := used(others, w.deployments[0])
-		for _, r := range w.deployments[0] {
-			for _, c := range w.clusters {
+		f := drawFleet(t)
+		others := f.others(0)
+		f.place(0, others)
+		sums := used(others, f.deployments[0])
+		for _, r := range f.deployments[0] {
+			for _, c := range f.clusters {
 				if r.Cluster == "" && c.GPUs-sums[c.Name] >= r.GPUs {
 					t.Fatalf("%s waits for %d GPUs, %q has %d free", r.Name, r.GPUs, c.Name, c.GPUs-sums[c.Name])
 				}
@@ -128,10 +128,10 @@ func TestPropertyNoRoomIsLeftUnused(t *testing.T) {
 
 func TestPropertyPlacingAgainChangesNothing(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		w := drawFleet(t)
-		others := w.others(0)
-		w.place(0, others)
-		if w.place(0, others) {
+		f := drawFleet(t)
+		others := f.others(0)
+		f.place(0, others)
+		if f.place(0, others) {
 			t.Fatal("the same view led to another placement")
 		}
 	})
@@ -139,13 +139,13 @@ func TestPropertyPlacingAgainChangesNothing(t *testing.T) {
 
 func TestPropertyOrderDoesNotMatter(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		w := drawFleet(t)
-		others := w.others(0)
-		want := Place(w.clusters, others, w.deployments[0])
+		f := drawFleet(t)
+		others := f.others(0)
+		want := Place(f.clusters, others, f.deployments[0])
 		got := Place(
-			rapid.Permutation(w.clusters).Draw(t, "clusters"),
+			rapid.Permutation(f.clusters).Draw(t, "clusters"),
 			rapid.Permutation(others).Draw(t, "others"),
-			w.deployments[0],
+			f.deployments[0],
 		)
 		if diff := cmp.Diff(want, got); diff != "" {
 			t.Fatalf("placement depends on the order of clusters or replicas: -want, +got:\n%s", diff)
@@ -156,27 +156,27 @@ func TestPropertyOrderDoesNotMatter(t *testing.T) {
 // In the worst case, all deployments are placed from the same snapshot. They must then converge.
 func TestPropertyRacingDeploymentsAgree(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		w := drawFleet(t)
-		views := make([][]Replica, len(w.deployments))
-		for d := range w.deployments {
-			views[d] = slices.Clone(w.others(d))
+		f := drawFleet(t)
+		views := make([][]Replica, len(f.deployments))
+		for d := range f.deployments {
+			views[d] = slices.Clone(f.others(d))
 		}
-		for d := range w.deployments {
-			w.place(d, views[d])
+		for d := range f.deployments {
+			f.place(d, views[d])
 		}
 
 		turns := 0
 		for changed := true; changed; turns++ {
 			changed = false
-			for d := range w.deployments {
-				changed = w.place(d, w.others(d)) || changed
+			for d := range f.deployments {
+				changed = f.place(d, f.others(d)) || changed
 			}
 			if turns > 25 {
 				t.Fatal("deployments keep moving their replicas")
 			}
 		}
-		sums := used(w.deployments...)
-		for _, c := range w.clusters {
+		sums := used(f.deployments...)
+		for _, c := range f.clusters {
 			if sums[c.Name] > c.GPUs {
 				t.Fatalf("%q stays overcommitted: %d of %d GPUs used", c.Name, sums[c.Name], c.GPUs)
 			}
