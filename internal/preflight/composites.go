@@ -132,7 +132,7 @@ func (c *checker) inspectResourceRefs(ctx context.Context, x xr.XR) {
 		seen.Insert(ref)
 		gvk := schema.FromAPIVersionAndKind(ref.APIVersion, ref.Kind)
 		key := types.NamespacedName{Namespace: cmp.Or(parent.namespace, ref.Namespace), Name: ref.Name}
-		c.need(ctx, Blocker, parent.object, gvk, key.Namespace, composeVerbs)
+		c.checkPermissions(ctx, Blocker, parent.object, gvk, key.Namespace, composeVerbs)
 		if c.composed[gvk] == nil {
 			c.composed[gvk] = composedObjects{}
 		}

@@ -120,7 +120,7 @@ func (c *checker) inspectRequirements(ctx context.Context, severity Severity, ob
 	}
 	for _, r := range requirements.RequiredResources {
 		if gvk, ok := parse(r.APIVersion, r.Kind); ok {
-			c.need(ctx, severity, object, gvk, ptr.Deref(r.Namespace, ""), verbs)
+			c.checkPermissions(ctx, severity, object, gvk, ptr.Deref(r.Namespace, ""), verbs)
 		}
 	}
 }
@@ -137,7 +137,7 @@ func (c *checker) inspectInput(ctx context.Context, severity Severity, comp *com
 	}
 	for _, r := range objectsAt(input, "spec", "extraResources") {
 		gvk, namespace := schema.FromAPIVersionAndKind(stringAt(r, "apiVersion"), stringAt(r, "kind")), stringAt(r, "namespace")
-		c.need(ctx, severity, comp.object, gvk, namespace, readVerbs)
+		c.checkPermissions(ctx, severity, comp.object, gvk, namespace, readVerbs)
 		switch {
 		case gvk != secretKind || len(tenants.Clone().Delete(namespace)) == 0:
 		case namespace == "":

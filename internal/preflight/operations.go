@@ -25,7 +25,7 @@ func (c *checker) inspectOperations(ctx context.Context) {
 		// Earlier runs show what the next run of a template is likely to apply.
 		for _, owner := range op.OwnerReferences {
 			for _, ref := range op.Status.AppliedResourceRefs {
-				c.need(ctx, Warning, owner.Kind+" "+owner.Name, schema.FromAPIVersionAndKind(ref.APIVersion, ref.Kind), ref.Namespace, []string{"create", "patch"})
+				c.checkPermissions(ctx, Warning, owner.Kind+" "+owner.Name, schema.FromAPIVersionAndKind(ref.APIVersion, ref.Kind), ref.Namespace, []string{"create", "patch"})
 			}
 		}
 	})
@@ -38,7 +38,7 @@ func (c *checker) inspectOperations(ctx context.Context) {
 	listAs(ctx, c, v1alpha1.GroupVersion.WithKind("WatchOperation"), "", func(object string, op *v1alpha1.WatchOperation) {
 		c.inspectOperation(ctx, object, &op.Spec.OperationTemplate.Spec, operationspec.ValidateWatch(op))
 		watch := op.Spec.Watch
-		c.need(ctx, Blocker, object, schema.FromAPIVersionAndKind(watch.APIVersion, watch.Kind), watch.Namespace, readVerbs)
+		c.checkPermissions(ctx, Blocker, object, schema.FromAPIVersionAndKind(watch.APIVersion, watch.Kind), watch.Namespace, readVerbs)
 		if op.Spec.ConcurrencyPolicy == "Forbid" {
 			c.add(Info, checkOperations, object, "Under Forbid, Crosswatch delays a change that arrives while an Operation runs. Crossplane drops it.",
 				"Check that the pipeline tolerates the additional runs.")

@@ -180,8 +180,8 @@ func resourcesWithVerb(rules []rbacv1.PolicyRule, verbs ...string) []schema.Grou
 	return found
 }
 
-// need reports the verbs that an object needs on a kind and that the operator would lack.
-func (c *checker) need(ctx context.Context, severity Severity, object string, gvk schema.GroupVersionKind, namespace string, verbs []string) {
+// checkPermissions reports the verbs that an object needs on a kind and the operator would lack.
+func (c *checker) checkPermissions(ctx context.Context, severity Severity, object string, gvk schema.GroupVersionKind, namespace string, verbs []string) {
 	gvr, ok := c.resourceOf(ctx, gvk)
 	if !ok {
 		c.add(Unknown, checkRBAC, object, fmt.Sprintf("Kind %q of %q was not found, so the permissions for it were not checked.", gvk.Kind, gvk.GroupVersion()),

@@ -35,8 +35,8 @@ func (c *checker) inspectUsage(ctx context.Context, object string, u *v1beta1.Us
 	if ptr.Deref(u.Spec.ReplayDeletion, false) {
 		verbs = append(verbs, "delete")
 	}
-	c.need(ctx, Blocker, object, used, namespace, verbs)
+	c.checkPermissions(ctx, Blocker, object, used, namespace, verbs)
 	if by := u.Spec.By; by != nil {
-		c.need(ctx, Blocker, object, schema.FromAPIVersionAndKind(by.APIVersion, by.Kind), u.Namespace, readVerbs)
+		c.checkPermissions(ctx, Blocker, object, schema.FromAPIVersionAndKind(by.APIVersion, by.Kind), u.Namespace, readVerbs)
 	}
 }
