@@ -45,11 +45,11 @@ func TestVerifierDetectsMissedChange(t *testing.T) {
 		return xr
 	}
 	informer := fx.require(c, someXR, r)
-	right := newReader("right", informer.Get(ns, "a"))
-	wrong := newReader("wrong", stale)
-	fx.expect(wrong)
+	current := newReader("current", informer.Get(ns, "a"))
+	outdated := newReader("outdated", stale)
+	fx.expect(outdated)
 	for _, reconciled := range fx.flush(c, marker) {
-		if reconciled == right {
+		if reconciled == current {
 			t.Error("an up-to-date XR was enqueued")
 		}
 	}
@@ -125,7 +125,7 @@ func TestVerifierIgnoresStaleCache(t *testing.T) {
 func TestVerifierKeepsPendingRequestAfterForget(t *testing.T) {
 	fx := newFixture(t, admin, func(c *engine.Config) { c.VerifyInterval = time.Hour })
 	queued := make(chan bool, 1)
-	c := fx.startWith("remade", secrets, func(c *engine.Controller, xr types.NamespacedName) {
+	c := fx.startWith("recreated", secrets, func(c *engine.Controller, xr types.NamespacedName) {
 		if xr != marker || len(queued) > 0 {
 			return
 		}

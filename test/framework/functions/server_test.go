@@ -123,15 +123,15 @@ func TestServePanicTakesServerDown(t *testing.T) {
 }
 
 func TestServeMutualTLS(t *testing.T) {
-	authority, err := certificates.NewCA("test")
+	ca, err := certificates.NewCA("test")
 	if err != nil {
 		t.Fatal(err)
 	}
-	serverBundle, err := authority.Issue(certificates.Request{Name: "function", DNSNames: []string{"function.test"}})
+	serverBundle, err := ca.Issue(certificates.Request{Name: "function", DNSNames: []string{"function.test"}})
 	if err != nil {
 		t.Fatal(err)
 	}
-	clientBundle, err := authority.Issue(certificates.Request{Name: "operator"})
+	clientBundle, err := ca.Issue(certificates.Request{Name: "operator"})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -56,15 +56,15 @@ func (p *process) wait() syscall.WaitStatus {
 }
 
 // signal signals the process. If a graceful shutdown times out, SIGQUIT dumps its goroutines.
-func (p *process) signal(how syscall.Signal) error {
-	p.signals = append(p.signals, how)
-	if how == syscall.SIGTERM && p.overdue == nil {
+func (p *process) signal(sig syscall.Signal) error {
+	p.signals = append(p.signals, sig)
+	if sig == syscall.SIGTERM && p.overdue == nil {
 		p.overdue = time.AfterFunc(p.shutdownTimeout, func() {
 			p.hung.Store(p.cmd.Process.Signal(syscall.SIGQUIT) == nil)
 		})
 	}
-	if err := p.cmd.Process.Signal(how); err != nil && !errors.Is(err, os.ErrProcessDone) {
-		return fmt.Errorf("cannot send %s to an operator: %w", how, err)
+	if err := p.cmd.Process.Signal(sig); err != nil && !errors.Is(err, os.ErrProcessDone) {
+		return fmt.Errorf("cannot send %s to an operator: %w", sig, err)
 	}
 	return nil
 }

@@ -187,13 +187,13 @@ func (r *replica) exitCounts() map[string]int {
 }
 
 // signal signals the current process, if any.
-func (r *replica) signal(how syscall.Signal) error {
+func (r *replica) signal(sig syscall.Signal) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.running == nil {
 		return nil
 	}
-	return r.running.signal(how)
+	return r.running.signal(sig)
 }
 
 // stop terminates the replica and returns any failure.
