@@ -41,7 +41,7 @@ const (
 	labelDefinition        = "apiextensions.crossplane.io/mrd"
 )
 
-// unsyncedRetryDelay is the interval between checks of a kind whose informer is behind. An informer
+// unsyncedRetryDelay is the interval between checks of a kind whose cache is stale. An informer
 // reports no event for an object that is deleted before its initial list.
 const unsyncedRetryDelay = 10 * time.Second
 

@@ -110,7 +110,8 @@ func (r *reconciler) patchFinalizer(ctx context.Context, owner client.Object, ed
 }
 
 func (s *scope) sync(ctx context.Context, handle *engine.Reconcile) (requeueAfter time.Duration, err error) {
-	// Events on Operations must not bypass a WatchPolicy's minInterval, which Cause restarts.
+	// Events on Operations must not bypass a WatchPolicy's minInterval. Calling Cause restarts that
+	// interval, so skip the call while throttled.
 	throttled := handle.ThrottleDelay()
 	if throttled == 0 {
 		handle.Cause()
@@ -160,7 +161,7 @@ func (s *scope) watch(ctx context.Context, handle *engine.Reconcile) error {
 }
 
 // drain handles one batch of the backlog and returns its first error. A change that fails moves to
-// the back, so that one object does not block the others.
+// the end of the backlog, so that one object does not block the others.
 func (s *scope) drain(ctx context.Context) (requeueAfter time.Duration, firstErr error) {
 	queued := s.backlog.size()
 	for range min(queued, batchSize) {

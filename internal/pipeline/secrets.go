@@ -59,8 +59,8 @@ func SecretRequirement(from dependency.Source, step, name string, secret types.N
 	}
 }
 
-// ReadSecret records the requirement, and returns the Secret's data: nil if there is
-// no such Secret.
+// ReadSecret records the requirement and returns the Secret's data, or nil if the Secret does not
+// exist.
 func ReadSecret(ctx context.Context, fetcher Fetcher, q dependency.Requirement) (map[string][]byte, error) {
 	secrets, err := fetcher.Require(ctx, q)
 	if err != nil {

@@ -8,5 +8,5 @@
 package certmanager
 
 import (
-	_ "github.com/cert-manager/cert-manager/pkg/apis/certmanager/v1" // whose version go.mod has
+	_ "github.com/cert-manager/cert-manager/pkg/apis/certmanager/v1" // keeps the module in go.mod
 )

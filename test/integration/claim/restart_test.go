@@ -82,7 +82,7 @@ func (p *crashPoint) roundTrip(r *http.Request, next http.RoundTripper) (*http.R
 	return nil, errors.Join(errKilled, rsp.Body.Close())
 }
 
-// CL2. Each claim stops at a different write. The operator is then replaced, and loses its memory.
+// CL2. Each claim stops at a different write. The operator is then replaced, and loses its state.
 func TestCrashAtEachWriteLeavesOneXR(t *testing.T) {
 	// Both exceed the number of writes, which crashAll verifies.
 	const creationWrites, deletionWrites = 12, 4

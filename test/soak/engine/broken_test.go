@@ -25,7 +25,7 @@ import (
 // These tests violate the engine's ordering guarantees, to prove that the soak test detects missed
 // changes.
 
-// recordLast reads before it records.
+// recordLast reads from the cache before it records the dependency.
 type recordLast struct{ recordFirst }
 
 // activeOrdering is the ordering that the current test uses.

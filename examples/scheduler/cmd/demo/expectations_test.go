@@ -20,12 +20,12 @@ func TestExpectations(t *testing.T) {
 		object      map[string]any
 		want        bool
 	}{
-		"PlacedThere":      {reason: "it is on that cluster", expectation: placed("a", "b", "east"), object: map[string]any{"spec": map[string]any{"clusterName": "east"}}, want: true},
-		"PlacedElsewhere":  {reason: "it is on another", expectation: placed("a", "b", "east"), object: map[string]any{"spec": map[string]any{"clusterName": "west"}}},
+		"PlacedThere":      {reason: "the replica is on the expected cluster", expectation: placed("a", "b", "east"), object: map[string]any{"spec": map[string]any{"clusterName": "east"}}, want: true},
+		"PlacedElsewhere":  {reason: "the replica is on another cluster", expectation: placed("a", "b", "east"), object: map[string]any{"spec": map[string]any{"clusterName": "west"}}},
 		"Waiting":          {reason: "an empty cluster name matches an unscheduled replica", expectation: placed("a", "b", ""), object: map[string]any{"spec": map[string]any{}}, want: true},
 		"Counted":          {reason: "both counts agree", expectation: replicaCounts("a", "b", 1, 2), object: status(map[string]any{"scheduled": int64(1), "unschedulable": int64(2)}), want: true},
 		"CountMismatch":    {reason: "one count differs", expectation: replicaCounts("a", "b", 1, 2), object: status(map[string]any{"scheduled": int64(1), "unschedulable": int64(0)})},
-		"NotCountedYet":    {reason: "no count is not a count of zero", expectation: replicaCounts("a", "b", 0, 0), object: status(nil)},
+		"NotCountedYet":    {reason: "a missing count does not match zero", expectation: replicaCounts("a", "b", 0, 0), object: status(nil)},
 		"Healthy":          {reason: "all conditions are true", expectation: healthy("a", "b"), object: conditions(is("Ready", "True"), is("Synced", "True"), is("Scheduled", "True")), want: true},
 		"NotSynced":        {reason: "one condition is false", expectation: healthy("a", "b"), object: conditions(is("Ready", "True"), is("Synced", "False"), is("Scheduled", "True"))},
 		"NoConditions":     {reason: "a condition that is missing is not true", expectation: healthy("a", "b"), object: map[string]any{}},

@@ -24,10 +24,10 @@ func TestSamplesString(t *testing.T) {
 		want    string
 	}{
 		"None":    {reason: "no samples yield zeros", want: "propagation median_ms=0.0 p99_ms=0.0 n=0"},
-		"One":     {reason: "it is every quantile", samples: upTo(1), want: "propagation median_ms=1.0 p99_ms=1.0 n=1"},
-		"Odd":     {reason: "one is in the middle", samples: upTo(3), want: "propagation median_ms=2.0 p99_ms=3.0 n=3"},
-		"Twenty":  {reason: "two are in the middle, and the slowest is the 99th percentile", samples: upTo(20), want: "propagation median_ms=10.5 p99_ms=20.0 n=20"},
-		"Hundred": {reason: "the 99th percentile leaves one out", samples: upTo(100), want: "propagation median_ms=50.5 p99_ms=99.0 n=100"},
+		"One":     {reason: "a single sample is every quantile", samples: upTo(1), want: "propagation median_ms=1.0 p99_ms=1.0 n=1"},
+		"Odd":     {reason: "the median is the middle sample", samples: upTo(3), want: "propagation median_ms=2.0 p99_ms=3.0 n=3"},
+		"Twenty":  {reason: "the median is the mean of the two middle samples, and p99 is the slowest", samples: upTo(20), want: "propagation median_ms=10.5 p99_ms=20.0 n=20"},
+		"Hundred": {reason: "p99 excludes the slowest sample", samples: upTo(100), want: "propagation median_ms=50.5 p99_ms=99.0 n=100"},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

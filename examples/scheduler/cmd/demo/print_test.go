@@ -23,8 +23,8 @@ func TestPrinterShowsProgress(t *testing.T) {
 		want   string
 	}{
 		"Short":  {reason: "a short task prints no dots", do: lasting(500*time.Millisecond, nil), want: "  work  0.5 s\n"},
-		"Long":   {reason: "one dot a second while it lasts", do: lasting(3500*time.Millisecond, nil), want: "  work ... 3.5 s\n"},
-		"Failed": {reason: "a failure ends the line, its text comes later", do: lasting(0, errors.New("broken")), want: "  work  failed\n"},
+		"Long":   {reason: "a running task prints one dot per second", do: lasting(3500*time.Millisecond, nil), want: "  work ... 3.5 s\n"},
+		"Failed": {reason: "a failure ends the line without printing the error", do: lasting(0, errors.New("broken")), want: "  work  failed\n"},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

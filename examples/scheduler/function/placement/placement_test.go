@@ -99,14 +99,14 @@ func TestPlace(t *testing.T) {
 			want:     []string{"east"},
 		},
 		"OvercommittedSameAge": {
-			reason:   "timestamps have seconds, so names break the tie",
+			reason:   "timestamps have a resolution of one second, so names break the tie",
 			clusters: []Cluster{{Name: "east", GPUs: 4}},
 			others:   []Replica{{Namespace: "a", Name: "embed-0", GPUs: 4, Cluster: "east", Created: morning}},
 			own:      []Replica{{Namespace: "a", Name: "chat-0", GPUs: 4, Cluster: "east", Created: morning}},
 			want:     []string{"east"},
 		},
 		"OvercommittedSmallOneFits": {
-			reason:   "a replica that must leave anyway is not in the way of a younger one that fits",
+			reason:   "a replica that must leave anyway does not displace a newer one that fits",
 			clusters: []Cluster{{Name: "east", GPUs: 8}},
 			others: []Replica{
 				{Namespace: "b", Name: "embed-0", GPUs: 4, Cluster: "east", Created: morning},
