@@ -4,6 +4,7 @@
 package composer
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
@@ -95,27 +96,32 @@ func (s *scope) prepare(ctx context.Context, task *applyTask, objects Objects) {
 	task.request = req
 }
 
-// send makes the task's API requests, if any are needed. It must not modify the scope.
+// send makes the task's API requests, if any are needed. Of the scope, it modifies only xrDeleted.
 func (s *scope) send(ctx context.Context, task *applyTask) {
-	if task.err != nil {
+	if task.err != nil || s.xrDeleted.Load() {
 		return
 	}
 	ctx = task.writes.Capture(ctx)
 	ref, req := task.resource.Ref, task.request
-	adopting, err := s.checkOwner(ctx, ref, req)
+	existing, err := s.existingObject(ctx, ref, req)
 	if err != nil {
 		task.err = err
 		return
 	}
-	if req.Live != nil && !s.state.Controls(req.Live) {
-		if err := s.confirmXR(ctx); err != nil {
-			task.err = fmt.Errorf("cannot adopt %s: %w", ref, err)
-			return
-		}
+	adopting, err := s.checkOwner(ref, existing)
+	if err != nil {
+		task.err = err
+		return
 	}
 	if req.Live, err = s.applier.MigrateManagedFields(ctx, req); err != nil {
 		task.err = fmt.Errorf("cannot take over the fields of %s: %w", ref, err)
 		return
+	}
+	if existing = cmp.Or(req.Live, existing); existing != nil && !s.state.Controls(existing) {
+		if err := s.confirmXR(ctx); err != nil {
+			task.err = fmt.Errorf("cannot adopt %s: %w", ref, err)
+			return
+		}
 	}
 	if req.Live == nil {
 		// A response never creates an object twice. Even an apply that fails may create it.
@@ -143,20 +149,25 @@ func (s *scope) report(task *applyTask) {
 	}
 }
 
-// checkOwner returns an error if the XR may not write the object. It reports whether the request
-// would adopt an object that is not marked as the XR's.
-func (s *scope) checkOwner(ctx context.Context, ref dependency.Reference, req apply.Request) (adopting bool, err error) {
-	existing := req.Live
-	if existing == nil && s.in.ForbidAdoption {
-		// An apply would also overwrite an object that is not cached yet.
-		existing, err = s.clientFor(ref, req.Resource).Get(ctx, ref.Name, metav1.GetOptions{})
-		if apierror.IsObjectNotFound(err) {
-			return false, nil
-		}
-		if err != nil {
-			return false, fmt.Errorf("cannot check whether %s exists: %w", ref, apierror.Stable(err))
-		}
+// existingObject returns the object that the request would overwrite, or nil. With ForbidAdoption,
+// it also finds an object that is not cached yet.
+func (s *scope) existingObject(ctx context.Context, ref dependency.Reference, req apply.Request) (*unstructured.Unstructured, error) {
+	if req.Live != nil || !s.in.ForbidAdoption {
+		return req.Live, nil
 	}
+	existing, err := s.clientFor(ref, req.Resource).Get(ctx, ref.Name, metav1.GetOptions{})
+	if apierror.IsObjectNotFound(err) {
+		return nil, nil
+	}
+	if err != nil {
+		return nil, fmt.Errorf("cannot check whether %s exists: %w", ref, apierror.Stable(err))
+	}
+	return existing, nil
+}
+
+// checkOwner returns an error if the XR is not allowed to write the object. It reports whether a
+// write would adopt an object that is not marked as the XR's.
+func (s *scope) checkOwner(ref dependency.Reference, existing *unstructured.Unstructured) (adopting bool, err error) {
 	switch {
 	case existing == nil, s.owns(existing):
 		return false, nil
@@ -174,9 +185,13 @@ func (s *scope) checkOwner(ctx context.Context, ref dependency.Reference, req ap
 
 // confirmXR returns adopt.ErrOwnerDeleted if the cache has yet to see the XR's deletion.
 func (s *scope) confirmXR(ctx context.Context) error {
-	return adopt.ConfirmOwnerFunc(s.in.XR, func() (metav1.Object, error) {
+	err := adopt.ConfirmOwnerFunc(s.in.XR, func() (metav1.Object, error) {
 		return s.clientFor(dependency.Reference{Namespace: s.key.Namespace}, s.in.Resource).Get(ctx, s.key.Name, metav1.GetOptions{})
 	})
+	if errors.Is(err, adopt.ErrOwnerDeleted) {
+		s.xrDeleted.Store(true)
+	}
+	return err
 }
 
 func (s *scope) applyRequest(object *unstructured.Unstructured, resource schema.GroupVersionResource) apply.Request {

@@ -28,6 +28,7 @@ import (
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
 	watchv1alpha1 "github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/internal/adopt"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/apply"
 	"github.com/crosswatch-io/crosswatch/internal/pipeline"
@@ -897,5 +898,27 @@ func TestFieldManagersAreUnique(t *testing.T) {
 			}
 			seen[owner] = true
 		}
+	}
+}
+
+func TestDeletedXRStopsApplyingWhenItFindsAnOrphan(t *testing.T) {
+	f := newFixture(v1.ScopeNamespaced, "render")
+	f.desires("render", map[string]object{"a": thing("a", object{"n": 1}), "b": thing("b", object{"n": 1})})
+	if _, err := f.compose(t); err != nil {
+		t.Fatal(err)
+	}
+	stale := f.input()
+	f.Remove(apps, namespace, appName)
+	// The cache has seen the garbage collector orphan "a", but not "b", which needs an update.
+	f.Edit(things, f.Get(things, namespace, "a"), "garbage-collector", func(o object) { delete(o["metadata"].(object), "ownerReferences") })
+	f.desires("render", map[string]object{"a": thing("a", object{"n": 1}), "b": thing("b", object{"n": 2})})
+	f.writes()
+
+	out, err := f.composer.Compose(t.Context(), stale)
+	if !errors.Is(err, adopt.ErrOwnerDeleted) || out.Complete {
+		t.Errorf("got error %v and Complete=%t, want ErrOwnerDeleted and false", err, out.Complete)
+	}
+	if writes := f.writes(); len(writes) > 0 {
+		t.Errorf("got writes %v, want none", writes)
 	}
 }

@@ -6,6 +6,7 @@ package composer
 import (
 	"context"
 	"errors"
+	"sync/atomic"
 	"time"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -198,13 +199,12 @@ func (s *scope) compose(ctx context.Context) error {
 		if err := phase(ctx); err != nil {
 			return err
 		}
-	}
-	err := s.failures()
-	if errors.Is(err, adopt.ErrOwnerDeleted) {
-		return adopt.ErrOwnerDeleted // The whole reconcile is outdated, so no resource is reported as failed.
+		if s.xrDeleted.Load() {
+			return adopt.ErrOwnerDeleted
+		}
 	}
 	s.out.Complete = true
-	return err
+	return s.failures()
 }
 
 // scope holds the state of one attempt to compose an XR.
@@ -217,6 +217,10 @@ type scope struct {
 	rediscovered []dependency.Reference
 	// versions holds the result of Recorder.Probe for each kind that the XR references.
 	versions map[schema.GroupVersionKind]string
+
+	// xrDeleted is set by a concurrent apply that finds the XR deleted. No further apply is sent,
+	// because it could restore an owner reference that the garbage collector has removed.
+	xrDeleted atomic.Bool
 
 	state      render.State                // set by the observe phases
 	pipeline   pipeline.Output             // set by runPipeline

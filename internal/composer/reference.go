@@ -53,8 +53,8 @@ func (s *scope) updateResourceRefs(ctx context.Context) error {
 // maxConflictAttempts limits the attempts to write the references when they conflict.
 const maxConflictAttempts = 5
 
-// applyXR applies the XR and retries on conflict, unless its Composition selection changed during
-// the reconcile. A retry would revert that change.
+// applyXR applies the XR and retries on conflict, unless it is being deleted or its Composition
+// selection changed during the reconcile. A retry would revert that change.
 func (s *scope) applyXR(ctx context.Context, desired xr.XR) (*unstructured.Unstructured, apply.Outcome, error) {
 	live := s.in.XR
 	for tries := 1; ; tries++ {
@@ -66,7 +66,7 @@ func (s *scope) applyXR(ctx context.Context, desired xr.XR) (*unstructured.Unstr
 		if failed != nil {
 			return nil, apply.Unchanged, err
 		}
-		if live = xr.New(now, s.in.Scope == v1.ScopeLegacyCluster); !live.SameSelection(s.in.XR) {
+		if live = xr.New(now, s.in.Scope == v1.ScopeLegacyCluster); live.GetDeletionTimestamp() != nil || !live.SameSelection(s.in.XR) {
 			return nil, apply.Unchanged, err
 		}
 	}
