@@ -52,6 +52,7 @@ rules:
   resources:
   - compositions
   verbs:
+  - get
   - list
   - watch
 - apiGroups:

@@ -20,7 +20,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/adopt"
 )
 
-// +kubebuilder:rbac:groups=apiextensions.crossplane.io,resources=compositions,verbs=list;watch
+// +kubebuilder:rbac:groups=apiextensions.crossplane.io,resources=compositions,verbs=get;list;watch
 // +kubebuilder:rbac:groups=apiextensions.crossplane.io,resources=compositionrevisions,verbs=list;watch;create;patch
 // +kubebuilder:rbac:groups=apiextensions.crossplane.io,resources=compositionrevisions/status,verbs=patch
 

@@ -77,6 +77,11 @@ func migrateAndBack(t *testing.T, manifests string, crds ...string) {
 	crosswatch()
 	s.resize("large")
 
+	// Adoption needs permissions that the default installation also gets from the package manager's role.
+	revision := strings.Fields(s.kubectl("get", "compositionrevisions.apiextensions.crosswatch.io", "-o", "name"))[0]
+	s.kubectl("patch", revision, "--type=merge", "-p", `{"metadata":{"ownerReferences":null}}`)
+	s.eventually(equals("Composition"), "get", revision, "-o", "jsonpath={.metadata.ownerReferences[*].kind}")
+
 	back := s.commands(manifests, variables, "Moving it back", "apply", "scale", "uid", "delete")
 	back["apply"]()
 	s.stop()
