@@ -25,8 +25,8 @@ spec:
     - jsonPath: .status.objects
       name: OBJECTS
       type: integer
-    - jsonPath: .status.bytesKept
-      name: KEPT
+    - jsonPath: .status.storedBytes
+      name: BYTES
       type: integer
     - jsonPath: .status.conditions[?(@.type=='Accepted')].status
       name: ACCEPTED
@@ -203,18 +203,6 @@ spec:
           status:
             description: WatchPolicyStatus is the observed state of a WatchPolicy.
             properties:
-              bytesKept:
-                description: |-
-                  BytesKept is the approximate JSON size of the cached content. Memory usage differs because
-                  objects share identical values.
-                format: int64
-                type: integer
-              bytesNotKept:
-                description: |-
-                  BytesNotKept is the approximate size of the content that was received but not cached.
-                  OnDemand watches receive only metadata.
-                format: int64
-                type: integer
               conditions:
                 description: Conditions of the object.
                 items:
@@ -282,12 +270,18 @@ spec:
                 description: Objects is the total number of objects of these kinds.
                 format: int64
                 type: integer
+              omittedBytes:
+                description: |-
+                  OmittedBytes is the approximate size of the content that was received but not cached.
+                  OnDemand watches receive only metadata.
+                format: int64
+                type: integer
               reads:
                 description: Reads reports on-demand reads of partially cached objects.
                 properties:
-                  bytesKept:
-                    description: BytesKept is the current size of the cache, at most
-                      cacheBytes per kind.
+                  cachedBytes:
+                    description: CachedBytes is the current size of the cache, at
+                      most cacheBytes per kind.
                     format: int64
                     type: integer
                   evictions:
@@ -310,7 +304,6 @@ spec:
                     format: int64
                     type: integer
                 required:
-                - bytesKept
                 - evictions
                 - hits
                 - liveReads
@@ -323,18 +316,6 @@ spec:
                 items:
                   description: ShardUsage is the cache usage that one shard last reported.
                   properties:
-                    bytesKept:
-                      description: |-
-                        BytesKept is the approximate JSON size of the cached content. Memory usage differs because
-                        objects share identical values.
-                      format: int64
-                      type: integer
-                    bytesNotKept:
-                      description: |-
-                        BytesNotKept is the approximate size of the content that was received but not cached.
-                        OnDemand watches receive only metadata.
-                      format: int64
-                      type: integer
                     kinds:
                       description: |-
                         Kinds lists the watched kinds that the policy applies to, up to the 100 with the most
@@ -369,12 +350,18 @@ spec:
                         kinds.
                       format: int64
                       type: integer
+                    omittedBytes:
+                      description: |-
+                        OmittedBytes is the approximate size of the content that was received but not cached.
+                        OnDemand watches receive only metadata.
+                      format: int64
+                      type: integer
                     reads:
                       description: Reads reports on-demand reads of partially cached
                         objects.
                       properties:
-                        bytesKept:
-                          description: BytesKept is the current size of the cache,
+                        cachedBytes:
+                          description: CachedBytes is the current size of the cache,
                             at most cacheBytes per kind.
                           format: int64
                           type: integer
@@ -399,12 +386,17 @@ spec:
                           format: int64
                           type: integer
                       required:
-                      - bytesKept
                       - evictions
                       - hits
                       - liveReads
                       - misses
                       type: object
+                    storedBytes:
+                      description: |-
+                        StoredBytes is the approximate JSON size of the cached content. Memory usage differs because
+                        objects share identical values.
+                      format: int64
+                      type: integer
                   required:
                   - name
                   type: object
@@ -412,6 +404,12 @@ spec:
                 x-kubernetes-list-map-keys:
                 - name
                 x-kubernetes-list-type: map
+              storedBytes:
+                description: |-
+                  StoredBytes is the approximate JSON size of the cached content. Memory usage differs because
+                  objects share identical values.
+                format: int64
+                type: integer
             type: object
         required:
         - spec
