@@ -192,7 +192,8 @@ func (t *trial) measureNoop(ctx context.Context) error {
 	}
 	const description = "no-op reconcile: "
 	reconciles := float64(count * seconds)
-	t.add("noop_api_requests", description+"API requests", "requests", float64(used.requests)/reconciles)
+	t.add("noop_api_requests", description+"API requests", "requests", float64(used.requests-used.reconnects)/reconciles)
+	t.add("noop_watch_reconnects", description+"unrelated checks before watch reconnects", "requests", float64(used.reconnects))
 	t.add("noop_function_calls", description+"function calls", "calls", float64(used.calls)/reconciles)
 	t.add("noop_cpu", description+"CPU", "ms", milliseconds(used.cpu)/reconciles)
 	if err := t.patch(ctx, count, `{"metadata":{"annotations":{"`+pollInterval+`":null}}}`); err != nil {

@@ -17,10 +17,12 @@ type usage struct {
 	writes   int // subset of requests
 	calls    int // function calls
 	cpu      time.Duration
+	// reconnects is the subset of requests that checked for an etcd restore before a watch reconnected.
+	reconnects int
 }
 
 func (u usage) plus(more usage) usage {
-	return usage{u.requests + more.requests, u.writes + more.writes, u.calls + more.calls, u.cpu + more.cpu}
+	return usage{u.requests + more.requests, u.writes + more.writes, u.calls + more.calls, u.cpu + more.cpu, u.reconnects + more.reconnects}
 }
 
 // measureUsage returns the subject's usage while action runs.
@@ -42,16 +44,34 @@ func (env *environment) measureUsage(s *subject, p *process, action func() error
 		return usage{}, err
 	}
 	used := usage{calls: env.function.TotalCalls(), cpu: after - before}
-	requests, err := log.Entries(func(entry *auditv1.Event) bool {
-		return strings.HasPrefix(entry.UserAgent, s.agent) && !isBackground(entry)
-	}, s.agent)
-	for i := range requests {
-		used.requests++
-		if isWrite(&requests[i]) {
-			used.writes++
+	entries, err := log.Entries(func(entry *auditv1.Event) bool { return strings.HasPrefix(entry.UserAgent, s.agent) }, s.agent)
+	used.count(entries)
+	return used, err
+}
+
+// count adds the requests in the audit entries. A list of one object counts as a reconnect only if
+// the same client's next request for that resource starts a watch.
+func (u *usage) count(entries []auditv1.Event) {
+	listedOne := map[string]bool{} // by user agent and resource
+	for i := range entries {
+		entry := &entries[i]
+		if entry.ObjectRef == nil {
+			continue
+		}
+		key := entry.UserAgent + " " + entry.ObjectRef.APIGroup + "/" + entry.ObjectRef.Resource
+		if entry.Verb == "watch" && entry.Stage == auditv1.StageResponseStarted && listedOne[key] {
+			u.reconnects++
+			delete(listedOne, key)
+		}
+		if isBackground(entry) {
+			continue
+		}
+		listedOne[key] = entry.Verb == "list" && strings.HasSuffix(entry.RequestURI, "limit=1")
+		u.requests++
+		if isWrite(entry) {
+			u.writes++
 		}
 	}
-	return used, err
 }
 
 // isWrite reports whether a request is mutating. Reviews do not count.
@@ -59,9 +79,9 @@ func isWrite(entry *auditv1.Event) bool {
 	return entry.Verb != "get" && entry.Verb != "list" && !strings.HasSuffix(entry.ObjectRef.Resource, "reviews")
 }
 
-// isBackground matches watches, non-resource requests, leader election and status publishing.
+// isBackground matches watches, leader election and status publishing.
 func isBackground(entry *auditv1.Event) bool {
-	if entry.Verb == "watch" || entry.ObjectRef == nil {
+	if entry.Verb == "watch" {
 		return true
 	}
 	switch entry.ObjectRef.Resource {
