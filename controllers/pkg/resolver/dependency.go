@@ -12,7 +12,6 @@ import (
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
@@ -97,7 +96,7 @@ func (r *dependencyReconciler) resolve(ctx context.Context, cached *state, sourc
 	if installed {
 		return r.upgrade(ctx, live.packages[source][0], version.Image(source), requirements)
 	}
-	return r.install(ctx, version.Image(source), requirements)
+	return r.install(ctx, live, version.Image(source), requirements)
 }
 
 func (r *dependencyReconciler) selectVersion(ctx context.Context, s *state, source string) (pkggraph.Version, error) {
@@ -115,7 +114,7 @@ func (r *dependencyReconciler) selectVersion(ctx context.Context, s *state, sour
 	return requirements.Highest(tags)
 }
 
-func (r *dependencyReconciler) install(ctx context.Context, image string, requirements pkggraph.Requirements) error {
+func (r *dependencyReconciler) install(ctx context.Context, live *state, image string, requirements pkggraph.Requirements) error {
 	dependency := requirements[0]
 	kindName := cmp.Or(dependency.Kind, dependency.Type)
 	kind := pkgv1.PackageKindNamed(kindName)
@@ -127,14 +126,12 @@ func (r *dependencyReconciler) install(ctx context.Context, image string, requir
 	p.SetName(pkgv1.DNSLabel(path))
 	p.CommonSpec().Package = image
 
-	err := r.Client.Get(ctx, client.ObjectKeyFromObject(p), kind.NewPackage())
-	if err == nil {
+	// The name is checked in the snapshot that showed the dependent. In a later one, the name could be
+	// free only because that dependent was deleted.
+	if live.hasPackage(kind, p.GetName()) {
 		return fmt.Errorf("%s already exists with another source; change its spec.package, or install %s under another name", describe(p), image)
 	}
-	if apierrors.IsNotFound(err) {
-		err = r.Client.Create(ctx, p)
-	}
-	if err != nil {
+	if err := r.Client.Create(ctx, p); err != nil {
 		return fmt.Errorf("cannot create %s: %w", describe(p), apierror.Stable(err))
 	}
 	event.Record(r.Events, p, corev1.EventTypeNormal, ReasonResolveDependencies, "Install", "Installed as a dependency of "+dependency.Dependent)

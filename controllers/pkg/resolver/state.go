@@ -58,6 +58,15 @@ func (s *state) isSatisfied(source string) bool {
 	return len(requirements) == 0 || installed && requirements.SatisfiedBy(version)
 }
 
+func (s *state) hasPackage(kind *pkgv1.PackageKind, name string) bool {
+	for _, packages := range s.packages {
+		if slices.ContainsFunc(packages, func(p pkgv1.Package) bool { return p.PackageKind() == kind && p.GetName() == name }) {
+			return true
+		}
+	}
+	return false
+}
+
 // blocker returns the reason why an unsatisfied source must not be installed or changed, or "".
 func (s *state) blocker(source string, upgrades bool) string {
 	version, installed := s.Version(source)

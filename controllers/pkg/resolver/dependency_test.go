@@ -1,0 +1,49 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package resolver
+
+import (
+	"errors"
+	"strings"
+	"testing"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/client-go/tools/events"
+	"sigs.k8s.io/controller-runtime/pkg/client/fake"
+
+	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
+	pkgv1beta1 "github.com/crosswatch-io/crosswatch/api/pkg/v1beta1"
+)
+
+// A package has the name that its dependency would get, and is deleted just after the resolver has
+// listed it. The deletion frees the name, but it also removes the reason to install the dependency.
+func TestDeletedDependentIsNotReplacedByItsDependency(t *testing.T) {
+	scheme := runtime.NewScheme()
+	if err := errors.Join(pkgv1.AddToScheme(scheme), pkgv1beta1.AddToScheme(scheme)); err != nil {
+		t.Fatal(err)
+	}
+	const source = "example.org/base"
+	dependent := &pkgv1.Configuration{ObjectMeta: metav1.ObjectMeta{Name: "base"}}
+	dependent.Spec.Package = "example.org/app:v1.0.0"
+	lock := &pkgv1beta1.Lock{ObjectMeta: metav1.ObjectMeta{Name: pkgv1beta1.LockName}, Packages: []pkgv1beta1.LockPackage{{
+		Name: "base-1", Type: pkgv1.KindConfiguration, Source: "example.org/app", Version: "v1.0.0",
+		Dependencies: []pkgv1beta1.Dependency{{Type: pkgv1.KindConfiguration, Package: source, Constraints: "sha256:" + strings.Repeat("a", 64)}},
+	}}}
+	beforeDeletion := fake.NewClientBuilder().WithScheme(scheme).WithObjects(lock, dependent).Build()
+	afterDeletion := fake.NewClientBuilder().WithScheme(scheme).Build()
+	r := &dependencyReconciler{Config: Config{Client: afterDeletion, Live: beforeDeletion, Events: &events.FakeRecorder{}}}
+	cached, err := r.loadState(t.Context(), beforeDeletion)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	if err := r.resolve(t.Context(), cached, source); err == nil || !strings.Contains(err.Error(), "already exists with another source") {
+		t.Errorf("resolve() = %v, want a name conflict", err)
+	}
+	list := &pkgv1.ConfigurationList{}
+	if err := afterDeletion.List(t.Context(), list); err != nil || len(list.Items) > 0 {
+		t.Errorf("got %d Configurations and error %v, want none", len(list.Items), err)
+	}
+}
