@@ -4,6 +4,7 @@
 package revision
 
 import (
+	"errors"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -11,10 +12,16 @@ import (
 	"golang.org/x/sync/errgroup"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/utils/ptr"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
+	"github.com/crosswatch-io/crosswatch/internal/adopt"
 	"github.com/crosswatch-io/crosswatch/internal/shard"
+	"github.com/crosswatch-io/crosswatch/internal/xpkg"
 )
 
 func TestUpgradeKeepsShardUnlessPackageSetsOne(t *testing.T) {
@@ -52,4 +59,27 @@ func TestRevisionsShareRequestSlots(t *testing.T) {
 			t.Errorf("got %d concurrent requests and error %v, want %d", concurrent, err, totalConcurrency)
 		}
 	})
+}
+
+// After kubectl delete --cascade=orphan, the cache can still have the revision.
+func TestStaleRevisionDoesNotAdoptOrphans(t *testing.T) {
+	scheme := runtime.NewScheme()
+	if err := errors.Join(pkgv1.AddToScheme(scheme), v1.AddToScheme(scheme)); err != nil {
+		t.Fatal(err)
+	}
+	orphan := &v1.Composition{ObjectMeta: metav1.ObjectMeta{Name: "orphan", UID: "orphan"}}
+	source := xpkg.Object{Kind: "Composition", Name: orphan.Name, JSON: []byte(`{"apiVersion":"apiextensions.crossplane.io/v1","kind":"Composition"}`)}
+	revision := &pkgv1.ConfigurationRevision{ObjectMeta: metav1.ObjectMeta{
+		Name: "deleted", UID: "deleted", OwnerReferences: []metav1.OwnerReference{{UID: "package", Controller: ptr.To(true)}},
+	}}
+	revision.Spec.DesiredState = pkgv1.RevisionActive
+	c := fake.NewClientBuilder().WithScheme(scheme).WithObjects(orphan).Build()
+	e := &establisher{Config: Config{Client: c, Live: c, Group: "apiextensions.crossplane.io"}, revision: revision}
+
+	if err := e.write(t.Context(), c, &target{source: source}); !errors.Is(err, adopt.ErrOwnerDeleted) {
+		t.Errorf("write() = %v, want %v", err, adopt.ErrOwnerDeleted)
+	}
+	if err := c.Get(t.Context(), client.ObjectKeyFromObject(orphan), orphan); err != nil || len(orphan.OwnerReferences) > 0 {
+		t.Errorf("got owners %v and error %v, want none", orphan.OwnerReferences, err)
+	}
 }

@@ -368,6 +368,9 @@ func TestCAKeyIsReadableByCrossplane(t *testing.T) {
 
 func TestRestoredSecretIsAdoptedUnchanged(t *testing.T) {
 	s := newTrustTest(t)
+	if err := s.client.Create(t.Context(), s.revision); err != nil {
+		t.Fatal(err)
+	}
 	s.reconcile()
 	restored := s.serverSecret()
 	restored.Labels, restored.OwnerReferences = nil, nil

@@ -168,6 +168,11 @@ func (c *certificateManager) ensure(ctx context.Context, spec certificateSpec) (
 		case have.ResourceVersion != "" && equality.Semantic.DeepEqual(have, want):
 			return have, wait, nil
 		case reader == c.live:
+			if spec.owner != nil {
+				if err := spec.owner.confirmAdoption(ctx, c.live, have); err != nil {
+					return nil, 0, err
+				}
+			}
 			return want, wait, c.write(ctx, want)
 		}
 	}

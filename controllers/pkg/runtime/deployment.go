@@ -87,6 +87,9 @@ func canPreserve(have, want *appsv1.Deployment, marker string, certs mountedCert
 }
 
 func (o *objectManager) preserveSpec(ctx context.Context, parent owner, have *appsv1.Deployment, marker string) error {
+	if err := parent.confirmAdoption(ctx, o.live, have); err != nil {
+		return err
+	}
 	before := have.DeepCopy()
 	have.Labels = mergeMaps(have.Labels, labelsOf(parent.revision))
 	metav1.SetMetaDataAnnotation(&have.ObjectMeta, annotationPodTemplate, marker)

@@ -56,9 +56,9 @@ func (ignorePatches) Patch(context.Context, client.Object, client.Patch, ...clie
 func (s *sharedTest) share(config string, labels, annotations map[string]string) {
 	s.t.Helper()
 	have := ptr.Deref(s.account(), corev1.ServiceAccount{})
-	c := ignorePatches{newClient(s.t)}
-	o := &objectManager{client: c, live: c, applier: apply.NewApplier(s.api), namespace: testNamespace}
 	parent := owner{revision: revisionOf(newFunction(imageOne), 1, pkgv1.RevisionActive)}
+	c := ignorePatches{newClient(s.t, parent.revision)}
+	o := &objectManager{client: c, live: c, applier: apply.NewApplier(s.api), namespace: testNamespace}
 	want := &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Name: "shared", Labels: labels, Annotations: annotations}}
 	if err := o.applyShared(context.Background(), parent, config, want, &have); err != nil {
 		s.t.Fatal(err)

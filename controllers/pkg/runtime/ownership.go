@@ -103,6 +103,19 @@ func (o owner) recognizes(object client.Object) bool {
 	return object.GetName() == o.revision.GetName() || object.GetLabels()[label] == name || selector[label] == name
 }
 
+// confirmAdoption returns adopt.ErrOwnerDeleted if the object exists without a reference to the
+// revision, and the revision is being deleted.
+func (o owner) confirmAdoption(ctx context.Context, live client.Reader, object client.Object) error {
+	isOwner := func(ref metav1.OwnerReference) bool { return ref.UID == o.revision.GetUID() }
+	if !exists(object) || slices.ContainsFunc(object.GetOwnerReferences(), isOwner) {
+		return nil
+	}
+	if err := adopt.ConfirmOwner(ctx, live, o.revision); err != nil {
+		return fmt.Errorf("cannot adopt %s: %w", describe(object), err)
+	}
+	return nil
+}
+
 // isLegacyManager reports whether Crossplane up to 2.3 or an earlier Crosswatch wrote the entry.
 // Server-side apply cannot remove a field while such an entry also owns it.
 func isLegacyManager(entry metav1.ManagedFieldsEntry) bool {
@@ -122,6 +135,9 @@ func (o *objectManager) takeControl(ctx context.Context, parent owner, object cl
 
 // adopt sets the controller and drops other field managers, without checking ownership.
 func (o *objectManager) adopt(ctx context.Context, parent owner, object client.Object) error {
+	if err := parent.confirmAdoption(ctx, o.live, object); err != nil {
+		return err
+	}
 	if err := adopt.Applied(ctx, o.client, object, parent.reference(), fieldManager); err != nil {
 		return fmt.Errorf("cannot adopt %s: %w", describe(object), err)
 	}

@@ -30,7 +30,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/pkgreconcile"
 )
 
-// +kubebuilder:rbac:groups=pkg.crossplane.io,resources=providerrevisions;functionrevisions,verbs=list;watch,roleName=crosswatch-package-manager
+// +kubebuilder:rbac:groups=pkg.crossplane.io,resources=providerrevisions;functionrevisions,verbs=get;list;watch,roleName=crosswatch-package-manager
 // +kubebuilder:rbac:groups=pkg.crossplane.io,resources=providerrevisions/status;functionrevisions/status,verbs=patch,roleName=crosswatch-package-manager
 
 // ReasonSync is the reason of events about a revision's runtime.

@@ -5,6 +5,7 @@ package runtime
 
 import (
 	"context"
+	"errors"
 	"testing"
 	"time"
 
@@ -20,6 +21,7 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
+	"github.com/crosswatch-io/crosswatch/internal/adopt"
 	"github.com/crosswatch-io/crosswatch/internal/function"
 )
 
@@ -165,6 +167,32 @@ func TestCanRun(t *testing.T) {
 		revision.Status.SetConditions(tc.condition)
 		if got := canRun(revision, tc.hasDeployment); got != tc.want {
 			t.Errorf("%s: got %t, want %t", name, got, tc.want)
+		}
+	}
+}
+
+// After kubectl delete --cascade=orphan, the cache can have the objects without their owner
+// references before it has the revision's deletion.
+func TestStaleRevisionDoesNotAdoptOrphans(t *testing.T) {
+	parent := owner{revision: revisionOf(newFunction(imageOne), 1, pkgv1.RevisionActive)}
+	meta := metav1.ObjectMeta{Namespace: testNamespace, Name: parent.revision.GetName(), Labels: labelsOf(parent.revision)}
+	deployment, service := &appsv1.Deployment{ObjectMeta: meta}, &corev1.Service{ObjectMeta: meta}
+	secret := &corev1.Secret{ObjectMeta: meta}
+	c := newClient(t, deployment, service, secret)
+	r := newReconciler(c, testclock.NewFakePassiveClock(start))
+	unchanged := func(have map[string][]byte) (map[string][]byte, time.Duration, error) { return have, 0, nil }
+	_, _, secretErr := r.certificates.ensure(t.Context(), certificateSpec{name: meta.Name, owner: &parent, data: unchanged})
+
+	for object, err := range map[client.Object]error{
+		secret:     secretErr,
+		service:    r.objects.applyService(t.Context(), parent, &corev1.Service{ObjectMeta: meta}),
+		deployment: r.objects.preserveSpec(t.Context(), parent, deployment.DeepCopy(), "marker"),
+	} {
+		if !errors.Is(err, adopt.ErrOwnerDeleted) {
+			t.Errorf("%T: got error %v, want %v", object, err, adopt.ErrOwnerDeleted)
+		}
+		if err := c.Get(t.Context(), client.ObjectKeyFromObject(object), object); err != nil || len(object.GetOwnerReferences()) > 0 {
+			t.Errorf("%T: got owners %v and error %v, want none", object, object.GetOwnerReferences(), err)
 		}
 	}
 }

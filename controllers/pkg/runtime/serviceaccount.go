@@ -47,6 +47,9 @@ func (o *objectManager) applyShared(ctx context.Context, parent owner, config st
 		return refersTo(ref, pkgv1.KindProviderRevision) || refersTo(ref, pkgv1.KindFunctionRevision)
 	})
 	if managed {
+		if err := parent.confirmAdoption(ctx, o.live, have); err != nil {
+			return err
+		}
 		metav1.SetMetaDataLabel(&want.ObjectMeta, LabelManagedBy, ManagedBy)
 	}
 	// The config's name may exceed the length limit of a field manager.
