@@ -16,6 +16,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/rest"
@@ -155,6 +156,28 @@ func TestStaleXRDoesNotAdoptItsOrphanedResources(t *testing.T) {
 	}
 	if owners := env.Get(gadget).GetOwnerReferences(); len(owners) > 0 {
 		t.Errorf("the Gadget has owners %v, want none", owners)
+	}
+}
+
+// This is the procedure in docs/deletion-safeguards.md. The function's input changes while the XR is
+// paused, so any later reconcile of the XR would update the Gadget and restore its owner reference.
+func TestPausedXRCanBeDeletedWithoutItsResources(t *testing.T) {
+	env := newReplicaEnv(t, "Guardian")
+	env.startReplica(proxied)
+	env.populate()
+	env.Must(cluster.Plane.RestartControllerManager(t.Context()))
+	uid, xr := env.gadgetUID(), env.Object(env.kind, "xr")
+	gadget := env.Object(framework.GadgetKind, env.gadgetField("metadata", "name"))
+
+	framework.Update(env.Env, xr, func(xr *unstructured.Unstructured) { xr.SetAnnotations(map[string]string{v1.AnnotationPaused: "true"}) })
+	env.WaitCondition(xr, "Synced", "False", "ReconcilePaused")
+	framework.Update(env.Env, env.ConfigMap("settings", nil, nil), func(cm *corev1.ConfigMap) { cm.Data["value"] = "changed" })
+	env.Must(env.Client.Delete(t.Context(), xr, client.PropagationPolicy(metav1.DeletePropagationOrphan)))
+	framework.Update(env.Env, xr, func(xr *unstructured.Unstructured) { xr.SetAnnotations(nil) })
+	env.Eventually("the XR to be deleted", env.HasField(xr, nil, "metadata", "uid"))
+
+	if got := env.Get(gadget); string(got.GetUID()) != uid || len(got.GetOwnerReferences()) > 0 {
+		t.Errorf("the Gadget has UID %q and owners %v, want UID %q and no owners", got.GetUID(), got.GetOwnerReferences(), uid)
 	}
 }
 
