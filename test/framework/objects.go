@@ -21,20 +21,34 @@ import (
 func (env *Env) Create(obj client.Object) {
 	env.T.Helper()
 	env.Must(env.Client.Create(env.T.Context(), obj))
-	env.T.Cleanup(func() { env.Delete(obj) })
+	env.T.Cleanup(func() { env.DeleteInstance(obj) })
 }
 
 // Delete deletes the object and waits until it no longer exists.
 func (env *Env) Delete(obj client.Object) {
 	env.T.Helper()
-	ctx := env.T.Context()
-	if ctx.Err() != nil {
-		ctx = CleanupContext(env.T)
-	}
+	env.deleteUntil(obj, func() bool { return false })
+}
+
+// DeleteInstance is Delete for an object that a controller may recreate under the same name before
+// a poll has seen it missing.
+func (env *Env) DeleteInstance(obj client.Object) {
+	env.T.Helper()
+	env.Must(client.IgnoreNotFound(env.Client.Get(CleanupContext(env.T), client.ObjectKeyFromObject(obj), obj)))
+	uid := obj.GetUID()
+	env.deleteUntil(obj, func() bool { return obj.GetUID() != uid })
+}
+
+// deleteUntil deletes the object and reads it until it is not found or replaced returns true.
+func (env *Env) deleteUntil(obj client.Object, replaced func() bool) {
+	env.T.Helper()
+	ctx := CleanupContext(env.T)
 	env.Must(client.IgnoreNotFound(env.Client.Delete(ctx, obj)))
 	env.Eventually(fmt.Sprintf("%T %s to be deleted", obj, obj.GetName()), func() (bool, string) {
-		err := env.Client.Get(ctx, client.ObjectKeyFromObject(obj), obj)
-		return apierrors.IsNotFound(err), fmt.Sprint(err)
+		if err := env.Client.Get(ctx, client.ObjectKeyFromObject(obj), obj); err != nil {
+			return apierrors.IsNotFound(err), err.Error()
+		}
+		return replaced(), fmt.Sprintf("UID %s, deletionTimestamp %v, finalizers %v", obj.GetUID(), obj.GetDeletionTimestamp(), obj.GetFinalizers())
 	})
 }
 

@@ -77,7 +77,8 @@ func TestS11UnsyncedStandbyAllowsCompositionEdits(t *testing.T) {
 		return strings.Contains(output, `no XRD defines kind "Bill"`), output
 	})
 
-	remove(t, lease)
+	// The standby replica recreates the Lease, so it may never be seen missing.
+	framework.Must(t, cluster.Admin.Delete(t.Context(), lease))
 	remove(t, newApp("standby", "art", "")) // finalizing the XR needs a leader
 }
 

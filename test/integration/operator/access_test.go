@@ -270,7 +270,7 @@ func TestXRDGrantsNoAccessToAggregatedAPI(t *testing.T) {
 	xrd.ResourceVersion = ""
 	env.Create(xrd)
 	env.WaitCondition(xrd, "Established", "False", "NotControlled")
-	env.Delete(service)
+	env.DeleteInstance(service)
 	env.WaitCondition(xrd, "Established", "True", "WatchingCompositeResource")
 }
 
@@ -298,7 +298,7 @@ func TestXRDGrantsNoAccessToUnreachableAPIGroup(t *testing.T) {
 		t.Errorf("the message does not name the unreachable APIService: %s", message)
 	}
 	env.expectNoRulesForGroup(group)
-	env.Delete(service)
+	env.DeleteInstance(service)
 	env.WaitCondition(xrd, "Established", "True", "WatchingCompositeResource")
 }
 

@@ -34,7 +34,7 @@ func newCatalog(env *framework.Env) catalog {
 	// Dependencies have no owner. Delete dependents first, or they would reinstall them.
 	env.T.Cleanup(func() {
 		for packages := c.installed(); len(packages) > 0; packages = c.installed() {
-			env.Delete(packages[0])
+			env.DeleteInstance(packages[0])
 		}
 	})
 	return c
@@ -132,7 +132,7 @@ func TestMissingDependenciesAreInstalled(t *testing.T) {
 		t.Errorf("the dependency would be deleted with %v", owners)
 	}
 
-	env.Must(env.Client.Delete(t.Context(), base))
+	env.DeleteInstance(base)
 	waitEstablished(env, c.waitImage(pkgv1.Providers, "base", ":v1.10.0"))
 	env.Delete(root)
 	env.Eventually("the entry to be removed", func() (bool, string) { return len(c.entries("app")) == 0, "it exists" })

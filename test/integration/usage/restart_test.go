@@ -48,7 +48,7 @@ func TestAvailability(t *testing.T) {
 	}
 	f.Delete(lease.DeepCopy())
 	f.Must(f.Client.Create(t.Context(), lease))
-	defer f.Delete(lease)
+	defer f.DeleteInstance(lease)
 	f.restart(func(o *app.Options, _ *rest.Config) { o.LeaderElect = true })
 	f.assertDenied(used, "durable")
 	f.waitAttempt(used, "Background")
