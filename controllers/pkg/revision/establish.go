@@ -27,7 +27,6 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	extv1alpha1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1alpha1"
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
-	"github.com/crosswatch-io/crosswatch/internal/adopt"
 	"github.com/crosswatch-io/crosswatch/internal/pkgreconcile"
 	"github.com/crosswatch-io/crosswatch/internal/shard"
 	"github.com/crosswatch-io/crosswatch/internal/xpkg"
@@ -158,12 +157,8 @@ func (e *establisher) write(ctx context.Context, writer client.Writer, t *target
 	if exists {
 		t.ref.UID = ptr.To(live.GetUID())
 	}
-	// The garbage collector deletes an object once all of its owners are gone, so a reference to a
-	// deleted revision endangers only an object that has no other owner.
-	if exists && len(live.GetOwnerReferences()) == 0 {
-		if err := adopt.ConfirmOwner(ctx, e.Live, e.revision); err != nil {
-			return err
-		}
+	if err := e.confirmAdoption(ctx, live); err != nil {
+		return err
 	}
 	if !pkgreconcile.IsActive(e.revision) {
 		if t.outdated = exists; !exists {

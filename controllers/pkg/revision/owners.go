@@ -17,6 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
+	"github.com/crosswatch-io/crosswatch/internal/adopt"
 	"github.com/crosswatch-io/crosswatch/internal/pkgreconcile"
 )
 
@@ -44,6 +45,16 @@ func owners(object metav1.Object, revision pkgv1.Revision) []metav1.OwnerReferen
 		}
 	}
 	return refs
+}
+
+// confirmAdoption returns adopt.ErrOwnerDeleted if the object exists without owners, and the revision
+// is being deleted. An object with another owner needs no check, because the garbage collector
+// deletes an object only when all of its owners are gone.
+func (e *establisher) confirmAdoption(ctx context.Context, object metav1.Object) error {
+	if object.GetUID() == "" || len(object.GetOwnerReferences()) > 0 {
+		return nil
+	}
+	return adopt.ConfirmOwner(ctx, e.Live, e.revision)
 }
 
 // checkControl returns an error unless the revision controls the object or may take control of it.
