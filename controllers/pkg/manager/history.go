@@ -59,8 +59,8 @@ func (r *reconciler) setState(ctx context.Context, pkg pkgv1.Package, state pkgv
 
 // prune deletes the revisions that exceed the history limit, and returns the delay until it must be
 // called again, or zero.
-func (r *reconciler) prune(ctx context.Context, pkg pkgv1.Package, others []pkgv1.Revision) (time.Duration, error) {
-	for _, revision := range excessRevisions(pkg, others) {
+func (r *reconciler) prune(ctx context.Context, pkg pkgv1.Package, current pkgv1.Revision, others []pkgv1.Revision) (time.Duration, error) {
+	for _, revision := range without(excessRevisions(pkg, others), lastInstalled(current, others)) {
 		if delay := function.RemainingDrain(revision, r.Clock.Now()); r.HasRuntime && delay > 0 {
 			return delay, nil
 		}
@@ -83,6 +83,21 @@ func excessRevisions(pkg pkgv1.Package, others []pkgv1.Revision) []pkgv1.Revisio
 	}
 	inactive := slices.DeleteFunc(slices.Clone(others), pkgreconcile.IsActive)
 	return inactive[:max(0, int64(len(inactive))-limit)]
+}
+
+// lastInstalled returns the newest of others that installed objects, or nil once current has
+// replaced it. While the package is out of the Lock, only that revision keeps a duplicate package
+// from taking its source. others must be in ascending order.
+func lastInstalled(current pkgv1.Revision, others []pkgv1.Revision) pkgv1.Revision {
+	if pkgreconcile.IsEstablished(current) || len(current.CommonStatus().ObjectRefs) > 0 {
+		return nil
+	}
+	for _, revision := range slices.Backward(others) {
+		if len(revision.CommonStatus().ObjectRefs) > 0 {
+			return revision
+		}
+	}
+	return nil
 }
 
 func isAutomatic(pkg pkgv1.Package) bool {

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -154,7 +155,7 @@ func TestDuplicatePackageAffectsOnlyItself(t *testing.T) {
 	c.push("base:v2.0.0", unsupportedProvider(), crd)
 	c.publish(pkgv1.Providers, "other:v1.0.0")
 	original := c.install(pkgv1.Providers, "original", "base:v1.0.0")
-	waitHealthy(env, original)
+	installed := waitHealthy(env, original)
 
 	duplicate := c.install(pkgv1.Providers, "duplicate", "base:v1.0.0")
 	env.WaitConditionMessage(duplicate, "Healthy", "already installed", original.GetName())
@@ -167,8 +168,18 @@ func TestDuplicatePackageAffectsOnlyItself(t *testing.T) {
 	late := c.install(pkgv1.Providers, "late", "base:v1.0.0")
 	env.WaitConditionMessage(late, "Healthy", "already installed", original.GetName())
 	env.Delete(late)
+
+	// A second failed upgrade puts the revision that installed the CRD beyond the history limit.
+	c.push("base:v3.0.0", unsupportedProvider(), crd)
+	setImage(env, original, c.ref("base:v3.0.0"))
+	currentRevision(env, original)
+	env.Consistently("the installed revision is retained", time.Second, func() (bool, string) {
+		revision := env.Get(installed)
+		return revision.GetUID() != "" && revision.GetDeletionTimestamp() == nil, "it was pruned"
+	})
 	framework.Update(env, original, ignoreVersionConstraint)
 	waitHealthy(env, original)
+	env.Eventually("the replaced revision to be pruned", env.HasField(installed, nil, "metadata", "uid"))
 
 	env.Delete(original)
 	waitEstablished(env, duplicate)
