@@ -194,7 +194,7 @@ func (s *session) describeProposals(proposals []*proposal, incomplete int, respo
 	}
 	if incomplete > 0 {
 		response.Warnings = append(response.Warnings,
-			fmt.Sprintf("paused or failing XRs may have dependencies that are not tracked, and may be missing from the result: %d in the cluster", incomplete))
+			fmt.Sprintf("new, paused or failing XRs may have dependencies that are not tracked, and may be missing from the result: %d in the cluster", incomplete))
 	}
 }
 
