@@ -30,7 +30,7 @@ type Endpoint struct {
 	paged bool
 }
 
-type pagedStatus interface{ MergeGaps(other v1alpha1.Page) }
+type pagedStatus interface{ MergeIncomplete(other v1alpha1.Page) }
 
 // newRoutedEndpoint is like NewEndpoint, but calls handle on the shard that reconciles spec.object.
 func newRoutedEndpoint[Spec, Status any](resource v1alpha1.Resource, handle func(context.Context, *Caller, *Spec) (*Status, error)) Endpoint {

@@ -110,7 +110,7 @@ func serveLocally(w http.ResponseWriter, r *http.Request, e Endpoint, caller *Ca
 		return err
 	}
 	if page, ok := status.(pagedStatus); ok {
-		page.MergeGaps(caller.peers.currentGaps())
+		page.MergeIncomplete(caller.peers.currentGaps())
 	}
 	writeJSON(w, r, http.StatusCreated, v1alpha1.Query{TypeMeta: e.resource.TypeMeta(), Status: status})
 	return nil

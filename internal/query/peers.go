@@ -107,7 +107,7 @@ func (p *peers) Call(ctx context.Context, name shard.Name, method string, reques
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.gaps.MergeGaps(response.Gaps)
+	p.gaps.MergeIncomplete(response.Gaps)
 	return err == nil
 }
 

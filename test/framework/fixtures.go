@@ -87,7 +87,7 @@ func ReaderFunction(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, er
 	if name, ok := spec["settings"].(string); ok {
 		respond.Require(rsp, "settings", ConfigMapSelector(namespace, name))
 		if found, requested := respond.Required(req, "settings"); requested {
-			status["asked"] = true
+			status["requested"] = true
 			status["value"] = Value(found)
 		}
 	}

@@ -21,7 +21,7 @@ import (
 const OpenSchema = `{"type":"object","properties":{
 	"spec":{"type":"object","x-kubernetes-preserve-unknown-fields":true},
 	"status":{"type":"object","properties":{
-		"asked":{"type":"boolean"},"value":{"type":"string"},"colored":{"type":"string"},"reading":{"type":"string"}}}}}`
+		"requested":{"type":"boolean"},"value":{"type":"string"},"colored":{"type":"string"},"reading":{"type":"string"}}}}}`
 
 // XRD returns an XRD in Group with the single version v1. The schema is JSON.
 func XRD(kind string, scope v1.Scope, openAPI string) *v1.CompositeResourceDefinition {

@@ -104,8 +104,8 @@ type Page struct {
 	MissingShards []string `json:"missingShards,omitempty"`
 }
 
-// MergeGaps adds the Partial and MissingShards of another page to p.
-func (p *Page) MergeGaps(other Page) {
+// MergeIncomplete adds the Partial and MissingShards of another page to p.
+func (p *Page) MergeIncomplete(other Page) {
 	p.MissingShards = slices.Concat(p.MissingShards, other.MissingShards)
 	slices.Sort(p.MissingShards)
 	p.MissingShards = slices.Compact(p.MissingShards)

@@ -118,7 +118,7 @@ func (c *command) fetch(ctx context.Context, client querier) (*result, error) {
 			return nil, err
 		}
 		r.Items = append(r.Items, page.Items...)
-		r.MergeGaps(page.Page)
+		r.MergeIncomplete(page.Page)
 		if spec.Continue = page.Continue; spec.Continue == "" {
 			return r, nil
 		}

@@ -181,7 +181,7 @@ func (c *command) fetch(ctx context.Context, nextPage pageFunc) (queryv1alpha1.D
 		all.Proposed = append(all.Proposed, page.Proposed...)
 		all.XRs = append(all.XRs, page.XRs...)
 		all.Warnings = append(all.Warnings, page.Warnings...)
-		all.MergeGaps(page.Page)
+		all.MergeIncomplete(page.Page)
 		if request.Continue = page.Continue; request.Continue == "" {
 			return all, nil
 		}

@@ -86,7 +86,7 @@ func (c *Client) Requirements(ctx context.Context, spec v1alpha1.RequirementsSpe
 		if err != nil {
 			return nil, err
 		}
-		all.MergeGaps(page.Page)
+		all.MergeIncomplete(page.Page)
 		for _, item := range page.Items {
 			if last := len(all.Items) - 1; item.Continued && last >= 0 {
 				all.Items[last].Matches = append(all.Items[last].Matches, item.Matches...)

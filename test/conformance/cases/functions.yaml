@@ -134,14 +134,14 @@ steps:
 ---
 case: a requirement without matches yields an empty entry
 contract: "Requirements: a selector that matches nothing yields an entry with no items"
-pipeline: [{require: {paint: {apiVersion: v1, kind: ConfigMap, namespace: NAMESPACE, name: paint}}, show: {asked: "requiredResources.paint.#", unasked: requiredResources.other}}]
+pipeline: [{require: {paint: {apiVersion: v1, kind: ConfigMap, namespace: NAMESPACE, name: paint}}, show: {requested: "requiredResources.paint.#", unrequested: requiredResources.other}}]
 then:
-- xr: {status: {shown: {asked: 0, unasked: none}}}
+- xr: {status: {shown: {requested: 0, unrequested: none}}}
 steps:
 - when:
   - apply: {apiVersion: v1, kind: ConfigMap, metadata: {name: paint, namespace: NAMESPACE}}
   then:
-  - xr: {status: {shown: {asked: 1}}}
+  - xr: {status: {shown: {requested: 1}}}
 ---
 case: a function gets the objects that it requires by labels, sorted
 contract: "Requirements: items are sorted by namespace and name"

@@ -152,9 +152,9 @@ func TestS12FailoverUnderLoadRestoresWatchesAndMissesNoChange(t *testing.T) {
 	env.Create(cm)
 	all := env.CreateXRs(kind, "xr", xrs, func(int) map[string]any { return map[string]any{"settings": "settings"} })
 	all.WaitReady()
-	env.ServeFunction("hopeful", framework.LateFunction)
+	env.ServeFunction("late-kind", framework.LateFunction)
 	other := env.SharedKind(framework.Bystander)
-	env.CreateComposition(other, framework.Step("hopeful", nil))
+	env.CreateComposition(other, framework.Step("late-kind", nil))
 	env.WaitSyncError(env.CreateXR(other, "hopeless", nil), framework.LateKind.Kind)
 	watches := map[string]watchv1alpha1.WatchState{"ConfigMap": watchv1alpha1.WatchActive, framework.LateKind.Kind: watchv1alpha1.WatchNotFound}
 	env.waitWatchStates(firstName, watches)

@@ -80,7 +80,7 @@ func TestUpdatedOrRecreatedXRDMissesNoEvents(t *testing.T) {
 	xrd := framework.XRD("Reborn", v1.ScopeNamespaced, framework.OpenSchema)
 	const fewFields = `{"type":"object","properties":{
 		"spec":{"type":"object","required":["settings"],"properties":{"settings":{"type":"string"}}},
-		"status":{"type":"object","properties":{"asked":{"type":"boolean"},"value":{"type":"string"}}}}}`
+		"status":{"type":"object","properties":{"requested":{"type":"boolean"},"value":{"type":"string"}}}}}`
 	framework.Update(env.Env, xrd, func(d *v1.CompositeResourceDefinition) {
 		d.Spec.Versions[0].Schema.OpenAPIV3Schema.Raw = []byte(fewFields)
 	})
@@ -171,11 +171,11 @@ func TestA4DependencyCRDIsInstalledLateAndDeletedEarly(t *testing.T) {
 	env := newEnv(t)
 	env.ExpectForbidden("lates") // creating an object of a terminating CRD is forbidden
 	env.StartOperator(framework.RetryAfter(time.Hour))
-	env.ServeFunction("hopeful", framework.LateFunction)
+	env.ServeFunction("late-kind", framework.LateFunction)
 	kind := env.DefineKind("Bereft")
-	env.CreateComposition(kind, framework.Step("hopeful", nil))
+	env.CreateComposition(kind, framework.Step("late-kind", nil))
 	xr := env.CreateXR(kind, "xr", nil)
-	missing := []string{"hopeful", `"it"`, framework.LateKind.Kind}
+	missing := []string{"late-kind", `"it"`, framework.LateKind.Kind}
 	env.WaitSyncError(xr, missing...)
 	crd := framework.LateCRD()
 	env.Create(crd)
@@ -221,9 +221,9 @@ func TestWatchStartsWhenMissingCRDIsInstalled(t *testing.T) {
 	env := newEnv(t)
 	env.ExpectForbidden("lates")
 	env.StartOperator(framework.RetryAfter(time.Hour))
-	env.ServeFunction("hopeful", framework.LateFunction)
+	env.ServeFunction("late-kind", framework.LateFunction)
 	kind := env.SharedKind(framework.Sample)
-	env.CreateComposition(kind, framework.Step("hopeful", nil))
+	env.CreateComposition(kind, framework.Step("late-kind", nil))
 	failures := func() float64 {
 		return framework.Metric(env.T, "crosswatch_watch_failures_total", map[string]string{"state": "NotFound"})
 	}
