@@ -135,6 +135,7 @@ func TestL2StatusIsSmallRateLimitedAndOmitsSecrets(t *testing.T) {
 	env.Eventually("the XR kind's counts", env.HasCounts(own, wantCounts...))
 	env.Eventually("the cluster-wide counts", env.HasCounts(all, wantCounts...))
 	env.WaitCondition(own, "Converged", "True", "Tracked")
+	env.WaitCondition(all, "Converged", "True", "Tracked")
 	for i := range wideXRs {
 		env.Eventually("all required resources to be counted", env.HasField(xrSet.XR(i), fmt.Sprint(objects, 1), "status", "value"))
 	}

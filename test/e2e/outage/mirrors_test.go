@@ -217,6 +217,11 @@ func (m *mirrorEnv) waitConverged() {
 	m.T.Helper()
 	var want, got map[string]xrState
 	m.Eventually("all XRs to converge", func() (bool, string) {
+		for name, xr := range m.list(m.kind) {
+			if xr.GetDeletionTimestamp() != nil {
+				return false, name + " is terminating"
+			}
+		}
 		want, got = m.wanted(), m.got()
 		diff := cmp.Diff(want, got)
 		return diff == "", "(-want +got):\n" + diff

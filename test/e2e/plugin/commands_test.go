@@ -75,8 +75,8 @@ func siteFunction(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, erro
 	return rsp, nil
 }
 
+// This test is not parallel, because a new XR of any kind adds a warning to the output of diff.
 func TestTraceDependentsAndDiffCommands(t *testing.T) {
-	t.Parallel()
 	env := framework.New(t)
 	kind := env.DefineKind("Site")
 	env.ServeFunction("site", siteFunction)

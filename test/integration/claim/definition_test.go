@@ -42,6 +42,7 @@ func TestDeletingAnXRDDeletesClaimsFirst(t *testing.T) {
 	xr := env.xrOf(claim)
 	env.waitEvent(xrd, "OfferClaim")
 	env.merge(claim, `metadata: {annotations: {crossplane.io/paused: "true"}}`)
+	env.WaitCondition(claim, "Synced", "False", "ReconcilePaused")
 	env.Must(env.Client.Delete(t.Context(), xrd))
 	env.WaitCondition(xrd, "Offered", "False", "TerminatingCompositeResourceClaim")
 	env.waitEvent(xrd, "RedactClaim")
@@ -113,6 +114,7 @@ func TestClaimsSurviveARemovedOfferAndAnOrphanedCRD(t *testing.T) {
 	env.expectAccessGap(xrd)
 	claim := env.offer(xrd)
 	env.merge(xrd, `spec: {claimNames: null}`)
+	env.WaitCondition(xrd, "Offered", "False", "ClaimNamesRemoved")
 	env.merge(crdOf("buckets"), `metadata: {ownerReferences: null}`) // as after a restore
 	env.waitField(xrd, nil, "status", "controllers", "compositeResourceClaimType")
 	env.merge(xrd, `spec: {claimNames: {kind: Bucket, plural: buckets}}`)

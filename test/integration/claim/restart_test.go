@@ -84,8 +84,9 @@ func (p *crashPoint) roundTrip(r *http.Request, next http.RoundTripper) (*http.R
 
 // CL2. Each claim stops at a different write. The operator is then replaced, and loses its state.
 func TestCrashAtEachWriteLeavesOneXR(t *testing.T) {
-	// Both exceed the number of writes, which crashAll verifies.
-	const creationWrites, deletionWrites = 12, 4
+	// Both exceed the number of writes, which crashAll verifies. A reconcile from a stale cache can
+	// repeat the last of the three deletion writes.
+	const creationWrites, deletionWrites = 12, 5
 	env := newEnv(t)
 	points := make([]*crashPoint, 2*creationWrites)
 	for i := range points {

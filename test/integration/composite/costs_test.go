@@ -6,22 +6,29 @@
 package composite
 
 import (
+	"context"
 	"fmt"
+	"net/http"
 	"slices"
 	"strconv"
 	"strings"
+	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/util/wait"
 	auditv1 "k8s.io/apiserver/pkg/apis/audit/v1"
+	"k8s.io/client-go/rest"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
 	watchv1alpha1 "github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/cmd/crosswatch/app"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
@@ -79,8 +86,35 @@ type lifecycleStep struct {
 	polls bool
 }
 
+// holdStatusUntilGadgetIsCached delays a status write until the informer has delivered the Gadget
+// that was written before it. If that watch lagged, the next reconcile would read the Gadget from
+// the API server.
+func holdStatusUntilGadgetIsCached(t *testing.T) framework.OperatorOption {
+	t.Helper()
+	matched := func() int64 { return int64(framework.Metric(t, "crosswatch_events_matched_total", nil)) }
+	var want atomic.Int64
+	return func(_ *app.Options, cfg *rest.Config) {
+		cfg.Wrap(func(next http.RoundTripper) http.RoundTripper {
+			return framework.RoundTripperFunc(func(r *http.Request) (*http.Response, error) {
+				switch {
+				case r.Method == http.MethodPatch && strings.Contains(r.URL.Path, "/gadgets/"):
+					want.Store(matched() + 1)
+				case strings.Contains(r.URL.Path, "/samples/xr/status"):
+					err := wait.PollUntilContextCancel(r.Context(), 10*time.Millisecond, true, func(context.Context) (bool, error) {
+						return matched() >= want.Load(), nil
+					})
+					if err != nil {
+						return nil, err
+					}
+				}
+				return next.RoundTrip(r)
+			})
+		})
+	}
+}
+
 func TestXRLifecycleRequestAndCallCounts(t *testing.T) {
-	env, kind, server := newEnvWithFunction(t, "follower", follower)
+	env, kind, server := newEnvWithFunction(t, "follower", follower, holdStatusUntilGadgetIsCached(t))
 	settings := env.ConfigMap("settings", nil, map[string]string{"value": "a"})
 	env.Create(settings)
 	warm := env.CreateXR(kind, "warm", map[string]any{"shows": true})

@@ -45,7 +45,7 @@ func TestStartupCreatesDefaultsAndListedPackages(t *testing.T) {
 	listed := &pkgv1.Configuration{ObjectMeta: metav1.ObjectMeta{Name: "acme-listed"}}
 	defer p.Delete(listed)
 	waitHealthy(p.Env, listed)
-	p.expect(existing, "spec.package", images[0])
+	p.Eventually("the existing package to be updated", p.HasField(existing, images[0], "spec", "package"))
 	p.expect(p.decode("{apiVersion: pkg.crossplane.io/v1beta1, kind: DeploymentRuntimeConfig, metadata: {name: default}}"), "metadata.name", "default")
 	p.expect(p.decode("{apiVersion: apiextensions.crossplane.io/v1alpha1, kind: ManagedResourceActivationPolicy, metadata: {name: default}}"), "spec.activate", "[*]")
 }

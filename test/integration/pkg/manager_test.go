@@ -231,6 +231,10 @@ func TestOnlyPullPolicyAlwaysFollowsTag(t *testing.T) {
 	p.push(pkgv1.Configurations, "platform:v1", p.composition("third", "one"))
 	p.annotate(pkg, "example.org/poll", "now")
 	p.Eventually("the moved tag to be installed", p.HasField(p.composition("third", "one"), 1, "metadata", "generation"))
+	p.Eventually("the package to report the third revision", func() (bool, string) {
+		number := currentRevision(p.Env, pkg).CommonSpec().Revision
+		return number == 3, fmt.Sprint("revision ", number)
+	})
 	p.expect(waitHealthy(p.Env, pkg), "spec.revision", 3)
 	p.expectSameUID(first)
 }
