@@ -67,19 +67,22 @@ func TestStaleRevisionDoesNotAdoptOrphans(t *testing.T) {
 	if err := errors.Join(pkgv1.AddToScheme(scheme), v1.AddToScheme(scheme)); err != nil {
 		t.Fatal(err)
 	}
-	orphan := &v1.Composition{ObjectMeta: metav1.ObjectMeta{Name: "orphan", UID: "orphan"}}
-	source := xpkg.Object{Kind: "Composition", Name: orphan.Name, JSON: []byte(`{"apiVersion":"apiextensions.crossplane.io/v1","kind":"Composition"}`)}
+	source := xpkg.Object{Kind: "Composition", Name: "orphan", JSON: []byte(`{"apiVersion":"apiextensions.crossplane.io/v1","kind":"Composition"}`)}
 	revision := &pkgv1.ConfigurationRevision{ObjectMeta: metav1.ObjectMeta{
 		Name: "deleted", UID: "deleted", OwnerReferences: []metav1.OwnerReference{{UID: "package", Controller: ptr.To(true)}},
 	}}
 	revision.Spec.DesiredState = pkgv1.RevisionActive
-	c := fake.NewClientBuilder().WithScheme(scheme).WithObjects(orphan).Build()
-	e := &establisher{Config: Config{Client: c, Live: c, Group: "apiextensions.crossplane.io"}, revision: revision}
+	// If the package is deleted too, the garbage collector removes the two references in any order.
+	for _, remaining := range [][]metav1.OwnerReference{nil, {{UID: "package"}}, {{UID: "deleted"}}} {
+		orphan := &v1.Composition{ObjectMeta: metav1.ObjectMeta{Name: source.Name, UID: "orphan", OwnerReferences: remaining}}
+		c := fake.NewClientBuilder().WithScheme(scheme).WithObjects(orphan).Build()
+		e := &establisher{Config: Config{Client: c, Live: c, Group: "apiextensions.crossplane.io"}, revision: revision}
 
-	if err := e.write(t.Context(), c, &target{source: source}); !errors.Is(err, adopt.ErrOwnerDeleted) {
-		t.Errorf("write() = %v, want %v", err, adopt.ErrOwnerDeleted)
-	}
-	if err := c.Get(t.Context(), client.ObjectKeyFromObject(orphan), orphan); err != nil || len(orphan.OwnerReferences) > 0 {
-		t.Errorf("got owners %v and error %v, want none", orphan.OwnerReferences, err)
+		if err := e.write(t.Context(), c, &target{source: source}); !errors.Is(err, adopt.ErrOwnerDeleted) {
+			t.Errorf("owners %v: write() = %v, want %v", remaining, err, adopt.ErrOwnerDeleted)
+		}
+		if err := c.Get(t.Context(), client.ObjectKeyFromObject(orphan), orphan); err != nil || len(orphan.OwnerReferences) != len(remaining) {
+			t.Errorf("got owners %v and error %v, want %v", orphan.OwnerReferences, err, remaining)
+		}
 	}
 }

@@ -47,11 +47,10 @@ func owners(object metav1.Object, revision pkgv1.Revision) []metav1.OwnerReferen
 	return refs
 }
 
-// confirmAdoption returns adopt.ErrOwnerDeleted if the object exists without owners, and the revision
-// is being deleted. An object with another owner needs no check, because the garbage collector
-// deletes an object only when all of its owners are gone.
+// confirmAdoption returns adopt.ErrOwnerDeleted if an existing object would gain an owner reference
+// and the revision is being deleted.
 func (e *establisher) confirmAdoption(ctx context.Context, object metav1.Object) error {
-	if object.GetUID() == "" || len(object.GetOwnerReferences()) > 0 {
+	if object.GetUID() == "" || len(owners(object, e.revision)) == len(object.GetOwnerReferences()) {
 		return nil
 	}
 	return adopt.ConfirmOwner(ctx, e.Live, e.revision)
