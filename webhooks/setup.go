@@ -36,7 +36,7 @@ type Engine interface {
 	NamespaceDeletionEffects(ctx context.Context, namespace string) engine.Effects
 	// AllReconciled reports whether every XR has been reconciled. No deletion is denied until then.
 	AllReconciled(ctx context.Context) bool
-	// IncompleteXRs counts the paused or failing XRs whose dependencies are unknown.
+	// IncompleteXRs counts the new, paused or failing XRs whose dependencies are unknown.
 	IncompleteXRs() int
 	// Referenced returns the resources that the deletion webhook must cover, and a channel that is
 	// closed when they change.

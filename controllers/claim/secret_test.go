@@ -16,8 +16,8 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
-// After kubectl delete --cascade=orphan, the cache can have the Secret without its owner reference
-// before it has the claim's deletion.
+// After kubectl delete --cascade=orphan, the cache can observe the removal of the owner reference
+// before the deletion of the claim.
 func TestStaleClaimDoesNotAdoptItsOrphanedSecret(t *testing.T) {
 	ref := dependency.Reference{GVK: secretKind, Namespace: "team", Name: "connection"}
 	secret := &unstructured.Unstructured{Object: map[string]any{

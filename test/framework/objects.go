@@ -30,8 +30,8 @@ func (env *Env) Delete(obj client.Object) {
 	env.deleteUntil(obj, func() bool { return false })
 }
 
-// DeleteInstance is Delete for an object that a controller may recreate under the same name before
-// a poll has seen it missing.
+// DeleteInstance deletes the object and waits until it no longer exists or has a new UID. Use it if a
+// controller can recreate the object.
 func (env *Env) DeleteInstance(obj client.Object) {
 	env.T.Helper()
 	env.Must(client.IgnoreNotFound(env.Client.Get(CleanupContext(env.T), client.ObjectKeyFromObject(obj), obj)))
@@ -39,7 +39,8 @@ func (env *Env) DeleteInstance(obj client.Object) {
 	env.deleteUntil(obj, func() bool { return obj.GetUID() != uid })
 }
 
-// deleteUntil deletes the object and reads it until it is not found or replaced returns true.
+// deleteUntil deletes the object and polls until it no longer exists or the replaced function
+// returns true.
 func (env *Env) deleteUntil(obj client.Object, replaced func() bool) {
 	env.T.Helper()
 	ctx := CleanupContext(env.T)

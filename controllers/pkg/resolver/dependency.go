@@ -126,8 +126,8 @@ func (r *dependencyReconciler) install(ctx context.Context, live *state, image s
 	p.SetName(pkgv1.DNSLabel(path))
 	p.CommonSpec().Package = image
 
-	// The name is checked in the snapshot that showed the dependent. In a later one, the name could be
-	// free only because that dependent was deleted.
+	// Check the name in the snapshot that contains the dependent. A later read could find the name
+	// unused because the dependent was deleted.
 	if live.hasPackage(kind, p.GetName()) {
 		return fmt.Errorf("%s already exists with another source; change its spec.package, or install %s under another name", describe(p), image)
 	}

@@ -171,8 +171,8 @@ func TestCanRun(t *testing.T) {
 	}
 }
 
-// After kubectl delete --cascade=orphan, the cache can have the objects without their owner
-// references before it has the revision's deletion.
+// After kubectl delete --cascade=orphan, the cache can observe the removal of the owner references
+// before the deletion of the revision.
 func TestStaleRevisionDoesNotAdoptOrphans(t *testing.T) {
 	parent := owner{revision: revisionOf(newFunction(imageOne), 1, pkgv1.RevisionActive)}
 	meta := metav1.ObjectMeta{Namespace: testNamespace, Name: parent.revision.GetName(), Labels: labelsOf(parent.revision)}

@@ -88,7 +88,7 @@ type lifecycleStep struct {
 
 // holdStatusUntilGadgetIsCached delays a status write until the informer has delivered the Gadget
 // that was written before it. If that watch lagged, the next reconcile would read the Gadget from
-// the API server.
+// the API server. The metric also counts XR events, so the wait ends early if both watches lag.
 func holdStatusUntilGadgetIsCached(t *testing.T) framework.OperatorOption {
 	t.Helper()
 	matched := func() int64 { return int64(framework.Metric(t, "crosswatch_events_matched_total", nil)) }
