@@ -18,6 +18,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/apimachinery/pkg/watch"
 	"k8s.io/client-go/dynamic"
+	"k8s.io/client-go/tools/cache"
+	watchtools "k8s.io/client-go/tools/watch"
 )
 
 const (
@@ -66,7 +68,9 @@ func Start(ctx context.Context, client dynamic.Interface, namespace string) (*Bu
 	if err != nil {
 		return nil, err
 	}
-	b.events, err = client.Resource(replicas).Namespace(namespace).Watch(ctx, metav1.ListOptions{ResourceVersion: list.GetResourceVersion()})
+	// The API server closes a watch that falls behind a burst of writes. Resuming it loses no event.
+	b.events, err = watchtools.NewRetryWatcherWithContext(ctx, list.GetResourceVersion(),
+		&cache.ListWatch{WatchFuncWithContext: client.Resource(replicas).Namespace(namespace).Watch})
 	return b, err
 }
 
