@@ -11,7 +11,6 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/crosswatch-io/crosswatch/test/framework"
 )
@@ -51,10 +50,7 @@ func (r *latencyRecorder) observe(xr *unstructured.Unstructured) {
 // watch observes all XRs of the kind until the test ends.
 func (r *latencyRecorder) watch(kind schema.GroupVersionKind) {
 	r.env.T.Helper()
-	list := &unstructured.UnstructuredList{}
-	list.SetGroupVersionKind(kind)
-	watch, err := r.env.Client.Watch(r.env.T.Context(), list, client.InNamespace(r.env.Namespace))
-	r.env.Must(err)
+	watch := r.env.WatchChanges(kind)
 	done := make(chan struct{})
 	go func() {
 		defer close(done)

@@ -116,10 +116,7 @@ func (env *testEnv) countUpdates(obj client.Object) func() int64 {
 	env.T.Helper()
 	gvk, err := env.Client.GroupVersionKindFor(obj)
 	env.Must(err)
-	list := &unstructured.UnstructuredList{}
-	list.SetGroupVersionKind(gvk)
-	watch, err := env.Client.Watch(env.T.Context(), list, client.InNamespace(env.Namespace), client.MatchingFields{"metadata.name": obj.GetName()})
-	env.Must(err)
+	watch := env.WatchChanges(gvk, client.MatchingFields{"metadata.name": obj.GetName()})
 	var changes atomic.Int64
 	done := make(chan struct{})
 	go func() {
