@@ -196,10 +196,9 @@ func TestW22RestoredXRWaitsForItsNestedXR(t *testing.T) {
 func TestW23ReplacedXRFindsItsResources(t *testing.T) {
 	for name, restart := range map[string]bool{"WhileRunning": false, "WhileStopped": true} {
 		t.Run(name, func(t *testing.T) {
-			env, kind, server := newEnvWithFunction(t, "from-spec", fromSpec)
+			env, kind, _ := newEnvWithFunction(t, "from-spec", fromSpec)
 			xr := env.CreateXR(kind, "xr", unnamedConfigMaps("login", "optional"))
 			env.WaitReady(xr)
-			env.WaitStable(server.TotalCalls) // Unreferenced objects are found only in the cache.
 			login := env.ConfigMap(env.composedConfigMaps()["login"][0], nil, nil)
 			password := env.Field(login, "data", "password")
 

@@ -101,8 +101,6 @@ func TestW23ReplacedClusterScopedXRFindsItsResources(t *testing.T) {
 	env, kind := clusterScopedEchoing(t, "ClusterReplaced")
 	xr := env.CreateXR(kind, "xr", env.configMapsInNamespace("login", "first", "second"))
 	env.WaitReady(xr)
-	// Unreferenced objects are found only in the cache.
-	env.WaitStable(func() int { return int(framework.Metric(t, "crosswatch_events_matched_total", nil)) })
 	want := env.composedConfigMaps()
 	login := env.ConfigMap(want["login"][0], nil, nil)
 	password := env.Field(login, "data", "password")
