@@ -202,7 +202,11 @@ func TestReadOutsidePolicySelectionIsForbidden(t *testing.T) {
 	outside := object(configMaps, ns, "outside")
 	outside.SetLabels(map[string]string{"pool": "a"})
 	must(t, fx.client.Update(t.Context(), outside))
+	// The start of the watch can also enqueue the XR. The update must then cause another reconcile.
 	fx.expect(otherXR)
+	for informer.Get(ns, "outside") == nil {
+		fx.expect(otherXR)
+	}
 	if obj, err := informer.Read(t.Context(), ns, "outside"); obj == nil || err != nil {
 		t.Errorf("got %v, error %v; want the newly selected object", obj, err)
 	}
