@@ -177,14 +177,15 @@ func TestStaleRevisionDoesNotAdoptOrphans(t *testing.T) {
 	parent := owner{revision: revisionOf(newFunction(imageOne), 1, pkgv1.RevisionActive)}
 	meta := metav1.ObjectMeta{Namespace: testNamespace, Name: parent.revision.GetName(), Labels: labelsOf(parent.revision)}
 	deployment, service := &appsv1.Deployment{ObjectMeta: meta}, &corev1.Service{ObjectMeta: meta}
-	secret := &corev1.Secret{ObjectMeta: meta}
-	c := newClient(t, deployment, service, secret)
+	secret, account := &corev1.Secret{ObjectMeta: meta}, &corev1.ServiceAccount{ObjectMeta: meta}
+	c := newClient(t, deployment, service, secret, account)
 	r := newReconciler(c, testclock.NewFakePassiveClock(start))
 	unchanged := func(have map[string][]byte) (map[string][]byte, time.Duration, error) { return have, 0, nil }
 	_, _, secretErr := r.certificates.ensure(t.Context(), certificateSpec{name: meta.Name, owner: &parent, data: unchanged})
 
 	for object, err := range map[client.Object]error{
 		secret:     secretErr,
+		account:    r.objects.applyShared(t.Context(), parent, "config", &corev1.ServiceAccount{ObjectMeta: meta}, account.DeepCopy()),
 		service:    r.objects.applyService(t.Context(), parent, &corev1.Service{ObjectMeta: meta}),
 		deployment: r.objects.preserveSpec(t.Context(), parent, deployment.DeepCopy(), "marker"),
 	} {
