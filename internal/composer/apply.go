@@ -204,6 +204,14 @@ func (s *scope) applyRequest(object *unstructured.Unstructured, resource schema.
 	}
 }
 
+// requestFor returns a request that only identifies an object, to look up the Applier's record of it.
+func (s *scope) requestFor(ref dependency.Reference, resource schema.GroupVersionResource) apply.Request {
+	named := &unstructured.Unstructured{Object: map[string]any{}}
+	named.SetNamespace(ref.Namespace)
+	named.SetName(ref.Name)
+	return s.applyRequest(named, resource)
+}
+
 // failures joins the per-resource errors in a stable order.
 func (s *scope) failures() error {
 	var errs []error

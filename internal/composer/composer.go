@@ -48,6 +48,9 @@ type Recorder interface {
 	// ControlledBy returns the cached objects of all watched kinds whose controller has the UID,
 	// oldest first. They are shared and may contain metadata only. No dependency is recorded.
 	ControlledBy(owner types.UID) []*unstructured.Unstructured
+	// TrackedObjects returns the single objects of watched kinds that this reconcile and the XR's
+	// previous ones have recorded. No dependency is recorded.
+	TrackedObjects() []dependency.ResolvedReference
 	// ValidateCaches returns an error if this reconcile may have read from an invalid cache. With
 	// deleting, it checks against the API server.
 	ValidateCaches(ctx context.Context, deleting bool) error

@@ -247,8 +247,9 @@ func before(t *testing.T, order []string, first, second string) {
 	}
 }
 
-// ControlledBy finds nothing. The end-to-end tests cover the recovery of lost references.
+// ControlledBy and TrackedObjects find nothing. The integration tests cover the recovery of lost references.
 func (f *fixture) ControlledBy(types.UID) []*unstructured.Unstructured { return nil }
+func (f *fixture) TrackedObjects() []dependency.ResolvedReference      { return nil }
 
 func (f *fixture) Probe(_ context.Context, ref dependency.Reference, _ bool) (string, error) {
 	return ref.GVK.Version, nil

@@ -108,10 +108,7 @@ func (s *scope) latest(ctx context.Context, objects Objects, ref dependency.Refe
 	if err != nil {
 		return nil, err
 	}
-	named := &unstructured.Unstructured{Object: map[string]any{}}
-	named.SetNamespace(ref.Namespace)
-	named.SetName(ref.Name)
-	in := s.applyRequest(named, objects.Resource())
+	in := s.requestFor(ref, objects.Resource())
 	in.Live = cached
 	if !s.applier.IsStale(in) {
 		return cached, nil

@@ -31,15 +31,20 @@ func (s *scope) observeUnreferenced(ctx context.Context) error {
 		return nil
 	}
 	s.state.Unverified = nil
-	for _, object := range s.in.Record.ControlledBy(s.in.XR.GetUID()) {
+	applied, err := s.appliedObjects(ctx)
+	if err != nil {
+		return err
+	}
+	for _, object := range slices.Concat(s.in.Record.ControlledBy(s.in.XR.GetUID()), applied) {
 		ref := dependency.Reference{GVK: object.GroupVersionKind(), Namespace: object.GetNamespace(), Name: object.GetName()}
 		name := object.GetAnnotations()[v1.AnnotationCompositionResourceName]
+		hasName := func(o *render.Observation) bool { return o.Name == name && o.Object.GetDeletionTimestamp() == nil }
 		switch {
-		case name == "", object.GetDeletionTimestamp() != nil:
+		case name == "", object.GetDeletionTimestamp() != nil, s.state.ObservedAt(ref) != nil:
 			continue
 		case s.in.Scope == v1.ScopeNamespaced && ref.Namespace != s.key.Namespace:
 			continue
-		case slices.ContainsFunc(s.state.Observed, func(o *render.Observation) bool { return o.Name == name }):
+		case slices.ContainsFunc(s.state.Observed, hasName):
 			continue // A copy of a composed resource never displaces the original, which is older.
 		}
 		if err := s.observeIfVerified(ctx, &render.Observation{Name: name, Ref: ref, Object: object}); err != nil {
@@ -47,6 +52,31 @@ func (s *scope) observeUnreferenced(ctx context.Context) error {
 		}
 	}
 	return nil
+}
+
+// appliedObjects returns the unobserved objects that this process applied for the XR. A search of the
+// caches alone would miss an object whose creation or adoption the informer has not received yet.
+func (s *scope) appliedObjects(ctx context.Context) ([]*unstructured.Unstructured, error) {
+	var found []*unstructured.Unstructured
+	var firstErr error
+	for _, ref := range s.in.Record.TrackedObjects() {
+		if s.state.ObservedAt(ref.Reference) != nil || !s.applier.HasApplied(s.requestFor(ref.Reference, ref.Resource)) {
+			continue
+		}
+		objects, err := s.in.Record.Depend(ctx, ref.Reference)
+		if err != nil {
+			continue // Removing its reference is the remedy for a resource that can no longer be watched.
+		}
+		object, err := s.latest(ctx, objects, ref.Reference)
+		// The loop continues after an error, because the retry finds only what this reconcile records.
+		if err != nil && firstErr == nil {
+			firstErr = fmt.Errorf("cannot observe composed %s: %w", ref, err)
+		}
+		if object != nil && s.state.Controls(object) {
+			found = append(found, object)
+		}
+	}
+	return found, firstErr
 }
 
 // observeIfVerified observes an object that was found by its owner reference, unless that may be

@@ -9,6 +9,8 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/crosswatch-io/crosswatch/internal/dependency"
 )
 
 // ControlledBy returns the composed resources of all watched kinds whose controller has the UID,
@@ -16,6 +18,19 @@ import (
 // and may contain metadata only. No dependency is recorded.
 func (r *Reconcile) ControlledBy(owner types.UID) []*unstructured.Unstructured {
 	return r.controller.engine.controlledBy(owner)
+}
+
+// TrackedObjects returns the XR's tracked references that name one object of a kind with a running
+// informer. No dependency is recorded.
+func (r *Reconcile) TrackedObjects() []dependency.ResolvedReference {
+	c := r.controller
+	var out []dependency.ResolvedReference
+	for _, ref := range c.tracker.References(r.key) {
+		if cache := c.engine.watches.Snapshot(ref.GVK); ref.Name != "" && cache.Live {
+			out = append(out, dependency.ResolvedReference{Reference: ref, Resource: cache.Informer.Kind().Resource})
+		}
+	}
+	return out
 }
 
 func (e *Engine) controlledBy(owner types.UID) []*unstructured.Unstructured {

@@ -100,6 +100,9 @@ func (b *Sandbox) ControlledBy(owner types.UID) []*unstructured.Unstructured {
 	return b.walk.view.ControlledBy(owner)
 }
 
+// TrackedObjects implements composer.Recorder. A preview has no earlier writes to look for.
+func (*Sandbox) TrackedObjects() []dependency.ResolvedReference { return nil }
+
 // ValidateCaches implements composer.Recorder. A stale cache cannot do harm in a preview.
 func (*Sandbox) ValidateCaches(context.Context, bool) error { return nil }
 

@@ -14,11 +14,14 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
+	"github.com/crosswatch-io/crosswatch/cmd/crosswatch/app"
 	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/faults"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
 )
 
@@ -125,4 +128,45 @@ func TestW23ReplacedClusterScopedXRFindsItsResources(t *testing.T) {
 	replace("login")
 	env.StartOperator()
 	check("second")
+}
+
+func TestW23ReplacedXRFindsResourcesThatTheCacheLacks(t *testing.T) {
+	direct, err := framework.SharedCluster().OperatorConfig(t.Context())
+	framework.Must(t, err)
+	proxy, err := faults.Start(direct, 1)
+	framework.Must(t, err)
+	t.Cleanup(func() { framework.Must(t, proxy.Stop()) })
+	env, kind, _ := newEnvWithFunction(t, "from-spec", fromSpec, func(_ *app.Options, cfg *rest.Config) { *cfg = *proxy.Config() })
+
+	// The specs name one ConfigMap, which exists before the XR adopts it.
+	specOf := func(names ...string) map[string]any {
+		spec := unnamedConfigMaps(append(names, "adopted")...)
+		env.Must(unstructured.SetNestedField(spec, "adopted", "resources", "adopted", "metadata", "name"))
+		return spec
+	}
+	env.Create(env.ConfigMap("adopted", nil, nil))
+	xr := env.CreateXR(kind, "xr", unnamedConfigMaps("cached"))
+	env.WaitReady(xr)
+	env.Eventually("a watch to freeze", func() (bool, string) {
+		return proxy.Freeze(faults.Resource("", "configmaps")) > 0, "no open watch"
+	})
+	env.setSpecFields(xr, specOf("cached", "created", "optional"))
+	env.requestReconcile(xr)
+	passwords := func() map[string]any {
+		byName := map[string]any{}
+		for _, names := range env.composedConfigMaps() {
+			for _, name := range names {
+				byName[name] = env.Field(env.ConfigMap(name, nil, nil), "data", "password")
+			}
+		}
+		return byName
+	}
+	want := passwords()
+	delete(want, env.composedConfigMaps()["optional"][0])
+
+	framework.Update(env.Env, xr, func(x *unstructured.Unstructured) { x.Object["spec"] = specOf("cached", "created") })
+	env.requestReconcile(xr)
+	if diff := cmp.Diff(want, passwords()); diff != "" {
+		t.Errorf("passwords by ConfigMap (-want +got):\n%s", diff)
+	}
 }
