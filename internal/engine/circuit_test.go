@@ -145,7 +145,8 @@ func TestDriftCorrectionWithoutEventIsCharged(t *testing.T) {
 }
 
 func TestOpenCircuitDelaysEvents(t *testing.T) {
-	l := newOpenCircuit(t, "waits")
+	// The reconcile that checks for recovery has no cause, and must not precede the event's.
+	l := newOpenCircuit(t, "waits", func(c *engine.Config) { c.Breaker.Recovery = time.Hour })
 	start := time.Now()
 	wait := l.c.For(l.name).Circuit().Wait
 	l.change(l.contested)

@@ -31,8 +31,11 @@ func xrsNamed(names ...string) []types.NamespacedName {
 func (fx *fixture) reconcile(c *engine.Controller, xr types.NamespacedName, composed []dependency.Reference, required ...dependency.Requirement) {
 	fx.t.Helper()
 	for _, ref := range composed {
-		_, err := c.For(xr).Depend(fx.t.Context(), ref)
-		must(fx.t, err)
+		var err error
+		fx.eventually(func() bool {
+			_, err = c.For(xr).Depend(fx.t.Context(), ref)
+			return err == nil
+		}, func() string { return err.Error() })
 	}
 	for _, r := range required {
 		fx.require(c, xr, r)

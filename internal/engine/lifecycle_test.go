@@ -10,6 +10,7 @@ import (
 	"net/http"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -241,6 +242,10 @@ func TestNewCRDDefaultEnqueuesXRAndDependants(t *testing.T) {
 		}
 	})
 	fx.expect(someXR, types.NamespacedName{Name: "a"})
+	// The API server can serve the first relist with the old schema. The next one must enqueue both again.
+	for c.XRs()[0].Object().Object["size"] == nil {
+		fx.expect(someXR, types.NamespacedName{Name: "a"})
+	}
 	if got := c.XRs()[0].Object().Object["size"]; got != "small" {
 		t.Errorf("the size is %v, want the default", got)
 	}
@@ -248,7 +253,22 @@ func TestNewCRDDefaultEnqueuesXRAndDependants(t *testing.T) {
 
 func TestWatchReportsUnservedVersionAndRecovers(t *testing.T) {
 	t.Parallel()
-	fx := newFixture(t, admin)
+	// A CRD update also relists v2, which enqueues otherXR. The test delays that list to observe only
+	// the effect of the failed v1 watch.
+	var delayV2 atomic.Bool
+	release := make(chan struct{})
+	fx := newFixture(t, withTransport(func(next http.RoundTripper) http.RoundTripper {
+		return roundTripper(func(r *http.Request) (*http.Response, error) {
+			if delayV2.Load() && strings.Contains(r.URL.Path, "/v2/retired") {
+				select {
+				case <-release:
+				case <-r.Context().Done():
+					return nil, r.Context().Err()
+				}
+			}
+			return next.RoundTrip(r)
+		})
+	}))
 	c := fx.start("xrs", leases)
 	crd := fx.install("Retired", apiextensionsv1.ClusterScoped, "v2", "v1")
 	v1, v2 := kindOf(crd, "v1"), kindOf(crd, "v2")
@@ -258,9 +278,11 @@ func TestWatchReportsUnservedVersionAndRecovers(t *testing.T) {
 	fx.waitForState(v2, watch.Active)
 	fx.flush(c, marker)
 
+	delayV2.Store(true)
 	fx.updateCRD(crd, func() { crd.Spec.Versions[1].Served = false })
 	fx.waitForState(v1, watch.NotFound)
 	fx.expectOnly(c, someXR, otherXR)
+	close(release)
 	var watchErr *apierror.WatchError
 	if _, err := c.For(someXR).Require(t.Context(), requires(named(v1, "", "a"))); !errors.As(err, &watchErr) || watchErr.Served != "v2" {
 		t.Errorf("got %v, want a WatchError with served version v2", err)

@@ -115,6 +115,10 @@ func TestUnwatchableKindIsPolled(t *testing.T) {
 	listed := a.listed()
 	a.set("2")
 	fx.expect(someXR, otherXR)
+	// The informer's initial sync can enqueue both XRs late. The poll must enqueue them again.
+	for informer.Get("default", "a").Object["value"] == "1" {
+		fx.expect(someXR, otherXR)
+	}
 	if got := informer.Get("default", "a"); got == nil || got.Object["value"] != "2" {
 		t.Errorf("got %v, want the object with value 2", got)
 	}

@@ -48,6 +48,9 @@ func TestStopWhileReconcileWaitsForSync(t *testing.T) {
 	fx := newFixture(t, withTransport(f.wrap))
 	waiting := make(chan struct{}, 1)
 	c, err := fx.engine.Start(engine.CompositeID("xrs"), options(leases, func(ctx context.Context, c *engine.Controller, xr types.NamespacedName) {
+		if xr != someXR {
+			return // an existing Lease
+		}
 		waiting <- struct{}{}
 		_, _ = c.For(xr).Require(ctx, requires(named(configMaps, "default", "a")))
 	}))
