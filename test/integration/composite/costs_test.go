@@ -9,6 +9,7 @@ import (
 	"context"
 	"fmt"
 	"net/http"
+	"path"
 	"slices"
 	"strconv"
 	"strings"
@@ -88,7 +89,8 @@ type lifecycleStep struct {
 
 // holdStatusUntilGadgetIsCached delays a status write until the informer has delivered the Gadget
 // that was written before it. If that watch lagged, the next reconcile would read the Gadget from
-// the API server. The metric also counts XR events, so the wait ends early if both watches lag.
+// the API server. The metric also counts XR events, so the status write waits for one event for
+// each earlier write to the XR or the Gadget.
 func holdStatusUntilGadgetIsCached(t *testing.T) framework.OperatorOption {
 	t.Helper()
 	matched := func() int64 { return int64(framework.Metric(t, "crosswatch_events_matched_total", nil)) }
@@ -97,8 +99,8 @@ func holdStatusUntilGadgetIsCached(t *testing.T) framework.OperatorOption {
 		cfg.Wrap(func(next http.RoundTripper) http.RoundTripper {
 			return framework.RoundTripperFunc(func(r *http.Request) (*http.Response, error) {
 				switch {
-				case r.Method == http.MethodPatch && strings.Contains(r.URL.Path, "/gadgets/"):
-					want.Store(matched() + 1)
+				case r.Method == http.MethodPatch && (path.Base(r.URL.Path) == "xr" || path.Base(r.URL.Path) == "xr-gadget"):
+					want.Store(max(want.Load(), matched()) + 1)
 				case strings.Contains(r.URL.Path, "/samples/xr/status"):
 					err := wait.PollUntilContextCancel(r.Context(), 10*time.Millisecond, true, func(context.Context) (bool, error) {
 						return matched() >= want.Load(), nil
