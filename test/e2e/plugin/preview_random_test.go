@@ -95,6 +95,30 @@ func (m *fleetModel) converge() (gadgets map[string]*unstructured.Unstructured) 
 	return gadgets
 }
 
+// waitForCachedSites waits until the operator's cache matches the model's ConfigMaps, including
+// those that no XR selects. It reads the cache by previewing a new XR for each team.
+func (m *fleetModel) waitForCachedSites() {
+	want := map[string]any{}
+	for name, site := range m.sites {
+		want[site.GetLabels()["team"]+"/"+name], _ = site.Object["data"].(map[string]any)
+	}
+	request := proposeApply(m.xr("blue", map[string]any{"team": "blue"}), m.xr("green", map[string]any{"team": "green"}))
+	m.Eventually(fmt.Sprintf("the operator to cache the ConfigMaps %v", want), func() (bool, string) {
+		got := map[string]any{}
+		for _, xr := range m.diff(request) {
+			if xr.Error != "" {
+				return false, xr.Error
+			}
+			for _, c := range xr.Changes {
+				if c.ObjectReference != xr.XR {
+					got[xr.XR.Name+"/"+c.ResourceName], _ = c.After["spec"].(map[string]any)
+				}
+			}
+		}
+		return fmt.Sprint(got) == fmt.Sprint(want), fmt.Sprint(got)
+	})
+}
+
 type gadgetWrite struct {
 	Type          v1alpha1.ChangeType
 	Before, After map[string]any
@@ -145,6 +169,7 @@ func TestPreviewPredictsRandomChanges(t *testing.T) {
 			annotated = append(annotated, &xr)
 		}
 		m.expect(proposeApply(annotated...), "", "", "")
+		m.waitForCachedSites()
 
 		request, execute := m.next()
 		predicted := map[string]gadgetWrite{}
