@@ -155,7 +155,7 @@ func TestS12FailoverUnderLoadRestoresWatchesAndMissesNoChange(t *testing.T) {
 	env.ServeFunction("late-kind", framework.LateFunction)
 	other := env.SharedKind(framework.Bystander)
 	env.CreateComposition(other, framework.Step("late-kind", nil))
-	env.WaitSyncError(env.CreateXR(other, "hopeless", nil), framework.LateKind.Kind)
+	env.WaitSyncError(env.CreateXR(other, "failing", nil), framework.LateKind.Kind)
 	watches := map[string]watchv1alpha1.WatchState{"ConfigMap": watchv1alpha1.WatchActive, framework.LateKind.Kind: watchv1alpha1.WatchNotFound}
 	env.waitWatchStates(firstName, watches)
 
