@@ -58,6 +58,8 @@ type fixture struct {
 	unserved schema.GroupVersion
 	// cached overrides the informers' objects, by name. A nil entry is not cached yet.
 	cached map[string]*unstructured.Unstructured
+	// tracked is the result of TrackedObjects.
+	tracked []dependency.ResolvedReference
 	// recorded logs dependencies and function calls in order.
 	recorded []string
 }
@@ -247,9 +249,9 @@ func before(t *testing.T, order []string, first, second string) {
 	}
 }
 
-// ControlledBy and TrackedObjects find nothing. The integration tests cover the recovery of lost references.
+// ControlledBy finds nothing. The integration tests cover the search of the caches.
 func (f *fixture) ControlledBy(types.UID) []*unstructured.Unstructured { return nil }
-func (f *fixture) TrackedObjects() []dependency.ResolvedReference      { return nil }
+func (f *fixture) TrackedObjects() []dependency.ResolvedReference      { return f.tracked }
 
 func (f *fixture) Probe(_ context.Context, ref dependency.Reference, _ bool) (string, error) {
 	return ref.GVK.Version, nil

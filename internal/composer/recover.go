@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	"github.com/crosswatch-io/crosswatch/internal/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/render"
 )
@@ -38,6 +39,7 @@ func (s *scope) observeUnreferenced(ctx context.Context) error {
 	for _, object := range slices.Concat(s.in.Record.ControlledBy(s.in.XR.GetUID()), applied) {
 		ref := dependency.Reference{GVK: object.GroupVersionKind(), Namespace: object.GetNamespace(), Name: object.GetName()}
 		name := object.GetAnnotations()[v1.AnnotationCompositionResourceName]
+		// A terminating object does not hold its resource name, because its successor may already exist.
 		hasName := func(o *render.Observation) bool { return o.Name == name && o.Object.GetDeletionTimestamp() == nil }
 		switch {
 		case name == "", object.GetDeletionTimestamp() != nil, s.state.ObservedAt(ref) != nil:
@@ -63,11 +65,7 @@ func (s *scope) appliedObjects(ctx context.Context) ([]*unstructured.Unstructure
 		if s.state.ObservedAt(ref.Reference) != nil || !s.applier.HasApplied(s.requestFor(ref.Reference, ref.Resource)) {
 			continue
 		}
-		objects, err := s.in.Record.Depend(ctx, ref.Reference)
-		if err != nil {
-			continue // Removing its reference is the remedy for a resource that can no longer be watched.
-		}
-		object, err := s.latest(ctx, objects, ref.Reference)
+		object, err := s.latestIfWatchable(ctx, ref.Reference)
 		// The loop continues after an error, because the retry finds only what this reconcile records.
 		if err != nil && firstErr == nil {
 			firstErr = fmt.Errorf("cannot observe composed %s: %w", ref, err)
@@ -77,6 +75,19 @@ func (s *scope) appliedObjects(ctx context.Context) ([]*unstructured.Unstructure
 		}
 	}
 	return found, firstErr
+}
+
+// latestIfWatchable is like latest, but returns nil for an object that can no longer be watched,
+// because removing its reference is the remedy for that. A watch that is still syncing is an error.
+func (s *scope) latestIfWatchable(ctx context.Context, ref dependency.Reference) (*unstructured.Unstructured, error) {
+	objects, err := s.in.Record.Depend(ctx, ref)
+	switch {
+	case err == nil:
+		return s.latest(ctx, objects, ref)
+	case apierror.IsWatchStarting(err), ctx.Err() != nil:
+		return nil, err
+	}
+	return nil, nil
 }
 
 // observeIfVerified observes an object that was found by its owner reference, unless that may be

@@ -270,6 +270,9 @@ func TestChangeDuringInformerReplacementIsNotMissed(t *testing.T) {
 			isFirst = false
 			fx.setPolicy(&store.Policy{Mode: store.Projected, CacheBytes: store.DefaultCacheBytes})
 			fx.waitForState(configMaps, watch.Starting)
+			if tracked := c.For(xr).TrackedObjects(); len(tracked) != 1 {
+				t.Errorf("got tracked objects %v during the replacement, want %s", tracked, first)
+			}
 			fx.write(obj, "value", "new")
 		}
 		if _, err := c.For(xr).Require(t.Context(), requires(second)); err != nil {

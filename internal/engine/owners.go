@@ -20,13 +20,13 @@ func (r *Reconcile) ControlledBy(owner types.UID) []*unstructured.Unstructured {
 	return r.controller.engine.controlledBy(owner)
 }
 
-// TrackedObjects returns the XR's tracked references that name one object of a kind with a running
-// informer. No dependency is recorded.
+// TrackedObjects returns the XR's tracked references that name one object of a kind that is
+// readable or is being listed again. No dependency is recorded.
 func (r *Reconcile) TrackedObjects() []dependency.ResolvedReference {
 	c := r.controller
 	var out []dependency.ResolvedReference
 	for _, ref := range c.tracker.References(r.key) {
-		if cache := c.engine.watches.Snapshot(ref.GVK); ref.Name != "" && cache.Live {
+		if cache := c.engine.watches.Snapshot(ref.GVK); ref.Name != "" && (cache.Live || cache.Relisting) {
 			out = append(out, dependency.ResolvedReference{Reference: ref, Resource: cache.Informer.Kind().Resource})
 		}
 	}

@@ -98,6 +98,8 @@ type Snapshot struct {
 	Informer *store.Informer
 	// Live is true if Informer still receives updates.
 	Live bool
+	// Relisting is true while a new informer syncs to replace Informer.
+	Relisting bool
 }
 
 // Snapshot returns the state of the kind's cache.
@@ -108,8 +110,11 @@ func (m *Manager) Snapshot(gvk schema.GroupVersionKind) Snapshot {
 	if !ok {
 		return Snapshot{}
 	}
-	return Snapshot{Watched: true, Informer: w.informer, Live: w.live}
+	return Snapshot{Watched: true, Informer: w.informer, Live: w.live, Relisting: w.isRelisting()}
 }
+
+// isRelisting reports whether the watch is replacing an informer that had synced. Manager.mu must be held.
+func (w *watch) isRelisting() bool { return w.state == Starting && w.informer != nil }
 
 // LastDelivered returns the resource version of the kind's last event that all subscribers have
 // handled, or "" if there is none.
@@ -143,7 +148,7 @@ func (m *Manager) SyncedInformers() []*store.Informer {
 	for _, w := range m.watches {
 		// While a kind is listed again, its previous informer still names the objects. The caller
 		// reads them through Depend, which waits for the new informer.
-		if w.live || w.state == Starting && w.informer != nil {
+		if w.live || w.isRelisting() {
 			informers = append(informers, w.informer)
 		}
 	}
