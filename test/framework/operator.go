@@ -6,12 +6,14 @@ package framework
 import (
 	"context"
 	"errors"
+	"testing"
 	"time"
 
 	"github.com/go-logr/logr"
 	"k8s.io/client-go/rest"
 
 	"github.com/crosswatch-io/crosswatch/cmd/crosswatch/app"
+	"github.com/crosswatch-io/crosswatch/test/framework/faults"
 )
 
 // OperatorOptions returns the base options for tests: no listeners, no resync that could hide a
@@ -66,6 +68,18 @@ func (o *Operator) Stop() {
 
 // OperatorOption changes the options or the client configuration of an operator.
 type OperatorOption func(*app.Options, *rest.Config)
+
+// StartFaultProxy starts a proxy that forwards requests to the shared cluster as the operator. Call
+// it before New, so that the test's operators stop before the proxy does.
+func StartFaultProxy(t *testing.T) *faults.Proxy {
+	t.Helper()
+	cfg, err := SharedCluster().OperatorConfig(t.Context())
+	Must(t, err)
+	proxy, err := faults.Start(cfg, 1)
+	Must(t, err)
+	t.Cleanup(func() { Must(t, proxy.Stop()) })
+	return proxy
+}
 
 // StartOperator runs an operator with the shipped RBAC until the test ends. By default, it caches
 // responses for hours, so only an event causes a healthy XR to be reconciled.

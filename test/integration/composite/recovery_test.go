@@ -131,11 +131,7 @@ func TestW23ReplacedClusterScopedXRFindsItsResources(t *testing.T) {
 }
 
 func TestW23ReplacedXRFindsResourcesThatTheCacheLacks(t *testing.T) {
-	direct, err := framework.SharedCluster().OperatorConfig(t.Context())
-	framework.Must(t, err)
-	proxy, err := faults.Start(direct, 1)
-	framework.Must(t, err)
-	t.Cleanup(func() { framework.Must(t, proxy.Stop()) })
+	proxy := framework.StartFaultProxy(t)
 	env, kind, _ := newEnvWithFunction(t, "from-spec", fromSpec, func(_ *app.Options, cfg *rest.Config) { *cfg = *proxy.Config() })
 
 	// The specs name one ConfigMap, which exists before the XR adopts it.

@@ -128,11 +128,7 @@ func (l lateTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 }
 
 func TestR2SerialSchedulerNeverOvercommits(t *testing.T) {
-	direct, err := framework.SharedCluster().OperatorConfig(t.Context())
-	framework.Must(t, err)
-	proxy, err := faults.Start(direct, 1)
-	framework.Must(t, err)
-	t.Cleanup(func() { framework.Must(t, proxy.Stop()) })
+	proxy := framework.StartFaultProxy(t)
 	late := &lateWriter{}
 	withFaults := func(o *app.Options, cfg *rest.Config) {
 		o.LeaderElect = true

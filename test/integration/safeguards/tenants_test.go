@@ -101,14 +101,10 @@ func TestR9EventsOmitNamesFromOtherNamespaces(t *testing.T) {
 }
 
 func TestR12RejectedCredentialsAreNotReportedAsRBAC(t *testing.T) {
-	cfg, err := framework.New(t).Cluster.OperatorConfig(t.Context())
-	framework.Must(t, err)
-	proxy, err := faults.Start(cfg, 1)
-	framework.Must(t, err)
-	t.Cleanup(func() { _ = proxy.Stop() })
+	proxy := framework.StartFaultProxy(t)
 	fault := proxy.Inject(faults.Fault{On: faults.Resource("", "configmaps"), Status: http.StatusUnauthorized})
 
-	env := framework.New(t) // its operator stops before the proxy does
+	env := framework.New(t)
 	env.StartOperator(func(_ *app.Options, cfg *rest.Config) { *cfg = *proxy.Config() })
 	env.ServeFunction("reader", framework.ReaderFunction)
 	kind := env.SharedKind(framework.Sample)
