@@ -139,6 +139,11 @@ func TestManagerInformerStopsDuringBackoffAndLogsOnce(t *testing.T) {
 						return resource.Watch(ctx, o)
 					},
 				}, &unstructured.Unstructured{}, 0, cache.Indexers{})
+				// The reflector sometimes reports its own cancellation. The default handler would then
+				// sleep until the fake clock reached the real time at which the process started.
+				if err := informer.SetWatchErrorHandler(func(*cache.Reflector, error) {}); err != nil {
+					t.Fatal(err)
+				}
 				ctx, cancel := context.WithCancel(t.Context())
 				defer cancel()
 				ended := make(chan struct{})
