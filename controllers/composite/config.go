@@ -33,6 +33,8 @@ type Composer interface {
 type Config struct {
 	// Client reads XRDs, Compositions and CompositionRevisions from a cache.
 	Client client.Reader
+	// APIReader reads the same kinds from the API server.
+	APIReader client.Reader
 	// Dynamic writes to XRs.
 	Dynamic  dynamic.Interface
 	Composer Composer

@@ -40,7 +40,7 @@ func (s *scope) reconcileDelete(ctx context.Context) error {
 	}
 	generation := s.xr.GetGeneration()
 	deleting := commonv1.False(commonv1.TypeReady, commonv1.ReasonDeleting, "").WithObservedGeneration(generation)
-	conditions = slices.DeleteFunc(conditions, func(c commonv1.Condition) bool { return c.Type == commonv1.TypeDeletionsHeld })
+	conditions = slices.DeleteFunc(conditions, isSafeguardCondition)
 	conditions = replaceConditions(conditions, deleting, syncedCondition(conditions, nil, generation))
 	setConditions(status, withTransitionTimes(conditions, s.xr.Conditions(), s.config.Clock.Now()))
 	if err := s.applyStatus(ctx, status); err != nil && !apierrors.IsNotFound(err) {

@@ -58,7 +58,7 @@ func (s *scope) recordTriggerEvent() {
 func (s *scope) recordConditionEvents() {
 	for _, c := range s.conditions {
 		old := findCondition(s.before.Conditions(), c.Type)
-		isNew := conditionChanged(old, c) || old == nil && c.Type == commonv1.TypeDeletionsHeld
+		isNew := conditionChanged(old, c) || old == nil && isSafeguardCondition(c)
 		if c.Type == commonv1.TypeSynced && !isWaitingForWatch(c) {
 			// Report recovery even if the XR was WaitingForWatch between the failure and now.
 			failureReported := s.state.swapFailureReported(s.key, c.Status == corev1.ConditionFalse && c.Reason != commonv1.ReasonReconcilePaused)
@@ -91,7 +91,7 @@ func conditionChanged(old *commonv1.Condition, c commonv1.Condition) bool {
 }
 
 func eventTypeOf(c commonv1.Condition) string {
-	if c.Status == corev1.ConditionTrue && c.Type != commonv1.TypeDeletionsHeld || c.Reason == commonv1.ReasonReconcilePaused {
+	if c.Status == corev1.ConditionTrue && !isSafeguardCondition(c) || c.Reason == commonv1.ReasonReconcilePaused {
 		return corev1.EventTypeNormal
 	}
 	return corev1.EventTypeWarning

@@ -94,6 +94,7 @@ func (f *fixture) restart() {
 	applier := apply.NewApplier(f.Server)
 	f.reconciler = newReconciler(Config{
 		Client:       &f.reader,
+		APIReader:    &f.reader,
 		Dynamic:      f.Server,
 		Composer:     composer.New(composer.Config{Runner: uncachedRunner{f}, Applier: applier, Client: f.Server}),
 		Applier:      applier,
@@ -164,6 +165,8 @@ type fakeHandle struct {
 	xr    types.NamespacedName
 	cause *engine.Cause
 }
+
+func (*fakeHandle) CatchUp(context.Context) error { return nil }
 
 // Object reports a stale cache while lag is nonzero.
 func (h *fakeHandle) Object() (*unstructured.Unstructured, bool) {
@@ -346,8 +349,24 @@ func (r *fakeReader) List(_ context.Context, list client.ObjectList, opts ...cli
 				list.Items = append(list.Items, have)
 			}
 		}
+	case *metav1.PartialObjectMetadataList:
+		r.listMetadata(list)
 	}
 	return nil
+}
+
+// listMetadata ignores selectors, so it needs a fixture with one Composition.
+func (r *fakeReader) listMetadata(list *metav1.PartialObjectMetadataList) {
+	add := func(kind string, meta metav1.ObjectMeta) {
+		if list.Kind == kind+"List" {
+			list.Items = append(list.Items, metav1.PartialObjectMetadata{ObjectMeta: meta})
+		}
+	}
+	add(v1.KindCompositeResourceDefinition, r.definition.ObjectMeta)
+	add(v1.KindComposition, r.compositions[0].ObjectMeta)
+	for _, have := range r.revisions {
+		add(v1.KindCompositionRevision, have.ObjectMeta)
+	}
 }
 
 func withStatus(status object) func(*fnv1.RunFunctionRequest) *fnv1.RunFunctionResponse {

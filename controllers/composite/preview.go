@@ -58,6 +58,9 @@ func Preview(ctx context.Context, config Config, runner composer.StepRunner, box
 			box.Warnings = append(box.Warnings, result.Note())
 		}
 	}
+	if len(s.out.Superseded) > 0 {
+		box.Warnings = append(box.Warnings, supersededMessage(s.out.Superseded))
+	}
 	if !s.out.Complete || box.Stored == nil {
 		return err
 	}
@@ -77,7 +80,7 @@ func (s *scope) previewRevision(ctx context.Context, box *preview.Sandbox) error
 		if err := s.resolveRevision(ctx); err != nil {
 			return err
 		}
-		// Moving a pinned XR is an edit, which exempts its deletions from the safeguards.
+		// Moving a pinned XR is an edit, which exempts its deletions from the budget.
 		s.xr = s.asXR(s.xr.DeepCopy())
 		s.xr.SetCompositionRevisionRef(s.revision.Name)
 		s.xr.SetGeneration(s.xr.GetGeneration() + 1)

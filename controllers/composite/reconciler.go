@@ -51,6 +51,7 @@ type reconcileHandle interface {
 	Object() (obj *unstructured.Unstructured, fresh bool)
 	Lag() time.Duration
 	Cause() *engine.Cause
+	CatchUp(ctx context.Context) error
 	Wrote(obj *unstructured.Unstructured)
 	Circuit() engine.Circuit
 	ThrottleDelay() time.Duration
@@ -169,6 +170,7 @@ type scope struct {
 
 	definition     *v1.CompositeResourceDefinition // set by selectRevision
 	composition    string                          // set by selectRevision
+	revisions      []v1.CompositionRevision        // set by selectRevision
 	revision       *v1.CompositionRevision         // set by selectRevision
 	out            composer.Output                 // set by compose
 	conditions     []commonv1.Condition            // set by writeStatus
@@ -274,11 +276,12 @@ func (s *scope) reconcileNormal(ctx context.Context) error {
 // tracker also retains the previous dependencies.
 func (s *scope) compose(ctx context.Context) error {
 	in := s.composerInput(s.handle, s)
-	// A cached response cannot confirm that a resource is still undesired.
-	in.BypassCache = s.bypassCache || s.deletions.queue.IsDue(s.deletions.grace)
-	in.AlwaysApply = s.refresh.requested
+	in.BypassCache, in.AlwaysApply = s.bypassCache, s.refresh.requested
 	var err error
 	s.out, err = s.config.Composer.Compose(ctx, in)
+	if budgetErr := s.finishDeletions(); budgetErr != nil {
+		err = errors.Join(err, budgetErr)
+	}
 	s.reportDeletionsAndAdoptions(ctx)
 	if s.out.XR.Unstructured != s.xr.Unstructured {
 		s.recordWrite(s.out.XR.Unstructured)

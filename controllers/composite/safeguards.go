@@ -7,6 +7,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -15,7 +16,10 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
+	"github.com/crosswatch-io/crosswatch/internal/composer"
 	"github.com/crosswatch-io/crosswatch/internal/deletion"
+	"github.com/crosswatch-io/crosswatch/internal/dependency"
+	"github.com/crosswatch-io/crosswatch/internal/event"
 	"github.com/crosswatch-io/crosswatch/internal/render"
 )
 
@@ -29,15 +33,23 @@ const (
 	ReasonResourceAdopted   = "ResourceAdopted"
 )
 
+// unconfirmedRetryDelay is the time between attempts to confirm a deletion. No event announces that
+// a watch has reconnected.
+const unconfirmedRetryDelay = 2 * time.Second
+
 // deletionScope holds the state of the deletion safeguards in one reconcile.
 type deletionScope struct {
 	queue *deletion.Queue
 	grace time.Duration // set by prepareDeletions
 
 	// The remaining fields are set by AdmitDeletions.
-	decided  bool
-	held     []string
-	deadline time.Time
+	confirming bool               // the pipeline now runs without the response cache
+	checked    []dependency.Input // the inputs whose caches have caught up in this reconcile
+	decided    bool
+	held       []string // the objects that the budget holds
+	stalled    string   // the message about the deletions that a watch holds
+	deadline   time.Time
+	err        error // of the budget
 }
 
 // deletionTrigger describes the event that enqueued the XR. It is zero if there is none.
@@ -65,25 +77,52 @@ func (s *scope) prepareDeletions(context.Context) (err error) {
 	return nil
 }
 
-// AdmitDeletions implements composer.DeletionGate.
-func (s *scope) AdmitDeletions(ctx context.Context, undesired []*render.Observation) (allowed []*render.Observation, err error) {
+// AdmitDeletions implements composer.DeletionGate with the one rule for deleting a composed resource.
+// The resource waits for the grace period. The caches are then checked against the API server, and a
+// pipeline run that follows the check, without the response cache, must still not desire it.
+func (s *scope) AdmitDeletions(ctx context.Context, undesired []*render.Observation, inputs []dependency.Input) ([]*render.Observation, error) {
 	d := &s.deletions
-	uids := make([]types.UID, len(undesired))
-	for i, o := range undesired {
+	d.queue.Update(uidsOf(undesired), s.revision.Name, inputs)
+	s.reportScheduled(ctx, undesired)
+
+	due := slices.DeleteFunc(slices.Clone(undesired), func(o *render.Observation) bool {
+		return !d.queue.IsDue(ctx, o.Object.GetUID(), d.grace)
+	})
+	confirmed, err := s.confirmDeletions(ctx, due, inputs)
+	if err != nil {
+		return nil, err
+	}
+	var allowed []types.UID
+	if confirmed {
+		allowed, d.err = d.queue.Charge(ctx, uidsOf(due))
+	}
+
+	d.decided, d.deadline = true, d.queue.Deadline(d.grace)
+	if len(due) > 0 && !confirmed {
+		d.deadline = s.config.Clock.Now().Add(unconfirmedRetryDelay)
+	}
+	for _, o := range undesired {
+		if d.queue.Get(o.Object.GetUID()).Held {
+			d.held = append(d.held, o.Ref.String())
+		}
+	}
+	return slices.DeleteFunc(due, func(o *render.Observation) bool { return !slices.Contains(allowed, o.Object.GetUID()) }), nil
+}
+
+func uidsOf(objects []*render.Observation) []types.UID {
+	uids := make([]types.UID, len(objects))
+	for i, o := range objects {
 		uids[i] = o.Object.GetUID()
 	}
-	err = d.queue.Admit(ctx, uids, s.revision.Name, d.grace)
-	d.decided, d.deadline = true, d.queue.Deadline(d.grace)
+	return uids
+}
 
+func (s *scope) reportScheduled(ctx context.Context, undesired []*render.Observation) {
+	d := &s.deletions
 	var scheduled []string
 	var trigger deletion.Trigger
 	for _, o := range undesired {
-		switch p := d.queue.Get(o.Object.GetUID()); {
-		case p.Allowed:
-			allowed = append(allowed, o)
-		case p.Held:
-			d.held = append(d.held, o.Ref.String())
-		case p.New && !d.deadline.IsZero():
+		if p := d.queue.Get(o.Object.GetUID()); p.New && !p.Held && d.grace > 0 {
 			scheduled, trigger = append(scheduled, o.Ref.String()), p.Trigger
 		}
 	}
@@ -92,7 +131,17 @@ func (s *scope) AdmitDeletions(ctx context.Context, undesired []*render.Observat
 		s.event(corev1.EventTypeNormal, ReasonDeletionScheduled,
 			fmt.Sprintf("Resources are no longer desired because of %s, and are due for deletion in %s: %s", trigger.Event, d.grace, joinNames(scheduled)))
 	}
-	return allowed, err
+}
+
+// finishDeletions tells the queue about the XR's own writes, and returns the budget's error.
+func (s *scope) finishDeletions() error {
+	for _, write := range s.out.Wrote {
+		s.deletions.queue.ForgetInput(composer.InputOf(write.Reference, ""))
+	}
+	if err := s.deletions.err; err != nil {
+		return fmt.Errorf("cannot delete the resources that are no longer desired: %w", err)
+	}
+	return nil
 }
 
 // reportDeletionsAndAdoptions is independent of recordEvents: these writes are not repeated, so
@@ -111,20 +160,67 @@ func (s *scope) reportDeletionsAndAdoptions(ctx context.Context) {
 	}
 }
 
-// heldCondition returns the DeletionsHeld condition, or nil if no deletion is held. An incomplete
-// pipeline leaves it unchanged.
+// safeguardConditions returns DeletionsHeld and ResourcesSuperseded, if they apply. An incomplete
+// pipeline leaves them unchanged.
+func (s *scope) safeguardConditions(previous []commonv1.Condition) []commonv1.Condition {
+	var conditions []commonv1.Condition
+	for _, c := range []*commonv1.Condition{s.heldCondition(previous), s.supersededCondition(previous)} {
+		if c != nil {
+			conditions = append(conditions, *c)
+		}
+	}
+	return conditions
+}
+
+// isSafeguardCondition reports whether the condition is present only while it needs attention.
+func isSafeguardCondition(c commonv1.Condition) bool {
+	return c.Type == commonv1.TypeDeletionsHeld || c.Type == commonv1.TypeResourcesSuperseded
+}
+
+// heldCondition gives the budget's reason precedence, because a restarted operator derives the
+// budget's hold from it.
 func (s *scope) heldCondition(previous []commonv1.Condition) *commonv1.Condition {
-	if !s.deletions.decided {
+	d := &s.deletions
+	if !d.decided {
 		return findCondition(previous, commonv1.TypeDeletionsHeld)
 	}
-	if len(s.deletions.held) == 0 {
+	var reasons, messages []string
+	if len(d.held) > 0 {
+		slices.Sort(d.held)
+		reasons, messages = append(reasons, commonv1.ReasonBudgetExceeded), append(messages, fmt.Sprintf(
+			"DeletionBudget %q is exceeded. An administrator must revert the change or approve the deletion of %s", s.config.Definition, joinNames(d.held)))
+	}
+	if d.stalled != "" {
+		reasons, messages = append(reasons, commonv1.ReasonWatchNotCurrent), append(messages, d.stalled)
+	}
+	if len(reasons) == 0 {
 		return nil
 	}
-	slices.Sort(s.deletions.held)
-	c := commonv1.True(commonv1.TypeDeletionsHeld, commonv1.ReasonBudgetExceeded)
-	c.Message = fmt.Sprintf("DeletionBudget %q is exceeded. An administrator must revert the change or approve the deletion of %s",
-		s.config.Definition, joinNames(s.deletions.held))
+	c := commonv1.True(commonv1.TypeDeletionsHeld, reasons[0])
+	c.Message = event.Truncate(strings.Join(messages, ". "), maxMessage)
 	return &c
+}
+
+func (s *scope) supersededCondition(previous []commonv1.Condition) *commonv1.Condition {
+	if !s.out.Complete {
+		return findCondition(previous, commonv1.TypeResourcesSuperseded)
+	}
+	if len(s.out.Superseded) == 0 {
+		return nil
+	}
+	c := commonv1.True(commonv1.TypeResourcesSuperseded, commonv1.ReasonResourceNameReused)
+	c.Message = supersededMessage(s.out.Superseded)
+	return &c
+}
+
+func supersededMessage(refs []dependency.Reference) string {
+	names := make([]string, len(refs))
+	for i, ref := range refs {
+		names[i] = ref.String()
+	}
+	slices.Sort(names)
+	return fmt.Sprintf("The pipeline desires another object under the resource name of %s. The XR keeps the old object until the XR is deleted. "+
+		"If the change is intended, delete the old object by hand, but first orphan its external resource if the new object uses it too", joinNames(names))
 }
 
 // releaseHold ends the hold of the XRD's budget once no XR has a held deletion.

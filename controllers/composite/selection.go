@@ -36,11 +36,10 @@ func (s *scope) resolveRevision(ctx context.Context) error {
 	if s.composition, err = findComposition(ctx, s.config.Client, s.xr, s.definition); err != nil {
 		return err
 	}
-	revisions, err := revisionsOf(ctx, s.config.Client, s.composition)
-	if err != nil {
+	if s.revisions, err = revisionsOf(ctx, s.config.Client, s.composition); err != nil {
 		return err
 	}
-	s.revision, err = revision.Select(s.xr, s.definition, s.composition, revisions)
+	s.revision, err = revision.Select(s.xr, s.definition, s.composition, s.revisions)
 	if err != nil {
 		return err
 	}

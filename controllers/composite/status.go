@@ -90,9 +90,7 @@ func (s *scope) desiredStatus() map[string]any {
 	s.addClaimConditionTypes(status)
 	s.conditions = buildConditions(previous, s.out, s.err, s.xr.GetGeneration())
 	s.conditions = append(s.conditions, s.responsiveCondition())
-	if held := s.heldCondition(previous); held != nil {
-		s.conditions = append(s.conditions, *held)
-	}
+	s.conditions = append(s.conditions, s.safeguardConditions(previous)...)
 	setConditions(status, withTransitionTimes(s.conditions, s.xr.Conditions(), s.config.Clock.Now()))
 	return status
 }

@@ -96,12 +96,38 @@ func (s *scope) prepare(ctx context.Context, task *applyTask, objects Objects) {
 	task.request = req
 }
 
+// maxApplyAttempts limits the attempts to apply a resource that another controller keeps updating.
+const maxApplyAttempts = 10
+
 // send makes the task's API requests, if any are needed. Of the scope, it modifies only xrDeleted.
+//
+// An update is conditional on the version whose owner references were checked. Otherwise it could
+// restore a reference that the garbage collector has just removed to orphan the object.
 func (s *scope) send(ctx context.Context, task *applyTask) {
-	if task.err != nil || s.xrDeleted.Load() {
-		return
-	}
 	ctx = task.writes.Capture(ctx)
+	task.request.OptimisticLock = true
+	for attempt := 1; task.err == nil && !s.xrDeleted.Load(); attempt++ {
+		s.sendOnce(ctx, task)
+		if !apierrors.IsConflict(task.err) || apierror.IsWebhookDenial(task.err) || attempt == maxApplyAttempts {
+			return
+		}
+		task.request.Live, task.err = s.readLive(ctx, task.resource.Ref, task.request.Resource)
+	}
+}
+
+// readLive reads an object from the API server. It returns nil if there is none.
+func (s *scope) readLive(ctx context.Context, ref dependency.Reference, resource schema.GroupVersionResource) (*unstructured.Unstructured, error) {
+	live, err := s.clientFor(ref, resource).Get(ctx, ref.Name, metav1.GetOptions{})
+	if apierror.IsObjectNotFound(err) {
+		return nil, nil
+	}
+	if err != nil {
+		return nil, fmt.Errorf("cannot check whether %s exists: %w", ref, apierror.Stable(err))
+	}
+	return live, nil
+}
+
+func (s *scope) sendOnce(ctx context.Context, task *applyTask) {
 	ref, req := task.resource.Ref, task.request
 	existing, err := s.existingObject(ctx, ref, req)
 	if err != nil {
@@ -155,14 +181,7 @@ func (s *scope) existingObject(ctx context.Context, ref dependency.Reference, re
 	if req.Live != nil || !s.in.ForbidAdoption {
 		return req.Live, nil
 	}
-	existing, err := s.clientFor(ref, req.Resource).Get(ctx, ref.Name, metav1.GetOptions{})
-	if apierror.IsObjectNotFound(err) {
-		return nil, nil
-	}
-	if err != nil {
-		return nil, fmt.Errorf("cannot check whether %s exists: %w", ref, apierror.Stable(err))
-	}
-	return existing, nil
+	return s.readLive(ctx, ref, req.Resource)
 }
 
 // checkOwner returns an error if the XR is not allowed to write the object. It reports whether a

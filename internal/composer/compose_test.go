@@ -422,7 +422,8 @@ func TestComposeFollowsNamesWhereResourcesAreNumbered(t *testing.T) {
 		return all
 	}
 	tests := map[string]struct{ before, after, writes []string }{
-		"Removed":  {before: []string{"a", "b"}, after: []string{"b"}, writes: []string{"delete a", "apply b"}},
+		// The resource name of a is still desired, so a is only marked as superseded.
+		"Removed":  {before: []string{"a", "b"}, after: []string{"b"}, writes: []string{"apply b", "patch a"}},
 		"Inserted": {before: []string{"b"}, after: []string{"a", "b"}, writes: []string{"apply " + appName, "apply a", "apply b"}},
 		"OneWithoutAName": {
 			before: []string{"b"}, after: []string{"", "b"},
@@ -466,7 +467,7 @@ func TestComposeFollowsNamesWhereResourcesAreNumbered(t *testing.T) {
 	}
 }
 
-func TestComposeReplacesResourceOnKindChange(t *testing.T) {
+func TestComposeKeepsResourceOnKindChange(t *testing.T) {
 	f := newFixture(v1.ScopeCluster, "make")
 	f.desires("make", map[string]object{"a": inNamespace(thing("one", object{}))})
 	mustCompose(t, f)
@@ -474,9 +475,17 @@ func TestComposeReplacesResourceOnKindChange(t *testing.T) {
 
 	f.desires("make", map[string]object{"a": {"apiVersion": "example.org/v1", "kind": "Cluster", "metadata": object{"name": "two"}}})
 	mustCompose(t, f)
-	want := []string{"delete things/one", "apply apps/" + appName, "apply clusters/two"}
+	want := []string{"apply apps/" + appName, "apply clusters/two", "patch things/one"}
 	if diff := cmp.Diff(want, f.writes()); diff != "" {
 		t.Errorf("writes (-want +got):\n%s", diff)
+	}
+
+	f.restart()
+	f.recorded = nil
+	mustCompose(t, f)
+	runs := slices.DeleteFunc(f.recorded, func(entry string) bool { return entry != "run make" })
+	if writes := f.writes(); len(writes) > 0 || len(runs) != 1 {
+		t.Errorf("after a restart, got writes %q and %d pipeline runs, want none and 1", writes, len(runs))
 	}
 }
 

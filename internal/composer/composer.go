@@ -65,11 +65,14 @@ type StepRunner interface {
 	Forget(xr types.UID)
 }
 
+// ErrUnconfirmed makes Compose run the pipeline again without the response cache.
+var ErrUnconfirmed = errors.New("cannot confirm a deletion, because the pipeline requires other resources in each run: make its requirements deterministic")
+
 // A DeletionGate decides which undesired objects are deleted now. The others stay referenced.
 type DeletionGate interface {
-	// AdmitDeletions is called once for each completed pipeline, even if no object is undesired.
-	// The allowed objects are deleted even if there is an error.
-	AdmitDeletions(ctx context.Context, undesired []*render.Observation) (allowed []*render.Observation, err error)
+	// AdmitDeletions is called after each completed pipeline run, even if no object is undesired.
+	// It returns ErrUnconfirmed to request another run. Any other error ends Compose before it writes.
+	AdmitDeletions(ctx context.Context, undesired []*render.Observation, inputs []dependency.Input) (allowed []*render.Observation, err error)
 }
 
 // Config configures a Composer. All fields but Limiter are required.
@@ -148,6 +151,9 @@ type Output struct {
 	Wrote []dependency.Write
 	// Deleted lists the objects that this call deleted.
 	Deleted []*render.Observation
+	// Superseded lists the objects that the XR keeps although their resource names desire others. It
+	// is valid if Complete is true.
+	Superseded []dependency.Reference
 	// Adopted lists the objects that this call took over only because they have a desired name.
 	Adopted []dependency.Reference
 
@@ -186,9 +192,11 @@ func (c *Composer) Compose(ctx context.Context, in Input) (Output, error) {
 		r := &scope{Composer: c, in: in, key: keyOfXR(in.XR), out: Output{XR: in.XR}, rediscovered: rediscovered}
 		r.state = render.State{XR: in.XR, Scope: in.Scope}
 		err := r.compose(ctx)
-		if !errors.Is(err, errObservationIncomplete) || attempt == maxAttempts {
+		unconfirmed := errors.Is(err, ErrUnconfirmed)
+		if !unconfirmed && !errors.Is(err, errObservationIncomplete) || attempt == maxAttempts {
 			return r.out, err
 		}
+		in.BypassCache = in.BypassCache || unconfirmed
 		rediscovered = r.rediscovered
 	}
 }
@@ -197,7 +205,7 @@ func (s *scope) compose(ctx context.Context) error {
 	for _, phase := range []func(context.Context) error{
 		s.observe, s.observeUnreferenced, s.observeConnection,
 		s.runPipeline, s.render, s.checkObservation, s.buildPlan,
-		s.garbageCollect, s.updateResourceRefs, s.apply, s.publish,
+		s.garbageCollect, s.updateResourceRefs, s.apply, s.markSuperseded, s.publish,
 	} {
 		if err := phase(ctx); err != nil {
 			return err
@@ -230,7 +238,7 @@ type scope struct {
 	draft      *render.Draft               // set by render
 	informers  map[render.Identity]Objects // set by render, for each resource without an error
 	plan       *render.Plan                // set by buildPlan
-	deleteErrs []error                     // set by garbageCollect
+	deleteErrs []error                     // set by garbageCollect and markSuperseded
 	publishErr error                       // set by publish
 }
 

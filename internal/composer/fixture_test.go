@@ -258,6 +258,6 @@ func (f *fixture) Probe(_ context.Context, ref dependency.Reference, _ bool) (st
 }
 
 // AdmitDeletions implements DeletionGate and allows every deletion.
-func (f *fixture) AdmitDeletions(_ context.Context, undesired []*render.Observation) ([]*render.Observation, error) {
+func (f *fixture) AdmitDeletions(_ context.Context, undesired []*render.Observation, _ []dependency.Input) ([]*render.Observation, error) {
 	return undesired, nil
 }

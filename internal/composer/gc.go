@@ -5,6 +5,7 @@ package composer
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 	"slices"
 
@@ -15,8 +16,6 @@ import (
 	"k8s.io/client-go/dynamic"
 	"k8s.io/utils/ptr"
 
-	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
-	protectionv1beta1 "github.com/crosswatch-io/crosswatch/api/protection/v1beta1"
 	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
@@ -38,14 +37,9 @@ func (s *scope) garbageCollect(ctx context.Context) error {
 			terminating = append(terminating, o)
 		}
 	}
-	allowed, err := s.in.Deletions.AdmitDeletions(ctx, undesired)
+	allowed, err := s.in.Deletions.AdmitDeletions(ctx, undesired, s.inputs())
 	if err != nil {
-		s.deleteErrs = append(s.deleteErrs, fmt.Errorf("cannot delete the resources that are no longer desired: %w", err))
-	}
-	if len(allowed) > 0 {
-		if err := s.in.Record.ValidateCaches(ctx, true); err != nil {
-			return err
-		}
+		return err
 	}
 	for _, o := range slices.Concat(allowed, terminating) {
 		s.applier.ForgetObject(s.applyRequest(o.Object, o.Resource))
@@ -54,6 +48,27 @@ func (s *scope) garbageCollect(ctx context.Context) error {
 		}
 	}
 	return nil
+}
+
+// InputOf returns the pipeline input that stands for a version of a composed resource.
+func InputOf(ref dependency.Reference, version string) dependency.Input {
+	return dependency.NewInput(render.IdentityOf(ref), version)
+}
+
+// inputs returns the versions of everything that the pipeline received, except the XR and its revision.
+func (s *scope) inputs() []dependency.Input {
+	inputs := slices.Grow(slices.Clip(s.pipeline.Inputs), len(s.state.Observed)+len(s.state.Missing))
+	for _, o := range s.state.Observed {
+		version := o.Object.GetResourceVersion()
+		if len(o.ConnectionDetails) > 0 {
+			version += fmt.Sprint(o.ConnectionDetails)
+		}
+		inputs = append(inputs, InputOf(o.Ref, version))
+	}
+	for _, ref := range s.state.Missing {
+		inputs = append(inputs, InputOf(ref, ""))
+	}
+	return inputs
 }
 
 // remove uses foreground deletion, so that dependents are deleted first. The UID precondition
@@ -84,16 +99,15 @@ func (s *scope) remove(ctx context.Context, o *render.Observation) error {
 	return apierror.Stable(err)
 }
 
-// detachUsage removes the labels that mark a Usage as composed. With them, its deletion would wait
-// for its using object, which may still be desired. Other kinds keep the labels, which saves a write.
-func (s *scope) detachUsage(ctx context.Context, o *render.Observation) error {
-	if !protectionv1beta1.IsUsage(o.Ref.GVK.GroupKind()) || o.Object.GetLabels()[v1.LabelComposite] == "" {
-		return nil
+// patchMetadata applies a JSON merge patch to the object's labels or annotations. The UID protects
+// a recreated object. An object that no longer exists is not an error.
+func (s *scope) patchMetadata(ctx context.Context, o *render.Observation, field string, entries map[string]any) error {
+	patch, err := json.Marshal(map[string]any{"metadata": map[string]any{"uid": o.Object.GetUID(), field: entries}})
+	if err != nil {
+		return err
 	}
-	patch := fmt.Appendf(nil, `{"metadata":{"uid":%q,"labels":{%q:null,%q:null,%q:null}}}`,
-		o.Object.GetUID(), v1.LabelComposite, v1.LabelClaimName, v1.LabelClaimNamespace)
 	write := history.StartWrite(ctx, "patch", o.Object, "")
-	_, err := s.clientFor(o.Ref, o.Resource).Patch(ctx, o.Ref.Name, types.MergePatchType, patch, metav1.PatchOptions{})
+	_, err = s.clientFor(o.Ref, o.Resource).Patch(ctx, o.Ref.Name, types.MergePatchType, patch, metav1.PatchOptions{})
 	write.End(queryv1alpha1.WriteUpdate, err)
 	if apierrors.IsNotFound(err) {
 		return nil

@@ -78,6 +78,7 @@ func (s *scope) observeOne(ctx context.Context, ref dependency.Reference) error 
 		return nil
 	}
 	o := &render.Observation{Name: name, Ref: ref, Resource: objects.Resource(), Object: object}
+	o.Superseded = s.state.IsSuperseded(object) && !s.isRediscovered(ref)
 	if o.ConnectionDetails, err = s.connectionOf(ctx, o); err != nil {
 		return err
 	}

@@ -143,12 +143,12 @@ func (s *scope) checkObservation(ctx context.Context) error {
 	return nil
 }
 
-// rediscoverShadowed reports whether the functions received an object that awaits deletion in place
-// of the desired object with the same resource name. The next attempt prefers the desired one.
+// rediscoverShadowed reports whether a desired object exists that the functions did not receive,
+// because it was superseded or shares its resource name. The next attempt sends it.
 func (s *scope) rediscoverShadowed(sent map[string]*render.Observation) (found bool) {
 	for _, o := range s.state.Observed {
 		same := func(ref dependency.Reference) bool { return render.IdentityOf(ref) == render.IdentityOf(o.Ref) }
-		if sent[o.Name] == o || o.Object.GetDeletionTimestamp() != nil || slices.ContainsFunc(s.rediscovered, same) {
+		if sent[o.Name] == o || o.Object.GetDeletionTimestamp() != nil || s.isRediscovered(o.Ref) {
 			continue
 		}
 		if slices.ContainsFunc(s.draft.Resources, func(res *render.Resource) bool { return res.Name == o.Name && same(res.Ref) }) {
@@ -156,6 +156,10 @@ func (s *scope) rediscoverShadowed(sent map[string]*render.Observation) (found b
 		}
 	}
 	return found
+}
+
+func (s *scope) isRediscovered(ref dependency.Reference) bool {
+	return slices.ContainsFunc(s.rediscovered, func(r dependency.Reference) bool { return render.IdentityOf(r) == render.IdentityOf(ref) })
 }
 
 // isMarkedAs reports whether the object's label and annotation identify it as the XR's resource.

@@ -15,7 +15,7 @@ import (
 
 // A Forecast describes the safeguards that would apply to an XR's newly undesired resources.
 type Forecast struct {
-	// Delay is the grace period, or zero if none applies.
+	// Delay is the grace period.
 	Delay time.Duration
 	// Budgeted is true if the deletions count against the XRD's DeletionBudget.
 	Budgeted bool
@@ -24,12 +24,8 @@ type Forecast struct {
 // Predict returns the Forecast for an XR that changes from stored to proposed and uses the revision.
 func Predict(stored, proposed xr.XR, revision string, grace time.Duration) Forecast {
 	guard := NewGuard(nil, clock.RealClock{})
-	guard.Begin(stored, Trigger{}).replace(nil, stored.CompositionRevisionRef())
-	p := guard.Begin(proposed, Trigger{}).newPending(revision)
-	if p.confirmed {
-		grace = 0
-	}
-	return Forecast{Delay: grace, Budgeted: !p.Allowed}
+	guard.Begin(stored, Trigger{}).Update(nil, stored.CompositionRevisionRef(), nil)
+	return Forecast{Delay: grace, Budgeted: !guard.Begin(proposed, Trigger{}).newPending(revision, nil).paid}
 }
 
 // Remaining returns how many more deletions the budget allows. It does not modify the budget.

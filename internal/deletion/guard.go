@@ -40,11 +40,13 @@ func NewGuard(budget BudgetStore, c clock.PassiveClock) *Guard {
 // Begin starts a reconcile of the XR and returns its queue. The trigger may be zero.
 func (g *Guard) Begin(x xr.XR, trigger Trigger) *Queue {
 	q := g.queueOf(x)
-	generation, spec := q.generation, q.spec
+	generation, spec, selection := q.generation, q.spec, q.selection
 	q.SetBaseline(x)
 	// Both must differ: resourceRefs changes only the generation, and a new default only the spec.
-	q.edited = q.edited || q.revision != "" && q.generation != generation && q.spec != spec
-	q.began = g.clock.Now()
+	if q.revision != "" && q.generation != generation && q.spec != spec {
+		q.edited, q.reselected = true, q.reselected || q.selection != selection
+	}
+	q.began, q.nested = g.clock.Now(), x.IsComposed()
 	if q.trigger.Log == "" || trigger.Log != "" && !trigger.OnXR {
 		q.trigger = trigger
 	}
@@ -63,7 +65,9 @@ func (g *Guard) queueOf(x xr.XR) *Queue {
 		q = &Queue{guard: g}
 		g.queues[x.GetUID()] = q
 		// After a restart, the exact number is unknown until the XR's pipeline completes.
-		if slices.ContainsFunc(x.Conditions(), func(c commonv1.Condition) bool { return c.Type == commonv1.TypeDeletionsHeld }) {
+		if slices.ContainsFunc(x.Conditions(), func(c commonv1.Condition) bool {
+			return c.Type == commonv1.TypeDeletionsHeld && c.Reason == commonv1.ReasonBudgetExceeded
+		}) {
 			q.setHeld(1)
 		}
 	}
@@ -102,6 +106,16 @@ func (g *Guard) isIdle(xrCount int) bool {
 	return len(g.queues) >= xrCount && g.spending.Load() == 0 && g.held.Load() == 0
 }
 
+// mayGrant reports, without a request, whether a charge could allow a deletion or start a hold.
+func (g *Guard) mayGrant(ctx context.Context) bool {
+	exhausted := false
+	_, err := g.budget.Update(ctx, func(budget *v1alpha1.DeletionBudget) bool {
+		exhausted = budget.Status.Hold != nil && Remaining(budget, g.clock.Now()) == 0
+		return false
+	})
+	return err != nil || !exhausted
+}
+
 // charge allows as many of the deletions as the budget grants, and holds the others.
 func (g *Guard) charge(ctx context.Context, due []*Pending) error {
 	var granted int
@@ -113,8 +127,8 @@ func (g *Guard) charge(ctx context.Context, due []*Pending) error {
 		return err
 	}
 	for i, p := range due {
-		p.Allowed = !found || i < granted
-		p.Held = !p.Allowed
+		p.paid = !found || i < granted
+		p.Held = !p.paid
 	}
 	return nil
 }

@@ -6,6 +6,7 @@ package deletion
 import (
 	"context"
 	"errors"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -15,8 +16,10 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	clocktesting "k8s.io/utils/clock/testing"
 
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
@@ -29,6 +32,7 @@ type fixture struct {
 	writeErr error
 	xr       xr.XR
 	revision string
+	inputs   []dependency.Input
 	grace    time.Duration
 }
 
@@ -40,6 +44,7 @@ func newFixture(t *testing.T, maxDeletions int32, grace time.Duration) *fixture 
 		xr:     xr.New(&unstructured.Unstructured{Object: map[string]any{}}, false),
 	}
 	f.xr.SetCompositionRef("first")
+	f.inputs = []dependency.Input{dependency.NewInput("settings", 1)}
 	f.restart()
 	f.expect("")
 	return f
@@ -57,15 +62,18 @@ func (f *fixture) Update(_ context.Context, change func(*v1alpha1.DeletionBudget
 func (f *fixture) expect(want string, undesired ...types.UID) {
 	f.t.Helper()
 	q := f.guard.Begin(f.xr, Trigger{})
-	if err := q.Admit(f.t.Context(), undesired, f.revision, f.grace); !errors.Is(err, f.writeErr) {
+	q.Update(undesired, f.revision, slices.Clone(f.inputs))
+	due := slices.DeleteFunc(slices.Clone(undesired), func(uid types.UID) bool { return !q.IsDue(f.t.Context(), uid, f.grace) })
+	allowed, err := q.Charge(f.t.Context(), due)
+	if !errors.Is(err, f.writeErr) {
 		f.t.Fatalf("got error %v, want %v", err, f.writeErr)
 	}
 	var states []string
 	for _, uid := range undesired {
-		switch p := q.Get(uid); {
-		case p.Allowed:
+		switch {
+		case slices.Contains(allowed, uid):
 			states = append(states, "allowed")
-		case p.Held:
+		case q.Get(uid).Held:
 			states = append(states, "held")
 		default:
 			states = append(states, "waiting")
@@ -80,6 +88,13 @@ func TestGracePeriodRestarts(t *testing.T) {
 	for name, interrupt := range map[string]func(*fixture){
 		"desired again":    func(f *fixture) { f.expect("") },
 		"operator restart": (*fixture).restart,
+		"stalled watch": func(f *fixture) {
+			q := f.guard.Begin(f.xr, Trigger{})
+			q.Stall()
+			f.clock.Step(time.Hour)
+			q.Resume()
+			f.clock.Step(-time.Hour)
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := newFixture(t, 1, time.Minute)
@@ -95,25 +110,42 @@ func TestGracePeriodRestarts(t *testing.T) {
 	}
 }
 
-func TestExemptions(t *testing.T) {
-	edit := func(f *fixture) { f.xr.SetCompositionRef("second"); f.xr.SetGeneration(2) }
+func TestOnlyUserEditIsExemptFromBudget(t *testing.T) {
+	edit := func(f *fixture) { f.xr.Object["spec"].(map[string]any)["size"] = "large"; f.xr.SetGeneration(2) }
+	reselect := func(f *fixture) { f.xr.SetCompositionRef("second"); f.xr.SetGeneration(2); f.revision = "two" }
+	changeInput := func(f *fixture) { f.inputs[0] = dependency.NewInput("settings", 2) }
 	for name, tc := range map[string]struct {
 		change func(*fixture)
 		want   string
 	}{
-		"edit":                    {edit, "allowed"},
-		"edit and failure":        {func(f *fixture) { edit(f); f.guard.Begin(f.xr, Trigger{}) }, "allowed"},
-		"earlier edit":            {func(f *fixture) { edit(f); f.expect("") }, "waiting"},
-		"edit during grace":       {func(f *fixture) { f.expect("waiting", "a"); edit(f) }, "waiting"},
-		"edit before a restart":   {func(f *fixture) { edit(f); f.restart() }, "waiting"},
-		"enforced Composition":    {func(f *fixture) { q := f.guard.Begin(f.xr, Trigger{}); edit(f); q.SetBaseline(f.xr) }, "waiting"},
-		"new default in the spec": {func(f *fixture) { f.xr.SetCompositionRef("second") }, "waiting"},
-		"resourceRefs":            {func(f *fixture) { f.xr.SetResourceRefs([]xr.Ref{{Name: "a"}}); f.xr.SetGeneration(2) }, "waiting"},
+		"edit":                     {edit, "allowed"},
+		"edit and failure":         {func(f *fixture) { edit(f); f.guard.Begin(f.xr, Trigger{}) }, "allowed"},
+		"edit of the selection":    {reselect, "allowed"},
+		"edit of the requirements": {func(f *fixture) { edit(f); f.inputs[0] = dependency.NewInput("other", 2) }, "allowed"},
+		"edit after an own write": {func(f *fixture) {
+			f.guard.Begin(f.xr, Trigger{}).ForgetInput(f.inputs[0])
+			changeInput(f)
+			edit(f)
+		}, "allowed"},
+		"edit by a parent": {func(f *fixture) {
+			f.xr.SetAnnotations(map[string]string{v1.AnnotationCompositionResourceName: "child"})
+			edit(f)
+		}, "held"},
+		"edit and another input":  {func(f *fixture) { edit(f); changeInput(f) }, "held"},
+		"edit and a new revision": {func(f *fixture) { edit(f); f.revision = "two" }, "held"},
+		"earlier edit":            {func(f *fixture) { edit(f); f.expect("") }, "held"},
+		"edit during grace":       {func(f *fixture) { f.expect("waiting", "a"); edit(f) }, "held"},
+		"edit before a restart":   {func(f *fixture) { edit(f); f.restart() }, "held"},
+		"enforced Composition":    {func(f *fixture) { q := f.guard.Begin(f.xr, Trigger{}); reselect(f); q.SetBaseline(f.xr) }, "held"},
+		"new default in the spec": {func(f *fixture) { f.xr.SetCompositionRef("second") }, "held"},
+		"resourceRefs":            {func(f *fixture) { f.xr.SetResourceRefs([]xr.Ref{{Name: "a"}}); f.xr.SetGeneration(2) }, "held"},
 		"revision":                {func(f *fixture) { f.revision = "two"; f.xr.SetCompositionRevisionRef("two"); f.xr.SetGeneration(2) }, "held"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := newFixture(t, 0, time.Minute)
 			tc.change(f)
+			f.expect("waiting", "a") // no cause skips the grace period
+			f.clock.Step(time.Minute)
 			f.expect(tc.want, "a")
 		})
 	}

@@ -6,10 +6,12 @@ package deletion
 import (
 	"cmp"
 	"context"
+	"slices"
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
@@ -24,19 +26,18 @@ type Trigger struct {
 
 func publicTrigger(text string) Trigger { return Trigger{Log: text, Event: text} }
 
-// Pending is the state of one undesired object. If it is neither allowed nor held, it is waiting.
+// Pending is the state of one undesired object.
 type Pending struct {
 	Trigger Trigger
-	// New is true if the previous call of Admit did not include the object.
+	// New is true if the previous call of Update did not include the object.
 	New bool
-	// Allowed stays true, so that retries of a failed deletion are counted once.
-	Allowed bool
 	// Held is true while the deletion needs approval.
 	Held bool
 
 	since time.Time
-	// confirmed is true once the grace period has passed or does not apply.
-	confirmed bool
+	// paid is true if the budget has counted the deletion or does not apply to it. Retries of a failed
+	// deletion are therefore counted once.
+	paid bool
 }
 
 // A Queue holds the pending deletions of one XR. Only that XR's reconcile may use it.
@@ -45,72 +46,132 @@ type Queue struct {
 	// began precedes the reads of the current reconcile.
 	began time.Time
 
-	// generation and spec are the baseline for detecting edits.
-	generation int64
-	spec       uint64
+	// generation, spec and selection are the baseline for detecting edits.
+	generation      int64
+	spec, selection uint64
+	// nested is true if another XR writes the spec, so that an edit is not a user's.
+	nested bool
 
-	// edited and trigger describe the changes since the last call of Admit.
-	edited  bool
-	trigger Trigger
+	// These describe the changes since the last call of Update. reselected is true if the edit
+	// changed how the XR selects its revision.
+	edited, reselected bool
+	trigger            Trigger
 
-	// revision is empty before the first call of Admit.
+	// revision and inputs are those of the last complete pipeline. revision is empty before the first.
 	revision string
-	pending  map[types.UID]*Pending
-	held     int
+	inputs   []dependency.Input
+
+	pending map[types.UID]*Pending
+	held    int
+	// stalled is true from Stall until Resume.
+	stalled bool
 }
 
 // SetBaseline records a version of the XR that the operator wrote, which is therefore not an edit.
 func (q *Queue) SetBaseline(x xr.XR) {
-	q.generation, q.spec = x.GetGeneration(), x.SpecHash()
+	q.generation, q.spec, q.selection = x.GetGeneration(), x.SpecHash(), x.SelectionHash()
 }
 
-// Deadline returns when the next grace period ends, or the zero time if no deletion is waiting.
+// Update replaces the queue's content with the objects that a pipeline does not desire. Call it after
+// each complete pipeline run, even if there are none. The queue keeps the inputs.
+//
+// An object that was already undesired keeps its state. An edit therefore exempts only the
+// deletions that it may have caused, and a tenant cannot use one to release a hold.
+func (q *Queue) Update(undesired []types.UID, revision string, inputs []dependency.Input) {
+	previous := q.pending
+	q.pending = nil
+	var added Pending
+	if len(undesired) > 0 {
+		q.pending, added = make(map[types.UID]*Pending, len(undesired)), q.newPending(revision, inputs)
+	}
+	for _, uid := range undesired {
+		p, known := previous[uid]
+		if !known {
+			p = new(added)
+		}
+		p.New = !known
+		q.pending[uid] = p
+	}
+	q.edited, q.reselected, q.trigger, q.revision, q.inputs = false, false, Trigger{}, revision, inputs
+	q.stalled = q.stalled && len(undesired) > 0
+	q.countHeld()
+}
+
+func (q *Queue) newPending(revision string, inputs []dependency.Input) Pending {
+	p := Pending{since: q.guard.clock.Now()}
+	switch {
+	case q.revision == "":
+		p.Trigger, p.Held = publicTrigger("a change before the XR's controller started"), q.held > 0
+	case q.revision != revision && !q.reselected:
+		p.Trigger = publicTrigger("the switch to CompositionRevision " + revision)
+	case q.edited:
+		p.Trigger, p.paid = publicTrigger("an edit of the XR"), !q.nested && !dependency.InputsChanged(q.inputs, inputs)
+	default:
+		p.Trigger = cmp.Or(q.trigger, publicTrigger("a new function response"))
+	}
+	return p
+}
+
+// ForgetInput drops an input that the XR has just written, so that its new version is not a change.
+func (q *Queue) ForgetInput(written dependency.Input) {
+	q.inputs = slices.DeleteFunc(q.inputs, written.SameName)
+}
+
+// Deadline returns when the next grace period ends, or the zero time if none is running.
 func (q *Queue) Deadline(grace time.Duration) time.Time {
 	var first time.Time
 	for _, p := range q.pending {
-		if end := p.since.Add(grace); !p.confirmed && (first.IsZero() || end.Before(first)) {
+		if end := p.since.Add(grace); !q.hasWaited(p, grace) && (first.IsZero() || end.Before(first)) {
 			first = end
 		}
 	}
 	return first
 }
 
-// IsDue reports whether a grace period ends with the current reconcile.
-func (q *Queue) IsDue(grace time.Duration) bool {
-	deadline := q.Deadline(grace)
-	return !deadline.IsZero() && !q.began.Before(deadline)
+func (q *Queue) hasWaited(p *Pending, grace time.Duration) bool {
+	return grace == 0 || q.began.Sub(p.since) >= grace
 }
 
-// Admit replaces the queue's content with the objects that the revision's pipeline does not desire.
-// Call it after each completed pipeline, even if there are none. Get returns the decisions, which
-// are also valid if the budget could not be updated.
-func (q *Queue) Admit(ctx context.Context, undesired []types.UID, revision string, grace time.Duration) error {
-	q.replace(undesired, revision)
-	var due []*Pending
-	for _, uid := range undesired {
-		p := q.pending[uid]
-		p.confirmed = p.confirmed || grace == 0 || q.began.Sub(p.since) >= grace
-		if p.confirmed && !p.Allowed {
-			due = append(due, p)
+// IsDue reports whether the object's grace period ended before the current reconcile, and the budget
+// may allow its deletion. It makes no request.
+func (q *Queue) IsDue(ctx context.Context, uid types.UID, grace time.Duration) bool {
+	p := q.pending[uid]
+	return p != nil && q.hasWaited(p, grace) && (!p.Held || q.guard.mayGrant(ctx))
+}
+
+// Stall records that the pipeline's inputs are not current.
+func (q *Queue) Stall() { q.stalled = true }
+
+// Resume records that the inputs are current. After Stall, it restarts all grace periods and returns
+// true: the objects may have been desired unnoticed, and parent XRs need time to catch up too.
+func (q *Queue) Resume() (restarted bool) {
+	if restarted, q.stalled = q.stalled, false; restarted {
+		for _, p := range q.pending {
+			p.since = q.guard.clock.Now()
 		}
 	}
-	var err error
-	if len(due) > 0 {
+	return restarted
+}
+
+// Charge counts due deletions against the budget, and returns those that may proceed. The result is
+// also valid if the budget could not be updated.
+func (q *Queue) Charge(ctx context.Context, due []types.UID) (allowed []types.UID, err error) {
+	var unpaid []*Pending
+	for _, uid := range due {
+		if p := q.pending[uid]; !p.paid {
+			unpaid = append(unpaid, p)
+		}
+	}
+	if len(unpaid) > 0 {
 		q.guard.spending.Add(1)
 		defer q.guard.spending.Add(-1)
-		err = q.guard.charge(ctx, due)
+		err = q.guard.charge(ctx, unpaid)
+		q.countHeld()
 	}
-	held := 0
-	for _, p := range q.pending {
-		if p.Held {
-			held++
-		}
-	}
-	q.setHeld(held)
-	return err
+	return slices.DeleteFunc(slices.Clone(due), func(uid types.UID) bool { return !q.pending[uid].paid }), err
 }
 
-// Get returns the state of an object, or the zero value if the last Admit did not include it.
+// Get returns the state of an object, or the zero value if the last Update did not include it.
 func (q *Queue) Get(uid types.UID) Pending {
 	if p := q.pending[uid]; p != nil {
 		return *p
@@ -118,38 +179,14 @@ func (q *Queue) Get(uid types.UID) Pending {
 	return Pending{}
 }
 
-// replace keeps the state of objects that were already undesired. An edit therefore exempts only
-// the deletions that it may have caused, and a tenant cannot use one to release a hold.
-func (q *Queue) replace(undesired []types.UID, revision string) {
-	previous := q.pending
-	q.pending = nil
-	if len(undesired) > 0 {
-		q.pending = make(map[types.UID]*Pending, len(undesired))
-	}
-	for _, uid := range undesired {
-		p, known := previous[uid]
-		if !known {
-			p = q.newPending(revision)
+func (q *Queue) countHeld() {
+	held := 0
+	for _, p := range q.pending {
+		if p.Held {
+			held++
 		}
-		p.New = !known
-		q.pending[uid] = p
 	}
-	q.edited, q.trigger, q.revision = false, Trigger{}, revision
-}
-
-func (q *Queue) newPending(revision string) *Pending {
-	p := &Pending{since: q.guard.clock.Now()}
-	switch {
-	case q.revision == "":
-		p.Trigger, p.Held = publicTrigger("a change before the XR's controller started"), q.held > 0
-	case q.edited:
-		p.Trigger, p.confirmed, p.Allowed = publicTrigger("an edit of the XR"), true, true
-	case q.revision != revision:
-		p.Trigger, p.confirmed = publicTrigger("the switch to CompositionRevision "+revision), true
-	default:
-		p.Trigger = cmp.Or(q.trigger, publicTrigger("a new function response"))
-	}
-	return p
+	q.setHeld(held)
 }
 
 func (q *Queue) setHeld(n int) {

@@ -21,13 +21,14 @@ import (
 //  3. Track, Fail, MarkTracked or Forget, to commit the dependencies.
 //  4. Finish.
 //
-// Except for Cause and Finish, the methods are safe for concurrent use.
+// Except for Cause, CatchUp and Finish, the methods are safe for concurrent use.
 type Reconcile struct {
 	controller *Controller
 	key        types.NamespacedName
 	object     *unstructured.Unstructured
 	fresh      bool
-	cause      *Cause // set by Cause
+	cause      *Cause          // set by Cause
+	caughtUp   map[string]bool // the references that CatchUp has checked
 }
 
 // Begin starts a reconcile. A recreated object starts without state or dependencies.

@@ -38,6 +38,8 @@ type Output struct {
 	Results []Result
 	// Requirements lists the requirements and the credential Secrets of all steps.
 	Requirements []dependency.Requirement
+	// Inputs are the versions of the required resources, credentials and functions of all steps.
+	Inputs []dependency.Input
 	// Expires is the earliest expiry of a response, or zero if none expires.
 	Expires time.Time
 }
@@ -74,6 +76,7 @@ func Run(ctx context.Context, runner StepRunner, steps []v1.PipelineStep, observ
 			return out, fmt.Errorf("pipeline: %w", err)
 		}
 		out.Requirements = append(out.Requirements, result.Requirements...)
+		out.Inputs = append(out.Inputs, result.Inputs...)
 		out.expireBy(result.Expires)
 		if err := out.addResults(step.Step, result.Response); err != nil {
 			return out, err

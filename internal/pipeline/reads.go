@@ -43,6 +43,7 @@ type readCache struct {
 
 	fetched   map[string][]item     // by requirement name
 	resources map[string]*Resources // by reference
+	inputs    []dependency.Input    // one for each entry of resources
 }
 
 func newReadCache(step Step, schemas SchemaSource) *readCache {
@@ -131,7 +132,7 @@ func (r *readCache) readResources(ctx context.Context, ref dependency.Reference,
 	if err != nil {
 		return nil, err
 	}
-	r.resources[key] = found
+	r.resources[key], r.inputs = found, append(r.inputs, dependency.NewInput(key, found.digest))
 	return found, nil
 }
 

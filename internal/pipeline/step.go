@@ -45,6 +45,9 @@ type StepResult struct {
 	// of earlier iterations only are included with the source dependency.Intermediate.
 	Requirements []dependency.Requirement
 
+	// Inputs are the versions of the resources that the step read. A StepRunner may add others.
+	Inputs []dependency.Input
+
 	// Hint allows the next evaluation to be seeded. It may be nil.
 	Hint *SeedHint
 
@@ -134,7 +137,7 @@ func (e *evaluation) runUnseeded(ctx context.Context) (*StepResult, error) {
 }
 
 func (e *evaluation) result(final outcome, requirements []dependency.Requirement, hint *SeedHint) *StepResult {
-	return &StepResult{Response: final.message, Requirements: requirements, Hint: hint, Iterations: e.iterations}
+	return &StepResult{Response: final.message, Requirements: requirements, Inputs: e.reads.inputs, Hint: hint, Iterations: e.iterations}
 }
 
 // iterate sends one request.

@@ -83,8 +83,10 @@ func (c *checker) inspectComposite(x xr.XR) {
 		c.add(Warning, checkComposites, object, "These XRs are not synced. Crosswatch continues past a resource that fails, so it may apply changes that are pending.",
 			"Resolve the errors first, or annotate the XRs with crossplane.io/paused=true.")
 	}
-	if conditionStatus(x.Unstructured, "DeletionsHeld") != "" {
-		c.add(Warning, checkComposites, object, "Crosswatch reserves the condition type DeletionsHeld.", "Rename the condition in the function that sets it.")
+	for _, reserved := range []string{"DeletionsHeld", "ResourcesSuperseded"} {
+		if conditionStatus(x.Unstructured, reserved) != "" {
+			c.add(Warning, checkComposites, object, "Crosswatch reserves the condition type "+reserved+".", "Rename the condition in the function that sets it.")
+		}
 	}
 	if _, claim := x.ClaimRef(); claim.Name != "" && metav1.GetControllerOf(x) != nil {
 		c.add(Blocker, checkComposites, object, "A claim cannot bind an XR that has a controller owner.",

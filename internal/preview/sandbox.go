@@ -108,7 +108,7 @@ func (*Sandbox) ValidateCaches(context.Context, bool) error { return nil }
 
 // AdmitDeletions implements composer.DeletionGate. A preview also lists the deletions that a
 // safeguard would hold.
-func (*Sandbox) AdmitDeletions(_ context.Context, undesired []*render.Observation) ([]*render.Observation, error) {
+func (*Sandbox) AdmitDeletions(_ context.Context, undesired []*render.Observation, _ []dependency.Input) ([]*render.Observation, error) {
 	return undesired, nil
 }
 

@@ -20,8 +20,12 @@ import (
 type Plan struct {
 	// Apply lists the desired resources by name, including those that are up to date.
 	Apply []*Resource
-	// Delete lists the XR's objects that are no longer desired. Some may be terminating already.
+	// Delete lists the XR's objects of which the pipeline desires neither the resource name nor the
+	// object itself. Some may be terminating already.
 	Delete []*Observation
+	// Superseded lists the XR's objects whose resource name desires, or has desired, another object.
+	// They are never deleted: that object may be a typo, or manage the same external resource.
+	Superseded []*Observation
 
 	// Refs, GeneratedNames and RestoreAfter must be written to the XR before any resource is applied.
 	Refs           []xr.Ref
@@ -57,11 +61,16 @@ func (d *Draft) Plan() (*Plan, error) {
 		}
 	}
 	for _, o := range d.state.Observed {
-		if !desired[IdentityOf(o.Ref)] && d.state.Controls(o.Object) {
-			plan.Delete = append(plan.Delete, o)
-			plan.Dependencies = append(plan.Dependencies, o.Ref)
-			present = append(present, o.Ref)
+		if desired[IdentityOf(o.Ref)] || !d.state.Controls(o.Object) {
+			continue
 		}
+		if d.state.IsSuperseded(o.Object) || d.desiresName(o) {
+			plan.Superseded = append(plan.Superseded, o)
+		} else {
+			plan.Delete = append(plan.Delete, o)
+		}
+		plan.Dependencies = append(plan.Dependencies, o.Ref)
+		present = append(present, o.Ref)
 	}
 	// The XR never references an unverified object, because the next reconcile would trust it.
 	plan.Delete = append(plan.Delete, d.obsoleteUnverified(desired)...)
@@ -79,7 +88,14 @@ func (d *Draft) obsoleteUnverified(desired map[Identity]bool) []*Observation {
 	if d.Status.Ready != nil && !*d.Status.Ready || slices.ContainsFunc(d.Resources, unready) {
 		return nil
 	}
-	return slices.DeleteFunc(slices.Clone(d.state.Unverified), func(o *Observation) bool { return desired[IdentityOf(o.Ref)] })
+	return slices.DeleteFunc(slices.Clone(d.state.Unverified), func(o *Observation) bool {
+		return desired[IdentityOf(o.Ref)] || d.state.IsSuperseded(o.Object) || d.desiresName(o)
+	})
+}
+
+func (d *Draft) desiresName(o *Observation) bool {
+	_, ok := d.desired[o.Name]
+	return ok
 }
 
 // references returns the XR's resourceRefs, sorted and deduplicated.

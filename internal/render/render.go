@@ -4,6 +4,7 @@
 package render
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -31,7 +32,7 @@ func (d *Draft) render() error {
 	observed := d.state.ByName()
 	var errs []error
 	for _, name := range slices.Sorted(maps.Keys(d.desired)) {
-		res, err := d.renderOne(name, objects[name], d.preferSameKind(objects[name], observed[name]))
+		res, err := d.renderOne(name, objects[name], d.counterpart(name, objects[name], observed[name]))
 		if err != nil {
 			errs = append(errs, fmt.Errorf("resource %q: %w", name, err))
 			continue
@@ -41,15 +42,17 @@ func (d *Draft) render() error {
 	return errors.Join(errs...)
 }
 
-// preferSameKind returns the observation that a desired object corresponds to. After a resource
-// changes its kind, two objects have its resource name until the old one is deleted.
-func (d *Draft) preferSameKind(object *unstructured.Unstructured, observed *Observation) *Observation {
+// counterpart returns the observation that a desired object corresponds to, or nil. After a
+// resource changes its kind, two objects have its resource name, and it may change back.
+func (d *Draft) counterpart(name string, object *unstructured.Unstructured, observed *Observation) *Observation {
 	kind := object.GroupVersionKind().GroupKind()
-	if observed == nil || observed.Ref.GVK.GroupKind() == kind {
+	if observed != nil && observed.Ref.GVK.GroupKind() == kind {
 		return observed
 	}
 	for _, o := range d.state.Observed {
-		if o.Name == observed.Name && o.Ref.GVK.GroupKind() == kind && o.Object.GetDeletionTimestamp() == nil {
+		// A superseded object with another name holds other data, and must not be overwritten.
+		isOther := o.Superseded && object.GetName() != "" && object.GetName() != o.Ref.Name
+		if o.Name == name && o.Ref.GVK.GroupKind() == kind && o.Object.GetDeletionTimestamp() == nil && !isOther {
 			return o
 		}
 	}
@@ -120,7 +123,7 @@ func (d *Draft) setName(object *unstructured.Unstructured, name string, observed
 	if observed != nil && d.isSameObject(object, observed) {
 		d.keepName(object, name, observed)
 	} else if generated {
-		object.SetName(xr.ComposedName(d.state.XR.GetUID(), name, prefix))
+		object.SetName(cmp.Or(inheritedName(object, observed), xr.ComposedName(d.state.XR.GetUID(), name, prefix)))
 		object.SetGenerateName("")
 	}
 	if generated {
@@ -134,6 +137,16 @@ func (d *Draft) setName(object *unstructured.Unstructured, name string, observed
 		return fmt.Errorf("its name %q is longer than %d characters", object.GetName(), validation.DNS1123SubdomainMaxLength)
 	}
 	return nil
+}
+
+// inheritedName returns the name of the object that a resource had before it changed its kind, as in
+// Crossplane, because providers default the external name to it. A tenant may have created a
+// namespaced object, so its name is never inherited.
+func inheritedName(object *unstructured.Unstructured, observed *Observation) string {
+	if observed == nil || observed.Ref.Namespace != "" || observed.Ref.GVK.GroupKind() == object.GroupVersionKind().GroupKind() {
+		return ""
+	}
+	return observed.Ref.Name
 }
 
 // isSameObject reports whether the desired object is the observed one. They can differ if a

@@ -48,6 +48,8 @@ type Observation struct {
 	// Object may be shared with an informer, and must not be modified.
 	Object            *unstructured.Unstructured
 	ConnectionDetails map[string][]byte
+	// Superseded is true if another object has taken over the Name. Functions do not receive this one.
+	Superseded bool
 }
 
 // ConnectionSecretRef returns the Secret that the resource writes its connection details to. A
@@ -115,12 +117,18 @@ func (s *State) Controls(object *unstructured.Unstructured) bool {
 	return controller != nil && controller.UID == s.XR.GetUID()
 }
 
-// ByName indexes the observed resources by resource name. During a replacement, it prefers the
-// object that is not terminating.
+// IsSuperseded reports whether the XR has marked the object as superseded.
+func (s *State) IsSuperseded(object *unstructured.Unstructured) bool {
+	mark, found, _ := unstructured.NestedString(object.Object, "metadata", "annotations", v1.AnnotationSuperseded)
+	return found && mark == string(s.XR.GetUID())
+}
+
+// ByName indexes the observed resources by resource name, except superseded ones. During a
+// replacement, it prefers the object that is not terminating.
 func (s *State) ByName() map[string]*Observation {
 	out := make(map[string]*Observation, len(s.Observed))
 	for _, o := range s.Observed {
-		if other, ok := out[o.Name]; ok && other.Object.GetDeletionTimestamp() == nil {
+		if other, ok := out[o.Name]; o.Superseded || ok && other.Object.GetDeletionTimestamp() == nil {
 			continue
 		}
 		out[o.Name] = o

@@ -76,6 +76,9 @@ type Informer struct {
 	synced, watching chan struct{}
 	interrupted      chan struct{}
 	epoch            uint64
+	metadata         metadata.Getter
+	timing           Timing // with defaults applied
+	unordered        bool   // see Clients.UnorderedVersions
 
 	// handlerMu serializes OnEvent calls across namespaces.
 	handlerMu sync.Mutex
@@ -90,6 +93,7 @@ var epochs atomic.Uint64
 func Start(ctx context.Context, c Clients, kind Kind, policy *Policy, h Handler, t Timing) (*Informer, error) {
 	i := &Informer{
 		kind: kind, policy: policy, epoch: epochs.Add(1),
+		metadata: c.Metadata.Resource(kind.Resource), timing: t.OrDefaults(), unordered: c.UnorderedVersions,
 		done: make(chan struct{}), synced: make(chan struct{}), watching: make(chan struct{}), interrupted: make(chan struct{}),
 	}
 	interrupt := sync.OnceFunc(func() { close(i.interrupted) })

@@ -100,6 +100,8 @@ type Snapshot struct {
 	Live bool
 	// Relisting is true while a new informer syncs to replace Informer.
 	Relisting bool
+	// Unserved is true if the API server does not serve the kind in this version.
+	Unserved bool
 }
 
 // Snapshot returns the state of the kind's cache.
@@ -110,7 +112,7 @@ func (m *Manager) Snapshot(gvk schema.GroupVersionKind) Snapshot {
 	if !ok {
 		return Snapshot{}
 	}
-	return Snapshot{Watched: true, Informer: w.informer, Live: w.live, Relisting: w.isRelisting()}
+	return Snapshot{Watched: true, Informer: w.informer, Live: w.live, Relisting: w.isRelisting(), Unserved: w.state == NotFound}
 }
 
 // isRelisting reports whether the watch is replacing an informer that had synced. Manager.mu must be held.

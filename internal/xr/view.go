@@ -83,3 +83,15 @@ func (x XR) SpecHash() uint64 {
 	}
 	return jsonhash.Of(x.Object["spec"])
 }
+
+// SelectionHash returns a hash of the fields of SpecHash that select the XR's revision.
+func (x XR) SelectionHash() uint64 {
+	fields := []any{x.CompositionRef(), x.CompositionUpdatePolicy(), nestedValue(x.Object, x.machinery("compositionRevisionSelector")...)}
+	if x.CompositionUpdatePolicy() == string(v1.UpdateManual) {
+		fields = append(fields, x.CompositionRevisionRef())
+	}
+	return jsonhash.Of(fields)
+}
+
+// IsComposed reports whether another XR composes this XR or its claim, whose annotations it receives.
+func (x XR) IsComposed() bool { return x.annotation(v1.AnnotationCompositionResourceName) != "" }

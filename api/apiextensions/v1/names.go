@@ -35,6 +35,10 @@ const (
 	AnnotationPollInterval = "crossplane.io/poll-interval"
 	// AnnotationCompositionResourceName is the name of a composed resource in the desired state.
 	AnnotationCompositionResourceName = "crossplane.io/composition-resource-name"
+	// AnnotationSuperseded is set by the operator on a composed resource once another object has taken
+	// over its name in the desired state. The value is the XR's UID, so a copy has no effect. The XR
+	// keeps such a resource, and functions do not observe it.
+	AnnotationSuperseded = "crosswatch.io/superseded"
 	// AnnotationGeneratedNames is set on an XR by the operator. It is a JSON object that maps names in
 	// the desired state to generated object names, which a restored XR cannot derive from its new UID.
 	AnnotationGeneratedNames = "crosswatch.io/generated-names"

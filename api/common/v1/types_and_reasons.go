@@ -15,8 +15,11 @@ const (
 	TypeReady = "Ready"
 	// TypeResponsive is False while reconciliation is throttled because of an update loop.
 	TypeResponsive = "Responsive"
-	// TypeDeletionsHeld is True while a DeletionBudget holds deletions, and absent otherwise.
+	// TypeDeletionsHeld is True while a safeguard holds deletions that are due, and absent otherwise.
 	TypeDeletionsHeld = "DeletionsHeld"
+	// TypeResourcesSuperseded is True while the XR keeps objects whose resource names now desire
+	// other objects, and absent otherwise.
+	TypeResourcesSuperseded = "ResourcesSuperseded"
 	// TypeHealthy indicates whether an object, such as a Function, is healthy.
 	TypeHealthy = "Healthy"
 	// TypeUpToDate is reserved: functions cannot set it.
@@ -70,7 +73,13 @@ const (
 
 // Reasons for DeletionsHeld.
 const (
-	ReasonBudgetExceeded = "BudgetExceeded"
+	ReasonBudgetExceeded  = "BudgetExceeded"
+	ReasonWatchNotCurrent = "WatchNotCurrent"
+)
+
+// Reasons for ResourcesSuperseded.
+const (
+	ReasonResourceNameReused = "ResourceNameReused"
 )
 
 // Reasons for Responsive.
@@ -193,7 +202,7 @@ const (
 // IsSystemConditionType reports whether the type is reserved, so that functions cannot set it.
 func IsSystemConditionType(conditionType string) bool {
 	switch conditionType {
-	case TypeSynced, TypeReady, TypeResponsive, TypeDeletionsHeld, TypeHealthy, TypeUpToDate:
+	case TypeSynced, TypeReady, TypeResponsive, TypeDeletionsHeld, TypeResourcesSuperseded, TypeHealthy, TypeUpToDate:
 		return true
 	}
 	return false

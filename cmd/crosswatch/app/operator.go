@@ -264,6 +264,7 @@ func (op *operator) compositeReconciler(xrd *v1.CompositeResourceDefinition, c *
 	applier := apply.NewApplier(op.clients.dynamic)
 	config := composite.Config{
 		Client:       op.mgr.GetClient(),
+		APIReader:    op.mgr.GetAPIReader(),
 		Dynamic:      op.clients.dynamic,
 		Composer:     composer.New(composer.Config{Runner: op.runner, Applier: applier, Client: op.clients.dynamic, Limiter: op.applies}),
 		Applier:      applier,

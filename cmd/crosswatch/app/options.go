@@ -291,7 +291,7 @@ func (o *Options) addDiagnosticFlags(fs *flag.FlagSet) {
 
 func (o *Options) addSafeguardFlags(fs *flag.FlagSet) {
 	fs.DurationVar(&o.DeletionGracePeriod, "deletion-grace-period", o.DeletionGracePeriod,
-		"How long a composed resource must remain undesired before it is deleted, unless its XR's spec or revision changed. Compositions can override it.")
+		"How long a composed resource must remain undesired before it is deleted. Compositions can override it.")
 	fs.BoolVar(&o.ForbidAdoption, "forbid-adoption", o.ForbidAdoption,
 		"Report an error instead of adopting an existing object that has the name of a desired resource and is not labeled as the XR's.")
 }

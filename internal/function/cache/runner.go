@@ -139,6 +139,7 @@ func (r *Runner) run(ctx context.Context, step Step, counts *callCounts) (*pipel
 	}
 	function.ObserveIterations(step.Function, result.Iterations)
 	result.Expires = caller.last.expires
+	result.Inputs = append(result.Inputs, dependency.NewInput(step.Function, fn.functionVersion))
 	return result, nil
 }
 

@@ -1,0 +1,117 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package store
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/fields"
+	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/util/resourceversion"
+	"k8s.io/apimachinery/pkg/util/wait"
+	"k8s.io/client-go/tools/cache"
+
+	"github.com/crosswatch-io/crosswatch/internal/apierror"
+)
+
+// Reasons why a cache is not current. Each can follow "the watch of a kind".
+var (
+	ErrDisconnected = errors.New("is disconnected")
+	ErrBehind       = errors.New("has not caught up with the API server")
+)
+
+// catchUpTimeout limits how long CatchUp waits for events that are on their way.
+const catchUpTimeout = time.Second
+
+// Connected reports whether every watch request of the informer is open. It is always true for a
+// polled kind, and without a Monitor.
+func (i *Informer) Connected() bool {
+	for _, n := range i.informers {
+		if p := n.source.probe; p != nil && p.disconnected.Load() && !n.isForbidden() {
+			return false
+		}
+	}
+	return true
+}
+
+// CatchUp returns nil once the cache has every change that was made before the call to the named
+// object or, without a name, to the objects that have the labels. It lists their metadata, because
+// an open watch can lag by any amount without a sign. The error wraps ErrBehind.
+func (i *Informer) CatchUp(ctx context.Context, namespace, name string, match map[string]string) error {
+	if !i.kind.Namespaced {
+		namespace = ""
+	}
+	if !canExist(namespace, name, match) {
+		return nil
+	}
+	for _, n := range i.informers {
+		if namespace != "" && !n.has(namespace) || n.isForbidden() {
+			continue
+		}
+		q := query{namespace: cmp.Or(namespace, n.namespace), name: name, match: match}
+		live, err := i.listMetadata(ctx, q)
+		if err != nil {
+			return fmt.Errorf("%w: %w", ErrBehind, apierror.Stable(err))
+		}
+		isCurrent := func(context.Context) (bool, error) { return i.hasPassed(n, live) || i.matches(q, live), nil }
+		if wait.PollUntilContextTimeout(ctx, catchUpTimeout/50, catchUpTimeout, true, isCurrent) != nil {
+			return ErrBehind
+		}
+	}
+	return nil
+}
+
+// A query selects one object by name or, without a name, the objects that have the labels.
+type query struct {
+	namespace, name string
+	match           map[string]string
+}
+
+// listMetadata lists the objects that both the query and the informer's policy select.
+func (i *Informer) listMetadata(ctx context.Context, q query) (*metav1.PartialObjectMetadataList, error) {
+	byLabel, byField := labels.Set{}, fields.Set{}
+	maps.Copy(byLabel, q.match)
+	maps.Copy(byLabel, i.policy.Selection.Labels)
+	// An API that cannot be watched may not support field selectors either.
+	if q.name != "" && i.kind.Watchable {
+		byField[fieldName] = q.name
+	}
+	maps.Copy(byField, i.policy.Selection.Fields)
+	ctx, cancel := context.WithTimeout(ctx, i.timing.Response)
+	defer cancel()
+	return i.metadata.Namespace(q.namespace).List(ctx, metav1.ListOptions{LabelSelector: byLabel.String(), FieldSelector: byField.String()})
+}
+
+// hasPassed reports whether the cache is newer than the list. Objects that change continuously may
+// never match it.
+func (i *Informer) hasPassed(n *namespaceInformer, live *metav1.PartialObjectMetadataList) bool {
+	order, err := resourceversion.CompareResourceVersion(n.shared.GetIndexer().LastStoreSyncResourceVersion(), live.ResourceVersion)
+	return !i.unordered && err == nil && order >= 0
+}
+
+// matches reports whether the cache and the list have the same versions of the query's objects.
+func (i *Informer) matches(q query, live *metav1.PartialObjectMetadataList) bool {
+	want, got := map[cache.ObjectName]string{}, map[cache.ObjectName]string{}
+	for _, item := range live.Items {
+		if (q.name == "" || item.Name == q.name) && labels.SelectorFromSet(q.match).Matches(labels.Set(item.Labels)) {
+			want[cache.MetaObjectToName(&item)] = item.ResourceVersion
+		}
+	}
+	entries := []*Entry{i.Entry(q.namespace, q.name)}
+	if q.name == "" {
+		entries = i.UnsortedEntries(q.namespace, q.match)
+	}
+	for _, entry := range entries {
+		if entry != nil {
+			got[cache.NewObjectName(entry.GetNamespace(), entry.GetName())] = entry.GetResourceVersion()
+		}
+	}
+	return maps.Equal(want, got)
+}
