@@ -1,0 +1,325 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+//go:build integration
+
+package safety
+
+import (
+	"fmt"
+	"net/http"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	protectionv1beta1 "github.com/crosswatch-io/crosswatch/api/protection/v1beta1"
+	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/faults"
+)
+
+var coreConfigMap = corev1.SchemeGroupVersion.WithKind("ConfigMap")
+
+type resources = map[string]scriptResource
+
+// X1. The resource "canary" is dropped by the same edit. Its deletion proves that the grace period
+// has passed, and that a kind that is not served does not block deletions.
+func TestMisspelledKindDeletesNothing(t *testing.T) {
+	t.Parallel()
+	for name, typo := range map[string]schema.GroupVersionKind{
+		"kind":    framework.GadgetKind.GroupVersion().WithKind("Gadgte"),
+		"group":   {Group: "e2e.crosswtach.io", Version: "v1", Kind: "Gadget"},
+		"version": {Group: framework.Group, Version: "v11", Kind: "Gadget"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			env := parallelEnv(t)
+			good := script{Name: "good", Resources: resources{"db": scripted(framework.GadgetKind, "db"), "canary": scripted(coreConfigMap, "canary")}}
+			composition := env.composeScript(appKind, "typo", good)
+			xr := env.CreateXR(appKind, "xr", framework.ComposedBy(composition.Name))
+			db, canary := env.Object(framework.GadgetKind, "db"), env.Object(coreConfigMap, "canary")
+			uid := env.uid(db)
+			env.uid(canary)
+
+			env.editScript(composition, script{Resources: resources{"db": scripted(typo, "db")}})
+			env.WaitSyncError(xr, typo.Kind)
+			env.Eventually("the undesired resource to be deleted", env.gone(canary))
+			env.Eventually("the misspelled resource to stay", env.intact(db, uid))
+
+			env.editScript(composition, good)
+			env.WaitReady(xr)
+			env.Eventually("the same object", env.intact(db, uid))
+			if c := env.Condition(xr, "ResourcesSuperseded"); len(c) > 0 {
+				t.Errorf("the corrected XR still has %v", c)
+			}
+		})
+	}
+}
+
+// X2.
+func TestResourceThatChangesItsGroupKeepsOldObject(t *testing.T) {
+	env := parallelEnv(t)
+	oldKind, newKind := env.privateKind("s3", "Bucket", extv1.ClusterScoped), env.privateKind("s3.m", "Bucket", extv1.NamespaceScoped)
+	version := func(name string, r resources) script { return script{Name: name, Resources: r} }
+	composition := env.composeScript(xTeamKind, "bucket", version("named", resources{"bucket": scripted(oldKind, "imported")}))
+	xr := env.Object(xTeamKind, env.Namespace)
+	xr.SetNamespace("")
+	xr.Object["spec"] = map[string]any{"compositionRef": map[string]any{"name": composition.Name}}
+	env.Create(xr)
+	oldBucket, newBucket, canary := env.Object(oldKind, "imported"), env.Object(newKind, "imported"), env.Object(coreConfigMap, "canary")
+	oldUID := env.uid(oldBucket)
+
+	t.Log("The new object gets the old name, and functions observe only the new object")
+	moved := resources{"bucket": scripted(newKind, ""), "canary": scripted(coreConfigMap, "canary")}
+	env.editScript(composition, version("new", moved))
+	newUID := env.uid(newBucket)
+	env.waitRun(xr, fmt.Sprintf("new/0/map[bucket:%s canary:ConfigMap]", newKind.GroupKind()))
+	message := env.WaitCondition(xr, "ResourcesSuperseded", "True", "ResourceNameReused")
+	if !strings.Contains(message, oldKind.Group) || !strings.Contains(message, "imported") || !strings.Contains(message, "orphan its external resource") {
+		t.Errorf("the condition lacks the old object or the remedy: %s", message)
+	}
+	env.WaitReady(xr)
+
+	t.Log("Reverting the change returns to the old object")
+	env.editScript(composition, version("old", resources{"bucket": scripted(oldKind, ""), "canary": moved["canary"]}))
+	env.waitRun(xr, fmt.Sprintf("old/0/map[bucket:%s canary:ConfigMap]", oldKind.GroupKind()))
+	env.Eventually("the annotation to move", env.HasField(oldBucket, nil, "metadata", "annotations", v1.AnnotationSuperseded))
+	env.Eventually("the annotation to move", env.HasField(newBucket, xr.GetUID(), "metadata", "annotations", v1.AnnotationSuperseded))
+	env.Eventually("the old object to stay", env.intact(oldBucket, oldUID))
+
+	t.Log("Dropping the resource deletes the current object, and keeps the superseded one as Crossplane does")
+	env.editScript(composition, version("none", nil))
+	env.Eventually("the current object to be deleted", env.deleting(oldBucket))
+	env.Eventually("the canary to be deleted", env.gone(canary))
+	env.reconcile(xr)
+	env.Eventually("the superseded object to stay", env.intact(newBucket, newUID))
+	if !metav1.IsControlledBy(env.Get(newBucket), xr) {
+		t.Error("the superseded object is no longer owned")
+	}
+
+	t.Log("Deleting it by hand clears the condition")
+	env.Delete(newBucket)
+	env.Eventually("no condition", func() (bool, string) {
+		c := env.Condition(xr, "ResourcesSuperseded")
+		return len(c) == 0, fmt.Sprint(c)
+	})
+}
+
+// deleting is a check that the object is being deleted or is gone. Unlike gone, it does not wait for
+// the garbage collector to discover a new kind.
+func (env testEnv) deleting(obj client.Object) framework.Check {
+	return func() (bool, string) {
+		got := env.Get(obj)
+		return got.GetUID() == "" || got.GetDeletionTimestamp() != nil, obj.GetName() + " is not being deleted"
+	}
+}
+
+func TestRenamedKeyKeepsItsObject(t *testing.T) {
+	env := parallelEnv(t)
+	composition := env.composeScript(appKind, "rename", script{Resources: resources{
+		"old": scripted(framework.GadgetKind, "db"), "canary": scripted(coreConfigMap, "canary"),
+	}})
+	xr := env.CreateXR(appKind, "xr", framework.ComposedBy(composition.Name))
+	db, canary := env.Object(framework.GadgetKind, "db"), env.Object(coreConfigMap, "canary")
+	uid := env.uid(db)
+	env.uid(canary)
+
+	env.editScript(composition, script{Name: "renamed", Resources: resources{"new": scripted(framework.GadgetKind, "db")}})
+	env.Eventually("the undesired resource to be deleted", env.gone(canary))
+	env.waitRun(xr, "renamed/0/map[new:Gadget")
+	env.Eventually("the same object", env.intact(db, uid))
+}
+
+// nestedApps creates an XR that tells a nested XR whether the required object exists. The nested XR
+// composes the Gadget "db" only if it does.
+func (env testEnv) nestedApps(kind, source schema.GroupVersionKind) (child, db *unstructured.Unstructured) {
+	env.T.Helper()
+	database := scripted(framework.GadgetKind, "db")
+	database.IfField = "enabled"
+	childComposition := env.composeScript(kind, "child", script{Resources: resources{"db": database}})
+	nested := scripted(kind, "child")
+	nested.Spec, nested.PassSource = framework.ComposedBy(childComposition.Name), true
+	parent := env.composeScript(kind, "parent", script{Source: source, Resources: resources{"child": nested}})
+	env.createSource(source)
+	env.CreateXR(kind, "parent", framework.ComposedBy(parent.Name))
+	return env.Object(kind, "child"), env.Object(framework.GadgetKind, "db")
+}
+
+// waitScheduled waits until the XR has found a resource undesired.
+func (env testEnv) waitScheduled(xr *unstructured.Unstructured) {
+	env.T.Helper()
+	env.Eventually("a scheduled deletion", func() (bool, string) {
+		events := strings.Join(env.EventsFor(env.Get(xr)), "\n")
+		return strings.Contains(events, "DeletionScheduled"), events
+	})
+}
+
+// X4.
+func TestParentsWriteIsNotAnEdit(t *testing.T) {
+	env := parallelEnv(t)
+	kind := env.DefineKind("Budgeted")
+	budget := &v1alpha1.DeletionBudget{}
+	budget.Name = framework.WatchStatus(kind).Name
+	env.Create(budget)
+	child, db := env.nestedApps(kind, coreConfigMap)
+	uid := env.uid(db)
+
+	t.Log("A brief gap deletes nothing")
+	env.Delete(env.Object(coreConfigMap, "source"))
+	env.waitScheduled(child)
+	env.createSource(coreConfigMap)
+	env.Eventually("the parent to recover", env.HasField(child, true, "spec", "enabled"))
+	env.reconcile(child)
+	env.Eventually("the same object", env.intact(db, uid))
+
+	t.Log("A lasting one counts against the budget")
+	env.Delete(env.Object(coreConfigMap, "source"))
+	env.WaitCondition(child, "DeletionsHeld", "True", "BudgetExceeded")
+	env.Eventually("the same object", env.intact(db, uid))
+}
+
+// X5.
+func TestNoDeletionWhileWatchIsNotCurrent(t *testing.T) {
+	t.Parallel()
+	disconnect := func(kind schema.GroupVersionKind) (heal func()) {
+		outage := proxy.Inject(faults.Fault{On: watchesOf(kind), Status: http.StatusServiceUnavailable})
+		proxy.Cut(faults.Abruptly, watchesOf(kind))
+		return outage.Heal
+	}
+	freeze := func(kind schema.GroupVersionKind) (heal func()) {
+		proxy.Freeze(watchesOf(kind))
+		return func() { proxy.Cut(faults.Abruptly, watchesOf(kind)) }
+	}
+	for name, tc := range map[string]struct {
+		breakWatch func(schema.GroupVersionKind) (heal func())
+		nested     bool
+		cause      string
+	}{
+		"disconnected":          {disconnect, false, "is disconnected"},
+		"open but silent":       {freeze, false, "has not caught up"},
+		"watch of a parent XR":  {disconnect, true, "is disconnected"},
+		"silent in a parent XR": {freeze, true, "has not caught up"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			env := parallelEnv(t)
+			source := env.privateKind("settings", "Source", extv1.NamespaceScoped)
+			xr, db := env.dependsOnSource(source, tc.nested)
+			uid := env.uid(db)
+
+			env.Delete(env.Object(source, "source"))
+			env.waitScheduled(xr)
+			heal := tc.breakWatch(source)
+			t.Cleanup(heal)
+			env.createSource(source)
+			message := env.WaitCondition(xr, "DeletionsHeld", "True", "WatchNotCurrent")
+			if !strings.Contains(message, source.Group) || !strings.Contains(message, tc.cause) {
+				t.Errorf("the condition does not say that the watch of %s %s: %s", source.Group, tc.cause, message)
+			}
+			heal()
+			env.Eventually("the hold to end", func() (bool, string) {
+				c := env.Condition(xr, "DeletionsHeld")
+				return len(c) == 0, fmt.Sprint(c)
+			})
+			env.Eventually("the same object", env.intact(db, uid))
+
+			t.Log("After the break, a resource that is really undesired is deleted")
+			env.Delete(env.Object(source, "source"))
+			env.Eventually("the deletion", env.gone(db))
+		})
+	}
+}
+
+// dependsOnSource returns an XR, and the resource that it composes while the required object exists.
+func (env testEnv) dependsOnSource(source schema.GroupVersionKind, nested bool) (xr, db *unstructured.Unstructured) {
+	env.T.Helper()
+	if nested {
+		return env.nestedApps(appKind, source)
+	}
+	database := scripted(framework.GadgetKind, "db")
+	database.IfSource = true
+	composition := env.composeScript(appKind, "db", script{Source: source, Resources: resources{"db": database}})
+	env.createSource(source)
+	return env.CreateXR(appKind, "xr", framework.ComposedBy(composition.Name)), env.Object(framework.GadgetKind, "db")
+}
+
+// X7.
+func TestDroppedUsageStillOrdersDeletions(t *testing.T) {
+	t.Parallel()
+	for _, nested := range []bool{false, true} {
+		t.Run(fmt.Sprint("nested=", nested), func(t *testing.T) {
+			env := parallelEnv(t)
+			target := func(name string) map[string]any {
+				return map[string]any{"apiVersion": "v1", "kind": "ConfigMap", "resourceRef": map[string]any{"name": name}}
+			}
+			usageKind := protectionv1beta1.GroupVersion.WithKind("Usage")
+			usage := scripted(usageKind, "usage")
+			usage.Spec = map[string]any{"of": target("cluster"), "by": target("release")}
+			all := resources{"cluster": scripted(coreConfigMap, "cluster"), "release": scripted(coreConfigMap, "release"), "usage": usage}
+			if nested {
+				child := scripted(appKind, "child")
+				child.Spec = framework.ComposedBy(env.composeScript(appKind, "child", script{Resources: resources{"release": all["release"]}}).Name)
+				all["release"] = child
+			}
+			composition := env.composeScript(appKind, "stack", script{Resources: all})
+			xr := env.CreateXR(appKind, "xr", framework.ComposedBy(composition.Name))
+			cluster, release := env.Object(coreConfigMap, "cluster"), env.Object(coreConfigMap, "release")
+			env.WaitCondition(env.Object(usageKind, "usage"), "Ready", "True", "Available")
+			uid := env.uid(cluster)
+			env.patch(release, `{"metadata":{"finalizers":["example.org/uninstall"]}}`)
+
+			env.editScript(composition, script{})
+			env.Eventually("the release to be terminating", env.deleting(release))
+			env.WaitCondition(env.Object(usageKind, "usage"), "Ready", "False", "Deleting")
+			env.reconcile(xr)
+			env.Eventually("the cluster to outlive the release", env.intact(cluster, uid))
+
+			env.patch(release, `{"metadata":{"finalizers":null}}`)
+			env.Eventually("the cluster to be deleted", env.gone(cluster))
+		})
+	}
+}
+
+// X9. The delay keeps an update in flight while the garbage collector removes the owner references.
+func TestOrphanedResourcesSurviveConcurrentUpdates(t *testing.T) {
+	env := parallelEnv(t)
+	const count = 20
+	gadgets := resources{}
+	for i := range count {
+		r := scripted(framework.GadgetKind, "db-"+strconv.Itoa(i))
+		r.CopySource = true
+		gadgets[r.Name] = r
+	}
+	composition := env.composeScript(appKind, "orphan", script{Source: coreConfigMap, Resources: gadgets})
+	env.createSource(coreConfigMap)
+	xr := env.CreateXR(appKind, "xr", framework.ComposedBy(composition.Name))
+	env.WaitReady(xr)
+	uids := map[string]types.UID{}
+	for name := range gadgets {
+		uids[name] = env.uid(env.Object(framework.GadgetKind, name))
+	}
+
+	inNamespace := func(r faults.Request) bool { return r.Namespace == env.Namespace }
+	delay := proxy.Inject(faults.Fault{On: faults.All(faults.Writes, faults.Resource(framework.Group, "gadgets"), inNamespace), Delay: time.Hour})
+	t.Cleanup(delay.Heal)
+	env.patch(env.Object(coreConfigMap, "source"), `{"metadata":{"labels":{"color":"red"}}}`)
+	env.Eventually("an update in flight", func() (bool, string) { return delay.Hits() > 0, "none" })
+	env.Must(env.Client.Delete(t.Context(), xr, client.PropagationPolicy(metav1.DeletePropagationOrphan)))
+	env.Eventually("the garbage collector to orphan the resources", env.HasField(xr, []string{v1.FinalizerComposite}, "metadata", "finalizers"))
+	delay.Heal()
+	env.Eventually("the XR to be deleted", env.gone(xr))
+
+	for name, uid := range uids {
+		if got := env.Get(env.Object(framework.GadgetKind, name)); got.GetUID() != uid || len(got.GetOwnerReferences()) > 0 {
+			t.Errorf("%s has UID %q and owners %v, want UID %q and no owner", name, got.GetUID(), got.GetOwnerReferences(), uid)
+		}
+	}
+}

@@ -1,0 +1,158 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+//go:build integration
+
+package safety
+
+import (
+	"encoding/json"
+	"fmt"
+	"strings"
+
+	rbacv1 "k8s.io/api/rbac/v1"
+	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
+	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/faults"
+	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
+	"github.com/crosswatch-io/crosswatch/test/framework/registry"
+)
+
+// A script is the input of runScript. The XR's status.value reports what a run saw.
+type script struct {
+	// Name identifies the version of the script.
+	Name string `json:"name,omitempty"`
+	// Namespace holds the required object and the composed resources.
+	Namespace string `json:"namespace,omitempty"`
+	// Source is the kind of the required object, whose name is "source". Nothing is required without it.
+	Source    schema.GroupVersionKind   `json:"source,omitzero"`
+	Resources map[string]scriptResource `json:"resources,omitempty"`
+}
+
+type scriptResource struct {
+	APIVersion string         `json:"apiVersion"`
+	Kind       string         `json:"kind"`
+	Name       string         `json:"name,omitempty"`
+	Spec       map[string]any `json:"spec,omitempty"`
+	// IfSource desires the resource only while the required object exists, and IfField only while the
+	// named field of the XR's spec is true.
+	IfSource bool   `json:"ifSource,omitempty"`
+	IfField  string `json:"ifField,omitempty"`
+	// PassSource sets spec.enabled to whether the required object exists.
+	PassSource bool `json:"passSource,omitempty"`
+	// CopySource sets spec.color to the required object's label "color".
+	CopySource bool `json:"copySource,omitempty"`
+}
+
+func scripted(kind schema.GroupVersionKind, name string) scriptResource {
+	return scriptResource{APIVersion: kind.GroupVersion().String(), Kind: kind.Kind, Name: name}
+}
+
+// runScript composes the script's resources, and passes on their connection details. It sets
+// status.value to "<script name>/<number of required objects>/<observed kinds by resource name>".
+func runScript(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
+	var input struct{ Script script }
+	if err := respond.Input(req, &input); err != nil {
+		return nil, err
+	}
+	s, rsp := input.Script, respond.To(req)
+	if !s.Source.Empty() {
+		respond.Require(rsp, "source", respond.Selector{APIVersion: s.Source.GroupVersion().String(), Kind: s.Source.Kind, Namespace: s.Namespace, Name: "source"})
+	}
+	found, _ := respond.Required(req, "source")
+	for name, r := range s.Resources {
+		if enabled, _, _ := unstructured.NestedBool(respond.Observed(req), "spec", r.IfField); r.IfField != "" && !enabled || r.IfSource && len(found) == 0 {
+			continue
+		}
+		respond.Desire(rsp, name, r.object(s.Namespace, found), fnv1.Ready_READY_TRUE)
+	}
+	observed := map[string]string{}
+	for name, r := range req.GetObserved().GetResources() {
+		observed[name] = (&unstructured.Unstructured{Object: r.GetResource().AsMap()}).GroupVersionKind().GroupKind().String()
+		for key, value := range r.GetConnectionDetails() {
+			respond.Connection(rsp, key, value)
+		}
+	}
+	respond.Status(rsp, map[string]any{"value": fmt.Sprintf("%s/%d/%v", s.Name, len(found), observed)})
+	return rsp, nil
+}
+
+func (r scriptResource) object(namespace string, sources []map[string]any) map[string]any {
+	u := &unstructured.Unstructured{Object: map[string]any{"apiVersion": r.APIVersion, "kind": r.Kind}}
+	u.SetNamespace(namespace)
+	u.SetName(r.Name)
+	if r.Spec != nil {
+		u.Object["spec"] = r.Spec
+	}
+	if r.PassSource {
+		_ = unstructured.SetNestedField(u.Object, len(sources) > 0, "spec", "enabled")
+	}
+	if r.CopySource && len(sources) > 0 {
+		_ = unstructured.SetNestedField(u.Object, (&unstructured.Unstructured{Object: sources[0]}).GetLabels()["color"], "spec", "color")
+	}
+	return u.Object
+}
+
+func (s script) step(function string) v1.PipelineStep {
+	return framework.Step(function, map[string]any{"script": s})
+}
+
+// composeScript creates a Composition that runs the script in the test's namespace.
+func (env testEnv) composeScript(kind schema.GroupVersionKind, name string, s script) *v1.Composition {
+	env.T.Helper()
+	s.Namespace = env.Namespace
+	c := &v1.Composition{}
+	c.Name = env.AddComposition(kind, name, s.step(env.serve(name, runScript)))
+	env.Must(env.Client.Get(env.T.Context(), client.ObjectKeyFromObject(c), c))
+	return c
+}
+
+// editScript replaces the script of a Composition from composeScript.
+func (env testEnv) editScript(c *v1.Composition, s script) {
+	env.T.Helper()
+	s.Namespace = env.Namespace
+	pipeline, err := json.Marshal([]v1.PipelineStep{s.step(c.Spec.Pipeline[0].FunctionRef.Name)})
+	env.Must(err)
+	env.patch(c, `{"spec":{"pipeline":%s}}`, pipeline)
+}
+
+// waitRun waits until status.value starts with the prefix.
+func (env testEnv) waitRun(xr client.Object, prefix string) {
+	env.T.Helper()
+	env.Eventually(fmt.Sprintf("a pipeline run of %s with %q", xr.GetName(), prefix), func() (bool, string) {
+		value, _ := env.Field(xr, "status", "value").(string)
+		return strings.HasPrefix(value, prefix), fmt.Sprint(env.Field(xr, "status"))
+	})
+}
+
+// privateKind defines a kind in an API group that only this test uses, so that the test can break
+// the kind's watch. The operator may compose the kind.
+func (env testEnv) privateKind(group, kind string, scope extv1.ResourceScope) schema.GroupVersionKind {
+	env.T.Helper()
+	crd := registry.CRD(group+"."+env.Namespace+".example.org", kind)
+	crd.Spec.Scope = scope
+	role := framework.ClusterRole(crd.Name)
+	role.Labels = map[string]string{"crosswatch.io/aggregate-to-crosswatch": "true"}
+	role.Rules = []rbacv1.PolicyRule{{APIGroups: []string{crd.Spec.Group}, Resources: []string{crd.Spec.Names.Plural}, Verbs: []string{"*"}}}
+	env.Create(role)
+	env.Create(crd)
+	env.WaitCondition(crd, "Established", "True", "InitialNamesAccepted")
+	env.WaitAllowed("watch", crd.Spec.Group, crd.Spec.Names.Plural)
+	return schema.GroupVersionKind{Group: crd.Spec.Group, Version: "v1", Kind: kind}
+}
+
+// createSource creates the object that scripts require.
+func (env testEnv) createSource(kind schema.GroupVersionKind) {
+	env.T.Helper()
+	env.Eventually("the required object", framework.Succeeds(func() error { return env.Client.Create(env.T.Context(), env.Object(kind, "source")) }))
+}
+
+func watchesOf(kind schema.GroupVersionKind) faults.Predicate {
+	return faults.All(faults.Watches, faults.Resource(kind.Group, strings.ToLower(kind.Kind)+"s"))
+}
