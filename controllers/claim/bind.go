@@ -8,15 +8,18 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/labels"
 	utilrand "k8s.io/apimachinery/pkg/util/rand"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
+	"github.com/crosswatch-io/crosswatch/internal/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/apply"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/store"
@@ -27,10 +30,6 @@ const (
 	maxNamePrefix    = 58
 	nameSuffixLength = 5
 )
-
-// createOnlyVersion is a resource version that no object has. The API server ignores it when an
-// apply creates an object, and responds with a conflict if the object exists.
-const createOnlyVersion = "1"
 
 // bind records the XR in the claim, and then applies the claim to the XR.
 func (s *scope) bind(ctx context.Context) error {
@@ -61,18 +60,26 @@ func (s *scope) bind(ctx context.Context) error {
 
 // observe returns the XR that the claim refers to, or a free name. live is nil if no such XR exists.
 func (s *scope) observe(ctx context.Context) (ref dependency.Reference, informer *store.Informer, live *unstructured.Unstructured, err error) {
-	ref = s.compositeRef(cmp.Or(compositeName(s.claim), generateName(s.claim.GetName())))
+	named := compositeName(s.claim)
+	ref = s.compositeRef(cmp.Or(named, generateName(s.claim.GetName())))
 	if informer, err = s.depend(ctx, ref); err != nil {
 		return ref, nil, nil, err
 	}
-	if name := s.lostReference(informer); name != "" {
-		ref.Name = name
-		if informer, err = s.depend(ctx, ref); err != nil {
-			return ref, nil, nil, err
-		}
+	if live, err = s.read(ctx, informer, ref); err != nil || isBound(s.claim, live) {
+		return ref, informer, live, err
 	}
-	live, err = s.read(ctx, informer, ref)
-	if live != nil && compositeName(s.claim) == "" && !isBound(s.claim, live) {
+	if s.former, err = s.formerComposite(ctx, ref.Name); err != nil {
+		return ref, nil, nil, err
+	}
+	switch {
+	case s.former != "" && named == "": // resourceRef was removed, for example by "kubectl replace"
+		ref.Name = s.former
+		if informer, err = s.depend(ctx, ref); err == nil {
+			live, err = s.read(ctx, informer, ref)
+		}
+	case s.former != "":
+		_, err = s.depend(ctx, s.compositeRef(s.former))
+	case live != nil && named == "":
 		err = errOutdated // the generated name is taken
 	}
 	return ref, informer, live, err
@@ -83,19 +90,37 @@ func generateName(claim string) string {
 	return prefix[:min(len(prefix), maxNamePrefix)] + utilrand.String(nameSuffixLength)
 }
 
-// lostReference returns the name of the claim's XR if resourceRef was removed, for example by
-// "kubectl replace". An XR that is older than the claim may be an orphan of a deleted claim.
-func (s *scope) lostReference(composites *store.Informer) string {
-	if compositeName(s.claim) != "" || s.claim.GetGeneration() == 1 {
-		return ""
+// formerComposite returns the name of the XR that the claim was bound to before an edit of its
+// resourceRef, or "". It lists from the API server, because the XR may have just been created.
+func (s *scope) formerComposite(ctx context.Context, current string) (name string, err error) {
+	selector, err := labels.ValidatedSelectorFromSet(claimLabels(s.claim))
+	if err != nil || s.claim.GetGeneration() == 1 {
+		return "", nil //nolint:nilerr // No XR can have an invalid label.
 	}
-	for _, composite := range composites.List("", claimLabels(s.claim)) {
-		isOlder := composite.GetCreationTimestamp().Time.Before(s.claim.GetCreationTimestamp().Time)
-		if isBound(s.claim, composite) && composite.GetDeletionTimestamp() == nil && !isOlder {
-			return composite.GetName()
+	composites, err := s.composites().List(ctx, metav1.ListOptions{LabelSelector: selector.String()})
+	if err != nil {
+		return "", fmt.Errorf("cannot list the XRs of the claim: %w", apierror.Stable(err))
+	}
+	// An XR that was last bound before the claim existed is an orphan of a deleted claim.
+	latest := s.claim.GetCreationTimestamp().Time
+	for i := range composites.Items {
+		composite := &composites.Items[i]
+		if at := boundAt(composite); composite.GetName() != current && isBound(s.claim, composite) && !isTerminating(composite) && !at.Before(latest) {
+			name, latest = composite.GetName(), at
 		}
 	}
-	return ""
+	return name, nil
+}
+
+// boundAt returns when a claim last changed the XR, or else when the XR was created.
+func boundAt(composite *unstructured.Unstructured) time.Time {
+	at := composite.GetCreationTimestamp().Time
+	for _, entry := range composite.GetManagedFields() {
+		if entry.Manager == v1.ClaimFieldManager && entry.Time != nil && entry.Time.After(at) {
+			at = entry.Time.Time
+		}
+	}
+	return at
 }
 
 // isBound reports whether the XR, which may be nil, belongs to the claim.
@@ -110,16 +135,25 @@ func isBound(claim, composite *unstructured.Unstructured) bool {
 // checkBindable returns an error if the claim is not allowed to use the XR. The error reveals
 // nothing about other tenants.
 func (s *scope) checkBindable(name string, live *unstructured.Unstructured) error {
-	const remedy = "remove spec.resourceRef to get a new XR"
-	switch {
-	case s.composite != nil:
+	if s.composite != nil {
 		return nil
+	}
+	remedy := "remove spec.resourceRef to get a new XR"
+	if s.former != "" {
+		remedy = fmt.Sprintf("remove spec.resourceRef to return to XR %q", s.former)
+	}
+	switch {
 	case s.xrd.DeletionTimestamp != nil:
 		return fmt.Errorf("cannot bind an XR, because XRD %q is being deleted", s.xrd.Name)
 	case live != nil && metav1.GetControllerOfNoCopy(live) != nil:
 		return fmt.Errorf("cannot bind XR %q, because another object controls it: %s", name, remedy)
 	case field[any](live, "spec", "claimRef") != nil, compositeName(s.claim) != "" && s.isReserved(name):
 		return fmt.Errorf("cannot bind XR %q, because it belongs to another claim: %s", name, remedy)
+	case field[string](live, "metadata", "annotations", v1.AnnotationCompositionResourceName) != "":
+		// A restored nested XR has no controller until its parent adopts it.
+		return fmt.Errorf("cannot bind XR %q, because it was composed by another XR: %s, or ask an administrator to set its claimRef", name, remedy)
+	case s.former != "" && s.former != name:
+		return fmt.Errorf("cannot bind XR %q, because the claim already has an XR: %s, or ask an administrator to delete that XR or remove its claimRef", name, remedy)
 	}
 	return nil
 }
@@ -150,7 +184,6 @@ func (s *scope) applyComposite(ctx context.Context, informer *store.Informer, re
 	desired := desiredComposite(s.xrd, s.claim, live, ref)
 	var err error
 	if live == nil {
-		desired.SetResourceVersion(createOnlyVersion)
 		err = s.confirmClaim(ctx)
 	} else {
 		desired.SetUID(live.GetUID())
@@ -161,7 +194,7 @@ func (s *scope) applyComposite(ctx context.Context, informer *store.Informer, re
 	}
 	stored, outcome, err := s.applier.Apply(ctx, apply.Request{
 		Owner: applyOwner(client.ObjectKeyFromObject(s.claim)), Object: desired, Resource: informer.Kind().Resource,
-		Live: live, OptimisticLock: true, Epoch: informer.Epoch(), FieldManager: v1.ClaimFieldManager,
+		Live: live, OptimisticLock: true, CreateOnly: true, Epoch: informer.Epoch(), FieldManager: v1.ClaimFieldManager,
 	})
 	switch {
 	case err != nil:

@@ -19,7 +19,10 @@ import (
 // Preview applies a claim to its XR in a sandbox, or deletes the XR of a deleted claim.
 func Preview(ctx context.Context, box *preview.Sandbox) error {
 	s := &scope{Reconciler: &Reconciler{controller: box.Controller}, xrd: box.Definition, claim: cmp.Or(box.Object, box.Stored)}
-	ref := s.compositeRef(cmp.Or(compositeName(s.claim), generateName(s.claim.GetName())))
+	if err := s.previewFormer(ctx, box); err != nil {
+		return err
+	}
+	ref := s.compositeRef(cmp.Or(compositeName(s.claim), s.former, generateName(s.claim.GetName())))
 	composites, err := box.Depend(ctx, ref)
 	if err != nil {
 		return err
@@ -48,6 +51,23 @@ func Preview(ctx context.Context, box *preview.Sandbox) error {
 		return fmt.Errorf("cannot apply the claim to XR %q: %w", ref.Name, err)
 	}
 	return nil
+}
+
+// previewFormer sets former if the proposal changes the resourceRef of a bound claim.
+func (s *scope) previewFormer(ctx context.Context, box *preview.Sandbox) error {
+	name := compositeName(box.Stored)
+	if name == "" || name == compositeName(s.claim) {
+		return nil
+	}
+	composites, err := box.Depend(ctx, s.compositeRef(name))
+	if err != nil {
+		return err
+	}
+	former, err := composites.Get(ctx, "", name)
+	if isBound(s.claim, former) && !isTerminating(former) {
+		s.former = name
+	}
+	return err
 }
 
 func isTerminating(obj *unstructured.Unstructured) bool {

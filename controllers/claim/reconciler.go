@@ -42,6 +42,8 @@ type Config struct {
 	SyncInterval time.Duration
 	// Definition is the name of the XRD.
 	Definition string
+	// Composites returns the controller of the XRD's XRs, or false if it is not running.
+	Composites func() (*engine.Controller, bool)
 }
 
 // A Reconciler reconciles the claims of one kind.
@@ -83,6 +85,8 @@ type scope struct {
 	confirmed bool
 	// composite is the XR, once it is known to be bound to the claim.
 	composite *unstructured.Unstructured
+	// former is the name of an XR that is bound to the claim, but is no longer in its resourceRef.
+	former string
 
 	// step is the reason of the event that reports a failure.
 	step string
@@ -111,6 +115,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 		return s.requeueStale(ctx, req.Name)
 	}
 	handle.Cause() // observes the event latency, and attributes writes for the circuit breaker
+	r.enqueueOrphans(req.NamespacedName, claim)
 	if claim == nil {
 		r.applier.Forget(applyOwner(req.NamespacedName))
 		handle.Forget()

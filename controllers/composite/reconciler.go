@@ -297,7 +297,7 @@ func (s *scope) compose(ctx context.Context) error {
 // composerInput returns the input that a reconcile and a preview have in common.
 func (s *scope) composerInput(record composer.Recorder, deletions composer.DeletionGate) composer.Input {
 	return composer.Input{
-		XR: s.xr, Kind: s.kind(), Revision: s.revision, Record: record, Deletions: deletions,
+		XR: s.xr, Kind: s.kind(), Revision: s.revision, Record: record, Deletions: deletions, IsLegacyXR: s.isLegacyXR,
 		ConnectionKeys: s.definition.Spec.ConnectionSecretKeys, ForbidAdoption: s.config.ForbidAdoption,
 	}
 }

@@ -174,7 +174,7 @@ func (s *scope) safeguardConditions(previous []commonv1.Condition) []commonv1.Co
 
 // isSafeguardCondition reports whether the condition is present only while it needs attention.
 func isSafeguardCondition(c commonv1.Condition) bool {
-	return c.Type == commonv1.TypeDeletionsHeld || c.Type == commonv1.TypeResourcesSuperseded
+	return c.Type == commonv1.TypeDeletionsHeld || c.Type == commonv1.TypeResourcesSuperseded || c.Type == commonv1.TypeClaimMissing
 }
 
 // heldCondition gives the budget's reason precedence, because a restarted operator derives the

@@ -24,11 +24,11 @@ import (
 // If the API server rejects the status that the pipeline desires, writeStatus keeps the previous
 // status and reports the rejection in Synced.
 func (s *scope) writeStatus(ctx context.Context) error {
-	err := s.applyStatus(ctx, s.desiredStatus())
+	err := s.applyStatus(ctx, s.desiredStatus(ctx))
 	if err != nil && s.out.Complete && isRejected(err) {
 		s.out.Complete = false
 		s.err = errors.Join(s.err, fmt.Errorf("cannot write the status that the pipeline desires: %w", err))
-		err = s.applyStatus(ctx, s.desiredStatus())
+		err = s.applyStatus(ctx, s.desiredStatus(ctx))
 	}
 	switch {
 	case err == nil:
@@ -71,7 +71,7 @@ const connectionDetails = "connectionDetails"
 
 // desiredStatus combines the pipeline's status with the fields and conditions that the operator
 // sets.
-func (s *scope) desiredStatus() map[string]any {
+func (s *scope) desiredStatus(ctx context.Context) map[string]any {
 	status, previous := s.ownedStatus()
 	published, isPublished := status[connectionDetails]
 	if s.out.Complete {
@@ -91,6 +91,9 @@ func (s *scope) desiredStatus() map[string]any {
 	s.conditions = buildConditions(previous, s.out, s.err, s.xr.GetGeneration())
 	s.conditions = append(s.conditions, s.responsiveCondition())
 	s.conditions = append(s.conditions, s.safeguardConditions(previous)...)
+	if missing := s.claimMissingCondition(ctx); missing != nil {
+		s.conditions = append(s.conditions, *missing)
+	}
 	setConditions(status, withTransitionTimes(s.conditions, s.xr.Conditions(), s.config.Clock.Now()))
 	return status
 }

@@ -37,6 +37,8 @@ type Request struct {
 	// OptimisticLock makes the apply fail with a conflict if the object changed since Live was
 	// read.
 	OptimisticLock bool
+	// CreateOnly makes the apply fail with a conflict if Live is nil and the object exists.
+	CreateOnly bool
 	// Always sends the apply even if Live matches the desired object.
 	Always bool
 	// Epoch identifies the informer that Live came from. The result of an earlier apply is trusted
@@ -136,11 +138,19 @@ func (a *Applier) sendAndRecord(ctx context.Context, in Request, rec record) (*u
 	return result, Applied, nil
 }
 
+// createOnlyVersion is a resource version that no object has. The API server ignores it when an
+// apply creates an object, and responds with a conflict if the object exists.
+const createOnlyVersion = "1"
+
 func (a *Applier) send(ctx context.Context, in Request) (*unstructured.Unstructured, error) {
 	object := in.Object
-	if in.OptimisticLock && in.Live != nil {
+	switch {
+	case in.OptimisticLock && in.Live != nil:
 		object = object.DeepCopy()
 		object.SetResourceVersion(in.Live.GetResourceVersion())
+	case in.CreateOnly && in.Live == nil:
+		object = object.DeepCopy()
+		object.SetResourceVersion(createOnlyVersion)
 	}
 	options := metav1.ApplyOptions{FieldManager: in.FieldManager, Force: true}
 	return a.resource(in).Apply(ctx, object.GetName(), object, options, subresources(in)...)

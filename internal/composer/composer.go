@@ -113,6 +113,9 @@ type Input struct {
 	ConnectionKeys []string
 	Record         Recorder
 	Deletions      DeletionGate
+	// IsLegacyXR, if set, reports whether a resource is that of a LegacyCluster XRD. It is called
+	// concurrently.
+	IsLegacyXR func(context.Context, schema.GroupResource) bool
 
 	// BypassCache calls every function even if its response is cached.
 	BypassCache bool

@@ -6,6 +6,7 @@ package xr
 import (
 	"slices"
 
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 
@@ -26,4 +27,17 @@ func (x XR) ClaimConditions() []commonv1.Condition {
 	return slices.DeleteFunc(x.Conditions(), func(c commonv1.Condition) bool {
 		return commonv1.IsSystemConditionType(c.Type) || !slices.Contains(listed, any(c.Type))
 	})
+}
+
+// ClaimMissing returns the reason of the XR's ClaimMissing condition, or "" if the claim in its
+// claimRef is bound to it. claim is nil if it does not exist. A claim without a resourceRef counts
+// as bound, because its controller is about to set one.
+func (x XR) ClaimMissing(claim *unstructured.Unstructured) string {
+	if claim == nil {
+		return commonv1.ReasonClaimNotFound
+	}
+	if name := nestedString(claim.Object, "spec", "resourceRef", "name"); name != "" && name != x.GetName() {
+		return commonv1.ReasonClaimNamesAnotherXR
+	}
+	return ""
 }

@@ -20,6 +20,9 @@ const (
 	// TypeResourcesSuperseded is True while the XR keeps objects whose resource names now desire
 	// other objects, and absent otherwise.
 	TypeResourcesSuperseded = "ResourcesSuperseded"
+	// TypeClaimMissing is True while an XR's claim does not exist or names another XR, and absent
+	// otherwise.
+	TypeClaimMissing = "ClaimMissing"
 	// TypeHealthy indicates whether an object, such as a Function, is healthy.
 	TypeHealthy = "Healthy"
 	// TypeUpToDate is reserved: functions cannot set it.
@@ -48,7 +51,7 @@ const (
 	TypeConverged = "Converged"
 	// TypeWatching indicates whether the watches on XRs and on all their dependencies are active.
 	TypeWatching = "Watching"
-	// TypeAccepted indicates whether a WatchPolicy is valid and in effect.
+	// TypeAccepted indicates whether a WatchPolicy or a DeletionBudget is in effect.
 	TypeAccepted = "Accepted"
 )
 
@@ -80,6 +83,12 @@ const (
 // Reasons for ResourcesSuperseded.
 const (
 	ReasonResourceNameReused = "ResourceNameReused"
+)
+
+// Reasons for ClaimMissing.
+const (
+	ReasonClaimNotFound       = "ClaimNotFound"
+	ReasonClaimNamesAnotherXR = "ClaimNamesAnotherXR"
 )
 
 // Reasons for Responsive.
@@ -155,6 +164,9 @@ const (
 	ReasonPolicyActive = "PolicyActive"
 	// ReasonInvalidPolicy means that the WatchPolicy failed validation and is not in effect.
 	ReasonInvalidPolicy = "InvalidPolicy"
+	ReasonBudgetActive  = "BudgetActive"
+	// ReasonDefinitionNotFound means that no XRD has the name of the DeletionBudget.
+	ReasonDefinitionNotFound = "DefinitionNotFound"
 )
 
 // Reasons for Converged and Watching.
@@ -202,7 +214,7 @@ const (
 // IsSystemConditionType reports whether the type is reserved, so that functions cannot set it.
 func IsSystemConditionType(conditionType string) bool {
 	switch conditionType {
-	case TypeSynced, TypeReady, TypeResponsive, TypeDeletionsHeld, TypeResourcesSuperseded, TypeHealthy, TypeUpToDate:
+	case TypeSynced, TypeReady, TypeResponsive, TypeDeletionsHeld, TypeResourcesSuperseded, TypeClaimMissing, TypeHealthy, TypeUpToDate:
 		return true
 	}
 	return false

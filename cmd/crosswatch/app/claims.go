@@ -21,6 +21,7 @@ func (op *operator) claimReconciler(xrd *v1.CompositeResourceDefinition, c *engi
 		Clock:        op.options.Clock,
 		SyncInterval: op.options.SyncInterval,
 		Definition:   xrd.Name,
+		Composites:   func() (*engine.Controller, bool) { return op.engine.Controller(engine.CompositeID(xrd.Name)) },
 	}, c)
 }
 
