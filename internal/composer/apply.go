@@ -149,6 +149,13 @@ func (s *scope) sendOnce(ctx context.Context, task *applyTask) {
 			return
 		}
 	}
+	if req.Live, err = s.forgetDeletionAttempt(ctx, ref, req); err != nil {
+		task.err = err
+		return
+	}
+	// A claim can create or bind the object after checkOwner has read the cache.
+	req.CreateOnly = s.isClaimable(ctx, req)
+	req.OptimisticLock = req.CreateOnly
 	if req.Live == nil {
 		// A response never creates an object twice. Even an apply that fails may create it.
 		s.runner.Evict(req.Owner)
@@ -191,8 +198,7 @@ func (s *scope) checkOwner(ref dependency.Reference, existing *unstructured.Unst
 	case existing == nil, s.owns(existing):
 		return false, nil
 	case s.state.IsForeign(existing):
-		controller := metav1.GetControllerOfNoCopy(existing)
-		return false, fmt.Errorf("%s is controlled by %s %q", ref, controller.Kind, controller.Name)
+		return false, foreignError(ref, existing)
 	case render.IdentityOf(ref) == render.IdentityOf(s.state.ConnectionSecret.Ref):
 		return false, nil // Connection Secrets have no label; see mayPublishTo.
 	case s.in.ForbidAdoption:
@@ -200,6 +206,22 @@ func (s *scope) checkOwner(ref dependency.Reference, existing *unstructured.Unst
 			ref, v1.LabelComposite, s.in.XR.CompositeLabel())
 	}
 	return true, nil
+}
+
+// isClaimable reports whether the request creates or adopts an XR that a claim could bind.
+func (s *scope) isClaimable(ctx context.Context, req apply.Request) bool {
+	if req.Object.GetNamespace() != "" || req.Live != nil && s.state.Controls(req.Live) {
+		return false
+	}
+	return s.in.IsLegacyXR != nil && s.in.IsLegacyXR(ctx, req.Resource.GroupResource())
+}
+
+// foreignError does not name a claim, which may belong to another tenant.
+func foreignError(ref dependency.Reference, existing *unstructured.Unstructured) error {
+	if controller := metav1.GetControllerOfNoCopy(existing); controller != nil {
+		return fmt.Errorf("%s is controlled by %s %q", ref, controller.Kind, controller.Name)
+	}
+	return fmt.Errorf("%s already exists and belongs to a claim: use another name, or ask an administrator to check its spec.claimRef", ref)
 }
 
 // confirmXR returns adopt.ErrOwnerDeleted if the cache has yet to see the XR's deletion.

@@ -6,6 +6,7 @@ package offline
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -68,8 +69,11 @@ func (c *Composite) checkOwnership(object *unstructured.Unstructured) error {
 	if !c.state.IsForeign(object) {
 		return nil
 	}
-	// Older versions of Crossplane's CLI print owner references with an empty UID.
 	owner := metav1.GetControllerOfNoCopy(object)
+	if owner == nil {
+		return errors.New("it belongs to a claim")
+	}
+	// Older versions of Crossplane's CLI print owner references with an empty UID.
 	if owner.UID == "" && owner.Kind == x.GetKind() && owner.Name == x.GetName() {
 		return nil
 	}

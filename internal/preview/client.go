@@ -86,6 +86,10 @@ func (c dryRunClient) Apply(ctx context.Context, name string, desired *unstructu
 	if c.isSelf(name) {
 		return c.applyToSelf(ctx, desired, o, subresources)
 	}
+	if desired.GetResourceVersion() != "" {
+		desired = desired.DeepCopy()
+		desired.SetResourceVersion("") // A precondition on a simulated object does not hold on the server.
+	}
 	current, simulated, err := c.state(ctx, name)
 	switch {
 	case err != nil:

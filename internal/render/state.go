@@ -105,10 +105,19 @@ func (s *State) referenceTo(ref xr.Ref) dependency.Reference {
 	}
 }
 
-// IsForeign reports whether another owner controls the object.
+// IsForeign reports whether another owner controls the object, or it is the XR of a claim.
 func (s *State) IsForeign(object *unstructured.Unstructured) bool {
-	controller := metav1.GetControllerOfNoCopy(object)
-	return controller != nil && controller.UID != s.XR.GetUID()
+	if controller := metav1.GetControllerOfNoCopy(object); controller != nil {
+		return controller.UID != s.XR.GetUID()
+	}
+	// A claim has the API group of its XR, which excludes the claimRef of a PersistentVolume.
+	kind, claim := xr.New(object, true).ClaimRef()
+	if object.GetNamespace() != "" || kind.Group == "" || kind.Group != object.GroupVersionKind().Group {
+		return false
+	}
+	// Compositions can copy the XR's claimRef to a nested XR.
+	ownKind, ownClaim := s.XR.ClaimRef()
+	return kind != ownKind || claim != ownClaim
 }
 
 // Controls reports whether the XR controls the object.
