@@ -3,7 +3,11 @@
 
 package v1alpha1
 
-import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+import (
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
+)
 
 // KindDeletionBudget is the kind of DeletionBudget.
 const KindDeletionBudget = "DeletionBudget"
@@ -54,6 +58,8 @@ type DeletionHold struct {
 
 // DeletionBudgetStatus is the persistent state of a budget. It is written before each deletion.
 type DeletionBudgetStatus struct {
+	commonv1.ConditionedStatus `json:",inline"`
+
 	// RecentDeletions has the time of each counted deletion. Entries older than the window are
 	// removed at the next deletion.
 	// +listType=atomic
@@ -75,6 +81,7 @@ type DeletionBudgetStatus struct {
 // +kubebuilder:printcolumn:name="MAX",type="integer",JSONPath=".spec.maxDeletions"
 // +kubebuilder:printcolumn:name="WINDOW",type="string",JSONPath=".spec.window"
 // +kubebuilder:printcolumn:name="HOLD",type="string",JSONPath=".status.hold.id"
+// +kubebuilder:printcolumn:name="ACCEPTED",type="string",JSONPath=".status.conditions[?(@.type=='Accepted')].status"
 // +kubebuilder:printcolumn:name="AGE",type="date",JSONPath=".metadata.creationTimestamp"
 type DeletionBudget struct {
 	metav1.TypeMeta   `json:",inline"`

@@ -18,6 +18,7 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/controllers/budget"
 	"github.com/crosswatch-io/crosswatch/controllers/composite"
 	"github.com/crosswatch-io/crosswatch/controllers/composition"
 	"github.com/crosswatch-io/crosswatch/controllers/definition"
@@ -210,7 +211,7 @@ func (op *operator) setUpGlobal(ctx context.Context) error {
 	if err := composition.Setup(mgr, composition.Config{Group: op.options.APIGroup, Client: mgr.GetClient(), Live: mgr.GetAPIReader()}); err != nil {
 		return err
 	}
-	return errors.Join(op.setUpPackages(), op.setUpOperations(), op.setUpUsages(ctx), shardstatus.Setup(mgr, op.options.Namespace))
+	return errors.Join(op.setUpPackages(), op.setUpOperations(), op.setUpUsages(ctx), shardstatus.Setup(mgr, op.options.Namespace), budget.Setup(mgr))
 }
 
 // setUpDefinitions adds the XRD controller.

@@ -26,6 +26,9 @@ spec:
     - jsonPath: .status.hold.id
       name: HOLD
       type: string
+    - jsonPath: .status.conditions[?(@.type=='Accepted')].status
+      name: ACCEPTED
+      type: string
     - jsonPath: .metadata.creationTimestamp
       name: AGE
       type: date
@@ -97,6 +100,47 @@ spec:
             description: DeletionBudgetStatus is the persistent state of a budget.
               It is written before each deletion.
             properties:
+              conditions:
+                description: Conditions of the object.
+                items:
+                  description: Condition is one aspect of an object's state, as last
+                    observed.
+                  properties:
+                    lastTransitionTime:
+                      description: LastTransitionTime is when this condition last
+                        changed.
+                      format: date-time
+                      type: string
+                    message:
+                      description: Message is a human-readable explanation of the
+                        status.
+                      type: string
+                    observedGeneration:
+                      description: ObservedGeneration is the metadata.generation that
+                        the condition was derived from.
+                      format: int64
+                      type: integer
+                    reason:
+                      description: Reason is a machine-readable, CamelCase explanation
+                        of the status.
+                      type: string
+                    status:
+                      description: Status is True, False or Unknown.
+                      type: string
+                    type:
+                      description: Type of the condition; at most one of each type
+                        applies to an object.
+                      type: string
+                  required:
+                  - lastTransitionTime
+                  - reason
+                  - status
+                  - type
+                  type: object
+                type: array
+                x-kubernetes-list-map-keys:
+                - type
+                x-kubernetes-list-type: map
               hold:
                 description: Hold is set while deletions need approval.
                 properties:
