@@ -11,7 +11,6 @@ import (
 	"time"
 
 	admissionv1 "k8s.io/api/admissionregistration/v1"
-	authenticationv1 "k8s.io/api/authentication/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -56,7 +55,8 @@ type configurator struct {
 	certificates *Certificates
 	validated    []schema.GroupVersionResource
 	endpoint     endpoint // bundle is not set
-	operator     string   // the operator's username; resolved on first use
+	username     usernameFunc
+	operator     string // the result of username
 }
 
 func (c *configurator) setUp(mgr ctrl.Manager) error {
@@ -113,7 +113,8 @@ func (c *configurator) Reconcile(ctx context.Context, _ reconcile.Request) (reco
 	if r.bundle, _ = c.certificates.Bundle(); len(r.bundle) == 0 {
 		return reconcile.Result{}, nil // loading the bundle triggers a reconcile
 	}
-	if err := c.resolveUsername(ctx); err != nil {
+	var err error
+	if c.operator, err = c.username(ctx); err != nil {
 		return reconcile.Result{}, err
 	}
 	t, err := c.topology(ctx)
@@ -130,12 +131,21 @@ func (c *configurator) Reconcile(ctx context.Context, _ reconcile.Request) (reco
 		usageErr = c.apply(ctx, UsageName, usageWebhooks(r))
 	}
 	if t.Self == shard.Default {
-		validationErr = c.apply(ctx, ValidationName, append(validationWebhooks(r, c.validated), impactWebhook(r, c.group)))
+		validationErr = c.apply(ctx, ValidationName, c.validationConfiguration(r))
 	}
 	deletionErr := c.update(ctx, DeletionName, func(live []admissionv1.ValidatingWebhook) []admissionv1.ValidatingWebhook {
 		return c.deletionConfiguration(r, t, live, c.deletionResources(ctx, live, complete))
 	})
 	return result, errors.Join(usageErr, validationErr, deletionErr)
+}
+
+// validationConfiguration returns the webhooks of the default shard that do not depend on XRs.
+func (c *configurator) validationConfiguration(e endpoint) []admissionv1.ValidatingWebhook {
+	all := append(validationWebhooks(e, c.validated), impactWebhook(e, c.group))
+	if c.caches[UsageName] != nil {
+		all = append(all, namespaceUsagesWebhook(e))
+	}
+	return all
 }
 
 // deletionResources returns the resources that this shard's deletion webhook must match.
@@ -189,19 +199,6 @@ func merge(a, b []schema.GroupResource) []schema.GroupResource {
 	all := slices.Concat(a, b)
 	slices.SortFunc(all, watch.CompareResources)
 	return slices.Compact(all)
-}
-
-// resolveUsername looks up the operator's username once.
-func (c *configurator) resolveUsername(ctx context.Context) error {
-	if c.operator != "" {
-		return nil
-	}
-	review := &authenticationv1.SelfSubjectReview{}
-	if err := c.client.Create(ctx, review); err != nil {
-		return fmt.Errorf("cannot determine the operator's username: %w", err)
-	}
-	c.operator = review.Status.UserInfo.Username
-	return nil
 }
 
 // apply patches the configuration if its webhooks differ from want.

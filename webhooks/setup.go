@@ -141,13 +141,14 @@ func Setup(mgr ctrl.Manager, c Config) error {
 		return fmt.Errorf("cannot create the webhooks' authorizer: %w", err)
 	}
 	c.registerDeletions(s, isVisible)
+	username := newUsernameFunc(c.Client)
 	var validated []schema.GroupVersionResource
 	if c.Shard == shard.Default {
-		validated = c.register(s, isVisible)
+		validated = c.register(s, isVisible, username)
 	}
 	reconciler := &configurator{
 		client: c.Client, caches: c.Caches, engine: c.Engine, certificates: certs, validated: validated,
-		endpoint: endpoint{namespace: c.Namespace, url: c.URL, shard: c.Shard}, group: c.Group, topology: c.Topology,
+		endpoint: endpoint{namespace: c.Namespace, url: c.URL, shard: c.Shard}, group: c.Group, topology: c.Topology, username: username,
 	}
 	if err := errors.Join(mgr.Add(s), mgr.AddReadyzCheck("webhooks", s.ready), reconciler.setUp(mgr)); err != nil {
 		return fmt.Errorf("cannot set up the webhooks: %w", err)
@@ -166,7 +167,7 @@ func (c *Config) registerDeletions(s *server, isVisible visibility) {
 }
 
 // register registers the cluster-wide handlers and returns the validated resources.
-func (c *Config) register(s *server, isVisible visibility) []schema.GroupVersionResource {
+func (c *Config) register(s *server, isVisible visibility, username usernameFunc) []schema.GroupVersionResource {
 	type validated struct {
 		kind    schema.GroupVersionResource
 		handler admission.Handler
@@ -175,6 +176,7 @@ func (c *Config) register(s *server, isVisible visibility) []schema.GroupVersion
 		{c.Group.GroupVersion().WithResource("compositeresourcedefinitions"), xrdValidator(validation.NewXRDChecker(c.Client, c.Live, c.Discovery.RESTClient()), c.Client)},
 		{c.Group.GroupVersion().WithResource("compositions"), compositionValidator(c.Client, c.Discovery)},
 		{v1alpha1.GroupVersion.WithResource("watchpolicies"), watchPolicyValidator(c.Client)},
+		{v1alpha1.GroupVersion.WithResource("deletionbudgets"), budgetValidator(c.Client)},
 	}
 	if c.Functions != nil {
 		all = append(all,
@@ -197,7 +199,9 @@ func (c *Config) register(s *server, isVisible visibility) []schema.GroupVersion
 	}
 	s.Register(missingShardsPath, &admission.Webhook{Handler: newFailOpenHandler(missingShardsHandler(c.Topology), c.IsSynced, allowSilently)})
 	if c.Usages != nil {
-		s.Register(usagePath, &admission.Webhook{Handler: &usageHandler{usages: c.Usages, client: c.Metadata, isSynced: c.IsSynced, isVisible: isVisible}})
+		usages := &usageHandler{usages: c.Usages, client: c.Metadata, isSynced: c.IsSynced, isVisible: isVisible, operator: username}
+		s.Register(usagePath, &admission.Webhook{Handler: usages})
+		s.Register(namespaceUsagesPath, &admission.Webhook{Handler: newFailOpenHandler(namespaceUsagesHandler(c.Usages, isVisible), c.IsSynced, allowSilently)})
 	}
 	return kinds
 }

@@ -38,6 +38,8 @@ type UsageIndex interface {
 	Protecting(ctx context.Context, used protection.Key) ([]*protection.Usage, error)
 	// ProtectingLive reads from the API server.
 	ProtectingLive(ctx context.Context, used protection.Key) ([]*protection.Usage, error)
+	// InNamespace returns the Usages of a namespace from a cache.
+	InNamespace(ctx context.Context, namespace string) ([]*protection.Usage, error)
 }
 
 // usageWebhooks returns the only webhook that fails closed. Its object selector limits an outage to
@@ -58,6 +60,7 @@ type usageHandler struct {
 	client    metadata.Interface
 	isSynced  func() bool
 	isVisible visibility
+	operator  usernameFunc
 }
 
 // Handle implements admission.Handler.
@@ -95,22 +98,19 @@ func (h *usageHandler) find(ctx context.Context, used protection.Key) ([]*protec
 }
 
 // recordAttempt annotates the object with the request's propagation policy, for replayDeletion.
+//
+// The operator's own attempts are not recorded. Its controllers retry a deletion only while it is
+// still desired and their safeguards allow it, which a replay would not check.
 func (h *usageHandler) recordAttempt(ctx context.Context, req admission.Request, obj *metav1.PartialObjectMetadata) error {
-	var options metav1.DeleteOptions
-	if len(req.Options.Raw) > 0 {
-		if err := json.Unmarshal(req.Options.Raw, &options); err != nil {
-			return err
-		}
+	policy, err := propagationOf(req)
+	if err != nil || ptr.Deref(req.DryRun, false) || obj.Annotations[v1beta1.AnnotationDeletionAttempt] == string(policy) {
+		return err
 	}
-	policy := ptr.Deref(options.PropagationPolicy, metav1.DeletePropagationBackground)
-	if ptr.Deref(options.OrphanDependents, false) { //nolint:staticcheck // the API server still honors it
-		policy = metav1.DeletePropagationOrphan
-	}
-	if ptr.Deref(req.DryRun, false) || obj.Annotations[v1beta1.AnnotationDeletionAttempt] == string(policy) {
-		return nil
+	if operator, err := h.operator(ctx); err != nil || req.UserInfo.Username == operator {
+		return err
 	}
 	resource := h.client.Resource(schema.GroupVersionResource(req.Resource)).Namespace(obj.Namespace)
-	_, err := protection.UpdateMetadata(ctx, resource, obj.Name, func(m *metav1.ObjectMeta) {
+	_, err = protection.UpdateMetadata(ctx, resource, obj.Name, func(m *metav1.ObjectMeta) {
 		// If the object was released meanwhile, no controller would remove the annotation.
 		if m.UID == obj.UID && protection.IsLabeled(m) {
 			metav1.SetMetaDataAnnotation(m, v1beta1.AnnotationDeletionAttempt, string(policy))
@@ -119,12 +119,26 @@ func (h *usageHandler) recordAttempt(ctx context.Context, req admission.Request,
 	return err
 }
 
+// propagationOf returns the propagation policy of a delete request.
+func propagationOf(req admission.Request) (metav1.DeletionPropagation, error) {
+	var options metav1.DeleteOptions
+	if len(req.Options.Raw) > 0 {
+		if err := json.Unmarshal(req.Options.Raw, &options); err != nil {
+			return "", err
+		}
+	}
+	if ptr.Deref(options.OrphanDependents, false) { //nolint:staticcheck // the API server still honors it
+		return metav1.DeletePropagationOrphan, nil
+	}
+	return ptr.Deref(options.PropagationPolicy, metav1.DeletePropagationBackground), nil
+}
+
 // denial counts the Usages, and describes the first that the user may list.
 func (h *usageHandler) denial(ctx context.Context, req admission.Request, usages []*protection.Usage) string {
 	ctx, cancel := context.WithTimeout(ctx, usageTimeout/2)
 	defer cancel()
 	i := slices.IndexFunc(usages, func(u *protection.Usage) bool {
-		return h.isVisible(ctx, req, schema.GroupResource{Group: u.GroupVersionKind().Group, Resource: strings.ToLower(u.Kind) + "s"}, u.Namespace)
+		return h.isVisible(ctx, req, resourceOf(u), u.Namespace)
 	})
 	if i < 0 {
 		return fmt.Sprintf("%s is in use and protected by %s: for details, ask an administrator who can list Usages", usages[0].Used(), plural(len(usages), "Usage"))
@@ -141,6 +155,10 @@ func (h *usageHandler) denial(ctx context.Context, req admission.Request, usages
 		return fmt.Sprintf("%s: first delete %s %q, which uses it", message, using.Kind, using.Name)
 	}
 	return message + ": first delete the " + u.Kind
+}
+
+func resourceOf(u *protection.Usage) schema.GroupResource {
+	return schema.GroupResource{Group: u.GroupVersionKind().Group, Resource: strings.ToLower(u.Kind) + "s"}
 }
 
 func plural(n int, noun string) string {

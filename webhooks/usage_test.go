@@ -18,6 +18,8 @@ import (
 
 // staleIndex has an empty cache.
 type staleIndex struct {
+	UsageIndex
+
 	live []*protection.Usage
 	err  error
 }
@@ -43,6 +45,7 @@ func TestUsageHandlerFailsClosed(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			h := &usageHandler{isVisible: allVisible, usages: tc.index, client: fake.NewSimpleMetadataClient(runtime.NewScheme()), isSynced: func() bool { return true }}
+			h.operator = func(context.Context) (string, error) { return "operator", nil }
 			var req admission.Request
 			req.OldObject.Raw, req.DryRun = []byte(`{"metadata":{"name":"a"}}`), &tc.dryRun
 			if got := h.Handle(t.Context(), req); got.Result.Code != tc.want || got.Allowed != (tc.want == http.StatusOK) {

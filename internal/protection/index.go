@@ -55,7 +55,7 @@ func indexValue(k Key) string { return k.Group + "/" + k.Kind + "/" + k.Namespac
 
 // Referencing returns the cached Usages of the object, including released ones, in a stable order.
 func (i *Index) Referencing(ctx context.Context, used Key) ([]*Usage, error) {
-	return list(ctx, i.cache, used, client.MatchingFields{usedField: indexValue(used)})
+	return list(ctx, i.cache, of(used), client.MatchingFields{usedField: indexValue(used)})
 }
 
 // Protecting returns the cached Usages that deny the object's deletion, in a stable order.
@@ -66,11 +66,18 @@ func (i *Index) Protecting(ctx context.Context, used Key) ([]*Usage, error) {
 
 // ProtectingLive is like Protecting, but lists all Usages from the API server.
 func (i *Index) ProtectingLive(ctx context.Context, used Key) ([]*Usage, error) {
-	all, err := list(ctx, i.live, used)
+	all, err := list(ctx, i.live, of(used))
 	return slices.DeleteFunc(all, (*Usage).IsReleased), err
 }
 
-func list(ctx context.Context, from client.Reader, used Key, options ...client.ListOption) ([]*Usage, error) {
+// InNamespace returns the cached Usages in the namespace that are not released, in a stable order.
+func (i *Index) InNamespace(ctx context.Context, namespace string) ([]*Usage, error) {
+	return list(ctx, i.cache, func(u *Usage) bool { return u.Namespace == namespace && !u.IsReleased() }, client.InNamespace(namespace))
+}
+
+func of(used Key) func(*Usage) bool { return func(u *Usage) bool { return u.Used().Key() == used } }
+
+func list(ctx context.Context, from client.Reader, matches func(*Usage) bool, options ...client.ListOption) ([]*Usage, error) {
 	var found []*Usage
 	for _, kind := range v1beta1.UsageKinds() {
 		all := &unstructured.UnstructuredList{}
@@ -83,7 +90,7 @@ func list(ctx context.Context, from client.Reader, used Key, options ...client.L
 			if err != nil {
 				return nil, err
 			}
-			if u.Used().Key() == used && !u.UsesItself() {
+			if matches(u) && !u.UsesItself() {
 				found = append(found, u)
 			}
 		}
