@@ -573,6 +573,9 @@
   - DeletionBudget.spec.approval.deletions
   - DeletionBudget.status.hold.id
   - DeletionBudget.status.hold.approvalsUsed
+- test: test/integration/safety.TestBudgetWithoutAnXRDIsReported
+  fields:
+  - DeletionBudget.status.conditions
 - test: internal/deletion.TestWindowSlidesButHoldPersists
   fields:
   - DeletionBudget.spec.window

@@ -27,8 +27,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
 	"github.com/crosswatch-io/crosswatch/cmd/crosswatch/app"
 	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
 )
 
 // intercept passes each of the operator's requests to handle.
@@ -283,4 +285,32 @@ func TestClaimsAtRestMakeNoRequests(t *testing.T) {
 	if got := int(reads.Load()) - before; got != 0 {
 		t.Errorf("got %d requests at rest, want 0", got)
 	}
+}
+
+// X16. A claim's XR appears between the check that the name of a nested XR is free and the write.
+func TestCreatingANestedXRNeverAdoptsThatOfAClaim(t *testing.T) {
+	env := newEnv(t)
+	xr := env.newXR(object{"size": "theirs", "claimRef": object{"apiVersion": framework.Group + "/v1", "kind": "Database", "namespace": "other", "name": "db"}})
+	create := sync.OnceValue(func() error { return env.Client.Create(t.Context(), xr.DeepCopy()) })
+	env.restartOperator(intercept(func(r *http.Request, next http.RoundTripper) (*http.Response, error) {
+		if r.Method == http.MethodPatch && strings.HasSuffix(r.URL.Path, "/xdatabases/"+env.Namespace) {
+			if err := create(); err != nil {
+				return nil, err
+			}
+		}
+		return next.RoundTrip(r)
+	}))
+	env.ServeFunction("nest", func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
+		rsp := respond.To(req)
+		respond.Desire(rsp, "nested", env.newXR(object{"size": "mine"}).Object, fnv1.Ready_READY_TRUE)
+		return rsp, nil
+	})
+	parent := env.newXR(object{"compositionRef": named(env.AddComposition(xrKind, "nest", framework.Step("nest", nil)))})
+	parent.SetName(env.Namespace + "-parent")
+	env.Create(parent)
+	env.WaitSyncError(parent, "belongs to a claim")
+	env.expectField(xr, nil, "metadata", "ownerReferences")
+	env.expectField(xr, "theirs", "spec", "size")
+	env.Delete(parent)
+	env.Delete(xr.DeepCopy())
 }

@@ -1,0 +1,117 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+//go:build integration
+
+package safety
+
+import (
+	"strings"
+	"testing"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/crosswatch-io/crosswatch/api/protection/v1beta1"
+)
+
+const declaredData = "resources: {data: {apiVersion: v1, kind: ConfigMap, metadata: {name: data}}}"
+
+// usedResource is an XR's ConfigMap that a Usage with replayDeletion protects.
+type usedResource struct {
+	declaredEnv
+
+	xr, data, usage *unstructured.Unstructured
+}
+
+func newUsedResource(t *testing.T) usedResource {
+	t.Helper()
+	r := usedResource{declaredEnv: newDeclaredEnv(parallelEnv(t))}
+	r.xr = r.declare(appKind, "app", "$APP, "+declaredData)
+	r.WaitReady(r.xr)
+	r.data = r.Get(r.Object(corev1.SchemeGroupVersion.WithKind("ConfigMap"), "data"))
+	r.usage = r.declare(v1beta1.GroupVersion.WithKind("Usage"), "keep",
+		"of: {apiVersion: v1, kind: ConfigMap, resourceRef: {name: data}}, reason: precious, replayDeletion: true")
+	r.WaitCondition(r.usage, "Ready", "True", "Available")
+	return r
+}
+
+func (r usedResource) hasAttempt(policy any) func() (bool, string) {
+	return r.HasField(r.data, policy, "metadata", "annotations", v1beta1.AnnotationDeletionAttempt)
+}
+
+// expectNoReplay deletes the Usage, which replays before it removes its finalizer.
+func (r usedResource) expectNoReplay() {
+	r.T.Helper()
+	r.Delete(r.usage)
+	r.expect(r.intact(r.data, r.data.GetUID()))
+}
+
+// X6.
+func TestDeniedDeletionOfADesiredResourceIsNotReplayed(t *testing.T) {
+	t.Parallel()
+	t.Run("ByTheOperator", func(t *testing.T) {
+		r := newUsedResource(t)
+		r.edit(r.xr, "spec: {resources: null}")
+		r.WaitSyncError(r.xr, "is in use")
+		// The paused XR cannot cancel anything, as if the operator had not reconciled it yet.
+		r.edit(r.xr, `metadata: {annotations: {crossplane.io/paused: "true"}}, spec: {`+declaredData+"}")
+		r.WaitCondition(r.xr, "Synced", "False", "ReconcilePaused")
+		r.expectNoReplay()
+		r.edit(r.xr, "metadata: {annotations: {crossplane.io/paused: null}}")
+	})
+	t.Run("RecordedByCrossplane", func(t *testing.T) {
+		r := newUsedResource(t)
+		r.edit(r.data, "metadata: {annotations: {%s: Foreground}}", v1beta1.AnnotationDeletionAttempt)
+		r.Eventually("the attempt to be forgotten", r.hasAttempt(nil))
+		r.expectNoReplay()
+	})
+	t.Run("ByTheGarbageCollector", func(t *testing.T) {
+		r := newUsedResource(t)
+		r.Delete(r.xr)
+		r.Eventually("the attempt to be recorded", r.hasAttempt("Background"))
+		r.edit(r.data, "metadata: {ownerReferences: null}")
+		r.WaitReady(r.declare(appKind, "app", "$APP, "+declaredData))
+		r.expectNoReplay()
+	})
+}
+
+// X6.
+func TestDeniedDeletionProceedsAfterTheUsage(t *testing.T) {
+	t.Parallel()
+	t.Run("Undesired", func(t *testing.T) {
+		r := newUsedResource(t)
+		r.edit(r.xr, "spec: {resources: null}")
+		r.WaitSyncError(r.xr, "is in use")
+		r.Delete(r.usage)
+		r.Eventually("the resource to be deleted", r.gone(r.data))
+	})
+	t.Run("ByAUser", func(t *testing.T) {
+		r := newUsedResource(t)
+		r.Eventually("the Usage to be enforced", r.prints("is in use", "delete", "configmap", "data", "-n", r.Namespace, "--dry-run=server"))
+		r.expect(r.prints("is in use", "delete", "configmap", "data", "-n", r.Namespace))
+		r.reconcile(r.xr)
+		r.Delete(r.usage)
+		if r.Get(r.data).GetUID() == r.data.GetUID() {
+			t.Error("the deletion was not replayed")
+		}
+	})
+}
+
+// X24.
+func TestDeletingANamespaceWithUsagesWarns(t *testing.T) {
+	env := newDeclaredEnv(parallelEnv(t))
+	env.declare(teamKind, "db", "$TEAM")
+	usage := env.declare(v1beta1.GroupVersion.WithKind("Usage"), "keep", "of: {apiVersion: $GROUP/v1, kind: Team, resourceRef: {name: db}}, reason: precious")
+	env.WaitCondition(usage, "Ready", "True", "Available")
+	command := []string{"delete", "namespace", env.Namespace, "--dry-run=server"}
+	env.Eventually("a warning", env.prints(
+		`Warning: Namespace `+env.Namespace+`: contains 1 Usage, and deleting the namespace ends the protection, including that of Team "`+env.Namespace+`/db" by Usage "keep"`,
+		command...))
+
+	env.Delete(usage)
+	env.Eventually("no warning", func() (bool, string) {
+		output := env.output(command...)
+		return strings.Contains(output, "deleted") && !strings.Contains(output, "Usage"), output
+	})
+}
