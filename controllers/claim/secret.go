@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -44,7 +45,7 @@ func (s *scope) copySecret(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	wrote, err := s.writeSecret(ctx, to, existing, field[map[string]any](source, "data"))
+	wrote, err := s.writeSecret(ctx, to, existing, source)
 	if err != nil {
 		return fmt.Errorf("cannot write connection Secret %q: %w", to.Name, err)
 	}
@@ -65,12 +66,42 @@ func (s *scope) readSecret(ctx context.Context, ref dependency.Reference) (*unst
 	return s.read(ctx, informer, ref)
 }
 
-// writeSecret gives the claim's Secret exactly the data. An apply would keep keys that others added.
-func (s *scope) writeSecret(ctx context.Context, ref dependency.Reference, existing *unstructured.Unstructured, data map[string]any) (wrote bool, err error) {
+// copyOf returns the data and annotations of the claim's Secret. existing may be nil.
+//
+// A key that a user removes from the XR's Secret leaves the copy too. But if that Secret was deleted
+// and created again, the copy may hold the last value of a key, which is therefore retained.
+func copyOf(source, existing *unstructured.Unstructured) (data, annotations map[string]any) {
+	data, annotations = map[string]any{}, map[string]any{}
+	maps.Copy(data, field[map[string]any](source, "data"))
+	maps.Copy(annotations, field[map[string]any](existing, "metadata", "annotations"))
+
+	sameSource := annotations[v1.AnnotationCopiedFrom] == string(source.GetUID())
+	retainedBefore := strings.Split(field[string](existing, "metadata", "annotations", v1.AnnotationRetainedKeys), ",")
+	var retained []string
+	for key, value := range field[map[string]any](existing, "data") {
+		if _, published := data[key]; !published && (!sameSource || slices.Contains(retainedBefore, key)) {
+			data[key], retained = value, append(retained, key)
+		}
+	}
+	annotations[v1.AnnotationCopiedFrom] = string(source.GetUID())
+	delete(annotations, v1.AnnotationRetainedKeys)
+	if len(retained) > 0 {
+		slices.Sort(retained)
+		annotations[v1.AnnotationRetainedKeys] = strings.Join(retained, ",")
+	}
+	return data, annotations
+}
+
+// writeSecret gives the claim's Secret exactly the data of copyOf. An apply would keep keys that
+// others added.
+func (s *scope) writeSecret(ctx context.Context, ref dependency.Reference, existing, source *unstructured.Unstructured) (wrote bool, err error) {
+	data, annotations := copyOf(source, existing)
 	secrets := s.config.Dynamic.Resource(secretResource).Namespace(ref.Namespace)
 	owner := *metav1.NewControllerRef(s.claim, s.claim.GroupVersionKind())
 	if existing == nil {
-		secret := &unstructured.Unstructured{Object: map[string]any{"type": xr.SecretTypeConnection, "data": data}}
+		secret := &unstructured.Unstructured{Object: map[string]any{
+			"type": xr.SecretTypeConnection, "data": data, "metadata": map[string]any{"annotations": annotations},
+		}}
 		secret.SetGroupVersionKind(secretKind)
 		secret.SetName(ref.Name)
 		secret.SetOwnerReferences([]metav1.OwnerReference{owner})
@@ -86,10 +117,13 @@ func (s *scope) writeSecret(ctx context.Context, ref dependency.Reference, exist
 		}
 	case controller == nil || controller.UID != owner.UID:
 		return false, errors.New("it exists and does not belong to this claim: name another Secret in spec.writeConnectionSecretToRef")
-	case controller.APIVersion == owner.APIVersion && maps.Equal(field[map[string]any](existing, "data"), data):
+	case controller.APIVersion == owner.APIVersion && maps.Equal(field[map[string]any](existing, "data"), data) &&
+		maps.Equal(field[map[string]any](existing, "metadata", "annotations"), annotations):
 		return false, nil
 	}
 	others := slices.DeleteFunc(existing.GetOwnerReferences(), func(o metav1.OwnerReference) bool { return o.UID == owner.UID })
-	_, err = patch(ctx, secrets, existing, changes{"/data": data, "/metadata/ownerReferences": append(others, owner)})
+	_, err = patch(ctx, secrets, existing, changes{
+		"/data": data, "/metadata/annotations": annotations, "/metadata/ownerReferences": append(others, owner),
+	})
 	return err == nil, err
 }

@@ -32,7 +32,7 @@ func TestStaleClaimDoesNotAdoptItsOrphanedSecret(t *testing.T) {
 	claims := api.Resource(schema.GroupVersionResource{Group: "example.org", Version: "v1", Resource: "databases"}).Namespace(ref.Namespace)
 	s := &scope{Reconciler: &Reconciler{config: Config{Dynamic: api}}, claims: claims, claim: claim}
 
-	if _, err := s.writeSecret(t.Context(), ref, secret, map[string]any{}); !errors.Is(err, errOutdated) {
+	if _, err := s.writeSecret(t.Context(), ref, secret, &unstructured.Unstructured{}); !errors.Is(err, errOutdated) {
 		t.Errorf("writeSecret() = %v, want %v", err, errOutdated)
 	}
 	for _, action := range api.Actions() {

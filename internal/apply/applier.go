@@ -39,6 +39,8 @@ type Request struct {
 	OptimisticLock bool
 	// CreateOnly makes the apply fail with a conflict if Live is nil and the object exists.
 	CreateOnly bool
+	// KeepSecretKeys keeps the keys of a Secret's data that Object omits. It implies OptimisticLock.
+	KeepSecretKeys bool
 	// Always sends the apply even if Live matches the desired object.
 	Always bool
 	// Epoch identifies the informer that Live came from. The result of an earlier apply is trusted
@@ -90,10 +92,10 @@ func NewApplier(client dynamic.Interface) *Applier {
 // Apply applies the desired object. It returns the API server's response, or Live if no
 // request was needed. Errors wrap the API server's, have a stable text and contain no Secret data.
 func (a *Applier) Apply(ctx context.Context, in Request) (*unstructured.Unstructured, Outcome, error) {
-	var err error
-	if in.Object, err = FoldStringData(in.Object); err != nil {
+	if _, err := FoldStringData(in.Object); err != nil {
 		return nil, Unchanged, apierror.Stable(err)
 	}
+	in = keepSecretKeys(in)
 	rec := record{key: keyOf(in), desired: hashOf(in)}
 	if !in.Always && in.Live != nil && a.isApplied(in, rec) {
 		return in.Live, Unchanged, nil
@@ -243,7 +245,7 @@ func (a *Applier) isApplied(in Request, wanted record) bool {
 // matchesExactly reports whether the manager's fields in the live object equal the desired object.
 func matchesExactly(in Request) bool {
 	set, ok := ownEntry(in.Live, in.FieldManager, in.Subresource)
-	return ok && covers(set, withoutIdentity(in.Object.Object), in.Live.Object)
+	return ok && covers(set, withoutIdentity(in.Object.Object), withStringData(in.Live, in).Object)
 }
 
 func keyOf(in Request) uint64 {
@@ -260,6 +262,7 @@ func hashOwned(in Request, obj *unstructured.Unstructured) uint64 {
 	if !ok {
 		return jsonhash.Of(nil)
 	}
+	obj = withStringData(obj, in)
 	hash := hashFields(set, obj.Object, in.Object.Object)
 	// No manager owns an empty keyed list, so its removal does not show in the field set.
 	for _, path := range missingContainers("", set, in.Object.Object, obj.Object) {

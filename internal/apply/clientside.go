@@ -65,6 +65,10 @@ func upgradeClientSideEntry(live *unstructured.Unstructured, in Request) ([]meta
 		return nil, err
 	}
 	composed := all.RecursiveDifference(controllerFields)
+	if isSecret(live) {
+		// Crossplane patches a connection Secret and never removes a key, so a takeover must not.
+		composed = composed.RecursiveDifference(fieldpath.NewSet(fieldpath.MakePathOrDie("data")))
+	}
 
 	upgraded := entries[i]
 	upgraded.Manager, upgraded.Operation = in.FieldManager, metav1.ManagedFieldsOperationApply

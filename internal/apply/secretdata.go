@@ -11,6 +11,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"unicode/utf8"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -26,9 +27,8 @@ func isSecret(object *unstructured.Unstructured) bool {
 	return object.GroupVersionKind() == secretKind
 }
 
-// FoldStringData returns a Secret with stringData merged into data, and any other object unchanged.
-// The API server never stores stringData, so a field manager that applies it owns no stored field:
-// drift would be invisible, and a key that is no longer desired would never be removed.
+// FoldStringData returns a Secret as the API server stores it, with stringData merged into data,
+// and any other object unchanged.
 //
 // The error has reason Invalid and contains paths only, whereas the API server would quote values.
 func FoldStringData(object *unstructured.Unstructured) (*unstructured.Unstructured, error) {
@@ -60,6 +60,73 @@ func FoldStringData(object *unstructured.Unstructured) (*unstructured.Unstructur
 		out.Object["data"] = folded
 	}
 	return out, nil
+}
+
+// keepSecretKeys adds to a request the stored keys that the apply must not remove. A key that was
+// applied through stringData has no owner, so it normally stays without this.
+func keepSecretKeys(in Request) Request {
+	if !isSecret(in.Object) || in.Live == nil {
+		return in
+	}
+	stored, _ := secretEntries(in.Live, "data")
+	set, _, _ := appliedBy(in.Live, in.FieldManager, "")
+	owned := set.at("f:data")
+	for key, value := range stored {
+		if _, isOwned := owned["f:"+key]; isOwned && in.KeepSecretKeys {
+			in.Object = withDefaultEntry(in.Object, "data", key, value)
+		}
+	}
+	// When a manager stops applying data, the API server removes the unowned keys with the map.
+	if _, applied := set["f:data"]; applied && in.Object.Object["data"] == nil {
+		for key, value := range stored {
+			if _, isOwned := owned["f:"+key]; !isOwned && utf8.ValidString(decodeSecretValue(value)) {
+				in.Object, in.OptimisticLock = withDefaultEntry(in.Object, "stringData", key, decodeSecretValue(value)), true
+			}
+		}
+	}
+	// A stale Live could lack a key, or bring back one that a user removed.
+	in.OptimisticLock = in.OptimisticLock || in.KeepSecretKeys
+	return in
+}
+
+// withDefaultEntry returns the Secret, or a shallow copy with the entry if it lacks the key.
+func withDefaultEntry(secret *unstructured.Unstructured, name, key, value string) *unstructured.Unstructured {
+	existing, _ := secret.Object[name].(map[string]any)
+	if _, ok := existing[key]; ok {
+		return secret
+	}
+	entries := map[string]any{key: value}
+	maps.Copy(entries, existing)
+	return withTopLevelField(secret, name, entries)
+}
+
+// withStringData returns a stored Secret with the current values of the keys that the request has in
+// stringData. The API server never stores that field, so drift would otherwise be invisible.
+func withStringData(stored *unstructured.Unstructured, in Request) *unstructured.Unstructured {
+	desired, ok := in.Object.Object["stringData"].(map[string]any)
+	if !ok || stored == nil || !isSecret(in.Object) {
+		return stored
+	}
+	data, _ := secretEntries(stored, "data")
+	plain := map[string]any{}
+	for key := range desired {
+		if value, ok := data[key]; ok {
+			plain[key] = decodeSecretValue(value)
+		}
+	}
+	return withTopLevelField(stored, "stringData", plain)
+}
+
+func withTopLevelField(object *unstructured.Unstructured, name string, value any) *unstructured.Unstructured {
+	out := &unstructured.Unstructured{Object: maps.Clone(object.Object)}
+	out.Object[name] = value
+	return out
+}
+
+// decodeSecretValue decodes a value that the API server or FoldStringData has validated.
+func decodeSecretValue(encoded string) string {
+	plain, _ := base64.StdEncoding.DecodeString(encoded)
+	return string(plain)
 }
 
 // secretEntries returns a copy of a Secret's data or stringData. A null value is an empty string,
@@ -110,10 +177,14 @@ func RedactSecretError(err error, object *unstructured.Unstructured) error {
 
 // quotesData reports whether the message contains one of the Secret's values.
 func quotesData(message string, secret *unstructured.Unstructured) bool {
-	data, _ := secretEntries(secret, "data")
+	folded, err := FoldStringData(secret)
+	if err != nil {
+		return true
+	}
+	data, _ := secretEntries(folded, "data")
 	for _, encoded := range data {
-		plain, _ := base64.StdEncoding.DecodeString(encoded) // Validated by FoldStringData.
-		if len(plain) > 0 && (strings.Contains(message, encoded) || strings.Contains(message, string(plain))) {
+		plain := decodeSecretValue(encoded)
+		if plain != "" && (strings.Contains(message, encoded) || strings.Contains(message, plain)) {
 			return true
 		}
 	}

@@ -73,16 +73,6 @@ func (s *scope) apply(ctx context.Context) error {
 	return nil
 }
 
-// applyOne applies a resource that is not part of the plan.
-func (s *scope) applyOne(ctx context.Context, res *render.Resource, objects Objects) error {
-	task := &applyTask{resource: res}
-	s.prepare(ctx, task, objects)
-	s.send(ctx, task)
-	task.writes.Flush()
-	s.report(task)
-	return task.err
-}
-
 // prepare builds the request. It is separate from send because Objects need not be safe for
 // concurrent use.
 func (s *scope) prepare(ctx context.Context, task *applyTask, objects Objects) {

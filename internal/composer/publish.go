@@ -10,11 +10,13 @@ import (
 	"fmt"
 	"slices"
 
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
+	"github.com/crosswatch-io/crosswatch/internal/apply"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/pipeline"
 	"github.com/crosswatch-io/crosswatch/internal/render"
@@ -35,7 +37,7 @@ func (s *scope) publish(ctx context.Context) error {
 		return nil
 	}
 	err := s.publishTo(ctx, name)
-	if apierror.IsWatchStarting(err) || ctx.Err() != nil {
+	if apierror.IsWatchStarting(err) || apierrors.IsConflict(err) && !apierror.IsWebhookDenial(err) || ctx.Err() != nil {
 		return fmt.Errorf("connection Secret %q: %w", name, errors.Join(err, ctx.Err()))
 	}
 	if err != nil {
@@ -93,11 +95,15 @@ func (s *scope) publishTo(ctx context.Context, name types.NamespacedName) error 
 	if err != nil {
 		return err
 	}
-	res := &render.Resource{Name: "connection details", Ref: ref, Object: desired}
-	before := len(s.out.Wrote)
-	err = s.applyOne(ctx, res, secrets)
-	s.out.Published = err == nil && len(s.out.Wrote) > before
-	return err
+	task := &applyTask{resource: &render.Resource{Name: "connection details", Ref: ref, Object: desired}}
+	s.prepare(ctx, task, secrets)
+	// A pipeline omits a detail whose source is missing, and this Secret may hold the last copy.
+	task.request.KeepSecretKeys = true
+	s.send(ctx, task)
+	task.writes.Flush()
+	s.report(task)
+	s.out.Published = task.outcome != apply.Unchanged
+	return task.err
 }
 
 // connectionSecret builds the Secret, filtered by ConnectionKeys if there are any.
@@ -108,7 +114,10 @@ func (s *scope) connectionSecret(name types.NamespacedName) (*unstructured.Unstr
 			data[key] = base64.StdEncoding.EncodeToString(value)
 		}
 	}
-	secret := &unstructured.Unstructured{Object: map[string]any{"type": xr.SecretTypeConnection, "data": data}}
+	secret := &unstructured.Unstructured{Object: map[string]any{"type": xr.SecretTypeConnection}}
+	if len(data) > 0 {
+		secret.Object["data"] = data
+	}
 	secret.SetGroupVersionKind(secretKind)
 	secret.SetNamespace(name.Namespace)
 	secret.SetName(name.Name)

@@ -32,9 +32,7 @@ type composedObjects map[types.NamespacedName]*composite
 func (c *checker) inspectComposed(ctx context.Context) {
 	for gvk, objects := range c.composed {
 		if gvk == secretKind {
-			c.add(Unknown, checkRunTime, "", "Composed Secrets were not read. Crosswatch removes keys that are no longer in their stringData; Crossplane keeps them.",
-				"Check that functions return every key in every reconcile, including generated passwords.")
-			continue
+			continue // The check does not read Secrets.
 		}
 		c.list(ctx, gvk, "", func(u *unstructured.Unstructured) {
 			if parent := objects[types.NamespacedName{Namespace: u.GetNamespace(), Name: u.GetName()}]; parent != nil {

@@ -96,11 +96,6 @@ func (c *checker) inspectComposite(x xr.XR) {
 		c.add(Blocker, checkRemoved, object, "Crosswatch does not publish connection details to external secret stores.",
 			"Replace publishConnectionDetailsTo with writeConnectionSecretToRef, and copy the Secret with a tool such as External Secrets Operator.")
 	}
-	if x.ConnectionSecretRef().Name != "" {
-		c.add(Unknown, checkRunTime, object,
-			"Connection Secrets were not read. Crosswatch removes keys that functions no longer return or that connectionSecretKeys omits; Crossplane keeps them.",
-			"Check that your applications use only keys that the pipeline returns in every reconcile.")
-	}
 }
 
 // inspectSelection records the XR as a user of its Composition and revision.

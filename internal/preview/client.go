@@ -90,18 +90,22 @@ func (c dryRunClient) Apply(ctx context.Context, name string, desired *unstructu
 		desired = desired.DeepCopy()
 		desired.SetResourceVersion("") // A precondition on a simulated object does not hold on the server.
 	}
+	folded, err := apply.FoldStringData(desired)
+	if err != nil {
+		return nil, err
+	}
 	current, simulated, err := c.state(ctx, name)
 	switch {
 	case err != nil:
 	case simulated && current.after != nil:
-		current.after, err = merge(apply.Owned(current.after, o.FieldManager, ""), desired, current.after)
+		current.after, err = merge(apply.Owned(current.after, o.FieldManager, ""), folded, current.after)
 	case c.isNamespaceNew():
-		current.after = asCreated(desired)
+		current.after = asCreated(folded)
 	default:
 		current.after, err = c.server().Apply(ctx, name, desired, o, subresources...)
 		// A proposed namespace is not in the overlay if the operator cannot read namespaces.
 		if apierrors.IsNotFound(err) && c.box.walk.requested.Has(namespaceKey(c.namespace)) {
-			current.after, err = asCreated(desired), nil
+			current.after, err = asCreated(folded), nil
 		}
 	}
 	if err != nil {

@@ -45,4 +45,10 @@ const (
 	// AnnotationRestoreAfter is set on an XR by the operator. It is a comma-separated list of the kinds
 	// (Kind.group) of nested XRs that record generated names. A restored XR waits for those XRs.
 	AnnotationRestoreAfter = "crosswatch.io/restore-after"
+	// AnnotationCopiedFrom is set on a claim's connection Secret by the operator. It is the UID of the
+	// XR's Secret that was last copied.
+	AnnotationCopiedFrom = "crosswatch.io/copied-from"
+	// AnnotationRetainedKeys is set on a claim's connection Secret by the operator. It is a
+	// comma-separated list of the keys that only an earlier Secret of the XR had.
+	AnnotationRetainedKeys = "crosswatch.io/retained-keys"
 )

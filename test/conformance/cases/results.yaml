@@ -17,17 +17,16 @@ steps:
   then:
   - {composed: one, is: {data: {pw: cmlnaHQ=}}}
 ---
-case: W1 a key that leaves stringData is removed
-contract: "Composed resources: a field that a function stops returning is removed"
-inCrossplane: Crossplane leaves the key in the Secret
+case: W1 a key that leaves stringData stays
+contract: "Composed resources: server-side apply, forced"
 pipeline: [{desire: {one: {object: {apiVersion: v1, kind: Secret, stringData: {pw: right, old: ann}}}}}]
 then:
 - {composed: one, is: {data: {pw: cmlnaHQ=, old: YW5u}}}
 steps:
 - when:
-  - pipeline: [{desire: {one: {object: {apiVersion: v1, kind: Secret, stringData: {pw: right}}}}}]
+  - pipeline: [{desire: {one: {object: {apiVersion: v1, kind: Secret, stringData: {pw: wrong}}}}}]
   then:
-  - {composed: one, is: {data: {pw: cmlnaHQ=, old: ~absent}}}
+  - {composed: one, is: {data: {pw: d3Jvbmc=, old: YW5u}}}
 ---
 case: W3 a map in the status is emptied
 contract: "XR: the desired status is applied; omitted fields are removed"

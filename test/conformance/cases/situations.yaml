@@ -118,7 +118,6 @@ then:
 ---
 case: S7 a change to connectionSecretKeys takes effect
 contract: "XRD, legacy only: connectionSecretKeys"
-inCrossplane: Crossplane retains keys that are no longer listed
 given:
 - {apiVersion: apiextensions.crossplane.io/v1, kind: CompositeResourceDefinition, metadata: {name: IDs.conformance.example.org}, spec: {group: conformance.example.org, names: {kind: Kind-ID, plural: IDs}, connectionSecretKeys: [user], defaultCompositionRef: {name: ID}, versions: [{name: v1, served: true, referenceable: true, schema: {openAPIV3Schema: {type: object}}}]}}
 - {apiVersion: apiextensions.crossplane.io/v1, kind: Composition, metadata: {name: ID}, spec: {compositeTypeRef: {apiVersion: conformance.example.org/v1, kind: Kind-ID}, mode: Pipeline, pipeline: [{step: one, functionRef: {name: scripted}, input: {apiVersion: conformance.example.org/v1, kind: Script, connection: {user: ann, port: "80"}}}]}}
@@ -132,7 +131,7 @@ steps:
 - when:
   - merge: {apiVersion: apiextensions.crossplane.io/v1, kind: CompositeResourceDefinition, metadata: {name: IDs.conformance.example.org}, spec: {connectionSecretKeys: [port]}}
   then:
-  - object: {apiVersion: v1, kind: Secret, metadata: {name: details, namespace: NAMESPACE}, data: {port: ODA=, user: ~absent}}
+  - object: {apiVersion: v1, kind: Secret, metadata: {name: details, namespace: NAMESPACE}, data: {port: ODA=, user: YW5u}}
 ---
 case: S9 a nested XR that is no longer desired is deleted after its resources
 contract: "Composed resources: an observed resource that no step desires is deleted (foreground)"

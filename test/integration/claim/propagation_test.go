@@ -148,6 +148,8 @@ func TestConnectionSecretIsCopiedWhileTheXRIsReady(t *testing.T) {
 	env.merge(claim, `spec: {writeConnectionSecretToRef: {name: renamed}}`)
 	env.waitSecret("renamed", "s")
 	env.merge(claim, `spec: {size: null}`)
+	env.waitField(claim, nil, "status", "value")
+	env.merge(env.secret(string(env.Get(env.xrOf(claim)).GetUID())), `data: null`)
 	env.waitField(env.secret("renamed"), nil, "data")
 	env.waitSecret("login", "s")
 	env.Delete(claim)

@@ -7,7 +7,6 @@ package differential
 
 import (
 	"context"
-	"encoding/base64"
 	"errors"
 	"fmt"
 	"maps"
@@ -155,14 +154,6 @@ func renderComposed(xr *object, key string, desired *fnv1.Resource) *object {
 	obj.SetLabels(labels.Merge(obj.GetLabels(), labels.Set{"crossplane.io/composite": xrName}))
 	obj.SetAnnotations(map[string]string{resourceNameAnnotation: key})
 	obj.SetOwnerReferences([]metav1.OwnerReference{*metav1.NewControllerRef(xr, xr.GroupVersionKind())})
-	// stringData must behave like data. Applied as is, a key that is no longer desired would stay.
-	for name, value := range get[map[string]any](obj.Object, "stringData") {
-		set(obj.Object, "data."+name, base64.StdEncoding.EncodeToString(fmt.Append(nil, value)))
-	}
-	delete(obj.Object, "stringData")
-	if obj.GetKind() == "Secret" && len(get[map[string]any](obj.Object, "data")) == 0 {
-		delete(obj.Object, "data")
-	}
 	return obj
 }
 

@@ -23,8 +23,11 @@ const (
 // composed holds the templates of composed resources, by composition resource name.
 var composed = map[string]template{
 	"secret": {`{apiVersion: v1, kind: Secret, metadata: {name: secret}}`, map[string]string{
+		"data": byteMaps,
+	}},
+	// With both fields in one Secret, a plain apply loses keys that the engine keeps.
+	"plain": {`{apiVersion: v1, kind: Secret, metadata: {name: plain}}`, map[string]string{
 		"stringData": stringMaps,
-		"data":       byteMaps,
 	}},
 	// The engine derives the name of this resource.
 	"config": {`{apiVersion: v1, kind: ConfigMap}`, map[string]string{
