@@ -22,6 +22,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/engine"
 	"github.com/crosswatch-io/crosswatch/internal/function"
 	"github.com/crosswatch-io/crosswatch/internal/pipeline"
+	"github.com/crosswatch-io/crosswatch/internal/render"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
@@ -299,6 +300,7 @@ func (s *scope) composerInput(record composer.Recorder, deletions composer.Delet
 	return composer.Input{
 		XR: s.xr, Kind: s.kind(), Revision: s.revision, Record: record, Deletions: deletions, IsLegacyXR: s.isLegacyXR,
 		ConnectionKeys: s.definition.Spec.ConnectionSecretKeys, ForbidAdoption: s.config.ForbidAdoption,
+		Restore: render.RestoreApprovalOf(s.xr, s.definition, s.config.Group),
 	}
 }
 

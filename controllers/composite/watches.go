@@ -53,7 +53,7 @@ func SetupWatches(ctx context.Context, mgr ctrl.Manager, config WatchConfig) err
 
 	err := ctrl.NewControllerManagedBy(mgr).
 		Named("enqueue-by-definition").
-		Watches(&v1.CompositeResourceDefinition{}, &handler.EnqueueRequestForObject{}, builder.WithPredicates(specChanged)).
+		Watches(&v1.CompositeResourceDefinition{}, &handler.EnqueueRequestForObject{}, builder.WithPredicates(predicate.Or(specChanged, approvalChanged))).
 		Complete(&definitionHandler{base, config.Group.WithKind(v1.KindCompositeResourceDefinition)})
 	if err != nil {
 		return fmt.Errorf("cannot watch CompositeResourceDefinitions: %w", err)
@@ -151,6 +151,15 @@ var specChanged = predicate.Funcs{
 	CreateFunc: func(event.CreateEvent) bool { return false },
 	DeleteFunc: func(event.DeleteEvent) bool { return false },
 	UpdateFunc: func(e event.UpdateEvent) bool { return e.ObjectOld.GetGeneration() != e.ObjectNew.GetGeneration() },
+}
+
+// approvalChanged accepts the updates of an XRD that approve a restore or end the approval.
+var approvalChanged = predicate.Funcs{
+	CreateFunc: func(event.CreateEvent) bool { return false },
+	DeleteFunc: func(event.DeleteEvent) bool { return false },
+	UpdateFunc: func(e event.UpdateEvent) bool {
+		return e.ObjectOld.GetAnnotations()[v1.AnnotationApproveRestore] != e.ObjectNew.GetAnnotations()[v1.AnnotationApproveRestore]
+	},
 }
 
 // budgetChanged accepts the events that can affect held deletions, and ignores updates of the count.

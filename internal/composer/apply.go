@@ -124,7 +124,7 @@ func (s *scope) sendOnce(ctx context.Context, task *applyTask) {
 		task.err = err
 		return
 	}
-	adopting, err := s.checkOwner(ref, existing)
+	adopting, err := s.checkOwner(ref, req.Resource, existing)
 	if err != nil {
 		task.err = err
 		return
@@ -182,20 +182,21 @@ func (s *scope) existingObject(ctx context.Context, ref dependency.Reference, re
 }
 
 // checkOwner returns an error if the XR is not allowed to write the object. It reports whether a
-// write would adopt an object that is not marked as the XR's.
-func (s *scope) checkOwner(ref dependency.Reference, existing *unstructured.Unstructured) (adopting bool, err error) {
+// write would adopt an object only because it has the desired name.
+func (s *scope) checkOwner(ref dependency.Reference, resource schema.GroupVersionResource, existing *unstructured.Unstructured) (adopting bool, err error) {
 	switch {
-	case existing == nil, s.owns(existing):
+	case existing == nil, s.state.Controls(existing):
 		return false, nil
 	case s.state.IsForeign(existing):
 		return false, foreignError(ref, existing)
-	case render.IdentityOf(ref) == render.IdentityOf(s.state.ConnectionSecret.Ref):
-		return false, nil // Connection Secrets have no label; see mayPublishTo.
-	case s.in.ForbidAdoption:
+	case s.state.ObservedAt(ref) != nil, s.applier.HasApplied(s.requestFor(ref, resource)):
+		return false, nil // See checkProof and observeConnection.
+	case s.in.ForbidAdoption && existing.GetLabels()[v1.LabelComposite] != string(s.in.XR.GetUID()):
+		// The label must have the UID, because a tenant can give its XR any name.
 		return false, fmt.Errorf("%s already exists and the operator runs with --forbid-adoption: use another name, or label the object %s=%s",
-			ref, v1.LabelComposite, s.in.XR.CompositeLabel())
+			ref, v1.LabelComposite, s.in.XR.GetUID())
 	}
-	return true, nil
+	return true, s.checkProof(ref, resource, existing, "use another name")
 }
 
 // isClaimable reports whether the request creates or adopts an XR that a claim could bind.

@@ -117,11 +117,14 @@ type Input struct {
 	// concurrently.
 	IsLegacyXR func(context.Context, schema.GroupResource) bool
 
+	// Restore is the XR's approval to adopt resources that have lost their controller.
+	Restore render.RestoreApproval
+
 	// BypassCache calls every function even if its response is cached.
 	BypassCache bool
 	// AlwaysApply applies every composed resource even if it matches its desired state.
 	AlwaysApply bool
-	// ForbidAdoption fails a resource whose name is taken by an object that is not marked as the XR's.
+	// ForbidAdoption fails a resource whose name is taken by an object that no XR composed.
 	ForbidAdoption bool
 }
 
@@ -193,7 +196,7 @@ func (c *Composer) Compose(ctx context.Context, in Input) (Output, error) {
 	var rediscovered []dependency.Reference
 	for attempt := 1; ; attempt++ {
 		r := &scope{Composer: c, in: in, key: keyOfXR(in.XR), out: Output{XR: in.XR}, rediscovered: rediscovered}
-		r.state = render.State{XR: in.XR, Scope: in.Scope}
+		r.state = render.State{XR: in.XR, Scope: in.Scope, Restore: in.Restore}
 		err := r.compose(ctx)
 		unconfirmed := errors.Is(err, ErrUnconfirmed)
 		if !unconfirmed && !errors.Is(err, errObservationIncomplete) || attempt == maxAttempts {

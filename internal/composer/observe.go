@@ -11,18 +11,18 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	watchv1alpha1 "github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/render"
-	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
-// observe reads the XR's referenced resources. It skips those that are missing or not marked as
-// the XR's, because users can edit the references. Of two objects with one resource name, functions
-// receive the first, so rediscovered objects come first.
+// observe reads the XR's referenced resources. Users can edit the references, so each object needs
+// proof that it is the XR's. Of two objects with one resource name, functions receive the first, so
+// rediscovered objects come first.
 func (s *scope) observe(ctx context.Context) error {
 	refs := slices.Concat(s.rediscovered, s.state.ResourceRefs())
 	if err := s.probeKinds(ctx, refs); err != nil {
@@ -67,8 +67,8 @@ func (s *scope) observeOne(ctx context.Context, ref dependency.Reference) error 
 		s.state.Missing = append(s.state.Missing, ref)
 		return nil
 	}
-	if !s.owns(object) {
-		return nil
+	if err := s.checkProof(ref, objects.Resource(), object, "remove it from resourceRefs"); err != nil || s.state.IsForeign(object) {
+		return err
 	}
 	name := object.GetAnnotations()[v1.AnnotationCompositionResourceName]
 	if name == "" {
@@ -86,20 +86,30 @@ func (s *scope) observeOne(ctx context.Context, ref dependency.Reference) error 
 	return nil
 }
 
-// owns reports whether the object is marked as the XR's: by its controller reference or, if it has
-// none, as after a restore, by its composite label.
-func (s *scope) owns(object *unstructured.Unstructured) bool {
-	if s.state.Controls(object) {
-		return true
+// checkProof returns an error if the object may be a composed resource of this XR or of another, so
+// that it is safe neither to adopt it nor to replace it. Labels, annotations, references and managed
+// fields prove nothing, because a tenant can copy them. otherwise is the remedy if it is another's.
+func (s *scope) checkProof(ref dependency.Reference, resource schema.GroupVersionResource, object *unstructured.Unstructured, otherwise string) error {
+	name := object.GetAnnotations()[v1.AnnotationCompositionResourceName]
+	switch {
+	case name == "", s.state.Controls(object):
+		return nil
+	case s.state.IsForeign(object):
+		return s.checkPredecessor(ref, metav1.GetControllerOfNoCopy(object))
+	case s.state.Derives(name, ref.Name), s.applier.HasApplied(s.requestFor(ref, resource)):
+		return nil // The XR composed it under its current UID, and the owner reference was removed.
 	}
-	root := s.key
-	root.Name = s.in.XR.CompositeLabel()
-	if s.state.IsForeign(object) || object.GetLabels()[v1.LabelComposite] != root.Name {
-		return false
+	return s.state.Restore.Require(ref.String()+", which has no controller,", otherwise)
+}
+
+// checkPredecessor returns an error if the controller is this XR under an earlier UID.
+func (s *scope) checkPredecessor(ref dependency.Reference, controller *metav1.OwnerReference) error {
+	kind := schema.FromAPIVersionAndKind(controller.APIVersion, controller.Kind).GroupKind()
+	if kind != s.in.XR.GroupVersionKind().GroupKind() || controller.Name != s.key.Name {
+		return nil
 	}
-	// A nested XR has its root's label, but a user can also copy the label of another XR.
-	rootManager := fieldManagerOf(s.in.Group, s.in.XR.GroupVersionKind().GroupKind(), root)
-	return root == s.key || !slices.ContainsFunc(xr.ManagedFields(object), func(e xr.ManagedFieldsEntry) bool { return e.Manager == rootManager })
+	return fmt.Errorf("%s is controlled by an earlier XR of this name: wait for the garbage collector to delete it, "+
+		"or remove its owner reference to keep it", ref)
 }
 
 // latest returns the cached object, or reads it from the API server if the cache predates this XR's

@@ -11,6 +11,7 @@ import (
 	"slices"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 
@@ -62,11 +63,24 @@ func (s *scope) observeConnection(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("cannot observe connection Secret %q: %w", name, err)
 	}
-	if secret != nil && s.mayPublishTo(secret) {
-		s.state.ConnectionSecret = render.Observation{Ref: ref, Object: secret}
-		s.state.ConnectionSecret.ConnectionDetails, err = pipeline.DecodeSecretData(secret)
+	if secret == nil || !s.mayPublishTo(secret) {
+		return nil
 	}
+	if err := s.checkSecretProof(ref, secrets, secret); err != nil {
+		return err
+	}
+	s.state.ConnectionSecret = render.Observation{Ref: ref, Object: secret}
+	s.state.ConnectionSecret.ConnectionDetails, err = pipeline.DecodeSecretData(secret)
 	return err
+}
+
+// checkSecretProof returns an error if a tenant may have named another XR's orphaned Secret. A claim
+// cannot name its XR's Secret, but a Composition can derive that of a nested XR from a claim.
+func (s *scope) checkSecretProof(ref dependency.Reference, secrets Objects, secret *unstructured.Unstructured) error {
+	if s.state.Controls(secret) || metav1.GetControllerOfNoCopy(s.in.XR) == nil || s.applier.HasApplied(s.requestFor(ref, secrets.Resource())) {
+		return nil
+	}
+	return s.state.Restore.Require(ref.String()+", which has no controller,", "name another Secret in spec.writeConnectionSecretToRef")
 }
 
 // mayPublishTo reports whether the XR may read and write an existing Secret. The XR's author can
@@ -89,6 +103,11 @@ func (s *scope) publishTo(ctx context.Context, name types.NamespacedName) error 
 	}
 	if existing != nil && !s.mayPublishTo(existing) {
 		return fmt.Errorf("%s already exists and does not belong to this XR: name another Secret in spec.writeConnectionSecretToRef", ref)
+	}
+	if existing != nil {
+		if err := s.checkSecretProof(ref, secrets, existing); err != nil {
+			return err
+		}
 	}
 
 	desired, err := s.connectionSecret(name)

@@ -123,24 +123,41 @@ func (s *scope) checkObservation(ctx context.Context) error {
 	}
 	observed := s.state.ByName()
 	for _, res := range s.draft.Resources {
-		if res.Err != nil || observed[res.Name] != nil {
-			continue
-		}
-		// A restored object has no owner reference, but it has the desired name and our annotation.
-		// A read error is reported for this resource when it is applied.
-		existing, err := s.informers[render.IdentityOf(res.Ref)].Get(ctx, res.Ref.Namespace, res.Ref.Name)
-		if err != nil || existing == nil || !s.isMarkedAs(existing, res.Name) {
-			continue
-		}
-		s.rediscovered = append(s.rediscovered, res.Ref)
-		if err := s.observeOne(ctx, res.Ref); err != nil {
-			return err
+		if err := s.observeDesired(ctx, res, observed[res.Name] != nil); err != nil {
+			return fmt.Errorf("resource %q: %w", res.Name, err)
 		}
 	}
 	if s.rediscoverShadowed(observed) || len(s.state.Observed) > before {
 		return errObservationIncomplete
 	}
 	return nil
+}
+
+// observeDesired observes an unreferenced object that has the resource's desired name and is marked
+// as that resource, as after a restore. sent is true if functions received the resource.
+func (s *scope) observeDesired(ctx context.Context, res *render.Resource, sent bool) error {
+	if res.Err != nil {
+		// If the XR lost its references, the kind may have objects that functions did not receive.
+		// New references would hide those objects from every later search.
+		composed := len(s.state.Observed) > 0 || s.state.ConnectionSecret.Object != nil
+		if composed && !isUnserved(res.Err) && !s.in.XR.ResourceRefsAppliedBy(s.in.Group.OwnerComposite()) {
+			return res.Err
+		}
+		return nil
+	}
+	if s.state.ObservedAt(res.Ref) != nil {
+		return nil
+	}
+	objects := s.informers[render.IdentityOf(res.Ref)]
+	existing, _ := objects.Get(ctx, res.Ref.Namespace, res.Ref.Name) // The apply reports a read error.
+	if existing == nil || s.state.IsForeign(existing) {
+		return nil
+	}
+	if err := s.checkProof(res.Ref, objects.Resource(), existing, "use another name"); err != nil || sent || !s.isMarkedAs(existing, res.Name) {
+		return err
+	}
+	s.rediscovered = append(s.rediscovered, res.Ref)
+	return s.observeOne(ctx, res.Ref)
 }
 
 // rediscoverShadowed reports whether a desired object exists that the functions did not receive,

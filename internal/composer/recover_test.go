@@ -70,6 +70,23 @@ func TestReplacedXRSkipsResourcesThatCannotBeWatched(t *testing.T) {
 	}
 }
 
+func TestReplacedXRWritesNothingWhileADesiredKindCannotBeWatched(t *testing.T) {
+	f := newFixture(v1.ScopeNamespaced, "make")
+	login := object{"apiVersion": "v1", "kind": "Secret"}
+	f.desires("make", map[string]object{"db": thing("db", object{"size": 1}), "login": login})
+	f.tracked = append(f.tracked, dependency.ResolvedReference{Reference: mustCompose(t, f).Resources[0].Ref, Resource: things})
+	f.replaceXR(object{})
+
+	f.watches["Secret"] = watchv1alpha1.WatchForbidden
+	f.desires("make", map[string]object{"db": thing("db", object{"size": 2}), "login": login})
+	if _, err := f.compose(t); err == nil {
+		t.Error("got no error for the forbidden kind")
+	}
+	if writes := f.writes(); len(writes) > 0 {
+		t.Errorf("got writes %v, want none", writes)
+	}
+}
+
 func TestReplacedXRObservesTheSuccessorOfATerminatingResource(t *testing.T) {
 	f := newFixture(v1.ScopeNamespaced, "make")
 	f.composeThing(t, "old")

@@ -73,6 +73,7 @@ func NewComposite(in CompositeInput) (*Composite, error) {
 	x.DefaultConnectionSecretRef(ptr.Deref(composition.Spec.WriteConnectionSecretsToNamespace, ""))
 
 	c := &Composite{original: original, legacy: legacy, steps: composition.Spec.Pipeline, state: render.State{XR: x, Scope: v1.ScopeCluster}}
+	c.state.Restore.Granted = true // The user vouches for the observed resources.
 	if x.GetNamespace() != "" {
 		c.state.Scope = v1.ScopeNamespaced
 	}

@@ -23,7 +23,7 @@ const secretsPolicyFix = "To lift the restriction for all tenants, " +
 var secretKind = corev1.SchemeGroupVersion.WithKind("Secret")
 
 // composite is the part of an XR that stays in memory while its resources are listed.
-type composite struct{ object, namespace, label string }
+type composite struct{ object, namespace string }
 
 // composedObjects maps the composed objects of one kind to their XRs.
 type composedObjects map[types.NamespacedName]*composite
@@ -43,10 +43,10 @@ func (c *checker) inspectComposed(ctx context.Context) {
 }
 
 func (c *checker) inspectComposedObject(u *unstructured.Unstructured, parent *composite) {
-	if metav1.GetControllerOf(u) == nil && u.GetLabels()[v1.LabelComposite] != parent.label {
+	if metav1.GetControllerOf(u) == nil && u.GetAnnotations()[v1.AnnotationCompositionResourceName] != "" {
 		c.add(Blocker, checkComposed, describe(u),
-			"These composed resources have neither a controller nor their XR's label, so Crosswatch would ignore them and could create duplicates.",
-			"Copy the label "+v1.LabelComposite+" from the XR that references them.")
+			"These composed resources have no controller, so their XRs could stop until an administrator approves the adoption.",
+			"Let Crossplane reconcile the XRs, or annotate their XRDs with "+v1.AnnotationApproveRestore+" during the migration.")
 	}
 	if namespace := stringAt(u.Object, "spec", "writeConnectionSecretToRef", "namespace"); namespace != "" && parent.namespace != "" && namespace != parent.namespace {
 		c.add(Blocker, checkSecrets, parent.object,

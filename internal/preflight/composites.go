@@ -116,7 +116,7 @@ func (c *checker) inspectSelection(x xr.XR, d *v1.CompositeResourceDefinition) {
 }
 
 func (c *checker) inspectResourceRefs(ctx context.Context, x xr.XR) {
-	parent := &composite{object: describe(x.Unstructured), namespace: x.GetNamespace(), label: x.CompositeLabel()}
+	parent := &composite{object: describe(x.Unstructured), namespace: x.GetNamespace()}
 	seen := sets.New[xr.Ref]()
 	for _, ref := range x.ResourceRefs() {
 		if ref.Name == "" {

@@ -68,6 +68,9 @@ func Render(ctx context.Context, state *State, out pipeline.Output, lookup Scope
 	if err := d.render(); err != nil {
 		return d, err
 	}
+	if err := d.checkEchoedNames(); err != nil {
+		return d, err
+	}
 	if err := d.restoreNames(); err != nil {
 		return d, err
 	}

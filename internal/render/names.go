@@ -21,6 +21,34 @@ import (
 // generatedSuffix matches the end of a derived name, or of a random one from Crossplane v1.
 var generatedSuffix = regexp.MustCompile(`^([0-9a-f]{12}|[0-9a-z]{5})$`)
 
+// derivedName matches a name that may have been derived from the UID of an XR.
+var derivedName = regexp.MustCompile(`-[0-9a-f]{12}$`)
+
+// Derives reports whether the object name was derived from this XR's UID for the resource.
+func (s *State) Derives(resourceName, objectName string) bool {
+	return strings.HasSuffix(objectName, xr.NameSuffix(s.XR.GetUID(), resourceName))
+}
+
+// checkEchoedNames returns an error if a resource would take another XR's generated name from an
+// object of another kind. Functions often return the observed name, and a tenant can create a
+// ConfigMap that has any name and poses as a resource of its XR.
+func (d *Draft) checkEchoedNames() error {
+	for _, res := range d.Resources {
+		name := res.Ref.Name
+		if res.generated || !derivedName.MatchString(name) || d.state.Derives(res.Name, name) || strings.HasSuffix(name, string(d.state.XR.GetUID())) {
+			continue
+		}
+		namesakes := slices.DeleteFunc(slices.Clone(d.state.Observed), func(o *Observation) bool {
+			return o.Name != res.Name || o.Ref.Name != name || o.Ref.Namespace == ""
+		})
+		sameKind := func(o *Observation) bool { return o.Ref.GVK.GroupKind() == res.Ref.GVK.GroupKind() }
+		if len(namesakes) > 0 && !slices.ContainsFunc(namesakes, sameKind) {
+			return d.state.Restore.Require("the generated name of "+namesakes[0].Ref.String(), "delete that object")
+		}
+	}
+	return nil
+}
+
 // setGenerateName sets metadata.generateName to the prefix of a generated name, as Crossplane does.
 func setGenerateName(object *unstructured.Unstructured, prefix string) {
 	for _, candidate := range []string{prefix, xr.NamePrefix(prefix)} {
@@ -42,8 +70,12 @@ func (d *Draft) restoreNames() error {
 		return desired[IdentityOf(ref)] || d.named[IdentityOf(ref)]
 	})
 	recorded := d.state.XR.GeneratedNames()
-	if recorded == nil && hasBeenComposed(d.state.XR) {
+	if recorded == nil && d.state.composedUnderCurrentUID() {
 		return nil // The referenced objects were deleted, and are not waiting to be restored.
+	}
+
+	if !d.state.Restore.Granted {
+		return d.checkUnapprovedNames(unclaimed, recorded)
 	}
 
 	claimed := map[Identity]bool{}
@@ -62,6 +94,32 @@ func (d *Draft) restoreNames() error {
 		res.Object.SetName(res.Ref.Name)
 	}
 	return nil
+}
+
+// checkUnapprovedNames returns an error if the XR may be a restored one whose names would be lost.
+// Without approval they are never reused: providers use a name to find the external resource, and a
+// tenant can record the name of another tenant's. An XR that is in service derives new names.
+func (d *Draft) checkUnapprovedNames(missing []dependency.Reference, recorded map[string]string) error {
+	if d.state.composedUnderCurrentUID() {
+		return nil
+	}
+	var foreign []dependency.Reference
+	for _, res := range d.Resources {
+		foreign = append(foreign, slices.DeleteFunc(d.earlierReferences(res, missing, recorded), func(ref dependency.Reference) bool {
+			return d.state.Derives(res.Name, ref.Name)
+		})...)
+	}
+	// A staged pipeline desires some of the recorded resources only later.
+	for _, name := range slices.Sorted(maps.Keys(recorded)) {
+		i := slices.IndexFunc(missing, func(ref dependency.Reference) bool { return ref.Name == recorded[name] })
+		if i >= 0 && !d.state.Derives(name, recorded[name]) {
+			foreign = append(foreign, missing[i])
+		}
+	}
+	if len(foreign) == 0 {
+		return nil
+	}
+	return d.state.Restore.Require("the name of "+foreign[0].String()+", which does not exist,", "remove it from resourceRefs")
 }
 
 // earlierReferences returns the references that may have been generated for the resource. Without
@@ -102,6 +160,17 @@ func hasBeenComposed(x xr.XR) bool {
 	})
 }
 
+// composedUnderCurrentUID is like hasBeenComposed, but is not misled by a status that was restored
+// with the XR. It chooses between waiting and deriving new names, and so never grants anything.
+func (s *State) composedUnderCurrentUID() bool {
+	created := s.XR.GetCreationTimestamp()
+	isCurrent := func(c commonv1.Condition) bool {
+		return c.Type == commonv1.TypeReady && !c.LastTransitionTime.Before(&created)
+	}
+	return hasBeenComposed(s.XR) && (slices.ContainsFunc(s.XR.Conditions(), isCurrent) ||
+		slices.ContainsFunc(s.Observed, func(o *Observation) bool { return s.Controls(o.Object) }))
+}
+
 // awaitingAdoption returns, by resource name, the references from before a restore that the pipeline
 // does not desire at present. Pipelines often desire a resource only once another is ready, and a
 // restore removes all status. Dropping such a reference would lead to a duplicate later.
@@ -124,7 +193,7 @@ func (d *Draft) awaitingAdoption() map[string]dependency.Reference {
 
 	awaiting := map[string]dependency.Reference{}
 	for name, objectName := range recorded {
-		if _, desired := d.desired[name]; desired || strings.HasSuffix(objectName, xr.NameSuffix(d.state.XR.GetUID(), name)) {
+		if _, desired := d.desired[name]; desired || d.state.Derives(name, objectName) {
 			continue
 		}
 		if i := slices.IndexFunc(unowned, func(ref dependency.Reference) bool { return ref.Name == objectName }); i >= 0 {

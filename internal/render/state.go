@@ -25,6 +25,8 @@ import (
 type State struct {
 	XR    xr.XR
 	Scope v1.Scope
+	// Restore says whether the XR is trusted about objects and names that it cannot prove to own.
+	Restore RestoreApproval
 
 	// Observed lists the composed resources that exist.
 	Observed []*Observation

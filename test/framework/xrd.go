@@ -9,6 +9,7 @@ import (
 	"time"
 
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/sets"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -73,6 +74,20 @@ func (env *Env) DeleteSharedKinds() {
 		env.Delete(XRD(kind, v1.ScopeNamespaced, OpenSchema))
 		env.Cluster.SharedKinds.Delete(kind)
 	}
+}
+
+// ApproveRestore approves a restore of the kind's XRs in the test's namespace, and keeps the
+// approvals of other tests. The returned function ends the approval.
+func (env *Env) ApproveRestore(kind schema.GroupVersionKind) (revoke func()) {
+	env.T.Helper()
+	edit := func(change func(approved string) string) {
+		Update(env, XRD(kind.Kind, v1.ScopeNamespaced, OpenSchema), func(d *v1.CompositeResourceDefinition) {
+			metav1.SetMetaDataAnnotation(&d.ObjectMeta, v1.AnnotationApproveRestore, change(d.Annotations[v1.AnnotationApproveRestore]))
+		})
+	}
+	entry := env.Namespace + ","
+	edit(func(approved string) string { return approved + entry })
+	return func() { edit(func(approved string) string { return strings.ReplaceAll(approved, entry, "") }) }
 }
 
 // WaitCreatable waits until a CRD is old enough that the API server no longer delays create

@@ -45,6 +45,10 @@ const (
 	// AnnotationRestoreAfter is set on an XR by the operator. It is a comma-separated list of the kinds
 	// (Kind.group) of nested XRs that record generated names. A restored XR waits for those XRs.
 	AnnotationRestoreAfter = "crosswatch.io/restore-after"
+	// AnnotationApproveRestore is set on an XRD by an administrator. It is a comma-separated list of
+	// the namespaces whose XRs may adopt resources without a controller and reuse recorded names, or
+	// "*" for all XRs. A cluster-scoped XR belongs to the namespace of its claim.
+	AnnotationApproveRestore = "crosswatch.io/approve-restore"
 	// AnnotationCopiedFrom is set on a claim's connection Secret by the operator. It is the UID of the
 	// XR's Secret that was last copied.
 	AnnotationCopiedFrom = "crosswatch.io/copied-from"

@@ -293,7 +293,7 @@ func (o *Options) addSafeguardFlags(fs *flag.FlagSet) {
 	fs.DurationVar(&o.DeletionGracePeriod, "deletion-grace-period", o.DeletionGracePeriod,
 		"How long a composed resource must remain undesired before it is deleted. Compositions can override it.")
 	fs.BoolVar(&o.ForbidAdoption, "forbid-adoption", o.ForbidAdoption,
-		"Report an error instead of adopting an existing object that has the name of a desired resource and is not labeled as the XR's.")
+		"Report an error instead of adopting an existing object that has the name of a desired resource and is not labeled with the XR's UID.")
 }
 
 // certificateNamespace returns the namespace of the client certificate for function calls.

@@ -194,6 +194,10 @@ func (e *establisher) prepare(ctx context.Context, desired, live *unstructured.U
 		// An upgrade must not move an XRD that an administrator assigned to a shard.
 		desired.SetLabels(labels.Merge(labels.Set{shard.Label: name}, desired.GetLabels()))
 	}
+	if tenants, ok := live.GetAnnotations()[v1.AnnotationApproveRestore]; ok {
+		// A restored package establishes its XRDs again while their XRs need the approval.
+		desired.SetAnnotations(labels.Merge(desired.GetAnnotations(), labels.Set{v1.AnnotationApproveRestore: tenants}))
+	}
 	desired.SetOwnerReferences(owners(live, e.revision))
 	if desired.GetKind() == kindMRD {
 		if err := e.setState(ctx, desired, live); err != nil {

@@ -111,13 +111,14 @@ steps:
   then:
   - xr: {status: {note: two, conditions: [{type: Synced, status: "False"}, {type: Ready, status: "True"}]}}
 ---
-case: W22 a restored XR creates its resource under the referenced name
+case: W22 a referenced name is not reused without approval
 contract: "Composed resources: references are persisted to resourceRefs before anything is created"
 inCrossplane: Crossplane derives a new name
 pipeline: [{desire: {one: {object: {apiVersion: v1, kind: ConfigMap}}}}]
 xr: {spec: {crossplane: {resourceRefs: [{apiVersion: v1, kind: ConfigMap, name: ID-0123456789ab}]}}}
 then:
-- {composed: one, is: {metadata: {name: ID-0123456789ab}}}
+- xr: {status: {conditions: [{type: Synced, status: "False", message: /approve-restore/}]}}
+- notFound: {apiVersion: v1, kind: ConfigMap, metadata: {name: ID-0123456789ab, namespace: NAMESPACE}}
 ---
 case: W22 a restored XR waits if its references are ambiguous
 contract: "Composed resources: references are persisted to resourceRefs before anything is created"
@@ -125,8 +126,12 @@ inCrossplane: Crossplane derives new names
 pipeline: [{desire: {one: {object: {apiVersion: v1, kind: ConfigMap}}, two: {object: {apiVersion: v1, kind: ConfigMap}}}}]
 xr: {spec: {crossplane: {resourceRefs: [{apiVersion: v1, kind: ConfigMap, name: ID-aaaaaaaaaaaa}, {apiVersion: v1, kind: ConfigMap, name: ID-bbbbbbbbbbbb}]}}}
 then:
-- xr: {status: {conditions: [{type: Synced, status: "False", message: /restore the referenced objects/}]}}
+- xr: {status: {conditions: [{type: Synced, status: "False", message: /approve-restore/}]}}
 steps:
+- when:
+  - merge: {apiVersion: apiextensions.crossplane.io/v2, kind: CompositeResourceDefinition, metadata: {name: widgets.conformance.example.org, annotations: {crosswatch.io/approve-restore: NAMESPACE}}}
+  then:
+  - xr: {status: {conditions: [{type: Synced, status: "False", message: /restore the referenced objects/}]}}
 - when:
   - apply: {apiVersion: v1, kind: ConfigMap, metadata: {name: ID-aaaaaaaaaaaa, namespace: NAMESPACE, labels: {crossplane.io/composite: ID}, annotations: {crossplane.io/composition-resource-name: two}}}
   then:

@@ -19,9 +19,11 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/utils/ptr"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 )
 
@@ -51,7 +53,10 @@ func TestW21Restore(t *testing.T) {
 		c := newCluster(t)
 		c.restore(shuffled(original, 20), false)
 		c.startOperator()
+		c.checkAwaitsApproval(original)
+		c.approve("*")
 		c.checkRestored(original)
+		c.approve("")
 		c.eventually(func() error { return diff(original, c.export(), backup.contents) })
 		c.checkFieldsCanBeRemoved()
 	})
@@ -65,6 +70,7 @@ func TestW21Restore(t *testing.T) {
 		})
 		c.restore(dependents, true)
 		c.restore(owners, true)
+		c.approve("*")
 		c.checkRestored(original)
 		c.checkFieldsCanBeRemoved()
 	})
@@ -83,6 +89,7 @@ func TestW21Restore(t *testing.T) {
 		upgraded, _ := original.split(func(o *unstructured.Unstructured) bool { return o.GetLabels()[pkgv1.LabelParentPackage] == "database" })
 		c.restore(upgraded, false)
 		c.restore(owners, false)
+		c.approve("*")
 		c.waitHealthy(pinnedXR)
 		c.restore(dependents, false)
 		c.checkRestored(original)
@@ -136,6 +143,42 @@ func (c *cluster) setVersion(version string) {
 	c.t.Helper()
 	c.kubectl("patch", "composition/databases", "--type=json", "-p",
 		`[{"op":"replace","path":"/spec/pipeline/0/input/version","value":"`+version+`"}]`)
+}
+
+// approve sets the approval of all XRDs, as in docs/backup-restore.md.
+func (c *cluster) approve(namespaces string) {
+	c.t.Helper()
+	c.kubectl("annotate", "--overwrite", "--all", "compositeresourcedefinitions.v1.apiextensions.crossplane.io", v1.AnnotationApproveRestore+"="+namespaces)
+}
+
+// checkAwaitsApproval checks that every XR with resources stops and says how to approve, and that
+// no XR, composed resource or connection Secret was created, changed or deleted.
+func (c *cluster) checkAwaitsApproval(original backup) {
+	c.t.Helper()
+	xrs, _ := original.split(func(o *unstructured.Unstructured) bool {
+		return len(xr.New(o, true).ResourceRefs())+len(xr.New(o, false).ResourceRefs()) > 0
+	})
+	if len(xrs) == 0 {
+		c.t.Fatal("the backup has no XR with resources")
+	}
+	for _, o := range xrs {
+		c.eventually(func() error {
+			c.runPods()
+			live := o.DeepCopy()
+			framework.Must(c.t, c.client.Get(c.t.Context(), client.ObjectKeyFromObject(o), live))
+			if synced := fmt.Sprint(framework.FindCondition(live, "Synced")); !strings.Contains(synced, v1.AnnotationApproveRestore) {
+				return fmt.Errorf("%s does not ask for approval: %s", keyOf(o), synced)
+			}
+			return nil
+		})
+	}
+	composed := func(b backup) map[string]string {
+		matching, _ := b.split(func(o *unstructured.Unstructured) bool {
+			return o.GetLabels()[v1.LabelComposite] != "" || o.Object["type"] == xr.SecretTypeConnection
+		})
+		return matching.contents()
+	}
+	framework.Must(c.t, diff(original, c.export(), composed))
 }
 
 // checkRestored checks that everything becomes healthy, that the same objects exist with the same

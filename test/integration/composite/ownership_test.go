@@ -109,6 +109,7 @@ func TestW20ClientSideFieldsOfCrossplaneAreRemoved(t *testing.T) {
 	existing.Finalizers = []string{"example.org/hold"}
 	env.Must(env.Client.Create(t.Context(), existing, client.FieldOwner("crossplane")))
 	framework.Update(env.Env, existing, func(c *corev1.ConfigMap) { c.Data["other"] = "3" })
+	env.ApproveRestore(kind) // The object predates the XR, so it has no controller.
 
 	xr := env.CreateXR(kind, "xr", env.parseYAML(`resources: {settings: {apiVersion: v1, kind: ConfigMap, metadata: {name: settings}, data: {a: "1"}}}`))
 	env.WaitReady(xr)
@@ -157,6 +158,7 @@ func TestW22RestoredXRKeepsGeneratedNames(t *testing.T) {
 	restored.Object["spec"] = backup.Object["spec"]
 	// A staged pipeline does not desire every resource right after a restore.
 	unstructured.RemoveNestedField(restored.Object, "spec", "resources", "later")
+	env.ApproveRestore(kind)
 	env.Create(restored)
 	env.WaitReady(restored)
 	env.setSpecFields(restored, unnamedConfigMaps("a", "b", "c", "later"))
@@ -182,6 +184,7 @@ func TestW22RestoredXRWaitsForItsNestedXR(t *testing.T) {
 	}
 	env.Must(env.Client.DeleteAllOf(t.Context(), &corev1.ConfigMap{}, client.InNamespace(env.Namespace)))
 
+	env.ApproveRestore(kind)
 	env.Must(env.Client.Create(t.Context(), backups[0]))
 	env.WaitCondition(parent, "Synced", "False", "ReconcileError")
 	env.Must(env.Client.Create(t.Context(), backups[1]))

@@ -51,6 +51,7 @@ func TestW22NamesThatAFunctionEchoesSurviveARestore(t *testing.T) {
 	restored := env.Object(kind, "xr")
 	restored.SetAnnotations(backup.GetAnnotations())
 	restored.Object["spec"] = backup.Object["spec"]
+	env.ApproveRestore(kind)
 	env.Create(restored)
 	env.WaitReady(restored)
 	if diff := cmp.Diff(want, env.composedConfigMaps()); diff != "" {

@@ -120,7 +120,10 @@ func defineXR(t *testing.T, cluster *installation.Installation) {
 	framework.Must(t, cluster.Admin.Get(ctx, client.ObjectKey{Name: "referenceapps." + group}, crd))
 	schema, err := json.Marshal(crd.Spec.Versions[0].Schema.OpenAPIV3Schema)
 	framework.Must(t, err)
-	framework.Must(t, cluster.Admin.Create(ctx, installation.Definition(group, operatorXR.Kind, v1.ScopeNamespaced, string(schema))))
+	xrd := installation.Definition(group, operatorXR.Kind, v1.ScopeNamespaced, string(schema))
+	// Scenarios remove owner references, which the reference engine restores without proof.
+	xrd.Annotations = map[string]string{v1.AnnotationApproveRestore: "*"}
+	framework.Must(t, cluster.Admin.Create(ctx, xrd))
 	for _, name := range compositions {
 		composition := installation.Composition(operatorXR)
 		composition.Name = name

@@ -18,7 +18,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
 )
 
-func TestR8ReferenceToAnotherXRsOrphanIsIgnored(t *testing.T) {
+func TestR8ReferenceToAnotherXRsOrphanStopsTheXR(t *testing.T) {
 	env := newDeletionEnv(t, func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 		observed, _ := respond.ObservedComposed(req, "0")
 		if name, _, _ := unstructured.NestedString(observed, "metadata", "name"); name == "victim-0" && functions.XR(req).Name != "victim" {
@@ -41,7 +41,7 @@ func TestR8ReferenceToAnotherXRsOrphanIsIgnored(t *testing.T) {
 			"resourceRefs": []any{map[string]any{"apiVersion": "v1", "kind": "ConfigMap", "name": orphan.Name}},
 		}}
 		env.Create(xr)
-		env.WaitReady(xr)
+		env.WaitSyncError(xr, orphan.Name, v1.AnnotationApproveRestore)
 		if env.Get(orphan).GetResourceVersion() != orphan.ResourceVersion {
 			t.Fatalf("XR %s changed the orphan: %v", name, env.Get(orphan))
 		}
@@ -70,7 +70,7 @@ func TestR8AdoptionByName(t *testing.T) {
 		t.Errorf("the existing object changed: %v", env.Get(second))
 	}
 
-	t.Log("The XR's label allows the adoption")
-	env.patch(second, `{"metadata":{"labels":{%q:"second"}}}`, v1.LabelComposite)
+	t.Log("A label with the XR's UID allows the adoption")
+	env.patch(second, `{"metadata":{"labels":{%q:%q}}}`, v1.LabelComposite, xr.GetUID())
 	env.WaitReady(xr)
 }

@@ -163,7 +163,7 @@ status: {conditions: [{type: Synced, status: "False"}, {type: DeletionsHeld, sta
 ---
 apiVersion: storage.example.org/v1
 kind: Bucket
-metadata: {name: coins, namespace: shop}
+metadata: {name: coins, namespace: shop, annotations: {crossplane.io/composition-resource-name: bucket}}
 spec: {writeConnectionSecretToRef: {namespace: platform, name: bucket}}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
