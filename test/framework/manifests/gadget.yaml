@@ -20,6 +20,7 @@ spec:
             properties:
               size: {type: string}
               color: {type: string}
+              writeConnectionSecretToRef: {type: object, properties: {namespace: {type: string}, name: {type: string}}}
           status:
             type: object
             properties:

@@ -28,16 +28,16 @@ import (
 // othersName is the generated name of another tenant's resource.
 const othersName = "app-0123456789ab"
 
-// composeVault composes the Gadget "vault" with a generated password. It has the metadata in
-// spec.vault, and with spec.echo the observed name, as function-patch-and-transform returns it.
+// composeVault composes the Gadget "vault" with a generated password in spec.color. It has the XR's
+// spec.vault as metadata or, with spec.echo, the observed name, as many functions return it.
 func composeVault(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 	rsp := respond.To(req)
 	observed, _ := respond.ObservedComposed(req, "vault")
-	password, found, _ := unstructured.NestedString(observed, "spec", "password")
+	password, found, _ := unstructured.NestedString(observed, "spec", "color")
 	if !found {
 		password = rand.Text()
 	}
-	vault := framework.Gadget("", map[string]any{"password": password})
+	vault := framework.Gadget("", map[string]any{"color": password})
 	if metadata, ok, _ := unstructured.NestedMap(respond.Observed(req), "spec", "vault"); ok {
 		vault["metadata"] = metadata
 	}
@@ -171,7 +171,7 @@ func (env testEnv) orphanedVault(name, composite string) *unstructured.Unstructu
 	vault := env.Object(framework.GadgetKind, name)
 	vault.SetLabels(map[string]string{v1.LabelComposite: composite})
 	vault.SetAnnotations(map[string]string{v1.AnnotationCompositionResourceName: "vault"})
-	vault.Object["spec"] = map[string]any{"password": "original"}
+	vault.Object["spec"] = map[string]any{"color": "original"}
 	env.Create(vault)
 	return vault
 }
@@ -180,7 +180,7 @@ func (env testEnv) expectAdoptedVault(vault, composite client.Object) {
 	env.T.Helper()
 	vaults := env.vaults()
 	if len(vaults) != 1 || vaults[0].GetUID() != vault.GetUID() || !metav1.IsControlledBy(&vaults[0], env.Get(composite)) ||
-		env.Field(vault, "spec", "password") != "original" {
+		env.Field(vault, "spec", "color") != "original" {
 		env.T.Errorf("got %v, want only the original resource with its password, controlled by the XR", vaults)
 	}
 }
