@@ -104,6 +104,9 @@ func (s *scope) checkProof(ref dependency.Reference, resource schema.GroupVersio
 
 // checkPredecessor returns an error if the controller is this XR under an earlier UID.
 func (s *scope) checkPredecessor(ref dependency.Reference, controller *metav1.OwnerReference) error {
+	if controller == nil {
+		return nil // The object is the XR of a claim.
+	}
 	kind := schema.FromAPIVersionAndKind(controller.APIVersion, controller.Kind).GroupKind()
 	if kind != s.in.XR.GroupVersionKind().GroupKind() || controller.Name != s.key.Name {
 		return nil

@@ -10,7 +10,6 @@ import (
 	"fmt"
 	"slices"
 
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
@@ -38,7 +37,7 @@ func (s *scope) publish(ctx context.Context) error {
 		return nil
 	}
 	err := s.publishTo(ctx, name)
-	if apierror.IsWatchStarting(err) || apierrors.IsConflict(err) && !apierror.IsWebhookDenial(err) || ctx.Err() != nil {
+	if apierror.IsWatchStarting(err) || ctx.Err() != nil {
 		return fmt.Errorf("connection Secret %q: %w", name, errors.Join(err, ctx.Err()))
 	}
 	if err != nil {
