@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"strings"
 
+	jsonpatch "github.com/evanphx/json-patch/v5"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -126,12 +127,26 @@ func (c *client) Patch(
 	if v := patch.Metadata.ResourceVersion; v != "" && v != live.GetResourceVersion() {
 		return nil, apierrors.NewConflict(c.resource.GroupResource(), name, fmt.Errorf("the version is %s", live.GetResourceVersion()))
 	}
-	next := live.DeepCopy()
-	next.SetFinalizers(patch.Metadata.Finalizers)
+	next, err := mergePatch(live, data)
+	if err != nil {
+		return nil, err
+	}
 	k := keyOf(c.resource, c.namespace, name)
 	next = s.put(k, live, trackUpdate(live, next, o.FieldManager, ""))
 	if next.GetDeletionTimestamp() != nil && len(next.GetFinalizers()) == 0 {
 		delete(s.objects, k)
 	}
 	return next.DeepCopy(), nil
+}
+
+func mergePatch(live *unstructured.Unstructured, patch []byte) (*unstructured.Unstructured, error) {
+	encoded, err := live.MarshalJSON()
+	if err != nil {
+		return nil, err
+	}
+	if encoded, err = jsonpatch.MergePatch(encoded, patch); err != nil {
+		return nil, err
+	}
+	next := &unstructured.Unstructured{}
+	return next, next.UnmarshalJSON(encoded)
 }

@@ -7,6 +7,7 @@ package composite
 
 import (
 	"maps"
+	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -159,11 +160,22 @@ func TestW23ReplacedXRFindsResourcesThatTheCacheLacks(t *testing.T) {
 		return byName
 	}
 	want := passwords()
-	delete(want, env.composedConfigMaps()["optional"][0])
+	optional := env.composedConfigMaps()["optional"][0]
 
 	framework.Update(env.Env, xr, func(x *unstructured.Unstructured) { x.Object["spec"] = specOf("cached", "created") })
 	env.requestReconcile(xr)
 	if diff := cmp.Diff(want, passwords()); diff != "" {
 		t.Errorf("passwords by ConfigMap (-want +got):\n%s", diff)
 	}
+
+	// The XR has found the resource that it no longer desires, and deletes it once the watch is current.
+	if message := env.WaitCondition(xr, "DeletionsHeld", "True", "WatchNotCurrent"); !strings.Contains(message, optional) {
+		t.Errorf("the condition does not name %s: %s", optional, message)
+	}
+	proxy.Cut(faults.Abruptly, faults.Resource("", "configmaps"))
+	delete(want, optional)
+	env.Eventually("the undesired resource to be deleted", func() (bool, string) {
+		diff := cmp.Diff(want, passwords())
+		return diff == "", diff
+	})
 }

@@ -106,7 +106,8 @@ func TestHeldDeletionsNeedApproval(t *testing.T) {
 	xrs := env.createXRs(1, 4)
 	xr := xrs.XR(0)
 
-	t.Log("An edit is exempt")
+	t.Log("An edit is exempt if nothing else has changed")
+	env.reconcile(xr)
 	env.patch(xr, `{"spec":{"parts":3}}`)
 	env.expectDeletions(1)
 

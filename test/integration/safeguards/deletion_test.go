@@ -159,8 +159,13 @@ func TestGracePeriod(t *testing.T) {
 	xrs := env.createXRs(1, 3)
 	xr := xrs.XR(0)
 
-	t.Log("An edit deletes immediately")
+	t.Log("An edit waits too")
 	env.patch(xr, `{"spec":{"parts":2}}`)
+	env.waitEvents(1, "DeletionScheduled", "because of an edit of the XR")
+	env.reconcile(xr)
+	env.expectDeletions(0)
+	clock.Step(time.Minute)
+	env.reconcile(xr)
 	env.waitEvents(1, "ResourceDeleted", "because of an edit of the XR")
 
 	t.Log("The Composition sets the period")
@@ -208,8 +213,8 @@ func TestCachedResponseDoesNotConfirmDeletion(t *testing.T) {
 	env.expectDeletions(0)
 }
 
-// A resource that changes its kind exists twice during the grace period.
-func TestFunctionsObserveReplacementDuringGracePeriod(t *testing.T) {
+// A resource that changes its kind exists twice, and functions observe the desired object.
+func TestFunctionsObserveReplacement(t *testing.T) {
 	_, option := withManualGrace()
 	env := newDeletionEnv(t, func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 		rsp, err := composeParts(req)
