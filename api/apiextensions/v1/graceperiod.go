@@ -20,7 +20,7 @@ func DeletionGracePeriod(annotations map[string]string, fallback time.Duration) 
 	}
 	period, err := time.ParseDuration(value)
 	if err != nil || period < 0 {
-		return 0, fmt.Errorf("annotation %s is %q: use a duration such as 30s, or 0s to delete immediately", AnnotationDeletionGracePeriod, value)
+		return 0, fmt.Errorf("annotation %s is %q: use a duration such as 30s, or 0s for no grace period", AnnotationDeletionGracePeriod, value)
 	}
 	return period, nil
 }
