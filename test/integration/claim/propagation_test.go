@@ -149,7 +149,9 @@ func TestConnectionSecretIsCopiedWhileTheXRIsReady(t *testing.T) {
 	env.waitSecret("renamed", "s")
 	env.merge(claim, `spec: {size: null}`)
 	env.waitField(claim, nil, "status", "value")
-	env.merge(env.secret(string(env.Get(env.xrOf(claim)).GetUID())), `data: null`)
+	published := env.secret(string(env.Get(env.xrOf(claim)).GetUID()))
+	published.Namespace = secretNamespace
+	env.merge(published, `data: null`)
 	env.waitField(env.secret("renamed"), nil, "data")
 	env.waitSecret("login", "s")
 	env.Delete(claim)
