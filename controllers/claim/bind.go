@@ -143,7 +143,7 @@ func (s *scope) checkBindable(name string, live *unstructured.Unstructured) erro
 		remedy = fmt.Sprintf("remove spec.resourceRef to return to XR %q", s.former)
 	}
 	switch {
-	case s.xrd.DeletionTimestamp != nil:
+	case s.xrd.DeletionTimestamp != nil && s.xrd.CascadesDeletion():
 		return fmt.Errorf("cannot bind an XR, because XRD %q is being deleted", s.xrd.Name)
 	case live != nil && metav1.GetControllerOfNoCopy(live) != nil:
 		return fmt.Errorf("cannot bind XR %q, because another object controls it: %s", name, remedy)

@@ -62,8 +62,8 @@ func (s *scope) liveComposite(ctx context.Context) (*unstructured.Unstructured, 
 	return getLive(ctx, s.composites(), name)
 }
 
-// isCompositeKindDeleted reports whether the XR's CRD was deleted. If an XRD is deleted in the
-// foreground, the garbage collector deletes both CRDs at once.
+// isCompositeKindDeleted reports whether the XR's CRD was deleted, which a user can do while
+// claims exist.
 func (s *scope) isCompositeKindDeleted(ctx context.Context) bool {
 	crd, err := getLive(ctx, s.config.Dynamic.Resource(crdResource), s.xrd.Name)
 	return err == nil && crd == nil

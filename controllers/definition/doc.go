@@ -10,9 +10,9 @@
 // Before it creates a CRD, the reconciler verifies that no other API serves the resource, updates
 // the operator's ClusterRole, and waits until the API server authorizes listing the XRs.
 //
-// When an XRD is deleted, the reconciler first deletes the XRs and waits for the XR controller to
-// remove their finalizers. It then removes the controller and its tracker, deletes the CRD, and
-// removes the XRD's finalizer.
+// When an XRD is deleted, the reconciler waits until it has no XRs or claims. It deletes them only
+// if the XRD is annotated to cascade. It then removes the controller and its tracker, deletes the
+// CRD, and removes the XRD's finalizer.
 //
 // An XRD with claimNames has a second CRD and controller with the same lifecycle. They start after
 // those of the XRs and are deleted before them.

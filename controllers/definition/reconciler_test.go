@@ -333,8 +333,12 @@ func room() *metav1.PartialObjectMetadata {
 	}
 }
 
+func cascading(xrd *v1.CompositeResourceDefinition) {
+	xrd.Annotations = map[string]string{v1.AnnotationCascadeDeletion: "true"}
+}
+
 func TestTerminate(t *testing.T) {
-	f := newFixture(t, []runtime.Object{room()}, roomXRD(v1.ScopeNamespaced))
+	f := newFixture(t, []runtime.Object{room()}, roomXRD(v1.ScopeNamespaced, cascading))
 	f.reconcile(t)
 	f.serve(t)
 	if err := f.client.Delete(context.Background(), f.xrd(t)); err != nil {
@@ -387,7 +391,8 @@ func TestTerminateUsesServedVersion(t *testing.T) {
 
 // XRs may be stored even if the CRD serves no version.
 func TestTerminateServesStorageVersion(t *testing.T) {
-	f := newFixture(t, nil, roomXRD(v1.ScopeNamespaced, func(xrd *v1.CompositeResourceDefinition) { xrd.Spec.Versions[0].Served = false }))
+	unserved := func(xrd *v1.CompositeResourceDefinition) { xrd.Spec.Versions[0].Served = false }
+	f := newFixture(t, []runtime.Object{room()}, roomXRD(v1.ScopeNamespaced, cascading, unserved))
 	f.reconcile(t)
 	f.serve(t)
 	if err := f.client.Delete(context.Background(), f.xrd(t)); err != nil {

@@ -21,6 +21,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
 )
@@ -38,20 +39,33 @@ func (r *reconciler) terminate(ctx context.Context, xrs *kind) (reconcile.Result
 	if !slices.Contains(xrd.Finalizers, r.group.FinalizerDefinition()) && !slices.Contains(xrd.Finalizers, r.group.FinalizerOffered()) {
 		return reconcile.Result{}, nil
 	}
-	terminating := commonv1.False(commonv1.TypeEstablished, commonv1.ReasonTerminatingCompositeResource, "")
+	if slices.Contains(xrd.Finalizers, metav1.FinalizerOrphanDependents) {
+		// The garbage collector is about to release the CRDs, whose objects must then remain.
+		setTerminating(xrd, nil)
+		return reconcile.Result{}, nil
+	}
+	if !xrd.CascadesDeletion() {
+		if waiting, result, err := r.waitForInstances(ctx, xrs); waiting {
+			if err != nil && !isTransient(err) {
+				setTerminating(xrd, err)
+			}
+			return result, err
+		}
+	}
 	result, err := r.finalize(ctx, xrs)
+	setTerminating(xrd, err)
+	return result, err
+}
+
+func setTerminating(xrd *v1.CompositeResourceDefinition, err error) {
+	terminating := commonv1.False(commonv1.TypeEstablished, commonv1.ReasonTerminatingCompositeResource, "")
 	if err != nil && !isTransient(err) {
 		terminating.Message = err.Error()
 	}
 	setCondition(xrd, terminating)
-	return result, err
 }
 
 func (r *reconciler) finalize(ctx context.Context, xrs *kind) (reconcile.Result, error) {
-	if slices.Contains(xrs.XRD.Finalizers, metav1.FinalizerOrphanDependents) {
-		// The garbage collector is about to release the CRDs, whose objects must then remain.
-		return reconcile.Result{}, nil
-	}
 	if done, result, err := r.finalizeClaims(ctx, xrs); !done {
 		return result, err
 	}
@@ -65,12 +79,9 @@ func (r *reconciler) finalize(ctx context.Context, xrs *kind) (reconcile.Result,
 // deleteKind deletes the objects of a kind whose CRD the XRD controls, and then the CRD.
 func (r *reconciler) deleteKind(ctx context.Context, k *kind) (reconcile.Result, error) {
 	crd := k.crd
-	if err := r.ensureAccess(ctx, k); err != nil {
+	version, err := r.listableVersion(ctx, k)
+	if err != nil {
 		return reconcile.Result{}, err
-	}
-	version := servedVersion(k.XRD, crd)
-	if isEstablished, _ := established(crd); isEstablished && version == "" {
-		return reconcile.Result{}, r.serveStorageVersion(ctx, crd) // the CRD event enqueues the XRD
 	}
 	remaining, err := r.deleteObjects(ctx, k, version)
 	switch {
@@ -97,8 +108,22 @@ func (r *reconciler) deleteKind(ctx context.Context, k *kind) (reconcile.Result,
 	return reconcile.Result{RequeueAfter: maxTerminationRecheck}, nil
 }
 
-// deleteObjects deletes all objects of the kind that are not already terminating. It returns the
-// number of objects listed, or 0 if version is empty.
+// listableVersion returns a version in which the operator can list the kind's objects, or "" if the
+// CRD was never established.
+func (r *reconciler) listableVersion(ctx context.Context, k *kind) (string, error) {
+	if err := r.ensureAccess(ctx, k); err != nil {
+		return "", err
+	}
+	if isEstablished, _ := established(k.crd); isEstablished && servedVersion(k.XRD, k.crd) == "" {
+		if err := r.serveStorageVersion(ctx, k.crd); err != nil {
+			return "", err
+		}
+	}
+	return servedVersion(k.XRD, k.crd), nil
+}
+
+// deleteObjects deletes the kind's objects if the XRD cascades. It returns the number of objects
+// listed, or 0 if version is empty.
 func (r *reconciler) deleteObjects(ctx context.Context, k *kind, version string) (remaining int, err error) {
 	if version == "" {
 		return 0, nil
@@ -112,7 +137,7 @@ func (r *reconciler) deleteObjects(ctx context.Context, k *kind, version string)
 			return fmt.Errorf("cannot read a list item: %w", err)
 		}
 		remaining++
-		if obj.GetDeletionTimestamp() != nil {
+		if obj.GetDeletionTimestamp() != nil || !k.XRD.CascadesDeletion() {
 			return nil
 		}
 		options := metav1.DeleteOptions{Preconditions: &metav1.Preconditions{UID: ptr.To(obj.GetUID())}}
@@ -133,18 +158,19 @@ func (r *reconciler) deleteObjects(ctx context.Context, k *kind, version string)
 }
 
 // serveStorageVersion enables the storage version of a CRD that serves no version, so that its XRs
-// can be listed and finalized.
+// can be listed and finalized. It updates crd.
 func (r *reconciler) serveStorageVersion(ctx context.Context, crd *extv1.CustomResourceDefinition) error {
-	served := crd.DeepCopy()
-	for i := range served.Spec.Versions {
-		served.Spec.Versions[i].Served = served.Spec.Versions[i].Storage
+	before := crd.DeepCopy()
+	for i := range crd.Spec.Versions {
+		crd.Spec.Versions[i].Served = crd.Spec.Versions[i].Storage
 	}
-	if err := r.client.Patch(ctx, served, client.MergeFromWithOptions(crd, client.MergeFromWithOptimisticLock{}), fieldOwner); err != nil {
-		return fmt.Errorf("cannot serve the storage version of CRD %q to delete its XRs: %w", crd.Name, err)
+	if err := r.client.Patch(ctx, crd, client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{}), fieldOwner); err != nil {
+		return fmt.Errorf("cannot serve the storage version of CRD %q to list its objects: %w", crd.Name, err)
 	}
 	return nil
 }
 
+// deleteCRD sends no resourceVersion, by which the admission policy recognizes the garbage collector.
 func (r *reconciler) deleteCRD(ctx context.Context, crd *extv1.CustomResourceDefinition) error {
 	err := r.client.Delete(ctx, crd, client.Preconditions{UID: ptr.To(crd.UID)})
 	if client.IgnoreNotFound(err) != nil {

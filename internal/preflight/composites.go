@@ -32,9 +32,9 @@ func (c *checker) inspectDefinitions(ctx context.Context) {
 				"Crosswatch reads defaultCompositionRevisionSelector in every reconcile, including its matchExpressions, so XRs can change revisions.",
 				"Set compositionRevisionSelector on the XRs that must not follow it.")
 		}
-		if d.GetScope() == v1.ScopeNamespaced {
-			c.add(Info, checkDefinitions, object, "Deleting a namespaced XRD deletes its XRs and their resources. Crossplane waits for you to delete them.",
-				"Exclude these XRDs from pruning in your GitOps tool, or protect them with ClusterUsages.")
+		if d.GetScope() != v1.ScopeNamespaced && !d.CascadesDeletion() {
+			c.add(Info, checkDefinitions, object, "A deleted XRD waits until you delete its XRs and claims. Crossplane deletes cluster-scoped XRs with their XRD.",
+				"If your teardown relies on that, annotate the XRD with "+v1.AnnotationCascadeDeletion+"=true.")
 		}
 		if d.Spec.ClaimNames == nil && d.Status.Controllers.CompositeResourceClaimType.Kind != "" {
 			c.add(Warning, checkDefinitions, object, "claimNames was removed, but Crosswatch reconciles the remaining claims, and deleting one deletes its XR.",

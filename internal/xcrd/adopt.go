@@ -7,17 +7,24 @@ import (
 	"slices"
 
 	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 )
 
-// IsAdoptable reports whether the CRD of the kind's name has no owner and was generated from this
-// XRD, by Crosswatch or by Crossplane. The XRD's schema may have changed since then.
+// IsAdoptable reports whether the CRD of the kind's name was generated from this XRD, by Crosswatch
+// or by Crossplane, and has no owner other than a deleted XRD of the same name. The XRD's schema may
+// have changed since then.
 //
 // Adoption grants access to the CRD's objects and deletes them with the XRD, so an XRD must not be
 // able to match a CRD that was not generated for XRs or claims.
 func (k Kind) IsAdoptable(crd *extv1.CustomResourceDefinition) bool {
-	if len(crd.OwnerReferences) > 0 || k.ValidateNames() != nil {
+	isForeign := func(owner metav1.OwnerReference) bool {
+		return owner.Name != k.XRD.Name ||
+			schema.FromAPIVersionAndKind(owner.APIVersion, owner.Kind).GroupKind() != k.XRD.GroupVersionKind().GroupKind()
+	}
+	if slices.ContainsFunc(crd.OwnerReferences, isForeign) || k.ValidateNames() != nil {
 		return false
 	}
 	return crd.Spec.Names.Kind == k.Names().Kind &&

@@ -14,14 +14,29 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 )
 
-// Create creates the object and deletes it when the test ends.
+// Create creates the object and deletes it when the test ends. An XRD is then deleted with its XRs.
 func (env *Env) Create(obj client.Object) {
 	env.T.Helper()
 	env.Must(env.Client.Create(env.T.Context(), obj))
-	env.T.Cleanup(func() { env.DeleteInstance(obj) })
+	env.T.Cleanup(func() {
+		if gvk, _ := env.Client.GroupVersionKindFor(obj); gvk.Kind == v1.KindCompositeResourceDefinition {
+			env.AllowCascade(obj)
+		}
+		env.DeleteInstance(obj)
+	})
+}
+
+// AllowCascade annotates an XRD, if it exists, so that deleting it deletes its claims and XRs.
+func (env *Env) AllowCascade(xrd client.Object) {
+	env.T.Helper()
+	patch := fmt.Appendf(nil, `{"metadata":{"annotations":{%q:"true"}}}`, v1.AnnotationCascadeDeletion)
+	env.Must(client.IgnoreNotFound(env.Client.Patch(CleanupContext(env.T), xrd, client.RawPatch(types.MergePatchType, patch))))
 }
 
 // Delete deletes the object and waits until it no longer exists.

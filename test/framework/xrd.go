@@ -71,7 +71,9 @@ func (env *Env) SharedKind(kind string) schema.GroupVersionKind {
 func (env *Env) DeleteSharedKinds() {
 	env.T.Helper()
 	for _, kind := range sets.List(env.Cluster.SharedKinds) {
-		env.Delete(XRD(kind, v1.ScopeNamespaced, OpenSchema))
+		xrd := XRD(kind, v1.ScopeNamespaced, OpenSchema)
+		env.AllowCascade(xrd)
+		env.Delete(xrd)
 		env.Cluster.SharedKinds.Delete(kind)
 	}
 }

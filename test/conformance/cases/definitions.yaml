@@ -139,9 +139,8 @@ given:
 then:
 - object: {apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition, metadata: {name: IDs.conformance.example.org}, spec: {versions: [{schema: {openAPIV3Schema: {description: all, properties: {spec: {description: it, required: [size], x-kubernetes-validations: [{rule: self.size > 0}], properties: {size: {type: integer}}}}}}}]}}
 ---
-case: deleting an XRD deletes its XRs and its CRD
-contract: "Deleting an XRD deletes its XRs, waits for them to be gone, stops the controller, then deletes the CRD"
-inCrossplane: Crossplane does not delete namespaced XRs, so the XRD waits for them
+case: a deleted XRD waits for its XRs and then deletes its CRD
+contract: "A deleted XRD waits for its XRs to be gone, stops the controller, then deletes the CRD"
 given:
 - apiVersion: apiextensions.crossplane.io/v2
   kind: CompositeResourceDefinition
@@ -160,6 +159,11 @@ steps:
   - object: {apiVersion: conformance.example.org/v1, kind: Kind-ID, metadata: {name: one, namespace: NAMESPACE}, status: {conditions: [{type: Synced, status: "False"}]}}
 - when:
   - delete: {apiVersion: apiextensions.crossplane.io/v1, kind: CompositeResourceDefinition, metadata: {name: IDs.conformance.example.org}}
+  then:
+  - object: {apiVersion: apiextensions.crossplane.io/v1, kind: CompositeResourceDefinition, metadata: {name: IDs.conformance.example.org}, status: {conditions: [{type: Established, status: "False"}]}}
+  - object: {apiVersion: conformance.example.org/v1, kind: Kind-ID, metadata: {name: one, namespace: NAMESPACE}}
+- when:
+  - delete: {apiVersion: conformance.example.org/v1, kind: Kind-ID, metadata: {name: one, namespace: NAMESPACE}}
   then:
   - notFound: {apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition, metadata: {name: IDs.conformance.example.org}}
   - notFound: {apiVersion: apiextensions.crossplane.io/v1, kind: CompositeResourceDefinition, metadata: {name: IDs.conformance.example.org}}

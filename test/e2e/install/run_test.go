@@ -135,6 +135,7 @@ func (o *operatorTest) lifecycle(t *testing.T) {
 	o.expect(t, "ReconcileError", "get", "greetings", "world", "-o", fieldOf("Synced", "reason")) // the function is missing
 	o.expect(t, xrd, "get", "dws", xrd, "-o", "jsonpath={.metadata.ownerReferences[0].name}")
 
+	o.kubectl(t, "annotate", "xrd", xrd, "crosswatch.io/cascade-deletion=true")
 	o.kubectl(t, "delete", "xrd", xrd, "--timeout=2m")
 	o.expect(t, "", "get", "crd,dws", xrd, "--ignore-not-found")
 	o.expect(t, "0", known...)

@@ -184,6 +184,7 @@ func TestClaimsAndHeldDeletionsFollowASerialXRD(t *testing.T) {
 
 	t.Log("Delete the XRD while its shard is down")
 	a.Stop()
+	env.AllowCascade(xrd)
 	env.Must(env.Client.Delete(t.Context(), xrd))
 	env.WaitCondition(xrd, "ShardReady", "False", "ShardNotRunning")
 	env.assign(kind, "Not_Valid")

@@ -71,3 +71,7 @@ func (c *ControlPlane) RestartControllerManager(ctx context.Context) error {
 	}
 	return c.startControllerManager(ctx)
 }
+
+// StopControllerManager stops the garbage collector and role aggregation until
+// RestartControllerManager is called. Config.ControllerManager must be set.
+func (c *ControlPlane) StopControllerManager() error { return c.manager.stop() }

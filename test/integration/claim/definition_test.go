@@ -43,6 +43,7 @@ func TestDeletingAnXRDDeletesClaimsFirst(t *testing.T) {
 	env.waitEvent(xrd, "OfferClaim")
 	env.merge(claim, `metadata: {annotations: {crossplane.io/paused: "true"}}`)
 	env.WaitCondition(claim, "Synced", "False", "ReconcilePaused")
+	env.AllowCascade(xrd)
 	env.Must(env.Client.Delete(t.Context(), xrd))
 	env.WaitCondition(xrd, "Offered", "False", "TerminatingCompositeResourceClaim")
 	env.waitEvent(xrd, "RedactClaim")
@@ -61,8 +62,10 @@ func TestClaimsAreFinalizedAfterTheXRKindIsGone(t *testing.T) {
 	env.expectAccessGap(xrd)
 	claim := env.offer(xrd)
 	env.merge(claim, `metadata: {annotations: {crossplane.io/paused: "true"}}`)
-	env.Must(env.Client.Delete(t.Context(), xrd, client.PropagationPolicy(metav1.DeletePropagationForeground)))
-	env.waitDeleted(crdOf("xtopics"))
+	env.AllowCascade(xrd)
+	env.Must(env.Client.Delete(t.Context(), xrd))
+	env.WaitCondition(xrd, "Offered", "False", "TerminatingCompositeResourceClaim")
+	env.Delete(crdOf("xtopics"))
 	env.merge(claim, `metadata: {annotations: null}`)
 	env.waitDeleted(xrd, crdOf("topics"))
 }
@@ -150,6 +153,7 @@ func TestDeletingAnXRDFinalizesFormerClaims(t *testing.T) {
 	env.merge(xrd, `spec: {claimNames: {kind: Drive, plural: drives}}`)
 	env.waitField(xrd, "Drive", "status", "controllers", "compositeResourceClaimType", "kind")
 	env.WaitReady(env.CreateXR(claimKind.GroupVersion().WithKind("Drive"), "db", object{"size": "s"}))
+	env.AllowCascade(xrd)
 	env.Delete(xrd)
 	env.waitDeleted(crdOf("disks"), crdOf("drives"), crdOf("xdisks"))
 }

@@ -57,6 +57,7 @@ func TestExampleCompositionsProduceSameResources(t *testing.T) {
 		return err == nil, out
 	})
 
+	env.kubectl("annotate", "xrd/websites.example.org", "crosswatch.io/cascade-deletion=true") // for the cleanup
 	env.kubectl("apply", "--namespace", env.Namespace, "-f", filepath.Join(dir, "websites.yaml"))
 	var first map[string]any
 	for _, style := range styles {

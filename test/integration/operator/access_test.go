@@ -127,7 +127,9 @@ func TestXRPermissionsFollowXRDLifecycle(t *testing.T) {
 		return diff == "", diff
 	})
 
-	env.Delete(framework.XRD("Granted", v1.ScopeNamespaced, framework.OpenSchema))
+	xrd := framework.XRD("Granted", v1.ScopeNamespaced, framework.OpenSchema)
+	env.AllowCascade(xrd)
+	env.Delete(xrd)
 	for _, role := range []string{roleComposites, roleView, roleEdit} {
 		env.Eventually(role+" to be revoked", func() (bool, string) {
 			verbs := env.grantedVerbs(role, plural)
@@ -358,6 +360,7 @@ func TestOperatorWorksWithoutRBACManager(t *testing.T) {
 	kind := env.WaitEstablished("Manual")
 	env.CreateComposition(kind, framework.Step("reader", nil))
 	env.WaitReady(env.CreateXR(kind, "xr", nil))
+	env.AllowCascade(xrd)
 	env.Delete(xrd) // while the grant exists
 }
 
@@ -377,6 +380,7 @@ func TestXRDForegroundDeletionCompletes(t *testing.T) {
 
 	xrd := framework.XRD("Pruned", v1.ScopeNamespaced, framework.OpenSchema)
 	role := framework.ClusterRole("crossplane:composite:" + xrd.Name + ":aggregate-to-crossplane")
+	env.AllowCascade(xrd)
 	env.Must(env.Client.Delete(t.Context(), xrd, client.PropagationPolicy(metav1.DeletePropagationForeground)))
 	env.Eventually("the role to exist without an owner", func() (bool, string) {
 		live := env.Get(role)

@@ -87,6 +87,7 @@ func TestUpdatedOrRecreatedXRDMissesNoEvents(t *testing.T) {
 	change("two")
 	env.Eventually("a reconcile during the schema update", env.HasField(xr, "two", "status", "value"))
 
+	env.AllowCascade(xrd)
 	env.Must(env.Client.Delete(t.Context(), xrd))
 	again := framework.XRD("Reborn", v1.ScopeNamespaced, framework.OpenSchema)
 	env.Eventually("the XRD to be recreated", func() (bool, string) {
@@ -136,6 +137,7 @@ func TestXRDWithRenamedVersionCanBeDeleted(t *testing.T) {
 		established := env.Condition(xrd, "Established")
 		return established["reason"] == "InvalidDefinition", fmt.Sprint(established)
 	})
+	env.AllowCascade(xrd)
 	env.Delete(xrd)
 }
 
@@ -184,7 +186,9 @@ func TestA4DependencyCRDIsInstalledLateAndDeletedEarly(t *testing.T) {
 	env.Delete(crd)
 	env.WaitSyncError(xr, missing...)
 	env.WaitSyncError(env.CreateXR(kind, "younger", nil), missing...)
-	env.Delete(framework.XRD(kind.Kind, v1.ScopeNamespaced, framework.OpenSchema))
+	xrd := framework.XRD(kind.Kind, v1.ScopeNamespaced, framework.OpenSchema)
+	env.AllowCascade(xrd)
+	env.Delete(xrd)
 	if n := framework.Metric(env.T, "crosswatch_watches", map[string]string{"state": "NotFound"}); n != 0 {
 		t.Errorf("%.0f watches of nonexistent kinds remain", n)
 	}

@@ -189,6 +189,7 @@ func TestDeletedXRDWaitsForAUsedXR(t *testing.T) {
 	used, unused := f.create(kind, "a", "spec: {}"), f.create(kind, "b", "spec: {}")
 	u := f.usage("u", "of: %s, reason: precious", ref(used))
 	xrd := framework.XRD(kind.Kind, v1.ScopeNamespaced, framework.OpenSchema)
+	f.AllowCascade(xrd)
 	f.Must(f.Client.Delete(t.Context(), xrd))
 	f.WaitConditionMessage(xrd, "Established", "precious")
 	f.waitDeleted(unused)
