@@ -13,6 +13,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/dynamic"
+	"k8s.io/utils/ptr"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
@@ -28,6 +30,9 @@ func (s *scope) reconcileDelete(ctx context.Context) error {
 	s.handle.MarkTracked()
 	// If the XRD is being deleted, the controller may stop before it sees the XR disappear.
 	s.config.Composer.Forget(s.before.GetUID())
+	if err := s.switchToForeground(ctx); err != nil {
+		return client.IgnoreNotFound(err)
+	}
 	remains := slices.ContainsFunc(s.before.GetFinalizers(), func(f string) bool { return f != v1.FinalizerComposite })
 	if err := s.removeFinalizer(ctx); err != nil || s.notFound || !remains {
 		return err
@@ -45,6 +50,38 @@ func (s *scope) reconcileDelete(ctx context.Context) error {
 	setConditions(status, withTransitionTimes(conditions, s.xr.Conditions(), s.config.Clock.Now()))
 	if err := s.applyStatus(ctx, status); err != nil && !apierrors.IsNotFound(err) {
 		return fmt.Errorf("cannot set the Ready condition to Deleting: %w", err)
+	}
+	return nil
+}
+
+// switchToForeground keeps the XR until its composed resources are gone, if its XRD is being deleted.
+// The CRD is deleted after the last XR. Without it, the garbage collector cannot resolve owner
+// references to XRs, and never deletes their resources.
+func (s *scope) switchToForeground(ctx context.Context) error {
+	finalizers := s.before.GetFinalizers()
+	if len(s.before.ResourceRefs()) == 0 || !slices.Contains(finalizers, v1.FinalizerComposite) ||
+		slices.Contains(finalizers, metav1.FinalizerDeleteDependents) || slices.Contains(finalizers, metav1.FinalizerOrphanDependents) {
+		return nil
+	}
+	xrd := &v1.CompositeResourceDefinition{}
+	err := s.config.Client.Get(ctx, types.NamespacedName{Name: s.config.Definition}, xrd, client.UnsafeDisableDeepCopy)
+	if err != nil || xrd.DeletionTimestamp == nil {
+		return client.IgnoreNotFound(err)
+	}
+	// A finalizer can be added to a terminating object only by deleting it again.
+	err = s.client().Delete(ctx, s.key.Name, metav1.DeleteOptions{
+		PropagationPolicy: ptr.To(metav1.DeletePropagationForeground),
+		Preconditions:     &metav1.Preconditions{ResourceVersion: ptr.To(s.before.GetResourceVersion())},
+	})
+	if err != nil {
+		return fmt.Errorf("cannot switch to foreground deletion: %w", apierror.Stable(err))
+	}
+	stored, err := s.client().Get(ctx, s.key.Name, metav1.GetOptions{})
+	if err != nil {
+		return fmt.Errorf("cannot read the XR after switching to foreground deletion: %w", apierror.Stable(err))
+	}
+	if stored.GetUID() == s.before.GetUID() {
+		s.before = s.asXR(stored)
 	}
 	return nil
 }
