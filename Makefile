@@ -329,9 +329,13 @@ quickstart: require-image ## Build image IMG, push it or load it into KIND_CLUST
 install: ## Install the CRDs.
 	$(KUSTOMIZE) build config/crd | $(KUBECTL) apply --server-side -f -
 
+# The operator deletes this policy after the last XRD and provider, unless it is stopped first.
+IN_USE_POLICY := validatingadmissionpolicybinding,validatingadmissionpolicy crosswatch-in-use
+
 .PHONY: uninstall
 uninstall: ## Delete the CRDs and all their objects. Delete all XRDs, Usages and packages first.
 	$(KUSTOMIZE) build config/crd | hack/check-uninstall.sh $(KUBECTL)
+	$(KUBECTL) delete --ignore-not-found $(IN_USE_POLICY)
 	$(KUSTOMIZE) build config/crd | $(KUBECTL) delete --ignore-not-found -f -
 
 .PHONY: deploy
@@ -342,6 +346,7 @@ deploy: require-image build-installer ## Install the CRDs and the operator from 
 .PHONY: undeploy
 undeploy: ## Delete the operator and CRDs in CONFIG=config/default, and all their objects. Delete all XRDs, Usages and packages first.
 	$(KUSTOMIZE) build $(CONFIG) | hack/check-uninstall.sh $(KUBECTL)
+	$(KUBECTL) delete --ignore-not-found $(IN_USE_POLICY)
 	@# An APIService without a server blocks the deletion of all namespaces, even if CONFIG omits it.
 	$(KUBECTL) delete apiservice v1alpha1.query.crosswatch.io --ignore-not-found
 	$(KUSTOMIZE) build $(CONFIG) | $(KUBECTL) delete --ignore-not-found -f -

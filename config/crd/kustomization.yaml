@@ -1,5 +1,9 @@
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
+# Deleting a CRD deletes its objects, so Argo CD and Flux must never prune one.
+commonAnnotations:
+  argocd.argoproj.io/sync-options: Prune=false,Delete=false
+  kustomize.toolkit.fluxcd.io/prune: disabled
 resources:
   - bases/apiextensions.crossplane.io_compositeresourcedefinitions.yaml
   - bases/apiextensions.crossplane.io_compositionrevisions.yaml

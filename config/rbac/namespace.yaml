@@ -4,6 +4,10 @@ apiVersion: v1
 kind: Namespace
 metadata:
   name: crosswatch-system
+  # The namespace holds the providers and their Secrets, so Argo CD and Flux must never prune it.
+  annotations:
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
+    kustomize.toolkit.fluxcd.io/prune: disabled
   labels:
     app.kubernetes.io/name: crosswatch
     pod-security.kubernetes.io/enforce: baseline

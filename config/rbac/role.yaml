@@ -7,6 +7,25 @@ rules:
 - apiGroups:
   - admissionregistration.k8s.io
   resourceNames:
+  - crosswatch-in-use
+  resources:
+  - validatingadmissionpolicies
+  - validatingadmissionpolicybindings
+  verbs:
+  - create
+  - delete
+  - list
+  - patch
+  - watch
+- apiGroups:
+  - admissionregistration.k8s.io
+  resources:
+  - validatingadmissionpolicybindings
+  verbs:
+  - get
+- apiGroups:
+  - admissionregistration.k8s.io
+  resourceNames:
   - crosswatch-deletion
   - crosswatch-validation
   resources:

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 
+	admissionv1 "k8s.io/api/admissionregistration/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/client-go/util/workqueue"
 	ctrl "sigs.k8s.io/controller-runtime"
@@ -22,6 +23,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/controllers/composite"
 	"github.com/crosswatch-io/crosswatch/controllers/composition"
 	"github.com/crosswatch-io/crosswatch/controllers/definition"
+	"github.com/crosswatch-io/crosswatch/controllers/inuse"
 	pkgruntime "github.com/crosswatch-io/crosswatch/controllers/pkg/runtime"
 	"github.com/crosswatch-io/crosswatch/controllers/shardstatus"
 	"github.com/crosswatch-io/crosswatch/controllers/watchpolicy"
@@ -211,7 +213,21 @@ func (op *operator) setUpGlobal(ctx context.Context) error {
 	if err := composition.Setup(mgr, composition.Config{Group: op.options.APIGroup, Client: mgr.GetClient(), Live: mgr.GetAPIReader()}); err != nil {
 		return err
 	}
-	return errors.Join(op.setUpPackages(), op.setUpOperations(), op.setUpUsages(ctx), shardstatus.Setup(mgr, op.options.Namespace), budget.Setup(mgr))
+	return errors.Join(op.setUpPackages(), op.setUpOperations(), op.setUpUsages(ctx), op.setUpInUsePolicy(ctx),
+		shardstatus.Setup(mgr, op.options.Namespace), budget.Setup(mgr))
+}
+
+// setUpInUsePolicy adds the controller of the admission policy that protects CRDs.
+func (op *operator) setUpInUsePolicy(ctx context.Context) error {
+	policy, policyErr := op.newSingleCache(ctx, &admissionv1.ValidatingAdmissionPolicy{}, inuse.Name)
+	binding, bindingErr := op.newSingleCache(ctx, &admissionv1.ValidatingAdmissionPolicyBinding{}, inuse.Name)
+	if err := errors.Join(policyErr, bindingErr); err != nil {
+		return fmt.Errorf("cannot watch ValidatingAdmissionPolicy %q: %w", inuse.Name, err)
+	}
+	return inuse.Setup(op.mgr, inuse.Config{
+		Group: op.options.APIGroup, Namespace: op.options.Namespace, Policy: policy, Binding: binding,
+		Providers: op.options.FunctionRuntime != FunctionRuntimeExternal,
+	})
 }
 
 // setUpDefinitions adds the XRD controller.

@@ -180,6 +180,42 @@ func (c *testCluster) uninstall(flags ...string) {
 	c.kubectl(append([]string{"delete", "-k", filepath.Join(configDir, "default"), "--ignore-not-found"}, flags...)...)
 }
 
+// deleteInstallationByMistake deletes the manifests twice while the operator is stopped, and then
+// recovers as documented. X12.
+func (c *testCluster) deleteInstallationByMistake() {
+	c.t.Helper()
+	snapshot := func() string {
+		return c.kubectl("get", "-A", "crds,namespaces,xrds,compositions,compositionrevisions,functions,modeldeployments,modelreplicas,"+
+			"managedresourcedefinitions,buckets.storage.example.org", "-o",
+			`jsonpath={range .items[*]}{.kind} {.metadata.name} {.metadata.uid} {.metadata.deletionTimestamp}{"\n"}{end}`)
+	}
+	before := snapshot()
+	for range 2 {
+		_, err := c.plane.Kubectl(c.t.Context(), "delete", "-k", filepath.Join(configDir, "default"), "--ignore-not-found", "--wait=false")
+		if err == nil || !strings.Contains(err.Error(), "crosswatch-in-use") {
+			c.t.Fatalf("got error %v, want a denial by the admission policy", err)
+		}
+	}
+	c.bash(framework.Path("."), shellBlocks(c.t, "install.md", "Recover from a deleted installation")[0])
+	c.startOperator()
+	c.kubectl("annotate", "-n", "team-a", "modeldeployment/chat", "crossplane.io/reconcile-requested-at=recovered")
+	c.eventually(equals("recovered"), "get", "-n", "team-a", "modeldeployment/chat", "-o", "jsonpath={.status.lastHandledReconcileAt}")
+	if diff := cmp.Diff(before, snapshot()); diff != "" {
+		c.t.Errorf("objects were deleted (-before +after):\n%s", diff)
+	}
+}
+
+// createManagedResource creates a ManagedResourceDefinition and an object of its kind.
+func (c *testCluster) createManagedResource() {
+	c.t.Helper()
+	create := func(manifest string) { c.bash(".", "kubectl create -f - <<<'"+manifest+"'") }
+	create(`{"apiVersion": "apiextensions.crossplane.io/v1alpha1", "kind": "ManagedResourceDefinition", "metadata": {"name": "buckets.storage.example.org"},
+		"spec": {"state": "Active", "group": "storage.example.org", "scope": "Cluster", "names": {"kind": "Bucket", "plural": "buckets"},
+		"versions": [{"name": "v1", "served": true, "storage": true, "schema": {"openAPIV3Schema": {"type": "object"}}}]}}`)
+	c.eventually(equals(""), "get", "buckets.storage.example.org", "-o", "name")
+	create(`{"apiVersion": "storage.example.org/v1", "kind": "Bucket", "metadata": {"name": "data"}}`)
+}
+
 func TestUpgradeAndUninstall(t *testing.T) {
 	s := newTestCluster(t, "")
 	s.kubectl("apply", "-k", filepath.Join(configDir, "default"))
@@ -199,6 +235,7 @@ func TestUpgradeAndUninstall(t *testing.T) {
 	}
 	s.kubectl("label", "inferencecluster", "west", "ready=true", "--overwrite")
 	s.waitScheduled(2)
+	s.createManagedResource()
 
 	// Removing the operator leaves composed resources in place.
 	s.stop()
@@ -207,20 +244,17 @@ func TestUpgradeAndUninstall(t *testing.T) {
 		t.Errorf("%d replicas are left without the operator, want 2", got)
 	}
 
-	// Uninstalling before the XRDs are deleted blocks on finalizers until the operator is
-	// reinstalled.
-	s.uninstall("--wait=false")
-	s.kubectl("wait", "--for=delete", "--timeout=2m", "namespace/"+namespace)
-	s.eventually(equals("compositeresourcedefinitions.apiextensions.crossplane.io"), "get", "crds", "-o",
-		`jsonpath={.items[?(@.metadata.deletionTimestamp)].metadata.name}`)
-	s.kubectl("apply", "-k", filepath.Join(configDir, "default"))
-	s.startOperator()
+	s.deleteInstallationByMistake()
 
-	// Deleting the XRDs deletes their XRs and composed resources. Only user-created objects remain.
+	// Cascading deletes the XRs and composed resources. Only user-created objects remain.
+	s.kubectl("annotate", "xrd", "--all", "crosswatch.io/cascade-deletion=true")
 	s.kubectl("delete", "xrd", "--all", "--timeout=2m")
 	s.eventually(equals("modelreplica.inference.example.org/notebook"), "get", "-A", "modelreplicas", "-o", "name")
+	s.eventually(func(got string) bool { return strings.Contains(got, "crosswatch-in-use") }, "get", "validatingadmissionpolicybindings", "-o", "name")
+	s.kubectl("delete", "managedresourcedefinitions", "--all")
+	s.kubectl("wait", "--for=delete", "--timeout=2m", "crd/buckets.storage.example.org")
+	s.kubectl("wait", "--for=delete", "--timeout=2m", "validatingadmissionpolicy/crosswatch-in-use")
 	s.stop()
-	// The XRD CRD has been terminating since the first attempt, and may already be deleted.
 	s.uninstall("--timeout=2m")
 	// As documented, a second pass deletes the aggregated ClusterRoles that Kubernetes recreated.
 	s.uninstall("--timeout=2m")
