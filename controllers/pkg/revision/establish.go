@@ -71,6 +71,10 @@ type target struct {
 	outdated bool
 	// absent is true if the object is expected not to exist, so that it can be created without a read.
 	absent bool
+	// xrKind is the XR kind of an XRD or a Composition.
+	xrKind schema.GroupKind
+	// generation is that of the object after the last write.
+	generation int64
 }
 
 // establish creates or replaces the package's objects, and returns sorted references to them. It
@@ -82,19 +86,16 @@ func (e *establisher) establish(ctx context.Context, content *xpkg.Package) ([]p
 		return nil, err
 	}
 	targets := e.targets(ctx, objects)
-	for _, writer := range []client.Writer{client.NewDryRunClient(e.Client), e.Client} {
-		err := forEach(ctx, targets, func(t *target) error {
-			if !t.outdated {
-				return nil
-			}
-			if err := e.write(ctx, writer, t); err != nil {
-				return fmt.Errorf("cannot establish %s %q: %w", t.source.Kind, t.source.Name, err)
-			}
-			return nil
-		})
-		if err != nil {
-			return nil, err
-		}
+	if err := e.writeAll(ctx, client.NewDryRunClient(e.Client), targets); err != nil {
+		return nil, err
+	}
+	if pkgreconcile.IsActive(e.revision) {
+		err = e.writeInOrder(ctx, targets)
+	} else {
+		err = e.writeAll(ctx, e.Client, targets)
+	}
+	if err != nil {
+		return nil, err
 	}
 	refs := make([]pkgv1.ObjectReference, len(targets))
 	for i, t := range targets {
@@ -104,6 +105,19 @@ func (e *establisher) establish(ctx context.Context, content *xpkg.Package) ([]p
 		return cmp.Or(cmp.Compare(b.APIVersion, a.APIVersion), cmp.Compare(b.Kind, a.Kind), cmp.Compare(b.Name, a.Name))
 	})
 	return refs, nil
+}
+
+// writeAll writes the outdated targets concurrently.
+func (e *establisher) writeAll(ctx context.Context, writer client.Writer, targets []*target) error {
+	return forEach(ctx, targets, func(t *target) error {
+		if !t.outdated {
+			return nil
+		}
+		if err := e.write(ctx, writer, t); err != nil {
+			return fmt.Errorf("cannot establish %s %q: %w", t.source.Kind, t.source.Name, err)
+		}
+		return nil
+	})
 }
 
 // targets returns a target for each object. Of objects with the same kind and name, the last wins.
@@ -145,6 +159,7 @@ func (e *establisher) write(ctx context.Context, writer client.Writer, t *target
 		return err
 	}
 	t.ref = pkgv1.ObjectReference{APIVersion: desired.GetAPIVersion(), Kind: desired.GetKind(), Name: desired.GetName()}
+	t.xrKind = xrKindOf(desired)
 	// An existing object is read again after its dry run, because the previous revision releases it
 	// concurrently and a conflicting update costs more than a read.
 	live := &unstructured.Unstructured{}
@@ -161,7 +176,8 @@ func (e *establisher) write(ctx context.Context, writer client.Writer, t *target
 		return err
 	}
 	if !pkgreconcile.IsActive(e.revision) {
-		if t.outdated = exists; !exists {
+		// A reference to an object that is not the package's would delete it with the package.
+		if t.outdated = isOwnedBy(live, metav1.GetControllerOfNoCopy(e.revision).UID); !t.outdated {
 			return nil
 		}
 		return pkgreconcile.Patch(ctx, writer, live, func() { live.SetOwnerReferences(owners(live, e.revision)) })
@@ -179,6 +195,7 @@ func (e *establisher) write(ctx context.Context, writer client.Writer, t *target
 		err = writer.Update(ctx, desired)
 		t.outdated = !sameContent(desired, live)
 	}
+	t.generation = max(desired.GetGeneration(), live.GetGeneration())
 	return err
 }
 
@@ -199,10 +216,15 @@ func (e *establisher) prepare(ctx context.Context, desired, live *unstructured.U
 		desired.SetAnnotations(labels.Merge(desired.GetAnnotations(), labels.Set{v1.AnnotationApproveRestore: tenants}))
 	}
 	desired.SetOwnerReferences(owners(live, e.revision))
-	if desired.GetKind() == kindMRD {
-		if err := e.setState(ctx, desired, live); err != nil {
-			return err
-		}
+	var err error
+	switch desired.GetKind() {
+	case kindMRD:
+		err = e.setState(ctx, desired, live)
+	case v1.KindComposition:
+		err = e.addCRDOwner(ctx, desired)
+	}
+	if err != nil {
+		return err
 	}
 	return e.server.configure(desired, live)
 }

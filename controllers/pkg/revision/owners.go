@@ -117,10 +117,12 @@ func (e *establisher) release(ctx context.Context) error {
 }
 
 func needsRelease(object metav1.Object, revision pkgv1.Revision) bool {
-	ownedBy := func(uid types.UID) bool {
-		return slices.ContainsFunc(object.GetOwnerReferences(), func(ref metav1.OwnerReference) bool { return ref.UID == uid })
-	}
-	return metav1.IsControlledBy(object, revision) || ownedBy(revision.GetUID()) && !ownedBy(metav1.GetControllerOfNoCopy(revision).UID)
+	return metav1.IsControlledBy(object, revision) ||
+		isOwnedBy(object, revision.GetUID()) && !isOwnedBy(object, metav1.GetControllerOfNoCopy(revision).UID)
+}
+
+func isOwnedBy(object metav1.Object, owner types.UID) bool {
+	return slices.ContainsFunc(object.GetOwnerReferences(), func(ref metav1.OwnerReference) bool { return ref.UID == owner })
 }
 
 // retainObjects ensures that the package owns the objects of a revision that is being deleted, so

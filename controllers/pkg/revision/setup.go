@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/tools/events"
 	"k8s.io/utils/clock"
 	ctrl "sigs.k8s.io/controller-runtime"
@@ -57,14 +58,17 @@ type Config struct {
 // Setup adds the controller to the manager.
 func Setup(mgr ctrl.Manager, c Config) error {
 	r := &reconciler{Config: c}
-	return ctrl.NewControllerManagedBy(mgr).
+	b := ctrl.NewControllerManagedBy(mgr).
 		Named("package-"+strings.ToLower(c.Kind.RevisionName)).
 		For(c.Kind.NewRevision()).
 		Watches(&pkgv1beta1.Lock{}, r.enqueueIf(dependsOnLock)).
 		Watches(&pkgv1beta1.ImageConfig{}, r.enqueueIf(always)).
 		Watches(&corev1.Secret{}, r.enqueueIf(usesSecret)).
-		WithOptions(pkgreconcile.Options()).
-		Complete(r)
+		WithOptions(pkgreconcile.Options())
+	if c.Kind == pkgv1.Configurations {
+		b = b.Watches(&v1.CompositeResourceDefinition{}, r.enqueueIf(waitsForXRD))
+	}
+	return b.Complete(r)
 }
 
 // enqueueIf enqueues the revisions that a changed object affects, except for inactive ones.
@@ -91,6 +95,11 @@ func dependsOnLock(revision pkgv1.Revision, changed client.Object) bool {
 	}
 	i := slices.IndexFunc(lock.Packages, func(entry pkgv1beta1.LockPackage) bool { return entry.Name == revision.GetName() })
 	return i < 0 || len(lock.Packages[i].Dependencies) > 0
+}
+
+// waitsForXRD reports whether the revision is unhealthy, and the XRD is its own or is being deleted.
+func waitsForXRD(revision pkgv1.Revision, xrd client.Object) bool {
+	return !pkgreconcile.IsEstablished(revision) && (metav1.IsControlledBy(xrd, revision) || xrd.GetDeletionTimestamp() != nil)
 }
 
 func usesSecret(revision pkgv1.Revision, secret client.Object) bool {

@@ -75,7 +75,9 @@ func TestConfigurationLifecycle(t *testing.T) {
 	p.expect(waitHealthy(p.Env, pkg), "spec.revision", 3)
 	p.expect(kept, "metadata.labels.team", "packaged")
 	p.waitDeleted(one)
-	p.Eventually("garbage collection", func() (bool, string) { return len(p.Get(dropped).GetOwnerReferences()) == 1, "" })
+	p.Eventually("garbage collection", func() (bool, string) {
+		return len(p.Get(dropped).GetOwnerReferences()) == 2, "want the package and the CRD"
+	})
 	p.expectSameUID(two)
 	waitPackageEvent(p.Env, pkg, "Normal", "InstallPackageRevision", two.GetName())
 	waitPackageEvent(p.Env, pkg, "Normal", "TransitionRevision", one.GetName())
@@ -109,8 +111,8 @@ func TestManualActivationAndPause(t *testing.T) {
 	p.expect(revision, "spec.desiredState", "")
 	p.expect(absent, "metadata.uid", nil)
 	p.expect(existing, "metadata.generation", 1)
-	if live := p.Get(existing); len(live.GetOwnerReferences()) != 2 || metav1.GetControllerOf(live) != nil || p.lockSource(revision) == "" {
-		t.Errorf("want two plain owners and a Lock entry, got %v and %q", live.GetOwnerReferences(), p.lockSource(revision))
+	if live := p.Get(existing); len(live.GetOwnerReferences()) > 0 || p.lockSource(revision) == "" {
+		t.Errorf("want no owners and a Lock entry, got %v and %q", live.GetOwnerReferences(), p.lockSource(revision))
 	}
 	framework.Update(p.Env, revision, func(r pkgv1.Revision) { r.CommonSpec().DesiredState = pkgv1.RevisionActive })
 	p.waitControlledBy(revision, existing, absent)
