@@ -7,12 +7,18 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"maps"
+	"net/http"
 	"slices"
 
 	admissionv1 "k8s.io/api/admissionregistration/v1"
+	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/sets"
+	"k8s.io/utils/ptr"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
@@ -24,77 +30,183 @@ import (
 
 const impactPath = "/impact"
 
-// impactWebhook matches deletions of XRDs, Compositions and Functions. Only the leader caches XRs.
+// impactWebhook matches deletions of definitions and packages. Only the leader caches XRs.
 func impactWebhook(e endpoint, group v1.Group) admissionv1.ValidatingWebhook {
 	w := newLeaderWebhook(e, "impact", impactPath)
 	w.Rules = []admissionv1.RuleWithOperations{
-		deleteRule(string(group), "compositeresourcedefinitions", "compositions"),
-		deleteRule(pkgv1.GroupVersion.Group, "functions"),
+		deleteRule(string(group), "compositeresourcedefinitions", "compositionrevisions", "compositions"),
+		deleteRule(pkgv1.GroupVersion.Group, "configurations", "functions", "providers"),
 	}
 	return w
 }
 
-// impactHandler warns about the deletion of an XRD, Composition or Function that XRs use.
+// impactHandler warns about the deletion of a definition or a package that XRs use. It denies the
+// deletion of a Composition, revision, Function or Provider whose XRs keep a deleted XRD waiting.
 type impactHandler struct {
-	client client.Reader
-	xrs    func(xrd string) []*unstructured.Unstructured
+	client, live client.Reader
+	xrs          func(xrd string) []*unstructured.Unstructured
+	kinds        func(xrd string) []schema.GroupVersionKind
+	mapper       meta.RESTMapper
+	// isDefaultShard is true on the one shard that returns the warnings that count no XRs.
+	isDefaultShard bool
 }
 
-// Handle implements admission.Handler. It never denies a request.
+// An xrFilter selects the XRs that a deletion affects.
+type xrFilter func(*v1.CompositeResourceDefinition, xr.XR) bool
+
+// Handle implements admission.Handler.
 func (h *impactHandler) Handle(ctx context.Context, req admission.Request) admission.Response {
 	obj := &metav1.PartialObjectMetadata{}
 	if err := json.Unmarshal(req.OldObject.Raw, obj); err != nil {
 		ctrl.LoggerFrom(ctx).Error(err, "Cannot decode the object being deleted")
 		return admission.Allowed("")
 	}
-	var count int
-	var err error
-	consequence := "which cannot be reconciled without it"
-	switch req.Kind.Kind {
-	case v1.KindCompositeResourceDefinition:
-		count, consequence = len(h.xrs(obj.Name)), "which will be deleted with all composed resources"
-	case v1.KindComposition:
-		count, err = h.count(ctx, func(x xr.XR) bool { return x.CompositionRef() == obj.Name })
-	default:
-		count, err = h.countCallers(ctx, obj.Name)
+	subject := req.Kind.Kind + " " + obj.Name
+	switch kind := req.Kind.Kind; {
+	case kind != v1.KindCompositeResourceDefinition && kind != pkgv1.KindConfiguration && kind != pkgv1.KindProvider:
+		return h.checkUsers(ctx, subject, kind, obj)
+	case isOrphaning(req):
+		return admission.Allowed("")
+	case kind == pkgv1.KindProvider:
+		return h.checkProvider(ctx, subject, obj)
 	}
+	return admission.Allowed("").WithWarnings(h.definitionWarnings(ctx, subject, obj)...)
+}
+
+func isOrphaning(req admission.Request) bool {
+	var options metav1.DeleteOptions
+	return json.Unmarshal(req.Options.Raw, &options) == nil && ptr.Deref(options.PropagationPolicy, "") == metav1.DeletePropagationOrphan
+}
+
+// checkUsers checks the deletion of a Composition, a revision or a Function.
+func (h *impactHandler) checkUsers(ctx context.Context, subject, kind string, obj metav1.Object) admission.Response {
+	uses, err := h.usersOf(ctx, kind, obj)
 	if err != nil {
-		ctrl.LoggerFrom(ctx).Error(err, "Cannot count the XRs that the deletion affects")
+		ctrl.LoggerFrom(ctx).Error(err, "Cannot find the XRs that the deletion affects")
 	}
-	if count == 0 {
+	if uses == nil {
 		return admission.Allowed("")
 	}
-	return admission.Allowed("").WithWarnings(fmt.Sprintf("%s %s: in use by %s, %s", req.Kind.Kind, obj.Name, plural(count, "XR"), consequence))
+	counts, total := h.count(ctx, uses), 0
+	for _, xrd := range slices.Sorted(maps.Keys(counts)) {
+		if h.isWaiting(ctx, xrd) {
+			return deny(http.StatusForbidden, metav1.StatusReasonForbidden, fmt.Sprintf(
+				"%s: in use by %s, for which the deletion of XRD %s is waiting: delete it after them", subject, plural(counts[xrd], "XR"), xrd))
+		}
+		total += counts[xrd]
+	}
+	if total == 0 {
+		return admission.Allowed("")
+	}
+	return admission.Allowed("").WithWarnings(fmt.Sprintf("%s: in use by %s, which cannot be reconciled without it", subject, plural(total, "XR")))
 }
 
-// countCallers counts the XRs whose current CompositionRevision calls the function.
-func (h *impactHandler) countCallers(ctx context.Context, function string) (int, error) {
-	revisions := &v1.CompositionRevisionList{}
-	if err := h.client.List(ctx, revisions, client.UnsafeDisableDeepCopy); err != nil {
-		return 0, err
-	}
-	calling := sets.New[string]()
-	for _, revision := range revisions.Items {
-		if slices.ContainsFunc(revision.Spec.Pipeline, func(s v1.PipelineStep) bool { return s.FunctionRef.Name == function }) {
-			calling.Insert(revision.Name)
+// checkProvider checks the deletion of a Provider, which deletes its CRDs.
+func (h *impactHandler) checkProvider(ctx context.Context, subject string, provider metav1.Object) admission.Response {
+	waiting := h.count(ctx, func(xrd *v1.CompositeResourceDefinition, _ xr.XR) bool { return waitsForXRs(xrd) })
+	for _, xrd := range slices.Sorted(maps.Keys(waiting)) {
+		if slices.ContainsFunc(h.kinds(xrd), func(kind schema.GroupVersionKind) bool { return h.defines(ctx, provider, kind) }) {
+			return deny(http.StatusForbidden, metav1.StatusReasonForbidden, fmt.Sprintf(
+				"%s: in use by XRs for which the deletion of XRD %s is waiting: delete it after them", subject, xrd))
 		}
 	}
-	return h.count(ctx, func(x xr.XR) bool { return calling.Has(x.CompositionRevisionRef()) })
+	if !h.isDefaultShard {
+		return admission.Allowed("")
+	}
+	return admission.Allowed("").WithWarnings(subject + ": its CRDs will be deleted with all their managed resources")
 }
 
-// count counts the matching XRs of all kinds. XRs that are being deleted need no pipeline.
-func (h *impactHandler) count(ctx context.Context, matches func(xr.XR) bool) (int, error) {
-	xrds := &v1.CompositeResourceDefinitionList{}
-	if err := h.client.List(ctx, xrds, client.UnsafeDisableDeepCopy); err != nil {
-		return 0, err
+// defines reports whether a revision of the Provider controls the kind's CRD.
+func (h *impactHandler) defines(ctx context.Context, provider metav1.Object, kind schema.GroupVersionKind) bool {
+	mapping, err := h.mapper.RESTMapping(kind.GroupKind(), kind.Version)
+	crd := &metav1.PartialObjectMetadata{}
+	crd.SetGroupVersionKind(extv1.SchemeGroupVersion.WithKind("CustomResourceDefinition"))
+	if err != nil || h.client.Get(ctx, client.ObjectKey{Name: mapping.Resource.GroupResource().String()}, crd) != nil {
+		return false
 	}
-	count := 0
-	for _, xrd := range xrds.Items {
-		for _, obj := range h.xrs(xrd.Name) {
-			if matches(xr.New(obj, xrd.GetScope() == v1.ScopeLegacyCluster)) && obj.GetDeletionTimestamp() == nil {
-				count++
+	owner, revision := metav1.GetControllerOfNoCopy(crd), &pkgv1.ProviderRevision{}
+	return owner != nil && owner.Kind == pkgv1.KindProviderRevision &&
+		h.live.Get(ctx, client.ObjectKey{Name: owner.Name}, revision) == nil && metav1.IsControlledBy(revision, provider)
+}
+
+// definitionWarnings returns the warnings for an XRD or a Configuration.
+func (h *impactHandler) definitionWarnings(ctx context.Context, subject string, obj metav1.Object) []string {
+	var warnings []string
+	for _, cascades := range []bool{true, false} {
+		total := 0
+		for _, n := range h.count(ctx, func(xrd *v1.CompositeResourceDefinition, _ xr.XR) bool {
+			owned := slices.ContainsFunc(xrd.OwnerReferences, func(o metav1.OwnerReference) bool { return o.UID == obj.GetUID() })
+			return (owned || xrd.UID == obj.GetUID()) && xrd.CascadesDeletion() == cascades
+		}) {
+			total += n
+		}
+		consequence := "whose XRD will remain until they are deleted"
+		if cascades {
+			consequence = "which will be deleted with all composed resources"
+		}
+		if total > 0 {
+			warnings = append(warnings, fmt.Sprintf("%s: in use by %s, %s", subject, plural(total, "XR"), consequence))
+		}
+	}
+	return warnings
+}
+
+// usersOf returns the filter for the XRs that use a Composition, revision or Function, or nil.
+func (h *impactHandler) usersOf(ctx context.Context, kind string, obj metav1.Object) (xrFilter, error) {
+	names := sets.New[string]() // of revisions
+	switch kind {
+	case v1.KindComposition:
+		return func(_ *v1.CompositeResourceDefinition, x xr.XR) bool { return x.CompositionRef() == obj.GetName() }, nil
+	case v1.KindCompositionRevision:
+		// A revision that outlived its Composition would keep a new one from creating its own.
+		composition := &v1.Composition{}
+		err := h.client.Get(ctx, client.ObjectKey{Name: obj.GetLabels()[v1.LabelCompositionName]}, composition, client.UnsafeDisableDeepCopy)
+		if err != nil || composition.DeletionTimestamp != nil || !metav1.IsControlledBy(obj, composition) {
+			return nil, client.IgnoreNotFound(err)
+		}
+		names.Insert(obj.GetName())
+	default:
+		revisions := &v1.CompositionRevisionList{}
+		if err := h.client.List(ctx, revisions, client.UnsafeDisableDeepCopy); err != nil {
+			return nil, err
+		}
+		for _, revision := range revisions.Items {
+			if slices.ContainsFunc(revision.Spec.Pipeline, func(s v1.PipelineStep) bool { return s.FunctionRef.Name == obj.GetName() }) {
+				names.Insert(revision.Name)
 			}
 		}
 	}
-	return count, nil
+	return func(_ *v1.CompositeResourceDefinition, x xr.XR) bool { return names.Has(x.CompositionRevisionRef()) }, nil
+}
+
+// isWaiting reports whether the XRD is being deleted without its XRs. It reads from the API server,
+// because one command can delete an XRD and its Compositions faster than the cache is updated.
+func (h *impactHandler) isWaiting(ctx context.Context, name string) bool {
+	xrd := &v1.CompositeResourceDefinition{}
+	if err := h.live.Get(ctx, client.ObjectKey{Name: name}, xrd); client.IgnoreNotFound(err) != nil {
+		ctrl.LoggerFrom(ctx).Error(err, "Cannot check whether an XRD is being deleted", "xrd", name)
+	}
+	return waitsForXRs(xrd)
+}
+
+func waitsForXRs(xrd *v1.CompositeResourceDefinition) bool {
+	return xrd.DeletionTimestamp != nil && !xrd.CascadesDeletion()
+}
+
+// count returns the number of matching XRs of each XRD that has any, except for terminating XRs.
+func (h *impactHandler) count(ctx context.Context, matches xrFilter) map[string]int {
+	xrds := &v1.CompositeResourceDefinitionList{}
+	if err := h.client.List(ctx, xrds, client.UnsafeDisableDeepCopy); err != nil {
+		ctrl.LoggerFrom(ctx).Error(err, "Cannot count the XRs that the deletion affects")
+	}
+	counts := map[string]int{}
+	for i := range xrds.Items {
+		xrd := &xrds.Items[i]
+		for _, obj := range h.xrs(xrd.Name) {
+			if obj.GetDeletionTimestamp() == nil && matches(xrd, xr.New(obj, xrd.GetScope() == v1.ScopeLegacyCluster)) {
+				counts[xrd.Name]++
+			}
+		}
+	}
+	return counts
 }

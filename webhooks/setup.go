@@ -86,6 +86,8 @@ type Config struct {
 	Engine    Engine
 	// XRs returns the store.Summaries of an XRD's XRs. A standby replica has none.
 	XRs func(xrd string) []*unstructured.Unstructured
+	// Kinds returns the kinds that an XRD's XRs compose or require.
+	Kinds func(xrd string) []schema.GroupVersionKind
 	// Usages is nil if Crossplane enforces Usages.
 	Usages UsageIndex
 	// IsSynced reports whether the cache has synced.
@@ -100,7 +102,7 @@ func (c *Config) validate() error {
 	for name, isSet := range map[string]bool{
 		"clients":              c.Client != nil && c.Live != nil && c.Discovery != nil && c.Metadata != nil,
 		"configuration caches": (c.Caches[ValidationName] != nil || c.Shard != shard.Default) && c.Caches[DeletionName] != nil,
-		"an engine":            c.Engine != nil && c.XRs != nil,
+		"an engine":            c.Engine != nil && c.XRs != nil && c.Kinds != nil,
 		"a cache sync check":   c.IsSynced != nil,
 		"a shard":              c.Shard != "" && c.Topology != nil,
 		"a clock":              c.Clock != nil,
@@ -162,7 +164,9 @@ func allowSilently() admission.Response { return admission.Allowed("") }
 func (c *Config) registerDeletions(s *server, isVisible visibility) {
 	deletion := withShardName(c.Shard, &deletionHandler{engine: c.Engine, isVisible: isVisible})
 	s.Register(deletionPath, &admission.Webhook{Handler: newFailOpenHandler(deletion, func() bool { return true }, allowSilently)})
-	impact := withShardName(c.Shard, &impactHandler{client: c.Client, xrs: c.XRs})
+	impact := withShardName(c.Shard, &impactHandler{
+		client: c.Client, live: c.Live, mapper: c.Client.RESTMapper(), xrs: c.XRs, kinds: c.Kinds, isDefaultShard: c.Shard == shard.Default,
+	})
 	s.Register(impactPath, &admission.Webhook{Handler: newFailOpenHandler(impact, c.IsSynced, allowSilently)})
 }
 

@@ -10,6 +10,7 @@ import (
 	admissionv1 "k8s.io/api/admissionregistration/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
@@ -62,6 +63,7 @@ func (op *operator) setUpWebhooks(ctx context.Context) error {
 		Usages:    usages,
 		Metadata:  op.clients.metadata,
 		XRs:       op.cachedXRs,
+		Kinds:     op.referencedKinds,
 
 		ClientAuth: o.WebhookClientAuth,
 		Operations: o.runsOperations(),
@@ -71,6 +73,13 @@ func (op *operator) setUpWebhooks(ctx context.Context) error {
 func (op *operator) cachedXRs(xrd string) []*unstructured.Unstructured {
 	if c, ok := op.engine.Controller(engine.CompositeID(xrd)); ok {
 		return store.Summaries(c.XRs())
+	}
+	return nil
+}
+
+func (op *operator) referencedKinds(xrd string) []schema.GroupVersionKind {
+	if c, ok := op.engine.Controller(engine.CompositeID(xrd)); ok {
+		return c.Tracker().GVKs()
 	}
 	return nil
 }

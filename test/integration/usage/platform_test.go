@@ -59,7 +59,7 @@ func (f fixture) assertDeletionWarnings() {
 	f.Must(err)
 	unused := f.AddComposition(schema.FromAPIVersionAndKind("platform.example.org/v1", "Unused"), "unused", framework.Step("echo", nil))
 	for _, tc := range []struct{ apiVersion, kind, name, want string }{
-		{"apiextensions.crossplane.io/v2", "CompositeResourceDefinition", "xshops.platform.example.org", "in use by 1 XR, which will be deleted"},
+		{"apiextensions.crossplane.io/v2", "CompositeResourceDefinition", "xshops.platform.example.org", "in use by 1 XR, whose XRD will remain"},
 		{"apiextensions.crossplane.io/v1", "Composition", "xdatabases.platform.example.org", "in use by 1 XR,"},
 		{"pkg.crossplane.io/v1", "Function", "function-go-templating", "in use by 3 XRs,"},
 		{"apiextensions.crossplane.io/v1", "Composition", unused, ""},
