@@ -115,7 +115,11 @@ func migrateAndBack(t *testing.T, manifests string, crds ...string) {
 		t.Errorf("%s attempted to %s %s %s", e.User.Username, e.Verb, e.ObjectRef.Resource, e.ObjectRef.Name)
 	}
 
+	// Unlike Crossplane, the operator that stands in for it protects Crosswatch's CRDs.
+	s.stop()
+	s.kubectl("delete", "validatingadmissionpolicybinding,validatingadmissionpolicy", "crosswatch-in-use")
 	s.commands(root, variables, "Removing it", "delete")["delete"]()
+	crossplane()
 	s.resize("tiny")
 	s.kubectl("delete", "-f", "testdata/moved/databases.yaml", "--timeout=2m")
 }
