@@ -4,6 +4,8 @@
 package composite
 
 import (
+	"slices"
+
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 
@@ -20,7 +22,9 @@ func affectedByRevisions(
 ) []types.NamespacedName {
 	var out []types.NamespacedName
 	for _, x := range xrs {
-		if named := revision.NamedComposition(x, d); named != "" && named != composition {
+		pinned := revision.Pinned(x, d)
+		isPinned := func(r v1.CompositionRevision) bool { return r.Name == pinned }
+		if named := revision.NamedComposition(x, d); named != "" && named != composition && !slices.ContainsFunc(revisions, isPinned) {
 			continue
 		}
 		selected, err := revision.Select(x, d, composition, revisions)

@@ -23,6 +23,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/deletion"
 	"github.com/crosswatch-io/crosswatch/internal/pipeline"
 	"github.com/crosswatch-io/crosswatch/internal/preview"
+	"github.com/crosswatch-io/crosswatch/internal/revision"
 )
 
 // Preview runs the phases of an XR's reconcile in a sandbox. Of the config, it uses only Client,
@@ -74,7 +75,7 @@ func (s *scope) previewRevision(ctx context.Context, box *preview.Sandbox) error
 	}
 	isNewer := func(r v1.CompositionRevision) bool { return r.Spec.Revision > s.revision.Spec.Revision }
 	proposed := box.Compositions[s.composition].Revisions
-	if box.IncludeManual && slices.ContainsFunc(proposed, isNewer) {
+	if box.IncludeManual && revision.Pinned(s.xr, s.definition) != "" && slices.ContainsFunc(proposed, isNewer) {
 		s.xr = s.xr.Fork()
 		s.xr.SetCompositionRevisionRef("")
 		if err := s.resolveRevision(ctx); err != nil {

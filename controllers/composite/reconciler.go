@@ -8,6 +8,7 @@ import (
 	"errors"
 	"time"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
@@ -180,6 +181,8 @@ type scope struct {
 	wroteXR        bool                            // the XR or its status was written
 	driftCorrected bool                            // a write to the XR reverted an external change
 
+	defaultSelector *metav1.LabelSelector // set by selectRevision if the XR must get it
+
 	refresh     refreshState // set by startRefresh
 	bypassCache bool         // set by startRefresh
 
@@ -265,7 +268,7 @@ func (s *scope) resultOr(success string) string {
 
 // reconcileNormal runs the phases in order and stops at the first error.
 func (s *scope) reconcileNormal(ctx context.Context) error {
-	for _, phase := range []func(context.Context) error{s.selectRevision, s.initialize, s.prepareDeletions, s.compose} {
+	for _, phase := range []func(context.Context) error{s.selectRevision, s.storeDefaultSelector, s.initialize, s.prepareDeletions, s.compose} {
 		if err := phase(ctx); err != nil {
 			return err
 		}

@@ -28,9 +28,9 @@ func (c *checker) inspectDefinitions(ctx context.Context) {
 			c.inspectKind(ctx, object, k)
 		}
 		if d.Spec.DefaultCompositionRevisionSelector != nil {
-			c.add(Warning, checkDefinitions, object,
-				"Crosswatch reads defaultCompositionRevisionSelector in every reconcile, including its matchExpressions, so XRs can change revisions.",
-				"Set compositionRevisionSelector on the XRs that must not follow it.")
+			c.add(Info, checkDefinitions, object,
+				"Crosswatch also copies defaultCompositionRevisionSelector to an existing XR that has no selector, once its revision matches.",
+				"Set compositionRevisionSelector.matchLabels to {} on the XRs that must follow every revision.")
 		}
 		if d.GetScope() != v1.ScopeNamespaced && !d.CascadesDeletion() {
 			c.add(Info, checkDefinitions, object, "A deleted XRD waits until you delete its XRs and claims. Crossplane deletes cluster-scoped XRs with their XRD.",
@@ -105,9 +105,9 @@ func (c *checker) inspectSelection(x xr.XR, d *v1.CompositeResourceDefinition) {
 	used := c.compositions[name]
 	if current != nil && (manual || len(x.CompositionRevisionSelector()) > 0) {
 		used = current
-		if manual && name != "" && current.parent != name {
-			c.add(Blocker, checkComposites, describe(x.Unstructured), "These XRs are pinned to a revision of another Composition, which Crosswatch reports as an error.",
-				"Make compositionRef and compositionRevisionRef refer to the same Composition.")
+		if manual && d.Spec.EnforcedCompositionRef != nil && current.parent != name {
+			c.add(Blocker, checkComposites, describe(x.Unstructured), "These XRs are pinned to a revision outside the enforced Composition, which Crosswatch reports as an error.",
+				"Set compositionRevisionRef to a revision of the enforced Composition.")
 		}
 	}
 	if used != nil {

@@ -57,13 +57,22 @@ func Composes(c *v1.Composition, x xr.XR) bool {
 	return c.Spec.CompositeTypeRef == v1.TypeReference{APIVersion: x.GetAPIVersion(), Kind: x.GetKind()}
 }
 
-// Select returns the revision that the XR should use: the referenced revision under the Manual
-// update policy, otherwise the newest that matches the selector. Revisions that have not been
-// validated are skipped if a validated one matches; validation enqueues the XR again.
+// Pinned returns the name of the revision that the XR references under the Manual update policy,
+// or "".
+func Pinned(x xr.XR, d *v1.CompositeResourceDefinition) string {
+	if policyOf(x, d) != v1.UpdateManual {
+		return ""
+	}
+	return x.CompositionRevisionRef()
+}
+
+// Select returns the revision that the XR should use: the pinned revision, otherwise the newest.
+// The revision selector applies only under the Automatic update policy. Revisions that have not
+// been validated are skipped if a validated one matches; validation enqueues the XR again.
 func Select(
 	x xr.XR, d *v1.CompositeResourceDefinition, composition string, revisions []v1.CompositionRevision,
 ) (*v1.CompositionRevision, error) {
-	if name := x.CompositionRevisionRef(); name != "" && policyOf(x, d) == v1.UpdateManual {
+	if name := Pinned(x, d); name != "" {
 		i := slices.IndexFunc(revisions, func(r v1.CompositionRevision) bool { return r.Name == name })
 		if i < 0 {
 			return nil, fmt.Errorf("cannot find revision %q of Composition %q", name, composition)
@@ -71,7 +80,7 @@ func Select(
 		return &revisions[i], nil
 	}
 
-	selector, err := revisionSelectorOf(x, d)
+	selector, err := revisionSelectorOf(x, d, revisions)
 	if err != nil {
 		return nil, err
 	}
@@ -107,19 +116,34 @@ func policyOf(x xr.XR, d *v1.CompositeResourceDefinition) v1.UpdatePolicy {
 	return cmp.Or(policy, v1.UpdateAutomatic)
 }
 
-// revisionSelectorOf returns the XR's revision selector, or the XRD's default if the XR has none.
-func revisionSelectorOf(x xr.XR, d *v1.CompositeResourceDefinition) (labels.Selector, error) {
-	own, xrdDefault := x.CompositionRevisionSelector(), d.Spec.DefaultCompositionRevisionSelector
-	if len(own) > 0 || xrdDefault == nil {
-		return labels.SelectorFromSet(own), nil
+func revisionSelectorOf(x xr.XR, d *v1.CompositeResourceDefinition, revisions []v1.CompositionRevision) (labels.Selector, error) {
+	switch xrdDefault := DefaultSelector(x, d, revisions); {
+	case policyOf(x, d) == v1.UpdateManual:
+		return labels.Everything(), nil
+	case xrdDefault == nil:
+		return labels.SelectorFromSet(x.CompositionRevisionSelector()), nil
+	case len(xrdDefault.MatchLabels) == 0 && len(xrdDefault.MatchExpressions) > 0:
+		return nil, fmt.Errorf("cannot select a revision: XRs do not support matchExpressions: set spec.defaultCompositionRevisionSelector.matchLabels in XRD %q", d.Name)
+	default:
+		return labels.SelectorFromSet(xrdDefault.MatchLabels), nil
 	}
-	// Converting matchLabels too would validate them in map order and make the error unstable.
-	expressions, err := metav1.LabelSelectorAsSelector(&metav1.LabelSelector{MatchExpressions: xrdDefault.MatchExpressions})
-	if err != nil {
-		return nil, fmt.Errorf("cannot select a revision: fix spec.defaultCompositionRevisionSelector of XRD %q: %w", d.Name, err)
+}
+
+// DefaultSelector returns the XRD's default revision selector if its matchLabels must be copied to
+// the XR, or nil. The default never moves an XR to an older revision: an XR without a selector gets
+// it only if the XR has no revision yet, or one that matches. The second case covers XRs for which
+// an earlier release applied the default without storing it.
+func DefaultSelector(x xr.XR, d *v1.CompositeResourceDefinition, revisions []v1.CompositionRevision) *metav1.LabelSelector {
+	xrdDefault, current := d.Spec.DefaultCompositionRevisionSelector, x.CompositionRevisionRef()
+	if xrdDefault == nil || x.CompositionRevisionSelector() != nil {
+		return nil
 	}
-	requirements, _ := expressions.Requirements()
-	return labels.SelectorFromSet(xrdDefault.MatchLabels).Add(requirements...), nil
+	if current != "" && !slices.ContainsFunc(revisions, func(r v1.CompositionRevision) bool {
+		return r.Name == current && labels.SelectorFromSet(xrdDefault.MatchLabels).Matches(labels.Set(r.Labels))
+	}) {
+		return nil
+	}
+	return xrdDefault
 }
 
 // CheckUsable returns an error unless the revision's pipeline is valid. The error is a PendingError

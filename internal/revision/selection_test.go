@@ -52,6 +52,11 @@ func TestSelect(t *testing.T) {
 			revisions:  all, want: "c-1",
 		},
 		"ManualWithoutReference": {reason: "The first choice is the newest.", fields: object{"compositionUpdatePolicy": "Manual"}, revisions: all, want: "c-3"},
+		"ManualIgnoresSelector": {
+			reason:    "The selector applies only under the Automatic policy.",
+			fields:    object{"compositionUpdatePolicy": "Manual", "compositionRevisionSelector": stable},
+			revisions: all, want: "c-3",
+		},
 		"ManualWithOtherComposition": {
 			reason:    "It must belong to the Composition.",
 			fields:    object{"compositionUpdatePolicy": "Manual", "compositionRevisionRef": named("d-1")},

@@ -13,30 +13,27 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework/sample"
 )
 
-func TestDefaultRevisionSelectorMatchExpressions(t *testing.T) {
+func TestDefaultRevisionSelector(t *testing.T) {
 	revisions := []v1.CompositionRevision{sample.Revision("c", 1), sample.Revision("c", 2), sample.Revision("c", 3)}
 	revisions[1].Labels["channel"], revisions[2].Labels["channel"] = "stable", "beta"
+	stable := map[string]string{"channel": "stable"}
+	unlabeled := []metav1.LabelSelectorRequirement{{Key: "channel", Operator: metav1.LabelSelectorOpDoesNotExist}}
 	cases := map[string]struct {
-		operator      metav1.LabelSelectorOperator
-		values        []string
+		selector      metav1.LabelSelector
 		xr            object
 		want, wantErr string
 	}{
-		"In":           {operator: metav1.LabelSelectorOpIn, values: []string{"stable", "lts"}, want: "c-2"},
-		"DoesNotExist": {operator: metav1.LabelSelectorOpDoesNotExist, want: "c-1"},
-		"NoMatch":      {operator: metav1.LabelSelectorOpIn, values: []string{"lts"}, wantErr: "channel in (lts)"},
-		"Invalid":      {operator: "Like", wantErr: "spec.defaultCompositionRevisionSelector"},
-		"XROverridesDefault": {
-			operator: metav1.LabelSelectorOpDoesNotExist, want: "c-2",
-			xr: object{"compositionRevisionSelector": object{"matchLabels": object{"channel": "stable"}}},
-		},
+		"NewXR":              {selector: metav1.LabelSelector{MatchLabels: stable}, want: "c-2"},
+		"NoRollback":         {selector: metav1.LabelSelector{MatchLabels: stable}, xr: object{"compositionRevisionRef": named("c-3")}, want: "c-3"},
+		"FollowedEarlier":    {selector: metav1.LabelSelector{MatchLabels: stable}, xr: object{"compositionRevisionRef": named("c-2")}, want: "c-2"},
+		"EmptySelectorOfXR":  {selector: metav1.LabelSelector{MatchLabels: stable}, xr: object{"compositionRevisionSelector": object{"matchLabels": object{}}}, want: "c-3"},
+		"IgnoredExpressions": {selector: metav1.LabelSelector{MatchLabels: stable, MatchExpressions: unlabeled}, want: "c-2"},
+		"OnlyExpressions":    {selector: metav1.LabelSelector{MatchExpressions: unlabeled}, wantErr: "matchLabels"},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
 			xrd := &v1.CompositeResourceDefinition{}
-			xrd.Spec.DefaultCompositionRevisionSelector = &metav1.LabelSelector{
-				MatchExpressions: []metav1.LabelSelectorRequirement{{Key: "channel", Operator: tc.operator, Values: tc.values}},
-			}
+			xrd.Spec.DefaultCompositionRevisionSelector = &tc.selector
 			got, err := Select(sample.App("x", tc.xr), xrd, "c", revisions)
 			switch {
 			case tc.wantErr != "":

@@ -98,6 +98,15 @@ func (x XR) CompositionRevisionSelector() map[string]string {
 	return x.selector("compositionRevisionSelector")
 }
 
+// SetCompositionRevisionSelector sets compositionRevisionSelector.matchLabels.
+func (x XR) SetCompositionRevisionSelector(labels map[string]string) {
+	wanted := make(map[string]any, len(labels))
+	for key, value := range labels {
+		wanted[key] = value
+	}
+	x.set(wanted, x.machinery("compositionRevisionSelector", "matchLabels")...)
+}
+
 func (x XR) selector(field string) map[string]string {
 	wanted, ok := nestedValue(x.Object, x.machinery(field, "matchLabels")...).(map[string]any)
 	if !ok {

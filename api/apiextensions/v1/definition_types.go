@@ -100,7 +100,8 @@ type CompositeResourceDefinitionSpec struct {
 	// +optional
 	DefaultCompositionUpdatePolicy *UpdatePolicy `json:"defaultCompositionUpdatePolicy,omitempty"`
 
-	// DefaultCompositionRevisionSelector selects revisions for XRs that have no selector of their own.
+	// DefaultCompositionRevisionSelector is copied to new XRs that have no selector of their own.
+	// Only matchLabels takes effect.
 	// +optional
 	DefaultCompositionRevisionSelector *metav1.LabelSelector `json:"defaultCompositionRevisionSelector,omitempty"`
 

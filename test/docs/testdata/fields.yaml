@@ -214,7 +214,7 @@
 - case: XRs default to the revision selector of their XRD
   fields:
   - CompositeResourceDefinition.spec.defaultCompositionRevisionSelector
-- test: internal/revision.TestDefaultRevisionSelectorMatchExpressions
+- test: internal/revision.TestDefaultRevisionSelector
   fields:
   - CompositeResourceDefinition.spec.defaultCompositionRevisionSelector
 - test: controllers/composite.TestFindComposition
