@@ -53,8 +53,8 @@ func desiredClaim(xrd *v1.CompositeResourceDefinition, claim, composite *unstruc
 	spec["resourceRef"] = map[string]any{"apiVersion": ref.GVK.GroupVersion().String(), "kind": ref.GVK.Kind, "name": ref.Name}
 	for name, fromComposite := range map[string]bool{
 		compositionRef: spec[compositionRef] == nil || xrd.Spec.EnforcedCompositionRef != nil,
-		// A selector that came from the claim has been removed from it, and must not return.
-		revisionSelector: spec[revisionSelector] == nil && !appliedByClaim(composite, "spec", revisionSelector),
+		// Replacing a claim drops its selector, which must not move the XR to the newest revision.
+		revisionSelector: spec[revisionSelector] == nil,
 		revisionRef:      effectivePolicy(xrd, claim, composite) == v1.UpdateAutomatic,
 	} {
 		if value := field[any](composite, "spec", name); fromComposite && value != nil {

@@ -54,7 +54,7 @@ func TestCompositionFieldsPropagate(t *testing.T) {
 		},
 		"ManualRemoved":           {claim: rev1, composite: manual + rev1, appliedEarlier: updatePolicy, wantClaim: rev1},
 		"RevisionSelectorOfXR":    {composite: channel, wantClaim: channel, wantApplied: channel},
-		"RevisionSelectorRemoved": {composite: channel, appliedEarlier: revisionSelector},
+		"RevisionSelectorRemoved": {composite: channel, appliedEarlier: revisionSelector, wantClaim: channel, wantApplied: channel},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
