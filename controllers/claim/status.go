@@ -9,15 +9,11 @@ import (
 	"fmt"
 	"maps"
 	"reflect"
-	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
-	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
 const (
@@ -70,29 +66,13 @@ func (s *scope) desiredConditions(synced commonv1.Condition) []any {
 	if s.ready.Type != "" {
 		updates = append(updates, s.ready)
 	}
-	var shared []string
 	if s.composite != nil {
-		for _, c := range legacy(s.composite).ClaimConditions() {
-			updates, shared = append(updates, c), append(shared, c.Type)
-		}
+		updates = append(updates, legacy(s.composite).ClaimConditions()...)
 	}
 	for i := range updates {
 		updates[i].ObservedGeneration = s.claim.GetGeneration()
 	}
 	desired := legacy(s.claim).Fork()
 	desired.SetConditions(updates...)
-
-	return slices.DeleteFunc(slices.Clone(field[[]any](desired.Unstructured, "status", "conditions")), func(item any) bool {
-		condition, _ := item.(map[string]any)
-		conditionType, _ := condition["type"].(string)
-		return s.composite != nil && !slices.Contains(shared, conditionType) && wasCopied(s.claim, conditionType)
-	})
-}
-
-// wasCopied reports whether a condition of the claim came from the XR, and not from a third party.
-func wasCopied(claim *unstructured.Unstructured, conditionType string) bool {
-	return !commonv1.IsSystemConditionType(conditionType) && slices.ContainsFunc(xr.ManagedFields(claim), func(e xr.ManagedFieldsEntry) bool {
-		_, owns, _ := unstructured.NestedFieldNoCopy(e.Fields, "f:status", "f:conditions", fmt.Sprintf(`k:{"type":%q}`, conditionType))
-		return owns && (e.Manager == v1.ClaimFieldManager || e.Manager == v1.ClientSideManager)
-	})
+	return field[[]any](desired.Unstructured, "status", "conditions")
 }

@@ -8,6 +8,7 @@ import (
 	"fmt"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -20,11 +21,12 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/render"
 )
 
-// addClaimConditionTypes lists the conditions that target the claim in the status. It keeps the
-// types that status already has, which after a failed pipeline are those of the last reconcile.
+// addClaimConditionTypes lists the conditions that target the claim in the status. Like the
+// conditions themselves, the types that earlier reconciles listed are kept.
 func (s *scope) addClaimConditionTypes(status map[string]any) {
 	if s.config.Scope == v1.ScopeLegacyCluster {
-		render.AddClaimConditionTypes(status, s.out.ClaimConditionTypes)
+		listed, _, _ := unstructured.NestedStringSlice(s.xr.Object, "status", "claimConditionTypes")
+		render.AddClaimConditionTypes(status, append(listed, s.out.ClaimConditionTypes...))
 	}
 }
 

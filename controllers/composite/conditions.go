@@ -37,14 +37,11 @@ func buildConditions(previous []commonv1.Condition, out composer.Output, err err
 	return conditions
 }
 
-// customConditions returns the conditions set by functions. A complete pipeline replaces all
-// previous conditions. If the pipeline failed, conditions that it did not set keep their value, or
-// become Unknown after a fatal result.
+// customConditions returns the conditions set by functions. A condition that the pipeline did not
+// set keeps its value, because a function may read it to learn that a one-time step is done. After
+// a fatal result it becomes Unknown.
 func customConditions(previous []commonv1.Condition, out composer.Output, err error) []commonv1.Condition {
 	conditions := slices.Clone(out.Conditions)
-	if out.Complete {
-		return conditions
-	}
 	var fatal *pipeline.FatalError
 	isFatal := errors.As(err, &fatal)
 	for _, c := range previous {

@@ -98,6 +98,17 @@ pipeline: [{conditions: [{type: Painted, status: "true", reason: Done, message: 
 then:
 - xr: {status: {conditions: [{type: Painted, status: "True", reason: Done, message: blue}, {type: Sold, status: "False", reason: NotYet}]}}
 ---
+case: a custom condition that is no longer returned stays
+contract: "RunFunctionResponse: conditions"
+pipeline: [{conditions: [{type: Migrated, status: "true", reason: Done}]}]
+then:
+- xr: {status: {conditions: [{type: Migrated, status: "True"}]}}
+steps:
+- when:
+  - pipeline: [{status: {note: later}}]
+  then:
+  - xr: {status: {note: later, conditions: [{type: Migrated, status: "True", reason: Done}]}}
+---
 case: a custom condition that is not set again becomes Unknown after a fatal result
 contract: "Behavior: custom conditions that were set earlier and not reached become Unknown (reason FatalError)"
 pipeline: [{conditions: [{type: First, status: "true", reason: Done}]}, {conditions: [{type: Second, status: "true", reason: Done}]}]

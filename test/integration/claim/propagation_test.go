@@ -118,9 +118,8 @@ func TestFunctionsTargetConditionsAndEventsAtTheClaim(t *testing.T) {
 	env.WaitCondition(claim, "Synced", "True", "ReconcileSuccess")
 	env.merge(claim, `spec: {fatal: null, report: null, size: marker}`)
 	env.waitField(claim, "marker", "status", "value")
-	if c := env.Condition(claim, "Public"); len(c) > 0 {
-		t.Errorf("the claim still has the condition %v", c)
-	}
+	env.WaitCondition(claim, "Public", "Unknown", "FatalError")
+	env.expectField(xr, []string{"Public"}, "status", "claimConditionTypes")
 	env.WaitCondition(claim, "Audited", "True", "Done")
 }
 
