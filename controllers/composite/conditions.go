@@ -11,6 +11,8 @@ import (
 	"strings"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
@@ -75,12 +77,16 @@ func syncedCondition(previous []commonv1.Condition, err error, generation int64)
 }
 
 // readyCondition uses the readiness that the pipeline set on the XR, or else the readiness of the
-// composed resources. An incomplete reconcile leaves the condition unchanged.
+// composed resources. An incomplete reconcile leaves the condition unchanged. So does a failed
+// apply for a ready XR, because its parent may desire other resources only while it is ready.
 func readyCondition(previous []commonv1.Condition, out composer.Output, generation int64) commonv1.Condition {
-	if !out.Complete {
-		if last := findCondition(previous, commonv1.TypeReady); last != nil {
-			return *last
-		}
+	last := findCondition(previous, commonv1.TypeReady)
+	// As in Crossplane, an invalid resource does not keep the condition from being updated.
+	failed := slices.ContainsFunc(out.Resources, func(r composer.ComposedStatus) bool { return r.Err != nil && !apierrors.IsInvalid(r.Err) })
+	switch {
+	case last != nil && (!out.Complete || failed && last.Status == corev1.ConditionTrue):
+		return *last
+	case !out.Complete:
 		return commonv1.False(commonv1.TypeReady, commonv1.ReasonCreating, "Nothing has been composed yet.")
 	}
 	return render.ReadyCondition(out.Ready, joinNames(unreadyNames(out.Resources))).WithObservedGeneration(generation)

@@ -63,6 +63,12 @@ func TestReady(t *testing.T) {
 			out:    composer.Output{Complete: true, Ready: ptr.To(false), Resources: []composer.ComposedStatus{resource("a", true)}},
 			want:   commonv1.ReasonCreating,
 		},
+		"ApplyFailed": {
+			reason:   "A ready XR stays ready if an apply fails.",
+			previous: []commonv1.Condition{before},
+			out:      composer.Output{Complete: true, Resources: []composer.ComposedStatus{{Name: "a", Err: errors.New("forbidden")}}},
+			want:     commonv1.ReasonAvailable,
+		},
 		"Failed":      {reason: "A failed reconcile preserves the condition.", previous: []commonv1.Condition{before}, want: commonv1.ReasonAvailable},
 		"FailedFirst": {reason: "A new XR is not ready.", want: commonv1.ReasonCreating},
 	}

@@ -64,10 +64,11 @@ func (s *scope) apply(ctx context.Context) error {
 	for _, task := range tasks {
 		s.report(task)
 		res := task.resource
-		// A failed update leaves the existing resource as ready as the pipeline found it.
-		exists := task.err == nil || s.state.ObservedAt(res.Ref) != nil
+		// A failed update leaves the existing resource as ready as the pipeline found it. As in
+		// Crossplane, the pipeline also decides for an invalid resource.
+		canBeReady := task.err == nil || task.invalid || s.state.ObservedAt(res.Ref) != nil
 		s.out.Resources = append(s.out.Resources, ComposedStatus{
-			Name: res.Name, Ref: res.Ref, Ready: res.Ready && exists, Err: task.err,
+			Name: res.Name, Ref: res.Ref, Ready: res.Ready && canBeReady, Err: task.err,
 		})
 	}
 	return nil
