@@ -207,7 +207,7 @@ func TestComposeObservesExistingResources(t *testing.T) {
 	mustCompose(t, f)
 	db := seen.GetObserved().GetResources()["db"].GetResource().AsMap()
 	metadata, _ := db["metadata"].(object)
-	if metadata["uid"] == nil || metadata["resourceVersion"] != nil || metadata["managedFields"] != nil {
+	if metadata["uid"] == nil || metadata["resourceVersion"] == nil || metadata["managedFields"] != nil {
 		t.Errorf("observed metadata %v", metadata)
 	}
 }

@@ -21,8 +21,9 @@ func AsStruct(obj *unstructured.Unstructured) (*structpb.Struct, error) {
 	return encodeView(obj, xr.View(obj))
 }
 
-// requiredStruct is AsStruct for a required resource, which keeps its resourceVersion.
-func requiredStruct(obj *unstructured.Unstructured) (*structpb.Struct, error) {
+// AsVersionedStruct is AsStruct for a composed or required resource, which keeps its
+// resourceVersion. That of the XR would make each status write invalidate the cached responses.
+func AsVersionedStruct(obj *unstructured.Unstructured) (*structpb.Struct, error) {
 	view := unstructured.Unstructured{Object: xr.View(obj)} // View copies the metadata map.
 	view.SetResourceVersion(obj.GetResourceVersion())
 	return encodeView(obj, view.Object)

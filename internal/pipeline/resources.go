@@ -23,7 +23,7 @@ type Resources struct {
 
 // EncodeResource encodes one required object, without modifying or retaining it.
 func EncodeResource(obj *unstructured.Unstructured) (*Resources, error) {
-	s, err := requiredStruct(obj)
+	s, err := AsVersionedStruct(obj)
 	if err != nil {
 		return nil, err
 	}

@@ -72,7 +72,7 @@ func (s *State) ObservedState() (*fnv1.State, error) {
 		Resources: map[string]*fnv1.Resource{},
 	}
 	for name, o := range s.ByName() {
-		object, err := pipeline.AsStruct(o.Object)
+		object, err := pipeline.AsVersionedStruct(o.Object)
 		if err != nil {
 			return nil, err
 		}
