@@ -42,11 +42,13 @@ var manageVerbs = []string{"get", "list", "watch", "create", "update", "patch", 
 
 // shippedRules are the permissions in config/components/common-kinds.
 var shippedRules = []rbacv1.PolicyRule{
-	{Verbs: manageVerbs, APIGroups: []string{""}, Resources: []string{"configmaps", "secrets", "serviceaccounts", "services"}},
-	{Verbs: manageVerbs, APIGroups: []string{"apps"}, Resources: []string{"deployments"}},
+	{Verbs: manageVerbs, APIGroups: []string{""}, Resources: []string{"configmaps", "secrets"}},
+	{Verbs: []string{"*"}, APIGroups: []string{""}, Resources: []string{"serviceaccounts", "services"}},
+	{Verbs: []string{"create", "update", "patch", "delete"}, APIGroups: []string{""}, Resources: []string{"events"}},
+	{Verbs: manageVerbs, APIGroups: []string{"apps", "extensions"}, Resources: []string{"deployments"}},
 	{Verbs: readVerbs, APIGroups: []string{"apiextensions.crossplane.io"}, Resources: []string{"environmentconfigs"}},
-	{Verbs: manageVerbs, APIGroups: []string{"apiextensions.crossplane.io", "pkg.crossplane.io", "ops.crossplane.io", "protection.crossplane.io"}, Resources: []string{"*"}},
-	{Verbs: manageVerbs, APIGroups: []string{"apiextensions.k8s.io"}, Resources: []string{"customresourcedefinitions"}},
+	{Verbs: []string{"*"}, APIGroups: []string{"apiextensions.crossplane.io", "pkg.crossplane.io", "ops.crossplane.io", "protection.crossplane.io"}, Resources: []string{"*"}},
+	{Verbs: []string{"*"}, APIGroups: []string{"apiextensions.k8s.io"}, Resources: []string{"customresourcedefinitions", "customresourcedefinitions/status"}},
 	{Verbs: manageVerbs, APIGroups: []string{"admissionregistration.k8s.io"}, Resources: []string{"mutatingwebhookconfigurations", "validatingwebhookconfigurations"}},
 	{Verbs: manageVerbs, APIGroups: []string{"coordination.k8s.io"}, Resources: []string{"leases"}},
 }

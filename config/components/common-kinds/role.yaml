@@ -1,3 +1,4 @@
+# These rules equal Crossplane's, because a composed Role can grant only what the operator holds.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -7,9 +8,15 @@ metadata:
     crosswatch.io/aggregate-to-crosswatch: "true"
 rules:
 - apiGroups: [""]
-  resources: [configmaps, secrets, serviceaccounts, services]
+  resources: [configmaps, secrets]
   verbs: [get, list, watch, create, update, patch, delete]
-- apiGroups: [apps]
+- apiGroups: [""]
+  resources: [serviceaccounts, services]
+  verbs: ["*"]
+- apiGroups: [""]
+  resources: [events]
+  verbs: [create, update, patch, delete]
+- apiGroups: [apps, extensions]
   resources: [deployments]
   verbs: [get, list, watch, create, update, patch, delete]
 - apiGroups: [apiextensions.crossplane.io]
@@ -28,10 +35,10 @@ metadata:
 rules:
 - apiGroups: [apiextensions.crossplane.io, pkg.crossplane.io, ops.crossplane.io, protection.crossplane.io]
   resources: ["*"]
-  verbs: [get, list, watch, create, update, patch, delete]
+  verbs: ["*"]
 - apiGroups: [apiextensions.k8s.io]
-  resources: [customresourcedefinitions]
-  verbs: [get, list, watch, create, update, patch, delete]
+  resources: [customresourcedefinitions, customresourcedefinitions/status]
+  verbs: ["*"]
 - apiGroups: [admissionregistration.k8s.io]
   resources: [mutatingwebhookconfigurations, validatingwebhookconfigurations]
   verbs: [get, list, watch, create, update, patch, delete]

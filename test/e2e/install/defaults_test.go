@@ -42,6 +42,11 @@ func TestW18DefaultInstallGrantsCommonKinds(t *testing.T) {
 		s.waitAllowed("watch", resource)
 		s.waitAllowed("patch", resource)
 	}
+	// A composed Role can grant only the permissions that the operator holds.
+	for _, resource := range []string{"services", "serviceaccounts", "customresourcedefinitions", "compositions"} {
+		s.waitAllowed("*", resource)
+	}
+	s.waitAllowed("delete", "events")
 }
 
 func TestW18CrossplaneAggregationLabelGrantsAccess(t *testing.T) {
