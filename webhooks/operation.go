@@ -29,8 +29,8 @@ var notFromTemplate = admissionv1.MatchCondition{
 		opsv1alpha1.LabelCronOperation, opsv1alpha1.LabelWatchOperation),
 }
 
-// operationChecker validates Operations, CronOperations and WatchOperations. As for Compositions,
-// anything that can be installed later is only a warning.
+// operationChecker validates Operations, CronOperations and WatchOperations. Invalid fields are
+// only warnings, because Crossplane admits them and runs some such Operations.
 type operationChecker struct {
 	referenceChecker
 
@@ -39,23 +39,21 @@ type operationChecker struct {
 
 func (c *operationChecker) checkOperation(ctx context.Context, op *opsv1alpha1.Operation) (violations, warnings []string, err error) {
 	warnings, err = c.unusableFunctions(ctx, &op.Spec)
-	return messagesOf(operationspec.Validate(op)), warnings, err
+	return nil, append(warnings, messagesOf(operationspec.Validate(op))...), err
 }
 
 func (c *operationChecker) checkCronOperation(ctx context.Context, op *opsv1alpha1.CronOperation) (violations, warnings []string, err error) {
 	warnings, err = c.unusableFunctions(ctx, &op.Spec.OperationTemplate.Spec)
-	// Crossplane admits an invalid schedule and reports it in the Scheduling condition.
 	if _, invalid := schedule.Parse(op.Spec.Schedule, c.clock.Now()); invalid != nil {
 		warnings = append(warnings, "no Operation will be created: "+invalid.Error())
 	}
-	return messagesOf(operationspec.ValidateCron(op)), warnings, err
+	return nil, append(warnings, messagesOf(operationspec.ValidateCron(op))...), err
 }
 
 func (c *operationChecker) checkWatchOperation(ctx context.Context, op *opsv1alpha1.WatchOperation) (violations, warnings []string, err error) {
-	violations = messagesOf(operationspec.ValidateWatch(op))
 	gvk, err := op.Spec.Watch.GroupVersionKind()
 	if err != nil {
-		return append(violations, err.Error()), nil, nil
+		return []string{err.Error()}, nil, nil
 	}
 	if warnings, err = c.unusableFunctions(ctx, &op.Spec.OperationTemplate.Spec); err != nil {
 		return nil, nil, err
@@ -68,7 +66,7 @@ func (c *operationChecker) checkWatchOperation(ctx context.Context, op *opsv1alp
 	if message != "" {
 		warnings = append(warnings, "spec.watch: "+message)
 	}
-	return violations, warnings, err
+	return nil, append(warnings, messagesOf(operationspec.ValidateWatch(op))...), err
 }
 
 func (c *operationChecker) unusableFunctions(ctx context.Context, spec *opsv1alpha1.OperationSpec) ([]string, error) {

@@ -43,7 +43,7 @@ func validateOperationSpec(spec *opsv1alpha1.OperationSpec, path *field.Path) fi
 	for i, step := range spec.Pipeline {
 		for j, c := range step.Credentials {
 			if c.Source == v1.CredentialsSourceSecret && c.SecretRef == nil {
-				errs = append(errs, field.Required(path.Child("pipeline").Index(i).Child("credentials").Index(j).Child("secretRef"), "the source is Secret"))
+				errs = append(errs, field.Required(path.Child("pipeline").Index(i).Child("credentials").Index(j).Child("secretRef"), "the function receives no credentials without it"))
 			}
 		}
 	}

@@ -24,11 +24,8 @@ import (
 func (o *Output) credentials(ctx context.Context, step v1.PipelineStep, fetcher Fetcher) (map[string]*fnv1.Credentials, error) {
 	out := map[string]*fnv1.Credentials{}
 	for _, c := range step.Credentials {
-		if c.Source != v1.CredentialsSourceSecret {
+		if c.Source != v1.CredentialsSourceSecret || c.SecretRef == nil {
 			continue
-		}
-		if c.SecretRef == nil {
-			return nil, fmt.Errorf("credentials %q have no secretRef", c.Name)
 		}
 		secret := types.NamespacedName{Namespace: c.SecretRef.Namespace, Name: c.SecretRef.Name}
 		requirement := SecretRequirement(dependency.Credential, step.Step, c.Name, secret)

@@ -52,7 +52,7 @@ func (c *checker) inspectOperation(ctx context.Context, object string, spec *v1a
 			"Delete them, or add --enable-operations=false to the args of Deployment crosswatch and pass --ignore=operations.")
 	}
 	for _, err := range invalid {
-		c.add(Warning, checkOperations, object, fmt.Sprintf("Crosswatch would refuse to create this object: %v.", err), "Correct the field.")
+		c.add(Warning, checkOperations, object, fmt.Sprintf("The object has an invalid field: %v.", err), "Correct the field.")
 	}
 	for _, step := range spec.Pipeline {
 		// Only a warning, because each requirement needs just one of the two verbs.

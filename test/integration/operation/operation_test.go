@@ -37,7 +37,7 @@ import (
 
 const (
 	fatal       = "results: [{severity: fatal, message: disk full}]"
-	credentials = "credentials: [{name: login, source: Secret, secretRef: {namespace: $NS, name: login}}, {name: unused, source: None}]"
+	credentials = "credentials: [{name: login, source: Secret, secretRef: {namespace: $NS, name: login}}, {name: unused, source: None}, {name: unset, source: Secret}]"
 )
 
 func (f *fixture) createLogin(password string) *corev1.Secret {
@@ -301,11 +301,11 @@ func TestAdmission(t *testing.T) {
 		denied  bool
 		message string
 	}{
-		{f.build("Operation", "a", "retryLimit: -1", steps(plainStep)), true, "spec.retryLimit"},
-		{f.build("Operation", "a", steps(step("one", "", "credentials: [{name: a, source: Secret}]"))), true, "secretRef"},
+		{f.build("Operation", "a", "retryLimit: -1", steps(plainStep)), false, "spec.retryLimit"},
+		{f.build("Operation", "a", steps(step("one", "", "credentials: [{name: a, source: Secret}]"))), false, "secretRef"},
 		{f.build("Operation", "a", steps("{step: a, functionRef: {name: incapable}}")), false, "lacks the capability"},
-		{f.build("CronOperation", strings.Repeat("a", 60), daily, plain), true, "metadata.name"},
-		{f.build("CronOperation", "a", daily, "failedHistoryLimit: -1", plain), true, "failedHistoryLimit"},
+		{f.build("CronOperation", strings.Repeat("a", 60), daily, plain), false, "metadata.name"},
+		{f.build("CronOperation", "a", daily, "failedHistoryLimit: -1", plain), false, "failedHistoryLimit"},
 		{f.build("CronOperation", "a", daily, template("{step: a, functionRef: {name: absent}}")), false, "not installed"},
 		{f.build("CronOperation", "a", "schedule: TZ=UTC", plain), false, "invalid schedule"},
 		{f.build("WatchOperation", "a", "watch: {apiVersion: a/b/c, kind: A}", plain), true, "must name a kind"},
