@@ -53,13 +53,14 @@ var (
 	// defaultFeatures are enabled in Crosswatch's default installation.
 	defaultFeatures = []string{
 		"enable-composition-functions", "enable-composition-functions-extra-resources", "enable-custom-to-managed-resource-conversion",
-		"enable-deployment-runtime-configs", "enable-environment-configs", "enable-function-response-cache", "enable-operations",
+		"enable-deployment-runtime-configs", "enable-environment-configs", "enable-function-response-cache",
 		"enable-realtime-compositions", "enable-signature-verification", "enable-ssa-claims", "enable-usages", "enable-webhooks",
 		"leader-election",
 	}
 	// flagFixes describes the replacements of other flags.
 	flagFixes = map[string]string{
 		"debug":                     "Set --log-level=debug.",
+		"enable-operations":         "To run Operations, remove the patch with --enable-operations=false from the replace-crossplane overlay.",
 		"enable-pipeline-inspector": "Set --inspect. See docs/inspect.md.",
 		"max-reconcile-rate":        "Set --max-concurrent-reconciles if 32 workers per XR kind do not suit you.",
 		"poll-interval":             "XRs are reconciled on changes and when a TTL expires. To poll, annotate them with crossplane.io/poll-interval, or lower --sync-interval.",

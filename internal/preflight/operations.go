@@ -47,9 +47,9 @@ func (c *checker) inspectOperations(ctx context.Context) {
 }
 
 func (c *checker) inspectOperation(ctx context.Context, object string, spec *v1alpha1.OperationSpec, invalid field.ErrorList) {
-	if c.crossplane.flags.isOff("enable-operations") {
-		c.add(Blocker, checkOperations, object, "Operations are disabled in Crossplane, but Crosswatch would start running these.",
-			"Delete them, or add --enable-operations=false to the args of Deployment crosswatch and pass --ignore=operations.")
+	if !c.crossplane.flags.isOff("enable-operations") {
+		c.add(Blocker, checkOperations, object, "The replace-crossplane overlay disables Operations, so these would stop running.",
+			"Remove the patch with --enable-operations=false from the overlay, and pass --ignore=operations.")
 	}
 	for _, err := range invalid {
 		c.add(Warning, checkOperations, object, fmt.Sprintf("The object has an invalid field: %v.", err), "Correct the field.")

@@ -39,6 +39,15 @@ patches:
     - op: add
       path: /spec/template/spec/containers/0/args/-
       value: --crossplane-namespace=$(POD_NAMESPACE)
+# Crossplane stores Operations but by default does not run them. Remove this patch if Crossplane
+# runs with --enable-operations.
+- target:
+    kind: Deployment
+    name: crosswatch
+  patch: |-
+    - op: add
+      path: /spec/template/spec/containers/0/args/-
+      value: --enable-operations=false
 replacements:
 - source:
     kind: ServiceAccount

@@ -89,6 +89,13 @@ func TestBesideCrossplaneLeavesItsRolesAlone(t *testing.T) {
 	}
 }
 
+// Crossplane stores the Operations of a Configuration even if it does not run them.
+func TestTakeoverStartsNoOperations(t *testing.T) {
+	if optionsOf(t, podOf(t, replaceDir)).EnableOperations {
+		t.Error("the overlay enables Operations")
+	}
+}
+
 func TestCrossplaneUserRoles(t *testing.T) {
 	s := &testCluster{t: t, plane: plane}
 	for role, tc := range map[string]struct{ allowed, denied string }{
