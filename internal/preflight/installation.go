@@ -114,15 +114,16 @@ func (c *checker) inspectVersion(object string, candidates ...string) {
 			continue
 		}
 		c.crossplane.version = "v" + v.String()
-		message := fmt.Sprintf("Crosswatch can take over from Crossplane 2.3 and 2.4, but this is %s.", v)
 		if v.LessThan(version.MajorMinor(2, 3)) {
-			c.add(Blocker, checkVersions, object, message, "Resolve any removed-features findings, then upgrade Crossplane one minor version at a time.")
+			c.add(Blocker, checkVersions, object, fmt.Sprintf("A takeover needs Crossplane 2.3 or later, but this is %s.", v),
+				"Resolve any removed-features findings, then upgrade Crossplane one minor version at a time.")
 		} else if v.AtLeast(version.MajorMinor(2, 5)) {
-			c.add(Warning, checkVersions, object, message, "Rehearse on a copy of the cluster. Fields that were added after 2.4 are pruned.")
+			c.add(Warning, checkVersions, object, fmt.Sprintf("Crosswatch implements Crossplane's API as of August 2026, but this is %s.", v),
+				"Rehearse on a copy of the cluster. Fields that were added later are pruned.")
 		}
 		return
 	}
-	c.add(Unknown, checkIncomplete, object, "Neither the image tag nor the labels give Crossplane's version.", "Check that it is 2.3 or 2.4.")
+	c.add(Unknown, checkIncomplete, object, "Neither the image tag nor the labels give Crossplane's version.", "Check that it is 2.3 or later.")
 }
 
 func (c *checker) inspectDeployment(object string, d *appsv1.Deployment) {

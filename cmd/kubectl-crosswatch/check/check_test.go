@@ -115,7 +115,7 @@ func TestCheck(t *testing.T) {
 		"warning":          {fixture: fixture{files: unbound}, args: "--ignore=rbac", contains: "Blockers: 0, warnings: 1"},
 		"strict warning":   {fixture: fixture{files: unbound}, args: "--ignore=rbac --strict", code: 3, contains: "Blockers: 0, warnings: 1"},
 		"copied binding":   {fixture: fixture{files: []string{"healthy", "custom-binding", "operator-binding"}}, contains: "Blockers: 0, warnings: 0"},
-		"given namespace":  {fixture: fixture{files: healthy}, args: "--crossplane-namespace=crossplane-system", contains: "Crossplane: v2.4.3"},
+		"given namespace":  {fixture: fixture{files: healthy}, args: "--crossplane-namespace=crossplane-system", contains: "Crossplane: v2.3.4"},
 		"no Crossplane":    {code: 1, contains: "select a context in which Crossplane is installed"},
 		"unauthenticated":  {fixture: fixture{failures: map[string]int{"v1": 401}}, code: 1, contains: "provide credentials"},
 		"unknown check":    {args: "--ignore=typo", code: 1, contains: `unknown check "typo"`},

@@ -187,8 +187,8 @@ func configure(revision pkgv1.Revision, pkg pkgv1.Package, others []pkgv1.Revisi
 	}
 }
 
-// revisionName returns the name that Crossplane 2.4 gives a new revision. The image reference
-// replaces the digest if the image exists only on the nodes.
+// revisionName returns the name that Crossplane (commit 2d040d2) gives a new revision. The image
+// reference replaces the digest if the image exists only on the nodes.
 func revisionName(pkg pkgv1.Package, digest string) string {
 	id := cmp.Or(strings.TrimPrefix(digest, "sha256:"), pkg.CommonSpec().Package)
 	sum := sha256.Sum256(fmt.Appendf(nil, "%s|%d", id, pkg.GetGeneration()))

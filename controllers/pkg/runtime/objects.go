@@ -29,8 +29,8 @@ import (
 // +kubebuilder:rbac:groups=apps,namespace=crosswatch-system,resources=deployments,verbs=get;list;watch;create;patch;delete
 // +kubebuilder:rbac:groups="",namespace=crosswatch-system,resources=services;serviceaccounts,verbs=get;list;watch;create;patch;delete
 
-// fieldManager is the server-side apply field manager of runtime objects. Crossplane 2.4 uses the
-// same name, so field ownership carries over in both directions.
+// fieldManager is the server-side apply field manager of runtime objects. Crossplane (commit
+// 2d040d2) uses the same name, so field ownership carries over in both directions.
 const fieldManager = "pkg.crossplane.io/runtime"
 
 // objectManager applies and deletes runtime objects in the operator's namespace.

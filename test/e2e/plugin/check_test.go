@@ -93,8 +93,8 @@ func TestCheckCrossplaneCluster(t *testing.T) {
 	const admins = "system:masters"
 	c := startCrossplaneCluster(t)
 
-	if r := c.check(cli.ExitOK, admins, "--strict", "--chunk-size=1"); !r.Complete || r.XRs != 2 || r.CrossplaneVersion != "v2.4.3" {
-		t.Errorf("healthy platform: got %+v, want a complete report on 2 XRs and v2.4.3", r)
+	if r := c.check(cli.ExitOK, admins, "--strict", "--chunk-size=1"); !r.Complete || r.XRs != 2 || r.CrossplaneVersion != "v2.3.4" {
+		t.Errorf("healthy platform: got %+v, want a complete report on 2 XRs and v2.3.4", r)
 	}
 	if r := c.check(cli.ExitFailure, "guests"); r.Complete || r.Count(preflight.Unknown) != len(r.Findings) {
 		t.Errorf("user without permissions: got %+v, want only unknown findings", r)

@@ -18,7 +18,7 @@ spec:
       serviceAccountName: crossplane
       containers:
       - name: crossplane
-        image: xpkg.crossplane.io/crossplane/crossplane:v2.4.3
+        image: xpkg.crossplane.io/crossplane/crossplane:v2.3.4
         args: [core, start, --enable-usages]
         env: [{name: LEADER_ELECTION, value: "true"}]
 ---
