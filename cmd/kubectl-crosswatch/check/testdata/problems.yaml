@@ -85,6 +85,7 @@ spec:
   names: {kind: Database, plural: databases}
   versions: [{name: v1, served: true, referenceable: true, schema: {openAPIV3Schema: {type: object}}}]
   defaultCompositionRevisionSelector: {matchLabels: {channel: stable}}
+  enforcedCompositionRef: {name: databases}
 status: {controllers: {compositeResourceClaimType: {kind: DatabaseClaim}}}
 ---
 apiVersion: apiextensions.k8s.io/v1
@@ -97,6 +98,8 @@ metadata: {name: owned, ownerReferences: [{kind: Stack, name: all, controller: t
 spec:
   claimRef: {apiVersion: shop.example.org/v1, kind: DatabaseClaim, namespace: shop, name: db}
   writeConnectionSecretToRef: {namespace: platform, name: db}
+  compositionUpdatePolicy: Manual
+  compositionRevisionRef: {name: shared-1}
 ---
 apiVersion: apiextensions.crossplane.io/v1
 kind: Composition
