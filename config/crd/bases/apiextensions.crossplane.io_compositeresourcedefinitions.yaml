@@ -242,8 +242,9 @@ spec:
                 - name
                 type: object
               defaultCompositionRevisionSelector:
-                description: DefaultCompositionRevisionSelector selects revisions
-                  for XRs that have no selector of their own.
+                description: |-
+                  DefaultCompositionRevisionSelector is copied to new XRs that have no selector of their own.
+                  Only matchLabels takes effect.
                 properties:
                   matchExpressions:
                     description: matchExpressions is a list of label selector requirements.
@@ -828,8 +829,9 @@ spec:
                 - name
                 type: object
               defaultCompositionRevisionSelector:
-                description: DefaultCompositionRevisionSelector selects revisions
-                  for XRs that have no selector of their own.
+                description: |-
+                  DefaultCompositionRevisionSelector is copied to new XRs that have no selector of their own.
+                  Only matchLabels takes effect.
                 properties:
                   matchExpressions:
                     description: matchExpressions is a list of label selector requirements.
