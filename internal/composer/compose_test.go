@@ -521,8 +521,8 @@ func TestComposeE1AttemptsEverything(t *testing.T) {
 	out, err := f.compose(t)
 	contains(t, err.Error(), `resource "a-inside"`)
 	contains(t, err.Error(), `resource "b-space"`)
-	if !apierrors.IsInvalid(out.Resources[1].Err) || out.Resources[1].Ready {
-		t.Errorf("resource %+v", out.Resources[1])
+	if out.Resources[0].Ready || !apierrors.IsInvalid(out.Resources[1].Err) || !out.Resources[1].Ready {
+		t.Errorf("resources %+v", out.Resources)
 	}
 	if len(out.Results) != 1 || out.Results[0].Severity != pipeline.Warning {
 		t.Errorf("results %+v", out.Results)
