@@ -41,6 +41,7 @@ func (s *scope) resolveRevision(ctx context.Context) error {
 	}
 	if s.revision = s.pinnedRevision(ctx); s.revision != nil {
 		s.composition = cmp.Or(s.xr.CompositionRef(), s.revision.Labels[v1.LabelCompositionName])
+		s.revisions = []v1.CompositionRevision{*s.revision}
 		return revision.CheckUsable(s.revision)
 	}
 	var err error
@@ -54,7 +55,7 @@ func (s *scope) resolveRevision(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	s.defaultSelector = revision.DefaultSelector(s.xr, s.definition, revisions)
+	s.defaultSelector = revision.DefaultSelector(s.xr, s.definition, s.revisions)
 	return revision.CheckUsable(s.revision)
 }
 
