@@ -61,6 +61,11 @@ func (s *scope) confirmDeletions(ctx context.Context, due []*render.Observation,
 // checkRevisionCaches returns an error unless the XR's revision was selected from current objects.
 // Otherwise a correction of the Composition may be on its way.
 func (s *scope) checkRevisionCaches(ctx context.Context) error {
+	err := s.checkVersions(ctx, v1.KindCompositeResourceDefinition, client.MatchingFields{"metadata.name": s.definition.Name},
+		map[string]string{s.definition.Name: s.definition.ResourceVersion})
+	if err != nil || s.revisions == nil {
+		return err // A pinned revision was read by name, and its pipeline is immutable.
+	}
 	composition := &v1.Composition{}
 	if err := s.config.Client.Get(ctx, types.NamespacedName{Name: s.composition}, composition, client.UnsafeDisableDeepCopy); err != nil {
 		return fmt.Errorf("cannot read Composition %q: %w", s.composition, err)
@@ -70,8 +75,6 @@ func (s *scope) checkRevisionCaches(ctx context.Context) error {
 		revisions[s.revisions[i].Name] = s.revisions[i].ResourceVersion
 	}
 	return cmp.Or(
-		s.checkVersions(ctx, v1.KindCompositeResourceDefinition, client.MatchingFields{"metadata.name": s.definition.Name},
-			map[string]string{s.definition.Name: s.definition.ResourceVersion}),
 		s.checkVersions(ctx, v1.KindComposition, client.MatchingFields{"metadata.name": s.composition},
 			map[string]string{s.composition: composition.ResourceVersion}),
 		s.checkVersions(ctx, v1.KindCompositionRevision, client.MatchingLabels{v1.LabelCompositionName: s.composition}, revisions),

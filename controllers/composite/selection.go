@@ -41,7 +41,6 @@ func (s *scope) resolveRevision(ctx context.Context) error {
 	}
 	if s.revision = s.pinnedRevision(ctx); s.revision != nil {
 		s.composition = cmp.Or(s.xr.CompositionRef(), s.revision.Labels[v1.LabelCompositionName])
-		s.revisions = []v1.CompositionRevision{*s.revision}
 		return revision.CheckUsable(s.revision)
 	}
 	var err error

@@ -76,7 +76,14 @@ func TestDefaultRevisionSelectorMovesNoExistingXR(t *testing.T) {
 func TestManualXRKeepsTheRevisionOfItsFormerComposition(t *testing.T) {
 	env := parallelEnv(t)
 	kind := env.DefineKind("Repointed")
-	former, next := env.compose(kind, "former", composeNothing), env.compose(kind, "next", composeNothing)
+	former := env.compose(kind, "former", func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
+		rsp := respond.To(req)
+		if drop, _, _ := unstructured.NestedBool(respond.Observed(req), "spec", "drop"); !drop {
+			respond.Desire(rsp, "data", map[string]any{"apiVersion": "v1", "kind": "ConfigMap", "metadata": map[string]any{"name": "data"}}, fnv1.Ready_READY_TRUE)
+		}
+		return rsp, nil
+	})
+	next := env.compose(kind, "next", composeNothing)
 	xr := env.CreateXR(kind, "pinned", framework.ComposedBy(former))
 	pinned := env.settledRevision(xr)
 
@@ -84,6 +91,11 @@ func TestManualXRKeepsTheRevisionOfItsFormerComposition(t *testing.T) {
 	if got := env.settledRevision(xr); got != pinned {
 		t.Errorf("got revision %s, want %s", got, pinned)
 	}
+
+	data := env.ConfigMap("data", nil, nil)
+	env.uid(data)
+	env.patch(xr, `{"spec":{"drop":true}}`)
+	env.Eventually("the deletion of the undesired resource", env.gone(data))
 
 	// A tenant must not be able to bypass an enforced Composition.
 	env.patch(framework.XRD(kind.Kind, v1.ScopeNamespaced, framework.OpenSchema), `{"spec":{"enforcedCompositionRef":{"name":%q}}}`, next)
