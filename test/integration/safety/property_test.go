@@ -1,0 +1,348 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+//go:build integration
+
+package safety
+
+import (
+	"encoding/base64"
+	"flag"
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"net/http"
+	"slices"
+	"strconv"
+	"sync"
+	"testing"
+
+	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
+	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/faults"
+	"github.com/crosswatch-io/crosswatch/test/framework/installation"
+	"github.com/crosswatch-io/crosswatch/test/framework/registry"
+)
+
+var firstSeed = flag.Uint64("first-seed", 1, "First of the seeds of TestBriefMistakesLoseNothing.")
+
+const (
+	seedCount = 10
+	maxSteps  = 12
+	// longGrace is far above the length of any mistake, even on an overloaded machine.
+	longGrace = "30m"
+)
+
+// mistakes are undone as soon as the operator has acted on them.
+var mistakes = map[string]func(*platform){
+	"gap in a required object": (*platform).gap,
+	"broken watch":             (*platform).breakWatch,
+	"typo":                     (*platform).typo,
+	"label-only revision":      (*platform).relabel,
+	"upgrade and rollback":     (*platform).upgrade,
+	"missing source Secret":    (*platform).loseSecret,
+	"XRD deletion":             (*platform).deleteDefinition,
+	restartMistake:             (*platform).restart,
+}
+
+const restartMistake = "restart"
+
+// TestBriefMistakesLoseNothing applies random sequences of mistakes to platforms. No object changes
+// its UID, and no published key disappears. It is not parallel, because it restarts the operator.
+func TestBriefMistakesLoseNothing(t *testing.T) {
+	// A restart has the cluster to itself, so that a seed alone determines what a platform sees.
+	var restarting sync.RWMutex
+	names := slices.Sorted(maps.Keys(mistakes))
+	for seed := *firstSeed; seed < *firstSeed+seedCount; seed++ {
+		t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) {
+			p := &platform{testEnv: parallelEnv(t), random: rand.New(rand.NewPCG(seed, 0))}
+			step := func(name string, run func(*platform)) {
+				lock := restarting.RLocker()
+				if name == restartMistake {
+					lock = &restarting
+				}
+				lock.Lock()
+				defer lock.Unlock()
+				t.Log(name)
+				run(p)
+				p.settle()
+			}
+			// The webhooks must be available to the cleanup functions, which run in reverse order.
+			t.Cleanup(restarting.RUnlock)
+			defer t.Cleanup(restarting.RLock)
+
+			step("install", (*platform).install)
+			for range maxSteps/2 + p.random.IntN(maxSteps/2+1) {
+				name := names[p.random.IntN(len(names))]
+				step(name, mistakes[name])
+			}
+		})
+	}
+}
+
+// A platform is a claim whose XR composes two resources and a nested XR. The nested XR's definition
+// comes from a Configuration, and the password of its database reaches the claim's Secret.
+type platform struct {
+	testEnv
+
+	random *rand.Rand
+	// item is the kind of the required object and of the composed resources.
+	item, parentKind, childKind schema.GroupVersionKind
+	function                    string
+
+	xrd          *v1.CompositeResourceDefinition
+	composition  *v1.Composition
+	pkg          *pkgv1.Configuration
+	images       map[string]string // by version
+	version      string            // of the package
+	claim, child *unstructured.Unstructured
+	edits        int // makes each edit distinct
+
+	uids map[client.Object]types.UID
+}
+
+func (p *platform) install() {
+	p.item = p.privateKind("provider", "Item", extv1.NamespaceScoped)
+	p.parentKind = schema.GroupVersionKind{Group: p.Namespace + ".example.org", Version: "v1", Kind: "XStack"}
+	p.childKind = p.parentKind.GroupVersion().WithKind("XDatabase")
+	p.function = p.serve("script", runScript)
+	p.installConfiguration()
+
+	p.xrd = installation.Definition(p.parentKind.Group, p.parentKind.Kind, v1.ScopeLegacyCluster, framework.OpenSchema)
+	p.xrd.SetGroupVersionKind(v1.DefaultGroup.WithKind(v1.KindCompositeResourceDefinition))
+	p.xrd.Spec.ClaimNames = &extv1.CustomResourceDefinitionNames{Kind: "Stack", Plural: "stacks"}
+	p.composition = p.newComposition(p.parentKind, p.parentScript("good"))
+	p.Create(p.composition.DeepCopy())
+	p.Create(p.xrd.DeepCopy())
+	p.createSource(p.item)
+	p.writeSource(map[string]string{"password": "only", "user": "first"})
+
+	p.claim = p.Object(p.parentKind.GroupVersion().WithKind("Stack"), "claim")
+	p.claim.Object["spec"] = map[string]any{"compositeDeletePolicy": "Foreground", "writeConnectionSecretToRef": map[string]any{"name": "claim"}}
+	p.Eventually("the claim's kind", framework.Succeeds(func() error { return p.Client.Create(p.T.Context(), p.claim) }))
+	p.T.Cleanup(func() { p.Delete(p.claim) })
+	p.child = p.Object(p.childKind, p.Namespace)
+	p.child.SetNamespace("")
+	p.waitUser("first")
+	p.settle()
+
+	parent := p.Object(p.parentKind, fmt.Sprint(p.Field(p.claim, "spec", "resourceRef", "name")))
+	parent.SetNamespace("")
+	objects := []client.Object{p.claim, parent, p.child, p.secret("claim"), p.secret("child")}
+	items := &unstructured.UnstructuredList{}
+	items.SetGroupVersionKind(p.item)
+	p.Must(p.Client.List(p.T.Context(), items, client.HasLabels{v1.LabelComposite}))
+	if len(items.Items) != 5 {
+		p.T.Fatalf("the platform has %d composed resources, want 5", len(items.Items))
+	}
+	for i := range items.Items {
+		objects = append(objects, &items.Items[i])
+	}
+	p.uids = map[client.Object]types.UID{}
+	for _, object := range objects {
+		p.uids[object] = p.uid(object)
+	}
+}
+
+func (p *platform) newComposition(kind schema.GroupVersionKind, s script) *v1.Composition {
+	s.Namespace = p.Namespace
+	c := installation.Composition(kind, s.step(p.function))
+	c.SetGroupVersionKind(v1.DefaultGroup.WithKind(v1.KindComposition))
+	c.Name += "-" + p.Namespace
+	c.Annotations = map[string]string{v1.AnnotationDeletionGracePeriod: longGrace}
+	c.Spec.WriteConnectionSecretsToNamespace = &p.Namespace
+	return c
+}
+
+func (p *platform) parentScript(name string) script {
+	cache, child := scripted(p.item, "cache"), scripted(p.childKind, p.Namespace)
+	cache.IfSource, child.PassSource = true, true
+	child.Spec = map[string]any{"writeConnectionSecretToRef": map[string]any{"namespace": p.Namespace, "name": "child"}}
+	return script{Name: name, Source: p.item, Resources: resources{"cache": cache, "bucket": scripted(p.item, ""), "child": child}}
+}
+
+// installConfiguration publishes three versions. v1 and v2 desire the backup because of a default,
+// whose field v2 renames. The version "faulty" does not desire it.
+func (p *platform) installConfiguration() {
+	r := registry.New(p.T)
+	p.images = map[string]string{}
+	for version, field := range map[string]string{"v1": "backup", "v2": "backups", "faulty": "backup"} {
+		database, replica, backup := scripted(p.item, ""), scripted(p.item, "replica"), scripted(p.item, "backup")
+		database.Spec = map[string]any{"writeConnectionSecretToRef": map[string]any{"name": "source"}}
+		replica.IfField, backup.IfField = "enabled", field
+		s := script{Name: version, Resources: resources{"database": database, "replica": replica, "backup": backup}}
+		xrd := installation.Definition(p.childKind.Group, p.childKind.Kind, v1.ScopeLegacyCluster, fmt.Sprintf(`{"type":"object","properties":{
+			"spec":{"type":"object","properties":{"enabled":{"type":"boolean"},%q:{"type":"boolean","default":true}}},
+			"status":{"type":"object","properties":{"value":{"type":"string"}}}}}`, field))
+		xrd.SetGroupVersionKind(v1.DefaultGroup.WithKind(v1.KindCompositeResourceDefinition))
+		if version == "faulty" {
+			delete(s.Resources, "backup")
+		}
+		p.images[version] = r.MustPush(p.T, "acme/database:"+version,
+			registry.Package(registry.Meta(pkgv1.KindConfiguration, nil), p.newComposition(p.childKind, s), xrd))
+	}
+	p.pkg, p.version = &pkgv1.Configuration{ObjectMeta: metav1.ObjectMeta{Name: p.Namespace}}, "v1"
+	p.pkg.Spec.Package = p.images[p.version]
+	p.Create(p.pkg)
+}
+
+// settle waits until the platform has recovered, and checks the properties.
+func (p *platform) settle() {
+	p.T.Helper()
+	p.waitRun(p.claim, "good/1/")
+	p.waitChild(true)
+	p.WaitReady(p.claim, p.child)
+	p.check()
+}
+
+func (p *platform) check() {
+	p.T.Helper()
+	for object, uid := range p.uids {
+		if ok, observed := p.intact(object, uid)(); !ok {
+			p.T.Fatal(observed)
+		}
+	}
+	for _, name := range []string{"child", "claim"} {
+		if got := p.Field(p.secret(name), "data", "password"); got != base64.StdEncoding.EncodeToString([]byte("only")) {
+			p.T.Fatalf("the password in Secret %s is %v", name, got)
+		}
+	}
+}
+
+// waitChild waits until the nested XR has reconciled the parent's value with the installed version.
+func (p *platform) waitChild(enabled bool) {
+	p.T.Helper()
+	p.waitRun(p.child, p.version+"/")
+	p.Eventually(fmt.Sprint("the nested XR to reconcile enabled=", enabled), func() (bool, string) {
+		child := p.Get(p.child)
+		got, _, _ := unstructured.NestedBool(child.Object, "spec", "enabled")
+		return got == enabled && framework.FindCondition(child, "Synced")["observedGeneration"] == child.GetGeneration(), fmt.Sprint(child.Object)
+	})
+}
+
+// duringGap runs the function while the required object is missing, once both XRs have seen that.
+func (p *platform) duringGap(run func()) {
+	p.Delete(p.Object(p.item, "source"))
+	p.waitRun(p.claim, "good/0/")
+	p.waitChild(false)
+	run()
+	p.createSource(p.item)
+}
+
+func (p *platform) gap() { p.duringGap(p.check) }
+
+func (p *platform) breakWatch() {
+	var outage *faults.Injection
+	p.duringGap(func() {
+		outage = proxy.Inject(faults.Fault{On: watchesOf(p.item), Status: http.StatusServiceUnavailable})
+		p.T.Cleanup(outage.Heal)
+		proxy.Cut(faults.CutMode(p.random.IntN(3)), watchesOf(p.item))
+	})
+	p.Eventually("an attempt to reconnect", func() (bool, string) {
+		proxy.Cut(faults.Abruptly, watchesOf(p.item)) // a watch may have been opening during the first cut
+		return outage.Hits() > 0, "none"
+	})
+	outage.Heal()
+}
+
+func (p *platform) restart() {
+	p.duringGap(func() {
+		restartOperator()
+		p.reconcile(p.child)
+	})
+}
+
+func (p *platform) typo() {
+	p.edits++
+	s, grace := p.parentScript("typo-"+strconv.Itoa(p.edits)), longGrace
+	key := []string{"cache", "bucket", "child"}[p.random.IntN(3)]
+	r := s.Resources[key]
+	delete(s.Resources, key)
+	switch p.random.IntN(4) {
+	case 0:
+		// A resource whose name is still desired must survive even without a grace period.
+		r.Kind, grace = r.Kind+"z", "0s"
+	case 1:
+		r.APIVersion, grace = "z"+r.APIVersion, "0s"
+	case 2:
+		r.IfField = "misspelled"
+	default:
+		key += "z"
+	}
+	s.Resources[key] = r
+	p.setPipeline(s, grace)
+	p.waitRun(p.claim, s.Name+"/")
+	p.check()
+	p.setPipeline(p.parentScript("good"), longGrace)
+}
+
+func (p *platform) setPipeline(s script, grace string) {
+	framework.Update(p.Env, p.composition.DeepCopy(), func(c *v1.Composition) {
+		c.Annotations[v1.AnnotationDeletionGracePeriod], c.Spec = grace, p.newComposition(p.parentKind, s).Spec
+	})
+}
+
+// relabel switches the revision while a resource is undesired for another reason.
+func (p *platform) relabel() {
+	p.duringGap(func() {
+		p.edits++
+		before := p.Field(p.claim, "spec", "compositionRevisionRef", "name")
+		p.patch(p.composition.DeepCopy(), `{"metadata":{"labels":{"edit":"%d"}}}`, p.edits)
+		p.Eventually("a new revision", func() (bool, string) {
+			now := p.Field(p.claim, "spec", "compositionRevisionRef", "name")
+			return now != before, fmt.Sprint(now)
+		})
+	})
+}
+
+func (p *platform) upgrade() {
+	for _, version := range []string{[]string{"v1", "v2", "faulty"}[p.random.IntN(3)], []string{"v1", "v2"}[p.random.IntN(2)]} {
+		p.version = version
+		p.patch(p.pkg, `{"spec":{"package":%q}}`, p.images[version])
+		p.waitRun(p.child, version+"/")
+		p.check()
+	}
+}
+
+func (p *platform) loseSecret() {
+	p.edits++
+	user := "user-" + strconv.Itoa(p.edits)
+	p.Delete(p.secret("source"))
+	p.reconcile(p.child)
+	p.check()
+	p.writeSource(map[string]string{"user": user})
+	p.waitUser(user)
+	p.check()
+	p.patch(p.secret("source"), `{"stringData":{"password":"only"}}`)
+}
+
+// deleteDefinition deletes the XRD of the claim, and follows the documented recovery.
+func (p *platform) deleteDefinition() {
+	policy := []metav1.DeletionPropagation{metav1.DeletePropagationBackground, metav1.DeletePropagationForeground}[p.random.IntN(2)]
+	p.ExpectForbidden("stacks") // The XRD's ClusterRoles lapse until the new XRD has adopted the CRDs.
+	p.Must(p.Client.Delete(p.T.Context(), p.xrd, client.PropagationPolicy(policy)))
+	p.WaitCondition(p.xrd, "Established", "False", "WaitingForInstances")
+	p.check()
+	(&definedAPI{testEnv: p.testEnv, xrd: p.xrd}).recoverWith(p.xrd)
+}
+
+func (p *platform) secret(name string) *unstructured.Unstructured {
+	return p.Object(coreConfigMap.GroupVersion().WithKind("Secret"), name)
+}
+
+func (p *platform) writeSource(data map[string]string) {
+	p.Must(p.Client.Create(p.T.Context(), p.plainSecret("source", data)))
+}
+
+func (p *platform) waitUser(user string) {
+	p.T.Helper()
+	p.Eventually("the claim's Secret", p.HasField(p.secret("claim"), base64.StdEncoding.EncodeToString([]byte(user)), "data", "user"))
+}
