@@ -245,7 +245,7 @@ func (a *Applier) isApplied(in Request, wanted record) bool {
 // matchesExactly reports whether the manager's fields in the live object equal the desired object.
 func matchesExactly(in Request) bool {
 	set, ok := ownEntry(in.Live, in.FieldManager, in.Subresource)
-	return ok && covers(set, withoutIdentity(in.Object.Object), withStringData(in.Live, in).Object)
+	return ok && covers(set, withoutIdentity(in.Object.Object), withStringData(in.Live, set).Object)
 }
 
 func keyOf(in Request) uint64 {
@@ -262,7 +262,7 @@ func hashOwned(in Request, obj *unstructured.Unstructured) uint64 {
 	if !ok {
 		return jsonhash.Of(nil)
 	}
-	obj = withStringData(obj, in)
+	obj = withStringData(obj, set)
 	hash := hashFields(set, obj.Object, in.Object.Object)
 	// No manager owns an empty keyed list, so its removal does not show in the field set.
 	for _, path := range missingContainers("", set, in.Object.Object, obj.Object) {

@@ -100,17 +100,16 @@ func withDefaultEntry(secret *unstructured.Unstructured, name, key, value string
 	return withTopLevelField(secret, name, entries)
 }
 
-// withStringData returns a stored Secret with the current values of the keys that the request has in
+// withStringData returns a stored Secret with the current values of the keys that a manager owns in
 // stringData. The API server never stores that field, so drift would otherwise be invisible.
-func withStringData(stored *unstructured.Unstructured, in Request) *unstructured.Unstructured {
-	desired, ok := in.Object.Object["stringData"].(map[string]any)
-	if !ok || stored == nil || !isSecret(in.Object) {
+func withStringData(stored *unstructured.Unstructured, own fields) *unstructured.Unstructured {
+	if _, applied := own["f:stringData"]; !applied || !isSecret(stored) {
 		return stored
 	}
 	data, _ := secretEntries(stored, "data")
 	plain := map[string]any{}
-	for key := range desired {
-		if value, ok := data[key]; ok {
+	for key, value := range data {
+		if _, owned := own.at("f:stringData")["f:"+key]; owned {
 			plain[key] = decodeSecretValue(value)
 		}
 	}
