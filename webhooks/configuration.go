@@ -141,6 +141,10 @@ func deletionWebhooks(r endpoint, operator string, resources []schema.GroupResou
 	return []admissionv1.ValidatingWebhook{w}
 }
 
+// orForeground extends the first match condition of the deletion webhook to the operator's deletions
+// of composed resources. The shard that deletes one does not know the requirements of the others.
+const orForeground = ` || has(request.options.propagationPolicy) && request.options.propagationPolicy == "Foreground"`
+
 // deleteRule matches deletions of the resources in all versions and scopes.
 func deleteRule(group string, resources ...string) admissionv1.RuleWithOperations {
 	return admissionv1.RuleWithOperations{

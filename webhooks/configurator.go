@@ -15,6 +15,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	utilvalidation "k8s.io/apimachinery/pkg/util/validation"
 	"k8s.io/client-go/util/workqueue"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/builder"
@@ -31,6 +32,7 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/internal/shard"
 	"github.com/crosswatch-io/crosswatch/internal/watch"
+	"github.com/crosswatch-io/crosswatch/internal/xcrd"
 )
 
 // resourceNames authorizes list and watch only with a metadata.name field selector, so the operator
@@ -72,7 +74,7 @@ func (c *configurator) setUp(mgr ctrl.Manager) error {
 	b := ctrl.NewControllerManagedBy(mgr).
 		Named("webhooks").
 		WatchesRawSource(source.Channel(changes, handler.EnqueueRequestsFromMapFunc(item))).
-		Watches(&v1.CompositeResourceDefinition{}, handler.EnqueueRequestsFromMapFunc(item), builder.WithPredicates(predicate.LabelChangedPredicate{})).
+		Watches(&v1.CompositeResourceDefinition{}, handler.EnqueueRequestsFromMapFunc(item), builder.WithPredicates(predicate.Or[client.Object](predicate.LabelChangedPredicate{}, predicate.GenerationChangedPredicate{}))).
 		WithOptions(controller.Options{
 			RateLimiter: workqueue.NewTypedItemExponentialFailureRateLimiter[reconcile.Request](100*time.Millisecond, 30*time.Second),
 		})
@@ -134,7 +136,7 @@ func (c *configurator) Reconcile(ctx context.Context, _ reconcile.Request) (reco
 		validationErr = c.apply(ctx, ValidationName, c.validationConfiguration(r))
 	}
 	deletionErr := c.update(ctx, DeletionName, func(live []admissionv1.ValidatingWebhook) []admissionv1.ValidatingWebhook {
-		return c.deletionConfiguration(r, t, live, c.deletionResources(ctx, live, complete))
+		return c.deletionConfiguration(r, t, live, c.deletionResources(ctx, t, live, complete))
 	})
 	return result, errors.Join(usageErr, validationErr, deletionErr)
 }
@@ -149,8 +151,11 @@ func (c *configurator) validationConfiguration(e endpoint) []admissionv1.Validat
 }
 
 // deletionResources returns the resources that this shard's deletion webhook must match.
-func (c *configurator) deletionResources(ctx context.Context, live []admissionv1.ValidatingWebhook, complete bool) []schema.GroupResource {
+func (c *configurator) deletionResources(ctx context.Context, t shard.Topology, live []admissionv1.ValidatingWebhook, complete bool) []schema.GroupResource {
 	resources, _ := c.engine.Referenced()
+	if len(resources) > 0 && c.engine.DeniesDeletions() {
+		resources = merge(resources, definedResources(t.XRDs))
+	}
 	for _, w := range live {
 		// The trackers are incomplete after a restart or failover, so keep the existing rules.
 		if !complete && w.Name == webhookName("deletion", c.endpoint.shard) {
@@ -163,9 +168,26 @@ func (c *configurator) deletionResources(ctx context.Context, live []admissionv1
 	return resources
 }
 
+// definedResources returns the resources of XRs and claims, whose deletion also deletes others.
+func definedResources(xrds []v1.CompositeResourceDefinition) []schema.GroupResource {
+	var all []schema.GroupResource
+	for i := range xrds {
+		for _, kind := range xcrd.KindsOf(&xrds[i]) {
+			// One invalid XRD must not make the API server reject the whole configuration.
+			if resource := kind.Resource().GroupResource(); len(utilvalidation.IsDNS1123Subdomain(resource.String())) == 0 {
+				all = append(all, resource)
+			}
+		}
+	}
+	return all
+}
+
 // deletionConfiguration returns the webhooks of all shards, given the resources of this one.
 func (c *configurator) deletionConfiguration(e endpoint, t shard.Topology, live []admissionv1.ValidatingWebhook, resources []schema.GroupResource) []admissionv1.ValidatingWebhook {
 	own, impact := deletionWebhooks(e, c.operator, resources), impactWebhook(e, c.group)
+	if len(own) > 0 && t.IsSharded() && c.engine.DeniesDeletions() {
+		own[0].MatchConditions[0].Expression += orForeground
+	}
 	if t.Self != shard.Default {
 		return replaceOwn(t, live, append(own, impact))
 	}

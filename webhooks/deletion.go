@@ -6,6 +6,7 @@ package webhooks
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"net/http"
 	"slices"
@@ -34,7 +35,8 @@ func (d *deletionHandler) Handle(ctx context.Context, req admission.Request) adm
 	ctx, cancel := context.WithTimeout(ctx, deletionTimeout)
 	defer cancel()
 	obj := &metav1.PartialObjectMetadata{}
-	if err := json.Unmarshal(req.OldObject.Raw, obj); err != nil {
+	propagation, err := propagationOf(req)
+	if err := errors.Join(err, json.Unmarshal(req.OldObject.Raw, obj)); err != nil {
 		ctrl.LoggerFrom(ctx).Error(err, "Cannot decode the object being deleted")
 		return admission.Allowed("")
 	}
@@ -42,7 +44,7 @@ func (d *deletionHandler) Handle(ctx context.Context, req admission.Request) adm
 		return admission.Allowed("")
 	}
 	kind := schema.GroupKind{Group: req.Kind.Group, Kind: req.Kind.Kind}
-	impacts := []effect{{subject: kind.Kind + " " + formatName(obj.Namespace, obj.Name), Effects: d.engine.DeletionEffects(kind, obj)}}
+	impacts := []effect{{subject: kind.Kind + " " + formatName(obj.Namespace, obj.Name), kind: kind, Effects: d.engine.DeletionEffects(kind, obj, propagation)}}
 	if kind == namespaceKind {
 		impacts = append(impacts, effect{subject: "objects in namespace " + obj.Name, plural: true, Effects: d.engine.NamespaceDeletionEffects(ctx, obj.Name)})
 	}
@@ -76,7 +78,8 @@ type effect struct {
 	engine.Effects
 
 	subject string
-	plural  bool // the subject is a namespace's contents
+	kind    schema.GroupKind // of the subject, unless it is plural
+	plural  bool             // the subject is a namespace's contents
 }
 
 func (e effect) warnings() []string {
@@ -98,8 +101,12 @@ func (e effect) warnings() []string {
 }
 
 func (e effect) denial() string {
-	return fmt.Sprintf(`%s: required by %s, and WatchPolicy %q denies the deletion of required resources: delete these XRs first, or annotate the object being deleted with %s: "true"`,
-		e.subject, formatDependants(e.Protecting), e.DeniedBy, v1alpha1.AnnotationAllowDeletion)
+	relation := "required by"
+	if !e.plural && !e.Required.Empty() && e.Required != e.kind {
+		relation = fmt.Sprintf("composes an object of kind %s that is required by", e.Required.Kind)
+	}
+	return fmt.Sprintf(`%s: %s %s, and WatchPolicy %q denies the deletion of required resources: delete these XRs first, or annotate the object being deleted with %s: "true"`,
+		e.subject, relation, formatDependants(e.Protecting), e.DeniedBy, v1alpha1.AnnotationAllowDeletion)
 }
 
 // formatDependants lists the first few XRs and counts the rest.

@@ -24,13 +24,14 @@ type fakeEngine struct {
 	incomplete            bool
 }
 
-func (e fakeEngine) DeletionEffects(schema.GroupKind, metav1.Object) engine.Effects {
+func (e fakeEngine) DeletionEffects(schema.GroupKind, metav1.Object, metav1.DeletionPropagation) engine.Effects {
 	return e.ofObject
 }
 func (e fakeEngine) NamespaceDeletionEffects(context.Context, string) engine.Effects {
 	return e.ofNamespace
 }
 func (e fakeEngine) AllReconciled(context.Context) bool { return !e.incomplete }
+func (e fakeEngine) DeniesDeletions() bool              { return false }
 func (e fakeEngine) IncompleteXRs() int                 { return 0 }
 func (e fakeEngine) Referenced() (resources []schema.GroupResource, _ <-chan struct{}) {
 	return nil, nil

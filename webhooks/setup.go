@@ -32,10 +32,12 @@ import (
 
 // Engine provides the dependencies of XRs.
 type Engine interface {
-	DeletionEffects(kind schema.GroupKind, obj metav1.Object) engine.Effects
+	DeletionEffects(kind schema.GroupKind, obj metav1.Object, propagation metav1.DeletionPropagation) engine.Effects
 	NamespaceDeletionEffects(ctx context.Context, namespace string) engine.Effects
 	// AllReconciled reports whether every XR has been reconciled. No deletion is denied until then.
 	AllReconciled(ctx context.Context) bool
+	// DeniesDeletions reports whether any WatchPolicy denies the deletion of required resources.
+	DeniesDeletions() bool
 	// IncompleteXRs counts the new, paused or failing XRs whose dependencies are unknown.
 	IncompleteXRs() int
 	// Referenced returns the resources that the deletion webhook must cover, and a channel that is

@@ -19,7 +19,7 @@ func TestShardsShareTheDeletionConfiguration(t *testing.T) {
 	topology := shard.Topology{Shards: []shard.Name{"a", shard.Default}}
 	write := func(name shard.Name, resource string) {
 		topology.Self = name
-		live = (&configurator{}).deletionConfiguration(endpoint{shard: name}, topology, live, []schema.GroupResource{{Resource: resource}})
+		live = (&configurator{engine: fakeEngine{}}).deletionConfiguration(endpoint{shard: name}, topology, live, []schema.GroupResource{{Resource: resource}})
 	}
 	write("a", "secrets")
 	write(shard.Default, "pods")

@@ -54,6 +54,8 @@ type Config struct {
 
 	// Deletions delays and limits the deletion of composed resources.
 	Deletions *deletion.Guard
+	// Converged reports whether all XRs have been reconciled since this replica became their leader.
+	Converged func() bool
 	// DeletionGracePeriod applies to Compositions that do not set their own.
 	DeletionGracePeriod time.Duration
 	// ForbidAdoption prevents XRs from taking over existing objects by name.

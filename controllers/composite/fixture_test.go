@@ -101,6 +101,7 @@ func (f *fixture) restart() {
 		Events:       f,
 		Clock:        f.clock,
 		SyncInterval: time.Hour,
+		Converged:    func() bool { return true },
 		Deletions:    deletion.NewGuard(noBudget{}, f.clock),
 		Group:        v1.DefaultGroup,
 		Definition:   "apps.example.org",
@@ -171,6 +172,10 @@ func (*fakeHandle) CatchUp(context.Context) error { return nil }
 // Object reports a stale cache while lag is nonzero.
 func (h *fakeHandle) Object() (*unstructured.Unstructured, bool) {
 	return h.Get(apps, h.xr.Namespace, h.xr.Name), h.lag == 0
+}
+
+func (*fakeHandle) Protections(undesired []*unstructured.Unstructured) []engine.Protection {
+	return make([]engine.Protection, len(undesired))
 }
 
 func (h *fakeHandle) Cause() *engine.Cause {

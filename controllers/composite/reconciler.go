@@ -57,6 +57,7 @@ type reconcileHandle interface {
 	Wrote(obj *unstructured.Unstructured)
 	Circuit() engine.Circuit
 	ThrottleDelay() time.Duration
+	Protections(undesired []*unstructured.Unstructured) []engine.Protection
 	Finish(outcome engine.Outcome)
 }
 

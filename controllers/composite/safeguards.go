@@ -48,6 +48,7 @@ type deletionScope struct {
 	decided    bool
 	held       []string // the objects that the budget holds
 	stalled    string   // the message about the deletions that a watch holds
+	policy     policyHold
 	deadline   time.Time
 	err        error // of the budget
 }
@@ -85,7 +86,7 @@ func (s *scope) AdmitDeletions(ctx context.Context, undesired []*render.Observat
 	d.queue.Update(uidsOf(undesired), s.revision.Name, inputs)
 	s.reportScheduled(ctx, undesired)
 
-	due := slices.DeleteFunc(slices.Clone(undesired), func(o *render.Observation) bool {
+	due := slices.DeleteFunc(s.holdRequired(undesired), func(o *render.Observation) bool {
 		return !d.queue.IsDue(ctx, o.Object.GetUID(), d.grace)
 	})
 	confirmed, err := s.confirmDeletions(ctx, due, inputs)
@@ -98,7 +99,7 @@ func (s *scope) AdmitDeletions(ctx context.Context, undesired []*render.Observat
 	}
 
 	d.decided, d.deadline = true, d.queue.Deadline(d.grace)
-	if len(due) > 0 && !confirmed {
+	if len(due) > 0 && !confirmed || d.policy.starting {
 		d.deadline = s.config.Clock.Now().Add(unconfirmedRetryDelay)
 	}
 	for _, o := range undesired {
@@ -189,6 +190,9 @@ func (s *scope) heldCondition(previous []commonv1.Condition) *commonv1.Condition
 		slices.Sort(d.held)
 		reasons, messages = append(reasons, commonv1.ReasonBudgetExceeded), append(messages, fmt.Sprintf(
 			"DeletionBudget %q is exceeded. An administrator must revert the change or approve the deletion of %s", s.config.Definition, joinNames(d.held)))
+	}
+	if d.policy.reason != "" {
+		reasons, messages = append(reasons, d.policy.reason), append(messages, d.policy.messages()...)
 	}
 	if d.stalled != "" {
 		reasons, messages = append(reasons, commonv1.ReasonWatchNotCurrent), append(messages, d.stalled)

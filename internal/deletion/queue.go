@@ -33,6 +33,8 @@ type Pending struct {
 	New bool
 	// Held is true while the deletion needs approval.
 	Held bool
+	// Inherited is true if the object was undesired when the controller started, until Disinherit.
+	Inherited bool
 
 	since time.Time
 	// paid is true if the budget has counted the deletion or does not apply to it. Retries of a failed
@@ -98,7 +100,7 @@ func (q *Queue) Update(undesired []types.UID, revision string, inputs []dependen
 }
 
 func (q *Queue) newPending(revision string, inputs []dependency.Input) Pending {
-	p := Pending{since: q.guard.clock.Now()}
+	p := Pending{since: q.guard.clock.Now(), Inherited: q.revision == ""}
 	switch {
 	case q.revision == "":
 		p.Trigger, p.Held = publicTrigger("a change before the XR's controller started"), q.held > 0
@@ -178,6 +180,9 @@ func (q *Queue) Get(uid types.UID) Pending {
 	}
 	return Pending{}
 }
+
+// Disinherit records that this controller knows why an object of the last Update is held.
+func (q *Queue) Disinherit(uid types.UID) { q.pending[uid].Inherited = false }
 
 func (q *Queue) countHeld() {
 	held := 0

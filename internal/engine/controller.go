@@ -107,6 +107,8 @@ type objectState struct {
 	// staleSince is when a reconcile first found the cache older than writtenVersion, or zero.
 	staleSince time.Time
 	tracked    bool
+	// deleting is true if the latest reconcile read an XR with a deletion timestamp.
+	deleting bool
 	// succeeded is true once Track has recorded all of the XR's dependencies.
 	succeeded bool
 	// lastTriggered is when the last reconcile for an ordinary dependency event started.

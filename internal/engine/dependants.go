@@ -56,15 +56,19 @@ type Effects struct {
 	Composing Dependants
 	// Requiring XRs require the object but do not compose it.
 	Requiring Dependants
-	// Protecting is the subset of Requiring for which a WatchPolicy denies the deletion. DeniedBy
-	// names that policy, and is empty if the subset is.
+	// Protecting XRs require the object, or an object that is deleted with it, under a WatchPolicy
+	// that denies the deletion. DeniedBy names one such policy, and is empty if there is no such XR.
 	Protecting Dependants
 	DeniedBy   string
+	// Required is the kind of an object to which DeniedBy applies.
+	Required schema.GroupKind
+	// CoveredBy names a WatchPolicy that would deny the deletion if an XR required one of the objects.
+	CoveredBy string
 	// Unchecked is the result of IncompleteXRs if a WatchPolicy could deny the deletion, or zero.
 	Unchecked int
 }
 
-// add counts the dependants of one kind according to the kind's deletion policy.
+// add counts the dependants of one kind, unless its policy ignores deletions.
 func (e *Effects) add(policy *store.Policy, composing, requiring map[Dependant]bool) {
 	if policy.Deletion == store.Ignore {
 		return
@@ -73,21 +77,50 @@ func (e *Effects) add(policy *store.Policy, composing, requiring map[Dependant]b
 		e.Composing.add(entry)
 	}
 	for entry := range requiring {
-		if composing[entry] {
-			continue
-		}
 		e.Requiring.add(entry)
-		if policy.Deletion == store.Deny {
+	}
+}
+
+// deny counts the requiring XRs of one kind as protecting, if its policy denies deletions.
+func (e *Effects) deny(kind schema.GroupKind, policy *store.Policy, requiring map[Dependant]bool) {
+	for entry, remains := range requiring {
+		if policy.Deletion == store.Deny && remains {
 			e.Protecting.add(entry)
-			e.DeniedBy = max(e.DeniedBy, policy.Name)
+			if policy.Name > e.DeniedBy {
+				e.DeniedBy, e.Required = policy.Name, kind
+			}
 		}
 	}
 }
 
-// DeletionEffects returns the effects of deleting an object. It considers all watched versions of
-// the kind, because a client can delete through any of them.
-func (e *Engine) DeletionEffects(kind schema.GroupKind, obj metav1.Object) Effects {
-	composing, requiring := map[Dependant]bool{}, map[Dependant]bool{}
+func removeAll(from, xrs map[Dependant]bool) {
+	for entry := range xrs {
+		delete(from, entry)
+	}
+}
+
+// DeletionEffects returns the effects of deleting an object with a propagation policy. It makes no
+// request.
+func (e *Engine) DeletionEffects(kind schema.GroupKind, obj metav1.Object, propagation metav1.DeletionPropagation) Effects {
+	var effects Effects
+	composing, requiring := e.dependantsOf(kind, obj)
+	effects.add(e.watches.Policies().Of(kind), composing, requiring)
+	root := e.rootOf(kind, obj)
+	root.orphans = propagation == metav1.DeletePropagationOrphan
+	if e.protect(context.Background(), &effects, root); effects.CoveredBy != "" {
+		effects.Unchecked = e.IncompleteXRs()
+	}
+	return effects
+}
+
+// DeniesDeletions reports whether any WatchPolicy denies the deletion of required resources. The
+// channel of Referenced is closed when the result may have changed.
+func (e *Engine) DeniesDeletions() bool { return e.watches.Policies().DenyDeletions() }
+
+// dependantsOf returns the XRs that compose an object, and the others that require it, as by
+// addDependants. It considers all watched versions, because a client can delete through any of them.
+func (e *Engine) dependantsOf(kind schema.GroupKind, obj metav1.Object) (composing, requiring map[Dependant]bool) {
+	composing, requiring = map[Dependant]bool{}, map[Dependant]bool{}
 	for gvk, subscribers := range e.watches.Subscribers(kind) {
 		ref := dependency.Reference{GVK: gvk, Namespace: obj.GetNamespace(), Name: obj.GetName()}
 		for _, s := range subscribers {
@@ -99,17 +132,13 @@ func (e *Engine) DeletionEffects(kind schema.GroupKind, obj metav1.Object) Effec
 			}
 		}
 	}
-	var effects Effects
-	policy := e.watches.Policies().Of(kind)
-	effects.add(policy, composing, requiring)
-	if policy.Deletion == store.Deny {
-		effects.Unchecked = e.IncompleteXRs()
-	}
-	return effects
+	removeAll(requiring, composing)
+	return composing, requiring
 }
 
 // NamespaceDeletionEffects returns the effects of deleting a namespace on XRs outside it. The cost
-// is linear in the references into the namespace. It returns no effects if ctx is canceled.
+// is linear in the references into the namespace and, if a WatchPolicy denies deletions, in the
+// resources of its XRs and claims. It returns no effects if ctx is canceled.
 func (e *Engine) NamespaceDeletionEffects(ctx context.Context, namespace string) Effects {
 	type found struct{ composing, requiring map[Dependant]bool }
 	byKind := map[schema.GroupKind]found{}
@@ -137,18 +166,28 @@ func (e *Engine) NamespaceDeletionEffects(ctx context.Context, namespace string)
 	for kind, f := range byKind {
 		maps.DeleteFunc(f.composing, isInside)
 		maps.DeleteFunc(f.requiring, isInside)
-		effects.add(e.watches.Policies().Of(kind), f.composing, f.requiring)
+		removeAll(f.requiring, f.composing)
+		policy := e.watches.Policies().Of(kind)
+		effects.add(policy, f.composing, f.requiring)
+		effects.deny(kind, policy, f.requiring)
+	}
+	if effects.DeniedBy == "" && e.DeniesDeletions() {
+		e.protect(ctx, &effects, e.rootsIn(namespace)...)
 	}
 	return effects
 }
 
+// addDependants maps each XR to whether it remains, that is, is not being deleted.
 func (c *Controller) addDependants(in map[Dependant]bool, xrs []types.NamespacedName) {
 	if c.id.Role != RoleComposite {
 		return
 	}
 	resource := c.resource()
+	c.mu.Lock()
+	defer c.mu.Unlock()
 	for _, xr := range xrs {
-		in[Dependant{Kind: c.kind, Resource: resource, XR: xr}] = true
+		state := c.states[xr]
+		in[Dependant{Kind: c.kind, Resource: resource, XR: xr}] = state == nil || !state.deleting
 	}
 }
 

@@ -63,6 +63,7 @@ type Engine struct {
 	breaker        breaker.Settings
 	clock          clock.WithTicker
 	log            logr.Logger
+	holds          holdSet
 
 	// ctx is the parent of every controller's context. It is canceled before Run returns.
 	ctx    context.Context
@@ -94,6 +95,7 @@ func New(c Config) *Engine {
 		breaker:        c.Breaker,
 		clock:          cmp.Or[clock.WithTicker](c.Clock, clock.RealClock{}),
 		log:            c.Log,
+		holds:          holdSet{outdated: make(chan struct{}, 1)},
 		ctx:            ctx,
 		cancel:         cancel,
 		controllers:    map[ID]*Controller{},
@@ -110,6 +112,7 @@ func New(c Config) *Engine {
 func (e *Engine) Run(ctx context.Context) error {
 	ticker := e.clock.NewTicker(e.sweepInterval)
 	defer ticker.Stop()
+	e.running.Go(e.recheckHolds)
 	for {
 		select {
 		case <-ticker.C():

@@ -64,6 +64,7 @@ type Outcome struct {
 func (r *Reconcile) Finish(o Outcome) {
 	c := r.controller
 	c.metrics.reconciles.WithLabelValues(o.Result).Inc()
+	c.engine.holds.invalidate()
 	charged := r.cause
 	// A requeued reconcile can read and revert an external change before its event is delivered.
 	if charged == nil && slices.ContainsFunc(o.Writes, func(w dependency.Write) bool { return w.DriftCorrected }) {
@@ -110,7 +111,7 @@ func (c *Controller) load(name types.NamespacedName) (obj *unstructured.Unstruct
 		state = &objectState{uid: obj.GetUID()}
 		c.states[name] = state
 	}
-	state.began = began
+	state.began, state.deleting = began, obj.GetDeletionTimestamp() != nil
 	now := c.engine.clock.Now()
 	fresh = state.writtenVersion == "" || !older(obj.GetResourceVersion(), state.writtenVersion)
 	if fresh {
@@ -194,6 +195,7 @@ func (r *Reconcile) Forget() {
 	c.dropLocked(r.key)
 	c.mu.Unlock()
 	c.forbidden.drop(r.key)
+	c.engine.holds.byXR.Delete(holder{c, r.key})
 	c.tracker.Forget(r.key)
 	c.observer.forgotten(r.key)
 }

@@ -222,10 +222,17 @@ func (s *session) resolveDelete(p *proposal) error {
 		return p.errorf(http.StatusBadRequest, "cannot preview the deletion, because the object does not exist")
 	}
 	p.change = deletionOf(p.before)
-	if policy := s.config.Engine.DeletionEffects(p.kind.GVK.GroupKind(), p.before).DeniedBy; policy != "" {
-		p.held = cmp.Or(p.held, fmt.Sprintf("WatchPolicy %q denies the deletion while XRs require the object", policy))
-	}
+	p.held = cmp.Or(p.held, s.denial(p.before))
 	return nil
+}
+
+// denial explains why a WatchPolicy denies or holds the deletion of an object, or returns "".
+func (s *session) denial(obj *unstructured.Unstructured) string {
+	policy := s.config.Engine.DeletionEffects(obj.GroupVersionKind().GroupKind(), obj, metav1.DeletePropagationBackground).DeniedBy
+	if policy == "" {
+		return ""
+	}
+	return fmt.Sprintf("WatchPolicy %q denies the deletion while XRs require the object or its resources", policy)
 }
 
 // validate replaces p.after with the result of a dry run, which adds defaults and validates it.

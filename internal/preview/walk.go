@@ -188,6 +188,9 @@ func (w *walk) commit(box *Sandbox, r *result) (changed []objectKey) {
 		}
 		if c.after == nil {
 			c.held = joinReasons(c.held, w.deletionDelay(box))
+			if box.Object != nil { // The garbage collector is exempt.
+				c.held = joinReasons(c.held, w.denial(c.before))
+			}
 		}
 		described, differs := describe(c, view, &w.secrets)
 		if !differs {

@@ -78,6 +78,10 @@ const (
 const (
 	ReasonBudgetExceeded  = "BudgetExceeded"
 	ReasonWatchNotCurrent = "WatchNotCurrent"
+	// ReasonRequiredByOtherXRs means that a WatchPolicy denies the deletion of a required resource.
+	ReasonRequiredByOtherXRs = "RequiredByOtherXRs"
+	// ReasonRequirementsUnknown means that such a policy applies, and the operator is still starting.
+	ReasonRequirementsUnknown = "RequirementsUnknown"
 )
 
 // Reasons for ResourcesSuperseded.

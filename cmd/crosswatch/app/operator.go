@@ -62,6 +62,7 @@ type operator struct {
 	runner      *functioncache.Runner
 	applies     *composer.ApplyLimiter
 	history     history.Recorder
+	convergence *convergence // set by setUp
 }
 
 func newOperator(mgr ctrl.Manager, o Options, identity string, monitor *store.Monitor, traces tracing.Provider) (*operator, error) {
@@ -163,6 +164,10 @@ func (op *operator) setUp(ctx context.Context) error {
 	mgr := op.mgr
 	if err := errors.Join(mgr.Add(manager.RunnableFunc(op.engine.Run)), mgr.Add(manager.RunnableFunc(op.monitorWatches))); err != nil {
 		return fmt.Errorf("cannot set up the engine: %w", err)
+	}
+	var err error
+	if op.convergence, err = op.addConvergence(ctx); err != nil {
+		return err
 	}
 	if op.options.PodName != "" {
 		if err := mgr.Add(manager.RunnableFunc(op.labelLeaderPod)); err != nil {
@@ -296,6 +301,7 @@ func (op *operator) compositeReconciler(xrd *v1.CompositeResourceDefinition, c *
 		Claim:        op.claimLookup(xrd.Name),
 
 		Deletions:           deletions,
+		Converged:           op.convergence.isConverged,
 		DeletionGracePeriod: o.DeletionGracePeriod,
 		ForbidAdoption:      o.ForbidAdoption,
 		HasPredecessor:      xrd.Status.Controllers.CompositeResourceType.Kind != "",

@@ -82,10 +82,6 @@ func (op *operator) setUpQueryAPI(ctx context.Context) error {
 		Reader: mgr.GetAPIReader(), Writer: mgr.GetClient(), Namespace: o.Namespace, Secret: o.WebhookCertificateSecret,
 		Hosts: []string{query.ServerName(o.Namespace)}, Lifetimes: o.WebhookLifetimes, Clock: o.Clock, Log: log,
 	})
-	trackers, err := op.addConvergence(ctx)
-	if err != nil {
-		return err
-	}
 	previews := op.newPreviewService()
 	server, err := query.NewServer(query.Config{
 		Address:      o.QueryBindAddress,
@@ -95,7 +91,7 @@ func (op *operator) setUpQueryAPI(ctx context.Context) error {
 		Topology:     op.topology,
 		Leader:       op.leaderOf,
 		Kinds:        op.resolveKind,
-		Converged:    trackers.isConverged,
+		Converged:    op.convergence.isConverged,
 		Endpoints:    op.queryEndpoints(previews),
 		PeerMethods:  op.peerMethods(previews),
 		Log:          log,

@@ -1,0 +1,188 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+//go:build integration
+
+package safety
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	rbacv1 "k8s.io/api/rbac/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/test/framework"
+)
+
+// No other test uses LimitRanges, so a WatchPolicy can deny their deletion.
+var deniedKind = corev1.SchemeGroupVersion.WithKind("LimitRange")
+
+const (
+	sharedLimits   = "shared: {apiVersion: v1, kind: LimitRange, metadata: {namespace: $NS, name: shared}}"
+	requiresLimits = "requires: {shared: {apiVersion: v1, kind: LimitRange, namespace: $NS, name: shared}}"
+	nestedLimits   = "nested: {apiVersion: $GROUP/v1, kind: App, metadata: {name: nested}, spec: {$APP, resources: {" + sharedLimits + "}}}"
+	allowDeletion  = `metadata: {annotations: {crosswatch.io/allow-deletion: "true"}}`
+)
+
+// denyDeletions lasts until the test and its subtests end.
+func denyDeletions(env testEnv) {
+	env.T.Helper()
+	// The role is never deleted, because the operator's watch outlasts the test.
+	role := framework.ClusterRole("safety-limitranges")
+	role.Labels = map[string]string{"crosswatch.io/aggregate-to-crosswatch": "true"}
+	role.Rules = []rbacv1.PolicyRule{{APIGroups: []string{""}, Resources: []string{"limitranges"}, Verbs: []string{"*"}}}
+	env.Must(client.IgnoreAlreadyExists(env.Client.Create(env.T.Context(), role)))
+	env.WaitAllowed("watch", "", "limitranges")
+	policy := &v1alpha1.WatchPolicy{
+		ObjectMeta: metav1.ObjectMeta{Name: "deny-limitranges"},
+		Spec:       v1alpha1.WatchPolicySpec{Kinds: []v1alpha1.KindSelector{{Kind: deniedKind.Kind}}, Deletion: v1alpha1.DeletionDeny},
+	}
+	env.Create(policy)
+	env.WaitCondition(policy, "Accepted", "True", "PolicyActive")
+}
+
+// sharing is a LimitRange that the XR bob requires.
+type sharing struct {
+	declaredEnv
+
+	shared, bob *unstructured.Unstructured
+}
+
+// share creates bob last, so that it is deleted first.
+func (env declaredEnv) share() sharing {
+	env.T.Helper()
+	shared := env.Object(deniedKind, "shared")
+	env.uid(shared)
+	bob := env.declare(appKind, "bob", "$APP, "+requiresLimits)
+	env.WaitReady(bob)
+	return sharing{env, env.Get(shared), bob}
+}
+
+func (s sharing) expectHeld(xr *unstructured.Unstructured) {
+	s.T.Helper()
+	if got := s.WaitCondition(xr, "DeletionsHeld", "True", "RequiredByOtherXRs"); !strings.Contains(got, "deny-limitranges") || strings.Contains(got, "bob") {
+		s.T.Errorf("got message %q, want the name of the policy and not that of the other XR", got)
+	}
+	s.Consistently("the required resource to remain", gracePeriod+3*time.Second, s.intact(s.shared, s.shared.GetUID()))
+}
+
+func (s sharing) deletion(text, target string, flags ...string) framework.Check {
+	return s.prints(text, append([]string{"delete", target, "-n", s.Namespace, "--dry-run=server"}, flags...)...)
+}
+
+const (
+	aliceApp     = "apps." + framework.Group + "/alice"
+	deniedOutput = "denied the request"
+	dryRunOutput = "(server dry run)"
+)
+
+// X8.
+func TestDenyCoversComposedResources(t *testing.T) {
+	denyDeletions(parallelEnv(t))
+
+	for name, tc := range map[string]struct {
+		resources string
+		release   func(s sharing, alice *unstructured.Unstructured)
+	}{
+		"DroppedUntilNotRequired":       {sharedLimits, func(s sharing, _ *unstructured.Unstructured) { s.edit(s.bob, "spec: {requires: null}") }},
+		"DroppedUntilAnnotated":         {sharedLimits, func(s sharing, _ *unstructured.Unstructured) { s.edit(s.shared, allowDeletion) }},
+		"NestedXRDroppedUntilAnnotated": {nestedLimits, func(s sharing, alice *unstructured.Unstructured) { s.edit(alice, allowDeletion) }},
+		"NestedXRDroppedUntilDependentIsDeleting": {nestedLimits, func(s sharing, _ *unstructured.Unstructured) {
+			s.edit(s.bob, "metadata: {finalizers: [example.org/hold]}")
+			s.T.Cleanup(func() {
+				s.Must(s.Client.Patch(framework.CleanupContext(s.T), s.bob, client.RawPatch(types.MergePatchType, []byte(`{"metadata":{"finalizers":null}}`))))
+			})
+			s.Must(s.Client.Delete(s.T.Context(), s.bob))
+		}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			env := newDeclaredEnv(parallelEnv(t))
+			alice := env.declare(appKind, "alice", "$APP, resources: {%s}", tc.resources)
+			s := env.share()
+			s.edit(alice, "spec: {resources: null}")
+			s.expectHeld(alice)
+			tc.release(s, alice)
+			s.Eventually("the resource to be deleted", s.gone(s.shared))
+			s.Eventually("the condition to be removed", s.lacks(alice, "DeletionsHeld"))
+		})
+	}
+
+	t.Run("XRDeleted", func(t *testing.T) {
+		env := newDeclaredEnv(parallelEnv(t))
+		alice := env.declare(appKind, "alice", "$APP, resources: {"+nestedLimits+"}")
+		s := env.share()
+		s.Eventually("a denial", s.deletion(fmt.Sprintf("composes an object of kind LimitRange that is required by App %s/bob", s.Namespace), aliceApp))
+		s.expect(s.deletion(deniedOutput, "apps."+framework.Group+"/nested"))
+		s.expect(s.deletion(dryRunOutput, aliceApp, "--cascade=orphan"))
+
+		// The garbage collector deletes the nested XR and its resource, which have no annotation.
+		s.edit(alice, allowDeletion)
+		s.Delete(alice)
+		s.Eventually("the resource to be deleted", s.gone(s.shared))
+	})
+
+	t.Run("ClaimDeleted", func(t *testing.T) {
+		env, other := newDeclaredEnv(parallelEnv(t)), serialEnv(t)
+		claim := other.Object(teamKind, "alice")
+		claim.Object["spec"] = env.parse("$TEAM, resources: {" + sharedLimits + "}")
+		other.Create(claim)
+		s := env.share()
+		command := []string{"delete", "teams." + framework.Group + "/alice", "-n", other.Namespace, "--dry-run=server", "--cascade=orphan"}
+		s.Eventually("a denial", s.prints(deniedOutput, command...))
+		s.expect(s.prints(deniedOutput, "delete", "namespace", other.Namespace, "--dry-run=server"))
+		s.Delete(s.bob)
+		s.Eventually("the deletion to be allowed", s.prints(dryRunOutput, command...))
+	})
+
+	t.Run("DependentInTheTree", func(t *testing.T) {
+		env := newDeclaredEnv(parallelEnv(t))
+		alice := env.declare(appKind, "alice", "$APP, resources: {"+sharedLimits+
+			", user: {apiVersion: $GROUP/v1, kind: App, metadata: {name: user}, spec: {$APP, "+requiresLimits+"}}}")
+		env.WaitReady(env.Object(appKind, "user"))
+		s := env.share()
+		s.Eventually("a denial", s.deletion(fmt.Sprintf("required by App %s/bob, and WatchPolicy", s.Namespace), aliceApp))
+		s.Delete(s.bob)
+		s.Eventually("the deletion to be allowed", s.deletion(dryRunOutput, aliceApp))
+
+		// The dependent is deleted first.
+		s.edit(alice, "spec: {resources: null}")
+		s.Eventually("the resource to be deleted", s.gone(s.shared))
+	})
+}
+
+// X8. The test is serial, because it restarts the operator and adds a shard.
+func TestRequiredResourceIsHeldWithoutTheTracker(t *testing.T) {
+	env := newDeclaredEnv(serialEnv(t))
+	denyDeletions(env.testEnv)
+	alice := env.declare(appKind, "alice", "$APP, resources: {"+sharedLimits+"}")
+	s := env.share()
+
+	t.Log("With shards, the webhooks also check the operator's deletions of composed resources.")
+	asOperator := []string{"--as=" + framework.OperatorUser, "--cascade=foreground"}
+	s.Eventually("a denial", s.deletion(deniedOutput, "limitrange/shared"))
+	s.expect(s.deletion(dryRunOutput, "limitrange/shared", asOperator...))
+	sharded := framework.XRD("Elsewhere", v1.ScopeNamespaced, framework.OpenSchema)
+	sharded.Labels = map[string]string{"crosswatch.io/shard": "elsewhere"}
+	s.Create(sharded)
+	s.Eventually("a denial for the operator", s.deletion(deniedOutput, "limitrange/shared", asOperator...))
+	s.Delete(sharded)
+
+	t.Log("After a restart, the requirements of a paused XR are unknown.")
+	s.edit(alice, "spec: {resources: null}")
+	s.WaitCondition(alice, "DeletionsHeld", "True", "RequiredByOtherXRs")
+	s.edit(s.bob, `metadata: {annotations: {crossplane.io/paused: "true"}}`)
+	restartOperator()
+	s.reconcile(alice)
+	s.expectHeld(alice)
+	s.edit(s.bob, "metadata: {annotations: {crossplane.io/paused: null}}, spec: {requires: null}")
+	s.Eventually("the resource to be deleted", s.gone(s.shared))
+}
