@@ -71,6 +71,7 @@ func TestDeniedDeletionOfADesiredResourceIsNotReplayed(t *testing.T) {
 		r.Delete(r.xr)
 		r.Eventually("the attempt to be recorded", r.hasAttempt("Background"))
 		r.edit(r.data, "metadata: {ownerReferences: null}")
+		defer r.ApproveRestore(appKind)()
 		r.WaitReady(r.declare(appKind, "app", "$APP, "+declaredData))
 		r.expectNoReplay()
 	})
