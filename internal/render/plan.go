@@ -66,7 +66,7 @@ func (d *Draft) Plan() (*Plan, error) {
 		}
 		if d.state.IsSuperseded(o.Object) || d.desiresName(o) {
 			plan.Superseded = append(plan.Superseded, o)
-		} else {
+		} else if o.Object.GetDeletionTimestamp() != nil || !d.mayMisspell(o) {
 			plan.Delete = append(plan.Delete, o)
 		}
 		plan.Dependencies = append(plan.Dependencies, o.Ref)
@@ -90,6 +90,17 @@ func (d *Draft) obsoleteUnverified(desired map[Identity]bool) []*Observation {
 	}
 	return slices.DeleteFunc(slices.Clone(d.state.Unverified), func(o *Observation) bool {
 		return desired[IdentityOf(o.Ref)] || d.state.IsSuperseded(o.Object) || d.desiresName(o)
+	})
+}
+
+// mayMisspell reports whether a new resource of an unknown kind may be meant to be the object, under
+// another resource name. The XR reports that resource's error until the Composition is corrected.
+func (d *Draft) mayMisspell(o *Observation) bool {
+	return slices.ContainsFunc(d.Resources, func(res *Resource) bool {
+		if res.Err == nil || slices.ContainsFunc(d.state.Observed, func(other *Observation) bool { return other.Name == res.Name }) {
+			return false
+		}
+		return res.Ref.Name == o.Ref.Name || res.Ref.GVK.Kind == o.Ref.GVK.Kind || res.Ref.GVK.Group == o.Ref.GVK.Group
 	})
 }
 

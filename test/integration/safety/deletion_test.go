@@ -36,10 +36,14 @@ type resources = map[string]scriptResource
 // has passed, and that a kind that is not served does not block deletions.
 func TestMisspelledKindDeletesNothing(t *testing.T) {
 	t.Parallel()
-	for name, typo := range map[string]schema.GroupVersionKind{
-		"kind":    framework.GadgetKind.GroupVersion().WithKind("Gadgte"),
-		"group":   {Group: "e2e.crosswtach.io", Version: "v1", Kind: "Gadget"},
-		"version": {Group: framework.Group, Version: "v11", Kind: "Gadget"},
+	for name, typo := range map[string]struct {
+		schema.GroupVersionKind
+		key string
+	}{
+		"kind":         {framework.GadgetKind.GroupVersion().WithKind("Gadgte"), "db"},
+		"group":        {schema.GroupVersionKind{Group: "e2e.crosswtach.io", Version: "v1", Kind: "Gadget"}, "db"},
+		"version":      {schema.GroupVersionKind{Group: framework.Group, Version: "v11", Kind: "Gadget"}, "db"},
+		"kind and key": {framework.GadgetKind.GroupVersion().WithKind("Gagdet"), "renamed"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			env := parallelEnv(t)
@@ -50,7 +54,7 @@ func TestMisspelledKindDeletesNothing(t *testing.T) {
 			uid := env.uid(db)
 			env.uid(canary)
 
-			env.editScript(composition, script{Resources: resources{"db": scripted(typo, "db")}})
+			env.editScript(composition, script{Resources: resources{typo.key: scripted(typo.GroupVersionKind, "db")}})
 			env.WaitSyncError(xr, typo.Kind)
 			env.Eventually("the undesired resource to be deleted", env.gone(canary))
 			env.Eventually("the misspelled resource to stay", env.intact(db, uid))
