@@ -4,9 +4,9 @@
 package xpkg
 
 import (
+	"cmp"
 	"context"
 	"fmt"
-	"strings"
 
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -41,11 +41,11 @@ func ConfigFor(ctx context.Context, reader client.Reader, ref string) (Config, e
 	}
 	type spec = v1beta1.ImageConfigSpec
 	config := Config{Image: ref}
-	if c, length := bestMatch(list.Items, ref, func(s spec) bool { return s.RewriteImage != nil }); c != nil {
+	if c, rest := bestMatch(list.Items, ref, func(s spec) bool { return s.RewriteImage != nil }); c != nil {
 		if c.Spec.RewriteImage.Prefix == "" {
 			return Config{}, fmt.Errorf("cannot rewrite %s: spec.rewriteImage.prefix of ImageConfig %q is empty", ref, c.Name)
 		}
-		config.Image = c.Spec.RewriteImage.Prefix + ref[length:]
+		config.Image = c.Spec.RewriteImage.Prefix + rest
 		config.Applied = append(config.Applied, pkgv1.ImageConfigReference{Name: c.Name, Reason: pkgv1.ImageConfigReasonRewrite})
 	}
 	if c, _ := bestMatch(list.Items, config.Image, setsPullSecret); c != nil {
@@ -70,19 +70,20 @@ func setsRuntimeConfig(s v1beta1.ImageConfigSpec) bool {
 	return s.Runtime != nil && s.Runtime.ConfigRef != nil
 }
 
-// bestMatch returns the eligible config with the longest prefix of ref, and that prefix's length.
-// The first name wins a tie, so that the result does not depend on the order of the list.
-func bestMatch(configs []v1beta1.ImageConfig, ref string, eligible func(v1beta1.ImageConfigSpec) bool) (best *v1beta1.ImageConfig, length int) {
+// bestMatch returns the eligible config with the longest prefix of ref, and the rest of ref. A
+// prefix that matches as written wins a tie, followed by the first name, so that the result does not
+// depend on the order of the list.
+func bestMatch(configs []v1beta1.ImageConfig, ref string, eligible func(v1beta1.ImageConfigSpec) bool) (*v1beta1.ImageConfig, string) {
+	var best *v1beta1.ImageConfig
+	var found prefixMatch
 	for i := range configs {
 		c := &configs[i]
-		for _, match := range c.Spec.MatchImages {
-			if !eligible(c.Spec) || !strings.HasPrefix(ref, match.Prefix) {
-				continue
-			}
-			if n := len(match.Prefix); best == nil || n > length || n == length && c.Name < best.Name {
-				best, length = c, n
+		for _, image := range c.Spec.MatchImages {
+			m, ok := matchPrefix(ref, image.Prefix)
+			if ok && eligible(c.Spec) && (best == nil || cmp.Or(m.compare(found), cmp.Compare(c.Name, best.Name)) < 0) {
+				best, found = c, m
 			}
 		}
 	}
-	return best, length
+	return best, found.rest
 }

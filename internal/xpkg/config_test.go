@@ -57,6 +57,62 @@ func TestConfigFor(t *testing.T) {
 	}
 }
 
+// X22.
+func TestConfigForNormalizesRegistries(t *testing.T) {
+	for _, tc := range []struct{ prefix, ref, rest string }{
+		{"a.io/org/", "A.IO:443/org/p:v1", "p:v1"},
+		{"A.io.:443/org/", "a.io/org/p:v1", "p:v1"},
+		{"a.io/org/", "a.io.:0443/org/p", "p"},
+		{"a.io:5000/", "A.io:05000/p", "p"},
+		{"a.io:443", "a.io/p", "/p"},
+		{"xpkg.", "XPKG.a.io:443/p", "a.io/p"},
+		{"[::1]/", "[0:0::1]:443/p", "p"},
+		{"127.0.0.1:5000/", "[::ffff:7f00:1]:5000/p", "p"},
+		{"docker.io/org/", "index.docker.io/org/p", "p"},
+		{"index.docker.io", "registry-1.docker.io/org/p", "/org/p"},
+		{"docker.io/library/", "docker.io/p:v1", "p:v1"},
+		{"docker.io/p", "docker.io/library/p:v1", ":v1"},
+		// These match as written, so they keep their rest.
+		{"", "A.io:443/p", "A.io:443/p"},
+		{"a.io", "a.io:443/p", ":443/p"},
+		{"a.io:44", "a.io:443/p", "3/p"},
+		{"index.", "index.docker.io/p", "docker.io/p"},
+		// These do not match.
+		{"a.io/org/", "a.io:5000/org/p", ""},
+		{"a.io/org/", "a.io.evil.io/org/p", ""},
+		{"a.io:443", "a.io.evil.io/p", ""},
+		{"a.io/p:V1", "a.io/p:v1", ""},
+		{"a.io/library/", "a.io/p", ""},
+		{"docker.io/library/", "docker.io/org/p", ""},
+	} {
+		all := authenticateWith("pull")
+		all.Verification = &v1beta1.ImageVerification{}
+		got, err := ConfigFor(t.Context(), newAPI(t, imageConfig("all", tc.prefix, all)), tc.ref)
+		must(t, err)
+		if want := tc.rest != ""; want != (got.Verification != nil) || want != (got.PullSecret != "") {
+			t.Errorf("prefix %q, image %q: got %+v, want a match: %t", tc.prefix, tc.ref, got, want)
+		}
+		got, err = ConfigFor(t.Context(), newAPI(t, imageConfig("mirror", tc.prefix, rewriteTo("m.io/"))), tc.ref)
+		must(t, err)
+		if tc.rest != "" {
+			wantEqual(t, got.Image, "m.io/"+tc.rest)
+		}
+	}
+}
+
+func TestSpellingOfHostDoesNotChangePrecedence(t *testing.T) {
+	api := newAPI(t,
+		imageConfig("broad", "index.docker.io:443/", authenticateWith("broad")),
+		imageConfig("a-alias", "index.docker.io/org/", authenticateWith("alias")),
+		imageConfig("b-plain", "docker.io/org/", authenticateWith("plain")),
+	)
+	for ref, want := range map[string]string{"docker.io/org/p": "plain", "index.docker.io:443/org/p": "alias", "docker.io/other/p": "broad"} {
+		got, err := ConfigFor(t.Context(), api, ref)
+		must(t, err)
+		wantEqual(t, got.PullSecret, want)
+	}
+}
+
 func TestParseReference(t *testing.T) {
 	digest := "sha256:" + strings.Repeat("a", 64)
 	for text, want := range map[string]Reference{
