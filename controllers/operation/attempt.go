@@ -4,6 +4,7 @@
 package operation
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -11,8 +12,12 @@ import (
 	"slices"
 	"strings"
 
+	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/client-go/tools/cache"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
@@ -34,6 +39,7 @@ const (
 	ReasonBootstrapRequirements = "BootstrapRequirements"
 	ReasonInvalidOutput         = "InvalidOutput"
 	ReasonInvalidResource       = "InvalidResource"
+	ReasonResourceDeleted       = "ResourceDeleted"
 )
 
 const eventAction = "RunPipeline"
@@ -48,6 +54,7 @@ type attempt struct {
 	failureReason string
 	// called is true once a request may have reached a function.
 	called bool
+	read   readObjects
 }
 
 func (a *attempt) run(ctx context.Context) error {
@@ -60,7 +67,8 @@ func (a *attempt) run(ctx context.Context) error {
 	}
 
 	a.failureReason = ReasonFunctionInvocation
-	out, err := pipeline.Run(ctx, a, a.op.Spec.Steps(), nil, liveFetcher{a.Live, a.Client.RESTMapper()})
+	a.read = readObjects{}
+	out, err := pipeline.Run(ctx, a, a.op.Spec.Steps(), nil, liveFetcher{a.Live, a.Client.RESTMapper(), a.read})
 	a.recordResults(out.Results)
 	if err != nil {
 		return err
@@ -124,11 +132,33 @@ func (a *attempt) apply(ctx context.Context, desired *fnv1.Resource) error {
 	case obj.GetNamespace() == "":
 		return fmt.Errorf("kind %q is namespaced, so the function must set metadata.namespace", gvk.Kind)
 	}
+	// The desired state of an object that the pipeline read is usually a patch. With a UID, the API
+	// server neither creates an object from it nor applies it to a replacement.
+	uid, wasRead := a.read[idOf(obj)]
+	if wasRead {
+		obj.SetUID(cmp.Or(obj.GetUID(), uid))
+	}
 	request := apply.Request{Owner: a.op.UID, Object: obj, Resource: mapping.Resource, FieldManager: opsv1alpha1.FieldManagerPrefix + string(a.op.UID)}
 	if _, _, err := a.Applier.Apply(ctx, request); err != nil {
+		if wasRead {
+			return a.skipIfDeleted(ctx, obj, err)
+		}
 		return err
 	}
 	render.AddAppliedResource(a.op, obj)
+	return nil
+}
+
+// skipIfDeleted returns the error of an apply, unless its object was deleted after the pipeline read
+// it. A retry could create that object, but is the right response if it was replaced.
+func (a *attempt) skipIfDeleted(ctx context.Context, obj *unstructured.Unstructured, applyErr error) error {
+	live, key := &unstructured.Unstructured{}, client.ObjectKeyFromObject(obj)
+	live.SetGroupVersionKind(obj.GroupVersionKind())
+	if !apierror.IsObjectNotFound(a.Live.Get(ctx, key, live)) {
+		return applyErr
+	}
+	note := fmt.Sprintf("Did not apply %s %q, because it was deleted after the pipeline read it", obj.GetKind(), cache.MetaObjectToName(obj))
+	event.Record(a.Events, a.op, corev1.EventTypeWarning, ReasonResourceDeleted, eventAction, note)
 	return nil
 }
 

@@ -10,6 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
@@ -22,6 +23,25 @@ import (
 type liveFetcher struct {
 	client client.Reader
 	mapper meta.RESTMapper
+	read   readObjects
+}
+
+// readObjects holds the UID that each object had when an attempt first read it.
+type readObjects map[objectID]types.UID
+
+type objectID struct {
+	kind schema.GroupKind
+	key  client.ObjectKey
+}
+
+func idOf(obj *unstructured.Unstructured) objectID {
+	return objectID{obj.GroupVersionKind().GroupKind(), client.ObjectKeyFromObject(obj)}
+}
+
+func (r readObjects) add(obj *unstructured.Unstructured) {
+	if _, ok := r[idOf(obj)]; !ok {
+		r[idOf(obj)] = obj.GetUID()
+	}
 }
 
 // Require implements pipeline.Fetcher.
@@ -54,6 +74,7 @@ func (r liveReader) Get(ctx context.Context, namespace, name string) (*unstructu
 	if err := r.client.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, obj); err != nil {
 		return nil, readError(client.IgnoreNotFound(err))
 	}
+	r.read.add(obj)
 	return obj, nil
 }
 
@@ -70,6 +91,7 @@ func (r liveReader) List(ctx context.Context, namespace string, match map[string
 	objects := make([]*unstructured.Unstructured, len(list.Items))
 	for i := range list.Items {
 		objects[i] = &list.Items[i]
+		r.read.add(objects[i])
 	}
 	return objects, nil
 }
