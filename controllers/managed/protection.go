@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -21,7 +22,6 @@ import (
 	"k8s.io/client-go/metadata"
 	"k8s.io/utils/ptr"
 	ctrl "sigs.k8s.io/controller-runtime"
-	"sigs.k8s.io/controller-runtime/pkg/builder"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/handler"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
@@ -45,14 +45,14 @@ const (
 // reports no event for an object that is deleted before its initial list.
 const unsyncedRetryDelay = 10 * time.Second
 
-// SetupProtection adds a controller that maintains a ClusterUsage of the Provider for each MRD that
+// SetupProtection adds a controller that maintains a ClusterUsage of the Provider for each CRD that
 // has managed resources.
 func SetupProtection(mgr ctrl.Manager, api metadata.Interface) error {
-	r := &protectionReconciler{client: mgr.GetClient(), metadata: api, informers: newResourceInformers(api, mgr.GetLogger())}
+	r := &protectionReconciler{client: mgr.GetClient(), live: mgr.GetAPIReader(), metadata: api, informers: newResourceInformers(api, mgr.GetLogger())}
 	err := ctrl.NewControllerManagedBy(mgr).
 		Named("managed-protection").
 		For(&extv1alpha1.ManagedResourceDefinition{}).
-		Owns(&protectionv1beta1.ClusterUsage{}, builder.MatchEveryOwner).
+		Watches(&protectionv1beta1.ClusterUsage{}, handler.EnqueueRequestForOwner(mgr.GetScheme(), mgr.GetRESTMapper(), &extv1.CustomResourceDefinition{})).
 		Watches(crdMetadata(), &handler.EnqueueRequestForObject{}).
 		WatchesRawSource(source.Channel(r.informers.events, &handler.EnqueueRequestForObject{})).
 		WithOptions(controllerOptions()).
@@ -71,66 +71,105 @@ func crdMetadata() *metav1.PartialObjectMetadata {
 
 type protectionReconciler struct {
 	client    client.Client
+	live      client.Reader
 	metadata  metadata.Interface
 	informers *resourceInformers
 }
 
 // Reconcile implements reconcile.Reconciler. An error leaves any existing protection in place.
 func (r *protectionReconciler) Reconcile(ctx context.Context, req reconcile.Request) (reconcile.Result, error) {
-	mrd := &extv1alpha1.ManagedResourceDefinition{}
-	err := r.client.Get(ctx, req.NamespacedName, mrd)
-	if err == nil {
-		err = r.client.Get(ctx, req.NamespacedName, crdMetadata())
-	}
-	if apierrors.IsNotFound(err) {
+	crd := crdMetadata()
+	if err := r.client.Get(ctx, req.NamespacedName, crd); apierrors.IsNotFound(err) {
 		r.informers.stop(req.Name)
 		return reconcile.Result{}, r.unprotect(ctx, req.Name)
+	} else if err != nil {
+		return reconcile.Result{}, err
 	}
-	provider := r.providerOf(ctx, mrd)
-	resource := servedResource(mrd)
-	if err != nil || isPaused(mrd) || provider == "" || resource.Version == "" {
+	provider, resource, err := r.subjectOf(ctx, crd)
+	if err != nil || provider == "" || resource.Version == "" {
 		r.informers.stop(req.Name)
 		return reconcile.Result{}, err
 	}
 	if r.informers.hasObjects(resource) {
-		return reconcile.Result{}, r.protect(ctx, mrd, provider)
+		return reconcile.Result{}, r.protect(ctx, crd, provider)
 	}
 	// An empty cache may be stale, so only the API server's response removes the protection.
 	list, err := r.metadata.Resource(resource).List(ctx, metav1.ListOptions{Limit: 1})
 	if err != nil {
-		return reconcile.Result{}, fmt.Errorf("cannot list %s: %w", mrd.Name, err)
+		return reconcile.Result{}, fmt.Errorf("cannot list %s: %w", crd.Name, err)
 	}
 	r.informers.ensure(resource)
 	if len(list.Items) == 0 {
-		return reconcile.Result{}, r.unprotect(ctx, mrd.Name)
+		return reconcile.Result{}, r.unprotect(ctx, crd.Name)
 	}
-	if err := r.protect(ctx, mrd, provider); err != nil {
+	if err := r.protect(ctx, crd, provider); err != nil {
 		return reconcile.Result{}, err
 	}
 	return reconcile.Result{RequeueAfter: unsyncedRetryDelay}, nil
 }
 
-// servedResource prefers the storage version, which needs no conversion webhook.
-func servedResource(mrd *extv1alpha1.ManagedResourceDefinition) schema.GroupVersionResource {
-	resource := schema.ParseGroupResource(mrd.Name).WithVersion("")
-	for _, v := range mrd.Spec.Versions {
-		if v.Served && (v.Storage || resource.Version == "") {
-			resource.Version = v.Name
+// subjectOf returns the Provider to protect while the CRD has objects, and the resource to list. The
+// Provider is empty if the CRD does not define managed resources, or its MRD is paused.
+func (r *protectionReconciler) subjectOf(ctx context.Context, crd *metav1.PartialObjectMetadata) (string, schema.GroupVersionResource, error) {
+	key, resource := client.ObjectKeyFromObject(crd), schema.ParseGroupResource(crd.Name).WithVersion("")
+	mrd := &extv1alpha1.ManagedResourceDefinition{}
+	err := r.client.Get(ctx, key, mrd)
+	if client.IgnoreNotFound(err) != nil || isPaused(mrd) {
+		return "", resource, err
+	}
+	provider := r.providerOf(ctx, mrd)
+	if err != nil {
+		// The CRD outlives its MRD if a revision owns it, and is still deleted with the Provider.
+		if provider = r.providerOf(ctx, crd); provider == "" || !r.hadDefinition(ctx, crd) {
+			return "", resource, nil
+		}
+		live := &extv1.CustomResourceDefinition{}
+		if err := r.live.Get(ctx, key, live); err != nil {
+			return "", resource, client.IgnoreNotFound(err)
+		}
+		for _, v := range live.Spec.Versions {
+			mrd.Spec.Versions = append(mrd.Spec.Versions, extv1alpha1.ManagedResourceVersion{Name: v.Name, Served: v.Served, Storage: v.Storage})
 		}
 	}
-	return resource
+	resource.Version = servedVersion(mrd)
+	return provider, resource, nil
 }
 
-// providerOf returns the name of the Provider that installed the MRD, or "".
-func (r *protectionReconciler) providerOf(ctx context.Context, mrd *extv1alpha1.ManagedResourceDefinition) string {
-	if owner := metav1.GetControllerOf(mrd); owner != nil {
-		revision := &pkgv1.ProviderRevision{}
-		if r.client.Get(ctx, client.ObjectKey{Name: owner.Name}, revision, client.UnsafeDisableDeepCopy) == nil {
-			return revision.Labels[pkgv1.LabelParentPackage]
+// servedVersion prefers the storage version, which needs no conversion webhook.
+func servedVersion(mrd *extv1alpha1.ManagedResourceDefinition) (version string) {
+	for _, v := range mrd.Spec.Versions {
+		if v.Served && (v.Storage || version == "") {
+			version = v.Name
 		}
 	}
+	return version
+}
+
+// hadDefinition distinguishes a CRD whose MRD was deleted from a provider's other CRDs, such as that
+// of its ProviderConfigs.
+func (r *protectionReconciler) hadDefinition(ctx context.Context, crd *metav1.PartialObjectMetadata) bool {
+	return r.client.Get(ctx, client.ObjectKey{Name: usageName(crd.Name)}, &protectionv1beta1.ClusterUsage{}) == nil ||
+		slices.ContainsFunc(r.controllerOf(ctx, crd).Status.ObjectRefs, func(ref pkgv1.ObjectReference) bool {
+			return ref.Kind == extv1alpha1.ManagedResourceDefinitionKind && ref.Name == crd.Name
+		})
+}
+
+// controllerOf returns the read-only revision that controls the object, or an empty revision.
+func (r *protectionReconciler) controllerOf(ctx context.Context, object metav1.Object) *pkgv1.ProviderRevision {
+	revision := &pkgv1.ProviderRevision{}
+	if owner := metav1.GetControllerOf(object); owner != nil && owner.Kind == pkgv1.KindProviderRevision {
+		_ = r.client.Get(ctx, client.ObjectKey{Name: owner.Name}, revision, client.UnsafeDisableDeepCopy)
+	}
+	return revision
+}
+
+// providerOf returns the name of the Provider that installed an MRD or CRD, or "".
+func (r *protectionReconciler) providerOf(ctx context.Context, object metav1.Object) string {
+	if provider := r.controllerOf(ctx, object).Labels[pkgv1.LabelParentPackage]; provider != "" {
+		return provider
+	}
 	// An MRD that the current version no longer ships is still deleted with its Provider.
-	for _, owner := range slices.Backward(mrd.OwnerReferences) {
+	for _, owner := range slices.Backward(object.GetOwnerReferences()) {
 		if owner.Kind == pkgv1.KindProvider {
 			return owner.Name
 		}
@@ -146,18 +185,19 @@ func usageName(mrd string) string {
 // labelValue truncates a name to the maximum length of a label value.
 func labelValue(name string) string { return strings.TrimRight(name[:min(len(name), 63)], ".-") }
 
-func (r *protectionReconciler) protect(ctx context.Context, mrd *extv1alpha1.ManagedResourceDefinition, provider string) error {
+// protect applies the ClusterUsage. Its owner is the CRD, because the objects can outlive the MRD.
+func (r *protectionReconciler) protect(ctx context.Context, crd *metav1.PartialObjectMetadata, provider string) error {
 	want := protectionv1beta1.ClusterUsageSpec{
 		Of: protectionv1beta1.Resource{
 			APIVersion: pkgv1.GroupVersion.String(), Kind: pkgv1.KindProvider, ResourceRef: &protectionv1beta1.ResourceRef{Name: provider},
 		},
-		Reason: ptr.To(fmt.Sprintf("Deleting the Provider would delete all %s; delete them first", mrd.Name)),
+		Reason: ptr.To(fmt.Sprintf("Deleting the Provider would delete all %s; delete them first", crd.Name)),
 	}
 	current := &protectionv1beta1.ClusterUsage{}
-	if err := r.client.Get(ctx, client.ObjectKey{Name: usageName(mrd.Name)}, current); client.IgnoreNotFound(err) != nil {
+	if err := r.client.Get(ctx, client.ObjectKey{Name: usageName(crd.Name)}, current); client.IgnoreNotFound(err) != nil {
 		return err
 	}
-	if equality.Semantic.DeepDerivative(want, current.Spec) && hasOwner(current, extv1alpha1.ManagedResourceDefinitionKind, mrd.Name) {
+	if equality.Semantic.DeepDerivative(want, current.Spec) && hasOwner(current, crdKind.Kind, crd.Name) {
 		return nil
 	}
 	spec, err := runtime.DefaultUnstructuredConverter.ToUnstructured(&want)
@@ -166,11 +206,11 @@ func (r *protectionReconciler) protect(ctx context.Context, mrd *extv1alpha1.Man
 	}
 	usage := &unstructured.Unstructured{Object: map[string]any{"spec": spec}}
 	usage.SetGroupVersionKind(protectionv1beta1.GroupVersion.WithKind("ClusterUsage"))
-	usage.SetName(usageName(mrd.Name))
-	usage.SetLabels(map[string]string{labelProtection: "true", pkgv1.LabelParentPackage: labelValue(provider), labelDefinition: labelValue(mrd.Name)})
-	usage.SetOwnerReferences([]metav1.OwnerReference{ownerReference(mrd)})
+	usage.SetName(usageName(crd.Name))
+	usage.SetLabels(map[string]string{labelProtection: "true", pkgv1.LabelParentPackage: labelValue(provider), labelDefinition: labelValue(crd.Name)})
+	usage.SetOwnerReferences([]metav1.OwnerReference{{APIVersion: crdKind.GroupVersion().String(), Kind: crdKind.Kind, Name: crd.Name, UID: crd.UID}})
 	if err := r.client.Apply(ctx, client.ApplyConfigurationFromUnstructured(usage), client.FieldOwner(protectionFieldManager), client.ForceOwnership); err != nil {
-		return fmt.Errorf("cannot apply ClusterUsage %q: %w", usageName(mrd.Name), err)
+		return fmt.Errorf("cannot apply ClusterUsage %q: %w", usageName(crd.Name), err)
 	}
 	return nil
 }

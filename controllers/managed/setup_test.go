@@ -39,7 +39,7 @@ func TestCachedDefinitionIsSmall(t *testing.T) {
 	if encoded, err := json.Marshal(cached); err != nil || len(encoded) > 1024 {
 		t.Errorf("the cached MRD has %d bytes (%v), want at most 1024", len(encoded), err)
 	}
-	if !mrd.IsActive() || servedResource(mrd).Version != "v2" {
+	if !mrd.IsActive() || servedVersion(mrd) != "v2" {
 		t.Errorf("the cached MRD lost its state or versions: %+v", mrd.Spec)
 	}
 }
