@@ -6,6 +6,7 @@ package claim
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"reflect"
 
@@ -71,7 +72,8 @@ func (s *scope) depend(ctx context.Context, ref dependency.Reference) (*store.In
 func (s *scope) read(ctx context.Context, informer *store.Informer, ref dependency.Reference) (*unstructured.Unstructured, error) {
 	s.handle.RecordRead(ref, informer.Entry(ref.Namespace, ref.Name))
 	obj, err := informer.Read(ctx, ref.Namespace, ref.Name)
-	if err == nil && obj == nil {
+	// An XR that exceeds the limits can be corrected only through its claim.
+	if _, unreadable := errors.AsType[*store.UnreadableError](err); unreadable || err == nil && obj == nil {
 		obj, err = getLive(ctx, s.config.Dynamic.Resource(informer.Kind().Resource).Namespace(ref.Namespace), ref.Name)
 	}
 	if err != nil {
@@ -102,6 +104,23 @@ func (s *scope) confirmClaim(ctx context.Context) error {
 	if live == nil || live.GetResourceVersion() != s.claim.GetResourceVersion() {
 		return errOutdated
 	}
+	return nil
+}
+
+// replacePlaceholder reads the claim from the API server if the cache has only a placeholder, and
+// sets s.unreadable. Such a claim is not applied to its XR, but its status and deletion need all of it.
+func (s *scope) replacePlaceholder(ctx context.Context) error {
+	if s.unreadable = store.CheckReadable(s.claim); s.unreadable == nil {
+		return nil
+	}
+	live, err := getLive(ctx, s.claims, s.claim.GetName())
+	if err != nil {
+		return fmt.Errorf("cannot read the claim: %w", err)
+	}
+	if live == nil || live.GetResourceVersion() != s.claim.GetResourceVersion() {
+		return errOutdated
+	}
+	s.claim, s.confirmed = live, true
 	return nil
 }
 

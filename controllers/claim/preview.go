@@ -14,10 +14,14 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/internal/apply"
 	"github.com/crosswatch-io/crosswatch/internal/preview"
+	"github.com/crosswatch-io/crosswatch/internal/store"
 )
 
 // Preview applies a claim to its XR in a sandbox, or deletes the XR of a deleted claim.
 func Preview(ctx context.Context, box *preview.Sandbox) error {
+	if err := store.CheckReadable(box.Object); err != nil {
+		return err
+	}
 	s := &scope{Reconciler: &Reconciler{controller: box.Controller}, xrd: box.Definition, claim: cmp.Or(box.Object, box.Stored)}
 	if err := s.previewFormer(ctx, box); err != nil {
 		return err

@@ -83,6 +83,8 @@ type scope struct {
 	claim *unstructured.Unstructured
 	// confirmed is true if claim came from the API server during this reconcile.
 	confirmed bool
+	// unreadable is set if the claim exceeds the limits for decoding it.
+	unreadable error
 	// composite is the XR, once it is known to be bound to the claim.
 	composite *unstructured.Unstructured
 	// former is the name of an XR that is bound to the claim, but is no longer in its resourceRef.
@@ -149,6 +151,9 @@ func (s *scope) reconcile(ctx context.Context) (result string, err error) {
 	if err := s.config.Client.Get(ctx, client.ObjectKey{Name: s.config.Definition}, s.xrd, client.UnsafeDisableDeepCopy); err != nil {
 		return "", fmt.Errorf("cannot read XRD %q: %w", s.config.Definition, err)
 	}
+	if err := s.replacePlaceholder(ctx); err != nil {
+		return "", err
+	}
 	synced := commonv1.True(commonv1.TypeSynced, commonv1.ReasonReconcileSuccess)
 	switch {
 	case legacy(s.claim).Paused():
@@ -173,6 +178,9 @@ func (s *scope) reconcile(ctx context.Context) (result string, err error) {
 }
 
 func (s *scope) reconcileNormal(ctx context.Context) error {
+	if s.unreadable != nil {
+		return s.unreadable
+	}
 	if err := s.bind(ctx); err != nil || !isReady(s.composite) {
 		return err
 	}
@@ -203,6 +211,9 @@ func (s *scope) finish(result string, err error) (reconcile.Result, error) {
 	}
 	s.handle.MarkTracked()
 	outcome.Result = "failed"
+	if errors.Is(err, s.unreadable) {
+		return reconcile.Result{RequeueAfter: s.config.SyncInterval, Priority: ptr.To(engine.PriorityLow)}, nil // A retry cannot help.
+	}
 	return reconcile.Result{}, err
 }
 

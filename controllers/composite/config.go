@@ -58,6 +58,8 @@ type Config struct {
 	Converged func() bool
 	// DeletionGracePeriod applies to Compositions that do not set their own.
 	DeletionGracePeriod time.Duration
+	// MaxResources limits the composed resources of one XR. Zero means no limit.
+	MaxResources int
 	// ForbidAdoption prevents XRs from taking over existing objects by name.
 	ForbidAdoption bool
 

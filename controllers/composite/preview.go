@@ -24,13 +24,17 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/pipeline"
 	"github.com/crosswatch-io/crosswatch/internal/preview"
 	"github.com/crosswatch-io/crosswatch/internal/revision"
+	"github.com/crosswatch-io/crosswatch/internal/store"
 )
 
 // Preview runs the phases of an XR's reconcile in a sandbox. Of the config, it uses only Client,
-// Group, DeletionGracePeriod and ForbidAdoption.
+// Group, DeletionGracePeriod, MaxResources and ForbidAdoption.
 func Preview(ctx context.Context, config Config, runner composer.StepRunner, box *preview.Sandbox) error {
 	if box.Object == nil {
 		return nil // The garbage collector deletes the composed resources.
+	}
+	if err := store.CheckReadable(box.Object); err != nil {
+		return err
 	}
 	config.Client = proposedReader{config.Client, box.Compositions}
 	config.Definition, config.Scope = box.Definition.Name, box.Definition.GetScope()

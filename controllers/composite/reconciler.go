@@ -123,6 +123,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 
 	s := r.newScope(req.NamespacedName, stored, resource)
 	s.handle, s.trigger, s.epoch = handle, trigger, epoch
+	s.err = s.replacePlaceholder(ctx)
 	s.deletions.queue = r.config.Deletions.Begin(s.before, s.deletionTrigger())
 	last := s.state.refreshOf(s.key)
 	s.startRefresh(last)
@@ -203,6 +204,9 @@ type scope struct {
 	// an event.
 	statusDeferred bool
 
+	// unreadable is set if the XR exceeds the limits for decoding it.
+	unreadable error
+
 	err error
 }
 
@@ -228,6 +232,8 @@ func (s *scope) kind() composer.Kind {
 // reconcile handles a paused, deleted or normal XR, and returns the result label for metrics.
 func (s *scope) reconcile(ctx context.Context) string {
 	switch {
+	case s.err != nil || s.conflict: // set by replacePlaceholder
+		return s.resultOr(resultOutdated)
 	case s.xr.Paused():
 		s.err = s.ignoreConflict(s.reconcilePaused(ctx))
 		return s.resultOr(resultPaused)
@@ -269,6 +275,9 @@ func (s *scope) resultOr(success string) string {
 
 // reconcileNormal runs the phases in order and stops at the first error.
 func (s *scope) reconcileNormal(ctx context.Context) error {
+	if s.unreadable != nil {
+		return s.unreadable
+	}
 	for _, phase := range []func(context.Context) error{s.selectRevision, s.storeDefaultSelector, s.initialize, s.prepareDeletions, s.compose} {
 		if err := phase(ctx); err != nil {
 			return err
@@ -304,7 +313,8 @@ func (s *scope) composerInput(record composer.Recorder, deletions composer.Delet
 	return composer.Input{
 		XR: s.xr, Kind: s.kind(), Revision: s.revision, Record: record, Deletions: deletions, IsLegacyXR: s.isLegacyXR,
 		ConnectionKeys: s.definition.Spec.ConnectionSecretKeys, ForbidAdoption: s.config.ForbidAdoption,
-		Restore: render.RestoreApprovalOf(s.xr, s.definition, s.config.Group),
+		Restore:      render.RestoreApprovalOf(s.xr, s.definition, s.config.Group),
+		MaxResources: s.config.MaxResources,
 	}
 }
 

@@ -68,6 +68,8 @@ func (s *scope) requeue() (reconcile.Result, error) {
 	switch {
 	case s.statusDeferred && !isOnlyWatchErrors(s.err):
 		return reconcile.Result{RequeueAfter: wait.Jitter(busyRetryDelay, 1), Priority: ptr.To(engine.PriorityLow)}, nil
+	case s.unreadable != nil && s.statusCurrent:
+		return s.nextRequeue(), nil // A retry cannot help.
 	case s.err != nil && !isOnlyWatchErrors(s.err):
 		return reconcile.Result{}, s.err
 	case s.statusDeferred:

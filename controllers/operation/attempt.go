@@ -15,9 +15,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/tools/cache"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
@@ -141,7 +140,7 @@ func (a *attempt) apply(ctx context.Context, desired *fnv1.Resource) error {
 	request := apply.Request{Owner: a.op.UID, Object: obj, Resource: mapping.Resource, FieldManager: opsv1alpha1.FieldManagerPrefix + string(a.op.UID)}
 	if _, _, err := a.Applier.Apply(ctx, request); err != nil {
 		if wasRead {
-			return a.skipIfDeleted(ctx, obj, err)
+			return a.skipIfDeleted(ctx, request, err)
 		}
 		return err
 	}
@@ -151,10 +150,10 @@ func (a *attempt) apply(ctx context.Context, desired *fnv1.Resource) error {
 
 // skipIfDeleted returns the error of an apply, unless its object was deleted after the pipeline read
 // it. A retry could create that object, but is the right response if it was replaced.
-func (a *attempt) skipIfDeleted(ctx context.Context, obj *unstructured.Unstructured, applyErr error) error {
-	live, key := &unstructured.Unstructured{}, client.ObjectKeyFromObject(obj)
-	live.SetGroupVersionKind(obj.GroupVersionKind())
-	if !apierror.IsObjectNotFound(a.Live.Get(ctx, key, live)) {
+func (a *attempt) skipIfDeleted(ctx context.Context, request apply.Request, applyErr error) error {
+	obj := request.Object
+	_, err := a.Live.Resource(request.Resource).Namespace(obj.GetNamespace()).Get(ctx, obj.GetName(), metav1.GetOptions{})
+	if !apierror.IsObjectNotFound(err) {
 		return applyErr
 	}
 	note := fmt.Sprintf("Did not apply %s %q, because it was deleted after the pipeline read it", obj.GetKind(), cache.MetaObjectToName(obj))

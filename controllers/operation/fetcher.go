@@ -7,10 +7,12 @@ import (
 	"context"
 
 	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/dynamic"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
@@ -21,7 +23,7 @@ import (
 // liveFetcher reads required resources from the API server. An Operation runs once, so it needs no
 // watch, and no later reconcile would correct a stale read.
 type liveFetcher struct {
-	client client.Reader
+	client dynamic.Interface
 	mapper meta.RESTMapper
 	read   readObjects
 }
@@ -51,7 +53,7 @@ func (f liveFetcher) Require(_ context.Context, r dependency.Requirement) (pipel
 	if err != nil {
 		return nil, readError(err)
 	}
-	reader := liveReader{liveFetcher: f, gvk: gvk, namespaced: mapping.Scope.Name() == meta.RESTScopeNameNamespace}
+	reader := liveReader{liveFetcher: f, resource: mapping.Resource, namespaced: mapping.Scope.Name() == meta.RESTScopeNameNamespace}
 	if !r.Subject.Empty() {
 		return crdReader{reader, r.Subject.GroupKind()}, nil
 	}
@@ -61,17 +63,24 @@ func (f liveFetcher) Require(_ context.Context, r dependency.Requirement) (pipel
 type liveReader struct {
 	liveFetcher
 
-	gvk        schema.GroupVersionKind
+	resource   schema.GroupVersionResource
 	namespaced bool
+}
+
+// in returns the client for a namespace, which is ignored for a cluster-scoped kind.
+func (r liveReader) in(namespace string) dynamic.ResourceInterface {
+	if !r.namespaced {
+		namespace = ""
+	}
+	return r.client.Resource(r.resource).Namespace(namespace)
 }
 
 func (r liveReader) Get(ctx context.Context, namespace, name string) (*unstructured.Unstructured, error) {
 	if r.namespaced && namespace == "" {
 		return nil, nil
 	}
-	obj := &unstructured.Unstructured{}
-	obj.SetGroupVersionKind(r.gvk)
-	if err := r.client.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, obj); err != nil {
+	obj, err := r.in(namespace).Get(ctx, name, metav1.GetOptions{})
+	if err != nil {
 		return nil, readError(client.IgnoreNotFound(err))
 	}
 	r.read.add(obj)
@@ -83,9 +92,8 @@ func (r liveReader) List(ctx context.Context, namespace string, match map[string
 	if err != nil {
 		return nil, err
 	}
-	list := &unstructured.UnstructuredList{}
-	list.SetGroupVersionKind(r.gvk.GroupVersion().WithKind(r.gvk.Kind + "List"))
-	if err := r.client.List(ctx, list, &client.ListOptions{Namespace: namespace, LabelSelector: selector}); err != nil {
+	list, err := r.in(namespace).List(ctx, metav1.ListOptions{LabelSelector: selector.String()})
+	if err != nil {
 		return nil, readError(err)
 	}
 	objects := make([]*unstructured.Unstructured, len(list.Items))

@@ -12,6 +12,7 @@ package operation
 import (
 	"time"
 
+	"k8s.io/client-go/dynamic"
 	"k8s.io/client-go/util/workqueue"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/builder"
@@ -39,7 +40,7 @@ const AttemptTimeout = 2 * time.Minute
 type Config struct {
 	// Client reads from the cache, and Live from the API server.
 	Client  client.Client
-	Live    client.Reader
+	Live    dynamic.Interface
 	Applier *apply.Applier
 	Events  event.Recorder
 

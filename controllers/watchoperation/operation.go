@@ -7,6 +7,7 @@ import (
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
+	"errors"
 	"fmt"
 	"strconv"
 	"strings"
@@ -20,6 +21,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/changefilter"
 	"github.com/crosswatch-io/crosswatch/internal/jsonhash"
 	"github.com/crosswatch-io/crosswatch/internal/render"
+	"github.com/crosswatch-io/crosswatch/internal/store"
 )
 
 // handleChange creates an Operation for the current state of a changed object, if it needs one.
@@ -28,6 +30,10 @@ func (s *scope) handleChange(ctx context.Context, c change) error {
 		return s.handleDeletion(ctx, c)
 	}
 	obj, err := s.informer.Read(ctx, c.key.Namespace, c.key.Name)
+	if _, unreadable := errors.AsType[*store.UnreadableError](err); unreadable {
+		// The Operation reads the object itself, and reports any error.
+		obj, err = s.informer.Get(c.key.Namespace, c.key.Name), nil
+	}
 	if err != nil {
 		return fmt.Errorf("cannot read %s %q: %w", s.selection.GVK.Kind, c.key, apierror.Stable(err))
 	}

@@ -120,6 +120,9 @@ type Input struct {
 	// Restore is the XR's approval to adopt resources that have lost their controller.
 	Restore render.RestoreApproval
 
+	// MaxResources limits the XR's resource references. Zero means no limit.
+	MaxResources int
+
 	// BypassCache calls every function even if its response is cached.
 	BypassCache bool
 	// AlwaysApply applies every composed resource even if it matches its desired state.
@@ -209,8 +212,8 @@ func (c *Composer) Compose(ctx context.Context, in Input) (Output, error) {
 
 func (s *scope) compose(ctx context.Context) error {
 	for _, phase := range []func(context.Context) error{
-		s.observe, s.observeUnreferenced, s.observeConnection,
-		s.runPipeline, s.render, s.checkObservation, s.buildPlan,
+		s.limitReferences, s.observe, s.observeUnreferenced, s.observeConnection,
+		s.runPipeline, s.render, s.checkObservation, s.buildPlan, s.limitPlan,
 		s.garbageCollect, s.updateResourceRefs, s.apply, s.markSuperseded, s.publish,
 	} {
 		if err := phase(ctx); err != nil {

@@ -17,6 +17,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/client-go/util/workqueue"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/controller"
@@ -85,6 +86,7 @@ type Controller struct {
 	causes    causes
 	observer  observer
 	forbidden forbiddenSet
+	large     largeReconciles
 	held      func() int // may be nil
 
 	mu     sync.Mutex
@@ -185,6 +187,11 @@ func (c *Controller) wrap(r reconcile.Reconciler) reconcile.Reconciler {
 			return reconcile.Result{}, nil // The next controller reconciles every object.
 		}
 		defer c.inFlight.Release(1)
+		done, ok := c.admit(req)
+		if !ok {
+			return reconcile.Result{RequeueAfter: wait.Jitter(largeRetryDelay, 3), Priority: ptr.To(PriorityLow)}, nil
+		}
+		defer done()
 		c.observer.started(req.NamespacedName)
 		defer c.observer.finished(req.NamespacedName)
 		defer c.forbidden.begin(req.NamespacedName)()

@@ -36,6 +36,7 @@ type Entry struct {
 	// storedBytes and omittedBytes are the entry's share of the informer's Usage.
 	storedBytes, omittedBytes int32
 	partial                   bool
+	large, unreadable         bool
 }
 
 // entryIDs numbers the entries of this process.
@@ -120,7 +121,13 @@ func (e *Entry) GetLabels() map[string]string { return maps.Collect(e.labels.Val
 // Relations returns the objects that own or are bound to this one.
 func (e *Entry) Relations() Relations { return e.relations.Value() }
 
-// Partial reports whether the informer's policy omitted fields. Informer.Read fetches them.
+// Large reports whether the whole object takes more than about 2 MiB of memory when decoded.
+func (e *Entry) Large() bool { return e.large }
+
+// Unreadable reports whether the entry is a placeholder; see CheckReadable.
+func (e *Entry) Unreadable() bool { return e.unreadable }
+
+// Partial reports whether fields were omitted. Informer.Read fetches them, or returns an error.
 func (e *Entry) Partial() bool { return e.partial }
 
 // GetObjectMeta implements metav1.ObjectMetaAccessor for client-go's caches. The result has only

@@ -12,8 +12,10 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"github.com/go-logr/logr"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/resourceversion"
 	"k8s.io/client-go/dynamic"
 	"k8s.io/client-go/metadata"
@@ -42,18 +44,26 @@ type Clients struct {
 	// UnorderedVersions exempts the informer from the detection of etcd restores. The resource
 	// versions of an aggregated API need not increase.
 	UnorderedVersions bool
+	// Log receives the names of objects that cannot be decoded. It is optional.
+	Log logr.Logger
+
+	limits limits
 }
 
 // NewClients returns Clients that share an HTTP client. If that is nil, it is created from cfg.
-func NewClients(cfg *rest.Config, httpClient *http.Client) (Clients, error) {
+// Informers cache a placeholder for an object whose estimated decoded size exceeds maxDecodedBytes,
+// unless that is zero; see CheckReadable. Watches of the dynamic client are only for informers.
+func NewClients(cfg *rest.Config, httpClient *http.Client, maxDecodedBytes int64) (Clients, error) {
 	var err error
 	if httpClient == nil {
 		if httpClient, err = rest.HTTPClientFor(dynamic.ConfigFor(cfg)); err != nil {
 			return Clients{}, fmt.Errorf("cannot create the HTTP client: %w", err)
 		}
 	}
-	var c Clients
-	if c.REST, err = rest.UnversionedRESTClientForConfigAndClient(dynamic.ConfigFor(cfg), httpClient); err != nil {
+	c, jsonConfig := Clients{limits: limits{maxDecodedBytes}}, dynamic.ConfigFor(cfg)
+	jsonConfig.ContentType, jsonConfig.AcceptContentTypes = runtime.ContentTypeJSON, runtime.ContentTypeJSON
+	jsonConfig.NegotiatedSerializer = limitingSerializer{jsonConfig.NegotiatedSerializer, c.limits}
+	if c.REST, err = rest.UnversionedRESTClientForConfigAndClient(jsonConfig, httpClient); err != nil {
 		return Clients{}, fmt.Errorf("cannot create the REST client: %w", err)
 	}
 	if c.Metadata, err = metadata.NewForConfigAndClient(cfg, httpClient); err != nil {
@@ -103,7 +113,7 @@ func Start(ctx context.Context, c Clients, kind Kind, policy *Policy, h Handler,
 			return nil, err
 		}
 	}
-	transformer := &transformer{kind: kind.GVK, policy: policy}
+	transformer := &transformer{kind: kind.GVK, policy: policy, log: c.Log}
 	for _, namespace := range policy.Selection.namespaces(kind) {
 		n := newNamespaceInformer(c, kind, namespace, transformer, t, h.OnFailure)
 		n.source.ended = interrupt
@@ -224,7 +234,8 @@ func (i *Informer) Len() int { return int(i.count.Load()) }
 
 // Read returns the full object, or nil if it does not exist. The result is at least as new as that
 // of Get, may be shared, and must not be modified. Read returns a Forbidden error if the informer
-// does not cover the object, and an API or context error if an on-demand fetch fails.
+// does not cover the object, an *UnreadableError if the object exceeds the limits, and an API or
+// context error if an on-demand fetch fails.
 func (i *Informer) Read(ctx context.Context, namespace, name string) (*unstructured.Unstructured, error) {
 	known := i.Get(namespace, name)
 	if known == nil {
@@ -232,6 +243,9 @@ func (i *Informer) Read(ctx context.Context, namespace, name string) (*unstructu
 	}
 	if i.informerFor(namespace).isForbidden() {
 		return nil, i.forbiddenError(namespace)
+	}
+	if err := CheckReadable(known); err != nil {
+		return nil, err
 	}
 	if !isPartial(known) {
 		return known, nil
@@ -245,6 +259,11 @@ func (i *Informer) ReadAll(ctx context.Context, namespace string, match map[stri
 		return nil, err
 	}
 	known := i.List(namespace, match)
+	for _, obj := range known {
+		if err := CheckReadable(obj); err != nil {
+			return nil, err
+		}
+	}
 	if i.objects == nil {
 		return known, nil
 	}

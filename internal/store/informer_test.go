@@ -54,7 +54,7 @@ func refuse(*http.Request) (*http.Response, error) {
 
 func clientsOf(t *testing.T, transport http.RoundTripper) store.Clients {
 	t.Helper()
-	client, err := store.NewClients(&rest.Config{Host: "http://127.0.0.1:1", QPS: -1}, &http.Client{Transport: transport})
+	client, err := store.NewClients(&rest.Config{Host: "http://127.0.0.1:1", QPS: -1}, &http.Client{Transport: transport}, store.DefaultMaxDecodedBytes)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -5,8 +5,8 @@ package store
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
+	"io"
 
 	"k8s.io/apimachinery/pkg/apis/meta/internalversion"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -28,6 +28,7 @@ type lister struct {
 	resource    schema.GroupVersionResource
 	namespace   string // empty for all namespaces
 	transformer *transformer
+	limits      limits
 }
 
 // list returns a list whose items are of type *Entry.
@@ -50,7 +51,7 @@ func (l lister) list(ctx context.Context, o metav1.ListOptions) (runtime.Object,
 		return nil, err
 	}
 	defer func() { _ = body.Close() }()
-	list, err := l.decodeList(json.NewDecoder(body))
+	list, err := l.decodeList(body)
 	if err != nil {
 		return nil, fmt.Errorf("cannot read the response: %w", err)
 	}
@@ -59,26 +60,23 @@ func (l lister) list(ctx context.Context, o metav1.ListOptions) (runtime.Object,
 
 // decodeList fails unless the response is a complete list, because objects that are missing from
 // the result count as deleted.
-func (l lister) decodeList(d *json.Decoder) (*internalversion.List, error) {
-	list, kind := &internalversion.List{}, ""
-	err := decodeEach(d, '{', func() error {
-		key, err := d.Token()
-		if err != nil {
-			return err
-		}
-		switch key {
+func (l lister) decodeList(body io.Reader) (*internalversion.List, error) {
+	s, list, kind := newScanner(body), &internalversion.List{}, ""
+	err := s.eachField(func(name string) error {
+		switch name {
 		case "kind":
-			return d.Decode(&kind)
+			return s.decode(&kind)
 		case "metadata":
-			return d.Decode(&list.ListMeta)
+			return s.decode(&list.ListMeta)
 		case "items":
-			return decodeEach(d, '[', func() error {
-				entry, itemErr := l.decodeItem(d)
+			return s.each('[', ']', func() error {
+				entry, err := l.decodeItem(s)
 				list.Items = append(list.Items, entry)
-				return itemErr
+				return err
 			})
 		}
-		return d.Decode(&json.RawMessage{})
+		_, err := s.value()
+		return err
 	})
 	if err == nil && (kind == "" || kind == "Status") {
 		return nil, fmt.Errorf("expected a list, got kind %q", kind)
@@ -86,41 +84,36 @@ func (l lister) decodeList(d *json.Decoder) (*internalversion.List, error) {
 	return list, err
 }
 
-func (l lister) decodeItem(d *json.Decoder) (*Entry, error) {
-	var raw json.RawMessage
-	if err := d.Decode(&raw); err != nil {
+func (l lister) decodeItem(s scanner) (*Entry, error) {
+	item, err := s.value()
+	if err != nil {
 		return nil, err
 	}
-	// Unlike d, utiljson matches field names case-sensitively and preserves integers.
+	// Unlike encoding/json, utiljson matches field names case-sensitively and preserves integers.
 	if l.transformer.policy.Mode == OnDemand {
-		partial := &metav1.PartialObjectMetadata{}
-		if err := utiljson.Unmarshal(raw, partial); err != nil {
+		partial, err := decodeMetadata(item)
+		if err != nil {
 			return nil, err
 		}
 		return l.transformer.transform(partial)
 	}
 	obj := &unstructured.Unstructured{}
-	if err := utiljson.Unmarshal(raw, &obj.Object); err != nil {
+	if err := utiljson.Unmarshal(l.limits.apply(item, l.transformer.kind.Kind), &obj.Object); err != nil {
 		return nil, err
 	}
 	obj.SetGroupVersionKind(l.transformer.kind) // lists of built-in kinds omit it
 	return l.transformer.transform(obj)
 }
 
-// decodeEach consumes a JSON object, array or null. It calls next to consume each member.
-func decodeEach(d *json.Decoder, open json.Delim, next func() error) error {
-	token, err := d.Token()
-	if err != nil || token == nil {
-		return err
+// decodeMetadata falls back to omitting managed fields, which are not stored. They are the only
+// metadata that the API server does not fully validate.
+func decodeMetadata(item rawValue) (*metav1.PartialObjectMetadata, error) {
+	partial := &metav1.PartialObjectMetadata{}
+	if utiljson.Unmarshal(item.data, partial) == nil {
+		return partial, nil
 	}
-	if token != open {
-		return fmt.Errorf("expected %q", open)
-	}
-	for d.More() {
-		if err = next(); err != nil {
-			return err
-		}
-	}
-	_, err = d.Token()
-	return err
+	metadata := item.fields()["metadata"].fields()
+	delete(metadata, "managedFields")
+	partial = &metav1.PartialObjectMetadata{}
+	return partial, utiljson.Unmarshal(rawObject(metadata).data, &partial.ObjectMeta)
 }

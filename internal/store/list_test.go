@@ -4,7 +4,6 @@
 package store
 
 import (
-	"encoding/json"
 	"io"
 	"runtime"
 	"strconv"
@@ -22,7 +21,7 @@ func configMapLister(mode Mode) lister {
 const sampleList = `{"kind":"ConfigMapList","items":[{"n":1},{"n":0.5}],"other":{},"metadata":{"resourceVersion":"7","continue":"next"}}`
 
 func TestDecodeList(t *testing.T) {
-	list, err := configMapLister(Full).decodeList(json.NewDecoder(strings.NewReader(sampleList)))
+	list, err := configMapLister(Full).decodeList(strings.NewReader(sampleList))
 	if err != nil || list.ResourceVersion != "7" || list.Continue != "next" || len(list.Items) != 2 {
 		t.Fatalf("got %+v, %v", list, err)
 	}
@@ -38,7 +37,7 @@ func TestDecodeListRejectsIncompleteResponses(t *testing.T) {
 		bodies = append(bodies, sampleList[:end])
 	}
 	for _, body := range bodies {
-		if _, err := configMapLister(Full).decodeList(json.NewDecoder(strings.NewReader(body))); err == nil {
+		if _, err := configMapLister(Full).decodeList(strings.NewReader(body)); err == nil {
 			t.Errorf("accepted %q", body)
 		}
 	}
@@ -63,7 +62,7 @@ func TestListRetainsLessThanItsResponse(t *testing.T) {
 	for _, mode := range []Mode{Full, Projected, OnDemand} {
 		var start, end heapProbe
 		body := io.MultiReader(strings.NewReader(`{"kind":"List","items":[`), &start, strings.NewReader(items), &end, strings.NewReader(`{}]}`))
-		if _, err := configMapLister(mode).decodeList(json.NewDecoder(body)); err != nil {
+		if _, err := configMapLister(mode).decodeList(body); err != nil {
 			t.Fatal(err)
 		}
 		if end.HeapAlloc > start.HeapAlloc+uint64(len(items)) {

@@ -251,7 +251,7 @@ func (w *retryWatcher) forwardAll() (delivered bool, watchErr error) {
 		select {
 		case event, open := <-w.source.ResultChan():
 			if !open {
-				return delivered && !w.listing, w.endedAfter(time.Since(start))
+				return delivered, w.endedAfter(time.Since(start))
 			}
 			if err := transientError(event); err != nil && !w.listing {
 				return delivered, err
@@ -294,10 +294,13 @@ func (w *retryWatcher) send(event watch.Event) bool {
 	}
 }
 
+// endedAfter returns the error of a watch that the API server ended. If initial events are missing,
+// it makes the reflector list instead, because another stream could end at the same object; see
+// watchFallback.
 func (w *retryWatcher) endedAfter(elapsed time.Duration) error {
 	switch {
 	case w.listing:
-		return errIncompleteList
+		w.send(watch.Event{Type: watch.Error, Object: &apierrors.NewInternalError(errIncompleteList).ErrStatus})
 	case elapsed < minWatchDuration:
 		return errShortWatch
 	}

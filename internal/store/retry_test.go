@@ -260,11 +260,7 @@ func TestStreamingListFallback(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			s := &scriptedServer{list: always(http.StatusOK, emptyList), watch: always(0, ""), stream: always(http.StatusOK, sent)}
-			informer, failed := start(t, s)
-			if sent == change {
-				waitFor(t, "OnFailure to be called", failed) // the stream may never complete
-				return
-			}
+			informer, _ := start(t, s)
 			waitFor(t, "the objects to be listed", informer.Synced())
 			if informer.List("", nil) != nil {
 				t.Error("there are objects that the list does not have")

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/go-logr/logr"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -23,6 +24,7 @@ import (
 type transformer struct {
 	kind   schema.GroupVersionKind
 	policy *Policy
+	log    logr.Logger
 }
 
 // omittedVersionKey marks a partial object. Its value changes whenever the omitted fields have a
@@ -38,19 +40,47 @@ func isPartial(obj *unstructured.Unstructured) bool { return obj.Object[omittedV
 func (tr *transformer) transform(o runtime.Object) (*Entry, error) {
 	switch o := o.(type) {
 	case *metav1.PartialObjectMetadata:
+		if hasDeepManagedFields(o) {
+			tr.logTrimmed(o)
+		}
 		obj, err := tr.metadata(o)
 		if err != nil {
 			return nil, fmt.Errorf("cannot convert the metadata of %s %s: %w", tr.kind.Kind, cache.MetaObjectToName(o), err)
 		}
 		return NewEntry(obj)
 	case *unstructured.Unstructured:
-		trimFields(o)
-		if tr.policy.Mode == Projected {
-			o = tr.project(o)
-		}
-		return NewEntry(o)
+		return tr.transformObject(o)
+	case *Entry:
+		return o, nil
 	}
 	return nil, fmt.Errorf("unexpected object type %T", o)
+}
+
+func (tr *transformer) transformObject(obj *unstructured.Unstructured) (*Entry, error) {
+	trimFields(obj)
+	large := field[bool](obj.Object, noteKey, noteLarge)
+	if field[bool](obj.Object, noteKey, noteTrimmed) {
+		tr.logTrimmed(obj)
+	}
+	unreadable := CheckReadable(obj)
+	if unreadable != nil {
+		tr.log.Error(unreadable, "Cannot decode an object; the XRs that depend on it report the error", "object", cache.MetaObjectToName(obj).String())
+		obj.Object[omittedVersionKey] = obj.GetResourceVersion()
+	} else {
+		delete(obj.Object, noteKey)
+		if tr.policy.Mode == Projected {
+			obj = tr.project(obj)
+		}
+	}
+	entry, err := NewEntry(obj)
+	if err == nil {
+		entry.large, entry.unreadable = large, unreadable != nil
+	}
+	return entry, err
+}
+
+func (tr *transformer) logTrimmed(obj metav1.Object) {
+	tr.log.Error(nil, "Ignoring managedFields entries that cannot be decoded", "object", cache.MetaObjectToName(obj).String())
 }
 
 // project returns the object with only its type, metadata and retained fields.

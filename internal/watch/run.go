@@ -105,6 +105,7 @@ func (m *Manager) runInformer(ctx context.Context, w *watch, kind store.Kind) er
 	policy := m.policy(w.gvk)
 	w.policy.Store(policy)
 	clients := m.clients
+	clients.Log = w.log
 	clients.UnorderedVersions = crd == crdRevision{} && !scheme.Scheme.IsGroupRegistered(w.gvk.Group)
 	informer, err := store.Start(ctx, clients, kind, policy, h, m.timing)
 	if err != nil {

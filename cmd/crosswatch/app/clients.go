@@ -10,7 +10,6 @@ import (
 	"k8s.io/client-go/discovery"
 	"k8s.io/client-go/dynamic"
 	"k8s.io/client-go/metadata"
-	"k8s.io/client-go/rest"
 	ctrl "sigs.k8s.io/controller-runtime"
 
 	"github.com/crosswatch-io/crosswatch/internal/store"
@@ -18,18 +17,18 @@ import (
 
 // clients access kinds that are known only at runtime. They share the manager's HTTP client.
 type clients struct {
-	rest      rest.Interface
+	store     store.Clients
 	dynamic   dynamic.Interface
 	metadata  metadata.Interface
 	discovery *discovery.DiscoveryClient
 }
 
-func newClients(mgr ctrl.Manager) (clients, error) {
+func newClients(mgr ctrl.Manager, o Options) (clients, error) {
 	cfg, http := mgr.GetConfig(), mgr.GetHTTPClient()
-	c, storeErr := store.NewClients(cfg, http)
+	c, storeErr := store.NewClients(cfg, http, o.MaxDecodedObjectBytes)
 	disco, discoveryErr := discovery.NewDiscoveryClientForConfigAndClient(cfg, http)
 	if err := errors.Join(storeErr, discoveryErr); err != nil {
 		return clients{}, fmt.Errorf("cannot create the API clients: %w", err)
 	}
-	return clients{rest: c.REST, dynamic: c.Dynamic, metadata: c.Metadata, discovery: disco}, nil
+	return clients{store: c, dynamic: c.Dynamic, metadata: c.Metadata, discovery: disco}, nil
 }

@@ -35,7 +35,7 @@ func (op *operator) setUpOperations() error {
 	return errors.Join(
 		operation.Setup(mgr, operation.Config{
 			Client:                  c.Client,
-			Live:                    c.Live,
+			Live:                    op.clients.dynamic,
 			Events:                  c.Events,
 			Applier:                 apply.NewApplier(op.clients.dynamic),
 			Caller:                  op.connections.operations,

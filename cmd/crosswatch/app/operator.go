@@ -66,10 +66,11 @@ type operator struct {
 }
 
 func newOperator(mgr ctrl.Manager, o Options, identity string, monitor *store.Monitor, traces tracing.Provider) (*operator, error) {
-	c, err := newClients(mgr)
+	c, err := newClients(mgr, o)
 	if err != nil {
 		return nil, err
 	}
+	c.store.Monitor = monitor
 	connections, err := newFunctionConnections(function.ConnectionsConfig{
 		Reader:           mgr.GetClient(),
 		Namespace:        o.certificateNamespace(),
@@ -116,7 +117,7 @@ func newOperator(mgr ctrl.Manager, o Options, identity string, monitor *store.Mo
 		applies:     composer.NewApplyLimiter(o.MaxConcurrentApplies),
 		history:     history.Recorder{Store: newHistoryStore(o), Tracer: traces.Tracer},
 		engine: engine.New(engine.Config{
-			Clients:          store.Clients{REST: c.rest, Dynamic: c.dynamic, Metadata: c.metadata, Monitor: monitor},
+			Clients:          c.store,
 			Discovery:        c.discovery,
 			Trackers:         dependency.NewRegistry(),
 			SweepInterval:    o.SweepInterval,
@@ -303,6 +304,7 @@ func (op *operator) compositeReconciler(xrd *v1.CompositeResourceDefinition, c *
 		Deletions:           deletions,
 		Converged:           op.convergence.isConverged,
 		DeletionGracePeriod: o.DeletionGracePeriod,
+		MaxResources:        o.MaxComposedResources,
 		ForbidAdoption:      o.ForbidAdoption,
 		HasPredecessor:      xrd.Status.Controllers.CompositeResourceType.Kind != "",
 	}

@@ -18,6 +18,7 @@ import (
 	functioncache "github.com/crosswatch-io/crosswatch/internal/function/cache"
 	"github.com/crosswatch-io/crosswatch/internal/history"
 	"github.com/crosswatch-io/crosswatch/internal/shard"
+	"github.com/crosswatch-io/crosswatch/internal/store"
 	"github.com/crosswatch-io/crosswatch/webhooks"
 )
 
@@ -81,6 +82,10 @@ type Options struct {
 	FunctionCacheBytes uint64
 	// SelectionCacheBytes limits the cache of encoded required resources. Zero disables the cache.
 	SelectionCacheBytes uint64
+	// MaxDecodedObjectBytes limits the estimated memory of one decoded object. Zero means no limit.
+	MaxDecodedObjectBytes int64
+	// MaxComposedResources limits the composed resources of one XR. Zero means no limit.
+	MaxComposedResources int
 	// FunctionMessageLimit is the maximum size of a function request or response, in bytes.
 	FunctionMessageLimit int
 	// MaxConcurrentReconciles is how many XRs of one kind are reconciled at once.
@@ -179,6 +184,8 @@ func NewOptions() Options {
 		DeletionGracePeriod:      10 * time.Second,
 		FunctionCacheBytes:       functioncache.DefaultBytes,
 		SelectionCacheBytes:      functioncache.DefaultSelectionBytes,
+		MaxDecodedObjectBytes:    store.DefaultMaxDecodedBytes,
+		MaxComposedResources:     composer.DefaultMaxResources,
 		FunctionMessageLimit:     function.DefaultMessageLimit,
 		MaxConcurrentReconciles:  32,
 		MaxConcurrentApplies:     composer.DefaultConcurrentApplies,
@@ -270,6 +277,10 @@ func (o *Options) addLimitFlags(fs *flag.FlagSet) {
 		"Maximum size of the function response cache, in bytes. Set to 0 to disable caching.")
 	fs.Uint64Var(&o.SelectionCacheBytes, "selection-cache-bytes", o.SelectionCacheBytes,
 		"Maximum size of the cache of encoded required resources, in bytes. Set to 0 to disable it.")
+	fs.Int64Var(&o.MaxDecodedObjectBytes, "max-decoded-object-bytes", o.MaxDecodedObjectBytes,
+		"Maximum estimated memory of one decoded XR, claim or other watched object, in bytes. Set to 0 for no limit.")
+	fs.IntVar(&o.MaxComposedResources, "max-composed-resources", o.MaxComposedResources,
+		"Maximum number of composed resources that one XR can reference. Set to 0 for no limit.")
 	fs.IntVar(&o.FunctionMessageLimit, "function-message-limit", o.FunctionMessageLimit,
 		"Maximum size of a function request or response, in bytes. Functions also enforce their own limits.")
 	fs.IntVar(&o.MaxConcurrentReconciles, "max-concurrent-reconciles", o.MaxConcurrentReconciles,

@@ -19,6 +19,7 @@ func (op *operator) newPreviewService() *preview.Service {
 	runner := op.runner.ForPreview(op.connections.previews)
 	config := composite.Config{
 		Client: op.mgr.GetClient(), Group: o.APIGroup, DeletionGracePeriod: o.DeletionGracePeriod, ForbidAdoption: o.ForbidAdoption,
+		MaxResources: o.MaxComposedResources,
 	}
 	return preview.NewService(preview.Config{
 		Engine:    op.engine,

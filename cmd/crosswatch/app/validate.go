@@ -46,6 +46,8 @@ func (o *Options) Validate() error {
 		validateOptionalInterval("--default-response-ttl", o.DefaultResponseTTL),
 		validateOptionalInterval("--deletion-grace-period", o.DeletionGracePeriod),
 		o.validateMessageLimit(),
+		validateLimit("--max-decoded-object-bytes", o.MaxDecodedObjectBytes, 1<<20),
+		validateLimit("--max-composed-resources", int64(o.MaxComposedResources), 1),
 		o.validateConcurrency(),
 		validateOneOf("--function-runtime", o.FunctionRuntime, FunctionRuntimeDeployment, FunctionRuntimeExternal),
 		o.validatePackageRuntime(),
@@ -122,6 +124,14 @@ func (o *Options) validateLease() error {
 			leaderelection.JitterFactor, renew, longest))
 	}
 	return errors.Join(append(errs, validateInterval("--leader-elect-retry-period", retry))...)
+}
+
+// validateLimit rejects likely unit mistakes in a limit that zero disables.
+func validateLimit(flag string, value, least int64) error {
+	if value != 0 && value < least {
+		return fmt.Errorf("%s: must be 0 or at least %d, not %d", flag, least, value)
+	}
+	return nil
 }
 
 // validateMessageLimit rejects likely unit mistakes, such as 64 for 64 MiB, and values above the

@@ -52,7 +52,7 @@ func poolEntries(t *testing.T, mode store.Mode, value string) []*store.Entry {
 		noError(t, err)
 	}
 	kind := store.Kind{GVK: allPools.GVK, Resource: allPools.GVK.GroupVersion().WithResource("pools"), Listable: true, Watchable: true}
-	clients, err := store.NewClients(server.Config(), nil)
+	clients, err := store.NewClients(server.Config(), nil, store.DefaultMaxDecodedBytes)
 	noError(t, err)
 	informer, err := store.Start(t.Context(), clients, kind, &store.Policy{Mode: mode}, ignoreEvents{}, store.Timing{})
 	noError(t, err)

@@ -93,7 +93,7 @@ func serveTrackers(env *framework.Env, trackers *dependency.Registry) {
 	cfg, err := env.Cluster.OperatorConfig(ctx)
 	env.Must(err)
 	disco := discovery.NewDiscoveryClientForConfigOrDie(cfg)
-	clients, err := store.NewClients(cfg, nil)
+	clients, err := store.NewClients(cfg, nil, store.DefaultMaxDecodedBytes)
 	env.Must(err)
 	e := engine.New(engine.Config{
 		Clients:   clients,

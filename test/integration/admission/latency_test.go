@@ -112,7 +112,7 @@ func startWebhooks(t *testing.T, trackers *dependency.Registry) *operator {
 	framework.Must(t, err)
 	disco, err := discovery.NewDiscoveryClientForConfig(cfg)
 	framework.Must(t, err)
-	clients, err := store.NewClients(cfg, nil)
+	clients, err := store.NewClients(cfg, nil, store.DefaultMaxDecodedBytes)
 	framework.Must(t, err)
 	e := engine.New(engine.Config{
 		Clients:   clients,

@@ -55,7 +55,7 @@ func startOperator(server *watchserver.Server, log logr.Logger, reconciler func(
 	if err != nil {
 		return nil, err
 	}
-	clients, err := store.NewClients(cfg, httpClient)
+	clients, err := store.NewClients(cfg, httpClient, store.DefaultMaxDecodedBytes)
 	if err != nil {
 		return nil, err
 	}
