@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
@@ -263,4 +264,40 @@ func TestProviderIsProtectedWhileItHasResources(t *testing.T) {
 	env.Delete(second)
 	env.Eventually("the ClusterUsage to be deleted", env.HasField(usage, nil, "metadata", "uid"))
 	env.Eventually("the Provider to be released", inUse(nil))
+}
+
+// X23.
+func TestDeletedMRDKeepsResourcesAndProtection(t *testing.T) {
+	env := serialEnv(t)
+	c := newCatalog(env)
+	startOperator(env, func(o *app.Options, _ *rest.Config) { o.Packages.ProviderDeletionProtection = true })
+	crd := registry.CRD(env.Namespace+".example.org", "Volume")
+	env.ExpectForbidden(crd.Spec.Names.Plural) // The first list can precede the provider's roles.
+	c.push("cloud:v1.0.0", registry.Meta("Provider", nil), crd)
+	provider := c.install(pkgv1.Providers, "cloud", "cloud:v1.0.0")
+	waitHealthy(env, provider)
+	volume := createInstance(env, crd, "first")
+	inUse := func(want any) framework.Check {
+		return env.HasField(provider, want, "metadata", "labels", "crossplane.io/in-use")
+	}
+	env.Eventually("the Provider to be in use", inUse("true"))
+	usage := &protectionv1beta1.ClusterUsage{}
+	usage.Name = "provider-protection-" + fmt.Sprintf("%x", sha256.Sum256([]byte(crd.Name)))[:52]
+	usageUID := env.Get(usage).GetUID()
+
+	mrd := mrdNamed(crd.Name)
+	env.Must(env.Client.Delete(t.Context(), mrd, client.PropagationPolicy(metav1.DeletePropagationForeground)))
+	env.Eventually("the MRD to be deleted", env.HasField(mrd, nil, "metadata", "uid"))
+	env.Consistently("the resource and its ClusterUsage", 2*time.Second, func() (bool, string) {
+		got := env.Get(usage)
+		return got.GetUID() == usageUID && got.GetDeletionTimestamp() == nil && env.Get(volume).GetUID() == volume.GetUID(), fmt.Sprint(got)
+	})
+
+	// The protection still follows the objects.
+	env.Delete(volume)
+	env.Eventually("the Provider to be released", inUse(nil))
+	volume = createInstance(env, crd, "second")
+	env.Eventually("the Provider to be in use again", inUse("true"))
+	env.Delete(volume)
+	env.Eventually("the Provider to be released again", inUse(nil))
 }

@@ -1,0 +1,225 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+//go:build integration
+
+package safety
+
+import (
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/client-go/dynamic"
+
+	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
+	watchv1alpha1 "github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/functions"
+	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
+)
+
+func deeplyNested(depth int) json.RawMessage {
+	return json.RawMessage(strings.Repeat(`{"f:a":`, depth-1) + "{}" + strings.Repeat("}", depth-1))
+}
+
+func deepManagedFields(apiVersion string, depth int) []metav1.ManagedFieldsEntry {
+	fields := &metav1.FieldsV1{}
+	fields.SetRawBytes(deeplyNested(depth))
+	return []metav1.ManagedFieldsEntry{{
+		Manager: "deep", Operation: metav1.ManagedFieldsOperationUpdate, APIVersion: apiVersion, FieldsType: "FieldsV1", FieldsV1: fields,
+	}}
+}
+
+func emptyObjects(count int) string { return "[" + strings.Repeat("{},", count-1) + "{}]" }
+
+// reportNames sets status.value to the names of the kind's objects with the label "selected", and
+// composes one ConfigMap while there are any.
+func reportNames(kind schema.GroupVersionKind) functions.Handler {
+	return func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
+		rsp := respond.To(req)
+		respond.Require(rsp, "all", respond.Selector{
+			APIVersion: kind.GroupVersion().String(), Kind: kind.Kind, Namespace: functions.XR(req).Namespace, Labels: map[string]string{"selected": "true"},
+		})
+		found, _ := respond.Required(req, "all")
+		var names []string
+		for _, obj := range found {
+			names = append(names, (&unstructured.Unstructured{Object: obj}).GetName())
+		}
+		if len(names) > 0 {
+			respond.Desire(rsp, "derived", map[string]any{"apiVersion": "v1", "kind": "ConfigMap", "metadata": map[string]any{"name": "derived"}}, fnv1.Ready_READY_TRUE)
+		}
+		respond.Status(rsp, map[string]any{"value": "[" + strings.Join(names, " ") + "]"})
+		return rsp, nil
+	}
+}
+
+// composeMarker composes a ConfigMap in the namespace, and sets status.value to spec.value.
+func composeMarker(namespace string) functions.Handler {
+	return func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
+		rsp := respond.To(req)
+		metadata := map[string]any{"name": "marker", "namespace": namespace}
+		respond.Desire(rsp, "marker", map[string]any{"apiVersion": "v1", "kind": "ConfigMap", "metadata": metadata}, fnv1.Ready_READY_TRUE)
+		value, _, _ := unstructured.NestedString(respond.Observed(req), "spec", "value")
+		respond.Status(rsp, map[string]any{"value": value})
+		return rsp, nil
+	}
+}
+
+// X18.
+func TestUndecodableObjectDoesNotEndWatch(t *testing.T) {
+	env := parallelEnv(t)
+	bystander := serialEnv(t)
+	kind := env.DefineKind("Chasm")
+	selected := func(env testEnv, name string) *unstructured.Unstructured {
+		obj := env.Object(kind, name)
+		obj.SetLabels(map[string]string{"selected": "true"})
+		obj.Object["spec"] = map[string]any{}
+		return obj
+	}
+	spec := framework.ComposedBy(env.compose(appKind, "names", reportNames(kind)))
+	own, other := env.CreateXR(appKind, "reader", spec), bystander.CreateXR(appKind, "reader", spec)
+	env.WaitReady(own)
+	bystander.WaitReady(other)
+	watches := func() (n int) {
+		requests, _ := env.Requests("chasms")
+		for _, r := range requests {
+			if r.Verb == "watch" {
+				n++
+			}
+		}
+		return n
+	}
+	before := env.WaitStable(watches)
+
+	deep := selected(env, "deep")
+	deep.SetManagedFields(deepManagedFields(deep.GetAPIVersion(), 9996))
+	env.Create(deep)
+	env.Eventually("the object to be required", env.HasField(own, "[deep]", "status", "value"))
+	env.WaitConditionMessage(deep, "Synced", "Composition") // it is also an XR
+	derived := env.ConfigMap("derived", nil, nil)
+	uid := env.uid(derived)
+
+	env.patch(deep, `{"spec":{"nested":%s}}`, strings.Repeat("[", 9998)+strings.Repeat("]", 9998))
+	env.WaitSyncError(own, env.Namespace+"/deep", "levels deep")
+	env.WaitSyncError(deep, "levels deep")
+	bystander.Create(selected(bystander, "plain"))
+	bystander.Eventually("the other tenant's change", bystander.HasField(other, "[plain]", "status", "value"))
+	env.Consistently("the derived resource", gracePeriod+2*time.Second, env.intact(derived, uid))
+
+	env.Delete(deep)
+	env.Eventually("the deletion to be observed", env.HasField(own, "[]", "status", "value"))
+	if after := watches(); after != before {
+		t.Errorf("the operator started %d more watches, want none", after-before)
+	}
+}
+
+// X18. Written as protobuf, managed fields can be too deep for the API server's own JSON events.
+func TestDeepManagedFieldsInEveryStoreMode(t *testing.T) {
+	env := parallelEnv(t)
+	kind := corev1.SchemeGroupVersion.WithKind("ServiceAccount")
+	xr := env.CreateXR(appKind, "reader", framework.ComposedBy(env.compose(appKind, "names", reportNames(kind))))
+	policy := env.Object(watchv1alpha1.GroupVersion.WithKind("WatchPolicy"), env.Namespace)
+	policy.SetNamespace("")
+	policy.Object["spec"] = map[string]any{"kinds": []any{map[string]any{"group": "", "kind": kind.Kind}}, "store": "Full"}
+	env.Create(policy)
+
+	var names []string
+	observed := func() {
+		t.Helper()
+		env.Eventually(fmt.Sprint("the XR to see ", names), env.HasField(xr, fmt.Sprint(slices.Sorted(slices.Values(names))), "status", "value"))
+	}
+	// Unlike env.Client, the dynamic client does not decode the deleted object.
+	accounts := dynamic.NewForConfigOrDie(env.Cluster.Plane.AdminConfig()).Resource(kind.GroupVersion().WithResource("serviceaccounts"))
+	remove := func(name string) {
+		env.Must(accounts.Namespace(env.Namespace).Delete(t.Context(), name, metav1.DeleteOptions{}))
+	}
+	create := func(name string, depth int) {
+		account := &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{
+			Namespace: env.Namespace, Name: name, Labels: map[string]string{"selected": "true"}, ManagedFields: deepManagedFields("v1", depth),
+		}}
+		env.Must(env.Client.Create(t.Context(), account))
+		if !slices.ContainsFunc(account.ManagedFields, func(e metav1.ManagedFieldsEntry) bool { return e.Manager == "deep" }) {
+			t.Fatalf("the API server dropped managed fields of depth %d", depth)
+		}
+		names = append(names, name)
+		observed()
+	}
+	observed()
+	create("listed", 9999)
+	defer remove("listed")
+	for _, mode := range []string{"OnDemand", "Projected", "Full"} {
+		env.patch(policy, `{"spec":{"store":%q}}`, mode)
+		for _, depth := range []int{9996, 9999} {
+			create(strings.ToLower(mode)+strconv.Itoa(depth), depth)
+			remove(names[1])
+			names = names[:1]
+			observed()
+		}
+	}
+}
+
+// X19.
+func TestOversizedXRStopsAndLosesNothing(t *testing.T) {
+	t.Parallel()
+	references := make([]string, 9000)
+	for i := range references {
+		references[i] = fmt.Sprintf(`{"apiVersion":"v1","kind":"ConfigMap","name":"missing-%d"}`, i)
+	}
+	rules := "[" + strings.Repeat(`{"from":"10.0.0.0/8","port":443,"tags":["a"]},`, 4999) + "{}]"
+	for name, tc := range map[string]struct{ exceed, restore, flag string }{
+		"Size":       {`"items":` + emptyObjects(260000), `"items":` + rules, "--max-decoded-object-bytes"},
+		"References": {`"crossplane":{"resourceRefs":[` + strings.Join(references, ",") + `]}`, `"crossplane":{"resourceRefs":[]}`, "--max-composed-resources"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			env := parallelEnv(t)
+			spec := framework.ComposedBy(env.compose(appKind, "marker", composeMarker(env.Namespace)))
+			spec["value"] = "first"
+			xr, marker := env.CreateXR(appKind, "app", spec), env.ConfigMap("marker", nil, nil)
+			env.WaitReady(xr)
+			uid := env.uid(marker)
+
+			env.patch(xr, `{"spec":{"value":"second",%s}}`, tc.exceed)
+			env.WaitSyncError(xr, tc.flag)
+			env.Eventually("the status to be kept", env.HasField(xr, "first", "status", "value"))
+
+			env.patch(xr, `{"spec":{%s}}`, tc.restore)
+			env.Eventually("the XR to recover", env.HasField(xr, "second", "status", "value"))
+			env.Eventually("the resource to be kept", env.intact(marker, uid))
+
+			env.patch(xr, `{"spec":{%s}}`, tc.exceed)
+			env.WaitSyncError(xr, tc.flag)
+			env.Delete(xr)
+			env.Eventually("the resource to be deleted", env.gone(marker))
+		})
+	}
+}
+
+// X19.
+func TestOversizedClaimKeepsAndDeletesItsXR(t *testing.T) {
+	env := parallelEnv(t)
+	composition := env.compose(xTeamKind, "marker", composeMarker(env.Namespace))
+	claim := env.CreateXR(teamKind, "team", map[string]any{"value": "first", "compositionRef": map[string]any{"name": composition}})
+	env.WaitReady(claim)
+	xr := env.Object(xTeamKind, env.Field(claim, "spec", "resourceRef", "name").(string))
+	xr.SetNamespace("")
+	spec := env.Field(xr, "spec")
+
+	env.patch(claim, `{"spec":{"value":"second","items":%s}}`, emptyObjects(260000))
+	env.WaitSyncError(claim, "--max-decoded-object-bytes")
+	env.Eventually("the claim's status to be kept", env.HasField(claim, "first", "status", "value"))
+	if got := env.Field(xr, "spec"); fmt.Sprint(got) != fmt.Sprint(spec) {
+		t.Errorf("the XR's spec changed from %v to %.200v", spec, fmt.Sprint(got))
+	}
+
+	env.Delete(claim)
+	env.Eventually("the XR to be deleted", env.gone(xr))
+}
