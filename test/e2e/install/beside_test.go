@@ -7,6 +7,7 @@ package install
 
 import (
 	"fmt"
+	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -93,6 +94,7 @@ func migrateAndBack(t *testing.T, manifests string, crds ...string) {
 	s.stop()
 	crosswatch()
 	s.eventually(equals(""), "get", "compositeresourcedefinitions.apiextensions.crosswatch.io", "-o", "name")
+	s.kubectl("wait", "--for=delete", "--timeout=2m", "validatingadmissionpolicy/crosswatch-in-use")
 	s.stop()
 	crossplane()
 	s.resize("small")
@@ -115,11 +117,7 @@ func migrateAndBack(t *testing.T, manifests string, crds ...string) {
 		t.Errorf("%s attempted to %s %s %s", e.User.Username, e.Verb, e.ObjectRef.Resource, e.ObjectRef.Name)
 	}
 
-	// Unlike Crossplane, the operator that stands in for it protects Crosswatch's CRDs.
-	s.stop()
-	s.kubectl("delete", "validatingadmissionpolicybinding,validatingadmissionpolicy", "crosswatch-in-use")
 	s.commands(root, variables, "Removing it", "delete")["delete"]()
-	crossplane()
 	s.resize("tiny")
 	s.kubectl("delete", "-f", "testdata/moved/databases.yaml", "--timeout=2m")
 }
@@ -160,7 +158,18 @@ func (c *testCluster) startCrossplane() {
 	o := app.NewOptions()
 	o.Namespace = crossplaneNamespace
 	o.FunctionRuntime = app.FunctionRuntimeExternal
-	c.run(c.plane.AdminConfig(), o)
+	// Crossplane maintains no admission policy.
+	cfg := c.plane.AdminConfig()
+	cfg.Wrap(func(next http.RoundTripper) http.RoundTripper {
+		return roundTripper(func(request *http.Request) (*http.Response, error) {
+			if request.Method == http.MethodPatch && strings.HasSuffix(request.URL.Path, "/crosswatch-in-use") {
+				request = request.Clone(request.Context())
+				request.URL.RawQuery += "&dryRun=All"
+			}
+			return next.RoundTrip(request)
+		})
+	})
+	c.run(cfg, o)
 }
 
 // commands returns functions that run the shell snippets under a heading in dir. Each is keyed by
