@@ -103,9 +103,18 @@ func (h *impactHandler) checkUsers(ctx context.Context, subject, kind string, ob
 
 // checkProvider checks the deletion of a Provider, which deletes its CRDs.
 func (h *impactHandler) checkProvider(ctx context.Context, subject string, provider metav1.Object) admission.Response {
-	waiting := h.count(ctx, func(xrd *v1.CompositeResourceDefinition, _ xr.XR) bool { return waitsForXRs(xrd) })
-	for _, xrd := range slices.Sorted(maps.Keys(waiting)) {
-		if slices.ContainsFunc(h.kinds(xrd), func(kind schema.GroupVersionKind) bool { return h.defines(ctx, provider, kind) }) {
+	owned := map[string]bool{} // by revision name, so that each revision is read once
+	defines := func(kind schema.GroupVersionKind) bool {
+		name := h.revisionOf(ctx, kind)
+		if _, ok := owned[name]; !ok && name != "" {
+			revision := &pkgv1.ProviderRevision{}
+			owned[name] = h.live.Get(ctx, client.ObjectKey{Name: name}, revision) == nil && metav1.IsControlledBy(revision, provider)
+		}
+		return owned[name]
+	}
+	counts := h.count(ctx, func(*v1.CompositeResourceDefinition, xr.XR) bool { return true })
+	for _, xrd := range slices.Sorted(maps.Keys(counts)) {
+		if slices.ContainsFunc(h.kinds(xrd), defines) && h.isWaiting(ctx, xrd) {
 			return deny(http.StatusForbidden, metav1.StatusReasonForbidden, fmt.Sprintf(
 				"%s: in use by XRs for which the deletion of XRD %s is waiting: delete it after them", subject, xrd))
 		}
@@ -116,38 +125,54 @@ func (h *impactHandler) checkProvider(ctx context.Context, subject string, provi
 	return admission.Allowed("").WithWarnings(subject + ": its CRDs will be deleted with all their managed resources")
 }
 
-// defines reports whether a revision of the Provider controls the kind's CRD.
-func (h *impactHandler) defines(ctx context.Context, provider metav1.Object, kind schema.GroupVersionKind) bool {
+// revisionOf returns the name of the ProviderRevision that controls the kind's CRD, or "".
+func (h *impactHandler) revisionOf(ctx context.Context, kind schema.GroupVersionKind) string {
 	mapping, err := h.mapper.RESTMapping(kind.GroupKind(), kind.Version)
 	crd := &metav1.PartialObjectMetadata{}
 	crd.SetGroupVersionKind(extv1.SchemeGroupVersion.WithKind("CustomResourceDefinition"))
 	if err != nil || h.client.Get(ctx, client.ObjectKey{Name: mapping.Resource.GroupResource().String()}, crd) != nil {
-		return false
+		return ""
 	}
-	owner, revision := metav1.GetControllerOfNoCopy(crd), &pkgv1.ProviderRevision{}
-	return owner != nil && owner.Kind == pkgv1.KindProviderRevision &&
-		h.live.Get(ctx, client.ObjectKey{Name: owner.Name}, revision) == nil && metav1.IsControlledBy(revision, provider)
+	if owner := metav1.GetControllerOfNoCopy(crd); owner != nil && owner.Kind == pkgv1.KindProviderRevision {
+		return owner.Name
+	}
+	return ""
 }
 
 // definitionWarnings returns the warnings for an XRD or a Configuration.
 func (h *impactHandler) definitionWarnings(ctx context.Context, subject string, obj metav1.Object) []string {
-	var warnings []string
-	for _, cascades := range []bool{true, false} {
-		total := 0
-		for _, n := range h.count(ctx, func(xrd *v1.CompositeResourceDefinition, _ xr.XR) bool {
-			owned := slices.ContainsFunc(xrd.OwnerReferences, func(o metav1.OwnerReference) bool { return o.UID == obj.GetUID() })
-			return (owned || xrd.UID == obj.GetUID()) && xrd.CascadesDeletion() == cascades
-		}) {
-			total += n
+	isDeleted := func(o metav1.Object) bool {
+		return o.GetUID() == obj.GetUID() ||
+			slices.ContainsFunc(o.GetOwnerReferences(), func(owner metav1.OwnerReference) bool { return owner.UID == obj.GetUID() })
+	}
+	all, compositions := &v1.CompositionList{}, sets.New[string]()
+	if err := h.client.List(ctx, all, client.UnsafeDisableDeepCopy); err != nil {
+		ctrl.LoggerFrom(ctx).Error(err, "Cannot find the Compositions that the deletion affects")
+	}
+	for i := range all.Items {
+		if isDeleted(&all.Items[i]) {
+			compositions.Insert(all.Items[i].Name)
 		}
-		consequence := "whose XRD will remain until they are deleted"
-		if cascades {
-			consequence = "which will be deleted with all composed resources"
+	}
+	var warnings []string
+	warn := func(consequence string, matches xrFilter) {
+		total := 0
+		for _, n := range h.count(ctx, matches) {
+			total += n
 		}
 		if total > 0 {
 			warnings = append(warnings, fmt.Sprintf("%s: in use by %s, %s", subject, plural(total, "XR"), consequence))
 		}
 	}
+	warn("which will be deleted with all composed resources", func(xrd *v1.CompositeResourceDefinition, _ xr.XR) bool {
+		return isDeleted(xrd) && xrd.CascadesDeletion()
+	})
+	warn("whose XRD will remain until they are deleted", func(xrd *v1.CompositeResourceDefinition, _ xr.XR) bool {
+		return isDeleted(xrd) && !xrd.CascadesDeletion()
+	})
+	warn("which cannot be reconciled without its Compositions", func(xrd *v1.CompositeResourceDefinition, x xr.XR) bool {
+		return !isDeleted(xrd) && compositions.Has(x.CompositionRef())
+	})
 	return warnings
 }
 
@@ -186,11 +211,26 @@ func (h *impactHandler) isWaiting(ctx context.Context, name string) bool {
 	if err := h.live.Get(ctx, client.ObjectKey{Name: name}, xrd); client.IgnoreNotFound(err) != nil {
 		ctrl.LoggerFrom(ctx).Error(err, "Cannot check whether an XRD is being deleted", "xrd", name)
 	}
-	return waitsForXRs(xrd)
+	return !xrd.CascadesDeletion() && (xrd.DeletionTimestamp != nil || h.isUninstalled(ctx, xrd))
 }
 
-func waitsForXRs(xrd *v1.CompositeResourceDefinition) bool {
-	return xrd.DeletionTimestamp != nil && !xrd.CascadesDeletion()
+// isUninstalled reports whether the XRD's Configurations were all deleted. One command can delete a
+// Configuration and its dependencies before the garbage collector reaches the XRD.
+func (h *impactHandler) isUninstalled(ctx context.Context, xrd *v1.CompositeResourceDefinition) bool {
+	packaged := false
+	for _, owner := range xrd.OwnerReferences {
+		if owner.Kind != pkgv1.KindConfiguration || owner.APIVersion != pkgv1.GroupVersion.String() {
+			continue
+		}
+		pkg := &pkgv1.Configuration{}
+		err := h.live.Get(ctx, client.ObjectKey{Name: owner.Name}, pkg)
+		keepsXRD := pkg.DeletionTimestamp == nil || slices.Contains(pkg.Finalizers, metav1.FinalizerOrphanDependents)
+		if client.IgnoreNotFound(err) != nil || pkg.UID == owner.UID && keepsXRD {
+			return false
+		}
+		packaged = true
+	}
+	return packaged
 }
 
 // count returns the number of matching XRs of each XRD that has any, except for terminating XRs.
