@@ -78,7 +78,7 @@ func (c *checker) inspectCompositions(ctx context.Context) {
 		c.add(Unknown, checkTTL, "",
 			"The TTLs of function responses are unknown. Without a TTL, an XR is reconciled only when it or a dependency changes, and once per hour.",
 			"Functions that read a clock or an external service must return a TTL. Otherwise annotate their XRs with "+v1.AnnotationPollInterval+".")
-		c.add(Info, checkComposed, "", "A resource that is no longer desired is deleted after 10 seconds, unless its XR's spec or revision changed.",
+		c.add(Info, checkComposed, "", "A resource that is no longer desired is deleted after 10 seconds, unless the pipeline desires it again.",
 			"To delete it at once, set --deletion-grace-period=0.")
 	}
 }
