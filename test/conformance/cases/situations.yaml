@@ -18,7 +18,7 @@ case: H1 recreating an XRD with another scope needs no restart
 contract: "XRD: scope"
 inCrossplane: Crossplane does not delete namespaced XRs, so the XRD waits for them
 given:
-- {apiVersion: apiextensions.crossplane.io/v2, kind: CompositeResourceDefinition, metadata: {name: IDs.conformance.example.org}, spec: {group: conformance.example.org, scope: Namespaced, names: {kind: Kind-ID, plural: IDs}, defaultCompositionRef: {name: ID}, versions: [{name: v1, served: true, referenceable: true, schema: {openAPIV3Schema: {type: object}}}]}}
+- {apiVersion: apiextensions.crossplane.io/v2, kind: CompositeResourceDefinition, metadata: {name: IDs.conformance.example.org, annotations: {crosswatch.io/cascade-deletion: "true"}}, spec: {group: conformance.example.org, scope: Namespaced, names: {kind: Kind-ID, plural: IDs}, defaultCompositionRef: {name: ID}, versions: [{name: v1, served: true, referenceable: true, schema: {openAPIV3Schema: {type: object}}}]}}
 - {apiVersion: apiextensions.crossplane.io/v1, kind: Composition, metadata: {name: ID}, spec: {compositeTypeRef: {apiVersion: conformance.example.org/v1, kind: Kind-ID}, mode: Pipeline, pipeline: [{step: one, functionRef: {name: scripted}, input: {apiVersion: conformance.example.org/v1, kind: Script, desire: {one: {object: {apiVersion: v1, kind: ConfigMap, metadata: {namespace: NAMESPACE}}}}}}]}}
 then:
 - object: {apiVersion: apiextensions.crossplane.io/v1, kind: CompositeResourceDefinition, metadata: {name: IDs.conformance.example.org}, status: {conditions: [{type: Established, status: "True"}]}}
