@@ -37,7 +37,7 @@ spec:
       openAPIV3Schema:
         description: |-
           DeletionBudget limits how many composed resources the XRs of one XRD may delete without approval.
-          It has the name of that XRD. Deletions that follow an edit or the deletion of an XR are exempt.
+          It has that XRD's name. Deletions caused only by a user's edit or deletion of an XR are exempt.
         properties:
           apiVersion:
             description: |-
