@@ -132,6 +132,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 	recording.End(s.historyOutcome(label))
 	r.barrier.finish(s, label)
 	s.finishRefresh()
+	s.interruptUndecided()
 	handle.Finish(engine.Outcome{
 		Result:    label,
 		Writes:    s.writes(),

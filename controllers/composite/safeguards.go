@@ -145,6 +145,14 @@ func (s *scope) finishDeletions() error {
 	return nil
 }
 
+// interruptUndecided keeps the time in which the XR is paused or its pipeline fails from counting as
+// grace period. Conflicts and busy functions are exempt, so that load cannot starve a deletion.
+func (s *scope) interruptUndecided() {
+	if !s.deletions.decided && !s.conflict && !s.statusDeferred {
+		s.deletions.queue.Interrupt()
+	}
+}
+
 // reportDeletionsAndAdoptions is independent of recordEvents: these writes are not repeated, so
 // they must be reported even if the reconcile ends in a conflict.
 func (s *scope) reportDeletionsAndAdoptions(ctx context.Context) {

@@ -54,3 +54,34 @@ func TestDeletionReportsOriginalTrigger(t *testing.T) {
 		t.Errorf("want a deletion event with only the kind of the trigger, got: %s", events)
 	}
 }
+
+// An input is deleted, restored with a mistake that fails the pipeline, and deleted again.
+func TestFailedPipelineRestartsGracePeriod(t *testing.T) {
+	const grace = 10 * time.Second
+	f := newFixture()
+	f.reconciler.config.DeletionGracePeriod = grace
+	desired := map[string]*fnv1.Resource{"db": {Resource: toStruct(object{"apiVersion": "example.org/v1", "kind": "Thing"})}}
+	f.respond = func(*fnv1.RunFunctionRequest) *fnv1.RunFunctionResponse {
+		return &fnv1.RunFunctionResponse{Desired: &fnv1.State{Resources: desired}}
+	}
+	deletesAfter := func(wait time.Duration) bool {
+		f.clock.SetTime(f.clock.Now().Add(wait))
+		f.mustReconcile(t)
+		return strings.Contains(strings.Join(f.takeEvents(), "\n"), ReasonResourceDeleted)
+	}
+	f.mustReconcile(t)
+	desired = nil
+	f.mustReconcile(t)
+
+	f.runErr = errors.New("invalid input")
+	if _, err := f.reconcile(t); err == nil {
+		t.Fatal("the reconcile succeeded")
+	}
+	f.runErr = nil
+	if deletesAfter(time.Minute) {
+		t.Fatal("the time in which the pipeline failed counted as grace period")
+	}
+	if !deletesAfter(grace) {
+		t.Error("the resource was not deleted after the new grace period")
+	}
+}

@@ -88,6 +88,7 @@ func TestGracePeriodRestarts(t *testing.T) {
 	for name, interrupt := range map[string]func(*fixture){
 		"desired again":    func(f *fixture) { f.expect("") },
 		"operator restart": (*fixture).restart,
+		"failed pipeline":  func(f *fixture) { f.guard.Begin(f.xr, Trigger{}).Interrupt() },
 		"stalled watch": func(f *fixture) {
 			q := f.guard.Begin(f.xr, Trigger{})
 			q.Stall()

@@ -67,6 +67,8 @@ type Queue struct {
 	held    int
 	// stalled is true from Stall until Resume.
 	stalled bool
+	// interrupted is true from Interrupt until the next Update.
+	interrupted bool
 }
 
 // SetBaseline records a version of the XR that the operator wrote, which is therefore not an edit.
@@ -90,14 +92,20 @@ func (q *Queue) Update(undesired []types.UID, revision string, inputs []dependen
 		p, known := previous[uid]
 		if !known {
 			p = new(added)
+		} else if q.interrupted {
+			p.since = added.since
 		}
 		p.New = !known
 		q.pending[uid] = p
 	}
 	q.edited, q.reselected, q.trigger, q.revision, q.inputs = false, false, Trigger{}, revision, inputs
-	q.stalled = q.stalled && len(undesired) > 0
+	q.stalled, q.interrupted = q.stalled && len(undesired) > 0, false
 	q.countHeld()
 }
+
+// Interrupt records that a reconcile did not learn what the pipeline desires. The next Update
+// restarts all grace periods, because the objects may have been desired in between.
+func (q *Queue) Interrupt() { q.interrupted = true }
 
 func (q *Queue) newPending(revision string, inputs []dependency.Input) Pending {
 	p := Pending{since: q.guard.clock.Now(), Inherited: q.revision == ""}
