@@ -51,6 +51,8 @@ func (s *scope) confirmDeletions(ctx context.Context, due []*render.Observation,
 		return false, composer.ErrUnconfirmed
 	case d.queue.Resume():
 		return false, nil
+	case s.handle.FlushParents(d.queue.DueSince(uidsOf(due), d.grace)):
+		return false, nil // A parent XR may be about to correct the spec.
 	}
 	if err := s.handle.ValidateCaches(ctx, true); err != nil {
 		return false, err

@@ -168,6 +168,7 @@ type fakeHandle struct {
 }
 
 func (*fakeHandle) CatchUp(context.Context) error { return nil }
+func (*fakeHandle) FlushParents(time.Time) bool   { return false }
 
 // Object reports a stale cache while lag is nonzero.
 func (h *fakeHandle) Object() (*unstructured.Unstructured, bool) {

@@ -54,6 +54,7 @@ type reconcileHandle interface {
 	Lag() time.Duration
 	Cause() *engine.Cause
 	CatchUp(ctx context.Context) error
+	FlushParents(before time.Time) (waiting bool)
 	Wrote(obj *unstructured.Unstructured)
 	Circuit() engine.Circuit
 	ThrottleDelay() time.Duration

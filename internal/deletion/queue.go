@@ -149,6 +149,17 @@ func (q *Queue) IsDue(ctx context.Context, uid types.UID, grace time.Duration) b
 	return p != nil && q.hasWaited(p, grace) && (!p.Held || q.guard.mayGrant(ctx))
 }
 
+// DueSince returns when the last grace period of the objects ended.
+func (q *Queue) DueSince(due []types.UID, grace time.Duration) time.Time {
+	var last time.Time
+	for _, uid := range due {
+		if end := q.pending[uid].since.Add(grace); end.After(last) {
+			last = end
+		}
+	}
+	return last
+}
+
 // Stall records that the pipeline's inputs are not current.
 func (q *Queue) Stall() { q.stalled = true }
 

@@ -126,7 +126,7 @@ func (c *Controller) trigger(cause *Cause, xrs ...types.NamespacedName) {
 // nil if no event triggered the reconcile: at startup, after an informer sync, or on a requeue.
 func (r *Reconcile) Cause() *Cause {
 	c := r.controller
-	cause := c.causes.take(r.key)
+	cause := c.startCause(r.key)
 	r.cause = cause
 	if cause == nil {
 		return nil
@@ -139,6 +139,36 @@ func (r *Reconcile) Cause() *Cause {
 		c.recordTriggered(r.key, cause, now)
 	}
 	return cause
+}
+
+// startCause moves the XR's pending cause to its state, where it stays until finishCause.
+func (c *Controller) startCause(xr types.NamespacedName) *Cause {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	cause := c.causes.take(xr)
+	if state, ok := c.states[xr]; ok {
+		state.running = cause
+	}
+	return cause
+}
+
+func (c *Controller) finishCause(xr types.NamespacedName) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if state, ok := c.states[xr]; ok {
+		state.running = nil
+	}
+}
+
+// unfinishedCauses returns the causes of the XR's next and current reconciles. Each may be nil.
+func (c *Controller) unfinishedCauses(xr types.NamespacedName) (queued, running *Cause) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	state, ok := c.states[xr]
+	if !ok {
+		return nil, nil
+	}
+	return c.causes.peek(xr), state.running
 }
 
 // isOnXR reports whether the event is on the XR itself. An ordinary event of this sort is typically
@@ -206,6 +236,12 @@ func mergeCauses(xr types.NamespacedName, earlier, later *Cause) *Cause {
 	out := *later
 	out.at = earlier.at
 	return &out
+}
+
+func (c *causes) peek(xr types.NamespacedName) *Cause {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.byXR[xr]
 }
 
 func (c *causes) take(xr types.NamespacedName) *Cause {

@@ -100,6 +100,8 @@ type objectState struct {
 	uid types.UID
 	// began is when the latest reconcile started, before it read from any informer.
 	began time.Time
+	// running is the cause of the reconcile in progress, or nil.
+	running *Cause
 	// hash is the hash of the XR that the last reconcile read. hashValid is false while Begin reads
 	// the XR, so that a concurrent event is not filtered against an outdated hash.
 	hash      uint64

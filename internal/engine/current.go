@@ -7,6 +7,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -49,21 +50,53 @@ func (r *Reconcile) CatchUp(ctx context.Context) error {
 	return nil
 }
 
+// FlushParents reports whether a parent XR in this process has yet to finish its reconcile for an
+// event that arrived before the given time. It enqueues such a parent without throttling. Later
+// events do not count, so that a busy parent cannot keep the caller waiting.
+func (r *Reconcile) FlushParents(before time.Time) (waiting bool) {
+	precedes := func(cause *Cause) bool { return cause != nil && cause.at.Before(before) }
+	for _, parent := range r.controller.lineage(r.key)[1:] {
+		if parent.controller.id.Role != RoleComposite {
+			continue
+		}
+		queued, running := parent.controller.unfinishedCauses(parent.key)
+		if precedes(queued) {
+			parent.controller.Enqueue(parent.key)
+		}
+		waiting = waiting || precedes(queued) || precedes(running)
+	}
+	return waiting
+}
+
 // upstreamReferences returns the object and its references, followed by those of its ancestors.
 func (c *Controller) upstreamReferences(key types.NamespacedName) []dependency.Reference {
 	var refs []dependency.Reference
-	var seen []types.UID // users can write cyclic owner references
-	for c != nil {
-		refs = append(refs, dependency.Reference{GVK: c.kind, Namespace: key.Namespace, Name: key.Name})
-		refs = append(refs, c.tracker.References(key)...)
-		obj := c.cached(key)
-		if obj == nil || slices.Contains(seen, obj.GetUID()) {
-			break
-		}
-		seen = append(seen, obj.GetUID())
-		c, key = c.engine.parentOf(obj)
+	for _, o := range c.lineage(key) {
+		refs = append(refs, dependency.Reference{GVK: o.controller.kind, Namespace: o.key.Namespace, Name: o.key.Name})
+		refs = append(refs, o.controller.tracker.References(o.key)...)
 	}
 	return refs
+}
+
+// A reconciled identifies an object and its controller.
+type reconciled struct {
+	controller *Controller
+	key        types.NamespacedName
+}
+
+// lineage returns the object, followed by its ancestors.
+func (c *Controller) lineage(key types.NamespacedName) []reconciled {
+	var all []reconciled
+	// Users can write cyclic owner references.
+	for c != nil && !slices.Contains(all, reconciled{c, key}) {
+		all = append(all, reconciled{c, key})
+		obj := c.cached(key)
+		if obj == nil {
+			break
+		}
+		c, key = c.engine.parentOf(obj)
+	}
+	return all
 }
 
 func (c *Controller) cached(key types.NamespacedName) *unstructured.Unstructured {

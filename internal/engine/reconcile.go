@@ -77,6 +77,7 @@ func (r *Reconcile) Finish(o Outcome) {
 	if o.Aborted && r.cause != nil {
 		c.causes.add(r.cause, r.key)
 	}
+	c.finishCause(r.key)
 	if o.Forbidden && c.forbidden.add(r.key) {
 		c.retry(r.key)
 	}

@@ -191,6 +191,39 @@ func TestParentsWriteIsNotAnEdit(t *testing.T) {
 	env.Eventually("the same object", env.intact(db, uid))
 }
 
+// X4. The WatchPolicy delays the parent's reconcile for the restored object past the grace period.
+func TestNestedXRWaitsForThrottledParent(t *testing.T) {
+	env := parallelEnv(t)
+	source := env.privateKind("settings", "Source", extv1.NamespaceScoped)
+	policy := &v1alpha1.WatchPolicy{
+		ObjectMeta: metav1.ObjectMeta{Name: env.Namespace},
+		Spec: v1alpha1.WatchPolicySpec{
+			Kinds:       []v1alpha1.KindSelector{{Group: source.Group, Kind: source.Kind}},
+			MinInterval: &metav1.Duration{Duration: time.Hour},
+		},
+	}
+	env.Create(policy)
+	env.WaitCondition(policy, "Accepted", "True", "PolicyActive")
+	child, db := env.nestedApps(appKind, source)
+	uid := env.uid(db)
+	parent := env.Object(appKind, "parent")
+	env.WaitReady(parent)
+
+	env.Delete(env.Object(source, "source"))
+	env.Eventually("the parent to miss the object", func() (bool, string) {
+		env.reconcile(parent)
+		return env.HasField(child, false, "spec", "enabled")()
+	})
+	env.waitScheduled(child)
+	// The parent also reconciles for the child's status, which would reveal the restored object.
+	env.reconcile(child)
+	env.reconcile(parent)
+	env.createSource(source)
+	env.Eventually("the parent to recover", env.HasField(child, true, "spec", "enabled"))
+	env.reconcile(child)
+	env.Eventually("the same object", env.intact(db, uid))
+}
+
 // X5.
 func TestNoDeletionWhileWatchIsNotCurrent(t *testing.T) {
 	t.Parallel()
