@@ -95,14 +95,12 @@ func (d *Draft) obsoleteUnverified(desired map[Identity]bool) []*Observation {
 
 // mayMisspell reports whether a new resource of an unknown kind may be meant to be the object, under
 // another resource name. The XR reports that resource's error until the Composition is corrected.
-// In a namespaced XR any object qualifies, because Crossplane fails there before it deletes one.
 func (d *Draft) mayMisspell(o *Observation) bool {
 	return slices.ContainsFunc(d.Resources, func(res *Resource) bool {
 		if res.Err == nil || slices.ContainsFunc(d.state.Observed, func(other *Observation) bool { return other.Name == res.Name }) {
 			return false
 		}
-		return d.state.Scope == v1.ScopeNamespaced ||
-			res.Ref.Name == o.Ref.Name || res.Ref.GVK.Kind == o.Ref.GVK.Kind || res.Ref.GVK.Group == o.Ref.GVK.Group
+		return res.Ref.Name == o.Ref.Name || res.Ref.GVK.Kind == o.Ref.GVK.Kind || res.Ref.GVK.Group == o.Ref.GVK.Group
 	})
 }
 

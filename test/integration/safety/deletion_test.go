@@ -33,7 +33,7 @@ var coreConfigMap = corev1.SchemeGroupVersion.WithKind("ConfigMap")
 type resources = map[string]scriptResource
 
 // X1. The resource "canary" is dropped by the same edit. Its deletion proves that the grace period
-// has passed. With a new key, the XR keeps every resource, as in Crossplane.
+// has passed, and that a kind that is not served does not block deletions.
 func TestMisspelledKindDeletesNothing(t *testing.T) {
 	t.Parallel()
 	for name, typo := range map[string]struct {
@@ -51,18 +51,12 @@ func TestMisspelledKindDeletesNothing(t *testing.T) {
 			composition := env.composeScript(appKind, "typo", good)
 			xr := env.CreateXR(appKind, "xr", framework.ComposedBy(composition.Name))
 			db, canary := env.Object(framework.GadgetKind, "db"), env.Object(coreConfigMap, "canary")
-			uid, canaryUID := env.uid(db), env.uid(canary)
+			uid := env.uid(db)
+			env.uid(canary)
 
 			env.editScript(composition, script{Resources: resources{typo.key: scripted(typo.GroupVersionKind, "db")}})
 			env.WaitSyncError(xr, typo.Kind)
-			if typo.key == "db" {
-				env.Eventually("the undesired resource to be deleted", env.gone(canary))
-			} else {
-				failed := time.Now()
-				env.Eventually("the grace period to pass", func() (bool, string) { return time.Since(failed) > gracePeriod, "too early" })
-				env.reconcile(xr)
-				env.Eventually("the undesired resource to stay", env.intact(canary, canaryUID))
-			}
+			env.Eventually("the undesired resource to be deleted", env.gone(canary))
 			env.Eventually("the misspelled resource to stay", env.intact(db, uid))
 
 			env.editScript(composition, good)
