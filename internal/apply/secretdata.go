@@ -78,14 +78,27 @@ func keepSecretKeys(in Request) Request {
 	}
 	// When a manager stops applying data, the API server removes the unowned keys with the map.
 	if _, applied := set["f:data"]; applied && in.Object.Object["data"] == nil {
-		for key, value := range stored {
-			if _, isOwned := owned["f:"+key]; !isOwned && utf8.ValidString(decodeSecretValue(value)) {
-				in.Object, in.OptimisticLock = withDefaultEntry(in.Object, "stringData", key, decodeSecretValue(value)), true
-			}
-		}
+		in = keepUnownedKeys(in, stored, owned)
 	}
 	// A stale Live could lack a key, or bring back one that a user removed.
 	in.OptimisticLock = in.OptimisticLock || in.KeepSecretKeys
+	return in
+}
+
+// keepUnownedKeys applies the unowned keys through stringData. That cannot hold a binary value, so
+// for such a key the manager goes on applying the map, without entries.
+func keepUnownedKeys(in Request, stored map[string]string, owned fields) Request {
+	for key, value := range stored {
+		if _, isOwned := owned["f:"+key]; isOwned {
+			continue
+		}
+		if plain := decodeSecretValue(value); utf8.ValidString(plain) {
+			in.Object = withDefaultEntry(in.Object, "stringData", key, plain)
+		} else {
+			in.Object = withTopLevelField(in.Object, "data", map[string]any{})
+		}
+		in.OptimisticLock = true
+	}
 	return in
 }
 

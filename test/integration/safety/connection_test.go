@@ -144,4 +144,12 @@ func TestComposedSecretKeepsKeysThatLeaveStringData(t *testing.T) {
 	t.Log("Drift is corrected")
 	env.patch(env.plainSecret("login", nil), `{"stringData":{"user":"eve"}}`)
 	env.waitSecretData(map[string]string{"password": "only", "user": "bob"}, "login")
+
+	t.Log("A binary key without an owner, as after a restore, stays too")
+	env.patch(env.plainSecret("login", nil), `{"data":{"key":"/w=="}}`)
+	env.patch(env.plainSecret("login", nil), `{"metadata":{"managedFields":[{}]}}`)
+	env.patch(composite, `{"spec":{"secret":{"data":{"host":"MQ=="}}}}`)
+	env.waitSecretData(map[string]string{"password": "only", "user": "bob", "key": "\xff", "host": "1"}, "login")
+	env.patch(composite, `{"spec":{"secret":{"data":null}}}`)
+	env.waitSecretData(map[string]string{"password": "only", "user": "bob", "key": "\xff"}, "login")
 }
