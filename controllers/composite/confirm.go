@@ -12,6 +12,7 @@ import (
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -21,6 +22,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/render"
 	"github.com/crosswatch-io/crosswatch/internal/store"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
 // confirmDeletions reports whether the pipeline run that just ended used current data. If it read
@@ -111,5 +113,10 @@ func (s *scope) isXRUnchanged(ctx context.Context) (bool, error) {
 		return false, fmt.Errorf("cannot read the XR before deleting its resources: %w", apierror.Stable(err))
 	}
 	return live.GetUID() == s.xr.GetUID() && live.GetGeneration() == s.xr.GetGeneration() && live.GetDeletionTimestamp() == nil &&
-		maps.Equal(live.GetLabels(), s.xr.GetLabels()) && !s.asXR(live).Paused(), nil
+		maps.Equal(live.GetLabels(), s.xr.GetLabels()) && maps.Equal(visibleAnnotations(live), visibleAnnotations(s.xr.Unstructured)), nil
+}
+
+// visibleAnnotations returns the annotations that functions receive. The cache omits others.
+func visibleAnnotations(obj *unstructured.Unstructured) map[string]string {
+	return (&unstructured.Unstructured{Object: xr.View(obj)}).GetAnnotations()
 }

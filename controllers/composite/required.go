@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
@@ -33,8 +34,7 @@ func (s *scope) holdRequired(undesired []*render.Observation) (free []*render.Ob
 	for i, o := range undesired {
 		objects[i] = o.Object
 	}
-	previous := findCondition(s.before.Conditions(), commonv1.TypeDeletionsHeld)
-	wasRequired := previous != nil && previous.Reason == commonv1.ReasonRequiredByOtherXRs
+	wasRequired := reportsRequired(findCondition(s.before.Conditions(), commonv1.TypeDeletionsHeld))
 	// This is read first, so that the trackers are complete if it is true.
 	converged := len(undesired) == 0 || s.config.Converged()
 	d := &s.deletions
@@ -57,6 +57,13 @@ func (s *scope) holdRequired(undesired []*render.Observation) (free []*render.Ob
 		}
 	}
 	return free
+}
+
+// reportsRequired reports whether a DeletionsHeld condition shows a hold by a WatchPolicy. The budget's
+// reason takes precedence, so only the message shows a hold by both.
+func reportsRequired(held *commonv1.Condition) bool {
+	return held != nil && (held.Reason == commonv1.ReasonRequiredByOtherXRs ||
+		held.Reason == commonv1.ReasonBudgetExceeded && strings.Contains(held.Message, v1alpha1.AnnotationAllowDeletion))
 }
 
 func (h *policyHold) add(o *render.Observation, required bool, policy, cause string) {
