@@ -554,6 +554,7 @@ linters:
           files: ["**/test/framework/**", "!$test"]
           allow:
             - $gostd
+            - github.com/evanphx/json-patch/v5$
             - github.com/go-logr/
             - github.com/google/
             - github.com/prometheus/

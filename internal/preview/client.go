@@ -86,10 +86,13 @@ func (c dryRunClient) Apply(ctx context.Context, name string, desired *unstructu
 	if c.isSelf(name) {
 		return c.applyToSelf(ctx, desired, o, subresources)
 	}
-	if desired.GetResourceVersion() != "" {
-		desired = desired.DeepCopy()
-		desired.SetResourceVersion("") // A precondition on a simulated object does not hold on the server.
-	}
+	desired = desired.DeepCopy()
+	desired.SetResourceVersion("") // A precondition on a simulated object does not hold on the server.
+	return c.applyToOther(ctx, name, desired, o, subresources)
+}
+
+func (c dryRunClient) applyToOther(ctx context.Context, name string, desired *unstructured.Unstructured, o metav1.ApplyOptions, subresources []string,
+) (*unstructured.Unstructured, error) {
 	folded, err := apply.FoldStringData(desired)
 	if err != nil {
 		return nil, err

@@ -26,7 +26,7 @@ type usedResource struct {
 
 func newUsedResource(t *testing.T) usedResource {
 	t.Helper()
-	r := usedResource{declaredEnv: newDeclaredEnv(parallelEnv(t))}
+	r := usedResource{declaredEnv: newDeclaredEnv(serialEnv(t))}
 	r.xr = r.declare(appKind, "app", "$APP, "+declaredData)
 	r.WaitReady(r.xr)
 	r.data = r.Get(r.Object(corev1.SchemeGroupVersion.WithKind("ConfigMap"), "data"))
@@ -51,6 +51,7 @@ func (r usedResource) expectNoReplay() {
 func TestDeniedDeletionOfADesiredResourceIsNotReplayed(t *testing.T) {
 	t.Parallel()
 	t.Run("ByTheOperator", func(t *testing.T) {
+		t.Parallel()
 		r := newUsedResource(t)
 		r.edit(r.xr, "spec: {resources: null}")
 		r.WaitSyncError(r.xr, "is in use")
@@ -61,12 +62,14 @@ func TestDeniedDeletionOfADesiredResourceIsNotReplayed(t *testing.T) {
 		r.edit(r.xr, "metadata: {annotations: {crossplane.io/paused: null}}")
 	})
 	t.Run("RecordedByCrossplane", func(t *testing.T) {
+		t.Parallel()
 		r := newUsedResource(t)
 		r.edit(r.data, "metadata: {annotations: {%s: Foreground}}", v1beta1.AnnotationDeletionAttempt)
 		r.Eventually("the attempt to be forgotten", r.hasAttempt(nil))
 		r.expectNoReplay()
 	})
 	t.Run("ByTheGarbageCollector", func(t *testing.T) {
+		t.Parallel()
 		r := newUsedResource(t)
 		r.Delete(r.xr)
 		r.Eventually("the attempt to be recorded", r.hasAttempt("Background"))
@@ -81,6 +84,7 @@ func TestDeniedDeletionOfADesiredResourceIsNotReplayed(t *testing.T) {
 func TestDeniedDeletionProceedsAfterTheUsage(t *testing.T) {
 	t.Parallel()
 	t.Run("Undesired", func(t *testing.T) {
+		t.Parallel()
 		r := newUsedResource(t)
 		r.edit(r.xr, "spec: {resources: null}")
 		r.WaitSyncError(r.xr, "is in use")
@@ -88,6 +92,7 @@ func TestDeniedDeletionProceedsAfterTheUsage(t *testing.T) {
 		r.Eventually("the resource to be deleted", r.gone(r.data))
 	})
 	t.Run("ByAUser", func(t *testing.T) {
+		t.Parallel()
 		r := newUsedResource(t)
 		r.Eventually("the Usage to be enforced", r.prints("is in use", "delete", "configmap", "data", "-n", r.Namespace, "--dry-run=server"))
 		r.expect(r.prints("is in use", "delete", "configmap", "data", "-n", r.Namespace))
