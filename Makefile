@@ -160,7 +160,7 @@ verify: generate lint ## Generate and lint, then fail if the working tree is dir
 # Each of these packages starts its own control plane and mostly waits, so JOBS of them run at once.
 # The slowest are listed first; go test ignores the duplicates.
 JOBS        ?= 3
-SLOWEST     := ./test/integration/composite ./test/integration/operator
+SLOWEST     := ./test/integration/safety ./test/integration/composite ./test/integration/operator
 INTEGRATION := $(SLOWEST) ./test/integration/... ./internal/engine ./test/framework/controlplane
 E2E         := ./test/e2e/...
 

@@ -74,9 +74,12 @@ func composeMarker(namespace string) functions.Handler {
 	}
 }
 
+// The tests of X18 and X19 are not parallel. Each request for one of their objects takes the API server
+// seconds of CPU time, and would time out or starve the other tests.
+
 // X18.
 func TestUndecodableObjectDoesNotEndWatch(t *testing.T) {
-	env := parallelEnv(t)
+	env := serialEnv(t)
 	bystander := serialEnv(t)
 	kind := env.DefineKind("Chasm")
 	selected := func(env testEnv, name string) *unstructured.Unstructured {
@@ -124,7 +127,7 @@ func TestUndecodableObjectDoesNotEndWatch(t *testing.T) {
 
 // X18. Written as protobuf, managed fields can be too deep for the API server's own JSON events.
 func TestDeepManagedFieldsInEveryStoreMode(t *testing.T) {
-	env := parallelEnv(t)
+	env := serialEnv(t)
 	kind := corev1.SchemeGroupVersion.WithKind("ServiceAccount")
 	xr := env.CreateXR(appKind, "reader", framework.ComposedBy(env.compose(appKind, "names", reportNames(kind))))
 	policy := env.Object(watchv1alpha1.GroupVersion.WithKind("WatchPolicy"), env.Namespace)
@@ -169,7 +172,6 @@ func TestDeepManagedFieldsInEveryStoreMode(t *testing.T) {
 
 // X19.
 func TestOversizedXRStopsAndLosesNothing(t *testing.T) {
-	t.Parallel()
 	references := make([]string, 9000)
 	for i := range references {
 		references[i] = fmt.Sprintf(`{"apiVersion":"v1","kind":"ConfigMap","name":"missing-%d"}`, i)
@@ -180,7 +182,7 @@ func TestOversizedXRStopsAndLosesNothing(t *testing.T) {
 		"References": {`"crossplane":{"resourceRefs":[` + strings.Join(references, ",") + `]}`, `"crossplane":{"resourceRefs":[]}`, "--max-composed-resources"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			env := parallelEnv(t)
+			env := serialEnv(t)
 			spec := framework.ComposedBy(env.compose(appKind, "marker", composeMarker(env.Namespace)))
 			spec["value"] = "first"
 			xr, marker := env.CreateXR(appKind, "app", spec), env.ConfigMap("marker", nil, nil)
@@ -205,7 +207,7 @@ func TestOversizedXRStopsAndLosesNothing(t *testing.T) {
 
 // X19.
 func TestOversizedClaimKeepsAndDeletesItsXR(t *testing.T) {
-	env := parallelEnv(t)
+	env := serialEnv(t)
 	composition := env.compose(xTeamKind, "marker", composeMarker(env.Namespace))
 	claim := env.CreateXR(teamKind, "team", map[string]any{"value": "first", "compositionRef": map[string]any{"name": composition}})
 	env.WaitReady(claim)

@@ -59,7 +59,7 @@ func kindOf(kind string) schema.GroupVersionKind {
 
 func TestMain(m *testing.M) {
 	// The tests mostly wait for grace periods, so more of them run at once than there are CPUs.
-	if err := flag.Set("test.parallel", "16"); err != nil {
+	if err := flag.Set("test.parallel", "12"); err != nil {
 		panic(err)
 	}
 	var dir string
