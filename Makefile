@@ -231,7 +231,7 @@ test-soak: controlplane ## Run each soak test for SOAK=20m and check that they d
 .PHONY: test-stores
 test-stores: controlplane ## Run the XR tests with the Projected and OnDemand store modes; make test uses Full.
 	for store in Projected OnDemand; do \
-		STORE=$$store $(CLUSTER_TEST) -tags integration,e2e $(SLOWEST) ./test/e2e/failover || exit 1; \
+		STORE=$$store $(CLUSTER_TEST) -tags integration,e2e ./test/integration/{composite,operator} ./test/e2e/failover || exit 1; \
 	done
 
 .PHONY: test-burst

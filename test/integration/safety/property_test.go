@@ -327,7 +327,9 @@ func (p *platform) loseSecret() {
 // deleteDefinition deletes the XRD of the claim, and follows the documented recovery.
 func (p *platform) deleteDefinition() {
 	policy := []metav1.DeletionPropagation{metav1.DeletePropagationBackground, metav1.DeletePropagationForeground}[p.random.IntN(2)]
-	p.ExpectForbidden("stacks") // The XRD's ClusterRoles lapse until the new XRD has adopted the CRDs.
+	// The XRD's ClusterRoles lapse until the new XRD has adopted the CRDs.
+	p.ExpectForbidden("stacks")
+	p.ExpectForbidden("xstacks")
 	p.Must(p.Client.Delete(p.T.Context(), p.xrd, client.PropagationPolicy(policy)))
 	p.WaitCondition(p.xrd, "Established", "False", "WaitingForInstances")
 	p.check()
