@@ -6,7 +6,6 @@
 package render
 
 import (
-	"encoding/base64"
 	"errors"
 	"fmt"
 	"slices"
@@ -160,12 +159,6 @@ func (c *exampleCluster) renderAndCompare(args ...string) ([]*unstructured.Unstr
 	rendered, err := manifest.Load(stdout, "-")
 	c.Must(err)
 	for _, resource := range rendered[1:] {
-		// The operator converts stringData as the API server would, to detect drift.
-		plain, _, _ := unstructured.NestedStringMap(resource.Object, "stringData")
-		for key, value := range plain {
-			c.Must(unstructured.SetNestedField(resource.Object, base64.StdEncoding.EncodeToString([]byte(value)), "data", key))
-		}
-		delete(resource.Object, "stringData")
 		applied, _ := c.applied.Load(appliedKey(resource))
 		if diff := cmp.Diff(applied, resource); diff != "" {
 			return nil, fmt.Errorf("%s (-applied +rendered):\n%s", appliedKey(resource), diff)
