@@ -116,7 +116,7 @@ func (c dryRunClient) applyToOther(ctx context.Context, name string, desired *un
 	}
 	if simulated && current.before == nil {
 		// The dry run updated the stored object, which the preview has deleted.
-		current.after = asCreated(&unstructured.Unstructured{Object: withoutStatus(current.after)})
+		current.after = asRecreated(current.after)
 	}
 	c.box.writes[keyOf(desired)] = current
 	return current.after, nil

@@ -104,6 +104,20 @@ func asCreated(obj *unstructured.Unstructured) *unstructured.Unstructured {
 	return obj
 }
 
+// asRecreated is like asCreated for the successor of a stored object. If that is an XR, the successor
+// does not inherit its references and generated names, which would make it look restored.
+func asRecreated(stored *unstructured.Unstructured) *unstructured.Unstructured {
+	obj := asCreated(&unstructured.Unstructured{Object: withoutStatus(stored)})
+	if !xr.RecordsNames(obj) {
+		return obj
+	}
+	x := xr.New(obj, !xr.New(obj, false).HasResourceRefs())
+	x.SetResourceRefs(nil)
+	x.SetGeneratedNames(nil)
+	x.SetRestoreAfter(nil)
+	return x.Unstructured
+}
+
 // editable returns the object without server-set metadata, or nil. Only the top-level map and the
 // metadata map are copies.
 func editable(obj *unstructured.Unstructured) map[string]any {

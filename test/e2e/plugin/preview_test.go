@@ -193,8 +193,9 @@ func TestPreviewReportsHolds(t *testing.T) {
 	request.Limit = 1 // The budget spans pages.
 	env.expect(request, "removed east (waits for the deletion grace period of 1h0m0s)",
 		fmt.Sprintf("removed east (exceeds DeletionBudget %q and needs approval)", budget.Name), "paused")
-	// An edit of the XR is exempt from both safeguards.
-	env.expect(proposeApply(env.xr("automatic", map[string]any{"team": "none"})), "removed east, removed flagship")
+	// An edit of the XR is exempt from the budget only.
+	env.expect(proposeApply(env.xr("automatic", map[string]any{"team": "none"})),
+		"removed east (waits for the deletion grace period of 1h0m0s), removed flagship (waits for the deletion grace period of 1h0m0s)")
 
 	request = proposeApply(env.composition("teal"))
 	env.expect(request, "modified flagship", "pinned", "paused")
