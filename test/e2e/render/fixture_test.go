@@ -201,6 +201,7 @@ func (r applyRecorder) RoundTrip(req *http.Request) (*http.Response, error) {
 		if err != nil {
 			return nil, err
 		}
+		objects[0].SetResourceVersion("") // a precondition of the request, not content
 		r.applied.Store(appliedKey(objects[0]), objects[0])
 	}
 	return r.next.RoundTrip(req)
