@@ -126,6 +126,14 @@ type proposedReader struct {
 }
 
 func (r proposedReader) Get(ctx context.Context, key client.ObjectKey, obj client.Object, options ...client.GetOption) error {
+	if revision, ok := obj.(*v1.CompositionRevision); ok {
+		err := r.Reader.Get(ctx, key, obj, options...)
+		if c, isProposed := r.proposed[revision.Labels[v1.LabelCompositionName]]; isProposed && c.Object == nil {
+			// The garbage collector would delete the revision with its Composition.
+			return apierrors.NewNotFound(schema.GroupResource{Resource: "compositionrevisions"}, key.Name)
+		}
+		return err
+	}
 	into, isComposition := obj.(*v1.Composition)
 	c, isProposed := r.proposed[key.Name]
 	switch {

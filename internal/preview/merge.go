@@ -105,17 +105,15 @@ func asCreated(obj *unstructured.Unstructured) *unstructured.Unstructured {
 }
 
 // asRecreated is like asCreated for the successor of a stored object. If that is an XR, the successor
-// does not inherit its references and generated names, which would make it look restored.
+// does not inherit its references to generated names, which would make it look restored.
 func asRecreated(stored *unstructured.Unstructured) *unstructured.Unstructured {
 	obj := asCreated(&unstructured.Unstructured{Object: withoutStatus(stored)})
-	if !xr.RecordsNames(obj) {
-		return obj
+	for _, legacy := range []bool{false, true} {
+		if x := xr.New(obj, legacy); x.HasResourceRefs() && xr.RecordsNames(stored) {
+			x.SetResourceRefs(nil)
+		}
 	}
-	x := xr.New(obj, !xr.New(obj, false).HasResourceRefs())
-	x.SetResourceRefs(nil)
-	x.SetGeneratedNames(nil)
-	x.SetRestoreAfter(nil)
-	return x.Unstructured
+	return obj
 }
 
 // editable returns the object without server-set metadata, or nil. Only the top-level map and the
