@@ -52,7 +52,8 @@ func TestR7InventedKindsAffectOnlyTheirXR(t *testing.T) {
 	env.WaitSyncError(env.CreateXR(kind, "versions", specWithRefs(versions...)), "resourceRefs", "does not serve")
 	forbidden := map[string]any{"apiVersion": "v1", "kind": "PersistentVolumeClaim", "name": "x"}
 	env.WaitSyncError(env.CreateXR(kind, "forbidden", specWithRefs(forbidden)), "forbidden to list")
-	// The annotation makes the XR keep its reference, as after a restore.
+	// The annotation makes the XR keep its reference, as after an approved restore.
+	env.ApproveRestore(kind)
 	retained := env.Object(kind, "retained")
 	retained.Object["spec"] = specWithRefs(kinds[0])
 	retained.SetAnnotations(map[string]string{v1.AnnotationGeneratedNames: `{"later":"x0"}`})
