@@ -70,8 +70,9 @@ func (r *Reconcile) FlushParents(before time.Time) (waiting bool) {
 
 // upstreamReferences returns the object and its references, followed by those of its ancestors.
 func (c *Controller) upstreamReferences(key types.NamespacedName) []dependency.Reference {
-	var refs []dependency.Reference
-	for _, o := range c.lineage(key) {
+	lineage := c.lineage(key)
+	refs := make([]dependency.Reference, 0, len(lineage))
+	for _, o := range lineage {
 		refs = append(refs, dependency.Reference{GVK: o.controller.kind, Namespace: o.key.Namespace, Name: o.key.Name})
 		refs = append(refs, o.controller.tracker.References(o.key)...)
 	}

@@ -82,7 +82,8 @@ type fetchingDecoder struct {
 
 // Decode implements watch.Decoder.
 func (d *fetchingDecoder) Decode() (watch.EventType, runtime.Object, error) {
-	event, open := watch.Event{}, true
+	var event watch.Event
+	var open bool
 	if d.first != nil {
 		event, d.first = *d.first, nil
 	} else if event, open = <-d.source.ResultChan(); !open {
