@@ -85,7 +85,7 @@ const (
 	dryRunOutput = "(server dry run)"
 )
 
-// X8.
+// X8. Denials are awaited, because the webhook only warns while an XR of any test is new.
 func TestDenyCoversComposedResources(t *testing.T) {
 	denyDeletions(parallelEnv(t))
 
@@ -121,7 +121,7 @@ func TestDenyCoversComposedResources(t *testing.T) {
 		alice := env.declare(appKind, "alice", "$APP, resources: {"+nestedLimits+"}")
 		s := env.share()
 		s.Eventually("a denial", s.deletion(fmt.Sprintf("composes an object of kind LimitRange that is required by App %s/bob", s.Namespace), aliceApp))
-		s.expect(s.deletion(deniedOutput, "apps."+framework.Group+"/nested"))
+		s.Eventually("a denial", s.deletion(deniedOutput, "apps."+framework.Group+"/nested"))
 		s.expect(s.deletion(dryRunOutput, aliceApp, "--cascade=orphan"))
 
 		// The garbage collector deletes the nested XR and its resource, which have no annotation.
@@ -138,7 +138,7 @@ func TestDenyCoversComposedResources(t *testing.T) {
 		s := env.share()
 		command := []string{"delete", "teams." + framework.Group + "/alice", "-n", other.Namespace, "--dry-run=server", "--cascade=orphan"}
 		s.Eventually("a denial", s.prints(deniedOutput, command...))
-		s.expect(s.prints(deniedOutput, "delete", "namespace", other.Namespace, "--dry-run=server"))
+		s.Eventually("a denial", s.prints(deniedOutput, "delete", "namespace", other.Namespace, "--dry-run=server"))
 		s.Delete(s.bob)
 		s.Eventually("the deletion to be allowed", s.prints(dryRunOutput, command...))
 	})
