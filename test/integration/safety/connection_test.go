@@ -7,6 +7,7 @@ package safety
 
 import (
 	"encoding/base64"
+	"slices"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
@@ -147,9 +148,13 @@ func TestComposedSecretKeepsKeysThatLeaveStringData(t *testing.T) {
 
 	t.Log("A binary key without an owner, as after a restore, stays too")
 	env.patch(env.plainSecret("login", nil), `{"data":{"key":"/w=="}}`)
-	env.patch(env.plainSecret("login", nil), `{"metadata":{"managedFields":[{}]}}`)
 	env.patch(composite, `{"spec":{"secret":{"data":{"host":"MQ=="}}}}`)
 	env.waitSecretData(map[string]string{"password": "only", "user": "bob", "key": "\xff", "host": "1"}, "login")
+	framework.Update(env.Env, env.plainSecret("login", nil), func(s *corev1.Secret) {
+		s.ManagedFields = slices.DeleteFunc(s.ManagedFields, func(e metav1.ManagedFieldsEntry) bool {
+			return e.Operation != metav1.ManagedFieldsOperationApply
+		})
+	})
 	env.patch(composite, `{"spec":{"secret":{"data":null}}}`)
 	env.waitSecretData(map[string]string{"password": "only", "user": "bob", "key": "\xff"}, "login")
 }
