@@ -13,6 +13,7 @@ import (
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/client-go/discovery"
@@ -47,9 +48,7 @@ func (c *cluster) export() backup {
 			objects, err := c.list(gvk)
 			framework.Must(c.t, err)
 			for _, o := range objects {
-				managers := o.GetManagedFields()
-				builtIn := len(managers) > 0 && (managers[0].Manager == "kube-apiserver" || strings.HasPrefix(managers[0].Manager, "api-priority"))
-				if !builtIn && !strings.HasPrefix(o.GetNamespace(), "kube-") {
+				if !slices.ContainsFunc(o.GetManagedFields(), isBuiltInWriter) && !strings.HasPrefix(o.GetNamespace(), "kube-") {
 					all = append(all, &o)
 				}
 			}
@@ -57,6 +56,12 @@ func (c *cluster) export() backup {
 	}
 	slices.SortFunc(all, func(a, b *unstructured.Unstructured) int { return strings.Compare(keyOf(a), keyOf(b)) })
 	return all
+}
+
+// isBuiltInWriter reports whether the API server wrote more than an object's status. It writes the
+// status of every FlowSchema, and the order of managedFields depends on timestamps.
+func isBuiltInWriter(entry metav1.ManagedFieldsEntry) bool {
+	return entry.Subresource == "" && (entry.Manager == "kube-apiserver" || strings.HasPrefix(entry.Manager, "api-priority"))
 }
 
 func (b backup) split(matches func(*unstructured.Unstructured) bool) (matching, others backup) {
