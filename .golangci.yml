@@ -218,11 +218,11 @@ linters:
             - sigs.k8s.io/
             - github.com/crosswatch-io/crosswatch/api/
             - github.com/crosswatch-io/crosswatch/internal/apierror$
-            - github.com/crosswatch-io/crosswatch/internal/breaker$
+            - github.com/crosswatch-io/crosswatch/internal/engine/breaker$
             - github.com/crosswatch-io/crosswatch/internal/dependency$
             - github.com/crosswatch-io/crosswatch/internal/jsonhash$
-            - github.com/crosswatch-io/crosswatch/internal/store$
-            - github.com/crosswatch-io/crosswatch/internal/watch$
+            - github.com/crosswatch-io/crosswatch/internal/engine/store$
+            - github.com/crosswatch-io/crosswatch/internal/engine/watch$
         query:
           list-mode: strict
           files: ["**/internal/query/**", "!$test"]
@@ -236,16 +236,16 @@ linters:
             - github.com/crosswatch-io/crosswatch/internal/dependency$
             - github.com/crosswatch-io/crosswatch/internal/history$
             - github.com/crosswatch-io/crosswatch/internal/shard$
-            - github.com/crosswatch-io/crosswatch/internal/store$
+            - github.com/crosswatch-io/crosswatch/internal/engine/store$
         storepolicy:
           list-mode: strict
-          files: ["**/internal/storepolicy/**", "!$test"]
+          files: ["**/internal/engine/storepolicy/**", "!$test"]
           allow:
             - $gostd
             - k8s.io/apimachinery/
             - github.com/crosswatch-io/crosswatch/api/
             - github.com/crosswatch-io/crosswatch/internal/changefilter$
-            - github.com/crosswatch-io/crosswatch/internal/store$
+            - github.com/crosswatch-io/crosswatch/internal/engine/store$
             - github.com/crosswatch-io/crosswatch/internal/validation$
         validation:
           list-mode: strict
@@ -314,7 +314,7 @@ linters:
         # Layer 4: I/O.
         watch:
           list-mode: strict
-          files: ["**/internal/watch/**", "!$test"]
+          files: ["**/internal/engine/watch/**", "!$test"]
           allow:
             - $gostd
             - github.com/go-logr/
@@ -327,10 +327,10 @@ linters:
             - github.com/crosswatch-io/crosswatch/internal/apierror$
             - github.com/crosswatch-io/crosswatch/internal/dependency$
             - github.com/crosswatch-io/crosswatch/internal/jsonhash$
-            - github.com/crosswatch-io/crosswatch/internal/store$
+            - github.com/crosswatch-io/crosswatch/internal/engine/store$
         store:
           list-mode: strict
-          files: ["**/internal/store/**", "!$test"]
+          files: ["**/internal/engine/store/**", "!$test"]
           allow:
             - $gostd
             - github.com/fxamacker/cbor/
@@ -367,7 +367,7 @@ linters:
             - github.com/crosswatch-io/crosswatch/internal/history$
             - github.com/crosswatch-io/crosswatch/internal/jsonhash$
             - github.com/crosswatch-io/crosswatch/internal/pipeline$
-            - github.com/crosswatch-io/crosswatch/internal/store$
+            - github.com/crosswatch-io/crosswatch/internal/engine/store$
             - github.com/crosswatch-io/crosswatch/internal/xr$
         clients:
           list-mode: strict
@@ -462,9 +462,9 @@ linters:
             - "!**/internal/engine/**"
             - "!**/internal/query/**"
             - "!**/internal/validation/**"
-            - "!**/internal/watch/**"
-            - "!**/internal/store/**"
-            - "!**/internal/storepolicy/**"
+            - "!**/internal/engine/watch/**"
+            - "!**/internal/engine/store/**"
+            - "!**/internal/engine/storepolicy/**"
             - "!**/internal/function/**"
             - "!**/internal/history/**"
             - "!**/internal/tracing/**"
@@ -520,7 +520,7 @@ linters:
         # The breaker receives the time as an argument: no client, goroutine, clock or logger.
         breaker:
           list-mode: strict
-          files: ["**/internal/breaker/**", "!$test"]
+          files: ["**/internal/engine/breaker/**", "!$test"]
           allow:
             - $gostd
             - k8s.io/apimachinery/pkg/runtime/schema$

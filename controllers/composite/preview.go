@@ -21,10 +21,10 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/apply"
 	"github.com/crosswatch-io/crosswatch/internal/composer"
 	"github.com/crosswatch-io/crosswatch/internal/deletion"
+	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 	"github.com/crosswatch-io/crosswatch/internal/pipeline"
 	"github.com/crosswatch-io/crosswatch/internal/preview"
 	"github.com/crosswatch-io/crosswatch/internal/revision"
-	"github.com/crosswatch-io/crosswatch/internal/store"
 )
 
 // Preview runs the phases of an XR's reconcile in a sandbox. Of the config, it uses only Client,

@@ -25,9 +25,9 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/apply"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
+	"github.com/crosswatch-io/crosswatch/internal/engine/watch"
 	"github.com/crosswatch-io/crosswatch/internal/function"
 	"github.com/crosswatch-io/crosswatch/internal/revision"
-	"github.com/crosswatch-io/crosswatch/internal/watch"
 )
 
 // conflictRetryDelay gives the informer time to catch up after a conflict.

@@ -17,8 +17,8 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/composer"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
+	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 	"github.com/crosswatch-io/crosswatch/internal/jsonhash"
-	"github.com/crosswatch-io/crosswatch/internal/store"
 )
 
 // abandonedWriteDelay is the time allowed for an abandoned write to commit or fail. The API server

@@ -4,8 +4,8 @@
 package composite
 
 import (
+	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 	"github.com/crosswatch-io/crosswatch/internal/pipeline"
-	"github.com/crosswatch-io/crosswatch/internal/store"
 )
 
 var _ pipeline.SharedReader = referenceReader{}

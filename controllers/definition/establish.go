@@ -18,8 +18,8 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
+	"github.com/crosswatch-io/crosswatch/internal/engine/watch"
 	"github.com/crosswatch-io/crosswatch/internal/validation"
-	"github.com/crosswatch-io/crosswatch/internal/watch"
 )
 
 // Crosswatch-specific reasons for the Established and Offered conditions.

@@ -16,8 +16,8 @@ import (
 	watchv1alpha1 "github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
+	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 	"github.com/crosswatch-io/crosswatch/internal/protection"
-	"github.com/crosswatch-io/crosswatch/internal/store"
 )
 
 // watched gives access to an object whose changes enqueue the Usage. The object need not exist.

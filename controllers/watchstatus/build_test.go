@@ -18,8 +18,8 @@ import (
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
-	"github.com/crosswatch-io/crosswatch/internal/store"
-	"github.com/crosswatch-io/crosswatch/internal/watch"
+	"github.com/crosswatch-io/crosswatch/internal/engine/store"
+	"github.com/crosswatch-io/crosswatch/internal/engine/watch"
 )
 
 // maxObject is the size limit of an object, far below etcd's 1.5 MiB.

@@ -15,7 +15,7 @@ import (
 
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
-	"github.com/crosswatch-io/crosswatch/internal/watch"
+	"github.com/crosswatch-io/crosswatch/internal/engine/watch"
 )
 
 // maxNamed limits the XRDs or kinds listed in a condition message. Messages contain no counts,

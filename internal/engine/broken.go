@@ -8,7 +8,7 @@ package engine
 import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
-	"github.com/crosswatch-io/crosswatch/internal/store"
+	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 )
 
 // This file deliberately violates record-before-read, to prove that the soak test detects it.

@@ -12,7 +12,7 @@ import (
 	"k8s.io/client-go/metadata"
 	ctrl "sigs.k8s.io/controller-runtime"
 
-	"github.com/crosswatch-io/crosswatch/internal/store"
+	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 )
 
 // clients access kinds that are known only at runtime. They share the manager's HTTP client.

@@ -16,7 +16,7 @@ import (
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/leaderelection/resourcelock"
 
-	"github.com/crosswatch-io/crosswatch/internal/store"
+	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 )
 
 func TestFenceClosesBeforeLeaseExpiresAndStaysClosed(t *testing.T) {

@@ -24,8 +24,8 @@ import (
 
 	extv1alpha1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/controllers/managed"
+	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 	"github.com/crosswatch-io/crosswatch/internal/function"
-	"github.com/crosswatch-io/crosswatch/internal/store"
 )
 
 // reconciliationTimeout frees a worker whose API request never returns. It leaves room for a

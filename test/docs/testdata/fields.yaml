@@ -557,7 +557,7 @@
   - status.runningOperationRefs.name
 
 # WatchPolicies
-- test: internal/storepolicy.TestReactToFiltersChangesOfTheSelectedKind
+- test: internal/engine/storepolicy.TestReactToFiltersChangesOfTheSelectedKind
   fields:
   - WatchPolicy.spec.kinds.group
   - WatchPolicy.spec.kinds.kind
@@ -620,7 +620,7 @@
   - WatchPolicy.status.shards.reads.evictions
   - WatchPolicy.status.shards.reads.cachedBytes
 # The first test covers the conversion to a store.Policy, and the others cover its effect.
-- test: internal/storepolicy.TestCompileCopiesSettings
+- test: internal/engine/storepolicy.TestCompileCopiesSettings
   fields:
   - WatchPolicy.spec.retain
   - WatchPolicy.spec.cacheBytes
@@ -628,10 +628,10 @@
   - WatchPolicy.spec.namespaces
   - WatchPolicy.spec.selector.matchLabels
   - WatchPolicy.spec.selector.matchFields
-- test: internal/store.TestProjectedRetainsFields
+- test: internal/engine/store.TestProjectedRetainsFields
   fields:
   - WatchPolicy.spec.retain
-- test: internal/store.TestObjectCacheIsBounded
+- test: internal/engine/store.TestObjectCacheIsBounded
   fields:
   - WatchPolicy.spec.cacheBytes
 - test: internal/engine.TestMinIntervalCoalescesChanges

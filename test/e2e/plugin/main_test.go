@@ -23,7 +23,7 @@ import (
 
 	"github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/cmd/crosswatch/app"
-	"github.com/crosswatch-io/crosswatch/internal/breaker"
+	"github.com/crosswatch-io/crosswatch/internal/engine/breaker"
 	"github.com/crosswatch-io/crosswatch/internal/query/queryclient"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 )

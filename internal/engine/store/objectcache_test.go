@@ -24,7 +24,7 @@ import (
 	"k8s.io/client-go/dynamic"
 	"pgregory.net/rapid"
 
-	"github.com/crosswatch-io/crosswatch/internal/store"
+	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 )
 
 // fakeResource is an in-memory client for one kind. Each object's data holds its resource version.

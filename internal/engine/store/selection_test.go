@@ -6,7 +6,7 @@ package store_test
 import (
 	"testing"
 
-	"github.com/crosswatch-io/crosswatch/internal/store"
+	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 )
 
 // A requirement outside the selection must fail rather than return an empty result.
