@@ -203,7 +203,7 @@ linters:
             - github.com/crosswatch-io/crosswatch/internal/jsonhash$
             - github.com/crosswatch-io/crosswatch/internal/openapi$
             - github.com/crosswatch-io/crosswatch/internal/pipeline$
-            - github.com/crosswatch-io/crosswatch/internal/render$
+            - github.com/crosswatch-io/crosswatch/internal/composer/render$
             - github.com/crosswatch-io/crosswatch/internal/xr$
         engine:
           list-mode: strict
@@ -284,8 +284,8 @@ linters:
             - github.com/crosswatch-io/crosswatch/internal/manifest$
             - github.com/crosswatch-io/crosswatch/internal/openapi/document$
             - github.com/crosswatch-io/crosswatch/internal/pipeline$
-            - github.com/crosswatch-io/crosswatch/internal/render$
-            - github.com/crosswatch-io/crosswatch/internal/revision$
+            - github.com/crosswatch-io/crosswatch/internal/composer/render$
+            - github.com/crosswatch-io/crosswatch/internal/composer/revision$
             - github.com/crosswatch-io/crosswatch/internal/xcrd$
             - github.com/crosswatch-io/crosswatch/internal/xr$
         operationset:
@@ -307,7 +307,7 @@ linters:
             - github.com/crosswatch-io/crosswatch/api/
             - github.com/crosswatch-io/crosswatch/internal/operationspec$
             - github.com/crosswatch-io/crosswatch/internal/pkggraph$
-            - github.com/crosswatch-io/crosswatch/internal/revision$
+            - github.com/crosswatch-io/crosswatch/internal/composer/revision$
             - github.com/crosswatch-io/crosswatch/internal/schedule$
             - github.com/crosswatch-io/crosswatch/internal/xcrd$
             - github.com/crosswatch-io/crosswatch/internal/xr$
@@ -371,7 +371,7 @@ linters:
             - github.com/crosswatch-io/crosswatch/internal/xr$
         clients:
           list-mode: strict
-          files: ["**/internal/adopt/**", "**/internal/apply/**", "**/internal/deletion/**", "**/internal/openapi/**", "**/internal/protection/**", "!$test"]
+          files: ["**/internal/adopt/**", "**/internal/apply/**", "**/internal/composer/deletion/**", "**/internal/openapi/**", "**/internal/protection/**", "!$test"]
           allow:
             - $gostd
             - github.com/go-logr/
@@ -433,8 +433,8 @@ linters:
           files:
             - "**/internal/pipeline/**"
             - "**/internal/pkggraph/**"
-            - "**/internal/render/**"
-            - "**/internal/revision/**"
+            - "**/internal/composer/render/**"
+            - "**/internal/composer/revision/**"
             - "**/internal/schedule/**"
             - "**/internal/xcrd/**"
             - "!$test"
@@ -471,7 +471,7 @@ linters:
             - "!**/internal/inspect/**"
             - "!**/internal/adopt/**"
             - "!**/internal/apply/**"
-            - "!**/internal/deletion/**"
+            - "!**/internal/composer/deletion/**"
             - "!**/internal/offline/**"
             - "!**/internal/openapi/**"
             - "!**/internal/preview/**"
@@ -481,8 +481,8 @@ linters:
             - "!**/internal/pkggraph/**"
             - "!**/internal/pkglock/**"
             - "!**/internal/pkgreconcile/**"
-            - "!**/internal/render/**"
-            - "!**/internal/revision/**"
+            - "!**/internal/composer/render/**"
+            - "!**/internal/composer/revision/**"
             - "!**/internal/operationset/**"
             - "!**/internal/schedule/**"
             - "!**/internal/xcrd/**"

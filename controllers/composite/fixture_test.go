@@ -30,7 +30,7 @@ import (
 	watchv1alpha1 "github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/apply"
 	"github.com/crosswatch-io/crosswatch/internal/composer"
-	"github.com/crosswatch-io/crosswatch/internal/deletion"
+	"github.com/crosswatch-io/crosswatch/internal/composer/deletion"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
 	functioncache "github.com/crosswatch-io/crosswatch/internal/function/cache"

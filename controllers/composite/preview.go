@@ -20,11 +20,11 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/internal/apply"
 	"github.com/crosswatch-io/crosswatch/internal/composer"
-	"github.com/crosswatch-io/crosswatch/internal/deletion"
+	"github.com/crosswatch-io/crosswatch/internal/composer/deletion"
+	"github.com/crosswatch-io/crosswatch/internal/composer/revision"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 	"github.com/crosswatch-io/crosswatch/internal/pipeline"
 	"github.com/crosswatch-io/crosswatch/internal/preview"
-	"github.com/crosswatch-io/crosswatch/internal/revision"
 )
 
 // Preview runs the phases of an XR's reconcile in a sandbox. Of the config, it uses only Client,

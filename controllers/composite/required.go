@@ -13,7 +13,7 @@ import (
 
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
-	"github.com/crosswatch-io/crosswatch/internal/render"
+	"github.com/crosswatch-io/crosswatch/internal/composer/render"
 )
 
 // policyHold describes the undesired resources that WatchPolicies with "deletion: Deny" keep.

@@ -17,10 +17,10 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	"github.com/crosswatch-io/crosswatch/internal/composer"
-	"github.com/crosswatch-io/crosswatch/internal/deletion"
+	"github.com/crosswatch-io/crosswatch/internal/composer/deletion"
+	"github.com/crosswatch-io/crosswatch/internal/composer/render"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/event"
-	"github.com/crosswatch-io/crosswatch/internal/render"
 )
 
 // +kubebuilder:rbac:groups=crosswatch.io,resources=deletionbudgets,verbs=get;list;watch

@@ -21,10 +21,10 @@ import (
 	watchv1alpha1 "github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/apply"
+	"github.com/crosswatch-io/crosswatch/internal/composer/render"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	functioncache "github.com/crosswatch-io/crosswatch/internal/function/cache"
 	"github.com/crosswatch-io/crosswatch/internal/pipeline"
-	"github.com/crosswatch-io/crosswatch/internal/render"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 	"github.com/crosswatch-io/crosswatch/test/framework/fakeapi"
 )

@@ -18,9 +18,9 @@ import (
 
 	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
+	"github.com/crosswatch-io/crosswatch/internal/composer/render"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/history"
-	"github.com/crosswatch-io/crosswatch/internal/render"
 )
 
 // garbageCollect deletes the objects that are no longer desired, if the DeletionGate allows it.

@@ -7,10 +7,10 @@ import (
 	"context"
 
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
+	"github.com/crosswatch-io/crosswatch/internal/composer/render"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	functioncache "github.com/crosswatch-io/crosswatch/internal/function/cache"
 	"github.com/crosswatch-io/crosswatch/internal/pipeline"
-	"github.com/crosswatch-io/crosswatch/internal/render"
 )
 
 // Reasons of the warnings that the composer adds to Output.Results.

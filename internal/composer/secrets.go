@@ -9,9 +9,9 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/crosswatch-io/crosswatch/internal/composer/render"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/pipeline"
-	"github.com/crosswatch-io/crosswatch/internal/render"
 )
 
 var secretKind = corev1.SchemeGroupVersion.WithKind("Secret")

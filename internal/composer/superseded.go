@@ -9,8 +9,8 @@ import (
 	"slices"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	"github.com/crosswatch-io/crosswatch/internal/composer/render"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
-	"github.com/crosswatch-io/crosswatch/internal/render"
 )
 
 // markSuperseded annotates each superseded object once its successor exists, and removes the

@@ -15,7 +15,7 @@ import (
 
 	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
-	"github.com/crosswatch-io/crosswatch/internal/deletion"
+	"github.com/crosswatch-io/crosswatch/internal/composer/deletion"
 )
 
 // A cursor is the content of a continue token, and the only state that spans pages.

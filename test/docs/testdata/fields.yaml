@@ -214,7 +214,7 @@
 - case: XRs default to the revision selector of their XRD
   fields:
   - CompositeResourceDefinition.spec.defaultCompositionRevisionSelector
-- test: internal/revision.TestDefaultRevisionSelector
+- test: internal/composer/revision.TestDefaultRevisionSelector
   fields:
   - CompositeResourceDefinition.spec.defaultCompositionRevisionSelector
 - test: controllers/composite.TestFindComposition
@@ -249,7 +249,7 @@
   - RunFunctionResponse.results.target
 
 # Fields that the operator adds to XRs
-- test: internal/revision.TestSelect
+- test: internal/composer/revision.TestSelect
   fields:
   - XR.spec.compositionRevisionRef.name
   - XR.spec.compositionRevisionSelector.matchLabels
@@ -290,7 +290,7 @@
   - CompositionRevision.spec.mode
   - CompositionRevision.spec.compositeTypeRef.apiVersion
   - CompositionRevision.spec.compositeTypeRef.kind
-- test: internal/revision.TestCheckUsable
+- test: internal/composer/revision.TestCheckUsable
   fields:
   - CompositionRevision.status.conditions
 - case: writeConnectionSecretsToNamespace sets the connection Secret of an XR once
@@ -576,7 +576,7 @@
 - test: test/integration/safety.TestBudgetWithoutAnXRDIsReported
   fields:
   - DeletionBudget.status.conditions
-- test: internal/deletion.TestWindowSlidesButHoldPersists
+- test: internal/composer/deletion.TestWindowSlidesButHoldPersists
   fields:
   - DeletionBudget.spec.window
   - DeletionBudget.status.hold.since
