@@ -270,7 +270,7 @@ linters:
             - github.com/crosswatch-io/crosswatch/internal/xpkg$
         offline:
           list-mode: strict
-          files: ["**/internal/offline/**", "!$test"]
+          files: ["**/internal/plugin/offline/**", "!$test"]
           allow:
             - $gostd
             - github.com/google/uuid$
@@ -281,7 +281,7 @@ linters:
             - k8s.io/utils/
             - github.com/crosswatch-io/crosswatch/api/
             - github.com/crosswatch-io/crosswatch/internal/dependency$
-            - github.com/crosswatch-io/crosswatch/internal/manifest$
+            - github.com/crosswatch-io/crosswatch/internal/plugin/manifest$
             - github.com/crosswatch-io/crosswatch/internal/openapi/document$
             - github.com/crosswatch-io/crosswatch/internal/pipeline$
             - github.com/crosswatch-io/crosswatch/internal/composer/render$
@@ -300,7 +300,7 @@ linters:
             - github.com/crosswatch-io/crosswatch/internal/event$
         preflight:
           list-mode: strict
-          files: ["**/internal/preflight/**", "!$test"]
+          files: ["**/internal/plugin/preflight/**", "!$test"]
           allow:
             - $gostd
             - k8s.io/
@@ -472,11 +472,11 @@ linters:
             - "!**/internal/adopt/**"
             - "!**/internal/apply/**"
             - "!**/internal/composer/deletion/**"
-            - "!**/internal/offline/**"
+            - "!**/internal/plugin/offline/**"
             - "!**/internal/openapi/**"
             - "!**/internal/preview/**"
             - "!**/internal/protection/**"
-            - "!**/internal/preflight/**"
+            - "!**/internal/plugin/preflight/**"
             - "!**/internal/pipeline/**"
             - "!**/internal/pkggraph/**"
             - "!**/internal/pkglock/**"

@@ -15,7 +15,7 @@ import (
 	utilruntime "k8s.io/apimachinery/pkg/util/runtime"
 
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/cli"
-	"github.com/crosswatch-io/crosswatch/internal/preflight"
+	"github.com/crosswatch-io/crosswatch/internal/plugin/preflight"
 )
 
 type command struct {

@@ -22,7 +22,7 @@ import (
 	"k8s.io/cli-runtime/pkg/genericiooptions"
 
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/cli"
-	"github.com/crosswatch-io/crosswatch/internal/manifest"
+	"github.com/crosswatch-io/crosswatch/internal/plugin/manifest"
 	"github.com/crosswatch-io/crosswatch/test/framework/golden"
 )
 

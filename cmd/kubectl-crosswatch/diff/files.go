@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/crosswatch-io/crosswatch/internal/manifest"
+	"github.com/crosswatch-io/crosswatch/internal/plugin/manifest"
 )
 
 // addPath adds the objects that "kubectl apply -f" would read from the path to the request.

@@ -16,7 +16,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/cli"
-	"github.com/crosswatch-io/crosswatch/internal/offline"
+	"github.com/crosswatch-io/crosswatch/internal/plugin/offline"
 )
 
 type options struct {

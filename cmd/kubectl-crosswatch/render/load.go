@@ -18,8 +18,8 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
-	"github.com/crosswatch-io/crosswatch/internal/manifest"
-	"github.com/crosswatch-io/crosswatch/internal/offline"
+	"github.com/crosswatch-io/crosswatch/internal/plugin/manifest"
+	"github.com/crosswatch-io/crosswatch/internal/plugin/offline"
 )
 
 func (o *options) loadComposite(xrPath, compositionPath string) (*offline.Composite, error) {

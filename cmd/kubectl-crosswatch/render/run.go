@@ -17,8 +17,8 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	"github.com/crosswatch-io/crosswatch/internal/function"
-	"github.com/crosswatch-io/crosswatch/internal/function/local"
-	"github.com/crosswatch-io/crosswatch/internal/offline"
+	"github.com/crosswatch-io/crosswatch/internal/plugin/docker"
+	"github.com/crosswatch-io/crosswatch/internal/plugin/offline"
 )
 
 // A renderer is an XR or an Operation.
@@ -47,7 +47,7 @@ func (o *options) run(ctx context.Context, subject renderer, functionsPath strin
 }
 
 func (o *options) render(ctx context.Context, subject renderer, env offline.Environment, functions map[string]*pkgv1.Function) (*offline.Output, error) {
-	runner := &local.Runtime{Network: o.network}
+	runner := &docker.Runtime{Network: o.network}
 	defer func() {
 		if err := runner.Stop(ctx); err != nil {
 			o.Warnf("cannot clean up a function's container: %v", err)

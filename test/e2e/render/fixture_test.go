@@ -32,7 +32,7 @@ import (
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	operatorapp "github.com/crosswatch-io/crosswatch/cmd/crosswatch/app"
 	"github.com/crosswatch-io/crosswatch/examples/scheduler/function/scheduler"
-	"github.com/crosswatch-io/crosswatch/internal/manifest"
+	"github.com/crosswatch-io/crosswatch/internal/plugin/manifest"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/controlplane"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions"

@@ -22,7 +22,7 @@ import (
 
 	opsv1alpha1 "github.com/crosswatch-io/crosswatch/api/ops/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/app"
-	"github.com/crosswatch-io/crosswatch/internal/manifest"
+	"github.com/crosswatch-io/crosswatch/internal/plugin/manifest"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"

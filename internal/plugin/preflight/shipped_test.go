@@ -25,7 +25,7 @@ func readFile(t *testing.T, path string) string {
 }
 
 func TestShippedVersionsMatchCRDs(t *testing.T) {
-	paths, err := filepath.Glob("../../config/crd/bases/*.crossplane.io_*.yaml")
+	paths, err := filepath.Glob("../../../config/crd/bases/*.crossplane.io_*.yaml")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -46,7 +46,7 @@ func TestShippedVersionsMatchCRDs(t *testing.T) {
 
 func TestShippedRulesMatchRoles(t *testing.T) {
 	var want []rbacv1.PolicyRule
-	for document := range strings.SplitSeq(readFile(t, "../../config/components/common-kinds/role.yaml"), "\n---\n") {
+	for document := range strings.SplitSeq(readFile(t, "../../../config/components/common-kinds/role.yaml"), "\n---\n") {
 		var role rbacv1.ClusterRole
 		if err := yaml.Unmarshal([]byte(document), &role); err != nil {
 			t.Fatal(err)
@@ -59,7 +59,7 @@ func TestShippedRulesMatchRoles(t *testing.T) {
 }
 
 func TestChecksAndRecommendedFlagsAreDocumented(t *testing.T) {
-	checks, flags := readFile(t, "../../docs/check.md"), readFile(t, "../../docs/flags.md")
+	checks, flags := readFile(t, "../../../docs/check.md"), readFile(t, "../../../docs/flags.md")
 	for _, check := range Checks() {
 		if !strings.Contains(checks, "| `"+string(check)+"` |") {
 			t.Errorf("docs/check.md does not describe %s", check)

@@ -1,9 +1,9 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package local runs functions outside a cluster, as the render.crossplane.io annotations of their
+// Package docker runs functions outside a cluster, as the render.crossplane.io annotations of their
 // Function manifests specify.
-package local
+package docker
 
 import (
 	"cmp"

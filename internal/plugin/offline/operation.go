@@ -19,8 +19,8 @@ import (
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	opsv1alpha1 "github.com/crosswatch-io/crosswatch/api/ops/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/composer/render"
-	"github.com/crosswatch-io/crosswatch/internal/manifest"
 	"github.com/crosswatch-io/crosswatch/internal/pipeline"
+	"github.com/crosswatch-io/crosswatch/internal/plugin/manifest"
 )
 
 // ErrNotOperation means that NewOperation received another kind.
