@@ -198,11 +198,11 @@ linters:
             - github.com/crosswatch-io/crosswatch/internal/apierror$
             - github.com/crosswatch-io/crosswatch/internal/apply$
             - github.com/crosswatch-io/crosswatch/internal/dependency$
-            - github.com/crosswatch-io/crosswatch/internal/function/cache$
+            - github.com/crosswatch-io/crosswatch/internal/function/runner$
             - github.com/crosswatch-io/crosswatch/internal/history$
             - github.com/crosswatch-io/crosswatch/internal/jsonhash$
-            - github.com/crosswatch-io/crosswatch/internal/openapi$
-            - github.com/crosswatch-io/crosswatch/internal/pipeline$
+            - github.com/crosswatch-io/crosswatch/internal/function/openapi$
+            - github.com/crosswatch-io/crosswatch/internal/function/pipeline$
             - github.com/crosswatch-io/crosswatch/internal/composer/render$
             - github.com/crosswatch-io/crosswatch/internal/xr$
         engine:
@@ -282,8 +282,8 @@ linters:
             - github.com/crosswatch-io/crosswatch/api/
             - github.com/crosswatch-io/crosswatch/internal/dependency$
             - github.com/crosswatch-io/crosswatch/internal/plugin/manifest$
-            - github.com/crosswatch-io/crosswatch/internal/openapi/document$
-            - github.com/crosswatch-io/crosswatch/internal/pipeline$
+            - github.com/crosswatch-io/crosswatch/internal/function/openapi/document$
+            - github.com/crosswatch-io/crosswatch/internal/function/pipeline$
             - github.com/crosswatch-io/crosswatch/internal/composer/render$
             - github.com/crosswatch-io/crosswatch/internal/composer/revision$
             - github.com/crosswatch-io/crosswatch/internal/xcrd$
@@ -349,7 +349,7 @@ linters:
             - github.com/crosswatch-io/crosswatch/internal/xr$
         function:
           list-mode: strict
-          files: ["**/internal/function/**", "**/internal/inspect/**", "!$test"]
+          files: ["**/internal/function/**", "**/internal/function/inspect/**", "!$test"]
           allow:
             - $gostd
             - github.com/go-logr/
@@ -366,12 +366,12 @@ linters:
             - github.com/crosswatch-io/crosswatch/internal/function$
             - github.com/crosswatch-io/crosswatch/internal/history$
             - github.com/crosswatch-io/crosswatch/internal/jsonhash$
-            - github.com/crosswatch-io/crosswatch/internal/pipeline$
+            - github.com/crosswatch-io/crosswatch/internal/function/pipeline$
             - github.com/crosswatch-io/crosswatch/internal/engine/store$
             - github.com/crosswatch-io/crosswatch/internal/xr$
         clients:
           list-mode: strict
-          files: ["**/internal/adopt/**", "**/internal/apply/**", "**/internal/composer/deletion/**", "**/internal/openapi/**", "**/internal/protection/**", "!$test"]
+          files: ["**/internal/adopt/**", "**/internal/apply/**", "**/internal/composer/deletion/**", "**/internal/function/openapi/**", "**/internal/protection/**", "!$test"]
           allow:
             - $gostd
             - github.com/go-logr/
@@ -386,8 +386,8 @@ linters:
             - github.com/crosswatch-io/crosswatch/internal/dependency$
             - github.com/crosswatch-io/crosswatch/internal/history$
             - github.com/crosswatch-io/crosswatch/internal/jsonhash$
-            - github.com/crosswatch-io/crosswatch/internal/openapi/document$
-            - github.com/crosswatch-io/crosswatch/internal/pipeline$
+            - github.com/crosswatch-io/crosswatch/internal/function/openapi/document$
+            - github.com/crosswatch-io/crosswatch/internal/function/pipeline$
             - github.com/crosswatch-io/crosswatch/internal/xr$
         telemetry:
           list-mode: strict
@@ -431,7 +431,7 @@ linters:
         logic:
           list-mode: strict
           files:
-            - "**/internal/pipeline/**"
+            - "**/internal/function/pipeline/**"
             - "**/internal/pkggraph/**"
             - "**/internal/composer/render/**"
             - "**/internal/composer/revision/**"
@@ -451,7 +451,7 @@ linters:
             - github.com/crosswatch-io/crosswatch/internal/apierror$
             - github.com/crosswatch-io/crosswatch/internal/dependency$
             - github.com/crosswatch-io/crosswatch/internal/jsonhash$
-            - github.com/crosswatch-io/crosswatch/internal/pipeline$
+            - github.com/crosswatch-io/crosswatch/internal/function/pipeline$
             - github.com/crosswatch-io/crosswatch/internal/xr$
         # Layer 6. A new package under internal/ belongs here until it is assigned a layer.
         base:
@@ -468,16 +468,16 @@ linters:
             - "!**/internal/function/**"
             - "!**/internal/history/**"
             - "!**/internal/tracing/**"
-            - "!**/internal/inspect/**"
+            - "!**/internal/function/inspect/**"
             - "!**/internal/adopt/**"
             - "!**/internal/apply/**"
             - "!**/internal/composer/deletion/**"
             - "!**/internal/plugin/offline/**"
-            - "!**/internal/openapi/**"
+            - "!**/internal/function/openapi/**"
             - "!**/internal/preview/**"
             - "!**/internal/protection/**"
             - "!**/internal/plugin/preflight/**"
-            - "!**/internal/pipeline/**"
+            - "!**/internal/function/pipeline/**"
             - "!**/internal/pkggraph/**"
             - "!**/internal/pkglock/**"
             - "!**/internal/pkgreconcile/**"

@@ -16,8 +16,8 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
-	functioncache "github.com/crosswatch-io/crosswatch/internal/function/cache"
-	"github.com/crosswatch-io/crosswatch/internal/pipeline"
+	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
+	functionrunner "github.com/crosswatch-io/crosswatch/internal/function/runner"
 )
 
 // controllerAdapter adapts an engine.Controller to xrController.
@@ -25,7 +25,7 @@ type controllerAdapter struct {
 	*engine.Controller
 
 	barrier    *writeBarrier
-	selections *functioncache.Selections
+	selections *functionrunner.Selections
 }
 
 var _ xrController = controllerAdapter{}
@@ -54,7 +54,7 @@ type handleAdapter struct {
 	*engine.Reconcile
 
 	barrier    *writeBarrier
-	selections *functioncache.Selections
+	selections *functionrunner.Selections
 }
 
 func (h handleAdapter) Require(ctx context.Context, r dependency.Requirement) (pipeline.Reader, error) {

@@ -18,7 +18,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/apply"
 	"github.com/crosswatch-io/crosswatch/internal/composer"
 	"github.com/crosswatch-io/crosswatch/internal/composer/deletion"
-	functioncache "github.com/crosswatch-io/crosswatch/internal/function/cache"
+	functionrunner "github.com/crosswatch-io/crosswatch/internal/function/runner"
 	"github.com/crosswatch-io/crosswatch/internal/history"
 )
 
@@ -43,7 +43,7 @@ type Config struct {
 	Events  events.EventRecorder
 	Clock   clock.PassiveClock
 	// Selections shares encoded required resources between XRs.
-	Selections *functioncache.Selections
+	Selections *functionrunner.Selections
 	// History records reconciles, unless it is zero.
 	History history.Recorder
 	// Claim returns a cached claim of the XRD, or nil.

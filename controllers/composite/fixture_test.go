@@ -33,8 +33,8 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/composer/deletion"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
-	functioncache "github.com/crosswatch-io/crosswatch/internal/function/cache"
-	"github.com/crosswatch-io/crosswatch/internal/pipeline"
+	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
+	functionrunner "github.com/crosswatch-io/crosswatch/internal/function/runner"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 	"github.com/crosswatch-io/crosswatch/test/framework/fakeapi"
 	"github.com/crosswatch-io/crosswatch/test/framework/sample"
@@ -249,7 +249,7 @@ func (o *fakeObjects) Epoch() uint64                         { return 1 }
 func (o *fakeObjects) Namespaced() bool                      { return true }
 
 // Run implements composer.StepRunner; each step requires all clusters.
-func (f *fixture) Run(ctx context.Context, step functioncache.Step) (*pipeline.StepResult, error) {
+func (f *fixture) Run(ctx context.Context, step functionrunner.Step) (*pipeline.StepResult, error) {
 	f.calls++
 	clusters := dependency.Requirement{Step: step.Name, Name: "clusters", Reference: dependency.Reference{
 		GVK: schema.GroupVersionKind{Group: "example.org", Version: "v1", Kind: "Cluster"},

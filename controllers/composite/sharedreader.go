@@ -5,7 +5,7 @@ package composite
 
 import (
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
-	"github.com/crosswatch-io/crosswatch/internal/pipeline"
+	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
 )
 
 var _ pipeline.SharedReader = referenceReader{}

@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
-	"github.com/crosswatch-io/crosswatch/internal/inspect"
+	"github.com/crosswatch-io/crosswatch/internal/function/inspect"
 )
 
 // minSecretLength exempts values such as "true" or a port number, which also occur by coincidence.

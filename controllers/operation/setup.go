@@ -26,7 +26,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/apply"
 	"github.com/crosswatch-io/crosswatch/internal/event"
 	"github.com/crosswatch-io/crosswatch/internal/function"
-	"github.com/crosswatch-io/crosswatch/internal/pipeline"
+	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
 )
 
 // +kubebuilder:rbac:groups=ops.crossplane.io,resources=operations,verbs=get;list;watch;create;delete,roleName=crosswatch-operations

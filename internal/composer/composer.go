@@ -20,8 +20,8 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/apply"
 	"github.com/crosswatch-io/crosswatch/internal/composer/render"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
-	functioncache "github.com/crosswatch-io/crosswatch/internal/function/cache"
-	"github.com/crosswatch-io/crosswatch/internal/pipeline"
+	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
+	functionrunner "github.com/crosswatch-io/crosswatch/internal/function/runner"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
@@ -38,7 +38,7 @@ type Objects interface {
 // A Recorder records a dependency of an XR and starts the kind's watch before it returns a reader.
 // If the watch fails, the error is an *apierror.WatchError and the dependency is still recorded.
 type Recorder interface {
-	functioncache.SeedSource
+	functionrunner.SeedSource
 	Require(ctx context.Context, r dependency.Requirement) (pipeline.Reader, error)
 	Depend(ctx context.Context, composed dependency.Reference) (Objects, error)
 	// Probe returns the version in which to watch the reference's kind, or "" if it is not served.
@@ -58,7 +58,7 @@ type Recorder interface {
 
 // A StepRunner calls a step's function until its requirements are satisfied.
 type StepRunner interface {
-	Run(ctx context.Context, step functioncache.Step) (*pipeline.StepResult, error)
+	Run(ctx context.Context, step functionrunner.Step) (*pipeline.StepResult, error)
 	// Evict drops the XR's cached responses. It may be called concurrently.
 	Evict(xr types.UID)
 	// Forget drops all state of a deleted XR.

@@ -23,8 +23,8 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/apply"
 	"github.com/crosswatch-io/crosswatch/internal/composer/render"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
-	functioncache "github.com/crosswatch-io/crosswatch/internal/function/cache"
-	"github.com/crosswatch-io/crosswatch/internal/pipeline"
+	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
+	functionrunner "github.com/crosswatch-io/crosswatch/internal/function/runner"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 	"github.com/crosswatch-io/crosswatch/test/framework/fakeapi"
 )
@@ -154,7 +154,7 @@ func (f *fixture) writes() []string {
 }
 
 // Run implements StepRunner.
-func (f *fixture) Run(_ context.Context, step functioncache.Step) (*pipeline.StepResult, error) {
+func (f *fixture) Run(_ context.Context, step functionrunner.Step) (*pipeline.StepResult, error) {
 	f.recorded = append(f.recorded, "run "+step.Name)
 	return &pipeline.StepResult{Response: f.respond[step.Name](roundTrip(step.Request)), Requirements: step.Bootstrap}, nil
 }

@@ -9,8 +9,8 @@ import (
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	"github.com/crosswatch-io/crosswatch/internal/composer/render"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
-	functioncache "github.com/crosswatch-io/crosswatch/internal/function/cache"
-	"github.com/crosswatch-io/crosswatch/internal/pipeline"
+	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
+	functionrunner "github.com/crosswatch-io/crosswatch/internal/function/runner"
 )
 
 // Reasons of the warnings that the composer adds to Output.Results.
@@ -33,7 +33,7 @@ func (s *scope) runPipeline(ctx context.Context) error {
 
 // RunStep implements pipeline.StepRunner with the XR's cached responses and seeds.
 func (s *scope) RunStep(ctx context.Context, step pipeline.Step) (*pipeline.StepResult, error) {
-	return s.runner.Run(ctx, functioncache.Step{
+	return s.runner.Run(ctx, functionrunner.Step{
 		Step:        step,
 		XR:          s.key,
 		Kind:        s.in.XR.GroupVersionKind(),

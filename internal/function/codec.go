@@ -9,7 +9,7 @@ import (
 	"google.golang.org/grpc/encoding/proto"
 	"google.golang.org/grpc/mem"
 
-	"github.com/crosswatch-io/crosswatch/internal/pipeline"
+	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
 )
 
 // A codec sends pre-encoded requests and retains the encoded bytes of responses. The wire format is

@@ -12,7 +12,7 @@ import (
 
 	"google.golang.org/grpc/codes"
 
-	"github.com/crosswatch-io/crosswatch/internal/pipeline"
+	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
 )
 
 // sdkMessageLimit is the largest request, in bytes, that a server built with the

@@ -9,7 +9,7 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 
 	"github.com/crosswatch-io/crosswatch/internal/function"
-	"github.com/crosswatch-io/crosswatch/internal/inspect"
+	"github.com/crosswatch-io/crosswatch/internal/function/inspect"
 )
 
 // addInspector adds the function call inspector to the manager. It returns nil if --inspect is

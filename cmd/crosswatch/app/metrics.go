@@ -14,9 +14,9 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 	"github.com/crosswatch-io/crosswatch/internal/engine/watch"
 	"github.com/crosswatch-io/crosswatch/internal/function"
-	functioncache "github.com/crosswatch-io/crosswatch/internal/function/cache"
+	"github.com/crosswatch-io/crosswatch/internal/function/inspect"
+	functionrunner "github.com/crosswatch-io/crosswatch/internal/function/runner"
 	"github.com/crosswatch-io/crosswatch/internal/history"
-	"github.com/crosswatch-io/crosswatch/internal/inspect"
 	"github.com/crosswatch-io/crosswatch/internal/query"
 	"github.com/crosswatch-io/crosswatch/internal/xpkg"
 )
@@ -28,7 +28,7 @@ var registerMetrics = sync.OnceFunc(func() {
 	metrics.Registry.MustRegister(definition.Collectors()...)
 	metrics.Registry.MustRegister(engine.Collectors()...)
 	metrics.Registry.MustRegister(function.Collectors()...)
-	metrics.Registry.MustRegister(functioncache.Collectors()...)
+	metrics.Registry.MustRegister(functionrunner.Collectors()...)
 	metrics.Registry.MustRegister(history.Collectors()...)
 	metrics.Registry.MustRegister(inspect.Collectors()...)
 	metrics.Registry.MustRegister(operation.Collectors()...)

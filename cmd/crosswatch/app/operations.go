@@ -12,7 +12,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/controllers/operation"
 	"github.com/crosswatch-io/crosswatch/controllers/watchoperation"
 	"github.com/crosswatch-io/crosswatch/internal/apply"
-	"github.com/crosswatch-io/crosswatch/internal/openapi"
+	"github.com/crosswatch-io/crosswatch/internal/function/openapi"
 	"github.com/crosswatch-io/crosswatch/internal/operationset"
 )
 

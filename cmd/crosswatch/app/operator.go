@@ -35,9 +35,9 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/engine"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 	"github.com/crosswatch-io/crosswatch/internal/function"
-	functioncache "github.com/crosswatch-io/crosswatch/internal/function/cache"
+	"github.com/crosswatch-io/crosswatch/internal/function/openapi"
+	functionrunner "github.com/crosswatch-io/crosswatch/internal/function/runner"
 	"github.com/crosswatch-io/crosswatch/internal/history"
-	"github.com/crosswatch-io/crosswatch/internal/openapi"
 	"github.com/crosswatch-io/crosswatch/internal/protection"
 	"github.com/crosswatch-io/crosswatch/internal/tracing"
 	"github.com/crosswatch-io/crosswatch/internal/version"
@@ -57,9 +57,9 @@ type operator struct {
 	usages      *protection.Index // nil beside Crossplane
 	connections functionConnections
 	inspector   function.Inspector // nil unless --inspect is set
-	responses   *functioncache.Responses
-	selections  *functioncache.Selections
-	runner      *functioncache.Runner
+	responses   *functionrunner.Responses
+	selections  *functionrunner.Selections
+	runner      *functionrunner.Runner
 	applies     *composer.ApplyLimiter
 	history     history.Recorder
 	convergence *convergence // set by setUp
@@ -88,16 +88,16 @@ func newOperator(mgr ctrl.Manager, o Options, identity string, monitor *store.Mo
 	if err != nil {
 		return nil, err
 	}
-	responses, err := functioncache.NewResponses(functioncache.ResponsesConfig{Bytes: o.FunctionCacheBytes, Clock: o.Clock})
+	responses, err := functionrunner.NewResponses(functionrunner.ResponsesConfig{Bytes: o.FunctionCacheBytes, Clock: o.Clock})
 	if err != nil {
 		return nil, err
 	}
-	runner, err := newRunner(mgr, o, c, functioncache.RunnerConfig{Caller: connections.composites, Responses: responses, Inspector: inspector})
+	runner, err := newRunner(mgr, o, c, functionrunner.RunnerConfig{Caller: connections.composites, Responses: responses, Inspector: inspector})
 	if err != nil {
 		responses.Close()
 		return nil, err
 	}
-	selections, err := functioncache.NewSelections(o.SelectionCacheBytes)
+	selections, err := functionrunner.NewSelections(o.SelectionCacheBytes)
 	if err != nil {
 		responses.Close()
 		return nil, err
@@ -147,7 +147,7 @@ func (op *operator) close() {
 }
 
 // newRunner completes config from the options and returns a function runner.
-func newRunner(mgr ctrl.Manager, o Options, c clients, config functioncache.RunnerConfig) (*functioncache.Runner, error) {
+func newRunner(mgr ctrl.Manager, o Options, c clients, config functionrunner.RunnerConfig) (*functionrunner.Runner, error) {
 	schemas, err := openapi.NewSchemas(openapi.SchemasConfig{Published: c.discovery.OpenAPIV3(), Clock: o.Clock})
 	if err != nil {
 		return nil, err
@@ -157,7 +157,7 @@ func newRunner(mgr ctrl.Manager, o Options, c clients, config functioncache.Runn
 	config.DefaultTTL = o.DefaultResponseTTL
 	config.RolloutPeriod = o.FunctionRolloutPeriod
 	config.Functions = mgr.GetClient()
-	return functioncache.NewRunner(config)
+	return functionrunner.NewRunner(config)
 }
 
 // setUp adds all controllers, webhooks and runnables to the manager.

@@ -16,7 +16,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/engine/breaker"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 	"github.com/crosswatch-io/crosswatch/internal/function"
-	functioncache "github.com/crosswatch-io/crosswatch/internal/function/cache"
+	functionrunner "github.com/crosswatch-io/crosswatch/internal/function/runner"
 	"github.com/crosswatch-io/crosswatch/internal/history"
 	"github.com/crosswatch-io/crosswatch/internal/shard"
 	"github.com/crosswatch-io/crosswatch/webhooks"
@@ -182,8 +182,8 @@ func NewOptions() Options {
 		SweepInterval:            time.Minute,
 		StatusInterval:           30 * time.Second,
 		DeletionGracePeriod:      10 * time.Second,
-		FunctionCacheBytes:       functioncache.DefaultBytes,
-		SelectionCacheBytes:      functioncache.DefaultSelectionBytes,
+		FunctionCacheBytes:       functionrunner.DefaultBytes,
+		SelectionCacheBytes:      functionrunner.DefaultSelectionBytes,
 		MaxDecodedObjectBytes:    store.DefaultMaxDecodedBytes,
 		MaxComposedResources:     composer.DefaultMaxResources,
 		FunctionMessageLimit:     function.DefaultMessageLimit,
@@ -200,7 +200,7 @@ func NewOptions() Options {
 		RetryBaseDelay:           time.Second,
 		RetryMaxDelay:            time.Minute,
 		FunctionCallTimeout:      function.DefaultCallTimeout,
-		FunctionRolloutPeriod:    functioncache.DefaultRolloutPeriod,
+		FunctionRolloutPeriod:    functionrunner.DefaultRolloutPeriod,
 		FailureTolerance:         engine.DefaultFailureTolerance,
 		Clock:                    clock.RealClock{},
 		Breaker:                  breaker.DefaultSettings(),

@@ -19,7 +19,7 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/controllers/watchstatus"
-	"github.com/crosswatch-io/crosswatch/internal/inspect"
+	"github.com/crosswatch-io/crosswatch/internal/function/inspect"
 )
 
 // minInterval keeps a typing error, such as 30 instead of 30s, from becoming a busy loop.

@@ -20,8 +20,8 @@ import (
 
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
-	"github.com/crosswatch-io/crosswatch/internal/openapi/document"
-	"github.com/crosswatch-io/crosswatch/internal/pipeline"
+	"github.com/crosswatch-io/crosswatch/internal/function/openapi/document"
+	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
 )
 
 var secretKind = corev1.SchemeGroupVersion.WithKind("Secret")

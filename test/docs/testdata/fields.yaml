@@ -403,7 +403,7 @@
   - RunFunctionRequest.required_schemas.openapi_v3
   - RunFunctionResponse.requirements.schemas.api_version
   - RunFunctionResponse.requirements.schemas.kind
-- test: internal/function/cache.TestC3FunctionIsCalledOncePerTTL
+- test: internal/function/runner.TestC3FunctionIsCalledOncePerTTL
   fields:
   - RunFunctionResponse.meta.ttl
 - case: a status field that functions no longer set is removed

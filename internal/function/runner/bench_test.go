@@ -1,7 +1,7 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package cache
+package runner
 
 import (
 	"context"
@@ -19,7 +19,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
-	"github.com/crosswatch-io/crosswatch/internal/pipeline"
+	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
 	"github.com/crosswatch-io/crosswatch/test/framework/fakefunction"
 	"github.com/crosswatch-io/crosswatch/test/framework/sample"
 )
@@ -27,7 +27,7 @@ import (
 // BenchmarkRunnerOverhead compares a full step with a plain gRPC call, for a 20 KiB request and a
 // no-op function. The two alternate, and the results are medians:
 //
-//	go test -run '^$' -bench RunnerOverhead ./internal/function/cache | grep ^figure
+//	go test -run '^$' -bench RunnerOverhead ./internal/function/runner | grep ^figure
 func BenchmarkRunnerOverhead(b *testing.B) {
 	s := fakefunction.Serve(b, fakefunction.ServerConfig{}, func(_ context.Context, req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 		return &fnv1.RunFunctionResponse{

@@ -16,7 +16,7 @@ import (
 	"k8s.io/utils/clock"
 
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
-	"github.com/crosswatch-io/crosswatch/internal/openapi/document"
+	"github.com/crosswatch-io/crosswatch/internal/function/openapi/document"
 )
 
 const (

@@ -8,7 +8,7 @@ import (
 	"io"
 	"time"
 
-	"github.com/crosswatch-io/crosswatch/internal/pipeline"
+	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
 )
 
 // A line is the JSON form of one function call.

@@ -1,7 +1,7 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package cache avoids function calls for XRs. Runner wraps a pipeline.Caller with a response
+// Package runner avoids function calls for XRs. Runner wraps a pipeline.Caller with a response
 // cache, and stores the hints that allow seeding.
 //
 // A request's tag is a hash of its content. Responses holds the final response of each XR's
@@ -9,4 +9,4 @@
 // are part of the request, so a change to one is a cache miss.
 //
 // Selections shares encoded required resources, and their hashes, between the requests of all XRs.
-package cache
+package runner

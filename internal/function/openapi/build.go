@@ -14,7 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
-	"github.com/crosswatch-io/crosswatch/internal/openapi/document"
+	"github.com/crosswatch-io/crosswatch/internal/function/openapi/document"
 )
 
 // buildSchema builds a CRD's OpenAPI schema in the same way as the API server.
