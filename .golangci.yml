@@ -244,20 +244,20 @@ linters:
             - $gostd
             - k8s.io/apimachinery/
             - github.com/crosswatch-io/crosswatch/api/
-            - github.com/crosswatch-io/crosswatch/internal/changefilter$
+            - github.com/crosswatch-io/crosswatch/internal/xr/changefilter$
             - github.com/crosswatch-io/crosswatch/internal/engine/store$
-            - github.com/crosswatch-io/crosswatch/internal/validation$
+            - github.com/crosswatch-io/crosswatch/internal/xr/validation$
         validation:
           list-mode: strict
-          files: ["**/internal/validation/**", "!$test"]
+          files: ["**/internal/xr/validation/**", "!$test"]
           allow:
             - $gostd
             - k8s.io/
             - sigs.k8s.io/
             - github.com/crosswatch-io/crosswatch/api/
             - github.com/crosswatch-io/crosswatch/internal/apierror$
-            - github.com/crosswatch-io/crosswatch/internal/changefilter$
-            - github.com/crosswatch-io/crosswatch/internal/xcrd$
+            - github.com/crosswatch-io/crosswatch/internal/xr/changefilter$
+            - github.com/crosswatch-io/crosswatch/internal/xr/xcrd$
         pkgreconcile:
           list-mode: strict
           files: ["**/internal/pkgreconcile/**", "!$test"]
@@ -286,7 +286,7 @@ linters:
             - github.com/crosswatch-io/crosswatch/internal/function/pipeline$
             - github.com/crosswatch-io/crosswatch/internal/composer/render$
             - github.com/crosswatch-io/crosswatch/internal/composer/revision$
-            - github.com/crosswatch-io/crosswatch/internal/xcrd$
+            - github.com/crosswatch-io/crosswatch/internal/xr/xcrd$
             - github.com/crosswatch-io/crosswatch/internal/xr$
         operationset:
           list-mode: strict
@@ -309,7 +309,7 @@ linters:
             - github.com/crosswatch-io/crosswatch/internal/pkggraph$
             - github.com/crosswatch-io/crosswatch/internal/composer/revision$
             - github.com/crosswatch-io/crosswatch/internal/schedule$
-            - github.com/crosswatch-io/crosswatch/internal/xcrd$
+            - github.com/crosswatch-io/crosswatch/internal/xr/xcrd$
             - github.com/crosswatch-io/crosswatch/internal/xr$
         # Layer 4: I/O.
         watch:
@@ -344,7 +344,7 @@ linters:
             - sigs.k8s.io/
             - github.com/crosswatch-io/crosswatch/api/
             - github.com/crosswatch-io/crosswatch/internal/apierror$
-            - github.com/crosswatch-io/crosswatch/internal/changefilter$
+            - github.com/crosswatch-io/crosswatch/internal/xr/changefilter$
             - github.com/crosswatch-io/crosswatch/internal/jsonhash$
             - github.com/crosswatch-io/crosswatch/internal/xr$
         function:
@@ -436,7 +436,7 @@ linters:
             - "**/internal/composer/render/**"
             - "**/internal/composer/revision/**"
             - "**/internal/schedule/**"
-            - "**/internal/xcrd/**"
+            - "**/internal/xr/xcrd/**"
             - "!$test"
           allow:
             - $gostd
@@ -461,7 +461,7 @@ linters:
             - "!**/internal/composer/**"
             - "!**/internal/engine/**"
             - "!**/internal/query/**"
-            - "!**/internal/validation/**"
+            - "!**/internal/xr/validation/**"
             - "!**/internal/engine/watch/**"
             - "!**/internal/engine/store/**"
             - "!**/internal/engine/storepolicy/**"
@@ -485,7 +485,7 @@ linters:
             - "!**/internal/composer/revision/**"
             - "!**/internal/operationset/**"
             - "!**/internal/schedule/**"
-            - "!**/internal/xcrd/**"
+            - "!**/internal/xr/xcrd/**"
             - "!**/internal/xpkg/**"
             - "!$test"
           allow:

@@ -9,7 +9,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
-	"github.com/crosswatch-io/crosswatch/internal/validation"
+	"github.com/crosswatch-io/crosswatch/internal/xr/validation"
 )
 
 // budgetValidator warns about a DeletionBudget without an XRD, which can be created later.

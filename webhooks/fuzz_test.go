@@ -17,7 +17,7 @@ import (
 
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
-	"github.com/crosswatch-io/crosswatch/internal/validation"
+	"github.com/crosswatch-io/crosswatch/internal/xr/validation"
 )
 
 // FuzzReviews sends arbitrary bodies to the webhooks and checks that they neither panic nor deny a

@@ -18,7 +18,7 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
-	"github.com/crosswatch-io/crosswatch/internal/validation"
+	"github.com/crosswatch-io/crosswatch/internal/xr/validation"
 )
 
 // Setup adds the controller to the manager.

@@ -12,7 +12,7 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/internal/adopt"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
-	"github.com/crosswatch-io/crosswatch/internal/validation"
+	"github.com/crosswatch-io/crosswatch/internal/xr/validation"
 )
 
 // adoptOrReject handles a CRD that the XRD does not control. After an adoption, the CRD's update

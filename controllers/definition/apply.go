@@ -14,7 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/crosswatch-io/crosswatch/internal/xcrd"
+	"github.com/crosswatch-io/crosswatch/internal/xr/xcrd"
 )
 
 const fieldOwner client.FieldOwner = xcrd.FieldManager

@@ -16,7 +16,7 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
-	"github.com/crosswatch-io/crosswatch/internal/xcrd"
+	"github.com/crosswatch-io/crosswatch/internal/xr/xcrd"
 )
 
 // kind is the XR or claim kind of an XRD during one reconcile. Both have the same lifecycle, and

@@ -22,7 +22,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
-	"github.com/crosswatch-io/crosswatch/internal/xcrd"
+	"github.com/crosswatch-io/crosswatch/internal/xr/xcrd"
 )
 
 // discoveryRecheck is the polling interval for an XRD that conflicts with an aggregated API.

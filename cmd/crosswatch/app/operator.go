@@ -41,8 +41,8 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/protection"
 	"github.com/crosswatch-io/crosswatch/internal/tracing"
 	"github.com/crosswatch-io/crosswatch/internal/version"
-	"github.com/crosswatch-io/crosswatch/internal/xcrd"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
+	"github.com/crosswatch-io/crosswatch/internal/xr/xcrd"
 )
 
 // operator holds the controllers' shared dependencies.

@@ -15,7 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
-	"github.com/crosswatch-io/crosswatch/internal/changefilter"
+	"github.com/crosswatch-io/crosswatch/internal/xr/changefilter"
 )
 
 // Mode controls how much of each object an Informer stores. Read returns full objects in every

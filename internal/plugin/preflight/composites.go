@@ -16,8 +16,8 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/internal/composer/revision"
-	"github.com/crosswatch-io/crosswatch/internal/xcrd"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
+	"github.com/crosswatch-io/crosswatch/internal/xr/xcrd"
 )
 
 func (c *checker) inspectDefinitions(ctx context.Context) {

@@ -15,7 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
-	"github.com/crosswatch-io/crosswatch/internal/changefilter"
+	"github.com/crosswatch-io/crosswatch/internal/xr/changefilter"
 )
 
 // wildcard matches every group or kind in a KindSelector.

@@ -9,7 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
-	"github.com/crosswatch-io/crosswatch/internal/xcrd"
+	"github.com/crosswatch-io/crosswatch/internal/xr/xcrd"
 )
 
 // MessageCRDNotControlled explains why an XRD cannot use an existing CRD. It must not advise
