@@ -260,7 +260,7 @@ linters:
             - github.com/crosswatch-io/crosswatch/internal/xr/xcrd$
         pkgreconcile:
           list-mode: strict
-          files: ["**/internal/pkgreconcile/**", "!$test"]
+          files: ["**/internal/xpkg/reconcile/**", "!$test"]
           allow:
             - $gostd
             - k8s.io/
@@ -306,7 +306,7 @@ linters:
             - k8s.io/
             - github.com/crosswatch-io/crosswatch/api/
             - github.com/crosswatch-io/crosswatch/internal/operationspec$
-            - github.com/crosswatch-io/crosswatch/internal/pkggraph$
+            - github.com/crosswatch-io/crosswatch/internal/xpkg/graph$
             - github.com/crosswatch-io/crosswatch/internal/composer/revision$
             - github.com/crosswatch-io/crosswatch/internal/schedule$
             - github.com/crosswatch-io/crosswatch/internal/xr/xcrd$
@@ -420,19 +420,19 @@ linters:
             - github.com/crosswatch-io/crosswatch/internal/xpkg$
         pkglock:
           list-mode: strict
-          files: ["**/internal/pkglock/**", "!$test"]
+          files: ["**/internal/xpkg/lock/**", "!$test"]
           allow:
             - $gostd
             - k8s.io/
             - sigs.k8s.io/
             - github.com/crosswatch-io/crosswatch/api/
-            - github.com/crosswatch-io/crosswatch/internal/pkggraph$
+            - github.com/crosswatch-io/crosswatch/internal/xpkg/graph$
         # Layer 5: no Kubernetes client, gRPC or metrics.
         logic:
           list-mode: strict
           files:
             - "**/internal/function/pipeline/**"
-            - "**/internal/pkggraph/**"
+            - "**/internal/xpkg/graph/**"
             - "**/internal/composer/render/**"
             - "**/internal/composer/revision/**"
             - "**/internal/schedule/**"
@@ -478,9 +478,9 @@ linters:
             - "!**/internal/protection/**"
             - "!**/internal/plugin/preflight/**"
             - "!**/internal/function/pipeline/**"
-            - "!**/internal/pkggraph/**"
-            - "!**/internal/pkglock/**"
-            - "!**/internal/pkgreconcile/**"
+            - "!**/internal/xpkg/graph/**"
+            - "!**/internal/xpkg/lock/**"
+            - "!**/internal/xpkg/reconcile/**"
             - "!**/internal/composer/render/**"
             - "!**/internal/composer/revision/**"
             - "!**/internal/operationset/**"

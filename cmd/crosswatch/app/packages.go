@@ -19,8 +19,8 @@ import (
 	pkgmanager "github.com/crosswatch-io/crosswatch/controllers/pkg/manager"
 	"github.com/crosswatch-io/crosswatch/controllers/pkg/resolver"
 	pkgrevision "github.com/crosswatch-io/crosswatch/controllers/pkg/revision"
-	"github.com/crosswatch-io/crosswatch/internal/pkglock"
 	"github.com/crosswatch-io/crosswatch/internal/xpkg"
+	pkglock "github.com/crosswatch-io/crosswatch/internal/xpkg/lock"
 )
 
 // PackageOptions configures the package manager.

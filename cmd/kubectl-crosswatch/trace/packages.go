@@ -15,7 +15,7 @@ import (
 	pkgv1beta1 "github.com/crosswatch-io/crosswatch/api/pkg/v1beta1"
 	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/cli"
-	"github.com/crosswatch-io/crosswatch/internal/pkggraph"
+	pkggraph "github.com/crosswatch-io/crosswatch/internal/xpkg/graph"
 )
 
 // packageChildren returns a package's runtime config, revisions and dependencies. The dependencies

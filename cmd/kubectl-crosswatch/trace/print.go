@@ -11,7 +11,7 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/cli"
-	"github.com/crosswatch-io/crosswatch/internal/pkggraph"
+	pkggraph "github.com/crosswatch-io/crosswatch/internal/xpkg/graph"
 )
 
 func (c *command) print(w io.Writer, roots []*node) error {

@@ -17,8 +17,8 @@ import (
 	extv1alpha1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1alpha1"
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	pkgv1beta1 "github.com/crosswatch-io/crosswatch/api/pkg/v1beta1"
-	"github.com/crosswatch-io/crosswatch/internal/pkgreconcile"
 	"github.com/crosswatch-io/crosswatch/internal/xpkg"
+	pkgreconcile "github.com/crosswatch-io/crosswatch/internal/xpkg/reconcile"
 )
 
 // +kubebuilder:rbac:groups=pkg.crossplane.io,resources=locks;deploymentruntimeconfigs,verbs=list;watch;create,roleName=crosswatch-package-manager

@@ -16,7 +16,7 @@ import (
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/function"
-	"github.com/crosswatch-io/crosswatch/internal/pkgreconcile"
+	pkgreconcile "github.com/crosswatch-io/crosswatch/internal/xpkg/reconcile"
 )
 
 // activate deactivates the other revisions and then, unless activation is manual, activates current.

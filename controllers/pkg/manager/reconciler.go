@@ -18,8 +18,8 @@ import (
 
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
-	"github.com/crosswatch-io/crosswatch/internal/pkgreconcile"
 	"github.com/crosswatch-io/crosswatch/internal/xpkg"
+	pkgreconcile "github.com/crosswatch-io/crosswatch/internal/xpkg/reconcile"
 )
 
 // pollInterval is how often the tag of a package with pull policy Always is resolved, and how

@@ -22,7 +22,7 @@ import (
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	"github.com/crosswatch-io/crosswatch/internal/adopt"
-	"github.com/crosswatch-io/crosswatch/internal/pkgreconcile"
+	pkgreconcile "github.com/crosswatch-io/crosswatch/internal/xpkg/reconcile"
 )
 
 // claimRevisions returns the package's revisions in ascending order, and adopts those that lost

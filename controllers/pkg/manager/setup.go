@@ -17,7 +17,7 @@ import (
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	pkgv1beta1 "github.com/crosswatch-io/crosswatch/api/pkg/v1beta1"
 	"github.com/crosswatch-io/crosswatch/internal/adopt"
-	"github.com/crosswatch-io/crosswatch/internal/pkgreconcile"
+	pkgreconcile "github.com/crosswatch-io/crosswatch/internal/xpkg/reconcile"
 )
 
 // +kubebuilder:rbac:groups=pkg.crossplane.io,resources=providers;configurations;functions,verbs=get;list;watch;create;patch,roleName=crosswatch-package-manager

@@ -14,8 +14,8 @@ import (
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
-	"github.com/crosswatch-io/crosswatch/internal/pkgreconcile"
 	"github.com/crosswatch-io/crosswatch/internal/xpkg"
+	pkgreconcile "github.com/crosswatch-io/crosswatch/internal/xpkg/reconcile"
 )
 
 // report sets the status of a package that has a revision for its spec.

@@ -19,7 +19,7 @@ import (
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/event"
-	"github.com/crosswatch-io/crosswatch/internal/pkggraph"
+	pkggraph "github.com/crosswatch-io/crosswatch/internal/xpkg/graph"
 )
 
 // ReasonResolveDependencies is the reason of events on packages that the resolver creates or changes.

@@ -17,8 +17,8 @@ import (
 
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	pkgv1beta1 "github.com/crosswatch-io/crosswatch/api/pkg/v1beta1"
-	"github.com/crosswatch-io/crosswatch/internal/pkggraph"
-	"github.com/crosswatch-io/crosswatch/internal/pkglock"
+	pkggraph "github.com/crosswatch-io/crosswatch/internal/xpkg/graph"
+	pkglock "github.com/crosswatch-io/crosswatch/internal/xpkg/lock"
 )
 
 // lockReconciler maintains the Lock's finalizer and condition.

@@ -15,8 +15,8 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	pkgv1beta1 "github.com/crosswatch-io/crosswatch/api/pkg/v1beta1"
-	"github.com/crosswatch-io/crosswatch/internal/pkggraph"
-	"github.com/crosswatch-io/crosswatch/internal/pkglock"
+	pkggraph "github.com/crosswatch-io/crosswatch/internal/xpkg/graph"
+	pkglock "github.com/crosswatch-io/crosswatch/internal/xpkg/lock"
 )
 
 // state is a snapshot of the Lock and of the packages, which the Lock lags behind.

@@ -27,9 +27,9 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	extv1alpha1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1alpha1"
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
-	"github.com/crosswatch-io/crosswatch/internal/pkgreconcile"
 	"github.com/crosswatch-io/crosswatch/internal/shard"
 	"github.com/crosswatch-io/crosswatch/internal/xpkg"
+	pkgreconcile "github.com/crosswatch-io/crosswatch/internal/xpkg/reconcile"
 )
 
 const (

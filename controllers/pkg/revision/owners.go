@@ -18,7 +18,7 @@ import (
 
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	"github.com/crosswatch-io/crosswatch/internal/adopt"
-	"github.com/crosswatch-io/crosswatch/internal/pkgreconcile"
+	pkgreconcile "github.com/crosswatch-io/crosswatch/internal/xpkg/reconcile"
 )
 
 // owners returns the object's owner references with the revision and its package added. The

@@ -29,9 +29,9 @@ import (
 	pkgv1beta1 "github.com/crosswatch-io/crosswatch/api/pkg/v1beta1"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/event"
-	"github.com/crosswatch-io/crosswatch/internal/pkglock"
-	"github.com/crosswatch-io/crosswatch/internal/pkgreconcile"
 	"github.com/crosswatch-io/crosswatch/internal/xpkg"
+	pkglock "github.com/crosswatch-io/crosswatch/internal/xpkg/lock"
+	pkgreconcile "github.com/crosswatch-io/crosswatch/internal/xpkg/reconcile"
 )
 
 // CrossplaneVersion is the version against which the constraints of packages are checked.

@@ -20,8 +20,8 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	pkgv1beta1 "github.com/crosswatch-io/crosswatch/api/pkg/v1beta1"
-	"github.com/crosswatch-io/crosswatch/internal/pkglock"
-	"github.com/crosswatch-io/crosswatch/internal/pkgreconcile"
+	pkglock "github.com/crosswatch-io/crosswatch/internal/xpkg/lock"
+	pkgreconcile "github.com/crosswatch-io/crosswatch/internal/xpkg/reconcile"
 )
 
 // +kubebuilder:rbac:groups=pkg.crossplane.io,resources=providerrevisions;configurationrevisions;functionrevisions,verbs=get;list;watch;patch,roleName=crosswatch-package-manager

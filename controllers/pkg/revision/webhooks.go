@@ -19,7 +19,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
-	"github.com/crosswatch-io/crosswatch/internal/pkgreconcile"
+	pkgreconcile "github.com/crosswatch-io/crosswatch/internal/xpkg/reconcile"
 )
 
 const webhookPort int64 = 9443

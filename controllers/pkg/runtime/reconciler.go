@@ -27,7 +27,7 @@ import (
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/function"
-	"github.com/crosswatch-io/crosswatch/internal/pkgreconcile"
+	pkgreconcile "github.com/crosswatch-io/crosswatch/internal/xpkg/reconcile"
 )
 
 // +kubebuilder:rbac:groups=pkg.crossplane.io,resources=providerrevisions;functionrevisions,verbs=get;list;watch,roleName=crosswatch-package-manager

@@ -19,7 +19,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/version"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
-	"github.com/crosswatch-io/crosswatch/internal/pkggraph"
+	pkggraph "github.com/crosswatch-io/crosswatch/internal/xpkg/graph"
 )
 
 const defaultNamespace = "crossplane-system"

@@ -1,9 +1,9 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package pkggraph evaluates the dependency graph that the entries of the package Lock describe. It
+// Package graph evaluates the dependency graph that the entries of the package Lock describe. It
 // performs no I/O, and its results do not depend on the order of entries, dependencies or tags.
-package pkggraph
+package graph
 
 import (
 	"cmp"

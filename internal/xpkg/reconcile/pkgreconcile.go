@@ -1,9 +1,9 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package pkgreconcile contains the steps that the package and revision controllers share: reading
+// Package reconcile contains the steps that the package and revision controllers share: reading
 // an image, pausing, and reporting status.
-package pkgreconcile
+package reconcile
 
 import (
 	"context"

@@ -1,7 +1,7 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package pkglock
+package lock
 
 import (
 	"cmp"
@@ -13,7 +13,7 @@ import (
 
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	pkgv1beta1 "github.com/crosswatch-io/crosswatch/api/pkg/v1beta1"
-	"github.com/crosswatch-io/crosswatch/internal/pkggraph"
+	pkggraph "github.com/crosswatch-io/crosswatch/internal/xpkg/graph"
 )
 
 // Entry returns the Lock entry of a revision. kind is the package's kind, and image is the

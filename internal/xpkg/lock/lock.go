@@ -1,9 +1,9 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package pkglock adds package revisions to the Lock, removes them and checks their dependencies.
+// Package lock adds package revisions to the Lock, removes them and checks their dependencies.
 // It keeps at most one entry per source.
-package pkglock
+package lock
 
 import (
 	"cmp"
@@ -23,7 +23,7 @@ import (
 
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	pkgv1beta1 "github.com/crosswatch-io/crosswatch/api/pkg/v1beta1"
-	"github.com/crosswatch-io/crosswatch/internal/pkggraph"
+	pkggraph "github.com/crosswatch-io/crosswatch/internal/xpkg/graph"
 )
 
 // MaxProblems limits the number of dependency problems in a condition message.
