@@ -290,7 +290,7 @@ linters:
             - github.com/crosswatch-io/crosswatch/internal/xr$
         operationset:
           list-mode: strict
-          files: ["**/internal/operationset/**", "!$test"]
+          files: ["**/internal/ops/set/**", "!$test"]
           allow:
             - $gostd
             - k8s.io/
@@ -305,10 +305,10 @@ linters:
             - $gostd
             - k8s.io/
             - github.com/crosswatch-io/crosswatch/api/
-            - github.com/crosswatch-io/crosswatch/internal/operationspec$
+            - github.com/crosswatch-io/crosswatch/internal/ops/spec$
             - github.com/crosswatch-io/crosswatch/internal/xpkg/graph$
             - github.com/crosswatch-io/crosswatch/internal/composer/revision$
-            - github.com/crosswatch-io/crosswatch/internal/schedule$
+            - github.com/crosswatch-io/crosswatch/internal/ops/schedule$
             - github.com/crosswatch-io/crosswatch/internal/xr/xcrd$
             - github.com/crosswatch-io/crosswatch/internal/xr$
         # Layer 4: I/O.
@@ -435,7 +435,7 @@ linters:
             - "**/internal/xpkg/graph/**"
             - "**/internal/composer/render/**"
             - "**/internal/composer/revision/**"
-            - "**/internal/schedule/**"
+            - "**/internal/ops/schedule/**"
             - "**/internal/xr/xcrd/**"
             - "!$test"
           allow:
@@ -483,8 +483,8 @@ linters:
             - "!**/internal/xpkg/reconcile/**"
             - "!**/internal/composer/render/**"
             - "!**/internal/composer/revision/**"
-            - "!**/internal/operationset/**"
-            - "!**/internal/schedule/**"
+            - "!**/internal/ops/set/**"
+            - "!**/internal/ops/schedule/**"
             - "!**/internal/xr/xcrd/**"
             - "!**/internal/xpkg/**"
             - "!$test"

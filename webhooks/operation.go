@@ -15,8 +15,8 @@ import (
 	opsv1alpha1 "github.com/crosswatch-io/crosswatch/api/ops/v1alpha1"
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	"github.com/crosswatch-io/crosswatch/internal/function"
-	"github.com/crosswatch-io/crosswatch/internal/operationspec"
-	"github.com/crosswatch-io/crosswatch/internal/schedule"
+	"github.com/crosswatch-io/crosswatch/internal/ops/schedule"
+	operationspec "github.com/crosswatch-io/crosswatch/internal/ops/spec"
 )
 
 var operationsResource = opsv1alpha1.GroupVersion.WithResource("operations")

@@ -27,8 +27,8 @@ import (
 	opsv1alpha1 "github.com/crosswatch-io/crosswatch/api/ops/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/adopt"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
-	"github.com/crosswatch-io/crosswatch/internal/operationset"
-	"github.com/crosswatch-io/crosswatch/internal/schedule"
+	"github.com/crosswatch-io/crosswatch/internal/ops/schedule"
+	operationset "github.com/crosswatch-io/crosswatch/internal/ops/set"
 )
 
 // +kubebuilder:rbac:groups=ops.crossplane.io,resources=cronoperations,verbs=get;list;watch,roleName=crosswatch-operations

@@ -24,7 +24,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/engine"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 	"github.com/crosswatch-io/crosswatch/internal/event"
-	"github.com/crosswatch-io/crosswatch/internal/operationset"
+	operationset "github.com/crosswatch-io/crosswatch/internal/ops/set"
 )
 
 // Reasons of warning events.

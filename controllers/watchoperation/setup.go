@@ -18,7 +18,7 @@ import (
 	opsv1alpha1 "github.com/crosswatch-io/crosswatch/api/ops/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/adopt"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
-	"github.com/crosswatch-io/crosswatch/internal/operationset"
+	operationset "github.com/crosswatch-io/crosswatch/internal/ops/set"
 )
 
 // +kubebuilder:rbac:groups=ops.crossplane.io,resources=watchoperations,verbs=get;list;watch;patch,roleName=crosswatch-operations

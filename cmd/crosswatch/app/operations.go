@@ -13,7 +13,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/controllers/watchoperation"
 	"github.com/crosswatch-io/crosswatch/internal/apply"
 	"github.com/crosswatch-io/crosswatch/internal/function/openapi"
-	"github.com/crosswatch-io/crosswatch/internal/operationset"
+	operationset "github.com/crosswatch-io/crosswatch/internal/ops/set"
 )
 
 // runsOperations is false beside Crossplane, where both would otherwise run each Operation.

@@ -13,8 +13,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"github.com/crosswatch-io/crosswatch/api/ops/v1alpha1"
-	"github.com/crosswatch-io/crosswatch/internal/operationspec"
-	"github.com/crosswatch-io/crosswatch/internal/schedule"
+	"github.com/crosswatch-io/crosswatch/internal/ops/schedule"
+	operationspec "github.com/crosswatch-io/crosswatch/internal/ops/spec"
 )
 
 func (c *checker) inspectOperations(ctx context.Context) {

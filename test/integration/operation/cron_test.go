@@ -19,7 +19,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/crosswatch-io/crosswatch/controllers/cronoperation"
-	"github.com/crosswatch-io/crosswatch/internal/operationset"
+	operationset "github.com/crosswatch-io/crosswatch/internal/ops/set"
 )
 
 // cronFixture calls the CronOperation reconciler with a fake clock and the operator's permissions.

@@ -1,8 +1,8 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package operationspec validates the Operation kinds beyond their schemas, without a cluster.
-package operationspec
+// Package spec validates the Operation kinds beyond their schemas, without a cluster.
+package spec
 
 import (
 	"slices"

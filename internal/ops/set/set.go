@@ -1,9 +1,9 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package operationset manages the Operations of one CronOperation or WatchOperation: their
+// Package set manages the Operations of one CronOperation or WatchOperation: their
 // template, concurrency policy, history limits and summary status.
-package operationset
+package set
 
 import (
 	"cmp"
