@@ -172,7 +172,7 @@ linters:
         # Between layers 2 and 3: the controllers run in its sandbox.
         preview:
           list-mode: strict
-          files: ["**/internal/preview/**", "!$test"]
+          files: ["**/internal/query/preview/**", "!$test"]
           allow:
             - $gostd
             - github.com/evanphx/json-patch/v5$
@@ -474,7 +474,7 @@ linters:
             - "!**/internal/composer/deletion/**"
             - "!**/internal/plugin/offline/**"
             - "!**/internal/function/openapi/**"
-            - "!**/internal/preview/**"
+            - "!**/internal/query/preview/**"
             - "!**/internal/protection/**"
             - "!**/internal/plugin/preflight/**"
             - "!**/internal/function/pipeline/**"

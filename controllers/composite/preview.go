@@ -24,7 +24,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/composer/revision"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
-	"github.com/crosswatch-io/crosswatch/internal/preview"
+	"github.com/crosswatch-io/crosswatch/internal/query/preview"
 )
 
 // Preview runs the phases of an XR's reconcile in a sandbox. Of the config, it uses only Client,

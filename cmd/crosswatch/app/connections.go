@@ -6,7 +6,7 @@ package app
 import (
 	"github.com/crosswatch-io/crosswatch/controllers/operation"
 	"github.com/crosswatch-io/crosswatch/internal/function"
-	"github.com/crosswatch-io/crosswatch/internal/preview"
+	"github.com/crosswatch-io/crosswatch/internal/query/preview"
 )
 
 // functionConnections holds separate pools for XRs, Operations and previews. An Operation's call may

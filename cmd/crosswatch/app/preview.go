@@ -10,8 +10,8 @@ import (
 	"github.com/crosswatch-io/crosswatch/controllers/claim"
 	"github.com/crosswatch-io/crosswatch/controllers/composite"
 	"github.com/crosswatch-io/crosswatch/controllers/composition"
-	"github.com/crosswatch-io/crosswatch/internal/preview"
 	"github.com/crosswatch-io/crosswatch/internal/query"
+	"github.com/crosswatch-io/crosswatch/internal/query/preview"
 )
 
 func (op *operator) newPreviewService() *preview.Service {

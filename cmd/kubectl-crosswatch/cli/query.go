@@ -10,7 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
-	"github.com/crosswatch-io/crosswatch/internal/query/queryclient"
+	queryclient "github.com/crosswatch-io/crosswatch/internal/query/client"
 )
 
 // PartialMessage explains a result that the query API marked as partial.

@@ -20,7 +20,7 @@ import (
 
 	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/cli"
-	"github.com/crosswatch-io/crosswatch/internal/query/queryclient"
+	queryclient "github.com/crosswatch-io/crosswatch/internal/query/client"
 )
 
 const description = `Run the pipelines that a change would affect, and show the resources that they would delete, create

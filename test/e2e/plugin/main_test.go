@@ -24,7 +24,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/cmd/crosswatch/app"
 	"github.com/crosswatch-io/crosswatch/internal/engine/breaker"
-	"github.com/crosswatch-io/crosswatch/internal/query/queryclient"
+	queryclient "github.com/crosswatch-io/crosswatch/internal/query/client"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 )
 

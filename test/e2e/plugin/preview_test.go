@@ -30,8 +30,8 @@ import (
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
 	"github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
 	watchv1alpha1 "github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
-	"github.com/crosswatch-io/crosswatch/internal/preview"
-	"github.com/crosswatch-io/crosswatch/internal/query/queryclient"
+	queryclient "github.com/crosswatch-io/crosswatch/internal/query/client"
+	"github.com/crosswatch-io/crosswatch/internal/query/preview"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
 )

@@ -22,9 +22,9 @@ import (
 
 	"github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
 	plugin "github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/app"
-	"github.com/crosswatch-io/crosswatch/internal/preview"
 	"github.com/crosswatch-io/crosswatch/internal/query"
-	"github.com/crosswatch-io/crosswatch/internal/query/queryclient"
+	queryclient "github.com/crosswatch-io/crosswatch/internal/query/client"
+	"github.com/crosswatch-io/crosswatch/internal/query/preview"
 	"github.com/crosswatch-io/crosswatch/internal/shard"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 )

@@ -1,8 +1,8 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package queryclient is the client of the query API. It does not depend on the server.
-package queryclient
+// Package client is the client of the query API. It does not depend on the server.
+package client
 
 import (
 	"context"
