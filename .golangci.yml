@@ -194,9 +194,9 @@ linters:
             - k8s.io/
             - sigs.k8s.io/
             - github.com/crosswatch-io/crosswatch/api/
-            - github.com/crosswatch-io/crosswatch/internal/adopt$
+            - github.com/crosswatch-io/crosswatch/internal/kube/adopt$
             - github.com/crosswatch-io/crosswatch/internal/apierror$
-            - github.com/crosswatch-io/crosswatch/internal/apply$
+            - github.com/crosswatch-io/crosswatch/internal/kube/apply$
             - github.com/crosswatch-io/crosswatch/internal/dependency$
             - github.com/crosswatch-io/crosswatch/internal/function/runner$
             - github.com/crosswatch-io/crosswatch/internal/history$
@@ -371,7 +371,7 @@ linters:
             - github.com/crosswatch-io/crosswatch/internal/xr$
         clients:
           list-mode: strict
-          files: ["**/internal/adopt/**", "**/internal/apply/**", "**/internal/composer/deletion/**", "**/internal/function/openapi/**", "**/internal/protection/**", "!$test"]
+          files: ["**/internal/kube/adopt/**", "**/internal/kube/apply/**", "**/internal/composer/deletion/**", "**/internal/function/openapi/**", "**/internal/kube/protection/**", "!$test"]
           allow:
             - $gostd
             - github.com/go-logr/
@@ -469,13 +469,13 @@ linters:
             - "!**/internal/history/**"
             - "!**/internal/tracing/**"
             - "!**/internal/function/inspect/**"
-            - "!**/internal/adopt/**"
-            - "!**/internal/apply/**"
+            - "!**/internal/kube/adopt/**"
+            - "!**/internal/kube/apply/**"
             - "!**/internal/composer/deletion/**"
             - "!**/internal/plugin/offline/**"
             - "!**/internal/function/openapi/**"
             - "!**/internal/query/preview/**"
-            - "!**/internal/protection/**"
+            - "!**/internal/kube/protection/**"
             - "!**/internal/plugin/preflight/**"
             - "!**/internal/function/pipeline/**"
             - "!**/internal/xpkg/graph/**"

@@ -13,7 +13,7 @@ import (
 	"k8s.io/client-go/metadata/fake"
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
-	"github.com/crosswatch-io/crosswatch/internal/protection"
+	"github.com/crosswatch-io/crosswatch/internal/kube/protection"
 )
 
 // staleIndex has an empty cache.

@@ -14,7 +14,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 
 	extv1alpha1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1alpha1"
-	"github.com/crosswatch-io/crosswatch/internal/adopt"
+	"github.com/crosswatch-io/crosswatch/internal/kube/adopt"
 )
 
 // The MRD is deleted with --cascade=orphan between the reconciler's reads of the MRD and of its CRD.

@@ -19,7 +19,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/api/protection/v1beta1"
 	watchv1alpha1 "github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
-	"github.com/crosswatch-io/crosswatch/internal/protection"
+	"github.com/crosswatch-io/crosswatch/internal/kube/protection"
 )
 
 // reconcileDelete ends the protection in two reconciles. The first marks the Usage as released, so

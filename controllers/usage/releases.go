@@ -7,7 +7,7 @@ import (
 	"errors"
 	"sync"
 
-	"github.com/crosswatch-io/crosswatch/internal/protection"
+	"github.com/crosswatch-io/crosswatch/internal/kube/protection"
 )
 
 // errReleasing requeues a Usage whose used object may be about to lose its label.

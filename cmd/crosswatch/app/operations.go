@@ -11,8 +11,8 @@ import (
 	"github.com/crosswatch-io/crosswatch/controllers/cronoperation"
 	"github.com/crosswatch-io/crosswatch/controllers/operation"
 	"github.com/crosswatch-io/crosswatch/controllers/watchoperation"
-	"github.com/crosswatch-io/crosswatch/internal/apply"
 	"github.com/crosswatch-io/crosswatch/internal/function/openapi"
+	"github.com/crosswatch-io/crosswatch/internal/kube/apply"
 	operationset "github.com/crosswatch-io/crosswatch/internal/ops/set"
 )
 

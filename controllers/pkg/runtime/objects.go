@@ -23,7 +23,7 @@ import (
 
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
-	"github.com/crosswatch-io/crosswatch/internal/apply"
+	"github.com/crosswatch-io/crosswatch/internal/kube/apply"
 )
 
 // +kubebuilder:rbac:groups=apps,namespace=crosswatch-system,resources=deployments,verbs=get;list;watch;create;patch;delete
