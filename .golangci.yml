@@ -391,7 +391,7 @@ linters:
             - github.com/crosswatch-io/crosswatch/internal/xr$
         telemetry:
           list-mode: strict
-          files: ["**/internal/history/**", "**/internal/tracing/**", "!$test"]
+          files: ["**/internal/history/**", "**/internal/history/tracing/**", "!$test"]
           allow:
             - $gostd
             - github.com/prometheus/
@@ -467,7 +467,7 @@ linters:
             - "!**/internal/engine/storepolicy/**"
             - "!**/internal/function/**"
             - "!**/internal/history/**"
-            - "!**/internal/tracing/**"
+            - "!**/internal/history/tracing/**"
             - "!**/internal/function/inspect/**"
             - "!**/internal/kube/adopt/**"
             - "!**/internal/kube/apply/**"
