@@ -160,7 +160,7 @@ verify: generate lint ## Generate and lint, then fail if the working tree is dir
 # Each of these packages starts its own control plane and mostly waits, so JOBS of them run at once.
 # The slowest are listed first; go test ignores the duplicates.
 JOBS        ?= 3
-SLOWEST     := ./test/integration/safety ./test/integration/composite ./test/integration/operator
+SLOWEST     := ./test/exclusive/safety ./test/exclusive/composite ./test/exclusive/operator
 INTEGRATION := $(SLOWEST) ./test/integration/... ./internal/engine ./test/framework/controlplane
 E2E         := ./test/e2e/...
 
@@ -225,8 +225,8 @@ SOAKS := TestSoak(Storm|Engine|Operator)
 test-soak: controlplane ## Run each soak test for SOAK=20m and check that they detect an injected ordering bug. SEED reproduces a run.
 	KUBEBUILDER_ASSETS=$(ASSETS) go test -tags soak -race -count 1 -p 1 -timeout 30m -skip '$(SOAKS)' ./test/soak/...
 	go test -tags soak,brokenordering -count 1 -timeout 5m -v -run IsDetected ./test/soak/engine
-	SOAK=$(SOAK) KUBEBUILDER_ASSETS=$(ASSETS) go test -tags integration,e2e -race -count 1 -p 1 -timeout 0 -v -run Soak -skip '$(SOAKS)' ./test/integration/composite ./test/e2e/outage ./internal/engine
-	SOAK=$(SOAK) KUBEBUILDER_ASSETS=$(ASSETS) go test -tags integration,soak -count 1 -p 1 -timeout 0 -v -run '$(SOAKS)' ./test/integration/composite ./test/soak/...
+	SOAK=$(SOAK) KUBEBUILDER_ASSETS=$(ASSETS) go test -tags integration,e2e -race -count 1 -p 1 -timeout 0 -v -run Soak -skip '$(SOAKS)' ./test/exclusive/composite ./test/e2e/outage ./internal/engine
+	SOAK=$(SOAK) KUBEBUILDER_ASSETS=$(ASSETS) go test -tags integration,soak -count 1 -p 1 -timeout 0 -v -run '$(SOAKS)' ./test/exclusive/composite ./test/soak/...
 
 .PHONY: test-stores
 test-stores: controlplane ## Run the XR tests with the Projected and OnDemand store modes; make test uses Full.
@@ -236,7 +236,7 @@ test-stores: controlplane ## Run the XR tests with the Projected and OnDemand st
 
 .PHONY: test-burst
 test-burst: controlplane ## Run the scheduler example's burst 20 times, with restarts and other faults (3 minutes).
-	KUBEBUILDER_ASSETS=$(ASSETS) go test -tags integration -count 1 -timeout 30m -run TestR2 -v ./test/integration/safeguards -burst-rounds 20
+	KUBEBUILDER_ASSETS=$(ASSETS) go test -tags integration -count 1 -timeout 30m -run TestR2 -v ./test/exclusive/safeguards -burst-rounds 20
 
 .PHONY: fuzz
 fuzz: ## Run each fuzz target for FUZZTIME=60s.
@@ -273,7 +273,7 @@ bench-stores: controlplane ## Measure memory per store mode with 2,000 Secrets a
 
 .PHONY: bench-deletions
 bench-deletions: controlplane ## Measure the deletion webhook's latency with 100,000 tracked XRs (2 minutes).
-	MEASURE=1 KUBEBUILDER_ASSETS=$(ASSETS) go test -tags integration -count 1 -timeout 30m -run TestMeasureDeletionLatency -v ./test/integration/admission
+	MEASURE=1 KUBEBUILDER_ASSETS=$(ASSETS) go test -tags integration -count 1 -timeout 30m -run TestMeasureDeletionLatency -v ./test/exclusive/admission
 
 .PHONY: bench-query
 bench-query: controlplane ## Measure dependents among 100,000 tracked XRs, and a diff of 1,000 XRs.
@@ -281,15 +281,15 @@ bench-query: controlplane ## Measure dependents among 100,000 tracked XRs, and a
 
 .PHONY: bench-packages
 bench-packages: controlplane ## Measure the install time and memory of a provider with 1,000 definitions (3 minutes).
-	MEASURE=1 KUBEBUILDER_ASSETS=$(ASSETS) go test -tags integration -count 1 -timeout 30m -run TestMeasureLargeProvider -v ./test/integration/pkg
+	MEASURE=1 KUBEBUILDER_ASSETS=$(ASSETS) go test -tags integration -count 1 -timeout 30m -run TestMeasureLargeProvider -v ./test/exclusive/pkg
 
 .PHONY: bench-operations
 bench-operations: controlplane ## Measure a WatchOperation's latency, and the heap over 10,000 Operations (5 minutes).
-	MEASURE=1 KUBEBUILDER_ASSETS=$(ASSETS) go test -tags integration -count 1 -timeout 30m -run TestMeasureOperations -v ./test/integration/operation
+	MEASURE=1 KUBEBUILDER_ASSETS=$(ASSETS) go test -tags integration -count 1 -timeout 30m -run TestMeasureOperations -v ./test/exclusive/operation
 
 .PHONY: bench-scheduling
 bench-scheduling: controlplane ## Measure a serial burst, and propagation while another namespace floods the operator (1 minute).
-	MEASURE=1 KUBEBUILDER_ASSETS=$(ASSETS) go test -tags integration -count 1 -timeout 30m -run TestMeasure -v ./test/integration/safeguards
+	MEASURE=1 KUBEBUILDER_ASSETS=$(ASSETS) go test -tags integration -count 1 -timeout 30m -run TestMeasure -v ./test/exclusive/safeguards
 
 .PHONY: bench-tracker
 bench-tracker: ## Benchmark the tracker's memory, event matching, updates and contention (2 minutes).

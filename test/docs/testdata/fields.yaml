@@ -5,7 +5,7 @@
 # did not set it. Fields without an effect belong in "Not implemented" in docs/compatibility.md.
 
 # Packages and revisions. The kinds of an entry share one implementation of its fields.
-- test: test/integration/pkg.TestSettingsApplyToEveryPackageKind
+- test: test/exclusive/pkg.TestSettingsApplyToEveryPackageKind
   kinds: [Provider, Configuration, Function, ProviderRevision, ConfigurationRevision, FunctionRevision]
   fields:
   - spec.packagePullSecrets
@@ -14,14 +14,14 @@
   - status.conditions
   - status.appliedImageConfigRefs.name
   - status.appliedImageConfigRefs.reason
-- test: test/integration/pkg.TestSettingsApplyToEveryPackageKind
+- test: test/exclusive/pkg.TestSettingsApplyToEveryPackageKind
   kinds: [Provider, Configuration, Function]
   fields:
   - spec.package
   - status.currentRevision
   - status.currentIdentifier
   - status.resolvedPackage
-- test: test/integration/pkg.TestSettingsApplyToEveryPackageKind
+- test: test/exclusive/pkg.TestSettingsApplyToEveryPackageKind
   kinds: [ProviderRevision, ConfigurationRevision, FunctionRevision]
   fields:
   - spec.image
@@ -30,40 +30,40 @@
   - status.foundDependencies
   - status.installedDependencies
   - status.invalidDependencies
-- test: test/integration/pkg.TestConfigurationLifecycle
+- test: test/exclusive/pkg.TestConfigurationLifecycle
   kinds: [Provider, Configuration, Function, ProviderRevision, ConfigurationRevision, FunctionRevision]
   fields:
   - spec.commonLabels
   - spec.commonAnnotations
-- test: test/integration/pkg.TestConfigurationLifecycle
+- test: test/exclusive/pkg.TestConfigurationLifecycle
   kinds: [ProviderRevision, ConfigurationRevision, FunctionRevision]
   fields:
   - spec.revision
   - spec.desiredState
-- test: test/integration/pkg.TestConfigurationLifecycle
+- test: test/exclusive/pkg.TestConfigurationLifecycle
   kinds: [ProviderRevision, ConfigurationRevision]
   fields:
   - status.objectRefs.apiVersion
   - status.objectRefs.kind
   - status.objectRefs.name
   - status.objectRefs.uid
-- test: test/integration/pkg.TestManualActivationAndPause
+- test: test/exclusive/pkg.TestManualActivationAndPause
   kinds: [Provider, Configuration, Function]
   fields:
   - spec.revisionActivationPolicy
-- test: test/integration/pkg.TestOnlyPullPolicyAlwaysFollowsTag
+- test: test/exclusive/pkg.TestOnlyPullPolicyAlwaysFollowsTag
   kinds: [Provider, Configuration, Function]
   fields:
   - spec.revisionHistoryLimit
-- test: test/integration/pkg.TestFunctionsRunWithoutRegistry
+- test: test/exclusive/pkg.TestFunctionsRunWithoutRegistry
   kinds: [Provider, Configuration, Function, ProviderRevision, ConfigurationRevision, FunctionRevision]
   fields:
   - spec.packagePullPolicy
-- test: test/integration/pkg.TestPK4ProvidersShareServiceAccount
+- test: test/exclusive/pkg.TestPK4ProvidersShareServiceAccount
   kinds: [Provider, ProviderRevision]
   fields:
   - spec.runtimeConfigRef.name
-- test: test/integration/pkg.TestProviderCertificates
+- test: test/exclusive/pkg.TestProviderCertificates
   kinds: [ProviderRevision]
   fields:
   - spec.tlsServerSecretName
@@ -72,7 +72,7 @@
   - status.tlsClientSecretName
 
 # Package dependencies and managed resources
-- test: test/integration/pkg.TestMissingDependenciesAreInstalled
+- test: test/exclusive/pkg.TestMissingDependenciesAreInstalled
   fields:
   - Lock.packages.name
   - Lock.packages.apiVersion
@@ -83,14 +83,14 @@
   - Lock.packages.dependencies.kind
   - Lock.packages.dependencies.package
   - Lock.packages.dependencies.constraints
-- test: test/integration/pkg.TestLegacyLockEntriesAreResolvedAndOrphansRemoved
+- test: test/exclusive/pkg.TestLegacyLockEntriesAreResolvedAndOrphansRemoved
   fields:
   - Lock.packages.type
   - Lock.packages.dependencies.type
-- test: test/integration/pkg.TestDependencyVersionChangesAreOptIn
+- test: test/exclusive/pkg.TestDependencyVersionChangesAreOptIn
   fields:
   - Lock.status.conditions
-- test: test/integration/pkg.TestActiveMRDMaintainsItsCRD
+- test: test/exclusive/pkg.TestActiveMRDMaintainsItsCRD
   fields:
   - ManagedResourceDefinition.status.conditions
   - ManagedResourceDefinition.spec.group
@@ -108,14 +108,14 @@
   - ManagedResourceDefinition.spec.versions.subresources
   - ManagedResourceDefinition.spec.versions.additionalPrinterColumns
   - ManagedResourceDefinition.spec.versions.selectableFields
-- test: test/integration/pkg.TestNarrowedPolicyAffectsOnlyNewDefinitions
+- test: test/exclusive/pkg.TestNarrowedPolicyAffectsOnlyNewDefinitions
   fields:
   - ManagedResourceActivationPolicy.spec.activate
   - ManagedResourceActivationPolicy.status.activated
   - ManagedResourceActivationPolicy.status.conditions
 
 # Usages
-- test: test/integration/usage.TestSelectors
+- test: test/exclusive/usage.TestSelectors
   fields:
   - Usage.spec.of.apiVersion
   - Usage.spec.of.kind
@@ -143,7 +143,7 @@
   - ClusterUsage.spec.reason
   - ClusterUsage.spec.replayDeletion
   - ClusterUsage.status.conditions
-- test: test/integration/usage.TestUS6OtherNamespace
+- test: test/exclusive/usage.TestUS6OtherNamespace
   fields:
   - Usage.spec.of.resourceRef.namespace
   - Usage.spec.of.resourceSelector.namespace
@@ -170,7 +170,7 @@
   - ImageConfig.spec.verification.cosign.authorities.keyless.identities.subject
   - ImageConfig.spec.verification.cosign.authorities.keyless.identities.subjectRegExp
   - ImageConfig.spec.verification.cosign.authorities.keyless.insecureIgnoreSCT
-- test: test/integration/pkg.TestPK8MovedTagCannotBypassVerification
+- test: test/exclusive/pkg.TestPK8MovedTagCannotBypassVerification
   fields:
   - ImageConfig.spec.verification.cosign.authorities.name
 
@@ -242,7 +242,7 @@
   - XR.spec.claimRef.kind
   - XR.spec.claimRef.namespace
   - XR.spec.claimRef.name
-- test: test/integration/claim.TestFunctionsTargetConditionsAndEventsAtTheClaim
+- test: test/exclusive/claim.TestFunctionsTargetConditionsAndEventsAtTheClaim
   fields:
   - XR.status.claimConditionTypes
   - RunFunctionResponse.conditions.target
@@ -458,11 +458,11 @@
   - FunctionRevision.status.capabilities
 
 # DeploymentRuntimeConfigs
-- test: test/integration/pkg.TestImageConfigSelectsRuntimeConfigWithFixedNames
+- test: test/exclusive/pkg.TestImageConfigSelectsRuntimeConfigWithFixedNames
   fields:
   - DeploymentRuntimeConfig.spec.deploymentTemplate.metadata.name
   - DeploymentRuntimeConfig.spec.serviceTemplate.metadata.name
-- test: test/integration/operator.TestDeploymentRuntimeConfigIsApplied
+- test: test/exclusive/operator.TestDeploymentRuntimeConfigIsApplied
   fields:
   - Function.spec.runtimeConfigRef.name
   - FunctionRevision.spec.runtimeConfigRef.name
@@ -480,7 +480,7 @@
   - DeploymentRuntimeConfig.spec.serviceAccountTemplate.metadata.annotations
 
 # Operations
-- test: test/integration/operation.TestPipeline
+- test: test/exclusive/operation.TestPipeline
   kinds: [Operation, CronOperation.spec.operationTemplate, WatchOperation.spec.operationTemplate]
   fields:
   - spec.mode
@@ -500,7 +500,7 @@
   - spec.pipeline.requirements.requiredSchemas.requirementName
   - spec.pipeline.requirements.requiredSchemas.apiVersion
   - spec.pipeline.requirements.requiredSchemas.kind
-- test: test/integration/operation.TestPipeline
+- test: test/exclusive/operation.TestPipeline
   fields:
   - RunFunctionResponse.output
   - Operation.status.conditions
@@ -510,7 +510,7 @@
   - Operation.status.appliedResourceRefs.kind
   - Operation.status.appliedResourceRefs.namespace
   - Operation.status.appliedResourceRefs.name
-- test: test/integration/operation.TestPipeline
+- test: test/exclusive/operation.TestPipeline
   kinds: [CronOperation, WatchOperation]
   fields:
   - spec.operationTemplate.metadata.labels
@@ -518,28 +518,28 @@
   - spec.operationTemplate.spec.retryLimit
   - status.lastScheduleTime
   - status.lastSuccessfulTime
-- test: test/integration/operation.TestOP7Backoff
+- test: test/exclusive/operation.TestOP7Backoff
   kinds: [Operation]
   fields:
   - spec.retryLimit
   - status.failures
-- test: test/integration/operation.TestOP2Outage
+- test: test/exclusive/operation.TestOP2Outage
   kinds: [CronOperation]
   fields:
   - spec.schedule
   - spec.startingDeadlineSeconds
   - status.conditions
-- test: test/integration/operation.TestOP3Forbid
+- test: test/exclusive/operation.TestOP3Forbid
   kinds: [CronOperation]
   fields:
   - spec.concurrencyPolicy
   - status.runningOperationRefs.name
-- test: test/integration/operation.TestCronHistoryAndReplace
+- test: test/exclusive/operation.TestCronHistoryAndReplace
   kinds: [CronOperation]
   fields:
   - spec.successfulHistoryLimit
   - spec.failedHistoryLimit
-- test: test/integration/operation.TestWatchSelection
+- test: test/exclusive/operation.TestWatchSelection
   kinds: [WatchOperation]
   fields:
   - spec.watch.apiVersion
@@ -549,7 +549,7 @@
   - spec.successfulHistoryLimit
   - status.conditions
   - status.watchingResources
-- test: test/integration/operation.TestWatchConcurrencyPolicies
+- test: test/exclusive/operation.TestWatchConcurrencyPolicies
   kinds: [WatchOperation]
   fields:
   - spec.concurrencyPolicy
@@ -562,33 +562,33 @@
   - WatchPolicy.spec.kinds.group
   - WatchPolicy.spec.kinds.kind
   - WatchPolicy.spec.reactTo
-- test: test/integration/safeguards.TestBudgetLimitsFunctionUpgrade
+- test: test/exclusive/safeguards.TestBudgetLimitsFunctionUpgrade
   fields:
   - DeletionBudget.spec.maxDeletions
   - DeletionBudget.status.recentDeletions
   - DependencyWatchStatus.status.heldDeletions
-- test: test/integration/safeguards.TestHeldDeletionsNeedApproval
+- test: test/exclusive/safeguards.TestHeldDeletionsNeedApproval
   fields:
   - DeletionBudget.spec.approval.hold
   - DeletionBudget.spec.approval.deletions
   - DeletionBudget.status.hold.id
   - DeletionBudget.status.hold.approvalsUsed
-- test: test/integration/safety.TestBudgetWithoutAnXRDIsReported
+- test: test/exclusive/safety.TestBudgetWithoutAnXRDIsReported
   fields:
   - DeletionBudget.status.conditions
 - test: internal/composer/deletion.TestWindowSlidesButHoldPersists
   fields:
   - DeletionBudget.spec.window
   - DeletionBudget.status.hold.since
-- test: test/integration/operator.TestWatchPolicyControlsCachingAndTriggers
+- test: test/exclusive/operator.TestWatchPolicyControlsCachingAndTriggers
   fields:
   - WatchPolicy.spec.store
   - WatchPolicy.spec.ignore
   - WatchPolicy.status.conditions
-- test: test/integration/composite.TestWatchPolicyAllowsSecretsAcrossNamespaces
+- test: test/exclusive/composite.TestWatchPolicyAllowsSecretsAcrossNamespaces
   fields:
   - WatchPolicy.spec.requirableFrom
-- test: test/integration/admission.TestDeletionWarningsAndDenials
+- test: test/exclusive/admission.TestDeletionWarningsAndDenials
   fields:
   - WatchPolicy.spec.deletion
 - test: controllers/watchpolicy.TestStatusSumsUsage
