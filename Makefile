@@ -105,7 +105,7 @@ release: ## Build the images, install.yaml, plugin archives, krew manifest and c
 	cp dist/install.yaml dist/image-*.tar dist/release
 	VERSION=$(RELEASE_VERSION) RELEASE_URL=$(RELEASE_URL) $(GORELEASER) release --snapshot --clean --timeout=3h $(GORELEASER_FLAGS)
 	cp dist/goreleaser/{kubectl-crosswatch_v*,krew/crosswatch.yaml,checksums.txt} dist/release
-	@echo "release: built $(RELEASE_VERSION) in dist/release; see docs/releasing.md to publish it"
+	@echo "release: built $(RELEASE_VERSION) in dist/release; see docs/development/releasing.md to publish it"
 
 ##@ Develop
 
@@ -133,9 +133,9 @@ generate-function: ## Generate the function protocol's Go code from its .proto f
 	hack/generate-function.sh
 
 .PHONY: generate-docs
-generate-docs: ## Generate the API reference, docs/api.md, from the types in api.
+generate-docs: ## Generate the API reference, docs/reference/api.md, from the types in api.
 	$(CRD_REF_DOCS) --config=hack/api-reference/config.yaml --templates-dir=hack/api-reference --renderer=markdown \
-		--source-path=api --max-depth=30 --log-level=WARN --output-path=docs/api.md
+		--source-path=api --max-depth=30 --log-level=WARN --output-path=docs/reference/api.md
 
 .PHONY: format
 format: ## Format the Go code.
@@ -262,7 +262,7 @@ bench-propagation: build controlplane ## Run only the part of bench-e2e that mea
 	KUBEBUILDER_ASSETS=$(ASSETS) bin/bench --propagation --xrs 100
 
 .PHONY: bench-scale
-bench-scale: build controlplane ## Measure large selections, wide XRs and memory (half an hour). See docs/scaling.md for options.
+bench-scale: build controlplane ## Measure large selections, wide XRs and memory (half an hour). See docs/operate/scaling.md for options.
 	$(GO_BUILD) -o bin/bench ./test/bench
 	KUBEBUILDER_ASSETS=$(ASSETS) bin/bench scale $(WORKLOADS:%=--workloads=%) $(XRS:%=--xrs=%) $(WIDTH:%=--width=%) \
 		$(BEFORE:%=--before=%) $(OUT:%=--out=%) $(PROFILES:%=--profiles=%) $(SCALE_FLAGS)

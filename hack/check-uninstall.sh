@@ -22,6 +22,6 @@ for crd in $crds; do
 	fi
 done
 if ((status != 0)); then
-	echo "Cannot uninstall while these objects exist. Delete them while the operator runs: see docs/install.md#uninstall." >&2
+	echo "Cannot uninstall while these objects exist. Delete them while the operator runs: see docs/start/install.md#uninstall." >&2
 fi
 exit "$status"

@@ -19,7 +19,7 @@ while read -r kind name namespace; do
 	APIService)
 		"$@" wait --for=condition=Available "apiservice/$name" --timeout="$WAIT" && continue
 		"$@" get "apiservice/$name" >&2
-		echo "The API server cannot reach the query API, which blocks the deletion of namespaces. See docs/query-api.md." >&2
+		echo "The API server cannot reach the query API, which blocks the deletion of namespaces. See docs/reference/query-api.md." >&2
 		exit 1
 		;;
 	esac

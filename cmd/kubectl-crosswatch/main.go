@@ -1,7 +1,7 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Command kubectl-crosswatch is the kubectl plugin. See docs/kubectl-plugin.md.
+// Command kubectl-crosswatch is the kubectl plugin. See docs/plugin/kubectl-plugin.md.
 package main
 
 import (

@@ -1,5 +1,5 @@
 # The operator's Deployment and supporting objects, except RBAC. The image below is not published.
-# Replace it with your own build before you use kubectl apply -k: see docs/install.md.
+# Replace it with your own build before you use kubectl apply -k: see docs/start/install.md.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

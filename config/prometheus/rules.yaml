@@ -1,4 +1,4 @@
-# docs/runbook.md has a section for each alert, docs/metrics.md explains the
+# docs/operate/runbook.md has a section for each alert, docs/reference/metrics.md explains the
 # metrics. test/alerts shows when each alert fires, and when it doesn't.
 #
 # Only the leader exports gauges. During a failover, Prometheus may briefly see series from two
@@ -22,7 +22,7 @@ spec:
         summary: Crosswatch has no leader.
         description: >-
           Either no XRs are being reconciled, or Prometheus cannot scrape the leader.
-        runbook_url: https://github.com/crosswatch-io/crosswatch/blob/main/docs/runbook.md#crosswatchnoleader
+        runbook_url: https://github.com/crosswatch-io/crosswatch/blob/main/docs/operate/runbook.md#crosswatchnoleader
 
     - alert: CrosswatchShardNotRunning
       expr: max without (instance, pod) (crosswatch_shard_running) == 0
@@ -33,7 +33,7 @@ spec:
         summary: A Crosswatch shard has no leader.
         description: >-
           The XRDs that are assigned to shard {{ $labels.shard }} are not being reconciled.
-        runbook_url: https://github.com/crosswatch-io/crosswatch/blob/main/docs/runbook.md#crosswatchshardnotrunning
+        runbook_url: https://github.com/crosswatch-io/crosswatch/blob/main/docs/operate/runbook.md#crosswatchshardnotrunning
 
     - alert: CrosswatchNotConverged
       expr: max without (instance, pod) (crosswatch_converged) == 0
@@ -45,7 +45,7 @@ spec:
         description: >-
           Some XRs of {{ $labels.controller }} have not completed a reconcile since the operator
           started. They are failing or still queued, or the XRD is not Established.
-        runbook_url: https://github.com/crosswatch-io/crosswatch/blob/main/docs/runbook.md#crosswatchnotconverged
+        runbook_url: https://github.com/crosswatch-io/crosswatch/blob/main/docs/operate/runbook.md#crosswatchnotconverged
 
     - alert: CrosswatchWatchNotActive
       expr: max without (instance, pod) (crosswatch_watches{state=~"Starting|Forbidden|NotFound|Unwatchable|Failed"}) > 0
@@ -57,7 +57,7 @@ spec:
         description: >-
           Watches in state {{ $labels.state }}: {{ $value }}. XRs that compose or require these kinds fail,
           or are not reconciled when the objects change.
-        runbook_url: https://github.com/crosswatch-io/crosswatch/blob/main/docs/runbook.md#crosswatchwatchnotactive
+        runbook_url: https://github.com/crosswatch-io/crosswatch/blob/main/docs/operate/runbook.md#crosswatchwatchnotactive
 
     - alert: CrosswatchSlowToReact
       expr: >-
@@ -72,7 +72,7 @@ spec:
         description: >-
           The 99th percentile of the event-to-reconcile latency of {{ $labels.controller }} is
           {{ $value | humanizeDuration }}.
-        runbook_url: https://github.com/crosswatch-io/crosswatch/blob/main/docs/runbook.md#crosswatchslowtoreact
+        runbook_url: https://github.com/crosswatch-io/crosswatch/blob/main/docs/operate/runbook.md#crosswatchslowtoreact
 
     - alert: CrosswatchFunctionErrors
       expr: >-
@@ -87,7 +87,7 @@ spec:
         description: >-
           {{ $value | humanizePercentage }} of calls to function {{ $labels.function }} are failing.
           XRs that use it keep their last applied state.
-        runbook_url: https://github.com/crosswatch-io/crosswatch/blob/main/docs/runbook.md#crosswatchfunctionerrors
+        runbook_url: https://github.com/crosswatch-io/crosswatch/blob/main/docs/operate/runbook.md#crosswatchfunctionerrors
 
     # A failing XR is retried once a minute, so this rate tolerates three failing XRs.
     - alert: CrosswatchReconcilesFail
@@ -106,7 +106,7 @@ spec:
         description: >-
           {{ $value | humanizePercentage }} of the reconciles of {{ $labels.controller }} are
           failing. The XRs keep their last applied state.
-        runbook_url: https://github.com/crosswatch-io/crosswatch/blob/main/docs/runbook.md#crosswatchreconcilesfail
+        runbook_url: https://github.com/crosswatch-io/crosswatch/blob/main/docs/operate/runbook.md#crosswatchreconcilesfail
 
     - alert: CrosswatchDeletionsHeld
       expr: max without (instance, pod) (crosswatch_deletions_held) > 0
@@ -117,7 +117,7 @@ spec:
         summary: Deletions of composed resources are waiting for approval.
         description: >-
           The XRs of {{ $labels.controller }} exceeded their DeletionBudget. Held deletions: {{ $value }}.
-        runbook_url: https://github.com/crosswatch-io/crosswatch/blob/main/docs/runbook.md#crosswatchdeletionsheld
+        runbook_url: https://github.com/crosswatch-io/crosswatch/blob/main/docs/operate/runbook.md#crosswatchdeletionsheld
 
     - alert: CrosswatchLoops
       expr: max without (instance, pod) (crosswatch_circuits_open) > 0
@@ -129,7 +129,7 @@ spec:
         description: >-
           {{ $value }} XRs of {{ $labels.controller }} are throttled because of an update loop.
           Their Responsive condition identifies the affected object.
-        runbook_url: https://github.com/crosswatch-io/crosswatch/blob/main/docs/runbook.md#crosswatchloops
+        runbook_url: https://github.com/crosswatch-io/crosswatch/blob/main/docs/operate/runbook.md#crosswatchloops
 
     - alert: CrosswatchAPIErrors
       expr: >-
@@ -144,7 +144,7 @@ spec:
         description: >-
           {{ $value | humanizePercentage }} of Crosswatch's API requests are throttled, fail with a
           server error or receive no response.
-        runbook_url: https://github.com/crosswatch-io/crosswatch/blob/main/docs/runbook.md#crosswatchapierrors
+        runbook_url: https://github.com/crosswatch-io/crosswatch/blob/main/docs/operate/runbook.md#crosswatchapierrors
 
     - alert: CrosswatchPublicationStale
       expr: >-
@@ -158,7 +158,7 @@ spec:
         description: >-
           Crosswatch has failed to update at least one DependencyWatchStatus for several intervals.
           This does not affect the reconciliation of XRs.
-        runbook_url: https://github.com/crosswatch-io/crosswatch/blob/main/docs/runbook.md#crosswatchpublicationstale
+        runbook_url: https://github.com/crosswatch-io/crosswatch/blob/main/docs/operate/runbook.md#crosswatchpublicationstale
 
     - alert: CrosswatchMemoryNearLimit
       expr: go_gc_heap_live_bytes{job="crosswatch"} / go_gc_gomemlimit_bytes{job="crosswatch"} > 0.8
@@ -170,4 +170,4 @@ spec:
         description: >-
           The live heap of {{ $labels.pod }} is {{ $value | humanizePercentage }} of its memory
           limit. Garbage collection will use more CPU, and the pod will be OOM-killed at the limit.
-        runbook_url: https://github.com/crosswatch-io/crosswatch/blob/main/docs/runbook.md#crosswatchmemorynearlimit
+        runbook_url: https://github.com/crosswatch-io/crosswatch/blob/main/docs/operate/runbook.md#crosswatchmemorynearlimit

@@ -1,4 +1,4 @@
-# The ClusterRoles that existing Crossplane platforms bind and extend. See docs/security.md.
+# The ClusterRoles that existing Crossplane platforms bind and extend. See docs/operate/security.md.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:

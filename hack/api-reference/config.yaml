@@ -1,4 +1,4 @@
-# Configures crd-ref-docs, which generates docs/api.md.
+# Configures crd-ref-docs, which generates docs/reference/api.md.
 processor:
   ignoreTypes: ['List$']
   ignoreFields: ['TypeMeta$']

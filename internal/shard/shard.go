@@ -4,7 +4,8 @@
 // Package shard defines how XRDs are divided among operator Deployments. It performs no I/O.
 //
 // A label assigns an XRD to a shard, and a condition records which shard holds it. The two differ
-// during a handoff. An installation without labels has only the default shard. See docs/sharding.md.
+// during a handoff. An installation without labels has only the default shard. See
+// docs/operate/sharding.md.
 package shard
 
 import (

@@ -14,7 +14,7 @@ import (
 	"github.com/prometheus/prometheus/promql/parser"
 )
 
-const runbookURL = "https://github.com/crosswatch-io/crosswatch/blob/main/docs/runbook.md"
+const runbookURL = "https://github.com/crosswatch-io/crosswatch/blob/main/docs/operate/runbook.md"
 
 // targetLabels are added by Prometheus, so queries may use them on any metric.
 var targetLabels = map[string]bool{"instance": true, "pod": true, "job": true, "le": true}

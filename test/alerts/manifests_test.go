@@ -22,8 +22,8 @@ import (
 const (
 	rulesFile     = "../../config/prometheus/rules.yaml"
 	dashboardFile = "../../config/prometheus/dashboard.json"
-	metricsFile   = "../../docs/metrics.md"
-	runbookFile   = "../../docs/runbook.md"
+	metricsFile   = "../../docs/reference/metrics.md"
+	runbookFile   = "../../docs/operate/runbook.md"
 )
 
 // promQL is a parser with only the default features.
@@ -84,7 +84,7 @@ func readDashboard(t *testing.T) dashboard {
 	return d
 }
 
-// metric is a row of docs/metrics.md.
+// metric is a row of docs/reference/metrics.md.
 type metric struct {
 	kind   string
 	labels map[string]bool
@@ -95,7 +95,7 @@ var (
 	quotedLabel = regexp.MustCompile("`([a-z]+)`")
 )
 
-// documentedMetrics returns the rows of docs/metrics.md, keyed by metric name.
+// documentedMetrics returns the rows of docs/reference/metrics.md, keyed by metric name.
 func documentedMetrics(t *testing.T) map[string]metric {
 	t.Helper()
 	metrics := map[string]metric{}

@@ -12,6 +12,6 @@
 // write depends on object size. A change has propagated when it appears in an object's status. API
 // requests are counted from the audit log.
 //
-// "bench scale" runs the workloads in docs/scaling.md instead. It compares the operator with an
-// earlier build of itself, if one is given.
+// "bench scale" runs the workloads in docs/development/benchmarks.md instead. It compares the
+// operator with an earlier build of itself, if one is given.
 package main

@@ -16,7 +16,7 @@ import (
 func TestGettingStarted(t *testing.T) {
 	requireUnusedCluster(t)
 	before := listObjects(t)
-	guide := readSections(t, "docs/getting-started.md")
+	guide := readSections(t, "docs/start/getting-started.md")
 	install, tutorial, uninstall := guide[0], guide[1:len(guide)-1], guide[len(guide)-1]
 
 	step(t, install.title, install.run)

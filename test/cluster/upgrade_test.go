@@ -28,7 +28,7 @@ func TestUpgrade(t *testing.T) {
 	uids := listUIDs(t)
 
 	step(t, "upgrade", func(t *testing.T) {
-		upgrade := readSection(t, "docs/install.md", "Upgrade")
+		upgrade := readSection(t, "docs/start/install.md", "Upgrade")
 		// The page's first command needs the image in a kustomization, which the test must not edit.
 		upgrade.blocks[0] = "make image deploy PUSH=true"
 		upgrade.run(t)
@@ -43,7 +43,7 @@ func TestUpgrade(t *testing.T) {
 		}
 	})
 	step(t, "uninstall", func(t *testing.T) {
-		commands := readSection(t, "docs/install.md", "Uninstall").blocks[0]
+		commands := readSection(t, "docs/start/install.md", "Uninstall").blocks[0]
 		// Without a provider, the category does not exist.
 		run(t, strings.Replace(commands, "kubectl get managed", "! kubectl get managed", 1))
 		// The page says to repeat the last command.

@@ -118,15 +118,15 @@ func documented(t *testing.T, file, expression string) []string {
 }
 
 func TestEveryReasonIsDocumented(t *testing.T) {
-	inTables := documented(t, "docs/conditions.md", "(?m)^\\|[^|]*\\|[^|`]*`([A-Za-z]+)` *\\|")
+	inTables := documented(t, "docs/reference/conditions.md", "(?m)^\\|[^|]*\\|[^|`]*`([A-Za-z]+)` *\\|")
 	if diff := cmp.Diff(usedConstants(t, "Reason"), inTables); diff != "" {
-		t.Errorf("reasons in the tables of docs/conditions.md (-used by the operator +documented):\n%s", diff)
+		t.Errorf("reasons in the tables of docs/reference/conditions.md (-used by the operator +documented):\n%s", diff)
 	}
 }
 
 func TestEveryConditionIsDocumented(t *testing.T) {
-	headings := documented(t, "docs/conditions.md", "(?m)^### ([A-Za-z]+):")
+	headings := documented(t, "docs/reference/conditions.md", "(?m)^### ([A-Za-z]+):")
 	if diff := cmp.Diff(usedConstants(t, "Type"), headings); diff != "" {
-		t.Errorf("headings of docs/conditions.md (-used by the operator +documented):\n%s", diff)
+		t.Errorf("headings of docs/reference/conditions.md (-used by the operator +documented):\n%s", diff)
 	}
 }

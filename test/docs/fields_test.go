@@ -49,13 +49,13 @@ func TestEveryFieldIsTestedOrListedAsNotImplemented(t *testing.T) {
 	tested, unimplemented := testedFields(t), unimplementedFields(t, all)
 
 	for _, field := range sets.List(all.Difference(tested).Difference(unimplemented)) {
-		t.Errorf("%s: add a test of its effect to %s, or list it as not implemented in docs/compatibility.md", field, fieldMapping)
+		t.Errorf("%s: add a test of its effect to %s, or list it as not implemented in docs/migrate/compatibility.md", field, fieldMapping)
 	}
 	for _, field := range sets.List(tested.Difference(all)) {
 		t.Errorf("%s: field %s does not exist", fieldMapping, field)
 	}
 	for _, field := range sets.List(tested.Intersection(unimplemented)) {
-		t.Errorf("%s has a test in %s, but docs/compatibility.md lists it as not implemented", field, fieldMapping)
+		t.Errorf("%s has a test in %s, but docs/migrate/compatibility.md lists it as not implemented", field, fieldMapping)
 	}
 }
 
@@ -193,7 +193,7 @@ func testedFields(t *testing.T) sets.Set[string] {
 // including the fields nested in them.
 func unimplementedFields(t *testing.T, all sets.Set[string]) sets.Set[string] {
 	t.Helper()
-	_, section, _ := strings.Cut(read(t, filepath.Join(root, "docs/compatibility.md")), "\n## Not implemented\n")
+	_, section, _ := strings.Cut(read(t, filepath.Join(root, "docs/migrate/compatibility.md")), "\n## Not implemented\n")
 	section, _, _ = strings.Cut(section, "\n## ")
 	column := strings.Join(regexp.MustCompile(`(?m)^\|[^|]*`).FindAllString(section, -1), "")
 
@@ -203,7 +203,7 @@ func unimplementedFields(t *testing.T, all sets.Set[string]) sets.Set[string] {
 			return !strings.HasPrefix(field+".", match[1]+".")
 		})
 		if len(covered) == 0 {
-			t.Errorf("docs/compatibility.md: field %s does not exist", match[1])
+			t.Errorf("docs/migrate/compatibility.md: field %s does not exist", match[1])
 		}
 		fields.Insert(covered...)
 	}

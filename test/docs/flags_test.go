@@ -25,10 +25,11 @@ func operatorFlags() *flag.FlagSet {
 // flagRow matches a table row that begins with a flag and its default, which may be empty.
 var flagRow = regexp.MustCompile("(?m)^\\| `--([a-z-]+)` \\| (?:`([^`]*)` )?\\|")
 
-// documentedFlags returns the defaults in docs/flags.md in canonical form, such as 1h0m0s for 1h.
+// documentedFlags returns the defaults in docs/reference/flags.md in canonical form, such as 1h0m0s
+// for 1h.
 func documentedFlags(t *testing.T) map[string]string {
 	t.Helper()
-	content, err := os.ReadFile(filepath.Join(root, "docs/flags.md"))
+	content, err := os.ReadFile(filepath.Join(root, "docs/reference/flags.md"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -50,6 +51,6 @@ func TestEveryFlagIsDocumentedWithItsDefault(t *testing.T) {
 	defaults := map[string]string{}
 	operatorFlags().VisitAll(func(f *flag.Flag) { defaults[f.Name] = f.DefValue })
 	if diff := cmp.Diff(defaults, documentedFlags(t)); diff != "" {
-		t.Errorf("defaults in the tables of docs/flags.md (-actual +documented):\n%s", diff)
+		t.Errorf("defaults in the tables of docs/reference/flags.md (-actual +documented):\n%s", diff)
 	}
 }

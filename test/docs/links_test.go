@@ -15,7 +15,7 @@ import (
 var link = regexp.MustCompile(`\[([^\]]+)\]\(([^):#]+)?(?:#([^)]+))?\)`)
 
 func TestLinksResolve(t *testing.T) {
-	documents := glob(t, "docs/*.md")
+	documents := append(glob(t, "docs/*.md"), glob(t, "docs/*/*.md")...)
 	for _, name := range []string{"README.md", "CHANGELOG.md", "CONTRIBUTING.md", "SECURITY.md", "examples/compositions/README.md"} {
 		documents = append(documents, filepath.Join(root, name))
 	}
@@ -38,20 +38,20 @@ func TestLinksResolve(t *testing.T) {
 
 func TestIndexListsEveryPage(t *testing.T) {
 	index := read(t, filepath.Join(root, "docs/README.md"))
-	for _, page := range glob(t, "docs/*.md") {
-		if name := filepath.Base(page); name != "README.md" && !strings.Contains(index, "("+name+")") {
+	for _, page := range glob(t, "docs/*/*.md") {
+		if name := filepath.Base(filepath.Dir(page)) + "/" + filepath.Base(page); !strings.Contains(index, "("+name+")") {
 			t.Errorf("docs/README.md does not link to %s", name)
 		}
 	}
 }
 
 func TestArchitectureListsEveryPackage(t *testing.T) {
-	architecture := read(t, filepath.Join(root, "docs/architecture.md"))
+	architecture := read(t, filepath.Join(root, "docs/development/architecture.md"))
 	for _, parent := range []string{"cmd", "controllers", "controllers/pkg", "internal"} {
 		for _, dir := range glob(t, parent+"/*") {
 			name := parent + "/" + filepath.Base(dir)
 			if !strings.Contains(architecture, "`"+name+"`") && !strings.Contains(architecture, "`"+name+"/") {
-				t.Errorf("docs/architecture.md does not describe %s", name)
+				t.Errorf("docs/development/architecture.md does not describe %s", name)
 			}
 		}
 	}
@@ -76,9 +76,10 @@ func hasHeading(document, anchor string) bool {
 	return false
 }
 
-// TestCompatibilityTestsExist checks the tests and cases that docs/compatibility.md links to.
+// TestCompatibilityTestsExist checks the tests and cases that docs/migrate/compatibility.md links
+// to.
 func TestCompatibilityTestsExist(t *testing.T) {
-	document := filepath.Join(root, "docs/compatibility.md")
+	document := filepath.Join(root, "docs/migrate/compatibility.md")
 	checked := 0
 	for _, match := range link.FindAllStringSubmatch(read(t, document), -1) {
 		name, file := match[1], filepath.Join(filepath.Dir(document), match[2])
@@ -96,7 +97,7 @@ func TestCompatibilityTestsExist(t *testing.T) {
 		}
 	}
 	if checked == 0 {
-		t.Error("docs/compatibility.md links to no tests")
+		t.Error("docs/migrate/compatibility.md links to no tests")
 	}
 }
 

@@ -1,7 +1,7 @@
 # The aggregated API behind kubectl crosswatch. Add it to the components of your overlay.
 #
 # While no replica of the operator is ready, API discovery is incomplete and namespaces cannot
-# finish terminating. See docs/query-api.md.
+# finish terminating. See docs/reference/query-api.md.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 resources:

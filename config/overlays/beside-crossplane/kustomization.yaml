@@ -3,7 +3,8 @@
 #   kubectl apply -k config/overlays/beside-crossplane
 #
 # Crosswatch reconciles only the XRDs and Compositions in apiextensions.crosswatch.io. It shares
-# Crossplane's Functions and EnvironmentConfigs. To migrate XRs, see docs/beside-crossplane.md.
+# Crossplane's Functions and EnvironmentConfigs. To migrate XRs, see
+# docs/migrate/beside-crossplane.md.
 #
 # If Crossplane is not in crossplane-system, change the namespace here and in certificate_role.yaml.
 apiVersion: kustomize.config.k8s.io/v1beta1

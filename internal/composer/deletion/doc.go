@@ -6,5 +6,6 @@
 // Every deletion waits for the grace period, is confirmed by the caller with current data, and is
 // then counted against the XRD's DeletionBudget, unless a user's edit is its only possible cause.
 // Only the budget is persistent. Losing the other state restarts the grace period and counts the
-// deletion, so a restart can delay a deletion but never allow one. See docs/deletion-safeguards.md.
+// deletion, so a restart can delay a deletion but never allow one. See
+// docs/composition/deletion-safeguards.md.
 package deletion

@@ -38,7 +38,7 @@ func (c *checker) inspectDefinitions(ctx context.Context) {
 		}
 		if d.Spec.ClaimNames == nil && d.Status.Controllers.CompositeResourceClaimType.Kind != "" {
 			c.add(Warning, checkDefinitions, object, "claimNames was removed, but Crosswatch reconciles the remaining claims, and deleting one deletes its XR.",
-				"Restore spec.claimNames, or see docs/claims.md before you delete a claim.")
+				"Restore spec.claimNames, or see docs/composition/claims.md before you delete a claim.")
 		}
 	}))
 }

@@ -61,7 +61,7 @@ var (
 	flagFixes = map[string]string{
 		"debug":                     "Set --log-level=debug.",
 		"enable-operations":         "To run Operations, remove the patch with --enable-operations=false from the replace-crossplane overlay.",
-		"enable-pipeline-inspector": "Set --inspect. See docs/inspect.md.",
+		"enable-pipeline-inspector": "Set --inspect. See docs/plugin/inspect.md.",
 		"max-reconcile-rate":        "Set --max-concurrent-reconciles if 32 workers per XR kind do not suit you.",
 		"poll-interval":             "XRs are reconciled on changes and when a TTL expires. To poll, annotate them with crossplane.io/poll-interval, or lower --sync-interval.",
 		"registry":                  "Name the registry in every package and dependency.",
@@ -71,7 +71,7 @@ var (
 // inspectFlags prints only the values of known flags, because others could hold credentials.
 func (c *checker) inspectFlags(object string) {
 	for name, value := range c.crossplane.flags {
-		fix := "Do not copy it, because Crosswatch exits on unknown flags. Look for an equivalent in docs/flags.md."
+		fix := "Do not copy it, because Crosswatch exits on unknown flags. Look for an equivalent in docs/reference/flags.md."
 		switch {
 		case slices.Contains(sameFlags, name):
 			fix = fmt.Sprintf("Add --%s=%s to the args of Deployment crosswatch.", name, value)
@@ -80,7 +80,7 @@ func (c *checker) inspectFlags(object string) {
 		case slices.Contains(defaultFeatures, name):
 			if c.crossplane.flags.isOff(name) {
 				c.add(Warning, checkFlags, object, fmt.Sprintf("Crossplane runs with --%s=false, but Crosswatch enables that feature.", name),
-					"Check that you do not depend on its absence. docs/flags.md lists what you can disable.")
+					"Check that you do not depend on its absence. docs/reference/flags.md lists what you can disable.")
 			}
 			continue
 		}
@@ -100,6 +100,6 @@ func (c *checker) inspectEnvironment(object string, container *corev1.Container)
 		}
 	}
 	if len(container.EnvFrom) > 0 {
-		c.add(Unknown, checkFlags, object, "Crossplane takes settings from envFrom, which was not read.", "Compare them with docs/flags.md.")
+		c.add(Unknown, checkFlags, object, "Crossplane takes settings from envFrom, which was not read.", "Compare them with docs/reference/flags.md.")
 	}
 }

@@ -41,7 +41,7 @@ func (c *checker) inspectCluster(ctx context.Context) {
 	}
 	if _, ok := c.resourceOf(ctx, schema.GroupVersionKind{Group: string(v1.BesideGroup), Version: "v1", Kind: "Composition"}); ok {
 		c.add(Blocker, checkInstallation, "", "Crosswatch is installed beside Crossplane.",
-			"Move its XR kinds back and remove it first. See docs/beside-crossplane.md.")
+			"Move its XR kinds back and remove it first. See docs/migrate/beside-crossplane.md.")
 	}
 	for name, shipped := range shippedVersions {
 		crd := c.crd(ctx, name)
@@ -76,7 +76,7 @@ func (c *checker) inspectInstallation(ctx context.Context, namespace string) {
 	if len(found) != 1 {
 		c.add(Unknown, checkIncomplete, "",
 			fmt.Sprintf("Found %d Deployments that run \"crossplane core start\", so Crossplane's version and settings are unknown.", len(found)),
-			"Set --crossplane-namespace, or compare the settings yourself. See docs/replace-crossplane.md.")
+			"Set --crossplane-namespace, or compare the settings yourself. See docs/migrate/replace-crossplane.md.")
 		return
 	}
 	d, container := found[0], coreContainer(found[0])

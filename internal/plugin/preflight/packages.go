@@ -116,7 +116,7 @@ func (c *checker) inspectImageConfig(u *unstructured.Unstructured) {
 			"Run cosign verify on the matching packages, or remove spec.verification.")
 	default:
 		c.add(Unknown, checkSignatures, describe(u), "Signatures were not fetched. Crosswatch rejects some older signature formats.",
-			"Compare yours with the formats in docs/registries.md.")
+			"Compare yours with the formats in docs/packages/registries.md.")
 	}
 }
 

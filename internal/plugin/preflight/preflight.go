@@ -4,8 +4,8 @@
 // Package preflight reports what would break or behave differently if Crosswatch replaced the
 // Crossplane installation in a cluster. It only reads, never reads Secrets, and calls no function.
 //
-// The checks follow docs/compatibility.md and docs/replace-crossplane.md. Fields that exist only in
-// Crossplane v1 are read from unstructured objects.
+// The checks follow docs/migrate/compatibility.md and docs/migrate/replace-crossplane.md. Fields
+// that exist only in Crossplane v1 are read from unstructured objects.
 package preflight
 
 import (

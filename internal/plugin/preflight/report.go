@@ -27,7 +27,7 @@ const (
 // Severities returns all severities in the order of a report.
 func Severities() []Severity { return []Severity{Blocker, Warning, Unknown, Info} }
 
-// A Check is the stable name of a class of findings. docs/check.md describes each one.
+// A Check is the stable name of a class of findings. docs/migrate/check.md describes each one.
 type Check string
 
 const (

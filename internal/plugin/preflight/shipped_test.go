@@ -59,10 +59,10 @@ func TestShippedRulesMatchRoles(t *testing.T) {
 }
 
 func TestChecksAndRecommendedFlagsAreDocumented(t *testing.T) {
-	checks, flags := readFile(t, "../../../docs/check.md"), readFile(t, "../../../docs/flags.md")
+	checks, flags := readFile(t, "../../../docs/migrate/check.md"), readFile(t, "../../../docs/reference/flags.md")
 	for _, check := range Checks() {
 		if !strings.Contains(checks, "| `"+string(check)+"` |") {
-			t.Errorf("docs/check.md does not describe %s", check)
+			t.Errorf("docs/migrate/check.md does not describe %s", check)
 		}
 	}
 	for _, flag := range sameFlags {

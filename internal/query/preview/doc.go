@@ -13,5 +13,5 @@
 // whole tree, including nested XRs of other shards.
 //
 // A Sandbox runs the controllers' own code. Its reads see the overlay and are not tracked, and its
-// writes are dry runs. No state outlives a request. See docs/diff.md.
+// writes are dry runs. No state outlives a request. See docs/plugin/diff.md.
 package preview

@@ -16,7 +16,7 @@ import (
 // deleting the CRD, which would delete all of its objects.
 func MessageCRDNotControlled(k xcrd.Kind, crd metav1.Object) string {
 	if owner := metav1.GetControllerOfNoCopy(crd); owner != nil && owner.Kind == v1.KindCompositeResourceDefinition && owner.Name == k.XRD.Name {
-		return fmt.Sprintf("CRD %q is controlled by an XRD of %s: transfer the CRD as described in docs/beside-crossplane.md, or rename the %s kind",
+		return fmt.Sprintf("CRD %q is controlled by an XRD of %s: transfer the CRD as described in docs/migrate/beside-crossplane.md, or rename the %s kind",
 			crd.GetName(), owner.APIVersion, k.Noun())
 	}
 	return fmt.Sprintf("CRD %q has another owner or was not generated from this XRD: choose another group or name for the %s kind", crd.GetName(), k.Noun())

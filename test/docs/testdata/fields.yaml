@@ -2,7 +2,7 @@
 # (directory.TestName). fields_test.go checks that the mapping is complete and that the tests exist.
 #
 # List a field only under a test that would fail if the operator ignored it or, for an output field,
-# did not set it. Fields without an effect belong in "Not implemented" in docs/compatibility.md.
+# did not set it. Fields without an effect belong in "Not implemented" in docs/migrate/compatibility.md.
 
 # Packages and revisions. The kinds of an entry share one implementation of its fields.
 - test: test/exclusive/pkg.TestSettingsApplyToEveryPackageKind

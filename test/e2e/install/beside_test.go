@@ -31,8 +31,8 @@ const (
 	crossplaneNamespace = "crossplane-system"
 )
 
-// This test runs the commands in docs/beside-crossplane.md. An operator with the default API group
-// and admin permissions stands in for Crossplane. Only one operator runs at a time.
+// This test runs the commands in docs/migrate/beside-crossplane.md. An operator with the default
+// API group and admin permissions stands in for Crossplane. Only one operator runs at a time.
 func TestMigrateXRKindFromCrossplaneAndBack(t *testing.T) {
 	migrateAndBack(t, "testdata/moved", "databases.example.org")
 }
@@ -177,7 +177,7 @@ func (c *testCluster) startCrossplane() {
 func (c *testCluster) commands(dir, variables, heading string, known ...string) map[string]func() {
 	c.t.Helper()
 	all := map[string]func(){}
-	for _, block := range shellBlocks(c.t, "beside-crossplane.md", heading) {
+	for _, block := range shellBlocks(c.t, "migrate/beside-crossplane.md", heading) {
 		for _, paragraph := range strings.Split(block, "\n\n") {
 			word := regexp.MustCompile(`^\s*(kubectl )?(\w+)`).FindStringSubmatch(paragraph)
 			all[word[2]] = func() { c.bash(dir, variables+paragraph) }

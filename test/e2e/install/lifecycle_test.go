@@ -29,7 +29,7 @@ import (
 
 const exampleDir = "../../../examples/scheduler/manifests"
 
-// testCluster is a control plane on which a test runs the commands in docs/install.md.
+// testCluster is a control plane on which a test runs the commands in docs/start/install.md.
 type testCluster struct {
 	t     *testing.T
 	plane *controlplane.ControlPlane
@@ -196,7 +196,7 @@ func (c *testCluster) deleteInstallationByMistake() {
 			c.t.Fatalf("got error %v, want a denial by the admission policy", err)
 		}
 	}
-	c.bash(framework.Path("."), shellBlocks(c.t, "install.md", "Recover from a deleted installation")[0])
+	c.bash(framework.Path("."), shellBlocks(c.t, "start/install.md", "Recover from a deleted installation")[0])
 	c.startOperator()
 	c.kubectl("annotate", "-n", "team-a", "modeldeployment/chat", "crossplane.io/reconcile-requested-at=recovered")
 	c.eventually(equals("recovered"), "get", "-n", "team-a", "modeldeployment/chat", "-o", "jsonpath={.status.lastHandledReconcileAt}")

@@ -55,7 +55,7 @@ func TestHealthyRunLogsVersionAndNoErrors(t *testing.T) {
 	framework.Must(t, installed.WaitForQueryAPI(t.Context()))
 
 	c.installSample()
-	for _, block := range append(shellBlocks(t, "getting-started.md", "Create an XR")[1:], shellBlocks(t, "getting-started.md", "Change a required resource")...) {
+	for _, block := range append(shellBlocks(t, "start/getting-started.md", "Create an XR")[1:], shellBlocks(t, "start/getting-started.md", "Change a required resource")...) {
 		c.bash(framework.Path("."), block)
 	}
 

@@ -39,7 +39,7 @@ func TestMain(m *testing.M) {
 	}))
 }
 
-// install uses client-side apply, like docs/install.md, so every object must fit in the
+// install uses client-side apply, like docs/start/install.md, so every object must fit in the
 // last-applied-configuration annotation.
 func install(ctx context.Context, c *framework.Cluster) error {
 	plane = c.Plane

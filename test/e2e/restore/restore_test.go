@@ -145,7 +145,7 @@ func (c *cluster) setVersion(version string) {
 		`[{"op":"replace","path":"/spec/pipeline/0/input/version","value":"`+version+`"}]`)
 }
 
-// approve sets the approval of all XRDs, as in docs/backup-restore.md.
+// approve sets the approval of all XRDs, as in docs/operate/backup-restore.md.
 func (c *cluster) approve(namespaces string) {
 	c.t.Helper()
 	c.kubectl("annotate", "--overwrite", "--all", "compositeresourcedefinitions.v1.apiextensions.crossplane.io", v1.AnnotationApproveRestore+"="+namespaces)

@@ -19,7 +19,8 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
 )
 
-// The tests in this file apply settings from "Differences from Crossplane" in docs/compatibility.md.
+// The tests in this file apply settings from "Differences from Crossplane" in
+// docs/migrate/compatibility.md.
 
 func TestWatchPolicyAllowsSecretsAcrossNamespaces(t *testing.T) {
 	env, other := newEnv(t), newEnv(t)

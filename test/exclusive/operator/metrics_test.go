@@ -25,7 +25,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
 )
 
-// metric is one metric's type and labels, spelled as in docs/metrics.md.
+// metric is one metric's type and labels, spelled as in docs/reference/metrics.md.
 type metric struct{ kind, labels string }
 
 var (
@@ -44,10 +44,10 @@ func labelsOf(text string, label *regexp.Regexp) string {
 	return strings.Join(sets.List(names), " ")
 }
 
-// documentedMetrics parses docs/metrics.md.
+// documentedMetrics parses docs/reference/metrics.md.
 func documentedMetrics(t *testing.T) map[string]metric {
 	t.Helper()
-	content, err := os.ReadFile("../../../docs/metrics.md")
+	content, err := os.ReadFile("../../../docs/reference/metrics.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -140,7 +140,7 @@ func TestR12RandomOutputIsNotBlamedOnAnotherWriter(t *testing.T) {
 	}
 }
 
-// The threat model in docs/security.md relies on these limits of the edit role.
+// The threat model in docs/operate/security.md relies on these limits of the edit role.
 func TestTenantCannotWriteStatusOrUsages(t *testing.T) {
 	env := framework.New(t)
 	env.StartOperator()

@@ -148,7 +148,7 @@ func (a *definedAPI) expectReconciled(value string, intact framework.Check) {
 // recoverWith runs the documented commands, with the object as the manifest.
 func (a *definedAPI) recoverWith(object client.Object) {
 	a.T.Helper()
-	page, err := os.ReadFile(framework.Path("docs/deleting-definitions.md"))
+	page, err := os.ReadFile(framework.Path("docs/composition/deleting-definitions.md"))
 	a.Must(err)
 	_, section, _ := strings.Cut(string(page), "## Recover from a mistaken deletion")
 	commands := regexp.MustCompile("```sh\nkubectl (.*)\n```").FindAllStringSubmatch(section, 2)
