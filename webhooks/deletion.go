@@ -65,8 +65,8 @@ func (d *deletionHandler) redact(ctx context.Context, req admission.Request, eff
 	ctx, cancel := context.WithTimeout(ctx, deletionTimeout/2)
 	defer cancel()
 	for i := range effects {
-		for _, xrs := range []*engine.Dependants{&effects[i].Protecting, &effects[i].Requiring, &effects[i].Composing} {
-			xrs.First = slices.DeleteFunc(slices.Clone(xrs.First), func(x engine.Dependant) bool {
+		for _, xrs := range []*engine.Dependents{&effects[i].Protecting, &effects[i].Requiring, &effects[i].Composing} {
+			xrs.First = slices.DeleteFunc(slices.Clone(xrs.First), func(x engine.Dependent) bool {
 				return !d.isVisible(ctx, req, schema.GroupResource{Group: x.Kind.Group, Resource: x.Resource}, x.XR.Namespace)
 			})
 		}
@@ -85,14 +85,14 @@ type effect struct {
 func (e effect) warnings() []string {
 	var all []string
 	if e.Requiring.Count > 0 {
-		all = append(all, fmt.Sprintf("%s: required by %s", e.subject, formatDependants(e.Requiring)))
+		all = append(all, fmt.Sprintf("%s: required by %s", e.subject, formatDependents(e.Requiring)))
 	}
 	if e.Composing.Count > 0 {
 		consequence := "which will recreate it"
 		if e.plural {
 			consequence = "which cannot recreate them without the namespace"
 		}
-		all = append(all, fmt.Sprintf("%s: composed by %s, %s", e.subject, formatDependants(e.Composing), consequence))
+		all = append(all, fmt.Sprintf("%s: composed by %s, %s", e.subject, formatDependents(e.Composing), consequence))
 	}
 	if e.Unchecked > 0 {
 		all = append(all, fmt.Sprintf("%s: deletion protection did not consider %s, whose requirements are unknown", e.subject, plural(e.Unchecked, "new, failing or paused XR")))
@@ -106,11 +106,11 @@ func (e effect) denial() string {
 		relation = fmt.Sprintf("composes an object of kind %s that is required by", e.Required.Kind)
 	}
 	return fmt.Sprintf(`%s: %s %s, and WatchPolicy %q denies the deletion of required resources: delete these XRs first, or annotate the object being deleted with %s: "true"`,
-		e.subject, relation, formatDependants(e.Protecting), e.DeniedBy, v1alpha1.AnnotationAllowDeletion)
+		e.subject, relation, formatDependents(e.Protecting), e.DeniedBy, v1alpha1.AnnotationAllowDeletion)
 }
 
-// formatDependants lists the first few XRs and counts the rest.
-func formatDependants(d engine.Dependants) string {
+// formatDependents lists the first few XRs and counts the rest.
+func formatDependents(d engine.Dependents) string {
 	if len(d.First) == 0 {
 		return plural(d.Count, "XR")
 	}

@@ -39,18 +39,18 @@ func (e fakeEngine) Referenced() (resources []schema.GroupResource, _ <-chan str
 
 func allVisible(context.Context, admission.Request, schema.GroupResource, string) bool { return true }
 
-func dependants(count int, names ...string) engine.Dependants {
-	d := engine.Dependants{Count: count}
+func dependents(count int, names ...string) engine.Dependents {
+	d := engine.Dependents{Count: count}
 	for _, name := range names {
 		namespace, name, _ := strings.Cut(name, "/")
-		d.First = append(d.First, engine.Dependant{Kind: schema.GroupVersionKind{Kind: "App"}, XR: types.NamespacedName{Namespace: namespace, Name: name}})
+		d.First = append(d.First, engine.Dependent{Kind: schema.GroupVersionKind{Kind: "App"}, XR: types.NamespacedName{Namespace: namespace, Name: name}})
 	}
 	return d
 }
 
 func TestDeletionHandler(t *testing.T) {
-	required := engine.Effects{Requiring: dependants(1, "a/x")}
-	denied := engine.Effects{Requiring: dependants(5, "a/x", "a/y", "b/x"), Protecting: dependants(1, "a/y"), DeniedBy: "p"}
+	required := engine.Effects{Requiring: dependents(1, "a/x")}
+	denied := engine.Effects{Requiring: dependents(5, "a/x", "a/y", "b/x"), Protecting: dependents(1, "a/y"), DeniedBy: "p"}
 	cases := map[string]struct {
 		kind     string
 		object   string
@@ -58,10 +58,10 @@ func TestDeletionHandler(t *testing.T) {
 		rejected string // substring of the expected denial message
 		warnings []string
 	}{
-		"NoDependants": {kind: "Wheel", object: `{"metadata":{"name":"w"}}`},
+		"NoDependents": {kind: "Wheel", object: `{"metadata":{"name":"w"}}`},
 		"Required":     {kind: "Wheel", object: `{"metadata":{"name":"w"}}`, effects: fakeEngine{ofObject: required}, warnings: []string{"Wheel w: required by App a/x"}},
 		"Composed": {
-			kind: "Wheel", object: `{"metadata":{"namespace":"n","name":"w"}}`, effects: fakeEngine{ofObject: engine.Effects{Composing: dependants(1, "/x")}},
+			kind: "Wheel", object: `{"metadata":{"namespace":"n","name":"w"}}`, effects: fakeEngine{ofObject: engine.Effects{Composing: dependents(1, "/x")}},
 			warnings: []string{"Wheel n/w: composed by App x, which will recreate it"},
 		},
 		"Terminating": {kind: "Wheel", object: `{"metadata":{"name":"w","deletionTimestamp":"2026-01-01T00:00:00Z"}}`, effects: fakeEngine{ofObject: denied}},
@@ -76,7 +76,7 @@ func TestDeletionHandler(t *testing.T) {
 			warnings: []string{"Wheel w: required by App a/x, App a/y, App b/x, and 2 more"},
 		},
 		"Namespace": {
-			kind: "Namespace", object: `{"metadata":{"name":"n"}}`, effects: fakeEngine{ofObject: required, ofNamespace: engine.Effects{Composing: dependants(1, "/x")}},
+			kind: "Namespace", object: `{"metadata":{"name":"n"}}`, effects: fakeEngine{ofObject: required, ofNamespace: engine.Effects{Composing: dependents(1, "/x")}},
 			warnings: []string{"Namespace n: required by App a/x", "objects in namespace n: composed by App x, which cannot recreate them without the namespace"},
 		},
 		"NamespaceDenied": {kind: "Namespace", object: `{"metadata":{"name":"n"}}`, effects: fakeEngine{ofNamespace: denied}, rejected: "objects in namespace n: required by"},

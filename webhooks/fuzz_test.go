@@ -42,7 +42,7 @@ func FuzzReviews(f *testing.F) {
 		}
 		return out, nil
 	})}
-	denied := engine.Effects{Protecting: dependants(1, "a/x"), DeniedBy: "p"}
+	denied := engine.Effects{Protecting: dependents(1, "a/x"), DeniedBy: "p"}
 	objects := &admission.Webhook{Handler: &deletionHandler{isVisible: allVisible, engine: fakeEngine{ofObject: denied, ofNamespace: denied}}}
 	f.Fuzz(func(t *testing.T, body []byte) {
 		if request, rejected := deniedBy(t, policies, body); rejected {

@@ -122,7 +122,7 @@ func kindsOf(all []xrdState) []dependency.KindStats {
 			total := totals[k.GVK]
 			total.GVK = k.GVK
 			total.References += k.References
-			total.Dependants += k.Dependants
+			total.Dependents += k.Dependents
 			totals[k.GVK] = total
 		}
 	}
@@ -135,7 +135,7 @@ func kindStatus(k dependency.KindStats, w *watch.Info) v1alpha1.KindStatus {
 		APIVersion: truncate(apiVersion, maxAPIVersion),
 		Kind:       truncate(kind, maxKind),
 		References: int64(k.References),
-		Dependants: int64(k.Dependants),
+		Dependents: int64(k.Dependents),
 	}
 	if w != nil {
 		status.Watch = w.State

@@ -39,9 +39,9 @@ var (
 		Stats: dependency.Stats{
 			XRs: 2, References: 9, Composed: 4, Required: 5, ByName: 6, ByLabels: 3, Bytes: 5000,
 			Kinds: []dependency.KindStats{
-				{GVK: lampKind, References: 2, Dependants: 2},
-				{GVK: doorKind, References: 5, Dependants: 2},
-				{GVK: podKind, References: 2, Dependants: 1},
+				{GVK: lampKind, References: 2, Dependents: 2},
+				{GVK: doorKind, References: 5, Dependents: 2},
+				{GVK: podKind, References: 2, Dependents: 1},
 			},
 		},
 	}
@@ -72,9 +72,9 @@ func TestStatusOf(t *testing.T) {
 		References:    v1alpha1.ReferenceCounts{Total: 9, Composed: 4, Required: 5, ByName: 6, ByLabels: 3},
 		Watches:       v1alpha1.WatchCounts{Wanted: 3, Active: 1, Failed: 1},
 		Kinds: []v1alpha1.KindStatus{
-			{APIVersion: "example.org/v1", Kind: "Door", References: 5, Dependants: 2, Watch: v1alpha1.WatchForbidden, Message: "not allowed"},
-			{APIVersion: "v1", Kind: "Pod", References: 2, Dependants: 1, Watch: v1alpha1.WatchActive, Store: "Full", Objects: 12},
-			{APIVersion: "example.org/v1", Kind: "Lamp", References: 2, Dependants: 2},
+			{APIVersion: "example.org/v1", Kind: "Door", References: 5, Dependents: 2, Watch: v1alpha1.WatchForbidden, Message: "not allowed"},
+			{APIVersion: "v1", Kind: "Pod", References: 2, Dependents: 1, Watch: v1alpha1.WatchActive, Store: "Full", Objects: 12},
+			{APIVersion: "example.org/v1", Kind: "Lamp", References: 2, Dependents: 2},
 		},
 	}
 	if diff := cmp.Diff(want, statusOf(rooms, byKindOf(watches))); diff != "" {
@@ -104,7 +104,7 @@ func TestClusterStatusOf(t *testing.T) {
 		Synced: true, Known: 1, Settled: 1,
 		Stats: dependency.Stats{
 			XRs: 1, References: 8, Composed: 8, ByName: 8, Bytes: 4000,
-			Kinds: []dependency.KindStats{{GVK: podKind, References: 7, Dependants: 1}, {GVK: roomKind, References: 1, Dependants: 1}},
+			Kinds: []dependency.KindStats{{GVK: podKind, References: 7, Dependents: 1}, {GVK: roomKind, References: 1, Dependents: 1}},
 		},
 	}
 	all := append(slices.Clone(watches), watch.Info{GVK: houses.Kind, State: watch.Active, Store: store.Full, Objects: 1})
@@ -117,10 +117,10 @@ func TestClusterStatusOf(t *testing.T) {
 		References: v1alpha1.ReferenceCounts{Total: 17, Composed: 12, Required: 5, ByName: 14, ByLabels: 3},
 		Watches:    v1alpha1.WatchCounts{Wanted: 4, Active: 2, Failed: 1},
 		Kinds: []v1alpha1.KindStatus{
-			{APIVersion: "v1", Kind: "Pod", References: 9, Dependants: 2, Watch: v1alpha1.WatchActive, Store: "Full", Objects: 12},
-			{APIVersion: "example.org/v1", Kind: "Door", References: 5, Dependants: 2, Watch: v1alpha1.WatchForbidden, Message: "not allowed"},
-			{APIVersion: "example.org/v1", Kind: "Lamp", References: 2, Dependants: 2},
-			{APIVersion: "example.org/v1", Kind: "Room", References: 1, Dependants: 1, Watch: v1alpha1.WatchActive, Store: "Full", Objects: 3},
+			{APIVersion: "v1", Kind: "Pod", References: 9, Dependents: 2, Watch: v1alpha1.WatchActive, Store: "Full", Objects: 12},
+			{APIVersion: "example.org/v1", Kind: "Door", References: 5, Dependents: 2, Watch: v1alpha1.WatchForbidden, Message: "not allowed"},
+			{APIVersion: "example.org/v1", Kind: "Lamp", References: 2, Dependents: 2},
+			{APIVersion: "example.org/v1", Kind: "Room", References: 1, Dependents: 1, Watch: v1alpha1.WatchActive, Store: "Full", Objects: 3},
 		},
 		SharedWatches: []v1alpha1.SharedWatch{
 			{APIVersion: "example.org/v1", Kind: "Door", State: v1alpha1.WatchForbidden, Controllers: 2, Message: "not allowed"},
@@ -169,7 +169,7 @@ func TestWatching(t *testing.T) {
 	kinds := func(gvks ...schema.GroupVersionKind) xrdState {
 		f := xrdState{XRD: "rooms.example.org", Kind: roomKind, Synced: true}
 		for _, gvk := range gvks {
-			f.Stats.Kinds = append(f.Stats.Kinds, dependency.KindStats{GVK: gvk, References: 1, Dependants: 1})
+			f.Stats.Kinds = append(f.Stats.Kinds, dependency.KindStats{GVK: gvk, References: 1, Dependents: 1})
 		}
 		return f
 	}
@@ -249,7 +249,7 @@ func TestKindsAreLimited(t *testing.T) {
 	var want []string
 	for i := range total {
 		gvk := schema.GroupVersionKind{Group: "example.org", Version: "v1", Kind: fmt.Sprintf("Kind%03d", i)}
-		state.Stats.Kinds = append(state.Stats.Kinds, dependency.KindStats{GVK: gvk, References: 1 + i%2, Dependants: 1})
+		state.Stats.Kinds = append(state.Stats.Kinds, dependency.KindStats{GVK: gvk, References: 1 + i%2, Dependents: 1})
 		many = append(many, watch.Info{GVK: gvk, State: watch.Active})
 		if i%2 == 1 && len(want) < maxListed {
 			want = append(want, gvk.Kind)
@@ -296,7 +296,7 @@ func TestObjectsStaySmall(t *testing.T) {
 				watches[i] = watch.Info{
 					GVK: gvk, State: watch.Unwatchable, Store: "OnDemand", Objects: 1e9, Controllers: 1e6, Message: text,
 				}
-				state.Stats.Kinds = append(state.Stats.Kinds, dependency.KindStats{GVK: gvk, References: 1e9, Dependants: 1e9})
+				state.Stats.Kinds = append(state.Stats.Kinds, dependency.KindStats{GVK: gvk, References: 1e9, Dependents: 1e9})
 			}
 			for object, status := range map[string]v1alpha1.DependencyWatchStatusStatus{
 				"one controller": statusOf(state, byKindOf(watches)),

@@ -92,7 +92,7 @@ func microseconds(b *testing.B) float64 {
 	return float64(b.Elapsed().Nanoseconds()) / float64(b.N) / 1000
 }
 
-func BenchmarkDependants(b *testing.B) {
+func BenchmarkDependents(b *testing.B) {
 	for _, xrs := range benchSizes {
 		tracker := benchTracker(xrs)
 		// One XR has a selector of its own, and others share one.
@@ -117,7 +117,7 @@ func BenchmarkDependants(b *testing.B) {
 			// events of a busy kind match none of them.
 			{"by_labels_none", Reference{GVK: clusters}, benchObject("none"), 0},
 		} {
-			report(b, fmt.Sprintf("dependants_%s_%d", bc.name, xrs), "us", func(b *testing.B) float64 {
+			report(b, fmt.Sprintf("dependents_%s_%d", bc.name, xrs), "us", func(b *testing.B) float64 {
 				var dst []XR
 				for b.Loop() {
 					dst = tracker.Dependants(dst[:0], bc.kind.GVK, bc.obj)
@@ -191,7 +191,7 @@ func BenchmarkContention(b *testing.B) {
 	obj := benchObject("7")
 
 	var changes float64
-	report(b, "dependants_contended_p99", "us", func(b *testing.B) float64 {
+	report(b, "dependents_contended_p99", "us", func(b *testing.B) float64 {
 		done := make(chan struct{})
 		var writing, reading sync.WaitGroup
 		writing.Go(func() {

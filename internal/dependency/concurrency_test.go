@@ -65,7 +65,7 @@ func readUntil(tracker *Tracker, done <-chan struct{}) {
 		for _, xr := range dst {
 			tracker.Requirements(xr, "one")
 		}
-		dst = tracker.DependantsOfKind(dst[:0], replicas)
+		dst = tracker.DependentsOfKind(dst[:0], replicas)
 		tracker.HasKind(clusters)
 		tracker.GVKs()
 		tracker.Stats()
@@ -135,7 +135,7 @@ func holdsAll(tracker *Tracker) bool {
 }
 
 // A batched search must find an XR that switches between references to the same object.
-func TestDependantsDuringReferenceChanges(t *testing.T) {
+func TestDependentsDuringReferenceChanges(t *testing.T) {
 	const xrs = 20
 	variants := [][]Reference{
 		{{GVK: clusters}},
@@ -156,7 +156,7 @@ func TestDependantsDuringReferenceChanges(t *testing.T) {
 			t.Errorf("%d XRs were found, want all %d", n, xrs)
 			return false
 		}
-		if n := len(tracker.DependantsOfKind(nil, clusters)); n != xrs {
+		if n := len(tracker.DependentsOfKind(nil, clusters)); n != xrs {
 			t.Errorf("%d XRs were found by kind, want all %d", n, xrs)
 			return false
 		}
@@ -184,7 +184,7 @@ func TestFastPathsTakeOnlyReadLock(t *testing.T) {
 		"Require":          func() { tracker.Require(xr, requires[1]) },
 		"Requirements":     func() { tracker.Requirements(xr, "schedule") },
 		"Dependants":       func() { tracker.Dependants(nil, clusters, benchObject("7")) },
-		"DependantsOfKind": func() { tracker.DependantsOfKind(nil, clusters) },
+		"DependentsOfKind": func() { tracker.DependentsOfKind(nil, clusters) },
 		"HasKind":          func() { tracker.HasKind(clusters) },
 		"GVKs":             func() { tracker.GVKs() },
 		"Stats":            func() { tracker.Stats() },

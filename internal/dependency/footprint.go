@@ -23,7 +23,7 @@ func (t *stringTable) allBytes() int {
 }
 
 func (k *kinds) allBytes() int {
-	return k.table.bytes() + k.bytes + cap(k.stats)*int(unsafe.Sizeof(KindStats{})) + k.dependants.bytes()
+	return k.table.bytes() + k.bytes + cap(k.stats)*int(unsafe.Sizeof(KindStats{})) + k.dependents.bytes()
 }
 
 func gvkBytes(gvk schema.GroupVersionKind) int {

@@ -149,7 +149,7 @@ func TestChurnTakesNoMemory(t *testing.T) {
 		t.Errorf("after %d generations the tracker takes %d bytes, before them %d", generations, now, settled)
 	}
 	sets := 0
-	for _, n := range []uint32{tracker.index.entries.holders.sets.len, tracker.index.pairs.selectors.sets.len, tracker.index.kinds.dependants.sets.len} {
+	for _, n := range []uint32{tracker.index.entries.holders.sets.len, tracker.index.pairs.selectors.sets.len, tracker.index.kinds.dependents.sets.len} {
 		sets += int(n)
 	}
 	if most := 2 * 55; sets > most { // 50 shared clusters, plus shared kinds and pairs
@@ -195,7 +195,7 @@ func TestStringsAreCloned(t *testing.T) {
 	own("group", gvk.Group)
 	own("version", gvk.Version)
 	own("kind", gvk.Kind)
-	xr := tracker.DependantsOfKind(nil, gvk)[0]
+	xr := tracker.DependentsOfKind(nil, gvk)[0]
 	own("XR's namespace", xr.Namespace)
 	own("XR's name", xr.Name)
 	name, _ := tracker.index.names.find(part(2))
@@ -234,7 +234,7 @@ func TestFastPathsDoNotAllocate(t *testing.T) {
 		"Require by labels":   func() { tracker.Require(xr, requires[1]) },
 		"Dependants by name":  func() { dst = tracker.Dependants(dst[:0], replicas, named) },
 		"Dependants by label": func() { dst = tracker.Dependants(dst[:0], clusters, labeled) },
-		"DependantsOfKind":    func() { dst = tracker.DependantsOfKind(dst[:0], few) },
+		"DependentsOfKind":    func() { dst = tracker.DependentsOfKind(dst[:0], few) },
 		"HasKind":             func() { tracker.HasKind(clusters) },
 	} {
 		if n := testing.AllocsPerRun(1000, run); n > 0 {

@@ -62,7 +62,7 @@ func TestUnsharedReferenceHasNoSet(t *testing.T) {
 func TestSearchRetriesWithLabels(t *testing.T) {
 	tracker := NewTracker()
 	tracker.Track(app, []Reference{cluster("c"), {GVK: clusters, Labels: map[string]string{"p": "1"}}}, nil)
-	found, more := tracker.dependants(nil, &search{gvk: clusters, name: "c"})
+	found, more := tracker.dependents(nil, &search{gvk: clusters, name: "c"})
 	assertEqual(t, "found", []XR(nil), found)
 	assertEqual(t, "more", true, more)
 }

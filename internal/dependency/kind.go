@@ -22,7 +22,7 @@ type kind struct {
 	selectors  int // entries that are not by name
 	statsIndex int // index into kinds.stats, valid if entries > 0
 
-	dependants group // records
+	dependents group // records
 }
 
 // kinds interns GVKs and maintains their statistics.
@@ -31,7 +31,7 @@ type kinds struct {
 	seed       maphash.Seed
 	bytes      int         // heap usage of the GVK strings
 	stats      []KindStats // contiguous, so that Stats can copy it quickly
-	dependants groups[recordID]
+	dependents groups[recordID]
 }
 
 func newKinds() kinds {
@@ -132,25 +132,25 @@ func (k *kinds) count(id kindID, references int) {
 	k.stats[k.at(id).statsIndex].References += references
 }
 
-// addDependant records that rec references the kind. It is idempotent.
-func (k *kinds) addDependant(id kindID, rec recordID) {
+// addDependent records that rec references the kind. It is idempotent.
+func (k *kinds) addDependent(id kindID, rec recordID) {
 	row := k.at(id)
 	var added bool
-	if row.dependants, added = k.dependants.add(row.dependants, rec); added {
-		k.stats[row.statsIndex].Dependants++
+	if row.dependents, added = k.dependents.add(row.dependents, rec); added {
+		k.stats[row.statsIndex].Dependents++
 	}
 }
 
-// removeDependant undoes addDependant.
-func (k *kinds) removeDependant(id kindID, rec recordID) {
+// removeDependent undoes addDependent.
+func (k *kinds) removeDependent(id kindID, rec recordID) {
 	row := k.at(id)
 	var removed bool
-	if row.dependants, removed = k.dependants.remove(row.dependants, rec); removed {
-		k.stats[row.statsIndex].Dependants--
+	if row.dependents, removed = k.dependents.remove(row.dependents, rec); removed {
+		k.stats[row.statsIndex].Dependents--
 	}
 }
 
-// eachDependant visits the kind's records with IDs >= start in order, until visit returns false.
-func (k *kinds) eachDependant(gvk schema.GroupVersionKind, start recordID, visit func(recordID) bool) {
-	k.dependants.each(k.at(k.find(gvk)).dependants, start, visit)
+// eachDependent visits the kind's records with IDs >= start in order, until visit returns false.
+func (k *kinds) eachDependent(gvk schema.GroupVersionKind, start recordID, visit func(recordID) bool) {
+	k.dependents.each(k.at(k.find(gvk)).dependents, start, visit)
 }

@@ -26,7 +26,7 @@ func (u use) role() role           { return role(u & 1) }
 func (x *index) link(rec recordID, u use) {
 	x.count(u, 1)
 	kind := x.entries.at(u.entry()).key.kind
-	x.kinds.addDependant(kind, rec)
+	x.kinds.addDependent(kind, rec)
 	x.entries.acquire(u.entry(), rec)
 }
 
@@ -64,7 +64,7 @@ func (x *index) unlink(rec recordID, before, after []use) {
 		}
 		last = e
 		if kind := x.entries.at(e).key.kind; !has(kinds, kind) {
-			x.kinds.removeDependant(kind, rec)
+			x.kinds.removeDependent(kind, rec)
 		}
 		if !x.entries.release(e, rec) {
 			x.remove(e)

@@ -124,7 +124,7 @@ func (m *model) Dependants(gvk schema.GroupVersionKind, obj metav1.Object) []XR 
 	return m.holders(func(r Reference) bool { return r.GVK == gvk && matches(r, obj) })
 }
 
-func (m *model) DependantsOfKind(gvk schema.GroupVersionKind) []XR {
+func (m *model) DependentsOfKind(gvk schema.GroupVersionKind) []XR {
 	return m.holders(func(r Reference) bool { return r.GVK == gvk })
 }
 
@@ -183,7 +183,7 @@ func (m *model) Stats() Stats {
 		}
 	}
 	for gvk, n := range kinds {
-		s.Kinds = append(s.Kinds, KindStats{GVK: gvk, References: n, Dependants: len(m.DependantsOfKind(gvk))})
+		s.Kinds = append(s.Kinds, KindStats{GVK: gvk, References: n, Dependents: len(m.DependentsOfKind(gvk))})
 	}
 	slices.SortFunc(s.Kinds, func(a, b KindStats) int { return CompareGVKs(a.GVK, b.GVK) })
 	return s

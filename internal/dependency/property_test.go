@@ -134,7 +134,7 @@ type operation func(p harness, from source)
 var operations = []operation{
 	harness.require, harness.require, harness.requireAgain, harness.depend,
 	harness.track, harness.trackAgain, harness.fail, harness.forget,
-	harness.requirements, harness.dependants, harness.dependantsOfKind, harness.hasKind, harness.gvks, harness.stats,
+	harness.requirements, harness.dependents, harness.dependentsOfKind, harness.hasKind, harness.gvks, harness.stats,
 	harness.holding, harness.referencesIn,
 }
 
@@ -217,14 +217,14 @@ func sortedStrings(refs []Reference) []string {
 	return out
 }
 
-func (h harness) dependants(from source) {
+func (h harness) dependents(from source) {
 	gvk, obj := oneOf(from, someKinds), anyObject(from)
 	assertEqual(h, "Dependants", h.spec.Dependants(gvk, obj), sorted(h.tracker.Dependants(nil, gvk, obj)))
 }
 
-func (h harness) dependantsOfKind(from source) {
+func (h harness) dependentsOfKind(from source) {
 	gvk := oneOf(from, someKinds)
-	assertEqual(h, "DependantsOfKind", h.spec.DependantsOfKind(gvk), sorted(h.tracker.DependantsOfKind(nil, gvk)))
+	assertEqual(h, "DependentsOfKind", h.spec.DependentsOfKind(gvk), sorted(h.tracker.DependentsOfKind(nil, gvk)))
 }
 
 func (h harness) holding(from source) {
@@ -367,7 +367,7 @@ func assertOnlyRecords(t fataler, tracker *Tracker, records int) {
 		"live kinds": len(x.kinds.stats),
 		"entries":    x.entries.table.size,
 		"holders":    x.entries.holders.inSets,
-		"dependants": x.kinds.dependants.inSets,
+		"dependents": x.kinds.dependents.inSets,
 		"in pairs":   x.pairs.selectors.inSets,
 		"pairs":      x.pairs.table.size,
 		"filed":      len(x.pairs.byEntry),
@@ -405,7 +405,7 @@ func assertCounters(t fataler, tracker *Tracker) {
 	assertEqual(t, "bytes of kinds", bytes, x.kinds.bytes)
 
 	assertEqual(t, "holders", numbersIn(&x.entries.holders), x.entries.holders.inSets)
-	assertEqual(t, "dependants", numbersIn(&x.kinds.dependants), x.kinds.dependants.inSets)
+	assertEqual(t, "dependents", numbersIn(&x.kinds.dependents), x.kinds.dependents.inSets)
 	assertEqual(t, "in pairs", numbersIn(&x.pairs.selectors), x.pairs.selectors.inSets)
 }
 

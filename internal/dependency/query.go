@@ -5,9 +5,9 @@ package dependency
 
 import "k8s.io/apimachinery/pkg/runtime/schema"
 
-// KindDependants lists the XRs or claims of one kind that depend on an object. The slices are
+// KindDependents lists the XRs or claims of one kind that depend on an object. The slices are
 // unordered and may contain duplicates.
-type KindDependants struct {
+type KindDependents struct {
 	Kind    schema.GroupVersionKind
 	IsClaim bool
 	All     []XR

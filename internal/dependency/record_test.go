@@ -307,7 +307,7 @@ func TestRequirements(t *testing.T) {
 	}
 }
 
-func TestDependantsAppends(t *testing.T) {
+func TestDependentsAppends(t *testing.T) {
 	tracker := NewTracker()
 	tracker.Track(app, []Reference{cluster("a")}, []Requirement{
 		requires("a"),
@@ -320,7 +320,7 @@ func TestDependantsAppends(t *testing.T) {
 	assertEqual(t, "an XR is appended once, regardless of dst",
 		[]XR{other, app, app, app}, tracker.Dependants(dst, clusters, obj))
 	assertEqual(t, "the same for a kind",
-		[]XR{other, app, app, app}, tracker.DependantsOfKind(dst, clusters))
+		[]XR{other, app, app, app}, tracker.DependentsOfKind(dst, clusters))
 }
 
 func TestArgumentsAreCopied(t *testing.T) {
@@ -346,10 +346,10 @@ func TestArgumentsAreCopied(t *testing.T) {
 
 	got[0].Reference.Labels["ready"] = "changed"
 	assertEqual(t, "requirements after their reader changed them", want, tracker.Requirements(app, "one"))
-	assertEqual(t, "dependants by label", []XR{app, other},
+	assertEqual(t, "dependents by label", []XR{app, other},
 		sorted(tracker.Dependants(nil, clusters, object("", "x", map[string]string{"ready": "true"}))))
-	assertEqual(t, "dependants by name", []XR{app}, tracker.Dependants(nil, clusters, object("", "a", nil)))
-	assertEqual(t, "dependants of an unreferenced object", 0, len(tracker.Dependants(nil, clusters, object("", "b", nil))))
+	assertEqual(t, "dependents by name", []XR{app}, tracker.Dependants(nil, clusters, object("", "a", nil)))
+	assertEqual(t, "dependents of an unreferenced object", 0, len(tracker.Dependants(nil, clusters, object("", "b", nil))))
 
 	tracker.Forget(app)
 	tracker.Forget(other)
@@ -369,8 +369,8 @@ func TestStats(t *testing.T) {
 	assertEqual(t, "Stats", Stats{
 		XRs: 3, References: 5, Composed: 2, Required: 3, ByName: 3, ByLabels: 2,
 		Kinds: []KindStats{
-			{GVK: clusters, References: 2, Dependants: 1},
-			{GVK: replicas, References: 3, Dependants: 2},
+			{GVK: clusters, References: 2, Dependents: 1},
+			{GVK: replicas, References: 3, Dependents: 2},
 		},
 	}, countsOf(tracker))
 }

@@ -145,7 +145,7 @@ func TestReferenceMatches(t *testing.T) {
 
 // An event carries the old and the new object, and either may be the one that a
 // reference matches.
-func TestDependantsOfOldAndNew(t *testing.T) {
+func TestDependentsOfOldAndNew(t *testing.T) {
 	waiting := XR{Namespace: "apps", Name: "waiting"} // requires ready=true
 	holding := XR{Namespace: "apps", Name: "holding"} // requires ready=false
 	tracker := NewTracker()

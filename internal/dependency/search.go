@@ -11,7 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 )
 
-// A search holds the state of one Dependants or DependantsOfKind call. Searches are pooled.
+// A search holds the state of one Dependants or DependentsOfKind call. Searches are pooled.
 type search struct {
 	gvk             schema.GroupVersionKind
 	namespace, name string
@@ -43,7 +43,7 @@ func (t *Tracker) Dependants(dst []XR, gvk schema.GroupVersionKind, obj metav1.O
 		if !s.labeled && t.hasSelectors(gvk) {
 			s.labels, s.labeled = obj.GetLabels(), true
 		}
-		dst, more = t.dependants(dst, s)
+		dst, more = t.dependents(dst, s)
 		if s.start > 0 && more {
 			dst = slices.Grow(dst, t.batch) // allocate outside the lock
 		}
@@ -59,7 +59,7 @@ func (t *Tracker) hasSelectors(gvk schema.GroupVersionKind) bool {
 	return t.index.kinds.hasSelectors(gvk)
 }
 
-func (t *Tracker) dependants(dst []XR, s *search) (_ []XR, more bool) {
+func (t *Tracker) dependents(dst []XR, s *search) (_ []XR, more bool) {
 	t.mu.RLock()
 	defer t.mu.RUnlock()
 
@@ -101,15 +101,15 @@ func (s *search) read(entries *entries, batch int) bool {
 	return end < math.MaxUint32
 }
 
-// DependantsOfKind appends to dst each XR that references the kind, for use when the kind becomes
+// DependentsOfKind appends to dst each XR that references the kind, for use when the kind becomes
 // available or unavailable. Ordering and batching are as for Dependants.
-func (t *Tracker) DependantsOfKind(dst []XR, gvk schema.GroupVersionKind) []XR {
+func (t *Tracker) DependentsOfKind(dst []XR, gvk schema.GroupVersionKind) []XR {
 	s := t.searches.Get().(*search)
 	defer t.recycle(s)
 	s.gvk = gvk
 
 	for more := true; more; {
-		dst, more = t.dependantsOfKind(dst, s)
+		dst, more = t.dependentsOfKind(dst, s)
 		if more {
 			dst = slices.Grow(dst, t.batch)
 		}
@@ -117,12 +117,12 @@ func (t *Tracker) DependantsOfKind(dst []XR, gvk schema.GroupVersionKind) []XR {
 	return dst
 }
 
-func (t *Tracker) dependantsOfKind(dst []XR, s *search) (_ []XR, more bool) {
+func (t *Tracker) dependentsOfKind(dst []XR, s *search) (_ []XR, more bool) {
 	t.mu.RLock()
 	defer t.mu.RUnlock()
 
 	s.records = s.records[:0]
-	t.index.kinds.eachDependant(s.gvk, s.start, func(rec recordID) bool {
+	t.index.kinds.eachDependent(s.gvk, s.start, func(rec recordID) bool {
 		s.start, more = rec, len(s.records) == t.batch
 		if !more {
 			s.records = append(s.records, rec)

@@ -35,8 +35,8 @@ type Stats struct {
 type KindStats struct {
 	GVK        schema.GroupVersionKind
 	References int
-	// Dependants is the number of XRs that reference the kind.
-	Dependants int
+	// Dependents is the number of XRs that reference the kind.
+	Dependents int
 }
 
 // Stats returns the current counts. It holds the read lock for time proportional to the number of

@@ -27,7 +27,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/engine/watch"
 )
 
-// These tests check that every read path records a dependency. Enqueuing only dependants relies on
+// These tests check that every read path records a dependency. Enqueuing only dependents relies on
 // that.
 
 func labeled(gvk schema.GroupVersionKind, namespace, pool string) dependency.Reference {
@@ -147,7 +147,7 @@ func TestSelectorDependencyRespectsNamespace(t *testing.T) {
 	fx.expect(someXR, otherXR)
 }
 
-func TestEventEnqueuesDependantsOfOldObject(t *testing.T) {
+func TestEventEnqueuesDependentsOfOldObject(t *testing.T) {
 	t.Parallel()
 	o := &outage{resource: "configmaps", responder: status(http.StatusGone)}
 	fx := newFixture(t, o.config())

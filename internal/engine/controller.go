@@ -49,13 +49,13 @@ type ControllerOptions struct {
 	// first reconcile.
 	Reconciler func(*Controller) reconcile.Reconciler
 
-	// OnDependencyChange, if set, is called before the dependants of a changed object are enqueued.
+	// OnDependencyChange, if set, is called before the dependents of a changed object are enqueued.
 	OnDependencyChange ChangeHandler
 }
 
 // A ChangeHandler receives each change that passes the kind's policy. For a creation old is nil; for
 // a deletion, current is. It is called concurrently, and must not block or modify its arguments.
-type ChangeHandler func(dependants []types.NamespacedName, policy *store.Policy, old, current *unstructured.Unstructured)
+type ChangeHandler func(dependents []types.NamespacedName, policy *store.Policy, old, current *unstructured.Unstructured)
 
 // Controller reconciles one XR kind. It is safe for concurrent use.
 type Controller struct {
@@ -293,7 +293,7 @@ func (c *Controller) onXR(old, current *unstructured.Unstructured) bool {
 }
 
 // onDependency enqueues the XRs whose references match the old or the current object, and reports
-// whether there were any. Dependants are looked up first, because comparing objects costs more.
+// whether there were any. Dependents are looked up first, because comparing objects costs more.
 func (c *Controller) onDependency(gvk schema.GroupVersionKind, policy *store.Policy, old, current *unstructured.Unstructured) bool {
 	latest := cmp.Or(current, old)
 	found := c.tracker.Dependants(nil, gvk, latest)

@@ -10,7 +10,7 @@
 // and is not enqueued. These ordering guarantees rule that out:
 //
 //	(a) An informer updates its cache before it delivers an event, and delivers events serially.
-//	(b) The event handler loads the watch's subscribers, then looks up dependants in each
+//	(b) The event handler loads the watch's subscribers, then looks up dependents in each
 //	    subscriber's tracker, under the tracker's lock.
 //	(c) A reconcile records a reference and subscribes to the watch, both under Manager.mu,
 //	    before it gets the informer (Manager.Record).

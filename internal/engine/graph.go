@@ -23,10 +23,10 @@ type Graph struct{ engine *Engine }
 // Graph returns the engine's dependency graph.
 func (e *Engine) Graph() Graph { return Graph{e} }
 
-// Dependants returns the XRs and claims that reference an object in any version, with one element
+// Dependents returns the XRs and claims that reference an object in any version, with one element
 // per kind. Selectors are matched against labels or, if there are none, the cached object's labels.
-func (g Graph) Dependants(kind schema.GroupKind, key types.NamespacedName, labels map[string]string) []dependency.KindDependants {
-	byKind := map[schema.GroupVersionKind]dependency.KindDependants{}
+func (g Graph) Dependents(kind schema.GroupKind, key types.NamespacedName, labels map[string]string) []dependency.KindDependents {
+	byKind := map[schema.GroupVersionKind]dependency.KindDependents{}
 	for gvk, subscribers := range g.engine.watches.Subscribers(kind) {
 		ref := dependency.Reference{GVK: gvk, Namespace: key.Namespace, Name: key.Name}
 		object := &metav1.ObjectMeta{Namespace: key.Namespace, Name: key.Name, Labels: labels}

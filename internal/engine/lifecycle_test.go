@@ -224,7 +224,7 @@ func TestWatchSurvivesStorageVersionChange(t *testing.T) {
 }
 
 // The API server applies a new default on read, without changing resource versions.
-func TestNewCRDDefaultEnqueuesXRAndDependants(t *testing.T) {
+func TestNewCRDDefaultEnqueuesXRAndDependents(t *testing.T) {
 	fx := newFixture(t, admin)
 	crd := fx.install("Defaulted", apiextensionsv1.ClusterScoped, "v1")
 	gvk := kindOf(crd, "v1")

@@ -140,23 +140,23 @@ func (e *Engine) protect(ctx context.Context, effects *Effects, roots ...node) {
 	}
 	nodes := e.tree(ctx, roots)
 	ignored := sets.New[objectKey]()
-	requiring := make([]map[Dependant]bool, len(nodes))
+	requiring := make([]map[Dependent]bool, len(nodes))
 	for i, n := range nodes {
 		ignored.Insert(objectKey{n.kind, n.key()})
-		var composing map[Dependant]bool
-		composing, requiring[i] = e.dependantsOf(n.kind, n)
+		var composing map[Dependent]bool
+		composing, requiring[i] = e.dependentsOf(n.kind, n)
 		for d := range composing {
 			ignored.Insert(objectKey{d.Kind.GroupKind(), d.XR})
 		}
 	}
-	protecting := map[Dependant]bool{}
+	protecting := map[Dependent]bool{}
 	for i, n := range nodes {
 		policy := policies.Of(n.kind)
 		if policy.Deletion != store.Deny || n.allowed || n.GetDeletionTimestamp() != nil {
 			continue
 		}
 		effects.CoveredBy = max(effects.CoveredBy, policy.Name)
-		maps.DeleteFunc(requiring[i], func(d Dependant, remains bool) bool {
+		maps.DeleteFunc(requiring[i], func(d Dependent, remains bool) bool {
 			return !remains || ignored.Has(objectKey{d.Kind.GroupKind(), d.XR})
 		})
 		if len(requiring[i]) > 0 && effects.DeniedBy == "" {

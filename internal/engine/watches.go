@@ -31,11 +31,11 @@ func (s subscriber) OnSynced(gvk schema.GroupVersionKind, informer *store.Inform
 	if s.kind == gvk {
 		s.enqueueAll(informer)
 	}
-	s.Enqueue(slices.DeleteFunc(s.tracker.DependantsOfKind(nil, gvk), waiting.Has)...)
+	s.Enqueue(slices.DeleteFunc(s.tracker.DependentsOfKind(nil, gvk), waiting.Has)...)
 }
 
 func (s subscriber) OnFailed(gvk schema.GroupVersionKind, waiting sets.Set[types.NamespacedName]) {
-	s.add(PriorityLow, slices.DeleteFunc(s.tracker.DependantsOfKind(nil, gvk), waiting.Has)...)
+	s.add(PriorityLow, slices.DeleteFunc(s.tracker.DependentsOfKind(nil, gvk), waiting.Has)...)
 }
 
 // SetPolicies replaces the WatchPolicies. It relists the kinds whose policy changed and retries the

@@ -90,9 +90,9 @@ func (t *traversal) run(ctx context.Context) error {
 
 // expand adds the direct dependents of a node, including those on other shards, until the page is
 // full.
-func (t *traversal) expand(ctx context.Context, via *node, remote []dependency.KindDependants) error {
-	kinds := mergeKinds(t.graph.Dependants(via.id.Kind, via.id.Key, via.labels), remote)
-	slices.SortFunc(kinds, func(a, b dependency.KindDependants) int { return compareKinds(a.Kind.GroupKind(), b.Kind.GroupKind()) })
+func (t *traversal) expand(ctx context.Context, via *node, remote []dependency.KindDependents) error {
+	kinds := mergeKinds(t.graph.Dependents(via.id.Kind, via.id.Key, via.labels), remote)
+	slices.SortFunc(kinds, func(a, b dependency.KindDependents) int { return compareKinds(a.Kind.GroupKind(), b.Kind.GroupKind()) })
 	for i := range kinds {
 		if err := t.skipReported(ctx, via, &kinds[i]); err != nil {
 			return err
@@ -106,7 +106,7 @@ func (t *traversal) expand(ctx context.Context, via *node, remote []dependency.K
 
 // skipReported removes the dependents that belong to earlier pages. A transitive query still has to
 // visit them.
-func (t *traversal) skipReported(ctx context.Context, via *node, found *dependency.KindDependants) error {
+func (t *traversal) skipReported(ctx context.Context, via *node, found *dependency.KindDependents) error {
 	order := cmp.Or(cmp.Compare(via.depth+1, t.after.Depth), compareIDs(via.id, t.after.Via), compareKinds(found.Kind.GroupKind(), t.after.Object.Kind))
 	if order > 0 {
 		return nil
@@ -127,7 +127,7 @@ func (t *traversal) skipReported(ctx context.Context, via *node, found *dependen
 
 // report adds dependents to the page. It sets the continue token only when a visible one does not
 // fit, so that the token does not reveal hidden ones.
-func (t *traversal) report(ctx context.Context, via *node, found *dependency.KindDependants) error {
+func (t *traversal) report(ctx context.Context, via *node, found *dependency.KindDependents) error {
 	for key := range ascending(found.All) {
 		n, repeated, err := t.visit(ctx, via, found.Kind, key)
 		if err != nil {
@@ -169,7 +169,7 @@ func (t *traversal) visit(ctx context.Context, via *node, kind schema.GroupVersi
 	return n, false, nil
 }
 
-func relationOf(found *dependency.KindDependants, key types.NamespacedName, via *node) v1alpha1.Relation {
+func relationOf(found *dependency.KindDependents, key types.NamespacedName, via *node) v1alpha1.Relation {
 	switch {
 	case found.IsClaim && via.id.Kind.Group == found.Kind.Group: // a claim also depends on Secrets
 		return v1alpha1.RelationClaims

@@ -37,7 +37,7 @@ type linkGraph struct {
 	links []link
 }
 
-func (g linkGraph) Dependants(kind schema.GroupKind, key types.NamespacedName, _ map[string]string) (all []dependency.KindDependants) {
+func (g linkGraph) Dependents(kind schema.GroupKind, key types.NamespacedName, _ map[string]string) (all []dependency.KindDependents) {
 	byKind := map[schema.GroupVersionKind][]dependency.XR{}
 	for _, l := range g.links {
 		if gvk := l.Object.GroupVersionKind(); idOf(l.Via) == (objectID{kind, key}) {
@@ -45,7 +45,7 @@ func (g linkGraph) Dependants(kind schema.GroupKind, key types.NamespacedName, _
 		}
 	}
 	for gvk, xrs := range byKind {
-		all = append(all, dependency.KindDependants{Kind: gvk, All: xrs})
+		all = append(all, dependency.KindDependents{Kind: gvk, All: xrs})
 	}
 	return all
 }

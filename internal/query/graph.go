@@ -18,9 +18,9 @@ import (
 )
 
 // Graph provides the dependencies of all XRs, without authorization. See engine.Graph. Callers may
-// modify the slices that Dependants and Requirements return.
+// modify the slices that Dependents and Requirements return.
 type Graph interface {
-	Dependants(kind schema.GroupKind, key types.NamespacedName, labels map[string]string) []dependency.KindDependants
+	Dependents(kind schema.GroupKind, key types.NamespacedName, labels map[string]string) []dependency.KindDependents
 	Requirements(kind schema.GroupKind, key types.NamespacedName) []dependency.Requirement
 	Matches(ref dependency.Reference) (objects []*store.Entry, complete bool)
 }

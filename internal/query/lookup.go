@@ -21,21 +21,21 @@ const (
 	lookupTimeout = 10 * time.Second
 )
 
-// A lookup holds the arguments of Graph.Dependants.
+// A lookup holds the arguments of Graph.Dependents.
 type lookup struct {
 	Object objectID
 	Labels map[string]string `json:",omitempty"`
 }
 
 // lookupResults holds the results of lookups, by their index. Empty results are omitted.
-type lookupResults map[int][]dependency.KindDependants
+type lookupResults map[int][]dependency.KindDependents
 
 // Lookup returns the method through which the Dependents endpoint of another shard reads the graph.
 func Lookup(graph Graph) PeerMethod {
 	return NewPeerMethod(func(_ context.Context, _ shard.Peers, lookups []lookup) (lookupResults, error) {
 		results := lookupResults{}
 		for i, l := range lookups {
-			if found := graph.Dependants(l.Object.Kind, l.Object.Key, l.Labels); len(found) > 0 {
+			if found := graph.Dependents(l.Object.Kind, l.Object.Key, l.Labels); len(found) > 0 {
 				results[i] = found
 			}
 		}
@@ -60,9 +60,9 @@ func lookUpRemote(ctx context.Context, others shard.Peers, nodes []*node) lookup
 
 // mergeKinds adds more to kinds, with one element per kind. Two shards can report the same kind if
 // its XRD moves during a query.
-func mergeKinds(kinds, more []dependency.KindDependants) []dependency.KindDependants {
+func mergeKinds(kinds, more []dependency.KindDependents) []dependency.KindDependents {
 	for _, found := range more {
-		i := slices.IndexFunc(kinds, func(k dependency.KindDependants) bool { return k.Kind.GroupKind() == found.Kind.GroupKind() })
+		i := slices.IndexFunc(kinds, func(k dependency.KindDependents) bool { return k.Kind.GroupKind() == found.Kind.GroupKind() })
 		if i < 0 {
 			kinds = append(kinds, found)
 			continue

@@ -148,8 +148,8 @@ func (b *baseline) addHandlers(informers dynamicinformer.DynamicSharedInformerFa
 		return nil, err
 	}
 	required, err := informers.ForResource(configMaps).Informer().AddEventHandler(cache.ResourceEventHandlerFuncs{
-		AddFunc:    b.enqueueDependants,
-		UpdateFunc: func(_, o any) { b.enqueueDependants(o) },
+		AddFunc:    b.enqueueDependents,
+		UpdateFunc: func(_, o any) { b.enqueueDependents(o) },
 	})
 	if err != nil {
 		return nil, err
@@ -157,8 +157,8 @@ func (b *baseline) addHandlers(informers dynamicinformer.DynamicSharedInformerFa
 	return []cache.DoneChecker{objects.HasSyncedChecker(), required.HasSyncedChecker()}, nil
 }
 
-// enqueueDependants uses a linear scan, which is fast enough for 1,000 objects.
-func (b *baseline) enqueueDependants(o any) {
+// enqueueDependents uses a linear scan, which is fast enough for 1,000 objects.
+func (b *baseline) enqueueDependents(o any) {
 	configMap := o.(*unstructured.Unstructured)
 	all, _ := b.objects.ByNamespace(configMap.GetNamespace()).List(labels.Everything()) // listing from a cache cannot fail
 	for _, one := range all {

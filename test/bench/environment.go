@@ -169,7 +169,7 @@ func (env *environment) baseline() *subject {
 	}
 }
 
-// required maps each ConfigMap name to its number of dependants.
+// required maps each ConfigMap name to its number of dependents.
 func required(all int) map[string]int {
 	return map[string]int{
 		"named-1": 1, "named-100": min(100, all), "named-all": all,
@@ -187,7 +187,7 @@ func (env *environment) populate(ctx context.Context, s *subject, count int) err
 		return err
 	}
 	requires := make([][]any, count)
-	for name, dependants := range required(count) {
+	for name, dependents := range required(count) {
 		configMap := &corev1.ConfigMap{
 			ObjectMeta: metav1.ObjectMeta{Namespace: s.name, Name: name, Labels: map[string]string{pool: name}},
 			Data:       map[string]string{"value": "0"},
@@ -195,7 +195,7 @@ func (env *environment) populate(ctx context.Context, s *subject, count int) err
 		if err := env.Admin.Create(ctx, configMap); err != nil {
 			return err
 		}
-		for i := range dependants {
+		for i := range dependents {
 			requires[i] = append(requires[i], name)
 		}
 	}

@@ -123,7 +123,7 @@ func (t *trial) reportPropagation(requirement, by string) {
 	if by == "label" {
 		name += "_by_label"
 	}
-	description := fmt.Sprintf("propagation to %d dependants by %s: ", count, by)
+	description := fmt.Sprintf("propagation to %d dependents by %s: ", count, by)
 	t.add(name, description+"p50", "ms", milliseconds(quantile(all, 50)))
 	t.add(name+"_p99", description+"p99", "ms", milliseconds(quantile(all, 99)))
 	if count > 1 {
@@ -131,7 +131,7 @@ func (t *trial) reportPropagation(requirement, by string) {
 	}
 }
 
-// propagate returns each dependant's latency for one change. It lets the previous change finish
+// propagate returns each dependent's latency for one change. It lets the previous change finish
 // first so that changes do not overlap.
 func (t *trial) propagate(ctx context.Context, requirement string, count int) ([]time.Duration, error) {
 	if count > 1 {

@@ -86,8 +86,9 @@ type KindStatus struct {
 	// References to objects of the kind, each once for every XR that holds it.
 	References int64 `json:"references"`
 
-	// Dependants is the number of XRs that reference the kind.
-	Dependants int64 `json:"dependants"`
+	// Dependents is the number of XRs that reference the kind.
+	// +optional
+	Dependents int64 `json:"dependents"`
 
 	// Watch is the state of the kind's watch. Empty if no watch has been started.
 	// +optional

@@ -162,8 +162,8 @@ spec:
                     apiVersion:
                       description: APIVersion of the kind.
                       type: string
-                    dependants:
-                      description: Dependants is the number of XRs that reference
+                    dependents:
+                      description: Dependents is the number of XRs that reference
                         the kind.
                       format: int64
                       type: integer
@@ -194,7 +194,6 @@ spec:
                       type: string
                   required:
                   - apiVersion
-                  - dependants
                   - kind
                   - references
                   type: object

@@ -666,7 +666,7 @@
   - DependencyWatchStatus.status.kinds.apiVersion
   - DependencyWatchStatus.status.kinds.kind
   - DependencyWatchStatus.status.kinds.references
-  - DependencyWatchStatus.status.kinds.dependants
+  - DependencyWatchStatus.status.kinds.dependents
   - DependencyWatchStatus.status.kinds.watch
   - DependencyWatchStatus.status.kinds.store
   - DependencyWatchStatus.status.kinds.objects

@@ -47,7 +47,7 @@ func TestDeletionWarningsAndDenials(t *testing.T) {
 		"collection":    {"--raw", "/api/v1/namespaces/shop/configmaps?dryRun=All&labelSelector=crossplane.io/composite=art"},
 		"namespace":     {"namespace", "shop-common"},
 		"by-kubernetes": {"configmap", "settings", "-n", "shop-common", "--as=system:serviceaccount:kube-system:generic-garbage-collector", "--as-group=system:masters"},
-		"no-dependants": {"configmap", "kube-root-ca.crt", "-n", "shop", "--ignore-not-found"},
+		"no-dependents": {"configmap", "kube-root-ca.crt", "-n", "shop", "--ignore-not-found"},
 	}
 	framework.Eventually(t, "the deletion webhook to be called", func() (bool, string) {
 		output := dryRunDelete(t, cases["required"]...)

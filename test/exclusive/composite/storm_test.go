@@ -29,7 +29,7 @@ import (
 type storm struct {
 	*testEnv
 
-	dependants int
+	dependents int
 	unrelated  []string // names of unrelated XRs of both kinds, and of their ConfigMaps
 	samples    int      // number of latency samples per phase
 
@@ -65,10 +65,10 @@ func (f *inFlight) highest() int {
 }
 
 // newStorm creates the XRs and waits until function calls stop.
-func newStorm(t *testing.T, dependants, unrelated, samples int) *storm {
+func newStorm(t *testing.T, dependents, unrelated, samples int) *storm {
 	t.Helper()
 	s := &storm{
-		testEnv: newEnv(t), dependants: dependants, samples: samples,
+		testEnv: newEnv(t), dependents: dependents, samples: samples,
 		inFlight: inFlight{calls: map[types.NamespacedName]int{}},
 	}
 	s.latency = newLatencyRecorder(s.testEnv)
@@ -81,14 +81,14 @@ func newStorm(t *testing.T, dependants, unrelated, samples int) *storm {
 	s.CreateComposition(same, framework.Step("show", nil))
 	s.CreateComposition(another, framework.Step("show", nil))
 	for i := range unrelated {
-		s.unrelated = append(s.unrelated, "same-"+strconv.Itoa(dependants+i), "another-"+strconv.Itoa(i))
+		s.unrelated = append(s.unrelated, "same-"+strconv.Itoa(dependents+i), "another-"+strconv.Itoa(i))
 	}
 	for _, name := range append([]string{hot}, s.unrelated...) {
 		s.setValue(name, "0")
 	}
 	xrSets := []*framework.XRSet{
-		s.CreateXRs(same, "same", dependants+unrelated, func(i int) map[string]any {
-			if i < dependants {
+		s.CreateXRs(same, "same", dependents+unrelated, func(i int) map[string]any {
+			if i < dependents {
 				return map[string]any{"settings": hot}
 			}
 			return map[string]any{"settings": "same-" + strconv.Itoa(i), "show": true}
@@ -216,9 +216,9 @@ func (s *storm) sampleQueueDepth(kind string) (stop func() float64) {
 	}
 }
 
-// allReceived reports whether the latest request for every dependant contains the value.
+// allReceived reports whether the latest request for every dependent contains the value.
 func (s *storm) allReceived(last string) (bool, string) {
-	for i := range s.dependants {
+	for i := range s.dependents {
 		calls := s.functions.Requests(types.NamespacedName{Namespace: s.Namespace, Name: "same-" + strconv.Itoa(i)})
 		seen := "nothing"
 		if len(calls) > 0 {
@@ -238,8 +238,8 @@ func TestSoakStorm(t *testing.T) {
 	if os.Getenv("SOAK") == "" {
 		t.Skip("set SOAK, or run make test-soak")
 	}
-	const dependants, unrelated, samples = 1000, 50, 500
-	s := newStorm(t, dependants, unrelated, samples)
+	const dependents, unrelated, samples = 1000, 50, 500
+	s := newStorm(t, dependents, unrelated, samples)
 	quiet := s.latencies("quiet")
 
 	before, start := s.rates(), time.Now()
@@ -248,14 +248,14 @@ func TestSoakStorm(t *testing.T) {
 	during := s.perSecond(before)
 	changes, pending, atOnce, took := stop(), stopPending(), s.inFlight.highest(), time.Since(start)
 
-	t.Logf("%d dependants, %d changes in %s: %.0f/s", dependants, changes, took.Round(time.Millisecond), float64(changes)/took.Seconds())
+	t.Logf("%d dependents, %d changes in %s: %.0f/s", dependents, changes, took.Round(time.Millisecond), float64(changes)/took.Seconds())
 	t.Logf("during the storm: %s; peak queue depth %.0f, peak concurrent calls per XR %d", during, pending, atOnce)
 	s.compare(quiet, stormy)
 	if atOnce != 1 {
 		t.Errorf("an XR had %d concurrent function calls", atOnce)
 	}
-	if pending > float64(dependants+unrelated) {
-		t.Errorf("%.0f of %d XRs were waiting", pending, dependants+unrelated)
+	if pending > float64(dependents+unrelated) {
+		t.Errorf("%.0f of %d XRs were waiting", pending, dependents+unrelated)
 	}
 	if during.calls > 1.2*during.reconciles+1 {
 		t.Errorf("%.0f function calls/s for %.0f reconciles/s", during.calls, during.reconciles)
@@ -263,7 +263,7 @@ func TestSoakStorm(t *testing.T) {
 	if per := float64(samples) / took.Seconds(); during.api > 6*per+1 {
 		t.Errorf("%.0f API requests/s for %.0f changed XRs/s", during.api, per)
 	}
-	s.Eventually("every dependant to see the last change", func() (bool, string) { return s.allReceived(strconv.Itoa(changes)) })
+	s.Eventually("every dependent to see the last change", func() (bool, string) { return s.allReceived(strconv.Itoa(changes)) })
 }
 
 // compare logs the latency of unrelated XRs. It fails if XRs that share the work queue with the

@@ -287,19 +287,19 @@ func TestWatchRecoversAndStops(t *testing.T) {
 	f.WaitCondition(missing, "Watching", "True", "WatchActive")
 	f.waitFinished(forbidden, 1)
 
-	// waitCounts waits for the number of watches of LimitRanges, and of their dependants.
+	// waitCounts waits for the number of watches of LimitRanges, and of their dependents.
 	waitCounts := func(want string) {
 		t.Helper()
 		f.Eventually("the counts "+want, func() (bool, string) {
 			cluster := &watchv1alpha1.DependencyWatchStatus{}
 			f.Must(client.IgnoreNotFound(f.Client.Get(t.Context(), client.ObjectKey{Name: watchv1alpha1.NameCluster}, cluster)))
-			var dependants int64
+			var dependents int64
 			for _, k := range cluster.Status.Kinds {
 				if k.Kind == "LimitRange" {
-					dependants = k.Dependants
+					dependents = k.Dependents
 				}
 			}
-			got := fmt.Sprint(strings.Count(fmt.Sprint(cluster.Status.SharedWatches), "LimitRange"), dependants)
+			got := fmt.Sprint(strings.Count(fmt.Sprint(cluster.Status.SharedWatches), "LimitRange"), dependents)
 			return got == want, got
 		})
 	}

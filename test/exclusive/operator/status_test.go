@@ -60,15 +60,15 @@ func TestDependencyWatchStatusTracksReferences(t *testing.T) {
 	env.Eventually("all counts to be zero", env.HasCounts(dws, 0, 0, 0, 0, 0, 0, 0))
 }
 
-func (env *testEnv) expectKind(dws *watchv1alpha1.DependencyWatchStatus, kind string, references, dependants int64) {
+func (env *testEnv) expectKind(dws *watchv1alpha1.DependencyWatchStatus, kind string, references, dependents int64) {
 	env.T.Helper()
 	for _, k := range dws.Status.Kinds {
 		if k.Kind != kind {
 			continue
 		}
-		if k.References != references || k.Dependants != dependants || k.Watch != watchv1alpha1.WatchActive {
-			env.T.Errorf("the row of %s has %d references, %d dependants, %s; want %d, %d and Active",
-				kind, k.References, k.Dependants, k.Watch, references, dependants)
+		if k.References != references || k.Dependents != dependents || k.Watch != watchv1alpha1.WatchActive {
+			env.T.Errorf("the row of %s has %d references, %d dependents, %s; want %d, %d and Active",
+				kind, k.References, k.Dependents, k.Watch, references, dependents)
 		}
 		return
 	}

@@ -82,7 +82,7 @@ func (r slowReconciler) Reconcile(ctx context.Context, req reconcile.Request) (r
 	return result, err
 }
 
-// storm has one hot object that many XRs require, and unrelated objects with one dependant each.
+// storm has one hot object that many XRs require, and unrelated objects with one dependent each.
 type storm struct {
 	*fixture
 
@@ -94,7 +94,7 @@ const (
 	unrelated = 20
 )
 
-func newStorm(t *testing.T, dependants int) *storm {
+func newStorm(t *testing.T, dependents int) *storm {
 	t.Helper()
 	server, err := watchserver.Start(t.Context())
 	must(t, err)
@@ -108,8 +108,8 @@ func newStorm(t *testing.T, dependants int) *storm {
 		s.put("Widget", strconv.Itoa(i), "0")
 		s.require("Widget", strconv.Itoa(i), "unrelated-"+strconv.Itoa(i))
 	}
-	for i := range dependants {
-		s.require("Thing", hot, "dependant-"+strconv.Itoa(i))
+	for i := range dependents {
+		s.require("Thing", hot, "dependent-"+strconv.Itoa(i))
 	}
 	s.operator, err = startOperator(server, logr.Discard(), func(c *engine.Controller) reconcile.Reconciler { return countingReconciler{s.reconciler(c), s.stats} })
 	must(t, err)
@@ -201,12 +201,12 @@ func (s *storm) latencies(done <-chan churnResult) ([]time.Duration, churnResult
 	}
 }
 
-// An object with 1,000 dependants changes 1,000 times per second. Events must be coalesced, no XR
+// An object with 1,000 dependents changes 1,000 times per second. Events must be coalesced, no XR
 // may be reconciled concurrently, and each must see the last change. Unrelated XRs should not wait
 // for the whole fan-out.
 func TestEventStormIsCoalesced(t *testing.T) {
-	const dependants, duration = 1000, 3 * time.Second
-	s := newStorm(t, dependants)
+	const dependents, duration = 1000, 3 * time.Second
+	s := newStorm(t, dependents)
 	before, _ := s.stats.sum()
 	ctx, cancel := context.WithTimeout(t.Context(), duration)
 	defer cancel()
@@ -217,15 +217,15 @@ func TestEventStormIsCoalesced(t *testing.T) {
 
 	// Exclude the maximum from p99, even with few samples.
 	p50, p99 := latencies[len(latencies)/2], latencies[min(len(latencies)*99/100, max(0, len(latencies)-2))]
-	round := (result.elapsed + settled) * dependants / time.Duration(runs)
+	round := (result.elapsed + settled) * dependents / time.Duration(runs)
 	t.Logf("%d changes in %s, %d reconciles, converged %s later, %s per fan-out; %d unrelated changes: p50 %s, p99 %s",
 		result.changes, result.elapsed.Round(time.Millisecond), runs, settled.Round(time.Millisecond), round.Round(time.Millisecond),
 		len(latencies), p50.Round(time.Microsecond), p99.Round(time.Microsecond))
 	if maxConcurrent != 1 {
 		t.Errorf("got %d concurrent reconciles of one XR, want 1", maxConcurrent)
 	}
-	if most := result.changes * dependants / 2; runs-len(latencies) > most {
-		t.Errorf("%d reconciles for %d changes and %d XRs: too few events were coalesced", runs, result.changes, dependants)
+	if most := result.changes * dependents / 2; runs-len(latencies) > most {
+		t.Errorf("%d reconciles for %d changes and %d XRs: too few events were coalesced", runs, result.changes, dependents)
 	}
 	if p50 > round/4 || p99 > 4*round {
 		t.Errorf("latency of unrelated XRs is too high: p50 %s, p99 %s, with %s per fan-out", p50, p99, round)
@@ -235,8 +235,8 @@ func TestEventStormIsCoalesced(t *testing.T) {
 // The operator starts while events arrive faster than it can reconcile. Initial reconciles and
 // timed requeues must still complete.
 func TestEventStormDoesNotStarveOtherXRs(t *testing.T) {
-	const dependants = 300
-	s := newStorm(t, dependants)
+	const dependents = 300
+	s := newStorm(t, dependents)
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	done := s.churn(ctx)
@@ -247,7 +247,7 @@ func TestEventStormDoesNotStarveOtherXRs(t *testing.T) {
 		return countingReconciler{slowReconciler{s.reconciler(c)}, s.stats}
 	})
 	must(t, err)
-	all := s.await("all XRs to be reconciled", func() bool { return s.stats.xrs() == dependants+unrelated })
+	all := s.await("all XRs to be reconciled", func() bool { return s.stats.xrs() == dependents+unrelated })
 	before := s.stats.of(expiring)
 	again := s.await("the XR with a short TTL to be requeued", func() bool { return s.stats.of(expiring) > before })
 	cancel()

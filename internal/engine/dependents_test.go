@@ -43,7 +43,7 @@ func (fx *fixture) reconcile(c *engine.Controller, xr types.NamespacedName, comp
 	c.For(xr).Track(composed, required)
 }
 
-func namesIn(d engine.Dependants) []types.NamespacedName {
+func namesIn(d engine.Dependents) []types.NamespacedName {
 	var xrs []types.NamespacedName
 	for _, entry := range d.First {
 		xrs = append(xrs, entry.XR)
@@ -88,7 +88,7 @@ func TestDeletionEffects(t *testing.T) {
 	}
 
 	for deletion, want := range map[store.Deletion]engine.Effects{
-		store.Deny:   {Requiring: engine.Dependants{Count: 5}, Composing: engine.Dependants{Count: 1}, DeniedBy: "p"},
+		store.Deny:   {Requiring: engine.Dependents{Count: 5}, Composing: engine.Dependents{Count: 1}, DeniedBy: "p"},
 		store.Ignore: {},
 	} {
 		fx.setPolicy(&store.Policy{Name: "p", Deletion: deletion, Mode: store.Full})

@@ -18,47 +18,47 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 )
 
-// A Dependant identifies an XR that depends on an object.
-type Dependant struct {
+// A Dependent identifies an XR that depends on an object.
+type Dependent struct {
 	Kind schema.GroupVersionKind
 	XR   types.NamespacedName
 	// Resource is the plural of Kind. It is empty if the kind has not been discovered.
 	Resource string
 }
 
-func compareDependants(a, b Dependant) int {
+func compareDependents(a, b Dependent) int {
 	return cmp.Or(dependency.CompareGVKs(a.Kind, b.Kind), strings.Compare(a.XR.Namespace, b.XR.Namespace), strings.Compare(a.XR.Name, b.XR.Name))
 }
 
-// Dependants summarizes the XRs that depend on an object.
-type Dependants struct {
+// Dependents summarizes the XRs that depend on an object.
+type Dependents struct {
 	Count int
 	// First lists up to three of the XRs, sorted by kind, namespace and name.
-	First []Dependant
+	First []Dependent
 }
 
-// maxListedDependants limits the length of Dependants.First.
-const maxListedDependants = 3
+// maxListedDependents limits the length of Dependents.First.
+const maxListedDependents = 3
 
-func (d *Dependants) add(entry Dependant) {
+func (d *Dependents) add(entry Dependent) {
 	d.Count++
-	if len(d.First) == maxListedDependants && compareDependants(entry, d.First[maxListedDependants-1]) > 0 {
+	if len(d.First) == maxListedDependents && compareDependents(entry, d.First[maxListedDependents-1]) > 0 {
 		return
 	}
-	at, _ := slices.BinarySearchFunc(d.First, entry, compareDependants)
+	at, _ := slices.BinarySearchFunc(d.First, entry, compareDependents)
 	d.First = slices.Insert(d.First, at, entry)
-	d.First = d.First[:min(len(d.First), maxListedDependants)]
+	d.First = d.First[:min(len(d.First), maxListedDependents)]
 }
 
 // Effects lists the XRs that a deletion affects.
 type Effects struct {
 	// Composing XRs would recreate the object. They may also require it.
-	Composing Dependants
+	Composing Dependents
 	// Requiring XRs require the object but do not compose it.
-	Requiring Dependants
+	Requiring Dependents
 	// Protecting XRs require the object, or an object that is deleted with it, under a WatchPolicy
 	// that denies the deletion. DeniedBy names one such policy, and is empty if there is no such XR.
-	Protecting Dependants
+	Protecting Dependents
 	DeniedBy   string
 	// Required is the kind of an object to which DeniedBy applies.
 	Required schema.GroupKind
@@ -68,8 +68,8 @@ type Effects struct {
 	Unchecked int
 }
 
-// add counts the dependants of one kind, unless its policy ignores deletions.
-func (e *Effects) add(policy *store.Policy, composing, requiring map[Dependant]bool) {
+// add counts the dependents of one kind, unless its policy ignores deletions.
+func (e *Effects) add(policy *store.Policy, composing, requiring map[Dependent]bool) {
 	if policy.Deletion == store.Ignore {
 		return
 	}
@@ -82,7 +82,7 @@ func (e *Effects) add(policy *store.Policy, composing, requiring map[Dependant]b
 }
 
 // deny counts the requiring XRs of one kind as protecting, if its policy denies deletions.
-func (e *Effects) deny(kind schema.GroupKind, policy *store.Policy, requiring map[Dependant]bool) {
+func (e *Effects) deny(kind schema.GroupKind, policy *store.Policy, requiring map[Dependent]bool) {
 	for entry, remains := range requiring {
 		if policy.Deletion == store.Deny && remains {
 			e.Protecting.add(entry)
@@ -93,7 +93,7 @@ func (e *Effects) deny(kind schema.GroupKind, policy *store.Policy, requiring ma
 	}
 }
 
-func removeAll(from, xrs map[Dependant]bool) {
+func removeAll(from, xrs map[Dependent]bool) {
 	for entry := range xrs {
 		delete(from, entry)
 	}
@@ -103,7 +103,7 @@ func removeAll(from, xrs map[Dependant]bool) {
 // request.
 func (e *Engine) DeletionEffects(kind schema.GroupKind, obj metav1.Object, propagation metav1.DeletionPropagation) Effects {
 	var effects Effects
-	composing, requiring := e.dependantsOf(kind, obj)
+	composing, requiring := e.dependentsOf(kind, obj)
 	effects.add(e.watches.Policies().Of(kind), composing, requiring)
 	root := e.rootOf(kind, obj)
 	root.orphans = propagation == metav1.DeletePropagationOrphan
@@ -117,18 +117,18 @@ func (e *Engine) DeletionEffects(kind schema.GroupKind, obj metav1.Object, propa
 // channel of Referenced is closed when the result may have changed.
 func (e *Engine) DeniesDeletions() bool { return e.watches.Policies().DenyDeletions() }
 
-// dependantsOf returns the XRs that compose an object, and the others that require it, as by
-// addDependants. It considers all watched versions, because a client can delete through any of them.
-func (e *Engine) dependantsOf(kind schema.GroupKind, obj metav1.Object) (composing, requiring map[Dependant]bool) {
-	composing, requiring = map[Dependant]bool{}, map[Dependant]bool{}
+// dependentsOf returns the XRs that compose an object, and the others that require it, as by
+// addDependents. It considers all watched versions, because a client can delete through any of them.
+func (e *Engine) dependentsOf(kind schema.GroupKind, obj metav1.Object) (composing, requiring map[Dependent]bool) {
+	composing, requiring = map[Dependent]bool{}, map[Dependent]bool{}
 	for gvk, subscribers := range e.watches.Subscribers(kind) {
 		ref := dependency.Reference{GVK: gvk, Namespace: obj.GetNamespace(), Name: obj.GetName()}
 		for _, s := range subscribers {
 			c := s.(subscriber)
-			c.addDependants(composing, c.tracker.Composing(nil, ref))
-			c.addDependants(requiring, c.tracker.Dependants(nil, gvk, obj))
+			c.addDependents(composing, c.tracker.Composing(nil, ref))
+			c.addDependents(requiring, c.tracker.Dependants(nil, gvk, obj))
 			if c.kind.GroupKind() == kind {
-				delete(requiring, Dependant{Kind: c.kind, Resource: c.resource(), XR: types.NamespacedName{Namespace: ref.Namespace, Name: ref.Name}}) // ignore self-references
+				delete(requiring, Dependent{Kind: c.kind, Resource: c.resource(), XR: types.NamespacedName{Namespace: ref.Namespace, Name: ref.Name}}) // ignore self-references
 			}
 		}
 	}
@@ -140,7 +140,7 @@ func (e *Engine) dependantsOf(kind schema.GroupKind, obj metav1.Object) (composi
 // is linear in the references into the namespace and, if a WatchPolicy denies deletions, in the
 // resources of its XRs and claims. It returns no effects if ctx is canceled.
 func (e *Engine) NamespaceDeletionEffects(ctx context.Context, namespace string) Effects {
-	type found struct{ composing, requiring map[Dependant]bool }
+	type found struct{ composing, requiring map[Dependent]bool }
 	byKind := map[schema.GroupKind]found{}
 	for _, c := range e.Controllers(RoleComposite) {
 		for _, ref := range c.tracker.ReferencesIn(namespace) {
@@ -152,17 +152,17 @@ func (e *Engine) NamespaceDeletionEffects(ctx context.Context, namespace string)
 			}
 			kind := ref.GVK.GroupKind()
 			if _, ok := byKind[kind]; !ok {
-				byKind[kind] = found{composing: map[Dependant]bool{}, requiring: map[Dependant]bool{}}
+				byKind[kind] = found{composing: map[Dependent]bool{}, requiring: map[Dependent]bool{}}
 			}
-			c.addDependants(byKind[kind].composing, c.tracker.Composing(nil, ref))
-			c.addDependants(byKind[kind].requiring, c.tracker.Requiring(nil, ref))
+			c.addDependents(byKind[kind].composing, c.tracker.Composing(nil, ref))
+			c.addDependents(byKind[kind].requiring, c.tracker.Requiring(nil, ref))
 		}
 	}
 	var effects Effects
 	if e.watches.Policies().DenyDeletions() {
 		effects.Unchecked = e.IncompleteXRs()
 	}
-	isInside := func(entry Dependant, _ bool) bool { return entry.XR.Namespace == namespace }
+	isInside := func(entry Dependent, _ bool) bool { return entry.XR.Namespace == namespace }
 	for kind, f := range byKind {
 		maps.DeleteFunc(f.composing, isInside)
 		maps.DeleteFunc(f.requiring, isInside)
@@ -177,8 +177,8 @@ func (e *Engine) NamespaceDeletionEffects(ctx context.Context, namespace string)
 	return effects
 }
 
-// addDependants maps each XR to whether it remains, that is, is not being deleted.
-func (c *Controller) addDependants(in map[Dependant]bool, xrs []types.NamespacedName) {
+// addDependents maps each XR to whether it remains, that is, is not being deleted.
+func (c *Controller) addDependents(in map[Dependent]bool, xrs []types.NamespacedName) {
 	if c.id.Role != RoleComposite {
 		return
 	}
@@ -187,7 +187,7 @@ func (c *Controller) addDependants(in map[Dependant]bool, xrs []types.Namespaced
 	defer c.mu.Unlock()
 	for _, xr := range xrs {
 		state := c.states[xr]
-		in[Dependant{Kind: c.kind, Resource: resource, XR: xr}] = state == nil || !state.deleting
+		in[Dependent{Kind: c.kind, Resource: resource, XR: xr}] = state == nil || !state.deleting
 	}
 }
 
