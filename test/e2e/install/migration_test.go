@@ -40,7 +40,9 @@ func TestMigrationGuideCommands(t *testing.T) {
 	for _, link := range []string{"config", "hack"} {
 		s.Must(os.Symlink(framework.Path(link), filepath.Join(dir, link)))
 	}
-	follow := func(heading string) { c.bash(dir, strings.Join(shellBlocks(t, "migrate/replace-crossplane.md", heading), "")) }
+	follow := func(heading string) {
+		c.bash(dir, strings.Join(shellBlocks(t, "migrate/replace-crossplane.md", heading), ""))
+	}
 	for _, deployment := range []string{"crossplane", "crossplane-rbac-manager"} {
 		c.kubectl("create", "deployment", deployment, "-n", crossplaneNamespace, "--image=crossplane")
 	}
