@@ -61,6 +61,8 @@ type Cluster struct {
 
 	// AuditLog covers all tests of the package. It requires Options.Audit.
 	AuditLog controlplane.AuditLog
+	// Operator is nil unless the options come from SharedOperatorOptions.
+	Operator *SharedOperator
 	// SharedKinds holds the XR kinds that Env.SharedKind has defined.
 	SharedKinds sets.Set[string]
 

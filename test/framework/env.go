@@ -10,6 +10,7 @@ import (
 	"golang.org/x/sync/errgroup"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/crosswatch-io/crosswatch/test/framework/controlplane"
@@ -28,12 +29,16 @@ type Env struct {
 	AuditLog controlplane.AuditLog
 	// Operators lists the operators that the test has started, in order.
 	Operators []interface{ Stop() }
+
+	// With a shared operator, these hold the names that ServeFunction and CreateComposition chose.
+	functions    map[string]string
+	compositions map[schema.GroupKind]string
 }
 
 // New creates a namespace for the test on the cluster that Main started.
 func New(t *testing.T) *Env {
 	t.Helper()
-	env := &Env{T: t, Cluster: shared, Client: shared.Admin}
+	env := &Env{T: t, Cluster: shared, Client: shared.Admin, functions: map[string]string{}, compositions: map[schema.GroupKind]string{}}
 	// This cleanup runs last, because only a running operator removes finalizers.
 	t.Cleanup(func() {
 		for _, o := range env.Operators {

@@ -6,6 +6,7 @@ package framework
 import (
 	"context"
 	"errors"
+	"sync"
 	"testing"
 	"time"
 
@@ -13,6 +14,7 @@ import (
 	"k8s.io/client-go/rest"
 
 	"github.com/crosswatch-io/crosswatch/cmd/crosswatch/app"
+	"github.com/crosswatch-io/crosswatch/internal/engine"
 	"github.com/crosswatch-io/crosswatch/test/framework/faults"
 )
 
@@ -40,6 +42,9 @@ type Operator struct {
 	done   chan struct{}
 }
 
+// running maps each Operator that has not exited to its *engine.Engine.
+var running sync.Map
+
 // RunOperator starts an operator, which the caller must stop. If the operator fails or exits early,
 // errorf is called from another goroutine before Stop returns.
 func RunOperator(cfg *rest.Config, o app.Options, errorf func(string, ...any)) *Operator {
@@ -50,8 +55,10 @@ func RunOperator(cfg *rest.Config, o app.Options, errorf func(string, ...any)) *
 	}
 	ctx, cancel := context.WithCancel(logr.NewContext(context.Background(), logger))
 	op := &Operator{cancel: cancel, done: make(chan struct{})}
+	o.OnEngine = func(e *engine.Engine) { running.Store(op, e) }
 	go func() {
 		defer close(op.done)
+		defer running.Delete(op)
 		err := app.Run(ctx, cfg, o)
 		if ctx.Err() == nil || err != nil && !errors.Is(err, context.Canceled) {
 			errorf("the operator exited: %v", err)

@@ -7,6 +7,7 @@ import (
 	"context"
 	"fmt"
 	"math"
+	"os"
 	"testing"
 	"time"
 
@@ -16,7 +17,13 @@ import (
 )
 
 // Timeout limits every wait. It only detects hangs, so it is long enough for an overloaded machine.
-const Timeout = 2 * time.Minute
+// Set CROSSWATCH_TEST_TIMEOUT to a shorter duration while you debug a failing test.
+var Timeout = func() time.Duration {
+	if d, err := time.ParseDuration(os.Getenv("CROSSWATCH_TEST_TIMEOUT")); err == nil {
+		return d
+	}
+	return 2 * time.Minute
+}()
 
 const (
 	pollInterval    = 50 * time.Millisecond

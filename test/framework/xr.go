@@ -4,7 +4,10 @@
 package framework
 
 import (
+	"cmp"
 	"encoding/json"
+	"maps"
+	"slices"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -15,14 +18,32 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework/installation"
 )
 
-// ServeFunction serves a function with mutual TLS and registers it under the name.
+// ServeFunction serves a function with mutual TLS until the test ends. The test's Compositions can
+// refer to it by the name. Its Function is called FunctionName(name).
 func (env *Env) ServeFunction(name string, handler functions.Handler) *functions.Server {
 	env.T.Helper()
+	if env.Cluster.Operator != nil {
+		env.functions[name] = name + "-" + env.Namespace
+		return env.installFunction(env.functions[name], handler)
+	}
 	server, err := env.Cluster.Serve(env.T.Context(), handler)
 	env.Must(err)
 	env.T.Cleanup(server.Stop)
 	env.RegisterFunction(name, server.Target())
 	return server
+}
+
+// FunctionName returns the name of the Function that ServeFunction created. With a shared operator,
+// it ends with the test's namespace.
+func (env *Env) FunctionName(name string) string { return cmp.Or(env.functions[name], name) }
+
+// composition returns a Composition whose steps refer to the test's Functions.
+func (env *Env) composition(kind schema.GroupVersionKind, steps []v1.PipelineStep) *v1.Composition {
+	steps = slices.Clone(steps)
+	for i := range steps {
+		steps[i].FunctionRef.Name = env.FunctionName(steps[i].FunctionRef.Name)
+	}
+	return installation.Composition(kind, steps...)
 }
 
 // RegisterFunction creates a Function and an active revision for a server at host:port.
@@ -50,11 +71,15 @@ func Step(function string, input map[string]any) v1.PipelineStep {
 }
 
 // CreateComposition creates the test's Composition for a kind, and waits until XRs can be created.
+// CreateXR and CreateXRs use it unless the spec has a Composition reference or selector.
 func (env *Env) CreateComposition(gvk schema.GroupVersionKind, steps ...v1.PipelineStep) *v1.Composition {
 	env.T.Helper()
-	c := installation.Composition(gvk, steps...)
+	c := env.composition(gvk, steps)
 	c.Name += "-" + env.Namespace // revisions from other tests may still exist
 	env.Create(c)
+	if env.Cluster.Operator != nil {
+		env.compositions[gvk.GroupKind()] = c.Name
+	}
 	env.WaitCreatable(gvk)
 	return c
 }
@@ -62,10 +87,43 @@ func (env *Env) CreateComposition(gvk schema.GroupVersionKind, steps ...v1.Pipel
 // AddComposition creates one of several Compositions for a kind, and returns its full name.
 func (env *Env) AddComposition(kind schema.GroupVersionKind, name string, steps ...v1.PipelineStep) string {
 	env.T.Helper()
-	c := installation.Composition(kind, steps...)
+	c := env.composition(kind, steps)
 	c.Name += "-" + name + "-" + env.Namespace
 	env.Create(c)
 	return c.Name
+}
+
+// Compose serves a function, creates a Composition that has it as its only step, and returns the
+// Composition's name.
+func (env *Env) Compose(kind schema.GroupVersionKind, name string, handler functions.Handler) string {
+	env.T.Helper()
+	env.ServeFunction(name, handler)
+	return env.AddComposition(kind, name, Step(name, nil))
+}
+
+// xrSpec returns a copy of the spec that references the test's Composition, if other tests have
+// Compositions for the kind.
+func (env *Env) xrSpec(gvk schema.GroupVersionKind, spec map[string]any) map[string]any {
+	out := map[string]any{} // spec is required
+	maps.Copy(out, spec)
+	kind, fields := gvk.GroupKind(), out
+	if gvk == TeamKind {
+		kind = XTeamKind.GroupKind()
+	}
+	name, ok := env.compositions[kind]
+	if !ok || !slices.Contains([]schema.GroupVersionKind{AppKind, ClusterAppKind, XTeamKind, TeamKind}, gvk) {
+		return out
+	}
+	if kind != XTeamKind.GroupKind() {
+		given, _ := spec["crossplane"].(map[string]any)
+		fields = map[string]any{}
+		maps.Copy(fields, given)
+		out["crossplane"] = fields
+	}
+	if fields["compositionRef"] == nil && fields["compositionSelector"] == nil {
+		fields["compositionRef"] = map[string]any{"name": name}
+	}
+	return out
 }
 
 // ComposedBy returns an XR spec that references the Composition.
@@ -77,10 +135,7 @@ func ComposedBy(composition string) map[string]any {
 func (env *Env) CreateXR(gvk schema.GroupVersionKind, name string, spec map[string]any) *unstructured.Unstructured {
 	env.T.Helper()
 	u := env.Object(gvk, name)
-	if spec == nil {
-		spec = map[string]any{} // spec is required
-	}
-	u.Object["spec"] = spec
+	u.Object["spec"] = env.xrSpec(gvk, spec)
 	env.Create(u)
 	return u
 }

@@ -28,7 +28,7 @@ func (env *Env) CreateXRs(kind schema.GroupVersionKind, name string, count int, 
 	env.T.Cleanup(c.Delete)
 	env.Concurrently(count, func(i int) error {
 		xr := c.XR(i)
-		xr.Object["spec"] = spec(i)
+		xr.Object["spec"] = env.xrSpec(kind, spec(i))
 		return env.Client.Create(env.T.Context(), xr)
 	})
 	return c

@@ -145,6 +145,8 @@ type Options struct {
 	WebhookLifetimes webhooks.Lifetimes
 	// Breaker configures the throttling of XRs that are in an update loop.
 	Breaker breaker.Settings
+	// OnEngine, if set, receives each engine before it starts. Tests use it to wait until it is idle.
+	OnEngine func(*engine.Engine)
 }
 
 // Values of FunctionRuntime, LogLevel and LogFormat.

@@ -55,6 +55,9 @@ func runOperator(ctx context.Context, cfg *rest.Config, o Options, monitor *stor
 		return err
 	}
 	defer op.close()
+	if o.OnEngine != nil {
+		o.OnEngine(op.engine)
+	}
 	if err := op.setUp(ctx); err != nil {
 		return err
 	}

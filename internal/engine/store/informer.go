@@ -93,6 +93,7 @@ type Informer struct {
 	// handlerMu serializes OnEvent calls across namespaces.
 	handlerMu sync.Mutex
 	count     atomic.Int64 // returned by Len
+	handled   string       // the newest resource version that has been processed; guarded by handlerMu
 }
 
 // epochs numbers the informers of this process.
@@ -386,7 +387,11 @@ func (a adapter) OnAdd(obj any, initial bool) {
 	a.informer.count.Add(1)
 	if !initial {
 		a.notify(nil, obj.(*Entry))
+		return
 	}
+	a.informer.handlerMu.Lock()
+	defer a.informer.handlerMu.Unlock()
+	a.informer.markHandledLocked(obj.(*Entry))
 }
 
 func (a adapter) OnUpdate(old, current any) {
@@ -411,6 +416,26 @@ func (a adapter) notify(old, current *Entry) {
 	a.informer.handlerMu.Lock()
 	defer a.informer.handlerMu.Unlock()
 	a.OnEvent(old.Object(), current.Object())
+	a.informer.markHandledLocked(cmp.Or(current, old))
+}
+
+// HasHandled reports whether the handler has returned from the event with the resource version, or
+// from a later one. Objects of the initial list count as handled.
+func (i *Informer) HasHandled(version string) bool {
+	i.handlerMu.Lock()
+	defer i.handlerMu.Unlock()
+	return i.hasHandledLocked(version)
+}
+
+func (i *Informer) hasHandledLocked(version string) bool {
+	order, err := resourceversion.CompareResourceVersion(i.handled, version)
+	return err == nil && order >= 0
+}
+
+func (i *Informer) markHandledLocked(entry *Entry) {
+	if version := entry.GetResourceVersion(); !i.hasHandledLocked(version) {
+		i.handled = version
+	}
 }
 
 // invalidate removes a changed or deleted object from the object cache.

@@ -85,6 +85,11 @@ func (i *Installation) issueCertificates(ctx context.Context) error {
 	})
 }
 
+// RemoveClientSecret deletes the certificate that Install issued, so that the operator issues its own.
+func (i *Installation) RemoveClientSecret(ctx context.Context) error {
+	return i.Admin.Delete(ctx, &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: Namespace, Name: ClientSecret}})
+}
+
 // OperatorConfig is the configuration of the operator's ServiceAccount.
 func (i *Installation) OperatorConfig(ctx context.Context) (*rest.Config, error) {
 	return i.Plane.ServiceAccountConfig(ctx, Namespace, ServiceAccount)

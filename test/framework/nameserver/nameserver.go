@@ -20,7 +20,8 @@ import (
 // A Server resolves the configured names and returns NXDOMAIN for others. It is safe for concurrent
 // use.
 type Server struct {
-	conn net.PacketConn
+	conn    net.PacketConn
+	serving sync.WaitGroup
 
 	mu        sync.Mutex              // guards addresses
 	addresses map[string][]netip.Addr // by name
@@ -42,24 +43,34 @@ func replaceResolver() *atomic.Pointer[Server] {
 	return server
 }
 
-// Start starts a server that handles all DNS queries of this process until the test ends. Tests
-// that use it must not run in parallel.
+// Listen starts a server that handles all DNS queries of this process until it is closed.
+func Listen() (*Server, error) {
+	conn, err := net.ListenPacket("udp", "127.0.0.1:0")
+	if err != nil {
+		return nil, err
+	}
+	s := &Server{conn: conn, addresses: map[string][]netip.Addr{}}
+	s.serving.Go(s.serve)
+	active.Store(s)
+	return s, nil
+}
+
+// Start is Listen for the length of a test. Tests that use it must not run in parallel.
 func Start(t *testing.T) *Server {
 	t.Helper()
-	conn, err := net.ListenPacket("udp", "127.0.0.1:0")
+	s, err := Listen()
 	if err != nil {
 		t.Fatal(err)
 	}
-	s := &Server{conn: conn, addresses: map[string][]netip.Addr{}}
-	var serving sync.WaitGroup
-	serving.Go(s.serve)
-	active.Store(s)
-	t.Cleanup(func() {
-		active.CompareAndSwap(s, nil)
-		_ = conn.Close()
-		serving.Wait()
-	})
+	t.Cleanup(s.Close)
 	return s
+}
+
+// Close stops the server and waits for it.
+func (s *Server) Close() {
+	active.CompareAndSwap(s, nil)
+	_ = s.conn.Close()
+	s.serving.Wait()
 }
 
 // Set sets the IPv4 addresses of a name, or removes the name if there are none. Names match with

@@ -1,0 +1,67 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package framework
+
+import (
+	"fmt"
+	"os"
+	"sync/atomic"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
+	"github.com/crosswatch-io/crosswatch/test/framework/functions"
+	"github.com/crosswatch-io/crosswatch/test/framework/functions/certificates"
+	"github.com/crosswatch-io/crosswatch/test/framework/installation"
+	"github.com/crosswatch-io/crosswatch/test/framework/registry"
+)
+
+// pods numbers the function pods of this process.
+var pods atomic.Int32
+
+// installFunction installs a Function from the shared operator's registry, and stands in for the
+// kubelet: it serves the handler as the Deployment's pod, with the certificate that the pod mounts.
+func (env *Env) installFunction(name string, handler functions.Handler) *functions.Server {
+	env.T.Helper()
+	s := env.Cluster.Operator
+	fn := &pkgv1.Function{ObjectMeta: metav1.ObjectMeta{Name: name}}
+	meta := registry.Meta(pkgv1.KindFunction, map[string]any{"capabilities": []any{"composition", "operation"}})
+	fn.Spec.Package = s.functions.MustPush(env.T, "tests/"+name+":v1", registry.Package(meta))
+	env.Create(fn)
+
+	list := &appsv1.DeploymentList{}
+	env.Eventually("the Deployment of Function "+name, func() (bool, string) {
+		env.Must(env.Client.List(env.T.Context(), list, client.InNamespace(installation.Namespace), client.MatchingLabels{"pkg.crossplane.io/function": name}))
+		if len(list.Items) == 0 {
+			return false, fmt.Sprint(env.Field(fn, "status"))
+		}
+		return true, ""
+	})
+	d, secret := &list.Items[0], &corev1.Secret{}
+	env.Must(env.Client.Get(env.T.Context(), client.ObjectKey{Namespace: d.Namespace, Name: d.Spec.Template.Spec.Volumes[0].Secret.SecretName}, secret))
+	secure, err := certificates.Bundle{
+		Certificate: secret.Data[certificates.FileCertificate],
+		Key:         secret.Data[certificates.FileKey],
+		CA:          secret.Data[certificates.FileCA],
+	}.ServerConfig()
+	env.Must(err)
+
+	// The port is fixed, so each pod of each test process needs its own address.
+	n := pods.Add(1)
+	ip := fmt.Sprintf("127.%d.%d.%d", 32+n/250, os.Getpid()%256, 1+n%250)
+	server := functions.Serve(env.T, handler, functions.Options{TLS: secure, Address: ip + ":9443"})
+	s.names.Set(d.Name+"."+d.Namespace, ip)
+
+	patch := client.MergeFrom(d.DeepCopy())
+	d.Status = appsv1.DeploymentStatus{
+		ObservedGeneration: d.Generation, Replicas: 1, UpdatedReplicas: 1, ReadyReplicas: 1, AvailableReplicas: 1,
+		Conditions: []appsv1.DeploymentCondition{{Type: appsv1.DeploymentAvailable, Status: corev1.ConditionTrue}},
+	}
+	env.Must(env.Client.Status().Patch(env.T.Context(), d, patch))
+	env.WaitCondition(fn, "Healthy", "True", "HealthyPackageRevision")
+	return server
+}
