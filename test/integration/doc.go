@@ -3,4 +3,4 @@
 
 // Package safety tests that mistakes and tenants cannot destroy data. The tests share one operator
 // that has the shipped defaults, and the garbage collector is running.
-package safety
+package integration

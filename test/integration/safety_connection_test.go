@@ -3,7 +3,7 @@
 
 //go:build integration
 
-package safety
+package integration
 
 import (
 	"encoding/base64"
