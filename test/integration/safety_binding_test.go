@@ -14,6 +14,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	"github.com/crosswatch-io/crosswatch/test/framework"
 )
 
 const (
@@ -26,7 +27,7 @@ const (
 func (env declaredEnv) claimedTeams() []unstructured.Unstructured {
 	env.T.Helper()
 	list := &unstructured.UnstructuredList{}
-	list.SetGroupVersionKind(xTeamKind)
+	list.SetGroupVersionKind(framework.XTeamKind)
 	env.Must(env.Client.List(env.T.Context(), list, client.MatchingLabels{v1.LabelClaimNamespace: env.Namespace}))
 	for i := range list.Items {
 		env.T.Cleanup(func() { env.DeleteInstance(&list.Items[i]) })
@@ -42,13 +43,13 @@ func TestXROfAClaimIsNeverAdopted(t *testing.T) {
 		"WithForgedLabels": "labels: {crossplane.io/composite: $NS-bob}, annotations: {crossplane.io/composition-resource-name: nested}",
 	} {
 		t.Run(name, func(t *testing.T) {
-			env := newDeclaredEnv(parallelEnv(t))
-			claim := env.declare(teamKind, "alice", "$TEAM, readers: [alice], "+refToTeamXR, "nested")
+			env := newDeclaredEnv(safetyEnv{framework.Parallel(t)})
+			claim := env.declare(framework.TeamKind, "alice", "$TEAM, readers: [alice], "+refToTeamXR, "nested")
 			env.edit(claim, "metadata: {%s}, spec: {marked: true}", metadata)
-			nested := env.object(xTeamKind, "nested")
+			nested := env.object(framework.XTeamKind, "nested")
 			env.Eventually("the claim to be applied", env.HasField(nested, true, "spec", "marked"))
 
-			bob := env.declare(xTeamKind, "bob", "$TEAM, "+nestedTeam)
+			bob := env.declare(framework.XTeamKind, "bob", "$TEAM, "+nestedTeam)
 			env.WaitSyncError(bob, "belongs to a claim")
 			env.expect(env.HasField(nested, nil, "metadata", "ownerReferences"))
 			env.expect(env.HasField(nested, nil, "spec", "owner"))
@@ -63,14 +64,14 @@ func TestXROfAClaimIsNeverAdopted(t *testing.T) {
 
 // X16, in the other order.
 func TestClaimCannotBindANestedXRThatLostItsController(t *testing.T) {
-	env := newDeclaredEnv(parallelEnv(t))
-	bob, nested := env.declare(xTeamKind, "bob", "$TEAM, "+nestedTeam), env.object(xTeamKind, "nested")
+	env := newDeclaredEnv(safetyEnv{framework.Parallel(t)})
+	bob, nested := env.declare(framework.XTeamKind, "bob", "$TEAM, "+nestedTeam), env.object(framework.XTeamKind, "nested")
 	env.WaitReady(bob)
 	t.Cleanup(func() { env.DeleteInstance(nested) })
 	env.Must(env.Client.Delete(t.Context(), bob, client.PropagationPolicy("Orphan")))
-	env.Eventually("the parent to be deleted", env.gone(bob))
+	env.Eventually("the parent to be deleted", env.Gone(bob))
 
-	env.WaitSyncError(env.declare(teamKind, "alice", "$TEAM, "+refToTeamXR, "nested"), "composed by another XR")
+	env.WaitSyncError(env.declare(framework.TeamKind, "alice", "$TEAM, "+refToTeamXR, "nested"), "composed by another XR")
 	env.expect(env.HasField(nested, nil, "spec", "claimRef"))
 }
 
@@ -79,14 +80,14 @@ func TestClaimHasOneXR(t *testing.T) {
 	t.Parallel()
 	for name, static := range map[string]bool{"CreatedForTheClaim": false, "OlderThanTheClaim": true} {
 		t.Run(name, func(t *testing.T) {
-			env := newDeclaredEnv(parallelEnv(t))
-			first, unbound := env.object(xTeamKind, "first"), env.declare(xTeamKind, "unbound", "$TEAM")
+			env := newDeclaredEnv(safetyEnv{framework.Parallel(t)})
+			first, unbound := env.object(framework.XTeamKind, "first"), env.declare(framework.XTeamKind, "unbound", "$TEAM")
 			if static {
-				env.WaitReady(env.declare(xTeamKind, "first", "$TEAM"))
+				env.WaitReady(env.declare(framework.XTeamKind, "first", "$TEAM"))
 			}
-			claim := env.declare(teamKind, "alice", "$TEAM, "+refToTeamXR, "first")
+			claim := env.declare(framework.TeamKind, "alice", "$TEAM, "+refToTeamXR, "first")
 			env.WaitReady(claim)
-			uid := env.uid(first)
+			uid := env.WaitUID(first)
 
 			for _, target := range []string{"a", "b", "c", "unbound"} {
 				env.edit(claim, "spec: {"+refToTeamXR+"}", target)
@@ -98,20 +99,20 @@ func TestClaimHasOneXR(t *testing.T) {
 			env.edit(claim, "spec: {resourceRef: null}")
 			env.Eventually("the reference to be restored", env.HasField(claim, first.GetName(), "spec", "resourceRef", "name"))
 			env.Eventually("the condition to be removed", env.lacks(first, "ClaimMissing"))
-			env.expect(env.intact(first, uid))
+			env.expect(env.Intact(first, uid))
 			if got := len(env.claimedTeams()); got != 1 {
 				t.Errorf("got %d XRs, want 1", got)
 			}
 			env.Delete(claim)
-			env.Eventually("the XR to be deleted", env.gone(first))
+			env.Eventually("the XR to be deleted", env.Gone(first))
 		})
 	}
 }
 
 // X17.
 func TestXRWithoutItsClaimIsReported(t *testing.T) {
-	env := newDeclaredEnv(parallelEnv(t))
-	claim := env.declare(teamKind, "alice", "$TEAM")
+	env := newDeclaredEnv(safetyEnv{framework.Parallel(t)})
+	claim := env.declare(framework.TeamKind, "alice", "$TEAM")
 	env.WaitReady(claim)
 	xr := &env.claimedTeams()[0]
 	env.expect(env.lacks(xr, "ClaimMissing"))
@@ -123,7 +124,7 @@ func TestXRWithoutItsClaimIsReported(t *testing.T) {
 		t.Errorf("got message %q, want the name of the claim", got)
 	}
 
-	env.WaitReady(env.declare(teamKind, "alice", "$TEAM, resourceRef: {apiVersion: $GROUP/v1, kind: XTeam, name: %s}", xr.GetName()))
+	env.WaitReady(env.declare(framework.TeamKind, "alice", "$TEAM, resourceRef: {apiVersion: $GROUP/v1, kind: XTeam, name: %s}", xr.GetName()))
 	env.Eventually("the condition to be removed", env.lacks(xr, "ClaimMissing"))
-	env.expect(env.intact(xr, xr.GetUID()))
+	env.expect(env.Intact(xr, xr.GetUID()))
 }

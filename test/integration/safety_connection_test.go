@@ -22,12 +22,12 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
 )
 
-func (env testEnv) plainSecret(name string, data map[string]string) *corev1.Secret {
+func (env safetyEnv) plainSecret(name string, data map[string]string) *corev1.Secret {
 	return &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: env.Namespace, Name: name}, StringData: data}
 }
 
 // waitSecretData waits until each of the Secrets has exactly the data.
-func (env testEnv) waitSecretData(data map[string]string, names ...string) {
+func (env safetyEnv) waitSecretData(data map[string]string, names ...string) {
 	env.T.Helper()
 	encoded := map[string]string{}
 	for key, value := range data {
@@ -39,7 +39,7 @@ func (env testEnv) waitSecretData(data map[string]string, names ...string) {
 }
 
 // passOnDetails publishes the connection details of a composed resource, which are in Secret "source".
-func (env testEnv) passOnDetails(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
+func (env safetyEnv) passOnDetails(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 	rsp := respond.To(req)
 	database := framework.Gadget("database", map[string]any{"writeConnectionSecretToRef": map[string]any{"name": "source"}})
 	database["metadata"].(map[string]any)["namespace"] = env.Namespace
@@ -51,13 +51,13 @@ func (env testEnv) passOnDetails(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctio
 }
 
 // createPublisher creates a paused XR that publishes Secret "source" as Secret "published".
-func (env testEnv) createPublisher() *unstructured.Unstructured {
+func (env safetyEnv) createPublisher() *unstructured.Unstructured {
 	env.T.Helper()
-	composite := env.Object(xTeamKind, env.Namespace)
+	composite := env.Object(framework.XTeamKind, env.Namespace)
 	composite.SetNamespace("")
 	composite.SetAnnotations(map[string]string{v1.AnnotationPaused: "true"})
 	composite.Object["spec"] = map[string]any{
-		"compositionRef":             map[string]any{"name": env.compose(xTeamKind, "pass-on", env.passOnDetails)},
+		"compositionRef":             map[string]any{"name": env.Compose(framework.XTeamKind, "pass-on", env.passOnDetails)},
 		"writeConnectionSecretToRef": map[string]any{"namespace": env.Namespace, "name": "published"},
 	}
 	env.Create(composite)
@@ -66,13 +66,13 @@ func (env testEnv) createPublisher() *unstructured.Unstructured {
 
 // X14.
 func TestPublishedKeysOutliveTheirSource(t *testing.T) {
-	env := parallelEnv(t)
+	env := safetyEnv{framework.Parallel(t)}
 	source := env.plainSecret("source", map[string]string{"password": "only", "port": "1", "user": "ann"})
 	env.Create(source)
 	composite := env.createPublisher()
-	env.patch(composite, `{"metadata":{"annotations":null}}`)
+	env.MergePatch(composite, `{"metadata":{"annotations":null}}`)
 	env.WaitReady(composite)
-	env.CreateXR(teamKind, "claim", map[string]any{
+	env.CreateXR(framework.TeamKind, "claim", map[string]any{
 		"resourceRef":                map[string]any{"apiVersion": composite.GetAPIVersion(), "kind": composite.GetKind(), "name": composite.GetName()},
 		"writeConnectionSecretToRef": map[string]any{"name": "copy"},
 	})
@@ -80,51 +80,51 @@ func TestPublishedKeysOutliveTheirSource(t *testing.T) {
 
 	t.Log("The source is deleted, and rewritten without two keys")
 	env.Delete(source)
-	env.reconcile(composite)
+	env.Reconcile(composite)
 	source = env.plainSecret("source", map[string]string{"user": "bob"})
 	env.Create(source)
 	env.waitSecretData(map[string]string{"password": "only", "port": "1", "user": "bob"}, "published", "copy")
 
 	t.Log("A user removes a key from the XR's Secret")
-	env.patch(env.plainSecret("published", nil), `{"data":{"port":null}}`)
-	env.reconcile(composite)
+	env.MergePatch(env.plainSecret("published", nil), `{"data":{"port":null}}`)
+	env.Reconcile(composite)
 	env.waitSecretData(map[string]string{"password": "only", "user": "bob"}, "published", "copy")
 
 	t.Log("The XR's Secret is deleted, so the claim's has the last copy")
 	env.DeleteInstance(env.plainSecret("published", nil))
 	for _, user := range []string{"cat", "dan"} {
-		env.patch(source, `{"stringData":{"user":%q}}`, user)
+		env.MergePatch(source, `{"stringData":{"user":%q}}`, user)
 		env.waitSecretData(map[string]string{"user": user}, "published")
 		env.waitSecretData(map[string]string{"password": "only", "user": user}, "copy")
 	}
 
 	t.Log("A user removes the last copy")
-	env.patch(env.plainSecret("copy", nil), `{"data":{"password":null}}`)
-	env.patch(source, `{"stringData":{"user":"eve"}}`)
+	env.MergePatch(env.plainSecret("copy", nil), `{"data":{"password":null}}`)
+	env.MergePatch(source, `{"stringData":{"user":"eve"}}`)
 	env.waitSecretData(map[string]string{"user": "eve"}, "copy")
 }
 
 // X14.
 func TestTakeoverRemovesNoPublishedKey(t *testing.T) {
-	env := parallelEnv(t)
+	env := safetyEnv{framework.Parallel(t)}
 	source := env.plainSecret("source", map[string]string{"user": "bob"})
 	env.Create(source)
 	composite := env.createPublisher()
 	published := env.plainSecret("published", map[string]string{"password": "only", "user": "ann"})
 	published.Type = xr.SecretTypeConnection
-	published.OwnerReferences = []metav1.OwnerReference{*metav1.NewControllerRef(composite, xTeamKind)}
+	published.OwnerReferences = []metav1.OwnerReference{*metav1.NewControllerRef(composite, framework.XTeamKind)}
 	env.Must(env.Client.Create(t.Context(), published, client.FieldOwner(v1.ClientSideManager)))
 
-	env.patch(composite, `{"metadata":{"annotations":null}}`)
+	env.MergePatch(composite, `{"metadata":{"annotations":null}}`)
 	env.waitSecretData(map[string]string{"password": "only", "user": "bob"}, "published")
-	env.patch(source, `{"stringData":{"user":"cat"}}`)
+	env.MergePatch(source, `{"stringData":{"user":"cat"}}`)
 	env.waitSecretData(map[string]string{"password": "only", "user": "cat"}, "published")
 }
 
 // X14.
 func TestComposedSecretKeepsKeysThatLeaveStringData(t *testing.T) {
-	env := parallelEnv(t)
-	spec := framework.ComposedBy(env.compose(appKind, "secret", func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
+	env := safetyEnv{framework.Parallel(t)}
+	spec := framework.ComposedBy(env.Compose(framework.AppKind, "secret", func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 		rsp := respond.To(req)
 		secret, _, _ := unstructured.NestedMap(respond.Observed(req), "spec", "secret")
 		secret["apiVersion"], secret["kind"], secret["metadata"] = "v1", "Secret", map[string]any{"name": "login"}
@@ -132,29 +132,29 @@ func TestComposedSecretKeepsKeysThatLeaveStringData(t *testing.T) {
 		return rsp, nil
 	}))
 	spec["secret"] = map[string]any{"stringData": map[string]any{"password": "only", "user": "ann"}, "data": map[string]any{"port": "MQ=="}}
-	composite := env.CreateXR(appKind, "app", spec)
+	composite := env.CreateXR(framework.AppKind, "app", spec)
 	env.waitSecretData(map[string]string{"password": "only", "port": "1", "user": "ann"}, "login")
 
-	env.patch(composite, `{"spec":{"secret":{"stringData":{"password":null,"user":"bob"}}}}`)
+	env.MergePatch(composite, `{"spec":{"secret":{"stringData":{"password":null,"user":"bob"}}}}`)
 	env.waitSecretData(map[string]string{"password": "only", "port": "1", "user": "bob"}, "login")
 
 	t.Log("A key that leaves data is removed, and takes no other key with it")
-	env.patch(composite, `{"spec":{"secret":{"data":null}}}`)
+	env.MergePatch(composite, `{"spec":{"secret":{"data":null}}}`)
 	env.waitSecretData(map[string]string{"password": "only", "user": "bob"}, "login")
 
 	t.Log("Drift is corrected")
-	env.patch(env.plainSecret("login", nil), `{"stringData":{"user":"eve"}}`)
+	env.MergePatch(env.plainSecret("login", nil), `{"stringData":{"user":"eve"}}`)
 	env.waitSecretData(map[string]string{"password": "only", "user": "bob"}, "login")
 
 	t.Log("A binary key without an owner, as after a restore, stays too")
-	env.patch(env.plainSecret("login", nil), `{"data":{"key":"/w=="}}`)
-	env.patch(composite, `{"spec":{"secret":{"data":{"host":"MQ=="}}}}`)
+	env.MergePatch(env.plainSecret("login", nil), `{"data":{"key":"/w=="}}`)
+	env.MergePatch(composite, `{"spec":{"secret":{"data":{"host":"MQ=="}}}}`)
 	env.waitSecretData(map[string]string{"password": "only", "user": "bob", "key": "\xff", "host": "1"}, "login")
 	framework.Update(env.Env, env.plainSecret("login", nil), func(s *corev1.Secret) {
 		s.ManagedFields = slices.DeleteFunc(s.ManagedFields, func(e metav1.ManagedFieldsEntry) bool {
 			return e.Operation != metav1.ManagedFieldsOperationApply
 		})
 	})
-	env.patch(composite, `{"spec":{"secret":{"data":null}}}`)
+	env.MergePatch(composite, `{"spec":{"secret":{"data":null}}}`)
 	env.waitSecretData(map[string]string{"password": "only", "user": "bob", "key": "\xff"}, "login")
 }

@@ -37,19 +37,19 @@ func composeDeclared(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, e
 
 // declaredEnv has a Composition with composeDeclared for Apps and for XTeams.
 type declaredEnv struct {
-	testEnv
+	safetyEnv
 
 	placeholders *strings.Replacer
 }
 
-func newDeclaredEnv(env testEnv) declaredEnv {
+func newDeclaredEnv(env safetyEnv) declaredEnv {
 	env.T.Helper()
 	step := framework.Step(env.serve("declared", composeDeclared), nil)
 	return declaredEnv{env, strings.NewReplacer(
 		"$NS", env.Namespace,
 		"$GROUP", framework.Group,
-		"$APP", fmt.Sprintf("crossplane: {compositionRef: {name: %s}}", env.AddComposition(appKind, "app", step)),
-		"$TEAM", fmt.Sprintf("compositionRef: {name: %s}", env.AddComposition(xTeamKind, "team", step)),
+		"$APP", fmt.Sprintf("crossplane: {compositionRef: {name: %s}}", env.AddComposition(framework.AppKind, "app", step)),
+		"$TEAM", fmt.Sprintf("compositionRef: {name: %s}", env.AddComposition(framework.XTeamKind, "team", step)),
 	)}
 }
 
@@ -64,7 +64,7 @@ func (env declaredEnv) parse(format string, args ...any) (content map[string]any
 // object returns an empty object. An XTeam's name is prefixed with the namespace.
 func (env declaredEnv) object(kind schema.GroupVersionKind, name string) *unstructured.Unstructured {
 	obj := env.Object(kind, name)
-	if kind == xTeamKind {
+	if kind == framework.XTeamKind {
 		obj.SetNamespace("")
 		obj.SetName(env.Namespace + "-" + name)
 	}
@@ -85,7 +85,7 @@ func (env declaredEnv) edit(obj *unstructured.Unstructured, format string, args 
 	env.T.Helper()
 	patch, err := (&unstructured.Unstructured{Object: env.parse(format, args...)}).MarshalJSON()
 	env.Must(err)
-	env.patch(obj, "%s", patch)
+	env.MergePatch(obj, "%s", patch)
 }
 
 // expect fails the test unless the check passes now.

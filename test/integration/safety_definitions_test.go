@@ -36,7 +36,7 @@ import (
 // definedAPI is an XRD in the test's own API group, with a Composition and one XR. The XR composes
 // a ConfigMap and copies spec.value to its status.
 type definedAPI struct {
-	testEnv
+	safetyEnv
 
 	xrd         *v1.CompositeResourceDefinition
 	composition *v1.Composition
@@ -47,8 +47,8 @@ type definedAPI struct {
 }
 
 // newDefinedAPI serves the function, and creates no other object.
-func newDefinedAPI(env testEnv, scope v1.Scope) *definedAPI {
-	a := &definedAPI{testEnv: env, resource: env.ConfigMap("composed", nil, nil)}
+func newDefinedAPI(env safetyEnv, scope v1.Scope) *definedAPI {
+	a := &definedAPI{safetyEnv: env, resource: env.ConfigMap("composed", nil, nil)}
 	a.kind = schema.GroupVersionKind{Group: env.Namespace + ".example.org", Version: "v1", Kind: "XStore"}
 	a.xrd = installation.Definition(a.kind.Group, a.kind.Kind, scope, framework.OpenSchema)
 	a.xrd.SetGroupVersionKind(v1.DefaultGroup.WithKind(v1.KindCompositeResourceDefinition))
@@ -121,7 +121,7 @@ func (a *definedAPI) instantiate() framework.Check {
 	objects := []client.Object{a.instance, a.resource, a.crd(), a.composition, &revisions.Items[0]}
 	checks := make([]framework.Check, len(objects))
 	for i, object := range objects {
-		checks[i] = a.intact(object, a.uid(object))
+		checks[i] = a.Intact(object, a.WaitUID(object))
 	}
 	return func() (bool, string) {
 		for _, check := range checks {
@@ -140,7 +140,7 @@ func (a *definedAPI) crd() *extv1.CustomResourceDefinition {
 // expectReconciled changes the instance, waits for its status, and checks that nothing was deleted.
 func (a *definedAPI) expectReconciled(value string, intact framework.Check) {
 	a.T.Helper()
-	a.patch(a.instance, `{"spec":{"value":%q}}`, value)
+	a.MergePatch(a.instance, `{"spec":{"value":%q}}`, value)
 	a.Eventually("a reconcile", a.HasField(a.instance, value, "status", "value"))
 	a.Consistently("the objects to be intact", time.Second, intact)
 }
@@ -159,7 +159,7 @@ func (a *definedAPI) recoverWith(object client.Object) {
 		_, err := a.Cluster.Plane.Kubectl(a.T.Context(), strings.Fields(variables.Replace(command[1]))...)
 		a.Must(err)
 		if strings.HasPrefix(command[1], "delete") {
-			a.Eventually("the deletion to complete", a.gone(object))
+			a.Eventually("the deletion to complete", a.Gone(object))
 		}
 	}
 	a.WaitCondition(a.xrd, "Established", "True", "WatchingCompositeResource")
@@ -202,7 +202,7 @@ func TestDeletedXRDWaitsForItsInstances(t *testing.T) {
 		{v1.ScopeLegacyCluster, metav1.DeletePropagationForeground, "waits for 1 XR and 1 claim:"},
 	} {
 		t.Run(string(tc.scope)+string(tc.policy), func(t *testing.T) {
-			a := newDefinedAPI(parallelEnv(t), tc.scope)
+			a := newDefinedAPI(safetyEnv{framework.Parallel(t)}, tc.scope)
 			a.install()
 			intact := a.instantiate()
 			a.Must(a.Client.Delete(t.Context(), a.xrd, client.PropagationPolicy(tc.policy)))
@@ -218,7 +218,7 @@ func TestDeletedXRDWaitsForItsInstances(t *testing.T) {
 			a.WaitCondition(a.xrd, "Established", "False", "WaitingForInstances")
 			a.Must(a.Client.Delete(t.Context(), a.instance))
 			for _, object := range []client.Object{a.xrd, a.crd(), a.resource} {
-				a.Eventually("the deletion to complete", a.gone(object))
+				a.Eventually("the deletion to complete", a.Gone(object))
 			}
 		})
 	}
@@ -229,7 +229,7 @@ func TestDeletedConfigurationKeepsWhatItsXRsUse(t *testing.T) {
 	t.Parallel()
 	for _, policy := range []metav1.DeletionPropagation{metav1.DeletePropagationBackground, metav1.DeletePropagationForeground} {
 		t.Run(string(policy), func(t *testing.T) {
-			a, r := newDefinedAPI(parallelEnv(t), v1.ScopeNamespaced), registry.New(t)
+			a, r := newDefinedAPI(safetyEnv{framework.Parallel(t)}, v1.ScopeNamespaced), registry.New(t)
 			pkg := a.installConfiguration(r)
 			intact := a.instantiate()
 			a.Eventually("a warning", func() (bool, string) {
@@ -248,7 +248,7 @@ func TestDeletedConfigurationKeepsWhatItsXRsUse(t *testing.T) {
 
 			t.Log("A version without the XRD keeps it.")
 			empty := a.pushConfiguration(r, "v2")
-			a.patch(pkg, `{"spec":{"package":%q}}`, empty)
+			a.MergePatch(pkg, `{"spec":{"package":%q}}`, empty)
 			a.Eventually("the XRD to be released", func() (bool, string) { return metav1.GetControllerOf(a.Get(a.xrd)) == nil, "" })
 			a.expectReconciled("dropped", intact)
 
@@ -257,7 +257,7 @@ func TestDeletedConfigurationKeepsWhatItsXRsUse(t *testing.T) {
 			a.expectReconciled("waiting again", intact)
 			a.Must(a.Client.Delete(t.Context(), a.instance))
 			for _, object := range []client.Object{pkg, a.xrd, a.crd(), a.composition, a.resource} {
-				a.Eventually("the deletion to complete", a.gone(object))
+				a.Eventually("the deletion to complete", a.Gone(object))
 			}
 		})
 	}
@@ -265,12 +265,12 @@ func TestDeletedConfigurationKeepsWhatItsXRsUse(t *testing.T) {
 
 // X10.
 func TestRemovingAnXRDsFinalizersKeepsItsXRs(t *testing.T) {
-	a := newDefinedAPI(parallelEnv(t), v1.ScopeNamespaced)
+	a := newDefinedAPI(safetyEnv{framework.Parallel(t)}, v1.ScopeNamespaced)
 	a.install()
 	intact := a.instantiate()
 	a.Must(a.Client.Delete(t.Context(), a.xrd))
-	a.patch(a.xrd.DeepCopy(), `{"metadata":{"finalizers":null}}`)
-	a.Eventually("the XRD to be deleted", a.gone(a.xrd))
+	a.MergePatch(a.xrd.DeepCopy(), `{"metadata":{"finalizers":null}}`)
+	a.Eventually("the XRD to be deleted", a.Gone(a.xrd))
 	a.Consistently("the objects to be intact", time.Second, intact)
 	a.Must(a.Client.Create(t.Context(), a.xrd))
 	a.expectReconciled("recovered", intact)
@@ -278,7 +278,7 @@ func TestRemovingAnXRDsFinalizersKeepsItsXRs(t *testing.T) {
 
 // X10.
 func TestWaitingXRDKeepsTheProviderOfItsResources(t *testing.T) {
-	a := newDefinedAPI(parallelEnv(t), v1.ScopeCluster)
+	a := newDefinedAPI(safetyEnv{framework.Parallel(t)}, v1.ScopeCluster)
 	provider := &pkgv1.Provider{ObjectMeta: metav1.ObjectMeta{Name: a.Namespace}}
 	provider.Spec.Package = registry.New(t).MustPush(t, "acme/provider:v1",
 		registry.Package(registry.Meta(pkgv1.KindProvider, nil), registry.CRD(a.kind.Group, "Bucket")))
@@ -306,12 +306,12 @@ func TestXRDWithoutInstancesIsDeletedUnderAnyPolicy(t *testing.T) {
 	t.Parallel()
 	for _, policy := range []metav1.DeletionPropagation{metav1.DeletePropagationBackground, metav1.DeletePropagationForeground, metav1.DeletePropagationOrphan} {
 		t.Run(string(policy), func(t *testing.T) {
-			a := newDefinedAPI(parallelEnv(t), v1.ScopeLegacyCluster)
+			a := newDefinedAPI(safetyEnv{framework.Parallel(t)}, v1.ScopeLegacyCluster)
 			a.install()
 			a.WaitCondition(a.xrd, "Offered", "True", "WatchingCompositeResourceClaim")
 			a.Must(a.Client.Delete(t.Context(), a.xrd, client.PropagationPolicy(policy)))
-			a.Eventually("the XRD to be deleted", a.gone(a.xrd))
-			if gone, observed := a.gone(a.crd())(); gone == (policy == metav1.DeletePropagationOrphan) {
+			a.Eventually("the XRD to be deleted", a.Gone(a.xrd))
+			if gone, observed := a.Gone(a.crd())(); gone == (policy == metav1.DeletePropagationOrphan) {
 				t.Errorf("the CRD was deleted: %t; %s", gone, observed)
 			}
 		})
@@ -320,7 +320,7 @@ func TestXRDWithoutInstancesIsDeletedUnderAnyPolicy(t *testing.T) {
 
 // X12. TestUpgradeAndUninstall in test/e2e/install deletes an installation and recovers it.
 func TestInstallationInUseCannotBeDeleted(t *testing.T) {
-	a := definedAPI{testEnv: parallelEnv(t)}
+	a := definedAPI{safetyEnv: safetyEnv{framework.Parallel(t)}}
 	objects := []client.Object{&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: installation.Namespace}}}
 	files, err := filepath.Glob(framework.Path("config/crd/bases/*.yaml"))
 	a.Must(err)
@@ -339,7 +339,7 @@ func TestInstallationInUseCannotBeDeleted(t *testing.T) {
 
 // X13.
 func TestCascadingXRDOutlivesComposedResources(t *testing.T) {
-	apis := []*definedAPI{newDefinedAPI(serialEnv(t), v1.ScopeNamespaced), newDefinedAPI(serialEnv(t), v1.ScopeLegacyCluster)}
+	apis := []*definedAPI{newDefinedAPI(safetyEnv{framework.New(t)}, v1.ScopeNamespaced), newDefinedAPI(safetyEnv{framework.New(t)}, v1.ScopeLegacyCluster)}
 	for _, a := range apis {
 		a.install()
 	}
@@ -354,19 +354,19 @@ func TestCascadingXRDOutlivesComposedResources(t *testing.T) {
 		a.AllowCascade(a.xrd)
 		a.Must(a.Client.Delete(t.Context(), a.xrd))
 		a.Eventually("the XR to wait for its resources", a.HasField(xr, "[foregroundDeletion]", "metadata", "finalizers"))
-		a.Consistently("the CRD to remain", time.Second, a.intact(a.crd(), a.uid(a.crd())))
+		a.Consistently("the CRD to remain", time.Second, a.Intact(a.crd(), a.WaitUID(a.crd())))
 	}
 	framework.Must(t, plane.RestartControllerManager(t.Context()))
 	for _, a := range apis {
 		for _, object := range []client.Object{a.resource, a.xrd, a.crd()} {
-			a.Eventually("the deletion to complete", a.gone(object))
+			a.Eventually("the deletion to complete", a.Gone(object))
 		}
 	}
 }
 
 // X3.
 func TestPackageEstablishesXRDsBeforeCompositions(t *testing.T) {
-	a, r := newDefinedAPI(parallelEnv(t), v1.ScopeNamespaced), registry.New(t)
+	a, r := newDefinedAPI(safetyEnv{framework.Parallel(t)}, v1.ScopeNamespaced), registry.New(t)
 	var sawNoDefault atomic.Bool
 	useField := func(field string) {
 		a.xrd.Spec.Versions[0].Schema.OpenAPIV3Schema.Raw = []byte(strings.Replace(framework.OpenSchema, `"x-kubernetes-preserve-unknown-fields":true`,
@@ -381,33 +381,33 @@ func TestPackageEstablishesXRDsBeforeCompositions(t *testing.T) {
 	useField("original")
 	pkg := a.installConfiguration(r)
 	a.instantiate()
-	intact := a.intact(a.resource, a.uid(a.resource))
+	intact := a.Intact(a.resource, a.WaitUID(a.resource))
 	images := map[string]string{"original": pkg.Spec.Package}
 	useField("renamed")
 	images["renamed"] = a.pushConfiguration(r, "v2", a.composition, a.xrd)
 
 	t.Log("While no shard updates the CRD, the Composition is held.")
-	a.patch(a.xrd.DeepCopy(), `{"metadata":{"labels":{"crosswatch.io/shard":"absent"}}}`)
+	a.MergePatch(a.xrd.DeepCopy(), `{"metadata":{"labels":{"crosswatch.io/shard":"absent"}}}`)
 	a.WaitCondition(a.xrd, "ShardReady", "False", "ShardNotRunning")
-	a.patch(pkg, `{"spec":{"package":%q}}`, images["renamed"])
+	a.MergePatch(pkg, `{"spec":{"package":%q}}`, images["renamed"])
 	a.WaitConditionMessage(pkg, "Healthy", a.xrd.Name, "is not established")
 	if got := a.Get(a.composition).GetGeneration(); got != 1 {
 		t.Fatalf("the Composition has generation %d before the CRD was updated", got)
 	}
-	a.patch(a.xrd.DeepCopy(), `{"metadata":{"labels":{"crosswatch.io/shard":null}}}`)
+	a.MergePatch(a.xrd.DeepCopy(), `{"metadata":{"labels":{"crosswatch.io/shard":null}}}`)
 	a.Eventually("the upgrade", a.HasField(a.instance, "renamed", "status", "reading"))
 	if sawNoDefault.Load() {
 		t.Error("the new Composition saw an XR without the new default")
 	}
 	for _, field := range []string{"original", "renamed"} {
-		a.patch(pkg, `{"spec":{"package":%q}}`, images[field])
+		a.MergePatch(pkg, `{"spec":{"package":%q}}`, images[field])
 		a.Eventually("the Composition to use "+field, a.HasField(a.instance, field, "status", "reading"))
 	}
-	a.Consistently("the resource to be intact", gracePeriod+time.Second, intact)
+	a.Consistently("the resource to be intact", framework.GracePeriod+time.Second, intact)
 }
 
 func TestRevisionThatWasNeverActiveOwnsNoExistingObject(t *testing.T) {
-	a := newDefinedAPI(parallelEnv(t), v1.ScopeNamespaced)
+	a := newDefinedAPI(safetyEnv{framework.Parallel(t)}, v1.ScopeNamespaced)
 	a.install()
 	pkg := &pkgv1.Configuration{ObjectMeta: metav1.ObjectMeta{Name: a.Namespace}}
 	pkg.Spec.Package = a.pushConfiguration(registry.New(t), "v1", a.composition, a.xrd)
@@ -417,7 +417,7 @@ func TestRevisionThatWasNeverActiveOwnsNoExistingObject(t *testing.T) {
 	revision := &pkgv1.ConfigurationRevision{ObjectMeta: metav1.ObjectMeta{Name: fmt.Sprint(a.Field(pkg, "status", "currentRevision"))}}
 	a.WaitCondition(revision, "RevisionHealthy", "True", "HealthyPackageRevision")
 	a.Delete(pkg)
-	a.Eventually("the revision to be deleted", a.gone(revision))
+	a.Eventually("the revision to be deleted", a.Gone(revision))
 	for _, object := range []client.Object{a.xrd, a.composition} {
 		if live := a.Get(object); live.GetUID() == "" || live.GetDeletionTimestamp() != nil || len(live.GetOwnerReferences()) > 0 {
 			t.Errorf("%s has UID %q, deletionTimestamp %v and owners %v", object.GetName(), live.GetUID(), live.GetDeletionTimestamp(), live.GetOwnerReferences())

@@ -46,22 +46,22 @@ func TestMisspelledKindDeletesNothing(t *testing.T) {
 		"kind and key": {framework.GadgetKind.GroupVersion().WithKind("Gagdet"), "renamed"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			env := parallelEnv(t)
+			env := safetyEnv{framework.Parallel(t)}
 			good := script{Name: "good", Resources: resources{"db": scripted(framework.GadgetKind, "db"), "canary": scripted(coreConfigMap, "canary")}}
-			composition := env.composeScript(appKind, "typo", good)
-			xr := env.CreateXR(appKind, "xr", framework.ComposedBy(composition.Name))
+			composition := env.composeScript(framework.AppKind, "typo", good)
+			xr := env.CreateXR(framework.AppKind, "xr", framework.ComposedBy(composition.Name))
 			db, canary := env.Object(framework.GadgetKind, "db"), env.Object(coreConfigMap, "canary")
-			uid := env.uid(db)
-			env.uid(canary)
+			uid := env.WaitUID(db)
+			env.WaitUID(canary)
 
 			env.editScript(composition, script{Resources: resources{typo.key: scripted(typo.GroupVersionKind, "db")}})
 			env.WaitSyncError(xr, typo.Kind)
-			env.Eventually("the undesired resource to be deleted", env.gone(canary))
-			env.Eventually("the misspelled resource to stay", env.intact(db, uid))
+			env.Eventually("the undesired resource to be deleted", env.Gone(canary))
+			env.Eventually("the misspelled resource to stay", env.Intact(db, uid))
 
 			env.editScript(composition, good)
 			env.WaitReady(xr)
-			env.Eventually("the same object", env.intact(db, uid))
+			env.Eventually("the same object", env.Intact(db, uid))
 			if c := env.Condition(xr, "ResourcesSuperseded"); len(c) > 0 {
 				t.Errorf("the corrected XR still has %v", c)
 			}
@@ -71,21 +71,21 @@ func TestMisspelledKindDeletesNothing(t *testing.T) {
 
 // X2.
 func TestResourceThatChangesItsGroupKeepsOldObject(t *testing.T) {
-	env := parallelEnv(t)
+	env := safetyEnv{framework.Parallel(t)}
 	oldKind, newKind := env.privateKind("s3", "Bucket", extv1.ClusterScoped), env.privateKind("s3.m", "Bucket", extv1.NamespaceScoped)
 	version := func(name string, r resources) script { return script{Name: name, Resources: r} }
-	composition := env.composeScript(xTeamKind, "bucket", version("named", resources{"bucket": scripted(oldKind, "imported")}))
-	xr := env.Object(xTeamKind, env.Namespace)
+	composition := env.composeScript(framework.XTeamKind, "bucket", version("named", resources{"bucket": scripted(oldKind, "imported")}))
+	xr := env.Object(framework.XTeamKind, env.Namespace)
 	xr.SetNamespace("")
 	xr.Object["spec"] = map[string]any{"compositionRef": map[string]any{"name": composition.Name}}
 	env.Create(xr)
 	oldBucket, newBucket, canary := env.Object(oldKind, "imported"), env.Object(newKind, "imported"), env.Object(coreConfigMap, "canary")
-	oldUID := env.uid(oldBucket)
+	oldUID := env.WaitUID(oldBucket)
 
 	t.Log("The new object gets the old name, and functions observe only the new object")
 	moved := resources{"bucket": scripted(newKind, ""), "canary": scripted(coreConfigMap, "canary")}
 	env.editScript(composition, version("new", moved))
-	newUID := env.uid(newBucket)
+	newUID := env.WaitUID(newBucket)
 	env.waitRun(xr, fmt.Sprintf("new/0/map[bucket:%s canary:ConfigMap]", newKind.GroupKind()))
 	message := env.WaitCondition(xr, "ResourcesSuperseded", "True", "ResourceNameReused")
 	if !strings.Contains(message, oldKind.Group) || !strings.Contains(message, "imported") || !strings.Contains(message, "orphan its external resource") {
@@ -98,14 +98,14 @@ func TestResourceThatChangesItsGroupKeepsOldObject(t *testing.T) {
 	env.waitRun(xr, fmt.Sprintf("old/0/map[bucket:%s canary:ConfigMap]", oldKind.GroupKind()))
 	env.Eventually("the annotation to move", env.HasField(oldBucket, nil, "metadata", "annotations", v1.AnnotationSuperseded))
 	env.Eventually("the annotation to move", env.HasField(newBucket, xr.GetUID(), "metadata", "annotations", v1.AnnotationSuperseded))
-	env.Eventually("the old object to stay", env.intact(oldBucket, oldUID))
+	env.Eventually("the old object to stay", env.Intact(oldBucket, oldUID))
 
 	t.Log("Dropping the resource deletes the current object, and keeps the superseded one as Crossplane does")
 	env.editScript(composition, version("none", nil))
 	env.Eventually("the current object to be deleted", env.deleting(oldBucket))
-	env.Eventually("the canary to be deleted", env.gone(canary))
-	env.reconcile(xr)
-	env.Eventually("the superseded object to stay", env.intact(newBucket, newUID))
+	env.Eventually("the canary to be deleted", env.Gone(canary))
+	env.Reconcile(xr)
+	env.Eventually("the superseded object to stay", env.Intact(newBucket, newUID))
 	if !metav1.IsControlledBy(env.Get(newBucket), xr) {
 		t.Error("the superseded object is no longer owned")
 	}
@@ -120,7 +120,7 @@ func TestResourceThatChangesItsGroupKeepsOldObject(t *testing.T) {
 
 // deleting is a check that the object is being deleted or is gone. Unlike gone, it does not wait for
 // the garbage collector to discover a new kind.
-func (env testEnv) deleting(obj client.Object) framework.Check {
+func (env safetyEnv) deleting(obj client.Object) framework.Check {
 	return func() (bool, string) {
 		got := env.Get(obj)
 		return got.GetUID() == "" || got.GetDeletionTimestamp() != nil, obj.GetName() + " is not being deleted"
@@ -128,24 +128,24 @@ func (env testEnv) deleting(obj client.Object) framework.Check {
 }
 
 func TestRenamedKeyKeepsItsObject(t *testing.T) {
-	env := parallelEnv(t)
-	composition := env.composeScript(appKind, "rename", script{Resources: resources{
+	env := safetyEnv{framework.Parallel(t)}
+	composition := env.composeScript(framework.AppKind, "rename", script{Resources: resources{
 		"old": scripted(framework.GadgetKind, "db"), "canary": scripted(coreConfigMap, "canary"),
 	}})
-	xr := env.CreateXR(appKind, "xr", framework.ComposedBy(composition.Name))
+	xr := env.CreateXR(framework.AppKind, "xr", framework.ComposedBy(composition.Name))
 	db, canary := env.Object(framework.GadgetKind, "db"), env.Object(coreConfigMap, "canary")
-	uid := env.uid(db)
-	env.uid(canary)
+	uid := env.WaitUID(db)
+	env.WaitUID(canary)
 
 	env.editScript(composition, script{Name: "renamed", Resources: resources{"new": scripted(framework.GadgetKind, "db")}})
-	env.Eventually("the undesired resource to be deleted", env.gone(canary))
+	env.Eventually("the undesired resource to be deleted", env.Gone(canary))
 	env.waitRun(xr, "renamed/0/map[new:Gadget")
-	env.Eventually("the same object", env.intact(db, uid))
+	env.Eventually("the same object", env.Intact(db, uid))
 }
 
 // nestedApps creates an XR that tells a nested XR whether the required object exists. The nested XR
 // composes the Gadget "db" only if it does.
-func (env testEnv) nestedApps(kind, source schema.GroupVersionKind) (child, db *unstructured.Unstructured) {
+func (env safetyEnv) nestedApps(kind, source schema.GroupVersionKind) (child, db *unstructured.Unstructured) {
 	env.T.Helper()
 	database := scripted(framework.GadgetKind, "db")
 	database.IfField = "enabled"
@@ -159,7 +159,7 @@ func (env testEnv) nestedApps(kind, source schema.GroupVersionKind) (child, db *
 }
 
 // waitScheduled waits until the XR has found a resource undesired.
-func (env testEnv) waitScheduled(xr *unstructured.Unstructured) {
+func (env safetyEnv) waitScheduled(xr *unstructured.Unstructured) {
 	env.T.Helper()
 	env.Eventually("a scheduled deletion", func() (bool, string) {
 		events := strings.Join(env.EventsFor(env.Get(xr)), "\n")
@@ -169,31 +169,31 @@ func (env testEnv) waitScheduled(xr *unstructured.Unstructured) {
 
 // X4.
 func TestParentsWriteIsNotAnEdit(t *testing.T) {
-	env := parallelEnv(t)
+	env := safetyEnv{framework.Parallel(t)}
 	kind := env.DefineKind("Budgeted")
 	budget := &v1alpha1.DeletionBudget{}
 	budget.Name = framework.WatchStatus(kind).Name
 	env.Create(budget)
 	child, db := env.nestedApps(kind, coreConfigMap)
-	uid := env.uid(db)
+	uid := env.WaitUID(db)
 
 	t.Log("A brief gap deletes nothing")
 	env.Delete(env.Object(coreConfigMap, "source"))
 	env.waitScheduled(child)
 	env.createSource(coreConfigMap)
 	env.Eventually("the parent to recover", env.HasField(child, true, "spec", "enabled"))
-	env.reconcile(child)
-	env.Eventually("the same object", env.intact(db, uid))
+	env.Reconcile(child)
+	env.Eventually("the same object", env.Intact(db, uid))
 
 	t.Log("A lasting one counts against the budget")
 	env.Delete(env.Object(coreConfigMap, "source"))
 	env.WaitCondition(child, "DeletionsHeld", "True", "BudgetExceeded")
-	env.Eventually("the same object", env.intact(db, uid))
+	env.Eventually("the same object", env.Intact(db, uid))
 }
 
 // X4. The WatchPolicy delays the parent's reconcile for the restored object past the grace period.
 func TestNestedXRWaitsForThrottledParent(t *testing.T) {
-	env := parallelEnv(t)
+	env := safetyEnv{framework.Parallel(t)}
 	source := env.privateKind("settings", "Source", extv1.NamespaceScoped)
 	policy := &v1alpha1.WatchPolicy{
 		ObjectMeta: metav1.ObjectMeta{Name: env.Namespace},
@@ -204,37 +204,37 @@ func TestNestedXRWaitsForThrottledParent(t *testing.T) {
 	}
 	env.Create(policy)
 	env.WaitCondition(policy, "Accepted", "True", "PolicyActive")
-	child, db := env.nestedApps(appKind, source)
-	uid := env.uid(db)
-	parent := env.Object(appKind, "parent")
+	child, db := env.nestedApps(framework.AppKind, source)
+	uid := env.WaitUID(db)
+	parent := env.Object(framework.AppKind, "parent")
 	env.WaitReady(parent)
 
 	env.Delete(env.Object(source, "source"))
 	env.Eventually("the parent to miss the object", func() (bool, string) {
-		env.reconcile(parent)
+		env.Reconcile(parent)
 		return env.HasField(child, false, "spec", "enabled")()
 	})
 	env.waitScheduled(child)
 	// The parent also reconciles for the child's status, which would reveal the restored object.
-	env.reconcile(child)
-	env.reconcile(parent)
+	env.Reconcile(child)
+	env.Reconcile(parent)
 	env.createSource(source)
 	env.Eventually("the parent to recover", env.HasField(child, true, "spec", "enabled"))
-	env.reconcile(child)
-	env.Eventually("the same object", env.intact(db, uid))
+	env.Reconcile(child)
+	env.Eventually("the same object", env.Intact(db, uid))
 }
 
 // X5.
 func TestNoDeletionWhileWatchIsNotCurrent(t *testing.T) {
 	t.Parallel()
 	disconnect := func(kind schema.GroupVersionKind) (heal func()) {
-		outage := proxy.Inject(faults.Fault{On: watchesOf(kind), Status: http.StatusServiceUnavailable})
-		proxy.Cut(faults.Abruptly, watchesOf(kind))
+		outage := framework.SharedCluster().Operator.Proxy.Inject(faults.Fault{On: watchesOf(kind), Status: http.StatusServiceUnavailable})
+		framework.SharedCluster().Operator.Proxy.Cut(faults.Abruptly, watchesOf(kind))
 		return outage.Heal
 	}
 	freeze := func(kind schema.GroupVersionKind) (heal func()) {
-		proxy.Freeze(watchesOf(kind))
-		return func() { proxy.Cut(faults.Abruptly, watchesOf(kind)) }
+		framework.SharedCluster().Operator.Proxy.Freeze(watchesOf(kind))
+		return func() { framework.SharedCluster().Operator.Proxy.Cut(faults.Abruptly, watchesOf(kind)) }
 	}
 	for name, tc := range map[string]struct {
 		breakWatch func(schema.GroupVersionKind) (heal func())
@@ -247,10 +247,10 @@ func TestNoDeletionWhileWatchIsNotCurrent(t *testing.T) {
 		"silent in a parent XR": {freeze, true, "has not caught up"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			env := parallelEnv(t)
+			env := safetyEnv{framework.Parallel(t)}
 			source := env.privateKind("settings", "Source", extv1.NamespaceScoped)
 			xr, db := env.dependsOnSource(source, tc.nested)
-			uid := env.uid(db)
+			uid := env.WaitUID(db)
 
 			env.Delete(env.Object(source, "source"))
 			env.waitScheduled(xr)
@@ -266,26 +266,26 @@ func TestNoDeletionWhileWatchIsNotCurrent(t *testing.T) {
 				c := env.Condition(xr, "DeletionsHeld")
 				return len(c) == 0, fmt.Sprint(c)
 			})
-			env.Eventually("the same object", env.intact(db, uid))
+			env.Eventually("the same object", env.Intact(db, uid))
 
 			t.Log("After the break, a resource that is really undesired is deleted")
 			env.Delete(env.Object(source, "source"))
-			env.Eventually("the deletion", env.gone(db))
+			env.Eventually("the deletion", env.Gone(db))
 		})
 	}
 }
 
 // dependsOnSource returns an XR, and the resource that it composes while the required object exists.
-func (env testEnv) dependsOnSource(source schema.GroupVersionKind, nested bool) (xr, db *unstructured.Unstructured) {
+func (env safetyEnv) dependsOnSource(source schema.GroupVersionKind, nested bool) (xr, db *unstructured.Unstructured) {
 	env.T.Helper()
 	if nested {
-		return env.nestedApps(appKind, source)
+		return env.nestedApps(framework.AppKind, source)
 	}
 	database := scripted(framework.GadgetKind, "db")
 	database.IfSource = true
-	composition := env.composeScript(appKind, "db", script{Source: source, Resources: resources{"db": database}})
+	composition := env.composeScript(framework.AppKind, "db", script{Source: source, Resources: resources{"db": database}})
 	env.createSource(source)
-	return env.CreateXR(appKind, "xr", framework.ComposedBy(composition.Name)), env.Object(framework.GadgetKind, "db")
+	return env.CreateXR(framework.AppKind, "xr", framework.ComposedBy(composition.Name)), env.Object(framework.GadgetKind, "db")
 }
 
 // X7.
@@ -293,7 +293,7 @@ func TestDroppedUsageStillOrdersDeletions(t *testing.T) {
 	t.Parallel()
 	for _, nested := range []bool{false, true} {
 		t.Run(fmt.Sprint("nested=", nested), func(t *testing.T) {
-			env := parallelEnv(t)
+			env := safetyEnv{framework.Parallel(t)}
 			target := func(name string) map[string]any {
 				return map[string]any{"apiVersion": "v1", "kind": "ConfigMap", "resourceRef": map[string]any{"name": name}}
 			}
@@ -302,32 +302,32 @@ func TestDroppedUsageStillOrdersDeletions(t *testing.T) {
 			usage.Spec = map[string]any{"of": target("cluster"), "by": target("release")}
 			all := resources{"cluster": scripted(coreConfigMap, "cluster"), "release": scripted(coreConfigMap, "release"), "usage": usage}
 			if nested {
-				child := scripted(appKind, "child")
-				child.Spec = framework.ComposedBy(env.composeScript(appKind, "child", script{Resources: resources{"release": all["release"]}}).Name)
+				child := scripted(framework.AppKind, "child")
+				child.Spec = framework.ComposedBy(env.composeScript(framework.AppKind, "child", script{Resources: resources{"release": all["release"]}}).Name)
 				all["release"] = child
 			}
-			composition := env.composeScript(appKind, "stack", script{Resources: all})
-			xr := env.CreateXR(appKind, "xr", framework.ComposedBy(composition.Name))
+			composition := env.composeScript(framework.AppKind, "stack", script{Resources: all})
+			xr := env.CreateXR(framework.AppKind, "xr", framework.ComposedBy(composition.Name))
 			cluster, release := env.Object(coreConfigMap, "cluster"), env.Object(coreConfigMap, "release")
 			env.WaitCondition(env.Object(usageKind, "usage"), "Ready", "True", "Available")
-			uid := env.uid(cluster)
-			env.patch(release, `{"metadata":{"finalizers":["example.org/uninstall"]}}`)
+			uid := env.WaitUID(cluster)
+			env.MergePatch(release, `{"metadata":{"finalizers":["example.org/uninstall"]}}`)
 
 			env.editScript(composition, script{})
 			env.Eventually("the release to be terminating", env.deleting(release))
 			env.WaitCondition(env.Object(usageKind, "usage"), "Ready", "False", "Deleting")
-			env.reconcile(xr)
-			env.Eventually("the cluster to outlive the release", env.intact(cluster, uid))
+			env.Reconcile(xr)
+			env.Eventually("the cluster to outlive the release", env.Intact(cluster, uid))
 
-			env.patch(release, `{"metadata":{"finalizers":null}}`)
-			env.Eventually("the cluster to be deleted", env.gone(cluster))
+			env.MergePatch(release, `{"metadata":{"finalizers":null}}`)
+			env.Eventually("the cluster to be deleted", env.Gone(cluster))
 		})
 	}
 }
 
 // X9. The delay keeps an update in flight while the garbage collector removes the owner references.
 func TestOrphanedResourcesSurviveConcurrentUpdates(t *testing.T) {
-	env := parallelEnv(t)
+	env := safetyEnv{framework.Parallel(t)}
 	const count = 20
 	gadgets := resources{}
 	for i := range count {
@@ -335,24 +335,24 @@ func TestOrphanedResourcesSurviveConcurrentUpdates(t *testing.T) {
 		r.CopySource = true
 		gadgets[r.Name] = r
 	}
-	composition := env.composeScript(appKind, "orphan", script{Source: coreConfigMap, Resources: gadgets})
+	composition := env.composeScript(framework.AppKind, "orphan", script{Source: coreConfigMap, Resources: gadgets})
 	env.createSource(coreConfigMap)
-	xr := env.CreateXR(appKind, "xr", framework.ComposedBy(composition.Name))
+	xr := env.CreateXR(framework.AppKind, "xr", framework.ComposedBy(composition.Name))
 	env.WaitReady(xr)
 	uids := map[string]types.UID{}
 	for name := range gadgets {
-		uids[name] = env.uid(env.Object(framework.GadgetKind, name))
+		uids[name] = env.WaitUID(env.Object(framework.GadgetKind, name))
 	}
 
 	inNamespace := func(r faults.Request) bool { return r.Namespace == env.Namespace }
-	delay := proxy.Inject(faults.Fault{On: faults.All(faults.Writes, faults.Resource(framework.Group, "gadgets"), inNamespace), Delay: time.Hour})
+	delay := framework.SharedCluster().Operator.Proxy.Inject(faults.Fault{On: faults.All(faults.Writes, faults.Resource(framework.Group, "gadgets"), inNamespace), Delay: time.Hour})
 	t.Cleanup(delay.Heal)
-	env.patch(env.Object(coreConfigMap, "source"), `{"metadata":{"labels":{"color":"red"}}}`)
+	env.MergePatch(env.Object(coreConfigMap, "source"), `{"metadata":{"labels":{"color":"red"}}}`)
 	env.Eventually("an update in flight", func() (bool, string) { return delay.Hits() > 0, "none" })
 	env.Must(env.Client.Delete(t.Context(), xr, client.PropagationPolicy(metav1.DeletePropagationOrphan)))
 	env.Eventually("the garbage collector to orphan the resources", env.HasField(xr, []string{v1.FinalizerComposite}, "metadata", "finalizers"))
 	delay.Heal()
-	env.Eventually("the XR to be deleted", env.gone(xr))
+	env.Eventually("the XR to be deleted", env.Gone(xr))
 
 	for name, uid := range uids {
 		if got := env.Get(env.Object(framework.GadgetKind, name)); got.GetUID() != uid || len(got.GetOwnerReferences()) > 0 {

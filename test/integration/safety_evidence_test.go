@@ -49,7 +49,7 @@ func composeVault(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, erro
 	return rsp, nil
 }
 
-func (env testEnv) vaults() []unstructured.Unstructured {
+func (env safetyEnv) vaults() []unstructured.Unstructured {
 	env.T.Helper()
 	list := &unstructured.UnstructuredList{}
 	list.SetGroupVersionKind(framework.GadgetKind)
@@ -58,7 +58,7 @@ func (env testEnv) vaults() []unstructured.Unstructured {
 }
 
 // onlyVault is a check that the namespace has one Gadget, whose name derives from the XR's UID.
-func (env testEnv) onlyVault(composite client.Object) framework.Check {
+func (env safetyEnv) onlyVault(composite client.Object) framework.Check {
 	return func() (bool, string) {
 		vaults := env.vaults()
 		return len(vaults) == 1 && vaults[0].GetName() == xr.ComposedName(composite.GetUID(), "vault", "app"), fmt.Sprint(vaults)
@@ -66,9 +66,9 @@ func (env testEnv) onlyVault(composite client.Object) framework.Check {
 }
 
 // vaultApp returns an XR of composeVault, without creating it.
-func (env testEnv) vaultApp() *unstructured.Unstructured {
-	app := env.Object(appKind, "app")
-	app.Object["spec"] = framework.ComposedBy(env.compose(appKind, "vault", composeVault))
+func (env safetyEnv) vaultApp() *unstructured.Unstructured {
+	app := env.Object(framework.AppKind, "app")
+	app.Object["spec"] = framework.ComposedBy(env.Compose(framework.AppKind, "vault", composeVault))
 	return app
 }
 
@@ -92,7 +92,7 @@ func TestTenantCannotChooseAGeneratedName(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			env := parallelEnv(t)
+			env := safetyEnv{framework.Parallel(t)}
 			app := env.vaultApp()
 			recordVault(app, framework.GadgetKind, othersName)
 			forge(xr.New(app, false))
@@ -103,12 +103,12 @@ func TestTenantCannotChooseAGeneratedName(t *testing.T) {
 			}
 
 			t.Log("Without the reference, the XR derives its own name")
-			env.patch(app, `{"spec":{"crossplane":{"resourceRefs":null}}}`)
+			env.MergePatch(app, `{"spec":{"crossplane":{"resourceRefs":null}}}`)
 			env.WaitReady(app)
 			env.Eventually("the derived name", env.onlyVault(app))
 
 			t.Log("So does an XR that is in service")
-			env.patch(app, `{"metadata":{"annotations":{%q:"true"}}}`, v1.AnnotationPaused)
+			env.MergePatch(app, `{"metadata":{"annotations":{%q:"true"}}}`, v1.AnnotationPaused)
 			env.WaitCondition(app, "Synced", "False", "ReconcilePaused")
 			env.Delete(&env.vaults()[0])
 			framework.Update(env.Env, app, func(app *unstructured.Unstructured) {
@@ -123,7 +123,7 @@ func TestTenantCannotChooseAGeneratedName(t *testing.T) {
 
 // X15.
 func TestGeneratedNameDoesNotPassFromADecoy(t *testing.T) {
-	env := parallelEnv(t)
+	env := safetyEnv{framework.Parallel(t)}
 	app := env.vaultApp()
 	recordVault(app, corev1.SchemeGroupVersion.WithKind("ConfigMap"), othersName)
 	app.SetAnnotations(map[string]string{v1.AnnotationPaused: "true"})
@@ -131,9 +131,9 @@ func TestGeneratedNameDoesNotPassFromADecoy(t *testing.T) {
 	env.Create(app)
 	decoy := env.ConfigMap(othersName, nil, nil)
 	decoy.Annotations = map[string]string{v1.AnnotationCompositionResourceName: "vault"}
-	decoy.OwnerReferences = []metav1.OwnerReference{*metav1.NewControllerRef(app, appKind)}
+	decoy.OwnerReferences = []metav1.OwnerReference{*metav1.NewControllerRef(app, framework.AppKind)}
 	env.Create(decoy)
-	env.patch(app, `{"metadata":{"annotations":null}}`)
+	env.MergePatch(app, `{"metadata":{"annotations":null}}`)
 
 	env.WaitSyncError(app, othersName, v1.AnnotationApproveRestore)
 	if vaults := env.vaults(); len(vaults) > 0 {
@@ -143,14 +143,14 @@ func TestGeneratedNameDoesNotPassFromADecoy(t *testing.T) {
 
 // X15. The claim gives its XR the name and the label of the deleted XR that composed the orphan.
 func TestClaimCannotAdoptAnOrphanByName(t *testing.T) {
-	env := parallelEnv(t)
+	env := safetyEnv{framework.Parallel(t)}
 	orphan := env.orphanedVault("vault", env.Namespace)
-	claim := env.CreateXR(teamKind, "claim", map[string]any{
-		"compositionRef": map[string]any{"name": env.compose(xTeamKind, "vault", composeVault)},
-		"resourceRef":    map[string]any{"apiVersion": xTeamKind.GroupVersion().String(), "kind": xTeamKind.Kind, "name": env.Namespace},
+	claim := env.CreateXR(framework.TeamKind, "claim", map[string]any{
+		"compositionRef": map[string]any{"name": env.Compose(framework.XTeamKind, "vault", composeVault)},
+		"resourceRef":    map[string]any{"apiVersion": framework.XTeamKind.GroupVersion().String(), "kind": framework.XTeamKind.Kind, "name": env.Namespace},
 		"vault":          map[string]any{"namespace": env.Namespace, "name": "vault"},
 	})
-	composite := env.Object(xTeamKind, env.Namespace)
+	composite := env.Object(framework.XTeamKind, env.Namespace)
 	composite.SetNamespace("")
 	env.WaitSyncError(composite, "vault", v1.AnnotationApproveRestore)
 	if got := env.Get(orphan); got.GetResourceVersion() != orphan.GetResourceVersion() {
@@ -166,7 +166,7 @@ func TestClaimCannotAdoptAnOrphanByName(t *testing.T) {
 }
 
 // orphanedVault creates a composed resource as a backup tool restores it.
-func (env testEnv) orphanedVault(name, composite string) *unstructured.Unstructured {
+func (env safetyEnv) orphanedVault(name, composite string) *unstructured.Unstructured {
 	env.T.Helper()
 	vault := env.Object(framework.GadgetKind, name)
 	vault.SetLabels(map[string]string{v1.LabelComposite: composite})
@@ -176,7 +176,7 @@ func (env testEnv) orphanedVault(name, composite string) *unstructured.Unstructu
 	return vault
 }
 
-func (env testEnv) expectAdoptedVault(vault, composite client.Object) {
+func (env safetyEnv) expectAdoptedVault(vault, composite client.Object) {
 	env.T.Helper()
 	vaults := env.vaults()
 	if len(vaults) != 1 || vaults[0].GetUID() != vault.GetUID() || !metav1.IsControlledBy(&vaults[0], env.Get(composite)) ||
@@ -189,7 +189,7 @@ func TestRestoreWithoutApprovalLosesNothing(t *testing.T) {
 	t.Parallel()
 	for name, label := range map[string]string{"Labeled": "app", "LabelChanged": "other"} {
 		t.Run(name, func(t *testing.T) {
-			env := parallelEnv(t)
+			env := safetyEnv{framework.Parallel(t)}
 			vault, app := env.orphanedVault(othersName, label), env.vaultApp()
 			recordVault(app, framework.GadgetKind, othersName)
 			refs := xr.New(app, false).ResourceRefs()
@@ -202,10 +202,10 @@ func TestRestoreWithoutApprovalLosesNothing(t *testing.T) {
 				t.Fatalf("got references %v, want %v", got, refs)
 			}
 
-			revoke := env.ApproveRestore(appKind)
+			revoke := env.ApproveRestore(framework.AppKind)
 			env.WaitReady(app)
 			revoke()
-			env.reconcile(app)
+			env.Reconcile(app)
 			env.WaitReady(app)
 			env.expectAdoptedVault(vault, app)
 		})
@@ -213,18 +213,18 @@ func TestRestoreWithoutApprovalLosesNothing(t *testing.T) {
 }
 
 func TestTakeoverAndInterruptedCreationNeedNoApproval(t *testing.T) {
-	start := func(env testEnv, prepare func(app *unstructured.Unstructured)) *unstructured.Unstructured {
+	start := func(env safetyEnv, prepare func(app *unstructured.Unstructured)) *unstructured.Unstructured {
 		app := env.vaultApp()
 		app.SetAnnotations(map[string]string{v1.AnnotationPaused: "true"})
 		env.Create(app)
 		prepare(app)
-		env.patch(app, `{"metadata":{"annotations":{%q:null}}}`, v1.AnnotationPaused)
+		env.MergePatch(app, `{"metadata":{"annotations":{%q:null}}}`, v1.AnnotationPaused)
 		env.WaitReady(app)
 		return app
 	}
 	t.Parallel()
 	t.Run("ReferencesWrittenBeforeACrash", func(t *testing.T) {
-		env := parallelEnv(t)
+		env := safetyEnv{framework.Parallel(t)}
 		app := start(env, func(app *unstructured.Unstructured) {
 			framework.Update(env.Env, app, func(app *unstructured.Unstructured) {
 				recordVault(app, framework.GadgetKind, xr.ComposedName(app.GetUID(), "vault", "app"))
@@ -233,14 +233,14 @@ func TestTakeoverAndInterruptedCreationNeedNoApproval(t *testing.T) {
 		env.Eventually("the derived name", env.onlyVault(app))
 	})
 	t.Run("RandomNameFromCrossplane", func(t *testing.T) {
-		env := parallelEnv(t)
+		env := safetyEnv{framework.Parallel(t)}
 		vault := env.orphanedVault("app-x7k2p", "app")
 		app := start(env, func(app *unstructured.Unstructured) {
 			framework.Update(env.Env, vault, func(vault *unstructured.Unstructured) {
 				vault.SetGenerateName("app-")
-				vault.SetOwnerReferences([]metav1.OwnerReference{*metav1.NewControllerRef(app, appKind)})
+				vault.SetOwnerReferences([]metav1.OwnerReference{*metav1.NewControllerRef(app, framework.AppKind)})
 			})
-			env.patch(app, `{"spec":{"crossplane":{"resourceRefs":[{"apiVersion":%q,"kind":"Gadget","name":"app-x7k2p"}]}}}`, vault.GetAPIVersion())
+			env.MergePatch(app, `{"spec":{"crossplane":{"resourceRefs":[{"apiVersion":%q,"kind":"Gadget","name":"app-x7k2p"}]}}}`, vault.GetAPIVersion())
 		})
 		env.expectAdoptedVault(vault, app)
 		env.Delete(vault)

@@ -13,12 +13,13 @@ import (
 
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	pkgv1beta1 "github.com/crosswatch-io/crosswatch/api/pkg/v1beta1"
+	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/registry"
 )
 
 // X22. The test registry cannot listen on port 443, so a leading zero provides the other spelling.
 func TestSignaturePolicyMatchesOtherSpellingsOfRegistry(t *testing.T) {
-	env := parallelEnv(t)
+	env := safetyEnv{framework.Parallel(t)}
 	r := registry.New(t)
 	image := r.MustPush(t, "org/unsigned:v1", registry.Package(registry.Meta("Configuration", nil)))
 	env.Create(&pkgv1beta1.ImageConfig{ObjectMeta: metav1.ObjectMeta{Name: env.Namespace}, Spec: pkgv1beta1.ImageConfigSpec{

@@ -79,17 +79,17 @@ func composeMarker(namespace string) functions.Handler {
 
 // X18.
 func TestUndecodableObjectDoesNotEndWatch(t *testing.T) {
-	env := serialEnv(t)
-	bystander := serialEnv(t)
+	env := safetyEnv{framework.New(t)}
+	bystander := safetyEnv{framework.New(t)}
 	kind := env.DefineKind("Chasm")
-	selected := func(env testEnv, name string) *unstructured.Unstructured {
+	selected := func(env safetyEnv, name string) *unstructured.Unstructured {
 		obj := env.Object(kind, name)
 		obj.SetLabels(map[string]string{"selected": "true"})
 		obj.Object["spec"] = map[string]any{}
 		return obj
 	}
-	spec := framework.ComposedBy(env.compose(appKind, "names", reportNames(kind)))
-	own, other := env.CreateXR(appKind, "reader", spec), bystander.CreateXR(appKind, "reader", spec)
+	spec := framework.ComposedBy(env.Compose(framework.AppKind, "names", reportNames(kind)))
+	own, other := env.CreateXR(framework.AppKind, "reader", spec), bystander.CreateXR(framework.AppKind, "reader", spec)
 	env.WaitReady(own)
 	bystander.WaitReady(other)
 	watches := func() (n int) {
@@ -101,7 +101,8 @@ func TestUndecodableObjectDoesNotEndWatch(t *testing.T) {
 		}
 		return n
 	}
-	before := env.WaitStable(watches)
+	env.Settle()
+	before := watches()
 
 	deep := selected(env, "deep")
 	deep.SetManagedFields(deepManagedFields(deep.GetAPIVersion(), 9996))
@@ -109,14 +110,14 @@ func TestUndecodableObjectDoesNotEndWatch(t *testing.T) {
 	env.Eventually("the object to be required", env.HasField(own, "[deep]", "status", "value"))
 	env.WaitConditionMessage(deep, "Synced", "Composition") // it is also an XR
 	derived := env.ConfigMap("derived", nil, nil)
-	uid := env.uid(derived)
+	uid := env.WaitUID(derived)
 
-	env.patch(deep, `{"spec":{"nested":%s}}`, strings.Repeat("[", 9998)+strings.Repeat("]", 9998))
+	env.MergePatch(deep, `{"spec":{"nested":%s}}`, strings.Repeat("[", 9998)+strings.Repeat("]", 9998))
 	env.WaitSyncError(own, env.Namespace+"/deep", "levels deep")
 	env.WaitSyncError(deep, "levels deep")
 	bystander.Create(selected(bystander, "plain"))
 	bystander.Eventually("the other tenant's change", bystander.HasField(other, "[plain]", "status", "value"))
-	env.Consistently("the derived resource", gracePeriod+2*time.Second, env.intact(derived, uid))
+	env.Consistently("the derived resource", framework.GracePeriod+2*time.Second, env.Intact(derived, uid))
 
 	env.Delete(deep)
 	env.Eventually("the deletion to be observed", env.HasField(own, "[]", "status", "value"))
@@ -127,9 +128,9 @@ func TestUndecodableObjectDoesNotEndWatch(t *testing.T) {
 
 // X18. Written as protobuf, managed fields can be too deep for the API server's own JSON events.
 func TestDeepManagedFieldsInEveryStoreMode(t *testing.T) {
-	env := serialEnv(t)
+	env := safetyEnv{framework.New(t)}
 	kind := corev1.SchemeGroupVersion.WithKind("ServiceAccount")
-	xr := env.CreateXR(appKind, "reader", framework.ComposedBy(env.compose(appKind, "names", reportNames(kind))))
+	xr := env.CreateXR(framework.AppKind, "reader", framework.ComposedBy(env.Compose(framework.AppKind, "names", reportNames(kind))))
 	policy := env.Object(watchv1alpha1.GroupVersion.WithKind("WatchPolicy"), env.Namespace)
 	policy.SetNamespace("")
 	policy.Object["spec"] = map[string]any{"kinds": []any{map[string]any{"group": "", "kind": kind.Kind}}, "store": "Full"}
@@ -160,7 +161,7 @@ func TestDeepManagedFieldsInEveryStoreMode(t *testing.T) {
 	create("listed", 9999)
 	defer remove("listed")
 	for _, mode := range []string{"OnDemand", "Projected", "Full"} {
-		env.patch(policy, `{"spec":{"store":%q}}`, mode)
+		env.MergePatch(policy, `{"spec":{"store":%q}}`, mode)
 		for _, depth := range []int{9996, 9999} {
 			create(strings.ToLower(mode)+strconv.Itoa(depth), depth)
 			remove(names[1])
@@ -182,40 +183,40 @@ func TestOversizedXRStopsAndLosesNothing(t *testing.T) {
 		"References": {`"crossplane":{"resourceRefs":[` + strings.Join(references, ",") + `]}`, `"crossplane":{"resourceRefs":[]}`, "--max-composed-resources"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			env := serialEnv(t)
-			spec := framework.ComposedBy(env.compose(appKind, "marker", composeMarker(env.Namespace)))
+			env := safetyEnv{framework.New(t)}
+			spec := framework.ComposedBy(env.Compose(framework.AppKind, "marker", composeMarker(env.Namespace)))
 			spec["value"] = "first"
-			xr, marker := env.CreateXR(appKind, "app", spec), env.ConfigMap("marker", nil, nil)
+			xr, marker := env.CreateXR(framework.AppKind, "app", spec), env.ConfigMap("marker", nil, nil)
 			env.WaitReady(xr)
-			uid := env.uid(marker)
+			uid := env.WaitUID(marker)
 
-			env.patch(xr, `{"spec":{"value":"second",%s}}`, tc.exceed)
+			env.MergePatch(xr, `{"spec":{"value":"second",%s}}`, tc.exceed)
 			env.WaitSyncError(xr, tc.flag)
 			env.Eventually("the status to be kept", env.HasField(xr, "first", "status", "value"))
 
-			env.patch(xr, `{"spec":{%s}}`, tc.restore)
+			env.MergePatch(xr, `{"spec":{%s}}`, tc.restore)
 			env.Eventually("the XR to recover", env.HasField(xr, "second", "status", "value"))
-			env.Eventually("the resource to be kept", env.intact(marker, uid))
+			env.Eventually("the resource to be kept", env.Intact(marker, uid))
 
-			env.patch(xr, `{"spec":{%s}}`, tc.exceed)
+			env.MergePatch(xr, `{"spec":{%s}}`, tc.exceed)
 			env.WaitSyncError(xr, tc.flag)
 			env.Delete(xr)
-			env.Eventually("the resource to be deleted", env.gone(marker))
+			env.Eventually("the resource to be deleted", env.Gone(marker))
 		})
 	}
 }
 
 // X19.
 func TestOversizedClaimKeepsAndDeletesItsXR(t *testing.T) {
-	env := serialEnv(t)
-	composition := env.compose(xTeamKind, "marker", composeMarker(env.Namespace))
-	claim := env.CreateXR(teamKind, "team", map[string]any{"value": "first", "compositionRef": map[string]any{"name": composition}})
+	env := safetyEnv{framework.New(t)}
+	composition := env.Compose(framework.XTeamKind, "marker", composeMarker(env.Namespace))
+	claim := env.CreateXR(framework.TeamKind, "team", map[string]any{"value": "first", "compositionRef": map[string]any{"name": composition}})
 	env.WaitReady(claim)
-	xr := env.Object(xTeamKind, env.Field(claim, "spec", "resourceRef", "name").(string))
+	xr := env.Object(framework.XTeamKind, env.Field(claim, "spec", "resourceRef", "name").(string))
 	xr.SetNamespace("")
 	spec := env.Field(xr, "spec")
 
-	env.patch(claim, `{"spec":{"value":"second","items":%s}}`, emptyObjects(260000))
+	env.MergePatch(claim, `{"spec":{"value":"second","items":%s}}`, emptyObjects(260000))
 	env.WaitSyncError(claim, "--max-decoded-object-bytes")
 	env.Eventually("the claim's status to be kept", env.HasField(claim, "first", "status", "value"))
 	if got := env.Field(xr, "spec"); fmt.Sprint(got) != fmt.Sprint(spec) {
@@ -223,5 +224,5 @@ func TestOversizedClaimKeepsAndDeletesItsXR(t *testing.T) {
 	}
 
 	env.Delete(claim)
-	env.Eventually("the XR to be deleted", env.gone(xr))
+	env.Eventually("the XR to be deleted", env.Gone(xr))
 }

@@ -18,12 +18,13 @@ import (
 
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
 	opsv1alpha1 "github.com/crosswatch-io/crosswatch/api/ops/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
 )
 
 // X21.
 func TestOperationDoesNotRecreateDeletedObject(t *testing.T) {
-	env := parallelEnv(t)
+	env := safetyEnv{framework.Parallel(t)}
 	function := env.serve("annotate", func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 		rsp := respond.To(req)
 		found, _ := respond.Required(req, opsv1alpha1.RequirementWatchedResource)
@@ -57,10 +58,10 @@ func TestOperationDoesNotRecreateDeletedObject(t *testing.T) {
 	kept, deleted := env.ConfigMap("kept", labels, nil), env.ConfigMap("deleted", labels, nil)
 	for _, watched := range []*corev1.ConfigMap{kept, deleted} {
 		env.Create(watched)
-		env.uid(env.ConfigMap(watched.Name+"-report", nil, nil))
+		env.WaitUID(env.ConfigMap(watched.Name+"-report", nil, nil))
 	}
 	env.Eventually("the remaining object to be patched", env.HasField(kept, "true", "metadata", "annotations", "seen"))
-	if ok, state := env.gone(deleted)(); !ok {
+	if ok, state := env.Gone(deleted)(); !ok {
 		t.Errorf("the Operation recreated its watched object: %s", state)
 	}
 	env.Eventually("an event", func() (bool, string) {

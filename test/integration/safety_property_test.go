@@ -63,7 +63,7 @@ func TestBriefMistakesLoseNothing(t *testing.T) { //nolint:tparallel // It resta
 	names := slices.Sorted(maps.Keys(mistakes))
 	for seed := *firstSeed; seed < *firstSeed+seedCount; seed++ {
 		t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) {
-			p := &platform{testEnv: parallelEnv(t), random: rand.New(rand.NewPCG(seed, 0))}
+			p := &platform{safetyEnv: safetyEnv{framework.Parallel(t)}, random: rand.New(rand.NewPCG(seed, 0))}
 			step := func(name string, run func(*platform)) {
 				lock := restarting.RLocker()
 				if name == restartMistake {
@@ -91,7 +91,7 @@ func TestBriefMistakesLoseNothing(t *testing.T) { //nolint:tparallel // It resta
 // A platform is a claim whose XR composes two resources and a nested XR. The nested XR's definition
 // comes from a Configuration, and the password of its database reaches the claim's Secret.
 type platform struct {
-	testEnv
+	safetyEnv
 
 	random *rand.Rand
 	// item is the kind of the required object and of the composed resources.
@@ -148,7 +148,7 @@ func (p *platform) install() {
 	}
 	p.uids = map[client.Object]types.UID{}
 	for _, object := range objects {
-		p.uids[object] = p.uid(object)
+		p.uids[object] = p.WaitUID(object)
 	}
 }
 
@@ -206,7 +206,7 @@ func (p *platform) settle() {
 func (p *platform) check() {
 	p.T.Helper()
 	for object, uid := range p.uids {
-		if ok, observed := p.intact(object, uid)(); !ok {
+		if ok, observed := p.Intact(object, uid)(); !ok {
 			p.T.Fatal(observed)
 		}
 	}
@@ -242,12 +242,12 @@ func (p *platform) gap() { p.duringGap(p.check) }
 func (p *platform) breakWatch() {
 	var outage *faults.Injection
 	p.duringGap(func() {
-		outage = proxy.Inject(faults.Fault{On: watchesOf(p.item), Status: http.StatusServiceUnavailable})
+		outage = framework.SharedCluster().Operator.Proxy.Inject(faults.Fault{On: watchesOf(p.item), Status: http.StatusServiceUnavailable})
 		p.T.Cleanup(outage.Heal)
-		proxy.Cut(faults.CutMode(p.random.IntN(3)), watchesOf(p.item))
+		framework.SharedCluster().Operator.Proxy.Cut(faults.CutMode(p.random.IntN(3)), watchesOf(p.item))
 	})
 	p.Eventually("an attempt to reconnect", func() (bool, string) {
-		proxy.Cut(faults.Abruptly, watchesOf(p.item)) // a watch may have been opening during the first cut
+		framework.SharedCluster().Operator.Proxy.Cut(faults.Abruptly, watchesOf(p.item)) // a watch may have been opening during the first cut
 		return outage.Hits() > 0, "none"
 	})
 	outage.Heal()
@@ -255,8 +255,8 @@ func (p *platform) breakWatch() {
 
 func (p *platform) restart() {
 	p.duringGap(func() {
-		restartOperator()
-		p.reconcile(p.child)
+		framework.SharedCluster().Operator.Restart()
+		p.Reconcile(p.child)
 	})
 }
 
@@ -295,7 +295,7 @@ func (p *platform) relabel() {
 	p.duringGap(func() {
 		p.edits++
 		before := p.Field(p.claim, "spec", "compositionRevisionRef", "name")
-		p.patch(p.composition.DeepCopy(), `{"metadata":{"labels":{"edit":"%d"}}}`, p.edits)
+		p.MergePatch(p.composition.DeepCopy(), `{"metadata":{"labels":{"edit":"%d"}}}`, p.edits)
 		p.Eventually("a new revision", func() (bool, string) {
 			now := p.Field(p.claim, "spec", "compositionRevisionRef", "name")
 			return now != before, fmt.Sprint(now)
@@ -306,7 +306,7 @@ func (p *platform) relabel() {
 func (p *platform) upgrade() {
 	for _, version := range []string{[]string{"v1", "v2", "faulty"}[p.random.IntN(3)], []string{"v1", "v2"}[p.random.IntN(2)]} {
 		p.version = version
-		p.patch(p.pkg, `{"spec":{"package":%q}}`, p.images[version])
+		p.MergePatch(p.pkg, `{"spec":{"package":%q}}`, p.images[version])
 		p.waitRun(p.child, version+"/")
 		p.check()
 	}
@@ -316,12 +316,12 @@ func (p *platform) loseSecret() {
 	p.edits++
 	user := "user-" + strconv.Itoa(p.edits)
 	p.Delete(p.secret("source"))
-	p.reconcile(p.child)
+	p.Reconcile(p.child)
 	p.check()
 	p.writeSource(map[string]string{"user": user})
 	p.waitUser(user)
 	p.check()
-	p.patch(p.secret("source"), `{"stringData":{"password":"only"}}`)
+	p.MergePatch(p.secret("source"), `{"stringData":{"password":"only"}}`)
 }
 
 // deleteDefinition deletes the XRD of the claim, and follows the documented recovery.
@@ -333,7 +333,7 @@ func (p *platform) deleteDefinition() {
 	p.Must(p.Client.Delete(p.T.Context(), p.xrd, client.PropagationPolicy(policy)))
 	p.WaitCondition(p.xrd, "Established", "False", "WaitingForInstances")
 	p.check()
-	(&definedAPI{testEnv: p.testEnv, xrd: p.xrd}).recoverWith(p.xrd)
+	(&definedAPI{safetyEnv: p.safetyEnv, xrd: p.xrd}).recoverWith(p.xrd)
 }
 
 func (p *platform) secret(name string) *unstructured.Unstructured {

@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/crosswatch-io/crosswatch/api/protection/v1beta1"
+	"github.com/crosswatch-io/crosswatch/test/framework"
 )
 
 const declaredData = "resources: {data: {apiVersion: v1, kind: ConfigMap, metadata: {name: data}}}"
@@ -26,8 +27,8 @@ type usedResource struct {
 
 func newUsedResource(t *testing.T) usedResource {
 	t.Helper()
-	r := usedResource{declaredEnv: newDeclaredEnv(serialEnv(t))}
-	r.xr = r.declare(appKind, "app", "$APP, "+declaredData)
+	r := usedResource{declaredEnv: newDeclaredEnv(safetyEnv{framework.New(t)})}
+	r.xr = r.declare(framework.AppKind, "app", "$APP, "+declaredData)
 	r.WaitReady(r.xr)
 	r.data = r.Get(r.Object(corev1.SchemeGroupVersion.WithKind("ConfigMap"), "data"))
 	r.usage = r.declare(v1beta1.GroupVersion.WithKind("Usage"), "keep",
@@ -44,7 +45,7 @@ func (r usedResource) hasAttempt(policy any) func() (bool, string) {
 func (r usedResource) expectNoReplay() {
 	r.T.Helper()
 	r.Delete(r.usage)
-	r.expect(r.intact(r.data, r.data.GetUID()))
+	r.expect(r.Intact(r.data, r.data.GetUID()))
 }
 
 // X6.
@@ -74,8 +75,8 @@ func TestDeniedDeletionOfADesiredResourceIsNotReplayed(t *testing.T) {
 		r.Delete(r.xr)
 		r.Eventually("the attempt to be recorded", r.hasAttempt("Background"))
 		r.edit(r.data, "metadata: {ownerReferences: null}")
-		defer r.ApproveRestore(appKind)()
-		r.WaitReady(r.declare(appKind, "app", "$APP, "+declaredData))
+		defer r.ApproveRestore(framework.AppKind)()
+		r.WaitReady(r.declare(framework.AppKind, "app", "$APP, "+declaredData))
 		r.expectNoReplay()
 	})
 }
@@ -89,14 +90,14 @@ func TestDeniedDeletionProceedsAfterTheUsage(t *testing.T) {
 		r.edit(r.xr, "spec: {resources: null}")
 		r.WaitSyncError(r.xr, "is in use")
 		r.Delete(r.usage)
-		r.Eventually("the resource to be deleted", r.gone(r.data))
+		r.Eventually("the resource to be deleted", r.Gone(r.data))
 	})
 	t.Run("ByAUser", func(t *testing.T) {
 		t.Parallel()
 		r := newUsedResource(t)
 		r.Eventually("the Usage to be enforced", r.prints("is in use", "delete", "configmap", "data", "-n", r.Namespace, "--dry-run=server"))
 		r.expect(r.prints("is in use", "delete", "configmap", "data", "-n", r.Namespace))
-		r.reconcile(r.xr)
+		r.Reconcile(r.xr)
 		r.Delete(r.usage)
 		if r.Get(r.data).GetUID() == r.data.GetUID() {
 			t.Error("the deletion was not replayed")
@@ -106,8 +107,8 @@ func TestDeniedDeletionProceedsAfterTheUsage(t *testing.T) {
 
 // X24.
 func TestDeletingANamespaceWithUsagesWarns(t *testing.T) {
-	env := newDeclaredEnv(parallelEnv(t))
-	env.declare(teamKind, "db", "$TEAM")
+	env := newDeclaredEnv(safetyEnv{framework.Parallel(t)})
+	env.declare(framework.TeamKind, "db", "$TEAM")
 	usage := env.declare(v1beta1.GroupVersion.WithKind("Usage"), "keep", "of: {apiVersion: $GROUP/v1, kind: Team, resourceRef: {name: db}}, reason: precious")
 	env.WaitCondition(usage, "Ready", "True", "Available")
 	command := []string{"delete", "namespace", env.Namespace, "--dry-run=server"}

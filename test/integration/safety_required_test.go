@@ -34,7 +34,7 @@ const (
 )
 
 // denyDeletions lasts until the test and its subtests end.
-func denyDeletions(env testEnv) {
+func denyDeletions(env safetyEnv) {
 	env.T.Helper()
 	// The role is never deleted, because the operator's watch outlasts the test.
 	role := framework.ClusterRole("safety-limitranges")
@@ -61,8 +61,8 @@ type sharing struct {
 func (env declaredEnv) share() sharing {
 	env.T.Helper()
 	shared := env.Object(deniedKind, "shared")
-	env.uid(shared)
-	bob := env.declare(appKind, "bob", "$APP, "+requiresLimits)
+	env.WaitUID(shared)
+	bob := env.declare(framework.AppKind, "bob", "$APP, "+requiresLimits)
 	env.WaitReady(bob)
 	return sharing{env, env.Get(shared), bob}
 }
@@ -72,7 +72,7 @@ func (s sharing) expectHeld(xr *unstructured.Unstructured) {
 	if got := s.WaitCondition(xr, "DeletionsHeld", "True", "RequiredByOtherXRs"); !strings.Contains(got, "deny-limitranges") || strings.Contains(got, "bob") {
 		s.T.Errorf("got message %q, want the name of the policy and not that of the other XR", got)
 	}
-	s.Consistently("the required resource to remain", gracePeriod+3*time.Second, s.intact(s.shared, s.shared.GetUID()))
+	s.Consistently("the required resource to remain", framework.GracePeriod+3*time.Second, s.Intact(s.shared, s.shared.GetUID()))
 }
 
 func (s sharing) deletion(text, target string, flags ...string) framework.Check {
@@ -87,7 +87,7 @@ const (
 
 // X8. Denials are awaited, because the webhook only warns while an XR of any test is new.
 func TestDenyCoversComposedResources(t *testing.T) {
-	denyDeletions(parallelEnv(t))
+	denyDeletions(safetyEnv{framework.Parallel(t)})
 
 	for name, tc := range map[string]struct {
 		resources string
@@ -105,20 +105,20 @@ func TestDenyCoversComposedResources(t *testing.T) {
 		}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			env := newDeclaredEnv(parallelEnv(t))
-			alice := env.declare(appKind, "alice", "$APP, resources: {%s}", tc.resources)
+			env := newDeclaredEnv(safetyEnv{framework.Parallel(t)})
+			alice := env.declare(framework.AppKind, "alice", "$APP, resources: {%s}", tc.resources)
 			s := env.share()
 			s.edit(alice, "spec: {resources: null}")
 			s.expectHeld(alice)
 			tc.release(s, alice)
-			s.Eventually("the resource to be deleted", s.gone(s.shared))
+			s.Eventually("the resource to be deleted", s.Gone(s.shared))
 			s.Eventually("the condition to be removed", s.lacks(alice, "DeletionsHeld"))
 		})
 	}
 
 	t.Run("XRDeleted", func(t *testing.T) {
-		env := newDeclaredEnv(parallelEnv(t))
-		alice := env.declare(appKind, "alice", "$APP, resources: {"+nestedLimits+"}")
+		env := newDeclaredEnv(safetyEnv{framework.Parallel(t)})
+		alice := env.declare(framework.AppKind, "alice", "$APP, resources: {"+nestedLimits+"}")
 		s := env.share()
 		s.Eventually("a denial", s.deletion(fmt.Sprintf("composes an object of kind LimitRange that is required by App %s/bob", s.Namespace), aliceApp))
 		s.Eventually("a denial", s.deletion(deniedOutput, "apps."+framework.Group+"/nested"))
@@ -127,12 +127,12 @@ func TestDenyCoversComposedResources(t *testing.T) {
 		// The garbage collector deletes the nested XR and its resource, which have no annotation.
 		s.edit(alice, allowDeletion)
 		s.Delete(alice)
-		s.Eventually("the resource to be deleted", s.gone(s.shared))
+		s.Eventually("the resource to be deleted", s.Gone(s.shared))
 	})
 
 	t.Run("ClaimDeleted", func(t *testing.T) {
-		env, other := newDeclaredEnv(parallelEnv(t)), serialEnv(t)
-		claim := other.Object(teamKind, "alice")
+		env, other := newDeclaredEnv(safetyEnv{framework.Parallel(t)}), safetyEnv{framework.New(t)}
+		claim := other.Object(framework.TeamKind, "alice")
 		claim.Object["spec"] = env.parse("$TEAM, resources: {" + sharedLimits + "}")
 		other.Create(claim)
 		s := env.share()
@@ -144,10 +144,10 @@ func TestDenyCoversComposedResources(t *testing.T) {
 	})
 
 	t.Run("DependentInTheTree", func(t *testing.T) {
-		env := newDeclaredEnv(parallelEnv(t))
-		alice := env.declare(appKind, "alice", "$APP, resources: {"+sharedLimits+
+		env := newDeclaredEnv(safetyEnv{framework.Parallel(t)})
+		alice := env.declare(framework.AppKind, "alice", "$APP, resources: {"+sharedLimits+
 			", user: {apiVersion: $GROUP/v1, kind: App, metadata: {name: user}, spec: {$APP, "+requiresLimits+"}}}")
-		env.WaitReady(env.Object(appKind, "user"))
+		env.WaitReady(env.Object(framework.AppKind, "user"))
 		s := env.share()
 		s.Eventually("a denial", s.deletion(fmt.Sprintf("required by App %s/bob, and WatchPolicy", s.Namespace), aliceApp))
 		s.Delete(s.bob)
@@ -155,15 +155,15 @@ func TestDenyCoversComposedResources(t *testing.T) {
 
 		// The dependent is deleted first.
 		s.edit(alice, "spec: {resources: null}")
-		s.Eventually("the resource to be deleted", s.gone(s.shared))
+		s.Eventually("the resource to be deleted", s.Gone(s.shared))
 	})
 }
 
 // X8. The test is serial, because it restarts the operator and adds a shard.
 func TestRequiredResourceIsHeldWithoutTheTracker(t *testing.T) {
-	env := newDeclaredEnv(serialEnv(t))
-	denyDeletions(env.testEnv)
-	alice := env.declare(appKind, "alice", "$APP, resources: {"+sharedLimits+"}")
+	env := newDeclaredEnv(safetyEnv{framework.New(t)})
+	denyDeletions(env.safetyEnv)
+	alice := env.declare(framework.AppKind, "alice", "$APP, resources: {"+sharedLimits+"}")
 	s := env.share()
 
 	t.Log("With shards, the webhooks also check the operator's deletions of composed resources.")
@@ -180,9 +180,9 @@ func TestRequiredResourceIsHeldWithoutTheTracker(t *testing.T) {
 	s.edit(alice, "spec: {resources: null}")
 	s.WaitCondition(alice, "DeletionsHeld", "True", "RequiredByOtherXRs")
 	s.edit(s.bob, `metadata: {annotations: {crossplane.io/paused: "true"}}`)
-	restartOperator()
-	s.reconcile(alice)
+	framework.SharedCluster().Operator.Restart()
+	s.Reconcile(alice)
 	s.expectHeld(alice)
 	s.edit(s.bob, "metadata: {annotations: {crossplane.io/paused: null}}, spec: {requires: null}")
-	s.Eventually("the resource to be deleted", s.gone(s.shared))
+	s.Eventually("the resource to be deleted", s.Gone(s.shared))
 }

@@ -23,18 +23,18 @@ func composeNothing(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, er
 }
 
 // settledRevision returns the XR's revision after a reconcile that must succeed.
-func (env testEnv) settledRevision(xr *unstructured.Unstructured) string {
+func (env safetyEnv) settledRevision(xr *unstructured.Unstructured) string {
 	env.T.Helper()
-	env.reconcile(xr)
+	env.Reconcile(xr)
 	env.WaitCondition(xr, "Synced", "True", "ReconcileSuccess")
 	return fmt.Sprint(env.Field(xr, "spec", "crossplane", "compositionRevisionRef", "name"))
 }
 
 func TestDefaultRevisionSelectorMovesNoExistingXR(t *testing.T) {
-	env := parallelEnv(t)
+	env := safetyEnv{framework.Parallel(t)}
 	kind := env.DefineKind("Channeled")
 	xrd := framework.XRD(kind.Kind, v1.ScopeNamespaced, framework.OpenSchema)
-	composition := &v1.Composition{ObjectMeta: metav1.ObjectMeta{Name: env.compose(kind, "channels", composeNothing)}}
+	composition := &v1.Composition{ObjectMeta: metav1.ObjectMeta{Name: env.Compose(kind, "channels", composeNothing)}}
 	create := func(name string) *unstructured.Unstructured {
 		return env.CreateXR(kind, name, framework.ComposedBy(composition.Name))
 	}
@@ -42,7 +42,7 @@ func TestDefaultRevisionSelectorMovesNoExistingXR(t *testing.T) {
 	current := env.settledRevision(early)
 	publish := func(channel string) string {
 		previous := current
-		env.patch(composition, `{"metadata":{"labels":{"channel":%q}}}`, channel)
+		env.MergePatch(composition, `{"metadata":{"labels":{"channel":%q}}}`, channel)
 		env.Eventually("the revision of "+channel, func() (bool, string) {
 			current = env.settledRevision(early)
 			return current != previous, current
@@ -53,7 +53,7 @@ func TestDefaultRevisionSelectorMovesNoExistingXR(t *testing.T) {
 
 	// The operator has seen a default once it copies it to a new XR.
 	withDefault := func(channel string) (xr *unstructured.Unstructured) {
-		env.patch(xrd, `{"spec":{"defaultCompositionRevisionSelector":{"matchLabels":{"channel":%q}}}}`, channel)
+		env.MergePatch(xrd, `{"spec":{"defaultCompositionRevisionSelector":{"matchLabels":{"channel":%q}}}}`, channel)
 		attempt := 0
 		env.Eventually("a new XR with the selector "+channel, func() (bool, string) {
 			attempt++
@@ -74,30 +74,30 @@ func TestDefaultRevisionSelectorMovesNoExistingXR(t *testing.T) {
 }
 
 func TestManualXRKeepsTheRevisionOfItsFormerComposition(t *testing.T) {
-	env := parallelEnv(t)
+	env := safetyEnv{framework.Parallel(t)}
 	kind := env.DefineKind("Repointed")
-	former := env.compose(kind, "former", func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
+	former := env.Compose(kind, "former", func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 		rsp := respond.To(req)
 		if drop, _, _ := unstructured.NestedBool(respond.Observed(req), "spec", "drop"); !drop {
 			respond.Desire(rsp, "data", map[string]any{"apiVersion": "v1", "kind": "ConfigMap", "metadata": map[string]any{"name": "data"}}, fnv1.Ready_READY_TRUE)
 		}
 		return rsp, nil
 	})
-	next := env.compose(kind, "next", composeNothing)
+	next := env.Compose(kind, "next", composeNothing)
 	xr := env.CreateXR(kind, "pinned", framework.ComposedBy(former))
 	pinned := env.settledRevision(xr)
 
-	env.patch(xr, `{"spec":{"crossplane":{"compositionUpdatePolicy":"Manual","compositionRef":{"name":%q}}}}`, next)
+	env.MergePatch(xr, `{"spec":{"crossplane":{"compositionUpdatePolicy":"Manual","compositionRef":{"name":%q}}}}`, next)
 	if got := env.settledRevision(xr); got != pinned {
 		t.Errorf("got revision %s, want %s", got, pinned)
 	}
 
 	data := env.ConfigMap("data", nil, nil)
-	env.uid(data)
-	env.patch(xr, `{"spec":{"drop":true}}`)
-	env.Eventually("the deletion of the undesired resource", env.gone(data))
+	env.WaitUID(data)
+	env.MergePatch(xr, `{"spec":{"drop":true}}`)
+	env.Eventually("the deletion of the undesired resource", env.Gone(data))
 
 	// A tenant must not be able to bypass an enforced Composition.
-	env.patch(framework.XRD(kind.Kind, v1.ScopeNamespaced, framework.OpenSchema), `{"spec":{"enforcedCompositionRef":{"name":%q}}}`, next)
+	env.MergePatch(framework.XRD(kind.Kind, v1.ScopeNamespaced, framework.OpenSchema), `{"spec":{"enforcedCompositionRef":{"name":%q}}}`, next)
 	env.WaitSyncError(xr, pinned, next)
 }

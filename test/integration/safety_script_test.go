@@ -104,7 +104,7 @@ func (s script) step(function string) v1.PipelineStep {
 }
 
 // composeScript creates a Composition that runs the script in the test's namespace.
-func (env testEnv) composeScript(kind schema.GroupVersionKind, name string, s script) *v1.Composition {
+func (env safetyEnv) composeScript(kind schema.GroupVersionKind, name string, s script) *v1.Composition {
 	env.T.Helper()
 	s.Namespace = env.Namespace
 	c := &v1.Composition{}
@@ -114,16 +114,16 @@ func (env testEnv) composeScript(kind schema.GroupVersionKind, name string, s sc
 }
 
 // editScript replaces the script of a Composition from composeScript.
-func (env testEnv) editScript(c *v1.Composition, s script) {
+func (env safetyEnv) editScript(c *v1.Composition, s script) {
 	env.T.Helper()
 	s.Namespace = env.Namespace
 	pipeline, err := json.Marshal([]v1.PipelineStep{s.step(c.Spec.Pipeline[0].FunctionRef.Name)})
 	env.Must(err)
-	env.patch(c, `{"spec":{"pipeline":%s}}`, pipeline)
+	env.MergePatch(c, `{"spec":{"pipeline":%s}}`, pipeline)
 }
 
 // waitRun waits until status.value starts with the prefix.
-func (env testEnv) waitRun(xr client.Object, prefix string) {
+func (env safetyEnv) waitRun(xr client.Object, prefix string) {
 	env.T.Helper()
 	env.Eventually(fmt.Sprintf("a pipeline run of %s with %q", xr.GetName(), prefix), func() (bool, string) {
 		value, _ := env.Field(xr, "status", "value").(string)
@@ -133,7 +133,7 @@ func (env testEnv) waitRun(xr client.Object, prefix string) {
 
 // privateKind defines a kind in an API group that only this test uses, so that the test can break
 // the kind's watch. The operator may compose the kind.
-func (env testEnv) privateKind(group, kind string, scope extv1.ResourceScope) schema.GroupVersionKind {
+func (env safetyEnv) privateKind(group, kind string, scope extv1.ResourceScope) schema.GroupVersionKind {
 	env.T.Helper()
 	crd := registry.CRD(group+"."+env.Namespace+".example.org", kind)
 	crd.Spec.Scope = scope
@@ -148,7 +148,7 @@ func (env testEnv) privateKind(group, kind string, scope extv1.ResourceScope) sc
 }
 
 // createSource creates the object that scripts require.
-func (env testEnv) createSource(kind schema.GroupVersionKind) {
+func (env safetyEnv) createSource(kind schema.GroupVersionKind) {
 	env.T.Helper()
 	env.Eventually("the required object", framework.Succeeds(func() error { return env.Client.Create(env.T.Context(), env.Object(kind, "source")) }))
 }

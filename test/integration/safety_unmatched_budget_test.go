@@ -18,7 +18,7 @@ import (
 
 // X20.
 func TestBudgetWithoutAnXRDIsReported(t *testing.T) {
-	env := declaredEnv{testEnv: parallelEnv(t)}
+	env := declaredEnv{safetyEnv: safetyEnv{framework.Parallel(t)}}
 	xrd := framework.XRD("Unbudgeted", v1.ScopeNamespaced, framework.OpenSchema)
 	budget := &v1alpha1.DeletionBudget{ObjectMeta: metav1.ObjectMeta{Name: xrd.Name}}
 	env.Create(budget)
