@@ -19,19 +19,12 @@ import (
 )
 
 // OperatorOptions returns the base options for tests: no listeners, no resync that could hide a
-// missed event, no deletion grace period, and a lease that survives an overloaded machine.
+// missed event, and a lease that survives an overloaded machine.
 func OperatorOptions() app.Options {
 	o := app.NewOptions()
 	o.MetricsBindAddress, o.HealthProbeBindAddress = "0", "0"
 	o.LogLevel = app.LogLevelError
 	o.SyncInterval = 10 * 365 * 24 * time.Hour
-	// A reconcile that stops waiting for a watch is repeated, so the number of calls, writes and
-	// events would depend on the machine's load.
-	o.WatchSyncTimeout = Timeout
-	// Otherwise all responses expire two minutes into a test. That adds calls to a slow test, and
-	// repairs a missed event just before Eventually times out.
-	o.FunctionRolloutPeriod = 0
-	o.DeletionGracePeriod = 0
 	o.LeaderElectLeaseDuration, o.LeaderElectRenewDeadline = time.Minute, 50*time.Second
 	return o
 }
@@ -109,6 +102,16 @@ func (env *Env) StartOperator(options ...OperatorOption) *Operator {
 // RetryAfter sets a constant delay between retries of a failed reconcile.
 func RetryAfter(d time.Duration) OperatorOption {
 	return func(o *app.Options, _ *rest.Config) { o.RetryBaseDelay, o.RetryMaxDelay = d, d }
+}
+
+// NoGracePeriod is an OperatorOption that deletes undesired resources at once.
+func NoGracePeriod(o *app.Options, _ *rest.Config) { o.DeletionGracePeriod = 0 }
+
+// ExactCounts is an OperatorOption for tests that count all calls, writes or events. It removes two
+// timers that would make those counts depend on the machine's load: a reconcile that stops waiting
+// for a new watch is repeated, and a new Function's responses expire after two minutes.
+func ExactCounts(o *app.Options, _ *rest.Config) {
+	o.WatchSyncTimeout, o.FunctionRolloutPeriod = Timeout, 0
 }
 
 // SweepOften is an OperatorOption that garbage collects unused watches quickly.
