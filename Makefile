@@ -137,6 +137,14 @@ generate-docs: ## Generate the API reference, docs/reference/api.md, from the ty
 	$(CRD_REF_DOCS) --config=hack/api-reference/config.yaml --templates-dir=hack/api-reference --renderer=markdown \
 		--source-path=api --max-depth=30 --log-level=WARN --output-path=docs/reference/api.md
 
+MKDOCS ?= mkdocs
+
+.PHONY: docs
+docs: ## Build the documentation site into dist/site with MKDOCS=mkdocs. Fails on a broken link or anchor.
+	@command -v $(MKDOCS) >/dev/null || { echo "docs: cannot find $(MKDOCS): run 'pip install -r hack/docs/requirements.txt'," \
+		"or install those packages from conda-forge, and add mkdocs to PATH or set MKDOCS" >&2; exit 1; }
+	$(MKDOCS) build --strict
+
 .PHONY: format
 format: ## Format the Go code.
 	$(GOLANGCI_LINT) fmt

@@ -1,0 +1,94 @@
+# Configures make docs. See docs/development/documentation.md.
+site_name: Crosswatch
+site_description: A Kubernetes operator that implements Crossplane's API and watches what each XR depends on.
+repo_url: https://github.com/crosswatch-io/crosswatch
+edit_uri: edit/main/docs/
+site_dir: dist/site
+strict: true
+# Links name files, so the site also works without a web server.
+use_directory_urls: false
+
+theme:
+  name: material
+  custom_dir: hack/docs/theme
+  font: false # Use system fonts instead of Google Fonts.
+  features: [content.code.copy, navigation.footer, navigation.tabs, search.highlight]
+  palette:
+  - media: "(prefers-color-scheme: light)"
+    scheme: default
+  - media: "(prefers-color-scheme: dark)"
+    scheme: slate
+extra_css: [site.css]
+
+hooks: [hack/docs/hooks.py]
+
+markdown_extensions:
+- pymdownx.highlight
+- pymdownx.superfences
+- toc: {permalink: true}
+
+validation:
+  omitted_files: warn
+  absolute_links: warn
+  unrecognized_links: warn
+  anchors: warn
+
+nav:
+- Home: README.md
+- Get started:
+  - Tutorial: start/getting-started.md
+  - Demo: start/demo.md
+  - start/install.md
+- Composition:
+  - composition/functions.md
+  - composition/applying.md
+  - composition/watching.md
+  - composition/scheduling.md
+  - composition/claims.md
+  - composition/operations.md
+  - composition/deletion-safeguards.md
+  - composition/usages.md
+  - composition/deleting-definitions.md
+  - composition/admission.md
+- Packages:
+  - packages/packages.md
+  - packages/installing-functions.md
+  - packages/package-dependencies.md
+  - packages/package-runtime.md
+  - packages/managed-resources.md
+  - packages/registries.md
+- kubectl plugin:
+  - plugin/kubectl-plugin.md
+  - plugin/trace.md
+  - plugin/dependencies.md
+  - plugin/diff.md
+  - plugin/history.md
+  - plugin/render.md
+  - plugin/inspect.md
+- Migrate:
+  - migrate/compatibility.md
+  - migrate/check.md
+  - migrate/replace-crossplane.md
+  - migrate/beside-crossplane.md
+- Operate:
+  - operate/security.md
+  - operate/scaling.md
+  - operate/performance.md
+  - operate/sharding.md
+  - operate/backup-restore.md
+  - operate/outages.md
+  - operate/runbook.md
+- Reference:
+  - API reference: reference/api.md
+  - reference/annotations.md
+  - reference/conditions.md
+  - reference/flags.md
+  - reference/metrics.md
+  - reference/query-api.md
+- Development:
+  - development/architecture.md
+  - development/testing.md
+  - development/benchmarks.md
+  - development/scaling-plan.md
+  - development/documentation.md
+  - development/releasing.md
