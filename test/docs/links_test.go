@@ -7,19 +7,31 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	"k8s.io/apimachinery/pkg/util/sets"
 )
 
 // link matches a relative Markdown link and captures its text, path and optional anchor.
 var link = regexp.MustCompile(`\[([^\]]+)\]\(([^):#]+)?(?:#([^)]+))?\)`)
 
+// pages returns the paths of the Markdown files in the topic folders of docs.
+func pages(t *testing.T) []string {
+	t.Helper()
+	return glob(t, "docs/*/*.md")
+}
+
+// documents returns the paths of the pages and of the other Markdown files in the repository.
+func documents(t *testing.T) []string {
+	t.Helper()
+	return slices.Concat(pages(t), glob(t, "*.md"), glob(t, "docs/*.md"), glob(t, "examples/*/*.md"), glob(t, "test/*/*.md"))
+}
+
 func TestLinksResolve(t *testing.T) {
-	documents := append(glob(t, "docs/*.md"), glob(t, "docs/*/*.md")...)
-	for _, name := range []string{"README.md", "CHANGELOG.md", "CONTRIBUTING.md", "SECURITY.md", "examples/compositions/README.md"} {
-		documents = append(documents, filepath.Join(root, name))
-	}
-	for _, document := range documents {
+	for _, document := range documents(t) {
 		for _, match := range link.FindAllStringSubmatch(read(t, document), -1) {
 			target := document
 			if match[2] != "" {
@@ -38,23 +50,55 @@ func TestLinksResolve(t *testing.T) {
 
 func TestIndexListsEveryPage(t *testing.T) {
 	index := read(t, filepath.Join(root, "docs/README.md"))
-	for _, page := range glob(t, "docs/*/*.md") {
-		if name := filepath.Base(filepath.Dir(page)) + "/" + filepath.Base(page); !strings.Contains(index, "("+name+")") {
+	for _, page := range pages(t) {
+		if name := relative(t, "docs", page); !strings.Contains(index, "("+name+")") {
 			t.Errorf("docs/README.md does not link to %s", name)
 		}
 	}
 }
 
+func TestNavigationListsEveryPage(t *testing.T) {
+	want := sets.New[string]()
+	for _, page := range append(pages(t), glob(t, "docs/*.md")...) {
+		want.Insert(relative(t, "docs", page))
+	}
+	listed := documented(t, "mkdocs.yml", `(?m)^ *- (?:.*: )?(\S+\.md)$`)
+	if diff := cmp.Diff(sets.List(want), listed); diff != "" {
+		t.Errorf("nav of mkdocs.yml (-pages in docs +listed):\n%s", diff)
+	}
+}
+
 func TestArchitectureListsEveryPackage(t *testing.T) {
-	architecture := read(t, filepath.Join(root, "docs/development/architecture.md"))
-	for _, parent := range []string{"cmd", "controllers", "controllers/pkg", "internal"} {
-		for _, dir := range glob(t, parent+"/*") {
-			name := parent + "/" + filepath.Base(dir)
-			if !strings.Contains(architecture, "`"+name+"`") && !strings.Contains(architecture, "`"+name+"/") {
-				t.Errorf("docs/development/architecture.md does not describe %s", name)
+	want := sets.New("api", "cmd", "controllers", "internal", "webhooks")
+	for _, parent := range []string{"cmd", "controllers", "controllers/pkg", "internal", "internal/*"} {
+		for _, path := range glob(t, parent+"/*") {
+			if info, err := os.Stat(path); err == nil && info.IsDir() && info.Name() != "testdata" {
+				want.Insert(relative(t, ".", path))
 			}
 		}
 	}
+
+	// Each level of the tree is indented by two spaces.
+	listed := sets.New[string]()
+	var parents []string
+	architecture := read(t, filepath.Join(root, "docs/development/architecture.md"))
+	for _, entry := range regexp.MustCompile(`(?m)^( *)([a-z-]+)/(?: |$)`).FindAllStringSubmatch(architecture, -1) {
+		parents = append(parents[:min(len(entry[1])/2, len(parents))], entry[2])
+		listed.Insert(strings.Join(parents, "/"))
+	}
+	if diff := cmp.Diff(sets.List(want), sets.List(listed)); diff != "" {
+		t.Errorf("tree in docs/development/architecture.md (-directories +documented):\n%s", diff)
+	}
+}
+
+// relative returns the path relative to a directory of the repository, with slashes.
+func relative(t *testing.T, dir, path string) string {
+	t.Helper()
+	name, err := filepath.Rel(filepath.Join(root, dir), path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return filepath.ToSlash(name)
 }
 
 func glob(t *testing.T, pattern string) []string {
