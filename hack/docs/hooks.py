@@ -16,7 +16,7 @@ ITEM = re.compile(r" *([*-]|\d+\.) +")
 
 def on_page_markdown(markdown, page, config, **_):
     """Rewrites a page before MkDocs renders it."""
-    return indent_lists(link_to_repository(markdown, page, config))
+    return indent_lists(unescape_pipes(link_to_repository(markdown, page, config)))
 
 
 def link_to_repository(markdown, page, config):
@@ -33,6 +33,13 @@ def link_to_repository(markdown, page, config):
         return f"]({config.repo_url}/{view}/main/{path}{link[2] or ''})"
 
     return LINK.sub(rewrite, markdown)
+
+
+def unescape_pipes(markdown):
+    """Removes the backslash that GitHub needs before a pipe in a table's code span."""
+    rows = markdown.split("\n")
+    unescape = lambda span: span[0].replace("\\|", "|")
+    return "\n".join(re.sub(r"`[^`]*`", unescape, row) if row.startswith("|") else row for row in rows)
 
 
 def indent_lists(markdown):
