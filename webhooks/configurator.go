@@ -31,6 +31,7 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/internal/engine/watch"
+	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
 	"github.com/crosswatch-io/crosswatch/internal/shard"
 	"github.com/crosswatch-io/crosswatch/internal/xr/xcrd"
 )
@@ -81,7 +82,7 @@ func (c *configurator) setUp(mgr ctrl.Manager) error {
 	for _, cached := range c.caches {
 		b = b.WatchesRawSource(source.Kind[client.Object](cached, &admissionv1.ValidatingWebhookConfiguration{}, handler.EnqueueRequestsFromMapFunc(item)))
 	}
-	return b.Complete(c)
+	return b.Complete(patch.RequeueStale(c))
 }
 
 // watchChanges sends an event at startup and whenever the referenced resources or the CA bundle
@@ -244,10 +245,7 @@ func (c *configurator) update(ctx context.Context, name string, desired func(liv
 	}
 	// A merge patch replaces the whole list. An apply would keep the webhooks that another field
 	// manager owns, such as the tool that restored the configuration.
-	patch := client.MergeFromWithOptions(live.DeepCopy(), client.MergeFromWithOptimisticLock{})
-	live.Webhooks = want
-	// After a conflict, the event for the newer version triggers another reconcile.
-	if err := c.client.Patch(ctx, live, patch, fieldOwner); err != nil && !apierrors.IsConflict(err) {
+	if err := patch.Object(ctx, c.client, live, func() { live.Webhooks = want }, fieldOwner); err != nil {
 		return fmt.Errorf("cannot apply ValidatingWebhookConfiguration %q: %w", name, err)
 	}
 	return nil

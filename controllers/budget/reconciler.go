@@ -9,7 +9,6 @@ import (
 	"context"
 	"fmt"
 
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/handler"
@@ -18,6 +17,7 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
 	"github.com/crosswatch-io/crosswatch/internal/xr/validation"
 )
 
@@ -27,7 +27,7 @@ func Setup(mgr ctrl.Manager) error {
 		Named("deletionbudget").
 		For(&v1alpha1.DeletionBudget{}).
 		Watches(&v1.CompositeResourceDefinition{}, &handler.EnqueueRequestForObject{}). // same name
-		Complete(&reconciler{client: mgr.GetClient()})
+		Complete(patch.RequeueStale(&reconciler{client: mgr.GetClient()}))
 	if err != nil {
 		return fmt.Errorf("cannot set up the DeletionBudget controller: %w", err)
 	}
@@ -54,9 +54,5 @@ func (r *reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 		return reconcile.Result{}, nil
 	}
 	budget.Status.SetConditions(accepted)
-	// After a conflict, the event for the newer version triggers another reconcile.
-	if err := r.client.Status().Update(ctx, budget); err != nil && !apierrors.IsConflict(err) {
-		return reconcile.Result{}, fmt.Errorf("cannot update the status of DeletionBudget %q: %w", budget.Name, err)
-	}
-	return reconcile.Result{}, nil
+	return reconcile.Result{}, patch.ReplaceStatus(ctx, r.client, budget)
 }

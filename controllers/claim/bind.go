@@ -230,7 +230,7 @@ func (s *scope) resetFieldManagers(ctx context.Context, composite *unstructured.
 		Manager: v1.ClaimFieldManager, Operation: metav1.ManagedFieldsOperationApply, APIVersion: live.GetAPIVersion(),
 		FieldsType: "FieldsV1", FieldsV1: metav1.NewFieldsV1(`{"f:spec":{"f:claimRef":{"f:name":{}}}}`),
 	})
-	stored, err := patch(ctx, s.composites(), composite, changes{"/metadata/managedFields": entries})
+	stored, err := writeChanges(ctx, s.composites(), composite, changes{"/metadata/managedFields": entries})
 	if err != nil {
 		return nil, fmt.Errorf("cannot reset the field managers of XR %q: %w", composite.GetName(), err)
 	}

@@ -11,18 +11,17 @@ import (
 	"reflect"
 
 	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/dynamic"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
+	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
@@ -128,8 +127,8 @@ func (s *scope) replacePlaceholder(ctx context.Context) error {
 // object cannot be sent as an update.
 type changes map[string]any
 
-// patch writes the changes, provided that obj is the current version of the object.
-func patch(ctx context.Context, objects dynamic.ResourceInterface, obj *unstructured.Unstructured, c changes, subresource ...string,
+// writeChanges sends the changes as a JSON patch, provided that obj is the current version of the object.
+func writeChanges(ctx context.Context, objects dynamic.ResourceInterface, obj *unstructured.Unstructured, c changes, subresource ...string,
 ) (*unstructured.Unstructured, error) {
 	operations := make([]map[string]any, 0, len(c)+1)
 	operations = append(operations, map[string]any{"op": "replace", "path": "/metadata/resourceVersion", "value": obj.GetResourceVersion()})
@@ -147,7 +146,7 @@ func patch(ctx context.Context, objects dynamic.ResourceInterface, obj *unstruct
 // writeError returns errOutdated if the precondition of a write failed. Admission webhooks can also
 // respond with 409, as for an XR that is in use, which the claim must report.
 func writeError(err error) error {
-	if !apierror.IsWebhookDenial(err) && (apierrors.IsConflict(err) || apierrors.IsAlreadyExists(err) || apierror.IsObjectNotFound(err)) {
+	if patch.IsStale(patch.MarkStale(err)) {
 		return errOutdated
 	}
 	return apierror.Stable(err)
@@ -158,7 +157,7 @@ func (s *scope) updateClaim(ctx context.Context, desired *unstructured.Unstructu
 	if reflect.DeepEqual(s.claim.Object, desired.Object) {
 		return nil
 	}
-	body, err := client.MergeFromWithOptions(s.claim, client.MergeFromWithOptimisticLock{}).Data(desired)
+	body, err := patch.From(s.claim).Data(desired)
 	if err != nil {
 		return fmt.Errorf("cannot encode the claim: %w", err)
 	}

@@ -28,6 +28,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/engine/watch"
 	"github.com/crosswatch-io/crosswatch/internal/event"
 	"github.com/crosswatch-io/crosswatch/internal/kube/apply"
+	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
 )
 
 // Config holds the dependencies of a Reconciler. All fields are required.
@@ -57,9 +58,6 @@ type Reconciler struct {
 func NewReconciler(config Config, controller *engine.Controller) *Reconciler {
 	return &Reconciler{config: config, controller: controller, applier: apply.NewApplier(config.Dynamic)}
 }
-
-// conflictRetryDelay gives the informers time to catch up after a conflict.
-const conflictRetryDelay = 100 * time.Millisecond
 
 // errOutdated ends a reconcile whose inputs changed while it ran.
 var errOutdated = errors.New("the claim or its XR changed during the reconcile")
@@ -204,7 +202,7 @@ func (s *scope) finish(result string, err error) (reconcile.Result, error) {
 	switch {
 	case isOutdated(err):
 		outcome.Result, outcome.Aborted = "outdated", true
-		return reconcile.Result{RequeueAfter: max(conflictRetryDelay, s.handle.Circuit().Wait)}, nil
+		return reconcile.Result{RequeueAfter: max(patch.RetryDelay, s.handle.Circuit().Wait)}, nil
 	case apierror.IsWatchStarting(err):
 		outcome.Result = "waiting"
 		return reconcile.Result{}, nil // the watch enqueues the claim when it syncs or fails

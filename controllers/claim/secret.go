@@ -122,7 +122,7 @@ func (s *scope) writeSecret(ctx context.Context, ref dependency.Reference, exist
 		return false, nil
 	}
 	others := slices.DeleteFunc(existing.GetOwnerReferences(), func(o metav1.OwnerReference) bool { return o.UID == owner.UID })
-	_, err = patch(ctx, secrets, existing, changes{
+	_, err = writeChanges(ctx, secrets, existing, changes{
 		"/data": data, "/metadata/annotations": annotations, "/metadata/ownerReferences": append(others, owner),
 	})
 	return err == nil, err

@@ -30,7 +30,7 @@ func (s *scope) writeStatus(ctx context.Context, synced commonv1.Condition) erro
 	if reflect.DeepEqual(s.claim.Object["status"], status) {
 		return nil
 	}
-	stored, err := patch(ctx, s.claims, s.claim, changes{"/status": status}, "status")
+	stored, err := writeChanges(ctx, s.claims, s.claim, changes{"/status": status}, "status")
 	if err != nil {
 		return fmt.Errorf("cannot write the status: %w", err)
 	}

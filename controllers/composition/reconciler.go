@@ -16,6 +16,7 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/internal/kube/adopt"
+	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
 )
 
 // reconciler creates and numbers CompositionRevisions.
@@ -99,8 +100,7 @@ func (r *reconciler) applyPlan(ctx context.Context, c *v1.Composition, hash stri
 	if metav1.GetControllerOf(changed) == nil {
 		changed.OwnerReferences = append(changed.OwnerReferences, controllerRef(r.group, c))
 	}
-	patch := client.MergeFromWithOptions(p.update, client.MergeFromWithOptimisticLock{})
-	if err := r.client.Patch(ctx, changed, patch); err != nil {
+	if err := patch.Changes(ctx, r.client, p.update, changed); err != nil {
 		return fmt.Errorf("cannot update revision %q of Composition %q: %w", changed.Name, c.Name, err)
 	}
 	return nil

@@ -18,6 +18,7 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	"github.com/crosswatch-io/crosswatch/internal/kube/adopt"
+	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
 )
 
 // +kubebuilder:rbac:groups=apiextensions.crossplane.io,resources=compositions,verbs=get;list;watch
@@ -64,7 +65,7 @@ func Setup(mgr ctrl.Manager, c Config) error {
 		For(&v1.Composition{}).
 		Watches(&v1.CompositionRevision{}, adopt.EnqueueByLabel(v1.LabelCompositionName)).
 		WithOptions(options()).
-		Complete(&reconciler{group: c.Group, client: c.Client, live: c.Live})
+		Complete(patch.RequeueStale(&reconciler{group: c.Group, client: c.Client, live: c.Live}))
 	if err != nil {
 		return fmt.Errorf("cannot set up the Composition controller: %w", err)
 	}
@@ -75,7 +76,7 @@ func Setup(mgr ctrl.Manager, c Config) error {
 		For(&v1.CompositionRevision{}).
 		Watches(&pkgv1.FunctionRevision{}, handler.EnqueueRequestsFromMapFunc(v.mapFunctionRevision)).
 		WithOptions(options()).
-		Complete(v)
+		Complete(patch.RequeueStale(v))
 	if err != nil {
 		return fmt.Errorf("cannot set up the CompositionRevision controller: %w", err)
 	}

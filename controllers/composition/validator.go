@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"strings"
 
-	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
@@ -16,6 +15,7 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
+	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
 )
 
 // validator sets the ValidPipeline condition of CompositionRevisions.
@@ -46,14 +46,7 @@ func (v *validator) Reconcile(ctx context.Context, req reconcile.Request) (recon
 	before := revision.DeepCopy()
 	condition := validPipeline(revision.Spec.Pipeline, functions.Items)
 	revision.Status.SetConditions(condition.WithObservedGeneration(revision.Generation))
-	if equality.Semantic.DeepEqual(before.Status, revision.Status) {
-		return reconcile.Result{}, nil
-	}
-	patch := client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{})
-	if err := v.client.Status().Patch(ctx, revision, patch); client.IgnoreNotFound(err) != nil {
-		return reconcile.Result{}, fmt.Errorf("cannot write the status of CompositionRevision %q: %w", req.Name, err)
-	}
-	return reconcile.Result{}, nil
+	return reconcile.Result{}, patch.Status(ctx, v.client, before, revision)
 }
 
 // validPipeline returns False if a step's active FunctionRevision lacks the composition capability.

@@ -27,6 +27,7 @@ import (
 	opsv1alpha1 "github.com/crosswatch-io/crosswatch/api/ops/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/kube/adopt"
+	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
 	"github.com/crosswatch-io/crosswatch/internal/ops/schedule"
 	operationset "github.com/crosswatch-io/crosswatch/internal/ops/set"
 )
@@ -56,7 +57,7 @@ func Setup(mgr ctrl.Manager, r *Reconciler) error {
 			MaxConcurrentReconciles: 4,
 			RateLimiter:             workqueue.NewTypedItemExponentialFailureRateLimiter[reconcile.Request](100*time.Millisecond, maxRequeueDelay),
 		}).
-		Complete(r)
+		Complete(patch.RequeueStale(r))
 }
 
 // Reconcile implements reconcile.Reconciler.

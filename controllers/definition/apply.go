@@ -14,6 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
 	"github.com/crosswatch-io/crosswatch/internal/xr/xcrd"
 )
 
@@ -67,7 +68,7 @@ func (r *reconciler) removeConversion(ctx context.Context, rendered, live *extv1
 	}
 	patched := live.DeepCopy()
 	patched.Spec.Conversion = &extv1.CustomResourceConversion{Strategy: extv1.NoneConverter}
-	if err := r.client.Patch(ctx, patched, client.MergeFromWithOptions(live, client.MergeFromWithOptimisticLock{}), fieldOwner); err != nil {
+	if err := patch.Changes(ctx, r.client, live, patched, fieldOwner); err != nil {
 		return nil, fmt.Errorf("cannot remove the conversion webhook from CRD %q: %w", live.Name, err)
 	}
 	return patched, nil

@@ -19,6 +19,7 @@ import (
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/engine/watch"
+	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
 	"github.com/crosswatch-io/crosswatch/internal/xr/validation"
 )
 
@@ -151,7 +152,7 @@ func setApplyError(k *kind, err error) error {
 	case apierrors.IsInvalid(err), apierrors.IsBadRequest(err):
 		k.setFalse(commonv1.ReasonInvalidDefinition, validation.MessageCRDRejected(k.CRDName(), apierror.Text(err)))
 		return nil
-	case apierrors.IsConflict(err):
+	case patch.IsStale(err):
 		return err
 	}
 	k.setFalse(commonv1.ReasonReconcileError, apierror.Text(err))

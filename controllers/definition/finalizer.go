@@ -11,6 +11,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
 )
 
 func (r *reconciler) addFinalizers(ctx context.Context, xrd *v1.CompositeResourceDefinition) error {
@@ -35,8 +36,7 @@ func (r *reconciler) patchFinalizers(ctx context.Context, xrd *v1.CompositeResou
 	if !change(patched) {
 		return nil
 	}
-	patch := client.MergeFromWithOptions(xrd.DeepCopy(), client.MergeFromWithOptimisticLock{})
-	if err := r.client.Patch(ctx, patched, patch); client.IgnoreNotFound(err) != nil {
+	if err := patch.Changes(ctx, r.client, xrd, patched); client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("cannot %s the finalizer of XRD %q: %w", verb, xrd.Name, err)
 	}
 	patched.Status = xrd.Status

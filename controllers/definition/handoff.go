@@ -19,6 +19,7 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
+	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
 	"github.com/crosswatch-io/crosswatch/internal/shard"
 )
 
@@ -169,10 +170,10 @@ func (h *handoff) holderExpired(ctx context.Context, xrd *v1.CompositeResourceDe
 }
 
 func (h *handoff) record(ctx context.Context, xrd *v1.CompositeResourceDefinition, step string, change func(*v1.CompositeResourceDefinition)) error {
-	patch := client.MergeFromWithOptions(xrd.DeepCopy(), client.MergeFromWithOptimisticLock{})
+	before := xrd.DeepCopy()
 	change(xrd)
-	if err := h.client.Status().Patch(ctx, xrd, patch); err != nil {
-		return fmt.Errorf("cannot record handoff step %q of XRD %q: %w", step, xrd.Name, err)
+	if err := patch.Status(ctx, h.client, before, xrd); err != nil {
+		return fmt.Errorf("cannot record handoff step %q: %w", step, err)
 	}
 	handoffs.WithLabelValues(step).Inc()
 	log.FromContext(ctx).Info("Recorded a handoff step", "step", step, "shard", h.Name, "assignedShard", shard.Assigned(xrd))

@@ -12,10 +12,10 @@ import (
 	"time"
 
 	authorizationv1 "k8s.io/api/authorization/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/utils/clock"
 
 	"github.com/crosswatch-io/crosswatch/internal/engine"
+	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
 )
 
 // ReasonWaitingForPermission means that the operator lacks RBAC permissions for the XRD's XRs.
@@ -134,5 +134,5 @@ func setDenied(k *kind, err error) error {
 // isTransient reports whether err is expected to clear soon and should be left out of status.
 func isTransient(err error) bool {
 	var d *accessError
-	return apierrors.IsConflict(err) || errors.As(err, &d) && d.transient
+	return patch.IsStale(err) || errors.As(err, &d) && d.transient
 }

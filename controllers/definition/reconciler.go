@@ -8,7 +8,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"time"
 
 	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -24,11 +23,9 @@ import (
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
 	"github.com/crosswatch-io/crosswatch/internal/engine/watch"
+	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
 	"github.com/crosswatch-io/crosswatch/internal/xr/xcrd"
 )
-
-// conflictRecheck is the requeue delay after a conflict, which lets the cache catch up.
-const conflictRecheck = 100 * time.Millisecond
 
 // Engine runs the XR and claim controllers. Start, Stop, Drain and Remove are idempotent.
 type Engine interface {
@@ -98,8 +95,7 @@ type reconciler struct {
 	controller func(k xcrd.Kind) engine.ControllerOptions
 }
 
-// Reconcile syncs the CRDs and controllers of one XRD and writes its status at most once. A
-// conflict indicates a stale cache and causes a requeue instead of an error.
+// Reconcile syncs the CRDs and controllers of one XRD and writes its status at most once.
 func (r *reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reconcile.Result, error) {
 	xrd := &v1.CompositeResourceDefinition{}
 	err := r.client.Get(ctx, req.NamespacedName, xrd)
@@ -116,8 +112,6 @@ func (r *reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 	result, err := r.reconcile(ctx, xrd)
 	var denied *accessError
 	switch {
-	case apierrors.IsConflict(err):
-		return reconcile.Result{RequeueAfter: conflictRecheck}, nil
 	case errors.As(err, &denied):
 		return reconcile.Result{RequeueAfter: denied.requeueAfter()}, nil
 	case err != nil:
@@ -159,10 +153,9 @@ func (r *reconciler) writeStatus(ctx context.Context, before, xrd *v1.CompositeR
 	if equality.Semantic.DeepEqual(before.Status, xrd.Status) {
 		return nil
 	}
-	before.ResourceVersion = xrd.ResourceVersion
-	patch := client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{})
-	if err := r.client.Status().Patch(ctx, xrd, patch); client.IgnoreNotFound(err) != nil {
-		return fmt.Errorf("cannot write the status of XRD %q: %w", xrd.Name, err)
+	before.ObjectMeta = *xrd.ObjectMeta.DeepCopy() // a finalizer may have been removed since
+	if err := patch.Status(ctx, r.client, before, xrd); client.IgnoreNotFound(err) != nil {
+		return err
 	}
 	r.recordOfferEvent(before, xrd)
 	return nil

@@ -32,6 +32,7 @@ import (
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
 	"github.com/crosswatch-io/crosswatch/internal/engine/watch"
+	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
 	"github.com/crosswatch-io/crosswatch/internal/shard"
 	"github.com/crosswatch-io/crosswatch/internal/xr/xcrd"
 )
@@ -157,7 +158,7 @@ func (f *fixture) review(ctx context.Context, c client.WithWatch, obj client.Obj
 
 func (f *fixture) reconcile(t *testing.T) reconcile.Result {
 	t.Helper()
-	result, err := f.Reconcile(context.Background(), requestOf("rooms.example.org"))
+	result, err := patch.RequeueStale(f.reconciler).Reconcile(context.Background(), requestOf("rooms.example.org"))
 	if err != nil {
 		t.Fatalf("Reconcile: %v", err)
 	}

@@ -20,6 +20,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
 	"github.com/crosswatch-io/crosswatch/internal/xr/xcrd"
 )
 
@@ -61,7 +62,7 @@ func Setup(mgr ctrl.Manager, c Config, kindChanged func(crd schema.GroupResource
 		For(&v1.CompositeResourceDefinition{}).
 		WatchesMetadata(&extv1.CustomResourceDefinition{}, handler.EnqueueRequestsFromMapFunc(onCRD)).
 		WithOptions(controller.Options{MaxConcurrentReconciles: concurrency, RateLimiter: rateLimiter()}).
-		Complete(r)
+		Complete(patch.RequeueStale(r))
 	if err != nil {
 		return fmt.Errorf("cannot set up the XRD controller: %w", err)
 	}

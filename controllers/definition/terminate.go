@@ -24,6 +24,7 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
+	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
 )
 
 // XR deletions do not enqueue the XRD, so it polls. The interval is one millisecond per remaining
@@ -86,8 +87,7 @@ func (r *reconciler) deleteKind(ctx context.Context, k *kind) (reconcile.Result,
 	remaining, err := r.deleteObjects(ctx, k, version)
 	switch {
 	case apierror.IsWebhookDenial(err):
-		// A Usage denies with 409. Only the text is returned, so that it is not taken for a conflict.
-		return reconcile.Result{}, errors.Join(errors.New(err.Error()), r.startController(k, version))
+		return reconcile.Result{}, errors.Join(err, r.startController(k, version))
 	case apierrors.IsNotFound(err):
 		return reconcile.Result{RequeueAfter: minTerminationRecheck}, nil // the version is not served yet
 	case err != nil:
@@ -146,7 +146,7 @@ func (r *reconciler) deleteObjects(ctx context.Context, k *kind, version string)
 			denied = cmp.Or(denied, err) // a later object may be the one that uses this one
 			return nil
 		}
-		if err == nil || apierrors.IsNotFound(err) || apierrors.IsConflict(err) {
+		if err == nil || apierrors.IsNotFound(err) || patch.IsStale(err) {
 			return nil
 		}
 		return fmt.Errorf("cannot delete %s %q in namespace %q: %w", k.Noun(), obj.GetName(), obj.GetNamespace(), err)
@@ -164,7 +164,7 @@ func (r *reconciler) serveStorageVersion(ctx context.Context, crd *extv1.CustomR
 	for i := range crd.Spec.Versions {
 		crd.Spec.Versions[i].Served = crd.Spec.Versions[i].Storage
 	}
-	if err := r.client.Patch(ctx, crd, client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{}), fieldOwner); err != nil {
+	if err := patch.Changes(ctx, r.client, before, crd, fieldOwner); err != nil {
 		return fmt.Errorf("cannot serve the storage version of CRD %q to list its objects: %w", crd.Name, err)
 	}
 	return nil

@@ -33,6 +33,7 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	extv1alpha1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1alpha1"
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
+	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
 )
 
 // +kubebuilder:rbac:groups=admissionregistration.k8s.io,resources=validatingadmissionpolicies;validatingadmissionpolicybindings,resourceNames=crosswatch-in-use,verbs=list;watch;create;patch;delete
@@ -72,7 +73,7 @@ func Setup(mgr ctrl.Manager, c Config) error {
 	if c.Providers {
 		b = b.Watches(&pkgv1.ProviderRevision{}, enqueue).Watches(&extv1alpha1.ManagedResourceDefinition{}, enqueue)
 	}
-	if err := b.Complete(&reconciler{Config: c, client: mgr.GetClient()}); err != nil {
+	if err := b.Complete(patch.RequeueStale(&reconciler{Config: c, client: mgr.GetClient()})); err != nil {
 		return fmt.Errorf("cannot set up the controller of ValidatingAdmissionPolicy %q: %w", Name, err)
 	}
 	return nil

@@ -10,7 +10,6 @@ import (
 	"slices"
 	"strings"
 
-	"k8s.io/apimachinery/pkg/api/equality"
 	"k8s.io/client-go/util/workqueue"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
@@ -19,6 +18,7 @@ import (
 	extv1alpha1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1alpha1"
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
+	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
 )
 
 // policyReconciler activates the MRDs that a policy matches.
@@ -52,8 +52,8 @@ func (r *policyReconciler) Reconcile(ctx context.Context, req reconcile.Request)
 	before := policy.DeepCopy()
 	setPaused(policy, &policy.Status.ConditionedStatus)
 	if !isPaused(policy) {
-		if err = r.sync(ctx, policy); errors.Is(err, errStalePolicy) || isStale(err) {
-			return reconcile.Result{}, nil
+		if err = r.sync(ctx, policy); patch.IsStale(err) {
+			return reconcile.Result{}, err
 		}
 		condition := commonv1.True(commonv1.TypeHealthy, commonv1.ReasonRunning)
 		if err != nil {
@@ -61,13 +61,8 @@ func (r *policyReconciler) Reconcile(ctx context.Context, req reconcile.Request)
 		}
 		policy.Status.SetConditions(condition.WithObservedGeneration(policy.Generation))
 	}
-	if !equality.Semantic.DeepEqual(before.Status, policy.Status) {
-		err = errors.Join(err, patchStatus(ctx, r.client, before, policy))
-	}
-	return reconcile.Result{}, err
+	return reconcile.Result{}, errors.Join(err, patch.Status(ctx, r.client, before, policy))
 }
-
-var errStalePolicy = errors.New("the cached policy is out of date")
 
 // sync activates the matching MRDs and sets status.activated. It tries every MRD and returns the
 // first error.
@@ -101,17 +96,17 @@ func (r *policyReconciler) activate(ctx context.Context, policy *extv1alpha1.Man
 	// Activation is permanent, so it must not follow a policy that has since been narrowed.
 	live := &extv1alpha1.ManagedResourceActivationPolicy{}
 	if err := r.live.Get(ctx, client.ObjectKeyFromObject(policy), live); err != nil {
-		return nil, fmt.Errorf("cannot get the policy: %w", apierror.Stable(err))
+		return nil, fmt.Errorf("cannot get the policy: %w", patch.MarkStale(apierror.Stable(err)))
 	}
 	if live.ResourceVersion != policy.ResourceVersion {
-		return nil, errStalePolicy
+		return nil, patch.ErrStale
 	}
 	slices.SortFunc(mrds, func(a, b *extv1alpha1.ManagedResourceDefinition) int { return strings.Compare(a.Name, b.Name) })
 	errs := make([]error, len(mrds))
 	workqueue.ParallelizeUntil(ctx, concurrency, len(mrds), func(i int) {
 		mrd := mrds[i].DeepCopy()
 		mrd.Spec.State = extv1alpha1.StateActive
-		errs[i] = r.client.Patch(ctx, mrd, lockedPatch(mrds[i]))
+		errs[i] = patch.Changes(ctx, r.client, mrds[i], mrd)
 	})
 	if ctx.Err() != nil {
 		return nil, ctx.Err()

@@ -25,6 +25,7 @@ import (
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/kube/adopt"
+	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
 )
 
 // crdFieldManager is the name that Crossplane uses, so its CRDs need no migration.
@@ -148,7 +149,7 @@ func (r *definitionReconciler) takeOver(ctx context.Context, live, desired *extv
 	if equality.Semantic.DeepEqual(before.ObjectMeta, live.ObjectMeta) {
 		return nil
 	}
-	return r.client.Patch(ctx, live, lockedPatch(before))
+	return patch.Changes(ctx, r.client, before, live)
 }
 
 // applyCRD applies the CRD if it still has the resource version, which is empty for a new CRD.

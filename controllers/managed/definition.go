@@ -9,7 +9,6 @@ import (
 
 	"k8s.io/apiextensions-apiserver/pkg/apihelpers"
 	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
-	"k8s.io/apimachinery/pkg/api/equality"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/util/workqueue"
 	"k8s.io/utils/ptr"
@@ -22,6 +21,7 @@ import (
 	extv1alpha1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1alpha1"
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
+	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
 )
 
 // definitionReconciler maintains the CRD and status of an MRD. It never deletes a CRD.
@@ -48,15 +48,12 @@ func (r *definitionReconciler) Reconcile(ctx context.Context, req reconcile.Requ
 	setPaused(mrd, &mrd.Status)
 	if !isPaused(mrd) {
 		var condition commonv1.Condition
-		if condition, err = r.establish(ctx, mrd); isStale(err) {
-			return reconcile.Result{}, nil
+		if condition, err = r.establish(ctx, mrd); patch.IsStale(err) {
+			return reconcile.Result{}, err
 		}
 		mrd.Status.SetConditions(condition.WithObservedGeneration(mrd.Generation))
 	}
-	if !equality.Semantic.DeepEqual(before.Status, mrd.Status) {
-		err = errors.Join(err, patchStatus(ctx, r.client, before, mrd))
-	}
-	return reconcile.Result{}, err
+	return reconcile.Result{}, errors.Join(err, patch.Status(ctx, r.client, before, mrd))
 }
 
 // establish applies the CRD of an active MRD. It returns the Established condition even on error.
@@ -71,7 +68,7 @@ func (r *definitionReconciler) establish(ctx context.Context, mrd *extv1alpha1.M
 	crd, err := r.syncCRD(ctx, mrd)
 	switch {
 	case err != nil:
-		return commonv1.False(established, pending, err.Error()), err
+		return commonv1.False(established, pending, err.Error()), patch.MarkStale(err)
 	case crd.DeletionTimestamp != nil:
 		return commonv1.Unknown(established, pending, "The CRD is being deleted and will be created again"), nil
 	case apihelpers.IsCRDConditionTrue(crd, extv1.Established):

@@ -30,6 +30,7 @@ import (
 	extv1alpha1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1alpha1"
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	protectionv1beta1 "github.com/crosswatch-io/crosswatch/api/protection/v1beta1"
+	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
 )
 
 // +kubebuilder:rbac:groups=protection.crossplane.io,resources=clusterusages,verbs=list;watch;create;patch;delete,roleName=crosswatch-package-manager
@@ -56,7 +57,7 @@ func SetupProtection(mgr ctrl.Manager, api metadata.Interface) error {
 		Watches(crdMetadata(), &handler.EnqueueRequestForObject{}).
 		WatchesRawSource(source.Channel(r.informers.events, &handler.EnqueueRequestForObject{})).
 		WithOptions(controllerOptions()).
-		Complete(r)
+		Complete(patch.RequeueStale(r))
 	if err = errors.Join(err, mgr.Add(r.informers)); err != nil {
 		return fmt.Errorf("cannot set up provider deletion protection: %w", err)
 	}

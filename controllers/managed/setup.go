@@ -7,7 +7,6 @@
 package managed
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"slices"
@@ -15,11 +14,9 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/util/workqueue"
 	ctrl "sigs.k8s.io/controller-runtime"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller"
 	"sigs.k8s.io/controller-runtime/pkg/handler"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
@@ -28,6 +25,7 @@ import (
 	extv1alpha1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1alpha1"
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
+	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
 )
 
 // +kubebuilder:rbac:groups=apiextensions.crossplane.io,resources=managedresourcedefinitions,verbs=get;list;watch;patch,roleName=crosswatch-package-manager
@@ -51,13 +49,13 @@ func Setup(mgr ctrl.Manager) error {
 			WatchesMetadata(&extv1.CustomResourceDefinition{}, &handler.EnqueueRequestForObject{}).
 			Watches(&pkgv1.ProviderRevision{}, handler.Funcs{UpdateFunc: enqueueInstalled}).
 			WithOptions(controllerOptions()).
-			Complete(definitions),
+			Complete(patch.RequeueStale(definitions)),
 		ctrl.NewControllerManagedBy(mgr).
 			Named("managed-activation").
 			For(&extv1alpha1.ManagedResourceActivationPolicy{}).
 			Watches(&extv1alpha1.ManagedResourceDefinition{}, handler.EnqueueRequestsFromMapFunc(policies.matching)).
 			WithOptions(controllerOptions()).
-			Complete(policies),
+			Complete(patch.RequeueStale(policies)),
 	)
 	if err != nil {
 		return fmt.Errorf("cannot set up the ManagedResourceDefinition controllers: %w", err)
@@ -97,19 +95,4 @@ func setPaused(object metav1.Object, status *commonv1.ConditionedStatus) {
 	}
 	paused := commonv1.False(commonv1.TypeSynced, commonv1.ReasonReconcilePaused, "Reconciliation is paused by the annotation "+v1.AnnotationPaused)
 	status.SetConditions(paused.WithObservedGeneration(object.GetGeneration()))
-}
-
-func lockedPatch(before client.Object) client.Patch {
-	return client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{})
-}
-
-// isStale reports whether a request failed because a watched object has changed. The event for that
-// change causes another reconcile.
-func isStale(err error) bool { return apierrors.IsConflict(err) || apierrors.IsNotFound(err) }
-
-func patchStatus(ctx context.Context, c client.Client, before, after client.Object) error {
-	if err := c.Status().Patch(ctx, after, lockedPatch(before)); err != nil && !isStale(err) {
-		return fmt.Errorf("cannot update the status: %w", err)
-	}
-	return nil
 }

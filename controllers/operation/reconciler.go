@@ -12,7 +12,6 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -23,11 +22,10 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/event"
 	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
+	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
 )
 
 const (
-	// conflictDelay lets the cache catch up after a conflict.
-	conflictDelay = 200 * time.Millisecond
 	// throttleDelay is the wait before a call that the function's concurrency limit rejected.
 	throttleDelay = time.Second
 	// saveTimeout limits the write of a result, which continues during shutdown.
@@ -75,11 +73,11 @@ func (r *reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 	setConditions(op, commonv1.Unknown(commonv1.TypeSucceeded, commonv1.ReasonPipelineRunning, ""))
 	enforceRetryLimit(op)
 	// The update is sent even if nothing changed, because it proves that op is current.
-	switch err := r.Client.Status().Update(ctx, op); {
-	case apierrors.IsConflict(err), errors.Is(err, context.Canceled):
-		return reconcile.Result{RequeueAfter: conflictDelay}, nil
+	switch err := patch.ReplaceStatus(ctx, r.Client, op); {
+	case patch.IsStale(err), errors.Is(err, context.Canceled):
+		return reconcile.Result{RequeueAfter: patch.RetryDelay}, nil
 	case err != nil, !op.IsActive():
-		return reconcile.Result{}, client.IgnoreNotFound(err)
+		return reconcile.Result{}, err
 	}
 	return r.run(ctx, op)
 }
@@ -116,12 +114,12 @@ func (r *reconciler) run(ctx context.Context, op *opsv1alpha1.Operation) (reconc
 func (r *reconciler) save(ctx context.Context, op *opsv1alpha1.Operation) (reconcile.Result, error) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), saveTimeout)
 	defer cancel()
-	patch, err := json.Marshal([]map[string]any{
+	body, err := json.Marshal([]map[string]any{
 		{"op": "test", "path": "/metadata/uid", "value": op.UID},
 		{"op": "add", "path": "/status", "value": op.Status},
 	})
 	if err == nil {
-		err = r.Client.Status().Patch(ctx, op.DeepCopy(), client.RawPatch(types.JSONPatchType, patch))
+		err = r.Client.Status().Patch(ctx, op.DeepCopy(), client.RawPatch(types.JSONPatchType, body))
 	}
 	if err != nil && !apierror.IsObjectNotFound(err) {
 		r.unsaved.Store(op.Name, op)

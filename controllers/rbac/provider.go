@@ -22,6 +22,7 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
+	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
 	"github.com/crosswatch-io/crosswatch/internal/xr/xcrd"
 )
 
@@ -99,7 +100,7 @@ func (r *providerReconciler) syncRoles(ctx context.Context, revision *pkgv1.Prov
 		changed, err = changed || wrote, errors.Join(err, syncErr)
 	}
 	switch {
-	case err != nil:
+	case err != nil && !patch.IsStale(err):
 		record(r.events, revision, corev1.EventTypeWarning, eventApplyRoles, err.Error())
 	case changed && withheld != "":
 		record(r.events, revision, corev1.EventTypeWarning, eventApplyRoles, withheld)
@@ -129,7 +130,7 @@ func (r *providerReconciler) bind(ctx context.Context, revision *pkgv1.ProviderR
 	}
 	changed, err := syncBinding(ctx, r.client, providerPrefix.name(revision.Name, roleSystem), subjects, controller)
 	switch {
-	case err != nil:
+	case err != nil && !patch.IsStale(err):
 		record(r.events, revision, corev1.EventTypeWarning, eventBindRole, err.Error())
 	case changed && len(subjects) > 0:
 		record(r.events, revision, corev1.EventTypeNormal, eventBindRole, "Bound the system role to ServiceAccount "+summarize(accounts))

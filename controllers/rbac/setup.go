@@ -25,6 +25,7 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
+	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
 	"github.com/crosswatch-io/crosswatch/internal/xr/validation"
 	"github.com/crosswatch-io/crosswatch/internal/xr/xcrd"
 )
@@ -51,7 +52,7 @@ func SetupDefinitions(mgr ctrl.Manager, group v1.Group) error {
 		For(&v1.CompositeResourceDefinition{}).
 		WatchesMetadata(&extv1.CustomResourceDefinition{}, handler.EnqueueRequestsFromMapFunc(r.mapCRD)).
 		Watches(&rbacv1.ClusterRole{}, enqueueOwner(r.prefix())).
-		Complete(r)
+		Complete(patch.RequeueStale(r))
 	if err != nil {
 		return fmt.Errorf("cannot set up the controller for XRD roles: %w", err)
 	}
@@ -67,7 +68,7 @@ func SetupProviders(mgr ctrl.Manager, namespace string) error {
 		Owns(&appsv1.Deployment{}, builder.MatchEveryOwner).
 		Watches(&rbacv1.ClusterRole{}, enqueueOwner(providerPrefix)).
 		Watches(&rbacv1.ClusterRoleBinding{}, enqueueOwner(providerPrefix)).
-		Complete(r)
+		Complete(patch.RequeueStale(r))
 	if err != nil {
 		return fmt.Errorf("cannot set up the controller for provider roles: %w", err)
 	}

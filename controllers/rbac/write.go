@@ -11,10 +11,11 @@ import (
 	"strings"
 
 	rbacv1 "k8s.io/api/rbac/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
+
+	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
 )
 
 const (
@@ -42,8 +43,8 @@ func syncRole(ctx context.Context, c client.Client, want *rbacv1.ClusterRole, co
 		role.Rules, role.AggregationRule = want.DeepCopy().Rules, nil
 		return nil
 	})
-	if ignoreStale(err) != nil {
-		return false, fmt.Errorf("cannot write ClusterRole %q: %w", want.Name, err)
+	if err != nil {
+		return false, fmt.Errorf("cannot write ClusterRole %q: %w", want.Name, patch.MarkStale(err))
 	}
 	return result != controllerutil.OperationResultNone, nil
 }
@@ -55,7 +56,7 @@ func deleteRole(ctx context.Context, c client.Client, name string) error {
 	if err == nil && role.Labels[labelManagedBy] == managerName && role.DeletionTimestamp == nil {
 		err = c.Delete(ctx, role, client.Preconditions{UID: &role.UID})
 	}
-	if ignoreStale(err) != nil {
+	if client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("cannot delete ClusterRole %q: %w", name, err)
 	}
 	return nil
@@ -70,8 +71,8 @@ func syncBinding(ctx context.Context, c client.Client, name string, subjects []r
 		binding.Subjects = subjects
 		return nil
 	})
-	if ignoreStale(err) != nil {
-		return false, fmt.Errorf("cannot write ClusterRoleBinding %q: %w", name, err)
+	if err != nil {
+		return false, fmt.Errorf("cannot write ClusterRoleBinding %q: %w", name, patch.MarkStale(err))
 	}
 	return result != controllerutil.OperationResultNone, nil
 }
@@ -86,15 +87,6 @@ func setOwnership(object *metav1.ObjectMeta, controller *metav1.OwnerReference) 
 	if controller != nil {
 		object.OwnerReferences = append(object.OwnerReferences, *controller.DeepCopy())
 	}
-}
-
-// ignoreStale drops the errors that a stale cache causes. The event that updates the cache also
-// enqueues the owner.
-func ignoreStale(err error) error {
-	if apierrors.IsConflict(err) || apierrors.IsAlreadyExists(err) {
-		return nil
-	}
-	return client.IgnoreNotFound(err)
 }
 
 // namePrefix starts the names of the roles for one kind of owner: <prefix>:<owner>:<role>.

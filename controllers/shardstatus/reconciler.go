@@ -14,7 +14,6 @@ import (
 	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/client-go/util/workqueue"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -25,6 +24,7 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
+	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
 	"github.com/crosswatch-io/crosswatch/internal/shard"
 )
 
@@ -66,7 +66,7 @@ func Setup(mgr ctrl.Manager, namespace string) error {
 		WithOptions(controller.Options{
 			RateLimiter: workqueue.NewTypedItemExponentialFailureRateLimiter[reconcile.Request](minRetryDelay, maxRetryDelay),
 		}).
-		Complete(r)
+		Complete(patch.RequeueStale(r))
 	if err != nil {
 		return fmt.Errorf("cannot set up the shard status controller: %w", err)
 	}
@@ -119,12 +119,7 @@ func (r *reconciler) update(ctx context.Context, cached *v1.CompositeResourceDef
 	} else {
 		xrd.Status.SetConditions(want)
 	}
-	// The lock protects the handoff record in the same list. An event follows each conflict.
-	err := r.client.Status().Patch(ctx, xrd, client.MergeFromWithOptions(cached, client.MergeFromWithOptimisticLock{}))
-	if err != nil && !apierrors.IsConflict(err) {
-		return fmt.Errorf("cannot write the %s condition of XRD %q: %w", TypeShardReady, xrd.Name, err)
-	}
-	return nil
+	return patch.Status(ctx, r.client, cached, xrd) // The lock protects the handoff record in the same list.
 }
 
 // condition returns the zero value if the XRD should not have the condition.

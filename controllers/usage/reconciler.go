@@ -25,6 +25,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
 	"github.com/crosswatch-io/crosswatch/internal/event"
+	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
 	"github.com/crosswatch-io/crosswatch/internal/kube/protection"
 )
 
@@ -43,8 +44,6 @@ const (
 )
 
 const (
-	// conflictDelay lets the cache catch up before a conflicting write is retried.
-	conflictDelay = 200 * time.Millisecond
 	// staleCacheTimeout limits the wait for the cache to show the controller's own write.
 	staleCacheTimeout = 10 * time.Second
 )
@@ -135,12 +134,12 @@ func (s *scope) finish(ctx context.Context, err error) (reconcile.Result, error)
 	} else {
 		s.handle.Fail()
 		outcome.Result = "waiting"
-		err = s.report(ctx, err)
+		err = s.report(ctx, patch.MarkStale(err))
 	}
 	result := reconcile.Result{RequeueAfter: wait.Jitter(s.SyncInterval, 0.1), Priority: ptr.To(engine.PriorityLow)}
 	switch {
-	case isStale(err):
-		result, err = reconcile.Result{RequeueAfter: conflictDelay}, nil
+	case patch.IsStale(err):
+		result, err = reconcile.Result{RequeueAfter: patch.RetryDelay}, nil
 	case err != nil:
 		result, outcome.Result = reconcile.Result{}, "failed"
 	}
@@ -148,17 +147,12 @@ func (s *scope) finish(ctx context.Context, err error) (reconcile.Result, error)
 	return result, err
 }
 
-// isStale reports whether a step failed because of a concurrent change or deletion.
-func isStale(err error) bool {
-	return errors.Is(err, errReleasing) || (apierrors.IsConflict(err) || apierror.IsObjectNotFound(err)) && !apierror.IsWebhookDenial(err)
-}
-
 // report shows err in the Ready condition, and returns an error if the reconcile needs a retry.
 func (s *scope) report(ctx context.Context, err error) error {
 	switch {
 	case apierror.IsWatchStarting(err), ctx.Err() != nil:
 		return nil //nolint:nilerr // The watch enqueues the Usage once it has synced, or the operator is stopping.
-	case isStale(err):
+	case patch.IsStale(err):
 		return err
 	}
 	ready := commonv1.False(commonv1.TypeReady, commonv1.ReasonReconcileError, err.Error())
@@ -196,14 +190,14 @@ func (s *scope) save(ctx context.Context, subresources ...string) error {
 		return nil
 	}
 	s.step = eventUpdate
-	patch := client.MergeFromWithOptions(s.stored, client.MergeFromWithOptimisticLock{})
-	data, err := patch.Data(&s.usage.Usage)
+	merge := patch.From(s.stored)
+	data, err := merge.Data(&s.usage.Usage)
 	if err != nil {
 		return fmt.Errorf("cannot encode the patch: %w", err)
 	}
-	obj, err := s.client.Patch(ctx, s.usage.Name, patch.Type(), data, metav1.PatchOptions{FieldManager: protection.FieldManager}, subresources...)
+	obj, err := s.client.Patch(ctx, s.usage.Name, merge.Type(), data, metav1.PatchOptions{FieldManager: protection.FieldManager}, subresources...)
 	if err != nil {
-		return fmt.Errorf("cannot update %s: %w", s.usage.Self(), apierror.Stable(err))
+		return fmt.Errorf("cannot update %s: %w", s.usage.Self(), patch.MarkStale(apierror.Stable(err)))
 	}
 	s.handle.Wrote(obj)
 	s.writes = append(s.writes, dependency.Write{Reference: referenceTo(s.usage.Self())})

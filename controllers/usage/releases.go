@@ -4,14 +4,15 @@
 package usage
 
 import (
-	"errors"
+	"fmt"
 	"sync"
 
+	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
 	"github.com/crosswatch-io/crosswatch/internal/kube/protection"
 )
 
 // errReleasing requeues a Usage whose used object may be about to lose its label.
-var errReleasing = errors.New("another Usage is releasing the object")
+var errReleasing = fmt.Errorf("another Usage is releasing the object: %w", patch.ErrStale)
 
 // releaseTracker counts the releases in progress across the controllers of all Usage kinds. A
 // release begins before it reads the index, and a Usage is in the index before it is reconciled.

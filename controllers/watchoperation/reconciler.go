@@ -24,6 +24,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/engine"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 	"github.com/crosswatch-io/crosswatch/internal/event"
+	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
 	operationset "github.com/crosswatch-io/crosswatch/internal/ops/set"
 )
 
@@ -86,23 +87,19 @@ func (r *reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 	if apierror.IsWatchStarting(err) {
 		return reconcile.Result{}, nil // The watch enqueues the WatchOperation when it has synced.
 	}
-	if err = errors.Join(err, s.set.Commit(ctx, err)); err != nil {
+	if err = errors.Join(err, s.set.Commit(ctx, err)); err != nil && !patch.IsStale(err) {
 		handle.Finish(engine.Outcome{Result: "failed", Forbidden: apierrors.IsForbidden(err)})
 		return reconcile.Result{}, err
 	}
 	handle.Finish(engine.Outcome{Result: "synced"})
-	return reconcile.Result{RequeueAfter: requeueAfter}, nil
+	return reconcile.Result{RequeueAfter: requeueAfter}, err
 }
 
-// patchFinalizer adds or removes the finalizer. After a write or a conflict, a watch event follows.
+// patchFinalizer adds or removes the finalizer. After a write, a watch event follows.
 func (r *reconciler) patchFinalizer(ctx context.Context, owner client.Object, edit func(client.Object, string) bool, reason string) error {
-	patch := client.MergeFromWithOptions(owner.DeepCopyObject().(client.Object), client.MergeFromWithOptimisticLock{})
-	if !edit(owner, opsv1alpha1.FinalizerWatchOperation) {
-		return nil
-	}
-	err := r.Client.Patch(ctx, owner, patch)
-	if client.IgnoreNotFound(err) == nil || apierrors.IsConflict(err) {
-		return nil
+	err := patch.Object(ctx, r.Client, owner, func() { edit(owner, opsv1alpha1.FinalizerWatchOperation) })
+	if err == nil || patch.IsStale(err) {
+		return err
 	}
 	err = fmt.Errorf("cannot update the finalizer: %w", apierror.Stable(err))
 	event.Record(r.Events, owner, corev1.EventTypeWarning, reason, "Reconcile", err.Error())

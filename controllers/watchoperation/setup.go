@@ -18,6 +18,7 @@ import (
 	opsv1alpha1 "github.com/crosswatch-io/crosswatch/api/ops/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
 	"github.com/crosswatch-io/crosswatch/internal/kube/adopt"
+	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
 	operationset "github.com/crosswatch-io/crosswatch/internal/ops/set"
 )
 
@@ -42,7 +43,7 @@ func Setup(mgr ctrl.Manager, c Config) error {
 	all := &backlogs{byOwner: map[string]*backlog{}}
 	c.Options.OnDependencyChange = all.onChange
 	c.Options.Reconciler = func(running *engine.Controller) reconcile.Reconciler {
-		return &reconciler{Config: c, controller: running, backlogs: all}
+		return patch.RequeueStale(&reconciler{Config: c, controller: running, backlogs: all})
 	}
 	return ctrl.NewControllerManagedBy(mgr).
 		Named("enqueue-watchoperation").

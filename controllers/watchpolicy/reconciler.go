@@ -9,8 +9,6 @@ import (
 	"maps"
 	"time"
 
-	"k8s.io/apimachinery/pkg/api/equality"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/util/workqueue"
@@ -27,6 +25,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/engine"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 	"github.com/crosswatch-io/crosswatch/internal/engine/storepolicy"
+	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
 	"github.com/crosswatch-io/crosswatch/internal/shard"
 )
 
@@ -34,9 +33,8 @@ import (
 // +kubebuilder:rbac:groups=crosswatch.io,resources=watchpolicies/status,verbs=patch
 
 const (
-	minRetryDelay      = 100 * time.Millisecond
-	maxRetryDelay      = 30 * time.Second
-	conflictRetryDelay = 500 * time.Millisecond
+	minRetryDelay = 100 * time.Millisecond
+	maxRetryDelay = 30 * time.Second
 )
 
 // watcher applies policies to watches and reports their cache usage.
@@ -78,7 +76,7 @@ func Setup(mgr ctrl.Manager, c client.Client, e *engine.Engine, topology shard.T
 		WithOptions(controller.Options{
 			RateLimiter: workqueue.NewTypedItemExponentialFailureRateLimiter[reconcile.Request](minRetryDelay, maxRetryDelay),
 		}).
-		Complete(&reconciler{client: c, watcher: e, topology: topology, interval: interval})
+		Complete(patch.RequeueStale(&reconciler{client: c, watcher: e, topology: topology, interval: interval}))
 	if err != nil {
 		return fmt.Errorf("cannot set up the WatchPolicy controller: %w", err)
 	}
@@ -98,11 +96,7 @@ func (r *reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 
 	for i := range all.Items {
 		if p := &all.Items[i]; p.Name == req.Name {
-			err := r.updateStatus(ctx, p, r.compiled[p.UID].err)
-			if apierrors.IsConflict(err) { // expected, because every shard writes the status
-				return reconcile.Result{RequeueAfter: conflictRetryDelay}, nil
-			}
-			if err != nil {
+			if err := r.updateStatus(ctx, p, r.compiled[p.UID].err); err != nil {
 				return reconcile.Result{}, err
 			}
 			return reconcile.Result{RequeueAfter: r.interval}, nil
@@ -150,12 +144,5 @@ func (r *reconciler) updateStatus(ctx context.Context, p *v1alpha1.WatchPolicy, 
 	if t.Self == shard.Default {
 		after.Status.SetConditions(condition.WithObservedGeneration(p.Generation))
 	}
-	if equality.Semantic.DeepEqual(p.Status, after.Status) {
-		return nil
-	}
-	patch := client.MergeFromWithOptions(p, client.MergeFromWithOptimisticLock{})
-	if err := r.client.Status().Patch(ctx, after, patch); client.IgnoreNotFound(err) != nil {
-		return fmt.Errorf("cannot write the status of WatchPolicy %q: %w", p.Name, err)
-	}
-	return nil
+	return patch.Status(ctx, r.client, p, after)
 }

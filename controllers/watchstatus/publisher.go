@@ -27,6 +27,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
 	"github.com/crosswatch-io/crosswatch/internal/engine/watch"
+	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
 	"github.com/crosswatch-io/crosswatch/internal/shard"
 )
 
@@ -314,7 +315,7 @@ func (p *Publisher) deleteStale(ctx context.Context, published map[string]*v1alp
 			continue
 		}
 		attempts[name] = p.clock.Now()
-		if err := p.client.Delete(ctx, stale, client.Preconditions{UID: ptr.To(stale.UID)}); client.IgnoreNotFound(err) != nil {
+		if err := p.client.Delete(ctx, stale, client.Preconditions{UID: ptr.To(stale.UID)}); client.IgnoreNotFound(err) != nil && !patch.IsStale(err) {
 			errs = append(errs, fmt.Errorf("cannot delete orphaned DependencyWatchStatus %q: %w", name, err))
 		}
 	}

@@ -25,6 +25,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/history"
 	"github.com/crosswatch-io/crosswatch/internal/kube/adopt"
 	"github.com/crosswatch-io/crosswatch/internal/kube/apply"
+	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
 )
 
 // An applyTask is the apply of one resource. Only send may run on another goroutine.
@@ -99,7 +100,7 @@ func (s *scope) send(ctx context.Context, task *applyTask) {
 	task.request.OptimisticLock = true
 	for attempt := 1; task.err == nil && !s.xrDeleted.Load(); attempt++ {
 		s.sendOnce(ctx, task)
-		if !apierrors.IsConflict(task.err) || apierror.IsWebhookDenial(task.err) || attempt == maxApplyAttempts {
+		if !patch.IsStale(task.err) || attempt == maxApplyAttempts {
 			return
 		}
 		task.request.Live, task.err = s.readLive(ctx, task.resource.Ref, task.request.Resource)

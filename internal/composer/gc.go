@@ -21,6 +21,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/composer/render"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/history"
+	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
 )
 
 // garbageCollect deletes the objects that are no longer desired, if the DeletionGate allows it.
@@ -93,7 +94,7 @@ func (s *scope) remove(ctx context.Context, o *render.Observation) error {
 	}
 	s.out.DeleteNotFound = s.out.DeleteNotFound || apierrors.IsNotFound(err)
 	// In both cases the observed object was already deleted, and a watch event will follow.
-	if apierrors.IsNotFound(err) || apierrors.IsConflict(err) && !apierror.IsWebhookDenial(err) {
+	if apierrors.IsNotFound(err) || patch.IsStale(err) {
 		return nil
 	}
 	return apierror.Stable(err)

@@ -17,8 +17,8 @@ import (
 	extv1alpha1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1alpha1"
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	pkgv1beta1 "github.com/crosswatch-io/crosswatch/api/pkg/v1beta1"
+	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
 	"github.com/crosswatch-io/crosswatch/internal/xpkg"
-	pkgreconcile "github.com/crosswatch-io/crosswatch/internal/xpkg/reconcile"
 )
 
 // +kubebuilder:rbac:groups=pkg.crossplane.io,resources=locks;deploymentruntimeconfigs,verbs=list;watch;create,roleName=crosswatch-package-manager
@@ -90,7 +90,7 @@ func (b Bootstrap) install(ctx context.Context, kind *pkgv1.PackageKind, image s
 	}
 	for _, pkg := range list.Packages() {
 		if existing, err := xpkg.ParseReference(pkg.CommonSpec().Package); err == nil && existing.Repository == ref.Repository {
-			return pkgreconcile.Patch(ctx, b.Client, pkg, func() { pkg.CommonSpec().Package = image })
+			return patch.Object(ctx, b.Client, pkg, func() { pkg.CommonSpec().Package = image })
 		}
 	}
 	_, path, _ := strings.Cut(ref.Repository, "/")

@@ -16,6 +16,7 @@ import (
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/function"
+	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
 	pkgreconcile "github.com/crosswatch-io/crosswatch/internal/xpkg/reconcile"
 )
 
@@ -49,7 +50,7 @@ func (r *reconciler) setState(ctx context.Context, pkg pkgv1.Package, state pkgv
 		if revision.CommonSpec().DesiredState == state {
 			continue
 		}
-		if err := pkgreconcile.Patch(ctx, r.Client, revision, func() { revision.CommonSpec().DesiredState = state }); err != nil {
+		if err := patch.Object(ctx, r.Client, revision, func() { revision.CommonSpec().DesiredState = state }); err != nil {
 			return fmt.Errorf("cannot set %s to %s: %w", describe(revision), state, err)
 		}
 		pkgreconcile.Event(r.Events, pkg, corev1.EventTypeNormal, ReasonTransition, fmt.Sprintf("Set %s to %s", describe(revision), state))
@@ -67,8 +68,7 @@ func (r *reconciler) prune(ctx context.Context, pkg pkgv1.Package, current pkgv1
 		// The preconditions protect a revision that was activated concurrently.
 		observed := client.Preconditions{UID: ptr.To(revision.GetUID()), ResourceVersion: ptr.To(revision.GetResourceVersion())}
 		if err := r.Client.Delete(ctx, revision, observed); client.IgnoreNotFound(err) != nil {
-			// A Usage denies deletion with a conflict, which must not suppress the status update.
-			return 0, fmt.Errorf("cannot delete %s: %s", describe(revision), apierror.Text(err))
+			return 0, fmt.Errorf("cannot delete %s: %w", describe(revision), apierror.Stable(err))
 		}
 		pkgreconcile.Event(r.Events, pkg, corev1.EventTypeNormal, ReasonGarbageCollect, "Deleted "+describe(revision))
 	}

@@ -11,13 +11,13 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
+	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
 	"github.com/crosswatch-io/crosswatch/internal/xpkg"
 	pkgreconcile "github.com/crosswatch-io/crosswatch/internal/xpkg/reconcile"
 )
@@ -48,10 +48,10 @@ func (r *reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 	if !pkgreconcile.SyncPaused(pkg, &pkg.CommonStatus().ConditionedStatus) {
 		delay, err = r.sync(ctx, pkg)
 	}
-	if apierrors.IsConflict(err) {
-		return reconcile.Result{RequeueAfter: time.Second}, nil
+	if patch.IsStale(err) {
+		return reconcile.Result{}, err
 	}
-	if err := errors.Join(err, pkgreconcile.PatchStatus(ctx, r.Client, before, pkg)); err != nil {
+	if err := errors.Join(err, patch.Status(ctx, r.Client, before, pkg)); err != nil {
 		return reconcile.Result{}, err
 	}
 	return reconcile.Result{RequeueAfter: delay}, nil

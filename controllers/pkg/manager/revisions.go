@@ -13,6 +13,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/util/validation"
@@ -22,6 +23,7 @@ import (
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	"github.com/crosswatch-io/crosswatch/internal/kube/adopt"
+	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
 	pkgreconcile "github.com/crosswatch-io/crosswatch/internal/xpkg/reconcile"
 )
 
@@ -77,7 +79,7 @@ func (r *reconciler) adopt(ctx context.Context, pkg pkgv1.Package, revision pkgv
 			return err
 		}
 	}
-	return pkgreconcile.Patch(ctx, r.Client, revision, func() { setParent(revision, pkg) })
+	return patch.Object(ctx, r.Client, revision, func() { setParent(revision, pkg) })
 }
 
 func setParent(revision pkgv1.Revision, pkg pkgv1.Package) {
@@ -140,7 +142,7 @@ func (r *reconciler) ensureRevision(
 	if current == nil {
 		return r.createRevision(ctx, pkg, revisions, digest)
 	}
-	err := pkgreconcile.Patch(ctx, r.Client, current, func() { configure(current, pkg, without(revisions, current), digest) })
+	err := patch.Object(ctx, r.Client, current, func() { configure(current, pkg, without(revisions, current), digest) })
 	if err != nil {
 		return nil, fmt.Errorf("cannot update %s: %w", describe(current), err)
 	}
@@ -160,7 +162,14 @@ func (r *reconciler) createRevision(ctx context.Context, pkg pkgv1.Package, othe
 			revision.CommonSpec().DesiredState = pkgv1.RevisionInactive
 		}
 	}
-	if err := r.Client.Create(ctx, revision); err != nil {
+	err := r.Client.Create(ctx, revision)
+	if apierrors.IsAlreadyExists(err) {
+		// The name can also be taken by a revision that is being deleted, which must be reported.
+		if live, listErr := listRevisions(ctx, r.Live, pkg); listErr == nil && named(live, revision.GetName()) != nil {
+			err = patch.MarkStale(err)
+		}
+	}
+	if err != nil {
 		return nil, fmt.Errorf("cannot create %s: %w", describe(revision), err)
 	}
 	pkgreconcile.Event(r.Events, pkg, corev1.EventTypeNormal, ReasonInstall, "Created "+describe(revision))

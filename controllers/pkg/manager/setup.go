@@ -17,6 +17,7 @@ import (
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	pkgv1beta1 "github.com/crosswatch-io/crosswatch/api/pkg/v1beta1"
 	"github.com/crosswatch-io/crosswatch/internal/kube/adopt"
+	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
 	pkgreconcile "github.com/crosswatch-io/crosswatch/internal/xpkg/reconcile"
 )
 
@@ -51,7 +52,7 @@ func Setup(mgr ctrl.Manager, c Config) error {
 		Watches(c.Kind.NewRevision(), adopt.EnqueueByLabel(pkgv1.LabelParentPackage)).
 		Watches(&pkgv1beta1.ImageConfig{}, handler.EnqueueRequestsFromMapFunc(r.allPackages)).
 		WithOptions(pkgreconcile.Options()).
-		Complete(r)
+		Complete(patch.RequeueStale(r))
 }
 
 func (r *reconciler) allPackages(ctx context.Context, _ client.Object) []reconcile.Request {

@@ -9,11 +9,11 @@ import (
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
+	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
 	"github.com/crosswatch-io/crosswatch/internal/xpkg"
 	pkgreconcile "github.com/crosswatch-io/crosswatch/internal/xpkg/reconcile"
 )
@@ -42,7 +42,7 @@ const developmentIgnored = "the annotation " + pkgv1.AnnotationRuntime + " is ig
 // reportFailure reports why the package's spec is not installed, and returns err. Healthy continues
 // to describe the revision that was installed before.
 func (r *reconciler) reportFailure(pkg pkgv1.Package, revisions []pkgv1.Revision, reason string, err error) error {
-	if apierrors.IsConflict(err) || errors.Is(err, context.Canceled) {
+	if patch.IsStale(err) || errors.Is(err, context.Canceled) {
 		return err
 	}
 	status := pkg.CommonStatus()

@@ -19,6 +19,7 @@ import (
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/event"
+	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
 	pkggraph "github.com/crosswatch-io/crosswatch/internal/xpkg/graph"
 )
 
@@ -58,10 +59,14 @@ func (r *dependencyReconciler) Reconcile(ctx context.Context, req reconcile.Requ
 	var problem string
 	if !s.isSatisfied(source) {
 		if problem = s.blocker(source, r.Upgrades); problem == "" {
-			if err = r.resolve(ctx, s, source); err != nil {
-				problem = err.Error()
-			}
+			err = r.resolve(ctx, s, source)
 		}
+	}
+	if patch.IsStale(err) {
+		return reconcile.Result{}, err
+	}
+	if err != nil {
+		problem = err.Error()
 	}
 	if problem != "" {
 		problem = fmt.Sprintf("%s. Required by %s", problem, s.Requirements(source))
@@ -132,7 +137,7 @@ func (r *dependencyReconciler) install(ctx context.Context, live *state, image s
 		return fmt.Errorf("%s already exists with another source; change its spec.package, or install %s under another name", describe(p), image)
 	}
 	if err := r.Client.Create(ctx, p); err != nil {
-		return fmt.Errorf("cannot create %s: %w", describe(p), apierror.Stable(err))
+		return fmt.Errorf("cannot create %s: %w", describe(p), patch.MarkStale(apierror.Stable(err)))
 	}
 	event.Record(r.Events, p, corev1.EventTypeNormal, ReasonResolveDependencies, "Install", "Installed as a dependency of "+dependency.Dependent)
 	return nil
@@ -141,7 +146,7 @@ func (r *dependencyReconciler) install(ctx context.Context, live *state, image s
 func (r *dependencyReconciler) upgrade(ctx context.Context, p pkgv1.Package, image string, requirements pkggraph.Requirements) error {
 	before := p.DeepCopyObject().(pkgv1.Package)
 	p.CommonSpec().Package = image
-	if err := r.Client.Patch(ctx, p, client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{})); err != nil {
+	if err := patch.Changes(ctx, r.Client, before, p); err != nil {
 		return fmt.Errorf("cannot change %s to %s: %w", describe(p), image, apierror.Stable(err))
 	}
 	note := fmt.Sprintf("Changed from %s to %s to satisfy %s", before.CommonSpec().Package, image, requirements)

@@ -9,14 +9,13 @@ import (
 	"slices"
 	"strings"
 
-	"k8s.io/apimachinery/pkg/api/equality"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	pkgv1beta1 "github.com/crosswatch-io/crosswatch/api/pkg/v1beta1"
+	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
 	pkggraph "github.com/crosswatch-io/crosswatch/internal/xpkg/graph"
 	pkglock "github.com/crosswatch-io/crosswatch/internal/xpkg/lock"
 )
@@ -33,15 +32,10 @@ func (r *lockReconciler) Reconcile(ctx context.Context, _ reconcile.Request) (re
 	if err := r.Client.Get(ctx, lockKey, lock); err != nil {
 		return reconcile.Result{}, client.IgnoreNotFound(err)
 	}
-	err := r.prune(ctx, lock)
-	if err == nil {
-		err = r.updateStatus(ctx, lock)
-	}
-	// After a conflict, the event for the newer Lock causes another reconcile.
-	if client.IgnoreNotFound(err) != nil && !apierrors.IsConflict(err) {
+	if err := r.prune(ctx, lock); err != nil {
 		return reconcile.Result{}, fmt.Errorf("cannot update the Lock: %w", err)
 	}
-	return reconcile.Result{}, nil
+	return reconcile.Result{}, r.updateStatus(ctx, lock)
 }
 
 // prune removes the entries of revisions that no longer exist, as after a restore or a forced
@@ -66,10 +60,7 @@ func (r *lockReconciler) prune(ctx context.Context, lock *pkgv1beta1.Lock) error
 	} else if lock.DeletionTimestamp == nil {
 		controllerutil.AddFinalizer(lock, pkgv1beta1.FinalizerLock)
 	}
-	if equality.Semantic.DeepEqual(before, lock) {
-		return nil
-	}
-	return r.Client.Patch(ctx, lock, client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{}))
+	return patch.Changes(ctx, r.Client, before, lock)
 }
 
 func (r *lockReconciler) updateStatus(ctx context.Context, lock *pkgv1beta1.Lock) error {
@@ -79,10 +70,7 @@ func (r *lockReconciler) updateStatus(ctx context.Context, lock *pkgv1beta1.Lock
 	}
 	before := lock.DeepCopy()
 	setResolved(lock, graph, r.results.snapshot())
-	if equality.Semantic.DeepEqual(before.Status, lock.Status) {
-		return nil
-	}
-	return r.Client.Status().Patch(ctx, lock, client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{}))
+	return patch.Status(ctx, r.Client, before, lock)
 }
 
 // setResolved sets the Resolved condition from the graph and the problems of its sources.

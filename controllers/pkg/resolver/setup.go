@@ -28,6 +28,7 @@ import (
 
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	pkgv1beta1 "github.com/crosswatch-io/crosswatch/api/pkg/v1beta1"
+	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
 	"github.com/crosswatch-io/crosswatch/internal/xpkg"
 )
 
@@ -82,7 +83,11 @@ func Setup(mgr ctrl.Manager, c Config) error {
 		locks.Watches(kind.NewRevision(), enqueueLock, builder.WithPredicates(predicate.GenerationChangedPredicate{}))
 		dependencies.Watches(kind.NewPackage(), enqueueSources)
 	}
-	if err := errors.Join(locks.Complete(&lockReconciler{Config: c, results: results}), dependencies.Complete(r)); err != nil {
+	err := errors.Join(
+		locks.Complete(patch.RequeueStale(&lockReconciler{Config: c, results: results})),
+		dependencies.Complete(patch.RequeueStale(r)),
+	)
+	if err != nil {
 		return fmt.Errorf("cannot set up the dependency resolver: %w", err)
 	}
 	return nil

@@ -27,6 +27,7 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	extv1alpha1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1alpha1"
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
+	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
 	"github.com/crosswatch-io/crosswatch/internal/shard"
 	"github.com/crosswatch-io/crosswatch/internal/xpkg"
 	pkgreconcile "github.com/crosswatch-io/crosswatch/internal/xpkg/reconcile"
@@ -180,19 +181,19 @@ func (e *establisher) write(ctx context.Context, writer client.Writer, t *target
 		if t.outdated = isOwnedBy(live, metav1.GetControllerOfNoCopy(e.revision).UID); !t.outdated {
 			return nil
 		}
-		return pkgreconcile.Patch(ctx, writer, live, func() { live.SetOwnerReferences(owners(live, e.revision)) })
+		return patch.Object(ctx, writer, live, func() { live.SetOwnerReferences(owners(live, e.revision)) })
 	}
 	if err := e.prepare(ctx, desired, live); err != nil {
 		return err
 	}
 	switch {
 	case !exists:
-		err = writer.Create(ctx, desired)
+		err = patch.MarkStale(writer.Create(ctx, desired))
 		t.ref.UID, t.absent = ptr.To(desired.GetUID()), err == nil
 	case isUpToDate(desired, live):
 		t.outdated = false
 	default:
-		err = writer.Update(ctx, desired)
+		err = patch.MarkStale(writer.Update(ctx, desired))
 		t.outdated = !sameContent(desired, live)
 	}
 	t.generation = max(desired.GetGeneration(), live.GetGeneration())
@@ -284,6 +285,5 @@ func withRequestSlot(ctx context.Context, do func() error) error {
 		return err
 	}
 	defer requestSlots.Release(1)
-	isRace := func(err error) bool { return apierrors.IsConflict(err) || apierrors.IsAlreadyExists(err) }
-	return retry.OnError(retry.DefaultRetry, isRace, do)
+	return retry.OnError(retry.DefaultRetry, patch.IsStale, do)
 }

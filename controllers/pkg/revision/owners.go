@@ -18,6 +18,7 @@ import (
 
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	"github.com/crosswatch-io/crosswatch/internal/kube/adopt"
+	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
 	pkgreconcile "github.com/crosswatch-io/crosswatch/internal/xpkg/reconcile"
 )
 
@@ -107,7 +108,7 @@ func (e *establisher) release(ctx context.Context) error {
 		object := &metav1.PartialObjectMetadata{TypeMeta: metav1.TypeMeta{APIVersion: ref.APIVersion, Kind: ref.Kind}}
 		err := e.Live.Get(ctx, client.ObjectKey{Name: ref.Name}, object)
 		if err == nil && needsRelease(object, e.revision) {
-			err = pkgreconcile.Patch(ctx, e.Client, object, func() { object.OwnerReferences = owners(object, e.revision) })
+			err = patch.Object(ctx, e.Client, object, func() { object.OwnerReferences = owners(object, e.revision) })
 		}
 		if client.IgnoreNotFound(err) != nil && !meta.IsNoMatchError(err) {
 			return fmt.Errorf("cannot release %s %q: %w", ref.Kind, ref.Name, err)

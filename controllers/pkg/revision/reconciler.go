@@ -15,7 +15,6 @@ import (
 
 	"github.com/Masterminds/semver/v3"
 	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/utils/ptr"
@@ -29,6 +28,7 @@ import (
 	pkgv1beta1 "github.com/crosswatch-io/crosswatch/api/pkg/v1beta1"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/event"
+	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
 	"github.com/crosswatch-io/crosswatch/internal/xpkg"
 	pkglock "github.com/crosswatch-io/crosswatch/internal/xpkg/lock"
 	pkgreconcile "github.com/crosswatch-io/crosswatch/internal/xpkg/reconcile"
@@ -69,13 +69,13 @@ func (r *reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 	// The status is built separately, because a metadata patch overwrites the revision.
 	status := revision.CommonStatus().DeepCopy()
 	err := r.sync(ctx, revision, status)
-	if apierrors.IsConflict(err) {
-		return reconcile.Result{RequeueAfter: time.Second}, nil
+	if patch.IsStale(err) {
+		return reconcile.Result{}, err
 	}
 	before := pkgreconcile.Copy(revision)
 	*revision.CommonStatus() = *status
 	// A terminal error from sync must not prevent the retry of a failed status update.
-	if err := cmp.Or(pkgreconcile.PatchStatus(ctx, r.Client, before, revision), err); err != nil {
+	if err := cmp.Or(patch.Status(ctx, r.Client, before, revision), err); err != nil {
 		return reconcile.Result{}, err
 	}
 	return reconcile.Result{RequeueAfter: r.syncs.untilResync(req.Name, r.Clock.Now())}, nil
@@ -100,7 +100,7 @@ func (r *reconciler) finalize(ctx context.Context, revision pkgv1.Revision) erro
 	if err := errors.Join(r.Lock.Leave(ctx, revision.GetName()), r.retainObjects(ctx, revision)); err != nil {
 		return err
 	}
-	return client.IgnoreNotFound(pkgreconcile.Patch(ctx, r.Client, revision, func() {
+	return client.IgnoreNotFound(patch.Object(ctx, r.Client, revision, func() {
 		controllerutil.RemoveFinalizer(revision, pkgv1.FinalizerRevision)
 	}))
 }
@@ -111,7 +111,7 @@ func (r *reconciler) deactivate(ctx context.Context, revision pkgv1.Revision) er
 		return nil, r.newEstablisher(revision, nil).release(ctx)
 	})
 	err = errors.Join(err, r.Lock.Leave(ctx, revision.GetName()))
-	if err != nil && !apierrors.IsConflict(err) {
+	if err != nil && !patch.IsStale(err) {
 		pkgreconcile.Event(r.Events, revision, corev1.EventTypeWarning, ReasonDeactivate, apierror.Text(err))
 	}
 	return err
@@ -136,7 +136,7 @@ func (r *reconciler) install(ctx context.Context, revision pkgv1.Revision, statu
 	case err != nil:
 		return r.fail(revision, status, ReasonParse, err)
 	}
-	if err := pkgreconcile.Patch(ctx, r.Client, revision, func() { setMetadata(revision, content.Meta) }); err != nil {
+	if err := patch.Object(ctx, r.Client, revision, func() { setMetadata(revision, content.Meta) }); err != nil {
 		return r.fail(revision, status, ReasonParse, fmt.Errorf("cannot copy the package's labels and annotations: %w", err))
 	}
 	reportImage(status, content)
@@ -256,7 +256,7 @@ func (r *reconciler) establish(ctx context.Context, revision pkgv1.Revision, sta
 
 // fail reports err, unless it is nil or transient, and returns it.
 func (r *reconciler) fail(revision pkgv1.Revision, status *pkgv1.RevisionStatus, reason string, err error) error {
-	if err == nil || apierrors.IsConflict(err) || errors.Is(err, context.Canceled) {
+	if err == nil || patch.IsStale(err) || errors.Is(err, context.Canceled) {
 		return err
 	}
 	c := commonv1.False(commonv1.TypeRevisionHealthy, commonv1.ReasonUnhealthyPackageRevision, event.Truncate(apierror.Text(err), maxMessage))

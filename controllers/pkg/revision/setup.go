@@ -20,6 +20,7 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	pkgv1beta1 "github.com/crosswatch-io/crosswatch/api/pkg/v1beta1"
+	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
 	pkglock "github.com/crosswatch-io/crosswatch/internal/xpkg/lock"
 	pkgreconcile "github.com/crosswatch-io/crosswatch/internal/xpkg/reconcile"
 )
@@ -68,7 +69,7 @@ func Setup(mgr ctrl.Manager, c Config) error {
 	if c.Kind == pkgv1.Configurations {
 		b = b.Watches(&v1.CompositeResourceDefinition{}, r.enqueueIf(waitsForXRD))
 	}
-	return b.Complete(r)
+	return b.Complete(patch.RequeueStale(r))
 }
 
 // enqueueIf enqueues the revisions that a changed object affects, except for inactive ones.

@@ -19,6 +19,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
+	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
 	pkgreconcile "github.com/crosswatch-io/crosswatch/internal/xpkg/reconcile"
 )
 
@@ -145,5 +146,5 @@ func (e *establisher) renewCABundle(ctx context.Context, ref pkgv1.ObjectReferen
 	if err := e.server.configure(desired, live); err != nil || sameContent(desired, live) {
 		return err
 	}
-	return e.Client.Update(ctx, desired)
+	return patch.MarkStale(e.Client.Update(ctx, desired))
 }

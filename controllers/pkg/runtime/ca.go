@@ -19,6 +19,7 @@ import (
 
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	"github.com/crosswatch-io/crosswatch/internal/function"
+	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
 	"github.com/crosswatch-io/crosswatch/internal/pki"
 )
 
@@ -50,7 +51,7 @@ func (r *caReconciler) setupWithManager(mgr ctrl.Manager) error {
 			return singletonRequest(ctx, secret)
 		})).
 		WithOptions(opts).
-		Complete(r)
+		Complete(patch.RequeueStale(r))
 }
 
 // singletonRequest maps every object to the same request.

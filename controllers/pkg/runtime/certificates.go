@@ -26,6 +26,7 @@ import (
 
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	"github.com/crosswatch-io/crosswatch/internal/kube/adopt"
+	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
 	"github.com/crosswatch-io/crosswatch/internal/pki"
 )
 
@@ -235,7 +236,7 @@ func (c *certificateManager) write(ctx context.Context, secret *corev1.Secret) e
 		err = c.client.Update(ctx, secret)
 	}
 	if err != nil {
-		return fmt.Errorf("cannot write Secret %q in namespace %q: %w", secret.Name, secret.Namespace, err)
+		return fmt.Errorf("cannot write Secret %q in namespace %q: %w", secret.Name, secret.Namespace, patch.MarkStale(err))
 	}
 	return nil
 }

@@ -10,7 +10,6 @@ import (
 	"fmt"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -24,6 +23,7 @@ import (
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/kube/apply"
+	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
 )
 
 // +kubebuilder:rbac:groups=apps,namespace=crosswatch-system,resources=deployments,verbs=get;list;watch;create;patch;delete
@@ -117,10 +117,7 @@ func applierKey(kind *pkgv1.PackageKind, name string) types.UID {
 
 // patch writes the difference between the objects, if there is one.
 func (o *objectManager) patch(ctx context.Context, before, after client.Object) error {
-	if equality.Semantic.DeepEqual(before, after) {
-		return nil
-	}
-	if err := o.client.Patch(ctx, after, client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{})); err != nil {
+	if err := patch.Changes(ctx, o.client, before, after); err != nil {
 		return fmt.Errorf("cannot update %s: %w", describe(after), err)
 	}
 	return nil

@@ -13,7 +13,6 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/validation"
 	"k8s.io/client-go/tools/events"
@@ -27,6 +26,7 @@ import (
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/function"
+	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
 	pkgreconcile "github.com/crosswatch-io/crosswatch/internal/xpkg/reconcile"
 )
 
@@ -74,9 +74,6 @@ func (r *runtimeReconciler) Reconcile(ctx context.Context, req reconcile.Request
 			step = r.reconcileActive
 		}
 		wait, err := step(ctx, parent)
-		if apierrors.IsConflict(err) {
-			wait, err = conflictRetryDelay, nil
-		}
 		failures = errors.Join(failures, err, r.writeStatus(ctx, cached, parent.revision))
 		result.RequeueAfter = sooner(result.RequeueAfter, wait)
 	}
@@ -118,7 +115,7 @@ func (r *runtimeReconciler) reconcileActive(ctx context.Context, parent owner) (
 	case errors.Is(err, errNoConfig):
 		r.reportFailure(parent.revision, err.Error())
 		return certs.renewAfter, nil // Creating the config enqueues the package.
-	case err != nil && !apierrors.IsConflict(err):
+	case err != nil && !patch.IsStale(err):
 		r.reportFailure(parent.revision, apierror.Text(err))
 	}
 	return certs.renewAfter, err
@@ -303,5 +300,5 @@ func (r *runtimeReconciler) writeStatus(ctx context.Context, before, revision pk
 	if previous.Status != corev1.ConditionTrue && status.GetCondition(commonv1.TypeRuntimeHealthy).Status == corev1.ConditionTrue {
 		pkgreconcile.Event(r.events, revision, corev1.EventTypeNormal, ReasonSync, "The package's runtime is healthy")
 	}
-	return pkgreconcile.PatchStatus(ctx, r.client, before, revision)
+	return patch.Status(ctx, r.client, before, revision)
 }

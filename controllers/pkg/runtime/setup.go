@@ -26,8 +26,6 @@ import (
 const (
 	minRetryDelay = 100 * time.Millisecond
 	maxRetryDelay = 30 * time.Second
-	// conflictRetryDelay is needed because not every change to a shared object triggers a reconcile.
-	conflictRetryDelay = time.Second
 )
 
 // Config holds the dependencies of the controllers. All fields except the last two are required.

@@ -23,6 +23,7 @@ import (
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	"github.com/crosswatch-io/crosswatch/api/pkg/v1beta1"
 	"github.com/crosswatch-io/crosswatch/internal/kube/adopt"
+	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
 )
 
 func (r *runtimeReconciler) setupWithManager(mgr ctrl.Manager) error {
@@ -47,7 +48,7 @@ func (r *runtimeReconciler) setupWithManager(mgr ctrl.Manager) error {
 			return ok && mrd.IsActive()
 		})))
 	}
-	return b.WithOptions(options()).Complete(r)
+	return b.WithOptions(options()).Complete(patch.RequeueStale(r))
 }
 
 // sharedAccountChanged ignores changes of labels and annotations. Otherwise two configs that set

@@ -17,6 +17,7 @@ import (
 
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
+	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
 )
 
 // A BudgetStore provides access to the DeletionBudget of one XRD.
@@ -53,15 +54,15 @@ func (s *apiStore) Update(ctx context.Context, change func(*v1alpha1.DeletionBud
 	// NotFound is an error here: a starting API server returns it for kinds that it does not serve yet.
 	err := retry.RetryOnConflict(retry.DefaultRetry, func() error {
 		budget := &v1alpha1.DeletionBudget{}
-		if err := s.live.Get(ctx, s.key, budget); err != nil || !change(budget) {
-			return err
+		if err := s.live.Get(ctx, s.key, budget); err != nil {
+			return fmt.Errorf("cannot get DeletionBudget %q: %w", s.key.Name, apierror.Stable(err))
 		}
-		return s.cached.Status().Update(ctx, budget)
+		if !change(budget) {
+			return nil
+		}
+		return patch.ReplaceStatus(ctx, s.cached, budget)
 	})
-	if err != nil {
-		return true, fmt.Errorf("cannot update DeletionBudget %q: %w", s.key.Name, apierror.Stable(err))
-	}
-	return true, nil
+	return true, err
 }
 
 const holdIDLength = 10

@@ -14,6 +14,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/handler"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+
+	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
 )
 
 // SetController replaces the object's controller reference in memory. Other owners remain.
@@ -30,7 +32,7 @@ func SetController(object metav1.Object, controller metav1.OwnerReference) {
 // Object writes the controller reference, which replaces any other, and updates object from the
 // response. It returns a conflict error if the object has changed since it was read.
 func Object(ctx context.Context, c client.Client, object client.Object, controller metav1.OwnerReference) error {
-	return patch(ctx, c, object, controller, object.GetManagedFields())
+	return write(ctx, c, object, controller, object.GetManagedFields())
 }
 
 // Applied is like Object, for an object that manager maintains with server-side apply. The object
@@ -54,14 +56,14 @@ func Applied(ctx context.Context, c client.Client, object client.Object, control
 			APIVersion: gvk.GroupVersion().String(), FieldsType: "FieldsV1", FieldsV1: metav1.NewFieldsV1(`{"f:metadata":{"f:ownerReferences":{}}}`),
 		}}
 	}
-	return patch(ctx, c, object, controller, entries)
+	return write(ctx, c, object, controller, entries)
 }
 
-func patch(ctx context.Context, c client.Client, object client.Object, controller metav1.OwnerReference, entries []metav1.ManagedFieldsEntry) error {
-	before := object.DeepCopyObject().(client.Object)
-	SetController(object, controller)
-	object.SetManagedFields(entries)
-	return c.Patch(ctx, object, client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{}))
+func write(ctx context.Context, c client.Client, object client.Object, controller metav1.OwnerReference, entries []metav1.ManagedFieldsEntry) error {
+	return patch.Object(ctx, c, object, func() {
+		SetController(object, controller)
+		object.SetManagedFields(entries)
+	})
 }
 
 // EnqueueByLabel enqueues the cluster-scoped owner that an object's label names. Unlike a watch by

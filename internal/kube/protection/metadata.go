@@ -8,11 +8,12 @@ import (
 
 	"k8s.io/apimachinery/pkg/api/equality"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/metadata"
 	"k8s.io/client-go/util/retry"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/crosswatch-io/crosswatch/api/protection/v1beta1"
+	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
 )
 
 // IsLabeled reports whether the API server calls the Usage webhook for the object.
@@ -33,12 +34,11 @@ func UpdateMetadata(ctx context.Context, c metadata.ResourceInterface, name stri
 		if equality.Semantic.DeepEqual(before, obj) {
 			return nil
 		}
-		patch := client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{})
-		data, err := patch.Data(obj)
+		data, err := patch.From(before).Data(obj)
 		if err != nil {
 			return err
 		}
-		obj, err = c.Patch(ctx, name, patch.Type(), data, metav1.PatchOptions{FieldManager: FieldManager})
+		obj, err = c.Patch(ctx, name, types.MergePatchType, data, metav1.PatchOptions{FieldManager: FieldManager})
 		return err
 	})
 	return obj, err

@@ -7,19 +7,18 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	opsv1alpha1 "github.com/crosswatch-io/crosswatch/api/ops/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/event"
+	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
 )
 
 // maxRunningRefs bounds the size of the owner's status.
@@ -72,18 +71,13 @@ func (s *Set) summarize() {
 // Commit ends a reconcile whose error, if any, is failure. It writes the status if that changed, and
 // then prunes the history. In this order, no Operation is deleted before its times are stored.
 //
-// Commit returns only its own errors. It ignores a conflict: the caller must watch the owner,
-// including its status.
+// Commit returns only its own errors. If the owner is stale, it prunes nothing.
 func (s *Set) Commit(ctx context.Context, failure error) error {
 	s.summarize()
 	s.setSynced(failure)
 	if !equality.Semantic.DeepEqual(s.stored, s.owner) {
-		err := s.clients.Client.Status().Update(ctx, s.owner)
-		if apierrors.IsConflict(err) || apierrors.IsNotFound(err) {
-			return nil
-		}
-		if err != nil {
-			return fmt.Errorf("cannot update the status of %s %q: %w", s.kind, s.owner.GetName(), err)
+		if err := patch.ReplaceStatus(ctx, s.clients.Client, s.owner); err != nil {
+			return err
 		}
 	}
 	if s.IsPaused() {
@@ -99,6 +93,8 @@ func (s *Set) setSynced(failure error) {
 	switch {
 	case s.IsPaused():
 		synced = commonv1.False(commonv1.TypeSynced, commonv1.ReasonReconcilePaused, "remove the annotation "+v1.AnnotationPaused+" to resume")
+	case patch.IsStale(failure):
+		return
 	case failure != nil:
 		synced = commonv1.False(commonv1.TypeSynced, commonv1.ReasonReconcileError, failure.Error())
 	}
@@ -109,7 +105,7 @@ func (s *Set) setSynced(failure error) {
 }
 
 func (s *Set) warn(err error) {
-	if failure, ok := errors.AsType[failureError](err); ok {
+	if failure, ok := errors.AsType[failureError](err); ok && !patch.IsStale(err) {
 		event.Record(s.clients.Events, s.owner, corev1.EventTypeWarning, failure.reason, "Reconcile", err.Error())
 	}
 }

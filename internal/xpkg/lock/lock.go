@@ -15,7 +15,6 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/equality"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/client-go/util/retry"
 	"k8s.io/utils/ptr"
@@ -23,6 +22,7 @@ import (
 
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	pkgv1beta1 "github.com/crosswatch-io/crosswatch/api/pkg/v1beta1"
+	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
 	pkggraph "github.com/crosswatch-io/crosswatch/internal/xpkg/graph"
 )
 
@@ -90,8 +90,7 @@ func (l *Lock) Leave(ctx context.Context, revision string) error {
 // update applies edit to the live Lock and writes it if its entries changed.
 func (l *Lock) update(ctx context.Context, edit func(*pkgv1beta1.Lock) error) (*pkgv1beta1.Lock, error) {
 	var lock *pkgv1beta1.Lock
-	isRace := func(err error) bool { return apierrors.IsConflict(err) || apierrors.IsAlreadyExists(err) }
-	err := retry.OnError(conflictBackoff, isRace, func() error {
+	err := retry.OnError(conflictBackoff, patch.IsStale, func() error {
 		before := &pkgv1beta1.Lock{}
 		if err := l.live.Get(ctx, lockKey, before); client.IgnoreNotFound(err) != nil {
 			return err
@@ -102,9 +101,9 @@ func (l *Lock) update(ctx context.Context, edit func(*pkgv1beta1.Lock) error) (*
 		}
 		if lock.UID == "" {
 			lock.Name = pkgv1beta1.LockName
-			return l.client.Create(ctx, lock)
+			return patch.MarkStale(l.client.Create(ctx, lock))
 		}
-		return l.client.Patch(ctx, lock, client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{}))
+		return patch.Changes(ctx, l.client, before, lock)
 	})
 	// retry.OnError can return nil when the context is canceled.
 	if err = cmp.Or(err, ctx.Err()); err != nil {

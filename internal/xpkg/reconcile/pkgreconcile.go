@@ -13,8 +13,6 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/api/equality"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/util/workqueue"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -91,30 +89,6 @@ func CurrentCondition(revision pkgv1.Revision, conditionType string) commonv1.Co
 
 // Copy returns a deep copy of the object.
 func Copy[T client.Object](object T) T { return object.DeepCopyObject().(T) }
-
-// Patch calls mutate and writes the changes that it made to the object, if there are any. It returns
-// a conflict error if the object is stale.
-func Patch(ctx context.Context, c client.Writer, object client.Object, mutate func()) error {
-	before := Copy(object)
-	mutate()
-	if equality.Semantic.DeepEqual(before, object) {
-		return nil
-	}
-	return c.Patch(ctx, object, client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{}))
-}
-
-// PatchStatus writes the status of after if it differs from before. It ignores conflicts, because
-// the conflicting change triggers another reconcile.
-func PatchStatus(ctx context.Context, c client.StatusClient, before, after client.Object) error {
-	if equality.Semantic.DeepEqual(before, after) {
-		return nil
-	}
-	err := c.Status().Patch(ctx, after, client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{}))
-	if client.IgnoreNotFound(err) == nil || apierrors.IsConflict(err) {
-		return nil
-	}
-	return fmt.Errorf("cannot update the status of %q: %w", after.GetName(), err)
-}
 
 // Event records an event whose reason also names the action.
 func Event(recorder event.Recorder, object client.Object, eventType, reason, note string) {
