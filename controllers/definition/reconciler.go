@@ -144,7 +144,7 @@ func (r *reconciler) sync(ctx context.Context, xrd *v1.CompositeResourceDefiniti
 	}
 	result, err := r.establish(ctx, xrs)
 	offerResult, offerErr := r.offer(ctx, xrd)
-	return cmp.Or(result, offerResult), errors.Join(err, offerErr)
+	return cmp.Or(result, offerResult), errors.Join(err, offerErr, r.releaseOrphans(ctx, xrs))
 }
 
 // writeStatus patches the status if it changed. The optimistic lock prevents overwriting newer

@@ -61,6 +61,7 @@ func Setup(mgr ctrl.Manager, c Config, kindChanged func(crd schema.GroupResource
 		Named("definition").
 		For(&v1.CompositeResourceDefinition{}).
 		WatchesMetadata(&extv1.CustomResourceDefinition{}, handler.EnqueueRequestsFromMapFunc(onCRD)).
+		Watches(&v1.Composition{}, handler.EnqueueRequestsFromMapFunc(mapOrphanToXRD)).
 		WithOptions(controller.Options{MaxConcurrentReconciles: concurrency, RateLimiter: rateLimiter()}).
 		Complete(patch.RequeueStale(r))
 	if err != nil {

@@ -103,7 +103,7 @@ func (r *reconciler) deleteKind(ctx context.Context, k *kind) (reconcile.Result,
 	// enqueues this XRD, which lists the objects again.
 	r.engine.Remove(k.id())
 	if crd.DeletionTimestamp == nil {
-		return reconcile.Result{}, r.deleteCRD(ctx, crd)
+		return reconcile.Result{}, r.deleteCRD(ctx, k)
 	}
 	return reconcile.Result{RequeueAfter: maxTerminationRecheck}, nil
 }
@@ -171,7 +171,11 @@ func (r *reconciler) serveStorageVersion(ctx context.Context, crd *extv1.CustomR
 }
 
 // deleteCRD sends no resourceVersion, by which the admission policy recognizes the garbage collector.
-func (r *reconciler) deleteCRD(ctx context.Context, crd *extv1.CustomResourceDefinition) error {
+func (r *reconciler) deleteCRD(ctx context.Context, k *kind) error {
+	if err := r.releaseAll(ctx, k); err != nil {
+		return err
+	}
+	crd := k.crd
 	err := r.client.Delete(ctx, crd, client.Preconditions{UID: ptr.To(crd.UID)})
 	if client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("cannot delete CRD %q: %w", crd.Name, err)

@@ -263,6 +263,45 @@ func TestDeletedConfigurationKeepsWhatItsXRsUse(t *testing.T) {
 	}
 }
 
+// X10. Crossplane keeps the Compositions of an orphan-deleted package.
+func TestDeletedXRDKeepsOrphanedCompositions(t *testing.T) {
+	t.Parallel()
+	for name, xrdFirst := range map[string]bool{"PackageFirst": false, "XRDFirst": true} {
+		t.Run(name, func(t *testing.T) {
+			a := newDefinedAPI(safetyEnv{framework.Parallel(t)}, v1.ScopeNamespaced)
+			pkg := a.installConfiguration(registry.New(t))
+			intact := a.instantiate()
+			revision := &pkgv1.ConfigurationRevision{ObjectMeta: metav1.ObjectMeta{Name: metav1.GetControllerOf(a.Get(a.xrd)).Name}}
+			unowned := func() (bool, string) {
+				owners := a.Get(a.composition).GetOwnerReferences()
+				return len(owners) == 0, fmt.Sprint(owners)
+			}
+			if xrdFirst {
+				a.Must(a.Client.Delete(t.Context(), a.xrd))
+				a.WaitCondition(a.xrd, "Established", "False", "WaitingForInstances")
+			}
+			for _, object := range []client.Object{pkg, revision} {
+				a.Must(a.Client.Delete(t.Context(), object, client.PropagationPolicy(metav1.DeletePropagationOrphan)))
+				a.Eventually("the orphan deletion to complete", a.Gone(object))
+			}
+			if !xrdFirst {
+				a.Eventually("the Composition to be released", unowned)
+				a.Must(a.Client.Delete(t.Context(), a.xrd))
+			}
+			a.expectReconciled("orphaned", intact)
+
+			a.Must(a.Client.Delete(t.Context(), a.instance))
+			a.Eventually("the CRD to be deleted", a.Gone(a.crd()))
+			// The reference must be gone before the CRD is, in case the operator is killed in between.
+			if ok, owners := unowned(); !ok {
+				t.Errorf("the Composition outlived the CRD with the owners %s", owners)
+			}
+			a.Eventually("the XRD to be deleted", a.Gone(a.xrd))
+			a.Must(a.Client.Delete(t.Context(), a.composition))
+		})
+	}
+}
+
 // X10.
 func TestRemovingAnXRDsFinalizersKeepsItsXRs(t *testing.T) {
 	a := newDefinedAPI(safetyEnv{framework.Parallel(t)}, v1.ScopeNamespaced)

@@ -87,7 +87,8 @@ func xrKindOf(object *unstructured.Unstructured) schema.GroupKind {
 
 // addCRDOwner makes the CRD of the XRs an owner of a Composition whose XRD is in the same package.
 // When the package is deleted, the garbage collector then keeps the Composition and its revisions
-// for as long as the XRD waits for its XRs.
+// for as long as the XRD waits for its XRs. The XRD controller removes the reference if the package
+// is orphan-deleted.
 func (e *establisher) addCRDOwner(ctx context.Context, composition *unstructured.Unstructured) error {
 	xrds := &v1.CompositeResourceDefinitionList{}
 	if err := e.Client.List(ctx, xrds, client.UnsafeDisableDeepCopy); err != nil {
