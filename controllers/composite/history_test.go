@@ -14,7 +14,7 @@ import (
 )
 
 func TestHistoryTriggers(t *testing.T) {
-	f, store := newFixture(), history.NewStore(history.DefaultBytes)
+	f, store := newFixture(), history.NewStore(history.DefaultBytes, history.NewMetrics(nil))
 	f.reconciler.config.History.Store = store
 	uid := f.app().GetUID()
 	expect := func(after time.Duration, want queryv1alpha1.TriggerReason) {

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/promauto"
 	coordinationv1 "k8s.io/api/coordination/v1"
 	"k8s.io/utils/clock"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -37,17 +38,19 @@ const (
 	stepTakeover = "takeover"
 )
 
-var handoffs = prometheus.NewCounterVec(prometheus.CounterOpts{
-	Name: "crosswatch_shard_handoffs_total",
-	Help: "XRDs that this shard released, acquired after a release, or took over after a Lease expired.",
-}, []string{"step"})
+// Metrics counts the handoffs of XRDs between shards.
+type Metrics struct{ handoffs *prometheus.CounterVec }
 
-// Collectors returns the package's metrics.
-func Collectors() []prometheus.Collector {
+// NewMetrics registers the metrics with r, unless r is nil.
+func NewMetrics(r prometheus.Registerer) *Metrics {
+	handoffs := promauto.With(r).NewCounterVec(prometheus.CounterOpts{
+		Name: "crosswatch_shard_handoffs_total",
+		Help: "XRDs that this shard released, acquired after a release, or took over after a Lease expired.",
+	}, []string{"step"})
 	for _, step := range []string{stepRelease, stepAcquire, stepTakeover} {
 		handoffs.WithLabelValues(step)
 	}
-	return []prometheus.Collector{handoffs}
+	return &Metrics{handoffs: handoffs}
 }
 
 // ShardConfig describes the shard that the controller runs in. All fields are required.
@@ -67,10 +70,11 @@ type ShardConfig struct {
 type handoff struct {
 	ShardConfig
 
-	client client.Client
-	live   client.Reader
-	engine Engine
-	clock  clock.PassiveClock
+	client  client.Client
+	live    client.Reader
+	engine  Engine
+	clock   clock.PassiveClock
+	metrics *Metrics
 
 	// confirmed maps the name of an XRD to its UID once the API server has confirmed ownership.
 	confirmed sync.Map
@@ -175,7 +179,7 @@ func (h *handoff) record(ctx context.Context, xrd *v1.CompositeResourceDefinitio
 	if err := patch.Status(ctx, h.client, before, xrd); err != nil {
 		return fmt.Errorf("cannot record handoff step %q: %w", step, err)
 	}
-	handoffs.WithLabelValues(step).Inc()
+	h.metrics.handoffs.WithLabelValues(step).Inc()
 	log.FromContext(ctx).Info("Recorded a handoff step", "step", step, "shard", h.Name, "assignedShard", shard.Assigned(xrd))
 	return nil
 }

@@ -92,7 +92,7 @@ func (s *simulation) assign(name shard.Name) {
 func (s *simulation) start(name shard.Name) {
 	s.processes[name] = &handoff{
 		ShardConfig: ShardConfig{Name: name, LeaseDuration: simulatedLeaseDuration},
-		client:      s.client, live: s.client, engine: &fakeEngine{}, clock: s.clock,
+		client:      s.client, live: s.client, engine: &fakeEngine{}, clock: s.clock, metrics: NewMetrics(nil),
 	}
 	s.renew(name)
 }

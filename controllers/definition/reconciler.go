@@ -56,6 +56,8 @@ type Config struct {
 	Events     events.EventRecorder
 	Clock      clock.PassiveClock
 	Shard      ShardConfig
+	// Metrics is optional.
+	Metrics *Metrics
 }
 
 func (c Config) validate() error {

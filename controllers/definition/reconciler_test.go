@@ -127,7 +127,7 @@ func newFixture(t *testing.T, xrs []runtime.Object, objects ...client.Object) *f
 		engine:   f.engine,
 		api:      f.discovery.client(t),
 		denials:  newDenials(f.clock),
-		handoff:  &handoff{ShardConfig: ShardConfig{Name: shard.Default}, client: f.client, live: f.client, engine: f.engine},
+		handoff:  &handoff{ShardConfig: ShardConfig{Name: shard.Default}, client: f.client, live: f.client, engine: f.engine, metrics: NewMetrics(nil)},
 		events:   &events.FakeRecorder{},
 		controller: func(k xcrd.Kind) engine.ControllerOptions {
 			return engine.ControllerOptions{Kind: k.GroupVersionKind()}

@@ -4,6 +4,7 @@
 package definition
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"time"
@@ -51,7 +52,10 @@ func Setup(mgr ctrl.Manager, c Config, kindChanged func(crd schema.GroupResource
 	r := &reconciler{
 		group: c.Group, client: c.Client, live: c.Live, metadata: c.Metadata, engine: c.Engine, controller: c.Controller, events: c.Events,
 		api: api.RESTClient(), denials: newDenials(c.Clock),
-		handoff: &handoff{ShardConfig: c.Shard, client: c.Client, live: c.Live, engine: c.Engine, clock: clock.RealClock{}},
+		handoff: &handoff{
+			ShardConfig: c.Shard, client: c.Client, live: c.Live, engine: c.Engine, clock: clock.RealClock{},
+			metrics: cmp.Or(c.Metrics, NewMetrics(nil)),
+		},
 	}
 	onCRD := func(ctx context.Context, crd client.Object) []reconcile.Request {
 		kindChanged(schema.ParseGroupResource(crd.GetName()))

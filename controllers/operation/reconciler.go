@@ -104,8 +104,8 @@ func (r *reconciler) run(ctx context.Context, op *opsv1alpha1.Operation) (reconc
 			enforceRetryLimit(op)
 		}
 	}
-	attemptSeconds.Observe(time.Since(start).Seconds())
-	attemptsByStatus[op.Status.GetCondition(commonv1.TypeSucceeded).Status].Inc()
+	r.Metrics.attemptSeconds.Observe(time.Since(start).Seconds())
+	r.Metrics.attempts[op.Status.GetCondition(commonv1.TypeSucceeded).Status].Inc()
 	return r.save(ctx, op)
 }
 

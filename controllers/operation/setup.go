@@ -49,6 +49,9 @@ type Config struct {
 	Schemas   pipeline.SchemaSource
 	Inspector function.Inspector
 
+	Metrics         *Metrics
+	FunctionMetrics *function.Metrics
+
 	MaxConcurrentReconciles int
 	// RetryBaseDelay and RetryMaxDelay bound the exponential backoff between attempts.
 	RetryBaseDelay, RetryMaxDelay time.Duration

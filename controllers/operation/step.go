@@ -34,7 +34,7 @@ func (a *attempt) RunStep(ctx context.Context, step pipeline.Step) (*pipeline.St
 		}
 		return nil, err
 	}
-	function.ObserveIterations(step.Function, result.Iterations)
+	a.FunctionMetrics.ObserveIterations(step.Function, result.Iterations)
 	if output := result.Response.GetOutput(); output != nil && !pipeline.IsFatal(result.Response) {
 		if err := a.setOutput(step.Name, output); err != nil {
 			a.failureReason = ReasonInvalidOutput

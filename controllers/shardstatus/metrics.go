@@ -5,34 +5,49 @@ package shardstatus
 
 import (
 	"context"
+	"sync/atomic"
 
 	"github.com/prometheus/client_golang/prometheus"
-	"sigs.k8s.io/controller-runtime/pkg/metrics"
 )
 
-var shardRunning = prometheus.NewDesc("crosswatch_shard_running",
-	"1 if a shard that has XRDs holds its Lease, otherwise 0.", []string{"shard"}, nil)
+// Metrics exports the state of each shard. It has series only on the leader.
+type Metrics struct {
+	running *prometheus.Desc
+	source  atomic.Pointer[reconciler] // nil unless this replica leads
+}
 
-// exportMetrics runs on the leader until ctx is canceled.
-func (r *reconciler) exportMetrics(ctx context.Context) error {
-	// Registration fails only if a test runs several leaders in one process.
-	if metrics.Registry.Register(r) == nil {
-		defer metrics.Registry.Unregister(r)
+// NewMetrics registers the metrics with r, unless r is nil.
+func NewMetrics(r prometheus.Registerer) *Metrics {
+	m := &Metrics{running: prometheus.NewDesc("crosswatch_shard_running",
+		"1 if a shard that has XRDs holds its Lease, otherwise 0.", []string{"shard"}, nil)}
+	if r != nil {
+		r.MustRegister(m)
 	}
-	<-ctx.Done()
-	return nil
+	return m
 }
 
 // Describe implements prometheus.Collector.
-func (*reconciler) Describe(ch chan<- *prometheus.Desc) { ch <- shardRunning }
+func (m *Metrics) Describe(ch chan<- *prometheus.Desc) { ch <- m.running }
 
 // Collect implements prometheus.Collector.
-func (r *reconciler) Collect(ch chan<- prometheus.Metric) {
+func (m *Metrics) Collect(ch chan<- prometheus.Metric) {
+	r := m.source.Load()
+	if r == nil {
+		return
+	}
 	for name, running := range *r.running.Load() {
 		var value float64
 		if running {
 			value = 1
 		}
-		ch <- prometheus.MustNewConstMetric(shardRunning, prometheus.GaugeValue, value, string(name))
+		ch <- prometheus.MustNewConstMetric(m.running, prometheus.GaugeValue, value, string(name))
 	}
+}
+
+// exportMetrics runs on the leader until ctx is canceled.
+func (r *reconciler) exportMetrics(ctx context.Context) error {
+	r.metrics.source.Store(r)
+	defer r.metrics.source.Store(nil)
+	<-ctx.Done()
+	return nil
 }

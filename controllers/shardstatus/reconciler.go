@@ -48,13 +48,14 @@ const (
 type reconciler struct {
 	client    client.Client
 	namespace string
+	metrics   *Metrics
 	// running holds the state of each shard that has XRDs, for the metrics. The map is immutable.
 	running atomic.Pointer[map[shard.Name]bool]
 }
 
 // Setup adds the controller to the manager, whose cache must hold the shards' Leases in the namespace.
-func Setup(mgr ctrl.Manager, namespace string) error {
-	r := &reconciler{client: mgr.GetClient(), namespace: namespace}
+func Setup(mgr ctrl.Manager, namespace string, metrics *Metrics) error {
+	r := &reconciler{client: mgr.GetClient(), namespace: namespace, metrics: metrics}
 	r.running.Store(&map[shard.Name]bool{shard.Default: true})
 	enqueue := handler.EnqueueRequestsFromMapFunc(func(context.Context, client.Object) []reconcile.Request {
 		return []reconcile.Request{{}}

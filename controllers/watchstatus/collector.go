@@ -20,35 +20,58 @@ var watchStates = []watch.State{
 	watch.Starting, watch.Active, watch.Forbidden, watch.NotFound, watch.Unwatchable, watch.Failed,
 }
 
-var (
-	knownDesc = prometheus.NewDesc("crosswatch_composites_known",
-		"Number of XRs in the cache.", []string{"controller"}, nil)
-	trackedDesc = prometheus.NewDesc("crosswatch_composites_tracked",
-		"Number of XRs whose dependencies are recorded.", []string{"controller"}, nil)
-	settledDesc = prometheus.NewDesc("crosswatch_composites_settled",
-		"Number of XRs whose dependencies are known, including XRs that run no pipeline.", []string{"controller"}, nil)
-	convergedDesc = prometheus.NewDesc("crosswatch_converged",
-		"Whether every known XR has settled since the operator started. Also 0 if an XRD has a CRD but no running controller.", []string{"controller"}, nil)
-	referencesDesc = prometheus.NewDesc("crosswatch_references",
-		"Number of tracked references, by role.", []string{"controller", "role"}, nil)
-	trackerBytesDesc = prometheus.NewDesc("crosswatch_tracker_bytes",
-		"Estimated memory used by the dependency tracker, in bytes.", []string{"controller"}, nil)
-	heldDesc = prometheus.NewDesc("crosswatch_deletions_held",
-		"Number of composed resources whose deletion a DeletionBudget holds.", []string{"controller"}, nil)
-	watchesDesc = prometheus.NewDesc("crosswatch_watches",
-		"Number of watched kinds, by watch state.", []string{"state"}, nil)
-	objectsDesc = prometheus.NewDesc("crosswatch_watch_objects",
-		"Number of objects cached by all watches.", nil, nil)
-	storeObjectsDesc = prometheus.NewDesc("crosswatch_store_objects",
-		"Number of cached objects, by store mode.", []string{"store"}, nil)
-	successDesc = prometheus.NewDesc("crosswatch_publication_success_timestamp_seconds",
-		"Unix time at which every DependencyWatchStatus was last published without error, or 0 if never.", nil, nil)
-	intervalDesc = prometheus.NewDesc("crosswatch_publication_interval_seconds",
-		"Minimum time between two publications of a DependencyWatchStatus.", nil, nil)
-)
+// Metrics exports the gauges that mirror the statuses. It has series only while a Publisher runs,
+// which is on the leader, so a sum over replicas counts nothing twice.
+type Metrics struct {
+	known, tracked, settled, converged, references, trackerBytes, held *prometheus.Desc
+	watches, objects, storeObjects, success, interval                  *prometheus.Desc
 
-// collector exports tracker and engine statistics at scrape time. Only the leader registers it, so
-// a sum over replicas counts nothing twice.
+	all    []*prometheus.Desc
+	source atomic.Pointer[collector] // nil unless a Publisher runs
+}
+
+// NewMetrics registers the metrics with r, unless r is nil.
+func NewMetrics(r prometheus.Registerer) *Metrics {
+	var all []*prometheus.Desc
+	describe := func(name, help string, labels ...string) *prometheus.Desc {
+		desc := prometheus.NewDesc(name, help, labels, nil)
+		all = append(all, desc)
+		return desc
+	}
+	m := &Metrics{
+		known: describe("crosswatch_composites_known",
+			"Number of XRs in the cache.", "controller"),
+		tracked: describe("crosswatch_composites_tracked",
+			"Number of XRs whose dependencies are recorded.", "controller"),
+		settled: describe("crosswatch_composites_settled",
+			"Number of XRs whose dependencies are known, including XRs that run no pipeline.", "controller"),
+		converged: describe("crosswatch_converged",
+			"Whether every known XR has settled since the operator started. Also 0 if an XRD has a CRD but no running controller.", "controller"),
+		references: describe("crosswatch_references",
+			"Number of tracked references, by role.", "controller", "role"),
+		trackerBytes: describe("crosswatch_tracker_bytes",
+			"Estimated memory used by the dependency tracker, in bytes.", "controller"),
+		held: describe("crosswatch_deletions_held",
+			"Number of composed resources whose deletion a DeletionBudget holds.", "controller"),
+		watches: describe("crosswatch_watches",
+			"Number of watched kinds, by watch state.", "state"),
+		objects: describe("crosswatch_watch_objects",
+			"Number of objects cached by all watches."),
+		storeObjects: describe("crosswatch_store_objects",
+			"Number of cached objects, by store mode.", "store"),
+		success: describe("crosswatch_publication_success_timestamp_seconds",
+			"Unix time at which every DependencyWatchStatus was last published without error, or 0 if never."),
+		interval: describe("crosswatch_publication_interval_seconds",
+			"Minimum time between two publications of a DependencyWatchStatus."),
+	}
+	m.all = all
+	if r != nil {
+		r.MustRegister(m)
+	}
+	return m
+}
+
+// collector holds the sources that Metrics reads at scrape time.
 type collector struct {
 	engine   Engine
 	interval time.Duration
@@ -71,17 +94,18 @@ func (c *collector) setStalled(all []xrdState) {
 }
 
 // Describe implements prometheus.Collector.
-func (*collector) Describe(ch chan<- *prometheus.Desc) {
-	for _, desc := range []*prometheus.Desc{
-		knownDesc, trackedDesc, settledDesc, convergedDesc, referencesDesc, trackerBytesDesc, heldDesc,
-		watchesDesc, objectsDesc, storeObjectsDesc, successDesc, intervalDesc,
-	} {
+func (m *Metrics) Describe(ch chan<- *prometheus.Desc) {
+	for _, desc := range m.all {
 		ch <- desc
 	}
 }
 
 // Collect implements prometheus.Collector.
-func (c *collector) Collect(ch chan<- prometheus.Metric) {
+func (m *Metrics) Collect(ch chan<- prometheus.Metric) {
+	c := m.source.Load()
+	if c == nil {
+		return
+	}
 	gauge := func(desc *prometheus.Desc, value float64, labels ...string) {
 		ch <- prometheus.MustNewConstMetric(desc, prometheus.GaugeValue, value, labels...)
 	}
@@ -90,11 +114,11 @@ func (c *collector) Collect(ch chan<- prometheus.Metric) {
 	running := make(map[string]bool, len(controllers))
 	for _, xrController := range controllers {
 		running[xrController.Name()] = true
-		collectController(gauge, xrController, byKind.isActive(xrController.Kind()))
+		m.collectController(gauge, xrController, byKind.isActive(xrController.Kind()))
 	}
 	for _, xrd := range ptr.Deref(c.stalled.Load(), nil) {
 		if !running[xrd] {
-			gauge(convergedDesc, 0, xrd)
+			gauge(m.converged, 0, xrd)
 		}
 	}
 
@@ -105,28 +129,28 @@ func (c *collector) Collect(ch chan<- prometheus.Metric) {
 		byMode[w.Store] += w.Objects
 	}
 	for _, state := range watchStates {
-		gauge(watchesDesc, float64(states[state]), string(state))
+		gauge(m.watches, float64(states[state]), string(state))
 	}
-	gauge(objectsDesc, float64(objects))
+	gauge(m.objects, float64(objects))
 	for _, mode := range []store.Mode{store.Full, store.Projected, store.OnDemand} {
-		gauge(storeObjectsDesc, float64(byMode[mode]), string(mode))
+		gauge(m.storeObjects, float64(byMode[mode]), string(mode))
 	}
-	gauge(successDesc, time.Duration(c.lastSuccess.Load()).Seconds())
-	gauge(intervalDesc, c.interval.Seconds())
+	gauge(m.success, time.Duration(c.lastSuccess.Load()).Seconds())
+	gauge(m.interval, c.interval.Seconds())
 }
 
 // collectController exports the gauges of one controller. The caller must determine synced before
 // the XRs are counted; see takeSnapshot.
-func collectController(gauge func(*prometheus.Desc, float64, ...string), c controller, synced bool) {
+func (m *Metrics) collectController(gauge func(*prometheus.Desc, float64, ...string), c controller, synced bool) {
 	f := xrdState{Synced: synced, Stats: c.Tracker().Stats()}
 	f.Known, f.Settled = c.Counts()
 	name := c.Name()
-	gauge(knownDesc, float64(f.Known), name)
-	gauge(trackedDesc, float64(f.Stats.XRs), name)
-	gauge(settledDesc, float64(f.Settled), name)
-	gauge(convergedDesc, map[bool]float64{true: 1}[f.isConverged()], name)
-	gauge(referencesDesc, float64(f.Stats.Composed), name, "composed")
-	gauge(referencesDesc, float64(f.Stats.Required), name, "required")
-	gauge(trackerBytesDesc, float64(f.Stats.Bytes), name)
-	gauge(heldDesc, float64(c.HeldDeletions()), name)
+	gauge(m.known, float64(f.Known), name)
+	gauge(m.tracked, float64(f.Stats.XRs), name)
+	gauge(m.settled, float64(f.Settled), name)
+	gauge(m.converged, map[bool]float64{true: 1}[f.isConverged()], name)
+	gauge(m.references, float64(f.Stats.Composed), name, "composed")
+	gauge(m.references, float64(f.Stats.Required), name, "required")
+	gauge(m.trackerBytes, float64(f.Stats.Bytes), name)
+	gauge(m.held, float64(c.HeldDeletions()), name)
 }

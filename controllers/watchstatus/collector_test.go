@@ -41,7 +41,7 @@ func TestCollectController(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			c := fakeController{name: "rooms", kind: roomKind, tracker: tracker, known: 2, settled: tc.settled}
 			got := collectorFunc(func(ch chan<- prometheus.Metric) {
-				collectController(func(desc *prometheus.Desc, value float64, labels ...string) {
+				NewMetrics(nil).collectController(func(desc *prometheus.Desc, value float64, labels ...string) {
 					ch <- prometheus.MustNewConstMetric(desc, prometheus.GaugeValue, value, labels...)
 				}, c, tc.synced)
 			})
@@ -103,7 +103,9 @@ crosswatch_watches{state="NotFound"} 0
 crosswatch_watches{state="Starting"} 0
 crosswatch_watches{state="Unwatchable"} 0
 `
-	if err := testutil.CollectAndCompare(c, strings.NewReader(want)); err != nil {
+	m := NewMetrics(nil)
+	m.source.Store(c)
+	if err := testutil.CollectAndCompare(m, strings.NewReader(want)); err != nil {
 		t.Error(err)
 	}
 }

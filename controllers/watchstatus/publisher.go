@@ -13,7 +13,6 @@ import (
 	"time"
 
 	"github.com/go-logr/logr"
-	"github.com/prometheus/client_golang/prometheus"
 	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -63,10 +62,9 @@ type Config struct {
 	Operator v1alpha1.OperatorInfo
 	// Interval is the minimum time between two publications of an object.
 	Interval time.Duration
-	// Metrics is the registry for the gauges that mirror the statuses.
-	Metrics prometheus.Registerer
-	Clock   clock.Clock
-	Log     logr.Logger
+	Metrics  *Metrics
+	Clock    clock.Clock
+	Log      logr.Logger
 }
 
 func (c Config) validate() error {
@@ -84,7 +82,7 @@ func (c Config) validate() error {
 	case c.Interval <= 0:
 		return errors.New("cannot publish dependency watch statuses without an interval")
 	case c.Metrics == nil:
-		return errors.New("cannot publish dependency watch statuses without a metrics registry")
+		return errors.New("cannot publish dependency watch statuses without metrics")
 	case c.Clock == nil:
 		return errors.New("cannot publish dependency watch statuses without a clock")
 	}
@@ -99,7 +97,7 @@ type Publisher struct {
 	topology shard.TopologyFunc
 	operator v1alpha1.OperatorInfo
 	interval time.Duration
-	metrics  prometheus.Registerer
+	metrics  *Metrics
 	clock    clock.Clock
 	log      logr.Logger
 
@@ -145,10 +143,8 @@ func (p *Publisher) NeedLeaderElection() bool { return true }
 // Start publishes each object when it is due, until ctx is canceled. A failed write is retried in
 // the next interval.
 func (p *Publisher) Start(ctx context.Context) error {
-	if err := p.metrics.Register(p.collector); err != nil {
-		return fmt.Errorf("cannot register dependency watch metrics: %w", err)
-	}
-	defer p.metrics.Unregister(p.collector)
+	p.metrics.source.Store(p.collector)
+	defer p.metrics.source.Store(nil)
 	for {
 		err := p.Publish(ctx)
 		if err == nil && len(p.failing) == 0 {

@@ -91,7 +91,7 @@ func (p *publisherTest) restart(operator v1alpha1.OperatorInfo) {
 	p.t.Helper()
 	publisher, err := NewPublisher(Config{
 		Group: v1.DefaultGroup, Topology: topologyOf(p.client),
-		Client: p.client, Engine: p.engine, Operator: operator, Interval: interval, Metrics: p.metrics,
+		Client: p.client, Engine: p.engine, Operator: operator, Interval: interval, Metrics: NewMetrics(p.metrics),
 		Clock: p.clock, Log: logr.Discard(),
 	})
 	if err != nil {
@@ -603,7 +603,7 @@ func TestNewPublisherValidatesConfig(t *testing.T) {
 	p := newPublisherTest(t)
 	complete := Config{
 		Group: v1.DefaultGroup, Topology: topologyOf(p.client),
-		Client: p.client, Engine: p.engine, Operator: operator, Interval: interval, Metrics: p.metrics, Clock: p.clock, Log: logr.Discard(),
+		Client: p.client, Engine: p.engine, Operator: operator, Interval: interval, Metrics: NewMetrics(nil), Clock: p.clock, Log: logr.Discard(),
 	}
 	if _, err := NewPublisher(complete); err != nil {
 		t.Errorf("complete config: %v", err)

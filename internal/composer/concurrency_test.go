@@ -73,7 +73,7 @@ func TestConcurrentAppliesReportLikeSequentialOnes(t *testing.T) {
 				}
 				return nil
 			}
-			recorder := history.Recorder{Store: history.NewStore(history.DefaultBytes)}
+			recorder := history.Recorder{Store: history.NewStore(history.DefaultBytes, history.NewMetrics(nil))}
 			ctx, recording := recorder.Start(t.Context(), f.app().Unstructured, queryv1alpha1.Trigger{})
 			out, err := f.composer.Compose(ctx, f.input())
 			recording.End(history.Outcome{})

@@ -97,11 +97,8 @@ func TestCausePrefersExternalChangeToOwnWrite(t *testing.T) {
 }
 
 // seriesOf sums the series with the label by metric name. Histograms yield their sample count.
-func seriesOf(t *testing.T, label, value string) map[string]float64 {
+func seriesOf(t *testing.T, registry prometheus.Gatherer, label, value string) map[string]float64 {
 	t.Helper()
-	registry := prometheus.NewRegistry()
-	registry.MustRegister(engine.Collectors()...)
-	registry.MustRegister(watch.Collectors()...)
 	families, err := registry.Gather()
 	must(t, err)
 	series := map[string]float64{}
@@ -119,7 +116,8 @@ func seriesOf(t *testing.T, label, value string) map[string]float64 {
 }
 
 func TestControllerMetricsLifecycle(t *testing.T) {
-	fx := newFixture(t, admin)
+	registry := prometheus.NewPedanticRegistry()
+	fx := newFixture(t, admin, func(c *engine.Config) { c.Metrics = engine.NewMetrics(registry) })
 	ns := fx.namespace()
 	const controller = "counted"
 	c := fx.start(controller, secrets)
@@ -142,12 +140,12 @@ func TestControllerMetricsLifecycle(t *testing.T) {
 	}
 	var diff string
 	fx.eventually(func() bool { // other tests' Secrets may still be queued
-		diff = cmp.Diff(want, seriesOf(t, "controller", controller))
+		diff = cmp.Diff(want, seriesOf(t, registry, "controller", controller))
 		return diff == ""
 	}, func() string { return "series (-want +got):\n" + diff })
 
 	fx.engine.Remove(engine.CompositeID(controller))
-	if left := seriesOf(t, "controller", controller); len(left) > 0 {
+	if left := seriesOf(t, registry, "controller", controller); len(left) > 0 {
 		t.Errorf("series remain after the controller was removed: %v", slices.Collect(maps.Keys(left)))
 	}
 }

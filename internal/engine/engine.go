@@ -23,8 +23,8 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/engine/watch"
 )
 
-// Config configures an Engine. AwaitPolicies, VerifyInterval, Timing, Breaker and Clock are
-// optional.
+// Config configures an Engine. AwaitPolicies, VerifyInterval, Timing, Breaker, Clock and Metrics
+// are optional.
 type Config struct {
 	Clients   store.Clients
 	Discovery store.Discovery
@@ -46,8 +46,9 @@ type Config struct {
 	Breaker breaker.Settings
 	// Clock drives sweeps, verification and throttling, and must be monotonic. Nil means the real
 	// clock. Work queues and watches always use the real clock.
-	Clock clock.WithTicker
-	Log   logr.Logger
+	Clock   clock.WithTicker
+	Metrics *Metrics
+	Log     logr.Logger
 }
 
 // DefaultFailureTolerance is long enough to cover an API server restart.
@@ -63,6 +64,7 @@ type Engine struct {
 	breaker        breaker.Settings
 	clock          clock.WithTicker
 	log            logr.Logger
+	metrics        *Metrics
 	holds          holdSet
 
 	// ctx is the parent of every controller's context. It is canceled before Run returns.
@@ -81,12 +83,14 @@ type Engine struct {
 // New returns an engine without controllers. The caller must call Run, which handles shutdown.
 func New(c Config) *Engine {
 	ctx, cancel := context.WithCancel(context.Background())
+	metrics := cmp.Or(c.Metrics, NewMetrics(nil))
 	e := &Engine{
 		watches: watch.NewManager(watch.Config{
 			Clients:          c.Clients,
 			Discovery:        c.Discovery,
 			FailureTolerance: c.FailureTolerance,
 			Timing:           c.Timing,
+			Metrics:          metrics.watches,
 			Log:              c.Log,
 		}),
 		trackers:       c.Trackers,
@@ -95,6 +99,7 @@ func New(c Config) *Engine {
 		breaker:        c.Breaker,
 		clock:          cmp.Or[clock.WithTicker](c.Clock, clock.RealClock{}),
 		log:            c.Log,
+		metrics:        metrics,
 		holds:          holdSet{outdated: make(chan struct{}, 1)},
 		ctx:            ctx,
 		cancel:         cancel,
@@ -200,7 +205,7 @@ func (e *Engine) launch(c *Controller, run func(context.Context) error) error {
 	}
 	c.cancel = cancel
 	c.tracker = e.trackers.Tracker(c.id.String())
-	c.metrics = metricsOf(c.id.String())
+	c.metrics = e.metrics.forController(c.id.String())
 	if states, ok := e.savedStates[c.id]; ok {
 		c.states = states
 		delete(e.savedStates, c.id)
@@ -259,7 +264,7 @@ func (e *Engine) Remove(id ID) {
 	}
 	delete(e.savedStates, id)
 	e.trackers.Delete(id.String())
-	dropMetricsOf(id.String())
+	e.metrics.dropController(id.String())
 }
 
 // Controller returns the running controller with the ID.

@@ -62,6 +62,9 @@ type ConnectionsConfig struct {
 
 	// DialOptions are added to every connection, for example to trace calls.
 	DialOptions []grpc.DialOption
+
+	// Metrics is optional.
+	Metrics *Metrics
 }
 
 // Connections is a pipeline.Caller with one gRPC connection per function. It redials when the
@@ -98,6 +101,9 @@ func NewConnections(config ConnectionsConfig) (*Connections, error) {
 	if config.HangingCalls == 0 {
 		config.HangingCalls = DefaultHangingCalls
 	}
+	if config.Metrics == nil {
+		config.Metrics = NewMetrics(nil)
+	}
 	return &Connections{config: config, open: map[string]*connection{}, gates: map[string]versionedGate{}}, nil
 }
 
@@ -117,7 +123,7 @@ func (c *Connections) Call(ctx context.Context, function string, req *pipeline.R
 
 	startTime := time.Now()
 	resp, err := c.callOn(ctx, conn, function, at, req, probe)
-	countCall(function, startTime, err)
+	c.config.Metrics.countCall(function, startTime, err)
 	return resp, explainSize(err, req)
 }
 
@@ -155,7 +161,7 @@ func (c *Connections) Remove(function string) {
 	c.mu.Lock()
 	delete(c.gates, function)
 	c.mu.Unlock()
-	dropMetricsOf(function)
+	c.config.Metrics.dropFunction(function)
 }
 
 // Close closes all connections at once: calls in progress fail, as do later ones.

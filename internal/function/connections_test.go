@@ -548,6 +548,7 @@ func TestForgetAndClose(t *testing.T) {
 }
 
 func TestCallsAreCountedWhileTheFunctionIsInstalled(t *testing.T) {
+	t.Parallel()
 	const function = "counted"
 	s := fakefunction.Serve(t, fakefunction.ServerConfig{}, func(_ context.Context, req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 		if req.GetInput().GetFields()["say"].GetStringValue() == "bad" {
@@ -565,6 +566,7 @@ func TestCallsAreCountedWhileTheFunctionIsInstalled(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+	calls, callSeconds := c.config.Metrics.calls, c.config.Metrics.callSeconds
 	got := map[string]float64{
 		"OK":      testutil.ToFloat64(calls.WithLabelValues(function, "OK")),
 		"Aborted": testutil.ToFloat64(calls.WithLabelValues(function, "Aborted")),

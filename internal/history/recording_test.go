@@ -37,7 +37,7 @@ func recordReconcile(ctx context.Context, r Recorder, err error) {
 func newRecorder(sampler sdktrace.Sampler) (Recorder, *tracetest.SpanRecorder) {
 	spans := tracetest.NewSpanRecorder()
 	provider := sdktrace.NewTracerProvider(sdktrace.WithSampler(sampler), sdktrace.WithSpanProcessor(spans))
-	return Recorder{Store: NewStore(DefaultBytes), Tracer: provider.Tracer("test")}, spans
+	return Recorder{Store: NewStore(DefaultBytes, NewMetrics(nil)), Tracer: provider.Tracer("test")}, spans
 }
 
 func TestConcurrentWrites(t *testing.T) {
@@ -86,7 +86,7 @@ func TestZeroRecorderDoesNotAllocate(t *testing.T) {
 }
 
 func BenchmarkRecordReconcile(b *testing.B) {
-	r := Recorder{Store: NewStore(DefaultBytes)}
+	r := Recorder{Store: NewStore(DefaultBytes, NewMetrics(nil))}
 	b.ReportAllocs()
 	for b.Loop() {
 		recordReconcile(b.Context(), r, nil)

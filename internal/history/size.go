@@ -6,21 +6,11 @@ package history
 import (
 	"unsafe"
 
-	"github.com/prometheus/client_golang/prometheus"
-
 	"github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
 )
 
 // xrOverhead is the most that an xrHistory, its tenant and their index entries use, in bytes.
 const xrOverhead = 768
-
-var storedBytes = prometheus.NewGauge(prometheus.GaugeOpts{
-	Name: "crosswatch_history_bytes",
-	Help: "Estimated memory used by the reconcile history.",
-})
-
-// Collectors returns the package's process-wide metrics, for the caller to register.
-func Collectors() []prometheus.Collector { return []prometheus.Collector{storedBytes} }
 
 // sizeOf estimates the bytes that a reconcile retains, assuming that it shares no strings.
 func sizeOf(r *v1alpha1.Reconcile) int {

@@ -32,7 +32,8 @@ const (
 //
 // It is safe for concurrent use.
 type Store struct {
-	limit int
+	limit   int
+	metrics *Metrics
 
 	mu      sync.Mutex // guards the fields below and everything that they point to
 	bytes   int
@@ -60,8 +61,8 @@ type xrHistory struct {
 }
 
 // NewStore returns a Store that uses at most limit bytes.
-func NewStore(limit int) *Store {
-	return &Store{limit: limit, xrs: map[types.UID]*xrHistory{}, tenants: map[string]*tenant{}}
+func NewStore(limit int, metrics *Metrics) *Store {
+	return &Store{limit: limit, metrics: metrics, xrs: map[types.UID]*xrHistory{}, tenants: map[string]*tenant{}}
 }
 
 // Reconciles returns a copy of an XR's history, newest first. It is never nil.
@@ -96,7 +97,7 @@ func (s *Store) add(tenantName string, xr types.UID, reconcile v1alpha1.Reconcil
 	for s.bytes > s.limit {
 		s.evictLocked(s.bySize[0].xrs.Front().Value.(*xrHistory))
 	}
-	storedBytes.Set(float64(s.bytes))
+	s.metrics.bytes.Set(float64(s.bytes))
 }
 
 func (s *Store) forget(xr types.UID) {
@@ -105,7 +106,7 @@ func (s *Store) forget(xr types.UID) {
 	if h, ok := s.xrs[xr]; ok {
 		s.removeLocked(h)
 	}
-	storedBytes.Set(float64(s.bytes))
+	s.metrics.bytes.Set(float64(s.bytes))
 }
 
 // historyLocked finds or creates an XR's history. An existing history keeps its tenant.

@@ -26,7 +26,7 @@ func withWrites(n int) v1alpha1.Reconcile {
 }
 
 func TestLastChangeOutlastsNoOps(t *testing.T) {
-	s := NewStore(DefaultBytes)
+	s := NewStore(DefaultBytes, NewMetrics(nil))
 	s.add("team", "xr", withWrites(1))
 	for range 99 {
 		s.add("team", "xr", withWrites(0))
@@ -38,7 +38,7 @@ func TestLastChangeOutlastsNoOps(t *testing.T) {
 }
 
 func TestNewNoOpDisplacesOldChange(t *testing.T) {
-	s := NewStore(DefaultBytes)
+	s := NewStore(DefaultBytes, NewMetrics(nil))
 	for range maxReconciles {
 		s.add("team", "xr", withWrites(1))
 	}
@@ -57,7 +57,7 @@ func TestEvictionIsFair(t *testing.T) {
 	}
 	for name, next := range cases {
 		t.Run(name, func(t *testing.T) {
-			s := NewStore(limit)
+			s := NewStore(limit, NewMetrics(nil))
 			s.add("quiet", "quiet", withWrites(0))
 			for i := range 200 {
 				tenant, xr := next(i)
@@ -75,7 +75,7 @@ func TestEvictionIsFair(t *testing.T) {
 
 func TestForgetReleasesEverything(t *testing.T) {
 	for _, limit := range []int{1, 20 << 10, DefaultBytes} {
-		s := NewStore(limit)
+		s := NewStore(limit, NewMetrics(nil))
 		for i := range 1000 {
 			s.add(strconv.Itoa(i%7), uid(i%30), withWrites(i%4))
 		}
@@ -98,7 +98,7 @@ func TestHeapStaysWithinLimit(t *testing.T) {
 	}
 	for _, xrs := range []int{400, 20000} {
 		before := liveHeap()
-		s := NewStore(limit)
+		s := NewStore(limit, NewMetrics(nil))
 		for i := range 20000 {
 			s.add(strconv.Itoa(i%xrs), uid(i%xrs), withWrites(i%7))
 		}
@@ -110,7 +110,7 @@ func TestHeapStaysWithinLimit(t *testing.T) {
 }
 
 func TestReconcilesReturnsCopy(t *testing.T) {
-	s := NewStore(DefaultBytes)
+	s := NewStore(DefaultBytes, NewMetrics(nil))
 	s.add("team", "xr", withWrites(1))
 	s.Reconciles("xr")[0].Writes[0].Object.Name = ""
 	if s.Reconciles("xr")[0].Writes[0].Object.Name == "" {

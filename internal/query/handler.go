@@ -28,7 +28,7 @@ type handlerFunc func(w http.ResponseWriter, r *http.Request, caller *Caller) er
 func (s *Server) handler() http.Handler {
 	mux := http.NewServeMux()
 	for _, e := range s.config.Endpoints {
-		mux.Handle("POST "+e.resource.Path(), instrument(e.resource, s.authenticated(s.route(e))))
+		mux.Handle("POST "+e.resource.Path(), s.config.Metrics.instrument(e.resource, s.authenticated(s.route(e))))
 	}
 	for name, method := range s.config.PeerMethods {
 		mux.Handle("POST "+peerPath+"{shard}/"+name, s.authenticated(s.servePeer(method)))

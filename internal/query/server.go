@@ -49,7 +49,7 @@ type Certificates interface {
 	Bundle() (bundle []byte, changed <-chan struct{})
 }
 
-// Config configures a Server. All fields are required.
+// Config configures a Server. All fields except Metrics are required.
 type Config struct {
 	// Address is the host:port to listen on.
 	Address string
@@ -67,6 +67,7 @@ type Config struct {
 	Endpoints []Endpoint
 	// PeerMethods are the methods that endpoints call on other shards, by name.
 	PeerMethods map[string]PeerMethod
+	Metrics     *Metrics
 	Log         logr.Logger
 }
 
@@ -83,6 +84,9 @@ func NewServer(c Config) (*Server, error) {
 	client, err := kubernetes.NewForConfig(c.REST)
 	if err != nil {
 		return nil, fmt.Errorf("cannot create the client for access reviews: %w", err)
+	}
+	if c.Metrics == nil {
+		c.Metrics = NewMetrics(nil)
 	}
 	s := &Server{config: c}
 	if s.delegation, err = newDelegation(client); err != nil {

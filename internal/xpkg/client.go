@@ -58,6 +58,8 @@ type Options struct {
 	Timeout time.Duration
 	// UserAgent identifies the client to registries.
 	UserAgent string
+	// Metrics counts the requests to registries.
+	Metrics *Metrics
 }
 
 // Client pulls packages. It is safe for concurrent use. It does not retry, and its error messages
@@ -71,7 +73,7 @@ type Client struct {
 
 // NewClient returns a Client. It fails if the CA bundle is unusable.
 func NewClient(o Options) (*Client, error) {
-	transport, err := newTransport(o.CABundlePath, cmp.Or(o.Timeout, DefaultTimeout))
+	transport, err := newTransport(o.CABundlePath, cmp.Or(o.Timeout, DefaultTimeout), cmp.Or(o.Metrics, NewMetrics(nil)))
 	if err != nil {
 		return nil, err
 	}

@@ -20,6 +20,7 @@ import (
 
 	"github.com/google/go-containerregistry/pkg/name"
 	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/promauto"
 )
 
 // maxMetadataBytes limits manifests, pages of tags and tokens, which are held in memory.
@@ -28,26 +29,29 @@ const maxMetadataBytes = 4 * mib
 var (
 	errStalled          = errors.New("timed out waiting for the registry")
 	errResponseTooLarge = errors.New("the registry's response is too large")
+)
 
-	requests = prometheus.NewCounterVec(prometheus.CounterOpts{
+// Metrics counts a Client's requests.
+type Metrics struct{ requests *prometheus.CounterVec }
+
+// NewMetrics registers the metrics with r, unless r is nil.
+func NewMetrics(r prometheus.Registerer) *Metrics {
+	requests := promauto.With(r).NewCounterVec(prometheus.CounterOpts{
 		Name: "crosswatch_registry_requests_total",
 		Help: "Total number of requests to package registries, by HTTP status code, or error if there was no response.",
 	}, []string{"code"})
-)
-
-// Collectors returns the package's process-wide metrics, for the caller to register.
-func Collectors() []prometheus.Collector {
 	requests.WithLabelValues("error") // export zero, so that rate() sees the first failure
-	return []prometheus.Collector{requests}
+	return &Metrics{requests: requests}
 }
 
 // limitedTransport fails requests that make no progress, and responses that are too large.
 type limitedTransport struct {
 	base    *http.Transport
 	timeout time.Duration
+	metrics *Metrics
 }
 
-func newTransport(caBundlePath string, timeout time.Duration) (*limitedTransport, error) {
+func newTransport(caBundlePath string, timeout time.Duration, metrics *Metrics) (*limitedTransport, error) {
 	base := &http.Transport{
 		Proxy:           http.ProxyFromEnvironment,
 		IdleConnTimeout: time.Minute,
@@ -70,7 +74,7 @@ func newTransport(caBundlePath string, timeout time.Duration) (*limitedTransport
 		}
 		base.TLSClientConfig = &tls.Config{RootCAs: pool}
 	}
-	return &limitedTransport{base: base, timeout: timeout}, nil
+	return &limitedTransport{base: base, timeout: timeout, metrics: metrics}, nil
 }
 
 func (t *limitedTransport) RoundTrip(req *http.Request) (*http.Response, error) {
@@ -79,11 +83,11 @@ func (t *limitedTransport) RoundTrip(req *http.Request) (*http.Response, error) 
 	defer timer.Stop()
 	resp, err := t.base.RoundTrip(req.WithContext(ctx))
 	if err != nil {
-		requests.WithLabelValues("error").Inc()
+		t.metrics.requests.WithLabelValues("error").Inc()
 		cancel(err)
 		return nil, context.Cause(ctx)
 	}
-	requests.WithLabelValues(strconv.Itoa(resp.StatusCode)).Inc()
+	t.metrics.requests.WithLabelValues(strconv.Itoa(resp.StatusCode)).Inc()
 	normalizeLink(resp)
 	body := resp.Body
 	limited := &limitedReader{Reader: body, remaining: responseLimit(req), exceeded: errResponseTooLarge}

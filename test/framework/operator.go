@@ -49,10 +49,15 @@ func RunOperator(cfg *rest.Config, o app.Options, errorf func(string, ...any)) *
 	ctx, cancel := context.WithCancel(logr.NewContext(context.Background(), logger))
 	op := &Operator{cancel: cancel, done: make(chan struct{})}
 	o.OnEngine = func(e *engine.Engine) { running.Store(op, e) }
+	o.Metrics = app.NewMetrics()
+	operatorSeries.add(o.Metrics.Registry)
 	go func() {
 		defer close(op.done)
 		defer running.Delete(op)
 		err := app.Run(ctx, cfg, o)
+		if err := operatorSeries.retire(o.Metrics.Registry); err != nil {
+			errorf("cannot gather the operator's metrics: %v", err)
+		}
 		if ctx.Err() == nil || err != nil && !errors.Is(err, context.Canceled) {
 			errorf("the operator exited: %v", err)
 		}

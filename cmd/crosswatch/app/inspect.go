@@ -22,7 +22,7 @@ func addInspector(mgr ctrl.Manager, o Options) (function.Inspector, error) {
 	if err != nil {
 		return nil, err
 	}
-	stream := inspect.NewStream(to, mgr.GetLogger().WithName("inspect"))
+	stream := inspect.NewStream(to, o.Metrics.inspect, mgr.GetLogger().WithName("inspect"))
 	if err := mgr.Add(stream); err != nil {
 		return nil, fmt.Errorf("cannot set up the function inspector: %w", err)
 	}

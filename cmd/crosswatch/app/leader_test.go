@@ -39,7 +39,7 @@ func TestIdentityIsHostnameWithUniqueSuffix(t *testing.T) {
 
 // The Lease request timeout must not apply to watches.
 func TestNewLockDoesNotMutateConfig(t *testing.T) {
-	cfg := clientConfig(&rest.Config{Host: "https://127.0.0.1:1"})
+	cfg := &rest.Config{Host: "https://127.0.0.1:1", UserAgent: "crosswatch"}
 	agent, timeout := cfg.UserAgent, cfg.Timeout
 	lock, err := newLock(cfg, NewOptions(), NewOptions().Shard.LeaseName(), "replica", nil, nil)
 	if err != nil {

@@ -4,7 +4,6 @@
 package app
 
 import (
-	"crypto/tls"
 	"fmt"
 	"time"
 
@@ -19,8 +18,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/config"
 	"sigs.k8s.io/controller-runtime/pkg/log"
-	"sigs.k8s.io/controller-runtime/pkg/metrics/filters"
-	metricsserver "sigs.k8s.io/controller-runtime/pkg/metrics/server"
 
 	extv1alpha1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/controllers/managed"
@@ -34,12 +31,12 @@ const reconciliationTimeout = 5 * time.Minute
 
 // clientConfig returns a copy of cfg for the operator's clients. It relies on API Priority and
 // Fairness instead of client-side rate limiting, which would queue urgent writes behind others.
-func clientConfig(cfg *rest.Config) *rest.Config {
+func clientConfig(cfg *rest.Config, requests *requestCounter) *rest.Config {
 	cfg = rest.CopyConfig(cfg)
 	cfg.QPS = -1
 	cfg.RateLimiter = nil
 	cfg.UserAgent = "crosswatch"
-	cfg.Wrap(countRequests)
+	cfg.Wrap(requests.wrap)
 	// Log each warning, such as the deprecation of v1 XRDs, only once.
 	cfg.WarningHandlerWithContext = log.NewKubeAPIWarningLogger(log.KubeAPIWarningLoggerOptions{Deduplicate: true})
 	return cfg
@@ -63,7 +60,7 @@ func newManager(cfg *rest.Config, o Options, identity string, monitor *store.Mon
 		Logger:                              logger,
 		NewCache:                            newCache,
 		Cache:                               cacheOptions(o, monitor.Informers(logger, scheme)),
-		Metrics:                             metricsOptions(o),
+		Metrics:                             metricsOptions(o, o.Metrics.Registry),
 		HealthProbeBindAddress:              o.HealthProbeBindAddress,
 		PprofBindAddress:                    o.PprofBindAddress,
 		LeaderElection:                      o.LeaderElect,
@@ -107,14 +104,3 @@ func cacheOptions(o Options, newInformer store.NewInformer) cache.Options {
 
 // keepManagedFields overrides the default transform. No-op apply detection needs managedFields.
 func keepManagedFields(object any) (any, error) { return object, nil }
-
-func metricsOptions(o Options) metricsserver.Options {
-	return metricsserver.Options{
-		BindAddress:    o.MetricsBindAddress,
-		SecureServing:  true,
-		FilterProvider: filters.WithAuthenticationAndAuthorization,
-		// Disable HTTP/2, which scrapes do not need and which allows stream-based denial of
-		// service.
-		TLSOpts: []func(*tls.Config){func(c *tls.Config) { c.NextProtos = []string{"http/1.1"} }},
-	}
-}

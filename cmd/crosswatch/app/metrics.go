@@ -4,15 +4,23 @@
 package app
 
 import (
-	"sync"
+	"crypto/tls"
+	"net/http"
 
-	"sigs.k8s.io/controller-runtime/pkg/metrics"
+	"github.com/go-logr/logr"
+	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/promhttp"
+	"k8s.io/client-go/rest"
+	ctrlmetrics "sigs.k8s.io/controller-runtime/pkg/metrics"
+	"sigs.k8s.io/controller-runtime/pkg/metrics/filters"
+	metricsserver "sigs.k8s.io/controller-runtime/pkg/metrics/server"
 
 	"github.com/crosswatch-io/crosswatch/controllers/definition"
 	"github.com/crosswatch-io/crosswatch/controllers/operation"
+	"github.com/crosswatch-io/crosswatch/controllers/shardstatus"
+	"github.com/crosswatch-io/crosswatch/controllers/watchstatus"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
-	"github.com/crosswatch-io/crosswatch/internal/engine/watch"
 	"github.com/crosswatch-io/crosswatch/internal/function"
 	"github.com/crosswatch-io/crosswatch/internal/function/inspect"
 	functionrunner "github.com/crosswatch-io/crosswatch/internal/function/runner"
@@ -21,19 +29,65 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/xpkg"
 )
 
-// registerMetrics adds the process-wide metrics to controller-runtime's registry. It does so only
-// once, because tests run several operators in one process.
-var registerMetrics = sync.OnceFunc(func() {
-	metrics.Registry.MustRegister(apiRequests)
-	metrics.Registry.MustRegister(definition.Collectors()...)
-	metrics.Registry.MustRegister(engine.Collectors()...)
-	metrics.Registry.MustRegister(function.Collectors()...)
-	metrics.Registry.MustRegister(functionrunner.Collectors()...)
-	metrics.Registry.MustRegister(history.Collectors()...)
-	metrics.Registry.MustRegister(inspect.Collectors()...)
-	metrics.Registry.MustRegister(operation.Collectors()...)
-	metrics.Registry.MustRegister(query.Collectors()...)
-	metrics.Registry.MustRegister(store.Collectors()...)
-	metrics.Registry.MustRegister(watch.Collectors()...)
-	metrics.Registry.MustRegister(xpkg.Collectors()...)
-})
+// Metrics holds the metrics of one call to Run, including those of disabled components. They
+// outlive the managers that Run replaces after an etcd restore, so counters do not reset.
+type Metrics struct {
+	// Registry has every crosswatch_ metric. The metrics of controller-runtime, client-go and the Go
+	// runtime are in controller-runtime's global registry.
+	Registry *prometheus.Registry
+
+	requests    *requestCounter
+	definition  *definition.Metrics
+	engine      *engine.Metrics
+	function    *function.Metrics
+	history     *history.Metrics
+	inspect     *inspect.Metrics
+	operation   *operation.Metrics
+	query       *query.Metrics
+	selections  *functionrunner.SelectionMetrics
+	shardStatus *shardstatus.Metrics
+	store       *store.Metrics
+	watchStatus *watchstatus.Metrics
+	xpkg        *xpkg.Metrics
+}
+
+// NewMetrics returns the operator's metrics in a new registry.
+func NewMetrics() *Metrics {
+	r := prometheus.NewRegistry()
+	return &Metrics{
+		Registry:    r,
+		requests:    newRequestCounter(r),
+		definition:  definition.NewMetrics(r),
+		engine:      engine.NewMetrics(r),
+		function:    function.NewMetrics(r),
+		history:     history.NewMetrics(r),
+		inspect:     inspect.NewMetrics(r),
+		operation:   operation.NewMetrics(r),
+		query:       query.NewMetrics(r),
+		selections:  functionrunner.NewSelectionMetrics(r),
+		shardStatus: shardstatus.NewMetrics(r),
+		store:       store.NewMetrics(r),
+		watchStatus: watchstatus.NewMetrics(r),
+		xpkg:        xpkg.NewMetrics(r),
+	}
+}
+
+// metricsOptions configures a server for controller-runtime's global registry and the given ones.
+func metricsOptions(o Options, registries ...prometheus.Gatherer) metricsserver.Options {
+	handler := promhttp.HandlerFor(append(prometheus.Gatherers{ctrlmetrics.Registry}, registries...), promhttp.HandlerOpts{})
+	return metricsserver.Options{
+		BindAddress:   o.MetricsBindAddress,
+		SecureServing: true,
+		// controller-runtime 0.25 has no option for another registry, so the filter replaces the
+		// handler. The server has no other handler.
+		FilterProvider: func(cfg *rest.Config, client *http.Client) (metricsserver.Filter, error) {
+			authorize, err := filters.WithAuthenticationAndAuthorization(cfg, client)
+			if err != nil {
+				return nil, err
+			}
+			return func(log logr.Logger, _ http.Handler) (http.Handler, error) { return authorize(log, handler) }, nil
+		},
+		// Disable HTTP/2, which scrapes do not need and which allows stream-based denial of service.
+		TLSOpts: []func(*tls.Config){func(c *tls.Config) { c.NextProtos = []string{"http/1.1"} }},
+	}
+}

@@ -13,7 +13,6 @@ import (
 	"github.com/go-logr/logr"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/util/connrotation"
-	"sigs.k8s.io/controller-runtime/pkg/metrics"
 
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 )
@@ -98,10 +97,8 @@ func (g writeGuard) WrappedRoundTripper() http.RoundTripper { return g.next }
 // monitorWatches exports the idle time of watches and, with --verify-interval, compares the caches
 // with the API server. It runs on the leader until ctx is canceled.
 func (op *operator) monitorWatches(ctx context.Context) error {
-	// Registration fails only if a test runs several leaders in one process.
-	if metrics.Registry.Register(op.monitor) == nil {
-		defer metrics.Registry.Unregister(op.monitor)
-	}
+	stop := op.options.Metrics.store.ExportIdleTime(op.monitor)
+	defer stop()
 	if interval := op.options.VerifyInterval; interval > 0 {
 		op.monitor.Verify(ctx, interval, op.mgr.GetLogger().WithName("verifier"), op.engine.ReportStaleCache)
 	}

@@ -41,6 +41,8 @@ func (op *operator) setUpOperations() error {
 			Caller:                  op.connections.operations,
 			Schemas:                 schemas,
 			Inspector:               op.inspector,
+			Metrics:                 o.Metrics.operation,
+			FunctionMetrics:         o.Metrics.function,
 			MaxConcurrentReconciles: o.MaxConcurrentReconciles,
 			RetryBaseDelay:          o.RetryBaseDelay,
 			RetryMaxDelay:           o.RetryMaxDelay,

@@ -14,7 +14,6 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/event"
 	"sigs.k8s.io/controller-runtime/pkg/manager"
-	"sigs.k8s.io/controller-runtime/pkg/metrics"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
@@ -70,7 +69,7 @@ func newOperator(mgr ctrl.Manager, o Options, identity string, monitor *store.Mo
 	if err != nil {
 		return nil, err
 	}
-	c.store.Monitor = monitor
+	c.store.Monitor, c.store.Metrics = monitor, o.Metrics.store
 	connections, err := newFunctionConnections(function.ConnectionsConfig{
 		Reader:           mgr.GetClient(),
 		Namespace:        o.certificateNamespace(),
@@ -78,6 +77,7 @@ func newOperator(mgr ctrl.Manager, o Options, identity string, monitor *store.Mo
 		CallTimeout:      o.FunctionCallTimeout,
 		MessageLimit:     o.FunctionMessageLimit,
 		DialOptions:      traces.DialOptions,
+		Metrics:          o.Metrics.function,
 		// A hung function must not occupy most of a namespace's workers.
 		HangingCalls: max(1, engine.TenantShare(o.MaxConcurrentReconciles)/4),
 	})
@@ -97,7 +97,7 @@ func newOperator(mgr ctrl.Manager, o Options, identity string, monitor *store.Mo
 		responses.Close()
 		return nil, err
 	}
-	selections, err := functionrunner.NewSelections(o.SelectionCacheBytes)
+	selections, err := functionrunner.NewSelections(o.SelectionCacheBytes, o.Metrics.selections)
 	if err != nil {
 		responses.Close()
 		return nil, err
@@ -126,6 +126,7 @@ func newOperator(mgr ctrl.Manager, o Options, identity string, monitor *store.Mo
 			FailureTolerance: o.FailureTolerance,
 			Timing:           store.Timing{Sync: o.WatchSyncTimeout},
 			Breaker:          o.Breaker,
+			Metrics:          o.Metrics.engine,
 			Log:              mgr.GetLogger().WithName("engine"),
 		}),
 	}, nil
@@ -136,7 +137,7 @@ func newHistoryStore(o Options) *history.Store {
 	if o.HistoryBytes <= 0 || o.QueryBindAddress == "0" {
 		return nil
 	}
-	return history.NewStore(o.HistoryBytes)
+	return history.NewStore(o.HistoryBytes, o.Metrics.history)
 }
 
 // close releases shared resources. Call it after the controllers have stopped.
@@ -154,6 +155,7 @@ func newRunner(mgr ctrl.Manager, o Options, c clients, config functionrunner.Run
 	}
 	config.Schemas = schemas
 	config.Clock = o.Clock
+	config.Metrics = o.Metrics.function
 	config.DefaultTTL = o.DefaultResponseTTL
 	config.RolloutPeriod = o.FunctionRolloutPeriod
 	config.Functions = mgr.GetClient()
@@ -204,7 +206,7 @@ func (op *operator) setUp(ctx context.Context) error {
 		Topology: op.topology,
 		Operator: v1alpha1.OperatorInfo{Version: version.Get(), Leader: op.identity},
 		Interval: op.options.StatusInterval,
-		Metrics:  metrics.Registry,
+		Metrics:  op.options.Metrics.watchStatus,
 		Clock:    op.options.Clock,
 		Log:      mgr.GetLogger().WithName("watchstatus"),
 	})
@@ -220,7 +222,7 @@ func (op *operator) setUpGlobal(ctx context.Context) error {
 		return err
 	}
 	return errors.Join(op.setUpPackages(), op.setUpOperations(), op.setUpUsages(ctx), op.setUpInUsePolicy(ctx),
-		shardstatus.Setup(mgr, op.options.Namespace), budget.Setup(mgr))
+		shardstatus.Setup(mgr, op.options.Namespace, op.options.Metrics.shardStatus), budget.Setup(mgr))
 }
 
 // setUpInUsePolicy adds the controller of the admission policy that protects CRDs.
@@ -249,6 +251,7 @@ func (op *operator) setUpDefinitions() error {
 		Events:     mgr.GetEventRecorder("crosswatch"),
 		Clock:      op.options.Clock,
 		Shard:      op.shardConfig(),
+		Metrics:    op.options.Metrics.definition,
 	}, op.engine.KindChanged)
 }
 

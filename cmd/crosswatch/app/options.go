@@ -141,6 +141,8 @@ type Options struct {
 	WatchSyncTimeout time.Duration
 	// Clock is the time source.
 	Clock clock.Clock
+	// Metrics lets the caller of Run read the operator's metrics. If it is nil, Run creates them.
+	Metrics *Metrics
 	// WebhookLifetimes are the validity periods of the webhook certificates.
 	WebhookLifetimes webhooks.Lifetimes
 	// Breaker configures the throttling of XRs that are in an update loop.

@@ -94,6 +94,7 @@ func (op *operator) setUpQueryAPI(ctx context.Context) error {
 		Converged:    op.convergence.isConverged,
 		Endpoints:    op.queryEndpoints(previews),
 		PeerMethods:  op.peerMethods(previews),
+		Metrics:      o.Metrics.query,
 		Log:          log,
 	})
 	if err != nil {

@@ -66,6 +66,7 @@ func newPackageClient(mgr ctrl.Manager, o Options) (*xpkg.Client, error) {
 		CABundlePath:   o.Registry.CABundlePath,
 		Timeout:        o.Registry.Timeout,
 		UserAgent:      "crosswatch/" + version.Get(),
+		Metrics:        o.Metrics.xpkg,
 	})
 	if err != nil {
 		return nil, err

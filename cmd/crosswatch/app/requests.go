@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/promauto"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/apiserver/pkg/endpoints/request"
@@ -16,11 +17,15 @@ import (
 
 const verbApply = "apply"
 
-// apiRequests measures the operator's load on the API server.
-var apiRequests = prometheus.NewCounterVec(prometheus.CounterOpts{
-	Name: "crosswatch_api_requests_total",
-	Help: "Requests to the API server, by verb, reason (read, apply, status, event, lease, review, write) and HTTP status code.",
-}, []string{"verb", "reason", "code"})
+// requestCounter measures the operator's load on the API server.
+type requestCounter struct{ requests *prometheus.CounterVec }
+
+func newRequestCounter(r prometheus.Registerer) *requestCounter {
+	return &requestCounter{requests: promauto.With(r).NewCounterVec(prometheus.CounterOpts{
+		Name: "crosswatch_api_requests_total",
+		Help: "Requests to the API server, by verb, reason (read, apply, status, event, lease, review, write) and HTTP status code.",
+	}, []string{"verb", "reason", "code"})}
+}
 
 var requestInfo = &request.RequestInfoFactory{
 	APIPrefixes:          sets.NewString("api", "apis"),
@@ -28,9 +33,14 @@ var requestInfo = &request.RequestInfoFactory{
 }
 
 // countingTransport counts API requests. A watch is counted when it starts.
-type countingTransport struct{ next http.RoundTripper }
+type countingTransport struct {
+	requests *prometheus.CounterVec
+	next     http.RoundTripper
+}
 
-func countRequests(next http.RoundTripper) http.RoundTripper { return countingTransport{next} }
+func (c *requestCounter) wrap(next http.RoundTripper) http.RoundTripper {
+	return countingTransport{c.requests, next}
+}
 
 // RoundTrip implements http.RoundTripper.
 func (c countingTransport) RoundTrip(r *http.Request) (*http.Response, error) {
@@ -40,7 +50,7 @@ func (c countingTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 		code = strconv.Itoa(response.StatusCode)
 	}
 	verb, reason := classify(r)
-	apiRequests.WithLabelValues(verb, reason, code).Inc()
+	c.requests.WithLabelValues(verb, reason, code).Inc()
 	return response, err
 }
 

@@ -52,8 +52,10 @@ type roundTripper func(*http.Request) (*http.Response, error)
 func (f roundTripper) RoundTrip(r *http.Request) (*http.Response, error) { return f(r) }
 
 func TestCountRequests(t *testing.T) {
+	t.Parallel()
 	var failure error
-	transport := countRequests(roundTripper(func(*http.Request) (*http.Response, error) {
+	counter := newRequestCounter(nil)
+	transport := counter.wrap(roundTripper(func(*http.Request) (*http.Response, error) {
 		return &http.Response{StatusCode: http.StatusTeapot, Body: http.NoBody}, failure
 	}))
 	send := func() {
@@ -67,11 +69,9 @@ func TestCountRequests(t *testing.T) {
 		}
 	}
 	for code, err := range map[string]error{"418": nil, "<error>": errors.New("unreachable")} {
-		counted := apiRequests.WithLabelValues("list", "read", code)
-		before := testutil.ToFloat64(counted)
 		failure = err
 		send()
-		if got := testutil.ToFloat64(counted) - before; got != 1 {
+		if got := testutil.ToFloat64(counter.requests.WithLabelValues("list", "read", code)); got != 1 {
 			t.Errorf("counted %v requests with code %s, want 1", got, code)
 		}
 	}

@@ -22,7 +22,9 @@ func Run(ctx context.Context, cfg *rest.Config, o Options) error {
 	if err := o.Validate(); err != nil {
 		return fmt.Errorf("invalid options: %w", err)
 	}
-	registerMetrics()
+	if o.Metrics == nil {
+		o.Metrics = NewMetrics()
+	}
 	return runMonitored(ctx, cfg, o, runOperator)
 }
 
@@ -32,7 +34,7 @@ func runOperator(ctx context.Context, cfg *rest.Config, o Options, monitor *stor
 	if err != nil {
 		return err
 	}
-	cfg, api := clientConfig(cfg), newAPIServerHealth(o)
+	cfg, api := clientConfig(cfg, o.Metrics.requests), newAPIServerHealth(o)
 	cfg.Wrap(api.wrap)
 	if !o.isDefaultShard() {
 		// The default field manager ends at the slash, so all shards share it.

@@ -24,7 +24,7 @@ func Transform(policy *Policy, obj *unstructured.Unstructured) *unstructured.Uns
 type ObjectCache struct{ *objectCache }
 
 func NewObjectCache(resource dynamic.NamespaceableResourceInterface, bytes uint64) (ObjectCache, error) {
-	b, err := newObjectCache(resource, bytes, Timing{}, func(*unstructured.Unstructured) bool { return false })
+	b, err := newObjectCache(resource, bytes, Timing{}, NewMetrics(nil), func(*unstructured.Unstructured) bool { return false })
 	return ObjectCache{b}, err
 }
 

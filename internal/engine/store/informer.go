@@ -46,6 +46,8 @@ type Clients struct {
 	UnorderedVersions bool
 	// Log receives the names of objects that cannot be decoded. It is optional.
 	Log logr.Logger
+	// Metrics must not be nil. NewClients sets metrics that are not registered.
+	Metrics *Metrics
 
 	limits limits
 }
@@ -60,7 +62,7 @@ func NewClients(cfg *rest.Config, httpClient *http.Client, maxDecodedBytes int64
 			return Clients{}, fmt.Errorf("cannot create the HTTP client: %w", err)
 		}
 	}
-	c, jsonConfig := Clients{limits: limits{maxDecodedBytes}}, dynamic.ConfigFor(cfg)
+	c, jsonConfig := Clients{Metrics: NewMetrics(nil), limits: limits{maxDecodedBytes}}, dynamic.ConfigFor(cfg)
 	jsonConfig.ContentType, jsonConfig.AcceptContentTypes = runtime.ContentTypeJSON, runtime.ContentTypeJSON
 	jsonConfig.NegotiatedSerializer = limitingSerializer{jsonConfig.NegotiatedSerializer, c.limits}
 	if c.REST, err = rest.UnversionedRESTClientForConfigAndClient(jsonConfig, httpClient); err != nil {
@@ -110,7 +112,7 @@ func Start(ctx context.Context, c Clients, kind Kind, policy *Policy, h Handler,
 	interrupt := sync.OnceFunc(func() { close(i.interrupted) })
 	if policy.Mode != Full {
 		var err error
-		if i.objects, err = newObjectCache(c.Dynamic.Resource(kind.Resource), policy.CacheBytes, t, i.isDeleted); err != nil {
+		if i.objects, err = newObjectCache(c.Dynamic.Resource(kind.Resource), policy.CacheBytes, t, c.Metrics, i.isDeleted); err != nil {
 			return nil, err
 		}
 	}

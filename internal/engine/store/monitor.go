@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"github.com/go-logr/logr"
-	"github.com/prometheus/client_golang/prometheus"
 	"golang.org/x/sync/errgroup"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -113,23 +112,6 @@ func (m *Monitor) Verify(ctx context.Context, interval time.Duration, log logr.L
 			}
 		}
 		previous = current
-	}
-}
-
-var idleSeconds = prometheus.NewDesc("crosswatch_watch_idle_seconds",
-	"Time since the watch of a kind last received an event or a bookmark.", []string{"kind"}, nil)
-
-// Describe implements prometheus.Collector.
-func (*Monitor) Describe(ch chan<- *prometheus.Desc) { ch <- idleSeconds }
-
-// Collect implements prometheus.Collector. A kind with several watches reports the maximum.
-func (m *Monitor) Collect(ch chan<- prometheus.Metric) {
-	idle := map[schema.GroupKind]time.Duration{}
-	for _, p := range m.synced() {
-		idle[p.kind] = max(idle[p.kind], p.idle())
-	}
-	for kind, d := range idle {
-		ch <- prometheus.MustNewConstMetric(idleSeconds, prometheus.GaugeValue, d.Seconds(), kind.String())
 	}
 }
 

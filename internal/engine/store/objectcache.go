@@ -48,8 +48,11 @@ type cachedObject struct {
 	encoded []byte // nil after wipe; guarded by mu
 }
 
-func newObjectCache(resource dynamic.NamespaceableResourceInterface, bytes uint64, timing Timing, isDeleted func(*unstructured.Unstructured) bool) (*objectCache, error) {
-	c := &objectCache{resource: resource, timing: timing.OrDefaults(), isDeleted: isDeleted}
+func newObjectCache(
+	resource dynamic.NamespaceableResourceInterface, bytes uint64, timing Timing, metrics *Metrics,
+	isDeleted func(*unstructured.Unstructured) bool,
+) (*objectCache, error) {
+	c := &objectCache{resource: resource, timing: timing.OrDefaults(), isDeleted: isDeleted, counts: counts{metrics: metrics}}
 	var err error
 	c.entries, err = otter.New(&otter.Options[types.UID, *cachedObject]{
 		MaximumWeight: max(1, bytes), // a limit of 1 caches nothing

@@ -5,8 +5,6 @@ package store
 
 import (
 	"sync/atomic"
-
-	"github.com/prometheus/client_golang/prometheus"
 )
 
 // Usage describes an informer's memory use. Sizes approximate the JSON encoding, before
@@ -82,26 +80,12 @@ func sizeOf(v any) int64 {
 	return number
 }
 
-var (
-	readsTotal = prometheus.NewCounterVec(prometheus.CounterOpts{
-		Name: "crosswatch_store_reads_total",
-		Help: "Total number of full-object reads of partially cached kinds, by source.",
-	}, []string{"from"})
-	readsFromCache = readsTotal.WithLabelValues("cache")
-	readsFromAPI   = readsTotal.WithLabelValues("api")
-	evictionsTotal = prometheus.NewCounter(prometheus.CounterOpts{
-		Name: "crosswatch_store_evictions_total",
-		Help: "Total number of objects evicted from the on-demand cache because of its size limit.",
-	})
-)
-
-// Collectors returns the package's process-wide metrics, for the caller to register.
-func Collectors() []prometheus.Collector {
-	return []prometheus.Collector{readsTotal, evictionsTotal}
-}
-
 // counts holds the counters behind Reads.
-type counts struct{ hits, misses, requests, evictions atomic.Int64 }
+type counts struct {
+	hits, misses, requests, evictions atomic.Int64
+
+	metrics *Metrics
+}
 
 func (c *counts) reads() Reads {
 	return Reads{Hits: c.hits.Load(), Misses: c.misses.Load(), Requests: c.requests.Load(), Evictions: c.evictions.Load()}
@@ -109,16 +93,16 @@ func (c *counts) reads() Reads {
 
 func (c *counts) hit() {
 	c.hits.Add(1)
-	readsFromCache.Inc()
+	c.metrics.readsFromCache.Inc()
 }
 
 func (c *counts) miss(objects int) {
 	c.misses.Add(int64(objects))
 	c.requests.Add(1)
-	readsFromAPI.Add(float64(objects))
+	c.metrics.readsFromAPI.Add(float64(objects))
 }
 
 func (c *counts) evicted() {
 	c.evictions.Add(1)
-	evictionsTotal.Inc()
+	c.metrics.evictions.Inc()
 }

@@ -46,8 +46,9 @@ type Config struct {
 	// FailureTolerance is how long an Active watch may fail without progress before it is Failed.
 	FailureTolerance time.Duration
 	// Timing limits API requests. Zero fields take their defaults.
-	Timing store.Timing
-	Log    logr.Logger
+	Timing  store.Timing
+	Metrics *Metrics
+	Log     logr.Logger
 }
 
 // Manager runs one informer for each kind that its subscribers need. It is safe for concurrent use.
@@ -56,6 +57,7 @@ type Manager struct {
 	discovery        store.Discovery
 	failureTolerance time.Duration
 	timing           store.Timing
+	metrics          *Metrics
 	log              logr.Logger
 
 	policies       atomic.Pointer[store.Policies]
@@ -85,6 +87,7 @@ func NewManager(c Config) *Manager {
 		discovery:        c.Discovery,
 		failureTolerance: c.FailureTolerance,
 		timing:           c.Timing.OrDefaults(),
+		metrics:          c.Metrics,
 		log:              c.Log,
 		policiesLoaded:   make(chan struct{}),
 		ctx:              ctx,
@@ -166,11 +169,11 @@ func (m *Manager) ensureWatchLocked(gvk schema.GroupVersionKind, s Subscriber) *
 	w, ok := m.watches[gvk]
 	if !ok {
 		ctx, cancel := context.WithCancel(m.ctx)
-		w = newWatch(gvk, m.log, cancel)
+		w = newWatch(gvk, m.log, m.metrics, cancel)
 		m.watches[gvk] = w
 		w.log.V(1).Info("Watch starting")
-		watchStarts.Inc()
-		watchTransitions.WithLabelValues(string(Starting)).Inc()
+		m.metrics.starts.Inc()
+		m.metrics.transitions.WithLabelValues(string(Starting)).Inc()
 		m.running.Go(func() { m.runWatch(ctx, w) })
 	}
 	w.addLocked(s)

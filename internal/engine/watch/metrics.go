@@ -5,35 +5,40 @@ package watch
 
 import (
 	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/promauto"
 )
 
 const labelState = "state"
 
-var (
-	watchStarts = prometheus.NewCounter(prometheus.CounterOpts{
-		Name: "crosswatch_watch_starts_total",
-		Help: "Total number of watches started.",
-	})
-	watchStops = prometheus.NewCounter(prometheus.CounterOpts{
-		Name: "crosswatch_watch_stops_total",
-		Help: "Total number of watches stopped because no controller needs them.",
-	})
-	watchTransitions = prometheus.NewCounterVec(prometheus.CounterOpts{
-		Name: "crosswatch_watch_transitions_total",
-		Help: "Total number of watch state transitions, by new state.",
-	}, []string{labelState})
-	watchFailures = prometheus.NewCounterVec(prometheus.CounterOpts{
-		Name: "crosswatch_watch_failures_total",
-		Help: "Total number of failed attempts to watch a kind, by the state that the error maps to.",
-	}, []string{labelState})
+// Metrics counts a Manager's watches and their events.
+type Metrics struct {
+	starts, stops, events prometheus.Counter
+	transitions, failures *prometheus.CounterVec // by state
+}
 
-	eventsReceived = prometheus.NewCounter(prometheus.CounterOpts{
-		Name: "crosswatch_events_received_total",
-		Help: "Total number of watch events received.",
-	})
-)
-
-// Collectors returns the package's process-wide metrics, for the caller to register.
-func Collectors() []prometheus.Collector {
-	return []prometheus.Collector{watchStarts, watchStops, watchTransitions, watchFailures, eventsReceived}
+// NewMetrics registers the metrics with r, unless r is nil.
+func NewMetrics(r prometheus.Registerer) *Metrics {
+	with := promauto.With(r)
+	return &Metrics{
+		starts: with.NewCounter(prometheus.CounterOpts{
+			Name: "crosswatch_watch_starts_total",
+			Help: "Total number of watches started.",
+		}),
+		stops: with.NewCounter(prometheus.CounterOpts{
+			Name: "crosswatch_watch_stops_total",
+			Help: "Total number of watches stopped because no controller needs them.",
+		}),
+		transitions: with.NewCounterVec(prometheus.CounterOpts{
+			Name: "crosswatch_watch_transitions_total",
+			Help: "Total number of watch state transitions, by new state.",
+		}, []string{labelState}),
+		failures: with.NewCounterVec(prometheus.CounterOpts{
+			Name: "crosswatch_watch_failures_total",
+			Help: "Total number of failed attempts to watch a kind, by the state that the error maps to.",
+		}, []string{labelState}),
+		events: with.NewCounter(prometheus.CounterOpts{
+			Name: "crosswatch_events_received_total",
+			Help: "Total number of watch events received.",
+		}),
+	}
 }

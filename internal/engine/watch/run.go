@@ -191,7 +191,7 @@ func (t *failureTracker) isFatal(err error, now time.Time) bool {
 	if state != Failed || now.Sub(t.since) > t.tolerance {
 		return true
 	}
-	watchFailures.WithLabelValues(string(state)).Inc()
+	t.watch.metrics.failures.WithLabelValues(string(state)).Inc()
 	return false
 }
 
@@ -218,7 +218,7 @@ func (m *Manager) fail(ctx context.Context, w *watch, resource string, err error
 	}
 	state, message := classify(w.gvk, resource, err)
 	if state != Starting {
-		watchFailures.WithLabelValues(string(state)).Inc()
+		m.metrics.failures.WithLabelValues(string(state)).Inc()
 	}
 	m.mu.Lock()
 	if w.state == Stopping {

@@ -51,6 +51,6 @@ func (m *Manager) stopLocked(unneeded []*watch) {
 		w.live = false
 		w.setLocked(Stopping, "the kind is no longer referenced")
 		w.cancel()
-		watchStops.Inc()
+		m.metrics.stops.Inc()
 	}
 }

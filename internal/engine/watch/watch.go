@@ -27,10 +27,11 @@ type waiter struct {
 
 // watch manages the informer of one kind. The Manager owns its goroutine.
 type watch struct {
-	gvk    schema.GroupVersionKind
-	log    logr.Logger
-	cancel context.CancelFunc
-	done   chan struct{}
+	gvk     schema.GroupVersionKind
+	log     logr.Logger
+	metrics *Metrics
+	cancel  context.CancelFunc
+	done    chan struct{}
 	// recheck signals the goroutine to retry or revalidate the kind immediately.
 	recheck chan struct{}
 
@@ -65,10 +66,11 @@ type watch struct {
 	changed    chan struct{} // closed and replaced when state changes
 }
 
-func newWatch(gvk schema.GroupVersionKind, log logr.Logger, cancel context.CancelFunc) *watch {
+func newWatch(gvk schema.GroupVersionKind, log logr.Logger, metrics *Metrics, cancel context.CancelFunc) *watch {
 	w := &watch{
 		gvk:     gvk,
 		log:     log.WithValues("watch", gvk.String()),
+		metrics: metrics,
 		cancel:  cancel,
 		done:    make(chan struct{}),
 		recheck: make(chan struct{}, 1),
@@ -112,7 +114,7 @@ func (w *watch) setLocked(s State, message string) bool {
 			log = log.V(1) // neither a failure nor a recovery
 		}
 		log.Info("Watch changed state", "from", w.state, "to", s, "message", message)
-		watchTransitions.WithLabelValues(string(s)).Inc()
+		w.metrics.transitions.WithLabelValues(string(s)).Inc()
 	}
 	w.state, w.message = s, message
 	close(w.changed)
@@ -148,7 +150,7 @@ func (w *watch) requestRecheck() {
 
 // OnEvent implements store.Handler.
 func (w *watch) OnEvent(old, current *unstructured.Unstructured) {
-	eventsReceived.Inc()
+	w.metrics.events.Inc()
 	policy := w.policy.Load()
 	for _, s := range *w.subscribers.Load() {
 		s.OnEvent(w.gvk, policy, old, current)

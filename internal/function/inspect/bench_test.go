@@ -41,7 +41,7 @@ func typicalCall(b *testing.B) function.Inspection {
 
 // BenchmarkInspect measures the cost per call to the reconciler.
 func BenchmarkInspect(b *testing.B) {
-	q, i := newQueue(), typicalCall(b)
+	q, i := newQueue(NewMetrics(nil)), typicalCall(b)
 	b.ReportAllocs()
 	for b.Loop() {
 		q.put(i)

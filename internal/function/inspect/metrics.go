@@ -5,14 +5,16 @@ package inspect
 
 import (
 	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/promauto"
 )
 
-var droppedTotal = prometheus.NewCounter(prometheus.CounterOpts{
-	Name: "crosswatch_inspect_dropped_total",
-	Help: "Total number of function calls dropped from the inspection stream.",
-})
+// Metrics counts the calls that a Stream drops.
+type Metrics struct{ dropped prometheus.Counter }
 
-// Collectors returns the package's process-wide metrics, for the caller to register.
-func Collectors() []prometheus.Collector {
-	return []prometheus.Collector{droppedTotal}
+// NewMetrics registers the metrics with r, unless r is nil.
+func NewMetrics(r prometheus.Registerer) *Metrics {
+	return &Metrics{dropped: promauto.With(r).NewCounter(prometheus.CounterOpts{
+		Name: "crosswatch_inspect_dropped_total",
+		Help: "Total number of function calls dropped from the inspection stream.",
+	})}
 }

@@ -23,6 +23,7 @@ const (
 type queue struct {
 	// arrived is signaled by put.
 	arrived chan struct{}
+	metrics *Metrics
 
 	mu      sync.Mutex // guards the fields below
 	calls   []call
@@ -47,7 +48,9 @@ type dequeued struct {
 	call    *call
 }
 
-func newQueue() *queue { return &queue{arrived: make(chan struct{}, 1)} }
+func newQueue(metrics *Metrics) *queue {
+	return &queue{arrived: make(chan struct{}, 1), metrics: metrics}
+}
 
 // put appends a call and drops the oldest ones while the queue exceeds its limits.
 func (q *queue) put(i function.Inspection) {
@@ -143,5 +146,5 @@ func (q *queue) removeFirst() call {
 // countDropped is called with q.mu held.
 func (q *queue) countDropped(n int) {
 	q.dropped += uint64(n)
-	droppedTotal.Add(float64(n))
+	q.metrics.dropped.Add(float64(n))
 }

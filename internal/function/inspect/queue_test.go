@@ -39,7 +39,7 @@ func TestFullQueueDropsOldest(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			q := newQueue()
+			q := newQueue(NewMetrics(nil))
 			for n, bytes := range tc.sizes {
 				q.put(newInspection(t, n, bytes))
 			}
@@ -52,7 +52,7 @@ func TestFullQueueDropsOldest(t *testing.T) {
 		})
 	}
 	t.Run("Length", func(t *testing.T) {
-		q := newQueue()
+		q := newQueue(NewMetrics(nil))
 		for n := range maxCalls + 7 {
 			q.put(newInspection(t, n, 1))
 		}

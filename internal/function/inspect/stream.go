@@ -31,9 +31,10 @@ const (
 // A Stream writes redacted function calls to a destination while Start runs. It implements
 // function.Inspector and manager.Runnable.
 type Stream struct {
-	to    Destination
-	log   logr.Logger
-	queue *queue
+	to      Destination
+	log     logr.Logger
+	queue   *queue
+	metrics *Metrics
 
 	// Only the Start goroutine uses the fields below.
 
@@ -48,8 +49,8 @@ type Stream struct {
 }
 
 // NewStream returns a Stream. Calls inspected before Start are queued.
-func NewStream(to Destination, log logr.Logger) *Stream {
-	return &Stream{to: to, log: log.WithValues("destination", to.String()), queue: newQueue(), backoff: newBackoff()}
+func NewStream(to Destination, metrics *Metrics, log logr.Logger) *Stream {
+	return &Stream{to: to, log: log.WithValues("destination", to.String()), queue: newQueue(metrics), metrics: metrics, backoff: newBackoff()}
 }
 
 func newBackoff() wait.Backoff {
@@ -114,7 +115,7 @@ func (s *Stream) fill(ctx context.Context) bool {
 		if err := next.write(&s.lines); err != nil {
 			s.lines.Reset()
 			s.log.Error(err, "Cannot encode a function call for inspection")
-			droppedTotal.Inc()
+			s.metrics.dropped.Inc()
 		}
 	}
 	return true
@@ -142,7 +143,7 @@ func (s *Stream) failed(err error) {
 // close drops all unwritten calls.
 func (s *Stream) close() {
 	if s.lines.Len() > 0 && s.holdsCall {
-		droppedTotal.Inc()
+		s.metrics.dropped.Inc()
 	}
 	s.queue.close()
 	s.queue.clear()

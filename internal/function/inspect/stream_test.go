@@ -169,7 +169,7 @@ func (v *viewer) lines(from *bufio.Reader, n int) []parsedLine {
 
 func TestStreamWritesOneLinePerCall(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "iterations.jsonl")
-	s := NewStream(parse(t, "file:"+path), logr.Discard())
+	s := NewStream(parse(t, "file:"+path), NewMetrics(nil), logr.Discard())
 	stop := start(t, s)
 	i := newInspection(t, 2, 1)
 	i.Cached, i.Err = true, errors.New("it <failed>")
@@ -206,7 +206,7 @@ func TestStreamTerminatesPartialLine(t *testing.T) {
 		if err := os.WriteFile(path, []byte(content), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		s := NewStream(parse(t, "file:"+path), logr.Discard())
+		s := NewStream(parse(t, "file:"+path), NewMetrics(nil), logr.Discard())
 		s.Inspect(newInspection(t, 1, 1))
 		start(t, s)()
 		lines := readFile(t, path)
@@ -217,18 +217,18 @@ func TestStreamTerminatesPartialLine(t *testing.T) {
 }
 
 func TestStreamFlushesOnShutdown(t *testing.T) {
+	t.Parallel()
 	path := filepath.Join(t.TempDir(), "iterations.jsonl")
-	s := NewStream(parse(t, "file:"+path), logr.Discard())
+	s := NewStream(parse(t, "file:"+path), NewMetrics(nil), logr.Discard())
 	for n := range 100 {
 		s.Inspect(newInspection(t, n, 1))
 	}
-	before := testutil.ToFloat64(droppedTotal)
 	start(t, s)() // stop immediately
 	s.Inspect(newInspection(t, 100, 1))
 	if lines := readFile(t, path); len(lines) != 100 {
 		t.Errorf("want 100 lines, got %d", len(lines))
 	}
-	if dropped := testutil.ToFloat64(droppedTotal) - before; dropped != 1 {
+	if dropped := testutil.ToFloat64(s.metrics.dropped); dropped != 1 {
 		t.Errorf("want the call after shutdown dropped, got %v", dropped)
 	}
 }
@@ -243,7 +243,7 @@ func TestStreamRetriesAndLogsOnce(t *testing.T) {
 		defer mu.Unlock()
 		logged = append(logged, args)
 	}, funcr.Options{})
-	s := NewStream(parse(t, "file:"+path), log)
+	s := NewStream(parse(t, "file:"+path), NewMetrics(nil), log)
 	stop := start(t, s)
 	s.Inspect(newInspection(t, 1, 1))
 	waitFor(t, "an error that is logged", func() bool {
@@ -277,39 +277,39 @@ func waitFor(t *testing.T, what string, done func() bool) {
 }
 
 func TestStalledViewerDoesNotBlock(t *testing.T) {
+	t.Parallel()
 	path := filepath.Join(t.TempDir(), "viewer.sock")
 	v := listen(t, path)
-	s := NewStream(parse(t, "unix:"+path), logr.Discard())
+	s := NewStream(parse(t, "unix:"+path), NewMetrics(nil), logr.Discard())
 	stop := start(t, s)
 	v.accept() // never reads
 
-	before := testutil.ToFloat64(droppedTotal)
 	const all = 4 * maxCalls
 	// Inspect and stop would block forever if they waited for the viewer.
 	for n := range all {
 		s.Inspect(newInspection(t, n, 20<<10))
 	}
-	if testutil.ToFloat64(droppedTotal) == before {
+	if testutil.ToFloat64(s.metrics.dropped) == 0 {
 		t.Error("no call was dropped")
 	}
 	stop()
-	if dropped := testutil.ToFloat64(droppedTotal) - before; dropped < all-100 || dropped > all {
+	if dropped := testutil.ToFloat64(s.metrics.dropped); dropped < all-100 || dropped > all {
 		t.Errorf("want nearly all of %d calls dropped, and none twice, got %v", all, dropped)
 	}
 }
 
 func TestStreamReportsDroppedCalls(t *testing.T) {
+	t.Parallel()
 	path := filepath.Join(t.TempDir(), "viewer.sock")
 	v := listen(t, path)
-	s := NewStream(parse(t, "unix:"+path), logr.Discard())
+	s := NewStream(parse(t, "unix:"+path), NewMetrics(nil), logr.Discard())
 	stop := start(t, s)
 	conn := v.accept()
-	before := testutil.ToFloat64(droppedTotal)
 	const all = 3 * maxCalls
 	for n := range all {
 		s.Inspect(newInspection(t, n, 2<<10))
 	}
-	want := int(testutil.ToFloat64(droppedTotal) - before)
+	want := int(testutil.ToFloat64(s.metrics.dropped))
 
 	from, seen, missed := bufio.NewReader(conn), 0, 0
 	for seen+missed < all {
@@ -331,7 +331,7 @@ func TestStreamReportsDroppedCalls(t *testing.T) {
 
 func TestStreamReconnects(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "viewer.sock")
-	s := NewStream(parse(t, "unix:"+path), logr.Discard())
+	s := NewStream(parse(t, "unix:"+path), NewMetrics(nil), logr.Discard())
 	stop := start(t, s)
 	s.Inspect(newInspection(t, 1, 1))
 

@@ -3,26 +3,34 @@
 
 package runner
 
-import "github.com/prometheus/client_golang/prometheus"
+import (
+	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/promauto"
+)
 
-// Label values of selectionLookups.
+// Label values of SelectionMetrics.lookups.
 const (
 	typeObject, typeList  = "object", "list"
 	resultHit, resultMiss = "hit", "miss"
 )
 
-var (
-	selectionLookups = prometheus.NewCounterVec(prometheus.CounterOpts{
-		Name: "crosswatch_selection_cache_lookups_total",
-		Help: "Total number of lookups of encoded required resources, by type (object or list) and result (hit or miss).",
-	}, []string{"type", "result"})
-	selectionBytes = prometheus.NewGauge(prometheus.GaugeOpts{
-		Name: "crosswatch_selection_cache_bytes",
-		Help: "Estimated memory used by the cache of encoded required resources, in bytes.",
-	})
-)
+// SelectionMetrics holds the metrics of Selections.
+type SelectionMetrics struct {
+	lookups *prometheus.CounterVec
+	bytes   prometheus.Gauge
+}
 
-// Collectors returns the package's process-wide metrics, for the caller to register.
-func Collectors() []prometheus.Collector {
-	return []prometheus.Collector{selectionLookups, selectionBytes}
+// NewSelectionMetrics registers the metrics with r, unless r is nil.
+func NewSelectionMetrics(r prometheus.Registerer) *SelectionMetrics {
+	with := promauto.With(r)
+	return &SelectionMetrics{
+		lookups: with.NewCounterVec(prometheus.CounterOpts{
+			Name: "crosswatch_selection_cache_lookups_total",
+			Help: "Total number of lookups of encoded required resources, by type (object or list) and result (hit or miss).",
+		}, []string{"type", "result"}),
+		bytes: with.NewGauge(prometheus.GaugeOpts{
+			Name: "crosswatch_selection_cache_bytes",
+			Help: "Estimated memory used by the cache of encoded required resources, in bytes.",
+		}),
+	}
 }

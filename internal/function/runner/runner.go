@@ -40,8 +40,9 @@ type RunnerConfig struct {
 
 	Clock clock.PassiveClock
 
-	// Inspector is optional.
+	// Inspector and Metrics are optional.
 	Inspector function.Inspector
+	Metrics   *function.Metrics
 }
 
 // A Runner adds response caching, seeding and inspection to a pipeline.Evaluator. It is safe for
@@ -94,6 +95,9 @@ func NewRunner(config RunnerConfig) (*Runner, error) {
 	case config.Clock == nil:
 		return nil, errors.New("cannot run functions without a clock")
 	}
+	if config.Metrics == nil {
+		config.Metrics = function.NewMetrics(nil)
+	}
 	return &Runner{config: config, xrs: map[types.UID]xrState{}}, nil
 }
 
@@ -137,7 +141,7 @@ func (r *Runner) run(ctx context.Context, step Step, counts *callCounts) (*pipel
 			r.config.Responses.put(key, caller.last)
 		}
 	}
-	function.ObserveIterations(step.Function, result.Iterations)
+	r.config.Metrics.ObserveIterations(step.Function, result.Iterations)
 	result.Expires = caller.last.expires
 	result.Inputs = append(result.Inputs, dependency.NewInput(step.Function, fn.functionVersion))
 	return result, nil
@@ -178,7 +182,7 @@ func (c *cachingCaller) obtain(ctx context.Context, name string, req *pipeline.R
 	id := requestID{function: c.fn.functionVersion, defaultTTL: c.fn.defaultTTL, tag: req.Tag()}
 	if c.fn.cacheable && !c.step.BypassCache {
 		found, ok := c.config.Responses.get(c.key, id)
-		function.CountLookup(name, !ok)
+		c.config.Metrics.CountLookup(name, !ok)
 		if ok {
 			c.counts.cacheHits++
 			return found, nil

@@ -38,6 +38,7 @@ const (
 type Selections struct {
 	values  *otter.Cache[selectionKey, selection] // nil if the cache is disabled
 	flights singleflight.Group
+	metrics *SelectionMetrics
 }
 
 // A selectionKey has either an object or a selector. A new version replaces the previous one.
@@ -67,7 +68,7 @@ func weighSelection(key selectionKey, s selection) uint32 {
 }
 
 // NewSelections returns an empty cache with a capacity in bytes. Zero disables it.
-func NewSelections(bytes uint64) (*Selections, error) {
+func NewSelections(bytes uint64, metrics *SelectionMetrics) (*Selections, error) {
 	if bytes == 0 {
 		return &Selections{}, nil
 	}
@@ -77,13 +78,13 @@ func NewSelections(bytes uint64) (*Selections, error) {
 		Clock:            cleanupClock{},
 		ExpiryCalculator: otter.ExpiryAccessing[selectionKey, selection](selectionIdleTimeout),
 		OnAtomicDeletion: func(e otter.DeletionEvent[selectionKey, selection]) {
-			selectionBytes.Sub(float64(weighSelection(e.Key, e.Value)))
+			metrics.bytes.Sub(float64(weighSelection(e.Key, e.Value)))
 		},
 	})
 	if err != nil {
 		return nil, fmt.Errorf("cannot create the selection cache: %w", err)
 	}
-	return &Selections{values: values}, nil
+	return &Selections{values: values, metrics: metrics}, nil
 }
 
 // Close empties the cache and stops its goroutines.
@@ -140,15 +141,15 @@ func (s *Selections) join(kind schema.GroupVersionKind, entries []*store.Entry) 
 // load returns the cached value if it was built from the entries, and otherwise replaces it.
 func (s *Selections) load(valueType string, key selectionKey, entries []*store.Entry, build func() (selection, error)) (selection, error) {
 	if found, ok := s.values.GetIfPresent(key); ok && found.isBuiltFrom(entries) {
-		selectionLookups.WithLabelValues(valueType, resultHit).Inc()
+		s.metrics.lookups.WithLabelValues(valueType, resultHit).Inc()
 		return found, nil
 	}
-	selectionLookups.WithLabelValues(valueType, resultMiss).Inc()
+	s.metrics.lookups.WithLabelValues(valueType, resultMiss).Inc()
 	built, err := build()
 	if err != nil {
 		return selection{}, err
 	}
-	selectionBytes.Add(float64(weighSelection(key, built)))
+	s.metrics.bytes.Add(float64(weighSelection(key, built)))
 	s.values.Set(key, built)
 	return built, nil
 }

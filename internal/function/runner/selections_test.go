@@ -63,7 +63,7 @@ func poolEntries(t *testing.T, mode store.Mode, value string) []*store.Entry {
 
 func newTestSelections(t *testing.T, bytes uint64) *Selections {
 	t.Helper()
-	s, err := NewSelections(bytes)
+	s, err := NewSelections(bytes, NewSelectionMetrics(nil))
 	noError(t, err)
 	t.Cleanup(s.Close)
 	return s
@@ -94,9 +94,10 @@ func metricValue(t *testing.T, metric interface{ Write(*dto.Metric) error }) int
 }
 
 func TestSelectionsEncodeOnlyChangedObjects(t *testing.T) {
+	t.Parallel()
 	s := newTestSelections(t, DefaultSelectionBytes)
 	old, current := poolEntries(t, store.Full, "old"), poolEntries(t, store.Full, "new")
-	misses := selectionLookups.WithLabelValues(typeObject, resultMiss)
+	misses := s.metrics.lookups.WithLabelValues(typeObject, resultMiss)
 	for _, change := range []struct {
 		name    string
 		entries []*store.Entry
@@ -122,9 +123,10 @@ func TestSelectionsEncodeOnlyChangedObjects(t *testing.T) {
 }
 
 func TestSelectionsAreCorrectAndBoundedUnderConcurrentChanges(t *testing.T) {
+	t.Parallel()
 	versions := [][]*store.Entry{poolEntries(t, store.Full, strings.Repeat("a", 1000)), poolEntries(t, store.Full, strings.Repeat("b", 1000))}
 	for _, limit := range []uint64{1, 8 << 10, 20 << 10, DefaultSelectionBytes} {
-		s, before := newTestSelections(t, limit), metricValue(t, selectionBytes)
+		s := newTestSelections(t, limit)
 		var readers sync.WaitGroup
 		for i := range 8 {
 			readers.Go(func() {
@@ -139,7 +141,7 @@ func TestSelectionsAreCorrectAndBoundedUnderConcurrentChanges(t *testing.T) {
 		for key, value := range s.values.All() {
 			size += uint64(weighSelection(key, value))
 		}
-		if reported := metricValue(t, selectionBytes) - before; size > limit || uint64(reported) != size {
+		if reported := metricValue(t, s.metrics.bytes); size > limit || uint64(reported) != size {
 			t.Errorf("a cache of %d bytes holds %d and reports %d", limit, size, reported)
 		}
 	}

@@ -84,7 +84,7 @@ func expectMissedChange(t *testing.T, mix []soak.Weighted, background func(*fixt
 	if s.Missed == 0 {
 		t.Error("no missed change was detected within a minute")
 	}
-	if verifierMisses(t) == s.missedBefore {
+	if s.verifierMisses() == 0 {
 		t.Error("the verifier did not count the missed change")
 	}
 	if logged.Load() == 0 {

@@ -23,7 +23,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/crosswatch-io/crosswatch/internal/engine"
-	"github.com/crosswatch-io/crosswatch/internal/engine/watch"
 	"github.com/crosswatch-io/crosswatch/test/framework/watchserver"
 	"github.com/crosswatch-io/crosswatch/test/soak"
 )
@@ -49,8 +48,9 @@ type fixture struct {
 	operator    *operator
 	digests     sync.Map
 	waitTimeout time.Duration
-	// missedBefore is the verifier's count at the start of the test.
-	missedBefore int
+	// metrics outlives restarts of the operator.
+	metrics  *engine.Metrics
+	registry *prometheus.Registry
 }
 
 func TestEngineMissesNoChange(t *testing.T) {
@@ -78,14 +78,11 @@ func soakEngine(t *testing.T, seed uint64, length time.Duration) {
 	}
 }
 
-// verifierMisses returns the process-wide number of missed changes that verifiers detected.
-func verifierMisses(t *testing.T) int {
-	t.Helper()
-	registry := prometheus.NewRegistry()
-	registry.MustRegister(engine.Collectors()...)
-	registry.MustRegister(watch.Collectors()...)
-	families, err := registry.Gather()
-	must(t, err)
+// verifierMisses returns the number of missed changes that the fixture's engines detected.
+func (f *fixture) verifierMisses() int {
+	f.t.Helper()
+	families, err := f.registry.Gather()
+	must(f.t, err)
 	var sum float64
 	for _, family := range families {
 		if family.GetName() == "crosswatch_missed_changes_total" {
@@ -103,10 +100,11 @@ func newFixture(t *testing.T, seed uint64, log logr.Logger) *fixture {
 	must(t, err)
 	s := &fixture{
 		Runner: soak.Runner{Script: soak.NewScript(seed, server)},
-		t:      t, seed: seed, log: log, server: server, waitTimeout: waitTimeout, missedBefore: verifierMisses(t),
+		t:      t, seed: seed, log: log, server: server, waitTimeout: waitTimeout, registry: prometheus.NewRegistry(),
 	}
+	s.metrics = engine.NewMetrics(s.registry)
 	s.faults = newFaults(s.Script, server)
-	s.operator, err = startOperator(server, s.log, s.reconciler)
+	s.operator, err = startOperator(server, s.metrics, s.log, s.reconciler)
 	must(t, err)
 	return s
 }
@@ -142,7 +140,7 @@ func (f *fixture) changeWithFaults(times int) {
 func (f *fixture) restart() {
 	must(f.t, f.operator.stop())
 	var err error
-	f.operator, err = startOperator(f.server, f.log, f.reconciler)
+	f.operator, err = startOperator(f.server, f.metrics, f.log, f.reconciler)
 	must(f.t, err)
 }
 
@@ -170,7 +168,7 @@ func (f *fixture) converge() (missed int) {
 		return missed
 	}
 	// XRs that the verifier enqueued now match, but still missed a change.
-	return verifierMisses(f.t) - f.missedBefore
+	return f.verifierMisses()
 }
 
 // mismatches describes the XRs whose digest or composed resources differ from the model.

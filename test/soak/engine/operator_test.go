@@ -45,7 +45,9 @@ type operator struct {
 }
 
 // startOperator starts an operator with empty trackers.
-func startOperator(server *watchserver.Server, log logr.Logger, reconciler func(*engine.Controller) reconcile.Reconciler) (*operator, error) {
+func startOperator(
+	server *watchserver.Server, metrics *engine.Metrics, log logr.Logger, reconciler func(*engine.Controller) reconcile.Reconciler,
+) (*operator, error) {
 	cfg := server.Config()
 	httpClient, err := rest.HTTPClientFor(cfg)
 	if err != nil {
@@ -61,7 +63,7 @@ func startOperator(server *watchserver.Server, log logr.Logger, reconciler func(
 	}
 	e := engine.New(engine.Config{
 		Clients: clients, Discovery: disco, Trackers: dependency.NewRegistry(), SweepInterval: sweepInterval,
-		FailureTolerance: engine.DefaultFailureTolerance, VerifyInterval: verifyInterval, Log: log,
+		FailureTolerance: engine.DefaultFailureTolerance, VerifyInterval: verifyInterval, Metrics: metrics, Log: log,
 	})
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan error, 1)

@@ -111,7 +111,7 @@ func newStorm(t *testing.T, dependents int) *storm {
 	for i := range dependents {
 		s.require("Thing", hot, "dependent-"+strconv.Itoa(i))
 	}
-	s.operator, err = startOperator(server, logr.Discard(), func(c *engine.Controller) reconcile.Reconciler { return countingReconciler{s.reconciler(c), s.stats} })
+	s.operator, err = startOperator(server, nil, logr.Discard(), func(c *engine.Controller) reconcile.Reconciler { return countingReconciler{s.reconciler(c), s.stats} })
 	must(t, err)
 	t.Cleanup(func() {
 		must(t, s.operator.stop())
@@ -243,7 +243,7 @@ func TestEventStormDoesNotStarveOtherXRs(t *testing.T) {
 	must(t, s.operator.stop())
 	s.stats = newReconcileStats()
 	var err error
-	s.operator, err = startOperator(s.server, logr.Discard(), func(c *engine.Controller) reconcile.Reconciler {
+	s.operator, err = startOperator(s.server, nil, logr.Discard(), func(c *engine.Controller) reconcile.Reconciler {
 		return countingReconciler{slowReconciler{s.reconciler(c)}, s.stats}
 	})
 	must(t, err)
