@@ -18,6 +18,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/function"
 	functionrunner "github.com/crosswatch-io/crosswatch/internal/function/runner"
 	"github.com/crosswatch-io/crosswatch/internal/history"
+	"github.com/crosswatch-io/crosswatch/internal/logging"
 	"github.com/crosswatch-io/crosswatch/internal/shard"
 	"github.com/crosswatch-io/crosswatch/webhooks"
 )
@@ -162,8 +163,8 @@ const (
 	LogLevelInfo  = "info"
 	LogLevelError = "error"
 
-	LogFormatJSON    = "json"
-	LogFormatConsole = "console"
+	LogFormatJSON    = logging.FormatJSON
+	LogFormatConsole = logging.FormatConsole
 )
 
 // NewOptions returns the defaults.

@@ -8,9 +8,11 @@ import (
 	"fmt"
 
 	"github.com/go-logr/logr"
+	"go.uber.org/zap/zapcore"
 	"k8s.io/client-go/rest"
 
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
+	"github.com/crosswatch-io/crosswatch/internal/logging"
 )
 
 // +kubebuilder:rbac:groups=events.k8s.io,resources=events,verbs=create;patch
@@ -77,4 +79,13 @@ func loggerOf(ctx context.Context, o Options) (logr.Logger, error) {
 		return logger, nil
 	}
 	return NewLogger(o)
+}
+
+// NewLogger returns a logger that writes to stderr with the configured level and format.
+func NewLogger(o Options) (logr.Logger, error) {
+	level, err := zapcore.ParseLevel(o.LogLevel)
+	if err != nil {
+		return logr.Logger{}, fmt.Errorf("--log-level: %w", err)
+	}
+	return logging.New(level, o.LogFormat), nil
 }

@@ -1,7 +1,7 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package app
+package logging
 
 import (
 	"context"
@@ -30,7 +30,7 @@ func TestLoggerLowersOnlyRoutineErrors(t *testing.T) {
 		{"List or watch failed", context.Canceled, "error"},
 	} {
 		var out strings.Builder
-		core := zapcore.NewCore(newEncoder(LogFormatJSON), zapcore.AddSync(&out), zapcore.DebugLevel)
+		core := zapcore.NewCore(newEncoder(FormatJSON), zapcore.AddSync(&out), zapcore.DebugLevel)
 		zapr.NewLogger(zap.New(lifecycleCore{core})).WithValues("controller", "test").Error(tc.err, tc.message)
 		if !strings.Contains(out.String(), `"level":"`+tc.want) {
 			t.Errorf("%s: %v: got %q, want level %s", tc.message, tc.err, out.String(), tc.want)
