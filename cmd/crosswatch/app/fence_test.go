@@ -17,6 +17,7 @@ import (
 	"k8s.io/client-go/tools/leaderelection/resourcelock"
 
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
+	"github.com/crosswatch-io/crosswatch/internal/kube/transport"
 )
 
 func TestFenceClosesBeforeLeaseExpiresAndStaysClosed(t *testing.T) {
@@ -81,7 +82,7 @@ func TestFenceExemptsOnlyLeaderElection(t *testing.T) {
 	defer server.Close()
 	o := NewOptions()
 	fence, cfg := newLeaseFence(o), &rest.Config{Host: server.URL}
-	cfg.Wrap(guardWrites(fence.check))
+	cfg.Wrap(transport.GuardWrites(fence.check))
 	lock, err := newLock(cfg, o, "own", "leader", nil, fence)
 	if err != nil {
 		t.Fatal(err)

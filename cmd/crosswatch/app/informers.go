@@ -26,6 +26,7 @@ import (
 	opsv1alpha1 "github.com/crosswatch-io/crosswatch/api/ops/v1alpha1"
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/internal/kube/transport"
 )
 
 // ownKinds returns the kinds that every replica holds in the manager's cache.
@@ -100,7 +101,7 @@ func (r *readiness) check(*http.Request) error {
 
 // addProbes adds the health checks. Readiness requires a synced cache and a reachable API server.
 // Liveness requires neither, because a restart would not help.
-func addProbes(mgr ctrl.Manager, r *readiness, api *apiServerHealth) error {
+func addProbes(mgr ctrl.Manager, r *readiness, api *transport.Health) error {
 	disco, err := discovery.NewDiscoveryClientForConfigAndClient(mgr.GetConfig(), mgr.GetHTTPClient())
 	if err != nil {
 		return fmt.Errorf("cannot create the readiness probe client: %w", err)
@@ -112,7 +113,7 @@ func addProbes(mgr ctrl.Manager, r *readiness, api *apiServerHealth) error {
 		mgr.Add(r),
 		mgr.AddHealthzCheck("ping", healthz.Ping),
 		mgr.AddReadyzCheck("synced", r.check),
-		mgr.AddReadyzCheck("api-server", api.checker(ping)),
+		mgr.AddReadyzCheck("api-server", api.Checker(ping)),
 	)
 	if err != nil {
 		return fmt.Errorf("cannot set up the probes: %w", err)

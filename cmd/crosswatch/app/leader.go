@@ -18,13 +18,12 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
+	"github.com/crosswatch-io/crosswatch/internal/kube/transport"
 	"github.com/crosswatch-io/crosswatch/internal/query"
 	"github.com/crosswatch-io/crosswatch/internal/shard"
 )
 
 const (
-	// leaderElectionAgent ends the user agent of requests for the process's own Lease.
-	leaderElectionAgent = "/leader-election"
 	// minLeaseTimeout is the lower bound of the Lease request timeout.
 	minLeaseTimeout = time.Second
 	// catchUpTimeout limits how long a candidate waits for outdated caches before it rebuilds them.
@@ -44,7 +43,7 @@ func newIdentity() (string, error) {
 // identity, which DependencyWatchStatus reports, and it records no events.
 func newLock(cfg *rest.Config, o Options, name, identity string, monitor *store.Monitor, fence *leaseFence) (resourcelock.Interface, error) {
 	cfg = rest.CopyConfig(cfg)
-	cfg.UserAgent += leaderElectionAgent
+	cfg.UserAgent += transport.LeaderElectionAgent
 	// A hung request must leave time for a retry before the Lease is lost.
 	cfg.Timeout = o.leaseTimeout()
 	client, err := coordinationclient.NewForConfig(cfg)

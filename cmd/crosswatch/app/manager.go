@@ -23,6 +23,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/controllers/managed"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 	"github.com/crosswatch-io/crosswatch/internal/function"
+	"github.com/crosswatch-io/crosswatch/internal/kube/transport"
 )
 
 // reconciliationTimeout frees a worker whose API request never returns. It leaves room for a
@@ -31,12 +32,12 @@ const reconciliationTimeout = 5 * time.Minute
 
 // clientConfig returns a copy of cfg for the operator's clients. It relies on API Priority and
 // Fairness instead of client-side rate limiting, which would queue urgent writes behind others.
-func clientConfig(cfg *rest.Config, requests *requestCounter) *rest.Config {
+func clientConfig(cfg *rest.Config, requests *transport.Counter) *rest.Config {
 	cfg = rest.CopyConfig(cfg)
 	cfg.QPS = -1
 	cfg.RateLimiter = nil
 	cfg.UserAgent = "crosswatch"
-	cfg.Wrap(requests.wrap)
+	cfg.Wrap(requests.Wrap)
 	// Log each warning, such as the deprecation of v1 XRDs, only once.
 	cfg.WarningHandlerWithContext = log.NewKubeAPIWarningLogger(log.KubeAPIWarningLoggerOptions{Deduplicate: true})
 	return cfg
@@ -50,7 +51,7 @@ func newManager(cfg *rest.Config, o Options, identity string, monitor *store.Mon
 	}
 	cfg = rest.CopyConfig(cfg)
 	fence := newLeaseFence(o)
-	cfg.Wrap(guardWrites(fence.check))
+	cfg.Wrap(transport.GuardWrites(fence.check))
 	lock, err := newLock(cfg, o, o.Shard.LeaseName(), identity, monitor, fence)
 	if err != nil {
 		return nil, err

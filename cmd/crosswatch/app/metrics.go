@@ -25,6 +25,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/function/inspect"
 	functionrunner "github.com/crosswatch-io/crosswatch/internal/function/runner"
 	"github.com/crosswatch-io/crosswatch/internal/history"
+	"github.com/crosswatch-io/crosswatch/internal/kube/transport"
 	"github.com/crosswatch-io/crosswatch/internal/query"
 	"github.com/crosswatch-io/crosswatch/internal/xpkg"
 )
@@ -36,7 +37,7 @@ type Metrics struct {
 	// runtime are in controller-runtime's global registry.
 	Registry *prometheus.Registry
 
-	requests    *requestCounter
+	requests    *transport.Counter
 	definition  *definition.Metrics
 	engine      *engine.Metrics
 	function    *function.Metrics
@@ -56,7 +57,7 @@ func NewMetrics() *Metrics {
 	r := prometheus.NewRegistry()
 	return &Metrics{
 		Registry:    r,
-		requests:    newRequestCounter(r),
+		requests:    transport.NewCounter(r),
 		definition:  definition.NewMetrics(r),
 		engine:      engine.NewMetrics(r),
 		function:    function.NewMetrics(r),

@@ -7,7 +7,6 @@ import (
 	"context"
 	"net"
 	"net/http"
-	"strings"
 	"time"
 
 	"github.com/go-logr/logr"
@@ -15,6 +14,7 @@ import (
 	"k8s.io/client-go/util/connrotation"
 
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
+	"github.com/crosswatch-io/crosswatch/internal/kube/transport"
 )
 
 // runFunc builds a manager and runs it until ctx is canceled. ctx has a logger.
@@ -35,7 +35,7 @@ func runMonitored(ctx context.Context, cfg *rest.Config, o Options, run runFunc)
 		monitor, runCtx := store.NewMonitor(ctx)
 		guarded := rest.CopyConfig(cfg)
 		guarded.Dial = dialer.DialContext
-		guarded.Wrap(guardWrites(func(r *http.Request) error { return checkRestore(monitor, r) }))
+		guarded.Wrap(transport.GuardWrites(func(r *http.Request) error { return checkRestore(monitor, r) }))
 		err := run(runCtx, guarded, o, monitor)
 		// Closing only idle connections would miss those whose canceled watches have not ended yet.
 		dialer.CloseAll()
@@ -64,35 +64,6 @@ func checkRestore(monitor *store.Monitor, r *http.Request) error {
 	// A retried deletion can reach the API server before any watch has reconnected.
 	return monitor.CheckRollback(r.Context())
 }
-
-// writeGuard rejects the writes for which check returns an error.
-type writeGuard struct {
-	check func(*http.Request) error
-	next  http.RoundTripper
-}
-
-func guardWrites(check func(*http.Request) error) func(http.RoundTripper) http.RoundTripper {
-	return func(next http.RoundTripper) http.RoundTripper { return writeGuard{check, next} }
-}
-
-// RoundTrip implements http.RoundTripper.
-func (g writeGuard) RoundTrip(r *http.Request) (*http.Response, error) {
-	err := g.check(r)
-	if err == nil || r.Method == http.MethodGet {
-		return g.next.RoundTrip(r)
-	}
-	// The leader must release its Lease. Leases that XRs compose are not exempt.
-	if strings.HasSuffix(r.UserAgent(), leaderElectionAgent) {
-		return g.next.RoundTrip(r)
-	}
-	if r.Body != nil {
-		_ = r.Body.Close()
-	}
-	return nil, err
-}
-
-// WrappedRoundTripper implements the RoundTripperWrapper interface of k8s.io/apimachinery.
-func (g writeGuard) WrappedRoundTripper() http.RoundTripper { return g.next }
 
 // monitorWatches exports the idle time of watches and, with --verify-interval, compares the caches
 // with the API server. It runs on the leader until ctx is canceled.

@@ -21,6 +21,7 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/controllers/rbac"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
+	"github.com/crosswatch-io/crosswatch/internal/kube/transport"
 )
 
 // RBACManagerCommand is the subcommand that runs the RBAC manager instead of the operator.
@@ -95,7 +96,7 @@ func newRBACManager(cfg *rest.Config, o Options, monitor *store.Monitor, logger 
 		return nil, err
 	}
 	fence := newLeaseFence(o)
-	cfg.Wrap(guardWrites(fence.check))
+	cfg.Wrap(transport.GuardWrites(fence.check))
 	lock, err := newLock(cfg, o, rbacManagerName, identity, monitor, fence)
 	if err != nil {
 		return nil, err

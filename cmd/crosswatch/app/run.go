@@ -12,6 +12,7 @@ import (
 	"k8s.io/client-go/rest"
 
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
+	"github.com/crosswatch-io/crosswatch/internal/kube/transport"
 	"github.com/crosswatch-io/crosswatch/internal/logging"
 )
 
@@ -36,8 +37,8 @@ func runOperator(ctx context.Context, cfg *rest.Config, o Options, monitor *stor
 	if err != nil {
 		return err
 	}
-	cfg, api := clientConfig(cfg, o.Metrics.requests), newAPIServerHealth(o)
-	cfg.Wrap(api.wrap)
+	cfg, api := clientConfig(cfg, o.Metrics.requests), transport.NewHealth(o.FailureTolerance, o.Clock)
+	cfg.Wrap(api.Wrap)
 	if !o.isDefaultShard() {
 		// The default field manager ends at the slash, so all shards share it.
 		cfg.UserAgent += "/shard-" + string(o.Shard)

@@ -1,7 +1,7 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package app
+package transport
 
 import (
 	"context"
@@ -16,7 +16,7 @@ import (
 
 // healthFixture sends requests with scripted responses.
 type healthFixture struct {
-	*apiServerHealth
+	*Health
 	t     *testing.T
 	clock *clocktesting.FakePassiveClock
 }
@@ -24,7 +24,7 @@ type healthFixture struct {
 func newHealthFixture(t *testing.T) *healthFixture {
 	t.Helper()
 	clock := clocktesting.NewFakePassiveClock(time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC))
-	return &healthFixture{t: t, clock: clock, apiServerHealth: &apiServerHealth{tolerance: time.Minute, clock: clock}}
+	return &healthFixture{t: t, clock: clock, Health: NewHealth(time.Minute, clock)}
 }
 
 func (f *healthFixture) after(d time.Duration) { f.clock.SetTime(f.clock.Now().Add(d)) }
@@ -37,7 +37,7 @@ func (f *healthFixture) send(code int, err error, meanwhile func()) {
 
 func (f *healthFixture) sendFor(ctx context.Context, code int, err error, meanwhile func()) {
 	f.t.Helper()
-	transport := f.wrap(roundTripper(func(*http.Request) (*http.Response, error) {
+	transport := f.Wrap(roundTripper(func(*http.Request) (*http.Response, error) {
 		meanwhile()
 		return &http.Response{StatusCode: code, Body: http.NoBody}, err
 	}))
@@ -56,7 +56,7 @@ func (f *healthFixture) assertReady(ready bool, when string) {
 func (f *healthFixture) assertReadyWithPing(ready bool, when string, ping func(context.Context)) {
 	f.t.Helper()
 	probe := httptest.NewRequestWithContext(f.t.Context(), http.MethodGet, "/readyz", nil)
-	if err := f.checker(ping)(probe); (err == nil) != ready {
+	if err := f.Checker(ping)(probe); (err == nil) != ready {
 		f.t.Errorf("%s: ready is %t, error %v", when, err == nil, err)
 	}
 }

@@ -1,7 +1,7 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package app
+package transport
 
 import (
 	"errors"
@@ -54,8 +54,8 @@ func (f roundTripper) RoundTrip(r *http.Request) (*http.Response, error) { retur
 func TestCountRequests(t *testing.T) {
 	t.Parallel()
 	var failure error
-	counter := newRequestCounter(nil)
-	transport := counter.wrap(roundTripper(func(*http.Request) (*http.Response, error) {
+	counter := NewCounter(nil)
+	transport := counter.Wrap(roundTripper(func(*http.Request) (*http.Response, error) {
 		return &http.Response{StatusCode: http.StatusTeapot, Body: http.NoBody}, failure
 	}))
 	send := func() {

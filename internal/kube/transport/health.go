@@ -1,7 +1,7 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package app
+package transport
 
 import (
 	"context"
@@ -15,9 +15,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/healthz"
 )
 
-// apiServerHealth tracks API server reachability for the readiness probe by observing the
-// operator's regular requests.
-type apiServerHealth struct {
+// Health tracks API server reachability for the readiness probe by observing the operator's regular
+// requests. It is safe for concurrent use.
+type Health struct {
 	tolerance time.Duration
 	clock     clock.PassiveClock
 
@@ -29,21 +29,22 @@ type apiServerHealth struct {
 	since time.Time
 }
 
-func newAPIServerHealth(o Options) *apiServerHealth {
-	return &apiServerHealth{tolerance: o.FailureTolerance, clock: o.Clock}
+// NewHealth returns a Health that fails once the API server has been unreachable for the tolerance.
+func NewHealth(tolerance time.Duration, clock clock.PassiveClock) *Health {
+	return &Health{tolerance: tolerance, clock: clock}
 }
 
-// wrap returns a transport that records the outcome of each request.
-func (h *apiServerHealth) wrap(next http.RoundTripper) http.RoundTripper {
-	return &healthTransport{apiServerHealth: h, next: next}
+// Wrap returns a transport that records the outcome of each request.
+func (h *Health) Wrap(next http.RoundTripper) http.RoundTripper {
+	return &healthTransport{health: h, next: next}
 }
 
 // probeTimeout limits the check's own API request. It is below the kubelet's probe timeout.
 const probeTimeout = 3 * time.Second
 
-// checker returns the readiness check. Before failing, it calls ping, which must use the wrapped
+// Checker returns the readiness check. Before failing, it calls ping, which must use the wrapped
 // transport, because the earlier failures may be specific to one kind.
-func (h *apiServerHealth) checker(ping func(context.Context)) healthz.Checker {
+func (h *Health) Checker(ping func(context.Context)) healthz.Checker {
 	return func(request *http.Request) error {
 		if h.unreachable() {
 			ctx, cancel := context.WithTimeout(request.Context(), probeTimeout)
@@ -57,13 +58,13 @@ func (h *apiServerHealth) checker(ping func(context.Context)) healthz.Checker {
 	}
 }
 
-func (h *apiServerHealth) unreachable() bool {
+func (h *Health) unreachable() bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	return !h.since.IsZero() && h.clock.Since(h.since) > h.tolerance
 }
 
-func (h *apiServerHealth) requestStarted() {
+func (h *Health) requestStarted() {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.inFlight++
@@ -81,7 +82,7 @@ const (
 	outcomeCanceled // by the client, so not a health signal
 )
 
-func (h *apiServerHealth) requestFinished(o outcome) {
+func (h *Health) requestFinished(o outcome) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.inFlight--
@@ -98,21 +99,21 @@ func (h *apiServerHealth) requestFinished(o outcome) {
 }
 
 type healthTransport struct {
-	apiServerHealth *apiServerHealth
-	next            http.RoundTripper
+	health *Health
+	next   http.RoundTripper
 }
 
 // RoundTrip implements http.RoundTripper. A watch counts as complete once it is established.
 func (t *healthTransport) RoundTrip(request *http.Request) (*http.Response, error) {
-	t.apiServerHealth.requestStarted()
+	t.health.requestStarted()
 	response, err := t.next.RoundTrip(request)
 	switch {
 	case err == nil && isHealthyStatus(response.StatusCode):
-		t.apiServerHealth.requestFinished(outcomeResponded)
+		t.health.requestFinished(outcomeResponded)
 	case errors.Is(request.Context().Err(), context.Canceled):
-		t.apiServerHealth.requestFinished(outcomeCanceled)
+		t.health.requestFinished(outcomeCanceled)
 	default:
-		t.apiServerHealth.requestFinished(outcomeFailed)
+		t.health.requestFinished(outcomeFailed)
 	}
 	return response, err
 }

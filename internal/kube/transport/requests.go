@@ -1,7 +1,7 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package app
+package transport
 
 import (
 	"net/http"
@@ -17,11 +17,12 @@ import (
 
 const verbApply = "apply"
 
-// requestCounter measures the operator's load on the API server.
-type requestCounter struct{ requests *prometheus.CounterVec }
+// Counter measures the operator's load on the API server.
+type Counter struct{ requests *prometheus.CounterVec }
 
-func newRequestCounter(r prometheus.Registerer) *requestCounter {
-	return &requestCounter{requests: promauto.With(r).NewCounterVec(prometheus.CounterOpts{
+// NewCounter registers the metric with r, unless r is nil.
+func NewCounter(r prometheus.Registerer) *Counter {
+	return &Counter{requests: promauto.With(r).NewCounterVec(prometheus.CounterOpts{
 		Name: "crosswatch_api_requests_total",
 		Help: "Requests to the API server, by verb, reason (read, apply, status, event, lease, review, write) and HTTP status code.",
 	}, []string{"verb", "reason", "code"})}
@@ -38,7 +39,8 @@ type countingTransport struct {
 	next     http.RoundTripper
 }
 
-func (c *requestCounter) wrap(next http.RoundTripper) http.RoundTripper {
+// Wrap returns a transport that counts each request.
+func (c *Counter) Wrap(next http.RoundTripper) http.RoundTripper {
 	return countingTransport{c.requests, next}
 }
 
