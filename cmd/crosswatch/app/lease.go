@@ -5,17 +5,16 @@ package app
 
 import (
 	"context"
-	"fmt"
 
-	coordinationv1 "k8s.io/api/coordination/v1"
+	"k8s.io/client-go/rest"
+	"k8s.io/client-go/tools/leaderelection/resourcelock"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
-	"github.com/crosswatch-io/crosswatch/internal/shard"
+	"github.com/crosswatch-io/crosswatch/internal/engine/store"
+	"github.com/crosswatch-io/crosswatch/internal/kube/transport"
+	"github.com/crosswatch-io/crosswatch/internal/leader"
 )
-
-// crossplaneLease is the name of Crossplane's leader election Lease.
-const crossplaneLease = "crossplane-leader-election-core"
 
 // The API server authorizes a list with a metadata.name field selector against resourceNames.
 // +kubebuilder:rbac:groups=coordination.k8s.io,resources=leases,resourceNames=crossplane-leader-election-core,verbs=list
@@ -28,23 +27,21 @@ func checkCrossplaneConflict(ctx context.Context, reader client.Reader, o Option
 	if o.APIGroup != v1.DefaultGroup && o.FunctionRuntime == FunctionRuntimeExternal {
 		return nil
 	}
-	return checkLeaseExpired(ctx, reader, o, crossplaneLease)
+	return leader.CheckCrossplaneStopped(ctx, reader, o.CrossplaneNamespace, leader.CrossplaneLease, o.Clock)
 }
 
-// checkLeaseExpired returns an error if Crossplane holds the named Lease.
-func checkLeaseExpired(ctx context.Context, reader client.Reader, o Options, name string) error {
-	leases := &coordinationv1.LeaseList{}
-	if err := reader.List(ctx, leases, client.InNamespace(o.CrossplaneNamespace), client.MatchingFields{"metadata.name": name}); err != nil {
-		return fmt.Errorf("cannot check Crossplane's lease %q: %w", name, err)
-	}
-	for i := range leases.Items {
-		lease := &leases.Items[i]
-		if shard.IsLive(lease, o.Clock.Now()) {
-			return fmt.Errorf("cannot start while Crossplane is running: it holds lease %q in namespace %q; "+
-				"stop it, for example by scaling its Deployment to 0, and wait until the lease has expired; "+
-				"or install Crosswatch with config/overlays/beside-crossplane",
-				lease.Name, lease.Namespace)
-		}
-	}
-	return nil
+func (o *Options) leaderTiming() leader.Timing {
+	return leader.Timing{LeaseDuration: o.LeaderElectLeaseDuration, RenewDeadline: o.LeaderElectRenewDeadline, RetryPeriod: o.LeaderElectRetryPeriod}
+}
+
+// newLock returns the lock of the named Lease, and adds its fence to cfg. The caller must also add
+// the fence to the manager.
+func newLock(cfg *rest.Config, o Options, name, identity string, monitor *store.Monitor) (resourcelock.Interface, *leader.Fence, error) {
+	fence := leader.NewFence(o.leaderTiming())
+	cfg.Wrap(transport.GuardWrites(fence.Check))
+	lock, err := leader.NewLock(cfg, leader.LockConfig{
+		Namespace: o.Namespace, Name: name, Identity: identity, Shard: o.Shard, QueryAddress: o.queryAddress(),
+		Timing: o.leaderTiming(), Monitor: monitor, Fence: fence,
+	})
+	return lock, fence, err
 }

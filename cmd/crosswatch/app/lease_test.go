@@ -17,6 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	"github.com/crosswatch-io/crosswatch/internal/leader"
 )
 
 func TestCheckCrossplaneConflict(t *testing.T) {
@@ -35,10 +36,10 @@ func TestCheckCrossplaneConflict(t *testing.T) {
 		lease   *coordinationv1.Lease
 		wantErr bool
 	}{
-		"Live":     {lease: lease(crossplaneLease, "pod", 30*time.Second), wantErr: true},
-		"Expired":  {lease: lease(crossplaneLease, "pod", 2*time.Minute)},
-		"Released": {lease: lease(crossplaneLease, "", time.Second)},
-		"NoTimes":  {lease: &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Namespace: "elsewhere", Name: crossplaneLease}}},
+		"Live":     {lease: lease(leader.CrossplaneLease, "pod", 30*time.Second), wantErr: true},
+		"Expired":  {lease: lease(leader.CrossplaneLease, "pod", 2*time.Minute)},
+		"Released": {lease: lease(leader.CrossplaneLease, "", time.Second)},
+		"NoTimes":  {lease: &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Namespace: "elsewhere", Name: leader.CrossplaneLease}}},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

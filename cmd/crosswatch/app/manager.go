@@ -50,9 +50,7 @@ func newManager(cfg *rest.Config, o Options, identity string, monitor *store.Mon
 		return nil, err
 	}
 	cfg = rest.CopyConfig(cfg)
-	fence := newLeaseFence(o)
-	cfg.Wrap(transport.GuardWrites(fence.check))
-	lock, err := newLock(cfg, o, o.Shard.LeaseName(), identity, monitor, fence)
+	lock, fence, err := newLock(cfg, o, o.Shard.LeaseName(), identity, monitor)
 	if err != nil {
 		return nil, err
 	}

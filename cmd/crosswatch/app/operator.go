@@ -39,6 +39,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/history/tracing"
 	"github.com/crosswatch-io/crosswatch/internal/kube/apply"
 	"github.com/crosswatch-io/crosswatch/internal/kube/protection"
+	"github.com/crosswatch-io/crosswatch/internal/leader"
 	"github.com/crosswatch-io/crosswatch/internal/version"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 	"github.com/crosswatch-io/crosswatch/internal/xr/xcrd"
@@ -173,7 +174,9 @@ func (op *operator) setUp(ctx context.Context) error {
 		return err
 	}
 	if op.options.PodName != "" {
-		if err := mgr.Add(manager.RunnableFunc(op.labelLeaderPod)); err != nil {
+		o := op.options
+		labeler := leader.PodLabeler{Live: mgr.GetAPIReader(), Writer: mgr.GetClient(), Namespace: o.Namespace, Name: o.PodName, Shard: o.Shard}
+		if err := mgr.Add(labeler); err != nil {
 			return fmt.Errorf("cannot set up the label of the leader's pod: %w", err)
 		}
 	}

@@ -18,6 +18,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/function"
 	functionrunner "github.com/crosswatch-io/crosswatch/internal/function/runner"
 	"github.com/crosswatch-io/crosswatch/internal/history"
+	"github.com/crosswatch-io/crosswatch/internal/leader"
 	"github.com/crosswatch-io/crosswatch/internal/logging"
 	"github.com/crosswatch-io/crosswatch/internal/shard"
 	"github.com/crosswatch-io/crosswatch/webhooks"
@@ -169,6 +170,7 @@ const (
 
 // NewOptions returns the defaults.
 func NewOptions() Options {
+	election := leader.DefaultTiming()
 	return Options{
 		Namespace:                "crosswatch-system",
 		APIGroup:                 v1.DefaultGroup,
@@ -180,9 +182,9 @@ func NewOptions() Options {
 		QueryBindAddress:         "0",
 		WebhookLifetimes:         webhooks.DefaultLifetimes(),
 		Shard:                    shard.Default,
-		LeaderElectLeaseDuration: 50 * time.Second,
-		LeaderElectRenewDeadline: 40 * time.Second,
-		LeaderElectRetryPeriod:   time.Second,
+		LeaderElectLeaseDuration: election.LeaseDuration,
+		LeaderElectRenewDeadline: election.RenewDeadline,
+		LeaderElectRetryPeriod:   election.RetryPeriod,
 		SyncInterval:             time.Hour,
 		SweepInterval:            time.Minute,
 		StatusInterval:           30 * time.Second,

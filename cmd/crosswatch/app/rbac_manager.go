@@ -21,18 +21,14 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/controllers/rbac"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
-	"github.com/crosswatch-io/crosswatch/internal/kube/transport"
+	"github.com/crosswatch-io/crosswatch/internal/leader"
 )
 
 // RBACManagerCommand is the subcommand that runs the RBAC manager instead of the operator.
 const RBACManagerCommand = "rbac-manager"
 
-const (
-	// rbacManagerName is the RBAC manager's user agent and the name of its Lease.
-	rbacManagerName = "crosswatch-rbac-manager"
-	// crossplaneRBACLease is the leader election Lease of Crossplane's RBAC manager.
-	crossplaneRBACLease = "crossplane-leader-election-rbac"
-)
+// rbacManagerName is the RBAC manager's user agent and the name of its Lease.
+const rbacManagerName = "crosswatch-rbac-manager"
 
 // AddRBACManagerFlags registers the subset of the operator's flags that RunRBACManager uses.
 func (o *Options) AddRBACManagerFlags(fs *flag.FlagSet) {
@@ -62,7 +58,7 @@ func runRBACManager(ctx context.Context, cfg *rest.Config, o Options, monitor *s
 	}
 	// Beside Crossplane, its RBAC manager keeps running and remains responsible for providers.
 	if o.APIGroup == v1.DefaultGroup {
-		if err := checkLeaseExpired(ctx, mgr.GetAPIReader(), o, crossplaneRBACLease); err != nil {
+		if err := leader.CheckCrossplaneStopped(ctx, mgr.GetAPIReader(), o.CrossplaneNamespace, leader.CrossplaneRBACLease, o.Clock); err != nil {
 			return err
 		}
 		if err := rbac.SetupProviders(mgr, o.Namespace); err != nil {
@@ -91,13 +87,11 @@ func newRBACManager(cfg *rest.Config, o Options, monitor *store.Monitor, logger 
 	cfg = rest.CopyConfig(cfg)
 	cfg.QPS, cfg.RateLimiter, cfg.UserAgent = -1, nil, rbacManagerName
 	cfg.WarningHandlerWithContext = log.NewKubeAPIWarningLogger(log.KubeAPIWarningLoggerOptions{Deduplicate: true})
-	identity, err := newIdentity()
+	identity, err := leader.NewIdentity()
 	if err != nil {
 		return nil, err
 	}
-	fence := newLeaseFence(o)
-	cfg.Wrap(transport.GuardWrites(fence.check))
-	lock, err := newLock(cfg, o, rbacManagerName, identity, monitor, fence)
+	lock, fence, err := newLock(cfg, o, rbacManagerName, identity, monitor)
 	if err != nil {
 		return nil, err
 	}

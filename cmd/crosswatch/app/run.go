@@ -13,11 +13,15 @@ import (
 
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 	"github.com/crosswatch-io/crosswatch/internal/kube/transport"
+	"github.com/crosswatch-io/crosswatch/internal/leader"
 	"github.com/crosswatch-io/crosswatch/internal/logging"
 )
 
 // +kubebuilder:rbac:groups=events.k8s.io,resources=events,verbs=create;patch
 // +kubebuilder:rbac:groups=coordination.k8s.io,namespace=crosswatch-system,resources=leases,verbs=get;create;update
+
+// The leader labels its pod.
+// +kubebuilder:rbac:groups="",namespace=crosswatch-system,resources=pods,verbs=list;patch
 
 // Run runs the operator until ctx is canceled or a fatal error occurs, and waits for shutdown. It
 // uses the logger in ctx if there is one.
@@ -33,7 +37,7 @@ func Run(ctx context.Context, cfg *rest.Config, o Options) error {
 
 func runOperator(ctx context.Context, cfg *rest.Config, o Options, monitor *store.Monitor) error {
 	logger := logr.FromContextOrDiscard(ctx)
-	identity, err := newIdentity()
+	identity, err := leader.NewIdentity()
 	if err != nil {
 		return err
 	}

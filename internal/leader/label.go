@@ -1,7 +1,7 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package app
+package leader
 
 import (
 	"context"
@@ -13,6 +13,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/wait"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/crosswatch-io/crosswatch/internal/shard"
 )
 
 const (
@@ -21,12 +23,20 @@ const (
 	labelRetryInterval = 2 * time.Second
 )
 
-// +kubebuilder:rbac:groups="",namespace=crosswatch-system,resources=pods,verbs=list;patch
+// PodLabeler labels this replica's pod after election. It is a manager.Runnable.
+type PodLabeler struct {
+	// Live lists pods from the API server, and Writer patches them.
+	Live   client.Reader
+	Writer client.Writer
+	// Namespace and Name identify this replica's pod.
+	Namespace, Name string
+	Shard           shard.Name
+}
 
-// labelLeaderPod labels this replica's pod after election. It retries until ctx is canceled.
-func (op *operator) labelLeaderPod(ctx context.Context) error {
+// Start labels the pod. It retries until ctx is canceled.
+func (l PodLabeler) Start(ctx context.Context) error {
 	_ = wait.PollUntilContextCancel(ctx, labelRetryInterval, true, func(ctx context.Context) (bool, error) {
-		err := op.moveLeaderLabel(ctx, op.options.PodName)
+		err := l.moveLeaderLabel(ctx, l.Name)
 		if err != nil && ctx.Err() == nil {
 			ctrl.LoggerFrom(ctx).Error(err, "Cannot label the leader's pod", "retryAfter", labelRetryInterval.String())
 		}
@@ -36,13 +46,13 @@ func (op *operator) labelLeaderPod(ctx context.Context) error {
 }
 
 // moveLeaderLabel labels the named pod and removes the label from the shard's previous leaders.
-func (op *operator) moveLeaderLabel(ctx context.Context, name string) error {
+func (l PodLabeler) moveLeaderLabel(ctx context.Context, name string) error {
 	isLeader := "true"
-	if !op.options.isDefaultShard() {
-		isLeader = "shard-" + string(op.options.Shard)
+	if l.Shard != shard.Default {
+		isLeader = "shard-" + string(l.Shard)
 	}
 	labeled := &corev1.PodList{}
-	err := op.mgr.GetAPIReader().List(ctx, labeled, client.InNamespace(op.options.Namespace), client.MatchingLabels{labelLeader: isLeader})
+	err := l.Live.List(ctx, labeled, client.InNamespace(l.Namespace), client.MatchingLabels{labelLeader: isLeader})
 	if err != nil {
 		return fmt.Errorf("cannot list pods with label %s: %w", labelLeader, err)
 	}
@@ -50,18 +60,18 @@ func (op *operator) moveLeaderLabel(ctx context.Context, name string) error {
 		if pod.Name == name {
 			continue
 		}
-		if err := op.label(ctx, pod.Name, "null"); client.IgnoreNotFound(err) != nil {
+		if err := l.label(ctx, pod.Name, "null"); client.IgnoreNotFound(err) != nil {
 			return err
 		}
 	}
-	return op.label(ctx, name, `"`+isLeader+`"`)
+	return l.label(ctx, name, `"`+isLeader+`"`)
 }
 
-func (op *operator) label(ctx context.Context, name, value string) error {
+func (l PodLabeler) label(ctx context.Context, name, value string) error {
 	pod := &corev1.Pod{}
-	pod.Namespace, pod.Name = op.options.Namespace, name
+	pod.Namespace, pod.Name = l.Namespace, name
 	patch := fmt.Sprintf(`{"metadata":{"labels":{%q:%s}}}`, labelLeader, value)
-	if err := op.mgr.GetClient().Patch(ctx, pod, client.RawPatch(types.MergePatchType, []byte(patch))); err != nil {
+	if err := l.Writer.Patch(ctx, pod, client.RawPatch(types.MergePatchType, []byte(patch))); err != nil {
 		return fmt.Errorf("cannot label pod %q: %w", name, err)
 	}
 	return nil

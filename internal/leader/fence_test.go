@@ -1,7 +1,7 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package app
+package leader
 
 import (
 	"errors"
@@ -23,22 +23,22 @@ import (
 func TestFenceClosesBeforeLeaseExpiresAndStaysClosed(t *testing.T) {
 	for _, renewsAfterPause := range []bool{false, true} {
 		synctest.Test(t, func(t *testing.T) {
-			o := NewOptions()
-			f := newLeaseFence(o)
+			o := DefaultTiming()
+			f := NewFence(o)
 			<-time.After(time.Hour) // on standby
 			for range 2 {
 				f.renewed(time.Now())
-				<-time.After(o.LeaderElectRetryPeriod + o.LeaderElectRenewDeadline)
-				if err := f.check(nil); err != nil {
+				<-time.After(o.RetryPeriod + o.RenewDeadline)
+				if err := f.Check(nil); err != nil {
 					t.Fatalf("within the renew deadline: %v", err)
 				}
 			}
 			f.renewed(time.Now())
-			<-time.After(o.LeaderElectLeaseDuration - time.Second)
+			<-time.After(o.LeaseDuration - time.Second)
 			if renewsAfterPause {
 				f.renewed(time.Now())
 			}
-			if f.check(nil) == nil || !errors.Is(f.Start(t.Context()), errLeaseLost) {
+			if f.Check(nil) == nil || !errors.Is(f.Start(t.Context()), errLeaseLost) {
 				t.Error("the leader continues after a pause")
 			}
 		})
@@ -51,28 +51,28 @@ func TestFenceClosesWhenLeaderSeesAnotherHolder(t *testing.T) {
 		_, _ = w.Write([]byte(`{"apiVersion":"coordination.k8s.io/v1","kind":"Lease","spec":{"holderIdentity":"other"}}`))
 	}))
 	defer server.Close()
-	fence := newLeaseFence(NewOptions())
+	fence := NewFence(DefaultTiming())
 	monitor, ctx := store.NewMonitor(t.Context())
-	lock, err := newLock(&rest.Config{Host: server.URL}, NewOptions(), "own", "leader", monitor, fence)
+	lock, err := NewLock(&rest.Config{Host: server.URL}, lockConfig(monitor, fence))
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, _, err = lock.Get(ctx); err != nil || fence.check(nil) != nil {
-		t.Fatalf("on standby, Get returned %v and the fence returned %v", err, fence.check(nil))
+	if _, _, err = lock.Get(ctx); err != nil || fence.Check(nil) != nil {
+		t.Fatalf("on standby, Get returned %v and the fence returned %v", err, fence.Check(nil))
 	}
 	if err = lock.Create(ctx, resourcelock.LeaderElectionRecord{HolderIdentity: "leader"}); err != nil {
 		t.Fatal(err)
 	}
-	if _, _, err = lock.Get(ctx); !errors.Is(err, errLeaseLost) || fence.check(nil) == nil {
-		t.Errorf("after a takeover, Get returned %v and the fence returned %v", err, fence.check(nil))
+	if _, _, err = lock.Get(ctx); !errors.Is(err, errLeaseLost) || fence.Check(nil) == nil {
+		t.Errorf("after a takeover, Get returned %v and the fence returned %v", err, fence.Check(nil))
 	}
 }
 
 func TestFenceRejectsWritesAfterRelease(t *testing.T) {
-	f := newLeaseFence(NewOptions())
+	f := NewFence(DefaultTiming())
 	f.release()
 	f.renewed(time.Now())
-	if f.check(nil) == nil {
+	if f.Check(nil) == nil {
 		t.Error("a write was allowed")
 	}
 }
@@ -80,16 +80,15 @@ func TestFenceRejectsWritesAfterRelease(t *testing.T) {
 func TestFenceExemptsOnlyLeaderElection(t *testing.T) {
 	server := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
 	defer server.Close()
-	o := NewOptions()
-	fence, cfg := newLeaseFence(o), &rest.Config{Host: server.URL}
-	cfg.Wrap(transport.GuardWrites(fence.check))
-	lock, err := newLock(cfg, o, "own", "leader", nil, fence)
+	fence, cfg := NewFence(DefaultTiming()), &rest.Config{Host: server.URL}
+	cfg.Wrap(transport.GuardWrites(fence.Check))
+	lock, err := NewLock(cfg, lockConfig(nil, fence))
 	if err != nil {
 		t.Fatal(err)
 	}
 	fence.release()
 
-	if err = lock.(*resourcelock.LeaseLock).Client.Leases(o.Namespace).Delete(t.Context(), "own", metav1.DeleteOptions{}); err != nil {
+	if err = lock.(*resourcelock.LeaseLock).Client.Leases("crosswatch-system").Delete(t.Context(), "own", metav1.DeleteOptions{}); err != nil {
 		t.Errorf("a write by leader election failed: %v", err)
 	}
 	err = coordinationclient.NewForConfigOrDie(cfg).Leases("shop").Delete(t.Context(), "composed", metav1.DeleteOptions{})

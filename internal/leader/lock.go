@@ -1,7 +1,7 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package app
+package leader
 
 import (
 	"context"
@@ -30,8 +30,8 @@ const (
 	catchUpTimeout = 5 * time.Second
 )
 
-// newIdentity returns a leader election identity: the hostname and a suffix unique to this process.
-func newIdentity() (string, error) {
+// NewIdentity returns a leader election identity: the hostname and a suffix unique to this process.
+func NewIdentity() (string, error) {
 	host, err := os.Hostname()
 	if err != nil {
 		return "", fmt.Errorf("cannot get the hostname for leader election: %w", err)
@@ -39,35 +39,63 @@ func newIdentity() (string, error) {
 	return host + "_" + string(uuid.NewUUID()), nil
 }
 
-// newLock returns the leader election lock. Unlike the manager's default lock, it has a known
+// Timing holds the durations of leader election, as defined by client-go.
+type Timing struct {
+	LeaseDuration, RenewDeadline, RetryPeriod time.Duration
+}
+
+// DefaultTiming returns the defaults of the --leader-elect flags.
+func DefaultTiming() Timing {
+	return Timing{LeaseDuration: 50 * time.Second, RenewDeadline: 40 * time.Second, RetryPeriod: time.Second}
+}
+
+// LockConfig configures a leader election lock. All fields except QueryAddress are required.
+type LockConfig struct {
+	// Namespace and Name identify the Lease.
+	Namespace, Name string
+	// Identity is the result of NewIdentity.
+	Identity string
+	// Shard labels the Lease, unless it is the default shard.
+	Shard shard.Name
+	// QueryAddress is the host:port to which other replicas forward queries while this one leads.
+	QueryAddress string
+	Timing       Timing
+	Monitor      *store.Monitor
+	Fence        *Fence
+}
+
+// NewLock returns the leader election lock. Unlike the manager's default lock, it has a known
 // identity, which DependencyWatchStatus reports, and it records no events.
-func newLock(cfg *rest.Config, o Options, name, identity string, monitor *store.Monitor, fence *leaseFence) (resourcelock.Interface, error) {
+func NewLock(cfg *rest.Config, c LockConfig) (resourcelock.Interface, error) {
 	cfg = rest.CopyConfig(cfg)
 	cfg.UserAgent += transport.LeaderElectionAgent
 	// A hung request must leave time for a retry before the Lease is lost.
-	cfg.Timeout = o.leaseTimeout()
+	cfg.Timeout = c.Timing.leaseTimeout()
 	client, err := coordinationclient.NewForConfig(cfg)
 	if err != nil {
-		return nil, fmt.Errorf("cannot create the client for lease %q: %w", name, err)
+		return nil, fmt.Errorf("cannot create the client for lease %q: %w", c.Name, err)
 	}
 	var labels map[string]string
-	if !o.isDefaultShard() {
-		labels = map[string]string{shard.Label: string(o.Shard)}
+	if c.Shard != shard.Default {
+		labels = map[string]string{shard.Label: string(c.Shard)}
 	}
 	return &resourcelock.LeaseLock{
-		Labels:     labels,
-		LeaseMeta:  metav1.ObjectMeta{Namespace: o.Namespace, Name: name},
-		Client:     &monitoredLeases{LeaseInterface: client.Leases(o.Namespace), identity: identity, monitor: monitor, fence: fence, queryAddress: o.queryAddress()},
-		LockConfig: resourcelock.ResourceLockConfig{Identity: identity},
+		Labels:    labels,
+		LeaseMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: c.Name},
+		Client: &monitoredLeases{
+			LeaseInterface: client.Leases(c.Namespace),
+			identity:       c.Identity, monitor: c.Monitor, fence: c.Fence, queryAddress: c.QueryAddress,
+		},
+		LockConfig: resourcelock.ResourceLockConfig{Identity: c.Identity},
 	}, nil
 }
 
 // leaseTimeout limits one Lease request. After a missed renew deadline, client-go 0.37 tries to
 // release the Lease, with up to two requests, before it stops the controllers. Both requests must
 // end before the Lease expires, or two replicas could reconcile at once.
-func (o *Options) leaseTimeout() time.Duration {
-	untilExpiry := o.LeaderElectLeaseDuration - o.LeaderElectRenewDeadline - o.LeaderElectRetryPeriod
-	return max(min(o.LeaderElectRenewDeadline, untilExpiry)/2, minLeaseTimeout)
+func (t Timing) leaseTimeout() time.Duration {
+	untilExpiry := t.LeaseDuration - t.RenewDeadline - t.RetryPeriod
+	return max(min(t.RenewDeadline, untilExpiry)/2, minLeaseTimeout)
 }
 
 // monitoredLeases is the leader elector's client, which it calls from one goroutine. It keeps a
@@ -81,7 +109,7 @@ type monitoredLeases struct {
 
 	identity string
 	monitor  *store.Monitor
-	fence    *leaseFence
+	fence    *Fence
 	version  string // last observed resource version
 	attempts int    // calls to Get; each attempt to acquire the Lease makes one
 	acquired bool

@@ -1,7 +1,7 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package app
+package leader
 
 import (
 	"context"
@@ -17,7 +17,17 @@ import (
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/leaderelection"
 	"k8s.io/client-go/tools/leaderelection/resourcelock"
+
+	"github.com/crosswatch-io/crosswatch/internal/engine/store"
+	"github.com/crosswatch-io/crosswatch/internal/shard"
 )
+
+func lockConfig(monitor *store.Monitor, fence *Fence) LockConfig {
+	return LockConfig{
+		Namespace: "crosswatch-system", Name: shard.Default.LeaseName(), Identity: "leader", Shard: shard.Default,
+		Timing: DefaultTiming(), Monitor: monitor, Fence: fence,
+	}
+}
 
 func TestIdentityIsHostnameWithUniqueSuffix(t *testing.T) {
 	host, err := os.Hostname()
@@ -26,7 +36,7 @@ func TestIdentityIsHostnameWithUniqueSuffix(t *testing.T) {
 	}
 	seen := map[string]bool{}
 	for range 2 {
-		identity, err := newIdentity()
+		identity, err := NewIdentity()
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -41,7 +51,7 @@ func TestIdentityIsHostnameWithUniqueSuffix(t *testing.T) {
 func TestNewLockDoesNotMutateConfig(t *testing.T) {
 	cfg := &rest.Config{Host: "https://127.0.0.1:1", UserAgent: "crosswatch"}
 	agent, timeout := cfg.UserAgent, cfg.Timeout
-	lock, err := newLock(cfg, NewOptions(), NewOptions().Shard.LeaseName(), "replica", nil, nil)
+	lock, err := NewLock(cfg, lockConfig(nil, nil))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -49,7 +59,7 @@ func TestNewLockDoesNotMutateConfig(t *testing.T) {
 		t.Errorf("the lock changed the clients' configuration to user agent %q and timeout %s", cfg.UserAgent, cfg.Timeout)
 	}
 	got := []string{lock.Identity(), lock.Describe()}
-	if diff := cmp.Diff([]string{"replica", "crosswatch-system/crosswatch-leader-election"}, got); diff != "" {
+	if diff := cmp.Diff([]string{"leader", "crosswatch-system/crosswatch-leader-election"}, got); diff != "" {
 		t.Errorf("identity and lease (-want +got):\n%s", diff)
 	}
 }
@@ -102,14 +112,14 @@ func (l *fakeLock) Update(ctx context.Context, record resourcelock.LeaderElectio
 }
 
 func TestLeaderStopsBeforeLeaseExpires(t *testing.T) {
-	o := NewOptions()
+	o := DefaultTiming()
 	for _, hangs := range []time.Duration{0, o.leaseTimeout()} {
 		synctest.Test(t, func(t *testing.T) {
 			stored := &fakeLock{outageStart: time.Now().Add(time.Minute), hangs: hangs}
 			var stopped time.Time
 			elector, err := leaderelection.NewLeaderElector(leaderelection.LeaderElectionConfig{
 				Lock: stored, ReleaseOnCancel: true,
-				LeaseDuration: o.LeaderElectLeaseDuration, RenewDeadline: o.LeaderElectRenewDeadline, RetryPeriod: o.LeaderElectRetryPeriod,
+				LeaseDuration: o.LeaseDuration, RenewDeadline: o.RenewDeadline, RetryPeriod: o.RetryPeriod,
 				Callbacks: leaderelection.LeaderCallbacks{OnStartedLeading: func(context.Context) {}, OnStoppedLeading: func() { stopped = time.Now() }},
 			})
 			if err != nil {
@@ -117,10 +127,10 @@ func TestLeaderStopsBeforeLeaseExpires(t *testing.T) {
 			}
 			elector.Run(t.Context())
 			last := stored.writes[len(stored.writes)-1]
-			if held := stopped.Sub(last); held >= o.LeaderElectLeaseDuration {
+			if held := stopped.Sub(last); held >= o.LeaseDuration {
 				t.Errorf("requests hang for %s: leader stopped %s after its last renewal, past Lease expiry", hangs, held)
 			}
-			if tried := stored.lastTry.Sub(last); tried < o.LeaderElectRenewDeadline/2 {
+			if tried := stored.lastTry.Sub(last); tried < o.RenewDeadline/2 {
 				t.Errorf("requests hang for %s: leader retried for only %s", hangs, tried)
 			}
 		})

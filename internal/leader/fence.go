@@ -1,7 +1,7 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package app
+package leader
 
 import (
 	"context"
@@ -14,10 +14,10 @@ import (
 // errLeaseLost has the text of the manager's own error for a missed renew deadline.
 var errLeaseLost = errors.New("leader election lost")
 
-// leaseFence rejects the writes of a leader whose Lease may have expired. Leader election alone
+// Fence rejects the writes of a leader whose Lease may have expired. Leader election alone
 // does not: a process that was paused keeps reconciling, and can even renew the Lease after another
 // shard has taken over its XRDs. It is safe for concurrent use.
-type leaseFence struct {
+type Fence struct {
 	validity time.Duration
 	expired  chan struct{}
 
@@ -26,15 +26,15 @@ type leaseFence struct {
 	closed   bool       // never reset
 }
 
-// newLeaseFence returns a fence that closes halfway between the last renewal attempt and the Lease's
+// NewFence returns a fence that closes halfway between the last renewal attempt and the Lease's
 // expiry, which leaves time for requests in flight.
-func newLeaseFence(o Options) *leaseFence {
-	lastAttempt := min(o.LeaderElectRetryPeriod+o.LeaderElectRenewDeadline, o.LeaderElectLeaseDuration)
-	return &leaseFence{validity: (lastAttempt + o.LeaderElectLeaseDuration) / 2, expired: make(chan struct{})}
+func NewFence(t Timing) *Fence {
+	lastAttempt := min(t.RetryPeriod+t.RenewDeadline, t.LeaseDuration)
+	return &Fence{validity: (lastAttempt + t.LeaseDuration) / 2, expired: make(chan struct{})}
 }
 
 // renewed records a successful Lease request that was sent at the given time.
-func (f *leaseFence) renewed(sent time.Time) {
+func (f *Fence) renewed(sent time.Time) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.expireLocked()
@@ -43,14 +43,14 @@ func (f *leaseFence) renewed(sent time.Time) {
 
 // release must precede the request that releases the Lease. After a missed renew deadline,
 // client-go sends it while the controllers are still running.
-func (f *leaseFence) release() {
+func (f *Fence) release() {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.closed = true
 }
 
 // expire closes the fence before its deadline and stops the manager.
-func (f *leaseFence) expire() {
+func (f *Fence) expire() {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if !f.closed {
@@ -59,15 +59,15 @@ func (f *leaseFence) expire() {
 	}
 }
 
-func (f *leaseFence) expireLocked() {
+func (f *Fence) expireLocked() {
 	if !f.closed && !f.deadline.IsZero() && time.Now().After(f.deadline) {
 		f.closed = true
 		close(f.expired)
 	}
 }
 
-// check implements writeGuard.check.
-func (f *leaseFence) check(*http.Request) error {
+// Check returns an error once the fence has closed. Pass it to transport.GuardWrites.
+func (f *Fence) Check(*http.Request) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.expireLocked(); f.closed {
@@ -77,7 +77,7 @@ func (f *leaseFence) check(*http.Request) error {
 }
 
 // Start implements manager.Runnable. It stops the manager once the fence has expired.
-func (f *leaseFence) Start(ctx context.Context) error {
+func (f *Fence) Start(ctx context.Context) error {
 	select {
 	case <-f.expired:
 		return errLeaseLost

@@ -1,0 +1,39 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package leader
+
+import (
+	"context"
+	"fmt"
+
+	coordinationv1 "k8s.io/api/coordination/v1"
+	"k8s.io/utils/clock"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/crosswatch-io/crosswatch/internal/shard"
+)
+
+// Names of the leader election Leases of Crossplane and of its RBAC manager.
+const (
+	CrossplaneLease     = "crossplane-leader-election-core"
+	CrossplaneRBACLease = "crossplane-leader-election-rbac"
+)
+
+// CheckCrossplaneStopped returns an error if Crossplane holds the named Lease.
+func CheckCrossplaneStopped(ctx context.Context, reader client.Reader, namespace, name string, clock clock.PassiveClock) error {
+	leases := &coordinationv1.LeaseList{}
+	if err := reader.List(ctx, leases, client.InNamespace(namespace), client.MatchingFields{"metadata.name": name}); err != nil {
+		return fmt.Errorf("cannot check Crossplane's lease %q: %w", name, err)
+	}
+	for i := range leases.Items {
+		lease := &leases.Items[i]
+		if shard.IsLive(lease, clock.Now()) {
+			return fmt.Errorf("cannot start while Crossplane is running: it holds lease %q in namespace %q; "+
+				"stop it, for example by scaling its Deployment to 0, and wait until the lease has expired; "+
+				"or install Crosswatch with config/overlays/beside-crossplane",
+				lease.Name, lease.Namespace)
+		}
+	}
+	return nil
+}
