@@ -215,6 +215,18 @@ func (op *operator) setUp(ctx context.Context) error {
 	})
 }
 
+// monitorWatches exports the idle time of watches and, with --verify-interval, compares the caches
+// with the API server. It runs on the leader until ctx is canceled.
+func (op *operator) monitorWatches(ctx context.Context) error {
+	stop := op.options.Metrics.store.ExportIdleTime(op.monitor)
+	defer stop()
+	if interval := op.options.VerifyInterval; interval > 0 {
+		op.monitor.Verify(ctx, interval, op.mgr.GetLogger().WithName("verifier"), op.engine.ReportStaleCache)
+	}
+	<-ctx.Done()
+	return nil
+}
+
 // setUpGlobal adds the components that run once per cluster, in the default shard.
 func (op *operator) setUpGlobal(ctx context.Context) error {
 	if !op.options.isDefaultShard() {

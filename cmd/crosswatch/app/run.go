@@ -11,6 +11,7 @@ import (
 	"go.uber.org/zap/zapcore"
 	"k8s.io/client-go/rest"
 
+	"github.com/crosswatch-io/crosswatch/internal/engine/restore"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 	"github.com/crosswatch-io/crosswatch/internal/kube/transport"
 	"github.com/crosswatch-io/crosswatch/internal/leader"
@@ -77,6 +78,17 @@ func runOperator(ctx context.Context, cfg *rest.Config, o Options, monitor *stor
 		return fmt.Errorf("manager stopped: %w", err)
 	}
 	return nil
+}
+
+// runMonitored calls run with a logger in its context, and calls it again after an etcd restore.
+func runMonitored(ctx context.Context, cfg *rest.Config, o Options, run func(context.Context, *rest.Config, Options, *store.Monitor) error) error {
+	logger, err := loggerOf(ctx, o)
+	if err != nil {
+		return err
+	}
+	return restore.Run(logr.NewContext(ctx, logger), cfg, func(ctx context.Context, cfg *rest.Config, monitor *store.Monitor) error {
+		return run(ctx, cfg, o, monitor)
+	})
 }
 
 func loggerOf(ctx context.Context, o Options) (logr.Logger, error) {

@@ -1,7 +1,8 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package app
+// Package restore restarts all controllers with empty caches after an etcd restore.
+package restore
 
 import (
 	"context"
@@ -17,18 +18,17 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/kube/transport"
 )
 
-// runFunc builds a manager and runs it until ctx is canceled. ctx has a logger.
-type runFunc func(ctx context.Context, cfg *rest.Config, o Options, monitor *store.Monitor) error
+// RunFunc builds a manager whose informers report to the monitor, and runs it until ctx is canceled.
+// Clients created from cfg reject writes that may be based on the state before a restore.
+type RunFunc func(ctx context.Context, cfg *rest.Config, monitor *store.Monitor) error
 
-// runMonitored calls run, and calls it again whenever its caches become invalid. Relisting in place
-// would not be enough after an etcd restore: controllers also remember resource versions,
-// generations and their own writes, and would mix restored kinds with stale ones in the meantime.
-func runMonitored(ctx context.Context, cfg *rest.Config, o Options, run runFunc) error {
-	logger, err := loggerOf(ctx, o)
-	if err != nil {
-		return err
-	}
-	ctx, cancel := context.WithCancel(logr.NewContext(ctx, logger))
+// Run calls run, and calls it again whenever its caches become invalid. Relisting in place would not
+// be enough after an etcd restore: controllers also remember resource versions, generations and
+// their own writes, and would mix restored kinds with stale ones in the meantime.
+//
+// It returns the first error of run, and uses the logger in ctx.
+func Run(ctx context.Context, cfg *rest.Config, run RunFunc) error {
+	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	dialer := newDialer(cfg)
 	for ctx.Err() == nil {
@@ -36,14 +36,14 @@ func runMonitored(ctx context.Context, cfg *rest.Config, o Options, run runFunc)
 		guarded := rest.CopyConfig(cfg)
 		guarded.Dial = dialer.DialContext
 		guarded.Wrap(transport.GuardWrites(func(r *http.Request) error { return checkRestore(monitor, r) }))
-		err := run(runCtx, guarded, o, monitor)
+		err := run(runCtx, guarded, monitor)
 		// Closing only idle connections would miss those whose canceled watches have not ended yet.
 		dialer.CloseAll()
 		// After an error, controllers may still be running, so the process must exit.
 		if err != nil || monitor.Err() == nil {
 			return err
 		}
-		logger.Error(monitor.Err(), "Restarting all controllers with empty caches")
+		logr.FromContextOrDiscard(ctx).Error(monitor.Err(), "Restarting all controllers with empty caches")
 	}
 	return nil
 }
@@ -63,16 +63,4 @@ func checkRestore(monitor *store.Monitor, r *http.Request) error {
 	}
 	// A retried deletion can reach the API server before any watch has reconnected.
 	return monitor.CheckRollback(r.Context())
-}
-
-// monitorWatches exports the idle time of watches and, with --verify-interval, compares the caches
-// with the API server. It runs on the leader until ctx is canceled.
-func (op *operator) monitorWatches(ctx context.Context) error {
-	stop := op.options.Metrics.store.ExportIdleTime(op.monitor)
-	defer stop()
-	if interval := op.options.VerifyInterval; interval > 0 {
-		op.monitor.Verify(ctx, interval, op.mgr.GetLogger().WithName("verifier"), op.engine.ReportStaleCache)
-	}
-	<-ctx.Done()
-	return nil
 }
