@@ -31,6 +31,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/composer/deletion"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
+	"github.com/crosswatch-io/crosswatch/internal/engine/convergence"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 	"github.com/crosswatch-io/crosswatch/internal/function"
 	"github.com/crosswatch-io/crosswatch/internal/function/openapi"
@@ -62,7 +63,7 @@ type operator struct {
 	runner      *functionrunner.Runner
 	applies     *composer.ApplyLimiter
 	history     history.Recorder
-	convergence *convergence // set by setUp
+	convergence *convergence.State // set by setUp
 }
 
 func newOperator(mgr ctrl.Manager, o Options, identity string, monitor *store.Monitor, traces tracing.Provider) (*operator, error) {
@@ -170,7 +171,7 @@ func (op *operator) setUp(ctx context.Context) error {
 		return fmt.Errorf("cannot set up the engine: %w", err)
 	}
 	var err error
-	if op.convergence, err = op.addConvergence(ctx); err != nil {
+	if op.convergence, err = convergence.Setup(ctx, mgr, op.options.Shard, op.shardEngine()); err != nil {
 		return err
 	}
 	if op.options.PodName != "" {
@@ -320,7 +321,7 @@ func (op *operator) compositeReconciler(xrd *v1.CompositeResourceDefinition, c *
 		Claim:        op.claimLookup(xrd.Name),
 
 		Deletions:           deletions,
-		Converged:           op.convergence.isConverged,
+		Converged:           op.convergence.IsConverged,
 		DeletionGracePeriod: o.DeletionGracePeriod,
 		MaxResources:        o.MaxComposedResources,
 		ForbidAdoption:      o.ForbidAdoption,

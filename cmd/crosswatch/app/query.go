@@ -91,7 +91,7 @@ func (op *operator) setUpQueryAPI(ctx context.Context) error {
 		Topology:     op.topology,
 		Leader:       op.leaderOf,
 		Kinds:        op.resolveKind,
-		Converged:    op.convergence.isConverged,
+		Converged:    op.convergence.IsConverged,
 		Endpoints:    op.queryEndpoints(previews),
 		PeerMethods:  op.peerMethods(previews),
 		Metrics:      o.Metrics.query,

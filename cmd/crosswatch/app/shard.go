@@ -15,6 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/crosswatch-io/crosswatch/controllers/definition"
+	"github.com/crosswatch-io/crosswatch/internal/engine/convergence"
 	"github.com/crosswatch-io/crosswatch/internal/shard"
 )
 
@@ -43,6 +44,16 @@ func (o *Options) validateShard() error {
 func (op *operator) shardConfig() definition.ShardConfig {
 	o := op.options
 	return definition.ShardConfig{Name: o.Shard, Namespace: o.Namespace, LeaseDuration: o.LeaderElectLeaseDuration, CatchUp: op.catchUp}
+}
+
+// topology implements shard.TopologyFunc.
+func (op *operator) topology(ctx context.Context) (shard.Topology, error) {
+	o := op.options
+	return shard.ReadTopology(ctx, op.mgr.GetClient(), o.Namespace, o.Shard, o.Clock.Now())
+}
+
+func (op *operator) shardEngine() convergence.Engine {
+	return convergence.Engine{Engine: op.engine, Topology: op.topology}
 }
 
 // catchUp waits for the running informers, which may lag behind those of another shard.

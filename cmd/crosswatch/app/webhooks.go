@@ -5,19 +5,14 @@ package app
 
 import (
 	"context"
-	"slices"
 
 	admissionv1 "k8s.io/api/admissionregistration/v1"
-	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
-	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
-	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	pkgruntime "github.com/crosswatch-io/crosswatch/controllers/pkg/runtime"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
-	"github.com/crosswatch-io/crosswatch/internal/shard"
 	"github.com/crosswatch-io/crosswatch/webhooks"
 )
 
@@ -55,7 +50,7 @@ func (op *operator) setUpWebhooks(ctx context.Context) error {
 		Live:      mgr.GetAPIReader(),
 		Caches:    configurations,
 		Discovery: op.clients.discovery,
-		Engine:    trackerReadiness{op.engine, op.topology},
+		Engine:    op.shardEngine(),
 		Shard:     o.Shard,
 		Topology:  op.topology,
 		IsSynced:  op.readiness.synced.Load,
@@ -82,24 +77,4 @@ func (op *operator) referencedKinds(xrd string) []schema.GroupVersionKind {
 		return c.Tracker().GVKs()
 	}
 	return nil
-}
-
-// trackerReadiness wraps the engine to account for XRDs whose controllers have not started.
-type trackerReadiness struct {
-	*engine.Engine
-
-	topology shard.TopologyFunc
-}
-
-// AllReconciled implements webhooks.Engine. It returns false while an established XRD of this
-// shard has no controller, as during startup and on standby replicas.
-func (r trackerReadiness) AllReconciled(ctx context.Context) bool {
-	t, err := r.topology(ctx)
-	if err != nil {
-		return false
-	}
-	return r.Engine.AllReconciled() && !slices.ContainsFunc(t.XRDs, func(xrd v1.CompositeResourceDefinition) bool {
-		_, runs := r.Controller(engine.CompositeID(xrd.Name))
-		return !runs && t.Self.Owns(&xrd) && xrd.Status.GetCondition(commonv1.TypeEstablished).Status == corev1.ConditionTrue
-	})
 }
