@@ -7,8 +7,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net/http"
-	"sync/atomic"
 
 	appsv1 "k8s.io/api/apps/v1"
 	coordinationv1 "k8s.io/api/coordination/v1"
@@ -16,7 +14,6 @@ import (
 	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/discovery"
-	"k8s.io/client-go/rest"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -26,6 +23,7 @@ import (
 	opsv1alpha1 "github.com/crosswatch-io/crosswatch/api/ops/v1alpha1"
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
+	kubecache "github.com/crosswatch-io/crosswatch/internal/kube/cache"
 	"github.com/crosswatch-io/crosswatch/internal/kube/transport"
 )
 
@@ -61,47 +59,26 @@ func startInformers(ctx context.Context, c cache.Cache, o Options) error {
 	return nil
 }
 
-// cancelableCache reports itself as synced once the context is canceled. Otherwise the manager
-// would block forever when shutting down with an unsynced cache.
-type cancelableCache struct{ cache.Cache }
-
-func newCache(cfg *rest.Config, o cache.Options) (cache.Cache, error) {
-	c, err := cache.New(cfg, o)
-	return cancelableCache{c}, err
-}
-
-// WaitForCacheSync implements cache.Informers.
-func (c cancelableCache) WaitForCacheSync(ctx context.Context) bool {
-	return c.Cache.WaitForCacheSync(ctx) || ctx.Err() != nil
-}
-
-// readiness reports whether the manager's cache has synced. It ignores dependency watches, because
-// one unwatchable kind must not make the operator unready.
-type readiness struct {
-	synced atomic.Bool
-}
-
-var errNotSynced = errors.New("informer caches have not synced yet")
-
-// Start implements manager.Runnable: the manager calls it when its cache has synced.
-func (r *readiness) Start(context.Context) error {
-	r.synced.Store(true)
-	return nil
-}
-
-// NeedLeaderElection returns false so that standby replicas also become ready.
-func (r *readiness) NeedLeaderElection() bool { return false }
-
-func (r *readiness) check(*http.Request) error {
-	if !r.synced.Load() {
-		return errNotSynced
+// addCaches adds a cache to the manager for each named object.
+func (op *operator) addCaches(ctx context.Context, kind client.Object, names ...string) (map[string]cache.Cache, error) {
+	caches := map[string]cache.Cache{}
+	for _, name := range names {
+		c, err := op.newSingleCache(ctx, kind, name)
+		if err != nil {
+			return nil, fmt.Errorf("cannot watch %T %q: %w", kind, name, err)
+		}
+		caches[name] = c
 	}
-	return nil
+	return caches, nil
+}
+
+func (op *operator) newSingleCache(ctx context.Context, kind client.Object, name string) (cache.Cache, error) {
+	return kubecache.AddSingle(ctx, op.mgr, op.monitor.Informers(op.mgr.GetLogger(), op.mgr.GetScheme()), kind, name)
 }
 
 // addProbes adds the health checks. Readiness requires a synced cache and a reachable API server.
 // Liveness requires neither, because a restart would not help.
-func addProbes(mgr ctrl.Manager, r *readiness, api *transport.Health) error {
+func addProbes(mgr ctrl.Manager, r *kubecache.Readiness, api *transport.Health) error {
 	disco, err := discovery.NewDiscoveryClientForConfigAndClient(mgr.GetConfig(), mgr.GetHTTPClient())
 	if err != nil {
 		return fmt.Errorf("cannot create the readiness probe client: %w", err)
@@ -112,7 +89,7 @@ func addProbes(mgr ctrl.Manager, r *readiness, api *transport.Health) error {
 	err = errors.Join(
 		mgr.Add(r),
 		mgr.AddHealthzCheck("ping", healthz.Ping),
-		mgr.AddReadyzCheck("synced", r.check),
+		mgr.AddReadyzCheck("synced", r.Check),
 		mgr.AddReadyzCheck("api-server", api.Checker(ping)),
 	)
 	if err != nil {

@@ -23,6 +23,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/controllers/managed"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 	"github.com/crosswatch-io/crosswatch/internal/function"
+	kubecache "github.com/crosswatch-io/crosswatch/internal/kube/cache"
 	"github.com/crosswatch-io/crosswatch/internal/kube/transport"
 )
 
@@ -57,7 +58,7 @@ func newManager(cfg *rest.Config, o Options, identity string, monitor *store.Mon
 	mgr, err := ctrl.NewManager(cfg, ctrl.Options{
 		Scheme:                              scheme,
 		Logger:                              logger,
-		NewCache:                            newCache,
+		NewCache:                            kubecache.New,
 		Cache:                               cacheOptions(o, monitor.Informers(logger, scheme)),
 		Metrics:                             metricsOptions(o, o.Metrics.Registry),
 		HealthProbeBindAddress:              o.HealthProbeBindAddress,

@@ -39,6 +39,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/history"
 	"github.com/crosswatch-io/crosswatch/internal/history/tracing"
 	"github.com/crosswatch-io/crosswatch/internal/kube/apply"
+	kubecache "github.com/crosswatch-io/crosswatch/internal/kube/cache"
 	"github.com/crosswatch-io/crosswatch/internal/kube/protection"
 	"github.com/crosswatch-io/crosswatch/internal/leader"
 	"github.com/crosswatch-io/crosswatch/internal/version"
@@ -50,7 +51,7 @@ import (
 type operator struct {
 	options     Options
 	identity    string
-	readiness   *readiness
+	readiness   *kubecache.Readiness
 	monitor     *store.Monitor
 	mgr         ctrl.Manager
 	clients     clients
@@ -107,7 +108,7 @@ func newOperator(mgr ctrl.Manager, o Options, identity string, monitor *store.Mo
 	return &operator{
 		options:     o,
 		identity:    identity,
-		readiness:   &readiness{},
+		readiness:   &kubecache.Readiness{},
 		monitor:     monitor,
 		mgr:         mgr,
 		clients:     c,

@@ -21,6 +21,7 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/controllers/rbac"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
+	kubecache "github.com/crosswatch-io/crosswatch/internal/kube/cache"
 	"github.com/crosswatch-io/crosswatch/internal/leader"
 )
 
@@ -98,7 +99,7 @@ func newRBACManager(cfg *rest.Config, o Options, monitor *store.Monitor, logger 
 	mgr, err := ctrl.NewManager(cfg, ctrl.Options{
 		Scheme:   scheme,
 		Logger:   logger,
-		NewCache: newCache,
+		NewCache: kubecache.New,
 		Cache: cache.Options{
 			NewInformer:       monitor.Informers(logger, scheme),
 			DefaultNamespaces: map[string]cache.Config{o.Namespace: {}},

@@ -53,7 +53,7 @@ func (op *operator) setUpWebhooks(ctx context.Context) error {
 		Engine:    op.shardEngine(),
 		Shard:     o.Shard,
 		Topology:  op.topology,
-		IsSynced:  op.readiness.synced.Load,
+		IsSynced:  op.readiness.IsSynced,
 		Functions: checker,
 		Usages:    usages,
 		Metadata:  op.clients.metadata,
