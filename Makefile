@@ -331,7 +331,7 @@ require-image:
 
 .PHONY: quickstart
 quickstart: require-image ## Build image IMG, push it or load it into KIND_CLUSTER=, deploy it with the query API, and wait.
-	@CONFIG=$(if $(filter file,$(origin CONFIG)),config/quickstart,$(CONFIG)) hack/quickstart.sh $(KUBECTL)
+	@CONFIG=$(if $(filter file,$(origin CONFIG)),config/overlays/quickstart,$(CONFIG)) hack/quickstart.sh $(KUBECTL)
 
 .PHONY: install
 install: ## Install the CRDs.

@@ -2,9 +2,9 @@
 #
 #   kubectl apply -k config/default
 #
-# Alternatives: config/ha adds standby replicas, config/dev is for function development, and
-# config/cert-manager uses cert-manager for the webhook certificate. You can add config/prometheus
-# to any of them.
+# The alternatives are in config/overlays: for example, ha adds standby replicas, dev is for function
+# development, and cert-manager uses cert-manager for the webhook certificate. You can add
+# config/prometheus to any of them.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

@@ -2,8 +2,8 @@
 #
 # To use another namespace or ServiceAccount, also patch these values, which kustomize's namespace
 # field does not change:
-#   config/manager/flow_schema.yaml      subjects, and the namespace of the leases
-#   config/cert-manager/certificate.yaml dnsNames
+#   config/manager/flow_schema.yaml                subjects, and the namespace of the leases
+#   config/overlays/cert-manager/certificate.yaml  dnsNames
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Package certmanager pins cert-manager's API types, from which test/e2e/install generates the CRDs
-// that config/cert-manager needs.
+// that config/overlays/cert-manager needs.
 //
 // It is a separate module so that the operator does not depend on cert-manager.
 package certmanager

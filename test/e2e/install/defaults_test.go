@@ -118,7 +118,7 @@ func TestCrossplaneUserRoles(t *testing.T) {
 }
 
 func TestRBACManagerDeploymentMatchesOperator(t *testing.T) {
-	for _, dir := range []string{"default", "dev", besideDir} {
+	for _, dir := range []string{"default", "overlays/dev", besideDir} {
 		deployment, operator := &appsv1.Deployment{}, podOf(t, dir)
 		for _, object := range render(t, dir) {
 			if object.GetKind() == "Deployment" && object.GetName() == "crosswatch-rbac-manager" {

@@ -48,7 +48,7 @@ func TestDefaultIsApplied(t *testing.T) {
 // The overlays are applied as dry runs on top of config/default.
 func TestOverlaysAreAccepted(t *testing.T) {
 	kubectl(t, "create", "namespace", crossplaneNamespace)
-	for _, dir := range []string{"dev", "ha", "demo", "quickstart", besideDir} {
+	for _, dir := range []string{"overlays/dev", "overlays/ha", "overlays/demo", "overlays/quickstart", besideDir} {
 		t.Run(dir, func(t *testing.T) {
 			kubectl(t, append(strict, "apply", "--dry-run=server", "-k", filepath.Join(configDir, dir))...)
 		})
@@ -81,7 +81,7 @@ func TestCertManagerIsAccepted(t *testing.T) {
 	kubectl(t, append(files, "apply", "--server-side")...)
 	kubectl(t, append(files, "wait", "--for=condition=Established", "--timeout=2m")...)
 
-	kubectl(t, append(strict, "apply", "--dry-run=server", "-k", configDir+"/cert-manager")...)
+	kubectl(t, append(strict, "apply", "--dry-run=server", "-k", configDir+"/overlays/cert-manager")...)
 }
 
 func TestSamples(t *testing.T) {

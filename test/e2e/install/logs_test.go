@@ -33,7 +33,7 @@ func TestHealthyRunLogsVersionAndNoErrors(t *testing.T) {
 	ca, err := registry.WriteCA(t.TempDir())
 	framework.Must(t, err)
 	c := newTestCluster(t, "")
-	framework.Must(t, c.plane.ApplyKustomize(t.Context(), filepath.Join(configDir, "quickstart")))
+	framework.Must(t, c.plane.ApplyKustomize(t.Context(), filepath.Join(configDir, "overlays/quickstart")))
 	admin, err := ctrlclient.NewWithWatch(c.plane.AdminConfig(), ctrlclient.Options{})
 	framework.Must(t, err)
 	installed := &installation.Installation{Plane: c.plane, Admin: admin}

@@ -26,7 +26,7 @@ import (
 )
 
 // deployments lists the directories under config that contain the operator's Deployment.
-var deployments = []string{"default", "dev", "ha"}
+var deployments = []string{"default", "overlays/dev", "overlays/ha"}
 
 func TestNamespaceAdmitsPods(t *testing.T) {
 	for _, dir := range deployments {
@@ -93,10 +93,10 @@ func TestFlags(t *testing.T) {
 	tests := map[string]struct {
 		want func(*app.Options)
 	}{
-		"default":      {func(*app.Options) {}},
-		"ha":           {func(*app.Options) {}},
-		"cert-manager": {func(o *app.Options) { o.WebhookCertificateSecret = "crosswatch-webhook" }},
-		"dev": {func(o *app.Options) {
+		"default":               {func(*app.Options) {}},
+		"overlays/ha":           {func(*app.Options) {}},
+		"overlays/cert-manager": {func(o *app.Options) { o.WebhookCertificateSecret = "crosswatch-webhook" }},
+		"overlays/dev": {func(o *app.Options) {
 			o.AllowDevelopmentFunctions = true
 			o.LogFormat = app.LogFormatConsole
 			o.LogLevel = app.LogLevelDebug
@@ -193,12 +193,12 @@ func TestWebhookServicesSelectOperatorPods(t *testing.T) {
 }
 
 func TestSelectorsSelectTheOperatorsPods(t *testing.T) {
-	deployment := find[appsv1.Deployment](t, "ha", "Deployment")
+	deployment := find[appsv1.Deployment](t, "overlays/ha", "Deployment")
 	selectors := map[string]*metav1.LabelSelector{
 		"Deployment":          deployment.Spec.Selector,
-		"NetworkPolicy":       &find[networkingv1.NetworkPolicy](t, "ha", "NetworkPolicy").Spec.PodSelector,
-		"PodDisruptionBudget": find[policyv1.PodDisruptionBudget](t, "ha", "PodDisruptionBudget").Spec.Selector,
-		"Service":             {MatchLabels: find[corev1.Service](t, "ha", "Service").Spec.Selector},
+		"NetworkPolicy":       &find[networkingv1.NetworkPolicy](t, "overlays/ha", "NetworkPolicy").Spec.PodSelector,
+		"PodDisruptionBudget": find[policyv1.PodDisruptionBudget](t, "overlays/ha", "PodDisruptionBudget").Spec.Selector,
+		"Service":             {MatchLabels: find[corev1.Service](t, "overlays/ha", "Service").Spec.Selector},
 	}
 	for _, spread := range deployment.Spec.Template.Spec.TopologySpreadConstraints {
 		selectors["spread over "+spread.TopologyKey] = spread.LabelSelector

@@ -60,7 +60,7 @@ func parse(args []string) (options, error) {
 	flags.IntVar(&o.rounds, "rounds", 20, "with --check: number of measurements")
 	flags.StringVar(&o.operator, "operator", "bin/crosswatch", "the operator's binary")
 	flags.StringVar(&o.pluginDir, "plugin-dir", "bin", "directory of kubectl-crosswatch; empty if --config does not include the query API")
-	flags.StringVar(&o.config, "config", "config/demo", "kustomization with the operator's CRDs and RBAC")
+	flags.StringVar(&o.config, "config", "config/overlays/demo", "kustomization with the operator's CRDs and RBAC")
 	flags.StringVar(&o.manifests, "manifests", "examples/scheduler/manifests", "directory of the example's manifests")
 	flags.StringVar(&o.dir, "dir", "", "directory for data and logs, kept after exit; default: a temporary directory")
 	flags.StringVar(&o.auditLog, "audit-log", "", "file for the API server's audit log; default: none")

@@ -2,7 +2,7 @@
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:
-- ../default
+- ../../default
 - pod_disruption_budget.yaml
 patches:
 - path: deployment_patch.yaml

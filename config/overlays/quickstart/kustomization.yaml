@@ -2,6 +2,6 @@
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:
-- ../default
+- ../../default
 components:
-- ../components/query-api
+- ../../components/query-api

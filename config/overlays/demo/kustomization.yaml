@@ -4,9 +4,9 @@
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:
-- ../crd
-- ../rbac
-- ../rbac-manager/permissions
-- ../webhook
+- ../../crd
+- ../../rbac
+- ../../rbac-manager/permissions
+- ../../webhook
 components:
-- ../components/query-api
+- ../../components/query-api
