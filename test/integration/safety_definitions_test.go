@@ -7,9 +7,7 @@ package integration
 
 import (
 	"fmt"
-	"os"
 	"path/filepath"
-	"regexp"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -31,6 +29,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
 	"github.com/crosswatch-io/crosswatch/test/framework/installation"
 	"github.com/crosswatch-io/crosswatch/test/framework/registry"
+	"github.com/crosswatch-io/crosswatch/test/framework/scenario"
 )
 
 // definedAPI is an XRD in the test's own API group, with a Composition and one XR. The XR composes
@@ -145,26 +144,6 @@ func (a *definedAPI) expectReconciled(value string, intact framework.Check) {
 	a.Consistently("the objects to be intact", time.Second, intact)
 }
 
-// recoverWith runs the documented commands, with the object as the manifest.
-func (a *definedAPI) recoverWith(object client.Object) {
-	a.T.Helper()
-	page, err := os.ReadFile(framework.Path("docs/composition/deleting-definitions.md"))
-	a.Must(err)
-	_, section, _ := strings.Cut(string(page), "## Recover from a mistaken deletion")
-	commands := regexp.MustCompile("```sh\nkubectl (.*)\n```").FindAllStringSubmatch(section, 2)
-	manifest := filepath.Join(a.T.TempDir(), "manifest.yaml")
-	a.Must(os.WriteFile(manifest, registry.YAML(object), 0o600))
-	variables := strings.NewReplacer(`"$xrd"`, a.xrd.Name, `"$manifest"`, manifest)
-	for _, command := range commands {
-		_, err := a.Cluster.Plane.Kubectl(a.T.Context(), strings.Fields(variables.Replace(command[1]))...)
-		a.Must(err)
-		if strings.HasPrefix(command[1], "delete") {
-			a.Eventually("the deletion to complete", a.Gone(object))
-		}
-	}
-	a.WaitCondition(a.xrd, "Established", "True", "WatchingCompositeResource")
-}
-
 // deletionWarnings returns the warnings of a dry run.
 func (a *definedAPI) deletionWarnings(object client.Object) string {
 	a.T.Helper()
@@ -211,7 +190,7 @@ func TestDeletedXRDWaitsForItsInstances(t *testing.T) {
 			a.waitDeletionDenied(a.composition)
 			a.waitDeletionDenied(&pkgv1.Function{ObjectMeta: metav1.ObjectMeta{Name: a.composition.Spec.Pipeline[0].FunctionRef.Name}})
 
-			a.recoverWith(a.xrd)
+			scenario.RecoverDefinition(a.Env, a.xrd, a.xrd)
 			a.expectReconciled("recovered", intact)
 
 			a.Must(a.Client.Delete(t.Context(), a.xrd, client.PropagationPolicy(tc.policy)))
@@ -243,7 +222,7 @@ func TestDeletedConfigurationKeepsWhatItsXRsUse(t *testing.T) {
 				return len(owners) < 2, fmt.Sprint(owners)
 			})
 			a.expectReconciled("waiting", intact)
-			a.recoverWith(pkg)
+			scenario.RecoverDefinition(a.Env, a.xrd, pkg)
 			a.expectReconciled("recovered", intact)
 
 			t.Log("A version without the XRD keeps it.")
@@ -372,33 +351,6 @@ func TestInstallationInUseCannotBeDeleted(t *testing.T) {
 		got := a.Get(object).GetAnnotations()
 		if got["argocd.argoproj.io/sync-options"] != "Prune=false,Delete=false" || got["kustomize.toolkit.fluxcd.io/prune"] != "disabled" {
 			t.Errorf("%s is not marked against pruning", object.GetName())
-		}
-	}
-}
-
-// X13.
-func TestCascadingXRDOutlivesComposedResources(t *testing.T) {
-	apis := []*definedAPI{newDefinedAPI(safetyEnv{framework.New(t)}, v1.ScopeNamespaced), newDefinedAPI(safetyEnv{framework.New(t)}, v1.ScopeLegacyCluster)}
-	for _, a := range apis {
-		a.install()
-	}
-	for _, a := range apis {
-		a.instantiate()
-	}
-	plane := apis[0].Cluster.Plane
-	framework.Must(t, plane.StopControllerManager())
-	t.Cleanup(func() { framework.Must(t, plane.RestartControllerManager(framework.CleanupContext(t))) })
-	for _, a := range apis {
-		xr := a.Object(a.kind, metav1.GetControllerOf(a.Get(a.resource)).Name)
-		a.AllowCascade(a.xrd)
-		a.Must(a.Client.Delete(t.Context(), a.xrd))
-		a.Eventually("the XR to wait for its resources", a.HasField(xr, "[foregroundDeletion]", "metadata", "finalizers"))
-		a.Consistently("the CRD to remain", time.Second, a.Intact(a.crd(), a.WaitUID(a.crd())))
-	}
-	framework.Must(t, plane.RestartControllerManager(t.Context()))
-	for _, a := range apis {
-		for _, object := range []client.Object{a.resource, a.xrd, a.crd()} {
-			a.Eventually("the deletion to complete", a.Gone(object))
 		}
 	}
 }

@@ -26,11 +26,10 @@ import (
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/faults"
+	"github.com/crosswatch-io/crosswatch/test/framework/scenario"
 )
 
 var coreConfigMap = corev1.SchemeGroupVersion.WithKind("ConfigMap")
-
-type resources = map[string]scriptResource
 
 // X1. The resource "canary" is dropped by the same edit. Its deletion proves that the grace period
 // has passed, and that a kind that is not served does not block deletions.
@@ -47,19 +46,19 @@ func TestMisspelledKindDeletesNothing(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			env := safetyEnv{framework.Parallel(t)}
-			good := script{Name: "good", Resources: resources{"db": scripted(framework.GadgetKind, "db"), "canary": scripted(coreConfigMap, "canary")}}
-			composition := env.composeScript(framework.AppKind, "typo", good)
+			good := scenario.Script{Name: "good", Resources: scenario.Resources{"db": scenario.NewResource(framework.GadgetKind, "db"), "canary": scenario.NewResource(coreConfigMap, "canary")}}
+			composition := scenario.ComposeScript(env.Env, framework.AppKind, "typo", good)
 			xr := env.CreateXR(framework.AppKind, "xr", framework.ComposedBy(composition.Name))
 			db, canary := env.Object(framework.GadgetKind, "db"), env.Object(coreConfigMap, "canary")
 			uid := env.WaitUID(db)
 			env.WaitUID(canary)
 
-			env.editScript(composition, script{Resources: resources{typo.key: scripted(typo.GroupVersionKind, "db")}})
+			scenario.EditScript(env.Env, composition, scenario.Script{Resources: scenario.Resources{typo.key: scenario.NewResource(typo.GroupVersionKind, "db")}})
 			env.WaitSyncError(xr, typo.Kind)
 			env.Eventually("the undesired resource to be deleted", env.Gone(canary))
 			env.Eventually("the misspelled resource to stay", env.Intact(db, uid))
 
-			env.editScript(composition, good)
+			scenario.EditScript(env.Env, composition, good)
 			env.WaitReady(xr)
 			env.Eventually("the same object", env.Intact(db, uid))
 			if c := env.Condition(xr, "ResourcesSuperseded"); len(c) > 0 {
@@ -72,9 +71,9 @@ func TestMisspelledKindDeletesNothing(t *testing.T) {
 // X2.
 func TestResourceThatChangesItsGroupKeepsOldObject(t *testing.T) {
 	env := safetyEnv{framework.Parallel(t)}
-	oldKind, newKind := env.privateKind("s3", "Bucket", extv1.ClusterScoped), env.privateKind("s3.m", "Bucket", extv1.NamespaceScoped)
-	version := func(name string, r resources) script { return script{Name: name, Resources: r} }
-	composition := env.composeScript(framework.XTeamKind, "bucket", version("named", resources{"bucket": scripted(oldKind, "imported")}))
+	oldKind, newKind := scenario.PrivateKind(env.Env, "s3", "Bucket", extv1.ClusterScoped), scenario.PrivateKind(env.Env, "s3.m", "Bucket", extv1.NamespaceScoped)
+	version := func(name string, r resources) scenario.Script { return scenario.Script{Name: name, Resources: r} }
+	composition := scenario.ComposeScript(env.Env, framework.XTeamKind, "bucket", version("named", scenario.Resources{"bucket": scenario.NewResource(oldKind, "imported")}))
 	xr := env.Object(framework.XTeamKind, env.Namespace)
 	xr.SetNamespace("")
 	xr.Object["spec"] = map[string]any{"compositionRef": map[string]any{"name": composition.Name}}
@@ -83,10 +82,10 @@ func TestResourceThatChangesItsGroupKeepsOldObject(t *testing.T) {
 	oldUID := env.WaitUID(oldBucket)
 
 	t.Log("The new object gets the old name, and functions observe only the new object")
-	moved := resources{"bucket": scripted(newKind, ""), "canary": scripted(coreConfigMap, "canary")}
-	env.editScript(composition, version("new", moved))
+	moved := scenario.Resources{"bucket": scenario.NewResource(newKind, ""), "canary": scenario.NewResource(coreConfigMap, "canary")}
+	scenario.EditScript(env.Env, composition, version("new", moved))
 	newUID := env.WaitUID(newBucket)
-	env.waitRun(xr, fmt.Sprintf("new/0/map[bucket:%s canary:ConfigMap]", newKind.GroupKind()))
+	scenario.WaitRun(env.Env, xr, fmt.Sprintf("new/0/map[bucket:%s canary:ConfigMap]", newKind.GroupKind()))
 	message := env.WaitCondition(xr, "ResourcesSuperseded", "True", "ResourceNameReused")
 	if !strings.Contains(message, oldKind.Group) || !strings.Contains(message, "imported") || !strings.Contains(message, "orphan its external resource") {
 		t.Errorf("the condition lacks the old object or the remedy: %s", message)
@@ -94,14 +93,14 @@ func TestResourceThatChangesItsGroupKeepsOldObject(t *testing.T) {
 	env.WaitReady(xr)
 
 	t.Log("Reverting the change returns to the old object")
-	env.editScript(composition, version("old", resources{"bucket": scripted(oldKind, ""), "canary": moved["canary"]}))
-	env.waitRun(xr, fmt.Sprintf("old/0/map[bucket:%s canary:ConfigMap]", oldKind.GroupKind()))
+	scenario.EditScript(env.Env, composition, version("old", scenario.Resources{"bucket": scenario.NewResource(oldKind, ""), "canary": moved["canary"]}))
+	scenario.WaitRun(env.Env, xr, fmt.Sprintf("old/0/map[bucket:%s canary:ConfigMap]", oldKind.GroupKind()))
 	env.Eventually("the annotation to move", env.HasField(oldBucket, nil, "metadata", "annotations", v1.AnnotationSuperseded))
 	env.Eventually("the annotation to move", env.HasField(newBucket, xr.GetUID(), "metadata", "annotations", v1.AnnotationSuperseded))
 	env.Eventually("the old object to stay", env.Intact(oldBucket, oldUID))
 
 	t.Log("Dropping the resource deletes the current object, and keeps the superseded one as Crossplane does")
-	env.editScript(composition, version("none", nil))
+	scenario.EditScript(env.Env, composition, version("none", nil))
 	env.Eventually("the current object to be deleted", env.deleting(oldBucket))
 	env.Eventually("the canary to be deleted", env.Gone(canary))
 	env.Reconcile(xr)
@@ -129,17 +128,17 @@ func (env safetyEnv) deleting(obj client.Object) framework.Check {
 
 func TestRenamedKeyKeepsItsObject(t *testing.T) {
 	env := safetyEnv{framework.Parallel(t)}
-	composition := env.composeScript(framework.AppKind, "rename", script{Resources: resources{
-		"old": scripted(framework.GadgetKind, "db"), "canary": scripted(coreConfigMap, "canary"),
+	composition := scenario.ComposeScript(env.Env, framework.AppKind, "rename", scenario.Script{Resources: scenario.Resources{
+		"old": scenario.NewResource(framework.GadgetKind, "db"), "canary": scenario.NewResource(coreConfigMap, "canary"),
 	}})
 	xr := env.CreateXR(framework.AppKind, "xr", framework.ComposedBy(composition.Name))
 	db, canary := env.Object(framework.GadgetKind, "db"), env.Object(coreConfigMap, "canary")
 	uid := env.WaitUID(db)
 	env.WaitUID(canary)
 
-	env.editScript(composition, script{Name: "renamed", Resources: resources{"new": scripted(framework.GadgetKind, "db")}})
+	scenario.EditScript(env.Env, composition, scenario.Script{Name: "renamed", Resources: scenario.Resources{"new": scenario.NewResource(framework.GadgetKind, "db")}})
 	env.Eventually("the undesired resource to be deleted", env.Gone(canary))
-	env.waitRun(xr, "renamed/0/map[new:Gadget")
+	scenario.WaitRun(env.Env, xr, "renamed/0/map[new:Gadget")
 	env.Eventually("the same object", env.Intact(db, uid))
 }
 
@@ -147,13 +146,13 @@ func TestRenamedKeyKeepsItsObject(t *testing.T) {
 // composes the Gadget "db" only if it does.
 func (env safetyEnv) nestedApps(kind, source schema.GroupVersionKind) (child, db *unstructured.Unstructured) {
 	env.T.Helper()
-	database := scripted(framework.GadgetKind, "db")
+	database := scenario.NewResource(framework.GadgetKind, "db")
 	database.IfField = "enabled"
-	childComposition := env.composeScript(kind, "child", script{Resources: resources{"db": database}})
-	nested := scripted(kind, "child")
+	childComposition := scenario.ComposeScript(env.Env, kind, "child", scenario.Script{Resources: scenario.Resources{"db": database}})
+	nested := scenario.NewResource(kind, "child")
 	nested.Spec, nested.PassSource = framework.ComposedBy(childComposition.Name), true
-	parent := env.composeScript(kind, "parent", script{Source: source, Resources: resources{"child": nested}})
-	env.createSource(source)
+	parent := scenario.ComposeScript(env.Env, kind, "parent", scenario.Script{Source: source, Resources: scenario.Resources{"child": nested}})
+	scenario.CreateSource(env.Env, source)
 	env.CreateXR(kind, "parent", framework.ComposedBy(parent.Name))
 	return env.Object(kind, "child"), env.Object(framework.GadgetKind, "db")
 }
@@ -180,7 +179,7 @@ func TestParentsWriteIsNotAnEdit(t *testing.T) {
 	t.Log("A brief gap deletes nothing")
 	env.Delete(env.Object(coreConfigMap, "source"))
 	env.waitScheduled(child)
-	env.createSource(coreConfigMap)
+	scenario.CreateSource(env.Env, coreConfigMap)
 	env.Eventually("the parent to recover", env.HasField(child, true, "spec", "enabled"))
 	env.Reconcile(child)
 	env.Eventually("the same object", env.Intact(db, uid))
@@ -194,7 +193,7 @@ func TestParentsWriteIsNotAnEdit(t *testing.T) {
 // X4. The WatchPolicy delays the parent's reconcile for the restored object past the grace period.
 func TestNestedXRWaitsForThrottledParent(t *testing.T) {
 	env := safetyEnv{framework.Parallel(t)}
-	source := env.privateKind("settings", "Source", extv1.NamespaceScoped)
+	source := scenario.PrivateKind(env.Env, "settings", "Source", extv1.NamespaceScoped)
 	policy := &v1alpha1.WatchPolicy{
 		ObjectMeta: metav1.ObjectMeta{Name: env.Namespace},
 		Spec: v1alpha1.WatchPolicySpec{
@@ -218,7 +217,7 @@ func TestNestedXRWaitsForThrottledParent(t *testing.T) {
 	// The parent also reconciles for the child's status, which would reveal the restored object.
 	env.Reconcile(child)
 	env.Reconcile(parent)
-	env.createSource(source)
+	scenario.CreateSource(env.Env, source)
 	env.Eventually("the parent to recover", env.HasField(child, true, "spec", "enabled"))
 	env.Reconcile(child)
 	env.Eventually("the same object", env.Intact(db, uid))
@@ -228,13 +227,13 @@ func TestNestedXRWaitsForThrottledParent(t *testing.T) {
 func TestNoDeletionWhileWatchIsNotCurrent(t *testing.T) {
 	t.Parallel()
 	disconnect := func(kind schema.GroupVersionKind) (heal func()) {
-		outage := framework.SharedCluster().Operator.Proxy.Inject(faults.Fault{On: watchesOf(kind), Status: http.StatusServiceUnavailable})
-		framework.SharedCluster().Operator.Proxy.Cut(faults.Abruptly, watchesOf(kind))
+		outage := framework.SharedCluster().Operator.Proxy.Inject(faults.Fault{On: scenario.WatchesOf(kind), Status: http.StatusServiceUnavailable})
+		framework.SharedCluster().Operator.Proxy.Cut(faults.Abruptly, scenario.WatchesOf(kind))
 		return outage.Heal
 	}
 	freeze := func(kind schema.GroupVersionKind) (heal func()) {
-		framework.SharedCluster().Operator.Proxy.Freeze(watchesOf(kind))
-		return func() { framework.SharedCluster().Operator.Proxy.Cut(faults.Abruptly, watchesOf(kind)) }
+		framework.SharedCluster().Operator.Proxy.Freeze(scenario.WatchesOf(kind))
+		return func() { framework.SharedCluster().Operator.Proxy.Cut(faults.Abruptly, scenario.WatchesOf(kind)) }
 	}
 	for name, tc := range map[string]struct {
 		breakWatch func(schema.GroupVersionKind) (heal func())
@@ -248,7 +247,7 @@ func TestNoDeletionWhileWatchIsNotCurrent(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			env := safetyEnv{framework.Parallel(t)}
-			source := env.privateKind("settings", "Source", extv1.NamespaceScoped)
+			source := scenario.PrivateKind(env.Env, "settings", "Source", extv1.NamespaceScoped)
 			xr, db := env.dependsOnSource(source, tc.nested)
 			uid := env.WaitUID(db)
 
@@ -256,7 +255,7 @@ func TestNoDeletionWhileWatchIsNotCurrent(t *testing.T) {
 			env.waitScheduled(xr)
 			heal := tc.breakWatch(source)
 			t.Cleanup(heal)
-			env.createSource(source)
+			scenario.CreateSource(env.Env, source)
 			message := env.WaitCondition(xr, "DeletionsHeld", "True", "WatchNotCurrent")
 			if !strings.Contains(message, source.Group) || !strings.Contains(message, tc.cause) {
 				t.Errorf("the condition does not say that the watch of %s %s: %s", source.Group, tc.cause, message)
@@ -281,10 +280,10 @@ func (env safetyEnv) dependsOnSource(source schema.GroupVersionKind, nested bool
 	if nested {
 		return env.nestedApps(framework.AppKind, source)
 	}
-	database := scripted(framework.GadgetKind, "db")
+	database := scenario.NewResource(framework.GadgetKind, "db")
 	database.IfSource = true
-	composition := env.composeScript(framework.AppKind, "db", script{Source: source, Resources: resources{"db": database}})
-	env.createSource(source)
+	composition := scenario.ComposeScript(env.Env, framework.AppKind, "db", scenario.Script{Source: source, Resources: scenario.Resources{"db": database}})
+	scenario.CreateSource(env.Env, source)
 	return env.CreateXR(framework.AppKind, "xr", framework.ComposedBy(composition.Name)), env.Object(framework.GadgetKind, "db")
 }
 
@@ -298,22 +297,22 @@ func TestDroppedUsageStillOrdersDeletions(t *testing.T) {
 				return map[string]any{"apiVersion": "v1", "kind": "ConfigMap", "resourceRef": map[string]any{"name": name}}
 			}
 			usageKind := protectionv1beta1.GroupVersion.WithKind("Usage")
-			usage := scripted(usageKind, "usage")
+			usage := scenario.NewResource(usageKind, "usage")
 			usage.Spec = map[string]any{"of": target("cluster"), "by": target("release")}
-			all := resources{"cluster": scripted(coreConfigMap, "cluster"), "release": scripted(coreConfigMap, "release"), "usage": usage}
+			all := scenario.Resources{"cluster": scenario.NewResource(coreConfigMap, "cluster"), "release": scenario.NewResource(coreConfigMap, "release"), "usage": usage}
 			if nested {
-				child := scripted(framework.AppKind, "child")
-				child.Spec = framework.ComposedBy(env.composeScript(framework.AppKind, "child", script{Resources: resources{"release": all["release"]}}).Name)
+				child := scenario.NewResource(framework.AppKind, "child")
+				child.Spec = framework.ComposedBy(scenario.ComposeScript(env.Env, framework.AppKind, "child", scenario.Script{Resources: scenario.Resources{"release": all["release"]}}).Name)
 				all["release"] = child
 			}
-			composition := env.composeScript(framework.AppKind, "stack", script{Resources: all})
+			composition := scenario.ComposeScript(env.Env, framework.AppKind, "stack", scenario.Script{Resources: all})
 			xr := env.CreateXR(framework.AppKind, "xr", framework.ComposedBy(composition.Name))
 			cluster, release := env.Object(coreConfigMap, "cluster"), env.Object(coreConfigMap, "release")
 			env.WaitCondition(env.Object(usageKind, "usage"), "Ready", "True", "Available")
 			uid := env.WaitUID(cluster)
 			env.MergePatch(release, `{"metadata":{"finalizers":["example.org/uninstall"]}}`)
 
-			env.editScript(composition, script{})
+			scenario.EditScript(env.Env, composition, scenario.Script{})
 			env.Eventually("the release to be terminating", env.deleting(release))
 			env.WaitCondition(env.Object(usageKind, "usage"), "Ready", "False", "Deleting")
 			env.Reconcile(xr)
@@ -329,14 +328,14 @@ func TestDroppedUsageStillOrdersDeletions(t *testing.T) {
 func TestOrphanedResourcesSurviveConcurrentUpdates(t *testing.T) {
 	env := safetyEnv{framework.Parallel(t)}
 	const count = 20
-	gadgets := resources{}
+	gadgets := scenario.Resources{}
 	for i := range count {
-		r := scripted(framework.GadgetKind, "db-"+strconv.Itoa(i))
+		r := scenario.NewResource(framework.GadgetKind, "db-"+strconv.Itoa(i))
 		r.CopySource = true
 		gadgets[r.Name] = r
 	}
-	composition := env.composeScript(framework.AppKind, "orphan", script{Source: coreConfigMap, Resources: gadgets})
-	env.createSource(coreConfigMap)
+	composition := scenario.ComposeScript(env.Env, framework.AppKind, "orphan", scenario.Script{Source: coreConfigMap, Resources: gadgets})
+	scenario.CreateSource(env.Env, coreConfigMap)
 	xr := env.CreateXR(framework.AppKind, "xr", framework.ComposedBy(composition.Name))
 	env.WaitReady(xr)
 	uids := map[string]types.UID{}

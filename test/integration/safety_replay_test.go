@@ -14,6 +14,7 @@ import (
 
 	"github.com/crosswatch-io/crosswatch/api/protection/v1beta1"
 	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/scenario"
 )
 
 const declaredData = "resources: {data: {apiVersion: v1, kind: ConfigMap, metadata: {name: data}}}"
@@ -27,11 +28,11 @@ type usedResource struct {
 
 func newUsedResource(t *testing.T) usedResource {
 	t.Helper()
-	r := usedResource{declaredEnv: newDeclaredEnv(safetyEnv{framework.New(t)})}
-	r.xr = r.declare(framework.AppKind, "app", "$APP, "+declaredData)
+	r := usedResource{declaredEnv: declaredEnv{scenario.NewDeclared(framework.New(t))}}
+	r.xr = r.Declare(framework.AppKind, "app", "$APP, "+declaredData)
 	r.WaitReady(r.xr)
 	r.data = r.Get(r.Object(corev1.SchemeGroupVersion.WithKind("ConfigMap"), "data"))
-	r.usage = r.declare(v1beta1.GroupVersion.WithKind("Usage"), "keep",
+	r.usage = r.Declare(v1beta1.GroupVersion.WithKind("Usage"), "keep",
 		"of: {apiVersion: v1, kind: ConfigMap, resourceRef: {name: data}}, reason: precious, replayDeletion: true")
 	r.WaitCondition(r.usage, "Ready", "True", "Available")
 	return r
@@ -45,7 +46,7 @@ func (r usedResource) hasAttempt(policy any) func() (bool, string) {
 func (r usedResource) expectNoReplay() {
 	r.T.Helper()
 	r.Delete(r.usage)
-	r.expect(r.Intact(r.data, r.data.GetUID()))
+	r.Expect(r.Intact(r.data, r.data.GetUID()))
 }
 
 // X6.
@@ -54,18 +55,18 @@ func TestDeniedDeletionOfADesiredResourceIsNotReplayed(t *testing.T) {
 	t.Run("ByTheOperator", func(t *testing.T) {
 		t.Parallel()
 		r := newUsedResource(t)
-		r.edit(r.xr, "spec: {resources: null}")
+		r.Edit(r.xr, "spec: {resources: null}")
 		r.WaitSyncError(r.xr, "is in use")
 		// The paused XR cannot cancel anything, as if the operator had not reconciled it yet.
-		r.edit(r.xr, `metadata: {annotations: {crossplane.io/paused: "true"}}, spec: {`+declaredData+"}")
+		r.Edit(r.xr, `metadata: {annotations: {crossplane.io/paused: "true"}}, spec: {`+declaredData+"}")
 		r.WaitCondition(r.xr, "Synced", "False", "ReconcilePaused")
 		r.expectNoReplay()
-		r.edit(r.xr, "metadata: {annotations: {crossplane.io/paused: null}}")
+		r.Edit(r.xr, "metadata: {annotations: {crossplane.io/paused: null}}")
 	})
 	t.Run("RecordedByCrossplane", func(t *testing.T) {
 		t.Parallel()
 		r := newUsedResource(t)
-		r.edit(r.data, "metadata: {annotations: {%s: Foreground}}", v1beta1.AnnotationDeletionAttempt)
+		r.Edit(r.data, "metadata: {annotations: {%s: Foreground}}", v1beta1.AnnotationDeletionAttempt)
 		r.Eventually("the attempt to be forgotten", r.hasAttempt(nil))
 		r.expectNoReplay()
 	})
@@ -74,9 +75,9 @@ func TestDeniedDeletionOfADesiredResourceIsNotReplayed(t *testing.T) {
 		r := newUsedResource(t)
 		r.Delete(r.xr)
 		r.Eventually("the attempt to be recorded", r.hasAttempt("Background"))
-		r.edit(r.data, "metadata: {ownerReferences: null}")
+		r.Edit(r.data, "metadata: {ownerReferences: null}")
 		defer r.ApproveRestore(framework.AppKind)()
-		r.WaitReady(r.declare(framework.AppKind, "app", "$APP, "+declaredData))
+		r.WaitReady(r.Declare(framework.AppKind, "app", "$APP, "+declaredData))
 		r.expectNoReplay()
 	})
 }
@@ -87,7 +88,7 @@ func TestDeniedDeletionProceedsAfterTheUsage(t *testing.T) {
 	t.Run("Undesired", func(t *testing.T) {
 		t.Parallel()
 		r := newUsedResource(t)
-		r.edit(r.xr, "spec: {resources: null}")
+		r.Edit(r.xr, "spec: {resources: null}")
 		r.WaitSyncError(r.xr, "is in use")
 		r.Delete(r.usage)
 		r.Eventually("the resource to be deleted", r.Gone(r.data))
@@ -95,8 +96,8 @@ func TestDeniedDeletionProceedsAfterTheUsage(t *testing.T) {
 	t.Run("ByAUser", func(t *testing.T) {
 		t.Parallel()
 		r := newUsedResource(t)
-		r.Eventually("the Usage to be enforced", r.prints("is in use", "delete", "configmap", "data", "-n", r.Namespace, "--dry-run=server"))
-		r.expect(r.prints("is in use", "delete", "configmap", "data", "-n", r.Namespace))
+		r.Eventually("the Usage to be enforced", r.Prints("is in use", "delete", "configmap", "data", "-n", r.Namespace, "--dry-run=server"))
+		r.Expect(r.Prints("is in use", "delete", "configmap", "data", "-n", r.Namespace))
 		r.Reconcile(r.xr)
 		r.Delete(r.usage)
 		if r.Get(r.data).GetUID() == r.data.GetUID() {
@@ -107,18 +108,18 @@ func TestDeniedDeletionProceedsAfterTheUsage(t *testing.T) {
 
 // X24.
 func TestDeletingANamespaceWithUsagesWarns(t *testing.T) {
-	env := newDeclaredEnv(safetyEnv{framework.Parallel(t)})
-	env.declare(framework.TeamKind, "db", "$TEAM")
-	usage := env.declare(v1beta1.GroupVersion.WithKind("Usage"), "keep", "of: {apiVersion: $GROUP/v1, kind: Team, resourceRef: {name: db}}, reason: precious")
+	env := declaredEnv{scenario.NewDeclared(framework.Parallel(t))}
+	env.Declare(framework.TeamKind, "db", "$TEAM")
+	usage := env.Declare(v1beta1.GroupVersion.WithKind("Usage"), "keep", "of: {apiVersion: $GROUP/v1, kind: Team, resourceRef: {name: db}}, reason: precious")
 	env.WaitCondition(usage, "Ready", "True", "Available")
 	command := []string{"delete", "namespace", env.Namespace, "--dry-run=server"}
-	env.Eventually("a warning", env.prints(
+	env.Eventually("a warning", env.Prints(
 		`Warning: Namespace `+env.Namespace+`: contains 1 Usage, and deleting the namespace ends the protection, including that of Team "`+env.Namespace+`/db" by Usage "keep"`,
 		command...))
 
 	env.Delete(usage)
 	env.Eventually("no warning", func() (bool, string) {
-		output := env.output(command...)
+		output := env.Output(command...)
 		return strings.Contains(output, "deleted") && !strings.Contains(output, "Usage"), output
 	})
 }

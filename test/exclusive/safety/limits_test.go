@@ -3,7 +3,7 @@
 
 //go:build integration
 
-package integration
+package safety
 
 import (
 	"encoding/json"
@@ -79,10 +79,10 @@ func composeMarker(namespace string) functions.Handler {
 
 // X18.
 func TestUndecodableObjectDoesNotEndWatch(t *testing.T) {
-	env := safetyEnv{framework.New(t)}
-	bystander := safetyEnv{framework.New(t)}
+	env := framework.New(t)
+	bystander := framework.New(t)
 	kind := env.DefineKind("Chasm")
-	selected := func(env safetyEnv, name string) *unstructured.Unstructured {
+	selected := func(env *framework.Env, name string) *unstructured.Unstructured {
 		obj := env.Object(kind, name)
 		obj.SetLabels(map[string]string{"selected": "true"})
 		obj.Object["spec"] = map[string]any{}
@@ -128,7 +128,7 @@ func TestUndecodableObjectDoesNotEndWatch(t *testing.T) {
 
 // X18. Written as protobuf, managed fields can be too deep for the API server's own JSON events.
 func TestDeepManagedFieldsInEveryStoreMode(t *testing.T) {
-	env := safetyEnv{framework.New(t)}
+	env := framework.New(t)
 	kind := corev1.SchemeGroupVersion.WithKind("ServiceAccount")
 	xr := env.CreateXR(framework.AppKind, "reader", framework.ComposedBy(env.Compose(framework.AppKind, "names", reportNames(kind))))
 	policy := env.Object(watchv1alpha1.GroupVersion.WithKind("WatchPolicy"), env.Namespace)
@@ -183,7 +183,7 @@ func TestOversizedXRStopsAndLosesNothing(t *testing.T) {
 		"References": {`"crossplane":{"resourceRefs":[` + strings.Join(references, ",") + `]}`, `"crossplane":{"resourceRefs":[]}`, "--max-composed-resources"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			env := safetyEnv{framework.New(t)}
+			env := framework.New(t)
 			spec := framework.ComposedBy(env.Compose(framework.AppKind, "marker", composeMarker(env.Namespace)))
 			spec["value"] = "first"
 			xr, marker := env.CreateXR(framework.AppKind, "app", spec), env.ConfigMap("marker", nil, nil)
@@ -208,7 +208,7 @@ func TestOversizedXRStopsAndLosesNothing(t *testing.T) {
 
 // X19.
 func TestOversizedClaimKeepsAndDeletesItsXR(t *testing.T) {
-	env := safetyEnv{framework.New(t)}
+	env := framework.New(t)
 	composition := env.Compose(framework.XTeamKind, "marker", composeMarker(env.Namespace))
 	claim := env.CreateXR(framework.TeamKind, "team", map[string]any{"value": "first", "compositionRef": map[string]any{"name": composition}})
 	env.WaitReady(claim)

@@ -3,7 +3,7 @@
 
 //go:build integration
 
-package integration
+package safety
 
 import (
 	"fmt"
@@ -21,6 +21,7 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/scenario"
 )
 
 // No other test uses LimitRanges, so a WatchPolicy can deny their deletion.
@@ -34,7 +35,7 @@ const (
 )
 
 // denyDeletions lasts until the test and its subtests end.
-func denyDeletions(env safetyEnv) {
+func denyDeletions(env *framework.Env) {
 	env.T.Helper()
 	// The role is never deleted, because the operator's watch outlasts the test.
 	role := framework.ClusterRole("safety-limitranges")
@@ -50,6 +51,8 @@ func denyDeletions(env safetyEnv) {
 	env.WaitCondition(policy, "Accepted", "True", "PolicyActive")
 }
 
+type declaredEnv struct{ scenario.Declared }
+
 // sharing is a LimitRange that the XR bob requires.
 type sharing struct {
 	declaredEnv
@@ -62,7 +65,7 @@ func (env declaredEnv) share() sharing {
 	env.T.Helper()
 	shared := env.Object(deniedKind, "shared")
 	env.WaitUID(shared)
-	bob := env.declare(framework.AppKind, "bob", "$APP, "+requiresLimits)
+	bob := env.Declare(framework.AppKind, "bob", "$APP, "+requiresLimits)
 	env.WaitReady(bob)
 	return sharing{env, env.Get(shared), bob}
 }
@@ -76,7 +79,7 @@ func (s sharing) expectHeld(xr *unstructured.Unstructured) {
 }
 
 func (s sharing) deletion(text, target string, flags ...string) framework.Check {
-	return s.prints(text, append([]string{"delete", target, "-n", s.Namespace, "--dry-run=server"}, flags...)...)
+	return s.Prints(text, append([]string{"delete", target, "-n", s.Namespace, "--dry-run=server"}, flags...)...)
 }
 
 const (
@@ -87,17 +90,17 @@ const (
 
 // X8. Denials are awaited, because the webhook only warns while an XR of any test is new.
 func TestDenyCoversComposedResources(t *testing.T) {
-	denyDeletions(safetyEnv{framework.Parallel(t)})
+	denyDeletions(framework.Parallel(t))
 
 	for name, tc := range map[string]struct {
 		resources string
 		release   func(s sharing, alice *unstructured.Unstructured)
 	}{
-		"DroppedUntilNotRequired":       {sharedLimits, func(s sharing, _ *unstructured.Unstructured) { s.edit(s.bob, "spec: {requires: null}") }},
-		"DroppedUntilAnnotated":         {sharedLimits, func(s sharing, _ *unstructured.Unstructured) { s.edit(s.shared, allowDeletion) }},
-		"NestedXRDroppedUntilAnnotated": {nestedLimits, func(s sharing, alice *unstructured.Unstructured) { s.edit(alice, allowDeletion) }},
+		"DroppedUntilNotRequired":       {sharedLimits, func(s sharing, _ *unstructured.Unstructured) { s.Edit(s.bob, "spec: {requires: null}") }},
+		"DroppedUntilAnnotated":         {sharedLimits, func(s sharing, _ *unstructured.Unstructured) { s.Edit(s.shared, allowDeletion) }},
+		"NestedXRDroppedUntilAnnotated": {nestedLimits, func(s sharing, alice *unstructured.Unstructured) { s.Edit(alice, allowDeletion) }},
 		"NestedXRDroppedUntilDependentIsDeleting": {nestedLimits, func(s sharing, _ *unstructured.Unstructured) {
-			s.edit(s.bob, "metadata: {finalizers: [example.org/hold]}")
+			s.Edit(s.bob, "metadata: {finalizers: [example.org/hold]}")
 			s.T.Cleanup(func() {
 				s.Must(s.Client.Patch(framework.CleanupContext(s.T), s.bob, client.RawPatch(types.MergePatchType, []byte(`{"metadata":{"finalizers":null}}`))))
 			})
@@ -105,47 +108,47 @@ func TestDenyCoversComposedResources(t *testing.T) {
 		}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			env := newDeclaredEnv(safetyEnv{framework.Parallel(t)})
-			alice := env.declare(framework.AppKind, "alice", "$APP, resources: {%s}", tc.resources)
+			env := declaredEnv{scenario.NewDeclared(framework.Parallel(t))}
+			alice := env.Declare(framework.AppKind, "alice", "$APP, resources: {%s}", tc.resources)
 			s := env.share()
-			s.edit(alice, "spec: {resources: null}")
+			s.Edit(alice, "spec: {resources: null}")
 			s.expectHeld(alice)
 			tc.release(s, alice)
 			s.Eventually("the resource to be deleted", s.Gone(s.shared))
-			s.Eventually("the condition to be removed", s.lacks(alice, "DeletionsHeld"))
+			s.Eventually("the condition to be removed", s.Lacks(alice, "DeletionsHeld"))
 		})
 	}
 
 	t.Run("XRDeleted", func(t *testing.T) {
-		env := newDeclaredEnv(safetyEnv{framework.Parallel(t)})
-		alice := env.declare(framework.AppKind, "alice", "$APP, resources: {"+nestedLimits+"}")
+		env := declaredEnv{scenario.NewDeclared(framework.Parallel(t))}
+		alice := env.Declare(framework.AppKind, "alice", "$APP, resources: {"+nestedLimits+"}")
 		s := env.share()
 		s.Eventually("a denial", s.deletion(fmt.Sprintf("composes an object of kind LimitRange that is required by App %s/bob", s.Namespace), aliceApp))
 		s.Eventually("a denial", s.deletion(deniedOutput, "apps."+framework.Group+"/nested"))
-		s.expect(s.deletion(dryRunOutput, aliceApp, "--cascade=orphan"))
+		s.Expect(s.deletion(dryRunOutput, aliceApp, "--cascade=orphan"))
 
 		// The garbage collector deletes the nested XR and its resource, which have no annotation.
-		s.edit(alice, allowDeletion)
+		s.Edit(alice, allowDeletion)
 		s.Delete(alice)
 		s.Eventually("the resource to be deleted", s.Gone(s.shared))
 	})
 
 	t.Run("ClaimDeleted", func(t *testing.T) {
-		env, other := newDeclaredEnv(safetyEnv{framework.Parallel(t)}), safetyEnv{framework.New(t)}
+		env, other := declaredEnv{scenario.NewDeclared(framework.Parallel(t))}, framework.New(t)
 		claim := other.Object(framework.TeamKind, "alice")
-		claim.Object["spec"] = env.parse("$TEAM, resources: {" + sharedLimits + "}")
+		claim.Object["spec"] = env.Parse("$TEAM, resources: {" + sharedLimits + "}")
 		other.Create(claim)
 		s := env.share()
 		command := []string{"delete", "teams." + framework.Group + "/alice", "-n", other.Namespace, "--dry-run=server", "--cascade=orphan"}
-		s.Eventually("a denial", s.prints(deniedOutput, command...))
-		s.Eventually("a denial", s.prints(deniedOutput, "delete", "namespace", other.Namespace, "--dry-run=server"))
+		s.Eventually("a denial", s.Prints(deniedOutput, command...))
+		s.Eventually("a denial", s.Prints(deniedOutput, "delete", "namespace", other.Namespace, "--dry-run=server"))
 		s.Delete(s.bob)
-		s.Eventually("the deletion to be allowed", s.prints(dryRunOutput, command...))
+		s.Eventually("the deletion to be allowed", s.Prints(dryRunOutput, command...))
 	})
 
 	t.Run("DependentInTheTree", func(t *testing.T) {
-		env := newDeclaredEnv(safetyEnv{framework.Parallel(t)})
-		alice := env.declare(framework.AppKind, "alice", "$APP, resources: {"+sharedLimits+
+		env := declaredEnv{scenario.NewDeclared(framework.Parallel(t))}
+		alice := env.Declare(framework.AppKind, "alice", "$APP, resources: {"+sharedLimits+
 			", user: {apiVersion: $GROUP/v1, kind: App, metadata: {name: user}, spec: {$APP, "+requiresLimits+"}}}")
 		env.WaitReady(env.Object(framework.AppKind, "user"))
 		s := env.share()
@@ -154,22 +157,22 @@ func TestDenyCoversComposedResources(t *testing.T) {
 		s.Eventually("the deletion to be allowed", s.deletion(dryRunOutput, aliceApp))
 
 		// The dependent is deleted first.
-		s.edit(alice, "spec: {resources: null}")
+		s.Edit(alice, "spec: {resources: null}")
 		s.Eventually("the resource to be deleted", s.Gone(s.shared))
 	})
 }
 
 // X8. The test is serial, because it restarts the operator and adds a shard.
 func TestRequiredResourceIsHeldWithoutTheTracker(t *testing.T) {
-	env := newDeclaredEnv(safetyEnv{framework.New(t)})
-	denyDeletions(env.safetyEnv)
-	alice := env.declare(framework.AppKind, "alice", "$APP, resources: {"+sharedLimits+"}")
+	env := declaredEnv{scenario.NewDeclared(framework.New(t))}
+	denyDeletions(env.Env)
+	alice := env.Declare(framework.AppKind, "alice", "$APP, resources: {"+sharedLimits+"}")
 	s := env.share()
 
 	t.Log("With shards, the webhooks also check the operator's deletions of composed resources.")
 	asOperator := []string{"--as=" + framework.OperatorUser, "--cascade=foreground"}
 	s.Eventually("a denial", s.deletion(deniedOutput, "limitrange/shared"))
-	s.expect(s.deletion(dryRunOutput, "limitrange/shared", asOperator...))
+	s.Expect(s.deletion(dryRunOutput, "limitrange/shared", asOperator...))
 	sharded := framework.XRD("Elsewhere", v1.ScopeNamespaced, framework.OpenSchema)
 	sharded.Labels = map[string]string{"crosswatch.io/shard": "elsewhere"}
 	s.Create(sharded)
@@ -177,12 +180,12 @@ func TestRequiredResourceIsHeldWithoutTheTracker(t *testing.T) {
 	s.Delete(sharded)
 
 	t.Log("After a restart, the requirements of a paused XR are unknown.")
-	s.edit(alice, "spec: {resources: null}")
+	s.Edit(alice, "spec: {resources: null}")
 	s.WaitCondition(alice, "DeletionsHeld", "True", "RequiredByOtherXRs")
-	s.edit(s.bob, `metadata: {annotations: {crossplane.io/paused: "true"}}`)
+	s.Edit(s.bob, `metadata: {annotations: {crossplane.io/paused: "true"}}`)
 	framework.SharedCluster().Operator.Restart()
 	s.Reconcile(alice)
 	s.expectHeld(alice)
-	s.edit(s.bob, "metadata: {annotations: {crossplane.io/paused: null}}, spec: {requires: null}")
+	s.Edit(s.bob, "metadata: {annotations: {crossplane.io/paused: null}}, spec: {requires: null}")
 	s.Eventually("the resource to be deleted", s.Gone(s.shared))
 }

@@ -3,7 +3,7 @@
 
 //go:build integration
 
-package integration
+package safety
 
 import (
 	"encoding/base64"
@@ -17,6 +17,7 @@ import (
 	"sync"
 	"testing"
 
+	corev1 "k8s.io/api/core/v1"
 	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -30,6 +31,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework/faults"
 	"github.com/crosswatch-io/crosswatch/test/framework/installation"
 	"github.com/crosswatch-io/crosswatch/test/framework/registry"
+	"github.com/crosswatch-io/crosswatch/test/framework/scenario"
 )
 
 var firstSeed = flag.Uint64("first-seed", 1, "First of the seeds of TestBriefMistakesLoseNothing.")
@@ -63,7 +65,7 @@ func TestBriefMistakesLoseNothing(t *testing.T) { //nolint:tparallel // It resta
 	names := slices.Sorted(maps.Keys(mistakes))
 	for seed := *firstSeed; seed < *firstSeed+seedCount; seed++ {
 		t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) {
-			p := &platform{safetyEnv: safetyEnv{framework.Parallel(t)}, random: rand.New(rand.NewPCG(seed, 0))}
+			p := &platform{Env: framework.Parallel(t), random: rand.New(rand.NewPCG(seed, 0))}
 			step := func(name string, run func(*platform)) {
 				lock := restarting.RLocker()
 				if name == restartMistake {
@@ -91,7 +93,7 @@ func TestBriefMistakesLoseNothing(t *testing.T) { //nolint:tparallel // It resta
 // A platform is a claim whose XR composes two resources and a nested XR. The nested XR's definition
 // comes from a Configuration, and the password of its database reaches the claim's Secret.
 type platform struct {
-	safetyEnv
+	*framework.Env
 
 	random *rand.Rand
 	// item is the kind of the required object and of the composed resources.
@@ -110,10 +112,11 @@ type platform struct {
 }
 
 func (p *platform) install() {
-	p.item = p.privateKind("provider", "Item", extv1.NamespaceScoped)
+	p.item = scenario.PrivateKind(p.Env, "provider", "Item", extv1.NamespaceScoped)
 	p.parentKind = schema.GroupVersionKind{Group: p.Namespace + ".example.org", Version: "v1", Kind: "XStack"}
 	p.childKind = p.parentKind.GroupVersion().WithKind("XDatabase")
-	p.function = p.serve("script", runScript)
+	p.ServeFunction("script", scenario.RunScript)
+	p.function = p.FunctionName("script")
 	p.installConfiguration()
 
 	p.xrd = installation.Definition(p.parentKind.Group, p.parentKind.Kind, v1.ScopeLegacyCluster, framework.OpenSchema)
@@ -122,7 +125,7 @@ func (p *platform) install() {
 	p.composition = p.newComposition(p.parentKind, p.parentScript("good"))
 	p.Create(p.composition.DeepCopy())
 	p.Create(p.xrd.DeepCopy())
-	p.createSource(p.item)
+	scenario.CreateSource(p.Env, p.item)
 	p.writeSource(map[string]string{"password": "only", "user": "first"})
 
 	p.claim = p.Object(p.parentKind.GroupVersion().WithKind("Stack"), "claim")
@@ -152,9 +155,9 @@ func (p *platform) install() {
 	}
 }
 
-func (p *platform) newComposition(kind schema.GroupVersionKind, s script) *v1.Composition {
+func (p *platform) newComposition(kind schema.GroupVersionKind, s scenario.Script) *v1.Composition {
 	s.Namespace = p.Namespace
-	c := installation.Composition(kind, s.step(p.function))
+	c := installation.Composition(kind, s.Step(p.function))
 	c.SetGroupVersionKind(v1.DefaultGroup.WithKind(v1.KindComposition))
 	c.Name += "-" + p.Namespace
 	c.Annotations = map[string]string{v1.AnnotationDeletionGracePeriod: longGrace}
@@ -162,11 +165,11 @@ func (p *platform) newComposition(kind schema.GroupVersionKind, s script) *v1.Co
 	return c
 }
 
-func (p *platform) parentScript(name string) script {
-	cache, child := scripted(p.item, "cache"), scripted(p.childKind, p.Namespace)
+func (p *platform) parentScript(name string) scenario.Script {
+	cache, child := scenario.NewResource(p.item, "cache"), scenario.NewResource(p.childKind, p.Namespace)
 	cache.IfSource, child.PassSource = true, true
 	child.Spec = map[string]any{"writeConnectionSecretToRef": map[string]any{"namespace": p.Namespace, "name": "child"}}
-	return script{Name: name, Source: p.item, Resources: resources{"cache": cache, "bucket": scripted(p.item, ""), "child": child}}
+	return scenario.Script{Name: name, Source: p.item, Resources: scenario.Resources{"cache": cache, "bucket": scenario.NewResource(p.item, ""), "child": child}}
 }
 
 // installConfiguration publishes three versions. v1 and v2 desire the backup because of a default,
@@ -175,10 +178,10 @@ func (p *platform) installConfiguration() {
 	r := registry.New(p.T)
 	p.images = map[string]string{}
 	for version, field := range map[string]string{"v1": "backup", "v2": "backups", "faulty": "backup"} {
-		database, replica, backup := scripted(p.item, ""), scripted(p.item, "replica"), scripted(p.item, "backup")
+		database, replica, backup := scenario.NewResource(p.item, ""), scenario.NewResource(p.item, "replica"), scenario.NewResource(p.item, "backup")
 		database.Spec = map[string]any{"writeConnectionSecretToRef": map[string]any{"name": "source"}}
 		replica.IfField, backup.IfField = "enabled", field
-		s := script{Name: version, Resources: resources{"database": database, "replica": replica, "backup": backup}}
+		s := scenario.Script{Name: version, Resources: scenario.Resources{"database": database, "replica": replica, "backup": backup}}
 		xrd := installation.Definition(p.childKind.Group, p.childKind.Kind, v1.ScopeLegacyCluster, fmt.Sprintf(`{"type":"object","properties":{
 			"spec":{"type":"object","properties":{"enabled":{"type":"boolean"},%q:{"type":"boolean","default":true}}},
 			"status":{"type":"object","properties":{"value":{"type":"string"}}}}}`, field))
@@ -197,7 +200,7 @@ func (p *platform) installConfiguration() {
 // settle waits until the platform has recovered, and checks the properties.
 func (p *platform) settle() {
 	p.T.Helper()
-	p.waitRun(p.claim, "good/1/")
+	scenario.WaitRun(p.Env, p.claim, "good/1/")
 	p.waitChild(true)
 	p.WaitReady(p.claim, p.child)
 	p.check()
@@ -220,7 +223,7 @@ func (p *platform) check() {
 // waitChild waits until the nested XR has reconciled the parent's value with the installed version.
 func (p *platform) waitChild(enabled bool) {
 	p.T.Helper()
-	p.waitRun(p.child, p.version+"/")
+	scenario.WaitRun(p.Env, p.child, p.version+"/")
 	p.Eventually(fmt.Sprint("the nested XR to reconcile enabled=", enabled), func() (bool, string) {
 		child := p.Get(p.child)
 		got, _, _ := unstructured.NestedBool(child.Object, "spec", "enabled")
@@ -231,10 +234,10 @@ func (p *platform) waitChild(enabled bool) {
 // duringGap runs the function while the required object is missing, once both XRs have seen that.
 func (p *platform) duringGap(run func()) {
 	p.Delete(p.Object(p.item, "source"))
-	p.waitRun(p.claim, "good/0/")
+	scenario.WaitRun(p.Env, p.claim, "good/0/")
 	p.waitChild(false)
 	run()
-	p.createSource(p.item)
+	scenario.CreateSource(p.Env, p.item)
 }
 
 func (p *platform) gap() { p.duringGap(p.check) }
@@ -242,12 +245,12 @@ func (p *platform) gap() { p.duringGap(p.check) }
 func (p *platform) breakWatch() {
 	var outage *faults.Injection
 	p.duringGap(func() {
-		outage = framework.SharedCluster().Operator.Proxy.Inject(faults.Fault{On: watchesOf(p.item), Status: http.StatusServiceUnavailable})
+		outage = framework.SharedCluster().Operator.Proxy.Inject(faults.Fault{On: scenario.WatchesOf(p.item), Status: http.StatusServiceUnavailable})
 		p.T.Cleanup(outage.Heal)
-		framework.SharedCluster().Operator.Proxy.Cut(faults.CutMode(p.random.IntN(3)), watchesOf(p.item))
+		framework.SharedCluster().Operator.Proxy.Cut(faults.CutMode(p.random.IntN(3)), scenario.WatchesOf(p.item))
 	})
 	p.Eventually("an attempt to reconnect", func() (bool, string) {
-		framework.SharedCluster().Operator.Proxy.Cut(faults.Abruptly, watchesOf(p.item)) // a watch may have been opening during the first cut
+		framework.SharedCluster().Operator.Proxy.Cut(faults.Abruptly, scenario.WatchesOf(p.item)) // a watch may have been opening during the first cut
 		return outage.Hits() > 0, "none"
 	})
 	outage.Heal()
@@ -279,12 +282,12 @@ func (p *platform) typo() {
 	}
 	s.Resources[key] = r
 	p.setPipeline(s, grace)
-	p.waitRun(p.claim, s.Name+"/")
+	scenario.WaitRun(p.Env, p.claim, s.Name+"/")
 	p.check()
 	p.setPipeline(p.parentScript("good"), longGrace)
 }
 
-func (p *platform) setPipeline(s script, grace string) {
+func (p *platform) setPipeline(s scenario.Script, grace string) {
 	framework.Update(p.Env, p.composition.DeepCopy(), func(c *v1.Composition) {
 		c.Annotations[v1.AnnotationDeletionGracePeriod], c.Spec = grace, p.newComposition(p.parentKind, s).Spec
 	})
@@ -307,7 +310,7 @@ func (p *platform) upgrade() {
 	for _, version := range []string{[]string{"v1", "v2", "faulty"}[p.random.IntN(3)], []string{"v1", "v2"}[p.random.IntN(2)]} {
 		p.version = version
 		p.MergePatch(p.pkg, `{"spec":{"package":%q}}`, p.images[version])
-		p.waitRun(p.child, version+"/")
+		scenario.WaitRun(p.Env, p.child, version+"/")
 		p.check()
 	}
 }
@@ -333,15 +336,15 @@ func (p *platform) deleteDefinition() {
 	p.Must(p.Client.Delete(p.T.Context(), p.xrd, client.PropagationPolicy(policy)))
 	p.WaitCondition(p.xrd, "Established", "False", "WaitingForInstances")
 	p.check()
-	(&definedAPI{safetyEnv: p.safetyEnv, xrd: p.xrd}).recoverWith(p.xrd)
+	scenario.RecoverDefinition(p.Env, p.xrd, p.xrd)
 }
 
 func (p *platform) secret(name string) *unstructured.Unstructured {
-	return p.Object(coreConfigMap.GroupVersion().WithKind("Secret"), name)
+	return p.Object(corev1.SchemeGroupVersion.WithKind("Secret"), name)
 }
 
 func (p *platform) writeSource(data map[string]string) {
-	p.Must(p.Client.Create(p.T.Context(), p.plainSecret("source", data)))
+	p.Must(p.Client.Create(p.T.Context(), &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: p.Namespace, Name: "source"}, StringData: data}))
 }
 
 func (p *platform) waitUser(user string) {

@@ -1,9 +1,7 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-//go:build integration
-
-package integration
+package scenario
 
 import (
 	"fmt"
@@ -35,17 +33,19 @@ func composeDeclared(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, e
 	return rsp, nil
 }
 
-// declaredEnv has a Composition with composeDeclared for Apps and for XTeams.
-type declaredEnv struct {
-	safetyEnv
+// Declared has a Composition with composeDeclared for Apps and for XTeams.
+type Declared struct {
+	*framework.Env
 
 	placeholders *strings.Replacer
 }
 
-func newDeclaredEnv(env safetyEnv) declaredEnv {
+// NewDeclared serves the function and creates the Compositions.
+func NewDeclared(env *framework.Env) Declared {
 	env.T.Helper()
-	step := framework.Step(env.serve("declared", composeDeclared), nil)
-	return declaredEnv{env, strings.NewReplacer(
+	env.ServeFunction("declared", composeDeclared)
+	step := framework.Step("declared", nil)
+	return Declared{env, strings.NewReplacer(
 		"$NS", env.Namespace,
 		"$GROUP", framework.Group,
 		"$APP", fmt.Sprintf("crossplane: {compositionRef: {name: %s}}", env.AddComposition(framework.AppKind, "app", step)),
@@ -53,16 +53,16 @@ func newDeclaredEnv(env safetyEnv) declaredEnv {
 	)}
 }
 
-// parse decodes the entries of a YAML flow mapping. $NS is the namespace, $GROUP is the API group
+// Parse decodes the entries of a YAML flow mapping. $NS is the namespace, $GROUP is the API group
 // of the XRs, and $APP and $TEAM are the spec fields that select the Compositions.
-func (env declaredEnv) parse(format string, args ...any) (content map[string]any) {
+func (env Declared) Parse(format string, args ...any) (content map[string]any) {
 	env.T.Helper()
 	env.Must(yaml.Unmarshal([]byte("{"+env.placeholders.Replace(fmt.Sprintf(format, args...))+"}"), &content))
 	return content
 }
 
-// object returns an empty object. An XTeam's name is prefixed with the namespace.
-func (env declaredEnv) object(kind schema.GroupVersionKind, name string) *unstructured.Unstructured {
+// Empty returns an empty object. An XTeam's name is prefixed with the namespace.
+func (env Declared) Empty(kind schema.GroupVersionKind, name string) *unstructured.Unstructured {
 	obj := env.Object(kind, name)
 	if kind == framework.XTeamKind {
 		obj.SetNamespace("")
@@ -71,49 +71,49 @@ func (env declaredEnv) object(kind schema.GroupVersionKind, name string) *unstru
 	return obj
 }
 
-// declare creates an object whose spec has the entries.
-func (env declaredEnv) declare(kind schema.GroupVersionKind, name, format string, args ...any) *unstructured.Unstructured {
+// Declare creates an object whose spec has the entries.
+func (env Declared) Declare(kind schema.GroupVersionKind, name, format string, args ...any) *unstructured.Unstructured {
 	env.T.Helper()
-	obj := env.object(kind, name)
-	maps.Copy(obj.Object, env.parse("spec: {"+format+"}", args...))
+	obj := env.Empty(kind, name)
+	maps.Copy(obj.Object, env.Parse("spec: {"+format+"}", args...))
 	env.Create(obj)
 	return obj
 }
 
-// edit applies a merge patch with the entries.
-func (env declaredEnv) edit(obj *unstructured.Unstructured, format string, args ...any) {
+// Edit applies a merge patch with the entries.
+func (env Declared) Edit(obj *unstructured.Unstructured, format string, args ...any) {
 	env.T.Helper()
-	patch, err := (&unstructured.Unstructured{Object: env.parse(format, args...)}).MarshalJSON()
+	patch, err := (&unstructured.Unstructured{Object: env.Parse(format, args...)}).MarshalJSON()
 	env.Must(err)
 	env.MergePatch(obj, "%s", patch)
 }
 
-// expect fails the test unless the check passes now.
-func (env declaredEnv) expect(check framework.Check) {
+// Expect fails the test unless the check passes now.
+func (env Declared) Expect(check framework.Check) {
 	env.T.Helper()
 	if ok, observed := check(); !ok {
 		env.T.Error(observed)
 	}
 }
 
-// lacks is a check that the object does not have the condition.
-func (env declaredEnv) lacks(obj *unstructured.Unstructured, condition string) framework.Check {
+// Lacks is a check that the object does not have the condition.
+func (env Declared) Lacks(obj *unstructured.Unstructured, condition string) framework.Check {
 	return func() (bool, string) {
 		c := env.Condition(obj, condition)
 		return len(c) == 0, fmt.Sprint(c)
 	}
 }
 
-// output returns the warnings and errors of kubectl.
-func (env declaredEnv) output(args ...string) string {
+// Output returns the warnings and errors of kubectl.
+func (env Declared) Output(args ...string) string {
 	output, _ := env.Cluster.Plane.KubectlCombinedOutput(env.T.Context(), args...)
 	return output
 }
 
-// prints is a check that the output of kubectl contains the text.
-func (env declaredEnv) prints(text string, args ...string) framework.Check {
+// Prints is a check that the output of kubectl contains the text.
+func (env Declared) Prints(text string, args ...string) framework.Check {
 	return func() (bool, string) {
-		output := env.output(args...)
+		output := env.Output(args...)
 		return strings.Contains(output, text), fmt.Sprintf("got %q, want %q", output, text)
 	}
 }

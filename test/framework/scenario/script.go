@@ -1,9 +1,7 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-//go:build integration
-
-package integration
+package scenario
 
 import (
 	"encoding/json"
@@ -24,18 +22,22 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework/registry"
 )
 
-// A script is the input of runScript. The XR's status.value reports what a run saw.
-type script struct {
+// A Script is the input of RunScript. The XR's status.value reports what a run saw.
+type Script struct {
 	// Name identifies the version of the script.
 	Name string `json:"name,omitempty"`
 	// Namespace holds the required object and the composed resources.
 	Namespace string `json:"namespace,omitempty"`
 	// Source is the kind of the required object, whose name is "source". Nothing is required without it.
-	Source    schema.GroupVersionKind   `json:"source,omitzero"`
-	Resources map[string]scriptResource `json:"resources,omitempty"`
+	Source    schema.GroupVersionKind `json:"source,omitzero"`
+	Resources map[string]Resource     `json:"resources,omitempty"`
 }
 
-type scriptResource struct {
+// Resources holds the desired resources by name.
+type Resources = map[string]Resource
+
+// A Resource is a desired resource of a Script.
+type Resource struct {
 	APIVersion string         `json:"apiVersion"`
 	Kind       string         `json:"kind"`
 	Name       string         `json:"name,omitempty"`
@@ -50,14 +52,15 @@ type scriptResource struct {
 	CopySource bool `json:"copySource,omitempty"`
 }
 
-func scripted(kind schema.GroupVersionKind, name string) scriptResource {
-	return scriptResource{APIVersion: kind.GroupVersion().String(), Kind: kind.Kind, Name: name}
+// NewResource returns a resource that is always desired. Without a name, the operator generates one.
+func NewResource(kind schema.GroupVersionKind, name string) Resource {
+	return Resource{APIVersion: kind.GroupVersion().String(), Kind: kind.Kind, Name: name}
 }
 
-// runScript composes the script's resources, and passes on their connection details. It sets
+// RunScript composes the script's resources, and passes on their connection details. It sets
 // status.value to "<script name>/<number of required objects>/<observed kinds by resource name>".
-func runScript(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
-	var input struct{ Script script }
+func RunScript(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
+	var input struct{ Script Script }
 	if err := respond.Input(req, &input); err != nil {
 		return nil, err
 	}
@@ -83,7 +86,7 @@ func runScript(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) 
 	return rsp, nil
 }
 
-func (r scriptResource) object(namespace string, sources []map[string]any) map[string]any {
+func (r Resource) object(namespace string, sources []map[string]any) map[string]any {
 	u := &unstructured.Unstructured{Object: map[string]any{"apiVersion": r.APIVersion, "kind": r.Kind}}
 	u.SetNamespace(namespace)
 	u.SetName(r.Name)
@@ -99,31 +102,33 @@ func (r scriptResource) object(namespace string, sources []map[string]any) map[s
 	return u.Object
 }
 
-func (s script) step(function string) v1.PipelineStep {
+// Step returns a pipeline step that passes the script to the function.
+func (s Script) Step(function string) v1.PipelineStep {
 	return framework.Step(function, map[string]any{"script": s})
 }
 
-// composeScript creates a Composition that runs the script in the test's namespace.
-func (env safetyEnv) composeScript(kind schema.GroupVersionKind, name string, s script) *v1.Composition {
+// ComposeScript creates a Composition that runs the script in the test's namespace.
+func ComposeScript(env *framework.Env, kind schema.GroupVersionKind, name string, s Script) *v1.Composition {
 	env.T.Helper()
 	s.Namespace = env.Namespace
+	env.ServeFunction(name, RunScript)
 	c := &v1.Composition{}
-	c.Name = env.AddComposition(kind, name, s.step(env.serve(name, runScript)))
+	c.Name = env.AddComposition(kind, name, s.Step(name))
 	env.Must(env.Client.Get(env.T.Context(), client.ObjectKeyFromObject(c), c))
 	return c
 }
 
-// editScript replaces the script of a Composition from composeScript.
-func (env safetyEnv) editScript(c *v1.Composition, s script) {
+// EditScript replaces the script of a Composition from ComposeScript.
+func EditScript(env *framework.Env, c *v1.Composition, s Script) {
 	env.T.Helper()
 	s.Namespace = env.Namespace
-	pipeline, err := json.Marshal([]v1.PipelineStep{s.step(c.Spec.Pipeline[0].FunctionRef.Name)})
+	pipeline, err := json.Marshal([]v1.PipelineStep{s.Step(c.Spec.Pipeline[0].FunctionRef.Name)})
 	env.Must(err)
 	env.MergePatch(c, `{"spec":{"pipeline":%s}}`, pipeline)
 }
 
-// waitRun waits until status.value starts with the prefix.
-func (env safetyEnv) waitRun(xr client.Object, prefix string) {
+// WaitRun waits until status.value starts with the prefix.
+func WaitRun(env *framework.Env, xr client.Object, prefix string) {
 	env.T.Helper()
 	env.Eventually(fmt.Sprintf("a pipeline run of %s with %q", xr.GetName(), prefix), func() (bool, string) {
 		value, _ := env.Field(xr, "status", "value").(string)
@@ -131,9 +136,9 @@ func (env safetyEnv) waitRun(xr client.Object, prefix string) {
 	})
 }
 
-// privateKind defines a kind in an API group that only this test uses, so that the test can break
+// PrivateKind defines a kind in an API group that only this test uses, so that the test can break
 // the kind's watch. The operator may compose the kind.
-func (env safetyEnv) privateKind(group, kind string, scope extv1.ResourceScope) schema.GroupVersionKind {
+func PrivateKind(env *framework.Env, group, kind string, scope extv1.ResourceScope) schema.GroupVersionKind {
 	env.T.Helper()
 	crd := registry.CRD(group+"."+env.Namespace+".example.org", kind)
 	crd.Spec.Scope = scope
@@ -147,12 +152,13 @@ func (env safetyEnv) privateKind(group, kind string, scope extv1.ResourceScope) 
 	return schema.GroupVersionKind{Group: crd.Spec.Group, Version: "v1", Kind: kind}
 }
 
-// createSource creates the object that scripts require.
-func (env safetyEnv) createSource(kind schema.GroupVersionKind) {
+// CreateSource creates the object that scripts require.
+func CreateSource(env *framework.Env, kind schema.GroupVersionKind) {
 	env.T.Helper()
 	env.Eventually("the required object", framework.Succeeds(func() error { return env.Client.Create(env.T.Context(), env.Object(kind, "source")) }))
 }
 
-func watchesOf(kind schema.GroupVersionKind) faults.Predicate {
+// WatchesOf matches the watch requests for a kind whose plural is its name followed by "s".
+func WatchesOf(kind schema.GroupVersionKind) faults.Predicate {
 	return faults.All(faults.Watches, faults.Resource(kind.Group, strings.ToLower(kind.Kind)+"s"))
 }
