@@ -1,12 +1,13 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package main
+package conformance
 
 import (
 	"embed"
 	"fmt"
 	"io/fs"
+	"strconv"
 	"strings"
 
 	"sigs.k8s.io/yaml"
@@ -15,14 +16,16 @@ import (
 // object is a full or partial Kubernetes object.
 type object = map[string]any
 
-// A testCase verifies one rule of the API contract. In all its strings, ID is replaced with a
+// A Case verifies one rule of the API contract. In all its strings, ID is replaced with a
 // unique name, NAMESPACE with the namespace of the case, and FUNCTION with the Function's name.
-type testCase struct {
-	Case string `json:"case"`
+type Case struct {
+	Name string `json:"case"`
 	// Contract is the rule under test.
 	Contract string `json:"contract"`
 	// InCrossplane describes Crossplane's behavior if Crosswatch differs intentionally.
 	InCrossplane string `json:"inCrossplane"`
+
+	id string // unique among all cases
 
 	// Given lists objects to create before the XR.
 	Given []object `json:"given"`
@@ -82,7 +85,7 @@ type event struct {
 var files embed.FS
 
 // loadCases returns all cases and the shared XRDs from kinds.yaml.
-func loadCases(function string) (cases []testCase, shared []object, err error) {
+func loadCases(function string) (cases []Case, shared []object, err error) {
 	names, err := fs.Glob(files, "cases/*.yaml")
 	if err != nil {
 		return nil, nil, err
@@ -101,13 +104,14 @@ func loadCases(function string) (cases []testCase, shared []object, err error) {
 				shared = append(shared, o)
 				continue
 			}
-			var one testCase
+			var one Case
 			if err := yaml.UnmarshalStrict([]byte(document), &one); err != nil {
 				return nil, nil, fmt.Errorf("%s: %w: %.200s", name, err, document)
 			}
-			if one.Case == "" || one.Contract == "" {
+			if one.Name == "" || one.Contract == "" {
 				return nil, nil, fmt.Errorf("%s: the case and contract fields are required: %.200s", name, document)
 			}
+			one.id = "case-" + strconv.Itoa(len(cases))
 			cases = append(cases, one)
 		}
 	}

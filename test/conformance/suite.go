@@ -1,20 +1,17 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package main
+package conformance
 
 import (
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"regexp"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
 
-	"golang.org/x/sync/errgroup"
 	eventsv1 "k8s.io/api/events/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -31,76 +28,62 @@ const (
 	annotation = "crossplane.io/composition-resource-name"
 )
 
-// suite runs cases with cluster-admin permissions.
-type suite struct {
-	options
-
-	cfg    *rest.Config
-	client client.Client
+// Options configures a Suite.
+type Options struct {
+	// Function is the name of the Function that the cases call.
+	Function string
+	// Timeout limits each assertion. The garbage collector needs up to 30s to discover a new kind.
+	Timeout time.Duration
 }
 
-func newSuite(cfg *rest.Config, o options) (*suite, error) {
+// Suite runs cases with cluster-admin permissions. It is safe for concurrent use.
+type Suite struct {
+	options Options
+	cfg     *rest.Config
+	client  client.Client
+}
+
+// New returns a Suite for the cluster.
+func New(cfg *rest.Config, o Options) (*Suite, error) {
 	c, err := client.New(cfg, client.Options{Scheme: clientgoscheme.Scheme})
-	return &suite{options: o, cfg: cfg, client: c}, err
+	return &Suite{options: o, cfg: cfg, client: c}, err
 }
 
-// run runs the selected cases, prints their results and returns the counts.
-func (s *suite) run(ctx context.Context, filter *regexp.Regexp) (passed, failed int, err error) {
-	cases, shared, err := loadCases(s.function)
+// Prepare creates the XRDs that the cases share, waits until they are established, and returns all
+// cases.
+func (s *Suite) Prepare(ctx context.Context) ([]Case, error) {
+	cases, shared, err := loadCases(s.options.Function)
 	if err != nil {
-		return 0, 0, err
+		return nil, err
 	}
 	for _, o := range shared {
 		if err := s.apply(ctx, o); err != nil {
-			return 0, 0, err
+			return nil, err
 		}
 	}
 	for _, o := range shared {
 		if err := s.await(ctx, func() (string, error) {
 			return s.checkObject(ctx, o, object{"status": object{"conditions": []any{object{"type": "Established", "status": "True"}}}})
 		}); err != nil {
-			return 0, 0, err
+			return nil, err
 		}
 	}
-	cases = slices.DeleteFunc(cases, func(c testCase) bool {
-		return !filter.MatchString(c.Case) || c.InCrossplane != "" && !s.includeDifferences
-	})
-	results := make([]error, len(cases))
-	took := make([]time.Duration, len(cases))
-	var running errgroup.Group
-	running.SetLimit(s.parallel)
-	for i, one := range cases {
-		running.Go(func() error {
-			began := time.Now()
-			results[i] = s.runCase(ctx, one, "case-"+strconv.Itoa(i))
-			took[i] = time.Since(began)
-			return nil
-		})
-	}
-	_ = running.Wait() // results has the errors
-	for i, one := range cases {
-		if results[i] != nil {
-			failed++
-			fmt.Printf("FAIL  %s\n      contract: %s\n      %v\n", one.Case, one.Contract, results[i])
-			continue
-		}
-		passed++
-		fmt.Printf("ok    %-90s %4d ms\n", one.Case, took[i].Milliseconds())
-	}
-	return passed, failed, ctx.Err()
+	return cases, nil
 }
 
 // caseRunner holds the state of a running case.
 type caseRunner struct {
-	*suite
+	*Suite
 
 	id, namespace string
 	composition   object
 	xr            object // identifying fields only
 }
 
-func (s *suite) runCase(ctx context.Context, one testCase, id string) error {
-	namespace := "conformance-" + id
+// Run runs a case from Prepare, and returns its first unmet expectation. It deletes nothing
+// afterwards, so a case can run only once on a cluster.
+func (s *Suite) Run(ctx context.Context, one Case) error {
+	id, namespace := one.id, "conformance-"+one.id
 	one, err := substitute(one, id, namespace)
 	if err != nil {
 		return err
@@ -108,7 +91,7 @@ func (s *suite) runCase(ctx context.Context, one testCase, id string) error {
 	if err := s.apply(ctx, object{"apiVersion": "v1", "kind": "Namespace", "metadata": object{"name": namespace}}); err != nil {
 		return err
 	}
-	r := &caseRunner{suite: s, id: id, namespace: namespace}
+	r := &caseRunner{Suite: s, id: id, namespace: namespace}
 	for _, o := range one.Given {
 		if err := r.apply(ctx, o); err != nil {
 			return fmt.Errorf("given: %w", err)
@@ -124,7 +107,7 @@ func (s *suite) runCase(ctx context.Context, one testCase, id string) error {
 	}
 	for i, next := range one.Steps {
 		// Clients cache REST mappings, and a kind may have been recreated with another scope.
-		if r.suite, err = newSuite(s.cfg, s.options); err != nil {
+		if r.Suite, err = New(s.cfg, s.options); err != nil {
 			return err
 		}
 		for _, a := range next.When {
@@ -140,7 +123,7 @@ func (s *suite) runCase(ctx context.Context, one testCase, id string) error {
 }
 
 // compose creates the case's Composition and XR.
-func (r *caseRunner) compose(ctx context.Context, one testCase) error {
+func (r *caseRunner) compose(ctx context.Context, one Case) error {
 	kind := one.Kind
 	if kind == "" {
 		kind = "Widget"
@@ -171,7 +154,7 @@ func (r *caseRunner) steps(inputs []object) []any {
 		input = merged(input, object{"apiVersion": group + "/v1", "kind": "Script"})
 		more, _ := input["step"].(object)
 		delete(input, "step")
-		all = append(all, merged(object{"step": "step-" + strconv.Itoa(i+1), "functionRef": object{"name": r.function}, "input": input}, more))
+		all = append(all, merged(object{"step": "step-" + strconv.Itoa(i+1), "functionRef": object{"name": r.options.Function}, "input": input}, more))
 	}
 	return all
 }
@@ -291,7 +274,7 @@ func (r *caseRunner) checkEvent(ctx context.Context, want event) (string, error)
 }
 
 // checkObject reads the named object and matches it against want.
-func (s *suite) checkObject(ctx context.Context, named, want object) (string, error) {
+func (s *Suite) checkObject(ctx context.Context, named, want object) (string, error) {
 	have := &unstructured.Unstructured{Object: deepCopy(named)}
 	err := s.client.Get(ctx, client.ObjectKeyFromObject(have), have)
 	if apierrors.IsNotFound(err) || meta.IsNoMatchError(err) {
@@ -301,7 +284,7 @@ func (s *suite) checkObject(ctx context.Context, named, want object) (string, er
 }
 
 // await polls until check reports no mismatch or the timeout expires.
-func (s *suite) await(ctx context.Context, check func() (string, error)) error {
+func (s *Suite) await(ctx context.Context, check func() (string, error)) error {
 	const minInterval, maxInterval = 10 * time.Millisecond, 250 * time.Millisecond
 	for began := time.Now(); ; {
 		what, err := check()
@@ -309,8 +292,8 @@ func (s *suite) await(ctx context.Context, check func() (string, error)) error {
 			return nil
 		}
 		took := time.Since(began)
-		if took > s.timeout {
-			return errors.Join(fmt.Errorf("timed out after %s: %s", s.timeout, what), err)
+		if took > s.options.Timeout {
+			return errors.Join(fmt.Errorf("timed out after %s: %s", s.options.Timeout, what), err)
 		}
 		select {
 		case <-time.After(min(max(took/10, minInterval), maxInterval)):
@@ -320,12 +303,12 @@ func (s *suite) await(ctx context.Context, check func() (string, error)) error {
 	}
 }
 
-func (s *suite) apply(ctx context.Context, o object) error {
+func (s *Suite) apply(ctx context.Context, o object) error {
 	u := &unstructured.Unstructured{Object: deepCopy(o)}
 	return s.client.Apply(ctx, client.ApplyConfigurationFromUnstructured(u), owner, client.ForceOwnership)
 }
 
-func (s *suite) merge(ctx context.Context, named, changes object) error {
+func (s *Suite) merge(ctx context.Context, named, changes object) error {
 	raw, err := json.Marshal(changes)
 	if err != nil {
 		return err

@@ -1,0 +1,33 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+//go:build integration
+
+package integration
+
+import (
+	"testing"
+
+	"github.com/crosswatch-io/crosswatch/test/conformance"
+	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/functions/scripted"
+)
+
+func TestConformance(t *testing.T) {
+	env := framework.Parallel(t)
+	env.Must(env.Cluster.Plane.ApplyKustomize(t.Context(), framework.Path("test/conformance/access")))
+	env.WaitAllowed("watch", "apiextensions.crossplane.io", "environmentconfigs")
+	env.ServeFunction("scripted", scripted.Handle)
+	suite, err := conformance.New(env.Cluster.Plane.AdminConfig(), conformance.Options{Function: env.FunctionName("scripted"), Timeout: framework.Timeout})
+	env.Must(err)
+	cases, err := suite.Prepare(t.Context())
+	env.Must(err)
+	for _, one := range cases {
+		t.Run(one.Name, func(t *testing.T) {
+			t.Parallel()
+			if err := suite.Run(t.Context(), one); err != nil {
+				t.Errorf("contract: %s\n%v", one.Contract, err)
+			}
+		})
+	}
+}
