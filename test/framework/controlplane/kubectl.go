@@ -57,7 +57,9 @@ func (c *ControlPlane) kubectl(ctx context.Context, args []string) *exec.Cmd {
 // ApplyKustomize force-applies the kustomization in dir with server-side apply and waits until its
 // CRDs are established. It must not contain instances of those CRDs.
 func (c *ControlPlane) ApplyKustomize(ctx context.Context, dir string) error {
-	applied, err := c.Kubectl(ctx, "apply", "--server-side", "--force-conflicts", "-o", "name", "-k", dir)
+	// kubectl's validation downloads and parses OpenAPI documents, which takes seconds of CPU time.
+	// Server-side apply rejects unknown fields anyway.
+	applied, err := c.Kubectl(ctx, "apply", "--server-side", "--validate=false", "--force-conflicts", "-o", "name", "-k", dir)
 	if err != nil {
 		return err
 	}
