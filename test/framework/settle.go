@@ -69,7 +69,11 @@ type marker struct {
 
 // busy describes the unfinished work, or returns "".
 func (b *barrier) busy() string {
-	for _, e := range runningEngines() {
+	engines := runningEngines()
+	if len(engines) == 0 {
+		return "no operator is running in this process"
+	}
+	for _, e := range engines {
 		unfinished := e.Unfinished()
 		for _, tenant := range append([]string{""}, b.namespaces...) {
 			if n := unfinished[tenant]; n > 0 {
@@ -93,7 +97,7 @@ func (b *barrier) list() (versions map[types.UID]string, markers []marker) {
 	// A watch with a selector never receives some objects, and a polled kind has no watch.
 	informers = slices.DeleteFunc(informers, func(i *store.Informer) bool {
 		s := i.Policy().Selection
-		return !i.Kind().Watchable || len(s.Namespaces)+len(s.Labels)+len(s.Fields) > 0
+		return !i.Kind().Watchable || len(s.Namespaces)+len(s.Labels)+len(s.Fields) > 0 || b.isForeign(i.Kind().GVK.Group)
 	})
 	lists := make([][]metav1.PartialObjectMetadata, len(informers))
 	var listing errgroup.Group
@@ -130,6 +134,13 @@ func (b *barrier) listKind(kind store.Kind) (objects []metav1.PartialObjectMetad
 		objects = append(objects, list.Items...)
 	}
 	return slices.DeleteFunc(objects, func(o metav1.PartialObjectMetadata) bool { return !kind.Namespaced && !b.owns(&o) }), nil
+}
+
+// isForeign reports whether the API group is another test's. With a shared operator, a test's own
+// groups end in ".example.org" and contain its namespace.
+func (b *barrier) isForeign(group string) bool {
+	return b.env.Cluster.Operator != nil && strings.HasSuffix(group, ".example.org") &&
+		!slices.ContainsFunc(b.namespaces, func(namespace string) bool { return strings.Contains(group, namespace) })
 }
 
 // owns reports whether a cluster-scoped object belongs to the test.

@@ -139,8 +139,12 @@ func TestL2StatusIsSmallRateLimitedAndOmitsSecrets(t *testing.T) {
 	for i := range wideXRs {
 		env.Eventually("all required resources to be counted", env.HasField(xrSet.XR(i), fmt.Sprint(objects, 1), "status", "value"))
 	}
-	env.WaitStable(server.TotalCalls)
-	env.expectNoStatusWrites(3 * interval)
+	xrSet.WaitReady()
+	env.Eventually("three status intervals without a write", func() (bool, string) {
+		log := env.audit()
+		<-time.After(3 * interval)
+		return len(log.writes()) == 0, fmt.Sprint(log.writes())
+	})
 
 	start := time.Now()
 	busy := env.audit()
@@ -245,7 +249,7 @@ func (env *testEnv) churn(xrs *framework.XRSet, objects int, turns *atomic.Int64
 // The operator restores its own fields. Metadata added by users is preserved and causes no write.
 func TestStatusDriftIsCorrected(t *testing.T) {
 	env := newEnv(t)
-	first := env.StartOperator()
+	first := env.StartOperator(framework.ExactCounts)
 	env.ServeFunction("reader", framework.ReaderFunction)
 	kind := env.DefineKind("Edited")
 	env.CreateComposition(kind, framework.Step("reader", nil))
@@ -294,7 +298,7 @@ func TestStatusDriftIsCorrected(t *testing.T) {
 	first.Stop()
 	edit(own)
 	env.Must(env.Client.Delete(t.Context(), all))
-	env.StartOperator()
+	env.StartOperator(framework.ExactCounts)
 	env.Eventually("the edit to be undone by the next leader", restored)
 	env.Eventually("the new leader to recreate the cluster-wide status", func() (bool, string) {
 		err := env.Client.Get(t.Context(), client.ObjectKeyFromObject(all), all)
@@ -331,7 +335,7 @@ func contentOf(dws *watchv1alpha1.DependencyWatchStatus) string {
 
 func TestStatusIsDeletedWithItsXRD(t *testing.T) {
 	env := newEnv(t)
-	first := env.StartOperator()
+	first := env.StartOperator(framework.ExactCounts)
 	kind := env.DefineKind("Passed")
 	own := framework.WatchStatus(kind)
 	env.Eventually("the status", env.HasCounts(own, 0, 0, 0, 0, 0, 0, 0))
@@ -340,7 +344,7 @@ func TestStatusIsDeletedWithItsXRD(t *testing.T) {
 	first.Stop()
 	orphan := framework.WatchStatus(schema.GroupVersionKind{Kind: "Never"})
 	env.Must(env.Client.Create(t.Context(), orphan))
-	env.StartOperator()
+	env.StartOperator(framework.ExactCounts)
 	gone := func(dws *watchv1alpha1.DependencyWatchStatus) func() (bool, string) {
 		return func() (bool, string) {
 			err := env.Client.Get(t.Context(), client.ObjectKeyFromObject(dws), dws)

@@ -74,7 +74,7 @@ func newTakeover(t *testing.T) *takeover {
 	admin, err := ctrlclient.NewWithWatch(cluster.plane.AdminConfig(), ctrlclient.Options{Scheme: scheme})
 	framework.Must(t, err)
 	s := &takeover{
-		Env:     &framework.Env{T: t, Client: admin, Namespace: crossplaneNamespace, AuditLog: audit},
+		Env:     &framework.Env{T: t, Cluster: &framework.Cluster{Installation: &installation.Installation{Plane: cluster.plane}}, Client: admin, Namespace: crossplaneNamespace, AuditLog: audit},
 		cluster: cluster, registry: registry.New(t), ca: newCrossplaneCA(t),
 	}
 	s.objects = s.ca.helmSecrets()
@@ -130,6 +130,13 @@ func (s *takeover) start(marker string) {
 	s.T.Helper()
 	ctx := s.T.Context()
 	s.startOperator()
+	for _, p := range s.packages {
+		s.Eventually("the adoption of "+p.Name, func() (bool, string) {
+			template := s.Field(p.objects["Deployment"], "metadata", "annotations", "crosswatch.io/pod-template")
+			digest := s.Field(p.objects[p.Kind+"Revision"], "metadata", "annotations", pkgv1.AnnotationDigest)
+			return template != nil && (digest != nil || strings.HasSuffix(p.Name, notInRegistry)), fmt.Sprint(s.Field(p.objects[p.Kind+"Revision"], "status"))
+		})
+	}
 	fn := &pkgv1.Function{ObjectMeta: metav1.ObjectMeta{Name: marker}}
 	fn.Spec.Package = s.registry.MustPush(s.T, "acme/"+marker+":v1.0.0", registry.Package(registry.Meta(pkgv1.KindFunction, nil)))
 	s.Must(s.Client.Create(ctx, fn))
@@ -138,14 +145,7 @@ func (s *takeover) start(marker string) {
 	s.Must(s.Client.Get(ctx, ctrlclient.ObjectKey{Namespace: crossplaneNamespace, Name: marker + "-tls-server"}, secret))
 	_, err := pki.Request{Use: x509.ExtKeyUsageServerAuth}.Check(pki.PairFromSecret(secret.Data), []*x509.Certificate{s.ca.ca.Certificate()}, time.Now())
 	s.Must(err)
-	for _, p := range s.packages {
-		s.Eventually("the adoption of "+p.Name, func() (bool, string) {
-			template := s.Field(p.objects["Deployment"], "metadata", "annotations", "crosswatch.io/pod-template")
-			digest := s.Field(p.objects[p.Kind+"Revision"], "metadata", "annotations", pkgv1.AnnotationDigest)
-			return template != nil && (digest != nil || strings.HasSuffix(p.Name, notInRegistry)), fmt.Sprint(s.Field(p.objects[p.Kind+"Revision"], "status"))
-		})
-	}
-	s.WaitStable(func() int { return len(s.writes()) })
+	s.Settle()
 }
 
 // writes returns the operator's writes to the objects that it took over.

@@ -79,6 +79,8 @@ func (c *testCluster) startOperator(ctx context.Context) error {
 // runOperator runs the shared operator behind the proxy.
 func (c *testCluster) runOperator() {
 	o := framework.OperatorOptions()
+	framework.NoGracePeriod(&o, nil)
+	framework.ExactCounts(&o, nil)
 	o.DefaultResponseTTL = 4 * time.Hour
 	o.HealthProbeBindAddress = c.probes
 	o.FunctionRuntime = app.FunctionRuntimeExternal

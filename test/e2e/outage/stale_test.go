@@ -139,7 +139,7 @@ func TestStaleXRDoesNotAdoptItsOrphanedResources(t *testing.T) {
 		return framework.Metric(t, "crosswatch_reconciles_total", map[string]string{"controller": env.name, "result": "outdated"})
 	}
 	env.WaitReady(xr)
-	env.WaitStable(env.server.TotalCalls)
+	env.Settle()
 
 	env.freeze(xrWatch)
 	before := outdated()
@@ -214,7 +214,7 @@ func proxied(_ *app.Options, cfg *rest.Config) { *cfg = *cluster.proxy.Config() 
 func (env *replicaEnv) startReplica(options ...framework.OperatorOption) *framework.Operator {
 	env.T.Helper()
 	probes := framework.FreeAddress(env.T)
-	op := env.StartOperator(append(options, func(o *app.Options, _ *rest.Config) { o.HealthProbeBindAddress = probes })...)
+	op := env.StartOperator(append(options, framework.NoGracePeriod, framework.ExactCounts, func(o *app.Options, _ *rest.Config) { o.HealthProbeBindAddress = probes })...)
 	env.WaitHTTPStatus("http://"+probes+"/readyz", "", http.StatusOK)
 	return op
 }

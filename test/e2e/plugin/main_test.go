@@ -48,6 +48,8 @@ func TestMain(m *testing.M) {
 
 func operatorOptions() app.Options {
 	o := framework.OperatorOptions()
+	framework.NoGracePeriod(&o, nil)
+	framework.ExactCounts(&o, nil)
 	o.FunctionCallTimeout = framework.Timeout // One test keeps calls hanging until it cancels them.
 	o.StatusInterval = 200 * time.Millisecond
 	o.FunctionRuntime = app.FunctionRuntimeExternal

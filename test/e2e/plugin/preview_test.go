@@ -52,7 +52,7 @@ func TestPreviewHasNoSideEffects(t *testing.T) {
 	env.apply(env.site("east", "blue", nil), env.site("west", "green", nil), xr)
 	env.WaitReady(xr)
 	reconciles := func() int { return int(framework.Metric(t, "crosswatch_reconciles_total", nil)) }
-	env.WaitStable(reconciles)
+	env.Settle()
 	state := func() string {
 		var text strings.Builder
 		fmt.Fprint(&text, reconciles(), framework.Metric(t, "crosswatch_watch_starts_total", nil),
@@ -311,7 +311,7 @@ func TestMeasureDiff(t *testing.T) {
 	env.apply(env.site("east", "blue", map[string]any{"size": "a"}))
 	xrs := env.CreateXRs(env.kind, "xr", 1000, blueTeam)
 	xrs.WaitReady()
-	env.WaitStable(env.function.TotalCalls)
+	env.Settle()
 	changed := env.site("east", "blue", map[string]any{"size": "b"})
 
 	start := time.Now()

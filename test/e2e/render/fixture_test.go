@@ -79,7 +79,7 @@ func startExampleCluster(t *testing.T) *exampleCluster {
 			pending = append(pending, object)
 		}
 	}
-	operator := c.StartOperator(framework.RetryAfter(time.Second), func(_ *operatorapp.Options, cfg *rest.Config) {
+	operator := c.StartOperator(framework.NoGracePeriod, framework.ExactCounts, framework.RetryAfter(time.Second), func(_ *operatorapp.Options, cfg *rest.Config) {
 		cfg.Wrap(func(next http.RoundTripper) http.RoundTripper { return applyRecorder{next, &c.applied} })
 	})
 	t.Cleanup(operator.Stop)

@@ -147,6 +147,8 @@ func startOperator(t *testing.T, cluster *installation.Installation) (stop func(
 	cfg, err := cluster.OperatorConfig(t.Context())
 	framework.Must(t, err)
 	o := framework.OperatorOptions()
+	framework.NoGracePeriod(&o, nil)
+	framework.ExactCounts(&o, nil)
 	o.FunctionRuntime = app.FunctionRuntimeExternal
 	// A retry would hide a missed event.
 	o.RetryBaseDelay, o.RetryMaxDelay = time.Hour, time.Hour
