@@ -122,6 +122,6 @@ case: a nested XR carries its root's name
 contract: "XR: a nested XR carries its root's name"
 pipeline: [{desire: {inner: {object: {apiVersion: conformance.example.org/v1, kind: Widget, metadata: {name: inner-ID}, spec: {crossplane: {compositionRef: {name: inner-ID}}}}, ready: true}}}]
 given:
-- {apiVersion: apiextensions.crossplane.io/v1, kind: Composition, metadata: {name: inner-ID}, spec: {compositeTypeRef: {apiVersion: conformance.example.org/v1, kind: Widget}, mode: Pipeline, pipeline: [{step: one, functionRef: {name: scripted}, input: {apiVersion: conformance.example.org/v1, kind: Script, desire: {leaf: {object: {apiVersion: v1, kind: ConfigMap, metadata: {name: leaf-ID}}}}}}]}}
+- {apiVersion: apiextensions.crossplane.io/v1, kind: Composition, metadata: {name: inner-ID}, spec: {compositeTypeRef: {apiVersion: conformance.example.org/v1, kind: Widget}, mode: Pipeline, pipeline: [{step: one, functionRef: {name: FUNCTION}, input: {apiVersion: conformance.example.org/v1, kind: Script, desire: {leaf: {object: {apiVersion: v1, kind: ConfigMap, metadata: {name: leaf-ID}}}}}}]}}
 then:
 - object: {apiVersion: v1, kind: ConfigMap, metadata: {name: leaf-ID, namespace: NAMESPACE, labels: {crossplane.io/composite: ID}}}

@@ -59,7 +59,7 @@ then:
 - xr: {status: {note: one}}
 steps:
 - when:
-  - merge: {apiVersion: apiextensions.crossplane.io/v1, kind: Composition, metadata: {name: ID, labels: {channel: beta}}, spec: {pipeline: [{step: step-1, functionRef: {name: scripted}, input: {apiVersion: conformance.example.org/v1, kind: Script, status: {note: two}}}]}}
+  - merge: {apiVersion: apiextensions.crossplane.io/v1, kind: Composition, metadata: {name: ID, labels: {channel: beta}}, spec: {pipeline: [{step: step-1, functionRef: {name: FUNCTION}, input: {apiVersion: conformance.example.org/v1, kind: Script, status: {note: two}}}]}}
   - xr: {metadata: {annotations: {seen: again}}}
   then:
   - xr: {status: {note: one, shown: {seen: again}}}
@@ -92,7 +92,7 @@ case: the default Composition applies to XRs without a reference
 contract: "Composition selection: the XRD's default, if the XR has no selector"
 given:
 - {apiVersion: apiextensions.crossplane.io/v2, kind: CompositeResourceDefinition, metadata: {name: IDs.conformance.example.org}, spec: {group: conformance.example.org, names: {kind: Kind-ID, plural: IDs}, defaultCompositionRef: {name: ID}, versions: [{name: v1, served: true, referenceable: true, schema: {openAPIV3Schema: {type: object, properties: {status: {type: object, properties: {note: {type: string}}}}}}}]}}
-- {apiVersion: apiextensions.crossplane.io/v1, kind: Composition, metadata: {name: ID}, spec: {compositeTypeRef: {apiVersion: conformance.example.org/v1, kind: Kind-ID}, mode: Pipeline, pipeline: [{step: one, functionRef: {name: scripted}, input: {apiVersion: conformance.example.org/v1, kind: Script, status: {note: default}}}]}}
+- {apiVersion: apiextensions.crossplane.io/v1, kind: Composition, metadata: {name: ID}, spec: {compositeTypeRef: {apiVersion: conformance.example.org/v1, kind: Kind-ID}, mode: Pipeline, pipeline: [{step: one, functionRef: {name: FUNCTION}, input: {apiVersion: conformance.example.org/v1, kind: Script, status: {note: default}}}]}}
 then:
 - object: {apiVersion: apiextensions.crossplane.io/v1, kind: CompositeResourceDefinition, metadata: {name: IDs.conformance.example.org}, status: {conditions: [{type: Established, status: "True"}]}}
 steps:
@@ -105,7 +105,7 @@ case: the enforced Composition overrides the reference of an XR
 contract: "Composition selection: enforced composition of the XRD > the XR's compositionRef"
 given:
 - {apiVersion: apiextensions.crossplane.io/v2, kind: CompositeResourceDefinition, metadata: {name: IDs.conformance.example.org}, spec: {group: conformance.example.org, names: {kind: Kind-ID, plural: IDs}, enforcedCompositionRef: {name: ID}, versions: [{name: v1, served: true, referenceable: true, schema: {openAPIV3Schema: {type: object, properties: {status: {type: object, properties: {note: {type: string}}}}}}}]}}
-- {apiVersion: apiextensions.crossplane.io/v1, kind: Composition, metadata: {name: ID}, spec: {compositeTypeRef: {apiVersion: conformance.example.org/v1, kind: Kind-ID}, mode: Pipeline, pipeline: [{step: one, functionRef: {name: scripted}, input: {apiVersion: conformance.example.org/v1, kind: Script, status: {note: enforced}}}]}}
+- {apiVersion: apiextensions.crossplane.io/v1, kind: Composition, metadata: {name: ID}, spec: {compositeTypeRef: {apiVersion: conformance.example.org/v1, kind: Kind-ID}, mode: Pipeline, pipeline: [{step: one, functionRef: {name: FUNCTION}, input: {apiVersion: conformance.example.org/v1, kind: Script, status: {note: enforced}}}]}}
 then:
 - object: {apiVersion: apiextensions.crossplane.io/v1, kind: CompositeResourceDefinition, metadata: {name: IDs.conformance.example.org}, status: {conditions: [{type: Established, status: "True"}]}}
 steps:
@@ -122,14 +122,14 @@ then:
 - xr: {status: {conditions: [{type: Synced, status: "False", reason: ReconcileError, message: /later-ID/}]}}
 steps:
 - when:
-  - apply: {apiVersion: apiextensions.crossplane.io/v1, kind: Composition, metadata: {name: later-ID}, spec: {compositeTypeRef: {apiVersion: conformance.example.org/v1, kind: Widget}, mode: Pipeline, pipeline: [{step: one, functionRef: {name: scripted}, input: {apiVersion: conformance.example.org/v1, kind: Script, status: {note: later}}}]}}
+  - apply: {apiVersion: apiextensions.crossplane.io/v1, kind: Composition, metadata: {name: later-ID}, spec: {compositeTypeRef: {apiVersion: conformance.example.org/v1, kind: Widget}, mode: Pipeline, pipeline: [{step: one, functionRef: {name: FUNCTION}, input: {apiVersion: conformance.example.org/v1, kind: Script, status: {note: later}}}]}}
   then:
   - xr: {status: {note: later, conditions: [{type: Synced, status: "True"}]}}
 ---
 case: a Composition of another kind is not used
 contract: "Composition selection: compatible Compositions"
 given:
-- {apiVersion: apiextensions.crossplane.io/v1, kind: Composition, metadata: {name: other-ID}, spec: {compositeTypeRef: {apiVersion: conformance.example.org/v1, kind: ClusterWidget}, mode: Pipeline, pipeline: [{step: one, functionRef: {name: scripted}}]}}
+- {apiVersion: apiextensions.crossplane.io/v1, kind: Composition, metadata: {name: other-ID}, spec: {compositeTypeRef: {apiVersion: conformance.example.org/v1, kind: ClusterWidget}, mode: Pipeline, pipeline: [{step: one, functionRef: {name: FUNCTION}}]}}
 pipeline: [{status: {note: here}}]
 xr: {spec: {crossplane: {compositionRef: {name: other-ID}}}}
 then:
@@ -146,12 +146,12 @@ case: step names must be unique
 contract: "Composition: pipeline, step unique"
 steps:
 - when:
-  - {apply: {apiVersion: apiextensions.crossplane.io/v1, kind: Composition, metadata: {name: ID}, spec: {compositeTypeRef: {apiVersion: conformance.example.org/v1, kind: Widget}, pipeline: [{step: one, functionRef: {name: scripted}}, {step: one, functionRef: {name: scripted}}]}}, wantError: duplicate}
+  - {apply: {apiVersion: apiextensions.crossplane.io/v1, kind: Composition, metadata: {name: ID}, spec: {compositeTypeRef: {apiVersion: conformance.example.org/v1, kind: Widget}, pipeline: [{step: one, functionRef: {name: FUNCTION}}, {step: one, functionRef: {name: FUNCTION}}]}}, wantError: duplicate}
 ---
 case: switching Compositions preserves the resources that both compose
 contract: "Composed resources: names are stable for the same XR and resource name; resources that are no longer desired are deleted"
 given:
-- {apiVersion: apiextensions.crossplane.io/v1, kind: Composition, metadata: {name: other-ID}, spec: {compositeTypeRef: {apiVersion: conformance.example.org/v1, kind: Widget}, mode: Pipeline, pipeline: [{step: one, functionRef: {name: scripted}, input: {apiVersion: conformance.example.org/v1, kind: Script, desire: {both: {object: {apiVersion: v1, kind: ConfigMap, data: {from: other}}}}, show: {name: observed.resources.both.resource.metadata.name}}}]}}
+- {apiVersion: apiextensions.crossplane.io/v1, kind: Composition, metadata: {name: other-ID}, spec: {compositeTypeRef: {apiVersion: conformance.example.org/v1, kind: Widget}, mode: Pipeline, pipeline: [{step: one, functionRef: {name: FUNCTION}, input: {apiVersion: conformance.example.org/v1, kind: Script, desire: {both: {object: {apiVersion: v1, kind: ConfigMap, data: {from: other}}}}, show: {name: observed.resources.both.resource.metadata.name}}}]}}
 pipeline: [{desire: {both: {object: {apiVersion: v1, kind: ConfigMap, data: {from: first}}}, first: {object: {apiVersion: v1, kind: ConfigMap}}}}]
 then:
 - {composed: both, is: {data: {from: first}}}
@@ -167,5 +167,5 @@ case: a Composition must use Pipeline mode
 contract: "Composition: only mode: Pipeline exists"
 steps:
 - when:
-  - {apply: {apiVersion: apiextensions.crossplane.io/v1, kind: Composition, metadata: {name: ID}, spec: {compositeTypeRef: {apiVersion: conformance.example.org/v1, kind: Widget}, mode: Resources, pipeline: [{step: one, functionRef: {name: scripted}}]}}, wantError: mode}
+  - {apply: {apiVersion: apiextensions.crossplane.io/v1, kind: Composition, metadata: {name: ID}, spec: {compositeTypeRef: {apiVersion: conformance.example.org/v1, kind: Widget}, mode: Resources, pipeline: [{step: one, functionRef: {name: FUNCTION}}]}}, wantError: mode}
   - {apply: {apiVersion: apiextensions.crossplane.io/v1, kind: Composition, metadata: {name: ID}, spec: {compositeTypeRef: {apiVersion: conformance.example.org/v1, kind: Widget}, mode: Pipeline, pipeline: []}}, wantError: pipeline}

@@ -20,7 +20,7 @@ steps:
       spec:
         writeConnectionSecretsToNamespace: default
         pipeline:
-        - {step: second, functionRef: {name: scripted}, input: {apiVersion: conformance.example.org/v1, kind: Script, status: {shown: {revision: 2}}}}
+        - {step: second, functionRef: {name: FUNCTION}, input: {apiVersion: conformance.example.org/v1, kind: Script, status: {shown: {revision: 2}}}}
   then:
   - xr: {spec: {writeConnectionSecretToRef: {namespace: NAMESPACE}}, status: {shown: {revision: 2}}}
 - when:

@@ -261,7 +261,7 @@ case: XRs default to the revision selector of their XRD
 contract: "XRD: defaultCompositionRevisionSelector"
 given:
 - {apiVersion: apiextensions.crossplane.io/v2, kind: CompositeResourceDefinition, metadata: {name: IDs.conformance.example.org}, spec: {group: conformance.example.org, names: {kind: Kind-ID, plural: IDs}, defaultCompositionRef: {name: ID}, defaultCompositionRevisionSelector: {matchLabels: {channel: stable}}, versions: [{name: v1, served: true, referenceable: true, schema: {openAPIV3Schema: {type: object, properties: {status: {type: object, properties: {note: {type: string}}}}}}}]}}
-- {apiVersion: apiextensions.crossplane.io/v1, kind: Composition, metadata: {name: ID, labels: {channel: beta}}, spec: {compositeTypeRef: {apiVersion: conformance.example.org/v1, kind: Kind-ID}, mode: Pipeline, pipeline: [{step: one, functionRef: {name: scripted}, input: {apiVersion: conformance.example.org/v1, kind: Script, status: {note: beta}}}]}}
+- {apiVersion: apiextensions.crossplane.io/v1, kind: Composition, metadata: {name: ID, labels: {channel: beta}}, spec: {compositeTypeRef: {apiVersion: conformance.example.org/v1, kind: Kind-ID}, mode: Pipeline, pipeline: [{step: one, functionRef: {name: FUNCTION}, input: {apiVersion: conformance.example.org/v1, kind: Script, status: {note: beta}}}]}}
 then:
 - object: {apiVersion: apiextensions.crossplane.io/v1, kind: CompositeResourceDefinition, metadata: {name: IDs.conformance.example.org}, status: {conditions: [{type: Established, status: "True"}]}}
 steps:
@@ -270,7 +270,7 @@ steps:
   then:
   - object: {apiVersion: conformance.example.org/v1, kind: Kind-ID, metadata: {name: one, namespace: NAMESPACE}, status: {note: ~absent, conditions: [{type: Synced, status: "False"}]}}
 - when:
-  - merge: {apiVersion: apiextensions.crossplane.io/v1, kind: Composition, metadata: {name: ID, labels: {channel: stable}}, spec: {pipeline: [{step: one, functionRef: {name: scripted}, input: {apiVersion: conformance.example.org/v1, kind: Script, status: {note: stable}}}]}}
+  - merge: {apiVersion: apiextensions.crossplane.io/v1, kind: Composition, metadata: {name: ID, labels: {channel: stable}}, spec: {pipeline: [{step: one, functionRef: {name: FUNCTION}, input: {apiVersion: conformance.example.org/v1, kind: Script, status: {note: stable}}}]}}
   then:
   - object: {apiVersion: conformance.example.org/v1, kind: Kind-ID, metadata: {name: one, namespace: NAMESPACE}, status: {note: stable}}
 ---
@@ -291,20 +291,23 @@ then:
 case: a CRD that the XRD does not control is not modified
 contract: "Deleting an XRD: a CRD that the XRD does not control is never touched"
 inCrossplane: Crossplane adopts a CRD that has no controller
+# The admission webhook denies an XRD whose CRD exists, so the XRD waits on a shard that does not run.
 given:
-- {apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition, metadata: {name: IDs.conformance.example.org}, spec: {group: conformance.example.org, scope: Namespaced, names: {kind: Kind-ID, plural: IDs}, versions: [{name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object}}}]}}
 - apiVersion: apiextensions.crossplane.io/v2
   kind: CompositeResourceDefinition
-  metadata: {name: IDs.conformance.example.org}
+  metadata: {name: IDs.conformance.example.org, labels: {crosswatch.io/shard: stopped}}
   spec:
     group: conformance.example.org
     names: {kind: Kind-ID, plural: IDs}
     versions:
     - {name: v1, served: true, referenceable: true, schema: {openAPIV3Schema: {type: object}}}
-then:
-- object: {apiVersion: apiextensions.crossplane.io/v1, kind: CompositeResourceDefinition, metadata: {name: IDs.conformance.example.org}, status: {conditions: [{type: Established, status: "False"}]}}
-- object: {apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition, metadata: {name: IDs.conformance.example.org, ownerReferences: ~absent}, spec: {versions: [{schema: {openAPIV3Schema: {properties: ~absent}}}]}}
+- {apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition, metadata: {name: IDs.conformance.example.org}, spec: {group: conformance.example.org, scope: Namespaced, names: {kind: Kind-ID, plural: IDs}, versions: [{name: v1, served: true, storage: true, schema: {openAPIV3Schema: {type: object}}}]}}
 steps:
+- when:
+  - merge: {apiVersion: apiextensions.crossplane.io/v1, kind: CompositeResourceDefinition, metadata: {name: IDs.conformance.example.org, labels: {crosswatch.io/shard: null}}}
+  then:
+  - object: {apiVersion: apiextensions.crossplane.io/v1, kind: CompositeResourceDefinition, metadata: {name: IDs.conformance.example.org}, status: {conditions: [{type: Established, status: "False"}]}}
+  - object: {apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition, metadata: {name: IDs.conformance.example.org, ownerReferences: ~absent}, spec: {versions: [{schema: {openAPIV3Schema: {properties: ~absent}}}]}}
 - when:
   - delete: {apiVersion: apiextensions.crossplane.io/v1, kind: CompositeResourceDefinition, metadata: {name: IDs.conformance.example.org}}
   then:

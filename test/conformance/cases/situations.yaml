@@ -19,7 +19,7 @@ contract: "XRD: scope"
 inCrossplane: Crossplane does not delete namespaced XRs, so the XRD waits for them
 given:
 - {apiVersion: apiextensions.crossplane.io/v2, kind: CompositeResourceDefinition, metadata: {name: IDs.conformance.example.org, annotations: {crosswatch.io/cascade-deletion: "true"}}, spec: {group: conformance.example.org, scope: Namespaced, names: {kind: Kind-ID, plural: IDs}, defaultCompositionRef: {name: ID}, versions: [{name: v1, served: true, referenceable: true, schema: {openAPIV3Schema: {type: object}}}]}}
-- {apiVersion: apiextensions.crossplane.io/v1, kind: Composition, metadata: {name: ID}, spec: {compositeTypeRef: {apiVersion: conformance.example.org/v1, kind: Kind-ID}, mode: Pipeline, pipeline: [{step: one, functionRef: {name: scripted}, input: {apiVersion: conformance.example.org/v1, kind: Script, desire: {one: {object: {apiVersion: v1, kind: ConfigMap, metadata: {namespace: NAMESPACE}}}}}}]}}
+- {apiVersion: apiextensions.crossplane.io/v1, kind: Composition, metadata: {name: ID}, spec: {compositeTypeRef: {apiVersion: conformance.example.org/v1, kind: Kind-ID}, mode: Pipeline, pipeline: [{step: one, functionRef: {name: FUNCTION}, input: {apiVersion: conformance.example.org/v1, kind: Script, desire: {one: {object: {apiVersion: v1, kind: ConfigMap, metadata: {namespace: NAMESPACE}}}}}}]}}
 then:
 - object: {apiVersion: apiextensions.crossplane.io/v1, kind: CompositeResourceDefinition, metadata: {name: IDs.conformance.example.org}, status: {conditions: [{type: Established, status: "True"}]}}
 steps:
@@ -120,7 +120,7 @@ case: S7 a change to connectionSecretKeys takes effect
 contract: "XRD, legacy only: connectionSecretKeys"
 given:
 - {apiVersion: apiextensions.crossplane.io/v1, kind: CompositeResourceDefinition, metadata: {name: IDs.conformance.example.org}, spec: {group: conformance.example.org, names: {kind: Kind-ID, plural: IDs}, connectionSecretKeys: [user], defaultCompositionRef: {name: ID}, versions: [{name: v1, served: true, referenceable: true, schema: {openAPIV3Schema: {type: object}}}]}}
-- {apiVersion: apiextensions.crossplane.io/v1, kind: Composition, metadata: {name: ID}, spec: {compositeTypeRef: {apiVersion: conformance.example.org/v1, kind: Kind-ID}, mode: Pipeline, pipeline: [{step: one, functionRef: {name: scripted}, input: {apiVersion: conformance.example.org/v1, kind: Script, connection: {user: ann, port: "80"}}}]}}
+- {apiVersion: apiextensions.crossplane.io/v1, kind: Composition, metadata: {name: ID}, spec: {compositeTypeRef: {apiVersion: conformance.example.org/v1, kind: Kind-ID}, mode: Pipeline, pipeline: [{step: one, functionRef: {name: FUNCTION}, input: {apiVersion: conformance.example.org/v1, kind: Script, connection: {user: ann, port: "80"}}}]}}
 then:
 - object: {apiVersion: apiextensions.crossplane.io/v1, kind: CompositeResourceDefinition, metadata: {name: IDs.conformance.example.org}, status: {conditions: [{type: Established, status: "True"}]}}
 steps:
@@ -137,7 +137,7 @@ case: S9 a nested XR that is no longer desired is deleted after its resources
 contract: "Composed resources: an observed resource that no step desires is deleted (foreground)"
 inCrossplane: Crossplane drops the reference without waiting for the deletion
 given:
-- {apiVersion: apiextensions.crossplane.io/v1, kind: Composition, metadata: {name: inner-ID}, spec: {compositeTypeRef: {apiVersion: conformance.example.org/v1, kind: Widget}, mode: Pipeline, pipeline: [{step: one, functionRef: {name: scripted}, input: {apiVersion: conformance.example.org/v1, kind: Script, desire: {leaf: {object: {apiVersion: v1, kind: ConfigMap, metadata: {name: leaf-ID}}}}}}]}}
+- {apiVersion: apiextensions.crossplane.io/v1, kind: Composition, metadata: {name: inner-ID}, spec: {compositeTypeRef: {apiVersion: conformance.example.org/v1, kind: Widget}, mode: Pipeline, pipeline: [{step: one, functionRef: {name: FUNCTION}, input: {apiVersion: conformance.example.org/v1, kind: Script, desire: {leaf: {object: {apiVersion: v1, kind: ConfigMap, metadata: {name: leaf-ID}}}}}}]}}
 pipeline: [{desire: {inner: {object: {apiVersion: conformance.example.org/v1, kind: Widget, metadata: {name: inner-ID}, spec: {crossplane: {compositionRef: {name: inner-ID}}}}}}}]
 then:
 - object: {apiVersion: v1, kind: ConfigMap, metadata: {name: leaf-ID, namespace: NAMESPACE}}
