@@ -5,16 +5,18 @@ SHELL := /usr/bin/env bash
 .SHELLFLAGS := -euo pipefail -c
 .DEFAULT_GOAL := help
 
-# Builds, the linter and hack/controlplane use the same settings, so that they share compiled packages.
-BUILD_ENV := CGO_ENABLED=0 GOFLAGS='$(strip $(GOFLAGS) -trimpath)'
+# Dependencies are compiled in two configurations only: with the race detector, and with BUILD_ENV
+# for the binaries, the tools, the linter and hack/controlplane. -trimpath lets all checkouts share both.
+export GOFLAGS := $(sort $(GOFLAGS) $(shell go env GOFLAGS) -trimpath)
+BUILD_ENV := CGO_ENABLED=0
 GO_BUILD  := $(BUILD_ENV) go build
 
 # Tools run from the modules that pin them; Go builds each once and keeps it in its cache.
-CONTROLLER_GEN := go tool -modfile=hack/tools/go.mod controller-gen
-KUSTOMIZE      := go tool -modfile=$(CURDIR)/hack/tools/go.mod kustomize
-CRD_REF_DOCS   := go tool -modfile=hack/tools/go.mod crd-ref-docs
-GOTESTSUM      := go tool -modfile=hack/tools/go.mod gotestsum --format pkgname
-GOLANGCI_LINT  := $(BUILD_ENV) "$$(go tool -n -modfile=$(CURDIR)/hack/tools/golangci-lint/go.mod golangci-lint)"
+CONTROLLER_GEN := $(BUILD_ENV) go tool -modfile=hack/tools/go.mod controller-gen
+KUSTOMIZE      := $(BUILD_ENV) go tool -modfile=$(CURDIR)/hack/tools/go.mod kustomize
+CRD_REF_DOCS   := $(BUILD_ENV) go tool -modfile=hack/tools/go.mod crd-ref-docs
+GOTESTSUM      := "$$($(BUILD_ENV) go tool -n -modfile=$(CURDIR)/hack/tools/go.mod gotestsum)"
+GOLANGCI_LINT  := $(BUILD_ENV) "$$($(BUILD_ENV) go tool -n -modfile=$(CURDIR)/hack/tools/golangci-lint/go.mod golangci-lint)"
 KUBECTL        ?= kubectl
 
 # The directory of etcd, kube-apiserver and kubectl, for test/framework/controlplane.
@@ -36,9 +38,8 @@ CONFIG             ?= config/default
 WAIT               ?= 5m
 
 FUZZTIME ?= 60s
-BENCH    ?= .
+BENCH    ?= micro
 SOAK     ?= 20m
-IDLE     ?= 5m
 FUNCTION ?= scripted
 
 ##@ General
@@ -77,13 +78,8 @@ controlplane: ## Install etcd, kube-apiserver, kubectl and kube-controller-manag
 	@$(CONTROLPLANE_BUILD) $(TEST_CONTROLPLANE)
 
 .PHONY: clean
-clean: ## Remove build output, except the control plane binaries.
-	rm -rf bin/crosswatch bin/kubectl*-crosswatch bin/demo bin/packages bin/previous bin/bench bin/scale bin/conformance dist
-
-.PHONY: clean-controlplane
-clean-controlplane: ## Remove the control plane binaries. Rebuilding them takes minutes.
-	@if [[ -d bin/k8s ]]; then chmod -R u+w bin/k8s; fi
-	rm -rf bin/k8s
+clean: ## Remove build output, except the control plane in bin/k8s, which takes minutes to rebuild.
+	rm -rf $(filter-out bin/k8s,$(wildcard bin/*)) dist
 
 ##@ Release
 
@@ -109,31 +105,19 @@ release: ## Build the images, install.yaml, plugin archives, krew manifest and c
 
 ##@ Develop
 
-.PHONY: generate
-generate: generate-api generate-rbac generate-function generate-docs ## Generate code, manifests and the API reference from types, markers and the .proto.
-
 # This CRD embeds the Deployment schema. With field descriptions it is too large for kubectl apply.
 # It needs a schema for the pod template's metadata, or the API server would prune that.
 LARGE_CRD := pkg.crossplane.io_deploymentruntimeconfigs.yaml
 
-.PHONY: generate-api
-generate-api: ## Generate deep copies and CRDs from the types in api.
+.PHONY: generate
+generate: ## Generate code, CRDs, RBAC roles and the API reference from types, markers and the .proto file.
 	$(CONTROLLER_GEN) object:headerFile=hack/boilerplate.go.txt paths=./api/...
 	rm -f config/crd/bases/*.yaml
 	$(CONTROLLER_GEN) crd paths=./api/... output:crd:artifacts:config=config/crd/bases
 	dir=$$(mktemp -d) && $(CONTROLLER_GEN) crd:maxDescLen=0,generateEmbeddedObjectMeta=true paths=./api/pkg/... output:crd:artifacts:config=$$dir && \
 		mv $$dir/$(LARGE_CRD) config/crd/bases && rm -r $$dir
-
-.PHONY: generate-rbac
-generate-rbac: ## Generate the operator's RBAC roles from kubebuilder markers.
 	$(CONTROLLER_GEN) rbac:roleName=crosswatch paths='{./cmd/...,./controllers/...,./webhooks/...}' output:rbac:artifacts:config=config/rbac
-
-.PHONY: generate-function
-generate-function: ## Generate the function protocol's Go code from its .proto file.
-	hack/generate-function.sh
-
-.PHONY: generate-docs
-generate-docs: ## Generate the API reference, docs/reference/api.md, from the types in api.
+	$(BUILD_ENV) hack/generate-function.sh
 	$(CRD_REF_DOCS) --config=hack/api-reference/config.yaml --templates-dir=hack/api-reference --renderer=markdown \
 		--source-path=api --max-depth=30 --log-level=WARN --output-path=docs/reference/api.md
 
@@ -165,40 +149,58 @@ verify: generate lint ## Generate and lint, then fail if the working tree is dir
 
 ##@ Test
 
-# Each of these packages starts its own control plane and mostly waits, so JOBS of them run at once.
-# The slowest are listed first; go test ignores the duplicates.
-JOBS        ?= 3
-SLOWEST     := ./test/exclusive/safety ./test/exclusive/composite ./test/exclusive/operator
-INTEGRATION := $(SLOWEST) ./test/integration/... ./internal/engine ./test/framework/controlplane
-E2E         := ./test/e2e/...
+# See docs/development/testing.md. RUN=regexp selects tests, and TESTFLAGS are passed to go test.
+# The linter runs vet, omitting debug information makes linking faster, and by default the race
+# detector sleeps for a second before each binary exits.
+GO_TEST      = mkdir -p dist/test && GORACE=atexit_sleep_ms=0 $(GOTESTSUM) --format pkgname --jsonfile dist/test/$@.json -- \
+	-race -vet=off -ldflags='-s -w' -timeout 40m -p $(JOBS) $(if $(RUN),-run '$(value RUN)') $(TESTFLAGS)
+CLUSTER_TEST = export KUBEBUILDER_ASSETS=$(ASSETS) && $(GO_TEST) -tags integration,e2e $(if $(findstring -count,$(TESTFLAGS)),,-count 1)
 
-# Omitting debug information makes linking faster.
-GO_TEST      = $(GOTESTSUM) -- -race -timeout 40m -ldflags='-s -w' -p $(JOBS)
-CLUSTER_TEST = KUBEBUILDER_ASSETS=$(ASSETS) $(GO_TEST) -count 1
+# Each package of the slower tiers has its own control plane, and JOBS of them run at once. The
+# slowest start first; go test ignores the duplicates. They share the operator binary.
+JOBS      ?= 3
+SLOWEST   := ./test/e2e/install ./test/exclusive/operator ./test/e2e/outage
+EXCLUSIVE := ./test/exclusive/... ./test/framework/controlplane
+E2E       := ./test/e2e/...
+test-all test-e2e: export CROSSWATCH_TEST_OPERATOR := $(CURDIR)/bin/crosswatch
 
-# One go test command runs both tagged tiers, so that neither waits for the other's slowest package.
 .PHONY: test
-test: controlplane test-image test-alerts test-unit ## Run the unit, integration and end-to-end tests with the race detector, then the conformance cases.
-	$(CLUSTER_TEST) -tags integration,e2e $(SLOWEST) $(E2E) $(INTEGRATION)
-	$(MAKE) --no-print-directory conformance CLUSTER=
-	@echo "test: passed"
+test: test-unit test-integration ## Run the unit and integration tiers.
+
+# One go test command runs both tiers, so that neither waits for the other's slowest package.
+.PHONY: test-all
+test-all: test build controlplane ## Run make test, then the exclusive and end-to-end tiers, and the image and alert tests.
+	$(CLUSTER_TEST) $(SLOWEST) $(EXCLUSIVE) $(E2E)
+	$(BUILD_ENV) go -C hack/image test -vet=off ./...
+	$(BUILD_ENV) go -C test/alerts test -vet=off ./...
 
 .PHONY: test-unit
 test-unit: ## Run the tests that need no control plane.
 	$(GO_TEST) ./...
 
 .PHONY: test-integration
-test-integration: controlplane ## Test the controllers and webhooks against an API server.
-	$(CLUSTER_TEST) -tags integration $(INTEGRATION)
+test-integration: controlplane ## Run the tests that share one operator with the shipped defaults. RUN=regexp selects tests in any tier.
+	$(CLUSTER_TEST) ./test/integration
+
+.PHONY: test-exclusive
+test-exclusive: controlplane ## Run the tests that need their own operator or options.
+	$(CLUSTER_TEST) $(EXCLUSIVE)
 
 .PHONY: test-e2e
-test-e2e: controlplane ## Test installation, failover, outages and restore with the shipped manifests.
-	$(CLUSTER_TEST) -tags e2e $(E2E)
+test-e2e: build controlplane ## Test installation, restore, outages, failover, sharding and the plugin.
+	$(CLUSTER_TEST) $(E2E)
+
+.PHONY: slowest-tests
+slowest-tests: ## List the 20 slowest tests of the latest run of each tier.
+	@cat dist/test/*.json | $(GOTESTSUM) tool slowest --num 20
 
 .PHONY: conformance
-conformance: build controlplane ## Run the conformance suite against the operator, or against the cluster in kubeconfig CLUSTER=.
-	$(GO_BUILD) -o bin/conformance ./test/conformance
-	KUBEBUILDER_ASSETS=$(ASSETS) bin/conformance --kubeconfig='$(CLUSTER)' --function=$(FUNCTION)
+conformance: ## Run the conformance cases on the cluster in kubeconfig CLUSTER=, or else on a local control plane.
+ifdef CLUSTER
+	$(BUILD_ENV) go run ./test/conformance/cmd/conformance --kubeconfig='$(CLUSTER)' --function=$(FUNCTION) --run='$(value RUN)'
+else
+	@$(MAKE) --no-print-directory test-integration RUN='TestConformance/$(value RUN)'
+endif
 
 # The commit from which test-cluster upgrades.
 PREVIOUS := f46bbbb
@@ -218,14 +220,6 @@ test-cluster: ## Run the getting-started guide, packages and an upgrade on a QEM
 	$(BUILD_ENV) CLUSTER='$(abspath $(CLUSTER))' PREVIOUS_BUILD=bin/previous/$(PREVIOUS) go test -tags cluster -count 1 -timeout 90m -vet=off -v \
 		$(if $(CLUSTER),,-exec '$(CURDIR)/hack/node/node.sh run') ./test/cluster
 
-.PHONY: test-image
-test-image: ## Check the image's contents and that its build is reproducible.
-	cd hack/image && go test -count 1 ./...
-
-.PHONY: test-alerts
-test-alerts: ## Evaluate the alerts, and check dashboard and runbook against the metrics.
-	cd test/alerts && go test -count 1 ./...
-
 # These tests need throughput, so they run without the race detector.
 SOAKS := TestSoak(Storm|Engine|Operator)
 
@@ -233,75 +227,16 @@ SOAKS := TestSoak(Storm|Engine|Operator)
 test-soak: controlplane ## Run each soak test for SOAK=20m and check that they detect an injected ordering bug. SEED reproduces a run.
 	KUBEBUILDER_ASSETS=$(ASSETS) go test -tags soak -race -count 1 -p 1 -timeout 30m -skip '$(SOAKS)' ./test/soak/...
 	go test -tags soak,brokenordering -count 1 -timeout 5m -v -run IsDetected ./test/soak/engine
-	SOAK=$(SOAK) KUBEBUILDER_ASSETS=$(ASSETS) go test -tags integration,e2e -race -count 1 -p 1 -timeout 0 -v -run Soak -skip '$(SOAKS)' ./test/exclusive/composite ./test/e2e/outage ./internal/engine
+	SOAK=$(SOAK) KUBEBUILDER_ASSETS=$(ASSETS) go test -tags integration,e2e -race -count 1 -p 1 -timeout 0 -v -run Soak -skip '$(SOAKS)' ./test/exclusive/composite ./test/e2e/outage ./test/exclusive/engine
 	SOAK=$(SOAK) KUBEBUILDER_ASSETS=$(ASSETS) go test -tags integration,soak -count 1 -p 1 -timeout 0 -v -run '$(SOAKS)' ./test/exclusive/composite ./test/soak/...
-
-.PHONY: test-stores
-test-stores: controlplane ## Run the XR tests with the Projected and OnDemand store modes; make test uses Full.
-	for store in Projected OnDemand; do \
-		STORE=$$store $(CLUSTER_TEST) -tags integration,e2e ./test/integration/{composite,operator} ./test/e2e/failover || exit 1; \
-	done
-
-.PHONY: test-burst
-test-burst: controlplane ## Run the scheduler example's burst 20 times, with restarts and other faults (3 minutes).
-	KUBEBUILDER_ASSETS=$(ASSETS) go test -tags integration -count 1 -timeout 30m -run TestR2 -v ./test/exclusive/safeguards -burst-rounds 20
 
 .PHONY: fuzz
 fuzz: ## Run each fuzz target for FUZZTIME=60s.
 	hack/fuzz.sh $(FUZZTIME)
 
 .PHONY: bench
-bench: ## Run the benchmarks that match BENCH=., with their allocations.
-	go test -run '^$$' -bench '$(BENCH)' -benchmem ./internal/... ./controllers/...
-
-.PHONY: bench-e2e
-bench-e2e: build controlplane ## Benchmark the operator against a baseline controller (16 minutes plus two idle periods of IDLE=5m).
-	$(GO_BUILD) -o bin/bench ./test/bench
-	KUBEBUILDER_ASSETS=$(ASSETS) bin/bench --steady $(IDLE)
-
-.PHONY: bench-claim
-bench-claim: build controlplane ## Run only the part of bench-e2e that measures propagation to a claim (one minute).
-	$(GO_BUILD) -o bin/bench ./test/bench
-	KUBEBUILDER_ASSETS=$(ASSETS) bin/bench --claim
-
-.PHONY: bench-propagation
-bench-propagation: build controlplane ## Run only the part of bench-e2e that measures propagation to one XR (one minute).
-	$(GO_BUILD) -o bin/bench ./test/bench
-	KUBEBUILDER_ASSETS=$(ASSETS) bin/bench --propagation --xrs 100
-
-.PHONY: bench-scale
-bench-scale: build controlplane ## Measure large selections, wide XRs and memory (half an hour). See docs/operate/scaling.md for options.
-	$(GO_BUILD) -o bin/bench ./test/bench
-	KUBEBUILDER_ASSETS=$(ASSETS) bin/bench scale $(WORKLOADS:%=--workloads=%) $(XRS:%=--xrs=%) $(WIDTH:%=--width=%) \
-		$(BEFORE:%=--before=%) $(OUT:%=--out=%) $(PROFILES:%=--profiles=%) $(SCALE_FLAGS)
-
-.PHONY: bench-stores
-bench-stores: controlplane ## Measure memory per store mode with 2,000 Secrets and 100,000 ConfigMaps (3 minutes).
-	MEASURE=1 KUBEBUILDER_ASSETS=$(ASSETS) go test -tags integration -count 1 -timeout 30m -run TestMeasure -v ./internal/engine
-
-.PHONY: bench-deletions
-bench-deletions: controlplane ## Measure the deletion webhook's latency with 100,000 tracked XRs (2 minutes).
-	MEASURE=1 KUBEBUILDER_ASSETS=$(ASSETS) go test -tags integration -count 1 -timeout 30m -run TestMeasureDeletionLatency -v ./test/exclusive/admission
-
-.PHONY: bench-query
-bench-query: controlplane ## Measure dependents among 100,000 tracked XRs, and a diff of 1,000 XRs.
-	MEASURE=1 KUBEBUILDER_ASSETS=$(ASSETS) go test -tags e2e -count 1 -timeout 30m -run TestMeasure -v ./test/e2e/plugin
-
-.PHONY: bench-packages
-bench-packages: controlplane ## Measure the install time and memory of a provider with 1,000 definitions (3 minutes).
-	MEASURE=1 KUBEBUILDER_ASSETS=$(ASSETS) go test -tags integration -count 1 -timeout 30m -run TestMeasureLargeProvider -v ./test/exclusive/pkg
-
-.PHONY: bench-operations
-bench-operations: controlplane ## Measure a WatchOperation's latency, and the heap over 10,000 Operations (5 minutes).
-	MEASURE=1 KUBEBUILDER_ASSETS=$(ASSETS) go test -tags integration -count 1 -timeout 30m -run TestMeasureOperations -v ./test/exclusive/operation
-
-.PHONY: bench-scheduling
-bench-scheduling: controlplane ## Measure a serial burst, and propagation while another namespace floods the operator (1 minute).
-	MEASURE=1 KUBEBUILDER_ASSETS=$(ASSETS) go test -tags integration -count 1 -timeout 30m -run TestMeasure -v ./test/exclusive/safeguards
-
-.PHONY: bench-tracker
-bench-tracker: ## Benchmark the tracker's memory, event matching, updates and contention (2 minutes).
-	go test -run '^$$' -bench . -benchmem -timeout 30m ./internal/dependency
+bench: ## Run the benchmark BENCH=micro. BENCH=list describes them all.
+	@$(BUILD_ENV) KUBEBUILDER_ASSETS=$(ASSETS) hack/bench.sh $(BENCH)
 
 ##@ Demo
 

@@ -18,7 +18,7 @@ import (
 
 // The benchmarks print each result on its own line:
 //
-//	make bench-tracker | grep ^figure
+//	make bench BENCH=tracker | grep ^figure
 
 // Each XR composes ten resources, and requires one object by name and others by
 // one of a thousand selectors. Names are unique, and 24 characters long.

@@ -101,7 +101,7 @@ func TestN1UnreferencedSecretDataIsNotCached(t *testing.T) {
 // Prints the memory usage of large Secrets in each cache mode.
 func TestMeasureSecretMemory(t *testing.T) {
 	if os.Getenv("MEASURE") == "" {
-		t.Skip("set MEASURE, or run make bench-stores")
+		t.Skip("set MEASURE, or run make bench BENCH=stores")
 	}
 	const count, size = 2000, 50 << 10
 	fx := newFixture(t, admin)
@@ -122,7 +122,7 @@ func TestMeasureSecretMemory(t *testing.T) {
 // Prints the memory usage of small objects in each cache mode.
 func TestMeasureConfigMapMemory(t *testing.T) {
 	if os.Getenv("MEASURE") == "" {
-		t.Skip("set MEASURE, or run make bench-stores")
+		t.Skip("set MEASURE, or run make bench BENCH=stores")
 	}
 	const count, size = 100_000, 1 << 10
 	fx := newFixture(t, admin)

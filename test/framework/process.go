@@ -29,8 +29,12 @@ type Process struct {
 }
 
 // Build compiles a main package, given relative to the repository root, into dir and returns the
-// path of the binary. It omits debug information, which makes linking faster.
+// path of the binary. It omits debug information, which makes linking faster. make builds the
+// operator once for all packages, and passes its path in CROSSWATCH_TEST_OPERATOR.
 func Build(ctx context.Context, dir, pkg string) (string, error) {
+	if built := os.Getenv("CROSSWATCH_TEST_OPERATOR"); built != "" && pkg == "./cmd/crosswatch" {
+		return built, nil
+	}
 	binary := filepath.Join(dir, filepath.Base(pkg))
 	cmd := exec.CommandContext(ctx, "go", "build", "-trimpath", "-ldflags=-s -w", "-o", binary, pkg)
 	cmd.Dir = Path(".")

@@ -305,7 +305,7 @@ func TestPreviewRejectsBadInput(t *testing.T) {
 
 func TestMeasureDiff(t *testing.T) {
 	if os.Getenv("MEASURE") == "" {
-		t.Skip("run make bench-query")
+		t.Skip("run make bench BENCH=query")
 	}
 	env := newPreviewEnv(t, "MeasuredFleet")
 	env.apply(env.site("east", "blue", map[string]any{"size": "a"}))

@@ -39,7 +39,7 @@ import (
 // processes. The 100,000 XRs exist only in the tracker. All require "all", and ten require "few".
 func TestMeasureDependents(t *testing.T) {
 	if os.Getenv("MEASURE") == "" {
-		t.Skip("set MEASURE, or run make bench-query")
+		t.Skip("set MEASURE, or run make bench BENCH=query")
 	}
 	const xrs, namespaces, few, rounds = 100_000, 1000, 10, 21
 	env := framework.New(t)
