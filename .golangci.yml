@@ -115,458 +115,130 @@ linters:
         - name: unreachable-code
         - name: unused-parameter
         - name: var-naming
-    # Imports point from a layer to the layers below it. A file must satisfy every rule that matches
-    # it. Entries are prefixes unless they end in $. A prefix must not cover another entry of its
-    # list, because depguard compares an import only with the closest entry in sort order.
+    # A file must satisfy every rule that matches it. Entries are prefixes unless they end in $. A
+    # prefix must not cover another entry of its list, because depguard compares an import only with
+    # the closest entry in sort order.
     depguard:
       rules:
-        # Layer 1: flags and wiring.
-        cmd:
-          list-mode: strict
-          files: ["**/cmd/crosswatch/**", "!$test"]
-          allow:
-            - $gostd
-            - github.com/go-logr/
-            - github.com/google/go-containerregistry/
-            - github.com/prometheus/
-            - go.opentelemetry.io/otel$
-            - go.uber.org/zap
-            - golang.org/x/
-            - google.golang.org/
-            - k8s.io/
-            - sigs.k8s.io/
-            - github.com/crosswatch-io/crosswatch/api/
-            - github.com/crosswatch-io/crosswatch/cmd/crosswatch/
-            - github.com/crosswatch-io/crosswatch/controllers/
-            - github.com/crosswatch-io/crosswatch/internal/
-            - github.com/crosswatch-io/crosswatch/webhooks$
+        # Each of these rules lists the folders of internal/ that may import one folder. A folder is
+        # imported only by plugin and by the folders of earlier rules, so there is no cycle. Packages
+        # without a rule, such as apierror, are shared: they import no folder that has one.
+        leader:
+          files: ["**/internal/**", "!$test"]
+          deny: [{pkg: github.com/crosswatch-io/crosswatch/internal/leader, desc: only the command elects a leader}]
+        query:
+          files: ["**/internal/**", "!**/internal/{leader,query}/**", "!$test"]
+          deny: [{pkg: github.com/crosswatch-io/crosswatch/internal/query, desc: query is above this folder}]
+        composer:
+          files: ["**/internal/**", "!**/internal/{plugin,query,composer}/**", "!$test"]
+          deny: [{pkg: github.com/crosswatch-io/crosswatch/internal/composer, desc: composer is above this folder}]
+        function:
+          files: ["**/internal/**", "!**/internal/{plugin,query,composer,function}/**", "!$test"]
+          deny: [{pkg: github.com/crosswatch-io/crosswatch/internal/function, desc: function is above this folder}]
+        engine:
+          files: ["**/internal/**", "!**/internal/{leader,query,function,engine}/**", "!$test"]
+          deny: [{pkg: github.com/crosswatch-io/crosswatch/internal/engine, desc: this folder does not depend on watches}]
+        xpkg:
+          files: ["**/internal/**", "!**/internal/{plugin,xpkg}/**", "!$test"]
+          deny: [{pkg: github.com/crosswatch-io/crosswatch/internal/xpkg, desc: this folder does not depend on packages}]
+        ops:
+          files: ["**/internal/**", "!**/internal/{plugin,ops}/**", "!$test"]
+          deny: [{pkg: github.com/crosswatch-io/crosswatch/internal/ops, desc: this folder does not depend on Operations}]
+        kube:
+          files: ["**/internal/**", "!**/internal/{leader,query,composer,engine,xpkg,ops,kube}/**", "!$test"]
+          deny: [{pkg: github.com/crosswatch-io/crosswatch/internal/kube, desc: this folder does not write objects}]
+        history:
+          files: ["**/internal/**", "!**/internal/{query,composer,function,kube,history}/**", "!$test"]
+          deny: [{pkg: github.com/crosswatch-io/crosswatch/internal/history, desc: this folder records no history}]
+        xr:
+          files: ["**/internal/**", "!**/internal/{plugin,query,composer,function,engine,kube,xr}/**", "!$test"]
+          deny: [{pkg: github.com/crosswatch-io/crosswatch/internal/xr, desc: xr is above this folder}]
+        # Only the command imports controllers and webhooks, so no controller imports another.
+        libraries:
+          files: ["**/{internal,controllers,webhooks}/**", "!$test"]
+          deny:
+            - {pkg: github.com/crosswatch-io/crosswatch/cmd/, desc: a library does not import a command}
+            - {pkg: github.com/crosswatch-io/crosswatch/controllers/, desc: move the shared code to internal/}
+            - {pkg: github.com/crosswatch-io/crosswatch/webhooks, desc: move the shared code to internal/}
+            - {pkg: github.com/crosswatch-io/crosswatch/test/, desc: only tests import test code}
+        operator:
+          files: ["**/{internal,controllers,webhooks,cmd/crosswatch}/**", "!**/internal/plugin/**", "!$test"]
+          deny:
+            - {pkg: github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch, desc: the operator does not link the plugin}
+            - {pkg: github.com/crosswatch-io/crosswatch/internal/plugin/, desc: the operator does not link the plugin}
+            - {pkg: github.com/crosswatch-io/crosswatch/test/, desc: only tests import test code}
         # The plugin runs on workstations. It links no controller, registry client or API server.
         plugin:
           list-mode: lax
-          files: ["**/cmd/kubectl-crosswatch/**", "!$test"]
-          deny:
-            - pkg: github.com/crosswatch-io/crosswatch/cmd/crosswatch/
-              desc: the plugin does not link the operator
-            - pkg: github.com/crosswatch-io/crosswatch/controllers/
-              desc: the plugin does not link controllers
-            - pkg: github.com/crosswatch-io/crosswatch/internal/xpkg
-              desc: the plugin does not link the registry client
-            - pkg: k8s.io/apiserver/
-              desc: the plugin does not link an API server
-        # Layer 2: no controller or webhook imports another.
-        controllers:
-          list-mode: strict
-          files: ["**/controllers/**", "**/webhooks/**", "!$test"]
+          files: ["**/{cmd/kubectl-crosswatch,internal/plugin}/**", "!$test"]
           allow:
-            - $gostd
-            - github.com/Masterminds/semver/
-            - github.com/distribution/reference$
-            - github.com/go-logr/
-            - github.com/prometheus/
-            - golang.org/x/
-            - google.golang.org/
-            - k8s.io/
-            - sigs.k8s.io/
             - github.com/crosswatch-io/crosswatch/api/
-            - github.com/crosswatch-io/crosswatch/internal/
-        # Between layers 2 and 3: the controllers run in its sandbox.
-        preview:
-          list-mode: strict
-          files: ["**/internal/query/preview/**", "!$test"]
-          allow:
-            - $gostd
-            - github.com/evanphx/json-patch/v5$
-            - golang.org/x/
-            - k8s.io/
-            - sigs.k8s.io/
-            - github.com/crosswatch-io/crosswatch/api/
-            - github.com/crosswatch-io/crosswatch/internal/
-        # Layer 3: composer, engine and validation do not import each other.
-        composer:
-          list-mode: strict
-          files: ["**/internal/composer/**", "!$test"]
-          allow:
-            - $gostd
-            - github.com/go-logr/
-            - github.com/prometheus/
-            - golang.org/x/
-            - google.golang.org/
-            - k8s.io/
-            - sigs.k8s.io/
-            - github.com/crosswatch-io/crosswatch/api/
-            - github.com/crosswatch-io/crosswatch/internal/kube/adopt$
-            - github.com/crosswatch-io/crosswatch/internal/apierror$
-            - github.com/crosswatch-io/crosswatch/internal/kube/apply$
-            - github.com/crosswatch-io/crosswatch/internal/dependency$
-            - github.com/crosswatch-io/crosswatch/internal/function/runner$
-            - github.com/crosswatch-io/crosswatch/internal/history$
-            - github.com/crosswatch-io/crosswatch/internal/jsonhash$
-            - github.com/crosswatch-io/crosswatch/internal/function/openapi$
-            - github.com/crosswatch-io/crosswatch/internal/function/pipeline$
-            - github.com/crosswatch-io/crosswatch/internal/composer/render$
-            - github.com/crosswatch-io/crosswatch/internal/xr$
-        engine:
-          list-mode: strict
-          files: ["**/internal/engine/**", "!$test"]
-          allow:
-            - $gostd
-            - github.com/go-logr/
-            - github.com/prometheus/
-            - golang.org/x/
-            - google.golang.org/
-            - k8s.io/
-            - sigs.k8s.io/
-            - github.com/crosswatch-io/crosswatch/api/
-            - github.com/crosswatch-io/crosswatch/internal/apierror$
-            - github.com/crosswatch-io/crosswatch/internal/engine/breaker$
-            - github.com/crosswatch-io/crosswatch/internal/dependency$
-            - github.com/crosswatch-io/crosswatch/internal/jsonhash$
-            - github.com/crosswatch-io/crosswatch/internal/engine/store$
-            - github.com/crosswatch-io/crosswatch/internal/engine/watch$
-        query:
-          list-mode: strict
-          files: ["**/internal/query/**", "!$test"]
-          allow:
-            - $gostd
-            - github.com/go-logr/
-            - github.com/prometheus/
-            - k8s.io/
-            - sigs.k8s.io/
-            - github.com/crosswatch-io/crosswatch/api/
-            - github.com/crosswatch-io/crosswatch/internal/dependency$
-            - github.com/crosswatch-io/crosswatch/internal/history$
-            - github.com/crosswatch-io/crosswatch/internal/shard$
-            - github.com/crosswatch-io/crosswatch/internal/engine/store$
-        storepolicy:
-          list-mode: strict
-          files: ["**/internal/engine/storepolicy/**", "!$test"]
-          allow:
-            - $gostd
-            - k8s.io/apimachinery/
-            - github.com/crosswatch-io/crosswatch/api/
-            - github.com/crosswatch-io/crosswatch/internal/xr/changefilter$
-            - github.com/crosswatch-io/crosswatch/internal/engine/store$
-            - github.com/crosswatch-io/crosswatch/internal/xr/validation$
-        validation:
-          list-mode: strict
-          files: ["**/internal/xr/validation/**", "!$test"]
-          allow:
-            - $gostd
-            - k8s.io/
-            - sigs.k8s.io/
-            - github.com/crosswatch-io/crosswatch/api/
-            - github.com/crosswatch-io/crosswatch/internal/apierror$
-            - github.com/crosswatch-io/crosswatch/internal/xr/changefilter$
-            - github.com/crosswatch-io/crosswatch/internal/xr/xcrd$
-        pkgreconcile:
-          list-mode: strict
-          files: ["**/internal/xpkg/reconcile/**", "!$test"]
-          allow:
-            - $gostd
-            - k8s.io/
-            - sigs.k8s.io/
-            - github.com/crosswatch-io/crosswatch/api/
-            - github.com/crosswatch-io/crosswatch/internal/event$
-            - github.com/crosswatch-io/crosswatch/internal/xpkg$
-        offline:
-          list-mode: strict
-          files: ["**/internal/plugin/offline/**", "!$test"]
-          allow:
-            - $gostd
-            - github.com/google/uuid$
-            - google.golang.org/protobuf/
-            - k8s.io/api/
-            - k8s.io/apiextensions-apiserver/
-            - k8s.io/apimachinery/
-            - k8s.io/utils/
-            - github.com/crosswatch-io/crosswatch/api/
-            - github.com/crosswatch-io/crosswatch/internal/dependency$
-            - github.com/crosswatch-io/crosswatch/internal/plugin/manifest$
-            - github.com/crosswatch-io/crosswatch/internal/function/openapi/document$
-            - github.com/crosswatch-io/crosswatch/internal/function/pipeline$
+            - github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/
             - github.com/crosswatch-io/crosswatch/internal/composer/render$
             - github.com/crosswatch-io/crosswatch/internal/composer/revision$
-            - github.com/crosswatch-io/crosswatch/internal/xr/xcrd$
-            - github.com/crosswatch-io/crosswatch/internal/xr$
-        operationset:
-          list-mode: strict
-          files: ["**/internal/ops/set/**", "!$test"]
-          allow:
-            - $gostd
-            - k8s.io/
-            - sigs.k8s.io/
-            - github.com/crosswatch-io/crosswatch/api/
-            - github.com/crosswatch-io/crosswatch/internal/apierror$
-            - github.com/crosswatch-io/crosswatch/internal/event$
-        preflight:
-          list-mode: strict
-          files: ["**/internal/plugin/preflight/**", "!$test"]
-          allow:
-            - $gostd
-            - k8s.io/
-            - github.com/crosswatch-io/crosswatch/api/
-            - github.com/crosswatch-io/crosswatch/internal/ops/spec$
-            - github.com/crosswatch-io/crosswatch/internal/xpkg/graph$
-            - github.com/crosswatch-io/crosswatch/internal/composer/revision$
-            - github.com/crosswatch-io/crosswatch/internal/ops/schedule$
-            - github.com/crosswatch-io/crosswatch/internal/xr/xcrd$
-            - github.com/crosswatch-io/crosswatch/internal/xr$
-        # Layer 4: I/O.
-        watch:
-          list-mode: strict
-          files: ["**/internal/engine/watch/**", "!$test"]
-          allow:
-            - $gostd
-            - github.com/go-logr/
-            - github.com/prometheus/
-            - golang.org/x/
-            - google.golang.org/
-            - k8s.io/
-            - sigs.k8s.io/
-            - github.com/crosswatch-io/crosswatch/api/
-            - github.com/crosswatch-io/crosswatch/internal/apierror$
-            - github.com/crosswatch-io/crosswatch/internal/dependency$
-            - github.com/crosswatch-io/crosswatch/internal/jsonhash$
-            - github.com/crosswatch-io/crosswatch/internal/engine/store$
-        store:
-          list-mode: strict
-          files: ["**/internal/engine/store/**", "!$test"]
-          allow:
-            - $gostd
-            - github.com/fxamacker/cbor/
-            - github.com/go-logr/
-            - github.com/klauspost/compress/s2$
-            - github.com/maypok86/otter/
-            - github.com/prometheus/
-            - golang.org/x/
-            - google.golang.org/
-            - k8s.io/
-            - sigs.k8s.io/
-            - github.com/crosswatch-io/crosswatch/api/
-            - github.com/crosswatch-io/crosswatch/internal/apierror$
-            - github.com/crosswatch-io/crosswatch/internal/xr/changefilter$
-            - github.com/crosswatch-io/crosswatch/internal/jsonhash$
-            - github.com/crosswatch-io/crosswatch/internal/xr$
-        function:
-          list-mode: strict
-          files: ["**/internal/function/**", "**/internal/function/inspect/**", "!$test"]
-          allow:
-            - $gostd
-            - github.com/go-logr/
-            - github.com/klauspost/compress/s2$
-            - github.com/maypok86/otter/
-            - github.com/prometheus/
-            - golang.org/x/
-            - google.golang.org/
-            - k8s.io/
-            - sigs.k8s.io/
-            - github.com/crosswatch-io/crosswatch/api/
-            - github.com/crosswatch-io/crosswatch/internal/apierror$
             - github.com/crosswatch-io/crosswatch/internal/dependency$
             - github.com/crosswatch-io/crosswatch/internal/function$
-            - github.com/crosswatch-io/crosswatch/internal/history$
-            - github.com/crosswatch-io/crosswatch/internal/jsonhash$
-            - github.com/crosswatch-io/crosswatch/internal/function/pipeline$
-            - github.com/crosswatch-io/crosswatch/internal/engine/store$
-            - github.com/crosswatch-io/crosswatch/internal/xr$
-        clients:
-          list-mode: strict
-          files: ["**/internal/kube/adopt/**", "**/internal/kube/apply/**", "**/internal/composer/deletion/**", "**/internal/function/openapi/**", "**/internal/kube/protection/**", "!$test"]
-          allow:
-            - $gostd
-            - github.com/go-logr/
-            - github.com/maypok86/otter/
-            - github.com/prometheus/
-            - golang.org/x/
-            - google.golang.org/
-            - k8s.io/
-            - sigs.k8s.io/
-            - github.com/crosswatch-io/crosswatch/api/
-            - github.com/crosswatch-io/crosswatch/internal/apierror$
-            - github.com/crosswatch-io/crosswatch/internal/dependency$
-            - github.com/crosswatch-io/crosswatch/internal/history$
-            - github.com/crosswatch-io/crosswatch/internal/jsonhash$
             - github.com/crosswatch-io/crosswatch/internal/function/openapi/document$
             - github.com/crosswatch-io/crosswatch/internal/function/pipeline$
-            - github.com/crosswatch-io/crosswatch/internal/xr$
-        telemetry:
-          list-mode: strict
-          files: ["**/internal/history/**", "**/internal/history/tracing/**", "!$test"]
-          allow:
-            - $gostd
-            - github.com/prometheus/
-            - go.opentelemetry.io/
-            - google.golang.org/grpc$
-            - k8s.io/apimachinery/
-            - github.com/crosswatch-io/crosswatch/api/
-            - github.com/crosswatch-io/crosswatch/internal/event$
-        xpkg:
-          list-mode: strict
-          files: ["**/internal/xpkg/**", "!$test"]
-          allow:
-            - $gostd
-            - github.com/distribution/reference$
-            - github.com/google/go-containerregistry/
-            - github.com/klauspost/compress/zstd$
-            - github.com/prometheus/
-            - github.com/sigstore/
-            - github.com/theupdateframework/go-tuf/
-            - go.yaml.in/yaml/v3$
-            - golang.org/x/
-            - google.golang.org/
-            - k8s.io/
-            - sigs.k8s.io/
-            - github.com/crosswatch-io/crosswatch/api/
-            - github.com/crosswatch-io/crosswatch/internal/xpkg$
-        pkglock:
-          list-mode: strict
-          files: ["**/internal/xpkg/lock/**", "!$test"]
-          allow:
-            - $gostd
-            - k8s.io/
-            - sigs.k8s.io/
-            - github.com/crosswatch-io/crosswatch/api/
+            - github.com/crosswatch-io/crosswatch/internal/ops/schedule$
+            - github.com/crosswatch-io/crosswatch/internal/ops/spec$
+            - github.com/crosswatch-io/crosswatch/internal/plugin/
+            - github.com/crosswatch-io/crosswatch/internal/query/client$
+            - github.com/crosswatch-io/crosswatch/internal/redact$
+            - github.com/crosswatch-io/crosswatch/internal/version$
             - github.com/crosswatch-io/crosswatch/internal/xpkg/graph$
-        # Layer 5: no Kubernetes client, gRPC or metrics.
-        logic:
-          list-mode: strict
-          files:
-            - "**/internal/function/pipeline/**"
-            - "**/internal/xpkg/graph/**"
-            - "**/internal/composer/render/**"
-            - "**/internal/composer/revision/**"
-            - "**/internal/ops/schedule/**"
-            - "**/internal/xr/xcrd/**"
-            - "!$test"
-          allow:
-            - $gostd
-            - github.com/Masterminds/semver/
-            - github.com/robfig/cron/v3$
-            - google.golang.org/protobuf/
-            - k8s.io/api/
-            - k8s.io/apiextensions-apiserver/pkg/apis/
-            - k8s.io/apimachinery/
-            - k8s.io/utils/
-            - github.com/crosswatch-io/crosswatch/api/
-            - github.com/crosswatch-io/crosswatch/internal/apierror$
-            - github.com/crosswatch-io/crosswatch/internal/dependency$
-            - github.com/crosswatch-io/crosswatch/internal/jsonhash$
-            - github.com/crosswatch-io/crosswatch/internal/function/pipeline$
             - github.com/crosswatch-io/crosswatch/internal/xr$
-        # Layer 6. A new package under internal/ belongs here until it is assigned a layer.
+            - github.com/crosswatch-io/crosswatch/internal/xr/xcrd$
+          deny:
+            - {pkg: github.com/crosswatch-io/crosswatch/, desc: the plugin links no operator code}
+            - {pkg: k8s.io/apiserver/, desc: the plugin links no API server}
+        # No Kubernetes client, gRPC or metrics.
+        pure:
+          list-mode: strict
+          files: ["**/internal/{function/pipeline,composer/render,composer/revision,xr/xcrd,xpkg/graph,ops/schedule}/**", "!$test"]
+          allow: [$gostd, github.com/Masterminds/semver/, github.com/robfig/cron/v3$, google.golang.org/protobuf/,
+            k8s.io/api/, k8s.io/apiextensions-apiserver/pkg/apis/, k8s.io/apimachinery/, k8s.io/utils/,
+            github.com/crosswatch-io/crosswatch/api/, github.com/crosswatch-io/crosswatch/internal/apierror$,
+            github.com/crosswatch-io/crosswatch/internal/dependency$, github.com/crosswatch-io/crosswatch/internal/function/pipeline$,
+            github.com/crosswatch-io/crosswatch/internal/jsonhash$, github.com/crosswatch-io/crosswatch/internal/redact$,
+            github.com/crosswatch-io/crosswatch/internal/xr$]
+        # The packages that pure ones import.
         base:
           list-mode: strict
-          files:
-            - "**/internal/**"
-            - "!**/internal/composer/**"
-            - "!**/internal/engine/**"
-            - "!**/internal/query/**"
-            - "!**/internal/xr/validation/**"
-            - "!**/internal/engine/watch/**"
-            - "!**/internal/engine/store/**"
-            - "!**/internal/engine/storepolicy/**"
-            - "!**/internal/function/**"
-            - "!**/internal/history/**"
-            - "!**/internal/history/tracing/**"
-            - "!**/internal/function/inspect/**"
-            - "!**/internal/kube/adopt/**"
-            - "!**/internal/kube/apply/**"
-            - "!**/internal/composer/deletion/**"
-            - "!**/internal/plugin/offline/**"
-            - "!**/internal/function/openapi/**"
-            - "!**/internal/query/preview/**"
-            - "!**/internal/kube/protection/**"
-            - "!**/internal/plugin/preflight/**"
-            - "!**/internal/function/pipeline/**"
-            - "!**/internal/xpkg/graph/**"
-            - "!**/internal/xpkg/lock/**"
-            - "!**/internal/xpkg/reconcile/**"
-            - "!**/internal/composer/render/**"
-            - "!**/internal/composer/revision/**"
-            - "!**/internal/ops/set/**"
-            - "!**/internal/ops/schedule/**"
-            - "!**/internal/xr/xcrd/**"
-            - "!**/internal/xpkg/**"
-            - "!$test"
-          allow:
-            - $gostd
-            - k8s.io/api/
-            - k8s.io/apiextensions-apiserver/pkg/apis/
-            - k8s.io/apimachinery/
-            - k8s.io/client-go/util/cert$
-            - k8s.io/client-go/util/jsonpath$
-            - k8s.io/client-go/util/keyutil$
-            - k8s.io/utils/
-            - github.com/crosswatch-io/crosswatch/api/
-            - github.com/crosswatch-io/crosswatch/internal/jsonhash$
-        # The tracker is plain data: no client, no goroutine, no clock, no log.
-        dependency:
+          files: ["**/internal/{apierror,jsonhash,redact,xr}/*.go", "!$test"]
+          allow: [$gostd, google.golang.org/protobuf/, k8s.io/api/, k8s.io/apimachinery/, k8s.io/utils/,
+            github.com/crosswatch-io/crosswatch/api/, github.com/crosswatch-io/crosswatch/internal/jsonhash$]
+        tracker:
           list-mode: strict
           files: ["**/internal/dependency/**", "!$test"]
-          allow:
-            - $gostd
-            - k8s.io/apimachinery/pkg/apis/meta/v1$
-            - k8s.io/apimachinery/pkg/labels$
-            - k8s.io/apimachinery/pkg/runtime/schema$
-            - k8s.io/apimachinery/pkg/types$
-            - github.com/crosswatch-io/crosswatch/api
+          allow: [$gostd, k8s.io/apimachinery/pkg/apis/meta/v1$, k8s.io/apimachinery/pkg/labels$,
+            k8s.io/apimachinery/pkg/runtime/schema$, k8s.io/apimachinery/pkg/types$, github.com/crosswatch-io/crosswatch/api/]
           deny:
-            - pkg: log
-              desc: the tracker does not log
-            - pkg: net
-              desc: the tracker has no client
-            - pkg: time
-              desc: the tracker has no clock
-        # The breaker receives the time as an argument: no client, goroutine, clock or logger.
+            - {pkg: log, desc: the tracker does not log}
+            - {pkg: net, desc: the tracker has no client}
+            - {pkg: time, desc: the tracker has no clock}
+        # The breaker receives the time as an argument.
         breaker:
           list-mode: strict
           files: ["**/internal/engine/breaker/**", "!$test"]
-          allow:
-            - $gostd
-            - k8s.io/apimachinery/pkg/runtime/schema$
-            - k8s.io/apimachinery/pkg/types$
+          allow: [$gostd, k8s.io/apimachinery/pkg/runtime/schema$, k8s.io/apimachinery/pkg/types$]
           deny:
-            - pkg: log
-              desc: a breaker does not log
-            - pkg: net
-              desc: a breaker has no client
-            - pkg: sync
-              desc: the caller synchronizes access to a breaker
+            - {pkg: log, desc: a breaker does not log}
+            - {pkg: net, desc: a breaker has no client}
+            - {pkg: sync, desc: the caller synchronizes access to a breaker}
         api:
           list-mode: strict
-          files: ["**/api/**", "!$test", "!**/api/fn/**"]
-          allow:
-            - $gostd
-            - k8s.io/api/
-            - k8s.io/apiextensions-apiserver/pkg/apis
-            - k8s.io/apimachinery
-            - sigs.k8s.io/controller-runtime/pkg/scheme
-            - github.com/crosswatch-io/crosswatch/api
-        api-fn:
-          list-mode: strict
-          files: ["**/api/fn/**", "!$test"]
-          allow:
-            - $gostd
-            - google.golang.org/
-        # The framework runs the operator through its entry point and imports no test suite.
+          files: ["**/api/**", "!$test"]
+          allow: [$gostd, google.golang.org/, k8s.io/api/, k8s.io/apiextensions-apiserver/pkg/apis/, k8s.io/apimachinery/,
+            github.com/crosswatch-io/crosswatch/api/]
+        # The framework runs the operator through its entry point, and imports no test suite.
         test-framework:
-          list-mode: strict
+          list-mode: lax
           files: ["**/test/framework/**", "!$test"]
-          allow:
-            - $gostd
-            - github.com/evanphx/json-patch/v5$
-            - github.com/go-logr/
-            - github.com/google/
-            - github.com/prometheus/
-            - go.opentelemetry.io/
-            - golang.org/x/
-            - google.golang.org/
-            - k8s.io/
-            - sigs.k8s.io/
-            - github.com/crosswatch-io/crosswatch/api/
-            - github.com/crosswatch-io/crosswatch/cmd/crosswatch/app$
-            - github.com/crosswatch-io/crosswatch/internal/xr$
-            - github.com/crosswatch-io/crosswatch/test/framework
+          allow: [github.com/crosswatch-io/crosswatch/api/, github.com/crosswatch-io/crosswatch/cmd/crosswatch/app$,
+            github.com/crosswatch-io/crosswatch/internal/engine, github.com/crosswatch-io/crosswatch/internal/xr$,
+            github.com/crosswatch-io/crosswatch/test/framework]
+          deny: [{pkg: github.com/crosswatch-io/crosswatch/, desc: use the operator through package app}]
 
   exclusions:
     generated: strict
