@@ -11,7 +11,6 @@ import (
 	"net/http"
 	"path"
 	"slices"
-	"strconv"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -23,59 +22,14 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/util/wait"
-	auditv1 "k8s.io/apiserver/pkg/apis/audit/v1"
 	"k8s.io/client-go/rest"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
-	watchv1alpha1 "github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/cmd/crosswatch/app"
 	"github.com/crosswatch-io/crosswatch/test/framework"
-	"github.com/crosswatch-io/crosswatch/test/framework/functions"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
 )
-
-// cost lists the operator's API requests and counts its function calls.
-type cost struct {
-	requests []string // as "verb resource/subresource"
-	calls    int
-}
-
-// measureCost returns the requests and calls that do causes. It excludes reads unless the default
-// store mode is Full.
-func (env *testEnv) measureCost(server *functions.Server, do func()) cost {
-	env.T.Helper()
-	server.Reset()
-	requests := env.requestsDuring(func() {
-		do()
-		env.WaitStable(server.TotalCalls)
-	})
-	return cost{requests, server.TotalCalls()}
-}
-
-// requestsDuring returns the API requests that do causes. Unlike measureCost, it works while an XR
-// is polled, when function calls never stop.
-func (env *testEnv) requestsDuring(do func()) []string {
-	env.T.Helper()
-	log, err := env.Cluster.AuditLog.FromNow()
-	env.Must(err)
-	do()
-	count := func() []string {
-		entries, err := log.Entries(func(entry *auditv1.Event) bool {
-			isRead := entry.Verb == "watch" || framework.DefaultStoreMode() != watchv1alpha1.StoreFull && (entry.Verb == "get" || entry.Verb == "list")
-			return framework.IsOperatorRequest(entry) && entry.ObjectRef != nil && !isRead && entry.ObjectRef.Namespace == env.Namespace
-		}, env.Namespace)
-		env.Must(err)
-		requests := make([]string, 0, len(entries))
-		for _, entry := range entries {
-			requests = append(requests, strings.TrimSuffix(fmt.Sprintf("%s %s/%s", entry.Verb, entry.ObjectRef.Resource, entry.ObjectRef.Subresource), "/"))
-		}
-		return requests
-	}
-	// Events are sent asynchronously.
-	env.WaitStable(func() int { return len(count()) })
-	return count()
-}
 
 // lifecycleStep is an action with its expected API requests, including Events, and function calls.
 type lifecycleStep struct {
@@ -116,7 +70,7 @@ func holdStatusUntilGadgetIsCached(t *testing.T) framework.OperatorOption {
 }
 
 func TestXRLifecycleRequestAndCallCounts(t *testing.T) {
-	env, kind, server := newEnvWithFunction(t, "follower", follower, holdStatusUntilGadgetIsCached(t))
+	env, kind, server := newEnvWithFunction(t, "follower", follower, framework.ExactCounts, holdStatusUntilGadgetIsCached(t))
 	settings := env.ConfigMap("settings", nil, map[string]string{"value": "a"})
 	env.Create(settings)
 	warm := env.CreateXR(kind, "warm", map[string]any{"shows": true})
@@ -153,7 +107,7 @@ func TestXRLifecycleRequestAndCallCounts(t *testing.T) {
 		{
 			name: "polls without changes", action: func() {
 				before := reconcileTotal()
-				env.setAnnotation(xr, "crossplane.io/poll-interval", "1s")
+				env.MergePatch(xr, `{"metadata":{"annotations":{"crossplane.io/poll-interval":"1s"}}}`)
 				env.Eventually("three more reconciles", func() (bool, string) { n := reconcileTotal() - before; return n > 3, fmt.Sprint(n) })
 				framework.Update(env.Env, xr, func(x *unstructured.Unstructured) {
 					unstructured.RemoveNestedField(x.Object, "metadata", "annotations", "crossplane.io/poll-interval")
@@ -175,19 +129,22 @@ func TestXRLifecycleRequestAndCallCounts(t *testing.T) {
 		{
 			name: "operator restart", action: func() {
 				env.Operators[0].Stop()
-				env.StartOperator()
+				env.StartOperator(framework.ExactCounts)
 			},
 			calls: 2,
 		},
 		{name: "XR deleted", action: func() { env.Delete(xr) }, requests: []string{"patch samples"}},
 	} {
-		got := env.measureCost(server, func() {
-			s.action()
-			env.Eventually("the function calls", func() (bool, string) { n := server.TotalCalls(); return n >= s.calls, strconv.Itoa(n) })
+		requests := env.RecordRequests()
+		server.Reset()
+		s.action()
+		env.Eventually("the calls and requests of step "+s.name, func() (bool, string) {
+			calls, got := server.TotalCalls(), requests()
+			return calls >= s.calls && len(got) >= len(s.requests), fmt.Sprint(calls, got)
 		})
-		slices.Sort(got.requests)
-		if diff := cmp.Diff(s.requests, got.requests, cmpopts.EquateEmpty()); diff != "" || got.calls != s.calls && !s.polls {
-			t.Errorf("%s: %d calls, want %d, and requests (-want +got):\n%s", s.name, got.calls, s.calls, diff)
+		calls := env.SettledCalls(server)
+		if diff := cmp.Diff(s.requests, requests(), cmpopts.EquateEmpty()); diff != "" || calls != s.calls && !s.polls {
+			t.Errorf("%s: %d calls, want %d, and requests (-want +got):\n%s", s.name, calls, s.calls, diff)
 		}
 	}
 }
@@ -239,7 +196,7 @@ func TestE4NormalizedObjectsAreAppliedOnce(t *testing.T) {
 			respond.Desire(rsp, name, object, fnv1.Ready_READY_TRUE)
 		}
 		return rsp, nil
-	})
+	}, framework.ExactCounts)
 	reconciles := func() {
 		reconcileTotal := func() float64 {
 			return framework.Metric(env.T, "crosswatch_reconciles_total", map[string]string{"result": "synced"})
@@ -252,19 +209,24 @@ func TestE4NormalizedObjectsAreAppliedOnce(t *testing.T) {
 	xr.SetAnnotations(map[string]string{"crossplane.io/poll-interval": "1s"})
 	env.Create(xr)
 	env.WaitReady(xr)
-	env.requestsDuring(reconciles) // discard the requests of the creation
-	if got := env.requestsDuring(reconciles); len(got) > 0 {
+	reconciles() // Skip the requests of the creation.
+	if got := env.RequestsDuring(reconciles); len(got) > 0 {
 		t.Errorf("no-op reconciles made requests: %v", got)
 	}
-	again := env.requestsDuring(func() {
+	again := env.RequestsDuring(func() {
 		env.Operators[0].Stop()
-		env.StartOperator()
+		env.StartOperator(framework.ExactCounts)
 		reconciles()
 	})
 	if most := len(normalizedObjects()); len(again) > most {
 		t.Errorf("after a restart, there are %d requests, want one for each of %d objects at most: %v", len(again), most, again)
 	}
-	if got := env.requestsDuring(reconciles); len(got) > 0 {
+	if got := env.RequestsDuring(reconciles); len(got) > 0 {
 		t.Errorf("after that, no-op reconciles made requests: %v", got)
 	}
+}
+
+// countWrites counts the write requests among those that RecordRequests has listed.
+func countWrites(requests []string) int {
+	return len(slices.DeleteFunc(requests, func(r string) bool { return strings.HasPrefix(r, "get ") || strings.HasPrefix(r, "list ") }))
 }

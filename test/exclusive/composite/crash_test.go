@@ -117,7 +117,7 @@ func newCrashTest(t *testing.T) func(at int, afterWrite bool) {
 	iteration := 0
 	return func(at int, afterWrite bool) {
 		c := &crash{namespace: env.Namespace, afterWrite: afterWrite, writesLeft: at, crashed: make(chan struct{})}
-		killed := env.StartOperator(c.install)
+		killed := env.StartOperator(framework.ExactCounts, c.install)
 		iteration++
 		xr := env.Object(kind, fmt.Sprintf("xr-%d", iteration))
 		xr.Object["spec"] = map[string]any{}

@@ -25,7 +25,7 @@ import (
 func TestWatchPolicyAllowsSecretsAcrossNamespaces(t *testing.T) {
 	env, other := newEnv(t), newEnv(t)
 	env.GrantSecretRead()
-	env.StartOperator()
+	env.StartOperator(framework.ExactCounts)
 	env.ServeFunction("login", framework.LoginFunction)
 	kind := env.SharedKind(framework.Sample)
 	env.CreateComposition(kind, framework.Step("login", nil))

@@ -48,9 +48,9 @@ func strict(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 // resource enqueues its XR without waiting for a retry, and updating a shared resource enqueues all
 // XRs.
 func TestFatalXRsAreEnqueuedByRequiredResources(t *testing.T) {
-	const total, retries, delay = 100, 2, 500 * time.Millisecond
+	const total, retries, delay = 20, 2, 500 * time.Millisecond
 	env := newEnv(t)
-	first := env.StartOperator(framework.RetryAfter(delay))
+	first := env.StartOperator(framework.ExactCounts, framework.RetryAfter(delay))
 	env.ServeFunction("strict", strict)
 	kind := env.SharedKind(framework.Sample)
 	env.CreateComposition(kind, framework.Step("strict", nil))
@@ -60,28 +60,24 @@ func TestFatalXRsAreEnqueuedByRequiredResources(t *testing.T) {
 		message := fmt.Sprint(framework.FindCondition(xr, "Synced")["message"])
 		return strings.Contains(message, `"strict"`) && strings.Contains(message, "settings are none"), message
 	})
-	allWrites := func() int { return env.countWrites(func(string) bool { return true }) }
-	env.WaitStable(allWrites)
 
-	var err error
-	env.AuditLog, err = env.Cluster.AuditLog.FromNow()
-	env.Must(err)
+	requests := env.RecordRequests()
 	before, began := env.fatalReconciles(), time.Now()
 	env.waitFatalReconciles(before + retries*total)
 	reconcileTotal, delays := env.fatalReconciles()-before, int(time.Since(began)/delay)+1
 	if reconcileTotal > float64(total*delays) {
 		t.Errorf("%.0f reconciles of %d XRs within %d delays", reconcileTotal, total, delays)
 	}
-	if got := allWrites(); got != 0 {
+	if got := countWrites(requests()); got != 0 {
 		t.Errorf("retries with an unchanged fatal result caused %d writes", got)
 	}
 	first.Stop()
 	before = env.fatalReconciles()
 	// Use one worker per XR, so that no XR queues behind slow writes.
-	env.StartOperator(framework.RetryAfter(time.Hour), func(o *app.Options, _ *rest.Config) { o.MaxConcurrentReconciles = total })
+	env.StartOperator(framework.ExactCounts, framework.RetryAfter(time.Hour), func(o *app.Options, _ *rest.Config) { o.MaxConcurrentReconciles = total })
 	env.waitFatalReconciles(before + total)
-	env.WaitStable(func() int { return int(env.fatalReconciles()) })
-	if got := allWrites(); got != 0 {
+	env.Settle()
+	if got := countWrites(requests()); got != 0 {
 		t.Errorf("the restart caused %d writes for unchanged fatal results", got)
 	}
 

@@ -154,7 +154,7 @@ func (env *testEnv) openCircuits(kind string) float64 {
 func TestF1UpdateLoopIsThrottledAndReported(t *testing.T) {
 	s := breaker.DefaultSettings()
 	s.Budget, s.Refill, s.MaxDelay, s.Recovery = 30, time.Second, 2*time.Second, 10*time.Second
-	env, kind, _ := newEnvWithFunction(t, "writer", writer, withBreaker(s))
+	env, kind, _ := newEnvWithFunction(t, "writer", writer, framework.ExactCounts, withBreaker(s))
 	env.Create(env.ConfigMap("settings", nil, map[string]string{"value": "one"}))
 	other := env.CreateXR(kind, "other", map[string]any{"settings": "settings"})
 	xr := env.CreateXR(kind, "xr", map[string]any{"value": "ours"})
@@ -204,7 +204,7 @@ func TestF1UpdateLoopIsThrottledAndReported(t *testing.T) {
 // reconciled without a further event.
 func TestF1ThrottledXRReconcilesLastChange(t *testing.T) {
 	const refill = 2 * time.Second
-	env, kind, _ := newEnvWithFunction(t, "writer", writer, withBreaker(breaker.Settings{
+	env, kind, _ := newEnvWithFunction(t, "writer", writer, framework.ExactCounts, withBreaker(breaker.Settings{
 		Budget: 10, Refill: refill, MaxDelay: time.Minute, Recovery: time.Hour,
 	}))
 	env.setValue("settings", "none")
@@ -256,7 +256,7 @@ func TestF2ManyResourcesBecomingReadyDoNotThrottle(t *testing.T) {
 		}
 		respond.Status(rsp, map[string]any{"value": strconv.Itoa(ready)})
 		return rsp, nil
-	}, withBreaker(breaker.Settings{Budget: 3, PerDependency: 1, Refill: time.Hour, MaxDelay: time.Hour, Recovery: 2 * time.Hour}))
+	}, framework.ExactCounts, withBreaker(breaker.Settings{Budget: 3, PerDependency: 1, Refill: time.Hour, MaxDelay: time.Hour, Recovery: 2 * time.Hour}))
 	opened := env.circuitOpenings()
 	xr := env.CreateXR(kind, "xr", nil)
 	env.WaitCondition(xr, "Synced", "True", "ReconcileSuccess")
@@ -283,19 +283,19 @@ func TestF2ChangesWithoutWritesDoNotThrottle(t *testing.T) {
 		respond.Ready(rsp, fnv1.Ready_READY_TRUE)
 		respond.Require(rsp, "settings", framework.ConfigMapSelector(functions.XR(req).Namespace, "settings"))
 		return rsp, nil
-	}, withBreaker(breaker.Settings{Budget: 3, Refill: time.Hour, MaxDelay: time.Hour, Recovery: 2 * time.Hour}))
+	}, framework.ExactCounts, withBreaker(breaker.Settings{Budget: 3, Refill: time.Hour, MaxDelay: time.Hour, Recovery: 2 * time.Hour}))
 	opened := env.circuitOpenings()
 	env.setValue("settings", "none")
 	xr := env.CreateXR(kind, "xr", nil)
 	env.WaitReady(xr)
-	env.WaitStable(server.TotalCalls)
+	env.Settle()
 	server.Reset()
 	// Wait for each call, because changes that share a reconcile do not exercise the breaker.
 	for i := range 50 {
 		env.setValue("settings", strconv.Itoa(i))
 		env.Eventually("a call for each change", func() (bool, string) { n := server.TotalCalls(); return n > i, strconv.Itoa(n) })
 	}
-	env.WaitStable(server.TotalCalls)
+	env.Settle()
 	if n := env.circuitOpenings() - opened; n != 0 {
 		t.Errorf("the circuit opened %v times", n)
 	}
@@ -306,7 +306,7 @@ func TestF2ChangesWithoutWritesDoNotThrottle(t *testing.T) {
 
 // Spec changes and deletion bypass throttling, and a recreated XR starts with a closed circuit.
 func TestF3RecreatedXRIsNotThrottled(t *testing.T) {
-	env, kind, _ := newEnvWithFunction(t, "writer", writer, withBreaker(breaker.Settings{
+	env, kind, _ := newEnvWithFunction(t, "writer", writer, framework.ExactCounts, withBreaker(breaker.Settings{
 		Budget: 10, Refill: time.Second, MaxDelay: time.Hour, Recovery: 2 * time.Hour,
 	}))
 	written := env.ConfigMap("xr-written", nil, nil)
@@ -344,7 +344,7 @@ func TestF3RecreatedXRIsNotThrottled(t *testing.T) {
 
 // New revisions neither consume the write budget nor enqueue the XRs of other Compositions.
 func TestS3NewRevisionsDoNotThrottle(t *testing.T) {
-	env, kind, server := newEnvWithFunction(t, "writer", writer, withBreaker(breaker.Settings{
+	env, kind, server := newEnvWithFunction(t, "writer", writer, framework.ExactCounts, withBreaker(breaker.Settings{
 		Budget: 3, Refill: time.Hour, MaxDelay: time.Hour, Recovery: 2 * time.Hour,
 	}))
 	server.Handle(func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
@@ -361,7 +361,7 @@ func TestS3NewRevisionsDoNotThrottle(t *testing.T) {
 	xr := env.CreateXR(kind, "xr", map[string]any{"crossplane": map[string]any{"compositionRef": map[string]any{"name": followed.Name}}})
 	other := env.CreateXR(kind, "other", map[string]any{"crossplane": map[string]any{"compositionRef": map[string]any{"name": "sample-" + env.Namespace}}})
 	env.WaitReady(xr, other)
-	env.WaitStable(server.TotalCalls)
+	env.Settle()
 	server.Reset()
 	ran := framework.Metric(env.T, "crosswatch_events_enqueued_total", nil)
 	for i := range 10 {
@@ -371,7 +371,7 @@ func TestS3NewRevisionsDoNotThrottle(t *testing.T) {
 		})
 		env.Eventually("the new revision's effect", env.HasField(xr, next, "status", "value"))
 	}
-	env.WaitStable(server.TotalCalls)
+	env.Settle()
 	t.Logf("10 revisions enqueued XRs %v times", framework.Metric(env.T, "crosswatch_events_enqueued_total", nil)-ran)
 	if calls := server.Calls(client.ObjectKeyFromObject(other)); calls != 0 {
 		t.Errorf("the function was called %d times for the XR of another Composition", calls)

@@ -11,9 +11,11 @@ import (
 	"time"
 
 	"k8s.io/client-go/rest"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/crosswatch-io/crosswatch/cmd/crosswatch/app"
 	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
 )
 
 func TestW9EveryXRIsReconciledInEverySyncInterval(t *testing.T) {
@@ -29,4 +31,21 @@ func TestW9EveryXRIsReconciledInEverySyncInterval(t *testing.T) {
 		healthy, failing := env.reconcileCount("synced")-synced, env.reconcileCount("fatal")-fatal
 		return min(healthy, failing) >= intervals, fmt.Sprintf("reconciles: healthy %v, failing %v", healthy, failing)
 	})
+}
+
+// A reconcile that stops waiting for a watch is repeated when the watch has synced, without a retry.
+func TestSlowWatchEnqueuesXRWhenSynced(t *testing.T) {
+	env, kind, server := newEnvWithFunction(t, "reader", framework.ReaderFunction, framework.ExactCounts, framework.RetryAfter(time.Hour),
+		func(o *app.Options, _ *rest.Config) { o.WatchSyncTimeout = time.Nanosecond })
+	env.setValue("settings", "present")
+	xr := env.CreateXR(kind, "xr", map[string]any{"settings": "settings"})
+	env.WaitReady(xr)
+	env.Eventually("the required value", env.HasField(xr, "present", "status", "value"))
+	for i, req := range server.Requests(client.ObjectKeyFromObject(xr)) {
+		found, requested := respond.Required(req, "settings")
+		t.Logf("request %d has an entry: %t", i, requested)
+		if requested && len(found) == 0 {
+			t.Errorf("request %d reports an existing resource as missing", i)
+		}
+	}
 }

@@ -22,7 +22,7 @@ import (
 )
 
 func TestXRsShareAnEncodedSelection(t *testing.T) {
-	env, kind, _ := newEnvWithFunction(t, "reader", framework.ReaderFunction)
+	env, kind, _ := newEnvWithFunction(t, "reader", framework.ReaderFunction, framework.ExactCounts)
 	var last *corev1.ConfigMap
 	var values []string
 	var xrs []*unstructured.Unstructured
@@ -37,9 +37,8 @@ func TestXRsShareAnEncodedSelection(t *testing.T) {
 			env.Eventually("the selected values", env.HasField(xr, want, "status", "colored"))
 		}
 		env.WaitReady(xrs...)
-		return env.WaitStable(func() int {
-			return int(framework.Metric(t, "crosswatch_selection_cache_lookups_total", map[string]string{"result": "miss"}))
-		})
+		env.Settle()
+		return int(framework.Metric(t, "crosswatch_selection_cache_lookups_total", map[string]string{"result": "miss"}))
 	}
 	before := missesAfter(strings.Join(values, ","))
 	framework.Update(env.Env, last, func(c *corev1.ConfigMap) { c.Data["value"] = "xy" })
@@ -55,7 +54,7 @@ func TestComposedResourcesAreAppliedConcurrently(t *testing.T) {
 	var started atomic.Int64
 	allStarted := make(chan struct{})
 	env.ServeFunction("scripted", scripted.Handle)
-	env.StartOperator(func(_ *app.Options, cfg *rest.Config) {
+	env.StartOperator(framework.ExactCounts, func(_ *app.Options, cfg *rest.Config) {
 		cfg.Wrap(func(next http.RoundTripper) http.RoundTripper {
 			return framework.RoundTripperFunc(func(r *http.Request) (*http.Response, error) {
 				if r.Method == http.MethodPatch && strings.Contains(r.URL.Path, env.Namespace+"/configmaps/") {

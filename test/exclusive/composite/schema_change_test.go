@@ -164,11 +164,11 @@ func TestW8SchemaChangeOfXRKind(t *testing.T) {
 	for name, delay := range map[string]*crdEventDelay{"TimelyEvent": nil, "LateEvent": {}} {
 		t.Run(name, func(t *testing.T) {
 			env := newEnv(t)
-			if delay == nil {
-				env.StartOperator()
-			} else {
-				env.StartOperator(delay.install)
+			options := []framework.OperatorOption{framework.NoGracePeriod, framework.ExactCounts}
+			if delay != nil {
+				options = append(options, delay.install)
 			}
+			env.StartOperator(options...)
 			env.ServeFunction("db", func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 				return dbIfSet(req, respond.Observed(req)), nil
 			})
@@ -193,7 +193,7 @@ func TestW8SchemaChangeOfDependency(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			env, delay := newEnv(t), &crdEventDelay{}
 			sources, setSchema := env.evolvingCRD(tc.mode)
-			env.StartOperator(delay.install)
+			env.StartOperator(framework.NoGracePeriod, framework.ExactCounts, delay.install)
 			env.ServeFunction("db", func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 				source, _ := respond.ObservedComposed(req, "source")
 				if found, _ := respond.Required(req, "source"); len(found) > 0 {
@@ -225,7 +225,7 @@ func TestW8SchemaChangeOfDependency(t *testing.T) {
 func TestW8DesiredFieldIsAppliedOnceTheSchemaHasIt(t *testing.T) {
 	env := newEnv(t)
 	sources, setSourceSchema := env.evolvingCRD(watchv1alpha1.StoreFull)
-	env.StartOperator(framework.RetryAfter(time.Hour))
+	env.StartOperator(framework.ExactCounts, framework.RetryAfter(time.Hour))
 	env.ServeFunction("early", func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 		rsp := respond.To(req)
 		respond.TTL(rsp, time.Hour)
@@ -252,8 +252,8 @@ func TestW8PrunedFieldIsAppliedOnceTheSchemaHasIt(t *testing.T) {
 	env := newEnv(t)
 	sources, setSchema := env.evolvingCRD(watchv1alpha1.StoreFull)
 	setSchema(`"options":{"type":"object"}`)
-	env.StartOperator()
-	server := env.ServeFunction("pruned", func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
+	env.StartOperator(framework.ExactCounts)
+	env.ServeFunction("pruned", func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 		rsp := respond.To(req)
 		respond.TTL(rsp, time.Hour)
 		source := env.Object(sources, "source").Object
@@ -264,7 +264,7 @@ func TestW8PrunedFieldIsAppliedOnceTheSchemaHasIt(t *testing.T) {
 	kind := env.SharedKind(framework.Sample)
 	env.CreateComposition(kind, framework.Step("pruned", nil))
 	env.WaitReady(env.CreateXR(kind, "xr", nil))
-	env.WaitStable(server.TotalCalls)
+	env.Settle()
 	source := env.Object(sources, "source")
 	env.Eventually("the field to be pruned", env.HasField(source, map[string]any{}, "spec", "options"))
 

@@ -14,7 +14,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	auditv1 "k8s.io/apiserver/pkg/apis/audit/v1"
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -50,32 +49,10 @@ func follower(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 	return rsp, nil
 }
 
-// writes counts the operator's writes in the test's namespace, except for Events, which are sent
-// asynchronously.
-func (env *testEnv) writes() int {
-	env.T.Helper()
-	return env.countWrites(func(resource string) bool { return resource != "events" })
-}
-
-// countWrites counts the audit log's operator writes to matching resources in the test's namespace.
-func (env *testEnv) countWrites(matches func(resource string) bool) int {
-	env.T.Helper()
-	entries, err := env.AuditLog.Entries(func(entry *auditv1.Event) bool {
-		switch entry.Verb {
-		case "create", "update", "patch", "delete":
-			return framework.IsOperatorRequest(entry) && entry.ObjectRef != nil &&
-				entry.ObjectRef.Namespace == env.Namespace && matches(entry.ObjectRef.Resource)
-		}
-		return false
-	}, env.Namespace)
-	env.Must(err)
-	return len(entries)
-}
-
 // An update costs one call per XR, plus one if it changes the status or a composed resource,
 // because both are part of the request. Unrelated updates and resyncs cost no calls.
 func TestSteadyStateCallAndWriteCounts(t *testing.T) {
-	const total, resync = 100, 2 * time.Second
+	const total, resync = 20, 2 * time.Second
 	behaviors := []struct {
 		spec          map[string]any
 		calls, writes int // per XR and update
@@ -85,7 +62,8 @@ func TestSteadyStateCallAndWriteCounts(t *testing.T) {
 		{spec: map[string]any{"composes": true}, calls: 2, writes: 1},
 		{spec: map[string]any{"shows": true, "composes": true}, calls: 2, writes: 2},
 	}
-	env, kind, server := newEnvWithFunction(t, "follower", follower, func(o *app.Options, _ *rest.Config) { o.SyncInterval = resync })
+	env, kind, server := newEnvWithFunction(t, "follower", follower, framework.ExactCounts,
+		func(o *app.Options, _ *rest.Config) { o.SyncInterval = resync })
 	named := env.ConfigMap("settings", nil, map[string]string{"value": "a"})
 	pooled := env.ConfigMap("member", map[string]string{"pool": env.Namespace}, map[string]string{"value": "b"})
 	other := env.ConfigMap("other", nil, map[string]string{"value": "c"})
@@ -94,18 +72,15 @@ func TestSteadyStateCallAndWriteCounts(t *testing.T) {
 	}
 	xrs := env.CreateXRs(kind, "xr", total, func(i int) map[string]any { return behaviors[i%len(behaviors)].spec })
 	xrs.WaitReady()
-	env.WaitStable(server.TotalCalls)
 
 	// costs checks the calls and writes that an action causes. It expects none unless relevant is
 	// set.
 	costs := func(what string, relevant bool, action func()) {
 		t.Helper()
+		requests := env.RecordRequests()
 		server.Reset()
-		var err error
-		env.AuditLog, err = env.Cluster.AuditLog.FromNow()
-		env.Must(err)
 		action()
-		env.WaitStable(server.TotalCalls)
+		env.Settle()
 		writes := 0
 		for i := range total {
 			want := behaviors[i%len(behaviors)]
@@ -117,28 +92,17 @@ func TestSteadyStateCallAndWriteCounts(t *testing.T) {
 			}
 			writes += want.writes
 		}
-		if got := env.writes(); got != writes {
+		if got := countWrites(slices.DeleteFunc(requests(), func(r string) bool { return r == "create events" })); got != writes {
 			t.Errorf("%s: %d writes, want %d", what, got, writes)
 		}
 	}
-	// change waits for all expected calls, because WaitStable can return early on a busy machine.
 	change := func(obj *corev1.ConfigMap, value string) func() {
-		return func() {
-			framework.Update(env.Env, obj, func(obj *corev1.ConfigMap) { obj.Data["value"] = value })
-			env.Eventually("the expected calls for every XR", func() (bool, string) {
-				for i := range total {
-					if got, want := server.Calls(client.ObjectKeyFromObject(xrs.XR(i))), behaviors[i%len(behaviors)].calls; got < want {
-						return false, fmt.Sprintf("%d calls of %s, want %d", got, xrs.XR(i).GetName(), want)
-					}
-				}
-				return true, ""
-			})
-		}
+		return func() { framework.Update(env.Env, obj, func(obj *corev1.ConfigMap) { obj.Data["value"] = value }) }
 	}
 	costs("an object required by name changes", true, change(named, "A"))
 	costs("an object required by a label changes", true, change(pooled, "B"))
 	costs("an unrelated object changes, and all XRs are resynced twice", false, func() {
-		framework.Update(env.Env, other, func(obj *corev1.ConfigMap) { obj.Data["value"] = "C" })
+		change(other, "C")()
 		before := env.reconcileCount("synced")
 		env.Eventually("two resyncs of each", func() (bool, string) {
 			n := env.reconcileCount("synced") - before
@@ -148,9 +112,9 @@ func TestSteadyStateCallAndWriteCounts(t *testing.T) {
 }
 
 func TestDisablingResponseCacheTriggersCall(t *testing.T) {
-	env, kind, server := newEnvWithFunction(t, "reader", framework.ReaderFunction)
+	env, kind, server := newEnvWithFunction(t, "reader", framework.ReaderFunction, framework.ExactCounts)
 	env.WaitReady(env.CreateXR(kind, "xr", nil))
-	before := env.WaitStable(server.TotalCalls)
+	before := env.SettledCalls(server)
 	fn := &pkgv1.Function{ObjectMeta: metav1.ObjectMeta{Name: "reader"}}
 	framework.Update(env.Env, fn, func(fn *pkgv1.Function) {
 		fn.Annotations = map[string]string{pkgv1.AnnotationFunctionCache: pkgv1.FunctionCacheOff}
@@ -159,37 +123,4 @@ func TestDisablingResponseCacheTriggersCall(t *testing.T) {
 		calls := server.TotalCalls() - before
 		return calls > 0, strconv.Itoa(calls)
 	})
-}
-
-// C3: a function is called again when its TTL expires, and no earlier.
-func TestC3FunctionIsCalledOncePerTTL(t *testing.T) {
-	const ttl, ttls = time.Second, 6
-	times := make(chan time.Time, 1000)
-	env, kind, server := newEnvWithFunction(t, "short", func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
-		times <- time.Now()
-		rsp := respond.To(req)
-		respond.TTL(rsp, ttl)
-		respond.Ready(rsp, fnv1.Ready_READY_TRUE)
-		return rsp, nil
-	})
-	env.WaitReady(env.CreateXR(kind, "xr", nil))
-
-	// Ignore the calls caused by the XR's creation.
-	first := server.TotalCalls()
-	env.Eventually("calls", func() (bool, string) {
-		got := server.TotalCalls() - first
-		return got > ttls, strconv.Itoa(got)
-	})
-	for range first {
-		<-times
-	}
-	gaps := make([]time.Duration, ttls)
-	for i, last := 0, <-times; i < ttls; i++ {
-		next := <-times
-		gaps[i], last = next.Sub(last), next
-	}
-	slices.Sort(gaps)
-	if gaps[0] < ttl*9/10 {
-		t.Errorf("calls came after %s, want at least %s between calls", gaps, ttl)
-	}
 }

@@ -64,7 +64,7 @@ func (f *inFlight) highest() int {
 	return f.peak
 }
 
-// newStorm creates the XRs and waits until function calls stop.
+// newStorm creates the XRs and waits until the operator has settled.
 func newStorm(t *testing.T, dependents, unrelated, samples int) *storm {
 	t.Helper()
 	s := &storm{
@@ -72,7 +72,7 @@ func newStorm(t *testing.T, dependents, unrelated, samples int) *storm {
 		inFlight: inFlight{calls: map[types.NamespacedName]int{}},
 	}
 	s.latency = newLatencyRecorder(s.testEnv)
-	s.StartOperator()
+	s.StartOperator(framework.ExactCounts)
 	s.functions = s.ServeFunction("show", func(req *fnv1.RunFunctionRequest) (rsp *fnv1.RunFunctionResponse, err error) {
 		s.inFlight.call(functions.XR(req), func() { rsp = show(req) })
 		return rsp, nil
@@ -101,7 +101,7 @@ func newStorm(t *testing.T, dependents, unrelated, samples int) *storm {
 		c.WaitReady()
 		s.latency.watch(c.Kind)
 	}
-	s.WaitStable(s.functions.TotalCalls)
+	s.Settle()
 	return s
 }
 

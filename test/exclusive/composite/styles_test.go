@@ -57,7 +57,10 @@ func TestExampleCompositionsProduceSameResources(t *testing.T) {
 		return err == nil, out
 	})
 
-	env.kubectl("annotate", "xrd/websites.example.org", "crosswatch.io/cascade-deletion=true") // for the cleanup
+	// A cascading deletion of the XRD would wait for the garbage collector to discover the kind.
+	t.Cleanup(func() {
+		_, _ = env.Cluster.Plane.Kubectl(framework.CleanupContext(t), "delete", "websites", "--all", "--namespace", env.Namespace, "--timeout=2m")
+	})
 	env.kubectl("apply", "--namespace", env.Namespace, "-f", filepath.Join(dir, "websites.yaml"))
 	var first map[string]any
 	for _, style := range styles {

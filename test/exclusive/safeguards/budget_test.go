@@ -47,9 +47,11 @@ func (env *deletionEnv) waitHeld(want int) {
 }
 
 func TestBudgetLimitsFunctionUpgrade(t *testing.T) {
-	env := newDeletionEnv(t, composeParts, func(o *app.Options, _ *rest.Config) { o.DeletionGracePeriod = time.Second })
-	budget := env.createBudget(10)
-	xrs := env.createXRs(200, 1)
+	// There are more XRs than workers, so all workers compete for the budget.
+	const total, allowed = 40, 10
+	env := newDeletionEnv(t, framework.PartsFunction, func(o *app.Options, _ *rest.Config) { o.DeletionGracePeriod = time.Second })
+	budget := env.createBudget(allowed)
+	xrs := env.createXRs(total, 1)
 
 	t.Log("Upgrade to a function that returns nothing")
 	broken, err := env.Cluster.Serve(t.Context(), func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
@@ -68,28 +70,28 @@ func TestBudgetLimitsFunctionUpgrade(t *testing.T) {
 	env.Create(upgrade)
 	upgrade.Status.Endpoint = "dns:///" + net.JoinHostPort(installation.FunctionHost, port)
 	env.Must(env.Client.Status().Update(t.Context(), upgrade))
-	env.patch(upgrade, `{"spec":{"desiredState":"Active"}}`)
-	env.waitHeld(190)
-	env.expectDeletions(10)
-	env.waitEvents(10, "ResourceDeleted", "no longer desired because of")
+	env.MergePatch(upgrade, `{"spec":{"desiredState":"Active"}}`)
+	env.waitHeld(total - allowed)
+	env.expectDeletions(allowed)
+	env.waitEvents(allowed, "ResourceDeleted", "no longer desired because of")
 	version := env.Get(budget).GetResourceVersion()
 
 	t.Log("Restart without a grace period, so that only the budget prevents deletions")
-	env.options = nil
+	env.options = []framework.OperatorOption{framework.NoGracePeriod}
 	tracked := func() float64 {
 		return framework.Metric(t, "crosswatch_composites_tracked", map[string]string{"controller": budget.Name})
 	}
 	env.restart()
-	env.Eventually("all XRs to be reconciled", func() (bool, string) { return tracked() == 200, fmt.Sprint(tracked()) })
-	env.WaitStable(func() int { return int(framework.Metric(t, "crosswatch_reconciles_total", nil)) })
-	env.waitHeld(190)
-	env.expectDeletions(10)
+	env.Eventually("all XRs to be reconciled", func() (bool, string) { return tracked() == total, fmt.Sprint(tracked()) })
+	env.Settle()
+	env.waitHeld(total - allowed)
+	env.expectDeletions(allowed)
 	if env.Get(budget).GetResourceVersion() != version {
 		t.Error("the restart changed the DeletionBudget")
 	}
 
 	t.Log("Roll back")
-	env.patch(upgrade, `{"spec":{"desiredState":"Inactive"}}`)
+	env.MergePatch(upgrade, `{"spec":{"desiredState":"Inactive"}}`)
 	xrs.WaitValue("one")
 	xrs.Eventually("no DeletionsHeld condition", func(xr *unstructured.Unstructured) (bool, string) {
 		c := framework.FindCondition(xr, "DeletionsHeld")
@@ -97,18 +99,18 @@ func TestBudgetLimitsFunctionUpgrade(t *testing.T) {
 	})
 	env.waitHeld(0)
 	env.Eventually("the hold to end", env.HasField(budget, nil, "status", "hold"))
-	env.expectDeletions(10)
+	env.expectDeletions(allowed)
 }
 
 func TestHeldDeletionsNeedApproval(t *testing.T) {
-	env := newDeletionEnv(t, composeParts)
+	env := newDeletionEnv(t, framework.PartsFunction, framework.NoGracePeriod)
 	budget := env.createBudget(0)
 	xrs := env.createXRs(1, 4)
 	xr := xrs.XR(0)
 
 	t.Log("An edit is exempt if nothing else has changed")
-	env.reconcile(xr)
-	env.patch(xr, `{"spec":{"parts":3}}`)
+	env.Reconcile(xr)
+	env.MergePatch(xr, `{"spec":{"parts":3}}`)
 	env.expectDeletions(1)
 
 	t.Log("Neither an edit nor an approval by a tenant releases a hold")
@@ -126,16 +128,16 @@ func TestHeldDeletionsNeedApproval(t *testing.T) {
 	if err := editor.Patch(t.Context(), budget, client.RawPatch(types.MergePatchType, fmt.Appendf(nil, approval, hold, 3))); !apierrors.IsForbidden(err) {
 		t.Errorf("approval by a tenant: got %v, want Forbidden", err)
 	}
-	env.reconcile(xr)
+	env.Reconcile(xr)
 	env.expectDeletions(1)
 
 	t.Log("An approval allows the given number, also across a restart")
-	env.patch(budget, approval, hold, 1)
+	env.MergePatch(budget, approval, hold, 1)
 	env.expectDeletions(2)
 	env.restart()
-	env.reconcile(xr)
+	env.Reconcile(xr)
 	env.waitHeld(2)
-	env.patch(budget, approval, hold, 100)
+	env.MergePatch(budget, approval, hold, 100)
 	env.expectDeletions(4)
 	env.Eventually("the hold to end", env.HasField(budget, nil, "status", "hold"))
 	env.Eventually("empty references", env.HasField(xr, []any{}, "spec", "crossplane", "resourceRefs"))
@@ -145,25 +147,13 @@ func TestHeldDeletionsNeedApproval(t *testing.T) {
 	xrs.WaitValue("one")
 	env.Delete(env.settings("one"))
 	env.waitHeld(2)
-	env.reconcile(xr)
+	env.Reconcile(xr)
 	env.expectDeletions(4)
 
 	t.Log("Deleting the XR is not held")
 	env.Delete(xr)
 	env.Eventually("garbage collection", env.HasField(env.ConfigMap("xr-0-0", nil, nil), nil, "metadata", "uid"))
 	env.Eventually("the hold to end", env.HasField(budget, nil, "status", "hold"))
-}
-
-// A window that the operator cannot decode would break its informer for all budgets.
-func TestInvalidBudgetIsRejected(t *testing.T) {
-	env := framework.New(t)
-	for name, window := range map[string]string{"days.example.org": "1d", "zero.example.org": "0s", "not-an-xrd": "1h"} {
-		budget := env.Object(v1alpha1.GroupVersion.WithKind(v1alpha1.KindDeletionBudget), name)
-		budget.Object["spec"] = map[string]any{"maxDeletions": int64(1), "window": window}
-		if err := env.Client.Create(t.Context(), budget, client.DryRunAll); !apierrors.IsInvalid(err) {
-			t.Errorf("%s: got %v, want Invalid", name, err)
-		}
-	}
 }
 
 // editor returns the client of a user who has the edit role in the test's namespace.

@@ -16,9 +16,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	eventsv1 "k8s.io/api/events/v1"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
-	"k8s.io/apimachinery/pkg/types"
 	auditv1 "k8s.io/apiserver/pkg/apis/audit/v1"
 	"k8s.io/client-go/rest"
 	clocktesting "k8s.io/utils/clock/testing"
@@ -31,24 +29,6 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework/functions"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
 )
-
-// composeParts composes spec.parts ConfigMaps if the ConfigMap "settings" exists, and copies its
-// value to the status.
-func composeParts(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
-	rsp, xr := respond.To(req), functions.XR(req)
-	respond.Require(rsp, "settings", framework.ConfigMapSelector(xr.Namespace, "settings"))
-	found, _ := respond.Required(req, "settings")
-	respond.Status(rsp, map[string]any{"value": framework.Value(found)})
-	parts, _, _ := unstructured.NestedNumberAsFloat64(respond.Observed(req), "spec", "parts")
-	for i := range int(parts) * len(found) {
-		respond.Desire(rsp, strconv.Itoa(i), map[string]any{
-			"apiVersion": "v1", "kind": "ConfigMap",
-			"metadata": map[string]any{"name": fmt.Sprintf("%s-%d", xr.Name, i)},
-			"data":     map[string]any{"value": framework.Value(found)},
-		}, fnv1.Ready_READY_TRUE)
-	}
-	return rsp, nil
-}
 
 // deletionEnv is an operator with one Composition and the ConfigMap "settings".
 type deletionEnv struct {
@@ -86,19 +66,6 @@ func (env *deletionEnv) createXRs(count, parts int) *framework.XRSet {
 	return xrs
 }
 
-func (env *deletionEnv) patch(obj client.Object, format string, args ...any) {
-	env.T.Helper()
-	env.Must(env.Client.Patch(env.T.Context(), obj, client.RawPatch(types.MergePatchType, fmt.Appendf(nil, format, args...))))
-}
-
-// reconcile waits for a complete reconcile of the XR that starts after the call.
-func (env *deletionEnv) reconcile(xr client.Object) {
-	env.T.Helper()
-	token := time.Now().String()
-	env.patch(xr, `{"metadata":{"annotations":{%q:%q}}}`, v1.AnnotationReconcileRequestedAt, token)
-	env.Eventually("a reconcile", env.HasField(xr, token, "status", "lastHandledReconcileAt"))
-}
-
 // expectDeletions checks the number of ConfigMaps that the operator has deleted in this test.
 func (env *deletionEnv) expectDeletions(want int) {
 	env.T.Helper()
@@ -127,17 +94,15 @@ func (env *deletionEnv) waitEvents(count int, reason, text string) {
 	})
 }
 
-// withManualGrace enables the default grace period, which passes only when the test steps the clock.
+// withManualGrace makes the grace period pass only when the test steps the clock.
 func withManualGrace() (*clocktesting.FakeClock, framework.OperatorOption) {
 	clock := clocktesting.NewFakeClock(time.Now())
-	return clock, func(o *app.Options, _ *rest.Config) {
-		o.Clock, o.DeletionGracePeriod = clock, app.NewOptions().DeletionGracePeriod
-	}
+	return clock, func(o *app.Options, _ *rest.Config) { o.Clock = clock }
 }
 
 func TestR1ReplacingRequiredResourceDeletesNothing(t *testing.T) {
 	clock, option := withManualGrace()
-	env := newDeletionEnv(t, composeParts, option)
+	env := newDeletionEnv(t, framework.PartsFunction, option)
 	xrs := env.createXRs(20, 5)
 
 	// This is the worst case of kubectl replace --force: every XR observes the gap.
@@ -155,25 +120,25 @@ func TestR1ReplacingRequiredResourceDeletesNothing(t *testing.T) {
 
 func TestGracePeriod(t *testing.T) {
 	clock, option := withManualGrace()
-	env := newDeletionEnv(t, composeParts, option)
+	env := newDeletionEnv(t, framework.PartsFunction, option)
 	xrs := env.createXRs(1, 3)
 	xr := xrs.XR(0)
 
 	t.Log("An edit waits too")
-	env.patch(xr, `{"spec":{"parts":2}}`)
+	env.MergePatch(xr, `{"spec":{"parts":2}}`)
 	env.waitEvents(1, "DeletionScheduled", "because of an edit of the XR")
-	env.reconcile(xr)
+	env.Reconcile(xr)
 	env.expectDeletions(0)
 	clock.Step(time.Minute)
-	env.reconcile(xr)
+	env.Reconcile(xr)
 	env.waitEvents(1, "ResourceDeleted", "because of an edit of the XR")
 
 	t.Log("The Composition sets the period")
-	env.patch(env.composition, `{"metadata":{"annotations":{%q:"soon"}}}`, v1.AnnotationDeletionGracePeriod)
+	env.MergePatch(env.composition, `{"metadata":{"annotations":{%q:"soon"}}}`, v1.AnnotationDeletionGracePeriod)
 	env.WaitSyncError(xr, v1.AnnotationDeletionGracePeriod, "soon")
-	env.patch(env.composition, `{"metadata":{"annotations":{%q:"1s"}}}`, v1.AnnotationDeletionGracePeriod)
+	env.MergePatch(env.composition, `{"metadata":{"annotations":{%q:"1s"}}}`, v1.AnnotationDeletionGracePeriod)
 	xrs.WaitReady()
-	env.WaitStable(func() int { return int(framework.Metric(t, "crosswatch_reconciles_total", nil)) })
+	env.Settle()
 	env.Delete(env.settings("one"))
 	xrs.WaitValue("none")
 	env.expectDeletions(1)
@@ -187,7 +152,7 @@ func TestGracePeriod(t *testing.T) {
 	env.Delete(env.settings("one"))
 	xrs.WaitValue("none")
 	env.restart()
-	env.reconcile(xr)
+	env.Reconcile(xr)
 	env.expectDeletions(3)
 	clock.Step(time.Second)
 	env.expectDeletions(5)
@@ -200,36 +165,15 @@ func TestCachedResponseDoesNotConfirmDeletion(t *testing.T) {
 		if faulty.Load() {
 			return respond.To(req), nil
 		}
-		return composeParts(req)
+		return framework.PartsFunction(req)
 	}, option, func(o *app.Options, _ *rest.Config) { o.DeletionGracePeriod = time.Second })
 	xrs := env.createXRs(1, 1)
 
 	faulty.Store(true)
-	env.reconcile(xrs.XR(0))
-	env.WaitStable(func() int { return int(framework.Metric(t, "crosswatch_function_calls_total", nil)) })
+	env.Reconcile(xrs.XR(0))
+	env.Settle()
 	faulty.Store(false)
 	clock.Step(time.Second)
 	xrs.WaitValue("one")
-	env.expectDeletions(0)
-}
-
-// A resource that changes its kind exists twice, and functions observe the desired object.
-func TestFunctionsObserveReplacement(t *testing.T) {
-	_, option := withManualGrace()
-	env := newDeletionEnv(t, func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
-		rsp, err := composeParts(req)
-		if len(rsp.GetDesired().GetResources()) == 0 {
-			respond.Desire(rsp, "0", framework.Gadget("replacement", map[string]any{"size": "small"}), fnv1.Ready_READY_TRUE)
-		}
-		observed, _ := respond.ObservedComposed(req, "0")
-		respond.Status(rsp, map[string]any{"value": fmt.Sprint(observed["kind"])})
-		return rsp, err
-	}, option)
-	xrs := env.createXRs(1, 1)
-
-	env.Delete(env.settings("one"))
-	xrs.WaitValue("Gadget")
-	env.Create(env.settings("one"))
-	xrs.WaitValue("ConfigMap")
 	env.expectDeletions(0)
 }

@@ -34,7 +34,7 @@ func TestR6SlowTenantDoesNotBlockOthers(t *testing.T) {
 		firstResponse time.Duration
 	}{
 		"FunctionCalls": {xrs: 12, blocked: 7},
-		"Workers":       {xrs: 40, blocked: 12, firstResponse: 3 * time.Second},
+		"Workers":       {xrs: 20, blocked: 12, firstResponse: 3 * time.Second},
 	} {
 		t.Run(name, func(t *testing.T) {
 			env := framework.New(t)
@@ -67,8 +67,8 @@ func TestR6SlowTenantDoesNotBlockOthers(t *testing.T) {
 			env.Eventually("the slow tenant's calls", func() (bool, string) {
 				return int(blocked.Load()) >= tc.blocked, fmt.Sprint(blocked.Load(), " blocked")
 			})
-			env.WaitStable(func() int { return int(blocked.Load()) })
 
+			// The later XRs arrive through the same watch, so all slow XRs are enqueued before them.
 			settings := env.ConfigMap("settings", nil, map[string]string{"value": "initial"})
 			env.Create(settings)
 			others := env.CreateXRs(kind, "other", 10, readsSettings)

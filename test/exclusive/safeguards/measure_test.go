@@ -34,7 +34,7 @@ func newMeasurement(t *testing.T) *framework.Env {
 		t.Skip("run make bench-scheduling")
 	}
 	env := framework.New(t)
-	env.StartOperator()
+	env.StartOperator(framework.ExactCounts)
 	return env
 }
 
@@ -73,7 +73,7 @@ func TestMeasureFloodedPropagation(t *testing.T) {
 		tenant.CreateXRs(kind, "reader", count, readsSettings).WaitReady()
 	}
 	reconciles := func() int { return int(framework.Metric(t, "crosswatch_reconciles_total", nil)) }
-	env.WaitStable(reconciles)
+	env.Settle(flooder.Namespace)
 	quiet := measurePropagation(env, kind)
 
 	ctx, cancel := context.WithCancel(t.Context())

@@ -136,7 +136,7 @@ func TestR2SerialSchedulerNeverOvercommits(t *testing.T) {
 		cfg.Wrap(func(next http.RoundTripper) http.RoundTripper { return lateTransport{late, next} })
 	}
 	base := framework.New(t)
-	leader := base.StartOperator(withFaults)
+	leader := base.StartOperator(framework.NoGracePeriod, withFaults)
 	env := installScheduler(base)
 
 	var round int
@@ -162,7 +162,7 @@ func TestR2SerialSchedulerNeverOvercommits(t *testing.T) {
 		{"restart", func(b *burst.Burst, ctx context.Context) error {
 			err := errors.Join(b.Submit(ctx), b.WaitCreated(ctx, round%16))
 			leader.Stop()
-			leader = env.StartOperator(withFaults)
+			leader = env.StartOperator(framework.NoGracePeriod, withFaults)
 			return err
 		}},
 	}

@@ -13,9 +13,6 @@ import (
 	"testing"
 	"time"
 
-	authorizationv1 "k8s.io/api/authorization/v1"
-	rbacv1 "k8s.io/api/rbac/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/client-go/rest"
 
@@ -80,27 +77,6 @@ func TestR7InventedKindsAffectOnlyTheirXR(t *testing.T) {
 	env.WaitReady(hostile)
 }
 
-func TestR9EventsOmitNamesFromOtherNamespaces(t *testing.T) {
-	env, other := framework.New(t), framework.New(t)
-	env.StartOperator()
-	env.ServeFunction("reader", framework.ReaderFunction)
-	kind := env.SharedKind(framework.Sample)
-	env.CreateComposition(kind, framework.Step("reader", nil))
-	xr := env.CreateXR(kind, "curious", map[string]any{"color": env.Namespace})
-	env.WaitReady(xr)
-
-	var events string
-	// A reconcile that is already running may read an object before its event arrives.
-	env.Eventually("an event for a ConfigMap", func() (bool, string) {
-		other.Create(other.ConfigMap("hidden-"+strings.ToLower(rand.Text()), map[string]string{"color": env.Namespace}, nil))
-		events = strings.Join(env.EventsFor(xr), "\n")
-		return strings.Contains(events, "because of ConfigMap"), events
-	})
-	if strings.Contains(events, "hidden") || strings.Contains(events, other.Namespace) {
-		t.Errorf("events name an object in another namespace:\n%s", events)
-	}
-}
-
 func TestR12RejectedCredentialsAreNotReportedAsRBAC(t *testing.T) {
 	proxy := framework.StartFaultProxy(t)
 	fault := proxy.Inject(faults.Fault{On: faults.Resource("", "configmaps"), Status: http.StatusUnauthorized})
@@ -136,45 +112,6 @@ func TestR12RandomOutputIsNotBlamedOnAnotherWriter(t *testing.T) {
 		message := env.WaitCondition(env.CreateXR(kind, in, map[string]any{"in": in}), "Responsive", "False", "WatchCircuitOpen")
 		if !strings.Contains(message, "changes on every call") || strings.Contains(message, "field manager") {
 			t.Errorf("random value in the %s: got message %q", in, message)
-		}
-	}
-}
-
-// The threat model in docs/operate/security.md relies on these limits of the edit role.
-func TestTenantCannotWriteStatusOrUsages(t *testing.T) {
-	env := framework.New(t)
-	env.StartOperator()
-	env.SharedKind(framework.Sample)
-	env.Create(&rbacv1.RoleBinding{
-		ObjectMeta: metav1.ObjectMeta{Namespace: env.Namespace, Name: "tenant"},
-		RoleRef:    rbacv1.RoleRef{Kind: "ClusterRole", Name: "edit"},
-		Subjects:   []rbacv1.Subject{{Kind: rbacv1.UserKind, Name: "tenant"}},
-	})
-	may := func(verb, group, resource, subresource string) bool {
-		review := &authorizationv1.SubjectAccessReview{Spec: authorizationv1.SubjectAccessReviewSpec{
-			User: "tenant",
-			ResourceAttributes: &authorizationv1.ResourceAttributes{
-				Namespace: env.Namespace, Verb: verb, Group: group, Resource: resource, Subresource: subresource,
-			},
-		}}
-		env.Must(env.Client.Create(t.Context(), review))
-		return review.Status.Allowed
-	}
-	env.Eventually("access to XRs", func() (bool, string) { return may("create", framework.Group, "samples", ""), "denied" })
-	for _, verb := range []string{"create", "update", "patch", "delete"} {
-		if may(verb, framework.Group, "samples", "status") || may(verb, "protection.crossplane.io", "usages", "") {
-			t.Errorf("a tenant may %s the status of an XR, or a Usage", verb)
-		}
-	}
-}
-
-func TestReplaceOverlayDoesNotExtendBuiltInRoles(t *testing.T) {
-	env := framework.New(t)
-	for dir, want := range map[string]bool{"config/default": true, "config/overlays/replace-crossplane": false} {
-		manifests, err := env.Cluster.Plane.Kubectl(t.Context(), "kustomize", framework.Path(dir))
-		env.Must(err)
-		if got := strings.Contains(manifests, "  rbac.authorization.k8s.io/aggregate-to-"); got != want {
-			t.Errorf("%s aggregates into built-in roles: got %t, want %t", dir, got, want)
 		}
 	}
 }

@@ -3,7 +3,7 @@
 
 //go:build integration
 
-package composite
+package integration
 
 import (
 	"crypto/rand"
@@ -18,17 +18,16 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
 )
 
-func TestW4ConnectionSecretGetsNewPassword(t *testing.T) {
-	env := newEnv(t)
-	env.allowComposingSecrets()
-	env.StartOperator()
-	server := env.ServeFunction("connection", func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
+// createPasswordPublisher creates an XR that publishes the observed password, or else a new one, to
+// the Secret "details".
+func createPasswordPublisher(env *framework.Env) *unstructured.Unstructured {
+	env.T.Helper()
+	env.ServeFunction("connection", func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 		rsp := respond.To(req)
 		respond.TTL(rsp, time.Hour)
 		password, ok := req.GetObserved().GetComposite().GetConnectionDetails()["password"]
@@ -38,17 +37,33 @@ func TestW4ConnectionSecretGetsNewPassword(t *testing.T) {
 		respond.Connection(rsp, "password", password)
 		return rsp, nil
 	})
-	env.Create(framework.XRD("Rotated", v1.ScopeLegacyCluster, framework.OpenSchema))
-	kind := env.WaitEstablished("Rotated")
-	env.CreateComposition(kind, framework.Step("connection", nil))
-	env.WaitReady(env.CreateXR(kind, "xr", env.parseYAML("writeConnectionSecretToRef: {namespace: %s, name: details}", env.Namespace)))
+	env.CreateComposition(framework.XTeamKind, framework.Step("connection", nil))
+	xr := env.CreateXR(framework.XTeamKind, env.Namespace, env.ParseYAML("writeConnectionSecretToRef: {namespace: %s, name: details}", env.Namespace))
+	env.WaitReady(xr)
+	return xr
+}
+
+func TestW10GeneratedConnectionPasswordIsStable(t *testing.T) {
+	env := framework.Parallel(t)
+	xr := createPasswordPublisher(env)
+
+	secret := env.Get(env.Object(corev1.SchemeGroupVersion.WithKind("Secret"), "details"))
+	env.Reconcile(xr)
+	if now := env.Get(secret); now.GetResourceVersion() != secret.GetResourceVersion() {
+		t.Errorf("the Secret changed from %v to %v", secret.Object["data"], now.Object["data"])
+	}
+}
+
+func TestW4ConnectionSecretGetsNewPassword(t *testing.T) {
+	env := framework.Parallel(t)
+	createPasswordPublisher(env)
 
 	secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: env.Namespace, Name: "details"}}
 	deleteSecret := func() { env.Must(env.Client.Delete(t.Context(), secret)) }
-	removeKey := func() { framework.Update(env.Env, secret, func(s *corev1.Secret) { s.Data = nil }) }
+	removeKey := func() { framework.Update(env, secret, func(s *corev1.Secret) { s.Data = nil }) }
 	seen := map[any]bool{env.Field(secret, "data", "password"): true}
 	for i, rotate := range []func(){deleteSecret, deleteSecret, deleteSecret, deleteSecret, removeKey, removeKey} {
-		env.WaitStable(server.TotalCalls)
+		env.Settle()
 		rotate()
 		env.Eventually("a password", func() (bool, string) { return env.Field(secret, "data", "password") != nil, "none" })
 		password := env.Field(secret, "data", "password")
@@ -60,31 +75,29 @@ func TestW4ConnectionSecretGetsNewPassword(t *testing.T) {
 }
 
 func TestW7ClusterScopedXRReceivesOnlyItsOwnSecret(t *testing.T) {
-	env := newEnv(t)
-	env.GrantSecretRead()
-	env.StartOperator()
+	env := framework.Parallel(t)
 	server := env.ServeFunction("tenant", func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 		rsp := respond.To(req)
+		respond.TTL(rsp, time.Hour)
 		namespace, _, _ := unstructured.NestedString(respond.Observed(req), "spec", "tenant")
 		respond.Require(rsp, "db", respond.Selector{APIVersion: "v1", Kind: "Secret", Namespace: namespace, Name: "db"})
 		found, _ := respond.Required(req, "db")
 		respond.Status(rsp, map[string]any{"value": framework.Value(found)})
 		return rsp, nil
 	})
-	a, b := env.Namespace, metav1.NamespaceDefault
+	a, b := env.Namespace, framework.New(t).Namespace
 	encoded := map[string]string{}
 	for _, namespace := range []string{a, b} {
 		password := []byte(rand.Text())
 		encoded[namespace] = base64.StdEncoding.EncodeToString(password)
 		env.Create(&corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "db"}, Data: map[string][]byte{"value": password}})
 	}
-	env.Create(framework.XRD("Tenanted", v1.ScopeCluster, framework.OpenSchema))
-	kind := env.WaitEstablished("Tenanted")
+	kind := framework.ClusterAppKind
 	env.CreateComposition(kind, framework.Step("tenant", nil))
 
 	var last *unstructured.Unstructured
 	for i, namespace := range []string{a, a, b} {
-		last = env.CreateXR(kind, fmt.Sprint("xr", i), map[string]any{"tenant": namespace})
+		last = env.CreateXR(kind, fmt.Sprint(env.Namespace, "-", i), map[string]any{"tenant": namespace})
 		env.Eventually("the tenant's password", env.HasField(last, encoded[namespace], "status", "value"))
 	}
 	requests := fmt.Sprint(server.Requests(client.ObjectKeyFromObject(last)))
