@@ -31,6 +31,16 @@ func TestW11PausedXRIsNotFinalized(t *testing.T) {
 	env.Eventually("the XR to be deleted", env.HasField(xr, nil, "metadata", "uid"))
 }
 
+// waitComposedConfigMaps waits for exactly these ConfigMaps. Even without a grace period, the
+// operator postpones a deletion if the XR changes during the reconcile or a cache is behind.
+func (env *testEnv) waitComposedConfigMaps(want map[string][]string) {
+	env.T.Helper()
+	env.Eventually("the composed resources (-want +got)", func() (bool, string) {
+		diff := cmp.Diff(want, env.ComposedConfigMaps())
+		return diff == "", diff
+	})
+}
+
 func TestW23ReplacedXRFindsItsResources(t *testing.T) {
 	for name, restart := range map[string]bool{"WhileRunning": false, "WhileStopped": true} {
 		t.Run(name, func(t *testing.T) {
@@ -53,11 +63,9 @@ func TestW23ReplacedXRFindsItsResources(t *testing.T) {
 				env.StartOperator(framework.NoGracePeriod, framework.ExactCounts)
 			}
 			env.Reconcile(xr)
+			env.waitComposedConfigMaps(map[string][]string{"login": {login.Name}})
 			if got := env.Field(login, "data", "password"); got != password {
 				t.Errorf("the password changed from %v to %v", password, got)
-			}
-			if diff := cmp.Diff(map[string][]string{"login": {login.Name}}, env.ComposedConfigMaps()); diff != "" {
-				t.Errorf("composed resources (-want +got):\n%s", diff)
 			}
 		})
 	}

@@ -37,9 +37,7 @@ func TestW23ReplacedClusterScopedXRFindsItsResources(t *testing.T) {
 	check := func(removed string) {
 		env.Reconcile(xr)
 		delete(want, removed)
-		if diff := cmp.Diff(want, env.ComposedConfigMaps()); diff != "" {
-			t.Errorf("composed resources without %s (-want +got):\n%s", removed, diff)
-		}
+		env.waitComposedConfigMaps(want)
 		if got := env.Field(login, "data", "password"); got != password {
 			t.Errorf("the password changed from %v to %v", password, got)
 		}
