@@ -1,12 +1,13 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package framework is the harness of the integration and end-to-end tests.
+// Package framework is the harness of the integration, exclusive and end-to-end tests.
 //
-// Main starts one control plane for a package, and New gives each test a namespace on it. An
-// operator reconciles the whole cluster and its metrics are global to the process, so tests that
-// start one must not call t.Parallel. Packages run in parallel instead.
+// [Main] starts one control plane for a package, and [New] gives each test a namespace on it. With
+// [SharedOperatorOptions], the package also has one operator, and its tests start with [Parallel].
+// Otherwise each test calls [Env.StartOperator]. That operator reconciles the whole cluster, so
+// such a test must not be parallel; packages run in parallel instead.
 //
-// Tests do not assert latency. To prove that an event causes a reconcile, set the resync, TTL and
-// retry delays to hours and use Eventually.
+// Tests do not assert latency. They wait for a condition with [Env.Eventually], and take counts
+// after the barrier [Env.Settle]. See docs/development/testing.md.
 package framework
