@@ -18,6 +18,7 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/kube/adopt"
+	"github.com/crosswatch-io/crosswatch/internal/kube/apply"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
@@ -106,7 +107,7 @@ func (s *scope) writeSecret(ctx context.Context, ref dependency.Reference, exist
 		secret.SetName(ref.Name)
 		secret.SetOwnerReferences([]metav1.OwnerReference{owner})
 		_, err := secrets.Create(ctx, secret, metav1.CreateOptions{FieldManager: v1.ClaimFieldManager})
-		return err == nil, writeError(err)
+		return err == nil, apply.RedactSecretError(writeError(err), source)
 	}
 
 	switch controller := metav1.GetControllerOfNoCopy(existing); {
@@ -125,5 +126,5 @@ func (s *scope) writeSecret(ctx context.Context, ref dependency.Reference, exist
 	_, err = writeChanges(ctx, secrets, existing, changes{
 		"/data": data, "/metadata/annotations": annotations, "/metadata/ownerReferences": append(others, owner),
 	})
-	return err == nil, err
+	return err == nil, apply.RedactSecretError(err, source)
 }

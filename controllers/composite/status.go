@@ -48,7 +48,7 @@ func (s *scope) applyStatus(ctx context.Context, status map[string]any) error {
 	request := s.kind().StatusRequest(s.xr, status, s.xr.Unstructured)
 	stored, outcome, err := s.config.Applier.Apply(ctx, request)
 	if err != nil {
-		return err
+		return s.out.Secrets.Error(err) // The API server quotes the values that it rejects.
 	}
 	if outcome != apply.Unchanged {
 		s.statusSent = true

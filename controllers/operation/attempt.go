@@ -47,8 +47,7 @@ const eventAction = "RunPipeline"
 type attempt struct {
 	Config
 
-	op      *opsv1alpha1.Operation
-	secrets redactor
+	op *opsv1alpha1.Operation
 	// failureReason is the event reason for a failure of the phase in progress.
 	failureReason string
 	// called is true once a request may have reached a function.
@@ -78,7 +77,7 @@ func (a *attempt) run(ctx context.Context) error {
 	resources := out.Desired.GetResources()
 	for _, name := range slices.Sorted(maps.Keys(resources)) {
 		if err := a.apply(ctx, resources[name]); err != nil {
-			return fmt.Errorf("cannot apply desired resource %q: %w", name, explainForbidden(err))
+			return fmt.Errorf("cannot apply desired resource %q: %w", name, out.Secrets.Error(explainForbidden(err)))
 		}
 	}
 	return nil
@@ -111,7 +110,7 @@ func (a *attempt) recordResults(results []pipeline.Result) {
 		if result.Step == "" {
 			continue // The pipeline's own warnings concern conditions, which Operations ignore.
 		}
-		note := fmt.Sprintf("step %q: %s", result.Step, a.secrets.redact(result.Message))
+		note := fmt.Sprintf("step %q: %s", result.Step, result.Message)
 		event.Record(a.Events, a.op, result.EventType(), ReasonRunPipelineStep, eventAction, note)
 	}
 }

@@ -11,7 +11,6 @@ import (
 	"slices"
 	"time"
 
-	"google.golang.org/protobuf/types/known/structpb"
 	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -25,7 +24,6 @@ const maxOutputs = 1 << 20
 
 // RunStep implements pipeline.StepRunner. It also stores the step's output.
 func (a *attempt) RunStep(ctx context.Context, step pipeline.Step) (*pipeline.StepResult, error) {
-	a.secrets.add(step.Request.GetCredentials())
 	caller := &stepCaller{attempt: a, step: step.Name}
 	result, err := pipeline.Evaluator{Caller: caller, Schemas: a.Schemas}.RunStep(ctx, step)
 	if err != nil {
@@ -36,7 +34,7 @@ func (a *attempt) RunStep(ctx context.Context, step pipeline.Step) (*pipeline.St
 	}
 	a.FunctionMetrics.ObserveIterations(step.Function, result.Iterations)
 	if output := result.Response.GetOutput(); output != nil && !pipeline.IsFatal(result.Response) {
-		if err := a.setOutput(step.Name, output); err != nil {
+		if err := a.setOutput(step.Name, step.Secrets.JSON(output.AsMap())); err != nil {
 			a.failureReason = ReasonInvalidOutput
 			return nil, fmt.Errorf("step %q: cannot store its output: %w", step.Name, err)
 		}
@@ -44,8 +42,8 @@ func (a *attempt) RunStep(ctx context.Context, step pipeline.Step) (*pipeline.St
 	return result, nil
 }
 
-func (a *attempt) setOutput(step string, output *structpb.Struct) error {
-	raw, err := json.Marshal(a.secrets.redactJSON(output.AsMap()))
+func (a *attempt) setOutput(step string, output any) error {
+	raw, err := json.Marshal(output)
 	if err != nil {
 		return err
 	}

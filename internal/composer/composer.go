@@ -22,6 +22,7 @@ import (
 	functionrunner "github.com/crosswatch-io/crosswatch/internal/function/runner"
 	"github.com/crosswatch-io/crosswatch/internal/kube/adopt"
 	"github.com/crosswatch-io/crosswatch/internal/kube/apply"
+	"github.com/crosswatch-io/crosswatch/internal/redact"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
@@ -177,6 +178,9 @@ type Output struct {
 	// Expires is the earliest expiry of a step's response, or zero if none expires.
 	Expires time.Time
 
+	// Secrets knows the secret values that the pipeline has seen. It is nil if that did not run.
+	Secrets *redact.Redactor
+
 	// Composed and Required are the XR's dependencies. They are complete only on success.
 	Composed []dependency.Reference
 	Required []dependency.Requirement
@@ -194,7 +198,7 @@ type ComposedStatus struct {
 
 // Compose runs the XR's pipeline and applies the result. It returns a *pipeline.FatalError if a
 // function returned a fatal result, and adopt.ErrOwnerDeleted if it finds that the XR was deleted.
-// Errors of individual resources are joined, sorted by name.
+// Errors of individual resources are joined, sorted by name. The error and the results are redacted.
 func (c *Composer) Compose(ctx context.Context, in Input) (Output, error) {
 	var rediscovered []dependency.Reference
 	for attempt := 1; ; attempt++ {
@@ -203,7 +207,7 @@ func (c *Composer) Compose(ctx context.Context, in Input) (Output, error) {
 		err := r.compose(ctx)
 		unconfirmed := errors.Is(err, ErrUnconfirmed)
 		if !unconfirmed && !errors.Is(err, errObservationIncomplete) || attempt == maxAttempts {
-			return r.out, err
+			return r.out, r.out.Secrets.Error(err)
 		}
 		in.BypassCache = in.BypassCache || unconfirmed
 		rediscovered = r.rediscovered

@@ -27,7 +27,7 @@ func (s *scope) runPipeline(ctx context.Context) error {
 	s.pipeline, err = pipeline.Run(ctx, s, s.in.Revision.Spec.Pipeline, observed, s)
 	s.out.Required = append(s.out.Required, s.pipeline.Requirements...)
 	s.out.Conditions, s.out.Results, s.out.Expires = s.pipeline.Conditions, s.pipeline.Results, s.pipeline.Expires
-	s.out.ClaimConditionTypes = s.pipeline.ClaimConditionTypes
+	s.out.ClaimConditionTypes, s.out.Secrets = s.pipeline.ClaimConditionTypes, s.pipeline.Secrets
 	return err
 }
 
@@ -54,7 +54,9 @@ func (s *scope) render(ctx context.Context) (err error) {
 	s.informers = map[render.Identity]Objects{}
 	s.draft, err = render.Render(ctx, &s.state, s.pipeline, s.startWatch)
 	s.out.Status, s.out.Conditions, s.out.Ready = s.draft.Status.Fields, s.draft.Status.Conditions, s.draft.Status.Ready
-	s.out.Results = append(s.out.Results, s.draft.Results...)
+	for _, result := range s.draft.Results {
+		s.addResult(result)
+	}
 	return err
 }
 
@@ -74,5 +76,11 @@ func (s *scope) buildPlan(context.Context) (err error) {
 }
 
 func (s *scope) warn(reason, format string, args ...any) {
-	s.out.Results = append(s.out.Results, pipeline.Warningf(reason, format, args...))
+	s.addResult(pipeline.Warningf(reason, format, args...))
+}
+
+// addResult redacts the result, which can quote a desired resource or the API server.
+func (s *scope) addResult(result pipeline.Result) {
+	result.Message = s.out.Secrets.Text(result.Message)
+	s.out.Results = append(s.out.Results, result)
 }

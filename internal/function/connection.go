@@ -176,7 +176,7 @@ func (c *connection) invoke(ctx context.Context, method string, req *pipeline.Re
 	if st := status.Convert(err); len(trailer) > 0 {
 		// DeadlineExceeded may come from a proxy rather than from the function.
 		responded := st.Code() != codes.DeadlineExceeded
-		return nil, &callError{code: st.Code(), cause: stable(st.Message()), responded: responded}
+		return nil, &callError{code: st.Code(), cause: stable(req.Secrets().Text(st.Message())), responded: responded}
 	}
 	return nil, c.clientError(status.Code(err))
 }

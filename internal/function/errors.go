@@ -94,7 +94,8 @@ var (
 	pointer     = regexp.MustCompile(`\b0x[0-9a-fA-F]{6,}\b`)
 )
 
-// stable removes the parts of a message that vary between attempts, and truncates it.
+// stable removes the parts of a message that vary between attempts, and truncates it. Either
+// can split a secret value, so the message must already be redacted.
 func stable(message string) string {
 	message = strings.ToValidUTF8(strings.TrimSpace(message), "\uFFFD")
 	message = localSocket.ReplaceAllString(message, "")

@@ -19,6 +19,7 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/internal/redact"
 )
 
 // collection is the objects of one resource in one namespace, or in all namespaces.
@@ -92,7 +93,7 @@ func (r *reader) get(ctx context.Context, ref queryv1alpha1.ObjectReference) (*u
 			defer func() { <-r.slots }()
 			object, err := r.clientFor(c).Get(ctx, ref.Name, metav1.GetOptions{})
 			if err == nil {
-				redact(object)
+				redactSecret(object)
 			}
 			return object, err
 		})
@@ -123,7 +124,7 @@ func (r *reader) list(ctx context.Context, gvk schema.GroupVersionKind, namespac
 	objects := make([]*unstructured.Unstructured, len(list.Items))
 	for i := range list.Items {
 		objects[i] = &list.Items[i]
-		redact(objects[i])
+		redactSecret(objects[i])
 	}
 	return objects, nil
 }
@@ -170,22 +171,17 @@ func retriable(err error) bool {
 	return err != nil && !apierrors.IsNotFound(err) && !apierrors.IsForbidden(err)
 }
 
-// redact replaces the values of a Secret. That includes its annotations, in which kubectl and other
+// redactSecret replaces the values of a Secret. That includes its annotations, in which kubectl and other
 // tools store a copy of the manifest.
-func redact(object *unstructured.Unstructured) {
-	const redacted = "REDACTED"
+func redactSecret(object *unstructured.Unstructured) {
 	if object.GroupVersionKind().GroupKind() != (schema.GroupKind{Kind: "Secret"}) {
 		return
 	}
-	data, _ := object.Object["data"].(map[string]any)
-	for key := range data {
-		data[key] = redacted
+	name, named := object.GetAnnotations()[v1.AnnotationCompositionResourceName]
+	object.Object = redact.Object(object.Object, "REDACTED")
+	if named {
+		annotations := object.GetAnnotations()
+		annotations[v1.AnnotationCompositionResourceName] = name
+		object.SetAnnotations(annotations)
 	}
-	annotations := object.GetAnnotations()
-	for key := range annotations {
-		if key != v1.AnnotationCompositionResourceName {
-			annotations[key] = redacted
-		}
-	}
-	object.SetAnnotations(annotations)
 }

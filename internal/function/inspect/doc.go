@@ -14,6 +14,7 @@
 // # Redaction
 //
 // The function protocol uses bytes fields only for credentials and connection details, so all bytes
-// fields are redacted. Secrets are redacted at any depth within an object. Redaction works on a
-// copy, because the encoded messages are shared with the pipeline.
+// fields are redacted. Secrets are redacted at any depth within an object. Errors and the messages
+// of results and conditions are searched for secret values. Redaction works on a copy, because
+// the encoded messages are shared with the pipeline.
 package inspect

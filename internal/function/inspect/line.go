@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
+	"github.com/crosswatch-io/crosswatch/internal/redact"
 )
 
 // A line is the JSON form of one function call.
@@ -70,23 +71,39 @@ func lineOf(r *call) (line, error) {
 		DurationSeconds: r.Duration.Seconds(),
 		TooLarge:        r.tooLarge,
 	}
-	if r.Err != nil {
-		l.Error = r.Err.Error()
-	}
+	secrets := &redact.Redactor{}
 	if r.Request != nil {
+		secrets = r.Request.Secrets()
 		request, err := r.Request.Decode()
 		if err != nil {
 			return line{}, err
 		}
 		request.Meta = nil // the tag has its own field, and the rest is constant
-		l.Request, l.Tag = redact(request.ProtoReflect()), r.Request.Tag()
+		l.Request, l.Tag = redactMessage(request.ProtoReflect()), r.Request.Tag()
 	}
 	if r.Response != nil {
 		response, err := pipeline.NewResponse(r.Response)
 		if err != nil {
 			return line{}, err
 		}
-		l.Response = redact(response.Message().ProtoReflect())
+		redactResults(response, secrets)
+		l.Response = redactMessage(response.Message().ProtoReflect())
+	}
+	if r.Err != nil {
+		l.Error = secrets.Text(r.Err.Error())
 	}
 	return l, nil
+}
+
+// redactResults edits the messages of the response's results and conditions.
+func redactResults(response *pipeline.Response, secrets *redact.Redactor) {
+	secrets.AddSource(pipeline.SecretsOfResponse(response.Encoded())) // The pipeline may not have done so yet.
+	for _, result := range response.Message().GetResults() {
+		result.Message = secrets.Text(result.GetMessage())
+	}
+	for _, c := range response.Message().GetConditions() {
+		if c.Message != nil {
+			*c.Message = secrets.Text(c.GetMessage())
+		}
+	}
 }

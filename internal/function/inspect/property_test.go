@@ -18,6 +18,8 @@ import (
 )
 
 const (
+	lastApplied = "kubectl.kubernetes.io/last-applied-configuration"
+
 	secretMark = "SECRET-"
 	publicMark = "PUBLIC-"
 )

@@ -16,6 +16,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
+	"github.com/crosswatch-io/crosswatch/internal/redact"
 )
 
 // structOf reads YAML.
@@ -87,7 +88,7 @@ func TestSecretsInObjectsAreRedacted(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			given := structOf(t, tc.object)
 			before := proto.Clone(given)
-			got := redact(given.ProtoReflect())
+			got := redactMessage(given.ProtoReflect())
 			if diff := cmp.Diff(any(structOf(t, tc.want).AsMap()), got); diff != "" {
 				t.Errorf("(-want +got):\n%s", diff)
 			}
@@ -109,19 +110,19 @@ func TestRedactUsesProtobufNames(t *testing.T) {
 				"cloud": {Source: &fnv1.Credentials_CredentialData{CredentialData: &fnv1.CredentialData{Data: secrets}}},
 			}},
 			want: map[string]any{"credentials": map[string]any{
-				"cloud": map[string]any{"credential_data": map[string]any{"data": map[string]any{"password": Redacted}}},
+				"cloud": map[string]any{"credential_data": map[string]any{"data": map[string]any{"password": redact.Marker}}},
 			}},
 		},
 		"ConnectionDetailsOfTheXR": {
 			message: &fnv1.RunFunctionRequest{Observed: &fnv1.State{Composite: &fnv1.Resource{ConnectionDetails: secrets}}},
 			want: map[string]any{"observed": map[string]any{"composite": map[string]any{
-				"connection_details": map[string]any{"password": Redacted},
+				"connection_details": map[string]any{"password": redact.Marker},
 			}}},
 		},
 		"ConnectionDetailsOfRequiredResource": {
 			message: &fnv1.RunFunctionRequest{RequiredResources: map[string]*fnv1.Resources{"db": {Items: []*fnv1.Resource{{ConnectionDetails: secrets}}}}},
 			want: map[string]any{"required_resources": map[string]any{"db": map[string]any{"items": []any{
-				map[string]any{"connection_details": map[string]any{"password": Redacted}},
+				map[string]any{"connection_details": map[string]any{"password": redact.Marker}},
 			}}}},
 		},
 		"EmptyRequirements": {
@@ -159,7 +160,7 @@ func TestRedactUsesProtobufNames(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			encoded, err := json.Marshal(redact(tc.message.ProtoReflect()))
+			encoded, err := json.Marshal(redactMessage(tc.message.ProtoReflect()))
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -12,6 +12,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
+	"github.com/crosswatch-io/crosswatch/internal/redact"
 )
 
 // capabilities are advertised in every request.
@@ -27,6 +28,8 @@ var capabilities = []fnv1.Capability{
 type Request struct {
 	tag    string
 	chunks [][]byte // the wire format, in which fields can be in any order
+	// secrets is nil until the request is sent.
+	secrets *redact.Redactor
 
 	// These fields are nil after Compact.
 	message  *fnv1.RunFunctionRequest
@@ -36,7 +39,13 @@ type Request struct {
 // NewRequest tags and encodes a message whose meta is not set yet, and sets it.
 // The message must not be modified afterwards. Equal messages have equal tags.
 func NewRequest(message *fnv1.RunFunctionRequest) (*Request, error) {
-	return newRequestWith(message, nil)
+	req, err := newRequestWith(message, nil)
+	if err != nil {
+		return nil, err
+	}
+	req.secrets = &redact.Redactor{}
+	req.secrets.AddSource(secretsOfRequest(req.chunks))
+	return req, nil
 }
 
 // newRequestWith also includes required resources, at a cost that is independent of their size.
@@ -63,8 +72,13 @@ func newRequestWith(message *fnv1.RunFunctionRequest, required []item) (*Request
 	return &Request{tag: tag, chunks: append(chunks, meta), message: message, required: required}, nil
 }
 
-// Compact returns a copy that retains only the encoded request. It does not support LargestPart.
-func (r *Request) Compact() *Request { return &Request{tag: r.tag, chunks: r.chunks} }
+// Compact returns a copy that retains only encoded messages. It does not support LargestPart.
+func (r *Request) Compact() *Request {
+	return &Request{tag: r.tag, chunks: r.chunks, secrets: r.secrets}
+}
+
+// Secrets knows the secret values of the request, and of the earlier calls of its pipeline.
+func (r *Request) Secrets() *redact.Redactor { return r.secrets }
 
 // Encoded returns the wire format in consecutive chunks. They may be shared with the requests of
 // other XRs, and must not be modified.

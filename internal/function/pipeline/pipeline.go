@@ -19,6 +19,7 @@ import (
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
+	"github.com/crosswatch-io/crosswatch/internal/redact"
 )
 
 // A StepRunner evaluates one step. Evaluator is the basic implementation.
@@ -42,6 +43,8 @@ type Output struct {
 	Inputs []dependency.Input
 	// Expires is the earliest expiry of a response, or zero if none expires.
 	Expires time.Time
+	// Secrets knows the secret values in all requests and responses, for later messages about them.
+	Secrets *redact.Redactor
 }
 
 // ErrInvalidInput means that a step's input cannot be converted for the function.
@@ -56,9 +59,15 @@ func (e *FatalError) Error() string {
 
 // Run runs the steps in order. Each receives the observed state, and the desired state and context
 // that the previous step returned. A fatal result ends the pipeline with a *FatalError. After any
-// error, the output holds the conditions, results and requirements collected so far.
+// error, the output holds the conditions, results and requirements collected so far. The error and
+// the messages of the results are redacted.
 func Run(ctx context.Context, runner StepRunner, steps []v1.PipelineStep, observed *fnv1.State, fetcher Fetcher) (Output, error) {
-	var out Output
+	out, err := run(ctx, runner, steps, observed, fetcher)
+	return out, out.Secrets.Error(err)
+}
+
+func run(ctx context.Context, runner StepRunner, steps []v1.PipelineStep, observed *fnv1.State, fetcher Fetcher) (Output, error) {
+	out := Output{Secrets: &redact.Redactor{}}
 	desired, pipelineContext := &fnv1.State{}, &structpb.Struct{}
 	for _, step := range steps {
 		req := &fnv1.RunFunctionRequest{Observed: observed, Desired: desired, Context: pipelineContext}
@@ -71,6 +80,7 @@ func Run(ctx context.Context, runner StepRunner, steps []v1.PipelineStep, observ
 		}
 		result, err := runner.RunStep(ctx, Step{
 			Name: step.Step, Function: step.FunctionRef.Name, Bootstrap: bootstrapOf(step), Request: req, Fetcher: fetcher,
+			Secrets: out.Secrets,
 		})
 		if err != nil {
 			return out, fmt.Errorf("pipeline: %w", err)

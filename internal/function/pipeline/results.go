@@ -71,7 +71,7 @@ func (o *Output) addResults(step string, response *fnv1.RunFunctionResponse) err
 	}
 	for _, result := range response.GetResults() {
 		if result.GetSeverity() == fnv1.Severity_SEVERITY_FATAL {
-			return &FatalError{Step: step, Message: result.GetMessage()}
+			return &FatalError{Step: step, Message: o.Secrets.Text(result.GetMessage())}
 		}
 		severity := Warning
 		if result.GetSeverity() == fnv1.Severity_SEVERITY_NORMAL {
@@ -80,7 +80,7 @@ func (o *Output) addResults(step string, response *fnv1.RunFunctionResponse) err
 		o.Results = append(o.Results, Result{
 			Severity: severity,
 			Reason:   cmp.Or(result.GetReason(), ReasonComposeResources),
-			Message:  result.GetMessage(),
+			Message:  o.Secrets.Text(result.GetMessage()),
 			Step:     step,
 			Target:   result.GetTarget(),
 		})

@@ -10,6 +10,7 @@ import (
 
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
+	"github.com/crosswatch-io/crosswatch/internal/redact"
 )
 
 // MaxCalls limits the iterations of one step in one reconcile. A seeded request does not count.
@@ -28,6 +29,9 @@ type Step struct {
 	Request *fnv1.RunFunctionRequest
 
 	Fetcher Fetcher
+
+	// Secrets receives the secret values of each request and response. It is optional.
+	Secrets *redact.Redactor
 
 	// Seeds and Hint are optional. They come from the previous evaluation of this step by the same
 	// version of the function. A seeded response may be discarded and the function called again, so
@@ -68,6 +72,9 @@ type Evaluator struct {
 // until the function returns a fatal result, which is not an error. The result always holds the
 // last response that the Caller returned. Requirements reach the Fetcher even if the step fails.
 func (ev Evaluator) RunStep(ctx context.Context, step Step) (*StepResult, error) {
+	if step.Secrets == nil {
+		step.Secrets = &redact.Redactor{}
+	}
 	e := &evaluation{caller: ev.Caller, step: step, reads: newReadCache(step, ev.Schemas)}
 	result, err := e.run(ctx)
 	if err != nil {
@@ -147,10 +154,13 @@ func (e *evaluation) iterate(ctx context.Context, current *iteration) (outcome, 
 	if err != nil {
 		return outcome{}, err
 	}
+	req.secrets = e.step.Secrets
+	req.secrets.AddSource(secretsOfRequest(req.chunks))
 	resp, err := e.caller.Call(ctx, e.step.Function, req)
 	if err != nil {
 		return outcome{}, err
 	}
+	req.secrets.AddSource(SecretsOfResponse(resp.encoded))
 	got := outcome{message: resp.message, isFatal: IsFatal(resp.message)}
 	got.requested, got.invalid = decodeRequirements(e.step.Name, resp.message.GetRequirements())
 	return got, nil

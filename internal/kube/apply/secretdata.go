@@ -19,6 +19,8 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 	"k8s.io/utils/ptr"
+
+	"github.com/crosswatch-io/crosswatch/internal/redact"
 )
 
 var secretKind = corev1.SchemeGroupVersion.WithKind("Secret")
@@ -189,18 +191,8 @@ func RedactSecretError(err error, object *unstructured.Unstructured) error {
 
 // quotesData reports whether the message contains one of the Secret's values.
 func quotesData(message string, secret *unstructured.Unstructured) bool {
-	folded, err := FoldStringData(secret)
-	if err != nil {
-		return true
-	}
-	data, _ := secretEntries(folded, "data")
-	for _, encoded := range data {
-		plain := decodeSecretValue(encoded)
-		if plain != "" && (strings.Contains(message, encoded) || strings.Contains(message, plain)) {
-			return true
-		}
-	}
-	return false
+	_, err := FoldStringData(secret)
+	return err != nil || redact.Quotes(message, redact.Values(secret.Object))
 }
 
 func rejectedPaths(status metav1.Status) string {

@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"sigs.k8s.io/yaml"
 )
 
 func TestMergeManifestRemovesOnlyAppliedFields(t *testing.T) {
@@ -41,4 +43,13 @@ func TestMergeManifestKeepsTheOperatorsFields(t *testing.T) {
 	if diff := cmp.Diff(parse(t, `{crossplane: {resourceRefs: [{name: a}]}}`).Object, got.Object["spec"]); diff != "" {
 		t.Error(diff)
 	}
+}
+
+func parse(t *testing.T, text string) *unstructured.Unstructured {
+	t.Helper()
+	obj := &unstructured.Unstructured{}
+	if err := yaml.Unmarshal([]byte(text), &obj.Object); err != nil {
+		t.Fatal(err)
+	}
+	return obj
 }

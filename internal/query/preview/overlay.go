@@ -19,6 +19,7 @@ import (
 	protection "github.com/crosswatch-io/crosswatch/api/protection/v1beta1"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
+	"github.com/crosswatch-io/crosswatch/internal/redact"
 )
 
 // objectKey identifies an object in all of its API versions.
@@ -73,7 +74,7 @@ func inVersion(obj *unstructured.Unstructured, gvk schema.GroupVersionKind) *uns
 type reader struct {
 	*store.Informer
 	overlay overlay
-	secrets *redactor
+	secrets *redact.Redactor
 }
 
 func (r reader) Resource() schema.GroupVersionResource { return r.Kind().Resource }
@@ -86,10 +87,10 @@ func (r reader) Get(ctx context.Context, namespace, name string) (*unstructured.
 	c, changed := r.overlay[newKey(r.Kind().GVK.GroupKind(), namespace, name)]
 	if !changed {
 		obj, err := r.Read(ctx, namespace, name)
-		r.secrets.add(obj)
+		addSecrets(r.secrets, obj)
 		return obj, r.wrapError(err)
 	}
-	r.secrets.add(c.before, c.after)
+	addSecrets(r.secrets, c.before, c.after)
 	if c.after == nil || !r.Selects(c.after) {
 		return nil, r.wrapError(r.CheckCovers(namespace, name))
 	}
@@ -104,7 +105,7 @@ func (r reader) List(ctx context.Context, namespace string, match map[string]str
 	if err != nil {
 		return nil, r.wrapError(err)
 	}
-	r.secrets.add(found...)
+	addSecrets(r.secrets, found...)
 	found = slices.DeleteFunc(found, func(obj *unstructured.Unstructured) bool {
 		_, changed := r.overlay[keyOf(obj)]
 		return changed
@@ -113,7 +114,7 @@ func (r reader) List(ctx context.Context, namespace string, match map[string]str
 	for key, c := range r.overlay {
 		inScope := key.Kind == r.Kind().GVK.GroupKind() && (namespace == "" || namespace == key.Namespace)
 		if inScope && c.after != nil && selector.Matches(labels.Set(c.after.GetLabels())) {
-			r.secrets.add(c.after)
+			addSecrets(r.secrets, c.after)
 			found = append(found, inVersion(c.after, r.Kind().GVK))
 		}
 	}

@@ -25,6 +25,7 @@ import (
 	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
+	"github.com/crosswatch-io/crosswatch/internal/redact"
 	"github.com/crosswatch-io/crosswatch/internal/shard"
 )
 
@@ -178,9 +179,9 @@ func (s *session) page(ctx context.Context) (*queryv1alpha1.DiffResponse, error)
 }
 
 func (s *session) describeProposals(proposals []*proposal, incomplete int, response *queryv1alpha1.DiffResponse) {
-	secrets := &redactor{}
+	secrets := &redact.Redactor{}
 	for _, p := range proposals {
-		secrets.add(p.before, p.after)
+		addSecrets(secrets, p.before, p.after)
 	}
 	for _, p := range proposals {
 		view := editable

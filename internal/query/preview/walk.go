@@ -21,6 +21,7 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/internal/redact"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
@@ -41,7 +42,7 @@ type walk struct {
 	*session
 	// overlay holds the proposal and the writes that were predicted for this tree so far.
 	overlay overlay
-	secrets redactor
+	secrets redact.Redactor
 	visited sets.Set[objectKey]
 	results []result
 }
@@ -87,7 +88,7 @@ func (w *walk) visit(ctx context.Context, key objectKey, path []queryv1alpha1.Ob
 	}
 	changed := w.commit(box, &r)
 	if err != nil {
-		r.Error, r.Invalid = w.secrets.text(err.Error()), isInvalid(err)
+		r.Error, r.Invalid = w.secrets.Text(err.Error()), isInvalid(err)
 	}
 	w.results = append(w.results, r)
 	for _, child := range changed {
@@ -172,11 +173,11 @@ func (w *walk) reconcile(ctx context.Context, box *Sandbox) error {
 // other than the sandbox's own.
 func (w *walk) commit(box *Sandbox, r *result) (changed []objectKey) {
 	for _, c := range box.writes {
-		w.secrets.add(c.before, c.after)
+		addSecrets(&w.secrets, c.before, c.after)
 	}
 	r.Held = box.Held
 	for _, warning := range box.Warnings {
-		r.Warnings = append(r.Warnings, w.secrets.text(warning))
+		r.Warnings = append(r.Warnings, w.secrets.Text(warning))
 	}
 	if box.Deletions.Budgeted {
 		r.Budget = box.Definition.Name
@@ -253,8 +254,17 @@ func indirectWarning(kind string) string {
 	return fmt.Sprintf("other XRs require a %s that this XR would change; their reaction is not previewed", kind)
 }
 
+// addSecrets ignores objects that are nil or not Secrets.
+func addSecrets(secrets *redact.Redactor, objects ...*unstructured.Unstructured) {
+	for _, obj := range objects {
+		if obj != nil && obj.GetKind() == "Secret" {
+			secrets.Add(redact.Values(obj.Object)...)
+		}
+	}
+}
+
 // describe returns the redacted form of a change, or false if the view of the object is unchanged.
-func describe(c change, view func(*unstructured.Unstructured) map[string]any, secrets *redactor) (queryv1alpha1.ResourceChange, bool) {
+func describe(c change, view func(*unstructured.Unstructured) map[string]any, secrets *redact.Redactor) (queryv1alpha1.ResourceChange, bool) {
 	before, after := view(c.before), view(c.after)
 	if reflect.DeepEqual(before, after) {
 		return queryv1alpha1.ResourceChange{}, false
@@ -273,7 +283,7 @@ func describe(c change, view func(*unstructured.Unstructured) map[string]any, se
 		delete(before, "status")
 		delete(after, "status")
 	}
-	out.Before, out.After = secrets.objects(before, after)
+	out.Before, out.After = secrets.Diff(before, after)
 	return out, true
 }
 

@@ -59,11 +59,18 @@ func operatorOptions() app.Options {
 }
 
 func startSharedOperator(ctx context.Context, c *framework.Cluster) error {
+	return startSharedOperatorWith(ctx, c)
+}
+
+func startSharedOperatorWith(ctx context.Context, c *framework.Cluster, edits ...func(*app.Options)) error {
 	cfg, err := c.OperatorConfig(ctx)
 	if err != nil {
 		return err
 	}
 	o := operatorOptions()
+	for _, edit := range edits {
+		edit(&o)
+	}
 	if o.QueryBindAddress, err = c.RouteQueryAPI(ctx); err != nil {
 		return err
 	}

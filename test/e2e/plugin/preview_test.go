@@ -226,14 +226,20 @@ func TestPreviewOfClaims(t *testing.T) {
 	env.expect(proposeDelete(claim("a")), "removed ClaimedFleet", "removed flagship")
 }
 
+// allowSecrets lets the operator read Secrets. The permission outlives the test, as does the shared
+// operator's watch.
+func allowSecrets(env *framework.Env) {
+	env.T.Helper()
+	role := framework.ClusterRole("")
+	role.Name, role.Labels = env.Namespace, map[string]string{"crosswatch.io/aggregate-to-crosswatch": "true"}
+	role.Rules = []rbacv1.PolicyRule{{APIGroups: []string{""}, Resources: []string{"secrets"}, Verbs: []string{"get", "list", "watch"}}}
+	env.Must(env.Client.Create(env.T.Context(), role))
+	env.WaitAllowed("watch", "", "secrets")
+}
+
 func TestPreviewProtectsSecrets(t *testing.T) {
 	t.Parallel()
-	// The permission outlives the test, as does the shared operator's watch.
-	setup, role := framework.New(t), framework.ClusterRole("")
-	role.Name, role.Labels = setup.Namespace, map[string]string{"crosswatch.io/aggregate-to-crosswatch": "true"}
-	role.Rules = []rbacv1.PolicyRule{{APIGroups: []string{""}, Resources: []string{"secrets"}, Verbs: []string{"get", "list", "watch"}}}
-	setup.Must(setup.Client.Create(t.Context(), role))
-	setup.WaitAllowed("watch", "", "secrets")
+	allowSecrets(framework.New(t))
 	env := newPreviewEnv(t, "SecretFleet")
 	env.function.Handle(framework.LoginFunction)
 	login := func(user string) *unstructured.Unstructured {

@@ -268,7 +268,7 @@ func TestTruncatedCredentialIsNotDisclosed(t *testing.T) {
 	f.createLogin(token)
 	f.handle(func(request) (response, error) { return nil, errors.New("cannot log in with " + token) })
 	op := f.create("Operation", "op", "retryLimit: 1", steps(step("one", "", credentials)))
-	const want = "cannot log in with [redacted]…"
+	const want = "cannot log in with [redacted]"
 	f.expectContains(f.waitFailed(op), want)
 	f.expectContains(f.waitEvent(op, "Warning", "FunctionInvocation"), want)
 }

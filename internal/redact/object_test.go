@@ -1,7 +1,7 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package preview
+package redact
 
 import (
 	"testing"
@@ -38,9 +38,9 @@ func TestRedaction(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			r := &redactor{}
-			r.add(parse(t, `{apiVersion: v1, kind: Secret, data: {password: aHVudGVyMg==}}`))
-			before, after := r.objects(parse(t, tc.before).Object, parse(t, tc.after).Object)
+			r := &Redactor{}
+			r.Add(Values(parse(t, `{apiVersion: v1, kind: Secret, data: {password: aHVudGVyMg==}}`).Object)...)
+			before, after := r.Diff(parse(t, tc.before).Object, parse(t, tc.after).Object)
 			if diff := cmp.Diff(parse(t, tc.wantBefore).Object, before) + cmp.Diff(parse(t, tc.wantAfter).Object, after); diff != "" {
 				t.Error(diff)
 			}
@@ -49,11 +49,11 @@ func TestRedaction(t *testing.T) {
 }
 
 func TestRedactionOfEscapedValues(t *testing.T) {
-	r := &redactor{}
-	r.add(parse(t, `{apiVersion: v1, kind: Secret, data: {password: YSZiImMKZA==}}`))
+	r := &Redactor{}
+	r.Add(Values(parse(t, `{apiVersion: v1, kind: Secret, data: {password: YSZiImMKZA==}}`).Object)...)
 	for _, escaped := range []string{`a&b\"c\nd`, `a\u0026b\"c\nd`, `a%26b%22c%0Ad`} {
-		if got := r.text(escaped); got != redacted {
-			t.Errorf("got %s, want %s", got, redacted)
+		if got := r.Text(escaped); got != Marker {
+			t.Errorf("got %s, want %s", got, Marker)
 		}
 	}
 }

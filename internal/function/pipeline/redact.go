@@ -1,0 +1,67 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package pipeline
+
+import (
+	"bytes"
+	"maps"
+	"slices"
+
+	"google.golang.org/protobuf/encoding/protowire"
+	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/types/known/structpb"
+
+	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
+	"github.com/crosswatch-io/crosswatch/internal/redact"
+)
+
+// secretKind is the encoding of the Value "Secret".
+var secretKind = protowire.AppendString(protowire.AppendTag(nil, valueString, protowire.BytesType), "Secret")
+
+// secretsOfRequest takes the chunks of a Request: the body, a header and the resources of each
+// requirement, and the meta. This package encoded them, so they can be decoded.
+func secretsOfRequest(chunks [][]byte) redact.Source {
+	return func() [][]byte {
+		req := &fnv1.RunFunctionRequest{}
+		_ = proto.Unmarshal(chunks[0], req)
+		values := slices.Concat(
+			secretsOfState(req.GetObserved()), secretsOfState(req.GetDesired()), secretsOfStruct(req.GetInput()), secretsOfStruct(req.GetContext()))
+		for _, c := range req.GetCredentials() {
+			values = slices.AppendSeq(values, maps.Values(c.GetCredentialData().GetData()))
+		}
+		for i := 2; i < len(chunks); i += 2 {
+			// A step can require thousands of objects, of which few are Secrets.
+			if resources := (&fnv1.Resources{}); bytes.Contains(chunks[i], secretKind) && proto.Unmarshal(chunks[i], resources) == nil {
+				for _, item := range resources.GetItems() {
+					values = append(values, secretsOfResource(item)...)
+				}
+			}
+		}
+		return values
+	}
+}
+
+// SecretsOfResponse returns the source of the secret values in an encoded response, which NewResponse
+// has accepted.
+func SecretsOfResponse(encoded []byte) redact.Source {
+	return func() [][]byte {
+		resp := &fnv1.RunFunctionResponse{}
+		_ = proto.Unmarshal(encoded, resp)
+		return slices.Concat(secretsOfState(resp.GetDesired()), secretsOfStruct(resp.GetContext()))
+	}
+}
+
+func secretsOfState(state *fnv1.State) [][]byte {
+	values := secretsOfResource(state.GetComposite())
+	for _, resource := range state.GetResources() {
+		values = append(values, secretsOfResource(resource)...)
+	}
+	return values
+}
+
+func secretsOfResource(r *fnv1.Resource) [][]byte {
+	return slices.AppendSeq(secretsOfStruct(r.GetResource()), maps.Values(r.GetConnectionDetails()))
+}
+
+func secretsOfStruct(s *structpb.Struct) [][]byte { return redact.Values(s.AsMap()) }

@@ -1,0 +1,165 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package redact
+
+import (
+	"bytes"
+	"encoding/base64"
+	"encoding/hex"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/url"
+	"regexp"
+	"strconv"
+	"strings"
+	"testing"
+	"unicode/utf8"
+)
+
+func knowing(values ...string) *Redactor {
+	r := &Redactor{}
+	for _, value := range values {
+		r.Add([]byte(value))
+	}
+	return r
+}
+
+func unquoted(quoted string) string { return quoted[1 : len(quoted)-1] }
+
+// encodings returns the forms of a value that must be replaced completely.
+func encodings(value string) map[string]string {
+	all := map[string]string{
+		"plain":        value,
+		"query":        url.QueryEscape(value),
+		"path":         url.PathEscape(value),
+		"lowercase":    regexp.MustCompile(`%..`).ReplaceAllStringFunc(url.QueryEscape(value), strings.ToLower),
+		"escaped URL":  url.QueryEscape(url.PathEscape(value)),
+		"Go":           unquoted(strconv.Quote(value)),
+		"ASCII":        unquoted(strconv.QuoteToASCII(value)),
+		"quoted twice": unquoted(strconv.Quote(unquoted(strconv.Quote(value)))),
+		"hex":          hex.EncodeToString([]byte(value)),
+		"HEX":          strings.ToUpper(hex.EncodeToString([]byte(value))),
+	}
+	if utf8.ValidString(value) {
+		encoded, _ := json.Marshal(value)
+		all["JSON"] = unquoted(string(encoded))
+	}
+	for i, encoding := range []*base64.Encoding{base64.StdEncoding, base64.RawStdEncoding, base64.URLEncoding, base64.RawURLEncoding} {
+		for _, around := range []string{"", "u", "u:", "user:"} {
+			name, encoded := fmt.Sprintf("base64 %d within %q", i, around), encoding.EncodeToString([]byte(around+value+around))
+			all[name], all["escaped "+name] = encoded, url.QueryEscape(encoded)
+		}
+	}
+	return all
+}
+
+var values = []string{
+	"hunter", "hunter2", "a&b\"c\nd", "p@ss w+rd/100%41?>>~~", "pässwörd-🔑-\\n", "\x00\xff\xfe\x80binary", strings.Repeat("long-token.", 200),
+}
+
+func TestEncodedValuesAreRedacted(t *testing.T) {
+	for _, value := range values {
+		r := knowing(value + "\n")
+		for name, encoded := range encodings(value) {
+			if got, want := r.Text("cannot use <"+encoded+">: denied"), "cannot use <[redacted]>: denied"; got != want {
+				t.Errorf("%.20q, %s: got %.100q, want %q", value, name, got, want)
+			}
+		}
+	}
+	for text, value := range map[string]string{
+		`key-\uD83D\udd11-\/`: "key-🔑-/",
+		"YUhWdWRHVnlNZz09":    "hunter2", // encoded twice
+	} {
+		if got := knowing(value).Text(text); got != Marker {
+			t.Errorf("%s: got %q", text, got)
+		}
+	}
+}
+
+func TestPartsOfValuesAreRedacted(t *testing.T) {
+	const value = "Zq81mXv0-Lk2Pw9/sT4 rBn7+Yc3&Hd6Jf5Ga0Ue1"
+	r := knowing(value)
+	for end := minPrefix; end <= len(value); end++ {
+		if got := r.Text("bad " + value[:end] + "..."); got != "bad [redacted]..." {
+			t.Errorf("a prefix of %d bytes: got %q", end, got)
+		}
+		if got := r.Text(base64.StdEncoding.EncodeToString([]byte(value[:end]))); got != Marker {
+			t.Errorf("an encoded prefix of %d bytes: got %q", end, got)
+		}
+		for start := 0; start <= end-minFragment; start++ {
+			for name, encoded := range encodings(value[start:end]) {
+				if got := r.Text("<" + encoded + ">"); got != "<[redacted]>" {
+					t.Fatalf("bytes %d to %d, %s: got %q", start, end, name, got)
+				}
+			}
+		}
+	}
+	if got := r.Text(fmt.Sprintf("bad %.10q", value)); got != `bad "[redacted]"` {
+		t.Errorf("a prefix without an ellipsis: got %s", got)
+	}
+}
+
+func TestOrdinaryMessagesAreUnchanged(t *testing.T) {
+	r := knowing("", "true", "5432", "admin", "postgres", "default", "postgresql://app:Zq81mXv0@db", "shop-orders.c9x.example.org",
+		"https://vault.example.org", "{\n"+strings.Repeat(" ", 40)+"}")
+	for _, message := range []string{
+		`the admin of postgres on port 5432 in namespace "default" is ready: true`,
+		`Instance "shop-orders" is not ready, and neither is shop-orders-replica`,
+		"see https://docs.example.org, 100% \\ sure\n" + strings.Repeat(" ", 20) + "indented",
+	} {
+		if got := r.Text(message); got != message {
+			t.Errorf("got %q, want %q", got, message)
+		}
+	}
+}
+
+func TestValuesWithManyEqualPartsAreRedacted(t *testing.T) {
+	var value bytes.Buffer
+	for i := range 4 * maxSamples {
+		fmt.Fprintf(&value, "entry=%05d", i) // as long as the stride
+	}
+	if got := knowing(value.String()).Text(value.String()); got != Marker {
+		t.Errorf("got %.100q", got)
+	}
+}
+
+func TestSourcesAreReadOnceAndOnlyForAMessage(t *testing.T) {
+	r, calls := &Redactor{}, 0
+	r.AddSource(func() [][]byte {
+		calls++
+		return [][]byte{[]byte("hunter2")}
+	})
+	if r.Error(nil) != nil || r.Text("") != "" || calls != 0 {
+		t.Errorf("the source was read %d times without a message", calls)
+	}
+	cause := errors.New("hunter2 is wrong")
+	for range 2 {
+		if err := r.Error(cause); err.Error() != "[redacted] is wrong" || !errors.Is(err, cause) || calls != 1 {
+			t.Errorf("got %v after %d reads of the source", err, calls)
+		}
+	}
+}
+
+func FuzzText(f *testing.F) {
+	for _, value := range values {
+		f.Add(value, `another \u12 %z value`)
+	}
+	f.Fuzz(func(t *testing.T, value, other string) {
+		if a, b := knowing(value, other).Text(other+value), knowing(other, value).Text(other+value); a != b {
+			t.Errorf("got %q or %q, depending on the order of the values", a, b)
+		}
+		// Runs of whitespace are left alone.
+		value = strings.Join(strings.Fields(value), " ")
+		if len(value) < minValue || common.Has(strings.ToLower(value)) {
+			return
+		}
+		r := knowing(value, other)
+		for name, encoded := range encodings(value) {
+			if got := r.Text(encoded); got != Marker {
+				t.Errorf("%s: got %q for %q", name, got, encoded)
+			}
+		}
+	})
+}
