@@ -65,7 +65,10 @@ func TestNamedTestsExist(t *testing.T) {
 	for _, dir := range []string{"api", "cmd", "controllers", "examples", "hack", "internal", "test", "webhooks"} {
 		names = append(names, testFunctions(t, dir)...)
 	}
-	forEachName(t, allText, `\b(?:Test|Benchmark|Fuzz)[A-Z]\w+`, func(document string, match []string) {
+	forEachName(t, allText, `(func )?\b(?:Test|Benchmark|Fuzz)[A-Z]\w+`, func(document string, match []string) {
+		if match[1] != "" {
+			return // an example declares its own test
+		}
 		// A -run pattern may give only the start of a name.
 		matches := func(name string) bool { return strings.HasPrefix(name, match[0]) }
 		if match[0] != placeholderTest && !slices.ContainsFunc(names, matches) {

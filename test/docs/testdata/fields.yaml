@@ -573,7 +573,7 @@
   - DeletionBudget.spec.approval.deletions
   - DeletionBudget.status.hold.id
   - DeletionBudget.status.hold.approvalsUsed
-- test: test/exclusive/safety.TestBudgetWithoutAnXRDIsReported
+- test: test/integration.TestBudgetWithoutAnXRDIsReported
   fields:
   - DeletionBudget.status.conditions
 - test: internal/composer/deletion.TestWindowSlidesButHoldPersists
