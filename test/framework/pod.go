@@ -17,6 +17,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework/functions"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/certificates"
 	"github.com/crosswatch-io/crosswatch/test/framework/installation"
+	"github.com/crosswatch-io/crosswatch/test/framework/nameserver"
 	"github.com/crosswatch-io/crosswatch/test/framework/registry"
 )
 
@@ -41,27 +42,46 @@ func (env *Env) installFunction(name string, handler functions.Handler) *functio
 		}
 		return true, ""
 	})
-	d, secret := &list.Items[0], &corev1.Secret{}
-	env.Must(env.Client.Get(env.T.Context(), client.ObjectKey{Namespace: d.Namespace, Name: d.Spec.Template.Spec.Volumes[0].Secret.SecretName}, secret))
+	server, err := env.startPod(s.names, &list.Items[0], handler)
+	env.Must(err)
+	env.T.Cleanup(server.Stop)
+	env.Must(env.markAvailable(&list.Items[0]))
+	env.WaitCondition(fn, "Healthy", "True", "HealthyPackageRevision")
+	return server
+}
+
+// startPod serves the handler with the certificate that the Deployment mounts, and points the
+// Deployment's Service name at it. The caller must stop the server.
+func (env *Env) startPod(names *nameserver.Server, d *appsv1.Deployment, handler functions.Handler) (*functions.Server, error) {
+	secret := &corev1.Secret{}
+	key := client.ObjectKey{Namespace: d.Namespace, Name: d.Spec.Template.Spec.Volumes[0].Secret.SecretName}
+	if err := env.Client.Get(env.T.Context(), key, secret); err != nil {
+		return nil, err
+	}
 	secure, err := certificates.Bundle{
 		Certificate: secret.Data[certificates.FileCertificate],
 		Key:         secret.Data[certificates.FileKey],
 		CA:          secret.Data[certificates.FileCA],
 	}.ServerConfig()
-	env.Must(err)
-
+	if err != nil {
+		return nil, err
+	}
 	// The port is fixed, so each pod of each test process needs its own address.
 	n := pods.Add(1)
 	ip := fmt.Sprintf("127.%d.%d.%d", 32+n/250, os.Getpid()%256, 1+n%250)
-	server := functions.Serve(env.T, handler, functions.Options{TLS: secure, Address: ip + ":9443"})
-	s.names.Set(d.Name+"."+d.Namespace, ip)
+	server, err := functions.Start(handler, functions.Options{TLS: secure, Address: ip + ":9443"})
+	if err != nil {
+		return nil, err
+	}
+	names.Set(d.Name+"."+d.Namespace, ip)
+	return server, nil
+}
 
+func (env *Env) markAvailable(d *appsv1.Deployment) error {
 	patch := client.MergeFrom(d.DeepCopy())
 	d.Status = appsv1.DeploymentStatus{
 		ObservedGeneration: d.Generation, Replicas: 1, UpdatedReplicas: 1, ReadyReplicas: 1, AvailableReplicas: 1,
 		Conditions: []appsv1.DeploymentCondition{{Type: appsv1.DeploymentAvailable, Status: corev1.ConditionTrue}},
 	}
-	env.Must(env.Client.Status().Patch(env.T.Context(), d, patch))
-	env.WaitCondition(fn, "Healthy", "True", "HealthyPackageRevision")
-	return server
+	return env.Client.Status().Patch(env.T.Context(), d, patch)
 }

@@ -4,9 +4,13 @@
 package framework
 
 import (
+	"slices"
+
 	authorizationv1 "k8s.io/api/authorization/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/client-go/rest"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
 // ClusterRole returns a ClusterRole that has only a name.
@@ -42,4 +46,32 @@ func (env *Env) WaitAllowed(verb, group, resource string) {
 		env.Must(env.Client.Create(env.T.Context(), review))
 		return review.Status.Allowed, review.Status.Reason
 	})
+}
+
+// RulesOf returns the rules of a ClusterRole.
+func (env *Env) RulesOf(role string) []rbacv1.PolicyRule {
+	env.T.Helper()
+	r := ClusterRole(role)
+	env.Must(env.Client.Get(env.T.Context(), client.ObjectKeyFromObject(r), r))
+	return r.Rules
+}
+
+// GrantedVerbs returns the verbs of the ClusterRole's rules that name the group and the resource.
+func (env *Env) GrantedVerbs(role, group, resource string) []string {
+	env.T.Helper()
+	var verbs []string
+	for _, r := range env.RulesOf(role) {
+		if slices.Contains(r.APIGroups, group) && slices.Contains(r.Resources, resource) {
+			verbs = append(verbs, r.Verbs...)
+		}
+	}
+	return verbs
+}
+
+// ClientFor returns a client that has the configuration's identity.
+func (env *Env) ClientFor(cfg *rest.Config) client.Client {
+	env.T.Helper()
+	c, err := client.New(cfg, client.Options{Scheme: env.Cluster.Scheme, Mapper: env.Client.RESTMapper()})
+	env.Must(err)
+	return c
 }
