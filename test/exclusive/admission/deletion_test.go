@@ -37,7 +37,7 @@ func dryRunDelete(t *testing.T, args ...string) string {
 }
 
 func TestDeletionWarningsAndDenials(t *testing.T) {
-	op := startOperator(t)
+	op := startOperator(t, framework.ExactCounts)
 	createApps(t, "shop", "art", "books", "coins", "dolls")
 	op.waitForWebhooks("configmaps", "namespaces")
 	waitForTracked(t, 4)

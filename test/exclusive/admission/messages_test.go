@@ -24,7 +24,8 @@ import (
 var update = flag.Bool("update", false, "update the golden files in testdata")
 
 // Each manifest in testdata is applied as a dry run, and kubectl's output is compared with the .txt
-// file of the same name.
+// file of the same name. --validate=false saves kubectl from parsing OpenAPI documents, and
+// server-side apply rejects unknown fields anyway.
 func TestValidationMessages(t *testing.T) {
 	createUnownedCRD(t)
 	op := startOperator(t)
@@ -38,7 +39,7 @@ func TestValidationMessages(t *testing.T) {
 	for _, manifest := range manifests {
 		t.Run(strings.TrimSuffix(strings.TrimPrefix(manifest, "testdata/"), ".yaml"), func(t *testing.T) {
 			expectGolden(t, strings.TrimSuffix(manifest, ".yaml")+".txt", func() string {
-				output, _ := cluster.Plane.KubectlCombinedOutput(t.Context(), "apply", "--server-side", "--dry-run=server", "-f", manifest)
+				output, _ := cluster.Plane.KubectlCombinedOutput(t.Context(), "apply", "--server-side", "--dry-run=server", "--validate=false", "-f", manifest)
 				return output
 			})
 		})

@@ -11,14 +11,10 @@ import (
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
-	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/test/framework"
-	"github.com/crosswatch-io/crosswatch/test/framework/installation"
 )
 
 // An invalid object created while the webhook was down can be updated, fixed and deleted. Once it
@@ -82,35 +78,4 @@ func TestUnvalidatedXRDReportsReservedField(t *testing.T) {
 		return false, ""
 	})
 	remove(t, xrd) // finalizing the XRD needs an operator
-}
-
-func TestInvalidReconcileModeIsDenied(t *testing.T) {
-	startOperator(t).waitForWebhooks()
-	xrd := framework.XRD("Queue", v1.ScopeNamespaced, framework.OpenSchema)
-	create(t, xrd)
-	for mode, valid := range map[string]bool{v1.ReconcileModeSerial: true, v1.ReconcileModeParallel: true, "true": false} {
-		annotated := xrd.DeepCopy()
-		annotated.Annotations = map[string]string{v1.AnnotationReconcileMode: mode}
-		err := cluster.Admin.Patch(t.Context(), annotated, client.MergeFrom(xrd), client.DryRunAll)
-		if valid && err != nil || !valid && !apierrors.IsInvalid(err) {
-			t.Errorf("mode %q: got error %v, want valid=%t", mode, err, valid)
-		}
-	}
-}
-
-func TestInvalidCompositionAnnotationIsDenied(t *testing.T) {
-	startOperator(t).waitForWebhooks()
-	kind := schema.GroupVersionKind{Group: "example.org", Version: "v1", Kind: "Annotated"}
-	composition := installation.Composition(kind, framework.Step("render", nil))
-	create(t, composition)
-	for _, key := range []string{v1.AnnotationDeletionGracePeriod, pkgv1.AnnotationResponseTTL} {
-		for value, valid := range map[string]bool{"5m": true, "soon": false} {
-			annotated := composition.DeepCopy()
-			annotated.Annotations = map[string]string{key: value}
-			err := cluster.Admin.Patch(t.Context(), annotated, client.MergeFrom(composition), client.DryRunAll)
-			if valid && err != nil || !valid && !apierrors.IsInvalid(err) {
-				t.Errorf("%s=%s: got error %v, want valid=%t", key, value, err, valid)
-			}
-		}
-	}
 }

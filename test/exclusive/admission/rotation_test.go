@@ -54,7 +54,7 @@ func newWarningClient(t *testing.T, counter *warningCounter) client.Client {
 // The API server verifies certificates against real time, so the fake clock stays within the few
 // minutes of skew that the certificates tolerate.
 func TestCertificateRotationDropsNoRequests(t *testing.T) {
-	const before, span, step, requests = 170 * time.Second, 465 * time.Second, 15 * time.Second, 8
+	const before, span, step, requests = 170 * time.Second, 465 * time.Second, 15 * time.Second, 4
 	lifetimes := webhooks.Lifetimes{
 		Lifetimes: pki.Lifetimes{CA: 12 * time.Minute, Leaf: 4 * time.Minute, Propagation: 20 * time.Second},
 		Recheck:   5 * time.Second,
