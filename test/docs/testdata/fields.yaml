@@ -115,7 +115,7 @@
   - ManagedResourceActivationPolicy.status.conditions
 
 # Usages
-- test: test/exclusive/usage.TestSelectors
+- test: test/integration.TestSelectors
   fields:
   - Usage.spec.of.apiVersion
   - Usage.spec.of.kind
@@ -143,7 +143,7 @@
   - ClusterUsage.spec.reason
   - ClusterUsage.spec.replayDeletion
   - ClusterUsage.status.conditions
-- test: test/exclusive/usage.TestUS6OtherNamespace
+- test: test/integration.TestUS6OtherNamespace
   fields:
   - Usage.spec.of.resourceRef.namespace
   - Usage.spec.of.resourceSelector.namespace
@@ -462,7 +462,7 @@
   fields:
   - DeploymentRuntimeConfig.spec.deploymentTemplate.metadata.name
   - DeploymentRuntimeConfig.spec.serviceTemplate.metadata.name
-- test: test/exclusive/operator.TestDeploymentRuntimeConfigIsApplied
+- test: test/integration.TestDeploymentRuntimeConfigIsApplied
   fields:
   - Function.spec.runtimeConfigRef.name
   - FunctionRevision.spec.runtimeConfigRef.name

@@ -22,15 +22,12 @@ import (
 	authorizationv1 "k8s.io/api/authorization/v1"
 	corev1 "k8s.io/api/core/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/types"
 	auditv1 "k8s.io/apiserver/pkg/apis/audit/v1"
 	"k8s.io/client-go/discovery"
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
@@ -48,137 +45,10 @@ const (
 	roleEdit       = "crossplane-edit"
 )
 
-func (env *testEnv) rulesOf(role string) []rbacv1.PolicyRule {
-	env.T.Helper()
-	r := framework.ClusterRole(role)
-	env.Must(env.Client.Get(env.T.Context(), client.ObjectKeyFromObject(r), r))
-	return r.Rules
-}
-
-// grantedVerbs returns the verbs that the role grants on a resource of the test API group.
-func (env *testEnv) grantedVerbs(role, resource string) []string {
-	env.T.Helper()
-	var verbs []string
-	for _, r := range env.rulesOf(role) {
-		if slices.Contains(r.APIGroups, framework.Group) && slices.Contains(r.Resources, resource) {
-			verbs = append(verbs, r.Verbs...)
-		}
-	}
-	return verbs
-}
-
-func (env *testEnv) clientFor(cfg *rest.Config) client.Client {
-	env.T.Helper()
-	c, err := client.New(cfg, client.Options{Scheme: env.Cluster.Scheme, Mapper: env.Client.RESTMapper()})
-	env.Must(err)
-	return c
-}
-
-// userClient impersonates a user who is bound to the role in the test's namespace, or cluster-wide.
-func (env *testEnv) userClient(name, role string, clusterWide bool) client.Client {
-	env.T.Helper()
-	name = env.Namespace + "-" + name
-	subjects := []rbacv1.Subject{{APIGroup: rbacv1.GroupName, Kind: "User", Name: name}}
-	ref := rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: role}
-	if clusterWide {
-		env.Create(&rbacv1.ClusterRoleBinding{ObjectMeta: metav1.ObjectMeta{Name: name}, Subjects: subjects, RoleRef: ref})
-	} else {
-		env.Create(&rbacv1.RoleBinding{ObjectMeta: metav1.ObjectMeta{Namespace: env.Namespace, Name: name}, Subjects: subjects, RoleRef: ref})
-	}
-	cfg := env.Cluster.Plane.AdminConfig()
-	cfg.Impersonate.UserName = name
-	return env.clientFor(cfg)
-}
-
-func isForbidden(try func() error, wantText ...string) func() (bool, string) {
-	return func() (bool, string) {
-		err := try()
-		lacks := func(wantText string) bool { return !strings.Contains(err.Error(), wantText) }
-		return apierrors.IsForbidden(err) && !slices.ContainsFunc(wantText, lacks), fmt.Sprint(err)
-	}
-}
-
-func TestXRPermissionsFollowXRDLifecycle(t *testing.T) {
-	env := newEnv(t)
-	env.StartOperator()
-	env.ServeFunction("reader", framework.ReaderFunction)
-	const plural = "granteds"
-	kind := env.DefineKind("Granted")
-	env.CreateComposition(kind, framework.Step("reader", nil))
-	xr := env.CreateXR(kind, "xr", nil)
-	env.WaitReady(xr)
-
-	read, all := []string{"get", "list", "watch"}, []string{"*"}
-	want := map[string][]string{roleComposites + " " + plural + "/finalizers": {"update"}}
-	verbsByRole := map[string][]string{roleComposites: all, "crossplane-admin": all, roleEdit: all, roleView: read, "crossplane-browse": read}
-	for role, verbs := range verbsByRole {
-		want[role+" "+plural], want[role+" "+plural+"/status"] = verbs, verbs
-	}
-	env.Eventually("the roles to be aggregated", func() (bool, string) {
-		got := map[string][]string{}
-		for role := range verbsByRole {
-			for _, resource := range []string{plural, plural + "/status", plural + "/finalizers", plural + "/scale", "*"} {
-				if verbs := env.grantedVerbs(role, resource); verbs != nil {
-					got[role+" "+resource] = verbs
-				}
-			}
-		}
-		diff := cmp.Diff(want, got)
-		return diff == "", diff
-	})
-
-	xrd := framework.XRD("Granted", v1.ScopeNamespaced, framework.OpenSchema)
-	env.AllowCascade(xrd)
-	env.Delete(xrd)
-	for _, role := range []string{roleComposites, roleView, roleEdit} {
-		env.Eventually(role+" to be revoked", func() (bool, string) {
-			verbs := env.grantedVerbs(role, plural)
-			return verbs == nil, fmt.Sprint(verbs)
-		})
-	}
-	requests, forbidden := env.Requests(plural)
-	if len(requests) == 0 {
-		t.Error("the audit log has no request about the XRs")
-	}
-	if len(forbidden) > 0 {
-		t.Errorf("the API server denied requests about the XRs: %v", forbidden)
-	}
-}
-
-// The ClusterRoles are rewritten repeatedly. The operator must never send a request before RBAC
-// allows it.
-func TestXRDChurnCausesNoForbiddenRequests(t *testing.T) {
-	env := newEnv(t)
-	env.StartOperator()
-	var xrds []*v1.CompositeResourceDefinition
-	for i := range 8 {
-		xrd := framework.XRD(fmt.Sprintf("Churn%d", i), v1.ScopeNamespaced, framework.OpenSchema)
-		env.Create(xrd)
-		xrds = append(xrds, xrd)
-	}
-	for _, xrd := range xrds {
-		env.WaitCondition(xrd, "Established", "True", "WatchingCompositeResource")
-	}
-	for _, xrd := range xrds {
-		env.Must(env.Client.Delete(t.Context(), xrd))
-	}
-	for _, xrd := range xrds {
-		env.Delete(xrd)
-		env.Eventually("the permissions to be revoked", func() (bool, string) {
-			verbs := env.grantedVerbs(roleEdit, xrd.Spec.Names.Plural)
-			return verbs == nil, fmt.Sprint(verbs)
-		})
-		requests, forbidden := env.Requests(xrd.Spec.Names.Plural)
-		if len(requests) == 0 || len(forbidden) > 0 {
-			t.Errorf("%s: of %d requests, these were denied: %v", xrd.Name, len(requests), forbidden)
-		}
-	}
-}
-
 func TestXRDInReservedGroupIsRejected(t *testing.T) {
 	env := newEnv(t)
 	env.StartOperator()
-	env.DefineKind("Harmless")
+	env.SharedKind(framework.Sample)
 	xrd := framework.XRD("Harmful", v1.ScopeNamespaced, framework.OpenSchema)
 	xrd.Name, xrd.Spec.Group = "harmfuls.apps.k8s.io", "apps.k8s.io"
 	env.Create(xrd)
@@ -186,7 +56,7 @@ func TestXRDInReservedGroupIsRejected(t *testing.T) {
 		t.Errorf("the message does not say why: %s", message)
 	}
 	env.DefineKind("Later") // the invalid XRD must not block later grants
-	for _, rule := range env.rulesOf(roleComposites) {
+	for _, rule := range env.RulesOf(roleComposites) {
 		if slices.Contains(rule.APIGroups, xrd.Spec.Group) {
 			t.Errorf("the operator was granted %v", rule)
 		}
@@ -203,7 +73,7 @@ func TestXRDGrantsNoAccessToUncontrolledCRD(t *testing.T) {
 	env.WaitCondition(xrd, "Established", "False", "NotControlled")
 	env.DefineKind("Beside")
 	for _, role := range []string{roleComposites, roleView, roleEdit} {
-		if verbs := env.grantedVerbs(role, "gadgets"); verbs != nil {
+		if verbs := env.GrantedVerbs(role, framework.Group, "gadgets"); verbs != nil {
 			t.Errorf("%s grants %v of gadgets", role, verbs)
 		}
 	}
@@ -317,29 +187,11 @@ func (env *testEnv) expectNoRulesForGroup(group string) {
 	env.T.Helper()
 	env.DefineKind("Following") // ensures that the roles have been reconciled
 	for _, role := range []string{roleComposites, roleView, roleEdit} {
-		for _, rule := range env.rulesOf(role) {
+		for _, rule := range env.RulesOf(role) {
 			if slices.Contains(rule.APIGroups, group) {
 				env.T.Errorf("%s grants %v", role, rule)
 			}
 		}
-	}
-}
-
-func TestClusterRoleDriftIsCorrected(t *testing.T) {
-	env := newEnv(t)
-	env.StartOperator()
-	env.DefineKind("Kept")
-	for _, to := range []string{"crossplane", "view", "edit"} {
-		name := "crossplane:composite:kepts." + framework.Group + ":aggregate-to-" + to
-		env.Eventually(name+" to exist", env.HasField(framework.ClusterRole(name), name, "metadata", "name"))
-		want := env.rulesOf(name)
-		framework.Update(env.Env, framework.ClusterRole(name), func(r *rbacv1.ClusterRole) {
-			r.Rules = []rbacv1.PolicyRule{{APIGroups: []string{"example.org"}, Resources: []string{"others"}, Verbs: []string{"get"}}}
-		})
-		env.Eventually(name+"'s correction", func() (bool, string) {
-			diff := cmp.Diff(want, env.rulesOf(name))
-			return diff == "", diff
-		})
 	}
 }
 
@@ -364,91 +216,14 @@ func TestOperatorWorksWithoutRBACManager(t *testing.T) {
 	env.Delete(xrd) // while the grant exists
 }
 
-// Argo CD deletes in the foreground, which deletes the XRD's roles before its XRs are finalized.
-func TestXRDForegroundDeletionCompletes(t *testing.T) {
-	env := newEnv(t)
-	env.ExpectForbidden("pruneds") // until the RBAC manager has recreated the role
-	env.Must(env.Cluster.Plane.RestartControllerManager(t.Context()))
-	env.StartOperator()
-	env.ServeFunction("reader", framework.ReaderFunction)
-	kind := env.DefineKind("Pruned")
-	env.CreateComposition(kind, framework.Step("reader", nil))
-	xr := env.CreateXR(kind, "xr", nil)
-	env.WaitReady(xr)
-	const hold = "example.org/hold"
-	framework.Update(env.Env, xr, func(xr *unstructured.Unstructured) { controllerutil.AddFinalizer(xr, hold) })
-
-	xrd := framework.XRD("Pruned", v1.ScopeNamespaced, framework.OpenSchema)
-	role := framework.ClusterRole("crossplane:composite:" + xrd.Name + ":aggregate-to-crossplane")
-	env.AllowCascade(xrd)
-	env.Must(env.Client.Delete(t.Context(), xrd, client.PropagationPolicy(metav1.DeletePropagationForeground)))
-	env.Eventually("the role to exist without an owner", func() (bool, string) {
-		live := env.Get(role)
-		return live.GetName() != "" && len(live.GetOwnerReferences()) == 0, fmt.Sprint(live)
-	})
-	framework.Update(env.Env, xr, func(xr *unstructured.Unstructured) { controllerutil.RemoveFinalizer(xr, hold) })
-	env.Eventually("the XRD to be deleted", env.HasField(xrd, nil, "metadata", "name"))
-	env.Eventually("the role to be deleted", env.HasField(role, nil, "metadata", "name"))
-}
-
-func TestRBACPolicyLimitsRBACManager(t *testing.T) {
-	env := newEnv(t)
-	cfg, err := env.Cluster.Plane.ServiceAccountConfig(t.Context(), installation.Namespace, installation.RBACManagerServiceAccount)
-	env.Must(err)
-	manager := client.NewDryRunClient(env.clientFor(cfg))
-	create := func(object client.Object) func() error {
-		return func() error { return manager.Create(t.Context(), object.DeepCopyObject().(client.Object)) }
-	}
-	role := func(name string, rules ...rbacv1.PolicyRule) func() error {
-		return create(&rbacv1.ClusterRole{ObjectMeta: metav1.ObjectMeta{Name: name}, Rules: rules})
-	}
-	rule := func(groups, resources, verbs string) rbacv1.PolicyRule {
-		return rbacv1.PolicyRule{APIGroups: strings.Split(groups, ","), Resources: strings.Split(resources, ","), Verbs: strings.Split(verbs, ",")}
-	}
-	const system, composite = "crossplane:provider:p:system", "crossplane:composite:x:aggregate-to-edit"
-	bind := func(role string, subjects ...rbacv1.Subject) func() error {
-		return create(&rbacv1.ClusterRoleBinding{
-			ObjectMeta: metav1.ObjectMeta{Name: system}, RoleRef: rbacv1.RoleRef{Kind: "ClusterRole", Name: role}, Subjects: subjects,
-		})
-	}
-	rooms, fixed := rule("example.org", "rooms", "*"), rule(",coordination.k8s.io", "secrets,configmaps,events,leases", "*")
-	account := rbacv1.Subject{Kind: "ServiceAccount", Namespace: installation.Namespace, Name: "p"}
-	aggregated := framework.ClusterRole(composite)
-	aggregated.AggregationRule = &rbacv1.AggregationRule{ClusterRoleSelectors: []metav1.LabelSelector{{}}}
-
-	denied := map[string]func() error{
-		"another name":           role("other", rooms),
-		"fixed rules for an XRD": role(composite, fixed),
-		"writing CRDs":           role(system, rule("apiextensions.k8s.io", "customresourcedefinitions", "*")),
-		"URLs":                   role(system, rbacv1.PolicyRule{NonResourceURLs: []string{"/metrics"}, Verbs: []string{"get"}}),
-		"aggregation":            create(aggregated),
-		"binding cluster-admin":  bind("cluster-admin", account),
-		"binding a user":         bind(system, rbacv1.Subject{Kind: "User", Name: "u"}),
-		"binding a tenant":       bind(system, rbacv1.Subject{Kind: "ServiceAccount", Namespace: "tenant", Name: "p"}),
-		"deleting another role":  func() error { return manager.Delete(t.Context(), framework.ClusterRole("view")) },
-	}
-	for _, group := range []string{
-		"*", "", "apps", "example.org,*", rbacv1.GroupName, "x.kubernetes.io", "crosswatch.io",
-		"apiextensions.crossplane.io", "pkg.crossplane.io", "ops.crossplane.io", "protection.crossplane.io",
-	} {
-		denied["group "+group] = role(system, rooms, rule(group, "pods", "get"))
-	}
-	for name, write := range denied {
-		env.Eventually(name+" to be denied", isForbidden(write, "the RBAC manager may"))
-	}
-	env.Must(role(composite, rooms)())
-	env.Must(role(system, rooms, fixed, rule("apiextensions.k8s.io", "customresourcedefinitions", "get,list,watch"))())
-	env.Must(bind(system, account)())
-	env.Must(bind(system)())
-}
-
+// In the shared suite, this test would also see the permissions that other tests grant.
 func TestOperatorCannotWriteRBACObjects(t *testing.T) {
 	env := newEnv(t)
 	env.WaitAllowed("create", "apps", "deployments") // the roles are aggregated
 	cfg, err := env.Cluster.OperatorConfig(t.Context())
 	env.Must(err)
 	review := &authorizationv1.SelfSubjectRulesReview{Spec: authorizationv1.SelfSubjectRulesReviewSpec{Namespace: installation.Namespace}}
-	env.Must(env.clientFor(cfg).Create(t.Context(), review))
+	env.Must(env.ClientFor(cfg).Create(t.Context(), review))
 	var verbs []string
 	for _, rule := range review.Status.ResourceRules {
 		if slices.Contains(rule.APIGroups, rbacv1.GroupName) || slices.Contains(rule.APIGroups, "*") {
@@ -457,69 +232,6 @@ func TestOperatorCannotWriteRBACObjects(t *testing.T) {
 	}
 	if diff := cmp.Diff([]string{"list", "watch"}, verbs); diff != "" {
 		t.Errorf("the operator's verbs on RBAC objects (-want +got):\n%s", diff)
-	}
-}
-
-func TestViewAndEditRolesGrantXRAccess(t *testing.T) {
-	env := newEnv(t)
-	elsewhere := newEnv(t)
-	env.StartOperator()
-	kind := env.SharedKind(framework.Sample)
-	env.CreateComposition(kind, framework.Step("absent", nil))
-	env.CreateXR(kind, "there", nil)
-	viewer, editor := env.userClient("viewer", "view", false), env.userClient("editor", "edit", false)
-	auditor := env.userClient("auditor", "view", true)
-
-	get := func(c client.Client) func() error {
-		return func() error {
-			return c.Get(t.Context(), client.ObjectKeyFromObject(env.Object(kind, "there")), env.Object(kind, "there"))
-		}
-	}
-	create := func(c client.Client, in *testEnv) func() error {
-		return func() error {
-			xr := in.Object(kind, "new")
-			xr.Object["spec"] = map[string]any{}
-			return c.Create(t.Context(), xr, client.DryRunAll)
-		}
-	}
-	statusPatch := client.RawPatch(types.MergePatchType, []byte(`{"status":{"value":"forged"}}`))
-	status := func() error { return editor.Status().Patch(t.Context(), env.Object(kind, "there"), statusPatch) }
-	read := func(c client.Client, list client.ObjectList) func() error {
-		return func() error { return c.List(t.Context(), list) }
-	}
-	another := installation.Composition(kind, framework.Step("absent", nil))
-	another.Name = "another"
-
-	allowed := map[string]func() error{
-		"view an XR with view":                        get(viewer),
-		"view an XR with edit":                        get(editor),
-		"create an XR with edit":                      create(editor, env),
-		"create an XR with admin":                     create(env.userClient("admin", "admin", false), env),
-		"view watch statuses with view everywhere":    read(auditor, &watchv1alpha1.DependencyWatchStatusList{}),
-		"view XRDs with view everywhere":              read(auditor, &v1.CompositeResourceDefinitionList{}),
-		"view Compositions with view everywhere":      read(auditor, &v1.CompositionList{}),
-		"view CompositionRevisions, view everywhere":  read(auditor, &v1.CompositionRevisionList{}),
-		"view an XR in any namespace with view there": get(auditor),
-	}
-	for what, try := range allowed {
-		env.Eventually("to be allowed to "+what, framework.Succeeds(try))
-	}
-	denied := map[string]func() error{
-		"create an XR with view":           create(viewer, env),
-		"create an XR elsewhere with edit": create(editor, elsewhere),
-		"write an XR's status with edit":   status,
-		"create a Composition with edit":   func() error { return editor.Create(t.Context(), another.DeepCopy(), client.DryRunAll) },
-		"create an XRD with edit": func() error {
-			return editor.Create(t.Context(), framework.XRD("Own", v1.ScopeCluster, framework.OpenSchema))
-		},
-		"create a Composition with everything": func() error {
-			return env.userClient("all", "edit", true).Create(t.Context(), another.DeepCopy(), client.DryRunAll)
-		},
-	}
-	for what, try := range denied {
-		if ok, got := isForbidden(try)(); !ok {
-			t.Errorf("%s: want it to be forbidden, got %s", what, got)
-		}
 	}
 }
 

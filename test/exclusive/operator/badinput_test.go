@@ -6,76 +6,14 @@
 package operator
 
 import (
-	"strconv"
 	"testing"
 	"time"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
-	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
 	"github.com/crosswatch-io/crosswatch/test/framework"
-	"github.com/crosswatch-io/crosswatch/test/framework/functions"
-	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
 )
-
-// A function failure is reported on the XRs that use it, does not affect other XRs, and clears when
-// the function is fixed.
-func TestFunctionFailureIsReportedAndRecovers(t *testing.T) {
-	cases := map[string]struct {
-		injectFault func(*functions.Server)
-		wantText    []string
-	}{
-		"cannot be reached": {
-			injectFault: func(s *functions.Server) { s.Stop() },
-			wantText:    []string{"broken", "localhost"},
-		},
-		"returns an invalid response": {
-			injectFault: func(s *functions.Server) {
-				s.Handle(func(*fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
-					return &fnv1.RunFunctionResponse{Requirements: &fnv1.Requirements{Resources: map[string]*fnv1.ResourceSelector{"empty": {}}}}, nil
-				})
-			},
-			wantText: []string{"broken", "api_version"},
-		},
-		"panics": {
-			injectFault: func(s *functions.Server) {
-				s.Handle(func(*fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
-					s.Stop() // simulates the process exiting
-					return nil, nil
-				})
-			},
-			wantText: []string{"broken"},
-		},
-	}
-	for name, tc := range cases {
-		t.Run(name, func(t *testing.T) {
-			env := newEnv(t)
-			env.StartOperator(framework.RetryAfter(200 * time.Millisecond))
-			broken := env.ServeFunction("broken", framework.ReaderFunction)
-			env.ServeFunction("sound", framework.ReaderFunction)
-			tc.injectFault(broken)
-			kind, other := env.SharedKind(framework.Sample), env.SharedKind(framework.Bystander)
-			env.CreateComposition(kind, framework.Step("broken", nil))
-			env.CreateComposition(other, framework.Step("sound", nil))
-			xr := env.CreateXR(kind, "xr", nil)
-			env.WaitSyncError(xr, tc.wantText...)
-
-			env.Create(env.ConfigMap("settings", nil, map[string]string{"value": "one"}))
-			unrelated := env.Object(other, "beside")
-			unrelated.Object["spec"] = map[string]any{"settings": "settings"}
-			env.Create(unrelated)
-			env.Eventually("the unrelated XR to be reconciled", env.HasField(unrelated, "one", "status", "value"))
-
-			broken.Handle(framework.ReaderFunction)
-			env.Must(broken.Restart())
-			env.WaitReady(xr)
-		})
-	}
-}
 
 func TestCreatingMissingFunctionEnqueuesXR(t *testing.T) {
 	env := newEnv(t)
@@ -100,59 +38,4 @@ func TestInvalidXRDSchemaIsReportedAndRecovers(t *testing.T) {
 		x.Spec.Versions[0].Schema.OpenAPIV3Schema = runtime.RawExtension{Raw: []byte(framework.OpenSchema)}
 	})
 	env.WaitCondition(xrd, "Established", "True", "WatchingCompositeResource")
-}
-
-func TestCompositionKindMismatchIsReported(t *testing.T) {
-	env := newEnv(t)
-	env.StartOperator()
-	env.ServeFunction("reader", framework.ReaderFunction)
-	kind, other := env.SharedKind(framework.Sample), env.SharedKind(framework.Bystander)
-	elsewhere := env.CreateComposition(other, framework.Step("reader", nil)).Name
-	xr := env.CreateXR(kind, "xr", map[string]any{"crossplane": map[string]any{"compositionRef": map[string]any{"name": elsewhere}}})
-	env.WaitSyncError(xr, strconv.Quote(elsewhere), framework.Bystander)
-
-	matched := env.CreateComposition(kind, framework.Step("reader", nil)).Name
-	framework.Update(env.Env, xr, func(u *unstructured.Unstructured) {
-		env.Must(unstructured.SetNestedField(u.Object, matched, "spec", "crossplane", "compositionRef", "name"))
-	})
-	env.WaitReady(xr)
-}
-
-func TestDeletedCompositionIsReportedDespiteRevisions(t *testing.T) {
-	env := newEnv(t)
-	env.StartOperator()
-	env.ServeFunction("reader", framework.ReaderFunction)
-	kind := env.SharedKind(framework.Sample)
-	composition := env.CreateComposition(kind, framework.Step("reader", nil))
-	xr := env.CreateXR(kind, "xr", nil)
-	env.WaitReady(xr)
-
-	env.T.Cleanup(func() {
-		env.Must(env.Client.DeleteAllOf(framework.CleanupContext(t), &v1.CompositionRevision{}, client.MatchingLabels{v1.LabelCompositionName: composition.Name}))
-	})
-	env.Must(env.Client.Delete(t.Context(), composition, client.PropagationPolicy(metav1.DeletePropagationOrphan)))
-	env.WaitSyncError(xr, "cannot find Composition", strconv.Quote(composition.Name))
-}
-
-func TestIncompleteRequirementIsReported(t *testing.T) {
-	cases := map[string]struct {
-		selector respond.Selector
-		wantText []string
-	}{
-		"no apiVersion": {respond.Selector{Kind: "ConfigMap", Name: "x"}, []string{"vague", `"it"`, "api_version"}},
-		"no kind":       {respond.Selector{APIVersion: "v1", Name: "x"}, []string{"vague", `"it"`, "kind"}},
-	}
-	for name, tc := range cases {
-		t.Run(name, func(t *testing.T) {
-			env, kind, server := newEnvWithFunction(t, "vague", func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
-				rsp := respond.To(req)
-				respond.Require(rsp, "it", tc.selector)
-				return rsp, nil
-			}, framework.RetryAfter(200*time.Millisecond))
-			xr := env.CreateXR(kind, "xr", nil)
-			env.WaitSyncError(xr, tc.wantText...)
-			server.Handle(framework.ReaderFunction)
-			env.WaitReady(xr)
-		})
-	}
 }

@@ -1,6 +1,6 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package operator tests XRDs, RBAC, WatchPolicies, function runtimes and failures, metrics and
-// shutdown against a real API server.
+// Package operator tests XRDs, RBAC, WatchPolicies, Usages, function runtimes and failures, and
+// metrics with an operator for each test.
 package operator

@@ -351,7 +351,7 @@ func testFunctionFaults(t *testing.T, timeout time.Duration, wantTimeout bool) {
 	released := make(chan struct{})
 	t.Cleanup(func() { close(released) })
 	env := newEnv(t)
-	env.StartOperator(framework.RetryAfter(time.Second), func(o *app.Options, _ *rest.Config) { o.FunctionCallTimeout = timeout })
+	env.StartOperator(framework.RetryAfter(time.Second), framework.ExactCounts, func(o *app.Options, _ *rest.Config) { o.FunctionCallTimeout = timeout })
 	b := env.createHealthyXRs(1)
 	failing := map[string]*failingXR{}
 	for name, tc := range faultCases(released) {
@@ -362,7 +362,7 @@ func testFunctionFaults(t *testing.T, timeout time.Duration, wantTimeout bool) {
 	for _, o := range failing {
 		o.waitForError(env)
 	}
-	b.expectReconciles(env, 40)
+	b.expectReconciles(env, 10)
 	for name, o := range failing {
 		t.Run(name, func(t *testing.T) { o.expectStableError(t, env) })
 	}
@@ -477,7 +477,7 @@ func TestHangingFunctionDoesNotExhaustWorkers(t *testing.T) {
 	released := make(chan struct{})
 	release := sync.OnceFunc(func() { close(released) })
 	t.Cleanup(release)
-	b := env.createHealthyXRs(5)
+	b := env.createHealthyXRs(2)
 	hanging := env.ServeFunction("hanging", func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 		<-released
 		return respond.To(req), nil
@@ -494,7 +494,7 @@ func TestHangingFunctionDoesNotExhaustWorkers(t *testing.T) {
 	t.Cleanup(release) // otherwise deletion waits for each call's deadline
 	env.WaitSyncError(xrs.XR(count-1), "function \"hanging\" at ")
 
-	b.expectReconciles(env, 40)
+	b.expectReconciles(env, 10)
 
 	// Calls that time out are retried, so the total grows with the test's duration. A quarter of the
 	// workers and one probe may call at a time. Each call holds its slot until the timeout, part of

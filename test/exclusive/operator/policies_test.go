@@ -29,7 +29,7 @@ import (
 
 func TestWatchPolicyControlsCachingAndTriggers(t *testing.T) {
 	env := newEnv(t)
-	env.StartOperator()
+	env.StartOperator(framework.ExactCounts)
 	server := env.ServeFunction("reader", framework.ReaderFunction)
 	kind := env.DefineKind("PolicyTarget")
 	env.CreateComposition(kind, framework.Step("reader", nil))
@@ -55,7 +55,7 @@ func TestWatchPolicyControlsCachingAndTriggers(t *testing.T) {
 		kinds, _ := s["kinds"].([]any)
 		return len(kinds) == 1 && s["objects"] != nil && s["storedBytes"] != nil && s["omittedBytes"] != nil && reads["liveReads"] != nil, fmt.Sprint(s)
 	})
-	env.WaitStable(server.TotalCalls)
+	env.Settle()
 
 	server.Reset()
 	for i := range 50 {
@@ -63,7 +63,8 @@ func TestWatchPolicyControlsCachingAndTriggers(t *testing.T) {
 	}
 	framework.Update(env.Env, cm, func(c *corev1.ConfigMap) { c.Data["value"] = "two" })
 	env.Eventually("a change that matters", env.HasField(xr, "two", "status", "value"))
-	if calls := env.WaitStable(server.TotalCalls); calls > 2 { // for the update and the resulting status change
+	env.Settle()
+	if calls := server.TotalCalls(); calls > 2 { // for the update and the resulting status change
 		t.Errorf("the function was called %d times for 50 heartbeats and a change", calls)
 	}
 
@@ -96,7 +97,7 @@ func (env *testEnv) forbidFullSecretLists(_ *app.Options, cfg *rest.Config) {
 func TestXRCanRequireSecretsOnlyInItsNamespace(t *testing.T) {
 	env := newEnv(t)
 	env.GrantSecretRead()
-	env.StartOperator(env.forbidFullSecretLists)
+	env.StartOperator(env.forbidFullSecretLists, framework.ExactCounts)
 	env.ServeFunction("login", framework.LoginFunction)
 	kind := env.DefineKind("Discreet")
 	env.CreateComposition(kind, framework.Step("login", nil))
@@ -132,7 +133,7 @@ func requireAndCopy(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, er
 func TestStoreModeDoesNotChangeRequests(t *testing.T) {
 	env := newEnv(t)
 	env.GrantSecretRead()
-	env.StartOperator()
+	env.StartOperator(framework.ExactCounts)
 	server := env.ServeFunction("thorough", requireAndCopy)
 	kind := env.DefineKind("Constant")
 	env.CreateComposition(kind, framework.Step("thorough", nil))
@@ -160,7 +161,7 @@ func TestStoreModeDoesNotChangeRequests(t *testing.T) {
 			env.Eventually(kind+"s to use store mode "+string(mode), env.HasStoreMode(dws, kind, mode))
 		}
 		env.Eventually("a function call", func() (bool, string) { return server.TotalCalls() > 0, "no call" })
-		env.WaitStable(server.TotalCalls)
+		env.Settle()
 		requested := server.Requests(client.ObjectKeyFromObject(xr))
 		request, err := proto.MarshalOptions{Deterministic: true}.Marshal(requested[len(requested)-1])
 		env.Must(err)

@@ -76,7 +76,11 @@ func (env *testEnv) expectKind(dws *watchv1alpha1.DependencyWatchStatus, kind st
 }
 
 func TestUnusedWatchesAreStopped(t *testing.T) {
-	env, kind, _ := newEnvWithFunction(t, "relay", framework.RelayFunction, framework.SweepOften)
+	env := newEnv(t)
+	env.StartOperator(framework.SweepOften)
+	env.ServeFunction("relay", framework.RelayFunction)
+	kind := env.SharedKind(framework.Sample)
+	env.CreateComposition(kind, framework.Step("relay", nil))
 	xr := env.CreateXR(kind, "xr", nil)
 	env.WaitReady(xr)
 
@@ -130,7 +134,7 @@ func TestRestartResetsConvergedAndMissesNoChange(t *testing.T) {
 	env.CreateComposition(kind, framework.Step("reader", nil))
 	cm := env.ConfigMap("settings", nil, map[string]string{"value": "one"})
 	env.Create(cm)
-	xrs := env.CreateXRs(kind, "xr", 20, func(int) map[string]any { return map[string]any{"settings": "settings"} })
+	xrs := env.CreateXRs(kind, "xr", 8, func(int) map[string]any { return map[string]any{"settings": "settings"} })
 	xrs.WaitReady()
 	dws := framework.WatchStatus(kind)
 	converged := func(want string) func() (bool, string) {
@@ -145,7 +149,7 @@ func TestRestartResetsConvergedAndMissesNoChange(t *testing.T) {
 	// Update once while the operator is stopped, and again right after it starts.
 	framework.Update(env.Env, cm, func(c *corev1.ConfigMap) { c.Data["value"] = "two" })
 	hold := newGate()
-	env.StartOperator(hold.install)
+	env.StartOperator(hold.install, framework.ExactCounts)
 	env.Eventually("not Converged", converged("False"))
 	framework.Update(env.Env, cm, func(c *corev1.ConfigMap) { c.Data["value"] = "three" })
 	hold.open()

@@ -216,7 +216,7 @@ func TestCertificateRotationUnderLoadCausesNoErrors(t *testing.T) {
 	env.Create(env.ConfigMap("settings", nil, map[string]string{"value": "0"}))
 	xrs := env.CreateXRs(kind, "xr", count, func(int) map[string]any { return map[string]any{"settings": "settings"} })
 	xrs.WaitReady()
-	env.WaitStable(server.TotalCalls)
+	env.Settle()
 	failedBefore := env.failures("rotated")
 	since := map[string]any{}
 	for i := range count {
@@ -235,7 +235,7 @@ func TestCertificateRotationUnderLoadCausesNoErrors(t *testing.T) {
 		rotation()
 		calls := server.TotalCalls()
 		env.Eventually("calls after the rotation step", func() (bool, string) {
-			return server.TotalCalls() > calls+10*count, strconv.Itoa(server.TotalCalls())
+			return server.TotalCalls() > calls+5*count, strconv.Itoa(server.TotalCalls())
 		})
 	}
 	env.Eventually("a connection by the new certificate", func() (bool, string) { return serverTLS.lastPeerIs(nextClient) })

@@ -32,7 +32,7 @@ func TestReconcileIsExportedAsTrace(t *testing.T) {
 	t.Setenv("OTEL_EXPORTER_OTLP_PROTOCOL", "grpc")
 	t.Setenv("OTEL_BSP_SCHEDULE_DELAY", "3600000") // only the shutdown flushes
 	env := newEnv(t)
-	operator := env.StartOperator()
+	operator := env.StartOperator(framework.ExactCounts)
 	server := env.serveTracedFunction("traced", func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 		rsp := respond.To(req)
 		respond.Require(rsp, "settings", framework.ConfigMapSelector(env.Namespace, "settings"))

@@ -3,7 +3,7 @@
 
 //go:build integration
 
-package usage
+package integration
 
 import (
 	"os/exec"
@@ -11,26 +11,27 @@ import (
 	"testing"
 
 	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/usagetest"
 )
 
 // TestUninstallCheck covers the precondition of "make undeploy" and "make uninstall".
 func TestUninstallCheck(t *testing.T) {
-	t.Parallel()
-	f := newFixture(t)
-	f.usage("remaining", "of: %s, reason: remaining", ref(f.configMap("a")))
-	plane := f.Cluster.Plane
+	f := newUsageFixture(t)
+	f.AddUsage("remaining", "of: %s, reason: remaining", usagetest.Ref(f.AddConfigMap("a")))
+	f.ServeFunction("echo", usagetest.Echo)
+	plane, cache := f.Cluster.Plane, t.TempDir()
 	check := func(kustomization string) (string, error) {
 		manifests, err := plane.Kubectl(t.Context(), "kustomize", framework.Path(kustomization))
 		f.Must(err)
 		cmd := exec.CommandContext(t.Context(), framework.Path("hack/check-uninstall.sh"),
-			plane.KubectlPath(), "--kubeconfig="+plane.Kubeconfig(), "--cache-dir="+t.TempDir())
+			plane.KubectlPath(), "--kubeconfig="+plane.Kubeconfig(), "--cache-dir="+cache)
 		cmd.Stdin = strings.NewReader(manifests)
 		out, err := cmd.CombinedOutput()
 		return string(out), err
 	}
 
 	out, err := check("config/crd")
-	for _, want := range []string{"usage.protection.crossplane.io/remaining", "function.pkg.crossplane.io/echo", "/xshops.platform.example.org"} {
+	for _, want := range []string{"usage.protection.crossplane.io/remaining", "function.pkg.crossplane.io/" + f.FunctionName("echo"), "/xteams." + framework.Group} {
 		if err == nil || !strings.Contains(out, want) {
 			t.Errorf("got error %v and output %q, want a failure that lists %s", err, out, want)
 		}

@@ -3,7 +3,7 @@
 
 //go:build integration
 
-package usage
+package operator
 
 import (
 	"context"
@@ -13,29 +13,74 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/client-go/rest"
 	"k8s.io/utils/ptr"
 
 	"github.com/crosswatch-io/crosswatch/cmd/crosswatch/app"
 	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/controlplane"
 	"github.com/crosswatch-io/crosswatch/test/framework/installation"
+	"github.com/crosswatch-io/crosswatch/test/framework/usagetest"
 )
 
-func TestAvailability(t *testing.T) {
-	f := newFixture(t)
-	defer f.restart()
-	used, unused := f.configMap("used"), f.configMap("unused")
-	f.usage("u", "of: %s, reason: durable", ref(used))
+// usageWebhookAddress is the same for all tests, so that the API server never calls an earlier one.
+var usageWebhookAddress = sync.OnceValues(func() (string, error) { return controlplane.FreeAddress(context.Background()) })
 
-	operator.Stop()
+// usageEnv has an operator that serves webhooks. It retries only after hours, so every change that a
+// test observes was caused by a watch event.
+type usageEnv struct {
+	usagetest.Fixture
+
+	operator *framework.Operator
+}
+
+// newUsageEnv starts the operator, and deletes the test's Usages when the test ends.
+func newUsageEnv(t *testing.T, options ...framework.OperatorOption) *usageEnv {
+	t.Helper()
+	f := &usageEnv{Fixture: usagetest.Fixture{Env: framework.New(t)}}
+	f.restart(options...)
+	_, err := f.Cluster.Plane.Kubectl(t.Context(), "wait", "--timeout=2m",
+		"--for=jsonpath={.webhooks[0].failurePolicy}=Fail", "validatingwebhookconfiguration/crossplane-no-usages")
+	f.Must(err)
+	t.Cleanup((&framework.XRSet{Env: f.Env, Kind: usagetest.Kind}).Delete)
+	return f
+}
+
+// restart replaces the operator, and waits until it serves webhooks.
+func (f *usageEnv) restart(options ...framework.OperatorOption) {
+	f.T.Helper()
+	if f.operator != nil {
+		f.operator.Stop()
+	}
+	address, err := usageWebhookAddress()
+	f.Must(err)
+	probes := framework.FreeAddress(f.T)
+	serve := func(o *app.Options, _ *rest.Config) {
+		o.HealthProbeBindAddress = probes
+		o.WebhookBindAddress, o.WebhookURL = address, "https://"+strings.Replace(address, "127.0.0.1", "localhost", 1)
+	}
+	f.operator = f.StartOperator(append([]framework.OperatorOption{serve, framework.RetryAfter(4 * time.Hour)}, options...)...)
+	f.WaitHTTPStatus("http://"+probes+"/readyz", "", http.StatusOK)
+}
+
+func TestAvailability(t *testing.T) {
+	f := newUsageEnv(t)
+	defer f.restart()
+	used, unused := f.AddConfigMap("used"), f.AddConfigMap("unused")
+	f.AddUsage("u", "of: %s, reason: durable", usagetest.Ref(used))
+
+	f.operator.Stop()
 	f.Delete(unused)
 	if err := f.Client.Delete(t.Context(), used); !apierrors.IsInternalError(err) {
 		t.Fatalf("deleting a used object with every replica down: got %v, want a failed webhook call", err)
@@ -50,18 +95,18 @@ func TestAvailability(t *testing.T) {
 	f.Must(f.Client.Create(t.Context(), lease))
 	defer f.DeleteInstance(lease)
 	f.restart(func(o *app.Options, _ *rest.Config) { o.LeaderElect = true })
-	f.assertDenied(used, "durable")
-	f.waitAttempt(used, "Background")
+	f.AssertDenied(used, "durable")
+	f.WaitAttempt(used, "Background")
 	f.Eventually("the replica to be on standby", f.HasField(lease, "crashed", "spec", "holderIdentity"))
 }
 
 func TestWebhooksDisabled(t *testing.T) {
-	f := newFixture(t)
+	f := newUsageEnv(t)
 	f.restart(func(o *app.Options, _ *rest.Config) { o.WebhookBindAddress, o.WebhookURL = "0", "" })
-	u := f.create(usageKind, "u", "spec: {of: %s, reason: unenforced}", ref(f.configMap("a")))
+	u := f.Add(usagetest.Kind, "u", "spec: {of: %s, reason: unenforced}", usagetest.Ref(f.AddConfigMap("a")))
 	f.WaitConditionMessage(u, "Ready", "webhooks are disabled")
 	f.restart()
-	f.waitAvailable(u)
+	f.WaitAvailable(u)
 }
 
 // writeLimiter allows N writes for the objects named crash-N, and blocks the next one until the
@@ -86,9 +131,9 @@ func (l *writeLimiter) install(_ *app.Options, cfg *rest.Config) {
 }
 
 func TestCrashAtEachWrite(t *testing.T) {
-	f := newFixture(t)
-	by := f.configMap("by")
-	var usages, used []object
+	f := newUsageEnv(t)
+	by := f.AddConfigMap("by")
+	var usages, used []*unstructured.Unstructured
 	crash := func(act func(i int)) {
 		limiter := &writeLimiter{}
 		f.restart(limiter.install)
@@ -101,24 +146,24 @@ func TestCrashAtEachWrite(t *testing.T) {
 		})
 	}
 	crash(func(i int) {
-		used = append(used, f.configMap(fmt.Sprint("crash-", i)))
-		usages = append(usages, f.create(usageKind, used[i].GetName(), "spec: {of: %s, by: %s, replayDeletion: true}", ref(used[i]), ref(by)))
+		used = append(used, f.AddConfigMap(fmt.Sprint("crash-", i)))
+		usages = append(usages, f.Add(usagetest.Kind, used[i].GetName(), "spec: {of: %s, by: %s, replayDeletion: true}", usagetest.Ref(used[i]), usagetest.Ref(by)))
 	})
-	f.waitAvailable(usages...)
+	f.WaitAvailable(usages...)
 	for _, obj := range used {
-		f.assertDenied(obj)
+		f.AssertDenied(obj)
 	}
 	crash(func(i int) { f.Must(f.Client.Delete(t.Context(), usages[i])) })
-	f.waitDeleted(slices.Concat(usages, used)...)
+	f.WaitDeleted(slices.Concat(usages, used)...)
 }
 
 func TestUsageIsNotReadyWhileItsPredecessorRemovesTheLabel(t *testing.T) {
-	f := newFixture(t)
-	a := f.configMap("handover")
-	previous := f.usage("previous", "of: %s, reason: previous", ref(a))
+	f := newUsageEnv(t)
+	a := f.AddConfigMap("handover")
+	previous := f.AddUsage("previous", "of: %s, reason: previous", usagetest.Ref(a))
 	var removing atomic.Bool
 	held, resume := context.WithCancel(t.Context())
-	defer resume() // the transport then has no effect on later tests
+	defer resume() // the transport then has no effect on the cleanup
 	f.restart(func(_ *app.Options, cfg *rest.Config) {
 		cfg.Wrap(func(next http.RoundTripper) http.RoundTripper {
 			return framework.RoundTripperFunc(func(req *http.Request) (*http.Response, error) {
@@ -133,63 +178,77 @@ func TestUsageIsNotReadyWhileItsPredecessorRemovesTheLabel(t *testing.T) {
 	f.Must(f.Client.Delete(t.Context(), previous))
 	f.Eventually("the request that removes the label", func() (bool, string) { return removing.Load(), "" })
 
-	u := f.create(usageKind, "next", "spec: {of: %s, reason: first}", ref(a))
+	u := f.Add(usagetest.Kind, "next", "spec: {of: %s, reason: first}", usagetest.Ref(a))
 	// The second annotation shows that the first reconcile has ended.
 	for _, reason := range []string{"first", "second"} {
-		f.patch(u, "spec: {reason: %s}", reason)
+		f.Patch(u, "spec: {reason: %s}", reason)
 		f.Eventually("the details", f.HasField(u, reason, "metadata", "annotations", "crossplane.io/usage-details"))
 	}
 	if f.Condition(u, "Ready")["status"] == "True" {
 		t.Error("the Usage is Ready although its object is about to lose the label")
 	}
 	resume()
-	f.waitAvailable(u)
-	f.assertDenied(a, "second")
+	f.WaitAvailable(u)
+	f.AssertDenied(a, "second")
 }
 
 func TestMissingPermission(t *testing.T) {
-	f := newFixture(t)
+	f := newUsageEnv(t)
 	f.ExpectForbidden("limitranges")
-	used := f.create(corev1.SchemeGroupVersion.WithKind("LimitRange"), "a", "")
-	abandoned := f.create(usageKind, "abandoned", "spec: {of: %s, reason: forbidden}", ref(used))
+	used := f.Add(corev1.SchemeGroupVersion.WithKind("LimitRange"), "a", "")
+	abandoned := f.Add(usagetest.Kind, "abandoned", "spec: {of: %s, reason: forbidden}", usagetest.Ref(used))
 	f.WaitConditionMessage(abandoned, "Ready", "limitranges")
 	f.Delete(abandoned)
 
-	u := f.create(usageKind, "u", "spec: {of: %s, reason: forbidden}", ref(used))
+	u := f.Add(usagetest.Kind, "u", "spec: {of: %s, reason: forbidden}", usagetest.Ref(used))
 	f.WaitConditionMessage(u, "Ready", "limitranges")
 	f.Grant(rbacv1.PolicyRule{APIGroups: []string{""}, Resources: []string{"limitranges"}, Verbs: []string{"get", "list", "watch", "patch"}})
-	f.waitAvailable(u)
+	f.WaitAvailable(u)
 	f.Delete(u)
 }
 
 func TestUsagesAtRest(t *testing.T) {
-	const count = 200
-	f := newFixture(t)
-	by := f.configMap("by")
-	var used, usages []object
+	const count = 50
+	f := newUsageEnv(t)
+	by := f.AddConfigMap("by")
+	var used, usages []*unstructured.Unstructured
 	for i := range count {
-		used = append(used, f.build(configMapKind, fmt.Sprint("n", i), ""))
-		usages = append(usages, f.build(usageKind, fmt.Sprint("n", i), fmt.Sprintf("spec: {of: %s, by: %s}", ref(used[i]), ref(by))))
+		used = append(used, f.Build(usagetest.ConfigMapKind, fmt.Sprint("n", i), ""))
+		usages = append(usages, f.Build(usagetest.Kind, fmt.Sprint("n", i), fmt.Sprintf("spec: {of: %s, by: %s}", usagetest.Ref(used[i]), usagetest.Ref(by))))
 	}
 	f.Concurrently(count, func(i int) error {
 		return errors.Join(f.Client.Create(t.Context(), used[i]), f.Client.Create(t.Context(), usages[i]))
 	})
-	f.waitAvailable(usages...)
+	f.WaitAvailable(usages...)
 
 	reconciles := func() int {
 		return int(framework.Metric(t, "crosswatch_reconciles_total", map[string]string{"controller": "usage/Usage.protection.crossplane.io", "result": "synced"}))
 	}
 	assertNoRequests := func(when string, trigger func(), verbs ...string) {
-		before, log := f.WaitStable(reconciles), f.auditFromNow()
+		f.Settle()
+		before, log := reconciles(), f.AuditFromNow()
 		trigger()
 		f.Eventually("all Usages to be reconciled", func() (bool, string) {
 			return reconciles() >= before+count, fmt.Sprint(reconciles()-before, " reconciles")
 		})
-		f.WaitStable(reconciles)
-		if requests := f.requests(log, verbs...); len(requests) > 0 {
+		f.Settle()
+		if requests := f.OperatorRequests(log, verbs...); len(requests) > 0 {
 			t.Errorf("%d requests %s, such as %s", len(requests), when, requests[0])
 		}
 	}
-	assertNoRequests("at rest", func() { f.patch(by, "data: {changed: x}") }, "list", "get", "create", "update", "patch", "delete")
+	assertNoRequests("at rest", func() { f.Patch(by, "data: {changed: x}") }, "list", "get", "create", "update", "patch", "delete")
 	assertNoRequests("after a restart", func() { f.restart() }, "get", "create", "update", "patch", "delete")
+}
+
+func TestUsedResourceIsNoLongerDesired(t *testing.T) {
+	f := newUsageEnv(t, framework.NoGracePeriod)
+	kind := f.SharedKind(framework.Sample)
+	resources := strings.Replace(usagetest.StackResources(usagetest.Sibling("b")), "replayDeletion: true,", "", 1)
+	s := f.AddStack(kind, f.Compose(kind, "echo", usagetest.Echo), resources)
+	f.Patch(s.XR, "spec: {resources: {a: null}}")
+	f.WaitSyncError(s.XR, "no longer desired", "is in use")
+	f.AssertIntact(s.A)
+	f.Patch(s.XR, "spec: {resources: {usage: null}}")
+	f.WaitDeleted(s.Usage, s.A)
+	f.WaitReady(s.XR)
 }

@@ -3,61 +3,89 @@
 
 //go:build integration
 
-package usage
+package operator
 
 import (
 	"fmt"
 	"strings"
 	"testing"
 
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/functions/autoready"
+	"github.com/crosswatch-io/crosswatch/test/framework/functions/templates"
+	"github.com/crosswatch-io/crosswatch/test/framework/installation"
+	"github.com/crosswatch-io/crosswatch/test/framework/usagetest"
 )
 
 // TestExamplePlatform follows examples/platform/README.md.
 func TestExamplePlatform(t *testing.T) {
-	t.Parallel()
-	f := newFixture(t)
+	f := newUsageEnv(t)
+	f.installPlatform()
 	_, err := f.Cluster.Plane.Kubectl(t.Context(), "apply", "--namespace", f.Namespace, "-f", framework.Path("examples/platform/claim.yaml"))
 	f.Must(err)
 	claim := f.Object(schema.FromAPIVersionAndKind("platform.example.org/v1", "Shop"), "books")
-	f.waitAvailable(claim)
+	f.WaitAvailable(claim)
 
-	composed := func(apiVersion, kind, suffix string) object {
+	composed := func(apiVersion, kind, suffix string) *unstructured.Unstructured {
 		obj := f.Object(schema.FromAPIVersionAndKind(apiVersion, kind), fmt.Sprint(f.Field(claim, "spec", "resourceRef", "name"))+suffix)
 		obj.SetNamespace("")
 		return obj
 	}
 	database, usage := composed("platform.example.org/v1", "XDatabase", "-database"), composed("protection.crossplane.io/v1beta1", "ClusterUsage", "")
 	frontend := composed("platform.example.org/v1", "XFrontend", "-frontend")
-	f.waitAvailable(usage, database, frontend)
-	data, site := f.Object(configMapKind, "books-database"), f.Object(configMapKind, "books-frontend")
+	f.WaitAvailable(usage, database, frontend)
+	data, site := f.Object(usagetest.ConfigMapKind, "books-database"), f.Object(usagetest.ConfigMapKind, "books-frontend")
 	f.Eventually("the claim's size to reach the database", f.HasField(data, "large", "data", "size"))
-	f.assertConflict(f.Client.Delete(t.Context(), database, client.DryRunAll), "XFrontend")
+	f.AssertConflict(f.Client.Delete(t.Context(), database, client.DryRunAll), "XFrontend")
 	f.assertDeletionWarnings()
 
-	f.patch(site, hold)
+	f.Patch(site, usagetest.Hold)
 	f.Must(f.Client.Delete(t.Context(), claim))
-	f.waitTerminating(site)
-	f.waitAttempt(database, "Foreground")
+	f.WaitTerminating(site)
+	f.WaitAttempt(database, "Foreground")
 	f.WaitCondition(usage, "Ready", "False", "Deleting")
-	f.assertIntact(database, data)
-	f.patch(site, unhold)
-	f.waitDeleted(site, frontend, usage, data, database, claim)
+	f.AssertIntact(database, data)
+	f.Patch(site, usagetest.Release)
+	f.WaitDeleted(site, frontend, usage, data, database, claim)
+}
+
+// installPlatform installs the example with stand-in functions until the test ends.
+func (f *usageEnv) installPlatform() {
+	f.T.Helper()
+	f.ServeFunction("function-go-templating", templates.Handle)
+	f.ServeFunction("function-auto-ready", autoready.Handle)
+	plane, dir := f.Cluster.Plane, framework.Path("examples/platform")
+	f.Must(plane.ApplyKustomize(f.T.Context(), dir))
+	f.T.Cleanup(func() {
+		_, err := plane.Kubectl(framework.CleanupContext(f.T), "delete", "--timeout=2m", "-k", dir)
+		f.Must(err)
+	})
+	xrd := func(kind string) client.Object {
+		return installation.Definition("platform.example.org", kind, v1.ScopeLegacyCluster, "")
+	}
+	for _, kind := range []string{"XDatabase", "XFrontend", "XShop"} {
+		f.WaitCondition(xrd(kind), "Established", "True", "WatchingCompositeResource")
+	}
+	f.WaitCondition(xrd("XShop"), "Offered", "True", "WatchingCompositeResourceClaim")
+	// Foreground deletion requires that the garbage collector knows the kinds.
+	f.Must(plane.RestartControllerManager(f.T.Context()))
 }
 
 // assertDeletionWarnings expects that the example platform has exactly one claim.
-func (f fixture) assertDeletionWarnings() {
+func (f *usageEnv) assertDeletionWarnings() {
 	f.T.Helper()
 	var warnings strings.Builder
 	cfg := rest.CopyConfig(f.Cluster.Plane.AdminConfig())
 	cfg.WarningHandler, cfg.WarningHandlerWithContext = rest.NewWarningWriter(&warnings, rest.WarningWriterOptions{}), nil
 	c, err := client.New(cfg, client.Options{Mapper: f.Client.RESTMapper()})
 	f.Must(err)
-	unused := f.AddComposition(schema.FromAPIVersionAndKind("platform.example.org/v1", "Unused"), "unused", framework.Step("echo", nil))
+	unused := f.AddComposition(schema.FromAPIVersionAndKind("platform.example.org/v1", "Unused"), "unused", framework.Step("function-auto-ready", nil))
 	for _, tc := range []struct{ apiVersion, kind, name, want string }{
 		{"apiextensions.crossplane.io/v2", "CompositeResourceDefinition", "xshops.platform.example.org", "in use by 1 XR, whose XRD will remain"},
 		{"apiextensions.crossplane.io/v1", "Composition", "xdatabases.platform.example.org", "in use by 1 XR,"},
