@@ -34,44 +34,45 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework/functions"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
 	"github.com/crosswatch-io/crosswatch/test/framework/installation"
+	"github.com/crosswatch-io/crosswatch/test/framework/pkgtest"
 	"github.com/crosswatch-io/crosswatch/test/framework/registry"
 )
 
 func TestStartupCreatesDefaultsAndListedPackages(t *testing.T) {
-	p := newPublisher(serialEnv(t))
-	existing := p.install(pkgv1.Configurations, "existing:v1")
-	images := []string{p.push(pkgv1.Configurations, "existing:v2"), p.push(pkgv1.Configurations, "listed:v1")}
+	p := pkgtest.NewPublisher(framework.New(t))
+	existing := p.Install(pkgv1.Configurations, "existing:v1")
+	images := []string{p.Push(pkgv1.Configurations, "existing:v2"), p.Push(pkgv1.Configurations, "listed:v1")}
 	startOperator(p.Env, func(o *app.Options, _ *rest.Config) { o.Packages.Configurations = images })
 	listed := &pkgv1.Configuration{ObjectMeta: metav1.ObjectMeta{Name: "acme-listed"}}
 	defer p.Delete(listed)
-	waitHealthy(p.Env, listed)
+	pkgtest.WaitHealthy(p.Env, listed)
 	p.Eventually("the existing package to be updated", p.HasField(existing, images[0], "spec", "package"))
-	p.expect(p.decode("{apiVersion: pkg.crossplane.io/v1beta1, kind: DeploymentRuntimeConfig, metadata: {name: default}}"), "metadata.name", "default")
-	p.expect(p.decode("{apiVersion: apiextensions.crossplane.io/v1alpha1, kind: ManagedResourceActivationPolicy, metadata: {name: default}}"), "spec.activate", "[*]")
+	p.Expect(p.Decode("{apiVersion: pkg.crossplane.io/v1beta1, kind: DeploymentRuntimeConfig, metadata: {name: default}}"), "metadata.name", "default")
+	p.Expect(p.Decode("{apiVersion: apiextensions.crossplane.io/v1alpha1, kind: ManagedResourceActivationPolicy, metadata: {name: default}}"), "spec.activate", "[*]")
 }
 
 func TestPK6UpgradeFromWithdrawnVersion(t *testing.T) {
-	p := newPublisher(serialEnv(t))
+	p := pkgtest.NewPublisher(framework.New(t))
 	operator := startOperator(p.Env)
-	pkg := p.install(pkgv1.Providers, "provider:v1", p.crd("Bucket"), p.crd("Legacy"))
-	one := waitHealthy(p.Env, pkg)
+	pkg := p.Install(pkgv1.Providers, "provider:v1", p.CRD("Bucket"), p.CRD("Legacy"))
+	one := pkgtest.WaitHealthy(p.Env, pkg)
 	operator.Stop()
-	p.Must(p.registry.Delete("acme/provider:v1"))
-	before := p.registry.Requests()
+	p.Must(p.Registry.Delete("acme/provider:v1"))
+	before := p.Registry.Requests()
 	startOperator(p.Env)
-	p.Eventually("pulls to fail", func() (bool, string) { return p.registry.Requests() > before+2, "" })
-	waitPackageEvent(p.Env, one, "Warning", "ParsePackage", "404")
-	p.expect(one, "metadata.resourceVersion", one.GetResourceVersion())
+	p.Eventually("pulls to fail", func() (bool, string) { return p.Registry.Requests() > before+2, "" })
+	pkgtest.WaitEvent(p.Env, one, "Warning", "ParsePackage", "404")
+	p.Expect(one, "metadata.resourceVersion", one.GetResourceVersion())
 
-	setImage(p.Env, pkg, p.push(pkgv1.Providers, "provider:v2", p.crd("Bucket")))
-	p.waitControlledBy(waitHealthy(p.Env, pkg), p.mrd("Bucket"), p.crd("Bucket"))
+	pkgtest.SetImage(p.Env, pkg, p.Push(pkgv1.Providers, "provider:v2", p.CRD("Bucket")))
+	p.WaitControlledBy(pkgtest.WaitHealthy(p.Env, pkg), p.MRD("Bucket"), p.CRD("Bucket"))
 	p.Eventually("v1 to step down", func() (bool, string) {
-		return p.lockSource(one) == "" && metav1.GetControllerOf(p.Get(p.mrd("Legacy"))) == nil, p.lockSource(one)
+		return p.LockSource(one) == "" && metav1.GetControllerOf(p.Get(p.MRD("Legacy"))) == nil, p.LockSource(one)
 	})
 }
 
 func TestRegistryOutageLeavesPackagesHealthy(t *testing.T) {
-	p := newPublisher(serialEnv(t))
+	p := pkgtest.NewPublisher(framework.New(t))
 	operator := startOperator(p.Env)
 	address, err := controlplane.FreeAddress(t.Context())
 	p.Must(err)
@@ -79,52 +80,52 @@ func TestRegistryOutageLeavesPackagesHealthy(t *testing.T) {
 		functions.Options{Address: address})
 	p.Must(err)
 	t.Cleanup(server.Stop)
-	installPackage(p.Env, pkgv1.Functions, p.Namespace, p.registry.Ref("acme/development:v1"), func(pkg pkgv1.Package) {
+	pkgtest.Install(p.Env, pkgv1.Functions, p.Namespace, p.Registry.Ref("acme/development:v1"), func(pkg pkgv1.Package) {
 		pkg.SetAnnotations(map[string]string{pkgv1.AnnotationRuntime: pkgv1.RuntimeDevelopment, pkgv1.AnnotationRuntimeDevelopmentTarget: address})
 	})
-	converted := p.crd("Bucket")
+	converted := p.CRD("Bucket")
 	converted.Spec.Conversion = &extv1.CustomResourceConversion{
 		Strategy: extv1.WebhookConverter, Webhook: &extv1.WebhookConversion{ConversionReviewVersions: []string{"v1"}},
 	}
-	provider := p.install(pkgv1.Providers, "provider:v1", converted, p.webhooks("packaged"))
+	provider := p.Install(pkgv1.Providers, "provider:v1", converted, webhookConfiguration(p, "packaged"))
 	packages := []pkgv1.Package{
-		provider, p.install(pkgv1.Functions, "function:v1"),
-		p.install(pkgv1.Configurations, "platform:v1", p.xrd(), p.composition("app", p.Namespace)),
+		provider, p.Install(pkgv1.Functions, "function:v1"),
+		p.Install(pkgv1.Configurations, "platform:v1", p.XRD(), p.Composition("app", p.Namespace)),
 	}
 	var unchanged []client.Object
 	for _, pkg := range packages {
-		unchanged = append(unchanged, waitHealthy(p.Env, pkg), pkg)
+		unchanged = append(unchanged, pkgtest.WaitHealthy(p.Env, pkg), pkg)
 	}
-	secret := p.waitWebhooksTrusted(provider, converted.Name)
-	kind := schema.GroupVersionKind{Group: p.group, Version: "v1", Kind: "App"}
-	p.WaitCondition(p.xrd(), "Established", "True", "WatchingCompositeResource")
+	secret := waitWebhooksTrusted(p, provider, converted.Name)
+	kind := schema.GroupVersionKind{Group: p.Group, Version: "v1", Kind: "App"}
+	p.WaitCondition(p.XRD(), "Established", "True", "WatchingCompositeResource")
 	p.WaitCreatable(kind)
 
-	p.registry.SetFault(registry.Status(http.StatusServiceUnavailable))
+	p.Registry.SetFault(registry.Status(http.StatusServiceUnavailable))
 	p.WaitReady(p.CreateXR(kind, "before-restart", nil))
 	operator.Stop()
-	before := p.registry.Requests()
+	before := p.Registry.Requests()
 	startOperator(p.Env)
 	p.WaitReady(p.CreateXR(kind, "after-restart", nil))
-	p.Eventually("pulls to be retried", func() (bool, string) { return p.registry.Requests() > before+3*len(packages), "" })
+	p.Eventually("pulls to be retried", func() (bool, string) { return p.Registry.Requests() > before+3*len(packages), "" })
 	for _, object := range unchanged {
-		p.expect(object, "metadata.resourceVersion", object.GetResourceVersion())
+		p.Expect(object, "metadata.resourceVersion", object.GetResourceVersion())
 	}
 
 	t.Log("A new certificate reaches the CA bundles without the image.")
 	p.Must(p.Client.Delete(t.Context(), secret))
-	p.waitWebhooksTrusted(provider, converted.Name)
+	waitWebhooksTrusted(p, provider, converted.Name)
 
 	t.Log("An upgrade that cannot be pulled leaves the revision running.")
-	setImage(p.Env, provider, p.registry.Ref("acme/provider:v2"))
+	pkgtest.SetImage(p.Env, provider, p.Registry.Ref("acme/provider:v2"))
 	p.WaitCondition(provider, "Installed", "False", "UnpackingPackage")
 	p.WaitCondition(provider, "Healthy", "True", "HealthyPackageRevision")
-	p.expect(unchanged[0], "spec.desiredState", "Active")
+	p.Expect(unchanged[0], "spec.desiredState", "Active")
 }
 
 // waitWebhooksTrusted waits until the provider's admission webhook and the CRD's conversion webhook
 // use its Service and certificate, and returns the certificate's Secret.
-func (p *publisher) waitWebhooksTrusted(provider pkgv1.Package, crdName string) *corev1.Secret {
+func waitWebhooksTrusted(p *pkgtest.Publisher, provider pkgv1.Package, crdName string) *corev1.Secret {
 	p.T.Helper()
 	ctx, name := p.T.Context(), provider.GetName()
 	secret, crd, webhooks := &corev1.Secret{}, &extv1.CustomResourceDefinition{}, &admissionv1.ValidatingWebhookConfiguration{}
@@ -141,18 +142,17 @@ func (p *publisher) waitWebhooksTrusted(provider pkgv1.Package, crdName string) 
 	if got := webhooks.Webhooks[0].ClientConfig.Service; !equality.Semantic.DeepEqual(*got, want) {
 		p.T.Errorf("the admission webhook uses %v", got)
 	}
-	p.expect(crd, "spec.conversion.webhook.clientConfig.service", map[string]any{"namespace": installation.Namespace, "name": name, "port": 9443})
+	p.Expect(crd, "spec.conversion.webhook.clientConfig.service", map[string]any{"namespace": installation.Namespace, "name": name, "port": 9443})
 	return secret
 }
 
 func TestTwentyPackagesAreSilentAtRest(t *testing.T) {
-	p := newPublisher(serialEnv(t))
-	var writes atomic.Int64
+	p := pkgtest.NewPublisher(framework.New(t))
 	var atRest atomic.Bool
 	defer atRest.Store(false)
 	observe := interceptWrites(func(next http.RoundTripper, req *http.Request) (*http.Response, error) {
 		// A DependencyWatchStatus of another test's XRD names the leader, which a restart changes.
-		if writes.Add(1); atRest.Load() && !strings.Contains(req.URL.Path, "dependencywatchstatuses") {
+		if atRest.Load() && !strings.Contains(req.URL.Path, "dependencywatchstatuses") {
 			t.Errorf("write at rest: %s %s", req.Method, req.URL)
 		}
 		return next.RoundTrip(req)
@@ -164,15 +164,16 @@ func TestTwentyPackagesAreSilentAtRest(t *testing.T) {
 	for i := range 20 {
 		name, kind := fmt.Sprintf("p%d", i), pkgv1.PackageKinds()[i%3]
 		objects := map[*pkgv1.PackageKind][]any{
-			pkgv1.Providers: {p.crd("Kind" + name), p.webhooks(name)}, pkgv1.Configurations: {p.composition(name, "one")},
+			pkgv1.Providers: {p.CRD("Kind" + name), webhookConfiguration(p, name)}, pkgv1.Configurations: {p.Composition(name, "one")},
 		}
-		packages = append(packages, p.install(kind, name+":v1", objects[kind]...))
+		packages = append(packages, p.Install(kind, name+":v1", objects[kind]...))
 	}
 	var objects []client.Object
+	var definitions []string
 	for i, pkg := range packages {
-		objects = append(objects, waitHealthy(p.Env, pkg), pkg)
+		objects = append(objects, pkgtest.WaitHealthy(p.Env, pkg), pkg)
 		if pkg.PackageKind() == pkgv1.Providers {
-			p.WaitCondition(p.mrd(fmt.Sprintf("Kindp%d", i)), "Established", "True", "EstablishedManagedResource")
+			definitions = append(definitions, p.MRD(fmt.Sprintf("Kindp%d", i)).GetName())
 		}
 	}
 	reconciles := func() (n int) {
@@ -183,25 +184,28 @@ func TestTwentyPackagesAreSilentAtRest(t *testing.T) {
 		}
 		return n
 	}
-	activity := func() int { return reconciles() + int(writes.Load()) }
 	reconcileAll := func(trigger func()) {
 		before := reconciles()
 		trigger()
 		p.Eventually("every object to be reconciled", func() (bool, string) { return reconciles() >= before+len(objects), "" })
-		p.WaitStable(activity)
+		p.Settle()
 	}
-	p.waitEarlierTestsCleanedUp()
-	p.WaitStable(activity)
-	requests := p.registry.Requests()
-	atRest.Store(true)
-	reconcileAll(func() {
-		for _, object := range objects {
-			p.annotate(object, "example.org/resync", "1")
+	annotateAll := func(value string) func() {
+		return func() {
+			for _, object := range objects {
+				p.Annotate(object, "example.org/resync", value)
+			}
 		}
-	})
+	}
+	waitEarlierTestsCleanedUp(p)
+	waitSummaries(p.Env, definitions...)
+	reconcileAll(annotateAll("0")) // This does the work of any pending retry.
+	requests := p.Registry.Requests()
+	atRest.Store(true)
+	reconcileAll(annotateAll("1"))
 	operator.Stop()
 	reconcileAll(func() { startOperator(p.Env, observe, keepCache) })
-	if n := p.registry.Requests() - requests; n != 0 {
+	if n := p.Registry.Requests() - requests; n != 0 {
 		t.Errorf("%d registry requests at rest", n)
 	}
 }
@@ -232,14 +236,15 @@ func (k *writeKiller) intercept(next http.RoundTripper, req *http.Request) (*htt
 }
 
 func TestInstallAndUpgradeSurviveKillAtEachWrite(t *testing.T) {
-	p := newPublisher(serialEnv(t))
+	p := pkgtest.NewPublisher(framework.New(t))
 	operator := startOperator(p.Env)
-	waitHealthy(p.Env, p.install(pkgv1.Configurations, "marker:v1"))
-	p.waitEarlierTestsCleanedUp()
-	p.WaitStable(func() int { return int(framework.Metric(t, "controller_runtime_reconcile_total", nil)) })
+	pkgtest.WaitHealthy(p.Env, p.Install(pkgv1.Configurations, "marker:v1"))
+	waitEarlierTestsCleanedUp(p)
+	waitSummaries(p.Env)
+	p.Settle()
 	operator.Stop()
 
-	pkg := p.install(pkgv1.Providers, "provider:v1", p.crd("Bucket"), p.crd("ProviderConfig"))
+	pkg := p.Install(pkgv1.Providers, "provider:v1", p.CRD("Bucket"), p.CRD("ProviderConfig"))
 	converged := func() bool {
 		p.Must(p.Client.Get(t.Context(), client.ObjectKeyFromObject(pkg), pkg))
 		status, revision := pkg.CommonStatus(), &pkgv1.ProviderRevision{}
@@ -247,8 +252,8 @@ func TestInstallAndUpgradeSurviveKillAtEachWrite(t *testing.T) {
 			return false
 		}
 		p.Must(p.Client.Get(t.Context(), client.ObjectKey{Name: status.CurrentRevision}, revision))
-		markDeploymentsAvailable(p.Env, revision)
-		return status.GetCondition("Healthy").Status == corev1.ConditionTrue && metav1.IsControlledBy(p.Get(p.crd("Bucket")), revision)
+		pkgtest.MarkDeploymentsAvailable(p.Env, revision)
+		return status.GetCondition("Healthy").Status == corev1.ConditionTrue && metav1.IsControlledBy(p.Get(p.CRD("Bucket")), revision)
 	}
 	converge := func() {
 		kills := 0
@@ -265,11 +270,11 @@ func TestInstallAndUpgradeSurviveKillAtEachWrite(t *testing.T) {
 	}
 	converge()
 	originals := []client.Object{
-		p.Get(p.mrd("Bucket")), p.Get(p.crd("Bucket")), p.Get(p.crd("ProviderConfig")), p.createResource("Bucket"), p.createResource("ProviderConfig"),
+		p.Get(p.MRD("Bucket")), p.Get(p.CRD("Bucket")), p.Get(p.CRD("ProviderConfig")), p.CreateResource("Bucket"), p.CreateResource("ProviderConfig"),
 	}
-	setImage(p.Env, pkg, p.push(pkgv1.Providers, "provider:v2", p.crd("Bucket")))
+	pkgtest.SetImage(p.Env, pkg, p.Push(pkgv1.Providers, "provider:v2", p.CRD("Bucket")))
 	converge()
 	startOperator(p.Env)
-	p.expect(waitHealthy(p.Env, pkg), "spec.revision", 2)
-	p.expectSameUID(originals...)
+	p.Expect(pkgtest.WaitHealthy(p.Env, pkg), "spec.revision", 2)
+	p.ExpectSameUID(originals...)
 }

@@ -16,7 +16,7 @@ import (
 	"time"
 
 	"golang.org/x/sync/errgroup"
-	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/util/wait"
@@ -25,6 +25,7 @@ import (
 	extv1alpha1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1alpha1"
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/pkgtest"
 	"github.com/crosswatch-io/crosswatch/test/framework/registry"
 )
 
@@ -40,7 +41,7 @@ func TestMeasureLargeProvider(t *testing.T) {
 	if os.Getenv("MEASURE") == "" {
 		t.Skip("run make bench-packages")
 	}
-	env := serialEnv(t)
+	env := framework.New(t)
 	direct := measureDirectCreation(env, "direct.example.org")
 
 	const group = "packaged.example.org"
@@ -51,19 +52,19 @@ func TestMeasureLargeProvider(t *testing.T) {
 	policy.Spec.Activate = []string{"kind?s." + group}
 	env.Create(policy)
 	startOperator(env)
-	waitHealthy(env, installPackage(env, pkgv1.Providers, "warm-up", r.MustPush(t, "acme/small:v1", registry.Package(meta))))
+	pkgtest.WaitHealthy(env, pkgtest.Install(env, pkgv1.Providers, "warm-up", r.MustPush(t, "acme/small:v1", registry.Package(meta))))
 	before := measureHeapMiB()
 
 	start := time.Now()
-	p := installPackage(env, pkgv1.Providers, "large", image)
+	p := pkgtest.Install(env, pkgv1.Providers, "large", image)
 	waitForMeasurement(env, func() bool { return env.Condition(p, "Installed")["status"] == "True" })
 	pulled := time.Since(start)
-	revision := currentRevision(env, p)
-	waitForMeasurement(env, func() bool { return env.Get(mrdNamed(measuredCRD(group, 0).Name)).GetUID() != "" })
+	revision := pkgtest.CurrentRevision(env, p)
+	waitForMeasurement(env, func() bool { return env.Get(pkgtest.MRD(measuredCRD(group, 0).Name)).GetUID() != "" })
 	validated := time.Since(start)
 	waitForMeasurement(env, func() bool { return env.Condition(revision, "RevisionHealthy")["status"] == "True" })
 	waitMeasuredCRDs(env, group)
-	waitHealthy(env, p)
+	pkgtest.WaitHealthy(env, p)
 	installed := time.Since(start)
 	for i := range measuredDefinitions {
 		definition := &extv1alpha1.ManagedResourceDefinition{ObjectMeta: measuredCRD(group, i).ObjectMeta}
@@ -118,18 +119,18 @@ func measureDirectCreation(env *framework.Env, group string) time.Duration {
 	return elapsed
 }
 
-func measuredCRD(group string, i int) *apiextensionsv1.CustomResourceDefinition {
+func measuredCRD(group string, i int) *extv1.CustomResourceDefinition {
 	return registry.CRD(group, fmt.Sprint("Kind", i))
 }
 
 // measuredManifests returns CRDs in YAML. Each has 250 documented fields, and 50 KiB as JSON.
 func measuredManifests(group string) []any {
 	crd := measuredCRD(group, 0)
-	fields := map[string]apiextensionsv1.JSONSchemaProps{}
+	fields := map[string]extv1.JSONSchemaProps{}
 	for i := range 250 {
-		fields[fmt.Sprint("field", i)] = apiextensionsv1.JSONSchemaProps{Type: "string", Description: strings.Repeat("Describes the field.", 8)}
+		fields[fmt.Sprint("field", i)] = extv1.JSONSchemaProps{Type: "string", Description: strings.Repeat("Describes the field.", 8)}
 	}
-	crd.Spec.Versions[0].Schema.OpenAPIV3Schema.Properties = map[string]apiextensionsv1.JSONSchemaProps{"spec": {Type: "object", Properties: fields}}
+	crd.Spec.Versions[0].Schema.OpenAPIV3Schema.Properties = map[string]extv1.JSONSchemaProps{"spec": {Type: "object", Properties: fields}}
 	template := strings.TrimPrefix(string(registry.YAML(crd)), "---\n")
 	template, _, _ = strings.Cut(template, "\nstatus:")
 	manifests := make([]any, measuredDefinitions)
