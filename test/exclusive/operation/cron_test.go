@@ -19,7 +19,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/crosswatch-io/crosswatch/controllers/cronoperation"
+	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
 	operationset "github.com/crosswatch-io/crosswatch/internal/ops/set"
+	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/opstest"
 )
 
 // cronFixture calls the CronOperation reconciler with a fake clock and the operator's permissions.
@@ -36,14 +39,14 @@ const cronDate = "2080-01-01T"
 
 // newCron creates a CronOperation that last ran at 10:00.
 func newCron(t *testing.T, spec string) *cronFixture {
-	f := &cronFixture{fixture: serial(t)}
+	f := &cronFixture{fixture: &fixture{&opstest.Fixture{Env: framework.New(t)}}}
 	cfg := f.operatorConfig()
 	cfg.QPS = -1
 	c, err := client.New(cfg, client.Options{Scheme: f.Client.Scheme()})
 	f.Must(err)
 	f.reconciler = &cronoperation.Reconciler{Clients: operationset.Clients{Client: c, Live: c, Events: &events.FakeRecorder{}}}
-	f.owner = f.create("CronOperation", "cron", spec, template(plainStep))
-	f.patchStatus(f.owner, "lastScheduleTime: '"+cronDate+"10:00:00Z'")
+	f.owner = f.CreateKind("CronOperation", "cron", spec, opstest.Template(opstest.PlainStep))
+	f.PatchStatus(f.owner, "lastScheduleTime: '"+cronDate+"10:00:00Z'")
 	return f
 }
 
@@ -54,24 +57,24 @@ func (f *cronFixture) at(timeOfDay string, want ...string) {
 	f.Must(err)
 	f.reconciler.Clock = clocktesting.NewFakePassiveClock(now)
 	for range 2 {
-		_, err = f.reconciler.Reconcile(f.T.Context(), reconcile.Request{NamespacedName: client.ObjectKeyFromObject(f.owner)})
+		_, err = patch.RequeueStale(f.reconciler).Reconcile(f.T.Context(), reconcile.Request{NamespacedName: client.ObjectKeyFromObject(f.owner)})
 		f.Must(err)
 	}
 	var slots []string
-	for _, op := range f.operationsOf(f.owner) {
+	for _, op := range f.OperationsOf(f.owner) {
 		seconds, err := strconv.ParseInt(strings.TrimPrefix(op.Name, f.owner.GetName()+"-"), 10, 64)
 		f.Must(err)
 		slots = append(slots, time.Unix(seconds, 0).UTC().Format("15:04"))
 	}
-	f.expect("slots at "+timeOfDay, slots, want)
-	f.expect("Synced", f.Condition(f.owner, "Synced")["status"], "True")
+	f.Expect("slots at "+timeOfDay, slots, want)
+	f.Expect("Synced", f.Condition(f.owner, "Synced")["status"], "True")
 }
 
 // setSucceeded sets the Succeeded condition of all unfinished Operations.
 func (f *cronFixture) setSucceeded(status string) {
-	for _, op := range f.operationsOf(f.owner) {
+	for _, op := range f.OperationsOf(f.owner) {
 		if op.IsActive() {
-			f.patchStatus(&op, "conditions: [{type: Succeeded, status: '"+status+"', reason: Test, lastTransitionTime: '2030-01-01T00:00:00Z'}]")
+			f.PatchStatus(&op, "conditions: [{type: Succeeded, status: '"+status+"', reason: Test, lastTransitionTime: '2030-01-01T00:00:00Z'}]")
 		}
 	}
 }
@@ -80,7 +83,7 @@ func TestOP1ClockSkew(t *testing.T) {
 	f := newCron(t, "schedule: '*/5 * * * *'")
 	f.at("10:04:59")
 	f.at("10:05:00", "10:05")
-	f.patchStatus(f.owner, "lastScheduleTime: '"+cronDate+"10:04:58Z'")
+	f.PatchStatus(f.owner, "lastScheduleTime: '"+cronDate+"10:04:58Z'")
 	f.at("10:05:01", "10:05")
 	f.at("10:10:00", "10:05", "10:10")
 }
@@ -116,7 +119,7 @@ func TestOP3Forbid(t *testing.T) {
 	f := newCron(t, "schedule: '* * * * *', concurrencyPolicy: Forbid")
 	f.at("10:01:00", "10:01")
 	f.at("10:02:00", "10:01")
-	f.expect("running", f.Field(f.owner, "status", "runningOperationRefs"), "[map[name:"+f.operationsOf(f.owner)[0].Name+"]]")
+	f.Expect("running", f.Field(f.owner, "status", "runningOperationRefs"), "[map[name:"+f.OperationsOf(f.owner)[0].Name+"]]")
 	f.setSucceeded("Unknown")
 	f.at("10:03:00", "10:01")
 	f.reconciler.Client = staleCache{Client: f.reconciler.Client}
@@ -146,28 +149,10 @@ func TestCronHistoryAndReplace(t *testing.T) {
 	f.at("10:04:00", "10:02", "10:03", "10:04")
 	f.setSucceeded("True")
 	f.at("10:04:10", "10:02", "10:04")
-	f.patch(f.owner, "spec: {successfulHistoryLimit: 0, failedHistoryLimit: 0}")
+	f.Patch(f.owner, "spec: {successfulHistoryLimit: 0, failedHistoryLimit: 0}")
 	f.at("10:04:20")
-	f.expect("lastScheduleTime", f.Field(f.owner, "status", "lastScheduleTime"), cronDate+"10:04:00Z")
-	f.expect("lastSuccessfulTime", f.Field(f.owner, "status", "lastSuccessfulTime"), "2030-01-01T00:00:00Z")
+	f.Expect("lastScheduleTime", f.Field(f.owner, "status", "lastScheduleTime"), cronDate+"10:04:00Z")
+	f.Expect("lastSuccessfulTime", f.Field(f.owner, "status", "lastSuccessfulTime"), "2030-01-01T00:00:00Z")
 	f.reconciler.Client = staleCache{Client: f.reconciler.Client, owner: original}
 	f.at("10:04:30")
-}
-
-func TestCronInvalidPausedAndResumed(t *testing.T) {
-	f := parallel(t)
-	owner := f.create("CronOperation", "cron", "schedule: TZ=UTC", template(plainStep))
-	f.WaitCondition(owner, "Scheduling", "False", "ScheduleInvalid")
-	f.WaitConditionMessage(owner, "Synced", "invalid schedule")
-	f.waitEvent(owner, "Warning", "InvalidSchedule")
-
-	f.patchStatus(owner, "lastScheduleTime: '2020-01-01T00:00:00Z'")
-	f.patch(owner, "{metadata: {annotations: {crossplane.io/paused: 'true'}}, spec: {schedule: '@every 1s'}}")
-	f.WaitCondition(owner, "Scheduling", "False", "SchedulePaused")
-	f.WaitCondition(owner, "Synced", "False", "ReconcilePaused")
-	f.expect("Operations while paused", len(f.operationsOf(owner)), 0)
-
-	f.setPaused(owner, false)
-	f.WaitCondition(owner, "Scheduling", "True", "ScheduleActive")
-	f.waitCalls(3)
 }

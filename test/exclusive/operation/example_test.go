@@ -14,12 +14,14 @@ import (
 
 	opsv1alpha1 "github.com/crosswatch-io/crosswatch/api/ops/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/functions/templates"
 )
 
 // Resync and the response TTL are hours, so only the Secret's watch event can update the XR.
 func TestRotationExample(t *testing.T) {
-	f := serial(t)
-	f.StartOperator()
+	f := newFixture(t)
+	f.serve("function-go-templating", templates.Handle)
+	f.StartOperator(framework.ExactCounts)
 	kubectl := func(args ...string) {
 		t.Helper()
 		_, err := f.Cluster.Plane.Kubectl(t.Context(), args...)
@@ -35,14 +37,14 @@ func TestRotationExample(t *testing.T) {
 	source, composed := &corev1.Secret{ObjectMeta: named("api-token")}, &corev1.Secret{ObjectMeta: named("shop-token")}
 	rotation := f.Get(&opsv1alpha1.CronOperation{ObjectMeta: metav1.ObjectMeta{Name: "rotate-token"}})
 	f.WaitCondition(rotation, "Scheduling", "True", "ScheduleActive")
-	f.patch(rotation, "spec: {schedule: '@every 1s'}")
+	f.Patch(rotation, "spec: {schedule: '@every 1s'}")
 	for range 2 {
 		previous := f.Field(source, "data", "token")
-		f.setPaused(rotation, false)
+		f.SetPaused(rotation, false)
 		f.Eventually("a new token", func() (bool, string) {
-			return f.Field(source, "data", "token") != previous, fmt.Sprint(f.operationsOf(rotation))
+			return f.Field(source, "data", "token") != previous, fmt.Sprint(f.OperationsOf(rotation))
 		})
-		f.setPaused(rotation, true)
+		f.SetPaused(rotation, true)
 		f.Eventually("the XR to follow", func() (bool, string) { return f.HasField(composed, f.Field(source, "data"), "data")() })
 		f.Eventually("the rotation to be recorded", func() (bool, string) {
 			return f.HasField(&corev1.ConfigMap{ObjectMeta: named("rotations")}, f.Get(source).GetResourceVersion(), "data", "api-token")()

@@ -24,6 +24,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/cmd/crosswatch/app"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
+	"github.com/crosswatch-io/crosswatch/test/framework/opstest"
 )
 
 // copyFunction copies the data of the watched ConfigMap to "<name>-copy".
@@ -50,11 +51,11 @@ func TestMeasureOperations(t *testing.T) {
 	if os.Getenv("MEASURE") == "" {
 		t.Skip("run with make bench-operations")
 	}
-	f := serial(t)
+	f := newFixture(t)
 	// The benchmark changes one XR's dependency often enough to look like an update loop.
-	f.StartOperator(func(o *app.Options, _ *rest.Config) { o.Breaker, o.StatusInterval = app.Options{}.Breaker, time.Minute })
-	f.handle(copyFunction)
-	owner := f.createWatch("watch", watching("ConfigMap", "for: operation"), "successfulHistoryLimit: 1", template(plainStep))
+	f.StartOperator(func(o *app.Options, _ *rest.Config) { o.Breaker, o.StatusInterval = app.Options{}.Breaker, time.Minute }, framework.ExactCounts)
+	f.Function.Handle(copyFunction)
+	owner := f.CreateWatch("watch", opstest.Watching("ConfigMap", "for: operation"), "successfulHistoryLimit: 1", opstest.Template(opstest.PlainStep))
 	f.measurePropagation(owner)
 	f.measureHeap(owner)
 }
@@ -63,7 +64,7 @@ func TestMeasureOperations(t *testing.T) {
 func (f *fixture) measurePropagation(owner object) {
 	const samples = 51
 	kind := f.DefineKind(framework.Sample)
-	copyStep := framework.Step("capable", map[string]any{"fixture": f.Namespace})
+	copyStep := framework.Step(opstest.FunctionName, nil)
 	copyStep.Requirements = &v1.FunctionRequirements{RequiredResources: []v1.RequiredResourceSelector{{
 		RequirementName: opsv1alpha1.RequirementWatchedResource, APIVersion: "v1", Kind: "ConfigMap", Namespace: &f.Namespace, Name: new("xr"),
 	}}}
@@ -87,9 +88,9 @@ func (f *fixture) measurePropagation(owner object) {
 	elapsed := map[string][]float64{}
 	for i := range samples {
 		for _, name := range names {
-			f.waitFinished(owner, 1)
+			f.WaitFinished(owner, 1)
 			value, start := fmt.Sprint("v", i), time.Now()
-			f.patch(f.ConfigMap(name, nil, nil), "data: {value: "+value+"}")
+			f.Patch(f.ConfigMap(name, nil, nil), "data: {value: "+value+"}")
 			await(name+"-copy", value)
 			elapsed[name] = append(elapsed[name], time.Since(start).Seconds()*1000)
 		}
@@ -105,7 +106,7 @@ func (f *fixture) measureHeap(owner object) {
 	const total, objects, sampleEvery = 10_000, 50, 1000
 	var heap []float64
 	for done := objects; done <= total; done += objects {
-		before := f.calls.Load()
+		before := f.Function.TotalCalls()
 		f.Concurrently(objects, func(i int) error {
 			c := f.ConfigMap(fmt.Sprint("load-", i), map[string]string{"for": "operation"}, map[string]string{"value": strconv.Itoa(done)})
 			if done == objects {
@@ -113,9 +114,9 @@ func (f *fixture) measureHeap(owner object) {
 			}
 			return f.Client.Update(f.T.Context(), c)
 		})
-		f.waitCalls(before + objects)
+		f.WaitCalls(before + objects)
 		if done%sampleEvery == 0 {
-			f.waitFinished(owner, 1)
+			f.WaitFinished(owner, 1)
 			var stats goruntime.MemStats
 			goruntime.GC()
 			goruntime.GC() // The second collection empties sync.Pools.

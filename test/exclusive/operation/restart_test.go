@@ -21,6 +21,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/cmd/crosswatch/app"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/scripted"
+	"github.com/crosswatch-io/crosswatch/test/framework/opstest"
 )
 
 // A crashCase is a CronOperation or WatchOperation that needs exactly one Operation. The first
@@ -67,19 +68,19 @@ func TestFailoverAtEachWrite(t *testing.T) { testHandover(t, true) }
 
 func testHandover(t *testing.T, failover bool) {
 	const maxWrites = 9 // A run takes seven writes without conflicts.
-	f := serial(t)
-	f.createLogin("a")
+	f := newFixture(t)
+	f.CreateLogin("a")
 	cases := map[string]*crashCase{}
-	for kind, spec := range map[string]string{"CronOperation": "schedule: '@yearly', successfulHistoryLimit: 0", "WatchOperation": watching("Secret", "")} {
+	for kind, spec := range map[string]string{"CronOperation": "schedule: '@yearly', successfulHistoryLimit: 0", "WatchOperation": opstest.Watching("Secret", "")} {
 		for n := range int32(maxWrites) {
 			name := fmt.Sprint(strings.ToLower(kind), "-crash-", n)
-			c := &crashCase{owner: f.create(kind, name, spec, template(step("one", desireConfigMap(name), "")))}
-			f.patchStatus(c.owner, "lastScheduleTime: '2020-01-01T00:00:00Z'")
+			c := &crashCase{owner: f.CreateKind(kind, name, spec, opstest.Template(opstest.Step("one", opstest.DesireConfigMap(name), "")))}
+			f.PatchStatus(c.owner, "lastScheduleTime: '2020-01-01T00:00:00Z'")
 			c.budget.Store(n)
 			cases[name] = c
 		}
 	}
-	f.handle(func(req request) (response, error) {
+	f.Function.Handle(func(req request) (response, error) {
 		rsp, err := scripted.Handle(req)
 		for name := range rsp.GetDesired().GetResources() {
 			cases[name].rerun.CompareAndSwap(false, cases[name].completed.Load())
@@ -87,7 +88,7 @@ func testHandover(t *testing.T, failover bool) {
 		return rsp, err
 	})
 	isDone := func(c *crashCase) bool {
-		return f.Field(c.owner, "status", "lastSuccessfulTime") != nil && (c.owner.GetKind() == "WatchOperation" || len(f.operationsOf(c.owner)) == 0)
+		return f.Field(c.owner, "status", "lastSuccessfulTime") != nil && (c.owner.GetKind() == "WatchOperation" || len(f.OperationsOf(c.owner)) == 0)
 	}
 	start := func(limited bool) *framework.Operator {
 		return f.StartOperator(observeWrites(cases, limited), func(o *app.Options, _ *rest.Config) { o.LeaderElect = failover })
@@ -111,13 +112,17 @@ func testHandover(t *testing.T, failover bool) {
 		}
 		return sum
 	}
-	before := f.WaitStable(writes)
+	f.Settle()
 	second.Stop()
+	before := writes()
 	start(false)
-	f.createWatch("marker", watching("Secret", "matches: nothing"), template(plainStep))
-	f.expect("writes after a restart at rest", f.WaitStable(writes)-before, 0)
+	f.CreateWatch("marker", opstest.Watching("Secret", "matches: nothing"), opstest.Template(opstest.PlainStep))
+	f.WaitCondition(f.CreateKind("CronOperation", "marker", "schedule: '@yearly'", opstest.Template(opstest.PlainStep)), "Scheduling", "True", "ScheduleActive")
+	f.WaitFailed(f.CreateKind("Operation", "marker", "retryLimit: 0", opstest.Steps(opstest.PlainStep)))
+	f.Settle()
+	f.Expect("writes after a restart at rest", writes()-before, 0)
 	for name, c := range cases {
-		f.expect(name+": Operations, completed, rerun", []any{c.creates.Load(), c.completed.Load(), c.rerun.Load()}, "[1 true false]")
-		f.expect(name+": applied", f.Field(f.ConfigMap(name, nil, nil), "data", "value"), "applied")
+		f.Expect(name+": Operations, completed, rerun", []any{c.creates.Load(), c.completed.Load(), c.rerun.Load()}, "[1 true false]")
+		f.Expect(name+": applied", f.Field(f.ConfigMap(name, nil, nil), "data", "value"), "applied")
 	}
 }
