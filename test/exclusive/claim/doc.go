@@ -1,5 +1,5 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package claim tests claims against a real API server and garbage collector.
+// Package claim has the tests of claims that restart the operator or need other options.
 package claim

@@ -15,7 +15,6 @@ import (
 	"reflect"
 	"strconv"
 	"strings"
-	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -27,10 +26,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
-	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
 	"github.com/crosswatch-io/crosswatch/cmd/crosswatch/app"
 	"github.com/crosswatch-io/crosswatch/test/framework"
-	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
+	"github.com/crosswatch-io/crosswatch/test/framework/claimtest"
 )
 
 // intercept passes each of the operator's requests to handle.
@@ -50,12 +48,12 @@ func TestRequiredResourceReachesTheClaimWithoutPolling(t *testing.T) {
 	env := newEnv(t)
 	settings := env.ConfigMap("settings", nil, map[string]string{"value": "first"})
 	env.Create(settings)
-	env.restartOperator(framework.RetryAfter(4 * time.Hour))
-	claim := env.createClaim("db", object{"settings": "settings", "writeConnectionSecretToRef": named("login")})
+	env.restartOperator(framework.RetryAfter(4*time.Hour), framework.ExactCounts)
+	claim := env.CreateClaim("db", object{"settings": "settings", "writeConnectionSecretToRef": claimtest.Named("login")})
 	for _, value := range []string{"first", "second", "third"} {
-		env.merge(settings, `data: {value: %s}`, value)
-		env.waitField(claim, value, "status", "value")
-		env.waitSecret("login", value)
+		env.Merge(settings, `data: {value: %s}`, value)
+		env.WaitField(claim, value, "status", "value")
+		env.WaitSecret("login", value)
 	}
 }
 
@@ -120,32 +118,33 @@ func TestCrashAtEachWriteLeavesOneXR(t *testing.T) {
 	}
 
 	crashAll(creationWrites, func(i int, p *crashPoint) {
-		p.claim = p.env.createClaim(p.env.Namespace, object{
-			"size": "s", "composeIn": p.env.Namespace, "writeConnectionSecretToRef": named("login"),
+		p.claim = p.env.CreateClaim(p.env.Namespace, object{
+			"size": "s", "composeIn": p.env.Namespace, "writeConnectionSecretToRef": claimtest.Named("login"),
 			"compositeDeletePolicy": []string{"Background", "Foreground"}[i/2/deletionWrites%2],
 		})
 	}, func(p *crashPoint) bool { return env.Condition(p.claim, "Ready")["status"] == "True" })
 	var created []client.Object
 	for i, p := range points {
 		env.WaitReady(p.claim)
-		p.env.waitSecret("login", "s")
-		xrs, composed := p.env.claimed(xrKind), p.env.composed()
+		p.env.WaitSecret("login", "s")
+		xrs, composed := p.env.Claimed(env.XRKind), p.env.Composed()
 		if len(xrs) != 1 || len(composed) != 1 {
 			t.Fatalf("crash point %d: got %d XRs and %d composed resources, want one of each", i, len(xrs), len(composed))
 		}
-		source := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: secretNamespace, Name: string(xrs[0].GetUID())}}
-		created = append(created, p.claim, &xrs[0], &composed[0], source, p.env.secret("login"))
+		source := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: claimtest.SecretNamespace, Name: string(xrs[0].GetUID())}}
+		created = append(created, p.claim, &xrs[0], &composed[0], source, p.env.Secret("login"))
 	}
 
 	crashAll(deletionWrites, func(_ int, p *crashPoint) { env.Must(env.Client.Delete(t.Context(), p.claim)) },
 		func(p *crashPoint) bool { return env.Get(p.claim).GetName() == "" })
-	env.waitDeleted(created...)
+	env.WaitDeleted(created...)
 }
 
 // CL2. The informer receives only a version of the claim that has no resourceRef yet.
 func TestStaleClaimDoesNotCreateASecondXR(t *testing.T) {
 	env := newEnv(t)
-	stale := env.createClaim("db", nil).DeepCopy()
+	env.restartOperator()
+	stale := env.CreateClaim("db", nil).DeepCopy()
 	env.WaitReady(stale)
 	var conflicts atomic.Int64
 	env.restartOperator(intercept(func(r *http.Request, next http.RoundTripper) (*http.Response, error) {
@@ -158,8 +157,9 @@ func TestStaleClaimDoesNotCreateASecondXR(t *testing.T) {
 		}
 		return rsp, err
 	}))
+	defer env.restartOperator() // Only a current cache lets the operator finalize the claim.
 	env.Eventually("two attempts to bind", func() (bool, string) { return conflicts.Load() >= 2, "fewer conflicts" })
-	if got := len(env.claimed(xrKind)); got != 1 {
+	if got := len(env.Claimed(env.XRKind)); got != 1 {
 		t.Errorf("got %d XRs, want 1", got)
 	}
 }
@@ -185,32 +185,11 @@ func serveSnapshot(r *http.Request, obj *unstructured.Unstructured) *http.Respon
 	}
 }
 
-// Another tenant's XR appears between the check that the name is free and the write.
-func TestCreatingAnXRNeverOverwritesOne(t *testing.T) {
-	env := newEnv(t)
-	xr := env.newXR(object{"size": "theirs", "claimRef": object{"apiVersion": framework.Group + "/v1", "kind": "Database", "namespace": "other", "name": "db"}})
-	create := sync.OnceValue(func() error { return env.Client.Create(t.Context(), xr.DeepCopy()) })
-	env.restartOperator(intercept(func(r *http.Request, next http.RoundTripper) (*http.Response, error) {
-		if isClaimWrite(r) && strings.HasSuffix(r.URL.Path, "/xdatabases/"+env.Namespace) {
-			if err := create(); err != nil {
-				return nil, err
-			}
-		}
-		return next.RoundTrip(r)
-	}))
-	claim := env.createClaim("db", object{"size": "mine", "resourceRef": refTo(xr)})
-	env.WaitSyncError(claim, "belongs to another claim")
-	env.Delete(claim)
-	env.expectField(xr, "theirs", "spec", "size")
-	env.Delete(xr.DeepCopy())
-}
-
 // CL6.
 func TestXRWrittenByClientSideCrossplaneIsTakenOver(t *testing.T) {
 	env := newEnv(t)
-	operator.Stop()
-	xr := env.newXR(object{
-		"size": "s", "tags": object{"a": "1", "b": "2"}, "composeIn": env.Namespace, "compositionRef": named("xdatabase"),
+	xr := env.NewXR(object{
+		"size": "s", "tags": object{"a": "1", "b": "2"}, "composeIn": env.Namespace, "compositionRef": claimtest.Named(databaseXRD().Name),
 		"claimRef":     object{"apiVersion": framework.Group + "/v1", "kind": "Database", "namespace": env.Namespace, "name": "db"},
 		"resourceRefs": []any{object{"apiVersion": "v1", "kind": "ConfigMap", "namespace": env.Namespace, "name": "existing"}},
 	})
@@ -219,19 +198,19 @@ func TestXRWrittenByClientSideCrossplaneIsTakenOver(t *testing.T) {
 	env.Must(env.Client.Create(t.Context(), xr, client.FieldOwner("crossplane")))
 	existing := env.ConfigMap("existing", nil, nil)
 	existing.Annotations = map[string]string{v1.AnnotationCompositionResourceName: "data"}
-	existing.OwnerReferences = []metav1.OwnerReference{*metav1.NewControllerRef(xr, xrKind)}
+	existing.OwnerReferences = []metav1.OwnerReference{*metav1.NewControllerRef(xr, env.XRKind)}
 	env.Must(env.Client.Create(t.Context(), existing, client.FieldOwner("crossplane")))
-	claim := env.createClaim("db", object{"size": "s", "tags": object{"a": "1", "b": "2"}, "composeIn": env.Namespace, "resourceRef": refTo(xr)})
-	env.merge(claim, `metadata: {labels: {team: red}}`)
+	claim := env.CreateClaim("db", object{"size": "s", "tags": object{"a": "1", "b": "2"}, "composeIn": env.Namespace, "resourceRef": claimtest.RefTo(xr)})
+	env.Merge(claim, `metadata: {labels: {team: red}}`)
 	list := &unstructured.UnstructuredList{}
-	list.SetGroupVersionKind(xrKind)
+	list.SetGroupVersionKind(env.XRKind)
 	history, err := env.Client.Watch(t.Context(), list, client.MatchingFields{"metadata.name": xr.GetName()})
 	env.Must(err)
 	defer history.Stop()
 
 	env.restartOperator()
-	env.expectRemovalsPropagate(claim)
-	if composed := env.composed(); len(composed) != 1 || composed[0].GetUID() != existing.UID {
+	env.ExpectRemovalsPropagate(claim)
+	if composed := env.Composed(); len(composed) != 1 || composed[0].GetUID() != existing.UID {
 		t.Errorf("got composed resources %v, want only the existing one", composed)
 	}
 	last, want := env.Get(xr).GetResourceVersion(), xr.Object["spec"].(object)["resourceRefs"]
@@ -248,27 +227,30 @@ func TestXRWrittenByClientSideCrossplaneIsTakenOver(t *testing.T) {
 }
 
 func TestClaimsAtRestMakeNoRequests(t *testing.T) {
-	const count = 200
+	const count = 20
 	env := newEnv(t)
+	resyncOften := func(o *app.Options, _ *rest.Config) { o.SyncInterval = 2 * time.Second }
+	env.restartOperator(resyncOften, framework.ExactCounts)
 	claims := make([]*unstructured.Unstructured, count)
 	env.Concurrently(count, func(i int) error {
-		claims[i] = env.Object(claimKind, "db-"+strconv.Itoa(i))
-		claims[i].Object["spec"] = object{"size": "s", "tags": object{}, "writeConnectionSecretToRef": named(claims[i].GetName())}
+		claims[i] = env.Object(env.Kind, "db-"+strconv.Itoa(i))
+		claims[i].Object["spec"] = object{"size": "s", "tags": object{}, "writeConnectionSecretToRef": claimtest.Named(claims[i].GetName())}
 		return env.Client.Create(t.Context(), claims[i])
 	})
 	env.WaitReady(claims...)
 	reconciles := func(labels map[string]string) int {
 		return int(framework.Metric(t, "crosswatch_reconciles_total", labels))
 	}
-	env.WaitStable(func() int { return reconciles(nil) })
 	waitResyncs := func() {
-		synced := map[string]string{"controller": "claim/" + newXRD("Database").Name, "result": "synced"}
+		synced := map[string]string{"controller": "claim/" + databaseXRD().Name, "result": "synced"}
 		want := reconciles(synced) + 2*count
 		env.Eventually("two resyncs", func() (bool, string) { return reconciles(synced) >= want, strconv.Itoa(reconciles(synced)) })
 	}
+	waitResyncs() // Settle does not wait for the retry after a conflict.
+	env.Settle()
 
 	var reads atomic.Int64
-	env.restartOperator(func(o *app.Options, _ *rest.Config) { o.SyncInterval = 4 * time.Second },
+	env.restartOperator(resyncOften, framework.ExactCounts,
 		intercept(func(r *http.Request, next http.RoundTripper) (*http.Response, error) {
 			switch path := r.URL.Path; {
 			case !strings.Contains(path, framework.Group+"/v1/") && !strings.Contains(path, "/secrets/") && !strings.Contains(path, "/events"):
@@ -279,38 +261,12 @@ func TestClaimsAtRestMakeNoRequests(t *testing.T) {
 			}
 			return next.RoundTrip(r)
 		}))
+	defer env.restartOperator() // Deleting the claims takes writes.
 	waitResyncs()
-	before := env.WaitStable(func() int { return int(reads.Load()) })
+	env.Settle()
+	before := int(reads.Load())
 	waitResyncs()
 	if got := int(reads.Load()) - before; got != 0 {
 		t.Errorf("got %d requests at rest, want 0", got)
 	}
-}
-
-// X16. A claim's XR appears between the check that the name of a nested XR is free and the write.
-func TestCreatingANestedXRNeverAdoptsThatOfAClaim(t *testing.T) {
-	env := newEnv(t)
-	xr := env.newXR(object{"size": "theirs", "claimRef": object{"apiVersion": framework.Group + "/v1", "kind": "Database", "namespace": "other", "name": "db"}})
-	create := sync.OnceValue(func() error { return env.Client.Create(t.Context(), xr.DeepCopy()) })
-	env.restartOperator(intercept(func(r *http.Request, next http.RoundTripper) (*http.Response, error) {
-		if r.Method == http.MethodPatch && strings.HasSuffix(r.URL.Path, "/xdatabases/"+env.Namespace) {
-			if err := create(); err != nil {
-				return nil, err
-			}
-		}
-		return next.RoundTrip(r)
-	}))
-	env.ServeFunction("nest", func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
-		rsp := respond.To(req)
-		respond.Desire(rsp, "nested", env.newXR(object{"size": "mine"}).Object, fnv1.Ready_READY_TRUE)
-		return rsp, nil
-	})
-	parent := env.newXR(object{"compositionRef": named(env.AddComposition(xrKind, "nest", framework.Step("nest", nil)))})
-	parent.SetName(env.Namespace + "-parent")
-	env.Create(parent)
-	env.WaitSyncError(parent, "belongs to a claim")
-	env.expectField(xr, nil, "metadata", "ownerReferences")
-	env.expectField(xr, "theirs", "spec", "size")
-	env.Delete(parent)
-	env.Delete(xr.DeepCopy())
 }

@@ -1,0 +1,144 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+//go:build integration
+
+package integration
+
+import (
+	"testing"
+
+	authorizationv1 "k8s.io/api/authorization/v1"
+	rbacv1 "k8s.io/api/rbac/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/claimtest"
+)
+
+func TestDeletingAnXRDDeletesClaimsFirst(t *testing.T) {
+	env := newClaimEnv(t)
+	xrd := claimtest.XRD(env.group(), "Queue")
+	claim := env.Offer(xrd)
+	xr := env.XROf(claim)
+	env.WaitEvent(xrd, "OfferClaim")
+	env.Merge(claim, `metadata: {annotations: {crossplane.io/paused: "true"}}`)
+	env.WaitCondition(claim, "Synced", "False", "ReconcilePaused")
+	env.AllowCascade(xrd)
+	env.Must(env.Client.Delete(t.Context(), xrd))
+	env.WaitCondition(xrd, "Offered", "False", "TerminatingCompositeResourceClaim")
+	env.WaitEvent(xrd, "RedactClaim")
+	env.WaitField(claim, 0, "metadata", "deletionGracePeriodSeconds")
+	env.Merge(xr, `spec: {size: marker}`)
+	env.WaitField(xr, "marker", "status", "value")
+	env.ExpectField(xrd, []string{"defined.apiextensions.crossplane.io", "offered.apiextensions.crossplane.io"}, "metadata", "finalizers")
+	env.Merge(claim, `metadata: {annotations: null}`)
+	env.WaitDeleted(xrd, claimtest.CRD(xrd, "queues"), claimtest.CRD(xrd, "xqueues"))
+}
+
+func TestClaimsAreFinalizedAfterTheXRKindIsGone(t *testing.T) {
+	env := newClaimEnv(t)
+	xrd := claimtest.XRD(env.group(), "Topic")
+	env.expectAccessGap(xrd)
+	claim := env.Offer(xrd)
+	env.Merge(claim, `metadata: {annotations: {crossplane.io/paused: "true"}}`)
+	env.AllowCascade(xrd)
+	env.Must(env.Client.Delete(t.Context(), xrd))
+	env.WaitCondition(xrd, "Offered", "False", "TerminatingCompositeResourceClaim")
+	env.Delete(claimtest.CRD(xrd, "xtopics"))
+	env.Merge(claim, `metadata: {annotations: null}`)
+	env.WaitDeleted(xrd, claimtest.CRD(xrd, "topics"))
+}
+
+func TestClaimsFollowTheReferenceableVersion(t *testing.T) {
+	env := newClaimEnv(t)
+	xrd := claimtest.XRD(env.group(), "Cache")
+	claim := env.Offer(xrd)
+	xr := env.Get(env.XROf(claim))
+	framework.Update(env.Env.Env, xrd, func(xrd *v1.CompositeResourceDefinition) {
+		xrd.Spec.Versions = append(xrd.Spec.Versions, *xrd.Spec.Versions[0].DeepCopy())
+		xrd.Spec.Versions[0].Referenceable, xrd.Spec.Versions[1].Name = false, "v2"
+	})
+	v2 := xrd.Spec.Group + "/v2"
+	env.WaitField(xrd, map[string]any{"apiVersion": v2, "kind": "Cache"}, "status", "controllers", "compositeResourceClaimType")
+	env.WaitField(xr, v2, "spec", "claimRef", "apiVersion")
+	env.ExpectField(claim, v2, "spec", "resourceRef", "apiVersion")
+	env.ExpectField(xr, xr.GetUID(), "metadata", "uid")
+}
+
+func TestClaimsSurviveARemovedOfferAndAnOrphanedCRD(t *testing.T) {
+	env := newClaimEnv(t)
+	xrd := claimtest.XRD(env.group(), "Bucket")
+	env.expectAccessGap(xrd)
+	claim := env.Offer(xrd)
+	env.Merge(xrd, `spec: {claimNames: null}`)
+	env.WaitCondition(xrd, "Offered", "False", "ClaimNamesRemoved")
+	env.Merge(claimtest.CRD(xrd, "buckets"), `metadata: {ownerReferences: null}`) // as after a restore
+	env.WaitField(xrd, nil, "status", "controllers", "compositeResourceClaimType")
+	env.Merge(xrd, `spec: {claimNames: {kind: Bucket, plural: buckets}}`)
+	env.Merge(claim, `spec: {size: marker}`)
+	env.WaitField(claim, "marker", "status", "value")
+	if !metav1.IsControlledBy(env.Get(claimtest.CRD(xrd, "buckets")), xrd) {
+		t.Error("the XRD did not adopt the claim CRD")
+	}
+}
+
+func TestDeletingAnXRDFinalizesFormerClaims(t *testing.T) {
+	env := newClaimEnv(t)
+	xrd := claimtest.XRD(env.group(), "Disk")
+	disk := env.Offer(xrd)
+	env.Merge(xrd, `spec: {claimNames: null}`)
+	env.Merge(xrd, `spec: {claimNames: {kind: Drive, plural: drives}}`)
+	env.WaitField(xrd, "Drive", "status", "controllers", "compositeResourceClaimType", "kind")
+	env.WaitReady(env.CreateXR(disk.GroupVersionKind().GroupVersion().WithKind("Drive"), "db", map[string]any{"size": "s"}))
+	env.AllowCascade(xrd)
+	env.Delete(xrd)
+	env.WaitDeleted(claimtest.CRD(xrd, "disks"), claimtest.CRD(xrd, "drives"), claimtest.CRD(xrd, "xdisks"))
+}
+
+func TestOrphaningAnXRDKeepsClaimsAndXRs(t *testing.T) {
+	env := newClaimEnv(t)
+	xrd := claimtest.XRD(env.group(), "Table")
+	env.expectAccessGap(xrd)
+	claim := env.Offer(xrd)
+	xr := env.Get(env.XROf(claim))
+	env.Must(env.Client.Delete(t.Context(), xrd, client.PropagationPolicy(metav1.DeletePropagationOrphan)))
+	env.WaitDeleted(xrd)
+	env.Must(env.Client.Create(t.Context(), claimtest.XRD(env.group(), "Table")))
+	env.Merge(claim, `spec: {size: marker}`)
+	env.WaitField(claim, "marker", "status", "value")
+	env.ExpectField(xr, xr.GetUID(), "metadata", "uid")
+}
+
+func TestEditorsCanManageClaimsButNotTheirStatus(t *testing.T) {
+	env := framework.Parallel(t)
+	env.Create(&rbacv1.RoleBinding{
+		ObjectMeta: metav1.ObjectMeta{Namespace: env.Namespace, Name: "tenant"},
+		RoleRef:    rbacv1.RoleRef{Kind: "ClusterRole", Name: "edit"},
+		Subjects:   []rbacv1.Subject{{Kind: "User", Name: "tenant"}},
+	})
+	canPatch := func(subresource string) bool {
+		review := &authorizationv1.SubjectAccessReview{Spec: authorizationv1.SubjectAccessReviewSpec{
+			User: "tenant",
+			ResourceAttributes: &authorizationv1.ResourceAttributes{
+				Namespace: env.Namespace, Verb: "patch", Group: framework.Group, Resource: "teams", Subresource: subresource,
+			},
+		}}
+		env.Must(env.Client.Create(t.Context(), review))
+		return review.Status.Allowed
+	}
+	env.Eventually("access to claims", func() (bool, string) { return canPatch(""), "denied" })
+	if canPatch("status") {
+		t.Error("the edit role can write the status of claims")
+	}
+}
+
+// expectAccessGap declares that the test revokes the operator's access to the XRD's kinds until the
+// RBAC manager restores it. Foreground deletion removes the XRD's roles, and they cover only the CRDs
+// that the XRD controls.
+func (env claimEnv) expectAccessGap(xrd *v1.CompositeResourceDefinition) {
+	env.ExpectForbidden(xrd.Spec.Names.Plural)
+	env.ExpectForbidden(xrd.Spec.ClaimNames.Plural)
+}
