@@ -5,7 +5,7 @@
 # did not set it. Fields without an effect belong in "Not implemented" in docs/migrate/compatibility.md.
 
 # Packages and revisions. The kinds of an entry share one implementation of its fields.
-- test: test/exclusive/pkg.TestSettingsApplyToEveryPackageKind
+- test: test/integration.TestSettingsApplyToEveryPackageKind
   kinds: [Provider, Configuration, Function, ProviderRevision, ConfigurationRevision, FunctionRevision]
   fields:
   - spec.packagePullSecrets
@@ -14,14 +14,14 @@
   - status.conditions
   - status.appliedImageConfigRefs.name
   - status.appliedImageConfigRefs.reason
-- test: test/exclusive/pkg.TestSettingsApplyToEveryPackageKind
+- test: test/integration.TestSettingsApplyToEveryPackageKind
   kinds: [Provider, Configuration, Function]
   fields:
   - spec.package
   - status.currentRevision
   - status.currentIdentifier
   - status.resolvedPackage
-- test: test/exclusive/pkg.TestSettingsApplyToEveryPackageKind
+- test: test/integration.TestSettingsApplyToEveryPackageKind
   kinds: [ProviderRevision, ConfigurationRevision, FunctionRevision]
   fields:
   - spec.image
@@ -30,28 +30,28 @@
   - status.foundDependencies
   - status.installedDependencies
   - status.invalidDependencies
-- test: test/exclusive/pkg.TestConfigurationLifecycle
+- test: test/integration.TestConfigurationLifecycle
   kinds: [Provider, Configuration, Function, ProviderRevision, ConfigurationRevision, FunctionRevision]
   fields:
   - spec.commonLabels
   - spec.commonAnnotations
-- test: test/exclusive/pkg.TestConfigurationLifecycle
+- test: test/integration.TestConfigurationLifecycle
   kinds: [ProviderRevision, ConfigurationRevision, FunctionRevision]
   fields:
   - spec.revision
   - spec.desiredState
-- test: test/exclusive/pkg.TestConfigurationLifecycle
+- test: test/integration.TestConfigurationLifecycle
   kinds: [ProviderRevision, ConfigurationRevision]
   fields:
   - status.objectRefs.apiVersion
   - status.objectRefs.kind
   - status.objectRefs.name
   - status.objectRefs.uid
-- test: test/exclusive/pkg.TestManualActivationAndPause
+- test: test/integration.TestManualActivationAndPause
   kinds: [Provider, Configuration, Function]
   fields:
   - spec.revisionActivationPolicy
-- test: test/exclusive/pkg.TestOnlyPullPolicyAlwaysFollowsTag
+- test: test/integration.TestOnlyPullPolicyAlwaysFollowsTag
   kinds: [Provider, Configuration, Function]
   fields:
   - spec.revisionHistoryLimit
@@ -59,11 +59,11 @@
   kinds: [Provider, Configuration, Function, ProviderRevision, ConfigurationRevision, FunctionRevision]
   fields:
   - spec.packagePullPolicy
-- test: test/exclusive/pkg.TestPK4ProvidersShareServiceAccount
+- test: test/integration.TestPK4ProvidersShareServiceAccount
   kinds: [Provider, ProviderRevision]
   fields:
   - spec.runtimeConfigRef.name
-- test: test/exclusive/pkg.TestProviderCertificates
+- test: test/integration.TestProviderCertificates
   kinds: [ProviderRevision]
   fields:
   - spec.tlsServerSecretName
@@ -72,7 +72,7 @@
   - status.tlsClientSecretName
 
 # Package dependencies and managed resources
-- test: test/exclusive/pkg.TestMissingDependenciesAreInstalled
+- test: test/integration.TestMissingDependenciesAreInstalled
   fields:
   - Lock.packages.name
   - Lock.packages.apiVersion
@@ -83,14 +83,14 @@
   - Lock.packages.dependencies.kind
   - Lock.packages.dependencies.package
   - Lock.packages.dependencies.constraints
-- test: test/exclusive/pkg.TestLegacyLockEntriesAreResolvedAndOrphansRemoved
+- test: test/integration.TestLegacyLockEntriesAreResolvedAndOrphansRemoved
   fields:
   - Lock.packages.type
   - Lock.packages.dependencies.type
 - test: test/exclusive/pkg.TestDependencyVersionChangesAreOptIn
   fields:
   - Lock.status.conditions
-- test: test/exclusive/pkg.TestActiveMRDMaintainsItsCRD
+- test: test/integration.TestActiveMRDMaintainsItsCRD
   fields:
   - ManagedResourceDefinition.status.conditions
   - ManagedResourceDefinition.spec.group
@@ -242,7 +242,7 @@
   - XR.spec.claimRef.kind
   - XR.spec.claimRef.namespace
   - XR.spec.claimRef.name
-- test: test/exclusive/claim.TestFunctionsTargetConditionsAndEventsAtTheClaim
+- test: test/integration.TestFunctionsTargetConditionsAndEventsAtTheClaim
   fields:
   - XR.status.claimConditionTypes
   - RunFunctionResponse.conditions.target
@@ -458,7 +458,7 @@
   - FunctionRevision.status.capabilities
 
 # DeploymentRuntimeConfigs
-- test: test/exclusive/pkg.TestImageConfigSelectsRuntimeConfigWithFixedNames
+- test: test/integration.TestImageConfigSelectsRuntimeConfigWithFixedNames
   fields:
   - DeploymentRuntimeConfig.spec.deploymentTemplate.metadata.name
   - DeploymentRuntimeConfig.spec.serviceTemplate.metadata.name
@@ -480,7 +480,7 @@
   - DeploymentRuntimeConfig.spec.serviceAccountTemplate.metadata.annotations
 
 # Operations
-- test: test/exclusive/operation.TestPipeline
+- test: test/integration.TestPipeline
   kinds: [Operation, CronOperation.spec.operationTemplate, WatchOperation.spec.operationTemplate]
   fields:
   - spec.mode
@@ -500,7 +500,7 @@
   - spec.pipeline.requirements.requiredSchemas.requirementName
   - spec.pipeline.requirements.requiredSchemas.apiVersion
   - spec.pipeline.requirements.requiredSchemas.kind
-- test: test/exclusive/operation.TestPipeline
+- test: test/integration.TestPipeline
   fields:
   - RunFunctionResponse.output
   - Operation.status.conditions
@@ -510,7 +510,7 @@
   - Operation.status.appliedResourceRefs.kind
   - Operation.status.appliedResourceRefs.namespace
   - Operation.status.appliedResourceRefs.name
-- test: test/exclusive/operation.TestPipeline
+- test: test/integration.TestPipeline
   kinds: [CronOperation, WatchOperation]
   fields:
   - spec.operationTemplate.metadata.labels
@@ -539,7 +539,7 @@
   fields:
   - spec.successfulHistoryLimit
   - spec.failedHistoryLimit
-- test: test/exclusive/operation.TestWatchSelection
+- test: test/integration.TestWatchSelection
   kinds: [WatchOperation]
   fields:
   - spec.watch.apiVersion
@@ -549,7 +549,7 @@
   - spec.successfulHistoryLimit
   - status.conditions
   - status.watchingResources
-- test: test/exclusive/operation.TestWatchConcurrencyPolicies
+- test: test/integration.TestWatchConcurrencyPolicies
   kinds: [WatchOperation]
   fields:
   - spec.concurrencyPolicy
