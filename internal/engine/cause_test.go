@@ -12,7 +12,6 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
-	"github.com/prometheus/client_golang/prometheus"
 	dto "github.com/prometheus/client_model/go"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -97,10 +96,10 @@ func TestCausePrefersExternalChangeToOwnWrite(t *testing.T) {
 }
 
 // seriesOf sums the series with the label by metric name. Histograms yield their sample count.
-func seriesOf(t *testing.T, registry prometheus.Gatherer, label, value string) map[string]float64 {
-	t.Helper()
-	families, err := registry.Gather()
-	must(t, err)
+func (fx *fixture) seriesOf(label, value string) map[string]float64 {
+	fx.t.Helper()
+	families, err := fx.metrics.Gather()
+	must(fx.t, err)
 	series := map[string]float64{}
 	for _, family := range families {
 		for _, m := range family.GetMetric() {
@@ -116,8 +115,7 @@ func seriesOf(t *testing.T, registry prometheus.Gatherer, label, value string) m
 }
 
 func TestControllerMetricsLifecycle(t *testing.T) {
-	registry := prometheus.NewPedanticRegistry()
-	fx := newFixture(t, admin, func(c *engine.Config) { c.Metrics = engine.NewMetrics(registry) })
+	fx := newFixture(t, admin)
 	ns := fx.namespace()
 	const controller = "counted"
 	c := fx.start(controller, secrets)
@@ -140,12 +138,12 @@ func TestControllerMetricsLifecycle(t *testing.T) {
 	}
 	var diff string
 	fx.eventually(func() bool { // other tests' Secrets may still be queued
-		diff = cmp.Diff(want, seriesOf(t, registry, "controller", controller))
+		diff = cmp.Diff(want, fx.seriesOf("controller", controller))
 		return diff == ""
 	}, func() string { return "series (-want +got):\n" + diff })
 
 	fx.engine.Remove(engine.CompositeID(controller))
-	if left := seriesOf(t, registry, "controller", controller); len(left) > 0 {
+	if left := fx.seriesOf("controller", controller); len(left) > 0 {
 		t.Errorf("series remain after the controller was removed: %v", slices.Collect(maps.Keys(left)))
 	}
 }

@@ -96,7 +96,6 @@ func writes(objects ...*unstructured.Unstructured) []dependency.Write {
 }
 
 func TestCircuitReportsLoopObject(t *testing.T) {
-	before := seriesOf(t, "controller", "names")["crosswatch_circuit_openings_total"]
 	l := newOpenCircuit(t, "names", withoutRefill)
 	want := breaker.Loop{Object: breaker.Object{Kind: secrets, Name: types.NamespacedName{Namespace: l.name.Namespace, Name: "contested"}}, Rewritten: true, Unstable: true}
 	if diff := cmp.Diff(want, l.c.For(l.name).Circuit().Loop); diff != "" {
@@ -105,8 +104,8 @@ func TestCircuitReportsLoopObject(t *testing.T) {
 	if l.times > 10 {
 		t.Errorf("the circuit opened after %d changes, want at most 10", l.times)
 	}
-	series := seriesOf(t, "controller", "names")
-	if open, openings := series["crosswatch_circuits_open"], series["crosswatch_circuit_openings_total"]-before; open != 1 || openings != 1 {
+	series := l.seriesOf("controller", "names")
+	if open, openings := series["crosswatch_circuits_open"], series["crosswatch_circuit_openings_total"]; open != 1 || openings != 1 {
 		t.Errorf("got %v open circuits and %v openings, want 1 and 1", open, openings)
 	}
 }
@@ -184,7 +183,7 @@ func TestCircuitClosesWithoutEvents(t *testing.T) {
 	if l.c.For(l.name).Circuit().Open {
 		t.Error("the circuit is still open after the reconcile")
 	}
-	if open := seriesOf(t, "controller", "ends")["crosswatch_circuits_open"]; open != 0 {
+	if open := l.seriesOf("controller", "ends")["crosswatch_circuits_open"]; open != 0 {
 		t.Errorf("%v circuits are open", open)
 	}
 }
@@ -208,7 +207,7 @@ func TestF3RecreatedXRHasClosedCircuit(t *testing.T) {
 			if l.c.For(l.name).Circuit().Open {
 				t.Error("the circuit is open")
 			}
-			if open := seriesOf(t, "controller", "forgets")["crosswatch_circuits_open"]; open != 0 {
+			if open := l.seriesOf("controller", "forgets")["crosswatch_circuits_open"]; open != 0 {
 				t.Errorf("%v circuits are open", open)
 			}
 		})

@@ -61,7 +61,7 @@ func TestWatchTransitionsAreLoggedAndCounted(t *testing.T) {
 	fx.waitForState(leases, watch.Active)
 	gvk := kindOf(newCRD("Transient", apiextensionsv1.ClusterScoped), "v1")
 	states := []watch.State{watch.Starting, watch.NotFound, watch.Active, watch.Stopping}
-	before := transitions(t, states)
+	before := fx.transitions(states)
 
 	_, _ = c.For(someXR).Require(t.Context(), requires(named(gvk, "", "a")))
 	fx.waitForState(gvk, watch.NotFound)
@@ -70,7 +70,7 @@ func TestWatchTransitionsAreLoggedAndCounted(t *testing.T) {
 	c.For(someXR).Forget()
 	fx.engine.Sweep()
 
-	for i, after := range transitions(t, states) {
+	for i, after := range fx.transitions(states) {
 		if after != before[i]+1 {
 			t.Errorf("%s was counted %v times, want once", states[i], after-before[i])
 		}
@@ -92,11 +92,11 @@ func TestWatchTransitionsAreLoggedAndCounted(t *testing.T) {
 	}
 }
 
-func transitions(t *testing.T, to []watch.State) []float64 {
-	t.Helper()
+func (fx *fixture) transitions(to []watch.State) []float64 {
+	fx.t.Helper()
 	var out []float64
 	for _, state := range to {
-		out = append(out, seriesOf(t, "state", string(state))["crosswatch_watch_transitions_total"])
+		out = append(out, fx.seriesOf("state", string(state))["crosswatch_watch_transitions_total"])
 	}
 	return out
 }
@@ -161,7 +161,7 @@ func TestA6RecreatedCRDGetsNewInformer(t *testing.T) {
 func (fx *fixture) awaitAttempts(gvk schema.GroupVersionKind, n float64) {
 	fx.t.Helper()
 	attempts := func() float64 {
-		return seriesOf(fx.t, "state", string(watch.NotFound))["crosswatch_watch_failures_total"]
+		return fx.seriesOf("state", string(watch.NotFound))["crosswatch_watch_failures_total"]
 	}
 	enough := attempts() + n
 	fx.eventually(func() bool { return attempts() >= enough }, func() string { return "kind " + gvk.Kind + " was not retried" })

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/go-logr/logr"
+	"github.com/prometheus/client_golang/prometheus"
 	"go.uber.org/goleak"
 	corev1 "k8s.io/api/core/v1"
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
@@ -105,6 +106,7 @@ type fixture struct {
 	client     client.Client
 	reconciled chan types.NamespacedName
 	trackers   *dependency.Registry
+	metrics    *prometheus.Registry
 }
 
 var (
@@ -125,9 +127,10 @@ func newFixture(t *testing.T, cfg *rest.Config, settings ...func(*engine.Config)
 	must(t, err)
 
 	fx := &fixture{t: t, client: newClient(t), reconciled: make(chan types.NamespacedName, 10_000), trackers: dependency.NewRegistry()}
+	fx.metrics = prometheus.NewPedanticRegistry()
 	config := engine.Config{
 		Clients: clients, Discovery: disco, Trackers: fx.trackers, SweepInterval: time.Hour, FailureTolerance: tolerance, Log: logr.Discard(),
-		Breaker: quickBreaker,
+		Breaker: quickBreaker, Metrics: engine.NewMetrics(fx.metrics),
 	}
 	for _, set := range settings {
 		set(&config)

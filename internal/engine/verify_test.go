@@ -29,7 +29,7 @@ func TestVerifierDetectsMissedChange(t *testing.T) {
 	stale := cm.DeepCopy()
 	stale.Object["data"] = map[string]any{"value": "stale"}
 
-	before := missed(t, c)
+	before := fx.missed(c)
 	// newReader creates an XR whose last reconcile read the given object.
 	newReader := func(name string, obj *unstructured.Unstructured) types.NamespacedName {
 		xr := types.NamespacedName{Namespace: ns, Name: name}
@@ -53,7 +53,7 @@ func TestVerifierDetectsMissedChange(t *testing.T) {
 			t.Error("an up-to-date XR was enqueued")
 		}
 	}
-	if got := missed(t, c) - before; got != 1 {
+	if got := fx.missed(c) - before; got != 1 {
 		t.Errorf("got %v missed changes, want 1", got)
 	}
 }
@@ -67,10 +67,10 @@ func TestVerifierDetectsUnreconciledXR(t *testing.T) {
 	fx.waitForState(secrets, watch.Active)
 	fx.expect(xr)
 	fx.flush(c, marker)
-	before := missed(t, c)
+	before := fx.missed(c)
 	engine.DropState(c, xr)
 	fx.expect(xr)
-	if got := missed(t, c) - before; got != 1 {
+	if got := fx.missed(c) - before; got != 1 {
 		t.Errorf("got %v missed changes, want 1", got)
 	}
 }
@@ -84,10 +84,10 @@ func TestVerifierDetectsLostRequest(t *testing.T) {
 	fx.waitForState(secrets, watch.Active)
 	fx.expect(xr)
 	fx.flush(c, marker)
-	before := missed(t, c)
+	before := fx.missed(c)
 	engine.SimulateLostRequest(c, xr)
 	fx.expect(xr)
-	if got := missed(t, c) - before; got != 1 {
+	if got := fx.missed(c) - before; got != 1 {
 		t.Errorf("got %v missed changes, want 1", got)
 	}
 }
@@ -113,10 +113,10 @@ func TestVerifierIgnoresStaleCache(t *testing.T) {
 	must(t, fx.client.Update(t.Context(), obj))
 	fx.expect(behind)
 	fx.flush(c, marker)
-	before := missed(t, c)
+	before := fx.missed(c)
 	engine.DropState(c, overlooked) // marker: proves that enough checks have run
 	fx.expect(overlooked)
-	if got := missed(t, c) - before; got != 1 {
+	if got := fx.missed(c) - before; got != 1 {
 		t.Errorf("got %v missed changes, want 1", got)
 	}
 }
@@ -140,8 +140,8 @@ func TestVerifierKeepsPendingRequestAfterForget(t *testing.T) {
 	}
 }
 
-// missed returns the controller's missed changes counter, which is process-wide.
-func missed(t *testing.T, c *engine.Controller) float64 {
-	t.Helper()
-	return seriesOf(t, "controller", c.Name())["crosswatch_missed_changes_total"]
+// missed returns the controller's missed changes counter.
+func (fx *fixture) missed(c *engine.Controller) float64 {
+	fx.t.Helper()
+	return fx.seriesOf("controller", c.Name())["crosswatch_missed_changes_total"]
 }
