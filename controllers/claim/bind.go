@@ -193,7 +193,7 @@ func (s *scope) applyComposite(ctx context.Context, informer *store.Informer, re
 		return err
 	}
 	stored, outcome, err := s.applier.Apply(ctx, apply.Request{
-		Owner: applyOwner(client.ObjectKeyFromObject(s.claim)), Object: desired, Resource: informer.Kind().Resource,
+		Owner: s.claim.GetUID(), Object: desired, Resource: informer.Kind().Resource,
 		Live: live, OptimisticLock: true, CreateOnly: true, Epoch: informer.Epoch(), FieldManager: v1.ClaimFieldManager,
 	})
 	switch {

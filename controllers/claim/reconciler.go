@@ -117,16 +117,22 @@ func (r *Reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 	handle.Cause() // observes the event latency, and attributes writes for the circuit breaker
 	r.enqueueOrphans(req.NamespacedName, claim)
 	if claim == nil {
-		r.applier.Forget(applyOwner(req.NamespacedName))
 		handle.Forget()
 		handle.Finish(engine.Outcome{Result: "forgotten"})
 		return reconcile.Result{}, nil
 	}
+	handle.Attach(func() engine.Attachment { return applyRecords{r.applier, claim.GetUID()} })
 	return s.finish(s.reconcile(ctx))
 }
 
-// applyOwner groups the applier's records by claim name, because a deleted claim's UID is unknown.
-func applyOwner(claim types.NamespacedName) types.UID { return types.UID(claim.String()) }
+// applyRecords is the only state that the reconciler keeps for a claim.
+type applyRecords struct {
+	applier *apply.Applier
+	claim   types.UID
+}
+
+// Release implements engine.Attachment.
+func (a applyRecords) Release() { a.applier.Forget(a.claim) }
 
 // requeueStale waits for the cache to observe the last write. After an etcd restore it never does,
 // so the expected version is eventually read from the API server.

@@ -25,7 +25,7 @@ import (
 // Composer runs an XR's pipeline and applies the composed resources.
 type Composer interface {
 	Compose(ctx context.Context, in composer.Input) (composer.Output, error)
-	// Forget drops the in-memory state of a deleted XR.
+	// Forget drops the in-memory state of an XR that the controller no longer reconciles.
 	Forget(xr types.UID)
 }
 
@@ -46,6 +46,8 @@ type Config struct {
 	Selections *functionrunner.Selections
 	// History records reconciles, unless it is zero.
 	History history.Recorder
+	// ForgetCalls drops an XR's data from the connections to functions.
+	ForgetCalls func(xr types.UID)
 	// Claim returns a cached claim of the XRD, or nil.
 	Claim func(types.NamespacedName) *unstructured.Unstructured
 

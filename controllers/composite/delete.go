@@ -28,8 +28,6 @@ import (
 // through their owner references. The XR stays in the tracker until its delete event arrives.
 func (s *scope) reconcileDelete(ctx context.Context) error {
 	s.handle.MarkTracked()
-	// If the XRD is being deleted, the controller may stop before it sees the XR disappear.
-	s.config.Composer.Forget(s.before.GetUID())
 	if err := s.switchToForeground(ctx); err != nil {
 		return client.IgnoreNotFound(err)
 	}
@@ -125,22 +123,4 @@ func (s *scope) client() dynamic.ResourceInterface {
 		return s.config.Dynamic.Resource(s.resource).Namespace(s.key.Namespace)
 	}
 	return s.config.Dynamic.Resource(s.resource)
-}
-
-// forget drops the reconciler's in-memory state of a deleted XR.
-func (r *Reconciler) forget(key types.NamespacedName) {
-	if uid, ok := r.state.forget(key); ok {
-		r.config.Composer.Forget(uid)
-		r.config.Deletions.Forget(uid)
-		r.config.History.Forget(uid)
-	}
-}
-
-// resetIfRecreated drops the state of a previous XR with the same name.
-func (r *Reconciler) resetIfRecreated(key types.NamespacedName, uid types.UID) {
-	if earlier, ok := r.state.resetIfRecreated(key, uid); ok {
-		r.config.Composer.Forget(earlier)
-		r.config.Deletions.Forget(earlier)
-		r.config.History.Forget(earlier)
-	}
 }

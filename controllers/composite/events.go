@@ -24,7 +24,7 @@ const actionCompose = "Compose"
 // event costs a write, so the first reconcile after a restart records none unless it changed the
 // XR's status.
 func (s *scope) recordEvents() {
-	last := s.state.swapResults(s.key, s.out.Results)
+	last := s.state.swapResults(s.out.Results)
 	known := findCondition(s.before.Conditions(), commonv1.TypeSynced)
 	if last == nil && known != nil && !s.statusSent {
 		return
@@ -49,7 +49,7 @@ func (s *scope) recordTriggerEvent() {
 	if s.isTriggeredByXR() {
 		return
 	}
-	if trigger := s.trigger.Describe(s.key.Namespace); s.state.addTrigger(s.key, trigger) {
+	if trigger := s.trigger.Describe(s.key.Namespace); s.state.addTrigger(trigger) {
 		s.event(corev1.EventTypeNormal, ReasonDependencyChanged, "Reconciled because of "+trigger)
 	}
 }
@@ -61,8 +61,8 @@ func (s *scope) recordConditionEvents() {
 		isNew := conditionChanged(old, c) || old == nil && isSafeguardCondition(c)
 		if c.Type == commonv1.TypeSynced && !isWaitingForWatch(c) {
 			// Report recovery even if the XR was WaitingForWatch between the failure and now.
-			failureReported := s.state.swapFailureReported(s.key, c.Status == corev1.ConditionFalse && c.Reason != commonv1.ReasonReconcilePaused)
-			isNew = isNew || failureReported && c.Status == corev1.ConditionTrue
+			isNew = isNew || s.state.failureReported && c.Status == corev1.ConditionTrue
+			s.state.failureReported = c.Status == corev1.ConditionFalse && c.Reason != commonv1.ReasonReconcilePaused
 		}
 		if isNew {
 			s.event(eventTypeOf(c), cmp.Or(c.Reason, c.Type), noteOfCondition(c))

@@ -65,6 +65,8 @@ type fixture struct {
 	wrote           []string // objects written by any reconcile
 	triggeredWrites int      // reconciles that had a trigger and wrote an object
 	results         []string
+	state           engine.Attachment // nil until the first reconcile after a restart
+	forgottenCalls  []types.UID
 
 	respond func(*fnv1.RunFunctionRequest) *fnv1.RunFunctionResponse
 	runErr  error
@@ -91,6 +93,7 @@ func newFixture() *fixture {
 
 // restart discards the reconciler's in-memory state.
 func (f *fixture) restart() {
+	f.state = nil
 	applier := apply.NewApplier(f.Server)
 	f.reconciler = newReconciler(Config{
 		Client:       &f.reader,
@@ -101,6 +104,7 @@ func (f *fixture) restart() {
 		Events:       f,
 		Clock:        f.clock,
 		SyncInterval: time.Hour,
+		ForgetCalls:  func(xr types.UID) { f.forgottenCalls = append(f.forgottenCalls, xr) },
 		Converged:    func() bool { return true },
 		Deletions:    deletion.NewGuard(noBudget{}, f.clock),
 		Group:        v1.DefaultGroup,
@@ -177,6 +181,13 @@ func (h *fakeHandle) Object() (*unstructured.Unstructured, bool) {
 
 func (*fakeHandle) Protections(undesired []*unstructured.Unstructured) []engine.Protection {
 	return make([]engine.Protection, len(undesired))
+}
+
+func (h *fakeHandle) Attach(create func() engine.Attachment) engine.Attachment {
+	if h.state == nil {
+		h.state = create()
+	}
+	return h.state
 }
 
 func (h *fakeHandle) Cause() *engine.Cause {

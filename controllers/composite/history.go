@@ -20,11 +20,11 @@ const (
 	messageWatchStarting   = "waiting for a watch to start"
 )
 
-// describeTrigger returns the cause of the reconcile, given the state that the last one left.
-func (s *scope) describeTrigger(last refreshState) queryv1alpha1.Trigger {
+// describeTrigger returns the cause of the reconcile.
+func (s *scope) describeTrigger() queryv1alpha1.Trigger {
 	now, cause := s.config.Clock.Now(), s.trigger
 	if cause == nil {
-		return queryv1alpha1.Trigger{Reason: s.requeueReason(last, now)}
+		return queryv1alpha1.Trigger{Reason: s.requeueReason(s.state.refresh, now)}
 	}
 	trigger := queryv1alpha1.Trigger{
 		Reason: queryv1alpha1.TriggerChanged,

@@ -41,7 +41,7 @@ func TestHistoryTriggers(t *testing.T) {
 
 	f.delete(t)
 	f.mustReconcile(t) // removes the finalizer
-	f.mustReconcile(t)
+	f.state.Release()
 	if got := store.Reconciles(uid); len(got) != 0 {
 		t.Errorf("a deleted XR has %d reconciles", len(got))
 	}

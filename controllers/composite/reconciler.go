@@ -31,7 +31,6 @@ import (
 type Reconciler struct {
 	config     Config
 	controller xrController
-	state      stateStore
 	barrier    *writeBarrier // nil unless the controller is serial
 }
 
@@ -51,6 +50,7 @@ type reconcileHandle interface {
 	composer.Recorder
 	dependencyTracker
 	Object() (obj *unstructured.Unstructured, fresh bool)
+	Attach(create func() engine.Attachment) engine.Attachment
 	Lag() time.Duration
 	Cause() *engine.Cause
 	CatchUp(ctx context.Context) error
@@ -82,7 +82,7 @@ func NewReconciler(config Config, controller *engine.Controller) *Reconciler {
 }
 
 func newReconciler(config Config, s xrController) *Reconciler {
-	return &Reconciler{config: config, controller: s, state: stateStore{byXR: map[types.NamespacedName]xrState{}}}
+	return &Reconciler{config: config, controller: s}
 }
 
 // Values of the result label of the reconcile counter.
@@ -117,7 +117,6 @@ func (r *Reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 	logStart(ctx, trigger)
 	if stored == nil {
 		handle.Forget()
-		r.forget(req.NamespacedName)
 		handle.Finish(engine.Outcome{Result: resultForgotten})
 		return reconcile.Result{}, r.releaseHold(ctx)
 	}
@@ -125,10 +124,11 @@ func (r *Reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 	s := r.newScope(req.NamespacedName, stored, resource)
 	s.handle, s.trigger, s.epoch = handle, trigger, epoch
 	s.err = s.replacePlaceholder(ctx)
-	s.deletions.queue = r.config.Deletions.Begin(s.before, s.deletionTrigger())
-	last := s.state.refreshOf(s.key)
-	s.startRefresh(last)
-	ctx, recording := r.config.History.Start(ctx, stored, s.describeTrigger(last))
+	s.state = s.attachState(stored.GetUID())
+	s.deletions.queue = s.state.deletions
+	s.deletions.queue.Begin(s.before, s.deletionTrigger())
+	s.startRefresh()
+	ctx, recording := r.config.History.Start(ctx, stored, s.describeTrigger())
 	label := s.reconcile(function.WithOrigin(ctx, function.Origin{Tenant: v1.TenantOf(stored), XR: stored.GetUID()}))
 	recording.End(s.historyOutcome(label))
 	r.barrier.finish(s, label)
@@ -166,6 +166,7 @@ func logStart(ctx context.Context, trigger *engine.Cause) {
 type scope struct {
 	*Reconciler
 	handle   reconcileHandle
+	state    *xrState
 	key      types.NamespacedName
 	resource schema.GroupVersionResource
 	epoch    uint64
@@ -213,7 +214,6 @@ type scope struct {
 }
 
 func (r *Reconciler) newScope(key types.NamespacedName, stored *unstructured.Unstructured, resource schema.GroupVersionResource) *scope {
-	r.resetIfRecreated(key, stored.GetUID())
 	return &scope{
 		Reconciler: r,
 		key:        key,
@@ -331,7 +331,7 @@ func (s *scope) recordWrite(obj *unstructured.Unstructured) {
 // explains this reconcile's writes, so the circuit breaker does not count them. Restoring a removed
 // reference to the same revision is not a change.
 func (s *scope) recordRevision() bool {
-	return s.revision != nil && s.state.setRevision(s.key, s.revision.Name)
+	return s.revision != nil && s.state.setRevision(s.revision.Name)
 }
 
 // writes returns the objects that this reconcile changed.

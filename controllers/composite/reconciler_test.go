@@ -355,8 +355,8 @@ func TestReconcileDeletion(t *testing.T) {
 		t.Errorf("the function ran %d times more, and the XR is %v", f.calls-runs, f.Get(apps, key.Namespace, key.Name))
 	}
 	f.mustReconcile(t)
-	if f.Stats().XRs != 0 || len(f.reconciler.state.byXR) != 0 {
-		t.Errorf("state remains after deletion: %+v, %v", f.Stats(), f.reconciler.state.byXR)
+	if f.Stats().XRs != 0 {
+		t.Errorf("the deleted XR was not forgotten: %+v", f.Stats())
 	}
 }
 

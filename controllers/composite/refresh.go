@@ -3,11 +3,7 @@
 
 package composite
 
-import (
-	"time"
-
-	"k8s.io/apimachinery/pkg/types"
-)
+import "time"
 
 // refreshState records when an XR's cached results were last refreshed. The work queue merges
 // requests and does not report why it released one, so a reconcile derives from this state whether
@@ -28,9 +24,9 @@ type refreshState struct {
 }
 
 // startRefresh decides which cached results this reconcile must not use.
-func (s *scope) startRefresh(last refreshState) {
+func (s *scope) startRefresh() {
 	now := s.config.Clock.Now()
-	s.refresh = last
+	s.refresh = s.state.refresh
 
 	token := s.xr.ReconcileRequestedAt()
 	s.refresh.requested = s.refresh.requested || token != "" && token != s.xr.LastHandledReconcileAt()
@@ -52,7 +48,7 @@ func (s *scope) finishRefresh() {
 		s.refresh.requested, s.refresh.lastPoll = false, s.config.Clock.Now()
 	}
 	s.refresh.reconciled, s.refresh.failed, s.refresh.expires = true, s.err != nil || s.conflict, s.out.Expires
-	s.state.setRefresh(s.key, s.refresh)
+	s.state.refresh = s.refresh
 }
 
 // untilPoll returns the time until the XR's next poll, or zero if it has no poll interval.
@@ -66,18 +62,4 @@ func (s *scope) untilPoll(now time.Time) time.Duration {
 		return max(minRequeueDelay, interval)
 	}
 	return until(s.refresh.lastPoll.Add(interval), now)
-}
-
-func (s *stateStore) refreshOf(key types.NamespacedName) refreshState {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.byXR[key].refresh
-}
-
-func (s *stateStore) setRefresh(key types.NamespacedName, refresh refreshState) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	state := s.byXR[key]
-	state.refresh = refresh
-	s.byXR[key] = state
 }

@@ -91,7 +91,7 @@ func (s *scope) nextRequeue() reconcile.Result {
 	expiry := until(s.out.Expires, now)
 	poll := s.untilPoll(now)
 	var recheck time.Duration
-	if before := s.state.countRecheck(s.key, s.trigger != nil || len(s.out.Wrote) == 0, s.out.CacheStale); s.out.CacheStale {
+	if before := s.state.countRecheck(s.trigger != nil || len(s.out.Wrote) == 0, s.out.CacheStale); s.out.CacheStale {
 		// The cache has not observed a write yet, so recheck in case its event is lost. The delay
 		// honors throttling, and doubles each time in case the function's output never stabilizes.
 		recheck = max(apply.StaleCacheTimeout, s.handle.ThrottleDelay()) << before
@@ -157,7 +157,7 @@ const statusGracePeriod = time.Minute
 func (s *scope) shouldDeferStatus() bool {
 	now := s.config.Clock.Now()
 	transient := isFunctionBusy(s.err) || s.isWaitingAfterRestart() || s.isWaitingForFirstRevision()
-	since := s.state.setDeferred(s.key, transient, now)
+	since := s.state.setDeferred(transient, now)
 	return transient && now.Sub(since) < statusGracePeriod
 }
 
@@ -171,7 +171,7 @@ func isFunctionBusy(err error) bool {
 // isWaitingAfterRestart reports whether a synced, unchanged XR is only waiting for watches to start
 // after an operator restart.
 func (s *scope) isWaitingAfterRestart() bool {
-	if !apierror.IsWatchStarting(s.err) || !isOnlyWatchErrors(s.err) || s.state.hasReconciled(s.key) {
+	if !apierror.IsWatchStarting(s.err) || !isOnlyWatchErrors(s.err) || s.state.results != nil {
 		return false
 	}
 	last := findCondition(s.before.Conditions(), commonv1.TypeSynced)

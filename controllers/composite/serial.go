@@ -125,12 +125,18 @@ func (b *writeBarrier) finish(s *scope, result string) {
 		b.notBefore = time.Now().Add(abandonedWriteDelay)
 	}
 	if result != resultSynced || s.notFound || s.out.Published {
-		// The list of writes may be incomplete. This also frees the entries of deleted XRs.
-		clear(b.confirmed)
+		b.reset() // The list of writes may be incomplete.
 	}
 	for _, write := range s.writes() {
 		delete(b.confirmed, readScopeOf(write.Reference))
 		delete(b.confirmed, readScope{kind: write.GVK.GroupKind()})
+	}
+}
+
+// reset invalidates all reads. They are not recorded by XR, so this also frees those of a deleted one.
+func (b *writeBarrier) reset() {
+	if b != nil {
+		clear(b.confirmed)
 	}
 }
 

@@ -6,25 +6,26 @@ package composite
 import (
 	"hash/fnv"
 	"slices"
-	"sync"
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/crosswatch-io/crosswatch/internal/composer/deletion"
+	"github.com/crosswatch-io/crosswatch/internal/engine"
 	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
 )
 
-// stateStore holds per-XR state between reconciles. The state only affects events and timing, so it
-// is not persisted.
-type stateStore struct {
-	mu   sync.Mutex
-	byXR map[types.NamespacedName]xrState
-}
-
+// xrState is the state of one XR between reconciles. It is attached to the engine's entry for the XR,
+// and only the XR's reconcile uses it, so it has no lock. It is not persisted: losing it affects
+// events and timing, and can delay a deletion but never allow one.
 type xrState struct {
-	uid     types.UID
-	refresh refreshState
-	// results holds the hashes of the last function results. It is nil before the first reconcile.
+	reconciler *Reconciler
+	uid        types.UID
+
+	deletions *deletion.Queue
+	refresh   refreshState
+	// results holds the hashes of the last function results. It is nil until a reconcile has reached
+	// recordEvents.
 	results map[uint64]struct{}
 	// failureReported is true from a Synced=False event until the recovery event.
 	failureReported bool
@@ -38,68 +39,45 @@ type xrState struct {
 	deferredSince time.Time
 }
 
-// resetIfRecreated associates the state of key with uid. If the state belonged to a previous XR
-// with the same name, it resets the state and returns that XR's UID.
-func (s *stateStore) resetIfRecreated(key types.NamespacedName, uid types.UID) (earlier types.UID, found bool) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-
-	state, ok := s.byXR[key]
-	if ok && state.uid == uid {
-		return "", false
-	}
-	s.byXR[key] = xrState{uid: uid}
-	return state.uid, ok
+// attachState returns the state of the XR with the UID, and creates it in the first reconcile.
+func (s *scope) attachState(uid types.UID) *xrState {
+	return s.handle.Attach(func() engine.Attachment {
+		return &xrState{reconciler: s.Reconciler, uid: uid, deletions: s.config.Deletions.NewQueue(s.before)}
+	}).(*xrState)
 }
 
-func (s *stateStore) forget(key types.NamespacedName) (types.UID, bool) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-
-	state, ok := s.byXR[key]
-	delete(s.byXR, key)
-	return state.uid, ok
+// Release implements engine.Attachment. It is the only place that removes an XR from shared stores.
+// A store is shared only if it has a common size limit or is used by other goroutines, such as those
+// of concurrent applies, previews and the query API.
+func (s *xrState) Release() {
+	config := &s.reconciler.config
+	s.deletions.Release()
+	s.reconciler.barrier.reset()
+	config.Composer.Forget(s.uid)
+	config.History.Forget(s.uid)
+	config.ForgetCalls(s.uid)
 }
 
 // swapResults stores the hashes of results and returns the previous hashes, or nil on the first
 // call.
-func (s *stateStore) swapResults(key types.NamespacedName, results []pipeline.Result) map[uint64]struct{} {
-	now := make(map[uint64]struct{}, len(results))
+func (s *xrState) swapResults(results []pipeline.Result) map[uint64]struct{} {
+	before := s.results
+	s.results = make(map[uint64]struct{}, len(results))
 	for _, result := range results {
-		now[hashOf(result)] = struct{}{}
+		s.results[hashOf(result)] = struct{}{}
 	}
-	s.mu.Lock()
-	defer s.mu.Unlock()
-
-	state := s.byXR[key]
-	before := state.results
-	state.results = now
-	s.byXR[key] = state
 	return before
 }
 
-// hasReconciled reports whether a reconcile of the XR has reached recordEvents since the operator
-// started.
-func (s *stateStore) hasReconciled(key types.NamespacedName) bool {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.byXR[key].results != nil
-}
-
 // setDeferred records whether the status update is deferred, and returns when the deferral began.
-func (s *stateStore) setDeferred(key types.NamespacedName, deferred bool, now time.Time) (since time.Time) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-
-	state := s.byXR[key]
+func (s *xrState) setDeferred(deferred bool, now time.Time) (since time.Time) {
 	switch {
 	case !deferred:
-		state.deferredSince = time.Time{}
-	case state.deferredSince.IsZero():
-		state.deferredSince = now
+		s.deferredSince = time.Time{}
+	case s.deferredSince.IsZero():
+		s.deferredSince = now
 	}
-	s.byXR[key] = state
-	return state.deferredSince
+	return s.deferredSince
 }
 
 // maxRechecks caps the exponent of the recheck backoff, which by then is several hours.
@@ -107,30 +85,20 @@ const maxRechecks = 10
 
 // countRecheck returns the number of consecutive rechecks so far, or zero if reset is true. It then
 // increments the count if recheck is true, and clears it otherwise.
-func (s *stateStore) countRecheck(key types.NamespacedName, reset, recheck bool) (before int) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-
-	state := s.byXR[key]
+func (s *xrState) countRecheck(reset, recheck bool) (before int) {
 	if reset {
-		state.rechecks = 0
+		s.rechecks = 0
 	}
-	before = int(state.rechecks)
-	if state.rechecks = min(state.rechecks+1, maxRechecks); !recheck {
-		state.rechecks = 0
+	before = int(s.rechecks)
+	if s.rechecks = min(s.rechecks+1, maxRechecks); !recheck {
+		s.rechecks = 0
 	}
-	s.byXR[key] = state
 	return before
 }
 
 // setRevision records the selected revision and reports whether it changed.
-func (s *stateStore) setRevision(key types.NamespacedName, revision string) (changed bool) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-
-	state := s.byXR[key]
-	changed, state.revision = state.revision != revision, revision
-	s.byXR[key] = state
+func (s *xrState) setRevision(revision string) (changed bool) {
+	changed, s.revision = s.revision != revision, revision
 	return changed
 }
 
@@ -138,33 +106,17 @@ func (s *stateStore) setRevision(key types.NamespacedName, revision string) (cha
 const maxTriggers = 8
 
 // addTrigger records a trigger and reports whether it is new.
-func (s *stateStore) addTrigger(key types.NamespacedName, trigger string) bool {
+func (s *xrState) addTrigger(trigger string) bool {
 	h := fnv.New32a()
 	_, _ = h.Write([]byte(trigger))
-	s.mu.Lock()
-	defer s.mu.Unlock()
-
-	state := s.byXR[key]
-	if slices.Contains(state.triggers, h.Sum32()) {
+	if slices.Contains(s.triggers, h.Sum32()) {
 		return false
 	}
-	if len(state.triggers) == maxTriggers {
-		state.triggers = slices.Delete(state.triggers, 0, 1)
+	if len(s.triggers) == maxTriggers {
+		s.triggers = slices.Delete(s.triggers, 0, 1)
 	}
-	state.triggers = append(state.triggers, h.Sum32())
-	s.byXR[key] = state
+	s.triggers = append(s.triggers, h.Sum32())
 	return true
-}
-
-// swapFailureReported sets failureReported and returns its previous value.
-func (s *stateStore) swapFailureReported(key types.NamespacedName, failureReported bool) (before bool) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-
-	state := s.byXR[key]
-	before, state.failureReported = state.failureReported, failureReported
-	s.byXR[key] = state
-	return before
 }
 
 func hashOf(r pipeline.Result) uint64 {

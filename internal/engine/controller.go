@@ -123,6 +123,11 @@ type objectState struct {
 	breaker *breaker.Breaker
 	// dependencies is the number of references after the last successful reconcile.
 	dependencies int
+
+	// attachment may be nil. Unless attached is true, it is that of an earlier controller, and is
+	// kept only to be released. Only the XR's reconcile uses these fields, without Controller.mu.
+	attachment Attachment
+	attached   bool
 }
 
 // newController returns a controller without a tracker or metrics. Engine.launch sets both.
@@ -260,14 +265,14 @@ func (c *Controller) untrackDeleted(present map[types.NamespacedName]types.UID) 
 	return gone
 }
 
-// statesForRestart returns the state that survives a controller restart: each XR's UID and last
-// written resource version.
+// statesForRestart returns the state that survives a controller restart: each XR's UID, its last
+// written resource version, and the Attachment to release if the XR is not reconciled again.
 func (c *Controller) statesForRestart() map[types.NamespacedName]*objectState {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	out := make(map[types.NamespacedName]*objectState, len(c.states))
 	for name, state := range c.states {
-		out[name] = &objectState{uid: state.uid, writtenVersion: state.writtenVersion}
+		out[name] = &objectState{uid: state.uid, writtenVersion: state.writtenVersion, attachment: state.attachment}
 	}
 	return out
 }
@@ -347,16 +352,6 @@ func (c *Controller) XRs() []*store.Entry {
 		return nil
 	}
 	return informer.Entries("", nil)
-}
-
-func (c *Controller) dropLocked(name types.NamespacedName) {
-	if state, ok := c.states[name]; ok {
-		c.markUntrackedLocked(state)
-		if state.isOpen() {
-			c.countOpenLocked(-1)
-		}
-	}
-	delete(c.states, name)
 }
 
 func (c *Controller) markUntracked(name types.NamespacedName) {

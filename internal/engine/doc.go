@@ -53,6 +53,12 @@
 // As a backstop, every XR is also reconciled once per sync interval. Throttling (circuit.go),
 // priorities (priority.go) and fairness (fairness.go) can delay a reconcile but never drop it.
 //
+// # State of an XR
+//
+// The controller has one entry per XR, to which the reconciler attaches its own state (Attach). The
+// entry is dropped, and the attachment released, when a reconcile finds the XR deleted or recreated
+// (replaceEntry), and when the controller is removed (Remove).
+//
 // # Locks
 //
 // The lock order is Engine.mu, Manager.mu, then Controller.mu or a tracker's lock. causes.mu and

@@ -252,15 +252,20 @@ func (e *Engine) stop(c *Controller) {
 		e.savedStates[c.id] = c.statesForRestart()
 	}
 	e.mu.Unlock()
+	e.holds.invalidate() // drops the controller's holds
 }
 
-// Remove stops the controller and forgets its tracker.
+// Remove stops the controller and drops the state of all its objects.
 func (e *Engine) Remove(id ID) {
 	e.Stop(id)
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	if _, ok := e.controllers[id]; ok {
 		return // restarted concurrently
+	}
+	// Holding mu keeps a new controller from reconciling an object while it is released.
+	for _, state := range e.savedStates[id] {
+		state.release()
 	}
 	delete(e.savedStates, id)
 	e.trackers.Delete(id.String())

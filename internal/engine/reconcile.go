@@ -16,12 +16,12 @@ import (
 
 // A Reconcile is the handle for one reconcile of one object. A reconciler calls, in order:
 //
-//  1. Object, and Cause if the object is fresh.
+//  1. Object, then Cause if the object is fresh, and Attach if it also exists.
 //  2. Require or Depend before it reads another object, and Wrote after it writes its own.
 //  3. Track, Fail, MarkTracked or Forget, to commit the dependencies.
 //  4. Finish.
 //
-// Except for Cause, CatchUp and Finish, the methods are safe for concurrent use.
+// Except for Cause, Attach, CatchUp and Finish, the methods are safe for concurrent use.
 type Reconcile struct {
 	controller *Controller
 	key        types.NamespacedName
@@ -91,7 +91,8 @@ func (c *Controller) load(name types.NamespacedName) (obj *unstructured.Unstruct
 		return nil, false
 	}
 	c.mu.Lock()
-	if state, ok := c.states[name]; ok {
+	state, known := c.states[name]
+	if known {
 		state.hashValid = false
 	}
 	c.mu.Unlock()
@@ -101,17 +102,13 @@ func (c *Controller) load(name types.NamespacedName) (obj *unstructured.Unstruct
 		return nil, true
 	}
 	hash := c.hash(obj)
+	if !known || state.uid != obj.GetUID() {
+		state = &objectState{uid: obj.GetUID(), deleting: obj.GetDeletionTimestamp() != nil}
+		c.replaceEntry(name, state)
+	}
 
 	c.mu.Lock()
-	state, ok := c.states[name]
-	if ok && state.uid != obj.GetUID() {
-		c.dropLocked(name)
-		ok = false
-	}
-	if !ok {
-		state = &objectState{uid: obj.GetUID()}
-		c.states[name] = state
-	}
+	defer c.mu.Unlock()
 	state.began, state.deleting = began, obj.GetDeletionTimestamp() != nil
 	now := c.engine.clock.Now()
 	fresh = state.writtenVersion == "" || !older(obj.GetResourceVersion(), state.writtenVersion)
@@ -120,11 +117,6 @@ func (c *Controller) load(name types.NamespacedName) (obj *unstructured.Unstruct
 		c.startLocked(state, now)
 	} else if state.staleSince.IsZero() {
 		state.staleSince = now
-	}
-	c.mu.Unlock()
-
-	if !ok {
-		c.tracker.Forget(name)
 	}
 	return obj, fresh
 }
@@ -189,16 +181,11 @@ func (r *Reconcile) Fail() {
 	r.controller.tracker.Fail(r.key)
 }
 
-// Forget drops all state of a deleted XR. Only that XR's reconcile may call it.
+// Forget drops all state of a deleted XR, and releases its Attachment. Only that XR's reconcile
+// may call it.
 func (r *Reconcile) Forget() {
-	c := r.controller
-	c.mu.Lock()
-	c.dropLocked(r.key)
-	c.mu.Unlock()
-	c.forbidden.drop(r.key)
-	c.engine.holds.byXR.Delete(holder{c, r.key})
-	c.tracker.Forget(r.key)
-	c.observer.forgotten(r.key)
+	r.controller.replaceEntry(r.key, nil)
+	r.controller.observer.forgotten(r.key)
 }
 
 // MarkTracked counts the XR as settled. Call it instead of Track for an XR that is paused, is being

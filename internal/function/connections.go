@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"google.golang.org/grpc"
+	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
@@ -162,6 +163,15 @@ func (c *Connections) Remove(function string) {
 	delete(c.gates, function)
 	c.mu.Unlock()
 	c.config.Metrics.dropFunction(function)
+}
+
+// ForgetXR drops the errors of an XR's failed calls; see Origin.
+func (c *Connections) ForgetXR(xr types.UID) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, g := range c.gates {
+		g.forget(xr)
+	}
 }
 
 // Close closes all connections at once: calls in progress fail, as do later ones.

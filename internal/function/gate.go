@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"google.golang.org/grpc/codes"
+	"k8s.io/apimachinery/pkg/types"
 )
 
 // minOverdueAfter is the time after which a call to a fast function is overdue.
@@ -49,7 +50,7 @@ type gate struct {
 	waiting         int           // number of calls blocked in acquire
 	changed         chan struct{} // closed, and replaced, when a call ends
 	// failures holds the error of each XR whose last call got no response.
-	failures map[Origin]*callError
+	failures map[types.UID]*callError
 }
 
 // reserveShares is the number of tenants that it takes to exhaust the reserved permits.
@@ -68,7 +69,7 @@ type permit struct {
 }
 
 func newGate(limit int, deadline time.Duration) *gate {
-	return &gate{limit: limit, deadline: deadline, changed: make(chan struct{}), failures: map[Origin]*callError{}}
+	return &gate{limit: limit, deadline: deadline, changed: make(chan struct{}), failures: map[types.UID]*callError{}}
 }
 
 // acquire admits or rejects a call. The caller must release the permit.
@@ -195,19 +196,25 @@ func (g *gate) release(p *permit, result *callError) {
 	switch {
 	case result == nil || result.responded:
 		g.lastResponseSeq, g.credit, g.lastErr = g.started, min(g.credit+1, 2*g.limit), nil
-		delete(g.failures, p.origin)
+		delete(g.failures, p.origin.XR)
 		if len(g.inFlight) == 0 {
-			clear(g.failures) // the function has recovered, and some of the XRs may no longer exist
+			clear(g.failures) // the function has recovered
 		}
 		if took := time.Since(p.startTime); took >= g.expectedLatency(time.Now()) {
 			g.peak, g.peakAt = took, time.Now()
 		}
 	case result.code != codes.Canceled:
 		g.credit, g.lastErr = 0, result
-		g.failures[p.origin] = result
+		g.failures[p.origin.XR] = result
 	}
 	close(g.changed)
 	g.changed = make(chan struct{})
+}
+
+func (g *gate) forget(xr types.UID) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	delete(g.failures, xr)
 }
 
 // rejection returns the error for a call that was not sent. If the XR's own last call failed, it
@@ -215,7 +222,7 @@ func (g *gate) release(p *permit, result *callError) {
 func (g *gate) rejection(origin Origin) *callError {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if last, ok := g.failures[origin]; ok {
+	if last, ok := g.failures[origin.XR]; ok {
 		return &callError{code: last.code, cause: last.cause}
 	}
 	return &callError{

@@ -247,6 +247,21 @@ func TestGateResponseClearsLastError(t *testing.T) {
 	})
 }
 
+func TestForgetXRDropsOnlyItsFailure(t *testing.T) {
+	c := connect(t, fakefunction.NewInstalled(), nil)
+	c.mu.Lock()
+	g := c.gateLocked("f", target{})
+	c.mu.Unlock()
+	for _, xr := range []types.UID{"deleted", "kept"} {
+		permit, _ := g.acquire(WithOrigin(t.Context(), Origin{XR: xr}))
+		g.release(permit, timeoutError())
+	}
+	c.ForgetXR("deleted")
+	if len(g.failures) != 1 || g.failures["kept"] == nil {
+		t.Errorf("got failures %v, want only that of the remaining XR", g.failures)
+	}
+}
+
 func TestGateIsPerVersion(t *testing.T) {
 	i := fakefunction.NewInstalled()
 	c := connect(t, i, nil)

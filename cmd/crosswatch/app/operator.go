@@ -303,7 +303,7 @@ func (op *operator) baseControllerOptions(kind schema.GroupVersionKind) engine.C
 
 func (op *operator) compositeReconciler(xrd *v1.CompositeResourceDefinition, c *engine.Controller, deletions *deletion.Guard) reconcile.Reconciler {
 	o := op.options
-	// Each controller has its own applier, so per-XR state is freed when the controller stops.
+	// A restarted controller must not trust the previous one's records, so each has its own applier.
 	applier := apply.NewApplier(op.clients.dynamic)
 	config := composite.Config{
 		Client:       op.mgr.GetClient(),
@@ -315,6 +315,7 @@ func (op *operator) compositeReconciler(xrd *v1.CompositeResourceDefinition, c *
 		Clock:        o.Clock,
 		Selections:   op.selections,
 		History:      op.history,
+		ForgetCalls:  op.connections.composites.ForgetXR,
 		SyncInterval: o.SyncInterval,
 		Group:        o.APIGroup,
 		Definition:   xrd.Name,

@@ -23,9 +23,11 @@ type Forecast struct {
 
 // Predict returns the Forecast for an XR that changes from stored to proposed and uses the revision.
 func Predict(stored, proposed xr.XR, revision string, grace time.Duration) Forecast {
-	guard := NewGuard(nil, clock.RealClock{})
-	guard.Begin(stored, Trigger{}).Update(nil, stored.CompositionRevisionRef(), nil)
-	return Forecast{Delay: grace, Budgeted: !guard.Begin(proposed, Trigger{}).newPending(revision, nil).paid}
+	q := NewGuard(nil, clock.RealClock{}).NewQueue(stored)
+	q.Begin(stored, Trigger{})
+	q.Update(nil, stored.CompositionRevisionRef(), nil)
+	q.Begin(proposed, Trigger{})
+	return Forecast{Delay: grace, Budgeted: !q.newPending(revision, nil).paid}
 }
 
 // Remaining returns how many more deletions the budget allows. It does not modify the budget.

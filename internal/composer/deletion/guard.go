@@ -9,7 +9,6 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/clock"
 
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
@@ -17,7 +16,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
-// A Guard tracks the pending deletions of all XRs of one XRD. It is safe for concurrent use for
+// A Guard counts the pending deletions of all XRs of one XRD. It is safe for concurrent use for
 // different XRs.
 type Guard struct {
 	budget BudgetStore
@@ -28,67 +27,45 @@ type Guard struct {
 	// spending counts the XRs that may have started a hold and have yet to update held.
 	spending atomic.Int64
 
+	// mu guards queues, and makes a queue's creation or release atomic with its change of held.
 	mu     sync.Mutex
-	queues map[types.UID]*Queue // guarded by mu
+	queues int // created and not yet released
 }
 
 // NewGuard returns a Guard without pending deletions.
 func NewGuard(budget BudgetStore, c clock.PassiveClock) *Guard {
-	return &Guard{budget: budget, clock: c, queues: map[types.UID]*Queue{}}
+	return &Guard{budget: budget, clock: c}
 }
 
-// Begin starts a reconcile of the XR and returns its queue. The trigger may be zero.
-func (g *Guard) Begin(x xr.XR, trigger Trigger) *Queue {
-	q := g.queueOf(x)
-	generation, spec, selection := q.generation, q.spec, q.selection
-	q.SetBaseline(x)
-	// Both must differ: resourceRefs changes only the generation, and a new default only the spec.
-	if q.revision != "" && q.generation != generation && q.spec != spec {
-		q.edited, q.reselected = true, q.reselected || q.selection != selection
-	}
-	q.began, q.nested = g.clock.Now(), x.IsComposed()
-	if q.trigger.Log == "" || trigger.Log != "" && !trigger.OnXR {
-		q.trigger = trigger
-	}
-	if x.GetDeletionTimestamp() != nil {
-		q.pending = nil
-		q.setHeld(0)
+// NewQueue returns an XR's empty queue. The caller keeps it between reconciles, and must call Release
+// when the XR no longer exists.
+func (g *Guard) NewQueue(x xr.XR) *Queue {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	g.queues++
+	q := &Queue{guard: g}
+	// After a restart, the exact number is unknown until the XR's pipeline completes.
+	if slices.ContainsFunc(x.Conditions(), func(c commonv1.Condition) bool {
+		return c.Type == commonv1.TypeDeletionsHeld && c.Reason == commonv1.ReasonBudgetExceeded
+	}) {
+		q.setHeld(1)
 	}
 	return q
 }
 
-func (g *Guard) queueOf(x xr.XR) *Queue {
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	q := g.queues[x.GetUID()]
-	if q == nil {
-		q = &Queue{guard: g}
-		g.queues[x.GetUID()] = q
-		// After a restart, the exact number is unknown until the XR's pipeline completes.
-		if slices.ContainsFunc(x.Conditions(), func(c commonv1.Condition) bool {
-			return c.Type == commonv1.TypeDeletionsHeld && c.Reason == commonv1.ReasonBudgetExceeded
-		}) {
-			q.setHeld(1)
-		}
-	}
-	return q
-}
-
-// Forget drops the queue of a deleted XR.
-func (g *Guard) Forget(uid types.UID) {
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	if q := g.queues[uid]; q != nil {
-		q.setHeld(0)
-		delete(g.queues, uid)
-	}
+// Release removes the queue and its held deletions from the Guard's counts. Call it once.
+func (q *Queue) Release() {
+	q.guard.mu.Lock()
+	defer q.guard.mu.Unlock()
+	q.guard.queues--
+	q.setHeld(0)
 }
 
 // Held returns the number of deletions that wait for approval.
 func (g *Guard) Held() int { return int(g.held.Load()) }
 
-// ReleaseHold ends the budget's hold if no deletion is held. It does nothing until Begin has been
-// called for each of the XRD's xrCount XRs.
+// ReleaseHold ends the budget's hold if no deletion is held. It does nothing until each of the XRD's
+// xrCount XRs has a queue.
 func (g *Guard) ReleaseHold(ctx context.Context, xrCount int) error {
 	_, err := g.budget.Update(ctx, func(budget *v1alpha1.DeletionBudget) bool {
 		if budget.Status.Hold == nil || !g.isIdle(xrCount) {
@@ -103,7 +80,7 @@ func (g *Guard) ReleaseHold(ctx context.Context, xrCount int) error {
 func (g *Guard) isIdle(xrCount int) bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	return len(g.queues) >= xrCount && g.spending.Load() == 0 && g.held.Load() == 0
+	return g.queues >= xrCount && g.spending.Load() == 0 && g.held.Load() == 0
 }
 
 // mayGrant reports, without a request, whether a charge could allow a deletion or start a hold.

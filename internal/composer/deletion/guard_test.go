@@ -28,6 +28,7 @@ type fixture struct {
 	t        *testing.T
 	clock    *clocktesting.FakeClock
 	guard    *Guard
+	queue    *Queue // nil before the first reconcile
 	budget   *v1alpha1.DeletionBudget
 	writeErr error
 	xr       xr.XR
@@ -50,7 +51,15 @@ func newFixture(t *testing.T, maxDeletions int32, grace time.Duration) *fixture 
 	return f
 }
 
-func (f *fixture) restart() { f.guard = NewGuard(f, f.clock) }
+func (f *fixture) restart() { f.guard, f.queue = NewGuard(f, f.clock), nil }
+
+func (f *fixture) begin() *Queue {
+	if f.queue == nil {
+		f.queue = f.guard.NewQueue(f.xr)
+	}
+	f.queue.Begin(f.xr, Trigger{})
+	return f.queue
+}
 
 func (f *fixture) Update(_ context.Context, change func(*v1alpha1.DeletionBudget) bool) (bool, error) {
 	if next := f.budget.DeepCopy(); change(next) && f.writeErr == nil {
@@ -61,7 +70,7 @@ func (f *fixture) Update(_ context.Context, change func(*v1alpha1.DeletionBudget
 
 func (f *fixture) expect(want string, undesired ...types.UID) {
 	f.t.Helper()
-	q := f.guard.Begin(f.xr, Trigger{})
+	q := f.begin()
 	q.Update(undesired, f.revision, slices.Clone(f.inputs))
 	due := slices.DeleteFunc(slices.Clone(undesired), func(uid types.UID) bool { return !q.IsDue(f.t.Context(), uid, f.grace) })
 	allowed, err := q.Charge(f.t.Context(), due)
@@ -88,9 +97,9 @@ func TestGracePeriodRestarts(t *testing.T) {
 	for name, interrupt := range map[string]func(*fixture){
 		"desired again":    func(f *fixture) { f.expect("") },
 		"operator restart": (*fixture).restart,
-		"failed pipeline":  func(f *fixture) { f.guard.Begin(f.xr, Trigger{}).Interrupt() },
+		"failed pipeline":  func(f *fixture) { f.begin().Interrupt() },
 		"stalled watch": func(f *fixture) {
-			q := f.guard.Begin(f.xr, Trigger{})
+			q := f.begin()
 			q.Stall()
 			f.clock.Step(time.Hour)
 			q.Resume()
@@ -120,11 +129,11 @@ func TestOnlyUserEditIsExemptFromBudget(t *testing.T) {
 		want   string
 	}{
 		"edit":                     {edit, "allowed"},
-		"edit and failure":         {func(f *fixture) { edit(f); f.guard.Begin(f.xr, Trigger{}) }, "allowed"},
+		"edit and failure":         {func(f *fixture) { edit(f); f.begin() }, "allowed"},
 		"edit of the selection":    {reselect, "allowed"},
 		"edit of the requirements": {func(f *fixture) { edit(f); f.inputs[0] = dependency.NewInput("other", 2) }, "allowed"},
 		"edit after an own write": {func(f *fixture) {
-			f.guard.Begin(f.xr, Trigger{}).ForgetInput(f.inputs[0])
+			f.begin().ForgetInput(f.inputs[0])
 			changeInput(f)
 			edit(f)
 		}, "allowed"},
@@ -137,7 +146,7 @@ func TestOnlyUserEditIsExemptFromBudget(t *testing.T) {
 		"earlier edit":            {func(f *fixture) { edit(f); f.expect("") }, "held"},
 		"edit during grace":       {func(f *fixture) { f.expect("waiting", "a"); edit(f) }, "held"},
 		"edit before a restart":   {func(f *fixture) { edit(f); f.restart() }, "held"},
-		"enforced Composition":    {func(f *fixture) { q := f.guard.Begin(f.xr, Trigger{}); reselect(f); q.SetBaseline(f.xr) }, "held"},
+		"enforced Composition":    {func(f *fixture) { q := f.begin(); reselect(f); q.SetBaseline(f.xr) }, "held"},
 		"new default in the spec": {func(f *fixture) { f.xr.SetCompositionRef("second") }, "held"},
 		"resourceRefs":            {func(f *fixture) { f.xr.SetResourceRefs([]xr.Ref{{Name: "a"}}); f.xr.SetGeneration(2) }, "held"},
 		"revision":                {func(f *fixture) { f.revision = "two"; f.xr.SetCompositionRevisionRef("two"); f.xr.SetGeneration(2) }, "held"},
@@ -189,14 +198,16 @@ func TestHoldSurvivesRestart(t *testing.T) {
 	f.grace = time.Minute
 	f.restart()
 	expectHold(true) // the XR has not been reconciled
-	f.guard.Begin(f.xr, Trigger{})
+	f.begin()
 	expectHold(true) // its pipeline has not completed
 	f.expect("held", "a")
 	expectHold(true) // its grace period has restarted
-	f.guard.Forget(f.xr.GetUID())
+	f.queue.Release()
+	f.queue = nil
 	if held := f.guard.Held(); held != 0 {
 		t.Errorf("a deleted XR has %d held deletions", held)
 	}
+	expectHold(true) // a released queue does not stand in for the next XR's
 	f.expect("")
 	expectHold(false)
 }

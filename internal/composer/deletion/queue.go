@@ -71,6 +71,24 @@ type Queue struct {
 	interrupted bool
 }
 
+// Begin starts a reconcile of the XR. The trigger may be zero.
+func (q *Queue) Begin(x xr.XR, trigger Trigger) {
+	generation, spec, selection := q.generation, q.spec, q.selection
+	q.SetBaseline(x)
+	// Both must differ: resourceRefs changes only the generation, and a new default only the spec.
+	if q.revision != "" && q.generation != generation && q.spec != spec {
+		q.edited, q.reselected = true, q.reselected || q.selection != selection
+	}
+	q.began, q.nested = q.guard.clock.Now(), x.IsComposed()
+	if q.trigger.Log == "" || trigger.Log != "" && !trigger.OnXR {
+		q.trigger = trigger
+	}
+	if x.GetDeletionTimestamp() != nil {
+		q.pending = nil
+		q.setHeld(0)
+	}
+}
+
 // SetBaseline records a version of the XR that the operator wrote, which is therefore not an edit.
 func (q *Queue) SetBaseline(x xr.XR) {
 	q.generation, q.spec, q.selection = x.GetGeneration(), x.SpecHash(), x.SelectionHash()

@@ -1,0 +1,40 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package composite
+
+import (
+	"slices"
+	"testing"
+
+	"k8s.io/apimachinery/pkg/types"
+
+	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
+)
+
+// These stores have entries only for XRs that fail, are held or are serial. The other stores are
+// covered by TestNoStateRemainsAfterDeletionOrHandoff.
+func TestReleaseFreesSharedStores(t *testing.T) {
+	f := newFixture()
+	f.EditStatus(apps, emptyXR(), "earlier-operator", func(o object) {
+		o["status"] = object{"conditions": []any{
+			object{"type": commonv1.TypeDeletionsHeld, "status": "True", "reason": commonv1.ReasonBudgetExceeded},
+		}}
+	})
+	f.reader.compositions = nil // The pipeline does not run, so the hold stays.
+	if _, err := f.reconcile(t); err == nil || f.reconciler.config.Deletions.Held() != 1 {
+		t.Fatalf("got error %v and %d held deletions, want an error and 1", err, f.reconciler.config.Deletions.Held())
+	}
+	f.reconciler.barrier = &writeBarrier{confirmed: map[readScope]map[string]uint64{{name: "required"}: {}}}
+
+	f.state.Release()
+	if held := f.reconciler.config.Deletions.Held(); held != 0 {
+		t.Errorf("%d deletions are still held", held)
+	}
+	if reads := f.reconciler.barrier.confirmed; len(reads) != 0 {
+		t.Errorf("the write barrier keeps %v", reads)
+	}
+	if want := []types.UID{f.app().GetUID()}; !slices.Equal(f.forgottenCalls, want) {
+		t.Errorf("the calls of %v were forgotten, want %v", f.forgottenCalls, want)
+	}
+}
