@@ -82,9 +82,9 @@ func syncedCondition(previous []commonv1.Condition, err error, generation int64)
 func readyCondition(previous []commonv1.Condition, out composer.Output, generation int64) commonv1.Condition {
 	last := findCondition(previous, commonv1.TypeReady)
 	// As in Crossplane, an invalid resource does not keep the condition from being updated.
-	failed := slices.ContainsFunc(out.Resources, func(r composer.ComposedStatus) bool { return r.Err != nil && !apierrors.IsInvalid(r.Err) })
+	applyFailed := slices.ContainsFunc(out.Resources, func(r composer.ComposedStatus) bool { return r.Err != nil && !apierrors.IsInvalid(r.Err) })
 	switch {
-	case last != nil && (!out.Complete || failed && last.Status == corev1.ConditionTrue):
+	case last != nil && (!out.Complete || applyFailed && last.Status == corev1.ConditionTrue):
 		return *last
 	case !out.Complete:
 		return commonv1.False(commonv1.TypeReady, commonv1.ReasonCreating, "Nothing has been composed yet.")

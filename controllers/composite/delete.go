@@ -6,6 +6,7 @@ package composite
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -24,6 +25,9 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/history"
 )
 
+// errXRNotFound ends a reconcile with endNotFound.
+var errXRNotFound = errors.New("the XR was not found")
+
 // reconcileDelete removes the finalizer. The garbage collector deletes the composed resources
 // through their owner references. The XR stays in the tracker until its delete event arrives.
 func (s *scope) reconcileDelete(ctx context.Context) error {
@@ -32,7 +36,7 @@ func (s *scope) reconcileDelete(ctx context.Context) error {
 		return client.IgnoreNotFound(err)
 	}
 	remains := slices.ContainsFunc(s.before.GetFinalizers(), func(f string) bool { return f != v1.FinalizerComposite })
-	if err := s.removeFinalizer(ctx); err != nil || s.notFound || !remains {
+	if err := s.removeFinalizer(ctx); err != nil || !remains {
 		return err
 	}
 
@@ -105,8 +109,7 @@ func (s *scope) removeFinalizer(ctx context.Context) error {
 	})
 	write.End(queryv1alpha1.WriteUpdate, err)
 	if apierrors.IsNotFound(err) {
-		s.notFound = true
-		return nil
+		return errXRNotFound
 	}
 	if err != nil {
 		return fmt.Errorf("cannot remove the finalizer: %w", apierror.Stable(err))

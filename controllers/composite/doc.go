@@ -14,6 +14,9 @@
 //	recordEvents    records events for new results and changed conditions
 //	requeue         schedules the next retry, poll or resync
 //
+// Every reconcile ends in one outcome (outcome.go). An XR's state between reconciles is one xrState
+// (state.go), which is dropped with the engine's entry.
+//
 // Except for finalizer removal, writes use server-side apply and are skipped if they would change
 // nothing. Every write is reported to the engine. Requirements are stored only in the tracker and
 // are never persisted.

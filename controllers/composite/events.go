@@ -23,10 +23,13 @@ const actionCompose = "Compose"
 // recordEvents records events for the trigger, new function results and changed conditions. Each
 // event costs a write, so the first reconcile after a restart records none unless it changed the
 // XR's status.
-func (s *scope) recordEvents() {
+func (s *scope) recordEvents(o outcome) {
+	if o.ending == endOutdated || o.ending == endNotFound {
+		return // a retry records them
+	}
 	last := s.state.swapResults(s.out.Results)
 	known := findCondition(s.before.Conditions(), commonv1.TypeSynced)
-	if last == nil && known != nil && !s.statusSent {
+	if last == nil && known != nil && !s.written.status {
 		return
 	}
 	s.recordTriggerEvent()
@@ -34,7 +37,7 @@ func (s *scope) recordEvents() {
 		s.event(result.EventType(), result.Reason, result.Note())
 		s.recordClaimEvent(result)
 	}
-	if s.statusCurrent {
+	if o.isReported() {
 		s.recordConditionEvents()
 	}
 }
@@ -43,7 +46,7 @@ func (s *scope) recordEvents() {
 // anything. A repeated trigger is reported once, because an event per change would double the
 // writes.
 func (s *scope) recordTriggerEvent() {
-	if s.trigger == nil || len(s.out.Wrote) == 0 && !s.statusSent {
+	if s.trigger == nil || len(s.out.Wrote) == 0 && !s.written.status {
 		return
 	}
 	if s.isTriggeredByXR() {

@@ -60,19 +60,19 @@ func (s *scope) requeueReason(last refreshState, now time.Time) queryv1alpha1.Tr
 
 // historyOutcome describes the finished reconcile. Every reader of the XR can read its history, so
 // an error is included only if Synced reports it, or if it is a busy function or pending revision.
-func (s *scope) historyOutcome(result string) history.Outcome {
-	outcome := history.Outcome{Result: result}
+func (s *scope) historyOutcome(o outcome) history.Outcome {
+	out := history.Outcome{Result: o.result}
 	if s.revision != nil {
-		outcome.Revision = s.revision.Name
+		out.Revision = s.revision.Name
 	}
 	switch {
-	case s.err == nil:
-	case s.statusDeferred && apierror.IsWatchStarting(s.err):
-		outcome.Error = messageWatchStarting // the error may name a required resource
-	case s.statusCurrent || s.statusDeferred:
-		outcome.Error = event.Truncate(s.err.Error(), maxMessage)
+	case o.err == nil:
+	case o.ending == endDeferred && apierror.IsWatchStarting(o.err):
+		out.Error = messageWatchStarting // the error may name a required resource
+	case o.isReported() || o.ending == endDeferred:
+		out.Error = event.Truncate(o.err.Error(), maxMessage)
 	default:
-		outcome.Error = messageUnreportedError
+		out.Error = messageUnreportedError
 	}
-	return outcome
+	return out
 }

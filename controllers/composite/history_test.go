@@ -48,8 +48,8 @@ func TestHistoryTriggers(t *testing.T) {
 }
 
 func TestHistoryOmitsErrorThatSyncedDoesNotReport(t *testing.T) {
-	s := &scope{err: errors.New("cannot write the status: invalid value hunter2")}
-	if got := s.historyOutcome(resultFailed).Error; got != messageUnreportedError {
+	o := failed(endUnreported, errors.New("cannot write the status: invalid value hunter2"))
+	if got := (&scope{}).historyOutcome(o).Error; got != messageUnreportedError {
 		t.Errorf("got error %q", got)
 	}
 }

@@ -33,13 +33,13 @@ func (s *scope) initialize(ctx context.Context) error {
 	desired.SetCompositionRevisionRef(s.revision.Name)
 	desired.DefaultConnectionSecretRef(ptr.Deref(s.revision.Spec.WriteConnectionSecretsToNamespace, ""))
 
-	stored, outcome, err := s.config.Applier.Apply(ctx, s.kind().ApplyRequest(desired, s.xr.Unstructured))
+	stored, applied, err := s.config.Applier.Apply(ctx, s.kind().ApplyRequest(desired, s.xr.Unstructured))
 	if err != nil {
 		return fmt.Errorf("cannot write the XR's Composition and revision references: %w", err)
 	}
-	if outcome != apply.Unchanged {
+	if applied != apply.Unchanged {
 		s.recordWrite(stored)
-		s.driftCorrected = s.driftCorrected || outcome == apply.DriftCorrected
+		s.written.driftCorrected = s.written.driftCorrected || applied == apply.DriftCorrected
 	}
 	return nil
 }

@@ -23,7 +23,6 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
 	"github.com/crosswatch-io/crosswatch/internal/function"
-	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
@@ -85,18 +84,6 @@ func newReconciler(config Config, s xrController) *Reconciler {
 	return &Reconciler{config: config, controller: s}
 }
 
-// Values of the result label of the reconcile counter.
-const (
-	resultSynced    = "synced"
-	resultFailed    = "failed"
-	resultFatal     = "fatal"
-	resultWaiting   = "waiting"
-	resultPaused    = "paused"
-	resultDeleting  = "deleting"
-	resultForgotten = "forgotten"
-	resultOutdated  = "outdated"
-)
-
 // Reconcile moves one XR toward the state that its pipeline desires. It returns an error only if a
 // retry may help.
 func (r *Reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reconcile.Result, error) {
@@ -123,28 +110,28 @@ func (r *Reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 
 	s := r.newScope(req.NamespacedName, stored, resource)
 	s.handle, s.trigger, s.epoch = handle, trigger, epoch
-	s.err = s.replacePlaceholder(ctx)
+	readErr := s.replacePlaceholder(ctx)
 	s.state = s.attachState(stored.GetUID())
 	s.deletions.queue = s.state.deletions
 	s.deletions.queue.Begin(s.before, s.deletionTrigger())
 	s.startRefresh()
 	ctx, recording := r.config.History.Start(ctx, stored, s.describeTrigger())
-	label := s.reconcile(function.WithOrigin(ctx, function.Origin{Tenant: v1.TenantOf(stored), XR: stored.GetUID()}))
-	recording.End(s.historyOutcome(label))
-	r.barrier.finish(s, label)
-	s.finishRefresh()
-	s.interruptUndecided()
+	o := s.reconcile(function.WithOrigin(ctx, function.Origin{Tenant: v1.TenantOf(stored), XR: stored.GetUID()}), readErr)
+	recording.End(s.historyOutcome(o))
+	r.barrier.finish(s, o)
+	s.finishRefresh(o)
+	s.interruptUndecided(o)
 	handle.Finish(engine.Outcome{
-		Result:    label,
+		Result:    o.result,
 		Writes:    s.writes(),
 		Exempt:    s.recordRevision(),
-		Aborted:   s.conflict || s.statusDeferred,
-		Forbidden: isForbidden(s.err),
+		Aborted:   o.isAborted(),
+		Forbidden: isForbidden(o.err),
 	})
 	if err := r.releaseHold(ctx); err != nil {
-		return reconcile.Result{}, errors.Join(s.err, err)
+		return reconcile.Result{}, errors.Join(o.err, err)
 	}
-	result, err := s.requeue()
+	result, err := s.requeue(o)
 	result.RequeueAfter = min(result.RequeueAfter, r.config.SyncInterval)
 	return result, err
 }
@@ -175,16 +162,13 @@ type scope struct {
 	// shared with the informer and must not be modified.
 	before, xr xr.XR
 
-	definition     *v1.CompositeResourceDefinition // set by selectRevision
-	composition    string                          // set by selectRevision
-	revisions      []v1.CompositionRevision        // set by selectRevision
-	revision       *v1.CompositionRevision         // set by selectRevision
-	out            composer.Output                 // set by compose
-	conditions     []commonv1.Condition            // set by writeStatus
-	statusSent     bool                            // the status was written
-	statusCurrent  bool                            // the stored status contains conditions
-	wroteXR        bool                            // the XR or its status was written
-	driftCorrected bool                            // a write to the XR reverted an external change
+	definition  *v1.CompositeResourceDefinition // set by selectRevision
+	composition string                          // set by selectRevision
+	revisions   []v1.CompositionRevision        // set by selectRevision
+	revision    *v1.CompositionRevision         // set by selectRevision
+	out         composer.Output                 // set by compose
+	conditions  []commonv1.Condition            // set by writeStatus
+	written     xrWrites
 
 	defaultSelector *metav1.LabelSelector // set by selectRevision if the XR must get it
 
@@ -196,21 +180,15 @@ type scope struct {
 	// trigger is the event that enqueued the XR, or nil.
 	trigger *engine.Cause
 
-	// notFound is true if a write to the XR returned NotFound. Either the XR was deleted, or an API
-	// server that just started does not serve its kind yet.
-	notFound bool
-
-	// conflict is true if the XR changed during the reconcile, or a cache was stale.
-	conflict bool
-
-	// statusDeferred is true if a transient error is retried without updating status or recording
-	// an event.
-	statusDeferred bool
-
 	// unreadable is set if the XR exceeds the limits for decoding it.
 	unreadable error
+}
 
-	err error
+// xrWrites describes the changes that a reconcile has made to the XR itself.
+type xrWrites struct {
+	object         bool // the XR or its status was written
+	status         bool // the status was written
+	driftCorrected bool // a write reverted an external change
 }
 
 func (r *Reconciler) newScope(key types.NamespacedName, stored *unstructured.Unstructured, resource schema.GroupVersionResource) *scope {
@@ -231,48 +209,41 @@ func (s *scope) kind() composer.Kind {
 	return composer.Kind{Group: s.config.Group, Resource: s.resource, Scope: s.config.Scope, Epoch: s.epoch}
 }
 
-// reconcile handles a paused, deleted or normal XR, and returns the result label for metrics.
-func (s *scope) reconcile(ctx context.Context) string {
+// reconcile handles a paused, deleted or normal XR. readErr is the error of replacePlaceholder.
+func (s *scope) reconcile(ctx context.Context, readErr error) outcome {
 	switch {
-	case s.err != nil || s.conflict: // set by replacePlaceholder
-		return s.resultOr(resultOutdated)
+	case readErr != nil:
+		return s.conclude(resultFailed, readErr)
 	case s.xr.Paused():
-		s.err = s.ignoreConflict(s.reconcilePaused(ctx))
-		return s.resultOr(resultPaused)
+		return s.conclude(resultPaused, s.reconcilePaused(ctx))
 	case s.before.GetDeletionTimestamp() != nil:
-		s.err = s.ignoreConflict(s.reconcileDelete(ctx))
-		return s.resultOr(resultDeleting)
+		return s.conclude(resultDeleting, s.reconcileDelete(ctx))
 	}
-	s.err = s.ignoreConflict(s.reconcileNormal(ctx))
-	if s.conflict {
-		return resultOutdated // the retry updates status and records events
-	}
-	if s.statusDeferred = s.shouldDeferStatus(); s.statusDeferred {
-		return resultWaiting
-	}
-	if s.err != nil && !apierror.IsWatchStarting(s.err) {
+	err := s.reconcileNormal(ctx)
+	switch {
+	case s.isOutdated(err):
+		return outdated(nil)
+	case s.shouldDeferStatus(err):
+		return deferred(err)
+	case err != nil && !apierror.IsWatchStarting(err):
 		s.handle.MarkTracked() // the XR reports its own failure, which must not affect Converged
 	}
-	s.err = s.writeStatus(ctx)
-	if !s.conflict && !s.notFound {
-		s.recordEvents()
-	}
-	return s.resultOr(resultSynced)
+	o := s.writeStatus(ctx, err)
+	s.recordEvents(o)
+	return o
 }
 
-func (s *scope) resultOr(success string) string {
-	var fatal *pipeline.FatalError
+// conclude returns the outcome of a reconcile that does not report its error in the XR's status.
+func (s *scope) conclude(success string, err error) outcome {
 	switch {
-	case s.conflict:
-		return resultOutdated
-	case s.err == nil:
-		return success
-	case apierror.IsWatchStarting(s.err):
-		return resultWaiting
-	case errors.As(s.err, &fatal):
-		return resultFatal
+	case err == nil:
+		return succeeded(success)
+	case errors.Is(err, errXRNotFound):
+		return notFound(success)
+	case s.isOutdated(err):
+		return outdated(nil)
 	}
-	return resultFailed
+	return failed(endUnreported, err)
 }
 
 // reconcileNormal runs the phases in order and stops at the first error.
@@ -323,7 +294,7 @@ func (s *scope) composerInput(record composer.Recorder, deletions composer.Delet
 // recordWrite records the API server's response to a write to the XR.
 func (s *scope) recordWrite(obj *unstructured.Unstructured) {
 	s.xr = s.asXR(obj)
-	s.wroteXR = true
+	s.written.object = true
 	s.handle.Wrote(obj)
 }
 
@@ -337,10 +308,10 @@ func (s *scope) recordRevision() bool {
 // writes returns the objects that this reconcile changed.
 func (s *scope) writes() []dependency.Write {
 	wrote := s.out.Wrote
-	if s.wroteXR {
+	if s.written.object {
 		wrote = append(wrote, dependency.Write{
 			Reference:      dependency.Reference{GVK: s.before.GroupVersionKind(), Namespace: s.key.Namespace, Name: s.key.Name},
-			DriftCorrected: s.driftCorrected,
+			DriftCorrected: s.written.driftCorrected,
 		})
 	}
 	return wrote

@@ -43,11 +43,11 @@ func (s *scope) startRefresh() {
 }
 
 // finishRefresh records what this reconcile refreshed.
-func (s *scope) finishRefresh() {
+func (s *scope) finishRefresh(o outcome) {
 	if s.bypassCache && s.out.Complete {
 		s.refresh.requested, s.refresh.lastPoll = false, s.config.Clock.Now()
 	}
-	s.refresh.reconciled, s.refresh.failed, s.refresh.expires = true, s.err != nil || s.conflict, s.out.Expires
+	s.refresh.reconciled, s.refresh.failed, s.refresh.expires = true, o.needsRetry(), s.out.Expires
 	s.state.refresh = s.refresh
 }
 

@@ -64,19 +64,18 @@ func fallbackRequeue() reconcile.Result {
 
 // requeue returns the reconcile's result. Errors are retried with backoff, except watch errors: a
 // watch enqueues its XRs when it recovers.
-func (s *scope) requeue() (reconcile.Result, error) {
+func (s *scope) requeue(o outcome) (reconcile.Result, error) {
+	retry := o.err != nil && !isOnlyWatchErrors(o.err)
 	switch {
-	case s.statusDeferred && !isOnlyWatchErrors(s.err):
+	case o.ending == endDeferred && retry:
 		return reconcile.Result{RequeueAfter: wait.Jitter(busyRetryDelay, 1), Priority: ptr.To(engine.PriorityLow)}, nil
-	case s.unreadable != nil && s.statusCurrent:
-		return s.nextRequeue(), nil // A retry cannot help.
-	case s.err != nil && !isOnlyWatchErrors(s.err):
-		return reconcile.Result{}, s.err
-	case s.statusDeferred:
+	case o.ending == endDeferred:
 		return reconcile.Result{RequeueAfter: statusGracePeriod, Priority: ptr.To(engine.PriorityLow)}, nil
-	case s.conflict:
+	case retry && o.ending != endUnreadable:
+		return reconcile.Result{}, o.err
+	case o.ending == endOutdated:
 		return reconcile.Result{RequeueAfter: max(conflictRetryDelay, s.handle.Circuit().Wait)}, nil
-	case s.notFound || s.out.DeleteNotFound:
+	case o.ending == endNotFound || s.out.DeleteNotFound:
 		// NotFound may be spurious. If it is not, a delete event arrives before this requeue.
 		return fallbackRequeue(), nil
 	}
@@ -99,15 +98,11 @@ func (s *scope) nextRequeue() reconcile.Result {
 	return reconcile.Result{RequeueAfter: soonest(expiry, poll, recheck, resync, until(s.deletions.deadline, now)), Priority: ptr.To(engine.PriorityLow)}
 }
 
-// ignoreConflict sets conflict and returns nil if err is a conflict on the XR or a stale cache
-// error. It must be called before writeStatus. If the output is complete, the conflict was on a
-// composed resource and is returned as an ordinary error.
-func (s *scope) ignoreConflict(err error) error {
-	if s.out.Complete || !apierrors.IsConflict(err) && !errors.Is(err, watch.ErrStaleCache) {
-		return err
-	}
-	s.conflict = true
-	return nil
+// isOutdated reports whether err is a conflict on the XR or a stale cache error. It must be called
+// before writeStatus. If the output is complete, the conflict was on a composed resource and is an
+// ordinary error.
+func (s *scope) isOutdated(err error) bool {
+	return !s.out.Complete && (apierrors.IsConflict(err) || errors.Is(err, watch.ErrStaleCache))
 }
 
 // until returns the time until expires, but at least minRequeueDelay. It returns zero for the zero
@@ -154,9 +149,9 @@ func untilResync(now time.Time, uid types.UID, interval time.Duration) time.Dura
 const statusGracePeriod = time.Minute
 
 // shouldDeferStatus reports whether the error is transient and still within statusGracePeriod.
-func (s *scope) shouldDeferStatus() bool {
+func (s *scope) shouldDeferStatus(err error) bool {
 	now := s.config.Clock.Now()
-	transient := isFunctionBusy(s.err) || s.isWaitingAfterRestart() || s.isWaitingForFirstRevision()
+	transient := isFunctionBusy(err) || s.isWaitingAfterRestart(err) || s.isWaitingForFirstRevision(err)
 	since := s.state.setDeferred(transient, now)
 	return transient && now.Sub(since) < statusGracePeriod
 }
@@ -170,8 +165,8 @@ func isFunctionBusy(err error) bool {
 
 // isWaitingAfterRestart reports whether a synced, unchanged XR is only waiting for watches to start
 // after an operator restart.
-func (s *scope) isWaitingAfterRestart() bool {
-	if !apierror.IsWatchStarting(s.err) || !isOnlyWatchErrors(s.err) || s.state.results != nil {
+func (s *scope) isWaitingAfterRestart(err error) bool {
+	if !apierror.IsWatchStarting(err) || !isOnlyWatchErrors(err) || s.state.results != nil {
 		return false
 	}
 	last := findCondition(s.before.Conditions(), commonv1.TypeSynced)
@@ -180,9 +175,9 @@ func (s *scope) isWaitingAfterRestart() bool {
 
 // isWaitingForFirstRevision reports whether a new XR's Composition has no usable revision yet, as
 // happens when both are applied together.
-func (s *scope) isWaitingForFirstRevision() bool {
+func (s *scope) isWaitingForFirstRevision(err error) bool {
 	var pending revision.PendingError
-	return errors.As(s.err, &pending) && findCondition(s.before.Conditions(), commonv1.TypeSynced) == nil
+	return errors.As(err, &pending) && findCondition(s.before.Conditions(), commonv1.TypeSynced) == nil
 }
 
 // isOnlyWatchErrors reports whether every branch of err's tree contains a WatchError.

@@ -68,7 +68,7 @@ func (s *scope) isTriggeredByXR() bool {
 
 // prepareDeletions reads the grace period. It follows initialize, whose write is not a user's edit.
 func (s *scope) prepareDeletions(context.Context) (err error) {
-	if s.wroteXR {
+	if s.written.object {
 		s.deletions.queue.SetBaseline(s.xr)
 	}
 	if s.deletions.grace, err = v1.DeletionGracePeriod(s.revision.Annotations, s.config.DeletionGracePeriod); err != nil {
@@ -147,8 +147,8 @@ func (s *scope) finishDeletions() error {
 
 // interruptUndecided keeps the time in which the XR is paused or its pipeline fails from counting as
 // grace period. Conflicts and busy functions are exempt, so that load cannot starve a deletion.
-func (s *scope) interruptUndecided() {
-	if !s.deletions.decided && !s.conflict && !s.statusDeferred {
+func (s *scope) interruptUndecided(o outcome) {
+	if !s.deletions.decided && !o.isAborted() {
 		s.deletions.queue.Interrupt()
 	}
 }

@@ -113,18 +113,18 @@ func (b *writeBarrier) read(ctx context.Context, kind store.Kind, ref dependency
 }
 
 // finish invalidates the reads that a reconcile's writes may have affected.
-func (b *writeBarrier) finish(s *scope, result string) {
+func (b *writeBarrier) finish(s *scope, o outcome) {
 	if b == nil {
 		return
 	}
 	// A relist may skip the state that was read, in which case no event reports its end.
 	s.out.CacheStale, b.cacheStale = s.out.CacheStale || b.cacheStale, false
-	// s.err omits the errors of composed resources if the XR was deleted meanwhile.
+	// o.err omits the errors of composed resources if the XR was deleted meanwhile.
 	isUnknown := func(r composer.ComposedStatus) bool { return apierror.IsOutcomeUnknown(r.Err) }
-	if apierror.IsOutcomeUnknown(s.err) || slices.ContainsFunc(s.out.Resources, isUnknown) {
+	if apierror.IsOutcomeUnknown(o.err) || slices.ContainsFunc(s.out.Resources, isUnknown) {
 		b.notBefore = time.Now().Add(abandonedWriteDelay)
 	}
-	if result != resultSynced || s.notFound || s.out.Published {
+	if !o.isSynced() || s.out.Published {
 		b.reset() // The list of writes may be incomplete.
 	}
 	for _, write := range s.writes() {

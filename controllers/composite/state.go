@@ -70,9 +70,9 @@ func (s *xrState) swapResults(results []pipeline.Result) map[uint64]struct{} {
 }
 
 // setDeferred records whether the status update is deferred, and returns when the deferral began.
-func (s *xrState) setDeferred(deferred bool, now time.Time) (since time.Time) {
+func (s *xrState) setDeferred(isDeferred bool, now time.Time) (since time.Time) {
 	switch {
-	case !deferred:
+	case !isDeferred:
 		s.deferredSince = time.Time{}
 	case s.deferredSince.IsZero():
 		s.deferredSince = now

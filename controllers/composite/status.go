@@ -20,40 +20,41 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/kube/apply"
 )
 
-// writeStatus applies the XR's status and returns the reconcile error, joined with any write error.
-// If the API server rejects the status that the pipeline desires, writeStatus keeps the previous
-// status and reports the rejection in Synced.
-func (s *scope) writeStatus(ctx context.Context) error {
-	err := s.applyStatus(ctx, s.desiredStatus(ctx))
+// writeStatus applies the XR's status, which reports failure, the error of the earlier phases. If the
+// API server rejects the status that the pipeline desires, writeStatus keeps the previous status and
+// reports the rejection in Synced.
+func (s *scope) writeStatus(ctx context.Context, failure error) outcome {
+	err := s.applyStatus(ctx, s.desiredStatus(ctx, failure))
 	if err != nil && s.out.Complete && isRejected(err) {
 		s.out.Complete = false
-		s.err = errors.Join(s.err, fmt.Errorf("cannot write the status that the pipeline desires: %w", err))
-		err = s.applyStatus(ctx, s.desiredStatus(ctx))
+		failure = errors.Join(failure, fmt.Errorf("cannot write the status that the pipeline desires: %w", err))
+		err = s.applyStatus(ctx, s.desiredStatus(ctx, failure))
 	}
 	switch {
-	case err == nil:
-		s.statusCurrent = true
-		return s.err
 	case apierrors.IsNotFound(err):
-		s.notFound = true
-		return nil
+		return notFound(resultSynced)
 	case apierrors.IsConflict(err):
-		s.conflict = true // the retry writes the status
-		return s.err
+		return outdated(failure)
+	case err != nil:
+		return failed(endUnreported, errors.Join(failure, fmt.Errorf("cannot write the status: %w", err)))
+	case s.unreadable != nil:
+		return failed(endUnreadable, failure)
+	case failure != nil:
+		return failed(endReported, failure)
 	}
-	return errors.Join(s.err, fmt.Errorf("cannot write the status: %w", err))
+	return succeeded(resultSynced)
 }
 
 func (s *scope) applyStatus(ctx context.Context, status map[string]any) error {
 	request := s.kind().StatusRequest(s.xr, status, s.xr.Unstructured)
-	stored, outcome, err := s.config.Applier.Apply(ctx, request)
+	stored, applied, err := s.config.Applier.Apply(ctx, request)
 	if err != nil {
 		return s.out.Secrets.Error(err) // The API server quotes the values that it rejects.
 	}
-	if outcome != apply.Unchanged {
-		s.statusSent = true
+	if applied != apply.Unchanged {
+		s.written.status = true
 		s.recordWrite(stored)
-		s.driftCorrected = s.driftCorrected || outcome == apply.DriftCorrected
+		s.written.driftCorrected = s.written.driftCorrected || applied == apply.DriftCorrected
 	}
 	return nil
 }
@@ -71,7 +72,7 @@ const connectionDetails = "connectionDetails"
 
 // desiredStatus combines the pipeline's status with the fields and conditions that the operator
 // sets.
-func (s *scope) desiredStatus(ctx context.Context) map[string]any {
+func (s *scope) desiredStatus(ctx context.Context, failure error) map[string]any {
 	status, previous := s.ownedStatus()
 	published, isPublished := status[connectionDetails]
 	if s.out.Complete {
@@ -86,9 +87,9 @@ func (s *scope) desiredStatus(ctx context.Context) map[string]any {
 	case isPublished && s.config.Scope == v1.ScopeLegacyCluster:
 		status[connectionDetails] = published
 	}
-	s.acknowledgeRequest(status)
+	s.acknowledgeRequest(status, failure)
 	s.addClaimConditionTypes(status)
-	s.conditions = buildConditions(previous, s.out, s.err, s.xr.GetGeneration())
+	s.conditions = buildConditions(previous, s.out, failure, s.xr.GetGeneration())
 	s.conditions = append(s.conditions, s.responsiveCondition())
 	s.conditions = append(s.conditions, s.safeguardConditions(previous)...)
 	if missing := s.claimMissingCondition(ctx); missing != nil {
@@ -100,9 +101,9 @@ func (s *scope) desiredStatus(ctx context.Context) map[string]any {
 
 // acknowledgeRequest sets lastHandledReconcileAt. A request stays pending while the XR waits for a
 // watch.
-func (s *scope) acknowledgeRequest(status map[string]any) {
+func (s *scope) acknowledgeRequest(status map[string]any, failure error) {
 	handled := s.xr.ReconcileRequestedAt()
-	if apierror.IsWatchStarting(s.err) {
+	if apierror.IsWatchStarting(failure) {
 		handled = s.xr.LastHandledReconcileAt()
 	}
 	if handled != "" {

@@ -11,11 +11,12 @@ import (
 
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
+	"github.com/crosswatch-io/crosswatch/internal/engine/watch"
 )
 
 // replacePlaceholder reads the XR from the API server if the cache has only a placeholder, and sets
 // s.unreadable. Such an XR is not composed, but writing its status from the placeholder would remove
-// the fields that the pipeline set.
+// the fields that the pipeline set. The error is watch.ErrStaleCache if the XR has changed.
 func (s *scope) replacePlaceholder(ctx context.Context) error {
 	if s.unreadable = store.CheckReadable(s.before.Unstructured); s.unreadable == nil {
 		return nil
@@ -23,12 +24,14 @@ func (s *scope) replacePlaceholder(ctx context.Context) error {
 	live, err := s.client().Get(ctx, s.key.Name, metav1.GetOptions{})
 	switch {
 	case apierror.IsObjectNotFound(err):
-		s.conflict = true
+		return watch.ErrStaleCache
 	case err != nil:
 		return fmt.Errorf("cannot read the XR: %w", apierror.Stable(err))
-	default:
-		s.conflict = live.GetResourceVersion() != s.before.GetResourceVersion()
-		s.before, s.xr = s.asXR(live), s.asXR(live)
+	}
+	cached := s.before.GetResourceVersion()
+	s.before, s.xr = s.asXR(live), s.asXR(live)
+	if live.GetResourceVersion() != cached {
+		return watch.ErrStaleCache
 	}
 	return nil
 }
