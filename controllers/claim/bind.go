@@ -134,25 +134,25 @@ func isBound(claim, composite *unstructured.Unstructured) bool {
 
 // checkBindable returns an error if the claim is not allowed to use the XR. The error reveals
 // nothing about other tenants.
-func (s *scope) checkBindable(name string, live *unstructured.Unstructured) error {
-	if s.composite != nil {
+func (b *binding) checkBindable(name string, live *unstructured.Unstructured) error {
+	if b.composite != nil {
 		return nil
 	}
 	remedy := "remove spec.resourceRef to get a new XR"
-	if s.former != "" {
-		remedy = fmt.Sprintf("remove spec.resourceRef to return to XR %q", s.former)
+	if b.former != "" {
+		remedy = fmt.Sprintf("remove spec.resourceRef to return to XR %q", b.former)
 	}
 	switch {
-	case s.xrd.DeletionTimestamp != nil && s.xrd.CascadesDeletion():
-		return fmt.Errorf("cannot bind an XR, because XRD %q is being deleted", s.xrd.Name)
+	case b.xrd.DeletionTimestamp != nil && b.xrd.CascadesDeletion():
+		return fmt.Errorf("cannot bind an XR, because XRD %q is being deleted", b.xrd.Name)
 	case live != nil && metav1.GetControllerOfNoCopy(live) != nil:
 		return fmt.Errorf("cannot bind XR %q, because another object controls it: %s", name, remedy)
-	case field[any](live, "spec", "claimRef") != nil, compositeName(s.claim) != "" && s.isReserved(name):
+	case field[any](live, "spec", "claimRef") != nil, compositeName(b.claim) != "" && b.isReserved(name):
 		return fmt.Errorf("cannot bind XR %q, because it belongs to another claim: %s", name, remedy)
 	case field[string](live, "metadata", "annotations", v1.AnnotationCompositionResourceName) != "":
 		// A restored nested XR has no controller until its parent adopts it.
 		return fmt.Errorf("cannot bind XR %q, because it was composed by another XR: %s, or ask an administrator to set its claimRef", name, remedy)
-	case s.former != "" && s.former != name:
+	case b.former != "" && b.former != name:
 		return fmt.Errorf("cannot bind XR %q, because the claim already has an XR: %s, or ask an administrator to delete that XR or remove its claimRef", name, remedy)
 	}
 	return nil
@@ -160,12 +160,9 @@ func (s *scope) checkBindable(name string, live *unstructured.Unstructured) erro
 
 // isReserved reports whether another claim was bound to the XR, and is about to create it again. It
 // relies on status, which tenants cannot write.
-func (s *scope) isReserved(name string) bool {
-	if s.controller == nil {
-		return false // The preview of another shard's claim has no controller.
-	}
-	return slices.ContainsFunc(s.controller.XRs(), func(entry *store.Entry) bool {
-		if entry.Relations().Composite != name || entry.GetUID() == s.claim.GetUID() {
+func (b *binding) isReserved(name string) bool {
+	return slices.ContainsFunc(b.siblings(), func(entry *store.Entry) bool {
+		if entry.Relations().Composite != name || entry.GetUID() == b.claim.GetUID() {
 			return false
 		}
 		other := entry.Object()

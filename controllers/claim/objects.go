@@ -53,8 +53,8 @@ func isReady(composite *unstructured.Unstructured) bool {
 }
 
 // compositeRef refers to an XR in the claim's API version, so that both have the same schema.
-func (s *scope) compositeRef(name string) dependency.Reference {
-	return dependency.Reference{GVK: s.claim.GroupVersionKind().GroupVersion().WithKind(s.xrd.Spec.Names.Kind), Name: name}
+func (b *binding) compositeRef(name string) dependency.Reference {
+	return dependency.Reference{GVK: b.claim.GroupVersionKind().GroupVersion().WithKind(b.xrd.Spec.Names.Kind), Name: name}
 }
 
 func (s *scope) composites() dynamic.ResourceInterface {

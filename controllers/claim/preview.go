@@ -22,11 +22,11 @@ func Preview(ctx context.Context, box *preview.Sandbox) error {
 	if err := store.CheckReadable(box.Object); err != nil {
 		return err
 	}
-	s := &scope{Reconciler: &Reconciler{controller: box.Controller}, xrd: box.Definition, claim: cmp.Or(box.Object, box.Stored)}
-	if err := s.previewFormer(ctx, box); err != nil {
+	b := &binding{siblings: box.Siblings, xrd: box.Definition, claim: cmp.Or(box.Object, box.Stored)}
+	if err := b.previewFormer(ctx, box); err != nil {
 		return err
 	}
-	ref := s.compositeRef(cmp.Or(compositeName(s.claim), s.former, generateName(s.claim.GetName())))
+	ref := b.compositeRef(cmp.Or(compositeName(b.claim), b.former, generateName(b.claim.GetName())))
 	composites, err := box.Depend(ctx, ref)
 	if err != nil {
 		return err
@@ -35,20 +35,20 @@ func Preview(ctx context.Context, box *preview.Sandbox) error {
 	if err != nil {
 		return err
 	}
-	if isBound(s.claim, live) {
-		s.composite = live
+	if isBound(b.claim, live) {
+		b.composite = live
 	}
 	if box.Object == nil {
-		if s.composite == nil {
+		if b.composite == nil {
 			return nil
 		}
 		return box.Client().Resource(composites.Resource()).Delete(ctx, ref.Name, metav1.DeleteOptions{})
 	}
-	if err := s.checkBindable(ref.Name, live); err != nil || isTerminating(live) {
+	if err := b.checkBindable(ref.Name, live); err != nil || isTerminating(live) {
 		return err
 	}
 	_, _, err = apply.NewApplier(box.Client()).Apply(ctx, apply.Request{
-		Object:   desiredComposite(s.xrd, desiredClaim(s.xrd, s.claim, live, ref), live, ref),
+		Object:   desiredComposite(b.xrd, desiredClaim(b.xrd, b.claim, live, ref), live, ref),
 		Resource: composites.Resource(), Live: live, FieldManager: v1.ClaimFieldManager,
 	})
 	if err != nil {
@@ -58,18 +58,18 @@ func Preview(ctx context.Context, box *preview.Sandbox) error {
 }
 
 // previewFormer sets former if the proposal changes the resourceRef of a bound claim.
-func (s *scope) previewFormer(ctx context.Context, box *preview.Sandbox) error {
+func (b *binding) previewFormer(ctx context.Context, box *preview.Sandbox) error {
 	name := compositeName(box.Stored)
-	if name == "" || name == compositeName(s.claim) {
+	if name == "" || name == compositeName(b.claim) {
 		return nil
 	}
-	composites, err := box.Depend(ctx, s.compositeRef(name))
+	composites, err := box.Depend(ctx, b.compositeRef(name))
 	if err != nil {
 		return err
 	}
 	former, err := composites.Get(ctx, "", name)
-	if isBound(s.claim, former) && !isTerminating(former) {
-		s.former = name
+	if isBound(b.claim, former) && !isTerminating(former) {
+		b.former = name
 	}
 	return err
 }

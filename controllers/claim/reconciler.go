@@ -25,6 +25,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
+	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 	"github.com/crosswatch-io/crosswatch/internal/engine/watch"
 	"github.com/crosswatch-io/crosswatch/internal/event"
 	"github.com/crosswatch-io/crosswatch/internal/kube/apply"
@@ -70,23 +71,33 @@ const (
 	ReasonPaused    = "ReconciliationPaused"
 )
 
-// scope holds the state of one reconcile.
-type scope struct {
-	*Reconciler
-	handle *engine.Reconcile
-	claims dynamic.ResourceInterface
-	xrd    *v1.CompositeResourceDefinition
+// A binding has the state and the methods that a reconcile and a preview share. It must not refer to
+// a Reconciler, so that using anything that a preview lacks fails to compile.
+type binding struct {
+	xrd *v1.CompositeResourceDefinition
+	// siblings returns the cached claims of the kind.
+	siblings func() []*store.Entry
 
 	// claim is the latest stored claim. Like composite, it may be shared and must not be modified.
 	claim *unstructured.Unstructured
-	// confirmed is true if claim came from the API server during this reconcile.
-	confirmed bool
-	// unreadable is set if the claim exceeds the limits for decoding it.
-	unreadable error
 	// composite is the XR, once it is known to be bound to the claim.
 	composite *unstructured.Unstructured
 	// former is the name of an XR that is bound to the claim, but is no longer in its resourceRef.
 	former string
+}
+
+// scope holds the state of one reconcile.
+type scope struct {
+	*Reconciler
+	binding
+
+	handle *engine.Reconcile
+	claims dynamic.ResourceInterface
+
+	// confirmed is true if claim came from the API server during this reconcile.
+	confirmed bool
+	// unreadable is set if the claim exceeds the limits for decoding it.
+	unreadable error
 
 	// step is the reason of the event that reports a failure.
 	step string
@@ -108,7 +119,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 		return reconcile.Result{}, nil // all claims are enqueued when the watch restarts
 	}
 	s := &scope{
-		Reconciler: r, handle: handle, claim: claim, step: ReasonBind,
+		Reconciler: r, binding: binding{claim: claim, siblings: r.controller.XRs}, handle: handle, step: ReasonBind,
 		claims: r.config.Dynamic.Resource(informer.Kind().Resource).Namespace(req.Namespace),
 	}
 	if !fresh {

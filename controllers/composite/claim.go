@@ -42,9 +42,9 @@ func (s *scope) recordClaimEvent(result pipeline.Result) {
 }
 
 // isLegacyXR reports whether a cached LegacyCluster XRD defines the resource.
-func (s *scope) isLegacyXR(ctx context.Context, resource schema.GroupResource) bool {
+func (p *phases) isLegacyXR(ctx context.Context, resource schema.GroupResource) bool {
 	xrd := &v1.CompositeResourceDefinition{}
-	err := s.config.Client.Get(ctx, client.ObjectKey{Name: resource.String()}, xrd, client.UnsafeDisableDeepCopy)
+	err := p.deps.Client.Get(ctx, client.ObjectKey{Name: resource.String()}, xrd, client.UnsafeDisableDeepCopy)
 	return err == nil && xrd.GetScope() == v1.ScopeLegacyCluster
 }
 

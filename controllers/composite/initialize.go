@@ -16,30 +16,30 @@ import (
 
 // initialize writes the composite label, the finalizer, and the Composition and revision references
 // to the XR. It must succeed before any resource is composed.
-func (s *scope) initialize(ctx context.Context) error {
-	migrated, err := s.config.Applier.MigrateManagedFields(ctx, s.kind().ApplyRequest(s.xr, s.xr.Unstructured))
+func (p *phases) initialize(ctx context.Context) error {
+	migrated, err := p.deps.Applier.MigrateManagedFields(ctx, p.kind().ApplyRequest(p.xr, p.xr.Unstructured))
 	if err != nil {
 		return fmt.Errorf("cannot migrate the managed fields of the XR: %w", err)
 	}
-	if migrated != nil && migrated != s.xr.Unstructured {
-		if !s.asXR(migrated).SameSelection(s.xr) {
-			return apierrors.NewConflict(s.resource.GroupResource(), s.key.Name, errors.New("the Composition selection changed during the reconcile"))
+	if migrated != nil && migrated != p.xr.Unstructured {
+		if !p.asXR(migrated).SameSelection(p.xr) {
+			return apierrors.NewConflict(p.resource.GroupResource(), p.key.Name, errors.New("the Composition selection changed during the reconcile"))
 		}
-		s.recordWrite(migrated)
+		p.recordWrite(migrated)
 	}
 
-	desired := s.xr.Fork()
-	desired.SetCompositionRef(s.composition)
-	desired.SetCompositionRevisionRef(s.revision.Name)
-	desired.DefaultConnectionSecretRef(ptr.Deref(s.revision.Spec.WriteConnectionSecretsToNamespace, ""))
+	desired := p.xr.Fork()
+	desired.SetCompositionRef(p.composition)
+	desired.SetCompositionRevisionRef(p.revision.Name)
+	desired.DefaultConnectionSecretRef(ptr.Deref(p.revision.Spec.WriteConnectionSecretsToNamespace, ""))
 
-	stored, applied, err := s.config.Applier.Apply(ctx, s.kind().ApplyRequest(desired, s.xr.Unstructured))
+	stored, applied, err := p.deps.Applier.Apply(ctx, p.kind().ApplyRequest(desired, p.xr.Unstructured))
 	if err != nil {
 		return fmt.Errorf("cannot write the XR's Composition and revision references: %w", err)
 	}
 	if applied != apply.Unchanged {
-		s.recordWrite(stored)
-		s.written.driftCorrected = s.written.driftCorrected || applied == apply.DriftCorrected
+		p.recordWrite(stored)
+		p.written.driftCorrected = p.written.driftCorrected || applied == apply.DriftCorrected
 	}
 	return nil
 }

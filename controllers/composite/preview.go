@@ -10,9 +10,9 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -27,97 +27,100 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/query/preview"
 )
 
-// Preview runs the phases of an XR's reconcile in a sandbox. Of the config, it uses only Client,
-// Group, DeletionGracePeriod, MaxResources and ForbidAdoption.
-func Preview(ctx context.Context, config Config, runner composer.StepRunner, box *preview.Sandbox) error {
+// PreviewConfig holds the dependencies of Preview. Except for Runner, the fields are those of Config.
+type PreviewConfig struct {
+	Runner              composer.StepRunner
+	Client              client.Reader
+	Group               v1.Group
+	DeletionGracePeriod time.Duration
+	MaxResources        int
+	ForbidAdoption      bool
+}
+
+// Preview runs the phases of an XR's reconcile in a sandbox.
+func Preview(ctx context.Context, config PreviewConfig, box *preview.Sandbox) error {
 	if box.Object == nil {
 		return nil // The garbage collector deletes the composed resources.
 	}
 	if err := store.CheckReadable(box.Object); err != nil {
 		return err
 	}
-	config.Client = proposedReader{config.Client, box.Compositions}
-	config.Definition, config.Scope = box.Definition.Name, box.Definition.GetScope()
-	config.Dynamic = box.Client()
-	config.Applier = apply.NewApplier(config.Dynamic)
-	// The composer has no Limiter, because the sandbox's client is not safe for concurrent use.
-	config.Composer = composer.New(composer.Config{Runner: runner, Applier: config.Applier, Client: config.Dynamic})
-	s := newReconciler(config, nil).newScope(client.ObjectKeyFromObject(box.Object), box.Object, box.Resource)
-	s.handle = previewHandle{}
+	applier := apply.NewApplier(box.Client())
+	p := newPhases(phaseDeps{
+		Client: proposedReader{config.Client, box.Compositions}, Applier: applier, Group: config.Group,
+		Definition: box.Definition.Name, Scope: box.Definition.GetScope(),
+		MaxResources: config.MaxResources, ForbidAdoption: config.ForbidAdoption,
+	}, box, box.Object, box.Resource)
 
-	if err := s.previewRevision(ctx, box); err != nil {
+	if err := p.previewRevision(ctx, box); err != nil {
 		return err
 	}
-	if err := s.initialize(ctx); err != nil {
+	if err := p.initialize(ctx); err != nil {
 		return err
 	}
-	grace, err := v1.DeletionGracePeriod(s.revision.Annotations, config.DeletionGracePeriod)
+	grace, err := v1.DeletionGracePeriod(p.revision.Annotations, config.DeletionGracePeriod)
 	if err != nil {
-		return fmt.Errorf("cannot use Composition %q: %w", s.composition, err)
+		return fmt.Errorf("cannot use Composition %q: %w", p.composition, err)
 	}
-	box.Deletions = deletion.Predict(s.asXR(cmp.Or(box.Stored, box.Object)), s.before, s.revision.Name, grace)
+	box.Deletions = deletion.Predict(p.asXR(cmp.Or(box.Stored, box.Object)), p.before, p.revision.Name, grace)
 
-	s.out, err = config.Composer.Compose(ctx, s.composerInput(box, box))
-	for _, result := range s.out.Results {
+	// The composer has no Limiter, because the sandbox's client is not safe for concurrent use.
+	p.out, err = composer.New(composer.Config{Runner: config.Runner, Applier: applier, Client: box.Client()}).Compose(ctx, p.composerInput(box))
+	for _, result := range p.out.Results {
 		if result.Severity != pipeline.Normal {
 			box.Warnings = append(box.Warnings, result.Note())
 		}
 	}
-	if len(s.out.Superseded) > 0 {
-		box.Warnings = append(box.Warnings, supersededMessage(s.out.Superseded))
+	if len(p.out.Superseded) > 0 {
+		box.Warnings = append(box.Warnings, supersededMessage(p.out.Superseded))
 	}
-	if !s.out.Complete || box.Stored == nil {
+	if !p.out.Complete || box.Stored == nil {
 		return err
 	}
-	return errors.Join(err, s.previewStatus(ctx))
+	return errors.Join(err, p.previewStatus(ctx))
 }
 
 // previewRevision selects the revision, and reports if it is not that of a proposed Composition.
-func (s *scope) previewRevision(ctx context.Context, box *preview.Sandbox) error {
-	if err := s.resolveRevision(ctx); err != nil {
+func (p *phases) previewRevision(ctx context.Context, box *preview.Sandbox) error {
+	if err := p.resolveRevision(ctx); err != nil {
 		return err
 	}
-	isNewer := func(r v1.CompositionRevision) bool { return r.Spec.Revision > s.revision.Spec.Revision }
-	proposed := box.Compositions[s.composition].Revisions
-	if box.IncludeManual && revision.Pinned(s.xr, s.definition) != "" && slices.ContainsFunc(proposed, isNewer) {
-		s.xr = s.xr.Fork()
-		s.xr.SetCompositionRevisionRef("")
-		if err := s.resolveRevision(ctx); err != nil {
+	isNewer := func(r v1.CompositionRevision) bool { return r.Spec.Revision > p.revision.Spec.Revision }
+	proposed := box.Compositions[p.composition].Revisions
+	if box.IncludeManual && revision.Pinned(p.xr, p.definition) != "" && slices.ContainsFunc(proposed, isNewer) {
+		p.xr = p.xr.Fork()
+		p.xr.SetCompositionRevisionRef("")
+		if err := p.resolveRevision(ctx); err != nil {
 			return err
 		}
 		// Moving a pinned XR is an edit, which exempts its deletions from the budget.
-		s.xr = s.asXR(s.xr.DeepCopy())
-		s.xr.SetCompositionRevisionRef(s.revision.Name)
-		s.xr.SetGeneration(s.xr.GetGeneration() + 1)
-		s.before = s.xr
+		p.xr = p.asXR(p.xr.DeepCopy())
+		p.xr.SetCompositionRevisionRef(p.revision.Name)
+		p.xr.SetGeneration(p.xr.GetGeneration() + 1)
+		p.before = p.xr
 	}
 	if slices.ContainsFunc(proposed, isNewer) {
-		box.Held = fmt.Sprintf("pinned to CompositionRevision %q by its Manual update policy or its revision selector", s.revision.Name)
+		box.Held = fmt.Sprintf("pinned to CompositionRevision %q by its Manual update policy or its revision selector", p.revision.Name)
 	}
 	return nil
 }
 
 // previewStatus applies the status that the pipeline desires. The fields that the operator sets
 // keep their values, because they depend on the time and on other controllers.
-func (s *scope) previewStatus(ctx context.Context) error {
-	owned, _ := apply.Owned(s.xr.Unstructured, s.config.Group.OwnerComposite(), "status")["status"].(map[string]any)
+func (p *phases) previewStatus(ctx context.Context) error {
+	owned, _ := apply.Owned(p.xr.Unstructured, p.deps.Group.OwnerComposite(), "status")["status"].(map[string]any)
 	status := map[string]any{}
-	maps.Copy(status, s.out.Status)
+	maps.Copy(status, p.out.Status)
 	for _, field := range []string{"conditions", "claimConditionTypes", "lastHandledReconcileAt", connectionDetails} {
 		if value, ok := owned[field]; ok && status[field] == nil {
 			status[field] = value
 		}
 	}
-	if err := s.applyStatus(ctx, status); err != nil {
+	if err := p.applyStatus(ctx, status); err != nil {
 		return fmt.Errorf("cannot write the status that the pipeline desires: %w", err)
 	}
 	return nil
 }
-
-// previewHandle has no engine to report to. The phases that a preview runs call only Wrote.
-type previewHandle struct{ reconcileHandle }
-
-func (previewHandle) Wrote(*unstructured.Unstructured) {}
 
 // proposedReader returns proposed Compositions and their revisions in place of the stored ones.
 type proposedReader struct {

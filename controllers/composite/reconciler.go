@@ -8,7 +8,6 @@ import (
 	"errors"
 	"time"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
@@ -18,12 +17,9 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
-	"github.com/crosswatch-io/crosswatch/internal/composer"
-	"github.com/crosswatch-io/crosswatch/internal/composer/render"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
 	"github.com/crosswatch-io/crosswatch/internal/function"
-	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
 // A Reconciler reconciles the XRs of one kind.
@@ -46,7 +42,7 @@ type xrController interface {
 
 // reconcileHandle is the part of engine.Reconcile that the reconciler uses.
 type reconcileHandle interface {
-	composer.Recorder
+	host
 	dependencyTracker
 	Object() (obj *unstructured.Unstructured, fresh bool)
 	Attach(create func() engine.Attachment) engine.Attachment
@@ -54,7 +50,6 @@ type reconcileHandle interface {
 	Cause() *engine.Cause
 	CatchUp(ctx context.Context) error
 	FlushParents(before time.Time) (waiting bool)
-	Wrote(obj *unstructured.Unstructured)
 	Circuit() engine.Circuit
 	ThrottleDelay() time.Duration
 	Protections(undesired []*unstructured.Unstructured) []engine.Protection
@@ -108,8 +103,8 @@ func (r *Reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 		return reconcile.Result{}, r.releaseHold(ctx)
 	}
 
-	s := r.newScope(req.NamespacedName, stored, resource)
-	s.handle, s.trigger, s.epoch = handle, trigger, epoch
+	s := &scope{Reconciler: r, phases: newPhases(r.config.phaseDeps(), handle, stored, resource), handle: handle, trigger: trigger}
+	s.epoch = epoch
 	readErr := s.replacePlaceholder(ctx)
 	s.state = s.attachState(stored.GetUID())
 	s.deletions.queue = s.state.deletions
@@ -152,61 +147,19 @@ func logStart(ctx context.Context, trigger *engine.Cause) {
 // scope holds the state of one reconcile.
 type scope struct {
 	*Reconciler
-	handle   reconcileHandle
-	state    *xrState
-	key      types.NamespacedName
-	resource schema.GroupVersionResource
-	epoch    uint64
+	phases
 
-	// before is the XR at the start of the reconcile, and xr the latest stored version. Both may be
-	// shared with the informer and must not be modified.
-	before, xr xr.XR
-
-	definition  *v1.CompositeResourceDefinition // set by selectRevision
-	composition string                          // set by selectRevision
-	revisions   []v1.CompositionRevision        // set by selectRevision
-	revision    *v1.CompositionRevision         // set by selectRevision
-	out         composer.Output                 // set by compose
-	conditions  []commonv1.Condition            // set by writeStatus
-	written     xrWrites
-
-	defaultSelector *metav1.LabelSelector // set by selectRevision if the XR must get it
-
-	refresh     refreshState // set by startRefresh
-	bypassCache bool         // set by startRefresh
-
-	deletions deletionScope
-
+	handle reconcileHandle
+	state  *xrState
 	// trigger is the event that enqueued the XR, or nil.
 	trigger *engine.Cause
-
 	// unreadable is set if the XR exceeds the limits for decoding it.
 	unreadable error
-}
 
-// xrWrites describes the changes that a reconcile has made to the XR itself.
-type xrWrites struct {
-	object         bool // the XR or its status was written
-	status         bool // the status was written
-	driftCorrected bool // a write reverted an external change
-}
-
-func (r *Reconciler) newScope(key types.NamespacedName, stored *unstructured.Unstructured, resource schema.GroupVersionResource) *scope {
-	return &scope{
-		Reconciler: r,
-		key:        key,
-		resource:   resource,
-		before:     r.asXR(stored),
-		xr:         r.asXR(stored),
-	}
-}
-
-func (r *Reconciler) asXR(obj *unstructured.Unstructured) xr.XR {
-	return xr.New(obj, r.config.Scope == v1.ScopeLegacyCluster)
-}
-
-func (s *scope) kind() composer.Kind {
-	return composer.Kind{Group: s.config.Group, Resource: s.resource, Scope: s.config.Scope, Epoch: s.epoch}
+	refresh     refreshState         // set by startRefresh
+	bypassCache bool                 // set by startRefresh
+	conditions  []commonv1.Condition // set by writeStatus
+	deletions   deletionScope
 }
 
 // reconcile handles a paused, deleted or normal XR. readErr is the error of replacePlaceholder.
@@ -262,7 +215,7 @@ func (s *scope) reconcileNormal(ctx context.Context) error {
 // compose runs the pipeline and commits the XR's dependencies to the tracker. After a failure, the
 // tracker also retains the previous dependencies.
 func (s *scope) compose(ctx context.Context) error {
-	in := s.composerInput(s.handle, s)
+	in := s.composerInput(s)
 	in.BypassCache, in.AlwaysApply = s.bypassCache, s.refresh.requested
 	var err error
 	s.out, err = s.config.Composer.Compose(ctx, in)
@@ -279,23 +232,6 @@ func (s *scope) compose(ctx context.Context) error {
 	}
 	s.handle.Track(s.out.Composed, s.out.Required)
 	return nil
-}
-
-// composerInput returns the input that a reconcile and a preview have in common.
-func (s *scope) composerInput(record composer.Recorder, deletions composer.DeletionGate) composer.Input {
-	return composer.Input{
-		XR: s.xr, Kind: s.kind(), Revision: s.revision, Record: record, Deletions: deletions, IsLegacyXR: s.isLegacyXR,
-		ConnectionKeys: s.definition.Spec.ConnectionSecretKeys, ForbidAdoption: s.config.ForbidAdoption,
-		Restore:      render.RestoreApprovalOf(s.xr, s.definition, s.config.Group),
-		MaxResources: s.config.MaxResources,
-	}
-}
-
-// recordWrite records the API server's response to a write to the XR.
-func (s *scope) recordWrite(obj *unstructured.Unstructured) {
-	s.xr = s.asXR(obj)
-	s.written.object = true
-	s.handle.Wrote(obj)
 }
 
 // recordRevision stores the selected revision and reports whether it changed. A new revision

@@ -34,40 +34,40 @@ func (s *scope) selectRevision(ctx context.Context) error {
 	return err
 }
 
-func (s *scope) resolveRevision(ctx context.Context) error {
-	s.definition = &v1.CompositeResourceDefinition{}
-	if err := s.config.Client.Get(ctx, types.NamespacedName{Name: s.config.Definition}, s.definition, client.UnsafeDisableDeepCopy); err != nil {
-		return fmt.Errorf("cannot read CompositeResourceDefinition %q: %w", s.config.Definition, err)
+func (p *phases) resolveRevision(ctx context.Context) error {
+	p.definition = &v1.CompositeResourceDefinition{}
+	if err := p.deps.Client.Get(ctx, types.NamespacedName{Name: p.deps.Definition}, p.definition, client.UnsafeDisableDeepCopy); err != nil {
+		return fmt.Errorf("cannot read CompositeResourceDefinition %q: %w", p.deps.Definition, err)
 	}
-	if s.revision = s.pinnedRevision(ctx); s.revision != nil {
-		s.composition = cmp.Or(s.xr.CompositionRef(), s.revision.Labels[v1.LabelCompositionName])
-		return revision.CheckUsable(s.revision)
+	if p.revision = p.pinnedRevision(ctx); p.revision != nil {
+		p.composition = cmp.Or(p.xr.CompositionRef(), p.revision.Labels[v1.LabelCompositionName])
+		return revision.CheckUsable(p.revision)
 	}
 	var err error
-	if s.composition, err = findComposition(ctx, s.config.Client, s.xr, s.definition); err != nil {
+	if p.composition, err = findComposition(ctx, p.deps.Client, p.xr, p.definition); err != nil {
 		return err
 	}
-	if s.revisions, err = revisionsOf(ctx, s.config.Client, s.composition); err != nil {
+	if p.revisions, err = revisionsOf(ctx, p.deps.Client, p.composition); err != nil {
 		return err
 	}
-	s.revision, err = revision.Select(s.xr, s.definition, s.composition, s.revisions)
+	p.revision, err = revision.Select(p.xr, p.definition, p.composition, p.revisions)
 	if err != nil {
 		return err
 	}
-	s.defaultSelector = revision.DefaultSelector(s.xr, s.definition, s.revisions)
-	return revision.CheckUsable(s.revision)
+	p.defaultSelector = revision.DefaultSelector(p.xr, p.definition, p.revisions)
+	return revision.CheckUsable(p.revision)
 }
 
 // pinnedRevision returns the revision that a Manual XR references, which may belong to any
 // Composition of its kind unless the XRD enforces one. If it returns nil, the ordinary selection
 // reports the cause.
-func (s *scope) pinnedRevision(ctx context.Context) *v1.CompositionRevision {
-	name, pinned := revision.Pinned(s.xr, s.definition), &v1.CompositionRevision{}
-	if name == "" || s.definition.Spec.EnforcedCompositionRef != nil {
+func (p *phases) pinnedRevision(ctx context.Context) *v1.CompositionRevision {
+	name, pinned := revision.Pinned(p.xr, p.definition), &v1.CompositionRevision{}
+	if name == "" || p.definition.Spec.EnforcedCompositionRef != nil {
 		return nil
 	}
-	err := s.config.Client.Get(ctx, types.NamespacedName{Name: name}, pinned, client.UnsafeDisableDeepCopy)
-	if err != nil || pinned.Spec.CompositeTypeRef.GroupVersionKind() != s.xr.GroupVersionKind() {
+	err := p.deps.Client.Get(ctx, types.NamespacedName{Name: name}, pinned, client.UnsafeDisableDeepCopy)
+	if err != nil || pinned.Spec.CompositeTypeRef.GroupVersionKind() != p.xr.GroupVersionKind() {
 		return nil
 	}
 	return pinned

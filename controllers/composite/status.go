@@ -45,16 +45,16 @@ func (s *scope) writeStatus(ctx context.Context, failure error) outcome {
 	return succeeded(resultSynced)
 }
 
-func (s *scope) applyStatus(ctx context.Context, status map[string]any) error {
-	request := s.kind().StatusRequest(s.xr, status, s.xr.Unstructured)
-	stored, applied, err := s.config.Applier.Apply(ctx, request)
+func (p *phases) applyStatus(ctx context.Context, status map[string]any) error {
+	request := p.kind().StatusRequest(p.xr, status, p.xr.Unstructured)
+	stored, applied, err := p.deps.Applier.Apply(ctx, request)
 	if err != nil {
-		return s.out.Secrets.Error(err) // The API server quotes the values that it rejects.
+		return p.out.Secrets.Error(err) // The API server quotes the values that it rejects.
 	}
 	if applied != apply.Unchanged {
-		s.written.status = true
-		s.recordWrite(stored)
-		s.written.driftCorrected = s.written.driftCorrected || applied == apply.DriftCorrected
+		p.written.status = true
+		p.recordWrite(stored)
+		p.written.driftCorrected = p.written.driftCorrected || applied == apply.DriftCorrected
 	}
 	return nil
 }

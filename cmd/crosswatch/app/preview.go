@@ -16,10 +16,9 @@ import (
 
 func (op *operator) newPreviewService() *preview.Service {
 	o := op.options
-	runner := op.runner.ForPreview(op.connections.previews)
-	config := composite.Config{
+	config := composite.PreviewConfig{
 		Client: op.mgr.GetClient(), Group: o.APIGroup, DeletionGracePeriod: o.DeletionGracePeriod, ForbidAdoption: o.ForbidAdoption,
-		MaxResources: o.MaxComposedResources,
+		MaxResources: o.MaxComposedResources, Runner: op.runner.ForPreview(op.connections.previews),
 	}
 	return preview.NewService(preview.Config{
 		Engine:    op.engine,
@@ -30,7 +29,7 @@ func (op *operator) newPreviewService() *preview.Service {
 		Claim:     claim.Preview,
 		Revisions: composition.PreviewRevisions,
 		Composite: func(ctx context.Context, box *preview.Sandbox) error {
-			return composite.Preview(ctx, config, runner, box)
+			return composite.Preview(ctx, config, box)
 		},
 	})
 }

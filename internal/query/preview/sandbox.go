@@ -19,6 +19,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/composer/render"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
+	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
@@ -40,9 +41,6 @@ type Sandbox struct {
 	Object, Stored *unstructured.Unstructured
 	Resource       schema.GroupVersionResource
 	Definition     *v1.CompositeResourceDefinition
-	// Controller is the running controller of the kind. It may only be read from. It is nil for a
-	// nested XR or claim of another shard.
-	Controller *engine.Controller
 	// Compositions holds the proposed Compositions by name.
 	Compositions  map[string]Composition
 	IncludeManual bool
@@ -51,6 +49,10 @@ type Sandbox struct {
 	Held      string
 	Warnings  []string
 	Deletions deletion.Forecast
+
+	// controller is the running controller of the kind, and may only be read from. It is nil for a
+	// nested XR or claim of another shard.
+	controller *engine.Controller
 
 	walk    *walk
 	key     objectKey
@@ -61,6 +63,18 @@ type Sandbox struct {
 // Client returns a client whose writes are recorded and not persisted. It can write the sandbox's
 // own object and the kinds that were passed to Depend.
 func (b *Sandbox) Client() dynamic.Interface { return dryRunClient{box: b} }
+
+// Siblings returns the cached objects of the sandbox's kind. There are none if another shard
+// reconciles the kind.
+func (b *Sandbox) Siblings() []*store.Entry {
+	if b.controller == nil {
+		return nil
+	}
+	return b.controller.XRs()
+}
+
+// Wrote does nothing, because no later reconcile has to wait for a preview's write.
+func (*Sandbox) Wrote(*unstructured.Unstructured) {}
 
 // Require implements composer.Recorder.
 func (b *Sandbox) Require(_ context.Context, r dependency.Requirement) (pipeline.Reader, error) {
@@ -84,10 +98,10 @@ func (b *Sandbox) Depend(_ context.Context, composed dependency.Reference) (comp
 
 // Requirements implements composer.Recorder.
 func (b *Sandbox) Requirements(step string) []dependency.Requirement {
-	if b.Controller == nil {
+	if b.controller == nil {
 		return nil
 	}
-	return b.Controller.Tracker().Requirements(b.key.NamespacedName, step)
+	return b.controller.Tracker().Requirements(b.key.NamespacedName, step)
 }
 
 // Probe implements composer.Recorder.
@@ -132,8 +146,8 @@ func (b *Sandbox) collectGarbage(ctx context.Context) error {
 
 // otherReferences includes the connection Secret, which resourceRefs does not list.
 func (b *Sandbox) otherReferences(x xr.XR) []dependency.Reference {
-	if b.Controller != nil {
-		return b.Controller.Tracker().References(b.key.NamespacedName)
+	if b.controller != nil {
+		return b.controller.Tracker().References(b.key.NamespacedName)
 	}
 	secret := x.ConnectionSecretRef()
 	return []dependency.Reference{{

@@ -118,7 +118,7 @@ func (w *walk) newSandbox(ctx context.Context, key objectKey) (*Sandbox, error) 
 		return nil, err
 	}
 	box := &Sandbox{
-		Object: stored, Stored: stored, Resource: informer.Kind().Resource, Definition: k.definition, Controller: k.controller,
+		Object: stored, Stored: stored, Resource: informer.Kind().Resource, Definition: k.definition, controller: k.controller,
 		Compositions: w.compositions, IncludeManual: w.request.IncludeManual,
 		walk: w, key: key, readers: map[schema.GroupVersionResource]reader{}, writes: overlay{},
 	}
