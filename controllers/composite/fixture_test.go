@@ -52,21 +52,18 @@ var (
 type fixture struct {
 	*fakeapi.Server
 	*dependency.Tracker
-	reader          fakeReader
-	reconciler      *Reconciler
-	clock           *clocktesting.FakePassiveClock
-	events          []string
-	sent            map[string]bool
-	settled         int
-	forbidden       int
-	lag             time.Duration
-	trigger         *engine.Cause
-	circuit         engine.Circuit
-	wrote           []string // objects written by any reconcile
-	triggeredWrites int      // reconciles that had a trigger and wrote an object
-	results         []string
-	state           engine.Attachment // nil until the first reconcile after a restart
-	forgottenCalls  []types.UID
+	reader         fakeReader
+	reconciler     *Reconciler
+	clock          *clocktesting.FakePassiveClock
+	events         []string
+	sent           map[string]bool
+	settled        int
+	lag            time.Duration
+	trigger        *engine.Cause
+	circuit        engine.Circuit
+	outcomes       []engine.Outcome
+	state          engine.Attachment // nil until the first reconcile after a restart
+	forgottenCalls []types.UID
 
 	respond func(*fnv1.RunFunctionRequest) *fnv1.RunFunctionResponse
 	runErr  error
@@ -167,8 +164,7 @@ func (f *fixture) Begin(xr types.NamespacedName) reconcileHandle {
 // fakeHandle records one reconcile in the fixture.
 type fakeHandle struct {
 	*fixture
-	xr    types.NamespacedName
-	cause *engine.Cause
+	xr types.NamespacedName
 }
 
 func (*fakeHandle) CatchUp(context.Context) error { return nil }
@@ -191,8 +187,9 @@ func (h *fakeHandle) Attach(create func() engine.Attachment) engine.Attachment {
 }
 
 func (h *fakeHandle) Cause() *engine.Cause {
-	h.cause, h.trigger = h.trigger, nil
-	return h.cause
+	cause := h.trigger
+	h.trigger = nil
+	return cause
 }
 
 func (h *fakeHandle) Track(composed []dependency.Reference, required []dependency.Requirement) {
@@ -206,20 +203,18 @@ func (h *fakeHandle) Requirements(step string) []dependency.Requirement {
 func (h *fakeHandle) Fail()   { h.Tracker.Fail(h.xr) }
 func (h *fakeHandle) Forget() { h.Tracker.Forget(h.xr) }
 
-func (h *fakeHandle) Finish(o engine.Outcome) {
-	h.results = append(h.results, o.Result)
-	if h.cause != nil && !o.Exempt && len(o.Writes) > 0 {
-		h.triggeredWrites++
+// Finish only records the outcome. The engine's tests cover its effects.
+func (h *fakeHandle) Finish(o engine.Outcome) { h.outcomes = append(h.outcomes, o) }
+
+// outcome returns the only outcome since the last call.
+func (f *fixture) outcome(t *testing.T) engine.Outcome {
+	t.Helper()
+	outcomes := f.outcomes
+	f.outcomes = nil
+	if len(outcomes) != 1 {
+		t.Fatalf("got outcomes %+v, want one", outcomes)
 	}
-	for _, item := range o.Writes {
-		h.wrote = append(h.wrote, item.GVK.Kind+" "+item.Name)
-	}
-	if o.Aborted && h.cause != nil {
-		h.trigger = h.cause
-	}
-	if o.Forbidden {
-		h.forbidden++
-	}
+	return outcomes[0]
 }
 
 func (f *fixture) Lag() time.Duration { return f.lag }

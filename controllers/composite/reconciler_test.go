@@ -204,8 +204,8 @@ func TestReconcileErrors(t *testing.T) {
 			if got := err != nil; got != tc.retried {
 				t.Errorf("%s Error: %v", tc.reason, err)
 			}
-			if got := f.forbidden == 1; got != tc.forbidden {
-				t.Errorf("%s Marked forbidden %d times", tc.reason, f.forbidden)
+			if got := f.outcome(t).Forbidden; got != tc.forbidden {
+				t.Errorf("%s Forbidden: %t", tc.reason, got)
 			}
 			if c := f.condition(t, commonv1.TypeSynced); c.Reason != tc.want || c.Status != corev1.ConditionFalse {
 				t.Errorf("%s Condition: %+v", tc.reason, c)
@@ -456,18 +456,25 @@ func TestReconcileSkipsEventsForUnwrittenConditions(t *testing.T) {
 	}
 }
 
-// After a conflict, the retry inherits the trigger.
+// After a conflict, the reconcile is aborted, so that the engine passes the trigger to the retry.
 func TestReconcilePreservesTriggerOnConflict(t *testing.T) {
 	f := newFixture()
 	f.mustReconcile(t)
 	f.takeEvents()
+	if f.outcome(t).Aborted {
+		t.Error("a successful reconcile was aborted")
+	}
 	f.respond = withStatus(object{"replicas": 2})
-	f.trigger = &engine.Cause{Kind: schema.GroupVersionKind{Kind: "Cluster"}, Object: types.NamespacedName{Name: "east"}}
+	trigger := &engine.Cause{Kind: schema.GroupVersionKind{Kind: "Cluster"}, Object: types.NamespacedName{Name: "east"}}
+	f.trigger = trigger
 	f.Admit = func(write fakeapi.Write, _ *unstructured.Unstructured) error {
 		return apierrors.NewConflict(schema.GroupResource{Resource: write.Resource}, write.Name, errors.New("it was modified"))
 	}
 	f.mustReconcile(t)
-	f.Admit = nil
+	if !f.outcome(t).Aborted {
+		t.Error("the reconcile was not aborted")
+	}
+	f.Admit, f.trigger = nil, trigger
 	f.mustReconcile(t)
 	if diff := cmp.Diff([]string{"Normal DependencyChanged: Reconciled because of Cluster east"}, f.takeEvents()); diff != "" {
 		t.Errorf("events (-want +got):\n%s", diff)
@@ -635,10 +642,9 @@ func TestReconcileCountsResults(t *testing.T) {
 	for _, s := range steps {
 		s.set()
 		_, _ = f.reconcile(t)
-		if diff := cmp.Diff([]string{s.want}, f.results); diff != "" {
-			t.Errorf("results (-want +got):\n%s", diff)
+		if got := f.outcome(t).Result; got != s.want {
+			t.Errorf("got result %q, want %q", got, s.want)
 		}
-		f.results = nil
 	}
 }
 

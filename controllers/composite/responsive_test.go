@@ -81,34 +81,34 @@ func TestReconcileUpdatesResponsiveWhilePaused(t *testing.T) {
 func TestReconcileReportsWrites(t *testing.T) {
 	f := newFixture()
 	f.mustReconcile(t)
-	f.wrote = nil
+	f.outcome(t)
 	f.respond = withStatus(object{"replicas": 2})
 	f.mustReconcile(t)
+	if got := f.outcome(t).Writes; len(got) != 1 || got[0].GVK.Kind != "App" || got[0].Name != key.Name {
+		t.Errorf("got writes %v, want only the XR", got)
+	}
 	f.mustReconcile(t)
-	if diff := cmp.Diff([]string{"App shop"}, f.wrote); diff != "" {
-		t.Errorf("(-want +got):\n%s", diff)
+	if got := f.outcome(t).Writes; len(got) > 0 {
+		t.Errorf("got writes %v, want none", got)
 	}
 }
 
 // S3: writes caused by a new revision are not attributed to the trigger.
 func TestS3RevisionChangeIsNotAttributedToTrigger(t *testing.T) {
 	f := newFixture()
-	itself := func() *engine.Cause { return &engine.Cause{Kind: emptyXR().GroupVersionKind(), Object: key} }
-	f.trigger = itself()
-	f.mustReconcile(t)
+	expectExempt := func(change string, want bool) {
+		t.Helper()
+		f.trigger = &engine.Cause{Kind: emptyXR().GroupVersionKind(), Object: key}
+		f.mustReconcile(t)
+		if o := f.outcome(t); len(o.Writes) == 0 || o.Exempt != want {
+			t.Errorf("after %s: got outcome %+v, want writes and Exempt=%t", change, o, want)
+		}
+	}
+	expectExempt("the first revision", true)
 	f.reader.revisions = append(f.reader.revisions, sample.Revision("apps-small", 2))
-	f.trigger = itself()
-	f.mustReconcile(t)
-	if f.triggeredWrites != 0 {
-		t.Errorf("%d revision changes were attributed to a trigger, want 0", f.triggeredWrites)
-	}
-
+	expectExempt("a new revision", true)
 	f.Edit(apps, emptyXR(), "tool", func(o object) { delete(o["spec"].(object)["crossplane"].(object), "compositionRevisionRef") })
-	f.trigger = itself()
-	f.mustReconcile(t)
-	if f.triggeredWrites != 1 {
-		t.Errorf("%d drift corrections were attributed to a trigger, want 1", f.triggeredWrites)
-	}
+	expectExempt("the removal of the reference", false)
 }
 
 func TestLoopMessage(t *testing.T) {

@@ -173,6 +173,20 @@ func TestExemptEventsBypassOpenCircuit(t *testing.T) {
 	}
 }
 
+func TestExemptWritesAreNotCharged(t *testing.T) {
+	l := newLoopFixture(t, "uncharged", withoutRefill)
+	for range 10 {
+		l.expect(l.name)
+		r := l.c.Begin(l.name)
+		r.Cause()
+		r.Finish(engine.Outcome{Writes: writes(l.contested), Exempt: true})
+		if r.Circuit().Open {
+			t.Fatal("the circuit is open")
+		}
+		l.change(l.contested)
+	}
+}
+
 func TestCircuitClosesWithoutEvents(t *testing.T) {
 	l := newOpenCircuit(t, "ends")
 	l.expect(l.name)
