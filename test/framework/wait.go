@@ -11,9 +11,7 @@ import (
 	"testing"
 	"time"
 
-	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/util/wait"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
 // Timeout limits every wait. It only detects hangs, so it is long enough for an overloaded machine.
@@ -76,36 +74,6 @@ func (env *Env) Consistently(what string, duration time.Duration, check Check) {
 	if !ok {
 		env.T.Errorf("expected that %s; observed: %s", what, observed)
 	}
-}
-
-// WaitStable waits until the counter stops changing, and returns its value. The counter must come
-// to rest: on a slow machine, the quiet period outlasts any short TTL, poll or retry interval.
-//
-// The quiet period is counted in API server round trips, so it grows when the machine is slow. It
-// is ten times longer while an in-process operator is reconciling. It cannot require an idle
-// operator, because some tests retry or resync continuously.
-func (env *Env) WaitStable(counter func() int) int {
-	env.T.Helper()
-	const idleWeight, busyWeight, required = 10, 1, 100
-	// An expensive counter, such as one that parses the audit log, cannot be polled that often.
-	const minPolls, maxQuietPeriod = 5, 10 * time.Second
-	last, quiet, changed := counter(), 0, time.Now()
-	err := wait.PollUntilContextTimeout(env.T.Context(), pollInterval, Timeout, false, func(ctx context.Context) (bool, error) {
-		err := env.Client.Get(ctx, client.ObjectKey{Name: env.Namespace}, &corev1.Namespace{})
-		switch now := counter(); {
-		case now != last:
-			last, quiet, changed = now, 0, time.Now()
-		case Metric(env.T, "controller_runtime_active_workers", nil) > 0:
-			quiet += busyWeight
-		default:
-			quiet += idleWeight
-		}
-		return quiet >= required || quiet >= minPolls*busyWeight && time.Since(changed) > maxQuietPeriod, err
-	})
-	if err != nil {
-		env.T.Fatalf("the counter did not stabilize, last value %d (does a timer advance it?): %v", last, err)
-	}
-	return last
 }
 
 // Succeeds returns a check that passes when try returns nil.

@@ -72,7 +72,9 @@ func TestMisspelledKindDeletesNothing(t *testing.T) {
 func TestResourceThatChangesItsGroupKeepsOldObject(t *testing.T) {
 	env := safetyEnv{framework.Parallel(t)}
 	oldKind, newKind := scenario.PrivateKind(env.Env, "s3", "Bucket", extv1.ClusterScoped), scenario.PrivateKind(env.Env, "s3.m", "Bucket", extv1.NamespaceScoped)
-	version := func(name string, r scenario.Resources) scenario.Script { return scenario.Script{Name: name, Resources: r} }
+	version := func(name string, r scenario.Resources) scenario.Script {
+		return scenario.Script{Name: name, Resources: r}
+	}
 	composition := scenario.ComposeScript(env.Env, framework.XTeamKind, "bucket", version("named", scenario.Resources{"bucket": scenario.NewResource(oldKind, "imported")}))
 	xr := env.Object(framework.XTeamKind, env.Namespace)
 	xr.SetNamespace("")
