@@ -634,16 +634,16 @@
 - test: internal/engine/store.TestObjectCacheIsBounded
   fields:
   - WatchPolicy.spec.cacheBytes
-- test: internal/engine.TestMinIntervalCoalescesChanges
+- test: test/exclusive/engine.TestMinIntervalCoalescesChanges
   fields:
   - WatchPolicy.spec.minInterval
-- test: internal/engine.TestNamespacedPolicyNeedsOnlyRoles
+- test: test/exclusive/engine.TestNamespacedPolicyNeedsOnlyRoles
   fields:
   - WatchPolicy.spec.namespaces
-- test: internal/engine.TestReadOutsidePolicySelectionIsForbidden
+- test: test/exclusive/engine.TestReadOutsidePolicySelectionIsForbidden
   fields:
   - WatchPolicy.spec.selector.matchLabels
-- test: internal/engine.TestPolicyDoesNotApplyToXRKinds
+- test: test/exclusive/engine.TestPolicyDoesNotApplyToXRKinds
   fields:
   - WatchPolicy.spec.selector.matchFields
 

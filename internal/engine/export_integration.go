@@ -1,6 +1,8 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
+//go:build integration
+
 package engine
 
 import (
@@ -10,6 +12,8 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 )
+
+// This file gives the tests in test/exclusive/engine access to internals. It is in no binary.
 
 // For returns a handle without starting a reconcile, so that a test can perform a single step.
 func (c *Controller) For(key types.NamespacedName) *Reconcile {
