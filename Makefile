@@ -154,7 +154,7 @@ verify: generate lint ## Generate and lint, then fail if the working tree is dir
 # detector sleeps for a second before each binary exits.
 GO_TEST      = mkdir -p dist/test && GORACE=atexit_sleep_ms=0 $(GOTESTSUM) --format pkgname --jsonfile dist/test/$@.json -- \
 	-race -vet=off -ldflags='-s -w' -timeout 40m -p $(JOBS) $(if $(RUN),-run '$(value RUN)') $(TESTFLAGS)
-CLUSTER_TEST = export KUBEBUILDER_ASSETS=$(ASSETS) && $(GO_TEST) -tags integration,e2e $(if $(findstring -count,$(TESTFLAGS)),,-count 1)
+CLUSTER_TEST = export KUBEBUILDER_ASSETS=$(ASSETS) && $(GO_TEST) $(if $(findstring -count,$(TESTFLAGS)),,-count 1)
 
 # Each package of the slower tiers has its own control plane, and JOBS of them run at once. The
 # slowest start first; go test ignores the duplicates. They share the operator binary.
@@ -170,7 +170,7 @@ test: test-unit test-integration ## Run the unit and integration tiers.
 # One go test command runs both tiers, so that neither waits for the other's slowest package.
 .PHONY: test-all
 test-all: test build controlplane ## Run make test, then the exclusive and end-to-end tiers, and the image and alert tests.
-	$(CLUSTER_TEST) $(SLOWEST) $(EXCLUSIVE) $(E2E)
+	$(CLUSTER_TEST) -tags exclusive,e2e $(SLOWEST) $(EXCLUSIVE) $(E2E)
 	$(BUILD_ENV) go -C hack/image test -vet=off ./...
 	$(BUILD_ENV) go -C test/alerts test -vet=off ./...
 
@@ -180,15 +180,15 @@ test-unit: ## Run the tests that need no control plane.
 
 .PHONY: test-integration
 test-integration: controlplane ## Run the tests that share one operator with the shipped defaults. RUN=regexp selects tests in any tier.
-	$(CLUSTER_TEST) ./test/integration
+	$(CLUSTER_TEST) -tags integration ./test/integration
 
 .PHONY: test-exclusive
 test-exclusive: controlplane ## Run the tests that need their own operator or options.
-	$(CLUSTER_TEST) $(EXCLUSIVE)
+	$(CLUSTER_TEST) -tags exclusive $(EXCLUSIVE)
 
 .PHONY: test-e2e
 test-e2e: build controlplane ## Test installation, restore, outages, failover, sharding and the plugin.
-	$(CLUSTER_TEST) $(E2E)
+	$(CLUSTER_TEST) -tags exclusive,e2e $(E2E)
 
 .PHONY: slowest-tests
 slowest-tests: ## List the 20 slowest tests of the latest run of each tier.
@@ -227,8 +227,8 @@ SOAKS := TestSoak(Storm|Engine|Operator)
 test-soak: controlplane ## Run each soak test for SOAK=20m and check that they detect an injected ordering bug. SEED reproduces a run.
 	KUBEBUILDER_ASSETS=$(ASSETS) go test -tags soak -race -count 1 -p 1 -timeout 30m -skip '$(SOAKS)' ./test/soak/...
 	go test -tags soak,brokenordering -count 1 -timeout 5m -v -run IsDetected ./test/soak/engine
-	SOAK=$(SOAK) KUBEBUILDER_ASSETS=$(ASSETS) go test -tags integration,e2e -race -count 1 -p 1 -timeout 0 -v -run Soak -skip '$(SOAKS)' ./test/exclusive/composite ./test/e2e/outage ./test/exclusive/engine
-	SOAK=$(SOAK) KUBEBUILDER_ASSETS=$(ASSETS) go test -tags integration,soak -count 1 -p 1 -timeout 0 -v -run '$(SOAKS)' ./test/exclusive/composite ./test/soak/...
+	SOAK=$(SOAK) KUBEBUILDER_ASSETS=$(ASSETS) go test -tags exclusive,e2e -race -count 1 -p 1 -timeout 0 -v -run Soak -skip '$(SOAKS)' ./test/exclusive/composite ./test/e2e/outage ./test/exclusive/engine
+	SOAK=$(SOAK) KUBEBUILDER_ASSETS=$(ASSETS) go test -tags exclusive,soak -count 1 -p 1 -timeout 0 -v -run '$(SOAKS)' ./test/exclusive/composite ./test/soak/...
 
 .PHONY: fuzz
 fuzz: ## Run each fuzz target for FUZZTIME=60s.

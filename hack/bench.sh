@@ -33,7 +33,7 @@ operator() { # arguments of test/bench
 
 measure() { # pattern of test names, then flags of the test binary
 	make --no-print-directory controlplane
-	MEASURE=1 go test -tags integration,e2e -vet=off -count 1 -timeout 30m -v -run "$1" \
+	MEASURE=1 go test -tags exclusive,e2e -vet=off -count 1 -timeout 30m -v -run "$1" \
 		$(grep -rlE "^func ($1)" test | xargs -n1 dirname | sort -u | sed 's|^|./|') "${@:2}"
 }
 

@@ -1,7 +1,7 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-//go:build integration
+//go:build exclusive
 
 package admission
 
@@ -47,7 +47,7 @@ import (
 // reconciles are measured.
 func TestMeasureDeletionLatency(t *testing.T) {
 	if os.Getenv("MEASURE") == "" {
-		t.Skip("set MEASURE, or run make bench-deletions")
+		t.Skip("set MEASURE, or run make bench BENCH=deletions")
 	}
 	const xrs, objects = 100_000, 10_000
 	first := startOperator(t)

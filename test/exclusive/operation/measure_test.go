@@ -1,7 +1,7 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-//go:build integration
+//go:build exclusive
 
 package operation
 
@@ -49,7 +49,7 @@ func report(name string, ratio, target float64) {
 // TestMeasureOperations prints benchmark results, and does not fail if one misses its target.
 func TestMeasureOperations(t *testing.T) {
 	if os.Getenv("MEASURE") == "" {
-		t.Skip("run with make bench-operations")
+		t.Skip("run with make bench BENCH=operations")
 	}
 	f := newFixture(t)
 	// The benchmark changes one XR's dependency often enough to look like an update loop.

@@ -1,7 +1,7 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-//go:build integration
+//go:build exclusive
 
 package pkg_test
 
@@ -39,7 +39,7 @@ const (
 // TestMeasureLargeProvider compares installing a provider with creating its objects directly.
 func TestMeasureLargeProvider(t *testing.T) {
 	if os.Getenv("MEASURE") == "" {
-		t.Skip("run make bench-packages")
+		t.Skip("run make bench BENCH=packages")
 	}
 	env := framework.New(t)
 	direct := measureDirectCreation(env, "direct.example.org")

@@ -1,7 +1,7 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-//go:build integration
+//go:build exclusive
 
 package safeguards
 
@@ -31,7 +31,7 @@ import (
 func newMeasurement(t *testing.T) *framework.Env {
 	t.Helper()
 	if os.Getenv("MEASURE") == "" {
-		t.Skip("run make bench-scheduling")
+		t.Skip("run make bench BENCH=scheduling")
 	}
 	env := framework.New(t)
 	env.StartOperator(framework.ExactCounts)
