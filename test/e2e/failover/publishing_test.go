@@ -108,7 +108,7 @@ func TestL2StatusIsSmallRateLimitedAndOmitsSecrets(t *testing.T) {
 	t.Cleanup(func() { env.DeleteAll(corev1.SchemeGroupVersion.WithKind("ConfigMap")) })
 	// Use the binary, because the race detector would double the duration of this test.
 	env.StartProcess("--status-interval="+interval.String(), "--leader-elect-lease-duration=1m", "--leader-elect-renew-deadline=50s")
-	server := env.ServeFunction("hoarder", requireMany)
+	env.ServeFunction("hoarder", requireMany)
 	kind := env.DefineKind("Hoard")
 	env.CreateComposition(kind, framework.Step("hoarder", nil))
 	env.GrantSecretRead()
