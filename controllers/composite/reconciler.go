@@ -27,6 +27,7 @@ type Reconciler struct {
 	config     Config
 	controller xrController
 	barrier    *writeBarrier // nil unless the controller is serial
+	stores     sharedStores
 }
 
 // xrController is the part of engine.Controller that the reconciler uses.
@@ -76,7 +77,7 @@ func NewReconciler(config Config, controller *engine.Controller) *Reconciler {
 }
 
 func newReconciler(config Config, s xrController) *Reconciler {
-	return &Reconciler{config: config, controller: s}
+	return &Reconciler{config: config, controller: s, stores: sharedStores{config.Composer.Forget, config.History.Forget, config.ForgetCalls}}
 }
 
 // Reconcile moves one XR toward the state that its pipeline desires. It returns an error only if a
@@ -99,6 +100,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 	logStart(ctx, trigger)
 	if stored == nil {
 		handle.Forget()
+		r.barrier.reset()
 		handle.Finish(engine.Outcome{Result: resultForgotten})
 		return reconcile.Result{}, r.releaseHold(ctx)
 	}

@@ -19,8 +19,9 @@ import (
 // and only the XR's reconcile uses it, so it has no lock. It is not persisted: losing it affects
 // events and timing, and can delay a deletion but never allow one.
 type xrState struct {
-	reconciler *Reconciler
-	uid        types.UID
+	// The state can outlive its controller, so it must not refer to it or to its caches.
+	stores sharedStores
+	uid    types.UID
 
 	deletions *deletion.Queue
 	refresh   refreshState
@@ -39,10 +40,13 @@ type xrState struct {
 	deferredSince time.Time
 }
 
+// sharedStores has the function that removes an XR from each store. They are safe for concurrent use.
+type sharedStores []func(xr types.UID)
+
 // attachState returns the state of the XR with the UID, and creates it in the first reconcile.
 func (s *scope) attachState(uid types.UID) *xrState {
 	return s.handle.Attach(func() engine.Attachment {
-		return &xrState{reconciler: s.Reconciler, uid: uid, deletions: s.config.Deletions.NewQueue(s.before)}
+		return &xrState{stores: s.stores, uid: uid, deletions: s.config.Deletions.NewQueue(s.before)}
 	}).(*xrState)
 }
 
@@ -50,12 +54,10 @@ func (s *scope) attachState(uid types.UID) *xrState {
 // A store is shared only if it has a common size limit or is used by other goroutines, such as those
 // of concurrent applies, previews and the query API.
 func (s *xrState) Release() {
-	config := &s.reconciler.config
 	s.deletions.Release()
-	s.reconciler.barrier.reset()
-	config.Composer.Forget(s.uid)
-	config.History.Forget(s.uid)
-	config.ForgetCalls(s.uid)
+	for _, forget := range s.stores {
+		forget(s.uid)
+	}
 }
 
 // swapResults stores the hashes of results and returns the previous hashes, or nil on the first

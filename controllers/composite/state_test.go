@@ -8,11 +8,12 @@ import (
 	"testing"
 
 	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 )
 
-// These stores have entries only for XRs that fail, are held or are serial. The other stores are
+// These stores have entries only for XRs that fail or are held. The other stores are
 // covered by TestNoStateRemainsAfterDeletionOrHandoff.
 func TestReleaseFreesSharedStores(t *testing.T) {
 	f := newFixture()
@@ -25,16 +26,25 @@ func TestReleaseFreesSharedStores(t *testing.T) {
 	if _, err := f.reconcile(t); err == nil || f.reconciler.config.Deletions.Held() != 1 {
 		t.Fatalf("got error %v and %d held deletions, want an error and 1", err, f.reconciler.config.Deletions.Held())
 	}
-	f.reconciler.barrier = &writeBarrier{confirmed: map[readScope]map[string]uint64{{name: "required"}: {}}}
 
 	f.state.Release()
 	if held := f.reconciler.config.Deletions.Held(); held != 0 {
 		t.Errorf("%d deletions are still held", held)
 	}
-	if reads := f.reconciler.barrier.confirmed; len(reads) != 0 {
-		t.Errorf("the write barrier keeps %v", reads)
-	}
 	if want := []types.UID{f.app().GetUID()}; !slices.Equal(f.forgottenCalls, want) {
 		t.Errorf("the calls of %v were forgotten, want %v", f.forgottenCalls, want)
+	}
+}
+
+// An XR whose finalizer was removed by hand disappears without a reconcile of its deletion.
+func TestMissingXRFreesConfirmedReads(t *testing.T) {
+	f := newFixture()
+	f.reconciler.barrier = &writeBarrier{confirmed: map[readScope]map[string]uint64{{name: "required"}: {}}}
+	missing := reconcile.Request{NamespacedName: types.NamespacedName{Namespace: key.Namespace, Name: "missing"}}
+	if _, err := f.reconciler.Reconcile(t.Context(), missing); err != nil {
+		t.Fatal(err)
+	}
+	if reads := f.reconciler.barrier.confirmed; len(reads) != 0 {
+		t.Errorf("the write barrier keeps %v", reads)
 	}
 }
