@@ -95,7 +95,7 @@ func newOperator(mgr ctrl.Manager, o Options, identity string, monitor *store.Mo
 	if err != nil {
 		return nil, err
 	}
-	runner, err := newRunner(mgr, o, c, functionrunner.RunnerConfig{Caller: connections.composites, Responses: responses, Inspector: inspector})
+	runner, err := newRunner(mgr, o, c, functionrunner.Config{Caller: connections.composites, Responses: responses, Inspector: inspector})
 	if err != nil {
 		responses.Close()
 		return nil, err
@@ -151,7 +151,7 @@ func (op *operator) close() {
 }
 
 // newRunner completes config from the options and returns a function runner.
-func newRunner(mgr ctrl.Manager, o Options, c clients, config functionrunner.RunnerConfig) (*functionrunner.Runner, error) {
+func newRunner(mgr ctrl.Manager, o Options, c clients, config functionrunner.Config) (*functionrunner.Runner, error) {
 	schemas, err := openapi.NewSchemas(openapi.SchemasConfig{Published: c.discovery.OpenAPIV3(), Clock: o.Clock})
 	if err != nil {
 		return nil, err

@@ -129,7 +129,7 @@ func newRunner(t testing.TB, caller pipeline.Caller) *Runner {
 		t.Fatal(err)
 	}
 	t.Cleanup(responses.Close)
-	r, err := NewRunner(RunnerConfig{
+	r, err := NewRunner(Config{
 		Caller:    caller,
 		Responses: responses,
 		Clock:     clock,

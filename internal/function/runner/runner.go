@@ -21,8 +21,8 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/history"
 )
 
-// RunnerConfig configures a Runner.
-type RunnerConfig struct {
+// Config configures a Runner.
+type Config struct {
 	Caller  pipeline.Caller
 	Schemas pipeline.SchemaSource
 
@@ -48,7 +48,7 @@ type RunnerConfig struct {
 // A Runner adds response caching, seeding and inspection to a pipeline.Evaluator. It is safe for
 // concurrent use for different XRs.
 type Runner struct {
-	config   RunnerConfig
+	config   Config
 	versions versions
 
 	mu  sync.Mutex
@@ -82,7 +82,7 @@ type Step struct {
 }
 
 // NewRunner returns a Runner, or an error that names the missing config fields.
-func NewRunner(config RunnerConfig) (*Runner, error) {
+func NewRunner(config Config) (*Runner, error) {
 	switch {
 	case config.Caller == nil:
 		return nil, errors.New("cannot run functions without a caller")
@@ -150,7 +150,7 @@ func (r *Runner) run(ctx context.Context, step Step, counts *callCounts) (*pipel
 // A cachingCaller serves the calls of one step evaluation from the response cache if it can. It
 // does not write to the cache, because only a step's final response may be reused.
 type cachingCaller struct {
-	config *RunnerConfig
+	config *Config
 	step   Step
 	key    stepKey
 	fn     installation

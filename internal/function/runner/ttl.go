@@ -22,7 +22,7 @@ import (
 // sdkTTL is the TTL that the function SDKs return unless the function sets one.
 const sdkTTL = time.Minute
 
-// DefaultRolloutPeriod is the operator's RunnerConfig.RolloutPeriod.
+// DefaultRolloutPeriod is the operator's Config.RolloutPeriod.
 const DefaultRolloutPeriod = 2 * time.Minute
 
 // A functionVersion identifies the code and configuration that serve a function.
