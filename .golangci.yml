@@ -246,6 +246,8 @@ linters:
     rules:
       - path: _test\.go$|^test/
         linters: [cyclop, errchkjson, funlen, gocognit, noctx, prealloc, unparam]
+      - path: ^test/integration/ # The linter does not see that framework.Parallel calls t.Parallel.
+        linters: [tparallel]
       - path: _test\.go$
         linters: [revive]
         text: exported|package-comments

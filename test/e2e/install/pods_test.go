@@ -114,7 +114,7 @@ func TestFlags(t *testing.T) {
 			want.Registry.CacheDir = "/cache/xpkg"
 			tc.want(&want)
 
-			if got := optionsOf(t, podOf(t, dir)); !reflect.DeepEqual(got, want) {
+			if got := optionsOf(t, podOf(t, dir)); !reflect.DeepEqual(got, want) { //nolint:govet // Only Metrics can hold an error, and it is nil.
 				t.Errorf("options: got %+v, want %+v", got, want)
 			}
 		})

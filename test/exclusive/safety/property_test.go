@@ -59,7 +59,7 @@ const restartMistake = "restart"
 
 // TestBriefMistakesLoseNothing applies random sequences of mistakes to platforms. No object changes
 // its UID, and no published key disappears. It is not parallel, because it restarts the operator.
-func TestBriefMistakesLoseNothing(t *testing.T) { //nolint:tparallel // It restarts the operator.
+func TestBriefMistakesLoseNothing(t *testing.T) {
 	// A restart has the cluster to itself, so that a seed alone determines what a platform sees.
 	var restarting sync.RWMutex
 	names := slices.Sorted(maps.Keys(mistakes))
