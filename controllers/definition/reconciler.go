@@ -142,7 +142,10 @@ func (r *reconciler) sync(ctx context.Context, xrd *v1.CompositeResourceDefiniti
 		return reconcile.Result{}, err
 	}
 	if xrd.DeletionTimestamp != nil {
-		return r.terminate(ctx, xrs)
+		// The XRD can wait for its XRs indefinitely, and a user can delete the CRD meanwhile.
+		releaseErr := r.releaseOrphans(ctx, xrs)
+		result, err := r.terminate(ctx, xrs)
+		return result, errors.Join(err, releaseErr)
 	}
 	result, err := r.establish(ctx, xrs)
 	offerResult, offerErr := r.offer(ctx, xrd)

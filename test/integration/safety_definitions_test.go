@@ -263,8 +263,9 @@ func TestDeletedXRDKeepsOrphanedCompositions(t *testing.T) {
 				a.Must(a.Client.Delete(t.Context(), object, client.PropagationPolicy(metav1.DeletePropagationOrphan)))
 				a.Eventually("the orphan deletion to complete", a.Gone(object))
 			}
+			// From here on, deleting the CRD must not delete the Composition.
+			a.Eventually("the Composition to be released", unowned)
 			if !xrdFirst {
-				a.Eventually("the Composition to be released", unowned)
 				a.Must(a.Client.Delete(t.Context(), a.xrd))
 			}
 			a.expectReconciled("orphaned", intact)
@@ -279,6 +280,20 @@ func TestDeletedXRDKeepsOrphanedCompositions(t *testing.T) {
 			a.Must(a.Client.Delete(t.Context(), a.composition))
 		})
 	}
+	t.Run("UnlessUninstalled", func(t *testing.T) {
+		a := newDefinedAPI(safetyEnv{framework.Parallel(t)}, v1.ScopeNamespaced)
+		pkg := a.installConfiguration(registry.New(t))
+		intact := a.instantiate()
+		a.Must(a.Client.Delete(t.Context(), pkg))
+		a.WaitCondition(a.xrd, "Established", "False", "WaitingForInstances")
+		a.Eventually("the CRD to be the Composition's only owner", func() (bool, string) {
+			owners := a.Get(a.composition).GetOwnerReferences()
+			return len(owners) == 1, fmt.Sprint(owners)
+		})
+		a.expectReconciled("uninstalled", intact)
+		a.Must(a.Client.Delete(t.Context(), a.instance))
+		a.Eventually("the Composition to be deleted", a.Gone(a.composition))
+	})
 }
 
 // X10.
