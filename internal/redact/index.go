@@ -4,144 +4,165 @@
 package redact
 
 import (
-	"encoding/base64"
-	"encoding/hex"
-	"slices"
+	"regexp"
 	"strings"
-
-	"k8s.io/apimachinery/pkg/util/sets"
 )
 
 // The shortest matches, in bytes. Shorter ones, such as "true" or a port, occur by coincidence.
 const (
-	minValue    = 6
-	minPrefix   = 8
-	minFragment = 16
+	minValue      = 6 // a whole value, or either end of one that was visibly cut off
+	minPrefix     = 8
+	minWordPrefix = 12 // a prefix that reads like words, as that of a host or user name does
+	minFragment   = 16
 )
 
 const (
-	// stride is the distance between samples. Every fragment contains the key of one.
+	// stride is the distance between the samples of a value. Every fragment contains one.
 	stride = minFragment - minValue + 1
-	// maxSamples limits the samples with one key, which keeps a search linear in the length of the
-	// text. Beyond it, the key itself is secret.
-	maxSamples = 256
+	// maxIndexed is how many positions an index holds. A longer text is searched in several passes.
+	maxIndexed = 64 << 10
 )
 
-// common lists the values that Secrets often hold as user names and settings, and that ordinary
-// messages contain too. The empty string stands for indentation.
-var common = sets.New("", "administrator", "cluster", "crossplane", "database", "default", "development", "disable", "disabled",
-	"enabled", "kube-system", "kubernetes", "localhost", "master", "mongodb", "postgres", "postgresql", "production", "redacted",
-	"require", "required", "staging")
+var words = regexp.MustCompile(`^([A-Z]?[-._:/ a-z]*|[-._:/ A-Z]*)$`)
 
-// An index holds samples of the encodings of all values, by minValue bytes of each sample.
-type index map[string][]sample
+// A role tells where a part of the text occurs in the values.
+type role uint8
 
-// A sample is the part of an encoded value that surrounds a key.
-type sample struct {
-	before string // precedes the key; empty at the start of the value
-	rest   string // starts with the key
-	// encoded is true for base64 and hexadecimal, which do not resemble words.
-	encoded bool
+const (
+	prefix role = 1 << iota
+	suffix
+	whole
+	fragment
+)
+
+// A section is a range of the positions in a view at which a match can start.
+type section struct {
+	view
+	from, to int
+	folded   string // the text from the first position to the end of the last possible match
 }
 
-func (x index) add(value []byte) {
-	if len(value) < minValue {
-		return
+// An index holds sections of texts. The values are streamed past it, so its size does not depend on
+// theirs.
+type index struct {
+	values   []string
+	sections []section
+	size     int
+
+	seeds map[string]bool // each minValue bytes of the text; true if a match may start with them
+	parts map[string]role // each minFragment bytes of the text, and the ends of values that it has
+}
+
+// fold makes a space equal to the plus sign that replaces it in a query.
+func fold(text string) string { return strings.ReplaceAll(text, "+", " ") }
+
+// add searches the view, at the latest in the next call of flush.
+func (x *index) add(v view) {
+	for from, last := 0, len(v.text)-minValue; from <= last; {
+		to := min(last+1, from+maxIndexed-x.size)
+		x.sections = append(x.sections, section{v, from, to, fold(v.text[from:min(len(v.text), to+minFragment)])})
+		if x.size += to - from; x.size == maxIndexed {
+			x.flush()
+		}
+		from = to
 	}
-	x.addSamples(string(value), false)
-	x.addSamples(strings.ReplaceAll(string(value), " ", "+"), false) // as in a query
-	digits := hex.EncodeToString(value)
-	x.addSamples(digits, true)
-	x.addSamples(strings.ToUpper(digits), true)
-	// A function receives a Secret's data in base64, and may encode that again.
-	x.addSamples(base64.RawStdEncoding.EncodeToString(base64.RawStdEncoding.AppendEncode(nil, value)), true)
-	for _, encoding := range []*base64.Encoding{base64.RawStdEncoding, base64.RawURLEncoding} {
-		for shift := range 3 {
-			// Omit the characters that also depend on the surrounding bytes.
-			shifted := encoding.EncodeToString(slices.Concat(make([]byte, shift), value))
-			x.addSamples(shifted[(8*shift+5)/6:8*(shift+len(value))/6], true)
+}
+
+// flush reports the matches to their views, and empties the index.
+func (x *index) flush() {
+	x.seeds, x.parts = make(map[string]bool, x.size), make(map[string]role, x.size)
+	for _, s := range x.sections {
+		for at := 0; at+minValue <= len(s.folded); at++ {
+			x.seeds[s.folded[at:at+minValue]] = false
+			if at+minFragment <= len(s.folded) {
+				x.parts[s.folded[at:at+minFragment]] = 0
+			}
 		}
 	}
+	for _, value := range x.values {
+		x.noteEnds(value)
+		x.noteFragments(value)
+	}
+	for _, s := range x.sections {
+		x.report(s)
+	}
+	x.sections, x.size = nil, 0
 }
 
-func (x index) addSamples(value string, encoded bool) {
+func (x *index) hasSeed(text string) bool {
+	_, ok := x.seeds[text[:minValue]]
+	return ok
+}
+
+func (x *index) note(part string, r role) {
+	x.seeds[part[:minValue]] = true
+	x.parts[part] |= r
+}
+
+func (x *index) noteEnds(value string) {
+	longest := min(len(value), minFragment-1)
+	for n := minValue; n <= longest && x.hasSeed(value[n-minValue:]); n++ {
+		x.note(value[:n], prefix)
+		if n == len(value) {
+			x.note(value, whole)
+		}
+	}
+	for n := minValue; n <= longest && x.hasSeed(value[len(value)-n:]); n++ {
+		x.note(value[len(value)-n:], suffix)
+	}
+}
+
+func (x *index) noteFragments(value string) {
 	for at := 0; at+minValue <= len(value); at += stride {
-		key := value[at : at+minValue]
-		s := sample{before: value[max(0, at-stride+1):at], rest: value[at:min(len(value), at+minFragment)], encoded: encoded}
-		if len(x[key]) < maxSamples && !slices.Contains(x[key], s) {
-			x[key] = append(x[key], s)
-		}
-	}
-}
-
-// search calls found with the bounds of each match. Matches can overlap.
-func (x index) search(text string, found func(start, end int)) {
-	token := 0 // the end of the last encoded token that was found
-	for at := 0; at+minValue <= len(text); at++ {
-		samples := x[text[at:at+minValue]]
-		if len(samples) == maxSamples {
-			found(max(0, at-stride+1), min(len(text), at+minFragment))
+		if !x.hasSeed(value[at:]) {
 			continue
 		}
-		for _, s := range samples {
-			start, end, ok := s.match(text, at)
-			switch {
-			case !ok:
-			case !s.encoded:
-				found(start, end)
-			case end > token:
-				start, token = expandToken(text, start, end)
-				found(start, token)
+		for start := max(0, at-stride+1); start <= min(at, len(value)-minFragment); start++ {
+			part := value[start : start+minFragment]
+			if r, ok := x.parts[part]; ok && r == 0 {
+				x.note(part, fragment)
 			}
 		}
 	}
 }
 
-// match compares the sample with the text, which has the sample's key at the offset.
-func (s sample) match(text string, at int) (start, end int, ok bool) {
-	left, right := 0, 0
-	for left < min(at, len(s.before)) && text[at-left-1] == s.before[len(s.before)-left-1] {
-		left++
+// report hides the longest match at each position.
+func (x *index) report(s section) {
+	for start := s.from; start < s.to; start++ {
+		rest := s.folded[start-s.from:]
+		if !x.seeds[rest[:minValue]] {
+			continue
+		}
+		for n := min(len(rest), minFragment); n >= minValue; n-- {
+			if r := x.parts[rest[:n]]; r != 0 && s.isSecret(start, start+n, r) {
+				s.hide(start, start+n)
+				break
+			}
+		}
 	}
-	for right < min(len(text)-at, len(s.rest)) && text[at+right] == s.rest[right] {
-		right++
-	}
-	start, end = at-left, at+right
-	ok = left+right >= minFragment || s.before == "" && s.isEnough(right, text[end:])
-	return start, end, ok && !common.Has(strings.ToLower(strings.TrimSpace(text[start:end])))
 }
 
-// isEnough reports whether the first n bytes of a value are a match, given the text that follows.
-func (s sample) isEnough(n int, following string) bool {
+// isSecret reports whether a part that the text shares with a value is more than a coincidence.
+func (v view) isSecret(start, end int, r role) bool {
+	part := v.text[start:end]
 	switch {
-	case n == len(s.rest):
+	case r&whole != 0:
 		return true
-	case n < minPrefix:
-		return false
-	case s.encoded, strings.HasPrefix(following, "…"), strings.HasPrefix(following, "..."):
+	case r&fragment != 0:
+		return strings.TrimSpace(part) != "" // indentation
+	case v.isCut(start, end, r) && !isCommon(part):
 		return true
 	}
-	// A host or user name often starts like the name of an object. Then the two differ from a
-	// separator onwards, or the text goes on with other letters.
-	return !strings.ContainsRune("-._:/ ", rune(s.rest[n])) && (following == "" || !isAlphanumeric(following[0]))
+	return r&prefix != 0 && (len(part) >= minWordPrefix || len(part) >= minPrefix && !words.MatchString(part))
 }
 
-// expandToken extends a match over its base64 or hexadecimal token, whose adjacent characters hold
-// bits of the value.
-func expandToken(text string, start, end int) (int, int) {
-	inToken := func(c byte) bool { return isAlphanumeric(c) || strings.IndexByte("+/-_", c) >= 0 }
-	for start > 0 && inToken(text[start-1]) {
-		start--
+// isCut reports whether an ellipsis stands for the rest of the value. Within an encoded token it
+// would not be visible, and no word can be mistaken for a value.
+func (v view) isCut(start, end int, r role) bool {
+	for _, ellipsis := range []string{"...", "…"} {
+		if r&prefix != 0 && strings.HasPrefix(v.text[end:], ellipsis) || r&suffix != 0 && strings.HasSuffix(v.text[:start], ellipsis) {
+			return true
+		}
 	}
-	for end < len(text) && inToken(text[end]) {
-		end++
-	}
-	for end < len(text) && text[end] == '=' {
-		end++
-	}
-	return start, end
-}
-
-func isAlphanumeric(c byte) bool {
-	return '0' <= c && c <= '9' || 'a' <= c && c <= 'z' || 'A' <= c && c <= 'Z'
+	return v.encoded
 }

@@ -60,9 +60,9 @@ func (at position) child(key string) position {
 }
 
 // Values returns the data and stringData of the Secrets at any depth of a decoded JSON object.
-func Values(object map[string]any) [][]byte { return appendValues(nil, object, exposed) }
+func Values(object map[string]any) []Value { return appendValues(nil, object, exposed) }
 
-func appendValues(values [][]byte, value any, at position) [][]byte {
+func appendValues(values []Value, value any, at position) []Value {
 	switch value := value.(type) {
 	case []any:
 		for _, item := range value {
@@ -82,14 +82,14 @@ func appendValues(values [][]byte, value any, at position) [][]byte {
 }
 
 // appendEntries takes a value that should be in base64, but is not, as it is.
-func appendEntries(values [][]byte, data any, encoded bool) [][]byte {
+func appendEntries(values []Value, data any, encoded bool) []Value {
 	byKey, _ := data.(map[string]any)
-	for _, value := range byKey {
+	for key, value := range byKey {
 		text, _ := value.(string)
 		if decoded, err := base64.StdEncoding.DecodeString(text); encoded && err == nil {
-			values = append(values, decoded)
+			values = append(values, Value{key, decoded})
 		} else {
-			values = append(values, []byte(text))
+			values = append(values, Value{key, []byte(text)})
 		}
 	}
 	return values
@@ -106,14 +106,17 @@ func Object(object map[string]any, marker string) map[string]any {
 // annotation values of all Secrets, and the other strings that contain a known value. The markers of
 // a hidden value differ if it has changed.
 func (r *Redactor) Diff(before, after map[string]any) (redactedBefore, redactedAfter map[string]any) {
-	return walker{known: r, same: Marker, changed: markerOld}.object(before, after, exposed),
-		walker{known: r, same: Marker, changed: markerNew}.object(after, before, exposed)
+	r.inOnePass(func(redact func(string) string) {
+		redactedBefore = walker{redact: redact, same: Marker, changed: markerOld}.object(before, after, exposed)
+		redactedAfter = walker{redact: redact, same: Marker, changed: markerNew}.object(after, before, exposed)
+	})
+	return redactedBefore, redactedAfter
 }
 
 // A walker copies an object without its secrets, and compares it with another state of it.
 type walker struct {
-	known         *Redactor
-	same, changed string // markers
+	redact        func(string) string // optional
+	same, changed string              // markers
 	omitCopies    bool
 }
 
@@ -162,5 +165,5 @@ func (w walker) list(list []any, other any, at position) []any {
 
 func (w walker) isKnown(value any) bool {
 	text, _ := value.(string)
-	return w.known.find(text) != nil
+	return w.redact != nil && w.redact(text) != text
 }

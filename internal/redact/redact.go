@@ -6,12 +6,14 @@
 // In an object, the data and annotations of Secrets are hidden by their position. Anywhere else, a
 // Redactor recognizes the values that were added to it:
 //
-//   - A whole value of at least 6 bytes, unless it is a common word such as "postgres".
-//   - The first 8 or more bytes of a value, where the text cuts it off.
+//   - A whole value of at least 6 bytes. A common word such as "postgres" counts only if its key
+//     suggests a credential.
+//   - The first or last 6 or more bytes of a value, next to an ellipsis.
+//   - The first 12 bytes of a value, or the first 8 unless they read like words.
 //   - Any 16 consecutive bytes of a value.
 //
-// Each is also recognized in hexadecimal, in standard or URL base64 at any alignment, and after up to
-// two rounds of URL escaping or of JSON or Go quoting.
+// Each is also recognized under up to three layers of base64, hexadecimal, URL escaping, and JSON or
+// Go quoting.
 //
 // Redaction prevents accidental disclosure. It cannot stop a function that means to disclose a value.
 package redact
@@ -19,28 +21,55 @@ package redact
 import (
 	"bytes"
 	"encoding/base64"
+	"fmt"
+	"maps"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
+
+	"k8s.io/apimachinery/pkg/util/sets"
 )
 
 // Marker replaces a hidden value. It is not valid base64, so it cannot be mistaken for Secret data.
 const Marker = "[redacted]"
 
+// common lists the words that Secrets often hold as user names and settings, or start with, and that
+// ordinary messages contain too.
+var common = sets.New("administrator", "cluster", "crossplane", "database", "default", "development", "disable", "disabled",
+	"enabled", "kube-system", "kubernetes", "localhost", "master", "mongodb", "password", "postgres", "postgresql", "production",
+	"require", "required", "secret", "staging", "username")
+
+var credentialKey = regexp.MustCompile(`(?i)pass|pwd|token|key|secret|credential`)
+
+func isCommon(text string) bool { return len(text) < minFragment && common.Has(strings.ToLower(text)) }
+
+// A Value is an entry of a Secret, of credentials or of connection details.
+type Value struct {
+	Key  string
+	Data []byte
+}
+
+// A Source provides values that are computed only once there is a text to check.
+type Source struct {
+	// Values must not block or use the Redactor.
+	Values func() []Value
+	// Size is the number of bytes that Values retains.
+	Size int
+}
+
 // A Redactor finds known secret values in text. The result does not depend on the order in which
-// they were added. The zero value is ready for use, and a nil Redactor finds nothing. It is safe for
+// they were added. It keeps one copy of each value, which every search reads once per 64 KiB of
+// decoded text. The zero value is ready for use, and a nil Redactor finds nothing. It is safe for
 // concurrent use.
 type Redactor struct {
 	mu      sync.Mutex // guards the fields below
-	sources []Source   // not called yet
-	values  map[string]bool
-	index   index
+	sources []Source
+	loaded  int // how many sources have been read into values
+	values  sets.Set[string]
 }
 
-// A Source returns secret values. It must not block or use the Redactor.
-type Source func() [][]byte
-
-// AddSource adds values that are computed only once there is a text to check.
+// AddSource adds the values of a source.
 func (r *Redactor) AddSource(source Source) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -48,67 +77,104 @@ func (r *Redactor) AddSource(source Source) {
 }
 
 // Add adds values, which must not be modified afterwards.
-func (r *Redactor) Add(values ...[]byte) {
-	if len(values) > 0 {
-		r.AddSource(func() [][]byte { return values })
+func (r *Redactor) Add(values ...Value) {
+	size := 0
+	for _, value := range values {
+		size += len(value.Key) + len(value.Data)
 	}
+	r.AddSource(Source{Values: func() []Value { return values }, Size: size})
 }
 
-// load indexes the values of the pending sources. The caller must hold mu.
-func (r *Redactor) load() {
-	for _, source := range r.sources {
-		for _, value := range source() {
-			if r.values == nil {
-				r.values, r.index = map[string]bool{}, index{}
-			}
-			if !r.values[string(value)] {
-				r.values[string(value)] = true
-				r.index.add(bytes.TrimSpace(value))
-			}
-		}
-	}
-	r.sources = nil
-}
-
-// find reports for each byte of the text whether it is secret. It returns nil if none is.
-func (r *Redactor) find(text string) []bool {
-	if r == nil || text == "" {
-		return nil
+// Snapshot returns an independent Redactor with the sources added so far, and the number of bytes
+// that it retains until it is used.
+func (r *Redactor) Snapshot() (snapshot *Redactor, size int) {
+	if r == nil {
+		return &Redactor{}, 0
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.load(); len(r.index) == 0 {
-		return nil
+	for _, source := range r.sources {
+		size += source.Size
 	}
-	var secret []bool
-	for v := range viewsOf(text) {
-		r.index.search(v.text, func(start, end int) {
-			if secret == nil {
-				secret = make([]bool, len(text))
-			}
-			for i := v.offset(start); i < v.offset(end); i++ {
-				secret[i] = true
-			}
-		})
+	return &Redactor{sources: slices.Clone(r.sources)}, size
+}
+
+// load returns the distinct values to search for, folded.
+func (r *Redactor) load() []string {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.values == nil {
+		r.values = sets.New[string]()
 	}
-	return secret
+	for ; r.loaded < len(r.sources); r.loaded++ {
+		for _, value := range r.sources[r.loaded].Values() {
+			text := string(bytes.TrimSpace(value.Data))
+			if len(text) >= minValue && (!isCommon(text) || credentialKey.MatchString(value.Key)) {
+				r.values.Insert(fold(text))
+			}
+		}
+	}
+	return r.values.UnsortedList()
 }
 
 // Text replaces each secret part of the text with Marker. Call it before the text is truncated or
 // otherwise edited.
-func (r *Redactor) Text(text string) string {
-	secret := r.find(text)
-	if secret == nil {
-		return text
+func (r *Redactor) Text(text string) string { return r.Texts([]string{text})[text] }
+
+// Texts maps each text to its redacted form. It is faster than a call of Text for each.
+func (r *Redactor) Texts(texts []string) map[string]string {
+	redacted := make(map[string]string, len(texts))
+	for _, text := range texts {
+		redacted[text] = text
 	}
+	if r == nil || !slices.ContainsFunc(texts, func(text string) bool { return len(text) >= minValue }) {
+		return redacted
+	}
+	for text, secret := range find(redacted, r.load()) {
+		redacted[text] = replace(text, secret)
+	}
+	return redacted
+}
+
+// find returns the keys of texts that contain a value, and tells for each byte whether it is secret.
+func find(texts map[string]string, values []string) map[string][]bool {
+	if len(values) == 0 {
+		return nil
+	}
+	found, x := map[string][]bool{}, &index{values: values}
+	for text := range texts {
+		var secret []bool
+		view{text: text, hide: func(start, end int) {
+			if secret == nil {
+				secret = make([]bool, len(text))
+				found[text] = secret
+			}
+			for i := start; i < end; i++ {
+				secret[i] = true
+			}
+		}}.visit(maxDepth, x.add)
+	}
+	x.flush()
+	return found
+}
+
+// replace merges the markers that the text already has with the new ones. Otherwise a message that a
+// function observes and returns again could grow in every reconcile.
+func replace(text string, secret []bool) string {
 	var out strings.Builder
+	hiding, markerEnd := false, 0
 	for i := range len(text) {
+		if strings.HasPrefix(text[i:], Marker) {
+			markerEnd = i + len(Marker)
+		}
+		hidden := secret[i] || i < markerEnd
 		switch {
-		case !secret[i]:
+		case !hidden:
 			out.WriteByte(text[i])
-		case i == 0 || !secret[i-1]:
+		case !hiding:
 			out.WriteString(Marker)
 		}
+		hiding = hidden
 	}
 	return strings.ToValidUTF8(out.String(), "") // a match can end within a rune
 }
@@ -136,29 +202,63 @@ func (e *redactedError) Unwrap() error { return e.cause }
 
 // Quotes reports whether the text contains any of the values. Unlike a Redactor it also finds short
 // and common ones, so it suits a caller that can do without the text.
-func Quotes(text string, values [][]byte) bool {
+func Quotes(text string, values []Value) bool {
 	r := &Redactor{}
 	r.Add(values...)
-	return r.find(text) != nil || slices.ContainsFunc(values, func(value []byte) bool {
-		return len(value) > 0 && (strings.Contains(text, string(value)) || strings.Contains(text, base64.StdEncoding.EncodeToString(value)))
+	return r.Text(text) != text || slices.ContainsFunc(values, func(v Value) bool {
+		return len(v.Data) > 0 && (strings.Contains(text, string(v.Data)) || strings.Contains(text, base64.StdEncoding.EncodeToString(v.Data)))
 	})
 }
 
-// JSON redacts the strings and keys of a decoded JSON value, which it may modify.
-func (r *Redactor) JSON(value any) any {
+// inOnePass calls walk twice: to collect its texts, and then to give it their redacted forms.
+func (r *Redactor) inOnePass(walk func(redact func(string) string)) {
+	var texts []string
+	walk(func(text string) string {
+		texts = append(texts, text)
+		return text
+	})
+	redacted := r.Texts(texts)
+	walk(func(text string) string { return redacted[text] })
+}
+
+// JSON returns a copy of a decoded JSON value with its strings and keys redacted. Keys that would
+// become equal are numbered, as in "[redacted] (2)".
+func (r *Redactor) JSON(value any) (redacted any) {
+	r.inOnePass(func(redact func(string) string) { redacted = mapStrings(value, redact) })
+	return redacted
+}
+
+func mapStrings(value any, redact func(string) string) any {
 	switch v := value.(type) {
 	case string:
-		return r.Text(v)
+		return redact(v)
 	case []any:
+		out := make([]any, len(v))
 		for i := range v {
-			v[i] = r.JSON(v[i])
+			out[i] = mapStrings(v[i], redact)
 		}
+		return out
 	case map[string]any:
-		out := make(map[string]any, len(v))
-		for key, child := range v {
-			out[r.Text(key)] = r.JSON(child)
+		out, uses := make(map[string]any, len(v)), map[string]int{}
+		for _, key := range slices.Sorted(maps.Keys(v)) {
+			name := key
+			if redacted := redact(key); redacted != key {
+				name = unusedKey(v, redacted, uses)
+			}
+			out[name] = mapStrings(v[key], redact)
 		}
 		return out
 	}
 	return value
+}
+
+// unusedKey numbers the key if the object has it, or if it was returned before.
+func unusedKey(object map[string]any, key string, uses map[string]int) string {
+	for name := key; ; name = fmt.Sprintf("%s (%d)", key, uses[key]) {
+		if _, exists := object[name]; !exists && uses[name] == 0 {
+			uses[name] = 1
+			return name
+		}
+		uses[key] = max(uses[key], 1) + 1
+	}
 }

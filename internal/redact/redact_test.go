@@ -10,8 +10,11 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"math/rand/v2"
 	"net/url"
+	"reflect"
 	"regexp"
+	"runtime"
 	"strconv"
 	"strings"
 	"testing"
@@ -21,7 +24,7 @@ import (
 func knowing(values ...string) *Redactor {
 	r := &Redactor{}
 	for _, value := range values {
-		r.Add([]byte(value))
+		r.Add(Value{Data: []byte(value)})
 	}
 	return r
 }
@@ -117,7 +120,7 @@ func TestOrdinaryMessagesAreUnchanged(t *testing.T) {
 
 func TestValuesWithManyEqualPartsAreRedacted(t *testing.T) {
 	var value bytes.Buffer
-	for i := range 4 * maxSamples {
+	for i := range 1024 {
 		fmt.Fprintf(&value, "entry=%05d", i) // as long as the stride
 	}
 	if got := knowing(value.String()).Text(value.String()); got != Marker {
@@ -127,10 +130,10 @@ func TestValuesWithManyEqualPartsAreRedacted(t *testing.T) {
 
 func TestSourcesAreReadOnceAndOnlyForAMessage(t *testing.T) {
 	r, calls := &Redactor{}, 0
-	r.AddSource(func() [][]byte {
+	r.AddSource(Source{Values: func() []Value {
 		calls++
-		return [][]byte{[]byte("hunter2")}
-	})
+		return []Value{{Data: []byte("hunter2")}}
+	}})
 	if r.Error(nil) != nil || r.Text("") != "" || calls != 0 {
 		t.Errorf("the source was read %d times without a message", calls)
 	}
@@ -139,6 +142,116 @@ func TestSourcesAreReadOnceAndOnlyForAMessage(t *testing.T) {
 		if err := r.Error(cause); err.Error() != "[redacted] is wrong" || !errors.Is(err, cause) || calls != 1 {
 			t.Errorf("got %v after %d reads of the source", err, calls)
 		}
+	}
+}
+
+func TestCutAndNestedValuesAreRedacted(t *testing.T) {
+	encode := func(text string) string { return base64.StdEncoding.EncodeToString([]byte(text)) }
+	for _, tc := range []struct{ value, text, want string }{
+		{"S3cr3tPassw0rd-2024", `bad password "S3cr3tPassw0rd"`, `bad password "[redacted]"`},
+		{"S3cr3tPw-2024", `bad password "S3cr3tPw"`, `bad password "[redacted]"`},
+		{"correct-horse-battery-staple", `"correct-horse" (truncated)`, `"[redacted]" (truncated)`},
+		{"wJalrXUtnFEMI/K7MDENG/bPxRfiCY", "wJalrXUtnFEMI%2", "[redacted]%2"},
+		{"Xk9mQ2vL7pRt4Zw8", "Xk9mQ2vL7pRt4Zwtruncated", "[redacted]truncated"},
+		{"hunter22", "hunter2…", "[redacted]…"},
+		{"hunter22", "hunter...", "[redacted]..."},
+		{"Xk9mQ2vL", "Xk9mQ2v...", "[redacted]..."},
+		{"Xk9mQ2vL7pRt4Zw8", "...Q2vL7pRt4Zw8", "...[redacted]"},
+		{"Xk9mQ2vL7pRt4Zw8", "…" + encode("Xk9mQ2vL7pRt4Zw8")[7:], "…[redacted]"},
+		{"Xk9mQ2vL7pRt4Zw8", encode("Xk9mQ2vL7pRt4Zw8")[:9], Marker},
+		{"p@ss/w0rd!", encode("postgres://app:p%40ss%2Fw0rd%21@db/x"), Marker},
+		{"p&ss<word>1", encode(`{"p":"p\u0026ss\u003cword\u003e1"}`), Marker},
+		{"hunter2", url.QueryEscape(encode(`{"data":{"pwd":"aHVudGVyMg=="}}`)), Marker},
+	} {
+		if got := knowing(tc.value).Text(tc.text); got != tc.want {
+			t.Errorf("%s in %s: got %s, want %s", tc.value, tc.text, got, tc.want)
+		}
+	}
+}
+
+func TestPartialMatchesDoNotHideWords(t *testing.T) {
+	var config strings.Builder
+	for i := range 4096 {
+		fmt.Fprintf(&config, "server%05d", i)
+	}
+	const message = `secret has no key "password" or "Hostname" for the server of the username...`
+	if got := knowing("password123", "username1", "Hostname7", config.String()).Text(message); got != message {
+		t.Errorf("got %s", got)
+	}
+}
+
+func TestCommonWordIsRedactedIfItIsACredential(t *testing.T) {
+	for key, want := range map[string]string{"username": "postgres", "POSTGRES_PASSWORD": Marker, "token": Marker, "apiKey": Marker, "secret": Marker} {
+		r := &Redactor{}
+		r.Add(Values(map[string]any{"kind": "Secret", "stringData": map[string]any{key: "postgres"}})...)
+		if got := r.Text("postgres"); got != want {
+			t.Errorf("%s: got %s, want %s", key, got, want)
+		}
+	}
+}
+
+func TestRedactedKeysKeepTheirEntries(t *testing.T) {
+	got := knowing("password123", "username1", "hunter2").JSON(map[string]any{
+		"password": "rotated", "username": "kept", "hunter2": 1, "password123": 2, "username1": []any{"hunter2"}, "[redacted] (2)": 4,
+	})
+	want := map[string]any{
+		"password": "rotated", "username": "kept", Marker: 1, "[redacted] (3)": 2, "[redacted] (4)": []any{Marker}, "[redacted] (2)": 4,
+	}
+	if !reflect.DeepEqual(got, want) {
+		t.Errorf("got %v, want %v", got, want)
+	}
+}
+
+func TestRedactedMessageIsStable(t *testing.T) {
+	const want = "bad [redacted] and [redacted]..."
+	r := knowing("hunter22", "redacted", "[redacted]x")
+	for _, text := range []string{"bad hunter22 and hunter2...", want} {
+		if got := r.Text(text); got != want {
+			t.Errorf("got %s, want %s", got, want)
+		}
+	}
+}
+
+func randomValue(size int) string {
+	value := make([]byte, size/2)
+	_, _ = rand.NewChaCha8([32]byte{}).Read(value)
+	return hex.EncodeToString(value)
+}
+
+func TestLargeValueIsNotIndexed(t *testing.T) {
+	const size = 1 << 20
+	value := randomValue(size)
+	r := knowing(value)
+	var before, after runtime.MemStats
+	runtime.ReadMemStats(&before)
+	got := r.Text("cannot parse <" + value[size/2:size/2+minFragment] + ">")
+	runtime.ReadMemStats(&after)
+	if allocated := after.TotalAlloc - before.TotalAlloc; got != "cannot parse <[redacted]>" || allocated > size+size/8 {
+		t.Errorf("got %s after allocating %d bytes, want one copy of the value", got, allocated)
+	}
+}
+
+func TestValuesAreFoundAcrossPasses(t *testing.T) {
+	value := randomValue(2 * maxIndexed)
+	r := knowing("hunter22", value)
+	for before := range minFragment {
+		padding := strings.Repeat(".", maxIndexed-before)
+		if got := r.Text(padding + "hunter2… " + value[100:100+minFragment]); got != padding+"[redacted]… [redacted]" {
+			t.Errorf("%d bytes before the end of a pass: got %s", before, strings.TrimLeft(got, "."))
+		}
+	}
+	if got := r.Text("<" + value + ">"); got != "<[redacted]>" {
+		t.Errorf("got %.100s", got)
+	}
+}
+
+func BenchmarkLargeValue(b *testing.B) {
+	value := Value{Data: []byte(randomValue(1 << 20))}
+	b.ReportAllocs()
+	for b.Loop() {
+		r := &Redactor{}
+		r.Add(value)
+		r.Text("waiting for the database to become ready")
 	}
 }
 

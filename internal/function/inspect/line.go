@@ -97,13 +97,14 @@ func lineOf(r *call) (line, error) {
 
 // redactResults edits the messages of the response's results and conditions.
 func redactResults(response *pipeline.Response, secrets *redact.Redactor) {
-	secrets.AddSource(pipeline.SecretsOfResponse(response.Encoded())) // The pipeline may not have done so yet.
+	secrets.AddSource(pipeline.SecretsOfResponse(response.Encoded()))
+	redacted := pipeline.RedactedMessages(response.Message(), secrets)
 	for _, result := range response.Message().GetResults() {
-		result.Message = secrets.Text(result.GetMessage())
+		result.Message = redacted[result.GetMessage()]
 	}
 	for _, c := range response.Message().GetConditions() {
 		if c.Message != nil {
-			*c.Message = secrets.Text(c.GetMessage())
+			*c.Message = redacted[c.GetMessage()]
 		}
 	}
 }

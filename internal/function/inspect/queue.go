@@ -86,7 +86,7 @@ func newCall(i function.Inspection) call {
 func sizeOf(i function.Inspection) int {
 	size := callOverheadBytes + len(i.Response)
 	if i.Request != nil {
-		size += i.Request.Size()
+		size += i.Request.Retained()
 	}
 	return size
 }

@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/crosswatch-io/crosswatch/internal/redact"
 )
 
 // takeAll empties the queue.
@@ -61,6 +63,21 @@ func TestFullQueueDropsOldest(t *testing.T) {
 			t.Errorf("%d are taken, first (-want +got):\n%s", len(got), diff)
 		}
 	})
+}
+
+func TestSizeIncludesTheEarlierCallsThatARequestRetains(t *testing.T) {
+	const earlier = 1 << 20
+	i := newInspection(t, 1, 100)
+	alone, live := sizeOf(i), i.Request
+	live.Secrets().Add(redact.Value{Data: make([]byte, earlier)})
+	i.Request = live.Compact()
+	live.Secrets().Add(redact.Value{Data: []byte("a later value")})
+	if got := sizeOf(i); got != alone+earlier {
+		t.Errorf("got %d bytes, want %d", got, alone+earlier)
+	}
+	if i.Request.Secrets().Text("a later value") == redact.Marker {
+		t.Error("the queued request retains a later call, which is not counted")
+	}
 }
 
 func TestOversizedCallIdentifiesXR(t *testing.T) {

@@ -30,6 +30,8 @@ type Request struct {
 	chunks [][]byte // the wire format, in which fields can be in any order
 	// secrets is nil until the request is sent.
 	secrets *redact.Redactor
+	// secretsSize is set by Compact, and includes chunks.
+	secretsSize int
 
 	// These fields are nil after Compact.
 	message  *fnv1.RunFunctionRequest
@@ -74,8 +76,13 @@ func newRequestWith(message *fnv1.RunFunctionRequest, required []item) (*Request
 
 // Compact returns a copy that retains only encoded messages. It does not support LargestPart.
 func (r *Request) Compact() *Request {
-	return &Request{tag: r.tag, chunks: r.chunks, secrets: r.secrets}
+	secrets, size := r.secrets.Snapshot()
+	return &Request{tag: r.tag, chunks: r.chunks, secrets: secrets, secretsSize: size}
 }
+
+// Retained returns the size in bytes of the messages that a compact request retains: its own, and
+// those of the earlier calls of its pipeline, from which Secrets reads values.
+func (r *Request) Retained() int { return max(r.Size(), r.secretsSize) }
 
 // Secrets knows the secret values of the request, and of the earlier calls of its pipeline.
 func (r *Request) Secrets() *redact.Redactor { return r.secrets }
@@ -97,9 +104,11 @@ func (r *Request) Decode() (*fnv1.RunFunctionRequest, error) {
 func (r *Request) Tag() string { return r.tag }
 
 // Size returns the encoded size in bytes.
-func (r *Request) Size() int {
+func (r *Request) Size() int { return sizeOf(r.chunks) }
+
+func sizeOf(chunks [][]byte) int {
 	size := 0
-	for _, chunk := range r.chunks {
+	for _, chunk := range chunks {
 		size += len(chunk)
 	}
 	return size

@@ -60,7 +60,7 @@ func (e *FatalError) Error() string {
 // Run runs the steps in order. Each receives the observed state, and the desired state and context
 // that the previous step returned. A fatal result ends the pipeline with a *FatalError. After any
 // error, the output holds the conditions, results and requirements collected so far. The error and
-// the messages of the results are redacted.
+// the messages of the results and conditions are redacted.
 func Run(ctx context.Context, runner StepRunner, steps []v1.PipelineStep, observed *fnv1.State, fetcher Fetcher) (Output, error) {
 	out, err := run(ctx, runner, steps, observed, fetcher)
 	return out, out.Secrets.Error(err)

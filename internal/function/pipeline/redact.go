@@ -5,7 +5,6 @@ package pipeline
 
 import (
 	"bytes"
-	"maps"
 	"slices"
 
 	"google.golang.org/protobuf/encoding/protowire"
@@ -22,13 +21,13 @@ var secretKind = protowire.AppendString(protowire.AppendTag(nil, valueString, pr
 // secretsOfRequest takes the chunks of a Request: the body, a header and the resources of each
 // requirement, and the meta. This package encoded them, so they can be decoded.
 func secretsOfRequest(chunks [][]byte) redact.Source {
-	return func() [][]byte {
+	return redact.Source{Size: sizeOf(chunks), Values: func() []redact.Value {
 		req := &fnv1.RunFunctionRequest{}
 		_ = proto.Unmarshal(chunks[0], req)
 		values := slices.Concat(
 			secretsOfState(req.GetObserved()), secretsOfState(req.GetDesired()), secretsOfStruct(req.GetInput()), secretsOfStruct(req.GetContext()))
 		for _, c := range req.GetCredentials() {
-			values = slices.AppendSeq(values, maps.Values(c.GetCredentialData().GetData()))
+			values = appendEntries(values, c.GetCredentialData().GetData())
 		}
 		for i := 2; i < len(chunks); i += 2 {
 			// A step can require thousands of objects, of which few are Secrets.
@@ -39,20 +38,32 @@ func secretsOfRequest(chunks [][]byte) redact.Source {
 			}
 		}
 		return values
-	}
+	}}
 }
 
 // SecretsOfResponse returns the source of the secret values in an encoded response, which NewResponse
 // has accepted.
 func SecretsOfResponse(encoded []byte) redact.Source {
-	return func() [][]byte {
+	return redact.Source{Size: len(encoded), Values: func() []redact.Value {
 		resp := &fnv1.RunFunctionResponse{}
 		_ = proto.Unmarshal(encoded, resp)
 		return slices.Concat(secretsOfState(resp.GetDesired()), secretsOfStruct(resp.GetContext()))
-	}
+	}}
 }
 
-func secretsOfState(state *fnv1.State) [][]byte {
+// RedactedMessages maps the messages of a response's results and conditions to their redacted forms.
+func RedactedMessages(response *fnv1.RunFunctionResponse, secrets *redact.Redactor) map[string]string {
+	messages := make([]string, 0, len(response.GetResults())+len(response.GetConditions()))
+	for _, result := range response.GetResults() {
+		messages = append(messages, result.GetMessage())
+	}
+	for _, c := range response.GetConditions() {
+		messages = append(messages, c.GetMessage())
+	}
+	return secrets.Texts(messages)
+}
+
+func secretsOfState(state *fnv1.State) []redact.Value {
 	values := secretsOfResource(state.GetComposite())
 	for _, resource := range state.GetResources() {
 		values = append(values, secretsOfResource(resource)...)
@@ -60,8 +71,15 @@ func secretsOfState(state *fnv1.State) [][]byte {
 	return values
 }
 
-func secretsOfResource(r *fnv1.Resource) [][]byte {
-	return slices.AppendSeq(secretsOfStruct(r.GetResource()), maps.Values(r.GetConnectionDetails()))
+func secretsOfResource(r *fnv1.Resource) []redact.Value {
+	return appendEntries(secretsOfStruct(r.GetResource()), r.GetConnectionDetails())
 }
 
-func secretsOfStruct(s *structpb.Struct) [][]byte { return redact.Values(s.AsMap()) }
+func appendEntries(values []redact.Value, entries map[string][]byte) []redact.Value {
+	for key, data := range entries {
+		values = append(values, redact.Value{Key: key, Data: data})
+	}
+	return values
+}
+
+func secretsOfStruct(s *structpb.Struct) []redact.Value { return redact.Values(s.AsMap()) }

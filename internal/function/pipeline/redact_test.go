@@ -63,7 +63,8 @@ func TestMessagesAreRedactedWithTheSecretsOfAllSteps(t *testing.T) {
 	}}
 	caller := cannedResponses{err: errors.New(message), byFunction: map[string]*fnv1.RunFunctionResponse{
 		"warn": {
-			Results: []*fnv1.Result{{Severity: fnv1.Severity_SEVERITY_WARNING, Message: message}},
+			Results:    []*fnv1.Result{{Severity: fnv1.Severity_SEVERITY_WARNING, Message: message}},
+			Conditions: []*fnv1.Condition{{Type: "LoggedIn", Message: ptr.To(message)}},
 			Desired: &fnv1.State{
 				Composite: &fnv1.Resource{ConnectionDetails: map[string][]byte{"key": []byte("f-published")}},
 				Resources: map[string]*fnv1.Resource{"b": {Resource: desired}},
@@ -86,6 +87,9 @@ func TestMessagesAreRedactedWithTheSecretsOfAllSteps(t *testing.T) {
 		}
 		if len(out.Results) != 1 || out.Results[0].Message != want {
 			t.Errorf("%s: got the results %v, want %q", function, out.Results, want)
+		}
+		if len(out.Conditions) != 1 || out.Conditions[0].Message != want {
+			t.Errorf("%s: got the conditions %v, want %q", function, out.Conditions, want)
 		}
 	}
 }

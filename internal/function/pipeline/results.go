@@ -66,12 +66,13 @@ func Warningf(reason, format string, args ...any) Result {
 // addResults collects a response's conditions and results. Conditions come first, so that they
 // survive a fatal result.
 func (o *Output) addResults(step string, response *fnv1.RunFunctionResponse) error {
+	redacted := RedactedMessages(response, o.Secrets)
 	for _, c := range response.GetConditions() {
-		o.setCondition(step, c)
+		o.setCondition(step, c, redacted[c.GetMessage()])
 	}
 	for _, result := range response.GetResults() {
 		if result.GetSeverity() == fnv1.Severity_SEVERITY_FATAL {
-			return &FatalError{Step: step, Message: o.Secrets.Text(result.GetMessage())}
+			return &FatalError{Step: step, Message: redacted[result.GetMessage()]}
 		}
 		severity := Warning
 		if result.GetSeverity() == fnv1.Severity_SEVERITY_NORMAL {
@@ -80,7 +81,7 @@ func (o *Output) addResults(step string, response *fnv1.RunFunctionResponse) err
 		o.Results = append(o.Results, Result{
 			Severity: severity,
 			Reason:   cmp.Or(result.GetReason(), ReasonComposeResources),
-			Message:  o.Secrets.Text(result.GetMessage()),
+			Message:  redacted[result.GetMessage()],
 			Step:     step,
 			Target:   result.GetTarget(),
 		})
@@ -89,7 +90,7 @@ func (o *Output) addResults(step string, response *fnv1.RunFunctionResponse) err
 }
 
 // setCondition adds a condition or replaces the one with the same type.
-func (o *Output) setCondition(step string, c *fnv1.Condition) {
+func (o *Output) setCondition(step string, c *fnv1.Condition, message string) {
 	if c.GetType() == "" || commonv1.IsSystemConditionType(c.GetType()) {
 		o.Results = append(o.Results, Warningf(ReasonInvalidCondition, "pipeline step %q returned condition %q, which functions cannot set", step, c.GetType()))
 		return
@@ -98,7 +99,7 @@ func (o *Output) setCondition(step string, c *fnv1.Condition) {
 		o.ClaimConditionTypes = append(o.ClaimConditionTypes, c.GetType())
 	}
 	condition := commonv1.Condition{
-		Type: c.GetType(), Status: statusOf(c.GetStatus()), Reason: c.GetReason(), Message: c.GetMessage(),
+		Type: c.GetType(), Status: statusOf(c.GetStatus()), Reason: c.GetReason(), Message: message,
 	}
 	i, found := slices.BinarySearchFunc(o.Conditions, c.GetType(), func(have commonv1.Condition, t string) int {
 		return strings.Compare(have.Type, t)
