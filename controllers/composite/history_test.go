@@ -15,7 +15,9 @@ import (
 
 func TestHistoryTriggers(t *testing.T) {
 	f, store := newFixture(), history.NewStore(history.DefaultBytes, history.NewMetrics(nil))
-	f.reconciler.config.History.Store = store
+	config := f.reconciler.config
+	config.History.Store = store
+	f.reconciler = newReconciler(config, f)
 	uid := f.app().GetUID()
 	expect := func(after time.Duration, want queryv1alpha1.TriggerReason) {
 		t.Helper()

@@ -89,6 +89,7 @@ func newPublisherTest(t *testing.T, objects ...client.Object) *publisherTest {
 // restart replaces the Publisher, as a new process would.
 func (p *publisherTest) restart(operator v1alpha1.OperatorInfo) {
 	p.t.Helper()
+	p.metrics = prometheus.NewPedanticRegistry()
 	publisher, err := NewPublisher(Config{
 		Group: v1.DefaultGroup, Topology: topologyOf(p.client),
 		Client: p.client, Engine: p.engine, Operator: operator, Interval: interval, Metrics: NewMetrics(p.metrics),

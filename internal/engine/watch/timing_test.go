@@ -50,7 +50,7 @@ func startWatch(t *testing.T, server *emptyServer) *Manager {
 	if err != nil {
 		t.Fatal(err)
 	}
-	m := NewManager(Config{Discovery: client, FailureTolerance: time.Hour})
+	m := NewManager(Config{Discovery: client, FailureTolerance: time.Hour, Metrics: NewMetrics(nil)})
 	t.Cleanup(m.Stop)
 	m.SetPolicies(nil)
 	m.Subscribe(stubSubscriber{})
