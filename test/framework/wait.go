@@ -6,7 +6,6 @@ package framework
 import (
 	"context"
 	"fmt"
-	"math"
 	"os"
 	"testing"
 	"time"
@@ -24,7 +23,8 @@ var Timeout = func() time.Duration {
 }()
 
 const (
-	pollInterval    = 50 * time.Millisecond
+	minPollInterval = 5 * time.Millisecond
+	pollInterval    = 100 * time.Millisecond
 	maxPollInterval = 500 * time.Millisecond
 )
 
@@ -39,11 +39,13 @@ func Eventually(t *testing.T, what string, check Check) {
 	defer cancel()
 	var ok bool
 	var observed string
-	// Polling competes with the operator for CPU. Back off, and pause longer after an expensive
-	// check, such as one that runs kubectl, gathers metrics or parses the audit log.
+	// Polling competes with the operator for CPU. Pause for a fraction of the time waited so far, and
+	// longer after an expensive check, such as one that runs kubectl or parses the audit log.
 	var cost time.Duration
-	backoff := wait.Backoff{Duration: 3 * time.Millisecond, Factor: 1.2, Steps: math.MaxInt32, Cap: 2 * pollInterval}
-	delay := wait.DelayFunc(func() time.Duration { return max(backoff.Step(), min(2*cost, maxPollInterval)) })
+	began := time.Now()
+	delay := wait.DelayFunc(func() time.Duration {
+		return min(max(minPollInterval, time.Since(began)/5, 2*cost), maxPollInterval)
+	})
 	err := delay.Until(ctx, true, true, func(context.Context) (bool, error) {
 		start := time.Now()
 		ok, observed = check()
@@ -67,7 +69,7 @@ func (env *Env) Consistently(what string, duration time.Duration, check Check) {
 	var ok bool
 	var observed string
 	// The only possible error is the timeout, which means success.
-	_ = wait.PollUntilContextTimeout(env.T.Context(), 2*pollInterval, duration, true, func(context.Context) (bool, error) {
+	_ = wait.PollUntilContextTimeout(env.T.Context(), pollInterval, duration, true, func(context.Context) (bool, error) {
 		ok, observed = check()
 		return !ok, nil
 	})
