@@ -152,9 +152,13 @@ verify: generate lint ## Generate and lint, then fail if the working tree is dir
 # See docs/development/testing.md. RUN=regexp selects tests, and TESTFLAGS are passed to go test.
 # The linter runs vet, omitting debug information makes linking faster, and by default the race
 # detector sleeps for a second before each binary exits.
-GO_TEST      = mkdir -p dist/test && GORACE=atexit_sleep_ms=0 $(GOTESTSUM) --format pkgname --jsonfile dist/test/$@.json -- \
-	-race -vet=off -ldflags='-s -w' -timeout 40m -p $(JOBS) $(if $(RUN),-run '$(value RUN)') $(TESTFLAGS)
-CLUSTER_TEST = export KUBEBUILDER_ASSETS=$(ASSETS) && $(GO_TEST) $(if $(findstring -count,$(TESTFLAGS)),,-count 1)
+GO_TEST      = GORACE=atexit_sleep_ms=0 $(GOTESTSUM) --format pkgname --jsonfile dist/test/$@$(1).json -- \
+	-vet=off -ldflags='-s -w' -timeout 40m -p $(JOBS) $(if $(RUN),-run '$(value RUN)') $(TESTFLAGS)
+CLUSTER_TEST = KUBEBUILDER_ASSETS=$(ASSETS) $(GO_TEST) -race $(if $(findstring -count,$(TESTFLAGS)),,-count 1)
+
+# Unit tests use the race detector if their package starts a goroutine or imports a sync package.
+UNIT       = $(shell go list -f '{{if or .TestGoFiles .XTestGoFiles}}{{.Dir}}/{{end}}' ./...)
+CONCURRENT = $(sort $(dir $(shell grep -lE '"sync|/sync/|^[[:space:]]*go ' $(UNIT:%=%*.go))))
 
 # Each package of the slower tiers has its own control plane, and JOBS of them run at once. The
 # slowest start first; go test ignores the duplicates. They share the operator binary.
@@ -176,7 +180,8 @@ test-all: test build controlplane ## Run make test, then the exclusive and end-t
 
 .PHONY: test-unit
 test-unit: ## Run the tests that need no control plane.
-	$(GO_TEST) ./...
+	@$(BUILD_ENV) $(call GO_TEST,-sequential) $(filter-out $(CONCURRENT),$(UNIT))
+	@$(GO_TEST) -race $(CONCURRENT)
 
 .PHONY: test-integration
 test-integration: controlplane ## Run the tests that share one operator with the shipped defaults. RUN=regexp selects tests in any tier.
