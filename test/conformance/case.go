@@ -24,8 +24,8 @@ type Case struct {
 	Contract string `json:"contract"`
 	// InCrossplane describes Crossplane's behavior if Crosswatch differs intentionally.
 	InCrossplane string `json:"inCrossplane"`
-
-	id string // unique among all cases
+	// ID is the unique name that replaces the placeholder.
+	ID string `json:"-"`
 
 	// Given lists objects to create before the XR.
 	Given []object `json:"given"`
@@ -111,7 +111,7 @@ func loadCases(function string) (cases []Case, shared []object, err error) {
 			if one.Name == "" || one.Contract == "" {
 				return nil, nil, fmt.Errorf("%s: the case and contract fields are required: %.200s", name, document)
 			}
-			one.id = "case-" + strconv.Itoa(len(cases))
+			one.ID = "case-" + strconv.Itoa(len(cases))
 			cases = append(cases, one)
 		}
 	}

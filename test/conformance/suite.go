@@ -83,7 +83,7 @@ type caseRunner struct {
 // Run runs a case from Prepare, and returns its first unmet expectation. It deletes nothing
 // afterwards, so a case can run only once on a cluster.
 func (s *Suite) Run(ctx context.Context, one Case) error {
-	id, namespace := one.id, "conformance-"+one.id
+	id, namespace := one.ID, "conformance-"+one.ID
 	one, err := substitute(one, id, namespace)
 	if err != nil {
 		return err

@@ -29,6 +29,9 @@ var (
 	ClusterAppKind = schema.GroupVersionKind{Group: Group, Version: "v1", Kind: "ClusterApp"} // cluster-scoped
 	XTeamKind      = schema.GroupVersionKind{Group: Group, Version: "v1", Kind: "XTeam"}      // LegacyCluster
 	TeamKind       = schema.GroupVersionKind{Group: Group, Version: "v1", Kind: "Team"}       // the claim of XTeam
+	// RestorableKind is like AppKind, for tests that call Env.ApproveRestore. An approval reconciles
+	// all XRs of its kind, which could hide a missed event in another test.
+	RestorableKind = schema.GroupVersionKind{Group: Group, Version: "v1", Kind: "Restorable"}
 )
 
 // GracePeriod is the shipped deletion grace period.
@@ -138,6 +141,7 @@ func defineSharedKinds(ctx context.Context, c *Cluster) error {
 	err := errors.Join(
 		c.Admin.Create(ctx, teams),
 		c.Admin.Create(ctx, XRD(AppKind.Kind, v1.ScopeNamespaced, OpenSchema)),
+		c.Admin.Create(ctx, XRD(RestorableKind.Kind, v1.ScopeNamespaced, OpenSchema)),
 		c.Admin.Create(ctx, XRD(ClusterAppKind.Kind, v1.ScopeCluster, OpenSchema)),
 	)
 	if err != nil {

@@ -111,7 +111,7 @@ func (env *Env) xrSpec(gvk schema.GroupVersionKind, spec map[string]any) map[str
 		kind = XTeamKind.GroupKind()
 	}
 	name, ok := env.compositions[kind]
-	if !ok || !slices.Contains([]schema.GroupVersionKind{AppKind, ClusterAppKind, XTeamKind, TeamKind}, gvk) {
+	if !ok || !slices.Contains([]schema.GroupVersionKind{AppKind, RestorableKind, ClusterAppKind, XTeamKind, TeamKind}, gvk) {
 		return out
 	}
 	if kind != XTeamKind.GroupKind() {

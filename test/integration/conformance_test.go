@@ -16,13 +16,14 @@ import (
 func TestConformance(t *testing.T) {
 	env := framework.Parallel(t)
 	env.Must(env.Cluster.Plane.ApplyKustomize(t.Context(), framework.Path("test/conformance/access")))
-	env.WaitAllowed("watch", "apiextensions.crossplane.io", "environmentconfigs")
+	env.WaitAllowed("create", "", "namespaces")
 	env.ServeFunction("scripted", scripted.Handle)
 	suite, err := conformance.New(env.Cluster.Plane.AdminConfig(), conformance.Options{Function: env.FunctionName("scripted"), Timeout: framework.Timeout})
 	env.Must(err)
 	cases, err := suite.Prepare(t.Context())
 	env.Must(err)
 	for _, one := range cases {
+		env.ExpectForbidden(one.ID + "s") // An XRD's roles lapse when a case recreates it.
 		t.Run(one.Name, func(t *testing.T) {
 			t.Parallel()
 			if err := suite.Run(t.Context(), one); err != nil {

@@ -206,6 +206,9 @@ func TestNestedXRWaitsForThrottledParent(t *testing.T) {
 	env.Create(policy)
 	env.WaitCondition(policy, "Accepted", "True", "PolicyActive")
 	child, db := env.nestedApps(framework.AppKind, source)
+	// Several round trips must fit into the grace period.
+	env.MergePatch(&v1.Composition{ObjectMeta: metav1.ObjectMeta{Name: "app-child-" + env.Namespace}},
+		`{"metadata":{"annotations":{%q:"25s"}}}`, v1.AnnotationDeletionGracePeriod)
 	uid := env.WaitUID(db)
 	parent := env.Object(framework.AppKind, "parent")
 	env.WaitReady(parent)

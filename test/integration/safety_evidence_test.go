@@ -67,8 +67,8 @@ func (env safetyEnv) onlyVault(composite client.Object) framework.Check {
 
 // vaultApp returns an XR of composeVault, without creating it.
 func (env safetyEnv) vaultApp() *unstructured.Unstructured {
-	app := env.Object(framework.AppKind, "app")
-	app.Object["spec"] = framework.ComposedBy(env.Compose(framework.AppKind, "vault", composeVault))
+	app := env.Object(framework.RestorableKind, "app")
+	app.Object["spec"] = framework.ComposedBy(env.Compose(framework.RestorableKind, "vault", composeVault))
 	return app
 }
 
@@ -131,7 +131,7 @@ func TestGeneratedNameDoesNotPassFromADecoy(t *testing.T) {
 	env.Create(app)
 	decoy := env.ConfigMap(othersName, nil, nil)
 	decoy.Annotations = map[string]string{v1.AnnotationCompositionResourceName: "vault"}
-	decoy.OwnerReferences = []metav1.OwnerReference{*metav1.NewControllerRef(app, framework.AppKind)}
+	decoy.OwnerReferences = []metav1.OwnerReference{*metav1.NewControllerRef(app, framework.RestorableKind)}
 	env.Create(decoy)
 	env.MergePatch(app, `{"metadata":{"annotations":null}}`)
 
@@ -202,7 +202,7 @@ func TestRestoreWithoutApprovalLosesNothing(t *testing.T) {
 				t.Fatalf("got references %v, want %v", got, refs)
 			}
 
-			revoke := env.ApproveRestore(framework.AppKind)
+			revoke := env.ApproveRestore(framework.RestorableKind)
 			env.WaitReady(app)
 			revoke()
 			env.Reconcile(app)
@@ -238,7 +238,7 @@ func TestTakeoverAndInterruptedCreationNeedNoApproval(t *testing.T) {
 		app := start(env, func(app *unstructured.Unstructured) {
 			framework.Update(env.Env, vault, func(vault *unstructured.Unstructured) {
 				vault.SetGenerateName("app-")
-				vault.SetOwnerReferences([]metav1.OwnerReference{*metav1.NewControllerRef(app, framework.AppKind)})
+				vault.SetOwnerReferences([]metav1.OwnerReference{*metav1.NewControllerRef(app, framework.RestorableKind)})
 			})
 			env.MergePatch(app, `{"spec":{"crossplane":{"resourceRefs":[{"apiVersion":%q,"kind":"Gadget","name":"app-x7k2p"}]}}}`, vault.GetAPIVersion())
 		})

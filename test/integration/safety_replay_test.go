@@ -29,13 +29,19 @@ type usedResource struct {
 func newUsedResource(t *testing.T) usedResource {
 	t.Helper()
 	r := usedResource{declaredEnv: declaredEnv{scenario.NewDeclared(framework.New(t))}}
-	r.xr = r.Declare(framework.AppKind, "app", "$APP, "+declaredData)
+	r.CreateComposition(framework.RestorableKind, framework.Step("declared", nil))
+	r.xr = r.declareXR()
 	r.WaitReady(r.xr)
 	r.data = r.Get(r.Object(corev1.SchemeGroupVersion.WithKind("ConfigMap"), "data"))
 	r.usage = r.Declare(v1beta1.GroupVersion.WithKind("Usage"), "keep",
 		"of: {apiVersion: v1, kind: ConfigMap, resourceRef: {name: data}}, reason: precious, replayDeletion: true")
 	r.WaitCondition(r.usage, "Ready", "True", "Available")
 	return r
+}
+
+func (r usedResource) declareXR() *unstructured.Unstructured {
+	r.T.Helper()
+	return r.CreateXR(framework.RestorableKind, "app", r.Parse(declaredData))
 }
 
 func (r usedResource) hasAttempt(policy any) func() (bool, string) {
@@ -76,8 +82,8 @@ func TestDeniedDeletionOfADesiredResourceIsNotReplayed(t *testing.T) {
 		r.Delete(r.xr)
 		r.Eventually("the attempt to be recorded", r.hasAttempt("Background"))
 		r.Edit(r.data, "metadata: {ownerReferences: null}")
-		defer r.ApproveRestore(framework.AppKind)()
-		r.WaitReady(r.Declare(framework.AppKind, "app", "$APP, "+declaredData))
+		defer r.ApproveRestore(framework.RestorableKind)()
+		r.WaitReady(r.declareXR())
 		r.expectNoReplay()
 	})
 }

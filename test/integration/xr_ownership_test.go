@@ -17,14 +17,27 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/functions"
 )
+
+// newRestoreEnv is newAppEnv for framework.RestorableKind.
+func newRestoreEnv(t *testing.T, name string, handler functions.Handler) *framework.Env {
+	t.Helper()
+	env := framework.Parallel(t)
+	env.ServeFunction(name, handler)
+	env.CreateComposition(framework.RestorableKind, framework.Step(name, nil))
+	return env
+}
 
 func TestW13ForegroundDeletionIsReportedInReady(t *testing.T) {
 	env, _ := newAppEnv(t, "from-spec", framework.FromSpecFunction)
 	xr := env.CreateXR(framework.AppKind, "xr", env.ParseYAML(`resources: {a: {apiVersion: v1, kind: ConfigMap, metadata: {name: a, finalizers: [example.org/hold]}}}`))
 	env.WaitReady(xr)
+	// The garbage collector may not know the ConfigMap yet, and would then release the XR at once.
+	framework.Update(env, xr, func(u *unstructured.Unstructured) { u.SetFinalizers(append(u.GetFinalizers(), "example.org/hold")) })
 	env.Must(env.Client.Delete(t.Context(), xr, client.PropagationPolicy(metav1.DeletePropagationForeground)))
 	env.WaitCondition(xr, "Ready", "False", "Deleting")
+	env.MergePatch(xr, `{"metadata":{"finalizers":null}}`)
 	env.MergePatch(env.ConfigMap("a", nil, nil), `{"metadata":{"finalizers":null}}`)
 }
 
@@ -56,15 +69,15 @@ func TestW19UserFieldsOfAnXRAreNotCoOwned(t *testing.T) {
 }
 
 func TestW20ClientSideFieldsOfCrossplaneAreRemoved(t *testing.T) {
-	env, _ := newAppEnv(t, "from-spec", framework.FromSpecFunction)
+	env := newRestoreEnv(t, "from-spec", framework.FromSpecFunction)
 	existing := env.ConfigMap("settings", map[string]string{"crossplane.io/in-use": "true"}, map[string]string{"a": "1", "b": "2"})
 	existing.Annotations = map[string]string{v1.AnnotationCompositionResourceName: "settings"}
 	existing.Finalizers = []string{"example.org/hold"}
 	env.Must(env.Client.Create(t.Context(), existing, client.FieldOwner("crossplane")))
 	framework.Update(env, existing, func(c *corev1.ConfigMap) { c.Data["other"] = "3" })
-	env.ApproveRestore(framework.AppKind) // The object predates the XR, so it has no controller.
+	env.ApproveRestore(framework.RestorableKind) // The object predates the XR, so it has no controller.
 
-	xr := env.CreateXR(framework.AppKind, "xr", env.ParseYAML(`resources: {settings: {apiVersion: v1, kind: ConfigMap, metadata: {name: settings}, data: {a: "1"}}}`))
+	xr := env.CreateXR(framework.RestorableKind, "xr", env.ParseYAML(`resources: {settings: {apiVersion: v1, kind: ConfigMap, metadata: {name: settings}, data: {a: "1"}}}`))
 	env.WaitReady(xr)
 	env.Eventually("b to be removed", env.HasField(existing, map[string]string{"a": "1", "other": "3"}, "data"))
 	if live := env.Get(existing); len(live.GetFinalizers()) != 1 || live.GetLabels()["crossplane.io/in-use"] != "true" {
@@ -76,19 +89,19 @@ func TestW20ClientSideFieldsOfCrossplaneAreRemoved(t *testing.T) {
 }
 
 func TestW22RestoredXRKeepsGeneratedNames(t *testing.T) {
-	env, _ := newAppEnv(t, "from-spec", framework.FromSpecFunction)
-	xr := env.CreateXR(framework.AppKind, "xr", framework.UnnamedConfigMaps("a", "b", "c", "later"))
+	env := newRestoreEnv(t, "from-spec", framework.FromSpecFunction)
+	xr := env.CreateXR(framework.RestorableKind, "xr", framework.UnnamedConfigMaps("a", "b", "c", "later"))
 	env.WaitReady(xr)
 	want, backup := env.ComposedConfigMaps(), env.Get(xr)
 	env.Delete(xr)
 	env.Must(env.Client.DeleteAllOf(t.Context(), &corev1.ConfigMap{}, client.InNamespace(env.Namespace)))
 
-	restored := env.Object(framework.AppKind, "xr")
+	restored := env.Object(framework.RestorableKind, "xr")
 	restored.SetAnnotations(backup.GetAnnotations())
 	restored.Object["spec"] = backup.Object["spec"]
 	// A staged pipeline does not desire every resource right after a restore.
 	unstructured.RemoveNestedField(restored.Object, "spec", "resources", "later")
-	env.ApproveRestore(framework.AppKind)
+	env.ApproveRestore(framework.RestorableKind)
 	env.Create(restored)
 	env.WaitReady(restored)
 	env.SetSpecFields(restored, framework.UnnamedConfigMaps("a", "b", "c", "later"))
@@ -101,13 +114,13 @@ func TestW22RestoredXRKeepsGeneratedNames(t *testing.T) {
 
 func TestW22RestoredXRWaitsForItsNestedXR(t *testing.T) {
 	env := framework.Parallel(t)
-	composition := env.Compose(framework.AppKind, "from-spec", framework.FromSpecFunction)
-	parent := env.CreateXR(framework.AppKind, "parent", env.ParseYAML(`{crossplane: {compositionRef: {name: %s}},
-		resources: {child: {apiVersion: %s/v1, kind: App, metadata: {name: child},
+	composition := env.Compose(framework.RestorableKind, "from-spec", framework.FromSpecFunction)
+	parent := env.CreateXR(framework.RestorableKind, "parent", env.ParseYAML(`{crossplane: {compositionRef: {name: %s}},
+		resources: {child: {apiVersion: %s/v1, kind: Restorable, metadata: {name: child},
 			spec: {crossplane: {compositionRef: {name: %[1]s}}, resources: {a: {apiVersion: v1, kind: ConfigMap}}}}}}`, composition, framework.Group))
-	child := env.Object(framework.AppKind, "child")
+	child := env.Object(framework.RestorableKind, "child")
 	env.WaitReady(parent, child)
-	env.Eventually("the nested kind to be recorded", env.HasField(parent, framework.AppKind.GroupKind(), "metadata", "annotations", v1.AnnotationRestoreAfter))
+	env.Eventually("the nested kind to be recorded", env.HasField(parent, framework.RestorableKind.GroupKind(), "metadata", "annotations", v1.AnnotationRestoreAfter))
 	want := env.ComposedConfigMaps()
 	backups := []*unstructured.Unstructured{env.Get(parent), env.Get(child)}
 	for _, backup := range backups {
@@ -118,7 +131,7 @@ func TestW22RestoredXRWaitsForItsNestedXR(t *testing.T) {
 	}
 	env.Must(env.Client.DeleteAllOf(t.Context(), &corev1.ConfigMap{}, client.InNamespace(env.Namespace)))
 
-	env.ApproveRestore(framework.AppKind)
+	env.ApproveRestore(framework.RestorableKind)
 	env.Must(env.Client.Create(t.Context(), backups[0]))
 	env.WaitCondition(parent, "Synced", "False", "ReconcileError")
 	env.Must(env.Client.Create(t.Context(), backups[1]))
@@ -131,18 +144,18 @@ func TestW22RestoredXRWaitsForItsNestedXR(t *testing.T) {
 }
 
 func TestW22NamesThatAFunctionEchoesSurviveARestore(t *testing.T) {
-	env, _ := newAppEnv(t, "echoing", framework.EchoingFunction)
-	xr := env.CreateXR(framework.AppKind, "xr", framework.UnnamedConfigMaps("a", "b", "fresh"))
+	env := newRestoreEnv(t, "echoing", framework.EchoingFunction)
+	xr := env.CreateXR(framework.RestorableKind, "xr", framework.UnnamedConfigMaps("a", "b", "fresh"))
 	env.WaitReady(xr)
 	env.Reconcile(xr)
 	want, backup := env.ComposedConfigMaps(), env.Get(xr)
 	env.Delete(xr)
 	env.Must(env.Client.DeleteAllOf(t.Context(), &corev1.ConfigMap{}, client.InNamespace(env.Namespace)))
 
-	restored := env.Object(framework.AppKind, "xr")
+	restored := env.Object(framework.RestorableKind, "xr")
 	restored.SetAnnotations(backup.GetAnnotations())
 	restored.Object["spec"] = backup.Object["spec"]
-	env.ApproveRestore(framework.AppKind)
+	env.ApproveRestore(framework.RestorableKind)
 	env.Create(restored)
 	env.WaitReady(restored)
 	if diff := cmp.Diff(want, env.ComposedConfigMaps()); diff != "" {

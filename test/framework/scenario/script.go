@@ -145,7 +145,7 @@ func PrivateKind(env *framework.Env, group, kind string, scope extv1.ResourceSco
 	role := framework.ClusterRole(crd.Name)
 	role.Labels = map[string]string{"crosswatch.io/aggregate-to-crosswatch": "true"}
 	role.Rules = []rbacv1.PolicyRule{{APIGroups: []string{crd.Spec.Group}, Resources: []string{crd.Spec.Names.Plural}, Verbs: []string{"*"}}}
-	env.Create(role)
+	env.Must(env.Client.Create(env.T.Context(), role)) // It stays, because the watch outlasts the test.
 	env.Create(crd)
 	env.WaitCondition(crd, "Established", "True", "InitialNamesAccepted")
 	env.WaitAllowed("watch", crd.Spec.Group, crd.Spec.Names.Plural)
