@@ -163,7 +163,8 @@ CONCURRENT = $(sort $(dir $(shell grep -lE '"sync|/sync/|^[[:space:]]*go ' $(UNI
 # Each package of the slower tiers has its own control plane, and JOBS of them run at once. The
 # slowest start first; go test ignores the duplicates. They share the operator binary.
 JOBS      ?= 3
-SLOWEST   := ./test/e2e/install ./test/exclusive/operator ./test/e2e/outage
+SLOWEST   := ./test/e2e/install ./test/exclusive/safety ./test/e2e/sharding ./test/e2e/plugin ./test/exclusive/composite \
+	./test/exclusive/differential ./test/exclusive/operator ./test/e2e/outage ./test/e2e/restore
 EXCLUSIVE := ./test/exclusive/... ./test/framework/controlplane
 E2E       := ./test/e2e/...
 test-all test-e2e: export CROSSWATCH_TEST_OPERATOR := $(CURDIR)/bin/crosswatch
@@ -173,10 +174,10 @@ test: test-unit test-integration ## Run the unit and integration tiers.
 
 # One go test command runs both tiers, so that neither waits for the other's slowest package.
 .PHONY: test-all
-test-all: test build controlplane ## Run make test, then the exclusive and end-to-end tiers, and the image and alert tests.
-	$(CLUSTER_TEST) -tags exclusive,e2e $(SLOWEST) $(EXCLUSIVE) $(E2E)
+test-all: test build controlplane ## Run make test, the image and alert tests, and the exclusive and end-to-end tiers.
 	$(BUILD_ENV) go -C hack/image test -vet=off ./...
 	$(BUILD_ENV) go -C test/alerts test -vet=off ./...
+	$(CLUSTER_TEST) -tags exclusive,e2e $(SLOWEST) $(EXCLUSIVE) $(E2E)
 
 .PHONY: test-unit
 test-unit: ## Run the tests that need no control plane.
