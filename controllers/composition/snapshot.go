@@ -19,11 +19,13 @@ import (
 // nameHashLength is the number of hash characters in a revision's name.
 const nameHashLength = 7
 
-// Hash returns the hex SHA-256 of a Composition's labels, annotations and spec. It matches
-// Crossplane's hash, so revisions created by Crossplane are recognized.
+// Hash returns the hex SHA-256 of a Composition's labels, annotations and spec, without the
+// history limit. It matches Crossplane's hash, so revisions created by Crossplane are recognized.
 func Hash(c *v1.Composition) (string, error) {
+	spec := c.Spec
+	spec.UnusedRevisionHistoryLimit = nil
 	sum := sha256.New()
-	for _, part := range []any{c.Labels, c.Annotations, c.Spec} {
+	for _, part := range []any{c.Labels, c.Annotations, spec} {
 		text, err := yaml.Marshal(part)
 		if err != nil {
 			return "", fmt.Errorf("cannot encode Composition %q as YAML: %w", c.Name, err)

@@ -14,6 +14,21 @@ type CompositionMode string
 // CompositionModePipeline runs a pipeline of functions. It is the only mode.
 const CompositionModePipeline CompositionMode = "Pipeline"
 
+// DeletionPolicy specifies how the resources of a deleted XR are deleted.
+// +kubebuilder:validation:Enum=Background;Foreground;Pipeline
+type DeletionPolicy string
+
+// The deletion policies of Crossplane 2.5.
+const (
+	// DeletionBackground releases the XR at once. The garbage collector deletes its resources.
+	DeletionBackground DeletionPolicy = "Background"
+	// DeletionForeground deletes the XR's resources, and keeps the XR until they are gone.
+	DeletionForeground DeletionPolicy = "Foreground"
+	// DeletionPipeline keeps running the pipeline, and keeps the XR until no resource is desired or
+	// exists.
+	DeletionPipeline DeletionPolicy = "Pipeline"
+)
+
 // CompositionSpec specifies how XRs of one kind are composed.
 // +kubebuilder:validation:XValidation:rule="self.mode == 'Pipeline' && has(self.pipeline)",message="a Composition needs a pipeline"
 type CompositionSpec struct {
@@ -34,10 +49,22 @@ type CompositionSpec struct {
 	// +optional
 	Pipeline []PipelineStep `json:"pipeline,omitempty"`
 
+	// DeletionPolicy specifies what happens to the composed resources when an XR is deleted. If
+	// unset, it is Background. It does not apply to LegacyCluster XRs.
+	// +optional
+	DeletionPolicy DeletionPolicy `json:"deletionPolicy,omitempty"`
+
 	// WriteConnectionSecretsToNamespace is the namespace for the connection secrets of
 	// LegacyCluster XRs.
 	// +optional
 	WriteConnectionSecretsToNamespace *string `json:"writeConnectionSecretsToNamespace,omitempty"`
+
+	// UnusedRevisionHistoryLimit is the number of unused revisions to retain if the operator runs
+	// with --enable-composition-revision-gc. 0 retains all. It is not part of any revision.
+	// +kubebuilder:default=1
+	// +kubebuilder:validation:Minimum=0
+	// +optional
+	UnusedRevisionHistoryLimit *int64 `json:"unusedRevisionHistoryLimit,omitempty"`
 }
 
 // Composition specifies how composite resources (XRs) of one kind are composed. XRs use its

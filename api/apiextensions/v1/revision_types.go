@@ -26,6 +26,11 @@ type CompositionRevisionSpec struct {
 	// +optional
 	Pipeline []PipelineStep `json:"pipeline,omitempty"`
 
+	// DeletionPolicy specifies what happens to the composed resources when an XR is deleted. If
+	// unset, it is Background. It does not apply to LegacyCluster XRs.
+	// +optional
+	DeletionPolicy DeletionPolicy `json:"deletionPolicy,omitempty"`
+
 	// WriteConnectionSecretsToNamespace is the namespace for the connection secrets of
 	// LegacyCluster XRs.
 	// +optional
@@ -74,6 +79,7 @@ func SpecOf(spec CompositionSpec, revision int64) CompositionRevisionSpec {
 		CompositeTypeRef:                  spec.CompositeTypeRef,
 		Mode:                              spec.Mode,
 		Pipeline:                          spec.Pipeline,
+		DeletionPolicy:                    spec.DeletionPolicy,
 		WriteConnectionSecretsToNamespace: spec.WriteConnectionSecretsToNamespace,
 		Revision:                          revision,
 	}

@@ -75,6 +75,15 @@ spec:
                 x-kubernetes-validations:
                 - message: compositeTypeRef is immutable
                   rule: self == oldSelf
+              deletionPolicy:
+                description: |-
+                  DeletionPolicy specifies what happens to the composed resources when an XR is deleted. If
+                  unset, it is Background. It does not apply to LegacyCluster XRs.
+                enum:
+                - Background
+                - Foreground
+                - Pipeline
+                type: string
               mode:
                 default: Pipeline
                 description: Mode of the Composition. Only Pipeline is supported.

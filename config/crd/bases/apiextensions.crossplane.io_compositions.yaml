@@ -73,6 +73,15 @@ spec:
                 x-kubernetes-validations:
                 - message: compositeTypeRef is immutable
                   rule: self == oldSelf
+              deletionPolicy:
+                description: |-
+                  DeletionPolicy specifies what happens to the composed resources when an XR is deleted. If
+                  unset, it is Background. It does not apply to LegacyCluster XRs.
+                enum:
+                - Background
+                - Foreground
+                - Pipeline
+                type: string
               mode:
                 default: Pipeline
                 description: Mode of the Composition. Only Pipeline is supported.
@@ -233,6 +242,14 @@ spec:
                 x-kubernetes-list-map-keys:
                 - step
                 x-kubernetes-list-type: map
+              unusedRevisionHistoryLimit:
+                default: 1
+                description: |-
+                  UnusedRevisionHistoryLimit is the number of unused revisions to retain if the operator runs
+                  with --enable-composition-revision-gc. 0 retains all. It is not part of any revision.
+                format: int64
+                minimum: 0
+                type: integer
               writeConnectionSecretsToNamespace:
                 description: |-
                   WriteConnectionSecretsToNamespace is the namespace for the connection secrets of
