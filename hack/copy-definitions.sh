@@ -20,6 +20,11 @@ if [[ $controller != "$from"/* ]]; then
 fi
 kind=$(kubectl get "crd/$xrd" -o jsonpath='{.spec.group}/{.spec.names.kind}')
 
+# Every Composition has a history limit by default, but Crossplane rejects the field before 2.5.
+limit=$(kubectl get "crd/compositions.$to" -o jsonpath='{..unusedRevisionHistoryLimit}')
+spec='{}'
+if [[ -z $limit ]]; then spec='{"unusedRevisionHistoryLimit": null}'; fi
+
 # compositions GROUP prints the names of the group's Compositions for the XR kind.
 compositions() {
 	kubectl get "compositions.$1" -o jsonpath='{range .items[*]}{.metadata.name}/{.spec.compositeTypeRef.apiVersion}/{.spec.compositeTypeRef.kind}{"\n"}{end}' |
@@ -33,7 +38,7 @@ copy() {
 	# The manager kubectl would rewrite this annotation, which is part of a revision's hash.
 	if [[ $object == *'"kubectl.kubernetes.io/last-applied-configuration"'* ]]; then manager=kubectl-client-side-apply; fi
 	printf '%s' "$object" |
-		kubectl patch --local -f - -o json --type=merge -p '{"apiVersion": "'"$to"'/v1", "status": null, "metadata": {
+		kubectl patch --local -f - -o json --type=merge -p '{"apiVersion": "'"$to"'/v1", "spec": '"$spec"', "status": null, "metadata": {
 			"uid": null, "resourceVersion": null, "generation": null, "creationTimestamp": null, "finalizers": null,
 			"ownerReferences": '"$3"'}}' |
 		kubectl apply --server-side --force-conflicts --field-manager="$manager" -f -

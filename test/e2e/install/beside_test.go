@@ -213,6 +213,9 @@ func (c *testCluster) bash(dir, script string) {
 // revision exists.
 func (c *testCluster) pinToEarlierRevision() {
 	c.t.Helper()
+	// Crossplane's schema lacks this field before 2.5.
+	c.kubectl("patch", "crd/compositions.apiextensions.crossplane.io", "--type=json", "-p",
+		`[{"op": "remove", "path": "/spec/versions/0/schema/openAPIV3Schema/properties/spec/properties/unusedRevisionHistoryLimit"}]`)
 	first := c.kubectl("get", "compositionrevisions.apiextensions.crossplane.io", "-o", "jsonpath={.items[0].metadata.name}")
 	pin := `"compositionUpdatePolicy": "Manual", "compositionRevisionRef": {"name": "` + first + `"}`
 	// The API server prunes the form that the kind does not have.
