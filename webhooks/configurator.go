@@ -134,7 +134,7 @@ func (c *configurator) Reconcile(ctx context.Context, _ reconcile.Request) (reco
 		usageErr = c.apply(ctx, UsageName, usageWebhooks(r))
 	}
 	if t.Self == shard.Default {
-		validationErr = c.apply(ctx, ValidationName, c.validationConfiguration(r))
+		validationErr = c.apply(ctx, ValidationName, c.validationConfiguration(r, t.XRDs))
 	}
 	deletionErr := c.update(ctx, DeletionName, func(live []admissionv1.ValidatingWebhook) []admissionv1.ValidatingWebhook {
 		return c.deletionConfiguration(r, t, live, c.deletionResources(ctx, t, live, complete))
@@ -143,10 +143,11 @@ func (c *configurator) Reconcile(ctx context.Context, _ reconcile.Request) (reco
 }
 
 // validationConfiguration returns the webhooks of the default shard that do not depend on XRs.
-func (c *configurator) validationConfiguration(e endpoint) []admissionv1.ValidatingWebhook {
+func (c *configurator) validationConfiguration(e endpoint, xrds []v1.CompositeResourceDefinition) []admissionv1.ValidatingWebhook {
 	all := append(validationWebhooks(e, c.validated), impactWebhook(e, c.group))
 	if c.caches[UsageName] != nil {
 		all = append(all, namespaceUsagesWebhook(e))
+		all = append(all, orderingWebhooks(e, c.operator, xrds)...)
 	}
 	return all
 }

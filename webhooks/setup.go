@@ -208,6 +208,8 @@ func (c *Config) register(s *server, isVisible visibility, username usernameFunc
 		usages := &usageHandler{usages: c.Usages, client: c.Metadata, isSynced: c.IsSynced, isVisible: isVisible, operator: username}
 		s.Register(usagePath, &admission.Webhook{Handler: usages})
 		s.Register(namespaceUsagesPath, &admission.Webhook{Handler: newFailOpenHandler(namespaceUsagesHandler(c.Usages, isVisible), c.IsSynced, allowSilently)})
+		ordering := &orderingHandler{usages: c.Usages, cache: c.Client, live: c.Live}
+		s.Register(orderingPath, &admission.Webhook{Handler: newFailOpenHandler(ordering, c.IsSynced, allowSilently)})
 	}
 	return kinds
 }

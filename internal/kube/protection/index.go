@@ -17,6 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/api/protection/v1beta1"
 )
 
@@ -73,6 +74,11 @@ func (i *Index) ProtectingLive(ctx context.Context, used Key) ([]*Usage, error) 
 // InNamespace returns the cached Usages in the namespace that are not released, in a stable order.
 func (i *Index) InNamespace(ctx context.Context, namespace string) ([]*Usage, error) {
 	return list(ctx, i.cache, func(u *Usage) bool { return u.Namespace == namespace && !u.IsReleased() }, client.InNamespace(namespace))
+}
+
+// Composed returns the cached Usages that have a using object and the given composite label.
+func (i *Index) Composed(ctx context.Context, composite string) ([]*Usage, error) {
+	return list(ctx, i.cache, func(u *Usage) bool { return u.Spec.By != nil && !u.IsReleased() }, client.MatchingLabels{v1.LabelComposite: composite})
 }
 
 func of(used Key) func(*Usage) bool { return func(u *Usage) bool { return u.Used().Key() == used } }
