@@ -20,9 +20,11 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/cli-runtime/pkg/genericiooptions"
+	"k8s.io/client-go/rest"
 
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/cli"
 	"github.com/crosswatch-io/crosswatch/internal/plugin/manifest"
+	"github.com/crosswatch-io/crosswatch/internal/plugin/preflight"
 	"github.com/crosswatch-io/crosswatch/test/framework/golden"
 )
 
@@ -143,5 +145,25 @@ func TestCheck(t *testing.T) {
 				golden.Assert(t, name, out.String())
 			}
 		})
+	}
+}
+
+func TestCheckAndRehearsalReportChangedFeatures(t *testing.T) {
+	for want, files := range map[string][]string{
+		"Crossplane ignores deletionPolicy Pipeline": {"healthy", "deletion-policy"},
+		"Crosswatch keeps every CompositionRevision": {"healthy", "deletion-policy", "alpha-features"},
+	} {
+		cfg := &rest.Config{Host: fixture{files: files}.serve(t)}
+		report, checkErr := preflight.Run(t.Context(), cfg, preflight.Options{})
+		operator, err := preflight.PredictOperator(t.Context(), cfg, preflight.Options{})
+		if err := errors.Join(checkErr, err); err != nil {
+			t.Fatal(err)
+		}
+		if report.Count(preflight.Warning) != 1 || !strings.Contains(report.Findings[0].Message, want) {
+			t.Errorf("got the findings %v, want one warning with %q", report.Findings, want)
+		}
+		if len(operator.Warnings) != 1 || !strings.Contains(operator.Warnings[0], want) {
+			t.Errorf("got the rehearsal warnings %q, want one with %q", operator.Warnings, want)
+		}
 	}
 }

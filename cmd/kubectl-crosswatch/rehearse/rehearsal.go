@@ -86,7 +86,7 @@ func (c *command) rehearse(ctx context.Context, rules []store.Rule, emit func(*q
 	if err != nil {
 		return err
 	}
-	return service.Rehearse(ctx, preview.Takeover{Allows: operator.Allows, Propagate: claim.PreviewPropagation}, emit)
+	return service.Rehearse(ctx, preview.Takeover{Allows: operator.Allows, Propagate: claim.PreviewPropagation, Warnings: operator.Warnings}, emit)
 }
 
 // effectivePolicies caches the kinds of XRs and claims in full, as their controllers do regardless of

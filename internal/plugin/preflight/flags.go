@@ -16,10 +16,10 @@ type flags map[string]string
 
 func parseFlags(container *corev1.Container) flags {
 	parsed := flags{}
-	// Some feature flags can also be set in the environment.
+	// Crossplane reads no other feature flag from the environment.
 	for _, env := range container.Env {
-		if strings.HasPrefix(env.Name, "ENABLE_") {
-			parsed[strings.ReplaceAll(strings.ToLower(env.Name), "_", "-")] = env.Value
+		if env.Name == "ENABLE_WEBHOOKS" || env.Name == "WEBHOOK_ENABLED" {
+			parsed["enable-webhooks"] = env.Value
 		}
 	}
 	args := slices.Concat(container.Command, container.Args)
@@ -55,7 +55,7 @@ var (
 		"enable-composition-functions", "enable-composition-functions-extra-resources", "enable-custom-to-managed-resource-conversion",
 		"enable-deployment-runtime-configs", "enable-environment-configs", "enable-function-response-cache",
 		"enable-realtime-compositions", "enable-signature-verification", "enable-ssa-claims", "enable-usages", "enable-webhooks",
-		"leader-election",
+		"leader-election", "enable-pipeline-oci-references",
 	}
 	// flagFixes describes the replacements of other flags.
 	flagFixes = map[string]string{
@@ -73,6 +73,8 @@ func (c *checker) inspectFlags(object string) {
 	for name, value := range c.crossplane.flags {
 		fix := "Do not copy it, because Crosswatch exits on unknown flags. Look for an equivalent in docs/reference/flags.md."
 		switch {
+		case name == flagDeletionPolicies, name == flagRevisionGC:
+			continue // See inspectFeatures.
 		case slices.Contains(sameFlags, name):
 			fix = fmt.Sprintf("Add --%s=%s to the args of Deployment crosswatch.", name, value)
 		case flagFixes[name] != "":

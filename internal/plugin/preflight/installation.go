@@ -117,8 +117,8 @@ func (c *checker) inspectVersion(object string, candidates ...string) {
 		if v.LessThan(version.MajorMinor(2, 3)) {
 			c.add(Blocker, checkVersions, object, fmt.Sprintf("A takeover needs Crossplane 2.3 or later, but this is %s.", v),
 				"Resolve any removed-features findings, then upgrade Crossplane one minor version at a time.")
-		} else if v.AtLeast(version.MajorMinor(2, 5)) {
-			c.add(Warning, checkVersions, object, fmt.Sprintf("Crosswatch implements Crossplane's API as of August 2026, but this is %s.", v),
+		} else if v.AtLeast(version.MajorMinor(2, 6)) {
+			c.add(Warning, checkVersions, object, fmt.Sprintf("Crosswatch implements the API of Crossplane 2.5, but this is %s.", v),
 				"Rehearse on a copy of the cluster. Fields that were added later are pruned.")
 		}
 		return

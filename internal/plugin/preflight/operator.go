@@ -18,6 +18,8 @@ import (
 type Operator struct {
 	// Namespace is Crossplane's.
 	Namespace string
+	// Warnings describe the features that the takeover would turn on or off.
+	Warnings []string
 
 	mu     sync.Mutex
 	access access // guarded by mu
@@ -31,7 +33,8 @@ func PredictOperator(ctx context.Context, cfg *rest.Config, o Options) (*Operato
 		return nil, err
 	}
 	if !c.access.partial {
-		return &Operator{Namespace: cmp.Or(c.crossplane.namespace, defaultNamespace), access: c.access}, nil
+		warnings := c.featureWarnings(ctx)
+		return &Operator{Namespace: cmp.Or(c.crossplane.namespace, defaultNamespace), Warnings: warnings, access: c.access}, nil
 	}
 	var causes []string
 	for _, f := range c.report(nil).Findings {

@@ -64,6 +64,7 @@ func Run(ctx context.Context, cfg *rest.Config, o Options) (*Report, error) {
 	c.compositions, c.revisions = c.loadCompositions(ctx, "Composition"), c.loadCompositions(ctx, "CompositionRevision")
 	c.inspectComposites(ctx)
 	c.inspectCompositions(ctx)
+	c.inspectFeatures(c.findings)
 	c.inspectComposed(ctx)
 	c.inspectUsages(ctx)
 	c.inspectOperations(ctx)

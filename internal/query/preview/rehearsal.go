@@ -35,6 +35,8 @@ type Takeover struct {
 	Allows func(verb string, resource schema.GroupResource, namespace string) bool
 	// Propagate copies the state of a claim's XR to the claim and its connection Secret.
 	Propagate Reconciler
+	// Warnings, if any, are added to the first page.
+	Warnings []string
 
 	// withheld maps a reference to Secrets to a function that reads their values once.
 	withheld *sync.Map
@@ -49,7 +51,7 @@ func (s *Service) Rehearse(ctx context.Context, takeover Takeover, emit func(*qu
 	takeover.withheld = &sync.Map{}
 	current.takeover = &takeover
 
-	first := &queryv1alpha1.DiffResponse{}
+	first := &queryv1alpha1.DiffResponse{Warnings: slices.Clone(takeover.Warnings)}
 	if err := current.reviseCompositions(ctx, first); err != nil {
 		return err
 	}

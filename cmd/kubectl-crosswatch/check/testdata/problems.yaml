@@ -11,7 +11,7 @@ spec:
       hostNetwork: true
       containers:
       - name: crossplane
-        image: xpkg.crossplane.io/crossplane/crossplane:v2.5.0-up.1
+        image: xpkg.crossplane.io/crossplane/crossplane:v2.6.0-up.1
         args: [core, start, --debug, --sync-interval, 10m, --enable-usages=false, --enable-operations, --token=hidden]
         env: [{name: HTTPS_PROXY, value: "http://user:hidden@proxy"}]
         envFrom: [{secretRef: {name: settings}}]
