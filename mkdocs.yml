@@ -43,6 +43,7 @@ nav:
 - Composition:
   - composition/functions.md
   - composition/selecting.md
+  - composition/revision-history.md
   - composition/applying.md
   - composition/health.md
   - composition/watching.md

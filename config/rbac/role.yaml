@@ -63,6 +63,7 @@ rules:
   - compositionrevisions
   verbs:
   - create
+  - delete
   - list
   - patch
   - watch

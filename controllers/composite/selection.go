@@ -7,6 +7,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/types"
@@ -45,12 +46,30 @@ func (p *phases) resolveRevision(ctx context.Context) error {
 	if p.revisions, err = revisionsOf(ctx, p.deps.Client, p.composition); err != nil {
 		return err
 	}
+	if p.awaitsRestore(ctx) {
+		return revision.PendingError(fmt.Sprintf("cannot use CompositionRevision %q: its garbage collection has not finished", p.xr.CompositionRevisionRef()))
+	}
 	p.revision, err = revision.Select(p.xr, p.definition, p.composition, p.revisions)
 	if err != nil {
 		return err
 	}
 	p.defaultSelector = revision.DefaultSelector(p.xr, p.definition, p.revisions)
 	return revision.CheckUsable(p.revision)
+}
+
+// awaitsRestore reports whether p.revisions lacks the XR's revision only because the collector has yet
+// to restore it. A selector would otherwise roll the XR back to an older match.
+func (p *phases) awaitsRestore(ctx context.Context) bool {
+	own := p.xr.CompositionRevisionRef()
+	if own == "" || slices.ContainsFunc(p.revisions, func(r v1.CompositionRevision) bool { return r.Name == own }) {
+		return false
+	}
+	exists := func(name, label string) bool {
+		r := &v1.CompositionRevision{}
+		return p.deps.Client.Get(ctx, types.NamespacedName{Name: name}, r, client.UnsafeDisableDeepCopy) == nil && r.Labels[label] == p.composition
+	}
+	// The backup is deleted only after the revision is restored, so the order of the reads matters.
+	return exists(own+revision.BackupSuffix, revision.LabelBackupOf) || exists(own, v1.LabelCompositionName)
 }
 
 // pinnedRevision returns the revision that a Manual XR references, which may belong to any

@@ -1,7 +1,7 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package composition creates and validates CompositionRevisions.
+// Package composition creates, validates and garbage collects CompositionRevisions.
 //
 // The Composition controller creates one revision for each distinct content of a Composition. The
 // current revision has the highest number, so a rollback renumbers an existing revision. The
@@ -10,4 +10,8 @@
 //
 // Neither controller enqueues XRs. Package composite does so from cache events, which guarantees
 // that the reconcile sees the change.
+//
+// The collector deletes unused revisions. No transaction spans a revision and its XRs, so an XR can
+// pin a revision between the last list and the deletion. The collector therefore stores a backup,
+// deletes the revision, lists the XRs again, and restores the revision if one uses it.
 package composition

@@ -30,3 +30,13 @@ func TestSnapshotCopiesTheCompositionSpec(t *testing.T) {
 		t.Errorf("spec (-want +got):\n%s", diff)
 	}
 }
+
+// The schema's default must not give every Composition of an earlier release a new revision.
+func TestHashIgnoresTheHistoryLimit(t *testing.T) {
+	for _, limit := range []int64{0, 1, 5} {
+		limited := newComposition(func(c *v1.Composition) { c.Spec.UnusedRevisionHistoryLimit = &limit })
+		if hashOf(t, limited) != hashOf(t, newComposition()) {
+			t.Errorf("the limit %d changes the hash", limit)
+		}
+	}
+}

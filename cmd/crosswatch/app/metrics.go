@@ -15,6 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/metrics/filters"
 	metricsserver "sigs.k8s.io/controller-runtime/pkg/metrics/server"
 
+	"github.com/crosswatch-io/crosswatch/controllers/composition"
 	"github.com/crosswatch-io/crosswatch/controllers/definition"
 	"github.com/crosswatch-io/crosswatch/controllers/operation"
 	pkgmanager "github.com/crosswatch-io/crosswatch/controllers/pkg/manager"
@@ -39,6 +40,7 @@ type Metrics struct {
 	Registry *prometheus.Registry
 
 	requests    *transport.Counter
+	composition *composition.Metrics
 	definition  *definition.Metrics
 	engine      *engine.Metrics
 	function    *function.Metrics
@@ -60,6 +62,7 @@ func NewMetrics() *Metrics {
 	return &Metrics{
 		Registry:    r,
 		requests:    transport.NewCounter(r),
+		composition: composition.NewMetrics(r),
 		definition:  definition.NewMetrics(r),
 		engine:      engine.NewMetrics(r),
 		function:    function.NewMetrics(r),

@@ -241,7 +241,23 @@ func (op *operator) setUpGlobal(ctx context.Context) error {
 		return err
 	}
 	return errors.Join(op.setUpPackages(), op.setUpOperations(), op.setUpUsages(ctx), op.setUpInUsePolicy(ctx),
-		shardstatus.Setup(mgr, op.options.Namespace, op.options.Metrics.shardStatus), budget.Setup(mgr))
+		shardstatus.Setup(mgr, op.options.Namespace, op.options.Metrics.shardStatus), budget.Setup(mgr),
+		composition.SetupCollector(mgr, op.collectorConfig()))
+}
+
+func (op *operator) collectorConfig() composition.CollectorConfig {
+	o := op.options
+	return composition.CollectorConfig{
+		Enabled:     o.EnableRevisionGC,
+		GracePeriod: o.DeletionGracePeriod,
+		Client:      op.mgr.GetClient(),
+		Live:        op.mgr.GetAPIReader(),
+		REST:        op.clients.store.REST,
+		Events:      op.mgr.GetEventRecorder("crosswatch"),
+		Metrics:     o.Metrics.composition,
+		Engine:      op.engine,
+		Options:     op.baseControllerOptions(o.APIGroup.WithKind(v1.KindComposition)),
+	}
 }
 
 // setUpInUsePolicy adds the controller of the admission policy that protects CRDs.

@@ -122,6 +122,8 @@ type Options struct {
 	Packages PackageOptions
 	// EnableOperations runs Operations. It has no effect beside Crossplane.
 	EnableOperations bool
+	// EnableRevisionGC deletes the unused CompositionRevisions beyond each history limit.
+	EnableRevisionGC bool
 
 	// Inspect is the destination for function requests and responses: file:/path or unix:/path.
 	// Empty disables inspection.
@@ -318,6 +320,8 @@ func (o *Options) addDiagnosticFlags(fs *flag.FlagSet) {
 }
 
 func (o *Options) addSafeguardFlags(fs *flag.FlagSet) {
+	fs.BoolVar(&o.EnableRevisionGC, "enable-composition-revision-gc", o.EnableRevisionGC,
+		"Delete the unused CompositionRevisions beyond each Composition's unusedRevisionHistoryLimit.")
 	fs.DurationVar(&o.DeletionGracePeriod, "deletion-grace-period", o.DeletionGracePeriod,
 		"How long a composed resource must remain undesired before it is deleted. Compositions can override it.")
 	fs.BoolVar(&o.KeepNamespace, "keep-namespace", o.KeepNamespace,

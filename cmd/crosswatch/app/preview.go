@@ -28,6 +28,7 @@ func (op *operator) newPreviewService() *preview.Service {
 		Group:     o.APIGroup,
 		Claim:     claim.Preview,
 		Revisions: composition.PreviewRevisions,
+		Collected: op.collectorConfig().Preview,
 		Composite: func(ctx context.Context, box *preview.Sandbox) error {
 			return composite.Preview(ctx, config, box)
 		},

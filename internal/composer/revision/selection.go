@@ -87,7 +87,8 @@ func Select(
 	if name := Pinned(x, d); name != "" {
 		i := slices.IndexFunc(revisions, func(r v1.CompositionRevision) bool { return r.Name == name })
 		if i < 0 {
-			return nil, fmt.Errorf("cannot find revision %q of Composition %q", name, composition)
+			return nil, fmt.Errorf("cannot find revision %q of Composition %q: if it was deleted or garbage collected, "+
+				"restore it from a backup, or set compositionRevisionRef to an existing revision", name, composition)
 		}
 		return &revisions[i], nil
 	}
@@ -106,9 +107,7 @@ func Select(
 	}
 	switch {
 	case len(matching) > 0:
-		newest := slices.MaxFunc(matching, func(a, b v1.CompositionRevision) int {
-			return cmp.Or(cmp.Compare(a.Spec.Revision, b.Spec.Revision), cmp.Compare(a.Name, b.Name))
-		})
+		newest := slices.MaxFunc(matching, compareAge)
 		return &newest, nil
 	case selector.Empty():
 		return nil, PendingError(fmt.Sprintf("cannot find a revision of Composition %q yet", composition))

@@ -7,6 +7,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"runtime/debug"
 	"slices"
 	"sync"
@@ -57,6 +58,8 @@ type Config struct {
 	Composite, Claim Reconciler
 	// Revisions returns the revisions that a Composition would have if it were stored.
 	Revisions func(context.Context, client.Reader, v1.Group, *v1.Composition) ([]v1.CompositionRevision, error)
+	// Collected returns those of the revisions that would be garbage collected. Only Diff needs it.
+	Collected func(context.Context, *v1.Composition, []v1.CompositionRevision) ([]v1.CompositionRevision, error)
 }
 
 // A Service serves diff requests on the leader. It is safe for concurrent use.
@@ -159,6 +162,7 @@ func (s *session) page(ctx context.Context) (*queryv1alpha1.DiffResponse, error)
 	response := &queryv1alpha1.DiffResponse{Total: len(trees), Page: queryv1alpha1.Page{Partial: s.partial.Load()}}
 	if s.request.Continue == "" {
 		s.describeProposals(proposals, untracked, response)
+		response.Warnings = append(response.Warnings, s.collectionWarnings(ctx)...)
 	}
 	trees = slices.DeleteFunc(trees, func(t tree) bool { return t.id <= position.After })
 	size := min(len(trees), cmp.Or(s.request.Limit, maxPageSize), maxPageSize)
@@ -198,6 +202,24 @@ func (s *session) describeProposals(proposals []*proposal, untracked []objectKey
 	if len(untracked) > 0 {
 		response.Warnings = append(response.Warnings, untrackedWarning(untracked))
 	}
+}
+
+// collectionWarnings names the revisions that the proposed Compositions would lose.
+func (s *session) collectionWarnings(ctx context.Context) (warnings []string) {
+	for _, name := range slices.Sorted(maps.Keys(s.compositions)) {
+		c := s.compositions[name]
+		if c.Object == nil {
+			continue
+		}
+		collected, err := s.config.Collected(ctx, c.Object, c.Revisions)
+		if err != nil {
+			warnings = append(warnings, fmt.Sprintf("cannot preview the garbage collection of the revisions of Composition %q: %v", name, err))
+		}
+		for _, r := range collected {
+			warnings = append(warnings, fmt.Sprintf("CompositionRevision %q would be garbage collected: to keep it, raise spec.unusedRevisionHistoryLimit of Composition %q", r.Name, name))
+		}
+	}
+	return warnings
 }
 
 // previewAll previews the trees in order, and starts no more after the duration. It returns the

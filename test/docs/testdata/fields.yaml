@@ -306,6 +306,9 @@
   - CompositionRevision.spec.mode
   - CompositionRevision.spec.compositeTypeRef.apiVersion
   - CompositionRevision.spec.compositeTypeRef.kind
+- test: test/e2e/sharding.TestUnusedRevisionsAreCollected
+  fields:
+  - Composition.spec.unusedRevisionHistoryLimit
 - test: internal/composer/revision.TestCheckUsable
   fields:
   - CompositionRevision.status.conditions
