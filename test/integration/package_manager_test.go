@@ -156,7 +156,7 @@ func TestRejectedPackageEstablishesNothing(t *testing.T) {
 
 	meta := registry.Meta("Configuration", map[string]any{"crossplane": map[string]any{"version": ">=v3.0.0-0"}})
 	future := pkgtest.Install(p.Env, pkgv1.Configurations, p.Namespace, p.Registry.MustPush(t, "acme/future:v1", registry.Package(meta, valid)))
-	p.WaitConditionMessage(future, "Healthy", ">=v3.0.0-0", "v2.4.0")
+	p.WaitConditionMessage(future, "Healthy", ">=v3.0.0-0", "v2.5.0")
 	pkgtest.WaitEvent(p.Env, pkgtest.CurrentRevision(p.Env, future), "Warning", "ValidatePackage", ">=v3.0.0-0")
 	pkgtest.WaitEvent(p.Env, mismatched, "Warning", "UnpackPackage", "not a Provider")
 	p.Expect(valid, "metadata.uid", nil)

@@ -93,6 +93,7 @@ var operatorCrossplaneFlags = slices.Concat(sharedCrossplaneFlags, []crossplaneF
 
 	{"enable-usages enable-ssa-claims enable-deployment-runtime-configs", false, acceptsOnly("true", alwaysEnabled)},
 	{"enable-environment-configs enable-composition-functions enable-composition-functions-extra-resources", false, acceptsOnly("true", alwaysEnabled)},
+	{"enable-function-controlled-deletion enable-pipeline-oci-references", false, acceptsOnly("true", alwaysEnabled)},
 	{"enable-realtime-compositions", false, acceptsOnly("true", "use a WatchPolicy to limit the changes that trigger a reconcile")},
 	{"enable-signature-verification", false, acceptsOnly("true", "to skip verification, remove spec.verification from the ImageConfig")},
 	{"enable-custom-to-managed-resource-conversion", false, acceptsOnly("true", "use --default-activations=* to activate every managed resource kind")},

@@ -33,6 +33,7 @@ func TestCrossplaneFlagsSetTheirEquivalents(t *testing.T) {
 		{"--enable-webhooks=false --webhook-port=2", "--webhook-bind-address=0", 0},
 		{"--enable-function-response-cache=0", "--function-cache-bytes=0", 0},
 		{"--enable-usages --enable-function-response-cache --enable-pipeline-inspector=false", "", 0},
+		{"--enable-function-controlled-deletion --enable-pipeline-oci-references --enable-composition-revision-gc", "--enable-composition-revision-gc", 0},
 		{"--poll-interval=5m --circuit-breaker-burst=500.0", "", 2},
 		{"rbac-manager --debug --max-reconcile-rate=5", "--log-level=debug", 1},
 	} {

@@ -36,7 +36,7 @@ import (
 )
 
 // CrossplaneVersion is the version against which the constraints of packages are checked.
-const CrossplaneVersion = "v2.4.0"
+const CrossplaneVersion = "v2.5.0"
 
 // resyncInterval is how often established objects are checked for drift. They are not watched.
 const resyncInterval = time.Hour

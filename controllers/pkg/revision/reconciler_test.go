@@ -18,7 +18,7 @@ import (
 )
 
 func TestCheckVersion(t *testing.T) {
-	for constraint, want := range map[string]bool{"": true, ">=v1.14.0-0": true, "^2.4": true, ">=v2.5.0-0": false, "<2": false, "latest": false} {
+	for constraint, want := range map[string]bool{"": true, ">=v1.14.0-0": true, "^2.4": true, ">=v2.5.0": true, ">=v2.6.0-0": false, "<2": false, "latest": false} {
 		if err := checkVersion(&pkgv1.ProviderRevision{}, constraint); (err == nil) != want {
 			t.Errorf("%q: got %v, want accepted=%t", constraint, err, want)
 		}
