@@ -136,12 +136,12 @@ func TestRenderFields(t *testing.T) {
 	}{
 		v1.ScopeNamespaced: {
 			spec: []string{"crossplane", "size"}, crossplane: reserved, refs: []string{"apiVersion", "kind", "name"},
-			status:      []string{"conditions", "doors", "lastHandledReconcileAt", "observedGeneration"},
+			status:      []string{"conditions", "crossplane", "doors", "lastHandledReconcileAt", "observedGeneration"},
 			composition: ".spec.crossplane.compositionRef.name",
 		},
 		v1.ScopeCluster: {
 			spec: []string{"crossplane", "size"}, crossplane: reserved, refs: []string{"apiVersion", "kind", "name", "namespace"},
-			status:      []string{"conditions", "doors", "lastHandledReconcileAt", "observedGeneration"},
+			status:      []string{"conditions", "crossplane", "doors", "lastHandledReconcileAt", "observedGeneration"},
 			composition: ".spec.crossplane.compositionRef.name",
 		},
 		v1.ScopeLegacyCluster: {

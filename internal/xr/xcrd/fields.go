@@ -75,6 +75,12 @@ func statusFields(scope v1.Scope) map[string]extv1.JSONSchemaProps {
 			Items:     &extv1.JSONSchemaPropsOrArray{Schema: &extv1.JSONSchemaProps{Type: "string"}},
 			XListType: ptr.To("set"),
 		}
+	} else {
+		fields["crossplane"] = object("Records how the XR is composed.", nil, map[string]extv1.JSONSchemaProps{"deletionPolicy": {
+			Type:        "string",
+			Description: "The policy that the XR's deletion follows. Unset means Background.",
+			Enum:        []extv1.JSON{quoted(string(v1.DeletionBackground)), quoted(string(v1.DeletionForeground)), quoted(string(v1.DeletionPipeline))},
+		}})
 	}
 	return fields
 }
