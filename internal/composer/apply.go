@@ -130,6 +130,9 @@ func (s *scope) sendOnce(ctx context.Context, task *applyTask) {
 		task.err = err
 		return
 	}
+	if s.isLeftBehind(ref, existing) {
+		return
+	}
 	adopting, err := s.checkOwner(ref, req.Resource, existing)
 	if err != nil {
 		task.err = err

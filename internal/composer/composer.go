@@ -124,6 +124,12 @@ type Input struct {
 	// concurrently.
 	IsLegacyXR func(context.Context, schema.GroupResource) bool
 
+	// Guarded is true if the XR's resources must have xr.LabelTeardownGuard.
+	Guarded bool
+	// ConfirmEnd is called if the pipeline of a deleting XR desires nothing and no resource is left. It
+	// reports whether that run used current data. Its errors are those of a DeletionGate. It may be nil.
+	ConfirmEnd func(ctx context.Context, inputs []dependency.Input) (bool, error)
+
 	// Restore is the XR's approval to adopt resources that have lost their controller.
 	Restore render.RestoreApproval
 
@@ -152,6 +158,13 @@ type Output struct {
 	Ready *bool
 	// Resources that the pipeline desires, sorted by name.
 	Resources []ComposedStatus
+
+	// Remaining names the resources that a deleting XR controls, sorted.
+	Remaining []string
+	// Finished is true if the teardown is over, so that the XR's finalizer can be removed.
+	Finished bool
+	// InUse is true if a Usage denied a deletion of the teardown.
+	InUse bool
 
 	// Published is true if the XR's connection Secret was written.
 	Published bool
@@ -215,25 +228,34 @@ type ComposedStatus struct {
 
 // Compose runs the XR's pipeline and applies the result. It returns a *pipeline.FatalError if a
 // function returned a fatal result, and adopt.ErrOwnerDeleted if it finds that the XR was deleted.
+// For a deleting XR, it can return ErrOrphaned.
 // Errors of individual resources are joined, sorted by name. The error and the results are redacted.
 func (c *Composer) Compose(ctx context.Context, in Input) (Output, error) {
 	var rediscovered []dependency.Reference
 	for attempt := 1; ; attempt++ {
-		r := &scope{Composer: c, in: in, key: keyOfXR(in.XR), out: Output{XR: in.XR}, rediscovered: rediscovered}
-		r.state = render.State{XR: in.XR, Scope: in.Scope, Restore: in.Restore}
+		r := c.newScope(in)
+		r.rediscovered = rediscovered
 		err := r.compose(ctx)
 		unconfirmed := errors.Is(err, ErrUnconfirmed)
 		if !unconfirmed && !errors.Is(err, errObservationIncomplete) || attempt == maxAttempts {
-			return r.out, r.out.Secrets.Error(r.migrateUnapplied(ctx, err))
+			err = r.syncGuards(ctx, r.migrateUnapplied(ctx, err))
+			return r.out, r.out.Secrets.Error(err)
 		}
 		in.BypassCache = in.BypassCache || unconfirmed
 		rediscovered = r.rediscovered
 	}
 }
 
+func (c *Composer) newScope(in Input) *scope {
+	return &scope{
+		Composer: c, in: in, key: keyOfXR(in.XR), out: Output{XR: in.XR},
+		state: render.State{XR: in.XR, Scope: in.Scope, Restore: in.Restore, Guarded: in.Guarded},
+	}
+}
+
 func (s *scope) compose(ctx context.Context) error {
 	for _, phase := range []func(context.Context) error{
-		s.limitReferences, s.observe, s.observeUnreferenced, s.observeConnection,
+		s.limitReferences, s.observe, s.observeUnreferenced, s.checkOrphaned, s.observeConnection,
 		s.runPipeline, s.render, s.checkObservation, s.buildPlan, s.limitPlan,
 		s.garbageCollect, s.updateResourceRefs, s.apply, s.markSuperseded, s.publish,
 	} {
@@ -258,6 +280,12 @@ type scope struct {
 	rediscovered []dependency.Reference
 	// versions holds the result of Recorder.Probe for each kind that the XR references.
 	versions map[schema.GroupVersionKind]string
+
+	// found has the existing objects that the observe phases read, whatever controls them. It is
+	// empty for an XR without a deletion policy.
+	found []*render.Observation
+	// withoutPipeline is true if the observe phases need to set only found.
+	withoutPipeline bool
 
 	// xrDeleted is set by a concurrent apply that finds the XR deleted. No further apply is sent,
 	// because it could restore an owner reference that the garbage collector has removed.

@@ -31,7 +31,7 @@ func (s *scope) garbageCollect(ctx context.Context) error {
 		return err
 	}
 	var undesired []*render.Observation
-	for _, o := range s.plan.Delete {
+	for _, o := range s.obsolete() {
 		if o.Object.GetDeletionTimestamp() == nil {
 			undesired = append(undesired, o)
 		} else {
@@ -43,12 +43,15 @@ func (s *scope) garbageCollect(ctx context.Context) error {
 		return err
 	}
 	for _, o := range slices.Concat(allowed, s.out.Terminating) {
-		s.applier.ForgetObject(s.applyRequest(o.Object, o.Resource))
-		if err := s.remove(ctx, o); err != nil {
+		err := s.detachUsage(ctx, o)
+		if err == nil {
+			err = s.remove(ctx, o)
+		}
+		if err != nil {
 			s.deleteErrs = append(s.deleteErrs, fmt.Errorf("resource %q: cannot delete %s, which is no longer desired: %w", o.Name, o.Ref, err))
 		}
 	}
-	return nil
+	return s.checkFinished(ctx)
 }
 
 // InputOf returns the pipeline input that stands for a version of a composed resource.
@@ -75,9 +78,7 @@ func (s *scope) inputs() []dependency.Input {
 // remove uses foreground deletion, so that dependents are deleted first. The UID precondition
 // protects a recreated object.
 func (s *scope) remove(ctx context.Context, o *render.Observation) error {
-	if err := s.detachUsage(ctx, o); err != nil {
-		return err
-	}
+	s.applier.ForgetObject(s.applyRequest(o.Object, o.Resource))
 	if o.Object.GetDeletionTimestamp() != nil {
 		return nil
 	}
@@ -93,6 +94,10 @@ func (s *scope) remove(ctx context.Context, o *render.Observation) error {
 		s.applier.MarkDeleted(s.applyRequest(o.Object, o.Resource))
 	}
 	s.out.DeleteNotFound = s.out.DeleteNotFound || apierrors.IsNotFound(err)
+	if s.in.XR.IsDeleting() && apierrors.IsConflict(err) && apierror.IsWebhookDenial(err) {
+		s.out.InUse = true // Usages order a teardown, so this is not a failure.
+		return nil
+	}
 	// In both cases the observed object was already deleted, and a watch event will follow.
 	if apierrors.IsNotFound(err) || patch.IsStale(err) {
 		return nil

@@ -43,6 +43,9 @@ func (s *scope) observe(ctx context.Context) error {
 			return err
 		}
 	}
+	if s.in.XR.IsDeleting() {
+		return nil
+	}
 	return s.state.AwaitNestedXRs()
 }
 
@@ -67,17 +70,31 @@ func (s *scope) observeOne(ctx context.Context, ref dependency.Reference) error 
 		s.state.Missing = append(s.state.Missing, ref)
 		return nil
 	}
-	if err := s.checkProof(ref, objects.Resource(), object, "remove it from resourceRefs"); err != nil || s.state.IsForeign(object) {
+	o := &render.Observation{Name: object.GetAnnotations()[v1.AnnotationCompositionResourceName], Ref: ref, Resource: objects.Resource(), Object: object}
+	s.addFound(o)
+	if s.withoutPipeline {
+		return nil
+	}
+	return s.addObserved(ctx, o)
+}
+
+// addObserved adds an object to the state that functions receive, if it is the XR's.
+func (s *scope) addObserved(ctx context.Context, o *render.Observation) error {
+	ref, object := o.Ref, o.Object
+	err := s.checkProof(ref, o.Resource, object, "remove it from resourceRefs")
+	isOwn := err == nil && !s.state.IsForeign(object)
+	switch {
+	case !isOwn && s.in.XR.IsDeleting():
+		return nil // A deleting XR adopts nothing, so the object must not block it.
+	case !isOwn:
 		return err
 	}
-	name := object.GetAnnotations()[v1.AnnotationCompositionResourceName]
-	if name == "" {
+	if o.Name == "" {
 		if s.state.Controls(object) {
 			s.state.Nameless = append(s.state.Nameless, ref)
 		}
 		return nil
 	}
-	o := &render.Observation{Name: name, Ref: ref, Resource: objects.Resource(), Object: object}
 	o.Superseded = s.state.IsSuperseded(object) && !s.isRediscovered(ref)
 	if o.ConnectionDetails, err = s.connectionOf(ctx, o); err != nil {
 		return err
@@ -117,6 +134,9 @@ func (s *scope) checkPredecessor(ref dependency.Reference, controller *metav1.Ow
 
 // latest returns the cached object, or reads it from the API server if the cache predates this XR's
 // last write. Functions must observe the creations and deletions of earlier reconciles.
+//
+// A deleting XR always reads the API server: a cached object may have been orphaned since, and a
+// missing one ends the teardown.
 func (s *scope) latest(ctx context.Context, objects Objects, ref dependency.Reference) (*unstructured.Unstructured, error) {
 	cached, err := objects.Get(ctx, ref.Namespace, ref.Name)
 	if err != nil {
@@ -124,7 +144,8 @@ func (s *scope) latest(ctx context.Context, objects Objects, ref dependency.Refe
 	}
 	in := s.requestFor(ref, objects.Resource())
 	in.Live = cached
-	if !s.applier.IsStale(in) {
+	stale := s.applier.IsStale(in)
+	if !stale && !s.in.XR.IsDeleting() {
 		return cached, nil
 	}
 	live, err := s.clientFor(ref, objects.Resource()).Get(ctx, ref.Name, metav1.GetOptions{})
@@ -135,7 +156,7 @@ func (s *scope) latest(ctx context.Context, objects Objects, ref dependency.Refe
 		return nil, apierror.Stable(err)
 	}
 	s.applier.ObserveLive(in, live)
-	s.out.CacheStale = s.out.CacheStale || live != nil || cached != nil
+	s.out.CacheStale = s.out.CacheStale || stale && (live != nil || cached != nil)
 	return live, nil
 }
 

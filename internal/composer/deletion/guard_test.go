@@ -211,3 +211,17 @@ func TestHoldSurvivesRestart(t *testing.T) {
 	f.expect("")
 	expectHold(false)
 }
+
+func TestTeardownWaivesTheBudgetButNotTheGracePeriod(t *testing.T) {
+	f := newFixture(t, 0, time.Minute)
+	f.expect("waiting", "a")
+	f.clock.Step(time.Minute)
+	f.expect("held", "a")
+	f.xr.SetDeletionTimestamp(new(metav1.Now()))
+	f.expect("waiting", "a")
+	f.clock.Step(time.Minute)
+	f.expect("allowed", "a")
+	if held := f.guard.Held(); held != 0 {
+		t.Errorf("%d deletions are held, want none", held)
+	}
+}

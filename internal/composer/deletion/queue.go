@@ -26,6 +26,9 @@ type Trigger struct {
 
 func publicTrigger(text string) Trigger { return Trigger{Log: text, Event: text} }
 
+// XRDeleted is the trigger of every deletion in a teardown.
+var XRDeleted = publicTrigger("the deletion of the XR")
+
 // Pending is the state of one undesired object.
 type Pending struct {
 	Trigger Trigger
@@ -53,6 +56,8 @@ type Queue struct {
 	spec, selection uint64
 	// nested is true if another XR writes the spec, so that an edit is not a user's.
 	nested bool
+	// deleting is true if the XR is being deleted, which waives the budget.
+	deleting bool
 
 	// These describe the changes since the last call of Update. reselected is true if the edit
 	// changed how the XR selects its revision.
@@ -83,8 +88,8 @@ func (q *Queue) Begin(x xr.XR, trigger Trigger) {
 	if q.trigger.Log == "" || trigger.Log != "" && !trigger.OnXR {
 		q.trigger = trigger
 	}
-	if x.GetDeletionTimestamp() != nil {
-		q.pending = nil
+	if x.IsDeleting() && !q.deleting {
+		q.deleting, q.pending = true, nil
 		q.setHeld(0)
 	}
 }
@@ -131,6 +136,8 @@ func (q *Queue) Interrupt() { q.interrupted = true }
 func (q *Queue) newPending(revision string, inputs []dependency.Input) Pending {
 	p := Pending{since: q.guard.clock.Now(), Inherited: q.revision == ""}
 	switch {
+	case q.deleting:
+		p.Trigger, p.paid = XRDeleted, true
 	case q.revision == "":
 		p.Trigger, p.Held = publicTrigger("a change before the XR's controller started"), q.held > 0
 	case q.revision != revision && !q.reselected:

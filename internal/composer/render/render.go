@@ -83,7 +83,7 @@ func (d *Draft) renderOne(name string, object *unstructured.Unstructured, observ
 		return nil, err
 	}
 	d.setNamespace(object, name)
-	if err := d.setMetadata(object, name); err != nil {
+	if err := d.setMetadata(object, name, observed); err != nil {
 		return nil, err
 	}
 	return &Resource{
@@ -202,7 +202,7 @@ func (d *Draft) setNamespace(object *unstructured.Unstructured, name string) {
 
 // setMetadata links the object to the XR. It drops server-set metadata, because functions often
 // return observed objects.
-func (d *Draft) setMetadata(object *unstructured.Unstructured, name string) error {
+func (d *Draft) setMetadata(object *unstructured.Unstructured, name string, observed *Observation) error {
 	metadata, ok := object.Object["metadata"].(map[string]any)
 	if !ok {
 		return errors.New("metadata must be an object")
@@ -224,15 +224,22 @@ func (d *Draft) setMetadata(object *unstructured.Unstructured, name string) erro
 	if err := setIn(metadata, "annotations", v1.AnnotationCompositionResourceName, name); err != nil {
 		return err
 	}
+	if observed != nil && d.state.isDetached(observed.Object) && IdentityOf(observed.Ref) == IdentityOf(d.desiredRefFor(object, observed)) {
+		return nil // The garbage collector would remove the reference again.
+	}
 	return d.state.SetController(object)
 }
 
-// setLabels sets the composite label, and the claim labels if the XR has them.
+// setLabels sets the composite label, the guard label, and the claim labels if the XR has them.
 func (d *Draft) setLabels(metadata map[string]any) error {
 	labels := map[string]string{v1.LabelComposite: d.state.XR.CompositeLabel()}
 	xrLabels := d.state.XR.GetLabels()
 	if xrLabels[v1.LabelClaimName] != "" && xrLabels[v1.LabelClaimNamespace] != "" {
 		labels[v1.LabelClaimName], labels[v1.LabelClaimNamespace] = xrLabels[v1.LabelClaimName], xrLabels[v1.LabelClaimNamespace]
+	}
+	unstructured.RemoveNestedField(metadata, "labels", xr.LabelTeardownGuard) // Functions echo observed labels.
+	if d.state.Guarded {
+		labels[xr.LabelTeardownGuard] = string(d.state.XR.GetUID())
 	}
 	for key, value := range labels {
 		if err := setIn(metadata, "labels", key, value); err != nil {

@@ -27,6 +27,8 @@ type State struct {
 	Scope v1.Scope
 	// Restore says whether the XR is trusted about objects and names that it cannot prove to own.
 	Restore RestoreApproval
+	// Guarded is true if the resources get xr.LabelTeardownGuard.
+	Guarded bool
 
 	// Observed lists the composed resources that exist.
 	Observed []*Observation
@@ -63,7 +65,7 @@ func (o *Observation) ConnectionSecretRef() (secret types.NamespacedName, ok boo
 
 // ObservedState returns the observed state for a function request.
 func (s *State) ObservedState() (*fnv1.State, error) {
-	composite, err := pipeline.AsStruct(s.XR.WithoutHealth().Unstructured)
+	composite, err := pipeline.AsStruct(s.XR.WithoutHealth().WithoutGuard().Unstructured)
 	if err != nil {
 		return nil, err
 	}
@@ -125,7 +127,14 @@ func (s *State) IsForeign(object *unstructured.Unstructured) bool {
 // Controls reports whether the XR controls the object.
 func (s *State) Controls(object *unstructured.Unstructured) bool {
 	controller := metav1.GetControllerOfNoCopy(object)
-	return controller != nil && controller.UID == s.XR.GetUID()
+	return controller != nil && controller.UID == s.XR.GetUID() || s.isDetached(object)
+}
+
+// isDetached reports whether the garbage collector has removed the XR's owner reference from a
+// guarded object. In a foreground deletion, it does that to objects with a second owner, such as Usages.
+func (s *State) isDetached(object *unstructured.Unstructured) bool {
+	return s.XR.IsDeleting() && s.XR.HasFinalizer(metav1.FinalizerDeleteDependents) && xr.IsGuardedBy(object, s.XR) &&
+		metav1.GetControllerOfNoCopy(object) == nil && len(object.GetOwnerReferences()) > 0
 }
 
 // IsSuperseded reports whether the XR has marked the object as superseded.
