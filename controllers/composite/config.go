@@ -25,6 +25,9 @@ import (
 // Composer runs an XR's pipeline and applies the composed resources.
 type Composer interface {
 	Compose(ctx context.Context, in composer.Input) (composer.Output, error)
+	DeleteAll(ctx context.Context, in composer.Input) (composer.Output, error)
+	Release(ctx context.Context, in composer.Input) (composer.Output, error)
+	SyncGuards(ctx context.Context, in composer.Input) (composer.Output, error)
 	// Forget drops the in-memory state of an XR that the controller no longer reconciles.
 	Forget(xr types.UID)
 }
@@ -67,6 +70,8 @@ type Config struct {
 	MaxResources int
 	// ForbidAdoption prevents XRs from taking over existing objects by name.
 	ForbidAdoption bool
+	// WebhooksDisabled is true if no webhook guards the resources of XRs with the Pipeline policy.
+	WebhooksDisabled bool
 
 	// Group is the API group of XRDs and Compositions.
 	Group v1.Group

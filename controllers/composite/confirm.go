@@ -32,6 +32,24 @@ func (s *scope) confirmDeletions(ctx context.Context, due []*render.Observation,
 	if len(due) == 0 {
 		return false, nil
 	}
+	names := make([]string, len(due))
+	for i, o := range due {
+		names[i] = o.Ref.String()
+	}
+	slices.Sort(names)
+	return s.confirm(ctx, joinNames(names), uidsOf(due), inputs)
+}
+
+// confirmEnd applies the same checks to the pipeline run that ends a teardown.
+func (s *scope) confirmEnd(ctx context.Context, inputs []dependency.Input) (bool, error) {
+	confirmed, err := s.confirm(ctx, "the XR", nil, inputs)
+	if !confirmed {
+		s.deletions.deadline = s.config.Clock.Now().Add(unconfirmedRetryDelay)
+	}
+	return confirmed, err
+}
+
+func (s *scope) confirm(ctx context.Context, subject string, due []types.UID, inputs []dependency.Input) (bool, error) {
 	d := &s.deletions
 	lag, unchecked := s.handle.CatchUp(ctx), !d.confirming || dependency.InputsAdded(d.checked, inputs)
 	if lag == nil && !unchecked {
@@ -39,21 +57,16 @@ func (s *scope) confirmDeletions(ctx context.Context, due []*render.Observation,
 	}
 	switch {
 	case lag != nil:
-		names := make([]string, len(due))
-		for i, o := range due {
-			names[i] = o.Ref.String()
-		}
-		slices.Sort(names)
 		d.queue.Stall()
 		d.stalled = fmt.Sprintf("The deletion of %s waits because %s. If this persists, check the operator's logs and its connection to the API server",
-			joinNames(names), lag)
+			subject, lag)
 		return false, nil
 	case unchecked:
 		d.confirming, d.checked = true, append(d.checked, inputs...)
 		return false, composer.ErrUnconfirmed
 	case d.queue.Resume():
 		return false, nil
-	case s.handle.FlushParents(d.queue.DueSince(uidsOf(due), d.grace)):
+	case s.handle.FlushParents(d.queue.DueSince(due, d.grace)):
 		return false, nil // A parent XR may be about to correct the spec.
 	}
 	if err := s.handle.ValidateCaches(ctx, true); err != nil {
@@ -112,7 +125,8 @@ func (s *scope) isXRUnchanged(ctx context.Context) (bool, error) {
 	if err != nil {
 		return false, fmt.Errorf("cannot read the XR before deleting its resources: %w", apierror.Stable(err))
 	}
-	return live.GetUID() == s.xr.GetUID() && live.GetGeneration() == s.xr.GetGeneration() && live.GetDeletionTimestamp() == nil &&
+	return live.GetUID() == s.xr.GetUID() && live.GetGeneration() == s.xr.GetGeneration() &&
+		s.asXR(live).IsDeleting() == s.xr.IsDeleting() && s.asXR(live).EffectiveDeletionPolicy() == s.xr.EffectiveDeletionPolicy() &&
 		maps.Equal(live.GetLabels(), s.xr.GetLabels()) && maps.Equal(visibleAnnotations(live), visibleAnnotations(s.xr.Unstructured)), nil
 }
 

@@ -32,6 +32,8 @@ func (s *scope) assessHealth(failure error) (healthy, progress commonv1.Conditio
 		summary = health.Failed(cmp.Or(stalled, synced.Reason), synced.Message).And(summary)
 	case synced.Status == corev1.ConditionUnknown:
 		summary = health.Pending(synced.Reason, synced.Message).And(summary)
+	case summary.IsHealthy() && s.before.IsDeleting():
+		summary = health.Terminating()
 	case summary.IsHealthy() && findCondition(s.conditions, commonv1.TypeReady).Status != corev1.ConditionTrue:
 		summary = health.NotReady()
 	}

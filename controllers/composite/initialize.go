@@ -26,7 +26,8 @@ func (s *scope) migrate(ctx context.Context) error {
 	case migrated == s.xr.Unstructured:
 		return nil
 	case migrated == nil, migrated.GetDeletionTimestamp() != nil && s.xr.GetDeletionTimestamp() == nil,
-		!s.asXR(migrated).SameSelection(s.xr), s.asXR(migrated).Paused() != s.xr.Paused():
+		!s.asXR(migrated).SameSelection(s.xr), s.asXR(migrated).Paused() != s.xr.Paused(),
+		s.asXR(migrated).EffectiveDeletionPolicy() != s.xr.EffectiveDeletionPolicy():
 		return s.changedError()
 	}
 	s.recordWrite(migrated)

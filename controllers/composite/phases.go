@@ -40,12 +40,14 @@ type phaseDeps struct {
 	Scope          v1.Scope
 	MaxResources   int
 	ForbidAdoption bool
+
+	WebhooksDisabled bool
 }
 
 func (c *Config) phaseDeps() phaseDeps {
 	return phaseDeps{
 		Client: c.Client, Applier: c.Applier, Group: c.Group, Definition: c.Definition, Scope: c.Scope,
-		MaxResources: c.MaxResources, ForbidAdoption: c.ForbidAdoption,
+		MaxResources: c.MaxResources, ForbidAdoption: c.ForbidAdoption, WebhooksDisabled: c.WebhooksDisabled,
 		Claim: func(_ context.Context, ref dependency.Reference) *unstructured.Unstructured {
 			return c.Claim(types.NamespacedName{Namespace: ref.Namespace, Name: ref.Name})
 		},
@@ -72,6 +74,9 @@ type phases struct {
 	revision        *v1.CompositionRevision
 	defaultSelector *metav1.LabelSelector
 	reselected      bool // composition replaces a reference for a former version
+
+	// unrecorded is a deletion policy that the next write of the status must record.
+	unrecorded v1.DeletionPolicy
 
 	out     composer.Output // the result of Compose
 	kept    []string        // the undesired objects that reselectionGate keeps
@@ -105,7 +110,7 @@ func (p *phases) composerInput(deletions composer.DeletionGate) composer.Input {
 		XR: p.xr, Kind: p.kind(), Revision: p.revision, Record: p.host, Deletions: reselectionGate{deletions, p}, IsLegacyXR: p.isLegacyXR,
 		ConnectionKeys: p.definition.Spec.ConnectionSecretKeys, ForbidAdoption: p.deps.ForbidAdoption,
 		Restore:      render.RestoreApprovalOf(p.xr, p.definition, p.deps.Group),
-		MaxResources: p.deps.MaxResources,
+		MaxResources: p.deps.MaxResources, Guarded: p.isGuarded(),
 	}
 }
 

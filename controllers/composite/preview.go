@@ -13,6 +13,7 @@ import (
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -39,12 +40,13 @@ type PreviewConfig struct {
 	DeletionGracePeriod time.Duration
 	MaxResources        int
 	ForbidAdoption      bool
+	WebhooksDisabled    bool
 }
 
 // Preview runs the phases of an XR's reconcile in a sandbox.
 func Preview(ctx context.Context, config PreviewConfig, box *preview.Sandbox) error {
 	if box.Object == nil {
-		return nil // The garbage collector deletes the composed resources.
+		return previewDeletion(ctx, config, box)
 	}
 	if err := store.CheckReadable(box.Object); err != nil {
 		return err
@@ -53,12 +55,38 @@ func Preview(ctx context.Context, config PreviewConfig, box *preview.Sandbox) er
 	p := newPhases(phaseDeps{
 		Client: proposedReader{config.Client, box.Compositions}, Applier: applier, Group: config.Group,
 		Definition: box.Definition.Name, Scope: box.Definition.GetScope(),
-		MaxResources: config.MaxResources, ForbidAdoption: config.ForbidAdoption, Claim: claimIn(box),
+		MaxResources: config.MaxResources, ForbidAdoption: config.ForbidAdoption, Claim: claimIn(box), WebhooksDisabled: config.WebhooksDisabled,
 	}, box, box.Object, box.Resource)
+	// The composer has no Limiter, because the sandbox's client is not safe for concurrent use.
+	c := composer.New(composer.Config{Runner: config.Runner, Applier: applier, Client: box.Client()})
 
-	if err := p.previewRevision(ctx, box); err != nil {
-		return err
+	err := p.previewRevision(ctx, box)
+	p.unrecorded = p.changedPolicy()
+	switch {
+	case p.xr.IsDeleting() && p.deletionPolicy() != v1.DeletionPipeline:
+		_, err = c.DeleteAll(ctx, p.inputWithoutPipeline()) // The garbage collector would delete the same objects.
+	case err == nil:
+		err = p.previewPipeline(ctx, config, box, c)
 	}
+	if errors.Is(err, composer.ErrOrphaned) {
+		return nil
+	}
+	return err
+}
+
+// previewDeletion runs the first reconcile of a Pipeline teardown. The caller adds the deletion of
+// the composed resources, which is the end of every policy.
+func previewDeletion(ctx context.Context, config PreviewConfig, box *preview.Sandbox) error {
+	if box.Held != "" || box.DeletionPolicy() != v1.DeletionPipeline {
+		return nil
+	}
+	box.Object = box.Stored.DeepCopy()
+	defer func() { box.Object = nil }()
+	box.Object.SetDeletionTimestamp(cmp.Or(box.Stored.GetDeletionTimestamp(), new(metav1.Now())))
+	return Preview(ctx, config, box)
+}
+
+func (p *phases) previewPipeline(ctx context.Context, config PreviewConfig, box *preview.Sandbox, c *composer.Composer) error {
 	if err := p.initialize(ctx); err != nil {
 		return err
 	}
@@ -72,8 +100,7 @@ func Preview(ctx context.Context, config PreviewConfig, box *preview.Sandbox) er
 	if box.IsRehearsal() {
 		in.Inheritance = &composer.Inheritance{}
 	}
-	// The composer has no Limiter, because the sandbox's client is not safe for concurrent use.
-	p.out, err = composer.New(composer.Config{Runner: config.Runner, Applier: applier, Client: box.Client()}).Compose(ctx, in)
+	p.out, err = c.Compose(ctx, in)
 	box.Warnings = append(box.Warnings, warningsOf(p.out)...)
 	if len(p.kept) > 0 {
 		box.Warnings = append(box.Warnings, p.keptMessage())
@@ -84,7 +111,10 @@ func Preview(ctx context.Context, config PreviewConfig, box *preview.Sandbox) er
 	if !p.out.Complete || box.Stored == nil {
 		return err
 	}
-	return errors.Join(err, p.previewStatus(ctx), withheldError(box, p.out))
+	if !p.xr.IsDeleting() {
+		err = errors.Join(err, p.previewStatus(ctx))
+	}
+	return errors.Join(err, withheldError(box, p.out))
 }
 
 // withheldError fails the rehearsal of an XR whose functions would receive less than from Crossplane.

@@ -176,10 +176,14 @@ func (s *scope) reconcile(ctx context.Context, readErr error) outcome {
 		return s.conclude(resultFailed, readErr)
 	case s.xr.Paused():
 		return s.conclude(resultPaused, s.reconcilePaused(ctx))
-	case s.before.GetDeletionTimestamp() != nil:
-		return s.conclude(resultDeleting, s.reconcileDelete(ctx))
+	case s.before.IsDeleting():
+		return s.reconcileTeardown(ctx)
 	}
-	err := s.reconcileNormal(ctx)
+	return s.report(ctx, s.reconcileNormal(ctx))
+}
+
+// report returns the outcome of a reconcile that reports its error in the XR's status.
+func (s *scope) report(ctx context.Context, err error) outcome {
 	switch {
 	case s.isOutdated(err):
 		return outdated(nil)
@@ -231,6 +235,7 @@ func (s *scope) compose(ctx context.Context) error {
 	s.composed = s.xr
 	in := s.composerInput(s)
 	in.BypassCache, in.AlwaysApply, in.Inheritance = s.bypassCache, s.refresh.requested, &s.state.inheritance
+	in.ConfirmEnd = s.confirmEnd
 	var err error
 	s.out, err = s.config.Composer.Compose(ctx, in)
 	if budgetErr := s.finishDeletions(); budgetErr != nil {

@@ -4,6 +4,7 @@
 package composite
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -157,7 +158,7 @@ func (s *scope) interruptUndecided(o outcome) {
 // they must be reported even if the reconcile ends in a conflict.
 func (s *scope) reportDeletionsAndAdoptions(ctx context.Context) {
 	for _, o := range s.out.Deleted {
-		trigger := s.deletions.queue.Get(o.Object.GetUID()).Trigger
+		trigger := cmp.Or(s.deletions.queue.Get(o.Object.GetUID()).Trigger, deletion.XRDeleted)
 		log.FromContext(ctx).Info("Deleted a composed resource", "resource", o.Name, "object", o.Ref.String(), "trigger", trigger.Log)
 		s.event(corev1.EventTypeNormal, ReasonResourceDeleted,
 			fmt.Sprintf("Deleted %s (resource %q), which is no longer desired because of %s", o.Ref, o.Name, trigger.Event))

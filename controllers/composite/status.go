@@ -41,12 +41,18 @@ func (s *scope) writeStatus(ctx context.Context, failure error) outcome {
 		return failed(endUnreadable, failure)
 	case failure != nil:
 		return failed(endReported, failure)
+	case s.before.IsDeleting():
+		return succeeded(resultDeleting)
 	}
 	return succeeded(resultSynced)
 }
 
 func (p *phases) applyStatus(ctx context.Context, status map[string]any) error {
 	request := p.kind().StatusRequest(p.xr, status, p.xr.Unstructured)
+	// This replaces whatever the pipeline desires for the record.
+	p.asXR(request.Object).SetDeletionPolicy(p.deletionPolicy())
+	// The lock keeps the write from reverting an administrator's release of the XR.
+	request.OptimisticLock = p.xr.IsTearingDown()
 	stored, applied, err := p.deps.Applier.Apply(ctx, request)
 	if err != nil {
 		return p.out.Secrets.Error(err) // The API server quotes the values that it rejects.
@@ -94,6 +100,9 @@ func (s *scope) desiredStatus(ctx context.Context, failure error) map[string]any
 	s.conditions = append(s.conditions, s.safeguardConditions(previous)...)
 	if missing := s.claimMissingCondition(ctx); missing != nil {
 		s.conditions = append(s.conditions, *missing)
+	}
+	if s.before.IsDeleting() {
+		s.setTeardownConditions()
 	}
 	healthy, progress := s.assessHealth(failure)
 	s.finishStatus(ctx, status, healthy, progress)

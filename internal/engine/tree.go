@@ -13,8 +13,10 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/sets"
 
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
 // A node is an object that a deletion removes.
@@ -53,7 +55,8 @@ func (e *Engine) rootOf(kind schema.GroupKind, obj metav1.Object) node {
 		root.allowed = isXRKind
 		return root
 	}
-	isCascading := parent.GetDeletionTimestamp() != nil && !slices.Contains(parent.GetFinalizers(), metav1.FinalizerOrphanDependents)
+	isCascading := parent.GetDeletionTimestamp() != nil && !slices.Contains(parent.GetFinalizers(), metav1.FinalizerOrphanDependents) &&
+		xr.New(parent, false).EffectiveDeletionPolicy() != v1.DeletionPipeline
 	root.allowed = isCascading || allowsDeletion(parent)
 	return root
 }

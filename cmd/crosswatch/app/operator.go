@@ -346,6 +346,7 @@ func (op *operator) compositeReconciler(xrd *v1.CompositeResourceDefinition, c *
 		DeletionGracePeriod: o.DeletionGracePeriod,
 		MaxResources:        o.MaxComposedResources,
 		ForbidAdoption:      o.ForbidAdoption,
+		WebhooksDisabled:    o.WebhookBindAddress == "0",
 		HasPredecessor:      xrd.Status.Controllers.CompositeResourceType.Kind != "",
 	}
 	return composite.NewReconciler(config, c)

@@ -17,7 +17,8 @@ import (
 func (op *operator) newPreviewService() *preview.Service {
 	o := op.options
 	config := composite.PreviewConfig{
-		Client: op.mgr.GetClient(), Group: o.APIGroup, DeletionGracePeriod: o.DeletionGracePeriod, ForbidAdoption: o.ForbidAdoption,
+		WebhooksDisabled: op.options.WebhookBindAddress == "0",
+		Client:           op.mgr.GetClient(), Group: o.APIGroup, DeletionGracePeriod: o.DeletionGracePeriod, ForbidAdoption: o.ForbidAdoption,
 		MaxResources: o.MaxComposedResources, Runner: op.runner.ForPreview(op.connections.previews),
 	}
 	return preview.NewService(preview.Config{

@@ -69,6 +69,14 @@ func (b *Sandbox) Client() dynamic.Interface { return dryRunClient{box: b} }
 // IsRehearsal reports whether the reconcile is the first after a takeover.
 func (b *Sandbox) IsRehearsal() bool { return b.walk.takeover != nil }
 
+// DeletionPolicy returns the policy that a deletion of the stored object follows.
+func (b *Sandbox) DeletionPolicy() v1.DeletionPolicy {
+	if b.Stored == nil {
+		return v1.DeletionBackground
+	}
+	return xr.New(b.Stored, b.Definition.GetScope() == v1.ScopeLegacyCluster).EffectiveDeletionPolicy()
+}
+
 // Siblings returns the cached objects of the sandbox's kind.
 func (b *Sandbox) Siblings() []*store.Entry { return b.informer.Entries("", nil) }
 

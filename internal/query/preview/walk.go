@@ -165,8 +165,11 @@ func (w *walk) reconcile(ctx context.Context, box *Sandbox) error {
 	}
 	switch {
 	case box.Object == nil:
+		if c, ok := w.overlay[namespaceKey(box.key.Namespace)]; ok && c.after == nil && box.DeletionPolicy() == v1.DeletionPipeline {
+			box.Warnings = append(box.Warnings, "its teardown cannot create resources in a namespace that is being deleted: delete the XR first")
+		}
 		return errors.Join(reconcile(ctx, box), box.collectGarbage(ctx))
-	case box.Object.GetDeletionTimestamp() != nil:
+	case box.Object.GetDeletionTimestamp() != nil && box.DeletionPolicy() == v1.DeletionBackground:
 		box.Held = "being deleted"
 	case box.Held == "":
 		return reconcile(ctx, box)
@@ -234,6 +237,8 @@ func (w *walk) deletionDelay(box *Sandbox) string {
 	switch {
 	case box.Object == nil && w.overlay[box.key].held != "":
 		return "waits for the deletion of its owner"
+	case box.Object == nil && box.DeletionPolicy() == v1.DeletionPipeline:
+		return "waits until the pipeline of the deleted XR no longer desires it"
 	case box.Deletions.Delay > 0:
 		return fmt.Sprintf("waits for the deletion grace period of %s", box.Deletions.Delay)
 	}
