@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/client-go/discovery"
+	"k8s.io/client-go/dynamic"
 	"k8s.io/client-go/metadata"
 	"k8s.io/utils/clock"
 	ctrl "sigs.k8s.io/controller-runtime"
@@ -85,6 +86,7 @@ type Config struct {
 	Caches    map[string]cache.Cache
 	Discovery *discovery.DiscoveryClient
 	Metadata  metadata.Interface
+	Dynamic   dynamic.Interface
 	Engine    Engine
 	// XRs returns the store.Summaries of an XRD's XRs. A standby replica has none.
 	XRs func(xrd string) []*unstructured.Unstructured
@@ -102,7 +104,7 @@ type Config struct {
 
 func (c *Config) validate() error {
 	for name, isSet := range map[string]bool{
-		"clients":              c.Client != nil && c.Live != nil && c.Discovery != nil && c.Metadata != nil,
+		"clients":              c.Client != nil && c.Live != nil && c.Discovery != nil && c.Metadata != nil && c.Dynamic != nil,
 		"configuration caches": (c.Caches[ValidationName] != nil || c.Shard != shard.Default) && c.Caches[DeletionName] != nil,
 		"an engine":            c.Engine != nil && c.XRs != nil && c.Kinds != nil,
 		"a cache sync check":   c.IsSynced != nil,
@@ -204,8 +206,10 @@ func (c *Config) register(s *server, isVisible visibility, username usernameFunc
 		kinds = append(kinds, item.kind)
 	}
 	s.Register(missingShardsPath, &admission.Webhook{Handler: newFailOpenHandler(missingShardsHandler(c.Topology), c.IsSynced, allowSilently)})
+	teardown := &teardownHandler{xrds: c.Client, client: c.Dynamic}
+	s.Register(teardownPath, &admission.Webhook{Handler: teardown})
 	if c.Usages != nil {
-		usages := &usageHandler{usages: c.Usages, client: c.Metadata, isSynced: c.IsSynced, isVisible: isVisible, operator: username}
+		usages := &usageHandler{usages: c.Usages, client: c.Metadata, isSynced: c.IsSynced, isVisible: isVisible, operator: username, teardown: teardown}
 		s.Register(usagePath, &admission.Webhook{Handler: usages})
 		s.Register(namespaceUsagesPath, &admission.Webhook{Handler: newFailOpenHandler(namespaceUsagesHandler(c.Usages, isVisible), c.IsSynced, allowSilently)})
 		ordering := &orderingHandler{usages: c.Usages, cache: c.Client, live: c.Live}

@@ -44,7 +44,7 @@ type UsageIndex interface {
 	InNamespace(ctx context.Context, namespace string) ([]*protection.Usage, error)
 }
 
-// usageWebhooks returns the only webhook that fails closed. Its object selector limits an outage to
+// usageWebhooks returns a webhook that fails closed. Its object selector limits an outage to
 // used objects.
 func usageWebhooks(e endpoint) []admissionv1.ValidatingWebhook {
 	w := newWebhook("", usageTimeout, e.clientConfig(validationService, usagePath))
@@ -63,6 +63,7 @@ type usageHandler struct {
 	isSynced  func() bool
 	isVisible visibility
 	operator  usernameFunc
+	teardown  *teardownHandler
 }
 
 // Handle implements admission.Handler.
@@ -102,13 +103,17 @@ func (h *usageHandler) find(ctx context.Context, used protection.Key) ([]*protec
 // recordAttempt annotates the object with the request's propagation policy, for replayDeletion.
 //
 // The operator's own attempts are not recorded. Its controllers retry a deletion only while it is
-// still desired and their safeguards allow it, which a replay would not check.
+// still desired and their safeguards allow it, which a replay would not check. Neither are attempts
+// during a Pipeline teardown, whose order a replay would break.
 func (h *usageHandler) recordAttempt(ctx context.Context, req admission.Request, obj *metav1.PartialObjectMetadata) error {
 	policy, err := propagationOf(req)
 	if err != nil || ptr.Deref(req.DryRun, false) || obj.Annotations[v1beta1.AnnotationDeletionAttempt] == string(policy) {
 		return err
 	}
 	if operator, err := h.operator(ctx); err != nil || req.UserInfo.Username == operator {
+		return err
+	}
+	if holder, err := h.teardown.holder(ctx, obj); err != nil || holder != nil {
 		return err
 	}
 	resource := h.client.Resource(schema.GroupVersionResource(req.Resource)).Namespace(obj.Namespace)

@@ -5,6 +5,12 @@ metadata:
   name: crosswatch
 rules:
 - apiGroups:
+  - ""
+  resources:
+  - namespaces
+  verbs:
+  - get
+- apiGroups:
   - admissionregistration.k8s.io
   resourceNames:
   - crosswatch-in-use

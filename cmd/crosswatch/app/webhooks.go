@@ -57,6 +57,7 @@ func (op *operator) setUpWebhooks(ctx context.Context) error {
 		Functions: checker,
 		Usages:    usages,
 		Metadata:  op.clients.metadata,
+		Dynamic:   op.clients.dynamic,
 		XRs:       op.cachedXRs,
 		Kinds:     op.referencedKinds,
 
