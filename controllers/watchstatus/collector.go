@@ -24,7 +24,7 @@ var watchStates = []watch.State{
 // which is on the leader, so a sum over replicas counts nothing twice.
 type Metrics struct {
 	known, tracked, settled, converged, references, trackerBytes, held *prometheus.Desc
-	synced, ready, healthy, unhealthy                                  *prometheus.Desc
+	synced, ready, healthy, unhealthy, deleting                        *prometheus.Desc
 	watches, objects, storeObjects, success, interval                  *prometheus.Desc
 
 	all    []*prometheus.Desc
@@ -54,6 +54,8 @@ func NewMetrics(r prometheus.Registerer) *Metrics {
 			"Number of XRs whose Healthy condition is True.", "controller"),
 		unhealthy: describe("crosswatch_composites_unhealthy",
 			"Number of XRs whose Healthy condition is False.", "controller"),
+		deleting: describe("crosswatch_composites_deleting",
+			"Number of deleted XRs that wait for their teardown or for a finalizer.", "controller"),
 		converged: describe("crosswatch_converged",
 			"Whether every known XR has settled since the operator started. Also 0 if an XRD has a CRD but no running controller.", "controller"),
 		references: describe("crosswatch_references",
@@ -166,5 +168,6 @@ func (m *Metrics) collectController(gauge func(*prometheus.Desc, float64, ...str
 	gauge(m.synced, float64(conditions.Synced), name)
 	gauge(m.ready, float64(conditions.Ready), name)
 	gauge(m.healthy, float64(conditions.Healthy), name)
+	gauge(m.deleting, float64(conditions.Deleting), name)
 	gauge(m.unhealthy, float64(conditions.Unhealthy), name)
 }

@@ -16,10 +16,12 @@ type ConditionCounts struct {
 	Synced, Ready, Healthy int
 	// Unhealthy counts the objects whose Healthy condition is False.
 	Unhealthy int
+	// Deleting counts the objects whose Ready condition has the reason Deleting.
+	Deleting int
 }
 
 // conditionFlags records which of the ConditionCounts include an object.
-type conditionFlags struct{ synced, ready, healthy, unhealthy bool }
+type conditionFlags struct{ synced, ready, healthy, unhealthy, deleting bool }
 
 func conditionFlagsOf(obj *unstructured.Unstructured) conditionFlags {
 	var flags conditionFlags
@@ -29,7 +31,7 @@ func conditionFlagsOf(obj *unstructured.Unstructured) conditionFlags {
 		case commonv1.TypeSynced:
 			flags.synced = status == "True"
 		case commonv1.TypeReady:
-			flags.ready = status == "True"
+			flags.ready, flags.deleting = status == "True", condition["reason"] == commonv1.ReasonDeleting
 		case commonv1.TypeHealthy:
 			flags.healthy, flags.unhealthy = status == "True", status == "False"
 		}
@@ -49,6 +51,9 @@ func CountConditions(entries []*Entry) ConditionCounts {
 		}
 		if e.conditions.healthy {
 			counts.Healthy++
+		}
+		if e.conditions.deleting {
+			counts.Deleting++
 		}
 		if e.conditions.unhealthy {
 			counts.Unhealthy++
