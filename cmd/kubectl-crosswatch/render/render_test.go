@@ -94,6 +94,33 @@ func TestOutput(t *testing.T) {
 	}
 }
 
+func TestDeletingXRFollowsTheDeletionPolicy(t *testing.T) {
+	target := serve(t)
+	const job, observed = "{desire: {backup: {object: {apiVersion: batch/v1, kind: Job}}}}", "-o @observed.yaml"
+	for _, tc := range []struct {
+		policy, input, flags string
+		hasJob, isHeld       bool
+	}{
+		{"Background", job, observed, false, false},
+		{"Foreground", job, observed, false, true},
+		{"Foreground", job, "", false, false},
+		{"Pipeline", job, "", true, true},
+		{"Pipeline", "{}", observed, false, true},
+		{"Pipeline", "{}", "", false, false},
+	} {
+		policy := "deletionPolicy: " + tc.policy
+		got := mustRun(t, target, "render @deleting.yaml - @functions.yaml -x "+tc.flags,
+			strings.Replace(scriptedComposition(tc.input), "pipeline:", policy+", pipeline:", 1))
+		for text, want := range map[string]bool{
+			policy: true, "reason: Deleting": true, "kind: Job": tc.hasJob, "composite.apiextensions.crossplane.io": tc.isHeld,
+		} {
+			if strings.Contains(got, text) != want {
+				t.Errorf("%+v: the output contains %q: got %t, want %t\n%s", tc, text, !want, want, got)
+			}
+		}
+	}
+}
+
 func TestEquivalentInvocations(t *testing.T) {
 	target := serve(t)
 	want := mustRun(t, target, renderXR, "")

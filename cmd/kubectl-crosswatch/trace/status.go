@@ -63,6 +63,8 @@ func (n *node) failure() string {
 func (n *node) status() string {
 	first, second := n.health()
 	switch failure := n.failure(); {
+	case xr.New(n.Object, false).IsTearingDown() && second.Reason == commonv1.ReasonDeleting:
+		return formatStatus("Deleting", cmp.Or(failure, second.Message))
 	case n.Object.GetDeletionTimestamp() != nil:
 		return formatStatus("Deleting", failure)
 	case n.Error != "":

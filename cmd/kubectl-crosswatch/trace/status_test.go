@@ -51,3 +51,16 @@ func TestStatusShowsTheCause(t *testing.T) {
 		}
 	}
 }
+
+func TestStatusShowsWhatATeardownWaitsFor(t *testing.T) {
+	object := map[string]any{
+		"metadata": map[string]any{"deletionTimestamp": "2026-01-01T00:00:00Z", "finalizers": []any{"composite.apiextensions.crossplane.io"}},
+		"status": map[string]any{
+			"crossplane": map[string]any{"deletionPolicy": "Pipeline"},
+			"conditions": []any{map[string]any{"type": "Ready", "status": "False", "reason": "Deleting", "message": "Remaining: Job/backup"}},
+		},
+	}
+	if got, want := (&node{Object: &unstructured.Unstructured{Object: object}}).status(), "Deleting: Remaining: Job/backup"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}

@@ -74,6 +74,7 @@ func NewComposite(in CompositeInput) (*Composite, error) {
 
 	c := &Composite{original: original, legacy: legacy, steps: composition.Spec.Pipeline, state: render.State{XR: x, Scope: v1.ScopeCluster}}
 	c.state.Restore.Granted = true // The user vouches for the observed resources.
+	c.setDeletionPolicy(composition.Spec.DeletionPolicy)
 	if x.GetNamespace() != "" {
 		c.state.Scope = v1.ScopeNamespaced
 	}
@@ -96,7 +97,22 @@ func selectComposition(x xr.XR, all []v1.Composition) (*v1.Composition, error) {
 	return &all[slices.IndexFunc(all, func(c v1.Composition) bool { return c.Name == name })], nil
 }
 
-// Steps returns the steps of the selected Composition.
+// setDeletionPolicy records the Composition's policy, and drops the steps if they would not run.
+func (c *Composite) setDeletionPolicy(policy v1.DeletionPolicy) {
+	x := c.state.XR
+	x.SetDeletionPolicy(policy)
+	if !x.IsDeleting() {
+		return
+	}
+	if !x.HasFinalizer(v1.FinalizerComposite) {
+		x.SetFinalizers(append(x.GetFinalizers(), v1.FinalizerComposite))
+	}
+	if x.EffectiveDeletionPolicy() != v1.DeletionPipeline {
+		c.steps = nil
+	}
+}
+
+// Steps returns the steps that Render runs. A deleting XR has none, unless its policy is Pipeline.
 func (c *Composite) Steps() []v1.PipelineStep { return c.steps }
 
 // Render runs the pipeline. A fatal result is returned as a *pipeline.FatalError.
@@ -117,7 +133,9 @@ func (c *Composite) Render(ctx context.Context, env Environment) (*Output, error
 	if err != nil {
 		return nil, err
 	}
-	state.Observed = nil // Omit the references to resources that would be deleted.
+	if !state.XR.IsDeleting() {
+		state.Observed = nil // Omit the references to resources that would be deleted.
+	}
 	plan, err := draft.Plan()
 	if err != nil {
 		return nil, err
@@ -133,12 +151,16 @@ func (c *Composite) Render(ctx context.Context, env Environment) (*Output, error
 		}
 	}
 	out := run.newOutput(c.withStatus(plan, run.ClaimConditionTypes), resources, slices.Concat(run.Results, draft.Results))
+	c.setRefs(out, plan.Refs)
+	return out, nil
+}
+
+func (c *Composite) setRefs(out *Output, refs []xr.Ref) {
 	for _, x := range []xr.XR{xr.New(out.Summary, c.legacy), xr.New(out.Full, c.legacy)} {
-		if x.SetResourceRefs(plan.Refs); len(plan.Refs) == 0 {
+		if x.SetResourceRefs(refs); len(refs) == 0 {
 			x.SetNoResourceRefs()
 		}
 	}
-	return out, nil
 }
 
 // guessScope is a render.ScopeLookup that trusts the pipeline, because there is no API discovery.
@@ -162,7 +184,23 @@ func (c *Composite) withStatus(plan *render.Plan, claimConditionTypes []string) 
 		commonv1.True(commonv1.TypeSynced, commonv1.ReasonReconcileSuccess).WithObservedGeneration(x.GetGeneration()),
 		render.ReadyCondition(plan.Status.Ready, listUnready(plan.Apply)).WithObservedGeneration(x.GetGeneration()),
 	)
+	x.SetDeletionPolicy(c.state.XR.DeletionPolicy())
+	if x.IsDeleting() {
+		c.markDeleting(x, plan)
+	}
 	return x.Unstructured
+}
+
+// markDeleting sets the Ready condition of a deleting XR, and its finalizer if the teardown goes on.
+func (c *Composite) markDeleting(x xr.XR, plan *render.Plan) {
+	finalizers, message := c.state.XR.GetFinalizers(), ""
+	if c.state.XR.IsTearingDown() && len(plan.Refs) > 0 {
+		message = fmt.Sprintf("Waiting for the teardown of the composed resources: %d desired, %d to delete", len(plan.Apply), len(plan.Delete))
+	} else {
+		finalizers = slices.DeleteFunc(finalizers, func(f string) bool { return f == v1.FinalizerComposite })
+	}
+	x.SetFinalizers(finalizers)
+	x.SetConditions(commonv1.False(commonv1.TypeReady, commonv1.ReasonDeleting, message).WithObservedGeneration(x.GetGeneration()))
 }
 
 // listUnready names at most three resources. The operator names more, but users' golden files

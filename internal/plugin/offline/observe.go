@@ -34,7 +34,7 @@ func (c *Composite) observe(object *unstructured.Unstructured) error {
 	case name == "":
 		return fmt.Errorf("set the annotation %s to its name in the desired state", v1.AnnotationCompositionResourceName)
 	}
-	if err := c.checkOwnership(object); err != nil {
+	if err := c.takeOwnership(object); err != nil {
 		return err
 	}
 	if object.GetName() == "" {
@@ -59,6 +59,15 @@ func (c *Composite) observe(object *unstructured.Unstructured) error {
 func (c *Composite) isOutputDocument(object *unstructured.Unstructured) bool {
 	x := c.state.XR
 	return object.GetAPIVersion() == outputAPIVersion || object.GroupVersionKind() == x.GroupVersionKind() && object.GetName() == x.GetName()
+}
+
+// takeOwnership makes a deleting XR the object's controller, because a teardown waits for no others.
+func (c *Composite) takeOwnership(object *unstructured.Unstructured) error {
+	if err := c.checkOwnership(object); err != nil || !c.state.XR.IsDeleting() {
+		return err
+	}
+	object.SetOwnerReferences(slices.DeleteFunc(object.GetOwnerReferences(), func(o metav1.OwnerReference) bool { return o.UID == "" }))
+	return c.state.SetController(object)
 }
 
 func (c *Composite) checkOwnership(object *unstructured.Unstructured) error {
