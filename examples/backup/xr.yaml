@@ -1,0 +1,7 @@
+apiVersion: backup.example.org/v1
+kind: Database
+metadata:
+  name: orders
+spec:
+  passwordSecretName: orders-password
+  backupClaimName: backups
