@@ -287,6 +287,11 @@
 - case: a reconcile can be requested, and is acknowledged
   fields:
   - XR.status.lastHandledReconcileAt
+- case: an XR records its deletion policy even if the pipeline fails
+  fields:
+  - XR.status.crossplane.deletionPolicy
+  - Composition.spec.deletionPolicy
+  - CompositionRevision.spec.deletionPolicy
 - test: test/integration.TestHealthFollowsTheXRD
   fields:
   - XR.status.observedGeneration

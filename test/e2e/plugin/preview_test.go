@@ -38,6 +38,28 @@ import (
 
 func blueTeam(int) map[string]any { return map[string]any{"team": "blue"} }
 
+func TestPreviewRunsTheTeardownPipeline(t *testing.T) {
+	t.Parallel()
+	env := newPreviewEnv(t, "RetiredFleet")
+	env.function.Handle(func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
+		rsp, err := fleetFunction(env.Namespace)(req)
+		if (&unstructured.Unstructured{Object: respond.Observed(req)}).GetDeletionTimestamp() != nil {
+			respond.Desire(rsp, "backup", framework.Gadget("backup", map[string]any{}), fnv1.Ready_READY_TRUE)
+		}
+		return rsp, err
+	})
+	composition, xr := env.composition("red"), env.xr("one", map[string]any{"team": "blue", "flagship": "a"})
+	env.Must(unstructured.SetNestedField(composition.Object, "Pipeline", "spec", "deletionPolicy"))
+	env.apply(composition, xr)
+	defer env.apply(env.composition("red")) // releases the XR
+	env.expect(proposeDelete(xr), "added backup, removed flagship (waits until the pipeline of the deleted XR no longer desires it)")
+
+	env.Must(env.Client.Delete(t.Context(), xr))
+	env.WaitConditionMessage(xr, "Ready", "Gadget/backup")
+	env.expect(proposeApply(env.site("east", "blue", nil)), "added east")
+	env.expect(proposeApply(env.composition("red")), "removed backup, removed flagship")
+}
+
 // This test is not parallel, because it reads process-wide metrics.
 func TestPreviewHasNoSideEffects(t *testing.T) {
 	env := newPreviewEnv(t, "AuditedFleet")

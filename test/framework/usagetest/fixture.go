@@ -180,6 +180,14 @@ func (f Fixture) AssertConflict(err error, words ...string) {
 	}
 }
 
+// RunReleaseCommand runs the kubectl command in the Ready condition of an XR that is being torn down.
+func (f Fixture) RunReleaseCommand(xr *unstructured.Unstructured) {
+	f.T.Helper()
+	_, command, _ := strings.Cut(f.WaitCondition(xr, "Ready", "False", "Deleting"), "`kubectl ")
+	_, err := f.Cluster.Plane.Kubectl(f.T.Context(), strings.Fields(strings.NewReplacer("'", "", "`", "").Replace(command))...)
+	f.Must(err)
+}
+
 // OperatorRequests returns the operator's requests for Usages and ConfigMaps that have one of the
 // verbs. Requests in other namespaces are omitted.
 func (f Fixture) OperatorRequests(log controlplane.AuditLog, verbs ...string) []string {

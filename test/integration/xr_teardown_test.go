@@ -1,0 +1,221 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+//go:build integration
+
+package integration
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
+	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/functions"
+	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
+	"github.com/crosswatch-io/crosswatch/test/framework/installation"
+	"github.com/crosswatch-io/crosswatch/test/framework/usagetest"
+)
+
+const (
+	inForeground = client.PropagationPolicy(metav1.DeletePropagationForeground)
+	dataResource = "resources: {data: {apiVersion: v1, kind: ConfigMap}}"
+)
+
+// teardownEnv has a Composition that calls Echo, so a test drives a teardown by editing the XR.
+type teardownEnv struct {
+	usagetest.Fixture
+
+	composition *v1.Composition
+	function    *functions.Server
+}
+
+func newTeardownEnv(t *testing.T, policy v1.DeletionPolicy, grace string) teardownEnv {
+	t.Helper()
+	f := teardownEnv{Fixture: newUsageFixture(t)}
+	f.function = f.ServeFunction("echo", usagetest.Echo)
+	f.composition = installation.Composition(framework.AppKind, framework.Step(f.FunctionName("echo"), nil))
+	f.composition.Name, f.composition.Spec.DeletionPolicy = f.Namespace, policy
+	f.composition.Annotations = map[string]string{v1.AnnotationDeletionGracePeriod: grace}
+	f.Create(f.composition)
+	return f
+}
+
+// addApp returns a new XR and the ConfigMap named data, which it must compose at some depth.
+func (f teardownEnv) addApp(resources string) (app, data *unstructured.Unstructured) {
+	app, data = f.Add(framework.AppKind, "xr", "%s", usagetest.XRSpec(f.composition.Name, resources)), f.Object(usagetest.ConfigMapKind, "data")
+	f.WaitAvailable(app)
+	f.WaitUID(data)
+	return app, data
+}
+
+func (f teardownEnv) waitGuard(obj *unstructured.Unstructured, want any) {
+	f.T.Helper()
+	f.Eventually("the guard of "+obj.GetName(), f.HasField(obj, want, "metadata", "labels", xr.LabelTeardownGuard))
+}
+
+// collect sends the request that the garbage collector would.
+func (f teardownEnv) collect(obj *unstructured.Unstructured) error {
+	return f.Client.Delete(f.T.Context(), obj, client.Preconditions{UID: new(f.Get(obj).GetUID())})
+}
+
+func (f teardownEnv) assertGuarded(objects ...*unstructured.Unstructured) {
+	f.T.Helper()
+	for _, obj := range objects {
+		if err := f.collect(obj); err == nil || !strings.Contains(err.Error(), "kept for the teardown") {
+			f.T.Fatalf("deleting %s: got %v, want a denial by the teardown webhook", obj.GetName(), err)
+		}
+	}
+}
+
+func TestForegroundPolicyLetsUsagesOrderNestedXRs(t *testing.T) {
+	f := newTeardownEnv(t, v1.DeletionForeground, "1h")
+	app, data := f.addApp(fmt.Sprintf(`resources: {used: {apiVersion: v1, kind: ConfigMap},
+		nested: {apiVersion: e2e.crosswatch.io/v1, kind: App, %s},
+		usage: {apiVersion: protection.crossplane.io/v1beta1, kind: Usage, spec: {of: %s, by: %s}}}`,
+		usagetest.XRSpec(f.AddComposition(framework.AppKind, "plain", framework.Step("echo", nil)), dataResource),
+		usagetest.Ref(f.Object(usagetest.ConfigMapKind, "used")), usagetest.Ref(f.Object(framework.AppKind, "nested"))))
+	used, usage := f.Object(usagetest.ConfigMapKind, "used"), f.Object(usagetest.Kind, "usage")
+	f.WaitAvailable(usage)
+	f.waitGuard(used, nil)
+	f.Patch(data, usagetest.Hold)
+	f.Must(f.Client.Delete(t.Context(), app))
+	f.WaitTerminating(data)
+	f.WaitCondition(usage, "Ready", "False", "Deleting")
+	f.WaitConditionMessage(app, "Ready", "Usages protect")
+	f.WaitCondition(app, "Synced", "True", "ReconcileSuccess")
+	f.AssertIntact(used)
+	f.Patch(data, usagetest.Release)
+	f.WaitDeleted(app, used, usage)
+}
+
+// The garbage collector takes the XR's owner reference off the Usage, and attempts to delete a.
+func TestPipelineTeardownWithAUsageUnderForegroundPropagation(t *testing.T) {
+	f := newTeardownEnv(t, v1.DeletionPipeline, "0s")
+	s := f.AddStack(framework.AppKind, f.composition.Name, usagetest.StackResources(usagetest.Sibling("b")))
+	uid := f.WaitUID(s.A)
+	f.Must(f.Client.Delete(t.Context(), s.XR, inForeground))
+	f.WaitOwners(s.Usage, "b")
+	f.Reconcile(s.XR)
+	f.WaitCondition(s.XR, "Synced", "True", "ReconcileSuccess")
+	f.Patch(s.XR, "spec: {resources: {usage: null}}")
+	f.WaitDeleted(s.Usage)
+	f.Eventually("no replay", f.Intact(s.A, uid))
+	f.assertGuarded(s.A, s.B)
+	f.Patch(s.XR, "spec: {resources: null}")
+	f.WaitDeleted(s.XR, s.A, s.B)
+}
+
+func TestPipelineTeardownWaitsForTheGracePeriod(t *testing.T) {
+	f := newTeardownEnv(t, v1.DeletionPipeline, "1h")
+	app, data := f.addApp(dataResource)
+	f.Must(f.Client.Delete(t.Context(), app, inForeground))
+	f.Patch(app, "spec: {resources: null}")
+	f.WaitEvent(app, "DeletionScheduled")
+	f.Reconcile(app)
+	f.assertGuarded(data)
+	f.MergePatch(f.composition, `{"metadata":{"annotations":{%q:"1s"}}}`, v1.AnnotationDeletionGracePeriod)
+	f.WaitDeleted(app, data)
+}
+
+func TestPipelineTeardownEndsOnlyAfterAnUncachedRun(t *testing.T) {
+	f := newTeardownEnv(t, v1.DeletionPipeline, "0s")
+	app, data := f.addApp(dataResource)
+	var answered atomic.Bool
+	f.function.Handle(func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
+		if (&unstructured.Unstructured{Object: respond.Observed(req)}).GetDeletionTimestamp() == nil {
+			return usagetest.Echo(req)
+		}
+		if len(req.GetObserved().GetResources()) == 0 && answered.Swap(true) {
+			return nil, errors.New("the second run failed")
+		}
+		rsp := respond.To(req)
+		respond.TTL(rsp, time.Hour)
+		return rsp, nil
+	})
+	f.Must(f.Client.Delete(t.Context(), app))
+	f.WaitDeleted(data)
+	f.WaitSyncError(app, "the second run failed")
+	f.RunReleaseCommand(app)
+	f.WaitDeleted(app)
+}
+
+func TestGuardsFollowThePolicy(t *testing.T) {
+	f := newTeardownEnv(t, "", "0s")
+	app, superseded := f.addApp(dataResource)
+	f.Patch(app, "spec: {resources: {data: {apiVersion: e2e.crosswatch.io/v1, kind: Gadget}}}")
+	f.Eventually("the mark", f.HasField(superseded, string(app.GetUID()), "metadata", "annotations", v1.AnnotationSuperseded))
+	current := f.Object(framework.GadgetKind, "data")
+	for i, want := range []any{string(app.GetUID()), nil, string(app.GetUID())} {
+		f.MergePatch(f.composition, `{"spec":{"deletionPolicy":%s}}`, []string{`"Pipeline"`, "null"}[i%2])
+		f.waitGuard(superseded, want)
+		f.waitGuard(current, want)
+	}
+	f.Must(f.collect(current)) // The XR is not being deleted.
+	f.WaitUID(current)
+
+	copied := f.Object(usagetest.ConfigMapKind, "copy")
+	copied.SetLabels(f.Get(superseded).GetLabels())
+	copied.SetOwnerReferences(f.Get(superseded).GetOwnerReferences())
+	f.Create(copied)
+	f.Patch(app, `metadata: {annotations: {crossplane.io/paused: "true"}}`)
+	f.Must(f.Client.Delete(t.Context(), app, inForeground))
+	f.WaitDeleted(copied)
+	f.assertGuarded(superseded, current)
+	f.Patch(app, "{metadata: {annotations: {crossplane.io/paused: null}}, spec: {resources: null}}")
+	f.WaitDeleted(app, superseded, current)
+}
+
+func TestReleaseNeedsNoComposition(t *testing.T) {
+	f := newTeardownEnv(t, v1.DeletionPipeline, "0s")
+	app, data := f.addApp(dataResource)
+	f.Delete(f.composition)
+	f.Must(f.Client.Delete(t.Context(), app, inForeground))
+	f.WaitSyncError(app, "cannot find Composition", "kubectl patch")
+	f.assertGuarded(data)
+	f.RunReleaseCommand(app)
+	f.WaitDeleted(app, data)
+}
+
+func TestOrphaningIgnoresTheDeletionPolicy(t *testing.T) {
+	for _, policy := range []v1.DeletionPolicy{v1.DeletionForeground, v1.DeletionPipeline} {
+		t.Run(string(policy), func(t *testing.T) {
+			f := newTeardownEnv(t, policy, "0s")
+			app, data := f.addApp(dataResource)
+			f.Must(f.Client.Delete(t.Context(), app, client.PropagationPolicy(metav1.DeletePropagationOrphan)))
+			f.WaitDeleted(app)
+			f.WaitEvent(app, "DeletionPolicyIgnored")
+			f.WaitOwners(data)
+			f.waitGuard(data, nil)
+			f.AssertIntact(data)
+		})
+	}
+}
+
+// The nested XR sorts first, so the namespace controller never gets to delete its parent.
+func TestNamespaceDeletionTearsDownNestedXRsInOrder(t *testing.T) {
+	f := newTeardownEnv(t, v1.DeletionPipeline, "0s")
+	f.ExpectForbidden("events")
+	app, data := f.addApp("resources: {nested: {apiVersion: e2e.crosswatch.io/v1, kind: App, " + usagetest.XRSpec(f.composition.Name, dataResource) + "}}")
+	nested, namespace := f.Object(framework.AppKind, "nested"), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: f.Namespace}}
+	f.Must(f.Client.Delete(t.Context(), namespace))
+	f.WaitCondition(namespace, "NamespaceDeletionContentFailure", "True", "ContentDeletionFailed")
+	f.WaitTerminating(app)
+	f.AssertIntact(nested, data)
+	f.Patch(app, "spec: {resources: null}")
+	f.WaitCondition(nested, "Ready", "False", "Deleting")
+	f.assertGuarded(data)
+	f.Patch(nested, "spec: {resources: null}")
+	f.WaitDeleted(app, nested, data)
+}
