@@ -51,6 +51,7 @@ nav:
   - composition/claims.md
   - composition/operations.md
   - composition/deletion-safeguards.md
+  - composition/deletion-policies.md
   - composition/usages.md
   - composition/deleting-definitions.md
   - composition/admission.md
