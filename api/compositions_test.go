@@ -55,7 +55,7 @@ func TestComposition(t *testing.T) {
 		"two steps":            {patch: `spec: {pipeline: [{step: a, functionRef: {name: f}}, {step: b, functionRef: {name: f}}]}`},
 		"two steps, same name": {patch: `spec: {pipeline: [{step: a, functionRef: {name: f}}, {step: a, functionRef: {name: g}}]}`, wantErr: "Duplicate value"},
 		"no step name":         {patch: `spec: {pipeline: [{functionRef: {name: f}}]}`, wantErr: "spec.pipeline[0].step: Required value"},
-		"no function":          {patch: `spec: {pipeline: [{step: a}]}`, wantErr: "spec.pipeline[0].functionRef: Required value"},
+		"no function":          {patch: `spec: {pipeline: [{step: a}]}`, wantErr: "exactly one of functionRef and function"},
 		"input without kind":   {patch: step(`input: {apiVersion: v1}`), wantErr: "spec.pipeline[0].input.kind: Required value"},
 		"no credentials":       {patch: step(`credentials: [{name: a, source: None}]`), wantErr: "source Secret needs a secretRef"},
 		"no secret":            {patch: step(`credentials: [{name: a, source: Secret}]`), wantErr: "source Secret needs a secretRef"},

@@ -22,7 +22,7 @@ func TestFunction(t *testing.T) {
 		t.Run(version, func(t *testing.T) {
 			newValidator(t, "pkg.crossplane.io_functions.yaml", version).testCreates(t, function, map[string]change{
 				"minimal":             {},
-				"no package":          {patch: `spec: {package: null}`, wantErr: "spec.package: Required value"},
+				"no package":          {patch: `spec: {package: null}`},
 				"by digest":           {patch: `spec: {package: "registry.example.org/template@sha256:0a"}`},
 				"by tag and digest":   {patch: `spec: {package: "registry.example.org/template:v1@sha256:0a"}`},
 				"no registry":         {patch: `spec: {package: "team/template:v1"}`, wantErr: malformed},

@@ -3,16 +3,28 @@
 
 package v1
 
-import "k8s.io/apimachinery/pkg/runtime"
+import (
+	"k8s.io/apimachinery/pkg/runtime"
+
+	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
+)
 
 // PipelineStep is one call of a function.
+// +kubebuilder:validation:XValidation:rule="has(self.functionRef) != has(self.__function__)",message="set exactly one of functionRef and function"
 type PipelineStep struct {
 	// Step is the name of this step, unique in the pipeline.
 	// +kubebuilder:validation:MinLength=1
 	Step string `json:"step"`
 
 	// FunctionRef names the Function to call.
-	FunctionRef FunctionReference `json:"functionRef"`
+	// +optional
+	FunctionRef FunctionReference `json:"functionRef,omitzero"`
+
+	// Function is the image of the function to install and call, with a registry and a digest.
+	// +kubebuilder:validation:MaxLength=512
+	// +kubebuilder:validation:XValidation:rule="self.matches('^(localhost|[a-zA-Z0-9-]+[.:][a-zA-Z0-9.:-]+)(/[a-z0-9]+([._-]+[a-z0-9]+)*)+(:[a-zA-Z0-9_.-]+)?@sha256:[a-f0-9]{64}$')",message="function must be an image with a registry and a digest, such as registry.example.org/team/function@sha256:<64 hex digits>"
+	// +optional
+	Function string `json:"function,omitempty"`
 
 	// Input is passed to the function, which defines its kind and schema.
 	// +kubebuilder:pruning:PreserveUnknownFields
@@ -29,6 +41,14 @@ type PipelineStep struct {
 	// Requirements are resolved before the first call and included in every request.
 	// +optional
 	Requirements *FunctionRequirements `json:"requirements,omitempty"`
+}
+
+// FunctionID returns the name of the step's Function, or its image without a tag; see pkgv1.IsDigestID.
+func (s *PipelineStep) FunctionID() string {
+	if s.Function != "" {
+		return pkgv1.DigestID(s.Function)
+	}
+	return s.FunctionRef.Name
 }
 
 // CredentialsSource is where a function's credentials come from.

@@ -21,6 +21,7 @@ type CompositionRevisionSpec struct {
 	Mode CompositionMode `json:"mode,omitempty"`
 
 	// Pipeline of functions, called in this order.
+	// +kubebuilder:validation:MaxItems=99
 	// +listType=map
 	// +listMapKey=step
 	// +optional

@@ -35,12 +35,20 @@ type OperationSpec struct {
 }
 
 // PipelineStep is one call of a function.
+// +kubebuilder:validation:XValidation:rule="has(self.functionRef) != has(self.__function__)",message="set exactly one of functionRef and function"
 type PipelineStep struct {
 	// Step is the name of this step, unique in the pipeline.
 	Step string `json:"step"`
 
 	// FunctionRef names the Function to call, which must have the operation capability.
-	FunctionRef v1.FunctionReference `json:"functionRef"`
+	// +optional
+	FunctionRef v1.FunctionReference `json:"functionRef,omitzero"`
+
+	// Function is the image of the function to install and call, with a registry and a digest.
+	// +kubebuilder:validation:MaxLength=512
+	// +kubebuilder:validation:XValidation:rule="self.matches('^(localhost|[a-zA-Z0-9-]+[.:][a-zA-Z0-9.:-]+)(/[a-z0-9]+([._-]+[a-z0-9]+)*)+(:[a-zA-Z0-9_.-]+)?@sha256:[a-f0-9]{64}$')",message="function must be an image with a registry and a digest, such as registry.example.org/team/function@sha256:<64 hex digits>"
+	// +optional
+	Function string `json:"function,omitempty"`
 
 	// Input is passed to the function, which defines its kind and schema.
 	// +kubebuilder:pruning:PreserveUnknownFields
@@ -73,7 +81,7 @@ type FunctionCredentials struct {
 func (s *OperationSpec) Steps() []v1.PipelineStep {
 	steps := make([]v1.PipelineStep, len(s.Pipeline))
 	for i, step := range s.Pipeline {
-		steps[i] = v1.PipelineStep{Step: step.Step, FunctionRef: step.FunctionRef, Input: step.Input, Requirements: step.Requirements}
+		steps[i] = v1.PipelineStep{Step: step.Step, FunctionRef: step.FunctionRef, Function: step.Function, Input: step.Input, Requirements: step.Requirements}
 		for _, c := range step.Credentials {
 			steps[i].Credentials = append(steps[i].Credentials, v1.FunctionCredentials(c))
 		}

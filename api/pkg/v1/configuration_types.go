@@ -6,6 +6,7 @@ package v1
 import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 // ConfigurationSpec is the desired state of a Configuration.
+// +kubebuilder:validation:XValidation:rule="has(self.__package__)",message="set the image to install",fieldPath=".package",reason=FieldValueRequired
 type ConfigurationSpec struct {
 	PackageSpec `json:",inline"`
 }

@@ -3,12 +3,24 @@
 
 package v1
 
-import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+import (
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+)
 
 // FunctionSpec is the desired state of a Function.
 type FunctionSpec struct {
 	PackageSpec        `json:",inline"`
 	PackageRuntimeSpec `json:",inline"`
+}
+
+// FunctionStatus is the observed state of a Function.
+type FunctionStatus struct {
+	PackageStatus `json:",inline"`
+
+	// ExternalRevisionRefs lists the revisions that pipeline steps name by digest.
+	// +optional
+	ExternalRevisionRefs []corev1.LocalObjectReference `json:"externalRevisionRefs,omitempty"`
 }
 
 // Function installs a function that pipeline steps can call.
@@ -28,7 +40,7 @@ type Function struct {
 	Spec FunctionSpec `json:"spec,omitempty"`
 	// +optional
 	// +kubebuilder:default={observedGeneration:-1}
-	Status PackageStatus `json:"status,omitempty"`
+	Status FunctionStatus `json:"status,omitempty"`
 }
 
 // FunctionList is a list of Functions.
@@ -107,7 +119,7 @@ func (*Function) PackageKind() *PackageKind { return Functions }
 func (p *Function) CommonSpec() *PackageSpec { return &p.Spec.PackageSpec }
 
 // CommonStatus implements Package.
-func (p *Function) CommonStatus() *PackageStatus { return &p.Status }
+func (p *Function) CommonStatus() *PackageStatus { return &p.Status.PackageStatus }
 
 // RuntimeSpec implements Package.
 func (p *Function) RuntimeSpec() *PackageRuntimeSpec { return &p.Spec.PackageRuntimeSpec }

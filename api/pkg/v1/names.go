@@ -23,6 +23,10 @@ const (
 const (
 	// LabelParentPackage names the revision's package.
 	LabelParentPackage = "pkg.crossplane.io/package"
+	// LabelFunction names the Function of an external revision or a runtime object.
+	LabelFunction = "pkg.crossplane.io/function"
+	// LabelRevision names the revision on the same objects.
+	LabelRevision = "pkg.crossplane.io/revision"
 	// LabelProviderFamily groups providers that may access each other's kinds.
 	LabelProviderFamily = "pkg.crossplane.io/provider-family"
 )

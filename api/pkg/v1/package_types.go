@@ -42,9 +42,10 @@ type Revision interface {
 
 // PackageSpec is the desired state that all package kinds share.
 type PackageSpec struct {
-	// Package is the fully qualified reference of the package's OCI image.
+	// Package is the fully qualified reference of the package's OCI image. Only a Function can omit it.
 	// +kubebuilder:validation:XValidation:rule="self.matches('^[^\\\\.\\\\/]+(\\\\.[^\\\\.\\\\/]+)+(\\\\/[^\\\\/:@]+)+(:[^:@]+(@sha256.+)?|@sha256.+)$')",message="package must be an image with registry and tag or digest, such as registry.example.org/team/package:v1.0.0"
-	Package string `json:"package"`
+	// +optional
+	Package string `json:"package,omitempty"`
 
 	// RevisionActivationPolicy specifies whether new revisions are activated automatically or
 	// manually.

@@ -6,6 +6,7 @@ package v1
 import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 // ProviderSpec is the desired state of a Provider.
+// +kubebuilder:validation:XValidation:rule="has(self.__package__)",message="set the image to install",fieldPath=".package",reason=FieldValueRequired
 type ProviderSpec struct {
 	PackageSpec        `json:",inline"`
 	PackageRuntimeSpec `json:",inline"`

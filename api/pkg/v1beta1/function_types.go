@@ -25,7 +25,7 @@ type Function struct {
 	Spec pkgv1.FunctionSpec `json:"spec,omitempty"`
 	// +optional
 	// +kubebuilder:default={observedGeneration:-1}
-	Status pkgv1.PackageStatus `json:"status,omitempty"`
+	Status pkgv1.FunctionStatus `json:"status,omitempty"`
 }
 
 // FunctionList is a list of Functions.

@@ -67,6 +67,9 @@ type XRDiff struct {
 	Error string `json:"error,omitempty"`
 	// Invalid is true if Error reports a composed resource that fails validation.
 	Invalid bool `json:"invalid,omitempty"`
+	// WaitingForFunction is true if Error only reports that a function is not running yet. A preview
+	// does not install the function.
+	WaitingForFunction bool `json:"waitingForFunction,omitempty"`
 }
 
 // ChangeType is the kind of write that a ResourceChange predicts.

@@ -154,6 +154,16 @@ spec:
                               x-kubernetes-list-map-keys:
                               - name
                               x-kubernetes-list-type: map
+                            function:
+                              description: Function is the image of the function to
+                                install and call, with a registry and a digest.
+                              maxLength: 512
+                              type: string
+                              x-kubernetes-validations:
+                              - message: function must be an image with a registry
+                                  and a digest, such as registry.example.org/team/function@sha256:<64
+                                  hex digits>
+                                rule: self.matches('^(localhost|[a-zA-Z0-9-]+[.:][a-zA-Z0-9.:-]+)(/[a-z0-9]+([._-]+[a-z0-9]+)*)+(:[a-zA-Z0-9_.-]+)?@sha256:[a-f0-9]{64}$')
                             functionRef:
                               description: FunctionRef names the Function to call,
                                 which must have the operation capability.
@@ -254,9 +264,11 @@ spec:
                                 the pipeline.
                               type: string
                           required:
-                          - functionRef
                           - step
                           type: object
+                          x-kubernetes-validations:
+                          - message: set exactly one of functionRef and function
+                            rule: has(self.functionRef) != has(self.__function__)
                         maxItems: 99
                         minItems: 1
                         type: array

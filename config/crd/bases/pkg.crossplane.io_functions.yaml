@@ -74,7 +74,7 @@ spec:
                 type: boolean
               package:
                 description: Package is the fully qualified reference of the package's
-                  OCI image.
+                  OCI image. Only a Function can omit it.
                 type: string
                 x-kubernetes-validations:
                 - message: package must be an image with registry and tag or digest,
@@ -139,13 +139,11 @@ spec:
                 description: SkipDependencyResolution installs the package without
                   its dependencies.
                 type: boolean
-            required:
-            - package
             type: object
           status:
             default:
               observedGeneration: -1
-            description: PackageStatus is the observed state of a package.
+            description: FunctionStatus is the observed state of a Function.
             properties:
               appliedImageConfigRefs:
                 description: AppliedImageConfigRefs name configurations that changed
@@ -213,6 +211,26 @@ spec:
               currentRevision:
                 description: CurrentRevision is the name of the newest revision.
                 type: string
+              externalRevisionRefs:
+                description: ExternalRevisionRefs lists the revisions that pipeline
+                  steps name by digest.
+                items:
+                  description: |-
+                    LocalObjectReference contains enough information to let you locate the
+                    referenced object inside the same namespace.
+                  properties:
+                    name:
+                      default: ""
+                      description: |-
+                        Name of the referent.
+                        This field is effectively required, but due to backwards compatibility is
+                        allowed to be empty. Instances of this type with an empty value here are
+                        almost certainly wrong.
+                        More info: https://kubernetes.io/docs/concepts/overview/working-with-objects/names/#names
+                      type: string
+                  type: object
+                  x-kubernetes-map-type: atomic
+                type: array
               observedGeneration:
                 default: -1
                 description: ObservedGeneration is the metadata.generation that the
@@ -286,7 +304,7 @@ spec:
                 type: boolean
               package:
                 description: Package is the fully qualified reference of the package's
-                  OCI image.
+                  OCI image. Only a Function can omit it.
                 type: string
                 x-kubernetes-validations:
                 - message: package must be an image with registry and tag or digest,
@@ -351,13 +369,11 @@ spec:
                 description: SkipDependencyResolution installs the package without
                   its dependencies.
                 type: boolean
-            required:
-            - package
             type: object
           status:
             default:
               observedGeneration: -1
-            description: PackageStatus is the observed state of a package.
+            description: FunctionStatus is the observed state of a Function.
             properties:
               appliedImageConfigRefs:
                 description: AppliedImageConfigRefs name configurations that changed
@@ -425,6 +441,26 @@ spec:
               currentRevision:
                 description: CurrentRevision is the name of the newest revision.
                 type: string
+              externalRevisionRefs:
+                description: ExternalRevisionRefs lists the revisions that pipeline
+                  steps name by digest.
+                items:
+                  description: |-
+                    LocalObjectReference contains enough information to let you locate the
+                    referenced object inside the same namespace.
+                  properties:
+                    name:
+                      default: ""
+                      description: |-
+                        Name of the referent.
+                        This field is effectively required, but due to backwards compatibility is
+                        allowed to be empty. Instances of this type with an empty value here are
+                        almost certainly wrong.
+                        More info: https://kubernetes.io/docs/concepts/overview/working-with-objects/names/#names
+                      type: string
+                  type: object
+                  x-kubernetes-map-type: atomic
+                type: array
               observedGeneration:
                 default: -1
                 description: ObservedGeneration is the metadata.generation that the

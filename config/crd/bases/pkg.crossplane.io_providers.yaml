@@ -75,7 +75,7 @@ spec:
                 type: boolean
               package:
                 description: Package is the fully qualified reference of the package's
-                  OCI image.
+                  OCI image. Only a Function can omit it.
                 type: string
                 x-kubernetes-validations:
                 - message: package must be an image with registry and tag or digest,
@@ -140,9 +140,12 @@ spec:
                 description: SkipDependencyResolution installs the package without
                   its dependencies.
                 type: boolean
-            required:
-            - package
             type: object
+            x-kubernetes-validations:
+            - fieldPath: .package
+              message: set the image to install
+              reason: FieldValueRequired
+              rule: has(self.__package__)
           status:
             default:
               observedGeneration: -1
