@@ -9,6 +9,7 @@ import (
 
 	authorizationv1 "k8s.io/api/authorization/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	utilvalidation "k8s.io/apimachinery/pkg/util/validation"
@@ -82,10 +83,13 @@ func (c *referenceChecker) missingType(ctx context.Context, composition *v1.Comp
 func (c *referenceChecker) missingFunctions(ctx context.Context, composition *v1.Composition) ([]string, error) {
 	var missing []string
 	for _, step := range composition.Spec.Pipeline {
-		name := step.FunctionRef.Name
-		err := c.client.Get(ctx, types.NamespacedName{Name: name}, &pkgv1.Function{})
+		if step.Function != "" {
+			continue // It is installed on demand.
+		}
+		name, fn := step.FunctionRef.Name, &pkgv1.Function{}
+		err := c.client.Get(ctx, types.NamespacedName{Name: name}, fn)
 		switch {
-		case apierrors.IsNotFound(err):
+		case apierrors.IsNotFound(err), metav1.HasAnnotation(fn.ObjectMeta, pkgv1.AnnotationDigestParent):
 			missing = append(missing, fmt.Sprintf("step %q: Function %q is not installed yet", step.Step, name))
 		case err != nil:
 			return nil, fmt.Errorf("cannot get Function %q: %w", name, err)

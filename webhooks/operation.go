@@ -74,11 +74,14 @@ func (c *operationChecker) unusableFunctions(ctx context.Context, spec *opsv1alp
 	if err != nil {
 		return nil, err
 	}
-	for _, step := range spec.Pipeline {
-		name := step.FunctionRef.Name
+	for _, step := range spec.Steps() {
+		name := step.FunctionID()
 		revision, err := function.GetActiveRevision(ctx, c.client, name)
 		if err != nil {
 			return nil, fmt.Errorf("function %q: %w", name, err)
+		}
+		if step.Function != "" && revision != nil && len(revision.Status.Capabilities) == 0 {
+			continue // Its image has not been read yet.
 		}
 		if revision != nil && !pkgv1.HasCapability(revision.Status.Capabilities, pkgv1.CapabilityOperation) {
 			warnings = append(warnings, fmt.Sprintf("step %q: Function %q lacks the capability %q", step.Step, name, pkgv1.CapabilityOperation))

@@ -70,7 +70,7 @@ func syncedCondition(err error, generation int64) commonv1.Condition {
 	switch {
 	case apierror.IsWatchStarting(err):
 		c.Reason = commonv1.ReasonWaitingForWatch
-	case errors.As(err, new(function.InstallingError)):
+	case function.IsInstalling(err):
 		c.Reason = commonv1.ReasonWaitingForFunction
 	default:
 		c.Status, c.Reason = corev1.ConditionFalse, commonv1.ReasonReconcileError

@@ -82,8 +82,8 @@ func SetupWatches(ctx context.Context, mgr ctrl.Manager, config WatchConfig) err
 	functions := &functionHandler{enqueuer: base, seen: map[string]functionState{}}
 	err = ctrl.NewControllerManagedBy(mgr).
 		Named("enqueue-by-function").
-		Watches(&pkgv1.Function{}, &handler.EnqueueRequestForObject{}).
-		Watches(&pkgv1.FunctionRevision{}, byLabel(pkgv1.LabelParentPackage)).
+		Watches(&pkgv1.Function{}, handler.EnqueueRequestsFromMapFunc(functions.functionIDs)).
+		Watches(&pkgv1.FunctionRevision{}, handler.EnqueueRequestsFromMapFunc(functions.functionIDs)).
 		WatchesRawSource(source.Channel(config.RolledOut, handler.EnqueueRequestsFromMapFunc(functions.onRollout))).
 		Complete(functions)
 	if err != nil {
@@ -269,10 +269,33 @@ func (h *functionHandler) Reconcile(ctx context.Context, req reconcile.Request) 
 		return reconcile.Result{}, err
 	}
 	same := h.observe(req.Name, now)
-	function := pkgv1.GroupVersion.WithKind(pkgv1.KindFunction)
-	return reconcile.Result{}, h.enqueue(ctx, function, req.NamespacedName, func(_ *v1.CompositeResourceDefinition, xrs []xr.XR) []types.NamespacedName {
+	kind := pkgv1.GroupVersion.WithKind(pkgv1.KindFunction)
+	if pkgv1.IsDigestID(req.Name) {
+		kind.Kind, req.Name = pkgv1.KindFunctionRevision, pkgv1.ExternalRevisionName(req.Name)
+	}
+	return reconcile.Result{}, h.enqueue(ctx, kind, req.NamespacedName, func(_ *v1.CompositeResourceDefinition, xrs []xr.XR) []types.NamespacedName {
 		return usingRevisions(xrs, using, same)
 	})
+}
+
+// functionIDs maps a FunctionRevision or a Function to the IDs of the functions that it affects. The
+// cache settings of a Function also apply to its external revisions.
+func (h *functionHandler) functionIDs(ctx context.Context, object client.Object) []reconcile.Request {
+	request := func(id string) reconcile.Request {
+		return reconcile.Request{NamespacedName: types.NamespacedName{Name: id}}
+	}
+	if revision, ok := object.(*pkgv1.FunctionRevision); ok {
+		return []reconcile.Request{request(revision.FunctionID())}
+	}
+	var revisions pkgv1.FunctionRevisionList
+	if err := h.client.List(ctx, &revisions, client.MatchingLabels{pkgv1.LabelParentPackage: object.GetName()}, client.UnsafeDisableDeepCopy); err != nil {
+		ctrl.LoggerFrom(ctx).Error(err, "Cannot list FunctionRevisions", "function", object.GetName())
+	}
+	requests := make([]reconcile.Request, 0, len(revisions.Items)+1)
+	for i := range revisions.Items {
+		requests = append(requests, request(revisions.Items[i].FunctionID()))
+	}
+	return append(requests, request(object.GetName()))
 }
 
 // onRollout enqueues the Function and clears its recorded state, so that Reconcile sees a change.
@@ -297,15 +320,15 @@ func (h *functionHandler) observe(function string, now functionState) bool {
 
 func (h *functionHandler) currentState(ctx context.Context, name string) (functionState, error) {
 	fn := &pkgv1.Function{}
-	if err := h.client.Get(ctx, types.NamespacedName{Name: name}, fn); client.IgnoreNotFound(err) != nil {
+	if err := h.client.Get(ctx, types.NamespacedName{Name: pkgv1.FunctionName(name)}, fn); client.IgnoreNotFound(err) != nil {
 		return functionState{}, fmt.Errorf("cannot read Function %q: %w", name, err)
 	}
-	var revisions pkgv1.FunctionRevisionList
-	if err := h.client.List(ctx, &revisions, client.MatchingLabels{pkgv1.LabelParentPackage: name}); err != nil {
-		return functionState{}, fmt.Errorf("cannot list the revisions of Function %q: %w", name, err)
+	r, err := function.GetActiveRevision(ctx, h.client, name)
+	if err != nil {
+		return functionState{}, fmt.Errorf("function %q: %w", name, err)
 	}
 	parts := []string{fn.Annotations[pkgv1.AnnotationRuntime], fn.Annotations[pkgv1.AnnotationRuntimeDevelopmentTarget]}
-	if r := function.ActiveRevision(revisions.Items); r != nil {
+	if r != nil {
 		parts = append(parts, r.Name, r.Status.Target())
 	}
 	return functionState{
@@ -322,7 +345,7 @@ func (h *functionHandler) revisionsUsing(ctx context.Context, function string) (
 	}
 	using := map[string]bool{}
 	for i := range all.Items {
-		uses := func(s v1.PipelineStep) bool { return s.FunctionRef.Name == function }
+		uses := func(s v1.PipelineStep) bool { return s.FunctionID() == function }
 		if slices.ContainsFunc(all.Items[i].Spec.Pipeline, uses) {
 			using[all.Items[i].Name] = true
 		}

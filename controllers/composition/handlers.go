@@ -17,7 +17,7 @@ import (
 
 // mapFunctionRevision returns the CompositionRevisions whose pipelines call the function.
 func (v *validator) mapFunctionRevision(ctx context.Context, revision client.Object) []reconcile.Request {
-	function := revision.GetLabels()[pkgv1.LabelParentPackage]
+	function := revision.(*pkgv1.FunctionRevision).FunctionID()
 	all := &v1.CompositionRevisionList{}
 	if err := v.client.List(ctx, all); err != nil {
 		// A cached list fails only during shutdown.
@@ -34,5 +34,5 @@ func (v *validator) mapFunctionRevision(ctx context.Context, revision client.Obj
 }
 
 func calls(pipeline []v1.PipelineStep, function string) bool {
-	return slices.ContainsFunc(pipeline, func(s v1.PipelineStep) bool { return s.FunctionRef.Name == function })
+	return slices.ContainsFunc(pipeline, func(s v1.PipelineStep) bool { return s.FunctionID() == function })
 }

@@ -58,14 +58,14 @@ func validPipeline(pipeline []v1.PipelineStep, functions []pkgv1.FunctionRevisio
 		f := &functions[i]
 		capabilities := f.Status.Capabilities
 		if f.Spec.DesiredState == pkgv1.RevisionActive && len(capabilities) > 0 && !pkgv1.HasCapability(capabilities, pkgv1.CapabilityComposition) {
-			incapable[f.Labels[pkgv1.LabelParentPackage]] = true
+			incapable[f.FunctionID()] = true
 		}
 	}
 	var violations []string
 	for _, step := range pipeline {
-		if incapable[step.FunctionRef.Name] {
+		if incapable[step.FunctionID()] {
 			violations = append(violations, fmt.Sprintf("step %q: function %q lacks the capability %q",
-				step.Step, step.FunctionRef.Name, pkgv1.CapabilityComposition))
+				step.Step, step.FunctionID(), pkgv1.CapabilityComposition))
 		}
 	}
 	if len(violations) > 0 {

@@ -663,3 +663,29 @@ func TestCallOverUnixSocket(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+func TestCertificateMustNameFunctionOrRevision(t *testing.T) {
+	ca := newTestCA(t)
+	for _, tc := range []struct {
+		service       string
+		trusted, want bool
+	}{{"f", true, true}, {"f-1", true, true}, {"other", true, false}, {"f-1", false, false}} {
+		issuer := ca
+		if !tc.trusted {
+			issuer = newTestCA(t)
+		}
+		creds := issuer.server(tc.service+"."+fakefunction.Namespace, time.Now().Add(time.Hour))
+		s, i := fakefunction.Serve(t, fakefunction.ServerConfig{Creds: creds}, fakefunction.Empty), fakefunction.NewInstalled()
+		i.SetSecret(ca.secret())
+		c := connect(t, i, nil)
+		conn, err := net.Dial("tcp", s.Address)
+		if err != nil {
+			t.Fatal(err)
+		}
+		_, _, err = c.credentials(target{serverName: "f." + fakefunction.Namespace}).ClientHandshake(t.Context(), "f-1."+fakefunction.Namespace+":9443", conn)
+		_ = conn.Close()
+		if (err == nil) != tc.want {
+			t.Errorf("%+v: got %v", tc, err)
+		}
+	}
+}

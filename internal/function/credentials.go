@@ -43,7 +43,7 @@ func (c *Connections) credentials(at target) credentials.TransportCredentials {
 }
 
 // mutualTLS loads the client certificate on each handshake, so that automatic reconnects use the
-// current one. The server certificate is verified against serverName or else the endpoint's host.
+// current one. The server certificate is verified against serverName or the endpoint's host.
 type mutualTLS struct {
 	credentials.TransportCredentials // for all but the handshake
 
@@ -58,7 +58,30 @@ func (m *mutualTLS) ClientHandshake(ctx context.Context, authority string, raw n
 	if err != nil {
 		return nil, nil, err
 	}
+	if host, _, err := net.SplitHostPort(authority); err == nil && m.serverName != "" {
+		acceptEitherName(config, m.serverName, host)
+	}
 	return credentials.NewTLS(config).ClientHandshake(ctx, cmp.Or(m.serverName, authority), raw)
+}
+
+// acceptEitherName replaces the default verification, which supports only one name. The operator
+// issues a certificate for the Function's Service, and Crossplane 2.5 for the revision's.
+func acceptEitherName(config *tls.Config, name, alternative string) {
+	config.InsecureSkipVerify = true
+	config.VerifyConnection = func(state tls.ConnectionState) error {
+		chain := state.PeerCertificates // never empty on a client
+		options := x509.VerifyOptions{DNSName: name, Roots: config.RootCAs, Intermediates: x509.NewCertPool()}
+		if chain[0].VerifyHostname(alternative) == nil {
+			options.DNSName = alternative
+		}
+		for _, certificate := range chain[1:] {
+			options.Intermediates.AddCert(certificate)
+		}
+		if _, err := chain[0].Verify(options); err != nil {
+			return &tls.CertificateVerificationError{UnverifiedCertificates: chain, Err: err}
+		}
+		return nil
+	}
 }
 
 // Clone implements credentials.TransportCredentials.

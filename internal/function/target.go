@@ -29,7 +29,7 @@ type target struct {
 	endpoint string // a gRPC target
 	plain    bool   // without TLS
 
-	// serverName, if set, replaces the endpoint's host when the server certificate is verified.
+	// serverName, if set, is accepted in the server certificate in addition to the endpoint's host.
 	serverName string
 
 	// version is the FunctionRevision's UID. A new revision is redialed even at the same endpoint.
@@ -46,6 +46,9 @@ type target struct {
 // resolveTarget returns the function's current target.
 func (c *Connections) resolveTarget(ctx context.Context, function string) (target, error) {
 	if c.config.Endpoints == nil {
+		if pkgv1.IsDigestID(function) {
+			return c.digestTarget(ctx, function)
+		}
 		return c.installedTarget(ctx, function)
 	}
 	endpoint, ok := c.config.Endpoints[function]
@@ -76,18 +79,24 @@ func (c *Connections) installedTarget(ctx context.Context, function string) (tar
 		return target{}, err
 	case active == nil && development != "":
 		return target{}, errors.New("it is annotated to run on a development server; start the operator with --allow-development-functions to call it there")
+	case active == nil && fn.Spec.Package == "" && len(fn.Status.ExternalRevisionRefs) > 0:
+		return target{}, errors.New("functionRef cannot call a revision that was installed by digest: set the Function's spec.package, or name the digest in the step")
 	case active == nil:
 		return target{}, notServing(fn, "it has no active FunctionRevision")
 	case active.Status.Endpoint == "":
 		return target{}, notServing(fn, cmp.Or(noReadyPods(active), fmt.Sprintf("its FunctionRevision %q has no endpoint yet", active.Name)))
 	}
+	return c.revisionTarget(ctx, function, active), nil
+}
+
+func (c *Connections) revisionTarget(ctx context.Context, function string, active *pkgv1.FunctionRevision) target {
 	at := target{endpoint: active.Status.Target(), version: string(active.UID), certificate: c.certificate(ctx)}
 	at.image, at.sharedEndpoint = active.Spec.Image, active.Status.Endpoint
-	if at.endpoint == Endpoint(active.Name, c.config.Namespace) {
-		// All revisions share a certificate, which is issued for the Function's name.
+	if at.endpoint == Endpoint(active.Name, c.config.Namespace) && !pkgv1.IsExternal(active) {
+		// The revisions share a certificate, which is issued for the Function's name.
 		at.serverName = function + "." + c.config.Namespace
 	}
-	return at, nil
+	return at
 }
 
 // installationPeriod is the age up to which a Function without an endpoint is being installed.
@@ -97,6 +106,9 @@ const installationPeriod = 5 * time.Minute
 type InstallingError string
 
 func (e InstallingError) Error() string { return string(e) }
+
+// IsInstalling reports whether a call failed only because its function is not running yet.
+func IsInstalling(err error) bool { return errors.As(err, new(InstallingError)) }
 
 // notServing returns the error for a Function that has no endpoint.
 func notServing(fn *pkgv1.Function, message string) error {
@@ -157,9 +169,16 @@ func (c *Connections) secretName() types.NamespacedName {
 	return types.NamespacedName{Namespace: c.config.Namespace, Name: ClientSecretName}
 }
 
-// GetActiveRevision returns the function's active revision, or nil. The result must not be
+// GetActiveRevision returns the revision that serves a function ID, or nil. The result must not be
 // modified.
 func GetActiveRevision(ctx context.Context, reader client.Reader, function string) (*pkgv1.FunctionRevision, error) {
+	if pkgv1.IsDigestID(function) {
+		revision, err := getExternalRevision(ctx, reader, function)
+		if revision == nil || revision.FunctionID() != function {
+			return nil, err
+		}
+		return revision, nil
+	}
 	list := &pkgv1.FunctionRevisionList{}
 	if err := reader.List(ctx, list, client.MatchingLabels{pkgv1.LabelParentPackage: function}, client.UnsafeDisableDeepCopy); err != nil {
 		return nil, fmt.Errorf("cannot list its FunctionRevisions: %w", err)
@@ -168,12 +187,13 @@ func GetActiveRevision(ctx context.Context, reader client.Reader, function strin
 }
 
 // ActiveRevision returns the revision to call, or nil if none is active. During a rollout two are
-// active, so it prefers the newest that has an endpoint, and otherwise the newest.
+// active, so it prefers the newest that has an endpoint, and otherwise the newest. It skips
+// external revisions.
 func ActiveRevision(revisions []pkgv1.FunctionRevision) *pkgv1.FunctionRevision {
 	var newest *pkgv1.FunctionRevision
 	for i := range revisions {
 		rev := &revisions[i]
-		if rev.Spec.DesiredState == pkgv1.RevisionActive && (newest == nil || isPreferred(rev, newest)) {
+		if rev.Spec.DesiredState == pkgv1.RevisionActive && !pkgv1.IsExternal(rev) && (newest == nil || isPreferred(rev, newest)) {
 			newest = rev
 		}
 	}

@@ -44,22 +44,29 @@ func (p Pipelines) usersOf(ctx context.Context, id objectID) ([]dependency.KindD
 	case p.Group.WithKind(v1.KindCompositionRevision).GroupKind():
 		return p.selectXRs(ctx, func(x xr.XR, _ *v1.CompositeResourceDefinition) bool { return x.CompositionRevisionRef() == name })
 	case pkgv1.GroupVersion.WithKind(pkgv1.KindFunction).GroupKind():
-		composing, err := p.compositionsAndXRsCalling(ctx, name)
-		if err != nil || !p.Operations {
-			return composing, err
-		}
-		operations, err := p.operationsCalling(ctx, name)
-		return append(composing, operations...), err
+		return p.callersOf(ctx, func(step v1.PipelineStep) bool { return pkgv1.FunctionName(step.FunctionID()) == name })
+	case pkgv1.GroupVersion.WithKind(pkgv1.KindFunctionRevision).GroupKind():
+		return p.callersOf(ctx, func(step v1.PipelineStep) bool {
+			return step.Function != "" && pkgv1.ExternalRevisionName(step.FunctionID()) == name
+		})
 	}
 	return nil, nil
 }
 
-func (p Pipelines) compositionsAndXRsCalling(ctx context.Context, function string) ([]dependency.KindDependents, error) {
+func (p Pipelines) callersOf(ctx context.Context, calls func(v1.PipelineStep) bool) ([]dependency.KindDependents, error) {
+	composing, err := p.compositionsAndXRsCalling(ctx, calls)
+	if err != nil || !p.Operations {
+		return composing, err
+	}
+	operations, err := p.operationsCalling(ctx, calls)
+	return append(composing, operations...), err
+}
+
+func (p Pipelines) compositionsAndXRsCalling(ctx context.Context, calls func(v1.PipelineStep) bool) ([]dependency.KindDependents, error) {
 	compositions, revisions := &v1.CompositionList{}, &v1.CompositionRevisionList{}
 	if err := errors.Join(p.list(ctx, compositions), p.list(ctx, revisions)); err != nil {
 		return nil, err
 	}
-	calls := func(step v1.PipelineStep) bool { return step.FunctionRef.Name == function }
 	compositionNames, revisionNames := sets.New[string](), sets.New[string]()
 	for i := range compositions.Items {
 		if c := &compositions.Items[i]; slices.ContainsFunc(c.Spec.Pipeline, calls) {
@@ -79,20 +86,19 @@ func (p Pipelines) compositionsAndXRsCalling(ctx context.Context, function strin
 	return append(xrs, templates(p.Group.WithKind(v1.KindComposition), compositionNames)), err
 }
 
-func (p Pipelines) operationsCalling(ctx context.Context, function string) ([]dependency.KindDependents, error) {
+func (p Pipelines) operationsCalling(ctx context.Context, calls func(v1.PipelineStep) bool) ([]dependency.KindDependents, error) {
 	crons, watches := &opsv1alpha1.CronOperationList{}, &opsv1alpha1.WatchOperationList{}
 	if err := errors.Join(p.list(ctx, crons), p.list(ctx, watches)); err != nil {
 		return nil, err
 	}
-	calls := func(step opsv1alpha1.PipelineStep) bool { return step.FunctionRef.Name == function }
 	cronNames, watchNames := sets.New[string](), sets.New[string]()
 	for i := range crons.Items {
-		if o := &crons.Items[i]; slices.ContainsFunc(o.Spec.OperationTemplate.Spec.Pipeline, calls) {
+		if o := &crons.Items[i]; slices.ContainsFunc(o.Spec.OperationTemplate.Spec.Steps(), calls) {
 			cronNames.Insert(o.Name)
 		}
 	}
 	for i := range watches.Items {
-		if o := &watches.Items[i]; slices.ContainsFunc(o.Spec.OperationTemplate.Spec.Pipeline, calls) {
+		if o := &watches.Items[i]; slices.ContainsFunc(o.Spec.OperationTemplate.Spec.Steps(), calls) {
 			watchNames.Insert(o.Name)
 		}
 	}

@@ -100,7 +100,7 @@ func run(ctx context.Context, runner StepRunner, steps []v1.PipelineStep, observ
 			return out, fmt.Errorf("pipeline: step %q: %w", step.Step, err)
 		}
 		result, err := runner.RunStep(ctx, Step{
-			Name: step.Step, Function: step.FunctionRef.Name, Bootstrap: bootstrapOf(step), Request: req, Fetcher: fetcher,
+			Name: step.Step, Function: step.FunctionID(), Bootstrap: bootstrapOf(step), Request: req, Fetcher: fetcher,
 			Secrets: out.Secrets,
 		})
 		if err != nil {

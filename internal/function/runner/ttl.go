@@ -47,7 +47,7 @@ type installation struct {
 func (r *Runner) describe(ctx context.Context, step Step) (installation, error) {
 	out := installation{functionVersion: functionVersion{name: step.Function}}
 	fn := &pkgv1.Function{}
-	err := r.config.Functions.Get(ctx, types.NamespacedName{Name: out.name}, fn, client.UnsafeDisableDeepCopy)
+	err := r.config.Functions.Get(ctx, types.NamespacedName{Name: pkgv1.FunctionName(out.name)}, fn, client.UnsafeDisableDeepCopy)
 	if apierrors.IsNotFound(err) {
 		r.versions.drop(out.name)
 		return out, nil
@@ -59,7 +59,8 @@ func (r *Runner) describe(ctx context.Context, step Step) (installation, error) 
 		return out, err
 	}
 	// A development server's code changes without a new revision, so it is never cached.
-	if out.revision = function.DevelopmentTarget(fn); out.revision != "" {
+	if target := function.DevelopmentTarget(fn); target != "" && !pkgv1.IsDigestID(out.name) {
+		out.revision = target
 		r.config.Responses.Forget(out.name)
 		return out, nil
 	}
@@ -89,7 +90,7 @@ func (r *Runner) defaultTTL(step Step, annotation string) (time.Duration, error)
 	}
 	ofFunction, err := pkgv1.ParseResponseTTL(annotation)
 	if err != nil {
-		return 0, fmt.Errorf("cannot use Function %q: %w", step.Function, err)
+		return 0, fmt.Errorf("cannot use Function %q: %w", pkgv1.FunctionName(step.Function), err)
 	}
 	if step.ResponseTTL == pkgv1.ResponseTTLAsReturned || annotation == pkgv1.ResponseTTLAsReturned {
 		return 0, nil

@@ -21,6 +21,7 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/internal/function"
 	"github.com/crosswatch-io/crosswatch/internal/redact"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
@@ -92,6 +93,7 @@ func (w *walk) visit(ctx context.Context, key objectKey, path []queryv1alpha1.Ob
 	changed := w.commit(box, &r)
 	if err != nil {
 		r.Error, r.Invalid = w.secrets.Text(err.Error()), isInvalid(err)
+		r.WaitingForFunction = function.IsInstalling(err)
 		w.warnIfFailing(box, &r)
 	}
 	w.results = append(w.results, r)
