@@ -306,6 +306,7 @@ rules:
   resources:
   - configurationrevisions
   - functionrevisions
+  - functions
   - providerrevisions
   verbs:
   - create
@@ -341,7 +342,6 @@ rules:
   - pkg.crossplane.io
   resources:
   - configurations
-  - functions
   - locks
   - providers
   verbs:

@@ -59,6 +59,10 @@ func (a *attempt) run(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, a.AttemptTimeout)
 	defer cancel()
 
+	a.failureReason = ReasonFunctionInvocation
+	if err := a.checkDigests(ctx, a.op); err != nil {
+		return err
+	}
 	a.failureReason = ReasonInvalidPipeline
 	if err := a.checkCapabilities(ctx); err != nil {
 		return err
@@ -83,11 +87,25 @@ func (a *attempt) run(ctx context.Context) error {
 	return nil
 }
 
+// checkDigests returns an error unless all functions that the steps name by digest can be called.
+// Steps have side effects, so none runs until then.
+func (c *Config) checkDigests(ctx context.Context, op *opsv1alpha1.Operation) error {
+	for _, step := range op.Spec.Steps() {
+		if step.Function == "" {
+			continue
+		}
+		if err := c.CheckCallable(ctx, step.FunctionID()); err != nil {
+			return fmt.Errorf("step %q: %w", step.Step, err)
+		}
+	}
+	return nil
+}
+
 // checkCapabilities sets the ValidPipeline condition. A function without an active revision passes.
 func (a *attempt) checkCapabilities(ctx context.Context) error {
 	var violations []string
-	for _, step := range a.op.Spec.Pipeline {
-		name := step.FunctionRef.Name
+	for _, step := range a.op.Spec.Steps() {
+		name := step.FunctionID()
 		revision, err := function.GetActiveRevision(ctx, a.Client, name)
 		if err != nil {
 			return fmt.Errorf("function %q: %w", name, err)

@@ -21,6 +21,7 @@ import (
 	opsv1alpha1 "github.com/crosswatch-io/crosswatch/api/ops/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/event"
+	"github.com/crosswatch-io/crosswatch/internal/function"
 	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
 	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
 )
@@ -64,7 +65,27 @@ func (r *reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 	if result, ok := unsaved.(*opsv1alpha1.Operation); ok && result.UID == op.UID {
 		return r.save(ctx, result)
 	}
+	if err := r.checkDigests(ctx, op); function.IsInstalling(err) {
+		return r.waitForFunction(ctx, op, err)
+	}
+	return r.start(ctx, op)
+}
 
+// waitForFunction postpones the attempt without counting a failure. It checks the cache on a timer,
+// because an event would also shorten the backoff of the Operations that have failed.
+func (r *reconciler) waitForFunction(ctx context.Context, op *opsv1alpha1.Operation, cause error) (reconcile.Result, error) {
+	before := op.DeepCopy()
+	setConditions(op,
+		commonv1.Unknown(commonv1.TypeSucceeded, commonv1.ReasonPipelineRunning, ""),
+		commonv1.Unknown(commonv1.TypeSynced, commonv1.ReasonWaitingForFunction, cause.Error()))
+	if err := patch.Status(ctx, r.Client, before, op); err != nil {
+		return reconcile.Result{}, err
+	}
+	return reconcile.Result{RequeueAfter: throttleDelay}, nil
+}
+
+// start makes an attempt if the Operation is current and has one left.
+func (r *reconciler) start(ctx context.Context, op *opsv1alpha1.Operation) (reconcile.Result, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	r.running.Store(op.UID, cancel)

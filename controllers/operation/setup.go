@@ -10,6 +10,7 @@
 package operation
 
 import (
+	"context"
 	"time"
 
 	"k8s.io/client-go/dynamic"
@@ -46,6 +47,8 @@ type Config struct {
 	Caller    pipeline.Caller
 	Schemas   pipeline.SchemaSource
 	Inspector function.Inspector
+	// CheckCallable returns the reason why Caller has no endpoint for a function. It sends no request.
+	CheckCallable func(ctx context.Context, function string) error
 
 	Metrics         *Metrics
 	FunctionMetrics *function.Metrics

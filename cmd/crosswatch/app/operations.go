@@ -34,6 +34,7 @@ func (op *operator) setUpOperations() error {
 	c := operationset.Clients{Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Events: mgr.GetEventRecorder("crosswatch")}
 	return errors.Join(
 		operation.Setup(mgr, operation.Config{
+			CheckCallable:           op.connections.operations.CheckCallable,
 			Client:                  c.Client,
 			Live:                    op.clients.dynamic,
 			Events:                  c.Events,

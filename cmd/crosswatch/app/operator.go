@@ -74,6 +74,7 @@ func newOperator(mgr ctrl.Manager, o Options, identity string, monitor *store.Mo
 	}
 	c.store.Monitor, c.store.Metrics = monitor, o.Metrics.store
 	connections, err := newFunctionConnections(function.ConnectionsConfig{
+		ExternalRuntime:  o.FunctionRuntime == FunctionRuntimeExternal,
 		Reader:           mgr.GetClient(),
 		Namespace:        o.certificateNamespace(),
 		AllowDevelopment: o.AllowDevelopmentFunctions,
@@ -240,7 +241,7 @@ func (op *operator) setUpGlobal(ctx context.Context) error {
 	if err := composition.Setup(mgr, composition.Config{Group: op.options.APIGroup, Client: mgr.GetClient(), Live: mgr.GetAPIReader()}); err != nil {
 		return err
 	}
-	return errors.Join(op.setUpPackages(), op.setUpOperations(), op.setUpUsages(ctx), op.setUpInUsePolicy(ctx),
+	return errors.Join(op.setUpPackages(ctx), op.setUpOperations(), op.setUpUsages(ctx), op.setUpInUsePolicy(ctx),
 		shardstatus.Setup(mgr, op.options.Namespace, op.options.Metrics.shardStatus), budget.Setup(mgr),
 		composition.SetupCollector(mgr, op.collectorConfig()))
 }

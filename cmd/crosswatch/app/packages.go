@@ -4,6 +4,7 @@
 package app
 
 import (
+	"context"
 	"errors"
 	"flag"
 	"fmt"
@@ -16,6 +17,7 @@ import (
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	pkgv1beta1 "github.com/crosswatch-io/crosswatch/api/pkg/v1beta1"
 	"github.com/crosswatch-io/crosswatch/controllers/managed"
+	"github.com/crosswatch-io/crosswatch/controllers/pkg/external"
 	pkgmanager "github.com/crosswatch-io/crosswatch/controllers/pkg/manager"
 	"github.com/crosswatch-io/crosswatch/controllers/pkg/resolver"
 	pkgrevision "github.com/crosswatch-io/crosswatch/controllers/pkg/revision"
@@ -75,7 +77,7 @@ func packageKinds() []client.Object {
 }
 
 // setUpPackages adds the package manager, unless the cluster has another one.
-func (op *operator) setUpPackages() error {
+func (op *operator) setUpPackages(ctx context.Context) error {
 	mgr, o := op.mgr, op.options
 	if o.FunctionRuntime == FunctionRuntimeExternal {
 		return nil
@@ -105,7 +107,7 @@ func (op *operator) setUpPackages() error {
 	err = errors.Join(managed.Setup(mgr), resolver.Setup(mgr, resolver.Config{
 		Client: c, Live: live, Registry: puller, Events: recorder,
 		Upgrades: o.Packages.DependencyUpgrades, Downgrades: o.Packages.DependencyDowngrades, ListedFunctions: o.Packages.Functions,
-	}))
+	}), external.Setup(ctx, mgr, external.Config{Client: c, Events: recorder, Operations: o.runsOperations()}))
 	if o.Packages.ProviderDeletionProtection {
 		err = errors.Join(err, managed.SetupProtection(mgr, op.clients.metadata))
 	}

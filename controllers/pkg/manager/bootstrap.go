@@ -5,6 +5,7 @@ package manager
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -96,6 +97,12 @@ func (b Bootstrap) install(ctx context.Context, kind *pkgv1.PackageKind, image s
 	_, path, _ := strings.Cut(ref.Repository, "/")
 	pkg := kind.NewPackage()
 	pkg.SetName(pkgv1.DNSLabel(path))
+	if b.Client.Get(ctx, client.ObjectKeyFromObject(pkg), pkg) == nil {
+		if other := pkg.CommonSpec().Package; other != "" {
+			return fmt.Errorf("cannot install %s: %s %q already exists with the package %s", image, kind.Name, pkg.GetName(), other)
+		}
+		return patch.Object(ctx, b.Client, pkg, func() { pkg.CommonSpec().Package = image })
+	}
 	pkg.CommonSpec().Package = image
 	return b.Client.Create(ctx, pkg)
 }

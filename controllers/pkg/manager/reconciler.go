@@ -47,6 +47,8 @@ func (r *reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 	var err error
 	if pkgreconcile.SyncPaused(pkg, &pkg.CommonStatus().ConditionedStatus) {
 		reportPaused(pkg)
+	} else if fn, ok := pkg.(*pkgv1.Function); ok {
+		delay, err = r.syncFunction(ctx, fn)
 	} else {
 		delay, err = r.sync(ctx, pkg)
 	}

@@ -70,7 +70,7 @@ func belongsTo(revision pkgv1.Revision, pkg pkgv1.Package) bool {
 	if owner := metav1.GetControllerOfNoCopy(revision); owner != nil {
 		return owner.Kind == pkg.PackageKind().Name && owner.Name == pkg.GetName()
 	}
-	return revision.GetLabels()[pkgv1.LabelParentPackage] == pkg.GetName()
+	return revision.GetLabels()[pkgv1.LabelParentPackage] == pkg.GetName() && !pkgv1.IsExternal(revision)
 }
 
 func (r *reconciler) adopt(ctx context.Context, pkg pkgv1.Package, revision pkgv1.Revision) error {

@@ -132,6 +132,12 @@ func (r *dependencyReconciler) install(ctx context.Context, live *state, image s
 	p.SetName(dependencyName(dependency.Package))
 	p.CommonSpec().Package = image
 
+	// The parent of external revisions has no source, and becomes the dependency.
+	for _, parent := range live.packages[""] {
+		if parent.PackageKind() == kind && parent.GetName() == p.GetName() {
+			return r.upgrade(ctx, parent, image, requirements)
+		}
+	}
 	// Check the name in the snapshot that contains the dependent. A later read could find the name
 	// unused because the dependent was deleted.
 	if live.hasPackage(kind, p.GetName()) {
@@ -150,7 +156,7 @@ func (r *dependencyReconciler) upgrade(ctx context.Context, p pkgv1.Package, ima
 	if err := patch.Changes(ctx, r.Client, before, p, client.FieldOwner(fieldManager)); err != nil {
 		return fmt.Errorf("cannot change %s to %s: %w", describe(p), image, apierror.Stable(err))
 	}
-	note := fmt.Sprintf("Changed from %s to %s to satisfy %s", before.CommonSpec().Package, image, requirements)
+	note := fmt.Sprintf("Changed from %s to %s to satisfy %s", cmp.Or(before.CommonSpec().Package, "no package"), image, requirements)
 	event.Record(r.Events, p, corev1.EventTypeNormal, ReasonResolveDependencies, "ChangeVersion", note)
 	return nil
 }

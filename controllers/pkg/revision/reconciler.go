@@ -98,6 +98,8 @@ func (r *reconciler) sync(ctx context.Context, revision pkgv1.Revision, status *
 		return nil
 	case revision.GetDeletionTimestamp() != nil:
 		return r.finalize(ctx, revision)
+	case pkgv1.IsExternal(revision):
+		return r.install(ctx, revision, status)
 	case parent == nil || parent.Kind != r.Kind.Name:
 		return nil // adoption by a package enqueues the revision
 	case isInactive(revision):
@@ -187,7 +189,7 @@ func (r *reconciler) resolveAndEstablish(ctx context.Context, revision pkgv1.Rev
 func setMetadata(revision pkgv1.Revision, meta xpkg.Meta) {
 	merge := func(existing, added map[string]string) map[string]string {
 		added = maps.Clone(added)
-		for _, reserved := range []string{pkgv1.LabelParentPackage, pkgv1.AnnotationDigest, v1.AnnotationPaused} {
+		for _, reserved := range []string{pkgv1.LabelParentPackage, pkgv1.LabelFunction, pkgv1.LabelRevision, pkgv1.AnnotationDigest, v1.AnnotationPaused} {
 			delete(added, reserved)
 		}
 		return labels.Merge(existing, added)
@@ -238,7 +240,7 @@ func (r *reconciler) leaveIfListed(ctx context.Context, revision pkgv1.Revision)
 
 func (r *reconciler) checkDependencies(ctx context.Context, revision pkgv1.Revision, status *pkgv1.RevisionStatus, declared []xpkg.Dependency) error {
 	spec := revision.CommonSpec()
-	if ptr.Deref(spec.SkipDependencyResolution, false) {
+	if ptr.Deref(spec.SkipDependencyResolution, false) || pkgv1.IsExternal(revision) {
 		return r.leaveIfListed(ctx, revision)
 	}
 	dependencies := make([]pkgv1beta1.Dependency, len(declared))

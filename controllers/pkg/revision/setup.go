@@ -93,6 +93,9 @@ func always(pkgv1.Revision, client.Object) bool { return true }
 // dependsOnLock excludes healthy revisions that have an entry without dependencies. During a
 // registry outage, reconciling them would repeat their pulls at every change to the Lock.
 func dependsOnLock(revision pkgv1.Revision, changed client.Object) bool {
+	if pkgv1.IsExternal(revision) {
+		return false
+	}
 	lock, ok := changed.(*pkgv1beta1.Lock)
 	if !ok || lock.DeletionTimestamp != nil || !pkgreconcile.IsEstablished(revision) {
 		return true

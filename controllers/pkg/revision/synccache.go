@@ -11,6 +11,7 @@ import (
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
 
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 )
@@ -33,8 +34,9 @@ type syncRecord struct {
 func (c *syncCache) run(
 	revision pkgv1.Revision, input string, now time.Time, do func() ([]pkgv1.ObjectReference, error),
 ) ([]pkgv1.ObjectReference, error) {
+	parent := ptr.Deref(metav1.GetControllerOfNoCopy(revision), metav1.OwnerReference{}) // An external revision has none.
 	key := sha256.Sum256(fmt.Appendln(nil,
-		input, revision.GetUID(), revision.GetGeneration(), metav1.GetControllerOfNoCopy(revision).UID, revision.GetAnnotations()))
+		input, revision.GetUID(), revision.GetGeneration(), parent.UID, revision.GetAnnotations()))
 	if last := c.get(revision.GetName()); last.key == key && now.Before(last.expires) {
 		return slices.Clone(last.refs), nil
 	}

@@ -380,3 +380,17 @@ func TestRestoredSecretIsAdoptedUnchanged(t *testing.T) {
 		t.Errorf("the Secret was reissued or not adopted: %v", got.ObjectMeta)
 	}
 }
+
+func TestCertificateForRevisionServiceIsRecognized(t *testing.T) {
+	tt := newTrustTest(t)
+	tt.revision.Spec.TLSServerSecretName = new(tt.revision.Name + "-tls-server")
+	tt.reconcile()
+	for service, want := range map[string]bool{"walls": false, tt.revision.Name: true} {
+		if _, err := tt.certs.ensureRevision(t.Context(), owner{revision: tt.revision}, []string{service}); err != nil {
+			t.Fatal(err)
+		}
+		if got, err := newReconciler(tt.client, tt.clock).hasOwnCertificate(t.Context(), tt.revision); err != nil || got != want {
+			t.Errorf("certificate for %s: got %t, %v, want %t", service, got, err, want)
+		}
+	}
+}

@@ -114,6 +114,9 @@ func validate(fn *pkgv1.Function) error {
 	if violations := validation.IsValidLabelValue(fn.Name); len(violations) > 0 {
 		return fmt.Errorf("the Function's name must be a valid label value: %s; use a shorter name", violations[0])
 	}
+	if fn.Spec.Package == "" {
+		return nil // It only lists external revisions.
+	}
 	ref, err := reference.Parse(fn.Spec.Package)
 	if err != nil {
 		return fmt.Errorf("spec.package %q is not a valid image reference: %w", fn.Spec.Package, err)

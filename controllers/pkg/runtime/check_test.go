@@ -19,7 +19,7 @@ func TestValidateFunction(t *testing.T) {
 		"Malformed":   {name: "walls", image: "registry.example.org/walls:v1:v2", wantErr: true},
 		"UpperCase":   {name: "walls", image: "registry.example.org/Walls:v1", wantErr: true},
 		"ShortDigest": {name: "walls", image: "registry.example.org/walls@sha256:0a", wantErr: true},
-		"Empty":       {name: "walls", wantErr: true},
+		"Empty":       {name: "walls"},
 		"LongName":    {name: "a-function-whose-name-has-more-characters-than-a-label-can-have-at-most", image: imageOne, wantErr: true},
 	}
 	for name, tc := range cases {

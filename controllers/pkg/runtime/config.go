@@ -33,6 +33,8 @@ func configNotFound(name, source string) error {
 type settings struct {
 	config      *v1beta1.DeploymentRuntimeConfig
 	pullSecrets []corev1.LocalObjectReference
+	// ownCertificate is true if the revision's Service takes the place of the package's.
+	ownCertificate bool
 }
 
 // resolveSettings returns the revision's settings, and records in its status which ImageConfig
@@ -62,7 +64,21 @@ func resolveSettings(ctx context.Context, reader client.Reader, revision pkgv1.R
 	case client.IgnoreNotFound(err) != nil:
 		return s, fmt.Errorf("cannot get DeploymentRuntimeConfig %q: %w", name, err)
 	}
+	if pkgv1.IsExternal(revision) {
+		clearNames(s.config)
+	}
 	return s, nil
+}
+
+// clearNames removes the fixed names of the Deployment and the Service, which revisions that run side
+// by side cannot share.
+func clearNames(config *v1beta1.DeploymentRuntimeConfig) {
+	if deploymentMetadata(config).Name != nil {
+		config.Spec.DeploymentTemplate.Metadata.Name = nil
+	}
+	if serviceMetadata(config).Name != nil {
+		config.Spec.ServiceTemplate.Metadata.Name = nil
+	}
 }
 
 // recordImageConfig sets or removes the ConfigureRuntime entry. It does not reorder the list, which

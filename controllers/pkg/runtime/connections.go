@@ -19,7 +19,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
-	"github.com/crosswatch-io/crosswatch/internal/kube/adopt"
 )
 
 // +kubebuilder:rbac:groups=pkg.crossplane.io,resources=functions;functionrevisions,verbs=list;watch
@@ -53,7 +52,11 @@ type connectionReconciler struct {
 
 // Reconcile closes the connection to the named function.
 func (r *connectionReconciler) Reconcile(ctx context.Context, req reconcile.Request) (reconcile.Result, error) {
-	err := r.client.Get(ctx, req.NamespacedName, &pkgv1.Function{})
+	key, installed := req.NamespacedName, client.Object(&pkgv1.Function{})
+	if pkgv1.IsDigestID(req.Name) {
+		key.Name, installed = pkgv1.ExternalRevisionName(req.Name), &pkgv1.FunctionRevision{}
+	}
+	err := r.client.Get(ctx, key, installed)
 	switch {
 	case apierrors.IsNotFound(err):
 		r.connections.Remove(req.Name)
@@ -69,7 +72,7 @@ func (r *connectionReconciler) setupWithManager(mgr ctrl.Manager) error {
 	b := ctrl.NewControllerManagedBy(mgr).
 		Named("function").
 		For(&pkgv1.Function{}).
-		Watches(&pkgv1.FunctionRevision{}, adopt.EnqueueByLabel(pkgv1.LabelParentPackage))
+		Watches(&pkgv1.FunctionRevision{}, handler.EnqueueRequestsFromMapFunc(requestsForFunctionID))
 	if r.responses != nil {
 		b = b.Watches(&appsv1.Deployment{}, handler.EnqueueRequestsFromMapFunc(r.onRollout), builder.WithPredicates(rolloutCompleted))
 	}
@@ -78,6 +81,10 @@ func (r *connectionReconciler) setupWithManager(mgr ctrl.Manager) error {
 
 func (r *connectionReconciler) onRollout(ctx context.Context, deployment client.Object) []reconcile.Request {
 	requests := requestsForLabel(deployment, labelFunction)
+	revision := &pkgv1.FunctionRevision{}
+	if r.client.Get(ctx, client.ObjectKey{Name: deployment.GetLabels()[LabelRevision]}, revision) == nil && pkgv1.IsExternal(revision) {
+		requests = requestsForFunctionID(ctx, revision)
+	}
 	for _, req := range requests {
 		r.responses.Forget(req.Name)
 		select {
@@ -97,6 +104,10 @@ var rolloutCompleted = predicate.Funcs{
 		after, newOK := e.ObjectNew.(*appsv1.Deployment)
 		return oldOK && newOK && !rolledOut(before) && rolledOut(after)
 	},
+}
+
+func requestsForFunctionID(_ context.Context, revision client.Object) []reconcile.Request {
+	return []reconcile.Request{{NamespacedName: client.ObjectKey{Name: revision.(*pkgv1.FunctionRevision).FunctionID()}}}
 }
 
 func requestsForLabel(object client.Object, label string) []reconcile.Request {

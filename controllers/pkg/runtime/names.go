@@ -11,15 +11,15 @@ import (
 	"k8s.io/utils/ptr"
 
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
-	"github.com/crosswatch-io/crosswatch/api/pkg/v1beta1"
+	"github.com/crosswatch-io/crosswatch/internal/function"
 )
 
 // Labels of runtime objects. The manager caches only the Secrets that have LabelManagedBy set to
 // ManagedBy, and only the pods that have LabelRevision.
 const (
-	labelFunction = "pkg.crossplane.io/function"
+	labelFunction = pkgv1.LabelFunction
 	labelProvider = "pkg.crossplane.io/provider"
-	LabelRevision = "pkg.crossplane.io/revision"
+	LabelRevision = pkgv1.LabelRevision
 
 	LabelManagedBy = "app.kubernetes.io/managed-by"
 	ManagedBy      = "crosswatch"
@@ -39,13 +39,25 @@ func packageLabel(kind *pkgv1.PackageKind) string {
 	return labelProvider
 }
 
-// packageOf returns the name of the package that controls the revision, or "" if none does.
+// packageOf returns the name of the package that controls the revision or lists it as external, or "".
 func packageOf(revision pkgv1.Revision) string {
+	if pkgv1.IsExternal(revision) {
+		return revision.GetLabels()[pkgv1.LabelParentPackage]
+	}
 	ref := metav1.GetControllerOfNoCopy(revision)
 	if ref == nil || !refersTo(*ref, revision.PackageKind().Name) {
 		return ""
 	}
 	return ref.Name
+}
+
+// groupOf identifies the revisions that share runtime objects and replace each other: those that a
+// package controls, or one external revision.
+func groupOf(revision pkgv1.Revision) string {
+	if pkgv1.IsExternal(revision) {
+		return revision.GetName()
+	}
+	return packageOf(revision)
 }
 
 // refersTo reports whether ref refers to the kind in the package API group.
@@ -54,7 +66,7 @@ func refersTo(ref metav1.OwnerReference, kind string) bool {
 }
 
 func serverSecretOf(revision pkgv1.Revision) string {
-	return ptr.Deref(revision.RuntimeSpec().TLSServerSecretName, packageOf(revision)+"-tls-server")
+	return ptr.Deref(revision.RuntimeSpec().TLSServerSecretName, groupOf(revision)+"-tls-server")
 }
 
 func clientSecretOf(revision pkgv1.Revision) string {
@@ -63,9 +75,12 @@ func clientSecretOf(revision pkgv1.Revision) string {
 
 // serviceNames returns the names of the Services that the revisions of a package share. Webhook
 // configurations refer to the package's name, so a name in config adds a second Service.
-func serviceNames(revision pkgv1.Revision, config *v1beta1.DeploymentRuntimeConfig) []string {
+func serviceNames(revision pkgv1.Revision, s settings) []string {
 	name := packageOf(revision)
-	return slices.Compact([]string{name, ptr.Deref(serviceMetadata(config).Name, name)})
+	if s.ownCertificate {
+		name = function.ServiceName(revision.GetName())
+	}
+	return slices.Compact([]string{name, ptr.Deref(serviceMetadata(s.config).Name, name)})
 }
 
 // dnsNames returns the in-cluster DNS names of a Service.

@@ -39,7 +39,7 @@ func (o owner) reference() metav1.OwnerReference {
 func (o owner) newest(matches func(pkgv1.Revision) bool) pkgv1.Revision {
 	var newest pkgv1.Revision
 	for _, r := range o.all {
-		if packageOf(r) != packageOf(o.revision) || !pkgreconcile.IsActive(r) || r.GetDeletionTimestamp() != nil || !matches(r) {
+		if groupOf(r) != groupOf(o.revision) || !pkgreconcile.IsActive(r) || r.GetDeletionTimestamp() != nil || !matches(r) {
 			continue
 		}
 		if newest == nil || compareRevisions(r, newest) > 0 {
@@ -67,12 +67,12 @@ func (o owner) primary() owner {
 // succeeds reports whether the owner may take an object over from ref: its own package, a revision
 // of that package, or a revision that no longer exists.
 func (o owner) succeeds(ref metav1.OwnerReference) bool {
-	kind, name := o.revision.PackageKind(), packageOf(o.revision)
+	kind, name := o.revision.PackageKind(), groupOf(o.revision)
 	if refersTo(ref, kind.Name) {
 		return ref.Name == name
 	}
 	return refersTo(ref, kind.RevisionName) && !slices.ContainsFunc(o.all, func(r pkgv1.Revision) bool {
-		return r.GetUID() == ref.UID && packageOf(r) != name
+		return r.GetUID() == ref.UID && groupOf(r) != name
 	})
 }
 

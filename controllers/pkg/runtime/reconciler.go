@@ -27,6 +27,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/function"
 	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
+	"github.com/crosswatch-io/crosswatch/internal/pki"
 	pkgreconcile "github.com/crosswatch-io/crosswatch/internal/xpkg/reconcile"
 )
 
@@ -37,7 +38,7 @@ import (
 const ReasonSync = "SyncPackage"
 
 // runtimeReconciler runs the revisions of one kind of package. A request names a package, so that
-// revisions that share objects are never reconciled concurrently. Revisions that no package controls
+// revisions that share objects are never reconciled concurrently. Revisions without a package
 // are ignored.
 type runtimeReconciler struct {
 	kind         *pkgv1.PackageKind
@@ -97,6 +98,10 @@ func (r *runtimeReconciler) listRevisions(ctx context.Context) ([]pkgv1.Revision
 func (r *runtimeReconciler) reconcileActive(ctx context.Context, parent owner) (time.Duration, error) {
 	// Certificates are renewed even if the config is missing.
 	s, configErr := resolveSettings(ctx, r.client, parent.revision)
+	var err error
+	if s.ownCertificate, err = r.hasOwnCertificate(ctx, parent.revision); err != nil {
+		return 0, err
+	}
 	certs, err := r.certificates.ensureRevision(ctx, parent, r.certifiedServices(ctx, parent.revision, s))
 	if err = cmp.Or(err, configErr); err == nil {
 		err = attributeToConfig(r.run(ctx, parent, s, certs), s.config)
@@ -122,11 +127,30 @@ func (r *runtimeReconciler) reconcileActive(ctx context.Context, parent owner) (
 	return certs.renewAfter, err
 }
 
+// hasOwnCertificate reports whether a function's certificate is for the revision's Service instead of
+// the Function's. Crossplane 2.5 issues such a certificate for every revision, and replacing it would
+// restart the pods during a takeover.
+func (r *runtimeReconciler) hasOwnCertificate(ctx context.Context, revision pkgv1.Revision) (bool, error) {
+	if pkgv1.IsExternal(revision) {
+		return true, nil
+	}
+	name, secret := serverSecretOf(revision), &corev1.Secret{}
+	if !isFunction(revision) || name != revision.GetName()+"-tls-server" {
+		return false, nil
+	}
+	err := r.objects.get(ctx, name, secret)
+	chain := pki.ParseBundle(secret.Data[keyCertificate])
+	names := func(service string) bool {
+		return len(chain) > 0 && chain[0].VerifyHostname(service+"."+r.objects.namespace) == nil
+	}
+	return names(revision.GetName()) && !names(packageOf(revision)), err
+}
+
 // certifiedServices returns the Services that the server certificate must name. If a config renames
 // the Service, Crossplane's certificate has only that name. Adding the package's name restarts the
 // pods, so it waits until an adopted Deployment is replaced for another reason.
 func (r *runtimeReconciler) certifiedServices(ctx context.Context, revision pkgv1.Revision, s settings) []string {
-	names := serviceNames(revision, s.config)
+	names := serviceNames(revision, s)
 	configured := names[len(names)-1]
 	if fn, ok := revision.(*pkgv1.FunctionRevision); ok && fn.Status.Target() != function.Endpoint(configured, r.objects.namespace) {
 		return names // Calls verify the package's name.
@@ -175,7 +199,10 @@ func (r *runtimeReconciler) applySharedServices(ctx context.Context, parent owne
 	if parent.primary().revision.GetUID() != parent.revision.GetUID() {
 		return nil
 	}
-	for _, name := range serviceNames(parent.revision, s.config) {
+	for _, name := range serviceNames(parent.revision, s) {
+		if isFunction(parent.revision) && name == function.ServiceName(parent.revision.GetName()) {
+			continue // This Service is not shared.
+		}
 		if name == packageOf(parent.revision) && len(validation.IsDNS1035Label(name)) > 0 {
 			continue // Such a package can still run, unless it serves webhooks.
 		}
@@ -272,7 +299,7 @@ func (r *runtimeReconciler) setSharedEndpoint(revision pkgv1.Revision, s setting
 		return
 	}
 	fn.Status.RevisionEndpoint = fn.Status.Target()
-	names := serviceNames(fn, s.config)
+	names := serviceNames(fn, s)
 	if service := names[len(names)-1]; len(validation.IsDNS1035Label(service)) == 0 {
 		fn.Status.Endpoint = function.Endpoint(service, r.objects.namespace)
 	}

@@ -32,7 +32,9 @@ func (r *runtimeReconciler) setupWithManager(mgr ctrl.Manager) error {
 	isCA := predicate.NewPredicateFuncs(func(secret client.Object) bool { return secret.GetName() == CASecretName })
 	b := ctrl.NewControllerManagedBy(mgr).
 		Named("package-runtime/"+strings.ToLower(r.kind.RevisionName)+".pkg.crossplane.io").
-		Watches(r.kind.NewRevision(), handler.EnqueueRequestForOwner(mgr.GetScheme(), mgr.GetRESTMapper(), r.kind.NewPackage(), handler.OnlyControllerOwner())).
+		Watches(r.kind.NewRevision(), handler.EnqueueRequestsFromMapFunc(func(_ context.Context, revision client.Object) []reconcile.Request {
+			return requestsFor(revision.(pkgv1.Revision))
+		})).
 		Watches(&appsv1.Deployment{}, byPackage).
 		Watches(&corev1.Pod{}, byPackage).
 		Watches(&corev1.Service{}, byPackage).

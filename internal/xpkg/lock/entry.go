@@ -30,7 +30,8 @@ func Entry(revision, kind, image string, dependencies []pkgv1beta1.Dependency) p
 	}
 }
 
-// Revision returns the entry's revision, or nil if it does not exist.
+// Revision returns the entry's revision, or nil if it does not exist or is external. An entry that
+// Crossplane wrote for an external revision therefore holds no source, and is pruned.
 func Revision(ctx context.Context, reader client.Reader, entry pkgv1beta1.LockPackage) (pkgv1.Revision, error) {
 	kind := pkgv1.PackageKindNamed(cmp.Or(entry.Kind, entry.Type))
 	if kind == nil {
@@ -38,7 +39,7 @@ func Revision(ctx context.Context, reader client.Reader, entry pkgv1beta1.LockPa
 	}
 	revision := kind.NewRevision()
 	err := reader.Get(ctx, client.ObjectKey{Name: entry.Name}, revision)
-	if apierrors.IsNotFound(err) {
+	if apierrors.IsNotFound(err) || pkgv1.IsExternal(revision) {
 		return nil, nil
 	}
 	if err != nil {
