@@ -98,7 +98,7 @@ func (c *command) run(ctx context.Context, client querier) error {
 	if err := c.print(r); err != nil {
 		return err
 	}
-	if isUsedIndirectly(r.Object) {
+	if isUsedIndirectly(r) {
 		c.Warnf("XRs that use the APIs or functions of this %s are not listed; name an XRD, Composition, Function or resource instead", r.Object.Kind)
 	}
 	if r.Truncated {
@@ -111,9 +111,11 @@ func (c *command) run(ctx context.Context, client querier) error {
 }
 
 // isUsedIndirectly reports whether XRs can need the object in a way that the query does not cover.
-func isUsedIndirectly(ref queryv1alpha1.ObjectReference) bool {
+func isUsedIndirectly(r *result) bool {
+	ref := r.Object
 	if ref.GroupVersionKind().Group == pkgv1.GroupVersion.Group {
-		return ref.Kind != pkgv1.KindFunction
+		// The query covers the FunctionRevisions that steps name by digest.
+		return ref.Kind != pkgv1.KindFunction && (ref.Kind != pkgv1.KindFunctionRevision || len(r.Items) == 0)
 	}
 	return ref.Kind == "CustomResourceDefinition" || ref.Kind == "ManagedResourceDefinition"
 }

@@ -75,7 +75,7 @@ have the annotation render.crossplane.io/runtime: Development.`,
   kubectl crosswatch render operation.yaml functions.yaml`,
 		Args: cobra.MatchAll(expectArgs(2, 3), o.checkStandardInput),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if len(args) == 2 {
+			if len(args) == 2 && !o.isSelfContained(args[1]) {
 				return o.runOperation(cmd, args)
 			}
 			if o.watched != "" {
@@ -85,7 +85,7 @@ have the annotation render.crossplane.io/runtime: Development.`,
 			if err != nil {
 				return err
 			}
-			return o.run(cmd.Context(), composite, args[2])
+			return o.runWith(cmd, composite, args[2:])
 		},
 	}
 	flags := cmd.Flags()
@@ -104,7 +104,7 @@ func newOperationCommand(shared *cli.Options) *cobra.Command {
 		Long: `Run the pipeline of an Operation, a CronOperation or a WatchOperation once, and print the result.
 No resource is applied, but the functions' own side effects do occur.`,
 		Example: "  kubectl crosswatch operation render watchoperation.yaml functions.yaml -w secret.yaml",
-		Args:    cobra.MatchAll(expectArgs(2), o.checkStandardInput),
+		Args:    cobra.MatchAll(expectArgs(1, 2), o.checkStandardInput),
 		RunE:    o.runOperation,
 	}
 	flags := cmd.Flags()
@@ -155,7 +155,18 @@ func (o *options) runOperation(cmd *cobra.Command, args []string) error {
 	if err != nil {
 		return err
 	}
-	return o.run(cmd.Context(), operation, args[1])
+	return o.runWith(cmd, operation, args[1:])
+}
+
+// runWith renders the subject. rest holds the argument FUNCTIONS, unless it was omitted.
+func (o *options) runWith(cmd *cobra.Command, subject renderer, rest []string) error {
+	if len(rest) > 0 {
+		return o.run(cmd.Context(), subject, rest[0])
+	}
+	if needsFunctions(subject.Steps()) {
+		return argumentsError(cmd)
+	}
+	return o.run(cmd.Context(), subject, "")
 }
 
 func expectArgs(counts ...int) cobra.PositionalArgs {

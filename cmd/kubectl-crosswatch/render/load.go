@@ -4,6 +4,7 @@
 package render
 
 import (
+	"errors"
 	"fmt"
 	"io/fs"
 	"maps"
@@ -56,10 +57,15 @@ func (o *options) loadOperation(path string) (*offline.Operation, error) {
 	return offline.NewOperation(operation, watched)
 }
 
-// loadFunctions returns the Functions that the steps use, by name.
+// loadFunctions returns the Functions that the steps use, by function ID. Only a step with a
+// functionRef needs a Function in the file.
 func (o *options) loadFunctions(path string, steps []v1.PipelineStep) (map[string]*pkgv1.Function, error) {
-	all, err := loadKind[pkgv1.Function](o, path, "Function")
-	if err != nil {
+	var all []pkgv1.Function
+	var err error
+	if path != "" {
+		all, err = loadKind[pkgv1.Function](o, path, "Function")
+	}
+	if err != nil && (!errors.Is(err, errNoObject) || needsFunctions(steps)) {
 		return nil, fmt.Errorf("cannot read the Functions: %w", err)
 	}
 	annotations, err := parsePairs(o.annotations)
@@ -68,8 +74,11 @@ func (o *options) loadFunctions(path string, steps []v1.PipelineStep) (map[strin
 	}
 	used := map[string]*pkgv1.Function{}
 	for _, step := range steps {
-		name := step.FunctionRef.Name
-		i := slices.IndexFunc(all, func(fn pkgv1.Function) bool { return fn.Name == name })
+		name := step.FunctionID()
+		i := slices.IndexFunc(all, func(fn pkgv1.Function) bool { return fn.Name == name || pkgv1.DigestID(fn.Spec.Package) == name })
+		if i < 0 && step.Function != "" {
+			i, all = len(all), append(all, pkgv1.Function{Spec: pkgv1.FunctionSpec{PackageSpec: pkgv1.PackageSpec{Package: name}}})
+		}
 		if i < 0 {
 			return nil, fmt.Errorf("step %q uses function %q: add a Function of that name to %s", step.Step, name, path)
 		}
@@ -77,6 +86,22 @@ func (o *options) loadFunctions(path string, steps []v1.PipelineStep) (map[strin
 		used[name] = &all[i]
 	}
 	return used, nil
+}
+
+func needsFunctions(steps []v1.PipelineStep) bool {
+	return slices.ContainsFunc(steps, func(step v1.PipelineStep) bool { return step.Function == "" })
+}
+
+// isSelfContained reports whether the second of two arguments is a Composition that names all of its
+// functions by digest, and not the Functions of an Operation. A pipe cannot be read twice.
+func (o *options) isSelfContained(path string) bool {
+	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() {
+		return false
+	}
+	// The caller reports errors when it loads the file.
+	functions, _ := loadKind[pkgv1.Function](o, path, "Function")
+	compositions, _ := loadKind[v1.Composition](o, path, "Composition")
+	return len(functions) == 0 && slices.ContainsFunc(compositions, func(c v1.Composition) bool { return !needsFunctions(c.Spec.Pipeline) })
 }
 
 func (o *options) loadEnvironment() (env offline.Environment, err error) {
@@ -119,6 +144,8 @@ func (o *options) loadFirst(path string) (*unstructured.Unstructured, error) {
 	return objects[0], nil
 }
 
+var errNoObject = errors.New("contains no")
+
 // loadKind returns at least one object. It skips other kinds, which often share the file. It
 // ignores the API version, because the versions of each kind have compatible fields.
 func loadKind[T any](o *options, path, kind string) ([]T, error) {
@@ -128,7 +155,7 @@ func loadKind[T any](o *options, path, kind string) ([]T, error) {
 	}
 	objects = slices.DeleteFunc(objects, func(u *unstructured.Unstructured) bool { return u.GetKind() != kind })
 	if len(objects) == 0 {
-		return nil, fmt.Errorf("%s contains no %s", path, kind)
+		return nil, fmt.Errorf("%s %w %s", path, errNoObject, kind)
 	}
 	typed := make([]T, len(objects))
 	for i, object := range objects {

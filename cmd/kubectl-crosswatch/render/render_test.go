@@ -7,6 +7,8 @@ import (
 	"context"
 	"fmt"
 	"net"
+	"os"
+	"path/filepath"
 	"strings"
 	"sync"
 	"testing"
@@ -239,6 +241,25 @@ func TestUnreachableFunction(t *testing.T) {
 	for _, want := range []string{`step "compose"`, `function "scripted" at 127.0.0.1:1`, "--insecure", "--timeout (200ms)"} {
 		if code != 1 || !strings.Contains(stderr, want) {
 			t.Errorf("got exit code %d and %q, want 1 and %q", code, stderr, want)
+		}
+	}
+}
+
+func TestFunctionByDigestNeedsNoManifest(t *testing.T) {
+	const development = " -a " + pkgv1.AnnotationRuntime + "=Development"
+	byDigest := strings.NewReplacer("functionRef: {name: scripted}", "function: example.org/team/fn:v1@sha256:"+strings.Repeat("0", 64)).Replace
+	target, path := serve(t), filepath.Join(t.TempDir(), "composition.yaml")
+	c, op := scriptedComposition("{desire: {record: {object: {apiVersion: v1, kind: ConfigMap}}}}"), operation("Operation", operationSpec)
+	if err := os.WriteFile(path, []byte(byDigest(c)), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	for _, tc := range []struct{ line, byName, stdin string }{
+		{compositionFromStdin, compositionFromStdin, c},
+		{"render @xr.yaml " + path, compositionFromStdin, c},
+		{"operation render -", operationFromStdin, op},
+	} {
+		if got, want := mustRun(t, target, tc.line+development, byDigest(tc.stdin)), mustRun(t, target, tc.byName, tc.stdin); got != want {
+			t.Errorf("%s: got\n%s\nwant\n%s", tc.line, got, want)
 		}
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"regexp"
 
 	"google.golang.org/protobuf/types/known/structpb"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -121,6 +122,9 @@ func setTransitionTimes(object *unstructured.Unstructured) {
 	}
 }
 
+// imageWithDigest is the schema's rule for a step's function.
+var imageWithDigest = regexp.MustCompile(`^(localhost|[a-zA-Z0-9-]+[.:][a-zA-Z0-9.:-]+)(/[a-z0-9]+([._-]+[a-z0-9]+)*)+(:[a-zA-Z0-9_.-]+)?@sha256:[a-f0-9]{64}$`)
+
 // validateSteps makes the checks that the API server would make on admission.
 func validateSteps(steps []v1.PipelineStep) error {
 	if len(steps) == 0 {
@@ -128,8 +132,11 @@ func validateSteps(steps []v1.PipelineStep) error {
 	}
 	seen := map[string]bool{}
 	for i, step := range steps {
-		if step.FunctionRef.Name == "" || seen[step.Step] {
-			return fmt.Errorf("pipeline step %d (%q) needs a unique name and a functionRef", i+1, step.Step)
+		if (step.FunctionRef.Name == "") == (step.Function == "") || seen[step.Step] {
+			return fmt.Errorf("pipeline step %d (%q) needs a unique name and exactly one of functionRef and function", i+1, step.Step)
+		}
+		if step.Function != "" && !imageWithDigest.MatchString(step.Function) {
+			return fmt.Errorf("pipeline step %d (%q): function %q must be an image with a registry and a digest", i+1, step.Step, step.Function)
 		}
 		seen[step.Step] = true
 	}

@@ -96,6 +96,7 @@ func (c *checker) inspectComposition(ctx context.Context, comp *composition) {
 		severity = Warning
 	}
 	for _, step := range comp.spec.Pipeline {
+		c.inspectDigest(comp.object, step.Function)
 		c.inspectRequirements(ctx, severity, comp.object, step.Requirements, readVerbs)
 		if step.Input != nil {
 			c.inspectInput(ctx, severity, comp, step.Input.Raw)

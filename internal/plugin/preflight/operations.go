@@ -55,6 +55,7 @@ func (c *checker) inspectOperation(ctx context.Context, object string, spec *v1a
 		c.add(Warning, checkOperations, object, fmt.Sprintf("The object has an invalid field: %v.", err), "Correct the field.")
 	}
 	for _, step := range spec.Pipeline {
+		c.inspectDigest(object, step.Function)
 		// Only a warning, because each requirement needs just one of the two verbs.
 		c.inspectRequirements(ctx, Warning, object, step.Requirements, []string{"get", "list"})
 	}

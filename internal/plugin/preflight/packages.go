@@ -33,7 +33,7 @@ func (c *checker) inspectPackages(ctx context.Context) {
 		c.list(ctx, gvk, "", func(u *unstructured.Unstructured) {
 			c.inspectPackage(u)
 			source, _ := pkggraph.SplitImage(stringAt(u.Object, "spec", "package"))
-			if other, ok := sources[source]; ok {
+			if other, ok := sources[source]; ok && source != "" {
 				for _, object := range []string{other, describe(u)} {
 					c.add(Warning, checkPackages, object, fmt.Sprintf("Several packages have the source %s. Only one of them will be healthy.", source),
 						"Keep one package per source. Deleting a package can delete its CRDs and their objects, so check what it owns first.")
@@ -65,16 +65,30 @@ func (c *checker) inspectPackage(u *unstructured.Unstructured) {
 	if hasSpecField(u, "controllerConfigRef") {
 		c.add(Blocker, checkRemoved, object, "These packages would lose the settings of their ControllerConfig.", controllerConfigFix)
 	}
-	if !qualifiedImage.MatchString(image) {
+	switch {
+	case image == "" && u.GetKind() == pkgv1.KindFunction: // It only lists external revisions.
+	case !qualifiedImage.MatchString(image):
 		c.add(Blocker, checkRemoved, object, "There is no default registry or tag for packages.",
 			"Write spec.package as registry/repository:tag, with the registry that Crossplane uses now.")
-	} else if hasMovingTag(image) && stringAt(u.Object, "spec", "packagePullPolicy") != "Always" {
+	case hasMovingTag(image) && stringAt(u.Object, "spec", "packagePullPolicy") != "Always":
 		c.add(Warning, checkPackages, object, "The tag is not a full version number. If it moves, Crosswatch does not install the new image.",
 			"Pin a version, or set packagePullPolicy: Always.")
 	}
+	c.inspectResponseCache(u)
+}
+
+func (c *checker) inspectResponseCache(u *unstructured.Unstructured) {
 	if u.GetKind() == "Function" && c.crossplane.flags["enable-function-response-cache"] != "true" && u.GetAnnotations()[pkgv1.AnnotationFunctionCache] != "off" {
-		c.add(Info, checkTTL, object, "Crosswatch caches a function's response to an identical request until its TTL expires, 60s by default in the SDKs.",
+		c.add(Info, checkTTL, describe(u), "Crosswatch caches a function's response to an identical request until its TTL expires, 60s by default in the SDKs.",
 			"If a function must be called in every reconcile, annotate it with "+pkgv1.AnnotationFunctionCache+"=off.")
+	}
+}
+
+// inspectDigest reports a step that Crossplane refuses to run because its feature flag is off.
+func (c *checker) inspectDigest(object, image string) {
+	if image != "" && c.crossplane.flags.isOff("enable-pipeline-oci-references") {
+		c.add(Warning, checkPackages, object, "Crossplane does not run functions by digest without --enable-pipeline-oci-references. Crosswatch installs and calls them.",
+			"Check that the pipeline should run, or remove the step.")
 	}
 }
 
