@@ -34,6 +34,7 @@ type Kubelet struct {
 	env      *Env
 	names    *nameserver.Server
 	handlers map[string]functions.Handler // by image tag
+	anyImage functions.Handler            // replaces handlers if it is set
 
 	mu   sync.Mutex     // guards pods
 	pods map[string]pod // by Deployment name
@@ -58,8 +59,22 @@ func (env *Env) RunKubelet(handlers map[string]functions.Handler) *Kubelet {
 	k.Function = &pkgv1.Function{ObjectMeta: metav1.ObjectMeta{Name: "builder-" + env.Namespace}}
 	k.Function.Spec.Package, k.Function.Spec.PackagePullPolicy = k.Image("v1"), ptr.To(corev1.PullNever)
 
+	k.run(client.MatchingLabels{pkgv1.LabelFunction: k.Function.Name})
+	env.Create(k.Function)
+	return k
+}
+
+// run runs the pods of the selected Deployments until the test ends.
+func (k *Kubelet) run(selector client.MatchingLabels) {
+	env := k.env
 	changes := env.WatchChanges(appsv1.SchemeGroupVersion.WithKind("Deployment"),
-		client.InNamespace(installation.Namespace), client.MatchingLabels{"pkg.crossplane.io/function": k.Function.Name})
+		client.InNamespace(installation.Namespace), selector)
+	existing := &unstructured.UnstructuredList{}
+	existing.SetGroupVersionKind(appsv1.SchemeGroupVersion.WithKind("Deployment"))
+	env.Must(env.Client.List(env.T.Context(), existing, client.InNamespace(installation.Namespace), selector))
+	for i := range existing.Items {
+		env.Must(k.sync(watch.Event{Type: watch.Added, Object: &existing.Items[i]}))
+	}
 	var syncing sync.WaitGroup
 	syncing.Go(func() {
 		for change := range changes.ResultChan() {
@@ -75,8 +90,6 @@ func (env *Env) RunKubelet(handlers map[string]functions.Handler) *Kubelet {
 			k.replace(name, pod{})
 		}
 	})
-	env.Create(k.Function)
-	return k
 }
 
 // Image returns the reference of the Function's image with the tag.
@@ -131,10 +144,14 @@ func (k *Kubelet) sync(change watch.Event) error {
 	}
 	// Only this goroutine writes pods, so it reads them without the lock.
 	tag := strings.TrimPrefix(d.Spec.Template.Spec.Containers[0].Image, k.Image(""))
-	if k.handlers[tag] == nil || k.pods[d.Name].generation == d.Generation {
+	handler := k.anyImage
+	if handler == nil {
+		handler = k.handlers[tag]
+	}
+	if handler == nil || k.pods[d.Name].generation == d.Generation {
 		return nil
 	}
-	server, err := k.env.startPod(k.names, d, k.handlers[tag])
+	server, err := k.env.startPod(k.names, d, handler)
 	if err != nil {
 		// Keep the previous pod. The mounted Secret may be invalid until the operator repairs it and
 		// updates the Deployment.

@@ -4,6 +4,16 @@
 # List a field only under a test that would fail if the operator ignored it or, for an output field,
 # did not set it. Fields without an effect belong in "Not implemented" in docs/migrate/compatibility.md.
 
+# Functions by digest.
+- test: test/integration.TestDigestsRunSideBySideAndAreCollectedSeparately
+  fields:
+  - Composition.spec.pipeline.function
+  - CompositionRevision.spec.pipeline.function
+  - Function.status.externalRevisionRefs.name
+- test: test/integration.TestOperationWaitsForDigestWithoutFailing
+  fields:
+  - Operation.spec.pipeline.function
+
 # Packages and revisions. The kinds of an entry share one implementation of its fields.
 - test: test/integration.TestSettingsApplyToEveryPackageKind
   kinds: [Provider, Configuration, Function, ProviderRevision, ConfigurationRevision, FunctionRevision]

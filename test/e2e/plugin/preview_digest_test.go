@@ -1,0 +1,45 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+//go:build e2e
+
+package plugin
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
+)
+
+// This operator has an external runtime, so the test creates the revision.
+func TestPreviewDistinguishesStartingFunctionFromFailure(t *testing.T) {
+	env := newPreviewEnv(t, "Digested")
+	xr := env.xr("one", map[string]any{"team": "a", "flagship": "small"})
+	env.apply(xr)
+	env.WaitReady(xr)
+	image, proposed := "example.org/team/fleet@sha256:"+strings.Repeat("0", 64), env.composition("")
+	env.Must(unstructured.SetNestedSlice(proposed.Object, []any{map[string]any{"step": "fleet", "function": image}}, "spec", "pipeline"))
+	expectError := func(text string, waiting bool) {
+		t.Helper()
+		env.Eventually("the error "+text, func() (bool, string) {
+			xrs := env.diff(proposeApply(proposed))
+			return len(xrs) == 1 && strings.Contains(xrs[0].Error, text) && xrs[0].WaitingForFunction == waiting, fmt.Sprint(xrs)
+		})
+	}
+	expectError("--function-runtime=External", false)
+
+	revision := &pkgv1.FunctionRevision{ObjectMeta: metav1.ObjectMeta{Name: pkgv1.ExternalRevisionName(image)}}
+	revision.Spec.Image, revision.Spec.DesiredState = image, pkgv1.RevisionActive
+	env.Create(revision)
+	expectError("has no endpoint yet", true)
+
+	installed := &pkgv1.FunctionRevision{ObjectMeta: metav1.ObjectMeta{Name: env.Namespace + "-1"}}
+	revision.Status.Endpoint = env.Field(installed, "status", "endpoint").(string)
+	env.Must(env.Client.Status().Update(t.Context(), revision))
+	env.expect(proposeApply(proposed), "modified flagship")
+}
