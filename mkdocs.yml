@@ -58,6 +58,7 @@ nav:
 - Packages:
   - packages/packages.md
   - packages/installing-functions.md
+  - packages/functions-by-digest.md
   - packages/package-dependencies.md
   - packages/package-runtime.md
   - packages/managed-resources.md
