@@ -306,6 +306,13 @@ func TestOperationWaitsForDigestWithoutFailing(t *testing.T) {
 		operationTemplate: {spec: {pipeline: [{step: digest, function: %q}]}}}}`, env.Namespace, image)
 	env.Create(watch)
 	env.waitOwners(externalRevision(image), "Operation", "Operation")
+	cron := env.Decode(`{apiVersion: ops.crossplane.io/v1alpha1, kind: CronOperation, metadata: {name: %s}, spec: {
+		schedule: "@every 1s", operationTemplate: {spec: {pipeline: [{step: digest, function: %q}]}}}}`, env.Namespace, image)
+	env.Create(cron)
+	env.Eventually("a scheduled Operation to succeed", func() (bool, string) {
+		return env.Field(cron, "status", "lastSuccessfulTime") != nil, fmt.Sprint(env.Field(cron, "status"))
+	})
+	env.Delete(cron)
 	env.Delete(op)
 	env.Delete(watch)
 	env.WaitDeleted(append(digestObjects(image), env.parent())...)

@@ -13,6 +13,8 @@
 - test: test/integration.TestOperationWaitsForDigestWithoutFailing
   fields:
   - Operation.spec.pipeline.function
+  - CronOperation.spec.operationTemplate.spec.pipeline.function
+  - WatchOperation.spec.operationTemplate.spec.pipeline.function
 
 # Packages and revisions. The kinds of an entry share one implementation of its fields.
 - test: test/integration.TestSettingsApplyToEveryPackageKind
