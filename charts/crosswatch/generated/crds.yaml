@@ -1500,6 +1500,15 @@ spec:
                 x-kubernetes-validations:
                 - message: compositeTypeRef is immutable
                   rule: self == oldSelf
+              deletionPolicy:
+                description: |-
+                  DeletionPolicy specifies what happens to the composed resources when an XR is deleted. If
+                  unset, it is Background. It does not apply to LegacyCluster XRs.
+                enum:
+                - Background
+                - Foreground
+                - Pipeline
+                type: string
               mode:
                 default: Pipeline
                 description: Mode of the Composition. Only Pipeline is supported.
@@ -1552,6 +1561,16 @@ spec:
                       x-kubernetes-list-map-keys:
                       - name
                       x-kubernetes-list-type: map
+                    function:
+                      description: Function is the image of the function to install
+                        and call, with a registry and a digest.
+                      maxLength: 512
+                      type: string
+                      x-kubernetes-validations:
+                      - message: function must be an image with a registry and a digest,
+                          such as registry.example.org/team/function@sha256:<64 hex
+                          digits>
+                        rule: self.matches('^(localhost|[a-zA-Z0-9-]+[.:][a-zA-Z0-9.:-]+)(/[a-z0-9]+([._-]+[a-z0-9]+)*)+(:[a-zA-Z0-9_.-]+)?@sha256:[a-f0-9]{64}$')
                     functionRef:
                       description: FunctionRef names the Function to call.
                       properties:
@@ -1651,9 +1670,12 @@ spec:
                       minLength: 1
                       type: string
                   required:
-                  - functionRef
                   - step
                   type: object
+                  x-kubernetes-validations:
+                  - message: set exactly one of functionRef and function
+                    rule: has(self.functionRef) != has(self.__function__)
+                maxItems: 99
                 type: array
                 x-kubernetes-list-map-keys:
                 - step
@@ -1800,6 +1822,15 @@ spec:
                 x-kubernetes-validations:
                 - message: compositeTypeRef is immutable
                   rule: self == oldSelf
+              deletionPolicy:
+                description: |-
+                  DeletionPolicy specifies what happens to the composed resources when an XR is deleted. If
+                  unset, it is Background. It does not apply to LegacyCluster XRs.
+                enum:
+                - Background
+                - Foreground
+                - Pipeline
+                type: string
               mode:
                 default: Pipeline
                 description: Mode of the Composition. Only Pipeline is supported.
@@ -1852,6 +1883,16 @@ spec:
                       x-kubernetes-list-map-keys:
                       - name
                       x-kubernetes-list-type: map
+                    function:
+                      description: Function is the image of the function to install
+                        and call, with a registry and a digest.
+                      maxLength: 512
+                      type: string
+                      x-kubernetes-validations:
+                      - message: function must be an image with a registry and a digest,
+                          such as registry.example.org/team/function@sha256:<64 hex
+                          digits>
+                        rule: self.matches('^(localhost|[a-zA-Z0-9-]+[.:][a-zA-Z0-9.:-]+)(/[a-z0-9]+([._-]+[a-z0-9]+)*)+(:[a-zA-Z0-9_.-]+)?@sha256:[a-f0-9]{64}$')
                     functionRef:
                       description: FunctionRef names the Function to call.
                       properties:
@@ -1951,15 +1992,25 @@ spec:
                       minLength: 1
                       type: string
                   required:
-                  - functionRef
                   - step
                   type: object
+                  x-kubernetes-validations:
+                  - message: set exactly one of functionRef and function
+                    rule: has(self.functionRef) != has(self.__function__)
                 maxItems: 99
                 minItems: 1
                 type: array
                 x-kubernetes-list-map-keys:
                 - step
                 x-kubernetes-list-type: map
+              unusedRevisionHistoryLimit:
+                default: 1
+                description: |-
+                  UnusedRevisionHistoryLimit is the number of unused revisions to retain if the operator runs
+                  with --enable-composition-revision-gc. 0 retains all. It is not part of any revision.
+                format: int64
+                minimum: 0
+                type: integer
               writeConnectionSecretsToNamespace:
                 description: |-
                   WriteConnectionSecretsToNamespace is the namespace for the connection secrets of
@@ -2298,7 +2349,7 @@ spec:
                 type: boolean
               package:
                 description: Package is the fully qualified reference of the package's
-                  OCI image.
+                  OCI image. Only a Function can omit it.
                 type: string
                 x-kubernetes-validations:
                 - message: package must be an image with registry and tag or digest,
@@ -2344,9 +2395,12 @@ spec:
                 description: SkipDependencyResolution installs the package without
                   its dependencies.
                 type: boolean
-            required:
-            - package
             type: object
+            x-kubernetes-validations:
+            - fieldPath: .package
+              message: set the image to install
+              reason: FieldValueRequired
+              rule: has(self.__package__)
           status:
             default:
               observedGeneration: -1
@@ -2586,6 +2640,16 @@ spec:
                               x-kubernetes-list-map-keys:
                               - name
                               x-kubernetes-list-type: map
+                            function:
+                              description: Function is the image of the function to
+                                install and call, with a registry and a digest.
+                              maxLength: 512
+                              type: string
+                              x-kubernetes-validations:
+                              - message: function must be an image with a registry
+                                  and a digest, such as registry.example.org/team/function@sha256:<64
+                                  hex digits>
+                                rule: self.matches('^(localhost|[a-zA-Z0-9-]+[.:][a-zA-Z0-9.:-]+)(/[a-z0-9]+([._-]+[a-z0-9]+)*)+(:[a-zA-Z0-9_.-]+)?@sha256:[a-f0-9]{64}$')
                             functionRef:
                               description: FunctionRef names the Function to call,
                                 which must have the operation capability.
@@ -2686,9 +2750,11 @@ spec:
                                 the pipeline.
                               type: string
                           required:
-                          - functionRef
                           - step
                           type: object
+                          x-kubernetes-validations:
+                          - message: set exactly one of functionRef and function
+                            rule: has(self.functionRef) != has(self.__function__)
                         maxItems: 99
                         minItems: 1
                         type: array
@@ -8168,7 +8234,7 @@ spec:
                 type: boolean
               package:
                 description: Package is the fully qualified reference of the package's
-                  OCI image.
+                  OCI image. Only a Function can omit it.
                 type: string
                 x-kubernetes-validations:
                 - message: package must be an image with registry and tag or digest,
@@ -8233,13 +8299,11 @@ spec:
                 description: SkipDependencyResolution installs the package without
                   its dependencies.
                 type: boolean
-            required:
-            - package
             type: object
           status:
             default:
               observedGeneration: -1
-            description: PackageStatus is the observed state of a package.
+            description: FunctionStatus is the observed state of a Function.
             properties:
               appliedImageConfigRefs:
                 description: AppliedImageConfigRefs name configurations that changed
@@ -8307,6 +8371,26 @@ spec:
               currentRevision:
                 description: CurrentRevision is the name of the newest revision.
                 type: string
+              externalRevisionRefs:
+                description: ExternalRevisionRefs lists the revisions that pipeline
+                  steps name by digest.
+                items:
+                  description: |-
+                    LocalObjectReference contains enough information to let you locate the
+                    referenced object inside the same namespace.
+                  properties:
+                    name:
+                      default: ""
+                      description: |-
+                        Name of the referent.
+                        This field is effectively required, but due to backwards compatibility is
+                        allowed to be empty. Instances of this type with an empty value here are
+                        almost certainly wrong.
+                        More info: https://kubernetes.io/docs/concepts/overview/working-with-objects/names/#names
+                      type: string
+                  type: object
+                  x-kubernetes-map-type: atomic
+                type: array
               observedGeneration:
                 default: -1
                 description: ObservedGeneration is the metadata.generation that the
@@ -8380,7 +8464,7 @@ spec:
                 type: boolean
               package:
                 description: Package is the fully qualified reference of the package's
-                  OCI image.
+                  OCI image. Only a Function can omit it.
                 type: string
                 x-kubernetes-validations:
                 - message: package must be an image with registry and tag or digest,
@@ -8445,13 +8529,11 @@ spec:
                 description: SkipDependencyResolution installs the package without
                   its dependencies.
                 type: boolean
-            required:
-            - package
             type: object
           status:
             default:
               observedGeneration: -1
-            description: PackageStatus is the observed state of a package.
+            description: FunctionStatus is the observed state of a Function.
             properties:
               appliedImageConfigRefs:
                 description: AppliedImageConfigRefs name configurations that changed
@@ -8519,6 +8601,26 @@ spec:
               currentRevision:
                 description: CurrentRevision is the name of the newest revision.
                 type: string
+              externalRevisionRefs:
+                description: ExternalRevisionRefs lists the revisions that pipeline
+                  steps name by digest.
+                items:
+                  description: |-
+                    LocalObjectReference contains enough information to let you locate the
+                    referenced object inside the same namespace.
+                  properties:
+                    name:
+                      default: ""
+                      description: |-
+                        Name of the referent.
+                        This field is effectively required, but due to backwards compatibility is
+                        allowed to be empty. Instances of this type with an empty value here are
+                        almost certainly wrong.
+                        More info: https://kubernetes.io/docs/concepts/overview/working-with-objects/names/#names
+                      type: string
+                  type: object
+                  x-kubernetes-map-type: atomic
+                type: array
               observedGeneration:
                 default: -1
                 description: ObservedGeneration is the metadata.generation that the
@@ -9643,6 +9745,16 @@ spec:
                       x-kubernetes-list-map-keys:
                       - name
                       x-kubernetes-list-type: map
+                    function:
+                      description: Function is the image of the function to install
+                        and call, with a registry and a digest.
+                      maxLength: 512
+                      type: string
+                      x-kubernetes-validations:
+                      - message: function must be an image with a registry and a digest,
+                          such as registry.example.org/team/function@sha256:<64 hex
+                          digits>
+                        rule: self.matches('^(localhost|[a-zA-Z0-9-]+[.:][a-zA-Z0-9.:-]+)(/[a-z0-9]+([._-]+[a-z0-9]+)*)+(:[a-zA-Z0-9_.-]+)?@sha256:[a-f0-9]{64}$')
                     functionRef:
                       description: FunctionRef names the Function to call, which must
                         have the operation capability.
@@ -9742,9 +9854,11 @@ spec:
                       description: Step is the name of this step, unique in the pipeline.
                       type: string
                   required:
-                  - functionRef
                   - step
                   type: object
+                  x-kubernetes-validations:
+                  - message: set exactly one of functionRef and function
+                    rule: has(self.functionRef) != has(self.__function__)
                 maxItems: 99
                 minItems: 1
                 type: array
@@ -10228,7 +10342,7 @@ spec:
                 type: boolean
               package:
                 description: Package is the fully qualified reference of the package's
-                  OCI image.
+                  OCI image. Only a Function can omit it.
                 type: string
                 x-kubernetes-validations:
                 - message: package must be an image with registry and tag or digest,
@@ -10293,9 +10407,12 @@ spec:
                 description: SkipDependencyResolution installs the package without
                   its dependencies.
                 type: boolean
-            required:
-            - package
             type: object
+            x-kubernetes-validations:
+            - fieldPath: .package
+              message: set the image to install
+              reason: FieldValueRequired
+              rule: has(self.__package__)
           status:
             default:
               observedGeneration: -1
@@ -11140,6 +11257,16 @@ spec:
                               x-kubernetes-list-map-keys:
                               - name
                               x-kubernetes-list-type: map
+                            function:
+                              description: Function is the image of the function to
+                                install and call, with a registry and a digest.
+                              maxLength: 512
+                              type: string
+                              x-kubernetes-validations:
+                              - message: function must be an image with a registry
+                                  and a digest, such as registry.example.org/team/function@sha256:<64
+                                  hex digits>
+                                rule: self.matches('^(localhost|[a-zA-Z0-9-]+[.:][a-zA-Z0-9.:-]+)(/[a-z0-9]+([._-]+[a-z0-9]+)*)+(:[a-zA-Z0-9_.-]+)?@sha256:[a-f0-9]{64}$')
                             functionRef:
                               description: FunctionRef names the Function to call,
                                 which must have the operation capability.
@@ -11240,9 +11367,11 @@ spec:
                                 the pipeline.
                               type: string
                           required:
-                          - functionRef
                           - step
                           type: object
+                          x-kubernetes-validations:
+                          - message: set exactly one of functionRef and function
+                            rule: has(self.functionRef) != has(self.__function__)
                         maxItems: 99
                         minItems: 1
                         type: array

@@ -387,6 +387,12 @@ metadata:
   name: crosswatch
 rules:
 - apiGroups:
+  - ""
+  resources:
+  - namespaces
+  verbs:
+  - get
+- apiGroups:
   - admissionregistration.k8s.io
   resourceNames:
   - crosswatch-in-use
@@ -445,6 +451,7 @@ rules:
   - compositionrevisions
   verbs:
   - create
+  - delete
   - list
   - patch
   - watch
@@ -905,6 +912,7 @@ rules:
   resources:
   - configurationrevisions
   - functionrevisions
+  - functions
   - providerrevisions
   verbs:
   - create
@@ -940,7 +948,6 @@ rules:
   - pkg.crossplane.io
   resources:
   - configurations
-  - functions
   - locks
   - providers
   verbs:

@@ -39,6 +39,8 @@ args:
       "false": '--enable-composition-functions-extra-resources: this Crossplane setting
         is not supported: the feature is always enabled, so remove the flag'
     type: boolean
+  enable-composition-revision-gc:
+    type: boolean
   enable-composition-webhook-schema-validation:
     rejected:
       "true": '--enable-composition-webhook-schema-validation: this Crossplane setting
@@ -69,6 +71,11 @@ args:
       "true": '--enable-external-secret-stores: this Crossplane setting is not supported:
         Crossplane 2 removed the feature, so remove the flag'
     type: boolean
+  enable-function-controlled-deletion:
+    rejected:
+      "false": '--enable-function-controlled-deletion: this Crossplane setting is
+        not supported: the feature is always enabled, so remove the flag'
+    type: boolean
   enable-function-response-cache:
     type: boolean
   enable-operations:
@@ -77,6 +84,11 @@ args:
     rejected:
       "true": '--enable-pipeline-inspector: this Crossplane setting is not supported:
         use --inspect'
+    type: boolean
+  enable-pipeline-oci-references:
+    rejected:
+      "false": '--enable-pipeline-oci-references: this Crossplane setting is not supported:
+        the feature is always enabled, so remove the flag'
     type: boolean
   enable-provider-deletion-protection:
     type: boolean

@@ -387,6 +387,12 @@ metadata:
   name: crosswatch
 rules:
 - apiGroups:
+  - ""
+  resources:
+  - namespaces
+  verbs:
+  - get
+- apiGroups:
   - admissionregistration.k8s.io
   resourceNames:
   - crosswatch-in-use
@@ -445,6 +451,7 @@ rules:
   - compositionrevisions
   verbs:
   - create
+  - delete
   - list
   - patch
   - watch
@@ -919,6 +926,7 @@ rules:
   resources:
   - configurationrevisions
   - functionrevisions
+  - functions
   - providerrevisions
   verbs:
   - create
@@ -954,7 +962,6 @@ rules:
   - pkg.crossplane.io
   resources:
   - configurations
-  - functions
   - locks
   - providers
   verbs:
