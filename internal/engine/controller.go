@@ -111,8 +111,8 @@ type objectState struct {
 	// staleSince is when a reconcile first found the cache older than writtenVersion, or zero.
 	staleSince time.Time
 	tracked    bool
-	// deleting is true if the latest reconcile read an XR with a deletion timestamp.
-	deleting bool
+	// retired is true if the latest reconcile read a deleting XR that no longer runs its pipeline.
+	retired bool
 	// succeeded is true once Track has recorded all of the XR's dependencies.
 	succeeded bool
 	// inherited is true if another process reconciled the XR, and no reconcile has succeeded since.

@@ -178,7 +178,7 @@ func (e *Engine) NamespaceDeletionEffects(ctx context.Context, namespace string)
 	return effects
 }
 
-// addDependents maps each XR to whether it remains, that is, is not being deleted.
+// addDependents maps each XR to whether it remains, that is, still needs its pipeline.
 func (c *Controller) addDependents(in map[Dependent]bool, xrs []types.NamespacedName) {
 	if c.id.Role != RoleComposite {
 		return
@@ -188,7 +188,7 @@ func (c *Controller) addDependents(in map[Dependent]bool, xrs []types.Namespaced
 	defer c.mu.Unlock()
 	for _, xr := range xrs {
 		state := c.states[xr]
-		in[Dependent{Kind: c.kind, Resource: resource, XR: xr}] = state == nil || !state.deleting
+		in[Dependent{Kind: c.kind, Resource: resource, XR: xr}] = state == nil || !state.retired
 	}
 }
 
@@ -246,7 +246,7 @@ func (e *Engine) IncompleteXRs() int {
 
 // Coverage returns the XRs whose dependencies are all tracked, and those whose last successful
 // reconcile may have run in another process. The latter can have resources that derive from objects
-// that the tracker does not know. They exclude XRs that are being deleted.
+// that the tracker does not know. They exclude deleting XRs that run no pipeline.
 func (c *Controller) Coverage() (complete, inherited sets.Set[types.NamespacedName]) {
 	complete, inherited = sets.New[types.NamespacedName](), sets.New[types.NamespacedName]()
 	c.mu.Lock()
@@ -254,7 +254,7 @@ func (c *Controller) Coverage() (complete, inherited sets.Set[types.NamespacedNa
 	for key, state := range c.states {
 		if state.succeeded {
 			complete.Insert(key)
-		} else if state.inherited && !state.deleting {
+		} else if state.inherited && !state.retired {
 			inherited.Insert(key)
 		}
 	}

@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/resourceversion"
 
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
 // A Reconcile is the handle for one reconcile of one object. A reconciler calls, in order:
@@ -101,15 +102,15 @@ func (c *Controller) load(name types.NamespacedName) (obj *unstructured.Unstruct
 	if obj == nil {
 		return nil, true
 	}
-	hash := c.hash(obj)
+	hash, retired := c.hash(obj), !xr.New(obj, false).NeedsPipeline()
 	if !known || state.uid != obj.GetUID() {
-		state = &objectState{uid: obj.GetUID(), deleting: obj.GetDeletionTimestamp() != nil, inherited: wasReconciled(obj)}
+		state = &objectState{uid: obj.GetUID(), retired: retired, inherited: wasReconciled(obj)}
 		c.replaceEntry(name, state)
 	}
 
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	state.began, state.deleting = began, obj.GetDeletionTimestamp() != nil
+	state.began, state.retired = began, retired
 	now := c.engine.clock.Now()
 	fresh = state.writtenVersion == "" || !older(obj.GetResourceVersion(), state.writtenVersion)
 	if fresh {

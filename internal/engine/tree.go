@@ -28,6 +28,8 @@ type node struct {
 	orphans bool
 	// allowed is true if the deletion of an ancestor was allowed.
 	allowed bool
+	// inTeardown is true if the node is a root whose XR is being deleted.
+	inTeardown bool
 }
 
 func (n node) key() types.NamespacedName {
@@ -55,7 +57,8 @@ func (e *Engine) rootOf(kind schema.GroupKind, obj metav1.Object) node {
 		root.allowed = isXRKind
 		return root
 	}
-	isCascading := parent.GetDeletionTimestamp() != nil && !slices.Contains(parent.GetFinalizers(), metav1.FinalizerOrphanDependents) &&
+	root.inTeardown = parent.GetDeletionTimestamp() != nil
+	isCascading := root.inTeardown && !slices.Contains(parent.GetFinalizers(), metav1.FinalizerOrphanDependents) &&
 		xr.New(parent, false).EffectiveDeletionPolicy() != v1.DeletionPipeline
 	root.allowed = isCascading || allowsDeletion(parent)
 	return root
@@ -135,23 +138,16 @@ func (e *Engine) rootsIn(namespace string) []node {
 }
 
 // protect sets Protecting, DeniedBy, Required and CoveredBy for the deletion of the roots' trees.
-// XRs that are in a tree, compose part of one or are being deleted protect nothing.
+// XRs that are in a tree, compose part of one or no longer run their pipeline protect nothing.
 func (e *Engine) protect(ctx context.Context, effects *Effects, roots ...node) {
 	policies := e.watches.Policies()
 	if !policies.DenyDeletions() {
 		return
 	}
 	nodes := e.tree(ctx, roots)
-	ignored := sets.New[objectKey]()
-	requiring := make([]map[Dependent]bool, len(nodes))
-	for i, n := range nodes {
-		ignored.Insert(objectKey{n.kind, n.key()})
-		var composing map[Dependent]bool
-		composing, requiring[i] = e.dependentsOf(n.kind, n)
-		for d := range composing {
-			ignored.Insert(objectKey{d.Kind.GroupKind(), d.XR})
-		}
-	}
+	requiring, ignored := e.dependentsOfTree(nodes)
+	// Two teardowns that require each other's resources would wait forever.
+	inTeardown := slices.ContainsFunc(roots, func(n node) bool { return n.inTeardown })
 	protecting := map[Dependent]bool{}
 	for i, n := range nodes {
 		policy := policies.Of(n.kind)
@@ -160,7 +156,7 @@ func (e *Engine) protect(ctx context.Context, effects *Effects, roots ...node) {
 		}
 		effects.CoveredBy = max(effects.CoveredBy, policy.Name)
 		maps.DeleteFunc(requiring[i], func(d Dependent, remains bool) bool {
-			return !remains || ignored.Has(objectKey{d.Kind.GroupKind(), d.XR})
+			return !remains || ignored.Has(objectKey{d.Kind.GroupKind(), d.XR}) || inTeardown && e.isDeleting(d)
 		})
 		if len(requiring[i]) > 0 && effects.DeniedBy == "" {
 			effects.DeniedBy, effects.Required = policy.Name, n.kind
@@ -170,6 +166,26 @@ func (e *Engine) protect(ctx context.Context, effects *Effects, roots ...node) {
 	for d := range protecting {
 		effects.Protecting.add(d)
 	}
+}
+
+// dependentsOfTree returns the XRs that require each node, and the nodes with the XRs that compose them.
+func (e *Engine) dependentsOfTree(nodes []node) (requiring []map[Dependent]bool, ignored sets.Set[objectKey]) {
+	ignored = sets.New[objectKey]()
+	requiring = make([]map[Dependent]bool, len(nodes))
+	for i, n := range nodes {
+		ignored.Insert(objectKey{n.kind, n.key()})
+		var composing map[Dependent]bool
+		composing, requiring[i] = e.dependentsOf(n.kind, n)
+		for d := range composing {
+			ignored.Insert(objectKey{d.Kind.GroupKind(), d.XR})
+		}
+	}
+	return requiring, ignored
+}
+
+func (e *Engine) isDeleting(d Dependent) bool {
+	obj, _ := e.Graph().XR(d.Kind.GroupKind(), d.XR)
+	return obj != nil && obj.GetDeletionTimestamp() != nil
 }
 
 type objectKey struct {

@@ -68,5 +68,11 @@ func (x XR) IsTearingDown() bool {
 	return x.IsDeleting() && x.EffectiveDeletionPolicy() != v1.DeletionBackground
 }
 
+// NeedsPipeline reports whether the XR depends on its Composition, functions and required resources.
+// A deleting XR does only under the Pipeline policy.
+func (x XR) NeedsPipeline() bool {
+	return !x.IsDeleting() || x.EffectiveDeletionPolicy() == v1.DeletionPipeline
+}
+
 // HasFinalizer reports whether the XR has the finalizer.
 func (x XR) HasFinalizer(name string) bool { return slices.Contains(x.GetFinalizers(), name) }

@@ -133,6 +133,29 @@ func TestDenyCoversComposedResources(t *testing.T) {
 		s.Eventually("the resource to be deleted", s.Gone(s.shared))
 	})
 
+	t.Run("DependentInAPipelineTeardown", func(t *testing.T) {
+		env := declaredEnv{scenario.NewDeclared(framework.Parallel(t))}
+		alice := env.Declare(framework.AppKind, "alice", "$APP, resources: {"+sharedLimits+"}")
+		s := env.share()
+		s.Edit(s.bob, "spec: {resources: {data: {apiVersion: v1, kind: ConfigMap, metadata: {name: data}}}}")
+		name, _ := s.Field(s.bob, "spec", "crossplane", "compositionRef", "name").(string)
+		s.MergePatch(&v1.Composition{ObjectMeta: metav1.ObjectMeta{Name: name}}, `{"spec":{"deletionPolicy":"Pipeline"}}`)
+		for _, xr := range []*unstructured.Unstructured{alice, s.bob} {
+			s.Eventually("the record", s.HasField(xr, "Pipeline", "status", "crossplane", "deletionPolicy"))
+		}
+		s.Must(s.Client.Delete(t.Context(), s.bob))
+		s.WaitCondition(s.bob, "Ready", "False", "Deleting")
+		s.Eventually("a denial", s.deletion(deniedOutput, "limitrange/shared"))
+		s.Eventually("a denial", s.deletion(deniedOutput, aliceApp))
+
+		// One teardown does not hold another.
+		s.Edit(alice, allowDeletion)
+		s.Must(s.Client.Delete(t.Context(), alice))
+		s.Edit(alice, "metadata: {annotations: {crosswatch.io/allow-deletion: null}}, spec: {resources: null}")
+		s.Eventually("the resource to be deleted", s.Gone(s.shared))
+		s.Edit(s.bob, "spec: {resources: null}")
+	})
+
 	t.Run("ClaimDeleted", func(t *testing.T) {
 		env, other := declaredEnv{scenario.NewDeclared(framework.Parallel(t))}, framework.New(t)
 		claim := other.Object(framework.TeamKind, "alice")
