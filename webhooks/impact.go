@@ -233,7 +233,8 @@ func (h *impactHandler) isUninstalled(ctx context.Context, xrd *v1.CompositeReso
 	return packaged
 }
 
-// count returns the number of matching XRs of each XRD that has any, except for terminating XRs.
+// count returns the number of matching XRs of each XRD that has any, except for deleting XRs that
+// run no pipeline.
 func (h *impactHandler) count(ctx context.Context, matches xrFilter) map[string]int {
 	xrds := &v1.CompositeResourceDefinitionList{}
 	if err := h.client.List(ctx, xrds, client.UnsafeDisableDeepCopy); err != nil {
@@ -243,7 +244,7 @@ func (h *impactHandler) count(ctx context.Context, matches xrFilter) map[string]
 	for i := range xrds.Items {
 		xrd := &xrds.Items[i]
 		for _, obj := range h.xrs(xrd.Name) {
-			if obj.GetDeletionTimestamp() == nil && matches(xrd, xr.New(obj, xrd.GetScope() == v1.ScopeLegacyCluster)) {
+			if x := xr.New(obj, xrd.GetScope() == v1.ScopeLegacyCluster); x.NeedsPipeline() && matches(xrd, x) {
 				counts[xrd.Name]++
 			}
 		}

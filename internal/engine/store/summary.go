@@ -14,7 +14,8 @@ import (
 
 // Summaries returns, for each XR, the fields that determine whether a change to a Composition or
 // Function affects it: its type, namespace, name and deletion timestamp, the fields that select its
-// Composition and revision, and the status of its Synced condition.
+// Composition and revision, and the status of its Synced condition. A deleting XR that has recorded a
+// deletion policy also has that record and its finalizers.
 //
 // Most XRs of a kind differ only in namespace and name. Their summaries are decoded once and share
 // nested values, so they must not be modified.
@@ -53,6 +54,11 @@ func summarize(obj *unstructured.Unstructured) map[string]any {
 			summary["status"] = map[string]any{"conditions": []any{pick(condition, "type", "status")}}
 			break
 		}
+	}
+	if policy := field[string](obj.Object, "status", "crossplane", "deletionPolicy"); policy != "" && obj.GetDeletionTimestamp() != nil {
+		status := pick(summary["status"], "conditions")
+		status["crossplane"] = map[string]any{"deletionPolicy": policy}
+		summary["metadata"], summary["status"] = pick(obj.Object["metadata"], "deletionTimestamp", "finalizers"), status
 	}
 	return summary
 }
