@@ -198,6 +198,8 @@ func (s *scope) checkOwner(ref dependency.Reference, resource schema.GroupVersio
 		return false, nil
 	case s.state.IsForeign(existing):
 		return false, foreignError(ref, existing)
+	case s.in.XR.IsDeleting():
+		return false, fmt.Errorf("%s already exists, and a deleting XR adopts nothing: delete that object, or use another name", ref)
 	case s.state.ObservedAt(ref) != nil, s.applier.HasApplied(s.requestFor(ref, resource)):
 		return false, nil // See checkProof and observeConnection.
 	case s.in.ForbidAdoption && existing.GetLabels()[v1.LabelComposite] != string(s.in.XR.GetUID()):
