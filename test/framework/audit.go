@@ -9,6 +9,8 @@ import (
 	"net/http"
 	"strings"
 
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	auditv1 "k8s.io/apiserver/pkg/apis/audit/v1"
 
@@ -25,13 +27,19 @@ func (env *Env) ExpectForbidden(resource string) {
 // checkForbidden returns an error for each denied operator request that no test expected.
 func (c *Cluster) checkForbidden() error {
 	entries, err := c.AuditLog.Entries(func(entry *auditv1.Event) bool {
-		return IsOperatorRequest(entry) && IsForbidden(entry) &&
+		return IsOperatorRequest(entry) && IsForbidden(entry) && !isNamespaceTerminating(entry) &&
 			(entry.ObjectRef == nil || !c.expectedForbidden.Has(entry.ObjectRef.Resource))
 	}, ReasonForbidden)
 	for _, entry := range entries {
 		err = errors.Join(err, fmt.Errorf("the operator lacks permission to %s %s: %s", entry.Verb, entry.RequestURI, entry.ResponseStatus.Message))
 	}
 	return err
+}
+
+// isNamespaceTerminating reports whether a denial came from the NamespaceLifecycle admission plugin,
+// which runs only for authorized requests.
+func isNamespaceTerminating(entry *auditv1.Event) bool {
+	return apierrors.HasStatusCause(&apierrors.StatusError{ErrStatus: *entry.ResponseStatus}, corev1.NamespaceTerminatingCause)
 }
 
 // OperatorUser is the user name of the operator's ServiceAccount.

@@ -157,8 +157,6 @@ func TestBackupExample(t *testing.T) {
 	}
 
 	run("NamespaceDeleted", func(f usagetest.Fixture) {
-		f.ExpectForbidden("jobs")
-		f.ExpectForbidden("events")
 		d, namespace := addDatabase(f, "orders"), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: f.Namespace}}
 		f.Must(f.Client.Delete(t.Context(), namespace))
 		f.WaitCondition(namespace, "NamespaceDeletionContentFailure", "True", "ContentDeletionFailed")
