@@ -11,6 +11,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/usagetest"
 )
@@ -41,6 +42,12 @@ func TestBackgroundDeletionWarnsOfIgnoredUsages(t *testing.T) {
 	waitOrderingWarning(f, "", "apps", "xr", "--cascade=foreground")
 	waitOrderingWarning(f, "", "apps", "xr", "--cascade=orphan")
 	waitOrderingWarning(f, "", "apps", "nested")
+
+	for _, step := range []struct{ policy, remedy string }{{"Foreground", ""}, {"Pipeline", ""}, {"Background", remedy}} {
+		f.MergePatch(&v1.Composition{ObjectMeta: metav1.ObjectMeta{Name: composition}}, `{"spec":{"deletionPolicy":%q}}`, step.policy)
+		f.Eventually("the record", f.HasField(s.XR, step.policy, "status", "crossplane", "deletionPolicy"))
+		waitOrderingWarning(f, step.remedy, "apps", "xr")
+	}
 
 	// The warning is true: the used object goes while a resource of its user remains.
 	f.Patch(s.B, usagetest.Hold)

@@ -188,6 +188,39 @@ func TestReleaseNeedsNoComposition(t *testing.T) {
 	f.WaitDeleted(app, data)
 }
 
+func TestPipelineTeardownStillUsesItsCompositionAndFunction(t *testing.T) {
+	f := newTeardownEnv(t, v1.DeletionPipeline, "0s")
+	app, _ := f.addApp(dataResource)
+	f.Patch(app, `metadata: {finalizers: [%s, example.org/hold]}`, v1.FinalizerComposite)
+	waitWarnings := func(want int) {
+		f.Eventually(fmt.Sprint(want, " warnings"), func() (bool, string) {
+			output, err := f.Cluster.Plane.KubectlCombinedOutput(t.Context(), "delete", "--dry-run=server",
+				"compositions.apiextensions.crossplane.io/"+f.composition.Name, "functions.pkg.crossplane.io/"+f.FunctionName("echo"))
+			return err == nil && strings.Count(output, "in use by 1 XR") == want, output
+		})
+	}
+	f.Must(f.Client.Delete(t.Context(), app))
+	f.WaitCondition(app, "Ready", "False", "Deleting")
+	waitWarnings(2)
+	f.Patch(app, "spec: {resources: null}")
+	waitWarnings(0)
+	f.Patch(app, usagetest.Release)
+}
+
+func TestPipelineTeardownReportsANameThatIsTaken(t *testing.T) {
+	f := newTeardownEnv(t, v1.DeletionPipeline, "0s")
+	app, data := f.addApp(dataResource)
+	taken := f.Add(usagetest.ConfigMapKind, "backup", "data: {}")
+	f.Must(f.Client.Delete(t.Context(), app))
+	f.WaitCondition(app, "Ready", "False", "Deleting")
+	f.Patch(app, "spec: {resources: {backup: {apiVersion: v1, kind: ConfigMap}}}")
+	f.WaitSyncError(app, "a deleting XR adopts nothing")
+	f.Patch(app, "spec: {resources: null}")
+	f.WaitDeleted(app, data)
+	f.WaitOwners(taken)
+	f.AssertIntact(taken)
+}
+
 func TestOrphaningIgnoresTheDeletionPolicy(t *testing.T) {
 	for _, policy := range []v1.DeletionPolicy{v1.DeletionForeground, v1.DeletionPipeline} {
 		t.Run(string(policy), func(t *testing.T) {
@@ -206,7 +239,6 @@ func TestOrphaningIgnoresTheDeletionPolicy(t *testing.T) {
 // The nested XR sorts first, so the namespace controller never gets to delete its parent.
 func TestNamespaceDeletionTearsDownNestedXRsInOrder(t *testing.T) {
 	f := newTeardownEnv(t, v1.DeletionPipeline, "0s")
-	f.ExpectForbidden("events")
 	app, data := f.addApp("resources: {nested: {apiVersion: e2e.crosswatch.io/v1, kind: App, " + usagetest.XRSpec(f.composition.Name, dataResource) + "}}")
 	nested, namespace := f.Object(framework.AppKind, "nested"), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: f.Namespace}}
 	f.Must(f.Client.Delete(t.Context(), namespace))

@@ -131,6 +131,31 @@ func TestWhy(t *testing.T) {
 	admin.waitFor(cli.ExitFailure, `no XR controls .* not reconciling kind "ConfigMap"`, "configmap/any")
 }
 
+func TestWhyExplainsATeardown(t *testing.T) {
+	t.Parallel()
+	env := newPreviewEnv(t, "ScrappedFleet")
+	env.function.Handle(func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
+		rsp, name := respond.To(req), "data"
+		if (&unstructured.Unstructured{Object: respond.Observed(req)}).GetDeletionTimestamp() != nil {
+			name = "backup"
+		}
+		respond.Desire(rsp, name, framework.Gadget(name, map[string]any{}), fnv1.Ready_READY_TRUE)
+		return rsp, nil
+	})
+	composition, xr := env.composition("red"), env.xr("one", map[string]any{"team": "blue"})
+	env.Must(unstructured.SetNestedField(composition.Object, "Pipeline", "spec", "deletionPolicy"))
+	env.apply(composition, xr)
+	defer env.apply(env.composition("red")) // releases the XR
+	env.Eventually("the record", env.HasField(xr, "Pipeline", "status", "crossplane", "deletionPolicy"))
+	env.WaitReady(xr)
+	env.Must(env.Client.Delete(t.Context(), xr))
+
+	admin := whyUser{env.Env, env.Cluster.Plane.Kubeconfig(), t.TempDir()}
+	admin.waitFor(cli.ExitOK, ` deleting in (.+\n)+ +Steps: +fleet `, "scrappedfleet/one")
+	admin.waitFor(cli.ExitOK, `Create Gadget/backup`, "scrappedfleet/one")
+	admin.waitFor(cli.ExitOK, `Delete Gadget/data`, "scrappedfleet/one")
+}
+
 func TestWhyFollowsClaim(t *testing.T) {
 	t.Parallel()
 	env := framework.New(t)
