@@ -16,12 +16,14 @@ import (
 	"k8s.io/client-go/dynamic"
 	"k8s.io/utils/ptr"
 
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/composer/render"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/history"
 	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
 // garbageCollect deletes the objects that are no longer desired, if the DeletionGate allows it.
@@ -75,8 +77,16 @@ func (s *scope) inputs() []dependency.Input {
 	return inputs
 }
 
-// remove uses foreground deletion, so that dependents are deleted first. The UID precondition
-// protects a recreated object.
+// propagationFor returns foreground deletion, so that dependents are deleted first. A nested XR with the
+// Pipeline policy waits for them anyway, and without webhooks that deletion would bypass its teardown.
+func (s *scope) propagationFor(o *render.Observation) metav1.DeletionPropagation {
+	if !s.in.Guarded && xr.New(o.Object, false).EffectiveDeletionPolicy() == v1.DeletionPipeline {
+		return metav1.DeletePropagationBackground
+	}
+	return metav1.DeletePropagationForeground
+}
+
+// remove deletes the object. The UID precondition protects a recreated one.
 func (s *scope) remove(ctx context.Context, o *render.Observation) error {
 	s.applier.ForgetObject(s.applyRequest(o.Object, o.Resource))
 	if o.Object.GetDeletionTimestamp() != nil {
@@ -84,7 +94,7 @@ func (s *scope) remove(ctx context.Context, o *render.Observation) error {
 	}
 	write := history.StartWrite(ctx, "delete", o.Object, "")
 	err := s.clientFor(o.Ref, o.Resource).Delete(ctx, o.Ref.Name, metav1.DeleteOptions{
-		PropagationPolicy: ptr.To(metav1.DeletePropagationForeground),
+		PropagationPolicy: ptr.To(s.propagationFor(o)),
 		Preconditions:     &metav1.Preconditions{UID: ptr.To(o.Object.GetUID())},
 	})
 	write.End(queryv1alpha1.WriteDelete, err)

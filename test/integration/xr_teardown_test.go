@@ -251,3 +251,19 @@ func TestNamespaceDeletionTearsDownNestedXRsInOrder(t *testing.T) {
 	f.Patch(nested, "spec: {resources: null}")
 	f.WaitDeleted(app, nested, data)
 }
+
+// The teardown then needs no webhook.
+func TestDroppedNestedXRIsNotExposedToTheGarbageCollector(t *testing.T) {
+	f := newTeardownEnv(t, v1.DeletionPipeline, "0s")
+	parent := f.Add(framework.AppKind, "xr", "%s", usagetest.XRSpec(f.AddComposition(framework.AppKind, "plain", framework.Step("echo", nil)),
+		"resources: {nested: {apiVersion: e2e.crosswatch.io/v1, kind: App, "+usagetest.XRSpec(f.composition.Name, dataResource)+"}}"))
+	nested, data := f.Object(framework.AppKind, "nested"), f.Object(usagetest.ConfigMapKind, "data")
+	f.WaitUID(data)
+	f.Patch(parent, "spec: {resources: null}")
+	f.WaitTerminating(nested)
+	if xr.New(f.Get(nested), false).HasFinalizer(metav1.FinalizerDeleteDependents) {
+		t.Error("the nested XR was deleted with foreground propagation")
+	}
+	f.Patch(nested, "spec: {resources: null}")
+	f.WaitDeleted(nested, data)
+}
