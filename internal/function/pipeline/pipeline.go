@@ -19,6 +19,7 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
+	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/redact"
 )
@@ -91,6 +92,9 @@ func run(ctx context.Context, runner StepRunner, steps []v1.PipelineStep, observ
 	out := Output{Secrets: &redact.Redactor{}}
 	desired, pipelineContext := &fnv1.State{}, &structpb.Struct{}
 	for _, step := range steps {
+		if pkgv1.IsDigestID(step.FunctionRef.Name) {
+			return out, fmt.Errorf("pipeline: step %q: functionRef must name a Function: to call an image, set the step's function instead", step.Step)
+		}
 		req := &fnv1.RunFunctionRequest{Observed: observed, Desired: desired, Context: pipelineContext}
 		var err error
 		if req.Input, err = inputOf(step); err != nil {
