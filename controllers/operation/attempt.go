@@ -95,7 +95,7 @@ func (c *Config) checkDigests(ctx context.Context, op *opsv1alpha1.Operation) er
 			continue
 		}
 		if err := c.CheckCallable(ctx, step.FunctionID()); err != nil {
-			return fmt.Errorf("step %q: %w", step.Step, err)
+			return function.ExplainMissingRevision(fmt.Errorf("step %q: %w", step.Step, err), &op.Status.ConditionedStatus)
 		}
 	}
 	return nil

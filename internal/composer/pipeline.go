@@ -9,6 +9,7 @@ import (
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	"github.com/crosswatch-io/crosswatch/internal/composer/render"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
+	"github.com/crosswatch-io/crosswatch/internal/function"
 	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
 	functionrunner "github.com/crosswatch-io/crosswatch/internal/function/runner"
 )
@@ -29,7 +30,7 @@ func (s *scope) runPipeline(ctx context.Context) error {
 	s.out.Conditions, s.out.Results, s.out.Expires = s.pipeline.Conditions, s.pipeline.Results, s.pipeline.Expires
 	s.out.ClaimConditionTypes, s.out.Secrets, s.out.Withheld = s.pipeline.ClaimConditionTypes, s.pipeline.Secrets, s.pipeline.Withheld
 	s.out.PartlyWithheld = s.pipeline.PartlyWithheld
-	return err
+	return function.ExplainMissingRevision(err, &s.in.Revision.Status.ConditionedStatus)
 }
 
 // RunStep implements pipeline.StepRunner with the XR's cached responses and seeds.

@@ -17,6 +17,17 @@ import (
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 )
 
+const errNoRevision = InstallingError("it is not installed yet")
+
+// ExplainMissingRevision turns the wait for a digest's FunctionRevision into a failure if the status of
+// the CompositionRevision or Operation reports that one cannot be created. Otherwise it returns err.
+func ExplainMissingRevision(err error, status *commonv1.ConditionedStatus) error {
+	if c := status.GetCondition(commonv1.TypeInstalled); c.Status == corev1.ConditionFalse && errors.Is(err, errNoRevision) {
+		return errors.New(c.Message)
+	}
+	return err
+}
+
 // CheckCallable returns the error that Call would return because the function has no endpoint. It
 // only reads from ConnectionsConfig.Reader.
 func (c *Connections) CheckCallable(ctx context.Context, function string) error {
@@ -36,8 +47,8 @@ func (c *Connections) digestTarget(ctx context.Context, id string) (target, erro
 	case revision == nil && c.config.ExternalRuntime:
 		return target{}, errors.New("it is not installed, and the operator runs with --function-runtime=External: install a Function and use functionRef")
 	case revision == nil:
-		return target{}, InstallingError(fmt.Sprintf("it is not installed yet: FunctionRevision %q is created once a stored Composition or Operation names the digest",
-			pkgv1.ExternalRevisionName(id)))
+		return target{}, fmt.Errorf("%w: FunctionRevision %q is created once a stored Composition or Operation names the digest",
+			errNoRevision, pkgv1.ExternalRevisionName(id))
 	case revision.FunctionID() != id:
 		return target{}, fmt.Errorf("FunctionRevision %q has another image or belongs to a package: delete it, so that it is recreated", revision.Name)
 	case revision.Status.Endpoint != "":

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -18,15 +19,20 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	opsv1alpha1 "github.com/crosswatch-io/crosswatch/api/ops/v1alpha1"
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
+	"github.com/crosswatch-io/crosswatch/internal/event"
 	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
 	pkgreconcile "github.com/crosswatch-io/crosswatch/internal/xpkg/reconcile"
 )
 
 // ReasonInstallFunctions is the reason of events about a FunctionRevision that cannot be written.
 const ReasonInstallFunctions = "InstallFunctions"
+
+// maxMessage limits a condition message, in bytes.
+const maxMessage = 2048
 
 type reconciler struct{ Config }
 
@@ -41,22 +47,54 @@ func (r *reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 		failures = fmt.Errorf("cannot write Function %q: %w", req.Name, err)
 	}
 	for id, owners := range byDigest {
-		if err := r.ensureRevision(ctx, id, owners); err != nil {
-			err = fmt.Errorf("cannot write FunctionRevision %q for %s: %w", pkgv1.ExternalRevisionName(id), id, err)
-			r.report(owners, err)
-			failures = errors.Join(failures, err)
-		}
+		err := r.ensureRevision(ctx, id, owners)
+		failures = errors.Join(failures, r.report(ctx, id, owners, err))
 	}
 	return reconcile.Result{}, failures
 }
 
-func (r *reconciler) report(owners []client.Object, err error) {
+// report records the result of ensureRevision on the owners, and returns the error to retry.
+func (r *reconciler) report(ctx context.Context, id string, owners []client.Object, err error) error {
 	if patch.IsStale(err) {
-		return
+		return err
+	}
+	name, message := pkgv1.ExternalRevisionName(id), ""
+	if err != nil {
+		err = fmt.Errorf("cannot write FunctionRevision %q for %s: %w", name, id, err)
+		for _, owner := range owners {
+			pkgreconcile.Event(r.Events, owner, corev1.EventTypeWarning, ReasonInstallFunctions, apierror.Text(err))
+		}
+		if apierrors.IsNotFound(r.Client.Get(ctx, client.ObjectKey{Name: name}, &pkgv1.FunctionRevision{})) {
+			message = event.Truncate(apierror.Text(err), maxMessage)
+		}
 	}
 	for _, owner := range owners {
-		pkgreconcile.Event(r.Events, owner, corev1.EventTypeWarning, ReasonInstallFunctions, apierror.Text(err))
+		err = errors.Join(err, r.setInstalled(ctx, owner, name, message))
 	}
+	return err
+}
+
+// setInstalled publishes why a revision cannot be created, for the callers on all shards. An empty
+// message removes the condition. If several digests of a pipeline fail, the first keeps the condition.
+func (r *reconciler) setInstalled(ctx context.Context, owner client.Object, revision, message string) error {
+	current := statusOf(owner).GetCondition(commonv1.TypeInstalled).Message
+	if current == message || current != "" && !strings.Contains(current, revision) {
+		return nil
+	}
+	changed := owner.DeepCopyObject().(client.Object)
+	status := statusOf(changed)
+	status.Conditions = slices.DeleteFunc(status.Conditions, func(c commonv1.Condition) bool { return c.Type == commonv1.TypeInstalled })
+	if message != "" {
+		status.SetConditions(commonv1.False(commonv1.TypeInstalled, commonv1.ReasonUnpackingPackage, message).WithObservedGeneration(owner.GetGeneration()))
+	}
+	return patch.Status(ctx, r.Client, owner, changed)
+}
+
+func statusOf(owner client.Object) *commonv1.ConditionedStatus {
+	if op, ok := owner.(*opsv1alpha1.Operation); ok {
+		return &op.Status.ConditionedStatus
+	}
+	return &owner.(*v1.CompositionRevision).Status.ConditionedStatus
 }
 
 // listOwners returns the objects that name each digest of the parent. They must not be modified.

@@ -11,8 +11,11 @@ import (
 	"fmt"
 
 	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/builder"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	ctrlevent "sigs.k8s.io/controller-runtime/pkg/event"
 	"sigs.k8s.io/controller-runtime/pkg/handler"
+	"sigs.k8s.io/controller-runtime/pkg/predicate"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
@@ -55,10 +58,15 @@ func Setup(ctx context.Context, mgr ctrl.Manager, c Config) error {
 		if err := mgr.GetFieldIndexer().IndexField(ctx, owner, parentIndex, parentsOf); err != nil {
 			return fmt.Errorf("cannot index pipelines by function: %w", err)
 		}
-		b = b.Watches(owner, handler.EnqueueRequestsFromMapFunc(requestsForParents))
+		b = b.Watches(owner, handler.EnqueueRequestsFromMapFunc(requestsForParents), builder.WithPredicates(pipelineChanged))
 	}
 	return b.Complete(patch.RequeueStale(&reconciler{c}))
 }
+
+// pipelineChanged ignores status updates, so that reporting a failure does not bypass its backoff.
+var pipelineChanged = predicate.Funcs{UpdateFunc: func(e ctrlevent.UpdateEvent) bool {
+	return e.ObjectOld.GetUID() != e.ObjectNew.GetUID() || e.ObjectOld.GetGeneration() != e.ObjectNew.GetGeneration()
+}}
 
 // digestsOf returns the function IDs of the digests that a CompositionRevision or Operation names.
 func digestsOf(owner client.Object) []string {
