@@ -186,6 +186,8 @@ func TestDependencyTakesOverDigestParent(t *testing.T) {
 	env.waitVersion(byDigest, "digest")
 	_, byName := env.compose("name", framework.Step(env.parent().Name, nil))
 	env.WaitSyncError(byName, "functionRef cannot call a revision that was installed by digest")
+	_, misplaced := env.compose("misplaced", framework.Step(pkgv1.DigestID(image), nil))
+	env.WaitSyncError(misplaced, "functionRef must name a Function")
 	objects := env.read(digestObjects(image)...)
 
 	// The dependency has the same image, so only the names of the two revisions differ after a restore.
@@ -253,6 +255,34 @@ func TestUnpullableDigestDeletesNothingAndBlocksNoOther(t *testing.T) {
 	env.Registry.SetFault(nil)
 	env.waitVersion(xr, "v2")
 	env.ExpectSameUID(gadget...)
+}
+
+func TestDeniedDigestRevisionIsReportedToCallers(t *testing.T) {
+	env := newDigestEnv(t)
+	const denial = "the image is not approved"
+	image := env.ServeDigest("v1", reportsVersion("v1"))
+	env.Create(env.Decode(`{apiVersion: admissionregistration.k8s.io/v1, kind: ValidatingAdmissionPolicy, metadata: {name: %s}, spec: {
+		matchConstraints: {resourceRules: [{apiGroups: [pkg.crossplane.io], apiVersions: [v1], operations: [CREATE], resources: [functions, functionrevisions]}]},
+		validations: [{expression: "!object.metadata.name.startsWith('%[1]s-')", message: %s}]}}`, env.Namespace, denial))
+	binding := env.Decode(`{apiVersion: admissionregistration.k8s.io/v1, kind: ValidatingAdmissionPolicyBinding, metadata: {name: %s},
+		spec: {policyName: %[1]s, validationActions: [Deny]}}`, env.Namespace)
+	env.Create(binding)
+	env.Eventually("the policy to take effect", func() (bool, string) {
+		result := fmt.Sprint(env.Client.Create(t.Context(), env.parent(), client.DryRunAll))
+		return strings.Contains(result, denial), result
+	})
+	_, xr := env.compose("denied", framework.DigestStep(image))
+	op := &opsv1alpha1.Operation{ObjectMeta: metav1.ObjectMeta{Name: env.Namespace}, Spec: digestOperation(image)}
+	env.Create(op)
+	env.WaitSyncError(xr, externalRevision(image).Name, denial)
+	env.WaitConditionMessage(op, "Succeeded", "retry limit", denial)
+
+	env.Delete(binding)
+	env.waitVersion(xr, "v1")
+	env.Eventually("the condition to be removed", func() (bool, string) {
+		c := env.Condition(op, "Installed")
+		return len(c) == 0, fmt.Sprint(c)
+	})
 }
 
 func TestImageConfigAppliesToDigests(t *testing.T) {

@@ -35,6 +35,7 @@ func TestPreviewDistinguishesStartingFunctionFromFailure(t *testing.T) {
 
 	revision := &pkgv1.FunctionRevision{ObjectMeta: metav1.ObjectMeta{Name: pkgv1.ExternalRevisionName(image)}}
 	revision.Spec.Image, revision.Spec.DesiredState = image, pkgv1.RevisionActive
+	revision.Labels = map[string]string{pkgv1.LabelParentPackage: "team-fleet"}
 	env.Create(revision)
 	expectError("has no endpoint yet", true)
 
@@ -42,4 +43,11 @@ func TestPreviewDistinguishesStartingFunctionFromFailure(t *testing.T) {
 	revision.Status.Endpoint = env.Field(installed, "status", "endpoint").(string)
 	env.Must(env.Client.Status().Update(t.Context(), revision))
 	env.expect(proposeApply(proposed), "modified flagship")
+
+	env.Create(&pkgv1.Function{ObjectMeta: metav1.ObjectMeta{Name: "team-fleet"}})
+	env.apply(proposed)
+	r, target := newPluginRunner(t, env.Cluster.Plane, env.Namespace), "Digested/"+xr.GetName()
+	r.expect("why "+target, 0, "fleet ("+image+")")
+	r.expect("trace function/team-fleet", 0, "└─ FunctionRevision/"+revision.Name, "sha256:0000")
+	r.expect("dependents functionrevision/"+revision.Name, 0, target)
 }

@@ -107,4 +107,21 @@ func TestPK8MovedTagCannotBypassVerification(t *testing.T) {
 	if len(running) != 1 || !strings.HasSuffix(running[0], "@"+registry.Digest(signed)) {
 		t.Errorf("the Deployments run %q, want only the signed digest of revision %s", running, revision.GetName())
 	}
+
+	// The same policy applies to the functions that a pipeline names by digest.
+	signedFunction, unsignedFunction := framework.FunctionPackage("signed"), framework.FunctionPackage("unsigned")
+	accepted := pkgv1.DigestID(r.MustPush(t, "acme/f:signed", signedFunction) + "@" + registry.Digest(signedFunction))
+	rejected := pkgv1.DigestID(r.MustPush(t, "acme/f:unsigned", unsignedFunction) + "@" + registry.Digest(unsignedFunction))
+	r.Attach(t, "acme/f", signedFunction, registry.SignatureTag, signer.Signature(signedFunction))
+	publisher := pkgtest.NewPublisher(env)
+	composition := publisher.Decode(`{apiVersion: apiextensions.crossplane.io/v1, kind: Composition, metadata: {name: pk8}, spec: {
+		compositeTypeRef: {apiVersion: example.org/v1, kind: Unused}, pipeline: [{step: a, function: %q}, {step: b, function: %q}]}}`, accepted, rejected)
+	env.Create(composition)
+	unverified := &pkgv1.FunctionRevision{ObjectMeta: metav1.ObjectMeta{Name: pkgv1.ExternalRevisionName(rejected)}}
+	env.WaitConditionMessage(unverified, "RevisionHealthy", "no signature")
+	d := framework.RuntimeObject(&appsv1.Deployment{}, pkgv1.ExternalRevisionName(accepted))
+	env.Eventually("the signed function to be deployed", env.HasField(d, d.GetName(), "metadata", "name"))
+	publisher.Expect(framework.RuntimeObject(&appsv1.Deployment{}, unverified.Name), "metadata.uid", nil)
+	env.Delete(composition)
+	publisher.WaitDeleted(&pkgv1.Function{ObjectMeta: metav1.ObjectMeta{Name: "acme-f"}})
 }
