@@ -23,6 +23,9 @@ const (
 	// TypeClaimMissing is True while an XR's claim does not exist or names another XR, and absent
 	// otherwise.
 	TypeClaimMissing = "ClaimMissing"
+	// TypeRevisionAssigned records the revision of an XR whose Composition has a RolloutPolicy, and is
+	// absent otherwise.
+	TypeRevisionAssigned = "RevisionAssigned"
 	// TypeHealthy indicates whether an object, such as a Function, is healthy.
 	TypeHealthy = "Healthy"
 	// TypeUpToDate is reserved: functions cannot set it.
@@ -247,7 +250,7 @@ const (
 func IsSystemConditionType(conditionType string) bool {
 	switch conditionType {
 	case TypeSynced, TypeReady, TypeResponsive, TypeDeletionsHeld, TypeResourcesSuperseded, TypeClaimMissing, TypeHealthy, TypeUpToDate,
-		TypeReconciling, TypeStalled:
+		TypeReconciling, TypeStalled, TypeRevisionAssigned:
 		return true
 	}
 	return false
