@@ -37,6 +37,15 @@ func NewUses() *Uses {
 // AddName keeps the named revision.
 func (u *Uses) AddName(name string) { u.names.Insert(name) }
 
+// AddResolved keeps the revision, if any, that resolve returns for each selector added so far.
+func (u *Uses) AddResolved(resolve func(labels.Selector) *v1.CompositionRevision) {
+	for _, selector := range u.selectors {
+		if r := resolve(selector); r != nil {
+			u.AddName(r.Name)
+		}
+	}
+}
+
 // addLabels ignores invalid labels. They match no revision, and their text could equal that of
 // another tenant's selector.
 func (u *Uses) addLabels(match map[string]string) {
@@ -67,14 +76,14 @@ func (u *Uses) AddDefinition(d *v1.CompositeResourceDefinition) {
 // Unused returns those of one Composition's revisions that nothing keeps, newest first. A selector
 // keeps its matches down to the newest validated one, because Select can return any of them.
 func (u *Uses) Unused(revisions []v1.CompositionRevision) []v1.CompositionRevision {
-	sorted := slices.SortedFunc(slices.Values(revisions), func(a, b v1.CompositionRevision) int { return compareAge(b, a) })
+	sorted := slices.SortedFunc(slices.Values(revisions), func(a, b v1.CompositionRevision) int { return CompareAge(b, a) })
 	kept := u.names.Clone()
 	for _, selector := range u.selectors {
 		for _, r := range sorted {
 			if !selector.Matches(labels.Set(r.Labels)) {
 				continue
 			}
-			if kept.Insert(r.Name); isValidated(r) {
+			if kept.Insert(r.Name); IsValidated(r) {
 				break
 			}
 		}
@@ -82,7 +91,7 @@ func (u *Uses) Unused(revisions []v1.CompositionRevision) []v1.CompositionRevisi
 	return slices.DeleteFunc(sorted, func(r v1.CompositionRevision) bool { return kept.Has(r.Name) })
 }
 
-// compareAge orders revisions from the oldest to the newest.
-func compareAge(a, b v1.CompositionRevision) int {
+// CompareAge orders revisions from the oldest to the newest.
+func CompareAge(a, b v1.CompositionRevision) int {
 	return cmp.Or(cmp.Compare(a.Spec.Revision, b.Spec.Revision), cmp.Compare(a.Name, b.Name))
 }

@@ -93,21 +93,21 @@ func Select(
 		return &revisions[i], nil
 	}
 
-	selector, err := revisionSelectorOf(x, d, revisions)
+	selector, err := SelectorOf(x, d, revisions)
 	if err != nil {
 		return nil, err
 	}
 	matching := slices.DeleteFunc(slices.Clone(revisions), func(r v1.CompositionRevision) bool {
 		return !selector.Matches(labels.Set(r.Labels))
 	})
-	if slices.ContainsFunc(matching, isValidated) {
+	if slices.ContainsFunc(matching, IsValidated) {
 		// After a restore, the XR's own revision has no status. Wait for it instead of rolling back.
 		own := x.CompositionRevisionRef()
-		matching = slices.DeleteFunc(matching, func(r v1.CompositionRevision) bool { return !isValidated(r) && r.Name != own })
+		matching = slices.DeleteFunc(matching, func(r v1.CompositionRevision) bool { return !IsValidated(r) && r.Name != own })
 	}
 	switch {
 	case len(matching) > 0:
-		newest := slices.MaxFunc(matching, compareAge)
+		newest := slices.MaxFunc(matching, CompareAge)
 		return &newest, nil
 	case selector.Empty():
 		return nil, PendingError(fmt.Sprintf("cannot find a revision of Composition %q yet", composition))
@@ -115,7 +115,8 @@ func Select(
 	return nil, fmt.Errorf("cannot find a revision of Composition %q with labels %s", composition, selector)
 }
 
-func isValidated(r v1.CompositionRevision) bool {
+// IsValidated reports whether the revision's pipeline has been checked, with any result.
+func IsValidated(r v1.CompositionRevision) bool {
 	return r.Status.GetCondition(commonv1.TypeValidPipeline).Status != corev1.ConditionUnknown
 }
 
@@ -127,7 +128,8 @@ func policyOf(x xr.XR, d *v1.CompositeResourceDefinition) v1.UpdatePolicy {
 	return cmp.Or(policy, v1.UpdateAutomatic)
 }
 
-func revisionSelectorOf(x xr.XR, d *v1.CompositeResourceDefinition, revisions []v1.CompositionRevision) (labels.Selector, error) {
+// SelectorOf returns the selector that restricts the revisions of an XR that is not pinned.
+func SelectorOf(x xr.XR, d *v1.CompositeResourceDefinition, revisions []v1.CompositionRevision) (labels.Selector, error) {
 	switch xrdDefault := DefaultSelector(x, d, revisions); {
 	case policyOf(x, d) == v1.UpdateManual:
 		return labels.Everything(), nil

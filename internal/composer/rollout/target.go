@@ -1,0 +1,131 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package rollout
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
+)
+
+// chooseTarget starts a rollout if the newest revision has changed. Once that is complete, it catches
+// up on the earlier revisions that selectors ask for.
+func (d *decision) chooseTarget(newest string) {
+	switch s := d.status; {
+	case s.StableRevision == "" || s.StartedAt == nil || d.wasRestoredFirst():
+		d.initialize(newest)
+	case s.CatchingUp && s.StableRevision == newest && d.Revisions.Named(s.TargetRevision) != nil:
+	case s.TargetRevision != newest:
+		d.supersede(newest)
+	case s.Phase == v1alpha1.RolloutComplete:
+		if earlier := d.overdueRevision(); earlier != "" {
+			d.start(earlier)
+			s.CatchingUp = true
+		}
+	}
+}
+
+func (d *decision) start(target string) {
+	s := d.status
+	s.TargetRevision, s.StartedAt, s.CompletedAt, s.CatchingUp = target, d.timestamp(), nil, false
+	s.Phase, s.Returning, s.Failed, s.Failures = "", "", 0, nil
+	d.startStep(1)
+}
+
+func (d *decision) supersede(target string) {
+	if !d.status.IsTargetStable() {
+		d.addHistory(d.status.Phase)
+	}
+	if d.start(target); d.status.IsTargetStable() {
+		d.status.Returning = v1alpha1.ReasonReverted
+		d.startStep(d.finalStep())
+	}
+}
+
+// initialize derives the status from the XRs. The policy may have lost its status in the middle of a
+// rollout, so the target is stable only if no XR uses another revision.
+func (d *decision) initialize(target string) {
+	s := d.status
+	d.start(target)
+	other, _ := d.mostUsedBesidesTarget()
+	if s.StableRevision, s.History, s.Moves = cmp.Or(other, target), nil, nil; other == "" {
+		return
+	}
+	// That rollout may have halted, so the unhealthy XRs on the target have to pass.
+	for i := range d.Members {
+		if m := &d.Members[i]; m.Revision == target && m.Health != Healthy && !m.Paused && len(s.Moves) < d.spec.MaxFailed+maxListed {
+			s.Moves = append(s.Moves, v1alpha1.RolloutMove{
+				RolloutXR: m.RolloutXR, UID: m.UID, Revision: target, Reason: v1alpha1.ReasonCanary, StartedAt: *d.timestamp(), Released: true,
+			})
+		}
+	}
+}
+
+// wasRestoredFirst reports whether the target became stable only because there was no XR yet, and at
+// least half of the XRs that exist now use another revision.
+func (d *decision) wasRestoredFirst() bool {
+	if s := d.status; !s.IsTargetStable() || len(s.History) != 1 || s.History[0].Updated > 0 {
+		return false
+	}
+	_, users := d.mostUsedBesidesTarget()
+	return users > 0 && 2*users >= len(d.Members)
+}
+
+// mostUsedBesidesTarget counts the XRs that select the target. Paused ones count only if all are paused.
+func (d *decision) mostUsedBesidesTarget() (name string, count int) {
+	allPaused := !slices.ContainsFunc(d.Members, func(m Member) bool { return !m.Paused })
+	users, target := map[string]int{"": 0}, d.Revisions.Named(d.status.TargetRevision)
+	for i := range d.Members {
+		if m := &d.Members[i]; m.Revision != d.status.TargetRevision && matches(m.selector(), target) && (allPaused || !m.Paused) {
+			users[m.Revision]++
+		}
+	}
+	name = slices.MaxFunc(slices.Sorted(maps.Keys(users)), func(a, b string) int { return cmp.Compare(users[a], users[b]) })
+	return name, users[name]
+}
+
+// selected returns the revision that the member would use without the policy.
+func (d *decision) selected(m *Member) string {
+	if len(m.Selector) == 0 {
+		return d.newest.Name
+	}
+	if r := d.Revisions.newest(func(r *v1.CompositionRevision) bool { return matches(m.selector(), r) }); r != nil {
+		return r.Name
+	}
+	return m.Revision
+}
+
+// overdueRevision returns a revision that an XR selects but does not use, and whose rollout has not
+// come to an end, or "".
+func (d *decision) overdueRevision() string {
+	for i := range d.Members {
+		m := &d.Members[i]
+		if name := d.selected(m); !m.Paused && name != m.Revision && name != d.newest.Name && matches(m.selector(), d.Revisions.Named(m.Revision)) {
+			if phase := lastPhase(d.Policy, name); phase != v1alpha1.RolloutComplete && phase != v1alpha1.RolloutRolledBack {
+				return name
+			}
+		}
+	}
+	return ""
+}
+
+func (d *decision) selectFleet() {
+	target := d.status.TargetRevision
+	d.status.Updated = 0
+	for i := range d.Members {
+		m := &d.Members[i]
+		if m.Revision == target {
+			d.status.Updated++
+		}
+		if selected := d.selected(m); m.Revision == target || selected == target {
+			d.fleet, d.members[m.UID] = append(d.fleet, m), m
+		} else if selected != m.Revision {
+			d.stranded++
+		}
+	}
+	d.status.Total = len(d.fleet)
+}

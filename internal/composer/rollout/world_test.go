@@ -1,0 +1,251 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package rollout
+
+import (
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/equality"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/types"
+	testingclock "k8s.io/utils/clock/testing"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
+	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
+)
+
+type steps = []v1alpha1.RolloutStep
+
+func minutes(n time.Duration) metav1.Duration { return metav1.Duration{Duration: n * time.Minute} }
+
+// A world simulates the two controllers and a provider. Each acts only when a test calls it.
+type world struct {
+	t          *testing.T
+	clock      *testingclock.FakePassiveClock
+	policy     *v1alpha1.RolloutPolicy
+	xrd        v1.CompositeResourceDefinition
+	problem    Problem
+	revisions  Revisions
+	published  int64
+	xrs        []*simulatedXR
+	created    int
+	namespaces map[string]labels.Set
+	// preview returns the preview of an XR, or the zero value for the one that the contents imply.
+	preview func(x *simulatedXR, revision string) Preview
+
+	// A restart resets these.
+	previews map[Subject]Preview
+	since    time.Time
+}
+
+// contentOf returns what a revision composes: its name up to a dot. Providers reject "db-bad" and
+// contents that start with it.
+func contentOf(revision string) string {
+	content, _, _ := strings.Cut(revision, ".")
+	return content
+}
+
+type simulatedXR struct {
+	xr.XR
+
+	content string
+	// health is what the provider has reported, and outcome what it reports for an acceptable content.
+	health, outcome Health
+	stale           bool
+}
+
+// newWorld returns n healthy XRs on the stable revision "db-v1".
+func newWorld(t *testing.T, n int, spec v1alpha1.RolloutPolicySpec) *world {
+	spec.CompositionRef.Name, spec.MaxInFlight = "db", max(1, spec.MaxInFlight)
+	spec.ProgressDeadline, spec.SettlingTime = minutes(30), new(minutes(2))
+	w := &world{
+		t: t, clock: testingclock.NewFakePassiveClock(time.Unix(1e9, 0)),
+		policy:  &v1alpha1.RolloutPolicy{ObjectMeta: metav1.ObjectMeta{Name: "db", UID: "policy", Generation: 1}, Spec: spec},
+		preview: func(*simulatedXR, string) Preview { return Preview{} },
+	}
+	w.restart()
+	w.publish("db-v1")
+	for range n {
+		w.create()
+	}
+	w.run(time.Second)
+	return w
+}
+
+func (w *world) publish(name string) *v1.CompositionRevision {
+	if w.revisions.Named(name) == nil {
+		w.revisions = append(w.revisions, v1.CompositionRevision{ObjectMeta: metav1.ObjectMeta{Name: name}})
+	}
+	w.published++
+	r := w.revisions.Named(name)
+	r.Spec.Revision = w.published
+	r.Status.SetConditions(commonv1.True(commonv1.TypeValidPipeline, commonv1.ReasonValidPipeline))
+	return r
+}
+
+func (w *world) create() *simulatedXR {
+	x := &simulatedXR{XR: xr.New(&unstructured.Unstructured{Object: map[string]any{}}, false), outcome: Healthy}
+	x.SetName(fmt.Sprintf("x%03d", w.created))
+	x.SetUID(types.UID(x.GetName()))
+	x.SetGeneration(1)
+	x.SetCreationTimestamp(metav1.NewTime(w.clock.Now()))
+	w.xrs, w.created = append(w.xrs, x), w.created+1
+	return x
+}
+
+func (w *world) restart() {
+	w.previews, w.since = map[Subject]Preview{}, w.clock.Now()
+	for _, x := range w.xrs {
+		x.stale = true
+	}
+}
+
+func (w *world) advance(d time.Duration) { w.clock.SetTime(w.clock.Now().Add(d)) }
+
+// decide runs the rollout controller once, and reports whether it did anything.
+func (w *world) decide() bool {
+	in := Input{Policy: w.policy, Problem: w.problem, Revisions: w.revisions, Namespaces: w.namespaces, Previews: w.previews, Since: w.since}
+	for _, x := range w.xrs {
+		if m, ok := MemberOf(w.policy, x.XR, &w.xrd); ok {
+			m.Stale = x.stale
+			in.Members = append(in.Members, m)
+		}
+	}
+	plan := Decide(w.clock, in)
+	changed := !equality.Semantic.DeepEqual(plan.Status, w.policy.Status)
+	stored, err := json.Marshal(plan.Status)
+	if w.policy.Status = (v1alpha1.RolloutPolicyStatus{}); err != nil || json.Unmarshal(stored, &w.policy.Status) != nil {
+		w.t.Fatalf("cannot store the status %s: %v", stored, err)
+	}
+	for subject, p := range w.previews {
+		p.Fresh = false
+		w.previews[subject] = p
+	}
+	for _, subject := range plan.Previews {
+		w.runPreview(subject)
+	}
+	return changed || len(plan.Previews) > 0
+}
+
+func (w *world) runPreview(subject Subject) {
+	x := w.xrs[slices.IndexFunc(w.xrs, func(x *simulatedXR) bool { return x.GetUID() == subject.UID })]
+	p := w.preview(x, subject.Revision)
+	switch p.Fresh = true; {
+	case p.Verdict != Unknown:
+	case x.content == contentOf(subject.Revision):
+		p.Verdict = Unchanged
+	default:
+		p.Verdict = Changes
+	}
+	w.previews[subject] = p
+}
+
+func (x *simulatedXR) setReference(revision string) {
+	if x.CompositionRevisionRef() != revision {
+		x.SetCompositionRevisionRef(revision)
+		x.SetGeneration(x.GetGeneration() + 1)
+	}
+}
+
+// compose runs an XR's reconcile up to its status write, and reports whether it selected a revision.
+func (w *world) compose(x *simulatedXR) bool {
+	r, err := Allowed(w.policy, x.XR, &w.xrd, w.revisions)
+	if err != nil || x.Paused() {
+		return false
+	}
+	x.SetCompositionRef("db")
+	if x.setReference(r.Name); x.content != contentOf(r.Name) {
+		x.content, x.health = contentOf(r.Name), Pending
+		for _, other := range w.revisions {
+			delete(w.previews, Subject{x.GetUID(), other.Name})
+		}
+	}
+	return true
+}
+
+// reconcile runs an XR's whole reconcile, and reports whether it changed the status.
+func (w *world) reconcile(x *simulatedXR) (changed bool) {
+	if changed, x.stale = x.stale, false; !w.compose(x) {
+		return changed
+	}
+	status := map[Health]corev1.ConditionStatus{Pending: corev1.ConditionUnknown, Healthy: corev1.ConditionTrue, Failing: corev1.ConditionFalse}
+	for _, c := range []commonv1.Condition{
+		Assigned(w.policy, x.XR, x.CompositionRevisionRef()), commonv1.True(commonv1.TypeReady, commonv1.ReasonAvailable),
+		{Type: commonv1.TypeHealthy, Status: status[x.health], ObservedGeneration: x.GetGeneration()},
+	} {
+		if c.LastTransitionTime = metav1.NewTime(w.clock.Now()); !conditionOf(x.XR, c.Type).Equal(c) {
+			x.SetConditions(c)
+			changed = true
+		}
+	}
+	return changed
+}
+
+func (x *simulatedXR) provide() {
+	if x.health = x.outcome; strings.HasPrefix(x.content, "db-bad") {
+		x.health = Failing
+	}
+}
+
+// run lets all actors work until they are at rest, before and after the duration.
+func (w *world) run(d time.Duration) {
+	w.t.Helper()
+	for _, wait := range []time.Duration{0, d} {
+		w.advance(wait)
+		for round, active := 0, true; active; round++ {
+			if active = w.decide(); round > 1000 {
+				w.t.Fatalf("the rollout does not come to rest: %+v", w.policy.Status)
+			}
+			for _, x := range w.xrs {
+				x.provide()
+				active = w.reconcile(x) || active
+			}
+		}
+	}
+}
+
+// expect runs the world, and checks the reason of Ready and the XRs that use the target.
+func (w *world) expect(reason string, updated ...int) {
+	w.t.Helper()
+	w.run(0)
+	var got []int
+	for i, x := range w.xrs {
+		if x.CompositionRevisionRef() == w.policy.Status.TargetRevision {
+			got = append(got, i)
+		}
+	}
+	if ready := w.policy.Status.GetCondition(commonv1.TypeReady); ready.Reason != reason || !slices.Equal(got, updated) {
+		w.t.Fatalf("got %s (%s) with the XRs %v on the target, want %s with %v", ready.Reason, ready.Message, got, reason, updated)
+	}
+}
+
+func (w *world) approve() {
+	w.policy.Spec.Approval = &v1alpha1.RolloutApproval{Revision: w.policy.Status.TargetRevision, Step: w.policy.Status.Step}
+	w.policy.Generation++
+}
+
+func (w *world) retry() {
+	w.policy.Annotations = map[string]string{v1.AnnotationReconcileRequestedAt: w.policy.Status.LastHandledReconcileAt + "x"}
+	clear(w.previews)
+}
+
+// previewsOf sets the preview of some XRs on a revision, or of all if there is no index.
+func (w *world) previewsOf(revision string, p Preview, indexes ...int) {
+	w.preview = func(x *simulatedXR, name string) Preview {
+		if name == revision && (len(indexes) == 0 || slices.Contains(indexes, slices.Index(w.xrs, x))) {
+			return p
+		}
+		return Preview{}
+	}
+}
