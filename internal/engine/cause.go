@@ -151,11 +151,11 @@ func (c *Controller) startCause(xr types.NamespacedName) *Cause {
 	return cause
 }
 
-func (c *Controller) finishCause(xr types.NamespacedName) {
+func (c *Controller) finishCause(xr types.NamespacedName, aborted bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if state, ok := c.states[xr]; ok {
-		state.running = nil
+		state.running, state.finished = nil, state.finished || !aborted
 	}
 }
 

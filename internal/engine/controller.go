@@ -51,6 +51,8 @@ type ControllerOptions struct {
 
 	// OnDependencyChange, if set, is called before the dependents of a changed object are enqueued.
 	OnDependencyChange ChangeHandler
+	// OnObjectsChange, if set, is called after any change to the cache of Kind. It must not block.
+	OnObjectsChange func()
 }
 
 // A ChangeHandler receives each change that passes the kind's policy. For a creation old is nil; for
@@ -68,7 +70,8 @@ type Controller struct {
 	engine  *Engine
 	log     logr.Logger
 
-	onChange ChangeHandler // may be nil
+	onChange  ChangeHandler // may be nil
+	onObjects func()        // may be nil
 
 	cancel context.CancelFunc
 	done   chan struct{}
@@ -113,6 +116,8 @@ type objectState struct {
 	tracked    bool
 	// retired is true if the latest reconcile read a deleting XR that no longer runs its pipeline.
 	retired bool
+	// finished is true once a reconcile has ended without being aborted.
+	finished bool
 	// succeeded is true once Track has recorded all of the XR's dependencies.
 	succeeded bool
 	// inherited is true if another process reconciled the XR, and no reconcile has succeeded since.
@@ -138,6 +143,7 @@ func newController(e *Engine, id ID, o ControllerOptions) *Controller {
 		id:         id,
 		hash:       o.Hash,
 		onChange:   o.OnDependencyChange,
+		onObjects:  o.OnObjectsChange,
 		held:       o.HeldDeletions,
 		kind:       o.Kind,
 		serial:     o.Serial,
@@ -240,6 +246,7 @@ func (c *Controller) Enqueue(xrs ...types.NamespacedName) {
 // exist: they may have been deleted while the watch was down, and only a reconcile cleans them up.
 func (c *Controller) enqueueAll(informer *store.Informer) {
 	c.synced.Store(informer)
+	c.objectsChanged()
 	present := map[types.NamespacedName]types.UID{}
 	for _, obj := range informer.Entries("", nil) {
 		present[obj.Key()] = obj.GetUID()
@@ -283,6 +290,7 @@ func (c *Controller) statesForRestart() map[types.NamespacedName]*objectState {
 // onXR enqueues an XR that was created or deleted, or whose hash differs from that of its last
 // reconcile, and reports whether it did. The operator's own writes get no special treatment.
 func (c *Controller) onXR(old, current *unstructured.Unstructured) bool {
+	c.objectsChanged()
 	if current == nil {
 		c.markUntracked(nameOf(old))
 		c.trigger(c.causeOnXR(old, nil), nameOf(old))
@@ -370,6 +378,21 @@ func (c *Controller) markUntrackedLocked(state *objectState) {
 		state.tracked = false
 		c.tracked--
 	}
+}
+
+func (c *Controller) objectsChanged() {
+	if c.onObjects != nil {
+		c.onObjects()
+	}
+}
+
+// HasReconciled reports whether this controller has reconciled the XR, and the entry includes its
+// writes. Otherwise the entry's status may date from before a restart.
+func (c *Controller) HasReconciled(xr *store.Entry) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	state, ok := c.states[xr.Key()]
+	return ok && state.uid == xr.GetUID() && state.finished && !older(xr.GetResourceVersion(), state.writtenVersion)
 }
 
 // Counts returns the number of cached XRs and the number whose dependencies are known.

@@ -78,7 +78,7 @@ func (r *Reconcile) Finish(o Outcome) {
 	if o.Aborted && r.cause != nil {
 		c.causes.add(r.cause, r.key)
 	}
-	c.finishCause(r.key)
+	c.finishCause(r.key, o.Aborted)
 	if o.Forbidden && c.forbidden.add(r.key) {
 		c.retry(r.key)
 	}
