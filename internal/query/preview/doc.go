@@ -15,6 +15,8 @@
 // A rehearsal previews every XR and claim instead, without a proposal and outside the operator. See
 // docs/migrate/rehearsal.md.
 //
+// A Trial previews single XRs on another revision, for rollouts.
+//
 // A Sandbox runs the controllers' own code. Its reads see the overlay and are not tracked, and its
 // writes are dry runs. No state outlives a request. See docs/plugin/diff.md.
 package preview

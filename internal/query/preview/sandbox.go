@@ -44,11 +44,15 @@ type Sandbox struct {
 	// Compositions holds the proposed Compositions by name.
 	Compositions  map[string]Composition
 	IncludeManual bool
+	// Revision, if set, is the revision that the XR must use.
+	Revision string
 
 	// The Reconciler sets Held, Warnings and Deletions.
 	Held      string
 	Warnings  []string
 	Deletions deletion.Forecast
+	// The Reconciler sets ConditionsChange if the status of Ready or of a function's condition would change.
+	ConditionsChange bool
 
 	// controller is the running controller of the kind, and may only be read from. It is nil in a
 	// rehearsal, and for a nested XR or claim of another shard.

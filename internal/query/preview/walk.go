@@ -36,6 +36,7 @@ type result struct {
 	Budget string
 	// unchecked lists the writes that XRs of other shards may require.
 	unchecked []Write
+	trial     trialResult
 }
 
 // A walk previews one tree, depth first. It is not safe for concurrent use.
@@ -46,6 +47,8 @@ type walk struct {
 	secrets redact.Redactor
 	visited sets.Set[objectKey]
 	results []result
+	// revisions holds the Sandbox.Revision of XRs.
+	revisions map[objectKey]string
 }
 
 // preview predicts the next reconcile of the tree's members and of the XRs that they would change.
@@ -71,7 +74,8 @@ func (w *walk) visit(ctx context.Context, key objectKey, path []queryv1alpha1.Ob
 	box, err := w.newSandbox(ctx, key)
 	if err != nil {
 		ref := queryv1alpha1.NewObjectReference(key.Kind.WithVersion(""), key.Namespace, key.Name)
-		w.results = append(w.results, result{XRDiff: queryv1alpha1.XRDiff{XR: ref, Error: "cannot read the XR of another shard: " + err.Error()}})
+		err = fmt.Errorf("cannot read the XR of another shard: %w", err)
+		w.results = append(w.results, result{XRDiff: queryv1alpha1.XRDiff{XR: ref, Error: err.Error()}, trial: trialResult{err: err}})
 		return
 	}
 	if box.Object == nil && box.Stored == nil {
@@ -91,6 +95,7 @@ func (w *walk) visit(ctx context.Context, key objectKey, path []queryv1alpha1.Ob
 		err = recovering(ctx, func() error { return w.reconcile(ctx, box) })
 	}
 	changed := w.commit(box, &r)
+	r.trial = newTrialResult(box, w.secrets.Error(err))
 	if err != nil {
 		r.Error, r.Invalid = w.secrets.Text(err.Error()), isInvalid(err)
 		r.WaitingForFunction = function.IsInstalling(err)
@@ -125,7 +130,7 @@ func (w *walk) newSandbox(ctx context.Context, key objectKey) (*Sandbox, error) 
 	}
 	box := &Sandbox{
 		Object: stored, Stored: stored, Resource: informer.Kind().Resource, Definition: k.definition, controller: k.controller,
-		Compositions: w.compositions, IncludeManual: w.request.IncludeManual,
+		Compositions: w.compositions, IncludeManual: w.request.IncludeManual, Revision: w.revisions[key],
 		walk: w, key: key, informer: informer, readers: map[schema.GroupVersionResource]reader{}, writes: overlay{},
 	}
 	if c, ok := w.overlay[key]; ok {

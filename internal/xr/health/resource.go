@@ -173,13 +173,18 @@ func (r *resource) isUpdating() bool {
 		_, isManaged, _ := unstructured.NestedFieldNoCopy(r.obj.Object, "spec", "forProvider")
 		return isManaged
 	}
-	// Ready comes last, because providers do not set it again in each reconcile.
-	observed := cmp.Or(r.GetCondition(commonv1.TypeSynced).ObservedGeneration, r.GetCondition(commonv1.TypeHealthy).ObservedGeneration,
-		r.GetCondition(commonv1.TypeStalled).ObservedGeneration, r.GetCondition(commonv1.TypeReady).ObservedGeneration)
+	observed := r.observedGeneration()
 	return observed != 0 && observed != r.obj.GetGeneration() || slices.ContainsFunc(r.Conditions, func(c commonv1.Condition) bool {
 		return c.Type == typeAsyncOperation && c.Status == corev1.ConditionFalse ||
 			(c.Type == commonv1.TypeSynced || c.Type == commonv1.TypeHealthy) && c.Status != corev1.ConditionTrue
 	})
+}
+
+// observedGeneration returns the generation that the conditions describe, or 0 if they name none.
+func (r *resource) observedGeneration() int64 {
+	// Ready comes last, because providers do not set it again in each reconcile.
+	return cmp.Or(r.GetCondition(commonv1.TypeSynced).ObservedGeneration, r.GetCondition(commonv1.TypeHealthy).ObservedGeneration,
+		r.GetCondition(commonv1.TypeStalled).ObservedGeneration, r.GetCondition(commonv1.TypeReady).ObservedGeneration)
 }
 
 // fromKstatus covers the built-in kinds, status.observedGeneration, Reconciling and Ready.
