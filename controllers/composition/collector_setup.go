@@ -16,6 +16,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
 	"github.com/crosswatch-io/crosswatch/internal/event"
 	"github.com/crosswatch-io/crosswatch/internal/kube/adopt"
@@ -74,7 +75,8 @@ func SetupCollector(mgr ctrl.Manager, c CollectorConfig) error {
 	b := ctrl.NewControllerManagedBy(mgr).Named("enqueue-revision-gc").For(&v1.Composition{})
 	if c.Enabled {
 		b = b.Watches(&v1.CompositionRevision{}, adopt.EnqueueByLabel(v1.LabelCompositionName)).
-			Watches(&v1.CompositeResourceDefinition{}, handler.EnqueueRequestsFromMapFunc(c.mapDefinition))
+			Watches(&v1.CompositeResourceDefinition{}, handler.EnqueueRequestsFromMapFunc(c.mapDefinition)).
+			Watches(&v1alpha1.RolloutPolicy{}, handler.EnqueueRequestsFromMapFunc(mapPolicy))
 	}
 	return b.Complete(reconcile.Func(func(ctx context.Context, req reconcile.Request) (reconcile.Result, error) {
 		if !c.Enabled {
@@ -88,6 +90,10 @@ func SetupCollector(mgr ctrl.Manager, c CollectorConfig) error {
 		}
 		return reconcile.Result{}, err
 	}))
+}
+
+func mapPolicy(_ context.Context, policy client.Object) []reconcile.Request {
+	return []reconcile.Request{{NamespacedName: client.ObjectKey{Name: policy.(*v1alpha1.RolloutPolicy).Spec.CompositionRef.Name}}}
 }
 
 // mapDefinition returns the Compositions of an XRD.

@@ -10,12 +10,15 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
+	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/composer/revision"
+	"github.com/crosswatch-io/crosswatch/internal/composer/rollout"
 	"github.com/crosswatch-io/crosswatch/internal/kube/protection"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 	"github.com/crosswatch-io/crosswatch/internal/xr/xcrd"
@@ -81,9 +84,28 @@ func (s source) unused(ctx context.Context, h history) ([]v1.CompositionRevision
 			return nil, fmt.Errorf("cannot list %s to find the revisions in use: %w", kind.CRDName(), err)
 		}
 	}
+	if err := s.addRollouts(ctx, uses, h); err != nil {
+		return nil, err
+	}
 	return slices.DeleteFunc(uses.Unused(h.revisions), func(r v1.CompositionRevision) bool {
 		return r.DeletionTimestamp != nil || protection.IsLabeled(&r) || !metav1.IsControlledBy(&r, h.composition) || !defines(d, r.Spec.CompositeTypeRef)
 	}), nil
+}
+
+// addRollouts keeps the target of each RolloutPolicy, and the revisions to which it can return XRs.
+func (s source) addRollouts(ctx context.Context, uses *revision.Uses, h history) error {
+	var policies v1alpha1.RolloutPolicyList
+	if err := s.reader.List(ctx, &policies, client.UnsafeDisableDeepCopy); err != nil {
+		return fmt.Errorf("cannot list RolloutPolicies to find the revisions in use: %w", err)
+	}
+	for i := range policies.Items {
+		p := &policies.Items[i]
+		uses.AddName(p.Status.TargetRevision)
+		uses.AddResolved(func(selector labels.Selector) *v1.CompositionRevision {
+			return rollout.Revisions(h.revisions).StableFor(p, selector)
+		})
+	}
+	return nil
 }
 
 // definition returns the established XRD of the Composition's kind, or nil.
