@@ -10,6 +10,8 @@ rules:
   - namespaces
   verbs:
   - get
+  - list
+  - watch
 - apiGroups:
   - admissionregistration.k8s.io
   resourceNames:
@@ -105,6 +107,7 @@ rules:
   - crosswatch.io
   resources:
   - deletionbudgets
+  - rolloutpolicies
   verbs:
   - get
   - list
@@ -113,6 +116,7 @@ rules:
   - crosswatch.io
   resources:
   - deletionbudgets/status
+  - rolloutpolicies/status
   verbs:
   - update
 - apiGroups:

@@ -13,6 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/composer"
 	"github.com/crosswatch-io/crosswatch/internal/composer/render"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
@@ -33,7 +34,10 @@ type phaseDeps struct {
 	Client  client.Reader
 	Applier *apply.Applier
 	// Claim returns a cached claim of the XRD, or nil.
-	Claim func(context.Context, dependency.Reference) *unstructured.Unstructured
+	Claim  func(context.Context, dependency.Reference) *unstructured.Unstructured
+	Policy policyLookup
+	// Revision, if set, replaces the selection of a revision, unless the XR is pinned.
+	Revision string
 
 	Group          v1.Group
 	Definition     string
@@ -48,6 +52,7 @@ func (c *Config) phaseDeps() phaseDeps {
 	return phaseDeps{
 		Client: c.Client, Applier: c.Applier, Group: c.Group, Definition: c.Definition, Scope: c.Scope,
 		MaxResources: c.MaxResources, ForbidAdoption: c.ForbidAdoption, WebhooksDisabled: c.WebhooksDisabled,
+		Policy: policiesIn(c.Client),
 		Claim: func(_ context.Context, ref dependency.Reference) *unstructured.Unstructured {
 			return c.Claim(types.NamespacedName{Namespace: ref.Namespace, Name: ref.Name})
 		},
@@ -72,6 +77,7 @@ type phases struct {
 	composition     string
 	revisions       []v1.CompositionRevision
 	revision        *v1.CompositionRevision
+	rollout         *v1alpha1.RolloutPolicy // may be nil
 	defaultSelector *metav1.LabelSelector
 	reselected      bool // composition replaces a reference for a former version
 

@@ -20,6 +20,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
+	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/composer"
 	"github.com/crosswatch-io/crosswatch/internal/composer/deletion"
 	"github.com/crosswatch-io/crosswatch/internal/composer/revision"
@@ -56,6 +58,7 @@ func Preview(ctx context.Context, config PreviewConfig, box *preview.Sandbox) er
 		Client: proposedReader{config.Client, box.Compositions}, Applier: applier, Group: config.Group,
 		Definition: box.Definition.Name, Scope: box.Definition.GetScope(),
 		MaxResources: config.MaxResources, ForbidAdoption: config.ForbidAdoption, Claim: claimIn(box), WebhooksDisabled: config.WebhooksDisabled,
+		Policy: previewPolicies(config.Client, box), Revision: box.Revision,
 	}, box, box.Object, box.Resource)
 	// The composer has no Limiter, because the sandbox's client is not safe for concurrent use.
 	c := composer.New(composer.Config{Runner: config.Runner, Applier: applier, Client: box.Client()})
@@ -111,10 +114,30 @@ func (p *phases) previewPipeline(ctx context.Context, config PreviewConfig, box 
 	if !p.out.Complete || box.Stored == nil {
 		return err
 	}
+	box.ConditionsChange = p.conditionsChange()
 	if !p.xr.IsDeleting() {
 		err = errors.Join(err, p.previewStatus(ctx))
 	}
 	return errors.Join(err, withheldError(box, p.out))
+}
+
+// previewPolicies ignores the policy of a proposed Composition, so that a diff shows the result of the
+// whole rollout. A rehearsal precedes the installation, and therefore any policy.
+func previewPolicies(c client.Reader, box *preview.Sandbox) policyLookup {
+	return func(ctx context.Context, composition string) (*v1alpha1.RolloutPolicy, error) {
+		if _, isProposed := box.Compositions[composition]; isProposed || box.IsRehearsal() {
+			return nil, nil
+		}
+		return policiesIn(c)(ctx, composition)
+	}
+}
+
+// conditionsChange reports whether a complete pipeline would change the status of a condition. A
+// revision can make an XR unready without changing any resource.
+func (p *phases) conditionsChange() bool {
+	stored := commonv1.ConditionedStatus{Conditions: p.before.Conditions()}
+	differs := func(c commonv1.Condition) bool { return stored.GetCondition(c.Type).Status != c.Status }
+	return differs(readyCondition(stored.Conditions, p.out, 0)) || slices.ContainsFunc(p.out.Conditions, differs)
 }
 
 // withheldError fails the rehearsal of an XR whose functions would receive less than from Crossplane.

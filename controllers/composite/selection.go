@@ -37,11 +37,12 @@ func (p *phases) resolveRevision(ctx context.Context) error {
 	if err := p.deps.Client.Get(ctx, types.NamespacedName{Name: p.deps.Definition}, p.definition, client.UnsafeDisableDeepCopy); err != nil {
 		return fmt.Errorf("cannot read CompositeResourceDefinition %q: %w", p.deps.Definition, err)
 	}
+	var err error
 	if p.revision = p.pinnedRevision(ctx); p.revision != nil {
 		p.composition = cmp.Or(p.xr.CompositionRef(), p.revision.Labels[v1.LabelCompositionName])
-		return revision.CheckUsable(p.revision)
+		p.rollout, err = p.deps.Policy(ctx, p.composition)
+		return cmp.Or(err, revision.CheckUsable(p.revision))
 	}
-	var err error
 	if p.composition, err = p.selectComposition(ctx); err != nil {
 		return err
 	}
@@ -51,7 +52,7 @@ func (p *phases) resolveRevision(ctx context.Context) error {
 	if p.awaitsRestore(ctx) {
 		return revision.PendingError(fmt.Sprintf("cannot use CompositionRevision %q: its garbage collection has not finished", p.xr.CompositionRevisionRef()))
 	}
-	p.revision, err = revision.Select(p.xr, p.definition, p.composition, p.revisions)
+	p.revision, err = p.allowedRevision(ctx)
 	if err != nil {
 		return err
 	}

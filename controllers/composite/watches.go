@@ -44,8 +44,8 @@ type WatchConfig struct {
 }
 
 // SetupWatches adds controllers that enqueue the affected XRs when an XRD, Composition,
-// CompositionRevision, DeletionBudget or Function changes. It also registers the cache index that
-// Reconciler needs.
+// CompositionRevision, DeletionBudget, RolloutPolicy or Function changes. It also registers the cache
+// index that Reconciler needs.
 func SetupWatches(ctx context.Context, mgr ctrl.Manager, config WatchConfig) error {
 	if err := IndexRevisions(ctx, mgr.GetFieldIndexer()); err != nil {
 		return err
@@ -78,6 +78,11 @@ func SetupWatches(ctx context.Context, mgr ctrl.Manager, config WatchConfig) err
 		Complete(&definitionHandler{base, v1alpha1.GroupVersion.WithKind(v1alpha1.KindDeletionBudget)})
 	if err != nil {
 		return fmt.Errorf("cannot watch DeletionBudgets: %w", err)
+	}
+	policies := &policyHandler{base}
+	err = builder.TypedControllerManagedBy[policyChange](mgr).Named("enqueue-by-rollout").Watches(&v1alpha1.RolloutPolicy{}, policies).Complete(policies)
+	if err != nil {
+		return fmt.Errorf("cannot watch RolloutPolicies: %w", err)
 	}
 	functions := &functionHandler{enqueuer: base, seen: map[string]functionState{}}
 	err = ctrl.NewControllerManagedBy(mgr).

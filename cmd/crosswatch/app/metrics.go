@@ -19,6 +19,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/controllers/definition"
 	"github.com/crosswatch-io/crosswatch/controllers/operation"
 	pkgmanager "github.com/crosswatch-io/crosswatch/controllers/pkg/manager"
+	"github.com/crosswatch-io/crosswatch/controllers/rollout"
 	"github.com/crosswatch-io/crosswatch/controllers/shardstatus"
 	"github.com/crosswatch-io/crosswatch/controllers/watchstatus"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
@@ -49,6 +50,7 @@ type Metrics struct {
 	operation   *operation.Metrics
 	packages    *pkgmanager.Metrics
 	query       *query.Metrics
+	rollout     *rollout.Metrics
 	selections  *functionrunner.SelectionMetrics
 	shardStatus *shardstatus.Metrics
 	store       *store.Metrics
@@ -71,6 +73,7 @@ func NewMetrics() *Metrics {
 		operation:   operation.NewMetrics(r),
 		packages:    pkgmanager.NewMetrics(r),
 		query:       query.NewMetrics(r),
+		rollout:     rollout.NewMetrics(r),
 		selections:  functionrunner.NewSelectionMetrics(r),
 		shardStatus: shardstatus.NewMetrics(r),
 		store:       store.NewMetrics(r),

@@ -24,6 +24,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/controllers/definition"
 	"github.com/crosswatch-io/crosswatch/controllers/inuse"
 	pkgruntime "github.com/crosswatch-io/crosswatch/controllers/pkg/runtime"
+	"github.com/crosswatch-io/crosswatch/controllers/rollout"
 	"github.com/crosswatch-io/crosswatch/controllers/shardstatus"
 	"github.com/crosswatch-io/crosswatch/controllers/watchpolicy"
 	"github.com/crosswatch-io/crosswatch/controllers/watchstatus"
@@ -64,7 +65,8 @@ type operator struct {
 	runner      *functionrunner.Runner
 	applies     *composer.ApplyLimiter
 	history     history.Recorder
-	convergence *convergence.State // set by setUp
+	convergence *convergence.State  // set by setUp
+	rollouts    *rollout.Controller // set by setUp
 }
 
 func newOperator(mgr ctrl.Manager, o Options, identity string, monitor *store.Monitor, traces tracing.Provider) (*operator, error) {
@@ -189,7 +191,7 @@ func (op *operator) setUp(ctx context.Context) error {
 	if err := op.onPermissionsChanged(ctx, op.engine.RBACChanged); err != nil {
 		return fmt.Errorf("cannot watch ClusterRole %q: %w", roleComposed, err)
 	}
-	if err := op.setUpDefinitions(); err != nil {
+	if err := errors.Join(op.setUpRollouts(), op.setUpDefinitions()); err != nil {
 		return err
 	}
 	renewed := make(chan event.GenericEvent)
@@ -297,6 +299,9 @@ func (op *operator) controllerOptions(k xcrd.Kind) engine.ControllerOptions {
 	deletions := deletion.NewGuard(deletion.NewBudgetStore(op.mgr.GetClient(), op.mgr.GetAPIReader(), k.XRD.Name), op.options.Clock)
 	options.HeldDeletions = deletions.Held
 	options.Serial = !k.IsClaim && k.XRD.IsSerial()
+	if !k.IsClaim {
+		options.OnObjectsChange = func() { op.rollouts.XRsChanged(k.XRD.Name) }
+	}
 	options.Reconciler = func(c *engine.Controller) reconcile.Reconciler {
 		if k.IsClaim {
 			return op.claimReconciler(k.XRD, c)

@@ -1,0 +1,135 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package composite
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/util/workqueue"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/event"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
+	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/internal/composer/revision"
+	"github.com/crosswatch-io/crosswatch/internal/composer/rollout"
+	"github.com/crosswatch-io/crosswatch/internal/engine/store"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
+)
+
+// A policyLookup returns the RolloutPolicy of a Composition, which must not be modified, or nil.
+type policyLookup func(ctx context.Context, composition string) (*v1alpha1.RolloutPolicy, error)
+
+// policiesIn returns a policyLookup for a cache. The cache syncs before any controller starts, so a
+// policy applies to the first reconcile after a restart.
+func policiesIn(c client.Reader) policyLookup {
+	return func(ctx context.Context, composition string) (*v1alpha1.RolloutPolicy, error) {
+		var all v1alpha1.RolloutPolicyList
+		if err := c.List(ctx, &all, client.UnsafeDisableDeepCopy); err != nil {
+			return nil, fmt.Errorf("cannot list RolloutPolicies: %w", err)
+		}
+		return rollout.Governing(all.Items, composition), nil
+	}
+}
+
+// allowedRevision returns the revision that the XR may use now.
+func (p *phases) allowedRevision(ctx context.Context) (_ *v1.CompositionRevision, err error) {
+	if name := p.deps.Revision; name != "" {
+		if r := rollout.Revisions(p.revisions).Named(name); r != nil {
+			return r, nil
+		}
+		return nil, fmt.Errorf("cannot find revision %q of Composition %q", name, p.composition)
+	}
+	if p.rollout, err = p.deps.Policy(ctx, p.composition); err != nil {
+		return nil, err
+	}
+	if p.rollout == nil {
+		return revision.Select(p.xr, p.definition, p.composition, p.revisions)
+	}
+	return rollout.Allowed(p.rollout, p.xr, p.definition, p.revisions)
+}
+
+// assignedCondition returns the RevisionAssigned condition, or nil. It changes only once the XR's
+// reference has.
+func (s *scope) assignedCondition(previous []commonv1.Condition) *commonv1.Condition {
+	switch {
+	case s.revision == nil || s.revision.Name != s.xr.CompositionRevisionRef():
+		return findCondition(previous, commonv1.TypeRevisionAssigned)
+	case s.rollout == nil:
+		return nil
+	}
+	return new(rollout.Assigned(s.rollout, s.xr, s.revision.Name))
+}
+
+var rolloutPolicyKind = v1alpha1.GroupVersion.WithKind(v1alpha1.KindRolloutPolicy)
+
+// A policyChange asks to enqueue all XRs of a policy's Composition.
+type policyChange struct{ policy, composition string }
+
+type policyQueue = workqueue.TypedRateLimitingInterface[policyChange]
+
+// policyHandler enqueues the XRs for which a RolloutPolicy may allow another revision.
+type policyHandler struct{ enqueuer }
+
+func changeOf(obj client.Object) policyChange {
+	return policyChange{obj.GetName(), obj.(*v1alpha1.RolloutPolicy).Spec.CompositionRef.Name}
+}
+
+func (h *policyHandler) Create(_ context.Context, e event.CreateEvent, q policyQueue) {
+	q.Add(changeOf(e.Object))
+}
+
+func (h *policyHandler) Delete(_ context.Context, e event.DeleteEvent, q policyQueue) {
+	q.Add(changeOf(e.Object))
+}
+
+func (h *policyHandler) Generic(context.Context, event.GenericEvent, policyQueue) {}
+
+func (h *policyHandler) Update(_ context.Context, e event.UpdateEvent, q policyQueue) {
+	before, after := e.ObjectOld.(*v1alpha1.RolloutPolicy), e.ObjectNew.(*v1alpha1.RolloutPolicy)
+	if before.UID != after.UID {
+		q.Add(changeOf(before))
+		q.Add(changeOf(after))
+	}
+	for _, c := range h.controllers() {
+		if c.Name() == after.Status.Definition {
+			c.EnqueueForChange(rolloutPolicyKind, client.ObjectKeyFromObject(after), affectedByPolicy(c, before, after)...)
+		}
+	}
+}
+
+// affectedByPolicy returns the XRs with a new move, and those that follow the stable revision.
+func affectedByPolicy(c runningController, before, after *v1alpha1.RolloutPolicy) (keys []types.NamespacedName) {
+	for _, move := range after.Status.Moves {
+		same := func(m v1alpha1.RolloutMove) bool { return m.UID == move.UID && m.StartedAt.Equal(&move.StartedAt) }
+		if before.Generation != after.Generation || !slices.ContainsFunc(before.Status.Moves, same) {
+			keys = append(keys, types.NamespacedName(move.RolloutXR))
+		}
+	}
+	if before.Status.StableRevision != after.Status.StableRevision {
+		for _, obj := range store.Summaries(c.XRs()) {
+			if x := xr.New(obj, false); !isSynced(x) || x.GetDeletionTimestamp() != nil {
+				keys = append(keys, keyOf(x))
+			}
+		}
+	}
+	return keys
+}
+
+func (h *policyHandler) Reconcile(ctx context.Context, change policyChange) (reconcile.Result, error) {
+	return reconcile.Result{}, h.enqueue(ctx, rolloutPolicyKind, types.NamespacedName{Name: change.policy},
+		func(d *v1.CompositeResourceDefinition, xrs []xr.XR) (keys []types.NamespacedName) {
+			for _, x := range xrs {
+				if revision.NamedComposition(x, d) == change.composition {
+					keys = append(keys, keyOf(x))
+				}
+			}
+			return keys
+		})
+}

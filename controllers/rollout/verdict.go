@@ -1,0 +1,101 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package rollout
+
+import (
+	"errors"
+	"fmt"
+	"net/url"
+	"slices"
+	"strings"
+	"time"
+
+	"google.golang.org/grpc/codes"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+
+	"github.com/crosswatch-io/crosswatch/internal/apierror"
+	"github.com/crosswatch-io/crosswatch/internal/composer/rollout"
+	"github.com/crosswatch-io/crosswatch/internal/function"
+	"github.com/crosswatch-io/crosswatch/internal/query/preview"
+)
+
+const (
+	// maxAttempts is the number of retries after which a transient error of only the new revision is a
+	// failure. They take 15 seconds.
+	maxAttempts = 4
+	// maxNames limits the deleted objects that a message names.
+	maxNames = 3
+	// deletionMargin is the time after the grace period in which a deletion starts.
+	deletionMargin = 2 * time.Second
+)
+
+// A job is one preview of a member on a revision.
+type job struct {
+	member           *rollout.Member
+	revision, stable string
+	// deadline limits the retries of an error that the revision does not cause.
+	deadline time.Duration
+	inputs   inputs
+	result   *result
+
+	// attempts and waited describe the earlier previews that had no verdict.
+	attempts int
+	waited   time.Duration
+}
+
+// assess previews the member. It blames the revision only for the errors and deletions that the XR
+// would not have anyway, so that a tenant cannot halt the rollout by breaking an XR.
+func (j *job) assess(run func(revision string) preview.Effect) rollout.Preview {
+	effect := run(j.revision)
+	switch {
+	case effect.Err != nil:
+		return rollout.Preview{Verdict: j.assessError(effect.Err, run), Message: effect.Err.Error()}
+	case !effect.Changed:
+		return rollout.Preview{Verdict: rollout.Unchanged}
+	case len(effect.Deleted) > 0:
+		anyway := run(j.member.Revision).Deleted
+		if deleted := slices.DeleteFunc(effect.Deleted, func(name string) bool { return slices.Contains(anyway, name) }); len(deleted) > 0 {
+			return rollout.Preview{Verdict: rollout.Deletes, Message: joinNames(deleted), Settles: effect.Settles, DeletionDelay: effect.DeletionDelay + deletionMargin}
+		}
+	}
+	return rollout.Preview{Verdict: rollout.Changes, Settles: effect.Settles}
+}
+
+func (j *job) assessError(err error, run func(revision string) preview.Effect) rollout.Verdict {
+	inTime := j.waited < j.deadline
+	if function.IsInstalling(err) && inTime {
+		return rollout.Unknown
+	}
+	baseline := j.stable
+	if baseline == j.revision {
+		baseline = j.member.Revision
+	}
+	if run(baseline).Err != nil {
+		// An outage must not let the steps pass over XRs that work.
+		if j.member.Health == rollout.Healthy && inTime {
+			return rollout.Unknown
+		}
+		return rollout.Broken
+	}
+	// An outage may have ended, or the XR may have been edited, between the two previews.
+	if isTransient(err) && j.attempts < maxAttempts || run(j.revision).Err == nil {
+		return rollout.Unknown
+	}
+	return rollout.Fails
+}
+
+// isTransient reports whether a function or the API server was unavailable or busy.
+func isTransient(err error) bool {
+	if call, ok := errors.AsType[*function.CallError](err); ok {
+		return call.Throttled || call.Code == codes.Unavailable
+	}
+	return errors.As(err, new(*url.Error)) || apierror.IsOutcomeUnknown(err) || apierrors.IsConflict(err) || apierrors.IsTooManyRequests(err)
+}
+
+func joinNames(names []string) string {
+	if len(names) <= maxNames {
+		return strings.Join(names, ", ")
+	}
+	return fmt.Sprintf("%s and %d more", strings.Join(names[:maxNames], ", "), len(names)-maxNames)
+}
