@@ -25,17 +25,19 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
+	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
 const impactPath = "/impact"
 
-// impactWebhook matches deletions of definitions and packages. Only the leader caches XRs.
+// impactWebhook matches deletions of definitions, packages and RolloutPolicies. Only the leader caches XRs.
 func impactWebhook(e endpoint, group v1.Group) admissionv1.ValidatingWebhook {
 	w := newLeaderWebhook(e, "impact", impactPath)
 	w.Rules = []admissionv1.RuleWithOperations{
 		deleteRule(string(group), "compositeresourcedefinitions", "compositionrevisions", "compositions"),
 		deleteRule(pkgv1.GroupVersion.Group, "configurations", "functions", "providers"),
+		deleteRule(v1alpha1.GroupVersion.Group, "rolloutpolicies"),
 	}
 	return w
 }
@@ -63,6 +65,8 @@ func (h *impactHandler) Handle(ctx context.Context, req admission.Request) admis
 	}
 	subject := req.Kind.Kind + " " + obj.Name
 	switch kind := req.Kind.Kind; {
+	case kind == v1alpha1.KindRolloutPolicy:
+		return h.checkRollout(ctx, subject, req.OldObject.Raw)
 	case kind != v1.KindCompositeResourceDefinition && kind != pkgv1.KindConfiguration && kind != pkgv1.KindProvider:
 		return h.checkUsers(ctx, subject, kind, obj)
 	case isOrphaning(req):

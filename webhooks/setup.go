@@ -185,6 +185,7 @@ func (c *Config) register(s *server, isVisible visibility, username usernameFunc
 		{c.Group.GroupVersion().WithResource("compositions"), compositionValidator(c.Client, c.Discovery)},
 		{v1alpha1.GroupVersion.WithResource("watchpolicies"), watchPolicyValidator(c.Client)},
 		{v1alpha1.GroupVersion.WithResource("deletionbudgets"), budgetValidator(c.Client)},
+		{v1alpha1.GroupVersion.WithResource("rolloutpolicies"), rolloutValidator(c.Client)},
 	}
 	if c.Functions != nil {
 		all = append(all,
