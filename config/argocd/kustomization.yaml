@@ -15,5 +15,6 @@ configMapGenerator:
   - resource.customizations.health.ops.crossplane.io_Operation=health.lua
   - resource.customizations.health.ops.crossplane.io_CronOperation=health.lua
   - resource.customizations.health.ops.crossplane.io_WatchOperation=health.lua
+  - resource.customizations.health.crosswatch.io_RolloutPolicy=health.lua
   # Add a line for each of your XR and claim kinds:
   # - resource.customizations.health.platform.example.org_Database=health.lua

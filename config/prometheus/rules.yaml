@@ -144,6 +144,17 @@ spec:
           The XRs of {{ $labels.controller }} exceeded their DeletionBudget. Held deletions: {{ $value }}.
         runbook_url: https://github.com/crosswatch-io/crosswatch/blob/main/docs/operate/runbook.md#crosswatchdeletionsheld
 
+    - alert: CrosswatchRolloutHalted
+      expr: max without (instance, pod) (crosswatch_rollout_phase{phase=~"Halted|RolledBack|Invalid"}) > 0
+      for: 1m
+      labels:
+        severity: warning
+      annotations:
+        summary: A revision of a Composition does not reach its XRs.
+        description: >-
+          RolloutPolicy {{ $labels.policy }} is {{ $labels.phase }}.
+        runbook_url: https://github.com/crosswatch-io/crosswatch/blob/main/docs/operate/runbook.md#crosswatchrollouthalted
+
     - alert: CrosswatchLoops
       expr: max without (instance, pod) (crosswatch_circuits_open) > 0
       for: 15m

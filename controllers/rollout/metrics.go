@@ -39,6 +39,9 @@ func NewMetrics(r prometheus.Registerer) *Metrics {
 			Name: "crosswatch_rollout_previews_total", Help: "Previews of XRs that rollouts have run.",
 		}, []string{"result"}),
 	}
+	for _, result := range verdicts {
+		m.previews.WithLabelValues(result)
+	}
 	r.MustRegister(m.phase, m.xrs, m.previews)
 	return m
 }

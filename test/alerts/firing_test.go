@@ -147,6 +147,16 @@ func TestAlerts(t *testing.T) {
 		},
 
 		{
+			name: "one rollout halts and another waits for approval",
+			with: scenario{
+				`crosswatch_rollout_phase{phase="Halted",policy="databases"}`:         `1x120`,
+				`crosswatch_rollout_phase{phase="Halted",policy="buckets"}`:           `0x120`,
+				`crosswatch_rollout_phase{phase="AwaitingApproval",policy="buckets"}`: `1x120`,
+			},
+			want: firing{`CrosswatchRolloutHalted{phase="Halted",policy="databases"}`: time.Minute},
+		},
+
+		{
 			name: "watches fail",
 			with: scenario{
 				`crosswatch_watches{state="Forbidden"}`: `0x10 1x110`,

@@ -20,6 +20,7 @@ import (
 	"k8s.io/client-go/rest"
 
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
+	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/cmd/crosswatch/app"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
@@ -97,6 +98,9 @@ func TestMetricsMatchDocumentation(t *testing.T) {
 	xr := env.CreateXR(kind, "xr", map[string]any{"settings": "settings"})
 	env.WaitReady(xr)
 	env.WaitSyncError(env.CreateXR(dreams, "xr", nil), "Unicorn")
+	policy := &v1alpha1.RolloutPolicy{}
+	policy.Name, policy.Spec.CompositionRef.Name = env.Namespace, "missing"
+	env.Create(policy)
 
 	url, token := "https://"+address+"/metrics", env.metricsToken()
 	var served map[string]metric
