@@ -4,8 +4,8 @@
 #
 # usage: remove-conditions.sh [CRD...]
 #
-# Removes the health conditions that Crossplane would never update, in the current kubectl context:
-# Reconciling and Stalled, and the Healthy condition of XRs and claims. Without arguments it covers
+# Removes the conditions that Crossplane would never update, in the current kubectl context:
+# Reconciling and Stalled, RevisionAssigned, and Healthy of XRs and claims. Without arguments it covers
 # all XRs, claims, XRDs, packages, package revisions and Operations. Stop Crosswatch first. The script
 # can be repeated. See docs/migrate/replace-crossplane.md.
 set -euo pipefail
@@ -22,7 +22,7 @@ remove() {
 	local crd=$1 object=$2 index=0 patch='' type path
 	shift 2
 	for type in "$@"; do
-		if [[ $type == Reconciling || $type == Stalled || ($type == Healthy && $crd != *.pkg.crossplane.io) ]]; then
+		if [[ $type == Reconciling || $type == Stalled || $type == RevisionAssigned || ($type == Healthy && $crd != *.pkg.crossplane.io) ]]; then
 			path=/status/conditions/$index
 			patch+=',{"op": "test", "path": "'$path'/type", "value": "'$type'"}, {"op": "remove", "path": "'$path'"}'
 		else
