@@ -202,17 +202,18 @@ linters:
         # No Kubernetes client, gRPC or metrics.
         pure:
           list-mode: strict
-          files: ["**/internal/{function/pipeline,composer/render,composer/revision,xr/xcrd,xpkg/graph,ops/schedule}/**", "!$test"]
+          files: ["**/internal/{function/pipeline,composer/render,composer/revision,composer/rollout,xr/xcrd,xpkg/graph,ops/schedule}/**", "!$test"]
           allow: [$gostd, github.com/Masterminds/semver/, github.com/robfig/cron/v3$, google.golang.org/protobuf/,
             k8s.io/api/, k8s.io/apiextensions-apiserver/pkg/apis/, k8s.io/apimachinery/, k8s.io/utils/,
             github.com/crosswatch-io/crosswatch/api/, github.com/crosswatch-io/crosswatch/internal/apierror$,
             github.com/crosswatch-io/crosswatch/internal/dependency$, github.com/crosswatch-io/crosswatch/internal/function/pipeline$,
             github.com/crosswatch-io/crosswatch/internal/jsonhash$, github.com/crosswatch-io/crosswatch/internal/redact$,
+            github.com/crosswatch-io/crosswatch/internal/composer/revision$, github.com/crosswatch-io/crosswatch/internal/event$,
             github.com/crosswatch-io/crosswatch/internal/xr$]
         # The packages that pure ones import.
         base:
           list-mode: strict
-          files: ["**/internal/{apierror,jsonhash,redact,xr}/*.go", "!$test"]
+          files: ["**/internal/{apierror,event,jsonhash,redact,xr}/*.go", "!$test"]
           allow: [$gostd, google.golang.org/protobuf/, k8s.io/api/, k8s.io/apimachinery/, k8s.io/utils/,
             github.com/crosswatch-io/crosswatch/api/, github.com/crosswatch-io/crosswatch/internal/jsonhash$]
         tracker:

@@ -44,6 +44,7 @@ nav:
   - composition/functions.md
   - composition/selecting.md
   - composition/revision-history.md
+  - composition/rollouts.md
   - composition/applying.md
   - composition/health.md
   - composition/watching.md

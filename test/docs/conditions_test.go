@@ -89,7 +89,7 @@ func usedNames(files []*ast.File) sets.Set[string] {
 func usedConstants(t *testing.T, prefix string) []string {
 	t.Helper()
 	files := slices.Concat(sources(t, "controllers"), sources(t, "internal"))
-	declared := constants(append(sources(t, "api/common"), files...), prefix)
+	declared := constants(slices.Concat(sources(t, "api/common"), sources(t, "api/watch"), files), prefix)
 	used := usedNames(files)
 	values := sets.New[string]()
 	for name, value := range declared {

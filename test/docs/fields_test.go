@@ -40,6 +40,8 @@ var kubernetesTypes = []string{
 	"ManagedResourceDefinition.spec.versions.selectableFields",
 	"ManagedResourceDefinition.spec.versions.subresources",
 	"DeploymentRuntimeConfig.spec.deploymentTemplate.spec",
+	"RolloutPolicy.spec.steps.selector",
+	"RolloutPolicy.spec.steps.namespaceSelector",
 }
 
 // TestEveryFieldIsTestedOrListedAsNotImplemented guards against fields that the API accepts and the

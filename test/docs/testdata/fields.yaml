@@ -733,3 +733,87 @@
 - test: controllers/watchstatus.TestPublish
   fields:
   - DependencyWatchStatus.status.lastPublishedTime
+
+# Rollouts.
+- test: internal/composer/rollout.TestStepsRunInOrder
+  fields:
+  - RolloutPolicy.spec.compositionRef.name
+  - RolloutPolicy.spec.steps.selector
+  - RolloutPolicy.spec.steps.percent
+  - RolloutPolicy.spec.steps.soak
+  - RolloutPolicy.spec.steps.approval
+  - RolloutPolicy.spec.approval.revision
+  - RolloutPolicy.spec.approval.step
+  - RolloutPolicy.status.conditions
+  - RolloutPolicy.status.soakStartedAt
+- test: internal/composer/rollout.TestNamespaceSelectorIgnoresTheLabelsOfXRs
+  fields:
+  - RolloutPolicy.spec.steps.namespaceSelector
+- test: internal/composer/rollout.TestPropertiesHoldForAnyOrderOfEvents
+  fields:
+  - RolloutPolicy.spec.maxInFlight
+- test: internal/composer/rollout.TestToleratedFailureIsReplacedByAnotherCanary
+  fields:
+  - RolloutPolicy.spec.maxFailed
+  - RolloutPolicy.spec.steps.count
+- test: internal/composer/rollout.TestCanaryThatStaysPendingFailsAtTheDeadline
+  fields:
+  - RolloutPolicy.spec.progressDeadline
+- test: internal/composer/rollout.TestSettlingTimeStartsAgainAfterEachLapse
+  fields:
+  - RolloutPolicy.spec.settlingTime
+- test: internal/composer/rollout.TestRollback
+  fields:
+  - RolloutPolicy.spec.onFailure
+  - RolloutPolicy.spec.abort.revision
+  - RolloutPolicy.status.returning
+- test: internal/composer/rollout.TestPausedOrInvalidPolicyMovesNoXR
+  fields:
+  - RolloutPolicy.spec.paused
+- test: internal/composer/rollout.TestDeletionForAnyXRHaltsBeforeTheFirstMove
+  fields:
+  - RolloutPolicy.spec.approval.allowDeletions
+- test: internal/composer/rollout.TestRevisionSelectorsKeepTheirMeaning
+  fields:
+  - RolloutPolicy.status.catchingUp
+- test: internal/composer/rollout.TestFailureAfterCompletionDoesNotHalt
+  fields:
+  - RolloutPolicy.status.completedAt
+- test: internal/composer/rollout.TestStatusDescribesTheRollout
+  fields:
+  - RolloutPolicy.spec.onDeletion
+  - RolloutPolicy.status.observedGeneration
+  - RolloutPolicy.status.phase
+  - RolloutPolicy.status.stableRevision
+  - RolloutPolicy.status.targetRevision
+  - RolloutPolicy.status.step
+  - RolloutPolicy.status.changedInStep
+  - RolloutPolicy.status.total
+  - RolloutPolicy.status.updated
+  - RolloutPolicy.status.inFlight
+  - RolloutPolicy.status.failed
+  - RolloutPolicy.status.skipped
+  - RolloutPolicy.status.startedAt
+  - RolloutPolicy.status.stepStartedAt
+  - RolloutPolicy.status.lastHandledReconcileAt
+  - RolloutPolicy.status.moves.namespace
+  - RolloutPolicy.status.moves.name
+  - RolloutPolicy.status.moves.uid
+  - RolloutPolicy.status.moves.revision
+  - RolloutPolicy.status.moves.reason
+  - RolloutPolicy.status.moves.startedAt
+  - RolloutPolicy.status.moves.healthySince
+  - RolloutPolicy.status.moves.settles
+  - RolloutPolicy.status.moves.deletionDelay
+  - RolloutPolicy.status.moves.released
+  - RolloutPolicy.status.moves.failure
+  - RolloutPolicy.status.failures.namespace
+  - RolloutPolicy.status.failures.name
+  - RolloutPolicy.status.failures.reason
+  - RolloutPolicy.status.failures.message
+  - RolloutPolicy.status.history.revision
+  - RolloutPolicy.status.history.phase
+  - RolloutPolicy.status.history.startedAt
+  - RolloutPolicy.status.history.endedAt
+  - RolloutPolicy.status.history.updated
+  - RolloutPolicy.status.history.failed
