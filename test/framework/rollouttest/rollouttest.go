@@ -1,0 +1,219 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Package rollouttest provides a Composition, a provider and a RolloutPolicy for tests of rollouts.
+package rollouttest
+
+import (
+	"encoding/json"
+	"fmt"
+	"strings"
+	"time"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	auditv1 "k8s.io/apiserver/pkg/apis/audit/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
+	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/functions"
+)
+
+const functionName = "disks"
+
+// Env is one test's Composition and policy.
+type Env struct {
+	*framework.Env
+
+	Server      *functions.Server
+	Composition *v1.Composition
+	// Policy is named after the test's namespace. It exists after Govern.
+	Policy *unstructured.Unstructured
+}
+
+// New serves Function and starts the provider. The caller sets Composition.
+func New(env *framework.Env) *Env {
+	env.T.Helper()
+	runProvider(env)
+	return &Env{Env: env, Server: env.ServeFunction(functionName, Function(env.Namespace, "")), Policy: Policy(env, env.Namespace, "", "")}
+}
+
+// Step returns a step that calls Function with the fields of an Input, in YAML flow style.
+func (env *Env) Step(input string) v1.PipelineStep {
+	return framework.Step(env.FunctionName(functionName), env.ParseYAML("{%s}", input))
+}
+
+// CreateFleet creates the XRs or claims "db-0", "db-1" and so on, and waits until they are healthy.
+func (env *Env) CreateFleet(kind schema.GroupVersionKind, count int) *framework.XRSet {
+	env.T.Helper()
+	xrs := env.CreateXRs(kind, "db", count, func(int) map[string]any { return nil })
+	// A Gadget without a status counts as healthy, so the provider has to report first.
+	env.Eventually("the provider's reports", func() (bool, string) {
+		var reported int
+		for _, g := range env.List(framework.GadgetKind) {
+			if g.Object["status"] != nil {
+				reported++
+			}
+		}
+		return reported >= count, fmt.Sprint(reported)
+	})
+	env.Settle()
+	xrs.Eventually("health", func(xr *unstructured.Unstructured) (bool, string) {
+		c := framework.FindCondition(xr, commonv1.TypeHealthy)
+		return c["status"] == "True" && c["observedGeneration"] == xr.GetGeneration(), fmt.Sprint(c)
+	})
+	return xrs
+}
+
+// Policy returns a RolloutPolicy with further fields of the spec, in YAML flow style.
+func Policy(env *framework.Env, name, composition, spec string) *unstructured.Unstructured {
+	p := &unstructured.Unstructured{Object: env.ParseYAML("{metadata: {name: %s}, spec: {compositionRef: {name: %q}, %s}}", name, composition, spec)}
+	p.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind(v1alpha1.KindRolloutPolicy))
+	return p
+}
+
+// Govern creates the policy, and returns the stable revision.
+func (env *Env) Govern(spec string) string {
+	env.T.Helper()
+	env.Policy = Policy(env.Env, env.Namespace, env.Composition.Name, spec)
+	env.Create(env.Policy)
+	return env.Wait(v1alpha1.ReasonRolloutComplete).StableRevision
+}
+
+// SetStep replaces the Composition's pipeline.
+func (env *Env) SetStep(step v1.PipelineStep) {
+	env.T.Helper()
+	raw, err := json.Marshal(step)
+	env.Must(err)
+	env.MergePatch(env.Composition, `{"spec": {"pipeline": [%s]}}`, raw)
+}
+
+// Publish changes the function's input, and returns the policy's new target.
+func (env *Env) Publish(input string) string {
+	env.T.Helper()
+	return env.Retarget(func() { env.SetStep(env.Step(input)) })
+}
+
+// Retarget calls edit, and returns the policy's new target.
+func (env *Env) Retarget(edit func()) (target string) {
+	env.T.Helper()
+	before := env.Current().Status.TargetRevision
+	edit()
+	env.Eventually("a new target", func() (bool, string) {
+		target = env.Current().Status.TargetRevision
+		return target != before, target
+	})
+	return target
+}
+
+// Current reads the policy.
+func (env *Env) Current() *v1alpha1.RolloutPolicy {
+	env.T.Helper()
+	p := &v1alpha1.RolloutPolicy{}
+	env.Must(env.Client.Get(env.T.Context(), client.ObjectKeyFromObject(env.Policy), p))
+	return p
+}
+
+// Wait waits until the Ready condition of the policy's current generation has the reason, and a
+// message with all the words. It also waits for the end of a rollback.
+func (env *Env) Wait(reason string, words ...string) (s v1alpha1.RolloutPolicyStatus) {
+	env.T.Helper()
+	env.Eventually(fmt.Sprintf("the policy to report %s with %q", reason, words), func() (bool, string) {
+		p := env.Current()
+		s = p.Status
+		ready := s.GetCondition(commonv1.TypeReady)
+		ok := ready.Reason == reason && ready.ObservedGeneration == p.Generation && s.Phase != v1alpha1.RolloutRollingBack
+		for _, word := range words {
+			ok = ok && strings.Contains(ready.Message, word)
+		}
+		return ok, fmt.Sprintf("%s: %s; %d of %d updated; moves: %+v", ready.Reason, ready.Message, s.Updated, s.Total, s.Moves)
+	})
+	return s
+}
+
+// Approve approves a step of the revision's rollout.
+func (env *Env) Approve(revision string, step int) {
+	env.T.Helper()
+	env.MergePatch(env.Policy, `{"spec": {"approval": {"revision": %q, "step": %d}}}`, revision, step)
+}
+
+// Abort aborts the revision, and waits until the XRs have returned.
+func (env *Env) Abort(revision string) {
+	env.T.Helper()
+	env.MergePatch(env.Policy, `{"spec": {"abort": {"revision": %q}}}`, revision)
+	env.Wait(v1alpha1.ReasonAborted)
+}
+
+// List returns the objects of a kind in the test's namespace, sorted by name.
+func (env *Env) List(kind schema.GroupVersionKind) []unstructured.Unstructured {
+	env.T.Helper()
+	list := &unstructured.UnstructuredList{}
+	list.SetGroupVersionKind(kind)
+	env.Must(env.Client.List(env.T.Context(), list, client.InNamespace(env.Namespace)))
+	return list.Items
+}
+
+// WaitSizes waits until the Gadgets have the sizes, which are separated by spaces.
+func (env *Env) WaitSizes(want string) {
+	env.T.Helper()
+	env.Eventually("the sizes "+want, func() (bool, string) {
+		gadgets := env.List(framework.GadgetKind)
+		sizes := make([]string, len(gadgets))
+		for i := range gadgets {
+			sizes[i] = sizeOf(&gadgets[i])
+		}
+		return strings.Join(sizes, " ") == want, fmt.Sprint(sizes)
+	})
+}
+
+// RecordWrites returns a function that checks the names of the Gadgets and ConfigMaps that the
+// operator has written since the call, in order and separated by spaces. Dry runs do not count.
+func (env *Env) RecordWrites() (expect func(names string)) {
+	env.T.Helper()
+	requests := env.record()
+	return func(want string) {
+		env.T.Helper()
+		env.Settle()
+		var names []string
+		for _, r := range requests() {
+			isComposed := r.ObjectRef.Resource == "gadgets" || r.ObjectRef.Resource == "configmaps"
+			if isComposed && r.Verb != "get" && r.Verb != "list" && !strings.Contains(r.RequestURI, "dryRun") && r.ResponseStatus.Code < 300 {
+				names = append(names, r.ObjectRef.Name)
+			}
+		}
+		if got := strings.Join(names, " "); got != want {
+			env.T.Errorf("the operator wrote the composed resources %q, want %q", got, want)
+		}
+	}
+}
+
+// ExpectRest checks that requests for the test's objects and function calls come to an end. Settle does
+// not cover the rollout controller, so the quiet period exceeds its polling intervals.
+func (env *Env) ExpectRest() {
+	env.T.Helper()
+	requests := env.record()
+	count, since := 0, time.Now()
+	env.Eventually("no request and no function call", func() (bool, string) {
+		if n := len(requests()) + env.Server.TotalCalls(); n != count {
+			count, since = n, time.Now()
+		}
+		return time.Since(since) > 3*time.Second, fmt.Sprint(count, " so far")
+	})
+}
+
+// record returns a function that lists the operator's requests for the test's objects from now on.
+func (env *Env) record() func() []auditv1.Event {
+	env.Settle()
+	log, err := env.Cluster.AuditLog.FromNow()
+	env.Must(err)
+	return func() []auditv1.Event {
+		entries, err := log.Entries(func(e *auditv1.Event) bool {
+			return framework.IsOperatorRequest(e) && e.ObjectRef != nil && e.ResponseStatus != nil && e.Verb != "watch"
+		}, env.Namespace, framework.OperatorUser)
+		env.Must(err)
+		return entries
+	}
+}

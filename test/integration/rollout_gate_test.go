@@ -1,0 +1,135 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+//go:build integration
+
+package integration
+
+import (
+	"testing"
+	"time"
+
+	kstatus "sigs.k8s.io/cli-utils/pkg/kstatus/status"
+
+	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/pkgtest"
+	"github.com/crosswatch-io/crosswatch/test/framework/rollouttest"
+	"github.com/crosswatch-io/crosswatch/test/framework/statuswatch"
+)
+
+const (
+	oneCanary          = "maxInFlight: 5, steps: [{count: 1}]"
+	canaryThenApproval = "maxInFlight: 5, steps: [{count: 1}, {approval: Manual}]"
+)
+
+// newRolloutEnv creates three healthy Apps, and no policy yet.
+func newRolloutEnv(t *testing.T, input string) (*rollouttest.Env, *framework.XRSet) {
+	t.Helper()
+	env := rollouttest.New(framework.Parallel(t))
+	env.Composition = env.CreateComposition(framework.AppKind, env.Step(input))
+	return env, env.CreateFleet(framework.AppKind, 3)
+}
+
+func TestRolloutHaltsAtTheCanaryAndCompletesWithAFix(t *testing.T) {
+	env, xrs := newRolloutEnv(t, "size: s")
+	watch, expectWrites := statuswatch.Start(env.Env, env.Policy), env.RecordWrites()
+	expectKstatus := func(conditionType, revision string, want kstatus.Status) {
+		t.Helper()
+		versions := watch.Until(conditionType, hasCondition(conditionType, "True", revision))
+		for i, v := range versions {
+			if last := i == len(versions)-1; last && v.Status != want || !last && v.Status != kstatus.InProgressStatus {
+				t.Errorf("version %d of %d: %s", i+1, len(versions), v)
+			}
+		}
+	}
+	waitMetric := func(name, label, value string, want float64) {
+		t.Helper()
+		env.Eventually(name+" for "+value, func() (bool, string) {
+			return framework.Metric(t, name, map[string]string{"policy": env.Policy.GetName(), label: value}) == want, "another value"
+		})
+	}
+	expectKstatus("Ready", env.Govern(oneCanary), kstatus.CurrentStatus)
+
+	bad := env.Publish("size: rejected")
+	env.Wait(v1alpha1.ReasonTooManyFailures, "db-0", "ReconcileError at Gadget/db-0")
+	expectKstatus("Stalled", bad, kstatus.FailedStatus)
+	env.WaitReady(xrs.XR(0))
+	pkgtest.WaitEvent(env.Env, env.Policy, "Warning", v1alpha1.ReasonTooManyFailures, bad)
+	waitMetric("crosswatch_rollout_phase", "phase", "Halted", 1)
+	waitMetric("crosswatch_rollout_xrs", "state", "failed", 1)
+	env.ExpectRest()
+	expectWrites("db-0")
+
+	fixed := env.Publish("size: m")
+	expectKstatus("Ready", fixed, kstatus.CurrentStatus)
+	env.WaitSizes("m m m")
+	pkgtest.WaitEvent(env.Env, env.Policy, "Normal", v1alpha1.ReasonRolloutComplete, fixed)
+	waitMetric("crosswatch_rollout_phase", "phase", "Halted", 0)
+	waitMetric("crosswatch_rollout_xrs", "state", "updated", 3)
+	env.ExpectRest()
+
+	env.Delete(env.Policy)
+	waitMetric("crosswatch_rollout_xrs", "state", "updated", 0)
+}
+
+func TestRolloutPreviewPreventsWrites(t *testing.T) {
+	env, _ := newRolloutEnv(t, "size: s, backup: true")
+	expectWrites := env.RecordWrites()
+	env.Govern("maxInFlight: 5, steps: [{count: 1, soak: 1h}, {approval: Manual}]")
+
+	t.Log("A revision that changes only a label skips the steps.")
+	labeled := env.Retarget(func() { env.MergePatch(env.Composition, `{"metadata": {"labels": {"team": "storage"}}}`) })
+	if s := env.Wait(v1alpha1.ReasonRolloutComplete, labeled); s.Updated != 3 {
+		t.Errorf("%d XRs use the revision, want 3", s.Updated)
+	}
+	expectWrites("")
+
+	env.Publish("size: m, backup: true, fatal: true")
+	if s := env.Wait(v1alpha1.ReasonTooManyFailures, v1alpha1.ReasonPreviewFailed, "the template is broken"); s.Updated != 0 {
+		t.Errorf("%d XRs use the failing revision", s.Updated)
+	}
+	env.ExpectRest()
+	deleting := env.Publish("size: m")
+	env.Wait(v1alpha1.ReasonWouldDelete, "ConfigMap", "db-0")
+	env.ExpectRest()
+	expectWrites("")
+
+	env.MergePatch(env.Policy, `{"spec": {"approval": {"revision": %q, "allowDeletions": true}}}`, deleting)
+	env.Wait(v1alpha1.ReasonSoaking)
+	env.Eventually("the approved deletion", env.Gone(env.ConfigMap("db-0", nil, nil)))
+	env.WaitSizes("m s s")
+}
+
+func TestRolloutIgnoresHealthFromBeforeTheSwitch(t *testing.T) {
+	env, _ := newRolloutEnv(t, "size: s")
+	env.Govern(oneCanary + ", progressDeadline: 2s")
+	env.Publish("size: ignored")
+	env.WaitSizes("ignored s s")
+	env.Wait(v1alpha1.ReasonTooManyFailures, v1alpha1.ReasonDeadlineExceeded)
+	env.WaitSizes("ignored s s")
+}
+
+func TestRolloutGatesAChangeOfReadiness(t *testing.T) {
+	env, xrs := newRolloutEnv(t, "size: s")
+	env.Govern(oneCanary + ", progressDeadline: 2s")
+	env.Publish("size: s, unready: true")
+	env.WaitConditionMessage(xrs.XR(0), "Ready")
+	env.Wait(v1alpha1.ReasonTooManyFailures, v1alpha1.ReasonDeadlineExceeded)
+	env.WaitReady(xrs.XR(1), xrs.XR(2))
+}
+
+func TestRolloutSettlesIfTheProviderReportsNoGeneration(t *testing.T) {
+	env, _ := newRolloutEnv(t, "size: legacy")
+	env.Govern(oneCanary)
+	env.Publish("size: legacy2")
+	isSettling := func() (bool, string) {
+		s := env.Current().Status
+		return s.Updated == 1 && len(s.Moves) == 1 && s.Moves[0].HealthySince != nil, s.GetCondition("Ready").Message
+	}
+	env.Eventually("the canary to look healthy", isSettling)
+	env.Consistently("the canary has not passed", time.Second, isSettling)
+	env.MergePatch(env.Policy, `{"spec": {"settlingTime": "1s"}}`)
+	env.Wait(v1alpha1.ReasonRolloutComplete)
+	env.WaitSizes("legacy2 legacy2 legacy2")
+}

@@ -1,0 +1,206 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+//go:build integration
+
+package integration
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
+	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
+	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/claimtest"
+	"github.com/crosswatch-io/crosswatch/test/framework/installation"
+	"github.com/crosswatch-io/crosswatch/test/framework/pkgtest"
+	"github.com/crosswatch-io/crosswatch/test/framework/rollouttest"
+)
+
+func TestRolloutHoldsOnMistakesUntilThePolicyIsDeleted(t *testing.T) {
+	env, xrs := newRolloutEnv(t, "size: s")
+	expectWrites := env.RecordWrites()
+	err := env.Client.Create(t.Context(), rollouttest.Policy(env.Env, env.Namespace, env.Composition.Name, "steps: [{percent: 101}]"))
+	if !apierrors.IsInvalid(err) || !strings.Contains(err.Error(), "spec.steps[0].percent") {
+		t.Fatalf("a percentage over 100 returned %v", err)
+	}
+	unknown := rollouttest.Policy(env.Env, env.Namespace+"-unknown", env.Namespace+"-absent", "")
+	env.Create(unknown)
+	env.WaitCondition(unknown, "Stalled", "True", v1alpha1.ReasonCompositionNotFound)
+
+	stable := env.Govern("steps: [{selector: {matchLabels: {env: typo}}}, {approval: Manual}]")
+	target := env.Publish("size: m")
+	env.Wait(v1alpha1.ReasonNoCanary, "match no active XR")
+	env.Approve(stable, 2)
+	env.Wait(v1alpha1.ReasonNoCanary, "spec.approval has no effect")
+
+	second := rollouttest.Policy(env.Env, env.Namespace+"-second", env.Composition.Name, "")
+	env.Create(second)
+	env.WaitCondition(second, "Stalled", "True", v1alpha1.ReasonConflictingPolicy)
+	env.Approve(target, 2)
+	env.Wait(v1alpha1.ReasonConflictingPolicy, second.GetName())
+	env.MergePatch(env.Policy, `{"spec": {"paused": true}}`)
+	env.Delete(second)
+	env.Wait(v1alpha1.ReasonRolloutPaused)
+	expectWrites("")
+
+	env.WaitCondition(xrs.XR(0), commonv1.TypeRevisionAssigned, "True", v1alpha1.ReasonNotMoved)
+	env.Delete(env.Policy)
+	env.WaitSizes("m m m")
+	xrs.Eventually("the removal of the condition", func(xr *unstructured.Unstructured) (bool, string) {
+		c := framework.FindCondition(xr, commonv1.TypeRevisionAssigned)
+		return len(c) == 0, fmt.Sprint(c)
+	})
+}
+
+func TestRolloutIsNotHaltedByTenants(t *testing.T) {
+	env := rollouttest.New(framework.Parallel(t))
+	env.Composition = env.CreateComposition(framework.AppKind, env.Step("size: s"))
+	xrs := env.CreateFleet(framework.AppKind, 6)
+	env.MergePatch(xrs.XR(0), `{"spec": {"fatal": true}}`)
+	env.MergePatch(xrs.XR(1), `{"spec": {"size": "rejected"}}`)
+	env.MergePatch(xrs.XR(2), `{"metadata": {"annotations": {%q: "true"}}}`, v1.AnnotationPaused)
+	env.MergePatch(xrs.XR(3), `{"spec": {"crossplane": {"compositionUpdatePolicy": "Manual"}}}`)
+	env.WaitConditionMessage(xrs.XR(1), "Healthy")
+	env.Settle()
+	env.Govern(canaryThenApproval)
+	target := env.Publish("size: m, backup: true")
+	env.Wait(v1alpha1.ReasonApprovalRequired)
+
+	t.Log("A new XR gets the stable revision.")
+	env.CreateXR(framework.AppKind, "new", nil)
+	env.WaitSizes("s rejected s s m s s")
+	env.Approve(target, 2)
+	env.Wait(v1alpha1.ReasonRolloutComplete, "failed XRs: 0, skipped XRs: 2")
+	env.WaitSizes("s rejected s s m m m")
+
+	t.Log("The skipped XRs follow when they can.")
+	env.MergePatch(xrs.XR(0), `{"spec": {"fatal": null}}`)
+	env.MergePatch(xrs.XR(2), `{"metadata": {"annotations": null}}`)
+	env.WaitSizes("m rejected m s m m m")
+}
+
+// replaceWithSpec sends the update that kubectl replace sends for a manifest with only a name and the spec.
+func replaceWithSpec(env *framework.Env, obj *unstructured.Unstructured, spec map[string]any) {
+	env.T.Helper()
+	framework.Update(env, obj, func(u *unstructured.Unstructured) {
+		manifest := env.Object(u.GroupVersionKind(), u.GetName())
+		manifest.SetResourceVersion(u.GetResourceVersion())
+		manifest.Object["spec"] = spec
+		*u = *manifest
+	})
+}
+
+func TestRolloutKeepsTheRevisionOfAReplacedXR(t *testing.T) {
+	env, xrs := newRolloutEnv(t, "size: s")
+	stable := env.Govern(canaryThenApproval)
+	target := env.Publish("size: m")
+	env.Wait(v1alpha1.ReasonApprovalRequired)
+	for i, want := range []string{target, stable} {
+		replaceWithSpec(env.Env, xrs.XR(i), framework.ComposedBy(env.Composition.Name))
+		env.Eventually("the reference", env.HasField(xrs.XR(i), want, "spec", "crossplane", "compositionRevisionRef", "name"))
+	}
+	env.Settle()
+	env.WaitSizes("m s s")
+	env.Eventually("only one change of the canary", env.HasField(env.Object(framework.GadgetKind, "db-0"), 2, "metadata", "generation"))
+	env.Wait(v1alpha1.ReasonApprovalRequired)
+}
+
+func TestRolloutSelectsClaimsByNamespace(t *testing.T) {
+	env, dev := rollouttest.New(framework.Parallel(t)), framework.New(t)
+	env.Composition = env.CreateComposition(framework.XTeamKind, env.Step("size: s"))
+	spec := map[string]any{"compositionRef": claimtest.Named(env.Composition.Name)}
+	canary := dev.CreateXR(framework.TeamKind, "dev", spec)
+	env.WaitCondition(env.Object(framework.GadgetKind, "dev"), "Synced", "True", "ReconcileSuccess")
+	claims := env.CreateFleet(framework.TeamKind, 2)
+	env.Govern("steps: [{namespaceSelector: {matchLabels: {env: dev}}}, {approval: Manual}]")
+	target := env.Publish("size: m")
+	env.Wait(v1alpha1.ReasonNoCanary)
+	namespace := env.ParseYAML("{apiVersion: v1, kind: Namespace, metadata: {name: %s}}", dev.Namespace)
+	env.MergePatch(&unstructured.Unstructured{Object: namespace}, `{"metadata": {"labels": {"env": "dev"}}}`)
+	env.Wait(v1alpha1.ReasonApprovalRequired)
+	env.WaitSizes("s s m")
+
+	t.Log("Replacing a claim moves no XR.")
+	expectWrites := env.RecordWrites()
+	replaceWithSpec(dev, canary, spec)
+	replaceWithSpec(env.Env, claims.XR(0), spec)
+	env.Eventually("the claim's reference", env.HasField(canary, target, "spec", "compositionRevisionRef", "name"))
+	expectWrites("")
+
+	env.Abort(target)
+	env.WaitSizes("s s s")
+	env.ExpectRest()
+	env.Approve(env.Publish("size: l"), 2)
+	env.Wait(v1alpha1.ReasonRolloutComplete)
+	env.WaitSizes("l l l")
+}
+
+func TestRolloutCoversNestedXRs(t *testing.T) {
+	env := rollouttest.New(framework.Parallel(t))
+	inner := installation.Composition(framework.AppKind, env.Step(""))
+	inner.Name = env.Namespace + "-inner"
+	env.Create(inner)
+	nested := "nested: " + inner.Name
+	env.Composition = env.CreateComposition(framework.AppKind, env.Step(nested+", size: s, backup: true"))
+	for _, name := range []string{"db-0", "db-1"} {
+		xr := env.CreateXR(framework.AppKind, name, nil)
+		env.WaitCondition(env.Object(framework.GadgetKind, name+"-nested"), "Synced", "True", "ReconcileSuccess")
+		env.WaitCondition(xr, "Healthy", "True", "ResourcesHealthy")
+	}
+	env.Govern(oneCanary)
+	expectWrites := env.RecordWrites()
+	env.Publish(nested + ", size: m")
+	if s := env.Wait(v1alpha1.ReasonWouldDelete, "ConfigMap", "db-0-nested"); s.Updated != 0 {
+		t.Errorf("%d XRs use the deleting revision", s.Updated)
+	}
+	expectWrites("")
+	env.Publish(nested + ", size: rejected, backup: true")
+	env.Wait(v1alpha1.ReasonTooManyFailures, "App/db-0-nested > Gadget/db-0-nested")
+	expectWrites("db-0-nested")
+	env.Publish(nested + ", backup: true")
+	env.Wait(v1alpha1.ReasonRolloutComplete)
+
+	t.Log("A policy governs the nested XRs themselves.")
+	env.Delete(env.Policy)
+	env.Composition = inner
+	env.Govern(oneCanary)
+	expectWrites = env.RecordWrites()
+	env.Publish("size: rejected")
+	env.Wait(v1alpha1.ReasonTooManyFailures, "db-0-nested")
+	expectWrites("db-0-nested")
+	env.Publish("size: l")
+	env.Wait(v1alpha1.ReasonRolloutComplete)
+	env.WaitSizes("l l")
+}
+
+func TestRolloutGovernsTheUpgradeOfAConfiguration(t *testing.T) {
+	env := rollouttest.New(framework.Parallel(t))
+	publisher := pkgtest.NewPublisher(env.Env)
+	push := func(size string) string {
+		env.Composition = installation.Composition(framework.AppKind, env.Step("size: "+size))
+		env.Composition.Name, env.Composition.APIVersion, env.Composition.Kind = env.Namespace, "apiextensions.crossplane.io/v1", v1.KindComposition
+		return publisher.Push(pkgv1.Configurations, "platform:"+size, env.Composition)
+	}
+	// The policy precedes its Composition, as it can when both are applied from Git.
+	env.Create(rollouttest.Policy(env.Env, env.Namespace, env.Namespace, oneCanary))
+	env.Wait(v1alpha1.ReasonCompositionNotFound)
+	configuration := pkgtest.Install(env.Env, pkgv1.Configurations, env.Namespace, push("s"))
+	env.CreateXRs(framework.AppKind, "db", 2, func(int) map[string]any { return framework.ComposedBy(env.Namespace) }).WaitReady()
+	env.WaitCondition(env.Object(framework.GadgetKind, "db-0"), "Synced", "True", "ReconcileSuccess")
+	expectWrites := env.RecordWrites()
+
+	pkgtest.SetImage(env.Env, configuration, push("rejected"))
+	env.Wait(v1alpha1.ReasonTooManyFailures)
+	expectWrites("db-0")
+	pkgtest.SetImage(env.Env, configuration, push("m"))
+	env.Wait(v1alpha1.ReasonRolloutComplete)
+	env.WaitSizes("m m")
+}
