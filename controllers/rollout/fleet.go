@@ -19,10 +19,11 @@ import (
 // A fleet caches what one policy knows about its XRs. Losing it only repeats work. Only the policy's
 // reconcile uses the fields that change.
 type fleet struct {
-	policy     types.UID
-	controller *engine.Controller
-	since      time.Time
-	previews   *previewer
+	policy      types.UID
+	composition string
+	controller  *engine.Controller
+	since       time.Time
+	previews    *previewer
 
 	// replacedVersion is the policy's resource version before the last write.
 	replacedVersion string
@@ -47,7 +48,10 @@ func (c *Controller) fleetOf(policy *v1alpha1.RolloutPolicy, xrs *engine.Control
 		}
 		c.forget(policy.Name)
 	}
-	f := &fleet{policy: policy.UID, controller: xrs, since: c.config.Clock.Now(), previews: newPreviewer(c, policy.Name, xrs.Kind().GroupKind())}
+	f := &fleet{
+		policy: policy.UID, composition: policy.Spec.CompositionRef.Name, controller: xrs,
+		since: c.config.Clock.Now(), previews: newPreviewer(c, policy.Name, xrs.Kind().GroupKind()),
+	}
 	c.fleets.Store(policy.Name, f)
 	return f
 }

@@ -9,6 +9,7 @@ import (
 	"maps"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -33,6 +34,8 @@ type previewer struct {
 	kind       schema.GroupKind
 	// target is the revision of the last plan. Only the policy's reconcile uses it.
 	target string
+	// functionEvents counts the changes to the Composition's functions. Each can end the failure of a preview.
+	functionEvents atomic.Int64
 
 	mu      sync.Mutex
 	results map[rollout.Subject]*result // guarded by mu, as are the results
@@ -117,7 +120,7 @@ func (p *previewer) schedule(in rollout.Input, plan rollout.Plan) (workers int) 
 	inputsOf := func(m *rollout.Member) inputs {
 		return inputs{
 			revision: m.Revision, generation: m.Generation, labels: m.Labels.String(), health: m.Health,
-			retry: in.Policy.Annotations[v1.AnnotationReconcileRequestedAt], functions: p.controller.functionEvents.Load(),
+			retry: in.Policy.Annotations[v1.AnnotationReconcileRequestedAt], functions: p.functionEvents.Load(),
 		}
 	}
 	p.mu.Lock()

@@ -118,16 +118,23 @@ func (c *Controller) readInput(ctx context.Context, policy *v1alpha1.RolloutPoli
 	if err := c.client.List(ctx, &policies, client.UnsafeDisableDeepCopy); err != nil {
 		return in, fmt.Errorf("cannot list RolloutPolicies: %w", err)
 	}
-	var revisions v1.CompositionRevisionList
-	composition := policy.Spec.CompositionRef.Name
-	if err := c.client.List(ctx, &revisions, client.MatchingLabels{v1.LabelCompositionName: composition}, client.UnsafeDisableDeepCopy); err != nil {
-		return in, fmt.Errorf("cannot list the revisions of Composition %q: %w", composition, err)
+	revisions, err := c.revisionsOf(ctx, policy.Spec.CompositionRef.Name)
+	if err != nil {
+		return in, err
 	}
-	in = rollout.Input{Policy: policy, Problem: rollout.Check(policy, policies.Items), Revisions: revisions.Items}
+	in = rollout.Input{Policy: policy, Problem: rollout.Check(policy, policies.Items), Revisions: revisions}
 	if slices.ContainsFunc(policy.Spec.Steps, func(s v1alpha1.RolloutStep) bool { return s.NamespaceSelector != nil }) {
 		in.Namespaces, err = c.namespaceLabels(ctx)
 	}
 	return in, err
+}
+
+func (c *Controller) revisionsOf(ctx context.Context, composition string) (rollout.Revisions, error) {
+	var revisions v1.CompositionRevisionList
+	if err := c.client.List(ctx, &revisions, client.MatchingLabels{v1.LabelCompositionName: composition}, client.UnsafeDisableDeepCopy); err != nil {
+		return nil, fmt.Errorf("cannot list the revisions of Composition %q: %w", composition, err)
+	}
+	return revisions.Items, nil
 }
 
 // store writes the status if it has changed, and then reports the transition.

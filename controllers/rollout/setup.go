@@ -11,6 +11,7 @@ package rollout
 import (
 	"context"
 	"fmt"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -74,9 +75,7 @@ type Controller struct {
 	// queue is nil until the controller has started.
 	queue atomic.Pointer[queue]
 	// fleets maps the name of each policy of this shard to its *fleet.
-	fleets sync.Map
-	// functionEvents counts the changes to functions, each of which can end the failure of a preview.
-	functionEvents  atomic.Int64
+	fleets          sync.Map
 	tasks           chan func(context.Context)
 	watchNamespaces func() error
 }
@@ -99,10 +98,7 @@ func Setup(mgr ctrl.Manager, config Config) (*Controller, error) {
 		Watches(&v1.Composition{}, c.enqueueFor(client.Object.GetName)).
 		Watches(&v1.CompositionRevision{}, c.enqueueFor(func(r client.Object) string { return r.GetLabels()[v1.LabelCompositionName] })).
 		Watches(&v1.CompositeResourceDefinition{}, all).
-		Watches(&pkgv1.FunctionRevision{}, c.enqueueFor(func(client.Object) string {
-			c.functionEvents.Add(1)
-			return ""
-		})).
+		Watches(&pkgv1.FunctionRevision{}, handler.EnqueueRequestsFromMapFunc(c.functionChanged)).
 		WithOptions(controller.Options{
 			MaxConcurrentReconciles: workers,
 			RateLimiter:             workqueue.NewTypedItemExponentialFailureRateLimiter[reconcile.Request](batchDelay, maxRetryDelay),
@@ -131,6 +127,22 @@ func (c *Controller) enqueuePolicies(ctx context.Context, composition string) {
 			c.enqueue(p.Name, batchDelay)
 		}
 	}
+}
+
+// functionChanged repeats the blocking previews of the policies whose Compositions call the function.
+func (c *Controller) functionChanged(ctx context.Context, function client.Object) []reconcile.Request {
+	id := function.(*pkgv1.FunctionRevision).FunctionID()
+	calls := func(r v1.CompositionRevision) bool {
+		return slices.ContainsFunc(r.Spec.Pipeline, func(s v1.PipelineStep) bool { return s.FunctionID() == id })
+	}
+	for policy, stored := range c.fleets.Range {
+		f := stored.(*fleet)
+		if revisions, err := c.revisionsOf(ctx, f.composition); err != nil || slices.ContainsFunc(revisions, calls) {
+			f.previews.functionEvents.Add(1)
+			c.enqueue(policy.(string), batchDelay)
+		}
+	}
+	return nil
 }
 
 // XRsChanged enqueues the policies of an XRD. It does not block.
