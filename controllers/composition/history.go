@@ -17,6 +17,7 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/internal/composer/contenthash"
 	"github.com/crosswatch-io/crosswatch/internal/composer/revision"
 	"github.com/crosswatch-io/crosswatch/internal/composer/rollout"
 	"github.com/crosswatch-io/crosswatch/internal/kube/protection"
@@ -38,7 +39,7 @@ func (h history) isCollectable() bool {
 	if h.limit() == 0 || int64(len(h.revisions)-1) <= h.limit() || h.composition.DeletionTimestamp != nil {
 		return false
 	}
-	hash, err := Hash(h.composition)
+	hash, err := contenthash.Of(h.composition)
 	return err == nil && planFor(h.composition, hash, h.revisions).isNoop() && !slices.ContainsFunc(h.revisions, isOrphan)
 }
 

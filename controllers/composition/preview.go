@@ -12,11 +12,12 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
+	"github.com/crosswatch-io/crosswatch/internal/composer/contenthash"
 )
 
 // PreviewRevisions returns the validated revisions that c would have if it were stored.
 func PreviewRevisions(ctx context.Context, reader client.Reader, group v1.Group, c *v1.Composition) ([]v1.CompositionRevision, error) {
-	hash, err := Hash(c)
+	hash, err := contenthash.Of(c)
 	if err != nil {
 		return nil, err
 	}

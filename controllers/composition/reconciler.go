@@ -15,6 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	"github.com/crosswatch-io/crosswatch/internal/composer/contenthash"
 	"github.com/crosswatch-io/crosswatch/internal/kube/adopt"
 	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
 )
@@ -38,7 +39,7 @@ func (r *reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 	case c.DeletionTimestamp != nil:
 		return reconcile.Result{}, nil // the revisions are garbage collected
 	}
-	hash, err := Hash(c)
+	hash, err := contenthash.Of(c)
 	if err != nil {
 		return reconcile.Result{}, err
 	}
