@@ -20,6 +20,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/diff"
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/rehearse"
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/render"
+	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/rollout"
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/trace"
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/why"
 	"github.com/crosswatch-io/crosswatch/internal/version"
@@ -81,6 +82,7 @@ func newRootCommand(o *cli.Options) *cobra.Command {
 		check.NewCommand(o),
 		rehearse.NewCommand(o),
 		why.NewCommand(o),
+		rollout.NewCommand(o),
 		newVersionCommand(o),
 	)
 	root.AddCommand(render.NewCommands(o)...)

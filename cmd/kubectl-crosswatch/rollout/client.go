@@ -1,0 +1,157 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package rollout
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/client-go/dynamic"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
+	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/cli"
+	"github.com/crosswatch-io/crosswatch/internal/composer/contenthash"
+)
+
+var policies = v1alpha1.GroupVersion.WithResource("rolloutpolicies")
+
+// A Client reads RolloutPolicies and their Compositions. It is safe for concurrent use.
+type Client struct {
+	Dynamic dynamic.Interface
+	Mapper  meta.RESTMapper
+}
+
+// Connect returns a Client with the user's credentials. It makes no request.
+func Connect(o *cli.Options) (*Client, error) {
+	config, err := o.Config.ToRESTConfig()
+	if err != nil {
+		return nil, fmt.Errorf("cannot load the kubeconfig: %w", err)
+	}
+	c := &Client{}
+	if c.Mapper, err = o.Config.ToRESTMapper(); err != nil {
+		return nil, err
+	}
+	c.Dynamic, err = dynamic.NewForConfig(config)
+	return c, err
+}
+
+// decode converts the result of a dynamic client's request.
+func decode[T any](object runtime.Unstructured, err error) (*T, error) {
+	if err != nil {
+		return nil, err
+	}
+	typed := new(T)
+	return typed, runtime.DefaultUnstructuredConverter.FromUnstructured(object.UnstructuredContent(), typed)
+}
+
+func (c *Client) policy(ctx context.Context, name string) (*v1alpha1.RolloutPolicy, error) {
+	p, err := decode[v1alpha1.RolloutPolicy](c.Dynamic.Resource(policies).Get(ctx, name, metav1.GetOptions{}))
+	switch {
+	case apierrors.IsNotFound(err):
+		return nil, fmt.Errorf("cannot get RolloutPolicy %q: %w; run 'kubectl get rolloutpolicies' to list the policies", name, err)
+	case err != nil:
+		return nil, fmt.Errorf("cannot get RolloutPolicy %q: %w", name, err)
+	}
+	return p, nil
+}
+
+// composition prefers any other API group to Crossplane's. Such a group exists if the operator runs
+// beside Crossplane, whose Composition can have the same name.
+func (c *Client) composition(ctx context.Context, name string) (*v1.Composition, error) {
+	standard := v1.DefaultGroup.WithKind(v1.KindComposition).GroupVersion().WithResource("compositions")
+	others, err := c.Mapper.ResourcesFor(schema.GroupVersionResource{Version: standard.Version, Resource: standard.Resource})
+	if err != nil {
+		return nil, err
+	}
+	others = slices.DeleteFunc(others, func(r schema.GroupVersionResource) bool {
+		return r == standard || !strings.HasPrefix(r.Group, "apiextensions.")
+	})
+	var found *v1.Composition
+	for _, resource := range append(others, standard) {
+		if found, err = decode[v1.Composition](c.Dynamic.Resource(resource).Get(ctx, name, metav1.GetOptions{})); !apierrors.IsNotFound(err) {
+			break
+		}
+	}
+	return found, err
+}
+
+func (c *Client) revisionLabels(ctx context.Context, composition *v1.Composition, name string) (map[string]string, error) {
+	resource := composition.GroupVersionKind().GroupVersion().WithResource("compositionrevisions")
+	revision, err := c.Dynamic.Resource(resource).Get(ctx, name, metav1.GetOptions{})
+	if err != nil {
+		return nil, fmt.Errorf("cannot get CompositionRevision %q: %w", name, err)
+	}
+	return revision.GetLabels(), nil
+}
+
+// A staleError names a change that a policy's status does not reflect yet.
+type staleError string
+
+func (e staleError) Error() string { return "the operator has not observed " + string(e) + " yet" }
+
+func isStale(err error) bool { return errors.As(err, new(staleError)) }
+
+// current returns the policy, or a staleError if its status could describe an earlier outcome.
+func (c *Client) current(ctx context.Context, name string) (*v1alpha1.RolloutPolicy, error) {
+	p, err := c.policy(ctx, name)
+	if err != nil {
+		return nil, err
+	}
+	handled := p.Status.LastHandledReconcileAt
+	switch {
+	case p.Status.ObservedGeneration != p.Generation:
+		return nil, staleError("the policy's current spec")
+	case p.Status.Phase != v1alpha1.RolloutInvalid && cmp.Or(p.Annotations[v1.AnnotationReconcileRequestedAt], handled) != handled:
+		return nil, staleError("the request to retry")
+	}
+	switch observed, err := c.hasObservedComposition(ctx, p); {
+	case err != nil:
+		return nil, fmt.Errorf("cannot compare RolloutPolicy %q with its Composition: %w", name, err)
+	case !observed:
+		return nil, staleError(fmt.Sprintf("the last change to Composition %q", p.Spec.CompositionRef.Name))
+	}
+	return p, nil
+}
+
+func (c *Client) hasObservedComposition(ctx context.Context, p *v1alpha1.RolloutPolicy) (bool, error) {
+	reportsMissing, newest := ready(p).Reason == v1alpha1.ReasonCompositionNotFound, p.Status.TargetRevision
+	if p.Status.CatchingUp {
+		newest = p.Status.StableRevision
+	}
+	composition, err := c.composition(ctx, p.Spec.CompositionRef.Name)
+	switch {
+	case apierrors.IsNotFound(err):
+		return reportsMissing, nil
+	case err != nil:
+		return false, err
+	case p.Status.Phase == v1alpha1.RolloutInvalid:
+		return !reportsMissing, nil
+	case newest == "":
+		return false, nil
+	}
+	labels, err := c.revisionLabels(ctx, composition, newest)
+	if err != nil && !apierrors.IsNotFound(err) {
+		return false, err
+	}
+	hash, err := contenthash.Of(composition)
+	return err == nil && labels[v1.LabelCompositionHash] == contenthash.Label(hash), err
+}
+
+func ready(p *v1alpha1.RolloutPolicy) commonv1.Condition {
+	return p.Status.GetCondition(commonv1.TypeReady)
+}
+
+// finalStep returns the number of the implicit step that moves the remaining XRs.
+func finalStep(p *v1alpha1.RolloutPolicy) int { return len(p.Spec.Steps) + 1 }
