@@ -184,6 +184,7 @@ linters:
             - github.com/crosswatch-io/crosswatch/internal/composer/contenthash$
             - github.com/crosswatch-io/crosswatch/internal/composer/render$
             - github.com/crosswatch-io/crosswatch/internal/composer/revision$
+            - github.com/crosswatch-io/crosswatch/internal/composer/rollout$
             - github.com/crosswatch-io/crosswatch/internal/dependency$
             - github.com/crosswatch-io/crosswatch/internal/function$
             - github.com/crosswatch-io/crosswatch/internal/function/openapi/document$

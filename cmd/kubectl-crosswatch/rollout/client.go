@@ -25,7 +25,8 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/composer/contenthash"
 )
 
-var policies = v1alpha1.GroupVersion.WithResource("rolloutpolicies")
+// Policies is the resource of RolloutPolicies.
+var Policies = v1alpha1.GroupVersion.WithResource("rolloutpolicies")
 
 // A Client reads RolloutPolicies and their Compositions. It is safe for concurrent use.
 type Client struct {
@@ -57,7 +58,7 @@ func decode[T any](object runtime.Unstructured, err error) (*T, error) {
 }
 
 func (c *Client) policy(ctx context.Context, name string) (*v1alpha1.RolloutPolicy, error) {
-	p, err := decode[v1alpha1.RolloutPolicy](c.Dynamic.Resource(policies).Get(ctx, name, metav1.GetOptions{}))
+	p, err := decode[v1alpha1.RolloutPolicy](c.Dynamic.Resource(Policies).Get(ctx, name, metav1.GetOptions{}))
 	switch {
 	case apierrors.IsNotFound(err):
 		return nil, fmt.Errorf("cannot get RolloutPolicy %q: %w; run 'kubectl get rolloutpolicies' to list the policies", name, err)

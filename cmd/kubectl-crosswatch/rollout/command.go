@@ -41,7 +41,7 @@ func NewCommand(o *cli.Options) *cobra.Command {
 // subcommand adds the NAME argument and the connection flags to cmd.
 func (c *command) subcommand(run func(context.Context) error, cmd *cobra.Command) *cobra.Command {
 	cmd.ValidArgsFunction = func(cmd *cobra.Command, args []string, prefix string) ([]string, cobra.ShellCompDirective) {
-		return c.CompleteTarget(cmd, append([]string{policies.GroupResource().String()}, args...), prefix)
+		return c.CompleteTarget(cmd, append([]string{Policies.GroupResource().String()}, args...), prefix)
 	}
 	cmd.RunE = func(cmd *cobra.Command, args []string) (err error) {
 		if len(args) != 1 {

@@ -77,7 +77,7 @@ func (c *Client) update(ctx context.Context, p *v1alpha1.RolloutPolicy, changes 
 func (c *Client) patch(ctx context.Context, name string, operations ...operation) error {
 	data, err := json.Marshal(operations)
 	if err == nil {
-		_, err = c.Dynamic.Resource(policies).Patch(ctx, name, types.JSONPatchType, data, metav1.PatchOptions{FieldManager: "crosswatch-rollout"})
+		_, err = c.Dynamic.Resource(Policies).Patch(ctx, name, types.JSONPatchType, data, metav1.PatchOptions{FieldManager: "crosswatch-rollout"})
 	}
 	if err != nil {
 		return fmt.Errorf("cannot update RolloutPolicy %q: %w", name, err)

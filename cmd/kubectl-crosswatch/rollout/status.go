@@ -156,7 +156,7 @@ func (f *follower) tolerate(err error) error {
 func (f *follower) awaitChange(ctx context.Context, p *v1alpha1.RolloutPolicy) {
 	ctx, cancel := context.WithTimeout(ctx, watchTimeout)
 	defer cancel()
-	events, err := f.client.Dynamic.Resource(policies).Watch(ctx, metav1.ListOptions{
+	events, err := f.client.Dynamic.Resource(Policies).Watch(ctx, metav1.ListOptions{
 		FieldSelector: fields.OneTermEqualSelector("metadata.name", p.Name).String(),
 	})
 	if err != nil {

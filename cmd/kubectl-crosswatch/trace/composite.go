@@ -14,6 +14,7 @@ import (
 
 	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/cli"
+	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/rollout"
 	queryclient "github.com/crosswatch-io/crosswatch/internal/query/client"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
@@ -121,4 +122,15 @@ func (b *builder) queryRequirements(ctx context.Context, ref queryv1alpha1.Objec
 		b.retry.Store(true)
 	}
 	return status
+}
+
+// addHold records whether a rollout keeps the XR from a new revision.
+func (b *builder) addHold(ctx context.Context, n *node) {
+	if !n.hasPipeline() {
+		return
+	}
+	var governed bool
+	if n.Rollout, governed = b.holds.Of(ctx, n.Object); governed {
+		b.reader.markSelected(collection{resource: rollout.Policies}) // for --watch
+	}
 }

@@ -69,12 +69,16 @@ func tableTree(n *node, cells func(n *node) []string) *cli.Tree {
 }
 
 func resourceCells(n *node) []string {
+	status := n.status()
+	if n.Rollout != nil {
+		status += "; " + n.Rollout.String()
+	}
 	return []string{
 		n.reference().String(),
 		n.field("metadata", "annotations", v1.AnnotationCompositionResourceName),
 		conditionCell(n.condition(commonv1.TypeSynced)),
 		conditionCell(n.condition(commonv1.TypeReady)),
-		n.status(),
+		status,
 	}
 }
 
@@ -96,6 +100,21 @@ func conditionCell(c commonv1.Condition) string { return cmp.Or(string(c.Status)
 
 // addToGraph adds the tree of n and returns the ID of n. Requirements have dashed edges.
 func addToGraph(g *cli.Graph, n *node) int {
+	id := g.AddNode(n.key(), graphLabel(n)...)
+	for _, child := range n.Children {
+		g.AddEdge(cli.Edge{From: id, To: addToGraph(g, child)})
+	}
+	for _, r := range n.Requirements {
+		selector := g.AddNode([...]string{r.Selector.APIVersion, r.selector(), r.Error}, "requires "+r.selector(), r.outcome())
+		g.AddEdge(cli.Edge{From: id, To: selector, Label: r.origin(), Dashed: true})
+		for _, match := range r.shown {
+			g.AddEdge(cli.Edge{From: selector, To: addToGraph(g, match), Dashed: true})
+		}
+	}
+	return id
+}
+
+func graphLabel(n *node) []string {
 	lines := []string{n.reference().String()}
 	first, second := n.health()
 	for _, c := range []commonv1.Condition{first, second} {
@@ -109,16 +128,8 @@ func addToGraph(g *cli.Graph, n *node) int {
 	if n.Error != "" || n.Object.GetDeletionTimestamp() != nil {
 		lines = append(lines, n.status())
 	}
-	id := g.AddNode(n.key(), lines...)
-	for _, child := range n.Children {
-		g.AddEdge(cli.Edge{From: id, To: addToGraph(g, child)})
+	if n.Rollout != nil {
+		lines = append(lines, "Held by RolloutPolicy/"+n.Rollout.Policy)
 	}
-	for _, r := range n.Requirements {
-		selector := g.AddNode([...]string{r.Selector.APIVersion, r.selector(), r.Error}, "requires "+r.selector(), r.outcome())
-		g.AddEdge(cli.Edge{From: id, To: selector, Label: r.origin(), Dashed: true})
-		for _, match := range r.shown {
-			g.AddEdge(cli.Edge{From: selector, To: addToGraph(g, match), Dashed: true})
-		}
-	}
-	return id
+	return lines
 }

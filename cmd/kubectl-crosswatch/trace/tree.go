@@ -15,12 +15,13 @@ import (
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/cli"
+	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/rollout"
 )
 
 // cycleMessage is the error of an object that is its own ancestor.
 const cycleMessage = "cycle: this object is one of its own ancestors"
 
-// node is an object in the tree. Apart from requirements, its JSON form is that of Crossplane's CLI.
+// node is an object in the tree. Its JSON form extends that of Crossplane's CLI.
 type node struct {
 	// Object has only a type and a name if it could not be read.
 	Object       *unstructured.Unstructured `json:"object"`
@@ -29,6 +30,8 @@ type node struct {
 	Requirements []requirement              `json:"requirements,omitempty"`
 	// Partial is true if requirements may be missing.
 	Partial bool `json:"partial,omitempty"`
+	// Rollout is set if a rollout holds the XR back.
+	Rollout *rollout.Hold `json:"rollout,omitempty"`
 }
 
 func (n *node) reference() queryv1alpha1.ObjectReference {
@@ -64,6 +67,7 @@ type snapshot struct {
 type builder struct {
 	*command
 
+	holds *rollout.Holds
 	retry atomic.Bool
 	// queryFailed prevents further requests to a query API that is missing or unavailable.
 	queryFailed atomic.Bool
@@ -75,7 +79,8 @@ type builder struct {
 
 // trace fails only if the target itself cannot be read. Other errors become part of the snapshot.
 func (c *command) trace(ctx context.Context) (*snapshot, error) {
-	b := &builder{command: c}
+	policies := &rollout.Client{Dynamic: c.reader.client, Mapper: c.reader.mapper}
+	b := &builder{command: c, holds: policies.Holds(ctx)}
 	objects, err := b.readRoots(ctx)
 	if err != nil {
 		return nil, err
@@ -102,6 +107,7 @@ func (b *builder) expand(ctx context.Context, n *node, ancestors []cli.ObjectKey
 	} else {
 		children = b.readAll(ctx, b.childReferences(n))
 		b.addRequirements(ctx, n)
+		b.addHold(ctx, n)
 	}
 	for _, child := range children {
 		dependency := b.tracesPackages() && pkgv1.PackageKindNamed(child.Object.GetKind()) != nil

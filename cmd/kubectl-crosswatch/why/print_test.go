@@ -42,7 +42,7 @@ func TestPrint(t *testing.T) {
 			streams, _, stdout, stderr := genericiooptions.NewTestIOStreams()
 			o := &options{Options: cli.NewOptions(streams), output: tc.output}
 			shown := &v1alpha1.HistoryStatus{XR: history.XR, Reconciles: history.Reconciles[:tc.reconciles]}
-			if err := o.print(shown, time.Date(2026, 1, 2, 3, 5, 0, 0, time.UTC)); err != nil {
+			if err := o.print(shown, nil, time.Date(2026, 1, 2, 3, 5, 0, 0, time.UTC)); err != nil {
 				t.Fatal(err)
 			}
 			golden.Assert(t, name, stdout.String()+stderr.String())

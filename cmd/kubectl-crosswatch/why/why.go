@@ -16,6 +16,7 @@ import (
 
 	"github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/cli"
+	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/rollout"
 	queryclient "github.com/crosswatch-io/crosswatch/internal/query/client"
 )
 
@@ -65,7 +66,7 @@ func (o *options) run(ctx context.Context, args []string) error {
 	if err != nil {
 		return fmt.Errorf("cannot get the reconciles of %s: %w", target, err)
 	}
-	return o.print(history, time.Now())
+	return o.print(history, o.findHold(ctx, history.XR), time.Now())
 }
 
 // findHistory follows controller references up to the nearest XR or claim. Every request has the
@@ -106,4 +107,22 @@ func (o *options) resolveOwner(ctx context.Context, ref *metav1.OwnerReference) 
 		err = fmt.Errorf("the controller reference to %s has the UID of another object, which may have been deleted", owner)
 	}
 	return owner, err
+}
+
+// findHold returns nil if no rollout holds the XR back, or if the user cannot read the XR or its policy.
+func (o *options) findHold(ctx context.Context, ref v1alpha1.ObjectReference) *rollout.Hold {
+	client, err := rollout.Connect(o.Options)
+	if err != nil {
+		return nil
+	}
+	mapping, err := client.Mapper.RESTMapping(ref.GroupVersionKind().GroupKind())
+	if err != nil {
+		return nil
+	}
+	object, err := client.Dynamic.Resource(mapping.Resource).Namespace(ref.Namespace).Get(ctx, ref.Name, metav1.GetOptions{})
+	if err != nil {
+		return nil
+	}
+	hold, _ := client.Holds(ctx).Of(ctx, object)
+	return hold
 }
