@@ -46,6 +46,9 @@ type DiffResponse struct {
 	XRs []XRDiff `json:"xrs,omitempty"`
 	// Warnings concern the proposal as a whole, and are on the first page only.
 	Warnings []string `json:"warnings,omitempty"`
+	// Rollouts is on the last page only, and is not reliable if any page was partial. XRs shows the
+	// result of the whole rollout.
+	Rollouts []RolloutForecast `json:"rollouts,omitempty"`
 
 	// Done and Total count top-level XRs. Done includes earlier pages.
 	Done  int `json:"done"`
@@ -94,4 +97,23 @@ type ResourceChange struct {
 	After  map[string]any `json:"after,omitempty"`
 	// Held explains what would delay or block a deletion.
 	Held string `json:"held,omitempty"`
+}
+
+// A RolloutForecast predicts how the rollout of a proposed Composition would start.
+type RolloutForecast struct {
+	Policy      string `json:"policy"`
+	Composition string `json:"composition"`
+	// Ongoing is true if the proposal starts no rollout. The other fields then describe the unfinished one.
+	Ongoing bool `json:"ongoing,omitempty"`
+	// Phase is the policy's phase after its previews. Reason and Message are from its Ready condition.
+	Phase   string `json:"phase"`
+	Reason  string `json:"reason"`
+	Message string `json:"message"`
+	// Step is the current one of Steps, which includes the final, implicit step.
+	Step  int `json:"step"`
+	Steps int `json:"steps"`
+	// Total counts the XRs that the rollout covers.
+	Total int `json:"total"`
+	// First lists the XRs that would change at once.
+	First []ObjectReference `json:"first,omitempty"`
 }

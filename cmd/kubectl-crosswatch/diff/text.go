@@ -44,6 +44,9 @@ func (p *Printer) printText(r *report) error {
 		fmt.Fprintln(w)
 	}
 	p.printNotes(w, r)
+	for _, forecast := range r.Rollouts {
+		p.printRollout(w, forecast)
+	}
 
 	count := map[string]int{}
 	for _, x := range r.XRs {

@@ -24,6 +24,8 @@ type cursor struct {
 	After string `json:"after"`
 	// Deletions counts the predicted deletions by DeletionBudget.
 	Deletions map[string]int `json:"deletions,omitempty"`
+	// Verdicts is empty unless a proposed Composition has a RolloutPolicy.
+	Verdicts verdicts `json:"verdicts,omitempty"`
 }
 
 func decodeCursor(token string) (*cursor, error) {
@@ -33,6 +35,9 @@ func decodeCursor(token string) (*cursor, error) {
 	}
 	if c.Deletions == nil {
 		c.Deletions = map[string]int{}
+	}
+	if c.Verdicts == nil {
+		c.Verdicts = verdicts{}
 	}
 	return c, nil
 }

@@ -6,6 +6,7 @@ package preview
 import (
 	"encoding/json"
 	"errors"
+	"maps"
 	"reflect"
 	"slices"
 
@@ -127,4 +128,21 @@ func editable(obj *unstructured.Unstructured) map[string]any {
 		unstructured.RemoveNestedField(view, "metadata", field)
 	}
 	return view
+}
+
+// recordApply updates the annotation of a client-side apply as kubectl does, if the object has one.
+func recordApply(obj metav1.Object, manifest *unstructured.Unstructured) error {
+	annotations := obj.GetAnnotations()
+	if annotations[corev1.LastAppliedConfigAnnotation] == "" {
+		return nil
+	}
+	own := map[string]string{} // kubectl records an empty map too.
+	maps.Copy(own, manifest.GetAnnotations())
+	delete(own, corev1.LastAppliedConfigAnnotation)
+	manifest = manifest.DeepCopy()
+	manifest.SetAnnotations(own)
+	data, err := manifest.MarshalJSON()
+	annotations[corev1.LastAppliedConfigAnnotation] = string(data)
+	obj.SetAnnotations(annotations)
+	return err
 }

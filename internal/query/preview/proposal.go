@@ -323,8 +323,12 @@ func (s *session) warnOfLimits(p *proposal) {
 	}
 }
 
+func (s *session) isComposition(p *proposal) bool {
+	return p.kind.GVK.GroupKind() == s.config.Group.WithKind(v1.KindComposition).GroupKind()
+}
+
 func (s *session) addComposition(ctx context.Context, p *proposal) (err error) {
-	if p.kind.GVK.GroupKind() != s.config.Group.WithKind(v1.KindComposition).GroupKind() {
+	if !s.isComposition(p) {
 		return nil
 	}
 	var c Composition
@@ -332,6 +336,10 @@ func (s *session) addComposition(ctx context.Context, p *proposal) (err error) {
 		c.Object = &v1.Composition{}
 		if err := runtime.DefaultUnstructuredConverter.FromUnstructured(p.after.Object, c.Object); err != nil {
 			return p.errorf(http.StatusUnprocessableEntity, "%v", err)
+		}
+		// The annotation is part of the hash, so a revert is recognized only with its new value.
+		if err := recordApply(c.Object, p.manifest); err != nil {
+			return err
 		}
 		c.Revisions, err = s.config.Revisions(ctx, s.config.Client, s.config.Group, c.Object)
 	}

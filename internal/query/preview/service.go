@@ -170,13 +170,17 @@ func (s *session) page(ctx context.Context) (*queryv1alpha1.DiffResponse, error)
 	if len(previews) == 0 && size > 0 {
 		return nil, apierrors.NewTimeoutError(errPageTimeout.Error(), 0)
 	}
-	for _, r := range slices.Concat(previews...) {
+	results := slices.Concat(previews...)
+	for _, r := range results {
 		if err := position.charge(ctx, s.config.Client, &r); err != nil {
 			return nil, err
 		}
 		response.XRs = append(response.XRs, r.XRDiff)
 	}
 	response.Done = response.Total - len(trees) + len(previews)
+	if err := s.forecastRollouts(ctx, proposals, position, results, response); err != nil {
+		return nil, err
+	}
 	if response.Done < response.Total {
 		position.After = trees[len(previews)-1].id
 		response.Continue, err = position.encode()

@@ -77,7 +77,7 @@ func (t Trial) Run(ctx context.Context, kind schema.GroupKind, key types.Namespa
 
 func (e *Effect) add(r *result, isRoot bool) {
 	e.Changed = e.Changed || len(r.Changes) > 0 || r.trial.conditionsChange
-	if slices.ContainsFunc(r.Changes, func(c queryv1alpha1.ResourceChange) bool { return c.Type == queryv1alpha1.ChangeRemoved }) {
+	if r.deletes() {
 		e.DeletionDelay = max(e.DeletionDelay, r.trial.deletionDelay)
 	}
 	switch {

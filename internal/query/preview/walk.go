@@ -21,6 +21,7 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/internal/composer/rollout"
 	"github.com/crosswatch-io/crosswatch/internal/function"
 	"github.com/crosswatch-io/crosswatch/internal/redact"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
@@ -34,9 +35,15 @@ type result struct {
 	queryv1alpha1.XRDiff
 	// Budget names the DeletionBudget that the deletions count against, if any.
 	Budget string
+	// Verdict covers the nested XRs too.
+	Verdict rollout.Verdict
 	// unchecked lists the writes that XRs of other shards may require.
 	unchecked []Write
 	trial     trialResult
+}
+
+func (r *result) deletes() bool {
+	return slices.ContainsFunc(r.Changes, func(c queryv1alpha1.ResourceChange) bool { return c.Type == queryv1alpha1.ChangeRemoved })
 }
 
 // A walk previews one tree, depth first. It is not safe for concurrent use.
@@ -101,12 +108,14 @@ func (w *walk) visit(ctx context.Context, key objectKey, path []queryv1alpha1.Ob
 		r.WaitingForFunction = function.IsInstalling(err)
 		w.warnIfFailing(box, &r)
 	}
+	own := len(w.results)
 	w.results = append(w.results, r)
 	for _, child := range changed {
 		if w.kinds[child.Kind] != nil {
 			w.visit(ctx, child, path)
 		}
 	}
+	w.results[own].Verdict = verdictOf(w.results[own:])
 }
 
 // isInvalid reports whether an object does not match its schema. Server-side apply reports unknown
