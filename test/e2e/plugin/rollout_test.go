@@ -1,0 +1,291 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+//go:build e2e
+
+package plugin
+
+import (
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"net/http/httputil"
+	"net/url"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+
+	rbacv1 "k8s.io/api/rbac/v1"
+	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/cli-runtime/pkg/genericiooptions"
+	"k8s.io/client-go/rest"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
+	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/app"
+	queryclient "github.com/crosswatch-io/crosswatch/internal/query/client"
+	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/functions"
+	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
+)
+
+// rolloutEnv has a Composition and a policy, which are both named after the namespace.
+type rolloutEnv struct {
+	*framework.Env
+	pluginRunner
+
+	kind   schema.GroupVersionKind
+	policy *unstructured.Unstructured
+	// outage makes the function fail for the size "flaky".
+	outage atomic.Bool
+}
+
+// newRolloutEnv composes a Gadget with the size in the XR's spec, or else that in the input. The size
+// "none" composes nothing.
+func newRolloutEnv(t *testing.T, base *framework.Env, kind schema.GroupVersionKind) *rolloutEnv {
+	env := &rolloutEnv{Env: base, pluginRunner: newPluginRunner(t, base.Cluster.Plane, base.Namespace), kind: kind}
+	env.ServeFunction(env.Namespace, func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
+		rsp, size := respond.To(req), req.GetInput().GetFields()["size"].GetStringValue()
+		if own, found, _ := unstructured.NestedString(respond.Observed(req), "spec", "size"); found {
+			size = own
+		}
+		if size == "flaky" && env.outage.Load() {
+			respond.Fatal(rsp, "no capacity")
+		} else if size != "none" {
+			gadget := framework.Gadget("", map[string]any{"size": size})
+			gadget["metadata"] = map[string]any{"namespace": env.Namespace, "name": functions.XR(req).Name}
+			respond.Desire(rsp, "gadget", gadget, fnv1.Ready_READY_TRUE)
+		}
+		return rsp, nil
+	})
+	env.apply("small")
+	t.Cleanup(func() { env.Delete(env.composition("")) })
+	env.WaitCreatable(kind)
+	return env
+}
+
+func (env *rolloutEnv) composition(size string) *unstructured.Unstructured {
+	return &unstructured.Unstructured{Object: env.ParseYAML(`{apiVersion: apiextensions.crossplane.io/v1, kind: Composition, metadata: {name: %s}, spec: {
+		compositeTypeRef: {apiVersion: %s, kind: %s},
+		pipeline: [{step: size, functionRef: {name: %s}, input: {apiVersion: example.org/v1, kind: Input, size: %q}}]}}`,
+		env.Namespace, env.kind.GroupVersion(), env.kind.Kind, env.FunctionName(env.Namespace), size)}
+}
+
+// file returns the path of the Composition's manifest.
+func (env *rolloutEnv) file(size string) string {
+	data, err := env.composition(size).MarshalJSON()
+	env.Must(err)
+	path := filepath.Join(env.t.TempDir(), "composition.json")
+	env.Must(os.WriteFile(path, data, 0o600))
+	return path
+}
+
+func (env *rolloutEnv) apply(size string) {
+	_, err := env.Cluster.Plane.Kubectl(env.t.Context(), "apply", "--validate=false", "-f", env.file(size))
+	env.Must(err)
+}
+
+func (env *rolloutEnv) createHealthy(kind schema.GroupVersionKind, name, spec string) {
+	xr := env.CreateXR(kind, name, env.ParseYAML("{%s}", spec))
+	env.Eventually(name+" to be healthy", func() (bool, string) {
+		c := env.Condition(xr, "Healthy")
+		return c["status"] == "True", fmt.Sprint(c)
+	})
+}
+
+func (env *rolloutEnv) govern(steps string) {
+	env.policy = &unstructured.Unstructured{Object: env.ParseYAML(
+		"{metadata: {name: %[1]s}, spec: {compositionRef: {name: %[1]s}, settlingTime: 0s, steps: [%s]}}", env.Namespace, steps)}
+	env.policy.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind(v1alpha1.KindRolloutPolicy))
+	env.Create(env.policy)
+	env.rollout("status", 0, "Complete:")
+}
+
+func (env *rolloutEnv) target() string {
+	return env.Field(env.policy, "status", "targetRevision").(string)
+}
+
+// once runs a command without retries, which would hide a stale result. Flags in the line take precedence.
+func (env *rolloutEnv) once(line string) (code int, output string) {
+	streams, _, out, errOut := genericiooptions.NewTestIOStreams()
+	code = app.Run(env.t.Context(), slices.Insert(strings.Fields(line), 2, env.flags...), streams)
+	return code, out.String() + errOut.String()
+}
+
+func (env *rolloutEnv) rollout(line string, wantCode int, want ...string) string {
+	env.t.Helper()
+	code, output := env.once("rollout " + strings.Replace(line, "status", "status --timeout="+framework.Timeout.String(), 1) + " " + env.Namespace)
+	env.t.Logf("$ rollout %s\n%s", line, output)
+	if code != wantCode || slices.ContainsFunc(want, func(text string) bool { return !strings.Contains(output, text) }) {
+		env.t.Fatalf("got exit code %d, want %d and %q", code, wantCode, want)
+	}
+	return output
+}
+
+func (env *rolloutEnv) expectNoHold(line string) {
+	env.t.Helper()
+	if code, output := env.once(line); code != 0 || regexp.MustCompile(`held on|rolloutpolicies|checksum`).MatchString(output) {
+		env.t.Errorf("%q exited with %d, and must report neither a hold nor an error about policies:\n%s", line, code, output)
+	}
+}
+
+// interfering returns a flag that makes the plugin use a proxy, which calls do before each patch.
+func (env *rolloutEnv) interfering(do func()) string {
+	config := env.Cluster.Plane.AdminConfig()
+	target, err := url.Parse(config.Host)
+	env.Must(err)
+	proxy := httputil.NewSingleHostReverseProxy(target)
+	proxy.Transport, err = rest.TransportFor(config)
+	env.Must(err)
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.Method == http.MethodPatch {
+			do()
+		}
+		proxy.ServeHTTP(w, r)
+	}))
+	env.t.Cleanup(server.Close)
+	return " --server=" + server.URL
+}
+
+func TestRolloutCommands(t *testing.T) {
+	t.Parallel()
+	base := framework.New(t)
+	env := newRolloutEnv(t, base, base.DefineKind("Convoy"))
+	env.createHealthy(env.kind, "a", "")
+	env.createHealthy(env.kind, "b", "")
+	env.rollout("status", 1, "not found")
+	env.govern("{count: 1}, {approval: Manual}")
+	env.rollout("abort", 1, "already stable")
+	env.rollout("promote", 1, "no step", "Complete")
+	env.rollout("resume", 0, "neither paused nor halted")
+	if _, output := env.once("__complete rollout status " + env.Namespace[:3]); !strings.Contains(output, env.Namespace+"\n") {
+		t.Errorf("the policy is not completed: %s", output)
+	}
+
+	t.Log("Unpausing does not dismiss a halt.")
+	env.outage.Store(true)
+	env.apply("flaky")
+	env.rollout("status", 3, "Halted:", "/a  PreviewFailed", "/b  PreviewFailed", "no capacity")
+	env.rollout("pause", 0)
+	env.rollout("resume", 0, "still halted")
+	if annotations := env.Get(env.policy).GetAnnotations(); len(annotations) > 0 {
+		t.Errorf("unpausing requested a retry: %v", annotations)
+	}
+	env.rollout("status", 3)
+	env.rollout("resume", 0, "Retrying")
+	env.rollout("status", 3)
+	env.outage.Store(false)
+	env.rollout("resume", 0, "Retrying")
+	env.rollout("status", 4, "step 2/3", "1/2 XRs", "AwaitingApproval:")
+
+	t.Log("A write fails if the target changes, but not if only the resource version does.")
+	env.rollout("promote --revision other", 1, env.target())
+	env.rollout("promote --step 4", 1, "between 1 and 3")
+	env.rollout("abort"+env.interfering(func() { env.apply("medium"); env.rollout("status", 4) }), 1, "has just changed")
+	env.rollout("promote"+env.interfering(func() { env.MergePatch(env.policy, `{"metadata": {"labels": {"a": "b"}}}`) }), 0, "step 2 of 3")
+	env.rollout("status", 0, "2/2 XRs")
+
+	t.Log("Deletions and steps are approved separately.")
+	env.apply("none")
+	env.rollout("status", 3, "WouldDelete: Gadget/a")
+	env.rollout("promote", 1, "--allow-deletions")
+	env.rollout("promote --allow-deletions", 0)
+	env.rollout("status", 4)
+	env.rollout("pause", 0)
+	env.rollout("promote --step 2", 0, "step 2 of 3", "may delete")
+	env.rollout("status", 4, "Paused:")
+	env.rollout("abort", 0, env.target(), "deletes the resources")
+	env.rollout("status", 3, "RolledBack:", "0/2 XRs")
+	env.rollout("resume", 0, "Unpaused")
+	env.rollout("resume", 1, "was aborted")
+	env.rollout("history", 0, "Complete", "AwaitingApproval (superseded)", "RolledBack")
+
+	env.MergePatch(env.policy, `{"spec": {"steps": [{"soak": "1h"}]}}`)
+	env.apply("large")
+	var printed v1alpha1.RolloutPolicy
+	env.Must(json.Unmarshal([]byte(env.rollout("status --watch=false -o json", 5)), &printed))
+	if printed.Status.TargetRevision != env.target() {
+		t.Errorf("status printed the target %q, want %q", printed.Status.TargetRevision, env.target())
+	}
+	env.expect("rollout status --timeout 1s "+env.Namespace, 5, "soaking for 1h", "timed out")
+	env.Delete(env.composition(""))
+	env.rollout("status", 2, "Invalid:", "does not exist")
+}
+
+func TestDiffTraceAndWhyExplainRollout(t *testing.T) {
+	t.Parallel()
+	base := framework.New(t)
+	env := newRolloutEnv(t, base, base.DefineKind("Caravan"))
+	env.createHealthy(env.kind, "a", "size: fixed")
+	env.createHealthy(env.kind, "b", "")
+	env.createHealthy(env.kind, "c", "")
+	env.createHealthy(env.kind, "manual", "crossplane: {compositionUpdatePolicy: Manual}")
+	env.govern("{count: 1, namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: " + env.Namespace + "}}}, {approval: Manual}")
+	diff := func(size string) string { return "diff --compact -f " + env.file(size) }
+
+	t.Log(env.expect(diff("large"), 3, "would change 1 of 3 XRs first, in step 1 of 3:\n  Caravan/b "))
+	env.expect(diff("none")+" -o json", 3, `"reason": "WouldDelete"`)
+	env.outage.Store(true)
+	t.Log(env.expect(diff("flaky"), 1, "would halt", "PreviewFailed"))
+
+	t.Log("The last page accounts for the XR on the first, which does not change.")
+	queries := newQueryClient(base, env.Cluster.Plane.AdminConfig())
+	request := queryv1alpha1.DiffRequest{Apply: []*unstructured.Unstructured{env.composition("large")}}
+	request.Limit = 1
+	var forecasts []queryv1alpha1.RolloutForecast
+	for more := true; more; more = request.Continue != "" {
+		page, err := queryclient.Do[queryv1alpha1.DiffResponse](t.Context(), queries, queryv1alpha1.Diffs, request)
+		env.Must(err)
+		forecasts, request.Continue = append(forecasts, page.Rollouts...), page.Continue
+	}
+	if len(forecasts) != 1 || len(forecasts[0].First) != 1 || forecasts[0].First[0].Name != "b" {
+		t.Fatalf("got %+v, want one forecast that starts with b", forecasts)
+	}
+
+	env.apply("large")
+	env.expect("rollout status "+env.Namespace, 4, "2/3 XRs")
+	env.expect(diff("small"), 3, "would return XRs to the stable revision")
+	hash := env.Get(&v1.CompositionRevision{ObjectMeta: metav1.ObjectMeta{Name: env.Field(env.policy, "status", "stableRevision").(string)}}).GetLabels()[v1.LabelCompositionHash]
+	env.createHealthy(env.kind, "selective", fmt.Sprintf("crossplane: {compositionRevisionSelector: {matchLabels: {%s: %q}}}", v1.LabelCompositionHash, hash))
+	userConfig(base, "tenant", rbacv1.PolicyRule{APIGroups: []string{env.kind.Group}, Resources: []string{"caravans"}, Verbs: []string{"get"}})
+	for _, command := range []string{"trace", "why"} {
+		t.Log(env.expect(command+" caravan/c", 0, "held on revision", "is awaiting approval at step 2 of 3"))
+		env.expect(command+" caravan/c -o json", 0, `"targetRevision": "`+env.target())
+		for _, name := range []string{"b", "manual", "selective"} {
+			env.expectNoHold(command + " caravan/" + name)
+		}
+		env.expectNoHold(command + " caravan/c --as=system:serviceaccount:" + env.Namespace + ":tenant")
+	}
+
+	env.apply("none")
+	env.rollout("status", 3)
+	env.expect("trace caravan/c", 0, "WouldDelete on "+env.target()+": Gadget/c")
+	t.Log(env.expect(diff("none"), 0, "stays in phase Halted", "0 removed"))
+	env.rollout("pause", 0)
+	env.expect(diff("medium"), 3, "would wait", "spec.paused")
+}
+
+func TestRolloutHoldIsShownForClaim(t *testing.T) {
+	t.Parallel()
+	base := framework.New(t)
+	xrd := framework.XRD("XFlotilla", v1.ScopeLegacyCluster, framework.OpenSchema)
+	xrd.Spec.ClaimNames = &apiextensionsv1.CustomResourceDefinitionNames{Kind: "Flotilla", Plural: "flotillas"}
+	base.Create(xrd)
+	env := newRolloutEnv(t, base, base.WaitEstablished("XFlotilla"))
+	env.WaitCondition(xrd, "Offered", "True", "WatchingCompositeResourceClaim")
+	env.createHealthy(env.kind.GroupVersion().WithKind("Flotilla"), "shop", "")
+	env.govern("{approval: Manual}")
+	env.apply("large")
+	env.expect("trace flotilla/shop", 0, "held on revision", "awaiting approval")
+	env.expect("why flotilla/shop", 0, "held on revision", "awaiting approval")
+}
