@@ -27,6 +27,7 @@ spec:
                 type: object
                 properties:
                   description: {type: string}
+                  encryptionKey: {type: string, pattern: "^[a-z0-9-]+$"}
           status: {type: object, x-kubernetes-preserve-unknown-fields: true}
 ---
 apiVersion: apiextensions.k8s.io/v1
