@@ -277,10 +277,17 @@ demo: bin/demo ## Run the scheduler demo on a local control plane until Ctrl-C.
 demo-check: bin/demo ## Run the demo, check its results and measure propagation latency.
 	@KUBEBUILDER_ASSETS=$(ASSETS) bin/demo --check
 
-.PHONY: demo-platform
-demo-platform: build controlplane ## Install, upgrade, roll back and uninstall a platform from a local registry, and check each step.
+.PHONY: bin/packages/demo
+bin/packages/demo: build controlplane
 	$(GO_BUILD) -ldflags '-s -w' -o bin/packages/ ./examples/packages/cmd/...
+
+.PHONY: demo-platform
+demo-platform: bin/packages/demo ## Install, upgrade, roll back and uninstall a platform from a local registry, and check each step.
 	@KUBEBUILDER_ASSETS=$(ASSETS) bin/packages/demo
+
+.PHONY: demo-rollout
+demo-rollout: bin/packages/demo build-plugin ## Halt a bad Composition at 1 of 30 XRs, roll out its fix, and check each step.
+	@KUBEBUILDER_ASSETS=$(ASSETS) bin/packages/demo --scenario=rollout
 
 ##@ Deploy to the current kubectl context
 

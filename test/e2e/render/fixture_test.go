@@ -89,11 +89,12 @@ func startExampleCluster(t *testing.T) *exampleCluster {
 	return c
 }
 
-// loadManifests reads all examples, except for the objects that install or configure packages.
+// loadManifests reads all examples, except for the objects that install or configure packages, and
+// the updates that replace another example.
 func (c *exampleCluster) loadManifests() {
 	for _, root := range []string{"examples", "config/samples"} {
 		c.Must(filepath.WalkDir(framework.Path(root), func(path string, _ fs.DirEntry, err error) error {
-			if err != nil || filepath.Ext(path) != ".yaml" || filepath.Base(filepath.Dir(path)) == "demo" {
+			if err != nil || filepath.Ext(path) != ".yaml" || slices.Contains([]string{"demo", "updates"}, filepath.Base(filepath.Dir(path))) {
 				return err
 			}
 			content, err := os.ReadFile(path)

@@ -30,8 +30,10 @@ const (
 
 // demo holds the running components and the state that the steps share.
 type demo struct {
-	operator, binaries, dir string
-	timeout                 time.Duration
+	operator, plugin, binaries, dir string
+	timeout                         time.Duration
+	// enforceOwnerReferences enables an admission plugin that needs up to 30 seconds to discover a kind.
+	enforceOwnerReferences bool
 	// abort ends the demo when a component fails.
 	abort context.CancelCauseFunc
 
@@ -56,10 +58,12 @@ func (d *demo) tearDown() error {
 	return d.plane.Stop()
 }
 
+func (d *demo) bucketRoot() string { return filepath.Join(d.dir, "buckets") }
+
 // manifest reads a manifest and expands its variables.
 func (d *demo) manifest(name, version string) (string, error) {
 	content, err := os.ReadFile(filepath.Join(manifests, name))
-	variables := strings.NewReplacer("${REGISTRY}", d.registry.Host, "${VERSION}", version, "${ROOT}", filepath.Join(d.dir, "buckets"))
+	variables := strings.NewReplacer("${REGISTRY}", d.registry.Host, "${VERSION}", version, "${ROOT}", d.bucketRoot())
 	return variables.Replace(string(content)), err
 }
 
@@ -102,13 +106,14 @@ func (d *demo) startCluster(ctx context.Context) error {
 		return err
 	}
 	d.cleanups = append(d.cleanups, proxy.stop)
+	flags := map[string][]string{"egress-selector-config-file": {proxy.egressConfig}}
+	if d.enforceOwnerReferences {
+		flags["enable-admission-plugins"] = []string{"OwnerReferencesPermissionEnforcement"}
+	}
 	d.plane, err = controlplane.Start(ctx, controlplane.Config{
 		Dir:               filepath.Join(d.dir, "controlplane"),
 		ControllerManager: true,
-		APIServerFlags: map[string][]string{
-			"egress-selector-config-file": {proxy.egressConfig},
-			"enable-admission-plugins":    {"OwnerReferencesPermissionEnforcement"},
-		},
+		APIServerFlags:    flags,
 	})
 	if err != nil {
 		return err

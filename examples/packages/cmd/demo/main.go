@@ -1,8 +1,8 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Command demo installs, upgrades, rolls back and uninstalls a platform that is distributed as
-// packages, and checks each step. Run it from the repository root with "make demo-platform".
+// Command demo installs a platform that is distributed as packages, runs a scenario on it, and checks
+// each step. Run it from the repository root with "make demo-platform" or "make demo-rollout".
 package main
 
 import (
@@ -22,20 +22,42 @@ import (
 
 const oldVersion, newVersion = "v1.0.0", "v1.1.0"
 
-func main() {
-	if err := run(); err != nil {
-		fmt.Fprintln(os.Stderr, "demo-platform:", err)
-		os.Exit(1)
-	}
-	fmt.Println("demo-platform: passed")
+type step struct {
+	title string
+	run   func(context.Context) error
 }
 
-func run() (err error) {
+func main() {
 	d := &demo{}
+	scenario := flag.String("scenario", "platform", "Scenario to run: platform or rollout.")
+	flag.StringVar(&d.plugin, "plugin", "bin/kubectl-crosswatch", "Path of the kubectl plugin, which the rollout scenario runs.")
 	flag.StringVar(&d.operator, "operator", "bin/crosswatch", "Path of the crosswatch binary, which runs the RBAC manager.")
 	flag.StringVar(&d.binaries, "binaries", "bin/packages", "Directory with the provider and function binaries.")
 	flag.DurationVar(&d.timeout, "timeout", 3*time.Minute, "Limit for each wait.")
 	flag.Parse()
+	if err := d.run(*scenario); err != nil {
+		fmt.Fprintf(os.Stderr, "demo-%s: %v\n", *scenario, err)
+		os.Exit(1)
+	}
+	fmt.Printf("demo-%s: passed\n", *scenario)
+}
+
+func (d *demo) run(scenario string) (err error) {
+	steps := []step{
+		{"Start a registry and push a Configuration, a Provider and two Functions", d.publish},
+		{"Start a control plane and a simulated node", d.startCluster},
+		{"Start the RBAC manager", d.startRBACManager},
+		{"Start the operator", d.startOperator},
+		{"Apply the Configuration, which installs its dependencies", func(ctx context.Context) error { return d.install(ctx, oldVersion) }},
+	}
+	switch scenario {
+	case "platform":
+		steps, d.enforceOwnerReferences = append(steps, d.platformSteps()...), true
+	case "rollout":
+		steps = append(steps, d.rolloutSteps()...)
+	default:
+		return errors.New("--scenario must be platform or rollout")
+	}
 	ctrl.SetLogger(logr.Discard())
 	klog.SetLogger(logr.Discard())
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
@@ -45,29 +67,14 @@ func run() (err error) {
 	if d.dir, err = os.MkdirTemp("", "crosswatch-"); err != nil {
 		return err
 	}
-	if err := errors.Join(d.runSteps(ctx), d.tearDown()); err != nil {
+	if err := errors.Join(d.runSteps(ctx, steps), d.tearDown()); err != nil {
 		return fmt.Errorf("%w\nLogs are in %s", err, d.dir)
 	}
 	return os.RemoveAll(d.dir)
 }
 
-func (d *demo) runSteps(ctx context.Context) error {
-	for _, step := range []struct {
-		title string
-		run   func(context.Context) error
-	}{
-		{"Start a registry and push a Configuration, a Provider and two Functions", d.publish},
-		{"Start a control plane and a simulated node", d.startCluster},
-		{"Start the RBAC manager", d.startRBACManager},
-		{"Start the operator", d.startOperator},
-		{"Apply the Configuration, which installs its dependencies", func(ctx context.Context) error { return d.install(ctx, oldVersion) }},
-		{"Check the provider's admission webhook", d.checkWebhook},
-		{"Create a claim and wait until it is Ready", d.createClaim},
-		{"Upgrade to " + newVersion, func(ctx context.Context) error { return d.changeVersion(ctx, newVersion) }},
-		{"Roll back to " + oldVersion, func(ctx context.Context) error { return d.changeVersion(ctx, oldVersion) }},
-		{"Delete the claim", d.deleteClaim},
-		{"Uninstall the packages", d.uninstall},
-	} {
+func (d *demo) runSteps(ctx context.Context, steps []step) error {
+	for _, step := range steps {
 		fmt.Println("==>", step.title)
 		started := time.Now()
 		if err := step.run(ctx); err != nil {

@@ -10,15 +10,24 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
-	"time"
-
-	"k8s.io/apimachinery/pkg/util/wait"
 )
 
 const (
 	claim    = "archives.platform.example.org/invoices"
 	packages = "configurations,providers,functions"
 )
+
+// platformSteps upgrades, rolls back and uninstalls the platform.
+func (d *demo) platformSteps() []step {
+	return []step{
+		{"Check the provider's admission webhook", d.checkWebhook},
+		{"Create a claim and wait until it is Ready", d.createClaim},
+		{"Upgrade to " + newVersion, func(ctx context.Context) error { return d.changeVersion(ctx, newVersion) }},
+		{"Roll back to " + oldVersion, func(ctx context.Context) error { return d.changeVersion(ctx, oldVersion) }},
+		{"Delete the claim", d.deleteClaim},
+		{"Uninstall the packages", d.uninstall},
+	}
+}
 
 // install applies the Configuration and waits until it and its dependencies are healthy.
 func (d *demo) install(ctx context.Context, version string) error {
@@ -141,65 +150,4 @@ func (d *demo) uninstall(ctx context.Context) error {
 		}
 		return err
 	})
-}
-
-// apply applies a manifest, retrying until its kind is served.
-func (d *demo) apply(ctx context.Context, name, version string) error {
-	content, err := d.manifest(name, version)
-	if err != nil {
-		return err
-	}
-	file := filepath.Join(d.dir, name)
-	if err := os.WriteFile(file, []byte(content), 0o600); err != nil {
-		return err
-	}
-	return d.eventually(ctx, func() error { return d.show(ctx, "apply", "-f", file) })
-}
-
-// show runs kubectl and prints its output.
-func (d *demo) show(ctx context.Context, args ...string) error {
-	out, err := d.plane.Kubectl(ctx, args...)
-	for line := range strings.Lines(out) {
-		fmt.Print("    ", line)
-	}
-	return err
-}
-
-func (d *demo) get(ctx context.Context, objects, jsonPath string) (string, error) {
-	out, err := d.plane.Kubectl(ctx, "get", objects, "-o=jsonpath="+jsonPath)
-	return strings.TrimSpace(out), err
-}
-
-func (d *demo) waitFor(ctx context.Context, objects, jsonPath, want string) error {
-	return d.eventually(ctx, func() error {
-		got, err := d.get(ctx, objects, jsonPath)
-		if err == nil && got != want {
-			return fmt.Errorf("%s: got %q, want %q", objects, got, want)
-		}
-		return err
-	})
-}
-
-// eventually retries check until it succeeds, and returns its last error after the timeout.
-func (d *demo) eventually(ctx context.Context, check func() error) error {
-	var last error
-	err := wait.PollUntilContextTimeout(ctx, time.Second, d.timeout, true, func(context.Context) (bool, error) {
-		last = check()
-		return last == nil, nil
-	})
-	return errors.Join(last, err)
-}
-
-// conditions describes the platform's objects after a failure.
-func (d *demo) conditions(ctx context.Context) string {
-	if d.plane == nil {
-		return ""
-	}
-	var all strings.Builder
-	for _, objects := range []string{"pkg", "pkgrev", "locks", "xrds", "xarchives", "archives"} {
-		// The kind may not exist yet.
-		out, _ := d.get(ctx, objects, `{range .items[*]}{.kind} {.metadata.name}{"\n"}{range .status.conditions[*]}  {.type}={.status} {.message}{"\n"}{end}{end}`)
-		fmt.Fprintf(&all, "\n%s", out)
-	}
-	return all.String()
 }

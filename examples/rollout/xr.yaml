@@ -1,0 +1,7 @@
+apiVersion: platform.example.org/v1
+kind: LogStore
+metadata:
+  name: dev-01
+  labels: {env: dev}
+spec:
+  description: Application logs
