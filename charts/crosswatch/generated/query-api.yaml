@@ -214,6 +214,7 @@ rules:
   resources:
   - watchpolicies
   - deletionbudgets
+  - rolloutpolicies
   verbs:
   - '*'
 - apiGroups:
@@ -316,6 +317,7 @@ rules:
   resources:
   - watchpolicies
   - deletionbudgets
+  - rolloutpolicies
   verbs:
   - '*'
 - apiGroups:
@@ -392,6 +394,8 @@ rules:
   - namespaces
   verbs:
   - get
+  - list
+  - watch
 - apiGroups:
   - admissionregistration.k8s.io
   resourceNames:
@@ -487,6 +491,7 @@ rules:
   - crosswatch.io
   resources:
   - deletionbudgets
+  - rolloutpolicies
   verbs:
   - get
   - list
@@ -495,6 +500,7 @@ rules:
   - crosswatch.io
   resources:
   - deletionbudgets/status
+  - rolloutpolicies/status
   verbs:
   - update
 - apiGroups:
@@ -694,6 +700,7 @@ rules:
   resources:
   - watchpolicies
   - deletionbudgets
+  - rolloutpolicies
   verbs:
   - get
   - list
@@ -1285,6 +1292,7 @@ rules:
   - dependencywatchstatuses
   - watchpolicies
   - deletionbudgets
+  - rolloutpolicies
   verbs:
   - get
   - list
