@@ -360,6 +360,9 @@ func TestRestoredPolicyKeepsTheHalt(t *testing.T) {
 	w.publish("db-bad")
 	w.expect(api.ReasonTooManyFailures, 0)
 	all := w.xrs
+	for _, x := range all {
+		x.SetCreationTimestamp(metav1.NewTime(w.clock.Now()))
+	}
 	w.policy.Status, w.policy.UID = api.RolloutPolicyStatus{}, "restored"
 	for n := range len(all) + 1 {
 		w.xrs = all[:n]
@@ -411,4 +414,31 @@ func TestFailureAfterCompletionDoesNotHalt(t *testing.T) {
 	w.run(10 * time.Minute)
 	w.xrs[2].outcome = Failing
 	w.expect(api.ReasonRolloutComplete, 0, 1, 2)
+}
+
+func TestRevertIgnoresTheApprovalAndTheXRsOfTheFirstRollout(t *testing.T) {
+	w := oneCanary(t)
+	w.policy.Spec.Approval = &api.RolloutApproval{Revision: "db-v2", AllowDeletions: true}
+	w.publish("db-v2")
+	w.run(10 * time.Minute)
+	w.xrs[2].outcome = Failing
+	w.publish("db-bad")
+	w.run(time.Minute)
+	w.previewsOf("db-v2", Preview{Verdict: Deletes})
+	w.publish("db-v2")
+	w.expect(api.ReasonWouldDelete, 1, 2)
+	w.policy.Spec.OnDeletion = api.OnDeletionProceed
+	w.expect(api.ReasonRolloutComplete, 0, 1, 2)
+}
+
+func TestRepairedCanaryThatFailsAgainHoldsTheSoak(t *testing.T) {
+	w := oneCanary(t)
+	w.policy.Spec.Steps = steps{{Count: 1}, {Soak: minutes(30)}}
+	w.publish("db-bad")
+	w.run(0)
+	w.publish("db-v2")
+	w.expect(api.ReasonSoaking, 0)
+	w.xrs[0].outcome = Failing
+	w.run(time.Hour)
+	w.expect(api.ReasonNoCanary, 0)
 }

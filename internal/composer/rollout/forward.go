@@ -84,10 +84,13 @@ func (d *decision) isIncomplete(s *survey) bool {
 func (d *decision) halt(s *survey) {
 	d.status.SoakStartedAt = nil
 	if len(s.failures) <= d.spec.MaxFailed {
-		f := s.deletions[0]
+		f, remedy := s.deletions[0], "run "+d.command("promote --allow-deletions")
+		if d.wasCompletedBefore() {
+			remedy = "set spec.onDeletion to Proceed for this revert"
+		}
 		d.report(v1alpha1.RolloutHalted, v1alpha1.ReasonWouldDelete,
-			"Revision %q would delete resources of XR %s: %s. Fix the Composition, or run %s",
-			d.status.TargetRevision, f.Key(), f.Message, d.command("promote --allow-deletions"))
+			"Revision %q would delete resources of XR %s: %s. Fix the Composition, or %s",
+			d.status.TargetRevision, f.Key(), f.Message, remedy)
 		return
 	}
 	if d.spec.OnFailure == v1alpha1.OnFailureRollback && !d.status.IsTargetStable() && !d.spec.Paused {

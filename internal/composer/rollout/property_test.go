@@ -27,7 +27,6 @@ type checker struct {
 }
 
 func TestPropertiesHoldForAnyOrderOfEvents(t *testing.T) {
-	t.Parallel()
 	var soaks, saturated int
 	for seed := range uint64(150) {
 		t.Run(strconv.FormatUint(seed, 10), func(t *testing.T) {

@@ -55,11 +55,20 @@ func (d *decision) runStep(fleet *survey) bool {
 			return true // It was approved, and has nothing to soak.
 		}
 	}
-	if s.passed > 0 && s.healthy == 0 {
+	return d.keepsProof(s) && d.soak(s)
+}
+
+// keepsProof is false while none of the step's changed XRs is healthy.
+func (d *decision) keepsProof(s *step) bool {
+	switch {
+	case s.passed > 0 && s.healthy == 0:
 		d.report(v1alpha1.RolloutProgressing, v1alpha1.ReasonWaitingForHealth, "No XR that has passed step %d is healthy now", d.status.Step)
-		return false
+	case s.unproven > 0 && !s.trusted:
+		d.awaitApproval(v1alpha1.ReasonNoCanary, "has no canary, because none of the changed XRs is healthy")
+	default:
+		return true
 	}
-	return d.soak(s)
+	return false
 }
 
 // lacksApproval includes the earlier steps, because an edit of the steps can shift their numbers. Once
@@ -134,10 +143,7 @@ func (d *decision) count(s *step, m *Member) {
 // moveCandidates moves the step's next XRs, and reports whether all of them have passed.
 func (d *decision) moveCandidates(s *step, candidates []*Member) bool {
 	if s.trusted {
-		maps.DeleteFunc(d.moves, func(uid types.UID, move *v1alpha1.RolloutMove) bool {
-			m := d.members[uid]
-			return wasUnhealthy(move.Reason) && !d.isAwaited(move) && m != nil && m.Revision == move.Revision && isOpen(d.Policy, move)
-		})
+		maps.DeleteFunc(d.moves, d.isGivenUp)
 	}
 	next := d.pick(s, candidates)
 	for _, m := range first(next, d.spec.MaxInFlight-d.inFlight()) {
@@ -156,6 +162,12 @@ func (d *decision) moveCandidates(s *step, candidates []*Member) bool {
 		d.awaitApproval(v1alpha1.ReasonNoCanary, "has no canary, because the revision changes none of its healthy XRs")
 	}
 	return false
+}
+
+// isGivenUp reports whether an XR that was unhealthy has switched, and is not expected to recover.
+func (d *decision) isGivenUp(uid types.UID, move *v1alpha1.RolloutMove) bool {
+	m := d.members[uid]
+	return wasUnhealthy(move.Reason) && !d.isAwaited(move) && m != nil && m.Revision == move.Revision && isOpen(d.Policy, move)
 }
 
 func (d *decision) reasonFor(m *Member) string {

@@ -64,7 +64,8 @@ func (d *decision) causeOf(move *v1alpha1.RolloutMove) string {
 
 // surveyUpdated checks that an XR that has passed stays healthy until the rollout is complete.
 func (d *decision) surveyUpdated(s *survey, m *Member) {
-	if completed := d.status.CompletedAt; !isGated(m.Reason) || completed != nil && !m.Assigned.After(completed.Time) {
+	// After a revert, the XRs on the target are those of an earlier, complete rollout.
+	if since := cmp.Or(d.status.CompletedAt, d.status.StartedAt); !isGated(m.Reason) || d.status.IsTargetStable() && !m.Assigned.After(since.Time) {
 		return
 	}
 	switch {
@@ -111,7 +112,15 @@ func (d *decision) surveyOutdated(s *survey, m *Member) {
 func (d *decision) wasCanary(m *Member) bool { return isGated(m.Reason) && d.isAhead(m) }
 
 func (d *decision) allowsDeletions() bool {
-	return d.spec.OnDeletion == v1alpha1.OnDeletionProceed || d.Policy.CurrentApproval().AllowDeletions
+	return d.spec.OnDeletion == v1alpha1.OnDeletionProceed || d.Policy.CurrentApproval().AllowDeletions && !d.wasCompletedBefore()
+}
+
+// wasCompletedBefore reports whether the Composition was reverted to the target. An approval may then
+// date from that revision's first rollout, which deleted other resources.
+func (d *decision) wasCompletedBefore() bool {
+	return slices.ContainsFunc(d.status.History, func(r v1alpha1.RolloutRecord) bool {
+		return r.Revision == d.status.TargetRevision && r.Phase == v1alpha1.RolloutComplete && !r.StartedAt.Equal(d.status.StartedAt)
+	})
 }
 
 func failure(x v1alpha1.RolloutXR, reason, message string) v1alpha1.RolloutFailure {

@@ -7,6 +7,7 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"time"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
@@ -69,6 +70,11 @@ func (d *decision) initialize(target string) {
 // least half of the XRs that exist now use another revision.
 func (d *decision) wasRestoredFirst() bool {
 	if s := d.status; !s.IsTargetStable() || len(s.History) != 1 || s.History[0].Updated > 0 {
+		return false
+	}
+	// A restore creates XRs. An older one has only lost its Manual update policy.
+	completed := d.status.History[0].EndedAt.Truncate(time.Second)
+	if slices.ContainsFunc(d.Members, func(m Member) bool { return m.Created.Before(completed) }) {
 		return false
 	}
 	_, users := d.mostUsedBesidesTarget()

@@ -27,7 +27,9 @@ import (
 
 type steps = []v1alpha1.RolloutStep
 
-func minutes(n time.Duration) metav1.Duration { return metav1.Duration{Duration: n * time.Minute} }
+func minutes(n int) metav1.Duration {
+	return metav1.Duration{Duration: time.Duration(n) * time.Minute}
+}
 
 // A world simulates the two controllers and a provider. Each acts only when a test calls it.
 type world struct {
