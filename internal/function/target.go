@@ -77,16 +77,24 @@ func (c *Connections) installedTarget(ctx context.Context, function string) (tar
 	switch {
 	case err != nil:
 		return target{}, err
-	case active == nil && development != "":
-		return target{}, errors.New("it is annotated to run on a development server; start the operator with --allow-development-functions to call it there")
-	case active == nil && fn.Spec.Package == "" && len(fn.Status.ExternalRevisionRefs) > 0:
-		return target{}, errors.New("functionRef cannot call a revision that was installed by digest: set the Function's spec.package, or name the digest in the step")
 	case active == nil:
-		return target{}, notServing(fn, "it has no active FunctionRevision")
+		return target{}, noActiveRevision(fn)
 	case active.Status.Endpoint == "":
 		return target{}, notServing(fn, cmp.Or(noReadyPods(active), fmt.Sprintf("its FunctionRevision %q has no endpoint yet", active.Name)))
 	}
 	return c.revisionTarget(ctx, function, active), nil
+}
+
+// noActiveRevision explains why functionRef has no revision to call.
+func noActiveRevision(fn *pkgv1.Function) error {
+	switch {
+	case DevelopmentTarget(fn) != "":
+		return errors.New("it is annotated to run on a development server; start the operator with --allow-development-functions to call it there")
+	case fn.Spec.Package == "" && len(fn.Status.ExternalRevisionRefs) > 0:
+		return errors.New("functionRef cannot call a revision that was installed by digest: set the Function's spec.package, or name the digest in the step")
+	default:
+		return notServing(fn, "it has no active FunctionRevision")
+	}
 }
 
 func (c *Connections) revisionTarget(ctx context.Context, function string, active *pkgv1.FunctionRevision) target {
