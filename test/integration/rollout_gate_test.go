@@ -63,7 +63,7 @@ func TestRolloutHaltsAtTheCanaryAndCompletesWithAFix(t *testing.T) {
 
 	fixed := env.Publish("size: m")
 	expectKstatus("Ready", fixed, kstatus.CurrentStatus)
-	env.WaitSizes("m m m")
+	env.WaitSizes("m,m,m")
 	pkgtest.WaitEvent(env.Env, env.Policy, "Normal", v1alpha1.ReasonRolloutComplete, fixed)
 	waitMetric("crosswatch_rollout_phase", "phase", "Halted", 0)
 	waitMetric("crosswatch_rollout_xrs", "state", "updated", 3)
@@ -98,16 +98,16 @@ func TestRolloutPreviewPreventsWrites(t *testing.T) {
 	env.MergePatch(env.Policy, `{"spec": {"approval": {"revision": %q, "allowDeletions": true}}}`, deleting)
 	env.Wait(v1alpha1.ReasonSoaking)
 	env.Eventually("the approved deletion", env.Gone(env.ConfigMap("db-0", nil, nil)))
-	env.WaitSizes("m s s")
+	env.WaitSizes("m,s,s")
 }
 
 func TestRolloutIgnoresHealthFromBeforeTheSwitch(t *testing.T) {
 	env, _ := newRolloutEnv(t, "size: s")
 	env.Govern(oneCanary + ", progressDeadline: 2s")
 	env.Publish("size: ignored")
-	env.WaitSizes("ignored s s")
+	env.WaitSizes("ignored,s,s")
 	env.Wait(v1alpha1.ReasonTooManyFailures, v1alpha1.ReasonDeadlineExceeded)
-	env.WaitSizes("ignored s s")
+	env.WaitSizes("ignored,s,s")
 }
 
 func TestRolloutGatesAChangeOfReadiness(t *testing.T) {
@@ -131,5 +131,5 @@ func TestRolloutSettlesIfTheProviderReportsNoGeneration(t *testing.T) {
 	env.Consistently("the canary has not passed", time.Second, isSettling)
 	env.MergePatch(env.Policy, `{"spec": {"settlingTime": "1s"}}`)
 	env.Wait(v1alpha1.ReasonRolloutComplete)
-	env.WaitSizes("legacy2 legacy2 legacy2")
+	env.WaitSizes("legacy2,legacy2,legacy2")
 }

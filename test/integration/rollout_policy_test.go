@@ -53,7 +53,7 @@ func TestRolloutHoldsOnMistakesUntilThePolicyIsDeleted(t *testing.T) {
 
 	env.WaitCondition(xrs.XR(0), commonv1.TypeRevisionAssigned, "True", v1alpha1.ReasonNotMoved)
 	env.Delete(env.Policy)
-	env.WaitSizes("m m m")
+	env.WaitSizes("m,m,m")
 	xrs.Eventually("the removal of the condition", func(xr *unstructured.Unstructured) (bool, string) {
 		c := framework.FindCondition(xr, commonv1.TypeRevisionAssigned)
 		return len(c) == 0, fmt.Sprint(c)
@@ -76,15 +76,15 @@ func TestRolloutIsNotHaltedByTenants(t *testing.T) {
 
 	t.Log("A new XR gets the stable revision.")
 	env.CreateXR(framework.AppKind, "new", nil)
-	env.WaitSizes("s rejected s s m s s")
+	env.WaitSizes("s,rejected,s,s,m,s,s")
 	env.Approve(target, 2)
 	env.Wait(v1alpha1.ReasonRolloutComplete, "failed XRs: 0, skipped XRs: 2")
-	env.WaitSizes("s rejected s s m m m")
+	env.WaitSizes("s,rejected,s,s,m,m,m")
 
 	t.Log("The skipped XRs follow when they can.")
 	env.MergePatch(xrs.XR(0), `{"spec": {"fatal": null}}`)
 	env.MergePatch(xrs.XR(2), `{"metadata": {"annotations": null}}`)
-	env.WaitSizes("m rejected m s m m m")
+	env.WaitSizes("m,rejected,m,s,m,m,m")
 }
 
 // replaceWithSpec sends the update that kubectl replace sends for a manifest with only a name and the spec.
@@ -108,7 +108,7 @@ func TestRolloutKeepsTheRevisionOfAReplacedXR(t *testing.T) {
 		env.Eventually("the reference", env.HasField(xrs.XR(i), want, "spec", "crossplane", "compositionRevisionRef", "name"))
 	}
 	env.Settle()
-	env.WaitSizes("m s s")
+	env.WaitSizes("m,s,s")
 	env.Eventually("only one change of the canary", env.HasField(env.Object(framework.GadgetKind, "db-0"), 2, "metadata", "generation"))
 	env.Wait(v1alpha1.ReasonApprovalRequired)
 }
@@ -126,7 +126,7 @@ func TestRolloutSelectsClaimsByNamespace(t *testing.T) {
 	namespace := env.ParseYAML("{apiVersion: v1, kind: Namespace, metadata: {name: %s}}", dev.Namespace)
 	env.MergePatch(&unstructured.Unstructured{Object: namespace}, `{"metadata": {"labels": {"env": "dev"}}}`)
 	env.Wait(v1alpha1.ReasonApprovalRequired)
-	env.WaitSizes("s s m")
+	env.WaitSizes("s,s,m")
 
 	t.Log("Replacing a claim moves no XR.")
 	expectWrites := env.RecordWrites()
@@ -136,11 +136,11 @@ func TestRolloutSelectsClaimsByNamespace(t *testing.T) {
 	expectWrites("")
 
 	env.Abort(target)
-	env.WaitSizes("s s s")
+	env.WaitSizes("s,s,s")
 	env.ExpectRest()
 	env.Approve(env.Publish("size: l"), 2)
 	env.Wait(v1alpha1.ReasonRolloutComplete)
-	env.WaitSizes("l l l")
+	env.WaitSizes("l,l,l")
 }
 
 func TestRolloutCoversNestedXRs(t *testing.T) {
@@ -178,7 +178,7 @@ func TestRolloutCoversNestedXRs(t *testing.T) {
 	expectWrites("db-0-nested")
 	env.Publish("size: l")
 	env.Wait(v1alpha1.ReasonRolloutComplete)
-	env.WaitSizes("l l")
+	env.WaitSizes("l,l")
 }
 
 func TestRolloutGovernsTheUpgradeOfAConfiguration(t *testing.T) {
@@ -202,5 +202,5 @@ func TestRolloutGovernsTheUpgradeOfAConfiguration(t *testing.T) {
 	expectWrites("db-0")
 	pkgtest.SetImage(env.Env, configuration, push("m"))
 	env.Wait(v1alpha1.ReasonRolloutComplete)
-	env.WaitSizes("m m")
+	env.WaitSizes("m,m")
 }

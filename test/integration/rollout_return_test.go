@@ -24,14 +24,14 @@ func TestRolloutOfAFunctionDigestCanBeAborted(t *testing.T) {
 	env.Wait(v1alpha1.ReasonPreviewing, "being retried")
 	env.RunDigest(upgraded, rollouttest.Function(env.Namespace, "v2"))
 	env.Wait(v1alpha1.ReasonApprovalRequired)
-	env.WaitSizes("v2 v2 v1")
+	env.WaitSizes("v2,v2,v1")
 	env.Abort(target)
-	env.WaitSizes("v1 v1 v1")
+	env.WaitSizes("v1,v1,v1")
 
 	env.Approve(target, 2)
 	env.MergePatch(env.Policy, `{"spec": {"abort": null}}`)
 	env.Wait(v1alpha1.ReasonRolloutComplete)
-	env.WaitSizes("v2 v2 v2")
+	env.WaitSizes("v2,v2,v2")
 }
 
 func TestRolloutRollsBackUnlessThatWouldDelete(t *testing.T) {
@@ -40,20 +40,20 @@ func TestRolloutRollsBackUnlessThatWouldDelete(t *testing.T) {
 	expectWrites := env.RecordWrites()
 	env.Publish("size: rejected")
 	env.Wait(v1alpha1.ReasonRolledBack)
-	env.WaitSizes("s s s")
+	env.WaitSizes("s,s,s")
 	env.WaitCondition(xrs.XR(0), "Healthy", "True", "ResourcesHealthy")
 	env.ExpectRest()
-	expectWrites("db-0 db-0")
+	expectWrites("db-0,db-0")
 
 	target := env.Publish("size: rejected, backup: true")
 	env.Wait(v1alpha1.ReasonRollbackWouldDelete, "ConfigMap")
 	env.ExpectRest()
-	env.WaitSizes("rejected s s")
+	env.WaitSizes("rejected,s,s")
 	backup := env.ConfigMap("db-0", nil, nil)
 	env.WaitUID(backup)
 	env.Abort(target)
 	env.Eventually("the abort to delete the new resource", env.Gone(backup))
-	env.WaitSizes("s s s")
+	env.WaitSizes("s,s,s")
 }
 
 func TestRolloutFollowsEditsWhileItIsUnfinished(t *testing.T) {
@@ -65,12 +65,12 @@ func TestRolloutFollowsEditsWhileItIsUnfinished(t *testing.T) {
 	t.Log("The failed XR gets the fix first.")
 	env.Publish("size: m")
 	env.Wait(v1alpha1.ReasonSoaking)
-	env.WaitSizes("m s s")
+	env.WaitSizes("m,s,s")
 
 	t.Log("A revert waits neither for the XR in flight nor for the soak.")
 	env.Publish("size: ignored")
-	env.WaitSizes("ignored s s")
+	env.WaitSizes("ignored,s,s")
 	env.Publish("size: s")
 	env.Wait(v1alpha1.ReasonRolloutComplete, stable)
-	env.WaitSizes("s s s")
+	env.WaitSizes("s,s,s")
 }

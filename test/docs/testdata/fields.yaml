@@ -817,3 +817,6 @@
   - RolloutPolicy.status.history.endedAt
   - RolloutPolicy.status.history.updated
   - RolloutPolicy.status.history.failed
+- test: test/integration.TestRolloutHaltsAtTheCanaryAndCompletesWithAFix
+  fields:
+  - RolloutPolicy.status.definition

@@ -58,7 +58,7 @@ func (env *Env) CreateFleet(kind schema.GroupVersionKind, count int) *framework.
 				reported++
 			}
 		}
-		return reported >= count, fmt.Sprint(reported)
+		return reported >= count, fmt.Sprintf("%d so far", reported)
 	})
 	env.Settle()
 	xrs.Eventually("health", func(xr *unstructured.Unstructured) (bool, string) {
@@ -156,7 +156,7 @@ func (env *Env) List(kind schema.GroupVersionKind) []unstructured.Unstructured {
 	return list.Items
 }
 
-// WaitSizes waits until the Gadgets have the sizes, which are separated by spaces.
+// WaitSizes waits until the Gadgets have the sizes, which are separated by commas.
 func (env *Env) WaitSizes(want string) {
 	env.T.Helper()
 	env.Eventually("the sizes "+want, func() (bool, string) {
@@ -165,12 +165,12 @@ func (env *Env) WaitSizes(want string) {
 		for i := range gadgets {
 			sizes[i] = sizeOf(&gadgets[i])
 		}
-		return strings.Join(sizes, " ") == want, fmt.Sprint(sizes)
+		return strings.Join(sizes, ",") == want, fmt.Sprint(sizes)
 	})
 }
 
 // RecordWrites returns a function that checks the names of the Gadgets and ConfigMaps that the
-// operator has written since the call, in order and separated by spaces. Dry runs do not count.
+// operator has written since the call, in order and separated by commas. Dry runs do not count.
 func (env *Env) RecordWrites() (expect func(names string)) {
 	env.T.Helper()
 	requests := env.record()
@@ -184,7 +184,7 @@ func (env *Env) RecordWrites() (expect func(names string)) {
 				names = append(names, r.ObjectRef.Name)
 			}
 		}
-		if got := strings.Join(names, " "); got != want {
+		if got := strings.Join(names, ","); got != want {
 			env.T.Errorf("the operator wrote the composed resources %q, want %q", got, want)
 		}
 	}
