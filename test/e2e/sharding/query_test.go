@@ -226,4 +226,6 @@ func TestPluginFollowsRolloutOfAnotherShard(t *testing.T) {
 	east.Stop()
 	env.MergePatch(composition, `{"metadata": {"labels": {"edited": "true"}}}`)
 	env.runPlugin(pluginCase{line: status, code: 5, want: []string{"has not observed the last change to Composition"}})
+	env.startShard("east")
+	env.runPlugin(pluginCase{line: status, want: []string{"Complete"}})
 }
