@@ -15,6 +15,7 @@ list() {
 		claim        The part of e2e that measures propagation to a claim (1 minute)
 		propagation  The part of e2e that measures propagation to one XR (1 minute)
 		scale        Large selections, wide XRs and memory (30 minutes)
+		rollout      A rollout to XRS=1000 XRs against a switch without a policy
 		stores       Memory per store mode with 2,000 Secrets and 100,000 ConfigMaps (3 minutes)
 		deletions    The deletion webhook's latency with 100,000 tracked XRs (2 minutes)
 		query        Dependents among 100,000 tracked XRs, and a diff of 1,000 XRs
@@ -49,6 +50,7 @@ scale)
 	operator scale ${WORKLOADS:+"--workloads=$WORKLOADS"} ${XRS:+"--xrs=$XRS"} ${WIDTH:+"--width=$WIDTH"} \
 		${BEFORE:+"--before=$BEFORE"} ${OUT:+"--out=$OUT"} ${PROFILES:+"--profiles=$PROFILES"} ${flags[@]+"${flags[@]}"}
 	;;
+rollout) operator scale --workloads=rollout --xrs="${XRS:-1000}" --width="${WIDTH:-5}" ${PROFILES:+"--profiles=$PROFILES"} ;;
 stores) measure 'TestMeasureSecretMemory|TestMeasureConfigMapMemory' ;;
 deletions) measure TestMeasureDeletionLatency ;;
 query) measure 'TestMeasureDiff|TestMeasureDependents' ;;

@@ -49,6 +49,9 @@ func runFunction(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error
 			shown[name] = value
 		}
 	}
+	if value := req.GetInput().GetFields()[size].GetStringValue(); value != "" {
+		shown[size], measure = value, value
+	}
 	respond.Status(rsp, map[string]any{"shown": shown})
 	respond.Ready(rsp, fnv1.Ready_READY_TRUE)
 	count := composed

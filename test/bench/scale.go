@@ -8,7 +8,9 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"maps"
 	"os/exec"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -18,8 +20,8 @@ import (
 )
 
 const (
-	scaleCommand = "scale"
-	allWorkloads = "selection,wide,unreferenced,fleet"
+	scaleCommand     = "scale"
+	defaultWorkloads = "selection,wide,unreferenced,fleet"
 )
 
 var workloads = map[string]func(*scaleRun, context.Context) error{
@@ -27,6 +29,7 @@ var workloads = map[string]func(*scaleRun, context.Context) error{
 	"wide":         (*scaleRun).measureWide,
 	"unreferenced": (*scaleRun).measureUnreferenced,
 	"fleet":        (*scaleRun).measureFleet,
+	"rollout":      (*scaleRun).measureRollout,
 }
 
 // A build is an operator binary under test.
@@ -53,7 +56,7 @@ func parseScaleOptions(args []string) (*scaleOptions, error) {
 	flags := flag.NewFlagSet("bench scale", flag.ContinueOnError)
 	operator := flags.String("operator", "bin/crosswatch", "Path to the operator binary.")
 	before := flags.String("before", "", "Path to an earlier operator binary to compare with.")
-	names := flags.String("workloads", allWorkloads, "Comma-separated workloads to run.")
+	names := flags.String("workloads", defaultWorkloads, "Comma-separated workloads to run.")
 	sizes := flags.String("xrs", "2000,6000,20000", "Comma-separated, ascending XR counts at which the fleet is measured.")
 	flags.IntVar(&o.fleetWidth, "width", 10, "Composed resources per XR of the fleet.")
 	flags.IntVar(&o.selectionXRs, "selection-xrs", 200, "Number of XRs that share the selection.")
@@ -80,7 +83,7 @@ func parseScaleOptions(args []string) (*scaleOptions, error) {
 	o.workloads = strings.Split(*names, ",")
 	for _, name := range o.workloads {
 		if workloads[name] == nil {
-			return nil, fmt.Errorf("--workloads: %q is not one of %s", name, allWorkloads)
+			return nil, fmt.Errorf("--workloads: %q is not one of %s", name, slices.Sorted(maps.Keys(workloads)))
 		}
 	}
 	previous := 0
