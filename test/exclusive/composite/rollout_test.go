@@ -127,7 +127,7 @@ func TestRolloutCompletesDespiteKills(t *testing.T) {
 			t.Errorf("%d Gadgets have changed in step %d", changed, step)
 		}
 	})
-	env.WaitSizes("m m")
+	env.WaitSizes("m,m")
 	expectQuietRestart(env)
 
 	t.Log("A halt survives the loss of the previews that caused it.")
