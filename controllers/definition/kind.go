@@ -78,7 +78,10 @@ func (k *kind) setFalse(reason, message string) {
 
 // startController starts the kind's controller in the version, and records it in the XRD's status.
 func (r *reconciler) startController(k *kind, version string) error {
-	options := r.controller(k.Kind)
+	// The controller outlives this reconcile, which goes on to modify the XRD.
+	started := k.Kind
+	started.XRD = k.XRD.DeepCopy()
+	options := r.controller(started)
 	options.Kind.Version = version
 	if _, err := r.engine.Start(k.id(), options); err != nil {
 		return fmt.Errorf("cannot start the %s controller of XRD %q: %w", k.Noun(), k.XRD.Name, err)
