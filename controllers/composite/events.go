@@ -14,15 +14,10 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
 )
 
-// ReasonDependencyChanged is the reason of the event that names the object that triggered a
-// reconcile.
-const ReasonDependencyChanged = "DependencyChanged"
-
 const actionCompose = "Compose"
 
-// recordEvents records events for the trigger, new function results and changed conditions. Each
-// event costs a write, so the first reconcile after a restart records none unless it changed the
-// XR's status.
+// recordEvents records events for new function results and changed conditions. Each event costs a
+// write, so the first reconcile after a restart records none unless it changed the XR's status.
 func (s *scope) recordEvents(o outcome) {
 	if o.ending == endOutdated || o.ending == endNotFound {
 		return // a retry records them
@@ -32,28 +27,12 @@ func (s *scope) recordEvents(o outcome) {
 	if last == nil && known != nil && !s.written.status {
 		return
 	}
-	s.recordTriggerEvent()
 	for _, result := range newResults(last, s.out.Results) {
 		s.event(result.EventType(), result.Reason, result.Note())
 		s.recordClaimEvent(result)
 	}
 	if o.isReported() {
 		s.recordConditionEvents()
-	}
-}
-
-// recordTriggerEvent names the dependency that triggered the reconcile, if the reconcile wrote
-// anything. A repeated trigger is reported once, because an event per change would double the
-// writes.
-func (s *scope) recordTriggerEvent() {
-	if s.trigger == nil || len(s.out.Wrote) == 0 && !s.written.status {
-		return
-	}
-	if s.isTriggeredByXR() {
-		return
-	}
-	if trigger := s.trigger.Describe(s.key.Namespace); s.state.addTrigger(trigger) {
-		s.event(corev1.EventTypeNormal, ReasonDependencyChanged, "Reconciled because of "+trigger)
 	}
 }
 

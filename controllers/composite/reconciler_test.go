@@ -7,7 +7,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -506,35 +505,8 @@ func TestReconcilePreservesTriggerOnConflict(t *testing.T) {
 	}
 	f.Admit, f.trigger = nil, trigger
 	f.mustReconcile(t)
-	if diff := cmp.Diff([]string{"Normal DependencyChanged: Reconciled because of Cluster east"}, f.takeEvents()); diff != "" {
-		t.Errorf("events (-want +got):\n%s", diff)
-	}
-}
-
-func TestReconcileDeduplicatesTriggerEvents(t *testing.T) {
-	f := newFixture()
-	f.mustReconcile(t)
-	f.takeEvents()
-	trigger := func(i int) *engine.Cause {
-		return &engine.Cause{Kind: schema.GroupVersionKind{Kind: "Cluster"}, Object: types.NamespacedName{Name: strconv.Itoa(i)}}
-	}
-	replicas := 10
-	change := func(by *engine.Cause) []string {
-		replicas++
-		f.trigger, f.respond = by, withStatus(object{"replicas": replicas})
-		f.mustReconcile(t)
-		return f.takeEvents()
-	}
-	for i := range maxTriggers + 1 {
-		if reported := change(trigger(i)); len(reported) != 1 {
-			t.Errorf("want one event for a new trigger, got %q", reported)
-		}
-		if reported := change(trigger(i)); len(reported) != 0 {
-			t.Errorf("want no event for a repeated trigger, got %q", reported)
-		}
-	}
-	if reported := change(trigger(0)); len(reported) != 1 {
-		t.Error("the oldest trigger was not evicted")
+	if o := f.outcome(t); o.Aborted || len(o.Writes) != 1 {
+		t.Errorf("the retry has the outcome %+v, want one write", o)
 	}
 }
 
@@ -574,38 +546,16 @@ func TestReconcileDeduplicatesResultEvents(t *testing.T) {
 	}
 }
 
-// An event costs a write, so the trigger is reported only if the reconcile changed something.
-func TestReconcileRecordsTriggerEvent(t *testing.T) {
-	cluster := &engine.Cause{
-		Kind:   schema.GroupVersionKind{Group: "example.org", Version: "v1", Kind: "Cluster"},
-		Object: types.NamespacedName{Namespace: "infra", Name: "east"},
-	}
-	itself := &engine.Cause{Kind: emptyXR().GroupVersionKind(), Object: key}
-	tests := map[string]struct {
-		trigger  *engine.Cause
-		replicas int
-		want     []string
-	}{
-		"ChangedSomething":   {trigger: cluster, replicas: 3, want: []string{"Normal DependencyChanged: Reconciled because of Cluster in another namespace"}},
-		"ChangedNothing":     {trigger: cluster, replicas: 2},
-		"Itself":             {trigger: itself, replicas: 3},
-		"NoTrigger":          {replicas: 3},
-		"ItselfAndNoChanges": {trigger: itself, replicas: 2},
-	}
-	for name, tc := range tests {
-		t.Run(name, func(t *testing.T) {
-			f := newFixture()
-			f.respond = withStatus(object{"replicas": 2})
-			f.mustReconcile(t)
-			f.takeEvents()
+func TestReconcileRecordsNoEventForRoutineChange(t *testing.T) {
+	f := newFixture()
+	f.mustReconcile(t)
+	f.takeEvents()
 
-			f.trigger = tc.trigger
-			f.respond = withStatus(object{"replicas": tc.replicas})
-			f.mustReconcile(t)
-			if diff := cmp.Diff(tc.want, f.takeEvents()); diff != "" {
-				t.Errorf("events (-want +got):\n%s", diff)
-			}
-		})
+	f.trigger = &engine.Cause{Kind: schema.GroupVersionKind{Kind: "Cluster"}, Object: types.NamespacedName{Name: "east"}}
+	f.respond = withStatus(object{"replicas": 3})
+	f.mustReconcile(t)
+	if writes, events := f.outcome(t).Writes, f.takeEvents(); len(writes) != 1 || len(events) > 0 {
+		t.Errorf("got writes %v and events %q, want one write and no event", writes, events)
 	}
 }
 

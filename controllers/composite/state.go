@@ -5,7 +5,6 @@ package composite
 
 import (
 	"hash/fnv"
-	"slices"
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
@@ -38,8 +37,6 @@ type xrState struct {
 	finalizedVersion string
 	// revision is the name of the last selected revision.
 	revision string
-	// triggers holds the hashes of the triggers most recently reported in events.
-	triggers []uint32
 	// rechecks counts consecutive requeues for writes that the cache had not yet observed.
 	rechecks uint8
 	// deferredSince is when status updates were first deferred, or zero if they are not deferred.
@@ -108,23 +105,6 @@ func (s *xrState) countRecheck(reset, recheck bool) (before int) {
 func (s *xrState) setRevision(revision string) (changed bool) {
 	changed, s.revision = s.revision != revision, revision
 	return changed
-}
-
-// maxTriggers limits the number of triggers stored per XR.
-const maxTriggers = 8
-
-// addTrigger records a trigger and reports whether it is new.
-func (s *xrState) addTrigger(trigger string) bool {
-	h := fnv.New32a()
-	_, _ = h.Write([]byte(trigger))
-	if slices.Contains(s.triggers, h.Sum32()) {
-		return false
-	}
-	if len(s.triggers) == maxTriggers {
-		s.triggers = slices.Delete(s.triggers, 0, 1)
-	}
-	s.triggers = append(s.triggers, h.Sum32())
-	return true
 }
 
 func hashOf(r pipeline.Result) uint64 {

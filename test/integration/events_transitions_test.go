@@ -32,7 +32,7 @@ func TestEventsAreRecordedOnlyOnTransitions(t *testing.T) {
 	env.CreateComposition(framework.AppKind, framework.Step("picky", nil))
 	cm := env.ConfigMap("settings", nil, map[string]string{"value": "good"})
 	env.Create(cm)
-	env.Settle() // a late create event would record the trigger, which is recorded only once
+	env.Settle()
 	spec := map[string]any{"settings": "settings"}
 	xr := env.CreateXR(framework.AppKind, "xr", spec)
 	env.WaitReady(xr)
@@ -47,11 +47,7 @@ func TestEventsAreRecordedOnlyOnTransitions(t *testing.T) {
 				got = append(got, fmt.Sprintf("%s %s: %s", e.Type, e.Reason, e.Note))
 			}
 		}
-		slices.Sort(got)
-		return slices.Equal(got, []string{
-			"Normal DependencyChanged: Reconciled because of ConfigMap " + env.Namespace + "/settings",
-			`Warning ComposeResources: Pipeline step "picky": odd settings`,
-		}), strings.Join(got, "\n")
+		return slices.Equal(got, []string{`Warning ComposeResources: Pipeline step "picky": odd settings`}), strings.Join(got, "\n")
 	}
 	framework.Update(env, cm, func(c *corev1.ConfigMap) { c.Data["value"] = "odd" })
 	env.Eventually("the events of the transition", hasEvents)

@@ -94,7 +94,7 @@ func TestXRLifecycleRequestAndCallCounts(t *testing.T) {
 		},
 		{
 			name: "first update of a required resource", action: change(func(c *corev1.ConfigMap) { c.Data["value"] = "b" }),
-			requests: append([]string{"create events"}, status...), calls: 2,
+			requests: status, calls: 2,
 		},
 		{
 			name: "second update of a required resource", action: change(func(c *corev1.ConfigMap) { c.Data["value"] = "c" }),
@@ -124,7 +124,7 @@ func TestXRLifecycleRequestAndCallCounts(t *testing.T) {
 					c.Spec.Pipeline[0] = framework.Step("follower", map[string]any{"note": "new"})
 				})
 			},
-			requests: []string{"create events", "patch samples", "patch samples/status"}, calls: 3,
+			requests: []string{"patch samples", "patch samples/status"}, calls: 3,
 		},
 		{
 			name: "operator restart", action: func() {

@@ -7,7 +7,6 @@ package composite
 
 import (
 	"fmt"
-	"slices"
 	"strconv"
 	"testing"
 	"time"
@@ -92,7 +91,7 @@ func TestSteadyStateCallAndWriteCounts(t *testing.T) {
 			}
 			writes += want.writes
 		}
-		if got := countWrites(slices.DeleteFunc(requests(), func(r string) bool { return r == "create events" })); got != writes {
+		if got := countWrites(requests()); got != writes {
 			t.Errorf("%s: %d writes, want %d", what, got, writes)
 		}
 	}
