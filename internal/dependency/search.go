@@ -7,7 +7,6 @@ import (
 	"math"
 	"slices"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 )
 
@@ -26,14 +25,21 @@ type search struct {
 // defaultBatch is the approximate number of records read per lock acquisition.
 const defaultBatch = 1024
 
+// An Object has the fields by which references match a Kubernetes object.
+type Object interface {
+	GetNamespace() string
+	GetName() string
+	GetLabels() map[string]string
+}
+
 // Dependants appends to dst each XR with a reference that matches obj, whose kind is gvk. Results
-// are unordered and are not deduplicated against dst. It reads only the object's namespace, name
-// and, if the kind has selectors, labels.
+// are unordered and are not deduplicated against dst. It reads the object's labels only if the kind
+// has selectors.
 //
 // The lock is released between batches. Each XR is examined atomically, so it is found even if it
 // switches between matching references during the call. An XR appears once, unless it is forgotten
 // and recorded again during the call.
-func (t *Tracker) Dependants(dst []XR, gvk schema.GroupVersionKind, obj metav1.Object) []XR {
+func (t *Tracker) Dependants(dst []XR, gvk schema.GroupVersionKind, obj Object) []XR {
 	s := t.searches.Get().(*search)
 	defer t.recycle(s)
 	s.gvk, s.namespace, s.name = gvk, obj.GetNamespace(), obj.GetName()

@@ -4,10 +4,8 @@
 package engine
 
 import (
-	"cmp"
 	"context"
 	"errors"
-	"reflect"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -309,15 +307,18 @@ func (c *Controller) onXR(old, current *unstructured.Unstructured) bool {
 }
 
 // onDependency enqueues the XRs whose references match the old or the current object, and reports
-// whether there were any. Dependents are looked up first, because comparing objects costs more.
-func (c *Controller) onDependency(gvk schema.GroupVersionKind, policy *store.Policy, old, current *unstructured.Unstructured) bool {
-	latest := cmp.Or(current, old)
-	found := c.tracker.Dependants(nil, gvk, latest)
-	if old != nil && old != latest && !sameLabels(old, latest) {
+// whether there were any. Dependents are looked up first, because that needs no decoded object.
+func (c *Controller) onDependency(gvk schema.GroupVersionKind, policy *store.Policy, event *store.Event) bool {
+	found := c.tracker.Dependants(nil, gvk, event.Latest())
+	if event.Relabeled() {
 		// The queue removes duplicates.
-		found = c.tracker.Dependants(found, gvk, old)
+		found = c.tracker.Dependants(found, gvk, event.Old)
 	}
-	if len(found) == 0 || old != nil && current != nil && !policy.Differ(old, current) {
+	if len(found) == 0 {
+		return false
+	}
+	old, current := event.Objects()
+	if old != nil && current != nil && !policy.Differ(old, current) {
 		return false
 	}
 	if c.onChange != nil {
@@ -327,16 +328,6 @@ func (c *Controller) onDependency(gvk schema.GroupVersionKind, policy *store.Pol
 	cause.minInterval = policy.MinInterval
 	c.trigger(cause, found...)
 	return true
-}
-
-// sameLabels compares without the copies that GetLabels makes.
-func sameLabels(a, b *unstructured.Unstructured) bool {
-	return reflect.DeepEqual(labelsOf(a), labelsOf(b))
-}
-
-func labelsOf(u *unstructured.Unstructured) any {
-	labels, _, _ := unstructured.NestedFieldNoCopy(u.Object, "metadata", "labels")
-	return labels
 }
 
 // Informer returns the XR informer, or nil if it is not live.

@@ -6,6 +6,7 @@ package engine
 import (
 	"context"
 	"slices"
+	"strconv"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -20,6 +21,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
+	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 )
 
 // newOfflineEngine returns an engine whose watches never start, so it needs no API server.
@@ -134,4 +136,45 @@ func TestStartsAndStopsAreCounted(t *testing.T) {
 	e.shutdown()
 	expect("composite/apps", "CompositeResource", 1, 1)
 	expect("claim/apps", "Claim", 2, 2)
+}
+
+// Decoding allocates at least once for each key.
+func TestEventWithoutDependentsDecodesNoObject(t *testing.T) {
+	const keys = 1000
+	kind := schema.GroupVersionKind{Version: "v1", Kind: "ConfigMap"}
+	c := newQueuedController(t, nil)
+	c.tracker = dependency.NewRegistry().Tracker(t.Name())
+	c.tracker.Track(types.NamespacedName{Name: "xr"}, []dependency.Reference{{GVK: kind, Name: "composed"}},
+		[]dependency.Requirement{{Reference: dependency.Reference{GVK: kind, Labels: map[string]string{"color": "blue"}}}})
+	entry := func(name, color string) *store.Entry {
+		data := map[string]any{}
+		for i := range keys {
+			data["key-"+strconv.Itoa(i)] = color
+		}
+		obj := &unstructured.Unstructured{Object: map[string]any{"data": data}}
+		obj.SetName(name)
+		obj.SetLabels(map[string]string{"color": color})
+		e, err := store.NewEntry(obj)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return e
+	}
+	for name, tc := range map[string]struct {
+		old, current *store.Entry
+		decodes      bool
+	}{
+		"creation":            {current: entry("other", "red")},
+		"update":              {old: entry("other", "red"), current: entry("other", "green")},
+		"deletion":            {old: entry("other", "red")},
+		"referenced by name":  {current: entry("composed", "red"), decodes: true},
+		"leaving a selection": {old: entry("other", "blue"), current: entry("other", "red"), decodes: true},
+	} {
+		allocations := testing.AllocsPerRun(10, func() {
+			subscriber{c}.OnEvent(kind, store.Default(kind.GroupKind()), &store.Event{Old: tc.old, Current: tc.current})
+		})
+		if decodes := allocations >= keys; decodes != tc.decodes {
+			t.Errorf("%s: got %v allocations, want decoding to be %t", name, allocations, tc.decodes)
+		}
+	}
 }

@@ -6,7 +6,6 @@ package engine
 import (
 	"slices"
 
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/sets"
@@ -30,9 +29,9 @@ func (s subscriber) Left(gvk schema.GroupVersionKind) {
 	stops.Inc()
 }
 
-func (s subscriber) OnEvent(gvk schema.GroupVersionKind, policy *store.Policy, old, current *unstructured.Unstructured) {
-	matchedOwn := s.kind == gvk && s.onXR(old, current)
-	if s.onDependency(gvk, policy, old, current) || matchedOwn {
+func (s subscriber) OnEvent(gvk schema.GroupVersionKind, policy *store.Policy, event *store.Event) {
+	matchedOwn := s.kind == gvk && s.onXR(event.Objects())
+	if s.onDependency(gvk, policy, event) || matchedOwn {
 		s.metrics.matched.Inc()
 	}
 }

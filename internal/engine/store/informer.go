@@ -26,9 +26,8 @@ import (
 // Handler receives an informer's events and errors. Events are delivered one at a time from the
 // informer's goroutines. A slow handler delays only its own events.
 type Handler interface {
-	// OnEvent is called for each change. old is nil for a create, and current is nil for a delete.
-	// It is not called for the initial list.
-	OnEvent(old, current *unstructured.Unstructured)
+	// OnEvent is called for each change, but not for the initial list.
+	OnEvent(event *Event)
 	// OnFailure is called when a list or watch request fails (a *RequestError) or a watch is
 	// interrupted. The informer retries until it is stopped. OnFailure must not block.
 	OnFailure(err error)
@@ -425,7 +424,7 @@ func (a adapter) OnDelete(obj any) {
 func (a adapter) notify(old, current *Entry) {
 	a.informer.handlerMu.Lock()
 	defer a.informer.handlerMu.Unlock()
-	a.OnEvent(old.Object(), current.Object())
+	a.OnEvent(&Event{Old: old, Current: current})
 	a.informer.markHandledLocked(cmp.Or(current, old))
 }
 

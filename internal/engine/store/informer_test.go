@@ -35,7 +35,7 @@ var widgets = store.Kind{
 // failureHandler signals failures without blocking.
 type failureHandler struct{ failed chan struct{} }
 
-func (failureHandler) OnEvent(_, _ *unstructured.Unstructured) {}
+func (failureHandler) OnEvent(*store.Event) {}
 
 func (h failureHandler) OnFailure(error) {
 	select {

@@ -14,8 +14,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 )
 
@@ -81,7 +79,7 @@ type eventHandler struct {
 	received chan struct{}
 }
 
-func (h eventHandler) OnEvent(_, _ *unstructured.Unstructured) {
+func (h eventHandler) OnEvent(*store.Event) {
 	select {
 	case h.received <- struct{}{}:
 	default:

@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/go-logr/logr"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/sets"
@@ -32,9 +31,8 @@ type Subscriber interface {
 	// with the same restrictions as References.
 	Joined(gvk schema.GroupVersionKind)
 	Left(gvk schema.GroupVersionKind)
-	// OnEvent is called after the cache is updated. For a creation old is nil; for a deletion,
-	// current is.
-	OnEvent(gvk schema.GroupVersionKind, policy *store.Policy, old, current *unstructured.Unstructured)
+	// OnEvent is called after the cache is updated.
+	OnEvent(gvk schema.GroupVersionKind, policy *store.Policy, event *store.Event)
 	// OnSynced is called when a new informer becomes readable. The objects in waiting are blocked
 	// in Record and need not be enqueued.
 	OnSynced(gvk schema.GroupVersionKind, informer *store.Informer, waiting sets.Set[types.NamespacedName])

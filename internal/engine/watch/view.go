@@ -9,7 +9,6 @@ import (
 	"sync"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
@@ -133,7 +132,7 @@ func (v *View) asWatchError(gvk schema.GroupVersionKind, err error) error {
 // firstFailure is a store.Handler that ignores events and buffers one error.
 type firstFailure chan error
 
-func (firstFailure) OnEvent(_, _ *unstructured.Unstructured) {}
+func (firstFailure) OnEvent(*store.Event) {}
 
 func (f firstFailure) OnFailure(err error) {
 	select {

@@ -4,14 +4,12 @@
 package watch
 
 import (
-	"cmp"
 	"context"
 	"slices"
 	"sync/atomic"
 	"time"
 
 	"github.com/go-logr/logr"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/sets"
@@ -158,13 +156,13 @@ func (w *watch) requestRecheck() {
 }
 
 // OnEvent implements store.Handler.
-func (w *watch) OnEvent(old, current *unstructured.Unstructured) {
+func (w *watch) OnEvent(event *store.Event) {
 	w.metrics.events.Inc()
 	policy := w.policy.Load()
 	for _, s := range *w.subscribers.Load() {
-		s.OnEvent(w.gvk, policy, old, current)
+		s.OnEvent(w.gvk, policy, event)
 	}
-	version := cmp.Or(current, old).GetResourceVersion()
+	version := event.Latest().GetResourceVersion()
 	w.delivered.Store(&version)
 }
 

@@ -26,8 +26,8 @@ var allPools = dependency.Reference{GVK: schema.GroupVersionKind{Group: "example
 
 type ignoreEvents struct{}
 
-func (ignoreEvents) OnEvent(_, _ *unstructured.Unstructured) {}
-func (ignoreEvents) OnFailure(error)                         {}
+func (ignoreEvents) OnEvent(*store.Event) {}
+func (ignoreEvents) OnFailure(error)      {}
 
 func noError(t *testing.T, err error) {
 	t.Helper()
