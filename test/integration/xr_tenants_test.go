@@ -7,6 +7,7 @@ package integration
 
 import (
 	"crypto/rand"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -58,7 +59,13 @@ func TestR8ReferenceToAnotherXRsOrphanStopsTheXR(t *testing.T) {
 }
 
 func TestR9EventsOmitNamesFromOtherNamespaces(t *testing.T) {
-	env, _ := newAppEnv(t, "reader", framework.ReaderFunction)
+	// Each selected ConfigMap replaces the composed resource, and the event of a deletion gives its cause.
+	env, _ := newAppEnv(t, "reader", func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
+		rsp, err := framework.ReaderFunction(req)
+		found, _ := respond.Required(req, "colored")
+		respond.Desire(rsp, strconv.Itoa(len(found)), map[string]any{"apiVersion": "v1", "kind": "ConfigMap"}, fnv1.Ready_READY_TRUE)
+		return rsp, err
+	})
 	other := framework.New(t)
 	xr := env.CreateXR(framework.AppKind, "curious", map[string]any{"color": env.Namespace})
 	env.WaitReady(xr)
@@ -69,7 +76,7 @@ func TestR9EventsOmitNamesFromOtherNamespaces(t *testing.T) {
 		other.Create(other.ConfigMap("hidden-"+strings.ToLower(rand.Text()), map[string]string{"color": env.Namespace}, nil))
 		env.Settle(other.Namespace)
 		events = strings.Join(env.EventsFor(xr), "\n")
-		return strings.Contains(events, "because of ConfigMap"), events
+		return strings.Contains(events, "because of a change to ConfigMap in another namespace"), events
 	})
 	if strings.Contains(events, "hidden") || strings.Contains(events, other.Namespace) {
 		t.Errorf("events name an object in another namespace:\n%s", events)
