@@ -40,6 +40,11 @@ type Cause struct {
 	// byUser is true if the XR's spec or annotations changed, possibly by a user's edit. The
 	// circuit breaker delays such events only briefly.
 	byUser bool
+
+	// editVersion is the XR's resource version if its spec, annotations or labels changed.
+	editVersion string
+	// drift is true if the event may have changed a field that the object's owner applies.
+	drift bool
 }
 
 func (c *Controller) causeOf(kind schema.GroupVersionKind, old, current *unstructured.Unstructured) *Cause {
@@ -74,6 +79,9 @@ func (c *Controller) causeOnXR(old, current *unstructured.Unstructured) *Cause {
 	default:
 		cause.byUser = old.GetGeneration() != current.GetGeneration() ||
 			!maps.Equal(old.GetAnnotations(), current.GetAnnotations())
+		if cause.byUser || !maps.Equal(old.GetLabels(), current.GetLabels()) {
+			cause.editVersion = current.GetResourceVersion()
+		}
 	}
 	return cause
 }

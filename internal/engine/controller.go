@@ -39,6 +39,8 @@ type ControllerOptions struct {
 	Hash func(*unstructured.Unstructured) uint64
 	// ReconciliationTimeout limits one reconcile, which is then retried. Zero means no limit.
 	ReconciliationTimeout time.Duration
+	// MaxBurstDelay limits how long a change waits for the rest of its burst. Zero means no wait.
+	MaxBurstDelay time.Duration
 	// RateLimiter determines the backoff after a failed reconcile.
 	RateLimiter workqueue.TypedRateLimiter[reconcile.Request]
 	// HeldDeletions, if set, returns the number of deletions that wait for approval.
@@ -67,6 +69,8 @@ type Controller struct {
 	tracker *dependency.Tracker
 	engine  *Engine
 	log     logr.Logger
+
+	maxBurstDelay time.Duration
 
 	onChange  ChangeHandler // may be nil
 	onObjects func()        // may be nil
@@ -128,6 +132,7 @@ type objectState struct {
 	breaker *breaker.Breaker
 	// dependencies is the number of references after the last successful reconcile.
 	dependencies int
+	pending      pendingChanges
 
 	// attachment may be nil. Unless attached is true, it is that of an earlier controller, and is
 	// kept only to be released. Only the XR's reconcile uses these fields, without Controller.mu.
@@ -153,6 +158,8 @@ func newController(e *Engine, id ID, o ControllerOptions) *Controller {
 		queueReady: make(chan struct{}),
 		states:     map[types.NamespacedName]*objectState{},
 		observer:   noopObserver{},
+
+		maxBurstDelay: o.MaxBurstDelay,
 	}
 	if o.Serial {
 		c.workers = 1
@@ -166,7 +173,7 @@ func newController(e *Engine, id ID, o ControllerOptions) *Controller {
 // build creates the controller-runtime controller and returns its Start method.
 func (c *Controller) build(o ControllerOptions) (func(context.Context) error, error) {
 	queue := func(name string, limiter workqueue.TypedRateLimiter[reconcile.Request]) workqueue.TypedRateLimitingInterface[reconcile.Request] {
-		return newQueue(name, limiter, c.workers, c.tenantOf)
+		return newQueue(name, limiter, c.workers, c.tenantOf, c.burstDelay)
 	}
 	inner, err := controller.NewUnmanaged(c.id.String(), controller.Options{
 		// The name is reused when an XRD is recreated.
@@ -237,6 +244,7 @@ func (c *Controller) Tracker() *dependency.Tracker { return c.tracker }
 
 // Enqueue requests a reconcile of each XR, without a cause and without throttling.
 func (c *Controller) Enqueue(xrs ...types.NamespacedName) {
+	c.flushBursts(xrs...)
 	c.add(fanOutPriority(len(xrs)), xrs...)
 }
 
@@ -325,7 +333,7 @@ func (c *Controller) onDependency(gvk schema.GroupVersionKind, policy *store.Pol
 		c.onChange(found, policy, old, current)
 	}
 	cause := c.causeOf(gvk, old, current)
-	cause.minInterval = policy.MinInterval
+	cause.minInterval, cause.drift = policy.MinInterval, mayBeDrift(old, current)
 	c.trigger(cause, found...)
 	return true
 }

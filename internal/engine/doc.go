@@ -51,7 +51,8 @@
 // is requeued, and reads from the API server if the cache is still stale.
 //
 // As a backstop, every XR is also reconciled once per sync interval. Throttling (circuit.go),
-// priorities (priority.go) and fairness (fairness.go) can delay a reconcile but never drop it.
+// bursts (coalesce.go), priorities (priority.go) and fairness (fairness.go) can delay a reconcile
+// but never drop it.
 //
 // # State of an XR
 //

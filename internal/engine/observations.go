@@ -79,6 +79,13 @@ func (o *observations) enqueued(xrs []types.NamespacedName, at time.Time) {
 	}
 }
 
+func (o *observations) postponed(name types.NamespacedName, until time.Time) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	entry := o.getOrCreate(name)
+	entry.due, entry.late = until, false
+}
+
 func (o *observations) started(name types.NamespacedName) {
 	o.mu.Lock()
 	defer o.mu.Unlock()

@@ -20,6 +20,8 @@ type observer interface {
 	run(ctx context.Context)
 	// enqueued is called before XRs are added to the queue, to be reconciled at the given time.
 	enqueued(xrs []types.NamespacedName, at time.Time)
+	// postponed is called, with Controller.mu held, when the queue keeps an XR until the given time.
+	postponed(xr types.NamespacedName, until time.Time)
 	// started and finished are called before and after each reconcile.
 	started(xr types.NamespacedName)
 	finished(xr types.NamespacedName)
@@ -36,6 +38,7 @@ type noopObserver struct{}
 
 func (noopObserver) run(context.Context)                          {}
 func (noopObserver) enqueued([]types.NamespacedName, time.Time)   {}
+func (noopObserver) postponed(types.NamespacedName, time.Time)    {}
 func (noopObserver) started(types.NamespacedName)                 {}
 func (noopObserver) finished(types.NamespacedName)                {}
 func (noopObserver) read(types.NamespacedName, resolvedReference) {}

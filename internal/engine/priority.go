@@ -41,14 +41,15 @@ func (c *Controller) enqueueFor(cause *Cause, xrs []types.NamespacedName) {
 		after    time.Duration
 		priority int
 	}
-	now := c.engine.clock.Now()
 	batches := map[schedule][]types.NamespacedName{}
 	c.mu.Lock()
+	now := c.engine.clock.Now()
 	for _, xr := range xrs {
 		s := schedule{priority: fanOutPriority(len(xrs))}
 		state, ok := c.states[xr]
 		c.countEventLocked(state, cause, now)
 		if ok {
+			state.pending.add(xr, cause, now)
 			s.after = max(state.breakerDelay(cause, now), state.minIntervalDelay(cause, now))
 			if cause.isOrdinary() && cause.mayBeOwnWrite(xr) && now.Sub(state.lastTriggered) < ownWriteWindow {
 				s.priority = PriorityLow

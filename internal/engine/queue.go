@@ -22,7 +22,9 @@ type fairQueue struct {
 
 	order    *fairOrder
 	tenantOf func(reconcile.Request) string
-	retries  workqueue.CounterMetric
+	// burstDelay returns how long to keep a request that is due. It is called without a lock.
+	burstDelay func(reconcile.Request) time.Duration
+	retries    workqueue.CounterMetric
 
 	// mu serializes additions. It is acquired before the locks of the work queue and of order.
 	mu      sync.Mutex
@@ -35,9 +37,14 @@ type delayedRequest struct {
 	due      time.Time
 	priority int
 	timer    *time.Timer
+	// inBurst is true if the request was due, and only waits for further changes.
+	inBurst bool
 }
 
-func newQueue(name string, limiter workqueue.TypedRateLimiter[reconcile.Request], workers int, tenantOf func(reconcile.Request) string) *fairQueue {
+func newQueue(
+	name string, limiter workqueue.TypedRateLimiter[reconcile.Request], workers int,
+	tenantOf func(reconcile.Request) string, burstDelay func(reconcile.Request) time.Duration,
+) *fairQueue {
 	order := newFairOrder(workers)
 	config := workqueue.TypedQueueConfig[reconcile.Request]{Name: name, Queue: order, MetricsProvider: queueMetrics()}
 	return &fairQueue{
@@ -45,6 +52,7 @@ func newQueue(name string, limiter workqueue.TypedRateLimiter[reconcile.Request]
 		TypedRateLimiter: limiter,
 		order:            order,
 		tenantOf:         tenantOf,
+		burstDelay:       burstDelay,
 		retries:          config.MetricsProvider.NewRetriesMetric(name),
 		delayed:          map[reconcile.Request]*delayedRequest{},
 	}
@@ -77,12 +85,12 @@ func (q *fairQueue) AddWithOpts(o priorityqueue.AddOpts, requests ...reconcile.R
 			o.After = q.When(request)
 		}
 		q.mu.Lock()
-		q.addLocked(request, o.After, ptr.Deref(o.Priority, priorityHigh))
+		q.addLocked(request, o.After, ptr.Deref(o.Priority, priorityHigh), false)
 		q.mu.Unlock()
 	}
 }
 
-func (q *fairQueue) addLocked(request reconcile.Request, after time.Duration, priority int) {
+func (q *fairQueue) addLocked(request reconcile.Request, after time.Duration, priority int, inBurst bool) {
 	if q.delayed == nil || q.order.promote(request, priority) {
 		return
 	}
@@ -91,30 +99,43 @@ func (q *fairQueue) addLocked(request reconcile.Request, after time.Duration, pr
 		earlier.timer.Stop()
 		delete(q.delayed, request)
 		after, priority = min(after, earlier.due.Sub(now)), max(priority, earlier.priority)
+		inBurst = inBurst || earlier.inBurst
 	}
 	if after <= 0 {
 		q.order.register(request, q.tenantOf(request), priority)
 		q.TypedInterface.Add(request)
 		return
 	}
-	q.retries.Inc()
-	delayed := &delayedRequest{due: now.Add(after), priority: priority}
+	if !inBurst {
+		q.retries.Inc()
+	}
+	delayed := &delayedRequest{due: now.Add(after), priority: priority, inBurst: inBurst}
 	q.delayed[request] = delayed
 	delayed.timer = time.AfterFunc(after, func() {
 		q.mu.Lock()
 		defer q.mu.Unlock()
 		if q.delayed[request] == delayed {
-			q.addLocked(request, 0, priority)
+			q.addLocked(request, 0, priority, false)
 		}
 	})
 }
 
 // GetWithPriority implements priorityqueue.PriorityQueue. It does not drain the queue at shutdown.
 func (q *fairQueue) GetWithPriority() (request reconcile.Request, priority int, shutdown bool) {
-	if request, shutdown = q.Get(); shutdown || q.ShuttingDown() {
-		return reconcile.Request{}, 0, true
+	for {
+		if request, shutdown = q.Get(); shutdown || q.ShuttingDown() {
+			return reconcile.Request{}, 0, true
+		}
+		priority = q.order.priorityOf(request)
+		wait := q.burstDelay(request)
+		if wait == 0 {
+			return request, priority, false
+		}
+		q.mu.Lock()
+		q.addLocked(request, wait, priority, true)
+		q.mu.Unlock()
+		q.Done(request)
 	}
-	return request, q.order.priorityOf(request), false
 }
 
 // Done implements priorityqueue.PriorityQueue. It may bring tenants below their share, but wakes no

@@ -21,7 +21,7 @@ func newQueuedController(t *testing.T, clk clock.WithTicker) *Controller {
 	t.Helper()
 	c := newController(New(Config{Clock: clk}), CompositeID(t.Name()), ControllerOptions{})
 	c.metrics = c.engine.metrics.forController(c.id.String())
-	c.queue = newQueue("", nil, 32, c.tenantOf)
+	c.queue = newQueue("", nil, 32, c.tenantOf, c.burstDelay)
 	close(c.queueReady)
 	t.Cleanup(c.queue.ShutDown)
 	return c

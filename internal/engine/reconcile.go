@@ -77,6 +77,7 @@ func (r *Reconcile) Finish(o Outcome) {
 	c.recordWrites(r.key, charged, o.Writes)
 	if o.Aborted && r.cause != nil {
 		c.causes.add(r.cause, r.key)
+		c.flushBursts(r.key) // The cause has already waited.
 	}
 	c.finishCause(r.key, o.Aborted)
 	if o.Forbidden && c.forbidden.add(r.key) {
@@ -115,6 +116,7 @@ func (c *Controller) load(name types.NamespacedName) (obj *unstructured.Unstruct
 	fresh = state.writtenVersion == "" || !older(obj.GetResourceVersion(), state.writtenVersion)
 	if fresh {
 		state.hash, state.hashValid, state.staleSince = hash, true, time.Time{}
+		state.pending.start(now)
 		c.startLocked(state, now)
 	} else if state.staleSince.IsZero() {
 		state.staleSince = now
@@ -147,6 +149,7 @@ func (r *Reconcile) Wrote(obj *unstructured.Unstructured) {
 	if state, ok := c.states[r.key]; ok && state.uid == obj.GetUID() {
 		state.writtenVersion, state.staleSince = obj.GetResourceVersion(), time.Time{}
 		state.hashValid = state.hashValid && state.hash == hash
+		state.pending.written = append(state.pending.written, state.writtenVersion)
 	}
 }
 

@@ -14,6 +14,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/composer"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
 	"github.com/crosswatch-io/crosswatch/internal/engine/breaker"
+	"github.com/crosswatch-io/crosswatch/internal/engine/burst"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 	"github.com/crosswatch-io/crosswatch/internal/function"
 	functionrunner "github.com/crosswatch-io/crosswatch/internal/function/runner"
@@ -73,6 +74,8 @@ type Options struct {
 
 	// SyncInterval is the longest time between two reconciles of an XR.
 	SyncInterval time.Duration
+	// MaxBurstDelay limits how long a change to an XR waits for the rest of its burst. Zero means no wait.
+	MaxBurstDelay time.Duration
 	// SweepInterval is how often unused watches are stopped.
 	SweepInterval time.Duration
 	// VerifyInterval is how often to check for missed dependency changes. Zero disables the check.
@@ -194,6 +197,7 @@ func NewOptions() Options {
 		LeaderElectRenewDeadline: election.RenewDeadline,
 		LeaderElectRetryPeriod:   election.RetryPeriod,
 		SyncInterval:             time.Hour,
+		MaxBurstDelay:            burst.DefaultMaxDelay,
 		SweepInterval:            time.Minute,
 		StatusInterval:           30 * time.Second,
 		DeletionGracePeriod:      10 * time.Second,
@@ -258,6 +262,8 @@ func (o *Options) AddFlags(fs *flag.FlagSet) {
 		"Interval between attempts to acquire or renew the Lease.")
 	fs.DurationVar(&o.SyncInterval, "sync-interval", o.SyncInterval,
 		"Every XR is reconciled at least once per interval, even if nothing changed.")
+	fs.DurationVar(&o.MaxBurstDelay, "max-burst-delay", o.MaxBurstDelay,
+		"Maximum time that changes in quick succession wait to share one reconcile of an XR. Set to 0 to reconcile without waiting.")
 	fs.DurationVar(&o.SweepInterval, "sweep-interval", o.SweepInterval,
 		"How often unused watches are stopped.")
 	fs.DurationVar(&o.VerifyInterval, "verify-interval", o.VerifyInterval,

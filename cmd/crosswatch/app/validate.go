@@ -40,6 +40,7 @@ func (o *Options) Validate() error {
 		o.validateLease(),
 		o.validateShard(),
 		validateInterval("--sync-interval", o.SyncInterval),
+		validateOptionalInterval("--max-burst-delay", o.MaxBurstDelay),
 		validateInterval("--sweep-interval", o.SweepInterval),
 		validateOptionalInterval("--verify-interval", o.VerifyInterval),
 		o.validateStatusInterval(),
