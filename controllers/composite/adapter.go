@@ -31,7 +31,7 @@ type controllerAdapter struct {
 var _ xrController = controllerAdapter{}
 
 func (c controllerAdapter) Begin(xr types.NamespacedName) reconcileHandle {
-	return handleAdapter{c.Controller.Begin(xr), c.barrier, c.selections}
+	return handleAdapter{c.Controller.Begin(xr), c.barrier, c.selections, map[*store.Entry]functionrunner.Decoded{}}
 }
 
 func (c controllerAdapter) Resource() (schema.GroupVersionResource, bool) {
@@ -55,6 +55,8 @@ type handleAdapter struct {
 
 	barrier    *writeBarrier
 	selections *functionrunner.Selections
+	// decoded holds the composed resources that the reconcile's own goroutine has read.
+	decoded map[*store.Entry]functionrunner.Decoded
 }
 
 func (h handleAdapter) Require(ctx context.Context, r dependency.Requirement) (pipeline.Reader, error) {
@@ -104,7 +106,7 @@ func (h handleAdapter) Depend(ctx context.Context, composed dependency.Reference
 	if err != nil {
 		return nil, err
 	}
-	return referenceReader{informer, h, composed}, nil
+	return composedReader{referenceReader{informer, h, composed}}, nil
 }
 
 // referenceReader reads the objects that match one reference of an XR. If verification is enabled,
@@ -117,10 +119,14 @@ type referenceReader struct {
 }
 
 func (r referenceReader) Get(ctx context.Context, namespace, name string) (*unstructured.Unstructured, error) {
+	return r.get(ctx, namespace, name, (*store.Entry).Object)
+}
+
+func (r referenceReader) get(ctx context.Context, namespace, name string, decode store.DecodeFunc) (*unstructured.Unstructured, error) {
 	if r.handle.Verifies() && name == r.reference.Name && namespace == r.reference.Namespace {
 		r.handle.RecordRead(r.reference, r.Entry(namespace, name))
 	}
-	found, err := r.Read(ctx, namespace, name)
+	found, err := r.ReadWith(ctx, namespace, name, decode)
 	if err != nil || r.handle.barrier == nil || name == "" {
 		return found, r.wrapError(err)
 	}

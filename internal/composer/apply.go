@@ -30,6 +30,7 @@ import (
 // An applyTask is the apply of one resource. Only send may run on another goroutine.
 type applyTask struct {
 	resource *render.Resource
+	objects  Objects
 	request  apply.Request
 
 	stored  *unstructured.Unstructured // nil unless the apply succeeded
@@ -89,7 +90,7 @@ func (s *scope) prepare(ctx context.Context, task *applyTask, objects Objects) {
 	if s.applier.IsStale(req) {
 		req.Live = s.state.ObservedAt(res.Ref)
 	}
-	task.request = req
+	task.objects, task.request = objects, req
 }
 
 // maxApplyAttempts limits the attempts to apply a resource that another controller keeps updating.
@@ -170,6 +171,9 @@ func (s *scope) sendOnce(ctx context.Context, task *applyTask) {
 func (s *scope) report(task *applyTask) {
 	res := task.resource
 	if task.outcome != apply.Unchanged {
+		if cache, ok := task.objects.(CachedObjects); ok {
+			cache.Wrote(task.stored)
+		}
 		s.out.CacheStale = true
 		s.out.Wrote = append(s.out.Wrote, dependency.Write{Reference: res.Ref, DriftCorrected: task.outcome == apply.DriftCorrected})
 	}

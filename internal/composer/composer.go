@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"google.golang.org/protobuf/types/known/structpb"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
@@ -34,6 +35,14 @@ type Objects interface {
 	Namespaced() bool
 	// Epoch identifies the informer; see apply.Request.Epoch.
 	Epoch() uint64
+}
+
+// CachedObjects is an optional extension of Objects that saves repeated work.
+type CachedObjects interface {
+	// Converted returns the result of pipeline.AsVersionedStruct for an object, or nil if it has none.
+	Converted(obj *unstructured.Unstructured) *structpb.Struct
+	// Wrote receives the API server's response to a write, and must not modify it.
+	Wrote(obj *unstructured.Unstructured)
 }
 
 // A Recorder records a dependency of an XR and starts the kind's watch before it returns a reader.

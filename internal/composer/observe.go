@@ -71,6 +71,9 @@ func (s *scope) observeOne(ctx context.Context, ref dependency.Reference) error 
 		return nil
 	}
 	o := &render.Observation{Name: object.GetAnnotations()[v1.AnnotationCompositionResourceName], Ref: ref, Resource: objects.Resource(), Object: object}
+	if cache, ok := objects.(CachedObjects); ok {
+		o.Converted = cache.Converted(object)
+	}
 	s.addFound(o)
 	if s.withoutPipeline {
 		return nil

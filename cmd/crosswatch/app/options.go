@@ -87,7 +87,7 @@ type Options struct {
 	DefaultResponseTTL time.Duration
 	// FunctionCacheBytes limits the size of the function response cache. Zero disables the cache.
 	FunctionCacheBytes uint64
-	// SelectionCacheBytes limits the cache of encoded required resources. Zero disables the cache.
+	// SelectionCacheBytes limits the cache of converted required and composed resources. Zero disables the cache.
 	SelectionCacheBytes uint64
 	// MaxDecodedObjectBytes limits the estimated memory of one decoded object. Zero means no limit.
 	MaxDecodedObjectBytes int64
@@ -295,7 +295,7 @@ func (o *Options) addLimitFlags(fs *flag.FlagSet) {
 	fs.Uint64Var(&o.FunctionCacheBytes, "function-cache-bytes", o.FunctionCacheBytes,
 		"Maximum size of the function response cache, in bytes. Set to 0 to disable caching.")
 	fs.Uint64Var(&o.SelectionCacheBytes, "selection-cache-bytes", o.SelectionCacheBytes,
-		"Maximum size of the cache of encoded required resources, in bytes. Set to 0 to disable it.")
+		"Maximum size of the cache of converted required and composed resources, in bytes. Set to 0 to disable it.")
 	fs.Int64Var(&o.MaxDecodedObjectBytes, "max-decoded-object-bytes", o.MaxDecodedObjectBytes,
 		"Maximum estimated memory of one decoded XR, claim or other watched object, in bytes. Set to 0 for no limit.")
 	fs.IntVar(&o.MaxComposedResources, "max-composed-resources", o.MaxComposedResources,

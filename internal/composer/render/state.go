@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"slices"
 
+	"google.golang.org/protobuf/types/known/structpb"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -50,7 +51,9 @@ type Observation struct {
 	Ref      dependency.Reference
 	Resource schema.GroupVersionResource
 	// Object may be shared with an informer, and must not be modified.
-	Object            *unstructured.Unstructured
+	Object *unstructured.Unstructured
+	// Converted is the result of pipeline.AsVersionedStruct for Object. It is optional.
+	Converted         *structpb.Struct
 	ConnectionDetails map[string][]byte
 	// Superseded is true if another object has taken over the Name. Functions do not receive this one.
 	Superseded bool
@@ -74,9 +77,11 @@ func (s *State) ObservedState() (*fnv1.State, error) {
 		Resources: map[string]*fnv1.Resource{},
 	}
 	for name, o := range s.byAnyName() {
-		object, err := pipeline.AsVersionedStruct(o.Object)
-		if err != nil {
-			return nil, err
+		object := o.Converted
+		if object == nil {
+			if object, err = pipeline.AsVersionedStruct(o.Object); err != nil {
+				return nil, err
+			}
 		}
 		state.Resources[name] = &fnv1.Resource{Resource: object, ConnectionDetails: o.ConnectionDetails}
 	}

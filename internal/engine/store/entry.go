@@ -18,8 +18,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
-// An Entry is one version of a cached object, in serialized form. It is immutable, so an unchanged
-// pointer implies unchanged content. Of its methods, only Object decodes.
+// An Entry is one version of a cached object, in serialized form. Its content is immutable, so an
+// unchanged pointer implies unchanged content. Of its methods, only Object decodes.
 type Entry struct {
 	id uint64
 	// Handles hold the values that the resources of an XR, or the XRs of a kind, usually share.
@@ -38,6 +38,8 @@ type Entry struct {
 	partial                   bool
 	large, unreadable         bool
 	conditions                conditionFlags
+
+	read atomic.Bool // see MarkRead
 }
 
 // entryIDs numbers the entries of this process.
@@ -99,6 +101,10 @@ func (e *Entry) Object() *unstructured.Unstructured {
 
 // ID is unique to this entry. Unlike a pointer, it does not keep the entry in memory.
 func (e *Entry) ID() uint64 { return e.id }
+
+// MarkRead reports whether it was called for this entry before. A cache can use it to admit only the
+// entries that are read repeatedly.
+func (e *Entry) MarkRead() (before bool) { return e.read.Swap(true) }
 
 // Key returns the object's namespace and name.
 func (e *Entry) Key() types.NamespacedName {

@@ -239,20 +239,38 @@ func (i *Informer) Len() int { return int(i.count.Load()) }
 // does not cover the object, an *UnreadableError if the object exceeds the limits, and an API or
 // context error if an on-demand fetch fails.
 func (i *Informer) Read(ctx context.Context, namespace, name string) (*unstructured.Unstructured, error) {
-	known := i.Get(namespace, name)
-	if known == nil {
+	return i.ReadWith(ctx, namespace, name, (*Entry).Object)
+}
+
+// A DecodeFunc returns the object of an entry that is not partial. It may return a shared object.
+type DecodeFunc func(*Entry) *unstructured.Unstructured
+
+// ReadWith is like Read, but lets the caller reuse decoded objects.
+func (i *Informer) ReadWith(ctx context.Context, namespace, name string, decode DecodeFunc) (*unstructured.Unstructured, error) {
+	entry := i.Entry(namespace, name)
+	if entry == nil {
 		return nil, i.CheckCovers(namespace, name)
 	}
 	if i.informerFor(namespace).isForbidden() {
 		return nil, i.forbiddenError(namespace)
 	}
+	if !entry.Partial() {
+		return decode(entry), nil
+	}
+	known := entry.Object()
 	if err := CheckReadable(known); err != nil {
 		return nil, err
 	}
-	if !isPartial(known) {
-		return known, nil
-	}
 	return i.objects.read(ctx, known)
+}
+
+// Wrote caches the API server's response to a write, which it does not modify, so that Read need not
+// fetch it. It does so only if every later version of the object is a relevant change. Read can then
+// be ahead of the watch without hiding a revert of the write.
+func (i *Informer) Wrote(obj *unstructured.Unstructured) {
+	if i.policy.Mode == OnDemand && i.policy.Changes == nil {
+		_ = i.objects.add(obj.DeepCopy()) // Read fetches an object that is not cached.
+	}
 }
 
 // ReadAll is like List but returns full objects. Errors are as for Read.
@@ -405,7 +423,9 @@ func (a adapter) OnAdd(obj any, initial bool) {
 
 func (a adapter) OnUpdate(old, current any) {
 	// Do not skip equal resource versions: a relist after a schema change can return new defaults.
-	a.invalidate(old)
+	if objects := a.informer.objects; objects != nil {
+		objects.updated(old.(*Entry), current.(*Entry))
+	}
 	a.notify(old.(*Entry), current.(*Entry))
 }
 
@@ -416,7 +436,9 @@ func (a adapter) OnDelete(obj any) {
 		obj = tombstone.Obj
 	}
 	if u, ok := obj.(*Entry); ok {
-		a.invalidate(obj)
+		if objects := a.informer.objects; objects != nil {
+			objects.invalidate(u.GetUID())
+		}
 		a.notify(u, nil)
 	}
 }
@@ -444,12 +466,5 @@ func (i *Informer) hasHandledLocked(version string) bool {
 func (i *Informer) markHandledLocked(entry *Entry) {
 	if version := entry.GetResourceVersion(); !i.hasHandledLocked(version) {
 		i.handled = version
-	}
-}
-
-// invalidate removes a changed or deleted object from the object cache.
-func (a adapter) invalidate(old any) {
-	if a.informer.objects != nil {
-		a.informer.objects.invalidate(old.(*Entry).GetUID())
 	}
 }

@@ -193,6 +193,17 @@ func (c *objectCache) lookup(known *unstructured.Unstructured) *unstructured.Uns
 
 func (c *objectCache) invalidate(uid types.UID) { c.entries.Invalidate(uid) }
 
+// updated removes an object, unless the cache already has the new version. An update without a new
+// version follows a relist, after which the same version can have other content.
+func (c *objectCache) updated(old, current *Entry) {
+	c.entries.ComputeIfPresent(old.GetUID(), func(found *cachedObject) (*cachedObject, otter.ComputeOp) {
+		if found.version == current.GetResourceVersion() && found.version != old.GetResourceVersion() {
+			return found, otter.CancelOp
+		}
+		return found, otter.InvalidateOp
+	})
+}
+
 // size returns the cache size in bytes.
 func (c *objectCache) size() int64 {
 	c.entries.CleanUp()

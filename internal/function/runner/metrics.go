@@ -10,8 +10,8 @@ import (
 
 // Label values of SelectionMetrics.lookups.
 const (
-	typeObject, typeList  = "object", "list"
-	resultHit, resultMiss = "hit", "miss"
+	typeObject, typeList, typeComposed = "object", "list", "composed"
+	resultHit, resultMiss              = "hit", "miss"
 )
 
 // SelectionMetrics holds the metrics of Selections.
@@ -26,11 +26,11 @@ func NewSelectionMetrics(r prometheus.Registerer) *SelectionMetrics {
 	return &SelectionMetrics{
 		lookups: with.NewCounterVec(prometheus.CounterOpts{
 			Name: "crosswatch_selection_cache_lookups_total",
-			Help: "Total number of lookups of encoded required resources, by type (object or list) and result (hit or miss).",
+			Help: "Total number of lookups of converted resources, by type (object, list or composed) and result (hit or miss).",
 		}, []string{"type", "result"}),
 		bytes: with.NewGauge(prometheus.GaugeOpts{
 			Name: "crosswatch_selection_cache_bytes",
-			Help: "Estimated memory used by the cache of encoded required resources, in bytes.",
+			Help: "Estimated memory used by the cache of converted required and composed resources, in bytes.",
 		}),
 	}
 }

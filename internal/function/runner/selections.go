@@ -30,7 +30,8 @@ const (
 )
 
 // Selections caches the encoded form of required objects, and of the lists that selectors match,
-// for all XRs. It is safe for concurrent use. Call Close to stop its goroutines.
+// for all XRs. Decoded composed resources share its limit. It is safe for concurrent use. Call Close
+// to stop its goroutines.
 //
 // It never decides what an XR reads, and needs no invalidation: a value is returned only to a
 // caller that presents the same immutable store entries that it was built from. Resource versions
@@ -46,13 +47,17 @@ type selectionKey struct {
 	kind     schema.GroupVersionKind
 	object   types.NamespacedName
 	selector string
+	composed bool
 }
 
 type selection struct {
 	// sources are the sorted IDs of the entries. Pointers would keep old versions of objects in
 	// memory, outside the cache's limit.
-	sources   []uint64
+	sources []uint64
+	// A selection has either resources or decoded, whose estimated memory in bytes is size.
 	resources *pipeline.Resources
+	decoded   Decoded
+	size      int
 }
 
 func (s selection) isBuiltFrom(entries []*store.Entry) bool {
@@ -63,7 +68,7 @@ func (s selection) isBuiltFrom(entries []*store.Entry) bool {
 }
 
 func weighSelection(key selectionKey, s selection) uint32 {
-	bytes := entryOverhead + len(key.object.Name) + len(key.selector) + len(s.sources)*sourceBytes + s.resources.Size()
+	bytes := entryOverhead + len(key.object.Name) + len(key.selector) + len(s.sources)*sourceBytes + s.size
 	return uint32(min(bytes, math.MaxUint32))
 }
 
@@ -100,7 +105,7 @@ func (s *Selections) Close() {
 // and for content that must not stay in memory: Secrets, and objects that a WatchPolicy stores only
 // in part.
 func (s *Selections) Encode(ref dependency.Reference, entries []*store.Entry) (*pipeline.Resources, error) {
-	if s.values == nil || ref.GVK.GroupKind() == (schema.GroupKind{Kind: "Secret"}) || slices.ContainsFunc(entries, (*store.Entry).Partial) {
+	if !s.mayCache(ref.GVK) || slices.ContainsFunc(entries, (*store.Entry).Partial) {
 		return nil, nil
 	}
 	if len(entries) <= 1 {
@@ -120,6 +125,10 @@ func (s *Selections) Encode(ref dependency.Reference, entries []*store.Entry) (*
 	return found.resources, err
 }
 
+func (s *Selections) mayCache(kind schema.GroupVersionKind) bool {
+	return s.values != nil && kind.GroupKind() != schema.GroupKind{Kind: "Secret"}
+}
+
 // join builds a list, and encodes only the objects that are not cached.
 func (s *Selections) join(kind schema.GroupVersionKind, entries []*store.Entry) (selection, error) {
 	entries = store.SortEntries(slices.Clone(entries))
@@ -127,7 +136,10 @@ func (s *Selections) join(kind schema.GroupVersionKind, entries []*store.Entry) 
 	for i, entry := range entries {
 		object, err := s.load(typeObject, selectionKey{kind: kind, object: entry.Key()}, entries[i:i+1], func() (selection, error) {
 			encoded, err := pipeline.EncodeResource(entry.Object())
-			return selection{sources: []uint64{entry.ID()}, resources: encoded}, err
+			if err != nil {
+				return selection{}, err
+			}
+			return selection{sources: []uint64{entry.ID()}, resources: encoded, size: encoded.Size()}, nil
 		})
 		if err != nil {
 			return selection{}, err
@@ -135,7 +147,8 @@ func (s *Selections) join(kind schema.GroupVersionKind, entries []*store.Entry) 
 		sources[i], objects[i] = entry.ID(), object.resources
 	}
 	slices.Sort(sources)
-	return selection{sources: sources, resources: pipeline.JoinResources(objects)}, nil
+	list := pipeline.JoinResources(objects)
+	return selection{sources: sources, resources: list, size: list.Size()}, nil
 }
 
 // load returns the cached value if it was built from the entries, and otherwise replaces it.

@@ -163,3 +163,25 @@ func TestSelectionsDeclineUncacheableReads(t *testing.T) {
 		}
 	}
 }
+
+func TestSelectionsDecodeRereadVersionsOnce(t *testing.T) {
+	t.Parallel()
+	s := newTestSelections(t, DefaultSelectionBytes)
+	old, current := poolEntries(t, store.Full, "old")[0], poolEntries(t, store.Full, "new")[0]
+	if s.Decode(allPools.GVK, old); metricValue(t, s.metrics.bytes) != 0 {
+		t.Error("the cache admitted a version that was read once")
+	}
+	for _, entry := range []*store.Entry{old, current, old} {
+		first, second, third := s.Decode(allPools.GVK, entry), s.Decode(allPools.GVK, entry), s.Decode(allPools.GVK, entry)
+		if want := entry.Object(); !reflect.DeepEqual(first.Object, want) || !reflect.DeepEqual(third.Object, want) {
+			t.Errorf("got %v and %v, want %v", first.Object, third.Object, want)
+		}
+		if second != third || third.Struct == nil {
+			t.Error("an unchanged version was decoded or converted again")
+		}
+	}
+	secrets := schema.GroupVersionKind{Version: "v1", Kind: "Secret"}
+	if first := s.Decode(secrets, old); first == s.Decode(secrets, old) {
+		t.Error("the cache admitted a Secret")
+	}
+}
