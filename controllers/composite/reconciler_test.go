@@ -550,6 +550,7 @@ func TestReconcileRecordsNoEventForRoutineChange(t *testing.T) {
 	f := newFixture()
 	f.mustReconcile(t)
 	f.takeEvents()
+	f.outcome(t)
 
 	f.trigger = &engine.Cause{Kind: schema.GroupVersionKind{Kind: "Cluster"}, Object: types.NamespacedName{Name: "east"}}
 	f.respond = withStatus(object{"replicas": 3})
