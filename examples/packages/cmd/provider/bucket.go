@@ -10,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"time"
 
 	"k8s.io/apimachinery/pkg/api/equality"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -56,6 +57,8 @@ func validateBucket(_ context.Context, req admission.Request) admission.Response
 type bucketReconciler struct {
 	client  client.Client
 	version string
+	// creationTime is how long a new Bucket is not ready. If zero, creation is not simulated.
+	creationTime time.Duration
 }
 
 func (r *bucketReconciler) Reconcile(ctx context.Context, req reconcile.Request) (reconcile.Result, error) {
@@ -70,6 +73,11 @@ func (r *bucketReconciler) Reconcile(ctx context.Context, req reconcile.Request)
 	dir := filepath.Join(root, bucket.GetName())
 	if bucket.GetDeletionTimestamp() != nil {
 		return reconcile.Result{}, r.finalize(ctx, bucket, dir)
+	}
+	if r.creationTime > 0 {
+		if remaining, err := r.simulateCreation(ctx, bucket); err != nil || remaining > 0 {
+			return reconcile.Result{RequeueAfter: remaining}, err
+		}
 	}
 	return reconcile.Result{}, r.sync(ctx, bucket, dir)
 }

@@ -15,6 +15,7 @@ import (
 
 	"github.com/go-logr/logr"
 	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 	metricsserver "sigs.k8s.io/controller-runtime/pkg/metrics/server"
 	"sigs.k8s.io/controller-runtime/pkg/webhook"
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
@@ -29,13 +30,14 @@ func main() {
 
 func run() error {
 	version := flag.String("package-version", "", "Version to report in the status of Buckets.")
+	creationTime := flag.Duration("creation-time", 0, "If set, simulate a cloud provider whose Buckets take this long to become ready.")
 	flag.Parse()
 	ctrl.SetLogger(logr.FromSlogHandler(slog.Default().Handler()))
 	address, err := netip.ParseAddrPort(cmp.Or(os.Getenv("LISTEN_ADDRESS"), "0.0.0.0:9443"))
 	if err != nil {
 		return fmt.Errorf("invalid LISTEN_ADDRESS: %w", err)
 	}
-	mgr, err := ctrl.NewManager(ctrl.GetConfigOrDie(), ctrl.Options{
+	options := ctrl.Options{
 		Metrics: metricsserver.Options{BindAddress: "0"},
 		WebhookServer: webhook.NewServer(webhook.Options{
 			Host: address.Addr().String(), Port: int(address.Port()), CertDir: os.Getenv("WEBHOOK_TLS_CERT_DIR"),
@@ -45,12 +47,18 @@ func run() error {
 		LeaderElectionID:              os.Getenv("PROVIDER_NAME"),
 		LeaderElectionNamespace:       os.Getenv("POD_NAMESPACE"),
 		LeaderElectionReleaseOnCancel: true,
-	})
+	}
+	if *creationTime > 0 {
+		// Cloud providers read from a cache, and create many resources at once.
+		options.Client.Cache = &client.CacheOptions{Unstructured: true}
+		options.Controller.MaxConcurrentReconciles = 100
+	}
+	mgr, err := ctrl.NewManager(ctrl.GetConfigOrDie(), options)
 	if err != nil {
 		return err
 	}
 	mgr.GetWebhookServer().Register("/validate-bucket", &admission.Webhook{Handler: admission.HandlerFunc(validateBucket)})
-	r := &bucketReconciler{client: mgr.GetClient(), version: *version}
+	r := &bucketReconciler{client: mgr.GetClient(), version: *version, creationTime: *creationTime}
 	if err := ctrl.NewControllerManagedBy(mgr).For(newObject("Bucket")).Complete(r); err != nil {
 		return err
 	}
