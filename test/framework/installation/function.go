@@ -36,6 +36,12 @@ func (i *Installation) FunctionTLS() (*tls.Config, error) {
 	return i.function.ServerConfig()
 }
 
+// WriteFunctionCertificates writes the files of FunctionTLS to an existing directory, for a function
+// that runs in another process.
+func (i *Installation) WriteFunctionCertificates(dir string) error {
+	return i.function.WriteDir(dir)
+}
+
 // RegisterFunction creates a Function and an active revision for a server at host:port, as the
 // package manager would. It returns the created objects even on error.
 func (i *Installation) RegisterFunction(ctx context.Context, name, target string) ([]client.Object, error) {

@@ -20,3 +20,20 @@ func Handle(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 	}
 	return rsp, nil
 }
+
+// HandleConditions is like Handle, but a resource must also have a Ready condition that is true.
+func HandleConditions(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
+	rsp := respond.To(req)
+	for name, resource := range rsp.GetDesired().GetResources() {
+		observed, _ := respond.ObservedComposed(req, name)
+		status, _ := observed["status"].(map[string]any)
+		conditions, _ := status["conditions"].([]any)
+		for _, item := range conditions {
+			condition, _ := item.(map[string]any)
+			if condition["type"] == "Ready" && condition["status"] == "True" && resource.GetReady() == fnv1.Ready_READY_UNSPECIFIED {
+				resource.Ready = fnv1.Ready_READY_TRUE
+			}
+		}
+	}
+	return rsp, nil
+}

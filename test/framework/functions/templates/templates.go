@@ -6,6 +6,7 @@
 package templates
 
 import (
+	"encoding/base64"
 	"encoding/json"
 	"fmt"
 	"strconv"
@@ -25,6 +26,12 @@ const annotationName = "gotemplating.fn.crossplane.io/composition-resource-name"
 
 // annotationReady marks a resource as ready if it is "True". It is removed from the object.
 const annotationReady = "gotemplating.fn.crossplane.io/ready"
+
+var helpers = template.FuncMap{
+	"randAlphaNum": rand.String,
+	"quote":        strconv.Quote,
+	"b64enc":       func(text string) string { return base64.StdEncoding.EncodeToString([]byte(text)) },
+}
 
 // Input is the function's input in a pipeline step.
 type Input struct {
@@ -69,7 +76,7 @@ func Handle(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 }
 
 func render(text string, req *fnv1.RunFunctionRequest) ([]map[string]any, error) {
-	parsed, err := template.New("input").Funcs(template.FuncMap{"randAlphaNum": rand.String, "quote": strconv.Quote}).Option("missingkey=error").Parse(text)
+	parsed, err := template.New("input").Funcs(helpers).Option("missingkey=error").Parse(text)
 	if err != nil {
 		return nil, fmt.Errorf("cannot read the template: %w", err)
 	}
