@@ -38,7 +38,7 @@ CONFIG             ?= config/default
 WAIT               ?= 5m
 
 FUZZTIME ?= 60s
-BENCH    ?= micro
+BENCH    ?= platform
 SOAK     ?= 20m
 FUNCTION ?= scripted
 
@@ -259,7 +259,7 @@ fuzz: ## Run each fuzz target for FUZZTIME=60s.
 	hack/fuzz.sh $(FUZZTIME)
 
 .PHONY: bench
-bench: ## Run the benchmark BENCH=micro. BENCH=list describes them all.
+bench: ## Run the benchmark BENCH=platform. BENCH=list describes them all.
 	@$(BUILD_ENV) KUBEBUILDER_ASSETS=$(ASSETS) hack/bench.sh $(BENCH)
 
 ##@ Demo

@@ -9,6 +9,8 @@ cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
 list() {
 	cat <<-END
+		platform     XRS=200 XRs with managed resources, locally or on the engine in CLUSTER (4 minutes)
+		chart        A chart and a table of the platform results in the files RESULTS
 		micro        Go benchmarks that match RUN=., with their allocations
 		tracker      The tracker's memory, event matching, updates and contention (2 minutes)
 		e2e          The operator against a baseline controller (16 minutes plus two idle periods of IDLE=5m)
@@ -26,10 +28,14 @@ list() {
 	END
 }
 
-operator() { # arguments of test/bench
-	make --no-print-directory build controlplane
+bench() { # arguments of test/bench
 	go build -o bin/bench ./test/bench
 	bin/bench "$@"
+}
+
+operator() { # arguments of test/bench
+	make --no-print-directory build controlplane
+	bench "$@"
 }
 
 measure() { # pattern of test names, then flags of the test binary
@@ -40,6 +46,20 @@ measure() { # pattern of test names, then flags of the test binary
 
 case ${1:-} in
 list) list ;;
+platform)
+	flags=(platform ${XRS:+"--xrs=$XRS"} ${REST:+"--rest=$REST"} ${OUT:+"--out=$OUT"} ${NOTE:+"--note=$NOTE"}
+		${BEFORE:+"--before=$BEFORE"} ${PROFILES:+"--profiles=$PROFILES"})
+	if [[ -n ${CLUSTER:-} ]]; then
+		bench "${flags[@]}" --cluster="$CLUSTER" --audit-log="${AUDIT_LOG:-}"
+	else
+		go build -o bin/bench-provider ./examples/packages/cmd/provider
+		operator "${flags[@]}"
+	fi
+	;;
+chart)
+	read -ra files <<<"${RESULTS:?set it to the result files of the platform benchmark}"
+	bench chart ${OUT:+"--out=$OUT"} "${files[@]}"
+	;;
 micro) go test -run '^$' -bench "${RUN:-.}" -benchmem ./internal/... ./controllers/... ;;
 tracker) go test -run '^$' -bench . -benchmem -timeout 30m ./internal/dependency ;;
 e2e) operator --steady "${IDLE:-5m}" ;;

@@ -14,4 +14,7 @@
 //
 // "bench scale" runs the workloads in docs/development/benchmarks.md instead. It compares the
 // operator with an earlier build of itself, if one is given.
+//
+// "bench platform" measures a realistic platform, on a dedicated control plane or on a cluster that
+// runs Crosswatch or Crossplane. "bench chart" compares the results of such runs.
 package main

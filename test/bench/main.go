@@ -36,13 +36,22 @@ func main() {
 	}
 }
 
-// start runs the benchmarks, or the baseline controller in a child process.
+// start runs the benchmarks, or the baseline controller or a function in a child process.
 func start(ctx context.Context, args []string) error {
 	if len(args) == 3 && args[0] == baselineCommand {
 		return runBaseline(ctx, args[1], args[2])
 	}
-	if len(args) > 0 && args[0] == scaleCommand {
-		return runScale(ctx, args[1:])
+	if len(args) > 0 {
+		switch args[0] {
+		case scaleCommand:
+			return runScale(ctx, args[1:])
+		case "platform":
+			return runPlatform(ctx, args[1:])
+		case "chart":
+			return runChart(args[1:])
+		case stepCommand:
+			return serveStep(ctx, args[1:])
+		}
 	}
 	o := options{}
 	flags := flag.NewFlagSet("bench", flag.ContinueOnError)

@@ -26,6 +26,7 @@ type statusObserver struct {
 	mu          sync.Mutex
 	requirement string               // guarded by mu
 	value       string               // expected value; guarded by mu
+	ready       bool                 // whether only Ready objects count; guarded by mu
 	seen        map[string]time.Time // by object; guarded by mu
 	watchErr    error                // guarded by mu
 }
@@ -65,6 +66,9 @@ func (o *statusObserver) handleEvent(event watch.Event) {
 		o.watchErr = fmt.Errorf("the status watch closed: %v", event.Object)
 		return
 	}
+	if o.ready && !isTrue(obj, "Ready") {
+		return
+	}
 	value, _, _ := unstructured.NestedString(obj.Object, "status", "shown", o.requirement)
 	if _, ok := o.seen[obj.GetName()]; !ok && o.value != "" && value == o.value {
 		o.seen[obj.GetName()] = now
@@ -78,6 +82,21 @@ func (o *statusObserver) end(ctx context.Context) {
 	if o.watchErr == nil && ctx.Err() == nil {
 		o.watchErr = errors.New("the status watch closed")
 	}
+}
+
+// requireReady makes the observer ignore objects that are not Ready.
+func (o *statusObserver) requireReady() {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	o.ready = true
+}
+
+func isTrue(obj *unstructured.Unstructured, conditionType string) bool {
+	all, _, _ := unstructured.NestedSlice(obj.Object, "status", "conditions")
+	return slices.ContainsFunc(all, func(item any) bool {
+		condition, _ := item.(map[string]any)
+		return condition["type"] == conditionType && condition["status"] == "True"
+	})
 }
 
 // expect resets the observer and sets the expected value of a requirement.

@@ -16,6 +16,8 @@ import (
 
 // process is a running subject that logs to a file.
 type process struct {
+	pid int
+	// cmd and log are nil if the benchmark did not start the process.
 	cmd *exec.Cmd
 	log *os.File
 }
@@ -30,6 +32,7 @@ func startProcess(log, program string, args ...string) (*process, error) {
 	if err := p.cmd.Start(); err != nil {
 		return nil, errors.Join(fmt.Errorf("cannot start the process: %w", err), file.Close())
 	}
+	p.pid = p.cmd.Process.Pid
 	return p, nil
 }
 
@@ -54,7 +57,7 @@ const ticks = 100
 
 // cpu returns the user and system CPU time of the process.
 func (p *process) cpu() (time.Duration, error) {
-	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", p.cmd.Process.Pid))
+	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", p.pid))
 	if err != nil {
 		return 0, fmt.Errorf("cannot read CPU time (requires Linux): %w", err)
 	}
@@ -80,7 +83,7 @@ func (p *process) memory() (float64, error) { return p.statusMiB("VmRSS") }
 func (p *process) peakMemory() (float64, error) { return p.statusMiB("VmHWM") }
 
 func (p *process) statusMiB(field string) (float64, error) {
-	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", p.cmd.Process.Pid))
+	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", p.pid))
 	if err != nil {
 		return 0, fmt.Errorf("cannot read memory usage: %w", err)
 	}

@@ -1,0 +1,109 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Package comparison defines the results of the platform benchmark, and renders them as figures,
+// a Markdown table and an SVG chart.
+package comparison
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"os"
+	"slices"
+	"strings"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+)
+
+// Result is one run of one engine.
+type Result struct {
+	Engine string `json:"engine"`
+	// Version is the engine's image, or the version that its binary reports.
+	Version string `json:"version"`
+	// Args and Limits describe the engine's container. They and Packages are empty for a local run.
+	Args       []string            `json:"args,omitempty"`
+	Limits     corev1.ResourceList `json:"limits,omitempty"`
+	Packages   []string            `json:"packages,omitempty"`
+	Kubernetes string              `json:"kubernetes"`
+	Machine    string              `json:"machine"`
+	Date       time.Time           `json:"date"`
+	Note       string              `json:"note,omitempty"`
+	Parameters Parameters          `json:"parameters"`
+
+	Create Phase `json:"create"`
+	Rest   Phase `json:"rest"`
+	Change Phase `json:"change"`
+	// EditOne and CreateOne are the latencies of single XRs while the others are idle.
+	EditOne   []float64 `json:"editOneMilliseconds"`
+	CreateOne []float64 `json:"createOneMilliseconds"`
+}
+
+// Parameters describe the workload. Only results with equal parameters are comparable.
+type Parameters struct {
+	XRs         int     `json:"xrs"`
+	RestSeconds float64 `json:"restSeconds"`
+	Provider    string  `json:"provider"`
+}
+
+// Phase is the cost of one phase for all XRs.
+type Phase struct {
+	// Seconds is the time until the last XR showed the expected state.
+	Seconds float64 `json:"seconds"`
+	// CountedSeconds is the interval that the counts and CPU times cover. It ends when the engine
+	// is quiet, or at a time limit if NeverQuiet is set.
+	CountedSeconds float64 `json:"countedSeconds"`
+	NeverQuiet     bool    `json:"neverQuiet,omitempty"`
+	Requests       float64 `json:"requests"`
+	// RequestsByType has keys such as "patch apps/status".
+	RequestsByType map[string]int `json:"requestsByType"`
+	// PipelineRuns is the subset of FunctionCalls that the last step received.
+	PipelineRuns  float64 `json:"pipelineRuns"`
+	FunctionCalls float64 `json:"functionCalls"`
+	// Reconciles is measured only in a local run.
+	Reconciles   float64 `json:"reconciles,omitempty"`
+	OperatorCPU  float64 `json:"operatorCPUSeconds"`
+	FunctionCPU  float64 `json:"functionCPUSeconds"`
+	APIServerCPU float64 `json:"apiServerCPUSeconds"`
+	// ResidentMiB is the operator's memory after the phase, and PeakMiB its maximum since it started.
+	ResidentMiB float64 `json:"residentMiB"`
+	PeakMiB     float64 `json:"peakMiB"`
+}
+
+// String returns a summary, followed by a line for each type of request.
+func (p *Phase) String() string {
+	lines := []string{fmt.Sprintf("%.1f s, %.1f s of operator CPU, %.0f pipeline runs, %.0f requests", p.Seconds, p.OperatorCPU, p.PipelineRuns, p.Requests)}
+	if p.NeverQuiet {
+		lines[0] += " (the engine did not become quiet)"
+	}
+	for _, key := range slices.Sorted(maps.Keys(p.RequestsByType)) {
+		lines = append(lines, fmt.Sprintf("%8d %s", p.RequestsByType[key], key))
+	}
+	return strings.Join(lines, "\n")
+}
+
+// Read reads one or more JSON files. It fails unless they share their parameters, machine and
+// Kubernetes version.
+func Read(paths []string) ([]*Result, error) {
+	if len(paths) == 0 {
+		return nil, errors.New("name at least one result file")
+	}
+	var results []*Result
+	for _, path := range paths {
+		raw, err := os.ReadFile(path)
+		if err != nil {
+			return nil, err
+		}
+		r := &Result{}
+		if err := json.Unmarshal(raw, r); err != nil {
+			return nil, fmt.Errorf("cannot parse %s: %w", path, err)
+		}
+		results = append(results, r)
+		if first := results[0]; r.Parameters != first.Parameters || r.Machine != first.Machine || r.Kubernetes != first.Kubernetes {
+			return nil, fmt.Errorf("cannot compare %s with %s: repeat it with the same parameters, machine and Kubernetes version", path, paths[0])
+		}
+	}
+	return results, nil
+}

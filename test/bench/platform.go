@@ -1,0 +1,285 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"flag"
+	"fmt"
+	"os"
+	"runtime"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/dynamic"
+	"k8s.io/client-go/kubernetes"
+	"k8s.io/client-go/rest"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/crosswatch-io/crosswatch/test/bench/comparison"
+	"github.com/crosswatch-io/crosswatch/test/framework/controlplane"
+)
+
+const (
+	// platformName names the EnvironmentConfig and the namespace of the Secrets.
+	platformName = "platform"
+	platformOut  = "bin/platform"
+	newDomain    = "new.example.org"
+	// latencySamples is small enough that all samples are taken within one response TTL of the
+	// change phase, while the other XRs are idle.
+	latencySamples = 7
+)
+
+// apps are the XRs of the platform. They are cluster-scoped, so the subject has no name.
+var apps = &subject{kind: "App", resource: schema.GroupVersionResource{Group: group, Version: "v1", Resource: "apps"}}
+
+type platformOptions struct {
+	operator, before, provider string
+	cluster, auditLog          string
+	out, profiles, note        string
+	xrs                        int
+	rest                       time.Duration
+}
+
+func runPlatform(ctx context.Context, args []string) error {
+	var o platformOptions
+	flags := flag.NewFlagSet("bench platform", flag.ContinueOnError)
+	flags.StringVar(&o.operator, "operator", "bin/crosswatch", "Path to the operator binary.")
+	flags.StringVar(&o.before, "before", "", "Path to an earlier operator binary to compare with.")
+	flags.StringVar(&o.provider, "provider", "bin/bench-provider", "Path to the example provider's binary.")
+	flags.StringVar(&o.cluster, "cluster", "", "Kubeconfig of a disposable cluster on this machine. If set, its engine is measured.")
+	flags.StringVar(&o.auditLog, "audit-log", "", "Path to that cluster's audit log.")
+	flags.StringVar(&o.out, "out", platformOut, "Directory for the results.")
+	flags.StringVar(&o.profiles, "profiles", "", "Directory for CPU profiles. If empty, none are recorded.")
+	flags.StringVar(&o.note, "note", "", "Text to record with the results, such as how the programs were built.")
+	flags.IntVar(&o.xrs, "xrs", 200, "Number of XRs.")
+	flags.DurationVar(&o.rest, "rest", 2*time.Minute, "Duration of the phase at rest.")
+	if err := flags.Parse(args); err != nil {
+		return err
+	}
+	if o.xrs < 1 {
+		return errors.New("--xrs must be at least 1")
+	}
+	if o.cluster != "" {
+		return measureClusterPlatform(ctx, o)
+	}
+	current, err := measureLocalPlatform(ctx, o, "Crosswatch", build{path: o.operator})
+	if err != nil || o.before == "" {
+		return err
+	}
+	before, err := measureLocalPlatform(ctx, o, "Crosswatch before", build{path: o.before, suffix: "_before"})
+	if err != nil {
+		return err
+	}
+	fmt.Printf("%s\n%s", current.Ratios(before), comparison.Table([]*comparison.Result{before, current}))
+	return nil
+}
+
+func runChart(args []string) error {
+	flags := flag.NewFlagSet("bench chart", flag.ContinueOnError)
+	out := flags.String("out", platformOut, "Directory for platform.svg and platform.md.")
+	if err := flags.Parse(args); err != nil {
+		return err
+	}
+	runs, err := comparison.Read(flags.Args())
+	if err != nil {
+		return err
+	}
+	table := comparison.Table(runs)
+	fmt.Print(string(table))
+	return errors.Join(writeFile(*out, "platform.md", table), writeFile(*out, "platform.svg", comparison.Chart(runs)))
+}
+
+// platformRun measures one engine on one cluster.
+type platformRun struct {
+	platformOptions
+
+	env      *environment // has only a client and an audit log
+	admin    client.Client
+	kube     kubernetes.Interface
+	observer *statusObserver
+	result   *comparison.Result
+
+	// The local or the cluster mode sets these fields before it calls measure.
+	engine         *monitoredOperator // has only a process in a cluster
+	serviceAccount string             // of the engine
+	functions      []scraper          // in pipeline order
+}
+
+func newPlatformRun(o platformOptions, cfg *rest.Config) (*platformRun, error) {
+	objects, objectsErr := dynamic.NewForConfig(cfg)
+	admin, adminErr := client.New(cfg, client.Options{})
+	kube, kubeErr := kubernetes.NewForConfig(cfg)
+	machine, machineErr := describeMachine()
+	if err := errors.Join(objectsErr, adminErr, kubeErr, machineErr); err != nil {
+		return nil, err
+	}
+	version, err := kube.ServerVersion()
+	if err != nil {
+		return nil, fmt.Errorf("cannot reach the API server: %w", err)
+	}
+	return &platformRun{
+		platformOptions: o, admin: admin, kube: kube,
+		env: &environment{client: objects, audit: controlplane.AuditLog{Path: o.auditLog}},
+		result: &comparison.Result{
+			Date: time.Now().UTC().Truncate(time.Second), Kubernetes: version.GitVersion, Machine: machine, Note: o.note,
+			Parameters: comparison.Parameters{XRs: o.xrs, RestSeconds: o.rest.Seconds()},
+		},
+	}, nil
+}
+
+func describeMachine() (string, error) {
+	cpu, cpuErr := os.ReadFile("/proc/cpuinfo")
+	memory, memoryErr := os.ReadFile("/proc/meminfo")
+	var kib float64
+	_, scanErr := fmt.Sscanf(string(memory), "MemTotal: %f", &kib)
+	if err := errors.Join(cpuErr, memoryErr, scanErr); err != nil {
+		return "", fmt.Errorf("cannot describe the machine (requires Linux): %w", err)
+	}
+	_, model, _ := strings.Cut(string(cpu), "model name\t:") // absent on some architectures
+	model, _, _ = strings.Cut(model, "\n")
+	return fmt.Sprintf("%d CPUs (%s%s), %.0f GiB", runtime.NumCPU(), runtime.GOARCH, model, kib/(1<<20)), nil
+}
+
+// measure runs the workload with the managed resources of a provider, and saves the result.
+func (r *platformRun) measure(ctx context.Context, provider string) error {
+	ctx, stopObserver := context.WithCancel(ctx)
+	defer stopObserver()
+	r.result.Parameters.Provider = provider
+	for _, step := range []func(context.Context) error{r.warmUp, r.measurePhases, r.checkSecrets, r.measureLatencies} {
+		if err := step(ctx); err != nil {
+			return err
+		}
+	}
+	fmt.Print(string(r.result.Figures(r.engine.build.suffix)))
+	raw, err := json.MarshalIndent(r.result, "", "  ")
+	if err != nil {
+		return err
+	}
+	name := strings.ToLower(strings.ReplaceAll(r.result.Engine, " ", "-")) + ".json"
+	if r.cluster == "" {
+		name = "local-" + name
+	}
+	fmt.Printf("saving %s in %s\n", name, r.out)
+	return writeFile(r.out, name, append(raw, '\n'))
+}
+
+// warmUp installs the platform and composes one XR, so that no phase waits for permissions or
+// connections. It then pauses that XR, which keeps it out of the results.
+func (r *platformRun) warmUp(ctx context.Context) (err error) {
+	const name = "warm-up"
+	if err := r.createFile(ctx, "test/bench/testdata/platform.yaml", "PROVIDER", r.result.Parameters.Provider); err != nil {
+		return err
+	}
+	if err := r.env.waitServed(ctx, apps); err != nil {
+		return fmt.Errorf("the XR kind is not served: %w", err)
+	}
+	if r.observer, err = r.env.observe(ctx, apps); err != nil {
+		return err
+	}
+	r.observer.requireReady()
+	if _, err := r.createOne(ctx, name); err != nil {
+		return err
+	}
+	if err := r.patch(ctx, apps.resource, name, `{"metadata":{"annotations":{"crossplane.io/paused":"true"}}}`); err != nil {
+		return err
+	}
+	_, err = r.waitQuiet(ctx)
+	return err
+}
+
+func (r *platformRun) measurePhases(ctx context.Context) error {
+	for _, p := range []platformPhase{
+		{name: "create", result: &r.result.Create, action: r.createAll, settle: true},
+		{name: "rest", result: &r.result.Rest, action: func(ctx context.Context) (time.Duration, error) { return r.rest, sleep(ctx, r.rest) }},
+		{name: "change", result: &r.result.Change, action: r.changeEnvironment, settle: true},
+	} {
+		if err := r.engine.profileCPU(ctx, p.name, func() error { return r.measurePhase(ctx, p) }); err != nil {
+			return fmt.Errorf("phase %s: %w", p.name, err)
+		}
+		fmt.Printf("%s: %s: %s\n", r.result.Engine, p.name, p.result)
+	}
+	return nil
+}
+
+// timeUntilShown returns the time from the start of action until count XRs are Ready and show a
+// value in their status.
+func (r *platformRun) timeUntilShown(ctx context.Context, count int, field, value string, action func() error) (time.Duration, error) {
+	r.observer.expect(field, value)
+	started := time.Now()
+	if err := action(); err != nil {
+		return 0, err
+	}
+	took, err := r.observer.latencies(ctx, started, count)
+	if err != nil {
+		return 0, err
+	}
+	return slices.Max(took), nil
+}
+
+func (r *platformRun) createAll(ctx context.Context) (time.Duration, error) {
+	return r.timeUntilShown(ctx, r.xrs, size, "small", func() error {
+		return r.env.each(r.xrs, func(name string, _ int) error { return r.env.create(ctx, apps, name, map[string]any{size: "small"}) })
+	})
+}
+
+func (r *platformRun) createOne(ctx context.Context, name string) (time.Duration, error) {
+	return r.timeUntilShown(ctx, 1, size, name, func() error { return r.env.create(ctx, apps, name, map[string]any{size: name}) })
+}
+
+func (r *platformRun) editOne(ctx context.Context, name string) (time.Duration, error) {
+	return r.timeUntilShown(ctx, 1, size, name, func() error {
+		return r.patch(ctx, apps.resource, name, fmt.Sprintf(`{"spec":{"size":%q}}`, name))
+	})
+}
+
+func (r *platformRun) changeEnvironment(ctx context.Context) (time.Duration, error) {
+	configs := schema.GroupVersionResource{Group: "apiextensions.crossplane.io", Version: "v1beta1", Resource: "environmentconfigs"}
+	return r.timeUntilShown(ctx, r.xrs, "domain", newDomain, func() error {
+		return r.patch(ctx, configs, platformName, fmt.Sprintf(`{"data":{"domain":%q}}`, newDomain))
+	})
+}
+
+func (r *platformRun) patch(ctx context.Context, resource schema.GroupVersionResource, name, patch string) error {
+	_, err := r.env.client.Resource(resource).Patch(ctx, name, types.MergePatchType, []byte(patch), metav1.PatchOptions{})
+	return err
+}
+
+// checkSecrets fails if the engine reported the change in an XR's status without applying it.
+func (r *platformRun) checkSecrets(ctx context.Context) error {
+	secrets, err := r.kube.CoreV1().Secrets(platformName).List(ctx, metav1.ListOptions{})
+	if err != nil {
+		return err
+	}
+	changed := slices.DeleteFunc(secrets.Items, func(s corev1.Secret) bool { return string(s.Data["domain"]) != newDomain })
+	if len(changed) != r.xrs {
+		return fmt.Errorf("%d Secrets have the EnvironmentConfig's new value, want %d", len(changed), r.xrs)
+	}
+	return nil
+}
+
+// measureLatencies uses another XR for each sample, so that every change is an isolated one.
+func (r *platformRun) measureLatencies(ctx context.Context) error {
+	for i := range min(latencySamples, r.xrs) {
+		edit, err := r.editOne(ctx, "xr-"+strconv.Itoa(i))
+		if err := errors.Join(err, sleep(ctx, time.Second)); err != nil {
+			return fmt.Errorf("edit of one XR: %w", err)
+		}
+		creation, err := r.createOne(ctx, "lone-"+strconv.Itoa(i))
+		if err := errors.Join(err, sleep(ctx, time.Second)); err != nil {
+			return fmt.Errorf("creation of one XR: %w", err)
+		}
+		r.result.EditOne = append(r.result.EditOne, milliseconds(edit))
+		r.result.CreateOne = append(r.result.CreateOne, milliseconds(creation))
+	}
+	return nil
+}

@@ -1,0 +1,158 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math"
+	"path"
+	"time"
+
+	auditv1 "k8s.io/apiserver/pkg/apis/audit/v1"
+
+	"github.com/crosswatch-io/crosswatch/test/bench/comparison"
+	"github.com/crosswatch-io/crosswatch/test/framework/installation"
+)
+
+const (
+	// Functions that are built with the Go SDK export both metrics.
+	callsMetric = "grpc_server_started_total"
+	cpuMetric   = "process_cpu_seconds_total"
+
+	// An engine is quiet after quietPeriod without a pipeline run. That may never happen, because
+	// the responses of different XRs expire at different times, so quietLimit ends the wait.
+	quietPeriod = 5 * time.Second
+	quietLimit  = 20 * time.Second
+)
+
+// A scraper returns the metrics of one process.
+type scraper func(context.Context) (metrics, error)
+
+type platformPhase struct {
+	name   string
+	result *comparison.Phase
+	action func(context.Context) (time.Duration, error)
+	settle bool // whether to count work after the action, until the engine is quiet
+}
+
+// platformCounters are totals since each process started. CPU times are in seconds.
+type platformCounters struct {
+	engineCPU, functionCPU, apiServerCPU float64
+	runs, calls, reconciles              float64
+}
+
+func (r *platformRun) readCounters(ctx context.Context) (platformCounters, error) {
+	cpu, err := r.engine.cpu()
+	c := platformCounters{engineCPU: cpu.Seconds()}
+	if err != nil {
+		return c, err
+	}
+	for _, scrape := range r.functions {
+		m, err := scrape(ctx)
+		if err != nil {
+			return c, fmt.Errorf("cannot read a function's metrics: %w", err)
+		}
+		c.runs = m.sum(callsMetric, "") // the last step's value remains
+		if c.runs == 0 || m.sum(cpuMetric, "") == 0 {
+			return c, fmt.Errorf("a function does not report %s and %s: check whether it restarted", callsMetric, cpuMetric)
+		}
+		c.calls += c.runs
+		c.functionCPU += m.sum(cpuMetric, "")
+	}
+	if r.cluster == "" {
+		m, err := r.engine.scrape(ctx)
+		if err != nil {
+			return c, fmt.Errorf("cannot read the operator's metrics: %w", err)
+		}
+		c.reconciles = m.sum("crosswatch_reconciles_total", "")
+	}
+	raw, err := r.kube.CoreV1().RESTClient().Get().AbsPath("/metrics").DoRaw(ctx)
+	if err != nil {
+		return c, fmt.Errorf("cannot read the API server's metrics: %w", err)
+	}
+	c.apiServerCPU = metrics(raw).sum(cpuMetric, "")
+	return c, nil
+}
+
+// measurePhase reads the counters outside the interval in which it counts requests, because the
+// operator sends requests to authorize a scrape.
+func (r *platformRun) measurePhase(ctx context.Context, p platformPhase) error {
+	before, beforeErr := r.readCounters(ctx)
+	log, logErr := r.env.audit.FromNow()
+	if err := errors.Join(beforeErr, logErr); err != nil {
+		return err
+	}
+	started := time.Now()
+	took, err := p.action(ctx)
+	quiet := true
+	if err == nil && p.settle {
+		quiet, err = r.waitQuiet(ctx)
+	}
+	if err != nil {
+		return err
+	}
+	ended := time.Now()
+	after, afterErr := r.readCounters(ctx)
+	resident, residentErr := r.engine.memory()
+	peak, peakErr := r.engine.peakMemory()
+	user := "system:serviceaccount:" + installation.Namespace + ":" + r.serviceAccount
+	entries, logErr := log.Entries(func(e *auditv1.Event) bool {
+		return e.User.Username == user && e.RequestReceivedTimestamp.Time.Before(ended)
+	}, user)
+	if err := errors.Join(afterErr, residentErr, peakErr, logErr); err != nil {
+		return err
+	}
+	round := func(value float64) float64 { return math.Round(value*100) / 100 }
+	*p.result = comparison.Phase{
+		Seconds: round(took.Seconds()), CountedSeconds: round(ended.Sub(started).Seconds()), NeverQuiet: !quiet,
+		PipelineRuns: after.runs - before.runs, FunctionCalls: after.calls - before.calls, Reconciles: after.reconciles - before.reconciles,
+		OperatorCPU: round(after.engineCPU - before.engineCPU), FunctionCPU: round(after.functionCPU - before.functionCPU),
+		APIServerCPU: round(after.apiServerCPU - before.apiServerCPU), ResidentMiB: round(resident), PeakMiB: round(peak),
+	}
+	p.result.Requests, p.result.RequestsByType = countRequests(entries)
+	if p.settle && p.result.Requests == 0 {
+		return fmt.Errorf("%s has no requests of %s: log all requests at level Metadata, without rotation", log.Path, user)
+	}
+	return nil
+}
+
+// countRequests counts completed requests, except watches and those for Leases, in total and by verb
+// and resource.
+func countRequests(entries []auditv1.Event) (total float64, byType map[string]int) {
+	byType = map[string]int{}
+	for i := range entries {
+		entry, resource := &entries[i], "non-resource"
+		if entry.ObjectRef != nil {
+			resource = path.Join(entry.ObjectRef.Resource, entry.ObjectRef.Subresource)
+		}
+		if entry.Stage == auditv1.StageResponseComplete && entry.Verb != "watch" && resource != "leases" {
+			total++
+			byType[entry.Verb+" "+resource]++
+		}
+	}
+	return total, byType
+}
+
+// waitQuiet reports whether the engine became quiet within quietLimit.
+func (r *platformRun) waitQuiet(ctx context.Context) (bool, error) {
+	runs, lastRun := 0.0, time.Now()
+	for started := lastRun; time.Since(started) < quietLimit; {
+		m, err := r.functions[len(r.functions)-1](ctx)
+		if err != nil {
+			return false, fmt.Errorf("cannot read the last function's metrics: %w", err)
+		}
+		if now := m.sum(callsMetric, ""); now != runs {
+			runs, lastRun = now, time.Now()
+		}
+		if time.Since(lastRun) >= quietPeriod {
+			return true, nil
+		}
+		if err := sleep(ctx, time.Second); err != nil {
+			return false, err
+		}
+	}
+	return false, nil
+}
