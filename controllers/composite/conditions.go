@@ -6,7 +6,6 @@ package composite
 import (
 	"cmp"
 	"errors"
-	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -105,12 +104,7 @@ func unreadyNames(resources []composer.ComposedStatus) []string {
 	return names
 }
 
-func joinNames(names []string) string {
-	if len(names) <= maxNames {
-		return strings.Join(names, ", ")
-	}
-	return fmt.Sprintf("%s and %d more", strings.Join(names[:maxNames], ", "), len(names)-maxNames)
-}
+func joinNames(names []string) string { return event.JoinNames(names, maxNames) }
 
 // withTransitionTimes returns a sorted copy of conditions with lastTransitionTime set. A condition
 // that equals its live counterpart keeps the live time.

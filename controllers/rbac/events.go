@@ -4,9 +4,6 @@
 package rbac
 
 import (
-	"fmt"
-	"strings"
-
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/client-go/tools/events"
@@ -27,9 +24,5 @@ func record(recorder events.EventRecorder, object runtime.Object, eventType, rea
 // summarize lists the first few names in sorted order.
 func summarize(names sets.Set[string]) string {
 	const limit = 3
-	sorted := sets.List(names)
-	if len(sorted) <= limit {
-		return strings.Join(sorted, ", ")
-	}
-	return fmt.Sprintf("%s and %d more", strings.Join(sorted[:limit], ", "), len(sorted)-limit)
+	return event.JoinNames(sets.List(names), limit)
 }

@@ -5,10 +5,8 @@ package rollout
 
 import (
 	"errors"
-	"fmt"
 	"net/url"
 	"slices"
-	"strings"
 	"time"
 
 	"google.golang.org/grpc/codes"
@@ -16,6 +14,7 @@ import (
 
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/composer/rollout"
+	"github.com/crosswatch-io/crosswatch/internal/event"
 	"github.com/crosswatch-io/crosswatch/internal/function"
 	"github.com/crosswatch-io/crosswatch/internal/query/preview"
 )
@@ -56,7 +55,7 @@ func (j *job) assess(run func(revision string) preview.Effect) rollout.Preview {
 	case len(effect.Deleted) > 0:
 		anyway := run(j.member.Revision).Deleted
 		if deleted := slices.DeleteFunc(effect.Deleted, func(name string) bool { return slices.Contains(anyway, name) }); len(deleted) > 0 {
-			return rollout.Preview{Verdict: rollout.Deletes, Message: joinNames(deleted), Settles: effect.Settles, DeletionDelay: effect.DeletionDelay + deletionMargin}
+			return rollout.Preview{Verdict: rollout.Deletes, Message: event.JoinNames(deleted, maxNames), Settles: effect.Settles, DeletionDelay: effect.DeletionDelay + deletionMargin}
 		}
 	}
 	return rollout.Preview{Verdict: rollout.Changes, Settles: effect.Settles}
@@ -91,11 +90,4 @@ func isTransient(err error) bool {
 		return call.Throttled || call.Code == codes.Unavailable
 	}
 	return errors.As(err, new(*url.Error)) || apierror.IsOutcomeUnknown(err) || apierrors.IsConflict(err) || apierrors.IsTooManyRequests(err)
-}
-
-func joinNames(names []string) string {
-	if len(names) <= maxNames {
-		return strings.Join(names, ", ")
-	}
-	return fmt.Sprintf("%s and %d more", strings.Join(names[:maxNames], ", "), len(names)-maxNames)
 }

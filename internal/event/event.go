@@ -36,3 +36,11 @@ func Truncate(text string, limit int) string {
 	}
 	return strings.ToValidUTF8(text[:limit-len(mark)], "") + mark
 }
+
+// JoinNames lists the first limit names and counts the others, as in "a, b and 3 more".
+func JoinNames(names []string, limit int) string {
+	if len(names) <= limit {
+		return strings.Join(names, ", ")
+	}
+	return fmt.Sprintf("%s and %d more", strings.Join(names[:limit], ", "), len(names)-limit)
+}

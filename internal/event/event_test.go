@@ -21,3 +21,11 @@ func TestTruncate(t *testing.T) {
 		t.Errorf("got %q", got)
 	}
 }
+
+func TestJoinNames(t *testing.T) {
+	for limit, want := range map[int]string{2: "a, b and 1 more", 3: "a, b, c"} {
+		if got := JoinNames([]string{"a", "b", "c"}, limit); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
