@@ -442,3 +442,17 @@ func TestRepairedCanaryThatFailsAgainHoldsTheSoak(t *testing.T) {
 	w.run(time.Hour)
 	w.expect(api.ReasonNoCanary, 0)
 }
+
+func TestFailingXRsThatTurnPendingShareOneDeadline(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, 4, api.RolloutPolicySpec{})
+	for _, x := range w.xrs[1:] {
+		x.outcome, x.outcomes = Failing, map[string]Health{"db-v2": Pending}
+	}
+	w.run(0)
+	w.publish("db-v2")
+	w.run(29 * time.Minute)
+	w.expect(api.ReasonMoving, 0, 1)
+	w.advance(time.Minute)
+	w.expect(api.ReasonRolloutComplete, 0, 1, 2, 3)
+}

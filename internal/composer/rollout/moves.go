@@ -69,13 +69,18 @@ func (d *decision) judge(move *v1alpha1.RolloutMove, arrived bool, health Health
 	switch started := move.StartedAt.Time; {
 	case wasUnhealthy(move.Reason):
 		// An XR that shows no sign of recovery must not keep the others waiting.
-		same := arrived && (health == Failing || move.Reason == v1alpha1.ReasonAlreadyPending)
-		move.Released = move.Released || same && d.hasElapsed(started, d.settlingTime(move)) || d.isOverdue(started)
+		move.Released = move.Released || arrived && !d.mayRecover(move, health) && d.hasElapsed(started, d.settlingTime(move)) || d.isOverdue(started)
 	case arrived && health == Failing:
 		move.Failure, move.Released = v1alpha1.ReasonUnhealthy, true
 	case move.Failure == "" && d.isOverdue(started):
 		move.Failure, move.Released = v1alpha1.ReasonDeadlineExceeded, true
 	}
+}
+
+// mayRecover reports whether an XR has stopped failing, and the step still has time to wait for it. All
+// such XRs share one deadline, because they cannot fail and so maxFailed does not limit their number.
+func (d *decision) mayRecover(move *v1alpha1.RolloutMove, health Health) bool {
+	return move.Reason == v1alpha1.ReasonAlreadyFailing && health == Pending && !d.isOverdue(cmp.Or(d.status.StepStartedAt, d.status.StartedAt).Time)
 }
 
 func (d *decision) settlingTime(move *v1alpha1.RolloutMove) time.Duration {

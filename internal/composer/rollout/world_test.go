@@ -64,7 +64,9 @@ type simulatedXR struct {
 	content string
 	// health is what the provider has reported, and outcome what it reports for an acceptable content.
 	health, outcome Health
-	stale           bool
+	// outcomes overrides outcome for some contents.
+	outcomes map[string]Health
+	stale    bool
 }
 
 // newWorld returns n healthy XRs on the stable revision "db-v1".
@@ -197,6 +199,8 @@ func (w *world) reconcile(x *simulatedXR) (changed bool) {
 func (x *simulatedXR) provide() {
 	if x.health = x.outcome; strings.HasPrefix(x.content, "db-bad") {
 		x.health = Failing
+	} else if outcome, ok := x.outcomes[x.content]; ok {
+		x.health = outcome
 	}
 }
 
