@@ -13,6 +13,7 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/internal/composer/rollout"
 )
 
 const revisionUsage = "Fail unless this CompositionRevision is the target."
@@ -101,7 +102,7 @@ and skips no soak or health check.`,
 	})
 	cmd.Flags().StringVar(&request.Revision, "revision", "", revisionUsage)
 	cmd.Flags().IntVar(&request.Step, "step", 0, "Approve all steps up to this one, even if they are not reached yet or have no canary.")
-	cmd.Flags().BoolVar(&request.AllowDeletions, "allow-deletions", false, "Let the revision delete resources of any XR. Without --step, no step is approved.")
+	cmd.Flags().BoolVar(&request.AllowDeletions, "allow-deletions", false, "Let the revision delete resources of any XR. Fails for a revert. Without --step, no step is approved.")
 	return cmd
 }
 
@@ -120,7 +121,7 @@ func (c *command) promote(ctx context.Context, request v1alpha1.RolloutApproval)
 	if approval.Step > 0 {
 		c.printf("Revision %q is approved up to step %d of %d.", approval.Revision, approval.Step, finalStep(p))
 	}
-	if approval.AllowDeletions {
+	if approval.AllowDeletions && !rollout.IsRevert(p) {
 		c.printf("Revision %q may delete resources.", approval.Revision)
 	}
 	return nil
@@ -129,20 +130,29 @@ func (c *command) promote(ctx context.Context, request v1alpha1.RolloutApproval)
 // approve adds the request to the target's approval. An empty request means the step that is waiting.
 func approve(p *v1alpha1.RolloutPolicy, request v1alpha1.RolloutApproval) (v1alpha1.RolloutApproval, error) {
 	s, approval := &p.Status, p.CurrentApproval()
-	meansCurrentStep := request.Step == 0 && !request.AllowDeletions
 	switch {
 	case request.Step < 0 || request.Step > finalStep(p):
 		return approval, fmt.Errorf("--step must be between 1 and %d for RolloutPolicy %q", finalStep(p), p.Name)
 	case p.IsAborted():
 		return approval, abortedError(p)
-	case s.TargetRevision == "", s.Phase == v1alpha1.RolloutComplete, meansCurrentStep && s.Phase != v1alpha1.RolloutAwaitingApproval:
+	case !canApprove(s, request):
 		return approval, fmt.Errorf("no step of RolloutPolicy %q awaits approval. %s", p.Name, describe(p))
-	case meansCurrentStep:
+	case request.AllowDeletions && rollout.IsRevert(p):
+		return approval, fmt.Errorf("--allow-deletions has no effect on the revert to revision %q: "+
+			"set spec.onDeletion of RolloutPolicy %q to Proceed until the XRs have moved", s.TargetRevision, p.Name)
+	case request.Step == 0 && !request.AllowDeletions:
 		request.Step = s.Step
 	}
 	return v1alpha1.RolloutApproval{
 		Revision: s.TargetRevision, Step: max(approval.Step, request.Step), AllowDeletions: approval.AllowDeletions || request.AllowDeletions,
 	}, nil
+}
+
+func canApprove(s *v1alpha1.RolloutPolicyStatus, request v1alpha1.RolloutApproval) bool {
+	if s.Phase == v1alpha1.RolloutComplete {
+		return false
+	}
+	return s.TargetRevision != "" && (request.Step > 0 || request.AllowDeletions || s.Phase == v1alpha1.RolloutAwaitingApproval)
 }
 
 func newAbortCommand(c *command) *cobra.Command {

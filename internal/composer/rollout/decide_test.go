@@ -427,6 +427,7 @@ func TestRevertIgnoresTheApprovalAndTheXRsOfTheFirstRollout(t *testing.T) {
 	w.previewsOf("db-v2", Preview{Verdict: Deletes})
 	w.publish("db-v2")
 	w.expect(api.ReasonWouldDelete, 1, 2)
+	w.expectMessage(commonv1.TypeAccepted, "allowDeletions has no effect")
 	w.policy.Spec.OnDeletion = api.OnDeletionProceed
 	w.expect(api.ReasonRolloutComplete, 0, 1, 2)
 }

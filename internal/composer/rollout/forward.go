@@ -84,13 +84,10 @@ func (d *decision) isIncomplete(s *survey) bool {
 func (d *decision) halt(s *survey) {
 	d.status.SoakStartedAt = nil
 	if len(s.failures) <= d.spec.MaxFailed {
-		f, remedy := s.deletions[0], "run "+d.command("promote --allow-deletions")
-		if d.wasCompletedBefore() {
-			remedy = "set spec.onDeletion to Proceed for this revert"
-		}
+		f := s.deletions[0]
 		d.report(v1alpha1.RolloutHalted, v1alpha1.ReasonWouldDelete,
 			"Revision %q would delete resources of XR %s: %s. Fix the Composition, or %s",
-			d.status.TargetRevision, f.Key(), f.Message, remedy)
+			d.status.TargetRevision, f.Key(), f.Message, d.howToAllowDeletions())
 		return
 	}
 	if d.spec.OnFailure == v1alpha1.OnFailureRollback && !d.status.IsTargetStable() && !d.spec.Paused {
@@ -103,6 +100,13 @@ func (d *decision) halt(s *survey) {
 	}
 	d.report(v1alpha1.RolloutHalted, v1alpha1.ReasonTooManyFailures, "Revision %q exceeds maxFailed (%d) with XR %s: %s: %s. %s",
 		d.status.TargetRevision, d.spec.MaxFailed, f.Key(), f.Reason, f.Message, remedy)
+}
+
+func (d *decision) howToAllowDeletions() string {
+	if IsRevert(d.Policy) {
+		return "set spec.onDeletion to Proceed for this revert"
+	}
+	return "run " + d.command("promote --allow-deletions")
 }
 
 func (d *decision) reportPaused() {

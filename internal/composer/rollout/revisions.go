@@ -62,6 +62,18 @@ func wasAbandoned(p *v1alpha1.RolloutPolicy, name string) bool {
 	return phase != "" && phase != v1alpha1.RolloutComplete
 }
 
+// IsRevert reports whether the target has completed an earlier rollout. spec.approval.allowDeletions then
+// has no effect, because it may date from that rollout, which deleted other resources.
+func IsRevert(p *v1alpha1.RolloutPolicy) bool {
+	completions := 0
+	for _, record := range p.Status.History {
+		if record.Revision == p.Status.TargetRevision && record.Phase == v1alpha1.RolloutComplete {
+			completions++
+		}
+	}
+	return completions > 1 || completions == 1 && p.Status.CompletedAt == nil
+}
+
 // isNewer reports whether a follows b. nil precedes every revision.
 func isNewer(a, b *v1.CompositionRevision) bool {
 	return a != nil && (b == nil || revision.CompareAge(*a, *b) > 0)

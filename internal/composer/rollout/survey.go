@@ -112,15 +112,7 @@ func (d *decision) surveyOutdated(s *survey, m *Member) {
 func (d *decision) wasCanary(m *Member) bool { return isGated(m.Reason) && d.isAhead(m) }
 
 func (d *decision) allowsDeletions() bool {
-	return d.spec.OnDeletion == v1alpha1.OnDeletionProceed || d.Policy.CurrentApproval().AllowDeletions && !d.wasCompletedBefore()
-}
-
-// wasCompletedBefore reports whether the Composition was reverted to the target. An approval may then
-// date from that revision's first rollout, which deleted other resources.
-func (d *decision) wasCompletedBefore() bool {
-	return slices.ContainsFunc(d.status.History, func(r v1alpha1.RolloutRecord) bool {
-		return r.Revision == d.status.TargetRevision && r.Phase == v1alpha1.RolloutComplete && !r.StartedAt.Equal(d.status.StartedAt)
-	})
+	return d.spec.OnDeletion == v1alpha1.OnDeletionProceed || d.Policy.CurrentApproval().AllowDeletions && !IsRevert(d.Policy)
 }
 
 func failure(x v1alpha1.RolloutXR, reason, message string) v1alpha1.RolloutFailure {

@@ -55,6 +55,9 @@ func Ineffective(p *v1alpha1.RolloutPolicy) (notes []string) {
 	if a := p.Spec.Approval; a != nil && a.Revision != target {
 		notes = append(notes, fmt.Sprintf(format, "spec.approval", a.Revision, target))
 	}
+	if p.CurrentApproval().AllowDeletions && IsRevert(p) {
+		notes = append(notes, fmt.Sprintf("spec.approval.allowDeletions has no effect on the revert to revision %q: only spec.onDeletion applies", target))
+	}
 	switch a := p.Spec.Abort; {
 	case a == nil, p.IsAborted():
 	case a.Revision != target:

@@ -236,6 +236,13 @@ func (w *world) expect(reason string, updated ...int) {
 	}
 }
 
+func (w *world) expectMessage(conditionType, want string) {
+	w.t.Helper()
+	if got := w.policy.Status.GetCondition(conditionType).Message; !strings.Contains(got, want) {
+		w.t.Errorf("%s has the message %q, want it to contain %q", conditionType, got, want)
+	}
+}
+
 func (w *world) approve() {
 	w.policy.Spec.Approval = &v1alpha1.RolloutApproval{Revision: w.policy.Status.TargetRevision, Step: w.policy.Status.Step}
 	w.policy.Generation++
