@@ -53,9 +53,12 @@ func (j *job) assess(run func(revision string) preview.Effect) rollout.Preview {
 	case !effect.Changed:
 		return rollout.Preview{Verdict: rollout.Unchanged}
 	case len(effect.Deleted) > 0:
-		anyway := run(j.member.Revision).Deleted
-		if deleted := slices.DeleteFunc(effect.Deleted, func(name string) bool { return slices.Contains(anyway, name) }); len(deleted) > 0 {
-			return rollout.Preview{Verdict: rollout.Deletes, Message: event.JoinNames(deleted, maxNames), Settles: effect.Settles, DeletionDelay: effect.DeletionDelay + deletionMargin}
+		if deleted := without(effect.Deleted, run(j.member.Revision).Deleted); len(deleted) > 0 {
+			return rollout.Preview{
+				Verdict: rollout.Deletes, Message: event.JoinNames(deleted, maxNames),
+				StableDeletes: j.stable == j.revision || j.stable != j.member.Revision && len(without(deleted, run(j.stable).Deleted)) == 0,
+				Settles:       effect.Settles, DeletionDelay: effect.DeletionDelay + deletionMargin,
+			}
 		}
 	}
 	return rollout.Preview{Verdict: rollout.Changes, Settles: effect.Settles}
@@ -90,4 +93,8 @@ func isTransient(err error) bool {
 		return call.Throttled || call.Code == codes.Unavailable
 	}
 	return errors.As(err, new(*url.Error)) || apierror.IsOutcomeUnknown(err) || apierrors.IsConflict(err) || apierrors.IsTooManyRequests(err)
+}
+
+func without(names, others []string) []string {
+	return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return slices.Contains(others, name) })
 }

@@ -69,3 +69,14 @@ func TestAssessWaitsForSettlingAndDeletions(t *testing.T) {
 		t.Errorf("got %+v, want the settling time and a delay beyond the grace period", got)
 	}
 }
+
+func TestAssessComparesDeletionsWithTheStableRevision(t *testing.T) {
+	deleted := map[string][]string{"new": {"a", "b"}, "same": {"a", "b"}, "fewer": {"a"}}
+	for stable, want := range map[string]bool{"new": true, "same": true, "fewer": false, "own": false} {
+		j := job{member: &rollout.Member{Revision: "own"}, revision: "new", stable: stable}
+		got := j.assess(func(revision string) preview.Effect { return preview.Effect{Changed: true, Deleted: deleted[revision]} })
+		if got.Verdict != rollout.Deletes || got.Message != "a, b" || got.StableDeletes != want {
+			t.Errorf("with the stable revision %q, got %+v, want both deletions and StableDeletes %t", stable, got, want)
+		}
+	}
+}

@@ -6,6 +6,7 @@ package rollout
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -150,7 +151,7 @@ func approve(p *v1alpha1.RolloutPolicy, request v1alpha1.RolloutApproval) (v1alp
 
 func canApprove(s *v1alpha1.RolloutPolicyStatus, request v1alpha1.RolloutApproval) bool {
 	if s.Phase == v1alpha1.RolloutComplete {
-		return false
+		return request.AllowDeletions && slices.ContainsFunc(s.Failures, func(f v1alpha1.RolloutFailure) bool { return f.Reason == v1alpha1.ReasonWouldDelete })
 	}
 	return s.TargetRevision != "" && (request.Step > 0 || request.AllowDeletions || s.Phase == v1alpha1.RolloutAwaitingApproval)
 }

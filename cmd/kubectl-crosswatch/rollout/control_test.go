@@ -21,3 +21,15 @@ func TestPromoteRejectsDeletionsForARevert(t *testing.T) {
 		t.Errorf("cannot approve a step: %v", err)
 	}
 }
+
+func TestPromoteAllowsDeletionsAfterCompletionOnlyForAHeldXR(t *testing.T) {
+	p := &v1alpha1.RolloutPolicy{Status: v1alpha1.RolloutPolicyStatus{Phase: v1alpha1.RolloutComplete, TargetRevision: "db-v1"}}
+	request := v1alpha1.RolloutApproval{Revision: "db-v1", AllowDeletions: true}
+	if _, err := approve(p, request); err == nil {
+		t.Error("deletions were approved although no XR waits for that")
+	}
+	p.Status.Failures = []v1alpha1.RolloutFailure{{Reason: v1alpha1.ReasonWouldDelete}}
+	if got, err := approve(p, request); err != nil || got != request {
+		t.Errorf("got %+v and the error %v, want %+v", got, err, request)
+	}
+}

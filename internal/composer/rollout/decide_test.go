@@ -424,7 +424,7 @@ func TestRevertIgnoresTheApprovalAndTheXRsOfTheFirstRollout(t *testing.T) {
 	w.xrs[2].outcome = Failing
 	w.publish("db-bad")
 	w.run(time.Minute)
-	w.previewsOf("db-v2", Preview{Verdict: Deletes})
+	w.previewsOf("db-v2", Preview{Verdict: Deletes, StableDeletes: true})
 	w.publish("db-v2")
 	w.expect(api.ReasonWouldDelete, 1, 2)
 	w.expectMessage(commonv1.TypeAccepted, "allowDeletions has no effect")
@@ -456,4 +456,42 @@ func TestFailingXRsThatTurnPendingShareOneDeadline(t *testing.T) {
 	w.expect(api.ReasonMoving, 0, 1)
 	w.advance(time.Minute)
 	w.expect(api.ReasonRolloutComplete, 0, 1, 2, 3)
+}
+
+func TestDeletionThatTheStableRevisionMakesTooHoldsOnlyItsXR(t *testing.T) {
+	w := oneCanary(t)
+	w.xrs[0].SetAnnotations(paused)
+	w.publish("db-v2")
+	w.run(10 * time.Minute)
+	w.xrs[0].SetAnnotations(nil)
+	for _, revision := range []string{"db-v2", "db-v3"} {
+		w.previewsOf(revision, Preview{Verdict: Deletes, StableDeletes: true, Message: "Disk/a"}, 0)
+		w.publish(revision)
+		w.run(10 * time.Minute)
+		w.expect(api.ReasonRolloutComplete, 1, 2)
+		w.expectMessage(commonv1.TypeReady, "XR x000: Disk/a")
+		if s := w.policy.Status; s.Skipped != 1 || s.Failed != 0 || len(s.Failures) != 1 || w.xrs[0].content != "db-v1" {
+			t.Fatalf("the XR has %s, want it to be held and reported: %+v", w.xrs[0].content, s)
+		}
+	}
+	w.policy.Spec.Approval = &api.RolloutApproval{Revision: "db-v3", AllowDeletions: true}
+	w.expect(api.ReasonRolloutComplete, 0, 1, 2)
+}
+
+// twoChannels is like oneCanary, but the first two XRs select "db-v1", and "db-v2" is stable.
+func twoChannels(t *testing.T) *world {
+	w := oneCanary(t)
+	w.revisions[0].Labels = dev
+	w.xrs[0].SetCompositionRevisionSelector(dev)
+	w.xrs[1].SetCompositionRevisionSelector(dev)
+	w.publish("db-v2")
+	w.run(10 * time.Minute)
+	return w
+}
+
+func TestDeletionHaltsIfTheXRDoesNotSelectTheStableRevision(t *testing.T) {
+	w := twoChannels(t)
+	w.previewsOf("db-v3", Preview{Verdict: Deletes, StableDeletes: true}, 0, 1)
+	w.publish("db-v3").Labels = dev
+	w.expect(api.ReasonWouldDelete)
 }

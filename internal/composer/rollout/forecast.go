@@ -26,7 +26,7 @@ func Predict(c clock.PassiveClock, in Input, previewOf func(*Member) Preview) Fo
 	if newest := in.Revisions.newest(func(*v1.CompositionRevision) bool { return true }); newest != nil {
 		for i := range in.Members {
 			preview := previewOf(&in.Members[i])
-			preview.Fresh = true
+			preview.Fresh, preview.StableDeletes = true, newest.Name == in.Policy.Status.StableRevision
 			in.Previews[Subject{in.Members[i].UID, newest.Name}] = preview
 		}
 	}

@@ -29,7 +29,7 @@ func (d *decision) forward() {
 		return
 	}
 	d.status.Failed, d.status.Skipped = len(s.failures), s.skipped
-	d.status.Failures = first(slices.Concat(s.failures, s.deletions), maxListed)
+	d.status.Failures = first(slices.Concat(s.failures, s.deletions, s.held), maxListed)
 	switch {
 	case halts:
 		d.halt(s)
@@ -194,6 +194,10 @@ func (d *decision) complete(s *survey) {
 	switch {
 	case len(s.candidates) > 0:
 		d.reportMoving()
+	case len(s.held) > 0:
+		d.report(v1alpha1.RolloutComplete, v1alpha1.ReasonRolloutComplete,
+			"Revision %q is stable (failed XRs: %d, skipped XRs: %d). It would delete resources of XR %s: %s. To move that XR, %s",
+			status.TargetRevision, status.Failed, status.Skipped, s.held[0].Key(), s.held[0].Message, d.howToAllowDeletions())
 	case status.Failed+status.Skipped > 0:
 		d.report(v1alpha1.RolloutComplete, v1alpha1.ReasonRolloutComplete, "Revision %q is stable (failed XRs: %d, skipped XRs: %d)",
 			status.TargetRevision, status.Failed, status.Skipped)

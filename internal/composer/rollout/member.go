@@ -110,6 +110,8 @@ type Preview struct {
 	Verdict Verdict
 	// Message names the error or the deleted resources.
 	Message string
+	// StableDeletes is true if the stable revision would delete all of those resources too.
+	StableDeletes bool
 	// Settles and DeletionDelay are as in v1alpha1.RolloutMove.
 	Settles       bool
 	DeletionDelay time.Duration

@@ -57,6 +57,16 @@ func lastPhase(p *v1alpha1.RolloutPolicy, name string) v1alpha1.RolloutPhase {
 	return ""
 }
 
+// unfinished returns the part of the history that follows the last complete rollout.
+func unfinished(history []v1alpha1.RolloutRecord) []v1alpha1.RolloutRecord {
+	for i, record := range slices.Backward(history) {
+		if record.Phase == v1alpha1.RolloutComplete {
+			return history[i+1:]
+		}
+	}
+	return history
+}
+
 func wasAbandoned(p *v1alpha1.RolloutPolicy, name string) bool {
 	phase := lastPhase(p, name)
 	return phase != "" && phase != v1alpha1.RolloutComplete

@@ -20,6 +20,8 @@ type survey struct {
 	// candidates without a preview. None of them has a move.
 	candidates, unchanged, unknown []*Member
 	failures, deletions            []v1alpha1.RolloutFailure
+	// held lists the deletions that keep only their own XR from moving. Those XRs count as skipped.
+	held []v1alpha1.RolloutFailure
 	// suspects have passed, but are not healthy any more and have not failed yet.
 	suspects []*Member
 	skipped  int
@@ -97,7 +99,11 @@ func (d *decision) surveyOutdated(s *survey, m *Member) {
 	case preview.Verdict == Fails:
 		s.failures = append(s.failures, failure(m.RolloutXR, v1alpha1.ReasonPreviewFailed, preview.Message))
 	case preview.Verdict == Deletes && !d.allowsDeletions():
-		s.deletions = append(s.deletions, failure(m.RolloutXR, v1alpha1.ReasonWouldDelete, preview.Message))
+		if f := failure(m.RolloutXR, v1alpha1.ReasonWouldDelete, preview.Message); preview.StableDeletes && d.missedStable(m) {
+			s.held, s.skipped = append(s.held, f), s.skipped+1
+		} else {
+			s.deletions = append(s.deletions, f)
+		}
 	case preview.Verdict == Unchanged && !d.wasCanary(m):
 		s.unchanged = append(s.unchanged, m)
 	case preview.Verdict == Unknown:
@@ -105,6 +111,14 @@ func (d *decision) surveyOutdated(s *survey, m *Member) {
 	default:
 		s.candidates = append(s.candidates, m)
 	}
+}
+
+// missedStable reports whether a member on another revision should use the stable one. It is false if
+// the member's selector or an unfinished rollout explains the difference.
+func (d *decision) missedStable(m *Member) bool {
+	moved := m.Reason != v1alpha1.ReasonNotMoved &&
+		slices.ContainsFunc(unfinished(d.status.History), func(r v1alpha1.RolloutRecord) bool { return r.Revision == m.Revision })
+	return !moved && matches(m.selector(), d.Revisions.Named(d.status.StableRevision))
 }
 
 // wasCanary reports whether a superseded rollout changed the member. It then differs from the stable
