@@ -495,3 +495,14 @@ func TestDeletionHaltsIfTheXRDoesNotSelectTheStableRevision(t *testing.T) {
 	w.publish("db-v3").Labels = dev
 	w.expect(api.ReasonWouldDelete)
 }
+
+func TestPolicyIsNotCompleteBeforeItCatchesUp(t *testing.T) {
+	w := twoChannels(t)
+	w.xrs = w.xrs[:2]
+	w.publish("db-v3").Labels = dev
+	w.publish("db-v4")
+	if w.decide(); w.policy.Status.Phase != api.RolloutProgressing || w.policy.Status.StableRevision != "db-v4" {
+		t.Errorf("got %+v, want the phase Progressing and the stable revision db-v4", w.policy.Status)
+	}
+	w.expect(api.ReasonSoaking, 0)
+}

@@ -76,9 +76,13 @@ func (d *decision) isIncomplete(s *survey) bool {
 	case cause != "" && d.status.Phase != v1alpha1.RolloutHalted:
 		d.report(v1alpha1.RolloutProgressing, v1alpha1.ReasonPreviewing, "%s", cause)
 	default:
-		d.wait(v1alpha1.ReasonPreviewing, fmt.Sprintf("Previewing revision %q for each XR", d.status.TargetRevision))
+		d.waitForPreviews()
 	}
 	return incomplete
+}
+
+func (d *decision) waitForPreviews() {
+	d.wait(v1alpha1.ReasonPreviewing, fmt.Sprintf("Previewing revision %q for each XR", d.status.TargetRevision))
 }
 
 func (d *decision) halt(s *survey) {
@@ -178,6 +182,7 @@ func (d *decision) maySkipSteps() bool {
 }
 
 // complete makes the target stable. XRs that were created during the final step move afterwards.
+// The phase is Complete only once the policy has caught up on the earlier revisions that selectors ask for.
 func (d *decision) complete(s *survey) {
 	status := d.status
 	if status.CompletedAt == nil {
@@ -191,9 +196,13 @@ func (d *decision) complete(s *survey) {
 		d.startStep(1)
 	}
 	status.StableRevision, status.SoakStartedAt, status.ChangedInStep = status.TargetRevision, nil, 0
-	switch {
+	switch earlier := d.overdueRevision(); {
 	case len(s.candidates) > 0:
 		d.reportMoving()
+	case earlier != "":
+		d.start(earlier)
+		status.CatchingUp = true
+		d.waitForPreviews()
 	case len(s.held) > 0:
 		d.report(v1alpha1.RolloutComplete, v1alpha1.ReasonRolloutComplete,
 			"Revision %q is stable (failed XRs: %d, skipped XRs: %d). It would delete resources of XR %s: %s. To move that XR, %s",

@@ -13,8 +13,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 )
 
-// chooseTarget starts a rollout if the newest revision has changed. Once that is complete, it catches
-// up on the earlier revisions that selectors ask for.
+// chooseTarget starts a rollout if the newest revision has changed.
 func (d *decision) chooseTarget(newest string) {
 	switch s := d.status; {
 	case s.StableRevision == "" || s.StartedAt == nil || d.wasRestoredFirst():
@@ -22,11 +21,6 @@ func (d *decision) chooseTarget(newest string) {
 	case s.CatchingUp && s.StableRevision == newest && d.Revisions.Named(s.TargetRevision) != nil:
 	case s.TargetRevision != newest:
 		d.supersede(newest)
-	case s.Phase == v1alpha1.RolloutComplete:
-		if earlier := d.overdueRevision(); earlier != "" {
-			d.start(earlier)
-			s.CatchingUp = true
-		}
 	}
 }
 
