@@ -121,6 +121,11 @@ func (d *decision) retreat(r retreat) {
 	case len(r.stuck) > 0:
 		d.report(v1alpha1.RolloutHalted, v1alpha1.ReasonCannotReturn, "XR %s cannot return to revision %q: %s. Fix the XR or the Composition",
 			r.stuck[0].Key(), d.status.StableRevision, r.stuck[0].Message)
+	case d.status.CatchingUp && cause == v1alpha1.ReasonAborted:
+		d.abandonCatchUp()
+	case d.status.CatchingUp:
+		d.report(v1alpha1.RolloutRolledBack, cause, "Revision %q has failed, and the moved XRs have returned. Run %s to withdraw it, or %s to try again",
+			d.status.TargetRevision, d.command("abort"), d.command("resume"))
 	default:
 		what, retry := "has failed", "run "+d.command("resume")
 		if cause == v1alpha1.ReasonAborted {

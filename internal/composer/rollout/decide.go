@@ -6,6 +6,7 @@ package rollout
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -148,10 +149,19 @@ func (d *decision) isOverdue(start time.Time) bool {
 
 func (d *decision) addHistory(phase v1alpha1.RolloutPhase) {
 	s := d.status
-	s.History = append(s.History[max(0, len(s.History)+1-maxListed):], v1alpha1.RolloutRecord{
+	if len(s.History) >= maxListed {
+		i := max(0, slices.IndexFunc(s.History, d.mayForget))
+		s.History = slices.Delete(s.History, i, i+1)
+	}
+	s.History = append(s.History, v1alpha1.RolloutRecord{
 		Revision: s.TargetRevision, Phase: phase, StartedAt: *cmp.Or(s.StartedAt, d.timestamp()), EndedAt: *d.timestamp(),
 		Updated: s.Updated, Failed: s.Failed,
 	})
+}
+
+// mayForget is false if only the record keeps XRs from a withdrawn revision that they select.
+func (d *decision) mayForget(r v1alpha1.RolloutRecord) bool {
+	return r.Phase != v1alpha1.RolloutRolledBack || !slices.ContainsFunc(d.Members, func(m Member) bool { return d.selected(&m) == r.Revision })
 }
 
 // wait reports that the input is incomplete, unless the status already describes this target and

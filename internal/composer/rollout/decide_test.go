@@ -5,6 +5,7 @@ package rollout
 
 import (
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -505,4 +506,39 @@ func TestPolicyIsNotCompleteBeforeItCatchesUp(t *testing.T) {
 		t.Errorf("got %+v, want the phase Progressing and the stable revision db-v4", w.policy.Status)
 	}
 	w.expect(api.ReasonSoaking, 0)
+}
+
+func TestRevertWithdrawsRevisionsThatXRsStillSelect(t *testing.T) {
+	w := twoChannels(t)
+	w.publish("db-v3").Labels = dev
+	w.expect(api.ReasonSoaking, 0)
+	w.publish("db-v4")
+	w.expect(api.ReasonSoaking, 2)
+	w.publish("db-v2")
+	w.expect(api.ReasonRolloutComplete, 2)
+	for i := range maxListed {
+		w.publish("db-v2." + strconv.Itoa(i))
+		w.expect(api.ReasonRolloutComplete, 2)
+	}
+	if s := w.policy.Status; w.xrs[1].content != "db-v1" || s.Skipped != 1 || len(s.History) != maxListed {
+		t.Errorf("the XR that waited for db-v3 has %s: %+v", w.xrs[1].content, s)
+	}
+}
+
+func TestAbortEndsACatchUp(t *testing.T) {
+	for onFailure, reason := range map[string]string{"Halt": api.ReasonTooManyFailures, api.OnFailureRollback: api.ReasonRolledBack} {
+		t.Run(onFailure, func(t *testing.T) {
+			w := twoChannels(t)
+			w.policy.Spec.OnFailure = onFailure
+			w.publish("db-bad").Labels = dev
+			w.publish("db-v3")
+			if w.run(10 * time.Minute); w.policy.Status.GetCondition(commonv1.TypeReady).Reason != reason {
+				t.Fatalf("got %+v, want %s", w.policy.Status, reason)
+			}
+			w.policy.Spec.Abort = &api.RolloutAbort{Revision: "db-bad"}
+			if w.expect(api.ReasonRolloutComplete, 2); w.xrs[0].content != "db-v1" || IsRevert(w.policy) {
+				t.Errorf("the canary has %s, want db-v1 without a revert: %+v", w.xrs[0].content, w.policy.Status)
+			}
+		})
+	}
 }

@@ -38,7 +38,21 @@ func (d *decision) supersede(target string) {
 	if d.start(target); d.status.IsTargetStable() {
 		d.status.Returning = v1alpha1.ReasonReverted
 		d.startStep(d.finalStep())
+		// Selectors can still match the withdrawn revisions, but the policy must not catch up on them.
+		withdrawn := unfinished(d.status.History)
+		for i := range withdrawn {
+			withdrawn[i].Phase = v1alpha1.RolloutRolledBack
+		}
 	}
+}
+
+// abandonCatchUp makes the stable revision the target again. No revert can do that, because the
+// Composition already has the stable revision's content.
+func (d *decision) abandonCatchUp() {
+	d.addHistory(v1alpha1.RolloutRolledBack)
+	d.start(d.status.StableRevision)
+	d.status.CompletedAt = d.timestamp()
+	d.waitForPreviews()
 }
 
 // initialize derives the status from the XRs. The policy may have lost its status in the middle of a
