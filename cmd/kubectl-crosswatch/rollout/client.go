@@ -88,9 +88,13 @@ func (c *Client) composition(ctx context.Context, name string) (*v1.Composition,
 	return found, err
 }
 
+// revisions returns a client for the CompositionRevisions in the Composition's API group.
+func (c *Client) revisions(composition *v1.Composition) dynamic.ResourceInterface {
+	return c.Dynamic.Resource(composition.GroupVersionKind().GroupVersion().WithResource("compositionrevisions"))
+}
+
 func (c *Client) revisionLabels(ctx context.Context, composition *v1.Composition, name string) (map[string]string, error) {
-	resource := composition.GroupVersionKind().GroupVersion().WithResource("compositionrevisions")
-	revision, err := c.Dynamic.Resource(resource).Get(ctx, name, metav1.GetOptions{})
+	revision, err := c.revisions(composition).Get(ctx, name, metav1.GetOptions{})
 	if err != nil {
 		return nil, fmt.Errorf("cannot get CompositionRevision %q: %w", name, err)
 	}
@@ -127,10 +131,7 @@ func (c *Client) current(ctx context.Context, name string) (*v1alpha1.RolloutPol
 }
 
 func (c *Client) hasObservedComposition(ctx context.Context, p *v1alpha1.RolloutPolicy) (bool, error) {
-	reportsMissing, newest := ready(p).Reason == v1alpha1.ReasonCompositionNotFound, p.Status.TargetRevision
-	if p.Status.CatchingUp {
-		newest = p.Status.StableRevision
-	}
+	reportsMissing, newest := ready(p).Reason == v1alpha1.ReasonCompositionNotFound, newestRevision(p)
 	composition, err := c.composition(ctx, p.Spec.CompositionRef.Name)
 	switch {
 	case apierrors.IsNotFound(err):
@@ -148,6 +149,14 @@ func (c *Client) hasObservedComposition(ctx context.Context, p *v1alpha1.Rollout
 	}
 	hash, err := contenthash.Of(composition)
 	return err == nil && labels[v1.LabelCompositionHash] == contenthash.Label(hash), err
+}
+
+// newestRevision returns the name of the newest revision that the policy has observed, or "".
+func newestRevision(p *v1alpha1.RolloutPolicy) string {
+	if p.Status.CatchingUp {
+		return p.Status.StableRevision
+	}
+	return p.Status.TargetRevision
 }
 
 func ready(p *v1alpha1.RolloutPolicy) commonv1.Condition {

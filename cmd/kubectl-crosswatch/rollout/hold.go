@@ -11,7 +11,6 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/labels"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
@@ -20,7 +19,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
-// A Hold explains why an XR does not use the target revision of a rollout.
+// A Hold explains why an XR does not use the revision that it would use without a RolloutPolicy.
 type Hold struct {
 	Policy string                `json:"policy"`
 	Phase  v1alpha1.RolloutPhase `json:"phase"`
@@ -38,7 +37,7 @@ func (h *Hold) String() string {
 type Holds struct {
 	client *Client
 	list   func() (*v1alpha1.RolloutPolicyList, error)
-	// revisions caches the labels of revisions, by name.
+	// revisions caches the rollout.Revisions of each Composition, by its name.
 	revisions sync.Map
 }
 
@@ -66,32 +65,40 @@ func (h *Holds) Of(ctx context.Context, object *unstructured.Unstructured) (hold
 	}
 	// The XRD is not needed, because a reconciled XR has its defaults.
 	m, isMember := rollout.MemberOf(p, x, &v1.CompositeResourceDefinition{})
-	s := &p.Status
-	if !isMember || s.TargetRevision == "" || m.Revision == s.TargetRevision || !h.selectsTarget(ctx, p, &m) {
+	if !isMember || p.Status.TargetRevision == "" {
 		return nil, true
 	}
-	return &Hold{Policy: p.Name, Phase: s.Phase, Revision: m.Revision, TargetRevision: s.TargetRevision, Cause: holdCause(p, &m)}, true
+	if len(m.Selector) == 0 {
+		return holdOf(p, &m, newestRevision(p)), true
+	}
+	return holdOf(p, &m, h.revisionsOf(ctx, p.Spec.CompositionRef.Name).SelectedBy(&m)), true
 }
 
-// selectsTarget reports whether the member would use the target revision without the policy.
-func (h *Holds) selectsTarget(ctx context.Context, p *v1alpha1.RolloutPolicy, m *rollout.Member) bool {
-	matches := func(revision string) bool {
-		return len(m.Selector) == 0 || labels.SelectorFromSet(m.Selector).Matches(h.labelsOf(ctx, p, revision))
+// revisionsOf returns nil if the revisions cannot be read.
+func (h *Holds) revisionsOf(ctx context.Context, name string) (found rollout.Revisions) {
+	if cached, ok := h.revisions.Load(name); ok {
+		return cached.(rollout.Revisions)
 	}
-	// While a rollout catches up, the stable revision is newer than the target.
-	return matches(p.Status.TargetRevision) && (!p.Status.CatchingUp || !matches(p.Status.StableRevision))
-}
-
-// labelsOf returns nil if the revision cannot be read.
-func (h *Holds) labelsOf(ctx context.Context, p *v1alpha1.RolloutPolicy, revision string) (found labels.Set) {
-	if cached, ok := h.revisions.Load(revision); ok {
-		return cached.(labels.Set)
+	if composition, err := h.client.composition(ctx, name); err == nil {
+		options := metav1.ListOptions{LabelSelector: v1.LabelCompositionName + "=" + name}
+		if list, err := decode[v1.CompositionRevisionList](h.client.revisions(composition).List(ctx, options)); err == nil {
+			found = list.Items
+		}
 	}
-	if composition, err := h.client.composition(ctx, p.Spec.CompositionRef.Name); err == nil {
-		found, _ = h.client.revisionLabels(ctx, composition, revision)
-	}
-	h.revisions.Store(revision, found)
+	h.revisions.Store(name, found)
 	return found
+}
+
+// holdOf returns nil if the member uses the revision that it selects.
+func holdOf(p *v1alpha1.RolloutPolicy, m *rollout.Member, selected string) *Hold {
+	if m.Revision == selected {
+		return nil
+	}
+	hold := &Hold{Policy: p.Name, Phase: p.Status.Phase, Revision: m.Revision, TargetRevision: selected, Cause: holdCause(p, m)}
+	if selected != p.Status.TargetRevision {
+		hold.Cause = fmt.Sprintf("the XR selects %s, which is not being rolled out; see 'kubectl crosswatch rollout history %s'", selected, p.Name)
+	}
+	return hold
 }
 
 func holdCause(p *v1alpha1.RolloutPolicy, m *rollout.Member) string {
@@ -108,6 +115,8 @@ func holdCause(p *v1alpha1.RolloutPolicy, m *rollout.Member) string {
 		return "the policy is invalid: " + ready(p).Message
 	case s.Phase == v1alpha1.RolloutComplete:
 		return "the XR has not passed a preview of " + s.TargetRevision
+	case s.Phase == v1alpha1.RolloutRollingBack && s.IsTargetStable():
+		return "the XR is waiting to return to " + s.TargetRevision
 	case s.Phase.IsStalled(), s.Phase == v1alpha1.RolloutRollingBack:
 		return fmt.Sprintf("the rollout of %s is %s (%s)", s.TargetRevision, activity(p), ready(p).Reason)
 	}

@@ -38,6 +38,15 @@ func (all Revisions) StableFor(p *v1alpha1.RolloutPolicy, selector labels.Select
 	})
 }
 
+// SelectedBy returns the name of the newest revision that the member's selector matches, or else that of
+// the member's own.
+func (all Revisions) SelectedBy(m *Member) string {
+	if r := all.newest(func(r *v1.CompositionRevision) bool { return matches(m.selector(), r) }); r != nil {
+		return r.Name
+	}
+	return m.Revision
+}
+
 func (all Revisions) newest(accept func(*v1.CompositionRevision) bool) (found *v1.CompositionRevision) {
 	for i := range all {
 		if r := &all[i]; isNewer(r, found) && accept(r) {

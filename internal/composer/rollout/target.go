@@ -9,7 +9,6 @@ import (
 	"slices"
 	"time"
 
-	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 )
 
@@ -107,10 +106,7 @@ func (d *decision) selected(m *Member) string {
 	if len(m.Selector) == 0 {
 		return d.newest.Name
 	}
-	if r := d.Revisions.newest(func(r *v1.CompositionRevision) bool { return matches(m.selector(), r) }); r != nil {
-		return r.Name
-	}
-	return m.Revision
+	return d.Revisions.SelectedBy(m)
 }
 
 // overdueRevision returns a revision that an XR selects but does not use, and whose rollout has not

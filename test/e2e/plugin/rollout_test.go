@@ -228,7 +228,7 @@ func TestDiffTraceAndWhyExplainRollout(t *testing.T) {
 	env := newRolloutEnv(t, base, base.DefineKind("Caravan"))
 	env.createHealthy(env.kind, "a", "size: fixed")
 	env.createHealthy(env.kind, "b", "")
-	env.createHealthy(env.kind, "c", "")
+	env.createHealthy(env.kind, "c", fmt.Sprintf("crossplane: {compositionRevisionSelector: {matchLabels: {%s: %s}}}", v1.LabelCompositionName, env.Namespace))
 	env.createHealthy(env.kind, "manual", "crossplane: {compositionUpdatePolicy: Manual}")
 	env.govern("{count: 1, namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: " + env.Namespace + "}}}, {approval: Manual}")
 	diff := func(size string) string { return "diff --compact -f " + env.file(size) }
