@@ -123,6 +123,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 	handle.Finish(engine.Outcome{
 		Result:    o.result,
 		Writes:    s.writes(),
+		Unready:   s.unreadyManaged(),
 		Exempt:    s.recordRevision(),
 		Aborted:   o.isAborted(),
 		Forbidden: isForbidden(o.err),

@@ -14,6 +14,8 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/crosswatch-io/crosswatch/internal/engine/burst"
 )
 
 // A Cause is the event that triggered a reconcile. Of several coalesced events, it is the first
@@ -43,8 +45,8 @@ type Cause struct {
 
 	// editVersion is the XR's resource version if its spec, annotations or labels changed.
 	editVersion string
-	// drift is true if the event may have changed a field that the object's owner applies.
-	drift bool
+	// forOwner classifies the event for owner. For any other XR, it is burst.Ordinary.
+	forOwner burst.Change
 }
 
 func (c *Controller) causeOf(kind schema.GroupVersionKind, old, current *unstructured.Unstructured) *Cause {
@@ -79,6 +81,7 @@ func (c *Controller) causeOnXR(old, current *unstructured.Unstructured) *Cause {
 	default:
 		cause.byUser = old.GetGeneration() != current.GetGeneration() ||
 			!maps.Equal(old.GetAnnotations(), current.GetAnnotations())
+		cause.forOwner = c.bursts.OfXR.classify(old, current)
 		if cause.byUser || !maps.Equal(old.GetLabels(), current.GetLabels()) {
 			cause.editVersion = current.GetResourceVersion()
 		}

@@ -71,7 +71,6 @@ func (c *Controller) recordWrites(xr types.NamespacedName, cause *Cause, writes 
 		c.mu.Unlock()
 		return
 	}
-	c.finishBurstLocked(xr, state, writes, now)
 	if cause.isChargeable() && len(writes) > 0 {
 		c.chargeLocked(state, cause, writes, now)
 	}

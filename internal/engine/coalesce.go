@@ -4,23 +4,38 @@
 package engine
 
 import (
-	"reflect"
 	"slices"
-	"strings"
 	"time"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
-	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
-	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/engine/burst"
 )
 
 // Every event enqueues its XRs at once. The queue asks burstDelay when it is about to start one, and
 // keeps it if a burst is in progress. This file therefore affects when an XR is reconciled, but not
 // whether it is.
+
+// BurstOptions lets changes in quick succession share a reconcile. With the zero value, none waits.
+type BurstOptions struct {
+	// MaxDelay limits how long a change waits.
+	MaxDelay time.Duration
+	// OfXR classifies an update of an XR, and OfComposed any event on an object that has a controller.
+	OfXR, OfComposed Classifier
+}
+
+// A Classifier tells how long an event can wait. For a creation old is nil; for a deletion, current is.
+// It is called concurrently, and must not modify its arguments. Without one, all events are Ordinary.
+type Classifier func(old, current *unstructured.Unstructured) burst.Change
+
+func (f Classifier) classify(old, current *unstructured.Unstructured) burst.Change {
+	if f == nil {
+		return burst.Ordinary
+	}
+	return f(old, current)
+}
 
 // pendingChanges describes the events since an XR's last reconcile started. Controller.mu guards it.
 type pendingChanges struct {
@@ -38,9 +53,13 @@ type pendingChanges struct {
 const maxPendingEdits = 16
 
 func (p *pendingChanges) add(xr types.NamespacedName, cause *Cause, now time.Time) {
-	p.burst.Add(now)
-	if cause.exempt || cause.drift && cause.mayBeOwnWrite(xr) {
-		p.burst.Flush()
+	switch {
+	case cause.exempt:
+		p.burst.Add(now, burst.Urgent)
+	case cause.mayBeOwnWrite(xr):
+		p.burst.Add(now, cause.forOwner)
+	default:
+		p.burst.Add(now, burst.Ordinary)
 	}
 	if cause.editVersion != "" && len(p.edited) < maxPendingEdits {
 		p.edited = append(p.edited, cause.editVersion)
@@ -69,7 +88,7 @@ func (c *Controller) burstDelay(request reconcile.Request) time.Duration {
 		return 0
 	}
 	now := c.engine.clock.Now()
-	wait := state.pending.burst.Wait(now, c.maxBurstDelay)
+	wait := state.pending.burst.Wait(now, c.bursts.MaxDelay)
 	if wait > 0 {
 		c.observer.postponed(request.NamespacedName, now.Add(wait))
 		if state.pending.postponed.IsZero() {
@@ -90,32 +109,23 @@ func (c *Controller) flushBursts(xrs ...types.NamespacedName) {
 	}
 }
 
-// finishBurstLocked records the writes of a finished reconcile, each of which causes an event.
-func (c *Controller) finishBurstLocked(xr types.NamespacedName, state *objectState, writes []dependency.Write, now time.Time) {
-	count, reverted := len(state.pending.written), false
-	for _, w := range writes {
+// finishBurst records the outcome of the XR's reconcile.
+func (c *Controller) finishBurst(xr types.NamespacedName, o Outcome) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	state, ok := c.states[xr]
+	if !ok {
+		return
+	}
+	result := burst.Result{Writes: len(state.pending.written), Unready: o.Unready}
+	for _, w := range o.Writes {
 		if object := writtenObject(w); object.Kind != c.kind || object.Name != xr {
-			count++
+			result.Writes++
 		}
-		reverted = reverted || w.DriftCorrected
+		result.Reverted = result.Reverted || w.DriftCorrected
 	}
-	state.pending.burst.Finish(now, count, reverted)
-}
-
-// mayBeDrift reports whether an event changed the set of fields that an XR has applied to the object.
-// The API server removes a field from that set when another client changes its value.
-func mayBeDrift(old, current *unstructured.Unstructured) bool {
-	return old != nil && (current == nil || !reflect.DeepEqual(composedFields(old), composedFields(current)))
-}
-
-func composedFields(obj *unstructured.Unstructured) (sets []any) {
-	value, _, _ := unstructured.NestedFieldNoCopy(obj.Object, "metadata", "managedFields")
-	entries, _ := value.([]any)
-	for _, e := range entries {
-		entry, _ := e.(map[string]any)
-		if manager, _ := entry["manager"].(string); strings.HasPrefix(manager, v1.ComposedFieldManagerPrefix) {
-			sets = append(sets, entry["fieldsV1"])
-		}
+	state.pending.burst.Finish(c.engine.clock.Now(), result)
+	if o.Aborted {
+		state.pending.burst.Flush() // The changes have already waited.
 	}
-	return sets
 }

@@ -39,8 +39,7 @@ type ControllerOptions struct {
 	Hash func(*unstructured.Unstructured) uint64
 	// ReconciliationTimeout limits one reconcile, which is then retried. Zero means no limit.
 	ReconciliationTimeout time.Duration
-	// MaxBurstDelay limits how long a change waits for the rest of its burst. Zero means no wait.
-	MaxBurstDelay time.Duration
+	Bursts                BurstOptions
 	// RateLimiter determines the backoff after a failed reconcile.
 	RateLimiter workqueue.TypedRateLimiter[reconcile.Request]
 	// HeldDeletions, if set, returns the number of deletions that wait for approval.
@@ -66,11 +65,10 @@ type Controller struct {
 	kind    schema.GroupVersionKind
 	serial  bool
 	workers int
+	bursts  BurstOptions
 	tracker *dependency.Tracker
 	engine  *Engine
 	log     logr.Logger
-
-	maxBurstDelay time.Duration
 
 	onChange  ChangeHandler // may be nil
 	onObjects func()        // may be nil
@@ -151,6 +149,7 @@ func newController(e *Engine, id ID, o ControllerOptions) *Controller {
 		kind:       o.Kind,
 		serial:     o.Serial,
 		workers:    max(1, o.MaxConcurrentReconciles),
+		bursts:     o.Bursts,
 		engine:     e,
 		log:        e.log.WithValues("controller", id.String()),
 		done:       make(chan struct{}),
@@ -158,8 +157,6 @@ func newController(e *Engine, id ID, o ControllerOptions) *Controller {
 		queueReady: make(chan struct{}),
 		states:     map[types.NamespacedName]*objectState{},
 		observer:   noopObserver{},
-
-		maxBurstDelay: o.MaxBurstDelay,
 	}
 	if o.Serial {
 		c.workers = 1
@@ -333,7 +330,10 @@ func (c *Controller) onDependency(gvk schema.GroupVersionKind, policy *store.Pol
 		c.onChange(found, policy, old, current)
 	}
 	cause := c.causeOf(gvk, old, current)
-	cause.minInterval, cause.drift = policy.MinInterval, mayBeDrift(old, current)
+	cause.minInterval = policy.MinInterval
+	if cause.owner.Name != "" {
+		cause.forOwner = c.bursts.OfComposed.classify(old, current)
+	}
 	c.trigger(cause, found...)
 	return true
 }

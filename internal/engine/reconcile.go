@@ -52,6 +52,8 @@ type Outcome struct {
 	Result string
 	// Writes lists the changed objects, including the reconciled one, for the circuit breaker.
 	Writes []dependency.Write
+	// Unready is the number of managed resources that are not ready; see burst.Result.
+	Unready int
 	// Exempt is true if the writes cannot be part of an update loop, whatever the cause.
 	Exempt bool
 	// Aborted carries the cause over to the next reconcile.
@@ -74,10 +76,10 @@ func (r *Reconcile) Finish(o Outcome) {
 	if o.Exempt {
 		charged = nil
 	}
+	c.finishBurst(r.key, o)
 	c.recordWrites(r.key, charged, o.Writes)
 	if o.Aborted && r.cause != nil {
 		c.causes.add(r.cause, r.key)
-		c.flushBursts(r.key) // The cause has already waited.
 	}
 	c.finishCause(r.key, o.Aborted)
 	if o.Forbidden && c.forbidden.add(r.key) {

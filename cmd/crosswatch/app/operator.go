@@ -300,7 +300,7 @@ func (op *operator) controllerOptions(k xcrd.Kind) engine.ControllerOptions {
 	options.HeldDeletions = deletions.Held
 	options.Serial = !k.IsClaim && k.XRD.IsSerial()
 	if !k.IsClaim {
-		options.MaxBurstDelay = op.options.MaxBurstDelay
+		options.Bursts = composite.Bursts(op.options.MaxBurstDelay)
 		options.OnObjectsChange = func() { op.rollouts.XRsChanged(k.XRD.Name) }
 	}
 	options.Reconciler = func(c *engine.Controller) reconcile.Reconciler {

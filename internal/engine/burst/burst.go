@@ -6,47 +6,83 @@
 //
 // Each change adds to a backlog that drains with time, as in a leaky bucket. The XR is due once no
 // change has arrived for a fraction of the backlog that the latest change found. An isolated change
-// finds none and is due at once. A larger burst needs a longer pause, because a busy provider leaves
-// longer gaps between its writes.
+// finds none and is due at once. The events of the XR's own writes add no backlog, or each change
+// that has an effect would delay the next one.
 //
-// The events of the XR's own writes add no backlog. Otherwise each change that has an effect would
-// look like a burst, and delay the next one.
+// Timing alone cannot find the end of a creation, because a busy provider leaves seconds between its
+// writes. While an XR has managed resources that are not ready, more changes are certain to follow.
+// Changes that only show progress then wait for the last resource, up to the maximum delay.
 package burst
 
 import "time"
 
 // DefaultMaxDelay is the default limit for the wait of one change.
-const DefaultMaxDelay = 2 * time.Second
+const DefaultMaxDelay = 5 * time.Second
 
 const (
-	// Interval is the backlog of one change. Changes that are this far apart never form a burst.
+	// Interval is the backlog of one change. Ordinary changes that are this far apart never wait.
 	Interval = 200 * time.Millisecond
-	// maxBacklog is how long the largest burst affects later changes.
-	maxBacklog = 4 * time.Second
+	// maxBacklog is how long the largest burst affects later Ordinary changes.
+	maxBacklog = time.Second
 	// backlogPerPause is the ratio of the backlog to the pause that ends a burst.
-	backlogPerPause = 4
+	backlogPerPause = 3
 	// waitPerWrite gives the caches and other controllers time to react to each of the XR's writes.
 	// The total does not exceed Interval.
 	waitPerWrite = 25 * time.Millisecond
 )
 
+// A Change classifies an event by how long it can wait.
+type Change uint8
+
+const (
+	// Ordinary waits only if it closely follows other changes.
+	Ordinary Change = iota
+	// Urgent makes the XR due at once.
+	Urgent
+	// Progress is an intermediate write of a creation.
+	Progress
+	// Ready means that a managed resource has become ready. It counts as Progress if it follows another
+	// change within the maximum delay, and as Urgent if the resource was the last one.
+	Ready
+)
+
+// A Result describes a finished reconcile.
+type Result struct {
+	// Writes is the number of writes, each of which causes an event.
+	Writes int
+	// Reverted is true if one of them reverted an external change.
+	Reverted bool
+	// Unready is the number of the XR's managed resources that are not ready.
+	Unready int
+}
+
 // A Burst holds the changes that have reached one XR since its last reconcile started. The zero value
 // is ready for use. It is not safe for concurrent use, and the times passed to it must not decrease.
 type Burst struct {
-	changes     int
-	first, last time.Time // of the changes
-	flushed     bool
+	// changes counts all changes, and the others those of one class.
+	changes, ordinary, ready int
+	urgent                   bool
+	first, last              time.Time
+	// gap is the time from the last Ordinary or Ready change to the change before it.
+	gap time.Duration
 
-	// writes is the number of writes of the last reconcile, which ended at finished.
-	writes   int
+	result   Result // of the last reconcile
 	finished time.Time
-
 	// drained is when the backlog of the changes that were already reconciled ends.
 	drained time.Time
 }
 
 // Add records a change.
-func (b *Burst) Add(now time.Time) {
+func (b *Burst) Add(now time.Time, change Change) {
+	switch change {
+	case Ordinary:
+		b.ordinary, b.gap = b.ordinary+1, now.Sub(b.last)
+	case Urgent:
+		b.urgent = true
+	case Ready:
+		b.ready, b.gap = b.ready+1, now.Sub(b.last)
+	case Progress:
+	}
 	if b.changes == 0 {
 		b.first = now
 	}
@@ -55,21 +91,28 @@ func (b *Burst) Add(now time.Time) {
 }
 
 // Flush makes the next reconcile due at once, whatever else changes.
-func (b *Burst) Flush() { b.flushed = true }
+func (b *Burst) Flush() { b.urgent = true }
 
 // Wait returns the time until the XR is due, or zero. No change waits for longer than maxDelay.
 func (b *Burst) Wait(now time.Time, maxDelay time.Duration) time.Duration {
-	if b.changes == 0 || b.flushed {
+	limit, isCreating := max(0, maxDelay-now.Sub(b.first)), b.result.Unready > 0
+	switch {
+	case b.changes == 0, b.urgent, isCreating && b.ready >= b.result.Unready:
+		return 0
+	case isCreating && b.ordinary == 0 && b.gap < maxDelay:
+		return limit
+	case b.gap >= maxBacklog:
 		return 0
 	}
 	paused := b.last.Add((b.backlog() - Interval) / backlogPerPause)
-	reacted := b.finished.Add(min(time.Duration(b.writes)*waitPerWrite, Interval))
-	return max(0, min(max(paused.Sub(now), reacted.Sub(now)), maxDelay-now.Sub(b.first)))
+	reacted := b.finished.Add(min(time.Duration(b.result.Writes)*waitPerWrite, Interval))
+	return min(max(0, paused.Sub(now), reacted.Sub(now)), limit)
 }
 
-// backlog returns the backlog right after the last change.
+// backlog returns the backlog right after the last change. It assumes that the changes since the last
+// reconcile were evenly spaced, because it is known only afterwards how many were the XR's own writes.
 func (b *Burst) backlog() time.Duration {
-	before, external := max(0, b.drained.Sub(b.first)), max(0, b.changes-b.writes)
+	before, external := max(0, b.drained.Sub(b.first)), max(0, b.changes-b.result.Writes)
 	return min(before+time.Duration(external)*Interval-b.last.Sub(b.first), maxBacklog)
 }
 
@@ -78,14 +121,14 @@ func (b *Burst) Start() {
 	if b.changes > 0 {
 		b.drained = b.last.Add(b.backlog())
 	}
-	*b = Burst{drained: b.drained}
+	*b = Burst{drained: b.drained, last: b.last}
 }
 
-// Finish records the end of a reconcile and the number of its writes. If one of them reverted an
-// external change, the burst is over: the circuit breaker must see each round of such a conflict.
-func (b *Burst) Finish(now time.Time, writes int, reverted bool) {
-	b.writes, b.finished = writes, now
-	if reverted {
-		b.drained, b.flushed = time.Time{}, true
+// Finish records the end of a reconcile. A revert ends the burst, because the circuit breaker must see
+// each round of a conflict.
+func (b *Burst) Finish(now time.Time, result Result) {
+	b.result, b.finished = result, now
+	if result.Reverted {
+		b.drained, b.urgent = time.Time{}, true
 	}
 }

@@ -76,6 +76,18 @@ func OfXR(obj *unstructured.Unstructured) Summary {
 	return NotReady()
 }
 
+// IsManaged reports whether the object is a managed resource of a provider.
+func IsManaged(obj *unstructured.Unstructured) bool {
+	_, found, _ := unstructured.NestedFieldNoCopy(obj.Object, "spec", "forProvider")
+	return found
+}
+
+// HasFailed reports whether a composed resource reports a failure.
+func HasFailed(obj *unstructured.Unstructured) bool { return OfResource(obj, true).failed }
+
+// IsReady reports whether the object's Ready condition is true.
+func IsReady(obj *unstructured.Unstructured) bool { return newResource(obj).isReady() }
+
 type resource struct {
 	commonv1.ConditionedStatus
 
@@ -170,8 +182,7 @@ var missingProviderConfig = regexp.MustCompile(`providerconfig\S*( "[^"]*")? not
 func (r *resource) isUpdating() bool {
 	if len(r.Conditions) == 0 {
 		// Every managed resource gets conditions, so its provider has not seen this one.
-		_, isManaged, _ := unstructured.NestedFieldNoCopy(r.obj.Object, "spec", "forProvider")
-		return isManaged
+		return IsManaged(r.obj)
 	}
 	observed := r.observedGeneration()
 	return observed != 0 && observed != r.obj.GetGeneration() || slices.ContainsFunc(r.Conditions, func(c commonv1.Condition) bool {
