@@ -105,7 +105,7 @@ func run(ctx context.Context, runner StepRunner, steps []v1.PipelineStep, observ
 		}
 		result, err := runner.RunStep(ctx, Step{
 			Name: step.Step, Function: step.FunctionID(), Bootstrap: bootstrapOf(step), Request: req, Fetcher: fetcher,
-			Secrets: out.Secrets,
+			Expires: out.Expires, Secrets: out.Secrets,
 		})
 		if err != nil {
 			return out, fmt.Errorf("pipeline: %w", err)

@@ -31,6 +31,9 @@ type Step struct {
 
 	Fetcher Fetcher
 
+	// Expires is the earliest StepResult.Expires of the previous steps, or zero.
+	Expires time.Time
+
 	// Secrets receives the secret values of each request and response. It is optional.
 	Secrets *redact.Redactor
 

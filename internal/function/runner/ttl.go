@@ -119,6 +119,10 @@ func (c *cachingCaller) expiry(resp *fnv1.RunFunctionResponse) time.Time {
 	// drift apart but the steps of a pipeline expire together.
 	ttl -= ttl / 10_000 * time.Duration(crc32.ChecksumIEEE([]byte(c.step.UID))%1000)
 	expires := c.config.Clock.Now().Add(ttl)
+	// A step responds a little later than the previous one, and must not need a reconcile of its own.
+	if earlier := c.step.Expires; earlier.Before(expires) && expires.Sub(earlier) < ttl/10 {
+		expires = earlier
+	}
 	if !c.fn.rolloutEnd.IsZero() && expires.After(c.fn.rolloutEnd) {
 		return c.fn.rolloutEnd
 	}
