@@ -49,6 +49,9 @@ func Handle(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 			maps.Copy(all, data)
 		}
 	}
-	respond.Context(rsp, contextKey, all)
+	// Like the real function, the first call only states its requirements.
+	if len(req.GetRequiredResources()) > 0 {
+		respond.Context(rsp, contextKey, all)
+	}
 	return rsp, nil
 }
