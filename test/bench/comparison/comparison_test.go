@@ -1,0 +1,54 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package comparison
+
+import (
+	"encoding/xml"
+	"errors"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+var pair = []*Result{
+	{Engine: "A & B", Create: Phase{Requests: 2000}, EditOne: []float64{90, 10, 20}},
+	{Engine: "C", Create: Phase{Requests: 500}, EditOne: []float64{40}},
+}
+
+func TestTableDividesTheLastResultByTheFirst(t *testing.T) {
+	t.Parallel()
+	table := string(Table(pair))
+	for _, want := range []string{"| 2,000 | 500 | 0.25 |", "| 20 ms | 40 ms | 2.00 |", "| 0 | 0 | n/a |"} {
+		if !strings.Contains(table, want) {
+			t.Errorf("the table lacks %q:\n%s", want, table)
+		}
+	}
+}
+
+func TestChartIsValidAndToScale(t *testing.T) {
+	t.Parallel()
+	svg := string(Chart(pair))
+	if err := xml.Unmarshal([]byte(svg), &struct{}{}); err != nil {
+		t.Fatal(err)
+	}
+	if strings.Contains(svg, "NaN") || !strings.Contains(svg, `width="124.0"`) || !strings.Contains(svg, `width="31.0"`) {
+		t.Errorf("want a full bar, a quarter bar and no NaN:\n%s", svg)
+	}
+}
+
+func TestReadRejectsDifferentWorkloads(t *testing.T) {
+	t.Parallel()
+	a, b := filepath.Join(t.TempDir(), "a.json"), filepath.Join(t.TempDir(), "b.json")
+	err := errors.Join(os.WriteFile(a, []byte(`{"parameters":{"xrs":1}}`), 0o600), os.WriteFile(b, []byte(`{"parameters":{"xrs":2}}`), 0o600))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, err := Read([]string{a, a}); err != nil {
+		t.Errorf("equal workloads: %v", err)
+	}
+	if _, err := Read([]string{a, b}); err == nil {
+		t.Error("different workloads: got no error")
+	}
+}
