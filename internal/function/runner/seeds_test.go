@@ -142,6 +142,18 @@ func TestJitterOnlyShortensTTL(t *testing.T) {
 	}
 }
 
+func TestStepsOfOneRunExpireTogether(t *testing.T) {
+	for later, want := range map[time.Duration]bool{time.Second: true, 30 * time.Second: false} {
+		k := newCacheFixture(t, withTTL(time.Minute, nil))
+		second := step(newCluster())
+		second.Name, second.Expires = "second", k.run(t, newCluster()).Expires
+		k.advance(later)
+		if got := k.runStep(t, second).Expires.Equal(second.Expires); got != want {
+			t.Errorf("a step that responds %s later expires with the first: got %t, want %t", later, got, want)
+		}
+	}
+}
+
 // Y4: an unset optional reference must not cost a dependency, nor the step's seeds.
 func TestEmptyNameMatchesNothingAndIsSeeded(t *testing.T) {
 	in := newCluster()

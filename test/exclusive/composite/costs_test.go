@@ -230,3 +230,23 @@ func TestE4NormalizedObjectsAreAppliedOnce(t *testing.T) {
 func countWrites(requests []string) int {
 	return len(slices.DeleteFunc(requests, func(r string) bool { return strings.HasPrefix(r, "get ") || strings.HasPrefix(r, "list ") }))
 }
+
+// The operator caches only the metadata of Secrets, and must not read back the one that it wrote.
+func TestChangeOfStatusAndSecretTakesTwoWrites(t *testing.T) {
+	env, kind, _ := newEnvWithFunction(t, "follower", func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
+		rsp, err := follower(req)
+		found, _ := respond.Required(req, "settings")
+		secret := map[string]any{"apiVersion": "v1", "kind": "Secret", "stringData": map[string]any{"value": framework.Value(found)}}
+		respond.Desire(rsp, "secret", secret, fnv1.Ready_READY_TRUE)
+		return rsp, err
+	}, framework.ExactCounts)
+	settings := env.ConfigMap("settings", nil, map[string]string{"value": "a"})
+	env.Create(settings)
+	env.WaitReady(env.CreateXR(kind, "xr", map[string]any{"shows": true}))
+	for _, value := range []string{"b", "c"} {
+		got := env.RequestsDuring(func() { env.MergePatch(settings, `{"data":{"value":%q}}`, value) })
+		if want := []string{"patch samples/status", "patch secrets"}; !slices.Equal(got, want) {
+			t.Errorf("got the requests %v, want %v", got, want)
+		}
+	}
+}

@@ -1,0 +1,121 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package engine
+
+import (
+	"slices"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/crosswatch-io/crosswatch/internal/engine/burst"
+)
+
+// burstFixture is a controller with one XR and one worker. It needs the fake clock of synctest.
+type burstFixture struct {
+	*Controller
+
+	xr     types.NamespacedName
+	starts []time.Time // of the reconciles; guarded by mu
+}
+
+func newBurstFixture(t *testing.T, maxDelay time.Duration) *burstFixture {
+	t.Helper()
+	f := &burstFixture{Controller: newQueuedController(t, nil), xr: types.NamespacedName{Name: "xr"}}
+	f.bursts.MaxDelay, f.hash = maxDelay, func(*unstructured.Unstructured) uint64 { return 0 }
+	f.states[f.xr] = &objectState{}
+	go func() {
+		for {
+			request, _, shutdown := f.queue.GetWithPriority()
+			if shutdown {
+				return
+			}
+			f.mu.Lock()
+			f.states[f.xr].pending.start(time.Now())
+			f.starts = append(f.starts, time.Now())
+			f.mu.Unlock()
+			f.queue.Done(request)
+		}
+	}()
+	return f
+}
+
+// change delivers events 10 ms apart, and returns their times.
+func (f *burstFixture) change(count int) (times []time.Time) {
+	for range count {
+		times = append(times, time.Now())
+		f.trigger(&Cause{}, f.xr)
+		<-time.After(10 * time.Millisecond)
+	}
+	return times
+}
+
+func (f *burstFixture) reconciles() []time.Time {
+	synctest.Wait()
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return slices.Clone(f.starts)
+}
+
+func TestChangesThatNeverPauseAreReconciledWithinTheBound(t *testing.T) {
+	for maxDelay, want := range map[time.Duration]int{0: 2900, burst.DefaultMaxDelay: 7} {
+		synctest.Test(t, func(t *testing.T) {
+			f := newBurstFixture(t, maxDelay)
+			changes := f.change(2900)
+			<-time.After(time.Hour)
+			starts := f.reconciles()
+			if len(starts) != want || !starts[0].Equal(changes[0]) {
+				t.Errorf("got %d reconciles with a bound of %s, want %d, the first without a delay", len(starts), maxDelay, want)
+			}
+			for n, at := range changes {
+				if i, _ := slices.BinarySearchFunc(starts, at, time.Time.Compare); i == len(starts) || starts[i].Sub(at) > maxDelay {
+					t.Fatalf("change %d was not reconciled within %s", n, maxDelay)
+				}
+			}
+		})
+	}
+}
+
+func TestEditsEndABurst(t *testing.T) {
+	version := func(field string, value any) *unstructured.Unstructured {
+		return &unstructured.Unstructured{Object: map[string]any{"metadata": map[string]any{"name": "xr", "resourceVersion": "2", field: value}}}
+	}
+	stored := version("resourceVersion", "1")
+	edit := func(field string, value any) func(*burstFixture) {
+		return func(f *burstFixture) { f.onXR(stored, version(field, value)) }
+	}
+	for name, tc := range map[string]struct {
+		do    func(*burstFixture)
+		waits bool
+	}{
+		"spec":        {do: edit("generation", int64(2))},
+		"labels":      {do: edit("labels", map[string]any{"a": "b"})},
+		"annotations": {do: edit("annotations", map[string]any{"a": "b"})},
+		"deletion":    {do: edit("deletionTimestamp", "2026-01-01T00:00:00Z")},
+		"Composition": {do: func(f *burstFixture) { f.EnqueueForChange(f.kind, types.NamespacedName{}, f.xr) }},
+		"request":     {do: func(f *burstFixture) { f.Enqueue(f.xr) }},
+		"drift":       {do: func(f *burstFixture) { f.trigger(&Cause{owner: f.xr, forOwner: burst.Urgent}, f.xr) }},
+
+		"drift of another XR": {waits: true, do: func(f *burstFixture) { f.trigger(&Cause{forOwner: burst.Urgent}, f.xr) }},
+		"own write": {waits: true, do: func(f *burstFixture) {
+			written := version("generation", int64(2))
+			(&Reconcile{controller: f.Controller, key: f.xr}).Wrote(written)
+			f.onXR(stored, written)
+		}},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			f := newBurstFixture(t, burst.DefaultMaxDelay)
+			f.change(10)
+			tc.do(f)
+			waits, unfinished := len(f.reconciles()) == 1, map[string]int{}
+			f.queue.(*fairQueue).countUnfinished(unfinished)
+			if waits != tc.waits || (len(unfinished) > 0) != tc.waits {
+				t.Errorf("%s: waits is %t with the unfinished requests %v, want %t", name, waits, unfinished, tc.waits)
+			}
+		})
+	}
+}
