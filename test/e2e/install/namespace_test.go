@@ -94,7 +94,9 @@ func newMove(t *testing.T) *move {
 	}
 	c := newTestCluster(t, "")
 	c.bash(t.TempDir(), fmt.Sprintf("git -C %q archive %s config | tar -x\nkubectl apply --validate=false -k config/default", framework.Path("."), formerCommit))
-	c.eventually(equals(""), "get", "pkg,pkgrev,mrd,xrd", "-o", "name")
+	// This version stands in for the former operator, and does not start without its newer CRDs.
+	c.kubectl("apply", "--validate=false", "-f", configDir+"/crd/bases/crosswatch.io_rolloutpolicies.yaml")
+	c.eventually(equals(""), "get", "pkg,pkgrev,mrd,xrd,rolloutpolicies", "-o", "name")
 	scheme, err := app.NewScheme(v1.DefaultGroup)
 	framework.Must(t, err)
 	admin, err := ctrlclient.NewWithWatch(c.plane.AdminConfig(), ctrlclient.Options{Scheme: scheme})
@@ -107,7 +109,7 @@ func newMove(t *testing.T) *move {
 	m.options.Registry.CABundlePath, err = registry.WriteCA(t.TempDir())
 	m.Must(err)
 
-	// This version stands in for the former operator, so it needs more than the former roles.
+	// The stand-in also needs more than the former roles.
 	c.kubectl("create", "clusterrolebinding", "stand-in", "--clusterrole=cluster-admin", "--group=system:serviceaccounts:"+formerNamespace)
 	former := m.options
 	former.Namespace = formerNamespace
