@@ -68,6 +68,7 @@ propagation) operator --propagation --xrs 100 ;;
 scale)
 	read -ra flags <<<"${SCALE_FLAGS:-}"
 	operator scale ${WORKLOADS:+"--workloads=$WORKLOADS"} ${XRS:+"--xrs=$XRS"} ${WIDTH:+"--width=$WIDTH"} \
+		${LIMIT:+"--limit=$LIMIT"} ${SHARDS:+"--shards=$SHARDS"} \
 		${BEFORE:+"--before=$BEFORE"} ${OUT:+"--out=$OUT"} ${PROFILES:+"--profiles=$PROFILES"} ${flags[@]+"${flags[@]}"}
 	;;
 rollout) operator scale --workloads=rollout --xrs="${XRS:-1000}" --width="${WIDTH:-5}" ${PROFILES:+"--profiles=$PROFILES"} ;;

@@ -69,6 +69,9 @@ func newEnvironment(ctx context.Context, mode planeMode) (*environment, error) {
 	var cfg controlplane.Config
 	if mode == auditedPlane {
 		cfg.AuditLog, cfg.ControllerManager = env.audit.Path, true
+	} else {
+		// This check decodes every object in etcd every five minutes, which would distort some samples.
+		cfg.APIServerFlags = map[string][]string{"feature-gates": {"DetectCacheInconsistency=false"}}
 	}
 	plane, err := controlplane.Start(ctx, cfg)
 	if err != nil {
@@ -98,11 +101,17 @@ func (env *environment) install(ctx context.Context) error {
 	if _, err := env.RegisterFunction(ctx, functionName, env.function.Target()); err != nil {
 		return err
 	}
-	xrd := installation.Definition(group, "Measured", v1.ScopeNamespaced, openSchema)
+	return env.define(ctx, "Measured", nil)
+}
+
+// define creates an XRD with the labels, and its Composition.
+func (env *environment) define(ctx context.Context, name string, labels map[string]string) error {
+	xrd := installation.Definition(group, name, v1.ScopeNamespaced, openSchema)
+	xrd.Labels = labels
 	if err := env.Admin.Create(ctx, xrd); err != nil {
 		return err
 	}
-	kind := schema.GroupVersionKind{Group: group, Version: "v1", Kind: "Measured"}
+	kind := schema.GroupVersionKind{Group: group, Version: "v1", Kind: name}
 	return env.Admin.Create(ctx, installation.Composition(kind, v1.PipelineStep{Step: functionName, FunctionRef: v1.FunctionReference{Name: functionName}}))
 }
 
@@ -223,7 +232,7 @@ func (env *environment) create(ctx context.Context, s *subject, name string, spe
 // waitServed waits until the API server serves the subject's kind.
 func (env *environment) waitServed(ctx context.Context, s *subject) error {
 	return wait.PollUntilContextTimeout(ctx, 50*time.Millisecond, waitTimeout, true, func(ctx context.Context) (bool, error) {
-		_, err := env.objects(s).List(ctx, metav1.ListOptions{})
+		_, err := env.objects(s).List(ctx, metav1.ListOptions{Limit: 1})
 		if apierrors.IsNotFound(err) || apierrors.IsTooManyRequests(err) {
 			return false, nil
 		}

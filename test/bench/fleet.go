@@ -7,9 +7,23 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
+	"path/filepath"
+	"strconv"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/rest"
+
+	"github.com/crosswatch-io/crosswatch/internal/shard"
+)
+
+const (
+	// batchSize is the number of XRs that are created at once. A shard is at most two batches behind.
+	batchSize = 500
+	// batchInterval is the time between scrapes while the fleet grows. Each scrape visits every XR.
+	batchInterval = 2 * time.Second
 )
 
 // fleetSample holds the measurements at one fleet size.
@@ -23,37 +37,76 @@ type fleetSample struct {
 
 func (s fleetSample) peak() float64 { return max(s.composed.peak, s.restarted.peak) }
 
+// A fleetShard is one operator process and its part of the fleet. All parts have the same size.
+type fleetShard struct {
+	scaleRun
+
+	suffix  string             // of figures and files; empty if there is only one shard
+	op      *monitoredOperator // the latest process
+	samples []fleetSample
+}
+
 // measureFleet grows one fleet with the current build, and restarts the operator at each size. The
 // restarted process composes the next increment. Composing dominates the duration, so the earlier
 // build is only started against the complete fleet.
 func (r *scaleRun) measureFleet(ctx context.Context) error {
-	samples := make([]fleetSample, len(r.fleetSizes))
-	for i := range len(samples) + 1 {
-		err := r.withOperator(ctx, r.builds[0], r.config, func(op *monitoredOperator) error {
-			if i > 0 {
-				if err := r.measureRestart(ctx, op, &samples[i-1]); err != nil {
-					return err
-				}
-				// Written at every size, so that an interrupted run leaves its results.
-				if err := writeSizing(r.out, r.fleetWidth, samples[:i]); err != nil {
-					return err
-				}
-			}
-			if i == len(samples) {
-				return nil
-			}
-			samples[i].xrs = r.fleetSizes[i]
-			return r.measureGrowth(ctx, op, &samples[i])
-		})
-		if err != nil {
+	shards, err := r.newShards(ctx)
+	if err != nil {
+		return err
+	}
+	deadline := time.Now().Add(r.fleetLimit)
+	for _, count := range r.fleetSizes {
+		if err := withShards(ctx, r.builds[0], shards, func() error { return r.measureGrowth(ctx, shards, count, deadline) }); err != nil {
+			return err
+		}
+		if time.Now().After(deadline) {
+			break
+		}
+	}
+	for _, b := range r.builds {
+		if err := withShards(ctx, b, shards, func() error { return nil }); err != nil {
 			return err
 		}
 	}
-	if len(r.builds) == 1 {
-		return nil
+	return nil
+}
+
+// newShards returns the default shard first. Each other shard gets its own XRD, namespace and log directory.
+func (r *scaleRun) newShards(ctx context.Context) ([]*fleetShard, error) {
+	shards := []*fleetShard{{scaleRun: *r}}
+	for i := 1; i < r.fleetShards; i++ {
+		id, env, xrs := strconv.Itoa(i), *r.environment, *r.subject
+		name := "shard" + id
+		env.dir = filepath.Join(r.dir, name)
+		xrs.name, xrs.kind, xrs.resource.Resource = name, "Shard"+id, name+"s"
+		err := errors.Join(os.Mkdir(env.dir, 0o700), r.define(ctx, xrs.kind, map[string]string{shard.Label: name}),
+			r.Admin.Create(ctx, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name}}))
+		if err != nil {
+			return nil, fmt.Errorf("cannot set up shard %q: %w", name, err)
+		}
+		s := &fleetShard{scaleRun: *r, suffix: "_" + name}
+		s.environment, s.subject, s.flags = &env, &xrs, []string{"--shard=" + name}
+		shards[0].suffix = "_shard0"
+		shards = append(shards, s)
 	}
-	return r.withOperator(ctx, r.builds[1], r.config, func(op *monitoredOperator) error {
-		return r.measureRestart(ctx, op, &fleetSample{xrs: r.created})
+	return shards, nil
+}
+
+// withShards runs the shards for the duration of action. If they have XRs, it measures each restart
+// before it starts the next shard, so that the restarts do not compete for the CPU.
+func withShards(ctx context.Context, b build, shards []*fleetShard, action func() error) error {
+	if len(shards) == 0 {
+		return action()
+	}
+	s := shards[0]
+	return s.withOperator(ctx, b, s.config, func(op *monitoredOperator) error {
+		s.op = op
+		if len(s.samples) > 0 {
+			if err := s.measureRestart(ctx, &s.samples[len(s.samples)-1]); err != nil {
+				return err
+			}
+		}
+		return withShards(ctx, b, shards[1:], action)
 	})
 }
 
@@ -62,14 +115,55 @@ func (r *scaleRun) fleetName(name string) string {
 	return fmt.Sprintf("%s_%dx%d", name, r.created, r.fleetWidth)
 }
 
-func (r *scaleRun) measureGrowth(ctx context.Context, op *monitoredOperator, s *fleetSample) (err error) {
-	began, added := time.Now(), s.xrs-r.created
-	if err := r.growTo(ctx, op, s.xrs, r.fleetWidth); err != nil {
+// fleetName qualifies the name with the shard and the size of its part.
+func (s *fleetShard) fleetName(name string) string { return s.scaleRun.fleetName(name) + s.suffix }
+
+// createBatches adds at least one batch to each shard, and stops at count XRs in total or at the deadline.
+func (r *scaleRun) createBatches(ctx context.Context, shards []*fleetShard, count int, deadline time.Time) error {
+	began, part := time.Now(), (count+len(shards)-1)/len(shards)
+	for {
+		previous := shards[0].created
+		for _, s := range shards {
+			if err := s.createUpTo(ctx, min(part, previous+batchSize), r.fleetWidth); err != nil {
+				return err
+			}
+		}
+		r.created = shards[0].created * len(shards)
+		fmt.Printf("created %d of %d XRs after %s\n", r.created, count, time.Since(began).Round(time.Second))
+		if r.created >= count {
+			return nil
+		}
+		caughtUp := func(m metrics) bool { return m.sum("crosswatch_composites_settled", "") >= float64(previous) }
+		for _, s := range shards {
+			if err := s.op.waitMetrics(ctx, batchInterval, "the previous batch", caughtUp); err != nil {
+				return err
+			}
+		}
+		if time.Now().After(deadline) {
+			fmt.Printf("the limit of %s has passed: measuring %d XRs\n", r.fleetLimit, r.created)
+			return nil
+		}
+	}
+}
+
+func (r *scaleRun) measureGrowth(ctx context.Context, shards []*fleetShard, count int, deadline time.Time) error {
+	began, before := time.Now(), r.created
+	if err := r.createBatches(ctx, shards, count, deadline); err != nil {
 		return err
 	}
-	r.figure(op.build, r.fleetName("compose_rate"), float64(added)/time.Since(began).Seconds(), "XRs/s")
-	if s.composed, err = r.reportMemory(ctx, op, "composed"); err != nil {
-		return err
+	for _, s := range shards {
+		if err := s.growTo(ctx, s.op, s.created, r.fleetWidth); err != nil { // only waits
+			return err
+		}
+	}
+	b := r.builds[0]
+	r.figure(b, r.fleetName("compose_rate"), float64(r.created-before)/time.Since(began).Seconds(), "XRs/s")
+	for _, s := range shards {
+		memory, err := s.reportMemory(ctx, "composed")
+		if err != nil {
+			return err
+		}
+		s.samples = append(s.samples, fleetSample{xrs: s.created, composed: memory})
 	}
 	client, err := rest.HTTPClientFor(r.config)
 	if err != nil {
@@ -83,17 +177,18 @@ func (r *scaleRun) measureGrowth(ctx context.Context, op *monitoredOperator, s *
 	if m, err = httpGet(ctx, client, server.JoinPath("metrics").String()); err != nil {
 		return err
 	}
-	r.figure(op.build, r.fleetName("etcd_size"), m.sum("apiserver_storage_size_bytes", "")/bytesPerMiB, "MiB")
-	r.figure(op.build, r.fleetName("apiserver_memory"), m.sum("process_resident_memory_bytes", "")/bytesPerMiB, "MiB")
+	r.figure(b, r.fleetName("etcd_size"), m.sum("apiserver_storage_size_bytes", "")/bytesPerMiB, "MiB")
+	r.figure(b, r.fleetName("apiserver_memory"), m.sum("process_resident_memory_bytes", "")/bytesPerMiB, "MiB")
 	return nil
 }
 
-func (r *scaleRun) measureRestart(ctx context.Context, op *monitoredOperator, s *fleetSample) error {
-	err := op.profileCPU(ctx, r.fleetName("restarted"), func() error {
-		if err := op.waitTracked(ctx, s.xrs, r.fleetWidth); err != nil {
+func (s *fleetShard) measureRestart(ctx context.Context, sample *fleetSample) error {
+	op := s.op
+	err := op.profileCPU(ctx, s.fleetName("restarted"), func() error {
+		if err := op.waitTracked(ctx, sample.xrs, s.fleetWidth); err != nil {
 			return err
 		}
-		s.restart = time.Since(op.started)
+		sample.restart = time.Since(op.started)
 		return op.waitIdle(ctx)
 	})
 	cpu, cpuErr := op.cpu()
@@ -101,23 +196,26 @@ func (r *scaleRun) measureRestart(ctx context.Context, op *monitoredOperator, s 
 	if err := errors.Join(err, cpuErr, scrapeErr); err != nil {
 		return err
 	}
-	s.restartCPU = cpu
-	r.figure(op.build, r.fleetName("restart"), s.restart.Seconds(), "s")
-	r.figure(op.build, r.fleetName("restart_cpu"), cpu.Seconds(), "s")
+	sample.restartCPU = cpu
+	s.figure(op.build, s.fleetName("restart"), sample.restart.Seconds(), "s")
+	s.figure(op.build, s.fleetName("restart_cpu"), cpu.Seconds(), "s")
 	// The restart times of two builds are comparable only if neither rewrites the fleet.
-	r.figure(op.build, r.fleetName("restart_applies"), m.sum("crosswatch_api_requests_total", `reason="apply"`), "requests")
-	s.restarted, err = r.reportMemory(ctx, op, "restarted")
-	return err
+	s.figure(op.build, s.fleetName("restart_applies"), m.sum("crosswatch_api_requests_total", `reason="apply"`), "requests")
+	if sample.restarted, err = s.reportMemory(ctx, "restarted"); err != nil || op.build != s.builds[0] {
+		return err
+	}
+	// Written at every size, so that an interrupted run leaves its results.
+	return writeSizing(s.out, s.suffix, s.fleetWidth, s.samples)
 }
 
-func (r *scaleRun) reportMemory(ctx context.Context, op *monitoredOperator, phase string) (memorySample, error) {
-	name := r.fleetName(phase)
+func (s *fleetShard) reportMemory(ctx context.Context, phase string) (memorySample, error) {
+	op, name := s.op, s.fleetName(phase)
 	sample, err := op.sampleMemory(ctx, name)
 	if err != nil {
 		return sample, err
 	}
-	r.figure(op.build, "memory_"+name, sample.resident, "MiB")
-	r.figure(op.build, "memory_peak_"+name, sample.peak, "MiB")
-	r.figure(op.build, "live_heap_"+name, sample.liveHeap, "MiB")
+	s.figure(op.build, "memory_"+name, sample.resident, "MiB")
+	s.figure(op.build, "memory_peak_"+name, sample.peak, "MiB")
+	s.figure(op.build, "live_heap_"+name, sample.liveHeap, "MiB")
 	return sample, nil
 }

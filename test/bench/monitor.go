@@ -45,7 +45,8 @@ func (r *scaleRun) withOperator(ctx context.Context, b build, cfg *rest.Config, 
 	if err := errors.Join(metricsErr, pprofErr, clientErr); err != nil {
 		return err
 	}
-	p, err := r.startOperator(b.path, cfg, "--metrics-bind-address="+metricsAddress, "--pprof-bind-address="+pprofAddress)
+	flags := append([]string{"--metrics-bind-address=" + metricsAddress, "--pprof-bind-address=" + pprofAddress}, r.flags...)
+	p, err := r.startOperator(b.path, cfg, flags...)
 	if err != nil {
 		return err
 	}
@@ -53,7 +54,7 @@ func (r *scaleRun) withOperator(ctx context.Context, b build, cfg *rest.Config, 
 		process: p, build: b, started: time.Now(), client: client, profiles: r.profiles,
 		metricsURL: "https://" + metricsAddress + "/metrics", pprofURL: "http://" + pprofAddress + "/debug/pprof/",
 	}
-	if err = op.waitMetrics(ctx, "the operator to start", func(metrics) bool { return true }); err == nil {
+	if err = op.waitMetrics(ctx, scrapeInterval, "the operator to start", func(metrics) bool { return true }); err == nil {
 		err = action(op)
 	}
 	if err != nil {
@@ -78,10 +79,10 @@ func (op *monitoredOperator) scrape(ctx context.Context) (metrics, error) {
 
 // waitMetrics polls until done returns true. The duration depends on the number of XRs, so it
 // times out only if no reconcile succeeds for waitTimeout.
-func (op *monitoredOperator) waitMetrics(ctx context.Context, description string, done func(metrics) bool) error {
+func (op *monitoredOperator) waitMetrics(ctx context.Context, interval time.Duration, description string, done func(metrics) bool) error {
 	var synced float64
 	progressed, logged := time.Now(), time.Now()
-	return wait.PollUntilContextCancel(ctx, scrapeInterval, false, func(ctx context.Context) (bool, error) {
+	return wait.PollUntilContextCancel(ctx, interval, false, func(ctx context.Context) (bool, error) {
 		if _, err := op.memory(); err != nil {
 			return false, fmt.Errorf("the operator exited: %w", err)
 		}
@@ -103,7 +104,7 @@ func (op *monitoredOperator) waitMetrics(ctx context.Context, description string
 
 // waitTracked waits until the operator knows all dependencies of all XRs.
 func (op *monitoredOperator) waitTracked(ctx context.Context, xrs, width int) error {
-	return op.waitMetrics(ctx, fmt.Sprintf("%d XRs", xrs), func(m metrics) bool {
+	return op.waitMetrics(ctx, scrapeInterval, fmt.Sprintf("%d XRs", xrs), func(m metrics) bool {
 		return m.sum("crosswatch_composites_settled", "") == float64(xrs) &&
 			m.sum("crosswatch_references", `role="composed"`) == float64(xrs*width)
 	})
@@ -112,7 +113,7 @@ func (op *monitoredOperator) waitTracked(ctx context.Context, xrs, width int) er
 // waitIdle waits until no reconcile is running and none has finished since the previous scrape.
 func (op *monitoredOperator) waitIdle(ctx context.Context) error {
 	reconciles := -1.0
-	return op.waitMetrics(ctx, "reconciles to stop", func(m metrics) bool {
+	return op.waitMetrics(ctx, scrapeInterval, "reconciles to stop", func(m metrics) bool {
 		previous := reconciles
 		reconciles = m.sum("crosswatch_reconciles_total", "")
 		return reconciles == previous && m.sum("controller_runtime_active_workers", "") == 0

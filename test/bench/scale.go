@@ -13,6 +13,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -44,6 +45,8 @@ type scaleOptions struct {
 	workloads        []string
 	fleetSizes       []int // ascending
 	fleetWidth       int
+	fleetShards      int
+	fleetLimit       time.Duration
 	selectionXRs     int
 	selectionObjects int
 	wideResources    int
@@ -59,6 +62,8 @@ func parseScaleOptions(args []string) (*scaleOptions, error) {
 	names := flags.String("workloads", defaultWorkloads, "Comma-separated workloads to run.")
 	sizes := flags.String("xrs", "2000,6000,20000", "Comma-separated, ascending XR counts at which the fleet is measured.")
 	flags.IntVar(&o.fleetWidth, "width", 10, "Composed resources per XR of the fleet.")
+	flags.IntVar(&o.fleetShards, "shards", 1, "Number of shards. Each has one XRD with an equal part of the fleet.")
+	flags.DurationVar(&o.fleetLimit, "limit", 12*time.Hour, "Time after which the fleet stops growing, and is measured at the size reached.")
 	flags.IntVar(&o.selectionXRs, "selection-xrs", 200, "Number of XRs that share the selection.")
 	flags.IntVar(&o.selectionObjects, "selection-objects", 1000, "Number of objects in the selection.")
 	flags.IntVar(&o.wideResources, "wide-resources", 200, "Composed resources of the wide XR.")
@@ -68,7 +73,7 @@ func parseScaleOptions(args []string) (*scaleOptions, error) {
 	if err := flags.Parse(args); err != nil {
 		return nil, err
 	}
-	if min(o.fleetWidth, o.selectionXRs, o.selectionObjects, o.wideResources, o.rounds) < 1 {
+	if min(o.fleetWidth, o.fleetShards, o.selectionXRs, o.selectionObjects, o.wideResources, o.rounds) < 1 {
 		return nil, errors.New("all counts must be at least 1")
 	}
 	o.builds = []build{{path: *operator}}
@@ -105,6 +110,7 @@ type scaleRun struct {
 
 	subject *subject
 	config  *rest.Config       // of the operator's ServiceAccount
+	flags   []string           // additional flags of the operator
 	created int                // number of XRs
 	figures map[string]float64 // of the current build, by name
 }
@@ -151,6 +157,17 @@ func (r *scaleRun) figure(b build, name string, value float64, unit string) {
 
 // growTo creates XRs until count exist, and waits until the operator has reconciled all of them.
 func (r *scaleRun) growTo(ctx context.Context, op *monitoredOperator, count, width int, requires ...any) error {
+	if err := r.createUpTo(ctx, count, width, requires...); err != nil {
+		return err
+	}
+	if err := op.waitTracked(ctx, count, width); err != nil {
+		return err
+	}
+	return op.waitIdle(ctx)
+}
+
+// createUpTo creates XRs until count exist.
+func (r *scaleRun) createUpTo(ctx context.Context, count, width int, requires ...any) error {
 	if err := r.waitServed(ctx, r.subject); err != nil {
 		return err
 	}
@@ -158,18 +175,9 @@ func (r *scaleRun) growTo(ctx context.Context, op *monitoredOperator, count, wid
 	if len(requires) > 0 {
 		spec["requires"] = requires
 	}
-	err := r.each(count, func(name string, i int) error {
-		if i < r.created {
-			return nil
-		}
-		return r.create(ctx, r.subject, name, spec)
-	})
-	if err != nil {
-		return err
-	}
+	first := r.created
 	r.created = count
-	if err := op.waitTracked(ctx, count, width); err != nil {
-		return err
-	}
-	return op.waitIdle(ctx)
+	return r.each(count-first, func(_ string, i int) error {
+		return r.create(ctx, r.subject, "xr-"+strconv.Itoa(first+i), spec)
+	})
 }

@@ -10,7 +10,8 @@ import (
 )
 
 // writeSizing writes a Markdown table of the samples, and SVG plots of memory and restart time.
-func writeSizing(dir string, width int, samples []fleetSample) error {
+// The suffix ends the base name of each file.
+func writeSizing(dir, suffix string, width int, samples []fleetSample) error {
 	table := []byte("| XRs | Resources per XR | Memory after composing | Memory after a restart | Peak memory | Live heap | Restart time | Restart CPU |\n" +
 		"|---|---|---|---|---|---|---|---|\n")
 	liveHeap := func(s fleetSample) float64 { return max(s.composed.liveHeap, s.restarted.liveHeap) }
@@ -27,9 +28,9 @@ func writeSizing(dir string, width int, samples []fleetSample) error {
 		series{"Elapsed", "#0072b2", func(s fleetSample) float64 { return s.restart.Seconds() }},
 		series{"Operator CPU", "#d55e00", func(s fleetSample) float64 { return s.restartCPU.Seconds() }})
 	return errors.Join(
-		writeFile(dir, fmt.Sprintf("sizing-x%d.md", width), table),
-		writeFile(dir, fmt.Sprintf("memory-x%d.svg", width), memory),
-		writeFile(dir, fmt.Sprintf("restart-x%d.svg", width), restart))
+		writeFile(dir, fmt.Sprintf("sizing-x%d%s.md", width, suffix), table),
+		writeFile(dir, fmt.Sprintf("memory-x%d%s.svg", width, suffix), memory),
+		writeFile(dir, fmt.Sprintf("restart-x%d%s.svg", width, suffix), restart))
 }
 
 // series is one line of a plot.
