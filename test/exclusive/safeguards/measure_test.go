@@ -85,7 +85,7 @@ func TestMeasureFloodedPropagation(t *testing.T) {
 			if _, err := changeSettings(ctx, flooder); err != nil && ctx.Err() == nil {
 				t.Error(err)
 			}
-		}, 100*time.Millisecond)
+		}, 250*time.Millisecond) // Faster changes would form a burst, which needs few reconciles.
 	})
 	before, start := reconciles(), time.Now()
 	logRatio(t, "flooded_propagation", measurePropagation(env, kind), quiet)
