@@ -101,12 +101,12 @@ func (b *Burst) Wait(now time.Time, maxDelay time.Duration) time.Duration {
 		return 0
 	case isCreating && b.ordinary == 0 && b.gap < maxDelay:
 		return limit
-	case b.gap >= maxBacklog:
-		return 0
 	}
-	paused := b.last.Add((b.backlog() - Interval) / backlogPerPause)
-	reacted := b.finished.Add(min(time.Duration(b.result.Writes)*waitPerWrite, Interval))
-	return min(max(0, paused.Sub(now), reacted.Sub(now)), limit)
+	wait := min(time.Duration(b.result.Writes)*waitPerWrite, Interval) - now.Sub(b.finished)
+	if b.gap < maxBacklog {
+		wait = max(wait, (b.backlog()-Interval)/backlogPerPause-now.Sub(b.last))
+	}
+	return min(max(0, wait), limit)
 }
 
 // backlog returns the backlog right after the last change. It assumes that the changes since the last
