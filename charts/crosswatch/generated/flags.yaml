@@ -166,6 +166,8 @@ args:
     - info
     - error
     type: string
+  max-burst-delay:
+    type: duration
   max-composed-resources:
     type: integer
   max-concurrent-applies:
