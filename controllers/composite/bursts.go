@@ -57,6 +57,10 @@ func isSetback(old, current *unstructured.Unstructured) bool {
 		!reflect.DeepEqual(appliedFields(old), appliedFields(current))
 }
 
+// isUrgent reports whether the XR's next reconcile must not wait for a burst. A retry has its own
+// delay, and a grace period must see every moment in which its resource is desired again.
+func (s *scope) isUrgent(o outcome) bool { return o.needsRetry() || !s.deletions.deadline.IsZero() }
+
 // unreadyManaged counts the managed resources for which both the provider and the pipeline still wait.
 func (s *scope) unreadyManaged() (count int) {
 	for _, r := range s.out.Resources {

@@ -124,6 +124,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 		Result:    o.result,
 		Writes:    s.writes(),
 		Unready:   s.unreadyManaged(),
+		Urgent:    s.isUrgent(o),
 		Exempt:    s.recordRevision(),
 		Aborted:   o.isAborted(),
 		Forbidden: isForbidden(o.err),

@@ -125,7 +125,7 @@ func (c *Controller) finishBurst(xr types.NamespacedName, o Outcome) {
 		result.Reverted = result.Reverted || w.DriftCorrected
 	}
 	state.pending.burst.Finish(c.engine.clock.Now(), result)
-	if o.Aborted {
-		state.pending.burst.Flush() // The changes have already waited.
+	if o.Urgent {
+		state.pending.burst.Flush()
 	}
 }

@@ -54,6 +54,8 @@ type Outcome struct {
 	Writes []dependency.Write
 	// Unready is the number of managed resources that are not ready; see burst.Result.
 	Unready int
+	// Urgent keeps bursts from delaying the next reconcile.
+	Urgent bool
 	// Exempt is true if the writes cannot be part of an update loop, whatever the cause.
 	Exempt bool
 	// Aborted carries the cause over to the next reconcile.
