@@ -6,12 +6,14 @@ package composite
 import (
 	"maps"
 	"reflect"
+	"slices"
 	"strings"
 	"time"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
 	"github.com/crosswatch-io/crosswatch/internal/engine/burst"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
@@ -23,10 +25,10 @@ func Bursts(maxDelay time.Duration) engine.BurstOptions {
 	return engine.BurstOptions{MaxDelay: maxDelay, OfXR: classifyXR, OfComposed: classifyComposed}
 }
 
-// classifyXR keeps a new status field from waiting for a creation, because Compositions pass values
-// from one resource to another through the status. The first status has no such value yet.
+// classifyXR keeps the pipeline's status from waiting for a creation, because Compositions pass
+// values from one resource to another through the status. The first status has no such value yet.
 func classifyXR(old, current *unstructured.Unstructured) burst.Change {
-	if hasConditions(old) && !reflect.DeepEqual(statusFields(old), statusFields(current)) {
+	if hasConditions(old) && !reflect.DeepEqual(pipelineStatus(old), pipelineStatus(current)) {
 		return burst.Ordinary
 	}
 	return burst.Progress
@@ -88,10 +90,12 @@ func hasConditions(obj *unstructured.Unstructured) bool {
 	return found
 }
 
-func statusFields(obj *unstructured.Unstructured) map[string]any {
+// pipelineStatus returns the fields and conditions of an XR that its pipeline sets.
+func pipelineStatus(obj *unstructured.Unstructured) any {
 	status, _ := obj.Object["status"].(map[string]any)
 	status = maps.Clone(status)
 	delete(status, "conditions")
 	delete(status, xr.FieldObservedGeneration)
-	return status
+	isSystem := func(c commonv1.Condition) bool { return commonv1.IsSystemConditionType(c.Type) }
+	return []any{status, slices.DeleteFunc(xr.New(obj, false).Conditions(), isSystem)}
 }

@@ -56,6 +56,7 @@ func TestClassifyChanges(t *testing.T) {
 		"drift":                     {classifyComposed, owning("'f:a': {}, 'f:b': {}"), owning("'f:a': {}"), burst.Urgent},
 		"first status of the XR":    {classifyXR, named, withID, burst.Progress},
 		"conditions of the XR":      {classifyXR, creating, ready, burst.Progress},
+		"custom condition":          {classifyXR, creating, "status: {conditions: [{type: Placed}]}", burst.Ordinary},
 		"status field of the XR":    {classifyXR, creating, withID, burst.Ordinary},
 	} {
 		if got := tc.classify(parse(tc.old), parse(tc.current)); got != tc.want {

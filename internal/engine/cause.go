@@ -7,6 +7,7 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"reflect"
 	"sync"
 	"time"
 
@@ -43,7 +44,7 @@ type Cause struct {
 	// circuit breaker delays such events only briefly.
 	byUser bool
 
-	// editVersion is the XR's resource version if its spec, annotations or labels changed.
+	// editVersion is the XR's resource version if its spec or metadata changed.
 	editVersion string
 	// forOwner classifies the event for owner. For any other XR, it is burst.Ordinary.
 	forOwner burst.Change
@@ -82,7 +83,7 @@ func (c *Controller) causeOnXR(old, current *unstructured.Unstructured) *Cause {
 		cause.byUser = old.GetGeneration() != current.GetGeneration() ||
 			!maps.Equal(old.GetAnnotations(), current.GetAnnotations())
 		cause.forOwner = c.bursts.OfXR.classify(old, current)
-		if cause.byUser || !maps.Equal(old.GetLabels(), current.GetLabels()) {
+		if cause.byUser || !reflect.DeepEqual(metadataOf(old), metadataOf(current)) {
 			cause.editVersion = current.GetResourceVersion()
 		}
 	}

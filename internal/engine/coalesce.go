@@ -12,6 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/crosswatch-io/crosswatch/internal/engine/burst"
+	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 )
 
 // Every event enqueues its XRs at once. The queue asks burstDelay when it is about to start one, and
@@ -22,7 +23,7 @@ import (
 type BurstOptions struct {
 	// MaxDelay limits how long a change waits.
 	MaxDelay time.Duration
-	// OfXR classifies an update of an XR, and OfComposed any event on an object that has a controller.
+	// OfXR classifies an update of an XR, and OfComposed an event on an object that an XR controls.
 	OfXR, OfComposed Classifier
 }
 
@@ -35,6 +36,16 @@ func (f Classifier) classify(old, current *unstructured.Unstructured) burst.Chan
 		return burst.Ordinary
 	}
 	return f(old, current)
+}
+
+// classifyComposed classifies an event for the XR that controls the object. An update of a partial
+// object is Ordinary, because the omitted fields may have changed in any way.
+func (c *Controller) classifyComposed(event *store.Event) burst.Change {
+	isUpdate := event.Old != nil && event.Current != nil
+	if latest := event.Latest(); latest.Relations().ParentKind != c.kind.GroupKind() || isUpdate && latest.Partial() {
+		return burst.Ordinary
+	}
+	return c.bursts.OfComposed.classify(event.Objects())
 }
 
 // pendingChanges describes the events since an XR's last reconcile started. Controller.mu guards it.

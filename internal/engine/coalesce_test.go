@@ -95,6 +95,7 @@ func TestEditsEndABurst(t *testing.T) {
 		"spec":        {do: edit("generation", int64(2))},
 		"labels":      {do: edit("labels", map[string]any{"a": "b"})},
 		"annotations": {do: edit("annotations", map[string]any{"a": "b"})},
+		"finalizers":  {do: edit("finalizers", []any{"a"})},
 		"deletion":    {do: edit("deletionTimestamp", "2026-01-01T00:00:00Z")},
 		"Composition": {do: func(f *burstFixture) { f.EnqueueForChange(f.kind, types.NamespacedName{}, f.xr) }},
 		"request":     {do: func(f *burstFixture) { f.Enqueue(f.xr) }},

@@ -331,9 +331,7 @@ func (c *Controller) onDependency(gvk schema.GroupVersionKind, policy *store.Pol
 	}
 	cause := c.causeOf(gvk, old, current)
 	cause.minInterval = policy.MinInterval
-	if cause.owner.Name != "" {
-		cause.forOwner = c.bursts.OfComposed.classify(old, current)
-	}
+	cause.forOwner = c.classifyComposed(event)
 	c.trigger(cause, found...)
 	return true
 }

@@ -100,6 +100,7 @@ func (c *Controller) load(name types.NamespacedName) (obj *unstructured.Unstruct
 	state, known := c.states[name]
 	if known {
 		state.hashValid = false
+		state.pending.start(c.engine.clock.Now()) // before the read, which may miss a later edit
 	}
 	c.mu.Unlock()
 
@@ -120,12 +121,14 @@ func (c *Controller) load(name types.NamespacedName) (obj *unstructured.Unstruct
 	fresh = state.writtenVersion == "" || !older(obj.GetResourceVersion(), state.writtenVersion)
 	if fresh {
 		state.hash, state.hashValid, state.staleSince = hash, true, time.Time{}
-		state.pending.start(now)
 		c.startLocked(state, now)
-	} else if state.staleSince.IsZero() {
+		return obj, true
+	}
+	state.pending.burst.Flush() // The changes have already waited.
+	if state.staleSince.IsZero() {
 		state.staleSince = now
 	}
-	return obj, fresh
+	return obj, false
 }
 
 // wasReconciled reports whether a controller has written the object. One that was restored from a
@@ -134,6 +137,9 @@ func wasReconciled(obj *unstructured.Unstructured) bool {
 	_, hasConditions, _ := unstructured.NestedFieldNoCopy(obj.Object, "status", "conditions")
 	return hasConditions || len(obj.GetFinalizers()) > 0
 }
+
+// metadataOf returns the metadata that a write of the status does not change.
+func metadataOf(obj *unstructured.Unstructured) any { return xr.View(obj)["metadata"] }
 
 // older reports whether resource version a precedes b. Incomparable versions count as current; the
 // XR's next event corrects any error.
