@@ -4,12 +4,15 @@
 package composite
 
 import (
+	"errors"
 	"testing"
+	"time"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/yaml"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
 	"github.com/crosswatch-io/crosswatch/internal/engine/burst"
 )
@@ -61,6 +64,35 @@ func TestClassifyChanges(t *testing.T) {
 	} {
 		if got := tc.classify(parse(tc.old), parse(tc.current)); got != tc.want {
 			t.Errorf("%s: got class %d, want %d", name, got, tc.want)
+		}
+	}
+}
+
+func TestGracePeriodsAndRetriesDoNotWaitForBursts(t *testing.T) {
+	f := newFixture()
+	f.reconciler.config.DeletionGracePeriod = 10 * time.Second
+	database := map[string]*fnv1.Resource{"db": {Resource: toStruct(object{
+		"apiVersion": "example.org/v1", "kind": "Thing", "spec": object{"forProvider": object{"size": "small"}},
+	})}}
+	for _, step := range []struct {
+		name    string
+		desired map[string]*fnv1.Resource
+		err     error
+		urgent  bool
+	}{
+		{name: "creation", desired: database},
+		{name: "grace period", urgent: true},
+		{name: "desired again", desired: database},
+		{name: "failure", err: errors.New("invalid input"), urgent: true},
+	} {
+		f.runErr, f.respond = step.err, func(*fnv1.RunFunctionRequest) *fnv1.RunFunctionResponse {
+			return &fnv1.RunFunctionResponse{Desired: &fnv1.State{Resources: step.desired}}
+		}
+		if _, err := f.reconcile(t); !errors.Is(err, step.err) {
+			t.Fatalf("%s: got error %v, want %v", step.name, err, step.err)
+		}
+		if got := f.outcome(t); got.Urgent != step.urgent || got.Unready != len(step.desired) {
+			t.Errorf("%s: got %+v, want Urgent=%t and Unready=%d", step.name, got, step.urgent, len(step.desired))
 		}
 	}
 }

@@ -79,8 +79,10 @@ func TestOperatorMatchesReference(t *testing.T) {
 	if hits == 0 {
 		t.Error("the operator never used a cached response, so the test does not cover the cache")
 	}
-	if framework.Metric(t, "crosswatch_selection_cache_lookups_total", map[string]string{"result": "hit"}) == 0 {
-		t.Error("the operator never reused an encoded resource, so the test does not cover the selection cache")
+	for _, cached := range []string{"object", "composed"} {
+		if framework.Metric(t, "crosswatch_selection_cache_lookups_total", map[string]string{"type": cached, "result": "hit"}) == 0 {
+			t.Errorf("the operator never reused a value of type %q, so the test does not cover the selection cache", cached)
+		}
 	}
 }
 

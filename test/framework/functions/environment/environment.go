@@ -50,7 +50,7 @@ func Handle(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 		}
 	}
 	// Like the real function, the first call only states its requirements.
-	if len(req.GetRequiredResources()) > 0 {
+	if len(req.GetRequiredResources()) >= len(in.Spec.EnvironmentConfigs) {
 		respond.Context(rsp, contextKey, all)
 	}
 	return rsp, nil
