@@ -137,14 +137,14 @@ func (c *Controller) trigger(cause *Cause, xrs ...types.NamespacedName) {
 // nil if no event triggered the reconcile: at startup, after an informer sync, or on a requeue.
 func (r *Reconcile) Cause() *Cause {
 	c := r.controller
-	cause := c.startCause(r.key)
+	cause, waited := c.startCause(r.key)
 	r.cause = cause
 	if cause == nil {
 		return nil
 	}
 	now := c.engine.clock.Now()
-	if !r.Circuit().Open { // throttling delays are intentional
-		c.metrics.latency.Observe(now.Sub(cause.at).Seconds())
+	if !r.Circuit().Open { // The delays of throttling and of bursts are intentional.
+		c.metrics.latency.Observe(max(0, now.Sub(cause.at)-waited).Seconds())
 	}
 	if cause.isOrdinary() && !c.isOnXR(cause, r.key) {
 		c.recordTriggered(r.key, cause, now)
@@ -152,15 +152,16 @@ func (r *Reconcile) Cause() *Cause {
 	return cause
 }
 
-// startCause moves the XR's pending cause to its state, where it stays until finishCause.
-func (c *Controller) startCause(xr types.NamespacedName) *Cause {
+// startCause moves the XR's pending cause to its state, where it stays until finishCause. It also
+// returns how long the XR has waited for a burst.
+func (c *Controller) startCause(xr types.NamespacedName) (cause *Cause, waited time.Duration) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	cause := c.causes.take(xr)
+	cause = c.causes.take(xr)
 	if state, ok := c.states[xr]; ok {
-		state.running = cause
+		state.running, waited = cause, state.pending.waited
 	}
-	return cause
+	return cause, waited
 }
 
 func (c *Controller) finishCause(xr types.NamespacedName, aborted bool) {

@@ -54,8 +54,9 @@ type pendingChanges struct {
 	// edited and written are resource versions of the XR: those of its edits, and those of the
 	// reconcile's writes. An event can precede the response to its write, so they are compared late.
 	edited, written []string
-	// postponed is when the queue first kept the XR for this burst, or zero.
-	postponed time.Time
+	// postponed is when the queue first kept the XR for this burst, and due is when it last meant
+	// to release it. Both are zero if it has not kept the XR.
+	postponed, due time.Time
 	// waited is how long the queue kept the XR before the last reconcile.
 	waited time.Duration
 }
@@ -83,11 +84,7 @@ func (p *pendingChanges) hasUserEdit() bool {
 
 func (p *pendingChanges) start(now time.Time) {
 	p.burst.Start()
-	next := pendingChanges{burst: p.burst}
-	if !p.postponed.IsZero() {
-		next.waited = now.Sub(p.postponed)
-	}
-	*p = next
+	*p = pendingChanges{burst: p.burst, waited: min(now.Sub(p.postponed), p.due.Sub(p.postponed))}
 }
 
 // burstDelay returns how much longer the XR must wait for the end of a burst, or zero.
@@ -101,7 +98,8 @@ func (c *Controller) burstDelay(request reconcile.Request) time.Duration {
 	now := c.engine.clock.Now()
 	wait := state.pending.burst.Wait(now, c.bursts.MaxDelay)
 	if wait > 0 {
-		c.observer.postponed(request.NamespacedName, now.Add(wait))
+		state.pending.due = now.Add(wait)
+		c.observer.postponed(request.NamespacedName, state.pending.due)
 		if state.pending.postponed.IsZero() {
 			state.pending.postponed = now
 		}

@@ -9,6 +9,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/prometheus/client_golang/prometheus"
+	dto "github.com/prometheus/client_model/go"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 
@@ -38,6 +40,7 @@ func newBurstFixture(t *testing.T, maxDelay time.Duration) *burstFixture {
 			f.states[f.xr].pending.start(time.Now())
 			f.starts = append(f.starts, time.Now())
 			f.mu.Unlock()
+			(&Reconcile{controller: f.Controller, key: f.xr}).Cause()
 			f.queue.Done(request)
 		}
 	}()
@@ -119,4 +122,19 @@ func TestEditsEndABurst(t *testing.T) {
 			}
 		})
 	}
+}
+
+// An alert fires if this latency is as high as the default bound.
+func TestEventLatencyExcludesTheWaitForABurst(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f := newBurstFixture(t, burst.DefaultMaxDelay)
+		f.change(600)
+		var m dto.Metric
+		if err := f.metrics.latency.(prometheus.Metric).Write(&m); err != nil {
+			t.Fatal(err)
+		}
+		if h := m.GetHistogram(); h.GetSampleCount() != 2 || h.GetSampleSum() != 0 {
+			t.Errorf("got %d reconciles with a total latency of %v s, want 2 without any", h.GetSampleCount(), h.GetSampleSum())
+		}
+	})
 }
