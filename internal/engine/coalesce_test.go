@@ -47,12 +47,13 @@ func newBurstFixture(t *testing.T, maxDelay time.Duration) *burstFixture {
 	return f
 }
 
-// change delivers events 10 ms apart, and returns their times.
+// change delivers events 7 ms apart, and returns their times. None coincides with the end of a wait,
+// where it could cause one more reconcile.
 func (f *burstFixture) change(count int) (times []time.Time) {
 	for range count {
 		times = append(times, time.Now())
-		f.trigger(&Cause{}, f.xr)
-		<-time.After(10 * time.Millisecond)
+		f.trigger(&Cause{at: time.Now()}, f.xr)
+		<-time.After(7 * time.Millisecond)
 	}
 	return times
 }
@@ -65,7 +66,7 @@ func (f *burstFixture) reconciles() []time.Time {
 }
 
 func TestChangesThatNeverPauseAreReconciledWithinTheBound(t *testing.T) {
-	for maxDelay, want := range map[time.Duration]int{0: 2900, burst.DefaultMaxDelay: 7} {
+	for maxDelay, want := range map[time.Duration]int{0: 2900, burst.DefaultMaxDelay: 6} {
 		synctest.Test(t, func(t *testing.T) {
 			f := newBurstFixture(t, maxDelay)
 			changes := f.change(2900)
@@ -128,7 +129,7 @@ func TestEditsEndABurst(t *testing.T) {
 func TestEventLatencyExcludesTheWaitForABurst(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := newBurstFixture(t, burst.DefaultMaxDelay)
-		f.change(600)
+		f.change(800)
 		var m dto.Metric
 		if err := f.metrics.latency.(prometheus.Metric).Write(&m); err != nil {
 			t.Fatal(err)
