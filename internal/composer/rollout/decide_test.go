@@ -542,3 +542,18 @@ func TestAbortEndsACatchUp(t *testing.T) {
 		})
 	}
 }
+
+func TestAbortedCatchUpWaitsForAPausedCanary(t *testing.T) {
+	w := twoChannels(t)
+	w.publish("db-bad").Labels = dev
+	w.publish("db-v3")
+	w.run(10 * time.Minute)
+	w.xrs[0].SetAnnotations(paused)
+	w.policy.Spec.Abort = &api.RolloutAbort{Revision: "db-bad"}
+	w.run(0)
+	w.expectMessage(commonv1.TypeReady, "XR x000 still uses it")
+	w.xrs[0].SetAnnotations(nil)
+	if w.expect(api.ReasonRolloutComplete, 2); w.xrs[0].content != "db-v1" {
+		t.Errorf("the canary has %s, want db-v1", w.xrs[0].content)
+	}
+}

@@ -48,6 +48,14 @@ func (d *decision) supersede(target string) {
 // abandonCatchUp makes the stable revision the target again. No revert can do that, because the
 // Composition already has the stable revision's content.
 func (d *decision) abandonCatchUp() {
+	// Afterwards, nothing would return an XR that both uses and selects the revision.
+	for _, m := range d.fleet {
+		if target := d.status.TargetRevision; m.Revision == target || m.Reference == target {
+			d.report(v1alpha1.RolloutRolledBack, v1alpha1.ReasonAborted,
+				"Revision %q was aborted, but XR %s still uses it. If that XR is paused, unpause it so that it can return", target, m.Key())
+			return
+		}
+	}
 	d.addHistory(v1alpha1.RolloutRolledBack)
 	d.start(d.status.StableRevision)
 	d.status.CompletedAt = d.timestamp()
