@@ -159,8 +159,12 @@ func (d *decision) addHistory(phase v1alpha1.RolloutPhase) {
 	})
 }
 
-// mayForget is false if only the record keeps XRs from a withdrawn revision that they select.
+// mayForget is false if only the record keeps XRs from a withdrawn revision that they select, or
+// shows that an approval of deletions dates from an earlier rollout.
 func (d *decision) mayForget(r v1alpha1.RolloutRecord) bool {
+	if a := d.spec.Approval; a != nil && a.AllowDeletions && a.Revision == r.Revision && r.Phase == v1alpha1.RolloutComplete {
+		return false
+	}
 	return r.Phase != v1alpha1.RolloutRolledBack || !slices.ContainsFunc(d.Members, func(m Member) bool { return d.selected(&m) == r.Revision })
 }
 

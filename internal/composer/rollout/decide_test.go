@@ -557,3 +557,15 @@ func TestAbortedCatchUpWaitsForAPausedCanary(t *testing.T) {
 		t.Errorf("the canary has %s, want db-v1", w.xrs[0].content)
 	}
 }
+
+func TestOldApprovalOfDeletionsOutlastsTheHistoryLimit(t *testing.T) {
+	w := oneCanary(t)
+	w.policy.Spec.Approval = &api.RolloutApproval{Revision: "db-v2.0", AllowDeletions: true}
+	for i := range maxListed + 1 {
+		w.publish("db-v2." + strconv.Itoa(i))
+		w.run(10 * time.Minute)
+	}
+	w.previewsOf("db-v2.0", Preview{Verdict: Deletes})
+	w.publish("db-v2.0")
+	w.expect(api.ReasonWouldDelete)
+}

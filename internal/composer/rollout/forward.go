@@ -89,6 +89,9 @@ func (d *decision) halt(s *survey) {
 	d.status.SoakStartedAt = nil
 	if len(s.failures) <= d.spec.MaxFailed {
 		f := s.deletions[0]
+		if len(s.held) > 0 { // An approval would release these XRs too.
+			f.Message += fmt.Sprintf(", and of skipped XRs (%d), such as %s: %s", len(s.held), s.held[0].Key(), s.held[0].Message)
+		}
 		d.report(v1alpha1.RolloutHalted, v1alpha1.ReasonWouldDelete,
 			"Revision %q would delete resources of XR %s: %s. Fix the Composition, or %s",
 			d.status.TargetRevision, f.Key(), f.Message, d.howToAllowDeletions())
