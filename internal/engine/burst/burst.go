@@ -9,6 +9,9 @@
 // finds none and is due at once. The events of the XR's own writes add no backlog, or each change
 // that has an effect would delay the next one.
 //
+// A client that waits for the XR's result before it writes again also builds a backlog, but no wait can
+// combine its changes. Once a wait has gathered nothing, prompt replies are therefore due at once.
+//
 // Timing alone cannot find the end of a creation, because a busy provider leaves seconds between its
 // writes. While an XR has managed resources that are not ready, more changes are certain to follow.
 // Changes that only show progress then wait for the last resource, up to the maximum delay.
@@ -70,6 +73,9 @@ type Burst struct {
 	finished time.Time
 	// drained is when the backlog of the changes that were already reconciled ends.
 	drained time.Time
+	// gatheredNothing is true if the last reconcile read only one external change, which had waited
+	// for others or was a reply.
+	gatheredNothing bool
 }
 
 // Add records a change.
@@ -101,6 +107,8 @@ func (b *Burst) Wait(now time.Time, maxDelay time.Duration) time.Duration {
 		return 0
 	case isCreating && b.ordinary == 0 && b.gap < maxDelay:
 		return limit
+	case b.isReply():
+		return 0
 	}
 	wait := min(time.Duration(b.result.Writes)*waitPerWrite, Interval) - now.Sub(b.finished)
 	if b.gap < maxBacklog {
@@ -109,19 +117,29 @@ func (b *Burst) Wait(now time.Time, maxDelay time.Duration) time.Duration {
 	return min(max(0, wait), limit)
 }
 
+// external returns the number of changes that are not the XR's own writes.
+func (b *Burst) external() int { return max(0, b.changes-b.result.Writes) }
+
+// isReply reports whether the only change appears to be a reaction to the XR's last writes. An
+// independent stream of changes can match by chance, which only costs reconciles.
+func (b *Burst) isReply() bool {
+	return b.gatheredNothing && b.result.Writes > 0 && b.external() == 1 && b.last.Sub(b.finished) < waitPerWrite
+}
+
 // backlog returns the backlog right after the last change. It assumes that the changes since the last
 // reconcile were evenly spaced, because it is known only afterwards how many were the XR's own writes.
 func (b *Burst) backlog() time.Duration {
-	before, external := max(0, b.drained.Sub(b.first)), max(0, b.changes-b.result.Writes)
-	return min(before+time.Duration(external)*Interval-b.last.Sub(b.first), maxBacklog)
+	before := max(0, b.drained.Sub(b.first))
+	return min(before+time.Duration(b.external())*Interval-b.last.Sub(b.first), maxBacklog)
 }
 
 // Start records the start of a reconcile, which reads all changes so far.
 func (b *Burst) Start() {
+	gatheredNothing := !b.urgent && b.external() == 1 && b.backlog() > Interval
 	if b.changes > 0 {
 		b.drained = b.last.Add(b.backlog())
 	}
-	*b = Burst{drained: b.drained, last: b.last}
+	*b = Burst{drained: b.drained, last: b.last, gatheredNothing: gatheredNothing}
 }
 
 // Finish records the end of a reconcile. A revert ends the burst, because the circuit breaker must see

@@ -88,3 +88,46 @@ func TestEveryChangeIsReconciledWithinTheMaximumDelay(t *testing.T) {
 		}
 	}
 }
+
+// writes returns the milliseconds at which an XR writes during one second. It writes once for each
+// reconcile that reads an external change. changesAt is given the time of the last write.
+func writes(changesAt func(ms, written int) bool) (at []int) {
+	b, pending, result, written := &Burst{}, false, Result{}, -1000
+	for ms := range 1000 {
+		now := start.Add(time.Duration(ms) * time.Millisecond)
+		if ms == written+1 {
+			b.Add(now, Ordinary)
+			pending = true
+		}
+		if ms == 0 || changesAt(ms, written) {
+			b.Add(now, Ordinary)
+			pending, result.Writes = true, 1
+		}
+		if pending && b.Wait(now, DefaultMaxDelay) == 0 {
+			b.Start()
+			b.Finish(now, result)
+			if result.Writes > 0 {
+				at, written = append(at, ms), ms
+			}
+			pending, result = false, Result{}
+		}
+	}
+	return at
+}
+
+func TestClientThatWaitsForEachResultIsDelayedOnce(t *testing.T) {
+	for reaction := 1; reaction < 25; reaction++ {
+		at := writes(func(ms, written int) bool { return ms == written+reaction })
+		if len(at) < 900/reaction {
+			t.Errorf("replies after %d ms: got only the writes at %v ms", reaction, at)
+		}
+	}
+}
+
+func TestIndependentChangesAreNotTakenForReplies(t *testing.T) {
+	for period := 1; period <= 100; period++ {
+		if at := writes(func(ms, _ int) bool { return ms%period == 0 }); len(at) > 5 {
+			t.Errorf("a change every %d ms: got %d writes, want at most 5", period, len(at))
+		}
+	}
+}
