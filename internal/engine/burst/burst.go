@@ -32,6 +32,9 @@ const (
 	// waitPerWrite gives the caches and other controllers time to react to each of the XR's writes.
 	// The total does not exceed Interval.
 	waitPerWrite = 25 * time.Millisecond
+	// repliesPerWait is how often a reply waits anyway. An independent stream of changes looks like replies
+	// if its period matches the duration of a reconcile, and only a wait tells them apart.
+	repliesPerWait = 16
 )
 
 // A Change classifies an event by how long it can wait.
@@ -73,9 +76,9 @@ type Burst struct {
 	finished time.Time
 	// drained is when the backlog of the changes that were already reconciled ends.
 	drained time.Time
-	// gatheredNothing is true if the last reconcile read only one external change, which had waited
-	// for others or was a reply.
-	gatheredNothing bool
+	// lone counts the consecutive reconciles that read only one external change, which had waited for
+	// others or was a reply.
+	lone int
 }
 
 // Add records a change.
@@ -120,10 +123,9 @@ func (b *Burst) Wait(now time.Time, maxDelay time.Duration) time.Duration {
 // external returns the number of changes that are not the XR's own writes.
 func (b *Burst) external() int { return max(0, b.changes-b.result.Writes) }
 
-// isReply reports whether the only change appears to be a reaction to the XR's last writes. An
-// independent stream of changes can match by chance, which only costs reconciles.
+// isReply reports whether the only change appears to be a reaction to the XR's last writes.
 func (b *Burst) isReply() bool {
-	return b.gatheredNothing && b.result.Writes > 0 && b.external() == 1 && b.last.Sub(b.finished) < waitPerWrite
+	return b.lone%repliesPerWait != 0 && b.result.Writes > 0 && b.external() == 1 && b.last.Sub(b.finished) < waitPerWrite
 }
 
 // backlog returns the backlog right after the last change. It assumes that the changes since the last
@@ -135,11 +137,14 @@ func (b *Burst) backlog() time.Duration {
 
 // Start records the start of a reconcile, which reads all changes so far.
 func (b *Burst) Start() {
-	gatheredNothing := !b.urgent && b.external() == 1 && b.backlog() > Interval
+	lone := 0
+	if !b.urgent && b.external() == 1 && b.backlog() > Interval {
+		lone = b.lone + 1
+	}
 	if b.changes > 0 {
 		b.drained = b.last.Add(b.backlog())
 	}
-	*b = Burst{drained: b.drained, last: b.last, gatheredNothing: gatheredNothing}
+	*b = Burst{drained: b.drained, last: b.last, lone: lone}
 }
 
 // Finish records the end of a reconcile. A revert ends the burst, because the circuit breaker must see

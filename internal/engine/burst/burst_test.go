@@ -89,45 +89,51 @@ func TestEveryChangeIsReconciledWithinTheMaximumDelay(t *testing.T) {
 	}
 }
 
-// writes returns the milliseconds at which an XR writes during one second. It writes once for each
-// reconcile that reads an external change. changesAt is given the time of the last write.
-func writes(changesAt func(ms, written int) bool) (at []int) {
-	b, pending, result, written := &Burst{}, false, Result{}, -1000
-	for ms := range 1000 {
+// writes returns the milliseconds at which an XR writes during ten seconds. A reconcile takes duration
+// milliseconds, and ends with one write if it read an external change. changesAt is given the time of the last write.
+func writes(duration int, changesAt func(ms, written int) bool) (at []int) {
+	b, pending, next, running, written, end := &Burst{}, false, Result{}, Result{}, -1000, -1
+	for ms := range 10_000 {
 		now := start.Add(time.Duration(ms) * time.Millisecond)
-		if ms == written+1 {
-			b.Add(now, Ordinary)
-			pending = true
+		if ms == end {
+			if b.Finish(now, running); running.Writes > 0 {
+				b.Add(now, Ordinary)
+				at, written, pending = append(at, ms), ms, true
+			}
 		}
 		if ms == 0 || changesAt(ms, written) {
 			b.Add(now, Ordinary)
-			pending, result.Writes = true, 1
+			pending, next.Writes = true, 1
 		}
-		if pending && b.Wait(now, DefaultMaxDelay) == 0 {
+		if ms >= end && pending && b.Wait(now, DefaultMaxDelay) == 0 {
 			b.Start()
-			b.Finish(now, result)
-			if result.Writes > 0 {
-				at, written = append(at, ms), ms
-			}
-			pending, result = false, Result{}
+			pending, running, next, end = false, next, Result{}, ms+duration
 		}
 	}
 	return at
 }
 
-func TestClientThatWaitsForEachResultIsDelayedOnce(t *testing.T) {
-	for reaction := 1; reaction < 25; reaction++ {
-		at := writes(func(ms, written int) bool { return ms == written+reaction })
-		if len(at) < 900/reaction {
-			t.Errorf("replies after %d ms: got only the writes at %v ms", reaction, at)
+func TestClientThatWaitsForEachResultIsRarelyDelayed(t *testing.T) {
+	const duration = 10
+	for reaction := range 25 {
+		at, delayed := writes(duration, func(ms, written int) bool { return ms == written+reaction }), 0
+		for i := 1; i < len(at); i++ {
+			if at[i]-at[i-1] > reaction+duration {
+				delayed++
+			}
+		}
+		if delayed >= len(at)/10 {
+			t.Errorf("replies after %d ms: %d of %d were delayed, want less than a tenth", reaction, delayed, len(at))
 		}
 	}
 }
 
-func TestIndependentChangesAreNotTakenForReplies(t *testing.T) {
-	for period := 1; period <= 100; period++ {
-		if at := writes(func(ms, _ int) bool { return ms%period == 0 }); len(at) > 5 {
-			t.Errorf("a change every %d ms: got %d writes, want at most 5", period, len(at))
+func TestIndependentChangesDoNotKeepPassingForReplies(t *testing.T) {
+	for period := 1; period <= 120; period += 7 {
+		for duration := 1; duration <= 130; duration += 9 {
+			if at := writes(duration, func(ms, _ int) bool { return ms%period == 0 }); len(at) > 20 {
+				t.Errorf("a change every %d ms, reconciles of %d ms: got %d writes, want at most 20", period, duration, len(at))
+			}
 		}
 	}
 }
