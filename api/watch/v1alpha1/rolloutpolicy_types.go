@@ -150,7 +150,8 @@ type RolloutApproval struct {
 	// +optional
 	Step int `json:"step,omitempty"`
 
-	// AllowDeletions has the effect of onDeletion: Proceed for this revision.
+	// AllowDeletions has the effect of onDeletion: Proceed for this revision. It has no effect on a
+	// revert to a revision that has completed a rollout before.
 	// +optional
 	AllowDeletions bool `json:"allowDeletions,omitempty"`
 }

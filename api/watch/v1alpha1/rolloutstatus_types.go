@@ -151,7 +151,8 @@ type RolloutPolicyStatus struct {
 	// +listType=atomic
 	Failures []RolloutFailure `json:"failures,omitempty"`
 
-	// History describes up to 10 rollouts that completed or were superseded, oldest first.
+	// History describes the last 10 rollouts that completed or were superseded, oldest first. It also keeps
+	// the last complete one, and those of revisions that XRs still select or that spec.approval names.
 	// +listType=atomic
 	History []RolloutRecord `json:"history,omitempty"`
 }

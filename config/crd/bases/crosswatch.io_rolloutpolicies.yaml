@@ -92,8 +92,9 @@ spec:
                   has no effect on other revisions.
                 properties:
                   allowDeletions:
-                    description: 'AllowDeletions has the effect of onDeletion: Proceed
-                      for this revision.'
+                    description: |-
+                      AllowDeletions has the effect of onDeletion: Proceed for this revision. It has no effect on a
+                      revert to a revision that has completed a rollout before.
                     type: boolean
                   revision:
                     description: Revision is the name of a CompositionRevision, as
@@ -415,8 +416,9 @@ spec:
                 type: array
                 x-kubernetes-list-type: atomic
               history:
-                description: History describes up to 10 rollouts that completed or
-                  were superseded, oldest first.
+                description: |-
+                  History describes the last 10 rollouts that completed or were superseded, oldest first. It also keeps
+                  the last complete one, and those of revisions that XRs still select or that spec.approval names.
                 items:
                   description: RolloutRecord describes a past rollout.
                   properties:

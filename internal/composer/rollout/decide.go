@@ -149,9 +149,12 @@ func (d *decision) isOverdue(start time.Time) bool {
 
 func (d *decision) addHistory(phase v1alpha1.RolloutPhase) {
 	s := d.status
-	if len(s.History) >= maxListed {
-		i := max(0, slices.IndexFunc(s.History, d.mayForget))
-		s.History = slices.Delete(s.History, i, i+1)
+	for i := 0; i <= len(s.History)-maxListed; {
+		if d.needsRecord(s.History[i], s.History[i+1:]) {
+			i++
+		} else {
+			s.History = slices.Delete(s.History, i, i+1)
+		}
 	}
 	s.History = append(s.History, v1alpha1.RolloutRecord{
 		Revision: s.TargetRevision, Phase: phase, StartedAt: *cmp.Or(s.StartedAt, d.timestamp()), EndedAt: *d.timestamp(),
@@ -159,13 +162,18 @@ func (d *decision) addHistory(phase v1alpha1.RolloutPhase) {
 	})
 }
 
-// mayForget is false if only the record keeps XRs from a withdrawn revision that they select, or
-// shows that an approval of deletions dates from an earlier rollout.
-func (d *decision) mayForget(r v1alpha1.RolloutRecord) bool {
+// needsRecord reports whether an old record shows that an approval of deletions dates from an earlier
+// rollout, marks where the unfinished rollouts begin, or keeps the policy from catching up on a revision again.
+// The number of such records depends on the revisions that XRs select, not on the number of rollouts.
+func (d *decision) needsRecord(r v1alpha1.RolloutRecord, later []v1alpha1.RolloutRecord) bool {
 	if a := d.spec.Approval; a != nil && a.AllowDeletions && a.Revision == r.Revision && r.Phase == v1alpha1.RolloutComplete {
-		return false
+		return completions(later, r.Revision) < 2 // IsRevert counts up to two.
 	}
-	return r.Phase != v1alpha1.RolloutRolledBack || !slices.ContainsFunc(d.Members, func(m Member) bool { return d.selected(&m) == r.Revision })
+	if r.Phase == v1alpha1.RolloutComplete && len(unfinished(later)) == len(later) {
+		return true
+	}
+	isLatest := !slices.ContainsFunc(later, func(l v1alpha1.RolloutRecord) bool { return l.Revision == r.Revision })
+	return isLatest && slices.ContainsFunc(d.Members, func(m Member) bool { return d.selected(&m) == r.Revision })
 }
 
 // wait reports that the input is incomplete, unless the status already describes this target and

@@ -520,7 +520,7 @@ func TestRevertWithdrawsRevisionsThatXRsStillSelect(t *testing.T) {
 		w.publish("db-v2." + strconv.Itoa(i))
 		w.expect(api.ReasonRolloutComplete, 2)
 	}
-	if s := w.policy.Status; w.xrs[1].content != "db-v1" || s.Skipped != 1 || len(s.History) != maxListed {
+	if s := w.policy.Status; w.xrs[1].content != "db-v1" || s.Skipped != 1 || len(s.History) != maxListed+1 {
 		t.Errorf("the XR that waited for db-v3 has %s: %+v", w.xrs[1].content, s)
 	}
 }
@@ -568,4 +568,67 @@ func TestOldApprovalOfDeletionsOutlastsTheHistoryLimit(t *testing.T) {
 	w.previewsOf("db-v2.0", Preview{Verdict: Deletes})
 	w.publish("db-v2.0")
 	w.expect(api.ReasonWouldDelete)
+}
+
+// withChannels adds n XRs that each select the first revision by another label, and returns the labels.
+func withChannels(w *world, n int) (channels []map[string]string) {
+	w.revisions[0].Labels = map[string]string{}
+	for i := range n {
+		key := "channel" + strconv.Itoa(i)
+		w.revisions[0].Labels[key], channels = "true", append(channels, map[string]string{key: "true"})
+		w.create().SetCompositionRevisionSelector(channels[i])
+	}
+	w.run(time.Second)
+	return channels
+}
+
+func TestHistoryKeepsEveryRecordThatIsStillNeeded(t *testing.T) {
+	w := oneCanary(t)
+	channels := withChannels(w, maxListed+2)
+	w.policy.Spec.Approval = &api.RolloutApproval{Revision: "db-v1.a", AllowDeletions: true}
+	for _, name := range []string{"db-v1.a", "db-v1.b"} {
+		w.publish(name)
+		w.expect(api.ReasonRolloutComplete, 0, 1, 2)
+	}
+	for i, channel := range slices.Concat(channels, channels, channels, channels) {
+		name := "db-v2." + strconv.Itoa(i%len(channels))
+		w.previewsOf(name, Preview{Verdict: Deletes})
+		w.publish(name).Labels = channel
+		w.expect(api.ReasonWouldDelete)
+		w.publish("db-v1.b")
+		w.expect(api.ReasonRolloutComplete, 0, 1, 2)
+	}
+	if s := w.policy.Status; s.Skipped != len(channels) || len(s.History) > maxListed+len(channels)+1 {
+		t.Errorf("got %d skipped XRs and %d records for %d withdrawn revisions", s.Skipped, len(s.History), len(channels))
+	}
+	w.previewsOf("db-v1.a", Preview{Verdict: Deletes})
+	w.publish("db-v1.a")
+	w.expect(api.ReasonWouldDelete)
+}
+
+func TestRecordsOfChannelsDoNotDisplaceRecentOnes(t *testing.T) {
+	w := oneCanary(t)
+	for i, channel := range withChannels(w, maxListed) {
+		w.publish("db-v1." + strconv.Itoa(i)).Labels = channel
+		w.run(0)
+	}
+	for _, name := range []string{"db-v1.a", "db-v1.b"} {
+		w.publish(name)
+		w.expect(api.ReasonRolloutComplete, 0, 1, 2)
+	}
+	w.policy.Spec.Approval = &api.RolloutApproval{Revision: "db-v1.a", AllowDeletions: true}
+	w.previewsOf("db-v1.a", Preview{Verdict: Deletes})
+	w.publish("db-v1.a")
+	w.expect(api.ReasonWouldDelete)
+}
+
+func TestHistoryKeepsTheLastCompleteRollout(t *testing.T) {
+	w := oneCanary(t)
+	for i := range 2 * maxListed {
+		w.publish("db-v" + strconv.Itoa(i+2))
+		w.expect(api.ReasonSoaking, 0)
+	}
+	if history := w.policy.Status.History; len(history) != maxListed+1 || history[0].Phase != api.RolloutComplete {
+		t.Errorf("got %+v, want the rollout of db-v1 and the last %d", history, maxListed)
+	}
 }

@@ -84,13 +84,17 @@ func wasAbandoned(p *v1alpha1.RolloutPolicy, name string) bool {
 // IsRevert reports whether the target has completed an earlier rollout. spec.approval.allowDeletions then
 // has no effect, because it may date from that rollout, which deleted other resources.
 func IsRevert(p *v1alpha1.RolloutPolicy) bool {
-	completions := 0
-	for _, record := range p.Status.History {
-		if record.Revision == p.Status.TargetRevision && record.Phase == v1alpha1.RolloutComplete {
-			completions++
+	n := completions(p.Status.History, p.Status.TargetRevision)
+	return n > 1 || n == 1 && p.Status.CompletedAt == nil
+}
+
+func completions(history []v1alpha1.RolloutRecord, name string) (n int) {
+	for _, record := range history {
+		if record.Revision == name && record.Phase == v1alpha1.RolloutComplete {
+			n++
 		}
 	}
-	return completions > 1 || completions == 1 && p.Status.CompletedAt == nil
+	return n
 }
 
 // isNewer reports whether a follows b. nil precedes every revision.
