@@ -10597,7 +10597,7 @@ spec:
                   allowDeletions:
                     description: |-
                       AllowDeletions has the effect of onDeletion: Proceed for this revision. It has no effect on a
-                      revert to a revision that has completed a rollout before.
+                      revert to a revision that status.history lists as Complete.
                     type: boolean
                   revision:
                     description: Revision is the name of a CompositionRevision, as
