@@ -26,6 +26,7 @@ import (
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/faults"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
 	"github.com/crosswatch-io/crosswatch/test/framework/installation"
 	"github.com/crosswatch-io/crosswatch/test/framework/registry"
@@ -392,15 +393,17 @@ func TestPackageEstablishesXRDsBeforeCompositions(t *testing.T) {
 	useField("renamed")
 	images["renamed"] = a.pushConfiguration(r, "v2", a.composition, a.xrd)
 
-	t.Log("While no shard updates the CRD, the Composition is held.")
-	a.MergePatch(a.xrd.DeepCopy(), `{"metadata":{"labels":{"crosswatch.io/shard":"absent"}}}`)
-	a.WaitCondition(a.xrd, "ShardReady", "False", "ShardNotRunning")
+	t.Log("Until the CRD is updated, the Composition is held.")
+	delayed := a.Cluster.Operator.Proxy.Inject(faults.Fault{Delay: time.Hour, On: faults.All(
+		faults.Writes, faults.Resource(extv1.GroupName, "customresourcedefinitions"), func(r faults.Request) bool { return r.Name == a.xrd.Name && !r.DryRun })})
+	t.Cleanup(delayed.Heal)
 	a.MergePatch(pkg, `{"spec":{"package":%q}}`, images["renamed"])
+	a.Eventually("a write to the CRD", func() (bool, string) { return delayed.Hits() > 0, "none" })
 	a.WaitConditionMessage(pkg, "Healthy", a.xrd.Name, "is not established")
 	if got := a.Get(a.composition).GetGeneration(); got != 1 {
 		t.Fatalf("the Composition has generation %d before the CRD was updated", got)
 	}
-	a.MergePatch(a.xrd.DeepCopy(), `{"metadata":{"labels":{"crosswatch.io/shard":null}}}`)
+	delayed.Heal()
 	a.Eventually("the upgrade", a.HasField(a.instance, "renamed", "status", "reading"))
 	if sawNoDefault.Load() {
 		t.Error("the new Composition saw an XR without the new default")

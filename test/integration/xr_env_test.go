@@ -24,8 +24,7 @@ func newAppEnv(t *testing.T, name string, handler functions.Handler) (*framework
 	return env, server
 }
 
-// withLongTTL makes a function's responses cacheable. A test that counts calls needs it, because
-// other tests cause reconciles of every App, for example by approving a restore.
+// withLongTTL makes a function's responses cacheable, so that only a changed input causes a call.
 func withLongTTL(handler functions.Handler) functions.Handler {
 	return func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 		rsp, err := handler(req)

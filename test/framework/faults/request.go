@@ -27,6 +27,8 @@ type Request struct {
 	Namespace, Name              string
 	// Continues is true for a watch from a resource version or a list with a continue token.
 	Continues bool
+	// DryRun is true for a write that the API server does not persist.
+	DryRun bool
 }
 
 // A Predicate matches requests. Nil matches all.
@@ -86,6 +88,7 @@ func requestOf(r *http.Request) Request {
 	out.Group, out.Resource, out.Subresource = info.APIGroup, info.Resource, info.Subresource
 	out.Namespace, out.Name = info.Namespace, info.Name
 	query := r.URL.Query()
+	out.DryRun = query.Has("dryRun")
 	switch version := query.Get("resourceVersion"); out.Verb {
 	case verbWatch:
 		out.Continues = version != "" && version != "0"
