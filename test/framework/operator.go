@@ -119,5 +119,9 @@ func ExactCounts(o *app.Options, _ *rest.Config) {
 	o.WatchSyncTimeout, o.FunctionRolloutPeriod = Timeout, 0
 }
 
+// WithoutBursts is an OperatorOption that disables burst coalescing, for tests that generate load
+// with frequent changes or show that another mechanism limits their reconciles.
+func WithoutBursts(o *app.Options, _ *rest.Config) { o.MaxBurstDelay = 0 }
+
 // SweepOften is an OperatorOption that garbage collects unused watches quickly.
 func SweepOften(o *app.Options, _ *rest.Config) { o.SweepInterval = 50 * time.Millisecond }

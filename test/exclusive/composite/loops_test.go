@@ -38,9 +38,6 @@ func withBreaker(s breaker.Settings) framework.OperatorOption {
 	return func(o *app.Options, _ *rest.Config) { o.Breaker = s }
 }
 
-// withoutBursts leaves it to the circuit breaker alone to limit the reconciles of frequent changes.
-func withoutBursts(o *app.Options, _ *rest.Config) { o.MaxBurstDelay = 0 }
-
 // writer composes a ConfigMap. Its value comes from the ConfigMap named by spec.settings if that is
 // set, and from spec.value otherwise.
 func writer(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
@@ -208,7 +205,7 @@ func TestF1UpdateLoopIsThrottledAndReported(t *testing.T) {
 // reconciled without a further event.
 func TestF1ThrottledXRReconcilesLastChange(t *testing.T) {
 	const refill = 2 * time.Second
-	env, kind, _ := newEnvWithFunction(t, "writer", writer, framework.ExactCounts, withoutBursts, withBreaker(breaker.Settings{
+	env, kind, _ := newEnvWithFunction(t, "writer", writer, framework.ExactCounts, framework.WithoutBursts, withBreaker(breaker.Settings{
 		Budget: 10, Refill: refill, MaxDelay: time.Minute, Recovery: time.Hour,
 	}))
 	env.setValue("settings", "none")
@@ -260,7 +257,7 @@ func TestF2ManyResourcesBecomingReadyDoNotThrottle(t *testing.T) {
 		}
 		respond.Status(rsp, map[string]any{"value": strconv.Itoa(ready)})
 		return rsp, nil
-	}, framework.ExactCounts, withoutBursts, withBreaker(breaker.Settings{Budget: 3, PerDependency: 1, Refill: time.Hour, MaxDelay: time.Hour, Recovery: 2 * time.Hour}))
+	}, framework.ExactCounts, framework.WithoutBursts, withBreaker(breaker.Settings{Budget: 3, PerDependency: 1, Refill: time.Hour, MaxDelay: time.Hour, Recovery: 2 * time.Hour}))
 	opened := env.circuitOpenings()
 	xr := env.CreateXR(kind, "xr", nil)
 	env.WaitCondition(xr, "Synced", "True", "ReconcileSuccess")
@@ -287,7 +284,7 @@ func TestF2ChangesWithoutWritesDoNotThrottle(t *testing.T) {
 		respond.Ready(rsp, fnv1.Ready_READY_TRUE)
 		respond.Require(rsp, "settings", framework.ConfigMapSelector(functions.XR(req).Namespace, "settings"))
 		return rsp, nil
-	}, framework.ExactCounts, withoutBursts, withBreaker(breaker.Settings{Budget: 3, Refill: time.Hour, MaxDelay: time.Hour, Recovery: 2 * time.Hour}))
+	}, framework.ExactCounts, framework.WithoutBursts, withBreaker(breaker.Settings{Budget: 3, Refill: time.Hour, MaxDelay: time.Hour, Recovery: 2 * time.Hour}))
 	opened := env.circuitOpenings()
 	env.setValue("settings", "none")
 	xr := env.CreateXR(kind, "xr", nil)
@@ -310,7 +307,7 @@ func TestF2ChangesWithoutWritesDoNotThrottle(t *testing.T) {
 
 // Spec changes and deletion bypass throttling, and a recreated XR starts with a closed circuit.
 func TestF3RecreatedXRIsNotThrottled(t *testing.T) {
-	env, kind, _ := newEnvWithFunction(t, "writer", writer, framework.ExactCounts, withoutBursts, withBreaker(breaker.Settings{
+	env, kind, _ := newEnvWithFunction(t, "writer", writer, framework.ExactCounts, framework.WithoutBursts, withBreaker(breaker.Settings{
 		Budget: 10, Refill: time.Second, MaxDelay: time.Hour, Recovery: 2 * time.Hour,
 	}))
 	written := env.ConfigMap("xr-written", nil, nil)
@@ -348,7 +345,7 @@ func TestF3RecreatedXRIsNotThrottled(t *testing.T) {
 
 // New revisions neither consume the write budget nor enqueue the XRs of other Compositions.
 func TestS3NewRevisionsDoNotThrottle(t *testing.T) {
-	env, kind, server := newEnvWithFunction(t, "writer", writer, framework.ExactCounts, withoutBursts, withBreaker(breaker.Settings{
+	env, kind, server := newEnvWithFunction(t, "writer", writer, framework.ExactCounts, framework.WithoutBursts, withBreaker(breaker.Settings{
 		Budget: 3, Refill: time.Hour, MaxDelay: time.Hour, Recovery: 2 * time.Hour,
 	}))
 	server.Handle(func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {

@@ -29,7 +29,7 @@ import (
 
 func TestWatchPolicyControlsCachingAndTriggers(t *testing.T) {
 	env := newEnv(t)
-	env.StartOperator(framework.ExactCounts)
+	env.StartOperator(framework.ExactCounts, framework.WithoutBursts)
 	server := env.ServeFunction("reader", framework.ReaderFunction)
 	kind := env.DefineKind("PolicyTarget")
 	env.CreateComposition(kind, framework.Step("reader", nil))

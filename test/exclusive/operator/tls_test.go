@@ -210,7 +210,7 @@ func TestCertificateRotationUnderLoadCausesNoErrors(t *testing.T) {
 	nextServer, nextClient := env.issue(next, later), env.issue(next, later)
 	env.setClientBundle(oldClient)
 	server, serverTLS := env.serveWithIdentity("rotated", oldServer)
-	env.StartOperator()
+	env.StartOperator(framework.WithoutBursts)
 	kind := env.SharedKind(framework.Sample)
 	env.CreateComposition(kind, framework.Step("rotated", nil))
 	env.Create(env.ConfigMap("settings", nil, map[string]string{"value": "0"}))
