@@ -101,6 +101,25 @@ func TestRolloutPreviewPreventsWrites(t *testing.T) {
 	env.WaitSizes("m,s,s")
 }
 
+func TestRolloutApprovalOfDeletionsExpiresWithARevert(t *testing.T) {
+	env, _ := newRolloutEnv(t, "size: s")
+	env.Govern("steps: [{count: 1, soak: 1h}]")
+	approved := env.Publish("size: m")
+	env.MergePatch(env.Policy, `{"spec": {"approval": {"revision": %q, "allowDeletions": true}}}`, approved)
+	env.Wait(v1alpha1.ReasonSoaking, approved)
+	env.Wait(v1alpha1.ReasonSoaking, env.Publish("size: l, backup: true"))
+	backup := env.ConfigMap("db-0", nil, nil)
+	intact := env.Intact(backup, env.WaitUID(backup))
+
+	env.Publish("size: m")
+	env.Wait(v1alpha1.ReasonWouldDelete, approved, "db-0", "spec.onDeletion")
+	env.ExpectRest()
+	env.WaitSizes("l,s,s")
+	if ok, state := intact(); !ok {
+		t.Errorf("the revert deleted a resource that the approval never covered: %s", state)
+	}
+}
+
 func TestRolloutIgnoresHealthFromBeforeTheSwitch(t *testing.T) {
 	env, _ := newRolloutEnv(t, "size: s")
 	env.Govern(oneCanary + ", progressDeadline: 2s")

@@ -151,7 +151,7 @@ type RolloutApproval struct {
 	Step int `json:"step,omitempty"`
 
 	// AllowDeletions has the effect of onDeletion: Proceed for this revision. It has no effect on a
-	// revert to a revision that status.history lists as Complete.
+	// revert to a revision that had this approval before, or that status.history lists as Complete.
 	// +optional
 	AllowDeletions bool `json:"allowDeletions,omitempty"`
 }

@@ -152,9 +152,14 @@ type RolloutPolicyStatus struct {
 	Failures []RolloutFailure `json:"failures,omitempty"`
 
 	// History describes the last 10 rollouts that completed or were superseded, oldest first. It also keeps
-	// the last complete one, and those of revisions that XRs still select or that spec.approval names.
+	// the last complete one, and those of revisions that XRs still select.
 	// +listType=atomic
 	History []RolloutRecord `json:"history,omitempty"`
+
+	// DeletionApprovals records the revisions that spec.approval.allowDeletions has named, so that
+	// restoring an old version of the policy does not approve other deletions.
+	// +listType=atomic
+	DeletionApprovals []RolloutDeletionApproval `json:"deletionApprovals,omitempty"`
 }
 
 // IsTargetStable reports whether the target is the stable revision.
@@ -240,4 +245,16 @@ type RolloutRecord struct {
 
 	// Failed counts the XRs that had failed at the end.
 	Failed int `json:"failed,omitempty"`
+}
+
+// RolloutDeletionApproval records that a user approved the deletions of a revision.
+type RolloutDeletionApproval struct {
+	// Revision that spec.approval named.
+	Revision string `json:"revision"`
+
+	// Number is the revision's spec.revision at the time, or 0 if it no longer existed. A revert raises spec.revision.
+	Number int64 `json:"number,omitempty"`
+
+	// Expired is true if the approval belongs to an earlier rollout of the revision, and has no effect.
+	Expired bool `json:"expired,omitempty"`
 }

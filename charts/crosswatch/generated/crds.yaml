@@ -10597,7 +10597,7 @@ spec:
                   allowDeletions:
                     description: |-
                       AllowDeletions has the effect of onDeletion: Proceed for this revision. It has no effect on a
-                      revert to a revision that status.history lists as Complete.
+                      revert to a revision that had this approval before, or that status.history lists as Complete.
                     type: boolean
                   revision:
                     description: Revision is the name of a CompositionRevision, as
@@ -10889,6 +10889,31 @@ spec:
               definition:
                 description: Definition is the name of the XRD that defines the XRs.
                 type: string
+              deletionApprovals:
+                description: |-
+                  DeletionApprovals records the revisions that spec.approval.allowDeletions has named, so that
+                  restoring an old version of the policy does not approve other deletions.
+                items:
+                  description: RolloutDeletionApproval records that a user approved
+                    the deletions of a revision.
+                  properties:
+                    expired:
+                      description: Expired is true if the approval belongs to an earlier
+                        rollout of the revision, and has no effect.
+                      type: boolean
+                    number:
+                      description: Number is the revision's spec.revision at the time,
+                        or 0 if it no longer existed. A revert raises spec.revision.
+                      format: int64
+                      type: integer
+                    revision:
+                      description: Revision that spec.approval named.
+                      type: string
+                  required:
+                  - revision
+                  type: object
+                type: array
+                x-kubernetes-list-type: atomic
               failed:
                 description: Failed counts the XRs to which maxFailed applies.
                 type: integer
@@ -10921,7 +10946,7 @@ spec:
               history:
                 description: |-
                   History describes the last 10 rollouts that completed or were superseded, oldest first. It also keeps
-                  the last complete one, and those of revisions that XRs still select or that spec.approval names.
+                  the last complete one, and those of revisions that XRs still select.
                 items:
                   description: RolloutRecord describes a past rollout.
                   properties:

@@ -86,6 +86,8 @@ func (d *decision) decide() {
 	if isChecked {
 		d.chooseTarget(d.newest.Name) // also for an invalid policy, because new XRs need the stable revision
 	}
+	d.recordApproval()
+	d.expireApproval()
 	switch {
 	case d.Problem.Reason != "":
 		d.report(v1alpha1.RolloutInvalid, d.Problem.Reason, "%s", d.Problem.Message)
@@ -162,13 +164,10 @@ func (d *decision) addHistory(phase v1alpha1.RolloutPhase) {
 	})
 }
 
-// needsRecord reports whether an old record shows that an approval of deletions dates from an earlier
-// rollout, marks where the unfinished rollouts begin, or keeps the policy from catching up on a revision again.
+// needsRecord reports whether an old record marks where the unfinished rollouts begin, or keeps the
+// policy from catching up on a revision again.
 // The number of such records depends on the revisions that XRs select, not on the number of rollouts.
 func (d *decision) needsRecord(r v1alpha1.RolloutRecord, later []v1alpha1.RolloutRecord) bool {
-	if a := d.spec.Approval; a != nil && a.AllowDeletions && a.Revision == r.Revision && r.Phase == v1alpha1.RolloutComplete {
-		return completions(later, r.Revision) < 2 // IsRevert counts up to two.
-	}
 	if r.Phase == v1alpha1.RolloutComplete && len(unfinished(later)) == len(later) {
 		return true
 	}

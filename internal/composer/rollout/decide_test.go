@@ -570,6 +570,110 @@ func TestOldApprovalOfDeletionsOutlastsTheHistoryLimit(t *testing.T) {
 	w.expect(api.ReasonWouldDelete)
 }
 
+// Reverting a Git repository restores both the Composition and the approval of its first rollout.
+func TestRestoredApprovalOfDeletionsHasNoEffect(t *testing.T) {
+	for name, tc := range map[string]struct {
+		beforeApproval, afterApproval time.Duration
+		laterRollouts                 int
+	}{
+		"Completed":               {afterApproval: time.Hour, laterRollouts: 2 * maxListed},
+		"ApprovedAfterCompletion": {beforeApproval: time.Hour, laterRollouts: 2 * maxListed},
+		"Superseded":              {laterRollouts: 1},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w, approval := oneCanary(t), &api.RolloutApproval{Revision: "db-v2", AllowDeletions: true}
+			w.publish("db-v2")
+			w.run(tc.beforeApproval)
+			w.policy.Spec.Approval = approval
+			w.run(tc.afterApproval)
+			w.policy.Spec.Approval = nil
+			for i := range tc.laterRollouts {
+				w.publish("db-v3." + strconv.Itoa(i))
+				w.run(10 * time.Minute)
+			}
+
+			w.policy.Spec.Approval = approval
+			w.previewsOf("db-v2", Preview{Verdict: Deletes})
+			w.publish("db-v2")
+			w.expect(api.ReasonWouldDelete)
+			w.expectMessage(commonv1.TypeAccepted, "allowDeletions has no effect")
+			w.policy.Spec.OnDeletion = api.OnDeletionProceed
+			w.run(time.Hour)
+			w.expect(api.ReasonRolloutComplete, 0, 1, 2)
+		})
+	}
+}
+
+func TestApprovalOfAnEarlierRevisionDoesNotApplyToARevert(t *testing.T) {
+	for name, loseStatus := range map[string]bool{"SkippedRevision": false, "LostStatus": true} {
+		t.Run(name, func(t *testing.T) {
+			w := oneCanary(t)
+			w.policy.Spec.Approval = &api.RolloutApproval{Revision: "db-v2", AllowDeletions: true}
+			w.publish("db-v2")
+			w.publish("db-v3")
+			if w.run(time.Hour); loseStatus {
+				w.policy.Status = api.RolloutPolicyStatus{}
+				w.run(time.Hour)
+			}
+			w.previewsOf("db-v2", Preview{Verdict: Deletes})
+			w.publish("db-v2")
+			w.expect(api.ReasonWouldDelete)
+		})
+	}
+}
+
+func TestApprovalDoesNotApplyToARevertToADerivedStableRevision(t *testing.T) {
+	w := oneCanary(t)
+	w.publish("db-v2")
+	w.expect(api.ReasonSoaking, 0)
+	w.policy.Status = api.RolloutPolicyStatus{}
+	w.run(0)
+
+	w.policy.Spec.Approval = &api.RolloutApproval{Revision: "db-v1", AllowDeletions: true}
+	w.previewsOf("db-v1", Preview{Verdict: Deletes, StableDeletes: true})
+	w.publish("db-v1")
+	w.expect(api.ReasonWouldDelete, 1, 2)
+}
+
+// catchingUp returns a world that has completed db-v3 and soaks db-v2 on XR 3, with approved deletions.
+func catchingUp(t *testing.T) *world {
+	t.Helper()
+	w := oneCanary(t)
+	channel := withChannels(w, 1)[0]
+	w.create().SetCompositionRevisionSelector(channel)
+	w.run(time.Second)
+	w.policy.Spec.Approval = &api.RolloutApproval{Revision: "db-v2", AllowDeletions: true}
+	w.previewsOf("db-v2", Preview{Verdict: Deletes})
+	w.publish("db-v2").Labels = channel
+	w.publish("db-v3")
+	w.run(10 * time.Minute)
+	w.expect(api.ReasonSoaking, 3)
+	return w
+}
+
+func TestRevertDuringACatchUpStartsARollout(t *testing.T) {
+	w := catchingUp(t)
+	w.publish("db-v2")
+	if w.expect(api.ReasonWouldDelete, 3); w.policy.Status.CatchingUp {
+		t.Error("the revert continues the catch-up, at its step")
+	}
+}
+
+func TestFirstApprovalOfDeletionsAppliesToARetriedRevision(t *testing.T) {
+	w := oneCanary(t)
+	w.previewsOf("db-v2", Preview{Verdict: Deletes})
+	w.publish("db-v2")
+	w.expect(api.ReasonWouldDelete)
+	w.publish("db-v1")
+	w.run(time.Minute)
+
+	w.policy.Spec.Approval = &api.RolloutApproval{Revision: "db-v2", AllowDeletions: true}
+	w.run(time.Minute)
+	w.publish("db-v2")
+	w.run(time.Hour)
+	w.expect(api.ReasonRolloutComplete, 0, 1, 2)
+}
+
 // withChannels adds n XRs that each select the first revision by another label, and returns the labels.
 func withChannels(w *world, n int) (channels []map[string]string) {
 	w.revisions[0].Labels = map[string]string{}

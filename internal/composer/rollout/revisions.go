@@ -81,22 +81,6 @@ func wasAbandoned(p *v1alpha1.RolloutPolicy, name string) bool {
 	return phase != "" && phase != v1alpha1.RolloutComplete
 }
 
-// IsRevert reports whether the target has completed an earlier rollout. spec.approval.allowDeletions then
-// has no effect, because it may date from that rollout, which deleted other resources.
-func IsRevert(p *v1alpha1.RolloutPolicy) bool {
-	n := completions(p.Status.History, p.Status.TargetRevision)
-	return n > 1 || n == 1 && p.Status.CompletedAt == nil
-}
-
-func completions(history []v1alpha1.RolloutRecord, name string) (n int) {
-	for _, record := range history {
-		if record.Revision == name && record.Phase == v1alpha1.RolloutComplete {
-			n++
-		}
-	}
-	return n
-}
-
 // isNewer reports whether a follows b. nil precedes every revision.
 func isNewer(a, b *v1.CompositionRevision) bool {
 	return a != nil && (b == nil || revision.CompareAge(*a, *b) > 0)

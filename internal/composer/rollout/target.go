@@ -18,7 +18,7 @@ func (d *decision) chooseTarget(newest string) {
 	case s.StableRevision == "" || s.StartedAt == nil || d.wasRestoredFirst():
 		d.initialize(newest)
 	case s.CatchingUp && s.StableRevision == newest && d.Revisions.Named(s.TargetRevision) != nil:
-	case s.TargetRevision != newest:
+	case s.TargetRevision != newest, s.CatchingUp: // A revert to the target of a catch-up concerns other XRs.
 		d.supersede(newest)
 	}
 }

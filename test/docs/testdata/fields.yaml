@@ -817,6 +817,11 @@
   - RolloutPolicy.status.history.endedAt
   - RolloutPolicy.status.history.updated
   - RolloutPolicy.status.history.failed
+- test: internal/composer/rollout.TestRestoredApprovalOfDeletionsHasNoEffect
+  fields:
+  - RolloutPolicy.status.deletionApprovals.revision
+  - RolloutPolicy.status.deletionApprovals.number
+  - RolloutPolicy.status.deletionApprovals.expired
 - test: test/integration.TestRolloutHaltsAtTheCanaryAndCompletesWithAFix
   fields:
   - RolloutPolicy.status.definition
