@@ -169,8 +169,7 @@ func (r *run) settle(ctx context.Context) (snapshot, error) {
 		}
 		current := takeSnapshot(objects, r.known)
 		unchanged++
-		// Each nudge changes the health briefly.
-		if changes := slices.DeleteFunc(compare(previous, current), mismatch.isHealth); len(changes) > 0 {
+		if changes := slices.DeleteFunc(compare(previous, current), mismatch.isCausedByNudge); len(changes) > 0 {
 			change, unchanged = changes[0], 0
 		}
 		if unchanged == 2 {
@@ -179,5 +178,15 @@ func (r *run) settle(ctx context.Context) (snapshot, error) {
 		}
 		previous = current
 	}
-	return nil, fmt.Errorf("the objects still change after %d reconciles, for example %s", maxRounds, change)
+	return nil, fmt.Errorf("the objects still change after %d reconciles, for example %s: %s, from %q to %q",
+		maxRounds, change.object, change.path, change.crossplane, change.crosswatch)
+}
+
+// isCausedByNudge reports whether a change between two snapshots of one engine can recur with every
+// nudge. Crosswatch changes the health briefly. Crossplane updates the conditions for each generation,
+// and its apply manager shares the changed fields again only after the next reconcile.
+func (m mismatch) isCausedByNudge() bool {
+	const updated = "crossplane Update status"
+	isUpdated := func(owners string) bool { return owners == updated || owners == statusApply+", "+updated }
+	return m.isHealth() || m.isXR() && m.isOwnership() && m.below(".status.conditions") && isUpdated(m.crossplane) && isUpdated(m.crosswatch)
 }
