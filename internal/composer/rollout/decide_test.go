@@ -572,6 +572,7 @@ func TestOldApprovalOfDeletionsOutlastsTheHistoryLimit(t *testing.T) {
 
 // Reverting a Git repository restores both the Composition and the approval of its first rollout.
 func TestRestoredApprovalOfDeletionsHasNoEffect(t *testing.T) {
+	t.Parallel()
 	for name, tc := range map[string]struct {
 		beforeApproval, afterApproval time.Duration
 		laterRollouts                 int
@@ -605,6 +606,7 @@ func TestRestoredApprovalOfDeletionsHasNoEffect(t *testing.T) {
 }
 
 func TestApprovalOfAnEarlierRevisionDoesNotApplyToARevert(t *testing.T) {
+	t.Parallel()
 	for name, loseStatus := range map[string]bool{"SkippedRevision": false, "LostStatus": true} {
 		t.Run(name, func(t *testing.T) {
 			w := oneCanary(t)
