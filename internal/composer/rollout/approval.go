@@ -40,6 +40,7 @@ func (d *decision) recordApproval() {
 }
 
 // expireApproval expires the target's approval after a revert, which gives the revision a new number.
+// The number also reveals a revert that was superseded before the controller saw it.
 func (d *decision) expireApproval() {
 	approval, target := findApproval(d.status, d.status.TargetRevision), d.Revisions.Named(d.status.TargetRevision)
 	if approval != nil && target != nil && (target.Spec.Revision != approval.Number || IsRevert(d.Policy)) {

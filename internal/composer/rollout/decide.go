@@ -85,9 +85,9 @@ func (d *decision) decide() {
 	isChecked := d.newest != nil && revision.IsValidated(*d.newest)
 	if isChecked {
 		d.chooseTarget(d.newest.Name) // also for an invalid policy, because new XRs need the stable revision
+		d.recordApproval()
+		d.expireApproval()
 	}
-	d.recordApproval()
-	d.expireApproval()
 	switch {
 	case d.Problem.Reason != "":
 		d.report(v1alpha1.RolloutInvalid, d.Problem.Reason, "%s", d.Problem.Message)

@@ -637,6 +637,34 @@ func TestApprovalDoesNotApplyToARevertToADerivedStableRevision(t *testing.T) {
 	w.expect(api.ReasonWouldDelete, 1, 2)
 }
 
+func TestOldApprovalDoesNotApplyWhileTheNewestRevisionIsMissing(t *testing.T) {
+	w := oneCanary(t)
+	w.policy.Spec.Approval = &api.RolloutApproval{Revision: "db-v2", AllowDeletions: true}
+	for _, name := range []string{"db-v2", "db-v3"} {
+		w.publish(name)
+		w.expect(api.ReasonSoaking, 0)
+	}
+	w.previewsOf("db-v2", Preview{Verdict: Deletes})
+	w.revisions = w.revisions[:len(w.revisions)-1]
+	w.decide()
+	if s := w.policy.Status; s.TargetRevision != "db-v2" || !IsRevert(w.policy) {
+		t.Errorf("got target %s and approvals %+v, want a revert to db-v2", s.TargetRevision, s.DeletionApprovals)
+	}
+	w.expect(api.ReasonWouldDelete)
+}
+
+func TestApprovalOfAnUncheckedRevisionApplies(t *testing.T) {
+	w := oneCanary(t)
+	w.policy.Spec.Approval = &api.RolloutApproval{Revision: "db-v2", AllowDeletions: true}
+	w.previewsOf("db-v2", Preview{Verdict: Deletes})
+	r := w.publish("db-v2")
+	checked := r.Status.Conditions
+	r.Status.Conditions = nil
+	w.decide()
+	r.Status.Conditions = checked
+	w.expect(api.ReasonSoaking, 0)
+}
+
 // catchingUp returns a world that has completed db-v3 and soaks db-v2 on XR 3, with approved deletions.
 func catchingUp(t *testing.T) *world {
 	t.Helper()

@@ -31,6 +31,10 @@ func (d *decision) start(target string) {
 }
 
 func (d *decision) supersede(target string) {
+	// The target returns without a new number if a newer revision was deleted.
+	if approval := findApproval(d.status, target); approval != nil {
+		approval.Expired = true
+	}
 	if !d.status.IsTargetStable() {
 		d.addHistory(d.status.Phase)
 	}
