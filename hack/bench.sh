@@ -40,7 +40,8 @@ operator() { # arguments of test/bench
 
 measure() { # pattern of test names, then flags of the test binary
 	make --no-print-directory controlplane
-	MEASURE=1 go test -tags exclusive,e2e -vet=off -count 1 -timeout 30m -v -run "$1" \
+	# Without GOGC, the API server of a test would collect garbage less often than a real one.
+	MEASURE=1 GOGC=${GOGC:-100} go test -tags exclusive,e2e -vet=off -count 1 -timeout 30m -v -run "$1" \
 		$(grep -rlE "^func ($1)" test | xargs -n1 dirname | sort -u | sed 's|^|./|') "${@:2}"
 }
 

@@ -10,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 	"sync"
+	"testing"
 	"time"
 
 	"k8s.io/client-go/kubernetes"
@@ -105,7 +106,13 @@ func (c *ControlPlane) startGuard(cfg Config) error {
 		if *path == "" {
 			continue
 		}
-		*path, err = c.guard.launcher(*path)
+		var env string
+		if path == &c.binaries.apiServer && testing.Testing() {
+			// Tests are CPU-bound, so they trade memory for fewer garbage collections. Demos and
+			// benchmarks report latencies, and keep Go's default.
+			env = "GOGC=${GOGC:-400}"
+		}
+		*path, err = c.guard.launcher(*path, env)
 		if err != nil {
 			return err
 		}

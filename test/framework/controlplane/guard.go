@@ -50,10 +50,10 @@ func startGuard(dir, tempDir string) (*guard, error) {
 }
 
 // launcher writes a script that records its PID and execs the binary. It returns the script's path,
-// which has the same base name as the binary.
-func (g *guard) launcher(binary string) (string, error) {
+// which has the same base name as the binary. env holds variable assignments in shell syntax.
+func (g *guard) launcher(binary, env string) (string, error) {
 	quoted := "'" + strings.ReplaceAll(binary, "'", `'\''`) + "'"
-	script := "#!/bin/sh\necho $$ >\"$0.pid\"\nexec " + quoted + " \"$@\"\n"
+	script := "#!/bin/sh\necho $$ >\"$0.pid\"\n" + env + " exec " + quoted + " \"$@\"\n"
 	path := filepath.Join(g.dir, filepath.Base(binary))
 	// A process that is forked while the script is open for writing would hold
 	// it open, and the script could not be run.
