@@ -5,8 +5,8 @@ SHELL := /usr/bin/env bash
 .SHELLFLAGS := -euo pipefail -c
 .DEFAULT_GOAL := help
 
-# Dependencies are compiled in two configurations only: with the race detector, and with BUILD_ENV
-# for the binaries, the tools, the linter and hack/controlplane. -trimpath lets all checkouts share both.
+# The binaries, the tests, the tools, the linter and hack/controlplane all use BUILD_ENV, so only the
+# race detector compiles the dependencies again. -trimpath lets all checkouts share the build cache.
 export GOFLAGS := $(sort $(GOFLAGS) $(shell go env GOFLAGS) -trimpath)
 BUILD_ENV := CGO_ENABLED=0
 GO_BUILD  := $(BUILD_ENV) go build
@@ -157,53 +157,80 @@ verify: generate lint ## Generate and lint, then fail if the working tree is dir
 ##@ Test
 
 # See docs/development/testing.md. RUN=regexp selects tests, and TESTFLAGS are passed to go test.
-# The linter runs vet, omitting debug information makes linking faster, and by default the race
-# detector sleeps for a second before each binary exits.
-GO_TEST      = GORACE=atexit_sleep_ms=0 $(GOTESTSUM) --format pkgname --jsonfile dist/test/$@$(1).json -- \
-	-vet=off -ldflags='-s -w' -timeout 40m -p $(JOBS) $(if $(RUN),-run '$(value RUN)') $(TESTFLAGS)
-CLUSTER_TEST = KUBEBUILDER_ASSETS=$(ASSETS) $(GO_TEST) -race $(if $(findstring -count,$(TESTFLAGS)),,-count 1)
+# RACE=true uses the race detector for every package, and RACE=ci for those with the most concurrency.
+RACE       ?= false
+RACED_false =
+RACED_true  = %
+RACED_ci    = $(CONCURRENT) ./test/integration ./test/exclusive/engine
+RACED       = $(if $(filter false true ci,$(RACE)),$(RACED_$(RACE)),$(error RACE=$(RACE) must be false, true or ci))
+# By default, the race detector sleeps for a second before each binary exits.
+RACE_ENV   := CGO_ENABLED=1 GORACE=atexit_sleep_ms=0
 
-# Unit tests use the race detector if their package starts a goroutine or imports a sync package.
-UNIT       = $(shell go list -f '{{if or .TestGoFiles .XTestGoFiles}}{{.Dir}}/{{end}}' ./...)
-CONCURRENT = $(sort $(dir $(shell grep -lE '"sync|/sync/|^[[:space:]]*go ' $(UNIT:%=%*.go))))
+# $(call packages,arguments of go list) lists the packages that have tests, as relative paths.
+packages = $(patsubst github.com/crosswatch-io/crosswatch/%,./%,$(or \
+	$(shell $(BUILD_ENV) go list -e -find -f '{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}' $(1)),$(error go list $(1) found no tests)))
+
+# $(call go-test,packages,flags,environment,-race or nothing) does nothing without packages. The
+# linter runs vet, and omitting debug information makes linking faster.
+go-test = $(if $(1),$(3) KUBEBUILDER_ASSETS=$(ASSETS) $(GOTESTSUM) --format pkgname --jsonfile dist/test/$@$(4).json -- \
+	$(4) -vet=off -ldflags='-s -w' -timeout 40m -p $(JOBS) $(if $(RUN),-run '$(value RUN)') $(TESTFLAGS) $(2) $(1))
+
+# $(call run-tests,packages,flags) tests each package once, with or without the race detector.
+define run-tests
+@rm -f dist/test/$@.json dist/test/$@-race.json
+@$(call go-test,$(filter $(RACED),$(1)),$(2),$(RACE_ENV),-race)
+@$(call go-test,$(filter-out $(RACED),$(1)),$(2),$(BUILD_ENV),)
+endef
+
+UNCACHED   = $(if $(findstring -count,$(TESTFLAGS)),,-count 1)
+SLOW_TAGS := -tags exclusive,e2e
+
+# A package is concurrent if it starts a goroutine or imports a sync package.
+UNTAGGED   = $(call packages,./...)
+CONCURRENT = $(patsubst %/,%,$(dir $(shell grep -lE '"sync|/sync/|^[[:space:]]*go ' $(UNTAGGED:%=%/*.go))))
+TOOLING    = $(filter-out ./test/docs,$(filter ./examples/% ./hack ./hack/% ./test/%,$(UNTAGGED)))
+UNIT       = $(filter-out $(TOOLING),$(UNTAGGED))
 
 # Each package of the slower tiers has its own control plane, and JOBS of them run at once. The
 # slowest start first; go test ignores the duplicates. They share the operator binary.
 JOBS      ?= 3
 SLOWEST   := ./test/e2e/install ./test/exclusive/safety ./test/e2e/sharding ./test/e2e/plugin ./test/exclusive/composite \
 	./test/exclusive/differential ./test/exclusive/operator ./test/e2e/outage ./test/e2e/restore
-EXCLUSIVE := ./test/exclusive/... ./test/framework/controlplane
-E2E       := ./test/e2e/...
+EXCLUSIVE  = $(call packages,$(SLOW_TAGS) ./test/exclusive/... ./test/framework/controlplane)
+E2E        = $(call packages,$(SLOW_TAGS) ./test/e2e/...)
 test-all test-e2e: export CROSSWATCH_TEST_OPERATOR := $(CURDIR)/bin/crosswatch
 
 .PHONY: test
-test: test-unit test-integration ## Run the unit and integration tiers.
+test: test-unit test-integration ## Run the unit and integration tiers. RACE=true enables the race detector in any tier.
 
 # One go test command runs both tiers, so that neither waits for the other's slowest package.
 .PHONY: test-all
-test-all: test build controlplane ## Run make test, the image, chart and alert tests, and the exclusive and end-to-end tiers.
+test-all: test test-tooling build controlplane ## Run make test, make test-tooling, and the exclusive and end-to-end tiers.
+	$(call run-tests,$(SLOWEST) $(EXCLUSIVE) $(E2E),$(UNCACHED) $(SLOW_TAGS))
+
+.PHONY: test-tooling
+test-tooling: ## Test the test harness, examples, hack, the image, the Helm chart, the alerts and the Argo CD health script.
+	$(call run-tests,$(TOOLING))
 	$(BUILD_ENV) go -C test/chart test -vet=off -count 1 ./...
 	$(BUILD_ENV) go -C hack/image test -vet=off ./...
 	$(BUILD_ENV) go -C test/argocd test -vet=off -count 1 ./...
 	$(BUILD_ENV) go -C test/alerts test -vet=off ./...
-	$(CLUSTER_TEST) -tags exclusive,e2e $(SLOWEST) $(EXCLUSIVE) $(E2E)
 
 .PHONY: test-unit
-test-unit: ## Run the tests that need no control plane.
-	@$(BUILD_ENV) $(call GO_TEST,-sequential) $(filter-out $(CONCURRENT),$(UNIT))
-	@$(GO_TEST) -race $(CONCURRENT)
+test-unit: ## Run the tests of the operator, the plugin and the documentation that need no control plane.
+	$(call run-tests,$(UNIT))
 
 .PHONY: test-integration
 test-integration: controlplane ## Run the tests that share one operator with the shipped defaults. RUN=regexp selects tests in any tier.
-	$(CLUSTER_TEST) -tags integration ./test/integration
+	$(call run-tests,./test/integration,$(UNCACHED) -tags integration)
 
 .PHONY: test-exclusive
 test-exclusive: controlplane ## Run the tests that need their own operator or options.
-	$(CLUSTER_TEST) -tags exclusive $(EXCLUSIVE)
+	$(call run-tests,$(EXCLUSIVE),$(UNCACHED) $(SLOW_TAGS))
 
 .PHONY: test-e2e
 test-e2e: build controlplane ## Test installation, restore, outages, failover, sharding and the plugin.
-	$(CLUSTER_TEST) -tags exclusive,e2e $(E2E)
+	$(call run-tests,$(E2E),$(UNCACHED) $(SLOW_TAGS))
 
 .PHONY: slowest-tests
 slowest-tests: ## List the 20 slowest tests of the latest run of each tier.
@@ -249,10 +276,10 @@ SOAKS := TestSoak(Storm|Engine|Operator)
 
 .PHONY: test-soak
 test-soak: controlplane ## Run each soak test for SOAK=20m and check that they detect an injected ordering bug. SEED reproduces a run.
-	KUBEBUILDER_ASSETS=$(ASSETS) go test -tags soak -race -count 1 -p 1 -timeout 30m -skip '$(SOAKS)' ./test/soak/...
-	go test -tags soak,brokenordering -count 1 -timeout 5m -v -run IsDetected ./test/soak/engine
-	SOAK=$(SOAK) KUBEBUILDER_ASSETS=$(ASSETS) go test -tags exclusive,e2e -race -count 1 -p 1 -timeout 0 -v -run Soak -skip '$(SOAKS)' ./test/exclusive/composite ./test/e2e/outage ./test/exclusive/engine
-	SOAK=$(SOAK) KUBEBUILDER_ASSETS=$(ASSETS) go test -tags exclusive,soak -count 1 -p 1 -timeout 0 -v -run '$(SOAKS)' ./test/exclusive/composite ./test/soak/...
+	KUBEBUILDER_ASSETS=$(ASSETS) $(RACE_ENV) go test -tags soak -race -count 1 -p 1 -timeout 30m -skip '$(SOAKS)' ./test/soak/...
+	$(BUILD_ENV) go test -tags soak,brokenordering -count 1 -timeout 5m -v -run IsDetected ./test/soak/engine
+	SOAK=$(SOAK) KUBEBUILDER_ASSETS=$(ASSETS) $(RACE_ENV) go test -tags exclusive,e2e -race -count 1 -p 1 -timeout 0 -v -run Soak -skip '$(SOAKS)' ./test/exclusive/composite ./test/e2e/outage ./test/exclusive/engine
+	SOAK=$(SOAK) KUBEBUILDER_ASSETS=$(ASSETS) $(BUILD_ENV) go test -tags exclusive,soak -count 1 -p 1 -timeout 0 -v -run '$(SOAKS)' ./test/exclusive/composite ./test/soak/...
 
 .PHONY: fuzz
 fuzz: ## Run each fuzz target for FUZZTIME=60s.
