@@ -129,8 +129,11 @@ linters:
         query:
           files: ["**/internal/**", "!**/internal/{leader,query}/**", "!$test"]
           deny: [{pkg: github.com/crosswatch-io/crosswatch/internal/query, desc: query is above this folder}]
+        rollout:
+          files: ["**/internal/**", "!**/internal/{plugin,query,rollout}/**", "!$test"]
+          deny: [{pkg: github.com/crosswatch-io/crosswatch/internal/rollout, desc: rollout is above this folder}]
         composer:
-          files: ["**/internal/**", "!**/internal/{plugin,query,composer}/**", "!$test"]
+          files: ["**/internal/**", "!**/internal/{plugin,query,rollout,composer}/**", "!$test"]
           deny: [{pkg: github.com/crosswatch-io/crosswatch/internal/composer, desc: composer is above this folder}]
         function:
           files: ["**/internal/**", "!**/internal/{plugin,query,composer,function}/**", "!$test"]
@@ -151,7 +154,7 @@ linters:
           files: ["**/internal/**", "!**/internal/{query,composer,function,kube,history}/**", "!$test"]
           deny: [{pkg: github.com/crosswatch-io/crosswatch/internal/history, desc: this folder records no history}]
         xr:
-          files: ["**/internal/**", "!**/internal/{plugin,query,composer,function,engine,kube,xr}/**", "!$test"]
+          files: ["**/internal/**", "!**/internal/{plugin,query,rollout,composer,function,engine,kube,xr}/**", "!$test"]
           deny: [{pkg: github.com/crosswatch-io/crosswatch/internal/xr, desc: xr is above this folder}]
         # Only the command imports controllers and webhooks, so no controller imports another.
         libraries:
@@ -184,7 +187,6 @@ linters:
             - github.com/crosswatch-io/crosswatch/internal/composer/contenthash$
             - github.com/crosswatch-io/crosswatch/internal/composer/render$
             - github.com/crosswatch-io/crosswatch/internal/composer/revision$
-            - github.com/crosswatch-io/crosswatch/internal/composer/rollout$
             - github.com/crosswatch-io/crosswatch/internal/dependency$
             - github.com/crosswatch-io/crosswatch/internal/function$
             - github.com/crosswatch-io/crosswatch/internal/function/openapi/document$
@@ -194,6 +196,7 @@ linters:
             - github.com/crosswatch-io/crosswatch/internal/plugin/
             - github.com/crosswatch-io/crosswatch/internal/query/client$
             - github.com/crosswatch-io/crosswatch/internal/redact$
+            - github.com/crosswatch-io/crosswatch/internal/rollout$
             - github.com/crosswatch-io/crosswatch/internal/version$
             - github.com/crosswatch-io/crosswatch/internal/xpkg/graph$
             - github.com/crosswatch-io/crosswatch/internal/xr$
@@ -204,7 +207,7 @@ linters:
         # No Kubernetes client, gRPC or metrics.
         pure:
           list-mode: strict
-          files: ["**/internal/{function/pipeline,composer/render,composer/revision,composer/rollout,xr/xcrd,xpkg/graph,ops/schedule}/**", "!$test"]
+          files: ["**/internal/{function/pipeline,composer/render,composer/revision,rollout,xr/xcrd,xpkg/graph,ops/schedule}/**", "!$test"]
           allow: [$gostd, github.com/Masterminds/semver/, github.com/robfig/cron/v3$, google.golang.org/protobuf/,
             k8s.io/api/, k8s.io/apiextensions-apiserver/pkg/apis/, k8s.io/apimachinery/, k8s.io/utils/,
             github.com/crosswatch-io/crosswatch/api/, github.com/crosswatch-io/crosswatch/internal/apierror$,

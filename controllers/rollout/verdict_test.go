@@ -11,9 +11,9 @@ import (
 
 	"google.golang.org/grpc/codes"
 
-	"github.com/crosswatch-io/crosswatch/internal/composer/rollout"
 	"github.com/crosswatch-io/crosswatch/internal/function"
 	"github.com/crosswatch-io/crosswatch/internal/query/preview"
+	"github.com/crosswatch-io/crosswatch/internal/rollout"
 )
 
 func TestAssessBlamesTheRevisionOnlyForItsOwnEffects(t *testing.T) {

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
-	"github.com/crosswatch-io/crosswatch/internal/composer/rollout"
+	"github.com/crosswatch-io/crosswatch/internal/rollout"
 )
 
 func TestHoldNamesTheSelectedRevision(t *testing.T) {

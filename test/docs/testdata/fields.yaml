@@ -735,7 +735,7 @@
   - DependencyWatchStatus.status.lastPublishedTime
 
 # Rollouts.
-- test: internal/composer/rollout.TestStepsRunInOrder
+- test: internal/rollout.TestStepsRunInOrder
   fields:
   - RolloutPolicy.spec.compositionRef.name
   - RolloutPolicy.spec.steps.selector
@@ -746,40 +746,40 @@
   - RolloutPolicy.spec.approval.step
   - RolloutPolicy.status.conditions
   - RolloutPolicy.status.soakStartedAt
-- test: internal/composer/rollout.TestNamespaceSelectorIgnoresTheLabelsOfXRs
+- test: internal/rollout.TestNamespaceSelectorIgnoresTheLabelsOfXRs
   fields:
   - RolloutPolicy.spec.steps.namespaceSelector
-- test: internal/composer/rollout.TestPropertiesHoldForAnyOrderOfEvents
+- test: internal/rollout.TestPropertiesHoldForAnyOrderOfEvents
   fields:
   - RolloutPolicy.spec.maxInFlight
-- test: internal/composer/rollout.TestToleratedFailureIsReplacedByAnotherCanary
+- test: internal/rollout.TestToleratedFailureIsReplacedByAnotherCanary
   fields:
   - RolloutPolicy.spec.maxFailed
   - RolloutPolicy.spec.steps.count
-- test: internal/composer/rollout.TestCanaryThatStaysPendingFailsAtTheDeadline
+- test: internal/rollout.TestCanaryThatStaysPendingFailsAtTheDeadline
   fields:
   - RolloutPolicy.spec.progressDeadline
-- test: internal/composer/rollout.TestSettlingTimeStartsAgainAfterEachLapse
+- test: internal/rollout.TestSettlingTimeStartsAgainAfterEachLapse
   fields:
   - RolloutPolicy.spec.settlingTime
-- test: internal/composer/rollout.TestRollback
+- test: internal/rollout.TestRollback
   fields:
   - RolloutPolicy.spec.onFailure
   - RolloutPolicy.spec.abort.revision
   - RolloutPolicy.status.returning
-- test: internal/composer/rollout.TestPausedOrInvalidPolicyMovesNoXR
+- test: internal/rollout.TestPausedOrInvalidPolicyMovesNoXR
   fields:
   - RolloutPolicy.spec.paused
-- test: internal/composer/rollout.TestDeletionForAnyXRHaltsBeforeTheFirstMove
+- test: internal/rollout.TestDeletionForAnyXRHaltsBeforeTheFirstMove
   fields:
   - RolloutPolicy.spec.approval.allowDeletions
-- test: internal/composer/rollout.TestRevisionSelectorsKeepTheirMeaning
+- test: internal/rollout.TestRevisionSelectorsKeepTheirMeaning
   fields:
   - RolloutPolicy.status.catchingUp
-- test: internal/composer/rollout.TestFailureAfterCompletionDoesNotHalt
+- test: internal/rollout.TestFailureAfterCompletionDoesNotHalt
   fields:
   - RolloutPolicy.status.completedAt
-- test: internal/composer/rollout.TestStatusDescribesTheRollout
+- test: internal/rollout.TestStatusDescribesTheRollout
   fields:
   - RolloutPolicy.spec.onDeletion
   - RolloutPolicy.status.observedGeneration
@@ -817,7 +817,7 @@
   - RolloutPolicy.status.history.endedAt
   - RolloutPolicy.status.history.updated
   - RolloutPolicy.status.history.failed
-- test: internal/composer/rollout.TestRestoredApprovalOfDeletionsHasNoEffect
+- test: internal/rollout.TestRestoredApprovalOfDeletionsHasNoEffect
   fields:
   - RolloutPolicy.status.deletionApprovals.revision
   - RolloutPolicy.status.deletionApprovals.number
