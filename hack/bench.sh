@@ -79,7 +79,7 @@ query) measure 'TestMeasureDiff|TestMeasureDependents' ;;
 packages) measure TestMeasureLargeProvider ;;
 operations) measure TestMeasureOperations ;;
 scheduling) measure 'TestMeasureSerialBurst|TestMeasureFloodedPropagation' ;;
-burst) measure TestR2Serial -burst-rounds 20 ;;
+burst) measure TestSerialScheduler -burst-rounds 20 ;;
 *)
 	echo "bench: there is no benchmark \"${1:-}\": set BENCH to one of these:" >&2
 	list >&2

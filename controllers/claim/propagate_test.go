@@ -54,7 +54,7 @@ func TestCompositionFieldsPropagate(t *testing.T) {
 			xrd:   v1.CompositeResourceDefinitionSpec{DefaultCompositionUpdatePolicy: ptr.To(v1.UpdateManual)},
 			claim: rev1, wantClaim: rev1, wantApplied: rev1,
 		},
-		"EmptyReferences":         {claim: manual + noRef + noRevision, wantClaim: manual + noRef + noRevision, wantApplied: manual}, // Y6
+		"EmptyReferences":         {claim: manual + noRef + noRevision, wantClaim: manual + noRef + noRevision, wantApplied: manual},
 		"EmptyReferencesFilled":   {claim: noRef + noRevision, composite: refB + rev2, wantClaim: refB + rev2, wantApplied: refB},
 		"EmptyReferencesOfXR":     {claim: rev1, composite: noRef + noRevision, wantClaim: rev1},
 		"ManualRemoved":           {claim: rev1, composite: manual + rev1, appliedEarlier: updatePolicy, wantClaim: rev1},

@@ -84,7 +84,6 @@ func TestReady(t *testing.T) {
 	}
 }
 
-// Z1 and Z2.
 func TestSyncedDescribesItsGenerationAndIsFalseOnlyForFailures(t *testing.T) {
 	for want, err := range map[string]error{
 		"True ReconcileSuccess 7":      nil,

@@ -122,7 +122,7 @@ func TestReconcileFatal(t *testing.T) {
 		return r
 	}
 	f.mustReconcile(t)
-	// L1: conditions owned by other field managers are preserved.
+	// Conditions owned by other field managers are preserved.
 	f.EditStatus(apps, emptyXR(), "other-manager", func(o object) {
 		have, _, _ := unstructured.NestedSlice(o, "status", "conditions")
 		theirs := object{"type": "Theirs", "status": "True", "reason": "Sure", "lastTransitionTime": "2025-01-01T00:00:00Z"}
@@ -297,7 +297,7 @@ func TestReconcileDefersStatusForBusyFunction(t *testing.T) {
 	reported("the function is known to hang")
 }
 
-// Y2: the XRs of a slow function take turns, which can take several minutes.
+// The XRs of a slow function take turns, which can take several minutes.
 func TestReconcileWaitsForBusyFunctionUntilBusyTimeout(t *testing.T) {
 	f := newFixture()
 	f.reconciler.config.BusyTimeout = 10 * time.Minute
@@ -765,7 +765,7 @@ func TestReconcileDropsUnnamedReferences(t *testing.T) {
 	}
 }
 
-// S2: a missing Composition causes one status write, and the XR recovers when it is recreated.
+// A missing Composition causes one status write, and the XR recovers when it is recreated.
 func TestReconcileS2WithoutComposition(t *testing.T) {
 	f := newFixture()
 	f.mustReconcile(t)
@@ -842,7 +842,7 @@ func TestReconcileDoesNotRecreateDeletedXR(t *testing.T) {
 	}
 }
 
-// Y19. Earlier versions applied the selection, so applying only resourceRefs would remove it.
+// Earlier versions applied the selection, so applying only resourceRefs would remove it.
 func TestReconcileMigratesAppliedSelectionOnce(t *testing.T) {
 	f := newFixture()
 	earlier := xr.New(emptyXR(), false)

@@ -15,7 +15,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework/sample"
 )
 
-// Cases Y6 and Y11. An empty reference moves a Manual XR to a revision that drops its resource.
+// An empty reference moves a Manual XR to a revision that drops its resource.
 func TestReselectionDeletesNothingAcrossARestart(t *testing.T) {
 	f := newFixture()
 	edit := func(fields object) {

@@ -93,8 +93,8 @@ func TestReconcileReportsWrites(t *testing.T) {
 	}
 }
 
-// S3: writes caused by a new revision are not attributed to the trigger.
-func TestS3RevisionChangeIsNotAttributedToTrigger(t *testing.T) {
+// Writes caused by a new revision are not attributed to the trigger.
+func TestRevisionChangeIsNotAttributedToTrigger(t *testing.T) {
 	f := newFixture()
 	expectExempt := func(change string, want bool) {
 		t.Helper()

@@ -68,7 +68,7 @@ func TestFindComposition(t *testing.T) {
 	}
 }
 
-// S3: a synced XR is enqueued only if it would select a different revision.
+// A synced XR is enqueued only if it would select a different revision.
 func TestAffectedByRevisions(t *testing.T) {
 	synced := func(x xr.XR) xr.XR {
 		x.SetConditions(commonv1.True(commonv1.TypeSynced, commonv1.ReasonReconcileSuccess))

@@ -16,7 +16,7 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 )
 
-func TestW21OnlyAGeneratedCRDIsAdopted(t *testing.T) {
+func TestOnlyAGeneratedCRDIsAdopted(t *testing.T) {
 	type crd = extv1.CustomResourceDefinition
 	cases := map[string]struct {
 		change  func(*crd)

@@ -77,7 +77,7 @@ func TestComposeCreatesDesiredResources(t *testing.T) {
 	}
 }
 
-// E3: a reconcile without changes makes no writes.
+// A reconcile without changes makes no writes.
 func TestComposeE3WritesNothingWhenNothingChanged(t *testing.T) {
 	f := newFixture(v1.ScopeNamespaced, "make")
 	resources := map[string]object{}
@@ -110,7 +110,7 @@ func TestComposeE3WritesNothingWhenNothingChanged(t *testing.T) {
 	}
 }
 
-// G1: functions observe new resources that are not cached yet, and no write is repeated.
+// Functions observe new resources that are not cached yet, and no write is repeated.
 func TestComposeG1NoDuplicatesWithStaleCache(t *testing.T) {
 	f := newFixture(v1.ScopeNamespaced, "make")
 	resources := map[string]object{}
@@ -163,7 +163,7 @@ func TestComposeReadsUncachedResourcesLive(t *testing.T) {
 	})
 }
 
-// G2: a deleted object that is still cached is not observed, recreated or deleted again.
+// A deleted object that is still cached is not observed, recreated or deleted again.
 func TestComposeG2OmitsDeletedResourcesWithStaleCache(t *testing.T) {
 	f := newFixture(v1.ScopeNamespaced, "make")
 	f.desires("make", map[string]object{"db": thing("db", object{}), "web": thing("web", object{})})
@@ -479,7 +479,7 @@ func TestComposeKeepsResourceOnKindChange(t *testing.T) {
 		t.Errorf("writes (-want +got):\n%s", diff)
 	}
 
-	// Y19. Crossplane must not find the old object in resourceRefs.
+	// Crossplane must not find the old object in resourceRefs.
 	mustCompose(t, f)
 	if refs, old := f.app().ResourceRefs(), f.app().SupersededRefs(); len(refs) != 1 || refs[0].Name != "two" || len(old) != 1 || old[0].Name != "one" {
 		t.Errorf("got references %v and superseded references %v, want two and one", refs, old)
@@ -495,7 +495,7 @@ func TestComposeKeepsResourceOnKindChange(t *testing.T) {
 	}
 }
 
-// Y10. A superseded object is never applied again.
+// A superseded object is never applied again.
 func TestComposeUpdatesControllerVersionOfSupersededResource(t *testing.T) {
 	f := newFixture(v1.ScopeCluster, "make")
 	f.desires("make", map[string]object{"a": inNamespace(thing("one", object{}))})
@@ -523,7 +523,7 @@ func TestComposeRemovesFields(t *testing.T) {
 	}
 }
 
-// E1: every resource is attempted, so the error includes the root cause.
+// Every resource is attempted, so the error includes the root cause.
 func TestComposeE1AttemptsEverything(t *testing.T) {
 	f := newFixture(v1.ScopeNamespaced, "make")
 	f.desires("make", map[string]object{
@@ -661,7 +661,7 @@ func TestComposeRejectsInvalidResources(t *testing.T) {
 			}},
 			names: `controller`,
 		},
-		"S6ClusterScopedFromNamespaced": {
+		"ClusterScopedFromNamespaced": {
 			reason: "A cluster-scoped object cannot have a namespaced owner.",
 			desire: map[string]object{
 				"broken": {"apiVersion": "example.org/v1", "kind": "Cluster"}, "fine": thing("fine", object{}),
@@ -695,7 +695,6 @@ func TestComposeRejectsInvalidResources(t *testing.T) {
 	}
 }
 
-// Y16
 func TestComposeReportsScopeBeforeMissingPermission(t *testing.T) {
 	for want, tc := range map[string]struct {
 		scope v1.Scope
@@ -878,7 +877,7 @@ func TestComposeWithoutAWatch(t *testing.T) {
 	}
 }
 
-// K1: generated names are stable across retries, and are valid for any key.
+// Generated names are stable across retries, and are valid for any key.
 func TestComposeK1NamesAreStable(t *testing.T) {
 	f := newFixture(v1.ScopeNamespaced, "make")
 	keys := []string{"Capitals", "dots.and.dots", "bang!", strings.Repeat("long", 50)}
@@ -922,7 +921,7 @@ func inNamespace(o object) object {
 	return o
 }
 
-// Y20. Crossplane names the manager after the SHA-256 of the XR's name, kind and group.
+// Crossplane names the manager after the SHA-256 of the XR's name, kind and group.
 func TestFieldManagerIsCrossplanes(t *testing.T) {
 	const want = "apiextensions.crossplane.io/composed/df84695c88001d62f47bb1489822fb0831ce846398068ad889f1006ca1efd080"
 	if got := fieldManagerOf(schema.GroupKind{Group: "example.org", Kind: "App"}, "shop"); got != want {

@@ -12,7 +12,6 @@ import (
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
 )
 
-// Y5
 func TestEqualResourcesShareOneObject(t *testing.T) {
 	f := newFixture(v1.ScopeNamespaced, "make")
 	var observed []string
@@ -34,7 +33,6 @@ func TestEqualResourcesShareOneObject(t *testing.T) {
 	}
 }
 
-// Y5
 func TestSharedObjectOutlivesChangesOfItsResources(t *testing.T) {
 	small, large := object{"size": 1}, object{"size": 2}
 	for name, tc := range map[string]struct {

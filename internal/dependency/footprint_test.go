@@ -202,7 +202,6 @@ func TestStringsAreCloned(t *testing.T) {
 	own("object's name", tracker.index.names.get(name))
 }
 
-// Case M1.
 func TestForgetReleasesAllMemory(t *testing.T) {
 	tracker := NewTracker()
 	empty := tracker.Stats().Bytes

@@ -270,8 +270,8 @@ func TestCallFindsAFunctionThatMoved(t *testing.T) {
 	})
 }
 
-// D2: the protocol version is detected once per connection.
-func TestD2CallFallsBackOnlyOnUnimplemented(t *testing.T) {
+// The protocol version is detected once per connection.
+func TestCallFallsBackOnlyOnUnimplemented(t *testing.T) {
 	type calls struct{ V1, V1Beta1 int64 }
 	cases := map[string]struct {
 		reason   string
@@ -348,7 +348,7 @@ func TestD2CallFallsBackOnlyOnUnimplemented(t *testing.T) {
 	}
 }
 
-func TestD2ProtocolVersionIsPerConnection(t *testing.T) {
+func TestProtocolVersionIsPerConnection(t *testing.T) {
 	old := fakefunction.Serve(t, fakefunction.ServerConfig{BetaOnly: true}, fakefunction.Empty)
 	i := fakefunction.NewInstalled()
 	i.Development("f", old.Address)
@@ -366,8 +366,8 @@ func TestD2ProtocolVersionIsPerConnection(t *testing.T) {
 	}
 }
 
-// D2: older functions receive their resources in extra_resources.
-func TestD2LegacyFunctionReceivesExtraResources(t *testing.T) {
+// Older functions receive their resources in extra_resources.
+func TestLegacyFunctionReceivesExtraResources(t *testing.T) {
 	old := fakefunction.Serve(t, fakefunction.ServerConfig{BetaOnly: true}, func(_ context.Context, req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 		received := req.GetExtraResources()["it"].GetItems() //nolint:staticcheck // Older functions use only this field.
 		return &fnv1.RunFunctionResponse{

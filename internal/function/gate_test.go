@@ -396,7 +396,7 @@ func TestGateLimitsFunctionThatHangsForAllTenants(t *testing.T) {
 	})
 }
 
-// Y2: every call of a slow function succeeds in the end, and some workers always stay free.
+// Every call of a slow function succeeds in the end, and some workers always stay free.
 func TestGateLeavesWorkersFreeOfSlowFunction(t *testing.T) {
 	for _, took := range []time.Duration{30 * time.Second, DefaultCallTimeout - 10*time.Second} {
 		synctest.Test(t, func(t *testing.T) {

@@ -283,7 +283,7 @@ func TestCallsUseEachAddressOfAName(t *testing.T) {
 }
 
 // This test waits for gRPC's minimum interval between lookups, which is 30 seconds.
-func TestR10NewReplicaReceivesCalls(t *testing.T) {
+func TestNewReplicaReceivesCalls(t *testing.T) {
 	names := nameserver.Start(t)
 	first := fakefunction.Serve(t, fakefunction.ServerConfig{Address: "127.0.0.2:0"}, fakefunction.Empty)
 	_, port, _ := net.SplitHostPort(first.Address)

@@ -16,9 +16,9 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework/sample"
 )
 
-// D1: a pipeline of 5 to 10 MiB works if the client and the server allow that size. Otherwise, the
+// A pipeline of 5 to 10 MiB works if the client and the server allow that size. Otherwise, the
 // error names the step, the size, the limit, and the largest part of the message.
-func TestD1LargeRequestsAndResponses(t *testing.T) {
+func TestLargeRequestsAndResponses(t *testing.T) {
 	const many, each = 250, 32 << 10
 	names := map[string]*structpb.Value{"x": structpb.NewStringValue(strings.Repeat("x", each))}
 	var in staticFetcher

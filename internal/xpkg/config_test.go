@@ -57,7 +57,6 @@ func TestConfigFor(t *testing.T) {
 	}
 }
 
-// X22.
 func TestConfigForNormalizesRegistries(t *testing.T) {
 	for _, tc := range []struct{ prefix, ref, rest string }{
 		{"a.io/org/", "A.IO:443/org/p:v1", "p:v1"},

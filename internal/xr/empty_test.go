@@ -23,7 +23,6 @@ func withSpec(t *testing.T, spec string) *unstructured.Unstructured {
 	return u
 }
 
-// Case Y6.
 func TestEmptyReferencesAreNotAppliedToXRsOrClaims(t *testing.T) {
 	const (
 		empty = `compositionRef: {name: ""}, resourceRefs: [], size: ""`
@@ -52,7 +51,6 @@ func TestEmptyReferencesAreNotAppliedToXRsOrClaims(t *testing.T) {
 	}
 }
 
-// Case Y6.
 func TestEmptyPartsOfTheConnectionSecretAreUnset(t *testing.T) {
 	for name, tc := range map[string]struct {
 		ref, compositionNamespace string

@@ -9,7 +9,6 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 )
 
-// Case Y11.
 func TestCompositionChoice(t *testing.T) {
 	entry := func(manager, operation string) any {
 		return map[string]any{"manager": manager, "operation": operation, "fieldsV1": map[string]any{

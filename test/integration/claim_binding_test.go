@@ -58,7 +58,6 @@ func TestPropagationPolicyOfTheRequestDoesNotReachTheXR(t *testing.T) {
 	env.WaitDeleted(claim, xr, &composed[0])
 }
 
-// CL7.
 func TestForegroundDeletionWaitsForComposedResources(t *testing.T) {
 	env := newClaimEnv(t)
 	claim := env.CreateClaim("db", map[string]any{"composeIn": env.Namespace, "compositeDeletePolicy": "Foreground"})
@@ -74,7 +73,6 @@ func TestForegroundDeletionWaitsForComposedResources(t *testing.T) {
 	env.ExpectField(xr, nil, "metadata", "uid")
 }
 
-// CL3.
 func TestClaimCannotUseTheXROfAnotherNamespace(t *testing.T) {
 	env := newClaimEnv(t)
 	other := env.neighbor()
@@ -99,7 +97,7 @@ func TestClaimCannotUseTheXROfAnotherNamespace(t *testing.T) {
 	env.WaitSecret("login", "secret")
 }
 
-// CL4, while a claim in another namespace waits to take the name.
+// Meanwhile, a claim in another namespace waits to take the name.
 func TestDeletedXRIsRecreatedForItsClaim(t *testing.T) {
 	env := newClaimEnv(t)
 	other := env.neighbor()
@@ -232,7 +230,7 @@ func TestCreatingAnXRNeverOverwritesOne(t *testing.T) {
 	env.Delete(xr.DeepCopy())
 }
 
-// X16. A claim's XR appears between the check that the name of a nested XR is free and the write.
+// A claim's XR appears between the check that the name of a nested XR is free and the write.
 func TestCreatingANestedXRNeverAdoptsThatOfAClaim(t *testing.T) {
 	env := newClaimEnv(t)
 	xr, createFirst := env.raceForXR()

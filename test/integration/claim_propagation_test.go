@@ -19,7 +19,6 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework/claimtest"
 )
 
-// CL1.
 func TestRemovedFieldsLeaveTheXR(t *testing.T) {
 	env := newClaimEnv(t)
 	claim := env.CreateClaim("db", map[string]any{"size": "s", "tags": map[string]any{"a": "1", "b": "2"}})
@@ -27,7 +26,6 @@ func TestRemovedFieldsLeaveTheXR(t *testing.T) {
 	env.ExpectRemovalsPropagate(claim)
 }
 
-// CL8.
 func TestReservedKeysAndFieldsStayOnTheClaim(t *testing.T) {
 	env := newClaimEnv(t)
 	claim := env.Object(env.Kind, "db")
@@ -45,7 +43,6 @@ func TestReservedKeysAndFieldsStayOnTheClaim(t *testing.T) {
 	env.ExpectField(claim, claim.GetAnnotations(), "metadata", "annotations")
 }
 
-// CL5.
 func TestUpdatePolicyDecidesWhoSetsTheRevision(t *testing.T) {
 	env := newClaimEnv(t)
 	composition := &v1.Composition{ObjectMeta: metav1.ObjectMeta{Name: env.Namespace}}

@@ -24,7 +24,6 @@ import (
 // platformNamespace is the name that platforms written for Crossplane have in their manifests.
 const platformNamespace = "crossplane-system"
 
-// Y1.
 func TestPlatformWritesSecretsToCrossplaneSystem(t *testing.T) {
 	env := framework.Parallel(t)
 	env.ServeFunction("spec", framework.FromSpecFunction)
@@ -38,7 +37,6 @@ func TestPlatformWritesSecretsToCrossplaneSystem(t *testing.T) {
 	}
 }
 
-// Y1.
 func TestPlatformBindsRoleToProviderInCrossplaneSystem(t *testing.T) {
 	env := framework.Parallel(t)
 	_, useConfig := pkgtest.CreateRuntimeConfig(env)

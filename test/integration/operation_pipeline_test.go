@@ -102,7 +102,7 @@ func TestFailures(t *testing.T) {
 	}
 }
 
-func TestOP6MissingCapability(t *testing.T) {
+func TestOperationWithMissingCapability(t *testing.T) {
 	f := newOperationFixture(t)
 	incapable := installIncapableFunction(f.Env)
 	op := f.CreateKind("Operation", "op", opstest.Steps(opstest.PlainStep, "{step: two, functionRef: {name: "+incapable+"}}"))

@@ -70,7 +70,7 @@ func TestWatchIgnoresOwnOperations(t *testing.T) {
 	}
 }
 
-func TestOP8RepeatedDeletion(t *testing.T) {
+func TestWatchOperationRepeatedDeletion(t *testing.T) {
 	f := newOperationFixture(t)
 	f.Function.Handle(func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 		found, present := respond.Required(req, opsv1alpha1.RequirementWatchedResource)
@@ -92,7 +92,7 @@ func TestOP8RepeatedDeletion(t *testing.T) {
 }
 
 // By default, the informer caches whole ConfigMaps but only the metadata of Secrets.
-func TestOP9FixedLabel(t *testing.T) {
+func TestWatchOperationFixedLabel(t *testing.T) {
 	f := newOperationFixture(t)
 	for _, kind := range []string{"ConfigMap", "Secret"} {
 		create := func(name string) *unstructured.Unstructured {
@@ -116,7 +116,7 @@ func TestOP9FixedLabel(t *testing.T) {
 }
 
 // The informer caches more of an XR's managed fields than of other kinds.
-func TestOP9FixedLabelOnXR(t *testing.T) {
+func TestWatchOperationFixedLabelOnXR(t *testing.T) {
 	f := newOperationFixture(t)
 	kind := framework.AppKind
 	f.CreateComposition(kind, framework.Step(opstest.FunctionName, map[string]any{}))

@@ -108,7 +108,6 @@ func TestMRDAdoptsOnlyAnUncontrolledCRD(t *testing.T) {
 	}
 }
 
-// Y13
 func TestCRDOfMRDHasPackageMetadata(t *testing.T) {
 	p := pkgtest.NewPublisher(framework.Parallel(t))
 	crd := p.CRD("Bucket")

@@ -164,7 +164,7 @@ func TestRejectedPackageEstablishesNothing(t *testing.T) {
 	p.WaitControlledBy(pkgtest.WaitHealthy(p.Env, future), valid)
 }
 
-func TestPK1ControlPassesFromDeletedRevision(t *testing.T) {
+func TestControlPassesFromDeletedRevision(t *testing.T) {
 	p := pkgtest.NewPublisher(framework.Parallel(t))
 	image := p.Push(pkgv1.Providers, "first:v1", p.CRD("Bucket"), p.CRD("ProviderConfig"))
 	pkg := pkgtest.Install(p.Env, pkgv1.Providers, p.Namespace+"-first", image, func(pkg pkgv1.Package) {
@@ -194,7 +194,7 @@ func TestPK1ControlPassesFromDeletedRevision(t *testing.T) {
 	p.Expect(p.MRD("Bucket"), "metadata.ownerReferences", owners)
 }
 
-func TestPK7NewRewriteRuleInstallsPackage(t *testing.T) {
+func TestNewRewriteRuleInstallsPackage(t *testing.T) {
 	p := pkgtest.NewPublisher(framework.Parallel(t))
 	origin := registry.New(t)
 	mirrored := p.Push(pkgv1.Providers, "provider:v1")

@@ -34,7 +34,7 @@ func waitRoleWarning(env *framework.Env, revision pkgv1.Revision, text string) {
 	})
 }
 
-func TestPK9FamilySharesAccessWithinOneOrganization(t *testing.T) {
+func TestFamilySharesAccessWithinOneOrganization(t *testing.T) {
 	env := framework.Parallel(t)
 	r, group := registry.New(t), pkgtest.Group(env)
 	first := pkgtest.WaitEstablished(env, pkgtest.InstallFamilyMember(env, r, "acme/storage", registry.CRD(group, "Bucket")))

@@ -44,7 +44,7 @@ func waitCrossplaneCanPassOn(env *framework.Env, object client.Object, revision 
 	}))
 }
 
-// Y23: after a rollback, Crossplane must be able to call a Function and to upgrade any package.
+// After a rollback, Crossplane must be able to call a Function and to upgrade any package.
 func TestCrossplaneCanContinueWithUpgradedPackages(t *testing.T) {
 	t.Parallel()
 	for _, kind := range []*pkgv1.PackageKind{pkgv1.Providers, pkgv1.Functions} {

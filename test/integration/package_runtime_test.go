@@ -42,7 +42,7 @@ func reportAvailablePods(env *framework.Env, revision pkgv1.Revision, deployment
 	}
 }
 
-func TestPK4ProvidersShareServiceAccount(t *testing.T) {
+func TestProvidersShareServiceAccount(t *testing.T) {
 	env, r := framework.Parallel(t), registry.New(t)
 	_, useConfig := pkgtest.CreateRuntimeConfig(env)
 	install := func(name string) (pkgv1.Package, pkgv1.Revision) {

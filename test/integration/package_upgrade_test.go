@@ -44,7 +44,6 @@ func waitUpgradeFailed(env *framework.Env, p pkgv1.Package, serving pkgv1.Revisi
 	}
 }
 
-// Z8
 func TestFailedUpgradeIsUnhealthyAndKeepsPreviousRevision(t *testing.T) {
 	t.Parallel()
 	for _, kind := range pkgv1.PackageKinds() {
@@ -82,7 +81,6 @@ func TestFailedUpgradeIsUnhealthyAndKeepsPreviousRevision(t *testing.T) {
 	}
 }
 
-// Z8
 func TestPackageIsUnhealthyUntilItsRevisionIsActivated(t *testing.T) {
 	t.Parallel()
 	for _, kind := range pkgv1.PackageKinds() {
@@ -106,7 +104,6 @@ func TestPackageIsUnhealthyUntilItsRevisionIsActivated(t *testing.T) {
 	}
 }
 
-// Y9
 func TestRejectedCRDKeepsPreviousProviderRunning(t *testing.T) {
 	p := pkgtest.NewPublisher(framework.Parallel(t))
 	pkg := p.Install(pkgv1.Providers, "provider:v1", p.CRD("Bucket"), p.CRD("ProviderConfig"))
@@ -138,7 +135,6 @@ func TestRejectedCRDKeepsPreviousProviderRunning(t *testing.T) {
 	p.ExpectSameUID(resource)
 }
 
-// Y8
 func TestFunctionFollowsDigestOfItsOnlyDependent(t *testing.T) {
 	env := framework.Parallel(t)
 	c := pkgtest.NewCatalog(env)

@@ -36,7 +36,6 @@ func (env declaredEnv) claimedTeams() []unstructured.Unstructured {
 	return list.Items
 }
 
-// X16.
 func TestXROfAClaimIsNeverAdopted(t *testing.T) {
 	t.Parallel()
 	for name, metadata := range map[string]string{
@@ -63,7 +62,7 @@ func TestXROfAClaimIsNeverAdopted(t *testing.T) {
 	}
 }
 
-// X16, in the other order.
+// The same conflict, in the other order.
 func TestClaimCannotBindANestedXRThatLostItsController(t *testing.T) {
 	env := declaredEnv{scenario.NewDeclared(framework.Parallel(t))}
 	bob, nested := env.Declare(framework.XTeamKind, "bob", "$TEAM, "+nestedTeam), env.Empty(framework.XTeamKind, "nested")
@@ -76,7 +75,6 @@ func TestClaimCannotBindANestedXRThatLostItsController(t *testing.T) {
 	env.Expect(env.HasField(nested, nil, "spec", "claimRef"))
 }
 
-// X17.
 func TestClaimHasOneXR(t *testing.T) {
 	t.Parallel()
 	for name, static := range map[string]bool{"CreatedForTheClaim": false, "OlderThanTheClaim": true} {
@@ -110,7 +108,6 @@ func TestClaimHasOneXR(t *testing.T) {
 	}
 }
 
-// X17.
 func TestXRWithoutItsClaimIsReported(t *testing.T) {
 	env := declaredEnv{scenario.NewDeclared(framework.Parallel(t))}
 	claim := env.Declare(framework.TeamKind, "alice", "$TEAM")

@@ -64,7 +64,6 @@ func (env safetyEnv) createPublisher() *unstructured.Unstructured {
 	return composite
 }
 
-// X14.
 func TestPublishedKeysOutliveTheirSource(t *testing.T) {
 	env := safetyEnv{framework.Parallel(t)}
 	source := env.plainSecret("source", map[string]string{"password": "only", "port": "1", "user": "ann"})
@@ -104,7 +103,6 @@ func TestPublishedKeysOutliveTheirSource(t *testing.T) {
 	env.waitSecretData(map[string]string{"user": "eve"}, "copy")
 }
 
-// X14.
 func TestTakeoverRemovesNoPublishedKey(t *testing.T) {
 	env := safetyEnv{framework.Parallel(t)}
 	source := env.plainSecret("source", map[string]string{"user": "bob"})
@@ -121,7 +119,6 @@ func TestTakeoverRemovesNoPublishedKey(t *testing.T) {
 	env.waitSecretData(map[string]string{"password": "only", "user": "cat"}, "published")
 }
 
-// X14.
 func TestComposedSecretKeepsKeysThatLeaveStringData(t *testing.T) {
 	env := safetyEnv{framework.Parallel(t)}
 	spec := framework.ComposedBy(env.Compose(framework.AppKind, "secret", func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {

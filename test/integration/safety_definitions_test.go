@@ -169,7 +169,6 @@ func (a *definedAPI) waitDeletionDenied(object client.Object) {
 	})
 }
 
-// X10, X11.
 func TestDeletedXRDWaitsForItsInstances(t *testing.T) {
 	t.Parallel()
 	for _, tc := range []struct {
@@ -204,7 +203,6 @@ func TestDeletedXRDWaitsForItsInstances(t *testing.T) {
 	}
 }
 
-// X10, X11.
 func TestDeletedConfigurationKeepsWhatItsXRsUse(t *testing.T) {
 	t.Parallel()
 	for _, policy := range []metav1.DeletionPropagation{metav1.DeletePropagationBackground, metav1.DeletePropagationForeground} {
@@ -243,7 +241,7 @@ func TestDeletedConfigurationKeepsWhatItsXRsUse(t *testing.T) {
 	}
 }
 
-// X10. Crossplane keeps the Compositions of an orphan-deleted package.
+// Crossplane keeps the Compositions of an orphan-deleted package.
 func TestDeletedXRDKeepsOrphanedCompositions(t *testing.T) {
 	t.Parallel()
 	for name, xrdFirst := range map[string]bool{"PackageFirst": false, "XRDFirst": true} {
@@ -297,7 +295,6 @@ func TestDeletedXRDKeepsOrphanedCompositions(t *testing.T) {
 	})
 }
 
-// X10.
 func TestRemovingAnXRDsFinalizersKeepsItsXRs(t *testing.T) {
 	a := newDefinedAPI(safetyEnv{framework.Parallel(t)}, v1.ScopeNamespaced)
 	a.install()
@@ -310,7 +307,6 @@ func TestRemovingAnXRDsFinalizersKeepsItsXRs(t *testing.T) {
 	a.expectReconciled("recovered", intact)
 }
 
-// X10.
 func TestWaitingXRDKeepsTheProviderOfItsResources(t *testing.T) {
 	a := newDefinedAPI(safetyEnv{framework.Parallel(t)}, v1.ScopeCluster)
 	provider := &pkgv1.Provider{ObjectMeta: metav1.ObjectMeta{Name: a.Namespace}}
@@ -335,7 +331,6 @@ func TestWaitingXRDKeepsTheProviderOfItsResources(t *testing.T) {
 	a.waitDeletionDenied(provider)
 }
 
-// X10, X11.
 func TestXRDWithoutInstancesIsDeletedUnderAnyPolicy(t *testing.T) {
 	t.Parallel()
 	for _, policy := range []metav1.DeletionPropagation{metav1.DeletePropagationBackground, metav1.DeletePropagationForeground, metav1.DeletePropagationOrphan} {
@@ -352,7 +347,7 @@ func TestXRDWithoutInstancesIsDeletedUnderAnyPolicy(t *testing.T) {
 	}
 }
 
-// X12. TestUpgradeAndUninstall in test/e2e/install deletes an installation and recovers it.
+// TestUpgradeAndUninstall in test/e2e/install deletes an installation and recovers it.
 func TestInstallationInUseCannotBeDeleted(t *testing.T) {
 	a := definedAPI{safetyEnv: safetyEnv{framework.Parallel(t)}}
 	objects := []client.Object{&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: installation.Namespace}}}
@@ -371,7 +366,6 @@ func TestInstallationInUseCannotBeDeleted(t *testing.T) {
 	}
 }
 
-// X3.
 func TestPackageEstablishesXRDsBeforeCompositions(t *testing.T) {
 	a, r := newDefinedAPI(safetyEnv{framework.Parallel(t)}, v1.ScopeNamespaced), registry.New(t)
 	var sawNoDefault atomic.Bool

@@ -31,7 +31,7 @@ import (
 
 var coreConfigMap = corev1.SchemeGroupVersion.WithKind("ConfigMap")
 
-// X1. The resource "canary" is dropped by the same edit. Its deletion proves that the grace period
+// The resource "canary" is dropped by the same edit. Its deletion proves that the grace period
 // has passed, and that a kind that is not served does not block deletions.
 func TestMisspelledKindDeletesNothing(t *testing.T) {
 	t.Parallel()
@@ -68,7 +68,6 @@ func TestMisspelledKindDeletesNothing(t *testing.T) {
 	}
 }
 
-// X2.
 func TestResourceThatChangesItsGroupKeepsOldObject(t *testing.T) {
 	env := safetyEnv{framework.Parallel(t)}
 	oldKind, newKind := scenario.PrivateKind(env.Env, "s3", "Bucket", extv1.ClusterScoped), scenario.PrivateKind(env.Env, "s3.m", "Bucket", extv1.NamespaceScoped)
@@ -93,7 +92,7 @@ func TestResourceThatChangesItsGroupKeepsOldObject(t *testing.T) {
 		t.Errorf("the condition lacks the old object or the remedy: %s", message)
 	}
 	env.WaitReady(xr)
-	// Y19. After a rollback, Crossplane would delete or overwrite the old object if it were referenced.
+	// After a rollback, Crossplane would delete or overwrite the old object if it were referenced.
 	env.Eventually("the old object to leave resourceRefs", func() (bool, string) {
 		refs := fmt.Sprint(env.Field(xr, "spec", "resourceRefs"))
 		return strings.Contains(refs, newKind.Group) && !strings.Contains(refs, oldKind.Group), refs
@@ -173,7 +172,6 @@ func (env safetyEnv) waitScheduled(xr *unstructured.Unstructured) {
 	})
 }
 
-// X4.
 func TestParentsWriteIsNotAnEdit(t *testing.T) {
 	env := safetyEnv{framework.Parallel(t)}
 	kind := env.DefineKind("Budgeted")
@@ -197,7 +195,7 @@ func TestParentsWriteIsNotAnEdit(t *testing.T) {
 	env.Eventually("the same object", env.Intact(db, uid))
 }
 
-// X4. The WatchPolicy delays the parent's reconcile for the restored object past the grace period.
+// The WatchPolicy delays the parent's reconcile for the restored object past the grace period.
 func TestNestedXRWaitsForThrottledParent(t *testing.T) {
 	env := safetyEnv{framework.Parallel(t)}
 	source := scenario.PrivateKind(env.Env, "settings", "Source", extv1.NamespaceScoped)
@@ -233,7 +231,6 @@ func TestNestedXRWaitsForThrottledParent(t *testing.T) {
 	env.Eventually("the same object", env.Intact(db, uid))
 }
 
-// X5.
 func TestNoDeletionWhileWatchIsNotCurrent(t *testing.T) {
 	t.Parallel()
 	disconnect := func(kind schema.GroupVersionKind) (heal func()) {
@@ -297,7 +294,6 @@ func (env safetyEnv) dependsOnSource(source schema.GroupVersionKind, nested bool
 	return env.CreateXR(framework.AppKind, "xr", framework.ComposedBy(composition.Name)), env.Object(framework.GadgetKind, "db")
 }
 
-// X7.
 func TestDroppedUsageStillOrdersDeletions(t *testing.T) {
 	t.Parallel()
 	for _, nested := range []bool{false, true} {
@@ -334,7 +330,7 @@ func TestDroppedUsageStillOrdersDeletions(t *testing.T) {
 	}
 }
 
-// X9. The delay keeps an update in flight while the garbage collector removes the owner references.
+// The delay keeps an update in flight while the garbage collector removes the owner references.
 func TestOrphanedResourcesSurviveConcurrentUpdates(t *testing.T) {
 	env := safetyEnv{framework.Parallel(t)}
 	const count = 20

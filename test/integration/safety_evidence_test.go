@@ -79,7 +79,6 @@ func recordVault(app *unstructured.Unstructured, kind schema.GroupVersionKind, n
 	x.SetGeneratedNames(map[string]string{"vault": name})
 }
 
-// X15.
 func TestTenantCannotChooseAGeneratedName(t *testing.T) {
 	t.Parallel()
 	for name, forge := range map[string]func(xr.XR){
@@ -121,7 +120,6 @@ func TestTenantCannotChooseAGeneratedName(t *testing.T) {
 	}
 }
 
-// X15.
 func TestGeneratedNameDoesNotPassFromADecoy(t *testing.T) {
 	env := safetyEnv{framework.Parallel(t)}
 	app := env.vaultApp()
@@ -141,7 +139,7 @@ func TestGeneratedNameDoesNotPassFromADecoy(t *testing.T) {
 	}
 }
 
-// X15. The claim gives its XR the name and the label of the deleted XR that composed the orphan.
+// The claim gives its XR the name and the label of the deleted XR that composed the orphan.
 func TestClaimCannotAdoptAnOrphanByName(t *testing.T) {
 	env := safetyEnv{framework.Parallel(t)}
 	orphan := env.orphanedVault("vault", env.Namespace)

@@ -17,7 +17,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework/registry"
 )
 
-// X22. The test registry cannot listen on port 443, so a leading zero provides the other spelling.
+// The test registry cannot listen on port 443, so a leading zero provides the other spelling.
 func TestSignaturePolicyMatchesOtherSpellingsOfRegistry(t *testing.T) {
 	env := safetyEnv{framework.Parallel(t)}
 	r := registry.New(t)

@@ -22,7 +22,6 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
 )
 
-// X21.
 func TestOperationDoesNotRecreateDeletedObject(t *testing.T) {
 	env := safetyEnv{framework.Parallel(t)}
 	function := env.serve("annotate", func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {

@@ -55,7 +55,6 @@ func (r usedResource) expectNoReplay() {
 	r.Expect(r.Intact(r.data, r.data.GetUID()))
 }
 
-// X6.
 func TestDeniedDeletionOfADesiredResourceIsNotReplayed(t *testing.T) {
 	t.Parallel()
 	t.Run("ByTheOperator", func(t *testing.T) {
@@ -88,7 +87,6 @@ func TestDeniedDeletionOfADesiredResourceIsNotReplayed(t *testing.T) {
 	})
 }
 
-// X6.
 func TestDeniedDeletionProceedsAfterTheUsage(t *testing.T) {
 	t.Parallel()
 	t.Run("Undesired", func(t *testing.T) {
@@ -112,7 +110,6 @@ func TestDeniedDeletionProceedsAfterTheUsage(t *testing.T) {
 	})
 }
 
-// X24.
 func TestDeletingANamespaceWithUsagesWarns(t *testing.T) {
 	env := declaredEnv{scenario.NewDeclared(framework.Parallel(t))}
 	env.Declare(framework.TeamKind, "db", "$TEAM")

@@ -17,7 +17,6 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework/scenario"
 )
 
-// X20.
 func TestBudgetWithoutAnXRDIsReported(t *testing.T) {
 	env := scenario.Declared{Env: framework.Parallel(t)}
 	xrd := framework.XRD("Unbudgeted", v1.ScopeNamespaced, framework.OpenSchema)

@@ -41,7 +41,6 @@ func expectNoLoop(env claimEnv, objects ...*unstructured.Unstructured) {
 	}
 }
 
-// Case Y6.
 func TestEmptyValuesOfAClaimAreUnset(t *testing.T) {
 	env := newClaimEnv(t)
 	for name, policy := range map[string]string{"automatic": "Automatic", "manual": "Manual"} {
@@ -64,7 +63,6 @@ func TestEmptyValuesOfAClaimAreUnset(t *testing.T) {
 	}
 }
 
-// Case Y6.
 func TestEmptyValuesOfComposedXRsAndClaimsAreUnset(t *testing.T) {
 	env := newClaimEnv(t)
 	claim, xr := env.Object(env.Kind, "nested"), env.NewXR(map[string]any{

@@ -34,7 +34,6 @@ func composeByVersion(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, 
 	return rsp, err
 }
 
-// Case Y11.
 func TestChosenCompositionIsSelectedAgainForANewVersion(t *testing.T) {
 	env := claimEnv{claimtest.Env{Env: framework.Parallel(t)}}
 	env.ServeFunction("versions", composeByVersion)

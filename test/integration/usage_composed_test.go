@@ -27,10 +27,10 @@ func TestOrderedTeardown(t *testing.T) {
 		resources string
 		policy    metav1.DeletionPropagation
 	}{
-		"US1Background":  {usagetest.StackResources(usagetest.Sibling("b")), metav1.DeletePropagationBackground},
-		"US1Foreground":  {usagetest.StackResources(usagetest.Sibling("b")), metav1.DeletePropagationForeground},
-		"US4UsedByItsXR": {usagetest.StackResources(byXR), metav1.DeletePropagationForeground},
-		"US4UsedByTheParentXR": {
+		"SiblingBackground": {usagetest.StackResources(usagetest.Sibling("b")), metav1.DeletePropagationBackground},
+		"SiblingForeground": {usagetest.StackResources(usagetest.Sibling("b")), metav1.DeletePropagationForeground},
+		"UsedByItsXR":       {usagetest.StackResources(byXR), metav1.DeletePropagationForeground},
+		"UsedByTheParentXR": {
 			"resources: {nested: {apiVersion: e2e.crosswatch.io/v1, kind: App, " + usagetest.XRSpec(composition, usagetest.StackResources(byXR)) + "}}",
 			metav1.DeletePropagationForeground,
 		},
@@ -42,12 +42,12 @@ func TestOrderedTeardown(t *testing.T) {
 			f.Must(f.Client.Delete(t.Context(), s.XR, client.PropagationPolicy(tc.policy)))
 			f.WaitTerminating(s.B)
 			f.WaitAttempt(s.A, "Background")
-			if strings.HasPrefix(name, "US4") {
+			if strings.HasPrefix(name, "UsedBy") {
 				f.WaitCondition(s.Usage, "Ready", "False", "Deleting")
 			}
 			f.AssertIntact(s.A)
 			// Without an owner, only the replay can delete a. This stands in for a long backoff.
-			if strings.HasPrefix(name, "US1") {
+			if strings.HasPrefix(name, "Sibling") {
 				f.Patch(s.A, "metadata: {ownerReferences: null}")
 			}
 			f.Patch(s.B, usagetest.Release)
@@ -56,7 +56,7 @@ func TestOrderedTeardown(t *testing.T) {
 	}
 }
 
-func TestUS4UsedByItsClaim(t *testing.T) {
+func TestResourceUsedByItsClaim(t *testing.T) {
 	composition := framework.Parallel(t).Compose(framework.XTeamKind, "echo", usagetest.Echo)
 	for name, prepare := range map[string]func(f usagetest.Fixture, claim, usage *unstructured.Unstructured){
 		"New": func(usagetest.Fixture, *unstructured.Unstructured, *unstructured.Unstructured) {},
@@ -102,7 +102,7 @@ func TestUS4UsedByItsClaim(t *testing.T) {
 	}
 }
 
-func TestUS3UsageIsNoLongerDesired(t *testing.T) {
+func TestUsageIsNoLongerDesired(t *testing.T) {
 	f := newUsageFixture(t)
 	s := f.AddStack(framework.AppKind, f.Compose(framework.AppKind, "echo", usagetest.Echo), usagetest.StackResources(usagetest.Sibling("b")))
 	f.Patch(s.XR, "spec: {resources: {usage: null}}")
@@ -111,7 +111,7 @@ func TestUS3UsageIsNoLongerDesired(t *testing.T) {
 	f.AssertIntact(s.A, s.B)
 }
 
-func TestUS7ComposedUsageIsStable(t *testing.T) {
+func TestComposedUsageIsStable(t *testing.T) {
 	f := newUsageFixture(t)
 	s := f.AddStack(framework.AppKind, f.Compose(framework.AppKind, "echo", usagetest.Echo), usagetest.StackResources(usagetest.Sibling("b")))
 	var log controlplane.AuditLog

@@ -208,7 +208,7 @@ func TestReplayIgnoresAnEarlierAttempt(t *testing.T) {
 	f.AssertIntact(a)
 }
 
-func TestUS2LiftingProtectionDeletesNothing(t *testing.T) {
+func TestLiftingProtectionDeletesNothing(t *testing.T) {
 	f := newUsageFixture(t)
 	a := f.AddConfigMap("a")
 	u := f.AddUsage("u", "of: %s, reason: temporary", usagetest.Ref(a))
@@ -227,8 +227,8 @@ func TestInvalidUsageIsReportedAndCanBeDeleted(t *testing.T) {
 		kind     schema.GroupVersionKind
 		of, want string
 	}{
-		"us5-name":      {usagetest.Kind, usagetest.Ref(global), "use a ClusterUsage"},
-		"us5-selector":  {usagetest.Kind, usagetest.Selector(usagetest.EnvironmentKind, "matchLabels: {test: "+f.Namespace+"}"), "use a ClusterUsage"},
+		"bad-name":      {usagetest.Kind, usagetest.Ref(global), "use a ClusterUsage"},
+		"bad-selector":  {usagetest.Kind, usagetest.Selector(usagetest.EnvironmentKind, "matchLabels: {test: "+f.Namespace+"}"), "use a ClusterUsage"},
 		"namespaced":    {usagetest.ClusterKind, usagetest.Ref(a), "use a namespaced Usage"},
 		"no-controller": {usagetest.Kind, usagetest.Selector(usagetest.ConfigMapKind, "matchControllerRef: true"), "has no controller"},
 		"no-kind":       {usagetest.Kind, "{resourceRef: {name: a}}", "do not identify a kind"},
@@ -246,7 +246,6 @@ func TestInvalidUsageIsReportedAndCanBeDeleted(t *testing.T) {
 	f.AssertIntact(a, global)
 }
 
-// Case Y15.
 func TestClusterUsageByNamespacedKindProtectsAndCanBeDeleted(t *testing.T) {
 	f := newUsageFixture(t)
 	allowEnvironmentUsages(f)
@@ -274,7 +273,7 @@ func TestClusterUsageByNamespacedKindProtectsAndCanBeDeleted(t *testing.T) {
 	}
 }
 
-func TestUS6OtherNamespace(t *testing.T) {
+func TestUsageInOtherNamespace(t *testing.T) {
 	f := newUsageFixture(t)
 	allowEnvironmentUsages(f)
 	other, secretKind := usagetest.Fixture{Env: framework.New(t)}, corev1.SchemeGroupVersion.WithKind("Secret")
@@ -297,7 +296,7 @@ func TestUS6OtherNamespace(t *testing.T) {
 	}
 }
 
-func TestUS8OnlyComposedUsagesWait(t *testing.T) {
+func TestOnlyComposedUsagesWait(t *testing.T) {
 	f := newUsageFixture(t)
 	a, b := f.AddConfigMap("a"), f.AddConfigMap("b")
 	f.Delete(f.AddUsage("plain", "of: %s, by: %s", usagetest.Ref(a), usagetest.Ref(b)))

@@ -35,7 +35,7 @@ func defineFromSpecKind(env *framework.Env, name, openAPI string) schema.GroupVe
 	return kind
 }
 
-func TestW3MapsAndListsAreEmptied(t *testing.T) {
+func TestMapsAndListsAreEmptied(t *testing.T) {
 	const (
 		tags   = `{"type":"object","additionalProperties":{"type":"string"}}`
 		fields = `{"type":"object","required":["tags"],"x-kubernetes-validations":[{"rule":"size(self.tags) < 9"}],"properties":{
@@ -78,7 +78,7 @@ func TestW3MapsAndListsAreEmptied(t *testing.T) {
 
 // Server-side apply removes a keyed list along with its last item, and records no owner for an
 // empty one.
-func TestW3EmptyKeyedListIsKeptAndRepaired(t *testing.T) {
+func TestEmptyKeyedListIsKeptAndRepaired(t *testing.T) {
 	env := framework.Parallel(t)
 	kind := defineFromSpecKind(env, "Roster", `{"type":"object","properties":{
 		"spec":{"type":"object","x-kubernetes-preserve-unknown-fields":true},
@@ -93,7 +93,7 @@ func TestW3EmptyKeyedListIsKeptAndRepaired(t *testing.T) {
 	env.Eventually("the list to be repaired", env.HasField(xr, []any{}, "status", "members"))
 }
 
-func TestW24ErrorsOmitSecretValues(t *testing.T) {
+func TestErrorsOmitSecretValues(t *testing.T) {
 	env, _ := newAppEnv(t, "from-spec", framework.FromSpecFunction)
 	env.AdmissionPolicy("ValidatingAdmissionPolicy", "secrets",
 		`validations: [{expression: "false", messageExpression: '"weak: " + string(object.data.pin).substring(0, 8)'}]`, "validationActions: [Deny]")

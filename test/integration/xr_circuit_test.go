@@ -16,7 +16,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
 )
 
-// Case Y17. The XR has several resources, so that its budget for other writes exceeds 60.
+// The XR has several resources, so that its budget for other writes exceeds 60.
 func TestRevertsOpenTheCircuitAndOtherChangesDoNot(t *testing.T) {
 	env, _ := newAppEnv(t, "writer", func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 		rsp := respond.To(req)

@@ -55,7 +55,7 @@ func TestValuePropagatesBetweenComposedResources(t *testing.T) {
 	}
 }
 
-func TestS8DeletedComposedResourceIsRecreated(t *testing.T) {
+func TestDeletedComposedResourceIsRecreated(t *testing.T) {
 	env, _ := newAppEnv(t, "relay", framework.RelayFunction)
 	xr := env.CreateXR(framework.AppKind, "xr", nil)
 	env.WaitReady(xr)

@@ -48,7 +48,6 @@ type warningLog struct{ texts []string }
 
 func (w *warningLog) HandleWarningHeader(_ int, _, text string) { w.texts = append(w.texts, text) }
 
-// Y3
 func TestSecretsOfOtherNamespacesAreWithheldAndNothingIsDeleted(t *testing.T) {
 	env := framework.Parallel(t)
 	other := framework.New(t).Namespace
@@ -92,7 +91,6 @@ func TestSecretsOfOtherNamespacesAreWithheldAndNothingIsDeleted(t *testing.T) {
 	env.WaitUID(copied)
 }
 
-// Y3
 func TestResourceOfASecretThatBecomesWithheldIsKept(t *testing.T) {
 	env := framework.Parallel(t)
 	other := framework.New(t).Namespace
@@ -120,7 +118,7 @@ func TestResourceOfASecretThatBecomesWithheldIsKept(t *testing.T) {
 	}
 }
 
-// Y3. A WatchPolicy that is removed restricts a requirement in the same way.
+// A WatchPolicy that is removed restricts a requirement in the same way.
 func TestResourceIsKeptWhenItsRequirementBecomesConfined(t *testing.T) {
 	env := framework.Parallel(t)
 	other := framework.New(t).Namespace
@@ -156,7 +154,6 @@ func TestResourceIsKeptWhenItsRequirementBecomesConfined(t *testing.T) {
 	}
 }
 
-// Y3
 func TestSecretNameWithoutNamespaceMatchesNothing(t *testing.T) {
 	env, _ := newAppEnv(t, "logins", copyLogins)
 	env.Create(loginOf(env, framework.New(t).Namespace, "login"))

@@ -141,7 +141,6 @@ func TestHealthNamesAFailedUpdateAtEveryLevel(t *testing.T) {
 	}
 }
 
-// Z1.
 func TestHealthIsCurrentOnlyForAGenerationThatSucceeded(t *testing.T) {
 	t.Parallel()
 	for applied, composed := range map[schema.GroupVersionKind]schema.GroupVersionKind{framework.AppKind: framework.AppKind, framework.TeamKind: framework.XTeamKind} {
@@ -232,7 +231,6 @@ func TestHealthIgnoresAnEditThatArrivesDuringThePipeline(t *testing.T) {
 	watch.Until("the wait", hasCondition("Reconciling", "True", "broken"))
 }
 
-// Z1.
 func TestHealthOfAClaimFailsASyncOnlyForAFailedEdit(t *testing.T) {
 	env := newClaimEnv(t)
 	claim := env.CreateClaim("db", map[string]any{"compositionRef": claimtest.Named("absent")})
@@ -243,7 +241,6 @@ func TestHealthOfAClaimFailsASyncOnlyForAFailedEdit(t *testing.T) {
 	env.WaitCondition(claim, "Synced", "False", "CompositeFailed")
 }
 
-// Z2.
 func TestHealthIsPendingDuringTheFirstListOfAKind(t *testing.T) {
 	env, _ := newAppEnv(t, "declared", framework.FromSpecFunction)
 	xrd := installation.Definition(env.Namespace+".example.org", "Slow", v1.ScopeNamespaced, framework.OpenSchema)

@@ -29,7 +29,7 @@ func newRestoreEnv(t *testing.T, name string, handler functions.Handler) *framew
 	return env
 }
 
-func TestW13ForegroundDeletionIsReportedInReady(t *testing.T) {
+func TestForegroundDeletionIsReportedInReady(t *testing.T) {
 	env, _ := newAppEnv(t, "from-spec", framework.FromSpecFunction)
 	xr := env.CreateXR(framework.AppKind, "xr", env.ParseYAML(`resources: {a: {apiVersion: v1, kind: ConfigMap, metadata: {name: a, finalizers: [example.org/hold]}}}`))
 	env.WaitReady(xr)
@@ -41,7 +41,7 @@ func TestW13ForegroundDeletionIsReportedInReady(t *testing.T) {
 	env.MergePatch(env.ConfigMap("a", nil, nil), `{"metadata":{"finalizers":null}}`)
 }
 
-func TestW19UserFieldsOfAnXRAreNotCoOwned(t *testing.T) {
+func TestUserFieldsOfAnXRAreNotCoOwned(t *testing.T) {
 	env, _ := newAppEnv(t, "from-spec", framework.FromSpecFunction)
 	a, b := env.AddComposition(framework.AppKind, "a", framework.Step("from-spec", nil)), env.AddComposition(framework.AppKind, "b", framework.Step("from-spec", nil))
 	apply := func(name, composition string, options ...client.ApplyOption) error {
@@ -79,7 +79,7 @@ func TestW19UserFieldsOfAnXRAreNotCoOwned(t *testing.T) {
 	}))
 }
 
-func TestW20ClientSideFieldsOfCrossplaneAreRemoved(t *testing.T) {
+func TestClientSideFieldsOfCrossplaneAreRemoved(t *testing.T) {
 	env := newRestoreEnv(t, "from-spec", framework.FromSpecFunction)
 	existing := env.ConfigMap("settings", map[string]string{"crossplane.io/in-use": "true"}, map[string]string{"a": "1", "b": "2"})
 	existing.Annotations = map[string]string{v1.AnnotationCompositionResourceName: "settings"}
@@ -99,7 +99,7 @@ func TestW20ClientSideFieldsOfCrossplaneAreRemoved(t *testing.T) {
 	env.Eventually("the stale status field to be removed", env.HasField(xr, nil, "status", "reading"))
 }
 
-func TestW22RestoredXRKeepsGeneratedNames(t *testing.T) {
+func TestRestoredXRKeepsGeneratedNames(t *testing.T) {
 	env := newRestoreEnv(t, "from-spec", framework.FromSpecFunction)
 	xr := env.CreateXR(framework.RestorableKind, "xr", framework.UnnamedConfigMaps("a", "b", "c", "later"))
 	env.WaitReady(xr)
@@ -123,7 +123,7 @@ func TestW22RestoredXRKeepsGeneratedNames(t *testing.T) {
 	}
 }
 
-func TestW22RestoredXRWaitsForItsNestedXR(t *testing.T) {
+func TestRestoredXRWaitsForItsNestedXR(t *testing.T) {
 	env := framework.Parallel(t)
 	composition := env.Compose(framework.RestorableKind, "from-spec", framework.FromSpecFunction)
 	parent := env.CreateXR(framework.RestorableKind, "parent", env.ParseYAML(`{crossplane: {compositionRef: {name: %s}},
@@ -154,7 +154,7 @@ func TestW22RestoredXRWaitsForItsNestedXR(t *testing.T) {
 	env.Delete(child)
 }
 
-func TestW22NamesThatAFunctionEchoesSurviveARestore(t *testing.T) {
+func TestNamesThatAFunctionEchoesSurviveARestore(t *testing.T) {
 	env := newRestoreEnv(t, "echoing", framework.EchoingFunction)
 	xr := env.CreateXR(framework.RestorableKind, "xr", framework.UnnamedConfigMaps("a", "b", "fresh"))
 	env.WaitReady(xr)
@@ -174,7 +174,7 @@ func TestW22NamesThatAFunctionEchoesSurviveARestore(t *testing.T) {
 	}
 }
 
-func TestW23ForgedOwnerReferenceIsNotObserved(t *testing.T) {
+func TestForgedOwnerReferenceIsNotObserved(t *testing.T) {
 	env, kind := framework.Parallel(t), framework.ClusterAppKind
 	env.ServeFunction("echoing", framework.EchoingFunction)
 	env.CreateComposition(kind, framework.Step("echoing", nil))

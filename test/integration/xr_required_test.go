@@ -59,7 +59,7 @@ func TestRequiredResourceDeletionTriggersReconcile(t *testing.T) {
 }
 
 // Every change to a required resource enqueues the XR that requires it, and no other XR.
-func TestB1LabelSelectorTracksResourceChanges(t *testing.T) {
+func TestLabelSelectorTracksResourceChanges(t *testing.T) {
 	env, server := newAppEnv(t, "reader", withLongTTL(framework.ReaderFunction))
 	color := env.Namespace + "-blue" // labels match in every namespace, and tests share the cluster
 	xr := env.CreateXR(framework.AppKind, "xr", map[string]any{"color": color})
@@ -88,7 +88,7 @@ func TestB1LabelSelectorTracksResourceChanges(t *testing.T) {
 }
 
 // A stable order keeps the request identical while the resources are unchanged.
-func TestB2RequiredResourcesAreSorted(t *testing.T) {
+func TestRequiredResourcesAreSorted(t *testing.T) {
 	env, server := newAppEnv(t, "reader", withLongTTL(framework.ReaderFunction))
 	other := framework.New(t)
 	color := env.Namespace
@@ -123,7 +123,7 @@ func TestB2RequiredResourcesAreSorted(t *testing.T) {
 	}
 }
 
-func TestB4MissingRequiredResourceHasEmptyEntry(t *testing.T) {
+func TestMissingRequiredResourceHasEmptyEntry(t *testing.T) {
 	env, server := newAppEnv(t, "reader", withLongTTL(framework.ReaderFunction))
 	// Start the watch first, because a reconcile that stops waiting for it is repeated.
 	warm := framework.ComposedBy(env.AddComposition(framework.AppKind, "warm", framework.Step("reader", nil)))
@@ -190,7 +190,7 @@ func describeClass(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, err
 	return rsp, nil
 }
 
-func TestW12NamespaceOfClusterScopedRequirementIsIgnored(t *testing.T) {
+func TestNamespaceOfClusterScopedRequirementIsIgnored(t *testing.T) {
 	env := framework.Parallel(t)
 	env.ServeFunction("describe", describeClass)
 	class := &schedulingv1.PriorityClass{

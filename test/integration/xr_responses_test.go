@@ -28,7 +28,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
 )
 
-func TestW6PollsAndRequestsCallTheFunction(t *testing.T) {
+func TestPollsAndRequestsCallTheFunction(t *testing.T) {
 	var external atomic.Int64
 	env, server := newAppEnv(t, "external", func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 		rsp := respond.To(req)
@@ -49,8 +49,8 @@ func TestW6PollsAndRequestsCallTheFunction(t *testing.T) {
 	env.Eventually("the value after a poll", env.HasField(xr, "2", "status", "value"))
 }
 
-// C3: a function is called again when its TTL expires, and no earlier.
-func TestC3FunctionIsCalledOncePerTTL(t *testing.T) {
+// A function is called again when its TTL expires, and no earlier.
+func TestFunctionIsCalledOncePerTTL(t *testing.T) {
 	const ttl, ttls = time.Second, 6
 	times := make(chan time.Time, 1000)
 	env, server := newAppEnv(t, "short", func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
@@ -102,7 +102,7 @@ func TestExpiryWithoutChangeMakesNoAPIRequest(t *testing.T) {
 	}
 }
 
-func TestW7RequestContainsOnlyOwnRequirements(t *testing.T) {
+func TestRequestContainsOnlyOwnRequirements(t *testing.T) {
 	env, server := newAppEnv(t, "reader", withLongTTL(framework.ReaderFunction))
 	env.Create(env.ConfigMap("a", nil, map[string]string{"value": "a"}))
 	env.Create(env.ConfigMap("b", nil, map[string]string{"value": "b"}))
@@ -121,7 +121,7 @@ func TestW7RequestContainsOnlyOwnRequirements(t *testing.T) {
 	}
 }
 
-func TestW14OnlyFinalDesiredStateIsValidated(t *testing.T) {
+func TestOnlyFinalDesiredStateIsValidated(t *testing.T) {
 	name := "a\tb" + strings.Repeat("c", 2000)
 	env := framework.Parallel(t)
 	env.ServeFunction("partial", func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
@@ -158,7 +158,7 @@ func TestW14OnlyFinalDesiredStateIsValidated(t *testing.T) {
 	env.WaitSyncError(env.CreateXR(framework.AppKind, "incomplete", nil), `resource "a\tb`)
 }
 
-func TestW15RequiredResourcesHaveResourceVersion(t *testing.T) {
+func TestRequiredResourcesHaveResourceVersion(t *testing.T) {
 	env, server := newAppEnv(t, "version", func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 		rsp := respond.To(req)
 		respond.TTL(rsp, time.Hour)

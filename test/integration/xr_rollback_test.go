@@ -72,7 +72,6 @@ func createPinnedXR(env *framework.Env, name string) *unstructured.Unstructured 
 	return xr
 }
 
-// Y19 and Y20.
 func TestRollbackKeepsSelectionAndRemovesFields(t *testing.T) {
 	env, _ := newAppEnv(t, "from-spec", framework.FromSpecFunction)
 	xr := createPinnedXR(env, "xr")
@@ -80,7 +79,7 @@ func TestRollbackKeepsSelectionAndRemovesFields(t *testing.T) {
 	env.Eventually("the key to be removable", losesKeyAfterRollback(env, xr))
 }
 
-// Y19. The operator also chooses the connection Secret of a claim's XR.
+// The operator also chooses the connection Secret of a claim's XR.
 func TestRollbackKeepsSelectionOfAClaimsXR(t *testing.T) {
 	env := newClaimEnv(t)
 	claim := env.CreateClaim("db", map[string]any{
@@ -90,7 +89,7 @@ func TestRollbackKeepsSelectionOfAClaimsXR(t *testing.T) {
 	env.Eventually("the XR to survive a rollback", survivesRollback(env.Env.Env, env.XROf(claim), "spec", "resourceRefs"))
 }
 
-// Y19 and Y20, for objects that an earlier version wrote.
+// For objects that an earlier version wrote.
 func TestManagersOfEarlierVersionsAreMigrated(t *testing.T) {
 	env, _ := newAppEnv(t, "from-spec", framework.FromSpecFunction)
 	for name, tc := range map[string]struct {

@@ -43,7 +43,7 @@ func createPasswordPublisher(env *framework.Env) *unstructured.Unstructured {
 	return xr
 }
 
-func TestW10GeneratedConnectionPasswordIsStable(t *testing.T) {
+func TestGeneratedConnectionPasswordIsStable(t *testing.T) {
 	env := framework.Parallel(t)
 	xr := createPasswordPublisher(env)
 
@@ -54,7 +54,7 @@ func TestW10GeneratedConnectionPasswordIsStable(t *testing.T) {
 	}
 }
 
-func TestW4ConnectionSecretGetsNewPassword(t *testing.T) {
+func TestConnectionSecretGetsNewPassword(t *testing.T) {
 	env := framework.Parallel(t)
 	createPasswordPublisher(env)
 
@@ -74,7 +74,7 @@ func TestW4ConnectionSecretGetsNewPassword(t *testing.T) {
 	}
 }
 
-func TestW7ClusterScopedXRReceivesOnlyItsOwnSecret(t *testing.T) {
+func TestClusterScopedXRReceivesOnlyItsOwnSecret(t *testing.T) {
 	env := framework.Parallel(t)
 	server := env.ServeFunction("tenant", func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 		rsp := respond.To(req)

@@ -15,7 +15,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework"
 )
 
-// Y2. Only the first call is slow, so that the test waits once.
+// Only the first call is slow, so that the test waits once.
 func TestSlowFunctionCallDoesNotTimeOut(t *testing.T) {
 	var called atomic.Bool
 	env, _ := newAppEnv(t, "slow", func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {

@@ -26,7 +26,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
 )
 
-func TestR8ReferenceToAnotherXRsOrphanStopsTheXR(t *testing.T) {
+func TestReferenceToAnotherXRsOrphanStopsTheXR(t *testing.T) {
 	env, _ := newAppEnv(t, "parts", func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 		observed, _ := respond.ObservedComposed(req, "0")
 		if name, _, _ := unstructured.NestedString(observed, "metadata", "name"); name == "victim-0" && functions.XR(req).Name != "victim" {
@@ -58,7 +58,7 @@ func TestR8ReferenceToAnotherXRsOrphanStopsTheXR(t *testing.T) {
 	}
 }
 
-func TestR9EventsOmitNamesFromOtherNamespaces(t *testing.T) {
+func TestEventsOmitNamesFromOtherNamespaces(t *testing.T) {
 	// Each selected ConfigMap replaces the composed resource, and the event of a deletion gives its cause.
 	env, _ := newAppEnv(t, "reader", func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 		rsp, err := framework.ReaderFunction(req)

@@ -48,7 +48,6 @@ func omitsV1(env *framework.Env, obj *unstructured.Unstructured, group string) f
 	}
 }
 
-// Y10.
 func TestComposedKindRemovesTheAppliedVersion(t *testing.T) {
 	env := framework.Parallel(t)
 	kind := scenario.PrivateKind(env, "disks", "Disk", extv1.NamespaceScoped)
@@ -95,7 +94,7 @@ func TestComposedKindRemovesTheAppliedVersion(t *testing.T) {
 	}
 }
 
-// Y10. The fields must move before the version is removed, because they would block a user's applies.
+// The fields must move before the version is removed, because they would block a user's applies.
 func TestXRsAndClaimsLeaveTheirPreviousVersion(t *testing.T) {
 	env := newClaimEnv(t)
 	xrd := claimtest.XRD(env.group(), "Store")

@@ -14,7 +14,7 @@ import (
 
 const besideGuide = "migrate/beside-crossplane.md"
 
-// Y22: the kinds come from a Configuration, and have XRs that are pinned to an earlier revision.
+// The kinds come from a Configuration, and have XRs that are pinned to an earlier revision.
 // Apps move while their nested Caches stay with Crossplane, and Databases move with their claims.
 func TestMoveKindsOfAConfigurationBesideCrossplaneAndBack(t *testing.T) {
 	use(t, crossplane)

@@ -14,7 +14,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework/registry"
 )
 
-// The test follows the migration guide with the helm program in PATH (Y21).
+// The test follows the migration guide with the helm program in PATH.
 func TestTakeOverRollBackAndTakeOverAgain(t *testing.T) {
 	use(t, crossplane)
 	p := newPlatform(t, "m"+runID)
@@ -35,7 +35,7 @@ func TestTakeOverRollBackAndTakeOverAgain(t *testing.T) {
 	p.run("kubectl delete operations.ops.crossplane.io/RUN")
 	p.checkUsages("crossplane", "crosswatch")
 	p.checkRolledBack(release)
-	p.removeSetting("b", "crossplane-automatic", "crosswatch-automatic") // Y20
+	p.removeSetting("b", "crossplane-automatic", "crosswatch-automatic")
 	p.apply("app.yaml", "CHANNEL", "alpha")
 	p.createInstances("rollback")
 
@@ -49,7 +49,7 @@ func (p *platform) createInstances(prefix string) {
 	p.t.Helper()
 	p.apply("instances.yaml", "ENGINE", prefix)
 	p.reconcile()
-	// Y1: the platform writes Secrets to crossplane-system.
+	// The platform writes Secrets to crossplane-system.
 	p.run("kubectl get -n crossplane-system secret/RUN-" + prefix + "-network")
 	p.waitFor("kubectl get -n RUN secret/"+prefix+"-claim -o go-template='{{.data.password | base64decode}}'", "^example$")
 	p.run("kubectl wait -n RUN --for=condition=Ready --timeout=4m usages.protection.crossplane.io --all")
@@ -74,13 +74,12 @@ func (p *platform) takeOver() {
 func (p *platform) workUnderCrosswatch() {
 	p.t.Helper()
 	p.checkUsages("crossplane")
-	// Y23
 	image := withScriptedFunction(p.t, registry.Package(registry.Meta("Function", nil)))
 	p.apply("function.yaml", "IMAGE", p.push("function-scripted:v1.0.0", image))
 	p.createInstances("crosswatch")
 	p.removeSetting("a", "crossplane-automatic", "crosswatch-automatic")
 
-	// Y19: a later revision drops a resource, which the pinned XRs must keep from now on.
+	// A later revision drops a resource, which the pinned XRs must keep from now on.
 	apply(p.t, p.expand("---\n{apiVersion: crosswatch.io/v1alpha1, kind: DeletionBudget, metadata: {name: apps.RUN.example.org}, spec: {maxDeletions: 0}}"))
 	p.run("kubectl wait --for=condition=Accepted --timeout=4m deletionbudget/apps.RUN.example.org")
 	p.apply("app.yaml", "CHANNEL", "beta")
@@ -136,7 +135,7 @@ func (p *platform) checkRolledBack(release string) {
 		clusterroles,clusterrolebindings,roles,rolebindings,serviceaccounts,deployments,networkpolicies,priorityclasses,flowschemas,validatingwebhookconfigurations,validatingadmissionpolicies |
 		sed 's/managed-by:crosswatch//' | grep crosswatch | grep -v RUN-limits || true`, "^$")
 
-	// Y23: a call to an endpoint that does not answer lasts until Crossplane's reconcile times out.
+	// A call to an endpoint that does not answer lasts until Crossplane's reconcile times out.
 	if events := p.run("kubectl get events -n RUN --field-selector=type=Warning"); strings.Contains(events, "DeadlineExceeded") {
 		p.t.Error("a function call hung after the rollback")
 	}

@@ -119,7 +119,7 @@ func setOperatorImage(t *testing.T, image string) {
 		"^"+regexp.QuoteMeta(image)+"$")
 }
 
-// Y19 and Y20, for objects that commit 2577b17 wrote. PREVIOUS_IMG is an image of that commit.
+// For objects that commit 2577b17 wrote. PREVIOUS_IMG is an image of that commit.
 func TestRollbackAfterUpgradeFromEarlierManagers(t *testing.T) {
 	previous := os.Getenv("PREVIOUS_IMG")
 	if previous == "" {

@@ -129,7 +129,7 @@ func TestEquivalentInvocations(t *testing.T) {
 	for name, tc := range map[string]struct{ target, line, stdin string }{
 		"composition render":       {target, "composition " + renderXR, ""},
 		"engine flags":             {target, renderXR + "--crossplane-version v2 --crossplane-image a --crossplane-binary b", ""},
-		"verbose":                  {target, renderXR + "--verbose", ""}, // Y7
+		"verbose":                  {target, renderXR + "--verbose", ""},
 		"global flags first":       {target, "--verbose --config c " + renderXR, ""},
 		"project flags":            {target, renderXR + "-f p --project-file p --cache-dir d --max-concurrency 2", ""},
 		"beta render":              {target, "beta " + strings.Replace(renderXR, "render", "render --verbose", 1), ""},
@@ -144,7 +144,6 @@ func TestEquivalentInvocations(t *testing.T) {
 	}
 }
 
-// Y4
 func TestEmptyNameMatchesNothing(t *testing.T) {
 	got := mustRun(t, serve(t), compositionFromStdin+"-e @secret.yaml",
 		scriptedComposition(`{require: {unset: {apiVersion: v1, kind: Secret, name: ""}}, show: {fields: "requiredResources.unset.#"}}`))

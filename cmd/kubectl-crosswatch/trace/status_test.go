@@ -10,7 +10,6 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 )
 
-// Z3.
 func TestStatusShowsTheCause(t *testing.T) {
 	condition := func(conditionType, status, reason, message string) any {
 		return map[string]any{"type": conditionType, "status": status, "reason": reason, "message": message}

@@ -11,7 +11,6 @@ import (
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 )
 
-// Y8
 func TestOnlyUneditedDependenciesCountAsResolved(t *testing.T) {
 	const digest, tag = "example.org/acme/fn@sha256:a", "example.org/acme/fn:v1"
 	for name, tc := range map[string]struct {

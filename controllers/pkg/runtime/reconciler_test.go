@@ -139,7 +139,7 @@ func TestPublishEndpointUsesLiveRead(t *testing.T) {
 	}
 }
 
-// Y23: Crossplane calls status.endpoint, and verifies the certificate against its host.
+// Crossplane calls status.endpoint, and verifies the certificate against its host.
 func TestEndpointNamesTheSharedService(t *testing.T) {
 	endpoint := func(service string) string { return "dns:///" + service + "." + testNamespace + ":9443" }
 	own := endpoint("walls-1")

@@ -16,7 +16,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/api/pkg/v1beta1"
 )
 
-func TestW27SecurityContextsDefaultAsInCrossplane(t *testing.T) {
+func TestSecurityContextsDefaultAsInCrossplane(t *testing.T) {
 	id, root := ptr.To[int64](2000), ptr.To[int64](0)
 	defaultPod := &corev1.PodSecurityContext{RunAsNonRoot: ptr.To(true), RunAsUser: id, RunAsGroup: id}
 	defaultContainer := &corev1.SecurityContext{

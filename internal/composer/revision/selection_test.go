@@ -62,7 +62,7 @@ func TestSelect(t *testing.T) {
 			fields:    object{"compositionUpdatePolicy": "Manual", "compositionRevisionRef": named("d-1")},
 			revisions: all,
 		},
-		"W21Restored": {
+		"Restored": {
 			reason:    "An XR does not roll back while its own revision has no status.",
 			fields:    object{"compositionRevisionRef": named("c-4")},
 			revisions: append(all, unchecked), want: "c-4",

@@ -111,7 +111,6 @@ func TestLoopOpensBreaker(t *testing.T) {
 	}
 }
 
-// Case Y17.
 func TestRepeatedRevertsOpenBreaker(t *testing.T) {
 	for name, tc := range map[string]struct {
 		dependencies, objects, reverts int

@@ -63,7 +63,6 @@ func serving(t *testing.T, response string) dynamic.ResourceInterface {
 	return c.Dynamic.Resource(schema.GroupVersionResource{Version: "v1", Resource: "configmaps"})
 }
 
-// X18, X19.
 func TestHostileObjectIsCachedWholeOrAsPlaceholder(t *testing.T) {
 	next := rawWidget("next", "{}", "1")
 	for name, tc := range hostileObjects {

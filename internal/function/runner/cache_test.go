@@ -75,8 +75,8 @@ func withTTL(ttl time.Duration, r *fnv1.Requirements) fakefunction.Handler {
 	}
 }
 
-// C1: a response with unsatisfied requirements is not cached.
-func TestC1UnsatisfiedResponseIsNotCached(t *testing.T) {
+// A response with unsatisfied requirements is not cached.
+func TestUnsatisfiedResponseIsNotCached(t *testing.T) {
 	want := sample.Resources(map[string]*fnv1.ResourceSelector{"it": sample.ByName("ns", "a")})
 	k := newCacheFixture(t, func(_ context.Context, req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 		found := len(req.GetRequiredResources()["it"].GetItems())
@@ -99,8 +99,8 @@ func TestC1UnsatisfiedResponseIsNotCached(t *testing.T) {
 	}
 }
 
-// C3: a function is called once in each TTL, at its very end, and never later.
-func TestC3FunctionIsCalledOncePerTTL(t *testing.T) {
+// A function is called once in each TTL, at its very end, and never later.
+func TestFunctionIsCalledOncePerTTL(t *testing.T) {
 	for _, ttl := range []time.Duration{time.Second, 61 * time.Second, 90 * time.Minute} {
 		t.Run(ttl.String(), func(t *testing.T) {
 			const ttls = 10

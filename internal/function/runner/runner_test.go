@@ -162,7 +162,7 @@ func TestRunIterations(t *testing.T) {
 		want      []requestSummary
 		required  []string // source, name and object of each returned requirement
 	}{
-		"B4Missing": {
+		"Missing": {
 			reason: "A missing resource produces an empty entry.",
 			requires: func(*fnv1.RunFunctionRequest) *fnv1.Requirements {
 				return sample.Resources(map[string]*fnv1.ResourceSelector{"x": sample.ByName("ns", "missing")})
@@ -328,7 +328,7 @@ func TestRunIterations(t *testing.T) {
 				{Resources: none(), Extra: none()},
 			},
 		},
-		"B2Order": {
+		"Order": {
 			reason: "Objects are sorted by namespace and name.",
 			requires: func(*fnv1.RunFunctionRequest) *fnv1.Requirements {
 				return sample.Resources(map[string]*fnv1.ResourceSelector{"all": sample.ByLabels(nil)})

@@ -154,7 +154,7 @@ func TestStepsOfOneRunExpireTogether(t *testing.T) {
 	}
 }
 
-// Y4: an unset optional reference must not cost a dependency, nor the step's seeds.
+// An unset optional reference must not cost a dependency, nor the step's seeds.
 func TestEmptyNameMatchesNothingAndIsSeeded(t *testing.T) {
 	in := newCluster()
 	runner := newRunner(t, &fakeCaller{body: fakefunction.Requires(sample.Resources(map[string]*fnv1.ResourceSelector{

@@ -61,17 +61,17 @@ func TestApplierConverges(t *testing.T) {
 			},
 			restart: 1,
 		},
-		"E4EmptyString": {
+		"EmptyString": {
 			reason: "An empty string is a value.",
 			spec:   object{"label": "", "size": int64(1)},
 		},
-		"E4EmptyStringDropped": {
+		"EmptyStringDropped": {
 			reason:    "Some kinds drop empty strings.",
 			spec:      object{"label": "", "size": int64(1)},
 			normalize: func(spec object) { delete(spec, "label") },
 			restart:   1,
 		},
-		"E4EmptyMapDropped": {
+		"EmptyMapDropped": {
 			reason:    "An empty selector is dropped by the server.",
 			spec:      object{"selector": object{}, "size": int64(1)},
 			normalize: func(spec object) { delete(spec, "selector") },

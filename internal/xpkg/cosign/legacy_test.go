@@ -16,7 +16,6 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework/registry"
 )
 
-// Y18
 func TestEveryLogEntryTypeIsVerified(t *testing.T) {
 	const spdx = "https://spdx.dev/Document"
 	certified, foreignCA := sigstore.KeylessSigner(issuer, subject, true), registry.NewSigstore().KeylessSigner(issuer, subject, true)

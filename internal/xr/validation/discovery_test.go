@@ -15,7 +15,7 @@ import (
 	"k8s.io/client-go/rest"
 )
 
-// Case Y14. A real API server responds like this only while it establishes a version's first CRD.
+// A real API server responds like this only while it establishes a version's first CRD.
 func TestMissingGroupOrVersionServesNothing(t *testing.T) {
 	documents := map[string]string{
 		"/apis/new.example.org":    `{"kind":"APIGroup","apiVersion":"v1","versions":[{"version":"v1"}]}`,

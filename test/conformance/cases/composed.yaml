@@ -126,7 +126,7 @@ given:
 then:
 - object: {apiVersion: v1, kind: ConfigMap, metadata: {name: leaf-ID, namespace: NAMESPACE, labels: {crossplane.io/composite: ID}}}
 ---
-case: Y5 two equal resources are one object
+case: two equal resources are one object
 contract: "Composed resources: every desired resource is applied"
 pipeline:
 - desire:
@@ -138,7 +138,7 @@ then:
 - {composed: c, is: {kind: ConfigMap}}
 - xr: {status: {conditions: [{type: Synced, status: "True"}, {type: Ready, status: "True"}]}}
 ---
-case: Y5 functions observe a shared object under each name, until the resources differ
+case: functions observe a shared object under each name, until the resources differ
 contract: "Composed resources: every desired resource is applied"
 inCrossplane: Crossplane applies both in random order, and functions observe only the last
 pipeline:

@@ -50,7 +50,7 @@ steps:
   then:
   - notFound: {apiVersion: ops.crossplane.io/v1alpha1, kind: WatchOperation, metadata: {name: ID}}
 ---
-case: Y4 an Operation's requirement with an empty name matches nothing
+case: an Operation's requirement with an empty name matches nothing
 contract: "Requirements: a selector by name yields at most that object"
 given:
 - {apiVersion: v1, kind: ConfigMap, metadata: {name: a-ID, namespace: NAMESPACE}}

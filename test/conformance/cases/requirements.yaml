@@ -1,4 +1,4 @@
-case: W12 the namespace of a cluster-scoped requirement is ignored
+case: the namespace of a cluster-scoped requirement is ignored
 contract: "Requirements: the function is called again with the resources it requested, under the same names"
 given:
 - {apiVersion: apiextensions.crossplane.io/v1beta1, kind: EnvironmentConfig, metadata: {name: ID}, data: {region: north}}
@@ -15,7 +15,7 @@ steps:
   then:
   - xr: {status: {shown: {region: south}}}
 ---
-case: W14 a later step completes or drops an incomplete resource
+case: a later step completes or drops an incomplete resource
 contract: "Behavior: each step gets the desired state that the previous step returned; the first gets it empty"
 pipeline:
 - desire: {one: {object: {metadata: {labels: {step: first}}}}, two: {object: {}}}
@@ -27,13 +27,13 @@ then:
 - xr: {status: {shown: {label: first}, conditions: [{type: Synced, status: "True"}]}}
 - {composed: one, is: {kind: ConfigMap}}
 ---
-case: W14 a fatal result with an empty resource keeps its message
+case: a fatal result with an empty resource keeps its message
 contract: "Behavior: FATAL stops the pipeline; composed resources are unchanged"
 pipeline: [{desire: {one: {object: {}}}, results: [{severity: fatal, message: quota exceeded}]}]
 then:
 - xr: {status: {conditions: [{type: Synced, status: "False", message: /quota exceeded/}]}}
 ---
-case: W15 required resources have a resourceVersion
+case: required resources have a resourceVersion
 contract: "Requirements: the function is called again with the resources it requested, under the same names"
 given:
 - {apiVersion: v1, kind: ConfigMap, metadata: {name: paint, namespace: NAMESPACE}}
@@ -47,7 +47,7 @@ pipeline:
 then:
 - xr: {status: {shown: {paint: "/^[0-9]+$/", login: "/^[0-9]+$/"}}}
 ---
-case: Y4 an empty name matches nothing, and empty labels match everything
+case: an empty name matches nothing, and empty labels match everything
 contract: "Requirements: a selector by name yields at most that object"
 given:
 - {apiVersion: v1, kind: Service, metadata: {name: one, namespace: NAMESPACE}, spec: {ports: [{port: 80}]}}
@@ -67,7 +67,7 @@ pipeline:
 then:
 - xr: {status: {shown: {declared: 0, unset: 0, nowhere: 0, extra: 0, all: 1}, conditions: [{type: Synced, status: "True"}]}}
 ---
-case: Y3 a selector without a namespace finds the Secrets of the XR's namespace
+case: a selector without a namespace finds the Secrets of the XR's namespace
 contract: "Requirements: labels without a namespace match in all namespaces"
 given:
 - {apiVersion: v1, kind: Secret, metadata: {name: one, namespace: NAMESPACE, labels: {of: NAMESPACE}}}

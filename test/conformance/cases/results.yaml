@@ -1,4 +1,4 @@
-case: W1 a Secret composed with stringData is repaired
+case: a Secret composed with stringData is repaired
 contract: "Composed resources: server-side apply, forced"
 pipeline: [{desire: {one: {object: {apiVersion: v1, kind: Secret, metadata: {name: login}, stringData: {pw: right}, data: {pw: b3RoZXI=, user: YW5u}}}}}]
 then:
@@ -17,7 +17,7 @@ steps:
   then:
   - {composed: one, is: {data: {pw: cmlnaHQ=}}}
 ---
-case: W1 a key that leaves stringData stays
+case: a key that leaves stringData stays
 contract: "Composed resources: server-side apply, forced"
 pipeline: [{desire: {one: {object: {apiVersion: v1, kind: Secret, stringData: {pw: right, old: ann}}}}}]
 then:
@@ -28,7 +28,7 @@ steps:
   then:
   - {composed: one, is: {data: {pw: d3Jvbmc=, old: YW5u}}}
 ---
-case: W3 a map in the status is emptied
+case: a map in the status is emptied
 contract: "XR: the desired status is applied; omitted fields are removed"
 inCrossplane: the API server rejects Crossplane's apply
 pipeline: [{status: {note: one, shown: {a: x}}}]
@@ -41,7 +41,7 @@ steps:
   then:
   - xr: {status: {note: two, shown: {a: ~absent}, conditions: [{type: Synced, status: "True"}]}}
 ---
-case: W10 a function receives the connection details of a LegacyCluster XR
+case: a function receives the connection details of a LegacyCluster XR
 contract: "The function contract: observed.composite.connection_details"
 kind: LegacyWidget
 pipeline: [{connection: {user: ann}, show: {user: observed.composite.connectionDetails.user}}]
@@ -49,7 +49,7 @@ xr: {spec: {writeConnectionSecretToRef: {namespace: NAMESPACE, name: details}}}
 then:
 - xr: {status: {shown: {user: YW5u}}}
 ---
-case: W10 a function does not receive an unrelated Secret as connection details
+case: a function does not receive an unrelated Secret as connection details
 contract: "The function contract: observed.composite.connection_details"
 inCrossplane: Crossplane sends any Secret that the XR names
 kind: LegacyWidget
@@ -60,7 +60,7 @@ xr: {spec: {writeConnectionSecretToRef: {namespace: NAMESPACE, name: unrelated}}
 then:
 - xr: {status: {shown: {user: none}}}
 ---
-case: W13 an XR that waits for a finalizer is not Ready
+case: an XR that waits for a finalizer is not Ready
 contract: "XR: condition Ready (Deleting)"
 pipeline: [{status: {note: one}}]
 xr: {metadata: {finalizers: [example.org/hold]}}
@@ -76,7 +76,7 @@ steps:
   then:
   - notFound: {apiVersion: conformance.example.org/v1, kind: Widget, metadata: {name: ID, namespace: NAMESPACE}}
 ---
-case: W16 generateName is the prefix of a derived name
+case: generateName is the prefix of a derived name
 contract: "Composed resources: without a name one is derived"
 pipeline:
 - desire:
@@ -88,19 +88,19 @@ then:
 - {composed: two, is: {metadata: {generateName: db-, name: "/^db-[0-9a-f]{12}$/"}}}
 - {composed: three, is: {metadata: {generateName: ~absent}}}
 ---
-case: W16 a healthy XR is Responsive
+case: a healthy XR is Responsive
 contract: "XR: condition Responsive (WatchCircuitClosed)"
 pipeline: [{}]
 then:
 - xr: {status: {conditions: [{type: Responsive, status: "True", reason: WatchCircuitClosed}]}}
 ---
-case: W17 a custom condition in the desired status is set
+case: a custom condition in the desired status is set
 contract: "Composed resources: only the status, readiness and connection details of the desired XR are used"
 pipeline: [{status: {conditions: [{type: Migrated, status: "True", reason: Done, lastTransitionTime: "2026-01-01T00:00:00Z"}]}}]
 then:
 - xr: {status: {conditions: [{type: Migrated, status: "True", reason: Done}, {type: Ready, status: "True"}]}}
 ---
-case: W17 an invalid update of a ready resource leaves the XR Ready
+case: an invalid update of a ready resource leaves the XR Ready
 contract: "Composed resources: an invalid resource causes a warning and Synced False"
 pipeline: [{desire: {one: {object: {apiVersion: v1, kind: ConfigMap, data: {valid: x}}}}}]
 then:
@@ -111,7 +111,7 @@ steps:
   then:
   - xr: {status: {note: two, conditions: [{type: Synced, status: "False"}, {type: Ready, status: "True"}]}}
 ---
-case: W22 a referenced name is not reused without approval
+case: a referenced name is not reused without approval
 contract: "Composed resources: references are persisted to resourceRefs before anything is created"
 inCrossplane: Crossplane derives a new name
 pipeline: [{desire: {one: {object: {apiVersion: v1, kind: ConfigMap}}}}]
@@ -120,7 +120,7 @@ then:
 - xr: {status: {conditions: [{type: Synced, status: "False", message: /approve-restore/}]}}
 - notFound: {apiVersion: v1, kind: ConfigMap, metadata: {name: ID-0123456789ab, namespace: NAMESPACE}}
 ---
-case: W22 a restored XR waits if its references are ambiguous
+case: a restored XR waits if its references are ambiguous
 contract: "Composed resources: references are persisted to resourceRefs before anything is created"
 inCrossplane: Crossplane derives new names
 pipeline: [{desire: {one: {object: {apiVersion: v1, kind: ConfigMap}}, two: {object: {apiVersion: v1, kind: ConfigMap}}}}]
@@ -138,7 +138,7 @@ steps:
   - {composed: one, is: {metadata: {name: ID-bbbbbbbbbbbb}}}
   - {composed: two, is: {metadata: {name: ID-aaaaaaaaaaaa, ownerReferences: [{name: ID}]}}}
 ---
-case: W24 an error about a Secret gives the path and not the value
+case: an error about a Secret gives the path and not the value
 contract: "Composed resources: an invalid resource causes a warning and Synced False"
 inCrossplane: Crossplane reports the API server's message, which contains the value
 pipeline: [{desire: {one: {object: {apiVersion: v1, kind: Secret, metadata: {name: login}, stringData: {pin: 1234}}}}}]

@@ -1,4 +1,4 @@
-case: E1 the root cause is reported despite subsequent errors
+case: the root cause is reported despite subsequent errors
 contract: "Composed resources: an invalid resource causes a warning and Synced False for that resource; other resources are still applied"
 inCrossplane: Crossplane reports the first error, which may not be the root cause
 kind: ClusterWidget
@@ -14,7 +14,7 @@ steps:
   - {composed: a-first, is: {}}
   - xr: {status: {conditions: [{type: Synced, status: "True"}]}}
 ---
-case: H1 recreating an XRD with another scope needs no restart
+case: recreating an XRD with another scope needs no restart
 contract: "XRD: scope"
 inCrossplane: Crossplane does not delete namespaced XRs, so the XRD waits for them
 given:
@@ -40,7 +40,7 @@ steps:
   then:
   - object: {apiVersion: conformance.example.org/v1, kind: Kind-ID, metadata: {name: again}, spec: {crossplane: {resourceRefs: [{kind: ConfigMap, namespace: NAMESPACE}]}}, status: {conditions: [{type: Ready, status: "True"}]}}
 ---
-case: J1 XRs with the same name in two namespaces are independent
+case: XRs with the same name in two namespaces are independent
 contract: "Composed resources: a namespaced XR composes only in its own namespace"
 given:
 - {apiVersion: v1, kind: Namespace, metadata: {name: other-ID}}
@@ -59,7 +59,7 @@ steps:
   - object: {apiVersion: conformance.example.org/v1, kind: Widget, metadata: {name: ID, namespace: other-ID}, status: {shown: {theirs: new}}}
   - xr: {status: {shown: {theirs: none}}}
 ---
-case: K1 any desired resource name yields a valid and stable object name
+case: any desired resource name yields a valid and stable object name
 contract: "Composed resources: a name is derived that is stable for the same XR and resource name; at most 63 characters"
 pipeline: [{desire: {"A name, with! much ${that} no object/could be called, and that is far too long to be a part of any": {object: {apiVersion: v1, kind: ConfigMap, metadata: {labels: {wrong: "a b"}}}}}}]
 then:
@@ -70,7 +70,7 @@ steps:
   then:
   - {composed: "A name, with! much ${that} no object/could be called, and that is far too long to be a part of any", is: {metadata: {name: "/^ID-[0-9a-f]{12}$/"}}}
 ---
-case: L1 a condition of another manager survives a failed reconcile
+case: a condition of another manager survives a failed reconcile
 contract: "Behavior: conditions of other managers are preserved"
 inCrossplane: Crossplane sets the condition to Unknown
 pipeline: [{conditions: [{type: Ours, status: "true", reason: Done}]}]
@@ -83,7 +83,7 @@ steps:
   then:
   - xr: {status: {conditions: [{type: Synced, status: "False", message: /missing-ID/}, {type: Audited, status: "True", reason: Done}]}}
 ---
-case: S2 an XR recovers when its deleted Composition is recreated
+case: an XR recovers when its deleted Composition is recreated
 contract: "Composition selection: the XR's compositionRef"
 pipeline: [{desire: {one: {object: {apiVersion: v1, kind: ConfigMap, metadata: {name: one-ID}, data: {from: first}}}}}]
 then:
@@ -100,7 +100,7 @@ steps:
   - {composed: one, is: {data: {from: second}}}
   - xr: {status: {conditions: [{type: Synced, status: "True"}]}}
 ---
-case: S6 a namespaced XR that would compose a cluster-scoped object composes nothing
+case: a namespaced XR that would compose a cluster-scoped object composes nothing
 contract: "Composed resources: a namespaced XR composes no cluster-scoped kinds"
 pipeline: [{desire: {a: {object: {apiVersion: v1, kind: ConfigMap}}, b: {object: {apiVersion: v1, kind: Namespace, metadata: {name: made-ID}}}}}]
 then:
@@ -108,7 +108,7 @@ then:
 - uncomposed: a
 - notFound: {apiVersion: v1, kind: Namespace, metadata: {name: made-ID}}
 ---
-case: S7 unpublished connection details are reported
+case: unpublished connection details are reported
 contract: "XRD, legacy only: connection secrets; v2 XRs get none"
 inCrossplane: Crossplane drops them silently
 pipeline: [{connection: {user: ann}}]
@@ -116,7 +116,7 @@ then:
 - event: {type: Warning, message: connection details}
 - xr: {status: {conditions: [{type: Synced, status: "True"}]}}
 ---
-case: S7 a change to connectionSecretKeys takes effect
+case: a change to connectionSecretKeys takes effect
 contract: "XRD, legacy only: connectionSecretKeys"
 given:
 - {apiVersion: apiextensions.crossplane.io/v1, kind: CompositeResourceDefinition, metadata: {name: IDs.conformance.example.org}, spec: {group: conformance.example.org, names: {kind: Kind-ID, plural: IDs}, connectionSecretKeys: [user], defaultCompositionRef: {name: ID}, versions: [{name: v1, served: true, referenceable: true, schema: {openAPIV3Schema: {type: object}}}]}}
@@ -133,7 +133,7 @@ steps:
   then:
   - object: {apiVersion: v1, kind: Secret, metadata: {name: details, namespace: NAMESPACE}, data: {port: ODA=, user: YW5u}}
 ---
-case: S9 a nested XR that is no longer desired is deleted after its resources
+case: a nested XR that is no longer desired is deleted after its resources
 contract: "Composed resources: an observed resource that no step desires is deleted (foreground)"
 inCrossplane: Crossplane drops the reference without waiting for the deletion
 given:
@@ -154,7 +154,7 @@ steps:
   - notFound: {apiVersion: conformance.example.org/v1, kind: Widget, metadata: {name: inner-ID, namespace: NAMESPACE}}
   - xr: {spec: {crossplane: {resourceRefs: []}}}
 ---
-case: Y16 the scope of a kind is reported before a missing permission
+case: the scope of a kind is reported before a missing permission
 contract: "Composed resources: a namespaced XR composes no cluster-scoped kinds"
 pipeline: [{desire: {a: {object: {apiVersion: node.k8s.io/v1, kind: RuntimeClass, metadata: {name: made-ID}}}}}]
 then:

@@ -38,7 +38,7 @@ steps:
   then:
   - notFound: {apiVersion: v1, kind: ConfigMap, metadata: {name: a-ID, namespace: NAMESPACE}}
 ---
-case: US3 a Usage that is no longer desired does not wait for its using object
+case: a Usage that is no longer desired does not wait for its using object
 contract: "Usages: the composer removes the composite label before it deletes a Usage"
 pipeline: [{desire: {a: {object: {apiVersion: v1, kind: ConfigMap, metadata: {name: a-ID, namespace: NAMESPACE, labels: {app: ID}}}}, b: {object: {apiVersion: v1, kind: ConfigMap, metadata: {name: b-ID, namespace: NAMESPACE}}}, usage: {object: {apiVersion: protection.crossplane.io/v1beta1, kind: Usage, metadata: {name: ID, namespace: NAMESPACE}, spec: {of: {apiVersion: v1, kind: ConfigMap, resourceRef: {name: a-ID}}, by: {apiVersion: v1, kind: ConfigMap, resourceRef: {name: b-ID}}}}}}}]
 then:

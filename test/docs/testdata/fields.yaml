@@ -71,7 +71,7 @@
   kinds: [Provider, Configuration, Function, ProviderRevision, ConfigurationRevision, FunctionRevision]
   fields:
   - spec.packagePullPolicy
-- test: test/integration.TestPK4ProvidersShareServiceAccount
+- test: test/integration.TestProvidersShareServiceAccount
   kinds: [Provider, ProviderRevision]
   fields:
   - spec.runtimeConfigRef.name
@@ -168,7 +168,7 @@
   - ClusterUsage.spec.reason
   - ClusterUsage.spec.replayDeletion
   - ClusterUsage.status.conditions
-- test: test/integration.TestUS6OtherNamespace
+- test: test/integration.TestUsageInOtherNamespace
   fields:
   - Usage.spec.of.resourceRef.namespace
   - Usage.spec.of.resourceSelector.namespace
@@ -195,7 +195,7 @@
   - ImageConfig.spec.verification.cosign.authorities.keyless.identities.subject
   - ImageConfig.spec.verification.cosign.authorities.keyless.identities.subjectRegExp
   - ImageConfig.spec.verification.cosign.authorities.keyless.insecureIgnoreSCT
-- test: test/exclusive/pkg.TestPK8MovedTagCannotBypassVerification
+- test: test/exclusive/pkg.TestMovedTagCannotBypassVerification
   fields:
   - ImageConfig.spec.verification.cosign.authorities.name
 
@@ -404,7 +404,7 @@
 - case: a function receives the observed XR
   fields:
   - RunFunctionRequest.observed.composite.resource
-- case: W10 a function receives the connection details of a LegacyCluster XR
+- case: a function receives the connection details of a LegacyCluster XR
   fields:
   - RunFunctionRequest.observed.composite.connection_details
 - case: a function receives the observed composed resources
@@ -439,7 +439,7 @@
   - RunFunctionRequest.required_schemas.openapi_v3
   - RunFunctionResponse.requirements.schemas.api_version
   - RunFunctionResponse.requirements.schemas.kind
-- test: internal/function/runner.TestC3FunctionIsCalledOncePerTTL
+- test: internal/function/runner.TestFunctionIsCalledOncePerTTL
   fields:
   - RunFunctionResponse.meta.ttl
 - case: a status field that functions no longer set is removed
@@ -557,18 +557,18 @@
   - spec.operationTemplate.spec.retryLimit
   - status.lastScheduleTime
   - status.lastSuccessfulTime
-- test: test/exclusive/operation.TestOP7Backoff
+- test: test/exclusive/operation.TestOperationBackoff
   kinds: [Operation]
   fields:
   - spec.retryLimit
   - status.failures
-- test: test/exclusive/operation.TestOP2Outage
+- test: test/exclusive/operation.TestCronOutage
   kinds: [CronOperation]
   fields:
   - spec.schedule
   - spec.startingDeadlineSeconds
   - status.conditions
-- test: test/exclusive/operation.TestOP3Forbid
+- test: test/exclusive/operation.TestCronForbid
   kinds: [CronOperation]
   fields:
   - spec.concurrencyPolicy

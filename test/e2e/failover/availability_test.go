@@ -137,7 +137,7 @@ func (env *testEnv) waitWatchStates(leader string, want map[string]watchv1alpha1
 
 // After both a crash and a graceful handover, the new leader must watch each kind or report why it
 // cannot.
-func TestS12FailoverUnderLoadRestoresWatchesAndMissesNoChange(t *testing.T) {
+func TestFailoverUnderLoadRestoresWatchesAndMissesNoChange(t *testing.T) {
 	const xrs = 200
 	env := newEnv(t)
 	first := env.StartProcess("--status-interval=1s", "--leader-elect-lease-duration=20s", "--leader-elect-renew-deadline=10s")

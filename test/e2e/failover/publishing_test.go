@@ -96,7 +96,7 @@ func requireMany(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error
 // A status contains only counts, never object names or contents. It stays small, and is written
 // only on change and at most once per interval. The publisher's unit tests cover truncation of the
 // kind list.
-func TestL2StatusIsSmallRateLimitedAndOmitsSecrets(t *testing.T) {
+func TestStatusIsSmallRateLimitedAndOmitsSecrets(t *testing.T) {
 	const (
 		xrs, wideXRs, objects = 1000, 3, 2000
 		interval              = time.Second

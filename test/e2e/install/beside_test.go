@@ -209,7 +209,7 @@ func (c *testCluster) bash(dir, script string) {
 	}
 }
 
-// pinToEarlierRevision pins one XR, and then adds a revision (Y22). The XR is Synced only while its
+// pinToEarlierRevision pins one XR, and then adds a revision. The XR is Synced only while its
 // revision exists.
 func (c *testCluster) pinToEarlierRevision() {
 	c.t.Helper()

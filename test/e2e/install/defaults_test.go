@@ -34,7 +34,7 @@ func (c *testCluster) waitAllowed(verb, resource string) {
 	c.eventually(equals("yes"), "auth", "can-i", verb, resource, "--all-namespaces", "--as="+operatorUser)
 }
 
-func TestW18DefaultInstallGrantsCommonKinds(t *testing.T) {
+func TestDefaultInstallGrantsCommonKinds(t *testing.T) {
 	s := &testCluster{t: t, plane: plane}
 	for _, resource := range []string{
 		"deployments.apps", "services", "serviceaccounts", "configmaps", "secrets", "leases", "environmentconfigs", "imageconfigs",
@@ -49,14 +49,14 @@ func TestW18DefaultInstallGrantsCommonKinds(t *testing.T) {
 	s.waitAllowed("delete", "events")
 }
 
-func TestW18CrossplaneAggregationLabelGrantsAccess(t *testing.T) {
+func TestCrossplaneAggregationLabelGrantsAccess(t *testing.T) {
 	s := &testCluster{t: t, plane: plane}
 	s.kubectl("create", "clusterrole", "compose-jobs", "--verb=create", "--resource=jobs.batch")
 	s.kubectl("label", "clusterrole", "compose-jobs", labelAggregateToCrossplane+"=true")
 	s.waitAllowed("create", "jobs.batch")
 }
 
-func TestW18BesideCrossplaneExcludesItsSystemRole(t *testing.T) {
+func TestBesideCrossplaneExcludesItsSystemRole(t *testing.T) {
 	role := &rbacv1.ClusterRole{}
 	for _, object := range render(t, besideDir) {
 		if object.GetKind() == "ClusterRole" && object.GetName() == "crosswatch-composed" {
@@ -135,7 +135,7 @@ func TestRBACManagerDeploymentMatchesOperator(t *testing.T) {
 	}
 }
 
-func TestW25OnlyALeaseInCrossplanesNamespaceBlocksStartup(t *testing.T) {
+func TestOnlyALeaseInCrossplanesNamespaceBlocksStartup(t *testing.T) {
 	s := newTestCluster(t, "")
 	if err := s.plane.ApplyKustomize(t.Context(), filepath.Join(configDir, "default")); err != nil {
 		t.Fatal(err)

@@ -177,7 +177,7 @@ func (c *testCluster) warmWatchCaches() {
 }
 
 // uninstall deletes the manifests twice without the documented selector, and then runs the
-// documented commands on a new installation. Neither may delete the namespace. Y1.
+// documented commands on a new installation. Neither may delete the namespace.
 func (c *testCluster) uninstall() {
 	c.t.Helper()
 	dir := filepath.Join(configDir, "default")
@@ -199,7 +199,7 @@ func (c *testCluster) uninstall() {
 }
 
 // deleteInstallationByMistake deletes the manifests twice while the operator is stopped, and then
-// recovers as documented. X12.
+// recovers as documented.
 func (c *testCluster) deleteInstallationByMistake() {
 	c.t.Helper()
 	snapshot := func() string {

@@ -126,7 +126,7 @@ func (s *takeover) checkObservedGenerationIsDropped() {
 	s.cluster.eventually(equals(""), "get", "apps,archives,xarchives", "-A", "-o", "jsonpath={.items[*].status.observedGeneration}")
 }
 
-// Y21: nothing of the installation remains, except for its CRDs and the webhook of Usages.
+// Nothing of the installation remains, except for its CRDs and the webhook of Usages.
 func (s *takeover) checkRemoved() {
 	t, c := s.T, s.cluster
 	for _, object := range render(t, replaceDir) {

@@ -175,7 +175,7 @@ func (m *move) expectRefusal(account string, run func(context.Context, *rest.Con
 }
 
 // The test first syncs the new manifests without reading the guide, and then follows it. Both
-// prune. Y1.
+// prune.
 func TestMoveFromTheFormerNamespace(t *testing.T) {
 	m := newMove(t)
 	c, before := m.cluster, m.objects()

@@ -45,7 +45,7 @@ func TestNamespaceAdmitsPods(t *testing.T) {
 	}
 }
 
-// Some providers need a privileged pod, which Crossplane's namespace admits. W27 and Y1.
+// Some providers need a privileged pod, which Crossplane's namespace admits.
 func TestNamespaceHasOnlyTheUsersPodSecurityLevel(t *testing.T) {
 	const enforce = "pod-security.kubernetes.io/enforce"
 	pod := podOf(t, "default")

@@ -236,7 +236,7 @@ func TestTakeOverInstalledPackages(t *testing.T) {
 	before := s.snapshot()
 	s.start("first-marker")
 	for _, p := range s.packages {
-		// Y23: earlier releases published the revision's own Service.
+		// Earlier releases published the revision's own Service.
 		if endpoint := "FunctionRevision/" + p.revision().GetName() + "[status endpoint]"; before[endpoint] != nil {
 			before[endpoint] = strings.Replace(before[endpoint].(string), p.revision().GetName(), p.Name(), 1)
 		}

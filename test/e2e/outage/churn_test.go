@@ -26,7 +26,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
 )
 
-func TestM1ChurnOf500XRsLeaksNothing(t *testing.T) { testXRChurn(t, "Fleeting", 500) }
+func TestChurnOf500XRsLeaksNothing(t *testing.T) { testXRChurn(t, "Fleeting", 500) }
 
 func TestSoakM1ChurnOf10000XRsLeaksNothing(t *testing.T) {
 	skipUnlessSoak(t)

@@ -32,7 +32,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework/installation"
 )
 
-func TestR3LeaderSurvivesSuspendedAPIServer(t *testing.T) {
+func TestLeaderSurvivesSuspendedAPIServer(t *testing.T) {
 	env := newReplicaEnv(t, "Survivor")
 	env.startReplica(elected) // fails the test if it exits
 	env.populate()
@@ -49,7 +49,7 @@ func TestR3LeaderSurvivesSuspendedAPIServer(t *testing.T) {
 	}
 }
 
-func TestR4LoneReplicaRecoversFromEtcdRestore(t *testing.T) {
+func TestLoneReplicaRecoversFromEtcdRestore(t *testing.T) {
 	env := newReplicaEnv(t, "Loner")
 	env.startReplica()
 	env.populate()
@@ -67,7 +67,7 @@ func TestR4LoneReplicaRecoversFromEtcdRestore(t *testing.T) {
 	env.waitRoles(xrd.Name)
 }
 
-func TestR4StandbyPreservesRestoredObject(t *testing.T) {
+func TestStandbyPreservesRestoredObject(t *testing.T) {
 	env := newReplicaEnv(t, "Heir")
 	leader := env.startReplica(elected, func(o *app.Options, _ *rest.Config) {
 		// The standby must wait for the restored Lease to expire.
@@ -88,7 +88,7 @@ func TestR4StandbyPreservesRestoredObject(t *testing.T) {
 }
 
 // No resource version decreases here, so only the lists before the election reveal the stale cache.
-func TestR4StandbyRelistsOnElection(t *testing.T) {
+func TestStandbyRelistsOnElection(t *testing.T) {
 	env := newReplicaEnv(t, "Candidate")
 	leader := env.startReplica(elected)
 	env.populate()
@@ -102,7 +102,7 @@ func TestR4StandbyRelistsOnElection(t *testing.T) {
 	env.expectPreserved(uid)
 }
 
-func TestR5FrozenWatchIsReportedAndReconnected(t *testing.T) {
+func TestFrozenWatchIsReportedAndReconnected(t *testing.T) {
 	env := newReplicaEnv(t, "Sleeper")
 	env.startReplica(proxied, func(o *app.Options, _ *rest.Config) { o.VerifyInterval = 2 * time.Second })
 	env.populate()

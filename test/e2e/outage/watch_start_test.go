@@ -24,7 +24,7 @@ var definitions = schema.GroupVersionKind{
 
 // If a new controller's XR watch fails, Established and Watching must not be True until it
 // recovers.
-func TestA2FailedXRWatchIsRetried(t *testing.T) {
+func TestFailedXRWatchIsRetried(t *testing.T) {
 	env := newEnv(t, "Latecomer", mirror)
 	fails := cluster.proxy.Inject(faults.Fault{Status: http.StatusInternalServerError, On: faults.Resource(framework.Group, "latecomers")})
 	t.Cleanup(fails.Heal)

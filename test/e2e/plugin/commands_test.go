@@ -101,7 +101,6 @@ func TestTraceDependentsAndDiffCommands(t *testing.T) {
 	assertGolden("dependents", r.expect("dependents cm/theme", 0, "Site/blog", "Site/shop"))
 	r.expect("dependents gadget/shop-home", 0, "Composes Gadget/shop-home")
 	r.expect("dependents cm/new --labels role=page", 0, "Site/shop")
-	// Z4.
 	r.expect("dependents cm/hoem", 1, "ConfigMap/hoem ("+env.Namespace+") does not exist")
 	r.expect("dependents function/stie -o json", 1, "Function/stie does not exist")
 	r.expect("dependents cm/theme -o json", 0, "does not exist", `"notFound": true`, `"name": "shop"`)

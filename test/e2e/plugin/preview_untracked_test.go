@@ -18,7 +18,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework"
 )
 
-// Z7. This test is not parallel, because it restarts the operator.
+// This test is not parallel, because it restarts the operator.
 func TestPreviewWarnsOnlyOfXRsThatCouldBeAffected(t *testing.T) {
 	env, other := newPreviewEnv(t, "PausedFleet"), framework.New(t)
 	expect := func(name string, request v1alpha1.DiffRequest, wantWarning bool) {

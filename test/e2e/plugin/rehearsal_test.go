@@ -250,7 +250,7 @@ func TestRehearsalPredictsTheTakeover(t *testing.T) {
 	c.kubectl("delete", "-n", "shop", "secret/users")
 	c.patch("app/paused", `{"metadata":{"annotations":{"crossplane.io/paused":"true"}},"spec":{"resources":null}}`)
 	c.patch("app/spy", `{"spec":{"secretNamespace":"kube-system"}}`)
-	// Y3: the XR now looks as if its predecessor had composed from a Secret of another namespace.
+	// The XR now looks as if its predecessor had composed from a Secret of another namespace.
 	c.patch("app/collector", `{"spec":{"secretNamespace":"*","resources":{"inherited":null,"copy":{"data":{"login":null}}}}}`)
 	c.patch("app/undeletable", `{"spec":{"resources":null}}`)
 	c.patch("clusterrole/policies", `{"rules":[
@@ -324,7 +324,6 @@ func TestRehearsalPredictsTheTakeover(t *testing.T) {
 	c.checkStoredPolicyIsUsed()
 }
 
-// Y3
 func (c *rehearsalCluster) checkOnlyInheritedResourceIsHeld() {
 	c.t.Helper()
 	c.patch("app/collector", `{"spec":{"resources":null}}`)

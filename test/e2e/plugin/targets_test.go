@@ -28,7 +28,6 @@ func assertOmits(t *testing.T, output string, texts ...string) {
 	}
 }
 
-// Z6.
 func TestTraceOfCategoriesAndAllNamespaces(t *testing.T) {
 	t.Parallel()
 	env, other := framework.New(t), framework.New(t)
@@ -54,7 +53,6 @@ func TestTraceOfCategoriesAndAllNamespaces(t *testing.T) {
 	r.expect("trace composite -A"+asTenant, 1, "forbidden")
 }
 
-// Z6.
 func TestDependentsOfFunctionsAndCompositions(t *testing.T) {
 	t.Parallel()
 	env, other := newPreviewEnv(t, "UsingFleet"), framework.New(t)

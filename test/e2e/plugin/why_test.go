@@ -86,7 +86,6 @@ func TestWhy(t *testing.T) {
 
 	admin.waitFor(cli.ExitOK, `Journal/shop \S+ was created`, shop)
 	admin.waitFor(cli.ExitOK, `Create Gadget/private-gadget .*\n +Update status of Journal/shop`, shop)
-	// Z6.
 	admin.waitFor(cli.ExitOK, `(?s)^Reconciles of Journal/shop.* is controlled by Journal/shop`, "gadget/private-gadget")
 	tenant.waitFor(cli.ExitFailure, `forbidden`, "gadget/private-gadget")
 	gadget := env.Object(framework.GadgetKind, "private-gadget")

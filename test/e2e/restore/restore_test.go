@@ -38,7 +38,7 @@ const (
 	labelOptional = "optional"
 )
 
-func TestW21Restore(t *testing.T) {
+func TestRestore(t *testing.T) {
 	var original backup
 	t.Run("Backup", func(t *testing.T) {
 		c := newCluster(t)
@@ -112,7 +112,7 @@ func (c *cluster) populate() {
 	framework.Must(c.t, c.plane.ApplyKustomize(c.t.Context(), scheduler+"base"))
 	framework.Must(c.t, c.plane.ApplyKustomize(c.t.Context(), scheduler+"samples"))
 	c.kubectl("label", "inferencecluster", "west", "ready=true", "--overwrite")
-	// The example's access.yaml is left out: config/default grants these kinds (W18).
+	// The example's access.yaml is left out: config/default grants these kinds.
 	c.apply("testdata/platform.yaml", compositions+"definition.yaml", compositions+"patches.yaml",
 		compositions+"template.yaml", compositions+"expression.yaml", compositions+"environment.yaml")
 	c.waitHealthy()

@@ -26,9 +26,9 @@ import (
 	"github.com/crosswatch-io/crosswatch/webhooks"
 )
 
-// Case S11: a standby replica whose informers have not synced allows requests immediately, with a
+// A standby replica whose informers have not synced allows requests immediately, with a
 // warning. Only the informer check keeps it unready.
-func TestS11UnsyncedStandbyAllowsCompositionEdits(t *testing.T) {
+func TestUnsyncedStandbyAllowsCompositionEdits(t *testing.T) {
 	before := startOperator(t)
 	createApps(t, "standby", "art")
 	before.waitForWebhooks("configmaps")

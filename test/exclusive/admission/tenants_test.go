@@ -84,13 +84,13 @@ func waitForDeletionOutput(t *testing.T, args, want string) (output string) {
 	return output
 }
 
-func TestR9WebhooksNameOnlyWhatTheUserMayList(t *testing.T) {
+func TestWebhooksNameOnlyWhatTheUserMayList(t *testing.T) {
 	op := startOperator(t)
-	createApps(t, "r9", "hidden")
-	create(t, newApp("r9-common", "own", "r9-common/settings"))
-	runKubectl(t, "create role tenant -n r9-common --verb=list,delete --resource=configmaps,apps.shop.example.org,usages.protection.crossplane.io")
-	runKubectl(t, "create rolebinding tenant -n r9-common --role=tenant --user=tenant")
-	const asAdmin = "configmap settings -n r9-common"
+	createApps(t, "private", "hidden")
+	create(t, newApp("private-common", "own", "private-common/settings"))
+	runKubectl(t, "create role tenant -n private-common --verb=list,delete --resource=configmaps,apps.shop.example.org,usages.protection.crossplane.io")
+	runKubectl(t, "create rolebinding tenant -n private-common --role=tenant --user=tenant")
+	const asAdmin = "configmap settings -n private-common"
 	const asTenant = asAdmin + " --as=tenant"
 	expectRedacted := func(t *testing.T, output, want string) {
 		t.Helper()
@@ -100,9 +100,9 @@ func TestR9WebhooksNameOnlyWhatTheUserMayList(t *testing.T) {
 	}
 
 	t.Run("warning", func(t *testing.T) {
-		waitForDeletionOutput(t, asAdmin, "required by App r9/hidden, App r9-common/own")
-		expectRedacted(t, waitForDeletionOutput(t, asTenant, "App r9-common/own"), "and 1 more")
-		body, err := postDeletion(op.url+"/deletion", "r9-common")
+		waitForDeletionOutput(t, asAdmin, "required by App private/hidden, App private-common/own")
+		expectRedacted(t, waitForDeletionOutput(t, asTenant, "App private-common/own"), "and 1 more")
+		body, err := postDeletion(op.url+"/deletion", "private-common")
 		framework.Must(t, err)
 		expectRedacted(t, body, "required by 2 XRs")
 	})
@@ -113,21 +113,21 @@ func TestR9WebhooksNameOnlyWhatTheUserMayList(t *testing.T) {
 	t.Run("usage", func(t *testing.T) {
 		usage := &unstructured.Unstructured{}
 		framework.Must(t, usage.UnmarshalJSON([]byte(`{"apiVersion":"protection.crossplane.io/v1beta1","kind":"Usage",
-			"metadata":{"namespace":"r9","name":"hidden"},"spec":{"reason":"hidden reason",
-			"of":{"apiVersion":"v1","kind":"ConfigMap","resourceRef":{"namespace":"r9-common","name":"settings"}},
+			"metadata":{"namespace":"private","name":"hidden"},"spec":{"reason":"hidden reason",
+			"of":{"apiVersion":"v1","kind":"ConfigMap","resourceRef":{"namespace":"private-common","name":"settings"}},
 			"by":{"apiVersion":"v1","kind":"ConfigMap","resourceRef":{"name":"hidden-page"}}}}`)))
 		create(t, usage)
-		waitForDeletionOutput(t, asAdmin, `Usage "r9/hidden"`)
+		waitForDeletionOutput(t, asAdmin, `Usage "private/hidden"`)
 		for _, args := range []string{asTenant, asAdmin + " --as=" + framework.OperatorUser} {
 			expectRedacted(t, waitForDeletionOutput(t, args, "is in use"), "protected by 1 Usage")
 		}
-		body, err := postDeletion(op.url+"/validate-no-usages", "r9-common")
+		body, err := postDeletion(op.url+"/validate-no-usages", "private-common")
 		framework.Must(t, err)
 		expectRedacted(t, body, "protected by 1 Usage")
 	})
 }
 
-func TestR9WebhooksRequireClientCertificate(t *testing.T) {
+func TestWebhooksRequireClientCertificate(t *testing.T) {
 	start := func(name string) *operator {
 		return startOperator(t, func(o *app.Options, _ *rest.Config) {
 			o.WebhookClientAuth = webhooks.ClientAuth{CAFile: cluster.clientCAFile, Name: name}
@@ -152,18 +152,18 @@ func TestR9WebhooksRequireClientCertificate(t *testing.T) {
 	})
 }
 
-func TestR11DenyWarnsAboutPausedXRsAfterRestart(t *testing.T) {
+func TestDenyWarnsAboutPausedXRsAfterRestart(t *testing.T) {
 	op := startOperator(t)
-	createApps(t, "r11", "art")
+	createApps(t, "restarted", "art")
 	create(t, policy(v1alpha1.DeletionDeny))
-	const settings = "configmap settings -n r11-common"
+	const settings = "configmap settings -n restarted-common"
 	op.waitForWebhooks("configmaps")
 	waitForDeletionOutput(t, settings, "denied")
 	op.Stop()
-	runKubectl(t, "annotate apps.shop.example.org art -n r11 crossplane.io/paused=true")
+	runKubectl(t, "annotate apps.shop.example.org art -n restarted crossplane.io/paused=true")
 
 	op = startOperator(t)
-	runKubectl(t, `wait apps.shop.example.org art -n r11 --for=condition=Synced=False --timeout=2m`)
+	runKubectl(t, `wait apps.shop.example.org art -n restarted --for=condition=Synced=False --timeout=2m`)
 	// The reverted timeout shows that the rules were recomputed after every XR was reconciled.
 	runKubectl(t, `patch validatingwebhookconfiguration crosswatch-deletion --type=json -p [{"op":"replace","path":"/webhooks/0/timeoutSeconds","value":9}]`)
 	framework.Eventually(t, "the deletion webhook to be updated", func() (bool, string) {
@@ -171,11 +171,11 @@ func TestR11DenyWarnsAboutPausedXRsAfterRestart(t *testing.T) {
 		return len(all) == 0 || *all[0].TimeoutSeconds != 9, fmt.Sprint(all)
 	})
 	op.waitForWebhooks("configmaps")
-	for _, args := range []string{settings, "namespace r11-common"} {
+	for _, args := range []string{settings, "namespace restarted-common"} {
 		waitForDeletionOutput(t, args, "did not consider 1 new, failing or paused XR")
 	}
 
-	runKubectl(t, "annotate apps.shop.example.org art -n r11 crossplane.io/paused-")
+	runKubectl(t, "annotate apps.shop.example.org art -n restarted crossplane.io/paused-")
 	waitForDeletionOutput(t, settings, "denied")
-	remove(t, newApp("r11", "art", "")) // before the second operator stops
+	remove(t, newApp("restarted", "art", "")) // before the second operator stops
 }

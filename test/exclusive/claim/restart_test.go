@@ -85,7 +85,7 @@ func (p *crashPoint) roundTrip(r *http.Request, next http.RoundTripper) (*http.R
 	return nil, errors.Join(errKilled, rsp.Body.Close())
 }
 
-// CL2. Each claim stops at a different write. The operator is then replaced, and loses its state.
+// Each claim stops at a different write. The operator is then replaced, and loses its state.
 func TestCrashAtEachWriteLeavesOneXR(t *testing.T) {
 	// Both exceed the number of writes, which crashAll verifies. A reconcile from a stale cache can
 	// repeat the last of the three deletion writes.
@@ -143,7 +143,7 @@ func TestCrashAtEachWriteLeavesOneXR(t *testing.T) {
 	env.WaitDeleted(created...)
 }
 
-// CL2. The informer receives only a version of the claim that has no resourceRef yet.
+// The informer receives only a version of the claim that has no resourceRef yet.
 func TestStaleClaimDoesNotCreateASecondXR(t *testing.T) {
 	env := newEnv(t)
 	env.restartOperator()
@@ -188,7 +188,6 @@ func serveSnapshot(r *http.Request, obj *unstructured.Unstructured) *http.Respon
 	}
 }
 
-// CL6.
 func TestXRWrittenByClientSideCrossplaneIsTakenOver(t *testing.T) {
 	env := newEnv(t)
 	xr := env.NewXR(object{

@@ -19,7 +19,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework"
 )
 
-func TestW2AdmissionRewriteIsUndoneAfterThePolicyIsRemoved(t *testing.T) {
+func TestAdmissionRewriteIsUndoneAfterThePolicyIsRemoved(t *testing.T) {
 	const deployment = `{apiVersion: apps/v1, kind: Deployment, metadata: {name: %s, namespace: %s}, spec: {selector: {matchLabels: {app: web}},
 		template: {metadata: {labels: {app: web}}, spec: {containers: [{name: web, image: original}]}}}}`
 	imageOf := func(u *unstructured.Unstructured) string {

@@ -189,7 +189,7 @@ func normalizedObjects() map[string]map[string]any {
 
 // Each object is applied once, and at most once more after a restart, which discards the operator's
 // record of the normalized form.
-func TestE4NormalizedObjectsAreAppliedOnce(t *testing.T) {
+func TestNormalizedObjectsAreAppliedOnce(t *testing.T) {
 	env, kind, _ := newEnvWithFunction(t, "peculiar", func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 		rsp := respond.To(req)
 		for name, object := range normalizedObjects() {

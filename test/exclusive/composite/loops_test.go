@@ -151,7 +151,7 @@ func (env *testEnv) openCircuits(kind string) float64 {
 
 // An XR in an update loop is throttled and names the contested object. Other XRs are unaffected,
 // and the circuit closes when the loop ends.
-func TestF1UpdateLoopIsThrottledAndReported(t *testing.T) {
+func TestUpdateLoopIsThrottledAndReported(t *testing.T) {
 	s := breaker.DefaultSettings()
 	s.MaxDelay, s.Recovery = 2*time.Second, 10*time.Second
 	env, kind, _ := newEnvWithFunction(t, "writer", writer, framework.ExactCounts, withBreaker(s))
@@ -203,7 +203,7 @@ func TestF1UpdateLoopIsThrottledAndReported(t *testing.T) {
 
 // Continuous updates of a required resource throttle the XR, but the last update is still
 // reconciled without a further event.
-func TestF1ThrottledXRReconcilesLastChange(t *testing.T) {
+func TestThrottledXRReconcilesLastChange(t *testing.T) {
 	const refill = 2 * time.Second
 	env, kind, _ := newEnvWithFunction(t, "writer", writer, framework.ExactCounts, framework.WithoutBursts, withBreaker(breaker.Settings{
 		Budget: 10, Refill: refill, MaxDelay: time.Minute, Recovery: time.Hour,
@@ -239,7 +239,7 @@ func TestF1ThrottledXRReconcilesLastChange(t *testing.T) {
 
 // The write budget grows with the number of dependencies, so 100 resources that become ready do not
 // count as a loop.
-func TestF2ManyResourcesBecomingReadyDoNotThrottle(t *testing.T) {
+func TestManyResourcesBecomingReadyDoNotThrottle(t *testing.T) {
 	const total = 100
 	env, kind, _ := newEnvWithFunction(t, "maker", func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 		rsp := respond.To(req)
@@ -278,7 +278,7 @@ func TestF2ManyResourcesBecomingReadyDoNotThrottle(t *testing.T) {
 	}
 }
 
-func TestF2ChangesWithoutWritesDoNotThrottle(t *testing.T) {
+func TestChangesWithoutWritesDoNotThrottle(t *testing.T) {
 	env, kind, server := newEnvWithFunction(t, "asker", func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 		rsp := respond.To(req)
 		respond.Ready(rsp, fnv1.Ready_READY_TRUE)
@@ -306,7 +306,7 @@ func TestF2ChangesWithoutWritesDoNotThrottle(t *testing.T) {
 }
 
 // Spec changes and deletion bypass throttling, and a recreated XR starts with a closed circuit.
-func TestF3RecreatedXRIsNotThrottled(t *testing.T) {
+func TestRecreatedXRIsNotThrottled(t *testing.T) {
 	env, kind, _ := newEnvWithFunction(t, "writer", writer, framework.ExactCounts, framework.WithoutBursts, withBreaker(breaker.Settings{
 		Budget: 10, Refill: time.Second, MaxDelay: time.Hour, Recovery: 2 * time.Hour,
 	}))
@@ -344,7 +344,7 @@ func TestF3RecreatedXRIsNotThrottled(t *testing.T) {
 }
 
 // New revisions neither consume the write budget nor enqueue the XRs of other Compositions.
-func TestS3NewRevisionsDoNotThrottle(t *testing.T) {
+func TestNewRevisionsDoNotThrottle(t *testing.T) {
 	env, kind, server := newEnvWithFunction(t, "writer", writer, framework.ExactCounts, framework.WithoutBursts, withBreaker(breaker.Settings{
 		Budget: 3, Refill: time.Hour, MaxDelay: time.Hour, Recovery: 2 * time.Hour,
 	}))

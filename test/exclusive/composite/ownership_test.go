@@ -15,7 +15,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework"
 )
 
-func TestW11PausedXRIsNotFinalized(t *testing.T) {
+func TestPausedXRIsNotFinalized(t *testing.T) {
 	env, kind, _ := newEnvWithFunction(t, "from-spec", framework.FromSpecFunction)
 	xr := env.CreateXR(kind, "xr", nil)
 	env.WaitReady(xr)
@@ -41,7 +41,7 @@ func (env *testEnv) waitComposedConfigMaps(want map[string][]string) {
 	})
 }
 
-func TestW23ReplacedXRFindsItsResources(t *testing.T) {
+func TestReplacedXRFindsItsResources(t *testing.T) {
 	for name, restart := range map[string]bool{"WhileRunning": false, "WhileStopped": true} {
 		t.Run(name, func(t *testing.T) {
 			env, kind, _ := newEnvWithFunction(t, "from-spec", framework.FromSpecFunction, framework.NoGracePeriod, framework.ExactCounts)

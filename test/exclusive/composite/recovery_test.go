@@ -19,7 +19,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework/faults"
 )
 
-func TestW23ReplacedClusterScopedXRFindsItsResources(t *testing.T) {
+func TestReplacedClusterScopedXRFindsItsResources(t *testing.T) {
 	env := newEnv(t)
 	env.StartOperator(framework.NoGracePeriod, framework.ExactCounts)
 	env.ServeFunction("echoing", framework.EchoingFunction)
@@ -52,7 +52,7 @@ func TestW23ReplacedClusterScopedXRFindsItsResources(t *testing.T) {
 	check("second")
 }
 
-func TestW23ReplacedXRFindsResourcesThatTheCacheLacks(t *testing.T) {
+func TestReplacedXRFindsResourcesThatTheCacheLacks(t *testing.T) {
 	proxy := framework.StartFaultProxy(t)
 	env, kind, _ := newEnvWithFunction(t, "from-spec", framework.FromSpecFunction, framework.NoGracePeriod, framework.ExactCounts,
 		func(_ *app.Options, cfg *rest.Config) { *cfg = *proxy.Config() })

@@ -44,7 +44,7 @@ func (env *testEnv) allowComposingSecrets() {
 	})
 }
 
-func TestW4DeletedSecretGetsNewPassword(t *testing.T) {
+func TestDeletedSecretGetsNewPassword(t *testing.T) {
 	for name, observed := range map[string]bool{"AfterItWasObserved": true, "BeforeItWasObserved": false} {
 		t.Run(name, func(t *testing.T) {
 			env := newEnv(t)
@@ -102,7 +102,7 @@ type skewedClock struct {
 func (c *skewedClock) Now() time.Time                  { return time.Now().Add(time.Duration(c.offset.Load())) }
 func (c *skewedClock) Since(t time.Time) time.Duration { return c.Now().Sub(t) }
 
-func TestW5GrantIsDeletedWhenTTLExpires(t *testing.T) {
+func TestGrantIsDeletedWhenTTLExpires(t *testing.T) {
 	now := &skewedClock{}
 	var ended atomic.Bool
 	env := newEnv(t)

@@ -18,7 +18,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
 )
 
-func TestW9EveryXRIsReconciledInEverySyncInterval(t *testing.T) {
+func TestEveryXRIsReconciledInEverySyncInterval(t *testing.T) {
 	env, kind, _ := newEnvWithFunction(t, "strict", strict, framework.RetryAfter(time.Hour),
 		func(o *app.Options, _ *rest.Config) { o.SyncInterval = time.Second })
 	env.Create(env.ConfigMap("healthy", nil, map[string]string{"value": "good"}))

@@ -160,7 +160,7 @@ func (env *testEnv) evolveSchema(xr, source *unstructured.Unstructured, setSchem
 	expect("default/")
 }
 
-func TestW8SchemaChangeOfXRKind(t *testing.T) {
+func TestSchemaChangeOfXRKind(t *testing.T) {
 	for name, delay := range map[string]*crdEventDelay{"TimelyEvent": nil, "LateEvent": {}} {
 		t.Run(name, func(t *testing.T) {
 			env := newEnv(t)
@@ -180,7 +180,7 @@ func TestW8SchemaChangeOfXRKind(t *testing.T) {
 	}
 }
 
-func TestW8SchemaChangeOfDependency(t *testing.T) {
+func TestSchemaChangeOfDependency(t *testing.T) {
 	for name, tc := range map[string]struct {
 		mode     watchv1alpha1.StoreMode
 		composed bool
@@ -222,7 +222,7 @@ func TestW8SchemaChangeOfDependency(t *testing.T) {
 	}
 }
 
-func TestW8DesiredFieldIsAppliedOnceTheSchemaHasIt(t *testing.T) {
+func TestDesiredFieldIsAppliedOnceTheSchemaHasIt(t *testing.T) {
 	env := newEnv(t)
 	sources, setSourceSchema := env.evolvingCRD(watchv1alpha1.StoreFull)
 	env.StartOperator(framework.ExactCounts, framework.RetryAfter(time.Hour))
@@ -248,7 +248,7 @@ func TestW8DesiredFieldIsAppliedOnceTheSchemaHasIt(t *testing.T) {
 
 // Server-side apply accepts any field in an object without properties, and the API server then
 // prunes it, so the first apply succeeds and no retry is pending.
-func TestW8PrunedFieldIsAppliedOnceTheSchemaHasIt(t *testing.T) {
+func TestPrunedFieldIsAppliedOnceTheSchemaHasIt(t *testing.T) {
 	env := newEnv(t)
 	sources, setSchema := env.evolvingCRD(watchv1alpha1.StoreFull)
 	setSchema(`"options":{"type":"object"}`)

@@ -220,8 +220,8 @@ func TestCircuitClosesWithoutEvents(t *testing.T) {
 	}
 }
 
-// Case F3: circuit breaker state is deleted with the XR.
-func TestF3RecreatedXRHasClosedCircuit(t *testing.T) {
+// Circuit breaker state is deleted with the XR.
+func TestRecreatedXRHasClosedCircuit(t *testing.T) {
 	for name, act := range map[string]func(*loopFixture){
 		"DeletionReconciled": func(l *loopFixture) { l.c.For(l.name).Forget() },
 		"Recreated": func(l *loopFixture) {

@@ -75,8 +75,8 @@ func TestSweepStopsOnlyUnreferencedWatches(t *testing.T) {
 	fx.waitForState(secrets, watch.Active)
 }
 
-// Case A1: a controller's own kind stays watched even if it has no XRs.
-func TestA1SweepKeepsWatchOfKindWithoutXRs(t *testing.T) {
+// A controller's own kind stays watched even if it has no XRs.
+func TestSweepKeepsWatchOfKindWithoutXRs(t *testing.T) {
 	fx := newFixture(t, admin)
 	ns := fx.namespace()
 	fx.start("xrs", configMaps)

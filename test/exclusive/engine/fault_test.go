@@ -173,8 +173,8 @@ func TestWatchReportsConversionWebhookOutage(t *testing.T) {
 	fx.expect(someXR)
 }
 
-// Case A2: a failed start is retried automatically.
-func TestA2WatchRetriesFailedStart(t *testing.T) {
+// A failed start is retried automatically.
+func TestWatchRetriesFailedStart(t *testing.T) {
 	t.Parallel()
 	for _, suffix := range []string{"/api/v1", "/configmaps"} {
 		t.Run(suffix, func(t *testing.T) {
@@ -194,8 +194,8 @@ func TestA2WatchRetriesFailedStart(t *testing.T) {
 	}
 }
 
-// Case A4: stopping a watch or a controller needs neither a synced informer nor the API server.
-func TestA4StopDoesNotNeedSyncedWatch(t *testing.T) {
+// Stopping a watch or a controller needs neither a synced informer nor the API server.
+func TestStopDoesNotNeedSyncedWatch(t *testing.T) {
 	t.Parallel()
 	responders := map[string]http.RoundTripper{
 		"Hang":              hang,

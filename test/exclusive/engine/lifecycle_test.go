@@ -101,8 +101,8 @@ func (fx *fixture) transitions(to []watch.State) []float64 {
 	return out
 }
 
-// Case A6: a CRD is deleted and recreated with another schema and scope.
-func TestA6RecreatedCRDGetsNewInformer(t *testing.T) {
+// A CRD is deleted and recreated with another schema and scope.
+func TestRecreatedCRDGetsNewInformer(t *testing.T) {
 	fx := newFixture(t, admin, func(c *engine.Config) {
 		c.Log = clientGoLog.logger()
 		c.FailureTolerance = time.Hour // the tolerance must not apply to a deleted CRD

@@ -75,7 +75,7 @@ func (fx *fixture) measureRequire(c *engine.Controller, ns string) (used, alloca
 	return used - usedBefore, allocated - allocatedBefore, took
 }
 
-func TestN1UnreferencedSecretDataIsNotCached(t *testing.T) {
+func TestUnreferencedSecretDataIsNotCached(t *testing.T) {
 	const count, size = 300, 100 << 10
 	fx := newFixture(t, admin)
 	ns := fx.createSecrets(count, size)

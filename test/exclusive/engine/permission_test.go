@@ -55,9 +55,9 @@ func newUser(t *testing.T, user string) (cfg *rest.Config, grant func(group, res
 	return cfg, grant
 }
 
-// Case A7: the error names the verb, the kind and the missing rule. Other kinds are unaffected, and
+// The error names the verb, the kind and the missing rule. Other kinds are unaffected, and
 // the watch recovers after the grant.
-func TestA7ForbiddenWatchIsReportedAndRecovers(t *testing.T) {
+func TestForbiddenWatchIsReportedAndRecovers(t *testing.T) {
 	cfg, grant := newUser(t, "a7")
 	fx := newFixture(t, cfg)
 	grant("coordination.k8s.io", "leases", "list", "watch")

@@ -123,9 +123,9 @@ func TestConcurrentStartAndStopLeaveAtMostOneController(t *testing.T) {
 	}
 }
 
-// Case S12: after any interleaving of starts, stops, sweeps, faults and references, every
+// After any interleaving of starts, stops, sweeps, faults and references, every
 // referenced kind has a watch in the correct state.
-func TestS12EveryTrackedKindEndsWatchedOrReported(t *testing.T) {
+func TestEveryTrackedKindEndsWatchedOrReported(t *testing.T) {
 	t.Parallel()
 	seed := uint64(time.Now().UnixNano())
 	if given, err := strconv.ParseUint(os.Getenv("SEED"), 10, 64); err == nil {
@@ -147,7 +147,7 @@ func race(t *testing.T, seed uint64) {
 	t.Helper()
 	f := newFault(status(http.StatusServiceUnavailable), "/configmaps", "/secrets", "/leases", "/api/v1", "/apis/coordination.k8s.io/v1")
 	f.disabled.Store(true)
-	cfg, grant := newUser(t, "s12")
+	cfg, grant := newUser(t, "interleaved")
 	cfg.Wrap(f.wrap)
 	fx := newFixture(t, cfg)
 	grant("", "configmaps", "list", "watch")

@@ -17,7 +17,7 @@ import (
 )
 
 // An API server that loads a CRD update late closes the watches that it served with the old schema.
-func TestW8WatchClosedSoonAfterCRDUpdateInvalidatesCache(t *testing.T) {
+func TestWatchClosedSoonAfterCRDUpdateInvalidatesCache(t *testing.T) {
 	t.Parallel()
 	watches := &outage{resource: "laggards"}
 	fx := newFixture(t, withTransport(func(next http.RoundTripper) http.RoundTripper {

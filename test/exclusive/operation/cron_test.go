@@ -79,7 +79,7 @@ func (f *cronFixture) setSucceeded(status string) {
 	}
 }
 
-func TestOP1ClockSkew(t *testing.T) {
+func TestCronClockSkew(t *testing.T) {
 	f := newCron(t, "schedule: '*/5 * * * *'")
 	f.at("10:04:59")
 	f.at("10:05:00", "10:05")
@@ -88,7 +88,7 @@ func TestOP1ClockSkew(t *testing.T) {
 	f.at("10:10:00", "10:05", "10:10")
 }
 
-func TestOP2Outage(t *testing.T) {
+func TestCronOutage(t *testing.T) {
 	f := newCron(t, "schedule: '* * * * *'")
 	f.at("13:00:30", "13:00")
 	f.at("13:01:00", "13:00", "13:01")
@@ -115,7 +115,7 @@ func (c staleCache) Get(ctx context.Context, key client.ObjectKey, obj client.Ob
 	return runtime.DefaultUnstructuredConverter.FromUnstructured(c.owner.Object, obj)
 }
 
-func TestOP3Forbid(t *testing.T) {
+func TestCronForbid(t *testing.T) {
 	f := newCron(t, "schedule: '* * * * *', concurrencyPolicy: Forbid")
 	f.at("10:01:00", "10:01")
 	f.at("10:02:00", "10:01")
@@ -126,7 +126,7 @@ func TestOP3Forbid(t *testing.T) {
 	f.at("10:04:00", "10:01")
 }
 
-func TestOP4DelayedSlot(t *testing.T) {
+func TestCronDelayedSlot(t *testing.T) {
 	for deadline, want := range map[string][]string{"null": {"11:00", "12:00"}, "10": {"11:00"}} {
 		f := newCron(t, "schedule: '@hourly', concurrencyPolicy: Forbid, startingDeadlineSeconds: "+deadline)
 		f.at("11:00:00", "11:00")

@@ -52,7 +52,7 @@ func TestThrottlingIsNotAFailure(t *testing.T) {
 	f.Expect("calls", f.Function.TotalCalls(), count)
 }
 
-func TestOP7Backoff(t *testing.T) {
+func TestOperationBackoff(t *testing.T) {
 	f := newFixture(t)
 	first := f.StartOperator()
 	times := make(chan time.Time, 100)

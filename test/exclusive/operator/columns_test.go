@@ -234,7 +234,6 @@ func TestXRsAreCountedByCondition(t *testing.T) {
 	expect(1, 1, 1, 0)
 }
 
-// Case Z5.
 func TestDefaultColumnsShowAForbiddenWatch(t *testing.T) {
 	env := newEnv(t)
 	env.StartOperator()

@@ -79,7 +79,7 @@ func TestXRDWithRenamedVersionCanBeDeleted(t *testing.T) {
 
 // XRs wait for a missing kind. Once that kind is removed again, neither the failed watch nor
 // unreadable resources may block the deletion of the XRs and their XRD.
-func TestA4DependencyCRDIsInstalledLateAndDeletedEarly(t *testing.T) {
+func TestDependencyCRDIsInstalledLateAndDeletedEarly(t *testing.T) {
 	env := newEnv(t)
 	env.ExpectForbidden("lates") // creating an object of a terminating CRD is forbidden
 	env.StartOperator(framework.RetryAfter(time.Hour), framework.ExactCounts)

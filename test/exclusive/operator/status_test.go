@@ -102,7 +102,7 @@ func TestUnusedWatchesAreStopped(t *testing.T) {
 }
 
 // Sweeps must not stop the watch of an XR kind that has no XRs yet.
-func TestA1FirstXRIsReconciledAfterSweeps(t *testing.T) {
+func TestFirstXRIsReconciledAfterSweeps(t *testing.T) {
 	env := newEnv(t)
 	env.StartOperator(framework.SweepOften)
 	env.ServeFunction("reader", framework.ReaderFunction)

@@ -49,7 +49,7 @@ func TestHangingRegistryDelaysNoOtherPackage(t *testing.T) {
 	pkgtest.WaitImageRejected(env, hanging[0], "timed out waiting for the registry")
 }
 
-func TestPK8MovedTagCannotBypassVerification(t *testing.T) {
+func TestMovedTagCannotBypassVerification(t *testing.T) {
 	env := framework.New(t)
 	sigstore := registry.NewSigstore()
 	trustedRoot, err := sigstore.WriteTrustedRoot(t.TempDir())
@@ -69,19 +69,19 @@ func TestPK8MovedTagCannotBypassVerification(t *testing.T) {
 		}
 		next.ServeHTTP(w, req)
 	})
-	key := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: installation.Namespace, Name: "pk8"}, Data: map[string][]byte{"key": signer.PEM}}
+	key := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: installation.Namespace, Name: "moved-tag"}, Data: map[string][]byte{"key": signer.PEM}}
 	env.Create(key)
-	env.Create(&pkgv1beta1.ImageConfig{ObjectMeta: metav1.ObjectMeta{Name: "pk8"}, Spec: pkgv1beta1.ImageConfigSpec{
+	env.Create(&pkgv1beta1.ImageConfig{ObjectMeta: metav1.ObjectMeta{Name: "moved-tag"}, Spec: pkgv1beta1.ImageConfigSpec{
 		MatchImages: []pkgv1beta1.ImageMatch{{Prefix: r.Ref("")}},
 		Verification: &pkgv1beta1.ImageVerification{Provider: "Cosign", Cosign: &pkgv1beta1.CosignVerification{
 			Authorities: []pkgv1beta1.CosignAuthority{{
 				Name: "release",
-				Key:  &pkgv1beta1.KeyRef{SecretRef: pkgv1beta1.SecretKeySelector{Name: "pk8", Key: "key"}, HashAlgorithm: "sha256"},
+				Key:  &pkgv1beta1.KeyRef{SecretRef: pkgv1beta1.SecretKeySelector{Name: "moved-tag", Key: "key"}, HashAlgorithm: "sha256"},
 			}},
 		}},
 	}})
 	operator := startOperator(env, verifying)
-	p := pkgtest.Install(env, pkgv1.Providers, "pk8", image)
+	p := pkgtest.Install(env, pkgv1.Providers, "moved-tag", image)
 	revision := pkgtest.WaitHealthy(env, p)
 
 	// With an empty cache, the operator must download the recorded digest. A spec change resolves
@@ -92,8 +92,8 @@ func TestPK8MovedTagCannotBypassVerification(t *testing.T) {
 	startOperator(env, verifying)
 	env.WaitCondition(definition, "Established", "True", "EstablishedManagedResource")
 	framework.Update(env, p, func(p pkgv1.Package) { p.CommonSpec().PackagePullPolicy = new(corev1.PullAlways) })
-	env.WaitConditionMessage(p, "Installed", `ImageConfig "pk8"`, `authority "release"`, "no signature")
-	pkgtest.WaitImageRejected(env, pkgtest.Install(env, pkgv1.Providers, "pk8-late", image), "no signature")
+	env.WaitConditionMessage(p, "Installed", `ImageConfig "moved-tag"`, `authority "release"`, "no signature")
+	pkgtest.WaitImageRejected(env, pkgtest.Install(env, pkgv1.Providers, "moved-tag-late", image), "no signature")
 
 	pkgtest.ExpectKindNotEstablished(env, "Unsigned")
 	var deployments appsv1.DeploymentList
@@ -114,7 +114,7 @@ func TestPK8MovedTagCannotBypassVerification(t *testing.T) {
 	rejected := pkgv1.DigestID(r.MustPush(t, "acme/f:unsigned", unsignedFunction) + "@" + registry.Digest(unsignedFunction))
 	r.Attach(t, "acme/f", signedFunction, registry.SignatureTag, signer.Signature(signedFunction))
 	publisher := pkgtest.NewPublisher(env)
-	composition := publisher.Decode(`{apiVersion: apiextensions.crossplane.io/v1, kind: Composition, metadata: {name: pk8}, spec: {
+	composition := publisher.Decode(`{apiVersion: apiextensions.crossplane.io/v1, kind: Composition, metadata: {name: moved-tag}, spec: {
 		compositeTypeRef: {apiVersion: example.org/v1, kind: Unused}, pipeline: [{step: a, function: %q}, {step: b, function: %q}]}}`, accepted, rejected)
 	env.Create(composition)
 	unverified := &pkgv1.FunctionRevision{ObjectMeta: metav1.ObjectMeta{Name: pkgv1.ExternalRevisionName(rejected)}}

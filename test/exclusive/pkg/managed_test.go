@@ -72,7 +72,6 @@ func TestNarrowedPolicyAffectsOnlyNewDefinitions(t *testing.T) {
 	env.Eventually("the policy's status", env.HasField(second, []string{a.Name, b.Name, added.Name}, "status", "activated"))
 }
 
-// Y12
 func TestXRNamesTheInactiveMRDOfItsResource(t *testing.T) {
 	env := framework.New(t)
 	c := pkgtest.NewCatalog(env)
@@ -154,7 +153,6 @@ func TestProviderIsProtectedWhileItHasResources(t *testing.T) {
 	env.Eventually("the Provider to be released", inUse(nil))
 }
 
-// X23.
 func TestDeletedMRDKeepsResourcesAndProtection(t *testing.T) {
 	env := framework.New(t)
 	c := pkgtest.NewCatalog(env)

@@ -51,7 +51,7 @@ func TestStartupCreatesDefaultsAndListedPackages(t *testing.T) {
 	p.Expect(p.Decode("{apiVersion: apiextensions.crossplane.io/v1alpha1, kind: ManagedResourceActivationPolicy, metadata: {name: default}}"), "spec.activate", "[*]")
 }
 
-func TestPK6UpgradeFromWithdrawnVersion(t *testing.T) {
+func TestUpgradeFromWithdrawnVersion(t *testing.T) {
 	p := pkgtest.NewPublisher(framework.New(t))
 	operator := startOperator(p.Env)
 	pkg := p.Install(pkgv1.Providers, "provider:v1", p.CRD("Bucket"), p.CRD("Legacy"))

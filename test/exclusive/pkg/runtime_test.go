@@ -23,7 +23,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework/registry"
 )
 
-func TestPK5SharedObjectsPassToNewRevision(t *testing.T) {
+func TestSharedObjectsPassToNewRevision(t *testing.T) {
 	env, r := framework.New(t), registry.New(t)
 	operator := startOperator(env)
 	_, useConfig := pkgtest.CreateRuntimeConfig(env)

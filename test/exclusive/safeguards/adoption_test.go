@@ -15,7 +15,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework"
 )
 
-func TestR8AdoptionByName(t *testing.T) {
+func TestAdoptionByName(t *testing.T) {
 	env := newDeletionEnv(t, framework.PartsFunction)
 	first, second := env.ConfigMap("first-0", nil, nil), env.ConfigMap("second-0", nil, nil)
 	env.Create(first)

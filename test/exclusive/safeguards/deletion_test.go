@@ -100,7 +100,7 @@ func withManualGrace() (*clocktesting.FakeClock, framework.OperatorOption) {
 	return clock, func(o *app.Options, _ *rest.Config) { o.Clock = clock }
 }
 
-func TestR1ReplacingRequiredResourceDeletesNothing(t *testing.T) {
+func TestReplacingRequiredResourceDeletesNothing(t *testing.T) {
 	clock, option := withManualGrace()
 	env := newDeletionEnv(t, framework.PartsFunction, option)
 	xrs := env.createXRs(20, 5)

@@ -27,7 +27,7 @@ func readsSettings(int) map[string]any { return map[string]any{"settings": "sett
 
 // The slow tenant's calls neither return nor time out, so the other tenant is served only if it has
 // its own share.
-func TestR6SlowTenantDoesNotBlockOthers(t *testing.T) {
+func TestSlowTenantDoesNotBlockOthers(t *testing.T) {
 	for name, tc := range map[string]struct {
 		xrs, blocked int
 		// A function that has responded slowly is not limited, so its calls occupy workers instead.

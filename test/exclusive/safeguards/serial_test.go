@@ -32,7 +32,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework/faults"
 )
 
-var burstRounds = flag.Int("burst-rounds", 4, "rounds of TestR2SerialSchedulerNeverOvercommits; every four cover each fault once")
+var burstRounds = flag.Int("burst-rounds", 4, "rounds of TestSerialSchedulerNeverOvercommits; every four cover each fault once")
 
 const schedulerGroup = "inference.example.org"
 
@@ -127,7 +127,7 @@ func (l lateTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 	return nil, errors.New("the connection was lost")
 }
 
-func TestR2SerialSchedulerNeverOvercommits(t *testing.T) {
+func TestSerialSchedulerNeverOvercommits(t *testing.T) {
 	proxy := framework.StartFaultProxy(t)
 	late := &lateWriter{}
 	withFaults := func(o *app.Options, cfg *rest.Config) {

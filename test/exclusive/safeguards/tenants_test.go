@@ -29,7 +29,7 @@ func specWithRefs(refs ...any) map[string]any {
 	return map[string]any{"crossplane": map[string]any{"resourceRefs": refs}}
 }
 
-func TestR7InventedKindsAffectOnlyTheirXR(t *testing.T) {
+func TestInventedKindsAffectOnlyTheirXR(t *testing.T) {
 	env := framework.New(t)
 	env.StartOperator(framework.RetryAfter(time.Hour))
 	env.ServeFunction("reader", framework.ReaderFunction)
@@ -83,7 +83,7 @@ func TestR7InventedKindsAffectOnlyTheirXR(t *testing.T) {
 	env.WaitReady(hostile)
 }
 
-func TestR12RejectedCredentialsAreNotReportedAsRBAC(t *testing.T) {
+func TestRejectedCredentialsAreNotReportedAsRBAC(t *testing.T) {
 	proxy := framework.StartFaultProxy(t)
 	fault := proxy.Inject(faults.Fault{On: faults.Resource("", "configmaps"), Status: http.StatusUnauthorized})
 
@@ -98,7 +98,7 @@ func TestR12RejectedCredentialsAreNotReportedAsRBAC(t *testing.T) {
 	env.WaitReady(xr)
 }
 
-func TestR12RandomOutputIsNotBlamedOnAnotherWriter(t *testing.T) {
+func TestRandomOutputIsNotBlamedOnAnotherWriter(t *testing.T) {
 	env := framework.New(t)
 	env.StartOperator(func(o *app.Options, _ *rest.Config) {
 		o.Breaker = breaker.Settings{Budget: 5, Refill: 3 * time.Second, MaxDelay: 3 * time.Second, Recovery: time.Hour}

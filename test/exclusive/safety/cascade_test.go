@@ -55,7 +55,6 @@ func (s store) crd() *extv1.CustomResourceDefinition {
 	return &extv1.CustomResourceDefinition{ObjectMeta: metav1.ObjectMeta{Name: s.xrd.Name}}
 }
 
-// X13.
 func TestCascadingXRDOutlivesComposedResources(t *testing.T) {
 	stores := []store{newStore(framework.New(t), v1.ScopeNamespaced), newStore(framework.New(t), v1.ScopeLegacyCluster)}
 	plane := framework.SharedCluster().Plane

@@ -74,10 +74,9 @@ func composeMarker(namespace string) functions.Handler {
 	}
 }
 
-// The tests of X18 and X19 are not parallel. Each request for one of their objects takes the API server
+// The limit tests are not parallel. Each request for one of their objects takes the API server
 // seconds of CPU time, and would time out or starve the other tests.
 
-// X18.
 func TestUndecodableObjectDoesNotEndWatch(t *testing.T) {
 	env := framework.New(t)
 	bystander := framework.New(t)
@@ -126,7 +125,7 @@ func TestUndecodableObjectDoesNotEndWatch(t *testing.T) {
 	}
 }
 
-// X18. Written as protobuf, managed fields can be too deep for the API server's own JSON events.
+// Written as protobuf, managed fields can be too deep for the API server's own JSON events.
 func TestDeepManagedFieldsInEveryStoreMode(t *testing.T) {
 	env := framework.New(t)
 	kind := corev1.SchemeGroupVersion.WithKind("ServiceAccount")
@@ -171,7 +170,6 @@ func TestDeepManagedFieldsInEveryStoreMode(t *testing.T) {
 	}
 }
 
-// X19.
 func TestOversizedXRStopsAndLosesNothing(t *testing.T) {
 	references := make([]string, 9000)
 	for i := range references {
@@ -206,7 +204,6 @@ func TestOversizedXRStopsAndLosesNothing(t *testing.T) {
 	}
 }
 
-// X19.
 func TestOversizedClaimKeepsAndDeletesItsXR(t *testing.T) {
 	env := framework.New(t)
 	composition := env.Compose(framework.XTeamKind, "marker", composeMarker(env.Namespace))

@@ -88,7 +88,7 @@ const (
 	dryRunOutput = "(server dry run)"
 )
 
-// X8. Denials are awaited, because the webhook only warns while an XR of any test is new.
+// Denials are awaited, because the webhook only warns while an XR of any test is new.
 func TestDenyCoversComposedResources(t *testing.T) {
 	denyDeletions(framework.Parallel(t))
 
@@ -185,7 +185,7 @@ func TestDenyCoversComposedResources(t *testing.T) {
 	})
 }
 
-// X8. The test is serial, because it restarts the operator and adds a shard.
+// The test is serial, because it restarts the operator and adds a shard.
 func TestRequiredResourceIsHeldWithoutTheTracker(t *testing.T) {
 	env := declaredEnv{scenario.NewDeclared(framework.New(t))}
 	denyDeletions(env.Env)
