@@ -22,12 +22,31 @@ spec:
         properties:
           spec:
             type: object
+            default: {}
             properties:
               forProvider:
                 type: object
                 properties:
                   description: {type: string}
                   encryptionKey: {type: string, pattern: "^[a-z0-9-]+$"}
+                  region: {type: string}
+              managementPolicies:
+                type: array
+                default: ["*"]
+                items: {type: string, enum: ["*", Observe, Create, Update, Delete, LateInitialize]}
+              deletionPolicy: {type: string, default: Delete, enum: [Delete, Orphan]}
+              providerConfigRef:
+                type: object
+                default: {name: default}
+                required: [name]
+                properties:
+                  name: {type: string}
+              writeConnectionSecretToRef:
+                type: object
+                required: [namespace, name]
+                properties:
+                  namespace: {type: string}
+                  name: {type: string}
           status: {type: object, x-kubernetes-preserve-unknown-fields: true}
 ---
 apiVersion: apiextensions.k8s.io/v1
@@ -52,6 +71,10 @@ spec:
             required: [root]
             properties:
               root: {type: string, pattern: ^/.+}
+              defaults:
+                type: object
+                properties:
+                  region: {type: string}
 ---
 # The package manager replaces the name and the Service, and adds the CA bundle.
 apiVersion: admissionregistration.k8s.io/v1

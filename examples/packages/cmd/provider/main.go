@@ -14,11 +14,14 @@ import (
 	"os"
 
 	"github.com/go-logr/logr"
+	corev1 "k8s.io/api/core/v1"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	metricsserver "sigs.k8s.io/controller-runtime/pkg/metrics/server"
 	"sigs.k8s.io/controller-runtime/pkg/webhook"
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
+
+	"github.com/crosswatch-io/crosswatch/examples/packages/bucket"
 )
 
 func main() {
@@ -38,6 +41,7 @@ func run() error {
 		return fmt.Errorf("invalid LISTEN_ADDRESS: %w", err)
 	}
 	options := ctrl.Options{
+		Client:  client.Options{Cache: &client.CacheOptions{DisableFor: []client.Object{&corev1.Secret{}}}},
 		Metrics: metricsserver.Options{BindAddress: "0"},
 		WebhookServer: webhook.NewServer(webhook.Options{
 			Host: address.Addr().String(), Port: int(address.Port()), CertDir: os.Getenv("WEBHOOK_TLS_CERT_DIR"),
@@ -50,7 +54,7 @@ func run() error {
 	}
 	if *creationTime > 0 {
 		// Cloud providers read from a cache, and create many resources at once.
-		options.Client.Cache = &client.CacheOptions{Unstructured: true}
+		options.Client.Cache.Unstructured = true
 		options.Controller.MaxConcurrentReconciles = 100
 	}
 	mgr, err := ctrl.NewManager(ctrl.GetConfigOrDie(), options)
@@ -58,8 +62,9 @@ func run() error {
 		return err
 	}
 	mgr.GetWebhookServer().Register("/validate-bucket", &admission.Webhook{Handler: admission.HandlerFunc(validateBucket)})
-	r := &bucketReconciler{client: mgr.GetClient(), version: *version, creationTime: *creationTime}
-	if err := ctrl.NewControllerManagedBy(mgr).For(newObject("Bucket")).Complete(r); err != nil {
+	obj, c := newObject("Bucket"), mgr.GetClient()
+	r := &bucket.Reconciler{Client: c, Kind: obj.GroupVersionKind(), Connect: connector(c), Version: *version, CreationTime: *creationTime}
+	if err := ctrl.NewControllerManagedBy(mgr).For(obj).Complete(r); err != nil {
 		return err
 	}
 	return mgr.Start(ctrl.SetupSignalHandler())

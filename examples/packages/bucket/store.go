@@ -1,0 +1,134 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package bucket
+
+import (
+	"crypto/rand"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"os"
+	"path/filepath"
+	"regexp"
+)
+
+// Files with a special meaning in a bucket's directory.
+const (
+	// PasswordFile holds the bucket's password. The provider never reads it.
+	PasswordFile = ".password"
+	// ProtectionFile makes the deletion of the bucket fail for as long as it exists.
+	ProtectionFile = ".deletion-protection"
+
+	settingsFile = ".settings"
+)
+
+// validName excludes paths, and the entries of the root that are not buckets.
+var validName = regexp.MustCompile(`^[a-zA-Z0-9][a-zA-Z0-9._-]*$`)
+
+// Store simulates a cloud account. Its encryption keys are the entries of the root's .keys
+// directory, so the API server cannot validate a key's name. It encrypts nothing.
+type Store struct {
+	// Root is the directory that contains the buckets.
+	Root string
+	// Defaults are the settings that a new bucket has unless its creator overrides them.
+	Defaults map[string]string
+	// OnDelete, if set, is called with the name of a bucket just before its data is removed.
+	OnDelete func(name string)
+}
+
+// Bucket is an external resource, which may not exist.
+type Bucket struct {
+	// Dir is the directory that holds the bucket's data.
+	Dir   string
+	store Store
+}
+
+// Bucket returns the bucket with an external name, or an error if the name is invalid.
+func (s Store) Bucket(name string) (Bucket, error) {
+	if !validName.MatchString(name) {
+		return Bucket{}, fmt.Errorf("external name %q must match %s", name, validName)
+	}
+	return Bucket{Dir: filepath.Join(s.Root, name), store: s}, nil
+}
+
+// Observe returns the bucket's settings. Any directory is a bucket, even if it has no settings.
+func (b Bucket) Observe() (settings map[string]string, exists bool, err error) {
+	raw, err := os.ReadFile(filepath.Join(b.Dir, settingsFile))
+	if errors.Is(err, os.ErrNotExist) {
+		exists, err = pathExists(b.Dir)
+		return nil, exists, err
+	}
+	if err == nil {
+		err = json.Unmarshal(raw, &settings)
+	}
+	return settings, true, err
+}
+
+// Create atomically creates an empty bucket and returns its password. It fails if the bucket exists.
+func (b Bucket) Create(settings map[string]string) (password string, err error) {
+	staged := Bucket{Dir: filepath.Join(b.store.Root, ".new-"+rand.Text()), store: b.store}
+	if err := os.MkdirAll(staged.Dir, 0o700); err != nil {
+		return "", err
+	}
+	defer func() { _ = os.RemoveAll(staged.Dir) }()
+	if err := staged.update(merge(b.store.Defaults, settings)); err != nil {
+		return "", err
+	}
+	password = rand.Text()
+	if err := os.WriteFile(filepath.Join(staged.Dir, PasswordFile), []byte(password), 0o600); err != nil {
+		return "", err
+	}
+	return password, os.Rename(staged.Dir, b.Dir)
+}
+
+func (b Bucket) update(settings map[string]string) error {
+	if key := settings["encryptionKey"]; key != "" {
+		switch found, err := pathExists(filepath.Join(b.store.Root, ".keys", key)); {
+		case err != nil:
+			return err
+		case !found || !validName.MatchString(key):
+			return fmt.Errorf("encryption key %q does not exist", key)
+		}
+	}
+	raw, err := json.Marshal(settings)
+	if err != nil {
+		return err
+	}
+	// Several managed resources can have the same external name, so readers can be concurrent.
+	staged := filepath.Join(b.Dir, settingsFile+rand.Text())
+	if err := os.WriteFile(staged, raw, 0o600); err != nil {
+		return err
+	}
+	return os.Rename(staged, filepath.Join(b.Dir, settingsFile))
+}
+
+func (b Bucket) destroy() error {
+	name := filepath.Base(b.Dir)
+	switch protected, err := pathExists(filepath.Join(b.Dir, ProtectionFile)); {
+	case err != nil:
+		return err
+	case protected:
+		return fmt.Errorf("cannot delete bucket %q: it has deletion protection: remove its file %s", name, ProtectionFile)
+	}
+	if b.store.OnDelete != nil {
+		b.store.OnDelete(name)
+	}
+	return os.RemoveAll(b.Dir)
+}
+
+func pathExists(path string) (bool, error) {
+	_, err := os.Stat(path)
+	if errors.Is(err, os.ErrNotExist) {
+		return false, nil
+	}
+	return err == nil, err
+}
+
+func merge(base, overrides map[string]string) map[string]string {
+	merged := map[string]string{}
+	maps.Copy(merged, base)
+	maps.Copy(merged, overrides)
+	return merged
+}
