@@ -1,0 +1,141 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package buckettest
+
+import (
+	"errors"
+	"net/url"
+	"os"
+	"path/filepath"
+	"slices"
+	"sync"
+
+	"github.com/crosswatch-io/crosswatch/examples/packages/bucket"
+	"github.com/crosswatch-io/crosswatch/test/framework"
+)
+
+// DefaultRegion is the value with which the provider late-initializes spec.forProvider.region.
+const DefaultRegion = "north"
+
+const dataFile = "data"
+
+// Account holds the buckets of one provider config in one test. All kinds share it. Its methods
+// take external names, and fail the test on error.
+type Account struct {
+	env   *framework.Env
+	store bucket.Store
+
+	mu        sync.Mutex // guards destroyed
+	destroyed []string
+}
+
+// AccountOf returns the account for a value of spec.providerConfigRef.name. No ProviderConfig
+// object is needed.
+func (p *Provider) AccountOf(providerConfig string) *Account {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.accounts[providerConfig] == nil {
+		a := &Account{env: p.env}
+		a.store = bucket.Store{
+			Root:     filepath.Join(p.root, "account-"+url.PathEscape(providerConfig)),
+			Defaults: map[string]string{"region": DefaultRegion},
+			OnDelete: a.recordDeletion,
+		}
+		p.accounts[providerConfig] = a
+	}
+	return p.accounts[providerConfig]
+}
+
+// Create creates a bucket without a managed resource.
+func (a *Account) Create(name string, settings map[string]string) {
+	a.env.T.Helper()
+	_, err := a.bucket(name).Create(settings)
+	a.env.Must(err)
+}
+
+// Remove removes a bucket without the provider's knowledge. Destroyed does not list it.
+func (a *Account) Remove(name string) {
+	a.env.T.Helper()
+	a.env.Must(os.RemoveAll(a.bucket(name).Dir))
+}
+
+// Exists reports whether the bucket exists. It may have been recreated: use Read to detect a loss.
+func (a *Account) Exists(name string) bool {
+	a.env.T.Helper()
+	_, exists, err := a.bucket(name).Observe()
+	a.env.Must(err)
+	return exists
+}
+
+// Settings returns the bucket's current settings, or nil if it does not exist.
+func (a *Account) Settings(name string) map[string]string {
+	a.env.T.Helper()
+	settings, _, err := a.bucket(name).Observe()
+	a.env.Must(err)
+	return settings
+}
+
+// Write waits until the bucket exists, and replaces its data.
+func (a *Account) Write(name, data string) {
+	a.env.T.Helper()
+	a.write(name, dataFile, data)
+}
+
+// Read returns the bucket's data, or "" if the bucket is empty or does not exist.
+func (a *Account) Read(name string) string {
+	a.env.T.Helper()
+	return a.read(name, dataFile)
+}
+
+// Password returns the bucket's password, or "" if the bucket does not exist. The managed resource
+// that created the bucket has it in its connection Secret, under the key "password".
+func (a *Account) Password(name string) string {
+	a.env.T.Helper()
+	return a.read(name, bucket.PasswordFile)
+}
+
+// BlockDeletion waits until the bucket exists, and makes its deletion fail until unblock is called.
+func (a *Account) BlockDeletion(name string) (unblock func()) {
+	a.env.T.Helper()
+	a.write(name, bucket.ProtectionFile, "")
+	unblock = func() { a.env.Must(os.RemoveAll(filepath.Join(a.bucket(name).Dir, bucket.ProtectionFile))) }
+	a.env.T.Cleanup(unblock)
+	return unblock
+}
+
+// Destroyed returns the external name of each bucket that the provider has deleted, in order.
+func (a *Account) Destroyed() []string {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	return slices.Clone(a.destroyed)
+}
+
+func (a *Account) recordDeletion(name string) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.destroyed = append(a.destroyed, name)
+}
+
+func (a *Account) bucket(name string) bucket.Bucket {
+	a.env.T.Helper()
+	b, err := a.store.Bucket(name)
+	a.env.Must(err)
+	return b
+}
+
+func (a *Account) write(name, file, data string) {
+	a.env.T.Helper()
+	a.env.Eventually("a write to bucket "+name, framework.Succeeds(func() error {
+		return os.WriteFile(filepath.Join(a.bucket(name).Dir, file), []byte(data), 0o600)
+	}))
+}
+
+func (a *Account) read(name, file string) string {
+	a.env.T.Helper()
+	data, err := os.ReadFile(filepath.Join(a.bucket(name).Dir, file))
+	if !errors.Is(err, os.ErrNotExist) {
+		a.env.Must(err)
+	}
+	return string(data)
+}

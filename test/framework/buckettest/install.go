@@ -1,0 +1,115 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package buckettest
+
+import (
+	"context"
+	"fmt"
+	"strings"
+
+	rbacv1 "k8s.io/api/rbac/v1"
+	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/yaml"
+
+	"github.com/crosswatch-io/crosswatch/test/framework"
+)
+
+// The kinds that the provider serves. Buckets are protected by default, and Caches are not. As in
+// real providers, only the cluster-scoped kinds have spec.deletionPolicy.
+var (
+	BucketKind        = schema.GroupVersionKind{Group: "s3.aws.m.upbound.io", Version: "v1beta1", Kind: "Bucket"}
+	ClusterBucketKind = schema.GroupVersionKind{Group: "s3.aws.upbound.io", Version: "v1beta1", Kind: "Bucket"}
+	CacheKind         = schema.GroupVersionKind{Group: "cache.m.example.org", Version: "v1beta1", Kind: "Cache"}
+	ClusterCacheKind  = schema.GroupVersionKind{Group: "cache.example.org", Version: "v1beta1", Kind: "Cache"}
+
+	kinds = []schema.GroupVersionKind{BucketKind, ClusterBucketKind, CacheKind, ClusterCacheKind}
+)
+
+const (
+	roleName = "crosswatch-buckettest"
+
+	crdFormat = `
+metadata: {name: %[1]s.%[2]s}
+spec:
+  group: %[2]s
+  names: {plural: %[1]s, kind: %[3]s, categories: [crossplane, managed]}
+  scope: %[4]s
+  versions:
+  - name: v1beta1
+    served: true
+    storage: true
+    subresources: {status: {}}
+    schema:
+      openAPIV3Schema:
+        type: object
+        required: [spec]
+        properties:
+          status: {type: object, x-kubernetes-preserve-unknown-fields: true}
+          spec:
+            type: object
+            properties:
+              forProvider: {type: object, additionalProperties: {type: string}}
+              managementPolicies:
+                type: array
+                default: ["*"]
+                items: {type: string, enum: ["*", Observe, Create, Update, Delete, LateInitialize]}%[5]s`
+	namespacedFields = `
+              providerConfigRef:
+                type: object
+                default: {kind: ClusterProviderConfig, name: default}
+                properties: {kind: {type: string}, name: {type: string}}
+              writeConnectionSecretToRef: {type: object, properties: {name: {type: string}}}`
+	clusterFields = `
+              deletionPolicy: {type: string, default: Delete, enum: [Delete, Orphan]}
+              providerConfigRef: {type: object, default: {name: default}, properties: {name: {type: string}}}
+              writeConnectionSecretToRef:
+                type: object
+                required: [namespace, name]
+                properties: {namespace: {type: string}, name: {type: string}}`
+)
+
+func namespaced(kind schema.GroupVersionKind) bool { return strings.Contains(kind.Group, ".m.") }
+
+func plural(kind schema.GroupVersionKind) string { return strings.ToLower(kind.Kind) + "s" }
+
+// Install creates the CRDs and the operator's RBAC, which stay until the cluster stops. A package
+// with parallel tests must pass it to framework.SharedOperatorOptions. Otherwise, Start calls it.
+func Install(ctx context.Context, c *framework.Cluster) error {
+	role := framework.ClusterRole(roleName)
+	role.Labels = map[string]string{"crosswatch.io/aggregate-to-crosswatch": "true"}
+	wait := []string{"wait", "--timeout=2m", "--for=condition=Established", "crd"}
+	for _, kind := range kinds {
+		scope, fields := extv1.ClusterScoped, clusterFields
+		if namespaced(kind) {
+			scope, fields = extv1.NamespaceScoped, namespacedFields
+		}
+		crd := &extv1.CustomResourceDefinition{}
+		if err := yaml.UnmarshalStrict(fmt.Appendf(nil, crdFormat, plural(kind), kind.Group, kind.Kind, scope, fields), crd); err != nil {
+			return err
+		}
+		if err := c.Admin.Create(ctx, crd); client.IgnoreAlreadyExists(err) != nil {
+			return err
+		}
+		wait = append(wait, crd.Name)
+		role.Rules = append(role.Rules, rbacv1.PolicyRule{
+			APIGroups: []string{kind.Group}, Resources: []string{plural(kind)},
+			Verbs: []string{"get", "list", "watch", "create", "update", "patch", "delete"},
+		})
+	}
+	if _, err := c.Plane.Kubectl(ctx, wait...); err != nil {
+		return err
+	}
+	return client.IgnoreAlreadyExists(c.Admin.Create(ctx, role))
+}
+
+func ensureInstalled(env *framework.Env) {
+	env.T.Helper()
+	if env.Get(framework.ClusterRole(roleName)).GetName() == "" {
+		env.Must(Install(env.T.Context(), env.Cluster))
+		env.Must(env.Cluster.Plane.RestartControllerManager(env.T.Context()))
+	}
+	env.WaitAllowed("watch", BucketKind.Group, plural(BucketKind))
+}
