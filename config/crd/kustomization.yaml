@@ -13,6 +13,7 @@ resources:
   - bases/apiextensions.crossplane.io_managedresourcedefinitions.yaml
   - bases/crosswatch.io_deletionbudgets.yaml
   - bases/crosswatch.io_dependencywatchstatuses.yaml
+  - bases/crosswatch.io_protectionpolicies.yaml
   - bases/crosswatch.io_rolloutpolicies.yaml
   - bases/crosswatch.io_watchpolicies.yaml
   - bases/ops.crossplane.io_cronoperations.yaml

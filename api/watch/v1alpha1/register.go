@@ -16,6 +16,7 @@ var GroupVersion = schema.GroupVersion{Group: "crosswatch.io", Version: "v1alpha
 func AddToScheme(s *runtime.Scheme) error {
 	s.AddKnownTypes(GroupVersion, &DependencyWatchStatus{}, &DependencyWatchStatusList{}, &WatchPolicy{}, &WatchPolicyList{})
 	s.AddKnownTypes(GroupVersion, &DeletionBudget{}, &DeletionBudgetList{}, &RolloutPolicy{}, &RolloutPolicyList{})
+	s.AddKnownTypes(GroupVersion, &ProtectionPolicy{}, &ProtectionPolicyList{})
 	metav1.AddToGroupVersion(s, GroupVersion)
 	return nil
 }
