@@ -200,6 +200,7 @@ linters:
             - github.com/crosswatch-io/crosswatch/internal/version$
             - github.com/crosswatch-io/crosswatch/internal/xpkg/graph$
             - github.com/crosswatch-io/crosswatch/internal/xr$
+            - github.com/crosswatch-io/crosswatch/internal/xr/protect$
             - github.com/crosswatch-io/crosswatch/internal/xr/xcrd$
           deny:
             - {pkg: github.com/crosswatch-io/crosswatch/, desc: the plugin links no operator code}
@@ -207,14 +208,14 @@ linters:
         # No Kubernetes client, gRPC or metrics.
         pure:
           list-mode: strict
-          files: ["**/internal/{function/pipeline,composer/render,composer/revision,rollout,xr/xcrd,xpkg/graph,ops/schedule}/**", "!$test"]
+          files: ["**/internal/{function/pipeline,composer/render,composer/revision,rollout,xr/protect,xr/xcrd,xpkg/graph,ops/schedule}/**", "!$test"]
           allow: [$gostd, github.com/Masterminds/semver/, github.com/robfig/cron/v3$, google.golang.org/protobuf/,
             k8s.io/api/, k8s.io/apiextensions-apiserver/pkg/apis/, k8s.io/apimachinery/, k8s.io/utils/,
             github.com/crosswatch-io/crosswatch/api/, github.com/crosswatch-io/crosswatch/internal/apierror$,
             github.com/crosswatch-io/crosswatch/internal/dependency$, github.com/crosswatch-io/crosswatch/internal/function/pipeline$,
             github.com/crosswatch-io/crosswatch/internal/jsonhash$, github.com/crosswatch-io/crosswatch/internal/redact$,
             github.com/crosswatch-io/crosswatch/internal/composer/revision$, github.com/crosswatch-io/crosswatch/internal/event$,
-            github.com/crosswatch-io/crosswatch/internal/xr$]
+            github.com/crosswatch-io/crosswatch/internal/xr$, github.com/crosswatch-io/crosswatch/internal/xr/protect$]
         # The packages that pure ones import.
         base:
           list-mode: strict

@@ -40,6 +40,8 @@ var kubernetesTypes = []string{
 	"ManagedResourceDefinition.spec.versions.selectableFields",
 	"ManagedResourceDefinition.spec.versions.subresources",
 	"DeploymentRuntimeConfig.spec.deploymentTemplate.spec",
+	"ProtectionPolicy.spec.protect.selector",
+	"ProtectionPolicy.spec.exempt.selector",
 	"RolloutPolicy.spec.steps.selector",
 	"RolloutPolicy.spec.steps.namespaceSelector",
 }

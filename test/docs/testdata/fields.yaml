@@ -619,6 +619,20 @@
   fields:
   - DeletionBudget.spec.window
   - DeletionBudget.status.hold.since
+- test: internal/xr/protect.TestRulesSelectResources
+  fields:
+  - ProtectionPolicy.spec.protect.kinds.group
+  - ProtectionPolicy.spec.protect.kinds.kind
+  - ProtectionPolicy.spec.protect.selector
+  - ProtectionPolicy.spec.protect.composition
+  - ProtectionPolicy.spec.protect.resourceName
+  - ProtectionPolicy.spec.protect.managedResources
+  - ProtectionPolicy.spec.exempt.kinds.group
+  - ProtectionPolicy.spec.exempt.kinds.kind
+  - ProtectionPolicy.spec.exempt.selector
+  - ProtectionPolicy.spec.exempt.composition
+  - ProtectionPolicy.spec.exempt.resourceName
+  - ProtectionPolicy.spec.exempt.managedResources
 - test: test/exclusive/operator.TestWatchPolicyControlsCachingAndTriggers
   fields:
   - WatchPolicy.spec.store

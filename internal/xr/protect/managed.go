@@ -1,0 +1,156 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package protect
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
+)
+
+// Spec fields of MRs.
+const (
+	deletionPolicy     = "deletionPolicy"
+	managementPolicies = "managementPolicies"
+	// objectPolicy replaces managementPolicies in v1alpha1 of provider-kubernetes's legacy Object.
+	objectPolicy = "managementPolicy"
+)
+
+// IsManaged reports whether obj has the spec of an MR. An XR or a claim is never an MR, even if its
+// XRD imitates one.
+func IsManaged(obj *unstructured.Unstructured) bool {
+	if hasAny(obj, "crossplane", "compositionRef", "compositionUpdatePolicy", "compositeDeletePolicy", "resourceRefs") {
+		return false
+	}
+	// Some MRs, such as provider-sql's MSSQL Database, have no forProvider.
+	return hasAny(obj, "forProvider") || (hasAny(obj, "providerConfigRef") && hasAny(obj, deletionPolicy, managementPolicies))
+}
+
+// Orphans reports whether obj is an MR whose deletion leaves the external resource, whether or not
+// its provider enables management policies. It follows the managed reconciler of crossplane-runtime
+// v1 and v2. The deletion might not finish: a provider keeps its finalizer on an MR that is paused
+// or whose policies it does not support.
+func Orphans(obj *unstructured.Unstructured) bool {
+	if !IsManaged(obj) {
+		return false
+	}
+	if hasObjectPolicy(obj) {
+		// The other values can stand for a stored list with Delete, which overrides deletionPolicy.
+		policy := specString(obj, objectPolicy)
+		return policy == "Observe" || policy == "ObserveCreateUpdate"
+	}
+	actions, _, err := unstructured.NestedStringSlice(obj.Object, "spec", managementPolicies)
+	switch {
+	case err != nil || slices.Contains(actions, "Delete"):
+		return false
+	case len(actions) == 0 || slices.Contains(actions, "*"):
+		// A provider without management policies treats an empty list like the default.
+		return isLegacy(obj) && specString(obj, deletionPolicy) == "Orphan"
+	}
+	// A provider without management policies refuses to reconcile this MR, so it deletes nothing.
+	return true
+}
+
+// OrphanSpec returns the fields to merge-patch into the spec of an MR so that Orphans is true. ok is
+// false if obj is not an MR or has no field that can orphan it.
+//
+// The patch never permits a change to the external resource that obj forbids. A fully managed legacy
+// MR can finish deleting with any provider. Other MRs become observe-only, and can finish only if
+// the provider enables management policies. The caller must remove any pause annotation.
+func OrphanSpec(obj *unstructured.Unstructured) (spec map[string]any, ok bool) {
+	if !IsManaged(obj) {
+		return nil, false
+	}
+	spec = map[string]any{}
+	if isLegacy(obj) {
+		spec[deletionPolicy] = "Orphan"
+	}
+	switch {
+	case hasObjectPolicy(obj):
+		spec[objectPolicy] = "Observe"
+	case isLegacy(obj) && createsAndUpdates(obj):
+		spec[managementPolicies] = []any{"*"}
+	case hasAny(obj, managementPolicies):
+		spec[managementPolicies] = []any{"Observe"}
+	}
+	return spec, len(spec) > 0
+}
+
+// ExternalIdentity returns an opaque value that is equal for MRs that may manage the same external
+// resource. It returns "" if obj is not an MR or has no external name. For a provider-kubernetes
+// Object, the group, kind, namespace and name of the manifest replace the external name.
+//
+// Provider configs are compared by name alone: when an MR moves between scopes, the kind and
+// namespace of its config change, but the account does not.
+func ExternalIdentity(obj *unstructured.Unstructured) string {
+	name := obj.GetAnnotations()["crossplane.io/external-name"]
+	if m := manifest(obj); m != nil {
+		kind, namespace := m.GroupVersionKind().GroupKind().String(), m.GetNamespace()
+		if slices.Contains(clusterScopedKinds, kind) {
+			namespace = ""
+		}
+		// The provider names an unnamed manifest after its Object.
+		name = kind + "/" + namespace + "/" + cmp.Or(m.GetName(), obj.GetName())
+	}
+	if name == "" || !IsManaged(obj) {
+		return ""
+	}
+	config := cmp.Or(specString(obj, "providerConfigRef", "name"), "default")
+	return fmt.Sprintf("%s %q %q", withoutScope(obj.GroupVersionKind().GroupKind()), config, name)
+}
+
+// clusterScopedKinds are the protected Kubernetes kinds for which a manifest's namespace is ignored.
+var clusterScopedKinds = []string{"Namespace", "PersistentVolume", "CustomResourceDefinition.apiextensions.k8s.io"}
+
+// ConnectionSecret returns the Secret in spec.writeConnectionSecretToRef, and whether there is one.
+// A namespaced object writes only to its own namespace. The reference is user input, so the caller
+// must check that obj owns the Secret before changing it.
+func ConnectionSecret(obj *unstructured.Unstructured) (types.NamespacedName, bool) {
+	const ref = "writeConnectionSecretToRef"
+	namespace, name := cmp.Or(obj.GetNamespace(), specString(obj, ref, "namespace")), specString(obj, ref, "name")
+	if namespace == "" || name == "" {
+		return types.NamespacedName{}, false
+	}
+	return types.NamespacedName{Namespace: namespace, Name: name}, true
+}
+
+// manifest returns the manifest of a provider-kubernetes Object without copying it, or nil.
+func manifest(obj *unstructured.Unstructured) *unstructured.Unstructured {
+	if withoutScope(obj.GroupVersionKind().GroupKind()) != (schema.GroupKind{Group: "kubernetes.crossplane.io", Kind: "Object"}) {
+		return nil
+	}
+	value, _, _ := unstructured.NestedFieldNoCopy(obj.Object, "spec", "forProvider", "manifest")
+	if content, ok := value.(map[string]any); ok {
+		return &unstructured.Unstructured{Object: content}
+	}
+	return nil
+}
+
+// isLegacy reports whether the provider reads the deletionPolicy of an MR.
+func isLegacy(obj *unstructured.Unstructured) bool {
+	return obj.GetNamespace() == "" && hasAny(obj, deletionPolicy) && specString(obj, "providerConfigRef", "kind") == ""
+}
+
+func hasObjectPolicy(obj *unstructured.Unstructured) bool {
+	return obj.GetAPIVersion() == "kubernetes.crossplane.io/v1alpha1" && obj.GetKind() == "Object"
+}
+
+func createsAndUpdates(obj *unstructured.Unstructured) bool {
+	actions, _, _ := unstructured.NestedStringSlice(obj.Object, "spec", managementPolicies)
+	return slices.Contains(actions, "*") || (slices.Contains(actions, "Create") && slices.Contains(actions, "Update"))
+}
+
+func hasAny(obj *unstructured.Unstructured, specFields ...string) bool {
+	spec, _ := obj.Object["spec"].(map[string]any)
+	return slices.ContainsFunc(specFields, func(name string) bool { return spec[name] != nil })
+}
+
+func specString(obj *unstructured.Unstructured, path ...string) string {
+	value, _, _ := unstructured.NestedString(obj.Object, append([]string{"spec"}, path...)...)
+	return value
+}

@@ -1,0 +1,122 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package protect
+
+import (
+	"maps"
+	"reflect"
+	"testing"
+)
+
+func TestIsManaged(t *testing.T) {
+	t.Parallel()
+	for want, specs := range map[bool][]string{
+		true:  {"forProvider: {}", "providerConfigRef: {}, deletionPolicy: Delete", "providerConfigRef: {}, managementPolicies: []"},
+		false: {"", "deletionPolicy: Orphan", "providerConfigRef: {}", "forProvider: {}, crossplane: {}", "forProvider: {}, compositionRef: {}"},
+	} {
+		for _, spec := range specs {
+			if got := IsManaged(object(t, "spec: {"+spec+"}")); got != want {
+				t.Errorf("%s: got %t, want %t", spec, got, want)
+			}
+		}
+	}
+}
+
+func TestOrphaning(t *testing.T) {
+	t.Parallel()
+	const (
+		namespaced = namespacedBucket + ", metadata: {namespace: a}"
+		orphan     = "deletionPolicy: Orphan, "
+		destroy    = "deletionPolicy: Delete, "
+		all        = `managementPolicies: ["*"]`
+		observe    = "managementPolicies: [Observe]"
+	)
+	for _, tc := range []struct {
+		kind, spec string
+		orphans    bool
+		patch      string
+	}{
+		{bucket, "", false, ""},
+		{bucket, destroy, false, orphan},
+		{bucket, orphan, true, orphan},
+		{bucket, destroy + all, false, orphan + all},
+		{bucket, orphan + all, true, orphan + all},
+		{bucket, destroy + observe, true, orphan + observe},
+		{bucket, orphan + "managementPolicies: [Observe, Create, Update, Delete]", false, orphan + all},
+		{bucket, orphan + "managementPolicies: [Observe, Delete]", false, orphan + observe},
+		{bucket, destroy + "managementPolicies: []", false, orphan + observe},
+		{bucket, orphan + "managementPolicies: []", true, orphan + observe},
+		{bucket, orphan + "resourceRefs: []", false, ""},
+		{namespaced, all, false, observe},
+		{namespaced, orphan + all, false, observe},
+		{namespaced, "managementPolicies: []", false, observe},
+		{namespaced, "managementPolicies: [Observe, Create, Update]", true, observe},
+		{oldWrapper, orphan + "managementPolicy: ObserveDelete", false, orphan + "managementPolicy: Observe"},
+		{oldWrapper, orphan, false, orphan + "managementPolicy: Observe"},
+	} {
+		obj := object(t, tc.kind+", spec: {forProvider: {}, "+tc.spec+"}")
+		if got := Orphans(obj); got != tc.orphans {
+			t.Errorf("%+v: Orphans is %t", tc, got)
+		}
+		patch, ok := OrphanSpec(obj)
+		if ok != (tc.patch != "") || (ok && !reflect.DeepEqual(patch, object(t, tc.patch).Object)) {
+			t.Errorf("%+v: OrphanSpec is %v, %t", tc, patch, ok)
+		}
+		maps.Copy(obj.Object["spec"].(map[string]any), patch)
+		if got := Orphans(obj); got != ok {
+			t.Errorf("%+v: Orphans is %t after the patch", tc, got)
+		}
+	}
+}
+
+func TestExternalIdentity(t *testing.T) {
+	t.Parallel()
+	mr := func(kind, name, config string) string {
+		return kind + ", metadata: {annotations: {crossplane.io/external-name: '" + name + "'}}, spec: {forProvider: {}, providerConfigRef: {" + config + "}}"
+	}
+	const namespace = "apiVersion: v1, kind: Namespace"
+	// Objects share an identity only within a group. The first group has none.
+	groups := [][]string{
+		{mr(bucket, "", ""), secret + ", metadata: {annotations: {crossplane.io/external-name: a}}"},
+		{
+			mr(bucket, "a", ""), mr(bucket, "a", "name: default"),
+			mr(namespacedBucket, "a", "kind: ClusterProviderConfig, name: default"), mr(namespacedBucket, "a", "kind: ProviderConfig, name: default"),
+		},
+		{mr(bucket, "b", "")},
+		{mr(bucket, "a", "name: other")},
+		{mr(bucket+"Policy", "a", "")},
+		{wrap(wrapper, volume+", metadata: {namespace: a, name: b}"), wrap(namespacedObject+", metadata: {name: b}", volume+", metadata: {namespace: a}")},
+		{wrap(wrapper, volume+", metadata: {namespace: c, name: b}")},
+		{wrap(wrapper, namespace+", metadata: {namespace: a, name: b}"), wrap(wrapper, namespace+", metadata: {name: b}")},
+	}
+	seen := map[string]bool{}
+	for i, group := range groups {
+		want := ExternalIdentity(object(t, group[0]))
+		if seen[want] || (want == "") != (i == 0) {
+			t.Errorf("%s: unexpected identity %q", group[0], want)
+		}
+		seen[want] = true
+		for _, fields := range group[1:] {
+			if got := ExternalIdentity(object(t, fields)); got != want {
+				t.Errorf("%s: got %q, want %q", fields, got, want)
+			}
+		}
+	}
+}
+
+func TestConnectionSecret(t *testing.T) {
+	t.Parallel()
+	for _, tc := range []struct{ metadata, ref, want string }{
+		{"", "namespace: a, name: s", "a/s"},
+		{"namespace: b", "name: s", "b/s"},
+		{"namespace: b", "namespace: a, name: s", "b/s"},
+		{"namespace: b", "", "/"},
+		{"", "name: s", "/"},
+	} {
+		got, ok := ConnectionSecret(object(t, "metadata: {"+tc.metadata+"}, spec: {writeConnectionSecretToRef: {"+tc.ref+"}}"))
+		if got.String() != tc.want || ok != (tc.want != "/") {
+			t.Errorf("%+v: got %s, %t", tc, got, ok)
+		}
+	}
+}

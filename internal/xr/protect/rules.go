@@ -1,0 +1,189 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package protect
+
+import (
+	"slices"
+	"strings"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	metavalidation "k8s.io/apimachinery/pkg/apis/meta/v1/validation"
+	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/validation/field"
+
+	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
+)
+
+// Class is the protection of a composed resource. A greater Class protects more.
+type Class int
+
+const (
+	// Unprotected resources can be deleted without a confirmation.
+	Unprotected Class = iota
+	// Companion resources are needed by a protected resource, and are kept together with one.
+	Companion
+	// Protected resources hold data or cannot be created again.
+	Protected
+)
+
+// Subject is a composed resource to classify.
+type Subject struct {
+	// Object is the live object. It must not be nil.
+	Object *unstructured.Unstructured
+	// Composition names the Composition of the object's XR, and ResourceName is the object's key in
+	// the desired state. An empty value is unknown: it matches the pattern of every protect rule and
+	// of no exemption.
+	Composition, ResourceName string
+}
+
+// Rules combines the built-in list with ProtectionPolicies. A nil *Rules is the built-in list.
+// Rules is immutable and safe for concurrent use.
+type Rules struct {
+	protect, exempt []rule
+}
+
+// NewRules compiles policies, whose order does not matter. A policy that is invalid or being deleted
+// exempts nothing, but still protects: an invalid selector matches all labels, so that the other
+// fields of its rule decide. A rule without fields matches nothing.
+func NewRules(policies []v1alpha1.ProtectionPolicy) *Rules {
+	r := &Rules{}
+	for i := range policies {
+		spec := policies[i].Spec.DeepCopy()
+		r.protect = append(r.protect, compile(spec.Protect)...)
+		if policies[i].DeletionTimestamp == nil && len(Validate(spec)) == 0 {
+			r.exempt = append(r.exempt, compile(spec.Exempt)...)
+		}
+	}
+	return r
+}
+
+// Classify returns the class of a resource. Protect rules override exemptions, which override the
+// built-in list. A provider-kubernetes Object has the kind and labels of its manifest in addition to
+// its own. Whether an MR would be orphaned does not matter.
+func (r *Rules) Classify(s Subject) Class {
+	c := candidate{Subject: s}
+	class := Unprotected
+	for obj := s.Object; obj != nil; obj = manifest(obj) {
+		kind := obj.GroupVersionKind().GroupKind()
+		c.kinds = append(c.kinds, kind)
+		c.labels = labels.Merge(obj.GetLabels(), c.labels)
+		class = max(class, builtinClass(kind))
+	}
+	switch {
+	case r == nil:
+		return class
+	case slices.ContainsFunc(r.protect, func(item rule) bool { return item.matches(c, true) }):
+		return Protected
+	case slices.ContainsFunc(r.exempt, func(item rule) bool { return item.matches(c, false) }):
+		return Unprotected
+	}
+	return class
+}
+
+// candidate is a Subject with the kinds and labels of its object and of the manifests in it.
+type candidate struct {
+	Subject
+	kinds  []schema.GroupKind
+	labels labels.Set
+}
+
+type rule struct {
+	*v1alpha1.ProtectionRule
+	labels labels.Selector
+}
+
+func compile(specs []v1alpha1.ProtectionRule) []rule {
+	rules := make([]rule, 0, len(specs))
+	for i := range specs {
+		spec := &specs[i]
+		if isEmpty(spec) {
+			continue
+		}
+		selector, err := metav1.LabelSelectorAsSelector(spec.Selector)
+		if err != nil || spec.Selector == nil {
+			selector = labels.Everything()
+		}
+		rules = append(rules, rule{spec, selector})
+	}
+	return rules
+}
+
+func (r rule) matches(c candidate, ifUnknown bool) bool {
+	return (len(r.Kinds) == 0 || slices.ContainsFunc(c.kinds, r.matchesKind)) &&
+		r.labels.Matches(c.labels) &&
+		matchesName(r.Composition, c.Composition, ifUnknown) &&
+		matchesName(r.ResourceName, c.ResourceName, ifUnknown) &&
+		(!r.ManagedResources || IsManaged(c.Object))
+}
+
+func (r rule) matchesKind(kind schema.GroupKind) bool {
+	return slices.ContainsFunc(r.Kinds, func(p v1alpha1.KindPattern) bool {
+		return matchesPattern(p.Group, kind.Group) && matchesPattern(p.Kind, kind.Kind)
+	})
+}
+
+func matchesName(pattern, name string, ifUnknown bool) bool {
+	switch {
+	case pattern == "":
+		return true
+	case name == "":
+		return ifUnknown
+	}
+	return matchesPattern(pattern, name)
+}
+
+// matchesPattern treats only * specially. path.Match would also interpret slashes and brackets,
+// which resource names can contain.
+func matchesPattern(pattern, value string) bool {
+	parts := strings.Split(pattern, "*")
+	last := len(parts) - 1
+	if last == 0 {
+		return pattern == value
+	}
+	rest, found := strings.CutPrefix(value, parts[0])
+	for i := 1; found && i < last; i++ {
+		_, rest, found = strings.Cut(rest, parts[i])
+	}
+	return found && strings.HasSuffix(rest, parts[last])
+}
+
+// Validate reports empty rules, empty kinds, and empty or invalid selectors. The CRD's schema also
+// limits the length and the characters of patterns.
+func Validate(spec *v1alpha1.ProtectionPolicySpec) field.ErrorList {
+	path := field.NewPath("spec")
+	if len(spec.Protect)+len(spec.Exempt) == 0 {
+		return field.ErrorList{field.Required(path, "must have a rule in protect or exempt")}
+	}
+	return append(validateRules(spec.Protect, path.Child("protect")), validateRules(spec.Exempt, path.Child("exempt"))...)
+}
+
+func validateRules(rules []v1alpha1.ProtectionRule, list *field.Path) field.ErrorList {
+	var errs field.ErrorList
+	for i := range rules {
+		r, path := &rules[i], list.Index(i)
+		switch {
+		case isEmpty(r):
+			errs = append(errs, field.Required(path, "must have kinds, selector, composition, resourceName or managedResources"))
+		case r.Selector != nil && !hasRequirements(r.Selector):
+			errs = append(errs, field.Required(path.Child("selector"), "must have a label or an expression"))
+		}
+		for j, pattern := range r.Kinds {
+			if pattern.Kind == "" {
+				errs = append(errs, field.Required(path.Child("kinds").Index(j).Child("kind"), `must be a kind, or "*" for all kinds`))
+			}
+		}
+		errs = append(errs, metavalidation.ValidateLabelSelector(r.Selector, metavalidation.LabelSelectorValidationOptions{}, path.Child("selector"))...)
+	}
+	return errs
+}
+
+func isEmpty(r *v1alpha1.ProtectionRule) bool {
+	return len(r.Kinds) == 0 && !hasRequirements(r.Selector) && r.Composition == "" && r.ResourceName == "" && !r.ManagedResources
+}
+
+func hasRequirements(s *metav1.LabelSelector) bool {
+	return s != nil && len(s.MatchLabels)+len(s.MatchExpressions) > 0
+}
