@@ -186,6 +186,7 @@ func (c *Config) register(s *server, isVisible visibility, username usernameFunc
 		{v1alpha1.GroupVersion.WithResource("watchpolicies"), watchPolicyValidator(c.Client)},
 		{v1alpha1.GroupVersion.WithResource("deletionbudgets"), budgetValidator(c.Client)},
 		{v1alpha1.GroupVersion.WithResource("rolloutpolicies"), rolloutValidator(c.Client)},
+		{v1alpha1.GroupVersion.WithResource("protectionpolicies"), protectionValidator(c.Client.RESTMapper())},
 	}
 	if c.Functions != nil {
 		all = append(all,

@@ -41,9 +41,14 @@ func unknownKinds(mapper meta.RESTMapper, policy *v1alpha1.WatchPolicy) []string
 		if k.Group == store.Any || k.Kind == store.Any {
 			continue
 		}
-		if _, err := mapper.RESTMapping(schema.GroupKind{Group: k.Group, Kind: k.Kind}); meta.IsNoMatchError(err) {
-			all = append(all, fmt.Sprintf("the API server does not serve kind %q of %s yet", k.Kind, cmp.Or(k.Group, "the core group")))
-		}
+		all = append(all, warnIfNotServed(mapper, schema.GroupKind{Group: k.Group, Kind: k.Kind})...)
 	}
 	return all
+}
+
+func warnIfNotServed(mapper meta.RESTMapper, kind schema.GroupKind) []string {
+	if _, err := mapper.RESTMapping(kind); !meta.IsNoMatchError(err) {
+		return nil
+	}
+	return []string{fmt.Sprintf("the API server does not serve kind %q of %s yet", kind.Kind, cmp.Or(kind.Group, "the core group"))}
 }

@@ -107,6 +107,7 @@ rules:
   - crosswatch.io
   resources:
   - deletionbudgets
+  - protectionpolicies
   - rolloutpolicies
   verbs:
   - get

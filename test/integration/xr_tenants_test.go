@@ -106,6 +106,9 @@ func TestTenantCannotWriteStatusOrUsages(t *testing.T) {
 		if may(verb, framework.Group, "apps", "status") || may(verb, "protection.crossplane.io", "usages", "") {
 			t.Errorf("a tenant may %s the status of an XR, or a Usage", verb)
 		}
+		if may(verb, "crosswatch.io", "protectionpolicies", "") {
+			t.Errorf("a tenant may %s a ProtectionPolicy", verb)
+		}
 	}
 }
 

@@ -214,6 +214,7 @@ rules:
   resources:
   - watchpolicies
   - deletionbudgets
+  - protectionpolicies
   - rolloutpolicies
   verbs:
   - '*'
@@ -317,6 +318,7 @@ rules:
   resources:
   - watchpolicies
   - deletionbudgets
+  - protectionpolicies
   - rolloutpolicies
   verbs:
   - '*'
@@ -491,6 +493,7 @@ rules:
   - crosswatch.io
   resources:
   - deletionbudgets
+  - protectionpolicies
   - rolloutpolicies
   verbs:
   - get
@@ -686,6 +689,7 @@ rules:
   resources:
   - watchpolicies
   - deletionbudgets
+  - protectionpolicies
   - rolloutpolicies
   verbs:
   - get
@@ -1217,6 +1221,7 @@ rules:
   - dependencywatchstatuses
   - watchpolicies
   - deletionbudgets
+  - protectionpolicies
   - rolloutpolicies
   verbs:
   - get

@@ -214,6 +214,7 @@ rules:
   resources:
   - watchpolicies
   - deletionbudgets
+  - protectionpolicies
   - rolloutpolicies
   verbs:
   - '*'
@@ -317,6 +318,7 @@ rules:
   resources:
   - watchpolicies
   - deletionbudgets
+  - protectionpolicies
   - rolloutpolicies
   verbs:
   - '*'
@@ -491,6 +493,7 @@ rules:
   - crosswatch.io
   resources:
   - deletionbudgets
+  - protectionpolicies
   - rolloutpolicies
   verbs:
   - get
@@ -700,6 +703,7 @@ rules:
   resources:
   - watchpolicies
   - deletionbudgets
+  - protectionpolicies
   - rolloutpolicies
   verbs:
   - get
@@ -1292,6 +1296,7 @@ rules:
   - dependencywatchstatuses
   - watchpolicies
   - deletionbudgets
+  - protectionpolicies
   - rolloutpolicies
   verbs:
   - get

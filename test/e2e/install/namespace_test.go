@@ -96,7 +96,8 @@ func newMove(t *testing.T) *move {
 	c.bash(t.TempDir(), fmt.Sprintf("git -C %q archive %s config | tar -x\nkubectl apply --validate=false -k config/default", framework.Path("."), formerCommit))
 	// This version stands in for the former operator, and does not start without its newer CRDs.
 	c.kubectl("apply", "--validate=false", "-f", configDir+"/crd/bases/crosswatch.io_rolloutpolicies.yaml")
-	c.eventually(equals(""), "get", "pkg,pkgrev,mrd,xrd,rolloutpolicies", "-o", "name")
+	c.kubectl("apply", "--validate=false", "-f", configDir+"/crd/bases/crosswatch.io_protectionpolicies.yaml")
+	c.eventually(equals(""), "get", "pkg,pkgrev,mrd,xrd,rolloutpolicies,protectionpolicies", "-o", "name")
 	scheme, err := app.NewScheme(v1.DefaultGroup)
 	framework.Must(t, err)
 	admin, err := ctrlclient.NewWithWatch(c.plane.AdminConfig(), ctrlclient.Options{Scheme: scheme})

@@ -230,7 +230,7 @@ func TestRehearsalPredictsTheTakeover(t *testing.T) {
 	c.eventually("wait", "--for=condition=Ready", "--timeout=20s", "-n", "shop", "app/nested")
 	predecessor.Stop()
 	c.kubectl("delete", "validatingadmissionpolicybindings", "--all")
-	c.eventually("delete", "crd", "--ignore-not-found", "watchpolicies.crosswatch.io", "deletionbudgets.crosswatch.io", "rolloutpolicies.crosswatch.io",
+	c.eventually("delete", "crd", "--ignore-not-found", "watchpolicies.crosswatch.io", "deletionbudgets.crosswatch.io", "protectionpolicies.crosswatch.io", "rolloutpolicies.crosswatch.io",
 		"dependencywatchstatuses.crosswatch.io")
 	c.kubectl("delete", "validatingwebhookconfigurations", "--all")
 	c.kubectl("delete", "clusterrolebindings", "crosswatch", "crosswatch-composed", "crosswatch-crossplane")
