@@ -11,7 +11,6 @@ resources:
   - bases/apiextensions.crossplane.io_environmentconfigs.yaml
   - bases/apiextensions.crossplane.io_managedresourceactivationpolicies.yaml
   - bases/apiextensions.crossplane.io_managedresourcedefinitions.yaml
-  - bases/crosswatch.io_deletionbudgets.yaml
   - bases/crosswatch.io_dependencywatchstatuses.yaml
   - bases/crosswatch.io_protectionpolicies.yaml
   - bases/crosswatch.io_rolloutpolicies.yaml

@@ -139,9 +139,9 @@ spec:
       labels:
         severity: warning
       annotations:
-        summary: Deletions of composed resources are waiting for approval.
+        summary: Deletions of composed resources are held.
         description: >-
-          The XRs of {{ $labels.controller }} exceeded their DeletionBudget. Held deletions: {{ $value }}.
+          The XRs of {{ $labels.controller }} keep resources that their pipelines no longer desire. Held deletions: {{ $value }}.
         runbook_url: https://github.com/crosswatch-io/crosswatch/blob/main/docs/operate/runbook.md#crosswatchdeletionsheld
 
     - alert: CrosswatchRolloutHalted

@@ -106,23 +106,6 @@ rules:
 - apiGroups:
   - crosswatch.io
   resources:
-  - deletionbudgets
-  - protectionpolicies
-  - rolloutpolicies
-  verbs:
-  - get
-  - list
-  - watch
-- apiGroups:
-  - crosswatch.io
-  resources:
-  - deletionbudgets/status
-  - rolloutpolicies/status
-  verbs:
-  - update
-- apiGroups:
-  - crosswatch.io
-  resources:
   - dependencywatchstatuses
   verbs:
   - create
@@ -137,6 +120,21 @@ rules:
   - watchpolicies/status
   verbs:
   - patch
+- apiGroups:
+  - crosswatch.io
+  resources:
+  - protectionpolicies
+  - rolloutpolicies
+  verbs:
+  - get
+  - list
+  - watch
+- apiGroups:
+  - crosswatch.io
+  resources:
+  - rolloutpolicies/status
+  verbs:
+  - update
 - apiGroups:
   - crosswatch.io
   resources:

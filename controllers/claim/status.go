@@ -71,13 +71,18 @@ func (s *scope) desiredConditions(synced, healthy, progress commonv1.Condition) 
 	if s.ready.Type != "" && !s.keepsReady() {
 		updates = append(updates, s.ready)
 	}
+	desired := legacy(s.claim).Fork()
 	if s.composite != nil {
 		updates = append(updates, legacy(s.composite).ClaimConditions()...)
+		if held := conditionOf(s.composite, commonv1.TypeDeletionsHeld); held.Status == corev1.ConditionTrue {
+			updates = append(updates, held)
+		} else {
+			desired.RemoveConditions(commonv1.TypeDeletionsHeld)
+		}
 	}
 	for i := range updates {
 		updates[i].ObservedGeneration = s.claim.GetGeneration()
 	}
-	desired := legacy(s.claim).Fork()
 	desired.SetConditions(append(updates, healthy)...)
 	for _, conditionType := range []string{commonv1.TypeReconciling, commonv1.TypeStalled} {
 		if conditionType == progress.Type {

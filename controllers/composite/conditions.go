@@ -5,7 +5,9 @@ package composite
 
 import (
 	"cmp"
+	"encoding/json"
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -21,6 +23,8 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/event"
 	"github.com/crosswatch-io/crosswatch/internal/function"
 	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
+	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
 )
 
 const (
@@ -90,7 +94,41 @@ func readyCondition(previous []commonv1.Condition, out composer.Output, generati
 	case !out.Complete:
 		return commonv1.False(commonv1.TypeReady, commonv1.ReasonCreating, "Nothing has been composed yet.")
 	}
-	return render.ReadyCondition(out.Ready, joinNames(unreadyNames(out.Resources))).WithObservedGeneration(generation)
+	ready := render.ReadyCondition(out.Ready, joinNames(unreadyNames(out.Resources))).WithObservedGeneration(generation)
+	return explainTerminating(ready, out.Resources)
+}
+
+// explainTerminating reports the desired resources that are being deleted, which no revert can stop. The
+// status stays as the pipeline decided it.
+func explainTerminating(ready commonv1.Condition, resources []composer.ComposedStatus) commonv1.Condition {
+	var names []string
+	var remedy string
+	for _, r := range resources {
+		if r.Object == nil || r.Object.GetDeletionTimestamp() == nil {
+			continue
+		}
+		names = append(names, fmt.Sprintf("%s (resource %q)", xr.IDOf(r.Object), r.Name))
+		if spec, _ := protect.OrphanSpec(r.Object); remedy == "" && len(spec) > 0 && !protect.Orphans(r.Object) {
+			patch, _ := json.Marshal(map[string]any{"spec": spec}) //nolint:errchkjson // The values are strings.
+			remedy = fmt.Sprintf(" To save the external resource of a managed resource, note its external name and connection details for an import, and orphan it now: "+
+				"`kubectl patch %s/%s --type=merge -p '%s'`.", strings.ToLower(r.Ref.GVK.GroupKind().String()), withNamespace(r.Ref.Name, r.Ref.Namespace), patch)
+		}
+	}
+	if len(names) == 0 {
+		return ready
+	}
+	if ready.Status != corev1.ConditionTrue {
+		ready.Reason = commonv1.ReasonWaiting
+	}
+	return ready.WithMessage(strings.TrimSpace(fmt.Sprintf("Desired resources are being deleted, and will then be created again: %s.%s %s", joinNames(names), remedy, ready.Message)))
+}
+
+// withNamespace returns the arguments that name an object for kubectl.
+func withNamespace(name, namespace string) string {
+	if namespace == "" {
+		return name
+	}
+	return name + " -n " + namespace
 }
 
 func unreadyNames(resources []composer.ComposedStatus) []string {

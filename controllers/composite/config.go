@@ -26,6 +26,7 @@ import (
 type Composer interface {
 	Compose(ctx context.Context, in composer.Input) (composer.Output, error)
 	DeleteAll(ctx context.Context, in composer.Input) (composer.Output, error)
+	DeletePaused(ctx context.Context, in composer.Input) (composer.Output, error)
 	Release(ctx context.Context, in composer.Input) (composer.Output, error)
 	SyncGuards(ctx context.Context, in composer.Input) (composer.Output, error)
 	// Forget drops the in-memory state of an XR that the controller no longer reconciles.
@@ -60,8 +61,8 @@ type Config struct {
 	// least one minute.
 	BusyTimeout time.Duration
 
-	// Deletions delays and limits the deletion of composed resources.
-	Deletions *deletion.Guard
+	// Deletions counts the held deletions of the kind.
+	Deletions *deletion.Counter
 	// Converged reports whether all XRs have been reconciled since this replica became their leader.
 	Converged func() bool
 	// DeletionGracePeriod applies to Compositions that do not set their own.

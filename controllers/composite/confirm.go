@@ -8,77 +8,75 @@ import (
 	"context"
 	"fmt"
 	"maps"
-	"slices"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/composer"
-	"github.com/crosswatch-io/crosswatch/internal/composer/render"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
-// confirmDeletions reports whether the pipeline run that just ended used current data. If it read
-// an input before that input's cache was checked, the error composer.ErrUnconfirmed requests another
-// run. A watch that is not current holds only the deletions, so it is not an error.
-func (s *scope) confirmDeletions(ctx context.Context, due []*render.Observation, inputs []dependency.Input) (confirmed bool, err error) {
-	if len(due) == 0 {
-		return false, nil
-	}
-	names := make([]string, len(due))
-	for i, o := range due {
-		names[i] = o.Ref.String()
-	}
-	slices.Sort(names)
-	return s.confirm(ctx, joinNames(names), uidsOf(due), inputs)
-}
-
-// confirmEnd applies the same checks to the pipeline run that ends a teardown.
-func (s *scope) confirmEnd(ctx context.Context, inputs []dependency.Input) (bool, error) {
-	confirmed, err := s.confirm(ctx, "the XR", nil, inputs)
-	if !confirmed {
-		s.deletions.deadline = s.config.Clock.Now().Add(unconfirmedRetryDelay)
-	}
+// confirmEnd applies the checks of a deletion to the pipeline run that ends a teardown.
+func (s *scope) confirmEnd(ctx context.Context, inputs []dependency.Input) (confirmed bool, err error) {
+	confirmed, s.deletions.endDelayed, err = s.confirm(ctx, nil, inputs)
 	return confirmed, err
 }
 
-func (s *scope) confirm(ctx context.Context, subject string, due []types.UID, inputs []dependency.Input) (bool, error) {
+// confirm reports whether the pipeline run that just ended used current data. If it read an input
+// before that input's cache was checked, the error composer.ErrUnconfirmed requests another run. A watch
+// that is not current holds only the deletions, so it is not an error: lag describes it.
+func (s *scope) confirm(ctx context.Context, due []types.UID, inputs []dependency.Input) (confirmed bool, lag string, err error) {
 	d := &s.deletions
-	lag, unchecked := s.handle.CatchUp(ctx), !d.confirming || dependency.InputsAdded(d.checked, inputs)
-	if lag == nil && !unchecked {
-		lag = s.checkRevisionCaches(ctx)
+	parentPending, behind := s.handle.CatchUp(ctx, d.queue.DueSince(due, d.grace))
+	unchecked := d.checked == nil || !d.checked.HasAll(inputs...)
+	if behind == nil && !unchecked {
+		behind = cmp.Or(s.checkRevisionCaches(ctx), s.checkProtectionCache(ctx))
 	}
 	switch {
-	case lag != nil:
+	case behind != nil:
 		d.queue.Stall()
-		d.stalled = fmt.Sprintf("The deletion of %s waits because %s. If this persists, check the operator's logs and its connection to the API server",
-			subject, lag)
-		return false, nil
+		lag = behind.Error() + ". If this persists, check the operator's logs and its connection to the API server"
 	case unchecked:
-		d.confirming, d.checked = true, append(d.checked, inputs...)
-		return false, composer.ErrUnconfirmed
-	case d.queue.Resume():
-		return false, nil
-	case s.handle.FlushParents(d.queue.DueSince(due, d.grace)):
-		return false, nil // A parent XR may be about to correct the spec.
+		d.checked = d.checked.Union(sets.New(inputs...))
+		return false, "", composer.ErrUnconfirmed
+	case d.queue.Resume(), parentPending: // A parent XR may be about to correct the spec.
+	default:
+		if err = s.handle.ValidateCaches(ctx, true); err == nil {
+			confirmed, err = s.isXRUnchanged(ctx)
+		}
 	}
-	if err := s.handle.ValidateCaches(ctx, true); err != nil {
-		return false, err
+	if !confirmed {
+		s.retryIn(unconfirmedRetryDelay)
 	}
-	return s.isXRUnchanged(ctx)
+	return confirmed, lag, err
+}
+
+// checkProtectionCache returns an error unless the decision used the current ProtectionPolicies. They do
+// not apply to a teardown.
+func (s *scope) checkProtectionCache(ctx context.Context) error {
+	if s.xr.IsDeleting() {
+		return nil
+	}
+	cached := map[string]string{}
+	for i := range s.protections {
+		cached[s.protections[i].Name] = s.protections[i].ResourceVersion
+	}
+	return s.checkVersions(ctx, protectionPolicyKind, client.MatchingLabels{}, cached)
 }
 
 // checkRevisionCaches returns an error unless the XR's revision was selected from current objects.
 // Otherwise a correction of the Composition may be on its way.
 func (s *scope) checkRevisionCaches(ctx context.Context) error {
-	err := s.checkVersions(ctx, v1.KindCompositeResourceDefinition, client.MatchingFields{"metadata.name": s.definition.Name},
+	err := s.checkVersions(ctx, s.config.Group.WithKind(v1.KindCompositeResourceDefinition), client.MatchingFields{"metadata.name": s.definition.Name},
 		map[string]string{s.definition.Name: s.definition.ResourceVersion})
 	if err != nil || s.revisions == nil {
 		return err // A pinned revision was read by name, and its pipeline is immutable.
@@ -92,25 +90,25 @@ func (s *scope) checkRevisionCaches(ctx context.Context) error {
 		revisions[s.revisions[i].Name] = s.revisions[i].ResourceVersion
 	}
 	return cmp.Or(
-		s.checkVersions(ctx, v1.KindComposition, client.MatchingFields{"metadata.name": s.composition},
+		s.checkVersions(ctx, s.config.Group.WithKind(v1.KindComposition), client.MatchingFields{"metadata.name": s.composition},
 			map[string]string{s.composition: composition.ResourceVersion}),
-		s.checkVersions(ctx, v1.KindCompositionRevision, client.MatchingLabels{v1.LabelCompositionName: s.composition}, revisions),
+		s.checkVersions(ctx, s.config.Group.WithKind(v1.KindCompositionRevision), client.MatchingLabels{v1.LabelCompositionName: s.composition}, revisions),
 	)
 }
 
 // checkVersions compares cached resource versions, by name, with those of the selected objects.
-func (s *scope) checkVersions(ctx context.Context, kind string, selector client.ListOption, cached map[string]string) error {
+func (s *scope) checkVersions(ctx context.Context, kind schema.GroupVersionKind, selector client.ListOption, cached map[string]string) error {
 	list := &metav1.PartialObjectMetadataList{}
-	list.SetGroupVersionKind(s.config.Group.WithKind(kind + "List"))
+	list.SetGroupVersionKind(kind.GroupVersion().WithKind(kind.Kind + "List"))
 	if err := s.config.APIReader.List(ctx, list, selector); err != nil {
-		return fmt.Errorf("the watch of kind %q %w: %w", kind, store.ErrBehind, apierror.Stable(err))
+		return fmt.Errorf("the watch of kind %q %w: %w", kind.Kind, store.ErrBehind, apierror.Stable(err))
 	}
 	live := map[string]string{}
 	for i := range list.Items {
 		live[list.Items[i].Name] = list.Items[i].ResourceVersion
 	}
 	if !maps.Equal(live, cached) {
-		return fmt.Errorf("the watch of kind %q %w", kind, store.ErrBehind)
+		return fmt.Errorf("the watch of kind %q %w", kind.Kind, store.ErrBehind)
 	}
 	return nil
 }

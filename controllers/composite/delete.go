@@ -23,6 +23,7 @@ import (
 	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/history"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
 	"github.com/crosswatch-io/crosswatch/internal/xr/health"
 )
 
@@ -33,6 +34,9 @@ var errXRNotFound = errors.New("the XR was not found")
 // through their owner references. The XR stays in the tracker until its delete event arrives.
 func (s *scope) reconcileDelete(ctx context.Context) error {
 	s.handle.MarkTracked()
+	if err := s.deletePaused(ctx); err != nil {
+		return err
+	}
 	if err := s.switchToForeground(ctx); err != nil {
 		return client.IgnoreNotFound(err)
 	}
@@ -49,6 +53,7 @@ func (s *scope) reconcileDelete(ctx context.Context) error {
 	generation := s.xr.GetGeneration()
 	deleting := commonv1.False(commonv1.TypeReady, commonv1.ReasonDeleting, "").WithObservedGeneration(generation)
 	conditions = slices.DeleteFunc(conditions, isSafeguardCondition)
+	xr.SetHolds(status, nil)
 	s.conditions = replaceConditions(conditions, deleting, syncedCondition(nil, generation))
 	healthy := health.Terminating().Condition().WithObservedGeneration(generation)
 	s.finishStatus(ctx, status, healthy, health.Progress(healthy, ""))
@@ -56,6 +61,16 @@ func (s *scope) reconcileDelete(ctx context.Context) error {
 		return fmt.Errorf("cannot set the Ready condition to Deleting: %w", err)
 	}
 	return nil
+}
+
+// deletePaused keeps the finalizer until no resource of the XR is paused by a hold.
+func (s *scope) deletePaused(ctx context.Context) error {
+	if !s.xr.HasFinalizer(v1.FinalizerComposite) || s.xr.HasFinalizer(metav1.FinalizerOrphanDependents) {
+		return nil
+	}
+	_, err := s.config.Composer.DeletePaused(ctx, s.inputWithoutPipeline())
+	s.handle.Fail() // The XR keeps its other dependencies.
+	return err
 }
 
 // switchToForeground keeps the XR until its composed resources are gone, if its XRD is being deleted.

@@ -27,7 +27,6 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
-	watchv1alpha1 "github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/composer"
 	"github.com/crosswatch-io/crosswatch/internal/composer/deletion"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
@@ -105,7 +104,7 @@ func (f *fixture) restart() {
 		SyncInterval: time.Hour,
 		ForgetCalls:  func(xr types.UID) { f.forgottenCalls = append(f.forgottenCalls, xr) },
 		Converged:    func() bool { return true },
-		Deletions:    deletion.NewGuard(noBudget{}, f.clock),
+		Deletions:    &deletion.Counter{},
 		Group:        v1.DefaultGroup,
 		Definition:   "apps.example.org",
 		Scope:        v1.ScopeNamespaced,
@@ -169,8 +168,7 @@ type fakeHandle struct {
 	xr types.NamespacedName
 }
 
-func (*fakeHandle) CatchUp(context.Context) error { return nil }
-func (*fakeHandle) FlushParents(time.Time) bool   { return false }
+func (*fakeHandle) CatchUp(context.Context, time.Time) (bool, error) { return false, nil }
 
 // Object reports a stale cache while lag is nonzero.
 func (h *fakeHandle) Object() (*unstructured.Unstructured, bool) {
@@ -424,13 +422,4 @@ func (f *fixture) Scope(_ context.Context, _ schema.GroupVersionKind) (namespace
 
 func (f *fixture) Probe(_ context.Context, ref dependency.Reference, _ bool) (string, error) {
 	return ref.GVK.Version, nil
-}
-
-func (f *fixture) Counts() (total, tracked int) { return 1, 1 }
-
-// noBudget is the store of an XRD without a DeletionBudget.
-type noBudget struct{}
-
-func (noBudget) Update(context.Context, func(*watchv1alpha1.DeletionBudget) bool) (bool, error) {
-	return false, nil
 }

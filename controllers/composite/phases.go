@@ -84,9 +84,9 @@ type phases struct {
 	// unrecorded is a deletion policy that the next write of the status must record.
 	unrecorded v1.DeletionPolicy
 
-	out     composer.Output // the result of Compose
-	kept    []string        // the undesired objects that reselectionGate keeps
-	written xrWrites
+	out         composer.Output             // the result of Compose
+	protections []v1alpha1.ProtectionPolicy // set by ProtectionRules
+	written     xrWrites
 }
 
 // xrWrites describes the changes that were made to the XR itself.
@@ -113,7 +113,7 @@ func (p *phases) kind() composer.Kind {
 // composerInput returns the input that a reconcile and a preview have in common.
 func (p *phases) composerInput(deletions composer.DeletionGate) composer.Input {
 	return composer.Input{
-		XR: p.xr, Kind: p.kind(), Revision: p.revision, Record: p.host, Deletions: reselectionGate{deletions, p}, IsLegacyXR: p.isLegacyXR,
+		XR: p.xr, Kind: p.kind(), Revision: p.revision, Record: p.host, Deletions: deletions, IsLegacyXR: p.isLegacyXR,
 		ConnectionKeys: p.definition.Spec.ConnectionSecretKeys, ForbidAdoption: p.deps.ForbidAdoption,
 		Restore:      render.RestoreApprovalOf(p.xr, p.definition, p.deps.Group),
 		MaxResources: p.deps.MaxResources, Guarded: p.isGuarded(),

@@ -24,6 +24,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/composer"
 	"github.com/crosswatch-io/crosswatch/internal/composer/deletion"
+	"github.com/crosswatch-io/crosswatch/internal/composer/render"
 	"github.com/crosswatch-io/crosswatch/internal/composer/revision"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
@@ -97,17 +98,16 @@ func (p *phases) previewPipeline(ctx context.Context, config PreviewConfig, box 
 	if err != nil {
 		return fmt.Errorf("cannot use Composition %q: %w", p.composition, err)
 	}
-	box.Deletions = deletion.Predict(p.asXR(cmp.Or(box.Stored, box.Object)), p.before, p.revision.Name, grace)
+	box.GracePeriod = grace
 
-	in := p.composerInput(box)
+	in := p.composerInput(previewGate{p})
+	in.Preview, in.Hold = true, p.before.OwnHold()
 	if box.IsRehearsal() {
 		in.Inheritance = &composer.Inheritance{}
 	}
 	p.out, err = c.Compose(ctx, in)
 	box.Warnings = append(box.Warnings, warningsOf(p.out)...)
-	if len(p.kept) > 0 {
-		box.Warnings = append(box.Warnings, p.keptMessage())
-	}
+	box.Decision = p.out.Decision
 	if err == nil {
 		err = p.finishReselection(ctx)
 	}
@@ -119,6 +119,13 @@ func (p *phases) previewPipeline(ctx context.Context, config PreviewConfig, box 
 		err = errors.Join(err, p.previewStatus(ctx))
 	}
 	return errors.Join(err, withheldError(box, p.out))
+}
+
+// previewGate decides as if the grace period had passed, and all watches were current.
+type previewGate struct{ *phases }
+
+func (previewGate) DecideDeletions(_ context.Context, _ []*render.Observation, facts deletion.Input, _ []dependency.Input) (deletion.Decision, error) {
+	return deletion.Decide(facts), nil
 }
 
 // previewPolicies ignores the policy of a proposed Composition, so that a diff shows the result of the
@@ -160,10 +167,7 @@ func warningsOf(out composer.Output) []string {
 	if len(out.Superseded) > 0 {
 		warnings = append(warnings, supersededMessage(out.Superseded))
 	}
-	if message := withheldMessage(out); message != "" && out.Complete {
-		warnings = append(warnings, message)
-	}
-	return warnings
+	return append(warnings, holdCauses(out)...)
 }
 
 // claimIn returns a phaseDeps.Claim that reads from the sandbox.
@@ -191,11 +195,7 @@ func (p *phases) previewRevision(ctx context.Context, box *preview.Sandbox) erro
 		if err := p.resolveRevision(ctx); err != nil {
 			return err
 		}
-		// Moving a pinned XR is an edit, which exempts its deletions from the budget.
-		p.xr = p.asXR(p.xr.DeepCopy())
 		p.xr.SetCompositionRevisionRef(p.revision.Name)
-		p.xr.SetGeneration(p.xr.GetGeneration() + 1)
-		p.before = p.xr
 	}
 	if slices.ContainsFunc(proposed, isNewer) {
 		box.Held = fmt.Sprintf("pinned to CompositionRevision %q by its Manual update policy or its revision selector", p.revision.Name)
@@ -209,7 +209,7 @@ func (p *phases) previewStatus(ctx context.Context) error {
 	owned, _ := apply.Owned(p.xr.Unstructured, v1.CompositeFieldManager, "status")["status"].(map[string]any)
 	status := map[string]any{}
 	maps.Copy(status, p.out.Status)
-	for _, field := range []string{"conditions", "claimConditionTypes", "lastHandledReconcileAt", connectionDetails} {
+	for _, field := range []string{"conditions", "claimConditionTypes", "lastHandledReconcileAt", xr.FieldDeletionHolds, connectionDetails} {
 		if value, ok := owned[field]; ok && status[field] == nil {
 			status[field] = value
 		}

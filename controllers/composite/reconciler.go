@@ -39,8 +39,6 @@ type xrController interface {
 	Resource() (schema.GroupVersionResource, bool)
 	// Epoch identifies the informer of the XRs. It is zero while there is none.
 	Epoch() uint64
-	// Counts returns the number of cached XRs, and of those whose dependencies are known.
-	Counts() (total, tracked int)
 }
 
 // reconcileHandle is the part of engine.Reconcile that the reconciler uses.
@@ -51,8 +49,7 @@ type reconcileHandle interface {
 	Attach(create func() engine.Attachment) engine.Attachment
 	Lag() time.Duration
 	Cause() *engine.Cause
-	CatchUp(ctx context.Context) error
-	FlushParents(before time.Time) (waiting bool)
+	CatchUp(ctx context.Context, before time.Time) (parentPending bool, err error)
 	Circuit() engine.Circuit
 	ThrottleDelay() time.Duration
 	Protections(undesired []*unstructured.Unstructured) []engine.Protection
@@ -104,7 +101,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 		handle.Forget()
 		r.barrier.reset()
 		handle.Finish(engine.Outcome{Result: resultForgotten})
-		return reconcile.Result{}, r.releaseHold(ctx)
+		return reconcile.Result{}, nil
 	}
 
 	s := &scope{Reconciler: r, phases: newPhases(r.config.phaseDeps(), handle, stored, resource), handle: handle, trigger: trigger}
@@ -123,15 +120,13 @@ func (r *Reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 	handle.Finish(engine.Outcome{
 		Result:    o.result,
 		Writes:    s.writes(),
+		Related:   s.out.Related,
 		Unready:   s.unreadyManaged(),
 		Urgent:    s.isUrgent(o),
 		Exempt:    s.recordRevision(),
 		Aborted:   o.isAborted(),
 		Forbidden: isForbidden(o.err),
 	})
-	if err := r.releaseHold(ctx); err != nil {
-		return reconcile.Result{}, errors.Join(o.err, err)
-	}
 	result, err := s.requeue(o)
 	result.RequeueAfter = min(result.RequeueAfter, r.config.SyncInterval)
 	return result, err
@@ -237,11 +232,11 @@ func (s *scope) compose(ctx context.Context) error {
 	s.composed = s.xr
 	in := s.composerInput(s)
 	in.BypassCache, in.AlwaysApply, in.Inheritance = s.bypassCache, s.refresh.requested, &s.state.inheritance
-	in.ConfirmEnd = s.confirmEnd
+	in.ConfirmEnd, in.Hold = s.confirmEnd, s.deletions.queue.Hold()
 	var err error
 	s.out, err = s.config.Composer.Compose(ctx, in)
-	if budgetErr := s.finishDeletions(); budgetErr != nil {
-		err = errors.Join(err, budgetErr)
+	if s.out.Preparing {
+		s.retryIn(unconfirmedRetryDelay)
 	}
 	s.reportDeletionsAndAdoptions(ctx)
 	if s.out.XR.Unstructured != s.xr.Unstructured {
@@ -251,7 +246,7 @@ func (s *scope) compose(ctx context.Context) error {
 		s.handle.Fail()
 		return err
 	}
-	s.handle.Track(s.out.Composed, s.out.Required)
+	s.handle.Track(append(s.out.Composed, s.out.Related...), s.out.Required)
 	// After a conflict, the XR's next reconcile tries again.
 	if err := s.finishReselection(ctx); !apierrors.IsConflict(err) {
 		return err

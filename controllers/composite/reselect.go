@@ -17,7 +17,6 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/internal/composer"
-	"github.com/crosswatch-io/crosswatch/internal/composer/render"
 	"github.com/crosswatch-io/crosswatch/internal/composer/revision"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/kube/apply"
@@ -127,36 +126,11 @@ func (p *phases) writeReselected(ctx context.Context, desired *unstructured.Unst
 	return err
 }
 
-// reselectionGate keeps every undesired resource of a reselected XR from the gate that it wraps.
-type reselectionGate struct {
-	composer.DeletionGate
-
-	phases *phases
-}
-
-// AdmitDeletions implements composer.DeletionGate.
-func (g reselectionGate) AdmitDeletions(ctx context.Context, undesired []*render.Observation, inputs []dependency.Input) ([]*render.Observation, error) {
-	if p := g.phases; p.xr.IsReselected() {
-		p.kept = nil
-		for _, o := range undesired {
-			p.kept = append(p.kept, o.Ref.String())
-		}
-		slices.Sort(p.kept)
-		undesired = nil
-	}
-	return g.DeletionGate.AdmitDeletions(ctx, undesired, inputs)
-}
-
-func (p *phases) keptMessage() string {
-	return fmt.Sprintf("The operator selected Composition %q again, and it does not desire %s. To delete them, remove the annotation %s from the XR",
-		p.composition, joinNames(p.kept), v1.AnnotationReselected)
-}
-
 // finishReselection removes the mark once it keeps nothing. It waits until all resources are ready,
 // because a pipeline with several stages may drop a resource only when its replacement is.
 func (p *phases) finishReselection(ctx context.Context) error {
 	unready := slices.ContainsFunc(p.out.Resources, func(r composer.ComposedStatus) bool { return !r.Ready })
-	if !p.xr.IsReselected() || len(p.kept)+len(p.out.Withheld)+len(p.out.Inherited) > 0 || unready || p.out.Ready != nil && !*p.out.Ready {
+	if !p.xr.IsReselected() || len(p.out.Decision.Verdicts)+len(p.out.Withheld) > 0 || unready || p.out.Ready != nil && !*p.out.Ready {
 		return nil
 	}
 	err := p.writeReselected(ctx, &unstructured.Unstructured{Object: map[string]any{}}, nil)

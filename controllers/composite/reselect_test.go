@@ -49,7 +49,7 @@ func TestReselectionDeletesNothingAcrossARestart(t *testing.T) {
 	}
 	for range 2 {
 		f.mustReconcile(t)
-		if c := f.condition(t, commonv1.TypeDeletionsHeld); !exists() || c.Reason != commonv1.ReasonCompositionReselected {
+		if c := f.condition(t, commonv1.TypeDeletionsHeld); !exists() || c.Reason != commonv1.ReasonInputsIncomplete {
 			t.Fatalf("the resource exists: %t, with condition %+v", exists(), c)
 		}
 		f.restart()

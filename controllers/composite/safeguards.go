@@ -12,20 +12,23 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
+	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/composer"
 	"github.com/crosswatch-io/crosswatch/internal/composer/deletion"
 	"github.com/crosswatch-io/crosswatch/internal/composer/render"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/event"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
+	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
 )
-
-// +kubebuilder:rbac:groups=crosswatch.io,resources=deletionbudgets,verbs=get;list;watch
-// +kubebuilder:rbac:groups=crosswatch.io,resources=deletionbudgets/status,verbs=update
 
 // Reasons of the events about composed resources.
 const (
@@ -38,20 +41,28 @@ const (
 // a watch has reconnected.
 const unconfirmedRetryDelay = 2 * time.Second
 
+// unknownRetryDelay is the time between attempts to read the objects below or beside an undesired one. A
+// kind that the operator cannot list has no watch that could enqueue the XR.
+const unknownRetryDelay = 15 * time.Second
+
 // deletionScope holds the state of the deletion safeguards in one reconcile.
 type deletionScope struct {
 	queue *deletion.Queue
 	grace time.Duration // set by prepareDeletions
 
-	// The remaining fields are set by AdmitDeletions.
-	confirming bool               // the pipeline now runs without the response cache
-	checked    []dependency.Input // the inputs whose caches have caught up in this reconcile
-	decided    bool
-	held       []string // the objects that the budget holds
-	stalled    string   // the message about the deletions that a watch holds
-	policy     policyHold
+	// checked holds the inputs whose caches have caught up in this reconcile. Once it is set, the pipeline
+	// runs without the response cache.
+	checked sets.Set[dependency.Input]
+	// endDelayed explains why a watch delays the end of a teardown.
+	endDelayed string
 	deadline   time.Time
-	err        error // of the budget
+}
+
+// retryIn schedules a reconcile for a change that no event announces.
+func (s *scope) retryIn(delay time.Duration) {
+	if at, d := s.config.Clock.Now().Add(delay), &s.deletions; d.deadline.IsZero() || at.Before(d.deadline) {
+		d.deadline = at
+	}
 }
 
 // deletionTrigger describes the event that enqueued the XR. It is zero if there is none.
@@ -79,52 +90,71 @@ func (s *scope) prepareDeletions(context.Context) (err error) {
 	return nil
 }
 
-// AdmitDeletions implements composer.DeletionGate with the one rule for deleting a composed resource.
-// The resource waits for the grace period. The caches are then checked against the API server, and a
-// pipeline run that follows the check, without the response cache, must still not desire it.
-func (s *scope) AdmitDeletions(ctx context.Context, undesired []*render.Observation, inputs []dependency.Input) ([]*render.Observation, error) {
-	d := &s.deletions
-	d.queue.Update(uidsOf(undesired), s.revision.Name, inputs)
-	s.reportScheduled(ctx, undesired)
+// ProtectionRules implements composer.DeletionGate.
+func (p *phases) ProtectionRules(ctx context.Context) (*protect.Rules, error) {
+	var all v1alpha1.ProtectionPolicyList
+	// The cluster of a rehearsal does not have the CRD yet.
+	if err := p.deps.Client.List(ctx, &all, client.UnsafeDisableDeepCopy); err != nil && !meta.IsNoMatchError(err) {
+		return nil, fmt.Errorf("cannot list ProtectionPolicies: %w", err)
+	}
+	p.protections = all.Items
+	return protect.NewRules(all.Items), nil
+}
 
-	due := slices.DeleteFunc(s.holdRequired(undesired), func(o *render.Observation) bool {
-		return !d.queue.IsDue(ctx, o.Object.GetUID(), d.grace)
-	})
-	confirmed, err := s.confirmDeletions(ctx, due, inputs)
-	if err != nil {
-		return nil, err
-	}
-	var allowed []types.UID
-	if confirmed {
-		allowed, d.err = d.queue.Charge(ctx, uidsOf(due))
-	}
+// DecideDeletions implements composer.DeletionGate. Whether the inputs are current is the only fact that
+// costs requests, so it is established last, for the objects that nothing else holds.
+func (s *scope) DecideDeletions(ctx context.Context, undesired []*render.Observation, facts deletion.Input, inputs []dependency.Input) (deletion.Decision, error) {
+	s.addGracePeriods(facts.Candidates)
+	s.addRequired(undesired, facts.Candidates)
+	decision := deletion.Decide(facts)
+	s.reportScheduled(ctx, undesired, decision.Verdicts)
 
-	d.decided, d.deadline = true, d.queue.Deadline(d.grace)
-	if len(due) > 0 && !confirmed || d.policy.starting {
-		d.deadline = s.config.Clock.Now().Add(unconfirmedRetryDelay)
-	}
-	for _, o := range undesired {
-		if d.queue.Get(o.Object.GetUID()).Held {
-			d.held = append(d.held, o.Ref.String())
+	var due []types.UID
+	for i, v := range decision.Verdicts {
+		if v.IsDue() {
+			due = append(due, undesired[i].Object.GetUID())
 		}
 	}
-	return slices.DeleteFunc(due, func(o *render.Observation) bool { return !slices.Contains(allowed, o.Object.GetUID()) }), nil
-}
-
-func uidsOf(objects []*render.Observation) []types.UID {
-	uids := make([]types.UID, len(objects))
-	for i, o := range objects {
-		uids[i] = o.Object.GetUID()
+	if len(due) > 0 {
+		confirmed, lag, err := s.confirm(ctx, due, inputs)
+		if err != nil {
+			return deletion.Decision{}, err
+		}
+		for i, v := range decision.Verdicts {
+			if c := &facts.Candidates[i]; v.IsDue() {
+				c.InGracePeriod, c.Incomplete = !confirmed, lag
+			}
+		}
+		decision = deletion.Decide(facts)
 	}
-	return uids
+	s.deletions.queue.Record(decision)
+	return decision, nil
 }
 
-func (s *scope) reportScheduled(ctx context.Context, undesired []*render.Observation) {
+// addGracePeriods starts the grace period of each candidate whose omission follows from complete inputs.
+func (s *scope) addGracePeriods(candidates []deletion.Candidate) {
+	d := &s.deletions
+	var omitted []types.UID
+	for _, c := range candidates {
+		if c.Incomplete == "" {
+			omitted = append(omitted, c.Objects[0].UID)
+		}
+	}
+	d.queue.Update(omitted, s.revision.Name)
+	d.deadline = d.queue.Deadline(d.grace)
+	for i, c := range candidates {
+		if candidates[i].InGracePeriod = d.queue.InGracePeriod(c.Objects[0].UID, d.grace); c.Unknown != "" {
+			s.retryIn(unknownRetryDelay)
+		}
+	}
+}
+
+func (s *scope) reportScheduled(ctx context.Context, undesired []*render.Observation, verdicts []deletion.Verdict) {
 	d := &s.deletions
 	var scheduled []string
 	var trigger deletion.Trigger
-	for _, o := range undesired {
-		if p := d.queue.Get(o.Object.GetUID()); p.New && !p.Held && d.grace > 0 {
+	for i, o := range undesired {
+		if p := d.queue.Get(o.Object.GetUID()); p.New && !verdicts[i].IsHeld() && d.grace > 0 {
 			scheduled, trigger = append(scheduled, o.Ref.String()), p.Trigger
 		}
 	}
@@ -135,21 +165,10 @@ func (s *scope) reportScheduled(ctx context.Context, undesired []*render.Observa
 	}
 }
 
-// finishDeletions tells the queue about the XR's own writes, and returns the budget's error.
-func (s *scope) finishDeletions() error {
-	for _, write := range s.out.Wrote {
-		s.deletions.queue.ForgetInput(composer.InputOf(write.Reference, ""))
-	}
-	if err := s.deletions.err; err != nil {
-		return fmt.Errorf("cannot delete the resources that are no longer desired: %w", err)
-	}
-	return nil
-}
-
 // interruptUndecided keeps the time in which the XR is paused or its pipeline fails from counting as
 // grace period. Conflicts and busy functions are exempt, so that load cannot starve a deletion.
 func (s *scope) interruptUndecided(o outcome) {
-	if !s.deletions.decided && (!o.isAborted() || isWaitingForFirstRevision(o.err)) {
+	if s.out.Decision == nil && (!o.isAborted() || isWaitingForFirstRevision(o.err)) {
 		s.deletions.queue.Interrupt()
 	}
 }
@@ -187,51 +206,64 @@ func isSafeguardCondition(c commonv1.Condition) bool {
 	return c.Type == commonv1.TypeDeletionsHeld || c.Type == commonv1.TypeResourcesSuperseded || c.Type == commonv1.TypeClaimMissing
 }
 
-// heldCondition gives the budget's reason precedence, because a restarted operator derives the
-// budget's hold from it.
+// heldCondition reports the XR's own held deletions, followed by those of the XRs below it.
 func (s *scope) heldCondition(previous []commonv1.Condition) *commonv1.Condition {
-	d := &s.deletions
-	if !d.decided {
+	decision := s.out.Decision
+	if decision == nil {
 		return findCondition(previous, commonv1.TypeDeletionsHeld)
 	}
-	var reasons, messages []string
-	if len(d.held) > 0 {
-		slices.Sort(d.held)
-		reasons, messages = append(reasons, commonv1.ReasonBudgetExceeded), append(messages, fmt.Sprintf(
-			"DeletionBudget %q is exceeded. An administrator must revert the change or approve the deletion of %s", s.config.Definition, joinNames(d.held)))
+	reason, messages := decision.Reason(), holdCauses(s.out)
+	if s.deletions.endDelayed != "" {
+		messages = append(messages, "The deletion of the XR waits because "+s.deletions.endDelayed)
 	}
-	if len(s.kept) > 0 {
-		reasons, messages = append(reasons, commonv1.ReasonCompositionReselected), append(messages, s.keptMessage())
+	if len(messages) > 0 {
+		reason = cmp.Or(reason, commonv1.ReasonInputsIncomplete)
 	}
-	if d.policy.reason != "" {
-		reasons, messages = append(reasons, d.policy.reason), append(messages, d.policy.messages()...)
+	if decision.Hold != nil {
+		messages = slices.Insert(messages, 0, deletion.Instructions(decision.Hold))
 	}
-	if d.stalled != "" {
-		reasons, messages = append(reasons, commonv1.ReasonWatchNotCurrent), append(messages, d.stalled)
+	for _, nested := range s.out.Nested {
+		c := findCondition(nested.Conditions(), commonv1.TypeDeletionsHeld)
+		reason, messages = cmp.Or(reason, c.Reason), append(messages, fmt.Sprintf("At %s: %s", xr.IDOf(nested.Unstructured), c.Message))
 	}
-	if message := withheldMessage(s.out); message != "" {
-		reasons, messages = append(reasons, commonv1.ReasonMatchesWithheld), append(messages, message)
-	}
-	if len(reasons) == 0 {
+	if reason == "" {
 		return nil
 	}
-	c := commonv1.True(commonv1.TypeDeletionsHeld, reasons[0])
-	c.Message = event.Truncate(strings.Join(messages, ". "), maxMessage)
-	return &c
+	return new(commonv1.True(commonv1.TypeDeletionsHeld, reason).WithMessage(event.Truncate(strings.Join(messages, ". "), maxMessage)))
 }
 
-// withheldMessage is empty unless withheld matches hold deletions.
-func withheldMessage(out composer.Output) string {
-	switch {
-	case len(out.Withheld) > 0:
-		return "The XR deletes no composed resource while a function lacks its input: " + strings.Join(out.Withheld, "; ")
-	case len(out.Inherited) > 0:
-		return fmt.Sprintf("The XR keeps %s, which the pipeline does not desire, possibly because "+
-			"a requirement's matches in other namespaces were withheld. Delete them by hand if they are obsolete. "+
-			"Otherwise declare the requirement in the Composition or, only if all tenants may read all such objects, allow it in a WatchPolicy",
-			joinNames(out.Inherited))
+// holds returns the value of status.deletionHolds. An incomplete pipeline leaves it unchanged.
+func (s *scope) holds() (holds []xr.Hold) {
+	if s.before.IsDeleting() {
+		return nil
 	}
-	return ""
+	if s.out.Decision == nil {
+		return s.xr.Holds()
+	}
+	if own := s.out.Decision.Hold; own != nil {
+		holds = append(holds, *own)
+	}
+	listed := 0
+	for _, nested := range s.out.Nested {
+		for _, hold := range nested.Holds() {
+			if listed += len(hold.Resources); listed <= deletion.MaxListed {
+				holds = append(holds, hold)
+			}
+		}
+	}
+	return holds
+}
+
+// holdCauses explains the holds that no confirmation ends. It reports withheld matches even if no
+// resource is undesired.
+func holdCauses(out composer.Output) (messages []string) {
+	if out.Decision == nil {
+		return nil
+	}
+	if len(out.Withheld) > 0 {
+		messages = append(messages, "The XR deletes no composed resource while a function lacks its input: "+strings.Join(out.Withheld, "; "))
+	}
+	return append(messages, out.Decision.Causes()...)
 }
 
 func (s *scope) supersededCondition(previous []commonv1.Condition) *commonv1.Condition {
@@ -254,10 +286,4 @@ func supersededMessage(refs []dependency.Reference) string {
 	slices.Sort(names)
 	return fmt.Sprintf("The pipeline desires another object under the resource name of %s. The XR keeps the old object until the XR is deleted. "+
 		"If the change is intended, delete the old object by hand, but first orphan its external resource if the new object uses it too", joinNames(names))
-}
-
-// releaseHold ends the hold of the XRD's budget once no XR has a held deletion.
-func (r *Reconciler) releaseHold(ctx context.Context) error {
-	total, _ := r.controller.Counts()
-	return r.config.Deletions.ReleaseHold(ctx, total)
 }

@@ -49,7 +49,7 @@ type sharedStores []func(xr types.UID)
 // attachState returns the state of the XR with the UID, and creates it in the first reconcile.
 func (s *scope) attachState(uid types.UID) *xrState {
 	return s.handle.Attach(func() engine.Attachment {
-		return &xrState{stores: s.stores, uid: uid, deletions: s.config.Deletions.NewQueue(s.before)}
+		return &xrState{stores: s.stores, uid: uid, deletions: deletion.NewQueue(s.before, s.config.Deletions, s.config.Clock)}
 	}).(*xrState)
 }
 

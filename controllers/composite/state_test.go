@@ -10,7 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
-	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
 // These stores have entries only for XRs that fail or are held. The other stores are
@@ -18,8 +18,8 @@ import (
 func TestReleaseFreesSharedStores(t *testing.T) {
 	f := newFixture()
 	f.EditStatus(apps, emptyXR(), "earlier-operator", func(o object) {
-		o["status"] = object{"conditions": []any{
-			object{"type": commonv1.TypeDeletionsHeld, "status": "True", "reason": commonv1.ReasonBudgetExceeded},
+		o["status"] = object{xr.FieldDeletionHolds: []any{
+			object{"id": "a", "xr": object{"uid": o["metadata"].(object)["uid"]}, "resources": []any{object{"name": "db"}}},
 		}}
 	})
 	f.reader.compositions = nil // The pipeline does not run, so the hold stays.

@@ -32,8 +32,8 @@ const inUseRetryDelay = time.Minute
 func (s *scope) reconcileTeardown(ctx context.Context) outcome {
 	if s.xr.DeletionPolicy() != "" && s.state.finalizedVersion != s.xr.GetResourceVersion() {
 		err := s.tearDown(ctx)
-		if s.out.InUse && s.deletions.deadline.IsZero() {
-			s.deletions.deadline = s.config.Clock.Now().Add(inUseRetryDelay)
+		if s.out.InUse {
+			s.retryIn(inUseRetryDelay)
 		}
 		if err != nil || !s.out.Finished {
 			return s.report(ctx, s.explainHold(err))
@@ -125,10 +125,7 @@ func (s *scope) explainHold(failure error) error {
 
 // releaseHint has a command that needs no Composition, and that Kubernetes' edit role does not allow.
 func (s *scope) releaseHint() string {
-	target := s.resource.GroupResource().String() + "/" + s.key.Name
-	if s.key.Namespace != "" {
-		target += " -n " + s.key.Namespace
-	}
+	target := s.resource.GroupResource().String() + "/" + withNamespace(s.key.Name, s.key.Namespace)
 	const patch = `{"status":{"crossplane":{"deletionPolicy":"Background"}}}`
 	return fmt.Sprintf("To skip the teardown and delete the remaining resources, an administrator can run "+
 		"`kubectl patch %s --subresource=status --type=merge -p '%s'`", target, patch)

@@ -22,6 +22,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/source"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/composer/revision"
@@ -44,7 +45,7 @@ type WatchConfig struct {
 }
 
 // SetupWatches adds controllers that enqueue the affected XRs when an XRD, Composition,
-// CompositionRevision, DeletionBudget, RolloutPolicy or Function changes. It also registers the cache
+// CompositionRevision, ProtectionPolicy, RolloutPolicy or Function changes. It also registers the cache
 // index that Reconciler needs.
 func SetupWatches(ctx context.Context, mgr ctrl.Manager, config WatchConfig) error {
 	if err := IndexRevisions(ctx, mgr.GetFieldIndexer()); err != nil {
@@ -59,7 +60,7 @@ func SetupWatches(ctx context.Context, mgr ctrl.Manager, config WatchConfig) err
 	err := ctrl.NewControllerManagedBy(mgr).
 		Named("enqueue-by-definition").
 		Watches(&v1.CompositeResourceDefinition{}, &handler.EnqueueRequestForObject{}, builder.WithPredicates(predicate.Or(specChanged, annotationsChanged))).
-		Complete(&definitionHandler{withClaims, config.Group.WithKind(v1.KindCompositeResourceDefinition)})
+		Complete(&definitionHandler{withClaims})
 	if err != nil {
 		return fmt.Errorf("cannot watch CompositeResourceDefinitions: %w", err)
 	}
@@ -73,11 +74,11 @@ func SetupWatches(ctx context.Context, mgr ctrl.Manager, config WatchConfig) err
 		return fmt.Errorf("cannot watch Compositions and their revisions: %w", err)
 	}
 	err = ctrl.NewControllerManagedBy(mgr).
-		Named("enqueue-by-budget").
-		Watches(&v1alpha1.DeletionBudget{}, &handler.EnqueueRequestForObject{}, builder.WithPredicates(budgetChanged)).
-		Complete(&definitionHandler{base, v1alpha1.GroupVersion.WithKind(v1alpha1.KindDeletionBudget)})
+		Named("enqueue-by-protection").
+		Watches(&v1alpha1.ProtectionPolicy{}, &handler.EnqueueRequestForObject{}).
+		Complete(&protectionHandler{base})
 	if err != nil {
-		return fmt.Errorf("cannot watch DeletionBudgets: %w", err)
+		return fmt.Errorf("cannot watch ProtectionPolicies: %w", err)
 	}
 	policies := &policyHandler{base}
 	err = builder.TypedControllerManagedBy[policyChange](mgr).Named("enqueue-by-rollout").Watches(&v1alpha1.RolloutPolicy{}, policies).Complete(policies)
@@ -175,37 +176,35 @@ var annotationsChanged = predicate.Funcs{
 	},
 }
 
-// budgetChanged accepts the events that can affect held deletions, and ignores updates of the count.
-var budgetChanged = predicate.Funcs{
-	CreateFunc: func(event.CreateEvent) bool { return false },
-	UpdateFunc: func(e event.UpdateEvent) bool {
-		return specChanged.Update(e) || holdID(e.ObjectOld) != holdID(e.ObjectNew)
-	},
-}
-
-func holdID(obj client.Object) string {
-	if budget, ok := obj.(*v1alpha1.DeletionBudget); ok && budget.Status.Hold != nil {
-		return budget.Status.Hold.ID
-	}
-	return ""
-}
-
 // deleteOnly rejects create and update events.
 var deleteOnly = predicate.Funcs{
 	CreateFunc: func(event.CreateEvent) bool { return false },
 	UpdateFunc: func(event.UpdateEvent) bool { return false },
 }
 
-// definitionHandler enqueues all XRs of an XRD when the XRD or its DeletionBudget changes.
-// Unaffected XRs reconcile without API requests.
-type definitionHandler struct {
-	enqueuer
-	// kind is the kind of the changed object, which has the name of the XRD.
-	kind schema.GroupVersionKind
+var protectionPolicyKind = v1alpha1.GroupVersion.WithKind(v1alpha1.KindProtectionPolicy)
+
+// protectionHandler enqueues the XRs with held deletions when a ProtectionPolicy changes. Any other XR
+// reads the policies when a grace period ends.
+type protectionHandler struct{ enqueuer }
+
+func (h *protectionHandler) Reconcile(_ context.Context, req reconcile.Request) (reconcile.Result, error) {
+	for _, c := range h.controllers() {
+		for _, entry := range c.XRs() {
+			if x := xr.New(entry.Object(), false); x.HasCondition(commonv1.TypeDeletionsHeld) {
+				c.EnqueueForChange(protectionPolicyKind, req.NamespacedName, keyOf(x))
+			}
+		}
+	}
+	return reconcile.Result{}, nil
 }
 
+// definitionHandler enqueues all XRs of an XRD when it changes. Unaffected XRs reconcile without API
+// requests.
+type definitionHandler struct{ enqueuer }
+
 func (h *definitionHandler) Reconcile(ctx context.Context, req reconcile.Request) (reconcile.Result, error) {
-	return reconcile.Result{}, h.enqueue(ctx, h.kind, req.NamespacedName, func(d *v1.CompositeResourceDefinition, xrs []xr.XR) []types.NamespacedName {
+	return reconcile.Result{}, h.enqueue(ctx, h.group.WithKind(v1.KindCompositeResourceDefinition), req.NamespacedName, func(d *v1.CompositeResourceDefinition, xrs []xr.XR) []types.NamespacedName {
 		if d.Name != req.Name {
 			return nil
 		}

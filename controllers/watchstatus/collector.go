@@ -63,7 +63,7 @@ func NewMetrics(r prometheus.Registerer) *Metrics {
 		trackerBytes: describe("crosswatch_tracker_bytes",
 			"Estimated memory used by the dependency tracker, in bytes.", "controller"),
 		held: describe("crosswatch_deletions_held",
-			"Number of composed resources whose deletion a DeletionBudget holds.", "controller"),
+			"Number of undesired composed resources whose deletion is held.", "controller"),
 		watches: describe("crosswatch_watches",
 			"Number of watched kinds, by watch state.", "state"),
 		objects: describe("crosswatch_watch_objects",

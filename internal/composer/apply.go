@@ -25,6 +25,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/kube/apply"
 	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
+	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
 )
 
 // An applyTask is the apply of one resource. Only send may run on another goroutine.
@@ -131,7 +132,7 @@ func (s *scope) sendOnce(ctx context.Context, task *applyTask) {
 		task.err = err
 		return
 	}
-	if s.isLeftBehind(ref, existing) {
+	if s.mustNotApply(ref, existing) {
 		return
 	}
 	adopting, err := s.checkOwner(ref, req.Resource, existing)
@@ -165,6 +166,12 @@ func (s *scope) sendOnce(ctx context.Context, task *applyTask) {
 		return
 	}
 	task.adopted = adopting
+}
+
+// mustNotApply reports whether an apply could undo what keeps an object's data: the removal of its
+// owner reference in a teardown, or the policy of a terminating managed resource.
+func (s *scope) mustNotApply(ref dependency.Reference, existing *unstructured.Unstructured) bool {
+	return s.isLeftBehind(ref, existing) || existing != nil && existing.GetDeletionTimestamp() != nil && s.state.Controls(existing) && protect.Orphans(existing)
 }
 
 // report adds the effects of a finished task to the output.

@@ -17,6 +17,7 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
+	"github.com/crosswatch-io/crosswatch/internal/composer/deletion"
 	"github.com/crosswatch-io/crosswatch/internal/composer/render"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
@@ -25,6 +26,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/kube/apply"
 	"github.com/crosswatch-io/crosswatch/internal/redact"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
+	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
 )
 
 // Objects reads one kind from its informer. Get returns a shared, read-only object, or nil if it
@@ -81,11 +83,14 @@ type StepRunner interface {
 // ErrUnconfirmed makes Compose run the pipeline again without the response cache.
 var ErrUnconfirmed = errors.New("cannot confirm a deletion, because the pipeline requires other resources in each run: make its requirements deterministic")
 
-// A DeletionGate decides which undesired objects are deleted now. The others stay referenced.
+// A DeletionGate provides the facts about deletions that outlast one call of Compose.
 type DeletionGate interface {
-	// AdmitDeletions is called after each completed pipeline run, even if no object is undesired.
+	// ProtectionRules is called before DecideDeletions if an object is undesired.
+	ProtectionRules(ctx context.Context) (*protect.Rules, error)
+	// DecideDeletions completes the facts, and returns the result of deletion.Decide. It is called after
+	// each completed pipeline run, even if no object is undesired. The candidates correspond to undesired.
 	// It returns ErrUnconfirmed to request another run. Any other error ends Compose before it writes.
-	AdmitDeletions(ctx context.Context, undesired []*render.Observation, inputs []dependency.Input) (allowed []*render.Observation, err error)
+	DecideDeletions(ctx context.Context, undesired []*render.Observation, facts deletion.Input, inputs []dependency.Input) (deletion.Decision, error)
 }
 
 // Config configures a Composer. All fields but Limiter are required.
@@ -129,6 +134,11 @@ type Input struct {
 	ConnectionKeys []string
 	Record         Recorder
 	Deletions      DeletionGate
+	// Hold is that of the XR's last decision, or nil.
+	Hold *xr.Hold
+	// Preview sends the deletions of held resources too, unless the pipeline's inputs are incomplete. It
+	// pauses, orphans and adopts none of them. The Composer's client must not persist writes.
+	Preview bool
 	// IsLegacyXR, if set, reports whether a resource is that of a LegacyCluster XRD. It is called
 	// concurrently.
 	IsLegacyXR func(context.Context, schema.GroupResource) bool
@@ -197,10 +207,14 @@ type Output struct {
 	// Withheld explains the requirements whose matches were withheld. If there are any, nothing is
 	// deleted.
 	Withheld []string
-	// PartlyWithheld is true if a requirement received only some of its matches. Inherited then lists,
-	// sorted, the undesired objects that are kept because of Input.Inheritance.
+	// PartlyWithheld is true if a requirement received only some of its matches.
 	PartlyWithheld bool
-	Inherited      []string
+	// Decision covers the undesired objects. It is nil if the pipeline did not complete.
+	Decision *deletion.Decision
+	// Preparing is true if a deletion is due, but waits for an object to be paused, resumed or orphaned.
+	Preparing bool
+	// Nested lists the XRs and claims that the XR keeps and that report held deletions of their own.
+	Nested []xr.XR
 	// Adopted lists the objects that this call took over only because they have a desired name.
 	Adopted []dependency.Reference
 
@@ -221,6 +235,8 @@ type Output struct {
 	// Composed and Required are the XR's dependencies. They are complete only on success.
 	Composed []dependency.Reference
 	Required []dependency.Requirement
+	// Related lists the other objects under the root XR on which a hold depends.
+	Related []dependency.Reference
 }
 
 // ComposedStatus is the result of applying one desired resource.
@@ -248,6 +264,7 @@ func (c *Composer) Compose(ctx context.Context, in Input) (Output, error) {
 		unconfirmed := errors.Is(err, ErrUnconfirmed)
 		if !unconfirmed && !errors.Is(err, errObservationIncomplete) || attempt == maxAttempts {
 			err = r.syncGuards(ctx, r.migrateUnapplied(ctx, err))
+			r.compactRelated()
 			return r.out, r.out.Secrets.Error(err)
 		}
 		in.BypassCache = in.BypassCache || unconfirmed
@@ -266,7 +283,7 @@ func (s *scope) compose(ctx context.Context) error {
 	for _, phase := range []func(context.Context) error{
 		s.limitReferences, s.observe, s.observeUnreferenced, s.checkOrphaned, s.observeConnection,
 		s.runPipeline, s.render, s.checkObservation, s.buildPlan, s.limitPlan,
-		s.garbageCollect, s.updateResourceRefs, s.apply, s.markSuperseded, s.publish,
+		s.garbageCollect, s.updateResourceRefs, s.apply, s.resume, s.markSuperseded, s.publish,
 	} {
 		if err := phase(ctx); err != nil {
 			return err
@@ -305,7 +322,8 @@ type scope struct {
 	draft      *render.Draft               // set by render
 	informers  map[render.Identity]Objects // set by render, for each resource without an error
 	plan       *render.Plan                // set by buildPlan
-	deleteErrs []error                     // set by garbageCollect and markSuperseded
+	leaving    [][]*node                   // set by gatherFacts: each undesired object, and the objects below it
+	deleteErrs []error                     // set by garbageCollect, resume and markSuperseded
 	publishErr error                       // set by publish
 }
 

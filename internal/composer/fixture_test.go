@@ -20,17 +20,18 @@ import (
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
 	watchv1alpha1 "github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
+	"github.com/crosswatch-io/crosswatch/internal/composer/deletion"
 	"github.com/crosswatch-io/crosswatch/internal/composer/render"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
 	functionrunner "github.com/crosswatch-io/crosswatch/internal/function/runner"
 	"github.com/crosswatch-io/crosswatch/internal/kube/apply"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
+	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
 	"github.com/crosswatch-io/crosswatch/test/framework/fakeapi"
 )
 
 // object is JSON, as tests write it.
-type object = map[string]any
 
 var (
 	things   = schema.GroupVersionResource{Group: "example.org", Version: "v1", Resource: "things"}
@@ -261,7 +262,8 @@ func (f *fixture) Probe(_ context.Context, ref dependency.Reference, _ bool) (st
 	return ref.GVK.Version, nil
 }
 
-// AdmitDeletions implements DeletionGate and allows every deletion.
-func (f *fixture) AdmitDeletions(_ context.Context, undesired []*render.Observation, _ []dependency.Input) ([]*render.Observation, error) {
-	return undesired, nil
+func (*fixture) ProtectionRules(context.Context) (*protect.Rules, error) { return nil, nil }
+
+func (*fixture) DecideDeletions(_ context.Context, _ []*render.Observation, facts deletion.Input, _ []dependency.Input) (deletion.Decision, error) {
+	return deletion.Decide(facts), nil
 }

@@ -6,19 +6,24 @@ package composer
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/dynamic"
 	"k8s.io/utils/ptr"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
+	"github.com/crosswatch-io/crosswatch/internal/composer/deletion"
 	"github.com/crosswatch-io/crosswatch/internal/composer/render"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/history"
@@ -26,7 +31,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
-// garbageCollect deletes the objects that are no longer desired, if the DeletionGate allows it.
+// garbageCollect deletes the objects that are no longer desired, unless they are held.
 func (s *scope) garbageCollect(ctx context.Context) error {
 	// This precedes every write that depends on the pipeline's result.
 	if err := s.in.Record.ValidateCaches(ctx, false); err != nil {
@@ -40,7 +45,7 @@ func (s *scope) garbageCollect(ctx context.Context) error {
 			s.out.Terminating = append(s.out.Terminating, o)
 		}
 	}
-	allowed, err := s.in.Deletions.AdmitDeletions(ctx, s.holdWithheld(undesired), s.inputs())
+	allowed, err := s.decide(ctx, undesired)
 	if err != nil {
 		return err
 	}
@@ -56,23 +61,118 @@ func (s *scope) garbageCollect(ctx context.Context) error {
 	return s.checkFinished(ctx)
 }
 
-// InputOf returns the pipeline input that stands for a version of a composed resource.
-func InputOf(ref dependency.Reference, version string) dependency.Input {
-	return dependency.NewInput(render.IdentityOf(ref), version)
+// decide returns the undesired objects to delete now.
+func (s *scope) decide(ctx context.Context, undesired []*render.Observation) (allowed []*render.Observation, _ error) {
+	if s.in.Inheritance != nil {
+		s.in.Inheritance.update(&s.state, s.plan, s.pipeline.Confined)
+	}
+	slices.SortFunc(undesired, func(a, b *render.Observation) int { return strings.Compare(a.Ref.String(), b.Ref.String()) })
+	facts, err := s.gatherFacts(ctx, undesired)
+	if err != nil {
+		return nil, err
+	}
+	decision, err := s.in.Deletions.DecideDeletions(ctx, undesired, facts, s.inputs())
+	if err != nil {
+		return nil, err
+	}
+	s.out.Decision, s.out.Nested = &decision, s.nestedWithHolds()
+	if !s.in.Preview {
+		s.keepUndesired(ctx, facts.Candidates)
+		return s.prepareDue(ctx, facts.Candidates), nil
+	}
+	for i, c := range facts.Candidates {
+		if c.Incomplete == "" {
+			allowed = append(allowed, undesired[i])
+		}
+	}
+	return allowed, nil
 }
 
-// inputs returns the versions of everything that the pipeline received, except the XR and its revision.
+func (s *scope) nestedWithHolds() (nested []xr.XR) {
+	for _, o := range s.state.Observed {
+		if asXR(o.Object).HasCondition(commonv1.TypeDeletionsHeld) && !slices.Contains(s.plan.Delete, o) {
+			nested = append(nested, asXR(o.Object))
+		}
+	}
+	return nested
+}
+
+// keepUndesired ties the undesired objects to the XR across a backup and restore.
+func (s *scope) keepUndesired(ctx context.Context, candidates []deletion.Candidate) {
+	kept := slices.Clone(s.plan.Superseded)
+	for i, v := range s.out.Decision.Verdicts {
+		o := s.leaving[i][0].Observation
+		if (v.NeedsConsent || o.Restored) && !v.IsDue() {
+			s.plan.GeneratedNames[o.Name] = o.Ref.Name
+		}
+		// Until the adoption, the missing owner reference records that the inputs may be incomplete.
+		if c := candidates[i]; c.Unknown == "" && (v.NeedsConsent || c.Incomplete == "") {
+			kept = append(kept, o)
+		}
+	}
+	for _, o := range kept {
+		if !o.Restored {
+			continue
+		}
+		if err := s.adoptUndesired(ctx, o); err != nil {
+			s.deleteErrs = append(s.deleteErrs, fmt.Errorf("resource %q: cannot adopt the restored %s: %w", o.Name, o.Ref, err))
+		}
+	}
+}
+
+func (s *scope) adoptUndesired(ctx context.Context, o *render.Observation) error {
+	adopted := o.Object.DeepCopy()
+	if err := errors.Join(s.state.SetController(adopted), s.confirmXR(ctx)); err != nil {
+		return err
+	}
+	metadata := object{"ownerReferences": adopted.GetOwnerReferences()}
+	if adopted.GetAnnotations()[v1.AnnotationSuperseded] != "" {
+		metadata["annotations"] = object{v1.AnnotationSuperseded: s.in.XR.GetUID()}
+	}
+	_, err := s.update(ctx, o, object{"metadata": metadata})
+	return err
+}
+
+// prepareDue returns the objects that are due and ready for their deletion. Of those that a user has
+// confirmed, it returns all or none.
+func (s *scope) prepareDue(ctx context.Context, candidates []deletion.Candidate) []*render.Observation {
+	var free, confirmed []*render.Observation
+	for i, v := range s.out.Decision.Verdicts {
+		if candidates[i].Unknown != "" {
+			continue
+		}
+		o := s.leaving[i][0].Observation
+		ready, err := s.syncTwins(ctx, s.leaving[i], v)
+		if ready && v.IsDue() && v.NeedsConsent {
+			ready, err = s.prepareDeletion(ctx, s.leaving[i], v.Resources)
+		}
+		if err != nil {
+			s.deleteErrs = append(s.deleteErrs, fmt.Errorf("resource %q, which is no longer desired: %w", o.Name, err))
+		}
+		switch {
+		case !v.IsDue():
+		case !ready:
+			s.out.Preparing = true
+		case v.NeedsConsent:
+			confirmed = append(confirmed, o)
+		default:
+			free = append(free, o)
+		}
+	}
+	if s.out.Preparing {
+		return free
+	}
+	return append(free, confirmed...)
+}
+
+// inputs returns everything that the pipeline and the decision read, except the XR and its revision.
 func (s *scope) inputs() []dependency.Input {
 	inputs := slices.Grow(slices.Clip(s.pipeline.Inputs), len(s.state.Observed)+len(s.state.Missing))
 	for _, o := range s.state.Observed {
-		version := o.Object.GetResourceVersion()
-		if len(o.ConnectionDetails) > 0 {
-			version += fmt.Sprint(o.ConnectionDetails)
-		}
-		inputs = append(inputs, InputOf(o.Ref, version))
+		inputs = append(inputs, dependency.NewInput(render.IdentityOf(o.Ref)))
 	}
-	for _, ref := range s.state.Missing {
-		inputs = append(inputs, InputOf(ref, ""))
+	for _, ref := range slices.Concat(s.state.Missing, s.out.Related) {
+		inputs = append(inputs, dependency.NewInput(render.IdentityOf(ref)))
 	}
 	return inputs
 }
@@ -90,7 +190,7 @@ func (s *scope) propagationFor(o *render.Observation) metav1.DeletionPropagation
 func (s *scope) remove(ctx context.Context, o *render.Observation) error {
 	s.applier.ForgetObject(s.applyRequest(o.Object, o.Resource))
 	if o.Object.GetDeletionTimestamp() != nil {
-		return nil
+		return s.resumeDeleted(ctx, o)
 	}
 	write := history.StartWrite(ctx, "delete", o.Object, "")
 	err := s.clientFor(o.Ref, o.Resource).Delete(ctx, o.Ref.Name, metav1.DeleteOptions{
@@ -102,6 +202,7 @@ func (s *scope) remove(ctx context.Context, o *render.Observation) error {
 		s.out.Wrote = append(s.out.Wrote, dependency.Write{Reference: o.Ref})
 		s.out.Deleted = append(s.out.Deleted, o)
 		s.applier.MarkDeleted(s.applyRequest(o.Object, o.Resource))
+		return s.resumeDeleted(ctx, o)
 	}
 	s.out.DeleteNotFound = s.out.DeleteNotFound || apierrors.IsNotFound(err)
 	if s.in.XR.IsDeleting() && apierrors.IsConflict(err) && apierror.IsWebhookDenial(err) {
@@ -115,20 +216,52 @@ func (s *scope) remove(ctx context.Context, o *render.Observation) error {
 	return apierror.Stable(err)
 }
 
-// patchMetadata applies a JSON merge patch to the object's labels or annotations. The UID protects
-// a recreated object. An object that no longer exists is not an error.
-func (s *scope) patchMetadata(ctx context.Context, o *render.Observation, field string, entries map[string]any) error {
-	patch, err := json.Marshal(map[string]any{"metadata": map[string]any{"uid": o.Object.GetUID(), field: entries}})
-	if err != nil {
-		return err
+// An object is a JSON object.
+type object = map[string]any
+
+// patchMetadata applies a JSON merge patch to the object's labels or annotations.
+func (s *scope) patchMetadata(ctx context.Context, o *render.Observation, field string, entries object) error {
+	_, err := s.patch(ctx, o, object{"metadata": object{field: entries}})
+	return err
+}
+
+// update is like patch, but only for the observed version. After a conflict it returns neither an object
+// nor an error, because the event of the newer version enqueues the XR.
+func (s *scope) update(ctx context.Context, o *render.Observation, body object, subresources ...string) (*unstructured.Unstructured, error) {
+	metadataOf(body)["resourceVersion"] = o.Object.GetResourceVersion()
+	stored, err := s.patch(ctx, o, body, subresources...)
+	if stored != nil {
+		s.out.Wrote = append(s.out.Wrote, dependency.Write{Reference: o.Ref})
 	}
-	write := history.StartWrite(ctx, "patch", o.Object, "")
-	_, err = s.clientFor(o.Ref, o.Resource).Patch(ctx, o.Ref.Name, types.MergePatchType, patch, metav1.PatchOptions{})
+	if patch.IsStale(err) {
+		s.out.CacheStale = true
+		return nil, nil
+	}
+	return stored, err
+}
+
+// patch applies a JSON merge patch, and returns the stored object or nil. The UID protects a recreated
+// object. An object that no longer exists is not an error.
+func (s *scope) patch(ctx context.Context, o *render.Observation, body object, subresources ...string) (*unstructured.Unstructured, error) {
+	metadataOf(body)["uid"] = o.Object.GetUID()
+	data, err := json.Marshal(body)
+	if err != nil {
+		return nil, err
+	}
+	write := history.StartWrite(ctx, "patch", o.Object, strings.Join(subresources, "/"))
+	stored, err := s.clientFor(o.Ref, o.Resource).Patch(ctx, o.Ref.Name, types.MergePatchType, data, metav1.PatchOptions{}, subresources...)
 	write.End(queryv1alpha1.WriteUpdate, err)
 	if apierrors.IsNotFound(err) {
-		return nil
+		return nil, nil
 	}
-	return apierror.Stable(err)
+	return stored, apierror.Stable(err)
+}
+
+func metadataOf(body object) object {
+	if body["metadata"] == nil {
+		body["metadata"] = object{}
+	}
+	return body["metadata"].(object)
 }
 
 func (s *scope) clientFor(ref dependency.Reference, resource schema.GroupVersionResource) dynamic.ResourceInterface {

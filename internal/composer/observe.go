@@ -98,6 +98,7 @@ func (s *scope) addObserved(ctx context.Context, o *render.Observation) error {
 		}
 		return nil
 	}
+	o.Restored = !s.in.XR.IsDeleting() && !s.hasComposed(ref, o.Resource, object)
 	o.Superseded = s.state.IsSuperseded(object) && !s.isRediscovered(ref)
 	if o.ConnectionDetails, err = s.connectionOf(ctx, o); err != nil {
 		return err
@@ -116,10 +117,16 @@ func (s *scope) checkProof(ref dependency.Reference, resource schema.GroupVersio
 		return nil
 	case s.state.IsForeign(object):
 		return s.checkPredecessor(ref, metav1.GetControllerOfNoCopy(object))
-	case s.state.Derives(name, ref.Name), s.applier.HasApplied(s.requestFor(ref, resource)):
-		return nil // The XR composed it under its current UID, and the owner reference was removed.
+	case s.hasComposed(ref, resource, object):
+		return nil // The owner reference was removed.
 	}
 	return s.state.Restore.Require(ref.String()+", which has no controller,", otherwise)
+}
+
+// hasComposed reports whether the XR is known to have composed the object under its current UID.
+func (s *scope) hasComposed(ref dependency.Reference, resource schema.GroupVersionResource, object *unstructured.Unstructured) bool {
+	return s.state.Controls(object) || s.state.Derives(object.GetAnnotations()[v1.AnnotationCompositionResourceName], ref.Name) ||
+		s.applier.HasApplied(s.requestFor(ref, resource))
 }
 
 // checkPredecessor returns an error if the controller is this XR under an earlier UID.

@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"slices"
 
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -26,16 +25,16 @@ func (s *scope) detachUsage(ctx context.Context, o *render.Observation) error {
 	if !protectionv1beta1.IsUsage(o.Ref.GVK.GroupKind()) || o.Object.GetLabels()[v1.LabelComposite] == "" {
 		return nil
 	}
-	if leaving, err := s.isLeaving(ctx, usingObject(o)); leaving || err != nil {
+	if leaving, err := s.isLeaving(ctx, usageObject(o, "by")); leaving || err != nil {
 		return err
 	}
 	return s.patchMetadata(ctx, o, "labels", map[string]any{v1.LabelComposite: nil, v1.LabelClaimName: nil, v1.LabelClaimNamespace: nil})
 }
 
-// usingObject returns the object in a Usage's spec.by. Its name is empty if there is none.
-func usingObject(usage *render.Observation) dependency.Reference {
+// usageObject returns the object in a Usage's spec.by or spec.of. Its name is empty if there is none.
+func usageObject(usage *render.Observation, side string) dependency.Reference {
 	field := func(path ...string) string {
-		value, _, _ := unstructured.NestedString(usage.Object.Object, append([]string{"spec", "by"}, path...)...)
+		value, _, _ := unstructured.NestedString(usage.Object.Object, append([]string{"spec", side}, path...)...)
 		return value
 	}
 	return dependency.Reference{
@@ -50,13 +49,14 @@ const maxOwnerDepth = 10
 // that is. An owner that cannot be watched is not an XR, so the search ends there.
 func (s *scope) isLeaving(ctx context.Context, ref dependency.Reference) (bool, error) {
 	for depth := 0; depth < maxOwnerDepth && ref.Name != ""; depth++ {
-		object, err := s.latestInScope(ctx, ref)
-		if err != nil {
+		found, err := s.read(ctx, ref)
+		if err != nil && !isUnwatchable(err) {
 			return false, fmt.Errorf("cannot check whether %s is deleted too: %w", ref, err)
 		}
-		if object == nil {
+		if found == nil {
 			break
 		}
+		object := found.Object
 		if slices.ContainsFunc(s.plan.Delete, func(o *render.Observation) bool { return o.Object.GetUID() == object.GetUID() }) {
 			return true, nil
 		}
@@ -67,27 +67,4 @@ func (s *scope) isLeaving(ctx context.Context, ref dependency.Reference) (bool, 
 		ref = dependency.Reference{GVK: schema.FromAPIVersionAndKind(owner.APIVersion, owner.Kind), Namespace: object.GetNamespace(), Name: owner.Name}
 	}
 	return false, nil
-}
-
-// latestInScope is like latest, but ignores the namespace if the kind is cluster-scoped. It returns
-// nil if the kind cannot be watched, and starts no watch that would fail.
-func (s *scope) latestInScope(ctx context.Context, ref dependency.Reference) (*unstructured.Unstructured, error) {
-	version, err := s.in.Record.Probe(ctx, ref, true)
-	switch {
-	case err == nil && version == "", apierrors.IsForbidden(err):
-		return nil, nil
-	case err != nil:
-		return nil, err
-	}
-	ref.GVK.Version = version
-	objects, err := s.in.Record.Depend(ctx, ref)
-	switch {
-	case isUnserved(err):
-		return nil, nil
-	case err != nil:
-		return nil, err
-	case !objects.Namespaced():
-		ref.Namespace = ""
-	}
-	return s.latest(ctx, objects, ref)
 }

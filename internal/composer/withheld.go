@@ -69,28 +69,16 @@ func (h *Inheritance) update(state *render.State, plan *render.Plan, matches []p
 	h.objects = slices.Clone(slices.DeleteFunc(h.objects, func(id render.Identity) bool { return desired[id] }))
 }
 
-// holdWithheld omits the objects that the pipeline might desire if it had received withheld matches.
-// If it received some matches, those are only the inherited objects: tenants commonly use the same
+// withheldFor returns a cause if the pipeline might desire the object, had it received withheld matches.
+// If it received some matches, that applies only to inherited objects: tenants commonly use the same
 // labels, and must not block each other's deletions.
-func (s *scope) holdWithheld(undesired []*render.Observation) []*render.Observation {
-	inheritance := s.in.Inheritance
-	if inheritance != nil {
-		inheritance.update(&s.state, s.plan, s.pipeline.Confined)
+func (s *scope) withheldFor(o *render.Observation) string {
+	switch {
+	case len(s.out.Withheld) > 0:
+		return "matches of a requirement were withheld"
+	case s.in.Inheritance != nil && s.out.PartlyWithheld && slices.Contains(s.in.Inheritance.objects, render.IdentityOf(o.Ref)):
+		return "a requirement's matches in other namespaces were withheld, so the pipeline may omit them by mistake. Delete them by hand if they are obsolete. " +
+			"Otherwise declare the requirement in the Composition or, only if all tenants may read all such objects, allow it in a WatchPolicy"
 	}
-	if len(s.out.Withheld) > 0 {
-		return nil
-	}
-	if inheritance == nil || !s.out.PartlyWithheld {
-		return undesired
-	}
-	var free []*render.Observation
-	for _, o := range undesired {
-		if slices.Contains(inheritance.objects, render.IdentityOf(o.Ref)) {
-			s.out.Inherited = append(s.out.Inherited, o.Ref.String())
-		} else {
-			free = append(free, o)
-		}
-	}
-	slices.Sort(s.out.Inherited)
-	return free
+	return ""
 }

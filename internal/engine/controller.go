@@ -131,6 +131,8 @@ type objectState struct {
 	// dependencies is the number of references after the last successful reconcile.
 	dependencies int
 	pending      pendingChanges
+	// related is the Outcome.Related of the last reconcile.
+	related []dependency.Reference
 
 	// attachment may be nil. Unless attached is true, it is that of an earlier controller, and is
 	// kept only to be released. Only the XR's reconcile uses these fields, without Controller.mu.

@@ -25,7 +25,16 @@ import (
 // It sends one list request for each reference that this reconcile has not checked before. The
 // error names a watch that is disconnected or behind, and is stable. A kind that is not served, or
 // whose watch was never established, has no cache to check.
-func (r *Reconcile) CatchUp(ctx context.Context) error {
+//
+// parentPending is true if a parent XR has yet to pass on a change that it received before the given time.
+func (r *Reconcile) CatchUp(ctx context.Context, before time.Time) (parentPending bool, err error) {
+	if err := r.catchUpWatches(ctx); err != nil {
+		return false, err
+	}
+	return r.flushParents(before), nil
+}
+
+func (r *Reconcile) catchUpWatches(ctx context.Context) error {
 	watches := r.controller.engine.watches
 	refs := r.controller.upstreamReferences(r.key)
 	// All connections come first, so that retries during an outage make no request.
@@ -50,10 +59,10 @@ func (r *Reconcile) CatchUp(ctx context.Context) error {
 	return nil
 }
 
-// FlushParents reports whether a parent XR in this process has yet to finish its reconcile for an
+// flushParents reports whether a parent XR in this process has yet to finish its reconcile for an
 // event that arrived before the given time. It enqueues such a parent without throttling. Later
 // events do not count, so that a busy parent cannot keep the caller waiting.
-func (r *Reconcile) FlushParents(before time.Time) (waiting bool) {
+func (r *Reconcile) flushParents(before time.Time) (waiting bool) {
 	precedes := func(cause *Cause) bool { return cause != nil && cause.at.Before(before) }
 	for _, parent := range r.controller.lineage(r.key)[1:] {
 		if parent.controller.id.Role != RoleComposite {

@@ -126,8 +126,9 @@ func (e *Engine) dependentsOf(kind schema.GroupKind, obj metav1.Object) (composi
 		ref := dependency.Reference{GVK: gvk, Namespace: obj.GetNamespace(), Name: obj.GetName()}
 		for _, s := range subscribers {
 			c := s.(subscriber)
-			c.addDependents(composing, c.tracker.Composing(nil, ref))
-			c.addDependents(requiring, c.receivers(gvk, obj))
+			all, composers := c.usersOf(gvk, obj)
+			c.addDependents(composing, composers)
+			c.addDependents(requiring, all)
 			if c.kind.GroupKind() == kind {
 				delete(requiring, Dependent{Kind: c.kind, Resource: c.resource(), XR: types.NamespacedName{Namespace: ref.Namespace, Name: ref.Name}}) // ignore self-references
 			}

@@ -39,9 +39,10 @@ func (g Graph) Dependents(kind schema.GroupKind, key types.NamespacedName, label
 				continue
 			}
 			found := byKind[c.kind]
-			if found.All = append(found.All, c.receivers(gvk, object)...); len(found.All) > 0 {
+			all, composing := c.usersOf(gvk, object)
+			if found.All = append(found.All, all...); len(found.All) > 0 {
 				found.Kind, found.IsClaim = c.kind, c.id.Role == RoleClaim
-				found.Composing = c.tracker.Composing(found.Composing, ref)
+				found.Composing = append(found.Composing, composing...)
 				byKind[c.kind] = found
 			}
 		}

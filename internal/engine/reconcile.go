@@ -52,6 +52,8 @@ type Outcome struct {
 	Result string
 	// Writes lists the changed objects, including the reconciled one, for the circuit breaker.
 	Writes []dependency.Write
+	// Related lists the references that were passed to Depend although the object does not compose them.
+	Related []dependency.Reference
 	// Unready is the number of managed resources that are not ready; see burst.Result.
 	Unready int
 	// Urgent keeps bursts from delaying the next reconcile.
@@ -69,6 +71,7 @@ type Outcome struct {
 func (r *Reconcile) Finish(o Outcome) {
 	c := r.controller
 	c.metrics.reconciles.WithLabelValues(o.Result).Inc()
+	c.setRelated(r.key, o.Related)
 	c.engine.holds.invalidate()
 	charged := r.cause
 	// A requeued reconcile can read and revert an external change before its event is delivered.

@@ -33,6 +33,14 @@ func (x XR) Conditions() []commonv1.Condition {
 	return decodeConditions(x.rawConditions())
 }
 
+// HasCondition reports whether the XR has a condition of the type. It decodes no condition.
+func (x XR) HasCondition(conditionType string) bool {
+	return slices.ContainsFunc(nestedSlice(x.Object, "status", "conditions"), func(item any) bool {
+		fields, _ := item.(map[string]any)
+		return fields["type"] == conditionType
+	})
+}
+
 // SetConditions adds or replaces conditions by type. It preserves the transition time if status,
 // reason and message are unchanged. Identical conditions and other types are left untouched.
 func (x XR) SetConditions(conditions ...commonv1.Condition) {

@@ -9,9 +9,10 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 )
 
-// Paused reports whether reconciliation is paused by annotation.
+// Paused reports whether reconciliation is paused by annotation. A pause by a hold ends with the
+// XR's deletion.
 func (x XR) Paused() bool {
-	return x.annotation(v1.AnnotationPaused) == "true"
+	return x.annotation(v1.AnnotationPaused) == "true" && (!x.IsDeleting() || !IsPausedByHold(x.Unstructured))
 }
 
 // ReconcileRequestedAt returns the token in the reconcile-requested-at annotation, or "".

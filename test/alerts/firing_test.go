@@ -141,7 +141,7 @@ func TestAlerts(t *testing.T) {
 		},
 
 		{
-			name: "a budget holds deletions",
+			name: "XRs hold deletions",
 			with: scenario{`crosswatch_deletions_held{controller="xbuckets"}`: `190x120`},
 			want: firing{`CrosswatchDeletionsHeld{controller="xbuckets"}`: time.Minute},
 		},

@@ -172,26 +172,17 @@ func (env safetyEnv) waitScheduled(xr *unstructured.Unstructured) {
 	})
 }
 
-func TestParentsWriteIsNotAnEdit(t *testing.T) {
+func TestBriefGapInAParentsInputDeletesNothing(t *testing.T) {
 	env := safetyEnv{framework.Parallel(t)}
-	kind := env.DefineKind("Budgeted")
-	budget := &v1alpha1.DeletionBudget{}
-	budget.Name = framework.WatchStatus(kind).Name
-	env.Create(budget)
+	kind := env.DefineKind("Child")
 	child, db := env.nestedApps(kind, coreConfigMap)
 	uid := env.WaitUID(db)
 
-	t.Log("A brief gap deletes nothing")
 	env.Delete(env.Object(coreConfigMap, "source"))
 	env.waitScheduled(child)
 	scenario.CreateSource(env.Env, coreConfigMap)
 	env.Eventually("the parent to recover", env.HasField(child, true, "spec", "enabled"))
 	env.Reconcile(child)
-	env.Eventually("the same object", env.Intact(db, uid))
-
-	t.Log("A lasting one counts against the budget")
-	env.Delete(env.Object(coreConfigMap, "source"))
-	env.WaitCondition(child, "DeletionsHeld", "True", "BudgetExceeded")
 	env.Eventually("the same object", env.Intact(db, uid))
 }
 
@@ -263,7 +254,7 @@ func TestNoDeletionWhileWatchIsNotCurrent(t *testing.T) {
 			heal := tc.breakWatch(source)
 			t.Cleanup(heal)
 			scenario.CreateSource(env.Env, source)
-			message := env.WaitCondition(xr, "DeletionsHeld", "True", "WatchNotCurrent")
+			message := env.WaitCondition(xr, "DeletionsHeld", "True", "InputsIncomplete")
 			if !strings.Contains(message, source.Group) || !strings.Contains(message, tc.cause) {
 				t.Errorf("the condition does not say that the watch of %s %s: %s", source.Group, tc.cause, message)
 			}

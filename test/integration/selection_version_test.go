@@ -115,7 +115,7 @@ func TestChosenCompositionIsSelectedAgainForANewVersion(t *testing.T) {
 	waitSwitched(ambiguous, one)
 
 	t.Log("The switch deletes nothing until a user allows it")
-	env.WaitCondition(dropping, "DeletionsHeld", "True", "CompositionReselected")
+	env.WaitCondition(dropping, "DeletionsHeld", "True", "InputsIncomplete")
 	if refs := fmt.Sprint(env.Field(dropping, "spec", "resourceRefs")); strings.Contains(refs, data.Name) {
 		t.Errorf("Crossplane would delete the resource after a rollback, because resourceRefs is %s", refs)
 	}

@@ -66,7 +66,7 @@ func TestSecretsOfOtherNamespacesAreWithheldAndNothingIsDeleted(t *testing.T) {
 	}
 
 	env.Delete(own)
-	message := env.WaitCondition(xr, "DeletionsHeld", "True", "MatchesWithheld")
+	message := env.WaitCondition(xr, "DeletionsHeld", "True", "InputsIncomplete")
 	env.Reconcile(xr)
 	if intact, state := env.Intact(copied, uid)(); !intact {
 		t.Errorf("the composed resource was deleted: %s", state)
@@ -86,7 +86,7 @@ func TestSecretsOfOtherNamespacesAreWithheldAndNothingIsDeleted(t *testing.T) {
 	env.Eventually("the deletion once nothing is withheld", env.Gone(copied))
 
 	env.Create(loginOf(env, other, "later"))
-	env.WaitCondition(xr, "DeletionsHeld", "True", "MatchesWithheld")
+	env.WaitCondition(xr, "DeletionsHeld", "True", "InputsIncomplete")
 	env.Create(loginOf(env, env.Namespace, "own"))
 	env.WaitUID(copied)
 }
@@ -108,7 +108,7 @@ func TestResourceOfASecretThatBecomesWithheldIsKept(t *testing.T) {
 
 	env.Create(loginOf(env, other, "moves"))
 	env.Delete(loginOf(env, env.Namespace, "moves"))
-	env.WaitCondition(xr, "DeletionsHeld", "True", "MatchesWithheld")
+	env.WaitCondition(xr, "DeletionsHeld", "True", "InputsIncomplete")
 
 	t.Log("The other tenant's match does not block an ordinary deletion")
 	env.Delete(loginOf(env, env.Namespace, "obsolete"))
@@ -147,7 +147,7 @@ func TestResourceIsKeptWhenItsRequirementBecomesConfined(t *testing.T) {
 	env.WaitReady(xr)
 
 	framework.Update(env, composition, func(c *v1.Composition) { c.Spec.Pipeline[0].Requirements = nil })
-	env.WaitCondition(xr, "DeletionsHeld", "True", "MatchesWithheld")
+	env.WaitCondition(xr, "DeletionsHeld", "True", "InputsIncomplete")
 	env.Reconcile(xr)
 	if intact, state := env.Intact(copied, uid)(); !intact {
 		t.Errorf("the resource of the withheld Secret was deleted: %s", state)
@@ -158,7 +158,7 @@ func TestSecretNameWithoutNamespaceMatchesNothing(t *testing.T) {
 	env, _ := newAppEnv(t, "logins", copyLogins)
 	env.Create(loginOf(env, framework.New(t).Namespace, "login"))
 	xr := env.CreateXR(framework.AppKind, "tenant", map[string]any{"name": "login"})
-	if message := env.WaitCondition(xr, "DeletionsHeld", "True", "MatchesWithheld"); !strings.Contains(message, "has a name but no namespace") {
+	if message := env.WaitCondition(xr, "DeletionsHeld", "True", "InputsIncomplete"); !strings.Contains(message, "has a name but no namespace") {
 		t.Errorf("got the message %q, want the missing namespace", message)
 	}
 	env.WaitReady(xr)

@@ -13,14 +13,11 @@ import (
 
 	authorizationv1 "k8s.io/api/authorization/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
-	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
@@ -119,18 +116,6 @@ func TestReplaceOverlayDoesNotExtendBuiltInRoles(t *testing.T) {
 		env.Must(err)
 		if got := strings.Contains(manifests, "  rbac.authorization.k8s.io/aggregate-to-"); got != want {
 			t.Errorf("%s aggregates into built-in roles: got %t, want %t", dir, got, want)
-		}
-	}
-}
-
-// A window that the operator cannot decode would break its informer for all budgets.
-func TestInvalidBudgetIsRejected(t *testing.T) {
-	env := framework.Parallel(t)
-	for name, window := range map[string]string{"days.example.org": "1d", "zero.example.org": "0s", "not-an-xrd": "1h"} {
-		budget := env.Object(v1alpha1.GroupVersion.WithKind(v1alpha1.KindDeletionBudget), name)
-		budget.Object["spec"] = map[string]any{"maxDeletions": int64(1), "window": window}
-		if err := env.Client.Create(t.Context(), budget, client.DryRunAll); !apierrors.IsInvalid(err) {
-			t.Errorf("%s: got %v, want Invalid", name, err)
 		}
 	}
 }

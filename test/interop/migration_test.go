@@ -80,12 +80,11 @@ func (p *platform) workUnderCrosswatch() {
 	p.removeSetting("a", "crossplane-automatic", "crosswatch-automatic")
 
 	// A later revision drops a resource, which the pinned XRs must keep from now on.
-	apply(p.t, p.expand("---\n{apiVersion: crosswatch.io/v1alpha1, kind: DeletionBudget, metadata: {name: apps.RUN.example.org}, spec: {maxDeletions: 0}}"))
-	p.run("kubectl wait --for=condition=Accepted --timeout=4m deletionbudget/apps.RUN.example.org")
+	apply(p.t, p.expand("---\n{apiVersion: crosswatch.io/v1alpha1, kind: ProtectionPolicy, metadata: {name: RUN}, spec: {protect: [{resourceName: extra}]}}"))
 	p.apply("app.yaml", "CHANNEL", "beta")
 	// The rollback's first step must reveal the deletions that Crossplane would carry out.
 	waitForOutput(p.t, shellBlocks(p.t, guide, "Roll back")[0], `App \S+/crosswatch-automatic .*DeletionsHeld=True`)
-	p.run("kubectl delete deletionbudget/apps.RUN.example.org")
+	p.run("kubectl delete protectionpolicy/RUN && kubectl crosswatch prune -n RUN --yes")
 	p.waitFor("kubectl get -n RUN configmaps -o name | grep -e -extra | cut -d/ -f2 | xargs",
 		"^crossplane-manual-extra crossplane-selector-extra crosswatch-manual-extra crosswatch-selector-extra$")
 	waitForOutput(p.t, shellBlocks(p.t, guide, "Roll back")[0], "^Nothing is held")

@@ -56,6 +56,13 @@ const (
 	// revision without a user having named the new one. The value is the new revision's name. The XR
 	// deletes no composed resource while it has the annotation.
 	AnnotationReselected = "crosswatch.io/reselected"
+	// AnnotationPrune is a comma-separated list that users set, and pipelines cannot. On an XR, one of its
+	// ancestors or a claim, the ID of a hold confirms its deletions. On a held resource, "orphan:" and that
+	// ID make the confirmation keep the resource's data.
+	AnnotationPrune = "crosswatch.io/prune"
+	// AnnotationPausedByHold is set by the operator, together with AnnotationPaused, on a held resource.
+	// The operator removes both when the resource is desired again or deleted.
+	AnnotationPausedByHold = "crosswatch.io/paused-by-hold"
 	// AnnotationApproveRestore is set on an XRD by an administrator. It is a comma-separated list of
 	// the namespaces whose XRs may adopt resources without a controller and reuse recorded names, or
 	// "*" for all XRs. A cluster-scoped XR belongs to the namespace of its claim.

@@ -15,7 +15,8 @@ const (
 	TypeReady = "Ready"
 	// TypeResponsive is False while reconciliation is throttled because of an update loop.
 	TypeResponsive = "Responsive"
-	// TypeDeletionsHeld is True while a safeguard holds deletions that are due, and absent otherwise.
+	// TypeDeletionsHeld is True while an XR, or one below it, keeps undesired resources for longer than
+	// the grace period. It is absent otherwise.
 	TypeDeletionsHeld = "DeletionsHeld"
 	// TypeResourcesSuperseded is True while the XR keeps objects whose resource names now desire
 	// other objects, and absent otherwise.
@@ -54,7 +55,7 @@ const (
 	TypeConverged = "Converged"
 	// TypeWatching indicates whether the watches on XRs and on all their dependencies are active.
 	TypeWatching = "Watching"
-	// TypeAccepted indicates whether a WatchPolicy or a DeletionBudget is in effect.
+	// TypeAccepted indicates whether a WatchPolicy is in effect.
 	TypeAccepted = "Accepted"
 )
 
@@ -96,23 +97,22 @@ const (
 	ReasonAvailable = "Available"
 	ReasonCreating  = "Creating"
 	ReasonDeleting  = "Deleting"
-	// ReasonWaiting means that a claim's XR or connection Secret is not ready.
+	// ReasonWaiting means that a claim's XR or connection Secret is not ready, or that a desired resource
+	// of an XR is being deleted.
 	ReasonWaiting = "Waiting"
 )
 
-// Reasons for DeletionsHeld.
+// Reasons for DeletionsHeld, in order of precedence.
 const (
-	ReasonBudgetExceeded  = "BudgetExceeded"
-	ReasonWatchNotCurrent = "WatchNotCurrent"
-	// ReasonMatchesWithheld means that a function did not receive objects of other namespaces.
-	ReasonMatchesWithheld = "MatchesWithheld"
-	// ReasonCompositionReselected means that the operator, not a user, selected the revision that no
-	// longer desires the resources.
-	ReasonCompositionReselected = "CompositionReselected"
 	// ReasonRequiredByOtherXRs means that a WatchPolicy denies the deletion of a required resource.
 	ReasonRequiredByOtherXRs = "RequiredByOtherXRs"
-	// ReasonRequirementsUnknown means that such a policy applies, and the operator is still starting.
-	ReasonRequirementsUnknown = "RequirementsUnknown"
+	// ReasonInputsIncomplete means that the pipeline or the operator lacks an input that could prevent
+	// the deletion.
+	ReasonInputsIncomplete = "InputsIncomplete"
+	// ReasonResourcesShared means that another managed resource has the same external resource.
+	ReasonResourcesShared = "ResourcesShared"
+	// ReasonResourcesProtected means that the resources hold data, so their deletion needs a confirmation.
+	ReasonResourcesProtected = "ResourcesProtected"
 )
 
 // Reasons for ResourcesSuperseded.
@@ -199,8 +199,7 @@ const (
 	ReasonPolicyActive = "PolicyActive"
 	// ReasonInvalidPolicy means that the WatchPolicy failed validation and is not in effect.
 	ReasonInvalidPolicy = "InvalidPolicy"
-	ReasonBudgetActive  = "BudgetActive"
-	// ReasonDefinitionNotFound means that no XRD has the name of the DeletionBudget.
+	// ReasonDefinitionNotFound means that no XRD defines the kind of a RolloutPolicy's Composition.
 	ReasonDefinitionNotFound = "DefinitionNotFound"
 )
 

@@ -176,7 +176,7 @@ type DependencyWatchStatusStatus struct {
 	// +optional
 	Watches WatchCounts `json:"watches"`
 
-	// HeldDeletions is the number of composed resources whose deletion a DeletionBudget holds.
+	// HeldDeletions is the number of undesired composed resources whose deletion is held.
 	// +optional
 	HeldDeletions int64 `json:"heldDeletions,omitempty"`
 

@@ -15,7 +15,7 @@ var GroupVersion = schema.GroupVersion{Group: "crosswatch.io", Version: "v1alpha
 // AddToScheme registers the kinds of this package.
 func AddToScheme(s *runtime.Scheme) error {
 	s.AddKnownTypes(GroupVersion, &DependencyWatchStatus{}, &DependencyWatchStatusList{}, &WatchPolicy{}, &WatchPolicyList{})
-	s.AddKnownTypes(GroupVersion, &DeletionBudget{}, &DeletionBudgetList{}, &RolloutPolicy{}, &RolloutPolicyList{})
+	s.AddKnownTypes(GroupVersion, &RolloutPolicy{}, &RolloutPolicyList{})
 	s.AddKnownTypes(GroupVersion, &ProtectionPolicy{}, &ProtectionPolicyList{})
 	metav1.AddToGroupVersion(s, GroupVersion)
 	return nil

@@ -213,7 +213,6 @@ rules:
   - crosswatch.io
   resources:
   - watchpolicies
-  - deletionbudgets
   - protectionpolicies
   - rolloutpolicies
   verbs:
@@ -317,7 +316,6 @@ rules:
   - crosswatch.io
   resources:
   - watchpolicies
-  - deletionbudgets
   - protectionpolicies
   - rolloutpolicies
   verbs:
@@ -492,23 +490,6 @@ rules:
 - apiGroups:
   - crosswatch.io
   resources:
-  - deletionbudgets
-  - protectionpolicies
-  - rolloutpolicies
-  verbs:
-  - get
-  - list
-  - watch
-- apiGroups:
-  - crosswatch.io
-  resources:
-  - deletionbudgets/status
-  - rolloutpolicies/status
-  verbs:
-  - update
-- apiGroups:
-  - crosswatch.io
-  resources:
   - dependencywatchstatuses
   verbs:
   - create
@@ -523,6 +504,21 @@ rules:
   - watchpolicies/status
   verbs:
   - patch
+- apiGroups:
+  - crosswatch.io
+  resources:
+  - protectionpolicies
+  - rolloutpolicies
+  verbs:
+  - get
+  - list
+  - watch
+- apiGroups:
+  - crosswatch.io
+  resources:
+  - rolloutpolicies/status
+  verbs:
+  - update
 - apiGroups:
   - crosswatch.io
   resources:
@@ -702,7 +698,6 @@ rules:
   - crosswatch.io
   resources:
   - watchpolicies
-  - deletionbudgets
   - protectionpolicies
   - rolloutpolicies
   verbs:
@@ -1295,7 +1290,6 @@ rules:
   resources:
   - dependencywatchstatuses
   - watchpolicies
-  - deletionbudgets
   - protectionpolicies
   - rolloutpolicies
   verbs:

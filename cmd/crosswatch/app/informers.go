@@ -38,7 +38,7 @@ func ownKinds(o Options) []client.Object {
 	kinds := []client.Object{
 		&v1.CompositeResourceDefinition{}, &v1.Composition{}, &v1.CompositionRevision{},
 		&pkgv1.Function{}, &pkgv1.FunctionRevision{},
-		&v1alpha1.DependencyWatchStatus{}, &v1alpha1.WatchPolicy{}, &v1alpha1.DeletionBudget{}, &v1alpha1.ProtectionPolicy{}, &v1alpha1.RolloutPolicy{},
+		&v1alpha1.DependencyWatchStatus{}, &v1alpha1.WatchPolicy{}, &v1alpha1.ProtectionPolicy{}, &v1alpha1.RolloutPolicy{},
 		&coordinationv1.Lease{}, crd,
 	}
 	if o.runsOperations() {

@@ -18,7 +18,6 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
-	"github.com/crosswatch-io/crosswatch/controllers/budget"
 	"github.com/crosswatch-io/crosswatch/controllers/composite"
 	"github.com/crosswatch-io/crosswatch/controllers/composition"
 	"github.com/crosswatch-io/crosswatch/controllers/definition"
@@ -244,7 +243,7 @@ func (op *operator) setUpGlobal(ctx context.Context) error {
 		return err
 	}
 	return errors.Join(op.setUpPackages(ctx), op.setUpOperations(), op.setUpUsages(ctx), op.setUpInUsePolicy(ctx),
-		shardstatus.Setup(mgr, op.options.Namespace, op.options.Metrics.shardStatus), budget.Setup(mgr),
+		shardstatus.Setup(mgr, op.options.Namespace, op.options.Metrics.shardStatus),
 		composition.SetupCollector(mgr, op.collectorConfig()))
 }
 
@@ -296,7 +295,7 @@ func (op *operator) setUpDefinitions() error {
 // controllerOptions returns the options for the controller of an XR or claim kind.
 func (op *operator) controllerOptions(k xcrd.Kind) engine.ControllerOptions {
 	options := op.baseControllerOptions(k.GroupVersionKind())
-	deletions := deletion.NewGuard(deletion.NewBudgetStore(op.mgr.GetClient(), op.mgr.GetAPIReader(), k.XRD.Name), op.options.Clock)
+	deletions := &deletion.Counter{}
 	options.HeldDeletions = deletions.Held
 	options.Serial = !k.IsClaim && k.XRD.IsSerial()
 	if !k.IsClaim {
@@ -326,7 +325,7 @@ func (op *operator) baseControllerOptions(kind schema.GroupVersionKind) engine.C
 	}
 }
 
-func (op *operator) compositeReconciler(xrd *v1.CompositeResourceDefinition, c *engine.Controller, deletions *deletion.Guard) reconcile.Reconciler {
+func (op *operator) compositeReconciler(xrd *v1.CompositeResourceDefinition, c *engine.Controller, deletions *deletion.Counter) reconcile.Reconciler {
 	o := op.options
 	// A restarted controller must not trust the previous one's records, so each has its own applier.
 	applier := apply.NewApplier(op.clients.dynamic)

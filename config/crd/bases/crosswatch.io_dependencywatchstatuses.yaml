@@ -182,8 +182,8 @@ spec:
                 - type
                 x-kubernetes-list-type: map
               heldDeletions:
-                description: HeldDeletions is the number of composed resources whose
-                  deletion a DeletionBudget holds.
+                description: HeldDeletions is the number of undesired composed resources
+                  whose deletion is held.
                 format: int64
                 type: integer
               kinds:

@@ -1,11 +1,9 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package deletion decides when a composed resource that is no longer desired may be deleted.
+// Package deletion decides whether a composed resource that is no longer desired may be deleted.
 //
-// Every deletion waits for the grace period, is confirmed by the caller with current data, and is
-// then counted against the XRD's DeletionBudget, unless a user's edit is its only possible cause.
-// Only the budget is persistent. Losing the other state restarts the grace period and counts the
-// deletion, so a restart can delay a deletion but never allow one. See
-// docs/composition/deletion-safeguards.md.
+// Decide is the only place that makes this decision, for reconciles and previews. It is a pure
+// function of plain values. A Queue keeps the grace periods of one XR in memory, so a restart can
+// delay a deletion but never allow one. See docs/composition/deletion-safeguards.md.
 package deletion

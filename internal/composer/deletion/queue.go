@@ -5,13 +5,12 @@ package deletion
 
 import (
 	"cmp"
-	"context"
 	"slices"
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/clock"
 
-	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
@@ -34,29 +33,23 @@ type Pending struct {
 	Trigger Trigger
 	// New is true if the previous call of Update did not include the object.
 	New bool
-	// Held is true while the deletion needs approval.
-	Held bool
 	// Inherited is true if the object was undesired when the controller started, until Disinherit.
 	Inherited bool
 
 	since time.Time
-	// paid is true if the budget has counted the deletion or does not apply to it. Retries of a failed
-	// deletion are therefore counted once.
-	paid bool
 }
 
 // A Queue holds the pending deletions of one XR. Only that XR's reconcile may use it.
 type Queue struct {
-	guard *Guard
+	counter *Counter
+	clock   clock.PassiveClock
 	// began precedes the reads of the current reconcile.
 	began time.Time
 
 	// generation, spec and selection are the baseline for detecting edits.
 	generation      int64
 	spec, selection uint64
-	// nested is true if another XR writes the spec, so that an edit is not a user's.
-	nested bool
-	// deleting is true if the XR is being deleted, which waives the budget.
+	// deleting is true if the XR is being deleted.
 	deleting bool
 
 	// These describe the changes since the last call of Update. reselected is true if the edit
@@ -64,16 +57,39 @@ type Queue struct {
 	edited, reselected bool
 	trigger            Trigger
 
-	// revision and inputs are those of the last complete pipeline. revision is empty before the first.
+	// revision is that of the last complete pipeline, and empty before the first.
 	revision string
-	inputs   []dependency.Input
 
 	pending map[types.UID]*Pending
-	held    int
+	// hold is that of the last Decision. It is more recent than the XR's status if a write has failed.
+	hold *xr.Hold
+	held int
 	// stalled is true from Stall until Resume.
 	stalled bool
 	// interrupted is true from Interrupt until the next Update.
 	interrupted bool
+}
+
+// NewQueue returns the queue of an XR, with the hold in its status. The caller keeps it between
+// reconciles, and must call Release when the XR no longer exists.
+func NewQueue(x xr.XR, counter *Counter, c clock.PassiveClock) *Queue {
+	q := &Queue{counter: counter, clock: c, hold: x.OwnHold()}
+	if q.hold != nil {
+		q.setHeld(len(slices.DeleteFunc(slices.Clone(q.hold.Resources), func(r xr.HeldResource) bool { return r.Below != "" })))
+	}
+	return q
+}
+
+// Release removes the queue's held deletions from its Counter.
+func (q *Queue) Release() { q.setHeld(0) }
+
+// Hold returns the Decision.Hold that was last recorded, or nil.
+func (q *Queue) Hold() *xr.Hold { return q.hold }
+
+// Record stores the latest decision.
+func (q *Queue) Record(d Decision) {
+	q.hold = d.Hold
+	q.setHeld(len(slices.DeleteFunc(slices.Clone(d.Verdicts), func(v Verdict) bool { return !v.IsHeld() })))
 }
 
 // Begin starts a reconcile of the XR. The trigger may be zero.
@@ -84,13 +100,13 @@ func (q *Queue) Begin(x xr.XR, trigger Trigger) {
 	if q.revision != "" && q.generation != generation && q.spec != spec {
 		q.edited, q.reselected = true, q.reselected || q.selection != selection
 	}
-	q.began, q.nested = q.guard.clock.Now(), x.IsComposed()
+	q.began = q.clock.Now()
 	if q.trigger.Log == "" || trigger.Log != "" && !trigger.OnXR {
 		q.trigger = trigger
 	}
 	if x.IsDeleting() && !q.deleting {
 		q.deleting, q.pending = true, nil
-		q.setHeld(0)
+		q.Record(Decision{})
 	}
 }
 
@@ -100,16 +116,13 @@ func (q *Queue) SetBaseline(x xr.XR) {
 }
 
 // Update replaces the queue's content with the objects that a pipeline does not desire. Call it after
-// each complete pipeline run, even if there are none. The queue keeps the inputs.
-//
-// An object that was already undesired keeps its state. An edit therefore exempts only the
-// deletions that it may have caused, and a tenant cannot use one to release a hold.
-func (q *Queue) Update(undesired []types.UID, revision string, inputs []dependency.Input) {
+// each complete pipeline run, even if there are none. An object that was already undesired keeps its state.
+func (q *Queue) Update(undesired []types.UID, revision string) {
 	previous := q.pending
 	q.pending = nil
 	var added Pending
 	if len(undesired) > 0 {
-		q.pending, added = make(map[types.UID]*Pending, len(undesired)), q.newPending(revision, inputs)
+		q.pending, added = make(map[types.UID]*Pending, len(undesired)), q.newPending(revision)
 	}
 	for _, uid := range undesired {
 		p, known := previous[uid]
@@ -121,9 +134,8 @@ func (q *Queue) Update(undesired []types.UID, revision string, inputs []dependen
 		p.New = !known
 		q.pending[uid] = p
 	}
-	q.edited, q.reselected, q.trigger, q.revision, q.inputs = false, false, Trigger{}, revision, inputs
+	q.edited, q.reselected, q.trigger, q.revision = false, false, Trigger{}, revision
 	q.stalled, q.interrupted = q.stalled && len(undesired) > 0, false
-	q.countHeld()
 }
 
 // Revision returns the revision of the last Update, or "".
@@ -133,26 +145,21 @@ func (q *Queue) Revision() string { return q.revision }
 // restarts all grace periods, because the objects may have been desired in between.
 func (q *Queue) Interrupt() { q.interrupted = true }
 
-func (q *Queue) newPending(revision string, inputs []dependency.Input) Pending {
-	p := Pending{since: q.guard.clock.Now(), Inherited: q.revision == ""}
+func (q *Queue) newPending(revision string) Pending {
+	p := Pending{since: q.clock.Now(), Inherited: q.revision == ""}
 	switch {
 	case q.deleting:
-		p.Trigger, p.paid = XRDeleted, true
+		p.Trigger = XRDeleted
 	case q.revision == "":
-		p.Trigger, p.Held = publicTrigger("a change before the XR's controller started"), q.held > 0
+		p.Trigger = publicTrigger("a change before the XR's controller started")
 	case q.revision != revision && !q.reselected:
 		p.Trigger = publicTrigger("the switch to CompositionRevision " + revision)
 	case q.edited:
-		p.Trigger, p.paid = publicTrigger("an edit of the XR"), !q.nested && !dependency.InputsChanged(q.inputs, inputs)
+		p.Trigger = publicTrigger("an edit of the XR")
 	default:
 		p.Trigger = cmp.Or(q.trigger, publicTrigger("a new function response"))
 	}
 	return p
-}
-
-// ForgetInput drops an input that the XR has just written, so that its new version is not a change.
-func (q *Queue) ForgetInput(written dependency.Input) {
-	q.inputs = slices.DeleteFunc(q.inputs, written.SameName)
 }
 
 // Deadline returns when the next grace period ends, or the zero time if none is running.
@@ -170,11 +177,11 @@ func (q *Queue) hasWaited(p *Pending, grace time.Duration) bool {
 	return grace == 0 || q.began.Sub(p.since) >= grace
 }
 
-// IsDue reports whether the object's grace period ended before the current reconcile, and the budget
-// may allow its deletion. It makes no request.
-func (q *Queue) IsDue(ctx context.Context, uid types.UID, grace time.Duration) bool {
+// InGracePeriod reports whether the object's grace period had not ended when the reconcile began. It has
+// yet to start for an object that the last Update did not include.
+func (q *Queue) InGracePeriod(uid types.UID, grace time.Duration) bool {
 	p := q.pending[uid]
-	return p != nil && q.hasWaited(p, grace) && (!p.Held || q.guard.mayGrant(ctx))
+	return p == nil || !q.hasWaited(p, grace)
 }
 
 // DueSince returns when the last grace period of the objects ended.
@@ -196,28 +203,10 @@ func (q *Queue) Stall() { q.stalled = true }
 func (q *Queue) Resume() (restarted bool) {
 	if restarted, q.stalled = q.stalled, false; restarted {
 		for _, p := range q.pending {
-			p.since = q.guard.clock.Now()
+			p.since = q.clock.Now()
 		}
 	}
 	return restarted
-}
-
-// Charge counts due deletions against the budget, and returns those that may proceed. The result is
-// also valid if the budget could not be updated.
-func (q *Queue) Charge(ctx context.Context, due []types.UID) (allowed []types.UID, err error) {
-	var unpaid []*Pending
-	for _, uid := range due {
-		if p := q.pending[uid]; !p.paid {
-			unpaid = append(unpaid, p)
-		}
-	}
-	if len(unpaid) > 0 {
-		q.guard.spending.Add(1)
-		defer q.guard.spending.Add(-1)
-		err = q.guard.charge(ctx, unpaid)
-		q.countHeld()
-	}
-	return slices.DeleteFunc(slices.Clone(due), func(uid types.UID) bool { return !q.pending[uid].paid }), err
 }
 
 // Get returns the state of an object, or the zero value if the last Update did not include it.
@@ -229,19 +218,13 @@ func (q *Queue) Get(uid types.UID) Pending {
 }
 
 // Disinherit records that this controller knows why an object of the last Update is held.
-func (q *Queue) Disinherit(uid types.UID) { q.pending[uid].Inherited = false }
-
-func (q *Queue) countHeld() {
-	held := 0
-	for _, p := range q.pending {
-		if p.Held {
-			held++
-		}
+func (q *Queue) Disinherit(uid types.UID) {
+	if p := q.pending[uid]; p != nil {
+		p.Inherited = false
 	}
-	q.setHeld(held)
 }
 
 func (q *Queue) setHeld(n int) {
-	q.guard.held.Add(int64(n - q.held))
+	q.counter.held.Add(int64(n - q.held))
 	q.held = n
 }

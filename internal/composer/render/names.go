@@ -175,10 +175,14 @@ func (s *State) composedUnderCurrentUID() bool {
 // does not desire at present. Pipelines often desire a resource only once another is ready, and a
 // restore removes all status. Dropping such a reference would lead to a duplicate later.
 func (d *Draft) awaitingAdoption() map[string]dependency.Reference {
-	unowned := slices.Clone(d.state.Missing)
+	var unowned []dependency.Reference
+	// Outside of a restore, a missing object was deleted.
+	if d.state.Restore.Granted || !d.state.composedUnderCurrentUID() {
+		unowned = slices.Clone(d.state.Missing)
+	}
 	recorded := map[string]string{}
 	for _, o := range d.state.Observed {
-		if d.state.Controls(o.Object) {
+		if d.state.Controls(o.Object) || o.Restored {
 			continue
 		}
 		unowned = append(unowned, o.Ref)

@@ -27,6 +27,7 @@ func OperationResource(desired *fnv1.Resource) (*unstructured.Unstructured, erro
 	if gvk := obj.GroupVersionKind(); gvk.Version == "" || gvk.Kind == "" || obj.GetName() == "" {
 		return nil, errors.New("the function must set apiVersion, kind and metadata.name")
 	}
+	unstructured.RemoveNestedField(obj.Object, "metadata", "annotations", v1.AnnotationPrune) // Only a user confirms a deletion.
 	return obj, nil
 }
 

@@ -63,12 +63,12 @@ func (d *Draft) Plan() (*Plan, error) {
 		}
 	}
 	for _, o := range d.state.Observed {
-		if desired[IdentityOf(o.Ref)] || !d.state.Controls(o.Object) {
+		if desired[IdentityOf(o.Ref)] || !d.state.Controls(o.Object) && !o.Restored {
 			continue
 		}
-		if d.state.IsSuperseded(o.Object) || d.desiresName(o) {
+		if d.isSuperseded(o) {
 			plan.Superseded = append(plan.Superseded, o)
-		} else if o.Object.GetDeletionTimestamp() != nil || !d.mayMisspell(o) {
+		} else {
 			plan.Delete = append(plan.Delete, o)
 		}
 		plan.Dependencies = append(plan.Dependencies, o.Ref)
@@ -108,24 +108,26 @@ func (d *Draft) splitSuperseded(refs []xr.Ref, desired map[Identity]bool) (curre
 // obsoleteUnverified returns the unverified objects to delete. There are none unless everything is
 // ready, because a staged pipeline may be withholding a resource that it did not receive.
 func (d *Draft) obsoleteUnverified(desired map[Identity]bool) []*Observation {
-	unready := func(res *Resource) bool { return !res.Ready }
-	if d.Status.Ready != nil && !*d.Status.Ready || slices.ContainsFunc(d.Resources, unready) {
+	if !d.IsReady() || slices.ContainsFunc(d.Resources, func(res *Resource) bool { return !res.Ready }) {
 		return nil
 	}
 	return slices.DeleteFunc(slices.Clone(d.state.Unverified), func(o *Observation) bool {
-		return desired[IdentityOf(o.Ref)] || d.state.IsSuperseded(o.Object) || d.desiresName(o)
+		return desired[IdentityOf(o.Ref)] || d.isSuperseded(o)
 	})
 }
 
-// mayMisspell reports whether a new resource of an unknown kind may be meant to be the object, under
-// another resource name. The XR reports that resource's error until the Composition is corrected.
-func (d *Draft) mayMisspell(o *Observation) bool {
-	return slices.ContainsFunc(d.Resources, func(res *Resource) bool {
-		if res.Err == nil || slices.ContainsFunc(d.state.Observed, func(other *Observation) bool { return other.Name == res.Name }) {
-			return false
-		}
-		return res.Ref.Name == o.Ref.Name || res.Ref.GVK.Kind == o.Ref.GVK.Kind || res.Ref.GVK.Group == o.Ref.GVK.Group
-	})
+// IsReady reports whether the pipeline waits for nothing. Until then, a staged pipeline may go on to
+// desire more resources.
+func (d *Draft) IsReady() bool {
+	if d.Status.Ready != nil {
+		return *d.Status.Ready
+	}
+	return !slices.ContainsFunc(d.Resources, func(res *Resource) bool { return !res.Ready })
+}
+
+// isSuperseded also accepts the mark of a restored object, which has the XR's former UID.
+func (d *Draft) isSuperseded(o *Observation) bool {
+	return d.state.IsSuperseded(o.Object) || d.desiresName(o) || o.Restored && o.Object.GetAnnotations()[v1.AnnotationSuperseded] != ""
 }
 
 func (d *Draft) desiresName(o *Observation) bool {

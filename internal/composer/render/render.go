@@ -217,6 +217,7 @@ func (d *Draft) setMetadata(object *unstructured.Unstructured, name string, obse
 		// Informers strip this annotation, so it would always appear to have drifted.
 		delete(annotations, corev1.LastAppliedConfigAnnotation)
 		delete(annotations, v1.AnnotationSharedResourceNames) // See shareDuplicates.
+		dropHoldAnnotations(annotations)
 	}
 	if err := d.setLabels(metadata); err != nil {
 		return err
@@ -228,6 +229,16 @@ func (d *Draft) setMetadata(object *unstructured.Unstructured, name string, obse
 		return nil // The garbage collector would remove the reference again.
 	}
 	return d.state.SetController(object)
+}
+
+// dropHoldAnnotations keeps a pipeline from confirming a deletion, and from prolonging a hold's pause by
+// returning an observed object.
+func dropHoldAnnotations(annotations map[string]any) {
+	delete(annotations, v1.AnnotationPrune)
+	if annotations[v1.AnnotationPausedByHold] != nil {
+		delete(annotations, v1.AnnotationPausedByHold)
+		delete(annotations, v1.AnnotationPaused)
+	}
 }
 
 // setLabels sets the composite label, the guard label, and the claim labels if the XR has them.

@@ -57,6 +57,8 @@ type Observation struct {
 	ConnectionDetails map[string][]byte
 	// Superseded is true if another object has taken over the Name. Functions do not receive this one.
 	Superseded bool
+	// Restored is true if the object has no controller, and is the XR's only by a RestoreApproval.
+	Restored bool
 }
 
 // ConnectionSecretRef returns the Secret that the resource writes its connection details to. A

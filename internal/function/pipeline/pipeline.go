@@ -41,7 +41,7 @@ type Output struct {
 	Results []Result
 	// Requirements lists the requirements and the credential Secrets of all steps.
 	Requirements []dependency.Requirement
-	// Inputs are the versions of the required resources, credentials and functions of all steps.
+	// Inputs are the required resources and credentials of all steps.
 	Inputs []dependency.Input
 	// Withheld has the redacted messages of StepResult.Withheld. If there are any, the desired state
 	// may lack resources only because a function did not receive an object.

@@ -208,7 +208,7 @@ func (r *readCache) readConfined(ctx context.Context, it *item, from ConfinedRea
 }
 
 func (r *readCache) remember(key string, found *Resources) {
-	r.resources[key], r.inputs = found, append(r.inputs, dependency.NewInput(key, found.digest))
+	r.resources[key], r.inputs = found, append(r.inputs, dependency.NewInput(key))
 }
 
 func (r *readCache) readResources(ctx context.Context, ref dependency.Reference, from Reader) (*Resources, error) {

@@ -37,7 +37,7 @@ func (o *Output) credentials(ctx context.Context, step v1.PipelineStep, fetcher 
 		if data == nil {
 			return nil, fmt.Errorf("credentials %q: Secret %q does not exist", c.Name, secret)
 		}
-		o.Inputs = append(o.Inputs, dependency.NewInput(secret, fmt.Sprint(data)))
+		o.Inputs = append(o.Inputs, dependency.NewInput(secret))
 		out[c.Name] = &fnv1.Credentials{
 			Source: &fnv1.Credentials_CredentialData{CredentialData: &fnv1.CredentialData{Data: data}},
 		}

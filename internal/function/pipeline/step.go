@@ -54,7 +54,7 @@ type StepResult struct {
 	// match nothing are omitted.
 	Requirements []dependency.Requirement
 
-	// Inputs are the versions of the resources that the step read. A StepRunner may add others.
+	// Inputs are the resources that the step read.
 	Inputs []dependency.Input
 
 	// MissingInput is true if a resource requirement has no items.

@@ -143,7 +143,6 @@ func (r *Runner) run(ctx context.Context, step Step, counts *callCounts) (*pipel
 	}
 	r.config.Metrics.ObserveIterations(step.Function, result.Iterations)
 	result.Expires = caller.last.expires
-	result.Inputs = append(result.Inputs, dependency.NewInput(step.Function, fn.functionVersion))
 	return result, nil
 }
 

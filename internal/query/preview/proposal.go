@@ -304,7 +304,7 @@ func (s *session) isAllowed(ctx context.Context, verb string, p *proposal) (bool
 // configurationKinds change the behavior of the operator or the API server when they are stored.
 var configurationKinds = []string{
 	"CompositeResourceDefinition", "CustomResourceDefinition", "CompositionRevision", "Function", "Provider", "Configuration",
-	"WatchPolicy", "DeletionBudget", "ProtectionPolicy", "RolloutPolicy",
+	"WatchPolicy", "ProtectionPolicy", "RolloutPolicy",
 }
 
 // warnOfLimits names the effects of a proposal that the preview omits.

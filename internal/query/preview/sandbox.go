@@ -6,6 +6,7 @@ package preview
 import (
 	"cmp"
 	"context"
+	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -47,10 +48,11 @@ type Sandbox struct {
 	// Revision, if set, is the revision that the XR must use.
 	Revision string
 
-	// The Reconciler sets Held, Warnings and Deletions.
-	Held      string
-	Warnings  []string
-	Deletions deletion.Forecast
+	// The Reconciler sets Held, Warnings, GracePeriod and, after a complete pipeline, Decision.
+	Held        string
+	Warnings    []string
+	GracePeriod time.Duration
+	Decision    *deletion.Decision
 	// The Reconciler sets ConditionsChange if the status of Ready or of a function's condition would change.
 	ConditionsChange bool
 
@@ -152,12 +154,6 @@ func (*Sandbox) TrackedObjects() []dependency.ResolvedReference { return nil }
 
 // ValidateCaches implements composer.Recorder. A stale cache cannot do harm in a preview.
 func (*Sandbox) ValidateCaches(context.Context, bool) error { return nil }
-
-// AdmitDeletions implements composer.DeletionGate. A preview also lists the deletions that a
-// safeguard would hold.
-func (*Sandbox) AdmitDeletions(_ context.Context, undesired []*render.Observation, _ []dependency.Input) ([]*render.Observation, error) {
-	return undesired, nil
-}
 
 // collectGarbage records the objects that the garbage collector would delete with the XR or claim.
 func (b *Sandbox) collectGarbage(ctx context.Context) error {

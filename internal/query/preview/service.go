@@ -49,7 +49,7 @@ var errPageTimeout = fmt.Errorf("the preview did not finish within %s: check the
 // Config holds the dependencies of a Service. All fields are required.
 type Config struct {
 	Engine *engine.Engine
-	// Client reads XRDs, revisions and DeletionBudgets from a cache, and sends access reviews.
+	// Client reads XRDs, revisions and policies from a cache, and sends access reviews.
 	Client    client.Client
 	Dynamic   dynamic.Interface
 	Discovery store.Discovery
@@ -172,9 +172,6 @@ func (s *session) page(ctx context.Context) (*queryv1alpha1.DiffResponse, error)
 	}
 	results := slices.Concat(previews...)
 	for _, r := range results {
-		if err := position.charge(ctx, s.config.Client, &r); err != nil {
-			return nil, err
-		}
 		response.XRs = append(response.XRs, r.XRDiff)
 	}
 	response.Done = response.Total - len(trees) + len(previews)

@@ -106,6 +106,6 @@ func newTrialResult(box *Sandbox, err error) trialResult {
 	}
 	return trialResult{
 		err: err, mayFail: box.Stored == nil || slices.ContainsFunc(xr.New(box.Stored, false).Conditions(), failing),
-		conditionsChange: box.ConditionsChange, deletionDelay: box.Deletions.Delay,
+		conditionsChange: box.ConditionsChange, deletionDelay: box.GracePeriod,
 	}
 }

@@ -33,8 +33,6 @@ const maxTreeSize = 5000
 // A result is the preview of one XR or claim.
 type result struct {
 	queryv1alpha1.XRDiff
-	// Budget names the DeletionBudget that the deletions count against, if any.
-	Budget string
 	// Verdict covers the nested XRs too.
 	Verdict rollout.Verdict
 	// unchecked lists the writes that XRs of other shards may require.
@@ -203,9 +201,6 @@ func (w *walk) commit(box *Sandbox, r *result) (changed []objectKey) {
 	for _, warning := range box.Warnings {
 		r.Warnings = append(r.Warnings, w.secrets.Text(warning))
 	}
-	if box.Deletions.Budgeted {
-		r.Budget = box.Definition.Name
-	}
 	ownView := onlyStatus
 	if w.takeover != nil {
 		ownView = withoutBookkeeping
@@ -255,8 +250,8 @@ func (w *walk) deletionDelay(box *Sandbox) string {
 		return "waits for the deletion of its owner"
 	case box.Object == nil && box.DeletionPolicy() == v1.DeletionPipeline:
 		return "waits until the pipeline of the deleted XR no longer desires it"
-	case box.Deletions.Delay > 0:
-		return fmt.Sprintf("waits for the deletion grace period of %s", box.Deletions.Delay)
+	case box.GracePeriod > 0:
+		return fmt.Sprintf("waits for the deletion grace period of %s", box.GracePeriod)
 	}
 	return ""
 }

@@ -21,8 +21,10 @@ import (
 type Class int
 
 const (
+	// Exempt resources match an exemption, which also ends a hold that they already have.
+	Exempt Class = iota - 1
 	// Unprotected resources can be deleted without a confirmation.
-	Unprotected Class = iota
+	Unprotected
 	// Companion resources are needed by a protected resource, and are kept together with one.
 	Companion
 	// Protected resources hold data or cannot be created again.
@@ -78,7 +80,7 @@ func (r *Rules) Classify(s Subject) Class {
 	case slices.ContainsFunc(r.protect, func(item rule) bool { return item.matches(c, true) }):
 		return Protected
 	case slices.ContainsFunc(r.exempt, func(item rule) bool { return item.matches(c, false) }):
-		return Unprotected
+		return Exempt
 	}
 	return class
 }

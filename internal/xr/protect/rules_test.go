@@ -126,7 +126,7 @@ func TestRulesSelectResources(t *testing.T) {
 		{`selector: {}`, secret, false},
 		{``, secret, false},
 	} {
-		for list, want := range map[string]Class{"protect": Protected, "exempt": Unprotected} {
+		for list, want := range map[string]Class{"protect": Protected, "exempt": Exempt} {
 			if !tc.matches {
 				want = Companion
 			}
@@ -155,7 +155,7 @@ func TestPoliciesFailSafe(t *testing.T) {
 		{"a deleting policy exempts nothing", []string{deleting + exempt}, Companion},
 		{"a deleting policy protects", []string{deleting + protect}, Protected},
 		{"an invalid policy exempts nothing", []string{"spec: {protect: [{}], exempt: [{resourceName: db}]}"}, Companion},
-		{"other policies still exempt", []string{"spec: {protect: [{}]}", exempt}, Unprotected},
+		{"other policies still exempt", []string{"spec: {protect: [{}]}", exempt}, Exempt},
 		{"an invalid selector protects", []string{"spec: {protect: [{" + invalid + "}]}"}, Protected},
 		{"other fields limit an invalid selector", []string{"spec: {protect: [{resourceName: web, " + invalid + "}]}"}, Companion},
 		{"an unknown Composition is protected", []string{"spec: {protect: [{composition: app}]}"}, Protected},

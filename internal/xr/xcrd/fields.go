@@ -60,7 +60,8 @@ func claimSpecFields(deletePolicy *v1.CompositeDeletePolicy) map[string]extv1.JS
 // statusFields returns the reserved fields of an XR's status.
 func statusFields(scope v1.Scope) map[string]extv1.JSONSchemaProps {
 	fields := map[string]extv1.JSONSchemaProps{
-		"conditions": conditions(),
+		"conditions":    conditions(),
+		"deletionHolds": deletionHolds(),
 		"lastHandledReconcileAt": {
 			Type:        "string",
 			Description: "The token of the most recently handled reconcile request.",
@@ -83,6 +84,21 @@ func statusFields(scope v1.Scope) map[string]extv1.JSONSchemaProps {
 		}})
 	}
 	return fields
+}
+
+// deletionHolds returns the schema of a list of xr.Hold.
+func deletionHolds() extv1.JSONSchemaProps {
+	id := []string{"apiVersion", "kind", "namespace", "name", "uid"}
+	resource := object("", nil, stringFields(append(id, "resourceName", "below", "reason", "effect")...))
+	resource.Properties["shared"] = extv1.JSONSchemaProps{Type: "boolean"}
+	hold := object("", nil, stringFields("id", "composition"))
+	hold.Properties["xr"] = object("", nil, stringFields(id...))
+	hold.Properties["resources"] = extv1.JSONSchemaProps{Type: "array", Items: &extv1.JSONSchemaPropsOrArray{Schema: &resource}}
+	return extv1.JSONSchemaProps{
+		Type:        "array",
+		Description: "The undesired resources that this XR and its nested XRs keep until their deletion is confirmed.",
+		Items:       &extv1.JSONSchemaPropsOrArray{Schema: &hold},
+	}
 }
 
 func conditions() extv1.JSONSchemaProps {

@@ -601,24 +601,9 @@
   - WatchPolicy.spec.kinds.group
   - WatchPolicy.spec.kinds.kind
   - WatchPolicy.spec.reactTo
-- test: test/exclusive/safeguards.TestBudgetLimitsFunctionUpgrade
+- test: test/exclusive/safeguards.TestHoldOutlastsFunctionUpgradeAndRestart
   fields:
-  - DeletionBudget.spec.maxDeletions
-  - DeletionBudget.status.recentDeletions
   - DependencyWatchStatus.status.heldDeletions
-- test: test/exclusive/safeguards.TestHeldDeletionsNeedApproval
-  fields:
-  - DeletionBudget.spec.approval.hold
-  - DeletionBudget.spec.approval.deletions
-  - DeletionBudget.status.hold.id
-  - DeletionBudget.status.hold.approvalsUsed
-- test: test/integration.TestBudgetWithoutAnXRDIsReported
-  fields:
-  - DeletionBudget.status.conditions
-- test: internal/composer/deletion.TestWindowSlidesButHoldPersists
-  fields:
-  - DeletionBudget.spec.window
-  - DeletionBudget.status.hold.since
 - test: internal/xr/protect.TestRulesSelectResources
   fields:
   - ProtectionPolicy.spec.protect.kinds.group

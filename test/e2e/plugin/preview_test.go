@@ -29,7 +29,6 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
 	"github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
-	watchv1alpha1 "github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	queryclient "github.com/crosswatch-io/crosswatch/internal/query/client"
 	"github.com/crosswatch-io/crosswatch/internal/query/preview"
 	"github.com/crosswatch-io/crosswatch/test/framework"
@@ -200,9 +199,6 @@ func TestPreviewReportsHolds(t *testing.T) {
 	env := newPreviewEnv(t, "HeldFleet")
 	graceful := env.composition("red")
 	graceful.SetAnnotations(map[string]string{v1.AnnotationDeletionGracePeriod: "1h"})
-	budget := &watchv1alpha1.DeletionBudget{Spec: watchv1alpha1.DeletionBudgetSpec{MaxDeletions: 1}}
-	budget.Name = "heldfleets." + framework.Group
-	env.Create(budget)
 	site := env.site("east", "blue", nil)
 	automatic := env.xr("automatic", map[string]any{"team": "blue", "flagship": "a"})
 	manual := env.xr("manual", map[string]any{"team": "blue", "flagship": "a", "crossplane": map[string]any{"compositionUpdatePolicy": "Manual"}})
@@ -213,10 +209,8 @@ func TestPreviewReportsHolds(t *testing.T) {
 	env.apply(paused, graceful)
 
 	request := proposeDelete(site)
-	request.Limit = 1 // The budget spans pages.
-	env.expect(request, "removed east (waits for the deletion grace period of 1h0m0s)",
-		fmt.Sprintf("removed east (exceeds DeletionBudget %q and needs approval)", budget.Name), "paused")
-	// An edit of the XR is exempt from the budget only.
+	request.Limit = 1
+	env.expect(request, "removed east (waits for the deletion grace period of 1h0m0s)", "removed east", "paused")
 	env.expect(proposeApply(env.xr("automatic", map[string]any{"team": "none"})),
 		"removed east (waits for the deletion grace period of 1h0m0s), removed flagship (waits for the deletion grace period of 1h0m0s)")
 

@@ -230,7 +230,7 @@ func TestRehearsalPredictsTheTakeover(t *testing.T) {
 	c.eventually("wait", "--for=condition=Ready", "--timeout=20s", "-n", "shop", "app/nested")
 	predecessor.Stop()
 	c.kubectl("delete", "validatingadmissionpolicybindings", "--all")
-	c.eventually("delete", "crd", "--ignore-not-found", "watchpolicies.crosswatch.io", "deletionbudgets.crosswatch.io", "protectionpolicies.crosswatch.io", "rolloutpolicies.crosswatch.io",
+	c.eventually("delete", "crd", "--ignore-not-found", "watchpolicies.crosswatch.io", "protectionpolicies.crosswatch.io", "rolloutpolicies.crosswatch.io",
 		"dependencywatchstatuses.crosswatch.io")
 	c.kubectl("delete", "validatingwebhookconfigurations", "--all")
 	c.kubectl("delete", "clusterrolebindings", "crosswatch", "crosswatch-composed", "crosswatch-crossplane")
@@ -330,7 +330,7 @@ func (c *rehearsalCluster) checkOnlyInheritedResourceIsHeld() {
 	c.eventually("wait", "--for=delete", "--timeout=20s", "-n", "shop", "configmap/copy")
 	framework.Eventually(c.t, "the hold of the inherited resource", func() (bool, string) {
 		held := c.output("get", "-n", "shop", "app/collector", "-o", `jsonpath={.status.conditions[?(@.type=="DeletionsHeld")]}`)
-		return strings.Contains(held, "MatchesWithheld") && strings.Contains(held, "shop/inherited"), held
+		return strings.Contains(held, "were withheld") && strings.Contains(held, "/inherited"), held
 	})
 	if at := c.output("get", "-n", "shop", "configmap/inherited", "-o", "jsonpath={.metadata.deletionTimestamp}"); strings.TrimSpace(at) != "" {
 		c.t.Errorf("the inherited resource was deleted at %s", at)

@@ -24,7 +24,6 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
-	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	pkgruntime "github.com/crosswatch-io/crosswatch/controllers/pkg/runtime"
 	"github.com/crosswatch-io/crosswatch/internal/shard"
 	"github.com/crosswatch-io/crosswatch/test/framework"
@@ -149,9 +148,6 @@ func TestClaimsAndHeldDeletionsFollowASerialXRD(t *testing.T) {
 	env.Create(xrd)
 	kind := env.WaitEstablished("Vault")
 	env.WaitCondition(xrd, "Offered", "True", "WatchingCompositeResourceClaim")
-	budget := &v1alpha1.DeletionBudget{ObjectMeta: metav1.ObjectMeta{Name: xrd.Name}}
-	budget.Spec.Window.Duration = time.Hour
-	env.Create(budget)
 	cm := env.ConfigMap("settings", nil, map[string]string{"value": "desired"})
 	env.Create(cm)
 	env.ServeFunction("vault", func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
@@ -164,7 +160,7 @@ func TestClaimsAndHeldDeletionsFollowASerialXRD(t *testing.T) {
 		}
 		return rsp, nil
 	})
-	env.CreateComposition(kind, framework.Step("vault", nil))
+	env.ProtectComposition(env.CreateComposition(kind, framework.Step("vault", nil)).Name)
 	claim := env.CreateXR(kind.GroupVersion().WithKind("VaultClaim"), "claim", nil)
 	env.WaitReady(claim)
 	propagate := func(value string) {
@@ -172,13 +168,13 @@ func TestClaimsAndHeldDeletionsFollowASerialXRD(t *testing.T) {
 		env.Eventually("the claim's status", env.HasField(claim, value, "status", "value"))
 	}
 	propagate("undesired")
-	hold := env.Field(budget, "status", "hold", "id")
+	hold := env.WaitHold(claim).ID
 
 	env.assign(kind, "a")
 	env.waitOwner(kind, "a")
 	propagate("moved")
 	gadget := env.Get(env.Object(framework.GadgetKind, "data"))
-	if now := env.Field(budget, "status", "hold", "id"); hold == nil || now != hold || gadget.GetName() == "" {
+	if now := env.WaitHold(claim).ID; now != hold || gadget.GetName() == "" {
 		t.Errorf("the move changed hold %v to %v; the held resource is %v", hold, now, gadget)
 	}
 

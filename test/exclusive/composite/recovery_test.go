@@ -90,7 +90,7 @@ func TestReplacedXRFindsResourcesThatTheCacheLacks(t *testing.T) {
 	}
 
 	// The XR has found the resource that it no longer desires, and deletes it once the watch is current.
-	if message := env.WaitCondition(xr, "DeletionsHeld", "True", "WatchNotCurrent"); !strings.Contains(message, optional) {
+	if message := env.WaitCondition(xr, "DeletionsHeld", "True", "InputsIncomplete"); !strings.Contains(message, optional) {
 		t.Errorf("the condition does not name %s: %s", optional, message)
 	}
 	proxy.Cut(faults.Abruptly, faults.Resource("", "configmaps"))

@@ -1,0 +1,178 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package composer
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"fmt"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	protectionv1beta1 "github.com/crosswatch-io/crosswatch/api/protection/v1beta1"
+	"github.com/crosswatch-io/crosswatch/internal/apierror"
+	"github.com/crosswatch-io/crosswatch/internal/composer/deletion"
+	"github.com/crosswatch-io/crosswatch/internal/composer/render"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
+	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
+)
+
+const holdIDLength = 10
+
+// gatherFacts returns what the composer knows about the undesired objects, and sets s.leaving. The
+// objects that it reads become dependencies, so a change to one of them revises the decision.
+func (s *scope) gatherFacts(ctx context.Context, undesired []*render.Observation) (deletion.Input, error) {
+	if len(undesired) == 0 {
+		return deletion.Input{}, nil
+	}
+	rules, err := s.in.Deletions.ProtectionRules(ctx)
+	if err != nil {
+		return deletion.Input{}, err
+	}
+	in := deletion.Input{
+		Teardown: s.in.XR.IsDeleting(), Previous: s.in.Hold, Confirmed: xr.PruneEntries(s.in.XR.Unstructured), Remaining: sets.New[string](),
+		Next: xr.Hold{ID: strings.ToLower(rand.Text()[:holdIDLength]), XR: xr.IDOf(s.in.XR.Unstructured), Composition: s.in.XR.CompositionRef()},
+	}
+	for _, o := range undesired {
+		c, err := s.candidateFor(ctx, o, rules)
+		if err != nil {
+			return in, err
+		}
+		in.Candidates = append(in.Candidates, c)
+	}
+	if in.Teardown || in.Previous == nil && !slices.ContainsFunc(in.Candidates, dependsOnOthers) {
+		return in, nil
+	}
+	unknown, err := asUnknown(s.addRemaining(ctx, &in), "the other resources under its root XR")
+	for i, c := range in.Candidates {
+		if dependsOnOthers(c) {
+			in.Candidates[i].Unknown = cmp.Or(c.Unknown, unknown)
+		}
+	}
+	return in, err
+}
+
+// dependsOnOthers reports whether the other objects under the root XR can affect the decision.
+func dependsOnOthers(c deletion.Candidate) bool {
+	return slices.ContainsFunc(c.Objects, func(o deletion.Object) bool {
+		return o.External != "" || o.Reason != "" || o.Class == protect.Protected || o.Class == protect.Companion
+	})
+}
+
+// asUnknown turns a failed read into the cause of a hold, so that creates and updates go on. A watch
+// that is starting remains an error: it enqueues the XR, whose status must not change in each restart.
+func asUnknown(err error, subject string) (string, error) {
+	if err == nil || apierror.IsWatchStarting(err) {
+		return "", err
+	}
+	return fmt.Sprintf("it cannot determine %s: %s", subject, err), nil
+}
+
+func (s *scope) candidateFor(ctx context.Context, o *render.Observation, rules *protect.Rules) (c deletion.Candidate, err error) {
+	nodes := []*node{{Observation: o}}
+	if !s.in.XR.IsDeleting() {
+		nodes, err = s.walk(ctx, o, s.readLeaving)
+	}
+	s.leaving = append(s.leaving, nodes)
+	held := map[string]xr.HoldReason{}
+	for _, n := range nodes {
+		object := s.objectFor(n, rules)
+		if object.Reason = held[string(object.UID)]; n.parent != nil {
+			object.Below = o.Object.GetUID()
+		}
+		c.Objects = append(c.Objects, object)
+		for _, r := range heldBy(n) {
+			held[string(r.UID)] = r.Reason
+		}
+	}
+	c.Incomplete = s.incompleteFor(o)
+	c.Unknown, err = asUnknown(err, "the resources below a nested XR or claim, all of which stay")
+	return c, err
+}
+
+func heldBy(n *node) []xr.HeldResource {
+	if hold := asXR(n.Object).OwnHold(); hold != nil {
+		return hold.Resources
+	}
+	return nil
+}
+
+func (s *scope) objectFor(n *node, rules *protect.Rules) deletion.Object {
+	o := deletion.Object{
+		HeldResource: xr.HeldResource{ObjectID: xr.IDOf(n.Object), ResourceName: n.Name, Effect: EffectOf(n.Object)},
+		External:     protect.ExternalIdentity(n.Object), Prune: xr.PruneEntries(n.Object),
+	}
+	if protectionv1beta1.IsUsage(n.Ref.GVK.GroupKind()) {
+		using, used := usageObject(n.Observation, "by"), usageObject(n.Observation, "of")
+		o.Using, o.Used = using.GVK.Kind+"/"+using.Name, used.GVK.Kind+"/"+used.Name
+	}
+	owner := s.in.XR
+	if n.parent != nil {
+		owner = asXR(n.parent.Object)
+	}
+	// The connection Secret of a nested XR has no resource name, and is no reason to hold that XR.
+	if n.Name != "" || n.Ref.GVK != secretKind {
+		o.Class = rules.Classify(protect.Subject{Object: n.Object, Composition: owner.CompositionRef(), ResourceName: n.Name})
+	}
+	return o
+}
+
+// EffectOf returns the effect of deleting the object as it is.
+func EffectOf(obj *unstructured.Unstructured) xr.Effect {
+	switch _, isClaim := boundXR(obj); {
+	case protect.Orphans(obj):
+		return xr.EffectOrphans
+	case isClaim && asXR(obj).HasFinalizer(v1.FinalizerClaim), isComposite(obj), protectionv1beta1.IsUsage(obj.GroupVersionKind().GroupKind()):
+		return xr.EffectDeletes
+	}
+	return xr.EffectDestroys
+}
+
+// incompleteFor returns the reason to doubt that the pipeline's omission of the object is final, or "".
+func (s *scope) incompleteFor(o *render.Observation) string {
+	if s.in.XR.IsReselected() {
+		return fmt.Sprintf("the operator selected Composition %q again after a reference was emptied. To accept that, remove the annotation %s from the XR",
+			s.in.XR.CompositionRef(), v1.AnnotationReselected)
+	}
+	if i := slices.IndexFunc(s.plan.Apply, func(res *render.Resource) bool { return res.Err != nil }); i >= 0 {
+		res := s.plan.Apply[i]
+		return fmt.Sprintf("kind %q of %s, which resource %q needs, is not served or cannot be watched. The XR's Synced condition has the cause",
+			res.Ref.GVK.Kind, res.Ref.GVK.GroupVersion(), res.Name)
+	}
+	if o.Restored && !s.draft.IsReady() {
+		return "it was restored, and its pipeline may desire more resources once the present ones are ready"
+	}
+	return s.withheldFor(o)
+}
+
+// addRemaining adds the facts about the objects under the root XR that this XR does not delete.
+func (s *scope) addRemaining(ctx context.Context, in *deletion.Input) error {
+	for _, res := range s.plan.Apply {
+		in.Remaining.Insert(protect.ExternalIdentity(res.Object)) // It may not exist yet.
+	}
+	leaving := sets.New(s.plan.Delete...)
+	tops := slices.DeleteFunc(slices.Clone(s.state.Observed), func(o *render.Observation) bool {
+		return leaving.Has(o) || o.Object.GetDeletionTimestamp() != nil
+	})
+	in.Reverted = slices.ContainsFunc(tops, func(o *render.Observation) bool { return in.Previous.Lists(o.Object.GetUID()) })
+
+	ancestors, failure := s.ancestors(ctx)
+	for _, ancestor := range ancestors {
+		in.Confirmed = append(in.Confirmed, xr.PruneEntries(ancestor.Object)...)
+	}
+	for _, top := range append(tops, ancestors[max(0, len(ancestors)-1):]...) {
+		nodes, err := s.walk(ctx, top, s.readRemaining)
+		failure = cmp.Or(failure, err)
+		for _, n := range nodes {
+			in.Remaining.Insert(protect.ExternalIdentity(n.Object))
+			in.ProtectedElsewhere = in.ProtectedElsewhere || slices.ContainsFunc(heldBy(n), func(r xr.HeldResource) bool { return r.Reason == xr.HoldProtected })
+		}
+	}
+	return failure
+}

@@ -1,0 +1,141 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package deletion
+
+import (
+	"cmp"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/crosswatch-io/crosswatch/internal/xr"
+	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
+)
+
+// assess returns a Decision without holds: the deletions that need consent, their effects, and the ID
+// that confirms them. The previous ID stays valid while it covers all of that, so that a prune can
+// continue after an interruption.
+func assess(in Input) Decision {
+	a := &assessment{Input: in, listed: map[types.UID]xr.HeldResource{}}
+	if in.Previous != nil {
+		for _, r := range in.Previous.Resources {
+			a.listed[r.UID] = r
+		}
+		if d := a.under(in.Previous.ID); !in.Reverted && (d.Hold == nil || !slices.ContainsFunc(d.Hold.Resources, a.exceedsPrevious)) {
+			return d
+		}
+	}
+	return a.under(in.Next.ID)
+}
+
+type assessment struct {
+	Input
+
+	listed map[types.UID]xr.HeldResource // the resources of Previous
+
+	// The remaining fields are set by survey.
+	id string
+	// anyProtected is true if a protected resource is undesired, and anyExempted if one that was held as
+	// protected is now exempt.
+	anyProtected, anyExempted bool
+	// orphaned has the external resources that a held object is shown to orphan.
+	orphaned sets.Set[string]
+}
+
+func (a *assessment) exceedsPrevious(r xr.HeldResource) bool {
+	before, ok := a.listed[r.UID]
+	return !ok || r.Effect == xr.EffectDestroys && before.Effect != xr.EffectDestroys
+}
+
+// under returns the result for a hold with the ID.
+func (a *assessment) under(id string) Decision {
+	a.survey(id)
+	hold, d := a.Next, Decision{Verdicts: make([]Verdict, len(a.Candidates))}
+	for i, c := range a.Candidates {
+		if d.Verdicts[i] = a.verdictOn(c); d.Verdicts[i].NeedsConsent {
+			hold.ID, hold.Resources, d.Hold = id, append(hold.Resources, d.Verdicts[i].Resources...), &hold
+		}
+	}
+	return d
+}
+
+func (a *assessment) survey(id string) {
+	a.id, a.anyProtected, a.anyExempted, a.orphaned = id, a.ProtectedElsewhere, false, sets.New[string]()
+	for _, c := range a.Candidates {
+		for _, o := range c.Objects {
+			a.anyProtected = a.anyProtected || a.isProtected(o)
+			a.anyExempted = a.anyExempted || o.Class == protect.Exempt && a.wasHeldAs(o, xr.HoldProtected)
+			if a.isMarked(o) || o.Effect == xr.EffectOrphans && a.isProtected(o) {
+				a.orphaned.Insert(o.External)
+			}
+		}
+	}
+	a.orphaned.Delete("")
+}
+
+func (a *assessment) verdictOn(c Candidate) (v Verdict) {
+	uid := c.Objects[0].UID
+	_, isListed := a.listed[uid]
+	if c.Unknown != "" && isListed && !a.Teardown {
+		isOther := func(r xr.HeldResource) bool { return cmp.Or(r.Below, r.UID) != uid }
+		return Verdict{Resources: slices.DeleteFunc(slices.Clone(a.Previous.Resources), isOther), NeedsConsent: true}
+	}
+	// A prune in progress may already have detached the objects for which a nested XR was held.
+	v.NeedsConsent = isListed && slices.Contains(a.Confirmed, a.id)
+	for _, o := range c.Objects {
+		r := a.describe(o)
+		v.Resources, v.NeedsConsent = append(v.Resources, r), v.NeedsConsent || r.Reason != "" || a.isMarked(o)
+	}
+	v.NeedsConsent = v.NeedsConsent && !a.Teardown
+	return v
+}
+
+func (a *assessment) describe(o Object) xr.HeldResource {
+	r := o.HeldResource
+	if r.Reason = ""; a.Teardown {
+		return r
+	}
+	if a.isMarked(o) {
+		r.Effect = xr.EffectOrphans
+	}
+	if r.Shared = o.External != "" && a.Remaining.Has(o.External) || r.Effect == xr.EffectDestroys && a.orphaned.Has(o.External); r.Shared {
+		r.Effect = xr.EffectOrphans
+	}
+	r.Reason = a.reasonFor(o, r)
+	return r
+}
+
+// reasonFor also continues a hold whose cause has disappeared, such as a ProtectionPolicy or the twin
+// of a shared resource, because an absence is not consent.
+func (a *assessment) reasonFor(o Object, r xr.HeldResource) xr.HoldReason {
+	switch {
+	case a.isProtected(o):
+		return xr.HoldProtected
+	case a.isNeededCompanion(o):
+		return xr.HoldCompanion
+	case r.Shared && (o.Effect == xr.EffectDestroys || a.wasHeldAs(o, xr.HoldShared)):
+		return xr.HoldShared
+	case o.Class != protect.Exempt && r.Effect == xr.EffectDestroys && a.listed[o.UID].Effect == xr.EffectOrphans:
+		return xr.HoldProtected
+	}
+	return ""
+}
+
+func (a *assessment) isProtected(o Object) bool {
+	return o.Class == protect.Protected || o.Class != protect.Exempt && a.wasHeldAs(o, xr.HoldProtected)
+}
+
+func (a *assessment) isNeededCompanion(o Object) bool {
+	return o.Class == protect.Companion && (a.anyProtected || a.wasHeldAs(o, xr.HoldCompanion) && !a.anyExempted)
+}
+
+func (a *assessment) wasHeldAs(o Object, reason xr.HoldReason) bool {
+	return o.Reason == reason || a.listed[o.UID].Reason == reason
+}
+
+// isMarked reports whether a user has asked for the object to be orphaned.
+func (a *assessment) isMarked(o Object) bool {
+	return o.Effect != xr.EffectDeletes && slices.Contains(o.Prune, xr.OrphanEntry(a.id))
+}

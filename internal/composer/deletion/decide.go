@@ -1,0 +1,202 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package deletion
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/crosswatch-io/crosswatch/internal/xr"
+	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
+)
+
+// A Kind is a kind of hold.
+type Kind int
+
+// The kinds of holds, in the order in which a Verdict lists them.
+const (
+	GracePeriod Kind = iota
+	IncompleteInputs
+	InUse
+	Shared
+	Protected
+)
+
+// A Hold keeps one deletion from happening.
+type Hold struct {
+	Kind Kind
+	// Cause follows "because" in a message. It is set for IncompleteInputs and InUse, and no decision
+	// depends on its text.
+	Cause string
+}
+
+// An Object is an object that a deletion would remove.
+type Object struct {
+	// HeldResource has the Effect of a plain deletion. Its Reason is the one for which a nested XR already
+	// holds the object, if any.
+	xr.HeldResource
+
+	Class protect.Class
+	// External identifies the external resource of a managed resource, or is empty.
+	External string
+	// Prune has the entries of the object's prune annotation.
+	Prune []string
+	// Using and Used are the objects of a Usage, as "Kind/name".
+	Using, Used string
+}
+
+// A Candidate is an undesired resource. Its strings are causes of holds, or empty.
+type Candidate struct {
+	// Objects has the resource itself, followed by the objects below it if it is an XR or claim.
+	Objects []Object
+	// Unknown is set if Objects, or the Input's facts about the other XRs, may be incomplete.
+	Unknown string
+
+	InGracePeriod bool
+	// Incomplete is set if the pipeline might desire the resource, given all of its inputs.
+	Incomplete string
+	InUse      string
+}
+
+// Input holds the facts about the undesired resources of one XR.
+type Input struct {
+	Candidates []Candidate
+	// Teardown is true if the XR is being deleted, which is consent to all deletions.
+	Teardown bool
+
+	// Remaining has the Object.External of the other managed resources under the same root XR.
+	Remaining sets.Set[string]
+	// ProtectedElsewhere is true if another XR under the same root holds a protected resource.
+	ProtectedElsewhere bool
+
+	// Previous is the result of the last decision, or nil. Reverted is true if one of its resources is
+	// desired again.
+	Previous *xr.Hold
+	Reverted bool
+	// Confirmed has the entries of the prune annotations of the XR, its ancestors and their claims.
+	Confirmed []string
+	// Next has the fields, other than the resources, that a new xr.Hold gets.
+	Next xr.Hold
+}
+
+// A Verdict is the decision on one Candidate.
+type Verdict struct {
+	// Holds is empty if the resource may be deleted now.
+	Holds []Hold
+	// Resources corresponds to the Candidate's Objects, unless those are Unknown.
+	Resources []xr.HeldResource
+	// NeedsConsent is true if Decision.Hold lists the Resources, also once it is confirmed.
+	NeedsConsent bool
+}
+
+// IsDue reports whether the resource may be deleted now.
+func (v Verdict) IsDue() bool { return len(v.Holds) == 0 }
+
+// IsHeld reports whether the deletion waits for more than its grace period.
+func (v Verdict) IsHeld() bool {
+	return slices.ContainsFunc(v.Holds, func(h Hold) bool { return h.Kind != GracePeriod })
+}
+
+// A Decision is the result of Decide.
+type Decision struct {
+	// Verdicts corresponds to the Candidates.
+	Verdicts []Verdict
+	// Hold is nil if no deletion needs consent. The caller must store it, and pass it to the next call.
+	Hold *xr.Hold
+}
+
+// MaxListed limits the resources of an xr.Hold, so that the status of an XR stays writable.
+const MaxListed = 1000
+
+// Decide returns the holds of each candidate. It does not modify its input.
+func Decide(in Input) Decision {
+	d := assess(in)
+	var unlisted string
+	if d.Hold != nil && len(d.Hold.Resources) > MaxListed {
+		d.Hold, unlisted = nil, fmt.Sprintf("one confirmation cannot name more than %d objects: revert the change, and remove them in parts", MaxListed)
+	}
+	confirmed := d.Hold != nil && slices.Contains(in.Confirmed, d.Hold.ID)
+	for i, c := range in.Candidates {
+		if d.Verdicts[i].NeedsConsent {
+			c.Unknown = cmp.Or(c.Unknown, unlisted)
+		}
+		d.Verdicts[i].Holds = holdsOf(c, d.Verdicts[i], confirmed)
+	}
+	holdTogether(in.Candidates, d.Verdicts)
+	return d
+}
+
+// holdsOf is the ordered list of holds.
+func holdsOf(c Candidate, v Verdict, confirmed bool) (holds []Hold) {
+	unconfirmed, incomplete := v.NeedsConsent && !confirmed, cmp.Or(c.Incomplete, c.Unknown)
+	shared := slices.ContainsFunc(v.Resources, func(r xr.HeldResource) bool { return r.Shared })
+	for _, rule := range []struct {
+		hold    Hold
+		applies bool
+	}{
+		{Hold{Kind: GracePeriod}, c.InGracePeriod},
+		{Hold{IncompleteInputs, incomplete}, incomplete != ""},
+		{Hold{InUse, c.InUse}, c.InUse != ""},
+		{Hold{Kind: Shared}, unconfirmed && shared},
+		{Hold{Kind: Protected}, unconfirmed && (!shared || v.has(xr.HoldProtected))},
+	} {
+		if rule.applies {
+			holds = append(holds, rule.hold)
+		}
+	}
+	return holds
+}
+
+func (v Verdict) has(reason xr.HoldReason) bool {
+	return slices.ContainsFunc(v.Resources, func(r xr.HeldResource) bool { return r.Reason == reason })
+}
+
+// holdTogether gives a candidate the holds of another one that its deletion would harm, or would have
+// to wait for.
+func holdTogether(candidates []Candidate, verdicts []Verdict) {
+	kept := map[link][]Hold{}
+	for changed := true; changed; {
+		for i, c := range candidates {
+			for _, l := range keeps(c, verdicts[i]) {
+				kept[l] = verdicts[i].Holds
+			}
+		}
+		changed = false
+		for i, c := range candidates {
+			for _, l := range waitsFor(c) {
+				if holds := kept[l]; l != (link{}) && holds != nil && verdicts[i].IsDue() {
+					verdicts[i].Holds, changed = holds, true
+				}
+			}
+		}
+	}
+}
+
+// A link connects a held candidate to others. One field is set.
+type link struct {
+	external, using, used string
+	companion             bool
+}
+
+func keeps(c Candidate, v Verdict) []link {
+	if v.IsDue() {
+		return nil
+	}
+	links := make([]link, 0, 3*len(c.Objects)+1)
+	for _, o := range c.Objects {
+		links = append(links, link{external: o.External}, link{using: o.String()}, link{used: o.Used})
+	}
+	return append(links, link{companion: v.has(xr.HoldProtected) || c.Unknown != ""})
+}
+
+func waitsFor(c Candidate) []link {
+	links := make([]link, 0, 4*len(c.Objects))
+	for _, o := range c.Objects {
+		links = append(links, link{external: o.External}, link{using: o.Using}, link{used: o.String()}, link{companion: o.Class == protect.Companion})
+	}
+	return links
+}

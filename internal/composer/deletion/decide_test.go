@@ -1,0 +1,161 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package deletion
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/crosswatch-io/crosswatch/internal/xr"
+	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
+)
+
+type option func(*Candidate)
+
+func candidate(name string, class protect.Class, options ...option) Candidate {
+	c := Candidate{Objects: []Object{{
+		HeldResource: xr.HeldResource{ObjectID: xr.ObjectID{Kind: "Thing", Name: name, UID: types.UID(name)}, Effect: xr.EffectDestroys}, Class: class,
+	}}}
+	for _, apply := range options {
+		apply(&c)
+	}
+	return c
+}
+
+func database(options ...option) Candidate { return candidate("db", protect.Protected, options...) }
+func password(options ...option) Candidate { return candidate("pw", protect.Companion, options...) }
+func cache(options ...option) Candidate    { return candidate("cache", protect.Unprotected, options...) }
+
+func nested(below ...Candidate) Candidate {
+	c := candidate("nested", protect.Unprotected)
+	c.Objects[0].Effect = xr.EffectDeletes
+	for _, child := range below {
+		child.Objects[0].Below = "nested"
+		c.Objects = append(c.Objects, child.Objects...)
+	}
+	return c
+}
+
+func waiting(c *Candidate)    { c.InGracePeriod = true }
+func incomplete(c *Candidate) { c.Incomplete = "cause" }
+func unknown(c *Candidate)    { c.Unknown = "cause" }
+func inUse(c *Candidate)      { c.InUse = "cause" }
+func external(c *Candidate)   { c.Objects[0].External = "x" }
+func orphaning(c *Candidate)  { c.Objects[0].Effect = xr.EffectOrphans }
+func marked(c *Candidate)     { c.Objects[0].Prune = []string{xr.OrphanEntry("old")} }
+func exempt(c *Candidate)     { c.Objects[0].Class = protect.Exempt }
+
+func omitting(candidates ...Candidate) Input { return Input{Candidates: candidates} }
+
+func withTwin(in Input) Input {
+	in.Remaining = sets.New("x")
+	return in
+}
+
+func confirming(in Input) Input {
+	in.Confirmed = []string{"old"}
+	return in
+}
+
+// summarize returns the holds of each candidate, followed by the ID and the effects that need consent.
+func summarize(d Decision) string {
+	names := map[Kind]string{GracePeriod: "grace", IncompleteInputs: "incomplete", InUse: "used", Shared: "shared", Protected: "protected"}
+	verdicts := make([]string, len(d.Verdicts))
+	for i, v := range d.Verdicts {
+		holds := make([]string, len(v.Holds))
+		for j, h := range v.Holds {
+			holds[j] = names[h.Kind]
+		}
+		verdicts[i] = cmp.Or(strings.Join(holds, "+"), "due")
+	}
+	if d.Hold != nil {
+		verdicts = append(verdicts, "ID="+d.Hold.ID)
+		for _, r := range d.Hold.Resources {
+			verdicts = append(verdicts, r.Name+"="+string(r.Effect))
+		}
+	}
+	return strings.Join(verdicts, ",")
+}
+
+func TestHolds(t *testing.T) {
+	usage := candidate("usage", protect.Unprotected, func(c *Candidate) { c.Objects[0].Using, c.Objects[0].Used = "Thing/db", "Thing/cache" })
+	for name, tc := range map[string]struct {
+		in   Input
+		want string
+	}{
+		"unprotected":           {omitting(cache()), "due"},
+		"all, in order":         {withTwin(omitting(database(waiting, incomplete, inUse, external))), "grace+incomplete+used+shared+protected,ID=new,db=Orphans"},
+		"protected and orphans": {omitting(database(orphaning)), "protected,ID=new,db=Orphans"},
+		"companion":             {omitting(database(), password(), cache()), "protected,protected,due,ID=new,db=Destroys,pw=Destroys"},
+		"companion alone":       {omitting(password()), "due"},
+		"companion of a nested": {Input{Candidates: []Candidate{password()}, ProtectedElsewhere: true}, "protected,ID=new,pw=Destroys"},
+		"companion of unknown":  {omitting(cache(unknown), password()), "incomplete,incomplete"},
+		"shared":                {withTwin(omitting(cache(external))), "shared,ID=new,cache=Orphans"},
+		"shared and exempt":     {withTwin(omitting(cache(external, exempt))), "shared,ID=new,cache=Orphans"},
+		"shared but orphans":    {withTwin(omitting(cache(external, orphaning))), "due"},
+		"twin of a held one":    {omitting(cache(external), database(external)), "protected,protected,ID=new,db=Destroys"},
+		"twin of an orphan":     {omitting(cache(external), database(external, orphaning)), "shared,protected,ID=new,cache=Orphans,db=Orphans"},
+		"nested":                {omitting(nested(cache(), database())), "protected,ID=new,nested=Deletes,cache=Destroys,db=Destroys"},
+		"nested without data":   {omitting(nested(cache(), password())), "due"},
+		"Usage of a held one":   {omitting(cache(), usage, database()), "protected,protected,protected,ID=new,db=Destroys"},
+		"teardown":              {withTwin(Input{Teardown: true, Candidates: []Candidate{database(external), password(inUse)}}), "due,used"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			tc.in.Next.ID = "new"
+			if got := summarize(Decide(tc.in)); got != tc.want {
+				t.Errorf("got %s, want %s", got, tc.want)
+			}
+		})
+	}
+}
+
+func TestHowAHoldEnds(t *testing.T) {
+	one, both, twin := omitting(database()), omitting(database(), password()), withTwin(omitting(cache(external)))
+	for name, tc := range map[string]struct {
+		before, after Input
+		want          string
+	}{
+		"no change":             {one, one, "protected,ID=old,db=Destroys"},
+		"confirmed":             {both, confirming(both), "due,due,ID=old,db=Destroys,pw=Destroys"},
+		"wrong ID":              {one, Input{Candidates: one.Candidates, Confirmed: []string{"other"}}, "protected,ID=old,db=Destroys"},
+		"ID of an ended hold":   {omitting(), confirming(one), "protected,ID=new,db=Destroys"},
+		"interrupted prune":     {both, confirming(omitting(password())), "due,ID=old,pw=Destroys"},
+		"confirmed but in use":  {both, confirming(omitting(database(inUse), password())), "used,used,ID=old,db=Destroys,pw=Destroys"},
+		"partly reverted":       {both, confirming(Input{Candidates: []Candidate{password()}, Reverted: true}), "protected,ID=new,pw=Destroys"},
+		"more is omitted":       {one, confirming(both), "protected,protected,ID=new,db=Destroys,pw=Destroys"},
+		"no longer orphans":     {omitting(database(orphaning)), confirming(one), "protected,ID=new,db=Destroys"},
+		"marked":                {one, confirming(omitting(database(marked))), "due,ID=old,db=Orphans"},
+		"mark of an ended hold": {omitting(), omitting(database(marked)), "protected,ID=new,db=Destroys"},
+		"twin disappears":       {twin, confirming(omitting(cache(external))), "protected,ID=new,cache=Destroys"},
+		"policy disappears":     {one, omitting(candidate("db", protect.Unprotected)), "protected,ID=old,db=Destroys"},
+		"exempted":              {both, omitting(database(exempt), password()), "due,due"},
+		"unreadable":            {twin, confirming(omitting(cache(external, unknown))), "incomplete,ID=old,cache=Orphans"},
+		"more below a nested": {omitting(nested(database())), confirming(omitting(nested(database(), cache()))),
+			"protected,ID=new,nested=Deletes,db=Destroys,cache=Destroys"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			tc.before.Next.ID, tc.after.Next.ID = "old", "new"
+			tc.after.Previous = Decide(tc.before).Hold
+			if got := summarize(Decide(tc.after)); got != tc.want {
+				t.Errorf("got %s, want %s", got, tc.want)
+			}
+		})
+	}
+}
+
+func TestHoldThatIsTooLargeToListStaysHeld(t *testing.T) {
+	in := confirming(Input{Next: xr.Hold{ID: "old"}})
+	for i := range MaxListed + 1 {
+		in.Candidates = append(in.Candidates, candidate(strconv.Itoa(i), protect.Protected))
+	}
+	if d := Decide(in); d.Hold != nil || slices.ContainsFunc(d.Verdicts, Verdict.IsDue) || len(d.Causes()) != 1 {
+		t.Errorf("got the hold %v and the causes %q, want all deletions held for one cause", d.Hold, d.Causes())
+	}
+}

@@ -1,0 +1,101 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package deletion
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
+	"github.com/crosswatch-io/crosswatch/internal/event"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
+)
+
+// maxNames limits the objects that one list in a message names.
+const maxNames = 10
+
+// Reason returns the reason of the DeletionsHeld condition, or "" if no deletion is held. InUse takes
+// precedence, because a restarted operator learns from it that other XRs had requirements.
+func (d Decision) Reason() string {
+	kinds := sets.New[Kind]()
+	for _, v := range d.Verdicts {
+		for _, h := range v.Holds {
+			kinds.Insert(h.Kind)
+		}
+	}
+	switch {
+	case kinds.Has(InUse):
+		return commonv1.ReasonRequiredByOtherXRs
+	case kinds.Has(IncompleteInputs):
+		return commonv1.ReasonInputsIncomplete
+	case d.Hold == nil:
+		return ""
+	case slices.ContainsFunc(d.Hold.Resources, func(r xr.HeldResource) bool { return r.Shared }):
+		return commonv1.ReasonResourcesShared
+	}
+	return commonv1.ReasonResourcesProtected
+}
+
+// Causes returns one stable message for each cause of a hold that no confirmation ends.
+func (d Decision) Causes() []string {
+	held := map[string][]string{}
+	for _, v := range d.Verdicts {
+		for _, h := range v.Holds {
+			if h.Cause != "" {
+				held[h.Cause] = append(held[h.Cause], v.Resources[0].String())
+			}
+		}
+	}
+	messages := make([]string, 0, len(held))
+	for _, cause := range slices.Sorted(maps.Keys(held)) {
+		messages = append(messages, fmt.Sprintf("The XR keeps %s because %s", event.JoinNames(held[cause], maxNames), cause))
+	}
+	return messages
+}
+
+// Instructions describes a hold and the ways to end it. The ID comes first, because a long message is
+// truncated.
+func Instructions(hold *xr.Hold) string {
+	names := map[xr.Effect][]string{}
+	var nested []string
+	for i, r := range hold.Resources {
+		if r.Below != "" && hold.Resources[i-1].UID == r.Below {
+			nested = append(nested, hold.Resources[i-1].String())
+		}
+	}
+	// The objects that cause the hold must not be among those that a long list only counts.
+	for _, reason := range []xr.HoldReason{xr.HoldProtected, xr.HoldShared, xr.HoldCompanion, ""} {
+		for _, r := range hold.Resources {
+			if r.Reason == reason {
+				names[r.Effect] = append(names[r.Effect], nameOf(r))
+			}
+		}
+	}
+	sentences := []string{fmt.Sprintf("The pipeline no longer desires resources that hold data. Revert the change, or confirm it with "+
+		"`kubectl crosswatch prune` or the annotation %s=%s on this object", v1.AnnotationPrune, hold.ID)}
+	for _, effect := range []xr.Effect{xr.EffectDestroys, xr.EffectOrphans, xr.EffectDeletes} {
+		if len(names[effect]) > 0 {
+			sentences = append(sentences, fmt.Sprintf("A confirmation %s %s", strings.ToLower(string(effect)), event.JoinNames(names[effect], maxNames)))
+		}
+	}
+	if len(nested) > 0 {
+		sentences = append(sentences, fmt.Sprintf("Until then, everything below %s stays", event.JoinNames(nested, maxNames)))
+	}
+	return strings.Join(sentences, ". ")
+}
+
+func nameOf(r xr.HeldResource) string {
+	switch {
+	case r.ResourceName == "":
+		return r.String()
+	case r.Shared:
+		return fmt.Sprintf("%s (resource %q, shared with another managed resource)", r, r.ResourceName)
+	}
+	return fmt.Sprintf("%s (resource %q)", r, r.ResourceName)
+}

@@ -1,0 +1,141 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package composer
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	"github.com/crosswatch-io/crosswatch/internal/apierror"
+	"github.com/crosswatch-io/crosswatch/internal/composer/deletion"
+	"github.com/crosswatch-io/crosswatch/internal/composer/render"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
+	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
+)
+
+// The XR that holds an object pauses it, at any depth. The XR that controls the object resumes it, so a
+// pause also ends if the holder or its status is lost.
+
+func pausePatch(paused bool) object {
+	var value any
+	if paused {
+		value = "true"
+	}
+	return object{"metadata": object{"annotations": object{v1.AnnotationPaused: value, v1.AnnotationPausedByHold: value}}}
+}
+
+// syncTwins keeps held managed resources from enforcing their old spec on a shared external resource.
+// It resumes those that are about to be destroyed, because resumeDeleted would orphan them, and reports
+// whether there was none.
+func (s *scope) syncTwins(ctx context.Context, nodes []*node, v deletion.Verdict) (ready bool, failure error) {
+	ready = true
+	for i, n := range nodes {
+		var err error
+		switch r := v.Resources[i]; {
+		case xr.IsPausedByHold(n.Object):
+			if v.IsDue() && r.Effect == xr.EffectDestroys {
+				_, err = s.update(ctx, n.Observation, pausePatch(false))
+				ready = false
+			}
+		case !r.Shared, !v.NeedsConsent, v.IsDue(), asXR(n.Object).Paused():
+		case n.parent == nil || s.in.XR.OwnHold().Lists(r.UID): // A nested XR resumes what no status lists.
+			_, err = s.update(ctx, n.Observation, pausePatch(true))
+		}
+		failure = errors.Join(failure, wrapFor("pause or resume", n, err))
+	}
+	return ready, failure
+}
+
+// resume ends the pause of the desired objects that no ancestor holds. It follows the apply, so that a
+// provider never sees the former spec.
+func (s *scope) resume(ctx context.Context) error {
+	for _, o := range s.state.Observed {
+		if !xr.IsPausedByHold(o.Object) || slices.Contains(s.plan.Delete, o) {
+			continue
+		}
+		if err := s.resumeOne(ctx, o); err != nil {
+			s.deleteErrs = append(s.deleteErrs, fmt.Errorf("resource %q: cannot resume %s: %w", o.Name, o.Ref, err))
+		}
+	}
+	return nil
+}
+
+func (s *scope) resumeOne(ctx context.Context, o *render.Observation) error {
+	if o.Object.GetDeletionTimestamp() != nil {
+		return s.resumeDeleted(ctx, o)
+	}
+	desired := slices.IndexFunc(s.plan.Apply, func(res *render.Resource) bool { return render.IdentityOf(res.Ref) == render.IdentityOf(o.Ref) })
+	if desired < 0 {
+		return nil
+	}
+	ancestors, err := s.ancestors(ctx)
+	if err != nil || slices.ContainsFunc(ancestors, func(a *render.Observation) bool {
+		return asXR(a.Object).IsDeleting() || asXR(a.Object).OwnHold().Lists(o.Object.GetUID())
+	}) {
+		return err
+	}
+	if asXR(s.plan.Apply[desired].Object).Paused() {
+		return s.patchMetadata(ctx, o, "annotations", object{v1.AnnotationPausedByHold: nil}) // The pipeline has taken over the pause.
+	}
+	applied := *o
+	applied.Object = s.afterApply(o)
+	_, err = s.update(ctx, &applied, pausePatch(false))
+	return err
+}
+
+// resumeDeleted lets the controller of a paused object finish its deletion. The same write makes a
+// managed resource orphan its external resource, which belongs to its twin.
+func (s *scope) resumeDeleted(ctx context.Context, o *render.Observation) error {
+	if !xr.IsPausedByHold(o.Object) {
+		return nil
+	}
+	patch := pausePatch(false)
+	if spec, _ := protect.OrphanSpec(o.Object); len(spec) > 0 && EffectOf(o.Object) == xr.EffectDestroys {
+		patch["spec"] = spec
+	}
+	_, err := s.patch(ctx, o, patch)
+	return err
+}
+
+// DeletePaused deletes the resources of a deleting XR that a hold has paused. The garbage collector
+// alone would leave them terminating forever. It makes no request if there are none.
+func (c *Composer) DeletePaused(ctx context.Context, in Input) (Output, error) {
+	s := c.newScope(in)
+	if s.limitReferences(ctx) != nil {
+		return s.out, nil //nolint:nilerr // Invalid references must not block the deletion.
+	}
+	var failure error
+	unreadable := map[schema.GroupVersionKind]bool{}
+	for _, ref := range s.state.ResourceRefs() {
+		if !isCustom(ref) || unreadable[ref.GVK] || len(unreadable) > maxUnservedKinds {
+			continue
+		}
+		switch o, err := s.read(ctx, ref); {
+		case apierror.IsWatchStarting(err):
+			return s.out, err
+		case err != nil:
+			unreadable[ref.GVK] = true
+		case o != nil && xr.IsPausedByHold(o.Object):
+			failure = errors.Join(failure, s.deletePaused(ctx, o))
+		}
+	}
+	return s.out, failure
+}
+
+func (s *scope) deletePaused(ctx context.Context, o *render.Observation) (err error) {
+	// The cache may not show yet that the XR's deletion has orphaned the object.
+	if o.Object, err = s.readLive(ctx, o.Ref, o.Resource); o.Object == nil || !s.state.Controls(o.Object) {
+		return err
+	}
+	// If a Usage denies the deletion, the garbage collector repeats it.
+	if err = s.remove(ctx, o); err == nil && s.out.InUse {
+		err = s.resumeDeleted(ctx, o)
+	}
+	return wrapFor("delete the paused", &node{Observation: o}, err)
+}

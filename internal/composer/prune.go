@@ -1,0 +1,138 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package composer
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
+	"github.com/crosswatch-io/crosswatch/internal/composer/render"
+	"github.com/crosswatch-io/crosswatch/internal/dependency"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
+	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
+)
+
+// prepareDeletion makes the deletion of an undesired object have the effects that the decision lists
+// for it and the objects below it. It takes one step in each reconcile, and reports ready only if it
+// finds nothing left to do. The deletion therefore follows a read of every change, and an interrupted
+// preparation continues where it stopped.
+func (s *scope) prepareDeletion(ctx context.Context, nodes []*node, resources []xr.HeldResource) (ready bool, err error) {
+	aboveOrphan := above(nodes, func(i int) bool { return resources[i].Effect == xr.EffectOrphans })
+	aboveData := above(nodes, func(i int) bool {
+		return resources[i].Effect == xr.EffectDestroys && resources[i].Reason == xr.HoldProtected
+	})
+	for _, n := range nodes {
+		if !aboveOrphan[n] || !isComposite(n.Object) {
+			continue
+		}
+		if stopped, err := s.stopPipeline(ctx, n.Observation, aboveData[n]); !stopped {
+			return false, wrapFor("stop the pipeline of", n, err)
+		}
+	}
+	ready = true
+	for i, n := range nodes {
+		if resources[i].Effect == xr.EffectOrphans {
+			done, failure := s.orphan(ctx, n.Observation)
+			ready, err = ready && done, errors.Join(err, wrapFor("orphan", n, failure))
+		}
+	}
+	return ready && err == nil, err
+}
+
+func wrapFor(action string, n *node, err error) error {
+	if err == nil {
+		return nil
+	}
+	return fmt.Errorf("cannot %s %s: %w", action, n.Ref, err)
+}
+
+// above returns the ancestors of the nodes whose index matches.
+func above(nodes []*node, matches func(i int) bool) map[*node]bool {
+	found := map[*node]bool{}
+	for i, n := range nodes {
+		for parent := n.parent; parent != nil && matches(i); parent = parent.parent {
+			found[parent] = true
+		}
+	}
+	return found
+}
+
+// stopPipeline keeps a nested XR from restoring the policies and owner references of its resources.
+// The XR's own report of the pause proves that no reconcile of it is still in progress.
+func (s *scope) stopPipeline(ctx context.Context, o *render.Observation, destroysData bool) (stopped bool, err error) {
+	x := asXR(o.Object)
+	status := commonv1.ConditionedStatus{Conditions: x.Conditions()}
+	switch {
+	case x.IsDeleting():
+		return false, errors.New("it is being deleted: wait until it is gone")
+	case !x.Paused():
+		_, err = s.update(ctx, o, pausePatch(true))
+	case status.GetCondition(commonv1.TypeSynced).Reason != commonv1.ReasonReconcilePaused:
+	case x.EffectiveDeletionPolicy() != v1.DeletionPipeline:
+		return true, nil
+	case destroysData:
+		err = errors.New("its teardown could destroy the resources to orphan, and may have to back up the others: run `kubectl crosswatch prune --orphan`, " +
+			"or have an administrator set its status.crossplane.deletionPolicy to Background")
+	default:
+		_, err = s.update(ctx, o, object{"status": object{"crossplane": object{"deletionPolicy": v1.DeletionBackground}}}, "status")
+	}
+	return false, err
+}
+
+// orphan takes the next step to keep the data of an object. A detached object is never done, and is
+// absent from the next decision.
+func (s *scope) orphan(ctx context.Context, o *render.Observation) (done bool, err error) {
+	spec, isManaged := protect.OrphanSpec(o.Object)
+	switch orphans := protect.Orphans(o.Object); {
+	case orphans && asXR(o.Object).Paused():
+		return s.detachConnectionSecret(ctx, o)
+	case !orphans && !isManaged:
+		s.applier.ForgetObject(s.applyRequest(o.Object, o.Resource))
+		_, err = s.update(ctx, o, detachPatch())
+		return false, err
+	}
+	// The pause keeps the provider from restoring the owner reference of the connection Secret.
+	patch := pausePatch(true)
+	if len(spec) > 0 {
+		patch["spec"] = spec
+	}
+	stored, err := s.update(ctx, o, patch)
+	if stored != nil && !protect.Orphans(stored) {
+		err = errors.New("the API server did not store the policy: check the admission webhooks and the CRD of the kind")
+	}
+	return false, err
+}
+
+// detachConnectionSecret keeps the Secret of a managed resource, which may be the only copy of a
+// generated password.
+func (s *scope) detachConnectionSecret(ctx context.Context, o *render.Observation) (done bool, err error) {
+	name, ok := protect.ConnectionSecret(o.Object)
+	if !ok {
+		return true, nil
+	}
+	secret := &render.Observation{
+		Ref: dependency.Reference{GVK: secretKind, Namespace: name.Namespace, Name: name.Name}, Resource: corev1.SchemeGroupVersion.WithResource("secrets"),
+	}
+	if secret.Object, err = s.readLive(ctx, secret.Ref, secret.Resource); err != nil || secret.Object == nil || !metav1.IsControlledBy(secret.Object, o.Object) {
+		return err == nil, err
+	}
+	stored, err := s.update(ctx, secret, detachPatch())
+	return stored != nil, err
+}
+
+// detachPatch removes all that ties an object to an XR. That includes owners other than the
+// controller, because the garbage collector would delete the object after the last of them.
+func detachPatch() object {
+	return object{"metadata": object{
+		"ownerReferences": nil,
+		"labels":          object{v1.LabelComposite: nil, v1.LabelClaimName: nil, v1.LabelClaimNamespace: nil, xr.LabelTeardownGuard: nil},
+		"annotations":     object{v1.AnnotationCompositionResourceName: nil, v1.AnnotationPrune: nil},
+	}}
+}

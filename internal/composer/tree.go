@@ -1,0 +1,224 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package composer
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	"github.com/crosswatch-io/crosswatch/internal/composer/render"
+	"github.com/crosswatch-io/crosswatch/internal/dependency"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
+)
+
+// A node is an object under the XR's root. Its parent is the XR that composed it, or its claim.
+type node struct {
+	*render.Observation
+
+	parent *node
+}
+
+// maxTreeSize bounds one walk, because users can write cyclic references.
+const maxTreeSize = 20000
+
+var errUnserved = errors.New("the API server does not serve its kind")
+
+// isUnwatchable reports whether an error of read shows that the object is no XR.
+func isUnwatchable(err error) bool { return errors.Is(err, errUnserved) || apierrors.IsForbidden(err) }
+
+// asXR also recognizes the XRs of other shards and of Crossplane, by the location of their fields.
+func asXR(obj *unstructured.Unstructured) xr.XR {
+	_, modern, _ := unstructured.NestedFieldNoCopy(obj.Object, "spec", "crossplane")
+	return xr.New(obj, !modern)
+}
+
+func isComposite(obj *unstructured.Unstructured) bool {
+	return asXR(obj).HasResourceRefs() || asXR(obj).HasFinalizer(v1.FinalizerComposite)
+}
+
+// boundXR returns the XR that a claim names, or false for any other object.
+func boundXR(obj *unstructured.Unstructured) (dependency.Reference, bool) {
+	ref := referenceIn(obj, "resourceRef")
+	ref.Namespace = ""
+	return ref, ref.Name != "" && obj.GetNamespace() != "" && ref.GVK.Group == obj.GroupVersionKind().Group
+}
+
+func referenceIn(obj *unstructured.Unstructured, field string) dependency.Reference {
+	ref, _, _ := unstructured.NestedStringMap(obj.Object, "spec", field)
+	return dependency.Reference{GVK: schema.FromAPIVersionAndKind(ref["apiVersion"], ref["kind"]), Namespace: ref["namespace"], Name: ref["name"]}
+}
+
+func referenceTo(obj *unstructured.Unstructured) dependency.Reference {
+	return dependency.Reference{GVK: obj.GroupVersionKind(), Namespace: obj.GetNamespace(), Name: obj.GetName()}
+}
+
+// isCustom reports whether the kind can be that of an XR, a claim or a managed resource.
+func isCustom(ref dependency.Reference) bool {
+	return strings.Contains(ref.GVK.Group, ".") && !strings.HasSuffix(ref.GVK.Group, ".k8s.io")
+}
+
+// childRefs returns the references of an XR or claim, and nothing for any other object.
+func (s *scope) childRefs(obj *unstructured.Unstructured) []dependency.Reference {
+	if ref, isClaim := boundXR(obj); isClaim && !isComposite(obj) {
+		return []dependency.Reference{ref}
+	}
+	if !isComposite(obj) {
+		return nil
+	}
+	state := render.State{XR: asXR(obj)}
+	if obj.GetNamespace() != "" {
+		state.Scope = v1.ScopeNamespaced
+	}
+	refs := state.ResourceRefs()
+	if secret := state.XR.ConnectionSecretRef(); secret.Namespace != "" {
+		refs = append(refs, dependency.Reference{GVK: secretKind, Namespace: secret.Namespace, Name: secret.Name})
+	}
+	// The garbage collector also deletes the objects whose references the XR has lost.
+	lost := !state.XR.ResourceRefsAppliedBy(v1.CompositeFieldManager)
+	for _, child := range s.in.Record.ControlledBy(obj.GetUID()) {
+		if child.GetNamespace() == obj.GetNamespace() || obj.GetNamespace() == "" && lost {
+			refs = append(refs, referenceTo(child))
+		}
+	}
+	return distinct(refs)
+}
+
+// owns reports whether a child that the parent references is deleted with it.
+func owns(parent, child *unstructured.Unstructured) bool {
+	return metav1.IsControlledBy(child, parent) || render.IdentityOf(referenceIn(child, "claimRef")) == render.IdentityOf(referenceTo(parent))
+}
+
+// read returns an object, or nil if it does not exist. It ignores the namespace if the kind is
+// cluster-scoped, and starts no watch that would fail.
+func (s *scope) read(ctx context.Context, ref dependency.Reference) (*render.Observation, error) {
+	version, err := s.in.Record.Probe(ctx, ref, true)
+	if ref.GVK.Version = version; err != nil || version == "" {
+		return nil, cmp.Or(err, errUnserved)
+	}
+	objects, err := s.in.Record.Depend(ctx, ref)
+	if version := servedInstead(err); version != "" {
+		ref.GVK.Version = version
+		objects, err = s.in.Record.Depend(ctx, ref)
+	}
+	if err == nil && !objects.Namespaced() && ref.Namespace != "" {
+		ref.Namespace = ""
+		objects, err = s.in.Record.Depend(ctx, ref)
+	}
+	s.out.Related = append(s.out.Related, ref)
+	switch {
+	case isUnserved(err):
+		return nil, errUnserved
+	case err != nil:
+		return nil, err
+	}
+	object, err := objects.Get(ctx, ref.Namespace, ref.Name)
+	if object == nil {
+		return nil, err
+	}
+	return &render.Observation{Name: object.GetAnnotations()[v1.AnnotationCompositionResourceName], Ref: ref, Resource: objects.Resource(), Object: object}, nil
+}
+
+// A childReader returns the object at one of the parent's references, or nil to leave it out.
+type childReader func(ctx context.Context, parent *node, ref dependency.Reference) (*render.Observation, error)
+
+// walk returns the object and all that is below it, parents first, without terminating descendants.
+// After an error it returns the part that it could read.
+func (s *scope) walk(ctx context.Context, top *render.Observation, read childReader) (nodes []*node, failure error) {
+	nodes = []*node{{Observation: top}}
+	for i := 0; i < len(nodes); i++ {
+		if len(nodes) > maxTreeSize {
+			return nodes[:1], fmt.Errorf("more than %d objects are below %s: check for a cycle of owner references", maxTreeSize, top.Ref)
+		}
+		for _, ref := range s.childRefs(nodes[i].Object) {
+			switch child, err := read(ctx, nodes[i], ref); {
+			case err != nil:
+				failure = cmp.Or(failure, fmt.Errorf("cannot read %s: %w", ref, err))
+			case child != nil && owns(nodes[i].Object, child.Object) && (child.Object.GetDeletionTimestamp() == nil || len(s.childRefs(child.Object)) > 0):
+				nodes = append(nodes, &node{child, nodes[i]})
+			}
+		}
+	}
+	return nodes, failure
+}
+
+// readLeaving reads an object below an undesired resource.
+func (s *scope) readLeaving(ctx context.Context, parent *node, ref dependency.Reference) (*render.Observation, error) {
+	child, err := s.read(ctx, ref)
+	switch {
+	case err != nil:
+		return nil, err
+	case child == nil && parent.Restored, child != nil && child.Name != "" && !owns(parent.Object, child.Object) && metav1.GetControllerOfNoCopy(child.Object) == nil:
+		return nil, errors.New("its XR has yet to adopt it: finish the restore, or remove it from that XR's resourceRefs")
+	}
+	return child, nil
+}
+
+// readRemaining reads only the objects that can affect a hold, and leaves out the XR itself.
+func (s *scope) readRemaining(ctx context.Context, _ *node, ref dependency.Reference) (*render.Observation, error) {
+	if !isCustom(ref) || render.IdentityOf(ref) == render.IdentityOf(referenceTo(s.in.XR.Unstructured)) {
+		return nil, nil
+	}
+	child, err := s.read(ctx, ref)
+	if errors.Is(err, errUnserved) {
+		return nil, nil
+	}
+	return child, err
+}
+
+// ancestors returns the XRs and nested claims above the XR, the root last. A tenant can write any owner
+// reference, so each of them must also reference its child.
+func (s *scope) ancestors(ctx context.Context) (found []*render.Observation, _ error) {
+	for child := s.in.XR.Unstructured; asXR(child).IsComposed() && len(found) < 2*maxOwnerDepth; child = found[len(found)-1].Object {
+		ref := parentRef(child)
+		if !isCustom(ref) {
+			break
+		}
+		parent, err := s.read(ctx, ref)
+		if err != nil && !isUnwatchable(err) {
+			return found, fmt.Errorf("cannot read %s: %w", ref, err)
+		}
+		isChild := func(r dependency.Reference) bool {
+			return render.IdentityOf(r) == render.IdentityOf(referenceTo(child))
+		}
+		if parent == nil || !owns(parent.Object, child) || !slices.ContainsFunc(s.childRefs(parent.Object), isChild) {
+			break
+		}
+		found = append(found, parent)
+	}
+	return found, nil
+}
+
+func parentRef(obj *unstructured.Unstructured) dependency.Reference {
+	if owner := metav1.GetControllerOfNoCopy(obj); owner != nil {
+		return dependency.Reference{GVK: schema.FromAPIVersionAndKind(owner.APIVersion, owner.Kind), Namespace: obj.GetNamespace(), Name: owner.Name}
+	}
+	return referenceIn(obj, "claimRef")
+}
+
+// compactRelated removes duplicates, and the XR's own resources, from Output.Related.
+func (s *scope) compactRelated() {
+	if len(s.out.Related) > 0 {
+		own := distinct(slices.Concat(s.state.ResourceRefs(), s.out.Composed))
+		s.out.Related = distinct(slices.Concat(own, s.out.Related))[len(own):]
+	}
+}
+
+// distinct keeps the first reference to each object. It modifies refs.
+func distinct(refs []dependency.Reference) []dependency.Reference {
+	seen := map[render.Identity]bool{}
+	return slices.DeleteFunc(refs, func(ref dependency.Reference) (duplicate bool) {
+		duplicate, seen[render.IdentityOf(ref)] = seen[render.IdentityOf(ref)], true
+		return duplicate
+	})
+}

@@ -1,0 +1,51 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package engine
+
+import (
+	"slices"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/crosswatch-io/crosswatch/internal/dependency"
+)
+
+func (c *Controller) setRelated(key types.NamespacedName, related []dependency.Reference) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if state, ok := c.states[key]; ok {
+		state.related = related
+	}
+}
+
+// usersOf returns the XRs that compose or require the object, and those that compose it. An XR with held
+// deletions also watches the other objects under its root, which makes it neither.
+func (c *Controller) usersOf(gvk schema.GroupVersionKind, obj metav1.Object) (all, composing []types.NamespacedName) {
+	matches := func(ref dependency.Reference) bool {
+		return ref.GVK == gvk && (ref.Namespace == "" || ref.Namespace == obj.GetNamespace()) &&
+			(ref.Name == obj.GetName() || ref.Name == "" && labels.SelectorFromValidatedSet(ref.Labels).Matches(labels.Set(obj.GetLabels())))
+	}
+	all = c.receivers(gvk, obj)
+	for _, key := range c.tracker.Composing(nil, dependency.Reference{GVK: gvk, Namespace: obj.GetNamespace(), Name: obj.GetName()}) {
+		switch {
+		case !slices.ContainsFunc(c.relatedTo(key), matches):
+			composing = append(composing, key)
+		case !slices.ContainsFunc(c.tracker.AllRequirements(key), func(r dependency.Requirement) bool { return matches(r.Reference) }):
+			all = slices.DeleteFunc(all, func(other types.NamespacedName) bool { return other == key })
+		}
+	}
+	return all, composing
+}
+
+func (c *Controller) relatedTo(key types.NamespacedName) []dependency.Reference {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if state, ok := c.states[key]; ok {
+		return state.related
+	}
+	return nil
+}
