@@ -22,6 +22,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 	"github.com/crosswatch-io/crosswatch/internal/engine/storepolicy"
 	"github.com/crosswatch-io/crosswatch/internal/engine/watch"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
 // compositionValidator performs the checks that the CRD schema cannot. Missing XRDs, Functions,
@@ -33,11 +34,13 @@ func compositionValidator(c client.Client, d store.Discovery) validator[v1.Compo
 		if violations := utilvalidation.IsValidLabelValue(composition.Name); len(violations) > 0 {
 			out.violations = []string{fmt.Sprintf("the Composition's name must be a valid label value to create revisions: %s; create it under a shorter name", violations[0])}
 		}
-		if _, err := pkgv1.ParseResponseTTL(composition.Annotations[pkgv1.AnnotationResponseTTL]); err != nil {
-			out.violations = append(out.violations, err.Error())
-		}
-		if _, err := v1.DeletionGracePeriod(composition.Annotations, 0); err != nil {
-			out.violations = append(out.violations, err.Error())
+		_, ttlErr := pkgv1.ParseResponseTTL(composition.Annotations[pkgv1.AnnotationResponseTTL])
+		_, graceErr := v1.DeletionGracePeriod(composition.Annotations, 0)
+		_, movesErr := xr.ParseMoves(composition.Annotations)
+		for _, err := range []error{ttlErr, graceErr, movesErr} {
+			if err != nil {
+				out.violations = append(out.violations, err.Error())
+			}
 		}
 		if _, err := schema.ParseGroupVersion(composition.Spec.CompositeTypeRef.APIVersion); err != nil {
 			out.violations = append(out.violations, "spec.compositeTypeRef.apiVersion: "+err.Error())

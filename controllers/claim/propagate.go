@@ -20,8 +20,6 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
-const annotationExternalName = "crossplane.io/external-name"
-
 // Spec fields whose direction depends on the state of the claim and the XR.
 const (
 	compositionRef   = "compositionRef"
@@ -46,8 +44,8 @@ var (
 func desiredClaim(xrd *v1.CompositeResourceDefinition, claim, composite *unstructured.Unstructured, ref dependency.Reference) *unstructured.Unstructured {
 	desired := claim.DeepCopy()
 	controllerutil.AddFinalizer(desired, v1.FinalizerClaim)
-	if name := field[string](composite, "metadata", "annotations", annotationExternalName); name != "" {
-		desired.SetAnnotations(labels.Merge(desired.GetAnnotations(), labels.Set{annotationExternalName: name}))
+	if name := field[string](composite, "metadata", "annotations", v1.AnnotationExternalName); name != "" {
+		desired.SetAnnotations(labels.Merge(desired.GetAnnotations(), labels.Set{v1.AnnotationExternalName: name}))
 	}
 	spec := specOf(desired)
 	spec["resourceRef"] = map[string]any{"apiVersion": ref.GVK.GroupVersion().String(), "kind": ref.GVK.Kind, "name": ref.Name}

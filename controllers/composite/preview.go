@@ -6,6 +6,7 @@ package composite
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
@@ -158,7 +159,10 @@ func withheldError(box *preview.Sandbox, out composer.Output) error {
 
 // warningsOf returns what a reconcile would report in warning events and safeguard conditions.
 func warningsOf(out composer.Output) []string {
-	var warnings []string
+	warnings := slices.Clone(out.Abandoned)
+	if moves, err := json.Marshal(out.SuggestedMoves); err == nil && len(out.SuggestedMoves) > 0 {
+		warnings = append(warnings, fmt.Sprintf("if resources were renamed, keep their objects by annotating the Composition with %s: '%s'", v1.AnnotationMoved, moves))
+	}
 	for _, result := range out.Results {
 		if result.Severity != pipeline.Normal {
 			warnings = append(warnings, result.Note())

@@ -32,9 +32,10 @@ import (
 
 // Reasons of the events about composed resources.
 const (
-	ReasonDeletionScheduled = "DeletionScheduled"
-	ReasonResourceDeleted   = "ResourceDeleted"
-	ReasonResourceAdopted   = "ResourceAdopted"
+	ReasonDeletionScheduled   = "DeletionScheduled"
+	ReasonResourceDeleted     = "ResourceDeleted"
+	ReasonResourceAdopted     = "ResourceAdopted"
+	ReasonExternalNameChanged = "ExternalNameChanged"
 )
 
 // unconfirmedRetryDelay is the time between attempts to confirm a deletion. No event announces that
@@ -182,6 +183,9 @@ func (s *scope) reportDeletionsAndAdoptions(ctx context.Context) {
 		s.event(corev1.EventTypeNormal, ReasonResourceDeleted,
 			fmt.Sprintf("Deleted %s (resource %q), which is no longer desired because of %s", o.Ref, o.Name, trigger.Event))
 	}
+	for _, message := range s.out.Abandoned {
+		s.event(corev1.EventTypeWarning, ReasonExternalNameChanged, message)
+	}
 	for _, ref := range s.out.Adopted {
 		log.FromContext(ctx).Info("Adopted an existing object", "object", ref.String())
 		s.event(corev1.EventTypeWarning, ReasonResourceAdopted,
@@ -220,7 +224,7 @@ func (s *scope) heldCondition(previous []commonv1.Condition) *commonv1.Condition
 		reason = cmp.Or(reason, commonv1.ReasonInputsIncomplete)
 	}
 	if decision.Hold != nil {
-		messages = slices.Insert(messages, 0, deletion.Instructions(decision.Hold))
+		messages = slices.Concat([]string{deletion.Instructions(decision.Hold)}, s.out.Unmoved, messages)
 	}
 	for _, nested := range s.out.Nested {
 		c := findCondition(nested.Conditions(), commonv1.TypeDeletionsHeld)

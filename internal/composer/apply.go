@@ -181,6 +181,7 @@ func (s *scope) report(task *applyTask) {
 		if cache, ok := task.objects.(CachedObjects); ok {
 			cache.Wrote(task.stored)
 		}
+		s.reportExternalName(res, task.request.Live, task.stored)
 		s.out.CacheStale = true
 		s.out.Wrote = append(s.out.Wrote, dependency.Write{Reference: res.Ref, DriftCorrected: task.outcome == apply.DriftCorrected})
 	}
@@ -189,6 +190,18 @@ func (s *scope) report(task *applyTask) {
 	}
 	if task.adopted {
 		s.out.Adopted = append(s.out.Adopted, res.Ref)
+	}
+}
+
+// reportExternalName reports an apply that points a managed resource away from its external resource.
+func (s *scope) reportExternalName(res *render.Resource, before, after *unstructured.Unstructured) {
+	if before == nil || after == nil || !protect.IsManaged(before) {
+		return
+	}
+	if old, now := before.GetAnnotations()[v1.AnnotationExternalName], after.GetAnnotations()[v1.AnnotationExternalName]; old != "" && old != now {
+		s.out.Abandoned = append(s.out.Abandoned, s.out.Secrets.Text(fmt.Sprintf(
+			"resource %q: the external name of %s changes from %q to %q, which abandons the external resource and its data: revert the change to go on using them",
+			res.Name, res.Ref, old, now)))
 	}
 }
 

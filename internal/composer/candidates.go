@@ -91,6 +91,9 @@ func (s *scope) candidateFor(ctx context.Context, o *render.Observation, rules *
 			held[string(r.UID)] = r.Reason
 		}
 	}
+	if o.Unmoved != "" {
+		s.out.Unmoved = append(s.out.Unmoved, o.Unmoved)
+	}
 	c.Incomplete = s.incompleteFor(o)
 	c.Unknown, err = asUnknown(err, "the resources below a nested XR or claim, all of which stay")
 	return c, err
@@ -119,6 +122,12 @@ func (s *scope) objectFor(n *node, rules *protect.Rules) deletion.Object {
 	// The connection Secret of a nested XR has no resource name, and is no reason to hold that XR.
 	if n.Name != "" || n.Ref.GVK != secretKind {
 		o.Class = rules.Classify(protect.Subject{Object: n.Object, Composition: owner.CompositionRef(), ResourceName: n.Name})
+	}
+	// A rename must not evade a rule for the resource name, and a failed move was meant to keep the object.
+	if n.Unmoved != "" || slices.ContainsFunc(n.FormerNames(), func(name string) bool {
+		return o.Class != protect.Exempt && rules.Classify(protect.Subject{Object: n.Object, Composition: owner.CompositionRef(), ResourceName: name}) == protect.Protected
+	}) {
+		o.Class = protect.Protected
 	}
 	return o
 }

@@ -215,6 +215,12 @@ type Output struct {
 	Preparing bool
 	// Nested lists the XRs and claims that the XR keeps and that report held deletions of their own.
 	Nested []xr.XR
+	// Unmoved explains why undesired objects did not follow the Composition's moves.
+	Unmoved []string
+	// SuggestedMoves would keep objects that are replaced. Only a preview sets it.
+	SuggestedMoves xr.Moves
+	// Abandoned describes each change that this call made to the external name of a managed resource.
+	Abandoned []string
 	// Adopted lists the objects that this call took over only because they have a desired name.
 	Adopted []dependency.Reference
 

@@ -5,13 +5,16 @@ package composer
 
 import (
 	"context"
+	"fmt"
 
+	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	"github.com/crosswatch-io/crosswatch/internal/composer/render"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/function"
 	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
 	functionrunner "github.com/crosswatch-io/crosswatch/internal/function/runner"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
 // Reasons of the warnings that the composer adds to Output.Results.
@@ -21,11 +24,14 @@ const (
 )
 
 func (s *scope) runPipeline(ctx context.Context) error {
-	observed, err := s.state.ObservedState()
+	moves, err := xr.ParseMoves(s.in.Revision.Annotations)
 	if err != nil {
-		return err
+		return fmt.Errorf("cannot use CompositionRevision %q: %w", s.in.Revision.Name, err)
 	}
-	s.pipeline, err = pipeline.Run(ctx, s, s.in.Revision.Spec.Pipeline, observed, s)
+	err = render.RunWithMoves(&s.state, moves, func(observed *fnv1.State) (_ *fnv1.State, err error) {
+		s.pipeline, err = pipeline.Run(ctx, s, s.in.Revision.Spec.Pipeline, observed, s)
+		return s.pipeline.Desired, err
+	})
 	s.out.Required = append(s.out.Required, s.pipeline.Requirements...)
 	s.out.Conditions, s.out.Results, s.out.Expires = s.pipeline.Conditions, s.pipeline.Results, s.pipeline.Expires
 	s.out.ClaimConditionTypes, s.out.Secrets, s.out.Withheld = s.pipeline.ClaimConditionTypes, s.pipeline.Secrets, s.pipeline.Withheld
@@ -88,7 +94,9 @@ func (s *scope) startWatch(ctx context.Context, ref dependency.Reference) (names
 }
 
 func (s *scope) buildPlan(context.Context) (err error) {
-	s.plan, err = s.draft.Plan()
+	if s.plan, err = s.draft.Plan(); err == nil && s.in.Preview {
+		s.out.SuggestedMoves = s.draft.SuggestMoves(s.plan)
+	}
 	return err
 }
 

@@ -56,6 +56,14 @@ const (
 	// revision without a user having named the new one. The value is the new revision's name. The XR
 	// deletes no composed resource while it has the annotation.
 	AnnotationReselected = "crosswatch.io/reselected"
+	// AnnotationMoved is set on a Composition by its author. It is a JSON object that maps former resource
+	// names to new ones, so that their objects are kept.
+	AnnotationMoved = "crosswatch.io/moved"
+	// AnnotationFormerResourceNames is set by the operator on a composed resource that has moved. It is a JSON
+	// list of the resource names to which a revert can move the object back, most recent first.
+	AnnotationFormerResourceNames = "crosswatch.io/former-resource-names"
+	// AnnotationExternalName identifies the external resource of a managed resource.
+	AnnotationExternalName = "crossplane.io/external-name"
 	// AnnotationPrune is a comma-separated list that users set, and pipelines cannot. On an XR, one of its
 	// ancestors or a claim, the ID of a hold confirms its deletions. On a held resource, "orphan:" and that
 	// ID make the confirmation keep the resource's data.

@@ -82,6 +82,9 @@ func Render(ctx context.Context, state *State, out pipeline.Output, lookup Scope
 	if err := d.resolveScopes(ctx, lookup); err != nil {
 		return d, err
 	}
+	if err := d.recordMoves(); err != nil {
+		return d, err
+	}
 	return d, d.shareDuplicates()
 }
 

@@ -123,7 +123,7 @@ func (d *Draft) setName(object *unstructured.Unstructured, name string, observed
 	if observed != nil && d.isSameObject(object, observed) {
 		d.keepName(object, name, observed)
 	} else if generated {
-		object.SetName(cmp.Or(inheritedName(object, observed), xr.ComposedName(d.state.XR.GetUID(), name, prefix)))
+		object.SetName(cmp.Or(inheritedName(object, observed), d.generateName(name, prefix)))
 		object.SetGenerateName("")
 	}
 	if generated {
@@ -217,6 +217,7 @@ func (d *Draft) setMetadata(object *unstructured.Unstructured, name string, obse
 		// Informers strip this annotation, so it would always appear to have drifted.
 		delete(annotations, corev1.LastAppliedConfigAnnotation)
 		delete(annotations, v1.AnnotationSharedResourceNames) // See shareDuplicates.
+		delete(annotations, v1.AnnotationFormerResourceNames) // See recordMoves.
 		dropHoldAnnotations(annotations)
 	}
 	if err := d.setLabels(metadata); err != nil {

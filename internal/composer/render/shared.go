@@ -71,10 +71,13 @@ func (d *Draft) share(group []*Resource) error {
 	return unstructured.SetNestedField(primary.Object.Object, string(encoded), "metadata", "annotations", v1.AnnotationSharedResourceNames)
 }
 
-// sharedNames returns the object's resource names other than Name. A malformed annotation has none.
-func (o *Observation) sharedNames() []string {
+// sharedNames returns the object's resource names other than Name.
+func (o *Observation) sharedNames() []string { return o.listIn(v1.AnnotationSharedResourceNames) }
+
+// listIn returns the JSON list in an annotation of the object, or nil if it is absent or malformed.
+func (o *Observation) listIn(annotation string) []string {
 	var names []string
-	encoded, found, _ := unstructured.NestedString(o.Object.Object, "metadata", "annotations", v1.AnnotationSharedResourceNames)
+	encoded, found, _ := unstructured.NestedString(o.Object.Object, "metadata", "annotations", annotation)
 	if !found || json.Unmarshal([]byte(encoded), &names) != nil {
 		return nil
 	}

@@ -59,6 +59,10 @@ type Observation struct {
 	Superseded bool
 	// Restored is true if the object has no controller, and is the XR's only by a RestoreApproval.
 	Restored bool
+	// RunWithMoves sets Former, the object's earlier resource names, and Unmoved, which explains why the object
+	// cannot follow the Composition's moves.
+	Former  []string
+	Unmoved string
 }
 
 // ConnectionSecretRef returns the Secret that the resource writes its connection details to. A

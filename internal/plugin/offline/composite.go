@@ -19,6 +19,7 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
+	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
 	"github.com/crosswatch-io/crosswatch/internal/composer/render"
 	"github.com/crosswatch-io/crosswatch/internal/composer/revision"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
@@ -41,6 +42,7 @@ type Composite struct {
 	original *unstructured.Unstructured // with defaults, but without the operator's changes
 	legacy   bool
 	steps    []v1.PipelineStep
+	moves    xr.Moves
 	state    render.State
 	secrets  []*unstructured.Unstructured
 }
@@ -60,7 +62,8 @@ func NewComposite(in CompositeInput) (*Composite, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := validateSteps(composition.Spec.Pipeline); err != nil {
+	moves, err := xr.ParseMoves(composition.Annotations)
+	if err = errors.Join(err, validateSteps(composition.Spec.Pipeline)); err != nil {
 		return nil, fmt.Errorf("cannot use Composition %q: %w", composition.Name, err)
 	}
 	if x.GetUID() == "" {
@@ -72,7 +75,7 @@ func NewComposite(in CompositeInput) (*Composite, error) {
 	x.SetCompositionRef(composition.Name)
 	x.DefaultConnectionSecretRef(ptr.Deref(composition.Spec.WriteConnectionSecretsToNamespace, ""))
 
-	c := &Composite{original: original, legacy: legacy, steps: composition.Spec.Pipeline, state: render.State{XR: x, Scope: v1.ScopeCluster}}
+	c := &Composite{original: original, legacy: legacy, steps: composition.Spec.Pipeline, moves: moves, state: render.State{XR: x, Scope: v1.ScopeCluster}}
 	c.state.Restore.Granted = true // The user vouches for the observed resources.
 	c.setDeletionPolicy(composition.Spec.DeletionPolicy)
 	if x.GetNamespace() != "" {
@@ -121,11 +124,13 @@ func (c *Composite) Render(ctx context.Context, env Environment) (*Output, error
 		return nil, err
 	}
 	state := c.state
-	observed, err := state.ObservedState()
-	if err != nil {
-		return nil, err
-	}
-	run, err := env.run(ctx, c.steps, observed)
+	var run *pipelineRun
+	err := render.RunWithMoves(&state, c.moves, func(observed *fnv1.State) (_ *fnv1.State, err error) {
+		if run, err = env.run(ctx, c.steps, observed); err != nil {
+			return nil, err
+		}
+		return run.Desired, nil
+	})
 	if err != nil {
 		return nil, err
 	}

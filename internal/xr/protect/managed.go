@@ -11,6 +11,8 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 )
 
 // Spec fields of MRs.
@@ -88,7 +90,7 @@ func OrphanSpec(obj *unstructured.Unstructured) (spec map[string]any, ok bool) {
 // Provider configs are compared by name alone: when an MR moves between scopes, the kind and
 // namespace of its config change, but the account does not.
 func ExternalIdentity(obj *unstructured.Unstructured) string {
-	name := obj.GetAnnotations()["crossplane.io/external-name"]
+	name := obj.GetAnnotations()[v1.AnnotationExternalName]
 	if m := manifest(obj); m != nil {
 		kind, namespace := m.GroupVersionKind().GroupKind().String(), m.GetNamespace()
 		if slices.Contains(clusterScopedKinds, kind) {

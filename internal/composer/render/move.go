@@ -1,0 +1,252 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package render
+
+import (
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
+	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
+)
+
+// maxMoveRuns limits the pipeline runs that moves cause. Tenants may be able to edit former names.
+const maxMoveRuns = 20
+
+// maxFormerNames limits the resource names that an object records.
+const maxFormerNames = 20
+
+// RunWithMoves calls run, which runs the pipeline, until its result confirms the resource name under which
+// it observed each object. That usually takes one call. It sets Name, Former and Unmoved in the state's
+// observations. Only the apply of an object stores its move, so an interrupted reconcile finds it again.
+func RunWithMoves(state *State, moves xr.Moves, run func(observed *fnv1.State) (desired *fnv1.State, err error)) error {
+	m := newMover(moves)
+	for range maxMoveRuns {
+		m.propose(state.Observed)
+		observed, err := state.ObservedState()
+		if err != nil {
+			return err
+		}
+		if desired, err := run(observed); err != nil || m.accept(state.Observed, desired.GetResources()) {
+			return err
+		}
+	}
+	return fmt.Errorf("cannot match the moved resources to the desired state in %d pipeline runs: rename fewer dependent resources at once", maxMoveRuns)
+}
+
+// A mover chooses the resource name under which a pipeline observes each object.
+type mover struct {
+	moves xr.Moves
+	// trials holds the name that an object has in the next run, in place of the stored one.
+	trials map[Identity]string
+	tried  sets.Set[trial]
+}
+
+// A trial is made at most twice: on speculation, and after a run has desired the name. The first can
+// fail only because another object had the wrong name.
+type trial struct {
+	object    Identity
+	name      string
+	isDesired bool
+}
+
+func newMover(moves xr.Moves) *mover {
+	return &mover{moves: moves, trials: map[Identity]string{}, tried: sets.New[trial]()}
+}
+
+// propose sets the Name and Former of the observations for the next run.
+func (m *mover) propose(observed []*Observation) {
+	for _, o := range observed {
+		o.Name, o.Former = o.storedName(), o.FormerNames()
+	}
+	for _, o := range m.movable(observed) {
+		id := IdentityOf(o.Ref)
+		if path, blocked := m.pathOf(o, observed); len(path) > 0 && blocked == "" {
+			m.try(trial{id, path[len(path)-1], false})
+		}
+		if name, ok := m.trials[id]; ok {
+			// The skipped names count too, because the XR can return to a revision that it skipped.
+			all := slices.Concat([]string{o.Name}, m.moves.Chain(o.Name), o.Former)
+			o.Name, o.Former = name, nil
+			for _, former := range all {
+				if former != name && !slices.Contains(o.Former, former) && len(o.Former) < maxFormerNames {
+					o.Former = append(o.Former, former)
+				}
+			}
+		}
+	}
+}
+
+// accept reports whether the run confirms every name.
+func (m *mover) accept(observed []*Observation, desired map[string]*fnv1.Resource) bool {
+	accepted := true
+	for _, o := range m.movable(observed) {
+		switch stored := o.storedName(); {
+		case o.Name != stored && (desired[stored] != nil || !isKindOf(o, desired[o.Name])):
+			delete(m.trials, IdentityOf(o.Ref))
+			accepted = false
+		case o.Name == stored && desired[stored] == nil && m.tryAnother(o, observed, desired):
+			accepted = false
+		}
+		o.Unmoved = m.whyUnmoved(o, observed, desired)
+	}
+	return accepted
+}
+
+func (m *mover) movable(observed []*Observation) (found []*Observation) {
+	for _, o := range observed {
+		if (len(o.Former) > 0 || len(m.moves.Chain(o.Name)) > 0) && o.holdsName() {
+			found = append(found, o)
+		}
+	}
+	return found
+}
+
+// pathOf returns the names to which the annotation moves the object, up to the first that another object
+// has or reaches by a different chain. blocked then describes that.
+func (m *mover) pathOf(o *Observation, observed []*Observation) (path []string, blocked string) {
+	path = m.moves.Chain(o.storedName())
+	for i, name := range path {
+		for _, other := range observed {
+			if other == o || !other.holdsName() {
+				continue
+			}
+			// An object that is behind this one in the same chain is the one that is blocked.
+			chain := m.moves.Chain(other.storedName())
+			if other.storedName() == name || slices.Contains(chain, name) && !slices.Contains(chain, o.storedName()) {
+				return path[:i], fmt.Sprintf("cannot move to %q, because %s has that resource name or moves to it too: "+
+					"remove the object that you do not need, and orphan it first if both have the same external resource", name, other.Ref)
+			}
+		}
+	}
+	return path, ""
+}
+
+// tryAnother looks for a name for an object whose stored one is undesired.
+func (m *mover) tryAnother(o *Observation, observed []*Observation, desired map[string]*fnv1.Resource) bool {
+	names, _ := m.pathOf(o, observed)
+	for _, former := range o.Former {
+		names = append(append(names, former), m.moves.Chain(former)...)
+	}
+	names = slices.DeleteFunc(names, func(name string) bool {
+		return slices.ContainsFunc(observed, func(other *Observation) bool {
+			return other.holdsName() && (other.storedName() == name || m.trials[IdentityOf(other.Ref)] == name)
+		})
+	})
+	id := IdentityOf(o.Ref)
+	if slices.ContainsFunc(names, func(name string) bool { return isKindOf(o, desired[name]) && m.try(trial{id, name, true}) }) {
+		return true
+	}
+	// A pipeline may desire a resource only while it observes it.
+	return len(o.Former) > 0 && slices.Contains(names, o.Former[0]) && m.try(trial{id, o.Former[0], false})
+}
+
+func (m *mover) try(t trial) (isNew bool) {
+	if isNew = !m.tried.Has(t); isNew {
+		m.tried.Insert(t)
+		m.trials[t.object] = t.name
+	}
+	return isNew
+}
+
+func (m *mover) whyUnmoved(o *Observation, observed []*Observation, desired map[string]*fnv1.Resource) string {
+	if o.Name != o.storedName() {
+		return ""
+	}
+	path, blocked := m.pathOf(o, observed)
+	for _, name := range path {
+		if desired[name] != nil && !isKindOf(o, desired[name]) {
+			blocked = fmt.Sprintf("cannot move to %q, which has another kind: correct the kind or the annotation %s", name, v1.AnnotationMoved)
+		}
+	}
+	if blocked == "" {
+		return ""
+	}
+	return fmt.Sprintf("Resource %q %s", o.Name, blocked)
+}
+
+// isKindOf reports whether the resource, which may be nil, has the kind of the object in any version.
+func isKindOf(o *Observation, desired *fnv1.Resource) bool {
+	fields := desired.GetResource().GetFields()
+	return schema.FromAPIVersionAndKind(fields["apiVersion"].GetStringValue(), fields["kind"].GetStringValue()).GroupKind() == o.Ref.GVK.GroupKind()
+}
+
+// FormerNames returns the earlier resource names that the stored object records.
+func (o *Observation) FormerNames() []string { return o.listIn(v1.AnnotationFormerResourceNames) }
+
+func (o *Observation) holdsName() bool { return !o.Superseded && !xr.New(o.Object, false).IsDeleting() }
+
+func (o *Observation) storedName() string {
+	name, _, _ := unstructured.NestedString(o.Object.Object, "metadata", "annotations", v1.AnnotationCompositionResourceName)
+	return name
+}
+
+// recordMoves adds their former names to the desired objects, and reports the moves that failed.
+func (d *Draft) recordMoves() error {
+	for _, o := range d.state.Observed {
+		if o.Unmoved != "" {
+			d.warn(ReasonRenameIgnored, "%s", o.Unmoved)
+		}
+		if len(o.Former) == 0 {
+			continue
+		}
+		encoded, err := json.Marshal(o.Former)
+		for _, res := range d.Resources {
+			if err == nil && IdentityOf(res.Ref) == IdentityOf(o.Ref) {
+				err = unstructured.SetNestedField(res.Object.Object, string(encoded), "metadata", "annotations", v1.AnnotationFormerResourceNames)
+			}
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// generateName derives the name of a new object. An object that has moved away from the resource name
+// still has the name that was derived from it.
+func (d *Draft) generateName(resourceName, prefix string) string {
+	for seed := resourceName; ; seed += "\x00" {
+		name := xr.ComposedName(d.state.XR.GetUID(), seed, prefix)
+		if !slices.ContainsFunc(d.state.Observed, func(o *Observation) bool { return len(o.Former) > 0 && o.Ref.Name == name && o.Name != resourceName }) {
+			return name
+		}
+	}
+}
+
+// SuggestMoves returns the moves that would keep each object that the plan replaces with one of the same
+// kind. Among several of a kind, it pairs those with the same external name, or the same end of their
+// resource names.
+func (d *Draft) SuggestMoves(plan *Plan) xr.Moves {
+	added := slices.DeleteFunc(slices.Clone(plan.Apply), func(res *Resource) bool { return d.state.ObservedAt(res.Ref) != nil })
+	moves := xr.Moves{}
+	for _, o := range plan.Delete {
+		kind := o.Ref.GVK.GroupKind()
+		others := slices.ContainsFunc(plan.Delete, func(other *Observation) bool { return other != o && other.Ref.GVK.GroupKind() == kind })
+		matches := slices.DeleteFunc(slices.Clone(added), func(res *Resource) bool { return res.Ref.GVK.GroupKind() != kind })
+		if others || len(matches) > 1 {
+			matches = slices.DeleteFunc(matches, func(res *Resource) bool { return !resembles(o, res) })
+		}
+		if len(matches) == 1 && o.holdsName() {
+			moves[o.Name] = matches[0].Name
+		}
+	}
+	return moves
+}
+
+func resembles(o *Observation, res *Resource) bool {
+	if external := protect.ExternalIdentity(res.Object); external != "" {
+		return external == protect.ExternalIdentity(o.Object)
+	}
+	i := strings.LastIndex(o.Name, "-")
+	return i >= 0 && strings.HasSuffix(res.Name, o.Name[i:])
+}

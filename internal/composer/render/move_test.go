@@ -1,0 +1,95 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package render
+
+import (
+	"encoding/json"
+	"strings"
+	"testing"
+
+	"google.golang.org/protobuf/types/known/structpb"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
+	"github.com/crosswatch-io/crosswatch/internal/dependency"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
+)
+
+func TestMoverChoosesNames(t *testing.T) {
+	// An object is "name<former<former", followed by "!" if it is reported. The pipeline desires "name?" only
+	// while it observes it, and "other" with another kind.
+	for name, tc := range map[string]struct {
+		moves                  xr.Moves
+		objects, desired, want string
+		runs                   int
+	}{
+		"rename":                {xr.Moves{"a": "b"}, "a", "b", "b<a", 1},
+		"at rest":               {xr.Moves{"a": "b"}, "b<a", "b", "b<a", 1},
+		"annotation removed":    {nil, "b<a", "b", "b<a", 1},
+		"revert":                {nil, "b<a", "a", "a<b", 2},
+		"revert, if observed":   {nil, "b<a", "a?", "a<b", 2},
+		"dropped after a move":  {nil, "b<a", "", "b<a", 3},
+		"former name reused":    {nil, "b<a", "a b", "b<a", 1},
+		"annotation too early":  {xr.Moves{"a": "b"}, "a", "a", "a", 2},
+		"source still desired":  {xr.Moves{"a": "b"}, "a", "a b", "a", 2},
+		"chain":                 {xr.Moves{"a": "b", "b": "c"}, "a", "c", "c<a<b", 1},
+		"middle of a chain":     {xr.Moves{"a": "b", "b": "c"}, "a", "b", "b<a<c", 3},
+		"to a skipped revision": {xr.Moves{"a": "b"}, "c<a<b", "b", "b<c<a", 2},
+		"skipped revert":        {xr.Moves{"a": "c"}, "b<a", "c", "c<b<a", 2},
+		"pattern":               {xr.Moves{"d-*": "v-*"}, "d-1 d-2", "v-1", "v-1<d-1 d-2", 2},
+		"both have an object":   {xr.Moves{"a": "b"}, "a b", "b", "a! b", 1},
+		"same destination":      {xr.Moves{"a": "c", "b": "c"}, "a b", "c", "a! b!", 1},
+		"leftover in a chain":   {xr.Moves{"a": "b", "b": "c"}, "a b", "c", "a! c<b", 1},
+		"another kind":          {xr.Moves{"a": "other"}, "a", "other", "a!", 2},
+	} {
+		t.Run(name, func(t *testing.T) {
+			state := State{}
+			for text := range strings.FieldsSeq(tc.objects) {
+				state.Observed = append(state.Observed, observationOf(t, strings.Split(text, "<")))
+			}
+			m, runs := newMover(tc.moves), 1
+			for m.propose(state.Observed); !m.accept(state.Observed, desire(tc.desired, state.ByName())) && runs < 10; runs++ {
+				m.propose(state.Observed)
+			}
+			got := make([]string, len(state.Observed))
+			for i, o := range state.Observed {
+				if got[i] = strings.Join(append([]string{o.Name}, o.Former...), "<"); o.Unmoved != "" {
+					got[i] += "!"
+				}
+			}
+			if strings.Join(got, " ") != tc.want || runs != tc.runs {
+				t.Errorf("got %q after %d runs, want %q after %d", got, runs, tc.want, tc.runs)
+			}
+		})
+	}
+}
+
+func observationOf(t *testing.T, names []string) *Observation {
+	t.Helper()
+	former, err := json.Marshal(names[1:])
+	if err != nil {
+		t.Fatal(err)
+	}
+	obj := &unstructured.Unstructured{}
+	obj.SetAnnotations(map[string]string{v1.AnnotationCompositionResourceName: names[0], v1.AnnotationFormerResourceNames: string(former)})
+	return &Observation{Ref: dependency.Reference{GVK: schema.GroupVersionKind{Version: "v1", Kind: "Thing"}, Name: names[0]}, Object: obj}
+}
+
+func desire(names string, observed map[string]*Observation) map[string]*fnv1.Resource {
+	desired := map[string]*fnv1.Resource{}
+	for text := range strings.FieldsSeq(names) {
+		kind := "Thing"
+		if text == "other" {
+			kind = "Other"
+		}
+		if name, conditional := strings.CutSuffix(text, "?"); !conditional || observed[name] != nil {
+			desired[name] = &fnv1.Resource{Resource: &structpb.Struct{Fields: map[string]*structpb.Value{
+				"apiVersion": structpb.NewStringValue("v1"), "kind": structpb.NewStringValue(kind),
+			}}}
+		}
+	}
+	return desired
+}
