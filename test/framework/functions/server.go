@@ -9,7 +9,9 @@ import (
 	"fmt"
 	"net"
 	"sync"
+	"sync/atomic"
 	"testing"
+	"time"
 
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
@@ -47,6 +49,7 @@ type Server struct {
 	options Options
 	address string
 	log     callLog
+	timeout atomic.Int64 // a time.Duration
 
 	handlerLock sync.RWMutex
 	handler     Handler
@@ -104,6 +107,12 @@ func (s *Server) TotalCalls() int {
 // Requests returns the recorded requests for an XR, in order. Callers must not modify them.
 func (s *Server) Requests(xr types.NamespacedName) []*fnv1.RunFunctionRequest {
 	return s.log.requests(xr)
+}
+
+// LastTimeout returns how long the latest call with a deadline had left when it arrived, or 0 if
+// there was no such call.
+func (s *Server) LastTimeout() time.Duration {
+	return time.Duration(s.timeout.Load())
 }
 
 // Reset clears the recorded calls.
@@ -188,7 +197,10 @@ type service struct {
 // RunFunction records the call and invokes the handler. A panic simulates a crash by stopping the
 // server until Restart. The server stops before the call returns, so a caller's Restart cannot race
 // with the shutdown.
-func (s *service) RunFunction(_ context.Context, req *fnv1.RunFunctionRequest) (rsp *fnv1.RunFunctionResponse, err error) {
+func (s *service) RunFunction(ctx context.Context, req *fnv1.RunFunctionRequest) (rsp *fnv1.RunFunctionResponse, err error) {
+	if deadline, ok := ctx.Deadline(); ok {
+		s.server.timeout.Store(int64(time.Until(deadline)))
+	}
 	s.server.log.record(req)
 	defer func() {
 		if recover() != nil {
