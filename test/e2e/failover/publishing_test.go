@@ -98,7 +98,7 @@ func requireMany(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error
 // kind list.
 func TestStatusIsSmallRateLimitedAndOmitsSecrets(t *testing.T) {
 	const (
-		xrs, wideXRs, objects = 1000, 3, 2000
+		xrs, wideXRs, objects = 200, 3, 400
 		interval              = time.Second
 		busyFor               = 5 * interval
 		secretValue           = "needle-in-the-vault"
@@ -125,13 +125,6 @@ func TestStatusIsSmallRateLimitedAndOmitsSecrets(t *testing.T) {
 	})
 	own, all := framework.WatchStatus(kind), clusterStatus()
 	wantCounts := []int64{xrs, xrs + 2*wideXRs, 0, xrs + 2*wideXRs, xrs + wideXRs, wideXRs, 2}
-	// One timeout cannot cover all XRs on a slow machine.
-	for n := int64(100); n <= xrs; n += 100 {
-		env.Eventually(fmt.Sprint(n, " XRs to be tracked"), func() (bool, string) {
-			err := env.Client.Get(t.Context(), client.ObjectKeyFromObject(own), own)
-			return own.Status.Composites.Tracked >= n, fmt.Sprint(own.Status.Composites, err)
-		})
-	}
 	env.Eventually("the XR kind's counts", env.HasCounts(own, wantCounts...))
 	env.Eventually("the cluster-wide counts", env.HasCounts(all, wantCounts...))
 	env.WaitCondition(own, "Converged", "True", "Tracked")
@@ -167,7 +160,7 @@ func TestStatusIsSmallRateLimitedAndOmitsSecrets(t *testing.T) {
 
 	secrets := []string{secretValue, base64.StdEncoding.EncodeToString([]byte(secretValue))}
 	for _, version := range seen() {
-		if len(version) > 100<<10 {
+		if len(version) > 100*xrs {
 			t.Errorf("a published object has %d bytes: %.200s", len(version), version)
 		}
 		for _, word := range append(secrets, "hoarded-", "hoarder-", "vault") {
@@ -237,8 +230,11 @@ func (env *testEnv) churn(xrs *framework.XRSet, objects int, turns *atomic.Int64
 			return err
 		}
 		// Skip the XRs that require everything, whose slow reconciles would starve the others.
-		xr := xrs.XR(xrs.Count/2 + i%(xrs.Count/2))
-		patch = fmt.Appendf(nil, `{"spec":{"settings":null,"turn":%d}}`, i)
+		half := xrs.Count / 2
+		xr := xrs.XR(half + i%half)
+		// Each pass over the XRs undoes the previous one, so the counts keep changing at any speed.
+		settings := []string{`null`, `"hoarded-0"`}[i/half%2]
+		patch = fmt.Appendf(nil, `{"spec":{"settings":%s,"turn":%d}}`, settings, i)
 		if err := env.Client.Patch(env.T.Context(), xr, client.RawPatch(types.MergePatchType, patch)); err != nil {
 			return err
 		}

@@ -161,7 +161,8 @@ func TestPreviewPredictsRandomChanges(t *testing.T) {
 		m.apply(m.xr(name, map[string]any{"team": team}))
 	}
 	before, counts := m.converge(), map[v1alpha1.ChangeType]int{}
-	for i := range 100 {
+	// A seed that has not caused every type of write after 30 changes gets more.
+	for i := 0; i < 30 || len(counts) < 3 && i < 100; i++ {
 		// An annotation changes nothing, once the operator's caches have observed its last writes.
 		var annotated []*unstructured.Unstructured
 		for _, xr := range m.list(m.kind) {

@@ -76,13 +76,13 @@ func TestNoStateRemainsAfterDeletionOrHandoff(t *testing.T) {
 	}
 	t.Cleanup(func() { (&framework.XRSet{Env: env.Env, Kind: kind}).Delete() })
 
-	const deleted, count = "deleted-xr", 1000
+	const deleted, count = "deleted-xr", 3 * maxRemnants
 	search := create(deleted, count)
 	env.Concurrently(count, func(i int) error { return env.Client.Delete(t.Context(), object(deleted, i)) })
 	env.waitReconciled(kind, deleted, 0)
 	waitReleased("their deletion", search)
 
-	search = create("handed-off-xr", 3*maxRemnants)
+	search = create("handed-off-xr", count)
 	env.assign(kind, "other")
 	defer env.assign(kind, shard.Default) // Only a running shard removes the finalizers.
 	waitReleased("the handoff", search)

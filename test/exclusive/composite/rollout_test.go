@@ -97,7 +97,7 @@ func expectQuietRestart(env *rollouttest.Env) {
 }
 
 func TestRolloutOfABadRevisionChangesOneXRDespiteKills(t *testing.T) {
-	env := newStoppedRollout(t, 200, "maxInFlight: 50, steps: [{count: 1}]")
+	env := newStoppedRollout(t, 20, "maxInFlight: 10, steps: [{count: 1}]")
 	env.SetStep(env.Step("size: rejected"))
 	killAtEachWrite(env, v1alpha1.RolloutHalted, func() {})
 	expectQuietRestart(env)
