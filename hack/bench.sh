@@ -20,6 +20,7 @@ list() {
 		rollout      A rollout to XRS=1000 XRs against a switch without a policy
 		stores       Memory per store mode with 2,000 Secrets and 100,000 ConfigMaps (3 minutes)
 		deletions    The deletion webhook's latency with 100,000 tracked XRs (2 minutes)
+		schema       The time and memory of checking an XRD change against 2,000 XRs (1 minute)
 		query        Dependents among 100,000 tracked XRs, and a diff of 1,000 XRs
 		packages     The install time and memory of a provider with 1,000 definitions (3 minutes)
 		operations   A WatchOperation's latency, and the heap over 10,000 Operations (5 minutes)
@@ -75,6 +76,7 @@ scale)
 rollout) operator scale --workloads=rollout --xrs="${XRS:-1000}" --width="${WIDTH:-5}" ${PROFILES:+"--profiles=$PROFILES"} ;;
 stores) measure 'TestMeasureSecretMemory|TestMeasureConfigMapMemory' ;;
 deletions) measure TestMeasureDeletionLatency ;;
+schema) measure TestMeasureSchemaGuard ;;
 query) measure 'TestMeasureDiff|TestMeasureDependents' ;;
 packages) measure TestMeasureLargeProvider ;;
 operations) measure TestMeasureOperations ;;

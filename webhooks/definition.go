@@ -6,17 +6,20 @@ package webhooks
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/client-go/dynamic"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	"github.com/crosswatch-io/crosswatch/internal/xr/schemachange"
 	"github.com/crosswatch-io/crosswatch/internal/xr/validation"
 )
 
-// xrdValidator validates XRDs with checker and warns about Compositions that do not target the
-// referenceable version.
-func xrdValidator(checker *validation.XRDChecker, reader client.Reader) validator[v1.CompositeResourceDefinition] {
+// xrdValidator validates XRDs with checker and warns about schema changes, and about Compositions that
+// do not target the referenceable version.
+func xrdValidator(checker *validation.XRDChecker, reader client.Reader, objects dynamic.Interface) validator[v1.CompositeResourceDefinition] {
 	return func(ctx context.Context, xrd *v1.CompositeResourceDefinition) (validationResult, error) {
 		violations, warnings, err := checker.Check(ctx, xrd)
 		if err != nil {
@@ -34,6 +37,28 @@ func xrdValidator(checker *validation.XRDChecker, reader client.Reader) validato
 					all.Items[i].Name, gvk.Version, wanted.Version))
 			}
 		}
+		if len(violations) == 0 {
+			warnings = append(schemaWarnings(ctx, objects, xrd), warnings...)
+		}
 		return validationResult{violations: violations, warnings: warnings}, nil
 	}
+}
+
+// schemaWarnings describes the effects of the XRD on stored objects. A change that the operator will
+// refuse is admitted, because only a stored XRD holds the deletions of a Composition that expects it.
+func schemaWarnings(ctx context.Context, objects dynamic.Interface, xrd *v1.CompositeResourceDefinition) (warnings []string) {
+	ctx, cancel := context.WithTimeout(ctx, handlerTimeout/2)
+	defer cancel()
+	var refusal string
+	changes, err := schemachange.Load(ctx, objects, xrd)
+	if err == nil {
+		refusal, warnings, err = schemachange.Review(ctx, schemachange.Stored(objects), changes)
+	}
+	if refusal != "" {
+		warnings = slices.Insert(warnings, 0, refusal)
+	}
+	if err != nil {
+		warnings = append(warnings, "not all XRs and claims were checked against the schema: check the XRD's Established condition")
+	}
+	return warnings
 }

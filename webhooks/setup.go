@@ -181,7 +181,7 @@ func (c *Config) register(s *server, isVisible visibility, username usernameFunc
 		handler admission.Handler
 	}
 	all := []validated{
-		{c.Group.GroupVersion().WithResource("compositeresourcedefinitions"), xrdValidator(validation.NewXRDChecker(c.Client, c.Live, c.Discovery.RESTClient()), c.Client)},
+		{c.Group.GroupVersion().WithResource("compositeresourcedefinitions"), xrdValidator(validation.NewXRDChecker(c.Client, c.Live, c.Discovery.RESTClient()), c.Client, c.Dynamic)},
 		{c.Group.GroupVersion().WithResource("compositions"), compositionValidator(c.Client, c.Discovery)},
 		{v1alpha1.GroupVersion.WithResource("watchpolicies"), watchPolicyValidator(c.Client)},
 		{v1alpha1.GroupVersion.WithResource("rolloutpolicies"), rolloutValidator(c.Client)},

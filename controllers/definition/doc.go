@@ -10,6 +10,9 @@
 // Before it creates a CRD, the reconciler verifies that no other API serves the resource, updates
 // the operator's ClusterRole, and waits until the API server authorizes listing the XRs.
 //
+// Before it updates a CRD, the reconciler checks that the new schema erases no value from an XR or
+// claim. Otherwise it keeps both CRDs, and runs the controllers in their storage version.
+//
 // When an XRD is deleted, the reconciler waits until it has no XRs or claims. It deletes them only
 // if the XRD is annotated to cascade. It then removes the controller and its tracker, deletes the
 // CRD, and removes the XRD's finalizer.

@@ -4,7 +4,6 @@
 package definition
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -15,12 +14,12 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
-	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/engine/watch"
 	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
 	"github.com/crosswatch-io/crosswatch/internal/xr/validation"
+	"github.com/crosswatch-io/crosswatch/internal/xr/xcrd"
 )
 
 // Crosswatch-specific reasons for the Established and Offered conditions.
@@ -40,7 +39,7 @@ const (
 
 // establish applies the CRD and starts the controller once the CRD is established. It does not
 // block: a CRD event triggers the next reconcile.
-func (r *reconciler) establish(ctx context.Context, k *kind) (reconcile.Result, error) {
+func (r *reconciler) establish(ctx context.Context, k *kind, refused *refusal) (reconcile.Result, error) {
 	if k.crd != nil && !k.controlsCRD() {
 		return reconcile.Result{}, r.adoptOrReject(ctx, k)
 	}
@@ -63,6 +62,9 @@ func (r *reconciler) establish(ctx context.Context, k *kind) (reconcile.Result, 
 	// kind is served.
 	if err := r.ensureAccess(ctx, k); err != nil {
 		return reconcile.Result{}, setDenied(k, err)
+	}
+	if refused != nil {
+		return reconcile.Result{}, r.keepCRD(ctx, k, refused)
 	}
 	applied, err := r.apply(ctx, rendered, k.crd)
 	if err != nil {
@@ -97,7 +99,7 @@ func (r *reconciler) start(k *kind) (reconcile.Result, error) {
 // CRD is served. An invalid XRD update must not stop the reconciliation of existing objects, and a
 // terminating CRD needs their finalizers removed.
 func (r *reconciler) startIfServed(ctx context.Context, k *kind) error {
-	version := servedVersion(k.XRD, k.crd)
+	version := k.servedVersion()
 	if version == "" {
 		return nil
 	}
@@ -107,28 +109,21 @@ func (r *reconciler) startIfServed(ctx context.Context, k *kind) error {
 	return r.startController(k, version)
 }
 
-// servedVersion returns a version that the CRD serves, preferring the XRD's referenceable version
-// and then the storage version. It returns "" if crd is nil or serves no version.
-func servedVersion(xrd *v1.CompositeResourceDefinition, crd *extv1.CustomResourceDefinition) string {
-	if crd == nil {
+// servedVersion returns the version in which to use the present CRD, or "" if it serves none. That is
+// its storage version: a write in the referenceable version of a refused XRD could erase values.
+func (k *kind) servedVersion() string {
+	if k.crd == nil {
 		return ""
 	}
-	if ok, _ := established(crd); !ok {
+	if ok, _ := established(k.crd); !ok {
 		return ""
 	}
-	var stored, other string
-	for _, v := range crd.Spec.Versions {
-		switch {
-		case !v.Served:
-		case v.Name == xrd.GetCompositeGroupVersionKind().Version:
-			return v.Name
-		case v.Storage:
-			stored = v.Name
-		default:
-			other = v.Name
-		}
+	var preferred string
+	if xcrd.IsFormerClaimCRD(k.XRD, k.crd) {
+		// This CRD is no longer updated, and a claim writes its XR in its own version.
+		preferred = k.XRD.Status.Controllers.CompositeResourceType.GroupVersionKind().Version
 	}
-	return cmp.Or(stored, other)
+	return xcrd.ServedVersion(k.crd, preferred)
 }
 
 // established reports whether the API server serves the CRD's kind, and if not, why.

@@ -83,6 +83,7 @@ func (r *reconciler) startController(k *kind, version string) error {
 	started.XRD = k.XRD.DeepCopy()
 	options := r.controller(started)
 	options.Kind.Version = version
+	options.OnObjectsChange = r.rechecks.handler(k.XRD.Name, options.OnObjectsChange)
 	if _, err := r.engine.Start(k.id(), options); err != nil {
 		return fmt.Errorf("cannot start the %s controller of XRD %q: %w", k.Noun(), k.XRD.Name, err)
 	}

@@ -33,16 +33,10 @@ const (
 const ReasonClaimNamesRemoved = "ClaimNamesRemoved"
 
 // offer establishes the claim kind, provided that this operator reconciles the XRs.
-func (r *reconciler) offer(ctx context.Context, xrd *v1.CompositeResourceDefinition) (reconcile.Result, error) {
-	if xrd.Spec.ClaimNames == nil {
-		return reconcile.Result{}, r.withdrawOffer(ctx, xrd)
-	}
-	claims, err := r.getKind(ctx, xcrd.ClaimKind(xrd))
-	if err != nil {
-		return reconcile.Result{}, err
-	}
+func (r *reconciler) offer(ctx context.Context, claims *kind, refused *refusal) (reconcile.Result, error) {
+	xrd := claims.XRD
 	if _, running := r.engine.Controller(engine.CompositeID(xrd.Name)); running {
-		return r.establish(ctx, claims)
+		return r.establish(ctx, claims, refused)
 	}
 	r.engine.Stop(claims.id())
 	if xrd.Status.GetCondition(commonv1.TypeEstablished).Status == corev1.ConditionFalse {

@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/client-go/dynamic"
 	"k8s.io/client-go/metadata"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/events"
@@ -24,6 +25,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/engine"
 	"github.com/crosswatch-io/crosswatch/internal/engine/watch"
 	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
+	"github.com/crosswatch-io/crosswatch/internal/xr/schemachange"
 	"github.com/crosswatch-io/crosswatch/internal/xr/xcrd"
 )
 
@@ -49,6 +51,8 @@ type Config struct {
 	// Metadata lists and deletes the XRs of a terminating XRD. It uses no REST mapping, which would
 	// be stale after a CRD is recreated with a different scope.
 	Metadata metadata.Interface
+	// Dynamic lists the XRs and claims before a schema change.
+	Dynamic dynamic.Interface
 	// Engine runs the XR controllers.
 	Engine Engine
 	// Controller returns the options for the controller of an XR or claim kind.
@@ -68,8 +72,8 @@ func (c Config) validate() error {
 		return errors.New("cannot reconcile XRDs without a client")
 	case c.Live == nil:
 		return errors.New("cannot reconcile XRDs without a live reader")
-	case c.Metadata == nil:
-		return errors.New("cannot reconcile XRDs without a metadata client")
+	case c.Metadata == nil, c.Dynamic == nil:
+		return errors.New("cannot reconcile XRDs without a metadata client and a dynamic client")
 	case c.Engine == nil:
 		return errors.New("cannot reconcile XRDs without an engine")
 	case c.Controller == nil:
@@ -94,6 +98,8 @@ type reconciler struct {
 	api        rest.Interface // for discovery
 	denials    *denials
 	handoff    *handoff
+	stored     schemachange.Source
+	rechecks   rechecks
 	controller func(k xcrd.Kind) engine.ControllerOptions
 }
 
@@ -106,6 +112,7 @@ func (r *reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 		r.engine.Remove(engine.ClaimID(req.Name))
 		r.engine.Remove(engine.CompositeID(req.Name))
 		r.denials.forget(req.Name)
+		r.rechecks.xrds.Delete(req.Name)
 		r.handoff.forget(req.Name)
 		return reconcile.Result{}, nil
 	case err != nil:
@@ -148,8 +155,17 @@ func (r *reconciler) sync(ctx context.Context, xrd *v1.CompositeResourceDefiniti
 		result, err := r.terminate(ctx, xrs)
 		return result, errors.Join(err, releaseErr)
 	}
-	result, err := r.establish(ctx, xrs)
-	offerResult, offerErr := r.offer(ctx, xrd)
+	if xrd.Spec.ClaimNames == nil {
+		result, err := r.establish(ctx, xrs, r.guard(ctx, xrs))
+		return result, errors.Join(err, r.withdrawOffer(ctx, xrd), r.releaseOrphans(ctx, xrs))
+	}
+	claims, err := r.getKind(ctx, xcrd.ClaimKind(xrd))
+	if err != nil {
+		return reconcile.Result{}, err
+	}
+	refused := r.guard(ctx, xrs, claims)
+	result, err := r.establish(ctx, xrs, refused)
+	offerResult, offerErr := r.offer(ctx, claims, refused)
 	return cmp.Or(result, offerResult), errors.Join(err, offerErr, r.releaseOrphans(ctx, xrs))
 }
 

@@ -17,6 +17,7 @@ import (
 	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/validation/field"
@@ -125,6 +126,7 @@ func newFixture(t *testing.T, xrs []runtime.Object, objects ...client.Object) *f
 		live:     f.client,
 		metadata: metadatafake.NewSimpleMetadataClient(scheme, xrs...),
 		engine:   f.engine,
+		stored:   func(context.Context, xcrd.Kind, string, func(*unstructured.Unstructured)) error { return nil },
 		api:      f.discovery.client(t),
 		denials:  newDenials(f.clock),
 		handoff:  &handoff{ShardConfig: ShardConfig{Name: shard.Default}, client: f.client, live: f.client, engine: f.engine, metrics: NewMetrics(nil)},

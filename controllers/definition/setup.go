@@ -19,9 +19,11 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/controller"
 	"sigs.k8s.io/controller-runtime/pkg/handler"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+	"sigs.k8s.io/controller-runtime/pkg/source"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
+	"github.com/crosswatch-io/crosswatch/internal/xr/schemachange"
 	"github.com/crosswatch-io/crosswatch/internal/xr/xcrd"
 )
 
@@ -51,7 +53,7 @@ func Setup(mgr ctrl.Manager, c Config, kindChanged func(crd schema.GroupResource
 	}
 	r := &reconciler{
 		group: c.Group, client: c.Client, live: c.Live, metadata: c.Metadata, engine: c.Engine, controller: c.Controller, events: c.Events,
-		api: api.RESTClient(), denials: newDenials(c.Clock),
+		api: api.RESTClient(), denials: newDenials(c.Clock), stored: schemachange.Stored(c.Dynamic),
 		handoff: &handoff{
 			ShardConfig: c.Shard, client: c.Client, live: c.Live, engine: c.Engine, clock: clock.RealClock{},
 			metrics: cmp.Or(c.Metrics, NewMetrics(nil)),
@@ -66,6 +68,7 @@ func Setup(mgr ctrl.Manager, c Config, kindChanged func(crd schema.GroupResource
 		For(&v1.CompositeResourceDefinition{}).
 		WatchesMetadata(&extv1.CustomResourceDefinition{}, handler.EnqueueRequestsFromMapFunc(onCRD)).
 		Watches(&v1.Composition{}, handler.EnqueueRequestsFromMapFunc(mapOrphanToXRD)).
+		WatchesRawSource(source.Func(r.rechecks.start)).
 		WithOptions(controller.Options{MaxConcurrentReconciles: concurrency, RateLimiter: rateLimiter()}).
 		Complete(patch.RequeueStale(r))
 	if err != nil {

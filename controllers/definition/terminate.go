@@ -114,12 +114,12 @@ func (r *reconciler) listableVersion(ctx context.Context, k *kind) (string, erro
 	if err := r.ensureAccess(ctx, k); err != nil {
 		return "", err
 	}
-	if isEstablished, _ := established(k.crd); isEstablished && servedVersion(k.XRD, k.crd) == "" {
+	if isEstablished, _ := established(k.crd); isEstablished && k.servedVersion() == "" {
 		if err := r.serveStorageVersion(ctx, k.crd); err != nil {
 			return "", err
 		}
 	}
-	return servedVersion(k.XRD, k.crd), nil
+	return k.servedVersion(), nil
 }
 
 // deleteObjects deletes the kind's objects if the XRD cascades. It returns the number of objects

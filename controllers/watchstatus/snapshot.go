@@ -114,11 +114,11 @@ func referencesOf[C controller](controllers []C) []xrdState {
 	return all
 }
 
-// downReason explains why an XRD has no controller. It returns "" for an established XRD, whose
-// controller is about to start.
+// downReason explains why an XRD has no controller. It returns "" for an established or refused XRD,
+// whose controller is about to start.
 func downReason(xrd *v1.CompositeResourceDefinition) string {
 	established := xrd.Status.GetCondition(commonv1.TypeEstablished)
-	if established.Status == corev1.ConditionTrue {
+	if established.Status == corev1.ConditionTrue || established.Reason == commonv1.ReasonChangeRefused {
 		return ""
 	}
 	return cmp.Or(established.Message, established.Reason, "it has not been reconciled yet")

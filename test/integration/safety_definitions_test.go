@@ -368,6 +368,7 @@ func TestInstallationInUseCannotBeDeleted(t *testing.T) {
 
 func TestPackageEstablishesXRDsBeforeCompositions(t *testing.T) {
 	a, r := newDefinedAPI(safetyEnv{framework.Parallel(t)}, v1.ScopeNamespaced), registry.New(t)
+	a.xrd.Annotations = map[string]string{v1.AnnotationAllowErasure: "spec.original,spec.renamed"}
 	var sawNoDefault atomic.Bool
 	useField := func(field string) {
 		a.xrd.Spec.Versions[0].Schema.OpenAPIV3Schema.Raw = []byte(strings.Replace(framework.OpenSchema, `"x-kubernetes-preserve-unknown-fields":true`,

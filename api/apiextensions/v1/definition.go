@@ -6,7 +6,10 @@ package v1
 import (
 	"slices"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 )
 
 // GetScope returns the scope of the XR kind. It defaults to LegacyCluster.
@@ -28,3 +31,10 @@ func (d *CompositeResourceDefinition) GetCompositeGroupVersionKind() schema.Grou
 }
 
 func isReferenceable(v CompositeResourceDefinitionVersion) bool { return v.Referenceable }
+
+// IsEstablished reports whether the XR kind is served with the XRD's current spec. It is false while a
+// change is refused or has yet to be checked.
+func (d *CompositeResourceDefinition) IsEstablished() bool {
+	c := d.Status.GetCondition(commonv1.TypeEstablished)
+	return c.Status == corev1.ConditionTrue && c.ObservedGeneration == d.Generation
+}

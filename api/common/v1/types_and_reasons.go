@@ -138,6 +138,8 @@ const (
 	ReasonTerminatingCompositeResource = "TerminatingCompositeResource"
 	// ReasonInvalidDefinition means that the CRD cannot be generated or the API server rejected it.
 	ReasonInvalidDefinition = "InvalidDefinition"
+	// ReasonChangeRefused means that the XRD's schema would erase stored values, so its CRDs are not updated.
+	ReasonChangeRefused = "ChangeRefused"
 
 	ReasonWatchingCompositeResourceClaim    = "WatchingCompositeResourceClaim"
 	ReasonTerminatingCompositeResourceClaim = "TerminatingCompositeResourceClaim"

@@ -283,6 +283,7 @@ func (op *operator) setUpDefinitions() error {
 		Client:     mgr.GetClient(),
 		Live:       mgr.GetAPIReader(),
 		Metadata:   op.clients.metadata,
+		Dynamic:    op.clients.dynamic,
 		Engine:     op.engine,
 		Controller: op.controllerOptions,
 		Events:     mgr.GetEventRecorder("crosswatch"),

@@ -6,6 +6,7 @@ package revision
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -48,16 +49,27 @@ func (e *establisher) writeInOrder(ctx context.Context, targets []*target) error
 	var held error
 	for _, t := range compositions {
 		t.outdated = t.outdated || xrdChanged // it may need a reference to a new CRD
-		if i := slices.IndexFunc(xrds, func(xrd *target) bool { return xrd.xrKind == t.xrKind }); i >= 0 && t.outdated {
-			if err := e.checkEstablished(ctx, xrds[i]); err != nil {
-				held = cmp.Or(held, fmt.Errorf("cannot establish Composition %q yet: %w", t.source.Name, err))
-				continue
-			}
+		if err := e.checkXRDs(ctx, t, xrds); err != nil && t.outdated {
+			held = cmp.Or(held, fmt.Errorf("cannot establish Composition %q yet: %w", t.source.Name, err))
+			continue
 		}
 		ready = append(ready, t)
 	}
 	return cmp.Or(e.writeAll(ctx, e.Client, ready), held)
 }
+
+// checkXRDs returns an error unless the Composition's own XRD is established, and also every XRD that
+// has changed. The Composition may compose or require their XRs, and expect the new schema.
+func (e *establisher) checkXRDs(ctx context.Context, composition *target, xrds []*target) error {
+	for _, xrd := range xrds {
+		if err := e.checkEstablished(ctx, xrd); err != nil && (xrd.xrKind == composition.xrKind || xrd.generation > 1 || errors.Is(err, errRefused)) {
+			return err
+		}
+	}
+	return nil
+}
+
+var errRefused = errors.New("its change is refused")
 
 // checkEstablished returns an error unless the XRD is established in the generation that the
 // revision wrote.
@@ -67,6 +79,9 @@ func (e *establisher) checkEstablished(ctx context.Context, t *target) error {
 		return err
 	}
 	c := xrd.Status.GetCondition(commonv1.TypeEstablished)
+	if c.Reason == commonv1.ReasonChangeRefused && c.ObservedGeneration >= t.generation {
+		return fmt.Errorf("XRD %q is not established, because %w: %s", t.ref.Name, errRefused, c.Message)
+	}
 	if t.ref.UID == nil || xrd.UID != *t.ref.UID || c.ObservedGeneration < t.generation || c.Status != corev1.ConditionTrue {
 		return fmt.Errorf("XRD %q is not established with the package's schema: see its conditions", t.ref.Name)
 	}

@@ -8,6 +8,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 
@@ -20,6 +21,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/client-go/util/retry"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -223,6 +225,11 @@ func (e *establisher) prepare(ctx context.Context, desired, live *unstructured.U
 	if tenants, ok := live.GetAnnotations()[v1.AnnotationApproveRestore]; ok {
 		// A restored package establishes its XRDs again while their XRs need the approval.
 		desired.SetAnnotations(labels.Merge(desired.GetAnnotations(), labels.Set{v1.AnnotationApproveRestore: tenants}))
+	}
+	if paths := v1.AllowedErasures(live); paths.Len() > 0 {
+		// An administrator can allow a change that the package's author did not.
+		all := strings.Join(sets.List(paths.Union(v1.AllowedErasures(desired))), ",")
+		desired.SetAnnotations(labels.Merge(desired.GetAnnotations(), labels.Set{v1.AnnotationAllowErasure: all}))
 	}
 	desired.SetOwnerReferences(owners(live, e.revision))
 	var err error

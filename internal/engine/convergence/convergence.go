@@ -114,6 +114,7 @@ func (e Engine) AllReconciled(ctx context.Context) bool {
 	}
 	return e.Engine.AllReconciled() && !slices.ContainsFunc(t.XRDs, func(xrd v1.CompositeResourceDefinition) bool {
 		_, runs := e.Controller(engine.CompositeID(xrd.Name))
-		return !runs && t.Self.Owns(&xrd) && xrd.Status.GetCondition(commonv1.TypeEstablished).Status == corev1.ConditionTrue
+		c := xrd.Status.GetCondition(commonv1.TypeEstablished)
+		return !runs && t.Self.Owns(&xrd) && (c.Status == corev1.ConditionTrue || c.Reason == commonv1.ReasonChangeRefused)
 	})
 }

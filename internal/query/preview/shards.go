@@ -206,7 +206,9 @@ func (s *session) loadRemoteKinds() {
 			continue
 		}
 		for _, k := range xcrd.KindsOf(xrd) {
-			if gvk := k.GroupVersionKind(); s.kinds[gvk.GroupKind()] == nil {
+			// The referenceable version of a refused XRD is not in use.
+			version := xrd.Status.Controllers.CompositeResourceType.GroupVersionKind().GroupVersion()
+			if gvk := version.WithKind(k.Names().Kind); s.kinds[gvk.GroupKind()] == nil {
 				s.kinds[gvk.GroupKind()] = &reconciledKind{gvk: gvk, definition: xrd, isClaim: k.IsClaim}
 			}
 		}

@@ -118,6 +118,7 @@ func (env *testEnv) evolvingCRD(mode watchv1alpha1.StoreMode) (schema.GroupVersi
 func (env *testEnv) evolvingXRD(kind string) (schema.GroupVersionKind, func(properties string)) {
 	env.T.Helper()
 	xrd := framework.XRD(kind, v1.ScopeNamespaced, schemaWith(propertyA))
+	xrd.Annotations = map[string]string{v1.AnnotationAllowErasure: "spec.b"}
 	env.Create(xrd)
 	return env.WaitEstablished(kind), func(properties string) {
 		framework.Update(env.Env, xrd, func(xrd *v1.CompositeResourceDefinition) {

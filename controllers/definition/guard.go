@@ -1,0 +1,126 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package definition
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync"
+	"time"
+
+	"k8s.io/apimachinery/pkg/api/equality"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/client-go/util/workqueue"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+
+	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
+	"github.com/crosswatch-io/crosswatch/internal/apierror"
+	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
+	"github.com/crosswatch-io/crosswatch/internal/xr/schemachange"
+	"github.com/crosswatch-io/crosswatch/internal/xr/validation"
+	"github.com/crosswatch-io/crosswatch/internal/xr/xcrd"
+)
+
+// refusalRecheckDelay batches the XR and claim events that enqueue a refused XRD.
+const refusalRecheckDelay = 2 * time.Second
+
+// A refusal keeps both CRDs of an XRD as they are, because a claim's spec is copied to its XR.
+type refusal struct {
+	reason, message string
+	// err is set if the check failed and must be retried.
+	err error
+}
+
+// guard returns nil if updating the kinds' CRDs erases only values that the XRD allows it to.
+func (r *reconciler) guard(ctx context.Context, kinds ...*kind) *refusal {
+	var changes []schemachange.Change
+	for _, k := range kinds {
+		if k.crd == nil {
+			continue
+		}
+		if served, _ := established(k.crd); !served {
+			continue // It has no objects.
+		}
+		change, err := schemachange.Compare(k.Kind, k.crd)
+		if err != nil {
+			return &refusal{reason: commonv1.ReasonInvalidDefinition, message: validation.MessageCRDNotGenerated(err)}
+		}
+		if !change.MayErase() {
+			continue
+		}
+		if err := r.ensureAccess(ctx, k); err != nil {
+			return &refusal{ReasonWaitingForPermission, apierror.Text(err), err}
+		}
+		changes = append(changes, change)
+	}
+	if len(changes) == 0 {
+		r.rechecks.xrds.Delete(kinds[0].XRD.Name)
+		return nil
+	}
+	// This precedes the reads, so that no removal of a value is missed.
+	r.rechecks.xrds.Store(kinds[0].XRD.Name, nil)
+	// The caches uphold a refusal without a list, but only the API server can show that no object has a
+	// value. The caches then cover the writes during that list. Kubernetes cannot make a CRD update
+	// conditional on its objects, so a still later write is pruned as if it had followed the update.
+	for _, source := range []schemachange.Source{r.visitCached, r.stored, r.visitCached} {
+		switch erased, err := schemachange.Erased(ctx, source, changes); {
+		case err != nil:
+			return &refusal{commonv1.ReasonReconcileError, apierror.Text(err), err}
+		case len(erased.Refused) > 0:
+			return &refusal{reason: commonv1.ReasonChangeRefused, message: erased.Refusal()}
+		}
+	}
+	return nil
+}
+
+// visitCached is a schemachange.Source. It has objects only in the version of a running controller.
+func (r *reconciler) visitCached(_ context.Context, k xcrd.Kind, version string, visit func(*unstructured.Unstructured)) error {
+	if c, _ := r.engine.Controller((&kind{Kind: k}).id()); c != nil && c.Kind().Version == version && c.Informer() != nil {
+		for _, entry := range c.XRs() {
+			visit(entry.Object())
+		}
+	}
+	return nil
+}
+
+// keepCRD reports the refusal, and reconciles the kind's objects under the present CRD.
+func (r *reconciler) keepCRD(ctx context.Context, k *kind, refused *refusal) error {
+	k.setFalse(refused.reason, refused.message)
+	if k.crd == nil {
+		return refused.err
+	}
+	var err error
+	if completed := k.WithReservedStatus(k.crd); !equality.Semantic.DeepEqual(k.crd, completed) {
+		if err = patch.Changes(ctx, r.client, k.crd, completed, fieldOwner); err != nil {
+			err = fmt.Errorf("cannot add the operator's status fields to CRD %q: %w", k.crd.Name, err)
+		}
+	}
+	return errors.Join(refused.err, err, r.startIfServed(ctx, k))
+}
+
+// rechecks enqueues a refused XRD when one of its XRs or claims changes. It is safe for concurrent use.
+type rechecks struct {
+	xrds sync.Map // the names of the XRDs whose pending change may erase values
+	// queue is set before the first reconcile.
+	queue workqueue.TypedRateLimitingInterface[reconcile.Request]
+}
+
+func (r *rechecks) start(_ context.Context, queue workqueue.TypedRateLimitingInterface[reconcile.Request]) error {
+	r.queue = queue
+	return nil
+}
+
+// handler returns an engine.ControllerOptions.OnObjectsChange that also calls next, unless that is nil.
+func (r *rechecks) handler(xrd string, next func()) func() {
+	return func() {
+		if _, refused := r.xrds.Load(xrd); refused {
+			r.queue.AddAfter(reconcile.Request{NamespacedName: client.ObjectKey{Name: xrd}}, refusalRecheckDelay)
+		}
+		if next != nil {
+			next()
+		}
+	}
+}

@@ -1,0 +1,183 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Package schemachange predicts what a change to an XRD's schemas does to its stored XRs and claims.
+//
+// The API server prunes a custom resource with the schema of the version in which it is stored, and
+// with that of the version in which it is requested. A field that leaves either schema is hidden at
+// once, and the next write erases it. The prediction uses the API server's own library.
+package schemachange
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"k8s.io/apiextensions-apiserver/pkg/apis/apiextensions"
+	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+	structuralschema "k8s.io/apiextensions-apiserver/pkg/apiserver/schema"
+	"k8s.io/apiextensions-apiserver/pkg/apiserver/schema/defaulting"
+	"k8s.io/apiextensions-apiserver/pkg/apiserver/schema/pruning"
+	"k8s.io/apimachinery/pkg/api/equality"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
+
+	"github.com/crosswatch-io/crosswatch/internal/xr/xcrd"
+)
+
+const fieldSpec = "spec"
+
+// A Change is the difference between the present CRD of a kind and the one that its XRD defines. It
+// is safe for concurrent use.
+type Change struct {
+	Kind xcrd.Kind
+
+	transitions []transition
+}
+
+// A transition is a pair of different schemas through which the same objects pass.
+type transition struct {
+	// read is the version in which to list the objects. It is empty if the CRD serves none.
+	read     string
+	from, to versionSchema
+}
+
+// A versionSchema is the schema of one version's spec, in both of the library's forms.
+type versionSchema struct {
+	name       string
+	props      *apiextensions.JSONSchemaProps
+	structural *structuralschema.Structural
+}
+
+// Compare returns the change that applying the kind's XRD makes to the present CRD, which may be nil.
+// The change is empty for a CRD that the XRD would not update. An error means that a schema is invalid.
+func Compare(k xcrd.Kind, present *extv1.CustomResourceDefinition) (Change, error) {
+	c := Change{Kind: k}
+	if present == nil || !metav1.IsControlledBy(present, k.XRD) && !k.IsAdoptable(present) {
+		return c, nil
+	}
+	next, err := k.CRD()
+	if err != nil {
+		return c, err
+	}
+	for _, from := range present.Spec.Versions {
+		for _, to := range next.Spec.Versions {
+			if !passes(present, next, from, to) || equality.Semantic.DeepEqual(specOf(from), specOf(to)) {
+				continue
+			}
+			before, beforeErr := compile(from)
+			after, afterErr := compile(to)
+			if err := cmp.Or(beforeErr, afterErr); err != nil {
+				return c, err
+			}
+			c.transitions = append(c.transitions, transition{xcrd.ServedVersion(present, from.Name), before, after})
+		}
+	}
+	return c, nil
+}
+
+// passes reports whether the values of a present version are pruned with the schema of a next one.
+// Every served version counts, because a pipeline can compose an XR in any of them.
+func passes(present, next *extv1.CustomResourceDefinition, from, to extv1.CustomResourceDefinitionVersion) bool {
+	stored := slices.Contains(present.Status.StoredVersions, from.Name)
+	if from.Name == to.Name {
+		return stored || to.Served
+	}
+	converts := next.Spec.Conversion != nil && next.Spec.Conversion.Strategy == extv1.WebhookConverter
+	converted := present.Spec.Conversion != nil && present.Spec.Conversion.Strategy == extv1.WebhookConverter
+	// Once the webhook is removed, nothing converts the objects that remain in a former storage version.
+	return to.Storage && !converts && (from.Storage || stored && converted)
+}
+
+func specOf(version extv1.CustomResourceDefinitionVersion) extv1.JSONSchemaProps {
+	if version.Schema == nil || version.Schema.OpenAPIV3Schema == nil {
+		return extv1.JSONSchemaProps{XPreserveUnknownFields: new(true)}
+	}
+	return version.Schema.OpenAPIV3Schema.Properties[fieldSpec]
+}
+
+func compile(version extv1.CustomResourceDefinitionVersion) (versionSchema, error) {
+	s := versionSchema{name: version.Name, props: &apiextensions.JSONSchemaProps{}}
+	err := extv1.Convert_v1_JSONSchemaProps_To_apiextensions_JSONSchemaProps(new(specOf(version)), s.props, nil)
+	if err == nil {
+		s.structural, err = structuralschema.NewStructural(s.props)
+	}
+	if err != nil {
+		return s, fmt.Errorf("version %q: %w", version.Name, err)
+	}
+	return s, nil
+}
+
+// pruned returns a copy of the spec without the fields that the schema lacks.
+func (s versionSchema) pruned(spec any) any {
+	spec = runtime.DeepCopyJSONValue(spec)
+	pruning.Prune(spec, s.structural, false)
+	return spec
+}
+
+// served returns a copy of the spec as the API server would serve it.
+func (s versionSchema) served(spec any) any {
+	spec = s.pruned(spec)
+	defaulting.PruneNonNullableNullsWithoutDefaults(spec, s.structural)
+	defaulting.Default(spec, s.structural)
+	return spec
+}
+
+// Apply returns the object with the spec that its version has after the change. It does not modify
+// the object, but may return it.
+func (c Change) Apply(obj *unstructured.Unstructured) *unstructured.Unstructured {
+	for _, t := range c.transitions {
+		if t.to.name == obj.GroupVersionKind().Version {
+			obj = obj.DeepCopy()
+			obj.Object[fieldSpec] = t.to.served(obj.Object[fieldSpec])
+			break
+		}
+	}
+	return obj
+}
+
+// MayErase is false if the change keeps every value that an object could have.
+func (c Change) MayErase() bool { return slices.ContainsFunc(c.transitions, transition.mayErase) }
+
+func (t transition) mayErase() bool { return !keeps(t.from.structural, t.to.structural, false) }
+
+// keeps reports whether two schemas have the same structure, except for properties that no object
+// can have yet. open is true for the items of a list that preserves unknown fields.
+func keeps(from, to *structuralschema.Structural, open bool) bool {
+	if from == nil || to == nil {
+		return from == to
+	}
+	if pruningOf(from) != pruningOf(to) {
+		return false
+	}
+	open = open || from.XPreserveUnknownFields
+	if (open || from.AdditionalProperties != nil) && len(from.Properties) != len(to.Properties) {
+		return false
+	}
+	for name := range from.Properties {
+		if !keeps(property(from, name), property(to, name), false) {
+			return false
+		}
+	}
+	return keeps(from.Items, to.Items, open) && keeps(mapValues(from), mapValues(to), false)
+}
+
+// pruningOf returns the settings that decide which undeclared fields are kept.
+func pruningOf(s *structuralschema.Structural) [3]bool {
+	return [...]bool{s.XPreserveUnknownFields, s.XEmbeddedResource, s.AdditionalProperties != nil}
+}
+
+func property(s *structuralschema.Structural, name string) *structuralschema.Structural {
+	if p, ok := s.Properties[name]; ok {
+		return &p
+	}
+	return nil
+}
+
+func mapValues(s *structuralschema.Structural) *structuralschema.Structural {
+	if s.AdditionalProperties == nil {
+		return nil
+	}
+	return s.AdditionalProperties.Structural
+}

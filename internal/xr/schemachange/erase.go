@@ -1,0 +1,203 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package schemachange
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+
+	structuralschema "k8s.io/apiextensions-apiserver/pkg/apiserver/schema"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/util/sets"
+	"k8s.io/client-go/dynamic"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	"github.com/crosswatch-io/crosswatch/internal/apierror"
+	"github.com/crosswatch-io/crosswatch/internal/xr/xcrd"
+)
+
+const (
+	pageSize = 200
+	// maxListed limits the paths in one message.
+	maxListed = 10
+	// anyElement stands for a list index or a map key in a path.
+	anyElement = "[*]"
+)
+
+// plainName matches the undeclared fields that a path names. Tenants choose those names.
+var plainName = regexp.MustCompile(`^[\w-]{1,63}$`)
+
+// A Source calls visit for each object of the kind, in the version.
+type Source func(ctx context.Context, k xcrd.Kind, version string, visit func(*unstructured.Unstructured)) error
+
+// Stored returns a Source that lists from the API server, and holds one page at a time.
+func Stored(client dynamic.Interface) Source {
+	return func(ctx context.Context, k xcrd.Kind, version string, visit func(*unstructured.Unstructured)) error {
+		if version == "" {
+			return errors.New("the CRD serves no version: serve one before changing the schema")
+		}
+		objects := client.Resource(k.Resource().GroupResource().WithVersion(version))
+		for options := (metav1.ListOptions{Limit: pageSize}); ; {
+			page, err := objects.List(ctx, options)
+			if err != nil {
+				return apierror.Stable(err)
+			}
+			for i := range page.Items {
+				visit(&page.Items[i])
+			}
+			if options.Continue = page.GetContinue(); options.Continue == "" {
+				return nil
+			}
+		}
+	}
+}
+
+// A Finding counts the objects that have a value at a path, such as spec.users[*].role.
+type Finding struct {
+	Path        string
+	XRs, Claims int
+}
+
+func (f Finding) objects() string {
+	var parts []string
+	for i, n := range []int{f.XRs, f.Claims} {
+		if noun := []string{"XR", "claim"}[i]; n == 1 {
+			parts = append(parts, "1 "+noun)
+		} else if n > 1 {
+			parts = append(parts, fmt.Sprintf("%d %ss", n, noun))
+		}
+	}
+	return strings.Join(parts, " and ")
+}
+
+// An inspector adds the paths that it finds in a spec to a set.
+type inspector func(spec any, found sets.Set[string])
+
+// scan returns findings sorted by path. It reads no object for a transition whose inspector is nil.
+func scan(ctx context.Context, source Source, changes []Change, inspectorFor func(Change, transition) inspector) ([]Finding, error) {
+	findings := map[string]Finding{}
+	for _, c := range changes {
+		for _, t := range c.transitions {
+			inspect, counts := inspectorFor(c, t), map[string]int{}
+			if inspect == nil {
+				continue
+			}
+			err := source(ctx, c.Kind, t.read, func(obj *unstructured.Unstructured) {
+				found := sets.New[string]()
+				inspect(t.from.pruned(obj.Object[fieldSpec]), found)
+				for path := range found {
+					counts[path]++
+				}
+			})
+			if err != nil {
+				return nil, fmt.Errorf("cannot list the %ss of XRD %q to check its new schema: %w", c.Kind.Noun(), c.Kind.XRD.Name, err)
+			}
+			for path, n := range counts {
+				f := findings[path]
+				// The versions of a kind show the same objects, so their counts do not add up.
+				if f.Path = path; c.Kind.IsClaim {
+					f.Claims = max(f.Claims, n)
+				} else {
+					f.XRs = max(f.XRs, n)
+				}
+				findings[path] = f
+			}
+		}
+	}
+	return slices.SortedFunc(maps.Values(findings), func(a, b Finding) int { return cmp.Compare(a.Path, b.Path) }), nil
+}
+
+// Erasures lists the values under spec that a change erases, sorted by path.
+type Erasures struct {
+	// Allowed has the paths in the XRD's v1.AnnotationAllowErasure, and Refused all others.
+	Allowed, Refused []Finding
+}
+
+// Erased returns the values that the changes to the kinds of one XRD erase from the source's objects.
+func Erased(ctx context.Context, source Source, changes []Change) (e Erasures, _ error) {
+	var allowed sets.Set[string]
+	findings, err := scan(ctx, source, changes, func(c Change, t transition) inspector {
+		if !t.mayErase() {
+			return nil
+		}
+		allowed = v1.AllowedErasures(c.Kind.XRD)
+		return func(spec any, found sets.Set[string]) {
+			comparison{allowed, found}.add(fieldSpec, spec, t.to.pruned(spec), t.from.structural)
+		}
+	})
+	for _, f := range findings {
+		if allowed.Has(f.Path) {
+			e.Allowed = append(e.Allowed, f)
+		} else {
+			e.Refused = append(e.Refused, f)
+		}
+	}
+	return e, err
+}
+
+// Refusal returns a stable message with the refused paths and the remedies, or "" if there are none.
+func (e Erasures) Refusal() string {
+	if len(e.Refused) == 0 {
+		return ""
+	}
+	return fmt.Sprintf("the new schema would erase %s, so the operator keeps the present CRD: correct the schema, remove the values, "+
+		"or list the paths in the XRD's annotation %s", describe(e.Refused, "from"), v1.AnnotationAllowErasure)
+}
+
+func describe(findings []Finding, preposition string) string {
+	parts := make([]string, len(findings))
+	for i, f := range findings {
+		parts[i] = f.Path + " " + preposition + " " + f.objects()
+	}
+	return join(parts)
+}
+
+func join(parts []string) string {
+	if len(parts) > maxListed {
+		return fmt.Sprintf("%s and %d more", strings.Join(parts[:maxListed], ", "), len(parts)-maxListed)
+	}
+	return strings.Join(parts, ", ")
+}
+
+// A comparison collects the paths that pruning has removed. The library's own paths contain indexes
+// and map keys, which differ between objects.
+type comparison struct{ allowed, erased sets.Set[string] }
+
+// add compares a value with its pruned copy. s is the value's present schema, or nil.
+func (c comparison) add(path string, value, pruned any, s *structuralschema.Structural) {
+	s = cmp.Or(s, &structuralschema.Structural{})
+	if pruned == nil {
+		if value != nil {
+			c.erased.Insert(path)
+		}
+		return
+	}
+	switch value := value.(type) {
+	case []any:
+		for i, item := range value {
+			c.add(path+anyElement, item, pruned.([]any)[i], s.Items)
+		}
+	case map[string]any:
+		for name, field := range value {
+			c.add(c.fieldPath(path, name, s), field, pruned.(map[string]any)[name], cmp.Or(property(s, name), mapValues(s)))
+		}
+	}
+}
+
+// fieldPath lets the annotation name all undeclared fields of an object at once. Otherwise a tenant
+// could block a change by adding new ones.
+func (c comparison) fieldPath(parent, name string, s *structuralschema.Structural) string {
+	_, declared := s.Properties[name]
+	if declared || s.AdditionalProperties == nil && plainName.MatchString(name) && !c.allowed.Has(parent+anyElement) {
+		return parent + "." + name
+	}
+	return parent + anyElement
+}

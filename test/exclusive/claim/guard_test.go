@@ -1,0 +1,121 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+//go:build exclusive
+
+package claim
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"runtime"
+	"strings"
+	"testing"
+	"time"
+
+	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/client-go/dynamic"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	"github.com/crosswatch-io/crosswatch/internal/xr/schemachange"
+	"github.com/crosswatch-io/crosswatch/internal/xr/xcrd"
+	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/claimtest"
+)
+
+const misspelledSize = `{"type":"object","properties":{"spec":{"type":"object","properties":{
+	"sise":{"type":"string"},"tags":{"type":"object","additionalProperties":{"type":"string"}}}}}}`
+
+func TestXRDEditedWhileTheOperatorIsStoppedErasesNothing(t *testing.T) {
+	env := newEnv(t)
+	operator := env.StartOperator()
+	xrd := claimtest.XRD(env.Namespace+".example.org", "Vault")
+	narrow := xrd.Spec.Versions[0].DeepCopy()
+	narrow.Name, narrow.Referenceable, narrow.Schema.OpenAPIV3Schema.Raw = "v2", false, []byte(misspelledSize)
+	xrd.Spec.Versions = append(xrd.Spec.Versions, *narrow)
+	claim := env.Offer(xrd)
+	operator.Stop()
+
+	framework.Update(env.Env.Env, xrd, func(d *v1.CompositeResourceDefinition) {
+		d.Spec.Versions[0].Referenceable, d.Spec.Versions[1].Referenceable = false, true
+	})
+	// After a takeover, the present CRD lacks status fields that the operator writes.
+	framework.Update(env.Env.Env, claimtest.CRD(xrd, "xvaults"), func(crd *extv1.CustomResourceDefinition) {
+		root := crd.Spec.Versions[0].Schema.OpenAPIV3Schema
+		status := root.Properties["status"]
+		delete(status.Properties, "observedGeneration")
+		status.Default = nil
+		root.Properties["status"] = status
+	})
+	env.StartOperator()
+	t.Cleanup(func() { // before the second operator stops
+		env.AllowCascade(xrd)
+		env.Delete(xrd)
+	})
+	env.WaitConditionMessage(xrd, "Established", "would erase spec.size from 1 XR and 1 claim")
+	env.WaitCondition(xrd, "Stalled", "True", "ChangeRefused")
+	env.ExpectField(claim, "s", "spec", "size")
+	env.Merge(claim, "spec: {size: m}")
+	env.WaitField(claim, "m", "status", "value")
+	xr := env.XROf(claim)
+	env.WaitField(xr, env.Get(xr).GetGeneration(), "status", "observedGeneration")
+	env.ExpectField(claimtest.CRD(xrd, "xvaults"), []any{"v1"}, "status", "storedVersions")
+
+	// A timer that outlasts the last XR event would show here, because each check reads the CRDs.
+	last, since := 0, time.Now()
+	env.Eventually("the operator to make no more requests for CRDs", func() (bool, string) {
+		if requests, _ := env.Requests("customresourcedefinitions"); len(requests) != last {
+			last, since = len(requests), time.Now()
+		}
+		return time.Since(since) > 3*time.Second, fmt.Sprint(last, " requests")
+	})
+}
+
+// No operator runs, so the process's memory is that of the check alone.
+func TestMeasureSchemaGuard(t *testing.T) {
+	if os.Getenv("MEASURE") == "" {
+		t.Skip("run with make bench BENCH=schema")
+	}
+	const count, mib = 2000, 1 << 20
+	env, tags := newEnv(t), map[string]any{}
+	for i := range 40 {
+		tags[fmt.Sprint("tag-", i)] = strings.Repeat("x", 60)
+	}
+	env.Concurrently(count, func(i int) error {
+		xr := env.NewXR(map[string]any{"size": "s", "tags": tags})
+		xr.SetName(fmt.Sprint("xr-", i))
+		return env.Client.Create(t.Context(), xr)
+	})
+	xrd, objects := databaseXRD(), dynamic.NewForConfigOrDie(env.Cluster.Plane.AdminConfig())
+	xrd.UID, xrd.Spec.Versions[0].Schema.OpenAPIV3Schema.Raw = env.WaitUID(xrd), []byte(misspelledSize)
+	check := func(source schemachange.Source) {
+		changes, err := schemachange.Load(t.Context(), objects, xrd)
+		env.Must(err)
+		erased, err := schemachange.Erased(t.Context(), source, changes)
+		if err != nil || len(erased.Refused) != 1 || erased.Refused[0].XRs != count {
+			t.Fatalf("got %+v and the error %v, want one path of %d XRs", erased, err, count)
+		}
+	}
+	memory := func() (m runtime.MemStats) {
+		runtime.GC()
+		runtime.ReadMemStats(&m)
+		return m
+	}
+	before, start := memory(), time.Now()
+	check(schemachange.Stored(objects))
+	fmt.Printf("figure schema_guard_time=%.2f s\n", time.Since(start).Seconds())
+	fmt.Printf("figure schema_guard_allocated=%.0f MiB\n", float64(memory().TotalAlloc-before.TotalAlloc)/mib)
+
+	base := memory().HeapAlloc
+	peak := base
+	check(func(ctx context.Context, k xcrd.Kind, version string, visit func(*unstructured.Unstructured)) error {
+		return schemachange.Stored(objects)(ctx, k, version, func(xr *unstructured.Unstructured) {
+			if visit(xr); strings.HasSuffix(xr.GetName(), "00") {
+				peak = max(peak, memory().HeapAlloc)
+			}
+		})
+	})
+	fmt.Printf("figure schema_guard_live_heap=%.1f MiB\n", float64(peak-base)/mib)
+}

@@ -1,0 +1,175 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+//go:build integration
+
+package integration
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/claimtest"
+	"github.com/crosswatch-io/crosswatch/test/framework/installation"
+	"github.com/crosswatch-io/crosswatch/test/framework/registry"
+)
+
+const storeSchema = `{"type":"object","properties":{"status":{"type":"object","properties":{"value":{"type":"string"},"reading":{"type":"string"}}},
+"spec":{"type":"object","properties":{
+	"value":{"type":"string"},"unused":{"type":"boolean"},
+	"databases":{"type":"array","items":{"type":"string"}},
+	"users":{"type":"array","items":{"type":"object","properties":{"role":{"type":"string"}}}},
+	"disks":{"type":"object","additionalProperties":{"type":"object","properties":{"size":{"type":"integer"}}}}}}}}`
+
+// newGuardedAPI returns an API with storeSchema that composes its resource for spec.databases.
+func newGuardedAPI(t *testing.T, scope v1.Scope) *definedAPI {
+	t.Helper()
+	a := newDefinedAPI(safetyEnv{framework.Parallel(t)}, scope)
+	a.editSchema()
+	a.composeWith("databases", func(spec map[string]any) bool { return spec["databases"] != nil })
+	return a
+}
+
+// editSchema sets the local XRD to storeSchema with pairs of replacements.
+func (a *definedAPI) editSchema(replacements ...string) {
+	a.xrd.Spec.Versions[0].Schema.OpenAPIV3Schema.Raw = []byte(strings.NewReplacer(replacements...).Replace(storeSchema))
+}
+
+// updateSchema stores the result of editSchema.
+func (a *definedAPI) updateSchema(replacements ...string) {
+	a.T.Helper()
+	a.editSchema(replacements...)
+	framework.Update(a.Env, a.xrd.DeepCopy(), func(d *v1.CompositeResourceDefinition) { d.Spec.Versions = a.xrd.DeepCopy().Spec.Versions })
+}
+
+// createStore creates the instance, and returns a check that its resource is intact.
+func (a *definedAPI) createStore() framework.Check {
+	a.T.Helper()
+	a.instance.Object["spec"] = a.ParseYAML(`{databases: [orders], users: [{role: admin}], disks: {logs: {size: 5}}}`)
+	a.Eventually("the kind to be served", framework.Succeeds(func() error { return a.Client.Create(a.T.Context(), a.instance) }))
+	a.T.Cleanup(func() { a.Must(client.IgnoreNotFound(a.Client.Delete(framework.CleanupContext(a.T), a.instance))) })
+	a.WaitReady(a.instance)
+	return a.Intact(a.resource, a.WaitUID(a.resource))
+}
+
+func (a *definedAPI) waitRefused(erased string) {
+	a.T.Helper()
+	a.WaitConditionMessage(a.xrd, "Established", "would erase "+erased+", so")
+	a.WaitCondition(a.xrd, "Stalled", "True", "ChangeRefused")
+}
+
+func (a *definedAPI) waitAccepted() {
+	a.T.Helper()
+	a.Eventually("the XRD's change to be accepted", func() (bool, string) {
+		xrd := &v1.CompositeResourceDefinition{}
+		a.Must(a.Client.Get(a.T.Context(), client.ObjectKeyFromObject(a.xrd), xrd))
+		return xrd.IsEstablished() && xrd.Status.GetCondition("Stalled").Status != corev1.ConditionTrue, fmt.Sprint(xrd.Status)
+	})
+}
+
+func (a *definedAPI) expectGeneration(want int64, objects ...client.Object) {
+	a.T.Helper()
+	for _, obj := range objects {
+		if got := a.Get(obj).GetGeneration(); got != want {
+			a.T.Fatalf("%s has generation %d, want %d", obj.GetName(), got, want)
+		}
+	}
+}
+
+func (a *definedAPI) allowErasure(paths string) {
+	a.T.Helper()
+	a.MergePatch(a.xrd.DeepCopy(), `{"metadata":{"annotations":{%q:%q}}}`, v1.AnnotationAllowErasure, paths)
+}
+
+func TestMisspelledXRDPropertyErasesNothing(t *testing.T) {
+	a := newGuardedAPI(t, v1.ScopeLegacyCluster)
+	a.install()
+	intact, claimCRD := a.createStore(), claimtest.CRD(a.xrd, "stores")
+
+	a.updateSchema("databases", "databses")
+	a.waitRefused("spec.databases from 1 XR and 1 claim")
+	a.expectReconciled("refused", intact)
+	a.updateSchema()
+	a.waitAccepted()
+	a.expectReconciled("reverted", intact)
+	a.Eventually("the tenant's value", a.HasField(a.instance, []any{"orders"}, "spec", "databases"))
+
+	t.Log("A value that only a paused claim has keeps both CRDs, until it is removed.")
+	a.MergePatch(a.instance, `{"metadata":{"annotations":{%q:"true"}},"spec":{"unused":true}}`, v1.AnnotationPaused)
+	a.updateSchema("unused", "added")
+	a.waitRefused("spec.unused from 1 claim")
+	a.expectGeneration(1, a.crd(), claimCRD)
+	a.MergePatch(a.instance, `{"metadata":{"annotations":{%q:null}},"spec":{"unused":null}}`, v1.AnnotationPaused)
+	a.waitAccepted()
+	a.expectGeneration(2, a.crd(), claimCRD)
+}
+
+func TestErasureAnnotationAllowsOnlyItsPaths(t *testing.T) {
+	a := newGuardedAPI(t, v1.ScopeNamespaced)
+	a.install()
+	a.createStore()
+
+	t.Log("Adding a field and removing an unused one need no annotation.")
+	a.updateSchema("unused", "added")
+	a.waitAccepted()
+
+	a.MergePatch(a.instance, `{"metadata":{"annotations":{%q:"true"}}}`, v1.AnnotationPaused)
+	defer a.MergePatch(a.instance, `{"metadata":{"annotations":{%q:null}}}`, v1.AnnotationPaused)
+	a.updateSchema("role", "rank", "size", "bytes")
+	a.waitRefused("spec.disks[*].size from 1 XR, spec.users[*].role from 1 XR")
+	a.allowErasure("spec.users[*].role, spec.disks")
+	a.waitRefused("spec.disks[*].size from 1 XR")
+	a.expectGeneration(2, a.crd())
+	a.allowErasure("spec.users[*].role, spec.disks[*].size")
+	a.waitAccepted()
+	a.expectGeneration(3, a.crd())
+}
+
+func TestConfigurationKeepsItsCompositionsWhileAnXRDIsRefused(t *testing.T) {
+	a, r := newGuardedAPI(t, v1.ScopeNamespaced), registry.New(t)
+	pkg := a.installConfiguration(r)
+	intact := a.createStore()
+
+	a.editSchema("databases", "databses")
+	a.composeWith("upgraded", func(spec map[string]any) bool { return spec["databses"] != nil })
+	other := installation.Composition(a.kind.GroupVersion().WithKind("XOther"), a.composition.Spec.Pipeline...)
+	other.TypeMeta, other.ObjectMeta = a.composition.TypeMeta, metav1.ObjectMeta{Name: "other-" + a.Namespace}
+	a.MergePatch(pkg, `{"spec":{"package":%q}}`, a.pushConfiguration(r, "v2", a.composition, other, a.xrd))
+	a.WaitConditionMessage(pkg, "Healthy", a.xrd.Name, "would erase spec.databases from 1 XR")
+	a.expectReconciled("refused", intact)
+	a.expectGeneration(1, a.crd(), a.composition)
+	a.expectGeneration(0, other)
+
+	a.allowErasure("spec.databases")
+	a.WaitCondition(pkg, "Healthy", "True", "HealthyPackageRevision")
+	a.Eventually("the upgrade", a.HasField(a.instance, "upgraded", "status", "reading"))
+	a.Eventually("the annotation to remain", a.HasField(a.xrd, "spec.databases", "metadata", "annotations", v1.AnnotationAllowErasure))
+}
+
+func TestAdmissionWarnsOfSchemaChanges(t *testing.T) {
+	a := newGuardedAPI(t, v1.ScopeNamespaced)
+	a.install()
+	a.createStore()
+	var warnings warningText
+	cfg := a.Cluster.Plane.AdminConfig()
+	cfg.WarningHandler, cfg.WarningHandlerWithContext = &warnings, nil
+	c, before := a.ClientFor(cfg), a.xrd.DeepCopy()
+	a.editSchema("databases", "databses", `"boolean"`, `"boolean","default":true`, "integer", "string")
+	for _, want := range []string{
+		"would erase spec.databases from 1 XR", "default of spec.unused from none to true",
+		"type of spec.disks[*].size from integer to string", "spec.disks of 1 XR invalid",
+	} {
+		a.Eventually("the warning "+want, func() (bool, string) {
+			warnings.Reset()
+			a.Must(c.Patch(t.Context(), a.xrd.DeepCopy(), client.MergeFrom(before), client.DryRunAll))
+			return strings.Contains(warnings.String(), want), warnings.String()
+		})
+	}
+}
