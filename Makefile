@@ -245,22 +245,13 @@ else
 	@$(MAKE) --no-print-directory test-integration RUN='TestConformance/$(value RUN)'
 endif
 
-# The commit from which test-cluster upgrades.
-PREVIOUS := f46bbbb
-
-bin/previous/$(PREVIOUS):
-	dir=$$(mktemp -d) && trap 'rm -rf $$dir' EXIT && git clone -q . $$dir && git -C $$dir checkout -q $(PREVIOUS) && \
-		$(MAKE) -C $$dir image build-installer IMG=registry.test/crosswatch:previous && \
-		cp -r $$dir/config/samples $$dir/dist && mkdir -p $(@D) && mv $$dir/dist $@
-
 # The node's network namespace is offline, so download the modules for the guide's builds first.
 .PHONY: test-cluster
 test-cluster: ## Run the getting-started guide, packages, the Helm chart and an upgrade on a QEMU node, or on kubeconfig CLUSTER= with REGISTRY=.
 	$(if $(CLUSTER),,hack/node/node.sh check)
-	$(MAKE) --no-print-directory bin/previous/$(PREVIOUS)
 	go mod download && go -C hack/image mod download && $(KUSTOMIZE) version
 	$(GO_BUILD) -ldflags '-s -w' -o bin/packages/ ./examples/packages/cmd/{function,provider}
-	$(BUILD_ENV) CLUSTER='$(abspath $(CLUSTER))' PREVIOUS_BUILD=bin/previous/$(PREVIOUS) go test -tags cluster -count 1 -timeout 90m -vet=off -v \
+	$(BUILD_ENV) CLUSTER='$(abspath $(CLUSTER))' go test -tags cluster -count 1 -timeout 90m -vet=off -v \
 		$(if $(CLUSTER),,-exec '$(CURDIR)/hack/node/node.sh run') $(if $(RUN),-run '$(value RUN)') ./test/cluster
 
 .PHONY: bin/function-scripted

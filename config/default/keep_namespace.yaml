@@ -1,5 +1,4 @@
-# Denies the deletion of the namespaces that hold credentials: this installation's, and that of an
-# earlier one, which a sync with pruning would delete. See docs/start/install.md.
+# Denies the deletion of the namespaces that hold credentials. See docs/start/install.md.
 #
 # No server exists, so every request that matches fails. The operator creates an admission policy
 # with the same name and rule, which outlives these manifests. A policy cannot replace this object:
@@ -30,4 +29,4 @@ webhooks:
   matchConditions:
   - name: kept
     expression: >-
-      oldObject.metadata.?labels[?"crosswatch.io/keep"].orValue(string(oldObject.metadata.name in ["crossplane-system", "crosswatch-system"])) == "true"
+      oldObject.metadata.?labels[?"crosswatch.io/keep"].orValue(string(oldObject.metadata.name == "crossplane-system")) == "true"

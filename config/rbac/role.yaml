@@ -98,7 +98,6 @@ rules:
   - coordination.k8s.io
   resourceNames:
   - crossplane-leader-election-core
-  - crosswatch-leader-election
   resources:
   - leases
   verbs:

@@ -25,7 +25,7 @@ const (
 
 // isKept is a CEL expression. config/default/keep_namespace.yaml has a copy.
 const isKept = `oldObject.metadata.?labels[?"` + labelKeep + `"].orValue(` +
-	`string(oldObject.metadata.name in ["crossplane-system", "crosswatch-system"])) == "true"`
+	`string(oldObject.metadata.name == "crossplane-system")) == "true"`
 
 // keepNamespaces applies the policy that keeps the namespaces with users' credentials. It does so
 // once per process, and nothing deletes the policy except the user: it must survive any number of

@@ -6,12 +6,8 @@
 package cluster
 
 import (
-	"os"
-	"runtime"
 	"strings"
 	"testing"
-
-	"github.com/google/go-containerregistry/pkg/v1/tarball"
 )
 
 const (
@@ -19,16 +15,15 @@ const (
 	getCard  = "kubectl get " + composed + " -o jsonpath='{.items[*].data.card}'"
 )
 
-// TestUpgrade runs the sample on a previous version, and then follows the documentation to move,
-// upgrade and uninstall.
+// TestUpgrade runs the sample, and then follows the documentation to restart the operator onto a new
+// image and to uninstall it.
 func TestUpgrade(t *testing.T) {
 	requireUnusedCluster(t)
 	before := listObjects(t)
-	step(t, "run the previous version", installPrevious)
+	step(t, "run the sample", installSample)
 	uids := listUIDs(t)
 
 	step(t, "upgrade", func(t *testing.T) {
-		readSection(t, "docs/migrate/namespace.md", "Stop").run(t)
 		upgrade := readSection(t, "docs/start/install.md", "Upgrade")
 		// The page's first command needs the image in a kustomization, which the test must not edit.
 		upgrade.blocks[0] = "make image deploy PUSH=true"
@@ -48,7 +43,7 @@ func TestUpgrade(t *testing.T) {
 		// Without a provider, the category does not exist.
 		run(t, strings.Replace(blocks[0], "kubectl get managed", "! kubectl get managed", 1))
 		run(t, blocks[1])
-		waitForOutput(t, "kubectl delete namespace crossplane-system crosswatch-system --ignore-not-found", "deleted")
+		waitForOutput(t, "kubectl delete namespace crossplane-system --ignore-not-found", "deleted")
 	})
 	step(t, "only the user's ClusterRole is left", func(t *testing.T) {
 		waitForLeftovers(t, before, "ClusterRole /crosswatch-sample-greetings")
@@ -56,17 +51,14 @@ func TestUpgrade(t *testing.T) {
 	})
 }
 
-// installPrevious installs the image, manifests and sample that make built into PREVIOUS_BUILD.
-func installPrevious(t *testing.T) {
-	image, err := tarball.ImageFromPath(os.Getenv("PREVIOUS_BUILD")+"/image-linux-"+runtime.GOARCH+".tar", nil)
-	must(t, err)
-	push(t, "crosswatch:previous", image)
-	run(t, `sed "s|registry.test|$REGISTRY|" "$PREVIOUS_BUILD/install.yaml" | kubectl apply -f -`)
-	run(t, "kubectl rollout status --timeout=5m -n crosswatch-system deployment/crosswatch")
+// installSample runs the sample on an operator whose image has another tag than IMG.
+func installSample(t *testing.T) {
+	run(t, `make image deploy PUSH=true IMG="$IMG-initial"`)
+	run(t, "kubectl rollout status --timeout=5m -n crossplane-system deployment/crosswatch")
 
-	// That version has no ImageConfigs, and its sample fails until the XR's kind is served.
 	function := push(t, "test-template-function:"+tag, runnablePackage(t, "function", "template"))
-	waitForOutput(t, `kubectl kustomize "$PREVIOUS_BUILD/samples" | sed 's|package: .*|package: `+function+`|' | kubectl apply -f -`, "/world")
+	waitForOutput(t, `kubectl kustomize config/samples | sed 's|package: .*|package: `+function+`|' | kubectl apply -f -`, "/function-go-templating")
+	waitForOutput(t, "kubectl apply -f config/samples/greeting.yaml", "/world")
 	waitForOutput(t, getCard, "^Hello, world!$")
 }
 

@@ -482,7 +482,6 @@ rules:
   - coordination.k8s.io
   resourceNames:
   - crossplane-leader-election-core
-  - crosswatch-leader-election
   resources:
   - leases
   verbs:
@@ -2031,7 +2030,7 @@ webhooks:
   failurePolicy: Fail
   matchConditions:
   - expression: oldObject.metadata.?labels[?"crosswatch.io/keep"].orValue(string(oldObject.metadata.name
-      in ["crossplane-system", "crosswatch-system"])) == "true"
+      == "crossplane-system")) == "true"
     name: kept
   name: keep-namespace.crosswatch.io
   rules:

@@ -17,22 +17,19 @@ import (
 )
 
 // The API server authorizes a list with a metadata.name field selector against resourceNames.
-// +kubebuilder:rbac:groups=coordination.k8s.io,resources=leases,resourceNames=crossplane-leader-election-core;crosswatch-leader-election,verbs=list
+// +kubebuilder:rbac:groups=coordination.k8s.io,resources=leases,resourceNames=crossplane-leader-election-core,verbs=list
 // +kubebuilder:rbac:groups=apps,resources=deployments,verbs=list,roleName=crosswatch-package-manager
 
-// checkCrossplaneConflict returns an error if Crossplane or an installation in the former default
-// namespace would reconcile the same XRs or packages. A separate API group separates XRs but not
-// Functions.
+// checkCrossplaneConflict returns an error if Crossplane would reconcile the same XRs or packages.
+// A separate API group separates XRs but not Functions.
 //
-// It checks only those two namespaces and its own, because tenants can create Leases in their own.
+// It checks only Crossplane's namespace and the operator's, because tenants can create Leases and
+// Deployments in their own.
 func checkCrossplaneConflict(ctx context.Context, reader client.Reader, o Options) error {
 	if o.APIGroup != v1.DefaultGroup && o.FunctionRuntime == FunctionRuntimeExternal {
 		return nil
 	}
 	if err := leader.CheckCrossplaneStopped(ctx, reader, o.CrossplaneNamespace, leader.CrossplaneLease, o.Clock); err != nil {
-		return err
-	}
-	if err := leader.CheckFormerOperatorStopped(ctx, reader, o.Namespace, o.Clock); err != nil {
 		return err
 	}
 	return leader.CheckDeployments(ctx, reader, o.Namespace, o.CrossplaneNamespace)

@@ -24,7 +24,7 @@ rules:
 - apiGroups: [events.k8s.io]
   resources: [events]
   verbs: [create, patch]
-# For the startup checks that Crossplane is stopped and that no provider runs in the former namespace.
+# For the startup check that Crossplane is stopped.
 - apiGroups: [coordination.k8s.io]
   resources: [leases]
   resourceNames: [crossplane-leader-election-rbac]

@@ -135,7 +135,7 @@ func TestRBACManagerDeploymentMatchesOperator(t *testing.T) {
 	}
 }
 
-func TestOnlyALeaseInCrossplanesNamespaceBlocksStartup(t *testing.T) {
+func TestTenantLeasesAndDeploymentsDoNotBlockStartup(t *testing.T) {
 	s := newTestCluster(t, "")
 	if err := s.plane.ApplyKustomize(t.Context(), filepath.Join(configDir, "default")); err != nil {
 		t.Fatal(err)
@@ -153,8 +153,12 @@ func TestOnlyALeaseInCrossplanesNamespaceBlocksStartup(t *testing.T) {
 		}
 	}
 
-	s.kubectl("create", "namespace", "tenant")
-	createLease("tenant")
+	// The name of this tenant's namespace must not give its objects any meaning.
+	const tenant = "crosswatch-system"
+	s.kubectl("create", "namespace", tenant)
+	createLease(tenant)
+	s.kubectl("create", "deployment", "planted", "-n", tenant, "--image=example.org/app")
+	s.kubectl("patch", "deployment", "planted", "-n", tenant, "-p", `{"spec":{"template":{"metadata":{"labels":{"pkg.crossplane.io/provider":"a"}}}}}`)
 	s.startOperator()
 	s.waitConverged("")
 	s.stop()
