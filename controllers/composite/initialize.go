@@ -17,7 +17,7 @@ import (
 )
 
 // migrate updates the XR's managed fields. It needs no Composition and also runs for a paused XR,
-// because a rollback to Crossplane would otherwise remove that XR's selection.
+// because an entry that outlives its API version blocks every apply to the XR.
 func (s *scope) migrate(ctx context.Context) error {
 	migrated, err := s.config.Applier.MigrateXR(ctx, s.resource, s.xr.Unstructured)
 	switch {

@@ -14,7 +14,6 @@ import (
 	"github.com/google/go-cmp/cmp"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
@@ -28,7 +27,6 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/engine/watch"
 	"github.com/crosswatch-io/crosswatch/internal/function"
 	"github.com/crosswatch-io/crosswatch/internal/kube/apply"
-	"github.com/crosswatch-io/crosswatch/internal/xr"
 	"github.com/crosswatch-io/crosswatch/test/framework/fakeapi"
 	"github.com/crosswatch-io/crosswatch/test/framework/sample"
 )
@@ -839,38 +837,5 @@ func TestReconcileDoesNotRecreateDeletedXR(t *testing.T) {
 	f.mustReconcile(t)
 	if f.Get(apps, key.Namespace, key.Name) != nil {
 		t.Error("the deleted XR was recreated")
-	}
-}
-
-// Earlier versions applied the selection, so applying only resourceRefs would remove it.
-func TestReconcileMigratesAppliedSelectionOnce(t *testing.T) {
-	f := newFixture()
-	earlier := xr.New(emptyXR(), false)
-	earlier.SetLabels(map[string]string{v1.LabelComposite: key.Name})
-	earlier.SetFinalizers([]string{v1.FinalizerComposite})
-	earlier.SetCompositionRef("apps-small")
-	earlier.SetCompositionRevisionRef("apps-small-1")
-	_, err := f.Server.Resource(apps).Namespace(key.Namespace).Apply(t.Context(), key.Name, earlier.Unstructured,
-		metav1.ApplyOptions{FieldManager: v1.CompositeFieldManager, Force: true})
-	if err != nil {
-		t.Fatal(err)
-	}
-	f.respond = func(*fnv1.RunFunctionRequest) *fnv1.RunFunctionResponse {
-		return &fnv1.RunFunctionResponse{Desired: &fnv1.State{Resources: map[string]*fnv1.Resource{
-			"a": {Resource: toStruct(object{"apiVersion": "example.org/v1", "kind": "Thing", "metadata": object{"name": "a"}})},
-		}}}
-	}
-	f.writes()
-	f.mustReconcile(t)
-	if diff := cmp.Diff([]string{"patch apps", "apply apps", "apply things", "apply apps/status"}, f.writes()); diff != "" {
-		t.Errorf("writes (-want +got):\n%s", diff)
-	}
-	if app := f.app(); app.CompositionRevisionRef() != "apps-small-1" || len(app.GetFinalizers()) != 1 {
-		t.Errorf("the XR lost fields: %v", app.Object)
-	}
-	f.restart()
-	f.mustReconcile(t)
-	if got := f.writes(); len(got) > 0 {
-		t.Errorf("unexpected writes: %q", got)
 	}
 }

@@ -18,8 +18,8 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
 )
 
-// migrateUnapplied updates what an apply would have updated in the XR's objects that this attempt did
-// not apply, for example because the pipeline failed. It adds its errors to failure.
+// migrateUnapplied updates the API versions in the metadata of the XR's superseded objects, which are
+// never applied. It adds its errors to failure.
 func (s *scope) migrateUnapplied(ctx context.Context, failure error) error {
 	if ctx.Err() != nil || errors.Is(failure, adopt.ErrOwnerDeleted) {
 		return failure
@@ -32,7 +32,7 @@ func (s *scope) migrateUnapplied(ctx context.Context, failure error) error {
 		written[render.IdentityOf(o.Ref)] = true
 	}
 	for _, o := range s.state.Observed {
-		if written[render.IdentityOf(o.Ref)] || o.Object.GetDeletionTimestamp() != nil || !s.state.Controls(o.Object) {
+		if !o.Superseded || written[render.IdentityOf(o.Ref)] || o.Object.GetDeletionTimestamp() != nil || !s.state.Controls(o.Object) {
 			continue
 		}
 		// After a stale read, the object's event causes another reconcile.
@@ -45,14 +45,7 @@ func (s *scope) migrateUnapplied(ctx context.Context, failure error) error {
 
 func (s *scope) migrate(ctx context.Context, o *render.Observation) (err error) {
 	req := s.applyRequest(o.Object, o.Resource)
-	if req.Live = o.Object; apply.HasRenamedManager(req.Live, req.FieldManager) {
-		if req.Live, err = s.applier.MigrateManagedFields(ctx, req); req.Live == nil || err != nil {
-			return err
-		}
-	}
-	if !o.Superseded {
-		return nil
-	}
+	req.Live = o.Object
 	// No apply will follow, so the object would go on naming API versions after their removal.
 	if req.Live, err = s.applier.MoveToVersion(ctx, req); req.Live == nil || err != nil {
 		return err

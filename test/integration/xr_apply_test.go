@@ -140,17 +140,9 @@ func TestUndesiredFieldsOfPreviousManagerAreRemoved(t *testing.T) {
 		t.Errorf("size is %v, want small", size)
 	}
 
-	was = env.Object(framework.AppKind, "xr")
-	env.Must(unstructured.SetNestedField(was.Object, "old", "status", "reading"))
-	env.Must(env.Client.Status().Apply(t.Context(), client.ApplyConfigurationFromUnstructured(was),
-		client.FieldOwner("apiextensions.crosswatch.io/composite")))
-	env.Eventually("the XR's status field to be removed", env.HasField(xr, nil, "status", "reading"))
-
-	for _, obj := range []client.Object{composed, xr} {
-		for _, entry := range env.Get(obj).GetManagedFields() {
-			if entry.Manager == v1.ComposedFieldManagerPrefix+"another" || entry.Manager == "apiextensions.crosswatch.io/composite" {
-				t.Errorf("%s still has fields of %s", obj.GetName(), entry.Manager)
-			}
+	for _, entry := range env.Get(composed).GetManagedFields() {
+		if entry.Manager == v1.ComposedFieldManagerPrefix+"another" {
+			t.Errorf("%s still has fields of %s", composed.GetName(), entry.Manager)
 		}
 	}
 }

@@ -8,17 +8,13 @@ package integration
 import (
 	"crypto/sha256"
 	"fmt"
-	"slices"
 	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/labels"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/claimtest"
 )
@@ -87,56 +83,4 @@ func TestRollbackKeepsSelectionOfAClaimsXR(t *testing.T) {
 	})
 	env.WaitReady(claim)
 	env.Eventually("the XR to survive a rollback", survivesRollback(env.Env.Env, env.XROf(claim), "spec", "resourceRefs"))
-}
-
-// For objects that an earlier version wrote.
-func TestManagersOfEarlierVersionsAreMigrated(t *testing.T) {
-	env, _ := newAppEnv(t, "from-spec", framework.FromSpecFunction)
-	for name, tc := range map[string]struct {
-		patch, reason string
-		observes      bool
-	}{
-		"healthy":    {patch: `{}`, reason: "ReconcileSuccess", observes: true},
-		"failing":    {patch: `{"spec":{"resources":{"invalid":{"kind":"Nothing"}}}}`, reason: "ReconcileError", observes: true},
-		"unselected": {patch: `{"spec":{"crossplane":{"compositionRevisionRef":{"name":"missing"}}}}`, reason: "ReconcileError"},
-		"paused":     {patch: `{"metadata":{"annotations":{"crossplane.io/paused":"true"}}}`, reason: "ReconcilePaused"},
-	} {
-		t.Log(name)
-		xr := createPinnedXR(env, name)
-		env.MergePatch(xr, "%s", tc.patch)
-		env.Eventually("the XR's state", func() (bool, string) {
-			synced := env.Condition(xr, "Synced")
-			return synced["reason"] == tc.reason, fmt.Sprint(synced)
-		})
-		// After a takeover and a rollback, Crossplane's manager and the earlier one own the same fields.
-		framework.Update(env, env.Object(coreConfigMap, name), func(u *unstructured.Unstructured) {
-			earlier := u.GetManagedFields()[0]
-			earlier.Manager = v1.ComposedFieldManagerPrefix + "earlier"
-			u.SetManagedFields(append(u.GetManagedFields(), earlier))
-			u.SetLabels(labels.Merge(u.GetLabels(), labels.Set{"touched": "true"})) // Managed fields alone cause no reconcile.
-		})
-		framework.Update(env, xr, func(u *unstructured.Unstructured) {
-			u.SetManagedFields(withSelectionApplied(u.GetManagedFields()))
-			u.Object["spec"].(map[string]any)["touched"] = true
-		})
-		env.Eventually("the XR to survive a rollback", survivesRollback(env, xr, "spec", "crossplane", "resourceRefs"))
-		if tc.observes {
-			env.Eventually("the key to be removable", losesKeyAfterRollback(env, xr))
-		}
-		env.MergePatch(xr, `{"metadata":{"annotations":{"crossplane.io/paused":null}}}`)
-	}
-}
-
-// withSelectionApplied returns an XR's managed fields as commit 2577b17 wrote them.
-func withSelectionApplied(entries []metav1.ManagedFieldsEntry) []metav1.ManagedFieldsEntry {
-	entries = slices.DeleteFunc(entries, func(e metav1.ManagedFieldsEntry) bool { return e.Manager == v1.ClientSideManager })
-	for i, e := range entries {
-		if e.Manager == crossplaneXRManager && e.Subresource == "" {
-			entries[i].FieldsV1 = metav1.NewFieldsV1(`{
-				"f:metadata": {"f:annotations": {"f:crosswatch.io/generated-names": {}}, "f:labels": {"f:crossplane.io/composite": {}},
-					"f:finalizers": {"v:\"composite.apiextensions.crossplane.io\"": {}}},
-				"f:spec": {"f:crossplane": {"f:compositionRevisionRef": {"f:name": {}}, "f:resourceRefs": {}}}}`)
-		}
-	}
-	return entries
 }

@@ -60,7 +60,7 @@ func TestComposedKindRemovesTheAppliedVersion(t *testing.T) {
 	xr := env.CreateXR(framework.AppKind, "xr", framework.ComposedBy(composition.Name))
 	env.WaitReady(xr)
 	env.Must(env.Client.Patch(t.Context(), env.Object(kind, "disk"), client.RawPatch(types.MergePatchType, []byte(`{"spec":{"c":"3"}}`)), client.FieldOwner("provider")))
-	// This object has the managed fields of an XR that an earlier version of the operator wrote.
+	// This object has the managed fields of an XR that was last written in v1.
 	earlier := env.Object(kind, "earlier")
 	earlier.SetLabels(map[string]string{v1.LabelComposite: "earlier"})
 	env.Must(env.Client.Apply(t.Context(), client.ApplyConfigurationFromUnstructured(earlier), client.FieldOwner(v1.CompositeFieldManager)))
@@ -89,8 +89,10 @@ func TestComposedKindRemovesTheAppliedVersion(t *testing.T) {
 	t.Log("The migration of an XR takes effect although a user's entry names the removed version")
 	migrated, err := apply.NewApplier(dynamic.NewForConfigOrDie(env.Cluster.Plane.AdminConfig())).MigrateXR(t.Context(), kind.GroupVersion().WithResource("disks"), env.Get(earlier))
 	env.Must(err)
-	if !slices.ContainsFunc(migrated.GetManagedFields(), func(e metav1.ManagedFieldsEntry) bool { return e.Manager == v1.ClientSideManager }) {
-		t.Errorf("the label was not moved to an update: %v", migrated.GetManagedFields())
+	if !slices.ContainsFunc(migrated.GetManagedFields(), func(e metav1.ManagedFieldsEntry) bool {
+		return e.Manager == v1.CompositeFieldManager && e.APIVersion == migrated.GetAPIVersion()
+	}) {
+		t.Errorf("the operator's entry was not moved to v2: %v", migrated.GetManagedFields())
 	}
 }
 

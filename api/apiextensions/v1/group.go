@@ -25,12 +25,6 @@ const (
 // groupPrefix starts every Group, so that installations recognize each other's field managers.
 const groupPrefix = "apiextensions."
 
-// Field manager name segments that follow the group.
-const (
-	roleComposite = "composite"
-	roleComposed  = "composed/"
-)
-
 // FinalizerComposite blocks an XR's deletion until its controller has cleaned up. It is the same in
 // all groups so that it can still be removed after the XR migrates to another installation.
 const FinalizerComposite = "composite.apiextensions.crossplane.io"
@@ -44,9 +38,9 @@ const FinalizerClaim = "finalizer.apiextensions.crossplane.io"
 // apply survives a rollback only if it is written as an update.
 const (
 	// CompositeFieldManager applies an XR's resourceRefs and status.
-	CompositeFieldManager = string(DefaultGroup) + "/" + roleComposite
+	CompositeFieldManager = "apiextensions.crossplane.io/composite"
 	// ComposedFieldManagerPrefix, followed by a hash of the XR, applies its composed resources.
-	ComposedFieldManagerPrefix = string(DefaultGroup) + "/" + roleComposed
+	ComposedFieldManagerPrefix = "apiextensions.crossplane.io/composed/"
 	// ClaimFieldManager applies a claim to its XR.
 	ClaimFieldManager = "apiextensions.crossplane.io/claim"
 	// ClientSideManager is the field manager of writes that do not use server-side apply.
@@ -86,24 +80,13 @@ func (g Group) FinalizerDefinition() string { return "defined." + string(g) }
 // CRD are deleted.
 func (g Group) FinalizerOffered() string { return "offered." + string(g) }
 
-// IsOwner reports whether name is an XR or composed resource field manager of any Group.
-func IsOwner(name string) bool { return roleOf(name) != "" }
+// IsOwner reports whether name is the field manager of an XR or of its composed resources.
+func IsOwner(name string) bool { return name == CompositeFieldManager || isComposedManager(name) }
 
-// IsPredecessor reports whether the field manager other has the same role as owner under a
-// different name, as it does after a migration or restore.
+// IsPredecessor reports whether other and owner are the composed resource field managers of two
+// different XRs. An object has both after an XR adopts it from another XR.
 func IsPredecessor(other, owner string) bool {
-	return other != owner && roleOf(other) != "" && roleOf(other) == roleOf(owner)
+	return other != owner && isComposedManager(other) && isComposedManager(owner)
 }
 
-func roleOf(owner string) string {
-	group, role, _ := strings.Cut(owner, "/")
-	switch {
-	case !Group(group).IsValid():
-		return ""
-	case role == roleComposite:
-		return roleComposite
-	case strings.HasPrefix(role, roleComposed):
-		return roleComposed
-	}
-	return ""
-}
+func isComposedManager(name string) bool { return strings.HasPrefix(name, ComposedFieldManagerPrefix) }

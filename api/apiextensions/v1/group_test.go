@@ -37,8 +37,6 @@ func TestIsPredecessor(t *testing.T) {
 	}{
 		"Itself":             {other: own, owner: own},
 		"AnotherHash":        {other: ComposedFieldManagerPrefix + "2e", owner: own, want: true},
-		"AnotherGroup":       {other: "apiextensions.crosswatch.io/composed/1f", owner: own, want: true},
-		"AnotherGroupsXR":    {other: "apiextensions.crosswatch.io/composite", owner: CompositeFieldManager, want: true},
 		"NestedXRManager":    {other: CompositeFieldManager, owner: own},
 		"ParentXRManager":    {other: own, owner: CompositeFieldManager},
 		"AClaim":             {other: "apiextensions.crossplane.io/claim", owner: CompositeFieldManager},

@@ -5,7 +5,6 @@ package apply
 
 import (
 	"context"
-	"errors"
 	"slices"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -17,8 +16,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
-// updatedFields are the fields of an XR that Crossplane sets with an update. Earlier versions of the
-// operator applied them with resourceRefs, so that the next apply of resourceRefs alone removes them.
+// updatedFields are the fields of an XR that Crossplane sets with an update.
 var updatedFields = [][]string{
 	{"metadata", "finalizers"},
 	{"metadata", "labels"},
@@ -29,20 +27,17 @@ var updatedFields = [][]string{
 	{"spec", "writeConnectionSecretToRef"},
 }
 
-// MigrateXR gives the fields that Crossplane or an earlier version of the operator wrote to an XR the
-// managers that the operator uses, in the XR's API version. It must succeed before resourceRefs is
-// applied. It returns the stored XR, live if no migration was needed, or nil if the XR was deleted.
+// MigrateXR gives the fields that Crossplane or the operator wrote to an XR the managers that the
+// operator uses, in the XR's API version. It must succeed before resourceRefs is applied. It returns
+// the stored XR, live if no migration was needed, or nil if the XR was deleted.
 func (a *Applier) MigrateXR(ctx context.Context, resource schema.GroupVersionResource, live *unstructured.Unstructured) (*unstructured.Unstructured, error) {
 	in := Request{Owner: live.GetUID(), Object: live, Live: live, Resource: resource, FieldManager: v1.CompositeFieldManager}
-	if !hasPredecessor(live, in) && !hasOutdatedEntry(live) && !appliesUpdatedFields(live) && len(takenOverFields(live)) == 0 {
+	if !hasPredecessor(live, in) && !hasOutdatedEntry(live) && len(takenOverFields(live)) == 0 {
 		return live, nil
 	}
-	stored, err := a.editEntries(ctx, in, func(live *unstructured.Unstructured) ([]metav1.ManagedFieldsEntry, error) {
-		entries, err := releaseUpdatedFields(live.GetManagedFields())
+	return a.editEntries(ctx, in, func(live *unstructured.Unstructured) ([]metav1.ManagedFieldsEntry, error) {
+		entries, err := currentEntries(live.GetManagedFields(), live.GetAPIVersion())
 		if err != nil {
-			return nil, err
-		}
-		if entries, err = currentEntries(entries, live.GetAPIVersion()); err != nil {
 			return nil, err
 		}
 		live = live.DeepCopy()
@@ -52,10 +47,6 @@ func (a *Applier) MigrateXR(ctx context.Context, resource schema.GroupVersionRes
 		}
 		return migratedEntries(live, in)
 	})
-	if err == nil && stored != nil && appliesUpdatedFields(stored) {
-		return nil, errors.New("the API server ignored the change: check for an admission webhook that modifies metadata.managedFields")
-	}
-	return stored, err
 }
 
 // MigrateClaim is like MigrateXR for a claim, which the operator never applies.
@@ -67,44 +58,6 @@ func (a *Applier) MigrateClaim(ctx context.Context, resource schema.GroupVersion
 	return a.editEntries(ctx, in, func(live *unstructured.Unstructured) ([]metav1.ManagedFieldsEntry, error) {
 		return currentEntries(live.GetManagedFields(), live.GetAPIVersion())
 	})
-}
-
-func isComposite(manager string) bool {
-	return manager == v1.CompositeFieldManager || v1.IsPredecessor(manager, v1.CompositeFieldManager)
-}
-
-func appliesUpdatedFields(live *unstructured.Unstructured) bool {
-	return slices.ContainsFunc(xr.ManagedFields(live), func(e xr.ManagedFieldsEntry) bool {
-		return e.Applied && isComposite(e.Manager) && slices.ContainsFunc(updatedFields, func(path []string) bool { return e.Owns(path...) })
-	})
-}
-
-// releaseUpdatedFields moves updatedFields from the applies of the XR controller to an update.
-func releaseUpdatedFields(entries []metav1.ManagedFieldsEntry) ([]metav1.ManagedFieldsEntry, error) {
-	paths := setOf(updatedFields)
-	for i, entry := range entries {
-		if entry.Operation != metav1.ManagedFieldsOperationApply || !isComposite(entry.Manager) {
-			continue
-		}
-		all, err := decodeFields(entry.FieldsV1)
-		if err != nil {
-			return nil, err
-		}
-		applied := all.RecursiveDifference(paths)
-		updated := all.Difference(applied)
-		if updated.Empty() {
-			continue
-		}
-		if entries[i].FieldsV1, err = encodeFields(applied); err != nil {
-			return nil, err
-		}
-		entry.Manager, entry.Operation = v1.ClientSideManager, metav1.ManagedFieldsOperationUpdate
-		if entry.FieldsV1, err = encodeFields(updated); err != nil {
-			return nil, err
-		}
-		entries = append(entries, entry)
-	}
-	return entries, nil
 }
 
 func setOf(paths [][]string) *fieldpath.Set {
@@ -163,9 +116,9 @@ func releaseTakenOverFields(live *unstructured.Unstructured) error {
 // any other entry. The apply of the status is not included, because each reconcile renews it.
 func currentOwner(manager, subresource string, applied bool) string {
 	switch {
-	case applied && subresource == "" && isComposite(manager):
+	case applied && subresource == "" && manager == v1.CompositeFieldManager:
 		return v1.CompositeFieldManager
-	case !applied && (manager == v1.ClientSideManager || manager == v1.ClaimFieldManager || isComposite(manager)):
+	case !applied && (manager == v1.ClientSideManager || manager == v1.ClaimFieldManager || manager == v1.CompositeFieldManager):
 		return v1.ClientSideManager
 	}
 	return ""

@@ -24,7 +24,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
-// MigrateManagedFields transfers to in.FieldManager the fields that it applied under another name,
+// MigrateManagedFields transfers to in.FieldManager the fields that another XR applied,
 // or that Crossplane wrote client-side, so that later applies can remove them. It returns the stored
 // object, in.Live if no migration was needed, or nil if the object was deleted. The object must be
 // one of the resources of the XR in.Owner.
@@ -85,13 +85,8 @@ func (a *Applier) writeEntries(ctx context.Context, in Request, base *unstructur
 }
 
 func hasPredecessor(live *unstructured.Unstructured, in Request) bool {
-	return clientSideEntry(live, in) >= 0 || HasRenamedManager(live, in.FieldManager)
-}
-
-// HasRenamedManager reports whether the manager has applied the object under another name.
-func HasRenamedManager(live *unstructured.Unstructured, manager string) bool {
-	return slices.ContainsFunc(xr.ManagedFields(live), func(e xr.ManagedFieldsEntry) bool {
-		return e.Applied && v1.IsPredecessor(e.Manager, manager)
+	return clientSideEntry(live, in) >= 0 || slices.ContainsFunc(xr.ManagedFields(live), func(e xr.ManagedFieldsEntry) bool {
+		return e.Applied && v1.IsPredecessor(e.Manager, in.FieldManager)
 	})
 }
 
