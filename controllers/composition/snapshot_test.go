@@ -31,7 +31,7 @@ func TestSnapshotCopiesTheCompositionSpec(t *testing.T) {
 	}
 }
 
-// The schema's default must not give every Composition of an earlier release a new revision.
+// The schema's default must not give every Composition that predates the field a new revision.
 func TestHashIgnoresTheHistoryLimit(t *testing.T) {
 	for _, limit := range []int64{0, 1, 5} {
 		limited := newComposition(func(c *v1.Composition) { c.Spec.UnusedRevisionHistoryLimit = &limit })

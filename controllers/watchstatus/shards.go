@@ -47,7 +47,7 @@ func addShards(total *v1alpha1.DependencyWatchStatusStatus, t shard.Topology, pu
 	var missing []shard.Name
 	for _, name := range t.Others() {
 		other := published[shardObjectName(name)]
-		if t.IsMissing(name) || other == nil || !isComplete(&other.Status) {
+		if t.IsMissing(name) || other == nil || other.Status.LastPublishedTime == nil {
 			missing = append(missing, name)
 			continue
 		}
@@ -70,13 +70,6 @@ func addShards(total *v1alpha1.DependencyWatchStatusStatus, t shard.Topology, pu
 			total.Conditions[i] = commonv1.False(c.Type, commonv1.ReasonShardMissing, message)
 		}
 	}
-}
-
-// isComplete reports whether a shard has published all counts. During an upgrade, the status of an
-// older shard can lack the number of dependents, which is never zero for a referenced kind.
-func isComplete(s *v1alpha1.DependencyWatchStatusStatus) bool {
-	return s.LastPublishedTime != nil &&
-		!slices.ContainsFunc(s.Kinds, func(k v1alpha1.KindStatus) bool { return k.References > 0 && k.Dependents == 0 })
 }
 
 // addConditions keeps the first False condition of each type, but prefers a failed watch.

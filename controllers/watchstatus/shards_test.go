@@ -26,16 +26,16 @@ func TestTotalsReportFailedAndMissingShards(t *testing.T) {
 	}
 	converged := commonv1.True(commonv1.TypeConverged, commonv1.ReasonTracked)
 	got := status(1, v1alpha1.WatchActive, converged, commonv1.True(commonv1.TypeWatching, commonv1.ReasonWatchesActive))
-	topology := shard.Topology{Self: shard.Default, Shards: []shard.Name{shard.Default, "down", "failing", "new", "old"}, Missing: []shard.Name{"down"}}
-	old := status(1000, v1alpha1.WatchActive, converged)
-	old.Kinds[0].Dependents = 0
+	topology := shard.Topology{Self: shard.Default, Shards: []shard.Name{shard.Default, "down", "failing", "new", "unpublished"}, Missing: []shard.Name{"down"}}
+	unpublished := status(1000, v1alpha1.WatchActive, converged)
+	unpublished.LastPublishedTime = nil
 	addShards(&got, topology, map[string]*v1alpha1.DependencyWatchStatus{
-		"shard-failing": {Status: status(10, v1alpha1.WatchForbidden, converged, commonv1.False(commonv1.TypeWatching, commonv1.ReasonWatchesFailed, "denied"))},
-		"shard-old":     {Status: old},
-		"shard-down":    {Status: status(100, v1alpha1.WatchActive, converged)},
+		"shard-failing":     {Status: status(10, v1alpha1.WatchForbidden, converged, commonv1.False(commonv1.TypeWatching, commonv1.ReasonWatchesFailed, "denied"))},
+		"shard-unpublished": {Status: unpublished},
+		"shard-down":        {Status: status(100, v1alpha1.WatchActive, converged)},
 	})
 	want := status(11, v1alpha1.WatchForbidden,
-		commonv1.False(commonv1.TypeConverged, commonv1.ReasonShardMissing, `the totals omit shards "down", "new", "old": not running, or no status published yet`),
+		commonv1.False(commonv1.TypeConverged, commonv1.ReasonShardMissing, `the totals omit shards "down", "new", "unpublished": not running, or no status published yet`),
 		commonv1.False(commonv1.TypeWatching, commonv1.ReasonWatchesFailed, `shard "failing": denied`))
 	if diff := cmp.Diff(want, got, cmp.Comparer(commonv1.Condition.Same)); diff != "" {
 		t.Errorf("-want +got:\n%s", diff)

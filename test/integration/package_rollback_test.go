@@ -13,7 +13,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
@@ -75,11 +74,6 @@ func TestCrossplaneCanContinueWithUpgradedPackages(t *testing.T) {
 			p.Expect(revision, "status.endpoint", shared)
 			p.Must(p.Client.Get(t.Context(), client.ObjectKeyFromObject(secret), secret))
 			p.Must(pki.ParseBundle(secret.Data[corev1.TLSCertKey])[0].VerifyHostname(host))
-
-			t.Log("The status of an earlier release is corrected.")
-			earlier := fmt.Appendf(nil, `{"status":{"endpoint":%q,"revisionEndpoint":null}}`, own)
-			p.Must(p.Client.Status().Patch(t.Context(), revision, client.RawPatch(types.MergePatchType, earlier)))
-			p.Eventually("the shared endpoint", p.HasField(revision, shared, "status", "endpoint"))
 			p.Expect(revision, "status.revisionEndpoint", own)
 		})
 	}

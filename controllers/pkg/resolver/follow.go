@@ -77,7 +77,7 @@ func (r *dependencyReconciler) awaitsManualActivation(ctx context.Context, s *st
 }
 
 // isAsResolved reports whether only a resolver has written the Function. It uses managed fields
-// because they also cover the Functions of Crossplane and of earlier releases. Crossplane's CLI shares
+// because they also cover the Functions of Crossplane. Crossplane's CLI shares
 // the manager of Crossplane's resolver, so those count only if they have a digest and no tag.
 func isAsResolved(fn *pkgv1.Function) bool {
 	source, version := pkggraph.SplitImage(fn.Spec.Package)

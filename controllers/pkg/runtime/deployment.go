@@ -26,8 +26,8 @@ const (
 	podTemplateManaged    = "managed"
 )
 
-// applyDeployment applies want and returns the stored Deployment. A Deployment that Crossplane or an
-// earlier Crosswatch created keeps its spec until its inputs change, so a takeover restarts no pod.
+// applyDeployment applies want and returns the stored Deployment. A Deployment that Crossplane
+// created keeps its spec until its inputs change, so a takeover restarts no pod.
 func (o *objectManager) applyDeployment(ctx context.Context, parent owner, want *appsv1.Deployment, s settings, certs mountedCertificates) (*appsv1.Deployment, error) {
 	have := &appsv1.Deployment{}
 	if err := o.get(ctx, want.Name, have); err != nil {
@@ -80,9 +80,6 @@ func canPreserve(have, want *appsv1.Deployment, marker string, certs mountedCert
 		return recorded == marker
 	}
 	// The pods must restart if their certificates were replaced during the takeover.
-	if loaded, ok := have.Spec.Template.Annotations[annotationCertificates]; ok {
-		return loaded == certs.hash
-	}
 	return !certs.issued
 }
 

@@ -14,14 +14,12 @@ import (
 
 func TestCanPreserve(t *testing.T) {
 	cases := map[string]struct {
-		marker, loaded string
-		replicas       *int32
-		issued, want   bool
+		marker       string
+		replicas     *int32
+		issued, want bool
 	}{
 		"FromCrossplane":      {want: true},
 		"CertificateReplaced": {issued: true},
-		"FromCrosswatch":      {loaded: "hash", issued: true, want: true},
-		"CertificateRenewed":  {loaded: "old", issued: true},
 		"InputsUnchanged":     {marker: "marker", want: true},
 		"InputsChanged":       {marker: "old"},
 		"Activated":           {marker: "marker", replicas: ptr.To[int32](0)},
@@ -30,9 +28,6 @@ func TestCanPreserve(t *testing.T) {
 		have := &appsv1.Deployment{Spec: appsv1.DeploymentSpec{Replicas: tc.replicas}}
 		if tc.marker != "" {
 			have.Annotations = map[string]string{annotationPodTemplate: tc.marker}
-		}
-		if tc.loaded != "" {
-			have.Spec.Template.Annotations = map[string]string{annotationCertificates: tc.loaded}
 		}
 		if got := canPreserve(have, &appsv1.Deployment{}, "marker", mountedCertificates{hash: "hash", issued: tc.issued}); got != tc.want {
 			t.Errorf("%s: got %t, want %t", name, got, tc.want)

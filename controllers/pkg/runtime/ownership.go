@@ -8,7 +8,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -116,10 +115,10 @@ func (o owner) confirmAdoption(ctx context.Context, live client.Reader, object c
 	return nil
 }
 
-// isLegacyManager reports whether Crossplane up to 2.3 or an earlier Crosswatch wrote the entry.
+// isLegacyManager reports whether Crossplane up to 2.3 wrote the entry.
 // Server-side apply cannot remove a field while such an entry also owns it.
 func isLegacyManager(entry metav1.ManagedFieldsEntry) bool {
-	return entry.Manager == v1.ClientSideManager || strings.HasPrefix(entry.Manager, "crosswatch.io/function-runtime")
+	return entry.Manager == v1.ClientSideManager
 }
 
 // takeControl makes the owner the object's only controller, and updates object from the response.

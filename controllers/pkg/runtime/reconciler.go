@@ -292,7 +292,7 @@ func (r *runtimeReconciler) publishEndpoint(ctx context.Context, revision *pkgv1
 
 // setSharedEndpoint points status.endpoint at the Service that Crossplane would publish, if the
 // revision is called through its own Service. Crossplane verifies the endpoint's host, and the
-// certificate names only the shared Services. Earlier releases set no RevisionEndpoint.
+// certificate names only the shared Services.
 func (r *runtimeReconciler) setSharedEndpoint(revision pkgv1.Revision, s settings) {
 	fn, ok := revision.(*pkgv1.FunctionRevision)
 	if !ok || fn.Status.Target() != function.Endpoint(fn.Name, r.objects.namespace) {

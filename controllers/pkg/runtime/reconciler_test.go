@@ -147,11 +147,11 @@ func TestEndpointNamesTheSharedService(t *testing.T) {
 		service                            *string
 		shared, revision, want, wantTarget string
 	}{
-		"NotAvailable":   {},
-		"Published":      {shared: own, revision: own, want: endpoint("walls"), wantTarget: own},
-		"EarlierRelease": {shared: own, want: endpoint("walls"), wantTarget: own},
-		"Adopted":        {shared: endpoint("walls"), want: endpoint("walls"), wantTarget: endpoint("walls")},
-		"RenamedService": {service: new("named"), shared: endpoint("walls"), revision: own, want: endpoint("named"), wantTarget: own},
+		"NotAvailable":      {},
+		"Published":         {shared: own, revision: own, want: endpoint("walls"), wantTarget: own},
+		"AdoptedOwnService": {shared: own, want: endpoint("walls"), wantTarget: own},
+		"Adopted":           {shared: endpoint("walls"), want: endpoint("walls"), wantTarget: endpoint("walls")},
+		"RenamedService":    {service: new("named"), shared: endpoint("walls"), revision: own, want: endpoint("named"), wantTarget: own},
 	} {
 		revision, config := revisionOf(newFunction(imageOne), 1, pkgv1.RevisionActive), &v1beta1.DeploymentRuntimeConfig{}
 		revision.Status.Endpoint, revision.Status.RevisionEndpoint = tc.shared, tc.revision

@@ -6,10 +6,8 @@
 package install
 
 import (
-	"crypto/sha256"
 	"crypto/x509"
 	"encoding/base64"
-	"encoding/hex"
 	"encoding/json"
 	"fmt"
 	"os"
@@ -188,15 +186,15 @@ func (r recorded) installedPackage(p recording.Package) *installedPackage {
 
 func (p *installedPackage) revision() *unstructured.Unstructured { return p.objects[p.Kind+"Revision"] }
 
-// asWrittenBy changes the package to the form of an earlier package manager, which cannot be
+// asWrittenClientSide changes the package to the form of Crossplane 2.3, which cannot be
 // recorded: it has another field manager, no RuntimeActive condition and another pod template.
-func (p *installedPackage) asWrittenBy(t *testing.T, manager string, operation metav1.ManagedFieldsOperationType) {
+func (p *installedPackage) asWrittenClientSide(t *testing.T) {
 	t.Helper()
 	for _, object := range p.objects {
 		entries := object.GetManagedFields()
 		for i := range entries {
 			if entries[i].Manager == "pkg.crossplane.io/runtime" {
-				entries[i].Manager, entries[i].Operation = manager, operation
+				entries[i].Manager, entries[i].Operation = "crossplane", metav1.ManagedFieldsOperationUpdate
 			}
 		}
 		object.SetManagedFields(entries)
@@ -205,27 +203,6 @@ func (p *installedPackage) asWrittenBy(t *testing.T, manager string, operation m
 	conditions = slices.DeleteFunc(conditions, func(c any) bool { return c.(map[string]any)["type"] == "RuntimeActive" })
 	framework.Must(t, unstructured.SetNestedSlice(p.revision().Object, conditions, "status", "conditions"))
 	replaceText(t, p.objects["Deployment"], `"env":[`, `"env":[{"name":"LEGACY_SETTING","value":"true"},`)
-}
-
-// asWrittenByEarlierCrosswatch changes a Function to the form of a release that could not read
-// packages. It had a certificate and an endpoint for each revision, and no Lock.
-func (p *installedPackage) asWrittenByEarlierCrosswatch(t *testing.T, lock *unstructured.Unstructured) {
-	t.Helper()
-	p.asWrittenBy(t, "crosswatch.io/function-runtime", metav1.ManagedFieldsOperationApply)
-	revision := p.revision().GetName()
-	p.revision().SetFinalizers(nil)
-	p.objects["Service"].SetOwnerReferences(p.revision().GetOwnerReferences())
-	replaceText(t, p.revision(), "dns:///"+p.Name(), "dns:///"+revision)
-	for _, object := range p.objects {
-		replaceText(t, object, p.Name()+"-tls-server", revision+"-tls-server")
-		if object.GetNamespace() != "" {
-			object.SetLabels(map[string]string{"pkg.crossplane.io/function": p.Name(), "pkg.crossplane.io/revision": revision, "app.kubernetes.io/managed-by": name})
-		}
-	}
-	hash := sha256.Sum256(slices.Concat(secretData(p.objects["Secret"], "tls.crt"), secretData(p.objects["Secret"], "ca.crt")))
-	framework.Must(t, unstructured.SetNestedField(p.objects["Deployment"].Object, hex.EncodeToString(hash[:]),
-		"spec", "template", "metadata", "annotations", "crosswatch.io/certificates"))
-	lock.Object["packages"] = slices.DeleteFunc(lock.Object["packages"].([]any), func(entry any) bool { return entry.(map[string]any)["name"] == revision })
 }
 
 // replaceText replaces text in the object's JSON form.

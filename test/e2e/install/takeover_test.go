@@ -90,14 +90,10 @@ func newTakeover(t *testing.T) *takeover {
 
 func (s *takeover) loadRecording() {
 	objects := readRecording(s.T, s.registry.Host)
-	var lock *unstructured.Unstructured
 	for _, object := range objects {
 		s.objects = append(s.objects, object)
-		switch object.GetKind() {
-		case "Secret":
+		if object.GetKind() == "Secret" {
 			s.ca.reissue(object)
-		case "Lock":
-			lock = object
 		}
 	}
 	for _, source := range recording.Packages() {
@@ -111,9 +107,7 @@ func (s *takeover) loadRecording() {
 		s.packages = append(s.packages, p)
 		switch p.Repository {
 		case "provider-a", "provider-not-in-registry", "function-a", "function-renamed-service": // Crossplane 2.3
-			p.asWrittenBy(s.T, "crossplane", metav1.ManagedFieldsOperationUpdate)
-		case "function-b", "function-not-in-registry":
-			p.asWrittenByEarlierCrosswatch(s.T, lock)
+			p.asWrittenClientSide(s.T)
 		}
 	}
 	s.cluster.kubectl("create", "namespace", recording.ID)
@@ -236,10 +230,6 @@ func TestTakeOverInstalledPackages(t *testing.T) {
 	before := s.snapshot()
 	s.start("first-marker")
 	for _, p := range s.packages {
-		// Earlier releases published the revision's own Service.
-		if endpoint := "FunctionRevision/" + p.revision().GetName() + "[status endpoint]"; before[endpoint] != nil {
-			before[endpoint] = strings.Replace(before[endpoint].(string), p.revision().GetName(), p.Name(), 1)
-		}
 		if p.Kind == pkgv1.KindProvider {
 			s.cluster.eventually(equals("yes"), "auth", "can-i", "update", p.objects["CustomResourceDefinition"].GetName(), "-A",
 				"--as=system:serviceaccount:"+crossplaneNamespace+":"+p.revision().GetName())
