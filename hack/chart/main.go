@@ -28,9 +28,9 @@ type rule struct {
 }
 
 var choices = map[string][]string{
-	"function-runtime": {app.FunctionRuntimeDeployment, app.FunctionRuntimeExternal},
-	"log-format":       {app.LogFormatJSON, app.LogFormatConsole},
-	"log-level":        {app.LogLevelDebug, app.LogLevelInfo, app.LogLevelError},
+	"package-manager": {app.PackageManagerBuiltin, app.PackageManagerExternal},
+	"log-format":      {app.LogFormatJSON, app.LogFormatConsole},
+	"log-level":       {app.LogLevelDebug, app.LogLevelInfo, app.LogLevelError},
 }
 
 func main() {

@@ -139,7 +139,7 @@ func (l *localPlatform) startEngine(ctx context.Context, b build) error {
 		return err
 	}
 	p, err := l.startChild("operator", b.path, "--kubeconfig="+kubeconfig, "--namespace="+installation.Namespace,
-		"--leader-elect", "--function-runtime=External", "--health-probe-bind-address=0",
+		"--leader-elect", "--package-manager=External", "--health-probe-bind-address=0",
 		"--metrics-bind-address="+metricsAddress, "--pprof-bind-address="+pprofAddress)
 	if err != nil {
 		return err

@@ -94,7 +94,7 @@ func (env *Env) StartOperator(options ...OperatorOption) *Operator {
 	env.Must(err)
 	o := OperatorOptions()
 	o.StatusInterval = 200 * time.Millisecond
-	o.FunctionRuntime = app.FunctionRuntimeExternal
+	o.PackageManager = app.PackageManagerExternal
 	o.DefaultResponseTTL = 4 * time.Hour
 	for _, apply := range options {
 		apply(&o, cfg)

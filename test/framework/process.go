@@ -62,7 +62,7 @@ func (env *Env) StartProcess(flags ...string) *Process {
 	probes := FreeAddress(env.T)
 	// The process must outlive the test's context to remove finalizers during cleanup.
 	cmd := exec.Command(binary,
-		"--kubeconfig="+kubeconfig, "--namespace="+installation.Namespace, "--deletion-grace-period=0", "--leader-elect", "--function-runtime="+app.FunctionRuntimeExternal,
+		"--kubeconfig="+kubeconfig, "--namespace="+installation.Namespace, "--deletion-grace-period=0", "--leader-elect", "--package-manager="+app.PackageManagerExternal,
 		"--metrics-bind-address=0", "--health-probe-bind-address="+probes)
 	cmd.Args = append(cmd.Args, flags...)
 	cmd.Stdout, cmd.Stderr = log, log

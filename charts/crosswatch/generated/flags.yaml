@@ -126,11 +126,6 @@ args:
     type: string
   function-message-limit:
     type: integer
-  function-runtime:
-    choices:
-    - Deployment
-    - External
-    type: string
   health-probe-bind-address:
     type: string
   health-probe-port:
@@ -194,6 +189,11 @@ args:
   "n":
     type: string
   namespace:
+    type: string
+  package-manager:
+    choices:
+    - Builtin
+    - External
     type: string
   package-runtime:
     type: string

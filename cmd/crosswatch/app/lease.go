@@ -26,7 +26,7 @@ import (
 // It checks only Crossplane's namespace and the operator's, because tenants can create Leases and
 // Deployments in their own.
 func checkCrossplaneConflict(ctx context.Context, reader client.Reader, o Options) error {
-	if o.APIGroup != v1.DefaultGroup && o.FunctionRuntime == FunctionRuntimeExternal {
+	if o.APIGroup != v1.DefaultGroup && o.PackageManager == PackageManagerExternal {
 		return nil
 	}
 	if err := leader.CheckCrossplaneStopped(ctx, reader, o.CrossplaneNamespace, leader.CrossplaneLease, o.Clock); err != nil {

@@ -64,7 +64,7 @@ func TestCheckCrossplaneConflict(t *testing.T) {
 			if err := checkCrossplaneConflict(context.Background(), reader, o); (err != nil) != tc.wantErr {
 				t.Errorf("running Functions: want error %t, got error %v", tc.wantErr, err)
 			}
-			o.FunctionRuntime = FunctionRuntimeExternal
+			o.PackageManager = PackageManagerExternal
 			if err := checkCrossplaneConflict(context.Background(), reader, o); err != nil {
 				t.Errorf("in another API group: %v", err)
 			}

@@ -95,7 +95,7 @@ func cacheOptions(o Options, newInformer store.NewInformer) cache.Options {
 		SyncPeriod:                  ptr.To(time.Duration(0)), // no resync: informers relist after a gap
 		ByObject:                    map[client.Object]cache.ByObject{&coordinationv1.Lease{}: shardLeases(o.Namespace)},
 	}
-	if o.FunctionRuntime == FunctionRuntimeExternal {
+	if o.PackageManager == PackageManagerExternal {
 		options.ByObject[&corev1.Secret{}] = cache.ByObject{Namespaces: map[string]cache.Config{o.certificateNamespace(): {
 			FieldSelector: fields.OneTermEqualSelector("metadata.name", function.ClientSecretName),
 		}}}

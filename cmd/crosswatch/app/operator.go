@@ -75,7 +75,7 @@ func newOperator(mgr ctrl.Manager, o Options, identity string, monitor *store.Mo
 	}
 	c.store.Monitor, c.store.Metrics = monitor, o.Metrics.store
 	connections, err := newFunctionConnections(function.ConnectionsConfig{
-		ExternalRuntime:  o.FunctionRuntime == FunctionRuntimeExternal,
+		ExternalRuntime:  o.PackageManager == PackageManagerExternal,
 		Reader:           mgr.GetClient(),
 		Namespace:        o.certificateNamespace(),
 		AllowDevelopment: o.AllowDevelopmentFunctions,
@@ -271,7 +271,7 @@ func (op *operator) setUpInUsePolicy(ctx context.Context) error {
 	}
 	return inuse.Setup(op.mgr, inuse.Config{
 		Group: op.options.APIGroup, Namespace: op.options.Namespace, Policy: policy, Binding: binding,
-		Providers: op.options.FunctionRuntime != FunctionRuntimeExternal, KeepNamespace: op.options.KeepNamespace,
+		Providers: op.options.PackageManager != PackageManagerExternal, KeepNamespace: op.options.KeepNamespace,
 	})
 }
 

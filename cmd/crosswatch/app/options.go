@@ -101,12 +101,12 @@ type Options struct {
 	MaxConcurrentReconciles int
 	// MaxConcurrentApplies is how many composed resources of one XR are applied at once.
 	MaxConcurrentApplies int
-	// FunctionRuntime is FunctionRuntimeDeployment or FunctionRuntimeExternal.
-	FunctionRuntime string
+	// PackageManager is PackageManagerBuiltin or PackageManagerExternal.
+	PackageManager string
 	// PackageRuntime selects the kinds of installed package that the operator also runs.
 	PackageRuntime string
 	// FunctionCertificateNamespace is the namespace of the client certificate Secret for the
-	// External runtime. It defaults to Namespace.
+	// external package manager. It defaults to Namespace.
 	FunctionCertificateNamespace string
 	// AllowDevelopmentFunctions allows plaintext calls to a Function's development target.
 	AllowDevelopmentFunctions bool
@@ -162,12 +162,12 @@ type Options struct {
 	OnEngine func(*engine.Engine)
 }
 
-// Values of FunctionRuntime, LogLevel and LogFormat.
+// Values of PackageManager, LogLevel and LogFormat.
 const (
-	// FunctionRuntimeDeployment runs each Function as a Deployment in the operator's namespace.
-	FunctionRuntimeDeployment = "Deployment"
-	// FunctionRuntimeExternal uses the FunctionRevisions of another package manager.
-	FunctionRuntimeExternal = "External"
+	// PackageManagerBuiltin installs Providers, Configurations and Functions.
+	PackageManagerBuiltin = "Builtin"
+	// PackageManagerExternal uses the FunctionRevisions of another package manager.
+	PackageManagerExternal = "External"
 
 	LogLevelDebug = "debug"
 	LogLevelInfo  = "info"
@@ -208,8 +208,8 @@ func NewOptions() Options {
 		FunctionMessageLimit:     function.DefaultMessageLimit,
 		MaxConcurrentReconciles:  32,
 		MaxConcurrentApplies:     composer.DefaultConcurrentApplies,
-		FunctionRuntime:          FunctionRuntimeDeployment,
-		PackageRuntime:           FunctionRuntimeDeployment,
+		PackageManager:           PackageManagerBuiltin,
+		PackageRuntime:           packageRuntimeDeployment,
 		Registry:                 defaultRegistryOptions(),
 		Packages:                 PackageOptions{DefaultActivations: "*"},
 		EnableOperations:         true,
@@ -273,12 +273,12 @@ func (o *Options) AddFlags(fs *flag.FlagSet) {
 	fs.DurationVar(&o.DefaultResponseTTL, "default-response-ttl", o.DefaultResponseTTL,
 		"TTL for function responses that have none or the SDKs' default of 60s. Set it only if functions depend solely on their request. 0 honors TTLs as returned.")
 	o.addLimitFlags(fs)
-	fs.StringVar(&o.FunctionRuntime, "function-runtime", o.FunctionRuntime,
-		"Deployment runs Functions in the operator's namespace. External uses the FunctionRevisions of another package manager.")
+	fs.StringVar(&o.PackageManager, "package-manager", o.PackageManager,
+		"Builtin installs Providers, Configurations and Functions. External installs none, and uses the FunctionRevisions of another package manager.")
 	fs.StringVar(&o.PackageRuntime, "package-runtime", o.PackageRuntime,
 		"Deployment runs installed packages. External leaves that to another controller. Can be set by kind: Provider=External;Function=Deployment.")
 	fs.StringVar(&o.FunctionCertificateNamespace, "function-certificate-namespace", o.FunctionCertificateNamespace,
-		"Namespace of the client certificate Secret crossplane-tls-client, for the External runtime. Defaults to --namespace.")
+		"Namespace of the client certificate Secret crossplane-tls-client, for --package-manager=External. Defaults to --namespace.")
 	fs.BoolVar(&o.AllowDevelopmentFunctions, "allow-development-functions", o.AllowDevelopmentFunctions,
 		"Allow plaintext calls to the address in a Function's development annotations. Do not use on shared clusters.")
 	o.addSafeguardFlags(fs)

@@ -31,7 +31,7 @@ func TestAddFlags(t *testing.T) {
 		"--sync-interval=1m", "--sweep-interval=2m", "--verify-interval=5m", "--status-interval=3m", "--default-response-ttl=4m",
 		"--max-concurrent-applies=3", "--selection-cache-bytes=9", "--max-decoded-object-bytes=10", "--max-composed-resources=11",
 		"--metrics-secure=false", "--shard=a", "--query-bind-address=:5", "--query-advertise-host=h",
-		"--function-cache-bytes=6", "--history-bytes=8", "--function-message-limit=7", "--max-concurrent-reconciles=5", "--function-runtime=External",
+		"--function-cache-bytes=6", "--history-bytes=8", "--function-message-limit=7", "--max-concurrent-reconciles=5", "--package-manager=External",
 		"--function-call-timeout=8m", "--allow-development-functions", "--inspect=unix:/i", "--log-level=debug", "--log-format=console",
 		"--deletion-grace-period=7m", "--forbid-adoption", "--keep-namespace=false", "--enable-operations=false", "--enable-composition-revision-gc",
 		"--webhook-client-ca-file=w", "--webhook-client-name=apiserver",
@@ -54,7 +54,7 @@ func TestAddFlags(t *testing.T) {
 		DefaultResponseTTL:   4 * time.Minute,
 		MaxConcurrentApplies: 3, SelectionCacheBytes: 9, MaxDecodedObjectBytes: 10, MaxComposedResources: 11,
 		Shard: "a", QueryBindAddress: ":5", QueryAdvertiseHost: "h",
-		FunctionCacheBytes: 6, HistoryBytes: 8, FunctionMessageLimit: 7, MaxConcurrentReconciles: 5, FunctionRuntime: FunctionRuntimeExternal,
+		FunctionCacheBytes: 6, HistoryBytes: 8, FunctionMessageLimit: 7, MaxConcurrentReconciles: 5, PackageManager: PackageManagerExternal,
 		AllowDevelopmentFunctions: true, Inspect: "unix:/i", LogLevel: LogLevelDebug, LogFormat: LogFormatConsole,
 		DeletionGracePeriod: 7 * time.Minute, ForbidAdoption: true, EnableRevisionGC: true, WebhookClientAuth: webhooks.ClientAuth{CAFile: "w", Name: "apiserver"},
 		RetryBaseDelay: got.RetryBaseDelay, RetryMaxDelay: got.RetryMaxDelay, FunctionCallTimeout: 8 * time.Minute,
@@ -88,7 +88,7 @@ func TestValidate(t *testing.T) {
 		"IPv6":      {change: func(o *Options) { o.MetricsBindAddress = "[::1]:8443" }},
 		"Namespace": {change: func(o *Options) { o.Namespace = "" }, want: []string{"--namespace"}},
 		"Beside": {change: func(o *Options) {
-			o.APIGroup, o.FunctionRuntime, o.FunctionCertificateNamespace = v1.BesideGroup, FunctionRuntimeExternal, "crossplane-system"
+			o.APIGroup, o.PackageManager, o.FunctionCertificateNamespace = v1.BesideGroup, PackageManagerExternal, "crossplane-system"
 		}},
 		"Group":          {change: func(o *Options) { o.APIGroup = "crosswatch.io" }, want: []string{"--api-group"}},
 		"UppercaseGroup": {change: func(o *Options) { o.APIGroup = "apiextensions.Example.org" }, want: []string{"--api-group"}},
@@ -142,11 +142,11 @@ func TestValidate(t *testing.T) {
 			change: func(o *Options) {
 				o.VerifyInterval = time.Nanosecond
 				o.SyncInterval, o.SweepInterval, o.StatusInterval, o.DefaultResponseTTL = 0, -1, time.Nanosecond, -1
-				o.FunctionRuntime, o.LogLevel, o.LogFormat = "Pod", "loud", "xml"
+				o.PackageManager, o.LogLevel, o.LogFormat = "Pod", "loud", "xml"
 			},
 			want: []string{
 				"--sync-interval", "--sweep-interval", "--verify-interval", "--status-interval", "--default-response-ttl",
-				"--function-runtime", "--log-level", "--log-format",
+				"--package-manager", "--log-level", "--log-format",
 			},
 		},
 	}

@@ -79,7 +79,7 @@ func packageKinds() []client.Object {
 // setUpPackages adds the package manager, unless the cluster has another one.
 func (op *operator) setUpPackages(ctx context.Context) error {
 	mgr, o := op.mgr, op.options
-	if o.FunctionRuntime == FunctionRuntimeExternal {
+	if o.PackageManager == PackageManagerExternal {
 		return nil
 	}
 	puller, err := newPackageClient(mgr, o)

@@ -20,6 +20,12 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/pki"
 )
 
+// Values of --package-runtime.
+const (
+	packageRuntimeDeployment = "Deployment"
+	packageRuntimeExternal   = "External"
+)
+
 // parsePackageRuntime returns the kinds of package that the operator runs, given --package-runtime.
 // A kind's own entry takes precedence over an entry without a kind.
 func parsePackageRuntime(value string) ([]*pkgv1.PackageKind, error) {
@@ -31,13 +37,13 @@ func parsePackageRuntime(value string) ([]*pkgv1.PackageKind, error) {
 		} else if err := validateOneOf("--package-runtime", kind, pkgv1.KindProvider, pkgv1.KindFunction); err != nil {
 			return nil, err
 		}
-		if err := validateOneOf("--package-runtime", name, FunctionRuntimeDeployment, FunctionRuntimeExternal); err != nil {
+		if err := validateOneOf("--package-runtime", name, packageRuntimeDeployment, packageRuntimeExternal); err != nil {
 			return nil, err
 		}
 		runtimes[kind] = name
 	}
 	return slices.DeleteFunc([]*pkgv1.PackageKind{pkgv1.Providers, pkgv1.Functions}, func(kind *pkgv1.PackageKind) bool {
-		return cmp.Or(runtimes[kind.Name], runtimes[""]) == FunctionRuntimeExternal
+		return cmp.Or(runtimes[kind.Name], runtimes[""]) == packageRuntimeExternal
 	}), nil
 }
 
@@ -55,7 +61,7 @@ func (o *Options) deployedKinds() []*pkgv1.PackageKind {
 func (op *operator) runtimeConfig(rolledOut chan<- event.GenericEvent) pkgruntime.Config {
 	o := op.options
 	config := pkgruntime.Config{Client: op.mgr.GetClient(), Connections: op.connections, Responses: op.responses, RolledOut: rolledOut}
-	config.WatchRollouts = o.FunctionRuntime == FunctionRuntimeDeployment
+	config.WatchRollouts = o.PackageManager == PackageManagerBuiltin
 	if config.WatchRollouts && o.isDefaultShard() {
 		config.Runtime = &pkgruntime.Workloads{
 			Live:           op.mgr.GetAPIReader(),

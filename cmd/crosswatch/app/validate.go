@@ -51,7 +51,7 @@ func (o *Options) Validate() error {
 		validateLimit("--max-decoded-object-bytes", o.MaxDecodedObjectBytes, 1<<20),
 		validateLimit("--max-composed-resources", int64(o.MaxComposedResources), 1),
 		o.validateConcurrency(),
-		validateOneOf("--function-runtime", o.FunctionRuntime, FunctionRuntimeDeployment, FunctionRuntimeExternal),
+		validateOneOf("--package-manager", o.PackageManager, PackageManagerBuiltin, PackageManagerExternal),
 		o.validatePackageRuntime(),
 		o.validateCertificateNamespace(),
 		o.validateInspect(),
@@ -89,9 +89,9 @@ func (o *Options) validateCertificateNamespace() error {
 	switch {
 	case o.FunctionCertificateNamespace == "":
 		return nil
-	case o.FunctionRuntime != FunctionRuntimeExternal:
+	case o.PackageManager != PackageManagerExternal:
 		return fmt.Errorf("--function-certificate-namespace: has no effect when the operator runs Functions; "+
-			"remove the flag or set --function-runtime=%s", FunctionRuntimeExternal)
+			"remove the flag or set --package-manager=%s", PackageManagerExternal)
 	case len(validation.IsDNS1123Label(o.FunctionCertificateNamespace)) > 0:
 		return fmt.Errorf("--function-certificate-namespace: %q is not a valid namespace name", o.FunctionCertificateNamespace)
 	}

@@ -35,7 +35,7 @@ func (op *operator) setUpWebhooks(ctx context.Context) error {
 		return err
 	}
 	var checker webhooks.FunctionChecker
-	if o.FunctionRuntime == FunctionRuntimeDeployment {
+	if o.PackageManager == PackageManagerBuiltin {
 		checker = pkgruntime.NewChecker(mgr.GetClient(), o.Namespace, o.AllowDevelopmentFunctions)
 	}
 	return webhooks.Setup(mgr, webhooks.Config{

@@ -22,7 +22,7 @@ patches:
       value: --api-group=apiextensions.crosswatch.io
     - op: add
       path: /spec/template/spec/containers/0/args/-
-      value: --function-runtime=External
+      value: --package-manager=External
     - op: add
       path: /spec/template/spec/containers/0/args/-
       value: --function-certificate-namespace=crossplane-system

@@ -205,7 +205,7 @@ func (spec certificateSpec) checkOwnership(secret *corev1.Secret) error {
 			return nil
 		}
 		return fmt.Errorf("cannot use %s, which holds no certificate and was not created by this operator: delete it or, "+
-			"if another package manager runs functions, start the operator with --function-runtime=External", describe(secret))
+			"if another package manager runs functions, start the operator with --package-manager=External", describe(secret))
 	}
 	// A Secret from a backup of Crossplane has no owner or label, but is valid as it is.
 	if metav1.GetControllerOfNoCopy(secret) == nil && !spec.owner.recognizes(secret) && spec.name != clientSecretName {

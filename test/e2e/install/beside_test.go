@@ -162,7 +162,7 @@ func (c *testCluster) startBeside() {
 func (c *testCluster) startCrossplane() {
 	o := app.NewOptions()
 	o.Namespace = crossplaneNamespace
-	o.FunctionRuntime = app.FunctionRuntimeExternal
+	o.PackageManager = app.PackageManagerExternal
 	// Crossplane maintains no admission policy.
 	cfg := c.plane.AdminConfig()
 	cfg.Wrap(func(next http.RoundTripper) http.RoundTripper {

@@ -83,7 +83,7 @@ func (c *testCluster) runOperator() {
 	framework.ExactCounts(&o, nil)
 	o.DefaultResponseTTL = 4 * time.Hour
 	o.HealthProbeBindAddress = c.probes
-	o.FunctionRuntime = app.FunctionRuntimeExternal
+	o.PackageManager = app.PackageManagerExternal
 	o.StatusInterval = 200 * time.Millisecond
 	o.SweepInterval = time.Second
 	o.RetryBaseDelay, o.RetryMaxDelay = 500*time.Millisecond, 2*time.Second

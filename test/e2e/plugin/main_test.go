@@ -52,7 +52,7 @@ func operatorOptions() app.Options {
 	framework.ExactCounts(&o, nil)
 	o.FunctionCallTimeout = framework.Timeout // One test keeps calls hanging until it cancels them.
 	o.StatusInterval = 200 * time.Millisecond
-	o.FunctionRuntime = app.FunctionRuntimeExternal
+	o.PackageManager = app.PackageManagerExternal
 	o.DefaultResponseTTL = 4 * time.Hour
 	o.Breaker = breaker.Settings{} // It would throttle the tests that change an XR's inputs in a loop.
 	return o

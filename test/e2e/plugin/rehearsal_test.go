@@ -108,7 +108,7 @@ func (c *rehearsalCluster) startOperator() *framework.Operator {
 	cfg, err := c.installation.OperatorConfig(c.t.Context())
 	framework.Must(c.t, err)
 	o := framework.OperatorOptions()
-	o.FunctionRuntime, o.DeletionGracePeriod = operatorapp.FunctionRuntimeExternal, 0
+	o.PackageManager, o.DeletionGracePeriod = operatorapp.PackageManagerExternal, 0
 	operator := framework.RunOperator(cfg, o, c.t.Errorf)
 	c.t.Cleanup(operator.Stop)
 	return operator

@@ -141,7 +141,7 @@ func TestClaimsAndHeldDeletionsFollowASerialXRD(t *testing.T) {
 	// With the default runtime, a shard caches only the Secrets that the operator issued.
 	certificate := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: installation.Namespace, Name: installation.ClientSecret}}
 	framework.Update(env.Env, certificate, func(s *corev1.Secret) { s.Labels = map[string]string{pkgruntime.LabelManagedBy: pkgruntime.ManagedBy} })
-	a := env.startShard("a", "--function-runtime=Deployment")
+	a := env.startShard("a", "--package-manager=Builtin")
 	xrd := framework.XRD("Vault", v1.ScopeLegacyCluster, framework.OpenSchema)
 	xrd.Annotations = map[string]string{v1.AnnotationReconcileMode: v1.ReconcileModeSerial}
 	xrd.Spec.ClaimNames = &extv1.CustomResourceDefinitionNames{Kind: "VaultClaim", Plural: "vaultclaims"}

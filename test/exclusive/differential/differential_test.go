@@ -151,7 +151,7 @@ func startOperator(t *testing.T, cluster *installation.Installation) (stop func(
 	o := framework.OperatorOptions()
 	framework.NoGracePeriod(&o, nil)
 	framework.ExactCounts(&o, nil)
-	o.FunctionRuntime = app.FunctionRuntimeExternal
+	o.PackageManager = app.PackageManagerExternal
 	// A retry would hide a missed event.
 	o.RetryBaseDelay, o.RetryMaxDelay = time.Hour, time.Hour
 

@@ -47,7 +47,7 @@ func TestMain(m *testing.M) {
 }
 
 func withPackageManager(o *app.Options, _ *rest.Config) {
-	o.FunctionRuntime = app.FunctionRuntimeDeployment
+	o.PackageManager = app.PackageManagerBuiltin
 	o.AllowDevelopmentFunctions = true
 	o.Registry.CABundlePath = caBundlePath
 }

@@ -67,7 +67,7 @@ func options() app.Options {
 	o := app.NewOptions()
 	o.MetricsBindAddress, o.HealthProbeBindAddress = "0", "0"
 	o.LogLevel = app.LogLevelError
-	o.FunctionRuntime = app.FunctionRuntimeExternal
+	o.PackageManager = app.PackageManagerExternal
 	o.DeletionGracePeriod = 0 // a grace period would hide wrong deletions
 	o.SyncInterval = 10 * 365 * 24 * time.Hour
 	o.VerifyInterval = 3 * time.Second
