@@ -4,10 +4,12 @@
 package docs
 
 import (
+	"errors"
 	"flag"
 	"os"
 	"path/filepath"
 	"regexp"
+	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -52,5 +54,31 @@ func TestEveryFlagIsDocumentedWithItsDefault(t *testing.T) {
 	operatorFlags().VisitAll(func(f *flag.Flag) { defaults[f.Name] = f.DefValue })
 	if diff := cmp.Diff(defaults, documentedFlags(t)); diff != "" {
 		t.Errorf("defaults in the tables of docs/reference/flags.md (-actual +documented):\n%s", diff)
+	}
+}
+
+// A new flag must either join a topic of --help or be documented as hidden.
+func TestHelpShowsTheDocumentedTopicsAndOmitsHiddenFlags(t *testing.T) {
+	var help strings.Builder
+	options, flags := app.NewOptions(), flag.NewFlagSet("crosswatch", flag.ContinueOnError)
+	flags.SetOutput(&help)
+	if _, err := options.ParseFlags(flags, false, []string{"--help"}); !errors.Is(err, flag.ErrHelp) {
+		t.Fatalf("got error %v, want %v", err, flag.ErrHelp)
+	}
+	t.Log(help.String())
+	content, err := os.ReadFile(filepath.Join(root, "docs/reference/flags.md"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	visible, _, _ := strings.Cut(string(content), "## Hidden flags")
+	outline := func(text, pattern string) (entries []string) {
+		for _, match := range regexp.MustCompile(pattern).FindAllStringSubmatch(text, -1) {
+			entries = append(entries, match[1]+match[2])
+		}
+		return entries
+	}
+	got, want := outline(help.String(), `(?m)^(\w.*):$|^ {6}--([a-z-]+)`), outline(visible, `(?m)^## (.*)|`+flagRow.String())
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Errorf("topics and flags (-docs/reference/flags.md +help):\n%s", diff)
 	}
 }

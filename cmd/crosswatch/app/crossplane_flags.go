@@ -124,6 +124,7 @@ func (o *Options) ParseFlags(fs *flag.FlagSet, rbacManager bool, args []string) 
 		add, table = o.AddRBACManagerFlags, rbacManagerCrossplaneFlags
 	}
 	add(fs)
+	fs.Usage = func() { printHelp(fs) }
 	for _, c := range table {
 		c.register(fs)
 	}

@@ -40,9 +40,9 @@ type PackageOptions struct {
 }
 
 func (o *PackageOptions) addFlags(fs *flag.FlagSet) {
-	fs.Func("provider", "Image of a Provider to install at startup. Can be repeated.", appendImage(&o.Providers))
-	fs.Func("configuration", "Image of a Configuration to install at startup. Can be repeated.", appendImage(&o.Configurations))
-	fs.Func("function", "Image of a Function to install at startup. Can be repeated.", appendImage(&o.Functions))
+	fs.Func("provider", "Install the Provider with this `image` at startup. Can be repeated.", appendImage(&o.Providers))
+	fs.Func("configuration", "Install the Configuration with this `image` at startup. Can be repeated.", appendImage(&o.Configurations))
+	fs.Func("function", "Install the Function with this `image` at startup. Can be repeated.", appendImage(&o.Functions))
 	fs.StringVar(&o.DefaultActivations, "default-activations", o.DefaultActivations,
 		"Comma-separated patterns of the default ManagedResourceActivationPolicy, which is created if absent. Set to an empty string to create none.")
 	fs.BoolVar(&o.DependencyUpgrades, "enable-dependency-version-upgrades", o.DependencyUpgrades,
