@@ -56,7 +56,7 @@ func (p *phases) resolveRevision(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	p.defaultSelector = revision.DefaultSelector(p.xr, p.definition, p.revisions)
+	p.defaultSelector = revision.DefaultSelector(p.xr, p.definition)
 	return revision.CheckUsable(p.revision)
 }
 

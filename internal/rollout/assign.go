@@ -40,7 +40,7 @@ func Allowed(p *v1alpha1.RolloutPolicy, x xr.XR, d *v1.CompositeResourceDefiniti
 	if err != nil || revision.Pinned(x, d) != "" || revision.IsManual(x, d) && !isNew(x) {
 		return newest, err
 	}
-	selector, _ := revision.SelectorOf(x, d, all) // Select has checked it.
+	selector, _ := revision.SelectorOf(x, d) // Select has checked it.
 	s := selection{policy: p, xr: x, all: all, selector: selector, newest: newest}
 	if move := moveOf(p, x); move != nil && isOpen(p, move) && (move.Reason == v1alpha1.ReasonReturned || move.Revision == newest.Name) {
 		if r := all.Named(move.Revision); matches(selector, r) {

@@ -93,7 +93,7 @@ func Select(
 		return &revisions[i], nil
 	}
 
-	selector, err := SelectorOf(x, d, revisions)
+	selector, err := SelectorOf(x, d)
 	if err != nil {
 		return nil, err
 	}
@@ -129,8 +129,8 @@ func policyOf(x xr.XR, d *v1.CompositeResourceDefinition) v1.UpdatePolicy {
 }
 
 // SelectorOf returns the selector that restricts the revisions of an XR that is not pinned.
-func SelectorOf(x xr.XR, d *v1.CompositeResourceDefinition, revisions []v1.CompositionRevision) (labels.Selector, error) {
-	switch xrdDefault := DefaultSelector(x, d, revisions); {
+func SelectorOf(x xr.XR, d *v1.CompositeResourceDefinition) (labels.Selector, error) {
+	switch xrdDefault := DefaultSelector(x, d); {
 	case policyOf(x, d) == v1.UpdateManual:
 		return labels.Everything(), nil
 	case xrdDefault == nil:
@@ -144,19 +144,12 @@ func SelectorOf(x xr.XR, d *v1.CompositeResourceDefinition, revisions []v1.Compo
 
 // DefaultSelector returns the XRD's default revision selector if its matchLabels must be copied to
 // the XR, or nil. The default never moves an XR to an older revision: an XR without a selector gets
-// it only if the XR has no revision yet, or one that matches. The second case covers XRs for which
-// an earlier release applied the default without storing it.
-func DefaultSelector(x xr.XR, d *v1.CompositeResourceDefinition, revisions []v1.CompositionRevision) *metav1.LabelSelector {
-	xrdDefault, current := d.Spec.DefaultCompositionRevisionSelector, x.CompositionRevisionRef()
-	if xrdDefault == nil || x.CompositionRevisionSelector() != nil {
+// it only if the XR has no revision yet.
+func DefaultSelector(x xr.XR, d *v1.CompositeResourceDefinition) *metav1.LabelSelector {
+	if x.CompositionRevisionSelector() != nil || x.CompositionRevisionRef() != "" {
 		return nil
 	}
-	if current != "" && !slices.ContainsFunc(revisions, func(r v1.CompositionRevision) bool {
-		return r.Name == current && labels.SelectorFromSet(xrdDefault.MatchLabels).Matches(labels.Set(r.Labels))
-	}) {
-		return nil
-	}
-	return xrdDefault
+	return d.Spec.DefaultCompositionRevisionSelector
 }
 
 // CheckUsable returns an error unless the revision's pipeline is valid. The error is a PendingError

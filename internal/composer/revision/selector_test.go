@@ -25,7 +25,7 @@ func TestDefaultRevisionSelector(t *testing.T) {
 	}{
 		"NewXR":              {selector: metav1.LabelSelector{MatchLabels: stable}, want: "c-2"},
 		"NoRollback":         {selector: metav1.LabelSelector{MatchLabels: stable}, xr: object{"compositionRevisionRef": named("c-3")}, want: "c-3"},
-		"FollowedEarlier":    {selector: metav1.LabelSelector{MatchLabels: stable}, xr: object{"compositionRevisionRef": named("c-2")}, want: "c-2"},
+		"MatchingRevision":   {selector: metav1.LabelSelector{MatchLabels: stable}, xr: object{"compositionRevisionRef": named("c-2")}, want: "c-3"},
 		"EmptySelectorOfXR":  {selector: metav1.LabelSelector{MatchLabels: stable}, xr: object{"compositionRevisionSelector": object{"matchLabels": object{}}}, want: "c-3"},
 		"IgnoredExpressions": {selector: metav1.LabelSelector{MatchLabels: stable, MatchExpressions: unlabeled}, want: "c-2"},
 		"OnlyExpressions":    {selector: metav1.LabelSelector{MatchExpressions: unlabeled}, wantErr: "matchLabels"},
