@@ -112,31 +112,27 @@ func releaseTakenOverFields(live *unstructured.Unstructured) error {
 	return nil
 }
 
-// currentOwner returns the manager of an entry that the controller of an XR or claim wrote, or "" for
-// any other entry. The apply of the status is not included, because each reconcile renews it.
-func currentOwner(manager, subresource string, applied bool) string {
-	switch {
-	case applied && subresource == "" && manager == v1.CompositeFieldManager:
-		return v1.CompositeFieldManager
-	case !applied && (manager == v1.ClientSideManager || manager == v1.ClaimFieldManager || manager == v1.CompositeFieldManager):
-		return v1.ClientSideManager
+// followsVersion reports whether the controller of an XR or claim wrote an entry. The apply of the
+// status is not included, because each reconcile renews it.
+func followsVersion(manager, subresource string, applied bool) bool {
+	if applied {
+		return subresource == "" && manager == v1.CompositeFieldManager
 	}
-	return ""
+	return manager == v1.ClientSideManager
 }
 
 func hasOutdatedEntry(live *unstructured.Unstructured) bool {
 	return slices.ContainsFunc(xr.ManagedFields(live), func(e xr.ManagedFieldsEntry) bool {
-		owner := currentOwner(e.Manager, e.Subresource, e.Applied)
-		return owner != "" && (owner != e.Manager || e.APIVersion != live.GetAPIVersion())
+		return followsVersion(e.Manager, e.Subresource, e.Applied) && e.APIVersion != live.GetAPIVersion()
 	})
 }
 
-// currentEntries moves the controller's entries to their current managers and to the version. Their
-// fields are seldom written again, so they would outlive the version in which they were written.
+// currentEntries moves the controller's entries to the version. Their fields are seldom written
+// again, so they would outlive the version in which they were written.
 func currentEntries(entries []metav1.ManagedFieldsEntry, version string) ([]metav1.ManagedFieldsEntry, error) {
 	for i, e := range entries {
-		if owner := currentOwner(e.Manager, e.Subresource, e.Operation == metav1.ManagedFieldsOperationApply); owner != "" {
-			entries[i].Manager, entries[i].APIVersion = owner, version
+		if followsVersion(e.Manager, e.Subresource, e.Operation == metav1.ManagedFieldsOperationApply) {
+			entries[i].APIVersion = version
 		}
 	}
 	return mergeDuplicates(entries)
