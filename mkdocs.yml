@@ -80,7 +80,6 @@ nav:
   - migrate/replace-crossplane.md
   - migrate/metrics.md
   - migrate/beside-crossplane.md
-  - migrate/namespace.md
 - Operate:
   - operate/security.md
   - operate/gitops.md
