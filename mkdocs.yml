@@ -69,6 +69,7 @@ nav:
   - plugin/trace.md
   - plugin/dependencies.md
   - plugin/diff.md
+  - plugin/prune.md
   - plugin/rollout.md
   - plugin/history.md
   - plugin/render.md

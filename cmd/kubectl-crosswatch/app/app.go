@@ -18,6 +18,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/cli"
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/dependents"
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/diff"
+	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/prune"
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/rehearse"
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/render"
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/rollout"
@@ -81,6 +82,7 @@ func newRootCommand(o *cli.Options) *cobra.Command {
 		dependents.NewCommand(o),
 		check.NewCommand(o),
 		rehearse.NewCommand(o),
+		prune.NewCommand(o),
 		why.NewCommand(o),
 		rollout.NewCommand(o),
 		newVersionCommand(o),

@@ -54,24 +54,41 @@ func (o *Options) ResolveAll(args ...string) ([]Target, error) {
 	if err != nil {
 		return nil, err
 	}
-	// An unknown type refreshes the discovery cache, so a category includes new types.
 	target, typeErr := o.resolveType(typeName, name)
 	if !errors.Is(typeErr, errUnknownType) {
 		return []Target{target}, typeErr
 	}
+	targets, err := o.ResolveCategories(strings.ToLower(typeName))
+	if err == nil && len(targets) == 0 {
+		return nil, typeErr
+	}
+	for i := range targets {
+		targets[i].Name = name
+	}
+	return targets, err
+}
+
+// ResolveCategories returns the types of the categories, sorted by resource. There may be none.
+func (o *Options) ResolveCategories(categories ...string) ([]Target, error) {
 	discovery, err := o.Config.ToDiscoveryClient()
 	if err != nil {
 		return nil, err
 	}
-	resources, _ := restmapper.NewDiscoveryCategoryExpander(discovery).Expand(strings.ToLower(typeName))
-	if len(resources) == 0 {
-		return nil, typeErr
+	discovery.Invalidate() // The cache may lack new types.
+	// The expander would report an unreachable cluster as one without types.
+	if _, err := discovery.ServerGroups(); err != nil {
+		return nil, fmt.Errorf("cannot list the cluster's resource types: %w", err)
+	}
+	var resources []schema.GroupResource
+	for _, category := range categories {
+		found, _ := restmapper.NewDiscoveryCategoryExpander(discovery).Expand(category)
+		resources = append(resources, found...)
 	}
 	slices.SortFunc(resources, func(a, b schema.GroupResource) int { return strings.Compare(a.String(), b.String()) })
 	resources = slices.Compact(resources) // A resource appears once per version.
 	targets := make([]Target, len(resources))
 	for i, resource := range resources {
-		if targets[i], err = o.resolveType(resource.String(), name); err != nil {
+		if targets[i], err = o.resolveType(resource.String(), ""); err != nil {
 			return nil, err
 		}
 	}

@@ -1,0 +1,141 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Package prune implements "kubectl crosswatch prune", which shows held resources and confirms their
+// deletion. It only sets annotations, with the user's credentials. The operator orphans and deletes.
+package prune
+
+import (
+	"bufio"
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/cli-runtime/pkg/printers"
+	"k8s.io/client-go/dynamic"
+
+	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/cli"
+)
+
+const description = `Show the resources that XRs keep although their pipelines no longer desire them, and confirm their
+deletion. An XR or claim includes the XRs below it. Without an argument, the command covers the XRs
+and claims of one namespace.
+
+Exit codes: 0 every hold has ended, or --dry-run; 1 otherwise.`
+
+type command struct {
+	*cli.Options
+
+	composition, selector, output      string
+	allNamespaces, dryRun, yes, orphan bool
+	timeout                            time.Duration
+
+	client dynamic.Interface
+	mapper meta.RESTMapper
+}
+
+// NewCommand returns the prune command.
+func NewCommand(o *cli.Options) *cobra.Command {
+	c := &command{Options: o}
+	cmd := &cobra.Command{
+		Use:   "prune [TYPE[/NAME]]",
+		Short: "Show held resources, and confirm their deletion",
+		Long:  description,
+		Example: `  kubectl crosswatch prune app/shop -n team-a
+  kubectl crosswatch prune app/shop -n team-a --orphan
+  kubectl crosswatch prune --composition apps --all-namespaces --dry-run`,
+		ValidArgsFunction: o.CompleteTarget,
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if c.timeout <= 0 {
+				return cli.UsageError(cmd, errors.New("--timeout must be greater than 0"))
+			}
+			// An unset variable in a script must not select every hold.
+			for _, name := range []string{"composition", "selector", "namespace"} {
+				if flag := cmd.Flags().Lookup(name); flag.Changed && flag.Value.String() == "" {
+					return cli.UsageError(cmd, fmt.Errorf("--%s must not be empty", name))
+				}
+			}
+			if err := c.connect(); err != nil {
+				return fmt.Errorf("cannot load the kubeconfig: %w", err)
+			}
+			return c.run(cmd.Context(), args)
+		},
+	}
+	o.AddClusterFlags(cmd)
+	cli.EnumFlag(cmd, &c.output, "output", "o", "Output format.", "default", "json", "yaml")
+	flags := cmd.Flags()
+	flags.StringVar(&c.composition, "composition", "", "Select only the holds of XRs that use this Composition.")
+	flags.StringVarP(&c.selector, "selector", "l", "", "Select XRs and claims by label.")
+	flags.BoolVarP(&c.allNamespaces, "all-namespaces", "A", false, "Select XRs and claims in all namespaces, and cluster-scoped XRs.")
+	flags.BoolVar(&c.dryRun, "dry-run", false, "Show the held resources, and change nothing.")
+	flags.BoolVarP(&c.yes, "yes", "y", false, "Confirm without asking.")
+	flags.BoolVar(&c.orphan, "orphan", false, "Keep the data. Needs permission to get and patch the held resources.")
+	flags.DurationVar(&c.timeout, "timeout", 2*time.Minute, "Time limit for each wait for the operator.")
+	cmd.MarkFlagsMutuallyExclusive("namespace", "all-namespaces")
+	return cmd
+}
+
+func (c *command) connect() error {
+	config, err := c.Config.ToRESTConfig()
+	if err != nil {
+		return err
+	}
+	if c.mapper, err = c.Config.ToRESTMapper(); err != nil {
+		return err
+	}
+	c.client, err = dynamic.NewForConfig(config)
+	return err
+}
+
+func (c *command) run(ctx context.Context, args []string) error {
+	objects, err := c.readSelected(ctx, args)
+	if err != nil {
+		return err
+	}
+	roots := c.rootsOf(objects)
+	r, text := newReport(roots), c.Out
+	if c.output != "default" {
+		text = c.ErrOut
+	}
+	if err := r.printResources(text); err != nil {
+		return err
+	}
+	if len(roots) > 0 && !c.dryRun {
+		if err = c.ask(ctx); err == nil {
+			c.release(ctx, roots)
+			err = r.printResults(text)
+		}
+	}
+	if c.output != "default" {
+		err = errors.Join(err, cli.PrintStructured(c.Out, c.output, r))
+	}
+	return err
+}
+
+// ask returns nil if the user consents. Piped input was not written in response to the list.
+func (c *command) ask(ctx context.Context) error {
+	if c.yes {
+		return nil
+	}
+	if !printers.IsTerminal(c.In) {
+		return errors.New("nothing was confirmed, because standard input is not a terminal: pass --yes to confirm without a prompt")
+	}
+	fmt.Fprint(c.ErrOut, `Type "yes" to prune these resources: `)
+	answer := make(chan string, 1)
+	go func() {
+		line, _ := bufio.NewReader(c.In).ReadString('\n') // A failed read declines.
+		answer <- strings.TrimSpace(line)
+	}()
+	select {
+	case <-ctx.Done():
+	case line := <-answer:
+		if line == "yes" {
+			return nil
+		}
+	}
+	return errors.New("nothing was confirmed")
+}
