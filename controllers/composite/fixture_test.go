@@ -82,6 +82,7 @@ func newFixture() *fixture {
 	}
 	f.ttl = 2 * time.Hour
 	f.reader.definition.Name = "apps.example.org"
+	f.reader.definition.Status.SetConditions(commonv1.True(commonv1.TypeEstablished, commonv1.ReasonWatchingCompositeResource))
 	f.reader.compositions = []v1.Composition{composition("apps-small", nil)}
 	f.reader.revisions = []v1.CompositionRevision{sample.Revision("apps-small", 1)}
 	f.restart()
@@ -103,6 +104,7 @@ func (f *fixture) restart() {
 		Clock:        f.clock,
 		SyncInterval: time.Hour,
 		ForgetCalls:  func(xr types.UID) { f.forgottenCalls = append(f.forgottenCalls, xr) },
+		Edits:        &deletion.Edits{},
 		Converged:    func() bool { return true },
 		Deletions:    &deletion.Counter{},
 		Group:        v1.DefaultGroup,
@@ -177,6 +179,8 @@ func (h *fakeHandle) Object() (*unstructured.Unstructured, bool) {
 	}
 	return h.Get(apps, h.xr.Namespace, h.xr.Name), h.lag == 0
 }
+
+func (*fakeHandle) AncestorDefinitions() []string { return nil }
 
 func (*fakeHandle) Protections(undesired []*unstructured.Unstructured) []engine.Protection {
 	return make([]engine.Protection, len(undesired))

@@ -50,6 +50,7 @@ type reconcileHandle interface {
 	Lag() time.Duration
 	Cause() *engine.Cause
 	CatchUp(ctx context.Context, before time.Time) (parentPending bool, err error)
+	AncestorDefinitions() []string
 	Circuit() engine.Circuit
 	ThrottleDelay() time.Duration
 	Protections(undesired []*unstructured.Unstructured) []engine.Protection
@@ -76,7 +77,7 @@ func NewReconciler(config Config, controller *engine.Controller) *Reconciler {
 }
 
 func newReconciler(config Config, s xrController) *Reconciler {
-	return &Reconciler{config: config, controller: s, stores: sharedStores{config.Composer.Forget, config.History.Forget, config.ForgetCalls}}
+	return &Reconciler{config: config, controller: s, stores: sharedStores{config.Composer.Forget, config.History.Forget, config.ForgetCalls, config.Edits.Forget}}
 }
 
 // Reconcile moves one XR toward the state that its pipeline desires. It returns an error only if a
@@ -108,8 +109,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 	s.epoch = epoch
 	readErr := s.replacePlaceholder(ctx)
 	s.state = s.attachState(stored.GetUID())
-	s.deletions.queue = s.state.deletions
-	s.deletions.queue.Begin(s.before, s.deletionTrigger())
+	s.beginDeletions()
 	s.startRefresh()
 	ctx, recording := r.config.History.Start(ctx, stored, s.describeTrigger())
 	o := s.reconcile(function.WithOrigin(ctx, function.Origin{Tenant: v1.TenantOf(stored), XR: stored.GetUID()}), readErr)
@@ -232,7 +232,7 @@ func (s *scope) compose(ctx context.Context) error {
 	s.composed = s.xr
 	in := s.composerInput(s)
 	in.BypassCache, in.AlwaysApply, in.Inheritance = s.bypassCache, s.refresh.requested, &s.state.inheritance
-	in.ConfirmEnd, in.Hold = s.confirmEnd, s.deletions.queue.Hold()
+	in.ConfirmEnd, in.PassOn, in.Hold = s.confirmEnd, s.passOnEdits, s.deletions.queue.Hold()
 	var err error
 	s.out, err = s.config.Composer.Compose(ctx, in)
 	if s.out.Preparing {

@@ -105,6 +105,10 @@ func (p *phases) ProtectionRules(ctx context.Context) (*protect.Rules, error) {
 // DecideDeletions implements composer.DeletionGate. Whether the inputs are current is the only fact that
 // costs requests, so it is established last, for the objects that nothing else holds.
 func (s *scope) DecideDeletions(ctx context.Context, undesired []*render.Observation, facts deletion.Input, inputs []dependency.Input) (deletion.Decision, error) {
+	s.deletions.queue.Attribute(facts.Candidates, s.revision.Name)
+	if len(undesired) > 0 {
+		s.addPendingDefinitions(ctx, facts, s.handle.AncestorDefinitions()...)
+	}
 	s.addGracePeriods(facts.Candidates)
 	s.addRequired(undesired, facts.Candidates)
 	decision := deletion.Decide(facts)

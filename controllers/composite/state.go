@@ -35,6 +35,8 @@ type xrState struct {
 	failureReported bool
 	// finalizedVersion is the resource version from which the operator removed its finalizer.
 	finalizedVersion string
+	// epoch is that of the informer from which the last reconcile read the XR.
+	epoch uint64
 	// revision is the name of the last selected revision.
 	revision string
 	// rechecks counts consecutive requeues for writes that the cache had not yet observed.

@@ -59,8 +59,8 @@ func SetupWatches(ctx context.Context, mgr ctrl.Manager, config WatchConfig) err
 
 	err := ctrl.NewControllerManagedBy(mgr).
 		Named("enqueue-by-definition").
-		Watches(&v1.CompositeResourceDefinition{}, &handler.EnqueueRequestForObject{}, builder.WithPredicates(predicate.Or(specChanged, annotationsChanged))).
-		Complete(&definitionHandler{withClaims})
+		Watches(&v1.CompositeResourceDefinition{}, &handler.EnqueueRequestForObject{}, builder.WithPredicates(predicate.Or(specChanged, becameEstablished, annotationsChanged))).
+		Complete(&definitionHandler{withClaims, config.Engine})
 	if err != nil {
 		return fmt.Errorf("cannot watch CompositeResourceDefinitions: %w", err)
 	}
@@ -165,6 +165,15 @@ var specChanged = predicate.Funcs{
 	UpdateFunc: func(e event.UpdateEvent) bool { return e.ObjectOld.GetGeneration() != e.ObjectNew.GetGeneration() },
 }
 
+// becameEstablished accepts the update of an XRD's status that ends the hold of its XRs' deletions.
+var becameEstablished = predicate.Funcs{
+	CreateFunc: func(event.CreateEvent) bool { return false },
+	DeleteFunc: func(event.DeleteEvent) bool { return false },
+	UpdateFunc: func(e event.UpdateEvent) bool {
+		return !e.ObjectOld.(*v1.CompositeResourceDefinition).IsEstablished() && e.ObjectNew.(*v1.CompositeResourceDefinition).IsEstablished()
+	},
+}
+
 // annotationsChanged accepts the updates of an XRD's annotations that affect its XRs and claims.
 var annotationsChanged = predicate.Funcs{
 	CreateFunc: func(event.CreateEvent) bool { return false },
@@ -199,12 +208,18 @@ func (h *protectionHandler) Reconcile(_ context.Context, req reconcile.Request) 
 	return reconcile.Result{}, nil
 }
 
-// definitionHandler enqueues all XRs of an XRD when it changes. Unaffected XRs reconcile without API
-// requests.
-type definitionHandler struct{ enqueuer }
+// definitionHandler enqueues all XRs of an XRD, and those below them, when it changes. Unaffected XRs
+// reconcile without API requests.
+type definitionHandler struct {
+	enqueuer
+
+	engine *engine.Engine
+}
 
 func (h *definitionHandler) Reconcile(ctx context.Context, req reconcile.Request) (reconcile.Result, error) {
-	return reconcile.Result{}, h.enqueue(ctx, h.group.WithKind(v1.KindCompositeResourceDefinition), req.NamespacedName, func(d *v1.CompositeResourceDefinition, xrs []xr.XR) []types.NamespacedName {
+	kind := h.group.WithKind(v1.KindCompositeResourceDefinition)
+	h.engine.EnqueueNested(kind, req.Name)
+	return reconcile.Result{}, h.enqueue(ctx, kind, req.NamespacedName, func(d *v1.CompositeResourceDefinition, xrs []xr.XR) []types.NamespacedName {
 		if d.Name != req.Name {
 			return nil
 		}

@@ -161,6 +161,9 @@ type Input struct {
 	AlwaysApply bool
 	// ForbidAdoption fails a resource whose name is taken by an object that no XR composed.
 	ForbidAdoption bool
+	// PassOn, if set, is called before DecideDeletions with a hash of the desired spec of each nested XR
+	// and claim that exists.
+	PassOn func(specs map[types.UID]uint64)
 }
 
 // Output is the result of Compose. It is partial after an error.

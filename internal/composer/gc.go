@@ -27,6 +27,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/composer/render"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/history"
+	"github.com/crosswatch-io/crosswatch/internal/jsonhash"
 	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
@@ -71,6 +72,9 @@ func (s *scope) decide(ctx context.Context, undesired []*render.Observation) (al
 	if err != nil {
 		return nil, err
 	}
+	if s.in.PassOn != nil {
+		s.in.PassOn(s.nestedSpecs())
+	}
 	decision, err := s.in.Deletions.DecideDeletions(ctx, undesired, facts, s.inputs())
 	if err != nil {
 		return nil, err
@@ -86,6 +90,22 @@ func (s *scope) decide(ctx context.Context, undesired []*render.Observation) (al
 		}
 	}
 	return allowed, nil
+}
+
+func (s *scope) nestedSpecs() map[types.UID]uint64 {
+	nested := map[render.Identity]types.UID{}
+	for _, o := range s.state.Observed {
+		if x := asXR(o.Object); x.HasFinalizer(v1.FinalizerComposite) || x.HasFinalizer(v1.FinalizerClaim) {
+			nested[render.IdentityOf(o.Ref)] = x.GetUID()
+		}
+	}
+	specs := make(map[types.UID]uint64, len(nested))
+	for _, res := range s.plan.Apply {
+		if uid, ok := nested[render.IdentityOf(res.Ref)]; ok {
+			specs[uid] = jsonhash.Of(res.Object.Object["spec"])
+		}
+	}
+	return specs
 }
 
 func (s *scope) nestedWithHolds() (nested []xr.XR) {

@@ -7,16 +7,22 @@ package integration
 
 import (
 	"fmt"
+	"maps"
 	"strings"
 	"testing"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/claimtest"
+	"github.com/crosswatch-io/crosswatch/test/framework/functions"
+	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
 	"github.com/crosswatch-io/crosswatch/test/framework/installation"
 	"github.com/crosswatch-io/crosswatch/test/framework/registry"
 )
@@ -172,4 +178,60 @@ func TestAdmissionWarnsOfSchemaChanges(t *testing.T) {
 			return strings.Contains(warnings.String(), want), warnings.String()
 		})
 	}
+}
+
+// rangeOver composes a ConfigMap for each item of a field of the spec. The root XR also passes the
+// items to a nested XR, with the spec in nested.
+func rangeOver(field string, nested map[string]any) functions.Handler {
+	return func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
+		rsp := respond.To(req)
+		respond.TTL(rsp, time.Hour)
+		items, _, _ := unstructured.NestedSlice(respond.Observed(req), "spec", field)
+		for _, item := range items {
+			name := fmt.Sprint(functions.XR(req).Name, "-", item)
+			respond.Desire(rsp, name, map[string]any{"apiVersion": "v1", "kind": "ConfigMap", "metadata": claimtest.Named(name)}, fnv1.Ready_READY_TRUE)
+		}
+		if spec := maps.Clone(nested); spec != nil {
+			spec["databases"] = append([]any{}, items...)
+			respond.Desire(rsp, "nested", map[string]any{
+				"apiVersion": framework.AppKind.GroupVersion().String(), "kind": framework.AppKind.Kind, "metadata": claimtest.Named("nested"), "spec": spec,
+			}, fnv1.Ready_READY_TRUE)
+		}
+		return rsp, nil
+	}
+}
+
+func TestRefusedXRDHoldsDeletionsUnlessTheyFollowAnEdit(t *testing.T) {
+	a := newGuardedAPI(t, v1.ScopeNamespaced)
+	nested := a.Object(framework.AppKind, "nested")
+	spec := framework.ComposedBy(a.Compose(framework.AppKind, "inner", rangeOver("databases", nil)))
+	a.composition.Spec.Pipeline[0].FunctionRef.Name = a.serve("outer", rangeOver("databases", spec))
+	renamed := a.serve("renamed", rangeOver("stores", spec))
+	a.install()
+	a.waitAccepted()
+	root := a.CreateXR(a.kind, "one", a.ParseYAML(`{databases: [orders, scratch]}`))
+	a.WaitReady(root, nested)
+	own, below := a.ConfigMap("one-orders", nil, nil), a.ConfigMap("nested-orders", nil, nil)
+	ownIntact, belowIntact := a.Intact(own, a.WaitUID(own)), a.Intact(below, a.WaitUID(below))
+	a.updateSchema("databases", "stores")
+	a.waitRefused("spec.databases from 1 XR")
+	a.Settle()
+
+	t.Log("A user's edit deletes resources, also below a nested XR.")
+	a.MergePatch(root, `{"spec":{"databases":["orders"]}}`)
+	a.Eventually("the deletion", a.Gone(a.ConfigMap("one-scratch", nil, nil)))
+	a.Eventually("the nested deletion", a.Gone(a.ConfigMap("nested-scratch", nil, nil)))
+
+	t.Log("A Composition that expects the refused schema does not, even after a later edit.")
+	framework.Update(a.Env, a.composition, func(c *v1.Composition) { c.Spec.Pipeline[0].FunctionRef.Name = renamed })
+	a.WaitCondition(root, "DeletionsHeld", "True", "InputsIncomplete")
+	a.WaitCondition(nested, "DeletionsHeld", "True", "InputsIncomplete")
+	a.MergePatch(root, `{"spec":{"value":"edited"}}`)
+	a.Consistently("the resource to be intact", framework.GracePeriod+time.Second, ownIntact)
+	a.Eventually("the nested resource to be intact", belowIntact)
+
+	t.Log("Only the XRD's status tells the nested XR that the hold has ended.")
+	a.allowErasure("spec.databases")
+	a.Eventually("the deletion", a.Gone(own))
+	a.Eventually("the nested deletion", a.Gone(below))
 }

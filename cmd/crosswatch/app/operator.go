@@ -63,6 +63,7 @@ type operator struct {
 	selections  *functionrunner.Selections
 	runner      *functionrunner.Runner
 	applies     *composer.ApplyLimiter
+	edits       deletion.Edits
 	history     history.Recorder
 	convergence *convergence.State  // set by setUp
 	rollouts    *rollout.Controller // set by setUp
@@ -349,6 +350,7 @@ func (op *operator) compositeReconciler(xrd *v1.CompositeResourceDefinition, c *
 		Claim:        op.claimLookup(xrd.Name),
 
 		Deletions:           deletions,
+		Edits:               &op.edits,
 		Converged:           op.convergence.IsConverged,
 		DeletionGracePeriod: o.DeletionGracePeriod,
 		MaxResources:        o.MaxComposedResources,

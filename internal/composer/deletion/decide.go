@@ -56,6 +56,11 @@ type Candidate struct {
 	// Unknown is set if Objects, or the Input's facts about the other XRs, may be incomplete.
 	Unknown string
 
+	// FollowsEdit is true if the resource became undesired through an edit to the spec of the root XR or its
+	// claim. It is false when in doubt: after a restart, if a revision or schema changed at the same time,
+	// or if an ancestor is on another shard.
+	FollowsEdit bool
+
 	InGracePeriod bool
 	// Incomplete is set if the pipeline might desire the resource, given all of its inputs.
 	Incomplete string

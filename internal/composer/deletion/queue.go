@@ -54,13 +54,15 @@ type Queue struct {
 
 	// These describe the changes since the last call of Update. reselected is true if the edit
 	// changed how the XR selects its revision.
-	edited, reselected bool
-	trigger            Trigger
+	edited, reselected, doubted bool
+	trigger                     Trigger
 
 	// revision is that of the last complete pipeline, and empty before the first.
 	revision string
 
 	pending map[types.UID]*Pending
+	// followsEdit has every undesired object, also those whose grace period has not started.
+	followsEdit map[types.UID]bool
 	// hold is that of the last Decision. It is more recent than the XR's status if a write has failed.
 	hold *xr.Hold
 	held int
@@ -92,12 +94,13 @@ func (q *Queue) Record(d Decision) {
 	q.setHeld(len(slices.DeleteFunc(slices.Clone(d.Verdicts), func(v Verdict) bool { return !v.IsHeld() })))
 }
 
-// Begin starts a reconcile of the XR. The trigger may be zero.
-func (q *Queue) Begin(x xr.XR, trigger Trigger) {
+// Begin starts a reconcile of the XR, and reports whether its spec was written since the last one.
+// The trigger may be zero.
+func (q *Queue) Begin(x xr.XR, trigger Trigger) (edited bool) {
 	generation, spec, selection := q.generation, q.spec, q.selection
 	q.SetBaseline(x)
 	// Both must differ: resourceRefs changes only the generation, and a new default only the spec.
-	if q.revision != "" && q.generation != generation && q.spec != spec {
+	if edited = q.revision != "" && q.generation != generation && q.spec != spec; edited {
 		q.edited, q.reselected = true, q.reselected || q.selection != selection
 	}
 	q.began = q.clock.Now()
@@ -108,6 +111,7 @@ func (q *Queue) Begin(x xr.XR, trigger Trigger) {
 		q.deleting, q.pending = true, nil
 		q.Record(Decision{})
 	}
+	return edited
 }
 
 // SetBaseline records a version of the XR that the operator wrote, which is therefore not an edit.
@@ -134,7 +138,7 @@ func (q *Queue) Update(undesired []types.UID, revision string) {
 		p.New = !known
 		q.pending[uid] = p
 	}
-	q.edited, q.reselected, q.trigger, q.revision = false, false, Trigger{}, revision
+	q.edited, q.reselected, q.doubted, q.trigger, q.revision = false, false, false, Trigger{}, revision
 	q.stalled, q.interrupted = q.stalled && len(undesired) > 0, false
 }
 

@@ -1,0 +1,65 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package composite
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	"github.com/crosswatch-io/crosswatch/internal/composer/deletion"
+)
+
+// beginDeletions starts the reconcile in the XR's queue, and tells it who changed the spec.
+func (s *scope) beginDeletions() {
+	s.deletions.queue = s.state.deletions
+	edited := s.deletions.queue.Begin(s.before, s.deletionTrigger())
+	// A new informer can have another schema, which changes the spec without an edit.
+	if edited && !s.isEditedByUser() || s.state.epoch != s.epoch {
+		s.deletions.queue.Doubt()
+	}
+	s.state.epoch = s.epoch
+}
+
+// isEditedByUser reports whether a change to the spec began at the root XR or its claim.
+func (s *scope) isEditedByUser() bool {
+	if !s.before.IsComposed() {
+		return true
+	}
+	composed := s.before.Unstructured
+	if _, key := s.before.ClaimRef(); key.Name != "" && metav1.GetControllerOfNoCopy(composed) == nil {
+		composed = cmp.Or(s.config.Claim(key), composed)
+	}
+	return s.config.Edits.Take(composed.GetUID())
+}
+
+func (s *scope) passOnEdits(specs map[types.UID]uint64) {
+	s.config.Edits.PassOn(s.xr.GetUID(), specs, s.deletions.queue.FollowsEdit(s.revision.Name))
+}
+
+// addPendingDefinitions holds deletions while the XR's XRD, or one of the others, has a change that is
+// refused or not yet checked. A Composition that expects the change reads fields that no XR has.
+func (p *phases) addPendingDefinitions(ctx context.Context, facts deletion.Input, others ...string) {
+	pending := p.definition
+	for _, name := range others {
+		if other := (&v1.CompositeResourceDefinition{}); pending.IsEstablished() &&
+			p.deps.Client.Get(ctx, client.ObjectKey{Name: name}, other, client.UnsafeDisableDeepCopy) == nil {
+			pending = other
+		}
+	}
+	if pending.IsEstablished() || facts.Teardown {
+		return
+	}
+	cause := fmt.Sprintf("the latest change to XRD %q has not taken effect. The XRD's Established condition has the cause", pending.Name)
+	for i, c := range facts.Candidates {
+		if !c.FollowsEdit {
+			facts.Candidates[i].Incomplete = cmp.Or(c.Incomplete, cause)
+		}
+	}
+}
