@@ -181,7 +181,10 @@ func (r *reconciler) resolveAndEstablish(ctx context.Context, revision pkgv1.Rev
 			"the revision has passed its checks, and replaces the active revision next").WithObservedGeneration(revision.GetGeneration()))
 		return nil
 	}
-	return r.fail(revision, status, ReasonSync, r.establish(ctx, revision, status, content))
+	if err = r.fail(revision, status, ReasonSync, r.establish(ctx, revision, status, content)); errors.Is(err, errRefused) {
+		return nil // A change to the XRD enqueues the revision.
+	}
+	return err
 }
 
 // setMetadata adds the finalizer and the package's labels and annotations, except for those that
