@@ -127,7 +127,7 @@ linters:
           files: ["**/internal/**", "!$test"]
           deny: [{pkg: github.com/crosswatch-io/crosswatch/internal/leader, desc: only the command elects a leader}]
         query:
-          files: ["**/internal/**", "!**/internal/{leader,query}/**", "!$test"]
+          files: ["**/internal/**", "!**/internal/query/**", "!$test"]
           deny: [{pkg: github.com/crosswatch-io/crosswatch/internal/query, desc: query is above this folder}]
         rollout:
           files: ["**/internal/**", "!**/internal/{plugin,query,rollout}/**", "!$test"]

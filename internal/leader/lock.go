@@ -19,7 +19,6 @@ import (
 
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 	"github.com/crosswatch-io/crosswatch/internal/kube/transport"
-	"github.com/crosswatch-io/crosswatch/internal/query"
 	"github.com/crosswatch-io/crosswatch/internal/shard"
 )
 
@@ -155,9 +154,9 @@ func (l *monitoredLeases) write(ctx context.Context, desired *coordinationv1.Lea
 			return nil, fmt.Errorf("cannot verify the caches before leading: %w", err)
 		}
 	}
-	delete(desired.Annotations, query.AnnotationAddress)
+	delete(desired.Annotations, shard.AnnotationQueryAddress)
 	if l.queryAddress != "" {
-		metav1.SetMetaDataAnnotation(&desired.ObjectMeta, query.AnnotationAddress, l.queryAddress)
+		metav1.SetMetaDataAnnotation(&desired.ObjectMeta, shard.AnnotationQueryAddress, l.queryAddress)
 	}
 	if ptr.Deref(desired.Spec.HolderIdentity, "") == "" {
 		l.fence.release()

@@ -10,10 +10,9 @@ import (
 	coordinationv1 "k8s.io/api/coordination/v1"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-)
 
-// AnnotationAddress on a Lease is the host:port at which its holder serves the query API.
-const AnnotationAddress = "crosswatch.io/query-address"
+	"github.com/crosswatch-io/crosswatch/internal/shard"
+)
 
 // Leader locates the replica that runs a set of XR controllers.
 type Leader interface {
@@ -48,7 +47,7 @@ func (h LeaseHolder) Address(ctx context.Context) (string, error) {
 	if err := h.Reader.Get(ctx, h.Lease, lease); err != nil {
 		return "", fmt.Errorf("cannot get Lease %q: %w", h.Lease, err)
 	}
-	address := lease.Annotations[AnnotationAddress]
+	address := lease.Annotations[shard.AnnotationQueryAddress]
 	if ptr.Deref(lease.Spec.HolderIdentity, "") == "" || address == "" {
 		return "", fmt.Errorf("no replica that serves the query API holds Lease %q", h.Lease)
 	}

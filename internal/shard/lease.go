@@ -10,6 +10,9 @@ import (
 	"k8s.io/utils/ptr"
 )
 
+// AnnotationQueryAddress on a Lease is the host:port at which its holder serves the query API.
+const AnnotationQueryAddress = "crosswatch.io/query-address"
+
 // LeaseName returns the name of the shard's leader election Lease in the operator's namespace.
 func (n Name) LeaseName() string {
 	if n == Default {
