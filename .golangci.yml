@@ -129,6 +129,9 @@ linters:
         query:
           files: ["**/internal/**", "!**/internal/query/**", "!$test"]
           deny: [{pkg: github.com/crosswatch-io/crosswatch/internal/query, desc: query is above this folder}]
+        selectioncache:
+          files: ["**/internal/**", "!$test"]
+          deny: [{pkg: github.com/crosswatch-io/crosswatch/internal/selectioncache, desc: only controllers join informers and functions}]
         rollout:
           files: ["**/internal/**", "!**/internal/{plugin,query,rollout}/**", "!$test"]
           deny: [{pkg: github.com/crosswatch-io/crosswatch/internal/rollout, desc: rollout is above this folder}]
@@ -136,10 +139,10 @@ linters:
           files: ["**/internal/**", "!**/internal/{plugin,query,rollout,composer}/**", "!$test"]
           deny: [{pkg: github.com/crosswatch-io/crosswatch/internal/composer, desc: composer is above this folder}]
         function:
-          files: ["**/internal/**", "!**/internal/{plugin,query,composer,function}/**", "!$test"]
+          files: ["**/internal/**", "!**/internal/{plugin,query,selectioncache,composer,function}/**", "!$test"]
           deny: [{pkg: github.com/crosswatch-io/crosswatch/internal/function, desc: function is above this folder}]
         engine:
-          files: ["**/internal/**", "!**/internal/{leader,query,function,engine}/**", "!$test"]
+          files: ["**/internal/**", "!**/internal/{leader,query,selectioncache,engine}/**", "!$test"]
           deny: [{pkg: github.com/crosswatch-io/crosswatch/internal/engine, desc: this folder does not depend on watches}]
         xpkg:
           files: ["**/internal/**", "!**/internal/{plugin,xpkg}/**", "!$test"]

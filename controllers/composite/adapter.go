@@ -17,7 +17,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/engine"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
-	functionrunner "github.com/crosswatch-io/crosswatch/internal/function/runner"
+	"github.com/crosswatch-io/crosswatch/internal/selectioncache"
 )
 
 // controllerAdapter adapts an engine.Controller to xrController.
@@ -25,13 +25,13 @@ type controllerAdapter struct {
 	*engine.Controller
 
 	barrier    *writeBarrier
-	selections *functionrunner.Selections
+	selections *selectioncache.Cache
 }
 
 var _ xrController = controllerAdapter{}
 
 func (c controllerAdapter) Begin(xr types.NamespacedName) reconcileHandle {
-	return handleAdapter{c.Controller.Begin(xr), c.barrier, c.selections, map[*store.Entry]functionrunner.Decoded{}}
+	return handleAdapter{c.Controller.Begin(xr), c.barrier, c.selections, map[*store.Entry]selectioncache.Decoded{}}
 }
 
 func (c controllerAdapter) Resource() (schema.GroupVersionResource, bool) {
@@ -54,9 +54,9 @@ type handleAdapter struct {
 	*engine.Reconcile
 
 	barrier    *writeBarrier
-	selections *functionrunner.Selections
+	selections *selectioncache.Cache
 	// decoded holds the composed resources that the reconcile's own goroutine has read.
-	decoded map[*store.Entry]functionrunner.Decoded
+	decoded map[*store.Entry]selectioncache.Decoded
 }
 
 func (h handleAdapter) Require(ctx context.Context, r dependency.Requirement) (pipeline.Reader, error) {

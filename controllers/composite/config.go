@@ -17,9 +17,9 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/internal/composer"
 	"github.com/crosswatch-io/crosswatch/internal/composer/deletion"
-	functionrunner "github.com/crosswatch-io/crosswatch/internal/function/runner"
 	"github.com/crosswatch-io/crosswatch/internal/history"
 	"github.com/crosswatch-io/crosswatch/internal/kube/apply"
+	"github.com/crosswatch-io/crosswatch/internal/selectioncache"
 )
 
 // Composer runs an XR's pipeline and applies the composed resources.
@@ -47,7 +47,7 @@ type Config struct {
 	Events  events.EventRecorder
 	Clock   clock.PassiveClock
 	// Selections shares encoded required resources between XRs.
-	Selections *functionrunner.Selections
+	Selections *selectioncache.Cache
 	// History records reconciles, unless it is zero.
 	History history.Recorder
 	// ForgetCalls drops an XR's data from the connections to functions.

@@ -26,10 +26,10 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 	"github.com/crosswatch-io/crosswatch/internal/function"
 	"github.com/crosswatch-io/crosswatch/internal/function/inspect"
-	functionrunner "github.com/crosswatch-io/crosswatch/internal/function/runner"
 	"github.com/crosswatch-io/crosswatch/internal/history"
 	"github.com/crosswatch-io/crosswatch/internal/kube/transport"
 	"github.com/crosswatch-io/crosswatch/internal/query"
+	"github.com/crosswatch-io/crosswatch/internal/selectioncache"
 	"github.com/crosswatch-io/crosswatch/internal/xpkg"
 )
 
@@ -51,7 +51,7 @@ type Metrics struct {
 	packages    *pkgmanager.Metrics
 	query       *query.Metrics
 	rollout     *rollout.Metrics
-	selections  *functionrunner.SelectionMetrics
+	selections  *selectioncache.Metrics
 	shardStatus *shardstatus.Metrics
 	store       *store.Metrics
 	watchStatus *watchstatus.Metrics
@@ -74,7 +74,7 @@ func NewMetrics() *Metrics {
 		packages:    pkgmanager.NewMetrics(r),
 		query:       query.NewMetrics(r),
 		rollout:     rollout.NewMetrics(r),
-		selections:  functionrunner.NewSelectionMetrics(r),
+		selections:  selectioncache.NewMetrics(r),
 		shardStatus: shardstatus.NewMetrics(r),
 		store:       store.NewMetrics(r),
 		watchStatus: watchstatus.NewMetrics(r),

@@ -42,6 +42,7 @@ import (
 	kubecache "github.com/crosswatch-io/crosswatch/internal/kube/cache"
 	"github.com/crosswatch-io/crosswatch/internal/kube/protection"
 	"github.com/crosswatch-io/crosswatch/internal/leader"
+	"github.com/crosswatch-io/crosswatch/internal/selectioncache"
 	"github.com/crosswatch-io/crosswatch/internal/version"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 	"github.com/crosswatch-io/crosswatch/internal/xr/xcrd"
@@ -60,7 +61,7 @@ type operator struct {
 	connections functionConnections
 	inspector   function.Inspector // nil unless --inspect is set
 	responses   *functionrunner.Responses
-	selections  *functionrunner.Selections
+	selections  *selectioncache.Cache
 	runner      *functionrunner.Runner
 	applies     *composer.ApplyLimiter
 	edits       deletion.Edits
@@ -104,7 +105,7 @@ func newOperator(mgr ctrl.Manager, o Options, identity string, monitor *store.Mo
 		responses.Close()
 		return nil, err
 	}
-	selections, err := functionrunner.NewSelections(o.SelectionCacheBytes, o.Metrics.selections)
+	selections, err := selectioncache.New(o.SelectionCacheBytes, o.Metrics.selections)
 	if err != nil {
 		responses.Close()
 		return nil, err

@@ -21,6 +21,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/history"
 	"github.com/crosswatch-io/crosswatch/internal/leader"
 	"github.com/crosswatch-io/crosswatch/internal/logging"
+	"github.com/crosswatch-io/crosswatch/internal/selectioncache"
 	"github.com/crosswatch-io/crosswatch/internal/shard"
 	"github.com/crosswatch-io/crosswatch/webhooks"
 )
@@ -202,7 +203,7 @@ func NewOptions() Options {
 		StatusInterval:           30 * time.Second,
 		DeletionGracePeriod:      10 * time.Second,
 		FunctionCacheBytes:       functionrunner.DefaultBytes,
-		SelectionCacheBytes:      functionrunner.DefaultSelectionBytes,
+		SelectionCacheBytes:      selectioncache.DefaultBytes,
 		MaxDecodedObjectBytes:    store.DefaultMaxDecodedBytes,
 		MaxComposedResources:     composer.DefaultMaxResources,
 		FunctionMessageLimit:     function.DefaultMessageLimit,

@@ -107,7 +107,7 @@ func NewResponses(config ResponsesConfig) (*Responses, error) {
 			e.Value.metrics.Deletes.Inc()
 			e.Value.metrics.BytesDeleted.Add(float64(len(e.Value.compressed)))
 		},
-		Clock: cleanupClock{},
+		Clock: CleanupClock{},
 		// This only frees memory. get checks expiry against config.Clock.
 		ExpiryCalculator: otter.ExpiryWritingFunc(func(e otter.Entry[stepKey, cacheEntry]) time.Duration {
 			return e.Value.expires.Sub(config.Clock.Now())
@@ -119,12 +119,15 @@ func NewResponses(config ResponsesConfig) (*Responses, error) {
 	return r, nil
 }
 
-// cleanupClock makes the cache remove expired entries once a minute instead of every second, to
+// CleanupClock makes the cache remove expired entries once a minute instead of every second, to
 // reduce idle CPU use.
-type cleanupClock struct{}
+type CleanupClock struct{}
 
-func (cleanupClock) NowNano() int64                      { return time.Now().UnixNano() }
-func (cleanupClock) Tick(time.Duration) <-chan time.Time { return time.Tick(time.Minute) }
+// NowNano implements otter.Clock.
+func (CleanupClock) NowNano() int64 { return time.Now().UnixNano() }
+
+// Tick implements otter.Clock.
+func (CleanupClock) Tick(time.Duration) <-chan time.Time { return time.Tick(time.Minute) }
 
 // Close empties the cache and ends its goroutines.
 func (r *Responses) Close() {

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	dto "github.com/prometheus/client_model/go"
 	"google.golang.org/protobuf/encoding/protowire"
 	"google.golang.org/protobuf/types/known/durationpb"
 	"google.golang.org/protobuf/types/known/structpb"
@@ -414,4 +415,13 @@ func TestCacheUseIsCounted(t *testing.T) {
 	if written, deleted := metricValue(t, m.BytesWritten), metricValue(t, m.BytesDeleted); written == 0 || written != deleted {
 		t.Errorf("an emptied cache wrote %v bytes and deleted %v, want equal and positive numbers", written, deleted)
 	}
+}
+
+func metricValue(t *testing.T, counter interface{ Write(*dto.Metric) error }) int {
+	t.Helper()
+	var m dto.Metric
+	if err := counter.Write(&m); err != nil {
+		t.Fatal(err)
+	}
+	return int(m.GetCounter().GetValue())
 }

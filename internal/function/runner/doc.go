@@ -7,6 +7,4 @@
 // A request's tag is a hash of its content. Responses holds the final response of each XR's
 // step until its TTL expires, and returns it for a request with the same tag. Required resources
 // are part of the request, so a change to one is a cache miss.
-//
-// Selections shares encoded required resources, and their hashes, between the requests of all XRs.
 package runner

@@ -1,7 +1,7 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package runner
+package selectioncache
 
 import (
 	"fmt"
@@ -61,9 +61,9 @@ func poolEntries(t *testing.T, mode store.Mode, value string) []*store.Entry {
 	return informer.Entries("", nil)
 }
 
-func newTestSelections(t *testing.T, bytes uint64) *Selections {
+func newTestSelections(t *testing.T, bytes uint64) *Cache {
 	t.Helper()
-	s, err := NewSelections(bytes, NewSelectionMetrics(nil))
+	s, err := New(bytes, NewMetrics(nil))
 	noError(t, err)
 	t.Cleanup(s.Close)
 	return s
@@ -71,7 +71,7 @@ func newTestSelections(t *testing.T, bytes uint64) *Selections {
 
 // checkEncode compares the bytes and digest from the cache with those computed without it.
 // The entries must be sorted. The cache receives them in a random order, as from an informer.
-func checkEncode(t *testing.T, s *Selections, entries []*store.Entry) *pipeline.Resources {
+func checkEncode(t *testing.T, s *Cache, entries []*store.Entry) *pipeline.Resources {
 	t.Helper()
 	shuffled := slices.Clone(entries)
 	rand.Shuffle(len(shuffled), reflect.Swapper(shuffled))
@@ -95,7 +95,7 @@ func metricValue(t *testing.T, metric interface{ Write(*dto.Metric) error }) int
 
 func TestSelectionsEncodeOnlyChangedObjects(t *testing.T) {
 	t.Parallel()
-	s := newTestSelections(t, DefaultSelectionBytes)
+	s := newTestSelections(t, DefaultBytes)
 	old, current := poolEntries(t, store.Full, "old"), poolEntries(t, store.Full, "new")
 	misses := s.metrics.lookups.WithLabelValues(typeObject, resultMiss)
 	for _, change := range []struct {
@@ -125,7 +125,7 @@ func TestSelectionsEncodeOnlyChangedObjects(t *testing.T) {
 func TestSelectionsAreCorrectAndBoundedUnderConcurrentChanges(t *testing.T) {
 	t.Parallel()
 	versions := [][]*store.Entry{poolEntries(t, store.Full, strings.Repeat("a", 1000)), poolEntries(t, store.Full, strings.Repeat("b", 1000))}
-	for _, limit := range []uint64{1, 8 << 10, 20 << 10, DefaultSelectionBytes} {
+	for _, limit := range []uint64{1, 8 << 10, 20 << 10, DefaultBytes} {
 		s := newTestSelections(t, limit)
 		var readers sync.WaitGroup
 		for i := range 8 {
@@ -155,8 +155,8 @@ func TestSelectionsDeclineUncacheableReads(t *testing.T) {
 		entries []*store.Entry
 	}{
 		"Disabled": {0, allPools, full},
-		"Secrets":  {DefaultSelectionBytes, dependency.Reference{GVK: schema.GroupVersionKind{Version: "v1", Kind: "Secret"}}, full},
-		"Partial":  {DefaultSelectionBytes, allPools, slices.Concat(full[:9], poolEntries(t, store.Projected, "x")[9:])},
+		"Secrets":  {DefaultBytes, dependency.Reference{GVK: schema.GroupVersionKind{Version: "v1", Kind: "Secret"}}, full},
+		"Partial":  {DefaultBytes, allPools, slices.Concat(full[:9], poolEntries(t, store.Projected, "x")[9:])},
 	} {
 		if got, err := newTestSelections(t, tc.bytes).Encode(tc.ref, tc.entries); got != nil || err != nil {
 			t.Errorf("%s: got %v, %v; want neither a result nor an error", name, got, err)
@@ -166,7 +166,7 @@ func TestSelectionsDeclineUncacheableReads(t *testing.T) {
 
 func TestSelectionsDecodeRereadVersionsOnce(t *testing.T) {
 	t.Parallel()
-	s := newTestSelections(t, DefaultSelectionBytes)
+	s := newTestSelections(t, DefaultBytes)
 	old, current := poolEntries(t, store.Full, "old")[0], poolEntries(t, store.Full, "new")[0]
 	if s.Decode(allPools.GVK, old); metricValue(t, s.metrics.bytes) != 0 {
 		t.Error("the cache admitted a version that was read once")

@@ -1,7 +1,7 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package runner
+package selectioncache
 
 import (
 	"google.golang.org/protobuf/proto"
@@ -25,7 +25,7 @@ type Decoded struct {
 //
 // The cache admits a version when a second reconcile reads it. A decoded object is many times larger
 // than its entry, and a restart would otherwise fill the cache with objects that nothing reads again.
-func (s *Selections) Decode(kind schema.GroupVersionKind, entry *store.Entry) Decoded {
+func (s *Cache) Decode(kind schema.GroupVersionKind, entry *store.Entry) Decoded {
 	if !s.mayCache(kind) || !entry.MarkRead() {
 		return Decoded{Object: entry.Object()}
 	}

@@ -1,7 +1,9 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package runner
+// Package selectioncache converts the entries of informers for function requests, and shares the
+// results and their hashes between all XRs.
+package selectioncache
 
 import (
 	"fmt"
@@ -17,29 +19,32 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
+	"github.com/crosswatch-io/crosswatch/internal/function/runner"
 )
 
-// DefaultSelectionBytes is the default capacity of Selections.
-const DefaultSelectionBytes = 64 << 20
+// DefaultBytes is the default capacity of Cache.
+const DefaultBytes = 64 << 20
 
 const (
 	// selectionIdleTimeout frees the memory of deleted objects and unused selectors.
 	selectionIdleTimeout = 10 * time.Minute
 	// sourceBytes is the size of an entry's ID.
 	sourceBytes = 8
+	// entryOverhead estimates the bytes that the cache itself needs for one value.
+	entryOverhead = 256
 )
 
-// Selections caches the encoded form of required objects, and of the lists that selectors match,
+// Cache holds the encoded form of required objects, and of the lists that selectors match,
 // for all XRs. Decoded composed resources share its limit. It is safe for concurrent use. Call Close
 // to stop its goroutines.
 //
 // It never decides what an XR reads, and needs no invalidation: a value is returned only to a
 // caller that presents the same immutable store entries that it was built from. Resource versions
 // would not suffice, because a schema change or an etcd restore can reuse them for other content.
-type Selections struct {
+type Cache struct {
 	values  *otter.Cache[selectionKey, selection] // nil if the cache is disabled
 	flights singleflight.Group
-	metrics *SelectionMetrics
+	metrics *Metrics
 }
 
 // A selectionKey has either an object or a selector. A new version replaces the previous one.
@@ -72,15 +77,15 @@ func weighSelection(key selectionKey, s selection) uint32 {
 	return uint32(min(bytes, math.MaxUint32))
 }
 
-// NewSelections returns an empty cache with a capacity in bytes. Zero disables it.
-func NewSelections(bytes uint64, metrics *SelectionMetrics) (*Selections, error) {
+// New returns an empty cache with a capacity in bytes. Zero disables it.
+func New(bytes uint64, metrics *Metrics) (*Cache, error) {
 	if bytes == 0 {
-		return &Selections{}, nil
+		return &Cache{}, nil
 	}
 	values, err := otter.New(&otter.Options[selectionKey, selection]{
 		MaximumWeight:    bytes,
 		Weigher:          weighSelection,
-		Clock:            cleanupClock{},
+		Clock:            runner.CleanupClock{},
 		ExpiryCalculator: otter.ExpiryAccessing[selectionKey, selection](selectionIdleTimeout),
 		OnAtomicDeletion: func(e otter.DeletionEvent[selectionKey, selection]) {
 			metrics.bytes.Sub(float64(weighSelection(e.Key, e.Value)))
@@ -89,11 +94,11 @@ func NewSelections(bytes uint64, metrics *SelectionMetrics) (*Selections, error)
 	if err != nil {
 		return nil, fmt.Errorf("cannot create the selection cache: %w", err)
 	}
-	return &Selections{values: values, metrics: metrics}, nil
+	return &Cache{values: values, metrics: metrics}, nil
 }
 
 // Close empties the cache and stops its goroutines.
-func (s *Selections) Close() {
+func (s *Cache) Close() {
 	if s.values != nil {
 		s.values.InvalidateAll()
 		s.values.StopAllGoroutines()
@@ -104,7 +109,7 @@ func (s *Selections) Close() {
 // The entries must be distinct and can be in any order. Encode returns nil if the cache is disabled,
 // and for content that must not stay in memory: Secrets, and objects that a WatchPolicy stores only
 // in part.
-func (s *Selections) Encode(ref dependency.Reference, entries []*store.Entry) (*pipeline.Resources, error) {
+func (s *Cache) Encode(ref dependency.Reference, entries []*store.Entry) (*pipeline.Resources, error) {
 	if !s.mayCache(ref.GVK) || slices.ContainsFunc(entries, (*store.Entry).Partial) {
 		return nil, nil
 	}
@@ -125,12 +130,12 @@ func (s *Selections) Encode(ref dependency.Reference, entries []*store.Entry) (*
 	return found.resources, err
 }
 
-func (s *Selections) mayCache(kind schema.GroupVersionKind) bool {
+func (s *Cache) mayCache(kind schema.GroupVersionKind) bool {
 	return s.values != nil && kind.GroupKind() != schema.GroupKind{Kind: "Secret"}
 }
 
 // join builds a list, and encodes only the objects that are not cached.
-func (s *Selections) join(kind schema.GroupVersionKind, entries []*store.Entry) (selection, error) {
+func (s *Cache) join(kind schema.GroupVersionKind, entries []*store.Entry) (selection, error) {
 	entries = store.SortEntries(slices.Clone(entries))
 	sources, objects := make([]uint64, len(entries)), make([]*pipeline.Resources, len(entries))
 	for i, entry := range entries {
@@ -152,7 +157,7 @@ func (s *Selections) join(kind schema.GroupVersionKind, entries []*store.Entry) 
 }
 
 // load returns the cached value if it was built from the entries, and otherwise replaces it.
-func (s *Selections) load(valueType string, key selectionKey, entries []*store.Entry, build func() (selection, error)) (selection, error) {
+func (s *Cache) load(valueType string, key selectionKey, entries []*store.Entry, build func() (selection, error)) (selection, error) {
 	if found, ok := s.values.GetIfPresent(key); ok && found.isBuiltFrom(entries) {
 		s.metrics.lookups.WithLabelValues(valueType, resultHit).Inc()
 		return found, nil

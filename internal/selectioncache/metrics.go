@@ -1,29 +1,29 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package runner
+package selectioncache
 
 import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promauto"
 )
 
-// Label values of SelectionMetrics.lookups.
+// Label values of Metrics.lookups.
 const (
 	typeObject, typeList, typeComposed = "object", "list", "composed"
 	resultHit, resultMiss              = "hit", "miss"
 )
 
-// SelectionMetrics holds the metrics of Selections.
-type SelectionMetrics struct {
+// Metrics holds the metrics of Cache.
+type Metrics struct {
 	lookups *prometheus.CounterVec
 	bytes   prometheus.Gauge
 }
 
-// NewSelectionMetrics registers the metrics with r, unless r is nil.
-func NewSelectionMetrics(r prometheus.Registerer) *SelectionMetrics {
+// NewMetrics registers the metrics with r, unless r is nil.
+func NewMetrics(r prometheus.Registerer) *Metrics {
 	with := promauto.With(r)
-	return &SelectionMetrics{
+	return &Metrics{
 		lookups: with.NewCounterVec(prometheus.CounterOpts{
 			Name: "crosswatch_selection_cache_lookups_total",
 			Help: "Total number of lookups of converted resources, by type (object, list or composed) and result (hit or miss).",
