@@ -11,7 +11,6 @@ import (
 	"strings"
 	"time"
 
-	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/labels"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
@@ -37,7 +36,7 @@ func Governing(policies []v1alpha1.RolloutPolicy, composition string) (oldest *v
 // is unless the policy moves it, or its user selects another revision.
 func Allowed(p *v1alpha1.RolloutPolicy, x xr.XR, d *v1.CompositeResourceDefinition, all Revisions) (*v1.CompositionRevision, error) {
 	newest, err := revision.Select(x, d, p.Spec.CompositionRef.Name, all)
-	if err != nil || revision.Pinned(x, d) != "" || revision.IsManual(x, d) && !isNew(x) {
+	if err != nil || revision.Pinned(x, d) != "" || revision.IsManual(x, d) && x.EverComposed() {
 		return newest, err
 	}
 	selector, _ := revision.SelectorOf(x, d) // Select has checked it.
@@ -63,12 +62,12 @@ func (s selection) withoutMove() (*v1.CompositionRevision, error) {
 	name := s.currentName()
 	current, stable := s.all.Named(name), s.all.StableFor(s.policy, s.selector)
 	switch {
-	case current == nil && !isNew(s.xr) && isRevisionOf(name, s.policy.Spec.CompositionRef.Name):
+	case current == nil && s.xr.EverComposed() && isRevisionOf(name, s.policy.Spec.CompositionRef.Name):
 		// Any other revision could delete resources without a preview.
 		return nil, fmt.Errorf("cannot find CompositionRevision %q: restore it, or wait until RolloutPolicy %q moves the XR", name, s.policy.Name)
 	case current == nil:
 		return s.initial(stable)
-	case isNewer(stable, current) && (isNew(s.xr) || s.xr.GetDeletionTimestamp() != nil || !matches(s.selector, current)):
+	case isNewer(stable, current) && (!s.xr.EverComposed() || s.xr.GetDeletionTimestamp() != nil || !matches(s.selector, current)):
 		return stable, nil // No rollout would move this XR.
 	case !matches(s.selector, current):
 		return s.newest, nil
@@ -101,13 +100,6 @@ func (s selection) initial(stable *v1.CompositionRevision) (*v1.CompositionRevis
 			"restore it, or complete the rollout", name, s.policy.Name))
 	}
 	return cmp.Or(stable, s.newest), nil
-}
-
-// isNew reports whether no pipeline has completed for the XR. kubectl replace drops the resource
-// references and a restore drops the status, so both are checked.
-func isNew(x xr.XR) bool {
-	ready := conditionOf(x, commonv1.TypeReady)
-	return len(x.AllRefs()) == 0 && ready.ObservedGeneration == 0 && ready.Status != corev1.ConditionTrue
 }
 
 // isRevisionOf reports whether the name is that of the Composition, followed by a hash.

@@ -10,10 +10,8 @@ import (
 	"slices"
 	"strings"
 
-	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
@@ -136,7 +134,7 @@ func (d *Draft) earlierReferences(res *Resource, refs []dependency.Reference, re
 			return true
 		case recorded != nil:
 			// Outside of a restore, deleting an object is how a user gives it a new prefix.
-			return recorded[res.Name] != ref.Name || !samePrefix && hasBeenComposed(d.state.XR)
+			return recorded[res.Name] != ref.Name || !samePrefix && d.state.XR.StatusShowsComposed()
 		}
 		return !samePrefix
 	})
@@ -153,22 +151,9 @@ func (d *Draft) nestedKindsWithNames() []string {
 	return kinds
 }
 
-// hasBeenComposed reports whether a pipeline has completed since the XR was created or restored.
-func hasBeenComposed(x xr.XR) bool {
-	return slices.ContainsFunc(x.Conditions(), func(c commonv1.Condition) bool {
-		return c.Type == commonv1.TypeReady && (c.ObservedGeneration > 0 || c.Status == corev1.ConditionTrue)
-	})
-}
-
-// composedUnderCurrentUID is like hasBeenComposed, but is not misled by a status that was restored
-// with the XR. It chooses between waiting and deriving new names, and so never grants anything.
+// composedUnderCurrentUID only chooses between waiting and deriving new names.
 func (s *State) composedUnderCurrentUID() bool {
-	created := s.XR.GetCreationTimestamp()
-	isCurrent := func(c commonv1.Condition) bool {
-		return c.Type == commonv1.TypeReady && !c.LastTransitionTime.Before(&created)
-	}
-	return hasBeenComposed(s.XR) && (slices.ContainsFunc(s.XR.Conditions(), isCurrent) ||
-		slices.ContainsFunc(s.Observed, func(o *Observation) bool { return s.Controls(o.Object) }))
+	return s.XR.ComposedUnderCurrentUID(slices.ContainsFunc(s.Observed, func(o *Observation) bool { return s.Controls(o.Object) }))
 }
 
 // awaitingAdoption returns, by resource name, the references from before a restore that the pipeline

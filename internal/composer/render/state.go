@@ -205,7 +205,7 @@ func (s *State) SetController(object *unstructured.Unstructured) error {
 // XR would not know the generated names of its resources, and would duplicate them.
 func (s *State) AwaitNestedXRs() error {
 	for _, ref := range s.Missing {
-		if slices.Contains(s.XR.RestoreAfter(), ref.GVK.GroupKind().String()) && !hasBeenComposed(s.XR) {
+		if slices.Contains(s.XR.RestoreAfter(), ref.GVK.GroupKind().String()) && !s.XR.StatusShowsComposed() {
 			return fmt.Errorf("waiting for nested XR %s to be restored: to create a new one instead, remove it from resourceRefs", ref)
 		}
 	}

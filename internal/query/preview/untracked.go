@@ -9,7 +9,6 @@ import (
 	"slices"
 	"strings"
 
-	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
@@ -18,7 +17,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
-	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
@@ -72,18 +70,11 @@ func (s *session) untrackedOfKind(ctx context.Context, k *reconciledKind) []obje
 		}
 		x := xr.New(obj, k.definition.GetScope() == v1.ScopeLegacyCluster)
 		name := x.CompositionRevisionRef()
-		if s.changesResourceOf(x) || (hasOutput(x) && s.couldBeRequired(v1.TenantOf(obj), s.declaredReads(ctx, name), observed[name])) {
+		if s.changesResourceOf(x) || (x.EverComposed() && s.couldBeRequired(v1.TenantOf(obj), s.declaredReads(ctx, name), observed[name])) {
 			keys = append(keys, keyOf(obj))
 		}
 	}
 	return keys
-}
-
-// hasOutput is false for an XR that has been paused or failing since its creation.
-func hasOutput(x xr.XR) bool {
-	return len(x.AllRefs()) > 0 || slices.ContainsFunc(x.Conditions(), func(c commonv1.Condition) bool {
-		return c.Type == commonv1.TypeReady && c.Status == corev1.ConditionTrue
-	})
 }
 
 // observedReads returns the requirements of the given XRs, by the name of their revision.
