@@ -50,7 +50,7 @@ func desiredClaim(xrd *v1.CompositeResourceDefinition, claim, composite *unstruc
 	spec := specOf(desired)
 	spec["resourceRef"] = map[string]any{"apiVersion": ref.GVK.GroupVersion().String(), "kind": ref.GVK.Kind, "name": ref.Name}
 	for name, fromComposite := range map[string]bool{
-		compositionRef: isUnset(spec[compositionRef]) || xrd.Spec.EnforcedCompositionRef != nil || followsChoice(claim, composite),
+		compositionRef: isUnset(spec[compositionRef]) || xrd.Spec.EnforcedCompositionRef != nil,
 		// Replacing a claim drops its selector, which must not move the XR to the newest revision.
 		revisionSelector: spec[revisionSelector] == nil,
 		revisionRef:      effectivePolicy(xrd, claim, composite) == v1.UpdateAutomatic,
@@ -91,12 +91,6 @@ func desiredComposite(xrd *v1.CompositeResourceDefinition, claim, composite *uns
 		desired.SetAnnotations(annotations)
 	}
 	return desired
-}
-
-// followsChoice reports whether the claim's compositionRef is only a copy of a reference that the XR
-// controller chose. The claim must not undo it when that controller selects again.
-func followsChoice(claim, composite *unstructured.Unstructured) bool {
-	return composite != nil && legacy(claim).CompositionChoice().IsOperators() && legacy(composite).CompositionChoice().IsOperators()
 }
 
 // isUnset reports whether a field is missing, or is a reference with an empty name, as templates

@@ -24,9 +24,7 @@ func affectedByRevisions(
 	for _, x := range xrs {
 		pinned := revision.Pinned(x, d)
 		isPinned := func(r v1.CompositionRevision) bool { return r.Name == pinned }
-		// A failing XR may be waiting for a Composition of a new version; see selectComposition.
-		mayReselect := len(d.Spec.Versions) > 1 && !isSynced(x)
-		if named := revision.NamedComposition(x, d); named != "" && named != composition && !mayReselect && !slices.ContainsFunc(revisions, isPinned) {
+		if named := revision.NamedComposition(x, d); named != "" && named != composition && !slices.ContainsFunc(revisions, isPinned) {
 			continue
 		}
 		selected, err := revision.Select(x, d, composition, revisions)

@@ -4,8 +4,6 @@
 package composite
 
 import (
-	"context"
-
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -16,7 +14,6 @@ import (
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/composer"
 	"github.com/crosswatch-io/crosswatch/internal/composer/render"
-	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/kube/apply"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
@@ -33,9 +30,7 @@ type host interface {
 type phaseDeps struct {
 	Client  client.Reader
 	Applier *apply.Applier
-	// Claim returns a cached claim of the XRD, or nil.
-	Claim  func(context.Context, dependency.Reference) *unstructured.Unstructured
-	Policy policyLookup
+	Policy  policyLookup
 	// Revision, if set, replaces the selection of a revision, unless the XR is pinned.
 	Revision string
 
@@ -53,9 +48,6 @@ func (c *Config) phaseDeps() phaseDeps {
 		Client: c.Client, Applier: c.Applier, Group: c.Group, Definition: c.Definition, Scope: c.Scope,
 		MaxResources: c.MaxResources, ForbidAdoption: c.ForbidAdoption, WebhooksDisabled: c.WebhooksDisabled,
 		Policy: policiesIn(c.Client),
-		Claim: func(_ context.Context, ref dependency.Reference) *unstructured.Unstructured {
-			return c.Claim(types.NamespacedName{Namespace: ref.Namespace, Name: ref.Name})
-		},
 	}
 }
 
@@ -79,7 +71,6 @@ type phases struct {
 	revision        *v1.CompositionRevision
 	rollout         *v1alpha1.RolloutPolicy // may be nil
 	defaultSelector *metav1.LabelSelector
-	reselected      bool // composition replaces a reference for a former version
 
 	// unrecorded is a deletion policy that the next write of the status must record.
 	unrecorded v1.DeletionPolicy

@@ -15,7 +15,6 @@ import (
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -59,7 +58,7 @@ func Preview(ctx context.Context, config PreviewConfig, box *preview.Sandbox) er
 	p := newPhases(phaseDeps{
 		Client: proposedReader{config.Client, box.Compositions}, Applier: applier, Group: config.Group,
 		Definition: box.Definition.Name, Scope: box.Definition.GetScope(),
-		MaxResources: config.MaxResources, ForbidAdoption: config.ForbidAdoption, Claim: claimIn(box), WebhooksDisabled: config.WebhooksDisabled,
+		MaxResources: config.MaxResources, ForbidAdoption: config.ForbidAdoption, WebhooksDisabled: config.WebhooksDisabled,
 		Policy: previewPolicies(config.Client, box), Revision: box.Revision,
 	}, box, box.Object, box.Resource)
 	// The composer has no Limiter, because the sandbox's client is not safe for concurrent use.
@@ -172,18 +171,6 @@ func warningsOf(out composer.Output) []string {
 		warnings = append(warnings, supersededMessage(out.Superseded))
 	}
 	return append(warnings, holdCauses(out)...)
-}
-
-// claimIn returns a phaseDeps.Claim that reads from the sandbox.
-func claimIn(box *preview.Sandbox) func(context.Context, dependency.Reference) *unstructured.Unstructured {
-	return func(ctx context.Context, ref dependency.Reference) *unstructured.Unstructured {
-		claims, err := box.Depend(ctx, ref)
-		if err != nil {
-			return nil
-		}
-		claim, _ := claims.Get(ctx, ref.Namespace, ref.Name) // Without its claim, the XR keeps its reference.
-		return claim
-	}
 }
 
 // previewRevision selects the revision, and reports if it is not that of a proposed Composition.

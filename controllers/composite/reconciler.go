@@ -209,16 +209,13 @@ func (s *scope) conclude(success string, err error) outcome {
 
 // reconcileNormal runs the phases in order and stops at the first error.
 func (s *scope) reconcileNormal(ctx context.Context) error {
-	// A migration would erase the evidence, so it follows the selection in that case.
-	if !s.needsVersionEvidence(ctx) {
-		if err := s.migrate(ctx); err != nil {
-			return err
-		}
+	if err := s.migrate(ctx); err != nil {
+		return err
 	}
 	if s.unreadable != nil {
 		return s.unreadable
 	}
-	for _, phase := range []func(context.Context) error{s.selectRevision, s.migrate, s.initialize, s.prepareDeletions, s.compose} {
+	for _, phase := range []func(context.Context) error{s.selectRevision, s.initialize, s.prepareDeletions, s.compose} {
 		if err := phase(ctx); err != nil {
 			return err
 		}

@@ -9,86 +9,13 @@ import (
 	"fmt"
 	"slices"
 
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/runtime/schema"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/internal/composer"
 	"github.com/crosswatch-io/crosswatch/internal/composer/revision"
-	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/kube/apply"
 )
-
-// selectComposition is like findComposition, but replaces a reference that the operator chose for a
-// version that is no longer referenceable. It never picks one of several matches for an existing XR.
-func (p *phases) selectComposition(ctx context.Context) (string, error) {
-	name, cause := findComposition(ctx, p.deps.Client, p.xr, p.definition)
-	if cause == nil || !p.mayReselect(ctx) || !p.referencesFormerVersion(ctx) {
-		return name, cause
-	}
-	p.reselected = true
-	unset := p.xr.Fork()
-	unset.SetCompositionRef("")
-	if revision.NamedComposition(unset, p.definition) != "" {
-		return findComposition(ctx, p.deps.Client, unset, p.definition)
-	}
-	all, err := selectableCompositions(ctx, p.deps.Client, unset)
-	if err != nil {
-		return "", err
-	}
-	matching := revision.Matching(unset, all)
-	if len(matching) != 1 {
-		return "", fmt.Errorf("%w, and %d Compositions for %s match the XR: make exactly one match, or set compositionRef",
-			cause, len(matching), p.xr.GetAPIVersion())
-	}
-	return matching[0], nil
-}
-
-// mayReselect reports whether no user has decided on the XR's Composition.
-func (p *phases) mayReselect(ctx context.Context) bool {
-	if p.definition.Spec.EnforcedCompositionRef != nil || revision.IsManual(p.xr, p.definition) {
-		return false
-	}
-	choice := p.xr.CompositionChoice()
-	kind, key := p.xr.ClaimRef()
-	if key.Name == "" || metav1.GetControllerOfNoCopy(p.xr) != nil {
-		return choice.IsOperators()
-	}
-	// An XR does not always keep the evidence, for example if its claim has created it again.
-	if choice.Applied || !choice.ByOperator && len(p.xr.CompositionSelector()) == 0 {
-		return false
-	}
-	claim := p.deps.Claim(ctx, dependency.Reference{GVK: p.resource.GroupVersion().WithKind(kind.Kind), Namespace: key.Namespace, Name: key.Name})
-	return claim != nil && p.asXR(claim).CompositionChoice().IsOperators()
-}
-
-// referencesFormerVersion reports whether the XR's Composition is for another version of its kind than
-// the referenceable one. If it was deleted, the version in which the reference was written decides.
-func (p *phases) referencesFormerVersion(ctx context.Context) bool {
-	current := p.definition.GetCompositeGroupVersionKind()
-	composition := &v1.Composition{}
-	err := p.deps.Client.Get(ctx, client.ObjectKey{Name: p.xr.CompositionRef()}, composition, client.UnsafeDisableDeepCopy)
-	composed := composition.Spec.CompositeTypeRef.GroupVersionKind()
-	if apierrors.IsNotFound(err) {
-		composed = schema.FromAPIVersionAndKind(p.xr.CompositionChoice().APIVersion, current.Kind)
-	}
-	return p.xr.GroupVersionKind() == current && composed.GroupKind() == current.GroupKind() && composed != current
-}
-
-// needsVersionEvidence reports whether the managed fields show that the operator chose the XR's
-// Composition for another version. They are the only evidence once that Composition is deleted.
-func (p *phases) needsVersionEvidence(ctx context.Context) bool {
-	choice := p.xr.CompositionChoice()
-	if !choice.IsOperators() || choice.APIVersion == p.xr.GetAPIVersion() || p.xr.CompositionUpdatePolicy() == string(v1.UpdateManual) {
-		return false
-	}
-	composition := &v1.Composition{}
-	err := p.deps.Client.Get(ctx, client.ObjectKey{Name: p.xr.CompositionRef()}, composition, client.UnsafeDisableDeepCopy)
-	return apierrors.IsNotFound(err) || err == nil && composition.Spec.CompositeTypeRef.APIVersion != p.xr.GetAPIVersion()
-}
 
 // storeReselection marks the XR if the operator is replacing its selection. One write sets the mark
 // and the references, so that the XR never has the new revision without the mark. last is the revision
@@ -99,7 +26,7 @@ func (p *phases) needsVersionEvidence(ctx context.Context) bool {
 func (p *phases) storeReselection(ctx context.Context, last string) error {
 	erased := p.xr.HasEmptyCompositionRef() || p.xr.HasEmptyRevisionRef() && revision.IsManual(p.xr, p.definition)
 	moved := len(p.xr.ResourceRefs()) > 0 && p.revision.Name != cmp.Or(p.xr.CompositionRevisionRef(), last)
-	if !p.reselected && (!erased || !moved) {
+	if !erased || !moved {
 		return nil
 	}
 	desired := p.asXR(&unstructured.Unstructured{Object: map[string]any{}})

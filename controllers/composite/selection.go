@@ -43,7 +43,7 @@ func (p *phases) resolveRevision(ctx context.Context) error {
 		p.rollout, err = p.deps.Policy(ctx, p.composition)
 		return cmp.Or(err, revision.CheckUsable(p.revision))
 	}
-	if p.composition, err = p.selectComposition(ctx); err != nil {
+	if p.composition, err = findComposition(ctx, p.deps.Client, p.xr, p.definition); err != nil {
 		return err
 	}
 	if p.revisions, err = revisionsOf(ctx, p.deps.Client, p.composition); err != nil {
@@ -95,34 +95,45 @@ func (p *phases) pinnedRevision(ctx context.Context) *v1.CompositionRevision {
 func findComposition(ctx context.Context, c client.Reader, x xr.XR, d *v1.CompositeResourceDefinition) (string, error) {
 	name := revision.NamedComposition(x, d)
 	if name == "" {
-		all, err := selectableCompositions(ctx, c, x)
-		if err != nil {
-			return "", err
+		var all v1.CompositionList
+		if err := c.List(ctx, &all, client.MatchingLabels(x.CompositionSelector()), client.UnsafeDisableDeepCopy); err != nil {
+			return "", fmt.Errorf("cannot list Compositions: %w", err)
 		}
-		return revision.SelectComposition(x, all)
+		return revision.SelectComposition(x, all.Items)
 	}
 	composition := &v1.Composition{}
 	err := c.Get(ctx, types.NamespacedName{Name: name}, composition, client.UnsafeDisableDeepCopy)
 	if apierrors.IsNotFound(err) {
-		return "", fmt.Errorf("cannot find Composition %q", name)
+		return "", fmt.Errorf("cannot find Composition %q: create it, or %s", name, selectionRemedy(x, d))
 	}
 	if err != nil {
 		return "", fmt.Errorf("cannot read Composition %q: %w", name, err)
 	}
 	if !revision.Composes(composition, x) {
 		of := composition.Spec.CompositeTypeRef
-		return "", fmt.Errorf("cannot use Composition %q: it composes %s of %s, not %s of %s",
-			name, of.Kind, of.APIVersion, x.GetKind(), x.GetAPIVersion())
+		return "", fmt.Errorf("cannot use Composition %q: it composes %s of %s, not %s of %s: %s",
+			name, of.Kind, of.APIVersion, x.GetKind(), x.GetAPIVersion(), selectionRemedy(x, d))
 	}
 	return name, nil
 }
 
-func selectableCompositions(ctx context.Context, c client.Reader, x xr.XR) ([]v1.Composition, error) {
-	var all v1.CompositionList
-	if err := c.List(ctx, &all, client.MatchingLabels(x.CompositionSelector()), client.UnsafeDisableDeepCopy); err != nil {
-		return nil, fmt.Errorf("cannot list Compositions: %w", err)
+// selectionRemedy names the fields that give the XR another Composition.
+func selectionRemedy(x xr.XR, d *v1.CompositeResourceDefinition) string {
+	if d.Spec.EnforcedCompositionRef != nil {
+		return fmt.Sprintf("remove the immutable spec.enforcedCompositionRef of XRD %q and add it again with a Composition for %s", d.Name, x.GetAPIVersion())
 	}
-	return all.Items, nil
+	prefix, object := "spec.crossplane.", "the XR"
+	if d.GetScope() == v1.ScopeLegacyCluster {
+		prefix = "spec."
+	}
+	if _, claim := x.ClaimRef(); claim.Name != "" {
+		object = "the claim" // It would revert an edit of the XR.
+	}
+	remedy := fmt.Sprintf("set %scompositionRef.name of %s to a Composition for %s", prefix, object, x.GetAPIVersion())
+	if revision.Pinned(x, d) != "" {
+		remedy += ", and " + prefix + "compositionRevisionRef.name to one of its revisions"
+	}
+	return remedy
 }
 
 // compositionIndex indexes cached CompositionRevisions by Composition name.

@@ -36,18 +36,6 @@ func NamedComposition(x xr.XR, d *v1.CompositeResourceDefinition) string {
 // SelectComposition returns the alphabetically first Composition that matches the XR's selector and
 // kind. It returns an error if none matches.
 func SelectComposition(x xr.XR, all []v1.Composition) (string, error) {
-	if found := Matching(x, all); len(found) > 0 {
-		return found[0], nil
-	}
-	selector := labels.SelectorFromSet(x.CompositionSelector())
-	if selector.Empty() {
-		return "", fmt.Errorf("cannot find a Composition that composes %s of %s", x.GetKind(), x.GetAPIVersion())
-	}
-	return "", fmt.Errorf("cannot find a Composition with labels %s that composes %s of %s", selector, x.GetKind(), x.GetAPIVersion())
-}
-
-// Matching returns the sorted names of the Compositions that match the XR's selector and kind.
-func Matching(x xr.XR, all []v1.Composition) []string {
 	selector := labels.SelectorFromSet(x.CompositionSelector())
 	var found []string
 	for i := range all {
@@ -55,8 +43,13 @@ func Matching(x xr.XR, all []v1.Composition) []string {
 			found = append(found, all[i].Name)
 		}
 	}
-	slices.Sort(found)
-	return found
+	if len(found) > 0 {
+		return slices.Min(found), nil
+	}
+	if selector.Empty() {
+		return "", fmt.Errorf("cannot find a Composition that composes %s of %s", x.GetKind(), x.GetAPIVersion())
+	}
+	return "", fmt.Errorf("cannot find a Composition with labels %s that composes %s of %s", selector, x.GetKind(), x.GetAPIVersion())
 }
 
 // IsManual reports whether the XR has the Manual update policy, itself or by the XRD's default.

@@ -218,7 +218,8 @@ func TestPreviewReportsHolds(t *testing.T) {
 	env.expect(request, "modified flagship", "pinned", "paused")
 	request.IncludeManual = true
 	env.expect(request, "modified flagship", "modified flagship", "paused")
-	missing := fmt.Sprintf("cannot find Composition %q", env.Namespace)
+	missing := fmt.Sprintf("cannot find Composition %q: create it, or set spec.crossplane.compositionRef.name of the XR to a Composition for %s",
+		env.Namespace, paused.GetAPIVersion())
 	env.expect(proposeDelete(graceful), missing, missing, "paused")
 	env.apply(env.xr("paused", blueTeam(0))) // A paused XR cannot be deleted.
 }
