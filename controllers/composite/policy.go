@@ -8,10 +8,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
@@ -78,27 +76,12 @@ func (s *scope) recordDeletionPolicy(ctx context.Context) error {
 	return nil
 }
 
-// checkPolicyChange returns an error if the XR would leave the Pipeline policy by accident: because
-// of a stale cache, or because it fell back to an older revision after its own was deleted.
+// checkPolicyChange returns an error if a stale cache would end a Pipeline teardown.
 func (s *scope) checkPolicyChange(ctx context.Context) error {
-	if s.xr.DeletionPolicy() != v1.DeletionPipeline {
+	if s.xr.DeletionPolicy() != v1.DeletionPipeline || !s.xr.IsDeleting() {
 		return nil
 	}
-	own := s.xr.CompositionRevisionRef()
-	if own != "" && s.revisions != nil && !slices.ContainsFunc(s.revisions, func(r v1.CompositionRevision) bool { return r.Name == own }) {
-		composition := &v1.Composition{}
-		if err := s.config.Client.Get(ctx, client.ObjectKey{Name: s.composition}, composition, client.UnsafeDisableDeepCopy); err != nil {
-			return fmt.Errorf("cannot read Composition %q: %w", s.composition, err)
-		}
-		if composition.Spec.DeletionPolicy == v1.DeletionPipeline {
-			return fmt.Errorf("cannot find revision %q of Composition %q: restore it, or remove compositionRevisionRef to use revision %q",
-				own, s.composition, s.revision.Name)
-		}
-	}
-	if s.xr.IsDeleting() {
-		return s.checkRevisionCaches(ctx)
-	}
-	return nil
+	return s.checkRevisionCaches(ctx)
 }
 
 // syncGuards keeps the guards in line with the record while the XR has no usable revision. It returns

@@ -14,6 +14,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	"github.com/crosswatch-io/crosswatch/internal/composer/contenthash"
 	"github.com/crosswatch-io/crosswatch/internal/composer/revision"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
@@ -49,30 +50,51 @@ func (p *phases) resolveRevision(ctx context.Context) error {
 	if p.revisions, err = revisionsOf(ctx, p.deps.Client, p.composition); err != nil {
 		return err
 	}
-	if p.awaitsRestore(ctx) {
-		return revision.PendingError(fmt.Sprintf("cannot use CompositionRevision %q: its garbage collection has not finished", p.xr.CompositionRevisionRef()))
-	}
-	p.revision, err = p.allowedRevision(ctx)
+	selected, err := p.allowedRevision(ctx)
 	if err != nil {
 		return err
 	}
+	if err := p.checkMove(ctx, selected); err != nil {
+		return err
+	}
+	p.revision = selected
 	p.defaultSelector = revision.DefaultSelector(p.xr, p.definition)
 	return revision.CheckUsable(p.revision)
 }
 
-// awaitsRestore reports whether p.revisions lacks the XR's revision only because the collector has yet
-// to restore it. A selector would otherwise roll the XR back to an older match.
-func (p *phases) awaitsRestore(ctx context.Context) bool {
+// checkMove returns an error if the XR may have selected another revision only because revisions
+// were deleted. The number of a deleted revision is unknown, so only the revision with the
+// Composition's present content is certain not to be older.
+func (p *phases) checkMove(ctx context.Context, to *v1.CompositionRevision) error {
 	own := p.xr.CompositionRevisionRef()
-	if own == "" || slices.ContainsFunc(p.revisions, func(r v1.CompositionRevision) bool { return r.Name == own }) {
-		return false
+	if to.Name == own {
+		return nil
 	}
-	exists := func(name, label string) bool {
-		r := &v1.CompositionRevision{}
-		return p.deps.Client.Get(ctx, types.NamespacedName{Name: name}, r, client.UnsafeDisableDeepCopy) == nil && r.Labels[label] == p.composition
+	composition := &v1.Composition{}
+	if err := p.deps.Client.Get(ctx, types.NamespacedName{Name: p.composition}, composition, client.UnsafeDisableDeepCopy); err != nil {
+		return fmt.Errorf("cannot read Composition %q: %w", p.composition, err)
 	}
-	// The backup is deleted only after the revision is restored, so the order of the reads matters.
-	return exists(own+revision.BackupSuffix, revision.LabelBackupOf) || exists(own, v1.LabelCompositionName)
+	if composition.DeletionTimestamp != nil {
+		return fmt.Errorf("cannot select a revision of Composition %q: it is being deleted: create it again, or %s",
+			p.composition, selectionRemedy(p.xr, p.definition))
+	}
+	// Under a RolloutPolicy, an XR without its revision waits until the policy moves it.
+	if p.rollout != nil || p.deps.Revision != "" || !p.lostRevision() {
+		return nil
+	}
+	hash, err := contenthash.Of(composition)
+	if err != nil || to.Labels[v1.LabelCompositionHash] == contenthash.Label(hash) {
+		return err
+	}
+	return fmt.Errorf("cannot find revision %q of Composition %q: restore it, or remove compositionRevisionRef from the XR "+
+		"to use revision %q, which may be older", own, p.composition, to.Name)
+}
+
+// lostRevision reports whether the XR has used a revision of its Composition that no longer exists.
+func (p *phases) lostRevision() bool {
+	own := p.xr.CompositionRevisionRef()
+	return revision.IsNameOf(own, p.composition) && p.xr.EverComposed() &&
+		!slices.ContainsFunc(p.revisions, func(r v1.CompositionRevision) bool { return r.Name == own })
 }
 
 // pinnedRevision returns the revision that a Manual XR references, which may belong to any

@@ -25,7 +25,6 @@ import (
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
-	"github.com/crosswatch-io/crosswatch/internal/composer/revision"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 	"github.com/crosswatch-io/crosswatch/internal/function"
@@ -67,7 +66,6 @@ func SetupWatches(ctx context.Context, mgr ctrl.Manager, config WatchConfig) err
 	err = ctrl.NewControllerManagedBy(mgr).
 		Named("enqueue-by-revision").
 		Watches(&v1.CompositionRevision{}, byLabel(v1.LabelCompositionName)).
-		Watches(&v1.CompositionRevision{}, byLabel(revision.LabelBackupOf), builder.WithPredicates(deleteOnly)).
 		Watches(&v1.Composition{}, &handler.EnqueueRequestForObject{}, builder.WithPredicates(deleteOnly)).
 		Complete(&revisionHandler{base})
 	if err != nil {

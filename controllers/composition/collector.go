@@ -6,6 +6,7 @@ package composition
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"sync"
 	"time"
@@ -84,13 +85,6 @@ func (c *collector) sync(ctx context.Context, handle *engine.Reconcile, name str
 	if wait := time.Until(state.nextScan); wait > 0 {
 		return wait, nil
 	}
-	backups, err := listBackups(ctx, c.Client, name)
-	if len(backups) > 0 {
-		err = c.resolveBackups(ctx, name)
-	}
-	if err != nil || !c.Enabled {
-		return 0, err
-	}
 	excess, err := c.cachedExcess(ctx, handle, name)
 	due, wait := state.schedule(excess, c.GracePeriod)
 	if len(due) > 0 {
@@ -155,10 +149,17 @@ func (c *collector) collect(ctx context.Context, name string, due []types.UID) e
 	excess, err := c.live().excess(ctx, h)
 	excess = slices.DeleteFunc(excess, func(r v1.CompositionRevision) bool { return !slices.Contains(due, r.UID) })
 	for i := range min(len(excess), batchSize) {
-		err = errors.Join(err, c.deleteWithBackup(ctx, h.composition, &excess[i]))
+		err = errors.Join(err, c.deleteRevision(ctx, h.composition, &excess[i]))
 	}
-	if err != nil && !patch.IsStale(err) {
-		return err // A deletion may still be in flight, so the backups stay until the retry.
+	return err
+}
+
+// deleteRevision deletes a revision unless it has changed, as it does when a revert renumbers it.
+func (c *collector) deleteRevision(ctx context.Context, owner *v1.Composition, r *v1.CompositionRevision) error {
+	if err := c.Client.Delete(ctx, r, client.Preconditions{UID: &r.UID, ResourceVersion: &r.ResourceVersion}); err != nil {
+		return fmt.Errorf("cannot delete revision %q: %w", r.Name, patch.MarkStale(err))
 	}
-	return errors.Join(err, c.resolveBackups(ctx, name))
+	c.Metrics.deleted.Inc()
+	event.Record(c.Events, owner, corev1.EventTypeNormal, ReasonCollectRevision, "Delete", fmt.Sprintf("Deleted the unused revision %q", r.Name))
+	return nil
 }

@@ -28,7 +28,7 @@ import (
 var collectorID = engine.ID{Role: "revision-gc", Name: "composition." + string(v1.DefaultGroup)}
 
 // Metrics counts the results of garbage collection.
-type Metrics struct{ deleted, restored prometheus.Counter }
+type Metrics struct{ deleted prometheus.Counter }
 
 // NewMetrics registers the metrics with r, unless r is nil.
 func NewMetrics(r prometheus.Registerer) *Metrics {
@@ -36,15 +36,12 @@ func NewMetrics(r prometheus.Registerer) *Metrics {
 		deleted: promauto.With(r).NewCounter(prometheus.CounterOpts{
 			Name: "crosswatch_composition_revisions_deleted_total", Help: "Unused CompositionRevisions that were deleted.",
 		}),
-		restored: promauto.With(r).NewCounter(prometheus.CounterOpts{
-			Name: "crosswatch_composition_revisions_restored_total", Help: "Deleted CompositionRevisions that were restored from their backups.",
-		}),
 	}
 }
 
 // CollectorConfig configures the garbage collection of revisions. All fields are required.
 type CollectorConfig struct {
-	// Enabled is false if the collector only resolves the backups that an earlier process left.
+	// Enabled is false if all revisions are kept.
 	Enabled bool
 	// GracePeriod is how long a revision must be in excess before it is deleted.
 	GracePeriod time.Duration
@@ -67,23 +64,19 @@ func (c CollectorConfig) live() source {
 // SetupCollector adds a controller that enqueues Compositions for the collector. The collector runs on
 // the engine, to share the watches of XRs, and starts when it is first needed.
 func SetupCollector(mgr ctrl.Manager, c CollectorConfig) error {
+	if !c.Enabled {
+		return nil
+	}
 	c.Client = client.WithFieldOwner(c.Client, v1.ClientSideManager)
 	c.Options.MaxConcurrentReconciles = 4
 	c.Options.Reconciler = func(running *engine.Controller) reconcile.Reconciler {
 		return patch.RequeueStale(&collector{CollectorConfig: c, controller: running})
 	}
-	b := ctrl.NewControllerManagedBy(mgr).Named("enqueue-revision-gc").For(&v1.Composition{})
-	if c.Enabled {
-		b = b.Watches(&v1.CompositionRevision{}, adopt.EnqueueByLabel(v1.LabelCompositionName)).
-			Watches(&v1.CompositeResourceDefinition{}, handler.EnqueueRequestsFromMapFunc(c.mapDefinition)).
-			Watches(&v1alpha1.RolloutPolicy{}, handler.EnqueueRequestsFromMapFunc(mapPolicy))
-	}
-	return b.Complete(reconcile.Func(func(ctx context.Context, req reconcile.Request) (reconcile.Result, error) {
-		if !c.Enabled {
-			if backups, err := listBackups(ctx, c.Client, req.Name); len(backups) == 0 {
-				return reconcile.Result{}, err
-			}
-		}
+	b := ctrl.NewControllerManagedBy(mgr).Named("enqueue-revision-gc").For(&v1.Composition{}).
+		Watches(&v1.CompositionRevision{}, adopt.EnqueueByLabel(v1.LabelCompositionName)).
+		Watches(&v1.CompositeResourceDefinition{}, handler.EnqueueRequestsFromMapFunc(c.mapDefinition)).
+		Watches(&v1alpha1.RolloutPolicy{}, handler.EnqueueRequestsFromMapFunc(mapPolicy))
+	return b.Complete(reconcile.Func(func(_ context.Context, req reconcile.Request) (reconcile.Result, error) {
 		running, err := c.Engine.Start(collectorID, c.Options)
 		if err == nil {
 			running.Enqueue(req.NamespacedName)

@@ -12,6 +12,5 @@
 // that the reconcile sees the change.
 //
 // The collector deletes unused revisions. No transaction spans a revision and its XRs, so an XR can
-// pin a revision between the last list and the deletion. The collector therefore stores a backup,
-// deletes the revision, lists the XRs again, and restores the revision if one uses it.
+// pin a revision between the last list and the deletion. Such an XR waits, and keeps its resources.
 package composition

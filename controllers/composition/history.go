@@ -132,7 +132,3 @@ func (s source) definition(ctx context.Context, c *v1.Composition) (*v1.Composit
 func defines(d *v1.CompositeResourceDefinition, ref v1.TypeReference) bool {
 	return d.GetCompositeGroupVersionKind().GroupKind() == ref.GroupVersionKind().GroupKind()
 }
-
-func hasRevision(revisions []v1.CompositionRevision, name string) bool {
-	return slices.ContainsFunc(revisions, func(r v1.CompositionRevision) bool { return r.Name == name })
-}

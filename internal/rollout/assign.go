@@ -62,7 +62,7 @@ func (s selection) withoutMove() (*v1.CompositionRevision, error) {
 	name := s.currentName()
 	current, stable := s.all.Named(name), s.all.StableFor(s.policy, s.selector)
 	switch {
-	case current == nil && s.xr.EverComposed() && isRevisionOf(name, s.policy.Spec.CompositionRef.Name):
+	case current == nil && s.xr.EverComposed() && revision.IsNameOf(name, s.policy.Spec.CompositionRef.Name):
 		// Any other revision could delete resources without a preview.
 		return nil, fmt.Errorf("cannot find CompositionRevision %q: restore it, or wait until RolloutPolicy %q moves the XR", name, s.policy.Name)
 	case current == nil:
@@ -100,12 +100,6 @@ func (s selection) initial(stable *v1.CompositionRevision) (*v1.CompositionRevis
 			"restore it, or complete the rollout", name, s.policy.Name))
 	}
 	return cmp.Or(stable, s.newest), nil
-}
-
-// isRevisionOf reports whether the name is that of the Composition, followed by a hash.
-func isRevisionOf(name, composition string) bool {
-	hash, ok := strings.CutPrefix(name, composition+"-")
-	return ok && !strings.Contains(hash, "-")
 }
 
 func moveOf(p *v1alpha1.RolloutPolicy, x xr.XR) *v1alpha1.RolloutMove {

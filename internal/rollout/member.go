@@ -75,7 +75,7 @@ func MemberOf(p *v1alpha1.RolloutPolicy, x xr.XR, d *v1.CompositeResourceDefinit
 	}
 	// An XR has no Composition from kubectl replace until its next reconcile.
 	named := revision.NamedComposition(x, d)
-	uses := named == composition || named == "" && isRevisionOf(assigned.revision, composition)
+	uses := named == composition || named == "" && revision.IsNameOf(assigned.revision, composition)
 	hasRevision := assigned.revision != "" || m.Reference != "" && x.EverComposed()
 	return m, uses && hasRevision && !revision.IsManual(x, d) && x.GetDeletionTimestamp() == nil
 }

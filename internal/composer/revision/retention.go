@@ -15,13 +15,6 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
-// While the operator garbage collects a revision, it keeps a backup: a CompositionRevision whose name
-// ends in BackupSuffix, and that has LabelBackupOf in place of v1.LabelCompositionName.
-const (
-	BackupSuffix  = ".backup"
-	LabelBackupOf = "crosswatch.io/backup-of-composition"
-)
-
 // Uses collects the references and selectors that keep revisions from being garbage collected. It is
 // not safe for concurrent use.
 type Uses struct {

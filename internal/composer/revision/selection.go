@@ -7,6 +7,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -106,6 +107,12 @@ func Select(
 		return nil, PendingError(fmt.Sprintf("cannot find a revision of Composition %q yet", composition))
 	}
 	return nil, fmt.Errorf("cannot find a revision of Composition %q with labels %s", composition, selector)
+}
+
+// IsNameOf reports whether a revision's name is that of the Composition, followed by a hash.
+func IsNameOf(name, composition string) bool {
+	hash, ok := strings.CutPrefix(name, composition+"-")
+	return ok && !strings.Contains(hash, "-")
 }
 
 // IsValidated reports whether the revision's pipeline has been checked, with any result.

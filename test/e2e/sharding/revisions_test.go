@@ -28,7 +28,6 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/cmd/crosswatch/app"
-	"github.com/crosswatch-io/crosswatch/internal/composer/revision"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/rollouttest"
 )
@@ -75,28 +74,28 @@ func (h *revisionHistory) publish(id string) {
 	h.T.Helper()
 	h.MergePatch(h.composition, `{"metadata":{"labels":{"id":%q,"channel":%q}}}`, id, id[:1])
 	h.Eventually("revision "+id, func() (bool, string) {
-		got := h.list(v1.LabelCompositionName)
+		got := h.list()
 		return strings.HasSuffix(got, id), got
 	})
 }
 
-// list returns the IDs of the revisions or of the backups, oldest first.
-func (h *revisionHistory) list(label string) string {
+// list returns the IDs of the revisions, oldest first.
+func (h *revisionHistory) list() string {
 	var all v1.CompositionRevisionList
-	h.Must(h.Client.List(h.T.Context(), &all, client.MatchingLabels{label: h.composition.Name}))
+	h.Must(h.Client.List(h.T.Context(), &all, client.MatchingLabels{v1.LabelCompositionName: h.composition.Name}))
 	slices.SortFunc(all.Items, func(a, b v1.CompositionRevision) int { return int(a.Spec.Revision - b.Spec.Revision) })
 	ids := make([]string, len(all.Items))
 	for i, r := range all.Items {
-		ids[i], h.names[r.Labels["id"]] = r.Labels["id"], strings.TrimSuffix(r.Name, revision.BackupSuffix)
+		ids[i], h.names[r.Labels["id"]] = r.Labels["id"], r.Name
 	}
 	return strings.Join(ids, " ")
 }
 
-// has checks that exactly these revisions exist, and no backup.
+// has checks that exactly these revisions exist.
 func (h *revisionHistory) has(ids string) framework.Check {
 	return func() (bool, string) {
-		got, backups := h.list(v1.LabelCompositionName), h.list(revision.LabelBackupOf)
-		return got == ids && backups == "", fmt.Sprintf("revisions %q and backups %q, want %q", got, backups, ids)
+		got := h.list()
+		return got == ids, fmt.Sprintf("revisions %q, want %q", got, ids)
 	}
 }
 
@@ -207,16 +206,12 @@ func TestRevisionsAreKeptWhileTheirUsersAreUnknown(t *testing.T) {
 }
 
 // The collector decides to delete four revisions. Before its first deletion arrives, XRs on another
-// shard begin to use three of them, and the Composition is reverted to the fourth. The operator then
-// stops between the deletions and its next step.
-func TestRevisionsThatComeIntoUseSurviveCollection(t *testing.T) {
+// shard begin to use three of them, and the Composition is reverted to the fourth.
+func TestXRsWaitForRevisionsThatCameIntoUseDuringCollection(t *testing.T) {
 	env := newEnv(t)
 	var deleting atomic.Bool
 	release := make(chan struct{})
 	first := env.StartOperator(collectRevisions, intercept(func(r *http.Request, next http.RoundTripper) (*http.Response, error) {
-		if deleting.Load() && strings.Contains(r.URL.Query().Get("labelSelector"), revision.LabelBackupOf) {
-			return nil, errors.New("injected failure")
-		}
 		if r.Method == http.MethodDelete && strings.Contains(r.URL.Path, "/compositionrevisions/") {
 			deleting.Store(true)
 			select {
@@ -231,7 +226,8 @@ func TestRevisionsThatComeIntoUseSurviveCollection(t *testing.T) {
 	kind := env.defineKind("Raced", "west")
 	h := env.newHistory(kind, "main", "s1 pin s2 target reverted unused latest")
 	switching := h.use(kind, "switching", h.pin("latest"))
-	env.WaitReady(switching, h.use(kind, "old", h.pin("s1")))
+	old := h.use(kind, "old", h.pin("s1"))
+	env.WaitReady(switching, old)
 	h.setLimit("1")
 	env.Eventually("the first deletion", func() (bool, string) { return deleting.Load(), "" })
 
@@ -240,28 +236,23 @@ func TestRevisionsThatComeIntoUseSurviveCollection(t *testing.T) {
 	h.publish("reverted")
 	env.WaitReady(pinning, selecting)
 	close(release)
-	env.Eventually("the deletions", func() (bool, string) {
-		got := h.list(v1.LabelCompositionName) + "; " + h.list(revision.LabelBackupOf)
-		return got == "s1 unused latest reverted; pin s2 target reverted", got
-	})
+	env.Eventually("the reverted revision to survive", h.has("s1 latest reverted"))
 	first.Stop()
-	env.Consistently("the selector not to fall back to an older match", time.Second,
-		env.HasField(selecting, h.names["s2"], "spec", "crossplane", "compositionRevisionRef", "name"))
+	for id, xr := range map[string]*unstructured.Unstructured{"pin": pinning, "s2": selecting, "target": switching} {
+		env.WaitSyncError(xr, "cannot find revision", h.names[id])
+		env.Consistently("the XR not to fall back", 0, env.HasField(xr, h.names[id], "spec", "crossplane", "compositionRevisionRef", "name"))
+	}
 
 	disabled := env.StartOperator(framework.NoGracePeriod)
-	restored := h.has("s1 pin s2 target unused latest reverted")
-	env.Eventually("the revisions to be restored", restored)
-	for _, xr := range []*unstructured.Unstructured{pinning, selecting, switching} {
-		env.Reconcile(xr)
-		env.WaitReady(xr)
-	}
-	env.Consistently("no collection without the flag", time.Second, restored)
+	h.publish("s3")
+	env.WaitReady(selecting)
+	env.Consistently("no collection without the flag", time.Second, h.has("s1 latest reverted s3"))
 	disabled.Stop()
 
 	env.StartOperator(collectRevisions)
-	env.Eventually("the collection to resume", h.has("s1 pin s2 target latest reverted"))
-	env.Delete(pinning)
-	env.Eventually("an event of the other shard's XR to release a revision", h.has("s1 s2 target latest reverted"))
+	env.Eventually("the collection to resume", h.has("s1 reverted s3"))
+	env.Delete(old)
+	env.Eventually("an event of the other shard's XR to release a revision", h.has("reverted s3"))
 }
 
 // The default shard collects revisions, and another shard runs the rollout.
