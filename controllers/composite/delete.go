@@ -57,7 +57,7 @@ func (s *scope) reconcileDelete(ctx context.Context) error {
 	s.conditions = replaceConditions(conditions, deleting, syncedCondition(nil, generation))
 	healthy := health.Terminating().Condition().WithObservedGeneration(generation)
 	s.finishStatus(ctx, status, healthy, health.Progress(healthy, ""))
-	if err := s.applyStatus(ctx, status); err != nil && !apierrors.IsNotFound(err) {
+	if err := s.reportStatus(ctx, status); err != nil && !apierrors.IsNotFound(err) {
 		return fmt.Errorf("cannot set the Ready condition to Deleting: %w", err)
 	}
 	return nil

@@ -29,7 +29,7 @@ func (s *scope) reconcilePaused(ctx context.Context) error {
 	s.conditions = replaceConditions(previous, synced, s.responsiveCondition())
 	healthy, progress := health.Paused(previous, generation)
 	s.finishStatus(ctx, status, healthy, progress)
-	if err := s.applyStatus(ctx, status); err != nil {
+	if err := s.reportStatus(ctx, status); err != nil {
 		return fmt.Errorf("cannot set the Synced condition to ReconcilePaused: %w", err)
 	}
 	s.recordConditionEvents()

@@ -178,6 +178,9 @@ func (p *phases) previewRevision(ctx context.Context, box *preview.Sandbox) erro
 	if err := p.resolveRevision(ctx); err != nil {
 		return err
 	}
+	if message := p.ignoredCompositionRef(); message != "" {
+		box.Warnings = append(box.Warnings, message)
+	}
 	isNewer := func(r v1.CompositionRevision) bool { return r.Spec.Revision > p.revision.Spec.Revision }
 	proposed := box.Compositions[p.composition].Revisions
 	if box.IncludeManual && revision.Pinned(p.xr, p.definition) != "" && slices.ContainsFunc(proposed, isNewer) {

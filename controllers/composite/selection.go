@@ -112,6 +112,16 @@ func (p *phases) pinnedRevision(ctx context.Context) *v1.CompositionRevision {
 	return pinned
 }
 
+// ignoredCompositionRef returns a message if the XR is pinned to a revision of another Composition than
+// the one that it references, and "" otherwise.
+func (p *phases) ignoredCompositionRef() string {
+	if p.revision == nil || p.revision.Labels[v1.LabelCompositionName] == p.composition {
+		return ""
+	}
+	return fmt.Sprintf("The XR references Composition %q, but its Manual update policy keeps it on revision %q of Composition %q. "+
+		"To switch, set compositionRevisionRef to a revision of %[1]q.", p.composition, p.revision.Name, p.revision.Labels[v1.LabelCompositionName])
+}
+
 // findComposition returns the name of the XR's Composition. It fails if the Composition does not
 // exist or composes a different kind.
 func findComposition(ctx context.Context, c client.Reader, x xr.XR, d *v1.CompositeResourceDefinition) (string, error) {

@@ -25,11 +25,16 @@ import (
 // API server rejects the status that the pipeline desires, writeStatus keeps the previous status and
 // reports the rejection in Synced.
 func (s *scope) writeStatus(ctx context.Context, failure error) outcome {
-	err := s.applyStatus(ctx, s.desiredStatus(ctx, failure))
-	if err != nil && s.out.Complete && isRejected(err) {
+	err := s.storeStatus(ctx, s.desiredStatus(ctx, failure))
+	if isRejected(err) && s.replaceRetypedFields(ctx) {
+		err = s.storeStatus(ctx, s.desiredStatus(ctx, failure))
+	}
+	if isRejected(err) {
+		if s.out.Complete || failure == nil {
+			failure = errors.Join(failure, fmt.Errorf("cannot write the status that the pipeline desires: %w", err))
+		}
 		s.out.Complete = false
-		failure = errors.Join(failure, fmt.Errorf("cannot write the status that the pipeline desires: %w", err))
-		err = s.applyStatus(ctx, s.desiredStatus(ctx, failure))
+		err = s.reportStatus(ctx, s.desiredStatus(ctx, failure))
 	}
 	switch {
 	case apierrors.IsNotFound(err):
@@ -98,6 +103,9 @@ func (s *scope) desiredStatus(ctx context.Context, failure error) map[string]any
 	s.acknowledgeRequest(status, failure)
 	s.addClaimConditionTypes(status)
 	s.conditions = buildConditions(previous, s.out, failure, s.reconciledGeneration())
+	if synced := findCondition(s.conditions, commonv1.TypeSynced); failure == nil {
+		synced.Message = s.ignoredCompositionRef()
+	}
 	s.conditions = append(s.conditions, s.responsiveCondition())
 	s.conditions = append(s.conditions, s.safeguardConditions(previous)...)
 	if missing := s.claimMissingCondition(ctx); missing != nil {

@@ -5,6 +5,7 @@ package pipeline
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -98,6 +99,10 @@ func limitNames(r dependency.Requirement) error {
 
 // withSelector completes a requirement. Empty labels, or no match at all, select the whole kind.
 func withSelector(r dependency.Requirement, selector *fnv1.ResourceSelector) (dependency.Requirement, error) {
+	// A field of a later protocol version may narrow the selection.
+	if len(selector.ProtoReflect().GetUnknown())+len(selector.GetMatchLabels().ProtoReflect().GetUnknown()) > 0 {
+		return r, errors.New("its selector has a field that this version does not support: select by name or by labels, or upgrade the operator")
+	}
 	gvk, err := decodeKind(selector.GetApiVersion(), selector.GetKind())
 	if _, byName := selector.GetMatch().(*fnv1.ResourceSelector_MatchName); byName && selector.GetMatchName() == "" {
 		r.MatchesNothing = true
