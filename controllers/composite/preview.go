@@ -102,6 +102,7 @@ func (p *phases) previewPipeline(ctx context.Context, config PreviewConfig, box 
 
 	in := p.composerInput(previewGate{p})
 	in.Preview, in.Hold = true, p.before.OwnHold()
+	in.FormerRevision = p.asXR(cmp.Or(box.Stored, box.Object)).CompositionRevisionRef()
 	if box.IsRehearsal() {
 		in.Inheritance = &composer.Inheritance{}
 	}

@@ -4,6 +4,7 @@
 package composite
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"time"
@@ -230,6 +231,7 @@ func (s *scope) compose(ctx context.Context) error {
 	in := s.composerInput(s)
 	in.BypassCache, in.AlwaysApply, in.Inheritance = s.bypassCache, s.refresh.requested, &s.state.inheritance
 	in.ConfirmEnd, in.PassOn, in.Hold = s.confirmEnd, s.passOnEdits, s.deletions.queue.Hold()
+	in.FormerRevision = cmp.Or(s.deletions.queue.Revision(), s.state.initialRevision)
 	var err error
 	s.out, err = s.config.Composer.Compose(ctx, in)
 	if s.out.Preparing {

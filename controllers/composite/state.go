@@ -39,6 +39,8 @@ type xrState struct {
 	epoch uint64
 	// revision is the name of the last selected revision.
 	revision string
+	// initialRevision is the one that the XR referenced before its first reconcile in this process.
+	initialRevision string
 	// rechecks counts consecutive requeues for writes that the cache had not yet observed.
 	rechecks uint8
 	// deferredSince is when status updates were first deferred, or zero if they are not deferred.
@@ -51,7 +53,10 @@ type sharedStores []func(xr types.UID)
 // attachState returns the state of the XR with the UID, and creates it in the first reconcile.
 func (s *scope) attachState(uid types.UID) *xrState {
 	return s.handle.Attach(func() engine.Attachment {
-		return &xrState{stores: s.stores, uid: uid, deletions: deletion.NewQueue(s.before, s.config.Deletions, s.config.Clock)}
+		return &xrState{
+			stores: s.stores, uid: uid, initialRevision: s.before.CompositionRevisionRef(),
+			deletions: deletion.NewQueue(s.before, s.config.Deletions, s.config.Clock),
+		}
 	}).(*xrState)
 }
 

@@ -37,7 +37,7 @@ func (s *scope) gatherFacts(ctx context.Context, undesired []*render.Observation
 	}
 	in := deletion.Input{
 		Teardown: s.in.XR.IsDeleting(), Previous: s.in.Hold, Confirmed: xr.PruneEntries(s.in.XR.Unstructured), Remaining: sets.New[string](),
-		Next: xr.Hold{ID: strings.ToLower(rand.Text()[:holdIDLength]), XR: xr.IDOf(s.in.XR.Unstructured), Composition: s.in.XR.CompositionRef()},
+		Next: xr.Hold{ID: strings.ToLower(rand.Text()[:holdIDLength]), XR: xr.IDOf(s.in.XR.Unstructured), Composition: s.in.Revision.Labels[v1.LabelCompositionName]},
 	}
 	for _, o := range undesired {
 		c, err := s.candidateFor(ctx, o, rules)
@@ -109,27 +109,44 @@ func heldBy(n *node) []xr.HeldResource {
 func (s *scope) objectFor(n *node, rules *protect.Rules) deletion.Object {
 	o := deletion.Object{
 		HeldResource: xr.HeldResource{ObjectID: xr.IDOf(n.Object), ResourceName: n.Name, Effect: EffectOf(n.Object)},
-		External:     protect.ExternalIdentity(n.Object), Prune: xr.PruneEntries(n.Object),
+		Class:        s.classOf(n, rules), External: protect.ExternalIdentity(n.Object), Prune: xr.PruneEntries(n.Object),
 	}
 	if protectionv1beta1.IsUsage(n.Ref.GVK.GroupKind()) {
 		using, used := usageObject(n.Observation, "by"), usageObject(n.Observation, "of")
 		o.Using, o.Used = using.GVK.Kind+"/"+using.Name, used.GVK.Kind+"/"+used.Name
 	}
-	owner := s.in.XR
-	if n.parent != nil {
-		owner = asXR(n.parent.Object)
-	}
-	// The connection Secret of a nested XR has no resource name, and is no reason to hold that XR.
-	if n.Name != "" || n.Ref.GVK != secretKind {
-		o.Class = rules.Classify(protect.Subject{Object: n.Object, Composition: owner.CompositionRef(), ResourceName: n.Name})
-	}
-	// A rename must not evade a rule for the resource name, and a failed move was meant to keep the object.
-	if n.Unmoved != "" || slices.ContainsFunc(n.FormerNames(), func(name string) bool {
-		return o.Class != protect.Exempt && rules.Classify(protect.Subject{Object: n.Object, Composition: owner.CompositionRef(), ResourceName: name}) == protect.Protected
-	}) {
-		o.Class = protect.Protected
-	}
 	return o
+}
+
+// classOf returns the object's protection. Neither a rename nor a switch to another Composition evades a
+// rule for the former name.
+func (s *scope) classOf(n *node, rules *protect.Rules) protect.Class {
+	subject, former := protect.Subject{Object: n.Object, Composition: s.in.Revision.Labels[v1.LabelCompositionName], ResourceName: n.Name}, s.in.FormerRevision
+	if n.parent != nil {
+		subject.Composition, former = compositionOf(asXR(n.parent.Object).CompositionRevisionRef()), ""
+	}
+	class := rules.Classify(subject)
+	switch {
+	case n.Name == "" && n.Ref.GVK == secretKind:
+		return protect.Unprotected // The connection Secret of a nested XR is no reason to hold that XR.
+	case n.Unmoved != "":
+		return protect.Protected // The move was meant to keep the object.
+	case class == protect.Exempt:
+		return class
+	}
+	subject.Composition = cmp.Or(compositionOf(former), subject.Composition)
+	for _, subject.ResourceName = range append(n.FormerNames(), n.Name) {
+		if rules.Classify(subject) == protect.Protected {
+			return protect.Protected
+		}
+	}
+	return class
+}
+
+// compositionOf returns the Composition in the name of a revision, or "". A pinned XR can reference
+// another Composition than the one that it uses.
+func compositionOf(revision string) string {
+	return revision[:max(0, strings.LastIndex(revision, "-"))]
 }
 
 // EffectOf returns the effect of deleting the object as it is.

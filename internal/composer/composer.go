@@ -136,6 +136,8 @@ type Input struct {
 	Deletions      DeletionGate
 	// Hold is that of the XR's last decision, or nil.
 	Hold *xr.Hold
+	// FormerRevision names the revision with which the XR was last composed, or is empty.
+	FormerRevision string
 	// Preview sends the deletions of held resources too, unless the pipeline's inputs are incomplete. It
 	// pauses, orphans and adopts none of them. The Composer's client must not persist writes.
 	Preview bool

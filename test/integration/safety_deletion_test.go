@@ -22,10 +22,13 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
 	protectionv1beta1 "github.com/crosswatch-io/crosswatch/api/protection/v1beta1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/buckettest"
 	"github.com/crosswatch-io/crosswatch/test/framework/faults"
+	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
 	"github.com/crosswatch-io/crosswatch/test/framework/scenario"
 )
 
@@ -354,5 +357,26 @@ func TestOrphanedResourcesSurviveConcurrentUpdates(t *testing.T) {
 		if got := env.Get(env.Object(framework.GadgetKind, name)); got.GetUID() != uid || len(got.GetOwnerReferences()) > 0 {
 			t.Errorf("%s has UID %q and owners %v, want UID %q and no owner", name, got.GetUID(), got.GetOwnerReferences(), uid)
 		}
+	}
+}
+
+func TestSwitchingCompositionsDoesNotEvadeTheRuleForTheFormerOne(t *testing.T) {
+	env := framework.Parallel(t)
+	p := buckettest.Start(env)
+	right := env.Compose(framework.AppKind, "right", func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
+		rsp := respond.To(req)
+		respond.Desire(rsp, "cache", p.Manifest(buckettest.CacheKind, "", "cache", nil), fnv1.Ready_READY_TRUE)
+		return rsp, nil
+	})
+	wrong := env.Compose(framework.AppKind, "wrong", reporting(nil))
+	env.ProtectComposition(right)
+	xr := env.CreateXR(framework.AppKind, "xr", framework.ComposedBy(right))
+	p.Write("cache", "rows")
+
+	env.MergePatch(xr, `{"spec":{"crossplane":{"compositionRef":{"name":%q}}}}`, wrong)
+	id := env.WaitHold(xr).ID
+	env.Reconcile(xr)
+	if now, data := env.WaitHold(xr).ID, p.Read("cache"); now != id || data != "rows" {
+		t.Errorf("got hold %q and data %q, want hold %q and the rows", now, data, id)
 	}
 }
