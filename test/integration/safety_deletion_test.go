@@ -34,8 +34,8 @@ import (
 
 var coreConfigMap = corev1.SchemeGroupVersion.WithKind("ConfigMap")
 
-// The resource "canary" is dropped by the same edit. Its deletion proves that the grace period
-// has passed, and that a kind that is not served does not block deletions.
+// The resource "canary" is dropped by the same edit. It is held until the typo is corrected, and its
+// deletion then proves that a grace period has passed.
 func TestMisspelledKindDeletesNothing(t *testing.T) {
 	t.Parallel()
 	for name, typo := range map[string]struct {
@@ -58,10 +58,12 @@ func TestMisspelledKindDeletesNothing(t *testing.T) {
 
 			scenario.EditScript(env.Env, composition, scenario.Script{Resources: scenario.Resources{typo.key: scenario.NewResource(typo.GroupVersionKind, "db")}})
 			env.WaitSyncError(xr, typo.Kind)
-			env.Eventually("the undesired resource to be deleted", env.Gone(canary))
+			env.WaitConditionMessage(xr, "DeletionsHeld", "canary", typo.Kind)
 			env.Eventually("the misspelled resource to stay", env.Intact(db, uid))
 
+			delete(good.Resources, "canary")
 			scenario.EditScript(env.Env, composition, good)
+			env.Eventually("the undesired resource to be deleted", env.Gone(canary))
 			env.WaitReady(xr)
 			env.Eventually("the same object", env.Intact(db, uid))
 			if c := env.Condition(xr, "ResourcesSuperseded"); len(c) > 0 {
