@@ -204,6 +204,7 @@ linters:
             - github.com/crosswatch-io/crosswatch/internal/xpkg/graph$
             - github.com/crosswatch-io/crosswatch/internal/xr$
             - github.com/crosswatch-io/crosswatch/internal/xr/protect$
+            - github.com/crosswatch-io/crosswatch/internal/xr/protect$
             - github.com/crosswatch-io/crosswatch/internal/xr/xcrd$
           deny:
             - {pkg: github.com/crosswatch-io/crosswatch/, desc: the plugin links no operator code}

@@ -9,11 +9,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync"
 
 	"github.com/spf13/cobra"
 	"k8s.io/client-go/dynamic"
 
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/cli"
+	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
 )
 
 // Values of --show-package-dependencies and --show-package-revisions.
@@ -46,6 +48,10 @@ type command struct {
 	targets []cli.Target
 	reader  *reader
 	query   querier
+
+	// rules is read on first use, and not again during --watch.
+	rules     *protect.Rules
+	rulesOnce sync.Once
 }
 
 // NewCommand returns the trace command.

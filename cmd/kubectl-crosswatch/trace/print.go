@@ -7,6 +7,7 @@ import (
 	"cmp"
 	"io"
 	"slices"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 
@@ -70,6 +71,9 @@ func tableTree(n *node, cells func(n *node) []string) *cli.Tree {
 
 func resourceCells(n *node) []string {
 	status := n.status()
+	if marks := n.marks(); len(marks) > 0 {
+		status = strings.TrimSpace("[" + strings.Join(marks, ", ") + "] " + status)
+	}
 	if n.Rollout != nil {
 		status += "; " + n.Rollout.String()
 	}
@@ -131,5 +135,5 @@ func graphLabel(n *node) []string {
 	if n.Rollout != nil {
 		lines = append(lines, "Held by RolloutPolicy/"+n.Rollout.Policy)
 	}
-	return lines
+	return append(lines, n.marks()...)
 }

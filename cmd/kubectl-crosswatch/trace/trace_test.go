@@ -17,12 +17,14 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/cli-runtime/pkg/genericiooptions"
 	"k8s.io/client-go/dynamic/fake"
 	clienttesting "k8s.io/client-go/testing"
 
 	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/cli"
 	"github.com/crosswatch-io/crosswatch/internal/plugin/manifest"
 	queryclient "github.com/crosswatch-io/crosswatch/internal/query/client"
@@ -107,7 +109,9 @@ func newTestCommand(t *testing.T, args string) (*command, *fake.FakeDynamicClien
 			c.targets = []cli.Target{{GVK: gvk, Resource: resource, Namespace: object.GetNamespace(), Name: name}}
 		}
 	}
-	client := fake.NewSimpleDynamicClient(runtime.NewScheme(), objects...)
+	scheme := runtime.NewScheme()
+	scheme.AddKnownTypeWithName(v1alpha1.GroupVersion.WithKind("ProtectionPolicyList"), &unstructured.UnstructuredList{})
+	client := fake.NewSimpleDynamicClient(scheme, objects...)
 	c.reader = newReader(client, mapper, c.concurrency)
 	return c, client, out
 }

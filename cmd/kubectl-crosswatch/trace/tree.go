@@ -16,6 +16,7 @@ import (
 	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/cli"
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/rollout"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
 // cycleMessage is the error of an object that is its own ancestor.
@@ -32,6 +33,12 @@ type node struct {
 	Partial bool `json:"partial,omitempty"`
 	// Rollout is set if a rollout holds the XR back.
 	Rollout *rollout.Hold `json:"rollout,omitempty"`
+
+	Protected  bool  `json:"protected,omitempty"`
+	Held       *held `json:"held,omitempty"`
+	Superseded bool  `json:"superseded,omitempty"`
+	// inherited has the holds that the object's ancestors list.
+	inherited []xr.Hold
 }
 
 func (n *node) reference() queryv1alpha1.ObjectReference {
@@ -106,6 +113,7 @@ func (b *builder) expand(ctx context.Context, n *node, ancestors []cli.ObjectKey
 		children = b.packageChildren(ctx, n, len(ancestors) == 1)
 	} else {
 		children = b.readAll(ctx, b.childReferences(n))
+		b.mark(ctx, n, children)
 		b.addRequirements(ctx, n)
 		b.addHold(ctx, n)
 	}

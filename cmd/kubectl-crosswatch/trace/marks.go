@@ -1,0 +1,76 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package trace
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strings"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/cli"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
+	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
+)
+
+// held describes a resource that awaits a confirmation.
+type held struct {
+	ID     string        `json:"id"`
+	Reason xr.HoldReason `json:"reason,omitempty"`
+	Effect xr.Effect     `json:"effect"`
+}
+
+// readRules falls back to the built-in list. That is normal for a tenant, and needs no warning.
+func (b *builder) readRules(ctx context.Context) *protect.Rules {
+	policies, err := cli.ProtectionPolicies(ctx, b.reader.client)
+	if err != nil && !apierrors.IsForbidden(err) {
+		b.warn("only built-in kinds are marked as protected: " + err.Error())
+	}
+	return protect.NewRules(policies)
+}
+
+// mark records which children of an XR or claim are protected, held or superseded.
+func (b *builder) mark(ctx context.Context, parent *node, children []*node) {
+	holds := slices.Concat(parent.inherited, xr.New(parent.Object, false).Holds())
+	composition := cmp.Or(xr.New(parent.Object, false).CompositionRef(), xr.New(parent.Object, true).CompositionRef())
+	for _, n := range children {
+		n.inherited, n.Held = holds, heldIn(holds, xr.IDOf(n.Object))
+		by := n.field("metadata", "annotations", v1.AnnotationSuperseded)
+		n.Superseded = by != "" && by == string(parent.Object.GetUID())
+		n.Protected = n.Held != nil && n.Held.Reason == xr.HoldProtected
+		if name := n.field("metadata", "annotations", v1.AnnotationCompositionResourceName); name != "" && !n.Protected {
+			b.rulesOnce.Do(func() { b.rules = b.readRules(ctx) })
+			n.Protected = b.rules.Classify(protect.Subject{Object: n.Object, Composition: composition, ResourceName: name}) == protect.Protected
+		}
+	}
+}
+
+func heldIn(holds []xr.Hold, id xr.ObjectID) *held {
+	for _, h := range holds {
+		for _, r := range h.Resources {
+			// An object that the user cannot read has no UID.
+			named := id
+			if named.UID = r.UID; r.UID == id.UID || id.UID == "" && named == r.ObjectID {
+				return &held{ID: h.ID, Reason: r.Reason, Effect: r.Effect}
+			}
+		}
+	}
+	return nil
+}
+
+func (n *node) marks() (marks []string) {
+	if n.Protected {
+		marks = append(marks, "protected")
+	}
+	if n.Held != nil {
+		marks = append(marks, "held: prune "+strings.ToLower(string(n.Held.Effect))+" it")
+	}
+	if n.Superseded {
+		marks = append(marks, "superseded")
+	}
+	return marks
+}
