@@ -27,6 +27,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/api/pkg/v1beta1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
+	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 	"github.com/crosswatch-io/crosswatch/internal/shard"
 	"github.com/crosswatch-io/crosswatch/internal/xr/validation"
 )
@@ -92,6 +93,8 @@ type Config struct {
 	XRs func(xrd string) []*unstructured.Unstructured
 	// Kinds returns the kinds that an XRD's XRs compose or require.
 	Kinds func(xrd string) []schema.GroupVersionKind
+	// Informer returns the running informer of a kind, or nil.
+	Informer func(schema.GroupVersionKind) *store.Informer
 	// Usages is nil if Crossplane enforces Usages.
 	Usages UsageIndex
 	// IsSynced reports whether the cache has synced.
@@ -106,7 +109,7 @@ func (c *Config) validate() error {
 	for name, isSet := range map[string]bool{
 		"clients":              c.Client != nil && c.Live != nil && c.Discovery != nil && c.Metadata != nil && c.Dynamic != nil,
 		"configuration caches": (c.Caches[ValidationName] != nil || c.Shard != shard.Default) && c.Caches[DeletionName] != nil,
-		"an engine":            c.Engine != nil && c.XRs != nil && c.Kinds != nil,
+		"an engine":            c.Engine != nil && c.XRs != nil && c.Kinds != nil && c.Informer != nil,
 		"a cache sync check":   c.IsSynced != nil,
 		"a shard":              c.Shard != "" && c.Topology != nil,
 		"a clock":              c.Clock != nil,
@@ -207,6 +210,8 @@ func (c *Config) register(s *server, isVisible visibility, username usernameFunc
 		kinds = append(kinds, item.kind)
 	}
 	s.Register(missingShardsPath, &admission.Webhook{Handler: newFailOpenHandler(missingShardsHandler(c.Topology), c.IsSynced, allowSilently)})
+	cascade := &cascadeHandler{client: c.Client, live: c.Live, informer: c.Informer, topology: c.Topology, isVisible: isVisible}
+	s.Register(cascadePath, &admission.Webhook{Handler: newFailOpenHandler(cascade, c.IsSynced, allowSilently)})
 	teardown := &teardownHandler{xrds: c.Client, client: c.Dynamic}
 	s.Register(teardownPath, &admission.Webhook{Handler: teardown})
 	if c.Usages != nil {

@@ -68,8 +68,8 @@ func isCustom(ref dependency.Reference) bool {
 	return strings.Contains(ref.GVK.Group, ".") && !strings.HasSuffix(ref.GVK.Group, ".k8s.io")
 }
 
-// childRefs returns the references of an XR or claim, and nothing for any other object.
-func (s *scope) childRefs(obj *unstructured.Unstructured) []dependency.Reference {
+// storedRefs returns the references of an XR or claim, and nothing for any other object.
+func storedRefs(obj *unstructured.Unstructured) []dependency.Reference {
 	if ref, isClaim := boundXR(obj); isClaim && !isComposite(obj) {
 		return []dependency.Reference{ref}
 	}
@@ -80,12 +80,20 @@ func (s *scope) childRefs(obj *unstructured.Unstructured) []dependency.Reference
 	if obj.GetNamespace() != "" {
 		state.Scope = v1.ScopeNamespaced
 	}
-	refs := state.ResourceRefs()
-	if secret := state.XR.ConnectionSecretRef(); secret.Namespace != "" {
+	return state.ResourceRefs()
+}
+
+// childRefs adds the other objects that are deleted with an XR to its storedRefs.
+func (s *scope) childRefs(obj *unstructured.Unstructured) []dependency.Reference {
+	refs := storedRefs(obj)
+	if !isComposite(obj) {
+		return refs
+	}
+	if secret := asXR(obj).ConnectionSecretRef(); secret.Namespace != "" {
 		refs = append(refs, dependency.Reference{GVK: secretKind, Namespace: secret.Namespace, Name: secret.Name})
 	}
 	// The garbage collector also deletes the objects whose references the XR has lost.
-	lost := !state.XR.ResourceRefsAppliedBy(v1.CompositeFieldManager)
+	lost := !asXR(obj).ResourceRefsAppliedBy(v1.CompositeFieldManager)
 	for _, child := range s.in.Record.ControlledBy(obj.GetUID()) {
 		if child.GetNamespace() == obj.GetNamespace() || obj.GetNamespace() == "" && lost {
 			refs = append(refs, referenceTo(child))

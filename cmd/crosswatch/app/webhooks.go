@@ -60,6 +60,7 @@ func (op *operator) setUpWebhooks(ctx context.Context) error {
 		Dynamic:   op.clients.dynamic,
 		XRs:       op.cachedXRs,
 		Kinds:     op.referencedKinds,
+		Informer:  op.engine.SharedInformer,
 
 		ClientAuth: o.WebhookClientAuth,
 		Operations: o.runsOperations(),
