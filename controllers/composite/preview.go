@@ -21,6 +21,7 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
+	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/composer"
 	"github.com/crosswatch-io/crosswatch/internal/composer/deletion"
@@ -32,6 +33,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/kube/apply"
 	"github.com/crosswatch-io/crosswatch/internal/query/preview"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
+	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
 	"github.com/crosswatch-io/crosswatch/internal/xr/xcrd"
 )
 
@@ -100,7 +102,7 @@ func (p *phases) previewPipeline(ctx context.Context, config PreviewConfig, box 
 	}
 	box.GracePeriod = grace
 
-	in := p.composerInput(previewGate{p})
+	in := p.composerInput(previewGate{p, box})
 	in.Preview, in.Hold = true, p.before.OwnHold()
 	in.FormerRevision = p.asXR(cmp.Or(box.Stored, box.Object)).CompositionRevisionRef()
 	if box.IsRehearsal() {
@@ -108,7 +110,6 @@ func (p *phases) previewPipeline(ctx context.Context, config PreviewConfig, box 
 	}
 	p.out, err = c.Compose(ctx, in)
 	box.Warnings = append(box.Warnings, warningsOf(p.out)...)
-	box.Decision = p.out.Decision
 	if err == nil {
 		err = p.finishReselection(ctx)
 	}
@@ -117,16 +118,38 @@ func (p *phases) previewPipeline(ctx context.Context, config PreviewConfig, box 
 	}
 	box.ConditionsChange = p.conditionsChange()
 	if !p.xr.IsDeleting() {
-		err = errors.Join(err, p.previewStatus(ctx))
+		err = errors.Join(err, p.previewStatus(ctx), p.listProtected(ctx, box))
 	}
 	return errors.Join(err, withheldError(box, p.out))
 }
 
-// previewGate decides as if the grace period had passed, and all watches were current.
-type previewGate struct{ *phases }
+// previewGate leaves the decision on deletions to the sandbox.
+type previewGate struct {
+	*phases
 
-func (previewGate) DecideDeletions(_ context.Context, _ []*render.Observation, facts deletion.Input, _ []dependency.Input) (deletion.Decision, error) {
-	return deletion.Decide(facts), nil
+	box *preview.Sandbox
+}
+
+func (g previewGate) DecideDeletions(_ context.Context, undesired []*render.Observation, facts deletion.Input, _ []dependency.Input) (deletion.Decision, error) {
+	return g.box.Decide(undesired, facts), nil
+}
+
+// listProtected reports, in a rehearsal, the resources that Crossplane would delete after an omission
+// and the operator would keep.
+func (p *phases) listProtected(ctx context.Context, box *preview.Sandbox) error {
+	if !box.IsRehearsal() {
+		return nil
+	}
+	rules, err := p.ProtectionRules(ctx)
+	if err != nil {
+		return err
+	}
+	for _, r := range p.out.Resources {
+		if r.Object != nil && rules.Classify(protect.Subject{Object: r.Object, Composition: p.composition, ResourceName: r.Name}) == protect.Protected {
+			box.Protected = append(box.Protected, queryv1alpha1.ProtectedResource{Composition: p.composition, ResourceName: r.Name, Kind: r.Object.GetKind()})
+		}
+	}
+	return nil
 }
 
 // previewPolicies ignores the policy of a proposed Composition, so that a diff shows the result of the

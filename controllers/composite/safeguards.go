@@ -12,7 +12,6 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/sets"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -94,8 +93,7 @@ func (s *scope) prepareDeletions(context.Context) (err error) {
 // ProtectionRules implements composer.DeletionGate.
 func (p *phases) ProtectionRules(ctx context.Context) (*protect.Rules, error) {
 	var all v1alpha1.ProtectionPolicyList
-	// The cluster of a rehearsal does not have the CRD yet.
-	if err := p.deps.Client.List(ctx, &all, client.UnsafeDisableDeepCopy); err != nil && !meta.IsNoMatchError(err) {
+	if err := p.deps.Client.List(ctx, &all, client.UnsafeDisableDeepCopy); err != nil {
 		return nil, fmt.Errorf("cannot list ProtectionPolicies: %w", err)
 	}
 	p.protections = all.Items

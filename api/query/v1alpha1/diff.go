@@ -64,6 +64,8 @@ type XRDiff struct {
 	Changes []ResourceChange `json:"changes,omitempty"`
 	// Held explains why the XR would not follow the proposal: it is paused, or pinned to a revision.
 	Held string `json:"held,omitempty"`
+	// Protected lists the desired resources that are protected. Only a rehearsal sets it.
+	Protected []ProtectedResource `json:"protected,omitempty"`
 	// Warnings include those that functions returned.
 	Warnings []string `json:"warnings,omitempty"`
 	// Error is why the reconcile would fail, or could not be predicted. Changes still apply.
@@ -73,6 +75,13 @@ type XRDiff struct {
 	// WaitingForFunction is true if Error only reports that a function is not running yet. A preview
 	// does not install the function.
 	WaitingForFunction bool `json:"waitingForFunction,omitempty"`
+}
+
+// A ProtectedResource is a resource that its XR would keep if the pipeline omitted it.
+type ProtectedResource struct {
+	Composition  string `json:"composition"`
+	ResourceName string `json:"resourceName"`
+	Kind         string `json:"kind"`
 }
 
 // ChangeType is the kind of write that a ResourceChange predicts.
@@ -95,7 +104,13 @@ type ResourceChange struct {
 	// and an unchanged status. Secret values are redacted, but differ if they would change.
 	Before map[string]any `json:"before,omitempty"`
 	After  map[string]any `json:"after,omitempty"`
-	// Held explains what would delay or block a deletion.
+	// Effect is set for a removed object: "Destroys", "Orphans" if its data stays, or "Deletes" if it has
+	// no data of its own. For an object with Holds, it is the effect once they have ended.
+	Effect string `json:"effect,omitempty"`
+	// Holds lists the reasons for which an XR would keep a removed object: "IncompleteInputs", "InUse",
+	// "Shared" or "Protected". With the first of them, Before can be nil.
+	Holds []string `json:"holds,omitempty"`
+	// Held explains what else would delay or block a deletion.
 	Held string `json:"held,omitempty"`
 }
 

@@ -11,6 +11,7 @@ import (
 
 	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/cli"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
 // Values of xrReport.Status.
@@ -41,6 +42,10 @@ type summary struct {
 	Added    int `json:"added"`
 	Modified int `json:"modified"`
 	Removed  int `json:"removed"`
+	// Each removed object counts in at most one of these.
+	Destroyed int `json:"destroyed"`
+	Orphaned  int `json:"orphaned"`
+	Held      int `json:"held"`
 }
 
 type reportError struct {
@@ -52,20 +57,23 @@ type reportError struct {
 }
 
 type xrReport struct {
-	XR       queryv1alpha1.ObjectReference  `json:"xr"`
-	Parent   *queryv1alpha1.ObjectReference `json:"parent,omitempty"`
-	Status   string                         `json:"status"`
-	Summary  summary                        `json:"summary"`
-	Changes  []change                       `json:"changes"`
-	Held     string                         `json:"held,omitempty"`
-	Warnings []string                       `json:"warnings,omitempty"`
+	XR        queryv1alpha1.ObjectReference     `json:"xr"`
+	Parent    *queryv1alpha1.ObjectReference    `json:"parent,omitempty"`
+	Status    string                            `json:"status"`
+	Summary   summary                           `json:"summary"`
+	Changes   []change                          `json:"changes"`
+	Held      string                            `json:"held,omitempty"`
+	Warnings  []string                          `json:"warnings,omitempty"`
+	Protected []queryv1alpha1.ProtectedResource `json:"protected,omitempty"`
 }
 
 type change struct {
 	Type queryv1alpha1.ChangeType `json:"type"`
 	queryv1alpha1.ObjectReference
-	ResourceName string `json:"resourceName,omitempty"`
-	Held         string `json:"held,omitempty"`
+	ResourceName string    `json:"resourceName,omitempty"`
+	Held         string    `json:"held,omitempty"`
+	Effect       xr.Effect `json:"effect,omitempty"`
+	Holds        []string  `json:"holds,omitempty"`
 	// Diff has the keys "old" and "new" for a modified object, and otherwise "spec".
 	Diff map[string]any `json:"diff"`
 
@@ -75,7 +83,10 @@ type change struct {
 }
 
 func newChange(c queryv1alpha1.ResourceChange, cause string) change {
-	result := change{Type: c.Type, ObjectReference: c.ObjectReference, ResourceName: c.ResourceName, Held: c.Held, before: c.Before, after: c.After, cause: cause}
+	result := change{
+		Type: c.Type, ObjectReference: c.ObjectReference, ResourceName: c.ResourceName, Held: c.Held, Effect: xr.Effect(c.Effect), Holds: c.Holds,
+		before: c.Before, after: c.After, cause: cause,
+	}
 	switch c.Type {
 	case queryv1alpha1.ChangeAdded:
 		result.Diff = map[string]any{"spec": c.After}
@@ -106,7 +117,7 @@ func newReport(response queryv1alpha1.DiffResponse, err error) *report {
 }
 
 func (r *report) addXR(x queryv1alpha1.XRDiff) {
-	entry := xrReport{XR: x.XR, Parent: x.Parent, Status: statusUnchanged, Changes: []change{}, Held: x.Held, Warnings: x.Warnings}
+	entry := xrReport{XR: x.XR, Parent: x.Parent, Status: statusUnchanged, Changes: []change{}, Held: x.Held, Warnings: x.Warnings, Protected: x.Protected}
 	for _, c := range x.Changes {
 		cause := "by " + x.XR.String()
 		if c.ObjectReference == x.XR {
@@ -149,7 +160,28 @@ func summarize(changes []change) summary {
 	for _, changeType := range types {
 		count[changeType]++
 	}
-	return summary{Added: count[queryv1alpha1.ChangeAdded], Modified: count[queryv1alpha1.ChangeModified], Removed: count[queryv1alpha1.ChangeRemoved]}
+	s := summary{Added: count[queryv1alpha1.ChangeAdded], Modified: count[queryv1alpha1.ChangeModified]}
+	// A deletion counts even if an XR would create the object again, because the data does not return.
+	counted := map[queryv1alpha1.ObjectReference]bool{}
+	for _, c := range changes {
+		if c.Type == queryv1alpha1.ChangeRemoved && !counted[c.ObjectReference] {
+			counted[c.ObjectReference] = true
+			s.addRemoval(c)
+		}
+	}
+	return s
+}
+
+func (s *summary) addRemoval(c change) {
+	s.Removed++
+	switch {
+	case len(c.Holds) > 0:
+		s.Held++
+	case c.Effect == xr.EffectDestroys:
+		s.Destroyed++
+	case c.Effect == xr.EffectOrphans:
+		s.Orphaned++
+	}
 }
 
 // exitError ranks a failure above an invalid object, and both above differences.

@@ -58,6 +58,10 @@ func (p *Printer) printText(r *report) error {
 	}
 	fmt.Fprintf(w, "%s: %d removed, %d added, %d modified. XRs: %d changed, %d unchanged, %d failed.\n", title,
 		r.Summary.Removed, r.Summary.Added, r.Summary.Modified, count[statusChanged], count[statusUnchanged], count[statusError])
+	if s := r.Summary; s.Removed > 0 {
+		fmt.Fprintf(w, "Of the removed objects: %d destroyed, %d orphaned, %d would be held, %d without data of their own.\n",
+			s.Destroyed, s.Orphaned, s.Held, s.Removed-s.Destroyed-s.Orphaned-s.Held)
+	}
 	return w.Flush()
 }
 
@@ -69,8 +73,13 @@ func (p *Printer) printHeading(w io.Writer, group []change) {
 			return
 		}
 		line := fmt.Sprintf("%s %s, %s", heading.marker, member.ObjectReference, member.cause)
+		if effect := strings.ToLower(string(member.Effect)); len(member.Holds) > 0 {
+			line += fmt.Sprintf("; would be held (%s), and a release %s it", strings.Join(member.Holds, ", "), effect)
+		} else if effect != "" {
+			line += "; " + effect + " it"
+		}
 		if member.Held != "" {
-			line += "; held: " + member.Held
+			line += "; " + member.Held
 		}
 		fmt.Fprintln(w, p.Colorize(heading.color, cli.SingleLine(line)))
 	}
@@ -151,6 +160,10 @@ func (r *report) notes() []note {
 	for _, x := range r.XRs {
 		if x.Held != "" {
 			notes = append(notes, note{x.XR.String(), "Held: " + x.Held, color.FgYellow})
+		}
+		for _, p := range x.Protected {
+			text := fmt.Sprintf("Becomes protected: resource %q (%s) of Composition %q", p.ResourceName, p.Kind, p.Composition)
+			notes = append(notes, note{x.XR.String(), text, color.FgCyan})
 		}
 		for _, warning := range x.Warnings {
 			notes = append(notes, note{x.XR.String(), "Warning: " + warning, color.FgYellow})

@@ -87,6 +87,22 @@ func withStoredPolicies(ctx context.Context, cfg *rest.Config, given []store.Rul
 	return rules, nil
 }
 
+// protectionReader serves ProtectionPolicies from one list. No cache can, because the cluster has their
+// CRD only after a rollback.
+type protectionReader struct {
+	client.Reader
+
+	policies []v1alpha1.ProtectionPolicy
+}
+
+func (r protectionReader) List(ctx context.Context, list client.ObjectList, options ...client.ListOption) error {
+	if policies, ok := list.(*v1alpha1.ProtectionPolicyList); ok {
+		policies.Items = r.policies
+		return nil
+	}
+	return r.Reader.List(ctx, list, options...)
+}
+
 // startCache returns a client that reads the kinds that the operator would cache at startup. The
 // cache runs until ctx ends.
 func startCache(ctx context.Context, running *sync.WaitGroup, cfg *rest.Config, namespace string) (client.Client, error) {

@@ -18,6 +18,7 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/cli"
 	"github.com/crosswatch-io/crosswatch/controllers/claim"
 	"github.com/crosswatch-io/crosswatch/controllers/composite"
 	"github.com/crosswatch-io/crosswatch/controllers/composition"
@@ -82,7 +83,7 @@ func (c *command) rehearse(ctx context.Context, rules []store.Rule, emit func(*q
 	if err != nil {
 		return err
 	}
-	service, err := c.newService(cfg, cached, connections, policies)
+	service, err := c.newService(ctx, cfg, cached, connections, policies)
 	if err != nil {
 		return err
 	}
@@ -110,7 +111,7 @@ func effectivePolicies(ctx context.Context, cached client.Reader, rules []store.
 }
 
 // newService returns a service whose engine never runs, and so has no controllers or goroutines.
-func (c *command) newService(cfg *rest.Config, cached client.Client, connections *function.Connections, policies *store.Policies) (*preview.Service, error) {
+func (c *command) newService(ctx context.Context, cfg *rest.Config, cached client.Client, connections *function.Connections, policies *store.Policies) (*preview.Service, error) {
 	clients, clientsErr := store.NewClients(cfg, nil, c.maxDecodedBytes)
 	disco, discoveryErr := discovery.NewDiscoveryClientForConfig(cfg)
 	if err := errors.Join(clientsErr, discoveryErr); err != nil {
@@ -120,8 +121,12 @@ func (c *command) newService(cfg *rest.Config, cached client.Client, connections
 	if err != nil {
 		return nil, err
 	}
+	protections, err := cli.ProtectionPolicies(ctx, clients.Dynamic)
+	if err != nil {
+		return nil, err
+	}
 	config := c.composite
-	config.Client, config.Group, config.Runner = cached, v1.DefaultGroup, functionrunner.NewPreviewRunner(cached, schemas, connections)
+	config.Client, config.Group, config.Runner = protectionReader{cached, protections}, v1.DefaultGroup, functionrunner.NewPreviewRunner(cached, schemas, connections)
 	e := engine.New(engine.Config{Clients: clients, Discovery: disco, Trackers: dependency.NewRegistry(), Log: logr.Discard()})
 	e.SetPolicies(policies)
 	return preview.NewService(preview.Config{

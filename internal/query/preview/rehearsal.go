@@ -222,7 +222,7 @@ func (b *Sandbox) withoutDeletedRefs() xr.XR {
 	kept := slices.DeleteFunc(x.ResourceRefs(), func(ref xr.Ref) bool {
 		kind := schema.FromAPIVersionAndKind(ref.APIVersion, ref.Kind).GroupKind()
 		c, written := b.writes[newKey(kind, cmp.Or(b.key.Namespace, ref.Namespace), ref.Name)]
-		return written && c.after == nil && c.held == ""
+		return written && c.after == nil && c.held == "" && !b.holds(c.before.GetUID())
 	})
 	if len(kept) < len(x.ResourceRefs()) {
 		x = x.Fork()

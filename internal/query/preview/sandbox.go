@@ -15,6 +15,7 @@ import (
 	"k8s.io/client-go/dynamic"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/composer"
 	"github.com/crosswatch-io/crosswatch/internal/composer/deletion"
 	"github.com/crosswatch-io/crosswatch/internal/composer/render"
@@ -48,11 +49,14 @@ type Sandbox struct {
 	// Revision, if set, is the revision that the XR must use.
 	Revision string
 
-	// The Reconciler sets Held, Warnings, GracePeriod and, after a complete pipeline, Decision.
+	// The Reconciler sets Held, Warnings, GracePeriod and Protected.
 	Held        string
 	Warnings    []string
 	GracePeriod time.Duration
-	Decision    *deletion.Decision
+	Protected   []queryv1alpha1.ProtectedResource
+	// Decide sets Decision and the facts behind it.
+	Decision *deletion.Decision
+	facts    deletion.Input
 	// The Reconciler sets ConditionsChange if the status of Ready or of a function's condition would change.
 	ConditionsChange bool
 

@@ -21,10 +21,13 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/internal/composer"
+	"github.com/crosswatch-io/crosswatch/internal/composer/deletion"
 	"github.com/crosswatch-io/crosswatch/internal/function"
 	"github.com/crosswatch-io/crosswatch/internal/redact"
 	"github.com/crosswatch-io/crosswatch/internal/rollout"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
+	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
 )
 
 // maxTreeSize bounds the memory for a Composition that recursively composes several XRs.
@@ -38,6 +41,8 @@ type result struct {
 	// unchecked lists the writes that XRs of other shards may require.
 	unchecked []Write
 	trial     trialResult
+	// facts describes the resources that the XR would no longer desire.
+	facts deletion.Input
 }
 
 func (r *result) deletes() bool {
@@ -52,6 +57,8 @@ type walk struct {
 	secrets redact.Redactor
 	visited sets.Set[objectKey]
 	results []result
+	// external identifies the external resources of the managed resources that the tree would write.
+	external []string
 	// revisions holds the Sandbox.Revision of XRs.
 	revisions map[objectKey]string
 }
@@ -68,6 +75,7 @@ func (s *session) preview(ctx context.Context, t tree) []result {
 	for _, key := range t.Members {
 		w.visit(ctx, key, nil)
 	}
+	w.addVerdicts()
 	if s.takeover != nil {
 		w.propagate(ctx)
 	}
@@ -197,7 +205,7 @@ func (w *walk) commit(box *Sandbox, r *result) (changed []objectKey) {
 	for _, c := range box.writes {
 		addSecrets(&w.secrets, c.before, c.after)
 	}
-	r.Held = box.Held
+	r.Held, r.Protected, r.facts = box.Held, box.Protected, box.facts
 	for _, warning := range box.Warnings {
 		r.Warnings = append(r.Warnings, w.secrets.Text(warning))
 	}
@@ -207,7 +215,7 @@ func (w *walk) commit(box *Sandbox, r *result) (changed []objectKey) {
 		box.recordOwnChange()
 	}
 	for _, key := range slices.SortedFunc(maps.Keys(box.writes), compareKeys) {
-		c, view := w.withHolds(box, box.writes[key]), withoutStatus
+		c, view := w.withDelay(box, box.writes[key]), withoutStatus
 		if key == box.key {
 			view = ownView
 		}
@@ -219,6 +227,9 @@ func (w *walk) commit(box *Sandbox, r *result) (changed []objectKey) {
 		w.checkIndirectEffects(r, box.key, c)
 		if c.before == nil {
 			w.visited.Delete(key) // It may replace a deleted XR.
+		}
+		if c.after != nil && box.Object != nil {
+			w.external = append(w.external, protect.ExternalIdentity(c.after))
 		}
 		if key != box.key {
 			w.overlay[key], changed = c, append(changed, key)
@@ -232,15 +243,12 @@ func (w *walk) commit(box *Sandbox, r *result) (changed []objectKey) {
 	return changed
 }
 
-// withHolds adds the reasons that would delay or block the change, if it is a deletion.
-func (w *walk) withHolds(box *Sandbox, c change) change {
+// withDelay adds the reason that would delay the change, if it is a deletion.
+func (w *walk) withDelay(box *Sandbox, c change) change {
 	if c.after != nil {
 		return c
 	}
-	c.held = joinReasons(c.held, w.deletionDelay(box))
-	if box.Object != nil { // The garbage collector is exempt.
-		c.held = joinReasons(c.held, w.denial(c.before))
-	}
+	c.held, c.cascades = joinReasons(c.held, w.deletionDelay(box)), box.Object == nil
 	return c
 }
 
@@ -310,7 +318,10 @@ func describe(c change, view func(*unstructured.Unstructured) map[string]any, se
 	case c.before == nil:
 		out.Type = queryv1alpha1.ChangeAdded
 	case c.after == nil:
-		out.Type = queryv1alpha1.ChangeRemoved
+		out.Type, out.Effect = queryv1alpha1.ChangeRemoved, string(composer.EffectOf(c.before))
+		if c.cascades {
+			out.Effect = string(composer.CascadeEffectOf(c.before))
+		}
 	case reflect.DeepEqual(before["status"], after["status"]):
 		delete(before, "status")
 		delete(after, "status")

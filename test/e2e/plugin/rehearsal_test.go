@@ -237,7 +237,8 @@ func TestRehearsalPredictsTheTakeover(t *testing.T) {
 	c.serveKubelet()
 	direct := c.setEndpoint("dns:///render.shop:9443")
 
-	if out := c.rehearse(cli.ExitOK, ""); out != "Summary: 0 removed, 0 added, 0 modified. XRs: 0 changed, 13 unchanged, 0 failed.\n" {
+	const protected = `Becomes protected: resource "data" (PersistentVolumeClaim) of Composition "apps"` + "\n  App/steady (shop)\n\n"
+	if out := c.rehearse(cli.ExitOK, ""); out != protected+"Summary: 0 removed, 0 added, 0 modified. XRs: 0 changed, 13 unchanged, 0 failed.\n" {
 		t.Errorf("got output for a cluster that a takeover leaves alone:\n%s", out)
 	}
 	if out := c.rehearse(cli.ExitFailure, "", "--as=guest"); !strings.Contains(out, "You are not allowed to read") {
@@ -271,6 +272,9 @@ func TestRehearsalPredictsTheTakeover(t *testing.T) {
 		if changes[object] != want {
 			t.Errorf("%s is not %s in %v", object, want, changes)
 		}
+	}
+	if x := report.Of("collector"); len(x.Changes) == 0 || !slices.Equal(x.Changes[0].Holds, []string{"IncompleteInputs"}) {
+		t.Errorf("got %+v, want the deletion of the inherited resource to be held", x)
 	}
 	failures := report.Failures()
 	causes := map[string]string{

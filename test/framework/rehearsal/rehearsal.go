@@ -34,8 +34,9 @@ type XR struct {
 	Changes      []struct {
 		queryv1alpha1.ObjectReference
 
-		Type queryv1alpha1.ChangeType
-		Diff struct{ Spec, New map[string]any }
+		Type  queryv1alpha1.ChangeType
+		Holds []string
+		Diff  struct{ Spec, New map[string]any }
 	}
 }
 
@@ -62,12 +63,14 @@ func (r *Report) Failures() map[string]string {
 	return failures
 }
 
-// Changes returns the type of each predicted change, by the description of its object.
+// Changes returns the type of each change that would not be held, by the description of its object.
 func (r *Report) Changes() map[string]queryv1alpha1.ChangeType {
 	types := map[string]queryv1alpha1.ChangeType{}
 	for _, x := range r.XRs {
 		for _, c := range x.Changes {
-			types[c.String()] = c.Type
+			if len(c.Holds) == 0 {
+				types[c.String()] = c.Type
+			}
 		}
 	}
 	return types

@@ -27,6 +27,8 @@
       kind: Disk
       namespace: shop
       name: small
+      effect: Destroys
+      holds: [Protected]
       held: the grace period is 10s
       before: {metadata: {name: small}, spec: {bytes: 1000000000}}
     - type: added

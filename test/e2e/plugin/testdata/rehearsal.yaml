@@ -10,6 +10,12 @@ rules:
 - {apiGroups: [networking.k8s.io], resources: [networkpolicies], verbs: ["*"]}
 - {apiGroups: [""], resources: [limitranges, resourcequotas], verbs: ["*"]}
 ---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata: {name: volumes, labels: {rbac.crossplane.io/aggregate-to-crossplane: "true"}}
+rules:
+- {apiGroups: [""], resources: [persistentvolumeclaims], verbs: ["*"]}
+---
 apiVersion: apiextensions.crossplane.io/v2
 kind: CompositeResourceDefinition
 metadata: {name: apps.shop.example.org}
@@ -76,6 +82,7 @@ spec:
   value: steady
   resources:
     settings: {apiVersion: v1, kind: ConfigMap}
+    data: {apiVersion: v1, kind: PersistentVolumeClaim, spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}
     child:
       apiVersion: shop.example.org/v1
       kind: App

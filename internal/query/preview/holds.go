@@ -1,0 +1,89 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package preview
+
+import (
+	"slices"
+
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/internal/composer/deletion"
+	"github.com/crosswatch-io/crosswatch/internal/composer/render"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
+)
+
+// holdNames omits the grace period, which only delays a deletion.
+var holdNames = map[deletion.Kind]string{
+	deletion.IncompleteInputs: "IncompleteInputs", deletion.InUse: "InUse", deletion.Shared: "Shared", deletion.Protected: "Protected",
+}
+
+// Decide sets and returns the Decision on the undesired objects, which correspond to the candidates. It
+// decides as if the grace period had passed, and all watches were current.
+func (b *Sandbox) Decide(undesired []*render.Observation, facts deletion.Input) deletion.Decision {
+	for i, o := range undesired {
+		facts.Candidates[i].InUse = b.walk.denial(o.Object)
+	}
+	b.facts, b.Decision = facts, new(deletion.Decide(facts))
+	return *b.Decision
+}
+
+// holds reports whether the XR would keep an undesired object.
+func (b *Sandbox) holds(uid types.UID) bool {
+	return b.Decision != nil && slices.ContainsFunc(b.Decision.Verdicts, func(v deletion.Verdict) bool { return v.IsHeld() && v.Resources[0].UID == uid })
+}
+
+// addVerdicts adds the holds and effects to the deletions of a finished walk. It repeats each decision,
+// as the XR would before the deletion is due, because the XRs that were previewed later can import a
+// resource or hold one.
+func (w *walk) addVerdicts() {
+	written := sets.New(w.external...)
+	anyProtected := slices.ContainsFunc(w.results, func(r result) bool {
+		hold := deletion.Decide(r.facts).Hold
+		return hold != nil && slices.ContainsFunc(hold.Resources, func(res xr.HeldResource) bool { return res.Reason == xr.HoldProtected })
+	})
+	decided := map[objectKey]queryv1alpha1.ResourceChange{}
+	for i := range w.results {
+		r := &w.results[i]
+		if len(r.facts.Candidates) > 0 {
+			r.facts.Remaining, r.facts.ProtectedElsewhere = written.Union(r.facts.Remaining), r.facts.ProtectedElsewhere || anyProtected
+			r.decide(decided)
+		}
+		for j := range r.Changes {
+			c := &r.Changes[j]
+			if d, ok := decided[keyOfReference(c.ObjectReference)]; ok && c.Type == queryv1alpha1.ChangeRemoved {
+				c.Effect, c.Holds = d.Effect, d.Holds
+			}
+		}
+	}
+}
+
+// decide adds the XR's deletions to decided, unless an ancestor has decided on them.
+func (r *result) decide(decided map[objectKey]queryv1alpha1.ResourceChange) {
+	for i, v := range deletion.Decide(r.facts).Verdicts {
+		var holds []string
+		for _, h := range v.Holds {
+			holds = append(holds, holdNames[h.Kind])
+		}
+		for _, res := range v.Resources {
+			ref := queryv1alpha1.ObjectReference{APIVersion: res.APIVersion, Kind: res.Kind, Namespace: res.Namespace, Name: res.Name}
+			if _, ok := decided[keyOfReference(ref)]; ok {
+				continue
+			}
+			c := queryv1alpha1.ResourceChange{
+				Type: queryv1alpha1.ChangeRemoved, ObjectReference: ref, ResourceName: res.ResourceName, Effect: string(res.Effect), Holds: holds,
+			}
+			decided[keyOfReference(ref)] = c
+			// The sandbox does not follow a deletion that complete inputs might not cause.
+			if r.facts.Candidates[i].Incomplete != "" {
+				r.Changes = slices.Insert(r.Changes, 0, c)
+			}
+		}
+	}
+}
+
+func keyOfReference(ref queryv1alpha1.ObjectReference) objectKey {
+	return newKey(ref.GroupVersionKind().GroupKind(), ref.Namespace, ref.Name)
+}
