@@ -1,0 +1,74 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+//go:build e2e
+
+package plugin
+
+import (
+	"encoding/json"
+	"fmt"
+	"testing"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
+	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/cli"
+	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/buckettest"
+	"github.com/crosswatch-io/crosswatch/test/framework/functions"
+	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
+)
+
+// This test is not parallel, because installing the provider's kinds restarts the controller manager.
+func TestDiffTellsDestroyedOrphanedAndHeldApart(t *testing.T) {
+	env := newPreviewEnv(t, "Depot")
+	provider := buckettest.Start(env.Env)
+	t.Cleanup(func() { env.DeleteAll(env.kind) })
+	env.function.Handle(func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
+		rsp, err := framework.FromSpecFunction(req)
+		if functions.XR(req).Name == "reader" {
+			respond.Require(rsp, "cache", respond.Selector{APIVersion: buckettest.CacheKind.GroupVersion().String(), Kind: "Cache", Namespace: env.Namespace, Name: "hot"})
+		}
+		return rsp, err
+	})
+	depot := func(name string, resources map[string]any) *unstructured.Unstructured {
+		return env.xr(name, map[string]any{"resources": resources})
+	}
+	child := func(name string) map[string]any {
+		return depot(name, map[string]any{"db": provider.Manifest(buckettest.BucketKind, name, "db", nil)}).Object
+	}
+	env.apply(depot("reader", map[string]any{}), depot("shop", map[string]any{
+		"old": child("old"), "hot": provider.Manifest(buckettest.CacheKind, "hot", "hot", nil),
+		"cold": provider.Manifest(buckettest.CacheKind, "cold", "cold", env.ParseYAML("managementPolicies: [Observe, Create]")),
+	}))
+	provider.Write("db", "rows")
+	r := newPluginRunner(t, env.Cluster.Plane, env.Namespace)
+	propose := func(resources map[string]any) {
+		data, err := json.Marshal(depot("shop", resources))
+		env.Must(err)
+		r.stdin = string(data)
+	}
+	line := func(object, by, outcome string) string {
+		return fmt.Sprintf("--- %s (%s), by Depot/%s (%[2]s); %[4]s", object, env.Namespace, by, outcome)
+	}
+
+	r.expect("diff --delete depot/shop", cli.ExitDifferences, line("Bucket/old", "old", "destroys it"), "2 destroyed, 1 orphaned, 0 would be held, 2 without")
+	// The parent would compose everything again, but without the data.
+	r.expect("diff --delete depot/old", cli.ExitDifferences, "2 removed", "1 destroyed")
+
+	propose(map[string]any{})
+	r.expect("diff -f -", cli.ExitDifferences, line("Cache/hot", "shop", "destroys it"), line("Cache/cold", "shop", "orphans it"),
+		line("Bucket/old", "old", "would be held (Protected), and a release destroys it"))
+	r.expect("diff -f - -o json", cli.ExitDifferences, `"removed": 4`, `"destroyed": 1`, `"orphaned": 1`, `"held": 2`, `"effect": "Orphans"`, `"holds": [`)
+
+	propose(map[string]any{"new": child("new")})
+	r.expect("diff -f -", cli.ExitDifferences, line("Bucket/old", "old", "would be held (Shared, Protected), and a release orphans it"))
+
+	env.Create(&unstructured.Unstructured{Object: env.ParseYAML(`{apiVersion: crosswatch.io/v1alpha1, kind: WatchPolicy, metadata: {name: caches},
+  spec: {kinds: [{group: %s, kind: Cache}], deletion: Deny}}`, buckettest.CacheKind.Group)})
+	r.expect("diff -f -", cli.ExitDifferences, line("Cache/hot", "shop", "would be held (InUse)"), `WatchPolicy "caches" denies`)
+
+	r.stdin = "apiVersion: crosswatch.io/v1alpha1\nkind: ProtectionPolicy\nmetadata: {name: all}\nspec: {exempt: [{managedResources: true}]}"
+	r.expect("diff -f -", cli.ExitDifferences, "a ProtectionPolicy are not previewed")
+}

@@ -1,0 +1,226 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+//go:build integration
+
+package integration
+
+import (
+	"encoding/base64"
+	"encoding/json"
+	"fmt"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	rbacv1 "k8s.io/api/rbac/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
+	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/buckettest"
+)
+
+func TestPruneOrphanKeepsBucketSecretAndVolume(t *testing.T) {
+	env := newPruneEnv(t)
+	// The role outlives the test, because the operator's watch does.
+	role := framework.ClusterRole(env.Namespace + "-volumes")
+	role.Labels = map[string]string{"crosswatch.io/aggregate-to-crosswatch": "true"}
+	role.Rules = []rbacv1.PolicyRule{{APIGroups: []string{""}, Resources: []string{"persistentvolumeclaims"}, Verbs: []string{"*"}}}
+	env.Must(env.Client.Create(t.Context(), role))
+	env.WaitAllowed("watch", "", "persistentvolumeclaims")
+	secret, volume := env.Object(corev1.SchemeGroupVersion.WithKind("Secret"), "login"), env.Object(corev1.SchemeGroupVersion.WithKind("PersistentVolumeClaim"), "disk")
+	volume.Object["spec"] = env.ParseYAML("{accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}")
+	app := env.CreateXR(framework.AppKind, "shop", map[string]any{"resources": map[string]any{
+		"db": env.bucket("db", env.ParseYAML("writeConnectionSecretToRef: {name: login}")), "disk": volume.Object,
+	}})
+	env.provider.Write("db", "rows")
+	secretUID, volumeUID := env.WaitUID(secret), env.WaitUID(volume)
+	env.omitAll(app, 2)
+
+	env.run("prune app/shop --orphan --yes", 0, `Orphans 1 PersistentVolumeClaim (resource "disk")`, "destroys 0, orphans 2")
+	env.Delete(app)
+	env.expectKept(0)
+	env.Eventually("the volume", env.Intact(volume, volumeUID))
+	env.Eventually("the Secret", env.Intact(secret, secretUID))
+	env.Eventually("the password", env.HasField(secret, base64.StdEncoding.EncodeToString([]byte(env.provider.Password("db"))), "data", "password"))
+	if owners := append(env.Get(secret).GetOwnerReferences(), env.Get(volume).GetOwnerReferences()...); len(owners) > 0 {
+		t.Errorf("the garbage collector would follow %v", owners)
+	}
+}
+
+func TestPruneOrphanKeepsDataBelowNestedXRs(t *testing.T) {
+	t.Parallel()
+	for name, tc := range map[string]struct {
+		kind           schema.GroupVersionKind
+		depth, objects int
+		bucketSpec     map[string]any
+		policy         v1.DeletionPolicy
+	}{
+		"one level":                    {kind: framework.AppKind, depth: 1, objects: 2},
+		"two levels":                   {kind: framework.AppKind, depth: 2, objects: 3},
+		"nested claim":                 {kind: framework.TeamKind, depth: 1, objects: 3},
+		"composed management policies": {kind: framework.AppKind, depth: 2, objects: 3, bucketSpec: map[string]any{"managementPolicies": []any{"*"}}},
+		"pipeline teardown":            {kind: framework.AppKind, depth: 2, objects: 3, policy: v1.DeletionPipeline},
+	} {
+		t.Run(name, func(t *testing.T) {
+			env := newPruneEnv(t)
+			resource := env.bucket("db", tc.bucketSpec)
+			for level := range tc.depth {
+				resource = env.nested(tc.kind, fmt.Sprint("level-", level), resource)
+			}
+			app := env.CreateXR(framework.AppKind, "shop", composing("child", resource))
+			env.provider.Write("db", "rows")
+			if tc.policy != "" {
+				env.MergePatch(env.apps, `{"spec":{"deletionPolicy":%q}}`, tc.policy)
+				env.Eventually("the policy", env.HasField(env.Object(tc.kind, "level-0"), string(tc.policy), "status", "crossplane", "deletionPolicy"))
+			}
+			env.omitAll(app, tc.objects)
+
+			env.run("prune app/shop --orphan --yes", 0, "destroys 0, orphans 1")
+			env.expectKept(0)
+			env.Eventually("the nested XR to go", env.Gone(&unstructured.Unstructured{Object: resource}))
+		})
+	}
+}
+
+func TestPruneByTenantNeedsOnlyTheClaimUnlessItOrphans(t *testing.T) {
+	env := newPruneEnv(t)
+	claim := env.CreateXR(framework.TeamKind, "team", composing("child", env.nested(framework.AppKind, "child", env.bucket("db", nil))))
+	env.provider.Write("db", "rows")
+	env.MergePatch(claim, `{"spec":{"resources":{"child":{"spec":{"resources":null}}}}}`)
+	env.waitHeld(claim, 1)
+	tenant := env.tenant()
+
+	env.run("prune --dry-run --yes", 0, "Total: destroys 1,") // The claim and the nested XR both list the hold.
+	env.run("prune "+tenant, 1, "held by App/child", "not a terminal")
+	env.run("prune team/team --orphan --yes "+tenant, 1, "Failed:", "forbidden")
+	env.expectUnconfirmed(claim)
+	env.expectKept(1)
+
+	env.run("prune team/team --yes -o json "+tenant, 0, `"result": "Ended"`)
+	env.Eventually("the bucket to be destroyed", func() (bool, string) { return !env.provider.Exists("db"), "it exists" })
+}
+
+func TestPruneOfXRConfirmsOnItsClaimAndReportsDelay(t *testing.T) {
+	env := newPruneEnv(t)
+	env.MergePatch(env.teams, `{"metadata":{"annotations":{%q:"1h"}}}`, v1.AnnotationDeletionGracePeriod)
+	claim := env.CreateXR(framework.TeamKind, "team", composing("db", env.bucket("db", nil)))
+	env.provider.Write("db", "rows")
+	env.MergePatch(claim, `{"metadata":{"annotations":{%q:"earlier"}}}`, v1.AnnotationPrune)
+	env.omitAll(claim, 1)
+	hold := xr.New(env.Get(claim), true).Holds()[0]
+
+	env.run("prune --yes --timeout=1s xteam/"+hold.XR.Name, 1, "Delayed: hold "+hold.ID)
+	env.Eventually("the confirmation", env.HasField(claim, hold.ID, "metadata", "annotations", v1.AnnotationPrune))
+	env.expectKept(1)
+}
+
+func TestPruneOfRenamedNestedXRKeepsImportedData(t *testing.T) {
+	env := newPruneEnv(t)
+	app := env.CreateXR(framework.AppKind, "shop", composing("old", env.nested(framework.AppKind, "old", env.bucket("db", nil))))
+	env.provider.Write("db", "rows")
+	successor := env.provider.Object(buckettest.BucketKind, "imported", "db", nil)
+	env.SetSpecFields(app, composing("new", env.nested(framework.AppKind, "new", successor.Object)))
+	env.WaitCondition(app, "DeletionsHeld", "True", "ResourcesShared")
+	uid := env.WaitUID(successor)
+
+	env.run("prune app/shop --yes", 0, "shared with another managed resource", "destroys 0, orphans 1, deletes 1")
+	env.expectKept(1)
+	env.Eventually("the successor", env.Intact(successor, uid))
+}
+
+func TestPruneReleasesAFleetThatIsIdleWhileHeld(t *testing.T) {
+	const count = 200
+	env := newPruneEnv(t)
+	// Without a grace period, no timer is left once the XRs report their holds.
+	env.MergePatch(env.apps, `{"metadata":{"annotations":{%q:"0s"}}}`, v1.AnnotationDeletionGracePeriod)
+	fleet := env.CreateXRs(framework.AppKind, "app", count, func(i int) map[string]any { return composing("db", env.bucket(fmt.Sprint("db-", i), nil)) })
+	for i := range count {
+		env.provider.Write(fmt.Sprint("db-", i), "rows")
+		env.MergePatch(fleet.XR(i), `{"spec":{"resources":null}}`)
+	}
+	fleet.Eventually("the hold", func(obj *unstructured.Unstructured) (bool, string) {
+		return xr.New(obj, false).OwnHold() != nil, fmt.Sprint(obj.Object["status"])
+	})
+
+	requests := env.RequestsDuring(func() {
+		env.provider.Poll()
+		env.run("prune --yes --composition=other", 0, "No resources")
+		env.run("prune --yes -l stage=other", 0, "No resources")
+		if out := env.run("prune --dry-run", 0, "Destroys 200 Bucket"); strings.Count(out, "held by") != count {
+			t.Errorf("the list is incomplete:\n%s", out)
+		}
+		env.Consistently("the buckets stay", 3*time.Second, func() (bool, string) { return len(env.provider.Destroyed()) == 0, "destroyed" })
+	})
+	if len(requests) > 0 {
+		t.Errorf("the held XRs made the requests %q", requests)
+	}
+
+	var report struct{ Summary struct{ Destroyed int } }
+	out := env.run("prune apps."+framework.Group+" -A --yes -o json --composition="+env.apps.Name, 0, "Finished 200 of 200")
+	if env.Must(json.Unmarshal([]byte(out), &report)); report.Summary.Destroyed != count || strings.Count(out, `"Pruned"`) != count {
+		t.Errorf("want %d pruned holds:\n%s", count, out)
+	}
+	env.Eventually("the buckets to be destroyed", func() (bool, string) {
+		return len(env.provider.Destroyed()) == count, fmt.Sprint(env.provider.Destroyed())
+	})
+}
+
+func TestTraceMarksProtectedHeldAndSupersededResources(t *testing.T) {
+	env := newPruneEnv(t)
+	app := env.CreateXR(framework.AppKind, "shop", map[string]any{"resources": map[string]any{
+		"child": env.nested(framework.AppKind, "child", env.bucket("db", nil)), "logs": env.bucket("logs", nil),
+		"cache": env.provider.Manifest(buckettest.CacheKind, "cache", "cache", nil),
+	}})
+	env.provider.Write("db", "rows")
+	env.WaitReady(app)
+	env.MergePatch(app, `{"spec":{"resources":{"child":null,"cache":{"apiVersion":"v1","kind":"ConfigMap","spec":null}}}}`)
+	env.waitHeld(app, 2)
+	env.WaitCondition(app, "ResourcesSuperseded", "True", "ResourceNameReused")
+
+	out := env.run("trace app/shop", 0)
+	for object, mark := range map[string]string{
+		"Bucket/logs": "[protected]", "Bucket/db": "[protected, held: prune destroys it]", "App/child": "[held: prune deletes it]", "Cache/cache": "[superseded]",
+	} {
+		if !regexp.MustCompile(object + ".*" + regexp.QuoteMeta(mark)).MatchString(out) {
+			t.Errorf("%s lacks the mark %s:\n%s", object, mark, out)
+		}
+	}
+	env.run("trace app/shop -o json", 0, `"protected": true`, `"held": {`, `"superseded": true`)
+}
+
+func TestDeletionWarnsOfProtectedResources(t *testing.T) {
+	env := newPruneEnv(t)
+	env.CreateXR(framework.TeamKind, "team", map[string]any{"resources": map[string]any{
+		"child": env.nested(framework.AppKind, "child", env.bucket("db", nil)), "cache": env.provider.Manifest(buckettest.CacheKind, "cache", "cache", nil),
+		"logs": env.bucket("logs", env.ParseYAML("managementPolicies: [Observe, Create]")),
+	}})
+	env.provider.Write("db", "rows")
+	// A reference to another XR's resource must reveal nothing.
+	forged := env.Object(framework.AppKind, "forged")
+	forged.SetAnnotations(map[string]string{v1.AnnotationPaused: "true"})
+	forged.Object["spec"] = env.ParseYAML("crossplane: {resourceRefs: [{apiVersion: %s, kind: Bucket, name: db}]}", buckettest.BucketKind.GroupVersion())
+	env.Create(forged)
+
+	destroys := "destroys 1 protected resource: Bucket " + env.Namespace + `/db (resource "data")`
+	for _, tc := range []struct{ args, want string }{
+		{"team/team", destroys},
+		{"team/team", "orphans 1 protected resource: Bucket " + env.Namespace + "/logs"},
+		{"team/team --cascade=orphan", destroys},
+		{"team/team " + env.tenant(), `destroys 1 protected resource: Bucket (resource "data")`},
+		{"app/child", destroys},
+		{"app/child --cascade=orphan", ""},
+		{"app/forged", ""},
+	} {
+		args := strings.Fields("delete --dry-run=server -n " + env.Namespace + " " + strings.Replace(tc.args, "/", "."+framework.Group+"/", 1))
+		env.Eventually(fmt.Sprintf("the warning %q for %s", tc.want, tc.args), func() (bool, string) {
+			out, err := env.Cluster.Plane.KubectlCombinedOutput(t.Context(), args...)
+			return err == nil && strings.Contains(out, tc.want) && strings.Contains(out, "protected") == (tc.want != ""), out
+		})
+	}
+}
