@@ -28,10 +28,10 @@ func (p *phases) isGuarded() bool {
 }
 
 // changedPolicy returns the selected revision's policy if the XR must record it, or "". An XR whose
-// revisions never had a policy records none.
+// revisions never had a policy records none, and only an explicit policy changes a teardown.
 func (p *phases) changedPolicy() v1.DeletionPolicy {
 	recorded := p.xr.DeletionPolicy()
-	if p.revision == nil || p.deps.Scope == v1.ScopeLegacyCluster || recorded == "" && p.revision.Spec.DeletionPolicy == "" {
+	if p.revision == nil || p.deps.Scope == v1.ScopeLegacyCluster || (recorded == "" || p.xr.IsDeleting()) && p.revision.Spec.DeletionPolicy == "" {
 		return ""
 	}
 	policy := cmp.Or(p.revision.Spec.DeletionPolicy, v1.DeletionBackground)

@@ -267,3 +267,32 @@ func TestDroppedNestedXRIsNotExposedToTheGarbageCollector(t *testing.T) {
 	f.Patch(nested, "spec: {resources: null}")
 	f.WaitDeleted(nested, data)
 }
+
+// startHeldTeardown deletes an XR whose teardown cannot end until the ConfigMap is released.
+func (f teardownEnv) startHeldTeardown() (app, data *unstructured.Unstructured) {
+	app, data = f.addApp(dataResource)
+	f.Patch(data, usagetest.Hold)
+	f.Must(f.Client.Delete(f.T.Context(), app))
+	f.WaitCondition(app, "Ready", "False", "Deleting")
+	return app, data
+}
+
+func TestOnlyAnExplicitPolicyEndsATeardown(t *testing.T) {
+	for _, policy := range []v1.DeletionPolicy{v1.DeletionForeground, v1.DeletionPipeline} {
+		t.Run(string(policy), func(t *testing.T) {
+			f := revisionEnv{newTeardownEnv(t, policy, "0s")}
+			app, data := f.startHeldTeardown()
+			f.MergePatch(f.composition, `{"spec":{"deletionPolicy":null}}`)
+			f.waitSynced(f.add("marker", ""), f.publish("unset"))
+			f.Reconcile(app)
+			f.Consistently("the record stays", 0, f.HasField(app, string(policy), "status", "crossplane", "deletionPolicy"))
+			if policy == v1.DeletionPipeline {
+				f.assertGuarded(data)
+			}
+
+			f.MergePatch(f.composition, `{"spec":{"deletionPolicy":"Background"}}`)
+			f.WaitDeleted(app)
+			f.Patch(data, usagetest.Release)
+		})
+	}
+}

@@ -103,7 +103,9 @@ func selectComposition(x xr.XR, all []v1.Composition) (*v1.Composition, error) {
 // setDeletionPolicy records the Composition's policy, and drops the steps if they would not run.
 func (c *Composite) setDeletionPolicy(policy v1.DeletionPolicy) {
 	x := c.state.XR
-	x.SetDeletionPolicy(policy)
+	if policy != "" || !x.IsDeleting() { // Only an explicit policy changes a teardown.
+		x.SetDeletionPolicy(policy)
+	}
 	if !x.IsDeleting() {
 		return
 	}
