@@ -119,14 +119,7 @@ func deletionWebhooks(r endpoint, operator string, resources []schema.GroupResou
 	}
 	w := newLeaderWebhook(r, "deletion", deletionPath)
 	w.MatchPolicy = ptr.To(admissionv1.Exact) // the rules match all versions
-	for _, resource := range resources[:min(len(resources), maxResources)] {
-		last := len(w.Rules) - 1
-		if last >= 0 && w.Rules[last].APIGroups[0] == resource.Group {
-			w.Rules[last].Resources = append(w.Rules[last].Resources, resource.Resource)
-			continue
-		}
-		w.Rules = append(w.Rules, deleteRule(resource.Group, resource.Resource))
-	}
+	w.Rules = deleteRules(resources[:min(len(resources), maxResources)])
 	w.NamespaceSelector.MatchExpressions = []metav1.LabelSelectorRequirement{{
 		Key: "kubernetes.io/metadata.name", Operator: metav1.LabelSelectorOpNotIn,
 		Values: []string{metav1.NamespaceSystem, metav1.NamespacePublic, "kube-node-lease", r.namespace},
@@ -144,6 +137,18 @@ func deletionWebhooks(r endpoint, operator string, resources []schema.GroupResou
 // orForeground extends the first match condition of the deletion webhook to the operator's deletions
 // of composed resources. The shard that deletes one does not know the requirements of the others.
 const orForeground = ` || has(request.options.propagationPolicy) && request.options.propagationPolicy == "Foreground"`
+
+// deleteRules returns one deleteRule for each group of the resources, which must be sorted by group.
+func deleteRules(resources []schema.GroupResource) (rules []admissionv1.RuleWithOperations) {
+	for _, resource := range resources {
+		if last := len(rules) - 1; last >= 0 && rules[last].APIGroups[0] == resource.Group {
+			rules[last].Resources = append(rules[last].Resources, resource.Resource)
+			continue
+		}
+		rules = append(rules, deleteRule(resource.Group, resource.Resource))
+	}
+	return rules
+}
 
 // deleteRule matches deletions of the resources in all versions and scopes.
 func deleteRule(group string, resources ...string) admissionv1.RuleWithOperations {

@@ -146,6 +146,7 @@ func (c *configurator) Reconcile(ctx context.Context, _ reconcile.Request) (reco
 func (c *configurator) validationConfiguration(e endpoint, xrds []v1.CompositeResourceDefinition) []admissionv1.ValidatingWebhook {
 	all := append(validationWebhooks(e, c.validated), impactWebhook(e, c.group), teardownWebhook(e, c.operator))
 	all = append(all, cascadeWebhooks(e, c.operator, xrds)...)
+	all = append(all, finalizerWebhooks(e, c.operator, xrds)...)
 	if c.caches[UsageName] != nil {
 		all = append(all, namespaceUsagesWebhook(e))
 		all = append(all, orderingWebhooks(e, c.operator, xrds)...)

@@ -13,7 +13,8 @@
 //   - Usage denies the deletion of objects that Usages protect. Every replica serves it from the
 //     stored Usages, and it fails closed.
 //   - The teardown webhook keeps Kubernetes from deleting the resources of an XR with the Pipeline
-//     deletion policy too early. Every replica serves it, and it fails closed.
+//     deletion policy too early. Every replica serves it, and it fails closed. Another, which fails
+//     open, keeps users from removing the finalizer of an XR during its teardown.
 //
 // The other webhooks have short timeouts and fail open. Correctness does not depend on them, because
 // controllers report invalid objects in status conditions.

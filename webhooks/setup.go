@@ -214,6 +214,7 @@ func (c *Config) register(s *server, isVisible visibility, username usernameFunc
 	s.Register(cascadePath, &admission.Webhook{Handler: newFailOpenHandler(cascade, c.IsSynced, allowSilently)})
 	teardown := &teardownHandler{xrds: c.Client, client: c.Dynamic}
 	s.Register(teardownPath, &admission.Webhook{Handler: teardown})
+	s.Register(finalizerPath, &admission.Webhook{Handler: admission.HandlerFunc(keepFinalizer)})
 	if c.Usages != nil {
 		usages := &usageHandler{usages: c.Usages, client: c.Metadata, isSynced: c.IsSynced, isVisible: isVisible, operator: username, teardown: teardown}
 		s.Register(usagePath, &admission.Webhook{Handler: usages})

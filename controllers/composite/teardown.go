@@ -19,6 +19,7 @@ import (
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/composer"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
 // ReasonDeletionPolicyIgnored is the reason of the warning about a deletion that bypasses the policy.
@@ -120,15 +121,7 @@ func (s *scope) explainHold(failure error) error {
 	}) {
 		failure = fmt.Errorf("the teardown cannot create resources in a namespace that is being deleted, so save any data by hand: %w", failure)
 	}
-	return fmt.Errorf("%w. %s", failure, s.releaseHint())
-}
-
-// releaseHint has a command that needs no Composition, and that Kubernetes' edit role does not allow.
-func (s *scope) releaseHint() string {
-	target := s.resource.GroupResource().String() + "/" + withNamespace(s.key.Name, s.key.Namespace)
-	const patch = `{"status":{"crossplane":{"deletionPolicy":"Background"}}}`
-	return fmt.Sprintf("To skip the teardown and delete the remaining resources, an administrator can run "+
-		"`kubectl patch %s --subresource=status --type=merge -p '%s'`", target, patch)
+	return fmt.Errorf("%w. %s", failure, xr.ReleaseHint(s.resource.GroupResource(), s.key))
 }
 
 // setTeardownConditions makes Ready describe what a deleting XR waits for.
@@ -145,7 +138,7 @@ func (s *scope) setTeardownConditions() {
 		message += ". Usages protect some of them"
 	}
 	if s.xr.IsTearingDown() {
-		message += ". " + s.releaseHint()
+		message += ". " + xr.ReleaseHint(s.resource.GroupResource(), s.key)
 	}
 	ready := commonv1.False(commonv1.TypeReady, commonv1.ReasonDeleting, message)
 	s.conditions = replaceConditions(s.conditions, ready.WithObservedGeneration(s.reconciledGeneration()))

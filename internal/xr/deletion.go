@@ -4,9 +4,12 @@
 package xr
 
 import (
+	"fmt"
 	"slices"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 )
@@ -76,3 +79,15 @@ func (x XR) NeedsPipeline() bool {
 
 // HasFinalizer reports whether the XR has the finalizer.
 func (x XR) HasFinalizer(name string) bool { return slices.Contains(x.GetFinalizers(), name) }
+
+// ReleaseHint returns a sentence with the command that ends an XR's teardown. The command needs no
+// Composition, and Kubernetes' edit role does not allow it.
+func ReleaseHint(resource schema.GroupResource, key types.NamespacedName) string {
+	target := resource.String() + "/" + key.Name
+	if key.Namespace != "" {
+		target += " -n " + key.Namespace
+	}
+	const patch = `{"status":{"crossplane":{"deletionPolicy":"Background"}}}`
+	return fmt.Sprintf("To skip the teardown and delete the remaining resources, an administrator can run "+
+		"`kubectl patch %s --subresource=status --type=merge -p '%s'`", target, patch)
+}

@@ -296,3 +296,26 @@ func TestOnlyAnExplicitPolicyEndsATeardown(t *testing.T) {
 		})
 	}
 }
+
+func TestReplaceCannotEndATeardown(t *testing.T) {
+	for _, policy := range []v1.DeletionPolicy{v1.DeletionForeground, v1.DeletionPipeline} {
+		t.Run(string(policy), func(t *testing.T) {
+			f := newTeardownEnv(t, policy, "0s")
+			app, data := f.startHeldTeardown()
+			f.Eventually("a denial with the release command", func() (bool, string) {
+				manifest := f.Build(framework.AppKind, app.GetName(), usagetest.XRSpec(f.composition.Name, dataResource))
+				manifest.SetResourceVersion(f.Get(app).GetResourceVersion())
+				message := fmt.Sprint(f.Client.Update(t.Context(), manifest, client.DryRunAll))
+				return strings.Contains(message, "/xr -n "+f.Namespace+" --subresource=status"), message
+			})
+
+			// The pause keeps the operator from removing the finalizer of the released XR first.
+			f.Patch(app, `metadata: {annotations: {crossplane.io/paused: "true"}}`)
+			f.WaitCondition(app, "Synced", "False", "ReconcilePaused")
+			f.RunReleaseCommand(app)
+			f.Patch(app, usagetest.Release)
+			f.Patch(data, usagetest.Release)
+			f.WaitDeleted(app, data)
+		})
+	}
+}
