@@ -46,7 +46,7 @@ func compositionValidator(c client.Client, d store.Discovery) validator[v1.Compo
 			out.violations = append(out.violations, "spec.compositeTypeRef.apiVersion: "+err.Error())
 			return out, nil //nolint:nilerr // reported as a violation
 		}
-		for _, check := range []func(context.Context, *v1.Composition) ([]string, error){s.missingType, s.missingFunctions, s.missingKinds} {
+		for _, check := range []func(context.Context, *v1.Composition) ([]string, error){s.checkType, s.missingFunctions, s.missingKinds} {
 			missing, err := check(ctx, composition)
 			if err != nil {
 				return validationResult{}, err
@@ -63,8 +63,9 @@ type referenceChecker struct {
 	discovery store.Discovery
 }
 
-// missingType returns a warning if spec.compositeTypeRef matches no XRD's referenceable version.
-func (c *referenceChecker) missingType(ctx context.Context, composition *v1.Composition) ([]string, error) {
+// checkType returns a warning if spec.compositeTypeRef matches no XRD's referenceable version,
+// or if that XRD does not support the deletion policy.
+func (c *referenceChecker) checkType(ctx context.Context, composition *v1.Composition) ([]string, error) {
 	xrds := &v1.CompositeResourceDefinitionList{}
 	if err := c.client.List(ctx, xrds); err != nil {
 		return nil, fmt.Errorf("cannot list XRDs: %w", err)
@@ -74,13 +75,24 @@ func (c *referenceChecker) missingType(ctx context.Context, composition *v1.Comp
 	for i := range xrds.Items {
 		switch gvk := xrds.Items[i].GetCompositeGroupVersionKind(); {
 		case gvk == wanted:
-			return nil, nil
+			return ignoredPolicy(composition, &xrds.Items[i]), nil
 		case gvk.GroupKind() == wanted.GroupKind():
 			return []string{fmt.Sprintf("spec.compositeTypeRef: no XR will use this Composition: the referenceable version of XRD %q is %q, not %q",
 				xrds.Items[i].Name, gvk.Version, wanted.Version)}, nil
 		}
 	}
 	return []string{fmt.Sprintf("spec.compositeTypeRef: no XRD defines %s yet", formatKind(wanted))}, nil
+}
+
+// ignoredPolicy returns a warning if the Composition has a deletion policy that the XRD's XRs ignore.
+func ignoredPolicy(c *v1.Composition, xrd *v1.CompositeResourceDefinition) []string {
+	policy := c.Spec.DeletionPolicy
+	if policy == "" || policy == v1.DeletionBackground || xrd.GetScope() != v1.ScopeLegacyCluster ||
+		c.Spec.CompositeTypeRef.GroupVersionKind() != xrd.GetCompositeGroupVersionKind() {
+		return nil
+	}
+	return []string{fmt.Sprintf("Composition %q: spec.deletionPolicy %s is ignored, because XRD %q has the scope LegacyCluster: "+
+		"order the deletion with Usages, or use an XRD of another scope", c.Name, policy, xrd.Name)}
 }
 
 func (c *referenceChecker) missingFunctions(ctx context.Context, composition *v1.Composition) ([]string, error) {

@@ -18,7 +18,7 @@ import (
 )
 
 // xrdValidator validates XRDs with checker and warns about schema changes, and about Compositions that
-// do not target the referenceable version.
+// do not target the referenceable version or whose deletion policy would be ignored.
 func xrdValidator(checker *validation.XRDChecker, reader client.Reader, objects dynamic.Interface) validator[v1.CompositeResourceDefinition] {
 	return func(ctx context.Context, xrd *v1.CompositeResourceDefinition) (validationResult, error) {
 		violations, warnings, err := checker.Check(ctx, xrd)
@@ -31,6 +31,7 @@ func xrdValidator(checker *validation.XRDChecker, reader client.Reader, objects 
 		}
 		wanted := xrd.GetCompositeGroupVersionKind()
 		for i := range all.Items {
+			warnings = append(warnings, ignoredPolicy(&all.Items[i], xrd)...)
 			ref := all.Items[i].Spec.CompositeTypeRef
 			if gvk := schema.FromAPIVersionAndKind(ref.APIVersion, ref.Kind); gvk.GroupKind() == wanted.GroupKind() && gvk != wanted {
 				warnings = append(warnings, fmt.Sprintf("no XR will use Composition %q, which targets version %q: the referenceable version is %q",

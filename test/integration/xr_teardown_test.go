@@ -22,6 +22,7 @@ import (
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/claimtest"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
 	"github.com/crosswatch-io/crosswatch/test/framework/installation"
@@ -318,4 +319,24 @@ func TestReplaceCannotEndATeardown(t *testing.T) {
 			f.WaitDeleted(app, data)
 		})
 	}
+}
+
+// Either the Composition or its XRD may be applied last.
+func TestDeletionPolicyOfALegacyXRGetsAWarning(t *testing.T) {
+	env := framework.Parallel(t)
+	xrd := claimtest.XRD(env.Namespace+".example.org", "Store")
+	composition := claimtest.Composition(env.Namespace, xrd.GetCompositeGroupVersionKind(), "unused")
+	env.Create(xrd)
+	env.Create(composition)
+	waitWarning := func(object, spec string, want bool) {
+		env.Eventually(fmt.Sprintf("a warning for %s: %t", spec, want), func() (bool, string) {
+			output, err := env.Cluster.Plane.KubectlCombinedOutput(t.Context(), "patch", object, "--dry-run=server", "--type=merge", "-p", `{"spec":`+spec+"}")
+			return err == nil && strings.Contains(output, "is ignored, because XRD") == want, output
+		})
+	}
+	for _, policy := range []string{"Pipeline", "Foreground", "Background"} {
+		waitWarning("compositions.apiextensions.crossplane.io/"+composition.Name, fmt.Sprintf(`{"deletionPolicy":%q}`, policy), policy != "Background")
+	}
+	env.MergePatch(composition, `{"spec":{"deletionPolicy":"Pipeline"}}`)
+	waitWarning("compositeresourcedefinitions.v1.apiextensions.crossplane.io/"+xrd.Name, `{"defaultCompositionUpdatePolicy":"Manual"}`, true)
 }
