@@ -58,7 +58,7 @@ func Preview(ctx context.Context, config PreviewConfig, box *preview.Sandbox) er
 	}
 	applier := apply.NewApplier(box.Client())
 	p := newPhases(phaseDeps{
-		Client: proposedReader{config.Client, box.Compositions}, Applier: applier, Group: config.Group,
+		Client: proposedReader{config.Client, box.Compositions, box.Definition}, Applier: applier, Group: config.Group,
 		Definition: box.Definition.Name, Scope: box.Definition.GetScope(),
 		MaxResources: config.MaxResources, ForbidAdoption: config.ForbidAdoption, WebhooksDisabled: config.WebhooksDisabled,
 		Policy: previewPolicies(config.Client, box), Revision: box.Revision,
@@ -244,13 +244,18 @@ func (p *phases) previewStatus(ctx context.Context) error {
 	return nil
 }
 
-// proposedReader returns proposed Compositions and their revisions in place of the stored ones.
+// proposedReader returns the proposed XRD, Compositions and revisions in place of the stored ones.
 type proposedReader struct {
 	client.Reader
-	proposed map[string]preview.Composition
+	proposed   map[string]preview.Composition
+	definition *v1.CompositeResourceDefinition
 }
 
 func (r proposedReader) Get(ctx context.Context, key client.ObjectKey, obj client.Object, options ...client.GetOption) error {
+	if xrd, ok := obj.(*v1.CompositeResourceDefinition); ok && key.Name == r.definition.Name {
+		*xrd = *r.definition
+		return nil
+	}
 	if revision, ok := obj.(*v1.CompositionRevision); ok {
 		err := r.Reader.Get(ctx, key, obj, options...)
 		if c, isProposed := r.proposed[revision.Labels[v1.LabelCompositionName]]; isProposed && c.Object == nil {

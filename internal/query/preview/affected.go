@@ -31,7 +31,7 @@ type tree struct {
 
 // affected returns the lineages of this shard's XRs and claims that the proposal would enqueue.
 func (s *session) affected() [][]objectKey {
-	keys := s.usersOfCompositions()
+	keys := s.usersOfCompositions().Insert(s.redefinedXRs()...)
 	for key, c := range s.proposed {
 		if s.kinds[key.Kind].isLocal() {
 			keys.Insert(key)

@@ -4,6 +4,7 @@
 package preview
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -130,16 +131,15 @@ func (c dryRunClient) applyToOther(ctx context.Context, name string, desired *un
 		return nil, err
 	}
 	current, simulated, err := c.state(ctx, name)
+	redefined := c.box.walk.isRedefined(keyOf(desired).Kind)
 	switch {
 	case err != nil:
-	case simulated && current.after != nil:
+	case current.after != nil && (simulated || redefined):
 		current.after, err = merge(apply.Owned(current.after, o.FieldManager, ""), folded, current.after)
-	case c.isNamespaceNew():
+	case redefined, c.isNamespaceNew():
 		current.after = asCreated(folded)
 	default:
-		current.after, err = c.server().Apply(ctx, name, desired, o, subresources...)
-		// A proposed namespace is not in the overlay if the operator cannot read namespaces.
-		if apierrors.IsNotFound(err) && c.box.walk.requested.Has(namespaceKey(c.namespace)) {
+		if current.after, err = c.server().Apply(ctx, name, desired, o, subresources...); c.lacksProposedNamespace(err) {
 			current.after, err = asCreated(folded), nil
 		}
 	}
@@ -152,6 +152,12 @@ func (c dryRunClient) applyToOther(ctx context.Context, name string, desired *un
 	}
 	c.box.writes[keyOf(desired)] = current
 	return current.after, nil
+}
+
+// lacksProposedNamespace covers a proposed namespace that is not in the overlay, because the operator
+// cannot read namespaces.
+func (c dryRunClient) lacksProposedNamespace(err error) bool {
+	return apierrors.IsNotFound(err) && c.box.walk.requested.Has(namespaceKey(c.namespace))
 }
 
 // isNamespaceNew reports whether the namespace exists only in the preview.
@@ -170,8 +176,9 @@ func (c dryRunClient) applyToSelf(ctx context.Context, desired *unstructured.Uns
 	}
 	var result *unstructured.Unstructured
 	var err error
-	if written, ok := box.writes[box.key]; ok {
-		result, err = merge(apply.Owned(written.after, o.FieldManager, "status"), desired, written.after)
+	if written, ok := box.writes[box.key]; ok || box.walk.isRedefined(box.key.Kind) {
+		current := cmp.Or(written.after, box.Object)
+		result, err = merge(apply.Owned(current, o.FieldManager, "status"), desired, current)
 	} else {
 		result, err = c.server().Apply(ctx, box.key.Name, desired, o, subresources...)
 	}

@@ -89,7 +89,7 @@ func (s *session) propose(ctx context.Context) ([]*proposal, error) {
 		}
 		s.proposed[keyOf(p.manifest)] = p.change
 		s.warnOfLimits(p)
-		if err := s.addComposition(ctx, p); err != nil {
+		if err := cmp.Or(s.addComposition(ctx, p), s.addDefinition(ctx, p)); err != nil {
 			return nil, err
 		}
 	}
@@ -314,6 +314,7 @@ func (s *session) warnOfLimits(p *proposal) {
 		return strings.HasSuffix(kind.Group, domain)
 	})
 	switch {
+	case s.editsDefinition(p): // See addDefinition.
 	case isPlatform && slices.Contains(configurationKinds, kind.Kind):
 		p.warnf("the effects of changing or deleting a %s are not previewed, except on XRs that require it", kind.Kind)
 	case p.isDelete && kind == namespaceKey("").Kind:

@@ -28,6 +28,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 	"github.com/crosswatch-io/crosswatch/internal/redact"
 	"github.com/crosswatch-io/crosswatch/internal/shard"
+	"github.com/crosswatch-io/crosswatch/internal/xr/schemachange"
 )
 
 const (
@@ -99,6 +100,8 @@ type reconciledKind struct {
 	informer   *store.Informer
 	definition *v1.CompositeResourceDefinition
 	isClaim    bool
+	// proposed is set if definition is a proposed XRD.
+	proposed *schemachange.Change
 }
 
 func (k *reconciledKind) isLocal() bool { return k != nil && k.controller != nil }

@@ -1,0 +1,58 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+//go:build e2e
+
+package plugin
+
+import (
+	"strings"
+	"testing"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	"github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
+	queryclient "github.com/crosswatch-io/crosswatch/internal/query/client"
+	"github.com/crosswatch-io/crosswatch/test/framework"
+)
+
+func TestPreviewOfXRDChanges(t *testing.T) {
+	t.Parallel()
+	env := newPreviewEnv(t, "RedefinedFleet")
+	env.WaitReady(env.CreateXR(env.kind, "a", map[string]any{"flagship": "large"}), env.CreateXR(env.kind, "b", nil))
+	stored := framework.XRD(env.kind.Kind, v1.ScopeNamespaced, framework.OpenSchema)
+	xrd := func(property, allowed string) *unstructured.Unstructured {
+		return &unstructured.Unstructured{Object: env.ParseYAML(`
+apiVersion: apiextensions.crossplane.io/v2
+kind: CompositeResourceDefinition
+metadata: {name: %s, annotations: {%s: %q}}
+spec:
+  versions:
+  - {name: v1, served: true, referenceable: true, schema: {openAPIV3Schema: {properties: {
+      spec: {properties: {%s}}, status: {properties: {value: {type: string}}}}}}}`, stored.Name, v1.AnnotationAllowErasure, allowed, property)}
+	}
+	expectWarning := func(manifest *unstructured.Unstructured, want string) {
+		t.Helper()
+		page, err := queryclient.Do[v1alpha1.DiffResponse](t.Context(), env.queries, v1alpha1.Diffs, proposeApply(manifest))
+		if env.Must(err); !strings.Contains(strings.Join(page.Warnings, "\n"), want) {
+			t.Errorf("got the warnings %q, want %q", page.Warnings, want)
+		}
+	}
+
+	const misspelled = "flagsihp: {type: string}"
+	_, err := queryclient.Do[v1alpha1.DiffResponse](t.Context(), env.queries, v1alpha1.Diffs, proposeApply(xrd(misspelled, "")))
+	if !apierrors.IsInvalid(err) || !strings.Contains(err.Error(), "would erase spec.flagship from 1 XR") {
+		t.Errorf("got the error %v, want the operator's refusal", err)
+	}
+	allowed := xrd(misspelled, "spec.flagship")
+	env.expect(proposeApply(allowed), "removed flagship", "")
+	expectWarning(allowed, "erases spec.flagship from 1 XR")
+
+	defaulted := xrd("flagship: {type: string, default: small}", "")
+	env.expect(proposeApply(defaulted), "", "added flagship")
+	env.expect(proposeApply(defaulted, env.composition("teal")), "modified flagship", "added flagship")
+	expectWarning(defaulted, `default of spec.flagship from none to "small"`)
+	expectWarning(defaulted, "cannot tell a present default from a stored value")
+}
