@@ -54,6 +54,7 @@ nav:
   - composition/deletion-safeguards.md
   - composition/deletion-policies.md
   - composition/usages.md
+  - composition/changing-definitions.md
   - composition/deleting-definitions.md
   - composition/admission.md
 - Packages:
