@@ -54,11 +54,33 @@ func (a *assessment) under(id string) Decision {
 	a.survey(id)
 	hold, d := a.Next, Decision{Verdicts: make([]Verdict, len(a.Candidates))}
 	for i, c := range a.Candidates {
-		if d.Verdicts[i] = a.verdictOn(c); d.Verdicts[i].NeedsConsent {
-			hold.ID, hold.Resources, d.Hold = id, append(hold.Resources, d.Verdicts[i].Resources...), &hold
+		d.Verdicts[i] = a.verdictOn(c)
+	}
+	a.includeTwins(d.Verdicts)
+	for _, v := range d.Verdicts {
+		if v.NeedsConsent {
+			hold.ID, hold.Resources, d.Hold = id, append(hold.Resources, v.Resources...), &hold
 		}
 	}
 	return d
+}
+
+// includeTwins extends a hold to the candidates that share an external resource with it. They wait for
+// the same confirmation, which can orphan that resource only if it names all of them.
+func (a *assessment) includeTwins(verdicts []Verdict) {
+	held := sets.New[string]()
+	isTwin := func(o Object) bool { return o.External != "" && held.Has(o.External) }
+	for before := -1; before != held.Len(); {
+		before = held.Len()
+		for i, c := range a.Candidates {
+			if verdicts[i].NeedsConsent || slices.ContainsFunc(c.Objects, isTwin) {
+				verdicts[i].NeedsConsent = true
+				for _, o := range c.Objects {
+					held.Insert(o.External)
+				}
+			}
+		}
+	}
 }
 
 func (a *assessment) survey(id string) {

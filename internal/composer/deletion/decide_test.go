@@ -100,7 +100,7 @@ func TestHolds(t *testing.T) {
 		"shared":                {withTwin(omitting(cache(external))), "shared,ID=new,cache=Orphans"},
 		"shared and exempt":     {withTwin(omitting(cache(external, exempt))), "shared,ID=new,cache=Orphans"},
 		"shared but orphans":    {withTwin(omitting(cache(external, orphaning))), "due"},
-		"twin of a held one":    {omitting(cache(external), database(external)), "protected,protected,ID=new,db=Destroys"},
+		"twin of a held one":    {omitting(cache(external), database(external)), "protected,protected,ID=new,cache=Destroys,db=Destroys"},
 		"twin of an orphan":     {omitting(cache(external), database(external, orphaning)), "shared,protected,ID=new,cache=Orphans,db=Orphans"},
 		"nested":                {omitting(nested(cache(), database())), "protected,ID=new,nested=Deletes,cache=Destroys,db=Destroys"},
 		"nested without data":   {omitting(nested(cache(), password())), "due"},
