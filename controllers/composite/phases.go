@@ -4,6 +4,9 @@
 package composite
 
 import (
+	"context"
+	"slices"
+
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -107,7 +110,7 @@ func (p *phases) composerInput(deletions composer.DeletionGate) composer.Input {
 		XR: p.xr, Kind: p.kind(), Revision: p.revision, Record: p.host, Deletions: deletions, IsLegacyXR: p.isLegacyXR,
 		ConnectionKeys: p.definition.Spec.ConnectionSecretKeys, ForbidAdoption: p.deps.ForbidAdoption,
 		Restore:      render.RestoreApprovalOf(p.xr, p.definition, p.deps.Group),
-		MaxResources: p.deps.MaxResources, Guarded: p.isGuarded(),
+		MaxResources: p.deps.MaxResources, Guarded: p.isGuarded(), IsXROrClaim: p.isXROrClaim,
 	}
 }
 
@@ -116,4 +119,14 @@ func (p *phases) recordWrite(obj *unstructured.Unstructured) {
 	p.xr = p.asXR(obj)
 	p.written.object = true
 	p.host.Wrote(obj)
+}
+
+// isXROrClaim reports whether an XRD defines the kind. After an error it returns true, which can only
+// delay a deletion.
+func (p *phases) isXROrClaim(ctx context.Context, kind schema.GroupKind) bool {
+	var all v1.CompositeResourceDefinitionList
+	err := p.deps.Client.List(ctx, &all, client.UnsafeDisableDeepCopy)
+	return err != nil || slices.ContainsFunc(all.Items, func(d v1.CompositeResourceDefinition) bool {
+		return d.Spec.Group == kind.Group && (d.Spec.Names.Kind == kind.Kind || d.Spec.ClaimNames != nil && d.Spec.ClaimNames.Kind == kind.Kind)
+	})
 }

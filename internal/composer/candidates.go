@@ -15,10 +15,12 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	protectionv1beta1 "github.com/crosswatch-io/crosswatch/api/protection/v1beta1"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/composer/deletion"
 	"github.com/crosswatch-io/crosswatch/internal/composer/render"
+	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
 )
@@ -174,6 +176,9 @@ func (s *scope) incompleteFor(o *render.Observation) string {
 	if o.Restored && !s.draft.IsReady() {
 		return "it was restored, and its pipeline may desire more resources once the present ones are ready"
 	}
+	if o.Restored && len(s.plan.Awaited) > 0 {
+		return fmt.Sprintf("it was restored without %s: finish the restore, or remove that object from resourceRefs", s.plan.Awaited[0])
+	}
 	return s.withheldFor(o)
 }
 
@@ -181,6 +186,9 @@ func (s *scope) incompleteFor(o *render.Observation) string {
 func (s *scope) addRemaining(ctx context.Context, in *deletion.Input) error {
 	for _, res := range s.plan.Apply {
 		in.Remaining.Insert(protect.ExternalIdentity(res.Object)) // It may not exist yet.
+		if s.state.ObservedAt(res.Ref) == nil && s.composesOthers(ctx, res.Ref) {
+			in.Uncomposed = cmp.Or(in.Uncomposed, awaiting(res.Ref))
+		}
 	}
 	leaving := sets.New(s.plan.Delete...)
 	tops := slices.DeleteFunc(slices.Clone(s.state.Observed), func(o *render.Observation) bool {
@@ -195,10 +203,42 @@ func (s *scope) addRemaining(ctx context.Context, in *deletion.Input) error {
 	for _, top := range append(tops, ancestors[max(0, len(ancestors)-1):]...) {
 		nodes, err := s.walk(ctx, top, s.readRemaining)
 		failure = cmp.Or(failure, err)
+		s.addPending(ctx, nodes, in)
 		for _, n := range nodes {
 			in.Remaining.Insert(protect.ExternalIdentity(n.Object))
 			in.ProtectedElsewhere = in.ProtectedElsewhere || slices.ContainsFunc(heldBy(n), func(r xr.HeldResource) bool { return r.Reason == xr.HoldProtected })
 		}
 	}
 	return failure
+}
+
+// addPending records the XRs and claims among the nodes whose resources are about to change. An XR
+// advances the observed generation of its Ready condition only after a complete reconcile. One that wants
+// the name of an undesired object has run its pipeline, and cannot finish before the deletion.
+func (s *scope) addPending(ctx context.Context, nodes []*node, in *deletion.Input) {
+	for _, n := range nodes {
+		if n.Object.GetDeletionTimestamp() != nil || !s.composesOthers(ctx, n.Ref) {
+			continue
+		}
+		status := commonv1.ConditionedStatus{Conditions: asXR(n.Object).Conditions()}
+		switch observed := status.GetCondition(commonv1.TypeReady).ObservedGeneration; {
+		case observed == 0:
+			in.Uncomposed = cmp.Or(in.Uncomposed, awaiting(n.Ref))
+		case observed < n.Object.GetGeneration() && !slices.ContainsFunc(s.childRefs(n.Object), s.isUndesired):
+			in.Outdated = cmp.Or(in.Outdated, awaiting(n.Ref))
+		}
+	}
+}
+
+func (s *scope) isUndesired(ref dependency.Reference) bool {
+	return slices.ContainsFunc(s.plan.Delete, func(o *render.Observation) bool { return render.IdentityOf(o.Ref) == render.IdentityOf(ref) })
+}
+
+// composesOthers reports whether the object is an XR or claim to wait for. A preview waits for none.
+func (s *scope) composesOthers(ctx context.Context, ref dependency.Reference) bool {
+	return !s.in.Preview && s.in.IsXROrClaim != nil && isCustom(ref) && s.in.IsXROrClaim(ctx, ref.GVK.GroupKind())
+}
+
+func awaiting(ref dependency.Reference) string {
+	return fmt.Sprintf("%s/%s has yet to compose its resources, which may need them. If this persists, check the Synced conditions of both objects", ref.GVK.Kind, ref.Name)
 }

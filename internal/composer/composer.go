@@ -144,6 +144,8 @@ type Input struct {
 	// IsLegacyXR, if set, reports whether a resource is that of a LegacyCluster XRD. It is called
 	// concurrently.
 	IsLegacyXR func(context.Context, schema.GroupResource) bool
+	// IsXROrClaim, if set, reports whether an XRD defines the kind.
+	IsXROrClaim func(context.Context, schema.GroupKind) bool
 
 	// Guarded is true if the XR's resources must have xr.LabelTeardownGuard.
 	Guarded bool

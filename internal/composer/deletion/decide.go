@@ -77,6 +77,10 @@ type Input struct {
 	Remaining sets.Set[string]
 	// ProtectedElsewhere is true if another XR under the same root holds a protected resource.
 	ProtectedElsewhere bool
+	// These are causes of holds, or empty. Uncomposed is set if another XR under the same root has never
+	// composed its resources, which may become twins. Outdated is set if one has yet to run its pipeline
+	// for its present spec, which may omit a protected resource.
+	Uncomposed, Outdated string
 
 	// Previous is the result of the last decision, or nil. Reverted is true if one of its resources is
 	// desired again.
@@ -128,11 +132,26 @@ func Decide(in Input) Decision {
 	for i, c := range in.Candidates {
 		if d.Verdicts[i].NeedsConsent {
 			c.Unknown = cmp.Or(c.Unknown, unlisted)
+		} else if !c.InGracePeriod { // Other XRs usually catch up within it, which is not worth a condition.
+			c.Unknown = cmp.Or(c.Unknown, in.awaitedBy(c))
 		}
 		d.Verdicts[i].Holds = holdsOf(c, d.Verdicts[i], confirmed)
 	}
 	holdTogether(in.Candidates, d.Verdicts)
 	return d
+}
+
+// awaitedBy returns a cause if the next reconcile of another XR may make the candidate need consent.
+func (in Input) awaitedBy(c Candidate) (cause string) {
+	for _, o := range c.Objects {
+		switch {
+		case o.Class == protect.Companion:
+			cause = cmp.Or(cause, in.Uncomposed, in.Outdated)
+		case o.External != "" && o.Effect == xr.EffectDestroys:
+			cause = cmp.Or(cause, in.Uncomposed)
+		}
+	}
+	return cause
 }
 
 // holdsOf is the ordered list of holds.
