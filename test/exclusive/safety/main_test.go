@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/buckettest"
 )
 
 func TestMain(m *testing.M) {
@@ -18,5 +19,5 @@ func TestMain(m *testing.M) {
 	if err := flag.Set("test.parallel", "12"); err != nil {
 		panic(err)
 	}
-	os.Exit(framework.Main(m, framework.SharedOperatorOptions(nil)))
+	os.Exit(framework.Main(m, framework.SharedOperatorOptions(buckettest.Install)))
 }

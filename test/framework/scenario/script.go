@@ -38,10 +38,11 @@ type Resources = map[string]Resource
 
 // A Resource is a desired resource of a Script.
 type Resource struct {
-	APIVersion string         `json:"apiVersion"`
-	Kind       string         `json:"kind"`
-	Name       string         `json:"name,omitempty"`
-	Spec       map[string]any `json:"spec,omitempty"`
+	APIVersion  string            `json:"apiVersion"`
+	Kind        string            `json:"kind"`
+	Name        string            `json:"name,omitempty"`
+	Spec        map[string]any    `json:"spec,omitempty"`
+	Annotations map[string]string `json:"annotations,omitempty"`
 	// IfSource desires the resource only while the required object exists, and IfField only while the
 	// named field of the XR's spec is true.
 	IfSource bool   `json:"ifSource,omitempty"`
@@ -90,6 +91,7 @@ func (r Resource) object(namespace string, sources []map[string]any) map[string]
 	u := &unstructured.Unstructured{Object: map[string]any{"apiVersion": r.APIVersion, "kind": r.Kind}}
 	u.SetNamespace(namespace)
 	u.SetName(r.Name)
+	u.SetAnnotations(r.Annotations)
 	if r.Spec != nil {
 		u.Object["spec"] = r.Spec
 	}

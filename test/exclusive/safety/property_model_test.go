@@ -1,0 +1,317 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+//go:build exclusive
+
+package safety
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
+	"github.com/crosswatch-io/crosswatch/examples/packages/bucket"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
+	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/buckettest"
+	"github.com/crosswatch-io/crosswatch/test/framework/scenario"
+)
+
+// A model adds a second claim to a platform, and tracks what must be true of it. The claim's XR composes
+// a nested XR, which composes a nested claim. Each of these three levels also has a protected Bucket and
+// an unprotected Cache, with fixed external names.
+type model struct {
+	*platform
+
+	provider *buckettest.Provider
+	root     *unstructured.Unstructured // the claim
+	levels   []*level
+	slots    []*slot
+
+	// seen is the state of the cluster after the last step.
+	seen snapshot
+	// staleIDs are those of the holds that have ended.
+	staleIDs []string
+}
+
+// A level is a Composition. After a rename of its parent, several XRs use it.
+type level struct {
+	composition *v1.Composition
+	// parent composes the level's XR or claim. It is nil for the first level.
+	parent *slot
+	// version counts the edits of the Composition. An XR reports it in status.value.
+	version int
+}
+
+// A slot is one resource of a level, across its renames.
+type slot struct {
+	// name is unique. It is the external name, and the prefix of the resource name.
+	name     string
+	level    *level
+	resource scenario.Resource
+
+	renames         int
+	omitted, exempt bool
+
+	// hasData is true from a write to the bucket until its permitted loss.
+	hasData bool
+	// consent is the effect on the data that a user has agreed to in this step, if any.
+	consent xr.Effect
+}
+
+func (s *slot) resourceName() string { return fmt.Sprintf("%s-%d", s.name, s.renames) }
+func (s *slot) isManaged() bool      { return s.resource.Annotations != nil }
+func (s *slot) isProtected() bool    { return s.resource.Kind == buckettest.BucketKind.Kind && !s.exempt }
+func (s *slot) isMistaken() bool     { return s.omitted || s.renames > 0 }
+func (s *slot) isDesired() bool {
+	return !s.omitted && (s.level.parent == nil || s.level.parent.isDesired())
+}
+
+// mayLoseData is the safety property.
+func (s *slot) mayLoseData() bool {
+	switch {
+	case s.consent == xr.EffectDestroys:
+		return true
+	case s.isDesired():
+		return false
+	}
+	return s.exempt || !s.isProtected() && s.consent != xr.EffectOrphans
+}
+
+func newModel(p *platform) *model {
+	m := &model{platform: p, provider: buckettest.Start(p.Env)}
+	p.install()
+	for i, kind := range []schema.GroupVersionKind{{}, p.parentKind, p.claim.GroupVersionKind()} {
+		l := &level{composition: p.newComposition(p.parentKind, scenario.Script{})}
+		l.composition.Name += fmt.Sprint("-level", i)
+		l.composition.Annotations[v1.AnnotationDeletionGracePeriod] = pick(m, []string{"0s", "300ms"})
+		if i > 0 {
+			l.parent = m.addSlot(m.levels[i-1], kind, i-1)
+			l.parent.resource.Spec = p.ParseYAML("compositionRef: {name: %s}", l.composition.Name)
+		}
+		for _, managed := range []schema.GroupVersionKind{buckettest.BucketKind, buckettest.CacheKind} {
+			s := m.addSlot(l, managed, i)
+			s.resource.Spec, s.resource.Annotations = p.ParseYAML("forProvider: {}"), map[string]string{bucket.AnnotationExternalName: s.name}
+		}
+		m.levels = append(m.levels, l)
+	}
+	for _, l := range m.levels {
+		l.composition.Spec = p.newComposition(p.parentKind, m.script(l)).Spec
+		p.Create(l.composition)
+	}
+	p.restarts.garbageCollector()
+	m.createClaim()
+	m.verify()
+	return m
+}
+
+func (m *model) addSlot(l *level, kind schema.GroupVersionKind, depth int) *slot {
+	s := &slot{name: fmt.Sprint(strings.ToLower(kind.Kind), depth), level: l, resource: scenario.NewResource(kind, "")}
+	m.slots = append(m.slots, s)
+	return s
+}
+
+func (m *model) slotsWith(matches func(*slot) bool) []*slot {
+	return slices.DeleteFunc(slices.Clone(m.slots), func(s *slot) bool { return !matches(s) })
+}
+
+// slotOf returns the slot that has or had the resource name, or nil.
+func (m *model) slotOf(resourceName string) *slot {
+	if i := slices.IndexFunc(m.slots, func(s *slot) bool { return strings.HasPrefix(resourceName, s.name+"-") }); i >= 0 {
+		return m.slots[i]
+	}
+	return nil
+}
+
+func (m *model) script(l *level) scenario.Script {
+	script := scenario.Script{Name: strconv.Itoa(l.version), Resources: scenario.Resources{}}
+	for _, s := range m.slotsWith(func(s *slot) bool { return s.level == l && !s.omitted }) {
+		script.Resources[s.resourceName()] = s.resource
+	}
+	return script
+}
+
+// publish writes the changed slot to its Composition.
+func (m *model) publish(s *slot) {
+	m.T.Logf("  %s, omitted=%t", s.resourceName(), s.omitted)
+	s.level.version++
+	scenario.EditScript(m.Env, s.level.composition, m.script(s.level))
+}
+
+// A snapshot has the model's claim and the objects below it.
+type snapshot struct {
+	objects []*unstructured.Unstructured
+	// holds are those that the claim shows. ids also has those of undesired XRs.
+	holds []xr.Hold
+	ids   sets.Set[string]
+}
+
+func (m *model) snapshot() snapshot {
+	s := snapshot{ids: sets.New[string]()}
+	for _, kind := range []schema.GroupVersionKind{m.root.GroupVersionKind(), m.parentKind, buckettest.BucketKind, buckettest.CacheKind} {
+		list := &unstructured.UnstructuredList{}
+		list.SetGroupVersionKind(kind)
+		m.Must(m.Client.List(m.T.Context(), list, client.InNamespace(m.Namespace)))
+		for i := range list.Items {
+			o := xr.New(&list.Items[i], true)
+			if o.CompositionRef() == m.composition.Name {
+				continue // It belongs to the platform.
+			}
+			s.objects = append(s.objects, o.Unstructured)
+			if o.GetUID() == m.root.GetUID() {
+				s.holds = o.Holds()
+			}
+			for _, hold := range o.Holds() {
+				s.ids.Insert(hold.ID)
+			}
+		}
+	}
+	return s
+}
+
+func (s snapshot) String() string {
+	var b strings.Builder
+	for _, o := range s.objects {
+		fmt.Fprintf(&b, "\n%s (%s)", xr.IDOf(o), resourceNameOf(o))
+		if o.GetDeletionTimestamp() != nil {
+			fmt.Fprint(&b, " terminating ", o.GetFinalizers())
+		}
+		for _, c := range xr.New(o, true).Conditions() {
+			if c.Type == commonv1.TypeSynced || c.Type == commonv1.TypeDeletionsHeld {
+				fmt.Fprintf(&b, " %s %s", c.Reason, c.Message)
+			}
+		}
+	}
+	return b.String()
+}
+
+func resourceNameOf(o *unstructured.Unstructured) string {
+	return o.GetAnnotations()[v1.AnnotationCompositionResourceName]
+}
+
+// desiredObjects returns the objects that the model desires, or the resource name of a missing one.
+func (m *model) desiredObjects(s snapshot) (desired sets.Set[types.UID], missing string) {
+	desired = sets.New(m.root.GetUID())
+	find := func(matches func(*unstructured.Unstructured) bool) *unstructured.Unstructured {
+		i := slices.IndexFunc(s.objects, matches)
+		if i < 0 {
+			return nil
+		}
+		desired.Insert(s.objects[i].GetUID())
+		return s.objects[i]
+	}
+	found := map[*slot]*unstructured.Unstructured{nil: m.root}
+	for _, want := range m.slotsWith((*slot).isDesired) {
+		owner := found[want.level.parent]
+		if claim := owner; claim.GetKind() == m.root.GetKind() {
+			owner = find(func(o *unstructured.Unstructured) bool {
+				name, _, _ := unstructured.NestedString(o.Object, "spec", "claimRef", "name")
+				return name == claim.GetName()
+			})
+		}
+		found[want] = find(func(o *unstructured.Unstructured) bool {
+			return owner != nil && metav1.IsControlledBy(o, owner) && resourceNameOf(o) == want.resourceName()
+		})
+		if found[want] == nil {
+			return nil, want.resourceName()
+		}
+	}
+	// The XR of a desired claim may have no resources.
+	for _, o := range s.objects {
+		if name, _, _ := unstructured.NestedString(o.Object, "spec", "resourceRef", "name"); desired.Has(o.GetUID()) {
+			find(func(bound *unstructured.Unstructured) bool { return bound.GetName() == name })
+		}
+	}
+	return desired, ""
+}
+
+// mismatch returns "" if each desired object is in service, and the claim lists each other one as held.
+func (m *model) mismatch(s snapshot) string {
+	desired, missing := m.desiredObjects(s)
+	if missing != "" {
+		return missing + " does not exist"
+	}
+	held := map[types.UID]xr.HeldResource{}
+	for _, hold := range s.holds {
+		for _, r := range hold.Resources {
+			if r.Kind != "Secret" { // A snapshot lacks the connection Secrets of XRs.
+				held[r.UID] = r
+			}
+		}
+	}
+	for _, o := range s.objects {
+		r, isHeld := held[o.GetUID()]
+		delete(held, o.GetUID())
+		in, synced := m.slotOf(resourceNameOf(o)), framework.FindCondition(o, commonv1.TypeSynced)
+		isTwin := isHeld && in != nil && in.isManaged() && in.isDesired()
+		for problem, applies := range map[string]bool{
+			"is terminating":                      o.GetDeletionTimestamp() != nil,
+			"is neither desired nor held":         !isHeld && !desired.Has(o.GetUID()),
+			"is both desired and held":            isHeld && desired.Has(o.GetUID()),
+			"is not in service":                   !isHeld && (synced["status"] != "True" || xr.New(o, true).Paused()),
+			"has not run the current Composition": !m.isCurrent(o),
+			"is protected despite its exemption":  r.Reason == xr.HoldProtected && in.exempt,
+			"is a twin that is not paused":        isTwin && synced["reason"] != commonv1.ReasonReconcilePaused,
+			"would destroy desired data":          isTwin && r.Effect != xr.EffectOrphans,
+		} {
+			if applies {
+				return fmt.Sprintf("%s %s", xr.IDOf(o), problem)
+			}
+		}
+	}
+	if len(held) > 0 {
+		return fmt.Sprint("the claim lists deleted objects: ", held)
+	}
+	return ""
+}
+
+func (m *model) isCurrent(o *unstructured.Unstructured) bool {
+	value, _, _ := unstructured.NestedString(o.Object, "status", "value")
+	return !slices.ContainsFunc(m.levels, func(l *level) bool {
+		return xr.New(o, true).CompositionRef() == l.composition.Name && !strings.HasPrefix(value, strconv.Itoa(l.version)+"/")
+	})
+}
+
+// await polls the cluster until pending returns "". It fails at once if data is lost without consent.
+func (m *model) await(what string, pending func(snapshot) string) (s snapshot) {
+	m.T.Helper()
+	m.Eventually(what, func() (bool, string) {
+		s = m.snapshot()
+		for _, lost := range m.slotsWith(func(in *slot) bool { return in.hasData && m.provider.Read(in.name) != in.name }) {
+			if !lost.mayLoseData() {
+				m.T.Fatalf("the data of %s was lost without consent (protected=%t, desired=%t)%s", lost.name, lost.isProtected(), lost.isDesired(), s)
+			}
+			lost.hasData = false
+		}
+		problem := pending(s)
+		return problem == "", problem + s.String()
+	})
+	return s
+}
+
+// verify ends a step: it waits until the cluster matches the model, and fills the new buckets.
+func (m *model) verify() {
+	m.T.Helper()
+	m.settle()
+	m.await("the cluster to match the model", m.mismatch)
+	m.Settle()
+	now := m.await("the settled cluster to match the model", m.mismatch)
+	m.staleIDs, m.seen = append(m.staleIDs, sets.List(m.seen.ids.Difference(now.ids))...), now
+	for _, s := range m.slots {
+		s.consent = ""
+		if s.isManaged() && s.isDesired() && !s.hasData {
+			m.provider.Write(s.name, s.name)
+			s.hasData = true
+		}
+	}
+}

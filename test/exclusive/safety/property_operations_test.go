@@ -1,0 +1,203 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+//go:build exclusive
+
+package safety
+
+import (
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+	"sync/atomic"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	watchv1alpha1 "github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
+	"github.com/crosswatch-io/crosswatch/test/framework/faults"
+)
+
+func (m *model) hasHolds() bool    { return len(m.seen.holds) > 0 }
+func (m *model) hasMistakes() bool { return slices.ContainsFunc(m.slots, (*slot).isMistaken) }
+
+func (m *model) omit() {
+	s := pick(m, m.slots)
+	s.omitted = true
+	m.publish(s)
+}
+
+func (m *model) rename() {
+	s := pick(m, m.slots)
+	s.renames++
+	m.publish(s)
+}
+
+func (m *model) revert() {
+	s := pick(m, m.slotsWith((*slot).isMistaken))
+	s.omitted, s.renames = false, 0
+	m.publish(s)
+}
+
+// flicker reverts an omission without waiting for the operator.
+func (m *model) flicker() {
+	if choices := m.slotsWith(func(s *slot) bool { return s.isProtected() && !s.omitted }); len(choices) > 0 {
+		s := pick(m, choices)
+		for _, s.omitted = range []bool{true, false} {
+			m.publish(s)
+		}
+	}
+}
+
+func (m *model) exempt() {
+	choices := m.slotsWith((*slot).isProtected)
+	if len(choices) == 0 {
+		return
+	}
+	s := pick(m, choices)
+	m.T.Log(" ", s.name)
+	s.exempt = true
+	policy := &watchv1alpha1.ProtectionPolicy{ObjectMeta: metav1.ObjectMeta{Name: s.name + "-" + m.Namespace}}
+	policy.Spec.Exempt = []watchv1alpha1.ProtectionRule{{Composition: s.level.composition.Name, ResourceName: s.name + "-*"}}
+	m.Create(policy)
+}
+
+func (m *model) setPrune(id xr.ObjectID, value string) {
+	o := m.Object(schema.FromAPIVersionAndKind(id.APIVersion, id.Kind), id.Name)
+	m.MergePatch(o, `{"metadata":{"annotations":{%q:%q}}}`, v1.AnnotationPrune, value)
+}
+
+// confirm consents to the effects that the hold lists, on the claim or on the XR that has the hold.
+func (m *model) confirm(hold xr.Hold) {
+	var effects []string
+	for _, r := range hold.Resources {
+		effects = append(effects, fmt.Sprint(r.Effect, " ", r.ResourceName))
+		if s := m.slotOf(r.ResourceName); s != nil && s.consent != xr.EffectOrphans {
+			s.consent = r.Effect
+		}
+	}
+	target := xr.IDOf(m.root)
+	// The claim would overwrite the annotation of its own XR.
+	if m.random.IntN(2) == 0 && hold.Composition != m.levels[0].composition.Name {
+		target = hold.XR
+	}
+	m.T.Logf("  %s on %s: %q", hold.ID, target, effects)
+	m.setPrune(target, hold.ID)
+}
+
+// awaitEnd waits until the hold has ended, or interrupted returns true. interrupted may be nil.
+func (m *model) awaitEnd(hold xr.Hold, interrupted func() bool) {
+	m.await("the end of hold "+hold.ID, func(s snapshot) string {
+		if !s.ids.Has(hold.ID) || interrupted != nil && interrupted() {
+			return ""
+		}
+		return "it is listed"
+	})
+}
+
+func (m *model) prune() {
+	hold := pick(m, m.seen.holds)
+	m.confirm(hold)
+	m.awaitEnd(hold, nil)
+}
+
+func (m *model) orphan() {
+	hold := m.markOrphans(pick(m, m.seen.holds))
+	m.confirm(hold)
+	m.awaitEnd(hold, nil)
+}
+
+// markOrphans returns the hold once it destroys nothing.
+func (m *model) markOrphans(hold xr.Hold) xr.Hold {
+	destroys := func(r xr.HeldResource) bool { return r.Effect == xr.EffectDestroys }
+	for _, r := range hold.Resources {
+		if destroys(r) {
+			m.setPrune(r.ObjectID, xr.OrphanEntry(hold.ID))
+		}
+	}
+	m.await("hold "+hold.ID+" to orphan its resources", func(s snapshot) string {
+		for _, now := range s.holds {
+			if now.ID == hold.ID && !slices.ContainsFunc(now.Resources, destroys) {
+				hold = now
+				return ""
+			}
+		}
+		return "it destroys a resource, or has another ID"
+	})
+	return hold
+}
+
+// pruneWithKill lets a random number of the operator's writes through, and restarts it.
+func (m *model) pruneWithKill() {
+	hold := pick(m, m.seen.holds)
+	if m.random.IntN(2) == 0 {
+		hold = m.markOrphans(hold)
+	}
+	var remaining atomic.Int64
+	remaining.Store(1 + m.random.Int64N(int64(3+2*len(hold.Resources))))
+	m.T.Logf("  after %d writes", remaining.Load())
+	killed := m.Cluster.Operator.Proxy.Inject(faults.Fault{Status: http.StatusServiceUnavailable, On: func(r faults.Request) bool {
+		return faults.Writes(r) && r.Resource != "events" && (r.Namespace == m.Namespace || r.Group == m.parentKind.Group) && remaining.Add(-1) < 0
+	}})
+	defer killed.Heal()
+	m.confirm(hold)
+	m.awaitEnd(hold, func() bool { return killed.Hits() > 0 })
+	m.restarts.operator()
+	killed.Heal()
+	m.Reconcile(m.child)
+	m.awaitEnd(hold, nil)
+}
+
+func (m *model) pruneWrongly() {
+	before, id := m.seen, pick(m, m.seen.holds).ID
+	m.setPrune(xr.IDOf(m.root), strings.Join(append([]string{"*", "true", id[1:], id + "0"}, m.staleIDs...), ","))
+	m.verify()
+	if len(m.seen.objects) != len(before.objects) || !m.seen.ids.Equal(before.ids) {
+		m.T.Fatalf("wrong IDs changed the holds from:%s\nto:%s", before, m.seen)
+	}
+}
+
+func (m *model) createClaim() {
+	m.root = m.Object(m.claim.GroupVersionKind(), "data")
+	m.root.Object["spec"] = m.ParseYAML("{compositionRef: {name: %s}, compositeDeletePolicy: %s}",
+		m.levels[0].composition.Name, pick(m, []string{"Background", "Foreground"}))
+	m.Must(m.Client.Create(m.T.Context(), m.root))
+}
+
+// deleteClaim consents to the loss of all data, except what was orphaned earlier.
+func (m *model) deleteClaim() {
+	for _, o := range m.seen.objects {
+		if s := m.slotOf(resourceNameOf(o)); s != nil {
+			s.consent = xr.EffectDestroys
+		}
+	}
+	m.Must(m.Client.Delete(m.T.Context(), m.root))
+	m.await("the deletion of the claim's objects", func(s snapshot) string {
+		if len(s.objects) > 0 {
+			return "some remain"
+		}
+		return ""
+	})
+}
+
+func (m *model) recreateClaim() {
+	m.deleteClaim()
+	m.createClaim()
+}
+
+// finish accepts the present Compositions as right, and prunes until no hold is left. verify then
+// tolerates no undesired object.
+func (m *model) finish() {
+	for limit := len(m.seen.objects); m.hasHolds(); limit-- {
+		if limit == 0 {
+			m.T.Fatalf("pruning does not end the holds:%s", m.seen)
+		}
+		m.T.Log("final prune")
+		m.prune()
+		m.verify()
+	}
+	m.deleteClaim()
+}
