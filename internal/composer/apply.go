@@ -198,7 +198,9 @@ func (s *scope) reportExternalName(res *render.Resource, before, after *unstruct
 	if before == nil || after == nil || !protect.IsManaged(before) {
 		return
 	}
-	if old, now := before.GetAnnotations()[v1.AnnotationExternalName], after.GetAnnotations()[v1.AnnotationExternalName]; old != "" && old != now {
+	// Providers default the external name to the object's name.
+	old, now := before.GetAnnotations()[v1.AnnotationExternalName], cmp.Or(after.GetAnnotations()[v1.AnnotationExternalName], after.GetName())
+	if old != "" && old != now {
 		s.out.Abandoned = append(s.out.Abandoned, s.out.Secrets.Text(fmt.Sprintf(
 			"resource %q: the external name of %s changes from %q to %q, which abandons the external resource and its data: revert the change to go on using them",
 			res.Name, res.Ref, old, now)))

@@ -29,7 +29,9 @@ func (s *scope) runPipeline(ctx context.Context) error {
 		return fmt.Errorf("cannot use CompositionRevision %q: %w", s.in.Revision.Name, err)
 	}
 	err = render.RunWithMoves(&s.state, moves, func(observed *fnv1.State) (_ *fnv1.State, err error) {
+		rejected := s.pipeline
 		s.pipeline, err = pipeline.Run(ctx, s, s.in.Revision.Spec.Pipeline, observed, s)
+		s.pipeline.DependOn(rejected)
 		return s.pipeline.Desired, err
 	})
 	s.out.Required = append(s.out.Required, s.pipeline.Requirements...)

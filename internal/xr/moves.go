@@ -4,12 +4,13 @@
 package xr
 
 import (
-	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
 	"slices"
 	"strings"
+
+	"sigs.k8s.io/json"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 )
@@ -28,7 +29,8 @@ func ParseMoves(annotations map[string]string) (Moves, error) {
 		return nil, nil
 	}
 	var m Moves
-	if err := json.Unmarshal([]byte(text), &m); err != nil {
+	duplicates, err := json.UnmarshalStrict([]byte(text), &m)
+	if err = errors.Join(append(duplicates, err)...); err != nil {
 		return nil, fmt.Errorf(`annotation %s must be a JSON object such as {"db": "database"}: %w`, v1.AnnotationMoved, err)
 	}
 	if err := m.validate(); err != nil {

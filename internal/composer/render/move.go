@@ -5,7 +5,9 @@ package render
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -15,6 +17,7 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
+	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
 )
@@ -29,15 +32,36 @@ const maxFormerNames = 20
 // it observed each object. That usually takes one call. It sets Name, Former and Unmoved in the state's
 // observations. Only the apply of an object stores its move, so an interrupted reconcile finds it again.
 func RunWithMoves(state *State, moves xr.Moves, run func(observed *fnv1.State) (desired *fnv1.State, err error)) error {
-	m := newMover(moves)
-	for range maxMoveRuns {
-		m.propose(state.Observed)
+	return newMover(moves).resolve(state.Observed, func() (map[string]*fnv1.Resource, error) {
 		observed, err := state.ObservedState()
 		if err != nil {
-			return err
+			return nil, err
 		}
-		if desired, err := run(observed); err != nil || m.accept(state.Observed, desired.GetResources()) {
+		desired, err := run(observed)
+		return desired.GetResources(), err
+	})
+}
+
+func (m *mover) resolve(observed []*Observation, run func() (map[string]*fnv1.Resource, error)) error {
+	var (
+		failure  error    // of the last run with trials that had a fatal result
+		untested []string // the stored names of the objects in such trials
+	)
+	for range maxMoveRuns {
+		m.propose(observed)
+		desired, err := run()
+		var fatal *pipeline.FatalError
+		switch {
+		case errors.As(err, &fatal) && len(m.trials) > 0:
+			// The pipeline may need to observe the objects under their stored names.
+			failure, untested = err, append(untested, m.abandonTrials(observed)...)
+		case err != nil:
 			return err
+		case !m.accept(observed, desired):
+		case slices.ContainsFunc(observed, func(o *Observation) bool { return desired[o.Name] == nil && slices.Contains(untested, o.Name) }):
+			return failure // A failed run does not show that the other name is undesired too.
+		default:
+			return nil
 		}
 	}
 	return fmt.Errorf("cannot match the moved resources to the desired state in %d pipeline runs: rename fewer dependent resources at once", maxMoveRuns)
@@ -86,6 +110,17 @@ func (m *mover) propose(observed []*Observation) {
 	}
 }
 
+// abandonTrials returns the stored names of the objects that had another name in the last run.
+func (m *mover) abandonTrials(observed []*Observation) (stored []string) {
+	for _, o := range observed {
+		if o.Name != o.storedName() {
+			stored = append(stored, o.storedName())
+		}
+	}
+	clear(m.trials)
+	return stored
+}
+
 // accept reports whether the run confirms every name.
 func (m *mover) accept(observed []*Observation, desired map[string]*fnv1.Resource) bool {
 	accepted := true
@@ -124,7 +159,7 @@ func (m *mover) pathOf(o *Observation, observed []*Observation) (path []string, 
 			chain := m.moves.Chain(other.storedName())
 			if other.storedName() == name || slices.Contains(chain, name) && !slices.Contains(chain, o.storedName()) {
 				return path[:i], fmt.Sprintf("cannot move to %q, because %s has that resource name or moves to it too: "+
-					"remove the object that you do not need, and orphan it first if both have the same external resource", name, other.Ref)
+					"remove the entry from %s, or revert the Composition and prune the object that you do not need", name, other.Ref, v1.AnnotationMoved)
 			}
 		}
 	}
@@ -181,7 +216,17 @@ func isKindOf(o *Observation, desired *fnv1.Resource) bool {
 }
 
 // FormerNames returns the earlier resource names that the stored object records.
-func (o *Observation) FormerNames() []string { return o.listIn(v1.AnnotationFormerResourceNames) }
+func (o *Observation) FormerNames() []string {
+	names := o.listIn(v1.AnnotationFormerResourceNames)
+	return names[:min(len(names), maxFormerNames)]
+}
+
+// DerivesNameOf reports whether the object's name was derived from this XR's UID, for its present
+// resource name or a former one.
+func (s *State) DerivesNameOf(object *unstructured.Unstructured) bool {
+	o := Observation{Object: object}
+	return slices.ContainsFunc(append(o.FormerNames(), o.storedName()), func(name string) bool { return s.Derives(name, object.GetName()) })
+}
 
 func (o *Observation) holdsName() bool { return !o.Superseded && !xr.New(o.Object, false).IsDeleting() }
 
@@ -228,7 +273,7 @@ func (d *Draft) generateName(resourceName, prefix string) string {
 // resource names.
 func (d *Draft) SuggestMoves(plan *Plan) xr.Moves {
 	added := slices.DeleteFunc(slices.Clone(plan.Apply), func(res *Resource) bool { return d.state.ObservedAt(res.Ref) != nil })
-	moves := xr.Moves{}
+	moves, sources := xr.Moves{}, map[string]int{}
 	for _, o := range plan.Delete {
 		kind := o.Ref.GVK.GroupKind()
 		others := slices.ContainsFunc(plan.Delete, func(other *Observation) bool { return other != o && other.Ref.GVK.GroupKind() == kind })
@@ -238,8 +283,10 @@ func (d *Draft) SuggestMoves(plan *Plan) xr.Moves {
 		}
 		if len(matches) == 1 && o.holdsName() {
 			moves[o.Name] = matches[0].Name
+			sources[matches[0].Name]++
 		}
 	}
+	maps.DeleteFunc(moves, func(_, to string) bool { return sources[to] > 1 })
 	return moves
 }
 

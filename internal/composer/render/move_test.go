@@ -11,16 +11,18 @@ import (
 	"google.golang.org/protobuf/types/known/structpb"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
+	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
 func TestMoverChoosesNames(t *testing.T) {
 	// An object is "name<former<former", followed by "!" if it is reported. The pipeline desires "name?" only
-	// while it observes it, and "other" with another kind.
+	// while it observes it, and "other" with another kind. "#name" makes it fail while it observes that name.
 	for name, tc := range map[string]struct {
 		moves                  xr.Moves
 		objects, desired, want string
@@ -35,6 +37,9 @@ func TestMoverChoosesNames(t *testing.T) {
 		"former name reused":    {nil, "b<a", "a b", "b<a", 1},
 		"annotation too early":  {xr.Moves{"a": "b"}, "a", "a", "a", 2},
 		"source still desired":  {xr.Moves{"a": "b"}, "a", "a b", "a", 2},
+		"too early, and fatal":  {xr.Moves{"a": "b"}, "a", "a#b", "a", 2},
+		"fatal after the move":  {xr.Moves{"a": "b"}, "a", "b#b", "error", 4},
+		"fatal hides the name":  {xr.Moves{"a": "b"}, "a", "b?#b", "error", 2},
 		"chain":                 {xr.Moves{"a": "b", "b": "c"}, "a", "c", "c<a<b", 1},
 		"middle of a chain":     {xr.Moves{"a": "b", "b": "c"}, "a", "b", "b<a<c", 3},
 		"to a skipped revision": {xr.Moves{"a": "b"}, "c<a<b", "b", "b<c<a", 2},
@@ -50,15 +55,23 @@ func TestMoverChoosesNames(t *testing.T) {
 			for text := range strings.FieldsSeq(tc.objects) {
 				state.Observed = append(state.Observed, observationOf(t, strings.Split(text, "<")))
 			}
-			m, runs := newMover(tc.moves), 1
-			for m.propose(state.Observed); !m.accept(state.Observed, desire(tc.desired, state.ByName())) && runs < 10; runs++ {
-				m.propose(state.Observed)
-			}
+			runs := 0
+			err := newMover(tc.moves).resolve(state.Observed, func() (map[string]*fnv1.Resource, error) {
+				runs++
+				names, fatalIfObserved, _ := strings.Cut(tc.desired, "#")
+				if state.ByName()[fatalIfObserved] != nil {
+					return nil, &pipeline.FatalError{}
+				}
+				return desire(names, state.ByName()), nil
+			})
 			got := make([]string, len(state.Observed))
 			for i, o := range state.Observed {
 				if got[i] = strings.Join(append([]string{o.Name}, o.Former...), "<"); o.Unmoved != "" {
 					got[i] += "!"
 				}
+			}
+			if err != nil {
+				got = []string{"error"}
 			}
 			if strings.Join(got, " ") != tc.want || runs != tc.runs {
 				t.Errorf("got %q after %d runs, want %q after %d", got, runs, tc.want, tc.runs)
@@ -92,4 +105,16 @@ func desire(names string, observed map[string]*Observation) map[string]*fnv1.Res
 		}
 	}
 	return desired
+}
+
+func TestMovedObjectKeepsItsProofOfOwnership(t *testing.T) {
+	state := State{XR: xr.New(&unstructured.Unstructured{}, false)}
+	state.XR.SetUID("ours")
+	for uid, want := range map[types.UID]bool{"ours": true, "theirs": false} {
+		obj := observationOf(t, []string{"b", "a"}).Object
+		obj.SetName(xr.ComposedName(uid, "a", "shop"))
+		if got := state.DerivesNameOf(obj); got != want {
+			t.Errorf("a name derived from UID %q: got %t, want %t", uid, got, want)
+		}
+	}
 }

@@ -8,6 +8,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -176,4 +177,17 @@ func bootstrapOf(step v1.PipelineStep) []dependency.Requirement {
 		})
 	}
 	return out
+}
+
+// DependOn adds the inputs and the expiry of an earlier run whose result determined the observed
+// state of this one.
+func (o *Output) DependOn(earlier Output) {
+	o.Requirements = append(o.Requirements, earlier.Requirements...)
+	o.Inputs = append(o.Inputs, earlier.Inputs...)
+	for _, note := range earlier.Withheld {
+		if !slices.Contains(o.Withheld, note) {
+			o.Withheld = append(o.Withheld, note)
+		}
+	}
+	o.expireBy(earlier.Expires)
 }
