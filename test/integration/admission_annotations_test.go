@@ -48,6 +48,11 @@ func TestInvalidCompositionAnnotationIsDenied(t *testing.T) {
 	env := framework.Parallel(t)
 	kind := schema.GroupVersionKind{Group: env.Namespace + ".example.org", Version: "v1", Kind: "Annotated"}
 	composition := &v1.Composition{ObjectMeta: metav1.ObjectMeta{Name: env.AddComposition(kind, "render", framework.Step("render", nil))}}
+	for value, valid := range map[string]bool{
+		`{"a": "b", "b": "c"}`: true, `{"a": "b", "b": "a"}`: false, `{"a": "b", "a": "c"}`: false, `{"a-*": "b-*", "a-1": "c"}`: false,
+	} {
+		expectAnnotationAdmission(env, composition, v1.AnnotationMoved, value, valid)
+	}
 	for _, key := range []string{v1.AnnotationDeletionGracePeriod, pkgv1.AnnotationResponseTTL} {
 		for value, valid := range map[string]bool{"5m": true, "soon": false} {
 			expectAnnotationAdmission(env, composition, key, value, valid)

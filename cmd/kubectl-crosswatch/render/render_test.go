@@ -123,6 +123,22 @@ func TestDeletingXRFollowsTheDeletionPolicy(t *testing.T) {
 	}
 }
 
+func TestMovedResourceKeepsItsObject(t *testing.T) {
+	observed := filepath.Join(t.TempDir(), "observed.yaml")
+	const object = "{apiVersion: v1, kind: ConfigMap, metadata: {name: kept, annotations: {crossplane.io/composition-resource-name: old}}}"
+	if err := os.WriteFile(observed, []byte(object), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	renamed := scriptedComposition(`{desire: {new: {object: {apiVersion: v1, kind: ConfigMap}}}, show: {seen: observed.resources.new.resource.metadata.name}}`)
+	got := mustRun(t, serve(t), compositionFromStdin+"-o "+observed,
+		strings.Replace(renamed, "name: apps", `name: apps, annotations: {crosswatch.io/moved: '{"old": "new"}'}`, 1))
+	for _, want := range []string{"seen: kept", "\n  name: kept", "composition-resource-name: new", `former-resource-names: '["old"]'`} {
+		if !strings.Contains(got, want) {
+			t.Errorf("the output lacks %q:\n%s", want, got)
+		}
+	}
+}
+
 func TestEquivalentInvocations(t *testing.T) {
 	target := serve(t)
 	want := mustRun(t, target, renderXR, "")

@@ -8,6 +8,7 @@ package composite
 import (
 	"errors"
 	"net/http"
+	"regexp"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -36,33 +37,40 @@ func newStoppedRollout(t *testing.T, count int, policy string) *rollouttest.Env 
 	return env
 }
 
+// killAfterOneWrite runs an operator until it has made one write to an object of the test whose path
+// matches the regular expression.
+func killAfterOneWrite(env *framework.Env, paths string, describe func() string) {
+	env.T.Helper()
+	var sent, stored atomic.Bool
+	operator := env.StartOperator(framework.ExactCounts, func(_ *app.Options, cfg *rest.Config) {
+		cfg.Wrap(func(next http.RoundTripper) http.RoundTripper {
+			return framework.RoundTripperFunc(func(r *http.Request) (*http.Response, error) {
+				path := r.URL.Path
+				isOurs := regexp.MustCompile(paths).MatchString(path) && strings.Contains(path, env.Namespace)
+				if r.Method == http.MethodGet || r.URL.Query().Has("dryRun") || !isOurs {
+					return next.RoundTrip(r)
+				}
+				if !sent.Swap(true) {
+					defer stored.Store(true)
+					if response, err := next.RoundTrip(r); err == nil {
+						env.T.Logf("a kill follows %s %s: %s", r.Method, path, response.Status)
+						_ = response.Body.Close()
+					}
+				}
+				return nil, errors.New("the operator was killed")
+			})
+		})
+	})
+	env.Eventually("a write", func() (bool, string) { return stored.Load(), describe() })
+	operator.Stop()
+}
+
 // killAtEachWrite starts operators until the policy has changed to the phase. Each makes one write to
 // the policy, an XR or a composed resource, and does not receive the response.
 func killAtEachWrite(env *rollouttest.Env, phase v1alpha1.RolloutPhase, check func()) {
 	env.T.Helper()
 	for kills := 1; ; kills++ {
-		var sent, stored atomic.Bool
-		operator := env.StartOperator(framework.ExactCounts, func(_ *app.Options, cfg *rest.Config) {
-			cfg.Wrap(func(next http.RoundTripper) http.RoundTripper {
-				return framework.RoundTripperFunc(func(r *http.Request) (*http.Response, error) {
-					path := r.URL.Path
-					isOurs := strings.Contains(path, "crosswatch.io/") && strings.Contains(path, env.Namespace)
-					if r.Method == http.MethodGet || r.URL.Query().Has("dryRun") || !isOurs {
-						return next.RoundTrip(r)
-					}
-					if !sent.Swap(true) {
-						defer stored.Store(true)
-						if response, err := next.RoundTrip(r); err == nil {
-							env.T.Logf("kill %d follows %s %s: %s", kills, r.Method, path, response.Status)
-							_ = response.Body.Close()
-						}
-					}
-					return nil, errors.New("the operator was killed")
-				})
-			})
-		})
-		env.Eventually("a write", func() (bool, string) { return stored.Load(), env.Current().Status.GetCondition("Ready").Message })
-		operator.Stop()
+		killAfterOneWrite(env.Env, "crosswatch.io/", func() string { return env.Current().Status.GetCondition("Ready").Message })
 		check()
 		if env.Current().Status.Phase == phase {
 			return
