@@ -52,6 +52,7 @@ nav:
   - composition/claims.md
   - composition/operations.md
   - composition/deletion-safeguards.md
+  - composition/refactoring.md
   - composition/deletion-policies.md
   - composition/usages.md
   - composition/changing-definitions.md

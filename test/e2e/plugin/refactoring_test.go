@@ -1,0 +1,289 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+//go:build e2e
+
+package plugin
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/cli"
+	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/buckettest"
+	"github.com/crosswatch-io/crosswatch/test/framework/movetest"
+)
+
+// The kinds in the refactoring guide.
+var (
+	guideApp     = schema.GroupVersionKind{Group: framework.Group, Version: "v1", Kind: "App"}
+	guideArchive = guideApp.GroupVersion().WithKind("Archive")
+	guideStore   = guideApp.GroupVersion().WithKind("Store")
+)
+
+// guideShell selects the test's namespace, and saves kubectl the parsing of OpenAPI documents.
+const guideShell = `kubectl() {
+  case "$1" in
+    apply) set -- "$@" --validate=false --openapi-patch=false ;;
+    wait) set -- "$@" --timeout="$TIMEOUT" ;;
+  esac
+  command kubectl "$@" --namespace="$NAMESPACE" || { [ $? = 3 ] && [ "$2" = diff ]; }
+}
+`
+
+// A recipe runs the commands under one heading of the guide. The test edits the files that they apply.
+type recipe struct {
+	*movetest.Env
+
+	dir, bin string
+	blocks   []string
+}
+
+// This test is not parallel, because installing the provider's kinds restarts the controller manager.
+func TestRefactoringGuide(t *testing.T) {
+	env, bin := framework.New(t), t.TempDir()
+	_, err := framework.Build(t.Context(), bin, "./cmd/kubectl-crosswatch")
+	env.Must(err)
+	env.Must(os.Symlink(env.Cluster.Plane.KubectlPath(), filepath.Join(bin, "kubectl")))
+	stores := framework.XRD("XStore", v1.ScopeLegacyCluster, framework.OpenSchema)
+	stores.Spec.ClaimNames = &extv1.CustomResourceDefinitionNames{Kind: guideStore.Kind, Plural: "stores"}
+	env.Create(stores)
+	env.Create(archiveXRD("bucket"))
+	env.DefineKind(guideApp.Kind)
+	env.WaitEstablished(guideArchive.Kind)
+	env.WaitCondition(stores, "Offered", "True", "WatchingCompositeResourceClaim")
+	buckettest.Start(env)
+
+	guide, err := os.ReadFile(framework.Path("docs/composition/refactoring.md"))
+	env.Must(err)
+	blocks := map[string][]string{}
+	for section := range strings.SplitSeq(string(guide), "\n## ") {
+		heading, _, _ := strings.Cut(section, "\n")
+		for _, match := range regexp.MustCompile("(?s)```sh\n(.*?)```").FindAllStringSubmatch(section, -1) {
+			blocks[heading] = append(blocks[heading], match[1])
+		}
+	}
+	for heading, follow := range map[string]func(*recipe){
+		"Rename a resource":                   (*recipe).renameResource,
+		"Recover from a forgotten move":       (*recipe).recoverMove,
+		"Remove a resource and keep its data": (*recipe).removeResource,
+		"Move a resource into a nested XR":    (*recipe).nestResource,
+		"Move a claim to a namespaced XR":     (*recipe).replaceClaim,
+		"Rename an XRD field":                 (*recipe).renameField,
+		"Rename a Composition":                (*recipe).renameComposition,
+	} {
+		r := &recipe{dir: t.TempDir(), bin: bin, blocks: blocks[heading]}
+		delete(blocks, heading)
+		t.Run(heading, func(t *testing.T) {
+			r.Env = movetest.New(framework.Parallel(t), guideApp)
+			follow(r)
+			r.ExpectData()
+			if len(r.blocks) > 0 {
+				t.Errorf("the test did not run %q", r.blocks)
+			}
+		})
+	}
+	if len(blocks) > 0 {
+		t.Errorf("no test runs %q", blocks)
+	}
+}
+
+func archiveXRD(fields ...string) *v1.CompositeResourceDefinition {
+	xrd := framework.XRD(guideArchive.Kind, v1.ScopeNamespaced, `{"type":"object","properties":{"spec":{"type":"object","properties":{"`+
+		strings.Join(fields, `":{"type":"string"},"`)+`":{"type":"string"}}}}}`)
+	xrd.APIVersion, xrd.Kind = "apiextensions.crossplane.io/v1", v1.KindCompositeResourceDefinition
+	return xrd
+}
+
+func (r *recipe) write(file string, obj any) {
+	r.T.Helper()
+	data, err := json.Marshal(obj)
+	r.Must(err)
+	r.Must(os.WriteFile(filepath.Join(r.dir, file), data, 0o600))
+}
+
+// next runs the next code block, and expects the texts in its output.
+func (r *recipe) next(want ...string) {
+	r.T.Helper()
+	if len(r.blocks) == 0 {
+		r.T.Fatal("the guide has no further commands")
+	}
+	r.shell(r.blocks[0], want...)
+	r.blocks = r.blocks[1:]
+}
+
+func (r *recipe) shell(script string, want ...string) {
+	r.T.Helper()
+	script = strings.NewReplacer("example.org", framework.Group, "composition/apps", "composition/"+r.Namespace,
+		"crosswatch prune", "crosswatch prune --yes").Replace(script)
+	ctx, cancel := context.WithTimeout(r.T.Context(), 2*framework.Timeout)
+	defer cancel()
+	cmd := exec.CommandContext(ctx, "bash", "-euo", "pipefail", "-c", guideShell+script)
+	cmd.Dir, cmd.WaitDelay = r.dir, time.Second
+	cmd.Env = append(os.Environ(), "PATH="+r.bin+":"+os.Getenv("PATH"), "KUBECACHEDIR="+r.bin,
+		"KUBECONFIG="+r.Cluster.Plane.Kubeconfig(), "NAMESPACE="+r.Namespace, "TIMEOUT="+framework.Timeout.String())
+	out, err := cmd.CombinedOutput()
+	r.T.Logf("%s\n%s", script, out)
+	if err != nil || slices.ContainsFunc(want, func(text string) bool { return !strings.Contains(string(out), text) }) {
+		r.T.Fatalf("got the error %v, want none and the output %q", err, want)
+	}
+}
+
+// expectImported waits until a new Bucket is the only one, and controls the connection Secret.
+func (r *recipe) expectImported() {
+	r.T.Helper()
+	r.Eventually("the deletion of the old Bucket", r.Gone(r.Bucket))
+	bucket := r.WaitBuckets(1)[0]
+	r.WaitReady(bucket)
+	if name := bucket.GetAnnotations()[v1.AnnotationExternalName]; name != r.ExternalName {
+		r.T.Errorf("the new Bucket has the external name %q, want %q", name, r.ExternalName)
+	}
+}
+
+func (r *recipe) renameResource() {
+	r.Start(movetest.Database("db"))
+	check := r.ForbidCreates()
+	r.write("composition.yaml", r.Composition(movetest.Database("database"), movetest.Moved("db", "database")))
+	r.next("0 removed, 0 added")
+	r.Eventually("the new revision", r.Uses(r.Revision()))
+	r.ExpectKept("database")
+	check()
+}
+
+func (r *recipe) recoverMove() {
+	r.Start(movetest.Database("db"))
+	r.Release(movetest.Database("database"), "")
+	r.WaitHold(r.XR)
+	r.write("composition.yaml", r.Composition(movetest.Database("db"), ""))
+	r.next(`resource "database"`)
+	r.write("composition.yaml", r.Composition(movetest.Database("database"), movetest.Moved("db", "database")))
+	r.next()
+	r.ExpectKept("database")
+	r.WaitBuckets(1)
+}
+
+func (r *recipe) removeResource() {
+	r.Start(movetest.Database("db"))
+	r.write("composition.yaml", r.Composition("", ""))
+	r.next("would be held")
+	r.next()
+	r.WaitBuckets(0)
+}
+
+func (r *recipe) nestResource() {
+	r.Start(movetest.Database("db"))
+	r.next(r.ExternalName)
+	nested := r.Nested(movetest.Bucket("db", r.ExternalName))
+	r.write("composition.yaml", r.Composition(nested("storage")+movetest.Password("db-password"), ""))
+	r.next()
+	r.expectImported()
+}
+
+func (r *recipe) replaceClaim() {
+	legacy := strings.NewReplacer(
+		buckettest.BucketKind.Group, buckettest.ClusterBucketKind.Group,
+		"metadata: {", fmt.Sprintf("metadata: {namespace: %s, labels: {%s: %[1]s}, ", r.Namespace, buckettest.LabelTest),
+		"name: connection", "name: connection, namespace: "+r.Namespace,
+	).Replace(movetest.Database("db"))
+	for name, template := range map[string]string{"stores": legacy, "retired": ""} {
+		c := r.Composition(template, "")
+		c.Name, c.Spec.CompositeTypeRef.Kind = name, "XStore"
+		r.Create(c)
+	}
+	r.T.Cleanup(func() {
+		r.Delete(r.Object(schema.FromAPIVersionAndKind("crosswatch.io/v1alpha1", "ProtectionPolicy"), "retired"))
+	})
+	r.CreateXR(guideStore, "shop", r.ParseYAML("compositionRef: {name: stores}"))
+	r.Fill()
+	r.next()
+	r.next(r.ExternalName)
+	r.Create(r.Composition(movetest.Bucket("db", r.ExternalName), ""))
+	r.T.Cleanup(func() { r.Delete(r.XR) })
+	r.write("app.yaml", r.XR)
+	r.next()
+	r.expectImported()
+}
+
+func (r *recipe) renameField() {
+	r.XR.SetGroupVersionKind(guideArchive)
+	template := func(value string) string {
+		return "{{ $spec := .observed.composite.resource.spec }}" + movetest.Bucket("db", "{{ "+value+" }}") + movetest.Password("password")
+	}
+	writeXR := func(field string) {
+		manifest := r.XR.DeepCopy()
+		r.Must(unstructured.SetNestedField(manifest.Object, "invoices", "spec", field))
+		r.write("archive.yaml", manifest)
+	}
+	r.Create(r.Composition(template("$spec.bucket"), ""))
+	r.T.Cleanup(func() { r.Delete(r.XR) })
+	writeXR("bucket")
+	r.shell("kubectl apply -f archive.yaml")
+	r.Fill()
+
+	r.write("xrd.yaml", archiveXRD("bucket", "bucketName"))
+	r.write("composition.yaml", r.Composition(template(`or (index $spec "bucketName") $spec.bucket`), ""))
+	r.next()
+	r.Eventually("the new revision", r.Uses(r.Revision()))
+	writeXR("bucketName")
+	r.next()
+	r.write("xrd.yaml", archiveXRD("bucketName"))
+	r.write("composition.yaml", r.Composition(template("$spec.bucketName"), ""))
+	r.next()
+	crd := &extv1.CustomResourceDefinition{}
+	crd.Name = archiveXRD().Name
+	r.Eventually("the CRD to lose the field", func() (bool, string) {
+		versions := fmt.Sprint(r.Field(crd, "spec", "versions"))
+		return !strings.Contains(versions, "bucket:"), fmt.Sprint(r.Field(archiveXRD(), "status"))
+	})
+	r.Eventually("the last revision", r.Uses(r.Revision()))
+	r.Eventually("the same external name", r.HasField(r.Bucket, "invoices", "metadata", "annotations", v1.AnnotationExternalName))
+	r.ExpectKept("db")
+}
+
+func (r *recipe) renameComposition() {
+	renamed := r.Composition(movetest.Database("db"), "")
+	renamed.Name = "webapps"
+	r.T.Cleanup(func() { r.Delete(renamed) })
+	r.Start(movetest.Database("db"))
+	check := r.ForbidCreates()
+	r.write("webapps.yaml", renamed)
+	r.next("webapps-")
+	r.next()
+	r.Reconcile(r.XR)
+	r.WaitReady(r.XR)
+	r.ExpectKept("db")
+	check()
+}
+
+// This test is not parallel, for the same reason as TestRefactoringGuide.
+func TestDiffWarnsOfForgottenMovesAndChangedExternalNames(t *testing.T) {
+	base := framework.New(t)
+	env := movetest.New(base, base.DefineKind("Cellar"))
+	env.Start(movetest.Database("db"))
+	r := newPluginRunner(t, env.Cluster.Plane, env.Namespace)
+	for template, want := range map[string]string{
+		movetest.Database("data"): v1.AnnotationMoved + `: '{"db":"data","db-password":"data-password"}'`,
+		movetest.Bucket("db", "other") + movetest.Password("db-password"): `to "other", which abandons`,
+	} {
+		manifest, err := json.Marshal(env.Composition(template, ""))
+		env.Must(err)
+		r.stdin = string(manifest)
+		r.expect("diff -f -", cli.ExitDifferences, want)
+	}
+	env.ExpectKept("db")
+}
