@@ -99,7 +99,7 @@ func validationWebhooks(r endpoint, kinds []schema.GroupVersionResource) []admis
 
 // validatedFieldChanged must list every annotation that a validator reads.
 func validatedFieldChanged() admissionv1.MatchCondition {
-	annotations := []string{v1.AnnotationReconcileMode, v1.AnnotationDeletionGracePeriod, pkgv1.AnnotationResponseTTL}
+	annotations := []string{v1.AnnotationReconcileMode, v1.AnnotationDeletionGracePeriod, v1.AnnotationMoved, pkgv1.AnnotationResponseTTL}
 	changed := make([]string, len(annotations))
 	for i, key := range annotations {
 		changed[i] = fmt.Sprintf("object.metadata.?annotations[?%[1]q] != oldObject.metadata.?annotations[?%[1]q]", key)
