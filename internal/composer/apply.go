@@ -177,11 +177,14 @@ func (s *scope) mustNotApply(ref dependency.Reference, existing *unstructured.Un
 // report adds the effects of a finished task to the output.
 func (s *scope) report(task *applyTask) {
 	res := task.resource
+	// A dry run keeps the resource version, so its outcome is always Unchanged.
+	if s.in.Preview || task.outcome != apply.Unchanged {
+		s.reportExternalName(res, task.request.Live, task.stored)
+	}
 	if task.outcome != apply.Unchanged {
 		if cache, ok := task.objects.(CachedObjects); ok {
 			cache.Wrote(task.stored)
 		}
-		s.reportExternalName(res, task.request.Live, task.stored)
 		s.out.CacheStale = true
 		s.out.Wrote = append(s.out.Wrote, dependency.Write{Reference: res.Ref, DriftCorrected: task.outcome == apply.DriftCorrected})
 	}
