@@ -1,0 +1,223 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+//go:build integration
+
+package integration
+
+import (
+	"cmp"
+	"crypto/rand"
+	"encoding/base64"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
+	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
+	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/buckettest"
+	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
+	"github.com/crosswatch-io/crosswatch/test/framework/installation"
+)
+
+// omissionEnv has the fixtures of the tests in which a pipeline omits resources that hold data.
+type omissionEnv struct {
+	*framework.Env
+
+	provider    *buckettest.Provider
+	kind        schema.GroupVersionKind
+	composition *v1.Composition
+}
+
+// newOmissionEnv creates a Composition that runs omittingFunction. An empty grace is the default. With
+// "0s", the first reconcile after an omission deletes each resource that is not held.
+func newOmissionEnv(t *testing.T, kind schema.GroupVersionKind, grace string) omissionEnv {
+	t.Helper()
+	env := omissionEnv{Env: framework.Parallel(t), kind: kind}
+	env.provider = buckettest.Start(env.Env)
+	env.ServeFunction("omit", omittingFunction)
+	env.composition = installation.Composition(kind, framework.Step(env.FunctionName("omit"), map[string]any{}))
+	env.composition.Name = env.Namespace
+	if grace != "" {
+		env.composition.Annotations = map[string]string{v1.AnnotationDeletionGracePeriod: grace}
+	}
+	env.Create(env.composition)
+	return env
+}
+
+// omittingFunction composes the objects in spec.resources, except those that its input lists. A Secret
+// gets the observed password, or else a new one. A resource is ready unless it is terminating.
+func omittingFunction(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
+	var input struct{ Omit []string }
+	if err := respond.Input(req, &input); err != nil {
+		return nil, err
+	}
+	rsp := respond.To(req)
+	respond.TTL(rsp, time.Hour)
+	resources, _, _ := unstructured.NestedMap(respond.Observed(req), "spec", "resources")
+	for name, resource := range resources {
+		if slices.Contains(input.Omit, name) {
+			continue
+		}
+		desired, ready := resource.(map[string]any), fnv1.Ready_READY_TRUE
+		observed, exists := respond.ObservedComposed(req, name)
+		if desired["kind"] == "Secret" {
+			desired["data"] = map[string]any{"password": base64.StdEncoding.EncodeToString([]byte(rand.Text()))}
+			if exists {
+				desired["data"] = observed["data"]
+			}
+		}
+		if (&unstructured.Unstructured{Object: observed}).GetDeletionTimestamp() != nil {
+			ready = fnv1.Ready_READY_FALSE
+		}
+		respond.Desire(rsp, name, desired, ready)
+	}
+	return rsp, nil
+}
+
+// omit edits the Composition so that it omits exactly these resource names.
+func (env omissionEnv) omit(names ...string) {
+	env.T.Helper()
+	framework.Update(env.Env, env.composition, func(c *v1.Composition) {
+		c.Spec.Pipeline[0] = framework.Step(env.FunctionName("omit"), map[string]any{"omit": names})
+	})
+}
+
+// composite returns an XR that composes the resources.
+func (env omissionEnv) composite(name string, resources map[string]any) *unstructured.Unstructured {
+	x, spec := env.Object(env.kind, name), framework.ComposedBy(env.composition.Name)
+	if env.kind == framework.XTeamKind {
+		spec = spec["crossplane"].(map[string]any)
+	}
+	spec["resources"], x.Object["spec"] = resources, spec
+	return x
+}
+
+// start creates an XR or claim, writes data to the buckets, and waits until it is healthy.
+func (env omissionEnv) start(resources map[string]any, buckets ...string) *unstructured.Unstructured {
+	env.T.Helper()
+	x := env.composite("root", resources)
+	if env.kind == framework.XTeamKind {
+		x.SetKind(framework.TeamKind.Kind)
+	}
+	env.Create(x)
+	for _, name := range buckets {
+		env.provider.Write(name, "rows of "+name)
+	}
+	env.waitHealthy(x)
+	return x
+}
+
+func (env omissionEnv) waitHealthy(x client.Object) {
+	env.T.Helper()
+	env.Eventually("Healthy=True", func() (bool, string) {
+		c := env.Condition(x, "Healthy")
+		return c["status"] == "True", fmt.Sprint(c)
+	})
+}
+
+func (env omissionEnv) desire(x *unstructured.Unstructured, resources map[string]any) {
+	env.T.Helper()
+	env.SetSpecFields(x, map[string]any{"resources": resources})
+}
+
+// database returns a Bucket with a generated name.
+func (env omissionEnv) database(external string) map[string]any {
+	return env.provider.Manifest(buckettest.BucketKind, "", external, nil)
+}
+
+// cache returns a managed resource of an unprotected kind, with a generated name.
+func (env omissionEnv) cache(external string) map[string]any {
+	return env.provider.Manifest(buckettest.CacheKind, "", external, nil)
+}
+
+func (env omissionEnv) password() *unstructured.Unstructured {
+	return env.Object(corev1.SchemeGroupVersion.WithKind("Secret"), "password")
+}
+
+// managed waits until exactly one managed resource has the resource name, and returns it.
+func (env omissionEnv) managed(name string) *unstructured.Unstructured {
+	env.T.Helper()
+	var found []*unstructured.Unstructured
+	env.Eventually("one resource "+name, func() (bool, string) {
+		found = slices.DeleteFunc(env.provider.List(), func(o *unstructured.Unstructured) bool {
+			return o.GetAnnotations()[v1.AnnotationCompositionResourceName] != name
+		})
+		return len(found) == 1, fmt.Sprint(found)
+	})
+	return found[0]
+}
+
+// waitHeld waits until the status lists exactly these resources, as "<resource name> <reason> <effect>".
+// It returns the value of the annotation that confirms them.
+func (env omissionEnv) waitHeld(x client.Object, want ...string) string {
+	env.T.Helper()
+	var ids []string
+	env.Eventually(fmt.Sprintf("%s to hold %q", x.GetName(), want), func() (bool, string) {
+		live := xr.New(env.Get(x), false)
+		var got []string
+		ids = nil
+		for _, hold := range live.Holds() {
+			ids = append(ids, hold.ID)
+			for _, r := range hold.Resources {
+				got = append(got, fmt.Sprintf("%s %s %s", r.ResourceName, cmp.Or(r.Reason, "-"), r.Effect))
+			}
+		}
+		slices.Sort(got)
+		return slices.Equal(got, slices.Sorted(slices.Values(want))) && live.HasCondition(commonv1.TypeDeletionsHeld) == (len(want) > 0),
+			fmt.Sprintf("%q with %v", got, live.Conditions())
+	})
+	return strings.Join(ids, ",")
+}
+
+func (env omissionEnv) prune(x client.Object, ids string) {
+	env.T.Helper()
+	env.MergePatch(x, `{"metadata":{"annotations":{%q:%q}}}`, v1.AnnotationPrune, ids)
+}
+
+// expectData lets the operator and the provider finish, and checks the data that start wrote.
+func (env omissionEnv) expectData(buckets ...string) {
+	env.T.Helper()
+	env.Settle()
+	env.Eventually("no managed resource to be terminating", func() (bool, string) {
+		terminating := slices.DeleteFunc(env.provider.List(), func(o *unstructured.Unstructured) bool { return o.GetDeletionTimestamp() == nil })
+		return len(terminating) == 0, fmt.Sprint(terminating)
+	})
+	for _, name := range buckets {
+		if got := env.provider.Read(name); got != "rows of "+name {
+			env.T.Fatalf("bucket %s has the data %q; the provider destroyed %q", name, got, env.provider.Destroyed())
+		}
+	}
+}
+
+// expectIntact checks that the objects, which were read earlier, have not been deleted since.
+func (env omissionEnv) expectIntact(objects ...*unstructured.Unstructured) {
+	env.T.Helper()
+	for _, o := range objects {
+		if ok, observed := env.Intact(o, o.GetUID())(); !ok {
+			env.T.Fatal(observed)
+		}
+	}
+}
+
+func (env omissionEnv) waitDestroyed(buckets ...string) {
+	env.T.Helper()
+	env.Eventually(fmt.Sprintf("the provider to destroy %q", buckets), func() (bool, string) {
+		return !slices.ContainsFunc(buckets, env.provider.Exists), fmt.Sprint(env.provider.Destroyed())
+	})
+}
+
+func (env omissionEnv) waitPaused(o client.Object) {
+	env.T.Helper()
+	env.WaitCondition(o, "Synced", "False", commonv1.ReasonReconcilePaused)
+}
