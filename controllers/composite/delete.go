@@ -23,7 +23,6 @@ import (
 	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/history"
-	"github.com/crosswatch-io/crosswatch/internal/xr"
 	"github.com/crosswatch-io/crosswatch/internal/xr/health"
 )
 
@@ -53,7 +52,6 @@ func (s *scope) reconcileDelete(ctx context.Context) error {
 	generation := s.xr.GetGeneration()
 	deleting := commonv1.False(commonv1.TypeReady, commonv1.ReasonDeleting, "").WithObservedGeneration(generation)
 	conditions = slices.DeleteFunc(conditions, isSafeguardCondition)
-	xr.SetHolds(status, nil)
 	s.conditions = replaceConditions(conditions, deleting, syncedCondition(nil, generation))
 	healthy := health.Terminating().Condition().WithObservedGeneration(generation)
 	s.finishStatus(ctx, status, healthy, health.Progress(healthy, ""))

@@ -86,13 +86,14 @@ func (s *scope) stalledReason(failure error) string {
 	return ""
 }
 
-// finishStatus adds the health to s.conditions, and stores them and their generation in status.
+// finishStatus adds the health to s.conditions, and stores them, their generation and the holds in status.
 func (s *scope) finishStatus(ctx context.Context, status map[string]any, healthy, progress commonv1.Condition) {
 	s.conditions = slices.DeleteFunc(replaceConditions(s.conditions, healthy), commonv1.Condition.IsProgress)
 	if progress.Type != "" {
 		s.conditions = append(s.conditions, progress)
 	}
 	setConditions(status, withTransitionTimes(s.conditions, s.xr.Conditions(), s.config.Clock.Now()))
+	xr.SetHolds(status, s.holds())
 
 	xrd := &v1.CompositeResourceDefinition{}
 	if err := s.config.Client.Get(ctx, client.ObjectKey{Name: s.config.Definition}, xrd, client.UnsafeDisableDeepCopy); err != nil {

@@ -60,8 +60,8 @@ func (s *scope) recordDeletionPolicy(ctx context.Context) error {
 	switch {
 	case apierror.IsObjectNotFound(err):
 		return s.changedError()
-	case apierrors.IsInvalid(err) && !s.xr.IsDeleting():
-		s.unrecorded = policy // The XRD requires status fields that only the pipeline provides.
+	case isRejected(err) && !s.xr.IsDeleting():
+		s.unrecorded = policy // The XRD requires status values that only the pipeline provides.
 		return nil
 	case err != nil:
 		return fmt.Errorf("cannot record the deletion policy: %w", err)

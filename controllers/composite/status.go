@@ -18,7 +18,6 @@ import (
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/kube/apply"
-	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
 // writeStatus applies the XR's status, which reports failure, the error of the earlier phases. If the
@@ -99,7 +98,6 @@ func (s *scope) desiredStatus(ctx context.Context, failure error) map[string]any
 	case isPublished && s.config.Scope == v1.ScopeLegacyCluster:
 		status[connectionDetails] = published
 	}
-	xr.SetHolds(status, s.holds())
 	s.acknowledgeRequest(status, failure)
 	s.addClaimConditionTypes(status)
 	s.conditions = buildConditions(previous, s.out, failure, s.reconciledGeneration())
