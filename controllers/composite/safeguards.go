@@ -240,7 +240,7 @@ func (s *scope) heldCondition(previous []commonv1.Condition) *commonv1.Condition
 
 // holds returns the value of status.deletionHolds. An incomplete pipeline leaves it unchanged.
 func (s *scope) holds() (holds []xr.Hold) {
-	if s.before.IsDeleting() {
+	if s.out.Decision == nil && s.before.IsDeleting() {
 		return nil
 	}
 	if s.out.Decision == nil {

@@ -96,9 +96,14 @@ func (s *scope) candidateFor(ctx context.Context, o *render.Observation, rules *
 	if o.Unmoved != "" {
 		s.out.Unmoved = append(s.out.Unmoved, o.Unmoved)
 	}
-	c.Incomplete = s.incompleteFor(o)
+	c.Incomplete, c.HeldInBackup = s.incompleteFor(o), o.Restored && isMarkedHeld(o)
 	c.Unknown, err = asUnknown(err, "the resources below a nested XR or claim, all of which stay")
 	return c, err
+}
+
+func isMarkedHeld(o *render.Observation) bool {
+	_, found, _ := unstructured.NestedString(o.Object.Object, "metadata", "annotations", v1.AnnotationHeld)
+	return found
 }
 
 func heldBy(n *node) []xr.HeldResource {
@@ -109,9 +114,10 @@ func heldBy(n *node) []xr.HeldResource {
 }
 
 func (s *scope) objectFor(n *node, rules *protect.Rules) deletion.Object {
+	present, former := s.compositionsOf(n)
 	o := deletion.Object{
-		HeldResource: xr.HeldResource{ObjectID: xr.IDOf(n.Object), ResourceName: n.Name, Effect: EffectOf(n.Object)},
-		Class:        s.classOf(n, rules), External: protect.ExternalIdentity(n.Object), Prune: xr.PruneEntries(n.Object),
+		HeldResource: xr.HeldResource{ObjectID: xr.IDOf(n.Object), ResourceName: n.Name, Composition: former, Effect: EffectOf(n.Object)},
+		Class:        classOf(n, rules, present, former), External: protect.ExternalIdentity(n.Object), Prune: xr.PruneEntries(n.Object),
 	}
 	if protectionv1beta1.IsUsage(n.Ref.GVK.GroupKind()) {
 		using, used := usageObject(n.Observation, "by"), usageObject(n.Observation, "of")
@@ -120,26 +126,33 @@ func (s *scope) objectFor(n *node, rules *protect.Rules) deletion.Object {
 	return o
 }
 
-// classOf returns the object's protection. Neither a rename nor a switch to another Composition evades a
-// rule for the former name.
-func (s *scope) classOf(n *node, rules *protect.Rules) protect.Class {
-	subject, former := protect.Subject{Object: n.Object, Composition: s.in.Revision.Labels[v1.LabelCompositionName], ResourceName: n.Name}, s.in.FormerRevision
+// compositionsOf returns the Composition of the object's XR, and the one that last desired the object.
+func (s *scope) compositionsOf(n *node) (present, former string) {
+	marked := n.Object.GetAnnotations()[v1.AnnotationHeld]
 	if n.parent != nil {
-		subject.Composition, former = compositionOf(asXR(n.parent.Object).CompositionRevisionRef()), ""
+		present = compositionOf(asXR(n.parent.Object).CompositionRevisionRef())
+		return present, cmp.Or(marked, present)
 	}
-	class := rules.Classify(subject)
+	present = s.in.Revision.Labels[v1.LabelCompositionName]
+	return present, cmp.Or(s.in.Hold.Resource(n.Object.GetUID()).Composition, marked, compositionOf(s.in.FormerRevision), present)
+}
+
+// classOf returns the object's strongest protection under the Compositions, so that a switch between them
+// neither evades a rule nor gains an exemption. A rename evades no rule either.
+func classOf(n *node, rules *protect.Rules, compositions ...string) protect.Class {
 	switch {
 	case n.Name == "" && n.Ref.GVK == secretKind:
 		return protect.Unprotected // The connection Secret of a nested XR is no reason to hold that XR.
 	case n.Unmoved != "":
 		return protect.Protected // The move was meant to keep the object.
-	case class == protect.Exempt:
-		return class
 	}
-	subject.Composition = cmp.Or(compositionOf(former), subject.Composition)
-	for _, subject.ResourceName = range append(n.FormerNames(), n.Name) {
-		if rules.Classify(subject) == protect.Protected {
-			return protect.Protected
+	class := protect.Exempt
+	for _, name := range append([]string{n.Name}, n.FormerNames()...) {
+		for _, composition := range compositions {
+			class = max(class, rules.Classify(protect.Subject{Object: n.Object, Composition: composition, ResourceName: name}))
+		}
+		if class == protect.Exempt {
+			break
 		}
 	}
 	return class
@@ -176,9 +189,6 @@ func (s *scope) incompleteFor(o *render.Observation) string {
 	if o.Restored && !s.draft.IsReady() {
 		return "it was restored, and its pipeline may desire more resources once the present ones are ready"
 	}
-	if o.Restored && len(s.plan.Awaited) > 0 {
-		return fmt.Sprintf("it was restored without %s: finish the restore, or remove that object from resourceRefs", s.plan.Awaited[0])
-	}
 	return s.withheldFor(o)
 }
 
@@ -194,7 +204,9 @@ func (s *scope) addRemaining(ctx context.Context, in *deletion.Input) error {
 	tops := slices.DeleteFunc(slices.Clone(s.state.Observed), func(o *render.Observation) bool {
 		return leaving.Has(o) || o.Object.GetDeletionTimestamp() != nil
 	})
-	in.Reverted = slices.ContainsFunc(tops, func(o *render.Observation) bool { return in.Previous.Lists(o.Object.GetUID()) })
+	in.Reverted = slices.ContainsFunc(tops, func(o *render.Observation) bool {
+		return in.Previous.Lists(o.Object.GetUID()) && (s.state.Controls(o.Object) || !o.Superseded) // A prune may have detached it.
+	})
 
 	ancestors, failure := s.ancestors(ctx)
 	for _, ancestor := range ancestors {

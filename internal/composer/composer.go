@@ -287,7 +287,7 @@ func (c *Composer) Compose(ctx context.Context, in Input) (Output, error) {
 
 func (c *Composer) newScope(in Input) *scope {
 	return &scope{
-		Composer: c, in: in, key: keyOfXR(in.XR), out: Output{XR: in.XR},
+		Composer: c, in: in, key: keyOfXR(in.XR), out: Output{XR: in.XR}, misprobed: map[schema.GroupVersionKind]probeResult{},
 		state: render.State{XR: in.XR, Scope: in.Scope, Restore: in.Restore, Guarded: in.Guarded},
 	}
 }
@@ -319,6 +319,8 @@ type scope struct {
 	rediscovered []dependency.Reference
 	// versions holds the result of Recorder.Probe for each kind that the XR references.
 	versions map[schema.GroupVersionKind]string
+	// misprobed holds the results of probeOnce that no watch will answer.
+	misprobed map[schema.GroupVersionKind]probeResult
 
 	// found has the existing objects that the observe phases read, whatever controls them. It is
 	// empty for an XR without a deletion policy.

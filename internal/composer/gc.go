@@ -30,6 +30,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/jsonhash"
 	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
+	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
 )
 
 // garbageCollect deletes the objects that are no longer desired, unless they are held.
@@ -50,7 +51,15 @@ func (s *scope) garbageCollect(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	for _, o := range slices.Concat(allowed, s.out.Terminating) {
+	s.removeUndesired(ctx, slices.DeleteFunc(slices.Concat(allowed, s.out.Terminating), s.isCredential))
+	if !slices.ContainsFunc(slices.Concat(s.out.Deleted, s.out.Terminating), needsProvider) {
+		s.removeUndesired(ctx, slices.DeleteFunc(allowed, func(o *render.Observation) bool { return !s.isCredential(o) }))
+	}
+	return s.checkFinished(ctx)
+}
+
+func (s *scope) removeUndesired(ctx context.Context, objects []*render.Observation) {
+	for _, o := range objects {
 		err := s.detachUsage(ctx, o)
 		if err == nil {
 			err = s.remove(ctx, o)
@@ -59,7 +68,6 @@ func (s *scope) garbageCollect(ctx context.Context) error {
 			s.deleteErrs = append(s.deleteErrs, fmt.Errorf("resource %q: cannot delete %s, which is no longer desired: %w", o.Name, o.Ref, err))
 		}
 	}
-	return s.checkFinished(ctx)
 }
 
 // decide returns the undesired objects to delete now.
@@ -117,27 +125,50 @@ func (s *scope) nestedWithHolds() (nested []xr.XR) {
 	return nested
 }
 
-// keepUndesired ties the undesired objects to the XR across a backup and restore.
+// keepUndesired ties the undesired objects, and their holds, to the XR across a backup and restore.
 func (s *scope) keepUndesired(ctx context.Context, candidates []deletion.Candidate) {
-	kept := slices.Clone(s.plan.Superseded)
+	report := func(o *render.Observation, err error) {
+		if err != nil {
+			s.deleteErrs = append(s.deleteErrs, fmt.Errorf("resource %q: cannot update %s, which is no longer desired: %w", o.Name, o.Ref, err))
+		}
+	}
 	for i, v := range s.out.Decision.Verdicts {
 		o := s.leaving[i][0].Observation
 		if (v.NeedsConsent || o.Restored) && !v.IsDue() {
 			s.plan.GeneratedNames[o.Name] = o.Ref.Name
 		}
-		// Until the adoption, the missing owner reference records that the inputs may be incomplete.
-		if c := candidates[i]; c.Unknown == "" && (v.NeedsConsent || c.Incomplete == "") {
-			kept = append(kept, o)
+		report(o, s.keepOne(ctx, o, candidates[i], v))
+	}
+	for _, o := range s.plan.Superseded {
+		if o.Restored {
+			report(o, s.adoptUndesired(ctx, o))
 		}
 	}
-	for _, o := range kept {
-		if !o.Restored {
-			continue
+}
+
+// keepOne adopts a restored object only once no hold depends on the fact that it was restored.
+func (s *scope) keepOne(ctx context.Context, o *render.Observation, c deletion.Candidate, v deletion.Verdict) (err error) {
+	switch {
+	case !o.Restored:
+		if v.NeedsConsent && !v.IsDue() && !isMarkedHeld(o) {
+			_, err = s.update(ctx, o, object{"metadata": object{"annotations": object{v1.AnnotationHeld: c.Objects[0].Composition}}})
 		}
-		if err := s.adoptUndesired(ctx, o); err != nil {
-			s.deleteErrs = append(s.deleteErrs, fmt.Errorf("resource %q: cannot adopt the restored %s: %w", o.Name, o.Ref, err))
-		}
+	case c.Unknown != "":
+	case s.in.XR.OwnHold().Lists(o.Object.GetUID()), !v.NeedsConsent && c.Incomplete == "":
+		err = s.adoptUndesired(ctx, o)
 	}
+	return err
+}
+
+// isCredential reports whether the object is a held Secret or provider config, which a provider may need
+// to delete the resources that were held with it.
+func (s *scope) isCredential(o *render.Observation) bool {
+	return !s.in.Preview && s.out.Decision.Hold.Resource(o.Object.GetUID()).Reason == xr.HoldCompanion && !protect.IsManaged(o.Object)
+}
+
+func needsProvider(o *render.Observation) bool {
+	_, isClaim := boundXR(o.Object)
+	return isClaim || isComposite(o.Object) || protect.IsManaged(o.Object)
 }
 
 func (s *scope) adoptUndesired(ctx context.Context, o *render.Observation) error {

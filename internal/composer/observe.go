@@ -125,7 +125,7 @@ func (s *scope) checkProof(ref dependency.Reference, resource schema.GroupVersio
 
 // hasComposed reports whether the XR is known to have composed the object under its current UID.
 func (s *scope) hasComposed(ref dependency.Reference, resource schema.GroupVersionResource, object *unstructured.Unstructured) bool {
-	return s.state.Controls(object) || s.state.DerivesNameOf(object) || s.applier.HasApplied(s.requestFor(ref, resource))
+	return s.state.Controls(object) || s.state.IsSuperseded(object) || s.state.DerivesNameOf(object) || s.applier.HasApplied(s.requestFor(ref, resource))
 }
 
 // checkPredecessor returns an error if the controller is this XR under an earlier UID.

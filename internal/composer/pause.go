@@ -5,11 +5,13 @@ package composer
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 
-	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
@@ -32,14 +34,14 @@ func pausePatch(paused bool) object {
 
 // syncTwins keeps held managed resources from enforcing their old spec on a shared external resource.
 // It resumes those that are about to be destroyed, because resumeDeleted would orphan them, and reports
-// whether there was none.
+// whether there was none. A teardown does not look for twins, so it orphans all that is paused.
 func (s *scope) syncTwins(ctx context.Context, nodes []*node, v deletion.Verdict) (ready bool, failure error) {
 	ready = true
 	for i, n := range nodes {
 		var err error
 		switch r := v.Resources[i]; {
 		case xr.IsPausedByHold(n.Object):
-			if v.IsDue() && r.Effect == xr.EffectDestroys {
+			if v.IsDue() && r.Effect == xr.EffectDestroys && !s.in.XR.IsDeleting() {
 				_, err = s.update(ctx, n.Observation, pausePatch(false))
 				ready = false
 			}
@@ -52,11 +54,11 @@ func (s *scope) syncTwins(ctx context.Context, nodes []*node, v deletion.Verdict
 	return ready, failure
 }
 
-// resume ends the pause of the desired objects that no ancestor holds. It follows the apply, so that a
-// provider never sees the former spec.
+// resume removes the mark of the objects that are desired again, and ends their pause unless an ancestor
+// holds them. It follows the apply, so that a provider never sees the former spec.
 func (s *scope) resume(ctx context.Context) error {
 	for _, o := range s.state.Observed {
-		if !xr.IsPausedByHold(o.Object) || slices.Contains(s.plan.Delete, o) {
+		if !xr.IsPausedByHold(o.Object) && !isMarkedHeld(o) || slices.Contains(s.plan.Delete, o) {
 			continue
 		}
 		if err := s.resumeOne(ctx, o); err != nil {
@@ -74,19 +76,70 @@ func (s *scope) resumeOne(ctx context.Context, o *render.Observation) error {
 	if desired < 0 {
 		return nil
 	}
-	ancestors, err := s.ancestors(ctx)
-	if err != nil || slices.ContainsFunc(ancestors, func(a *render.Observation) bool {
-		return asXR(a.Object).IsDeleting() || asXR(a.Object).OwnHold().Lists(o.Object.GetUID())
-	}) {
-		return err
-	}
-	if asXR(s.plan.Apply[desired].Object).Paused() {
-		return s.patchMetadata(ctx, o, "annotations", object{v1.AnnotationPausedByHold: nil}) // The pipeline has taken over the pause.
-	}
-	applied := *o
+	applied, patch := *o, object{"metadata": object{"annotations": object{v1.AnnotationHeld: nil}}}
 	applied.Object = s.afterApply(o)
-	_, err = s.update(ctx, &applied, pausePatch(false))
+	if !isMarkedHeld(o) { // Otherwise the event of this patch leads to the next.
+		if held, err := s.isHeldFromAbove(ctx, o); held || err != nil {
+			return err
+		}
+		if err := s.confirmXR(ctx); err != nil { // Its deletion may have ended the ancestor's hold.
+			return err
+		}
+		if resumed, err := s.resumeBoundXR(ctx, o); !resumed {
+			return err
+		}
+		patch = resumePatch(&applied, s.plan.Apply[desired].Object)
+	}
+	_, err := s.update(ctx, &applied, patch)
 	return err
+}
+
+// isHeldFromAbove also reports true during a deletion, which ends the hold but not the need to orphan.
+func (s *scope) isHeldFromAbove(ctx context.Context, o *render.Observation) (bool, error) {
+	ancestors, err := s.ancestors(ctx)
+	return s.in.XR.IsDeleting() || slices.ContainsFunc(ancestors, func(a *render.Observation) bool {
+		return asXR(a.Object).IsDeleting() || asXR(a.Object).OwnHold().Lists(o.Object.GetUID())
+	}), err
+}
+
+// resumeBoundXR resumes the XR of a nested claim, which no XR controls.
+func (s *scope) resumeBoundXR(ctx context.Context, claim *render.Observation) (resumed bool, err error) {
+	ref, isClaim := boundXR(claim.Object)
+	if !isClaim {
+		return true, nil
+	}
+	bound, err := s.read(ctx, ref)
+	if bound == nil || !owns(claim.Object, bound.Object) || !xr.IsPausedByHold(bound.Object) {
+		return err == nil, err
+	}
+	stored, err := s.update(ctx, bound, pausePatch(false))
+	return stored != nil, err
+}
+
+// replacePolicies adds spec fields to a pausePatch, and records their former values for resumePatch.
+func replacePolicies(patch object, o *render.Observation, spec object) error {
+	former := object{}
+	for field := range spec {
+		former[field], _, _ = unstructured.NestedFieldNoCopy(o.Object.Object, "spec", field)
+	}
+	encoded, err := json.Marshal(former)
+	patch["spec"] = spec
+	return errors.Join(err, unstructured.SetNestedField(patch, string(encoded), "metadata", "annotations", v1.AnnotationPausedByHold))
+}
+
+// resumePatch undoes a pause and an unfinished prune, except in the fields that the pipeline sets.
+func resumePatch(o *render.Observation, desired *unstructured.Unstructured) object {
+	patch := pausePatch(false)
+	if asXR(desired).Paused() {
+		unstructured.RemoveNestedField(patch, "metadata", "annotations", v1.AnnotationPaused)
+	}
+	var former object
+	if json.Unmarshal([]byte(o.Object.GetAnnotations()[v1.AnnotationPausedByHold]), &former) == nil && former != nil {
+		spec, _ := desired.Object["spec"].(object)
+		maps.DeleteFunc(former, func(field string, _ any) bool { return spec[field] != nil })
+		patch["spec"] = former
+	}
+	return patch
 }
 
 // resumeDeleted lets the controller of a paused object finish its deletion. The same write makes a
@@ -111,16 +164,13 @@ func (c *Composer) DeletePaused(ctx context.Context, in Input) (Output, error) {
 		return s.out, nil //nolint:nilerr // Invalid references must not block the deletion.
 	}
 	var failure error
-	unreadable := map[schema.GroupVersionKind]bool{}
 	for _, ref := range s.state.ResourceRefs() {
-		if !isCustom(ref) || unreadable[ref.GVK] || len(unreadable) > maxUnservedKinds {
+		if !isCustom(ref) {
 			continue
 		}
 		switch o, err := s.read(ctx, ref); {
 		case apierror.IsWatchStarting(err):
 			return s.out, err
-		case err != nil:
-			unreadable[ref.GVK] = true
 		case o != nil && xr.IsPausedByHold(o.Object):
 			failure = errors.Join(failure, s.deletePaused(ctx, o))
 		}

@@ -29,7 +29,7 @@ func (s *scope) prepareDeletion(ctx context.Context, nodes []*node, resources []
 		return resources[i].Effect == xr.EffectDestroys && resources[i].Reason == xr.HoldProtected
 	})
 	for _, n := range nodes {
-		if !aboveOrphan[n] || !isComposite(n.Object) {
+		if !aboveOrphan[n] {
 			continue
 		}
 		if stopped, err := s.stopPipeline(ctx, n.Observation, aboveData[n]); !stopped {
@@ -64,7 +64,7 @@ func above(nodes []*node, matches func(i int) bool) map[*node]bool {
 	return found
 }
 
-// stopPipeline keeps a nested XR from restoring the policies and owner references of its resources.
+// stopPipeline keeps a nested XR or claim from restoring the policies and owner references of its resources.
 // The XR's own report of the pause proves that no reconcile of it is still in progress.
 func (s *scope) stopPipeline(ctx context.Context, o *render.Observation, destroysData bool) (stopped bool, err error) {
 	x := asXR(o.Object)
@@ -95,13 +95,15 @@ func (s *scope) orphan(ctx context.Context, o *render.Observation) (done bool, e
 		return s.detachConnectionSecret(ctx, o)
 	case !orphans && !isManaged:
 		s.applier.ForgetObject(s.applyRequest(o.Object, o.Resource))
-		_, err = s.update(ctx, o, detachPatch())
+		_, err = s.update(ctx, o, detachPatch(o))
 		return false, err
 	}
 	// The pause keeps the provider from restoring the owner reference of the connection Secret.
 	patch := pausePatch(true)
-	if len(spec) > 0 {
-		patch["spec"] = spec
+	if !protect.Orphans(o.Object) {
+		if err := replacePolicies(patch, o, spec); err != nil {
+			return false, err
+		}
 	}
 	stored, err := s.update(ctx, o, patch)
 	if stored != nil && !protect.Orphans(stored) {
@@ -123,16 +125,17 @@ func (s *scope) detachConnectionSecret(ctx context.Context, o *render.Observatio
 	if secret.Object, err = s.readLive(ctx, secret.Ref, secret.Resource); err != nil || secret.Object == nil || !metav1.IsControlledBy(secret.Object, o.Object) {
 		return err == nil, err
 	}
-	stored, err := s.update(ctx, secret, detachPatch())
+	stored, err := s.update(ctx, secret, detachPatch(secret))
 	return stored != nil, err
 }
 
-// detachPatch removes all that ties an object to an XR. That includes owners other than the
-// controller, because the garbage collector would delete the object after the last of them.
-func detachPatch() object {
-	return object{"metadata": object{
-		"ownerReferences": nil,
-		"labels":          object{v1.LabelComposite: nil, v1.LabelClaimName: nil, v1.LabelClaimNamespace: nil, xr.LabelTeardownGuard: nil},
-		"annotations":     object{v1.AnnotationCompositionResourceName: nil, v1.AnnotationPrune: nil},
-	}}
+// detachPatch removes all owners, because the garbage collector would delete the object after the last of
+// them. It keeps the resource name and marks the object as superseded: its XR then observes it again after
+// a revert, and any other XR needs an approval to adopt it.
+func detachPatch(o *render.Observation) object {
+	annotations := object{v1.AnnotationPrune: nil, v1.AnnotationHeld: nil}
+	if owner := metav1.GetControllerOfNoCopy(o.Object); owner != nil && o.Name != "" {
+		annotations[v1.AnnotationSuperseded] = owner.UID
+	}
+	return object{"metadata": object{"ownerReferences": nil, "labels": object{xr.LabelTeardownGuard: nil}, "annotations": annotations}}
 }

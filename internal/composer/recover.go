@@ -10,6 +10,7 @@ import (
 	"slices"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
@@ -32,8 +33,9 @@ func (s *scope) observeUnreferenced(ctx context.Context) error {
 		return nil
 	}
 	s.state.Unverified = nil
+	heldErr := s.observeHeld(ctx)
 	applied, err := s.appliedObjects(ctx)
-	if err != nil {
+	if err = errors.Join(heldErr, err); err != nil {
 		return err
 	}
 	for _, object := range slices.Concat(s.in.Record.ControlledBy(s.in.XR.GetUID()), applied) {
@@ -51,6 +53,28 @@ func (s *scope) observeUnreferenced(ctx context.Context) error {
 		}
 		if err := s.observeIfVerified(ctx, &render.Observation{Name: name, Ref: ref, Object: object}); err != nil {
 			return err
+		}
+	}
+	return nil
+}
+
+// observeHeld observes the resources of the XR's hold. Unlike an owner reference, the status cannot be
+// forged, and also leads to kinds that nothing else watches.
+func (s *scope) observeHeld(ctx context.Context) error {
+	if s.in.Hold == nil {
+		return nil
+	}
+	for _, r := range s.in.Hold.Resources {
+		ref := dependency.Reference{GVK: schema.FromAPIVersionAndKind(r.APIVersion, r.Kind), Namespace: r.Namespace, Name: r.Name}
+		if r.Below != "" || s.state.ObservedAt(ref) != nil {
+			continue
+		}
+		o, err := s.read(ctx, ref)
+		if o != nil && o.Object.GetUID() == r.UID && s.state.Controls(o.Object) {
+			err = s.observeOne(ctx, o.Ref)
+		}
+		if err != nil && !isUnwatchable(err) {
+			return fmt.Errorf("cannot observe held %s: %w", ref, err)
 		}
 	}
 	return nil

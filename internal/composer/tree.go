@@ -15,6 +15,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/internal/composer/render"
@@ -29,7 +30,7 @@ type node struct {
 	parent *node
 }
 
-// maxTreeSize bounds one walk, because users can write cyclic references.
+// maxTreeSize bounds the references that one reconcile follows, because tenants can write them.
 const maxTreeSize = 20000
 
 var errUnserved = errors.New("the API server does not serve its kind")
@@ -110,9 +111,9 @@ func owns(parent, child *unstructured.Unstructured) bool {
 // read returns an object, or nil if it does not exist. It ignores the namespace if the kind is
 // cluster-scoped, and starts no watch that would fail.
 func (s *scope) read(ctx context.Context, ref dependency.Reference) (*render.Observation, error) {
-	version, err := s.in.Record.Probe(ctx, ref, true)
-	if ref.GVK.Version = version; err != nil || version == "" {
-		return nil, cmp.Or(err, errUnserved)
+	version, err := s.probeOnce(ctx, ref)
+	if ref.GVK.Version = version; err != nil {
+		return nil, err
 	}
 	objects, err := s.in.Record.Depend(ctx, ref)
 	if version := servedInstead(err); version != "" {
@@ -137,6 +138,30 @@ func (s *scope) read(ctx context.Context, ref dependency.Reference) (*render.Obs
 	return &render.Observation{Name: object.GetAnnotations()[v1.AnnotationCompositionResourceName], Ref: ref, Resource: objects.Resource(), Object: object}, nil
 }
 
+type probeResult struct {
+	version string
+	err     error
+}
+
+// probeOnce bounds the requests for kinds that cannot be watched as they are referenced, because tenants
+// can write the references of other XRs too.
+func (s *scope) probeOnce(ctx context.Context, ref dependency.Reference) (string, error) {
+	if result, ok := s.misprobed[ref.GVK]; ok {
+		return result.version, result.err
+	}
+	if len(s.misprobed) > maxUnservedKinds {
+		return "", fmt.Errorf("more than %d referenced kinds or versions cannot be watched: correct the resourceRefs of the nested XRs", maxUnservedKinds)
+	}
+	version, err := s.in.Record.Probe(ctx, ref, true)
+	if version == "" {
+		err = cmp.Or(err, errUnserved)
+	}
+	if err != nil || version != ref.GVK.Version {
+		s.misprobed[ref.GVK] = probeResult{version, err}
+	}
+	return version, err
+}
+
 // A childReader returns the object at one of the parent's references, or nil to leave it out.
 type childReader func(ctx context.Context, parent *node, ref dependency.Reference) (*render.Observation, error)
 
@@ -144,20 +169,27 @@ type childReader func(ctx context.Context, parent *node, ref dependency.Referenc
 // After an error it returns the part that it could read.
 func (s *scope) walk(ctx context.Context, top *render.Observation, read childReader) (nodes []*node, failure error) {
 	nodes = []*node{{Observation: top}}
+	seen := sets.New(top.Object.GetUID())
 	for i := 0; i < len(nodes); i++ {
-		if len(nodes) > maxTreeSize {
-			return nodes[:1], fmt.Errorf("more than %d objects are below %s: check for a cycle of owner references", maxTreeSize, top.Ref)
+		refs := s.childRefs(nodes[i].Object)
+		if len(refs) > 0 && len(s.out.Related)+len(refs) > maxTreeSize {
+			return nodes, fmt.Errorf("the XRs have more than %d references: check their resourceRefs", maxTreeSize)
 		}
-		for _, ref := range s.childRefs(nodes[i].Object) {
+		for _, ref := range refs {
 			switch child, err := read(ctx, nodes[i], ref); {
 			case err != nil:
 				failure = cmp.Or(failure, fmt.Errorf("cannot read %s: %w", ref, err))
-			case child != nil && owns(nodes[i].Object, child.Object) && (child.Object.GetDeletionTimestamp() == nil || len(s.childRefs(child.Object)) > 0):
+			case child != nil && !seen.Has(child.Object.GetUID()) && s.isBelow(nodes[i].Object, child.Object):
+				seen.Insert(child.Object.GetUID())
 				nodes = append(nodes, &node{child, nodes[i]})
 			}
 		}
 	}
 	return nodes, failure
+}
+
+func (s *scope) isBelow(parent, child *unstructured.Unstructured) bool {
+	return owns(parent, child) && (child.GetDeletionTimestamp() == nil || len(s.childRefs(child)) > 0)
 }
 
 // readLeaving reads an object below an undesired resource.
@@ -166,10 +198,16 @@ func (s *scope) readLeaving(ctx context.Context, parent *node, ref dependency.Re
 	switch {
 	case err != nil:
 		return nil, err
-	case child == nil && parent.Restored, child != nil && child.Name != "" && !owns(parent.Object, child.Object) && metav1.GetControllerOfNoCopy(child.Object) == nil:
+	case child == nil && parent.Restored, child != nil && awaitsAdoption(parent.Object, child):
 		return nil, errors.New("its XR has yet to adopt it: finish the restore, or remove it from that XR's resourceRefs")
 	}
 	return child, nil
+}
+
+// awaitsAdoption is false for a child that a prune has detached.
+func awaitsAdoption(parent *unstructured.Unstructured, child *render.Observation) bool {
+	return child.Name != "" && !owns(parent, child.Object) && metav1.GetControllerOfNoCopy(child.Object) == nil &&
+		child.Object.GetAnnotations()[v1.AnnotationSuperseded] != string(parent.GetUID())
 }
 
 // readRemaining reads only the objects that can affect a hold, and leaves out the XR itself.

@@ -53,6 +53,8 @@ type HeldResource struct {
 
 	// ResourceName is the object's key in the desired state of the XR that composed it.
 	ResourceName string `json:"resourceName,omitempty"`
+	// Composition is the one that last desired the object.
+	Composition string `json:"composition,omitempty"`
 	// Below is the UID of the undesired XR or claim with which the object would be deleted. It is empty
 	// for a resource of the Hold's own XR.
 	Below types.UID `json:"below,omitempty"`
@@ -121,8 +123,16 @@ func SetHolds(status map[string]any, holds []Hold) {
 }
 
 // Lists reports whether the Hold, which may be nil, includes the object.
-func (h *Hold) Lists(uid types.UID) bool {
-	return h != nil && slices.ContainsFunc(h.Resources, func(r HeldResource) bool { return r.UID == uid })
+func (h *Hold) Lists(uid types.UID) bool { return h.Resource(uid).UID != "" }
+
+// Resource returns the object's entry in the Hold, which may be nil, or the zero value.
+func (h *Hold) Resource(uid types.UID) HeldResource {
+	if h != nil {
+		if i := slices.IndexFunc(h.Resources, func(r HeldResource) bool { return r.UID == uid }); i >= 0 {
+			return h.Resources[i]
+		}
+	}
+	return HeldResource{}
 }
 
 // PruneEntries returns the entries of an object's prune annotation.

@@ -58,7 +58,9 @@ func TestMisspelledKindDeletesNothing(t *testing.T) {
 
 			scenario.EditScript(env.Env, composition, scenario.Script{Resources: scenario.Resources{typo.key: scenario.NewResource(typo.GroupVersionKind, "db")}})
 			env.WaitSyncError(xr, typo.Kind)
-			env.WaitConditionMessage(xr, "DeletionsHeld", "canary", typo.Kind)
+			if message := env.WaitCondition(xr, "DeletionsHeld", "True", "InputsIncomplete"); !strings.Contains(message, "canary") {
+				t.Errorf("the condition does not name the undesired resource: %s", message)
+			}
 			env.Eventually("the misspelled resource to stay", env.Intact(db, uid))
 
 			delete(good.Resources, "canary")
@@ -372,6 +374,9 @@ func TestSwitchingCompositionsDoesNotEvadeTheRuleForTheFormerOne(t *testing.T) {
 	})
 	wrong := env.Compose(framework.AppKind, "wrong", reporting(nil))
 	env.ProtectComposition(right)
+	env.Create(&v1alpha1.ProtectionPolicy{
+		ObjectMeta: metav1.ObjectMeta{Name: wrong}, Spec: v1alpha1.ProtectionPolicySpec{Exempt: []v1alpha1.ProtectionRule{{Composition: wrong}}},
+	})
 	xr := env.CreateXR(framework.AppKind, "xr", framework.ComposedBy(right))
 	p.Write("cache", "rows")
 

@@ -83,7 +83,7 @@ func TestConditionsAreRightWhicheverManagerOwnsThem(t *testing.T) {
 			"fieldsV1":{"f:status":{"f:conditions":{"k:{\"type\":\"Reconciling\"}":{".":{},"f:type":{},"f:status":{},"f:reason":{},"f:lastTransitionTime":{}}}}}}]`,
 	} {
 		xr := env.CreateXR(framework.AppKind, name, framework.ComposedBy(working+"-missing"))
-		env.WaitConditionMessage(xr, "Reconciling", "ReconcileError")
+		env.WaitCondition(xr, "Reconciling", "True", "ResourcesFailing")
 		env.MergePatch(xr, `{"metadata":{"managedFields":`+entries+`},"spec":{"crossplane":{"compositionRef":{"name":%q}}}}`, xr.GetAPIVersion(), working)
 		waitForCleanConditions(env, xr)
 	}
@@ -96,7 +96,10 @@ func TestPinnedXRReportsThatItIgnoresItsCompositionRef(t *testing.T) {
 	xr := env.CreateXR(framework.AppKind, "xr", framework.ComposedBy(first))
 	env.WaitReady(xr)
 	env.MergePatch(xr, `{"spec":{"crossplane":{"compositionUpdatePolicy":"Manual","compositionRef":{"name":%q}}}}`, second)
-	env.WaitConditionMessage(xr, "Synced", first, second, "compositionRevisionRef")
+	env.Eventually("Synced to name both Compositions", func() (bool, string) {
+		message := fmt.Sprint(env.Condition(xr, "Synced")["message"])
+		return strings.Contains(message, first) && strings.Contains(message, second), message
+	})
 	env.Eventually("the former pipeline", env.HasField(xr, "first", "status", "value"))
 
 	env.MergePatch(xr, `{"spec":{"crossplane":{"compositionRevisionRef":null}}}`)

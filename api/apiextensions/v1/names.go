@@ -68,8 +68,12 @@ const (
 	// ancestors or a claim, the ID of a hold confirms its deletions. On a held resource, "orphan:" and that
 	// ID make the confirmation keep the resource's data.
 	AnnotationPrune = "crosswatch.io/prune"
+	// AnnotationHeld is set by the operator on a resource whose deletion awaits a confirmation, so that the
+	// hold survives a backup. The value is the Composition that last desired the resource.
+	AnnotationHeld = "crosswatch.io/held"
 	// AnnotationPausedByHold is set by the operator, together with AnnotationPaused, on a held resource.
-	// The operator removes both when the resource is desired again or deleted.
+	// The operator removes both when the resource is desired again or deleted. The value is "true", or a
+	// JSON object with the policies that a prune has replaced.
 	AnnotationPausedByHold = "crosswatch.io/paused-by-hold"
 	// AnnotationApproveRestore is set on an XRD by an administrator. It is a comma-separated list of
 	// the namespaces whose XRs may adopt resources without a controller and reuse recorded names, or

@@ -99,7 +99,7 @@ func (a *assessment) survey(id string) {
 
 func (a *assessment) verdictOn(c Candidate) (v Verdict) {
 	uid := c.Objects[0].UID
-	_, isListed := a.listed[uid]
+	isListed := a.listed[uid].UID != "" && a.listed[uid].Below == ""
 	if c.Unknown != "" && isListed && !a.Teardown {
 		isOther := func(r xr.HeldResource) bool { return cmp.Or(r.Below, r.UID) != uid }
 		return Verdict{Resources: slices.DeleteFunc(slices.Clone(a.Previous.Resources), isOther), NeedsConsent: true}
@@ -111,6 +111,16 @@ func (a *assessment) verdictOn(c Candidate) (v Verdict) {
 		v.Resources, v.NeedsConsent = append(v.Resources, r), v.NeedsConsent || r.Reason != "" || a.isMarked(o)
 	}
 	v.NeedsConsent = v.NeedsConsent && !a.Teardown
+	return withRestoredHold(c, v)
+}
+
+// withRestoredHold continues a hold whose cause was not restored, or not yet.
+func withRestoredHold(c Candidate, v Verdict) Verdict {
+	if class := c.Objects[0].Class; c.HeldInBackup && !v.NeedsConsent && c.Unknown == "" && class != protect.Exempt {
+		if v.NeedsConsent, v.Resources[0].Reason = true, xr.HoldProtected; class == protect.Companion {
+			v.Resources[0].Reason = xr.HoldCompanion
+		}
+	}
 	return v
 }
 

@@ -55,6 +55,8 @@ type Candidate struct {
 	Objects []Object
 	// Unknown is set if Objects, or the Input's facts about the other XRs, may be incomplete.
 	Unknown string
+	// HeldInBackup is true if the resource was restored without the status that listed it as held.
+	HeldInBackup bool
 
 	// FollowsEdit is true if the resource became undesired through an edit to the spec of the root XR or its
 	// claim. It is false when in doubt: after a restart, if a revision or schema changed at the same time,
@@ -126,7 +128,7 @@ func Decide(in Input) Decision {
 	d := assess(in)
 	var unlisted string
 	if d.Hold != nil && len(d.Hold.Resources) > MaxListed {
-		d.Hold, unlisted = nil, fmt.Sprintf("one confirmation cannot name more than %d objects: revert the change, and remove them in parts", MaxListed)
+		d.Hold, unlisted = in.unchangedHold(), fmt.Sprintf("one confirmation cannot name more than %d objects: revert the change, and remove them in parts", MaxListed)
 	}
 	confirmed := d.Hold != nil && slices.Contains(in.Confirmed, d.Hold.ID)
 	for i, c := range in.Candidates {
@@ -147,11 +149,22 @@ func (in Input) awaitedBy(c Candidate) (cause string) {
 		switch {
 		case o.Class == protect.Companion:
 			cause = cmp.Or(cause, in.Uncomposed, in.Outdated)
-		case o.External != "" && o.Effect == xr.EffectDestroys:
+		case o.External != "" && o.Effect == xr.EffectDestroys && o.Class != protect.Exempt:
 			cause = cmp.Or(cause, in.Uncomposed)
 		}
 	}
 	return cause
+}
+
+// unchangedHold returns the previous hold, under a new ID after a revert.
+func (in Input) unchangedHold() *xr.Hold {
+	if in.Reverted {
+		in.Next.Resources = slices.DeleteFunc(slices.Clone(in.Previous.Resources), func(r xr.HeldResource) bool {
+			return !slices.ContainsFunc(in.Candidates, func(c Candidate) bool { return c.Objects[0].UID == cmp.Or(r.Below, r.UID) })
+		})
+		return &in.Next
+	}
+	return in.Previous
 }
 
 // holdsOf is the ordered list of holds.

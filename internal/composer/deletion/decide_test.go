@@ -105,6 +105,7 @@ func TestHolds(t *testing.T) {
 		"nested":                {omitting(nested(cache(), database())), "protected,ID=new,nested=Deletes,cache=Destroys,db=Destroys"},
 		"nested without data":   {omitting(nested(cache(), password())), "due"},
 		"Usage of a held one":   {omitting(cache(), usage, database()), "protected,protected,protected,ID=new,db=Destroys"},
+		"restored":              {omitting(cache(func(c *Candidate) { c.HeldInBackup = true })), "protected,ID=new,cache=Destroys"},
 		"teardown":              {withTwin(Input{Teardown: true, Candidates: []Candidate{database(external), password(inUse)}}), "due,used"},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -167,7 +167,7 @@ func (d *Draft) awaitingAdoption() map[string]dependency.Reference {
 	}
 	recorded := map[string]string{}
 	for _, o := range d.state.Observed {
-		if d.state.Controls(o.Object) || o.Restored {
+		if d.state.Controls(o.Object) || o.Restored || d.state.IsSuperseded(o.Object) {
 			continue
 		}
 		unowned = append(unowned, o.Ref)

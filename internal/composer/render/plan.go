@@ -26,8 +26,6 @@ type Plan struct {
 	// Superseded lists the XR's objects whose resource name desires, or has desired, another object.
 	// They are never deleted: that object may be a typo, or manage the same external resource.
 	Superseded []*Observation
-	// Awaited lists, in a stable order, the undesired objects that a restore has yet to return to the XR.
-	Awaited []dependency.Reference
 
 	// These must be written to the XR before any resource is applied. SupersededRefs has the objects
 	// that are marked as superseded, and Refs all others.
@@ -79,9 +77,9 @@ func (d *Draft) Plan() (*Plan, error) {
 	// The XR never references an unverified object, because the next reconcile would trust it.
 	plan.Delete = append(plan.Delete, d.obsoleteUnverified(desired)...)
 
-	plan.Awaited = slices.SortedFunc(maps.Values(awaiting), func(a, b dependency.Reference) int { return cmp.Compare(a.String(), b.String()) })
-	plan.Dependencies = append(plan.Dependencies, plan.Awaited...)
-	plan.Refs, plan.SupersededRefs = d.splitSuperseded(d.references(slices.Concat(present, d.unwatchedRefs(), plan.Awaited)), desired)
+	retained := slices.Collect(maps.Values(awaiting))
+	plan.Dependencies = append(plan.Dependencies, retained...)
+	plan.Refs, plan.SupersededRefs = d.splitSuperseded(d.references(slices.Concat(present, d.unwatchedRefs(), retained)), desired)
 	return plan, nil
 }
 

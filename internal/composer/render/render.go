@@ -236,6 +236,7 @@ func (d *Draft) setMetadata(object *unstructured.Unstructured, name string, obse
 // returning an observed object.
 func dropHoldAnnotations(annotations map[string]any) {
 	delete(annotations, v1.AnnotationPrune)
+	delete(annotations, v1.AnnotationHeld)
 	if annotations[v1.AnnotationPausedByHold] != nil {
 		delete(annotations, v1.AnnotationPausedByHold)
 		delete(annotations, v1.AnnotationPaused)

@@ -293,6 +293,28 @@
   - XR.status.connectionDetails.lastPublishedTime
   - CompositeResourceDefinition.spec.connectionSecretKeys
   - RunFunctionResponse.desired.composite.connection_details
+- test: test/integration.TestPruneOfRenamedNestedXRKeepsImportedData
+  fields:
+  - XR.status.deletionHolds.id
+  - XR.status.deletionHolds.composition
+  - XR.status.deletionHolds.xr.apiVersion
+  - XR.status.deletionHolds.xr.kind
+  - XR.status.deletionHolds.xr.namespace
+  - XR.status.deletionHolds.xr.name
+  - XR.status.deletionHolds.xr.uid
+  - XR.status.deletionHolds.resources.apiVersion
+  - XR.status.deletionHolds.resources.kind
+  - XR.status.deletionHolds.resources.namespace
+  - XR.status.deletionHolds.resources.name
+  - XR.status.deletionHolds.resources.uid
+  - XR.status.deletionHolds.resources.resourceName
+  - XR.status.deletionHolds.resources.below
+  - XR.status.deletionHolds.resources.reason
+  - XR.status.deletionHolds.resources.shared
+  - XR.status.deletionHolds.resources.effect
+- test: test/integration.TestSwitchingCompositionsDoesNotEvadeTheRuleForTheFormerOne
+  fields:
+  - XR.status.deletionHolds.resources.composition
 - case: an XR is Synced and Ready
   fields:
   - XR.status.conditions
