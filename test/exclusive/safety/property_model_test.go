@@ -117,6 +117,9 @@ func newModel(p *platform) *model {
 
 func (m *model) addSlot(l *level, kind schema.GroupVersionKind, depth int) *slot {
 	s := &slot{name: fmt.Sprint(strings.ToLower(kind.Kind), depth), level: l, resource: scenario.NewResource(kind, "")}
+	if depth == 0 {
+		s.resource.IfField = "wanted"
+	}
 	m.slots = append(m.slots, s)
 	return s
 }
@@ -141,11 +144,18 @@ func (m *model) script(l *level) scenario.Script {
 	return script
 }
 
-// publish writes the changed slot to its Composition.
-func (m *model) publish(s *slot) {
+// publish writes the changed slot to its Composition, and removes any moves.
+func (m *model) publish(s *slot) { m.publishWith(s, "") }
+
+func (m *model) publishWith(s *slot, moves string) {
 	m.T.Logf("  %s, omitted=%t", s.resourceName(), s.omitted)
 	s.level.version++
-	scenario.EditScript(m.Env, s.level.composition, m.script(s.level))
+	framework.Update(m.Env, s.level.composition, func(c *v1.Composition) {
+		c.Spec = m.newComposition(m.parentKind, m.script(s.level)).Spec
+		if c.Annotations[v1.AnnotationMoved] = moves; moves == "" {
+			delete(c.Annotations, v1.AnnotationMoved)
+		}
+	})
 }
 
 // A snapshot has the model's claim and the objects below it.

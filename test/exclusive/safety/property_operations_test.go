@@ -13,15 +13,18 @@ import (
 	"sync/atomic"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	watchv1alpha1 "github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
+	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/faults"
 )
 
 func (m *model) hasHolds() bool    { return len(m.seen.holds) > 0 }
+func (m *model) desiresAny() bool  { return slices.ContainsFunc(m.slots, (*slot).isDesired) }
 func (m *model) hasMistakes() bool { return slices.ContainsFunc(m.slots, (*slot).isMistaken) }
 
 func (m *model) omit() {
@@ -50,6 +53,50 @@ func (m *model) flicker() {
 			m.publish(s)
 		}
 	}
+}
+
+// move renames a resource with the annotation, and sometimes reverts that. No object may come or go.
+func (m *model) move() {
+	s := pick(m, m.slotsWith((*slot).isDesired))
+	before, renames, from := m.seen, s.renames, s.resourceName()
+	s.renames = 100 * (s.level.version + 1) // No object has this name.
+	m.publishWith(s, fmt.Sprintf(`{%q: %q}`, from, s.resourceName()))
+	m.expectObjectsOf(before)
+	if m.random.IntN(2) == 0 {
+		s.renames = renames
+		m.publish(s)
+		m.expectObjectsOf(before)
+	}
+}
+
+func (m *model) expectObjectsOf(before snapshot) {
+	m.T.Helper()
+	m.verify()
+	if !slices.EqualFunc(before.objects, m.seen.objects, func(a, b *unstructured.Unstructured) bool { return a.GetUID() == b.GetUID() }) {
+		m.T.Fatalf("the objects changed from:%s\nto:%s", before, m.seen)
+	}
+}
+
+// editSchema misspells the field on which all resources of the claim depend, and then corrects it.
+func (m *model) editSchema() {
+	before, restart := m.seen, m.random.IntN(4) == 0
+	declare := func(field string) {
+		framework.Update(m.Env, m.xrd.DeepCopy(), func(d *v1.CompositeResourceDefinition) {
+			d.Spec.Versions[0].Schema.OpenAPIV3Schema.Raw = fmt.Appendf(nil, `{"type":"object","properties":{
+				"spec":{"type":"object","properties":{%q:{"type":"boolean"}}},
+				"status":{"type":"object","x-kubernetes-preserve-unknown-fields":true}}}`, field)
+		})
+	}
+	declare("wantde")
+	m.WaitConditionMessage(m.xrd, commonv1.TypeEstablished, "spec.wanted")
+	if restart {
+		m.restarts.operator()
+		m.Reconcile(m.child)
+	}
+	m.expectObjectsOf(before)
+	declare("wanted")
+	m.WaitCondition(m.xrd, commonv1.TypeEstablished, "True", commonv1.ReasonWatchingCompositeResource)
+	m.expectObjectsOf(before)
 }
 
 func (m *model) exempt() {
@@ -162,7 +209,7 @@ func (m *model) pruneWrongly() {
 
 func (m *model) createClaim() {
 	m.root = m.Object(m.claim.GroupVersionKind(), "data")
-	m.root.Object["spec"] = m.ParseYAML("{compositionRef: {name: %s}, compositeDeletePolicy: %s}",
+	m.root.Object["spec"] = m.ParseYAML("{wanted: true, compositionRef: {name: %s}, compositeDeletePolicy: %s}",
 		m.levels[0].composition.Name, pick(m, []string{"Background", "Foreground"}))
 	m.Must(m.Client.Create(m.T.Context(), m.root))
 }

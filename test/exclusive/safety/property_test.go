@@ -40,6 +40,7 @@ var operations = []operation{
 	{"rename", 8, nil, (*model).rename},
 	{"revert", 6, (*model).hasMistakes, (*model).revert},
 
+	{"move", 6, (*model).desiresAny, (*model).move},
 	{"prune", 4, (*model).hasHolds, (*model).prune},
 	{"prune with a kill", 4, (*model).hasHolds, (*model).pruneWithKill},
 	{"orphan", 3, (*model).hasHolds, (*model).orphan},
@@ -51,6 +52,7 @@ var operations = []operation{
 	{"omit for a moment", 2, nil, (*model).flicker},
 	{"gap in a required object", 2, nil, (*model).gap},
 	{"broken watch", 2, nil, (*model).breakWatch},
+	{"XRD typo", 4, nil, (*model).editSchema},
 	{"typo", 3, nil, (*model).typo},
 	{"label-only revision", 2, nil, (*model).relabel},
 	{"upgrade and rollback", 2, nil, (*model).upgrade},
@@ -65,6 +67,7 @@ var operations = []operation{
 //     of its XR. Other data is lost only while no pipeline desires it.
 //   - Once the inputs are right and the holds are pruned, no undesired object remains.
 //   - A mistake that ends within the grace period deletes no object and no published key.
+//   - Neither a move nor a typo in an XRD creates or deletes an object.
 //
 // CROSSWATCH_TEST_SEEDS sets the number of seeds. The test is not parallel, because it restarts the
 // operator.
