@@ -134,9 +134,13 @@ func deletionWebhooks(r endpoint, operator string, resources []schema.GroupResou
 	return []admissionv1.ValidatingWebhook{w}
 }
 
-// orForeground extends the first match condition of the deletion webhook to the operator's deletions
+// orComposed extends the first match condition of the deletion webhook to the operator's deletions
 // of composed resources. The shard that deletes one does not know the requirements of the others.
-const orForeground = ` || has(request.options.propagationPolicy) && request.options.propagationPolicy == "Foreground"`
+const orComposed = " || " + ofComposedResource
+
+// ofComposedResource matches the options with which internal/composer deletes an object.
+const ofComposedResource = `(has(request.options.gracePeriodSeconds) || ` +
+	`has(request.options.propagationPolicy) && request.options.propagationPolicy == "Foreground")`
 
 // deleteRules returns one deleteRule for each group of the resources, which must be sorted by group.
 func deleteRules(resources []schema.GroupResource) (rules []admissionv1.RuleWithOperations) {

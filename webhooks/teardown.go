@@ -50,8 +50,7 @@ func teardownWebhook(e endpoint, operator string) admissionv1.ValidatingWebhook 
 		{Name: "cascading", Expression: `has(request.options.preconditions) || !has(request.name) || request.name == "" || ` +
 			`request.userInfo.username in ["system:kube-controller-manager", "system:serviceaccount:kube-system:namespace-controller"]`},
 		// The operator's other deletions, such as the replay of a Usage, must keep the order too.
-		{Name: "not-an-xr-controller", Expression: fmt.Sprintf(
-			`request.userInfo.username != %q || !has(request.options.propagationPolicy) || request.options.propagationPolicy != "Foreground"`, operator)},
+		{Name: "not-an-xr-controller", Expression: fmt.Sprintf("request.userInfo.username != %q || !%s", operator, ofComposedResource)},
 	}
 	return w
 }

@@ -17,7 +17,6 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/dynamic"
-	"k8s.io/utils/ptr"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
@@ -228,15 +227,6 @@ func (s *scope) inputs() []dependency.Input {
 	return inputs
 }
 
-// propagationFor returns foreground deletion, so that dependents are deleted first. A nested XR with the
-// Pipeline policy waits for them anyway, and without webhooks that deletion would bypass its teardown.
-func (s *scope) propagationFor(o *render.Observation) metav1.DeletionPropagation {
-	if !s.in.Guarded && xr.New(o.Object, false).EffectiveDeletionPolicy() == v1.DeletionPipeline {
-		return metav1.DeletePropagationBackground
-	}
-	return metav1.DeletePropagationForeground
-}
-
 // remove deletes the object. The UID precondition protects a recreated one.
 func (s *scope) remove(ctx context.Context, o *render.Observation) error {
 	s.applier.ForgetObject(s.applyRequest(o.Object, o.Resource))
@@ -244,10 +234,7 @@ func (s *scope) remove(ctx context.Context, o *render.Observation) error {
 		return s.resumeDeleted(ctx, o)
 	}
 	write := history.StartWrite(ctx, "delete", o.Object, "")
-	err := s.clientFor(o.Ref, o.Resource).Delete(ctx, o.Ref.Name, metav1.DeleteOptions{
-		PropagationPolicy: ptr.To(s.propagationFor(o)),
-		Preconditions:     &metav1.Preconditions{UID: ptr.To(o.Object.GetUID())},
-	})
+	err := s.clientFor(o.Ref, o.Resource).Delete(ctx, o.Ref.Name, s.deleteOptions(o.Object))
 	write.End(queryv1alpha1.WriteDelete, err)
 	if err == nil {
 		s.out.Wrote = append(s.out.Wrote, dependency.Write{Reference: o.Ref})

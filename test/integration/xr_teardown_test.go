@@ -14,6 +14,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -26,6 +27,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework/functions"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
 	"github.com/crosswatch-io/crosswatch/test/framework/installation"
+	"github.com/crosswatch-io/crosswatch/test/framework/scenario"
 	"github.com/crosswatch-io/crosswatch/test/framework/usagetest"
 )
 
@@ -279,6 +281,7 @@ func (f teardownEnv) startHeldTeardown() (app, data *unstructured.Unstructured) 
 }
 
 func TestOnlyAnExplicitPolicyEndsATeardown(t *testing.T) {
+	t.Parallel()
 	for _, policy := range []v1.DeletionPolicy{v1.DeletionForeground, v1.DeletionPipeline} {
 		t.Run(string(policy), func(t *testing.T) {
 			f := revisionEnv{newTeardownEnv(t, policy, "0s")}
@@ -299,6 +302,7 @@ func TestOnlyAnExplicitPolicyEndsATeardown(t *testing.T) {
 }
 
 func TestReplaceCannotEndATeardown(t *testing.T) {
+	t.Parallel()
 	for _, policy := range []v1.DeletionPolicy{v1.DeletionForeground, v1.DeletionPipeline} {
 		t.Run(string(policy), func(t *testing.T) {
 			f := newTeardownEnv(t, policy, "0s")
@@ -339,4 +343,47 @@ func TestDeletionPolicyOfALegacyXRGetsAWarning(t *testing.T) {
 	}
 	env.MergePatch(composition, `{"spec":{"deletionPolicy":"Pipeline"}}`)
 	waitWarning("compositeresourcedefinitions.v1.apiextensions.crossplane.io/"+xrd.Name, `{"defaultCompositionUpdatePolicy":"Manual"}`, true)
+}
+
+func TestManagedResourceKeepsItsDependentsUntilItIsGone(t *testing.T) {
+	t.Parallel()
+	for name, tc := range map[string]struct {
+		policy                   v1.DeletionPolicy
+		nested, deleted, omitted bool
+	}{
+		"Foreground": {policy: v1.DeletionForeground, deleted: true},
+		"Nested":     {policy: v1.DeletionForeground, deleted: true, nested: true},
+		"Pipeline":   {policy: v1.DeletionPipeline, deleted: true, omitted: true},
+		"Omitted":    {omitted: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			f := newTeardownEnv(t, tc.policy, "0s")
+			kind := scenario.PrivateKind(f.Env, "provider", "Grant", extv1.NamespaceScoped)
+			resources := "resources: {managed: {apiVersion: " + kind.GroupVersion().String() + ", kind: Grant, spec: {forProvider: {size: s}}}}"
+			if tc.nested {
+				resources = "resources: {nested: {apiVersion: e2e.crosswatch.io/v1, kind: App, " + usagetest.XRSpec(f.composition.Name, resources) + "}}"
+			}
+			app, managed := f.Add(framework.AppKind, "xr", "%s", usagetest.XRSpec(f.composition.Name, resources)), f.Object(kind, "managed")
+			f.WaitUID(managed)
+			f.Patch(managed, usagetest.Hold)
+			usage := f.Object(usagetest.ConfigMapKind, "provider-config-usage")
+			usage.SetOwnerReferences([]metav1.OwnerReference{*metav1.NewControllerRef(managed, kind)})
+			f.Create(usage)
+
+			if tc.deleted {
+				f.Must(f.Client.Delete(t.Context(), app))
+			}
+			if tc.omitted {
+				f.Patch(app, "spec: {resources: null}")
+			}
+			f.WaitTerminating(managed)
+			// The garbage collector removes this finalizer only after it has deleted the dependents.
+			if xr.New(f.Get(managed), false).HasFinalizer(metav1.FinalizerDeleteDependents) {
+				t.Error("the managed resource was deleted with foreground propagation")
+			}
+			f.AssertIntact(usage)
+			f.Patch(managed, usagetest.Release)
+			f.WaitDeleted(managed)
+		})
+	}
 }
