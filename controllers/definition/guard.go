@@ -48,7 +48,7 @@ func (r *reconciler) guard(ctx context.Context, kinds ...*kind) *refusal {
 		if err != nil {
 			return &refusal{reason: commonv1.ReasonInvalidDefinition, message: validation.MessageCRDNotGenerated(err)}
 		}
-		if !change.MayErase() {
+		if !change.NeedsCheck() {
 			continue
 		}
 		if err := r.ensureAccess(ctx, k); err != nil {
@@ -69,7 +69,7 @@ func (r *reconciler) guard(ctx context.Context, kinds ...*kind) *refusal {
 		switch erased, err := schemachange.Erased(ctx, source, changes); {
 		case err != nil:
 			return &refusal{commonv1.ReasonReconcileError, apierror.Text(err), err}
-		case len(erased.Refused) > 0:
+		case erased.Refusal() != "":
 			return &refusal{reason: commonv1.ReasonChangeRefused, message: erased.Refusal()}
 		}
 	}

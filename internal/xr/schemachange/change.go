@@ -22,7 +22,9 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/util/sets"
 
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/internal/xr/xcrd"
 )
 
@@ -38,7 +40,7 @@ type Change struct {
 
 // A transition is a pair of different schemas through which the same objects pass.
 type transition struct {
-	// read is the version in which to list the objects. It is empty if the CRD serves none.
+	// read is the version in which to list the objects. It is empty if no served version shows their values.
 	read     string
 	from, to versionSchema
 }
@@ -71,7 +73,7 @@ func Compare(k xcrd.Kind, present *extv1.CustomResourceDefinition) (Change, erro
 			if err := cmp.Or(beforeErr, afterErr); err != nil {
 				return c, err
 			}
-			c.transitions = append(c.transitions, transition{xcrd.ServedVersion(present, from.Name), before, after})
+			c.transitions = append(c.transitions, transition{readableVersion(present, from), before, after})
 		}
 	}
 	return c, nil
@@ -84,10 +86,19 @@ func passes(present, next *extv1.CustomResourceDefinition, from, to extv1.Custom
 	if from.Name == to.Name {
 		return stored || to.Served
 	}
-	converts := next.Spec.Conversion != nil && next.Spec.Conversion.Strategy == extv1.WebhookConverter
-	converted := present.Spec.Conversion != nil && present.Spec.Conversion.Strategy == extv1.WebhookConverter
 	// Once the webhook is removed, nothing converts the objects that remain in a former storage version.
-	return to.Storage && !converts && (from.Storage || stored && converted)
+	return to.Storage && !converts(next) && (from.Storage || stored && converts(present))
+}
+
+func converts(crd *extv1.CustomResourceDefinition) bool {
+	return crd.Spec.Conversion != nil && crd.Spec.Conversion.Strategy == extv1.WebhookConverter
+}
+
+func readableVersion(crd *extv1.CustomResourceDefinition, version extv1.CustomResourceDefinitionVersion) string {
+	if !version.Served && converts(crd) {
+		return "" // The webhook can move the values to other paths.
+	}
+	return xcrd.ServedVersion(crd, version.Name)
 }
 
 func specOf(version extv1.CustomResourceDefinitionVersion) extv1.JSONSchemaProps {
@@ -137,30 +148,50 @@ func (c Change) Apply(obj *unstructured.Unstructured) *unstructured.Unstructured
 	return obj
 }
 
-// MayErase is false if the change keeps every value that an object could have.
-func (c Change) MayErase() bool { return slices.ContainsFunc(c.transitions, transition.mayErase) }
+// IsEmpty reports whether the present CRD has the XRD's schemas for spec.
+func (c Change) IsEmpty() bool { return len(c.transitions) == 0 }
 
-func (t transition) mayErase() bool { return !keeps(t.from.structural, t.to.structural, false) }
+// NeedsCheck is false if the XRD allows the erasure of every value that an object could lose.
+func (c Change) NeedsCheck() bool {
+	return slices.ContainsFunc(c.transitions, func(t transition) bool { return c.atRisk(t).Len() > 0 })
+}
 
-// keeps reports whether two schemas have the same structure, except for properties that no object
-// can have yet. open is true for the items of a list that preserves unknown fields.
-func keeps(from, to *structuralschema.Structural, open bool) bool {
-	if from == nil || to == nil {
-		return from == to
+// atRisk returns the dropped paths whose erasure the XRD does not allow.
+func (c Change) atRisk(t transition) sets.Set[string] {
+	return t.dropped().Difference(v1.AllowedErasures(c.Kind.XRD))
+}
+
+// dropped returns the paths at or below which an object could lose a value.
+func (t transition) dropped() sets.Set[string] {
+	paths := sets.New[string]()
+	addDropped(paths, fieldSpec, t.from.structural, t.to.structural, false)
+	return paths
+}
+
+// addDropped compares two schemas. open is true for the items of a list that preserves unknown fields.
+func addDropped(paths sets.Set[string], path string, from, to *structuralschema.Structural, open bool) {
+	if from == nil {
+		return
 	}
-	if pruningOf(from) != pruningOf(to) {
-		return false
-	}
-	open = open || from.XPreserveUnknownFields
-	if (open || from.AdditionalProperties != nil) && len(from.Properties) != len(to.Properties) {
-		return false
-	}
+	to, open = cmp.Or(to, &structuralschema.Structural{}), open || from.XPreserveUnknownFields
 	for name := range from.Properties {
-		if !keeps(property(from, name), property(to, name), false) {
-			return false
+		if next := property(to, name); next != nil {
+			addDropped(paths, path+"."+name, property(from, name), next, false)
+		} else {
+			paths.Insert(path + "." + name)
 		}
 	}
-	return keeps(from.Items, to.Items, open) && keeps(mapValues(from), mapValues(to), false)
+	if (open || from.XEmbeddedResource || from.AdditionalProperties != nil) && !keepsUndeclared(from, to) {
+		paths.Insert(path + anyElement)
+	}
+	addDropped(paths, path+anyElement, from.Items, to.Items, open)
+	addDropped(paths, path+anyElement, mapValues(from), mapValues(to), false)
+}
+
+// keepsUndeclared reports whether both schemas treat the fields that the first does not declare alike.
+func keepsUndeclared(from, to *structuralschema.Structural) bool {
+	return pruningOf(from) == pruningOf(to) && (from.Items != nil || to.Items == nil) &&
+		sets.KeySet(from.Properties).IsSuperset(sets.KeySet(to.Properties))
 }
 
 // pruningOf returns the settings that decide which undeclared fields are kept.

@@ -6,6 +6,7 @@ package schemachange
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 	"testing"
@@ -95,6 +96,37 @@ func TestErased(t *testing.T) {
 			must(t, err)
 			if got := strings.TrimSuffix(describe(erased.Refused, "from"), " from 1 XR"); got != tc.want || unread != tc.unread {
 				t.Errorf("got %q and unread=%t, want %q and %t", got, unread, tc.want, tc.unread)
+			}
+		})
+	}
+}
+
+func TestUnreadableObjectsNeedTheAnnotation(t *testing.T) {
+	const nested = `{properties: {a: {items: ` + both + `}, b: {}}}`
+	for name, tc := range map[string]struct {
+		served      bool
+		allow, want string
+	}{
+		"unserved version":          {want: "may erase spec.a[*].b, spec.b in a version that is not served"},
+		"unserved version, allowed": {allow: "spec.a[*].b,spec.b"},
+		"dead webhook":              {served: true, allow: "spec.b", want: "add spec.a[*].b to the XRD's annotation"},
+		"dead webhook, allowed":     {served: true, allow: "spec.a[*].b,spec.b"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			xrd := definition(t, nested+`|{properties: {a: {items: `+onlyA+`}}}`)
+			xrd.Annotations, xrd.Spec.Versions[0].Served = map[string]string{v1.AnnotationAllowErasure: tc.allow}, tc.served
+			present, err := xcrd.ForComposite(xrd)
+			must(t, err)
+			present.OwnerReferences = []metav1.OwnerReference{{UID: xrd.UID, Controller: new(true)}}
+			present.Spec.Conversion = &extv1.CustomResourceConversion{Strategy: extv1.WebhookConverter}
+			present.Status.StoredVersions = []string{"v1", "v2"}
+			change, err := Compare(xcrd.CompositeKind(xrd), present)
+			must(t, err)
+			erased, err := Erased(t.Context(), func(context.Context, xcrd.Kind, string, func(*unstructured.Unstructured)) error {
+				return errors.New("conversion failed")
+			}, []Change{change})
+			if got := fmt.Sprint(erased.Refusal(), err); change.NeedsCheck() != (tc.want != "") || !strings.Contains(got, tc.want) {
+				t.Errorf("got %q and NeedsCheck=%t, want %q", got, change.NeedsCheck(), tc.want)
 			}
 		})
 	}

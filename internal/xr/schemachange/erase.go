@@ -6,7 +6,6 @@ package schemachange
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"maps"
 	"regexp"
@@ -41,9 +40,6 @@ type Source func(ctx context.Context, k xcrd.Kind, version string, visit func(*u
 // Stored returns a Source that lists from the API server, and holds one page at a time.
 func Stored(client dynamic.Interface) Source {
 	return func(ctx context.Context, k xcrd.Kind, version string, visit func(*unstructured.Unstructured)) error {
-		if version == "" {
-			return errors.New("the CRD serves no version: serve one before changing the schema")
-		}
 		objects := client.Resource(k.Resource().GroupResource().WithVersion(version))
 		for options := (metav1.ListOptions{Limit: pageSize}); ; {
 			page, err := objects.List(ctx, options)
@@ -81,13 +77,13 @@ func (f Finding) objects() string {
 // An inspector adds the paths that it finds in a spec to a set.
 type inspector func(spec any, found sets.Set[string])
 
-// scan returns findings sorted by path. It reads no object for a transition whose inspector is nil.
+// scan returns findings sorted by path. It skips a transition that is unreadable or has no inspector.
 func scan(ctx context.Context, source Source, changes []Change, inspectorFor func(Change, transition) inspector) ([]Finding, error) {
 	findings := map[string]Finding{}
 	for _, c := range changes {
 		for _, t := range c.transitions {
 			inspect, counts := inspectorFor(c, t), map[string]int{}
-			if inspect == nil {
+			if inspect == nil || t.read == "" {
 				continue
 			}
 			err := source(ctx, c.Kind, t.read, func(obj *unstructured.Unstructured) {
@@ -119,13 +115,22 @@ func scan(ctx context.Context, source Source, changes []Change, inspectorFor fun
 type Erasures struct {
 	// Allowed has the paths in the XRD's v1.AnnotationAllowErasure, and Refused all others.
 	Allowed, Refused []Finding
+	// unchecked has the paths at risk in the versions whose objects cannot be read.
+	unchecked sets.Set[string]
 }
 
 // Erased returns the values that the changes to the kinds of one XRD erase from the source's objects.
 func Erased(ctx context.Context, source Source, changes []Change) (e Erasures, _ error) {
-	var allowed sets.Set[string]
+	var allowed, atRisk sets.Set[string]
+	for _, c := range changes {
+		for _, t := range c.transitions {
+			if atRisk = atRisk.Union(c.atRisk(t)); t.read == "" {
+				e.unchecked = e.unchecked.Union(c.atRisk(t))
+			}
+		}
+	}
 	findings, err := scan(ctx, source, changes, func(c Change, t transition) inspector {
-		if !t.mayErase() {
+		if t.dropped().Len() == 0 {
 			return nil
 		}
 		allowed = v1.AllowedErasures(c.Kind.XRD)
@@ -140,16 +145,26 @@ func Erased(ctx context.Context, source Source, changes []Change) (e Erasures, _
 			e.Refused = append(e.Refused, f)
 		}
 	}
+	if err != nil && atRisk.Len() > 0 {
+		err = fmt.Errorf("%w; to skip the check and erase any values, add %s to the XRD's annotation %s",
+			err, join(sets.List(atRisk)), v1.AnnotationAllowErasure)
+	}
 	return e, err
 }
 
 // Refusal returns a stable message with the refused paths and the remedies, or "" if there are none.
 func (e Erasures) Refusal() string {
-	if len(e.Refused) == 0 {
-		return ""
+	// Removing the values is no general remedy, because the API server restores a default.
+	const remedies = "to keep the values, revert any Composition that changed with the XRD, and then the XRD; " +
+		"to erase them, add the paths to the XRD's annotation " + v1.AnnotationAllowErasure
+	switch {
+	case len(e.Refused) > 0:
+		return fmt.Sprintf("the new schema would erase %s, so the operator keeps the present CRD: %s", describe(e.Refused, "from"), remedies)
+	case e.unchecked.Len() > 0:
+		return fmt.Sprintf("the new schema may erase %s in a version that is not served, so the operator keeps the present CRD: "+
+			"to have the objects checked, serve that version before this change; %s", join(sets.List(e.unchecked)), remedies)
 	}
-	return fmt.Sprintf("the new schema would erase %s, so the operator keeps the present CRD: correct the schema, remove the values, "+
-		"or list the paths in the XRD's annotation %s", describe(e.Refused, "from"), v1.AnnotationAllowErasure)
+	return ""
 }
 
 func describe(findings []Finding, preposition string) string {
