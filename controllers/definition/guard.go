@@ -24,8 +24,11 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/xr/xcrd"
 )
 
-// refusalRecheckDelay batches the XR and claim events that enqueue a refused XRD.
-const refusalRecheckDelay = 2 * time.Second
+// recheckDelay returns how long to batch the XR and claim events that enqueue a refused XRD. It grows
+// with the duration of the last scan, so that a large, busy fleet is scanned for about 5% of the time.
+func recheckDelay(scan time.Duration) time.Duration {
+	return min(max(20*scan, 2*time.Second), 5*time.Minute)
+}
 
 // A refusal keeps both CRDs of an XRD as they are, because a claim's spec is copied to its XR.
 type refusal struct {
@@ -61,7 +64,9 @@ func (r *reconciler) guard(ctx context.Context, kinds ...*kind) *refusal {
 		return nil
 	}
 	// This precedes the reads, so that no removal of a value is missed.
-	r.rechecks.xrds.Store(kinds[0].XRD.Name, nil)
+	r.rechecks.xrds.LoadOrStore(kinds[0].XRD.Name, recheckDelay(0))
+	began := time.Now()
+	defer func() { r.rechecks.xrds.Store(kinds[0].XRD.Name, recheckDelay(time.Since(began))) }()
 	// The caches uphold a refusal without a list, but only the API server can show that no object has a
 	// value. The caches then cover the writes during that list. Kubernetes cannot make a CRD update
 	// conditional on its objects, so a still later write is pruned as if it had followed the update.
@@ -103,7 +108,7 @@ func (r *reconciler) keepCRD(ctx context.Context, k *kind, refused *refusal) err
 
 // rechecks enqueues a refused XRD when one of its XRs or claims changes. It is safe for concurrent use.
 type rechecks struct {
-	xrds sync.Map // the names of the XRDs whose pending change may erase values
+	xrds sync.Map // the recheckDelay, by name, of each XRD whose pending change may erase values
 	// queue is set before the first reconcile.
 	queue workqueue.TypedRateLimitingInterface[reconcile.Request]
 }
@@ -116,8 +121,8 @@ func (r *rechecks) start(_ context.Context, queue workqueue.TypedRateLimitingInt
 // handler returns an engine.ControllerOptions.OnObjectsChange that also calls next, unless that is nil.
 func (r *rechecks) handler(xrd string, next func()) func() {
 	return func() {
-		if _, refused := r.xrds.Load(xrd); refused {
-			r.queue.AddAfter(reconcile.Request{NamespacedName: client.ObjectKey{Name: xrd}}, refusalRecheckDelay)
+		if delay, refused := r.xrds.Load(xrd); refused {
+			r.queue.AddAfter(reconcile.Request{NamespacedName: client.ObjectKey{Name: xrd}}, delay.(time.Duration))
 		}
 		if next != nil {
 			next()

@@ -484,3 +484,11 @@ func TestXRControllerRunsWhileXRDIsNotEstablished(t *testing.T) {
 		})
 	}
 }
+
+func TestRecheckDelayGrowsWithTheScan(t *testing.T) {
+	for scan, want := range map[time.Duration]time.Duration{0: 2 * time.Second, time.Second: 20 * time.Second, time.Hour: 5 * time.Minute} {
+		if got := recheckDelay(scan); got != want {
+			t.Errorf("after a scan of %s: got %s, want %s", scan, got, want)
+		}
+	}
+}
