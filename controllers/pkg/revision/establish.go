@@ -226,11 +226,7 @@ func (e *establisher) prepare(ctx context.Context, desired, live *unstructured.U
 		// A restored package establishes its XRDs again while their XRs need the approval.
 		desired.SetAnnotations(labels.Merge(desired.GetAnnotations(), labels.Set{v1.AnnotationApproveRestore: tenants}))
 	}
-	if paths := v1.AllowedErasures(live); paths.Len() > 0 {
-		// An administrator can allow a change that the package's author did not.
-		all := strings.Join(sets.List(paths.Union(v1.AllowedErasures(desired))), ",")
-		desired.SetAnnotations(labels.Merge(desired.GetAnnotations(), labels.Set{v1.AnnotationAllowErasure: all}))
-	}
+	keepAllowedErasures(desired, live)
 	desired.SetOwnerReferences(owners(live, e.revision))
 	var err error
 	switch desired.GetKind() {
@@ -246,6 +242,17 @@ func (e *establisher) prepare(ctx context.Context, desired, live *unstructured.U
 		return err
 	}
 	return e.checkCRD(ctx, desired)
+}
+
+// keepAllowedErasures adds the paths that an administrator has allowed to those of the package's author.
+func keepAllowedErasures(desired, live *unstructured.Unstructured) {
+	packaged := v1.AllowedErasures(desired)
+	all := v1.AllowedErasures(live).Difference(v1.PackagedErasures(live)).Union(packaged)
+	for key, paths := range map[string]sets.Set[string]{v1.AnnotationAllowErasure: all, v1.AnnotationPackagedErasure: packaged} {
+		if paths.Len() > 0 {
+			desired.SetAnnotations(labels.Merge(desired.GetAnnotations(), labels.Set{key: strings.Join(sets.List(paths), ",")}))
+		}
+	}
 }
 
 // setState activates an MRD if the provider cannot run without its CRD or if it is already in use.

@@ -86,3 +86,17 @@ func TestStaleRevisionDoesNotAdoptOrphans(t *testing.T) {
 		}
 	}
 }
+
+func TestUpgradeKeepsOnlyTheErasuresThatAnAdministratorAllowed(t *testing.T) {
+	live := &unstructured.Unstructured{}
+	live.SetAnnotations(map[string]string{v1.AnnotationAllowErasure: "spec.admin"})
+	for _, step := range []struct{ packaged, want string }{{"spec.b", "spec.admin,spec.b"}, {"spec.c", "spec.admin,spec.c"}, {"", "spec.admin"}} {
+		desired := &unstructured.Unstructured{}
+		desired.SetAnnotations(map[string]string{v1.AnnotationAllowErasure: step.packaged})
+		keepAllowedErasures(desired, live)
+		if got := desired.GetAnnotations()[v1.AnnotationAllowErasure]; got != step.want {
+			t.Errorf("got %q, want %q", got, step.want)
+		}
+		live = desired
+	}
+}
