@@ -59,7 +59,7 @@ func (q *Queue) Doubt() { q.doubted = true }
 // FollowsEdit reports whether a user's edit, and no other change to the XR's spec or revision, precedes
 // the pipeline run with the revision. Call it before Update.
 func (q *Queue) FollowsEdit(revision string) bool {
-	return q.edited && !q.doubted && (q.revision == revision || q.reselected)
+	return q.edited && !q.doubted && q.revision == revision
 }
 
 // Attribute sets FollowsEdit in all candidates of a pipeline run. Call it before Update. An object keeps
