@@ -9,11 +9,13 @@ import (
 	"fmt"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/internal/composer/deletion"
+	"github.com/crosswatch-io/crosswatch/internal/xr/xcrd"
 )
 
 // beginDeletions starts the reconcile in the XR's queue, and tells it who changed the spec.
@@ -43,23 +45,38 @@ func (s *scope) passOnEdits(specs map[types.UID]uint64) {
 	s.config.Edits.PassOn(s.xr.GetUID(), specs, s.deletions.queue.FollowsEdit(s.revision.Name))
 }
 
-// addPendingDefinitions holds deletions while the XR's XRD, or one of the others, has a change that is
-// refused or not yet checked. A Composition that expects the change reads fields that no XR has.
-func (p *phases) addPendingDefinitions(ctx context.Context, facts deletion.Input, others ...string) {
-	pending := p.definition
-	for _, name := range others {
-		if other := (&v1.CompositeResourceDefinition{}); pending.IsEstablished() &&
-			p.deps.Client.Get(ctx, client.ObjectKey{Name: name}, other, client.UnsafeDisableDeepCopy) == nil {
-			pending = other
+// PendingDefinitions implements composer.DeletionGate.
+func (p *phases) PendingDefinitions(ctx context.Context) (map[schema.GroupKind]string, error) {
+	var all v1.CompositeResourceDefinitionList
+	if err := p.deps.Client.List(ctx, &all, client.UnsafeDisableDeepCopy); err != nil {
+		return nil, fmt.Errorf("cannot list CompositeResourceDefinitions: %w", err)
+	}
+	pending := map[schema.GroupKind]string{}
+	for i := range all.Items {
+		d := &all.Items[i]
+		if d.Name == p.definition.Name {
+			d = p.definition // The pipeline ran under this version, which a preview may have proposed.
+		}
+		if d.HasPendingChange() {
+			for _, k := range xcrd.KindsOf(d) {
+				pending[k.GroupVersionKind().GroupKind()] = d.Name
+			}
 		}
 	}
-	if pending.IsEstablished() || facts.Teardown {
-		return
-	}
-	cause := fmt.Sprintf("the latest change to XRD %q has not taken effect. The XRD's Established condition has the cause", pending.Name)
+	return pending, nil
+}
+
+// holdForDefinition holds deletions while an XRD has a change that is refused or not yet checked. A
+// Composition that expects the change reads fields that no XR has.
+func holdForDefinition(facts deletion.Input) {
 	for i, c := range facts.Candidates {
-		if !c.FollowsEdit {
-			facts.Candidates[i].Incomplete = cmp.Or(c.Incomplete, cause)
+		if facts.PendingDefinition != "" && !c.FollowsEdit {
+			facts.Candidates[i].Incomplete = cmp.Or(c.Incomplete, pendingCause(facts.PendingDefinition))
 		}
 	}
+}
+
+func pendingCause(xrd string) string {
+	return fmt.Sprintf("the latest change to XRD %q has not taken effect. The XRD's Established condition has the cause. "+
+		"Before you revert the XRD, revert any Composition that changed with it", xrd)
 }

@@ -180,8 +180,6 @@ func (h *fakeHandle) Object() (*unstructured.Unstructured, bool) {
 	return h.Get(apps, h.xr.Namespace, h.xr.Name), h.lag == 0
 }
 
-func (*fakeHandle) AncestorDefinitions() []string { return nil }
-
 func (*fakeHandle) Protections(undesired []*unstructured.Unstructured) []engine.Protection {
 	return make([]engine.Protection, len(undesired))
 }

@@ -131,6 +131,10 @@ type previewGate struct {
 }
 
 func (g previewGate) DecideDeletions(_ context.Context, undesired []*render.Observation, facts deletion.Input, _ []dependency.Input) (deletion.Decision, error) {
+	// A preview cannot tell which deletions would follow an edit, so it must not show any as held.
+	if facts.PendingDefinition != "" && !g.box.IsRehearsal() {
+		g.box.Warnings = append(g.box.Warnings, "deletions that do not follow an edit of the claim or root XR are held while "+pendingCause(facts.PendingDefinition))
+	}
 	return g.box.Decide(undesired, facts), nil
 }
 

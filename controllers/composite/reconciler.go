@@ -51,7 +51,6 @@ type reconcileHandle interface {
 	Lag() time.Duration
 	Cause() *engine.Cause
 	CatchUp(ctx context.Context, before time.Time) (parentPending bool, err error)
-	AncestorDefinitions() []string
 	Circuit() engine.Circuit
 	ThrottleDelay() time.Duration
 	Protections(undesired []*unstructured.Unstructured) []engine.Protection

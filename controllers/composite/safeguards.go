@@ -104,10 +104,11 @@ func (p *phases) ProtectionRules(ctx context.Context) (*protect.Rules, error) {
 // costs requests, so it is established last, for the objects that nothing else holds.
 func (s *scope) DecideDeletions(ctx context.Context, undesired []*render.Observation, facts deletion.Input, inputs []dependency.Input) (deletion.Decision, error) {
 	s.deletions.queue.Attribute(facts.Candidates, s.revision.Name)
-	if len(undesired) > 0 {
-		s.addPendingDefinitions(ctx, facts, s.handle.AncestorDefinitions()...)
-	}
+	holdForDefinition(facts)
 	s.addGracePeriods(facts.Candidates)
+	if facts.PendingDefinition != "" && !s.before.HasCondition(commonv1.TypeDeletionsHeld) {
+		s.retryIn(unconfirmedRetryDelay) // heldHandler misses the XR until the cache has its condition.
+	}
 	s.addRequired(undesired, facts.Candidates)
 	decision := deletion.Decide(facts)
 	s.reportScheduled(ctx, undesired, decision.Verdicts)

@@ -58,8 +58,8 @@ func SetupWatches(ctx context.Context, mgr ctrl.Manager, config WatchConfig) err
 
 	err := ctrl.NewControllerManagedBy(mgr).
 		Named("enqueue-by-definition").
-		Watches(&v1.CompositeResourceDefinition{}, &handler.EnqueueRequestForObject{}, builder.WithPredicates(predicate.Or(specChanged, becameEstablished, annotationsChanged))).
-		Complete(&definitionHandler{withClaims, config.Engine})
+		Watches(&v1.CompositeResourceDefinition{}, &handler.EnqueueRequestForObject{}, builder.WithPredicates(predicate.Or(specChanged, changeEnded, annotationsChanged))).
+		Complete(&definitionHandler{withClaims})
 	if err != nil {
 		return fmt.Errorf("cannot watch CompositeResourceDefinitions: %w", err)
 	}
@@ -74,9 +74,16 @@ func SetupWatches(ctx context.Context, mgr ctrl.Manager, config WatchConfig) err
 	err = ctrl.NewControllerManagedBy(mgr).
 		Named("enqueue-by-protection").
 		Watches(&v1alpha1.ProtectionPolicy{}, &handler.EnqueueRequestForObject{}).
-		Complete(&protectionHandler{base})
+		Complete(&heldHandler{base, protectionPolicyKind})
 	if err != nil {
 		return fmt.Errorf("cannot watch ProtectionPolicies: %w", err)
+	}
+	err = ctrl.NewControllerManagedBy(mgr).
+		Named("enqueue-by-definition-change").
+		Watches(&v1.CompositeResourceDefinition{}, &handler.EnqueueRequestForObject{}, builder.WithPredicates(changeEnded)).
+		Complete(&heldHandler{base, config.Group.WithKind(v1.KindCompositeResourceDefinition)})
+	if err != nil {
+		return fmt.Errorf("cannot watch the status of CompositeResourceDefinitions: %w", err)
 	}
 	policies := &policyHandler{base}
 	err = builder.TypedControllerManagedBy[policyChange](mgr).Named("enqueue-by-rollout").Watches(&v1alpha1.RolloutPolicy{}, policies).Complete(policies)
@@ -163,12 +170,11 @@ var specChanged = predicate.Funcs{
 	UpdateFunc: func(e event.UpdateEvent) bool { return e.ObjectOld.GetGeneration() != e.ObjectNew.GetGeneration() },
 }
 
-// becameEstablished accepts the update of an XRD's status that ends the hold of its XRs' deletions.
-var becameEstablished = predicate.Funcs{
+// changeEnded accepts the events of an XRD that end the hold of deletions.
+var changeEnded = predicate.Funcs{
 	CreateFunc: func(event.CreateEvent) bool { return false },
-	DeleteFunc: func(event.DeleteEvent) bool { return false },
 	UpdateFunc: func(e event.UpdateEvent) bool {
-		return !e.ObjectOld.(*v1.CompositeResourceDefinition).IsEstablished() && e.ObjectNew.(*v1.CompositeResourceDefinition).IsEstablished()
+		return e.ObjectOld.(*v1.CompositeResourceDefinition).HasPendingChange() && !e.ObjectNew.(*v1.CompositeResourceDefinition).HasPendingChange()
 	},
 }
 
@@ -191,32 +197,31 @@ var deleteOnly = predicate.Funcs{
 
 var protectionPolicyKind = v1alpha1.GroupVersion.WithKind(v1alpha1.KindProtectionPolicy)
 
-// protectionHandler enqueues the XRs with held deletions when a ProtectionPolicy changes. Any other XR
-// reads the policies when a grace period ends.
-type protectionHandler struct{ enqueuer }
+// heldHandler enqueues the XRs with held deletions when a ProtectionPolicy or an XRD changes. Any other
+// XR reads those when a grace period ends.
+type heldHandler struct {
+	enqueuer
 
-func (h *protectionHandler) Reconcile(_ context.Context, req reconcile.Request) (reconcile.Result, error) {
+	kind schema.GroupVersionKind
+}
+
+func (h *heldHandler) Reconcile(_ context.Context, req reconcile.Request) (reconcile.Result, error) {
 	for _, c := range h.controllers() {
-		for _, entry := range c.XRs() {
-			if x := xr.New(entry.Object(), false); x.HasCondition(commonv1.TypeDeletionsHeld) {
-				c.EnqueueForChange(protectionPolicyKind, req.NamespacedName, keyOf(x))
+		for _, obj := range store.Summaries(c.XRs()) {
+			if x := xr.New(obj, false); x.HasCondition(commonv1.TypeDeletionsHeld) {
+				c.EnqueueForChange(h.kind, req.NamespacedName, keyOf(x))
 			}
 		}
 	}
 	return reconcile.Result{}, nil
 }
 
-// definitionHandler enqueues all XRs of an XRD, and those below them, when it changes. Unaffected XRs
-// reconcile without API requests.
-type definitionHandler struct {
-	enqueuer
-
-	engine *engine.Engine
-}
+// definitionHandler enqueues all XRs of an XRD when it changes. Unaffected XRs reconcile without API
+// requests.
+type definitionHandler struct{ enqueuer }
 
 func (h *definitionHandler) Reconcile(ctx context.Context, req reconcile.Request) (reconcile.Result, error) {
 	kind := h.group.WithKind(v1.KindCompositeResourceDefinition)
-	h.engine.EnqueueNested(kind, req.Name)
 	return reconcile.Result{}, h.enqueue(ctx, kind, req.NamespacedName, func(d *v1.CompositeResourceDefinition, xrs []xr.XR) []types.NamespacedName {
 		if d.Name != req.Name {
 			return nil

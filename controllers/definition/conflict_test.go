@@ -137,7 +137,7 @@ func TestXRDWaitsForConflictingAPI(t *testing.T) {
 
 			f.discovery.unavailable, f.discovery.versions = false, map[string][]string{"v1": {"desks"}}
 			f.reconcile(t)
-			f.expect(t, corev1.ConditionFalse, ReasonWaitingForCRD)
+			f.expect(t, corev1.ConditionFalse, commonv1.ReasonWaitingForCRD)
 		})
 	}
 }
@@ -146,7 +146,7 @@ func TestConflictCheckSkipsControlledCRD(t *testing.T) {
 	f := newFixture(t, nil, newXRD("rooms.example.org"), controlledCRD(t, "rooms.example.org"))
 	f.discovery.unavailable = true
 	f.reconcile(t)
-	f.expect(t, corev1.ConditionFalse, ReasonWaitingForCRD)
+	f.expect(t, corev1.ConditionFalse, commonv1.ReasonWaitingForCRD)
 	if f.discovery.requests > 0 {
 		t.Error("discovery was queried although the XRD controls its CRD")
 	}

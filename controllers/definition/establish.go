@@ -22,14 +22,9 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/xr/xcrd"
 )
 
-// Crosswatch-specific reasons for the Established and Offered conditions.
-const (
-	// ReasonNotControlled means that the XRD does not control its CRD, or that an aggregated API
-	// serves the resource.
-	ReasonNotControlled = "NotControlled"
-	// ReasonWaitingForCRD means that the CRD is not established yet or is being deleted.
-	ReasonWaitingForCRD = "WaitingForCRD"
-)
+// ReasonNotControlled means that the XRD does not control its CRD, or that an aggregated API serves the
+// resource. It is a reason of the Established and Offered conditions.
+const ReasonNotControlled = "NotControlled"
 
 // Requeue intervals for polling the XR watch, whose state changes do not enqueue the XRD.
 const (
@@ -48,7 +43,7 @@ func (r *reconciler) establish(ctx context.Context, k *kind, refused *refusal) (
 		return reconcile.Result{}, r.startIfServed(ctx, k)
 	}
 	if k.crd != nil && k.crd.DeletionTimestamp != nil {
-		k.setFalse(ReasonWaitingForCRD, fmt.Sprintf("CRD %q is being deleted and will be recreated", k.crd.Name))
+		k.setFalse(commonv1.ReasonWaitingForCRD, fmt.Sprintf("CRD %q is being deleted and will be recreated", k.crd.Name))
 		return reconcile.Result{}, r.startIfServed(ctx, k)
 	}
 
@@ -71,7 +66,7 @@ func (r *reconciler) establish(ctx context.Context, k *kind, refused *refusal) (
 		return reconcile.Result{}, errors.Join(setApplyError(k, err), r.startIfServed(ctx, k))
 	}
 	if ok, message := established(applied); !ok {
-		k.setFalse(ReasonWaitingForCRD, message)
+		k.setFalse(commonv1.ReasonWaitingForCRD, message)
 		return reconcile.Result{}, nil
 	}
 	return r.start(k)

@@ -106,6 +106,15 @@ func (r *reconciler) keepCRD(ctx context.Context, k *kind, refused *refusal) err
 	return errors.Join(refused.err, err, r.startIfServed(ctx, k))
 }
 
+// refuseWhileDeleting reports a schema that the CRD of a deleting XRD lacks, so that deleting a refused
+// XRD does not release the deletions that its XRs hold.
+func refuseWhileDeleting(k *kind) {
+	c := k.XRD.Status.GetCondition(commonv1.TypeEstablished)
+	if change, err := schemachange.Compare(k.Kind, k.crd); (err != nil || !change.IsEmpty()) && !k.XRD.HasPendingChange() {
+		k.setFalse(commonv1.ReasonChangeRefused, "the operator does not apply the new schema of an XRD that is being deleted; "+c.Message)
+	}
+}
+
 // rechecks enqueues a refused XRD when one of its XRs or claims changes. It is safe for concurrent use.
 type rechecks struct {
 	xrds sync.Map // the recheckDelay, by name, of each XRD whose pending change may erase values

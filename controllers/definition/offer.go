@@ -40,7 +40,7 @@ func (r *reconciler) offer(ctx context.Context, claims *kind, refused *refusal) 
 	}
 	r.engine.Stop(claims.id())
 	if xrd.Status.GetCondition(commonv1.TypeEstablished).Status == corev1.ConditionFalse {
-		claims.setFalse(ReasonWaitingForCRD, "claims are offered once the XR kind is established: see the Established condition")
+		claims.setFalse(commonv1.ReasonWaitingForCRD, "claims are offered once the XR kind is established: see the Established condition")
 	}
 	return reconcile.Result{}, nil
 }
@@ -152,7 +152,7 @@ func (r *reconciler) recordOfferEvent(before, xrd *v1.CompositeResourceDefinitio
 		return
 	}
 	switch c.Reason {
-	case "", ReasonWaitingForCRD:
+	case "", commonv1.ReasonWaitingForCRD:
 	case commonv1.ReasonWatchingCompositeResourceClaim:
 		event.Record(r.events, xrd, corev1.EventTypeNormal, ReasonOfferClaim, "Offer", "Claims are served and reconciled")
 	case commonv1.ReasonTerminatingCompositeResourceClaim:

@@ -23,7 +23,7 @@ func reportProgress(xrd *v1.CompositeResourceDefinition) {
 	var progress commonv1.Condition
 	switch {
 	case c.ObservedGeneration != xrd.Generation:
-		progress = commonv1.Reconciling(ReasonWaitingForCRD, "the claim kind is not offered yet")
+		progress = commonv1.Reconciling(commonv1.ReasonWaitingForCRD, "the claim kind is not offered yet")
 	case c.Reason == commonv1.ReasonInvalidDefinition, c.Reason == commonv1.ReasonChangeRefused, c.Reason == ReasonNotControlled:
 		progress = commonv1.Stalled(c.Reason, c.Message)
 	case c.Status != corev1.ConditionTrue:

@@ -216,7 +216,7 @@ func TestEstablish(t *testing.T) {
 	f := newFixture(t, nil, roomXRD(v1.ScopeNamespaced))
 
 	f.reconcile(t)
-	f.expect(t, corev1.ConditionFalse, ReasonWaitingForCRD)
+	f.expect(t, corev1.ConditionFalse, commonv1.ReasonWaitingForCRD)
 	if len(f.engine.running) > 0 {
 		t.Error("the XR controller runs although the kind is not served")
 	}
@@ -325,7 +325,7 @@ func TestRejectedSchema(t *testing.T) {
 
 	f.crdErr = nil
 	f.reconcile(t)
-	f.expect(t, corev1.ConditionFalse, ReasonWaitingForCRD)
+	f.expect(t, corev1.ConditionFalse, commonv1.ReasonWaitingForCRD)
 }
 
 // room returns an XR of the test XRD.
@@ -464,7 +464,7 @@ func TestXRControllerRunsWhileXRDIsNotEstablished(t *testing.T) {
 					t.Fatal(err)
 				}
 			},
-			reason: ReasonWaitingForCRD,
+			reason: commonv1.ReasonWaitingForCRD,
 		},
 	}
 	for name, tc := range cases {

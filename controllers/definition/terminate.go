@@ -50,6 +50,7 @@ func (r *reconciler) terminate(ctx context.Context, xrs *kind) (reconcile.Result
 			if err != nil && !isTransient(err) {
 				setTerminating(xrd, err)
 			}
+			refuseWhileDeleting(xrs)
 			return result, err
 		}
 	}

@@ -16,10 +16,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 )
-
-// ReasonWaitingForInstances means that the XRD is being deleted, but still has XRs or claims.
-const ReasonWaitingForInstances = "WaitingForInstances"
 
 // waitForInstances reports whether a terminating XRD has XRs or claims. If so, it keeps their
 // controllers running and reports their number in the Established condition.
@@ -45,7 +43,7 @@ func (r *reconciler) waitForInstances(ctx context.Context, xrs *kind) (waiting b
 	if len(counts) == 0 {
 		return false, result, nil
 	}
-	xrs.setFalse(ReasonWaitingForInstances, fmt.Sprintf("the deletion waits for %s: delete them, or annotate the XRD with %s: \"true\" to delete them "+
+	xrs.setFalse(commonv1.ReasonWaitingForInstances, fmt.Sprintf("the deletion waits for %s: delete them, or annotate the XRD with %s: \"true\" to delete them "+
 		"with their composed resources; to keep them, delete the XRD again with --cascade=orphan and then recreate it",
 		strings.Join(counts, " and "), v1.AnnotationCascadeDeletion))
 	// A mistaken deletion can wait for days, so the interval grows.

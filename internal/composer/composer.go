@@ -85,6 +85,8 @@ var ErrUnconfirmed = errors.New("cannot confirm a deletion, because the pipeline
 
 // A DeletionGate provides the facts about deletions that outlast one call of Compose.
 type DeletionGate interface {
+	// PendingDefinitions returns, by XR and claim kind, the XRDs whose spec has not reached their CRDs.
+	PendingDefinitions(ctx context.Context) (map[schema.GroupKind]string, error)
 	// ProtectionRules is called before DecideDeletions if an object is undesired.
 	ProtectionRules(ctx context.Context) (*protect.Rules, error)
 	// DecideDeletions completes the facts, and returns the result of deletion.Decide. It is called after

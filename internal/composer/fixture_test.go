@@ -267,3 +267,7 @@ func (*fixture) ProtectionRules(context.Context) (*protect.Rules, error) { retur
 func (*fixture) DecideDeletions(_ context.Context, _ []*render.Observation, facts deletion.Input, _ []dependency.Input) (deletion.Decision, error) {
 	return deletion.Decide(facts), nil
 }
+
+func (*fixture) PendingDefinitions(context.Context) (map[schema.GroupKind]string, error) {
+	return map[schema.GroupKind]string{}, nil
+}

@@ -76,6 +76,9 @@ func (s *scope) decide(ctx context.Context, undesired []*render.Observation) (al
 	}
 	slices.SortFunc(undesired, func(a, b *render.Observation) int { return strings.Compare(a.Ref.String(), b.Ref.String()) })
 	facts, err := s.gatherFacts(ctx, undesired)
+	if err == nil {
+		err = s.addPendingDefinition(ctx, &facts)
+	}
 	if err != nil {
 		return nil, err
 	}

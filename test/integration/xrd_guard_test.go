@@ -235,3 +235,49 @@ func TestRefusedXRDHoldsDeletionsUnlessTheyFollowAnEdit(t *testing.T) {
 	a.Eventually("the deletion", a.Gone(own))
 	a.Eventually("the nested deletion", a.Gone(below))
 }
+
+func TestRefusedXRDHoldsTheDeletionsOfItsConsumers(t *testing.T) {
+	a := newGuardedAPI(t, v1.ScopeNamespaced)
+	a.install()
+	a.createStore()
+	consume := func(field string) functions.Handler {
+		return func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
+			rsp, err := rangeOver(field, nil)(req)
+			if functions.XR(req).Name == "requiring" {
+				rsp.Requirements = &fnv1.Requirements{Resources: map[string]*fnv1.ResourceSelector{"store": {
+					ApiVersion: a.kind.GroupVersion().String(), Kind: a.kind.Kind, Namespace: &a.Namespace,
+					Match: &fnv1.ResourceSelector_MatchName{MatchName: a.instance.GetName()},
+				}}}
+			} else if functions.XR(req).Name == "composing" {
+				respond.Desire(rsp, "store", map[string]any{
+					"apiVersion": a.kind.GroupVersion().String(), "kind": a.kind.Kind, "spec": map[string]any{"value": "nested"},
+				}, fnv1.Ready_READY_TRUE)
+			}
+			return rsp, err
+		}
+	}
+	composition, renamed := a.Compose(framework.AppKind, "consumer", consume("databases")), a.serve("renamed", consume("stores"))
+	for _, name := range []string{"requiring", "composing", "unrelated"} {
+		spec := framework.ComposedBy(composition)
+		spec["databases"] = []any{"orders"}
+		a.WaitReady(a.CreateXR(framework.AppKind, name, spec))
+	}
+	a.updateSchema("databases", "stores")
+	a.waitRefused("spec.databases from 1 XR")
+	framework.Update(a.Env, &v1.Composition{ObjectMeta: metav1.ObjectMeta{Name: composition}}, func(c *v1.Composition) { c.Spec.Pipeline[0].FunctionRef.Name = renamed })
+	a.Eventually("the unrelated deletion", a.Gone(a.ConfigMap("unrelated-orders", nil, nil)))
+
+	t.Log("Deleting the XRD does not end the refusal.")
+	a.Must(a.Client.Delete(t.Context(), a.xrd.DeepCopy()))
+	a.WaitConditionMessage(a.xrd, "Established", "does not apply the new schema", "waits for 2 XRs")
+	for _, name := range []string{"requiring", "composing"} {
+		a.WaitCondition(a.Object(framework.AppKind, name), "DeletionsHeld", "True", "InputsIncomplete")
+	}
+
+	t.Log("An XRD that only waits for its instances holds nothing.")
+	a.updateSchema()
+	a.WaitCondition(a.xrd, "Established", "False", "WaitingForInstances")
+	for _, name := range []string{"requiring", "composing"} {
+		a.Eventually("the deletion", a.Gone(a.ConfigMap(name+"-orders", nil, nil)))
+	}
+}

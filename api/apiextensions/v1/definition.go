@@ -38,3 +38,13 @@ func (d *CompositeResourceDefinition) IsEstablished() bool {
 	c := d.Status.GetCondition(commonv1.TypeEstablished)
 	return c.Status == corev1.ConditionTrue && c.ObservedGeneration == d.Generation
 }
+
+// HasPendingChange reports whether the XRD's spec may not have reached its CRD.
+func (d *CompositeResourceDefinition) HasPendingChange() bool {
+	switch c := d.Status.GetCondition(commonv1.TypeEstablished); c.Reason {
+	case commonv1.ReasonWaitingForCRD, commonv1.ReasonWaitingForWatch, commonv1.ReasonWaitingForInstances, commonv1.ReasonTerminatingCompositeResource:
+		return c.ObservedGeneration != d.Generation
+	default:
+		return !d.IsEstablished()
+	}
+}

@@ -140,6 +140,10 @@ const (
 	ReasonInvalidDefinition = "InvalidDefinition"
 	// ReasonChangeRefused means that the XRD's schema would erase stored values, so its CRDs are not updated.
 	ReasonChangeRefused = "ChangeRefused"
+	// ReasonWaitingForCRD means that an XRD's CRD is not established yet or is being deleted.
+	ReasonWaitingForCRD = "WaitingForCRD"
+	// ReasonWaitingForInstances means that the XRD is being deleted, but still has XRs or claims.
+	ReasonWaitingForInstances = "WaitingForInstances"
 
 	ReasonWatchingCompositeResourceClaim    = "WatchingCompositeResourceClaim"
 	ReasonTerminatingCompositeResourceClaim = "TerminatingCompositeResourceClaim"

@@ -74,6 +74,9 @@ type Input struct {
 	Candidates []Candidate
 	// Teardown is true if the XR is being deleted, which is consent to all deletions.
 	Teardown bool
+	// PendingDefinition names an XRD that the XR depends on and whose spec has not reached its CRD, or is
+	// empty. The caller turns it into Incomplete, once it knows which candidates follow an edit.
+	PendingDefinition string
 
 	// Remaining has the Object.External of the other managed resources under the same root XR.
 	Remaining sets.Set[string]

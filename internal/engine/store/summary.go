@@ -14,8 +14,8 @@ import (
 
 // Summaries returns, for each XR, the fields that determine whether a change to a Composition or
 // Function affects it: its type, namespace, name and deletion timestamp, the fields that select its
-// Composition and revision, and the status of its Synced condition. A deleting XR that has recorded a
-// deletion policy also has that record and its finalizers.
+// Composition and revision, and the status of its Synced and DeletionsHeld conditions. A deleting XR
+// that has recorded a deletion policy also has that record and its finalizers.
 //
 // Most XRs of a kind differ only in namespace and name. Their summaries are decoded once and share
 // nested values, so they must not be modified.
@@ -49,10 +49,11 @@ func summarize(obj *unstructured.Unstructured) map[string]any {
 	spec["crossplane"] = pick(field[any](obj.Object, "spec", "crossplane"), compositionFields...)
 	summary := pick(obj.Object, "apiVersion", "kind")
 	summary["metadata"], summary["spec"] = pick(obj.Object["metadata"], "deletionTimestamp"), spec
+	var conditions []any
 	for _, c := range field[[]any](obj.Object, "status", "conditions") {
-		if condition, _ := c.(map[string]any); condition["type"] == commonv1.TypeSynced {
-			summary["status"] = map[string]any{"conditions": []any{pick(condition, "type", "status")}}
-			break
+		if condition, _ := c.(map[string]any); condition["type"] == commonv1.TypeSynced || condition["type"] == commonv1.TypeDeletionsHeld {
+			conditions = append(conditions, pick(condition, "type", "status"))
+			summary["status"] = map[string]any{"conditions": conditions}
 		}
 	}
 	if policy := field[string](obj.Object, "status", "crossplane", "deletionPolicy"); policy != "" && obj.GetDeletionTimestamp() != nil {
