@@ -51,6 +51,9 @@ func (p *phases) resolveRevision(ctx context.Context) error {
 		return err
 	}
 	selected, err := p.allowedRevision(ctx)
+	if err == nil {
+		selected, err = p.teardownRevision(selected)
+	}
 	if err != nil {
 		return err
 	}
@@ -60,6 +63,20 @@ func (p *phases) resolveRevision(ctx context.Context) error {
 	p.revision = selected
 	p.defaultSelector = revision.DefaultSelector(p.xr, p.definition)
 	return revision.CheckUsable(p.revision)
+}
+
+// teardownRevision keeps an XR in a Pipeline teardown on its own revision, unless the selected one has
+// a deletion policy. A pipeline that was not written for a teardown would omit its stages.
+func (p *phases) teardownRevision(selected *v1.CompositionRevision) (*v1.CompositionRevision, error) {
+	if !p.xr.IsDeleting() || !p.xr.NeedsPipeline() || selected.Spec.DeletionPolicy != "" {
+		return selected, nil
+	}
+	own := p.xr.CompositionRevisionRef()
+	if i := slices.IndexFunc(p.revisions, func(r v1.CompositionRevision) bool { return r.Name == own }); i >= 0 {
+		return &p.revisions[i], nil
+	}
+	return nil, fmt.Errorf("cannot find revision %q of Composition %q, and revision %q has no deletionPolicy to continue the teardown with: "+
+		"restore the XR's revision, or set the Composition's deletionPolicy", own, p.composition, selected.Name)
 }
 
 // checkMove returns an error if the XR may have selected another revision only because revisions

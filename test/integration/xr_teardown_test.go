@@ -286,12 +286,19 @@ func TestOnlyAnExplicitPolicyEndsATeardown(t *testing.T) {
 		t.Run(string(policy), func(t *testing.T) {
 			f := revisionEnv{newTeardownEnv(t, policy, "0s")}
 			app, data := f.startHeldTeardown()
+			own := f.publish("own")
+			if policy == v1.DeletionPipeline {
+				f.Eventually("the move to a revision with a policy", f.uses(app, own.Name))
+			}
 			f.MergePatch(f.composition, `{"spec":{"deletionPolicy":null}}`)
 			f.waitSynced(f.add("marker", ""), f.publish("unset"))
 			f.Reconcile(app)
 			f.Consistently("the record stays", 0, f.HasField(app, string(policy), "status", "crossplane", "deletionPolicy"))
 			if policy == v1.DeletionPipeline {
 				f.assertGuarded(data)
+				f.Consistently("the revision stays", 0, f.uses(app, own.Name))
+				f.Delete(own)
+				f.WaitSyncError(app, own.Name, "has no deletionPolicy")
 			}
 
 			f.MergePatch(f.composition, `{"spec":{"deletionPolicy":"Background"}}`)
