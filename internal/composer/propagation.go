@@ -10,7 +10,7 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/internal/kube/protection"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
-	"github.com/crosswatch-io/crosswatch/internal/xr/health"
+	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
 )
 
 // deleteOptions returns the options for deleting a composed resource. The admission webhooks tell
@@ -38,5 +38,5 @@ func (s *scope) needsDependents(obj *unstructured.Unstructured) bool {
 	case x.HasFinalizer(v1.FinalizerComposite), x.HasFinalizer(v1.FinalizerClaim):
 		return policy == v1.DeletionForeground
 	}
-	return health.IsManaged(obj)
+	return protect.IsManaged(obj)
 }
