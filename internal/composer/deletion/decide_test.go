@@ -106,6 +106,8 @@ func TestHolds(t *testing.T) {
 		"nested without data":   {omitting(nested(cache(), password())), "due"},
 		"Usage of a held one":   {omitting(cache(), usage, database()), "protected,protected,protected,ID=new,db=Destroys"},
 		"restored":              {omitting(cache(func(c *Candidate) { c.HeldInBackup = true })), "protected,ID=new,cache=Destroys"},
+		"XR yet to compose":     {Input{Candidates: []Candidate{cache(external), password(), candidate("app", protect.Unprotected)}, Uncomposed: "cause"}, "incomplete,incomplete,due"},
+		"XR yet to catch up":    {Input{Candidates: []Candidate{cache(external), password()}, Outdated: "cause"}, "due,incomplete"},
 		"teardown":              {withTwin(Input{Teardown: true, Candidates: []Candidate{database(external), password(inUse)}}), "due,used"},
 	} {
 		t.Run(name, func(t *testing.T) {

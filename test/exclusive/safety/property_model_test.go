@@ -42,6 +42,8 @@ type model struct {
 	seen snapshot
 	// staleIDs are those of the holds that have ended.
 	staleIDs []string
+	// assigned are the operations that the seed has yet to run in any case.
+	assigned []operation
 }
 
 // A level is a Composition. After a rename of its parent, several XRs use it.

@@ -85,7 +85,7 @@ func (m *model) editSchema() {
 		framework.Update(m.Env, m.xrd.DeepCopy(), func(d *v1.CompositeResourceDefinition) {
 			d.Spec.Versions[0].Schema.OpenAPIV3Schema.Raw = fmt.Appendf(nil, `{"type":"object","properties":{
 				"spec":{"type":"object","properties":{%q:{"type":"boolean"}}},
-				"status":{"type":"object","x-kubernetes-preserve-unknown-fields":true}}}`, field)
+				"status":{"type":"object","properties":{"value":{"type":"string"}}}}}`, field)
 		})
 	}
 	declare("wantde")

@@ -23,6 +23,10 @@ var firstSeed = flag.Uint64("first-seed", 1, "First of the seeds of TestDataIsLo
 
 const stepsPerSeed = 12
 
+// coveringSeeds is the number of consecutive seeds among which all operations are divided, so that a
+// short run does not miss the rare ones.
+const coveringSeeds = 5
+
 // An operation is one step of a sequence. It changes the cluster and the model, and records any consent
 // to a loss of data. The test then waits until the cluster matches the model, and checks the properties.
 type operation struct {
@@ -80,6 +84,9 @@ func TestDataIsLostOnlyWithConsent(t *testing.T) {
 			p := &platform{Env: framework.Parallel(t), random: rand.New(rand.NewPCG(seed, 0)), restarts: shared}
 			shared.join(t)
 			m := newModel(p)
+			for i := int(seed % coveringSeeds); i < len(operations); i += coveringSeeds {
+				m.assigned = append(m.assigned, operations[i])
+			}
 			for range stepsPerSeed {
 				op := m.nextOperation()
 				t.Log(op.name)
@@ -92,9 +99,16 @@ func TestDataIsLostOnlyWithConsent(t *testing.T) {
 }
 
 func (m *model) nextOperation() operation {
+	isEnabled := func(op operation) bool { return op.enabled == nil || op.enabled(m) }
+	// Every operation is most revealing while a resource is held.
+	if i := slices.IndexFunc(m.assigned, isEnabled); i >= 0 && m.hasHolds() {
+		op := m.assigned[i]
+		m.assigned = slices.Delete(m.assigned, i, i+1)
+		return op
+	}
 	var choices []operation
 	for _, op := range operations {
-		if op.enabled == nil || op.enabled(m) {
+		if isEnabled(op) {
 			choices = append(choices, slices.Repeat([]operation{op}, op.weight)...)
 		}
 	}
