@@ -220,7 +220,7 @@ func (p *phases) previewRevision(ctx context.Context, box *preview.Sandbox) erro
 		p.xr.SetCompositionRevisionRef(p.revision.Name)
 	}
 	if slices.ContainsFunc(proposed, isNewer) {
-		box.Held = fmt.Sprintf("pinned to CompositionRevision %q by its Manual update policy or its revision selector", p.revision.Name)
+		box.Held = fmt.Sprintf("pinned to CompositionRevision %q by its Manual update policy, its revision selector or its teardown", p.revision.Name)
 	}
 	return p.storeReselection(ctx, p.asXR(cmp.Or(box.Stored, box.Object)).CompositionRevisionRef())
 }

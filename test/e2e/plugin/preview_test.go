@@ -37,6 +37,11 @@ import (
 
 func blueTeam(int) map[string]any { return map[string]any{"team": "blue"} }
 
+func withDeletionPolicy(composition *unstructured.Unstructured, policy string) *unstructured.Unstructured {
+	composition.Object["spec"].(map[string]any)["deletionPolicy"] = policy
+	return composition
+}
+
 func TestPreviewRunsTheTeardownPipeline(t *testing.T) {
 	t.Parallel()
 	env := newPreviewEnv(t, "RetiredFleet")
@@ -48,15 +53,15 @@ func TestPreviewRunsTheTeardownPipeline(t *testing.T) {
 		return rsp, err
 	})
 	composition, xr := env.composition("red"), env.xr("one", map[string]any{"team": "blue", "flagship": "a"})
-	env.Must(unstructured.SetNestedField(composition.Object, "Pipeline", "spec", "deletionPolicy"))
-	env.apply(composition, xr)
-	defer env.apply(env.composition("red")) // releases the XR
+	env.apply(withDeletionPolicy(composition, "Pipeline"), xr)
+	defer env.apply(withDeletionPolicy(env.composition("red"), "Background")) // releases the XR
 	env.expect(proposeDelete(xr), "added backup, removed flagship (waits until the pipeline of the deleted XR no longer desires it)")
 
 	env.Must(env.Client.Delete(t.Context(), xr))
 	env.WaitConditionMessage(xr, "Ready", "Gadget/backup")
 	env.expect(proposeApply(env.site("east", "blue", nil)), "added east")
-	env.expect(proposeApply(env.composition("red")), "removed backup, removed flagship")
+	env.expect(proposeApply(env.composition("red")), "pinned")
+	env.expect(proposeApply(withDeletionPolicy(env.composition("red"), "Background")), "removed backup, removed flagship")
 }
 
 // This test is not parallel, because it reads process-wide metrics.
@@ -220,7 +225,7 @@ func TestPreviewReportsHolds(t *testing.T) {
 	env.expect(request, "modified flagship", "modified flagship", "paused")
 	missing := fmt.Sprintf("cannot find Composition %q: create it, or set spec.crossplane.compositionRef.name of the XR to a Composition for %s",
 		env.Namespace, paused.GetAPIVersion())
-	env.expect(proposeDelete(graceful), missing, missing, "paused")
+	env.expect(proposeDelete(graceful), missing, missing+", and spec.crossplane.compositionRevisionRef.name to one of its revisions", "paused")
 	env.apply(env.xr("paused", blueTeam(0))) // A paused XR cannot be deleted.
 }
 

@@ -142,9 +142,8 @@ func TestWhyExplainsATeardown(t *testing.T) {
 		return rsp, nil
 	})
 	composition, xr := env.composition("red"), env.xr("one", map[string]any{"team": "blue"})
-	env.Must(unstructured.SetNestedField(composition.Object, "Pipeline", "spec", "deletionPolicy"))
-	env.apply(composition, xr)
-	defer env.apply(env.composition("red")) // releases the XR
+	env.apply(withDeletionPolicy(composition, "Pipeline"), xr)
+	defer env.apply(withDeletionPolicy(env.composition("red"), "Background")) // releases the XR
 	env.Eventually("the record", env.HasField(xr, "Pipeline", "status", "crossplane", "deletionPolicy"))
 	env.WaitReady(xr)
 	env.Must(env.Client.Delete(t.Context(), xr))
