@@ -74,11 +74,11 @@ func (p *Printer) printHeading(w io.Writer, group []change) {
 		}
 		line := fmt.Sprintf("%s %s, %s", heading.marker, member.ObjectReference, member.cause)
 		if effect := strings.ToLower(string(member.Effect)); len(member.Holds) > 0 {
-			line += fmt.Sprintf("; would be held (%s), and a release %s it", strings.Join(member.Holds, ", "), effect)
+			line += fmt.Sprintf("; would be held (%s), and a later deletion %s it", strings.Join(member.Holds, ", "), effect)
 		} else if effect != "" {
 			line += "; " + effect + " it"
 		}
-		if member.Held != "" {
+		if member.Held != "" && len(member.Holds) == 0 {
 			line += "; " + member.Held
 		}
 		fmt.Fprintln(w, p.Colorize(heading.color, cli.SingleLine(line)))

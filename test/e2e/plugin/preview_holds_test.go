@@ -59,11 +59,11 @@ func TestDiffTellsDestroyedOrphanedAndHeldApart(t *testing.T) {
 
 	propose(map[string]any{})
 	r.expect("diff -f -", cli.ExitDifferences, line("Cache/hot", "shop", "destroys it"), line("Cache/cold", "shop", "orphans it"),
-		line("Bucket/old", "old", "would be held (Protected), and a release destroys it"))
+		line("Bucket/old", "old", "would be held (Protected), and a later deletion destroys it"))
 	r.expect("diff -f - -o json", cli.ExitDifferences, `"removed": 4`, `"destroyed": 1`, `"orphaned": 1`, `"held": 2`, `"effect": "Orphans"`, `"holds": [`)
 
 	propose(map[string]any{"new": child("new")})
-	r.expect("diff -f -", cli.ExitDifferences, line("Bucket/old", "old", "would be held (Shared, Protected), and a release orphans it"))
+	r.expect("diff -f -", cli.ExitDifferences, line("Bucket/old", "old", "would be held (Shared, Protected), and a later deletion orphans it"))
 
 	env.Create(&unstructured.Unstructured{Object: env.ParseYAML(`{apiVersion: crosswatch.io/v1alpha1, kind: WatchPolicy, metadata: {name: caches},
   spec: {kinds: [{group: %s, kind: Cache}], deletion: Deny}}`, buckettest.CacheKind.Group)})
