@@ -224,7 +224,7 @@ linters:
         base:
           list-mode: strict
           files: ["**/internal/{apierror,event,jsonhash,redact,xr}/*.go", "!$test"]
-          allow: [$gostd, google.golang.org/protobuf/, k8s.io/api/, k8s.io/apimachinery/, k8s.io/utils/,
+          allow: [$gostd, google.golang.org/protobuf/, k8s.io/api/, k8s.io/apimachinery/, k8s.io/utils/, sigs.k8s.io/json$,
             github.com/crosswatch-io/crosswatch/api/, github.com/crosswatch-io/crosswatch/internal/jsonhash$]
         tracker:
           list-mode: strict
@@ -255,6 +255,7 @@ linters:
           files: ["**/test/framework/**", "!$test"]
           allow: [github.com/crosswatch-io/crosswatch/api/, github.com/crosswatch-io/crosswatch/cmd/crosswatch/app$,
             github.com/crosswatch-io/crosswatch/internal/engine, github.com/crosswatch-io/crosswatch/internal/xr$,
+            github.com/crosswatch-io/crosswatch/internal/composer/contenthash$,
             github.com/crosswatch-io/crosswatch/examples/packages/bucket$, github.com/crosswatch-io/crosswatch/test/framework]
           deny: [{pkg: github.com/crosswatch-io/crosswatch/, desc: use the operator through package app}]
 

@@ -107,7 +107,8 @@ type Config struct {
 
 func (c *Config) validate() error {
 	for name, isSet := range map[string]bool{
-		"clients":              c.Client != nil && c.Live != nil && c.Discovery != nil && c.Metadata != nil && c.Dynamic != nil,
+		"clients":              c.Client != nil && c.Live != nil && c.Discovery != nil,
+		"dynamic clients":      c.Metadata != nil && c.Dynamic != nil,
 		"configuration caches": (c.Caches[ValidationName] != nil || c.Shard != shard.Default) && c.Caches[DeletionName] != nil,
 		"an engine":            c.Engine != nil && c.XRs != nil && c.Kinds != nil && c.Informer != nil,
 		"a cache sync check":   c.IsSynced != nil,

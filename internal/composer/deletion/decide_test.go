@@ -67,13 +67,13 @@ func confirming(in Input) Input {
 // summarize returns the holds of each candidate, followed by the ID and the effects that need consent.
 func summarize(d Decision) string {
 	names := map[Kind]string{GracePeriod: "grace", IncompleteInputs: "incomplete", InUse: "used", Shared: "shared", Protected: "protected"}
-	verdicts := make([]string, len(d.Verdicts))
-	for i, v := range d.Verdicts {
+	verdicts := make([]string, 0, len(d.Verdicts))
+	for _, v := range d.Verdicts {
 		holds := make([]string, len(v.Holds))
 		for j, h := range v.Holds {
 			holds[j] = names[h.Kind]
 		}
-		verdicts[i] = cmp.Or(strings.Join(holds, "+"), "due")
+		verdicts = append(verdicts, cmp.Or(strings.Join(holds, "+"), "due"))
 	}
 	if d.Hold != nil {
 		verdicts = append(verdicts, "ID="+d.Hold.ID)

@@ -160,11 +160,7 @@ func (s *State) composedUnderCurrentUID() bool {
 // does not desire at present. Pipelines often desire a resource only once another is ready, and a
 // restore removes all status. Dropping such a reference would lead to a duplicate later.
 func (d *Draft) awaitingAdoption() map[string]dependency.Reference {
-	var unowned []dependency.Reference
-	// Outside of a restore, a missing object was deleted.
-	if d.state.Restore.Granted || !d.state.composedUnderCurrentUID() {
-		unowned = slices.Clone(d.state.Missing)
-	}
+	unowned := d.state.awaitingRestore()
 	recorded := map[string]string{}
 	for _, o := range d.state.Observed {
 		if d.state.Controls(o.Object) || o.Restored || d.state.IsSuperseded(o.Object) {
@@ -190,6 +186,14 @@ func (d *Draft) awaitingAdoption() map[string]dependency.Reference {
 		}
 	}
 	return awaiting
+}
+
+// awaitingRestore returns a copy of Missing during a restore. Otherwise, those objects were deleted.
+func (s *State) awaitingRestore() []dependency.Reference {
+	if len(s.Missing) == 0 || !s.Restore.Granted && s.composedUnderCurrentUID() {
+		return nil
+	}
+	return slices.Clone(s.Missing)
 }
 
 // generatedNames returns the value of the XR's generated-names annotation.

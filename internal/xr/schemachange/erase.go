@@ -96,19 +96,23 @@ func scan(ctx context.Context, source Source, changes []Change, inspectorFor fun
 			if err != nil {
 				return nil, fmt.Errorf("cannot list the %ss of XRD %q to check its new schema: %w", c.Kind.Noun(), c.Kind.XRD.Name, err)
 			}
-			for path, n := range counts {
-				f := findings[path]
-				// The versions of a kind show the same objects, so their counts do not add up.
-				if f.Path = path; c.Kind.IsClaim {
-					f.Claims = max(f.Claims, n)
-				} else {
-					f.XRs = max(f.XRs, n)
-				}
-				findings[path] = f
-			}
+			addCounts(findings, counts, c.Kind.IsClaim)
 		}
 	}
 	return slices.SortedFunc(maps.Values(findings), func(a, b Finding) int { return cmp.Compare(a.Path, b.Path) }), nil
+}
+
+// addCounts keeps the highest count of each path, because the versions of a kind show the same objects.
+func addCounts(findings map[string]Finding, counts map[string]int, ofClaims bool) {
+	for path, n := range counts {
+		f := findings[path]
+		if f.Path = path; ofClaims {
+			f.Claims = max(f.Claims, n)
+		} else {
+			f.XRs = max(f.XRs, n)
+		}
+		findings[path] = f
+	}
 }
 
 // Erasures lists the values under spec that a change erases, sorted by path.

@@ -4,6 +4,7 @@
 package xcrd
 
 import (
+	"slices"
 	"strconv"
 
 	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
@@ -89,7 +90,7 @@ func statusFields(scope v1.Scope) map[string]extv1.JSONSchemaProps {
 // deletionHolds returns the schema of a list of xr.Hold.
 func deletionHolds() extv1.JSONSchemaProps {
 	id := []string{"apiVersion", "kind", "namespace", "name", "uid"}
-	resource := object("", nil, stringFields(append(id, "resourceName", "composition", "below", "reason", "effect")...))
+	resource := object("", nil, stringFields(slices.Concat(id, []string{"resourceName", "composition", "below", "reason", "effect"})...))
 	resource.Properties["shared"] = extv1.JSONSchemaProps{Type: "boolean"}
 	hold := object("", nil, stringFields("id", "composition"))
 	hold.Properties["xr"] = object("", nil, stringFields(id...))
