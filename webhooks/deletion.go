@@ -17,6 +17,7 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
 )
@@ -45,6 +46,7 @@ func (d *deletionHandler) Handle(ctx context.Context, req admission.Request) adm
 	}
 	kind := schema.GroupKind{Group: req.Kind.Group, Kind: req.Kind.Kind}
 	impacts := []effect{{subject: kind.Kind + " " + formatName(obj.Namespace, obj.Name), kind: kind, Effects: d.engine.DeletionEffects(kind, obj, propagation)}}
+	impacts[0].held = obj.Annotations[v1.AnnotationHeld] != ""
 	if kind == namespaceKind {
 		impacts = append(impacts, effect{subject: "objects in namespace " + obj.Name, plural: true, Effects: d.engine.NamespaceDeletionEffects(ctx, obj.Name)})
 	}
@@ -80,6 +82,7 @@ type effect struct {
 	subject string
 	kind    schema.GroupKind // of the subject, unless it is plural
 	plural  bool             // the subject is a namespace's contents
+	held    bool             // its XR no longer desires it
 }
 
 func (e effect) warnings() []string {
@@ -91,6 +94,8 @@ func (e effect) warnings() []string {
 		consequence := "which will recreate it"
 		if e.plural {
 			consequence = "which cannot recreate them without the namespace"
+		} else if e.held {
+			consequence = "which keeps it for its data, and will not recreate it: use kubectl crosswatch prune instead"
 		}
 		all = append(all, fmt.Sprintf("%s: composed by %s, %s", e.subject, formatDependents(e.Composing), consequence))
 	}

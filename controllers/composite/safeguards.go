@@ -183,8 +183,11 @@ func (s *scope) reportDeletionsAndAdoptions(ctx context.Context) {
 	for _, o := range s.out.Deleted {
 		trigger := cmp.Or(s.deletions.queue.Get(o.Object.GetUID()).Trigger, deletion.XRDeleted)
 		log.FromContext(ctx).Info("Deleted a composed resource", "resource", o.Name, "object", o.Ref.String(), "trigger", trigger.Log)
-		s.event(corev1.EventTypeNormal, ReasonResourceDeleted,
-			fmt.Sprintf("Deleted %s (resource %q), which is no longer desired because of %s", o.Ref, o.Name, trigger.Event))
+		note := fmt.Sprintf("Deleted %s (resource %q), which is no longer desired because of %s", o.Ref, o.Name, trigger.Event)
+		if protect.Orphans(o.Object) {
+			note += ". Its external resource stays"
+		}
+		s.event(corev1.EventTypeNormal, ReasonResourceDeleted, note)
 	}
 	for _, message := range s.out.Abandoned {
 		s.event(corev1.EventTypeWarning, ReasonExternalNameChanged, message)
@@ -227,7 +230,7 @@ func (s *scope) heldCondition(previous []commonv1.Condition) *commonv1.Condition
 		reason = cmp.Or(reason, commonv1.ReasonInputsIncomplete)
 	}
 	if decision.Hold != nil {
-		messages = slices.Concat([]string{deletion.Instructions(decision.Hold)}, s.out.Unmoved, messages)
+		messages = slices.Concat([]string{decision.Instructions()}, s.out.Unmoved, messages)
 	}
 	for _, nested := range s.out.Nested {
 		c := findCondition(nested.Conditions(), commonv1.TypeDeletionsHeld)

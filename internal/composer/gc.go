@@ -51,7 +51,7 @@ func (s *scope) garbageCollect(ctx context.Context) error {
 		return err
 	}
 	s.removeUndesired(ctx, slices.DeleteFunc(slices.Concat(allowed, s.out.Terminating), s.isCredential))
-	if !slices.ContainsFunc(slices.Concat(s.out.Deleted, s.out.Terminating), needsProvider) {
+	if !slices.ContainsFunc(slices.Concat(s.out.Deleted, s.out.Terminating), s.needsCredentials) {
 		s.removeUndesired(ctx, slices.DeleteFunc(allowed, func(o *render.Observation) bool { return !s.isCredential(o) }))
 	}
 	return s.checkFinished(ctx)
@@ -168,9 +168,10 @@ func (s *scope) isCredential(o *render.Observation) bool {
 	return !s.in.Preview && s.out.Decision.Hold.Resource(o.Object.GetUID()).Reason == xr.HoldCompanion && !protect.IsManaged(o.Object)
 }
 
-func needsProvider(o *render.Observation) bool {
+// needsCredentials is false for an object that was not held, which must not delay a prune.
+func (s *scope) needsCredentials(o *render.Observation) bool {
 	_, isClaim := boundXR(o.Object)
-	return isClaim || isComposite(o.Object) || protect.IsManaged(o.Object)
+	return (isMarkedHeld(o) || s.out.Decision.Hold.Lists(o.Object.GetUID())) && (isClaim || isComposite(o.Object) || protect.IsManaged(o.Object))
 }
 
 func (s *scope) adoptUndesired(ctx context.Context, o *render.Observation) error {

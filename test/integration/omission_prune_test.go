@@ -6,6 +6,7 @@
 package integration
 
 import (
+	"strings"
 	"testing"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -48,6 +49,9 @@ func TestCredentialsOutliveThePrunedDatabase(t *testing.T) {
 	env.waitHeld(x, "password Companion Destroys")
 	env.Reconcile(x)
 	env.expectIntact(secret)
+	if message := env.WaitCondition(x, "DeletionsHeld", "True", "ResourcesProtected"); !strings.Contains(message, "is confirmed") {
+		t.Errorf("the condition asks for a confirmation again: %s", message)
+	}
 	unblock()
 	env.Eventually("the Secret to be deleted", env.Gone(secret))
 }

@@ -121,6 +121,8 @@ type Decision struct {
 	Verdicts []Verdict
 	// Hold is nil if no deletion needs consent. The caller must store it, and pass it to the next call.
 	Hold *xr.Hold
+	// Confirmed is true if a user has confirmed the Hold.
+	Confirmed bool
 }
 
 // MaxListed limits the resources of an xr.Hold, so that the status of an XR stays writable.
@@ -133,14 +135,14 @@ func Decide(in Input) Decision {
 	if d.Hold != nil && len(d.Hold.Resources) > MaxListed {
 		d.Hold, unlisted = in.unchangedHold(), fmt.Sprintf("one confirmation cannot name more than %d objects: revert the change, and remove them in parts", MaxListed)
 	}
-	confirmed := d.Hold != nil && slices.Contains(in.Confirmed, d.Hold.ID)
+	d.Confirmed = d.Hold != nil && slices.Contains(in.Confirmed, d.Hold.ID)
 	for i, c := range in.Candidates {
 		if d.Verdicts[i].NeedsConsent {
 			c.Unknown = cmp.Or(c.Unknown, unlisted)
 		} else if !c.InGracePeriod { // Other XRs usually catch up within it, which is not worth a condition.
 			c.Unknown = cmp.Or(c.Unknown, in.awaitedBy(c))
 		}
-		d.Verdicts[i].Holds = holdsOf(c, d.Verdicts[i], confirmed)
+		d.Verdicts[i].Holds = holdsOf(c, d.Verdicts[i], d.Confirmed)
 	}
 	holdTogether(in.Candidates, d.Verdicts)
 	return d

@@ -59,10 +59,10 @@ func (d Decision) Causes() []string {
 	return messages
 }
 
-// Instructions describes a hold and the ways to end it. The ID comes first, because a long message is
+// Instructions describes the Hold, which must not be nil, and the ways to end it. The ID comes first, because a long message is
 // truncated.
-func Instructions(hold *xr.Hold) string {
-	names := map[xr.Effect][]string{}
+func (d Decision) Instructions() string {
+	hold, names := d.Hold, map[xr.Effect][]string{}
 	var nested []string
 	for i, r := range hold.Resources {
 		if r.Below != "" && hold.Resources[i-1].UID == r.Below {
@@ -79,6 +79,9 @@ func Instructions(hold *xr.Hold) string {
 	}
 	sentences := []string{fmt.Sprintf("The pipeline no longer desires resources that hold data. Revert the change, or confirm it with "+
 		"`kubectl crosswatch prune` or the annotation %s=%s on this object", v1.AnnotationPrune, hold.ID)}
+	if d.Confirmed {
+		sentences[0] = fmt.Sprintf("Hold %s is confirmed, and its deletions are in progress. If this persists, check the Synced and Healthy conditions", hold.ID)
+	}
 	for _, effect := range []xr.Effect{xr.EffectDestroys, xr.EffectOrphans, xr.EffectDeletes} {
 		if len(names[effect]) > 0 {
 			sentences = append(sentences, fmt.Sprintf("A confirmation %s %s", strings.ToLower(string(effect)), event.JoinNames(names[effect], maxNames)))
