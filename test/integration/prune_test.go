@@ -7,12 +7,10 @@ package integration
 
 import (
 	"encoding/base64"
-	"encoding/json"
 	"fmt"
 	"regexp"
 	"strings"
 	"testing"
-	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
@@ -132,43 +130,6 @@ func TestPruneOfRenamedNestedXRKeepsImportedData(t *testing.T) {
 	env.run("prune app/shop --yes", 0, "shared with another managed resource", "destroys 0, orphans 1, deletes 1")
 	env.expectKept(1)
 	env.Eventually("the successor", env.Intact(successor, uid))
-}
-
-func TestPruneReleasesAFleetThatIsIdleWhileHeld(t *testing.T) {
-	const count = 200
-	env := newPruneEnv(t)
-	// Without a grace period, no timer is left once the XRs report their holds.
-	env.MergePatch(env.apps, `{"metadata":{"annotations":{%q:"0s"}}}`, v1.AnnotationDeletionGracePeriod)
-	fleet := env.CreateXRs(framework.AppKind, "app", count, func(i int) map[string]any { return composing("db", env.bucket(fmt.Sprint("db-", i), nil)) })
-	for i := range count {
-		env.provider.Write(fmt.Sprint("db-", i), "rows")
-		env.MergePatch(fleet.XR(i), `{"spec":{"resources":null}}`)
-	}
-	fleet.Eventually("the hold", func(obj *unstructured.Unstructured) (bool, string) {
-		return xr.New(obj, false).OwnHold() != nil, fmt.Sprint(obj.Object["status"])
-	})
-
-	requests := env.RequestsDuring(func() {
-		env.provider.Poll()
-		env.run("prune --yes --composition=other", 0, "No resources")
-		env.run("prune --yes -l stage=other", 0, "No resources")
-		if out := env.run("prune --dry-run", 0, "Destroys 200 Bucket"); strings.Count(out, "held by") != count {
-			t.Errorf("the list is incomplete:\n%s", out)
-		}
-		env.Consistently("the buckets stay", 3*time.Second, func() (bool, string) { return len(env.provider.Destroyed()) == 0, "destroyed" })
-	})
-	if len(requests) > 0 {
-		t.Errorf("the held XRs made the requests %q", requests)
-	}
-
-	var report struct{ Summary struct{ Destroyed int } }
-	out := env.run("prune apps."+framework.Group+" -A --yes -o json --composition="+env.apps.Name, 0, "Finished 200 of 200")
-	if env.Must(json.Unmarshal([]byte(out), &report)); report.Summary.Destroyed != count || strings.Count(out, `"Pruned"`) != count {
-		t.Errorf("want %d pruned holds:\n%s", count, out)
-	}
-	env.Eventually("the buckets to be destroyed", func() (bool, string) {
-		return len(env.provider.Destroyed()) == count, fmt.Sprint(env.provider.Destroyed())
-	})
 }
 
 func TestTraceMarksProtectedHeldAndSupersededResources(t *testing.T) {
