@@ -40,7 +40,7 @@ type assessment struct {
 	// anyProtected is true if a protected resource is undesired, and anyExempted if one that was held as
 	// protected is now exempt.
 	anyProtected, anyExempted bool
-	// orphaned has the external resources that a held object is shown to orphan.
+	// orphaned has the Object.External of each marked or protected object whose effect is Orphans.
 	orphaned sets.Set[string]
 }
 
