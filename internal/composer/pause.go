@@ -136,7 +136,8 @@ func resumePatch(o *render.Observation, desired *unstructured.Unstructured) obje
 	var former object
 	if json.Unmarshal([]byte(o.Object.GetAnnotations()[v1.AnnotationPausedByHold]), &former) == nil && former != nil {
 		spec, _ := desired.Object["spec"].(object)
-		maps.DeleteFunc(former, func(field string, _ any) bool { return spec[field] != nil })
+		policies, _ := protect.OrphanSpec(o.Object) // A tenant may be able to write the annotation.
+		maps.DeleteFunc(former, func(field string, _ any) bool { return spec[field] != nil || policies[field] == nil })
 		patch["spec"] = former
 	}
 	return patch
