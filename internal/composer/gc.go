@@ -51,7 +51,7 @@ func (s *scope) garbageCollect(ctx context.Context) error {
 		return err
 	}
 	s.removeUndesired(ctx, slices.DeleteFunc(slices.Concat(allowed, s.out.Terminating), s.isCredential))
-	if !slices.ContainsFunc(slices.Concat(s.out.Deleted, s.out.Terminating), s.needsCredentials) {
+	if !slices.ContainsFunc(slices.Concat(allowed, s.out.Terminating), s.needsCredentials) {
 		s.removeUndesired(ctx, slices.DeleteFunc(allowed, func(o *render.Observation) bool { return !s.isCredential(o) }))
 	}
 	return s.checkFinished(ctx)
