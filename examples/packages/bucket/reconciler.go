@@ -115,6 +115,9 @@ func (m *managed) run(ctx context.Context) (commonv1.Condition, error) {
 	if err := m.connect(ctx); err != nil {
 		return commonv1.Condition{}, err
 	}
+	if synced, busy := m.advance(ctx); busy {
+		return synced, nil
+	}
 	return success, m.sync(ctx)
 }
 
@@ -171,7 +174,23 @@ func (m *managed) create(ctx context.Context) error {
 	if err := m.Client.Update(ctx, m.object); err != nil {
 		return err
 	}
-	password, err := m.bucket.Create(m.Spec.ForProvider)
+	return m.start(ctx, &operation{creates: true, settings: m.Spec.ForProvider})
+}
+
+func (m *managed) perform(ctx context.Context, op *operation) error {
+	if admit := m.bucket.store.Admit; admit != nil {
+		if err := admit(m.externalName(), op.settings, op.creates); err != nil {
+			return err
+		}
+	}
+	if !op.creates {
+		err := m.bucket.update(op.settings)
+		if err == nil {
+			m.report(op.settings)
+		}
+		return err
+	}
+	password, err := m.bucket.Create(op.settings)
 	if err != nil {
 		return err
 	}
@@ -199,11 +218,9 @@ func (m *managed) update(ctx context.Context, settings map[string]string) error 
 		}
 	}
 	if m.Spec.Policies.allow(actionUpdate) && !maps.Equal(want, settings) {
-		if err := m.bucket.update(want); err != nil {
-			return err
-		}
-		m.report(want)
+		return m.start(ctx, &operation{settings: want})
 	}
+	m.clearFailure()
 	return nil
 }
 

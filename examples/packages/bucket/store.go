@@ -36,6 +36,10 @@ type Store struct {
 	Defaults map[string]string
 	// OnDelete, if set, is called with the name of a bucket just before its data is removed.
 	OnDelete func(name string)
+	// Admit, if set, can fail the provider's creation or update of a bucket.
+	Admit func(name string, settings map[string]string, creates bool) error
+	// Async is nil if operations are synchronous. It must be the same in each reconcile.
+	Async *Async
 }
 
 // Bucket is an external resource, which may not exist.

@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/crosswatch-io/crosswatch/examples/packages/bucket"
 	"github.com/crosswatch-io/crosswatch/test/framework"
@@ -23,10 +24,12 @@ const dataFile = "data"
 // Account holds the buckets of one provider config in one test. All kinds share it. Its methods
 // take external names, and fail the test on error.
 type Account struct {
+	faults
+
 	env   *framework.Env
 	store bucket.Store
 
-	mu        sync.Mutex // guards destroyed
+	mu        sync.Mutex // guards faults and destroyed
 	destroyed []string
 }
 
@@ -36,7 +39,7 @@ func (p *Provider) AccountOf(providerConfig string) *Account {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.accounts[providerConfig] == nil {
-		a := &Account{env: p.env}
+		a := &Account{env: p.env, faults: faults{rejected: map[setting]time.Duration{}, attempts: map[string]int{}}}
 		a.store = bucket.Store{
 			Root:     filepath.Join(p.root, "account-"+url.PathEscape(providerConfig)),
 			Defaults: map[string]string{"region": DefaultRegion},

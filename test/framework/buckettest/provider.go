@@ -160,7 +160,7 @@ func (p *Provider) informer(kind schema.GroupVersionKind) cache.Controller {
 
 // work is the only worker, so a poll never races with another reconcile of the same object.
 func (p *Provider) work(ctx context.Context) {
-	connect := func(_ context.Context, name string) (bucket.Store, error) { return p.AccountOf(name).store, nil }
+	connect := func(_ context.Context, name string) (bucket.Store, error) { return p.AccountOf(name).connect(), nil }
 	for {
 		req, stopped := p.queue.Get()
 		if stopped {
@@ -168,10 +168,13 @@ func (p *Provider) work(ctx context.Context) {
 		}
 		r := bucket.Reconciler{Client: p.env.Client, Kind: req.kind, Connect: connect}
 		retry := request{kind: req.kind, key: req.key}
-		if _, err := r.Reconcile(ctx, reconcile.Request{NamespacedName: req.key}); err != nil {
+		if result, err := r.Reconcile(ctx, reconcile.Request{NamespacedName: req.key}); err != nil {
 			p.queue.AddRateLimited(retry)
 		} else {
 			p.queue.Forget(retry)
+			if result.RequeueAfter > 0 {
+				p.queue.AddAfter(retry, result.RequeueAfter)
+			}
 		}
 		p.queue.Done(req)
 		if req.done != nil {

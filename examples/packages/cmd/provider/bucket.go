@@ -7,6 +7,7 @@ import (
 	"context"
 	"fmt"
 	"strings"
+	"time"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -27,7 +28,11 @@ func validateBucket(_ context.Context, req admission.Request) admission.Response
 }
 
 // connector returns a function that reads a store's configuration from a ProviderConfig.
-func connector(c client.Reader) func(context.Context, string) (bucket.Store, error) {
+func connector(c client.Reader, operationTime time.Duration) func(context.Context, string) (bucket.Store, error) {
+	var async *bucket.Async
+	if operationTime > 0 {
+		async = &bucket.Async{Duration: func(map[string]string) time.Duration { return operationTime }}
+	}
 	return func(ctx context.Context, name string) (bucket.Store, error) {
 		config := newObject("ProviderConfig")
 		if err := c.Get(ctx, client.ObjectKey{Name: name}, config); err != nil {
@@ -36,6 +41,6 @@ func connector(c client.Reader) func(context.Context, string) (bucket.Store, err
 		// The schema validates both fields.
 		root, _, _ := unstructured.NestedString(config.Object, "spec", "root")
 		defaults, _, _ := unstructured.NestedStringMap(config.Object, "spec", "defaults")
-		return bucket.Store{Root: root, Defaults: defaults}, nil
+		return bucket.Store{Root: root, Defaults: defaults, Async: async}, nil
 	}
 }

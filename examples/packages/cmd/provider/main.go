@@ -34,6 +34,7 @@ func main() {
 func run() error {
 	version := flag.String("package-version", "", "Version to report in the status of Buckets.")
 	creationTime := flag.Duration("creation-time", 0, "If set, simulate a cloud provider whose Buckets take this long to become ready.")
+	operationTime := flag.Duration("operation-time", 0, "If set, create and update Buckets asynchronously, as Upjet does. Each attempt takes this long.")
 	flag.Parse()
 	ctrl.SetLogger(logr.FromSlogHandler(slog.Default().Handler()))
 	address, err := netip.ParseAddrPort(cmp.Or(os.Getenv("LISTEN_ADDRESS"), "0.0.0.0:9443"))
@@ -63,7 +64,7 @@ func run() error {
 	}
 	mgr.GetWebhookServer().Register("/validate-bucket", &admission.Webhook{Handler: admission.HandlerFunc(validateBucket)})
 	obj, c := newObject("Bucket"), mgr.GetClient()
-	r := &bucket.Reconciler{Client: c, Kind: obj.GroupVersionKind(), Connect: connector(c), Version: *version, CreationTime: *creationTime}
+	r := &bucket.Reconciler{Client: c, Kind: obj.GroupVersionKind(), Connect: connector(c, *operationTime), Version: *version, CreationTime: *creationTime}
 	if err := ctrl.NewControllerManagedBy(mgr).For(obj).Complete(r); err != nil {
 		return err
 	}
