@@ -47,6 +47,9 @@ if spec.forProvider and spec.providerConfigRef and not condition("Healthy").stat
     return result("Progressing", failing and synced or ready)
   elseif failing then
     return result("Degraded", synced)
+  elseif condition("LastAsyncOperation").status == "False" then
+    -- Upjet reports Synced=True while it retries a failed operation.
+    return result("Progressing", condition("LastAsyncOperation"))
   end
 end
 

@@ -60,6 +60,8 @@ type Config struct {
 	// BusyTimeout is how long an XR waits for a busy function before its status says so. It is at
 	// least one minute.
 	BusyTimeout time.Duration
+	// CreationGracePeriod is how long the errors of a new, unready resource leave Healthy Unknown.
+	CreationGracePeriod time.Duration
 
 	// Deletions counts the held deletions of the kind.
 	Deletions *deletion.Counter

@@ -51,22 +51,33 @@ func (s *scope) resourceHealth() (summary health.Summary) {
 	if !s.out.Complete {
 		return summary
 	}
+	assessment := health.Assessment{Now: s.config.Clock.Now(), CreationGracePeriod: s.config.CreationGracePeriod}
 	assessed := map[client.Object]bool{} // An object can have several resource names.
 	for _, r := range s.out.Resources {
 		if r.Object == nil || !assessed[r.Object] {
 			assessed[r.Object] = true
-			// A pipeline that declares the XR ready need not set the readiness of each resource.
-			ready := r.Ready || s.out.Ready != nil && *s.out.Ready
-			summary = summary.And(health.OfResource(r.Object, ready).At(r.Ref.GVK.Kind, r.Ref.Name))
+			summary = summary.And(assessment.OfResource(r.Object, s.readinessVerdict(r)).At(r.Ref.GVK.Kind, r.Ref.Name))
 		}
 	}
 	for _, o := range s.out.Terminating {
-		summary = summary.And(health.OfResource(o.Object, true).At(o.Ref.GVK.Kind, o.Ref.Name))
+		summary = summary.And(assessment.OfResource(o.Object, health.NoVerdict).At(o.Ref.GVK.Kind, o.Ref.Name))
 	}
+	s.healthExpires = assessment.Expires
 	if s.config.Scope == v1.ScopeNamespaced && !s.definition.DisclosesHealthMessages() {
 		return summary.WithoutDetails()
 	}
 	return summary.WithDetails(s.out.Secrets.Text)
+}
+
+func (s *scope) readinessVerdict(r composer.ComposedStatus) health.Verdict {
+	switch {
+	case r.Ready:
+		return health.Ready
+	case s.out.Ready != nil && *s.out.Ready:
+		// A pipeline that declares the XR ready need not set the readiness of each resource.
+		return health.NoVerdict
+	}
+	return health.Awaited
 }
 
 // stalledReason returns the reason of the Stalled condition, or "" if the failure may end without an

@@ -162,6 +162,8 @@ type scope struct {
 	conditions  []commonv1.Condition // set by writeStatus
 	composed    xr.XR                // the XR that the pipeline received; set by compose
 	deletions   deletionScope
+	// healthExpires is when Healthy changes without an event, or zero. resourceHealth sets it.
+	healthExpires time.Time
 	// pipelineOwnsGeneration is true if the XRD defines status.observedGeneration. finishStatus sets it.
 	pipelineOwnsGeneration bool
 }

@@ -84,7 +84,7 @@ func (s *scope) requeue(o outcome) (reconcile.Result, error) {
 }
 
 // nextRequeue schedules the earliest of response expiry, poll, write recheck, resync and the end of
-// a deletion grace period.
+// a deletion or creation grace period.
 func (s *scope) nextRequeue() reconcile.Result {
 	now := s.config.Clock.Now()
 	resync := until(s.refresh.nextResync, now)
@@ -99,7 +99,8 @@ func (s *scope) nextRequeue() reconcile.Result {
 	if s.pipelineOwnsGeneration && !reflect.DeepEqual(s.before.ObservedGeneration(), s.xr.ObservedGeneration()) {
 		recheck = minRequeueDelay // The pipeline may read this field, but xr.ChangeHash ignores it.
 	}
-	return reconcile.Result{RequeueAfter: soonest(expiry, poll, recheck, resync, until(s.deletions.deadline, now)), Priority: ptr.To(engine.PriorityLow)}
+	grace := soonest(until(s.deletions.deadline, now), until(s.healthExpires, now))
+	return reconcile.Result{RequeueAfter: soonest(expiry, poll, recheck, resync, grace), Priority: ptr.To(engine.PriorityLow)}
 }
 
 // isOutdated reports whether err is a conflict on the XR or a stale cache error. It must be called

@@ -31,6 +31,7 @@ func TestHealthAndMessage(t *testing.T) {
 		"ready managed resource":  {managed + "," + status(ready), "Healthy", "Available"},
 		"paused managed resource": {managed + "," + status(ready, paused), "Healthy", "Available"},
 		"failed update":           {managed + "," + status(ready, failed), "Degraded", "denied"},
+		"retried update":          {managed + "," + status(ready, `{"type": "LastAsyncOperation", "status": "False", "message": "no"}`), "Progressing", "no"},
 		"waiting XR":              {status(ready, failed, `{"type": "Reconciling", "status": "True", "message": "soon"}`), "Progressing", "soon"},
 		"stalled XR":              {status(ready, `{"type": "Stalled", "status": "True", "message": "fatal"}`), "Degraded", "fatal"},
 		"deleted XR":              {`"metadata": {"deletionTimestamp": "2026-01-01T00:00:00Z"},` + status(ready), "Progressing", "The object is being deleted"},

@@ -21,6 +21,7 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
 	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/buckettest"
 	"github.com/crosswatch-io/crosswatch/test/framework/claimtest"
 	"github.com/crosswatch-io/crosswatch/test/framework/faults"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
@@ -296,4 +297,50 @@ func TestHealthFollowsTheXRD(t *testing.T) {
 			env.waitFailing(claim, leaf)
 		})
 	}
+}
+
+func sizedBucket(env omissionEnv, size string) map[string]any {
+	return map[string]any{"db": env.provider.Manifest(buckettest.BucketKind, "db", "", map[string]any{"forProvider": map[string]any{"size": size}})}
+}
+
+func TestHealthIsUnknownDuringTheErrorsOfACreation(t *testing.T) {
+	t.Parallel()
+	for name, async := range map[string]bool{"synchronous": false, "asynchronous": true} {
+		t.Run(name, func(t *testing.T) {
+			env := newOmissionEnv(t, framework.AppKind, "")
+			if async {
+				env.provider.SetAsync(100 * time.Millisecond)
+			}
+			env.provider.FailCreations(1000)
+			watch := statuswatch.Start(env.Env, env.Object(framework.AppKind, "app"))
+			env.Create(env.composite("app", sizedBucket(env, "small")))
+			versions := watch.Until("the cause", hasCondition("Healthy", "Unknown", "ReconcileError at Bucket/db"))
+			env.provider.FailCreations(0)
+			versions = append(versions, watch.Until("the creation", hasCondition("Healthy", "True", ""))...)
+			if slices.ContainsFunc(versions, hasCondition("Healthy", "False", "")) {
+				t.Errorf("the XR failed during the creation: %v", versions)
+			}
+		})
+	}
+}
+
+func TestHealthDoesNotRecoverDuringTheRetryOfAnUpdate(t *testing.T) {
+	env := newOmissionEnv(t, framework.AppKind, "")
+	x := env.start(sizedBucket(env, "small"), "db")
+	env.provider.Reject("size", "tiny")
+	env.desire(x, sizedBucket(env, "tiny"))
+	env.WaitConditionMessage(x, "Healthy", "ReconcileError at Bucket/db")
+
+	env.provider.RejectAfter("size", "huge", time.Second)
+	env.desire(x, sizedBucket(env, "huge"))
+	env.WaitConditionMessage(env.managed("db"), "LastAsyncOperation", "huge")
+	watch, retrying := statuswatch.Start(env.Env, x), hasCondition("Healthy", "Unknown", "AsyncUpdateFailure at Bucket/db")
+	watch.Until("a retry", retrying)
+	versions := slices.Concat(watch.Until("its failure", hasCondition("Healthy", "False", "")), watch.Until("the next retry", retrying))
+	if slices.ContainsFunc(versions, hasCondition("Healthy", "True", "")) {
+		t.Errorf("a retry counted as a recovery: %v", versions)
+	}
+
+	env.desire(x, sizedBucket(env, "small"))
+	env.waitHealthy(x)
 }

@@ -350,6 +350,7 @@ func (op *operator) compositeReconciler(xrd *v1.CompositeResourceDefinition, c *
 		Scope:        xrd.GetScope(),
 		Claim:        op.claimLookup(xrd.Name),
 
+		CreationGracePeriod: o.CreationGracePeriod,
 		Deletions:           deletions,
 		Edits:               &op.edits,
 		Converged:           op.convergence.IsConverged,

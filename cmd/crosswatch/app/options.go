@@ -23,6 +23,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/logging"
 	"github.com/crosswatch-io/crosswatch/internal/selectioncache"
 	"github.com/crosswatch-io/crosswatch/internal/shard"
+	"github.com/crosswatch-io/crosswatch/internal/xr/health"
 	"github.com/crosswatch-io/crosswatch/webhooks"
 )
 
@@ -151,6 +152,8 @@ type Options struct {
 	FailureTolerance time.Duration
 	// WatchSyncTimeout limits how long a reconcile waits for a new watch. Zero means one second.
 	WatchSyncTimeout time.Duration
+	// CreationGracePeriod is how long the errors of a new, unready resource leave Healthy Unknown.
+	CreationGracePeriod time.Duration
 	// Clock is the time source.
 	Clock clock.Clock
 	// Metrics lets the caller of Run read the operator's metrics. If it is nil, Run creates them.
@@ -197,6 +200,7 @@ func NewOptions() Options {
 		LeaderElectLeaseDuration: election.LeaseDuration,
 		LeaderElectRenewDeadline: election.RenewDeadline,
 		LeaderElectRetryPeriod:   election.RetryPeriod,
+		CreationGracePeriod:      health.DefaultCreationGracePeriod,
 		SyncInterval:             time.Hour,
 		MaxBurstDelay:            burst.DefaultMaxDelay,
 		SweepInterval:            time.Minute,

@@ -56,6 +56,10 @@ func (n *node) failure() string {
 	case stalled.Status == corev1.ConditionTrue:
 		return formatStatus("Stalled", cmp.Or(stalled.Message, stalled.Reason))
 	}
+	// Upjet reports Synced=True while it retries a failed operation.
+	if async := n.condition("LastAsyncOperation"); async.Status == corev1.ConditionFalse {
+		return formatStatus(async.Reason, async.Message)
+	}
 	return ""
 }
 

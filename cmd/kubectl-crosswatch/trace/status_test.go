@@ -32,6 +32,7 @@ func TestStatusShowsTheCause(t *testing.T) {
 	}{
 		"ready but not synced":  {conditions: []any{failed, ready}, want: "ReconcileError: " + long},
 		"own failure first":     {conditions: []any{failed, ready, unhealthy, stalled}, want: "ReconcileError: " + long},
+		"retried operation":     {conditions: []any{synced, ready, condition("LastAsyncOperation", "False", "ApplyFailure", "no")}, want: "ApplyFailure: no"},
 		"ready but unhealthy":   {conditions: []any{synced, ready, unhealthy, reconciling}, want: "Unhealthy: db: denied"},
 		"unready and unhealthy": {conditions: []any{synced, creating, unhealthy}, want: "Unhealthy: db: denied"},
 		"waiting and unhealthy": {conditions: []any{condition("Synced", "Unknown", "Waiting", ""), unhealthy}, want: "Unhealthy: db: denied"},

@@ -30,16 +30,19 @@ func TestOfResource(t *testing.T) {
 		async  = `{type: LastAsyncOperation, status: "False", reason: ApplyFailure, lastTransitionTime: "2026-01-0%dT00:00:00Z"}`
 		failed = `{type: Synced, status: "False", reason: ReconcileError, message: '%s', observedGeneration: %d}`
 		nested = `{type: Healthy, status: "False", reason: ResourcesFailing, message: "no (Denied at A/b)", observedGeneration: %d}`
+		volume = "apiVersion: v1, kind: PersistentVolumeClaim, status: {phase: Pending}"
+
+		unhealthy = `{type: Healthy, status: "False", reason: Unavailable}`
 	)
 	with := func(conditions ...string) string {
 		return "status: {conditions: [" + strings.Join(conditions, ",") + "]}"
 	}
 	for name, tc := range map[string]struct {
 		object, want string
-		unready      bool
+		verdict      Verdict
 	}{
 		"no status":                {object: "kind: ConfigMap", want: "True"},
-		"unready for the pipeline": {object: "kind: ConfigMap", unready: true, want: "Unknown NotReady"},
+		"unready for the pipeline": {object: "kind: ConfigMap", verdict: Awaited, want: "Unknown NotReady"},
 		"unseen managed resource":  {object: "spec: {forProvider: {}}", want: "Unknown Updating"},
 		"no generation":            {object: with(ready, synced), want: "True"},
 		"not ready":                {object: with(`{type: Ready, status: "False"}`, synced), want: "Unknown NotReady"},
@@ -48,17 +51,25 @@ func TestOfResource(t *testing.T) {
 		"earlier success":          {object: with(ready, `{type: Synced, status: "True", observedGeneration: 1}`), want: "Unknown Updating"},
 		"earlier status":           {object: "status: {observedGeneration: 1}", want: "Unknown NotReady"},
 		"unconventional status":    {object: "status: {observedGeneration: abc, conditions: none}", want: "True"},
-		"paused":                   {object: with(ready, paused, fmt.Sprintf(async, 3)), want: "True"},
+		"paused":                   {object: with(ready, paused), want: "True"},
+		"paused after a failure":   {object: with(ready, paused, fmt.Sprintf(async, 3)), want: "Unknown ReconcilePaused"},
 		"edited while paused":      {object: with(`{type: Ready, status: "True", observedGeneration: 1}`, paused), want: "Unknown ReconcilePaused"},
 		"paused before ready":      {object: with(paused), want: "Unknown ReconcilePaused"},
 		"unresolved reference":     {object: with(fmt.Sprintf(failed, "cannot resolve references", 2)), want: "Unknown cannot resolve references (WaitingForReferences)"},
 		"broken reference":         {object: with(ready, fmt.Sprintf(failed, "cannot resolve references", 2)), want: "False cannot resolve references (ReconcileError)"},
 		"missing ProviderConfig":   {object: with(fmt.Sprintf(failed, `ProviderConfig.a.io "b" not found`, 2)), want: `Unknown ProviderConfig.a.io "b" not found (WaitingForProviderConfig)`},
-		"lingering async failure":  {object: with(ready, synced, fmt.Sprintf(async, 1)), want: "True"},
+		"retried async failure":    {object: with(ready, synced, fmt.Sprintf(async, 1)), verdict: Ready, want: "Unknown ApplyFailure"},
 		"new async failure":        {object: with(ready, synced, fmt.Sprintf(async, 3)), want: "False ApplyFailure"},
 		"async operation":          {object: with(ready, synced, `{type: AsyncOperation, status: "False"}`), want: "Unknown Updating"},
 		"stalled":                  {object: with(`{type: Stalled, status: "True", reason: "account 123 is closed"}`), want: "False Failed"},
-		"unhealthy":                {object: with(`{type: Healthy, status: "False", reason: Crashing}`), want: "False Crashing"},
+		"unhealthy package":        {object: "apiVersion: pkg.crossplane.io/v1, " + with(unhealthy), want: "False Unavailable"},
+		"updating Argo Rollout":    {object: "apiVersion: argoproj.io/v1alpha1, kind: Rollout, " + with(unhealthy), verdict: Ready, want: "Unknown Unavailable"},
+		"unbound volume claim":     {object: volume, want: "Unknown NotReady"},
+		"accepted volume claim":    {object: volume, verdict: Ready, want: "True"},
+		"new Deployment":           {object: "apiVersion: apps/v1, kind: Deployment, status: {}", verdict: Ready, want: "Unknown NotReady"},
+		"updating Deployment":      {object: "apiVersion: apps/v1, kind: Deployment, status: {observedGeneration: 2}", verdict: Ready, want: "Unknown NotReady"},
+		"unready generation":       {object: with(`{type: Ready, status: "False", observedGeneration: 2}`), verdict: Ready, want: "Unknown NotReady"},
+		"ignored":                  {object: "metadata: {annotations: {crosswatch.io/health: Ignore}}, " + with(fmt.Sprintf(failed, "no", 2)), verdict: Awaited, want: "True"},
 		"failed Job":               {object: "apiVersion: batch/v1, kind: Job, " + with(`{type: Failed, status: "True"}`), want: "False Job Failed. failed: 0/1 (JobFailed)"},
 		"terminating":              {object: `metadata: {deletionTimestamp: "2026-01-01T00:00:00Z"}`, want: "Unknown Terminating"},
 		"nested XR":                {object: with(ready, fmt.Sprintf(nested, 2)), want: "False no (Denied at A/b)"},
@@ -69,8 +80,34 @@ func TestOfResource(t *testing.T) {
 			t.Fatalf("%s: %v", name, err)
 		}
 		obj.SetGeneration(2)
-		if got := describe(OfResource(obj, !tc.unready)); got != tc.want {
+		if got := describe(new(Assessment).OfResource(obj, tc.verdict)); got != tc.want {
 			t.Errorf("%s: health = %q, want %q", name, got, tc.want)
+		}
+	}
+}
+
+func TestErrorsOfANewResourceArePending(t *testing.T) {
+	const failed = `{type: Synced, status: "False", reason: Denied, message: "no role"}`
+	now := time.Now().Truncate(time.Second)
+	for name, tc := range map[string]struct {
+		conditions, want string
+		age, expiresIn   time.Duration
+	}{
+		"new":       {failed, "Unknown no role (Denied)", time.Minute, 4 * time.Minute},
+		"old":       {failed, "False no role (Denied)", 5 * time.Minute, 0},
+		"ready":     {failed + `, {type: Ready, status: "True"}`, "False no role (Denied)", 0, 0},
+		"no error":  {`{type: Ready, status: "False"}`, "Unknown NotReady", 0, 0},
+		"nested":    {`{type: Healthy, status: "False", reason: ResourcesFailing, message: Denied}`, "Unknown Denied", 0, 5 * time.Minute},
+		"reference": {`{type: Synced, status: "False", message: cannot resolve references}`, "Unknown cannot resolve references (WaitingForReferences)", time.Hour, 0},
+	} {
+		obj := &unstructured.Unstructured{}
+		if err := yaml.Unmarshal([]byte("status: {conditions: ["+tc.conditions+"]}"), &obj.Object); err != nil {
+			t.Fatalf("%s: %v", name, err)
+		}
+		obj.SetCreationTimestamp(metav1.NewTime(now.Add(-tc.age)))
+		a := Assessment{Now: now, CreationGracePeriod: DefaultCreationGracePeriod}
+		if got := describe(a.OfResource(obj, Awaited)); got != tc.want || max(a.Expires.Sub(now), 0) != tc.expiresIn {
+			t.Errorf("%s: health = %q until %v, want %q for %v", name, got, a.Expires, tc.want, tc.expiresIn)
 		}
 	}
 }

@@ -8,12 +8,15 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	kstatus "sigs.k8s.io/cli-utils/pkg/kstatus/status"
 
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
+	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
@@ -38,26 +41,56 @@ func NotReady() Summary { return Pending(reasonNotReady, "") }
 // Terminating is the Summary of an object that is being deleted.
 func Terminating() Summary { return Pending(reasonTerminating, "") }
 
+// DefaultCreationGracePeriod is the operator's Assessment.CreationGracePeriod. Providers report
+// errors during an ordinary creation, for example until a new role has propagated.
+const DefaultCreationGracePeriod = 5 * time.Minute
+
+// A Verdict is the pipeline's statement about the readiness of a composed resource.
+type Verdict int
+
+// Values of Verdict.
+const (
+	// NoVerdict leaves the decision to the resource's status.
+	NoVerdict Verdict = iota
+	// Awaited means that the pipeline waits for the resource.
+	Awaited
+	// Ready outranks the progress that a resource without an observed generation reports.
+	Ready
+)
+
+// An Assessment judges composed resources at one point in time. It is not safe for concurrent use.
+type Assessment struct {
+	Now time.Time
+	// CreationGracePeriod is the age until which the errors of an unready resource are only pending.
+	CreationGracePeriod time.Duration
+	// Expires is the earliest time at which a result of OfResource changes without an event, or zero.
+	Expires time.Time
+}
+
 // OfResource returns the health of a composed resource. obj is nil if the resource does not exist,
-// and is not modified. ready is false if the pipeline waits for the resource.
-func OfResource(obj *unstructured.Unstructured, ready bool) Summary {
+// and is not modified.
+func (a *Assessment) OfResource(obj *unstructured.Unstructured, verdict Verdict) Summary {
 	if obj == nil {
 		return NotReady()
 	}
 	r := newResource(obj)
-	s, isNested := r.nested()
-	if !isNested {
-		s = r.assess()
-	}
-	switch {
-	case s.failed:
+	s := r.summarize(verdict)
+	if !s.failed || r.isReady() {
 		return s
-	case obj.GetDeletionTimestamp() != nil:
-		return Terminating()
-	case !ready && (s.IsHealthy() || !isNested && s.leaves[0].reason == reasonUpdating):
-		return NotReady()
+	}
+	if end := obj.GetCreationTimestamp().Add(a.CreationGracePeriod); a.Now.Before(end) {
+		s.failed = false
+		if a.Expires.IsZero() || end.Before(a.Expires) {
+			a.Expires = end
+		}
 	}
 	return s
+}
+
+// IsIgnored reports whether a composed resource is excluded from the health of its XR.
+func IsIgnored(obj *unstructured.Unstructured) bool {
+	value, _, _ := unstructured.NestedString(obj.Object, "metadata", "annotations", v1.AnnotationHealth)
+	return value == v1.HealthIgnore
 }
 
 // OfXR returns the health that an XR reports for its current generation.
@@ -82,8 +115,10 @@ func IsManaged(obj *unstructured.Unstructured) bool {
 	return found
 }
 
-// HasFailed reports whether a composed resource reports a failure.
-func HasFailed(obj *unstructured.Unstructured) bool { return OfResource(obj, true).failed }
+// HasFailed reports whether a composed resource reports an error, whatever its age.
+func HasFailed(obj *unstructured.Unstructured) bool {
+	return newResource(obj).summarize(NoVerdict).failed
+}
 
 // IsReady reports whether the object's Ready condition is true.
 func IsReady(obj *unstructured.Unstructured) bool { return newResource(obj).isReady() }
@@ -120,12 +155,36 @@ func (r *resource) nested() (Summary, bool) {
 	return parse(healthy)
 }
 
-func (r *resource) assess() Summary {
+func (r *resource) summarize(verdict Verdict) Summary {
+	if IsIgnored(r.obj) {
+		return Summary{}
+	}
+	s, isNested := r.nested()
+	if !isNested {
+		s = r.assess(verdict)
+	}
+	switch {
+	case s.failed:
+		return s
+	case r.obj.GetDeletionTimestamp() != nil:
+		return Terminating()
+	case verdict == Awaited && (s.IsHealthy() || !isNested && s.leaves[0].reason == reasonUpdating):
+		return NotReady()
+	}
+	return s
+}
+
+func (r *resource) assessPaused() Summary {
+	if r.isReady() && r.isCurrent(r.GetCondition(commonv1.TypeReady)) && !slices.ContainsFunc(r.Conditions, commonv1.Condition.IsProgress) &&
+		r.GetCondition(typeLastAsyncOperation).Status != corev1.ConditionFalse {
+		return Summary{}
+	}
+	return Pending(commonv1.ReasonReconcilePaused, "")
+}
+
+func (r *resource) assess(verdict Verdict) Summary {
 	if r.isPaused() {
-		if r.isReady() && r.isCurrent(r.GetCondition(commonv1.TypeReady)) && !slices.ContainsFunc(r.Conditions, commonv1.Condition.IsProgress) {
-			return Summary{}
-		}
-		return Pending(commonv1.ReasonReconcilePaused, "")
+		return r.assessPaused()
 	}
 	if c := r.failure(); c != nil {
 		if reason := awaitedInput(c.Message); reason != "" && !r.isReady() {
@@ -133,17 +192,30 @@ func (r *resource) assess() Summary {
 		}
 		return Failed(c.Reason, c.Message)
 	}
+	// Upjet reports Synced=True while it retries a failed operation.
+	if c := r.GetCondition(typeLastAsyncOperation); c.Status == corev1.ConditionFalse {
+		return Pending(c.Reason, c.Message)
+	}
+	if c := r.GetCondition(commonv1.TypeHealthy); c.Status == corev1.ConditionFalse && r.isCurrent(c) {
+		return Pending(c.Reason, c.Message)
+	}
 	if r.isUpdating() {
 		return Pending(reasonUpdating, "")
 	}
-	return r.fromKstatus()
+	return r.fromKstatus(verdict)
 }
 
 // failure returns the condition that reports a failure of the current generation, or nil.
 func (r *resource) failure() *commonv1.Condition {
 	synced, async := r.GetCondition(commonv1.TypeSynced), r.GetCondition(typeLastAsyncOperation)
-	candidates := []commonv1.Condition{synced, r.GetCondition(commonv1.TypeHealthy), r.GetCondition(commonv1.TypeStalled)}
-	// A failed operation lingers after the resource has recovered without another one.
+	candidates := []commonv1.Condition{synced}
+	// Other kinds, such as an Argo Rollout, have Healthy=False during an ordinary update. XRs and
+	// claims are covered by nested.
+	if r.obj.GroupVersionKind().Group == pkgv1.GroupVersion.Group {
+		candidates = append(candidates, r.GetCondition(commonv1.TypeHealthy))
+	}
+	candidates = append(candidates, r.GetCondition(commonv1.TypeStalled))
+	// An operation that failed before Synced became True is being retried, which may succeed.
 	if r.isCurrent(synced) && (synced.Status != corev1.ConditionTrue || async.LastTransitionTime.After(synced.LastTransitionTime.Time)) {
 		candidates = append(candidates, async)
 	}
@@ -198,8 +270,14 @@ func (r *resource) observedGeneration() int64 {
 		r.GetCondition(commonv1.TypeStalled).ObservedGeneration, r.GetCondition(commonv1.TypeReady).ObservedGeneration)
 }
 
+// reportsGeneration reports whether the resource's controller publishes an observed generation. The
+// built-in workloads do, but have an empty status until their first reconcile.
+func (r *resource) reportsGeneration() bool {
+	return xr.New(r.obj, false).ObservedGeneration() != nil || r.observedGeneration() != 0 || r.obj.GroupVersionKind().Group == "apps"
+}
+
 // fromKstatus covers the built-in kinds, status.observedGeneration, Reconciling and Ready.
-func (r *resource) fromKstatus() Summary {
+func (r *resource) fromKstatus(verdict Verdict) Summary {
 	if r.obj.Object["status"] == nil {
 		return Summary{}
 	}
@@ -209,6 +287,8 @@ func (r *resource) fromKstatus() Summary {
 		return Summary{} // A status that does not follow the conventions leaves it to the pipeline.
 	case result.Status == kstatus.FailedStatus && len(result.Conditions) > 0:
 		return Failed(result.Conditions[0].Reason, result.Message)
+	case verdict == Ready && !r.reportsGeneration():
+		return Summary{} // For example, a volume claim stays pending until it has a consumer.
 	case r.isReady():
 		return Pending(reasonUpdating, "")
 	}
