@@ -44,7 +44,7 @@ func rolloutValidator(c client.Reader) validator[v1alpha1.RolloutPolicy] {
 	}
 }
 
-// checkRollout warns that the deletion of a Composition's last RolloutPolicy releases its XRs.
+// checkRollout warns that the deletion of a Composition's last RolloutPolicy waits, or ends its protection.
 func (h *impactHandler) checkRollout(ctx context.Context, subject string, raw []byte) admission.Response {
 	policy, all := &v1alpha1.RolloutPolicy{}, &v1alpha1.RolloutPolicyList{}
 	if !h.isDefaultShard || json.Unmarshal(raw, policy) != nil {
@@ -58,8 +58,8 @@ func (h *impactHandler) checkRollout(ctx context.Context, subject string, raw []
 		return admission.Allowed("")
 	}
 	warning := fmt.Sprintf("%s: each revision of Composition %s will reach all its XRs at once", subject, composition)
-	if held := policy.Status.Total - policy.Status.Updated; held > 0 {
-		warning = fmt.Sprintf("%s: holds %s, which will move to revision %s at once", subject, plural(held, "XR"), policy.Status.TargetRevision)
+	if slices.Contains(policy.Finalizers, v1alpha1.FinalizerRollout) {
+		warning = fmt.Sprintf("%s: stays in force while it holds XRs back. %s", subject, rollout.DeletionHint(policy))
 	}
 	return admission.Allowed("").WithWarnings(warning)
 }

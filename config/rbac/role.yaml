@@ -123,10 +123,18 @@ rules:
   - crosswatch.io
   resources:
   - protectionpolicies
+  verbs:
+  - get
+  - list
+  - watch
+- apiGroups:
+  - crosswatch.io
+  resources:
   - rolloutpolicies
   verbs:
   - get
   - list
+  - patch
   - watch
 - apiGroups:
   - crosswatch.io

@@ -22,8 +22,12 @@ import (
 func (s *scope) beginDeletions() {
 	s.deletions.queue = s.state.deletions
 	edited := s.deletions.queue.Begin(s.before, s.deletionTrigger())
+	byUser := edited && s.isEditedByUser()
+	if byUser {
+		s.state.rollout.recordEdit(s.config.Clock.Now())
+	}
 	// A new informer can have another schema, which changes the spec without an edit.
-	if edited && !s.isEditedByUser() || s.state.epoch != s.epoch {
+	if edited && !byUser || s.state.epoch != s.epoch {
 		s.deletions.queue.Doubt()
 	}
 	s.state.epoch = s.epoch

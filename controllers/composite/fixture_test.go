@@ -34,6 +34,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
 	functionrunner "github.com/crosswatch-io/crosswatch/internal/function/runner"
 	"github.com/crosswatch-io/crosswatch/internal/kube/apply"
+	"github.com/crosswatch-io/crosswatch/internal/rollout"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 	"github.com/crosswatch-io/crosswatch/test/framework/fakeapi"
 	"github.com/crosswatch-io/crosswatch/test/framework/sample"
@@ -95,6 +96,7 @@ func (f *fixture) restart() {
 	f.state = nil
 	applier := apply.NewApplier(f.Server)
 	f.reconciler = newReconciler(Config{
+		Rollouts:     ungoverned{},
 		Client:       &f.reader,
 		APIReader:    &f.reader,
 		Dynamic:      f.Server,
@@ -425,3 +427,9 @@ func (f *fixture) Scope(_ context.Context, _ schema.GroupVersionKind) (namespace
 func (f *fixture) Probe(_ context.Context, ref dependency.Reference, _ bool) (string, error) {
 	return ref.GVK.Version, nil
 }
+
+// ungoverned discards the reports. Its other methods are called only if a RolloutPolicy exists.
+type ungoverned struct{ Rollouts }
+
+func (ungoverned) Publish(types.UID, *rollout.Report) {}
+func (ungoverned) Forget(types.UID)                   {}

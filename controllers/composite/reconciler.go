@@ -77,7 +77,9 @@ func NewReconciler(config Config, controller *engine.Controller) *Reconciler {
 }
 
 func newReconciler(config Config, s xrController) *Reconciler {
-	return &Reconciler{config: config, controller: s, stores: sharedStores{config.Composer.Forget, config.History.Forget, config.ForgetCalls, config.Edits.Forget}}
+	return &Reconciler{config: config, controller: s, stores: sharedStores{
+		config.Composer.Forget, config.History.Forget, config.ForgetCalls, config.Edits.Forget, config.Rollouts.Forget,
+	}}
 }
 
 // Reconcile moves one XR toward the state that its pipeline desires. It returns an error only if a
@@ -86,6 +88,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 	if !r.barrier.wait(ctx) {
 		return reconcile.Result{}, nil
 	}
+	began := r.config.Clock.Now()
 	epoch := r.controller.Epoch() // first, so that an old XR is never paired with a new epoch
 	handle := r.controller.Begin(req.NamespacedName)
 	stored, fresh := handle.Object()
@@ -117,6 +120,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 	r.barrier.finish(s, o)
 	s.finishRefresh(o)
 	s.interruptUndecided(o)
+	s.publishReport(o, began)
 	handle.Finish(engine.Outcome{
 		Result:    o.result,
 		Writes:    s.writes(),
@@ -233,6 +237,7 @@ func (s *scope) compose(ctx context.Context) error {
 	in.BypassCache, in.AlwaysApply, in.Inheritance = s.bypassCache, s.refresh.requested, &s.state.inheritance
 	in.ConfirmEnd, in.PassOn, in.Hold = s.confirmEnd, s.passOnEdits, s.deletions.queue.Hold()
 	in.FormerRevision = cmp.Or(s.deletions.queue.Revision(), s.state.initialRevision)
+	in.ReadTree = s.mayHaveGovernedAncestor(ctx)
 	var err error
 	s.out, err = s.config.Composer.Compose(ctx, in)
 	if s.out.Preparing {

@@ -30,12 +30,17 @@ type policyLookup func(ctx context.Context, composition string) (*v1alpha1.Rollo
 // policy applies to the first reconcile after a restart.
 func policiesIn(c client.Reader) policyLookup {
 	return func(ctx context.Context, composition string) (*v1alpha1.RolloutPolicy, error) {
-		var all v1alpha1.RolloutPolicyList
-		if err := c.List(ctx, &all, client.UnsafeDisableDeepCopy); err != nil {
-			return nil, fmt.Errorf("cannot list RolloutPolicies: %w", err)
-		}
-		return rollout.Governing(all.Items, composition), nil
+		all, err := listPolicies(ctx, c)
+		return rollout.Governing(all, composition), err
 	}
+}
+
+func listPolicies(ctx context.Context, c client.Reader) ([]v1alpha1.RolloutPolicy, error) {
+	var all v1alpha1.RolloutPolicyList
+	if err := c.List(ctx, &all, client.UnsafeDisableDeepCopy); err != nil {
+		return nil, fmt.Errorf("cannot list RolloutPolicies: %w", err)
+	}
+	return all.Items, nil
 }
 
 // allowedRevision returns the revision that the XR may use now.
@@ -64,7 +69,7 @@ func (s *scope) assignedCondition(previous []commonv1.Condition) *commonv1.Condi
 	case s.rollout == nil:
 		return nil
 	}
-	return new(rollout.Assigned(s.rollout, s.xr, s.revision.Name))
+	return new(rollout.Assigned(s.rollout, s.xr, s.revision))
 }
 
 var rolloutPolicyKind = v1alpha1.GroupVersion.WithKind(v1alpha1.KindRolloutPolicy)
@@ -112,14 +117,21 @@ func affectedByPolicy(c runningController, before, after *v1alpha1.RolloutPolicy
 			keys = append(keys, types.NamespacedName(move.RolloutXR))
 		}
 	}
-	if before.Status.StableRevision != after.Status.StableRevision {
-		for _, obj := range store.Summaries(c.XRs()) {
-			if x := xr.New(obj, false); !isSynced(x) || x.GetDeletionTimestamp() != nil {
-				keys = append(keys, keyOf(x))
-			}
+	if provenOf(before) == provenOf(after) {
+		return keys
+	}
+	for _, obj := range store.Summaries(c.XRs()) {
+		x := xr.New(obj, xr.New(obj, false).CompositionRef() == "")
+		if !isSynced(x) || x.CompositionRef() == after.Spec.CompositionRef.Name && x.CompositionRevisionRef() != after.Status.StableRevision {
+			keys = append(keys, keyOf(x))
 		}
 	}
 	return keys
+}
+
+// provenOf returns a value that changes when an XR may get another revision without a move.
+func provenOf(p *v1alpha1.RolloutPolicy) [4]any {
+	return [4]any{p.Status.StableRevision, len(p.Status.Revisions), p.Status.MixedFleet, p.Spec.Paused}
 }
 
 func (h *policyHandler) Reconcile(ctx context.Context, change policyChange) (reconcile.Result, error) {

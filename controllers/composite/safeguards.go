@@ -53,6 +53,8 @@ type deletionScope struct {
 	// checked holds the inputs whose caches have caught up in this reconcile. Once it is set, the pipeline
 	// runs without the response cache.
 	checked sets.Set[dependency.Input]
+	// policies holds the RolloutPolicies on which the decision is based.
+	policies []v1alpha1.RolloutPolicy
 	// endDelayed explains why a watch delays the end of a teardown.
 	endDelayed string
 	deadline   time.Time
@@ -105,6 +107,11 @@ func (p *phases) ProtectionRules(ctx context.Context) (*protect.Rules, error) {
 func (s *scope) DecideDeletions(ctx context.Context, undesired []*render.Observation, facts deletion.Input, inputs []dependency.Input) (deletion.Decision, error) {
 	s.deletions.queue.Attribute(facts.Candidates, s.revision.Name)
 	holdForDefinition(facts)
+	facts.Next.Since = s.config.Clock.Now().UTC().Format(time.RFC3339Nano)
+	judgments, err := s.holdForRollouts(ctx, undesired, facts)
+	if err != nil {
+		return deletion.Decision{}, err
+	}
 	s.addGracePeriods(facts.Candidates)
 	if facts.PendingDefinition != "" && !s.before.HasCondition(commonv1.TypeDeletionsHeld) {
 		s.retryIn(unconfirmedRetryDelay) // heldHandler misses the XR until the cache has its condition.
@@ -132,6 +139,7 @@ func (s *scope) DecideDeletions(ctx context.Context, undesired []*render.Observa
 		decision = deletion.Decide(facts)
 	}
 	s.deletions.queue.Record(decision)
+	s.recordUndesired(facts.Candidates, judgments, decision)
 	return decision, nil
 }
 

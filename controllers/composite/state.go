@@ -27,6 +27,7 @@ type xrState struct {
 	inheritance composer.Inheritance
 	deletions   *deletion.Queue
 	refresh     refreshState
+	rollout     rolloutState
 	health      health.Stabilizer
 	// results holds the hashes of the last function results. It is nil until a reconcile has reached
 	// recordEvents.

@@ -93,7 +93,8 @@ func (s source) unused(ctx context.Context, h history) ([]v1.CompositionRevision
 	}), nil
 }
 
-// addRollouts keeps the target of each RolloutPolicy, and the revisions to which it can return XRs.
+// addRollouts keeps the target and the unfinished revisions of each RolloutPolicy,
+// and the revisions to which it can return XRs.
 func (s source) addRollouts(ctx context.Context, uses *revision.Uses, h history) error {
 	var policies v1alpha1.RolloutPolicyList
 	if err := s.reader.List(ctx, &policies, client.UnsafeDisableDeepCopy); err != nil {
@@ -102,6 +103,11 @@ func (s source) addRollouts(ctx context.Context, uses *revision.Uses, h history)
 	for i := range policies.Items {
 		p := &policies.Items[i]
 		uses.AddName(p.Status.TargetRevision)
+		for _, r := range p.Status.Revisions {
+			if r.State == v1alpha1.RevisionUnfinished {
+				uses.AddName(r.Name) // An XR that skips it must not destroy what it would have orphaned.
+			}
+		}
 		uses.AddResolved(func(selector labels.Selector) *v1.CompositionRevision {
 			return rollout.Revisions(h.revisions).StableFor(p, selector)
 		})

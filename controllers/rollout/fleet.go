@@ -27,9 +27,10 @@ type fleet struct {
 
 	// replacedVersion is the policy's resource version before the last write.
 	replacedVersion string
-	// decoded holds each XR of the kind, as of the XRD's generation.
+	// decoded holds each XR of the kind, as of the XRD's generation and the policy's origin.
 	decoded    map[types.UID]*decodedXR
 	generation int64
+	origin     types.UID
 }
 
 type decodedXR struct {
@@ -65,7 +66,7 @@ func (f *fleet) members(policy *v1alpha1.RolloutPolicy, xrd *v1.CompositeResourc
 		if d == nil {
 			d = &decodedXR{}
 		}
-		if d.entry != entry.ID() || f.generation != xrd.Generation {
+		if d.entry != entry.ID() || f.generation != xrd.Generation || f.origin != policy.Status.Origin {
 			d.entry = entry.ID()
 			d.member, d.governed = rollout.MemberOf(policy, xr.New(entry.Object(), xrd.GetScope() == v1.ScopeLegacyCluster), xrd)
 		}
@@ -75,6 +76,6 @@ func (f *fleet) members(policy *v1alpha1.RolloutPolicy, xrd *v1.CompositeResourc
 			members = append(members, d.member)
 		}
 	}
-	f.decoded, f.generation = decoded, xrd.Generation
+	f.decoded, f.generation, f.origin = decoded, xrd.Generation, policy.Status.Origin
 	return members
 }

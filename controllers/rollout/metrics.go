@@ -11,7 +11,7 @@ import (
 )
 
 var phases = []v1alpha1.RolloutPhase{
-	v1alpha1.RolloutProgressing, v1alpha1.RolloutAwaitingApproval, v1alpha1.RolloutPaused, v1alpha1.RolloutRollingBack,
+	v1alpha1.RolloutWaiting, v1alpha1.RolloutProgressing, v1alpha1.RolloutAwaitingApproval, v1alpha1.RolloutPaused, v1alpha1.RolloutRollingBack,
 	v1alpha1.RolloutHalted, v1alpha1.RolloutRolledBack, v1alpha1.RolloutInvalid, v1alpha1.RolloutComplete,
 }
 
@@ -54,7 +54,9 @@ func (m *Metrics) set(policy string, s *v1alpha1.RolloutPolicyStatus) {
 		}
 		m.phase.WithLabelValues(policy, string(phase)).Set(value)
 	}
-	for state, count := range map[string]int{"total": s.Total, "updated": s.Updated, "in_flight": s.InFlight, "failed": s.Failed, "skipped": s.Skipped} {
+	for state, count := range map[string]int{
+		"total": s.Total, "updated": s.Updated, "in_flight": s.InFlight, "failed": s.Failed, "behind": s.Behind, "unhealthy": s.Unhealthy,
+	} {
 		m.xrs.WithLabelValues(policy, state).Set(float64(count))
 	}
 }

@@ -32,8 +32,8 @@ type previewer struct {
 	controller *Controller
 	policy     string
 	kind       schema.GroupKind
-	// target is the revision of the last plan. Only the policy's reconcile uses it.
-	target string
+	// rollout is the ID of the last plan. Only the policy's reconcile uses it.
+	rollout string
 	// functionEvents counts the changes to the Composition's functions. Each can end the failure of a preview.
 	functionEvents atomic.Int64
 
@@ -101,8 +101,8 @@ func indexOf(members []rollout.Member) map[types.UID]*rollout.Member {
 // request replaces the waiting previews with those of the plan, and starts workers for them. It must
 // follow collect for the same input.
 func (p *previewer) request(ctx context.Context, in rollout.Input, plan rollout.Plan) {
-	if p.target != plan.Status.TargetRevision {
-		p.target = plan.Status.TargetRevision
+	if p.rollout != plan.Status.ID {
+		p.rollout = plan.Status.ID
 		p.reset()
 	}
 	for range p.schedule(in, plan) {
@@ -164,12 +164,13 @@ func (p *previewer) work(ctx context.Context) {
 		if !ok {
 			return
 		}
+		began := config.Clock.Now()
 		verdict := j.assess(func(revision string) preview.Effect {
 			ctx, cancel := context.WithTimeout(ctx, config.PreviewTimeout)
 			defer cancel()
 			return trial.Run(ctx, p.kind, types.NamespacedName(j.member.RolloutXR), revision)
 		})
-		if ctx.Err() == nil {
+		if verdict.At = began; ctx.Err() == nil {
 			p.finish(j, verdict)
 		}
 	}

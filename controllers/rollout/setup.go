@@ -2,7 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Package rollout runs RolloutPolicies. It collects the input of rollout.Decide from the caches, runs
-// the previews that it asks for, and stores the result. It writes only to policies.
+// the previews that it asks for, and stores the result. It writes only to policies. It also tells
+// the XR reconcilers which rollouts concern their deletions.
 //
 // Every shard runs the controller, for the XRDs that it owns. The default shard also reports on the
 // policies that have no XRD.
@@ -22,6 +23,7 @@ import (
 	"k8s.io/client-go/util/workqueue"
 	"k8s.io/utils/clock"
 	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/builder"
 	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller"
@@ -40,7 +42,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/shard"
 )
 
-// +kubebuilder:rbac:groups=crosswatch.io,resources=rolloutpolicies,verbs=get;list;watch
+// +kubebuilder:rbac:groups=crosswatch.io,resources=rolloutpolicies,verbs=get;list;watch;patch
 // +kubebuilder:rbac:groups=crosswatch.io,resources=rolloutpolicies/status,verbs=update
 // +kubebuilder:rbac:groups="",resources=namespaces,verbs=list;watch
 
@@ -58,10 +60,14 @@ type Config struct {
 	Previews *preview.Service
 	// PreviewTimeout limits the preview of one XR.
 	PreviewTimeout time.Duration
-	Topology       shard.TopologyFunc
-	Events         event.Recorder
-	Clock          clock.PassiveClock
-	Metrics        *Metrics
+	// GracePeriod applies to Compositions that do not set their own.
+	GracePeriod time.Duration
+	// Converged reports whether the trackers cover all XRs of the shard.
+	Converged func() bool
+	Topology  shard.TopologyFunc
+	Events    event.Recorder
+	Clock     clock.PassiveClock
+	Metrics   *Metrics
 }
 
 type queue = workqueue.TypedRateLimitingInterface[reconcile.Request]
@@ -75,9 +81,12 @@ type Controller struct {
 	// queue is nil until the controller has started.
 	queue atomic.Pointer[queue]
 	// fleets maps the name of each policy of this shard to its *fleet.
-	fleets          sync.Map
-	tasks           chan func(context.Context)
-	watchNamespaces func() error
+	fleets sync.Map
+	// reports maps the UID of each XR of this shard to its *rollout.Report. undesired has those that list
+	// undesired resources.
+	reports, undesired sync.Map
+	tasks              chan func(context.Context)
+	watchNamespaces    func() error
 }
 
 // Setup adds the controller to the manager.
@@ -95,6 +104,7 @@ func Setup(mgr ctrl.Manager, config Config) (*Controller, error) {
 			c.enqueue(p.GetName(), batchDelay) // It may have been deleted.
 			return p.(*v1alpha1.RolloutPolicy).Spec.CompositionRef.Name
 		})).
+		Watches(&v1alpha1.RolloutPolicy{}, handler.EnqueueRequestsFromMapFunc(c.enqueueHolders), builder.WithPredicates(affectsHolds)).
 		Watches(&v1.Composition{}, c.enqueueFor(client.Object.GetName)).
 		Watches(&v1.CompositionRevision{}, c.enqueueFor(func(r client.Object) string { return r.GetLabels()[v1.LabelCompositionName] })).
 		Watches(&v1.CompositeResourceDefinition{}, all).

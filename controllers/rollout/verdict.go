@@ -13,21 +13,14 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
-	"github.com/crosswatch-io/crosswatch/internal/event"
 	"github.com/crosswatch-io/crosswatch/internal/function"
 	"github.com/crosswatch-io/crosswatch/internal/query/preview"
 	"github.com/crosswatch-io/crosswatch/internal/rollout"
 )
 
-const (
-	// maxAttempts is the number of retries after which a transient error of only the new revision is a
-	// failure. They take 15 seconds.
-	maxAttempts = 4
-	// maxNames limits the deleted objects that a message names.
-	maxNames = 3
-	// deletionMargin is the time after the grace period in which a deletion starts.
-	deletionMargin = 2 * time.Second
-)
+// maxAttempts is the number of retries after which a transient error of only the new revision is a
+// failure. They take 15 seconds.
+const maxAttempts = 4
 
 // A job is one preview of a member on a revision.
 type job struct {
@@ -50,16 +43,16 @@ func (j *job) assess(run func(revision string) preview.Effect) rollout.Preview {
 	switch {
 	case effect.Err != nil:
 		return rollout.Preview{Verdict: j.assessError(effect.Err, run), Message: effect.Err.Error()}
-	case !effect.Changed:
-		return rollout.Preview{Verdict: rollout.Unchanged}
 	case len(effect.Deleted) > 0:
 		if deleted := without(effect.Deleted, run(j.member.Revision).Deleted); len(deleted) > 0 {
 			return rollout.Preview{
-				Verdict: rollout.Deletes, Message: event.JoinNames(deleted, maxNames),
+				Verdict: rollout.Deletes, Deletions: deleted, Settles: effect.Settles,
 				StableDeletes: j.stable == j.revision || j.stable != j.member.Revision && len(without(deleted, run(j.stable).Deleted)) == 0,
-				Settles:       effect.Settles, DeletionDelay: effect.DeletionDelay + deletionMargin,
 			}
 		}
+	}
+	if !effect.Changed {
+		return rollout.Preview{Verdict: rollout.Unchanged}
 	}
 	return rollout.Preview{Verdict: rollout.Changes, Settles: effect.Settles}
 }
@@ -95,6 +88,8 @@ func isTransient(err error) bool {
 	return errors.As(err, new(*url.Error)) || apierror.IsOutcomeUnknown(err) || apierrors.IsConflict(err) || apierrors.IsTooManyRequests(err)
 }
 
-func without(names, others []string) []string {
-	return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return slices.Contains(others, name) })
+func without(deletions, others []rollout.Deletion) []rollout.Deletion {
+	return slices.DeleteFunc(slices.Clone(deletions), func(d rollout.Deletion) bool {
+		return slices.ContainsFunc(others, func(other rollout.Deletion) bool { return other.UID == d.UID })
+	})
 }

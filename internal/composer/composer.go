@@ -138,6 +138,8 @@ type Input struct {
 	Deletions      DeletionGate
 	// Hold is that of the XR's last decision, or nil.
 	Hold *xr.Hold
+	// ReadTree makes all XRs under the same root dependencies while any resource is undesired.
+	ReadTree bool
 	// FormerRevision names the revision with which the XR was last composed, or is empty.
 	FormerRevision string
 	// Preview sends the deletions of held resources too, unless the pipeline's inputs are incomplete. It

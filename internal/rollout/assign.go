@@ -5,16 +5,13 @@ package rollout
 
 import (
 	"cmp"
-	"crypto/sha256"
 	"fmt"
 	"slices"
-	"strings"
-	"time"
 
 	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/types"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
-	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/composer/revision"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
@@ -40,11 +37,12 @@ func Allowed(p *v1alpha1.RolloutPolicy, x xr.XR, d *v1.CompositeResourceDefiniti
 		return newest, err
 	}
 	selector, _ := revision.SelectorOf(x, d) // Select has checked it.
-	s := selection{policy: p, xr: x, all: all, selector: selector, newest: newest}
-	if move := moveOf(p, x); move != nil && isOpen(p, move) && (move.Reason == v1alpha1.ReasonReturned || move.Revision == newest.Name) {
-		if r := all.Named(move.Revision); matches(selector, r) {
-			return r, nil
-		}
+	s := selection{policy: p, xr: x, all: all, selector: selector, newest: newest, record: recordOf(p, x), move: moveOf(p, x.GetUID())}
+	if x.IsDeleting() {
+		return cmp.Or(all.Named(x.CompositionRevisionRef()), all.Named(s.record.Revision), all.StableFor(p, selector), newest), nil
+	}
+	if s.mustMove() {
+		return all.Named(s.move.Revision), nil
 	}
 	return s.withoutMove()
 }
@@ -56,18 +54,38 @@ type selection struct {
 	all      Revisions
 	selector labels.Selector
 	newest   *v1.CompositionRevision // the newest that matches selector
+	record   Record
+	move     *v1alpha1.RolloutMove // may be nil
+}
+
+// mustMove is true until the XR has recorded its move. A move applies once, so that it cannot alternate
+// with a tool that keeps applying another reference.
+func (s selection) mustMove() bool {
+	switch move := s.move; {
+	case move == nil, move.ArrivedAt != nil, s.record.Revision == move.Revision, !matches(s.selector, s.all.Named(move.Revision)):
+		return false
+	case s.xr.CompositionRevisionRef() == move.Revision:
+		return true // The status write that records the move has failed.
+	case isReturn(move.Reason):
+		return s.record.Reason != v1alpha1.ReasonNotMoved
+	default:
+		return move.Revision == s.newest.Name && !s.policy.Aborts(move.Revision)
+	}
 }
 
 func (s selection) withoutMove() (*v1.CompositionRevision, error) {
 	name := s.currentName()
 	current, stable := s.all.Named(name), s.all.StableFor(s.policy, s.selector)
 	switch {
+	case s.isRelabeled(name, stable):
+		return stable, nil
 	case current == nil && s.xr.EverComposed() && revision.IsNameOf(name, s.policy.Spec.CompositionRef.Name):
 		// Any other revision could delete resources without a preview.
-		return nil, fmt.Errorf("cannot find CompositionRevision %q: restore it, or wait until RolloutPolicy %q moves the XR", name, s.policy.Name)
+		return nil, fmt.Errorf("cannot find CompositionRevision %q: restore it, set compositionRevisionRef, or wait until RolloutPolicy %q moves the XR",
+			name, s.policy.Name)
 	case current == nil:
 		return s.initial(stable)
-	case isNewer(stable, current) && (!s.xr.EverComposed() || s.xr.GetDeletionTimestamp() != nil || !matches(s.selector, current)):
+	case isNewer(stable, current) && (!s.xr.EverComposed() || !matches(s.selector, current)):
 		return stable, nil // No rollout would move this XR.
 	case !matches(s.selector, current):
 		return s.newest, nil
@@ -75,19 +93,22 @@ func (s selection) withoutMove() (*v1.CompositionRevision, error) {
 	return current, nil
 }
 
+// isRelabeled reports whether a newer, proven revision has the content of the XR's own, so that the
+// switch needs no move.
+func (s selection) isRelabeled(own string, proven *v1.CompositionRevision) bool {
+	if s.policy.Spec.Paused || s.policy.Status.MixedFleet || !isNewer(proven, s.all.Named(own)) {
+		return false
+	}
+	return ContentOf(proven) == cmp.Or(ContentOf(s.all.Named(own)), s.record.Content)
+}
+
 // currentName returns the revision that the XR last used, or a newer one that its user has chosen.
 // The status records the former, because kubectl replace and tenants can change the reference.
 func (s selection) currentName() string {
-	ref, last := s.xr.CompositionRevisionRef(), assignmentOf(s.policy, s.xr).revision
-	if move := moveOf(s.policy, s.xr); move != nil && move.Revision == ref {
-		return ref // The status write that records the move may have failed.
-	}
-	// Otherwise a tool that keeps applying the reference would alternate with the rollback.
-	withdrawn := s.policy.Status.Returning != "" && isNewer(s.all.Named(ref), s.all.Named(s.policy.Status.StableRevision))
-	if last == "" || !withdrawn && isNewer(s.all.Named(ref), s.all.Named(last)) {
+	if ref, last := s.xr.CompositionRevisionRef(), s.record.Revision; last == "" || isNewer(s.all.Named(ref), s.all.Named(last)) {
 		return ref
 	}
-	return last
+	return s.record.Revision
 }
 
 // initial returns the revision of an XR that has not used the Composition before.
@@ -102,57 +123,9 @@ func (s selection) initial(stable *v1.CompositionRevision) (*v1.CompositionRevis
 	return cmp.Or(stable, s.newest), nil
 }
 
-func moveOf(p *v1alpha1.RolloutPolicy, x xr.XR) *v1alpha1.RolloutMove {
-	uid := x.GetUID()
+func moveOf(p *v1alpha1.RolloutPolicy, uid types.UID) *v1alpha1.RolloutMove {
 	if i := slices.IndexFunc(p.Status.Moves, func(m v1alpha1.RolloutMove) bool { return m.UID == uid }); i >= 0 {
 		return &p.Status.Moves[i]
 	}
 	return nil
-}
-
-// isOpen reports whether a move leads in the rollout's current direction.
-func isOpen(p *v1alpha1.RolloutPolicy, move *v1alpha1.RolloutMove) bool {
-	if move.Reason == v1alpha1.ReasonReturned {
-		return p.Status.Returning != ""
-	}
-	return move.Revision == p.Status.TargetRevision && p.Status.Returning == "" && !p.IsAborted()
-}
-
-// An assignment is the content of an XR's RevisionAssigned condition.
-type assignment struct {
-	revision, reason string
-	since            time.Time
-}
-
-// Assigned returns the RevisionAssigned condition of an XR that uses the revision. Its message is the
-// name of the revision, a space and a checksum.
-func Assigned(p *v1alpha1.RolloutPolicy, x xr.XR, name string) commonv1.Condition {
-	reason := v1alpha1.ReasonNotMoved
-	if last := assignmentOf(p, x); last.revision == name {
-		reason = last.reason
-	} else if move := moveOf(p, x); move != nil && move.Revision == name {
-		reason = move.Reason
-	}
-	return commonv1.True(commonv1.TypeRevisionAssigned, reason).WithMessage(name + " " + checksum(p, x, name, reason))
-}
-
-func assignmentOf(p *v1alpha1.RolloutPolicy, x xr.XR) assignment {
-	c := conditionOf(x, commonv1.TypeRevisionAssigned)
-	name, sum, _ := strings.Cut(c.Message, " ")
-	if sum != checksum(p, x, name, c.Reason) {
-		c.Reason = v1alpha1.ReasonNotMoved
-	}
-	return assignment{revision: name, reason: c.Reason, since: c.LastTransitionTime.Time}
-}
-
-// checksum keeps an XR from posing as a canary. Some tenants can write the status of their XRs, but
-// they cannot read the UID of the cluster-scoped policy.
-func checksum(p *v1alpha1.RolloutPolicy, x xr.XR, name, reason string) string {
-	sum := sha256.Sum256(fmt.Appendln(nil, p.UID, x.GetUID(), name, reason))
-	return fmt.Sprintf("(checksum %x)", sum[:6])
-}
-
-func conditionOf(x xr.XR, conditionType string) commonv1.Condition {
-	status := commonv1.ConditionedStatus{Conditions: x.Conditions()}
-	return status.GetCondition(conditionType)
 }

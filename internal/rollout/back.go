@@ -4,139 +4,129 @@
 package rollout
 
 import (
+	"cmp"
+	"fmt"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/internal/event"
 )
 
-// A retreat classifies the members that must return to the stable revision.
+// A retreat classifies the members that must return.
 type retreat struct {
-	// ready can move. deleting and stuck cannot, and have the cause as their message.
-	ready           []Subject
-	deleting, stuck []v1alpha1.RolloutFailure
-	// unknown counts the members without a preview, and moving those with a move.
-	unknown, moving int
+	// cause is the reason of a return in progress, or "".
+	cause string
+	stuck []v1alpha1.RolloutFailure
+	// room is the number of members that can start to return.
+	room int
 }
 
-// back returns members to the stable revision. It has no steps and waits for no XR to become healthy.
-// It reports whether a revert has ended, after which forward reports the XRs that could not return.
-func (d *decision) back() (ended bool) {
-	switch cause := d.status.Returning; {
-	case cause == v1alpha1.ReasonAborted:
-		d.retreat(d.surveyRetreat(cause))
-	case d.spec.Paused && d.status.Phase != v1alpha1.RolloutRolledBack:
-		d.reportPaused()
-	case cause == v1alpha1.ReasonRolledBack:
-		d.rollBack()
-	default:
-		r := d.surveyRetreat(cause)
-		if len(r.ready)+r.unknown+r.moving == 0 {
-			d.status.Returning = ""
-			return true
+// back returns members to the revisions that they came from. It has no steps, and waits for no XR to become
+// healthy. It reports whether it has set the phase, in which case no XR may move forward.
+func (d *decision) back() bool {
+	isReturning := func(m *member) bool {
+		return m.move != nil && isReturn(m.move.Reason) && m.move.Failure == "" && !m.Paused
+	}
+	switching := count(d.all, func(m *member) bool { return isReturning(m) && m.isSwitching() })
+	r := &retreat{room: min(d.spec.MaxInFlight-switching, d.spec.MaxInFlight+maxUngated-count(d.all, isReturning))}
+	for _, m := range d.all {
+		if isReturning(m) {
+			r.cause = m.move.Reason
+		} else if m.returns != "" && !m.Paused {
+			d.sendBack(r, m)
 		}
-		d.retreat(r)
+	}
+	return d.reportRetreat(r)
+}
+
+func (d *decision) sendBack(r *retreat, m *member) {
+	switch to := d.origin(m); {
+	case to == nil:
+		r.stuck = append(r.stuck, m.failure(m.returns, fmt.Sprintf("revision %q does not exist, or the XR's revision selector does not match it", m.From)))
+	case m.isSwitching() && m.move.Failure != "":
+		r.stuck = append(r.stuck, m.healthFailure(m.move.Failure))
+	case m.isSwitching(), d.spec.Paused && m.returns != v1alpha1.ReasonAborted:
+		r.cause = m.returns
+	case m.returns != v1alpha1.ReasonRolledBack || d.mayRollBack(r, m, to.Name): // An abort must work while functions fail.
+		if r.cause = m.returns; r.room > 0 {
+			r.room--
+			d.addMove(m, to.Name, m.returns)
+		}
+	}
+}
+
+// origin returns the revision to which the member returns, or nil.
+func (d *decision) origin(m *member) *v1.CompositionRevision {
+	if from := d.Revisions.Named(m.From); matches(m.selector(), from) {
+		return from
+	}
+	if m.wanted == d.contentOf(m.From) {
+		return d.Revisions.Named(m.selected)
+	}
+	return d.Revisions.StableFor(d.Policy, m.selector())
+}
+
+// mayRollBack previews a return that no user has asked for.
+func (d *decision) mayRollBack(r *retreat, m *member, revision string) bool {
+	subject := Subject{m.UID, revision}
+	switch preview := d.Previews[subject]; preview.Verdict {
+	case Unknown:
+		d.plan.Previews = append(d.plan.Previews, subject)
+		r.cause = cmp.Or(r.cause, v1alpha1.ReasonPreviewing)
+	case Fails, Broken:
+		r.stuck = append(r.stuck, m.failure(v1alpha1.ReasonPreviewFailed, preview.Message))
+	case Deletes:
+		names := make([]string, len(preview.Deletions))
+		for i, deletion := range preview.Deletions {
+			names[i] = fmt.Sprintf("%s %q", deletion.Kind, deletion.ResourceName)
+		}
+		r.stuck = append(r.stuck, m.failure(v1alpha1.ReasonWouldDelete, "the rollback would delete "+event.JoinNames(names, maxListed)))
+	case Unchanged, Changes:
+		return true
 	}
 	return false
 }
 
-// rollBack starts or continues an automatic rollback, unless it would delete a resource of any XR.
-func (d *decision) rollBack() {
-	switch r := d.surveyRetreat(v1alpha1.ReasonRolledBack); {
-	case len(r.deleting) > 0:
-		d.plan.Previews = nil
-		d.report(v1alpha1.RolloutHalted, v1alpha1.ReasonRollbackWouldDelete,
-			"Revision %q has failed, and a rollback would delete resources of XR %s: %s. Fix the Composition, or run %s to delete them",
-			d.status.TargetRevision, r.deleting[0].Key(), r.deleting[0].Message, d.command("abort"))
-	case r.unknown > 0 && d.status.Phase.IsStalled():
-		d.wait(v1alpha1.ReasonPreviewing, "Previewing the rollback")
-	case r.unknown > 0:
-		d.reportReturning(v1alpha1.ReasonRolledBack)
-	default:
-		d.status.Returning = v1alpha1.ReasonRolledBack
-		d.retreat(r)
-	}
-}
-
-func (d *decision) surveyRetreat(cause string) (r retreat) {
-	d.status.Skipped = d.stranded
-	for _, m := range d.fleet {
-		if m.Revision != d.status.StableRevision && (cause == v1alpha1.ReasonReverted || d.isAhead(m)) {
-			d.surveyAhead(&r, m, cause)
-		}
-	}
-	return r
-}
-
-func (d *decision) surveyAhead(r *retreat, m *Member, cause string) {
-	switch move := d.openMove(m); {
-	case m.Paused:
-		d.status.Skipped++
-	case cause == v1alpha1.ReasonRolledBack && m.Reason == v1alpha1.ReasonNotMoved:
-		if own := d.moves[m.UID]; own != nil && own.Failure != "" {
-			r.stuck = append(r.stuck, failure(m.RolloutXR, own.Failure, "this policy did not move it, so only an abort returns it"))
-		}
-	case move == nil || move.Reason != v1alpha1.ReasonReturned:
-		d.surveyReturn(r, m, cause)
-	case move.Failure != "":
-		r.stuck = append(r.stuck, failure(m.RolloutXR, move.Failure, d.causeOf(move)))
-	default:
-		r.moving++
-	}
-}
-
-func (d *decision) surveyReturn(r *retreat, m *Member, cause string) {
-	stable := d.Revisions.StableFor(d.Policy, m.selector())
-	if stable == nil {
-		r.stuck = append(r.stuck, failure(m.RolloutXR, "", "that revision does not exist, or the XR's revision selector does not match it"))
-		return
-	}
-	subject := Subject{m.UID, stable.Name}
-	switch preview := d.Previews[subject]; {
-	case cause == v1alpha1.ReasonAborted:
-		r.ready = append(r.ready, subject)
-	case preview.Verdict == Unknown:
-		d.plan.Previews = append(d.plan.Previews, subject)
-		r.unknown++
-	case preview.Verdict == Fails, preview.Verdict == Broken:
-		r.stuck = append(r.stuck, failure(m.RolloutXR, v1alpha1.ReasonPreviewFailed, preview.Message))
-	case preview.Verdict == Deletes && (cause == v1alpha1.ReasonRolledBack || !d.allowsDeletions()):
-		r.deleting = append(r.deleting, failure(m.RolloutXR, v1alpha1.ReasonWouldDelete, preview.Message))
-	default:
-		r.ready = append(r.ready, subject)
-	}
-}
-
-// retreat moves the next members, and reports the progress.
-func (d *decision) retreat(r retreat) {
-	cause := d.status.Returning
-	d.status.SoakStartedAt = nil
-	for _, subject := range first(r.ready, d.spec.MaxInFlight-d.inFlight()) {
-		if m := d.members[subject.UID]; cause == v1alpha1.ReasonAborted {
-			d.addMove(m, subject.Revision, v1alpha1.ReasonReturned) // An abort must work while functions fail.
-		} else if !d.spec.Paused {
-			d.move(m, subject.Revision, v1alpha1.ReasonReturned)
-		}
-	}
+func (d *decision) reportRetreat(r *retreat) bool {
 	switch {
-	case len(r.ready)+r.unknown+r.moving > 0:
-		d.reportReturning(cause)
-	case len(r.stuck) > 0:
-		d.report(v1alpha1.RolloutHalted, v1alpha1.ReasonCannotReturn, "XR %s cannot return to revision %q: %s. Fix the XR or the Composition",
-			r.stuck[0].Key(), d.status.StableRevision, r.stuck[0].Message)
-	case d.status.CatchingUp && cause == v1alpha1.ReasonAborted:
-		d.abandonCatchUp()
-	case d.status.CatchingUp:
-		d.report(v1alpha1.RolloutRolledBack, cause, "Revision %q has failed, and the moved XRs have returned. Run %s to withdraw it, or %s to try again",
-			d.status.TargetRevision, d.command("abort"), d.command("resume"))
+	case r.cause == "" && !d.target().IsWithdrawn():
+		d.stuck = r.stuck
+		return false
+	case r.cause == "" && !d.Converged, r.cause == v1alpha1.ReasonPreviewing:
+		d.hasElapsed(d.now, pollDelay)
+		d.wait(v1alpha1.ReasonPreviewing, "Checking the XRs that have to return")
+	case r.cause == "":
+		d.reportWithdrawn(r.stuck)
+	case d.spec.Paused && r.cause != v1alpha1.ReasonAborted:
+		d.reportPaused()
 	default:
-		what, retry := "has failed", "run "+d.command("resume")
-		if cause == v1alpha1.ReasonAborted {
-			what, retry = "was aborted", "remove spec.abort"
-		}
-		d.report(v1alpha1.RolloutRolledBack, cause,
-			"Revision %q %s, and the moved XRs have returned to revision %q. Fix or revert the Composition, or %s to try again",
-			d.status.TargetRevision, what, d.status.StableRevision, retry)
+		d.reportReturning(r.cause)
+	}
+	return true
+}
+
+func (d *decision) reportWithdrawn(stuck []v1alpha1.RolloutFailure) {
+	s := d.status
+	s.SoakStartedAt, s.Skipped, s.Deletions = nil, first(stuck, maxListed), nil // No XR can move, so no halt has to stay.
+	s.Deletions = d.listDeletions()
+	what, remedy, retry := "has failed", ", or run "+d.command("abort"), "run "+d.command("resume")
+	if d.Policy.IsAborted() {
+		what, remedy, retry = "was aborted", "", "remove spec.abort"
+	}
+	switch held := d.describeDeletions(v1alpha1.DeletionHalts); {
+	case len(stuck) > 0:
+		d.report(v1alpha1.RolloutHalted, v1alpha1.ReasonCannotReturn, "Revision %q %s, and XR %s cannot return: %s. Fix or revert the Composition%s",
+			s.TargetRevision, what, stuck[0].Key(), stuck[0].Message, remedy)
+	case held != "":
+		d.report(v1alpha1.RolloutHalted, v1alpha1.ReasonCannotReturn,
+			"Revision %q %s, and the rollback would delete %s. Fix the Composition, or run 'kubectl crosswatch prune'", s.TargetRevision, what, held)
+	default:
+		d.report(v1alpha1.RolloutRolledBack, d.target().State,
+			"Revision %q %s, and the moved XRs have returned unless they are paused. Fix or revert the Composition, or %s to try again%s",
+			s.TargetRevision, what, retry, d.describeHolds())
 	}
 }
 
 func (d *decision) reportReturning(cause string) {
-	d.report(v1alpha1.RolloutRollingBack, cause, "Returning XRs to the stable revision %q", d.status.StableRevision)
+	d.report(v1alpha1.RolloutRollingBack, cause, "Returning the moved XRs to the revisions that they came from")
 }

@@ -6,14 +6,14 @@ package rollout
 import (
 	"cmp"
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/utils/clock"
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
@@ -21,22 +21,39 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/composer/revision"
 )
 
-// maxListed limits status.failures and status.history.
-const maxListed = 10
+const (
+	// maxListed limits the lists in the status that only inform.
+	maxListed = 10
+	// pollDelay is the time between checks for a reconcile, which causes no event if it changes nothing.
+	pollDelay = 200 * time.Millisecond
+)
 
 // Input is the state from which Decide plans.
 type Input struct {
 	// Policy must have the schema's defaults.
-	Policy    *v1alpha1.RolloutPolicy
-	Problem   Problem
-	Revisions Revisions
+	Policy  *v1alpha1.RolloutPolicy
+	Problem Problem
+	// Predecessor is an older policy of the same Composition, or nil.
+	Predecessor *v1alpha1.RolloutPolicy
+	Revisions   Revisions
+	// Newest is nil unless the newest revision has the present content of the Composition. An earlier one
+	// must not become the target because a later one has vanished.
+	Newest *v1.CompositionRevision
 	// Members are sorted by namespace and name, which is the order in which they move.
 	Members []Member
+	// Reports are those with undesired resources, in a stable order.
+	Reports []*Report
 	// Namespaces holds the labels of each namespace. Only namespace selectors need it.
 	Namespaces map[string]labels.Set
 	Previews   map[Subject]Preview
+	// GracePeriod is the time that the other parts of a release have to arrive.
+	GracePeriod time.Duration
 	// Since is when the caller began to observe the XRs. Earlier time counts toward no deadline.
 	Since time.Time
+	// Converged is true once the consumers are known.
+	Converged bool
+	// NextID is the ID of the next rollout.
+	NextID string
 }
 
 // A Plan is the result of Decide.
@@ -45,16 +62,21 @@ type Plan struct {
 	Status v1alpha1.RolloutPolicyStatus
 	// Previews lists the previews that the rollout needs next.
 	Previews []Subject
+	// Reconciles has the members that, like their consumers, must start a reconcile after the time.
+	Reconciles map[types.UID]time.Time
+	// HoldsBack is true if an XR could switch to other content without the policy.
+	HoldsBack bool
 	// WakeAt is when the plan changes without a change of the input, or zero.
 	WakeAt time.Time
 }
 
 // Decide advances a rollout as far as the input allows.
-func Decide(c clock.PassiveClock, in Input) Plan {
+func Decide(now time.Time, in Input) Plan {
 	in.Policy = in.Policy.DeepCopy()
 	d := &decision{
-		Input: in, spec: &in.Policy.Spec, status: &in.Policy.Status, now: c.Now().Truncate(time.Microsecond),
-		members: map[types.UID]*Member{}, moves: map[types.UID]*v1alpha1.RolloutMove{},
+		Input: in, spec: &in.Policy.Spec, status: &in.Policy.Status, now: now.Truncate(time.Microsecond),
+		plan: Plan{Reconciles: map[types.UID]time.Time{}}, members: map[types.UID]*member{}, contents: map[string]string{},
+		deletions: totals{sets.New[types.UID](), map[v1alpha1.RolloutDeletion]v1alpha1.RolloutDeletion{}},
 	}
 	d.decide()
 	d.plan.Status = *d.status
@@ -65,66 +87,108 @@ func Decide(c clock.PassiveClock, in Input) Plan {
 type decision struct {
 	Input
 
-	spec   *v1alpha1.RolloutPolicySpec
-	status *v1alpha1.RolloutPolicyStatus
-	now    time.Time
-	plan   Plan
-	newest *v1.CompositionRevision
+	spec     *v1alpha1.RolloutPolicySpec
+	status   *v1alpha1.RolloutPolicyStatus
+	now      time.Time
+	plan     Plan
+	contents map[string]string // caches contentOf
 
-	// fleet holds the members that use or select the target, in order, and members indexes them.
-	fleet   []*Member
-	members map[types.UID]*Member
-	moves   map[types.UID]*v1alpha1.RolloutMove
-	// stranded counts the other members that are behind the newest match of their selector.
-	stranded int
+	// all holds the members that are not being deleted, in order, and members indexes them. fleet holds
+	// those that the current rollout concerns.
+	all, fleet []*member
+	members    map[types.UID]*member
+	// departed holds the moves of XRs that failed, and are no longer members.
+	departed []v1alpha1.RolloutMove
+	// stuck describes the members that cannot return from a revision other than the target.
+	stuck     []v1alpha1.RolloutFailure
+	deletions totals
 }
 
+// A member adds what one decision knows to a Member.
+type member struct {
+	*Member
+
+	// selected is the revision that the XR would use without the policy, and wanted is its content.
+	// content is that of the XR's own revision.
+	selected, wanted, content string
+	excluded                  bool
+
+	// These are set by route. returns is the reason for which the XR must go back, or "".
+	moved, inFleet bool
+	returns        string
+
+	move    *v1alpha1.RolloutMove // may be nil
+	pending []Undesired
+}
+
+func (m *member) isBehind() bool { return m.content != m.wanted }
+
 func (d *decision) decide() {
-	d.newest = d.Revisions.newest(func(*v1.CompositionRevision) bool { return true })
-	// An unchecked revision must not make an earlier one the target, as after a restore.
-	isChecked := d.newest != nil && revision.IsValidated(*d.newest)
-	if isChecked {
-		d.chooseTarget(d.newest.Name) // also for an invalid policy, because new XRs need the stable revision
-		d.recordApproval()
-		d.expireApproval()
+	isChecked := d.Newest != nil && revision.IsValidated(*d.Newest)
+	if d.Predecessor != nil {
+		own := d.status.ObservedStatus
+		*d.status = inheritance(&d.Predecessor.Status)
+		d.status.ObservedStatus, d.status.LastHandledReconcileAt = own, d.resumeToken()
+	} else if d.loadMembers(); isChecked {
+		d.chooseTarget() // also for an invalid policy, because new XRs need the stable revision
 	}
-	switch {
-	case d.Problem.Reason != "":
-		d.report(v1alpha1.RolloutInvalid, d.Problem.Reason, "%s", d.Problem.Message)
-		return
+	switch reason := d.Problem.Reason; {
+	case reason == commonv1.ReasonInvalidPolicy, reason == v1alpha1.ReasonConflictingPolicy:
+		d.report(v1alpha1.RolloutInvalid, reason, "%s", d.Problem.Message)
+	case reason != "":
+		d.report(v1alpha1.RolloutWaiting, reason, "%s", d.Problem.Message)
 	case !isChecked:
 		d.wait(v1alpha1.ReasonWaitingForRevision, "The newest revision of the Composition has not been checked yet")
-		return
+	default:
+		d.advance()
 	}
-	d.selectFleet()
-	retry := d.Policy.Annotations[v1.AnnotationReconcileRequestedAt]
-	retrying := retry != "" && retry != d.status.LastHandledReconcileAt
-	d.status.LastHandledReconcileAt = cmp.Or(retry, d.status.LastHandledReconcileAt)
-	d.chooseDirection(retrying)
+	d.reportAcceptance()
+}
+
+func (d *decision) advance() {
+	d.route()
+	d.linkUndesired()
 	d.reviewMoves()
-	if d.status.Returning == "" || d.back() {
+	d.countUndesired()
+	if d.status.MixedFleet {
+		d.report(v1alpha1.RolloutHalted, v1alpha1.ReasonMixedFleet,
+			"The policy had no status, and found XRs on different revisions. To take %q as stable and roll out %q, run %s",
+			d.status.StableRevision, d.status.TargetRevision, d.command("resume"))
+	} else if !d.back() {
 		d.forward()
 	}
 	d.storeMoves()
 }
 
-func (d *decision) chooseDirection(retrying bool) {
-	switch s := d.status; {
-	case d.Policy.IsAborted():
-		s.Returning = v1alpha1.ReasonAborted
-	case s.Returning == v1alpha1.ReasonAborted, s.Returning == v1alpha1.ReasonRolledBack && retrying:
-		s.Phase, s.Returning, s.Failed, s.Failures = "", "", 0, nil
-		d.startStep(1)
-	case retrying && s.Phase == v1alpha1.RolloutHalted:
-		s.Phase, s.Failed, s.Failures = "", 0, nil
+func (d *decision) loadMembers() {
+	for i := range d.Members {
+		m := &member{Member: &d.Members[i], selected: d.Revisions.SelectedBy(&d.Members[i])}
+		m.content, m.excluded = cmp.Or(d.contentOf(m.Revision), m.Content, m.Revision), d.Policy.Excludes(m.Tenant)
+		m.wanted = cmp.Or(d.contentOf(m.selected), m.content)
+		// The Composition may return with the revision that it had.
+		d.plan.HoldsBack = d.plan.HoldsBack || m.isBehind() || d.Newest == nil && (d.status.Behind > 0 || d.Problem.Reason == "")
+		if !m.Deleting {
+			d.all, d.members[m.UID] = append(d.all, m), m
+		}
 	}
 }
 
-// isAhead reports whether the member uses the revision of an unfinished or abandoned rollout.
-func (d *decision) isAhead(m *Member) bool {
-	stable := d.Revisions.Named(d.status.StableRevision)
-	return !d.status.IsTargetStable() &&
-		(m.Revision == d.status.TargetRevision || wasAbandoned(d.Policy, m.Revision) || stable != nil && isNewer(d.Revisions.Named(m.Revision), stable))
+// contentOf returns the content of a revision that exists or that the status describes, or "".
+func (d *decision) contentOf(name string) string {
+	content, known := d.contents[name]
+	if known {
+		return content
+	}
+	switch r, listed := d.Revisions.Named(name), d.status.Unproven(name); {
+	case r != nil:
+		content = ContentOf(r)
+	case listed != nil:
+		content = listed.Content
+	case name == d.status.StableRevision:
+		content = d.status.StableContent
+	}
+	d.contents[name] = content
+	return content
 }
 
 func (d *decision) finalStep() int { return len(d.spec.Steps) + 1 }
@@ -149,60 +213,51 @@ func (d *decision) isOverdue(start time.Time) bool {
 	return d.hasElapsed(start, d.spec.ProgressDeadline.Duration) && d.hasElapsed(d.Since, d.spec.ProgressDeadline.Duration)
 }
 
-func (d *decision) addHistory(phase v1alpha1.RolloutPhase) {
-	s := d.status
-	for i := 0; i <= len(s.History)-maxListed; {
-		if d.needsRecord(s.History[i], s.History[i+1:]) {
-			i++
-		} else {
-			s.History = slices.Delete(s.History, i, i+1)
-		}
-	}
-	s.History = append(s.History, v1alpha1.RolloutRecord{
-		Revision: s.TargetRevision, Phase: phase, StartedAt: *cmp.Or(s.StartedAt, d.timestamp()), EndedAt: *d.timestamp(),
-		Updated: s.Updated, Failed: s.Failed,
-	})
-}
-
-// needsRecord reports whether an old record marks where the unfinished rollouts begin, or keeps the
-// policy from catching up on a revision again.
-// The number of such records depends on the revisions that XRs select, not on the number of rollouts.
-func (d *decision) needsRecord(r v1alpha1.RolloutRecord, later []v1alpha1.RolloutRecord) bool {
-	if r.Phase == v1alpha1.RolloutComplete && len(unfinished(later)) == len(later) {
-		return true
-	}
-	isLatest := !slices.ContainsFunc(later, func(l v1alpha1.RolloutRecord) bool { return l.Revision == r.Revision })
-	return isLatest && slices.ContainsFunc(d.Members, func(m Member) bool { return d.selected(&m) == r.Revision })
-}
-
-// wait reports that the input is incomplete, unless the status already describes this target and
+// wait reports that the input is incomplete, unless the status already describes this rollout and
 // spec. A restart therefore changes no status.
 func (d *decision) wait(reason, message string) {
-	if s := d.status; s.Phase == "" || s.Phase == v1alpha1.RolloutInvalid || s.ObservedGeneration != d.Policy.Generation {
+	s := d.status
+	if s.Phase == "" || s.Phase == v1alpha1.RolloutInvalid || s.Phase == v1alpha1.RolloutWaiting || s.ObservedGeneration != d.Policy.Generation {
 		d.report(v1alpha1.RolloutProgressing, reason, "%s", message)
 	}
 }
 
-// report sets the phase and the conditions.
+// report sets the phase and the RolledOut condition.
 func (d *decision) report(phase v1alpha1.RolloutPhase, reason, format string, args ...any) {
-	message := fmt.Sprintf(format, args...)
-	ready, progress := commonv1.False(commonv1.TypeReady, reason, message), commonv1.Reconciling(reason, message)
-	accepted := commonv1.True(commonv1.TypeAccepted, commonv1.ReasonPolicyActive).WithMessage(strings.Join(Ineffective(d.Policy), ". "))
-	switch {
-	case phase == v1alpha1.RolloutComplete:
-		ready, progress = commonv1.True(commonv1.TypeReady, reason).WithMessage(message), commonv1.Condition{}
-	case phase.IsStalled():
-		progress.Type = commonv1.TypeStalled
+	c := commonv1.False(v1alpha1.TypeRolledOut, reason, fmt.Sprintf(format, args...))
+	if d.status.Phase = phase; phase == v1alpha1.RolloutComplete {
+		c.Status = corev1.ConditionTrue
 	}
-	if phase == v1alpha1.RolloutInvalid {
-		accepted = commonv1.False(commonv1.TypeAccepted, reason, message)
+	d.status.SetConditions(d.stamped(c))
+}
+
+// reportAcceptance sets what kstatus reads. Only an invalid spec is stalled. The sync that renames a
+// policy has to prune the old one, so a conflict must not fail it.
+func (d *decision) reportAcceptance() {
+	notes := Ineffective(d.Policy)
+	if d.Policy.DeletionTimestamp != nil {
+		notes = append(notes, "The policy is deleted, but stays in force while it holds XRs back. "+DeletionHint(d.Policy))
 	}
-	for _, c := range []*commonv1.Condition{&accepted, &ready, &progress} {
-		c.ObservedGeneration, c.LastTransitionTime = d.Policy.Generation, metav1.NewTime(d.now)
+	accepted, stalled := commonv1.True(commonv1.TypeAccepted, commonv1.ReasonPolicyActive).WithMessage(strings.Join(notes, ". ")), commonv1.Condition{}
+	if d.status.Phase == v1alpha1.RolloutInvalid {
+		accepted = commonv1.False(commonv1.TypeAccepted, d.Problem.Reason, d.Problem.Message)
 	}
-	d.status.Phase = phase
-	d.status.SetConditions(accepted, ready)
-	d.status.Observe(d.Policy.Generation, progress)
+	if d.Problem.Reason == commonv1.ReasonInvalidPolicy {
+		stalled = commonv1.True(commonv1.TypeStalled, d.Problem.Reason).WithMessage(d.Problem.Message)
+	}
+	d.status.SetConditions(d.stamped(accepted))
+	d.status.Observe(d.Policy.Generation, d.stamped(stalled))
+}
+
+// DeletionHint returns a sentence with the ways to end the deletion of a policy that holds XRs back.
+func DeletionHint(p *v1alpha1.RolloutPolicy) string {
+	return fmt.Sprintf("Finish or revert the rollout, create another policy, or move all XRs at once with: "+
+		`kubectl patch rolloutpolicy %s --type=merge -p '{"metadata":{"finalizers":null}}'`, p.Name)
+}
+
+func (d *decision) stamped(c commonv1.Condition) commonv1.Condition {
+	c.ObservedGeneration, c.LastTransitionTime = d.Policy.Generation, metav1.NewTime(d.now)
+	return c
 }
 
 // command returns a plugin command for the policy, for use in messages.

@@ -4,12 +4,14 @@
 // Package rollout decides which revision the XRs of a RolloutPolicy use. It performs no I/O, has no
 // state, and does not modify its arguments. The rules are published in docs/composition/rollouts.md.
 //
-// Two controllers use it, and communicate only through stored objects:
+// Two controllers use it:
 //
 //  1. The rollout controller calls Decide, and writes the moves to the policy's status.
 //  2. The XR reconciler calls Allowed, which follows a move, and writes the XR's revision reference.
 //     It then writes Assigned to the XR's status, together with the health on the new revision.
-//  3. Decide removes the move once the XR has passed.
+//  3. Before any XR deletes a resource, Judge decides whether a rollout holds it. Each reconcile ends
+//     with a Report, which is kept in memory.
+//  4. Decide removes the move once the XR has passed.
 //
 // A move is stored before its XR changes, with a conditional write. Neither a restart nor a stale
 // cache can therefore exceed maxInFlight.

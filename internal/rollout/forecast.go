@@ -5,10 +5,10 @@ package rollout
 
 import (
 	"slices"
+	"time"
 
 	"k8s.io/utils/clock"
 
-	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 )
 
@@ -20,20 +20,19 @@ type Forecast struct {
 }
 
 // Predict returns how the rollout of the newest revision would start. previewOf returns the preview
-// of a member on that revision. in.Previews and in.Since are ignored.
+// of a member on that revision. Only the policy, problem, revisions, members and namespaces of in are used.
 func Predict(c clock.PassiveClock, in Input, previewOf func(*Member) Preview) Forecast {
-	in.Since, in.Previews = c.Now(), map[Subject]Preview{}
-	if newest := in.Revisions.newest(func(*v1.CompositionRevision) bool { return true }); newest != nil {
-		for i := range in.Members {
-			preview := previewOf(&in.Members[i])
-			preview.Fresh, preview.StableDeletes = true, newest.Name == in.Policy.Status.StableRevision
-			in.Previews[Subject{in.Members[i].UID, newest.Name}] = preview
-		}
+	now := c.Now().Truncate(time.Second) // see mayStart
+	in.Since, in.Previews, in.Newest, in.NextID, in.Converged = now, map[Subject]Preview{}, in.Revisions.Newest(), "proposed", true
+	for i := 0; in.Newest != nil && i < len(in.Members); i++ {
+		preview := previewOf(&in.Members[i])
+		preview.Fresh, preview.At, preview.StableDeletes = true, c.Now(), in.Newest.Name == in.Policy.Status.StableRevision
+		in.Previews[Subject{in.Members[i].UID, in.Newest.Name}] = preview
 	}
-	f := Forecast{Status: Decide(c, in).Status}
+	f := Forecast{Status: Decide(now, in).Status}
 	for _, move := range f.Status.Moves {
 		isSame := func(m v1alpha1.RolloutMove) bool { return m.UID == move.UID && m.Revision == move.Revision }
-		if move.Reason != v1alpha1.ReasonUnchanged && !move.Released && !slices.ContainsFunc(in.Policy.Status.Moves, isSame) {
+		if move.Reason != v1alpha1.ReasonUnchanged && move.ArrivedAt == nil && !slices.ContainsFunc(in.Policy.Status.Moves, isSame) {
 			f.First = append(f.First, move.RolloutXR)
 		}
 	}

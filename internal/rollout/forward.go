@@ -9,111 +9,150 @@ import (
 	"time"
 
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/internal/event"
 )
 
 const (
-	// maxUnchanged limits the moves of unchanged XRs in the status. maxInFlight does not apply to them.
-	maxUnchanged = 100
-	// staleRetryDelay is the time between checks for XRs that have not been reconciled since a restart.
-	// A reconcile that changes nothing causes no event.
-	staleRetryDelay = 500 * time.Millisecond
+	// maxUngated limits the moves in the status to which maxInFlight does not apply.
+	maxUngated = 100
 	// maxHaltDelay limits how long slow previews can delay the report of a halt.
 	maxHaltDelay = 30 * time.Second
 )
 
 // forward moves the fleet toward the target revision.
 func (d *decision) forward() {
-	s := d.survey()
-	halts := len(s.failures) > d.spec.MaxFailed || len(s.deletions) > 0
-	if d.needsAllPreviews(halts) && d.isIncomplete(s) {
+	s, status := d.survey(), d.status
+	failures, deletions := d.listFailures(s.failures), d.listDeletions()
+	halted := len(failures) > d.spec.MaxFailed || slices.ContainsFunc(deletions, halts) || d.hasFailedBefore()
+	if d.isIncomplete(s) && !(halted && d.isHaltDue(failures)) {
+		d.reportIncomplete(s, halted)
 		return
 	}
-	d.status.Failed, d.status.Skipped = len(s.failures), s.skipped
-	d.status.Failures = first(slices.Concat(s.failures, s.deletions, s.held), maxListed)
-	switch {
-	case halts:
-		d.halt(s)
-	case d.spec.Paused && (!d.status.IsTargetStable() || !d.isDone(s)):
-		d.reportPaused()
-	case len(s.failures)+len(s.suspects) > d.spec.MaxFailed:
-		d.report(v1alpha1.RolloutProgressing, v1alpha1.ReasonWaitingForHealth,
-			"XR %s has passed, but is no longer healthy. It fails unless it recovers within progressDeadline", s.suspects[0].Key())
-	default:
+	status.Failed, status.Failures = len(failures), first(failures, d.spec.MaxFailed+maxListed)
+	status.Skipped, status.Deletions = first(slices.Concat(s.unhealthy, s.skipped), maxListed), deletions
+	if halted {
+		d.halt()
+	} else if !d.mustWait(s) {
 		d.proceed(s)
 	}
 }
 
-// needsAllPreviews is true for a halt by a preview too, so that the status does not depend on which
-// previews ended first. No XR moves meanwhile.
-func (d *decision) needsAllPreviews(halts bool) bool {
-	if d.spec.Paused || !halts {
-		return !d.spec.Paused
-	}
-	isLate := d.hasElapsed(d.status.StartedAt.Time, maxHaltDelay) && d.hasElapsed(d.Since, maxHaltDelay)
-	return !isLate && d.countMoves(hasFailed) <= d.spec.MaxFailed
+// standingFailures returns the stored failures that the spec does not excuse.
+func (d *decision) standingFailures() []v1alpha1.RolloutFailure {
+	return slices.DeleteFunc(slices.Clone(d.status.Failures), func(f v1alpha1.RolloutFailure) bool {
+		return d.Policy.Excludes(f.Tenant) || f.Reason == v1alpha1.ReasonPreviewFailed && d.Policy.CurrentApproval().WaivePreviews
+	})
 }
 
-func hasFailed(move *v1alpha1.RolloutMove) bool { return move.Failure != "" }
+// listFailures keeps the failures that halted the rollout as they were, because a provider's retry can look
+// like a recovery.
+func (d *decision) listFailures(current []v1alpha1.RolloutFailure) []v1alpha1.RolloutFailure {
+	standing := d.standingFailures()
+	if len(standing) <= d.spec.MaxFailed {
+		return current
+	}
+	return append(standing, slices.DeleteFunc(slices.Clone(current), func(f v1alpha1.RolloutFailure) bool {
+		return slices.ContainsFunc(standing, func(other v1alpha1.RolloutFailure) bool { return other.RolloutXR == f.RolloutXR })
+	})...)
+}
 
-// isIncomplete requests the missing previews, and reports whether the rollout must wait for its input.
-// All XRs are previewed before the first one moves, except those that tenants create meanwhile.
+func (d *decision) hasFailedBefore() bool {
+	target := d.target()
+	return target != nil && slices.ContainsFunc(d.status.Revisions, func(r v1alpha1.RolloutRevision) bool { return r.Failed && r.Content == target.Content })
+}
+
+// isIncomplete reports whether the rollout must wait for its input. All XRs are previewed before the next
+// one moves, except those that tenants have created during the step.
 func (d *decision) isIncomplete(s *survey) bool {
-	incomplete, cause := s.stale, ""
+	if s.stale {
+		return !d.hasElapsed(d.now, pollDelay)
+	}
+	return slices.ContainsFunc(s.unknown, func(m *member) bool {
+		return !d.isLate(m) || slices.ContainsFunc(d.status.Failures, func(f v1alpha1.RolloutFailure) bool { return f.RolloutXR == m.RolloutXR })
+	})
+}
+
+// isHaltDue reports whether a new halt must be reported before all previews have ended. They usually end
+// first, so that its totals are complete.
+func (d *decision) isHaltDue(failures []v1alpha1.RolloutFailure) bool {
+	if d.status.Phase == v1alpha1.RolloutHalted {
+		return d.status.ObservedGeneration != d.Policy.Generation
+	}
+	return slices.ContainsFunc(failures, func(f v1alpha1.RolloutFailure) bool { return f.Reason != v1alpha1.ReasonPreviewFailed }) ||
+		d.hasElapsed(d.status.StartedAt.Add(d.GracePeriod), maxHaltDelay) && d.hasElapsed(d.Since, maxHaltDelay)
+}
+
+func (d *decision) reportIncomplete(s *survey, halted bool) {
+	if d.spec.Paused && !halted && d.status.Phase != v1alpha1.RolloutComplete {
+		d.reportPaused()
+		return
+	}
 	for _, m := range s.unknown {
-		subject := Subject{m.UID, d.status.TargetRevision}
-		d.plan.Previews = append(d.plan.Previews, subject)
-		hadFailed := slices.ContainsFunc(d.status.Failures, func(f v1alpha1.RolloutFailure) bool { return f.RolloutXR == m.RolloutXR })
-		incomplete = incomplete || hadFailed || !m.Created.After(d.status.StartedAt.Time)
-		if message := d.Previews[subject].Message; cause == "" && message != "" {
-			cause = fmt.Sprintf("The preview of XR %s is being retried: %s", m.Key(), message)
+		if p := d.Previews[Subject{m.UID, m.selected}]; p.Verdict == Unknown && p.Message != "" && !halted {
+			d.report(v1alpha1.RolloutProgressing, v1alpha1.ReasonPreviewing, "The preview of XR %s is being retried: %s", m.Key(), event.Truncate(p.Message, maxCause))
+			return
 		}
 	}
-	if s.stale {
-		d.hasElapsed(d.now, staleRetryDelay)
+	if !d.Converged {
+		d.wait(v1alpha1.ReasonWaitingForHealth, "The operator has yet to reconcile all XRs after its start")
+		return
 	}
-	switch {
-	case !incomplete:
-	case cause != "" && d.status.Phase != v1alpha1.RolloutHalted:
-		d.report(v1alpha1.RolloutProgressing, v1alpha1.ReasonPreviewing, "%s", cause)
-	default:
-		d.waitForPreviews()
-	}
-	return incomplete
+	d.waitForPreviews()
 }
 
 func (d *decision) waitForPreviews() {
 	d.wait(v1alpha1.ReasonPreviewing, fmt.Sprintf("Previewing revision %q for each XR", d.status.TargetRevision))
 }
 
-func (d *decision) halt(s *survey) {
-	d.status.SoakStartedAt = nil
-	if len(s.failures) <= d.spec.MaxFailed {
-		f := s.deletions[0]
-		if len(s.held) > 0 { // An approval would release these XRs too.
-			f.Message += fmt.Sprintf(", and of skipped XRs (%d), such as %s: %s", len(s.held), s.held[0].Key(), s.held[0].Message)
+func (d *decision) halt() {
+	s := d.status
+	switch s.SoakStartedAt = nil; {
+	case d.target() != nil && d.mustRollBack():
+		d.reportReturning(v1alpha1.ReasonRolledBack) // The next decision withdraws the target.
+	case s.Failed > d.spec.MaxFailed:
+		f, other := s.Failures[0], "abort"
+		if f.Reason == v1alpha1.ReasonPreviewFailed {
+			other = "promote --waive-previews"
+		} else if d.target() == nil {
+			other = "status"
 		}
+		d.report(v1alpha1.RolloutHalted, v1alpha1.ReasonTooManyFailures,
+			"Revision %q exceeds maxFailed (%d) with XR %s: %s: %s. Fix or revert the Composition, or run %s. After fixing another cause, run %s",
+			s.TargetRevision, d.spec.MaxFailed, f.Key(), f.Reason, f.Message, d.command(other), d.command("resume"))
+	case d.hasFailedBefore():
+		d.report(v1alpha1.RolloutHalted, v1alpha1.ReasonTooManyFailures,
+			"An earlier rollout of the content of revision %q has failed or was aborted. Fix or revert the Composition, or run %s to try again",
+			s.TargetRevision, d.command("resume"))
+	default:
 		d.report(v1alpha1.RolloutHalted, v1alpha1.ReasonWouldDelete,
-			"Revision %q would delete resources of XR %s: %s. Fix the Composition, or %s",
-			d.status.TargetRevision, f.Key(), f.Message, d.howToAllowDeletions())
-		return
+			"Revision %q would delete %s, for example in XR %s. Fix or revert the Composition, or run %s. After fixing another cause, run %s",
+			s.TargetRevision, d.describeDeletions(v1alpha1.DeletionHalts), s.Deletions[0].Example.Key(), d.command("promote"), d.command("resume"))
 	}
-	if d.spec.OnFailure == v1alpha1.OnFailureRollback && !d.status.IsTargetStable() && !d.spec.Paused {
-		d.rollBack()
-		return
-	}
-	f, remedy := s.failures[0], "Fix or revert the Composition, or run "+d.command("abort")
-	if f.Reason == v1alpha1.ReasonPreviewFailed || d.status.IsTargetStable() {
-		remedy = "Fix the Composition or the XR, or fix another cause and run " + d.command("resume")
-	}
-	d.report(v1alpha1.RolloutHalted, v1alpha1.ReasonTooManyFailures, "Revision %q exceeds maxFailed (%d) with XR %s: %s: %s. %s",
-		d.status.TargetRevision, d.spec.MaxFailed, f.Key(), f.Reason, f.Message, remedy)
 }
 
-func (d *decision) howToAllowDeletions() string {
-	if IsRevert(d.Policy) {
-		return "set spec.onDeletion to Proceed for this revert"
+// mustWait reports whether no XR may move for now.
+func (d *decision) mustWait(s *survey) bool {
+	if len(s.failures)+len(s.lapsed) > d.spec.MaxFailed {
+		s.suspects = append(s.suspects, s.lapsed...)
 	}
-	return "run " + d.command("promote --allow-deletions")
+	switch {
+	case d.spec.Paused && (d.target() != nil || len(s.candidates)+len(s.unchanged)+len(s.last)+count(d.fleet, (*member).awaitsRelabel) > 0):
+		d.reportPaused()
+	case len(s.suspects) > 0:
+		d.reportAwaited(s.suspects[0])
+	default:
+		return false
+	}
+	return true
+}
+
+func (d *decision) reportAwaited(m *member) {
+	cause := m.healthFailure("").Message
+	if len(m.pending) > 0 {
+		cause = fmt.Sprintf("the deletion of resource %q is pending", m.pending[0].ResourceName)
+	}
+	d.report(v1alpha1.RolloutProgressing, v1alpha1.ReasonWaitingForHealth, "Step %d of %d waits until XR %s has passed on revision %q: %s",
+		d.status.Step, d.finalStep(), m.Key(), m.selected, cause)
 }
 
 func (d *decision) reportPaused() {
@@ -122,98 +161,80 @@ func (d *decision) reportPaused() {
 }
 
 func (d *decision) reportMoving() {
+	if i := slices.IndexFunc(d.fleet, func(m *member) bool { return m.isInFlight() && len(m.pending) > 0 }); i >= 0 {
+		d.reportAwaited(d.fleet[i])
+		return
+	}
 	d.report(v1alpha1.RolloutProgressing, v1alpha1.ReasonMoving, "Step %d of %d is moving XRs to revision %q",
 		d.status.Step, d.finalStep(), d.status.TargetRevision)
 }
 
-func isUnchangedMove(move *v1alpha1.RolloutMove) bool {
-	return move.Reason == v1alpha1.ReasonUnchanged && !move.Released
-}
-
-// proceed moves the unchanged XRs, and runs steps until one has to wait.
+// proceed runs steps until one has to wait. XRs that catch up on a proven revision have only the final step.
 func (d *decision) proceed(s *survey) {
-	for _, m := range first(s.unchanged, maxUnchanged-d.countMoves(isUnchangedMove)) {
-		d.move(m, d.status.TargetRevision, v1alpha1.ReasonUnchanged)
+	if d.target() == nil || d.status.Step < 1 || d.status.Step > d.finalStep() {
+		d.status.Step = d.finalStep()
 	}
-	if d.status.Step < 1 || d.status.Step > d.finalStep() { // A user has removed steps.
-		d.startStep(min(max(1, d.status.Step), d.finalStep()))
-	}
-	movesUnchanged := len(s.unchanged)+d.countMoves(isUnchangedMove) > 0
-	// A rollout that changes no XR skips the steps, but the step number stays. An XR that is
-	// unpaused later therefore cannot bypass an approval.
-	for len(s.candidates) > 0 || d.isStepBusy() || !movesUnchanged && !d.maySkipSteps() {
-		if !d.runStep(s) {
-			return
+	isUnchanged := func(m *member) bool { return m.isMoving() && m.move.Reason == v1alpha1.ReasonUnchanged }
+	if !d.lacksApproval(d.finalStep()) { // No preview shows a change to a teardown.
+		for _, m := range first(s.unchanged, maxUngated-count(d.fleet, isUnchanged)) {
+			d.move(m, v1alpha1.ReasonUnchanged)
 		}
-		if d.status.Step == d.finalStep() {
-			break
-		}
-		d.startStep(d.status.Step + 1)
 	}
-	if movesUnchanged {
-		d.reportMoving()
+	for d.runStep(s) {
+		switch {
+		case d.status.Step < d.finalStep():
+			d.startStep(d.status.Step + 1)
+			continue
+		case len(s.unchanged)+count(d.fleet, isUnchanged) > 0:
+			d.reportMoving()
+		default:
+			d.complete(s)
+		}
 		return
 	}
-	d.complete(s)
 }
 
-func (d *decision) isStepBusy() bool {
-	return d.status.ChangedInStep > 0 || d.status.SoakStartedAt != nil || d.countMoves(d.isAwaitedChange) > 0
+// awaitsRelabel reports whether the XR is about to switch to a revision with the content of its own.
+func (m *member) awaitsRelabel() bool {
+	return m.Revision != m.selected && !m.isBehind() && !m.Paused && !m.excluded && m.Health == Healthy
 }
 
-func (d *decision) isAwaitedChange(move *v1alpha1.RolloutMove) bool {
-	return isGated(move.Reason) && d.isAwaited(move)
-}
-
-func (d *decision) isDone(s *survey) bool {
-	return len(s.candidates)+len(s.unchanged) == 0 && !d.isStepBusy()
-}
-
-// maySkipSteps reports whether a target without candidates can become stable at once. It must have
-// changed and failed no XR, and must work for at least one.
-func (d *decision) maySkipSteps() bool {
-	if d.status.IsTargetStable() || len(d.fleet) == 0 {
-		return true
-	}
-	var works, changed bool
-	for _, m := range d.fleet {
-		if m.Revision == d.status.TargetRevision {
-			works, changed = works || m.Health == Healthy || m.Reason == v1alpha1.ReasonUnchanged, changed || isGated(m.Reason)
+// complete proves the target. The phase is Complete only once the XRs that were created during the final
+// step have followed, and no queued revision is left to roll out.
+func (d *decision) complete(s *survey) {
+	if d.target() == nil {
+		for _, m := range first(s.last, d.spec.MaxInFlight-count(d.fleet, (*member).isMoving)) {
+			d.move(m, d.reasonFor(m))
 		}
 	}
-	return works && !changed && d.status.Failed == 0
+	d.prove()
+	switch next := d.nextTarget(); {
+	case next != d.status.StableRevision:
+		d.supersede(next)
+		d.waitForPreviews()
+	case len(s.candidates)+len(s.unknown)+count(d.fleet, (*member).awaitsRelabel) > 0:
+		d.reportMoving()
+	default:
+		d.report(v1alpha1.RolloutComplete, v1alpha1.ReasonRolloutComplete, "Revision %q is stable%s%s", next, d.describeExceptions(), d.describeHolds())
+	}
 }
 
-// complete makes the target stable. XRs that were created during the final step move afterwards.
-// The phase is Complete only once the policy has caught up on the earlier revisions that selectors ask for.
-func (d *decision) complete(s *survey) {
-	status := d.status
-	if status.CompletedAt == nil {
-		d.addHistory(v1alpha1.RolloutComplete)
+func (d *decision) describeExceptions() string {
+	if s := d.status; s.Failed+s.Behind+s.Unhealthy > 0 {
+		return fmt.Sprintf(" (failed XRs: %d, unhealthy: %d, behind: %d)", s.Failed, s.Unhealthy, s.Behind)
 	}
-	if status.Phase != v1alpha1.RolloutComplete || status.CompletedAt == nil {
-		status.CompletedAt = d.timestamp()
+	return ""
+}
+
+func (d *decision) describeHolds() (sentences string) {
+	if list := d.describeDeletions(v1alpha1.DeletionUnapproved); list != "" {
+		sentences = fmt.Sprintf(". These deletions await %s: %s", d.command("promote"), list)
 	}
-	if status.CatchingUp {
-		status.TargetRevision, status.CatchingUp = status.StableRevision, false
-		d.startStep(1)
+	if list := d.describeDeletions(v1alpha1.DeletionAwaitsPrune); list != "" {
+		sentences += ". These deletions await 'kubectl crosswatch prune': " + list
 	}
-	status.StableRevision, status.SoakStartedAt, status.ChangedInStep = status.TargetRevision, nil, 0
-	switch earlier := d.overdueRevision(); {
-	case len(s.candidates) > 0:
-		d.reportMoving()
-	case earlier != "":
-		d.start(earlier)
-		status.CatchingUp = true
-		d.waitForPreviews()
-	case len(s.held) > 0:
-		d.report(v1alpha1.RolloutComplete, v1alpha1.ReasonRolloutComplete,
-			"Revision %q is stable (failed XRs: %d, skipped XRs: %d). It would delete resources of XR %s: %s. To move that XR, %s",
-			status.TargetRevision, status.Failed, status.Skipped, s.held[0].Key(), s.held[0].Message, d.howToAllowDeletions())
-	case status.Failed+status.Skipped > 0:
-		d.report(v1alpha1.RolloutComplete, v1alpha1.ReasonRolloutComplete, "Revision %q is stable (failed XRs: %d, skipped XRs: %d)",
-			status.TargetRevision, status.Failed, status.Skipped)
-	default:
-		d.report(v1alpha1.RolloutComplete, v1alpha1.ReasonRolloutComplete, "Revision %q is stable", status.TargetRevision)
+	if list := d.describeDeletions(v1alpha1.DeletionKept); list != "" {
+		sentences += ". XRs keep resources that only a withheld revision may desire: " + list
 	}
+	return sentences
 }

@@ -39,12 +39,11 @@ type Member struct {
 	// Tenant is the namespace of the XR or its claim, or "".
 	Tenant string
 	// Selector is the XR's revision selector, or nil.
-	Selector labels.Set
-	Paused   bool
+	Selector         labels.Set
+	Paused, Deleting bool
 
-	// Revision is the one that the XR uses. Reason and Assigned are from its RevisionAssigned condition.
-	Revision, Reason string
-	Assigned         time.Time
+	// Record has the revision that the XR uses, even if the XR has no condition yet.
+	Record
 	// Reference is the revision in the spec, which changes before Revision does.
 	Reference string
 
@@ -54,20 +53,23 @@ type Member struct {
 	Cause string
 	// Stale is true if the XR's status may date from before the operator started. The caller sets it.
 	Stale bool
+	// The caller sets Evidence for the members that have a move or an unfinished Record.
+	Evidence
 }
 
-// MemberOf returns false for an XR that the policy does not move: it uses another Composition, has
-// the Manual update policy, has no revision yet, or is being deleted.
+// MemberOf returns false for an XR that the policy does not govern: it uses another Composition, has
+// the Manual update policy, or has no revision yet.
 func MemberOf(p *v1alpha1.RolloutPolicy, x xr.XR, d *v1.CompositeResourceDefinition) (Member, bool) {
-	assigned, healthy, composition := assignmentOf(p, x), conditionOf(x, commonv1.TypeHealthy), p.Spec.CompositionRef.Name
+	assigned, healthy, composition := recordOf(p, x), conditionOf(x, commonv1.TypeHealthy), p.Spec.CompositionRef.Name
 	m := Member{
 		RolloutXR: v1alpha1.RolloutXR{Namespace: x.GetNamespace(), Name: x.GetName()},
 		UID:       x.GetUID(), Generation: x.GetGeneration(), Created: x.GetCreationTimestamp().Time,
 		Labels: x.GetLabels(), Tenant: v1.TenantOf(x), Selector: x.CompositionRevisionSelector(),
-		Paused:   x.Paused() || healthy.Reason == commonv1.ReasonReconcilePaused,
-		Revision: cmp.Or(assigned.revision, x.CompositionRevisionRef()), Reason: assigned.reason, Assigned: assigned.since,
+		Paused: x.Paused() || healthy.Reason == commonv1.ReasonReconcilePaused,
+		Record: assigned, Deleting: x.IsDeleting(),
 		Reference: x.CompositionRevisionRef(), Cause: healthy.Message,
 	}
+	m.Revision = cmp.Or(assigned.Revision, m.Reference)
 	// The switch changes the generation, so a condition from before it never counts.
 	if healthy.ObservedGeneration == m.Generation {
 		m.Health = map[corev1.ConditionStatus]Health{corev1.ConditionTrue: Healthy, corev1.ConditionFalse: Failing}[healthy.Status]
@@ -75,9 +77,9 @@ func MemberOf(p *v1alpha1.RolloutPolicy, x xr.XR, d *v1.CompositeResourceDefinit
 	}
 	// An XR has no Composition from kubectl replace until its next reconcile.
 	named := revision.NamedComposition(x, d)
-	uses := named == composition || named == "" && revision.IsNameOf(assigned.revision, composition)
-	hasRevision := assigned.revision != "" || m.Reference != "" && x.EverComposed()
-	return m, uses && hasRevision && !revision.IsManual(x, d) && x.GetDeletionTimestamp() == nil
+	uses := named == composition || named == "" && revision.IsNameOf(assigned.Revision, composition)
+	hasRevision := assigned.Revision != "" || m.Reference != "" && x.EverComposed()
+	return m, uses && hasRevision && !revision.IsManual(x, d)
 }
 
 func (m *Member) selector() labels.Selector { return labels.ValidatedSetSelector(m.Selector) }
@@ -108,13 +110,16 @@ type Subject struct {
 // A Preview is the predicted first reconcile of a Subject.
 type Preview struct {
 	Verdict Verdict
-	// Message names the error or the deleted resources.
+	// Message is the error.
 	Message string
+	// Deletions is set for the verdict Deletes.
+	Deletions []Deletion
 	// StableDeletes is true if the stable revision would delete all of those resources too.
 	StableDeletes bool
-	// Settles and DeletionDelay are as in v1alpha1.RolloutMove.
-	Settles       bool
-	DeletionDelay time.Duration
+	// Settles is as in v1alpha1.RolloutMove.
+	Settles bool
+	// At is when the preview started.
+	At time.Time
 	// Fresh is true if the preview has just run. An XR moves only on a fresh preview.
 	Fresh bool
 }

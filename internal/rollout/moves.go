@@ -5,7 +5,6 @@ package rollout
 
 import (
 	"cmp"
-	"slices"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -14,156 +13,211 @@ import (
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 )
 
-// isGated reports whether a move with the reason ends only when its XR is healthy.
-func isGated(reason string) bool { return reason == v1alpha1.ReasonCanary || wasUnhealthy(reason) }
-
-func wasUnhealthy(reason string) bool {
-	return reason == v1alpha1.ReasonAlreadyFailing || reason == v1alpha1.ReasonAlreadyPending
-}
-
-// reviewMoves updates the stored moves, and keeps the unfinished ones in d.moves.
+// reviewMoves gives each member its stored move, unless that has ended.
 func (d *decision) reviewMoves() {
-	// A halt outlives its XRs. Otherwise each tenant that pins or deletes a broken XR would pass the
-	// revision on to the next one.
-	halted := d.status.Failed > d.spec.MaxFailed
 	for _, move := range d.status.Moves {
-		var keep bool
-		switch m := d.members[move.UID]; {
-		case m != nil && !m.Paused:
-			keep = d.review(&move, m)
-		case move.Failure != "":
-			keep = halted && isOpen(d.Policy, &move)
-		default:
-			move.Released, move.HealthySince = true, nil
-			keep = m != nil && m.Reference == move.Revision && isGated(move.Reason)
+		m := d.members[move.UID]
+		// Otherwise each tenant that pauses, pins or deletes a broken XR would pass the revision on to the next.
+		if (m == nil || m.Paused) && move.FailingSince != nil && move.Suspect {
+			fail(&move, v1alpha1.ReasonUnhealthy)
 		}
-		if keep {
-			d.moves[move.UID] = &move
+		switch {
+		case m != nil:
+			if m.move = &move; d.hasEnded(m) {
+				m.move = nil
+			}
+		case move.Failure != "" && d.target() != nil && move.Content == d.target().Content:
+			d.departed = append(d.departed, move)
 		}
 	}
 }
 
-// review reports whether the move of an active member is unfinished.
-func (d *decision) review(move *v1alpha1.RolloutMove, m *Member) bool {
-	arrived := m.Revision == move.Revision
-	switch {
-	case arrived && !isGated(move.Reason):
-		return false
-	case !isOpen(d.Policy, move):
-		// The XR has not passed, which matters if its revision becomes the target again.
-		move.HealthySince = nil
-		return arrived || m.Reference == move.Revision
-	case m.Stale:
+func (d *decision) hasEnded(m *member) bool {
+	move := m.move
+	if m.content != move.Content {
+		return d.isVoid(m)
+	}
+	switch move.ArrivedAt = cmp.Or(move.ArrivedAt, d.timestamp()); {
+	case move.Reason == v1alpha1.ReasonUnchanged:
 		return true
-	case arrived && m.Health == Healthy:
+	case !d.isGated(m, move.Reason):
+		return d.isOverdue(move.ArrivedAt.Time) || d.isReconciled(m, move.ArrivedAt)
+	case m.Paused, m.openMove() == nil:
+		// The XR has not passed, which matters if it is resumed or its revision becomes the target again.
+		move.HealthySince, move.WaitingSince = nil, nil
+		return false
+	}
+	return !m.Stale && d.Converged && d.passes(m)
+}
+
+// isVoid reports whether a member that does not use the content of its move never will.
+func (d *decision) isVoid(m *member) bool {
+	move := m.move
+	isWanted := move.Reason == m.returns || m.openMove() != nil && move.Revision == m.selected
+	if move.ArrivedAt != nil || m.Reference != move.Revision && (m.Paused || !isWanted) {
+		return true
+	}
+	d.checkDeadline(move)
+	return false
+}
+
+// isGated reports whether the member has to become healthy after a move with the reason.
+func (d *decision) isGated(m *member, reason string) bool {
+	return !m.excluded && (reason == v1alpha1.ReasonCanary || wasUnhealthy(reason) && !d.Policy.CurrentApproval().AllowUnhealthy)
+}
+
+// passes is the gate. It fails a move whose XR does not recover or become healthy in time.
+func (d *decision) passes(m *member) bool {
+	move := m.move
+	move.Settles = move.Settles || m.ChangedAt.After(move.StartedAt.Time)
+	switch health := d.recordHealth(m); {
+	case move.FailingSince != nil:
+		// A consumer may not have seen the fix yet.
+		if move.Failure == "" && d.hasElapsed(move.FailingSince.Time, d.settlingTime()) && d.isReconciled(m, move.ArrivedAt) {
+			fail(move, v1alpha1.ReasonUnhealthy)
+		}
+	case health != Healthy:
+	case len(m.pending) > 0:
+		move.HealthySince, move.WaitingSince = nil, nil
+		return false
+	default:
 		move.HealthySince = cmp.Or(move.HealthySince, d.timestamp())
-		return !d.hasElapsed(move.HealthySince.Time, d.settlingTime(move))
+		if move.Settles && !d.hasElapsed(move.HealthySince.Time, d.settlingTime()) {
+			return false
+		}
+		if d.isReconciled(m, move.HealthySince) {
+			return true
+		}
 	}
-	move.HealthySince = nil
-	d.judge(move, arrived, m.Health)
-	return true
+	d.checkDeadline(move)
+	return false
 }
 
-// judge fails or releases the move of an XR that is not healthy on its new revision.
-func (d *decision) judge(move *v1alpha1.RolloutMove, arrived bool, health Health) {
-	switch started := move.StartedAt.Time; {
-	case wasUnhealthy(move.Reason):
-		// An XR that shows no sign of recovery must not keep the others waiting.
-		move.Released = move.Released || arrived && !d.mayRecover(move, health) && d.hasElapsed(started, d.settlingTime(move)) || d.isOverdue(started)
-	case arrived && health == Failing:
-		move.Failure, move.Released = v1alpha1.ReasonUnhealthy, true
-	case move.Failure == "" && d.isOverdue(started):
-		move.Failure, move.Released = v1alpha1.ReasonDeadlineExceeded, true
+func (d *decision) recordHealth(m *member) Health {
+	move, health := m.move, m.verdict()
+	if health == Healthy || health == Pending && move.Recovering {
+		move.FailingSince, move.Recovering = nil, false
+	}
+	if health == Pending && !m.isBeingEdited() {
+		move.HealthySince = nil
+	}
+	if health == Failing && move.FailingSince == nil {
+		move.FailingSince, move.HealthySince, move.Settles, move.Suspect = d.timestamp(), nil, true, true
+		if move.Failure == "" {
+			d.status.SoakStartedAt = nil
+		}
+	}
+	return health
+}
+
+func (d *decision) checkDeadline(move *v1alpha1.RolloutMove) {
+	move.WaitingSince = cmp.Or(move.WaitingSince, d.timestamp())
+	start := move.WaitingSince.Time
+	if move.HealthySince != nil {
+		start = move.HealthySince.Add(d.settlingTime())
+	}
+	if move.Failure == "" && d.isOverdue(start) {
+		fail(move, v1alpha1.ReasonDeadlineExceeded)
 	}
 }
 
-// mayRecover reports whether an XR has stopped failing, and the step still has time to wait for it. All
-// such XRs share one deadline, because they cannot fail and so maxFailed does not limit their number.
-func (d *decision) mayRecover(move *v1alpha1.RolloutMove, health Health) bool {
-	return move.Reason == v1alpha1.ReasonAlreadyFailing && health == Pending && !d.isOverdue(cmp.Or(d.status.StepStartedAt, d.status.StartedAt).Time)
-}
-
-func (d *decision) settlingTime(move *v1alpha1.RolloutMove) time.Duration {
-	if !move.Settles {
-		return move.DeletionDelay.Duration
+// fail blames the revision only if the XR is worse off than before its move.
+func fail(move *v1alpha1.RolloutMove, reason string) {
+	if move.Reason == v1alpha1.ReasonAlreadyFailing || move.Reason == v1alpha1.ReasonAlreadyPending && move.FailingSince == nil {
+		reason = v1alpha1.ReasonNotRecovered
 	}
-	return move.DeletionDelay.Duration + ptr.Deref(d.spec.SettlingTime, metav1.Duration{}).Duration
+	move.Failure = cmp.Or(move.Failure, reason)
 }
 
-// openMove returns the member's move in the current direction, or nil.
-func (d *decision) openMove(m *Member) *v1alpha1.RolloutMove {
-	if move := d.moves[m.UID]; move != nil && isOpen(d.Policy, move) {
-		return move
+func hasFailed(move *v1alpha1.RolloutMove) bool {
+	return move.Failure != "" && move.Failure != v1alpha1.ReasonNotRecovered
+}
+
+func (d *decision) settlingTime() time.Duration {
+	return ptr.Deref(d.spec.SettlingTime, metav1.Duration{}).Duration
+}
+
+// isReconciled reports whether the member and its consumers have finished a reconcile that started after
+// the time. If not, the plan requests one.
+func (d *decision) isReconciled(m *member, since *metav1.MicroTime) bool {
+	if !m.ReconciledAt.Before(since.Time) {
+		return true
 	}
-	return nil
+	if since.After(d.plan.Reconciles[m.UID]) {
+		d.plan.Reconciles[m.UID] = since.Time
+	}
+	return d.hasElapsed(d.now, pollDelay)
 }
 
-// countMoves counts the open moves that match.
-func (d *decision) countMoves(match func(*v1alpha1.RolloutMove) bool) (n int) {
-	for _, move := range d.moves {
-		if isOpen(d.Policy, move) && match(move) {
+// openMove returns the member's move if it belongs to the current rollout, or nil.
+func (m *member) openMove() *v1alpha1.RolloutMove {
+	if m.move == nil || !m.inFleet || m.move.Content != m.wanted || isReturn(m.move.Reason) {
+		return nil
+	}
+	return m.move
+}
+
+// isMoving reports whether the member's open move has neither passed nor failed.
+func (m *member) isMoving() bool { return m.openMove() != nil && m.move.Failure == "" && !m.Paused }
+
+func (m *member) isInFlight() bool { return m.isMoving() && !m.excluded && isChange(m.move.Reason) }
+
+func count(members []*member, match func(*member) bool) (n int) {
+	for _, m := range members {
+		if match(m) {
 			n++
 		}
 	}
 	return n
 }
 
-// isAwaited reports whether the current step must wait for the move.
-func (d *decision) isAwaited(move *v1alpha1.RolloutMove) bool {
-	m := d.members[move.UID]
-	return m != nil && !m.Paused && move.Failure == "" && (!move.Released || move.Reason == v1alpha1.ReasonCanary || move.HealthySince != nil)
-}
-
-func (d *decision) inFlight() int {
-	return d.countMoves(func(move *v1alpha1.RolloutMove) bool {
-		return !move.Released && move.Reason != v1alpha1.ReasonUnchanged
-	})
-}
-
-// move allows the member to switch to the revision if its preview is fresh, and otherwise requests one.
-func (d *decision) move(m *Member, revision, reason string) {
-	preview, last := d.Previews[Subject{m.UID, revision}], d.moves[m.UID]
-	if last != nil && last.Revision == m.Reference && last.Revision != m.Revision {
-		return // Until the XR's status is written, that move is the only record of its switch.
-	}
-	if m.Stale && isGated(reason) {
-		d.hasElapsed(d.now, staleRetryDelay)
-		return
-	}
-	if !preview.Fresh || preview.Verdict == Unknown {
-		d.plan.Previews = append(d.plan.Previews, Subject{m.UID, revision})
-		return
-	}
-	// The provider may still be working on the change of a superseded revision.
-	settles := preview.Settles || last != nil && last.Settles
-	if move := d.addMove(m, revision, reason); isGated(reason) {
-		move.Settles, move.DeletionDelay.Duration = settles, preview.DeletionDelay
-		d.status.ChangedInStep, d.status.SoakStartedAt = d.status.ChangedInStep+1, nil
+// move allows the member to switch to the revision that it selects if its preview is fresh, and otherwise
+// requests one.
+func (d *decision) move(m *member, reason string) {
+	subject := Subject{m.UID, m.selected}
+	switch preview := d.Previews[subject]; {
+	case m.isSwitching(), !d.mayStart():
+	case m.Stale && isChange(reason):
+		d.hasElapsed(d.now, pollDelay)
+	case !preview.Fresh || preview.Verdict == Unknown:
+		d.plan.Previews = append(d.plan.Previews, subject)
+	default:
+		// The provider may still be working on the change of a superseded revision.
+		settles, suspect := preview.Settles || preview.Verdict >= Fails || m.move != nil && m.move.Settles, d.isBroken(m)
+		d.addMove(m, m.selected, reason)
+		m.move.Settles, m.move.Suspect, m.move.Recovering = settles, suspect, m.verdict() == Failing
+		if m.isInFlight() {
+			d.status.ChangedInStep, d.status.SoakStartedAt = d.status.ChangedInStep+1, nil
+		}
 	}
 }
 
-func (d *decision) addMove(m *Member, revision, reason string) *v1alpha1.RolloutMove {
-	d.moves[m.UID] = &v1alpha1.RolloutMove{RolloutXR: m.RolloutXR, UID: m.UID, Revision: revision, Reason: reason, StartedAt: *d.timestamp()}
-	return d.moves[m.UID]
+// mayStart is false until the first full second of the rollout. Creation timestamps have no fractions, and
+// an abort must not take a resource from before the rollout for one that was created since.
+func (d *decision) mayStart() bool {
+	return d.hasElapsed(d.status.StartedAt.Add(-1).Truncate(time.Second), time.Second)
+}
+
+// isSwitching is true while the member's move is the only record of its switch, and must not be replaced.
+func (m *member) isSwitching() bool { return m.move != nil && m.move.ArrivedAt == nil }
+
+func (d *decision) addMove(m *member, revision, reason string) {
+	m.move = &v1alpha1.RolloutMove{
+		RolloutXR: m.RolloutXR, UID: m.UID, Tenant: m.Tenant, Revision: revision, Content: d.contentOf(revision), Reason: reason,
+		From: m.Revision, LeftAt: *d.timestamp(), StartedAt: *d.timestamp(), WaitingSince: d.timestamp(),
+	}
+	if m.moved {
+		m.move.From, m.move.LeftAt = m.From, metav1.NewMicroTime(m.LeftAt)
+	}
 }
 
 func (d *decision) storeMoves() {
-	d.status.Moves, d.status.InFlight = d.sortedMoves(), d.inFlight()
-}
-
-func (d *decision) sortedMoves() []v1alpha1.RolloutMove {
-	moves := make([]v1alpha1.RolloutMove, 0, len(d.moves))
-	for _, move := range d.moves {
-		moves = append(moves, *move)
+	d.status.Moves, d.status.InFlight = d.departed, count(d.fleet, (*member).isInFlight)
+	for _, m := range d.all {
+		if m.move != nil {
+			d.status.Moves = append(d.status.Moves, *m.move)
+		}
 	}
-	slices.SortFunc(moves, func(a, b v1alpha1.RolloutMove) int {
-		return cmp.Or(compareXRs(a.RolloutXR, b.RolloutXR), cmp.Compare(a.UID, b.UID))
-	})
-	return moves
-}
-
-func compareXRs(a, b v1alpha1.RolloutXR) int {
-	return cmp.Or(cmp.Compare(a.Namespace, b.Namespace), cmp.Compare(a.Name, b.Name))
 }
 
 // first returns at most n elements. n may be negative.

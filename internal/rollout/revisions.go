@@ -4,7 +4,7 @@
 package rollout
 
 import (
-	"slices"
+	"strings"
 
 	"k8s.io/apimachinery/pkg/labels"
 
@@ -27,14 +27,14 @@ func (all Revisions) Named(name string) *v1.CompositionRevision {
 }
 
 // StableFor returns the stable revision or, if the selector does not match that, the newest earlier
-// match whose rollout was not abandoned. It returns nil if there is none.
+// match that is proven. It returns nil if there is none.
 func (all Revisions) StableFor(p *v1alpha1.RolloutPolicy, selector labels.Selector) *v1.CompositionRevision {
 	stable := all.Named(p.Status.StableRevision)
 	if stable == nil || matches(selector, stable) {
 		return stable
 	}
 	return all.newest(func(r *v1.CompositionRevision) bool {
-		return matches(selector, r) && isNewer(stable, r) && r.Name != p.Status.TargetRevision && !wasAbandoned(p, r.Name)
+		return matches(selector, r) && isNewer(stable, r) && r.Spec.Revision < p.Status.ObservedRevision && p.Status.Unproven(r.Name) == nil
 	})
 }
 
@@ -47,6 +47,27 @@ func (all Revisions) SelectedBy(m *Member) string {
 	return m.Revision
 }
 
+// Newest returns the revision with the highest number, or nil.
+func (all Revisions) Newest() *v1.CompositionRevision {
+	return all.newest(func(*v1.CompositionRevision) bool { return true })
+}
+
+// ContentOf returns a hash of all that a revision can do to an XR: its spec without the number, and the
+// annotations that the operator interprets. It returns "" for nil.
+func ContentOf(r *v1.CompositionRevision) string {
+	if r == nil {
+		return ""
+	}
+	spec, interpreted := r.Spec, map[string]string{}
+	for key, value := range r.Annotations {
+		if strings.HasPrefix(key, v1alpha1.GroupVersion.Group+"/") {
+			interpreted[key] = value
+		}
+	}
+	spec.Revision = 0
+	return hashOf(spec, interpreted)
+}
+
 func (all Revisions) newest(accept func(*v1.CompositionRevision) bool) (found *v1.CompositionRevision) {
 	for i := range all {
 		if r := &all[i]; isNewer(r, found) && accept(r) {
@@ -54,31 +75,6 @@ func (all Revisions) newest(accept func(*v1.CompositionRevision) bool) (found *v
 		}
 	}
 	return found
-}
-
-// lastPhase returns the phase in which the revision's last rollout ended, or "".
-func lastPhase(p *v1alpha1.RolloutPolicy, name string) v1alpha1.RolloutPhase {
-	for _, record := range slices.Backward(p.Status.History) {
-		if record.Revision == name {
-			return record.Phase
-		}
-	}
-	return ""
-}
-
-// unfinished returns the part of the history that follows the last complete rollout.
-func unfinished(history []v1alpha1.RolloutRecord) []v1alpha1.RolloutRecord {
-	for i, record := range slices.Backward(history) {
-		if record.Phase == v1alpha1.RolloutComplete {
-			return history[i+1:]
-		}
-	}
-	return history
-}
-
-func wasAbandoned(p *v1alpha1.RolloutPolicy, name string) bool {
-	phase := lastPhase(p, name)
-	return phase != "" && phase != v1alpha1.RolloutComplete
 }
 
 // isNewer reports whether a follows b. nil precedes every revision.

@@ -5,14 +5,13 @@ package rollout
 
 import (
 	"cmp"
-	"maps"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
-	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 )
@@ -25,12 +24,9 @@ const maxReplacements = 2
 type step struct {
 	v1alpha1.RolloutStep
 
-	matches  func(*Member) bool
-	approved bool
-	// passed and awaited count changed XRs. unproven counts those that were and still are unhealthy.
-	matching, passed, awaited, unproven int
-	// healthy counts the passed XRs that are healthy now.
-	healthy int
+	matches func(*member) bool
+	// passed and inFlight count changed XRs. waived counts those that moved without having to recover.
+	matching, passed, inFlight, waived int
 	// trusted is true if the step needs no further proof that the revision works.
 	trusted bool
 }
@@ -42,78 +38,101 @@ func (s *step) quota() int {
 // runStep advances the current step, and reports whether it has ended.
 func (d *decision) runStep(fleet *survey) bool {
 	s := d.currentStep()
-	if d.lacksApproval() {
-		d.awaitApproval(v1alpha1.ReasonApprovalRequired, "needs approval")
-		return false
-	}
-	// A step that soaks moves no more XRs, so tenants cannot prolong it by creating or labeling them.
-	if s.MovesXRs() && (d.status.SoakStartedAt == nil || !s.trusted) {
-		if !d.moveCandidates(s, fleet.candidates) {
-			return false
-		}
-		if s.passed+d.status.ChangedInStep == 0 {
-			return true // It was approved, and has nothing to soak.
-		}
-	}
-	return d.keepsProof(s) && d.soak(s)
-}
-
-// keepsProof is false while none of the step's changed XRs is healthy.
-func (d *decision) keepsProof(s *step) bool {
 	switch {
-	case s.passed > 0 && s.healthy == 0:
-		d.report(v1alpha1.RolloutProgressing, v1alpha1.ReasonWaitingForHealth, "No XR that has passed step %d is healthy now", d.status.Step)
-	case s.unproven > 0 && !s.trusted:
-		d.awaitApproval(v1alpha1.ReasonNoCanary, "has no canary, because none of the changed XRs is healthy")
+	case d.lacksApproval(d.status.Step):
+		d.awaitApproval(v1alpha1.ReasonApprovalRequired, "needs approval")
+	case d.changesNothing(fleet):
+		return d.hasNoUnhealthy(fleet)
+	case d.moveCandidates(s, fleet):
+		d.reportMoving()
+	case !d.hasNoUnhealthy(fleet):
+	case s.MovesXRs() && !s.trusted:
+		d.awaitApproval(v1alpha1.ReasonNoCanary, "has no canary, because "+d.whyNoCanary(s))
 	default:
-		return true
+		return s.MovesXRs() && s.passed+d.status.ChangedInStep == 0 || d.soak(s)
 	}
 	return false
 }
 
-// lacksApproval includes the earlier steps, because an edit of the steps can shift their numbers. Once
-// the target is stable, the spec may already approve the next revision.
-func (d *decision) lacksApproval() bool {
-	for i, s := range first(d.spec.Steps, d.status.Step) {
-		applies := i+1 == d.status.Step || !d.status.IsTargetStable()
-		if applies && s.Approval == v1alpha1.ApprovalManual && d.Policy.CurrentApproval().Step <= i {
+// lacksApproval reports whether a step from the current one up to the last is Manual and not approved.
+func (d *decision) lacksApproval(last int) bool {
+	for i, s := range first(d.spec.Steps, last) {
+		if i+1 >= d.status.Step && s.Approval == v1alpha1.ApprovalManual && d.Policy.CurrentApproval().Step <= i {
 			return true
 		}
 	}
 	return false
 }
 
-// soak reports whether the step's soak has ended.
-func (d *decision) soak(s *step) bool {
-	start := cmp.Or(d.status.SoakStartedAt, d.timestamp())
-	if d.hasElapsed(start.Time, s.Soak.Duration) {
+// changesNothing reports whether the target needs neither a canary nor a soak. It must change and fail no
+// XR, and must work for one if there is any.
+func (d *decision) changesNothing(s *survey) bool {
+	changed := func(m *member) bool { return m.isInFlight() || m.moved && isChange(m.Reason) }
+	works := func(m *member) bool {
+		return m.isMoving() || !m.isBehind() && (m.Health == Healthy || m.Reason == v1alpha1.ReasonUnchanged)
+	}
+	return len(s.candidates)+len(s.unknown)+len(s.failures)+d.status.ChangedInStep+count(d.fleet, changed) == 0 &&
+		(len(d.fleet) == 0 || len(s.unchanged)+count(d.fleet, works) > 0)
+}
+
+// hasNoUnhealthy keeps the final step open while the revision has not been seen to work for some XRs.
+func (d *decision) hasNoUnhealthy(s *survey) bool {
+	if d.status.Step < d.finalStep() || len(s.unhealthy) == 0 || d.Policy.CurrentApproval().AllowUnhealthy {
 		return true
 	}
-	d.status.SoakStartedAt = start
-	d.report(v1alpha1.RolloutProgressing, v1alpha1.ReasonSoaking, "Step %d of %d soaks revision %q until %s",
-		d.status.Step, d.finalStep(), d.status.TargetRevision, start.Add(s.Soak.Duration).UTC().Format(time.RFC3339))
+	f := s.unhealthy[0]
+	d.awaitApproval(v1alpha1.ReasonUnhealthyXRs, fmt.Sprintf("has XRs that were unhealthy beforehand and still are, such as %s: %s: %s", f.Key(), f.Reason, f.Message))
+	return false
+}
+
+func (d *decision) whyNoCanary(s *step) string {
+	switch {
+	case s.matching == 0:
+		return "its selectors match no active XR"
+	case d.status.ChangedInStep > 0:
+		return "none of the XRs that it changed is active and healthy"
+	}
+	return "the revision changes none of its healthy XRs"
+}
+
+// soak reports whether the step's soak has ended. It does not end while no XR that has passed is healthy.
+func (d *decision) soak(s *step) bool {
+	start := cmp.Or(d.status.SoakStartedAt, d.timestamp())
+	passed := slices.DeleteFunc(slices.Clone(d.fleet), func(m *member) bool { return !s.matches(m) || !d.hasPassed(m) })
+	switch d.status.SoakStartedAt = start; {
+	case !d.hasElapsed(start.Time, s.Soak.Duration):
+		d.report(v1alpha1.RolloutProgressing, v1alpha1.ReasonSoaking, "Step %d of %d soaks revision %q until %s",
+			d.status.Step, d.finalStep(), d.status.TargetRevision, start.Add(s.Soak.Duration).UTC().Format(time.RFC3339))
+	case len(passed) > 0 && d.target() != nil && !slices.ContainsFunc(passed, func(m *member) bool { return m.verdict() == Healthy }):
+		d.reportAwaited(passed[0])
+	default:
+		return true
+	}
 	return false
 }
 
 func (d *decision) currentStep() *step {
-	s := &step{RolloutStep: v1alpha1.RolloutStep{Percent: 100}, approved: d.Policy.CurrentApproval().Step >= d.status.Step}
-	isFinal := d.status.Step == d.finalStep()
-	if !isFinal {
+	s, approval := &step{RolloutStep: v1alpha1.RolloutStep{Percent: 100}}, d.Policy.CurrentApproval()
+	if d.status.Step < d.finalStep() {
 		s.RolloutStep = d.spec.Steps[d.status.Step-1]
 	}
 	own, namespace := selectorOf(s.Selector), selectorOf(s.NamespaceSelector)
-	s.matches = func(m *Member) bool {
+	s.matches = func(m *member) bool {
 		set, exists := d.Namespaces[m.Tenant]
-		return own.Matches(m.Labels) && (s.NamespaceSelector == nil || exists && namespace.Matches(set))
+		return !m.Paused && !m.excluded && own.Matches(m.Labels) && (s.NamespaceSelector == nil || exists && namespace.Matches(set))
 	}
-	for _, m := range d.fleet {
-		if !m.Paused && s.matches(m) {
-			d.count(s, m)
-		}
-	}
-	s.trusted = s.passed > 0 || s.approved || isFinal && d.status.IsTargetStable()
+	matching := slices.DeleteFunc(slices.Clone(d.fleet), func(m *member) bool { return !s.matches(m) })
+	s.matching, s.inFlight, s.passed = len(matching), count(matching, (*member).isInFlight), count(matching, d.hasPassed)
+	s.waived = count(matching, (*member).hasChanged) - s.passed
+	s.trusted = s.passed > 0 || approval.Step >= d.status.Step || d.target() == nil || approval.AllowUnhealthy && d.status.Step == d.finalStep()
 	return s
 }
+
+func (m *member) hasChanged() bool {
+	return m.moved && m.move == nil && !m.isBehind() && isChange(m.Reason)
+}
+
+func (d *decision) hasPassed(m *member) bool { return m.hasChanged() && d.isGated(m, m.Reason) }
 
 // selectorOf matches everything for nil, and nothing for a selector that Validate rejects.
 func selectorOf(s *metav1.LabelSelector) labels.Selector {
@@ -124,112 +143,77 @@ func selectorOf(s *metav1.LabelSelector) labels.Selector {
 	return selector
 }
 
-func (d *decision) count(s *step, m *Member) {
-	s.matching++
-	switch move := d.openMove(m); {
-	case move != nil && d.isAwaitedChange(move):
-		s.awaited++
-	case m.Revision != d.status.TargetRevision || !isGated(m.Reason):
-	case wasUnhealthy(m.Reason) && m.Health != Healthy:
-		s.unproven++
-	case move == nil && m.Health != Failing:
-		s.passed++
-		if m.Health == Healthy {
-			s.healthy++
-		}
+// moveCandidates moves the step's next XRs, and reports whether any has yet to move or to pass.
+func (d *decision) moveCandidates(s *step, fleet *survey) bool {
+	inFlight := count(d.fleet, (*member).isInFlight)
+	// A step that soaks moves no more XRs, so tenants cannot prolong it by creating or labeling them.
+	if !s.MovesXRs() || d.status.SoakStartedAt != nil && s.trusted {
+		return inFlight > 0
 	}
+	next := d.pick(s, fleet, inFlight)
+	for _, m := range first(next, d.spec.MaxInFlight-inFlight) {
+		d.move(m, d.reasonFor(m))
+	}
+	return len(next)+inFlight > 0
 }
 
-// moveCandidates moves the step's next XRs, and reports whether all of them have passed.
-func (d *decision) moveCandidates(s *step, candidates []*Member) bool {
-	if s.trusted {
-		maps.DeleteFunc(d.moves, d.isGivenUp)
-	}
-	next := d.pick(s, candidates)
-	for _, m := range first(next, d.spec.MaxInFlight-d.inFlight()) {
-		d.move(m, d.status.TargetRevision, d.reasonFor(m))
-	}
+func (d *decision) reasonFor(m *member) string {
 	switch {
-	case len(next) > 0 || d.countMoves(d.isAwaitedChange) > 0:
-		d.reportMoving()
-	case s.trusted:
-		return true
-	case s.matching == 0:
-		d.awaitApproval(v1alpha1.ReasonNoCanary, "has no canary, because its selectors match no active XR")
-	case d.status.ChangedInStep > 0:
-		d.awaitApproval(v1alpha1.ReasonNoCanary, "has no canary, because none of the XRs that it changed is active and healthy")
-	default:
-		d.awaitApproval(v1alpha1.ReasonNoCanary, "has no canary, because the revision changes none of its healthy XRs")
-	}
-	return false
-}
-
-// isGivenUp reports whether an XR that was unhealthy has switched, and is not expected to recover.
-func (d *decision) isGivenUp(uid types.UID, move *v1alpha1.RolloutMove) bool {
-	m := d.members[uid]
-	return wasUnhealthy(move.Reason) && !d.isAwaited(move) && m != nil && m.Revision == move.Revision && isOpen(d.Policy, move)
-}
-
-func (d *decision) reasonFor(m *Member) string {
-	switch {
-	case m.Health == Healthy:
+	case m.Health == Healthy, d.isBroken(m):
 		return v1alpha1.ReasonCanary
-	case m.Health == Failing || d.wasCanary(m):
+	case m.Health == Failing:
 		return v1alpha1.ReasonAlreadyFailing
 	}
 	return v1alpha1.ReasonAlreadyPending
 }
 
-// pick returns the candidates that the step moves next, in order: those that a superseded revision
-// left unhealthy, in any step; then healthy ones; then the others.
-func (d *decision) pick(s *step, candidates []*Member) []*Member {
-	repairs, healthy, unhealthy := d.rank(s, candidates)
-	room := s.quota() - s.passed - s.awaited
-	healthy = first(healthy, room)
-	unhealthy = first(unhealthy, room-len(healthy)-s.unproven)
-	if s.trusted {
-		if len(repairs) > 0 {
-			return repairs
-		}
-		return append(healthy, unhealthy...)
+// pick returns the candidates that the step moves next: those that an earlier target broke, in any step;
+// then healthy ones; then the others, one at a time, because they cannot show that a revision is bad.
+func (d *decision) pick(s *step, fleet *survey, inFlight int) []*member {
+	broken, healthy, unhealthy := d.rank(s, fleet.candidates)
+	room := s.quota() - s.passed - s.inFlight
+	if !s.trusted {
+		room = min(room, min(s.quota(), d.spec.MaxInFlight)+d.spec.MaxFailed+maxReplacements+s.waived-d.status.ChangedInStep)
 	}
-	// An unhealthy XR cannot reveal a bad revision, so only a few get it before any XR has passed.
-	unhealthyMoves := d.countMoves(func(move *v1alpha1.RolloutMove) bool { return wasUnhealthy(move.Reason) })
-	allowance := d.spec.MaxInFlight - unhealthyMoves
-	repairing := d.countMoves(func(move *v1alpha1.RolloutMove) bool { return wasUnhealthy(move.Reason) && d.isAwaited(move) }) > 0
-	switch repairs = first(repairs, allowance); {
-	case len(repairs) > 0 || repairing:
-		return repairs
-	case len(healthy)+s.awaited > 0:
-		return first(healthy, min(s.quota(), d.spec.MaxInFlight)+d.spec.MaxFailed+maxReplacements+unhealthyMoves-d.status.ChangedInStep)
+	switch {
+	case len(broken) > 0:
+		return broken
+	case len(healthy) > 0:
+		return first(healthy, room)
+	case d.Policy.CurrentApproval().AllowUnhealthy:
+		return first(unhealthy, room-s.waived)
+	case fleet.unrecovered, inFlight > 0:
+		return nil
 	}
-	return first(unhealthy, allowance)
+	return first(unhealthy, min(1, room))
 }
 
-func (d *decision) rank(s *step, candidates []*Member) (repairs, healthy, unhealthy []*Member) {
-	var previous, late []*Member
-	for _, m := range candidates {
-		// Tenants could keep a step open by creating XRs, which get the stable revision.
-		isLate := !d.status.IsTargetStable() && m.Created.After(cmp.Or(d.status.StepStartedAt, d.status.StartedAt).Time)
-		switch {
-		case m.Health != Healthy && d.wasCanary(m):
-			repairs = append(repairs, m)
-		case !s.matches(m), isLate && (s.trusted || m.Health != Healthy):
-		case m.Health != Healthy:
-			unhealthy = append(unhealthy, m)
-		case d.wasCanary(m):
-			previous = append(previous, m)
-		case isLate:
-			late = append(late, m)
-		default:
-			healthy = append(healthy, m)
+// isLate reports whether the XR was created during the step, which tenants must not be able to keep open.
+func (d *decision) isLate(m *member) bool {
+	return d.target() != nil && m.Created.After(cmp.Or(d.status.StepStartedAt, d.status.StartedAt).Time)
+}
+
+// rank puts the XRs that an earlier target moved first, so that each release does not take new canaries.
+func (d *decision) rank(s *step, candidates []*member) (broken, healthy, unhealthy []*member) {
+	for _, moved := range []bool{true, false} {
+		for _, m := range candidates {
+			switch {
+			case m.moved != moved:
+			case d.isBroken(m):
+				broken = append(broken, m)
+			case !s.matches(m), d.isLate(m) && (s.trusted || m.Health != Healthy):
+			case m.Health == Healthy:
+				healthy = append(healthy, m)
+			default:
+				unhealthy = append(unhealthy, m)
+			}
 		}
 	}
-	return repairs, slices.Concat(previous, healthy, late), unhealthy
+	return broken, healthy, unhealthy
 }
 
 func (d *decision) awaitApproval(reason, cause string) {
 	advice := append(Ineffective(d.Policy), "To continue, run "+d.command("promote"))
-	d.report(v1alpha1.RolloutAwaitingApproval, reason, "Step %d of %d for revision %q %s. %s",
-		d.status.Step, d.finalStep(), d.status.TargetRevision, cause, strings.Join(advice, ". "))
+	d.report(v1alpha1.RolloutAwaitingApproval, reason, "Step %d of %d of rollout %s for revision %q %s. %s",
+		d.status.Step, d.finalStep(), d.status.ID, d.status.TargetRevision, cause, strings.Join(advice, ". "))
 }

@@ -5,6 +5,7 @@ package rollout
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
@@ -14,121 +15,185 @@ import (
 // maxCause limits the message of a failure, in bytes.
 const maxCause = 1024
 
-// A survey classifies the fleet for a rollout toward the target.
+// A survey classifies the fleet.
 type survey struct {
-	// candidates would change or have no preview yet, and unchanged would not change. unknown lists the
-	// candidates without a preview. None of them has a move.
-	candidates, unchanged, unknown []*Member
-	failures, deletions            []v1alpha1.RolloutFailure
-	// held lists the deletions that keep only their own XR from moving. Those XRs count as skipped.
-	held []v1alpha1.RolloutFailure
-	// suspects have passed, but are not healthy any more and have not failed yet.
-	suspects []*Member
-	skipped  int
+	// candidates would change, and unchanged would not. last lists the excluded members that can move, and
+	// unknown the others without a conclusive preview. None of them has an open move.
+	candidates, unchanged, last, unknown []*member
+	failures, skipped                    []v1alpha1.RolloutFailure
+	// unhealthy lists the members that keep the rollout from completing without an approval. unrecovered
+	// is true if one of them has moved.
+	unhealthy   []v1alpha1.RolloutFailure
+	unrecovered bool
+	// suspects stop all moves. lapsed members have passed, but are now neither healthy nor failing.
+	suspects, lapsed []*member
 	// stale is true if the health of a changed XR is not known to be current.
 	stale bool
 }
 
 func (d *decision) survey() *survey {
-	s := &survey{skipped: d.stranded}
-	for _, move := range d.sortedMoves() {
-		if move.Failure != "" && isOpen(d.Policy, &move) {
-			s.failures = append(s.failures, failure(move.RolloutXR, move.Failure, d.causeOf(&move)))
-		}
+	s := &survey{stale: !d.Converged, skipped: d.stuck}
+	for i := range d.departed {
+		move := &d.departed[i]
+		d.addFailure(s, v1alpha1.RolloutFailure{RolloutXR: move.RolloutXR, Tenant: move.Tenant, Reason: move.Failure, Message: "it was deleted or pinned afterwards"})
 	}
-	for _, m := range d.fleet {
-		switch updated := m.Revision == d.status.TargetRevision; {
-		case m.Paused && updated:
-		case m.Paused:
-			s.skipped++
-		case d.openMove(m) != nil:
-			s.stale = s.stale || m.Stale
-		case updated:
-			d.surveyUpdated(s, m)
-		default:
+	for _, m := range d.all {
+		switch {
+		case m.openMove() != nil:
+			d.surveyMoving(s, m)
+		case m.Paused, !m.inFleet:
+			d.surveyAbsent(s, m)
+		case m.isBehind():
 			d.surveyOutdated(s, m)
+		case m.moved && !m.excluded && d.target() != nil:
+			d.surveyPassed(s, m)
 		}
 	}
-	slices.SortStableFunc(s.failures, func(a, b v1alpha1.RolloutFailure) int { return compareXRs(a.RolloutXR, b.RolloutXR) })
 	return s
 }
 
-func (d *decision) causeOf(move *v1alpha1.RolloutMove) string {
-	switch m := d.members[move.UID]; {
-	case m == nil || m.Paused:
-		return "it was deleted, paused or pinned after it failed; to disregard it, run " + d.command("resume")
-	case m.Revision != move.Revision:
-		return "it has not switched to the revision; check its Synced condition"
+func (d *decision) addFailure(s *survey, f v1alpha1.RolloutFailure) {
+	switch {
+	case d.Policy.Excludes(f.Tenant):
+		s.skipped = append(s.skipped, f)
+	case f.Reason == v1alpha1.ReasonNotRecovered:
+		s.unhealthy, s.unrecovered = append(s.unhealthy, f), true
 	default:
-		return cmp.Or(m.Cause, "it has recovered, but has not passed yet")
+		s.failures = append(s.failures, f)
 	}
 }
 
-// surveyUpdated checks that an XR that has passed stays healthy until the rollout is complete.
-func (d *decision) surveyUpdated(s *survey, m *Member) {
-	// After a revert, the XRs on the target are those of an earlier, complete rollout.
-	if since := cmp.Or(d.status.CompletedAt, d.status.StartedAt); !isGated(m.Reason) || d.status.IsTargetStable() && !m.Assigned.After(since.Time) {
-		return
-	}
-	switch {
-	case m.Stale:
-		s.stale = true
-	case m.Health == Healthy, wasUnhealthy(m.Reason):
-	case m.Health == Failing:
-		d.failAgain(s, m, v1alpha1.ReasonUnhealthy)
-	case !m.HealthSince.IsZero() && d.isOverdue(m.HealthSince):
-		d.failAgain(s, m, v1alpha1.ReasonDeadlineExceeded)
-	default:
+func (d *decision) surveyMoving(s *survey, m *member) {
+	switch s.stale = s.stale || m.Stale && !m.excluded; {
+	case m.move.Failure != "":
+		d.addFailure(s, m.healthFailure(m.move.Failure))
+	case m.isInFlight() && (m.move.Suspect || slices.ContainsFunc(m.pending, d.isUnapproved)):
 		s.suspects = append(s.suspects, m)
 	}
 }
 
-// failAgain stores only as many failures as it takes to halt, so the status does not grow with the fleet.
-func (d *decision) failAgain(s *survey, m *Member, reason string) {
-	if d.countMoves(hasFailed) <= d.spec.MaxFailed {
-		move := d.addMove(m, m.Revision, m.Reason)
-		move.Failure, move.Released = reason, true
+func (d *decision) surveyAbsent(s *survey, m *member) {
+	switch selected := d.status.Unproven(m.selected); {
+	case !m.isBehind():
+	case m.Paused:
+		s.skipped = append(s.skipped, m.failure(v1alpha1.ReasonRolloutPaused, "the XR is paused"))
+	case !d.mayUseSelected(m):
+		s.skipped = append(s.skipped, m.healthFailure(v1alpha1.ReasonUnhealthy))
+	case selected != nil:
+		s.skipped = append(s.skipped, m.failure(selected.State, fmt.Sprintf("it selects revision %q", m.selected)))
 	}
-	s.failures = append(s.failures, failure(m.RolloutXR, reason, m.Cause))
 }
 
-func (d *decision) surveyOutdated(s *survey, m *Member) {
-	switch preview := d.Previews[Subject{m.UID, d.status.TargetRevision}]; {
-	case preview.Verdict == Broken:
-		s.skipped++
-	case preview.Verdict == Fails:
-		s.failures = append(s.failures, failure(m.RolloutXR, v1alpha1.ReasonPreviewFailed, preview.Message))
-	case preview.Verdict == Deletes && !d.allowsDeletions():
-		if f := failure(m.RolloutXR, v1alpha1.ReasonWouldDelete, preview.Message); preview.StableDeletes && d.missedStable(m) {
-			s.held, s.skipped = append(s.held, f), s.skipped+1
-		} else {
-			s.deletions = append(s.deletions, f)
-		}
-	case preview.Verdict == Unchanged && !d.wasCanary(m):
+// surveyPassed checks that an XR that has passed stays healthy until the rollout is complete.
+func (d *decision) surveyPassed(s *survey, m *member) {
+	switch health := m.verdict(); {
+	case m.Stale || !d.Converged:
+		s.stale = true
+	case slices.ContainsFunc(m.pending, d.isUnapproved):
+		s.suspects = append(s.suspects, m)
+	case !d.isGated(m, m.Reason), health == Healthy:
+	case health == Failing:
+		d.reopen(s, m)
+	case m.isBeingEdited():
+	case d.isOverdue(m.HealthSince):
+		s.failures = append(s.failures, m.healthFailure(v1alpha1.ReasonDeadlineExceeded))
+	default:
+		s.lapsed = append(s.lapsed, m)
+	}
+}
+
+// reopen sends an XR through the gate again. It stores only as many moves as it takes to halt, so that the
+// status does not grow with the fleet.
+func (d *decision) reopen(s *survey, m *member) {
+	switch {
+	case len(s.failures) > d.spec.MaxFailed:
+		s.failures = append(s.failures, m.healthFailure(v1alpha1.ReasonUnhealthy))
+	case count(d.fleet, func(m *member) bool { return m.openMove() != nil && m.move.Suspect }) > d.spec.MaxFailed+1:
+		s.suspects = append(s.suspects, m)
+	default:
+		d.addMove(m, m.Revision, v1alpha1.ReasonCanary)
+		d.hasEnded(m)
+		d.surveyMoving(s, m)
+	}
+}
+
+func (d *decision) surveyOutdated(s *survey, m *member) {
+	preview := d.previewOf(m)
+	if preview.Verdict == Unknown && !m.excluded {
+		s.unknown = append(s.unknown, m)
+	}
+	switch {
+	case preview.Verdict == Unknown, d.isBlocked(s, m, preview):
+	case m.excluded:
+		s.last = append(s.last, m)
+	case preview.Verdict == Unchanged && !(m.moved && isChange(m.Reason)): // It still differs from the stable revision.
 		s.unchanged = append(s.unchanged, m)
-	case preview.Verdict == Unknown:
-		s.candidates, s.unknown = append(s.candidates, m), append(s.unknown, m)
 	default:
 		s.candidates = append(s.candidates, m)
 	}
 }
 
-// missedStable reports whether a member on another revision should use the stable one. It is false if
-// the member's selector or an unfinished rollout explains the difference.
-func (d *decision) missedStable(m *Member) bool {
-	moved := m.Reason != v1alpha1.ReasonNotMoved &&
-		slices.ContainsFunc(unfinished(d.status.History), func(r v1alpha1.RolloutRecord) bool { return r.Revision == m.Revision })
-	return !moved && matches(m.selector(), d.Revisions.Named(d.status.StableRevision))
+// previewOf returns the member's preview, or requests one. A preview that would halt the rollout or bypass
+// its steps counts only if it began after the other parts of the release had time to arrive.
+func (d *decision) previewOf(m *member) Preview {
+	subject := Subject{m.UID, m.selected}
+	preview := d.Previews[subject]
+	isChanging := preview.Verdict == Changes || preview.Verdict == Deletes && !d.needsApproval(preview)
+	if preview.Verdict != Unknown && (isChanging || !preview.At.Before(d.status.StartedAt.Add(d.GracePeriod))) {
+		return preview
+	}
+	if preview.Verdict == Unknown || d.hasElapsed(d.status.StartedAt.Time, d.GracePeriod) {
+		d.plan.Previews = append(d.plan.Previews, subject)
+	}
+	return Preview{}
 }
 
-// wasCanary reports whether a superseded rollout changed the member. It then differs from the stable
-// revision even if the target changes nothing more.
-func (d *decision) wasCanary(m *Member) bool { return isGated(m.Reason) && d.isAhead(m) }
-
-func (d *decision) allowsDeletions() bool {
-	return d.spec.OnDeletion == v1alpha1.OnDeletionProceed || d.Policy.CurrentApproval().AllowDeletions && !IsRevert(d.Policy)
+// isBlocked reports whether its preview keeps the member from moving. That halts the rollout, unless the
+// member is excluded or only has to catch up on a proven revision.
+func (d *decision) isBlocked(s *survey, m *member, preview Preview) bool {
+	alone := m.excluded || d.target() == nil
+	if preview.Verdict < Fails {
+		return d.wouldDelete(s, m, preview, alone || preview.StableDeletes && !m.moved && matches(m.selector(), d.Revisions.Named(d.status.StableRevision)))
+	}
+	switch f := m.failure(v1alpha1.ReasonPreviewFailed, preview.Message); {
+	case d.Policy.CurrentApproval().WaivePreviews:
+		return false
+	case alone:
+		s.skipped = append(s.skipped, f)
+	case preview.Verdict == Broken:
+		s.unhealthy = append(s.unhealthy, f)
+	default:
+		s.failures = append(s.failures, f)
+	}
+	return true
 }
 
-func failure(x v1alpha1.RolloutXR, reason, message string) v1alpha1.RolloutFailure {
-	return v1alpha1.RolloutFailure{RolloutXR: x, Reason: reason, Message: event.Truncate(message, maxCause)}
+func (d *decision) wouldDelete(s *survey, m *member, preview Preview, alone bool) bool {
+	state, blocked := v1alpha1.DeletionHalts, d.needsApproval(preview)
+	if alone && blocked {
+		state, s.skipped = v1alpha1.DeletionUnapproved, append(s.skipped, m.failure(v1alpha1.ReasonWouldDelete, "its deletions are not approved"))
+	}
+	d.countPredicted(m, preview, state)
+	return blocked
+}
+
+// isBroken reports whether an earlier target has harmed the member or its consumers.
+func (d *decision) isBroken(m *member) bool {
+	return m.moved && (m.Reason == v1alpha1.ReasonCanary && m.verdict() != Healthy || slices.ContainsFunc(m.pending, d.isUnapproved))
+}
+
+func (m *member) failure(reason, message string) v1alpha1.RolloutFailure {
+	return v1alpha1.RolloutFailure{RolloutXR: m.RolloutXR, Tenant: m.Tenant, Reason: reason, Message: event.Truncate(message, maxCause)}
+}
+
+func (m *member) healthFailure(reason string) v1alpha1.RolloutFailure {
+	switch c := m.Broken; {
+	case m.isSwitching():
+		return m.failure(reason, "it has not switched to the revision; check its Synced condition")
+	case c != nil && m.Health != Failing:
+		f := m.failure(reason, fmt.Sprintf("its consumer %s %s fails: %s", c.XR.Kind, c.XR.Key(), c.Cause))
+		f.Consumer, f.Tenant = new(c.XR), c.Tenant
+		return f
+	}
+	return m.failure(reason, cmp.Or(m.Cause, "it is healthy, but has not passed yet"))
 }

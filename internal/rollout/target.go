@@ -7,147 +7,309 @@ import (
 	"cmp"
 	"maps"
 	"slices"
-	"time"
 
+	"k8s.io/apimachinery/pkg/util/sets"
+	"k8s.io/utils/ptr"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/internal/composer/revision"
 )
 
-// chooseTarget starts a rollout if the newest revision has changed.
-func (d *decision) chooseTarget(newest string) {
-	switch s := d.status; {
-	case s.StableRevision == "" || s.StartedAt == nil || d.wasRestoredFirst():
-		d.initialize(newest)
-	case s.CatchingUp && s.StableRevision == newest && d.Revisions.Named(s.TargetRevision) != nil:
-	case s.TargetRevision != newest, s.CatchingUp: // A revert to the target of a catch-up concerns other XRs.
-		d.supersede(newest)
+// maxUnproven limits the entries of status.revisions that no XR uses or selects.
+const maxUnproven = 50
+
+// target returns the target's entry in status.revisions, or nil if the target is stable.
+func (d *decision) target() *v1alpha1.RolloutRevision {
+	return d.status.Unproven(d.status.TargetRevision)
+}
+
+// chooseTarget updates the stable, unproven and target revisions, and starts a rollout if one is due.
+func (d *decision) chooseTarget() {
+	s := d.status
+	wasStable, wasWithdrawn := s.IsTargetStable(), d.target().IsWithdrawn()
+	d.contentOf(s.TargetRevision) // while the status still describes it
+	d.updateStable()
+	d.listRevisions()
+	d.resume()
+	d.updateStates()
+
+	next, steps := d.nextTarget(), hashOf(d.spec.Steps)
+	isStable, isWithdrawn := next == s.StableRevision, s.Unproven(next).IsWithdrawn()
+	switch {
+	case s.ID == "", wasStable != isStable, !d.isSameRelease(s.TargetRevision, next):
+		d.supersede(next)
+	case wasWithdrawn && !isWithdrawn:
+		s.Failures = nil
+		d.start(next)
+	case !isStable && steps != s.StepsHash:
+		d.start(next)
+	case isWithdrawn && !wasWithdrawn:
+		s.Deletions = nil
 	}
+	s.TargetRevision, s.StepsHash = next, steps
+	d.forgetRevisions()
+}
+
+// isSameRelease reports whether two revisions differ only in metadata that no XR selects by. A chart changes
+// a label in each release, including the one that commits an approval.
+func (d *decision) isSameRelease(older, newer string) bool {
+	a, b := d.Revisions.Named(older), d.Revisions.Named(newer)
+	differs := func(m *member) bool { return matches(m.selector(), a) != matches(m.selector(), b) }
+	return older == newer || d.contentOf(older) == d.contentOf(newer) && (a == nil || !slices.ContainsFunc(d.all, differs))
+}
+
+func (d *decision) updateStable() {
+	s := d.status
+	needsStable := func(m *member) bool { return d.baseline(m) == s.StableRevision }
+	switch {
+	case s.ID == "" || s.StartedAt == nil:
+		*s = v1alpha1.RolloutPolicyStatus{ObservedStatus: s.ObservedStatus, Origin: d.Policy.UID, LastHandledReconcileAt: d.resumeToken()}
+		s.MixedFleet = d.isMixed()
+		d.deriveStable()
+	case d.Revisions.Named(s.StableRevision) == nil && !slices.ContainsFunc(d.all, needsStable):
+		d.deriveStable()
+	}
+	if d.isSameRelease(s.StableRevision, d.Newest.Name) {
+		d.setStable(d.Newest.Name)
+	}
+}
+
+// baseline returns the last proven revision that the member used.
+func (d *decision) baseline(m *member) string {
+	if m.IsUnfinished(d.Policy) {
+		return m.From
+	}
+	return m.Revision
+}
+
+// witnesses returns the members that show which revisions are in use. Paused ones count only if all are.
+func (d *decision) witnesses() []*member {
+	if active := slices.DeleteFunc(slices.Clone(d.all), func(m *member) bool { return m.Paused }); len(active) > 0 {
+		return active
+	}
+	return d.all
+}
+
+func (d *decision) isMixed() bool {
+	used := map[string]string{}
+	return slices.ContainsFunc(d.witnesses(), func(m *member) bool {
+		used[m.selected] = cmp.Or(used[m.selected], m.content)
+		return used[m.selected] != m.content
+	})
+}
+
+// deriveStable takes the newest revision only if no XR that selects it uses other content, because the
+// policy may have lost its status in the middle of a rollout.
+func (d *decision) deriveStable() {
+	users := map[string]int{d.Newest.Name: 0}
+	for _, m := range d.witnesses() {
+		switch own := d.baseline(m); {
+		case own == m.Revision && !m.isBehind():
+		case m.selected == d.Newest.Name:
+			users[own]++
+		default:
+			d.list(m.selected, v1alpha1.RevisionQueued)
+		}
+	}
+	d.setStable(slices.MaxFunc(slices.Sorted(maps.Keys(users)), func(a, b string) int { return cmp.Compare(users[a], users[b]) }))
+	d.status.ObservedRevision = cmp.Or(d.Revisions.Named(d.status.StableRevision), d.Newest).Spec.Revision
+}
+
+func (d *decision) setStable(name string) {
+	d.status.StableRevision, d.status.StableContent = name, d.contentOf(name)
+	d.unlist(name)
+}
+
+func (d *decision) list(name, state string) {
+	if s := d.status; name != s.StableRevision && s.Unproven(name) == nil {
+		s.Revisions = append(s.Revisions, v1alpha1.RolloutRevision{Name: name, Content: d.contentOf(name), State: state, Since: *d.timestamp()})
+	}
+}
+
+func (d *decision) unlist(name string) {
+	d.status.Revisions = slices.DeleteFunc(d.status.Revisions, func(r v1alpha1.RolloutRevision) bool { return r.Name == name })
+}
+
+// listRevisions also lists the revisions that were superseded before the controller saw them. A recreated
+// Composition numbers its revisions from the start, and all of them are new.
+func (d *decision) listRevisions() {
+	s := d.status
+	renumbered := d.Newest.Spec.Revision < s.ObservedRevision
+	for _, r := range slices.SortedFunc(slices.Values(d.Revisions), revision.CompareAge) {
+		if r.Spec.Revision > s.ObservedRevision || renumbered || r.Name == d.Newest.Name {
+			d.list(r.Name, v1alpha1.RevisionUnfinished)
+		}
+	}
+	s.ObservedRevision = d.Newest.Spec.Revision
+}
+
+func (d *decision) resumeToken() string {
+	return d.Policy.Annotations[v1.AnnotationReconcileRequestedAt]
+}
+
+// resume forgets the causes of a halt. Those that persist halt the rollout again.
+func (d *decision) resume() {
+	s := d.status
+	if token := d.resumeToken(); token == "" || token == s.LastHandledReconcileAt {
+		return
+	}
+	s.LastHandledReconcileAt, s.Phase, s.MixedFleet, s.Failed, s.Failures, s.Deletions = d.resumeToken(), "", false, 0, nil, nil
+	for i, r := range s.Revisions {
+		s.Revisions[i].Failed = r.Failed && r.Content != d.contentOf(s.TargetRevision)
+	}
+	s.Moves = slices.DeleteFunc(s.Moves, func(move v1alpha1.RolloutMove) bool { return d.members[move.UID] == nil })
+	for i := range s.Moves {
+		if move := &s.Moves[i]; hasFailed(move) {
+			move.Failure, move.FailingSince, move.WaitingSince, move.Suspect = "", nil, nil, true
+		}
+	}
+}
+
+func (d *decision) updateStates() {
+	for i := range d.status.Revisions {
+		r := &d.status.Revisions[i]
+		if r.State = d.stateOfRevision(r); r.State == v1alpha1.ReasonReverted {
+			r.Failed = false
+		}
+	}
+}
+
+func (d *decision) stateOfRevision(r *v1alpha1.RolloutRevision) string {
+	s := d.status
+	switch isNewestStable := d.Newest.Name == s.StableRevision; {
+	case d.Policy.Aborts(r.Name):
+		return v1alpha1.ReasonAborted
+	case r.Name == d.Newest.Name && d.mustRollBack() && d.isSameRelease(s.TargetRevision, r.Name):
+		return v1alpha1.ReasonRolledBack
+	case r.Name == d.Newest.Name:
+		return v1alpha1.RevisionUnfinished
+	case r.State == v1alpha1.RevisionQueued && r.Name == s.TargetRevision && d.mustRollBack():
+		return v1alpha1.ReasonRolledBack
+	case isNewestStable && r.State == v1alpha1.RevisionUnfinished:
+		return v1alpha1.ReasonReverted
+	}
+	return r.State
+}
+
+// mustRollBack is false if only previews have failed, because the moved XRs work.
+func (d *decision) mustRollBack() bool {
+	failures := d.standingFailures()
+	return d.spec.OnFailure == v1alpha1.OnFailureRollback && len(failures) > d.spec.MaxFailed &&
+		slices.ContainsFunc(failures, func(f v1alpha1.RolloutFailure) bool { return f.Reason != v1alpha1.ReasonPreviewFailed })
+}
+
+// nextTarget returns the newest revision or, once that is stable, a queued one that an XR selects.
+func (d *decision) nextTarget() string {
+	next := d.Newest.Name
+	if next != d.status.StableRevision {
+		return next
+	}
+	for _, m := range d.all {
+		r := d.status.Unproven(m.selected)
+		if r != nil && r.State == v1alpha1.RevisionQueued && !m.Paused && d.mayUseSelected(m) && (next == d.Newest.Name || r.Name == d.status.TargetRevision) {
+			next = r.Name
+		}
+	}
+	return next
+}
+
+// mayUseSelected is false if the member may select an older revision only because its own has vanished.
+func (d *decision) mayUseSelected(m *member) bool {
+	return m.selected == d.Newest.Name || d.Revisions.Named(m.Revision) != nil
+}
+
+// supersede starts the rollout of another release. A halt stays with the content that caused it.
+func (d *decision) supersede(next string) {
+	s := d.status
+	if last := d.target(); last != nil && next != s.StableRevision && len(d.standingFailures()) > d.spec.MaxFailed {
+		last.Failed = true
+	}
+	d.start(next)
+	s.Failed, s.Failures, s.Skipped, s.Deletions = 0, nil, nil, nil
 }
 
 func (d *decision) start(target string) {
 	s := d.status
-	s.TargetRevision, s.StartedAt, s.CompletedAt, s.CatchingUp = target, d.timestamp(), nil, false
-	s.Phase, s.Returning, s.Failed, s.Failures = "", "", 0, nil
+	if s.ID != "" && s.CompletedAt == nil {
+		d.addHistory(s.Phase)
+	}
+	s.ID, s.TargetRevision, s.StartedAt, s.CompletedAt, s.Phase = d.NextID, target, d.timestamp(), nil, ""
 	d.startStep(1)
 }
 
-func (d *decision) supersede(target string) {
-	// The target returns without a new number if a newer revision was deleted.
-	if approval := findApproval(d.status, target); approval != nil {
-		approval.Expired = true
-	}
-	if !d.status.IsTargetStable() {
-		d.addHistory(d.status.Phase)
-	}
-	if d.start(target); d.status.IsTargetStable() {
-		d.status.Returning = v1alpha1.ReasonReverted
-		d.startStep(d.finalStep())
-		// Selectors can still match the withdrawn revisions, but the policy must not catch up on them.
-		withdrawn := unfinished(d.status.History)
-		for i := range withdrawn {
-			withdrawn[i].Phase = v1alpha1.RolloutRolledBack
-		}
-	}
-}
-
-// abandonCatchUp makes the stable revision the target again. No revert can do that, because the
-// Composition already has the stable revision's content.
-func (d *decision) abandonCatchUp() {
-	// Afterwards, nothing would return an XR that both uses and selects the revision.
-	for _, m := range d.fleet {
-		if target := d.status.TargetRevision; m.Revision == target || m.Reference == target {
-			d.report(v1alpha1.RolloutRolledBack, v1alpha1.ReasonAborted,
-				"Revision %q was aborted, but XR %s still uses it. If that XR is paused, unpause it so that it can return", target, m.Key())
-			return
-		}
-	}
-	d.addHistory(v1alpha1.RolloutRolledBack)
-	d.start(d.status.StableRevision)
-	d.status.CompletedAt = d.timestamp()
-	d.waitForPreviews()
-}
-
-// initialize derives the status from the XRs. The policy may have lost its status in the middle of a
-// rollout, so the target is stable only if no XR uses another revision.
-func (d *decision) initialize(target string) {
+func (d *decision) addHistory(phase v1alpha1.RolloutPhase) {
 	s := d.status
-	d.start(target)
-	other, _ := d.mostUsedBesidesTarget()
-	if s.StableRevision, s.History, s.Moves = cmp.Or(other, target), nil, nil; other == "" {
-		return
+	s.History = append(s.History, v1alpha1.RolloutRecord{
+		ID: s.ID, Revision: s.TargetRevision, Phase: phase, StartedAt: *s.StartedAt, EndedAt: *d.timestamp(), Updated: s.Updated, Failed: s.Failed,
+	})
+	s.History = s.History[max(0, len(s.History)-maxListed):]
+}
+
+// prove ends the target's rollout. Only the newest revision becomes stable, so stable never goes back.
+func (d *decision) prove() {
+	s := d.status
+	if s.CompletedAt == nil {
+		s.CompletedAt = d.timestamp()
+		d.addHistory(v1alpha1.RolloutComplete)
 	}
-	// That rollout may have halted, so the unhealthy XRs on the target have to pass.
-	for i := range d.Members {
-		if m := &d.Members[i]; m.Revision == target && m.Health != Healthy && !m.Paused && len(s.Moves) < d.spec.MaxFailed+maxListed {
-			s.Moves = append(s.Moves, v1alpha1.RolloutMove{
-				RolloutXR: m.RolloutXR, UID: m.UID, Revision: target, Reason: v1alpha1.ReasonCanary, StartedAt: *d.timestamp(), Released: true,
-			})
+	d.unlist(s.TargetRevision)
+	d.setStable(d.Newest.Name)
+	s.TargetRevision, s.SoakStartedAt, s.ChangedInStep = s.StableRevision, nil, 0
+	for i, r := range s.Revisions {
+		if r.State == v1alpha1.RevisionUnfinished {
+			s.Revisions[i].State = v1alpha1.RevisionQueued
 		}
 	}
 }
 
-// wasRestoredFirst reports whether the target became stable only because there was no XR yet, and at
-// least half of the XRs that exist now use another revision.
-func (d *decision) wasRestoredFirst() bool {
-	if s := d.status; !s.IsTargetStable() || len(s.History) != 1 || s.History[0].Updated > 0 {
-		return false
+func (d *decision) forgetRevisions() {
+	s := d.status
+	needed := sets.New(s.TargetRevision, ptr.Deref(d.spec.Abort, v1alpha1.RolloutAbort{}).Revision)
+	for _, m := range d.all {
+		needed.Insert(m.Revision, m.selected)
 	}
-	// A restore creates XRs. An older one has only lost its Manual update policy.
-	completed := d.status.History[0].EndedAt.Truncate(time.Second)
-	if slices.ContainsFunc(d.Members, func(m Member) bool { return m.Created.Before(completed) }) {
-		return false
-	}
-	_, users := d.mostUsedBesidesTarget()
-	return users > 0 && 2*users >= len(d.Members)
+	excess := len(s.Revisions) - maxUnproven
+	s.Revisions = slices.DeleteFunc(s.Revisions, func(r v1alpha1.RolloutRevision) bool {
+		if needed.Has(r.Name) {
+			return false
+		}
+		excess--
+		return excess >= 0 || !r.Failed && d.Revisions.Named(r.Name) == nil
+	})
 }
 
-// mostUsedBesidesTarget counts the XRs that select the target. Paused ones count only if all are paused.
-func (d *decision) mostUsedBesidesTarget() (name string, count int) {
-	allPaused := !slices.ContainsFunc(d.Members, func(m Member) bool { return !m.Paused })
-	users, target := map[string]int{"": 0}, d.Revisions.Named(d.status.TargetRevision)
-	for i := range d.Members {
-		if m := &d.Members[i]; m.Revision != d.status.TargetRevision && matches(m.selector(), target) && (allPaused || !m.Paused) {
-			users[m.Revision]++
+// route decides where each member goes, and counts the members. Once the target is stable, the fleet also
+// has the XRs that missed the rollout of another proven revision.
+func (d *decision) route() {
+	s := d.status
+	s.Total, s.Updated, s.Behind, s.Unhealthy = 0, 0, 0, 0
+	for _, m := range d.all {
+		selected := s.Unproven(m.selected)
+		switch m.moved = m.IsUnfinished(d.Policy); {
+		case m.moved && selected.IsWithdrawn():
+			m.returns = selected.State
+		case m.moved && m.isBehind() && m.wanted == d.contentOf(m.From):
+			m.returns = v1alpha1.ReasonReverted
+		case selected.IsWithdrawn(), !d.mayUseSelected(m):
+		case m.selected == s.TargetRevision, s.IsTargetStable() && selected == nil:
+			m.inFleet, d.fleet = true, append(d.fleet, m)
 		}
+		d.countMember(m)
 	}
-	name = slices.MaxFunc(slices.Sorted(maps.Keys(users)), func(a, b string) int { return cmp.Compare(users[a], users[b]) })
-	return name, users[name]
 }
 
-// selected returns the revision that the member would use without the policy.
-func (d *decision) selected(m *Member) string {
-	if len(m.Selector) == 0 {
-		return d.newest.Name
-	}
-	return d.Revisions.SelectedBy(m)
-}
-
-// overdueRevision returns a revision that an XR selects but does not use, and whose rollout has not
-// come to an end, or "".
-func (d *decision) overdueRevision() string {
-	for i := range d.Members {
-		m := &d.Members[i]
-		if name := d.selected(m); !m.Paused && name != m.Revision && name != d.newest.Name && matches(m.selector(), d.Revisions.Named(m.Revision)) {
-			if phase := lastPhase(d.Policy, name); phase != v1alpha1.RolloutComplete && phase != v1alpha1.RolloutRolledBack {
-				return name
-			}
+func (d *decision) countMember(m *member) {
+	s := d.status
+	if m.selected == s.TargetRevision {
+		if s.Total++; !m.isBehind() {
+			s.Updated++
 		}
 	}
-	return ""
-}
-
-func (d *decision) selectFleet() {
-	target := d.status.TargetRevision
-	d.status.Updated = 0
-	for i := range d.Members {
-		m := &d.Members[i]
-		if m.Revision == target {
-			d.status.Updated++
-		}
-		if selected := d.selected(m); m.Revision == target || selected == target {
-			d.fleet, d.members[m.UID] = append(d.fleet, m), m
-		} else if selected != m.Revision {
-			d.stranded++
-		}
+	if m.isBehind() {
+		s.Behind++
 	}
-	d.status.Total = len(d.fleet)
+	if m.Health == Failing || m.Health == Pending && !m.Paused && wasUnhealthy(m.Reason) {
+		s.Unhealthy++
+	}
 }

@@ -5,6 +5,7 @@ package rollout
 
 import (
 	"fmt"
+	"slices"
 
 	metav1validation "k8s.io/apimachinery/pkg/apis/meta/v1/validation"
 	"k8s.io/apimachinery/pkg/util/validation/field"
@@ -39,9 +40,12 @@ func Check(p *v1alpha1.RolloutPolicy, all []v1alpha1.RolloutPolicy) Problem {
 	for _, err := range Validate(p) {
 		keep(commonv1.ReasonInvalidPolicy, err.Error())
 	}
+	if first.Reason != "" {
+		return first
+	}
 	for i := range all {
 		if other := &all[i]; other.Name != p.Name && other.Spec.CompositionRef == p.Spec.CompositionRef {
-			keep(v1alpha1.ReasonConflictingPolicy, fmt.Sprintf("RolloutPolicy %q also names Composition %q, so neither policy moves an XR. Delete the newer one",
+			keep(v1alpha1.ReasonConflictingPolicy, fmt.Sprintf("RolloutPolicy %q also names Composition %q, so neither policy moves an XR. Delete one, and the other continues the rollout",
 				other.Name, p.Spec.CompositionRef.Name))
 		}
 	}
@@ -50,20 +54,34 @@ func Check(p *v1alpha1.RolloutPolicy, all []v1alpha1.RolloutPolicy) Problem {
 
 // Ineffective explains an approval or an abort that does not apply to the policy's current status.
 func Ineffective(p *v1alpha1.RolloutPolicy) (notes []string) {
-	const format = "%s has no effect, because it names revision %q and the target is %q"
-	target := p.Status.TargetRevision
-	if a := p.Spec.Approval; a != nil && a.Revision != target {
-		notes = append(notes, fmt.Sprintf(format, "spec.approval", a.Revision, target))
-	}
-	if p.CurrentApproval().AllowDeletions && IsRevert(p) {
-		notes = append(notes, fmt.Sprintf("spec.approval.allowDeletions has no effect on the revert to revision %q: only spec.onDeletion applies", target))
+	if a := p.Spec.Approval; a != nil && a.Rollout != p.Status.ID {
+		notes = append(notes, fmt.Sprintf("spec.approval has no effect, because it names rollout %q and the current one is %q", a.Rollout, p.Status.ID))
 	}
 	switch a := p.Spec.Abort; {
 	case a == nil, p.IsAborted():
-	case a.Revision != target:
-		notes = append(notes, fmt.Sprintf(format, "spec.abort", a.Revision, target))
+	case a.Revision == p.Status.StableRevision:
+		notes = append(notes, fmt.Sprintf("spec.abort has no effect, because revision %q is stable: revert the Composition instead", a.Revision))
 	default:
-		notes = append(notes, fmt.Sprintf("spec.abort has no effect, because revision %q is stable: revert the Composition instead", target))
+		notes = append(notes, fmt.Sprintf("spec.abort has no effect on the target %q, because it names revision %q", p.Status.TargetRevision, a.Revision))
 	}
 	return notes
+}
+
+// HasSuccessor reports whether another of the policies is valid, and has inherited the status of p.
+func HasSuccessor(p *v1alpha1.RolloutPolicy, all []v1alpha1.RolloutPolicy) bool {
+	return slices.ContainsFunc(all, func(other v1alpha1.RolloutPolicy) bool {
+		return other.Name != p.Name && other.Spec.CompositionRef == p.Spec.CompositionRef && other.DeletionTimestamp == nil &&
+			len(Validate(&other)) == 0 && hashOf(inheritance(&other.Status)) == hashOf(inheritance(&p.Status))
+	})
+}
+
+// inheritance returns the part of a status that a successor needs. The successor may lack spec.abort,
+// which must not restart the aborted rollout.
+func inheritance(from *v1alpha1.RolloutPolicyStatus) v1alpha1.RolloutPolicyStatus {
+	s := *from.DeepCopy()
+	s.ObservedStatus, s.Phase, s.LastHandledReconcileAt = commonv1.ObservedStatus{}, "", ""
+	for i, r := range s.Revisions {
+		s.Revisions[i].Failed = r.Failed || r.State == v1alpha1.ReasonAborted
+	}
+	return s
 }

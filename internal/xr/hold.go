@@ -23,6 +23,8 @@ const FieldDeletionHolds = "deletionHolds"
 type Hold struct {
 	// ID is random. It changes when a resource is desired again, or more would be destroyed.
 	ID string `json:"id"`
+	// Since is when the ID was issued, in the format of RFC 3339.
+	Since string `json:"since,omitempty"`
 	// XR keeps the resources, and uses Composition.
 	XR          ObjectID `json:"xr"`
 	Composition string   `json:"composition,omitempty"`
@@ -60,10 +62,15 @@ type HeldResource struct {
 	Below types.UID `json:"below,omitempty"`
 	// Reason is empty for an object that stays only because of another one above, below or beside it.
 	Reason HoldReason `json:"reason,omitempty"`
+	// RolloutOf names the Composition whose RolloutPolicy has yet to approve the deletion, or is empty.
+	RolloutOf string `json:"rolloutOf,omitempty"`
 	// Shared is true if a remaining managed resource has the same external resource.
 	Shared bool   `json:"shared,omitempty"`
 	Effect Effect `json:"effect"`
 }
+
+// NeedsPrune reports whether the object is held for a reason that no approval of a rollout ends.
+func (r HeldResource) NeedsPrune() bool { return r.Reason != "" && r.Reason != HoldRollout }
 
 // A HoldReason explains why a deletion needs a confirmation.
 type HoldReason string
@@ -73,6 +80,7 @@ const (
 	HoldProtected HoldReason = "Protected"
 	HoldCompanion HoldReason = "Companion"
 	HoldShared    HoldReason = "Shared"
+	HoldRollout   HoldReason = "Rollout"
 )
 
 // An Effect is the result of a deletion for the data behind an object.

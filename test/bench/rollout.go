@@ -50,7 +50,7 @@ func (r *scaleRun) measureRollout(ctx context.Context) error {
 func (r *scaleRun) rollOut(ctx context.Context, op *monitoredOperator, composition *v1.Composition) (took time.Duration, err error) {
 	policy := &v1alpha1.RolloutPolicy{
 		ObjectMeta: metav1.ObjectMeta{Name: composition.Name},
-		Spec:       v1alpha1.RolloutPolicySpec{CompositionRef: v1alpha1.RolloutComposition{Name: composition.Name}, MaxInFlight: 100},
+		Spec:       v1alpha1.RolloutPolicySpec{CompositionRef: v1alpha1.RolloutComposition{Name: composition.Name}, MaxInFlight: 100, SettlingTime: &metav1.Duration{}},
 	}
 	waitComplete := func() error {
 		previous := policy.Status.StableRevision

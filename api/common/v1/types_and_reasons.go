@@ -113,6 +113,8 @@ const (
 	ReasonResourcesShared = "ResourcesShared"
 	// ReasonResourcesProtected means that the resources hold data, so their deletion needs a confirmation.
 	ReasonResourcesProtected = "ResourcesProtected"
+	// ReasonHeldByRollout means that a RolloutPolicy may have caused the omission.
+	ReasonHeldByRollout = "HeldByRollout"
 )
 
 // Reasons for ResourcesSuperseded.

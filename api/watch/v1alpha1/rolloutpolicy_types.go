@@ -4,11 +4,16 @@
 package v1alpha1
 
 import (
+	"slices"
+
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
 // KindRolloutPolicy is the kind of RolloutPolicy.
 const KindRolloutPolicy = "RolloutPolicy"
+
+// FinalizerRollout keeps a deleted RolloutPolicy in force while it holds any XR back.
+const FinalizerRollout = "crosswatch.io/rollout"
 
 // Values of the enumerations in a RolloutPolicySpec.
 const (
@@ -24,6 +29,7 @@ type RolloutPolicySpec struct {
 	CompositionRef RolloutComposition `json:"compositionRef"`
 
 	// Steps run in order, and are numbered from 1. The remaining XRs follow in a final, implicit step.
+	// Editing the steps starts a new rollout.
 	// +kubebuilder:validation:MaxItems=32
 	// +listType=atomic
 	// +optional
@@ -50,8 +56,9 @@ type RolloutPolicySpec struct {
 	// +optional
 	ProgressDeadline metav1.Duration `json:"progressDeadline,omitzero"`
 
-	// SettlingTime is how long an XR must stay healthy if the provider of a changed resource reports no
-	// generation or updates it asynchronously.
+	// SettlingTime is how long an XR must stay healthy after a failure, or after it changed a managed
+	// resource or another object whose status names no generation. It is also how long a failing XR has
+	// to recover.
 	// +kubebuilder:default="2m"
 	// +kubebuilder:validation:Type=string
 	// +kubebuilder:validation:MaxLength=32
@@ -66,22 +73,30 @@ type RolloutPolicySpec struct {
 	// +optional
 	OnFailure string `json:"onFailure,omitempty"`
 
-	// OnDeletion specifies what happens when the preview of an XR deletes a resource.
+	// OnDeletion specifies what happens when the rollout would delete a resource that is not approved.
+	// Neither value releases a protected or shared resource.
 	// +kubebuilder:default=Halt
 	// +kubebuilder:validation:Enum=Halt;Proceed
 	// +optional
 	OnDeletion string `json:"onDeletion,omitempty"`
 
+	// ExcludedNamespaces names the namespaces whose XRs, and the XRs of whose claims, move last. Neither
+	// they nor the consumers there halt a rollout or delay its completion.
+	// +kubebuilder:validation:MaxItems=1000
+	// +listType=set
+	// +optional
+	ExcludedNamespaces []string `json:"excludedNamespaces,omitempty"`
+
 	// Paused keeps all XRs on their current revisions. Only an abort still moves them.
 	// +optional
 	Paused bool `json:"paused,omitempty"`
 
-	// Approval lets the rollout of one revision proceed. It has no effect on other revisions.
+	// Approval lets one rollout proceed. It has no effect on other rollouts.
 	// +optional
 	Approval *RolloutApproval `json:"approval,omitempty"`
 
-	// Abort returns the XRs to the stable revision, which deletes the resources that only the aborted
-	// revision composes. It has no effect unless it names the target of an unfinished rollout.
+	// Abort returns the XRs that the rollout has moved, and approves the deletion of the resources that
+	// were created since. It also applies to revisions that differ from the named one only in labels.
 	// +optional
 	Abort *RolloutAbort `json:"abort,omitempty"`
 }
@@ -138,22 +153,32 @@ func (s *RolloutStep) MovesXRs() bool {
 	return s.Selector != nil || s.NamespaceSelector != nil || s.Percent > 0 || s.Count > 0
 }
 
-// RolloutApproval approves steps or deletions for one revision.
-// +kubebuilder:validation:XValidation:rule="has(self.step) || has(self.allowDeletions)",message="set step, allowDeletions or both"
+// RolloutApproval approves steps, deletions or exceptions for one rollout.
+// +kubebuilder:validation:MinProperties=2
 type RolloutApproval struct {
-	// Revision is the name of a CompositionRevision, as in status.targetRevision.
+	// Rollout is the ID of the rollout, as in status.id.
 	// +kubebuilder:validation:MinLength=1
-	Revision string `json:"revision"`
+	Rollout string `json:"rollout"`
 
 	// Step approves this step and all earlier ones, even if they have no canary. It shortens no soak.
 	// +kubebuilder:validation:Minimum=1
 	// +optional
 	Step int `json:"step,omitempty"`
 
-	// AllowDeletions has the effect of onDeletion: Proceed for this revision. It has no effect on a
-	// revert to a revision that had this approval before, or that status.history lists as Complete.
+	// Deletions lists the resource names that may be deleted, as in status.deletions. A protected or
+	// shared resource still awaits a prune.
+	// +listType=atomic
 	// +optional
-	AllowDeletions bool `json:"allowDeletions,omitempty"`
+	Deletions []string `json:"deletions,omitempty"`
+
+	// WaivePreviews moves the XRs whose previews fail. The health gate and the holds still apply.
+	// +optional
+	WaivePreviews bool `json:"waivePreviews,omitempty"`
+
+	// AllowUnhealthy moves the XRs that were not healthy beforehand without waiting for them to recover,
+	// and lets the rollout complete with them.
+	// +optional
+	AllowUnhealthy bool `json:"allowUnhealthy,omitempty"`
 }
 
 // RolloutAbort names the revision to abort.
@@ -173,9 +198,12 @@ type RolloutAbort struct {
 // +kubebuilder:printcolumn:name="PHASE",type="string",JSONPath=".status.phase"
 // +kubebuilder:printcolumn:name="STEP",type="integer",JSONPath=".status.step"
 // +kubebuilder:printcolumn:name="UPDATED",type="integer",JSONPath=".status.updated"
+// +kubebuilder:printcolumn:name="BEHIND",type="integer",JSONPath=".status.behind"
+// +kubebuilder:printcolumn:name="UNHEALTHY",type="integer",JSONPath=".status.unhealthy"
 // +kubebuilder:printcolumn:name="FAILED",type="integer",JSONPath=".status.failed"
 // +kubebuilder:printcolumn:name="TOTAL",type="integer",JSONPath=".status.total"
 // +kubebuilder:printcolumn:name="AGE",type="date",JSONPath=".metadata.creationTimestamp"
+// +kubebuilder:printcolumn:name="ID",type="string",priority=1,JSONPath=".status.id"
 // +kubebuilder:printcolumn:name="STABLE",type="string",priority=1,JSONPath=".status.stableRevision"
 // +kubebuilder:printcolumn:name="TARGET",type="string",priority=1,JSONPath=".status.targetRevision"
 type RolloutPolicy struct {
@@ -189,14 +217,31 @@ type RolloutPolicy struct {
 	Status RolloutPolicyStatus `json:"status,omitzero"`
 }
 
-// IsAborted reports whether spec.abort names the target of an unfinished rollout.
-func (p *RolloutPolicy) IsAborted() bool {
-	return p.Spec.Abort != nil && p.Spec.Abort.Revision == p.Status.TargetRevision && !p.Status.IsTargetStable()
+// IsAborted reports whether spec.abort applies to the target.
+func (p *RolloutPolicy) IsAborted() bool { return p.Aborts(p.Status.TargetRevision) }
+
+// Aborts reports whether the revision is unproven, and has the content of the one that spec.abort names.
+func (p *RolloutPolicy) Aborts(revision string) bool {
+	if p.Spec.Abort == nil {
+		return false
+	}
+	named, r := p.Status.Unproven(p.Spec.Abort.Revision), p.Status.Unproven(revision)
+	return named != nil && r != nil && named.Content == r.Content
 }
 
-// CurrentApproval returns spec.approval if it names the target revision, or else the zero value.
+// AllowsDeletion reports whether the current rollout may delete the resources with the resource name.
+func (p *RolloutPolicy) AllowsDeletion(resourceName string) bool {
+	return p.Spec.OnDeletion == OnDeletionProceed || slices.Contains(p.CurrentApproval().Deletions, resourceName)
+}
+
+// Excludes reports whether spec.excludedNamespaces has the namespace, which may be empty.
+func (p *RolloutPolicy) Excludes(namespace string) bool {
+	return namespace != "" && slices.Contains(p.Spec.ExcludedNamespaces, namespace)
+}
+
+// CurrentApproval returns spec.approval if it names the current rollout, or else the zero value.
 func (p *RolloutPolicy) CurrentApproval() RolloutApproval {
-	if a := p.Spec.Approval; a != nil && a.Revision == p.Status.TargetRevision {
+	if a := p.Spec.Approval; a != nil && a.Rollout == p.Status.ID {
 		return *a
 	}
 	return RolloutApproval{}

@@ -4,18 +4,21 @@
 package v1alpha1
 
 import (
+	"slices"
+
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 )
 
-// RolloutPhase summarizes a rollout: Progressing, AwaitingApproval, Paused, RollingBack, Halted,
+// RolloutPhase summarizes a rollout: Waiting, Progressing, AwaitingApproval, Paused, RollingBack, Halted,
 // RolledBack, Invalid or Complete.
 type RolloutPhase string
 
 // The phases of a rollout.
 const (
+	RolloutWaiting          RolloutPhase = "Waiting"
 	RolloutProgressing      RolloutPhase = "Progressing"
 	RolloutAwaitingApproval RolloutPhase = "AwaitingApproval"
 	RolloutPaused           RolloutPhase = "Paused"
@@ -26,13 +29,17 @@ const (
 	RolloutComplete         RolloutPhase = "Complete"
 )
 
-// IsStalled reports whether the rollout has failed, so that kstatus reports Failed.
+// IsStalled reports whether the rollout has failed, and needs an administrator.
 func (p RolloutPhase) IsStalled() bool {
 	return p == RolloutHalted || p == RolloutRolledBack || p == RolloutInvalid
 }
 
-// Reasons of a RolloutPolicy's Ready, Reconciling and Stalled conditions. ReasonAborted,
-// ReasonRolledBack and ReasonReverted are also the values of status.returning.
+// TypeRolledOut is the condition that describes the rollout. It is True in the phase Complete. kstatus
+// does not interpret it, so that a rollout never blocks the sync that would repair it.
+const TypeRolledOut = "RolledOut"
+
+// Reasons of the RolledOut condition. ReasonAborted, ReasonRolledBack and ReasonReverted are also the
+// states of a withdrawn revision, and the reasons of the moves that return its XRs.
 const (
 	ReasonRolloutComplete     = "RolloutComplete"
 	ReasonWaitingForRevision  = "WaitingForRevision"
@@ -45,7 +52,8 @@ const (
 	ReasonRolloutPaused       = "RolloutPaused"
 	ReasonTooManyFailures     = "TooManyFailures"
 	ReasonWouldDelete         = "WouldDelete"
-	ReasonRollbackWouldDelete = "RollbackWouldDelete"
+	ReasonUnhealthyXRs        = "UnhealthyXRs"
+	ReasonMixedFleet          = "MixedFleet"
 	ReasonCannotReturn        = "CannotReturn"
 	ReasonAborted             = "Aborted"
 	ReasonRolledBack          = "RolledBack"
@@ -54,10 +62,11 @@ const (
 	ReasonConflictingPolicy   = "ConflictingPolicy"
 )
 
-// Reasons of a RolloutFailure, besides ReasonWouldDelete.
+// Reasons of a RolloutFailure, besides ReasonWouldDelete, ReasonRolloutPaused and the states of revisions.
 const (
 	ReasonUnhealthy        = "Unhealthy"
 	ReasonDeadlineExceeded = "DeadlineExceeded"
+	ReasonNotRecovered     = "NotRecovered"
 	ReasonPreviewFailed    = "PreviewFailed"
 )
 
@@ -67,14 +76,19 @@ const (
 	ReasonNotMoved = "NotMoved"
 	// ReasonUnchanged means that the preview showed no change, so the XR proves nothing.
 	ReasonUnchanged = "Unchanged"
-	// ReasonCanary means that the XR was healthy and has changed.
+	// ReasonCanary means that the XR has changed, and was healthy or broken by an earlier target.
 	ReasonCanary = "Canary"
 	// ReasonAlreadyFailing and ReasonAlreadyPending mean that the XR has changed, but was not healthy.
-	// It can pass, but it cannot fail.
 	ReasonAlreadyFailing = "AlreadyFailing"
 	ReasonAlreadyPending = "AlreadyPending"
-	// ReasonReturned means that the XR went back to the stable revision.
-	ReasonReturned = "Returned"
+)
+
+// States of a RolloutRevision that is not withdrawn.
+const (
+	// RevisionUnfinished is newer than the stable revision, so a revert withdraws it.
+	RevisionUnfinished = "Unfinished"
+	// RevisionQueued is older. It is rolled out if the revision selector of an XR asks for it.
+	RevisionQueued = "Queued"
 )
 
 // RolloutPolicyStatus is the persistent state of a rollout. Its size does not depend on the number
@@ -85,21 +99,37 @@ type RolloutPolicyStatus struct {
 	// Phase summarizes the conditions.
 	Phase RolloutPhase `json:"phase,omitempty"`
 
+	// ID identifies the current rollout. It is random.
+	ID string `json:"id,omitempty"`
+
+	// Origin is the UID of the policy that derived this status. A successor inherits it.
+	Origin types.UID `json:"origin,omitempty"`
+
 	// Definition is the name of the XRD that defines the XRs.
 	Definition string `json:"definition,omitempty"`
 
 	// StableRevision is the revision that new XRs get, and to which a rollback returns.
 	StableRevision string `json:"stableRevision,omitempty"`
 
-	// TargetRevision is the Composition's newest revision, unless catchingUp is true.
+	// StableContent is the stable revision's content, as in revisions.
+	StableContent string `json:"stableContent,omitempty"`
+
+	// TargetRevision is the Composition's newest revision. Once that is stable, it can be a queued one.
 	TargetRevision string `json:"targetRevision,omitempty"`
 
-	// CatchingUp is true while the target is an earlier revision, which the revision selectors of some
-	// XRs ask for. Its rollout follows that of the newest revision.
-	CatchingUp bool `json:"catchingUp,omitempty"`
+	// ObservedRevision is the spec.revision of the newest revision that this status accounts for.
+	ObservedRevision int64 `json:"observedRevision,omitempty"`
 
-	// Returning is Aborted, RolledBack or Reverted while XRs must go back to the stable revision.
-	Returning string `json:"returning,omitempty"`
+	// Revisions lists the revisions whose rollouts are unfinished or withdrawn.
+	// +listType=atomic
+	Revisions []RolloutRevision `json:"revisions,omitempty"`
+
+	// MixedFleet is true from the time that a policy without a status found XRs on different revisions
+	// until it is resumed.
+	MixedFleet bool `json:"mixedFleet,omitempty"`
+
+	// StepsHash identifies the steps of the current rollout.
+	StepsHash string `json:"stepsHash,omitempty"`
 
 	// Step is the current step. The final, implicit step follows the last one of the spec.
 	Step int `json:"step,omitempty"`
@@ -111,7 +141,7 @@ type RolloutPolicyStatus struct {
 	// +optional
 	Total int `json:"total"`
 
-	// Updated counts the XRs that use the target revision.
+	// Updated counts the XRs that use the content of the target revision.
 	// +optional
 	Updated int `json:"updated"`
 
@@ -122,11 +152,19 @@ type RolloutPolicyStatus struct {
 	// +optional
 	Failed int `json:"failed"`
 
-	// Skipped counts the XRs that stay behind without failing: they are paused, their preview also
-	// fails on the stable revision, or their revision selector asks for another revision.
-	Skipped int `json:"skipped,omitempty"`
+	// Behind counts the XRs that the policy keeps off the revision that they would otherwise use.
+	// +optional
+	Behind int `json:"behind"`
 
-	// StartedAt is when the target revision last changed.
+	// Unhealthy counts the XRs that are failing, or that have not been healthy since before they moved.
+	// +optional
+	Unhealthy int `json:"unhealthy"`
+
+	// Consumers counts the XRs of the same shard that compose or require an XR that the unfinished
+	// rollout has moved.
+	Consumers int `json:"consumers,omitempty"`
+
+	// StartedAt is when the current rollout started.
 	StartedAt *metav1.MicroTime `json:"startedAt,omitempty"`
 
 	// StepStartedAt is when the current step was reached.
@@ -135,11 +173,11 @@ type RolloutPolicyStatus struct {
 	// SoakStartedAt is set while the current step soaks.
 	SoakStartedAt *metav1.MicroTime `json:"soakStartedAt,omitempty"`
 
-	// CompletedAt is when the rollout of the target revision was last complete.
+	// CompletedAt is when the rollout of the target revision was complete.
 	CompletedAt *metav1.MicroTime `json:"completedAt,omitempty"`
 
 	// LastHandledReconcileAt is the last value of the annotation crossplane.io/reconcile-requested-at,
-	// which retries a halted or rolled back rollout.
+	// which resumes a halted or rolled back rollout.
 	LastHandledReconcileAt string `json:"lastHandledReconcileAt,omitempty"`
 
 	// Moves lists the XRs that may switch revision and have not passed yet. It is written before they
@@ -147,25 +185,62 @@ type RolloutPolicyStatus struct {
 	// +listType=atomic
 	Moves []RolloutMove `json:"moves,omitempty"`
 
-	// Failures describes up to 10 of the XRs that failed or halted the rollout.
+	// Failures describes up to maxFailed + 10 failed XRs. They stay listed during a halt, even if they
+	// recover or are deleted.
 	// +listType=atomic
 	Failures []RolloutFailure `json:"failures,omitempty"`
 
-	// History describes the last 10 rollouts that completed or were superseded, oldest first. It also keeps
-	// the last complete one, and those of revisions that XRs still select.
+	// Skipped describes up to 10 XRs that stay behind, or stay unhealthy, without halting the rollout.
+	// +listType=atomic
+	Skipped []RolloutFailure `json:"skipped,omitempty"`
+
+	// Deletions has the totals of the predicted and held deletions. Of more than 200 entries, it lists
+	// those that halt the rollout first.
+	// +listType=atomic
+	Deletions []RolloutDeletion `json:"deletions,omitempty"`
+
+	// History describes the last 10 rollouts that completed or were superseded, oldest first. No decision
+	// depends on it.
 	// +listType=atomic
 	History []RolloutRecord `json:"history,omitempty"`
-
-	// DeletionApprovals records the revisions that spec.approval.allowDeletions has named, so that
-	// restoring an old version of the policy does not approve other deletions.
-	// +listType=atomic
-	DeletionApprovals []RolloutDeletionApproval `json:"deletionApprovals,omitempty"`
 }
 
 // IsTargetStable reports whether the target is the stable revision.
 func (s *RolloutPolicyStatus) IsTargetStable() bool { return s.TargetRevision == s.StableRevision }
 
-// RolloutXR identifies an XR of the Composition's kind.
+// Unproven returns a pointer to the revision's entry in Revisions, or nil.
+func (s *RolloutPolicyStatus) Unproven(revision string) *RolloutRevision {
+	if i := slices.IndexFunc(s.Revisions, func(r RolloutRevision) bool { return r.Name == revision }); i >= 0 {
+		return &s.Revisions[i]
+	}
+	return nil
+}
+
+// RolloutRevision is a revision that has not completed a rollout.
+type RolloutRevision struct {
+	// Name of the CompositionRevision.
+	Name string `json:"name"`
+
+	// Content is a hash of the revision's spec and its crosswatch.io annotations.
+	Content string `json:"content"`
+
+	// State is Unfinished or Queued or, for a withdrawn revision, Aborted, RolledBack or Reverted.
+	State string `json:"state"`
+
+	// Since is when the revision was listed.
+	Since metav1.MicroTime `json:"since"`
+
+	// Failed is true if an earlier rollout of the revision ended in a halt. Its content then reaches no
+	// further XR until the policy is resumed.
+	Failed bool `json:"failed,omitempty"`
+}
+
+// IsWithdrawn reports whether the XRs that were moved to the revision, which may be nil, must return.
+func (r *RolloutRevision) IsWithdrawn() bool {
+	return r != nil && r.State != RevisionUnfinished && r.State != RevisionQueued
+}
+
+// RolloutXR identifies an XR.
 type RolloutXR struct {
 	// Namespace is empty for a cluster-scoped XR.
 	Namespace string `json:"namespace,omitempty"`
@@ -189,8 +264,20 @@ type RolloutMove struct {
 	// UID of the XR.
 	UID types.UID `json:"uid"`
 
+	// Tenant is the namespace of the XR or its claim.
+	Tenant string `json:"tenant,omitempty"`
+
 	// Revision to which the XR switches.
 	Revision string `json:"revision"`
+
+	// Content of that revision.
+	Content string `json:"content"`
+
+	// From is the last proven revision that the XR used.
+	From string `json:"from,omitempty"`
+
+	// LeftAt is when the XR was allowed to leave that revision.
+	LeftAt metav1.MicroTime `json:"leftAt"`
 
 	// Reason becomes the reason of the XR's RevisionAssigned condition.
 	Reason string `json:"reason"`
@@ -198,28 +285,43 @@ type RolloutMove struct {
 	// StartedAt is when the move was allowed.
 	StartedAt metav1.MicroTime `json:"startedAt"`
 
+	// ArrivedAt is set once the XR has switched.
+	ArrivedAt *metav1.MicroTime `json:"arrivedAt,omitempty"`
+
+	// WaitingSince is the start of the progress deadline, which does not run while a deletion is pending.
+	WaitingSince *metav1.MicroTime `json:"waitingSince,omitempty"`
+
+	// FailingSince is set from a failure of the XR or a consumer until they are healthy again.
+	FailingSince *metav1.MicroTime `json:"failingSince,omitempty"`
+
 	// HealthySince is set while the XR is healthy on the revision.
 	HealthySince *metav1.MicroTime `json:"healthySince,omitempty"`
 
 	// Settles is true if the settling time applies.
 	Settles bool `json:"settles,omitempty"`
 
-	// DeletionDelay is how long the XR must stay healthy for its deletions to take effect.
-	// +optional
-	DeletionDelay metav1.Duration `json:"deletionDelay,omitzero"`
+	// Recovering is true while the XR still reports the failure that it had before the move.
+	Recovering bool `json:"recovering,omitempty"`
 
-	// Released is true once the XR no longer counts toward maxInFlight.
-	Released bool `json:"released,omitempty"`
+	// Suspect is true if no other XR may move until this one has passed or failed.
+	Suspect bool `json:"suspect,omitempty"`
 
-	// Failure is Unhealthy or DeadlineExceeded from the time that the XR fails until it passes.
+	// Failure is Unhealthy, DeadlineExceeded or NotRecovered from the time that the XR fails until it passes.
 	Failure string `json:"failure,omitempty"`
 }
 
-// RolloutFailure describes an XR that failed or halted the rollout.
+// RolloutFailure describes an XR that failed or stays behind.
 type RolloutFailure struct {
 	RolloutXR `json:",inline"`
 
-	// Reason is Unhealthy, DeadlineExceeded, PreviewFailed or WouldDelete.
+	// Tenant is the namespace of the failing XR or its claim.
+	Tenant string `json:"tenant,omitempty"`
+
+	// Consumer is set if the failing XR is a consumer of this one.
+	Consumer *RolloutObject `json:"consumer,omitempty"`
+
+	// Reason is Unhealthy, DeadlineExceeded or PreviewFailed. For a skipped XR, it can also be NotRecovered,
+	// WouldDelete, RolloutPaused or the state of the revision that the XR selects.
 	Reason string `json:"reason"`
 
 	// Message is the cause.
@@ -228,6 +330,9 @@ type RolloutFailure struct {
 
 // RolloutRecord describes a past rollout.
 type RolloutRecord struct {
+	// ID of the rollout.
+	ID string `json:"id"`
+
 	// Revision that was the target.
 	Revision string `json:"revision"`
 
@@ -247,14 +352,57 @@ type RolloutRecord struct {
 	Failed int `json:"failed,omitempty"`
 }
 
-// RolloutDeletionApproval records that a user approved the deletions of a revision.
-type RolloutDeletionApproval struct {
-	// Revision that spec.approval named.
-	Revision string `json:"revision"`
+// RolloutObject identifies an XR of any kind.
+type RolloutObject struct {
+	RolloutXR `json:",inline"`
 
-	// Number is the revision's spec.revision at the time, or 0 if it no longer existed. A revert raises spec.revision.
-	Number int64 `json:"number,omitempty"`
+	// APIVersion of the XR.
+	APIVersion string `json:"apiVersion,omitempty"`
 
-	// Expired is true if the approval belongs to an earlier rollout of the revision, and has no effect.
-	Expired bool `json:"expired,omitempty"`
+	// Kind of the XR.
+	Kind string `json:"kind,omitempty"`
+}
+
+// States of a RolloutDeletion, in the order in which the status lists them.
+const (
+	// DeletionHalts needs an approval, and halts the rollout.
+	DeletionHalts = "Halts"
+	// DeletionUnapproved needs an approval, but does not halt the rollout.
+	DeletionUnapproved = "Unapproved"
+	// DeletionAwaitsPrune is held for a reason that no approval ends.
+	DeletionAwaitsPrune = "AwaitsPrune"
+	// DeletionKept is held because a revision that the policy withholds may desire the resource.
+	DeletionKept = "Kept"
+	// DeletionApproved has yet to happen.
+	DeletionApproved = "Approved"
+)
+
+// RolloutDeletion counts the similar resources that a rollout would delete.
+type RolloutDeletion struct {
+	// ResourceName is the resources' key in the desired state.
+	ResourceName string `json:"resourceName"`
+
+	// Kind of the resources.
+	Kind string `json:"kind,omitempty"`
+
+	// Effect is Destroys or Orphans, or Deletes for an object without data of its own.
+	Effect string `json:"effect,omitempty"`
+
+	// Protected is true for protected and shared resources, which await a prune after an approval.
+	Protected bool `json:"protected,omitempty"`
+
+	// State is Halts, Unapproved, AwaitsPrune, Kept or Approved.
+	State string `json:"state"`
+
+	// Total counts the resources.
+	Total int `json:"total"`
+
+	// Held counts those that are already undesired. Previews predict the others.
+	Held int `json:"held,omitempty"`
+
+	// Example is one of the XRs that have such a resource.
+	Example RolloutObject `json:"example"`
+
+	// Tenant is the namespace of that XR or its claim.
+	Tenant string `json:"tenant,omitempty"`
 }

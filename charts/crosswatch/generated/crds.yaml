@@ -10632,6 +10632,12 @@ spec:
     - jsonPath: .status.updated
       name: UPDATED
       type: integer
+    - jsonPath: .status.behind
+      name: BEHIND
+      type: integer
+    - jsonPath: .status.unhealthy
+      name: UNHEALTHY
+      type: integer
     - jsonPath: .status.failed
       name: FAILED
       type: integer
@@ -10641,6 +10647,10 @@ spec:
     - jsonPath: .metadata.creationTimestamp
       name: AGE
       type: date
+    - jsonPath: .status.id
+      name: ID
+      priority: 1
+      type: string
     - jsonPath: .status.stableRevision
       name: STABLE
       priority: 1
@@ -10679,8 +10689,8 @@ spec:
             properties:
               abort:
                 description: |-
-                  Abort returns the XRs to the stable revision, which deletes the resources that only the aborted
-                  revision composes. It has no effect unless it names the target of an unfinished rollout.
+                  Abort returns the XRs that the rollout has moved, and approves the deletion of the resources that
+                  were created since. It also applies to revisions that differ from the named one only in labels.
                 properties:
                   revision:
                     description: Revision is the name of a CompositionRevision, as
@@ -10691,17 +10701,25 @@ spec:
                 - revision
                 type: object
               approval:
-                description: Approval lets the rollout of one revision proceed. It
-                  has no effect on other revisions.
+                description: Approval lets one rollout proceed. It has no effect on
+                  other rollouts.
+                minProperties: 2
                 properties:
-                  allowDeletions:
+                  allowUnhealthy:
                     description: |-
-                      AllowDeletions has the effect of onDeletion: Proceed for this revision. It has no effect on a
-                      revert to a revision that had this approval before, or that status.history lists as Complete.
+                      AllowUnhealthy moves the XRs that were not healthy beforehand without waiting for them to recover,
+                      and lets the rollout complete with them.
                     type: boolean
-                  revision:
-                    description: Revision is the name of a CompositionRevision, as
-                      in status.targetRevision.
+                  deletions:
+                    description: |-
+                      Deletions lists the resource names that may be deleted, as in status.deletions. A protected or
+                      shared resource still awaits a prune.
+                    items:
+                      type: string
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  rollout:
+                    description: Rollout is the ID of the rollout, as in status.id.
                     minLength: 1
                     type: string
                   step:
@@ -10709,12 +10727,13 @@ spec:
                       if they have no canary. It shortens no soak.
                     minimum: 1
                     type: integer
+                  waivePreviews:
+                    description: WaivePreviews moves the XRs whose previews fail.
+                      The health gate and the holds still apply.
+                    type: boolean
                 required:
-                - revision
+                - rollout
                 type: object
-                x-kubernetes-validations:
-                - message: set step, allowDeletions or both
-                  rule: has(self.step) || has(self.allowDeletions)
               compositionRef:
                 description: CompositionRef names the Composition. It can have only
                   one policy.
@@ -10731,6 +10750,15 @@ spec:
                 - message: compositionRef is immutable, because changing it would
                     release all XRs
                   rule: self == oldSelf
+              excludedNamespaces:
+                description: |-
+                  ExcludedNamespaces names the namespaces whose XRs, and the XRs of whose claims, move last. Neither
+                  they nor the consumers there halt a rollout or delay its completion.
+                items:
+                  type: string
+                maxItems: 1000
+                type: array
+                x-kubernetes-list-type: set
               maxFailed:
                 description: MaxFailed is the number of failed XRs that the rollout
                   tolerates. The default is 0.
@@ -10746,8 +10774,9 @@ spec:
                 type: integer
               onDeletion:
                 default: Halt
-                description: OnDeletion specifies what happens when the preview of
-                  an XR deletes a resource.
+                description: |-
+                  OnDeletion specifies what happens when the rollout would delete a resource that is not approved.
+                  Neither value releases a protected or shared resource.
                 enum:
                 - Halt
                 - Proceed
@@ -10777,16 +10806,18 @@ spec:
               settlingTime:
                 default: 2m
                 description: |-
-                  SettlingTime is how long an XR must stay healthy if the provider of a changed resource reports no
-                  generation or updates it asynchronously.
+                  SettlingTime is how long an XR must stay healthy after a failure, or after it changed a managed
+                  resource or another object whose status names no generation. It is also how long a failing XR has
+                  to recover.
                 maxLength: 32
                 type: string
                 x-kubernetes-validations:
                 - message: must be a duration that is not negative
                   rule: duration(self) >= duration('0s')
               steps:
-                description: Steps run in order, and are numbered from 1. The remaining
-                  XRs follow in a final, implicit step.
+                description: |-
+                  Steps run in order, and are numbered from 1. The remaining XRs follow in a final, implicit step.
+                  Editing the steps starts a new rollout.
                 items:
                   description: |-
                     RolloutStep waits for its approval, moves its XRs, waits until they have passed, and then soaks. A
@@ -10931,18 +10962,17 @@ spec:
               RolloutPolicyStatus is the persistent state of a rollout. Its size does not depend on the number
               of XRs.
             properties:
-              catchingUp:
-                description: |-
-                  CatchingUp is true while the target is an earlier revision, which the revision selectors of some
-                  XRs ask for. Its rollout follows that of the newest revision.
-                type: boolean
+              behind:
+                description: Behind counts the XRs that the policy keeps off the revision
+                  that they would otherwise use.
+                type: integer
               changedInStep:
                 description: ChangedInStep counts the XRs that the current step has
                   changed.
                 type: integer
               completedAt:
                 description: CompletedAt is when the rollout of the target revision
-                  was last complete.
+                  was complete.
                 format: date-time
                 type: string
               conditions:
@@ -10986,31 +11016,74 @@ spec:
                 x-kubernetes-list-map-keys:
                 - type
                 x-kubernetes-list-type: map
+              consumers:
+                description: |-
+                  Consumers counts the XRs of the same shard that compose or require an XR that the unfinished
+                  rollout has moved.
+                type: integer
               definition:
                 description: Definition is the name of the XRD that defines the XRs.
                 type: string
-              deletionApprovals:
+              deletions:
                 description: |-
-                  DeletionApprovals records the revisions that spec.approval.allowDeletions has named, so that
-                  restoring an old version of the policy does not approve other deletions.
+                  Deletions has the totals of the predicted and held deletions. Of more than 200 entries, it lists
+                  those that halt the rollout first.
                 items:
-                  description: RolloutDeletionApproval records that a user approved
-                    the deletions of a revision.
+                  description: RolloutDeletion counts the similar resources that a
+                    rollout would delete.
                   properties:
-                    expired:
-                      description: Expired is true if the approval belongs to an earlier
-                        rollout of the revision, and has no effect.
-                      type: boolean
-                    number:
-                      description: Number is the revision's spec.revision at the time,
-                        or 0 if it no longer existed. A revert raises spec.revision.
-                      format: int64
-                      type: integer
-                    revision:
-                      description: Revision that spec.approval named.
+                    effect:
+                      description: Effect is Destroys or Orphans, or Deletes for an
+                        object without data of its own.
                       type: string
+                    example:
+                      description: Example is one of the XRs that have such a resource.
+                      properties:
+                        apiVersion:
+                          description: APIVersion of the XR.
+                          type: string
+                        kind:
+                          description: Kind of the XR.
+                          type: string
+                        name:
+                          description: Name of the XR.
+                          type: string
+                        namespace:
+                          description: Namespace is empty for a cluster-scoped XR.
+                          type: string
+                      required:
+                      - name
+                      type: object
+                    held:
+                      description: Held counts those that are already undesired. Previews
+                        predict the others.
+                      type: integer
+                    kind:
+                      description: Kind of the resources.
+                      type: string
+                    protected:
+                      description: Protected is true for protected and shared resources,
+                        which await a prune after an approval.
+                      type: boolean
+                    resourceName:
+                      description: ResourceName is the resources' key in the desired
+                        state.
+                      type: string
+                    state:
+                      description: State is Halts, Unapproved, AwaitsPrune, Kept or
+                        Approved.
+                      type: string
+                    tenant:
+                      description: Tenant is the namespace of that XR or its claim.
+                      type: string
+                    total:
+                      description: Total counts the resources.
+                      type: integer
                   required:
-                  - revision
+                  - example
+                  - resourceName
+                  - state
+                  - total
                   type: object
                 type: array
                 x-kubernetes-list-type: atomic
@@ -11018,12 +11091,32 @@ spec:
                 description: Failed counts the XRs to which maxFailed applies.
                 type: integer
               failures:
-                description: Failures describes up to 10 of the XRs that failed or
-                  halted the rollout.
+                description: |-
+                  Failures describes up to maxFailed + 10 failed XRs. They stay listed during a halt, even if they
+                  recover or are deleted.
                 items:
-                  description: RolloutFailure describes an XR that failed or halted
-                    the rollout.
+                  description: RolloutFailure describes an XR that failed or stays
+                    behind.
                   properties:
+                    consumer:
+                      description: Consumer is set if the failing XR is a consumer
+                        of this one.
+                      properties:
+                        apiVersion:
+                          description: APIVersion of the XR.
+                          type: string
+                        kind:
+                          description: Kind of the XR.
+                          type: string
+                        name:
+                          description: Name of the XR.
+                          type: string
+                        namespace:
+                          description: Namespace is empty for a cluster-scoped XR.
+                          type: string
+                      required:
+                      - name
+                      type: object
                     message:
                       description: Message is the cause.
                       type: string
@@ -11034,8 +11127,13 @@ spec:
                       description: Namespace is empty for a cluster-scoped XR.
                       type: string
                     reason:
-                      description: Reason is Unhealthy, DeadlineExceeded, PreviewFailed
-                        or WouldDelete.
+                      description: |-
+                        Reason is Unhealthy, DeadlineExceeded or PreviewFailed. For a skipped XR, it can also be NotRecovered,
+                        WouldDelete, RolloutPaused or the state of the revision that the XR selects.
+                      type: string
+                    tenant:
+                      description: Tenant is the namespace of the failing XR or its
+                        claim.
                       type: string
                   required:
                   - name
@@ -11045,8 +11143,8 @@ spec:
                 x-kubernetes-list-type: atomic
               history:
                 description: |-
-                  History describes the last 10 rollouts that completed or were superseded, oldest first. It also keeps
-                  the last complete one, and those of revisions that XRs still select.
+                  History describes the last 10 rollouts that completed or were superseded, oldest first. No decision
+                  depends on it.
                 items:
                   description: RolloutRecord describes a past rollout.
                   properties:
@@ -11057,6 +11155,9 @@ spec:
                     failed:
                       description: Failed counts the XRs that had failed at the end.
                       type: integer
+                    id:
+                      description: ID of the rollout.
+                      type: string
                     phase:
                       description: Phase is Complete, or the phase in which another
                         revision superseded this one.
@@ -11074,20 +11175,29 @@ spec:
                       type: integer
                   required:
                   - endedAt
+                  - id
                   - phase
                   - revision
                   - startedAt
                   type: object
                 type: array
                 x-kubernetes-list-type: atomic
+              id:
+                description: ID identifies the current rollout. It is random.
+                type: string
               inFlight:
                 description: InFlight counts the XRs to which maxInFlight applies.
                 type: integer
               lastHandledReconcileAt:
                 description: |-
                   LastHandledReconcileAt is the last value of the annotation crossplane.io/reconcile-requested-at,
-                  which retries a halted or rolled back rollout.
+                  which resumes a halted or rolled back rollout.
                 type: string
+              mixedFleet:
+                description: |-
+                  MixedFleet is true from the time that a policy without a status found XRs on different revisions
+                  until it is resumed.
+                type: boolean
               moves:
                 description: |-
                   Moves lists the XRs that may switch revision and have not passed yet. It is written before they
@@ -11096,17 +11206,33 @@ spec:
                   description: RolloutMove allows one XR to switch to a revision,
                     and follows it until it has passed.
                   properties:
-                    deletionDelay:
-                      description: DeletionDelay is how long the XR must stay healthy
-                        for its deletions to take effect.
+                    arrivedAt:
+                      description: ArrivedAt is set once the XR has switched.
+                      format: date-time
+                      type: string
+                    content:
+                      description: Content of that revision.
+                      type: string
+                    failingSince:
+                      description: FailingSince is set from a failure of the XR or
+                        a consumer until they are healthy again.
+                      format: date-time
                       type: string
                     failure:
-                      description: Failure is Unhealthy or DeadlineExceeded from the
-                        time that the XR fails until it passes.
+                      description: Failure is Unhealthy, DeadlineExceeded or NotRecovered
+                        from the time that the XR fails until it passes.
+                      type: string
+                    from:
+                      description: From is the last proven revision that the XR used.
                       type: string
                     healthySince:
                       description: HealthySince is set while the XR is healthy on
                         the revision.
+                      format: date-time
+                      type: string
+                    leftAt:
+                      description: LeftAt is when the XR was allowed to leave that
+                        revision.
                       format: date-time
                       type: string
                     name:
@@ -11119,9 +11245,9 @@ spec:
                       description: Reason becomes the reason of the XR's RevisionAssigned
                         condition.
                       type: string
-                    released:
-                      description: Released is true once the XR no longer counts toward
-                        maxInFlight.
+                    recovering:
+                      description: Recovering is true while the XR still reports the
+                        failure that it had before the move.
                       type: boolean
                     revision:
                       description: Revision to which the XR switches.
@@ -11133,10 +11259,24 @@ spec:
                       description: StartedAt is when the move was allowed.
                       format: date-time
                       type: string
+                    suspect:
+                      description: Suspect is true if no other XR may move until this
+                        one has passed or failed.
+                      type: boolean
+                    tenant:
+                      description: Tenant is the namespace of the XR or its claim.
+                      type: string
                     uid:
                       description: UID of the XR.
                       type: string
+                    waitingSince:
+                      description: WaitingSince is the start of the progress deadline,
+                        which does not run while a deletion is pending.
+                      format: date-time
+                      type: string
                   required:
+                  - content
+                  - leftAt
                   - name
                   - reason
                   - revision
@@ -11151,28 +11291,117 @@ spec:
                   status describes, or -1 if there is none.
                 format: int64
                 type: integer
+              observedRevision:
+                description: ObservedRevision is the spec.revision of the newest revision
+                  that this status accounts for.
+                format: int64
+                type: integer
+              origin:
+                description: Origin is the UID of the policy that derived this status.
+                  A successor inherits it.
+                type: string
               phase:
                 description: Phase summarizes the conditions.
                 type: string
-              returning:
-                description: Returning is Aborted, RolledBack or Reverted while XRs
-                  must go back to the stable revision.
-                type: string
+              revisions:
+                description: Revisions lists the revisions whose rollouts are unfinished
+                  or withdrawn.
+                items:
+                  description: RolloutRevision is a revision that has not completed
+                    a rollout.
+                  properties:
+                    content:
+                      description: Content is a hash of the revision's spec and its
+                        crosswatch.io annotations.
+                      type: string
+                    failed:
+                      description: |-
+                        Failed is true if an earlier rollout of the revision ended in a halt. Its content then reaches no
+                        further XR until the policy is resumed.
+                      type: boolean
+                    name:
+                      description: Name of the CompositionRevision.
+                      type: string
+                    since:
+                      description: Since is when the revision was listed.
+                      format: date-time
+                      type: string
+                    state:
+                      description: State is Unfinished or Queued or, for a withdrawn
+                        revision, Aborted, RolledBack or Reverted.
+                      type: string
+                  required:
+                  - content
+                  - name
+                  - since
+                  - state
+                  type: object
+                type: array
+                x-kubernetes-list-type: atomic
               skipped:
-                description: |-
-                  Skipped counts the XRs that stay behind without failing: they are paused, their preview also
-                  fails on the stable revision, or their revision selector asks for another revision.
-                type: integer
+                description: Skipped describes up to 10 XRs that stay behind, or stay
+                  unhealthy, without halting the rollout.
+                items:
+                  description: RolloutFailure describes an XR that failed or stays
+                    behind.
+                  properties:
+                    consumer:
+                      description: Consumer is set if the failing XR is a consumer
+                        of this one.
+                      properties:
+                        apiVersion:
+                          description: APIVersion of the XR.
+                          type: string
+                        kind:
+                          description: Kind of the XR.
+                          type: string
+                        name:
+                          description: Name of the XR.
+                          type: string
+                        namespace:
+                          description: Namespace is empty for a cluster-scoped XR.
+                          type: string
+                      required:
+                      - name
+                      type: object
+                    message:
+                      description: Message is the cause.
+                      type: string
+                    name:
+                      description: Name of the XR.
+                      type: string
+                    namespace:
+                      description: Namespace is empty for a cluster-scoped XR.
+                      type: string
+                    reason:
+                      description: |-
+                        Reason is Unhealthy, DeadlineExceeded or PreviewFailed. For a skipped XR, it can also be NotRecovered,
+                        WouldDelete, RolloutPaused or the state of the revision that the XR selects.
+                      type: string
+                    tenant:
+                      description: Tenant is the namespace of the failing XR or its
+                        claim.
+                      type: string
+                  required:
+                  - name
+                  - reason
+                  type: object
+                type: array
+                x-kubernetes-list-type: atomic
               soakStartedAt:
                 description: SoakStartedAt is set while the current step soaks.
                 format: date-time
+                type: string
+              stableContent:
+                description: StableContent is the stable revision's content, as in
+                  revisions.
                 type: string
               stableRevision:
                 description: StableRevision is the revision that new XRs get, and
                   to which a rollback returns.
                 type: string
               startedAt:
-                description: StartedAt is when the target revision last changed.
+                description: StartedAt is when the current rollout started.
                 format: date-time
                 type: string
               step:
@@ -11183,16 +11412,24 @@ spec:
                 description: StepStartedAt is when the current step was reached.
                 format: date-time
                 type: string
+              stepsHash:
+                description: StepsHash identifies the steps of the current rollout.
+                type: string
               targetRevision:
-                description: TargetRevision is the Composition's newest revision,
-                  unless catchingUp is true.
+                description: TargetRevision is the Composition's newest revision.
+                  Once that is stable, it can be a queued one.
                 type: string
               total:
                 description: Total counts the XRs that would use the target revision
                   without the policy.
                 type: integer
+              unhealthy:
+                description: Unhealthy counts the XRs that are failing, or that have
+                  not been healthy since before they moved.
+                type: integer
               updated:
-                description: Updated counts the XRs that use the target revision.
+                description: Updated counts the XRs that use the content of the target
+                  revision.
                 type: integer
             type: object
         required:

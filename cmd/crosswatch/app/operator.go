@@ -352,6 +352,7 @@ func (op *operator) compositeReconciler(xrd *v1.CompositeResourceDefinition, c *
 
 		CreationGracePeriod: o.CreationGracePeriod,
 		Deletions:           deletions,
+		Rollouts:            op.rollouts,
 		Edits:               &op.edits,
 		Converged:           op.convergence.IsConverged,
 		DeletionGracePeriod: o.DeletionGracePeriod,

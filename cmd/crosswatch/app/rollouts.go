@@ -13,6 +13,8 @@ func (op *operator) setUpRollouts() (err error) {
 		Engine:         op.engine,
 		Previews:       op.newPreviewService(),
 		PreviewTimeout: op.options.pipelineTimeout(),
+		GracePeriod:    op.options.DeletionGracePeriod,
+		Converged:      op.convergence.IsConverged,
 		Topology:       op.topology,
 		Events:         op.mgr.GetEventRecorder("crosswatch"),
 		Clock:          op.options.Clock,

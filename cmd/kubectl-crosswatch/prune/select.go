@@ -129,7 +129,7 @@ func (r *root) condition(conditionType string) commonv1.Condition {
 // otherHold describes the holds that no confirmation ends, or returns "".
 func (r *root) otherHold() string {
 	held := r.condition(commonv1.TypeDeletionsHeld)
-	if held.Reason == "" || held.Reason == commonv1.ReasonResourcesProtected || held.Reason == commonv1.ReasonResourcesShared {
+	if held.Reason != commonv1.ReasonInputsIncomplete && held.Reason != commonv1.ReasonRequiredByOtherXRs {
 		return ""
 	}
 	return held.Reason + ": " + held.Message

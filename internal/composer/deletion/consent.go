@@ -53,8 +53,11 @@ func (a *assessment) exceedsPrevious(r xr.HeldResource) bool {
 func (a *assessment) under(id string) Decision {
 	a.survey(id)
 	hold, d := a.Next, Decision{Verdicts: make([]Verdict, len(a.Candidates))}
+	if a.Previous != nil && id == a.Previous.ID {
+		hold.Since = a.Previous.Since
+	}
 	for i, c := range a.Candidates {
-		d.Verdicts[i] = a.verdictOn(c)
+		d.Verdicts[i] = withRolloutHold(c, a.verdictOn(c))
 	}
 	a.includeTwins(d.Verdicts)
 	for _, v := range d.Verdicts {
@@ -112,6 +115,14 @@ func (a *assessment) verdictOn(c Candidate) (v Verdict) {
 	}
 	v.NeedsConsent = v.NeedsConsent && !a.Teardown
 	return withRestoredHold(c, v)
+}
+
+// withRolloutHold lists a resource that a rollout holds, so that a prune can release it too.
+func withRolloutHold(c Candidate, v Verdict) Verdict {
+	if r := &v.Resources[0]; c.RolloutCause() != "" {
+		v.NeedsConsent, r.Reason, r.RolloutOf = true, cmp.Or(r.Reason, xr.HoldRollout), c.RolloutOf
+	}
+	return v
 }
 
 // withRestoredHold continues a hold whose cause was not restored, or not yet.

@@ -24,12 +24,13 @@ const (
 	InUse
 	Shared
 	Protected
+	Rollout
 )
 
 // A Hold keeps one deletion from happening.
 type Hold struct {
 	Kind Kind
-	// Cause follows "because" in a message. It is set for IncompleteInputs and InUse, and no decision
+	// Cause follows "because" in a message. It is set for IncompleteInputs, InUse and Rollout, and no decision
 	// depends on its text.
 	Cause string
 }
@@ -67,6 +68,17 @@ type Candidate struct {
 	// Incomplete is set if the pipeline might desire the resource, given all of its inputs.
 	Incomplete string
 	InUse      string
+	// RolloutOf is as in xr.HeldResource. Withheld is set if the pipeline might desire the resource, given
+	// the revisions that RolloutPolicies keep from the XR and from the XRs that it depends on.
+	RolloutOf, Withheld string
+}
+
+// RolloutCause returns the cause of the candidate's Rollout hold, or "".
+func (c Candidate) RolloutCause() string {
+	if c.Withheld != "" || c.RolloutOf == "" {
+		return c.Withheld
+	}
+	return fmt.Sprintf("a rollout of Composition %q may have caused the omission. An administrator can approve it with `kubectl crosswatch rollout promote`", c.RolloutOf)
 }
 
 // Input holds the facts about the undesired resources of one XR.
@@ -176,6 +188,7 @@ func (in Input) unchangedHold() *xr.Hold {
 func holdsOf(c Candidate, v Verdict, confirmed bool) (holds []Hold) {
 	unconfirmed, incomplete := v.NeedsConsent && !confirmed, cmp.Or(c.Incomplete, c.Unknown)
 	shared := slices.ContainsFunc(v.Resources, func(r xr.HeldResource) bool { return r.Shared })
+	onlyRollout := v.has(xr.HoldRollout) && !slices.ContainsFunc(v.Resources, xr.HeldResource.NeedsPrune)
 	for _, rule := range []struct {
 		hold    Hold
 		applies bool
@@ -184,7 +197,8 @@ func holdsOf(c Candidate, v Verdict, confirmed bool) (holds []Hold) {
 		{Hold{IncompleteInputs, incomplete}, incomplete != ""},
 		{Hold{InUse, c.InUse}, c.InUse != ""},
 		{Hold{Kind: Shared}, unconfirmed && shared},
-		{Hold{Kind: Protected}, unconfirmed && (!shared || v.has(xr.HoldProtected))},
+		{Hold{Kind: Protected}, unconfirmed && (!shared && !onlyRollout || v.has(xr.HoldProtected))},
+		{Hold{Rollout, c.RolloutCause()}, unconfirmed && (onlyRollout || c.RolloutCause() != "")},
 	} {
 		if rule.applies {
 			holds = append(holds, rule.hold)

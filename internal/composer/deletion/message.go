@@ -38,11 +38,17 @@ func (d Decision) Reason() string {
 		return ""
 	case slices.ContainsFunc(d.Hold.Resources, func(r xr.HeldResource) bool { return r.Shared }):
 		return commonv1.ReasonResourcesShared
+	case d.isOnlyForRollouts():
+		return commonv1.ReasonHeldByRollout
 	}
 	return commonv1.ReasonResourcesProtected
 }
 
-// Causes returns one stable message for each cause of a hold that no confirmation ends.
+func (d Decision) isOnlyForRollouts() bool {
+	return !slices.ContainsFunc(d.Hold.Resources, xr.HeldResource.NeedsPrune) && Verdict{Resources: d.Hold.Resources}.has(xr.HoldRollout)
+}
+
+// Causes returns one stable message for each Hold.Cause.
 func (d Decision) Causes() []string {
 	held := map[string][]string{}
 	for _, v := range d.Verdicts {
@@ -70,14 +76,14 @@ func (d Decision) Instructions() string {
 		}
 	}
 	// The objects that cause the hold must not be among those that a long list only counts.
-	for _, reason := range []xr.HoldReason{xr.HoldProtected, xr.HoldShared, xr.HoldCompanion, ""} {
+	for _, reason := range []xr.HoldReason{xr.HoldProtected, xr.HoldShared, xr.HoldCompanion, xr.HoldRollout, ""} {
 		for _, r := range hold.Resources {
 			if r.Reason == reason {
 				names[r.Effect] = append(names[r.Effect], nameOf(r))
 			}
 		}
 	}
-	sentences := []string{fmt.Sprintf("The pipeline no longer desires resources that hold data. Revert the change, or confirm it with "+
+	sentences := []string{fmt.Sprintf("The pipeline no longer desires resources that may hold data. Revert the change, or confirm it with "+
 		"`kubectl crosswatch prune` or the annotation %s=%s on this object", v1.AnnotationPrune, hold.ID)}
 	if d.Confirmed {
 		sentences[0] = fmt.Sprintf("Hold %s is confirmed, and its deletions are in progress. If this persists, check the Synced and Healthy conditions", hold.ID)

@@ -18,7 +18,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
-	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/rollout"
@@ -72,6 +71,8 @@ func (v verdicts) previewOf(kind schema.GroupKind, m *rollout.Member) rollout.Pr
 		return rollout.Preview{Verdict: rollout.Changes}
 	case verdict == rollout.Unknown:
 		return rollout.Preview{}
+	case verdict == rollout.Deletes:
+		return rollout.Preview{Verdict: verdict, Deletions: []rollout.Deletion{{UID: m.UID, ResourceName: "resources of XRs", Effect: "see their diffs"}}}
 	default:
 		return rollout.Preview{Verdict: verdict, Message: "see its diff"}
 	}
@@ -123,7 +124,7 @@ func (s *session) forecast(ctx context.Context, in rollout.Input, known verdicts
 		return nil, err
 	}
 	f := rollout.Predict(clock.RealClock{}, in, func(m *rollout.Member) rollout.Preview { return known.previewOf(k.gvk.GroupKind(), m) })
-	if f.Status.StartedAt.Equal(in.Policy.Status.StartedAt) {
+	if f.Status.ObservedRevision == in.Policy.Status.ObservedRevision {
 		return ongoingRollout(in.Policy), nil // The change creates no revision.
 	}
 	out := describeRollout(in.Policy, &f.Status)
@@ -169,9 +170,9 @@ func ongoingRollout(p *v1alpha1.RolloutPolicy) *queryv1alpha1.RolloutForecast {
 }
 
 func describeRollout(p *v1alpha1.RolloutPolicy, status *v1alpha1.RolloutPolicyStatus) *queryv1alpha1.RolloutForecast {
-	ready := status.GetCondition(commonv1.TypeReady)
+	c := status.GetCondition(v1alpha1.TypeRolledOut)
 	return &queryv1alpha1.RolloutForecast{
-		Policy: p.Name, Composition: p.Spec.CompositionRef.Name, Phase: string(status.Phase), Reason: ready.Reason, Message: ready.Message,
+		Policy: p.Name, Composition: p.Spec.CompositionRef.Name, Phase: string(status.Phase), Reason: c.Reason, Message: c.Message,
 		Step: status.Step, Steps: len(p.Spec.Steps) + 1, Total: status.Total,
 	}
 }

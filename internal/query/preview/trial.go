@@ -4,21 +4,28 @@
 package preview
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"maps"
+	"reflect"
 	"slices"
-	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/internal/composer/deletion"
+	"github.com/crosswatch-io/crosswatch/internal/rollout"
 	"github.com/crosswatch-io/crosswatch/internal/shard"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 	"github.com/crosswatch-io/crosswatch/internal/xr/health"
+	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
 )
 
 // A Trial previews XRs on revisions that they do not use yet. It is safe for concurrent use. It keeps
@@ -44,14 +51,12 @@ func (t Trial) Close() { t.session.view.Close() }
 
 // An Effect summarizes the next reconcile of an XR and of the nested XRs that it would change.
 type Effect struct {
-	// Changed is true if any object would change, including the XR's status and readiness.
+	// Changed is true if any object would be created or changed, including the XR's status and readiness.
 	Changed bool
 	// Settles is true if the conditions of a changed object could hide a failed update for a while.
 	Settles bool
-	// Deleted names the objects that would be deleted, sorted, and DeletionDelay is their longest grace
-	// period.
-	Deleted       []string
-	DeletionDelay time.Duration
+	// Deleted lists the objects that would be undesired, whether or not they would be held.
+	Deleted []rollout.Deletion
 	// Err is the first failure. It is redacted.
 	Err error
 }
@@ -61,25 +66,104 @@ func (t Trial) Run(ctx context.Context, kind schema.GroupKind, key types.Namespa
 	root := objectKey{kind, key}
 	w := &walk{session: t.session, overlay: overlay{}, visited: sets.New[objectKey](), revisions: map[objectKey]string{root: revision}}
 	w.visit(ctx, root, nil)
+	w.addVerdicts()
 	for i := range w.results {
 		e.add(&w.results[i], i == 0)
-	}
-	for _, c := range w.overlay {
-		if c.after == nil {
-			e.Deleted = append(e.Deleted, identify(c.before).String())
-		} else if c.before != nil && health.CanLag(c.before, c.after) {
-			e.Settles = true
+		for _, v := range deletion.Decide(w.results[i].facts).Verdicts {
+			e.Deleted = append(e.Deleted, rollout.DeletionsOf(v.Resources)...)
 		}
 	}
-	slices.Sort(e.Deleted)
+	for _, c := range w.overlay {
+		e.Settles = e.Settles || c.after != nil && health.CanLag(c.before, c.after)
+	}
 	return e
 }
 
-func (e *Effect) add(r *result, isRoot bool) {
-	e.Changed = e.Changed || len(r.Changes) > 0 || r.trial.conditionsChange
-	if r.deletes() {
-		e.DeletionDelay = max(e.DeletionDelay, r.trial.deletionDelay)
+// maxRounds limits the consecutive reconciles that Foresee previews.
+const maxRounds = 4
+
+// An Outlook describes what would become of existing objects over several reconciles.
+type Outlook struct {
+	// Omitted has the objects that no reconcile would desire.
+	Omitted sets.Set[types.UID]
+	// Orphaning has the managed resources whose policies would be changed to keep their external resources.
+	Orphaning sets.Set[types.UID]
+}
+
+// Foresee previews the XRs and claims in order, on the revisions if there is one for them. It repeats that
+// with the updates of each round, because pipelines pass values on through the status. The error is redacted.
+func (t Trial) Foresee(ctx context.Context, xrs []v1alpha1.RolloutObject, revisions map[v1alpha1.RolloutObject]string) (Outlook, error) {
+	keyFor := func(x v1alpha1.RolloutObject) objectKey {
+		return newKey(schema.FromAPIVersionAndKind(x.APIVersion, x.Kind).GroupKind(), x.Namespace, x.Name)
 	}
+	byKey, updates, o := map[objectKey]string{}, overlay{}, Outlook{Orphaning: sets.New[types.UID]()}
+	for x, revision := range revisions {
+		byKey[keyFor(x)] = revision
+	}
+	for round, changed := 0, true; changed && round < maxRounds; round++ {
+		w := &walk{session: t.session, overlay: maps.Clone(updates), visited: sets.New[objectKey](), revisions: byKey}
+		for _, x := range xrs {
+			w.visit(ctx, keyFor(x), nil)
+		}
+		if err := o.add(w); err != nil {
+			return Outlook{}, err
+		}
+		changed = w.carryOver(updates) && o.Omitted.Len() > 0
+	}
+	return o, nil
+}
+
+func (o *Outlook) add(w *walk) error {
+	omitted := sets.New[types.UID]()
+	for _, r := range w.results {
+		if r.trial.err != nil && (!r.trial.mayFail || w.revisions[keyOfReference(r.XR)] != "") {
+			return r.trial.err
+		}
+		for _, c := range r.facts.Candidates {
+			for _, object := range c.Objects {
+				if c.Incomplete == "" && (o.Omitted == nil || o.Omitted.Has(object.UID)) {
+					omitted.Insert(object.UID)
+				}
+			}
+		}
+	}
+	o.Omitted = omitted
+	o.addOrphaning(w.overlay)
+	return nil
+}
+
+func (o *Outlook) addOrphaning(changes overlay) {
+	for _, c := range changes {
+		if c.after != nil && protect.Orphans(c.after) {
+			o.Orphaning.Insert(c.after.GetUID())
+		}
+	}
+}
+
+// carryOver adds the walk's updates of existing objects to the overlay, and reports whether any was new.
+func (w *walk) carryOver(updates overlay) (changed bool) {
+	for key, c := range w.overlay {
+		if c.before != nil && c.after != nil && c != updates[key] {
+			updates[key], changed = c, true
+		}
+	}
+	for _, r := range w.results {
+		written, key := r.trial.status, keyOfReference(r.XR)
+		if written.before == nil {
+			continue
+		}
+		if last := cmp.Or(updates[key].after, written.before); !reflect.DeepEqual(onlyStatus(last), onlyStatus(written.after)) {
+			next := &unstructured.Unstructured{Object: maps.Clone(last.Object)}
+			next.Object["status"] = written.after.Object["status"]
+			updates[key], changed = change{before: written.before, after: next}, true
+		}
+	}
+	return changed
+}
+
+func (e *Effect) add(r *result, isRoot bool) {
+	writes := slices.ContainsFunc(r.Changes, func(c queryv1alpha1.ResourceChange) bool { return c.Type != queryv1alpha1.ChangeRemoved })
+	e.Changed = e.Changed || writes || r.trial.conditionsChange
 	switch {
 	case e.Err != nil:
 	case isRoot && r.Held != "":
@@ -97,7 +181,8 @@ type trialResult struct {
 	// mayFail is true for an XR that already fails, or is new and may have to wait for its inputs.
 	mayFail          bool
 	conditionsChange bool
-	deletionDelay    time.Duration
+	// status is the write of the XR's status, or zero.
+	status change
 }
 
 func newTrialResult(box *Sandbox, err error) trialResult {
@@ -106,6 +191,6 @@ func newTrialResult(box *Sandbox, err error) trialResult {
 	}
 	return trialResult{
 		err: err, mayFail: box.Stored == nil || slices.ContainsFunc(xr.New(box.Stored, false).Conditions(), failing),
-		conditionsChange: box.ConditionsChange, deletionDelay: box.GracePeriod,
+		conditionsChange: box.ConditionsChange, status: box.writes[box.key],
 	}
 }

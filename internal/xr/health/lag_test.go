@@ -20,8 +20,8 @@ func TestCanLag(t *testing.T) {
 		"generation in a condition": {object: "status: {conditions: [" + synced + "]}"},
 		"generation in the status":  {object: `status: {observedGeneration: 1, conditions: [{type: Ready, status: "True"}]}`},
 		"no generation":             {object: `status: {conditions: [{type: Synced, status: "True"}]}`, want: true},
-		"asynchronous":              {object: "status: {conditions: [" + synced + `, {type: LastAsyncOperation, status: "True"}]}`, want: true},
-		"imported by Upjet":         {object: "apiVersion: rds.aws.upbound.io/v1, status: {conditions: [" + synced + "]}", want: true},
+		"managed resource":          {object: "spec: {forProvider: {}}, status: {conditions: [" + synced + "]}", want: true},
+		"only a phase":              {object: "status: {phase: Running}", want: true},
 		"only an annotation":        {object: "status: {conditions: [" + synced + "]}", annotateOnly: true, want: true},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -12,6 +12,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
 	auditv1 "k8s.io/apiserver/pkg/apis/audit/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -68,8 +69,12 @@ func (env *Env) CreateFleet(kind schema.GroupVersionKind, count int) *framework.
 	return xrs
 }
 
-// Policy returns a RolloutPolicy with further fields of the spec, in YAML flow style.
+// Policy returns a RolloutPolicy with further fields of the spec, in YAML flow style. The settling time
+// defaults to one second.
 func Policy(env *framework.Env, name, composition, spec string) *unstructured.Unstructured {
+	if !strings.Contains(spec, "settlingTime") {
+		spec = "settlingTime: 1s, " + spec
+	}
 	p := &unstructured.Unstructured{Object: env.ParseYAML("{metadata: {name: %s}, spec: {compositionRef: {name: %q}, %s}}", name, composition, spec)}
 	p.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind(v1alpha1.KindRolloutPolicy))
 	return p
@@ -117,27 +122,56 @@ func (env *Env) Current() *v1alpha1.RolloutPolicy {
 	return p
 }
 
-// Wait waits until the Ready condition of the policy's current generation has the reason, and a
+// Wait waits until the RolledOut condition of the policy's current generation has the reason, and a
 // message with all the words. It also waits for the end of a rollback.
 func (env *Env) Wait(reason string, words ...string) (s v1alpha1.RolloutPolicyStatus) {
 	env.T.Helper()
 	env.Eventually(fmt.Sprintf("the policy to report %s with %q", reason, words), func() (bool, string) {
 		p := env.Current()
 		s = p.Status
-		ready := s.GetCondition(commonv1.TypeReady)
-		ok := ready.Reason == reason && ready.ObservedGeneration == p.Generation && s.Phase != v1alpha1.RolloutRollingBack
+		c := s.GetCondition(v1alpha1.TypeRolledOut)
+		ok := c.Reason == reason && c.ObservedGeneration == p.Generation && s.Phase != v1alpha1.RolloutRollingBack
 		for _, word := range words {
-			ok = ok && strings.Contains(ready.Message, word)
+			ok = ok && strings.Contains(c.Message, word)
 		}
-		return ok, fmt.Sprintf("%s: %s; %d of %d updated; moves: %+v", ready.Reason, ready.Message, s.Updated, s.Total, s.Moves)
+		return ok, fmt.Sprintf("%s: %s; %d of %d updated; moves: %+v", c.Reason, c.Message, s.Updated, s.Total, s.Moves)
 	})
 	return s
 }
 
-// Approve approves a step of the revision's rollout.
+// Approve approves a step of the current rollout, whose target must be the revision.
 func (env *Env) Approve(revision string, step int) {
 	env.T.Helper()
-	env.MergePatch(env.Policy, `{"spec": {"approval": {"revision": %q, "step": %d}}}`, revision, step)
+	if target := env.Current().Status.TargetRevision; target != revision {
+		env.T.Fatalf("the target is %s, want %s", target, revision)
+	}
+	env.Promote(func(a *v1alpha1.RolloutApproval) { a.Step = step })
+}
+
+// ApproveDeletions adds the resource names to the approval of the current rollout.
+func (env *Env) ApproveDeletions(names ...string) {
+	env.T.Helper()
+	env.Promote(func(a *v1alpha1.RolloutApproval) { a.Deletions = append(a.Deletions, names...) })
+}
+
+// Promote edits the approval of the current rollout.
+func (env *Env) Promote(edit func(*v1alpha1.RolloutApproval)) {
+	env.T.Helper()
+	p := env.Current()
+	approval := p.CurrentApproval()
+	approval.Rollout = p.Status.ID
+	edit(&approval)
+	raw, err := json.Marshal(approval)
+	env.Must(err)
+	env.Must(env.Client.Patch(env.T.Context(), p, client.RawPatch(types.JSONPatchType, fmt.Appendf(nil, `[{"op": "add", "path": "/spec/approval", "value": %s}]`, raw))))
+}
+
+// Resume ends a halt, and waits until the controller has seen that.
+func (env *Env) Resume() {
+	env.T.Helper()
+	token := env.Current().Status.LastHandledReconcileAt + "x"
+	env.MergePatch(env.Policy, `{"metadata": {"annotations": {%q: %q}}}`, v1.AnnotationReconcileRequestedAt, token)
+	env.Eventually("the policy to resume", env.HasField(env.Policy, token, "status", "lastHandledReconcileAt"))
 }
 
 // Abort aborts the revision, and waits until the XRs have returned.

@@ -1,0 +1,243 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package composite
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
+	"sigs.k8s.io/controller-runtime/pkg/log"
+
+	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/internal/apierror"
+	"github.com/crosswatch-io/crosswatch/internal/composer/deletion"
+	"github.com/crosswatch-io/crosswatch/internal/composer/render"
+	"github.com/crosswatch-io/crosswatch/internal/engine/store"
+	"github.com/crosswatch-io/crosswatch/internal/query/preview"
+	"github.com/crosswatch-io/crosswatch/internal/rollout"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
+)
+
+// maxForeseen limits the XRs and revisions that one reconcile previews before a deletion.
+const maxForeseen = 20
+
+// Rollouts is the part of the RolloutPolicy controller that the reconciler uses.
+type Rollouts interface {
+	Sources(ctx context.Context, x xr.XR, policies []v1alpha1.RolloutPolicy) ([]rollout.Source, error)
+	Foresee(ctx context.Context, x v1alpha1.RolloutObject, revisions map[v1alpha1.RolloutObject]string) (_ preview.Outlook, retry bool, _ error)
+	Publish(xr types.UID, report *rollout.Report)
+	Forget(xr types.UID)
+}
+
+// A judgment adds the Composition whose withheld revision keeps the resource, or "".
+type judgment struct {
+	rollout.Judgment
+
+	withheldBy string
+}
+
+// mayHaveGovernedAncestor is true if the XR must read its ancestors, which another shard may reconcile.
+func (s *scope) mayHaveGovernedAncestor(ctx context.Context) bool {
+	if !s.xr.IsComposed() {
+		return false
+	}
+	policies, err := listPolicies(ctx, s.config.Client)
+	return err != nil || len(policies) > 0
+}
+
+// holdForRollouts adds the facts about rollouts to the candidates, and returns a judgment for each.
+func (s *scope) holdForRollouts(ctx context.Context, undesired []*render.Observation, facts deletion.Input) ([]judgment, error) {
+	judgments := make([]judgment, len(undesired))
+	if len(undesired) == 0 || facts.Teardown {
+		s.state.rollout.outlooks = nil
+		return judgments, nil
+	}
+	policies, err := listPolicies(ctx, s.config.Client)
+	var sources []rollout.Source
+	if len(policies) > 0 {
+		sources, err = s.config.Rollouts.Sources(ctx, s.xr, policies)
+	}
+	if err != nil {
+		return nil, err
+	}
+	for i := range facts.Candidates {
+		c := &facts.Candidates[i]
+		judgments[i].Judgment = rollout.Judge(omissionOf(undesired[i], c, facts.Previous), sources, policies)
+		c.RolloutOf = judgments[i].HeldFor
+	}
+	s.deletions.policies = slices.DeleteFunc(slices.Clone(policies), func(p v1alpha1.RolloutPolicy) bool {
+		return !slices.ContainsFunc(sources, func(source rollout.Source) bool { return source.Policy.UID == p.UID })
+	})
+	if err := s.holdForOtherRevisions(ctx, sources, facts.Candidates, judgments); err != nil {
+		return nil, err
+	}
+	s.restartReleased(facts)
+	return judgments, nil
+}
+
+// restartReleased gives a resource a new grace period when a rollout releases it. After a switch of
+// revisions, the pipelines can take several reconciles to desire it again.
+func (s *scope) restartReleased(facts deletion.Input) {
+	if slices.ContainsFunc(facts.Candidates, func(c deletion.Candidate) bool {
+		return c.RolloutCause() == "" && c.Unknown == "" && facts.Previous.Resource(c.Objects[0].UID).Reason == xr.HoldRollout
+	}) {
+		s.deletions.queue.Interrupt()
+	}
+}
+
+func omissionOf(undesired *render.Observation, c *deletion.Candidate, hold *xr.Hold) rollout.Omission {
+	o := rollout.Omission{Created: undesired.Object.GetCreationTimestamp().Time, FollowsEdit: c.FollowsEdit, HeldFor: c.RolloutOf}
+	for i, object := range c.Objects {
+		if i == 0 || object.ResourceName != "" {
+			o.Names = append(o.Names, object.ResourceName)
+		}
+		o.NeededPrune = o.NeededPrune || hold.Resource(object.UID).NeedsPrune()
+	}
+	if hold.Lists(undesired.Object.GetUID()) {
+		o.HeldSince, _ = time.Parse(time.RFC3339Nano, hold.Since) // Without a time, the hold counts as new.
+	}
+	return o
+}
+
+// holdForOtherRevisions keeps what the same release would keep without any policy.
+func (s *scope) holdForOtherRevisions(ctx context.Context, sources []rollout.Source, candidates []deletion.Candidate, judgments []judgment) error {
+	s.expireOutlooks()
+	withheld, composition := map[v1alpha1.RolloutObject]string{}, ""
+	for i, source := range sources {
+		revisions, err := revisionsOf(ctx, s.config.Client, source.Policy.Spec.CompositionRef.Name)
+		if err != nil {
+			return err
+		}
+		if name := source.Withheld(revisions); name != "" {
+			withheld[source.XR], composition = name, max(composition, source.Policy.Spec.CompositionRef.Name)
+		}
+		if i < maxForeseen {
+			s.protectOrphaned(ctx, source.XR, source.Skipped(revisions), candidates)
+		}
+	}
+	for i, c := range candidates {
+		if len(withheld) > 0 && !judgments[i].Aborted {
+			if cause := s.withheldCause(ctx, c, withheld, composition, len(candidates)); cause != "" {
+				candidates[i].Withheld, judgments[i].withheldBy = cause, composition
+			}
+		}
+	}
+	return nil
+}
+
+// withheldCause names no other XR and quotes no error, because both can belong to another tenant.
+func (s *scope) withheldCause(ctx context.Context, c deletion.Candidate, withheld map[v1alpha1.RolloutObject]string, composition string, count int) string {
+	if self := rollout.ObjectOf(s.xr); c.FollowsEdit {
+		if withheld = map[v1alpha1.RolloutObject]string{self: withheld[self]}; withheld[self] == "" {
+			return ""
+		}
+	}
+	switch o := s.foresee(ctx, withheld, count); {
+	case o.failed:
+		return fmt.Sprintf("a RolloutPolicy withholds a newer revision of Composition %q, which may desire them and cannot be previewed", composition)
+	case !o.Omitted.Has(c.Objects[0].UID):
+		return fmt.Sprintf("a RolloutPolicy withholds a newer revision of Composition %q, with which they are desired", composition)
+	}
+	return ""
+}
+
+// protectOrphaned protects the managed resources that a skipped revision would have set to orphan.
+func (s *scope) protectOrphaned(ctx context.Context, source v1alpha1.RolloutObject, skipped []string, candidates []deletion.Candidate) {
+	for i, c := range candidates {
+		for j, object := range c.Objects {
+			if object.External == "" || object.Effect != xr.EffectDestroys {
+				continue
+			}
+			for _, revision := range skipped[:min(len(skipped), maxForeseen)] {
+				switch o := s.foresee(ctx, map[v1alpha1.RolloutObject]string{source: revision}, len(candidates)); {
+				case o.Orphaning.Has(object.UID):
+					c.Objects[j].Reason = xr.HoldProtected
+				case o.retry:
+					candidates[i].Withheld = fmt.Sprintf("a RolloutPolicy skipped revision %q, which may orphan them and cannot be previewed", revision)
+				}
+			}
+		}
+	}
+}
+
+type outlook struct {
+	preview.Outlook
+
+	failed, retry bool
+}
+
+// expireOutlooks keeps previews only for the reconciles of an XR at rest. The run that confirms a deletion
+// never reuses one.
+func (s *scope) expireOutlooks() {
+	atRest := s.trigger == nil && !s.bypassCache && s.deletions.checked == nil
+	maps.DeleteFunc(s.state.rollout.outlooks, func(_ string, o outlook) bool { return !atRest || o.retry })
+}
+
+// foresee previews the XR once for each set of revisions and number of undesired resources.
+func (s *scope) foresee(ctx context.Context, revisions map[v1alpha1.RolloutObject]string, undesired int) outlook {
+	if len(revisions) > maxForeseen {
+		return outlook{failed: true}
+	}
+	state, key := &s.state.rollout, fmt.Sprint(revisions, undesired)
+	o, known := state.outlooks[key]
+	if !known {
+		var err error
+		if o.Outlook, o.retry, err = s.config.Rollouts.Foresee(ctx, rollout.ObjectOf(s.xr), revisions); err != nil {
+			o.failed = true
+			log.FromContext(ctx).Info("Cannot preview the revisions that a RolloutPolicy keeps from the XR", "error", err.Error())
+		}
+		if state.outlooks == nil {
+			state.outlooks = map[string]outlook{}
+		}
+		state.outlooks[key] = o
+	}
+	if o.retry {
+		s.retryIn(unknownRetryDelay)
+	}
+	return o
+}
+
+// checkRolloutCache returns an error unless the decision used the current approvals. It does not compare
+// resource versions, because the status of a policy can change several times per second.
+func (s *scope) checkRolloutCache(ctx context.Context) error {
+	for _, cached := range s.deletions.policies {
+		live := &v1alpha1.RolloutPolicy{}
+		if err := s.config.APIReader.Get(ctx, types.NamespacedName{Name: cached.Name}, live); err != nil {
+			return fmt.Errorf("the watch of kind %q %w: %w", rolloutPolicyKind.Kind, store.ErrBehind, apierror.Stable(err))
+		}
+		if live.Generation != cached.Generation || live.Status.ID != cached.Status.ID {
+			return fmt.Errorf("the watch of kind %q %w", rolloutPolicyKind.Kind, store.ErrBehind)
+		}
+	}
+	return nil
+}
+
+// recordUndesired describes the decision to each policy that it concerns. The XR's own policy also lists
+// what awaits a prune.
+func (s *scope) recordUndesired(candidates []deletion.Candidate, judgments []judgment, decision deletion.Decision) {
+	var undesired []rollout.Undesired
+	for i, v := range decision.Verdicts {
+		j, waits := judgments[i], v.NeedsConsent && !decision.Confirmed
+		concerned := sets.KeySet(j.Causes).Insert(j.HeldFor, j.withheldBy)
+		if waits && s.rollout != nil {
+			concerned.Insert(s.composition)
+		}
+		for _, composition := range sets.List(concerned.Delete("")) {
+			held := waits && j.HeldFor == composition
+			for _, d := range rollout.DeletionsOf(v.Resources) {
+				undesired = append(undesired, rollout.Undesired{
+					Deletion: d, Composition: composition, Causes: slices.Sorted(slices.Values(j.Causes[composition])),
+					Held: held, AwaitsPrune: waits && !held, Withheld: waits && candidates[i].Withheld != "",
+					InGracePeriod: candidates[i].InGracePeriod, GracePeriod: s.deletions.grace,
+				})
+			}
+		}
+	}
+	s.state.rollout.report.Undesired = undesired
+}

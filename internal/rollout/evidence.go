@@ -1,0 +1,80 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package rollout
+
+import (
+	"time"
+
+	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
+)
+
+// A Report describes the reconciles of one XR in this process.
+type Report struct {
+	XR     v1alpha1.RolloutObject
+	Tenant string
+	// ReconciledAt is the start of the last reconcile after which the pipeline had nothing left to react to.
+	ReconciledAt time.Time
+	// ChangedAt is when the XR last wrote a resource whose status can hide a failed update for a while.
+	ChangedAt time.Time
+	// FailingSince is set from the time that Healthy turns False until it is True, with its message in Cause.
+	// Failing is true while it is False.
+	FailingSince time.Time
+	Failing      bool
+	Cause        string
+	// EditedAt is when a user created or last edited the XR before FailingSince. Edited is true if the XR has
+	// not been healthy since.
+	EditedAt time.Time
+	Edited   bool
+	// Undesired lists the undesired resources that concern a RolloutPolicy.
+	Undesired []Undesired
+}
+
+// ObjectOf identifies an XR.
+func ObjectOf(x xr.XR) v1alpha1.RolloutObject {
+	return v1alpha1.RolloutObject{RolloutXR: v1alpha1.RolloutXR{Namespace: x.GetNamespace(), Name: x.GetName()}, APIVersion: x.GetAPIVersion(), Kind: x.GetKind()}
+}
+
+// Evidence summarizes the Reports of a member and its consumers.
+type Evidence struct {
+	// ReconciledAt is the earliest of theirs, and ChangedAt the latest. Edited is the member's.
+	ReconciledAt, ChangedAt time.Time
+	Edited                  bool
+	// Broken is a consumer that has failed since the move without an edit of its own, or nil.
+	Broken *Report
+}
+
+// Observe sets the member's Evidence. The consumers must be in a stable order.
+func (m *Member) Observe(p *v1alpha1.RolloutPolicy, own *Report, consumers []*Report) {
+	m.Evidence = Evidence{ReconciledAt: own.ReconciledAt, ChangedAt: own.ChangedAt, Edited: own.Edited}
+	for _, c := range consumers {
+		if p.Excludes(c.Tenant) {
+			continue
+		}
+		if c.ReconciledAt.Before(m.ReconciledAt) {
+			m.ReconciledAt = c.ReconciledAt
+		}
+		if c.ChangedAt.After(m.ChangedAt) {
+			m.ChangedAt = c.ChangedAt
+		}
+		if !c.FailingSince.Before(m.LeftAt) && c.EditedAt.Before(m.LeftAt) && (m.Broken == nil || c.Failing && !m.Broken.Failing) {
+			m.Broken = c
+		}
+	}
+}
+
+// verdict returns the health of the member together with its consumers.
+func (m *Member) verdict() Health {
+	switch {
+	case m.Broken == nil || m.Health == Failing:
+		return m.Health
+	case m.Broken.Failing:
+		return Failing
+	}
+	return Pending
+}
+
+// isBeingEdited reports whether a member that is Pending only works on an edit, which is no sign of a bad
+// revision.
+func (m *Member) isBeingEdited() bool { return m.Broken == nil && (m.Edited || m.HealthSince.IsZero()) }
