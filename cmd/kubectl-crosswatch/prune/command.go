@@ -6,16 +6,13 @@
 package prune
 
 import (
-	"bufio"
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 	"k8s.io/apimachinery/pkg/api/meta"
-	"k8s.io/cli-runtime/pkg/printers"
 	"k8s.io/client-go/dynamic"
 
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/cli"
@@ -116,26 +113,10 @@ func (c *command) run(ctx context.Context, args []string) error {
 	return err
 }
 
-// ask returns nil if the user consents. Piped input was not written in response to the list.
+// ask returns nil if the user consents.
 func (c *command) ask(ctx context.Context) error {
 	if c.yes {
 		return nil
 	}
-	if !printers.IsTerminal(c.In) {
-		return errors.New("nothing was confirmed, because standard input is not a terminal: pass --yes to confirm without a prompt")
-	}
-	fmt.Fprint(c.ErrOut, `Type "yes" to prune these resources: `)
-	answer := make(chan string, 1)
-	go func() {
-		line, _ := bufio.NewReader(c.In).ReadString('\n') // A failed read declines.
-		answer <- strings.TrimSpace(line)
-	}()
-	select {
-	case <-ctx.Done():
-	case line := <-answer:
-		if line == "yes" {
-			return nil
-		}
-	}
-	return errors.New("nothing was confirmed")
+	return c.Confirm(ctx, "prune these resources")
 }

@@ -118,7 +118,7 @@ func (c *Client) current(ctx context.Context, name string) (*v1alpha1.RolloutPol
 	switch {
 	case p.Status.ObservedGeneration != p.Generation:
 		return nil, staleError("the policy's current spec")
-	case p.Status.Phase != v1alpha1.RolloutInvalid && cmp.Or(p.Annotations[v1.AnnotationReconcileRequestedAt], handled) != handled:
+	case isActive(p) && cmp.Or(p.Annotations[v1.AnnotationReconcileRequestedAt], handled) != handled:
 		return nil, staleError("the request to retry")
 	}
 	switch observed, err := c.hasObservedComposition(ctx, p); {
@@ -131,14 +131,14 @@ func (c *Client) current(ctx context.Context, name string) (*v1alpha1.RolloutPol
 }
 
 func (c *Client) hasObservedComposition(ctx context.Context, p *v1alpha1.RolloutPolicy) (bool, error) {
-	reportsMissing, newest := ready(p).Reason == v1alpha1.ReasonCompositionNotFound, newestRevision(p)
+	reportsMissing, newest := rolledOut(p).Reason == v1alpha1.ReasonCompositionNotFound, newestRevision(p)
 	composition, err := c.composition(ctx, p.Spec.CompositionRef.Name)
 	switch {
 	case apierrors.IsNotFound(err):
-		return reportsMissing, nil
+		return reportsMissing || p.Status.Phase == v1alpha1.RolloutInvalid, nil
 	case err != nil:
 		return false, err
-	case p.Status.Phase == v1alpha1.RolloutInvalid:
+	case !isActive(p):
 		return !reportsMissing, nil
 	case newest == "":
 		return false, nil
@@ -153,14 +153,25 @@ func (c *Client) hasObservedComposition(ctx context.Context, p *v1alpha1.Rollout
 
 // newestRevision returns the name of the newest revision that the policy has observed, or "".
 func newestRevision(p *v1alpha1.RolloutPolicy) string {
-	if p.Status.CatchingUp {
+	if isCatchingUp(p) {
 		return p.Status.StableRevision
 	}
 	return p.Status.TargetRevision
 }
 
-func ready(p *v1alpha1.RolloutPolicy) commonv1.Condition {
-	return p.Status.GetCondition(commonv1.TypeReady)
+// isCatchingUp reports whether the target is older than the stable revision.
+func isCatchingUp(p *v1alpha1.RolloutPolicy) bool {
+	target := p.Status.Unproven(p.Status.TargetRevision)
+	return target != nil && target.State == v1alpha1.RevisionQueued
+}
+
+// isActive is false if the policy is invalid, or lacks its Composition or XRD.
+func isActive(p *v1alpha1.RolloutPolicy) bool {
+	return p.Status.Phase != v1alpha1.RolloutInvalid && p.Status.Phase != v1alpha1.RolloutWaiting
+}
+
+func rolledOut(p *v1alpha1.RolloutPolicy) commonv1.Condition {
+	return p.Status.GetCondition(v1alpha1.TypeRolledOut)
 }
 
 // finalStep returns the number of the implicit step that moves the remaining XRs.

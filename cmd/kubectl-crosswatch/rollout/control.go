@@ -14,7 +14,6 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
-	"github.com/crosswatch-io/crosswatch/internal/rollout"
 )
 
 const revisionUsage = "Fail unless this CompositionRevision is the target."
@@ -43,7 +42,9 @@ func newResumeCommand(c *command) *cobra.Command {
 		Short: "Continue a paused rollout, or retry a failed one",
 		Long: `Continue a paused rollout, or retry one that has halted or was rolled back automatically. A retry
 disregards failed XRs that have since been deleted, paused or pinned. If a rollout is both paused and
-halted, the first resume only unpauses it.`,
+halted, the first resume only unpauses it.
+
+If a new or restored policy has found XRs on different revisions, resume accepts its stable revision.`,
 		Example: "  kubectl crosswatch rollout resume databases",
 	})
 }
@@ -53,7 +54,7 @@ func (c *command) resume(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	hasFailed := p.Status.Phase == v1alpha1.RolloutHalted || p.Status.Phase == v1alpha1.RolloutRolledBack
+	hasFailed := needsRetry(p)
 	switch {
 	case p.Spec.Paused:
 		if err := c.client.update(ctx, p, operation{Op: "remove", Path: "/spec/paused"}); err != nil {
@@ -63,6 +64,11 @@ func (c *command) resume(ctx context.Context) error {
 		if hasFailed && !p.IsAborted() {
 			c.printf("The rollout is still %s. To retry revision %q, run resume again.", activity(p), p.Status.TargetRevision)
 		}
+	case p.Status.MixedFleet:
+		if err := c.client.update(ctx, p, requestRetry(p)...); err != nil {
+			return err
+		}
+		c.printf("Accepted revision %q as stable. The target is revision %q.", p.Status.StableRevision, p.Status.TargetRevision)
 	case p.IsAborted():
 		return abortedError(p)
 	case hasFailed:
@@ -74,6 +80,14 @@ func (c *command) resume(ctx context.Context) error {
 		c.printf("RolloutPolicy %q is neither paused nor halted. %s.", c.name, describe(p))
 	}
 	return nil
+}
+
+// needsRetry is also true while the previews of content that has failed before delay its halt.
+func needsRetry(p *v1alpha1.RolloutPolicy) bool {
+	s := &p.Status
+	target := s.Unproven(s.TargetRevision)
+	return s.Phase == v1alpha1.RolloutHalted || s.Phase == v1alpha1.RolloutRolledBack ||
+		target != nil && slices.ContainsFunc(s.Revisions, func(r v1alpha1.RolloutRevision) bool { return r.Failed && r.Content == target.Content })
 }
 
 func requestRetry(p *v1alpha1.RolloutPolicy) []operation {
@@ -91,78 +105,14 @@ func abortedError(p *v1alpha1.RolloutPolicy) error {
 		p.Status.TargetRevision, p.Name)
 }
 
-func newPromoteCommand(c *command) *cobra.Command {
-	var request v1alpha1.RolloutApproval
-	cmd := c.subcommand(func(ctx context.Context) error { return c.promote(ctx, request) }, &cobra.Command{
-		Use:   "promote NAME",
-		Short: "Approve the step or the deletions that a rollout waits for",
-		Long: `Approve the step that a rollout waits for. An approval applies only to the current target revision,
-and skips no soak or health check.`,
-		Example: `  kubectl crosswatch rollout promote databases --revision databases-4f1c2ab
-  kubectl crosswatch rollout promote databases --allow-deletions`,
-	})
-	cmd.Flags().StringVar(&request.Revision, "revision", "", revisionUsage)
-	cmd.Flags().IntVar(&request.Step, "step", 0, "Approve all steps up to this one, even if they are not reached yet or have no canary.")
-	cmd.Flags().BoolVar(&request.AllowDeletions, "allow-deletions", false, "Let the revision delete resources of any XR. Fails for a revert. Without --step, no step is approved.")
-	return cmd
-}
-
-func (c *command) promote(ctx context.Context, request v1alpha1.RolloutApproval) error {
-	p, err := c.read(ctx, request.Revision)
-	if err != nil {
-		return err
-	}
-	approval, err := approve(p, request)
-	if err != nil {
-		return err
-	}
-	if err := c.client.update(ctx, p, set("/spec/approval", approval)); err != nil {
-		return err
-	}
-	if approval.Step > 0 {
-		c.printf("Revision %q is approved up to step %d of %d.", approval.Revision, approval.Step, finalStep(p))
-	}
-	if approval.AllowDeletions && !rollout.IsRevert(p) {
-		c.printf("Revision %q may delete resources.", approval.Revision)
-	}
-	return nil
-}
-
-// approve adds the request to the target's approval. An empty request means the step that is waiting.
-func approve(p *v1alpha1.RolloutPolicy, request v1alpha1.RolloutApproval) (v1alpha1.RolloutApproval, error) {
-	s, approval := &p.Status, p.CurrentApproval()
-	switch {
-	case request.Step < 0 || request.Step > finalStep(p):
-		return approval, fmt.Errorf("--step must be between 1 and %d for RolloutPolicy %q", finalStep(p), p.Name)
-	case p.IsAborted():
-		return approval, abortedError(p)
-	case !canApprove(s, request):
-		return approval, fmt.Errorf("no step of RolloutPolicy %q awaits approval. %s", p.Name, describe(p))
-	case request.AllowDeletions && rollout.IsRevert(p):
-		return approval, fmt.Errorf("--allow-deletions has no effect on the revert to revision %q: "+
-			"set spec.onDeletion of RolloutPolicy %q to Proceed until the XRs have moved", s.TargetRevision, p.Name)
-	case request.Step == 0 && !request.AllowDeletions:
-		request.Step = s.Step
-	}
-	return v1alpha1.RolloutApproval{
-		Revision: s.TargetRevision, Step: max(approval.Step, request.Step), AllowDeletions: approval.AllowDeletions || request.AllowDeletions,
-	}, nil
-}
-
-func canApprove(s *v1alpha1.RolloutPolicyStatus, request v1alpha1.RolloutApproval) bool {
-	if s.Phase == v1alpha1.RolloutComplete {
-		return request.AllowDeletions && slices.ContainsFunc(s.Failures, func(f v1alpha1.RolloutFailure) bool { return f.Reason == v1alpha1.ReasonWouldDelete })
-	}
-	return s.TargetRevision != "" && (request.Step > 0 || request.AllowDeletions || s.Phase == v1alpha1.RolloutAwaitingApproval)
-}
-
 func newAbortCommand(c *command) *cobra.Command {
 	var revision string
 	cmd := c.subcommand(func(ctx context.Context) error { return c.abort(ctx, revision) }, &cobra.Command{
 		Use:   "abort NAME",
 		Short: "Return the XRs of an unfinished rollout to the stable revision",
-		Long: `Return the XRs of an unfinished rollout to the stable revision. This DELETES the resources that only
-the aborted revision composes. The Composition is not changed. To stop without deleting, use pause.`,
+		Long: `Return the XRs of an unfinished rollout to the stable revision. This DELETES the resources that were
+created since the XRs moved, unless they are protected. It does not unset fields of external resources.
+The Composition is not changed. To stop without deleting, use pause.`,
 		Example: "  kubectl crosswatch rollout abort databases --revision databases-4f1c2ab",
 	})
 	cmd.Flags().StringVar(&revision, "revision", "", revisionUsage)
@@ -184,9 +134,10 @@ func (c *command) abort(ctx context.Context, revision string) error {
 		return err
 	}
 	c.printf("Aborted revision %q. Its XRs return to revision %q.", p.Status.TargetRevision, p.Status.StableRevision)
-	c.printf("This deletes the resources that only the aborted revision composes.")
-	if p.Status.Phase == v1alpha1.RolloutInvalid {
-		c.Warnf("no XR moves until the policy is valid: %s", ready(p).Message)
+	c.printf("This deletes the resources that were created since they moved, unless those are protected.")
+	c.Warnf("if the revision set a forProvider field for the first time, late initialization keeps that value: publish a revision that sets the former value")
+	if !isActive(p) {
+		c.Warnf("no XR can move yet: %s", rolledOut(p).Message)
 	}
 	return nil
 }

@@ -35,7 +35,7 @@ func (c *command) history(ctx context.Context, format string) error {
 	s := &p.Status
 	records := append([]v1alpha1.RolloutRecord{}, s.History...)
 	if s.StartedAt != nil && s.CompletedAt == nil {
-		records = append(records, v1alpha1.RolloutRecord{Revision: s.TargetRevision, Phase: s.Phase, StartedAt: *s.StartedAt, Updated: s.Updated, Failed: s.Failed})
+		records = append(records, v1alpha1.RolloutRecord{ID: s.ID, Revision: s.TargetRevision, Phase: s.Phase, StartedAt: *s.StartedAt, Updated: s.Updated, Failed: s.Failed})
 	}
 	if format != "default" {
 		return cli.PrintStructured(c.Out, format, map[string]any{"items": records})
@@ -44,7 +44,7 @@ func (c *command) history(ctx context.Context, format string) error {
 		fmt.Fprintf(c.ErrOut, "RolloutPolicy %q has no rollouts yet.\n", c.name)
 		return nil
 	}
-	rows := append(make([][]string, 0, 1+len(records)), []string{"REVISION", "PHASE", "UPDATED", "FAILED", "STARTED", "DURATION"})
+	rows := append(make([][]string, 0, 1+len(records)), []string{"ID", "REVISION", "PHASE", "UPDATED", "FAILED", "STARTED", "DURATION"})
 	for _, r := range records {
 		phase, took := string(r.Phase), duration.HumanDuration(r.EndedAt.Sub(r.StartedAt.Time))
 		if r.EndedAt.IsZero() {
@@ -52,7 +52,7 @@ func (c *command) history(ctx context.Context, format string) error {
 		} else if r.Phase != v1alpha1.RolloutComplete {
 			phase += " (superseded)"
 		}
-		rows = append(rows, []string{r.Revision, phase, strconv.Itoa(r.Updated), strconv.Itoa(r.Failed), r.StartedAt.UTC().Format(time.RFC3339), took})
+		rows = append(rows, []string{r.ID, r.Revision, phase, strconv.Itoa(r.Updated), strconv.Itoa(r.Failed), r.StartedAt.UTC().Format(time.RFC3339), took})
 	}
 	return cli.PrintTable(c.Out, rows)
 }

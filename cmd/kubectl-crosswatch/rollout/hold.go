@@ -102,23 +102,24 @@ func holdOf(p *v1alpha1.RolloutPolicy, m *rollout.Member, selected string) *Hold
 }
 
 func holdCause(p *v1alpha1.RolloutPolicy, m *rollout.Member) string {
+	if m.Paused {
+		return "the XR is paused"
+	}
 	s := &p.Status
-	for _, f := range s.Failures {
+	for _, f := range slices.Concat(s.Failures, s.Skipped) {
 		if f.RolloutXR == m.RolloutXR {
 			return fmt.Sprintf("%s on %s: %s", f.Reason, s.TargetRevision, f.Message)
 		}
 	}
 	switch {
-	case m.Paused:
-		return "the XR is paused"
-	case s.Phase == v1alpha1.RolloutInvalid:
-		return "the policy is invalid: " + ready(p).Message
+	case !isActive(p):
+		return "the policy is " + activity(p) + ": " + rolledOut(p).Message
 	case s.Phase == v1alpha1.RolloutComplete:
 		return "the XR has not passed a preview of " + s.TargetRevision
 	case s.Phase == v1alpha1.RolloutRollingBack && s.IsTargetStable():
 		return "the XR is waiting to return to " + s.TargetRevision
 	case s.Phase.IsStalled(), s.Phase == v1alpha1.RolloutRollingBack:
-		return fmt.Sprintf("the rollout of %s is %s (%s)", s.TargetRevision, activity(p), ready(p).Reason)
+		return fmt.Sprintf("the rollout of %s is %s (%s)", s.TargetRevision, activity(p), rolledOut(p).Reason)
 	}
 	return fmt.Sprintf("the rollout of %s is %s at step %d of %d", s.TargetRevision, activity(p), s.Step, finalStep(p))
 }

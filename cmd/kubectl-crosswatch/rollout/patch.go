@@ -55,12 +55,13 @@ func preconditions(p *v1alpha1.RolloutPolicy) []operation {
 	return slices.DeleteFunc([]operation{
 		{"test", "/metadata/uid", p.UID},
 		{"test", "/metadata/generation", p.Generation},
+		{"test", "/status/id", p.Status.ID},
 		{"test", "/status/targetRevision", p.Status.TargetRevision},
 		{"test", "/status/stableRevision", p.Status.StableRevision},
 	}, func(o operation) bool { return o.Value == "" })
 }
 
-// update applies the changes unless the spec, the target or the stable revision differs from that of p.
+// update applies the changes unless the spec, the rollout or its revisions differ from those of p.
 func (c *Client) update(ctx context.Context, p *v1alpha1.RolloutPolicy, changes ...operation) error {
 	err := c.patch(ctx, p.Name, append(preconditions(p), changes...)...)
 	if !apierrors.IsInvalid(err) {

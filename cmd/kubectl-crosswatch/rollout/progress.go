@@ -29,9 +29,9 @@ type progress struct {
 
 	format     string
 	isTerminal bool
-	// target and stage identify the last line. isOpen is true if that line has no newline yet.
-	target, stage string
-	isOpen        bool
+	// id and stage identify the last line. isOpen is true if that line has no newline yet.
+	id, stage string
+	isOpen    bool
 }
 
 func newProgress(c *command, format string) *progress {
@@ -40,15 +40,15 @@ func newProgress(c *command, format string) *progress {
 
 func (r *progress) update(p *v1alpha1.RolloutPolicy) {
 	s := &p.Status
-	if r.format != "default" || s.Phase == v1alpha1.RolloutInvalid {
+	if r.format != "default" || !isActive(p) {
 		return
 	}
-	if s.TargetRevision != r.target {
+	if s.ID != r.id {
 		r.endLine()
-		r.target, r.stage = s.TargetRevision, ""
+		r.id, r.stage = s.ID, ""
 		r.printf("%s", heading(p))
 	}
-	stage := fmt.Sprintln(s.Step, ready(p).Reason, s.Failed)
+	stage := fmt.Sprintln(s.Step, rolledOut(p).Reason, s.Failed)
 	if r.isTerminal {
 		if stage != r.stage {
 			r.endLine()
@@ -70,12 +70,12 @@ func (r *progress) endLine() {
 
 func heading(p *v1alpha1.RolloutPolicy) string {
 	switch s := &p.Status; {
-	case s.CatchingUp:
-		return fmt.Sprintf("Rollout of %s, an earlier revision that some XRs select", s.TargetRevision)
+	case isCatchingUp(p):
+		return fmt.Sprintf("Rollout %s of %s, an earlier revision that some XRs select", s.ID, s.TargetRevision)
 	case s.IsTargetStable():
-		return "Rollout of " + s.TargetRevision
+		return fmt.Sprintf("Rollout %s of %s", s.ID, s.TargetRevision)
 	default:
-		return fmt.Sprintf("Rollout of %s (stable: %s)", s.TargetRevision, s.StableRevision)
+		return fmt.Sprintf("Rollout %s of %s (stable: %s)", s.ID, s.TargetRevision, s.StableRevision)
 	}
 }
 
@@ -99,8 +99,8 @@ func (r *progress) line(p *v1alpha1.RolloutPolicy) string {
 	if s.Failed > 0 {
 		text += fmt.Sprintf(", %d failed", s.Failed)
 	}
-	if s.Skipped > 0 {
-		text += fmt.Sprintf(", %d skipped", s.Skipped)
+	if s.Consumers > 0 {
+		text += fmt.Sprintf(", consumers: %d", s.Consumers)
 	}
 	return text
 }
@@ -108,7 +108,7 @@ func (r *progress) line(p *v1alpha1.RolloutPolicy) string {
 // activities describes phases, and the reasons of the phase Progressing.
 var activities = map[string]string{
 	v1alpha1.ReasonWaitingForRevision:        "waiting for the revision",
-	v1alpha1.ReasonWaitingForHealth:          "waiting for XRs to recover",
+	v1alpha1.ReasonWaitingForHealth:          "waiting for XRs to pass",
 	string(v1alpha1.RolloutAwaitingApproval): "awaiting approval",
 	string(v1alpha1.RolloutRollingBack):      "rolling back",
 	string(v1alpha1.RolloutRolledBack):       "rolled back",
@@ -117,7 +117,7 @@ var activities = map[string]string{
 func activity(p *v1alpha1.RolloutPolicy) string {
 	state := string(p.Status.Phase)
 	if p.Status.Phase == v1alpha1.RolloutProgressing {
-		state = ready(p).Reason
+		state = rolledOut(p).Reason
 	}
 	switch i := p.Status.Step - 1; {
 	case state == v1alpha1.ReasonMoving && i == len(p.Spec.Steps):
@@ -160,7 +160,8 @@ func phaseColor(phase v1alpha1.RolloutPhase) color.Attribute {
 	return color.FgYellow
 }
 
-// finish prints the failing XRs and the outcome. p is nil if no current status is known.
+// finish prints the XRs and deletions that need attention, and the outcome. p is nil if no current
+// status is known.
 func (r *progress) finish(p *v1alpha1.RolloutPolicy) error {
 	r.endLine()
 	switch {
@@ -170,7 +171,7 @@ func (r *progress) finish(p *v1alpha1.RolloutPolicy) error {
 		p.ManagedFields = nil
 		return cli.PrintStructured(r.Out, r.format, p)
 	}
-	message, failures := ready(p).Message, p.Status.Failures
+	message, failures := rolledOut(p).Message, p.Status.Failures
 	for _, f := range failures {
 		r.printFailure(f)
 		// The condition repeats the cause of one failure.
@@ -179,13 +180,39 @@ func (r *progress) finish(p *v1alpha1.RolloutPolicy) error {
 	if more := p.Status.Failed - len(failures); more > 0 {
 		r.printf("  and %d more", more)
 	}
+	if s := &p.Status; len(s.Skipped) > 0 {
+		r.printf("XRs that stay behind or unhealthy (behind: %d, unhealthy: %d):", s.Behind, s.Unhealthy)
+		for _, f := range s.Skipped {
+			r.printFailure(f)
+		}
+	}
+	if err := r.printDeletions("Deletions:", p.Status.Deletions); err != nil {
+		return err
+	}
 	phase := r.Colorize(phaseColor(p.Status.Phase), cli.SingleLine(string(p.Status.Phase))+":")
 	_, err := fmt.Fprintln(r.Out, phase, strings.ReplaceAll(cli.SingleLine(message), ". ", ".\n")+".")
 	return err
 }
 
-func (r *progress) printFailure(f v1alpha1.RolloutFailure) {
-	fmt.Fprintf(r.Out, "  %s  %s\n", r.Colorize(color.FgRed, cli.SingleLine("✗ "+f.Key())), cli.SingleLine(f.Reason+": "+f.Message))
+func (c *command) printFailure(f v1alpha1.RolloutFailure) {
+	fmt.Fprintf(c.Out, "  %s  %s\n", c.Colorize(color.FgRed, cli.SingleLine("✗ "+f.Key())), cli.SingleLine(f.Reason+": "+f.Message))
+}
+
+// printDeletions prints nothing if there are no deletions.
+func (c *command) printDeletions(title string, deletions []v1alpha1.RolloutDeletion) error {
+	if len(deletions) == 0 {
+		return nil
+	}
+	c.printf("%s", title)
+	rows := append(make([][]string, 0, 1+len(deletions)), []string{"RESOURCE NAME", "KIND", "EFFECT", "TOTAL", "HELD", "STATE", "NEEDS PRUNE", "EXAMPLE XR"})
+	for _, d := range deletions {
+		prune := "no"
+		if d.Protected || d.State == v1alpha1.DeletionAwaitsPrune {
+			prune = "yes"
+		}
+		rows = append(rows, []string{d.ResourceName, d.Kind, d.Effect, strconv.Itoa(d.Total), strconv.Itoa(d.Held), d.State, prune, d.Example.Key()})
+	}
+	return cli.PrintTable(c.Out, rows)
 }
 
 // describe returns the phase and its explanation on one line.
@@ -193,5 +220,5 @@ func describe(p *v1alpha1.RolloutPolicy) string {
 	if p.Status.Phase == "" {
 		return "It has no status yet"
 	}
-	return cli.SingleLine(fmt.Sprintf("%s: %s", p.Status.Phase, ready(p).Message))
+	return cli.SingleLine(fmt.Sprintf("%s: %s", p.Status.Phase, rolledOut(p).Message))
 }

@@ -54,8 +54,9 @@ func newStatusCommand(shared *command) *cobra.Command {
 		Long: `Show the progress of a rollout by step, and the failing XRs with their causes. The command first
 waits until the operator has observed the current policy and Composition.
 
-Exit codes: 0 complete, 1 the command failed, 2 the policy is invalid, 3 halted or rolled back,
-4 awaiting approval or paused, 5 still in progress after --timeout or with --watch=false.`,
+Exit codes: 0 complete, 1 the command failed, 2 the policy is invalid or lacks its Composition or XRD,
+3 halted or rolled back, 4 awaiting approval or paused, 5 still in progress after --timeout or with
+--watch=false.`,
 		Example: `  kubectl apply -f composition.yaml && kubectl crosswatch rollout status databases --timeout 1h
   kubectl crosswatch rollout status databases --watch=false -o json`,
 	})
@@ -69,7 +70,7 @@ func exitCode(phase v1alpha1.RolloutPhase) int {
 	switch phase {
 	case v1alpha1.RolloutComplete:
 		return cli.ExitOK
-	case v1alpha1.RolloutInvalid:
+	case v1alpha1.RolloutInvalid, v1alpha1.RolloutWaiting:
 		return cli.ExitInvalid
 	case v1alpha1.RolloutHalted, v1alpha1.RolloutRolledBack:
 		return exitHalted

@@ -115,7 +115,7 @@ func (d *demo) shipFix(ctx context.Context) error {
 }
 
 func (d *demo) promote(ctx context.Context) error {
-	if err := d.showPlugin(ctx, "rollout promote logs", 0, "is approved"); err != nil {
+	if err := d.showPlugin(ctx, "rollout promote logs --yes", 0, "Approved"); err != nil {
 		return err
 	}
 	return errors.Join(
