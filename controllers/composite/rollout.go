@@ -130,8 +130,8 @@ func affectedByPolicy(c runningController, before, after *v1alpha1.RolloutPolicy
 }
 
 // provenOf returns a value that changes when an XR may get another revision without a move.
-func provenOf(p *v1alpha1.RolloutPolicy) [4]any {
-	return [4]any{p.Status.StableRevision, len(p.Status.Revisions), p.Status.MixedFleet, p.Spec.Paused}
+func provenOf(p *v1alpha1.RolloutPolicy) [3]any {
+	return [3]any{p.Status.StableRevision, len(p.Status.Revisions), rollout.IsFrozen(p)}
 }
 
 func (h *policyHandler) Reconcile(ctx context.Context, change policyChange) (reconcile.Result, error) {

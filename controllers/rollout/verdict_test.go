@@ -6,10 +6,12 @@ package rollout
 import (
 	"cmp"
 	"errors"
+	"strings"
 	"testing"
 	"time"
 
 	"google.golang.org/grpc/codes"
+	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/crosswatch-io/crosswatch/internal/function"
 	"github.com/crosswatch-io/crosswatch/internal/query/preview"
@@ -21,7 +23,6 @@ func TestAssessBlamesTheRevisionOnlyForItsOwnEffects(t *testing.T) {
 	type effects map[string][]preview.Effect
 	fatal, installing := preview.Effect{Err: errors.New("fatal")}, preview.Effect{Err: function.InstallingError("installing")}
 	unavailable := preview.Effect{Err: &function.CallError{Code: codes.Unavailable}}
-	deletes := func(names ...string) preview.Effect { return preview.Effect{Changed: true, Deleted: names} }
 	for name, tc := range map[string]struct {
 		job     job
 		health  rollout.Health
@@ -32,8 +33,7 @@ func TestAssessBlamesTheRevisionOnlyForItsOwnEffects(t *testing.T) {
 		"no change":        {want: rollout.Unchanged},
 		"change":           {effects: effects{"new": {{Changed: true}}}, want: rollout.Changes},
 		"deletion":         {effects: effects{"new": {deletes("a", "b")}, "own": {deletes("a")}}, want: rollout.Deletes, message: "b"},
-		"many deletions":   {effects: effects{"new": {deletes("a", "b", "c", "d")}}, want: rollout.Deletes, message: "a, b, c and 1 more"},
-		"pending deletion": {effects: effects{"new": {deletes("a")}, "own": {deletes("a")}}, want: rollout.Changes},
+		"pending deletion": {effects: effects{"new": {deletes("a")}, "own": {deletes("a")}}, want: rollout.Unchanged},
 		"failure":          {effects: effects{"new": {fatal}}, want: rollout.Fails, message: "fatal"},
 		"single failure":   {effects: effects{"new": {fatal, {}}}, want: rollout.Unknown},
 		"failing return":   {job: job{revision: "stable"}, effects: effects{"stable": {fatal}}, want: rollout.Fails},
@@ -55,27 +55,34 @@ func TestAssessBlamesTheRevisionOnlyForItsOwnEffects(t *testing.T) {
 				}
 				return preview.Effect{}
 			})
-			if got.Verdict != tc.want || tc.message != "" && got.Message != tc.message {
+			if got.Verdict != tc.want || tc.message != "" && got.Message+namesOf(got) != tc.message {
 				t.Errorf("got %s with %q, want %s with %q", verdicts[got.Verdict], got.Message, verdicts[tc.want], tc.message)
 			}
 		})
 	}
 }
 
-func TestAssessWaitsForSettlingAndDeletions(t *testing.T) {
-	j := job{member: &rollout.Member{Revision: "own"}, revision: "new"}
-	effects := map[string]preview.Effect{"new": {Changed: true, Settles: true, Deleted: []string{"a"}, DeletionDelay: time.Minute}}
-	if got := j.assess(func(revision string) preview.Effect { return effects[revision] }); !got.Settles || got.DeletionDelay <= time.Minute {
-		t.Errorf("got %+v, want the settling time and a delay beyond the grace period", got)
+func deletes(names ...string) (e preview.Effect) {
+	for _, name := range names {
+		e.Deleted = append(e.Deleted, rollout.Deletion{UID: types.UID(name), ResourceName: name})
 	}
+	return e
+}
+
+func namesOf(p rollout.Preview) string {
+	names := make([]string, len(p.Deletions))
+	for i, d := range p.Deletions {
+		names[i] = d.ResourceName
+	}
+	return strings.Join(names, ", ")
 }
 
 func TestAssessComparesDeletionsWithTheStableRevision(t *testing.T) {
 	deleted := map[string][]string{"new": {"a", "b"}, "same": {"a", "b"}, "fewer": {"a"}}
 	for stable, want := range map[string]bool{"new": true, "same": true, "fewer": false, "own": false} {
 		j := job{member: &rollout.Member{Revision: "own"}, revision: "new", stable: stable}
-		got := j.assess(func(revision string) preview.Effect { return preview.Effect{Changed: true, Deleted: deleted[revision]} })
-		if got.Verdict != rollout.Deletes || got.Message != "a, b" || got.StableDeletes != want {
+		got := j.assess(func(revision string) preview.Effect { return deletes(deleted[revision]...) })
+		if got.Verdict != rollout.Deletes || namesOf(got) != "a, b" || got.StableDeletes != want {
 			t.Errorf("with the stable revision %q, got %+v, want both deletions and StableDeletes %t", stable, got, want)
 		}
 	}

@@ -93,10 +93,15 @@ func (s selection) withoutMove() (*v1.CompositionRevision, error) {
 	return current, nil
 }
 
+// IsFrozen reports whether the policy keeps XRs even from the revisions that need no move.
+func IsFrozen(p *v1alpha1.RolloutPolicy) bool {
+	return p.Spec.Paused || p.Status.MixedFleet || p.Status.Phase == v1alpha1.RolloutInvalid
+}
+
 // isRelabeled reports whether a newer, proven revision has the content of the XR's own, so that the
 // switch needs no move.
 func (s selection) isRelabeled(own string, proven *v1.CompositionRevision) bool {
-	if s.policy.Spec.Paused || s.policy.Status.MixedFleet || !isNewer(proven, s.all.Named(own)) {
+	if IsFrozen(s.policy) || !isNewer(proven, s.all.Named(own)) {
 		return false
 	}
 	return ContentOf(proven) == cmp.Or(ContentOf(s.all.Named(own)), s.record.Content)

@@ -41,10 +41,10 @@ func TestStepsRunInOrder(t *testing.T) {
 	w.restart()
 	w.advance(time.Microsecond)
 	w.expect(api.ReasonSoaking, 0, 1, 4)
-	w.policy.Spec.Approval = &api.RolloutApproval{Revision: "db-v1", Step: 3}
+	w.policy.Spec.Approval = &api.RolloutApproval{Rollout: "earlier", Step: 3}
 	w.advance(time.Hour)
 	w.expect(api.ReasonApprovalRequired, 0, 1, 4)
-	if message := w.policy.Status.GetCondition(commonv1.TypeReady).Message; !strings.Contains(message, "spec.approval has no effect") {
+	if message := w.policy.Status.GetCondition(api.TypeRolledOut).Message; !strings.Contains(message, "spec.approval has no effect") {
 		t.Errorf("the message %q does not mention the stale approval", message)
 	}
 	w.approve()
@@ -76,7 +76,7 @@ func TestHealthFromBeforeTheSwitchDoesNotCount(t *testing.T) {
 	w.decide()
 	w.decide()
 	w.compose(w.xrs[0])
-	w.xrs[0].SetConditions(Assigned(w.policy, w.xrs[0].XR, "db-v2"))
+	w.xrs[0].SetConditions(Assigned(w.policy, w.xrs[0].XR, w.revisions.Named("db-v2")))
 	if w.decide(); w.policy.Status.InFlight != 1 || w.policy.Status.SoakStartedAt != nil {
 		t.Errorf("the canary has passed: %+v", w.policy.Status)
 	}
@@ -92,6 +92,7 @@ func TestHealthFromBeforeARestartDoesNotCount(t *testing.T) {
 	for range 3 {
 		w.decide()
 	}
+	w.settle()
 	w.expect(api.ReasonTooManyFailures, 0)
 }
 
@@ -118,17 +119,19 @@ func TestCanaryThatStaysPendingFailsAtTheDeadline(t *testing.T) {
 	w.advance(time.Minute)
 	w.expect(api.ReasonTooManyFailures, 0)
 	w.xrs[0].outcome = Healthy
+	w.expect(api.ReasonTooManyFailures, 0)
+	w.retry()
 	w.expect(api.ReasonSoaking, 0)
 }
 
 func TestHaltOutlivesTheFailedXR(t *testing.T) {
 	w := oneCanary(t)
-	w.publish("db-bad")
-	w.expect(api.ReasonTooManyFailures, 0)
+	w.halt("db-bad", 0)
 	w.xrs = w.xrs[1:]
 	w.restart()
 	w.expect(api.ReasonTooManyFailures)
 	w.retry()
+	w.settle()
 	w.expect(api.ReasonTooManyFailures, 0)
 }
 
@@ -138,6 +141,8 @@ func TestToleratedFailureIsReplacedByAnotherCanary(t *testing.T) {
 	w.publish("db-v2")
 	w.expect(api.ReasonSoaking, 0)
 	w.xrs[0].outcome = Failing
+	w.expect(api.ReasonWaitingForHealth, 0)
+	w.settle()
 	w.expect(api.ReasonSoaking, 0, 1)
 	w.advance(10 * time.Minute)
 	w.expect(api.ReasonRolloutComplete, 0, 1, 2)
@@ -145,7 +150,7 @@ func TestToleratedFailureIsReplacedByAnotherCanary(t *testing.T) {
 
 func TestUnchangedXRsMoveAtOnceAndProveNothing(t *testing.T) {
 	w := oneCanary(t)
-	w.publish("db-v1.label")
+	w.publish("db-v1+comment")
 	w.expect(api.ReasonRolloutComplete, 0, 1, 2)
 	w.policy.Spec.Steps[0].Selector = selectDev
 	w.xrs[0].SetLabels(dev)
@@ -156,10 +161,10 @@ func TestUnchangedXRsMoveAtOnceAndProveNothing(t *testing.T) {
 
 func TestDeletionForAnyXRHaltsBeforeTheFirstMove(t *testing.T) {
 	w := oneCanary(t)
-	w.previewsOf("db-v2", Preview{Verdict: Deletes}, 2)
+	w.previewsOf("db-v2", deleting("disk"), 2)
 	w.publish("db-v2")
 	w.expect(api.ReasonWouldDelete)
-	w.policy.Spec.Approval = &api.RolloutApproval{Revision: "db-v2", AllowDeletions: true}
+	w.approval().Deletions = []string{"disk"}
 	w.expect(api.ReasonSoaking, 0)
 }
 
@@ -167,7 +172,7 @@ func TestXRIsPreviewedAgainBeforeItMoves(t *testing.T) {
 	w := oneCanary(t)
 	w.publish("db-v2")
 	w.expect(api.ReasonSoaking, 0)
-	w.previewsOf("db-v2", Preview{Verdict: Deletes})
+	w.previewsOf("db-v2", deleting("disk"))
 	w.advance(time.Hour)
 	w.expect(api.ReasonWouldDelete, 0)
 }
@@ -183,6 +188,8 @@ func TestFailedPreviewCountsOnlyIfTheStableRevisionWorks(t *testing.T) {
 	w.previewsOf("db-v2", Preview{Verdict: Broken}, 0)
 	w.retry()
 	w.run(10 * time.Minute)
+	w.expect(api.ReasonUnhealthyXRs, 1, 2)
+	w.approval().AllowUnhealthy = true
 	w.expect(api.ReasonRolloutComplete, 1, 2)
 }
 
@@ -196,7 +203,11 @@ func TestUnhealthyXRCannotFailAndPassesWhenItRecovers(t *testing.T) {
 	w.run(time.Hour)
 	w.expect(api.ReasonNoCanary, 1)
 	w.xrs[1].outcome = Healthy
+	w.settle()
 	w.run(10 * time.Minute)
+	w.run(30 * time.Minute)
+	w.expect(api.ReasonUnhealthyXRs, 0, 1, 2)
+	w.xrs[2].outcome = Healthy
 	w.expect(api.ReasonRolloutComplete, 0, 1, 2)
 }
 
@@ -210,9 +221,9 @@ func TestPausedAndDeletingXRsDoNotBlock(t *testing.T) {
 	w.advance(10 * time.Minute)
 	w.expect(api.ReasonApprovalRequired, 2)
 	w.approve()
-	w.expect(api.ReasonRolloutComplete, 1, 2)
+	w.expect(api.ReasonRolloutComplete, 2)
 	w.xrs[0].SetAnnotations(nil)
-	w.expect(api.ReasonRolloutComplete, 0, 1, 2)
+	w.expect(api.ReasonRolloutComplete, 0, 2)
 }
 
 func TestNewXRsGetTheStableRevisionAndDoNotProlongAStep(t *testing.T) {
@@ -265,6 +276,9 @@ func TestPolicyWithoutStatusHolds(t *testing.T) {
 	if w.reconcile(w.xrs[2]); w.compose(w.create()) {
 		t.Error("a new XR got a revision")
 	}
+	w.run(time.Hour)
+	w.expect(api.ReasonMixedFleet, 0, 1)
+	w.retry()
 	w.expect(api.ReasonSoaking, 0, 1)
 }
 
@@ -273,14 +287,14 @@ func TestRollback(t *testing.T) {
 	w.policy.Spec.OnFailure, w.policy.Spec.OnDeletion = api.OnFailureRollback, api.OnDeletionProceed
 	w.publish("db-bad")
 	w.run(time.Hour)
-	w.xrs[0].setReference("db-bad")
 	w.restart()
 	w.expect(api.ReasonRolledBack)
 
-	w.previewsOf("db-v1", Preview{Verdict: Deletes})
+	w.previewsOf("db-v1", deleting("disk"))
 	w.policy.Spec.Abort = &api.RolloutAbort{Revision: "db-bad"}
 	w.publish("db-bad2")
-	w.expect(api.ReasonRollbackWouldDelete, 0)
+	w.settle()
+	w.expect(api.ReasonCannotReturn, 0)
 	w.policy.Spec.Abort.Revision, w.policy.Spec.Paused = "db-bad2", true
 	w.expect(api.ReasonAborted)
 }
@@ -288,12 +302,12 @@ func TestRollback(t *testing.T) {
 func TestFailedXRGetsANewerRevisionFirst(t *testing.T) {
 	w := oneCanary(t)
 	w.xrs[0].SetAnnotations(paused)
-	w.publish("db-bad")
-	w.expect(api.ReasonTooManyFailures, 1)
+	w.halt("db-bad", 1)
 	w.xrs[0].SetAnnotations(nil)
 	w.publish("db-v2")
+	w.settle()
 	w.expect(api.ReasonSoaking, 1)
-	w.publish("db-v2.label")
+	w.publish("db-v2+comment")
 	w.expect(api.ReasonSoaking, 1)
 	w.advance(10 * time.Minute)
 	w.expect(api.ReasonRolloutComplete, 0, 1, 2)
@@ -310,8 +324,7 @@ func TestFailedXRGetsANewerRevisionFirst(t *testing.T) {
 func TestRevertWaitsForNeitherStepsNorBrokenXRs(t *testing.T) {
 	w := oneCanary(t)
 	w.policy.Spec.Steps[0].Count = 2
-	w.publish("db-bad")
-	w.expect(api.ReasonTooManyFailures, 0, 1)
+	w.halt("db-bad", 0, 1)
 	w.xrs[0].outcome, w.policy.Spec.MaxInFlight = Pending, 1
 	w.publish("db-v1")
 	w.expect(api.ReasonRolloutComplete, 0, 1, 2)
@@ -337,6 +350,7 @@ func TestRevisionSelectorsKeepTheirMeaning(t *testing.T) {
 	w.xrs[0].SetCompositionRevisionSelector(production)
 	w.xrs[1].SetCompositionRevisionSelector(production)
 	w.publish("db-bad").Labels = production
+	w.settle()
 	w.expect(api.ReasonTooManyFailures, 0)
 	w.publish("db-v2").Labels = dev
 	w.run(10 * time.Minute)
@@ -349,28 +363,11 @@ func TestRevisionSelectorsKeepTheirMeaning(t *testing.T) {
 	w.publish("db-v3").Labels = production
 	w.publish("db-v4").Labels = dev
 	w.run(10 * time.Minute)
+	w.settle()
 	w.expect(api.ReasonSoaking, 0)
 	w.advance(10 * time.Minute)
 	if w.expect(api.ReasonRolloutComplete, 2); w.xrs[1].content != "db-v3" || w.policy.Status.StableRevision != "db-v4" {
 		t.Errorf("an XR that selects db-v3 has %s: %+v", w.xrs[1].content, w.policy.Status)
-	}
-}
-
-func TestRestoredPolicyKeepsTheHalt(t *testing.T) {
-	w := oneCanary(t)
-	w.publish("db-bad")
-	w.expect(api.ReasonTooManyFailures, 0)
-	all := w.xrs
-	for _, x := range all {
-		x.SetCreationTimestamp(metav1.NewTime(w.clock.Now()))
-	}
-	w.policy.Status, w.policy.UID = api.RolloutPolicyStatus{}, "restored"
-	for n := range len(all) + 1 {
-		w.xrs = all[:n]
-		w.run(time.Second)
-	}
-	if w.expect(api.ReasonTooManyFailures, 0); w.policy.Status.StableRevision != "db-v1" {
-		t.Errorf("the stable revision is %s", w.policy.Status.StableRevision)
 	}
 }
 
@@ -403,9 +400,9 @@ func TestStatusDoesNotGrowWithTheFleet(t *testing.T) {
 	for _, x := range w.xrs {
 		x.outcome = Failing
 	}
-	w.run(0)
-	if s := w.policy.Status; s.Failed != 60 || len(s.Failures) != maxListed || len(s.Moves) != 1 {
-		t.Errorf("got %d failed XRs, %d failures and %d moves, want 60, %d and 1", s.Failed, len(s.Failures), len(s.Moves), maxListed)
+	w.settle()
+	if s := w.policy.Status; s.Failed != 60 || len(s.Failures) != maxListed || len(s.Moves) != 2 {
+		t.Errorf("got %d failed XRs, %d failures and %d moves, want 60, %d and 2", s.Failed, len(s.Failures), len(s.Moves), maxListed)
 	}
 }
 
@@ -417,46 +414,17 @@ func TestFailureAfterCompletionDoesNotHalt(t *testing.T) {
 	w.expect(api.ReasonRolloutComplete, 0, 1, 2)
 }
 
-func TestRevertIgnoresTheApprovalAndTheXRsOfTheFirstRollout(t *testing.T) {
-	w := oneCanary(t)
-	w.policy.Spec.Approval = &api.RolloutApproval{Revision: "db-v2", AllowDeletions: true}
-	w.publish("db-v2")
-	w.run(10 * time.Minute)
-	w.xrs[2].outcome = Failing
-	w.publish("db-bad")
-	w.run(time.Minute)
-	w.previewsOf("db-v2", Preview{Verdict: Deletes, StableDeletes: true})
-	w.publish("db-v2")
-	w.expect(api.ReasonWouldDelete, 1, 2)
-	w.expectMessage(commonv1.TypeAccepted, "allowDeletions has no effect")
-	w.policy.Spec.OnDeletion = api.OnDeletionProceed
-	w.expect(api.ReasonRolloutComplete, 0, 1, 2)
-}
-
 func TestRepairedCanaryThatFailsAgainHoldsTheSoak(t *testing.T) {
 	w := oneCanary(t)
 	w.policy.Spec.Steps = steps{{Count: 1}, {Soak: minutes(30)}}
 	w.publish("db-bad")
 	w.run(0)
 	w.publish("db-v2")
+	w.settle()
 	w.expect(api.ReasonSoaking, 0)
 	w.xrs[0].outcome = Failing
 	w.run(time.Hour)
-	w.expect(api.ReasonNoCanary, 0)
-}
-
-func TestFailingXRsThatTurnPendingShareOneDeadline(t *testing.T) {
-	t.Parallel()
-	w := newWorld(t, 4, api.RolloutPolicySpec{})
-	for _, x := range w.xrs[1:] {
-		x.outcome, x.outcomes = Failing, map[string]Health{"db-v2": Pending}
-	}
-	w.run(0)
-	w.publish("db-v2")
-	w.run(29 * time.Minute)
-	w.expect(api.ReasonMoving, 0, 1)
-	w.advance(time.Minute)
-	w.expect(api.ReasonRolloutComplete, 0, 1, 2, 3)
+	w.expect(api.ReasonTooManyFailures, 0)
 }
 
 func TestDeletionThatTheStableRevisionMakesTooHoldsOnlyItsXR(t *testing.T) {
@@ -466,16 +434,16 @@ func TestDeletionThatTheStableRevisionMakesTooHoldsOnlyItsXR(t *testing.T) {
 	w.run(10 * time.Minute)
 	w.xrs[0].SetAnnotations(nil)
 	for _, revision := range []string{"db-v2", "db-v3"} {
-		w.previewsOf(revision, Preview{Verdict: Deletes, StableDeletes: true, Message: "Disk/a"}, 0)
+		w.previewsOf(revision, Preview{Verdict: Deletes, StableDeletes: true, Deletions: deleting("disk").Deletions}, 0)
 		w.publish(revision)
 		w.run(10 * time.Minute)
 		w.expect(api.ReasonRolloutComplete, 1, 2)
-		w.expectMessage(commonv1.TypeReady, "XR x000: Disk/a")
-		if s := w.policy.Status; s.Skipped != 1 || s.Failed != 0 || len(s.Failures) != 1 || w.xrs[0].content != "db-v1" {
+		w.expectMessage(api.TypeRolledOut, "disk: 1 (destroys)")
+		if s := w.policy.Status; s.Behind != 1 || s.Failed != 0 || len(s.Skipped) != 1 || w.xrs[0].content != "db-v1" {
 			t.Fatalf("the XR has %s, want it to be held and reported: %+v", w.xrs[0].content, s)
 		}
 	}
-	w.policy.Spec.Approval = &api.RolloutApproval{Revision: "db-v3", AllowDeletions: true}
+	w.approval().Deletions = []string{"disk"}
 	w.expect(api.ReasonRolloutComplete, 0, 1, 2)
 }
 
@@ -492,7 +460,7 @@ func twoChannels(t *testing.T) *world {
 
 func TestDeletionHaltsIfTheXRDoesNotSelectTheStableRevision(t *testing.T) {
 	w := twoChannels(t)
-	w.previewsOf("db-v3", Preview{Verdict: Deletes, StableDeletes: true}, 0, 1)
+	w.previewsOf("db-v3", Preview{Verdict: Deletes, StableDeletes: true, Deletions: deleting("disk").Deletions}, 0, 1)
 	w.publish("db-v3").Labels = dev
 	w.expect(api.ReasonWouldDelete)
 }
@@ -520,188 +488,71 @@ func TestRevertWithdrawsRevisionsThatXRsStillSelect(t *testing.T) {
 		w.publish("db-v2." + strconv.Itoa(i))
 		w.expect(api.ReasonRolloutComplete, 2)
 	}
-	if s := w.policy.Status; w.xrs[1].content != "db-v1" || s.Skipped != 1 || len(s.History) != maxListed+1 {
-		t.Errorf("the XR that waited for db-v3 has %s: %+v", w.xrs[1].content, s)
-	}
+	w.expectRevisions("v1 v1 v2.9")
+	w.expectMessage(api.TypeRolledOut, "behind: 2")
 }
 
 func TestAbortEndsACatchUp(t *testing.T) {
-	for onFailure, reason := range map[string]string{"Halt": api.ReasonTooManyFailures, api.OnFailureRollback: api.ReasonRolledBack} {
-		t.Run(onFailure, func(t *testing.T) {
-			w := twoChannels(t)
-			w.policy.Spec.OnFailure = onFailure
-			w.publish("db-bad").Labels = dev
-			w.publish("db-v3")
-			if w.run(10 * time.Minute); w.policy.Status.GetCondition(commonv1.TypeReady).Reason != reason {
-				t.Fatalf("got %+v, want %s", w.policy.Status, reason)
-			}
-			w.policy.Spec.Abort = &api.RolloutAbort{Revision: "db-bad"}
-			if w.expect(api.ReasonRolloutComplete, 2); w.xrs[0].content != "db-v1" || IsRevert(w.policy) {
-				t.Errorf("the canary has %s, want db-v1 without a revert: %+v", w.xrs[0].content, w.policy.Status)
-			}
-		})
-	}
-}
-
-func TestAbortedCatchUpWaitsForAPausedCanary(t *testing.T) {
 	w := twoChannels(t)
 	w.publish("db-bad").Labels = dev
 	w.publish("db-v3")
 	w.run(10 * time.Minute)
+	w.settle()
+	w.expect(api.ReasonTooManyFailures, 0)
 	w.xrs[0].SetAnnotations(paused)
 	w.policy.Spec.Abort = &api.RolloutAbort{Revision: "db-bad"}
-	w.run(0)
-	w.expectMessage(commonv1.TypeReady, "XR x000 still uses it")
+	w.run(time.Hour)
 	w.xrs[0].SetAnnotations(nil)
-	if w.expect(api.ReasonRolloutComplete, 2); w.xrs[0].content != "db-v1" {
-		t.Errorf("the canary has %s, want db-v1", w.xrs[0].content)
-	}
+	w.expect(api.ReasonRolloutComplete, 2)
+	w.expectRevisions("v1 v1 v3")
 }
 
-func TestOldApprovalOfDeletionsOutlastsTheHistoryLimit(t *testing.T) {
-	w := oneCanary(t)
-	w.policy.Spec.Approval = &api.RolloutApproval{Revision: "db-v2.0", AllowDeletions: true}
-	for i := range maxListed + 1 {
-		w.publish("db-v2." + strconv.Itoa(i))
-		w.run(10 * time.Minute)
-	}
-	w.previewsOf("db-v2.0", Preview{Verdict: Deletes})
-	w.publish("db-v2.0")
-	w.expect(api.ReasonWouldDelete)
-}
-
-// Reverting a Git repository restores both the Composition and the approval of its first rollout.
-func TestRestoredApprovalOfDeletionsHasNoEffect(t *testing.T) {
+func TestApprovalOfDeletionsLastsForOneRollout(t *testing.T) {
 	t.Parallel()
-	for name, tc := range map[string]struct {
-		beforeApproval, afterApproval time.Duration
-		laterRollouts                 int
-	}{
-		"Completed":               {afterApproval: time.Hour, laterRollouts: 2 * maxListed},
-		"ApprovedAfterCompletion": {beforeApproval: time.Hour, laterRollouts: 2 * maxListed},
-		"Superseded":              {laterRollouts: 1},
+	for name, between := range map[string]func(*world){
+		"reverted":   func(w *world) { w.publish("db-v1") },
+		"superseded": func(w *world) { w.publish("db-v3") },
+		"completed": func(w *world) {
+			w.run(time.Hour)
+			w.publish("db-v3")
+			w.run(time.Hour)
+		},
+		"status lost": func(w *world) {
+			w.policy.Status = api.RolloutPolicyStatus{}
+			w.run(0)
+			w.retry()
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			w, approval := oneCanary(t), &api.RolloutApproval{Revision: "db-v2", AllowDeletions: true}
-			w.publish("db-v2")
-			w.run(tc.beforeApproval)
-			w.policy.Spec.Approval = approval
-			w.run(tc.afterApproval)
-			w.policy.Spec.Approval = nil
-			for i := range tc.laterRollouts {
-				w.publish("db-v3." + strconv.Itoa(i))
-				w.run(10 * time.Minute)
-			}
-
-			w.policy.Spec.Approval = approval
-			w.previewsOf("db-v2", Preview{Verdict: Deletes})
-			w.publish("db-v2")
-			w.expect(api.ReasonWouldDelete)
-			w.expectMessage(commonv1.TypeAccepted, "allowDeletions has no effect")
-			w.policy.Spec.OnDeletion = api.OnDeletionProceed
-			w.run(time.Hour)
-			w.expect(api.ReasonRolloutComplete, 0, 1, 2)
-		})
-	}
-}
-
-func TestApprovalOfAnEarlierRevisionDoesNotApplyToARevert(t *testing.T) {
-	t.Parallel()
-	for name, loseStatus := range map[string]bool{"SkippedRevision": false, "LostStatus": true} {
-		t.Run(name, func(t *testing.T) {
 			w := oneCanary(t)
-			w.policy.Spec.Approval = &api.RolloutApproval{Revision: "db-v2", AllowDeletions: true}
-			w.publish("db-v2")
-			w.publish("db-v3")
-			if w.run(time.Hour); loseStatus {
-				w.policy.Status = api.RolloutPolicyStatus{}
-				w.run(time.Hour)
-			}
-			w.previewsOf("db-v2", Preview{Verdict: Deletes})
+			w.previewsOf("db-v2", deleting("disk"))
 			w.publish("db-v2")
 			w.expect(api.ReasonWouldDelete)
+			w.approval().Deletions = []string{"disk"}
+			w.expect(api.ReasonSoaking, 0)
+			between(w)
+			w.run(time.Second)
+			w.publish("db-v2")
+			w.run(0)
+			w.expectMessage(api.TypeRolledOut, "would delete disk")
+			w.expectMessage(commonv1.TypeAccepted, "spec.approval has no effect")
 		})
 	}
-}
-
-func TestApprovalDoesNotApplyToARevertToADerivedStableRevision(t *testing.T) {
-	w := oneCanary(t)
-	w.publish("db-v2")
-	w.expect(api.ReasonSoaking, 0)
-	w.policy.Status = api.RolloutPolicyStatus{}
-	w.run(0)
-
-	w.policy.Spec.Approval = &api.RolloutApproval{Revision: "db-v1", AllowDeletions: true}
-	w.previewsOf("db-v1", Preview{Verdict: Deletes, StableDeletes: true})
-	w.publish("db-v1")
-	w.expect(api.ReasonWouldDelete, 1, 2)
-}
-
-func TestOldApprovalDoesNotApplyWhileTheNewestRevisionIsMissing(t *testing.T) {
-	w := oneCanary(t)
-	w.policy.Spec.Approval = &api.RolloutApproval{Revision: "db-v2", AllowDeletions: true}
-	for _, name := range []string{"db-v2", "db-v3"} {
-		w.publish(name)
-		w.expect(api.ReasonSoaking, 0)
-	}
-	w.previewsOf("db-v2", Preview{Verdict: Deletes})
-	w.revisions = w.revisions[:len(w.revisions)-1]
-	w.decide()
-	if s := w.policy.Status; s.TargetRevision != "db-v2" || !IsRevert(w.policy) {
-		t.Errorf("got target %s and approvals %+v, want a revert to db-v2", s.TargetRevision, s.DeletionApprovals)
-	}
-	w.expect(api.ReasonWouldDelete)
-}
-
-func TestApprovalOfAnUncheckedRevisionApplies(t *testing.T) {
-	w := oneCanary(t)
-	w.policy.Spec.Approval = &api.RolloutApproval{Revision: "db-v2", AllowDeletions: true}
-	w.previewsOf("db-v2", Preview{Verdict: Deletes})
-	r := w.publish("db-v2")
-	checked := r.Status.Conditions
-	r.Status.Conditions = nil
-	w.decide()
-	r.Status.Conditions = checked
-	w.expect(api.ReasonSoaking, 0)
-}
-
-// catchingUp returns a world that has completed db-v3 and soaks db-v2 on XR 3, with approved deletions.
-func catchingUp(t *testing.T) *world {
-	t.Helper()
-	w := oneCanary(t)
-	channel := withChannels(w, 1)[0]
-	w.create().SetCompositionRevisionSelector(channel)
-	w.run(time.Second)
-	w.policy.Spec.Approval = &api.RolloutApproval{Revision: "db-v2", AllowDeletions: true}
-	w.previewsOf("db-v2", Preview{Verdict: Deletes})
-	w.publish("db-v2").Labels = channel
-	w.publish("db-v3")
-	w.run(10 * time.Minute)
-	w.expect(api.ReasonSoaking, 3)
-	return w
 }
 
 func TestRevertDuringACatchUpStartsARollout(t *testing.T) {
-	w := catchingUp(t)
-	w.publish("db-v2")
-	if w.expect(api.ReasonWouldDelete, 3); w.policy.Status.CatchingUp {
-		t.Error("the revert continues the catch-up, at its step")
+	w := twoChannels(t)
+	w.policy.Spec.Steps = steps{{Approval: api.ApprovalManual}, {Count: 1, Soak: minutes(10)}}
+	w.publish("db-v3").Labels = dev
+	w.publish("db-v4")
+	for range 2 {
+		w.run(10 * time.Minute)
+		w.expect(api.ReasonApprovalRequired)
+		w.approve()
 	}
-}
-
-func TestFirstApprovalOfDeletionsAppliesToARetriedRevision(t *testing.T) {
-	w := oneCanary(t)
-	w.previewsOf("db-v2", Preview{Verdict: Deletes})
-	w.publish("db-v2")
-	w.expect(api.ReasonWouldDelete)
-	w.publish("db-v1")
-	w.run(time.Minute)
-
-	w.policy.Spec.Approval = &api.RolloutApproval{Revision: "db-v2", AllowDeletions: true}
-	w.run(time.Minute)
-	w.publish("db-v2")
-	w.run(time.Hour)
-	w.expect(api.ReasonRolloutComplete, 0, 1, 2)
+	w.expect(api.ReasonSoaking, 0)
+	w.publish("db-v3")
+	w.expect(api.ReasonApprovalRequired, 0)
 }
 
 // withChannels adds n XRs that each select the first revision by another label, and returns the labels.
@@ -716,53 +567,32 @@ func withChannels(w *world, n int) (channels []map[string]string) {
 	return channels
 }
 
-func TestHistoryKeepsEveryRecordThatIsStillNeeded(t *testing.T) {
+func TestWithdrawnRevisionsDoNotDependOnTheHistory(t *testing.T) {
 	w := oneCanary(t)
 	channels := withChannels(w, maxListed+2)
-	w.policy.Spec.Approval = &api.RolloutApproval{Revision: "db-v1.a", AllowDeletions: true}
-	for _, name := range []string{"db-v1.a", "db-v1.b"} {
-		w.publish(name)
-		w.expect(api.ReasonRolloutComplete, 0, 1, 2)
-	}
-	for i, channel := range slices.Concat(channels, channels, channels, channels) {
-		name := "db-v2." + strconv.Itoa(i%len(channels))
-		w.previewsOf(name, Preview{Verdict: Deletes})
+	w.publish("db-v1.b")
+	w.run(0)
+	for i, channel := range channels {
+		name := "db-v2." + strconv.Itoa(i)
+		w.previewsOf(name, deleting("disk"))
 		w.publish(name).Labels = channel
 		w.expect(api.ReasonWouldDelete)
 		w.publish("db-v1.b")
+		w.policy.Status.History = nil
 		w.expect(api.ReasonRolloutComplete, 0, 1, 2)
 	}
-	if s := w.policy.Status; s.Skipped != len(channels) || len(s.History) > maxListed+len(channels)+1 {
-		t.Errorf("got %d skipped XRs and %d records for %d withdrawn revisions", s.Skipped, len(s.History), len(channels))
+	if s := w.policy.Status; s.Behind != len(channels) {
+		t.Errorf("got %d XRs behind for %d withdrawn revisions", s.Behind, len(channels))
 	}
-	w.previewsOf("db-v1.a", Preview{Verdict: Deletes})
-	w.publish("db-v1.a")
-	w.expect(api.ReasonWouldDelete)
 }
 
-func TestRecordsOfChannelsDoNotDisplaceRecentOnes(t *testing.T) {
+func TestStatusDoesNotGrowWithTheReleases(t *testing.T) {
 	w := oneCanary(t)
-	for i, channel := range withChannels(w, maxListed) {
-		w.publish("db-v1." + strconv.Itoa(i)).Labels = channel
-		w.run(0)
-	}
-	for _, name := range []string{"db-v1.a", "db-v1.b"} {
-		w.publish(name)
-		w.expect(api.ReasonRolloutComplete, 0, 1, 2)
-	}
-	w.policy.Spec.Approval = &api.RolloutApproval{Revision: "db-v1.a", AllowDeletions: true}
-	w.previewsOf("db-v1.a", Preview{Verdict: Deletes})
-	w.publish("db-v1.a")
-	w.expect(api.ReasonWouldDelete)
-}
-
-func TestHistoryKeepsTheLastCompleteRollout(t *testing.T) {
-	w := oneCanary(t)
-	for i := range 2 * maxListed {
+	for i := range 2 * maxUnproven {
 		w.publish("db-v" + strconv.Itoa(i+2))
 		w.expect(api.ReasonSoaking, 0)
 	}
-	if history := w.policy.Status.History; len(history) != maxListed+1 || history[0].Phase != api.RolloutComplete {
-		t.Errorf("got %+v, want the rollout of db-v1 and the last %d", history, maxListed)
+	if s := w.policy.Status; len(s.History) != maxListed || len(s.Revisions) != maxUnproven {
+		t.Errorf("got %d records and %d revisions, want %d and %d", len(s.History), len(s.Revisions), maxListed, maxUnproven)
 	}
 }

@@ -107,8 +107,8 @@ func (c *checker) checkedCompose(x *simulatedXR) {
 	if !c.compose(x) || before == "" || before == x.content {
 		return
 	}
-	move := moveOf(c.policy, x.XR)
-	if move == nil && assignmentOf(c.policy, x.XR).revision != "" {
+	move := moveOf(c.policy, x.GetUID())
+	if move == nil && recordOf(c.policy, x.XR).Revision != "" {
 		c.t.Fatalf("%s changed from %s to %s without a move", x.GetName(), before, x.content)
 	}
 	if delete(c.flying, x); move == nil || move.Reason != v1alpha1.ReasonCanary || move.Failure != "" {
@@ -136,10 +136,10 @@ func (c *checker) checkedDecide() {
 	before := c.policy.Status
 	c.decide()
 	after := c.policy.Status
-	if after.InFlight > c.policy.Spec.MaxInFlight {
+	if after.ChangedInStep > before.ChangedInStep && after.InFlight > c.policy.Spec.MaxInFlight {
 		c.t.Fatalf("the status has too many XRs in flight: %+v", after)
 	}
-	if before.TargetRevision != after.TargetRevision || before.Returning+after.Returning != "" {
+	if before.ID != after.ID || before.IsTargetStable() {
 		c.lastChange = time.Time{}
 		return
 	}

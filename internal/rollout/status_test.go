@@ -5,7 +5,6 @@ package rollout
 
 import (
 	"testing"
-	"time"
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
@@ -17,35 +16,43 @@ import (
 
 func TestStatusDescribesTheRollout(t *testing.T) {
 	t.Parallel()
-	w := newWorld(t, 4, api.RolloutPolicySpec{Steps: steps{{Count: 2}}, MaxInFlight: 2, OnDeletion: api.OnDeletionProceed})
+	w := newWorld(t, 5, api.RolloutPolicySpec{Steps: steps{{Count: 2}}, MaxInFlight: 2, OnDeletion: api.OnDeletionProceed})
 	for _, x := range w.xrs {
 		x.SetNamespace("team")
 	}
 	w.xrs[3].SetAnnotations(paused)
-	w.previewsOf("db-v2", Preview{Verdict: Deletes, Settles: true, DeletionDelay: time.Minute})
-	w.publish("db-v2")
+	w.previewsOf("db-v2", Preview{Verdict: Deletes, Settles: true, Deletions: deleting("disk").Deletions})
+	content, start := ContentOf(w.publish("db-v2")), metav1.NewMicroTime(w.clock.Now())
 	w.retry()
-	start := metav1.NewMicroTime(w.clock.Now())
-	w.run(179 * time.Second)
-	w.xrs[0].outcome = Failing
 	w.run(0)
-	w.xrs[0].SetConditions(conditionOf(w.xrs[0].XR, commonv1.TypeHealthy).WithMessage("quota exceeded"))
-	w.decide()
+	consumer := api.RolloutObject{RolloutXR: api.RolloutXR{Namespace: "other", Name: "app"}, APIVersion: "example.org/v1", Kind: "App"}
+	w.xrs[0].consumers = []*Report{{XR: consumer, Tenant: "other", Failing: true, FailingSince: start.Time, Cause: "no endpoint"}}
+	w.xrs[1].outcome, w.xrs[4].outcome = Pending, Failing
+	w.settle()
 
-	failed, settling := api.RolloutXR{Namespace: "team", Name: "x000"}, api.RolloutXR{Namespace: "team", Name: "x001"}
+	named := func(name string) api.RolloutXR { return api.RolloutXR{Namespace: "team", Name: name} }
 	want := api.RolloutPolicyStatus{
-		ObservedStatus: commonv1.ObservedStatus{ObservedGeneration: 1},
-		Phase:          api.RolloutHalted, StableRevision: "db-v1", TargetRevision: "db-v2", Step: 1, ChangedInStep: 2,
-		Total: 4, Updated: 2, InFlight: 1, Failed: 1, Skipped: 1, StartedAt: &start, StepStartedAt: &start, LastHandledReconcileAt: "x",
+		ObservedStatus: commonv1.ObservedStatus{ObservedGeneration: 1}, Phase: api.RolloutHalted, ID: w.policy.Status.ID, Origin: w.policy.UID,
+		StableRevision: "db-v1", StableContent: ContentOf(&w.revisions[0]), TargetRevision: "db-v2", ObservedRevision: 2,
+		Revisions: []api.RolloutRevision{{Name: "db-v2", Content: content, State: api.RevisionUnfinished, Since: start}},
+		StepsHash: hashOf(w.policy.Spec.Steps), Step: 1, ChangedInStep: 2, StartedAt: &start, StepStartedAt: &start, LastHandledReconcileAt: "x",
+		Total: 5, Updated: 2, InFlight: 1, Failed: 1, Behind: 3, Unhealthy: 1,
 		Moves: []api.RolloutMove{
-			{RolloutXR: failed, UID: "x000", Released: true, Failure: api.ReasonUnhealthy},
-			{RolloutXR: settling, UID: "x001", HealthySince: &start},
+			{RolloutXR: named("x000"), UID: "x000", FailingSince: &start, Suspect: true, Failure: api.ReasonUnhealthy},
+			{RolloutXR: named("x001"), UID: "x001"},
 		},
-		Failures: []api.RolloutFailure{{RolloutXR: failed, Reason: api.ReasonUnhealthy, Message: "quota exceeded"}},
+		Failures: []api.RolloutFailure{{
+			RolloutXR: named("x000"), Tenant: "other", Consumer: &consumer, Reason: api.ReasonUnhealthy, Message: "its consumer App other/app fails: no endpoint",
+		}},
+		Skipped: []api.RolloutFailure{{RolloutXR: named("x003"), Tenant: "team", Reason: api.ReasonRolloutPaused, Message: "the XR is paused"}},
+		Deletions: []api.RolloutDeletion{{
+			ResourceName: "disk", Kind: "Disk", Effect: "Destroys", State: api.DeletionApproved, Total: 2, Example: api.RolloutObject{RolloutXR: named("x002")}, Tenant: "team",
+		}},
 	}
 	for i := range want.Moves {
 		m := &want.Moves[i]
-		m.Revision, m.Reason, m.StartedAt, m.Settles, m.DeletionDelay = "db-v2", api.ReasonCanary, start, true, minutes(1)
+		m.Tenant, m.Revision, m.Content, m.From, m.Reason, m.Settles = "team", "db-v2", content, "db-v1", api.ReasonCanary, true
+		m.LeftAt, m.StartedAt, m.ArrivedAt, m.WaitingSince = start, start, &start, &start
 	}
 	if diff := cmp.Diff(want, w.policy.Status, cmpopts.IgnoreTypes([]commonv1.Condition{}, []api.RolloutRecord{})); diff != "" {
 		t.Errorf("status (-want, +got):\n%s", diff)
@@ -53,7 +60,7 @@ func TestStatusDescribesTheRollout(t *testing.T) {
 
 	w.publish("db-v3")
 	w.decide()
-	record := api.RolloutRecord{Revision: "db-v2", Phase: api.RolloutHalted, StartedAt: start, EndedAt: metav1.NewMicroTime(w.clock.Now()), Updated: 2, Failed: 1}
+	record := api.RolloutRecord{ID: want.ID, Revision: "db-v2", Phase: api.RolloutHalted, StartedAt: start, EndedAt: metav1.NewMicroTime(w.clock.Now()), Updated: 2, Failed: 1}
 	if diff := cmp.Diff(record, w.policy.Status.History[1]); diff != "" {
 		t.Errorf("history (-want, +got):\n%s", diff)
 	}

@@ -28,6 +28,7 @@ func (d *decision) target() *v1alpha1.RolloutRevision {
 func (d *decision) chooseTarget() {
 	s := d.status
 	wasStable, wasWithdrawn := s.IsTargetStable(), d.target().IsWithdrawn()
+	wasQueued := d.target() != nil && d.target().State == v1alpha1.RevisionQueued
 	d.contentOf(s.TargetRevision) // while the status still describes it
 	d.updateStable()
 	d.listRevisions()
@@ -37,7 +38,8 @@ func (d *decision) chooseTarget() {
 	next, steps := d.nextTarget(), hashOf(d.spec.Steps)
 	isStable, isWithdrawn := next == s.StableRevision, s.Unproven(next).IsWithdrawn()
 	switch {
-	case s.ID == "", wasStable != isStable, !d.isSameRelease(s.TargetRevision, next):
+	// A queued revision that becomes the newest one concerns other XRs.
+	case s.ID == "", wasStable != isStable, wasQueued && next == d.Newest.Name, !d.isSameRelease(s.TargetRevision, next):
 		d.supersede(next)
 	case wasWithdrawn && !isWithdrawn:
 		s.Failures = nil

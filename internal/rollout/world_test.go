@@ -33,16 +33,18 @@ func minutes(n int) metav1.Duration {
 
 // A world simulates the two controllers and a provider. Each acts only when a test calls it.
 type world struct {
-	t          *testing.T
-	clock      *testingclock.FakePassiveClock
-	policy     *v1alpha1.RolloutPolicy
-	xrd        v1.CompositeResourceDefinition
-	problem    Problem
-	revisions  Revisions
-	published  int64
-	xrs        []*simulatedXR
-	created    int
-	namespaces map[string]labels.Set
+	t                  *testing.T
+	clock              *testingclock.FakePassiveClock
+	policy             *v1alpha1.RolloutPolicy
+	xrd                v1.CompositeResourceDefinition
+	problem            Problem
+	revisions          Revisions
+	published          int64
+	xrs                []*simulatedXR
+	created, decisions int
+	grace              time.Duration
+	holdsBack          bool
+	namespaces         map[string]labels.Set
 	// preview returns the preview of an XR, or the zero value for the one that the contents imply.
 	preview func(x *simulatedXR, revision string) Preview
 
@@ -51,10 +53,11 @@ type world struct {
 	since    time.Time
 }
 
-// contentOf returns what a revision composes: its name up to a dot. Providers reject "db-bad" and
+// contentOf returns what a revision composes: its name up to a dot, which stands for a label, or up to a
+// plus sign, which stands for a change to the spec that no preview shows. Providers reject "db-bad" and
 // contents that start with it.
 func contentOf(revision string) string {
-	content, _, _ := strings.Cut(revision, ".")
+	content, _, _ := strings.Cut(strings.ReplaceAll(revision, "+", "."), ".")
 	return content
 }
 
@@ -67,6 +70,10 @@ type simulatedXR struct {
 	// outcomes overrides outcome for some contents.
 	outcomes map[string]Health
 	stale    bool
+	// report is the XR's own. Its consumers are reconciled with it, unless they are stuck.
+	report    Report
+	consumers []*Report
+	stuck     bool
 }
 
 // newWorld returns n healthy XRs on the stable revision "db-v1".
@@ -93,7 +100,8 @@ func (w *world) publish(name string) *v1.CompositionRevision {
 	}
 	w.published++
 	r := w.revisions.Named(name)
-	r.Spec.Revision = w.published
+	spec, _, _ := strings.Cut(name, ".")
+	r.Spec.Revision, r.Spec.Pipeline = w.published, []v1.PipelineStep{{Step: spec}}
 	r.Status.SetConditions(commonv1.True(commonv1.TypeValidPipeline, commonv1.ReasonValidPipeline))
 	return r
 }
@@ -117,17 +125,29 @@ func (w *world) restart() {
 
 func (w *world) advance(d time.Duration) { w.clock.SetTime(w.clock.Now().Add(d)) }
 
-// decide runs the rollout controller once, and reports whether it did anything.
-func (w *world) decide() bool {
-	in := Input{Policy: w.policy, Problem: w.problem, Revisions: w.revisions, Namespaces: w.namespaces, Previews: w.previews, Since: w.since}
+func (w *world) input() Input {
+	w.decisions++
+	in := Input{
+		Policy: w.policy, Problem: w.problem, Revisions: w.revisions, Newest: w.revisions.Newest(), Namespaces: w.namespaces, Previews: w.previews,
+		Since: w.since, Converged: true, NextID: fmt.Sprint("r", w.decisions), GracePeriod: w.grace,
+	}
 	for _, x := range w.xrs {
 		if m, ok := MemberOf(w.policy, x.XR, &w.xrd); ok {
 			m.Stale = x.stale
-			in.Members = append(in.Members, m)
+			m.Observe(w.policy, &x.report, x.consumers)
+			in.Members, in.Reports = append(in.Members, m), append(append(in.Reports, &x.report), x.consumers...)
 		}
 	}
-	plan := Decide(w.clock, in)
+	return in
+}
+
+// decide runs the rollout controller once, and reports whether it did anything.
+func (w *world) decide() bool {
+	plan := Decide(w.clock.Now(), w.input())
 	changed := !equality.Semantic.DeepEqual(plan.Status, w.policy.Status)
+	if w.holdsBack = plan.HoldsBack; plan.Status.ID != w.policy.Status.ID {
+		clear(w.previews)
+	}
 	stored, err := json.Marshal(plan.Status)
 	if w.policy.Status = (v1alpha1.RolloutPolicyStatus{}); err != nil || json.Unmarshal(stored, &w.policy.Status) != nil {
 		w.t.Fatalf("cannot store the status %s: %v", stored, err)
@@ -145,7 +165,11 @@ func (w *world) decide() bool {
 func (w *world) runPreview(subject Subject) {
 	x := w.xrs[slices.IndexFunc(w.xrs, func(x *simulatedXR) bool { return x.GetUID() == subject.UID })]
 	p := w.preview(x, subject.Revision)
-	switch p.Fresh = true; {
+	p.Deletions = slices.Clone(p.Deletions)
+	for i := range p.Deletions {
+		p.Deletions[i].UID += subject.UID
+	}
+	switch p.Fresh, p.At = true, w.clock.Now(); {
 	case p.Verdict != Unknown:
 	case x.content == contentOf(subject.Revision):
 		p.Verdict = Unchanged
@@ -180,12 +204,19 @@ func (w *world) compose(x *simulatedXR) bool {
 
 // reconcile runs an XR's whole reconcile, and reports whether it changed the status.
 func (w *world) reconcile(x *simulatedXR) (changed bool) {
-	if changed, x.stale = x.stale, false; !w.compose(x) {
+	changed, x.stale = x.stale || !x.report.ReconciledAt.Equal(w.clock.Now()), false
+	x.report.XR, x.report.Tenant, x.report.ReconciledAt = ObjectOf(x.XR), x.GetNamespace(), w.clock.Now()
+	for _, c := range x.consumers {
+		if !x.stuck && !c.ReconciledAt.Equal(w.clock.Now()) {
+			c.ReconciledAt, changed = w.clock.Now(), true
+		}
+	}
+	if !w.compose(x) {
 		return changed
 	}
 	status := map[Health]corev1.ConditionStatus{Pending: corev1.ConditionUnknown, Healthy: corev1.ConditionTrue, Failing: corev1.ConditionFalse}
 	for _, c := range []commonv1.Condition{
-		Assigned(w.policy, x.XR, x.CompositionRevisionRef()), commonv1.True(commonv1.TypeReady, commonv1.ReasonAvailable),
+		Assigned(w.policy, x.XR, w.revisions.Named(x.CompositionRevisionRef())), commonv1.True(commonv1.TypeReady, commonv1.ReasonAvailable),
 		{Type: commonv1.TypeHealthy, Status: status[x.health], ObservedGeneration: x.GetGeneration()},
 	} {
 		if c.LastTransitionTime = metav1.NewTime(w.clock.Now()); !conditionOf(x.XR, c.Type).Equal(c) {
@@ -221,7 +252,7 @@ func (w *world) run(d time.Duration) {
 	}
 }
 
-// expect runs the world, and checks the reason of Ready and the XRs that use the target.
+// expect runs the world, and checks the reason of RolledOut and the XRs that use the target.
 func (w *world) expect(reason string, updated ...int) {
 	w.t.Helper()
 	w.run(0)
@@ -231,8 +262,8 @@ func (w *world) expect(reason string, updated ...int) {
 			got = append(got, i)
 		}
 	}
-	if ready := w.policy.Status.GetCondition(commonv1.TypeReady); ready.Reason != reason || !slices.Equal(got, updated) {
-		w.t.Fatalf("got %s (%s) with the XRs %v on the target, want %s with %v", ready.Reason, ready.Message, got, reason, updated)
+	if c := w.policy.Status.GetCondition(v1alpha1.TypeRolledOut); c.Reason != reason || !slices.Equal(got, updated) {
+		w.t.Fatalf("got %s (%s) with the XRs %v on the target, want %s with %v", c.Reason, c.Message, got, reason, updated)
 	}
 }
 
@@ -243,9 +274,48 @@ func (w *world) expectMessage(conditionType, want string) {
 	}
 }
 
-func (w *world) approve() {
-	w.policy.Spec.Approval = &v1alpha1.RolloutApproval{Revision: w.policy.Status.TargetRevision, Step: w.policy.Status.Step}
+// approval returns the approval of the current rollout, for an edit.
+func (w *world) approval() *v1alpha1.RolloutApproval {
+	a := w.policy.CurrentApproval()
+	a.Rollout, w.policy.Spec.Approval = w.policy.Status.ID, &a
 	w.policy.Generation++
+	return &a
+}
+
+func (w *world) approve() { w.approval().Step = w.policy.Status.Step }
+
+// settle runs the world for the settling time.
+func (w *world) settle() {
+	w.t.Helper()
+	w.run(w.policy.Spec.SettlingTime.Duration)
+}
+
+// halt publishes a revision, and checks that it halts with the XRs.
+func (w *world) halt(revision string, updated ...int) {
+	w.t.Helper()
+	w.publish(revision)
+	w.settle()
+	w.expect(v1alpha1.ReasonTooManyFailures, updated...)
+}
+
+// expectRevisions checks the revisions of all XRs, without the prefix and separated by spaces.
+func (w *world) expectRevisions(want string) {
+	w.t.Helper()
+	got := make([]string, len(w.xrs))
+	for i, x := range w.xrs {
+		got[i] = strings.TrimPrefix(x.CompositionRevisionRef(), "db-")
+	}
+	if strings.Join(got, " ") != want {
+		w.t.Fatalf("the XRs use %v, want %s: %+v", got, want, w.policy.Status)
+	}
+}
+
+func deleting(names ...string) Preview {
+	p := Preview{Verdict: Deletes}
+	for _, name := range names {
+		p.Deletions = append(p.Deletions, Deletion{UID: types.UID(name), ResourceName: name, Kind: "Disk", Effect: "Destroys"})
+	}
+	return p
 }
 
 func (w *world) retry() {

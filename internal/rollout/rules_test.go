@@ -1,0 +1,367 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package rollout
+
+import (
+	"slices"
+	"strconv"
+	"testing"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/types"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	api "github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
+)
+
+func (w *world) setUpdatePolicy(i int, policy string) {
+	if err := unstructured.SetNestedField(w.xrs[i].Object, policy, "spec", "crossplane", "compositionUpdatePolicy"); err != nil {
+		w.t.Fatal(err)
+	}
+}
+
+// omitted returns a resource that the move of the XR has made undesired.
+func omitted(x *simulatedXR, u Undesired) []Undesired {
+	u.Deletion, u.Composition, u.Causes = deleting("disk").Deletions[0], "db", []types.UID{x.GetUID()}
+	return []Undesired{u}
+}
+
+func TestApprovalCoversOnlyTheResourceNamesThatItLists(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, 12, api.RolloutPolicySpec{Steps: steps{{Count: 1, Soak: minutes(10)}}})
+	w.preview = func(x *simulatedXR, _ string) Preview {
+		if slices.Index(w.xrs, x) >= 10 {
+			return deleting("cache", "record")
+		}
+		return deleting("cache")
+	}
+	w.publish("db-v2")
+	w.expect(api.ReasonWouldDelete)
+	w.expectMessage(api.TypeRolledOut, "cache: 12 (destroys), record: 2 (destroys)")
+	w.approval().Deletions = []string{"cache"}
+	w.expect(api.ReasonWouldDelete)
+	w.expectMessage(api.TypeRolledOut, "would delete record: 2")
+	w.approval().Deletions = []string{"cache", "record"}
+	w.expect(api.ReasonSoaking, 0)
+}
+
+func TestUnhealthyFleetStopsAtTheFirstXRThatDoesNotRecover(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, 6, api.RolloutPolicySpec{Steps: steps{{Count: 1}}, MaxInFlight: 5})
+	for _, x := range w.xrs {
+		x.outcome = Failing
+	}
+	w.xrs[0].outcomes = map[string]Health{"db-v2": Healthy}
+	w.run(0)
+	w.publish("db-v2")
+	for range 6 {
+		w.run(time.Hour)
+	}
+	w.expect(api.ReasonUnhealthyXRs, 0, 1)
+	w.approval().AllowUnhealthy = true
+	w.expect(api.ReasonRolloutComplete, 0, 1, 2, 3, 4, 5)
+	w.expectMessage(api.TypeRolledOut, "unhealthy: 5")
+}
+
+func TestPendingXRThatStartsFailingHaltsTheRollout(t *testing.T) {
+	w := oneCanary(t)
+	for _, x := range w.xrs {
+		x.outcome = Pending
+	}
+	w.run(0)
+	w.halt("db-bad", 0)
+}
+
+func TestRetriesOfAProviderAreNoRecovery(t *testing.T) {
+	w := oneCanary(t)
+	w.publish("db-v2")
+	w.run(9 * time.Minute)
+	for _, outcome := range []Health{Failing, Pending, Failing, Pending} {
+		w.xrs[0].outcome = outcome
+		w.expect(api.ReasonWaitingForHealth, 0)
+		w.advance(30 * time.Second)
+	}
+	w.expect(api.ReasonTooManyFailures, 0)
+	w.xrs[0].outcome = Healthy
+	w.run(time.Hour)
+	w.expect(api.ReasonTooManyFailures, 0)
+}
+
+func TestBriefFailureOnlyRepeatsTheSettlingAndTheSoak(t *testing.T) {
+	w := oneCanary(t)
+	w.policy.Spec.OnFailure = api.OnFailureRollback
+	w.publish("db-v2")
+	w.run(9 * time.Minute)
+	for _, outcome := range []Health{Failing, Healthy} {
+		w.xrs[0].outcome = outcome
+		w.run(119 * time.Second)
+		w.expect(api.ReasonWaitingForHealth, 0)
+	}
+	w.run(time.Second)
+	w.run(9 * time.Minute)
+	w.expect(api.ReasonSoaking, 0)
+	w.advance(time.Minute)
+	w.expect(api.ReasonRolloutComplete, 0, 1, 2)
+}
+
+func TestNewLabelLiftsNeitherAHaltNorAnAbort(t *testing.T) {
+	w := oneCanary(t)
+	w.halt("db-bad", 0)
+	for i := range 3 {
+		w.halt("db-bad." + strconv.Itoa(i))
+		w.expectRevisions("bad v1 v1")
+	}
+	w.policy.Spec.Abort = &api.RolloutAbort{Revision: "db-bad.2"}
+	w.expect(api.ReasonAborted)
+	w.publish("db-bad.next")
+	w.run(time.Hour)
+	w.expect(api.ReasonAborted)
+	w.expectRevisions("v1 v1 v1")
+
+	t.Log("An annotation that the operator interprets is a change.")
+	w.publish("db-bad.moved").Annotations = map[string]string{v1.AnnotationMoved: `{"a": "b"}`}
+	w.expect(api.ReasonWaitingForHealth, 0)
+}
+
+func TestApprovalSurvivesTheLabelOfTheReleaseThatCommitsIt(t *testing.T) {
+	w := oneCanary(t)
+	w.policy.Spec.Steps = steps{{Count: 1}, {Approval: api.ApprovalManual}}
+	w.publish("db-v2")
+	w.expect(api.ReasonApprovalRequired, 0)
+	w.approve()
+	w.publish("db-v2.chart")
+	w.expect(api.ReasonRolloutComplete, 0, 1, 2)
+}
+
+func TestLabelThatReachesOtherXRsStartsTheSteps(t *testing.T) {
+	w := twoChannels(t)
+	w.publish("db-v2.promoted").Labels = dev
+	w.expect(api.ReasonSoaking, 0)
+}
+
+func TestManualStepAsksAgainAfterARevertOrAnEditOfTheSteps(t *testing.T) {
+	w := oneCanary(t)
+	w.policy.Spec.Steps[0].Approval = api.ApprovalManual
+	for range 2 {
+		w.publish("db-v1")
+		w.expect(api.ReasonRolloutComplete, 0, 1, 2)
+		w.publish("db-v2")
+		w.expect(api.ReasonApprovalRequired)
+		w.approve()
+		w.expect(api.ReasonSoaking, 0)
+	}
+	w.policy.Spec.Steps[0].Count = 3
+	w.expect(api.ReasonApprovalRequired, 0)
+}
+
+func TestChangeThatNoPreviewShowsWaitsForAManualStep(t *testing.T) {
+	w := oneCanary(t)
+	w.policy.Spec.Steps[0].Approval = api.ApprovalManual
+	w.xrs[2].SetDeletionTimestamp(&metav1.Time{Time: w.clock.Now()})
+	w.publish("db-v1+teardown")
+	w.run(time.Hour)
+	w.expect(api.ReasonApprovalRequired)
+	w.approve()
+	if w.expect(api.ReasonRolloutComplete, 0, 1); !w.holdsBack {
+		t.Error("the policy does not report that it holds the deleting XR back")
+	}
+	w.xrs[2].setReference("db-v1+teardown")
+	if w.expect(api.ReasonRolloutComplete, 0, 1, 2); w.holdsBack {
+		t.Error("the policy reports that it holds an XR back")
+	}
+}
+
+func TestUnpinningAnXRDoesNotChangeTheStableRevision(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, 2, api.RolloutPolicySpec{})
+	w.setUpdatePolicy(0, "Manual")
+	w.publish("db-v2")
+	w.run(0)
+	w.policy.Status = api.RolloutPolicyStatus{}
+	w.expect(api.ReasonRolloutComplete, 1)
+	w.setUpdatePolicy(0, "Automatic")
+	if w.decide(); w.policy.Status.StableRevision != "db-v2" {
+		t.Errorf("the stable revision is %s", w.policy.Status.StableRevision)
+	}
+	w.expect(api.ReasonRolloutComplete, 0, 1)
+}
+
+func TestPendingDeletionKeepsAnXRFromPassingUnlessItAwaitsAPrune(t *testing.T) {
+	w := oneCanary(t)
+	w.xrs[0].report.Undesired = omitted(w.xrs[0], Undesired{})
+	w.publish("db-v2")
+	w.run(time.Hour)
+	w.expect(api.ReasonWaitingForHealth, 0)
+	w.xrs[0].report.Undesired[0].AwaitsPrune = true
+	w.run(10 * time.Minute)
+	w.expect(api.ReasonRolloutComplete, 0, 1, 2)
+	w.expectMessage(api.TypeRolledOut, "await 'kubectl crosswatch prune': disk: 1")
+}
+
+func TestHeldDeletionOfAConsumerHaltsUntilItIsExcluded(t *testing.T) {
+	w := oneCanary(t)
+	w.publish("db-v2")
+	w.expect(api.ReasonSoaking, 0)
+	consumer := &Report{Tenant: "team", Undesired: omitted(w.xrs[0], Undesired{Held: true, InGracePeriod: true})}
+	w.xrs[0].consumers = []*Report{consumer}
+	w.run(time.Hour)
+	w.expect(api.ReasonWaitingForHealth, 0)
+	consumer.Undesired[0].InGracePeriod = false
+	w.expect(api.ReasonWouldDelete, 0)
+	w.xrs[0].consumers = nil
+	w.expect(api.ReasonWouldDelete, 0)
+	w.xrs[0].consumers, w.policy.Spec.ExcludedNamespaces = []*Report{consumer}, []string{"team"}
+	w.run(10 * time.Minute)
+	w.expect(api.ReasonRolloutComplete, 0, 1, 2)
+}
+
+func TestGateBlamesOnlyConsumersThatFailAfterTheMoveWithoutAnEdit(t *testing.T) {
+	w := oneCanary(t)
+	now, before := w.clock.Now(), w.clock.Now().Add(-time.Second)
+	w.xrs[0].consumers = []*Report{{Failing: true, FailingSince: before}, {Failing: true, FailingSince: now, EditedAt: now}}
+	w.xrs[0].stuck = true
+	w.publish("db-v2")
+	w.run(time.Minute)
+	w.expect(api.ReasonMoving, 0)
+	w.xrs[0].stuck = false
+	w.expect(api.ReasonSoaking, 0)
+	w.xrs[0].consumers[1].EditedAt = before
+	w.settle()
+	w.expect(api.ReasonTooManyFailures, 0)
+}
+
+func TestWaiverOfFailedPreviewsKeepsTheGate(t *testing.T) {
+	w := oneCanary(t)
+	w.previewsOf("db-bad", Preview{Verdict: Fails})
+	w.halt("db-bad")
+	w.approval().WaivePreviews = true
+	w.settle()
+	w.expect(api.ReasonTooManyFailures, 0)
+}
+
+func TestExcludingANamespaceLetsTheRolloutFinish(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, 6, api.RolloutPolicySpec{Steps: steps{{Count: 1, Soak: minutes(10)}}, MaxFailed: 2})
+	for _, x := range w.xrs[:4] {
+		x.SetNamespace("team")
+	}
+	w.xrs[3].outcomes = map[string]Health{"db-v2": Failing}
+	w.previewsOf("db-v2", Preview{Verdict: Fails}, 0, 1, 2)
+	w.halt("db-v2")
+	w.policy.Spec.ExcludedNamespaces = []string{"team"}
+	w.expect(api.ReasonSoaking, 4)
+	w.run(10 * time.Minute)
+	w.expect(api.ReasonRolloutComplete, 3, 4, 5)
+	w.expectMessage(api.TypeRolledOut, "failed XRs: 0, unhealthy: 1, behind: 3")
+}
+
+func TestPartsOfAReleaseCanArriveWithinTheGracePeriod(t *testing.T) {
+	t.Parallel()
+	for name, early := range map[string]Preview{"deletion": deleting("disk"), "failure": {Verdict: Fails}, "no change": {Verdict: Unchanged}} {
+		t.Run(name, func(t *testing.T) {
+			w := oneCanary(t)
+			w.grace = 10 * time.Second
+			w.previewsOf("db-v2", early)
+			w.publish("db-v2")
+			w.run(9 * time.Second)
+			w.expect(api.ReasonPreviewing)
+			w.previewsOf("db-v2", Preview{})
+			w.advance(time.Second)
+			w.expect(api.ReasonSoaking, 0)
+		})
+	}
+}
+
+func TestAbortReturnsOnlyTheMovedXRsAndEachOnce(t *testing.T) {
+	w := oneCanary(t)
+	w.publish("db-v2")
+	w.expect(api.ReasonSoaking, 0)
+	w.xrs[2].setReference("db-v2")
+	w.policy.Spec.Abort = &api.RolloutAbort{Revision: "db-v2"}
+	w.expect(api.ReasonAborted, 2)
+	w.xrs[0].setReference("db-v2")
+	w.restart()
+	w.expect(api.ReasonAborted, 0, 2)
+}
+
+func TestRecreatedCompositionSkipsNoManualStep(t *testing.T) {
+	w := oneCanary(t)
+	w.policy.Spec.Steps = steps{{Approval: api.ApprovalManual}}
+	w.revisions, w.published = nil, 0
+	w.publish("db-v1.label")
+	w.expect(api.ReasonRolloutComplete, 0, 1, 2)
+	w.revisions, w.published = nil, 0
+	w.publish("db-v2")
+	w.expect(api.ReasonApprovalRequired)
+	w.approve()
+	w.expect(api.ReasonRolloutComplete, 0, 1, 2)
+}
+
+func TestSuccessorKeepsAnAbort(t *testing.T) {
+	w := oneCanary(t)
+	w.publish("db-v2")
+	w.expect(api.ReasonSoaking, 0)
+	w.policy.Spec.Abort = &api.RolloutAbort{Revision: "db-v2"}
+	w.expect(api.ReasonAborted)
+
+	next := &api.RolloutPolicy{ObjectMeta: metav1.ObjectMeta{Name: "next", UID: "next"}, Spec: w.policy.Spec}
+	if next.Spec.Abort = nil; HasSuccessor(w.policy, []api.RolloutPolicy{*next}) {
+		t.Fatal("a policy without a status counts as a successor")
+	}
+	next.Status = Decide(w.clock.Now(), Input{Policy: next, Predecessor: w.policy, Problem: Check(next, []api.RolloutPolicy{*w.policy})}).Status
+	if !HasSuccessor(w.policy, []api.RolloutPolicy{*next}) {
+		t.Fatal("the policy has not inherited the status")
+	}
+	w.policy = next
+	w.expect(api.ReasonTooManyFailures)
+	w.retry()
+	w.expect(api.ReasonSoaking, 0)
+}
+
+func TestJudge(t *testing.T) {
+	t.Parallel()
+	left := time.Unix(1e9, 0)
+	early, late := left.Add(-time.Minute), left.Add(time.Minute)
+	moved := Record{Revision: "db-v2", Reason: api.ReasonCanary, LeftAt: left, StartedAt: left}
+	back := func(reason string) Record {
+		return Record{Revision: "db-v1", Reason: reason, LeftAt: left, StartedAt: late, ArrivedAt: late}
+	}
+	for name, tc := range map[string]struct {
+		record       Record
+		omission     Omission
+		held, blamed bool
+	}{
+		"not moved":                  {record: Record{Revision: "db-v1"}},
+		"moved":                      {record: moved, held: true, blamed: true},
+		"approved":                   {record: moved, omission: Omission{Names: []string{"cache"}}, blamed: true},
+		"partly approved nested XR":  {record: moved, omission: Omission{Names: []string{"cache", "disk"}}, held: true, blamed: true},
+		"user's edit":                {record: moved, omission: Omission{FollowsEdit: true}},
+		"awaited a prune beforehand": {record: moved, omission: Omission{HeldSince: early, NeededPrune: true}},
+		"protected since the move":   {record: moved, omission: Omission{HeldSince: late, NeededPrune: true}, held: true, blamed: true},
+		"rollout has ended":          {record: Record{Revision: "db-v1"}, omission: Omission{HeldFor: "db"}, held: true},
+		"policy is gone":             {omission: Omission{HeldFor: "other", Names: []string{"cache"}}, held: true},
+		"aborted, created since":     {record: back(api.ReasonAborted), omission: Omission{HeldFor: "db", Created: left}},
+		"aborted, created before":    {record: back(api.ReasonAborted), omission: Omission{HeldFor: "db", Created: early}, held: true},
+		"rolled back":                {record: back(api.ReasonRolledBack), omission: Omission{Created: left}, held: true, blamed: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			p := api.RolloutPolicy{
+				Spec: api.RolloutPolicySpec{CompositionRef: api.RolloutComposition{Name: "db"}, Approval: &api.RolloutApproval{Rollout: "r", Deletions: []string{"cache"}}},
+				Status: api.RolloutPolicyStatus{
+					ID: "r", TargetRevision: "db-v2", Revisions: []api.RolloutRevision{{Name: "db-v2", State: api.ReasonRolledBack, Since: metav1.NewMicroTime(left)}},
+				},
+			}
+			if tc.omission.Names == nil {
+				tc.omission.Names = []string{"disk"}
+			}
+			j := Judge(tc.omission, []Source{{Policy: &p, Member: Member{Record: tc.record}}}, []api.RolloutPolicy{p})
+			if held, blamed := j.HeldFor != "", len(j.Causes) > 0; held != tc.held || blamed != tc.blamed {
+				t.Errorf("got %+v, want held %t and blamed %t", j, tc.held, tc.blamed)
+			}
+		})
+	}
+}
