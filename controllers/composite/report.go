@@ -65,6 +65,7 @@ func (s *scope) reportHealth(report *rollout.Report) {
 	if healthy == nil {
 		return
 	}
+	report.Pending = healthy.Status == corev1.ConditionUnknown
 	switch report.Failing = healthy.Status == corev1.ConditionFalse; {
 	case report.Failing:
 		report.FailingSince, report.Cause = cmp.Or(report.FailingSince, s.config.Clock.Now()), healthy.Message

@@ -49,7 +49,7 @@ type result struct {
 
 	inputs  inputs
 	running bool
-	// attempts counts the consecutive previews without a verdict. The first of them began at since.
+	// attempts counts the consecutive previews with an error. The first of them began at since.
 	attempts       int
 	since, retryAt time.Time
 }
@@ -135,6 +135,9 @@ func (p *previewer) schedule(in rollout.Input, plan rollout.Plan) (workers int) 
 	for _, subject := range subjects {
 		m := members[subject.UID]
 		j := job{member: m, revision: subject.Revision, stable: plan.Status.StableRevision, deadline: in.Policy.Spec.ProgressDeadline.Duration, inputs: inputsOf(m)}
+		if in.Policy.CurrentApproval().WaivePreviews {
+			j.deadline = 0
+		}
 		j.result = cmp.Or(p.results[subject], &result{inputs: j.inputs})
 		switch p.results[subject] = j.result; {
 		case j.result.running:
@@ -198,8 +201,10 @@ func (p *previewer) finish(j job, verdict rollout.Preview) {
 	defer p.mu.Unlock()
 	verdict.Fresh = true
 	next := result{Preview: verdict, inputs: j.inputs}
-	if verdict.Verdict == rollout.Unknown {
+	if verdict.Message != "" {
 		next.attempts, next.since = j.attempts+1, j.result.since
+	}
+	if verdict.Verdict == rollout.Unknown {
 		next.retryAt = p.controller.config.Clock.Now().Add(min(maxRetryDelay, time.Second<<min(j.attempts, 5)))
 	}
 	*j.result = next

@@ -62,7 +62,7 @@ type selection struct {
 // with a tool that keeps applying another reference.
 func (s selection) mustMove() bool {
 	switch move := s.move; {
-	case move == nil, move.ArrivedAt != nil, s.record.Revision == move.Revision, !matches(s.selector, s.all.Named(move.Revision)):
+	case move == nil, move.ArrivedAt != nil, s.record.Revision == move.Revision, s.all.Named(move.Revision) == nil:
 		return false
 	case s.xr.CompositionRevisionRef() == move.Revision:
 		return true // The status write that records the move has failed.
@@ -85,12 +85,19 @@ func (s selection) withoutMove() (*v1.CompositionRevision, error) {
 			name, s.policy.Name)
 	case current == nil:
 		return s.initial(stable)
-	case isNewer(stable, current) && (!s.xr.EverComposed() || !matches(s.selector, current)):
-		return stable, nil // No rollout would move this XR.
-	case !matches(s.selector, current):
-		return s.newest, nil
+	case s.mayTake(stable, current):
+		return stable, nil
 	}
 	return current, nil
+}
+
+// mayTake reports whether the XR gets a proven revision without a move, because it has no resources yet or
+// its selector has changed. A selector is no way around the rollout of an unproven revision.
+func (s selection) mayTake(proven, current *v1.CompositionRevision) bool {
+	if matches(s.selector, current) {
+		return isNewer(proven, current) && !s.xr.EverComposed()
+	}
+	return isNewer(proven, current) || proven != nil && proven.Name == s.newest.Name
 }
 
 // IsFrozen reports whether the policy keeps XRs even from the revisions that need no move.
@@ -124,6 +131,9 @@ func (s selection) initial(stable *v1.CompositionRevision) (*v1.CompositionRevis
 	case s.all.Named(name) == nil:
 		return nil, revision.PendingError(fmt.Sprintf("cannot find CompositionRevision %q, the stable revision of RolloutPolicy %q: "+
 			"restore it, or complete the rollout", name, s.policy.Name))
+	case stable == nil && s.policy.Status.Unproven(s.newest.Name).IsWithdrawn():
+		return nil, fmt.Errorf("cannot use revision %q, which RolloutPolicy %q has withdrawn: change the XR's revision selector, or publish a revision that matches it",
+			s.newest.Name, s.policy.Name)
 	}
 	return cmp.Or(stable, s.newest), nil
 }

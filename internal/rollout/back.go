@@ -42,7 +42,7 @@ func (d *decision) back() bool {
 func (d *decision) sendBack(r *retreat, m *member) {
 	switch to := d.origin(m); {
 	case to == nil:
-		r.stuck = append(r.stuck, m.failure(m.returns, fmt.Sprintf("revision %q does not exist, or the XR's revision selector does not match it", m.From)))
+		r.stuck = append(r.stuck, m.failure(m.returns, fmt.Sprintf("revision %q no longer exists", m.From)))
 	case m.isSwitching() && m.move.Failure != "":
 		r.stuck = append(r.stuck, m.healthFailure(m.move.Failure))
 	case m.isSwitching(), d.spec.Paused && m.returns != v1alpha1.ReasonAborted:
@@ -57,7 +57,7 @@ func (d *decision) sendBack(r *retreat, m *member) {
 
 // origin returns the revision to which the member returns, or nil.
 func (d *decision) origin(m *member) *v1.CompositionRevision {
-	if from := d.Revisions.Named(m.From); matches(m.selector(), from) {
+	if from := d.Revisions.Named(m.From); from != nil {
 		return from
 	}
 	if m.wanted == d.contentOf(m.From) {

@@ -19,10 +19,10 @@ type Report struct {
 	// ChangedAt is when the XR last wrote a resource whose status can hide a failed update for a while.
 	ChangedAt time.Time
 	// FailingSince is set from the time that Healthy turns False until it is True, with its message in Cause.
-	// Failing is true while it is False.
-	FailingSince time.Time
-	Failing      bool
-	Cause        string
+	// Failing is true while it is False, and Pending while it is Unknown.
+	FailingSince     time.Time
+	Failing, Pending bool
+	Cause            string
 	// EditedAt is when a user created or last edited the XR before FailingSince. Edited is true if the XR has
 	// not been healthy since.
 	EditedAt time.Time
@@ -43,6 +43,8 @@ type Evidence struct {
 	Edited                  bool
 	// Broken is a consumer that has failed since the move without an edit of its own, or nil.
 	Broken *Report
+	// Unsettled is true if a consumer is Pending.
+	Unsettled bool
 }
 
 // Observe sets the member's Evidence. The consumers must be in a stable order.
@@ -58,10 +60,18 @@ func (m *Member) Observe(p *v1alpha1.RolloutPolicy, own *Report, consumers []*Re
 		if c.ChangedAt.After(m.ChangedAt) {
 			m.ChangedAt = c.ChangedAt
 		}
-		if !c.FailingSince.Before(m.LeftAt) && c.EditedAt.Before(m.LeftAt) && (m.Broken == nil || c.Failing && !m.Broken.Failing) {
+		if m.Unsettled = m.Unsettled || c.Pending; m.broke(c) && (m.Broken == nil || c.Failing && !m.Broken.Failing) {
 			m.Broken = c
 		}
 	}
+}
+
+// broke reports whether the consumer failed after a move of the member, with no edit in between.
+func (m *Member) broke(consumer *Report) bool {
+	follows := func(move time.Time) bool {
+		return !consumer.FailingSince.Before(move) && consumer.EditedAt.Before(move)
+	}
+	return follows(m.LeftAt) || follows(m.StartedAt)
 }
 
 // verdict returns the health of the member together with its consumers.

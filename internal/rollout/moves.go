@@ -82,7 +82,7 @@ func (d *decision) passes(m *member) bool {
 		return false
 	default:
 		move.HealthySince = cmp.Or(move.HealthySince, d.timestamp())
-		if move.Settles && !d.hasElapsed(move.HealthySince.Time, d.settlingTime()) {
+		if move.Settles && !d.hasElapsed(d.settlingStart(m), d.settlingTime()) {
 			return false
 		}
 		if d.isReconciled(m, move.HealthySince) {
@@ -93,8 +93,23 @@ func (d *decision) passes(m *member) bool {
 	return false
 }
 
+// settlingStart restarts the settling time at a later write. It extends it by one period at most, because
+// some pipelines never come to rest.
+func (d *decision) settlingStart(m *member) time.Time {
+	since := m.move.HealthySince.Time
+	return since.Add(min(max(0, m.ChangedAt.Sub(since)), d.settlingTime()))
+}
+
+// healthOf does not take a restart, which forgets which consumer has failed, for a recovery.
+func (d *decision) healthOf(m *member) Health {
+	if since := m.move.FailingSince; since != nil && since.Time.Before(d.Since) && m.Unsettled && m.verdict() == Healthy {
+		return Pending
+	}
+	return m.verdict()
+}
+
 func (d *decision) recordHealth(m *member) Health {
-	move, health := m.move, m.verdict()
+	move, health := m.move, d.healthOf(m)
 	if health == Healthy || health == Pending && move.Recovering {
 		move.FailingSince, move.Recovering = nil, false
 	}
@@ -114,7 +129,7 @@ func (d *decision) checkDeadline(move *v1alpha1.RolloutMove) {
 	move.WaitingSince = cmp.Or(move.WaitingSince, d.timestamp())
 	start := move.WaitingSince.Time
 	if move.HealthySince != nil {
-		start = move.HealthySince.Add(d.settlingTime())
+		start = move.HealthySince.Add(2 * d.settlingTime()) // see settlingStart
 	}
 	if move.Failure == "" && d.isOverdue(start) {
 		fail(move, v1alpha1.ReasonDeadlineExceeded)

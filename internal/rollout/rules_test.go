@@ -365,3 +365,64 @@ func TestJudge(t *testing.T) {
 		})
 	}
 }
+
+func TestNewSelectorIsNoWayAroundARollout(t *testing.T) {
+	w := oneCanary(t)
+	w.publish("db-bad").Labels = dev
+	for _, x := range w.xrs {
+		x.SetCompositionRevisionSelector(dev)
+	}
+	w.settle()
+	w.expect(api.ReasonTooManyFailures, 0)
+	w.policy.Spec.Abort = &api.RolloutAbort{Revision: "db-bad"}
+	w.expect(api.ReasonAborted)
+}
+
+func TestFailingXRThatMovedItselfKeepsTheRolloutFromCompleting(t *testing.T) {
+	w := oneCanary(t)
+	w.publish("db-v2")
+	w.xrs[2].setReference("db-v2")
+	w.xrs[2].outcome = Failing
+	w.run(time.Hour)
+	w.expect(api.ReasonUnhealthyXRs, 0, 1, 2)
+}
+
+func TestAbortDoesNotReturnAnXRThatACompletedRolloutLeftBehind(t *testing.T) {
+	w := oneCanary(t)
+	w.publish("db-v2")
+	w.expect(api.ReasonSoaking, 0)
+	w.xrs[0].SetAnnotations(paused)
+	w.publish("db-v3")
+	w.run(time.Hour)
+	w.halt("db-bad", 1)
+	w.xrs[0].SetAnnotations(nil)
+	w.policy.Spec.Abort = &api.RolloutAbort{Revision: "db-bad"}
+	w.expect(api.ReasonAborted)
+	w.expectRevisions("v2 v3 v3")
+}
+
+func TestRollbackOfAChannelStaysVisibleAndCanBeRetried(t *testing.T) {
+	w := twoChannels(t)
+	w.policy.Spec.OnFailure, w.xrs[0].outcomes = api.OnFailureRollback, map[string]Health{"db-v3": Failing}
+	w.publish("db-v3").Labels = dev
+	w.publish("db-v4")
+	w.run(10 * time.Minute)
+	w.settle()
+	w.expect(api.ReasonRolledBack)
+	w.xrs[0].outcomes = nil
+	w.retry()
+	w.run(10 * time.Minute)
+	w.expectRevisions("v3 v3 v4")
+}
+
+func TestLateWriteOfAConsumerRestartsTheSettlingTime(t *testing.T) {
+	w := oneCanary(t)
+	w.previewsOf("db-v2", Preview{Settles: true})
+	w.publish("db-v2")
+	w.run(time.Minute)
+	w.xrs[0].consumers = []*Report{{ChangedAt: w.clock.Now()}}
+	w.run(119 * time.Second)
+	w.expect(api.ReasonMoving, 0)
+	w.advance(time.Second)
+	w.expect(api.ReasonSoaking, 0)
+}

@@ -81,7 +81,7 @@ func (d *decision) hasNoUnhealthy(s *survey) bool {
 		return true
 	}
 	f := s.unhealthy[0]
-	d.awaitApproval(v1alpha1.ReasonUnhealthyXRs, fmt.Sprintf("has XRs that were unhealthy beforehand and still are, such as %s: %s: %s", f.Key(), f.Reason, f.Message))
+	d.awaitApproval(v1alpha1.ReasonUnhealthyXRs, fmt.Sprintf("has not been seen to work for some unhealthy XRs, such as %s: %s: %s", f.Key(), f.Reason, f.Message))
 	return false
 }
 

@@ -27,6 +27,8 @@ type survey struct {
 	unrecovered bool
 	// suspects stop all moves. lapsed members have passed, but are now neither healthy nor failing.
 	suspects, lapsed []*member
+	// abandoned counts the members that were paused in flight.
+	abandoned int
 	// stale is true if the health of a changed XR is not known to be current.
 	stale bool
 }
@@ -45,8 +47,8 @@ func (d *decision) survey() *survey {
 			d.surveyAbsent(s, m)
 		case m.isBehind():
 			d.surveyOutdated(s, m)
-		case m.moved && !m.excluded && d.target() != nil:
-			d.surveyPassed(s, m)
+		case !m.excluded && d.target() != nil:
+			d.surveyUpdated(s, m)
 		}
 	}
 	return s
@@ -67,6 +69,10 @@ func (d *decision) surveyMoving(s *survey, m *member) {
 	switch s.stale = s.stale || m.Stale && !m.excluded; {
 	case m.move.Failure != "":
 		d.addFailure(s, m.healthFailure(m.move.Failure))
+	case m.Paused:
+		if s.abandoned++; s.abandoned > maxReplacements+d.spec.MaxInFlight {
+			d.addFailure(s, m.failure(v1alpha1.ReasonUnhealthy, "like several others, it was paused before it had passed"))
+		}
 	case m.isInFlight() && (m.move.Suspect || slices.ContainsFunc(m.pending, d.isUnapproved)):
 		s.suspects = append(s.suspects, m)
 	}
@@ -84,20 +90,29 @@ func (d *decision) surveyAbsent(s *survey, m *member) {
 	}
 }
 
-// surveyPassed checks that an XR that has passed stays healthy until the rollout is complete.
-func (d *decision) surveyPassed(s *survey, m *member) {
+// surveyUpdated checks that an XR on the target stays healthy until the rollout is complete.
+func (d *decision) surveyUpdated(s *survey, m *member) {
 	switch health := m.verdict(); {
 	case m.Stale || !d.Converged:
 		s.stale = true
 	case slices.ContainsFunc(m.pending, d.isUnapproved):
 		s.suspects = append(s.suspects, m)
-	case !d.isGated(m, m.Reason), health == Healthy:
+	case !d.hasPassed(m):
+		if m.Health == Failing {
+			s.unhealthy = append(s.unhealthy, m.healthFailure(v1alpha1.ReasonUnhealthy))
+		}
+	case health != Healthy:
+		d.surveyRelapsed(s, m, health)
+	}
+}
+
+func (d *decision) surveyRelapsed(s *survey, m *member, health Health) {
+	switch {
 	case health == Failing:
 		d.reopen(s, m)
-	case m.isBeingEdited():
-	case d.isOverdue(m.HealthSince):
+	case !m.HealthSince.IsZero() && d.isOverdue(m.HealthSince):
 		s.failures = append(s.failures, m.healthFailure(v1alpha1.ReasonDeadlineExceeded))
-	default:
+	case !m.isBeingEdited():
 		s.lapsed = append(s.lapsed, m)
 	}
 }
@@ -179,7 +194,8 @@ func (d *decision) wouldDelete(s *survey, m *member, preview Preview, alone bool
 
 // isBroken reports whether an earlier target has harmed the member or its consumers.
 func (d *decision) isBroken(m *member) bool {
-	return m.moved && (m.Reason == v1alpha1.ReasonCanary && m.verdict() != Healthy || slices.ContainsFunc(m.pending, d.isUnapproved))
+	wasBetter := m.Reason == v1alpha1.ReasonCanary || m.Reason == v1alpha1.ReasonAlreadyPending && m.move != nil && m.move.FailingSince != nil
+	return m.moved && (wasBetter && m.verdict() != Healthy || slices.ContainsFunc(m.pending, d.isUnapproved))
 }
 
 func (m *member) failure(reason, message string) v1alpha1.RolloutFailure {

@@ -30,10 +30,11 @@ func (d *decision) chooseTarget() {
 	wasStable, wasWithdrawn := s.IsTargetStable(), d.target().IsWithdrawn()
 	wasQueued := d.target() != nil && d.target().State == v1alpha1.RevisionQueued
 	d.contentOf(s.TargetRevision) // while the status still describes it
+	published := s.ObservedRevision != d.Newest.Spec.Revision
 	d.updateStable()
 	d.listRevisions()
 	d.resume()
-	d.updateStates()
+	d.updateStates(published)
 
 	next, steps := d.nextTarget(), hashOf(d.spec.Steps)
 	isStable, isWithdrawn := next == s.StableRevision, s.Unproven(next).IsWithdrawn()
@@ -57,8 +58,13 @@ func (d *decision) chooseTarget() {
 // a label in each release, including the one that commits an approval.
 func (d *decision) isSameRelease(older, newer string) bool {
 	a, b := d.Revisions.Named(older), d.Revisions.Named(newer)
-	differs := func(m *member) bool { return matches(m.selector(), a) != matches(m.selector(), b) }
-	return older == newer || d.contentOf(older) == d.contentOf(newer) && (a == nil || !slices.ContainsFunc(d.all, differs))
+	differs := func(m *member) bool {
+		if a == nil { // Its labels are unknown.
+			return len(m.Selector) > 0 && m.selected == newer && m.isBehind()
+		}
+		return matches(m.selector(), a) != matches(m.selector(), b)
+	}
+	return older == newer || d.contentOf(older) == d.contentOf(newer) && !slices.ContainsFunc(d.all, differs)
 }
 
 func (d *decision) updateStable() {
@@ -168,30 +174,42 @@ func (d *decision) resume() {
 	}
 }
 
-func (d *decision) updateStates() {
+func (d *decision) updateStates(published bool) {
 	for i := range d.status.Revisions {
 		r := &d.status.Revisions[i]
-		if r.State = d.stateOfRevision(r); r.State == v1alpha1.ReasonReverted {
+		if r.State = d.stateOfRevision(r, published); r.State == v1alpha1.ReasonReverted {
 			r.Failed = false
 		}
 	}
 }
 
-func (d *decision) stateOfRevision(r *v1alpha1.RolloutRevision) string {
+// stateOfRevision returns the next state. published is true if the Composition has just changed.
+func (d *decision) stateOfRevision(r *v1alpha1.RolloutRevision, published bool) string {
 	s := d.status
-	switch isNewestStable := d.Newest.Name == s.StableRevision; {
+	isNewest, isCatchUp := r.Name == d.Newest.Name, r.Name == s.TargetRevision && !published && d.awaitsCatchUp(r)
+	switch {
 	case d.Policy.Aborts(r.Name):
 		return v1alpha1.ReasonAborted
-	case r.Name == d.Newest.Name && d.mustRollBack() && d.isSameRelease(s.TargetRevision, r.Name):
+	case (isNewest || isCatchUp) && d.mustRollBack() && d.isSameRelease(s.TargetRevision, r.Name):
 		return v1alpha1.ReasonRolledBack
-	case r.Name == d.Newest.Name:
+	case isNewest:
 		return v1alpha1.RevisionUnfinished
-	case r.State == v1alpha1.RevisionQueued && r.Name == s.TargetRevision && d.mustRollBack():
-		return v1alpha1.ReasonRolledBack
-	case isNewestStable && r.State == v1alpha1.RevisionUnfinished:
+	case isCatchUp:
+		return v1alpha1.RevisionQueued
+	case d.isReverted(r):
 		return v1alpha1.ReasonReverted
 	}
 	return r.State
+}
+
+func (d *decision) isReverted(r *v1alpha1.RolloutRevision) bool {
+	return d.Newest.Name == d.status.StableRevision &&
+		(r.State == v1alpha1.RevisionUnfinished || r.State == v1alpha1.ReasonRolledBack && r.Name == d.status.TargetRevision)
+}
+
+// awaitsCatchUp includes a target that was rolled back, so that its failure stays visible.
+func (d *decision) awaitsCatchUp(r *v1alpha1.RolloutRevision) bool {
+	return r != nil && (r.State == v1alpha1.RevisionQueued || r.State == v1alpha1.ReasonRolledBack && r.Name == d.status.TargetRevision)
 }
 
 // mustRollBack is false if only previews have failed, because the moved XRs work.
@@ -209,7 +227,7 @@ func (d *decision) nextTarget() string {
 	}
 	for _, m := range d.all {
 		r := d.status.Unproven(m.selected)
-		if r != nil && r.State == v1alpha1.RevisionQueued && !m.Paused && d.mayUseSelected(m) && (next == d.Newest.Name || r.Name == d.status.TargetRevision) {
+		if d.awaitsCatchUp(r) && !m.Paused && d.mayUseSelected(m) && (next == d.Newest.Name || r.Name == d.status.TargetRevision) {
 			next = r.Name
 		}
 	}
@@ -288,7 +306,7 @@ func (d *decision) route() {
 	s.Total, s.Updated, s.Behind, s.Unhealthy = 0, 0, 0, 0
 	for _, m := range d.all {
 		selected := s.Unproven(m.selected)
-		switch m.moved = m.IsUnfinished(d.Policy); {
+		switch m.moved = m.IsUnfinished(d.Policy) && !d.wasOvertaken(m); {
 		case m.moved && selected.IsWithdrawn():
 			m.returns = selected.State
 		case m.moved && m.isBehind() && m.wanted == d.contentOf(m.From):
@@ -299,6 +317,11 @@ func (d *decision) route() {
 		}
 		d.countMember(m)
 	}
+}
+
+// wasOvertaken reports whether a later rollout completed without the member, which ended its own.
+func (d *decision) wasOvertaken(m *member) bool {
+	return d.status.Unproven(m.Revision).State == v1alpha1.RevisionQueued && matches(m.selector(), d.Revisions.Named(d.status.StableRevision))
 }
 
 func (d *decision) countMember(m *member) {
