@@ -47,10 +47,10 @@ func (s *scope) publishReport(o outcome, began time.Time) {
 	if s.wroteLagging() {
 		report.ChangedAt = s.config.Clock.Now()
 	}
-	if s.xr.IsDeleting() {
-		report.Undesired = nil
-	}
 	if !o.isAborted() {
+		if s.out.Decision == nil {
+			report.Undesired = nil // A paused XR must not stall a rollout. Its holds stay in its status.
+		}
 		if state.writing++; !s.written.object && len(s.out.Wrote) == 0 || state.writing > maxWritingReconciles {
 			report.ReconciledAt, state.writing = began, 0
 		}

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
@@ -69,7 +70,7 @@ func (s *scope) holdForRollouts(ctx context.Context, undesired []*render.Observa
 	for i := range facts.Candidates {
 		c := &facts.Candidates[i]
 		judgments[i].Judgment = rollout.Judge(omissionOf(undesired[i], c, facts.Previous), sources, policies)
-		c.RolloutOf = judgments[i].HeldFor
+		c.RolloutOf = strings.Join(judgments[i].HeldFor, " ")
 	}
 	s.deletions.policies = slices.DeleteFunc(slices.Clone(policies), func(p v1alpha1.RolloutPolicy) bool {
 		return !slices.ContainsFunc(sources, func(source rollout.Source) bool { return source.Policy.UID == p.UID })
@@ -92,59 +93,60 @@ func (s *scope) restartReleased(facts deletion.Input) {
 }
 
 func omissionOf(undesired *render.Observation, c *deletion.Candidate, hold *xr.Hold) rollout.Omission {
-	o := rollout.Omission{Created: undesired.Object.GetCreationTimestamp().Time, FollowsEdit: c.FollowsEdit, HeldFor: c.RolloutOf}
+	o := rollout.Omission{Created: undesired.Object.GetCreationTimestamp().Time, FollowsEdit: c.FollowsEdit, HeldFor: strings.Fields(c.RolloutOf)}
 	for i, object := range c.Objects {
 		if i == 0 || object.ResourceName != "" {
 			o.Names = append(o.Names, object.ResourceName)
 		}
 		o.NeededPrune = o.NeededPrune || hold.Resource(object.UID).NeedsPrune()
 	}
-	if hold.Lists(undesired.Object.GetUID()) {
-		o.HeldSince, _ = time.Parse(time.RFC3339Nano, hold.Since) // Without a time, the hold counts as new.
-	}
+	o.HeldSince, _ = time.Parse(time.RFC3339Nano, hold.Resource(undesired.Object.GetUID()).Since) // zero if it is not listed
 	return o
 }
 
 // holdForOtherRevisions keeps what the same release would keep without any policy.
 func (s *scope) holdForOtherRevisions(ctx context.Context, sources []rollout.Source, candidates []deletion.Candidate, judgments []judgment) error {
 	s.expireOutlooks()
-	withheld, composition := map[v1alpha1.RolloutObject]string{}, ""
+	withheld := map[v1alpha1.RolloutObject]string{}
 	for i, source := range sources {
 		revisions, err := revisionsOf(ctx, s.config.Client, source.Policy.Spec.CompositionRef.Name)
 		if err != nil {
 			return err
 		}
-		if name := source.Withheld(revisions); name != "" {
-			withheld[source.XR], composition = name, max(composition, source.Policy.Spec.CompositionRef.Name)
-		}
+		withheld[source.XR] = source.Withheld(revisions)
 		if i < maxForeseen {
 			s.protectOrphaned(ctx, source.XR, source.Skipped(revisions), candidates)
 		}
 	}
-	for i, c := range candidates {
-		if len(withheld) > 0 && !judgments[i].Aborted {
-			if cause := s.withheldCause(ctx, c, withheld, composition, len(candidates)); cause != "" {
-				candidates[i].Withheld, judgments[i].withheldBy = cause, composition
+	for i := range candidates {
+		c, j, revisions := &candidates[i], &judgments[i], map[v1alpha1.RolloutObject]string{}
+		for _, source := range sources {
+			// An edit reaches the pipeline only through the XRs above.
+			name := source.Policy.Spec.CompositionRef.Name
+			if withheld[source.XR] != "" && !slices.Contains(j.Aborted, name) && (source.InLineage || !c.FollowsEdit) {
+				revisions[source.XR], j.withheldBy = withheld[source.XR], max(j.withheldBy, name)
 			}
+		}
+		if len(revisions) > 0 {
+			j.withhold(c, s.foresee(ctx, revisions, len(candidates)))
 		}
 	}
 	return nil
 }
 
-// withheldCause names no other XR and quotes no error, because both can belong to another tenant.
-func (s *scope) withheldCause(ctx context.Context, c deletion.Candidate, withheld map[v1alpha1.RolloutObject]string, composition string, count int) string {
-	if self := rollout.ObjectOf(s.xr); c.FollowsEdit {
-		if withheld = map[v1alpha1.RolloutObject]string{self: withheld[self]}; withheld[self] == "" {
-			return ""
-		}
-	}
-	switch o := s.foresee(ctx, withheld, count); {
+// withhold applies a preview of the withheld revisions. The causes name no other XR and quote no error,
+// because both can belong to another tenant.
+func (j *judgment) withhold(c *deletion.Candidate, o outlook) {
+	switch {
 	case o.failed:
-		return fmt.Sprintf("a RolloutPolicy withholds a newer revision of Composition %q, which may desire them and cannot be previewed", composition)
-	case !o.Omitted.Has(c.Objects[0].UID):
-		return fmt.Sprintf("a RolloutPolicy withholds a newer revision of Composition %q, with which they are desired", composition)
+		c.Withheld = fmt.Sprintf("a RolloutPolicy withholds a newer revision of Composition %q, which may desire them and cannot be previewed", j.withheldBy)
+	case o.Omitted.Has(c.Objects[0].UID):
+		j.withheldBy = ""
+	default:
+		c.Withheld = fmt.Sprintf("a RolloutPolicy withholds a newer revision of Composition %q, with which they are desired", j.withheldBy)
+		// The hold must not end because the revision vanishes, or the XR that waits for it is paused or pinned.
+		c.RolloutOf = strings.Join(sets.List(sets.New(j.HeldFor...).Insert(j.withheldBy)), " ")
 	}
-	return ""
 }
 
 // protectOrphaned protects the managed resources that a skipped revision would have set to orphan.
@@ -224,12 +226,12 @@ func (s *scope) recordUndesired(candidates []deletion.Candidate, judgments []jud
 	var undesired []rollout.Undesired
 	for i, v := range decision.Verdicts {
 		j, waits := judgments[i], v.NeedsConsent && !decision.Confirmed
-		concerned := sets.KeySet(j.Causes).Insert(j.HeldFor, j.withheldBy)
+		concerned := sets.KeySet(j.Causes).Insert(j.HeldFor...).Insert(j.withheldBy)
 		if waits && s.rollout != nil {
 			concerned.Insert(s.composition)
 		}
 		for _, composition := range sets.List(concerned.Delete("")) {
-			held := waits && j.HeldFor == composition
+			held := waits && slices.Contains(j.HeldFor, composition)
 			for _, d := range rollout.DeletionsOf(v.Resources) {
 				undesired = append(undesired, rollout.Undesired{
 					Deletion: d, Composition: composition, Causes: slices.Sorted(slices.Values(j.Causes[composition])),

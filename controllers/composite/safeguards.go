@@ -61,8 +61,10 @@ type deletionScope struct {
 }
 
 // retryIn schedules a reconcile for a change that no event announces.
-func (s *scope) retryIn(delay time.Duration) {
-	if at, d := s.config.Clock.Now().Add(delay), &s.deletions; d.deadline.IsZero() || at.Before(d.deadline) {
+func (s *scope) retryIn(delay time.Duration) { s.retryAt(s.config.Clock.Now().Add(delay)) }
+
+func (s *scope) retryAt(at time.Time) {
+	if d := &s.deletions; d.deadline.IsZero() || at.Before(d.deadline) {
 		d.deadline = at
 	}
 }
@@ -107,7 +109,7 @@ func (p *phases) ProtectionRules(ctx context.Context) (*protect.Rules, error) {
 func (s *scope) DecideDeletions(ctx context.Context, undesired []*render.Observation, facts deletion.Input, inputs []dependency.Input) (deletion.Decision, error) {
 	s.deletions.queue.Attribute(facts.Candidates, s.revision.Name)
 	holdForDefinition(facts)
-	facts.Next.Since = s.config.Clock.Now().UTC().Format(time.RFC3339Nano)
+	facts.Now = s.config.Clock.Now().UTC().Format(time.RFC3339Nano)
 	judgments, err := s.holdForRollouts(ctx, undesired, facts)
 	if err != nil {
 		return deletion.Decision{}, err
@@ -153,7 +155,9 @@ func (s *scope) addGracePeriods(candidates []deletion.Candidate) {
 		}
 	}
 	d.queue.Update(omitted, s.revision.Name)
-	d.deadline = d.queue.Deadline(d.grace)
+	if end := d.queue.Deadline(d.grace); !end.IsZero() {
+		s.retryAt(end)
+	}
 	for i, c := range candidates {
 		if candidates[i].InGracePeriod = d.queue.InGracePeriod(c.Objects[0].UID, d.grace); c.Unknown != "" {
 			s.retryIn(unknownRetryDelay)

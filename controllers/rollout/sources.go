@@ -51,6 +51,10 @@ func (c *Controller) Sources(ctx context.Context, x xr.XR, policies []v1alpha1.R
 			sources = appendSource(sources, xr.New(n.Object(), k.XRD.GetScope() == v1.ScopeLegacyCluster), k.XRD, policies)
 		}
 	}
+	lineage := xrs.Lineage(types.NamespacedName(self.RolloutXR))
+	for i, s := range sources {
+		sources[i].InLineage = s.XR == self || slices.ContainsFunc(lineage, func(n engine.Node) bool { return n.GetUID() == s.Member.UID })
+	}
 	return sources, nil
 }
 

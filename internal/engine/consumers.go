@@ -52,16 +52,18 @@ func (c *Controller) Lineage(key types.NamespacedName) (nodes []Node) {
 	return nodes
 }
 
+// parent checks what the object claims, because a tenant can write any owner reference.
 func (n Node) parent() (Node, bool) {
 	relations := n.Relations()
 	c := n.Controller.engine.ControllerOf(relations.ParentKind)
 	if c == nil {
 		return Node{}, false
 	}
-	if parent, ok := c.Node(relations.Parent); ok {
-		return parent, true
+	parent, ok := c.Node(relations.Parent)
+	if !ok {
+		parent, ok = c.Node(types.NamespacedName{Name: relations.Parent.Name})
 	}
-	return c.Node(types.NamespacedName{Name: relations.Parent.Name})
+	return parent, ok && (parent.GetUID() == relations.ControllerUID || n.GetNamespace() == "" && parent.Relations().Composite == n.GetName())
 }
 
 func containsNode(nodes []Node, n Node) bool {

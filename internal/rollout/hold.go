@@ -4,6 +4,7 @@
 package rollout
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -19,6 +20,8 @@ type Source struct {
 	Policy *v1alpha1.RolloutPolicy
 	XR     v1alpha1.RolloutObject
 	Member Member
+	// InLineage is true for the XR itself and for those above it.
+	InLineage bool
 }
 
 // An Omission is a resource that a pipeline no longer desires.
@@ -27,20 +30,21 @@ type Omission struct {
 	Names       []string
 	Created     time.Time
 	FollowsEdit bool
-	// HeldSince is when the XR's stored hold was issued, or zero if that does not list the resource.
+	// HeldSince is when the XR's stored hold first listed the resource, or zero.
 	// NeededPrune is true if it lists the resource for another reason than a rollout.
 	HeldSince   time.Time
 	NeededPrune bool
-	// HeldFor names the Composition for whose rollout the XR has held the resource so far, or is empty.
-	HeldFor string
+	// HeldFor names the Compositions for whose rollouts the XR has held the resource so far.
+	HeldFor []string
 }
 
 // A Judgment is the result of Judge.
 type Judgment struct {
 	// HeldFor is the next Omission.HeldFor. It is empty if no move holds the resource.
-	HeldFor string
-	// Aborted is true if an abort approves the deletion, although the XR's newest revision may desire it.
-	Aborted bool
+	HeldFor []string
+	// Aborted names the Compositions whose aborts approve the deletion, although the aborted revisions
+	// may desire the resource.
+	Aborted []string
 	// Causes lists, by Composition, the moved XRs that may have caused the omission.
 	Causes map[string][]types.UID
 }
@@ -49,14 +53,15 @@ type Judgment struct {
 // and its policy, because a rollout can complete without the XRs that it excludes or cannot see.
 func Judge(o Omission, sources []Source, policies []v1alpha1.RolloutPolicy) Judgment {
 	j := Judgment{Causes: map[string][]types.UID{}}
-	awaited, undone := sets.New(o.HeldFor), sets.New("")
+	kept, awaited := sets.New(o.HeldFor...), sets.New[string]()
 	for _, s := range sources {
 		composition := s.Policy.Spec.CompositionRef.Name
 		r, unfinished := s.exposure()
 		switch isOld := !o.HeldSince.IsZero() && o.HeldSince.Before(r.LeftAt); {
-		case r.undoes(o.Created):
-			undone.Insert(composition)
-			j.Aborted = j.Aborted || r.Reason == v1alpha1.ReasonAborted
+		case s.undoes(r, o.Created):
+			if kept.Delete(composition); r.Reason == v1alpha1.ReasonAborted {
+				j.Aborted = append(j.Aborted, composition)
+			}
 		case !unfinished, o.FollowsEdit, isOld && o.NeededPrune:
 		case isOld:
 			awaited.Insert(composition)
@@ -65,18 +70,12 @@ func Judge(o Omission, sources []Source, policies []v1alpha1.RolloutPolicy) Judg
 			j.Causes[composition] = append(j.Causes[composition], s.Member.UID)
 		}
 	}
-	j.HeldFor = o.firstUnapproved(sets.List(awaited.Difference(undone)), policies)
+	j.HeldFor = slices.DeleteFunc(sets.List(awaited.Union(kept)), func(composition string) bool { return o.isApprovedBy(Governing(policies, composition)) })
 	return j
 }
 
-func (o Omission) firstUnapproved(compositions []string, policies []v1alpha1.RolloutPolicy) string {
-	for _, composition := range compositions {
-		p := Governing(policies, composition)
-		if p == nil || slices.ContainsFunc(o.Names, func(name string) bool { return !p.AllowsDeletion(name) }) {
-			return composition
-		}
-	}
-	return ""
+func (o Omission) isApprovedBy(p *v1alpha1.RolloutPolicy) bool {
+	return p != nil && !slices.ContainsFunc(o.Names, func(name string) bool { return !p.AllowsDeletion(name) })
 }
 
 // exposure returns the source's last move, and whether its rollout is unfinished. An XR changes its
@@ -96,9 +95,11 @@ func (s Source) exposure() (r Record, unfinished bool) {
 	return r, false
 }
 
-// undoes reports whether the XR has returned on request, and the object was created while it was away.
-func (r Record) undoes(created time.Time) bool {
-	return (r.Reason == v1alpha1.ReasonAborted || r.Reason == v1alpha1.ReasonReverted) &&
+// undoes reports whether the current rollout has returned the source on request, and the object was created
+// while the source was away.
+func (s Source) undoes(r Record, created time.Time) bool {
+	started := s.Policy.Status.StartedAt
+	return (r.Reason == v1alpha1.ReasonAborted || r.Reason == v1alpha1.ReasonReverted) && started != nil && !r.StartedAt.Before(started.Time) &&
 		!created.Before(r.LeftAt.Truncate(time.Second)) && (r.ArrivedAt.IsZero() || !created.After(r.ArrivedAt))
 }
 
@@ -112,17 +113,17 @@ func (s Source) Withheld(all Revisions) string {
 	return ""
 }
 
-// Skipped returns the revisions that the source would have used without its policy, between the last
-// proven one and its own. It returns none once the rollout is finished.
+// Skipped returns the revisions that the source would have used without its policy, between the last proven
+// one that it used and the one that it selects.
 func (s Source) Skipped(all Revisions) (names []string) {
-	r, unfinished := s.exposure()
-	if !unfinished || r.From == "" {
-		return nil
+	m := &s.Member
+	from, to := all.Named(m.Reference), all.Named(all.SelectedBy(m))
+	if r, unfinished := s.exposure(); unfinished {
+		from = all.Named(cmp.Or(r.From, s.Policy.Status.StableRevision))
 	}
-	from, own := all.Named(r.From), all.Named(r.Revision)
 	for i := range all {
-		if between := &all[i]; isNewer(between, from) && isNewer(own, between) && matches(s.Member.selector(), between) {
-			names = append(names, between.Name)
+		if r := &all[i]; r.Name != m.Reference && isNewer(r, from) && isNewer(to, r) && matches(m.selector(), r) {
+			names = append(names, r.Name)
 		}
 	}
 	slices.Sort(names)

@@ -341,25 +341,29 @@ func TestJudge(t *testing.T) {
 		"user's edit":                {record: moved, omission: Omission{FollowsEdit: true}},
 		"awaited a prune beforehand": {record: moved, omission: Omission{HeldSince: early, NeededPrune: true}},
 		"protected since the move":   {record: moved, omission: Omission{HeldSince: late, NeededPrune: true}, held: true, blamed: true},
-		"rollout has ended":          {record: Record{Revision: "db-v1"}, omission: Omission{HeldFor: "db"}, held: true},
-		"policy is gone":             {omission: Omission{HeldFor: "other", Names: []string{"cache"}}, held: true},
-		"aborted, created since":     {record: back(api.ReasonAborted), omission: Omission{HeldFor: "db", Created: left}},
-		"aborted, created before":    {record: back(api.ReasonAborted), omission: Omission{HeldFor: "db", Created: early}, held: true},
-		"rolled back":                {record: back(api.ReasonRolledBack), omission: Omission{Created: left}, held: true, blamed: true},
+		"rollout has ended":          {record: Record{Revision: "db-v1"}, omission: Omission{HeldFor: []string{"db"}}, held: true},
+		"policy is gone":             {omission: Omission{HeldFor: []string{"other"}, Names: []string{"cache"}}, held: true},
+		"aborted, created since":     {record: back(api.ReasonAborted), omission: Omission{HeldFor: []string{"db"}, Created: left}},
+		"aborted, created before":    {record: back(api.ReasonAborted), omission: Omission{HeldFor: []string{"db"}, Created: early}, held: true},
+		"abort of an earlier rollout": {
+			record: Record{Reason: api.ReasonAborted, LeftAt: early, StartedAt: early}, omission: Omission{HeldFor: []string{"db"}, Created: early}, held: true,
+		},
+		"rolled back": {record: back(api.ReasonRolledBack), omission: Omission{Created: left}, held: true, blamed: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			p := api.RolloutPolicy{
 				Spec: api.RolloutPolicySpec{CompositionRef: api.RolloutComposition{Name: "db"}, Approval: &api.RolloutApproval{Rollout: "r", Deletions: []string{"cache"}}},
 				Status: api.RolloutPolicyStatus{
-					ID: "r", TargetRevision: "db-v2", Revisions: []api.RolloutRevision{{Name: "db-v2", State: api.ReasonRolledBack, Since: metav1.NewMicroTime(left)}},
+					ID: "r", TargetRevision: "db-v2", StartedAt: &metav1.MicroTime{Time: left},
+					Revisions: []api.RolloutRevision{{Name: "db-v2", State: api.ReasonRolledBack, Since: metav1.NewMicroTime(left)}},
 				},
 			}
 			if tc.omission.Names == nil {
 				tc.omission.Names = []string{"disk"}
 			}
 			j := Judge(tc.omission, []Source{{Policy: &p, Member: Member{Record: tc.record}}}, []api.RolloutPolicy{p})
-			if held, blamed := j.HeldFor != "", len(j.Causes) > 0; held != tc.held || blamed != tc.blamed {
+			if held, blamed := len(j.HeldFor) > 0, len(j.Causes) > 0; held != tc.held || blamed != tc.blamed {
 				t.Errorf("got %+v, want held %t and blamed %t", j, tc.held, tc.blamed)
 			}
 		})

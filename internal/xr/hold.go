@@ -23,8 +23,6 @@ const FieldDeletionHolds = "deletionHolds"
 type Hold struct {
 	// ID is random. It changes when a resource is desired again, or more would be destroyed.
 	ID string `json:"id"`
-	// Since is when the ID was issued, in the format of RFC 3339.
-	Since string `json:"since,omitempty"`
 	// XR keeps the resources, and uses Composition.
 	XR          ObjectID `json:"xr"`
 	Composition string   `json:"composition,omitempty"`
@@ -62,7 +60,10 @@ type HeldResource struct {
 	Below types.UID `json:"below,omitempty"`
 	// Reason is empty for an object that stays only because of another one above, below or beside it.
 	Reason HoldReason `json:"reason,omitempty"`
-	// RolloutOf names the Composition whose RolloutPolicy has yet to approve the deletion, or is empty.
+	// Since is when a Hold first listed the object, in the format of RFC 3339.
+	Since string `json:"since,omitempty"`
+	// RolloutOf names the Compositions whose RolloutPolicies have yet to approve the deletion, separated by
+	// spaces.
 	RolloutOf string `json:"rolloutOf,omitempty"`
 	// Shared is true if a remaining managed resource has the same external resource.
 	Shared bool   `json:"shared,omitempty"`

@@ -53,9 +53,6 @@ func (a *assessment) exceedsPrevious(r xr.HeldResource) bool {
 func (a *assessment) under(id string) Decision {
 	a.survey(id)
 	hold, d := a.Next, Decision{Verdicts: make([]Verdict, len(a.Candidates))}
-	if a.Previous != nil && id == a.Previous.ID {
-		hold.Since = a.Previous.Since
-	}
 	for i, c := range a.Candidates {
 		d.Verdicts[i] = withRolloutHold(c, a.verdictOn(c))
 	}
@@ -146,7 +143,7 @@ func (a *assessment) describe(o Object) xr.HeldResource {
 	if r.Shared = o.External != "" && a.Remaining.Has(o.External) || r.Effect == xr.EffectDestroys && a.orphaned.Has(o.External); r.Shared {
 		r.Effect = xr.EffectOrphans
 	}
-	r.Reason = a.reasonFor(o, r)
+	r.Reason, r.Since = a.reasonFor(o, r), cmp.Or(a.listed[o.UID].Since, a.Now)
 	return r
 }
 

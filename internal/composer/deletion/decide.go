@@ -7,6 +7,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"k8s.io/apimachinery/pkg/util/sets"
 
@@ -75,10 +76,11 @@ type Candidate struct {
 
 // RolloutCause returns the cause of the candidate's Rollout hold, or "".
 func (c Candidate) RolloutCause() string {
-	if c.Withheld != "" || c.RolloutOf == "" {
+	if c.Withheld != "" || strings.TrimSpace(c.RolloutOf) == "" {
 		return c.Withheld
 	}
-	return fmt.Sprintf("a rollout of Composition %q may have caused the omission. An administrator can approve it with `kubectl crosswatch rollout promote`", c.RolloutOf)
+	return fmt.Sprintf("a rollout of Composition %q may have caused the omission. An administrator can approve it with `kubectl crosswatch rollout promote`",
+		strings.Fields(c.RolloutOf)[0])
 }
 
 // Input holds the facts about the undesired resources of one XR.
@@ -107,6 +109,8 @@ type Input struct {
 	Confirmed []string
 	// Next has the fields, other than the resources, that a new xr.Hold gets.
 	Next xr.Hold
+	// Now becomes the Since of a resource that Previous does not list.
+	Now string
 }
 
 // A Verdict is the decision on one Candidate.

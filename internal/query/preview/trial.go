@@ -79,8 +79,9 @@ func (t Trial) Run(ctx context.Context, kind schema.GroupKind, key types.Namespa
 	return e
 }
 
-// maxRounds limits the consecutive reconciles that Foresee previews.
-const maxRounds = 4
+// maxRounds limits the consecutive reconciles that Foresee previews, besides one for each XR
+// through which a value can pass.
+const maxRounds = 3
 
 // An Outlook describes what would become of existing objects over several reconciles.
 type Outlook struct {
@@ -100,7 +101,7 @@ func (t Trial) Foresee(ctx context.Context, xrs []v1alpha1.RolloutObject, revisi
 	for x, revision := range revisions {
 		byKey[keyFor(x)] = revision
 	}
-	for round, changed := 0, true; changed && round < maxRounds; round++ {
+	for round, changed := 0, true; changed && round < maxRounds+len(sets.New(xrs...)); round++ {
 		w := &walk{session: t.session, overlay: maps.Clone(updates), visited: sets.New[objectKey](), revisions: byKey}
 		for _, x := range xrs {
 			w.visit(ctx, keyFor(x), nil)

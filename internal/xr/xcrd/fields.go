@@ -90,9 +90,9 @@ func statusFields(scope v1.Scope) map[string]extv1.JSONSchemaProps {
 // deletionHolds returns the schema of a list of xr.Hold.
 func deletionHolds() extv1.JSONSchemaProps {
 	id := []string{"apiVersion", "kind", "namespace", "name", "uid"}
-	resource := object("", nil, stringFields(slices.Concat(id, []string{"resourceName", "composition", "below", "reason", "rolloutOf", "effect"})...))
+	resource := object("", nil, stringFields(slices.Concat(id, []string{"resourceName", "composition", "below", "reason", "since", "rolloutOf", "effect"})...))
 	resource.Properties["shared"] = extv1.JSONSchemaProps{Type: "boolean"}
-	hold := object("", nil, stringFields("id", "since", "composition"))
+	hold := object("", nil, stringFields("id", "composition"))
 	hold.Properties["xr"] = object("", nil, stringFields(id...))
 	hold.Properties["resources"] = extv1.JSONSchemaProps{Type: "array", Items: &extv1.JSONSchemaPropsOrArray{Schema: &resource}}
 	return extv1.JSONSchemaProps{
