@@ -5,6 +5,7 @@ package rollout
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"strconv"
 	"strings"
@@ -162,7 +163,7 @@ func phaseColor(phase v1alpha1.RolloutPhase) color.Attribute {
 
 // finish prints the XRs and deletions that need attention, and the outcome. p is nil if no current
 // status is known.
-func (r *progress) finish(p *v1alpha1.RolloutPolicy) error {
+func (r *progress) finish(ctx context.Context, p *v1alpha1.RolloutPolicy) error {
 	r.endLine()
 	switch {
 	case p == nil:
@@ -171,9 +172,11 @@ func (r *progress) finish(p *v1alpha1.RolloutPolicy) error {
 		p.ManagedFields = nil
 		return cli.PrintStructured(r.Out, r.format, p)
 	}
+	ctx, cancel := context.WithTimeout(ctx, causeTimeout)
+	defer cancel()
 	message, failures := rolledOut(p).Message, p.Status.Failures
 	for _, f := range failures {
-		r.printFailure(f)
+		r.explainFailure(ctx, p, f)
 		// The condition repeats the cause of one failure.
 		message = strings.NewReplacer(f.Key()+": "+f.Reason+": "+f.Message, f.Key(), f.Key()+": "+f.Message, f.Key()).Replace(message)
 	}
@@ -183,7 +186,7 @@ func (r *progress) finish(p *v1alpha1.RolloutPolicy) error {
 	if s := &p.Status; len(s.Skipped) > 0 {
 		r.printf("XRs that stay behind or unhealthy (behind: %d, unhealthy: %d):", s.Behind, s.Unhealthy)
 		for _, f := range s.Skipped {
-			r.printFailure(f)
+			r.explainFailure(ctx, p, f)
 		}
 	}
 	if err := r.printDeletions("Deletions:", p.Status.Deletions); err != nil {
@@ -192,6 +195,13 @@ func (r *progress) finish(p *v1alpha1.RolloutPolicy) error {
 	phase := r.Colorize(phaseColor(p.Status.Phase), cli.SingleLine(string(p.Status.Phase))+":")
 	_, err := fmt.Fprintln(r.Out, phase, strings.ReplaceAll(cli.SingleLine(message), ". ", ".\n")+".")
 	return err
+}
+
+func (r *progress) explainFailure(ctx context.Context, p *v1alpha1.RolloutPolicy, f v1alpha1.RolloutFailure) {
+	r.printFailure(f)
+	for _, message := range r.client.providerMessages(ctx, p, f) {
+		r.printf("    %s", message)
+	}
 }
 
 func (c *command) printFailure(f v1alpha1.RolloutFailure) {

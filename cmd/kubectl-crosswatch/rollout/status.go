@@ -96,7 +96,7 @@ func (c *statusCommand) run(ctx context.Context) error {
 	}
 	f := &follower{statusCommand: c, progress: newProgress(c.command, c.output), readAt: time.Now()}
 	err := wait.PollUntilContextCancel(ctx, refreshInterval, true, f.refresh)
-	printErr := f.progress.finish(f.policy)
+	printErr := f.progress.finish(ctx, f.policy)
 	switch {
 	case errors.Is(err, context.DeadlineExceeded):
 		cause := cmp.Or(f.err, errors.New("the rollout continues"))

@@ -67,7 +67,11 @@ func (n *node) marks() (marks []string) {
 		marks = append(marks, "protected")
 	}
 	if n.Held != nil {
-		marks = append(marks, "held: prune "+strings.ToLower(string(n.Held.Effect))+" it")
+		label := "held"
+		if n.Held.Reason == xr.HoldRollout {
+			label = "held by a rollout"
+		}
+		marks = append(marks, label+": prune "+strings.ToLower(string(n.Held.Effect))+" it")
 	}
 	if n.Superseded {
 		marks = append(marks, "superseded")

@@ -37,6 +37,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
+	"github.com/crosswatch-io/crosswatch/test/framework/rollouttest"
 )
 
 // rolloutEnv has a Composition and a policy, which are both named after the namespace.
@@ -176,6 +177,11 @@ func TestRolloutCommands(t *testing.T) {
 	env.outage.Store(true)
 	env.apply("flaky")
 	env.rollout("status", 3, "Halted:", "/a  PreviewFailed", "/b  PreviewFailed", "no capacity")
+	env.rollout("promote --yes", 1, "--waive-previews")
+	env.rollout("promote --waive-previews", 1, "Failed XRs: 2 of 2", "no capacity", "not a terminal")
+	if approval := env.Field(env.policy, "spec", "approval"); approval != nil {
+		t.Errorf("promote approved %v without a confirmation", approval)
+	}
 	env.rollout("pause", 0)
 	env.rollout("resume", 0, "still halted")
 	if annotations := env.Get(env.policy).GetAnnotations(); len(annotations) > 0 {
@@ -188,23 +194,27 @@ func TestRolloutCommands(t *testing.T) {
 	env.rollout("resume", 0, "Retrying")
 	env.rollout("status", 4, "step 2/3", "1/2 XRs", "AwaitingApproval:")
 
-	t.Log("A write fails if the target changes, but not if only the resource version does.")
+	t.Log("A write fails if the rollout changes, but not if only the resource version does.")
 	env.rollout("promote --revision other", 1, env.target())
 	env.rollout("promote --step 4", 1, "between 1 and 3")
 	env.rollout("abort"+env.interfering(func() { env.apply("medium"); env.rollout("status", 4) }), 1, "has just changed")
-	env.rollout("promote"+env.interfering(func() { env.MergePatch(env.policy, `{"metadata": {"labels": {"a": "b"}}}`) }), 0, "step 2 of 3")
-	env.rollout("status", 0, "2/2 XRs")
+	env.rollout("promote --yes"+env.interfering(func() { env.apply("tiny"); env.rollout("status", 4); env.apply("medium"); env.rollout("status", 4) }), 1, "has just changed")
+	env.rollout("promote --yes"+env.interfering(func() { env.MergePatch(env.policy, `{"metadata": {"labels": {"a": "b"}}}`) }), 0, "step 2 of 3", "left to move: 1 of 2")
+	env.rollout("status", 0, "2/2 XRs", env.Field(env.policy, "status", "id").(string))
 
 	t.Log("Deletions and steps are approved separately.")
 	env.apply("none")
-	env.rollout("status", 3, "WouldDelete: Gadget/a")
-	env.rollout("promote", 1, "--allow-deletions")
-	env.rollout("promote --allow-deletions", 0)
+	env.rollout("status", 3, "Deletions:", "would delete gadget: 2")
+	env.rollout("promote --yes --deletions=", 1, "nothing to approve")
+	env.rollout("promote --yes --deletions other", 1, "lists no deletion")
+	if shown := env.rollout("promote --yes", 0); !regexp.MustCompile(`gadget +Gadget +Destroys +2 +0 +Halts +no`).MatchString(shown) {
+		t.Error("promote did not show the totals of the deletions")
+	}
 	env.rollout("status", 4)
 	env.rollout("pause", 0)
-	env.rollout("promote --step 2", 0, "step 2 of 3", "may delete")
+	env.rollout("promote --yes --step 2", 0, "step 2 of 3")
 	env.rollout("status", 4, "Paused:")
-	env.rollout("abort", 0, env.target(), "deletes the resources")
+	env.rollout("abort", 0, env.target(), "deletes the resources", "late initialization")
 	env.rollout("status", 3, "RolledBack:", "0/2 XRs")
 	env.rollout("resume", 0, "Unpaused")
 	env.rollout("resume", 1, "was aborted")
@@ -219,7 +229,7 @@ func TestRolloutCommands(t *testing.T) {
 	}
 	env.expect("rollout status --timeout 1s "+env.Namespace, 5, "soaking for 1h", "timed out")
 	env.Delete(env.composition(""))
-	env.rollout("status", 2, "Invalid:", "does not exist")
+	env.rollout("status", 2, "Waiting:", "does not exist")
 }
 
 func TestDiffTraceAndWhyExplainRollout(t *testing.T) {
@@ -269,10 +279,36 @@ func TestDiffTraceAndWhyExplainRollout(t *testing.T) {
 
 	env.apply("none")
 	env.rollout("status", 3)
-	env.expect("trace caravan/c", 0, "WouldDelete on "+env.target()+": Gadget/c")
+	env.expect("trace caravan/c", 0, env.target()+" is halted (WouldDelete)")
 	t.Log(env.expect(diff("none"), 0, "stays in phase Halted", "0 removed"))
 	env.rollout("pause", 0)
 	env.expect(diff("medium"), 3, "would wait", "spec.paused")
+}
+
+func TestRolloutStatusShowsTheProviderMessageOnlyToItsReaders(t *testing.T) {
+	t.Parallel()
+	base := framework.New(t)
+	rollouttest.New(base) // starts the provider
+	env := newRolloutEnv(t, base, base.DefineKind("Barge"))
+	env.createHealthy(env.kind, "a", "")
+	gadget := &unstructured.Unstructured{Object: framework.Gadget("a", nil)}
+	gadget.SetNamespace(env.Namespace)
+	env.WaitCondition(gadget, "Synced", "True", "ReconcileSuccess")
+	env.govern("{count: 1, soak: 1h}")
+	env.apply(rollouttest.Rejected)
+	const message = "cannot resize the disk"
+	env.rollout("status", 3, message+" (ReconcileError at Gadget/a)")
+
+	viewer := metav1.ObjectMeta{Name: env.Namespace + "-viewer"}
+	env.Create(&rbacv1.ClusterRole{ObjectMeta: viewer, Rules: []rbacv1.PolicyRule{{
+		APIGroups: []string{"*"}, Resources: []string{"rolloutpolicies", "compositions", "compositionrevisions", "barges"}, Verbs: []string{"get"},
+	}}})
+	env.Create(&rbacv1.ClusterRoleBinding{
+		ObjectMeta: viewer, RoleRef: rbacv1.RoleRef{Kind: "ClusterRole", Name: viewer.Name}, Subjects: []rbacv1.Subject{{Kind: rbacv1.UserKind, Name: viewer.Name}},
+	})
+	if output := env.expect("rollout status "+env.Namespace+" --as="+viewer.Name, 3, "ReconcileError at Gadget/a"); strings.Contains(output, message) {
+		t.Errorf("a user who cannot read the Gadget got its message:\n%s", output)
+	}
 }
 
 func TestRolloutHoldIsShownForClaim(t *testing.T) {
