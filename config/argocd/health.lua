@@ -1,8 +1,8 @@
 -- Copyright The Crosswatch Authors
 -- SPDX-License-Identifier: Apache-2.0
 --
--- An Argo CD health check for XRs, claims, XRDs, packages and Operations, with the same result as
--- kstatus. It uses only Lua's base functions, so it does not need useOpenLibs.
+-- An Argo CD health check for XRs, claims, XRDs, packages, Operations and RolloutPolicies, with the same
+-- result as kstatus. It uses only Lua's base functions, so it does not need useOpenLibs.
 
 local function fields(value)
   return type(value) == "table" and value or {}
@@ -34,6 +34,11 @@ if condition("Reconciling").status == "True" then
 end
 if condition("Stalled").status == "True" then
   return result("Degraded", condition("Stalled"))
+end
+
+-- A rollout must not block the sync that would repair it, so it only supplies the message.
+if obj.kind == "RolloutPolicy" and condition("RolledOut").status then
+  return result("Healthy", condition("RolledOut"))
 end
 
 local ready, synced = condition("Ready"), condition("Synced")

@@ -145,7 +145,7 @@ spec:
         runbook_url: https://github.com/crosswatch-io/crosswatch/blob/main/docs/operate/runbook.md#crosswatchdeletionsheld
 
     - alert: CrosswatchRolloutHalted
-      expr: max without (instance, pod) (crosswatch_rollout_phase{phase=~"Halted|RolledBack|Invalid"}) > 0
+      expr: max without (instance, pod) (crosswatch_rollout_phase{phase=~"Halted|RolledBack|Invalid|Waiting"}) > 0
       for: 1m
       labels:
         severity: warning

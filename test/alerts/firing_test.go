@@ -147,6 +147,11 @@ func TestAlerts(t *testing.T) {
 		},
 
 		{
+			name: "a policy lacks its Composition",
+			with: scenario{`crosswatch_rollout_phase{phase="Waiting",policy="databases"}`: `1x120`},
+			want: firing{`CrosswatchRolloutHalted{phase="Waiting",policy="databases"}`: time.Minute},
+		},
+		{
 			name: "one rollout halts and another waits for approval",
 			with: scenario{
 				`crosswatch_rollout_phase{phase="Halted",policy="databases"}`:         `1x120`,
