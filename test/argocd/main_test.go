@@ -14,6 +14,7 @@ import (
 func TestHealthAndMessage(t *testing.T) {
 	const (
 		managed = `"spec": {"forProvider": {}, "providerConfigRef": {"name": "default"}}`
+		policy  = `"kind": "RolloutPolicy",`
 		ready   = `{"type": "Ready", "status": "True", "reason": "Available"}`
 		failed  = `{"type": "Synced", "status": "False", "reason": "ReconcileError", "message": "denied"}`
 		paused  = `{"type": "Synced", "status": "False", "reason": "ReconcilePaused"}`
@@ -34,6 +35,9 @@ func TestHealthAndMessage(t *testing.T) {
 		"retried update":          {managed + "," + status(ready, `{"type": "LastAsyncOperation", "status": "False", "message": "no"}`), "Progressing", "no"},
 		"waiting XR":              {status(ready, failed, `{"type": "Reconciling", "status": "True", "message": "soon"}`), "Progressing", "soon"},
 		"stalled XR":              {status(ready, `{"type": "Stalled", "status": "True", "message": "fatal"}`), "Degraded", "fatal"},
+		"halted rollout":          {policy + status(`{"type": "RolledOut", "status": "False", "message": "halted"}`), "Healthy", "halted"},
+		"renamed policy":          {policy + status(`{"type": "Accepted", "status": "False"}`, `{"type": "RolledOut", "status": "False"}`), "Healthy", ""},
+		"invalid policy":          {policy + status(`{"type": "RolledOut", "status": "False"}`, `{"type": "Stalled", "status": "True"}`), "Degraded", ""},
 		"deleted XR":              {`"metadata": {"deletionTimestamp": "2026-01-01T00:00:00Z"},` + status(ready), "Progressing", "The object is being deleted"},
 	}
 	for name, tc := range tests {
