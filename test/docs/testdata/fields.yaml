@@ -763,7 +763,6 @@
   - RolloutPolicy.spec.steps.percent
   - RolloutPolicy.spec.steps.soak
   - RolloutPolicy.spec.steps.approval
-  - RolloutPolicy.spec.approval.revision
   - RolloutPolicy.spec.approval.step
   - RolloutPolicy.status.conditions
   - RolloutPolicy.status.soakStartedAt
@@ -787,19 +786,39 @@
   fields:
   - RolloutPolicy.spec.onFailure
   - RolloutPolicy.spec.abort.revision
-  - RolloutPolicy.status.returning
 - test: internal/rollout.TestPausedOrInvalidPolicyMovesNoXR
   fields:
   - RolloutPolicy.spec.paused
-- test: internal/rollout.TestDeletionForAnyXRHaltsBeforeTheFirstMove
-  fields:
-  - RolloutPolicy.spec.approval.allowDeletions
-- test: internal/rollout.TestRevisionSelectorsKeepTheirMeaning
-  fields:
-  - RolloutPolicy.status.catchingUp
 - test: internal/rollout.TestFailureAfterCompletionDoesNotHalt
   fields:
   - RolloutPolicy.status.completedAt
+- test: internal/rollout.TestUnhealthyFleetStopsAtTheFirstXRThatDoesNotRecover
+  fields:
+  - RolloutPolicy.spec.approval.allowUnhealthy
+- test: internal/rollout.TestApprovalCoversOnlyTheResourceNamesThatItLists
+  fields:
+  - RolloutPolicy.spec.approval.deletions
+- test: internal/rollout.TestApprovalOfDeletionsLastsForOneRollout
+  fields:
+  - RolloutPolicy.spec.approval.rollout
+- test: internal/rollout.TestWaiverOfFailedPreviewsKeepsTheGate
+  fields:
+  - RolloutPolicy.spec.approval.waivePreviews
+- test: internal/rollout.TestExcludingANamespaceLetsTheRolloutFinish
+  fields:
+  - RolloutPolicy.spec.excludedNamespaces
+- test: test/e2e/plugin.TestRolloutCommandsExplainConsumers
+  fields:
+  - RolloutPolicy.status.consumers
+  - RolloutPolicy.status.deletions.held
+  - XR.status.deletionHolds.resources.rolloutOf
+  - XR.status.deletionHolds.since
+- test: internal/rollout.TestPolicyWithoutStatusHolds
+  fields:
+  - RolloutPolicy.status.mixedFleet
+- test: internal/rollout.TestUnhealthyXRCannotFailAndPassesWhenItRecovers
+  fields:
+  - RolloutPolicy.status.moves.recovering
 - test: internal/rollout.TestStatusDescribesTheRollout
   fields:
   - RolloutPolicy.spec.onDeletion
@@ -813,7 +832,6 @@
   - RolloutPolicy.status.updated
   - RolloutPolicy.status.inFlight
   - RolloutPolicy.status.failed
-  - RolloutPolicy.status.skipped
   - RolloutPolicy.status.startedAt
   - RolloutPolicy.status.stepStartedAt
   - RolloutPolicy.status.lastHandledReconcileAt
@@ -825,8 +843,6 @@
   - RolloutPolicy.status.moves.startedAt
   - RolloutPolicy.status.moves.healthySince
   - RolloutPolicy.status.moves.settles
-  - RolloutPolicy.status.moves.deletionDelay
-  - RolloutPolicy.status.moves.released
   - RolloutPolicy.status.moves.failure
   - RolloutPolicy.status.failures.namespace
   - RolloutPolicy.status.failures.name
@@ -838,11 +854,52 @@
   - RolloutPolicy.status.history.endedAt
   - RolloutPolicy.status.history.updated
   - RolloutPolicy.status.history.failed
-- test: internal/rollout.TestRestoredApprovalOfDeletionsHasNoEffect
-  fields:
-  - RolloutPolicy.status.deletionApprovals.revision
-  - RolloutPolicy.status.deletionApprovals.number
-  - RolloutPolicy.status.deletionApprovals.expired
+  - RolloutPolicy.status.behind
+  - RolloutPolicy.status.deletions.effect
+  - RolloutPolicy.status.deletions.example.apiVersion
+  - RolloutPolicy.status.deletions.example.kind
+  - RolloutPolicy.status.deletions.example.name
+  - RolloutPolicy.status.deletions.example.namespace
+  - RolloutPolicy.status.deletions.kind
+  - RolloutPolicy.status.deletions.protected
+  - RolloutPolicy.status.deletions.resourceName
+  - RolloutPolicy.status.deletions.state
+  - RolloutPolicy.status.deletions.tenant
+  - RolloutPolicy.status.deletions.total
+  - RolloutPolicy.status.failures.consumer.apiVersion
+  - RolloutPolicy.status.failures.consumer.kind
+  - RolloutPolicy.status.failures.consumer.name
+  - RolloutPolicy.status.failures.consumer.namespace
+  - RolloutPolicy.status.failures.tenant
+  - RolloutPolicy.status.history.id
+  - RolloutPolicy.status.id
+  - RolloutPolicy.status.moves.arrivedAt
+  - RolloutPolicy.status.moves.content
+  - RolloutPolicy.status.moves.failingSince
+  - RolloutPolicy.status.moves.from
+  - RolloutPolicy.status.moves.leftAt
+  - RolloutPolicy.status.moves.suspect
+  - RolloutPolicy.status.moves.tenant
+  - RolloutPolicy.status.moves.waitingSince
+  - RolloutPolicy.status.observedRevision
+  - RolloutPolicy.status.origin
+  - RolloutPolicy.status.revisions.content
+  - RolloutPolicy.status.revisions.failed
+  - RolloutPolicy.status.revisions.name
+  - RolloutPolicy.status.revisions.since
+  - RolloutPolicy.status.revisions.state
+  - RolloutPolicy.status.skipped.consumer.apiVersion
+  - RolloutPolicy.status.skipped.consumer.kind
+  - RolloutPolicy.status.skipped.consumer.name
+  - RolloutPolicy.status.skipped.consumer.namespace
+  - RolloutPolicy.status.skipped.message
+  - RolloutPolicy.status.skipped.name
+  - RolloutPolicy.status.skipped.namespace
+  - RolloutPolicy.status.skipped.reason
+  - RolloutPolicy.status.skipped.tenant
+  - RolloutPolicy.status.stableContent
+  - RolloutPolicy.status.stepsHash
+  - RolloutPolicy.status.unhealthy
 - test: test/integration.TestRolloutHaltsAtTheCanaryAndCompletesWithAFix
   fields:
   - RolloutPolicy.status.definition

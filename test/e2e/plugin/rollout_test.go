@@ -60,6 +60,7 @@ func newRolloutEnv(t *testing.T, base *framework.Env, kind schema.GroupVersionKi
 		if own, found, _ := unstructured.NestedString(respond.Observed(req), "spec", "size"); found {
 			size = own
 		}
+		respond.Status(rsp, map[string]any{"size": size})
 		if size == "flaky" && env.outage.Load() {
 			respond.Fatal(rsp, "no capacity")
 		} else if size != "none" {
@@ -309,6 +310,40 @@ func TestRolloutStatusShowsTheProviderMessageOnlyToItsReaders(t *testing.T) {
 	if output := env.expect("rollout status "+env.Namespace+" --as="+viewer.Name, 3, "ReconcileError at Gadget/a"); strings.Contains(output, message) {
 		t.Errorf("a user who cannot read the Gadget got its message:\n%s", output)
 	}
+}
+
+func TestRolloutCommandsExplainConsumers(t *testing.T) {
+	t.Parallel()
+	base := framework.New(t)
+	rollouttest.New(base) // starts the provider
+	env, consumers := newRolloutEnv(t, base, base.DefineKind("Tug")), base.DefineKind("Raft")
+	env.Compose(consumers, "raft", func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
+		rsp := respond.To(req)
+		respond.Require(rsp, "tug", respond.Selector{APIVersion: env.kind.GroupVersion().String(), Kind: env.kind.Kind, Namespace: env.Namespace, Name: "a"})
+		tugs, _ := respond.Required(req, "tug")
+		for _, tug := range tugs {
+			if size, _, _ := unstructured.NestedString(tug, "status", "size"); size != "tiny" {
+				respond.Desire(rsp, "rope", framework.Gadget("rope", map[string]any{"size": strings.Replace(size, "huge", rollouttest.Rejected, 1)}), fnv1.Ready_READY_TRUE)
+			}
+		}
+		return rsp, nil
+	})
+	env.createHealthy(env.kind, "a", "")
+	env.createHealthy(consumers, "r", "")
+	env.govern("{count: 1, soak: 1h}")
+
+	env.apply("huge")
+	env.rollout("status", 3, "consumers: 1", "its consumer Raft", "cannot resize the disk (ReconcileError at Gadget/rope)")
+
+	env.apply("tiny")
+	env.expect("trace raft/r", 0, "held by a rollout")
+	env.expect("prune raft/r --dry-run", 0, "Gadget/rope", "awaiting a rollout")
+	env.expect("prune raft/r --dry-run -o json", 0, `"rolloutOf": "`+env.Namespace, `"since": "2`)
+	env.expect("rollout status --watch=false "+env.Namespace, 3, "Deletions:", "rope")
+	if shown := env.rollout("promote --yes --deletions rope", 0); !regexp.MustCompile(`rope +Gadget +Destroys +1 +1 `).MatchString(shown) {
+		t.Error("promote did not show the held deletion")
+	}
+	env.expect("prune raft/r --dry-run", 0, "No resources")
 }
 
 func TestRolloutHoldIsShownForClaim(t *testing.T) {
