@@ -25,8 +25,10 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/cli-runtime/pkg/genericiooptions"
 	"k8s.io/client-go/rest"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
@@ -60,7 +62,7 @@ func newRolloutEnv(t *testing.T, base *framework.Env, kind schema.GroupVersionKi
 		if own, found, _ := unstructured.NestedString(respond.Observed(req), "spec", "size"); found {
 			size = own
 		}
-		respond.Status(rsp, map[string]any{"size": size})
+		respond.Condition(rsp, "Sized", fnv1.Status_STATUS_CONDITION_TRUE, "Composed", size)
 		if size == "flaky" && env.outage.Load() {
 			respond.Fatal(rsp, "no capacity")
 		} else if size != "none" {
@@ -110,6 +112,11 @@ func (env *rolloutEnv) govern(steps string) {
 		"{metadata: {name: %[1]s}, spec: {compositionRef: {name: %[1]s}, settlingTime: 0s, steps: [%s]}}", env.Namespace, steps)}
 	env.policy.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind(v1alpha1.KindRolloutPolicy))
 	env.Create(env.policy)
+	env.t.Cleanup(func() { // A policy that holds XRs back would outlast its deletion.
+		ctx, release := framework.CleanupContext(env.T), client.RawPatch(types.MergePatchType, []byte(`{"metadata": {"finalizers": null}}`))
+		env.Must(env.Client.Delete(ctx, env.policy))
+		env.Must(client.IgnoreNotFound(env.Client.Patch(ctx, env.policy, release)))
+	})
 	env.rollout("status", 0, "Complete:")
 }
 
@@ -264,7 +271,7 @@ func TestDiffTraceAndWhyExplainRollout(t *testing.T) {
 	}
 
 	env.apply("large")
-	env.expect("rollout status "+env.Namespace, 4, "2/3 XRs")
+	env.expect("rollout status "+env.Namespace, 4, "1/3 XRs") // The unchanged XR waits for the Manual step too.
 	env.expect(diff("small"), 3, "would return XRs to the stable revision")
 	hash := env.Get(&v1.CompositionRevision{ObjectMeta: metav1.ObjectMeta{Name: env.Field(env.policy, "status", "stableRevision").(string)}}).GetLabels()[v1.LabelCompositionHash]
 	env.createHealthy(env.kind, "selective", fmt.Sprintf("crossplane: {compositionRevisionSelector: {matchLabels: {%s: %q}}}", v1.LabelCompositionHash, hash))
@@ -322,7 +329,7 @@ func TestRolloutCommandsExplainConsumers(t *testing.T) {
 		respond.Require(rsp, "tug", respond.Selector{APIVersion: env.kind.GroupVersion().String(), Kind: env.kind.Kind, Namespace: env.Namespace, Name: "a"})
 		tugs, _ := respond.Required(req, "tug")
 		for _, tug := range tugs {
-			if size, _, _ := unstructured.NestedString(tug, "status", "size"); size != "tiny" {
+			if size, _ := framework.FindCondition(&unstructured.Unstructured{Object: tug}, "Sized")["message"].(string); size != "tiny" {
 				respond.Desire(rsp, "rope", framework.Gadget("rope", map[string]any{"size": strings.Replace(size, "huge", rollouttest.Rejected, 1)}), fnv1.Ready_READY_TRUE)
 			}
 		}
