@@ -24,7 +24,7 @@ func TestRolloutPolicyAdmission(t *testing.T) {
 		return policy
 	}
 	policy := create(env.Namespace)
-	env.WaitCondition(policy, "Accepted", "False", v1alpha1.ReasonCompositionNotFound)
+	env.WaitCondition(policy, v1alpha1.TypeRolledOut, "False", v1alpha1.ReasonCompositionNotFound)
 	expect := func(want, spec string) {
 		t.Helper()
 		env.Eventually(want, env.Prints(want, "patch", "rolloutpolicy", policy.Name, "--dry-run=server", "--type=merge", "-p", `{"spec":`+spec+`}`))
@@ -34,10 +34,10 @@ func TestRolloutPolicyAdmission(t *testing.T) {
 	expect("compositionRef is immutable", `{"compositionRef":{"name":"other"}}`)
 	expect("spec.steps[0].soak", `{"steps":[{"soak":"1d"}]}`)
 
-	// The controller keeps these fields while the Composition is missing.
-	env.Output("patch", "rolloutpolicy", policy.Name, "--subresource=status", "--type=merge", "-p", `{"status":{"targetRevision":"new","total":3,"updated":1}}`)
-	expect("spec.approval has no effect", `{"approval":{"revision":"old","step":1}}`)
-	env.Eventually("a warning", env.Prints("holds 2 XRs, which will move to revision new at once", "delete", "rolloutpolicy", policy.Name, "--dry-run=server"))
+	// The controller keeps this field while the Composition is missing.
+	env.Output("patch", "rolloutpolicy", policy.Name, "--subresource=status", "--type=merge", "-p", `{"status":{"targetRevision":"new"}}`)
+	expect("spec.approval has no effect", `{"approval":{"rollout":"old","step":1}}`)
+	env.Eventually("a warning", env.Prints("will reach all its XRs at once", "delete", "rolloutpolicy", policy.Name, "--dry-run=server"))
 
 	create(env.Namespace + "-second")
 	expect("neither policy moves an XR", `{"maxFailed":1}`)

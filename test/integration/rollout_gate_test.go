@@ -9,13 +9,10 @@ import (
 	"testing"
 	"time"
 
-	kstatus "sigs.k8s.io/cli-utils/pkg/kstatus/status"
-
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/pkgtest"
 	"github.com/crosswatch-io/crosswatch/test/framework/rollouttest"
-	"github.com/crosswatch-io/crosswatch/test/framework/statuswatch"
 )
 
 const (
@@ -27,33 +24,23 @@ const (
 func newRolloutEnv(t *testing.T, input string) (*rollouttest.Env, *framework.XRSet) {
 	t.Helper()
 	env := rollouttest.New(framework.Parallel(t))
-	env.Composition = env.CreateComposition(framework.AppKind, env.Step(input))
+	env.Define(framework.AppKind, env.Step(input))
 	return env, env.CreateFleet(framework.AppKind, 3)
 }
 
 func TestRolloutHaltsAtTheCanaryAndCompletesWithAFix(t *testing.T) {
 	env, xrs := newRolloutEnv(t, "size: s")
-	watch, expectWrites := statuswatch.Start(env.Env, env.Policy), env.RecordWrites()
-	expectKstatus := func(conditionType, revision string, want kstatus.Status) {
-		t.Helper()
-		versions := watch.Until(conditionType, hasCondition(conditionType, "True", revision))
-		for i, v := range versions {
-			if last := i == len(versions)-1; last && v.Status != want || !last && v.Status != kstatus.InProgressStatus {
-				t.Errorf("version %d of %d: %s", i+1, len(versions), v)
-			}
-		}
-	}
+	expectWrites := env.RecordWrites()
 	waitMetric := func(name, label, value string, want float64) {
 		t.Helper()
 		env.Eventually(name+" for "+value, func() (bool, string) {
 			return framework.Metric(t, name, map[string]string{"policy": env.Policy.GetName(), label: value}) == want, "another value"
 		})
 	}
-	expectKstatus("Ready", env.Govern(oneCanary), kstatus.CurrentStatus)
+	env.Govern(oneCanary)
 
 	bad := env.Publish("size: rejected")
 	env.Wait(v1alpha1.ReasonTooManyFailures, "db-0", "ReconcileError at Gadget/db-0")
-	expectKstatus("Stalled", bad, kstatus.FailedStatus)
 	env.WaitReady(xrs.XR(0))
 	pkgtest.WaitEvent(env.Env, env.Policy, "Warning", v1alpha1.ReasonTooManyFailures, bad)
 	waitMetric("crosswatch_rollout_phase", "phase", "Halted", 1)
@@ -62,7 +49,7 @@ func TestRolloutHaltsAtTheCanaryAndCompletesWithAFix(t *testing.T) {
 	expectWrites("db-0")
 
 	fixed := env.Publish("size: m")
-	expectKstatus("Ready", fixed, kstatus.CurrentStatus)
+	env.Wait(v1alpha1.ReasonRolloutComplete, fixed)
 	env.WaitSizes("m,m,m")
 	pkgtest.WaitEvent(env.Env, env.Policy, "Normal", v1alpha1.ReasonRolloutComplete, fixed)
 	waitMetric("crosswatch_rollout_phase", "phase", "Halted", 0)
@@ -90,12 +77,12 @@ func TestRolloutPreviewPreventsWrites(t *testing.T) {
 		t.Errorf("%d XRs use the failing revision", s.Updated)
 	}
 	env.ExpectRest()
-	deleting := env.Publish("size: m")
-	env.Wait(v1alpha1.ReasonWouldDelete, "ConfigMap", "db-0")
+	env.Publish("size: m")
+	env.Wait(v1alpha1.ReasonWouldDelete, "backup: 3", "db-0")
 	env.ExpectRest()
 	expectWrites("")
 
-	env.MergePatch(env.Policy, `{"spec": {"approval": {"revision": %q, "allowDeletions": true}}}`, deleting)
+	env.ApproveDeletions("backup")
 	env.Wait(v1alpha1.ReasonSoaking)
 	env.Eventually("the approved deletion", env.Gone(env.ConfigMap("db-0", nil, nil)))
 	env.WaitSizes("m,s,s")
@@ -105,14 +92,14 @@ func TestRolloutApprovalOfDeletionsExpiresWithARevert(t *testing.T) {
 	env, _ := newRolloutEnv(t, "size: s")
 	env.Govern("steps: [{count: 1, soak: 1h}]")
 	approved := env.Publish("size: m")
-	env.MergePatch(env.Policy, `{"spec": {"approval": {"revision": %q, "allowDeletions": true}}}`, approved)
+	env.ApproveDeletions("backup")
 	env.Wait(v1alpha1.ReasonSoaking, approved)
 	env.Wait(v1alpha1.ReasonSoaking, env.Publish("size: l, backup: true"))
 	backup := env.ConfigMap("db-0", nil, nil)
 	intact := env.Intact(backup, env.WaitUID(backup))
 
 	env.Publish("size: m")
-	env.Wait(v1alpha1.ReasonWouldDelete, approved, "db-0", "spec.onDeletion")
+	env.Wait(v1alpha1.ReasonWouldDelete, approved, "db-0", "backup: 1")
 	env.ExpectRest()
 	env.WaitSizes("l,s,s")
 	if ok, state := intact(); !ok {
@@ -140,11 +127,11 @@ func TestRolloutGatesAChangeOfReadiness(t *testing.T) {
 
 func TestRolloutSettlesIfTheProviderReportsNoGeneration(t *testing.T) {
 	env, _ := newRolloutEnv(t, "size: legacy")
-	env.Govern(oneCanary)
+	env.Govern(oneCanary + ", settlingTime: 1h")
 	env.Publish("size: legacy2")
 	isSettling := func() (bool, string) {
 		s := env.Current().Status
-		return s.Updated == 1 && len(s.Moves) == 1 && s.Moves[0].HealthySince != nil, s.GetCondition("Ready").Message
+		return s.Updated == 1 && len(s.Moves) == 1 && s.Moves[0].HealthySince != nil, s.GetCondition(v1alpha1.TypeRolledOut).Message
 	}
 	env.Eventually("the canary to look healthy", isSettling)
 	env.Consistently("the canary has not passed", time.Second, isSettling)

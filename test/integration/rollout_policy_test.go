@@ -24,7 +24,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework/rollouttest"
 )
 
-func TestRolloutHoldsOnMistakesUntilThePolicyIsDeleted(t *testing.T) {
+func TestRolloutHoldsOnMistakesUntilThePolicyIsGone(t *testing.T) {
 	env, xrs := newRolloutEnv(t, "size: s")
 	expectWrites := env.RecordWrites()
 	err := env.Client.Create(t.Context(), rollouttest.Policy(env.Env, env.Namespace, env.Composition.Name, "steps: [{percent: 101}]"))
@@ -33,17 +33,17 @@ func TestRolloutHoldsOnMistakesUntilThePolicyIsDeleted(t *testing.T) {
 	}
 	unknown := rollouttest.Policy(env.Env, env.Namespace+"-unknown", env.Namespace+"-absent", "")
 	env.Create(unknown)
-	env.WaitCondition(unknown, "Stalled", "True", v1alpha1.ReasonCompositionNotFound)
+	env.WaitCondition(unknown, v1alpha1.TypeRolledOut, "False", v1alpha1.ReasonCompositionNotFound)
 
-	stable := env.Govern("steps: [{selector: {matchLabels: {env: typo}}}, {approval: Manual}]")
+	env.Govern("steps: [{selector: {matchLabels: {env: typo}}}, {approval: Manual}]")
 	target := env.Publish("size: m")
 	env.Wait(v1alpha1.ReasonNoCanary, "match no active XR")
-	env.Approve(stable, 2)
+	env.Promote(func(a *v1alpha1.RolloutApproval) { a.Rollout, a.Step = "earlier", 2 })
 	env.Wait(v1alpha1.ReasonNoCanary, "spec.approval has no effect")
 
 	second := rollouttest.Policy(env.Env, env.Namespace+"-second", env.Composition.Name, "")
 	env.Create(second)
-	env.WaitCondition(second, "Stalled", "True", v1alpha1.ReasonConflictingPolicy)
+	env.WaitCondition(second, "Accepted", "False", v1alpha1.ReasonConflictingPolicy)
 	env.Approve(target, 2)
 	env.Wait(v1alpha1.ReasonConflictingPolicy, second.GetName())
 	env.MergePatch(env.Policy, `{"spec": {"paused": true}}`)
@@ -52,7 +52,8 @@ func TestRolloutHoldsOnMistakesUntilThePolicyIsDeleted(t *testing.T) {
 	expectWrites("")
 
 	env.WaitCondition(xrs.XR(0), commonv1.TypeRevisionAssigned, "True", v1alpha1.ReasonNotMoved)
-	env.Delete(env.Policy)
+	env.Must(env.Client.Delete(t.Context(), env.Policy))
+	env.MergePatch(env.Policy, `{"metadata": {"finalizers": null}}`)
 	env.WaitSizes("m,m,m")
 	xrs.Eventually("the removal of the condition", func(xr *unstructured.Unstructured) (bool, string) {
 		c := framework.FindCondition(xr, commonv1.TypeRevisionAssigned)
@@ -62,7 +63,7 @@ func TestRolloutHoldsOnMistakesUntilThePolicyIsDeleted(t *testing.T) {
 
 func TestRolloutIsNotHaltedByTenants(t *testing.T) {
 	env := rollouttest.New(framework.Parallel(t))
-	env.Composition = env.CreateComposition(framework.AppKind, env.Step("size: s"))
+	env.Define(framework.AppKind, env.Step("size: s"))
 	xrs := env.CreateFleet(framework.AppKind, 6)
 	env.MergePatch(xrs.XR(0), `{"spec": {"fatal": true}}`)
 	env.MergePatch(xrs.XR(1), `{"spec": {"size": "rejected"}}`)
@@ -78,7 +79,9 @@ func TestRolloutIsNotHaltedByTenants(t *testing.T) {
 	env.CreateXR(framework.AppKind, "new", nil)
 	env.WaitSizes("s,rejected,s,s,m,s,s")
 	env.Approve(target, 2)
-	env.Wait(v1alpha1.ReasonRolloutComplete, "failed XRs: 0, skipped XRs: 2")
+	env.Wait(v1alpha1.ReasonUnhealthyXRs)
+	env.Promote(func(a *v1alpha1.RolloutApproval) { a.AllowUnhealthy = true })
+	env.Wait(v1alpha1.ReasonRolloutComplete, "failed XRs: 0", "behind: 2")
 	env.WaitSizes("s,rejected,s,s,m,m,m")
 
 	t.Log("The skipped XRs follow when they can.")
@@ -115,7 +118,7 @@ func TestRolloutKeepsTheRevisionOfAReplacedXR(t *testing.T) {
 
 func TestRolloutSelectsClaimsByNamespace(t *testing.T) {
 	env, dev := rollouttest.New(framework.Parallel(t)), framework.New(t)
-	env.Composition = env.CreateComposition(framework.XTeamKind, env.Step("size: s"))
+	env.Define(framework.XTeamKind, env.Step("size: s"))
 	spec := map[string]any{"compositionRef": claimtest.Named(env.Composition.Name)}
 	canary := dev.CreateXR(framework.TeamKind, "dev", spec)
 	env.WaitCondition(env.Object(framework.GadgetKind, "dev"), "Synced", "True", "ReconcileSuccess")
@@ -147,9 +150,10 @@ func TestRolloutCoversNestedXRs(t *testing.T) {
 	env := rollouttest.New(framework.Parallel(t))
 	inner := installation.Composition(framework.AppKind, env.Step(""))
 	inner.Name = env.Namespace + "-inner"
+	rollouttest.ShortenGracePeriod(inner)
 	env.Create(inner)
 	nested := "nested: " + inner.Name
-	env.Composition = env.CreateComposition(framework.AppKind, env.Step(nested+", size: s, backup: true"))
+	env.Define(framework.AppKind, env.Step(nested+", size: s, backup: true"))
 	for _, name := range []string{"db-0", "db-1"} {
 		xr := env.CreateXR(framework.AppKind, name, nil)
 		env.WaitCondition(env.Object(framework.GadgetKind, name+"-nested"), "Synced", "True", "ReconcileSuccess")
@@ -158,7 +162,7 @@ func TestRolloutCoversNestedXRs(t *testing.T) {
 	env.Govern(oneCanary)
 	expectWrites := env.RecordWrites()
 	env.Publish(nested + ", size: m")
-	if s := env.Wait(v1alpha1.ReasonWouldDelete, "ConfigMap", "db-0-nested"); s.Updated != 0 {
+	if s := env.Wait(v1alpha1.ReasonWouldDelete, "backup: 2", "db-0"); s.Updated != 0 {
 		t.Errorf("%d XRs use the deleting revision", s.Updated)
 	}
 	expectWrites("")
@@ -187,6 +191,7 @@ func TestRolloutGovernsTheUpgradeOfAConfiguration(t *testing.T) {
 	push := func(size string) string {
 		env.Composition = installation.Composition(framework.AppKind, env.Step("size: "+size))
 		env.Composition.Name, env.Composition.APIVersion, env.Composition.Kind = env.Namespace, "apiextensions.crossplane.io/v1", v1.KindComposition
+		rollouttest.ShortenGracePeriod(env.Composition)
 		return publisher.Push(pkgv1.Configurations, "platform:"+size, env.Composition)
 	}
 	// The policy precedes its Composition, as it can when both are applied from Git.

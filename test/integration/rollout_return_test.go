@@ -16,7 +16,7 @@ import (
 func TestRolloutOfAFunctionDigestCanBeAborted(t *testing.T) {
 	env := rollouttest.New(framework.Parallel(t))
 	old, upgraded := env.ServeDigest("v1", rollouttest.Function(env.Namespace, "v1")), env.PushDigest("v2")
-	env.Composition = env.CreateComposition(framework.AppKind, framework.DigestStep(old))
+	env.Define(framework.AppKind, framework.DigestStep(old))
 	env.CreateFleet(framework.AppKind, 3)
 	env.Govern("steps: [{percent: 50}, {approval: Manual}]")
 
@@ -28,8 +28,9 @@ func TestRolloutOfAFunctionDigestCanBeAborted(t *testing.T) {
 	env.Abort(target)
 	env.WaitSizes("v1,v1,v1")
 
-	env.Approve(target, 2)
 	env.MergePatch(env.Policy, `{"spec": {"abort": null}}`)
+	env.Wait(v1alpha1.ReasonApprovalRequired)
+	env.Approve(target, 2)
 	env.Wait(v1alpha1.ReasonRolloutComplete)
 	env.WaitSizes("v2,v2,v2")
 }
@@ -46,7 +47,7 @@ func TestRolloutRollsBackUnlessThatWouldDelete(t *testing.T) {
 	expectWrites("db-0,db-0")
 
 	target := env.Publish("size: rejected, backup: true")
-	env.Wait(v1alpha1.ReasonRollbackWouldDelete, "ConfigMap")
+	env.Wait(v1alpha1.ReasonCannotReturn, "ConfigMap")
 	env.ExpectRest()
 	env.WaitSizes("rejected,s,s")
 	backup := env.ConfigMap("db-0", nil, nil)

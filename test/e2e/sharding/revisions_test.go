@@ -261,7 +261,7 @@ func TestRolloutOnAnotherShardKeepsItsStableRevision(t *testing.T) {
 	env.StartOperator(collectRevisions)
 	env.StartOperator(func(o *app.Options, _ *rest.Config) { o.Shard, o.LeaderElect = "west", true })
 	rollout, kind := rollouttest.New(env.Env), env.defineKind("Rolled", "west")
-	rollout.Composition = env.CreateComposition(kind, rollout.Step("size: s"))
+	rollout.Define(kind, rollout.Step("size: s"))
 	rollout.CreateFleet(kind, 2)
 	named := func(name string) client.Object {
 		return &v1.CompositionRevision{ObjectMeta: metav1.ObjectMeta{Name: name}}

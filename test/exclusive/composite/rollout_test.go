@@ -29,7 +29,7 @@ func newStoppedRollout(t *testing.T, count int, policy string) *rollouttest.Env 
 	base := framework.New(t)
 	operator := base.StartOperator(framework.ExactCounts)
 	env, kind := rollouttest.New(base), base.SharedKind(framework.Sample)
-	env.Composition = env.CreateComposition(kind, env.Step("size: s"))
+	env.Define(kind, env.Step("size: s"))
 	env.Govern(policy)
 	env.CreateFleet(kind, count)
 	env.Eventually("the policy to count the XRs", env.HasField(env.Policy, count, "status", "updated"))
@@ -70,7 +70,7 @@ func killAfterOneWrite(env *framework.Env, paths string, describe func() string)
 func killAtEachWrite(env *rollouttest.Env, phase v1alpha1.RolloutPhase, check func()) {
 	env.T.Helper()
 	for kills := 1; ; kills++ {
-		killAfterOneWrite(env.Env, "crosswatch.io/", func() string { return env.Current().Status.GetCondition("Ready").Message })
+		killAfterOneWrite(env.Env, "crosswatch.io/", func() string { return env.Current().Status.GetCondition(v1alpha1.TypeRolledOut).Message })
 		check()
 		if env.Current().Status.Phase == phase {
 			return

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
@@ -45,6 +46,18 @@ func New(env *framework.Env) *Env {
 // Step returns a step that calls Function with the fields of an Input, in YAML flow style.
 func (env *Env) Step(input string) v1.PipelineStep {
 	return framework.Step(env.FunctionName(functionName), env.ParseYAML("{%s}", input))
+}
+
+// ShortenGracePeriod sets a grace period of one second, because some previews count only after it.
+func ShortenGracePeriod(c *v1.Composition) {
+	metav1.SetMetaDataAnnotation(&c.ObjectMeta, v1.AnnotationDeletionGracePeriod, "1s")
+}
+
+// Define creates the Composition, with a short grace period.
+func (env *Env) Define(kind schema.GroupVersionKind, step v1.PipelineStep) {
+	env.T.Helper()
+	env.Composition = env.CreateComposition(kind, step)
+	framework.Update(env.Env, env.Composition, ShortenGracePeriod)
 }
 
 // CreateFleet creates the XRs or claims "db-0", "db-1" and so on, and waits until they are healthy.
@@ -85,7 +98,17 @@ func (env *Env) Govern(spec string) string {
 	env.T.Helper()
 	env.Policy = Policy(env.Env, env.Namespace, env.Composition.Name, spec)
 	env.Create(env.Policy)
+	policy := env.Policy
+	env.T.Cleanup(func() { env.ForceDelete(policy) })
 	return env.Wait(v1alpha1.ReasonRolloutComplete).StableRevision
+}
+
+// ForceDelete deletes a policy, if it exists, even if it holds XRs back.
+func (env *Env) ForceDelete(policy client.Object) {
+	env.T.Helper()
+	ctx := framework.CleanupContext(env.T)
+	env.Must(client.IgnoreNotFound(env.Client.Delete(ctx, policy)))
+	env.Must(client.IgnoreNotFound(env.Client.Patch(ctx, policy, client.RawPatch(types.MergePatchType, []byte(`{"metadata": {"finalizers": null}}`)))))
 }
 
 // SetStep replaces the Composition's pipeline.
@@ -134,7 +157,7 @@ func (env *Env) Wait(reason string, words ...string) (s v1alpha1.RolloutPolicySt
 		for _, word := range words {
 			ok = ok && strings.Contains(c.Message, word)
 		}
-		return ok, fmt.Sprintf("%s: %s; %d of %d updated; moves: %+v", c.Reason, c.Message, s.Updated, s.Total, s.Moves)
+		return ok, fmt.Sprintf("%s: %s; %d of %d updated; moves: %+v; deletions: %+v", c.Reason, c.Message, s.Updated, s.Total, s.Moves, s.Deletions)
 	})
 	return s
 }
@@ -207,7 +230,7 @@ func (env *Env) WaitSizes(want string) {
 // operator has written since the call, in order and separated by commas. Dry runs do not count.
 func (env *Env) RecordWrites() (expect func(names string)) {
 	env.T.Helper()
-	requests := env.record()
+	requests := env.RecordObjectRequests()
 	return func(want string) {
 		env.T.Helper()
 		env.Settle()
@@ -228,7 +251,7 @@ func (env *Env) RecordWrites() (expect func(names string)) {
 // not cover the rollout controller, so the quiet period exceeds its polling intervals.
 func (env *Env) ExpectRest() {
 	env.T.Helper()
-	requests := env.record()
+	requests := env.RecordObjectRequests()
 	count, since := 0, time.Now()
 	env.Eventually("no request and no function call", func() (bool, string) {
 		if n := len(requests()) + env.Server.TotalCalls(); n != count {
@@ -238,8 +261,9 @@ func (env *Env) ExpectRest() {
 	})
 }
 
-// record returns a function that lists the operator's requests for the test's objects from now on.
-func (env *Env) record() func() []auditv1.Event {
+// RecordObjectRequests returns a function that lists the
+// operator's requests for the test's objects from now on.
+func (env *Env) RecordObjectRequests() func() []auditv1.Event {
 	env.Settle()
 	log, err := env.Cluster.AuditLog.FromNow()
 	env.Must(err)
