@@ -296,7 +296,7 @@ func TestDiffTraceAndWhyExplainRollout(t *testing.T) {
 func TestRolloutStatusShowsTheProviderMessageOnlyToItsReaders(t *testing.T) {
 	t.Parallel()
 	base := framework.New(t)
-	rollouttest.New(base) // starts the provider
+	rollouttest.RunProvider(base)
 	env := newRolloutEnv(t, base, base.DefineKind("Barge"))
 	env.createHealthy(env.kind, "a", "")
 	gadget := &unstructured.Unstructured{Object: framework.Gadget("a", nil)}
@@ -322,7 +322,7 @@ func TestRolloutStatusShowsTheProviderMessageOnlyToItsReaders(t *testing.T) {
 func TestRolloutCommandsExplainConsumers(t *testing.T) {
 	t.Parallel()
 	base := framework.New(t)
-	rollouttest.New(base) // starts the provider
+	rollouttest.RunProvider(base)
 	env, consumers := newRolloutEnv(t, base, base.DefineKind("Tug")), base.DefineKind("Raft")
 	env.Compose(consumers, "raft", func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 		rsp := respond.To(req)

@@ -78,8 +78,8 @@ func Function(namespace, size string) functions.Handler {
 	}
 }
 
-// runProvider reports on each generation of the test's Gadgets, until the test ends.
-func runProvider(env *framework.Env) {
+// RunProvider reports on each generation of the test's Gadgets, until the test ends.
+func RunProvider(env *framework.Env) {
 	changes := env.WatchChanges(framework.GadgetKind)
 	var running sync.WaitGroup
 	env.T.Cleanup(running.Wait)

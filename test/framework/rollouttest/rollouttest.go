@@ -39,7 +39,7 @@ type Env struct {
 // New serves Function and starts the provider. The caller sets Composition.
 func New(env *framework.Env) *Env {
 	env.T.Helper()
-	runProvider(env)
+	RunProvider(env)
 	return &Env{Env: env, Server: env.ServeFunction(functionName, Function(env.Namespace, "")), Policy: Policy(env, env.Namespace, "", "")}
 }
 
