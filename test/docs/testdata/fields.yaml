@@ -812,7 +812,7 @@
   - RolloutPolicy.status.consumers
   - RolloutPolicy.status.deletions.held
   - XR.status.deletionHolds.resources.rolloutOf
-  - XR.status.deletionHolds.since
+  - XR.status.deletionHolds.resources.since
 - test: internal/rollout.TestPolicyWithoutStatusHolds
   fields:
   - RolloutPolicy.status.mixedFleet
