@@ -1,0 +1,106 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Package handback prepares XRs for a rollback to Crossplane, which has no deletion safeguards and no
+// rollouts. The findings are published in docs/migrate/rollback-checks.md.
+//
+// A rollback takes these steps, and can start again from the first after an interruption:
+//
+//  1. Inspect while the operator runs, and stop if the Plan has blockers.
+//  2. Stop the operator, and delete its webhook configurations and admission policies.
+//  3. Inspect again, and Apply that Plan. If it has blockers, start the operator again.
+//  4. Cleanup, and start Crossplane.
+//
+// Where a GitOps tool replaces the operator, Apply the Plan of the first step.
+package handback
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+
+	"k8s.io/client-go/dynamic"
+)
+
+// Clients act with the permissions of the user.
+type Clients struct {
+	Dynamic dynamic.Interface
+}
+
+// Options describe the Crossplane that takes over.
+type Options struct {
+	// FunctionsByDigest is true if Crossplane runs with --enable-pipeline-oci-references.
+	FunctionsByDigest bool
+	// DeletionPolicies is true if Crossplane runs with --enable-function-controlled-deletion.
+	DeletionPolicies bool
+	// XRDs limits the work to the named XRDs, with their XRs and claims. Empty means the whole cluster.
+	XRDs []string
+}
+
+// A Severity is the effect of a Finding on the rollback.
+type Severity string
+
+const (
+	// Blocker means that the rollback must not go on.
+	Blocker Severity = "Blocker"
+	// Preparation means that Plan.Apply changes an object to remove the hazard.
+	Preparation Severity = "Preparation"
+	// Warning means that Crossplane behaves differently, but deletes nothing when it starts.
+	Warning Severity = "Warning"
+)
+
+// A Finding is one hazard for one object.
+type Finding struct {
+	Severity Severity `json:"severity"`
+	// Check is the name of the finding in the documentation.
+	Check string `json:"check"`
+	// Object has the form "Kind name" or "Kind namespace/name".
+	Object string `json:"object"`
+	// Message describes what Crossplane would do, and what a Preparation changes.
+	Message string `json:"message"`
+	// Remedy describes how to resolve the finding, or how to undo a Preparation.
+	Remedy string `json:"remedy"`
+
+	apply func(context.Context) error
+}
+
+// A Plan is the result of Inspect.
+type Plan struct {
+	Findings []Finding `json:"findings"`
+}
+
+// ErrBlocked is the error of applying a Plan that has blockers.
+var ErrBlocked = errors.New("a rollback to Crossplane could lose data: resolve the blockers first")
+
+// Blockers returns the findings that forbid the rollback.
+func (p Plan) Blockers() []Finding { return p.with(Blocker) }
+
+// Preparations returns the findings that Apply resolves.
+func (p Plan) Preparations() []Finding { return p.with(Preparation) }
+
+func (p Plan) with(severity Severity) []Finding {
+	return slices.DeleteFunc(slices.Clone(p.Findings), func(f Finding) bool { return f.Severity != severity })
+}
+
+// Print writes the findings as text, with the blockers last. It writes nothing if there are none.
+func (p Plan) Print(w io.Writer) {
+	for _, f := range slices.Concat(p.with(Warning), p.Preparations(), p.Blockers()) {
+		_, _ = fmt.Fprintf(w, "%s [%s] %s\n  %s\n  %s\n", f.Severity, f.Check, f.Object, f.Message, f.Remedy)
+	}
+}
+
+// Apply makes the preparations, and can be repeated. It deletes nothing. If the Plan has blockers, it
+// changes nothing and returns ErrBlocked.
+func (p Plan) Apply(ctx context.Context) error {
+	if len(p.Blockers()) > 0 {
+		return ErrBlocked
+	}
+	for _, f := range p.Preparations() {
+		if err := f.apply(ctx); err != nil {
+			return fmt.Errorf("cannot prepare %s: %w", f.Object, err)
+		}
+	}
+	return nil
+}
