@@ -23,6 +23,9 @@ var firstSeed = flag.Uint64("first-seed", 1, "First of the seeds of TestDataIsLo
 
 const stepsPerSeed = 12
 
+// stepsPerFleetStep is the number of steps, such as restarts, between two operations on the fleet.
+const stepsPerFleetStep = 3
+
 // coveringSeeds is the number of consecutive seeds among which all operations are divided, so that a
 // short run does not miss the rare ones.
 const coveringSeeds = 5
@@ -73,6 +76,13 @@ var operations = []operation{
 //   - A mistake that ends within the grace period deletes no object and no published key.
 //   - Neither a move nor a typo in an XRD creates or deletes an object.
 //
+// In between, it publishes releases to a fleet with a RolloutPolicy, and checks that:
+//
+//   - A revision that the provider rejects reaches at most maxFailed + maxInFlight XRs.
+//   - A resource that every release desires is never deleted, and another only after an approval.
+//   - A good release finishes.
+//   - No XR moves while a rollout is halted or aborted, or awaits an approval.
+//
 // CROSSWATCH_TEST_SEEDS sets the number of seeds. The test is not parallel, because it restarts the
 // operator.
 func TestDataIsLostOnlyWithConsent(t *testing.T) {
@@ -83,16 +93,21 @@ func TestDataIsLostOnlyWithConsent(t *testing.T) {
 		t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) {
 			p := &platform{Env: framework.Parallel(t), random: rand.New(rand.NewPCG(seed, 0)), restarts: shared}
 			shared.join(t)
-			m := newModel(p)
+			f, m := newFleet(framework.New(t), seed), newModel(p)
 			for i := int(seed % coveringSeeds); i < len(operations); i += coveringSeeds {
 				m.assigned = append(m.assigned, operations[i])
 			}
-			for range stepsPerSeed {
+			for step := range stepsPerSeed {
+				if step%stepsPerFleetStep == 0 {
+					f.step()
+				}
 				op := m.nextOperation()
 				t.Log(op.name)
 				op.run(m)
 				m.verify()
+				f.verify()
 			}
+			f.finish()
 			m.finish()
 		})
 	}
