@@ -65,14 +65,15 @@ func killAfterOneWrite(env *framework.Env, paths string, describe func() string)
 	operator.Stop()
 }
 
-// killAtEachWrite starts operators until the policy has changed to the phase. Each makes one write to
+// killAtEachWrite starts operators until a new rollout has reached the phase. Each makes one write to
 // the policy, an XR or a composed resource, and does not receive the response.
 func killAtEachWrite(env *rollouttest.Env, phase v1alpha1.RolloutPhase, check func()) {
 	env.T.Helper()
+	previous := env.Current().Status.ID
 	for kills := 1; ; kills++ {
 		killAfterOneWrite(env.Env, "crosswatch.io/", func() string { return env.Current().Status.GetCondition(v1alpha1.TypeRolledOut).Message })
 		check()
-		if env.Current().Status.Phase == phase {
+		if s := env.Current().Status; s.ID != previous && s.Phase == phase {
 			return
 		}
 		if kills == 40 {
