@@ -27,7 +27,7 @@ type Metrics struct {
 	requests, responses     *prometheus.CounterVec
 	callSeconds, iterations *prometheus.HistogramVec
 
-	hits, misses, cacheErrors                   *prometheus.CounterVec
+	hits, misses, cacheErrors, expired          *prometheus.CounterVec
 	writes, deletes, bytesWritten, bytesDeleted *prometheus.CounterVec
 	readSeconds, writeSeconds                   *prometheus.HistogramVec
 
@@ -61,6 +61,8 @@ func NewMetrics(r prometheus.Registerer) *Metrics {
 			"Duration of function calls in seconds, including failed calls.", prometheus.DefBuckets, response...),
 		iterations: histogram("crosswatch_function_iterations",
 			"Number of iterations per pipeline step, including cache hits.", prometheus.LinearBuckets(1, 1, pipeline.MaxCalls), labelFunction),
+		expired: counter("crosswatch_function_expired_responses_total",
+			"Total number of expired responses, by whether the same request returned the same or a different response.", labelFunction, "result"),
 		hits: counter("function_run_function_response_cache_hits_total",
 			"Total number of lookups that found a cached response.", labelFunction),
 		misses: counter("function_run_function_response_cache_misses_total",
@@ -122,6 +124,7 @@ func (m *Metrics) ObserveIterations(function string, n int) {
 type CacheMetrics struct {
 	Hits, Misses, Errors                        prometheus.Counter
 	Writes, Deletes, BytesWritten, BytesDeleted prometheus.Counter
+	ExpiredSame, ExpiredDifferent               prometheus.Counter
 	ReadSeconds, WriteSeconds                   prometheus.Observer
 }
 
@@ -140,6 +143,9 @@ func (m *Metrics) Cache(function string) *CacheMetrics {
 			BytesDeleted: m.bytesDeleted.WithLabelValues(function),
 			ReadSeconds:  m.readSeconds.WithLabelValues(function),
 			WriteSeconds: m.writeSeconds.WithLabelValues(function),
+
+			ExpiredSame:      m.expired.WithLabelValues(function, "same"),
+			ExpiredDifferent: m.expired.WithLabelValues(function, "different"),
 		}
 	}
 	return m.caches[function]

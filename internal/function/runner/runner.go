@@ -136,6 +136,7 @@ func (r *Runner) run(ctx context.Context, step Step, counts *callCounts) (*pipel
 		r.swapHint(step, &seedHint{function: fn.functionVersion, hint: result.Hint})
 	}
 	if !caller.last.cached {
+		r.countRenewal(step, fn, caller.last)
 		r.config.Responses.evict(key)
 		if fn.cacheable && !pipeline.IsFatal(result.Response) && r.isUnchanged(ctx, step, fn) {
 			r.config.Responses.put(key, caller.last, r.config.Metrics.Cache(step.Function))

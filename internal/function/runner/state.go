@@ -21,6 +21,8 @@ type xrState struct {
 type stepState struct {
 	name string
 	hint *seedHint // nil if the step must not be seeded
+
+	lastCall callSummary
 }
 
 // step returns the state of the named step, or nil if it has not run.
