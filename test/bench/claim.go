@@ -55,7 +55,7 @@ func measureClaim(ctx context.Context, o options) (err error) {
 
 // claimLatencies returns the median latencies of a series of changes.
 func (env *environment) claimLatencies(ctx context.Context, xrs, claims *subject) (toXR, toClaim time.Duration, err error) {
-	const requirement, rounds = "named-1", 100
+	const requirement, rounds, pause = "named-1", 100, 100 * time.Millisecond
 	ctx, stopObservers := context.WithCancel(ctx)
 	defer stopObservers()
 	xrObserver, xrErr := env.observe(ctx, xrs)
@@ -73,7 +73,7 @@ func (env *environment) claimLatencies(ctx context.Context, xrs, claims *subject
 		}
 		xrTime, xrErr := xrObserver.latencies(ctx, at, 1)
 		claimTime, claimErr := claimObserver.latencies(ctx, at, 1)
-		if err := errors.Join(xrErr, claimErr, sleep(ctx, isolationPause)); err != nil {
+		if err := errors.Join(xrErr, claimErr, sleep(ctx, pause)); err != nil {
 			return 0, 0, err
 		}
 		xrTimes, claimTimes = append(xrTimes, xrTime...), append(claimTimes, claimTime...)

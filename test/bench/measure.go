@@ -12,8 +12,6 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
-
-	"github.com/crosswatch-io/crosswatch/internal/engine/burst"
 )
 
 // trial measures one subject.
@@ -27,8 +25,6 @@ type trial struct {
 	results  results
 	// took holds the sorted latencies of each change, keyed by ConfigMap name.
 	took map[string][][]time.Duration
-	// isolated holds the latencies of the changes that followed a pause.
-	isolated []time.Duration
 }
 
 // startTrial starts a subject and creates its objects.
@@ -55,34 +51,7 @@ type stage func(*trial, context.Context) error
 
 // propagationStages measures only the propagation of a change to one XR.
 func propagationStages() []stage {
-	const turns, rounds = 5, 20
-	isolated := func(t *trial, ctx context.Context) error { return t.measureIsolated(ctx, rounds) }
-	return slices.Concat([]stage{(*trial).warmUp}, propagationTurns("1", turns, rounds),
-		slices.Repeat([]stage{isolated}, turns), []stage{(*trial).reportIsolated})
-}
-
-// isolationPause keeps consecutive changes from forming a burst.
-const isolationPause = burst.Interval + 50*time.Millisecond
-
-// measureIsolated is like measurePropagation for one XR, with a pause before each change.
-func (t *trial) measureIsolated(ctx context.Context, rounds int) error {
-	for range rounds {
-		if err := sleep(ctx, isolationPause); err != nil {
-			return err
-		}
-		took, err := t.propagate(ctx, "named-1", 1)
-		if err != nil {
-			return err
-		}
-		t.isolated = append(t.isolated, took...)
-	}
-	return nil
-}
-
-func (t *trial) reportIsolated(context.Context) error {
-	slices.Sort(t.isolated)
-	t.add("propagation_1_isolated", "propagation of an isolated change: p50", "ms", milliseconds(quantile(t.isolated, 50)))
-	return nil
+	return append([]stage{(*trial).warmUp}, propagationTurns("1", 5, 20)...)
 }
 
 // allStages returns all measurements in order.

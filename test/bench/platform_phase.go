@@ -24,7 +24,7 @@ const (
 
 	// An engine is quiet after quietPeriod without a pipeline run. That may never happen, because
 	// the responses of different XRs expire at different times, so quietLimit ends the wait.
-	quietPeriod = 7 * time.Second // longer than a change waits in a burst
+	quietPeriod = 5 * time.Second
 	quietLimit  = 20 * time.Second
 )
 

@@ -52,10 +52,8 @@ func TestMeasureOperations(t *testing.T) {
 		t.Skip("run with make bench BENCH=operations")
 	}
 	f := newFixture(t)
-	// The benchmark changes one XR's dependency often enough to look like a burst and an update loop.
-	f.StartOperator(func(o *app.Options, _ *rest.Config) {
-		o.Breaker, o.MaxBurstDelay, o.StatusInterval = app.Options{}.Breaker, 0, time.Minute
-	}, framework.ExactCounts)
+	// The benchmark changes one XR's dependency often enough to look like an update loop.
+	f.StartOperator(func(o *app.Options, _ *rest.Config) { o.Breaker, o.StatusInterval = app.Options{}.Breaker, time.Minute }, framework.ExactCounts)
 	f.Function.Handle(copyFunction)
 	owner := f.CreateWatch("watch", opstest.Watching("ConfigMap", "for: operation"), "successfulHistoryLimit: 1", opstest.Template(opstest.PlainStep))
 	f.measurePropagation(owner)

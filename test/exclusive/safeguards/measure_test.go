@@ -85,7 +85,7 @@ func TestMeasureFloodedPropagation(t *testing.T) {
 			if _, err := changeSettings(ctx, flooder); err != nil && ctx.Err() == nil {
 				t.Error(err)
 			}
-		}, 250*time.Millisecond) // Faster changes would form a burst, which needs few reconciles.
+		}, 100*time.Millisecond)
 	})
 	before, start := reconciles(), time.Now()
 	logRatio(t, "flooded_propagation", measurePropagation(env, kind), quiet)

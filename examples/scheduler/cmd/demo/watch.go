@@ -19,9 +19,8 @@ import (
 const (
 	// waitTimeout limits each wait for an expectation.
 	waitTimeout = 2 * time.Minute
-	// quietTime is how long objects must be unchanged for the system to count as idle. An earlier
-	// change would be part of a burst.
-	quietTime = 250 * time.Millisecond
+	// quietTime is how long objects must be unchanged for the system to count as idle.
+	quietTime = 150 * time.Millisecond
 )
 
 // expectation is a predicate on one object.
