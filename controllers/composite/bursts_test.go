@@ -14,7 +14,6 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
-	"github.com/crosswatch-io/crosswatch/internal/engine/burst"
 )
 
 func TestClassifyChanges(t *testing.T) {
@@ -40,29 +39,26 @@ func TestClassifyChanges(t *testing.T) {
 		return obj
 	}
 	for name, tc := range map[string]struct {
-		classify     engine.Classifier
 		old, current string
-		want         burst.Change
+		want         engine.Change
 	}{
-		"creation":                  {classifyComposed, "", managed, burst.Progress},
-		"first metadata":            {classifyComposed, managed, managed + named, burst.Progress},
-		"first conditions":          {classifyComposed, managed, managed + creating, burst.Progress},
-		"later metadata":            {classifyComposed, managed + creating, managed + creating + named, burst.Ordinary},
-		"later status":              {classifyComposed, managed + creating, managed + withID, burst.Ordinary},
-		"status without conditions": {classifyComposed, managed, managed + "status: {id: a}", burst.Ordinary},
-		"readiness":                 {classifyComposed, managed + creating, managed + ready, burst.Ready},
-		"readiness of another kind": {classifyComposed, creating, ready, burst.Ordinary},
-		"new failure":               {classifyComposed, managed, managed + failing, burst.Urgent},
-		"known failure":             {classifyComposed, failing, failing + named, burst.Ordinary},
-		"termination":               {classifyComposed, named, "metadata: {deletionTimestamp: '2026-01-01T00:00:00Z'}", burst.Urgent},
-		"deletion":                  {classifyComposed, named, "", burst.Urgent},
-		"drift":                     {classifyComposed, owning("'f:a': {}, 'f:b': {}"), owning("'f:a': {}"), burst.Urgent},
-		"first status of the XR":    {classifyXR, named, withID, burst.Progress},
-		"conditions of the XR":      {classifyXR, creating, ready, burst.Progress},
-		"custom condition":          {classifyXR, creating, "status: {conditions: [{type: Placed}]}", burst.Ordinary},
-		"status field of the XR":    {classifyXR, creating, withID, burst.Ordinary},
+		"creation":                  {"", managed, engine.Progress},
+		"creation of another kind":  {"", named, engine.Ordinary},
+		"ready at once":             {managed, managed + ready, engine.Ordinary},
+		"first metadata":            {managed, managed + named, engine.Progress},
+		"first conditions":          {managed, managed + creating, engine.Progress},
+		"later metadata":            {managed + creating, managed + creating + named, engine.Ordinary},
+		"later status":              {managed + creating, managed + withID, engine.Ordinary},
+		"status without conditions": {managed, managed + "status: {id: a}", engine.Ordinary},
+		"readiness":                 {managed + creating, managed + ready, engine.Ordinary},
+		"readiness of another kind": {creating, ready, engine.Ordinary},
+		"new failure":               {managed, managed + failing, engine.Urgent},
+		"known failure":             {failing, failing + named, engine.Ordinary},
+		"termination":               {named, "metadata: {deletionTimestamp: '2026-01-01T00:00:00Z'}", engine.Urgent},
+		"deletion":                  {named, "", engine.Urgent},
+		"drift":                     {owning("'f:a': {}, 'f:b': {}"), owning("'f:a': {}"), engine.Urgent},
 	} {
-		if got := tc.classify(parse(tc.old), parse(tc.current)); got != tc.want {
+		if got := classifyComposed(parse(tc.old), parse(tc.current)); got != tc.want {
 			t.Errorf("%s: got class %d, want %d", name, got, tc.want)
 		}
 	}
@@ -91,8 +87,8 @@ func TestGracePeriodsAndRetriesDoNotWaitForBursts(t *testing.T) {
 		if _, err := f.reconcile(t); !errors.Is(err, step.err) {
 			t.Fatalf("%s: got error %v, want %v", step.name, err, step.err)
 		}
-		if got := f.outcome(t); got.Urgent != step.urgent || got.Unready != len(step.desired) {
-			t.Errorf("%s: got %+v, want Urgent=%t and Unready=%d", step.name, got, step.urgent, len(step.desired))
+		if got := f.outcome(t); got.Urgent != step.urgent {
+			t.Errorf("%s: got %+v, want Urgent=%t", step.name, got, step.urgent)
 		}
 	}
 }

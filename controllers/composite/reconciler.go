@@ -125,7 +125,6 @@ func (r *Reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 		Result:    o.result,
 		Writes:    s.writes(),
 		Related:   s.out.Related,
-		Unready:   s.unreadyManaged(),
 		Urgent:    s.isUrgent(o),
 		Exempt:    s.recordRevision(),
 		Aborted:   o.isAborted(),

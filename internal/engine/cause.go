@@ -15,12 +15,10 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
-
-	"github.com/crosswatch-io/crosswatch/internal/engine/burst"
 )
 
 // A Cause is the event that triggered a reconcile. Of several coalesced events, it is the first
-// that cannot result from the XR's own writes or, if there is none, the first.
+// on an object that the XR does not own or, if there is none, the first.
 type Cause struct {
 	// Kind and Object identify the changed object, which may be the XR itself.
 	Kind   schema.GroupVersionKind
@@ -46,8 +44,8 @@ type Cause struct {
 
 	// editVersion is the XR's resource version if its spec or metadata changed.
 	editVersion string
-	// forOwner classifies the event for owner. For any other XR, it is burst.Ordinary.
-	forOwner burst.Change
+	// forOwner classifies the event for owner. For any other XR, it is Urgent.
+	forOwner Change
 }
 
 func (c *Controller) causeOf(kind schema.GroupVersionKind, old, current *unstructured.Unstructured) *Cause {
@@ -82,7 +80,7 @@ func (c *Controller) causeOnXR(old, current *unstructured.Unstructured) *Cause {
 	default:
 		cause.byUser = old.GetGeneration() != current.GetGeneration() ||
 			!maps.Equal(old.GetAnnotations(), current.GetAnnotations())
-		cause.forOwner = c.bursts.OfXR.classify(old, current)
+		cause.forOwner = Ordinary
 		if cause.byUser || !reflect.DeepEqual(metadataOf(old), metadataOf(current)) {
 			cause.editVersion = current.GetResourceVersion()
 		}
@@ -97,10 +95,16 @@ func (c *Cause) isChargeable() bool { return c != nil && !c.exempt }
 // isOrdinary reports whether the event is subject to full throttling.
 func (c *Cause) isOrdinary() bool { return !c.exempt && !c.byUser }
 
-// mayBeOwnWrite reports whether the event may be the XR's own write, or another controller's
-// reaction to it.
-func (c *Cause) mayBeOwnWrite(xr types.NamespacedName) bool {
+// isOwnedBy reports whether the event is on the XR or on an object that it controls, and is not exempt.
+func (c *Cause) isOwnedBy(xr types.NamespacedName) bool {
 	return !c.exempt && c.owner.Name == xr.Name && (xr.Namespace == "" || c.owner.Namespace == xr.Namespace)
+}
+
+func (c *Cause) changeFor(xr types.NamespacedName) Change {
+	if c.isOwnedBy(xr) {
+		return c.forOwner
+	}
+	return Urgent
 }
 
 // String returns "Kind namespace/name", or "Kind name" for a cluster-scoped object.
@@ -146,7 +150,7 @@ func (r *Reconcile) Cause() *Cause {
 	if !r.Circuit().Open { // The delays of throttling and of bursts are intentional.
 		c.metrics.latency.Observe(max(0, now.Sub(cause.at)-waited).Seconds())
 	}
-	if cause.isOrdinary() && !c.isOnXR(cause, r.key) {
+	if cause.minInterval > 0 {
 		c.recordTriggered(r.key, cause, now)
 	}
 	return cause
@@ -183,12 +187,6 @@ func (c *Controller) unfinishedCauses(xr types.NamespacedName) (queued, running 
 	return c.causes.peek(xr), state.running
 }
 
-// isOnXR reports whether the event is on the XR itself. An ordinary event of this sort is typically
-// a status update, which must not extend ownWriteWindow.
-func (c *Controller) isOnXR(cause *Cause, xr types.NamespacedName) bool {
-	return cause.Kind == c.kind && cause.Object == xr
-}
-
 func (c *Controller) recordTriggered(xr types.NamespacedName, cause *Cause, now time.Time) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -196,13 +194,10 @@ func (c *Controller) recordTriggered(xr types.NamespacedName, cause *Cause, now 
 	if !ok {
 		return
 	}
-	state.lastTriggered = now
-	if cause.minInterval > 0 {
-		if state.lastTriggeredByKind == nil {
-			state.lastTriggeredByKind = map[schema.GroupVersionKind]time.Time{}
-		}
-		state.lastTriggeredByKind[cause.Kind] = now
+	if state.lastTriggeredByKind == nil {
+		state.lastTriggeredByKind = map[schema.GroupVersionKind]time.Time{}
 	}
+	state.lastTriggeredByKind[cause.Kind] = now
 }
 
 // minIntervalDelay returns the time left of the minimum interval for the cause's kind.
@@ -242,7 +237,7 @@ func mergeCauses(xr types.NamespacedName, earlier, later *Cause) *Cause {
 	switch {
 	case earlier == nil:
 		return later
-	case !earlier.mayBeOwnWrite(xr) || later.mayBeOwnWrite(xr):
+	case !earlier.isOwnedBy(xr) || later.isOwnedBy(xr):
 		return earlier
 	}
 	out := *later

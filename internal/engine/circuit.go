@@ -95,10 +95,6 @@ func (c *Controller) chargeLocked(state *objectState, cause *Cause, writes []dep
 	charge.Rewrote = slices.ContainsFunc(writes, func(w dependency.Write) bool { return writtenObject(w) == charge.Cause })
 	charge.Reverted = drifted >= 0
 	charge.Unstable = charge.Rewrote && !charge.Reverted
-	if charge.Rewrote && charge.Cause.Kind != c.kind {
-		// A loop through a provider is a series of bursts, and could be too slow to use up the budget.
-		charge.Waited = state.pending.waited
-	}
 	opened := state.breaker.Charge(now, charge)
 	if opened {
 		c.metrics.circuitOpens.Inc()

@@ -4,6 +4,7 @@
 package engine
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -11,70 +12,78 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
-	"github.com/crosswatch-io/crosswatch/internal/engine/burst"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 )
 
-// Every event enqueues its XRs at once. The queue asks burstDelay when it is about to start one, and
-// keeps it if a burst is in progress. This file therefore affects when an XR is reconciled, but not
-// whether it is.
+// Every event enqueues its XRs at once, and has a deadline. The queue asks burstDelay when it is about to
+// start an XR, and keeps it until the earliest one. This file therefore affects when an XR is reconciled,
+// but not whether it is.
+
+const (
+	// DefaultMaxBurstDelay is the default of BurstOptions.MaxDelay.
+	DefaultMaxBurstDelay = 5 * time.Second
+	// BurstWindow is how long an Ordinary change waits.
+	BurstWindow = 100 * time.Millisecond
+)
+
+// A Change classifies an event by how long it can wait for others.
+type Change uint8
+
+const (
+	// Urgent never waits. It covers edits, and all objects that the XR does not control.
+	Urgent Change = iota
+	// Ordinary is a change to a composed resource, or a write of the XR itself.
+	Ordinary
+	// Progress is a write to a new composed resource that is not ready yet.
+	Progress
+)
 
 // BurstOptions lets changes in quick succession share a reconcile. With the zero value, none waits.
 type BurstOptions struct {
-	// MaxDelay limits how long a change waits.
+	// MaxDelay is how long Progress waits. It also limits BurstWindow.
 	MaxDelay time.Duration
-	// OfXR classifies an update of an XR, and OfComposed an event on an object that an XR controls.
-	OfXR, OfComposed Classifier
+	// Classify receives the events of the objects that an XR controls. For a creation old is nil; for a
+	// deletion, current is. It is called concurrently, and must not modify its arguments.
+	Classify func(old, current *unstructured.Unstructured) Change
 }
 
-// A Classifier tells how long an event can wait. For a creation old is nil; for a deletion, current is.
-// It is called concurrently, and must not modify its arguments. Without one, all events are Ordinary.
-type Classifier func(old, current *unstructured.Unstructured) burst.Change
-
-func (f Classifier) classify(old, current *unstructured.Unstructured) burst.Change {
-	if f == nil {
-		return burst.Ordinary
-	}
-	return f(old, current)
+func (o BurstOptions) delayOf(change Change) time.Duration {
+	return [...]time.Duration{Urgent: 0, Ordinary: min(BurstWindow, o.MaxDelay), Progress: o.MaxDelay}[change]
 }
 
 // classifyComposed classifies an event for the XR that controls the object. An update of a partial
 // object is Ordinary, because the omitted fields may have changed in any way.
-func (c *Controller) classifyComposed(event *store.Event) burst.Change {
-	isUpdate := event.Old != nil && event.Current != nil
-	if latest := event.Latest(); latest.Relations().ParentKind != c.kind.GroupKind() || isUpdate && latest.Partial() {
-		return burst.Ordinary
+func (c *Controller) classifyComposed(event *store.Event) Change {
+	switch latest := event.Latest(); {
+	case latest.Relations().ParentKind != c.kind.GroupKind():
+		return Urgent
+	case c.bursts.Classify == nil, event.Old != nil && event.Current != nil && latest.Partial():
+		return Ordinary
 	}
-	return c.bursts.OfComposed.classify(event.Objects())
+	return c.bursts.Classify(event.Objects())
 }
 
 // pendingChanges describes the events since an XR's last reconcile started. Controller.mu guards it.
 type pendingChanges struct {
-	burst burst.Burst
+	// first is when the first event arrived, and due is the earliest deadline. Both are zero without one.
+	first, due time.Time
 	// edited and written are resource versions of the XR: those of its edits, and those of the
-	// reconcile's writes. An event can precede the response to its write, so they are compared late.
+	// reconcile's writes. Nothing else identifies the operator's own writes. An event can precede the
+	// response to its write, so they are compared late.
 	edited, written []string
-	// postponed is when the queue first kept the XR for this burst, and due is when it last meant
-	// to release it. Both are zero if it has not kept the XR.
-	postponed, due time.Time
-	// waited is how long the queue kept the XR before the last reconcile.
+	// waited is how long the events of the last reconcile were meant to wait.
 	waited time.Duration
 }
 
 // maxPendingEdits exceeds the number of times that one reconcile writes its XR.
 const maxPendingEdits = 16
 
-func (p *pendingChanges) add(xr types.NamespacedName, cause *Cause, now time.Time) {
-	switch {
-	case cause.exempt:
-		p.burst.Add(now, burst.Urgent)
-	case cause.mayBeOwnWrite(xr):
-		p.burst.Add(now, cause.forOwner)
-	default:
-		p.burst.Add(now, burst.Ordinary)
+func (p *pendingChanges) add(now time.Time, delay time.Duration, editVersion string) {
+	if due := now.Add(delay); p.due.IsZero() || due.Before(p.due) {
+		p.first, p.due = cmp.Or(p.first, now), due
 	}
-	if cause.editVersion != "" && len(p.edited) < maxPendingEdits {
-		p.edited = append(p.edited, cause.editVersion)
+	if editVersion != "" && len(p.edited) < maxPendingEdits {
+		p.edited = append(p.edited, editVersion)
 	}
 }
 
@@ -83,11 +92,10 @@ func (p *pendingChanges) hasUserEdit() bool {
 }
 
 func (p *pendingChanges) start(now time.Time) {
-	p.burst.Start()
-	*p = pendingChanges{burst: p.burst, waited: min(now.Sub(p.postponed), p.due.Sub(p.postponed))}
+	*p = pendingChanges{waited: min(now.Sub(p.first), p.due.Sub(p.first))}
 }
 
-// burstDelay returns how much longer the XR must wait for the end of a burst, or zero.
+// burstDelay returns how much longer the XR must wait for further changes, or zero.
 func (c *Controller) burstDelay(request reconcile.Request) time.Duration {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -95,14 +103,9 @@ func (c *Controller) burstDelay(request reconcile.Request) time.Duration {
 	if !ok || state.pending.hasUserEdit() {
 		return 0
 	}
-	now := c.engine.clock.Now()
-	wait := state.pending.burst.Wait(now, c.bursts.MaxDelay)
+	wait := max(0, state.pending.due.Sub(c.engine.clock.Now()))
 	if wait > 0 {
-		state.pending.due = now.Add(wait)
 		c.observer.postponed(request.NamespacedName, state.pending.due)
-		if state.pending.postponed.IsZero() {
-			state.pending.postponed = now
-		}
 	}
 	return wait
 }
@@ -113,28 +116,7 @@ func (c *Controller) flushBursts(xrs ...types.NamespacedName) {
 	defer c.mu.Unlock()
 	for _, xr := range xrs {
 		if state, ok := c.states[xr]; ok {
-			state.pending.burst.Flush()
+			state.pending.add(c.engine.clock.Now(), 0, "")
 		}
-	}
-}
-
-// finishBurst records the outcome of the XR's reconcile.
-func (c *Controller) finishBurst(xr types.NamespacedName, o Outcome) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	state, ok := c.states[xr]
-	if !ok {
-		return
-	}
-	result := burst.Result{Writes: len(state.pending.written), Unready: o.Unready}
-	for _, w := range o.Writes {
-		if object := writtenObject(w); object.Kind != c.kind || object.Name != xr {
-			result.Writes++
-		}
-		result.Reverted = result.Reverted || w.DriftCorrected
-	}
-	state.pending.burst.Finish(c.engine.clock.Now(), result)
-	if o.Urgent {
-		state.pending.burst.Flush()
 	}
 }

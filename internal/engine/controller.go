@@ -122,9 +122,7 @@ type objectState struct {
 	succeeded bool
 	// inherited is true if another process reconciled the XR, and no reconcile has succeeded since.
 	inherited bool
-	// lastTriggered is when the last reconcile for an ordinary dependency event started.
-	lastTriggered time.Time
-	// lastTriggeredByKind is lastTriggered for each kind that has a minimum interval. May be nil.
+	// lastTriggeredByKind is when the last reconcile for each kind with a minimum interval started. May be nil.
 	lastTriggeredByKind map[schema.GroupVersionKind]time.Time
 	// breaker is nil until the XR is charged for the first time.
 	breaker *breaker.Breaker

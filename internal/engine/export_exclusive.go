@@ -49,10 +49,3 @@ func IsQueued(c *Controller, xr types.NamespacedName) bool {
 func SimulateLostRequest(c *Controller, xr types.NamespacedName) {
 	c.observer.enqueued([]types.NamespacedName{xr}, time.Now())
 }
-
-// LastTriggered returns when the XR's last reconcile for an ordinary dependency event started.
-func LastTriggered(c *Controller, xr types.NamespacedName) time.Time {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	return c.states[xr].lastTriggered
-}

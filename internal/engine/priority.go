@@ -15,18 +15,13 @@ import (
 const (
 	// priorityHigh is for changes that affect few XRs.
 	priorityHigh = 0
-	// PriorityLow is for bulk work: the initial list, large fan-outs, events caused by an XR's own
-	// writes, retries and timers. They share one level so that none can starve another.
+	// PriorityLow is for bulk work: the initial list, large fan-outs, changes that are not
+	// Urgent, retries and timers. They share one level so that none can starve another.
 	PriorityLow = -100
 )
 
-const (
-	// maxHighPriorityFanOut is the most XRs that one event enqueues at high priority.
-	maxHighPriorityFanOut = 16
-	// ownWriteWindow is how long after a reconcile an event on the XR's status or on a composed
-	// resource is attributed to that reconcile.
-	ownWriteWindow = 30 * time.Second
-)
+// maxHighPriorityFanOut is the most XRs that one event enqueues at high priority.
+const maxHighPriorityFanOut = 16
 
 func fanOutPriority(fanOut int) int {
 	if fanOut > maxHighPriorityFanOut {
@@ -49,9 +44,10 @@ func (c *Controller) enqueueFor(cause *Cause, xrs []types.NamespacedName) {
 		state, ok := c.states[xr]
 		c.countEventLocked(state, cause, now)
 		if ok {
-			state.pending.add(xr, cause, now)
+			change := cause.changeFor(xr)
+			state.pending.add(now, c.bursts.delayOf(change), cause.editVersion)
 			s.after = max(state.breakerDelay(cause, now), state.minIntervalDelay(cause, now))
-			if cause.isOrdinary() && cause.mayBeOwnWrite(xr) && now.Sub(state.lastTriggered) < ownWriteWindow {
+			if cause.isOrdinary() && change != Urgent {
 				s.priority = PriorityLow
 			}
 		}

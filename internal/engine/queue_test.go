@@ -60,22 +60,20 @@ func TestQueueDoesNotStarveLowPriority(t *testing.T) {
 func TestEventPriority(t *testing.T) {
 	first := xrNames("xr", 1)[0]
 	for name, tc := range map[string]struct {
-		cause   Cause
-		fanOut  int
-		elapsed time.Duration
-		want    int
+		cause  Cause
+		fanOut int
+		want   int
 	}{
 		"SmallFanOut": {fanOut: maxHighPriorityFanOut, want: priorityHigh},
 		"LargeFanOut": {fanOut: maxHighPriorityFanOut + 1, want: PriorityLow},
-		"OwnWrite":    {cause: Cause{owner: first}, fanOut: 1, want: PriorityLow},
-		"LaterDrift":  {cause: Cause{owner: first}, fanOut: 1, elapsed: ownWriteWindow, want: priorityHigh},
-		"UserEdit":    {cause: Cause{owner: first, byUser: true}, fanOut: 1, want: priorityHigh},
+		"OwnWrite":    {cause: Cause{owner: first, forOwner: Ordinary}, fanOut: 1, want: PriorityLow},
+		"Drift":       {cause: Cause{owner: first, forOwner: Urgent}, fanOut: 1, want: priorityHigh},
+		"UserEdit":    {cause: Cause{owner: first, forOwner: Ordinary, byUser: true}, fanOut: 1, want: priorityHigh},
 	} {
 		t.Run(name, func(t *testing.T) {
 			clk := clocktesting.NewFakeClock(time.Now())
 			c := newQueuedController(t, clk)
-			c.states[first] = &objectState{lastTriggered: clk.Now()}
-			clk.Step(tc.elapsed)
+			c.states[first] = &objectState{}
 			c.enqueueFor(&tc.cause, xrNames("xr", tc.fanOut))
 			if _, got, _ := c.queue.GetWithPriority(); got != tc.want {
 				t.Errorf("got priority %d, want %d", got, tc.want)

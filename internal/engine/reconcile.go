@@ -54,8 +54,6 @@ type Outcome struct {
 	Writes []dependency.Write
 	// Related lists the references that were passed to Depend although the object does not compose them.
 	Related []dependency.Reference
-	// Unready is the number of managed resources that are not ready; see burst.Result.
-	Unready int
 	// Urgent keeps bursts from delaying the next reconcile.
 	Urgent bool
 	// Exempt is true if the writes cannot be part of an update loop, whatever the cause.
@@ -81,7 +79,9 @@ func (r *Reconcile) Finish(o Outcome) {
 	if o.Exempt {
 		charged = nil
 	}
-	c.finishBurst(r.key, o)
+	if o.Urgent {
+		c.flushBursts(r.key)
+	}
 	c.recordWrites(r.key, charged, o.Writes)
 	if o.Aborted && r.cause != nil {
 		c.causes.add(r.cause, r.key)
@@ -127,7 +127,7 @@ func (c *Controller) load(name types.NamespacedName) (obj *unstructured.Unstruct
 		c.startLocked(state, now)
 		return obj, true
 	}
-	state.pending.burst.Flush() // The changes have already waited.
+	state.pending.add(now, 0, "") // The changes have already waited.
 	if state.staleSince.IsZero() {
 		state.staleSince = now
 	}

@@ -14,7 +14,6 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/composer"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
 	"github.com/crosswatch-io/crosswatch/internal/engine/breaker"
-	"github.com/crosswatch-io/crosswatch/internal/engine/burst"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 	"github.com/crosswatch-io/crosswatch/internal/function"
 	functionrunner "github.com/crosswatch-io/crosswatch/internal/function/runner"
@@ -202,7 +201,7 @@ func NewOptions() Options {
 		LeaderElectRetryPeriod:   election.RetryPeriod,
 		CreationGracePeriod:      health.DefaultCreationGracePeriod,
 		SyncInterval:             time.Hour,
-		MaxBurstDelay:            burst.DefaultMaxDelay,
+		MaxBurstDelay:            engine.DefaultMaxBurstDelay,
 		SweepInterval:            time.Minute,
 		StatusInterval:           30 * time.Second,
 		DeletionGracePeriod:      10 * time.Second,
@@ -268,7 +267,7 @@ func (o *Options) AddFlags(fs *flag.FlagSet) {
 	fs.DurationVar(&o.SyncInterval, "sync-interval", o.SyncInterval,
 		"Every XR is reconciled at least once per interval, even if nothing changed.")
 	fs.DurationVar(&o.MaxBurstDelay, "max-burst-delay", o.MaxBurstDelay,
-		"Maximum time that changes in quick succession wait to share one reconcile of an XR. Set to 0 to reconcile without waiting.")
+		"Maximum time that the writes to a new, unready managed resource wait to share one reconcile of an XR. Set to 0 to reconcile without waiting.")
 	fs.DurationVar(&o.SweepInterval, "sweep-interval", o.SweepInterval,
 		"How often unused watches are stopped.")
 	fs.DurationVar(&o.VerifyInterval, "verify-interval", o.VerifyInterval,

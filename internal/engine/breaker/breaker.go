@@ -103,8 +103,6 @@ type Charge struct {
 	Reverted bool
 	// Dependencies is how many objects the XR depends on.
 	Dependencies int
-	// Waited is a delay before the reconcile that does not refill the budget.
-	Waited time.Duration
 }
 
 // Breaker is the circuit breaker of one XR. Create one with New. It is not safe for concurrent use,
@@ -149,7 +147,7 @@ func (b *Breaker) Start(now time.Time) (closed bool) {
 // Charge charges the most recently started reconcile and reports whether the breaker opened as a
 // result.
 func (b *Breaker) Charge(now time.Time, c Charge) (opened bool) {
-	if b.fullAt = b.fullAt.Add(c.Waited); !b.fullAt.After(now) {
+	if !b.fullAt.After(now) {
 		b.fullAt, b.candidate = now, candidate{} // fully refilled, so discard earlier votes
 	}
 	b.budget = time.Duration(b.settings.Budget+c.Dependencies*b.settings.PerDependency) * b.settings.Refill

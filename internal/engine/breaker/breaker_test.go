@@ -279,17 +279,3 @@ func TestLoopReportsMajorityTrigger(t *testing.T) {
 		t.Errorf("while open, got %v, want %v still", got, want)
 	}
 }
-
-func TestWaitingForABurstDoesNotHideALoop(t *testing.T) {
-	const period = 2 * time.Second
-	for waited, want := range map[time.Duration]bool{0: false, period: true} {
-		x := newXR(0)
-		for range DefaultSettings().Budget + 1 {
-			x.after(period).Start(x.now)
-			x.Charge(x.now, Charge{Cause: contested, Rewrote: true, Waited: waited})
-		}
-		if _, open := x.Open(); open != want {
-			t.Errorf("after waits of %s, open is %t, want %t", waited, open, want)
-		}
-	}
-}

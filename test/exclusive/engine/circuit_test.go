@@ -268,28 +268,6 @@ func TestCircuitChargesOnlyEventTriggeredWrites(t *testing.T) {
 	}
 }
 
-// Otherwise an XR that updates its status would stay at low priority.
-func TestStatusEventDoesNotExtendOwnWriteWindow(t *testing.T) {
-	fx := newFixture(t, admin)
-	ns := fx.namespace()
-	c := fx.startWith("rested", secrets, func(c *engine.Controller, xr types.NamespacedName) {
-		c.Begin(xr).Cause()
-	})
-	fx.waitForState(secrets, watch.Active)
-	xr := types.NamespacedName{Namespace: ns, Name: "xr"}
-	written := fx.create(secrets, ns, xr.Name, nil)
-	fx.expect(xr)
-	fx.require(c, xr, requires(named(configMaps, ns, "a")))
-	fx.create(configMaps, ns, "a", nil)
-	fx.expect(xr)
-	triggered := engine.LastTriggered(c, xr)
-	fx.write(written, "status", "eA==")
-	fx.expect(xr)
-	if got := engine.LastTriggered(c, xr); triggered.IsZero() || !got.Equal(triggered) {
-		t.Errorf("lastTriggered was %s and is now %s, want nonzero and unchanged", triggered, got)
-	}
-}
-
 // While all workers are busy, repeated events enqueue many XRs. The events are coalesced, a single
 // high-priority XR goes first, and an XR that only updated its own status goes last.
 func TestQueuePrioritizesAndCoalescesEvents(t *testing.T) {
