@@ -272,8 +272,10 @@ func TestRolloutOnAnotherShardKeepsItsStableRevision(t *testing.T) {
 	bad := rollout.Publish("size: rejected")
 	rollout.Wait(v1alpha1.ReasonTooManyFailures)
 	rollout.WaitSizes("rejected,s")
-	rollout.Publish("size: m")
+	rollout.Abort(bad) // An unfinished revision would be kept.
+	withdrawn := rollout.Publish("size: m")
 	rollout.Wait(v1alpha1.ReasonApprovalRequired)
+	rollout.Abort(withdrawn)
 	target := rollout.Publish("size: l")
 	rollout.Wait(v1alpha1.ReasonApprovalRequired)
 	rollout.WaitSizes("l,l")
