@@ -157,10 +157,10 @@ func (p *phases) listProtected(ctx context.Context, box *preview.Sandbox) error 
 }
 
 // previewPolicies ignores the policy of a proposed Composition, so that a diff shows the result of the
-// whole rollout. A rehearsal precedes the installation, and therefore any policy.
+// whole rollout. A rehearsal shows the first reconcile, under the policies that a rollback left behind.
 func previewPolicies(c client.Reader, box *preview.Sandbox) policyLookup {
 	return func(ctx context.Context, composition string) (*v1alpha1.RolloutPolicy, error) {
-		if _, isProposed := box.Compositions[composition]; isProposed || box.IsRehearsal() {
+		if _, isProposed := box.Compositions[composition]; isProposed && !box.IsRehearsal() {
 			return nil, nil
 		}
 		return policiesIn(c)(ctx, composition)

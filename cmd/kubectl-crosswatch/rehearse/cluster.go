@@ -25,6 +25,7 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/cli"
 	"github.com/crosswatch-io/crosswatch/controllers/composite"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 	"github.com/crosswatch-io/crosswatch/internal/engine/storepolicy"
@@ -87,20 +88,38 @@ func withStoredPolicies(ctx context.Context, cfg *rest.Config, given []store.Rul
 	return rules, nil
 }
 
-// protectionReader serves ProtectionPolicies from one list. No cache can, because the cluster has their
-// CRD only after a rollback.
-type protectionReader struct {
+// policyReader serves each kind of policy from one list. No cache can, because the cluster has their
+// CRDs only after a rollback.
+type policyReader struct {
 	client.Reader
 
-	policies []v1alpha1.ProtectionPolicy
+	protections []v1alpha1.ProtectionPolicy
+	rollouts    v1alpha1.RolloutPolicyList
 }
 
-func (r protectionReader) List(ctx context.Context, list client.ObjectList, options ...client.ListOption) error {
-	if policies, ok := list.(*v1alpha1.ProtectionPolicyList); ok {
-		policies.Items = r.policies
-		return nil
+func newPolicyReader(ctx context.Context, cached client.Reader, objects dynamic.Interface) (*policyReader, error) {
+	r := &policyReader{Reader: cached}
+	stored, err := objects.Resource(v1alpha1.GroupVersion.WithResource("rolloutpolicies")).List(ctx, metav1.ListOptions{})
+	if err == nil {
+		err = runtime.DefaultUnstructuredConverter.FromUnstructured(stored.UnstructuredContent(), &r.rollouts)
 	}
-	return r.Reader.List(ctx, list, options...)
+	if client.IgnoreNotFound(err) != nil {
+		return nil, fmt.Errorf("cannot list RolloutPolicies: %w", err)
+	}
+	r.protections, err = cli.ProtectionPolicies(ctx, objects)
+	return r, err
+}
+
+func (r *policyReader) List(ctx context.Context, list client.ObjectList, options ...client.ListOption) error {
+	switch list := list.(type) {
+	case *v1alpha1.ProtectionPolicyList:
+		list.Items = r.protections
+	case *v1alpha1.RolloutPolicyList:
+		list.Items = r.rollouts.Items
+	default:
+		return r.Reader.List(ctx, list, options...)
+	}
+	return nil
 }
 
 // startCache returns a client that reads the kinds that the operator would cache at startup. The

@@ -18,7 +18,6 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
-	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/cli"
 	"github.com/crosswatch-io/crosswatch/controllers/claim"
 	"github.com/crosswatch-io/crosswatch/controllers/composite"
 	"github.com/crosswatch-io/crosswatch/controllers/composition"
@@ -121,12 +120,12 @@ func (c *command) newService(ctx context.Context, cfg *rest.Config, cached clien
 	if err != nil {
 		return nil, err
 	}
-	protections, err := cli.ProtectionPolicies(ctx, clients.Dynamic)
+	reader, err := newPolicyReader(ctx, cached, clients.Dynamic)
 	if err != nil {
 		return nil, err
 	}
 	config := c.composite
-	config.Client, config.Group, config.Runner = protectionReader{cached, protections}, v1.DefaultGroup, functionrunner.NewPreviewRunner(cached, schemas, connections)
+	config.Client, config.Group, config.Runner = reader, v1.DefaultGroup, functionrunner.NewPreviewRunner(cached, schemas, connections)
 	e := engine.New(engine.Config{Clients: clients, Discovery: disco, Trackers: dependency.NewRegistry(), Log: logr.Discard()})
 	e.SetPolicies(policies)
 	return preview.NewService(preview.Config{
