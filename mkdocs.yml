@@ -80,6 +80,7 @@ nav:
   - migrate/compatibility.md
   - migrate/rehearsal.md
   - migrate/check.md
+  - migrate/rollback-checks.md
   - migrate/replace-crossplane.md
   - migrate/metrics.md
   - migrate/beside-crossplane.md

@@ -6,12 +6,12 @@
 //
 // A rollback takes these steps, and can start again from the first after an interruption:
 //
-//  1. Inspect while the operator runs, and stop if the Plan has blockers.
+//  1. Inspect while the operator runs, and show the Plan. Unless it has blockers, Prepare.
 //  2. Stop the operator, and delete its webhook configurations and admission policies.
 //  3. Inspect again, and Apply that Plan. If it has blockers, start the operator again.
 //  4. Cleanup, and start Crossplane.
 //
-// Where a GitOps tool replaces the operator, Apply the Plan of the first step.
+// Where a GitOps tool replaces the operator, only the first step precedes the change.
 package handback
 
 import (
@@ -20,14 +20,8 @@ import (
 	"fmt"
 	"io"
 	"slices"
-
-	"k8s.io/client-go/dynamic"
+	"time"
 )
-
-// Clients act with the permissions of the user.
-type Clients struct {
-	Dynamic dynamic.Interface
-}
 
 // Options describe the Crossplane that takes over.
 type Options struct {
@@ -35,6 +29,8 @@ type Options struct {
 	FunctionsByDigest bool
 	// DeletionPolicies is true if Crossplane runs with --enable-function-controlled-deletion.
 	DeletionPolicies bool
+	// GracePeriod is the operator's --deletion-grace-period. Zero means its default.
+	GracePeriod time.Duration
 	// XRDs limits the work to the named XRDs, with their XRs and claims. Empty means the whole cluster.
 	XRDs []string
 }
@@ -63,6 +59,8 @@ type Finding struct {
 	// Remedy describes how to resolve the finding, or how to undo a Preparation.
 	Remedy string `json:"remedy"`
 
+	// These are set for a Preparation.
+	xr    object
 	apply func(context.Context) error
 }
 

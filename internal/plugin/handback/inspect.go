@@ -3,10 +3,218 @@
 
 package handback
 
-import "context"
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
 
-// Inspect compares each XR with what Crossplane would do to it. It only reads.
-func Inspect(context.Context, Clients, Options) (Plan, error) { return Plan{}, nil }
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/types"
 
-// Cleanup removes the state that only the operator maintains. The operator must have stopped.
-func Cleanup(context.Context, Clients, Options) error { return nil }
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
+	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/internal/composer/contenthash"
+	"github.com/crosswatch-io/crosswatch/internal/rollout"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
+	"github.com/crosswatch-io/crosswatch/internal/xr/xcrd"
+)
+
+// An inspection holds the state of one call to Inspect.
+type inspection struct {
+	Clients
+	Options
+
+	xrds         []v1.CompositeResourceDefinition
+	compositions []v1.Composition
+	revisions    rollout.Revisions
+	policies     []v1alpha1.RolloutPolicy
+	// hashes has the hash label of each Composition's present content, by its name.
+	hashes map[string]string
+	// scheduled has the time of each XR's last DeletionScheduled event.
+	scheduled map[types.UID]time.Time
+
+	plan Plan
+}
+
+// A composite is an XR with its XRD, and its claim if one is bound to it.
+type composite struct {
+	object
+
+	xrd   *v1.CompositeResourceDefinition
+	claim *object
+}
+
+func (c composite) view(u *unstructured.Unstructured) xr.XR {
+	return xr.New(u, c.xrd.GetScope() == v1.ScopeLegacyCluster)
+}
+
+func (c composite) xr() xr.XR { return c.view(c.Unstructured) }
+
+// Inspect compares each XR with what Crossplane would do to it. It only reads, and does not need the
+// operator. It returns an error if it cannot list a kind.
+func Inspect(ctx context.Context, clients Clients, options Options) (Plan, error) {
+	in := &inspection{Clients: clients, Options: options}
+	if err := in.run(ctx); err != nil {
+		return Plan{}, err
+	}
+	return in.plan, nil
+}
+
+func (in *inspection) run(ctx context.Context) error {
+	if err := errors.Join(in.load(ctx), in.loadEvents(ctx)); err != nil {
+		return err
+	}
+	var claims []object
+	for i := range in.xrds {
+		in.checkDefinition(&in.xrds[i])
+		found, err := in.checkInstances(ctx, &in.xrds[i])
+		if err != nil {
+			return err
+		}
+		claims = append(claims, found...)
+	}
+	in.checkCompositions()
+	in.checkPolicies()
+	return errors.Join(in.checkRetainedKeys(ctx, claims), in.checkOperations(ctx))
+}
+
+func (in *inspection) load(ctx context.Context) error {
+	group, errs := v1.DefaultGroup.GroupVersion(), [4]error{}
+	in.xrds, errs[0] = listAs[v1.CompositeResourceDefinition](ctx, in.Clients, definitions, "")
+	in.compositions, errs[1] = listAs[v1.Composition](ctx, in.Clients, group.WithResource("compositions"), "")
+	in.revisions, errs[2] = listAs[v1.CompositionRevision](ctx, in.Clients, group.WithResource("compositionrevisions"), "")
+	in.policies, errs[3] = listAs[v1alpha1.RolloutPolicy](ctx, in.Clients, rolloutPolicies, "")
+	if len(in.XRDs) > 0 {
+		in.xrds = slices.DeleteFunc(in.xrds, func(d v1.CompositeResourceDefinition) bool { return !slices.Contains(in.XRDs, d.Name) })
+		in.compositions = slices.DeleteFunc(in.compositions, func(c v1.Composition) bool { return !in.defines(c.Spec.CompositeTypeRef) })
+		in.revisions = slices.DeleteFunc(in.revisions, func(r v1.CompositionRevision) bool { return !in.defines(r.Spec.CompositeTypeRef) })
+		in.policies = slices.DeleteFunc(in.policies, func(p v1alpha1.RolloutPolicy) bool { return in.composition(p.Spec.CompositionRef.Name) == nil })
+	}
+	in.hashes = map[string]string{}
+	for i := range in.compositions {
+		hash, err := contenthash.Of(&in.compositions[i])
+		if err != nil {
+			return err
+		}
+		in.hashes[in.compositions[i].Name] = contenthash.Label(hash)
+	}
+	return errors.Join(errs[:]...)
+}
+
+func (in *inspection) defines(kind v1.TypeReference) bool {
+	return slices.ContainsFunc(in.xrds, func(d v1.CompositeResourceDefinition) bool {
+		return d.GetCompositeGroupVersionKind().GroupKind() == kind.GroupVersionKind().GroupKind()
+	})
+}
+
+func (in *inspection) composition(name string) *v1.Composition {
+	if i := slices.IndexFunc(in.compositions, func(c v1.Composition) bool { return c.Name == name }); i >= 0 {
+		return &in.compositions[i]
+	}
+	return nil
+}
+
+func (in *inspection) add(severity Severity, check, subject, message, remedy string) {
+	in.plan.Findings = append(in.plan.Findings, Finding{Severity: severity, Check: check, Object: subject, Message: message, Remedy: remedy})
+}
+
+func (in *inspection) prepare(check string, c composite, message, undo string, apply func(context.Context) error) {
+	in.plan.Findings = append(in.plan.Findings, Finding{
+		Severity: Preparation, Check: check, Object: c.String(), Message: message, Remedy: undo, xr: c.object, apply: apply,
+	})
+}
+
+// refuse reports a hazard that a pause of the XR postpones.
+func (in *inspection) refuse(check string, c composite, message, remedy string) {
+	if c.xr().Paused() {
+		remedy += " Keep the XR paused until then."
+	} else {
+		remedy += " To decide after the rollback, annotate the XR with " + v1.AnnotationPaused + "=true."
+	}
+	in.add(c.severity(), check, c.String(), message, remedy)
+}
+
+// checkInstances checks the XRs of an XRD, and returns its claims.
+func (in *inspection) checkInstances(ctx context.Context, xrd *v1.CompositeResourceDefinition) (claims []object, err error) {
+	xrs, err := in.list(ctx, xcrd.CompositeKind(xrd).Resource(), metav1.ListOptions{})
+	if err == nil && xrd.Spec.ClaimNames != nil {
+		claims, err = in.list(ctx, xcrd.ClaimKind(xrd).Resource(), metav1.ListOptions{})
+	}
+	if err != nil {
+		return nil, err
+	}
+	byName := make(map[types.NamespacedName]*object, len(claims))
+	for i, claim := range claims {
+		byName[types.NamespacedName{Namespace: claim.GetNamespace(), Name: claim.GetName()}] = &claims[i]
+	}
+	for _, o := range xrs {
+		c := composite{object: o, xrd: xrd}
+		if _, name := c.xr().ClaimRef(); byName[name] != nil && c.xr().ClaimMissing(byName[name].Unstructured) == "" {
+			c.claim = byName[name]
+		}
+		in.checkComposite(ctx, c)
+	}
+	return claims, nil
+}
+
+func (in *inspection) checkComposite(ctx context.Context, c composite) {
+	switch x := c.xr(); {
+	case x.IsTearingDown(): // A pause does not stop the garbage collector.
+		in.add(Blocker, "Teardown", c.String(), "Its teardown is in progress. Without the operator, nothing orders the deletion of its resources.",
+			"Wait until the XR is gone. "+xr.ReleaseHint(xcrd.CompositeKind(c.xrd).Resource().GroupResource(),
+				types.NamespacedName{Namespace: c.GetNamespace(), Name: c.GetName()})+".")
+	case x.IsDeleting():
+	case xr.IsPausedByHold(c.Unstructured):
+		in.reportPrune(c.object)
+	default:
+		in.checkSynced(c)
+		in.checkGracePeriod(c)
+		in.checkHolds(ctx, c)
+		in.checkSuperseded(c)
+		in.checkRevision(c)
+		in.checkMoves(c)
+	}
+}
+
+// checkSynced exists because only a complete reconcile lists the resources that a pipeline omits.
+func (in *inspection) checkSynced(c composite) {
+	synced := c.condition(commonv1.TypeSynced)
+	message := fmt.Sprintf("It is not synced (%s), so Crossplane may run a pipeline whose deletions and adoptions are unknown.", cmp.Or(synced.Reason, "no status"))
+	switch {
+	case synced.Status == corev1.ConditionTrue:
+	case c.xr().Paused():
+		in.add(Warning, "NotSynced", c.String(), message, "Check what its pipeline desires before you resume it.")
+	case len(c.xr().AllRefs()) == 0:
+		in.add(Warning, "NotSynced", c.String(), message, "It has no resources to lose. Its Synced condition has the cause.")
+	default:
+		in.refuse("NotSynced", c, message, "Fix the cause in its Synced condition.")
+	}
+}
+
+func (in *inspection) checkRetainedKeys(ctx context.Context, claims []object) error {
+	if len(claims) == 0 {
+		return nil
+	}
+	all, err := in.list(ctx, secrets, metav1.ListOptions{FieldSelector: "type=" + xr.SecretTypeConnection})
+	for _, secret := range all {
+		data, _ := secret.Object["data"].(fields)
+		keys := slices.DeleteFunc(strings.Split(secret.GetAnnotations()[v1.AnnotationRetainedKeys], ","), func(key string) bool { return data[key] == nil })
+		if len(keys) == 0 {
+			continue
+		}
+		// Copying the keys to the XR's Secret would pass values that a tenant can write to the pipeline.
+		if i := slices.IndexFunc(claims, func(claim object) bool { return metav1.IsControlledBy(secret, claim) }); i >= 0 {
+			in.add(claims[i].severity(), "RetainedKeys", secret.String(),
+				fmt.Sprintf("Crossplane would erase the keys %q, because the XR of %s no longer publishes them.", keys, claims[i]),
+				"Make the pipeline publish them again, or save their values elsewhere and remove them from this Secret.")
+		}
+	}
+	return err
+}

@@ -1,0 +1,154 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package handback
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
+	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
+)
+
+const (
+	checkHeld = "Held"
+	// defaultGracePeriod is the default of the operator's --deletion-grace-period.
+	defaultGracePeriod = 10 * time.Second
+)
+
+func (in *inspection) loadEvents(ctx context.Context) error {
+	events, err := listAs[corev1.Event](ctx, in.Clients, corev1.SchemeGroupVersion.WithResource("events"), "reason=DeletionScheduled")
+	in.scheduled = map[types.UID]time.Time{}
+	for _, e := range events {
+		uid, series := e.InvolvedObject.UID, cmp.Or(e.Series, &corev1.EventSeries{})
+		in.scheduled[uid] = slices.MaxFunc([]time.Time{in.scheduled[uid], e.EventTime.Time, e.LastTimestamp.Time, series.LastObservedTime.Time}, time.Time.Compare)
+	}
+	return err
+}
+
+// checkGracePeriod relies on an event, because the operator stores no other record. If that is lost,
+// Crossplane only deletes earlier what no hold would have kept.
+func (in *inspection) checkGracePeriod(c composite) {
+	own := cmp.Or(in.revisions.Named(c.xr().CompositionRevisionRef()), &v1.CompositionRevision{})
+	grace, err := v1.DeletionGracePeriod(own.Annotations, cmp.Or(in.GracePeriod, defaultGracePeriod))
+	if end := in.scheduled[c.GetUID()].Add(grace); err == nil && time.Now().Before(end) {
+		in.refuse("GracePeriod", c, "Crossplane would at once delete the resources in its DeletionScheduled event.",
+			fmt.Sprintf("Wait until %s, or revert the change and delete the event.", end.UTC().Format(time.RFC3339)))
+	}
+}
+
+func (in *inspection) checkHolds(ctx context.Context, c composite) {
+	// The status does not list the resources of these holds, whose reasons take precedence.
+	held := c.condition(commonv1.TypeDeletionsHeld)
+	if held.Reason == commonv1.ReasonInputsIncomplete || held.Reason == commonv1.ReasonRequiredByOtherXRs {
+		in.refuse(checkHeld, c, fmt.Sprintf("Crossplane would delete the resources that it holds (%s).", held.Reason), "Fix the cause in its DeletionsHeld condition.")
+	}
+	// A twin below a nested XR comes before that XR, whose detachment would resume it.
+	for _, r := range slices.Backward(cmp.Or(c.xr().OwnHold(), &xr.Hold{}).Resources) {
+		switch o, err := in.get(ctx, r.ObjectID); {
+		case err != nil:
+			in.refuse(checkHeld, c, fmt.Sprintf("Crossplane would delete a held resource that cannot be detached: %v.", err), "Fix that error.")
+		case o.Unstructured != nil:
+			in.checkPause(c, r, o)
+			in.checkAttachment(c, r, o)
+		}
+	}
+}
+
+func (in *inspection) checkPause(c composite, r xr.HeldResource, o object) {
+	switch {
+	case !xr.IsPausedByHold(o.Unstructured):
+	case !r.Shared, o.GetDeletionTimestamp() != nil:
+		in.reportPrune(o)
+	default:
+		in.prepare("Shared", c,
+			fmt.Sprintf("Deleting %s would destroy the external resource of another managed resource. The rollback sets it to orphan, and leaves it paused.", o),
+			"To remove the object, check that it still orphans, delete it, and then remove its annotation "+v1.AnnotationPaused+".",
+			func(ctx context.Context) error { return o.update(ctx, retireTwin) })
+	}
+}
+
+// retireTwin turns the operator's pause into a user's, which no engine ends.
+func retireTwin(u *unstructured.Unstructured) {
+	if spec, ok := u.Object["spec"].(fields); ok && xr.IsPausedByHold(u) {
+		policies, _ := protect.OrphanSpec(u)
+		maps.Copy(spec, policies)
+		unstructured.RemoveNestedField(u.Object, "metadata", "annotations", v1.AnnotationPausedByHold)
+	}
+}
+
+func (in *inspection) reportPrune(o object) {
+	in.add(Blocker, "Prune", o.String(), "The operator has paused it for a hold or a prune, which Crossplane would never finish.",
+		"Run `kubectl crosswatch prune` for the XR above it and wait for the result, or revert the change.")
+}
+
+func (in *inspection) checkAttachment(c composite, r xr.HeldResource, o object) {
+	if r.Below != "" || o.GetDeletionTimestamp() != nil || !metav1.IsControlledBy(o, c) && !slices.ContainsFunc(c.xr().ResourceRefs(), c.refersTo(o)) {
+		return
+	}
+	message := fmt.Sprintf("Crossplane would delete the held %s (resource %q).", o, r.ResourceName)
+	if c.xr().Paused() { // The hold may be out of date.
+		in.refuse(checkHeld, c, message, "Make the pipeline desire it again.")
+		return
+	}
+	in.prepare(checkHeld, c, message+" The rollback detaches it, so it stays until you delete it, even without the XR.",
+		"To undo that, pause the XR, add the object to its resourceRefs, make the pipeline desire it again, and resume the XR.",
+		func(ctx context.Context) error { return c.detach(ctx, o) })
+}
+
+func (c composite) refersTo(o object) func(xr.Ref) bool {
+	return func(ref xr.Ref) bool {
+		return schema.FromAPIVersionAndKind(ref.APIVersion, ref.Kind).GroupKind() == o.GroupVersionKind().GroupKind() &&
+			ref.Name == o.GetName() && (o.GetNamespace() == "" || cmp.Or(c.GetNamespace(), ref.Namespace) == o.GetNamespace())
+	}
+}
+
+// detach removes all owners, because the garbage collector would delete the object after the last of
+// them. The mark lets the operator adopt it again without an approval. Some tenants can write an XR's
+// status, so only the controller reference proves that the object is the XR's.
+func (c composite) detach(ctx context.Context, o object) error {
+	err := o.update(ctx, func(u *unstructured.Unstructured) {
+		if metav1.IsControlledBy(u, c) {
+			u.SetOwnerReferences(nil)
+			u.SetAnnotations(labels.Merge(u.GetAnnotations(), labels.Set{v1.AnnotationSuperseded: string(c.GetUID())}))
+			unstructured.RemoveNestedField(u.Object, "metadata", "annotations", v1.AnnotationHeld)
+			unstructured.RemoveNestedField(u.Object, "metadata", "labels", xr.LabelTeardownGuard)
+		}
+	})
+	if err != nil {
+		return err
+	}
+	return c.update(ctx, func(u *unstructured.Unstructured) {
+		if x := c.view(u); slices.ContainsFunc(x.ResourceRefs(), c.refersTo(o)) {
+			if x.SetResourceRefs(slices.DeleteFunc(x.ResourceRefs(), c.refersTo(o))); !x.HasResourceRefs() {
+				x.SetNoResourceRefs()
+			}
+		}
+	})
+}
+
+func (in *inspection) checkSuperseded(c composite) {
+	refs := c.xr().SupersededRefs()
+	if len(refs) == 0 && c.xr().HasCondition(commonv1.TypeResourcesSuperseded) {
+		in.refuse("Superseded", c, "It references two objects under one resource name, which Crossplane cannot tell apart.",
+			"Wait until the new object exists, or revert the change.")
+	}
+	for _, ref := range refs {
+		in.add(Warning, "Superseded", c.String(), fmt.Sprintf("The superseded %s/%s stays until the XR is deleted, but Crossplane does not report it.", ref.Kind, ref.Name),
+			"Revert the change, or orphan and delete the old object.")
+	}
+}

@@ -1,0 +1,62 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package handback
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"time"
+
+	"k8s.io/apimachinery/pkg/util/wait"
+
+	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
+)
+
+const (
+	pollInterval     = 250 * time.Millisecond
+	reconcileTimeout = 2 * time.Minute
+	maxRounds        = 10
+)
+
+// Prepare applies Plans until none has a preparation, and needs a running operator. One Plan is not
+// enough, because a pipeline that no longer observes a detached resource may omit further ones.
+//
+// It prints the preparations after those of the first Plan, which the caller has shown. It prints any
+// blockers too, and then returns ErrBlocked.
+func Prepare(ctx context.Context, clients Clients, options Options, w io.Writer) error {
+	for round := range maxRounds {
+		plan, err := Inspect(ctx, clients, options)
+		if err != nil {
+			return err
+		}
+		if blockers := plan.Blockers(); len(blockers) > 0 {
+			Plan{Findings: blockers}.Print(w)
+			return ErrBlocked
+		}
+		if plan.Findings = plan.Preparations(); len(plan.Findings) == 0 {
+			return nil
+		}
+		if round > 0 {
+			plan.Print(w)
+		}
+		if err := plan.Apply(ctx); err != nil {
+			return err
+		}
+		for _, f := range plan.Findings {
+			if err := awaitReconcile(ctx, f.xr); err != nil {
+				return fmt.Errorf("cannot confirm that the operator has reconciled %s; check its pods: %w", f.Object, err)
+			}
+		}
+	}
+	return errors.New("XRs keep needing preparations: suspend the tool that undoes them, and try again")
+}
+
+func awaitReconcile(ctx context.Context, x object) error {
+	return wait.PollUntilContextTimeout(ctx, pollInterval, reconcileTimeout, true, func(ctx context.Context) (bool, error) {
+		live, err := x.reread(ctx)
+		return live == nil || object{Unstructured: live}.condition(commonv1.TypeSynced).ObservedGeneration >= live.GetGeneration(), err
+	})
+}

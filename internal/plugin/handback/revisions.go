@@ -1,0 +1,151 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package handback
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/labels"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	"github.com/crosswatch-io/crosswatch/internal/composer/revision"
+	"github.com/crosswatch-io/crosswatch/internal/rollout"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
+)
+
+const (
+	fieldPolicy   = "compositionUpdatePolicy"
+	fieldRevision = "compositionRevisionRef"
+)
+
+// selectedByCrossplane returns the revision to which Crossplane would move the XR, or nil. Unlike the
+// operator, Crossplane ignores RolloutPolicies and the validity of a revision, and applies a selector
+// only if the XR itself has the Automatic policy. An XRD's default policy is a default of the CRD, and
+// its default selector does not reach an XR that has a revision.
+func (in *inspection) selectedByCrossplane(c composite) (selected *v1.CompositionRevision) {
+	x, selector := c.xr(), labels.Everything()
+	composition := in.composition(revision.NamedComposition(x, c.xrd))
+	switch policy := v1.UpdatePolicy(x.CompositionUpdatePolicy()); {
+	case composition == nil, policy == v1.UpdateManual:
+		return nil
+	case policy == v1.UpdateAutomatic:
+		selector = labels.SelectorFromSet(x.CompositionRevisionSelector())
+	}
+	for i := range in.revisions {
+		switch r := &in.revisions[i]; {
+		case r.Labels[v1.LabelCompositionName] != composition.Name, !selector.Matches(labels.Set(r.Labels)):
+		case r.Labels[v1.LabelCompositionHash] == in.hashes[composition.Name]:
+			return r // Crossplane gives it the highest number.
+		case selected == nil, r.Spec.Revision > selected.Spec.Revision:
+			selected = r
+		}
+	}
+	if selector.Matches(labels.Set(composition.Labels)) { // Crossplane would create the revision.
+		return &v1.CompositionRevision{ObjectMeta: metav1.ObjectMeta{Name: composition.Name + "-" + in.hashes[composition.Name][:7]}}
+	}
+	return selected
+}
+
+func (in *inspection) checkRevision(c composite) {
+	name := c.xr().CompositionRevisionRef()
+	own, selected := in.revisions.Named(name), in.selectedByCrossplane(c)
+	if name == "" || selected == nil || selected == own || rollout.ContentOf(selected) == rollout.ContentOf(own) {
+		return
+	}
+	message := fmt.Sprintf("Crossplane would move it from revision %q to %q, and delete what that omits.", name, selected.Name)
+	switch author := c.authorOfSelection(); {
+	case own == nil:
+		in.refuse("Revision", c, message+" Its own revision is gone.", "Restore that revision, or set "+fieldRevision+" to another.")
+	case author != "":
+		in.refuse("Revision", c, message+" A pin would not last, because "+author+" sets the update policy or the revision.",
+			fmt.Sprintf("Set %s: Manual and %s: {name: %s} there, or finish or revert the rollout.", fieldPolicy, fieldRevision, name))
+	default:
+		in.prepare("Revision", c, message+" The rollback pins it to its revision.",
+			fmt.Sprintf("To undo that once the Composition is right, set %s of %s to Automatic.", strings.Join(c.pathOf(fieldPolicy), "."), c.selectors()[0]), c.pin)
+	}
+}
+
+// selectors returns the objects whose specs select the revision. A claim overwrites its XR, so it is first.
+func (c composite) selectors() []object {
+	if c.claim != nil {
+		return []object{*c.claim, c.object}
+	}
+	return []object{c.object}
+}
+
+func (c composite) pathOf(field string) []string {
+	if c.xrd.GetScope() == v1.ScopeLegacyCluster {
+		return []string{"spec", field}
+	}
+	return []string{"spec", "crossplane", field}
+}
+
+// authorOfSelection describes the manifest that would overwrite a pin when it is applied again, or
+// returns "". The manager of a create or update proves nothing, because it also owns the defaults.
+func (c composite) authorOfSelection() string {
+	engine := []string{fieldManager, v1.CompositeFieldManager, v1.ClaimFieldManager}
+	for _, o := range c.selectors() {
+		var applied fields
+		_ = json.Unmarshal([]byte(o.GetAnnotations()[corev1.LastAppliedConfigAnnotation]), &applied) // It is usually absent.
+		for _, field := range [][]string{c.pathOf(fieldPolicy), c.pathOf(fieldRevision)} {
+			if _, found, _ := unstructured.NestedFieldNoCopy(applied, field...); found {
+				return "the manifest of " + o.String()
+			}
+			for _, e := range xr.ManagedFields(o.Unstructured) {
+				switch {
+				case !e.Applied, !e.Owns(field...), slices.Contains(engine, e.Manager):
+				case strings.HasPrefix(e.Manager, v1.ComposedFieldManagerPrefix):
+					return "the pipeline that composes " + o.String()
+				default:
+					return fmt.Sprintf("the manifest of %s, which %q applies,", o, e.Manager)
+				}
+			}
+		}
+	}
+	return ""
+}
+
+// pin uses the XR's present revision, because a rollout may have moved it since the inspection. An apply
+// also owns an unchanged reference, which then survives when its other managers omit it.
+func (c composite) pin(ctx context.Context) error {
+	live, err := c.reread(ctx)
+	if live == nil {
+		return err
+	}
+	name := cmp.Or(c.view(live).CompositionRevisionRef(), c.xr().CompositionRevisionRef())
+	for _, o := range c.selectors() {
+		pinned := stubOf(xr.IDOf(o.Unstructured))
+		c.view(pinned).SetCompositionRevisionRef(name)
+		err := unstructured.SetNestedField(pinned.Object, string(v1.UpdateManual), c.pathOf(fieldPolicy)...)
+		if err == nil {
+			_, err = o.client.Apply(ctx, o.GetName(), pinned, metav1.ApplyOptions{FieldManager: fieldManager, Force: true})
+		}
+		if err != nil {
+			return fmt.Errorf("cannot pin %s to revision %q: %w", o, name, err)
+		}
+	}
+	return nil
+}
+
+// checkMoves reports an XR that has yet to follow the renames of its Composition.
+func (in *inspection) checkMoves(c composite) {
+	composition, own := in.composition(revision.NamedComposition(c.xr(), c.xrd)), in.revisions.Named(c.xr().CompositionRevisionRef())
+	if composition == nil || own == nil {
+		return
+	}
+	if moves := composition.Annotations[v1.AnnotationMoved]; moves != "" && moves != own.Annotations[v1.AnnotationMoved] {
+		in.add(Warning, "Unmoved", c.String(),
+			fmt.Sprintf("It has not followed the renames %s. Crossplane would delete those resources when the XR leaves revision %q.", moves, own.Name),
+			"Move the XR to the newest revision before the rollback. Afterwards, pause it and update the annotation "+
+				v1.AnnotationCompositionResourceName+" of each renamed resource first.")
+	}
+}
