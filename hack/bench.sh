@@ -9,7 +9,7 @@ cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
 list() {
 	cat <<-END
-		platform     XRS=200 XRs with managed resources, locally or on the engine in CLUSTER (4 minutes)
+		platform     XRS=200 XRs with managed resources, locally or on the engine in CLUSTER (7 minutes)
 		chart        A chart and a table of the platform results in the files RESULTS
 		micro        Go benchmarks that match RUN=., with their allocations
 		tracker      The tracker's memory, event matching, updates and contention (2 minutes)

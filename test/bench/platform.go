@@ -25,8 +25,11 @@ import (
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
+	"github.com/crosswatch-io/crosswatch/internal/function/runner"
 	"github.com/crosswatch-io/crosswatch/test/bench/comparison"
 	"github.com/crosswatch-io/crosswatch/test/framework/controlplane"
+	"github.com/crosswatch-io/crosswatch/test/framework/installation"
 )
 
 const (
@@ -37,6 +40,7 @@ const (
 	// latencySamples is small enough that all samples are taken within one response TTL of the
 	// change phase, while the other XRs are idle.
 	latencySamples = 7
+	stagedSamples  = 5
 )
 
 // apps are the XRs of the platform. They are cluster-scoped, so the subject has no name.
@@ -62,7 +66,7 @@ func runPlatform(ctx context.Context, args []string) error {
 	flags.StringVar(&o.profiles, "profiles", "", "Directory for CPU profiles. If empty, none are recorded.")
 	flags.StringVar(&o.note, "note", "", "Text to record with the results, such as how the programs were built.")
 	flags.IntVar(&o.xrs, "xrs", 200, "Number of XRs.")
-	flags.DurationVar(&o.rest, "rest", 2*time.Minute, "Duration of the phase at rest.")
+	flags.DurationVar(&o.rest, "rest", 2*time.Minute, "Duration of each phase at rest.")
 	if err := flags.Parse(args); err != nil {
 		return err
 	}
@@ -108,6 +112,7 @@ type platformRun struct {
 	kube     kubernetes.Interface
 	observer *statusObserver
 	result   *comparison.Result
+	warmedUp time.Time
 
 	// The local or the cluster mode sets these fields before it calls measure.
 	engine         *monitoredOperator // has only a process in a cluster
@@ -155,7 +160,9 @@ func (r *platformRun) measure(ctx context.Context, provider string) error {
 	ctx, stopObserver := context.WithCancel(ctx)
 	defer stopObserver()
 	r.result.Parameters.Provider = provider
-	for _, step := range []func(context.Context) error{r.warmUp, r.measurePhases, r.checkSecrets, r.measureLatencies} {
+	for _, step := range []func(context.Context) error{
+		r.warmUp, r.measureStaged, r.measurePhases, r.checkSecrets, r.measureLatencies, r.measureLongTTL,
+	} {
 		if err := step(ctx); err != nil {
 			return err
 		}
@@ -190,25 +197,86 @@ func (r *platformRun) warmUp(ctx context.Context) (err error) {
 	if _, err := r.createOne(ctx, name); err != nil {
 		return err
 	}
-	if err := r.patch(ctx, apps.resource, name, `{"metadata":{"annotations":{"crossplane.io/paused":"true"}}}`); err != nil {
+	if err := r.pause(ctx, name); err != nil {
 		return err
 	}
 	_, err = r.waitQuiet(ctx)
+	r.warmedUp = time.Now()
 	return err
 }
 
-func (r *platformRun) measurePhases(ctx context.Context) error {
-	for _, p := range []platformPhase{
-		{name: "create", result: &r.result.Create, action: r.createAll, settle: true},
-		{name: "rest", result: &r.result.Rest, action: func(ctx context.Context) (time.Duration, error) { return r.rest, sleep(ctx, r.rest) }},
-		{name: "change", result: &r.result.Change, action: r.changeEnvironment, settle: true},
-	} {
-		if err := r.engine.profileCPU(ctx, p.name, func() error { return r.measurePhase(ctx, p) }); err != nil {
-			return fmt.Errorf("phase %s: %w", p.name, err)
-		}
-		fmt.Printf("%s: %s: %s\n", r.result.Engine, p.name, p.result)
+func (r *platformRun) pause(ctx context.Context, name string) error {
+	return r.patch(ctx, apps.resource, name, `{"metadata":{"annotations":{"crossplane.io/paused":"true"}}}`)
+}
+
+// measureStaged times XRs with dependent stages, one at a time, on an idle engine.
+func (r *platformRun) measureStaged(ctx context.Context) error {
+	ctx, stopObserver := context.WithCancel(ctx)
+	defer stopObserver()
+	observer, err := r.env.observe(ctx, apps) // r.observer ignores these XRs, which do not become Ready
+	if err != nil {
+		return err
 	}
+	for i := range stagedSamples {
+		name := "staged-" + strconv.Itoa(i)
+		spec := map[string]any{size: name, "crossplane": map[string]any{"compositionRef": map[string]any{"name": "staged"}}}
+		observer.expect(size, name)
+		started := time.Now()
+		if err := r.env.create(ctx, apps, name, spec); err != nil {
+			return err
+		}
+		took, err := observer.latencies(ctx, started, 1)
+		if err := errors.Join(err, r.pause(ctx, name), sleep(ctx, time.Second)); err != nil {
+			return fmt.Errorf("staged XR: %w", err)
+		}
+		r.result.Staged = append(r.result.Staged, float64(took[0].Milliseconds())/1000)
+	}
+	fmt.Printf("%s: staged: %v s\n", r.result.Engine, r.result.Staged)
 	return nil
+}
+
+func (r *platformRun) measurePhases(ctx context.Context) error {
+	if err := r.runPhase(ctx, platformPhase{name: "create", result: &r.result.Create, action: r.createAll, settle: true}); err != nil {
+		return err
+	}
+	// All responses of a new function expire at the end of its rollout period, which is not a cost at rest.
+	if err := sleep(ctx, time.Until(r.warmedUp.Add(runner.DefaultRolloutPeriod))); err != nil {
+		return err
+	}
+	if err := r.runPhase(ctx, platformPhase{name: "rest", result: &r.result.Rest, action: r.idle}); err != nil {
+		return err
+	}
+	return r.runPhase(ctx, platformPhase{name: "change", result: &r.result.Change, action: r.changeEnvironment, settle: true})
+}
+
+// measureLongTTL repeats the phase at rest with responses that do not expire during it.
+func (r *platformRun) measureLongTTL(ctx context.Context) error {
+	if r.serviceAccount != installation.ServiceAccount {
+		r.result.LongTTL = r.result.Rest // Only Crosswatch reads the annotation.
+		return nil
+	}
+	functions := schema.GroupVersionResource{Group: "pkg.crossplane.io", Version: "v1", Resource: "functions"}
+	for _, name := range platformFunctions {
+		if err := r.patch(ctx, functions, name, fmt.Sprintf(`{"metadata":{"annotations":{%q:"4h"}}}`, pkgv1.AnnotationResponseTTL)); err != nil {
+			return fmt.Errorf("cannot annotate Function %s: %w", name, err)
+		}
+	}
+	if err := eventually(ctx, "the pipelines to run with the new TTL", func() (bool, error) { return r.waitQuiet(ctx) }); err != nil {
+		return err
+	}
+	return r.runPhase(ctx, platformPhase{name: "long_ttl", result: &r.result.LongTTL, action: r.idle})
+}
+
+func (r *platformRun) runPhase(ctx context.Context, p platformPhase) error {
+	if err := r.engine.profileCPU(ctx, p.name, func() error { return r.measurePhase(ctx, p) }); err != nil {
+		return fmt.Errorf("phase %s: %w", p.name, err)
+	}
+	fmt.Printf("%s: %s: %s\n", r.result.Engine, p.name, p.result)
+	return nil
+}
+
+func (r *platformRun) idle(ctx context.Context) (time.Duration, error) {
+	return r.rest, sleep(ctx, r.rest)
 }
 
 // timeUntilShown returns the time from the start of action until count XRs are Ready and show a

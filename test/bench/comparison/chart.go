@@ -14,8 +14,9 @@ import (
 var chartRows = [][]string{
 	{"create_time", "create_requests", "create_operator_cpu", "create_function_cpu"},
 	{"rest_memory", "rest_requests", "rest_operator_cpu", "rest_function_cpu"},
+	{"long_ttl_pipeline_runs", "long_ttl_requests", "long_ttl_operator_cpu", "long_ttl_function_cpu"},
 	{"change_time", "change_requests", "change_operator_cpu", "change_function_cpu"},
-	{"edit_one", "create_one"},
+	{"edit_one", "create_one", "staged"},
 }
 
 // Sizes are in pixels.

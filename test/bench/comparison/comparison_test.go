@@ -13,14 +13,17 @@ import (
 )
 
 var pair = []*Result{
-	{Engine: "A & B", Create: Phase{Requests: 2000}, EditOne: []float64{90, 10, 20}},
-	{Engine: "C", Create: Phase{Requests: 500}, EditOne: []float64{40}},
+	{Engine: "A & B", Create: Phase{Requests: 2000}, EditOne: []float64{90, 10, 20}, Staged: []float64{9, 4, 5}, LongTTL: Phase{OperatorCPU: 10}},
+	{Engine: "C", Create: Phase{Requests: 500}, EditOne: []float64{40}, Staged: []float64{6}, LongTTL: Phase{OperatorCPU: 0.5}},
 }
 
 func TestTableDividesTheLastResultByTheFirst(t *testing.T) {
 	t.Parallel()
 	table := string(Table(pair))
-	for _, want := range []string{"| 2,000 | 500 | 0.25 |", "| 20 ms | 40 ms | 2.00 |", "| 0 | 0 | n/a |"} {
+	for _, want := range []string{
+		"| 2,000 | 500 | 0.25 |", "| 20 ms | 40 ms | 2.00 |", "| 0 | 0 | n/a |",
+		"stages | 5.0 s | 6.0 s | 1.20 |", "Operator CPU | 10.0 s | 0.5 s | 0.05 |",
+	} {
 		if !strings.Contains(table, want) {
 			t.Errorf("the table lacks %q:\n%s", want, table)
 		}

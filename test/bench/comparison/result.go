@@ -36,6 +36,10 @@ type Result struct {
 	Create Phase `json:"create"`
 	Rest   Phase `json:"rest"`
 	Change Phase `json:"change"`
+	// LongTTL is like Rest, with a TTL of hours on every function. For Crossplane, it is a copy of Rest.
+	LongTTL Phase `json:"longTTL"`
+	// Staged holds the times that single XRs took for four dependent stages, beside a slow resource.
+	Staged []float64 `json:"stagedSeconds"`
 	// EditOne and CreateOne are the latencies of single XRs while the others are idle.
 	EditOne   []float64 `json:"editOneMilliseconds"`
 	CreateOne []float64 `json:"createOneMilliseconds"`

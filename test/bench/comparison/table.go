@@ -37,11 +37,13 @@ func (r *Result) figures() []figure {
 	phase("create", fmt.Sprintf("Create %d XRs", r.Parameters.XRs), "Time until all are Ready", &r.Create)
 	phase("rest", atRest, "", &r.Rest)
 	all = append(all, figure{"rest_memory", atRest, "Operator memory", "MiB", r.Rest.ResidentMiB})
+	phase("long_ttl", atRest+", with long TTLs in Crosswatch", "", &r.LongTTL)
 	phase("change", "Change the EnvironmentConfig", "Time until all show it", &r.Change)
 	return append(all,
 		figure{"edit_one", "One XR", "Time to apply an edit", "ms", median(r.EditOne)},
 		figure{"create_one", "One XR", "Time from creation to Ready", "ms", median(r.CreateOne)},
-		figure{"peak_memory", "All phases", "Peak operator memory", "MiB", r.Change.PeakMiB})
+		figure{"staged", "One XR", "Time for four dependent stages", "s", median(r.Staged)},
+		figure{"peak_memory", "All phases", "Peak operator memory", "MiB", max(r.Change.PeakMiB, r.LongTTL.PeakMiB)})
 }
 
 func median(samples []float64) float64 {
