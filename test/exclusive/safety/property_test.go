@@ -21,7 +21,7 @@ import (
 
 var firstSeed = flag.Uint64("first-seed", 1, "First of the seeds of TestDataIsLostOnlyWithConsent.")
 
-const stepsPerSeed = 10
+const stepsPerSeed = 12
 
 // stepsPerFleetStep is the number of steps, such as restarts, between two operations on the fleet.
 const stepsPerFleetStep = 3
