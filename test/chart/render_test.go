@@ -47,6 +47,11 @@ func must(t *testing.T, err error) {
 // manifest validates the values and renders the chart at the path, as helm template does.
 func manifest(t *testing.T, path, namespace, valuesYAML string) (string, error) {
 	t.Helper()
+	return renderFiles(t, path, namespace, valuesYAML, ".yaml")
+}
+
+func renderFiles(t *testing.T, path, namespace, valuesYAML, suffix string) (string, error) {
+	t.Helper()
 	chart, err := loader.Load(path)
 	must(t, err)
 	values, err := common.ReadValues([]byte(valuesYAML))
@@ -58,7 +63,7 @@ func manifest(t *testing.T, path, namespace, valuesYAML string) (string, error) 
 	files, err := engine.Engine{}.RenderWithContext(t.Context(), chart, values)
 	var documents []string
 	for name, content := range files {
-		if strings.HasSuffix(name, ".yaml") {
+		if strings.HasSuffix(name, suffix) {
 			documents = append(documents, content)
 		}
 	}

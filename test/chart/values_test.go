@@ -6,6 +6,8 @@ package chart
 import (
 	"strings"
 	"testing"
+
+	"github.com/google/go-cmp/cmp"
 )
 
 const (
@@ -135,6 +137,9 @@ func TestInvalidValuesFailToRender(t *testing.T) {
 	for _, tc := range []struct{ values, want string }{
 		{"replica: 2", "'replica' not allowed"},
 		{"replicas: -1", "/replicas"},
+		{"args: {debug: true}", "/args"},
+		{"xfn: {enabled: true}", "Function package"},
+		{"alpha: {oam: {enabled: true}}", "OAM runtime"},
 		{"metrics: {enabled: 'true'}", "/metrics/enabled"},
 		{"metrics: {enabled: true, port: 8081}", "must differ"},
 		{"tolerations: [{effect: Never}]", "/tolerations/0/effect"},
@@ -164,6 +169,30 @@ func TestInvalidValuesFailToRender(t *testing.T) {
 	} {
 		if _, err := manifest(t, source, defaultNamespace, tc.values); err == nil || !strings.Contains(err.Error(), tc.want) {
 			t.Errorf("%s: want an error with %q, got %v", tc.values, tc.want, err)
+		}
+	}
+}
+
+func TestEmptyListsCanBeWrittenAsForCrossplane(t *testing.T) {
+	t.Parallel()
+	want := render(t, source, defaultNamespace, "provider: {defaultActivations: []}")
+	for _, empty := range []string{"{}", `[""]`} { // --set key={} results in the second.
+		got := render(t, source, defaultNamespace, strings.ReplaceAll(`{args: EMPTY, imagePullSecrets: EMPTY, tolerations: {}, extraObjects: {},
+topologySpreadConstraints: {}, provider: {packages: EMPTY, defaultActivations: EMPTY}, rbacManager: {args: EMPTY, tolerations: {}}}`, "EMPTY", empty))
+		if diff := cmp.Diff(want, got); diff != "" {
+			t.Errorf("%s (-want +got):\n%s", empty, diff)
+		}
+	}
+}
+
+func TestNotesListIgnoredValues(t *testing.T) {
+	t.Parallel()
+	notes, err := renderFiles(t, source, defaultNamespace,
+		"{nameOverride: a, fullnameOverride: '', xfn: {enabled: false}, alpha: {oam: {enabled: false}}, rbacManager: {managementPolicy: All}}", "NOTES.txt")
+	must(t, err)
+	for path, want := range map[string]bool{"nameOverride": true, "xfn": true, "alpha": true, "rbacManager.managementPolicy": true, "fullnameOverride": false} {
+		if strings.Contains(notes, path+" is ignored") != want {
+			t.Errorf("%s: want a note: %t, got:\n%s", path, want, notes)
 		}
 	}
 }

@@ -13,6 +13,12 @@
   {{- if $v.packageCache.configMap }}
     {{- fail "packageCache.configMap is not supported: push the packages to a registry" }}
   {{- end }}
+  {{- if ($v.xfn).enabled }}
+    {{- fail "xfn.enabled is not supported: install each function as a Function package" }}
+  {{- end }}
+  {{- if (($v.alpha).oam).enabled }}
+    {{- fail "alpha.oam.enabled is not supported: install an OAM runtime separately" }}
+  {{- end }}
   {{- $ports := include "crosswatch.ports" (dict "Values" $v "rbacManager" false) | fromJson | values }}
   {{- if $v.queryAPI.enabled }}
     {{- $ports = append $ports (float64 9444) }}
@@ -26,7 +32,7 @@
       {{- fail (printf "%sleaderElection must be true with more than one replica" $prefix) }}
     {{- end }}
     {{- $path := print $prefix "args" }}
-    {{- include "crosswatch.checkArgs" (dict "path" $path "args" $own.args "flags" (get $flags $path)) }}
+    {{- include "crosswatch.checkArgs" (dict "path" $path "args" (include "crosswatch.list" $own.args | fromJsonArray) "flags" (get $flags $path)) }}
   {{- end }}
   {{- /* Crossplane reads some flags from variables, which the operator would silently ignore. */}}
   {{- range $name, $_ := omit ($v.extraEnvVarsCrossplane | default dict) "CA_BUNDLE_PATH" "KUBECONFIG" }}
@@ -59,7 +65,7 @@
   {{- $repository := `[\w-]+(\.[\w-]+)+(:\d+)?(/[a-z0-9]+(([._]|__|-+)[a-z0-9]+)*)+` }}
   {{- $version := `(:\w[\w.-]{0,127}|(:\w[\w.-]{0,127})?@sha256:[0-9a-f]{64})` }}
   {{- range $kind, $values := pick . "provider" "function" "configuration" }}
-    {{- range $values.packages }}
+    {{- range include "crosswatch.list" $values.packages | fromJsonArray }}
       {{- if not (regexMatch (print "^" $repository $version "$") .) }}
         {{- fail (printf "%s.packages: %q must be an image with a registry and a tag or digest, such as xpkg.example.org/acme/name:v1.0.0" $kind .) }}
       {{- end }}

@@ -33,7 +33,7 @@
     {{- include "crosswatch.operator" . }}
     {{- include "crosswatch.packages" . }}
   {{- end }}
-  {{- range $own.args }}
+  {{- range include "crosswatch.list" $own.args | fromJsonArray }}
     {{- include "crosswatch.append" (list $.container "args" .) }}
   {{- end }}
 {{- end }}
@@ -133,11 +133,11 @@
 {{- define "crosswatch.packages" }}
   {{- $v := .Values }}
   {{- range $kind := list "provider" "function" "configuration" }}
-    {{- range (get $v $kind).packages }}
+    {{- range include "crosswatch.list" (get $v $kind).packages | fromJsonArray }}
       {{- include "crosswatch.append" (list $.container "args" (printf "--%s=%s" $kind .)) }}
     {{- end }}
   {{- end }}
-  {{- $activations := join "," $v.provider.defaultActivations }}
+  {{- $activations := include "crosswatch.list" $v.provider.defaultActivations | fromJsonArray | join "," }}
   {{- if ne $activations "*" }}
     {{- include "crosswatch.append" (list .container "args" (print "--default-activations=" $activations)) }}
   {{- end }}

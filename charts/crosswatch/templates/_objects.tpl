@@ -38,6 +38,11 @@ object that is the argument. Options that the object already sets take precedenc
   {{- ternary . (toJson .) (kindIs "string" .) }}
 {{- end }}
 
+{{/* Prints a list of strings as JSON. An empty one can also be null, {}, or [""] after --set key={}. */}}
+{{- define "crosswatch.list" }}
+  {{- ternary . list (not (empty (. | default list | compact))) | toJson }}
+{{- end }}
+
 {{/* Prints "true" if the values disable the object. */}}
 {{- define "crosswatch.omitted" }}
   {{- $id := printf "%s/%s" .object.kind .object.metadata.name }}
@@ -102,7 +107,7 @@ object that is the argument. Options that the object already sets take precedenc
 {{- define "crosswatch.access" }}
   {{- $object := .object }}
   {{- if eq $object.kind "ServiceAccount" }}
-    {{- range .Values.imagePullSecrets }}
+    {{- range include "crosswatch.list" .Values.imagePullSecrets | fromJsonArray }}
       {{- $_ := set $object "imagePullSecrets" (append ($object.imagePullSecrets | default list) (dict "name" .)) }}
     {{- end }}
     {{- if not .rbacManager }}
