@@ -17,6 +17,7 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	protection "github.com/crosswatch-io/crosswatch/api/protection/v1beta1"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
+	"github.com/crosswatch-io/crosswatch/internal/gitops"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
@@ -87,10 +88,28 @@ func desiredComposite(xrd *v1.CompositeResourceDefinition, claim, composite *uns
 	desired.SetGroupVersionKind(ref.GVK)
 	desired.SetName(ref.Name)
 	desired.SetLabels(labels.Merge(dropLocalKeys(claim.GetLabels()), claimLabels(claim)))
-	if annotations := dropLocalKeys(claim.GetAnnotations()); len(annotations) > 0 {
+	if annotations := labels.Merge(dropLocalKeys(claim.GetAnnotations()), argoOptions(claim, composite)); len(annotations) > 0 {
 		desired.SetAnnotations(annotations)
 	}
 	return desired
+}
+
+// argoOptions returns the annotations that keep Argo CD from deleting the XR, or nil. The XR has the
+// claim's tracking keys and no owner, so Argo CD 3.4 deletes it with the Application, bypassing the
+// claim's Usages, and prunes it if it tracks by label.
+//
+// Dropping those keys would not suffice: the label's key is configurable, an apply does not remove a
+// copy that Crossplane or a restore wrote, and pipelines may read them. Such a copy can outlive the
+// claim's key, so the options are never withdrawn. Flux and Helm delete only objects that they applied.
+func argoOptions(claim, composite *unstructured.Unstructured) labels.Set {
+	const keep = "Delete=false,Prune=false"
+	stored := func(key string) string { return field[string](composite, "metadata", "annotations", key) }
+	hasCopy := strings.HasSuffix(stored(gitops.ArgoTrackingID), "/"+claim.GetKind()+":"+claim.GetNamespace()+"/"+claim.GetName())
+	if stored(gitops.ArgoSyncOptions) != keep && !hasCopy && !gitops.UsesArgoCD(claim) {
+		return nil
+	}
+	// Otherwise, an XR that is not pruned would leave the Application out of sync.
+	return labels.Set{gitops.ArgoSyncOptions: keep, gitops.ArgoCompareOptions: "IgnoreExtraneous"}
 }
 
 // isUnset reports whether a field is missing, or is a reference with an empty name, as templates

@@ -14,6 +14,7 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
+	"github.com/crosswatch-io/crosswatch/internal/gitops"
 )
 
 func parse(t *testing.T, format string, args ...any) *unstructured.Unstructured {
@@ -77,5 +78,28 @@ func TestCompositionFieldsPropagate(t *testing.T) {
 				t.Errorf("applied to the XR (-want +got):\n%s", diff)
 			}
 		})
+	}
+}
+
+func TestArgoCDMayNotDeleteTheXROfAClaim(t *testing.T) {
+	const (
+		keep    = "Delete=false,Prune=false"
+		tracked = `annotations: {argocd.argoproj.io/tracking-id: "shop:example.org/DB:team/db"}`
+	)
+	for name, tc := range map[string]struct{ claim, composite, want string }{
+		"tracking by annotation":     {claim: tracked, want: keep},
+		"tracking by label":          {claim: "labels: {argocd.argoproj.io/instance: shop}", want: keep},
+		"tracking by a custom label": {claim: "labels: {app: shop}, managedFields: [{manager: argocd-controller}]", want: keep},
+		"options of the claim":       {claim: "annotations: {argocd.argoproj.io/sync-options: Delete=confirm}", want: keep},
+		"leftover annotation":        {composite: tracked, want: keep},
+		"leftover label":             {composite: `labels: {app: shop}, annotations: {argocd.argoproj.io/sync-options: "` + keep + `"}`, want: keep},
+		"XR that is itself in Git":   {composite: `annotations: {argocd.argoproj.io/tracking-id: "shop:example.org/XDB:team/db"}`},
+		"Flux":                       {claim: "labels: {kustomize.toolkit.fluxcd.io/name: shop}"},
+	} {
+		claim := parse(t, "{kind: DB, metadata: {namespace: team, name: db, %s}}", tc.claim)
+		got := desiredComposite(&v1.CompositeResourceDefinition{}, claim, parse(t, "metadata: {%s}", tc.composite), dependency.Reference{}).GetAnnotations()
+		if got[gitops.ArgoSyncOptions] != tc.want || got[gitops.ArgoTrackingID] != claim.GetAnnotations()[gitops.ArgoTrackingID] {
+			t.Errorf("%s: got %v, want the claim's tracking ID and the sync options %q", name, got, tc.want)
+		}
 	}
 }

@@ -161,3 +161,16 @@ func TestForeignSecretsAreNeitherReadNorWritten(t *testing.T) {
 	other.WaitSyncError(thief, "does not control it")
 	other.ExpectField(other.Secret("stolen"), nil, "metadata")
 }
+
+func TestExistingXRIsProtectedWhenArgoCDAdoptsItsClaim(t *testing.T) {
+	env := newClaimEnv(t)
+	claim := env.CreateClaim("db", map[string]any{"size": "s"})
+	env.WaitReady(claim)
+	xr := env.XROf(claim)
+	track := client.RawPatch(types.MergePatchType, []byte(`{"metadata":{"labels":{"example.org/application":"shop"}}}`))
+	env.Must(env.Client.Patch(t.Context(), claim, track, client.FieldOwner("argocd-controller")))
+	env.WaitField(xr, "shop", "metadata", "labels", "example.org/application")
+	env.ExpectField(xr, "Delete=false,Prune=false", "metadata", "annotations", "argocd.argoproj.io/sync-options")
+	env.ExpectField(xr, "IgnoreExtraneous", "metadata", "annotations", "argocd.argoproj.io/compare-options")
+	env.ExpectField(claim, nil, "metadata", "annotations")
+}

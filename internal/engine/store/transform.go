@@ -17,6 +17,7 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	opsv1alpha1 "github.com/crosswatch-io/crosswatch/api/ops/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/internal/gitops"
 	"github.com/crosswatch-io/crosswatch/internal/jsonhash"
 )
 
@@ -141,10 +142,9 @@ func trimFields(obj *unstructured.Unstructured) {
 		return
 	}
 	finalizers := obj.GetFinalizers()
-	isXR := slices.Contains(finalizers, v1.FinalizerComposite) || slices.Contains(finalizers, v1.FinalizerClaim)
 	var own []any
 	for _, e := range entries {
-		if entry, ok := e.(map[string]any); ok && isRelevantEntry(entry, isXR) {
+		if entry, ok := e.(map[string]any); ok && isRelevantEntry(entry, finalizers) {
 			delete(entry, "time") // never read
 			own = append(own, entry)
 		}
@@ -171,12 +171,15 @@ func trimLastApplied(metadata map[string]any) {
 
 // isRelevantEntry reports whether the operator reads a managed fields entry. It reads its own and
 // Crossplane's. On an XR or claim it also reads what users applied, to tell their fields from its own.
+// Argo CD's entry on a claim shows that its XR must be protected from pruning.
 //
 // Operations do not count as users. Each adds an entry even if it changes nothing, so a
 // WatchOperation that applies to the watched XR would trigger itself forever.
-func isRelevantEntry(entry map[string]any, isXR bool) bool {
+func isRelevantEntry(entry map[string]any, finalizers []string) bool {
+	isClaim := slices.Contains(finalizers, v1.FinalizerClaim)
+	isXR := isClaim || slices.Contains(finalizers, v1.FinalizerComposite)
 	manager, _ := entry["manager"].(string)
-	if manager == v1.ClaimFieldManager {
+	if manager == v1.ClaimFieldManager || isClaim && manager == gitops.ArgoManager {
 		return true
 	}
 	if entry["operation"] != string(metav1.ManagedFieldsOperationApply) {
