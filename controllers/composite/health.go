@@ -9,6 +9,7 @@ import (
 	"errors"
 	"reflect"
 	"slices"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -17,6 +18,7 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	"github.com/crosswatch-io/crosswatch/internal/composer"
+	"github.com/crosswatch-io/crosswatch/internal/function"
 	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 	"github.com/crosswatch-io/crosswatch/internal/xr/health"
@@ -93,8 +95,25 @@ func (s *scope) stalledReason(failure error) string {
 		return commonv1.ReasonFatalResult
 	case slices.ContainsFunc(s.out.Resources, func(r composer.ComposedStatus) bool { return r.Object != nil && apierrors.IsInvalid(r.Err) }):
 		return commonv1.ReasonInvalidUpdate
+	case (s.unresolved || errors.As(failure, new(function.NotInstalledError))) && s.failurePersists():
+		return commonv1.ReasonPipelineUnavailable
 	}
 	return ""
+}
+
+// stallDelay gives a deployment tool time to apply the objects that a ready XR refers to.
+const stallDelay = 30 * time.Second
+
+// failurePersists reports whether Synced has had its present error for stallDelay. An XR that is not
+// ready gets longer, because its packages may still be installing. The retries serve as the timer.
+func (s *scope) failurePersists() bool {
+	delay := stallDelay
+	if findCondition(s.conditions, commonv1.TypeReady).Status != corev1.ConditionTrue {
+		delay = max(delay, s.config.CreationGracePeriod)
+	}
+	last := findCondition(s.xr.Conditions(), commonv1.TypeSynced)
+	return last != nil && last.Status == corev1.ConditionFalse && last.Same(*findCondition(s.conditions, commonv1.TypeSynced)) &&
+		s.config.Clock.Since(last.LastTransitionTime.Time) >= delay
 }
 
 // finishStatus adds the health to s.conditions, and stores them, their generation and the holds in status.

@@ -42,3 +42,41 @@ func TestHealthFailsByATimerAfterTheCreationGracePeriod(t *testing.T) {
 		f.clock.SetTime(f.clock.Now().Add(requeue))
 	}
 }
+
+func TestUnresolvedReferenceStallsAfterADelay(t *testing.T) {
+	misspelled := object{"name": "misspelled"}
+	for name, tc := range map[string]struct {
+		fields object
+		ready  bool
+		delay  time.Duration
+	}{
+		"Composition": {object{"compositionRef": misspelled}, true, stallDelay},
+		"revision":    {object{"compositionUpdatePolicy": "Manual", "compositionRevisionRef": misspelled}, true, stallDelay},
+		"selector":    {object{"compositionRevisionSelector": object{"matchLabels": misspelled}}, true, stallDelay},
+		"new XR":      {object{"compositionRef": misspelled}, false, 5 * time.Minute},
+	} {
+		t.Run(name, func(t *testing.T) {
+			f := newFixture()
+			f.reconciler.config.CreationGracePeriod = 5 * time.Minute
+			if tc.ready {
+				f.mustReconcile(t)
+			}
+			expectAfter := func(wait time.Duration, stalled bool) {
+				t.Helper()
+				f.clock.SetTime(f.clock.Now().Add(wait))
+				_, err := f.reconcile(t)
+				if c := findCondition(f.app().Conditions(), commonv1.TypeStalled); (c != nil) != stalled {
+					t.Fatalf("after %v and the error %v, Stalled is %+v", wait, err, c)
+				}
+			}
+			f.Edit(apps, emptyXR(), "user", func(o object) { o["spec"] = object{"crossplane": tc.fields} })
+			expectAfter(time.Hour, false)
+			expectAfter(tc.delay-time.Second, false)
+			expectAfter(time.Second, true)
+			f.restart()
+			expectAfter(0, true)
+			f.Edit(apps, emptyXR(), "user", func(o object) { o["spec"] = object{} })
+			expectAfter(0, false)
+		})
+	}
+}

@@ -159,6 +159,8 @@ type scope struct {
 	trigger *engine.Cause
 	// unreadable is set if the XR exceeds the limits for decoding it.
 	unreadable error
+	// unresolved is true if selectRevision found no usable revision, and none is being prepared.
+	unresolved bool
 
 	refresh     refreshState         // set by startRefresh
 	bypassCache bool                 // set by startRefresh

@@ -24,6 +24,7 @@ import (
 // large, so the objects are read from the cache without a copy and must not be modified.
 func (s *scope) selectRevision(ctx context.Context) error {
 	err := s.resolveRevision(ctx)
+	s.unresolved = err != nil && !isWaitingForFirstRevision(err)
 	// The policy of an unusable revision counts too, so that it can release a deleting XR.
 	if err = cmp.Or(s.recordDeletionPolicy(ctx), err); err != nil {
 		err = s.syncGuards(ctx, err)

@@ -62,7 +62,7 @@ func (c *Connections) installedTarget(ctx context.Context, function string) (tar
 	fn := &pkgv1.Function{}
 	err := c.config.Reader.Get(ctx, types.NamespacedName{Name: function}, fn, client.UnsafeDisableDeepCopy)
 	if apierrors.IsNotFound(err) {
-		return target{}, errors.New("no Function of that name is installed")
+		return target{}, NotInstalledError{Name: function}
 	}
 	if err != nil {
 		return target{}, fmt.Errorf("cannot get the Function: %w", err)
@@ -109,6 +109,11 @@ func (c *Connections) revisionTarget(ctx context.Context, function string, activ
 
 // installationPeriod is the age up to which a Function without an endpoint is being installed.
 const installationPeriod = 5 * time.Minute
+
+// A NotInstalledError reports that a step refers to a Function that does not exist.
+type NotInstalledError struct{ Name string }
+
+func (NotInstalledError) Error() string { return "no Function of that name is installed" }
 
 // An InstallingError reports that a new Function cannot be called yet.
 type InstallingError string

@@ -90,6 +90,8 @@ const (
 	ReasonInvalidUpdate = "InvalidUpdate"
 	// ReasonLimitExceeded means that the XR is too large or too deep to be decoded.
 	ReasonLimitExceeded = "LimitExceeded"
+	// ReasonPipelineUnavailable means that the XR's Composition, revision or Function stays missing or unusable.
+	ReasonPipelineUnavailable = "PipelineUnavailable"
 )
 
 // Reasons for Ready.
