@@ -194,6 +194,7 @@ linters:
             - github.com/crosswatch-io/crosswatch/internal/function$
             - github.com/crosswatch-io/crosswatch/internal/function/openapi/document$
             - github.com/crosswatch-io/crosswatch/internal/function/pipeline$
+            - github.com/crosswatch-io/crosswatch/internal/gitops$
             - github.com/crosswatch-io/crosswatch/internal/ops/schedule$
             - github.com/crosswatch-io/crosswatch/internal/ops/spec$
             - github.com/crosswatch-io/crosswatch/internal/plugin/

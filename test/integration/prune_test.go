@@ -16,6 +16,7 @@ import (
 	rbacv1 "k8s.io/api/rbac/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
@@ -184,4 +185,23 @@ func TestDeletionWarnsOfProtectedResources(t *testing.T) {
 			return err == nil && strings.Contains(out, tc.want) && strings.Contains(out, "protected") == (tc.want != ""), out
 		})
 	}
+}
+
+func TestPluginRefusesToEditFieldsThatAreInGit(t *testing.T) {
+	env := newPruneEnv(t)
+	sync := func(format string, args ...any) *unstructured.Unstructured {
+		obj := &unstructured.Unstructured{Object: env.ParseYAML(fmt.Sprintf(format, args...))}
+		env.Must(env.Client.Apply(t.Context(), client.ApplyConfigurationFromUnstructured(obj), client.FieldOwner("kustomize-controller")))
+		return obj
+	}
+	claim := env.CreateXR(framework.TeamKind, "team", composing("db", env.bucket("db", nil)))
+	env.provider.Write("db", "rows")
+	sync("{apiVersion: %s, kind: Team, metadata: {namespace: %s, name: team, annotations: {%s: earlier}}}", claim.GetAPIVersion(), env.Namespace, v1.AnnotationPrune)
+	env.omitAll(claim, 1)
+	env.run("prune team/team --yes", 1, "kustomize-controller", fmt.Sprintf("set it to %q in Git", xr.New(env.Get(claim), true).Holds()[0].ID))
+	env.expectKept(1)
+
+	policy := sync("{apiVersion: crosswatch.io/v1alpha1, kind: RolloutPolicy, metadata: {name: %s}, spec: {compositionRef: {name: %[1]s-absent}, paused: false}}", env.Namespace)
+	env.run("rollout pause "+env.Namespace, 1, "manages spec.paused", "set it to true in Git")
+	env.Must(env.Client.Delete(t.Context(), policy))
 }

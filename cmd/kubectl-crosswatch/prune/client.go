@@ -23,10 +23,14 @@ import (
 	"k8s.io/client-go/util/workqueue"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	"github.com/crosswatch-io/crosswatch/internal/gitops"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
 const concurrency = 8
+
+// fieldManager must not start with "kubectl", because Flux removes the fields of such managers.
+const fieldManager = "crosswatch-prune"
 
 var conflictBackoff = wait.Backoff{Steps: 10, Duration: 20 * time.Millisecond, Factor: 1.5, Jitter: 1}
 
@@ -79,12 +83,15 @@ func (c *command) annotate(ctx context.Context, id xr.ObjectID, edit func(entrie
 		if obj == nil {
 			return err
 		}
-		entries := sets.List(sets.New(edit(xr.PruneEntries(obj))...))
+		value := strings.Join(sets.List(sets.New(edit(xr.PruneEntries(obj))...)), ",")
+		if err := gitops.CheckEdit(obj, value, "metadata", "annotations", v1.AnnotationPrune); err != nil && value != obj.GetAnnotations()[v1.AnnotationPrune] {
+			return err
+		}
 		patch, err := json.Marshal(map[string]any{"metadata": map[string]any{
-			"uid": id.UID, "resourceVersion": obj.GetResourceVersion(), "annotations": map[string]any{v1.AnnotationPrune: strings.Join(entries, ",")},
+			"uid": id.UID, "resourceVersion": obj.GetResourceVersion(), "annotations": map[string]any{v1.AnnotationPrune: value},
 		}})
 		if err == nil {
-			_, err = client.Patch(ctx, id.Name, types.MergePatchType, patch, metav1.PatchOptions{})
+			_, err = client.Patch(ctx, id.Name, types.MergePatchType, patch, metav1.PatchOptions{FieldManager: fieldManager})
 		}
 		return err
 	})

@@ -14,6 +14,7 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/internal/gitops"
 )
 
 const revisionUsage = "Fail unless this CompositionRevision is the target."
@@ -29,7 +30,11 @@ func newPauseCommand(c *command) *cobra.Command {
 
 // pause has no preconditions, because it is safe for every target.
 func (c *command) pause(ctx context.Context) error {
-	if err := c.client.patch(ctx, c.name, set("/spec/paused", true)); err != nil {
+	p, err := c.client.policy(ctx, c.name)
+	if err == nil && !p.Spec.Paused {
+		err = c.client.patch(ctx, p, set("/spec/paused", true))
+	}
+	if err != nil {
 		return err
 	}
 	c.printf("Paused RolloutPolicy %q.", c.name)
@@ -101,6 +106,9 @@ func requestRetry(p *v1alpha1.RolloutPolicy) []operation {
 }
 
 func abortedError(p *v1alpha1.RolloutPolicy) error {
+	if gitops.CheckEdit(p, nil, "spec", "abort") != nil {
+		return fmt.Errorf("revision %q was aborted; to roll it out again, remove spec.abort in Git", p.Status.TargetRevision)
+	}
 	return fmt.Errorf(`revision %q was aborted; to roll it out again, run: kubectl patch rolloutpolicy %s --type=merge -p '{"spec":{"abort":null}}'`,
 		p.Status.TargetRevision, p.Name)
 }

@@ -8,6 +8,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -16,6 +17,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/wait"
 
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/internal/gitops"
 )
 
 // observeTimeout limits how long a write waits for a current status.
@@ -63,7 +65,7 @@ func preconditions(p *v1alpha1.RolloutPolicy) []operation {
 
 // update applies the changes unless the spec, the rollout or its revisions differ from those of p.
 func (c *Client) update(ctx context.Context, p *v1alpha1.RolloutPolicy, changes ...operation) error {
-	err := c.patch(ctx, p.Name, append(preconditions(p), changes...)...)
+	err := c.patch(ctx, p, append(preconditions(p), changes...)...)
 	if !apierrors.IsInvalid(err) {
 		return err
 	}
@@ -75,13 +77,33 @@ func (c *Client) update(ctx context.Context, p *v1alpha1.RolloutPolicy, changes 
 	return err
 }
 
-func (c *Client) patch(ctx context.Context, name string, operations ...operation) error {
+// checkEdits returns an error if a GitOps tool would undo one of the operations.
+func checkEdits(p *v1alpha1.RolloutPolicy, operations ...operation) error {
+	for _, o := range operations {
+		if o.Op == "test" || o.Value == struct{}{} {
+			continue // An empty map only makes room for a key.
+		}
+		path := strings.Split(o.Path, "/")[1:]
+		for i := range path {
+			path[i] = strings.ReplaceAll(path[i], "~1", "/")
+		}
+		if err := gitops.CheckEdit(p, o.Value, path...); err != nil {
+			return fmt.Errorf("cannot update RolloutPolicy %q: %w", p.Name, err)
+		}
+	}
+	return nil
+}
+
+func (c *Client) patch(ctx context.Context, p *v1alpha1.RolloutPolicy, operations ...operation) error {
+	if err := checkEdits(p, operations...); err != nil {
+		return err
+	}
 	data, err := json.Marshal(operations)
 	if err == nil {
-		_, err = c.Dynamic.Resource(Policies).Patch(ctx, name, types.JSONPatchType, data, metav1.PatchOptions{FieldManager: "crosswatch-rollout"})
+		_, err = c.Dynamic.Resource(Policies).Patch(ctx, p.Name, types.JSONPatchType, data, metav1.PatchOptions{FieldManager: "crosswatch-rollout"})
 	}
 	if err != nil {
-		return fmt.Errorf("cannot update RolloutPolicy %q: %w", name, err)
+		return fmt.Errorf("cannot update RolloutPolicy %q: %w", p.Name, err)
 	}
 	return nil
 }

@@ -68,12 +68,16 @@ func (c *promoteCommand) run(ctx context.Context) error {
 	if err := c.printRequest(p, request); err != nil {
 		return err
 	}
+	approve := set("/spec/approval", extendApproval(p, request))
+	if err := checkEdits(p, approve); err != nil {
+		return err // before the prompt
+	}
 	if !c.yes {
 		if err := c.Confirm(ctx, "approve this"); err != nil {
 			return err
 		}
 	}
-	if err := c.client.update(ctx, p, set("/spec/approval", extendApproval(p, request))); err != nil {
+	if err := c.client.update(ctx, p, approve); err != nil {
 		return err
 	}
 	c.printf("Approved for rollout %s.", p.Status.ID)
