@@ -28,6 +28,7 @@ import (
 	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
+	"github.com/crosswatch-io/crosswatch/internal/gitops"
 	"github.com/crosswatch-io/crosswatch/internal/kube/apply"
 )
 
@@ -163,6 +164,7 @@ func (s *session) resolve(ctx context.Context, p *proposal) error {
 	}
 	if len(stored.Items) > 0 {
 		p.before = &stored.Items[0]
+		gitops.AddTrackingKeys(p.manifest, p.before)
 	}
 	if p.isDelete {
 		return s.resolveDelete(p)
