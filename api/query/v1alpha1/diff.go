@@ -55,6 +55,9 @@ type DiffResponse struct {
 	Total int `json:"total"`
 }
 
+// ReasonCannotPreview is the reason of the API error for a request that both defines and uses a kind.
+const ReasonCannotPreview = "CannotPreview"
+
 // An XRDiff predicts the next reconcile of an XR or claim.
 type XRDiff struct {
 	XR ObjectReference `json:"xr"`

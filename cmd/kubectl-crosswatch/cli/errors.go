@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/cobra"
 )
 
-// Exit codes. They are the same as those of crossplane-diff.
+// Exit codes. Up to 3, they are the same as those of crossplane-diff.
 const (
 	// ExitOK means that the command succeeded and found nothing to report.
 	ExitOK = 0
@@ -19,6 +19,8 @@ const (
 	ExitInvalid = 2
 	// ExitDifferences means that the command succeeded and found differences.
 	ExitDifferences = 3
+	// ExitCannotPreview means that a change needs a function or kind that is yet to be installed.
+	ExitCannotPreview = 4
 )
 
 // ExitError sets the plugin's exit code. Any other error results in ExitFailure.

@@ -92,6 +92,8 @@ func TestExitCodes(t *testing.T) {
 		"invalid resource": {pages: `[{xrs: [{error: a, invalid: true}]}]`, want: 2},
 		"invalid proposal": {failure: apierrors.NewInvalid(schema.GroupKind{Kind: "App"}, "web", nil), want: 2, message: `"web" is invalid`},
 		"failed XR":        {pages: `[{xrs: [{error: a, invalid: true}, {error: b}]}]`, want: 1, message: "2 of 2"},
+		"new function":     {pages: `[{xrs: [{error: a, waitingForFunction: true}]}]`, want: 4, message: "Cannot preview: a"},
+		"partly broken":    {pages: `[{xrs: [{error: a, waitingForFunction: true}, {error: b}]}]`, want: 1, message: "1 failed"},
 		"not converged":    {pages: `[{partial: true}]`, want: 1, message: "may be incomplete"},
 		"later page fails": {pages: `[{continue: "1", ` + labeled + `}]`, failure: errors.New("EOF"), want: 1, message: "Incomplete summary"},
 		"timeout":          {args: "--timeout 1ms", want: 1, message: "raise --timeout"},

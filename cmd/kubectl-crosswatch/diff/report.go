@@ -4,6 +4,7 @@
 package diff
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -19,6 +20,7 @@ const (
 	statusChanged   = "changed"
 	statusUnchanged = "unchanged"
 	statusError     = "error"
+	statusUnknown   = "unknown"
 )
 
 // report is the result of a preview. Its JSON form extends that of "crossplane-diff xr".
@@ -52,6 +54,8 @@ type reportError struct {
 	// ResourceID is empty if the error concerns the whole preview.
 	ResourceID string `json:"resourceID,omitempty"`
 	Message    string `json:"message"`
+	// CannotPreview is true if a function or kind is yet to be installed, and the change may be correct.
+	CannotPreview bool `json:"cannotPreview,omitempty"`
 
 	invalid bool
 }
@@ -102,7 +106,9 @@ func newChange(c queryv1alpha1.ResourceChange, cause string) change {
 func newReport(response queryv1alpha1.DiffResponse, err error) *report {
 	r := &report{Errors: []reportError{}, XRs: []xrReport{}, Warnings: response.Warnings, Partial: err != nil, err: err}
 	if err != nil {
-		r.Errors = append(r.Errors, reportError{Message: err.Error(), invalid: apierrors.IsInvalid(err)})
+		r.Errors = append(r.Errors, reportError{
+			Message: err.Error(), invalid: apierrors.IsInvalid(err), CannotPreview: apierrors.ReasonForError(err) == queryv1alpha1.ReasonCannotPreview,
+		})
 	} else {
 		r.Rollouts = response.Rollouts
 	}
@@ -133,7 +139,10 @@ func (r *report) addXR(x queryv1alpha1.XRDiff) {
 	entry.Summary = summarize(entry.Changes)
 	if x.Error != "" {
 		entry.Status = statusError
-		r.Errors = append(r.Errors, reportError{ResourceID: x.XR.String(), Message: x.Error, invalid: x.Invalid})
+		if x.WaitingForFunction {
+			entry.Status = statusUnknown
+		}
+		r.Errors = append(r.Errors, reportError{ResourceID: x.XR.String(), Message: x.Error, invalid: x.Invalid, CannotPreview: x.WaitingForFunction})
 	} else if len(entry.Changes) > 0 {
 		entry.Status = statusChanged
 	}
@@ -184,7 +193,7 @@ func (s *summary) addRemoval(c change) {
 	}
 }
 
-// exitError ranks a failure above an invalid object, and both above differences.
+// exitError ranks a failure first, then an invalid object, a missing preview, and differences.
 func (r *report) exitError() error {
 	if len(r.Errors) == 0 {
 		if r.Summary == (summary{}) {
@@ -192,8 +201,13 @@ func (r *report) exitError() error {
 		}
 		return &cli.ExitError{Code: cli.ExitDifferences}
 	}
+	failures := slices.DeleteFunc(slices.Clone(r.Errors), func(e reportError) bool { return e.CannotPreview })
+	if len(failures) == 0 {
+		return &cli.ExitError{Code: cli.ExitCannotPreview, Err: cmp.Or(r.err,
+			fmt.Errorf("cannot preview %d of %d affected XRs until their functions run: install the functions first", len(r.Errors), len(r.XRs)))}
+	}
 	exit := &cli.ExitError{Code: cli.ExitInvalid, Err: r.err}
-	if slices.ContainsFunc(r.Errors, func(e reportError) bool { return !e.invalid }) {
+	if slices.ContainsFunc(failures, func(e reportError) bool { return !e.invalid }) {
 		exit.Code = cli.ExitFailure
 	}
 	if exit.Err == nil {

@@ -47,13 +47,17 @@ func (p *Printer) printText(r *report) error {
 	for _, forecast := range r.Rollouts {
 		p.printRollout(w, forecast)
 	}
+	printSummary(w, r)
+	return w.Flush()
+}
 
+func printSummary(w io.Writer, r *report) {
 	count := map[string]int{}
 	for _, x := range r.XRs {
 		count[x.Status]++
 	}
 	title := "Summary"
-	if r.Partial {
+	if r.Partial || count[statusUnknown] > 0 {
 		title = "Incomplete summary"
 	}
 	fmt.Fprintf(w, "%s: %d removed, %d added, %d modified. XRs: %d changed, %d unchanged, %d failed.\n", title,
@@ -62,7 +66,9 @@ func (p *Printer) printText(r *report) error {
 		fmt.Fprintf(w, "Of the removed objects: %d destroyed, %d orphaned, %d would be held, %d without data of their own.\n",
 			s.Destroyed, s.Orphaned, s.Held, s.Removed-s.Destroyed-s.Orphaned-s.Held)
 	}
-	return w.Flush()
+	if n := count[statusUnknown]; n > 0 {
+		fmt.Fprintf(w, "Cannot preview %d of %d XRs.\n", n, len(r.XRs))
+	}
 }
 
 func (p *Printer) printHeading(w io.Writer, group []change) {
@@ -170,7 +176,11 @@ func (r *report) notes() []note {
 		}
 	}
 	for _, e := range r.Errors {
-		if e.ResourceID != "" {
+		switch {
+		case e.ResourceID == "":
+		case e.CannotPreview:
+			notes = append(notes, note{e.ResourceID, "Cannot preview: " + e.Message, color.FgYellow})
+		default:
 			notes = append(notes, note{e.ResourceID, "Error: " + e.Message, color.FgRed})
 		}
 	}

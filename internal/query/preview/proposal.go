@@ -51,6 +51,7 @@ func (p *proposal) warnf(format string, args ...any) {
 func (p *proposal) errorf(code int32, format string, args ...any) error {
 	reasons := map[int32]metav1.StatusReason{
 		http.StatusBadRequest: metav1.StatusReasonBadRequest, http.StatusUnprocessableEntity: metav1.StatusReasonInvalid,
+		http.StatusFailedDependency: queryv1alpha1.ReasonCannotPreview,
 	}
 	return &apierrors.StatusError{ErrStatus: metav1.Status{
 		Status: metav1.StatusFailure, Code: code, Reason: reasons[code],
@@ -129,8 +130,7 @@ func (s *session) locate(ctx context.Context, proposals []*proposal) error {
 		if _, ok := kinds[gvk]; !ok {
 			kind, err := store.Resolve(ctx, s.config.Discovery, gvk)
 			if apierrors.IsNotFound(err) {
-				return p.errorf(http.StatusBadRequest, "the API server does not serve kind %q of %s: correct the manifest, or install the CRD or XRD first",
-					gvk.Kind, gvk.GroupVersion())
+				return p.notServed(proposals)
 			}
 			if err != nil {
 				return err
@@ -149,6 +149,29 @@ func (s *session) locate(ctx context.Context, proposals []*proposal) error {
 		s.requested.Insert(keyOf(p.manifest))
 	}
 	return nil
+}
+
+// notServed returns the error for a proposal of an unknown kind.
+func (p *proposal) notServed(all []*proposal) error {
+	gvk := p.manifest.GroupVersionKind()
+	if slices.ContainsFunc(all, func(other *proposal) bool { return defines(other.manifest, gvk) }) {
+		return p.errorf(http.StatusFailedDependency, "the same change defines its kind: apply the CRD or XRD first")
+	}
+	return p.errorf(http.StatusBadRequest, "the API server does not serve kind %q of %s: correct the manifest, or install the CRD or XRD first",
+		gvk.Kind, gvk.GroupVersion())
+}
+
+// defines reports whether the manifest is a CRD or XRD that serves the kind.
+func defines(manifest *unstructured.Unstructured, gvk schema.GroupVersionKind) bool {
+	group, _, _ := unstructured.NestedString(manifest.Object, "spec", "group")
+	kind, _, _ := unstructured.NestedString(manifest.Object, "spec", "names", "kind")
+	claim, _, _ := unstructured.NestedString(manifest.Object, "spec", "claimNames", "kind")
+	versions, _, _ := unstructured.NestedSlice(manifest.Object, "spec", "versions")
+	return group == gvk.Group && (kind == gvk.Kind || claim == gvk.Kind) && slices.ContainsFunc(versions, func(item any) bool {
+		version, _ := item.(map[string]any)
+		served, _ := version["served"].(bool)
+		return served && version["name"] == gvk.Version
+	})
 }
 
 // resolve sets the proposal's change.

@@ -20,6 +20,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/composer"
 	"github.com/crosswatch-io/crosswatch/internal/composer/deletion"
@@ -111,7 +112,7 @@ func (w *walk) visit(ctx context.Context, key objectKey, path []queryv1alpha1.Ob
 	r.trial = newTrialResult(box, w.secrets.Error(err))
 	if err != nil {
 		r.Error, r.Invalid = w.secrets.Text(err.Error()), isInvalid(err)
-		r.WaitingForFunction = function.IsInstalling(err)
+		r.WaitingForFunction = w.awaitsFunction(err)
 		w.warnIfFailing(box, &r)
 	}
 	own := len(w.results)
@@ -122,6 +123,17 @@ func (w *walk) visit(ctx context.Context, key objectKey, path []queryv1alpha1.Ob
 		}
 	}
 	w.results[own].Verdict = verdictOf(w.results[own:])
+}
+
+// awaitsFunction reports whether the error is due to a function that is starting, or that the
+// proposal would install.
+func (w *walk) awaitsFunction(err error) bool {
+	if missing, ok := errors.AsType[function.NotInstalledError](err); ok {
+		key := objectKey{Kind: schema.GroupKind{Group: pkgv1.GroupVersion.Group, Kind: pkgv1.Functions.Name}}
+		key.Name = missing.Name
+		return w.proposed[key].after != nil
+	}
+	return function.IsInstalling(err)
 }
 
 // isInvalid reports whether an object does not match its schema. Server-side apply reports unknown
