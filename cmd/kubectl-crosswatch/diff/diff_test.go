@@ -65,6 +65,7 @@ func TestOutput(t *testing.T) {
 	must(t, err)
 	for name, args := range map[string]string{
 		"default":  "",
+		"markdown": "-o markdown",
 		"compact":  "--compact --minimize-composition",
 		"filtered": "--resource shop/web --ignore-paths spec.pipeline[*].input,spec.size",
 		"json":     "-o json --resource web,broken",

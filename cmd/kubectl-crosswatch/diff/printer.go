@@ -32,7 +32,7 @@ type Printer struct {
 
 // AddFlags adds the flags that apply to every preview. timeout is the default of --timeout.
 func (p *Printer) AddFlags(cmd *cobra.Command, timeout time.Duration) {
-	cli.EnumFlag(cmd, &p.output, "output", "o", "Output format.", "diff", "json", "yaml")
+	cli.EnumFlag(cmd, &p.output, "output", "o", "Output format.", "diff", "markdown", "json", "yaml")
 	flags := cmd.Flags()
 	flags.BoolVar(&p.compact, "compact", false, "Show only the lines around each change, and only the names of deleted objects.")
 	flags.Var(&p.filter.ignored, "ignore-paths", "Fields to ignore, such as metadata.labels[example.org/team]. Repeatable.")
@@ -57,9 +57,12 @@ func (p *Printer) Run(ctx context.Context, source Source) error {
 		err = errors.New(cli.PartialMessage(response.Page))
 	}
 	r := newReport(p.filter.apply(response), err)
-	if p.output == "diff" {
+	switch p.output {
+	case "diff":
 		err = p.printText(r)
-	} else {
+	case "markdown":
+		err = p.printMarkdown(r)
+	default:
 		err = cli.PrintStructured(p.Out, p.output, r)
 	}
 	if err != nil {
