@@ -35,6 +35,20 @@ metrics:
   enabled: false
   # The operator's HTTP port. If empty, 8080.
   port: ""
+# Set the labels by which Prometheus and Grafana select these objects.
+monitoring:
+  # This and the alerts need the Prometheus operator's CRDs. Unless metrics.enabled is true, give
+  # Prometheus access as docs/start/helm.md describes.
+  serviceMonitor:
+    enabled: false
+    labels: {}
+  alerts:
+    enabled: false
+    labels: {}
+  # A ConfigMap for Grafana's sidecar.
+  dashboard:
+    enabled: false
+    labels: {}
 webhooks:
   # Usages are not enforced without webhooks.
   enabled: true

@@ -20,3 +20,4 @@ operator_objects() {
 "$@" config/crd >$out/crds.yaml
 "$@" config/default | operator_objects >$out/default.yaml
 "$@" config/overlays/quickstart | operator_objects >$out/query-api.yaml
+"$@" config/prometheus >$out/monitoring.yaml

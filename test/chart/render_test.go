@@ -174,3 +174,18 @@ func TestPackagedChartRunsTheReleaseImage(t *testing.T) {
 		}
 	}
 }
+
+func TestMonitoringMatchesKustomize(t *testing.T) {
+	t.Parallel()
+	resources, err := krusty.MakeKustomizer(krusty.MakeDefaultOptions()).Run(filesys.MakeFsOnDisk(), root+"config/prometheus")
+	must(t, err)
+	text, err := resources.AsYaml()
+	must(t, err)
+	got := render(t, source, "platform", "monitoring: {serviceMonitor: {enabled: true}, alerts: {enabled: true}, dashboard: {enabled: true}}")
+	for id, want := range decode(t, string(text)) {
+		want.SetNamespace("platform")
+		if diff := cmp.Diff(want, got[id]); diff != "" {
+			t.Errorf("%s: run make generate (-kustomize +chart):\n%s", id, diff)
+		}
+	}
+}

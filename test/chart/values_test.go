@@ -69,6 +69,14 @@ extraEnvVarsCrossplane: {GOMEMLIMIT: 1GiB, A.B: 2000000}`, map[string]string{
 			"Service/crosswatch-metrics {..port}":       "9090",
 			"NetworkPolicy/crosswatch {..port}{..from}": "9090 8081 8443",
 		}},
+		"monitoring over HTTP": {`
+metrics: {enabled: true}
+rbacManager: {deploy: false}
+monitoring: {serviceMonitor: {enabled: true, labels: {release: a}}}`, map[string]string{
+			"ServiceMonitor/crosswatch {..release} {..endpoints}": `a [{"port":"metrics","scheme":"http"}]`,
+			"ServiceMonitor/crosswatch-rbac-manager":              "absent",
+			"PrometheusRule/crosswatch":                           "absent",
+		}},
 		"existing ServiceAccount": {"serviceAccount: {create: false, name: mine}", map[string]string{
 			"ServiceAccount/crosswatch":                                     "absent",
 			operator + "{..serviceAccountName} {..args[-1]}":                "mine --service-account=mine",
