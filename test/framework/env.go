@@ -6,7 +6,6 @@ package framework
 import (
 	"context"
 	"testing"
-	"time"
 
 	"golang.org/x/sync/errgroup"
 	corev1 "k8s.io/api/core/v1"
@@ -34,8 +33,6 @@ type Env struct {
 	// With a shared operator, these hold the names that ServeFunction and CreateComposition chose.
 	functions    map[string]string
 	compositions map[schema.GroupKind]string
-	// rolloutEnd is when the responses of the first Function expire, regardless of their TTL.
-	rolloutEnd time.Time
 }
 
 // New creates a namespace for the test on the cluster that Main started.

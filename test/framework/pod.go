@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"os"
 	"sync/atomic"
-	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -33,9 +32,6 @@ func (env *Env) installFunction(name string, handler functions.Handler) *functio
 	fn := &pkgv1.Function{ObjectMeta: metav1.ObjectMeta{Name: name}}
 	meta := registry.Meta(pkgv1.KindFunction, map[string]any{"capabilities": []any{"composition", "operation"}})
 	fn.Spec.Package = s.functions.MustPush(env.T, "tests/"+name+":v1", registry.Package(meta))
-	if env.rolloutEnd.IsZero() {
-		env.rolloutEnd = time.Now().Truncate(time.Second).Add(s.options.FunctionRolloutPeriod)
-	}
 	env.Create(fn)
 
 	list := &appsv1.DeploymentList{}

@@ -60,13 +60,7 @@ func Eventually(t *testing.T, what string, check Check) {
 // Eventually polls until the check passes, and stops the test after Timeout.
 func (env *Env) Eventually(what string, check Check) {
 	env.T.Helper()
-	began := time.Now()
 	Eventually(env.T, what, check)
-	// The shared operator reconciles a Function's XRs when its rollout period ends. That is sooner than
-	// Timeout, and would repair the effect of a missed event.
-	if end := env.rolloutEnd; time.Now().After(end) && began.Add(time.Minute).Before(end) {
-		env.T.Errorf("the wait for %s lasted until the function's responses expired", what)
-	}
 }
 
 // Consistently polls for the duration, at least once, and fails the test if the check fails.

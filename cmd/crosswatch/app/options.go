@@ -144,7 +144,7 @@ type Options struct {
 	// following options have no flags.
 	RetryBaseDelay, RetryMaxDelay time.Duration
 	// FunctionRolloutPeriod is the age of a FunctionRevision at which its first responses expire,
-	// because the previous revision may have sent them. Zero disables this.
+	// if the previous revision may have sent them. Zero disables this.
 	FunctionRolloutPeriod time.Duration
 	// FailureTolerance is how long errors may persist before a watch is reported as failed, or an
 	// unreachable API server makes the operator unready.

@@ -362,6 +362,16 @@ func TestRolloutBeforeStartupShortensTTL(t *testing.T) {
 	}
 }
 
+// No other revision can have responded at a revision's own endpoint.
+func TestNewRevisionWithItsOwnEndpointKeepsTTL(t *testing.T) {
+	k := newCacheFixture(t, withTTL(time.Hour, nil))
+	revision := k.installed.Revisions["f-1"]
+	revision.CreationTimestamp, revision.Status.RevisionEndpoint = metav1.NewTime(k.clock.Now()), "dns:///f-1.ns:9443"
+	if left := k.run(t, newCluster()).Expires.Sub(k.clock.Now()); left != time.Hour {
+		t.Errorf("got TTL %s, want 1h", left)
+	}
+}
+
 // A function that drops a requirement once it is satisfied is not seeded.
 func TestDroppedRequirementIsNotSeeded(t *testing.T) {
 	want := sample.Resources(map[string]*fnv1.ResourceSelector{"it": sample.ByName("ns", "a")})

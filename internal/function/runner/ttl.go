@@ -76,6 +76,7 @@ func (r *Runner) describe(ctx context.Context, step Step) (installation, error) 
 	out.epoch = r.config.Responses.epochOf(out.name)
 	out.rolloutEnd = r.versions.observe(out.name, version{
 		name: out.revision, endpoint: active.Status.Target(), created: active.CreationTimestamp.Time,
+		dedicated: active.Status.Endpoint != "" && active.Status.RevisionEndpoint != "",
 	}, r.config.Clock.Now(), r.config.RolloutPeriod)
 	out.cacheable = true
 	return out, nil

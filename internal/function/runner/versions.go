@@ -18,6 +18,8 @@ type version struct {
 	name     string
 	endpoint string
 	created  time.Time
+	// dedicated is true if the endpoint selects only the pods of this revision.
+	dedicated bool
 
 	// rolloutEnd is the time until which the previous version may respond at the same endpoint.
 	rolloutEnd time.Time
@@ -31,7 +33,9 @@ func (v *versions) observe(function string, now version, at time.Time, rolloutPe
 	before, known := v.last[function]
 	switch {
 	case !known:
-		now.rolloutEnd = now.created.Add(rolloutPeriod) // The rollout may predate this process.
+		if !now.dedicated {
+			now.rolloutEnd = now.created.Add(rolloutPeriod) // The rollout may predate this process.
+		}
 	case before.name == now.name:
 		now.rolloutEnd = before.rolloutEnd
 	case before.endpoint == now.endpoint:
