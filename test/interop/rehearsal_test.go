@@ -52,7 +52,7 @@ func TestRehearsal(t *testing.T) {
 	run(t, script("kubectl annotate -n RUN apps.RUN.example.org/paused crossplane.io/paused=true"))
 	run(t, script(`kubectl patch -n RUN apps.RUN.example.org/paused --type=merge -p '{"spec":{"parts":null}}'`))
 
-	// While Crossplane runs, only the planted problems and the annotation of the claim's Secret appear.
+	// While Crossplane runs, only the planted problems appear.
 	audit := controlplane.AuditLog{Path: os.Getenv("AUDIT_LOG")}
 	if audit.Path != "" {
 		var err error
@@ -66,8 +66,8 @@ func TestRehearsal(t *testing.T) {
 	if len(failures) != 2 || !strings.Contains(failures["spy"], "requirableFrom: Cluster") || !strings.Contains(failures["limited"], "resources: [limitranges]") {
 		t.Errorf("got failures %q, want the Secret of spy and the permission of limited", failures)
 	}
-	if changes := report.Changes(); len(report.XRs) != 9 || len(changes) != 1 || changes[script("Secret/orders (RUN)")] != queryv1alpha1.ChangeModified {
-		t.Errorf("got changes %v for %d XRs and claims, want only the claim's Secret for 9", changes, len(report.XRs))
+	if changes := report.Changes(); len(report.XRs) != 9 || len(changes) != 0 {
+		t.Errorf("got changes %v for %d XRs and claims, want none for 9", changes, len(report.XRs))
 	}
 	must(t, (&rehearsal.Report{}).Verify(before, snapshot()))
 

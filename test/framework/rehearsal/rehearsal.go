@@ -97,7 +97,7 @@ func normalize(object map[string]any) *unstructured.Unstructured {
 	for _, path := range [][]string{
 		{"metadata", "resourceVersion"}, {"metadata", "generation"}, {"metadata", "creationTimestamp"},
 		{"metadata", "managedFields"}, {"metadata", "finalizers"},
-		{"metadata", "annotations", v1.AnnotationGeneratedNames},
+		{"metadata", "annotations", v1.AnnotationGeneratedNames}, {"metadata", "annotations", v1.AnnotationCopiedFrom},
 		{"metadata", "annotations", "kubectl.kubernetes.io/last-applied-configuration"},
 		{"status", "conditions"}, {"status", "observedGeneration"}, {"status", "claimConditionTypes"}, {"status", "connectionDetails"},
 	} {
