@@ -26,6 +26,7 @@ import (
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	"github.com/crosswatch-io/crosswatch/cmd/crosswatch/app"
 	"github.com/crosswatch-io/crosswatch/internal/pki"
+	"github.com/crosswatch-io/crosswatch/internal/plugin/handback"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/controlplane"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions"
@@ -246,6 +247,8 @@ func TestTakeOverInstalledPackages(t *testing.T) {
 		t.Errorf("the takeover changed objects (-before +after):\n%s", diff)
 	}
 
+	s.checkSecondTakeover(before)
+
 	// Fields that Crossplane applied are removed when the function stops returning them.
 	s.cluster.kubectl("patch", "composition/recorded-app", "--type=json", "-p", `[
 		{"op": "remove", "path": "/spec/pipeline/0/input/desire/settings/object/data/size"},
@@ -275,5 +278,21 @@ func (s *takeover) waitTemplatesReplaced(wantSetting bool) {
 			s.Must(s.Client.Get(s.T.Context(), ctrlclient.ObjectKey{Namespace: crossplaneNamespace, Name: p.objects["Secret"].GetName()}, secret))
 			return pki.ParseBundle(secret.Data[corev1.TLSCertKey])[0].VerifyHostname(p.Name() + "." + crossplaneNamespace)
 		}))
+	}
+}
+
+// checkSecondTakeover gives the providers the marks of those that the operator installed before a rollback.
+func (s *takeover) checkSecondTakeover(before map[string]any) {
+	s.T.Helper()
+	s.cluster.stop()
+	const providers = "--selector=pkg.crossplane.io/provider"
+	s.cluster.kubectl("label", "-n", crossplaneNamespace, "secrets", providers, "--overwrite", "crosswatch.io/issued=true")
+	s.cluster.kubectl("annotate", "-n", crossplaneNamespace, "deployments", providers, "--overwrite", "crosswatch.io/pod-template=managed")
+	clients, err := handback.NewClients(s.cluster.plane.AdminConfig())
+	s.Must(err)
+	s.Must(handback.Cleanup(s.T.Context(), clients, handback.Options{}))
+	s.start("third-marker")
+	if diff := cmp.Diff(before, s.snapshot()); diff != "" {
+		s.T.Errorf("the second takeover changed objects (-before +after):\n%s", diff)
 	}
 }
