@@ -102,7 +102,7 @@ func TestUnsatisfiedResponseIsNotCached(t *testing.T) {
 
 // A function is called once in each TTL, at its very end, and never later.
 func TestFunctionIsCalledOncePerTTL(t *testing.T) {
-	for _, ttl := range []time.Duration{time.Second, 61 * time.Second, 90 * time.Minute} {
+	for _, ttl := range []time.Duration{time.Second, 63 * time.Second, 90 * time.Minute} {
 		t.Run(ttl.String(), func(t *testing.T) {
 			const ttls = 10
 			k := newCacheFixture(t, withTTL(ttl, nil))

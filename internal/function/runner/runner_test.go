@@ -727,7 +727,7 @@ func TestRunTTL(t *testing.T) {
 		"Composition":          {stated: sdk, function: "2h", composition: "3h", want: 3 * time.Hour},
 		"FunctionOptsOut":      {stated: sdk, flag: time.Hour, function: asReturned, composition: "3h", want: time.Minute},
 		"CompositionOptsOut":   {stated: sdk, function: "2h", composition: asReturned, want: time.Minute},
-		"Explicit":             {stated: durationpb.New(time.Minute + 1), function: "2h", want: time.Minute + 1},
+		"Explicit":             {stated: durationpb.New(time.Minute + 1), function: "2h", want: time.Minute}, // rounded to a batch
 		"Zero":                 {stated: durationpb.New(0), flag: time.Hour},
 		"Negative":             {stated: durationpb.New(-time.Second), flag: time.Hour},
 		"InvalidOnFunction":    {function: "1d", err: `Function "f"`},

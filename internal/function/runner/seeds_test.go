@@ -126,19 +126,33 @@ func TestCacheAndSeedInvalidation(t *testing.T) {
 }
 
 func TestJitterOnlyShortensTTL(t *testing.T) {
-	k := newCacheFixture(t, withTTL(time.Minute, nil))
-	seconds := map[time.Duration]bool{}
-	for i := range 100 {
-		s := step(newCluster())
-		s.UID = types.UID(strconv.Itoa(i))
-		ttl := k.runStep(t, s).Expires.Sub(k.clock.Now())
-		if ttl < 54*time.Second || ttl > time.Minute {
-			t.Errorf("got a TTL of %s, want 54s to 1m", ttl)
+	for _, ttl := range []time.Duration{time.Nanosecond, time.Second, time.Minute, 61 * time.Second, 100 * time.Second, time.Hour} {
+		k := newCacheFixture(t, withTTL(ttl, nil))
+		for i := range 100 {
+			k.advance(137 * time.Millisecond)
+			s := step(newCluster())
+			s.UID = types.UID(strconv.Itoa(i))
+			if got := k.runStep(t, s).Expires.Sub(k.clock.Now()); got < ttl-ttl/10 || got > ttl {
+				t.Errorf("got a TTL of %s, want %s to %s", got, ttl-ttl/10, ttl)
+			}
 		}
-		seconds[ttl.Truncate(time.Second)] = true
 	}
-	if len(seconds) < 6 {
-		t.Errorf("100 XRs expire in only %d distinct seconds", len(seconds))
+}
+
+func TestXRsThatRanTogetherSpreadOverBatches(t *testing.T) {
+	const xrs, runs = 1000, 20
+	batches := map[time.Duration]int{}
+	for i := range xrs {
+		at := time.Date(2026, 1, 2, 3, 0, 0, 0, time.UTC)
+		for range runs {
+			at = batchedExpiry(at.Add(time.Duration(i)*time.Millisecond), time.Minute, types.UID(strconv.Itoa(i)))
+		}
+		batches[at.Sub(at.Truncate(time.Minute))]++
+	}
+	for offset, size := range batches {
+		if offset%maxBatchInterval != 0 || size > xrs/7 {
+			t.Errorf("%d XRs expire %s into the minute, want at most %d, at a multiple of %s", size, offset, xrs/7, maxBatchInterval)
+		}
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 	"context"
 	"fmt"
 	"hash/crc32"
+	"strconv"
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -116,16 +117,33 @@ func (c *cachingCaller) expiry(resp *fnv1.RunFunctionResponse) time.Time {
 	if ttl <= 0 {
 		return time.Time{}
 	}
-	// Jitter shortens the TTL by up to 10%. It is the same for all steps of an XR, so that XRs
-	// drift apart but the steps of a pipeline expire together.
-	ttl -= ttl / 10_000 * time.Duration(crc32.ChecksumIEEE([]byte(c.step.UID))%1000)
-	expires := c.config.Clock.Now().Add(ttl)
+	expires := batchedExpiry(c.config.Clock.Now(), ttl, c.step.UID)
 	// A step responds a little later than the previous one, and must not need a reconcile of its own.
-	if earlier := c.step.Expires; earlier.Before(expires) && expires.Sub(earlier) < ttl/10 {
+	if earlier := c.step.Expires; earlier.Before(expires) && expires.Round(0).Sub(earlier) <= ttl/10 {
 		expires = earlier
 	}
 	if !c.fn.rolloutEnd.IsZero() && expires.After(c.fn.rolloutEnd) {
 		return c.fn.rolloutEnd
 	}
 	return expires
+}
+
+// maxBatchInterval limits the time between two batches of expiries, and thus their size.
+const maxBatchInterval = 3 * time.Second
+
+// batchedExpiry returns a time in the last tenth of the TTL, on a grid that all XRs share. Waking an
+// idle process for each XR costs about as much CPU time as its reconcile.
+func batchedExpiry(now time.Time, ttl time.Duration, xr types.UID) time.Time {
+	interval := min(ttl/20, maxBatchInterval)
+	latest := now.Add(ttl).Truncate(interval)
+	// Each XR has its own jitter, so that XRs drift apart. It is rounded up in some runs and down in
+	// others, or XRs with similar jitter would stay in one batch.
+	jitter := fractionOf((ttl/10).Truncate(interval)-interval, string(xr))
+	jitter += fractionOf(interval, string(xr)+strconv.FormatInt(latest.UnixNano(), 10))
+	return now.Add(latest.Sub(now) - jitter.Truncate(interval)) // keeps the monotonic clock reading
+}
+
+// fractionOf returns a part of d that depends only on the key, and is less than d.
+func fractionOf(d time.Duration, key string) time.Duration {
+	return d / 1000 * time.Duration(crc32.ChecksumIEEE([]byte(key))%1000)
 }
