@@ -186,7 +186,7 @@ func TestHandbackPinsAClaimWhoseChannelEndsInAWithdrawnRevision(t *testing.T) {
 func TestHandbackDetachesHeldResourcesAndThoseThatNeedThem(t *testing.T) {
 	env := newHandbackEnv(t, "HeldStack", v1.ScopeNamespaced)
 	x := env.start(map[string]any{
-		"db": env.database("db"), "replica": env.database("replica"), "password": env.password().Object, "cache": env.cache("cache"),
+		"db": env.database("db"), "replica": env.cache("replica"), "password": env.password().Object, "cache": env.cache("cache"),
 		"child": env.composite("child", map[string]any{"inner": env.database("inner")}).Object,
 	}, "db", "replica", "inner", "cache")
 	kept := []*unstructured.Unstructured{env.managed("db"), env.managed("replica"), env.managed("inner"), env.Get(env.password())}

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"slices"
 
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -49,6 +50,9 @@ func Cleanup(ctx context.Context, clients Clients, options Options) error {
 		}
 	}
 	var failure error
+	if err := in.Dynamic.Resource(protectionPolicies).Delete(ctx, in.protectionName(), metav1.DeleteOptions{}); err != nil && !apierrors.IsNotFound(err) {
+		failure = fmt.Errorf("cannot delete ProtectionPolicy %q: %w", in.protectionName(), err)
+	}
 	for _, s := range in.sweeps() {
 		all, err := in.list(ctx, s.resource, s.options)
 		for _, o := range all {

@@ -35,11 +35,12 @@ const (
 )
 
 var (
-	secrets         = corev1.SchemeGroupVersion.WithResource("secrets")
-	definitions     = v1.DefaultGroup.GroupVersion().WithResource("compositeresourcedefinitions")
-	rolloutPolicies = v1alpha1.GroupVersion.WithResource("rolloutpolicies")
-	operations      = resourcesOf("ops.crossplane.io", "v1alpha1", "operations", "cronoperations", "watchoperations")
-	packages        = resourcesOf("pkg.crossplane.io", "v1",
+	secrets            = corev1.SchemeGroupVersion.WithResource("secrets")
+	definitions        = v1.DefaultGroup.GroupVersion().WithResource("compositeresourcedefinitions")
+	rolloutPolicies    = v1alpha1.GroupVersion.WithResource("rolloutpolicies")
+	protectionPolicies = v1alpha1.GroupVersion.WithResource("protectionpolicies")
+	operations         = resourcesOf("ops.crossplane.io", "v1alpha1", "operations", "cronoperations", "watchoperations")
+	packages           = resourcesOf("pkg.crossplane.io", "v1",
 		"providers", "providerrevisions", "functions", "functionrevisions", "configurations", "configurationrevisions")
 )
 

@@ -8,7 +8,7 @@
 //
 //  1. Inspect while the operator runs, and show the Plan. Unless it has blockers, Prepare.
 //  2. Stop the operator, and delete its webhook configurations and admission policies.
-//  3. Inspect again, and Apply that Plan. If it has blockers, start the operator again.
+//  3. Inspect again, and Apply that Plan. If it has blockers or Detaches, start the operator again.
 //  4. Cleanup, and start Crossplane.
 //
 // Where a GitOps tool replaces the operator, only the first step precedes the change.
@@ -77,6 +77,12 @@ func (p Plan) Blockers() []Finding { return p.with(Blocker) }
 
 // Preparations returns the findings that Apply resolves.
 func (p Plan) Preparations() []Finding { return p.with(Preparation) }
+
+// Detaches reports whether Apply would detach a resource. That is safe only while the operator runs, because
+// Crossplane would delete the resources that the pipeline then omits.
+func (p Plan) Detaches() bool {
+	return slices.ContainsFunc(p.Preparations(), func(f Finding) bool { return f.Check == checkHeld })
+}
 
 func (p Plan) with(severity Severity) []Finding {
 	return slices.DeleteFunc(slices.Clone(p.Findings), func(f Finding) bool { return f.Severity != severity })

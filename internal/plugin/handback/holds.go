@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -20,6 +21,7 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
+	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
 )
@@ -107,7 +109,34 @@ func (in *inspection) checkAttachment(c composite, r xr.HeldResource, o object) 
 	}
 	in.prepare(checkHeld, c, message+" The rollback detaches it, so it stays until you delete it, even without the XR.",
 		"To undo that, pause the XR, add the object to its resourceRefs, make the pipeline desire it again, and resume the XR.",
-		func(ctx context.Context) error { return c.detach(ctx, o) })
+		func(ctx context.Context) error {
+			if err := in.protectAll(ctx); err != nil {
+				return err
+			}
+			return c.detach(ctx, o)
+		})
+}
+
+func (in *inspection) protectionName() string {
+	return strings.Join(append([]string{fieldManager}, in.XRDs...), "-")
+}
+
+// protectAll makes the operator hold whatever a pipeline omits once it no longer observes a detached
+// resource. Cleanup deletes the policy.
+func (in *inspection) protectAll(ctx context.Context) error {
+	rules := []any{fields{"composition": "*"}}
+	if len(in.XRDs) > 0 {
+		rules = nil
+		for _, c := range in.compositions {
+			rules = append(rules, fields{"composition": c.Name})
+		}
+	}
+	policy := stubOf(xr.ObjectID{APIVersion: v1alpha1.GroupVersion.String(), Kind: v1alpha1.KindProtectionPolicy, Name: in.protectionName()})
+	policy.Object["spec"] = fields{"protect": rules}
+	if _, err := in.Dynamic.Resource(protectionPolicies).Apply(ctx, policy.GetName(), policy, metav1.ApplyOptions{FieldManager: fieldManager, Force: true}); err != nil {
+		return fmt.Errorf("cannot apply ProtectionPolicy %q: %w", policy.GetName(), err)
+	}
+	return nil
 }
 
 func (c composite) refersTo(o object) func(xr.Ref) bool {
