@@ -124,6 +124,9 @@ func TestChartMatchesKustomize(t *testing.T) {
 		must(t, err)
 		want, got := decode(t, string(text)), render(t, source, tc.namespace, tc.values)
 		delete(want, "Namespace/"+tc.namespace)
+		for _, id := range certificateSecrets {
+			delete(got, id)
+		}
 		containers, _, err := unstructured.NestedFieldNoCopy(want["Deployment/crosswatch"].Object, "spec", "template", "spec", "containers")
 		must(t, err)
 		container := containers.([]any)[0].(map[string]any)
@@ -139,6 +142,19 @@ func TestChartMatchesKustomize(t *testing.T) {
 		}
 		if diff := cmp.Diff(want, got); diff != "" {
 			t.Errorf("%s: run make generate, or update values.yaml (-kustomize +chart):\n%s", tc.config, diff)
+		}
+	}
+}
+
+var certificateSecrets = []string{"Secret/crossplane-root-ca", "Secret/crossplane-tls-client"}
+
+func TestTemplateKeepsTheSecretsOfCrossplanesChart(t *testing.T) {
+	t.Parallel()
+	all := render(t, source, "platform", "")
+	for _, id := range certificateSecrets {
+		got := all.get(t, id+` {.metadata.namespace} {.metadata.annotations.argocd\.argoproj\.io/sync-options}{.data}`)
+		if want := "platform Prune=false,Delete=false"; got != want {
+			t.Errorf("%s: got %q, want %q", id, got, want)
 		}
 	}
 }
