@@ -262,6 +262,11 @@ bin/function-scripted:
 test-interop: require-image build-plugin bin/function-scripted ## Test against real Crossplane from Helm chart CHART=, on kubeconfig CLUSTER= with REGISTRY= and IMG=.
 	$(BUILD_ENV) CLUSTER='$(abspath $(CLUSTER))' go test -tags interop -count 1 -timeout 120m -vet=off -v $(if $(RUN),-run '$(value RUN)') ./test/interop
 
+.PHONY: test-gitops
+test-gitops: require-image build-plugin ## Run examples/gitops under real Argo CD with manifests ARGOCD=, on kubeconfig CLUSTER= with IMG=. CHART= starts on Crossplane.
+	$(BUILD_ENV) CLUSTER='$(abspath $(CLUSTER))' ARGOCD='$(abspath $(ARGOCD))' CHART='$(abspath $(CHART))' CROSSWATCH_TEST_TIMEOUT=$(or $(CROSSWATCH_TEST_TIMEOUT),10m) \
+		go test -tags interop -count 1 -timeout 60m -vet=off -ldflags='-s -w' -v $(if $(RUN),-run '$(value RUN)') ./test/gitops
+
 # These tests need throughput, so they run without the race detector.
 SOAKS := TestSoak(Storm|Engine|Operator)
 
