@@ -94,8 +94,8 @@ func startExampleCluster(t *testing.T) *exampleCluster {
 func (c *exampleCluster) loadManifests() {
 	for _, root := range []string{"examples", "config/samples"} {
 		c.Must(filepath.WalkDir(framework.Path(root), func(path string, _ fs.DirEntry, err error) error {
-			if path == framework.Path("examples/gitops") {
-				return fs.SkipDir // It needs the CRDs of other projects. See test/gitops.
+			if path == framework.Path("examples/gitops") || path == framework.Path("examples/ci") {
+				return fs.SkipDir // They are inputs of Argo CD, Flux and GitHub Actions.
 			}
 			if err != nil || filepath.Ext(path) != ".yaml" || slices.Contains([]string{"demo", "updates"}, filepath.Base(filepath.Dir(path))) {
 				return err
