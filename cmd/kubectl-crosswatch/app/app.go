@@ -18,6 +18,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/cli"
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/dependents"
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/diff"
+	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/migrate"
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/prune"
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/rehearse"
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/render"
@@ -82,6 +83,7 @@ func newRootCommand(o *cli.Options) *cobra.Command {
 		dependents.NewCommand(o),
 		check.NewCommand(o),
 		rehearse.NewCommand(o),
+		migrate.NewCommand(o),
 		prune.NewCommand(o),
 		why.NewCommand(o),
 		rollout.NewCommand(o),

@@ -35,6 +35,9 @@ nothing. Run it as a cluster administrator.
 
 Exit codes: 0 no differences, 1 failure or a failing XR, 2 an object is invalid, 3 differences.`
 
+// OperatorFlagUsage starts the usage of each flag that has the name and meaning of an operator's flag.
+const OperatorFlagUsage = "As the operator's flag: "
+
 type command struct {
 	*cli.Options
 
@@ -83,7 +86,7 @@ func (c *command) addFlags(cmd *cobra.Command) {
 	flags := cmd.Flags()
 	flags.StringVar(&c.namespace, "crossplane-namespace", "", "Namespace of Crossplane's Deployment. By default, all namespaces are searched.")
 	flags.StringSliceVar(&c.policyFiles, "watch-policy", nil, "File or directory with the WatchPolicies that you will create, or - for standard input. Repeatable.")
-	const same = "As the operator's flag: "
+	const same = OperatorFlagUsage
 	flags.DurationVar(&c.composite.DeletionGracePeriod, "deletion-grace-period", 10*time.Second, same+"how long a resource must be undesired before it is deleted.")
 	flags.BoolVar(&c.composite.ForbidAdoption, "forbid-adoption", false, same+"fail instead of adopting an existing object.")
 	flags.IntVar(&c.composite.MaxResources, "max-composed-resources", composer.DefaultMaxResources, same+"the most resources that one XR can reference.")

@@ -1,0 +1,205 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package migration
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/ptr"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+)
+
+const (
+	crossplane = "Crossplane"
+	crosswatch = "Crosswatch"
+
+	argoCD = "Argo CD"
+	flux   = "Flux"
+
+	caSecret       = "crossplane-root-ca"
+	usageWebhook   = "crossplane-no-usages"
+	labelName      = "app.kubernetes.io/name"
+	labelComposite = "crossplane.io/composite"
+	// ownObjects selects what Crosswatch's chart and kustomizations install.
+	ownObjects = labelName + " in (crosswatch,crosswatch-rbac-manager,crosswatch-shard)"
+)
+
+// An engine is an installation of Crossplane or Crosswatch. It may have no Deployments.
+type engine struct {
+	name string
+	// deployments include the RBAC manager and any shards.
+	deployments []appsv1.Deployment
+	// core is the main Deployment, or the zero value.
+	core appsv1.Deployment
+}
+
+// add ignores a Deployment that is not the engine's. It recognizes Crossplane by its command line,
+// because distributions change names, labels and images.
+func (e *engine) add(d *appsv1.Deployment) {
+	args := strings.Join(argsOf(d), " ")
+	core, other := strings.Contains(args, "core start"), strings.Contains(args, "rbac start")
+	if name := d.Labels[labelName]; e.name == crosswatch {
+		core, other = name == "crosswatch", name == "crosswatch-rbac-manager" || name == "crosswatch-shard"
+	}
+	if core {
+		e.core = *d
+	}
+	if core || other {
+		e.deployments = append(e.deployments, *d)
+	}
+}
+
+func argsOf(d *appsv1.Deployment) (args []string) {
+	for _, c := range d.Spec.Template.Spec.Containers {
+		args = slices.Concat(args, c.Command, c.Args)
+	}
+	return args
+}
+
+// flag returns the last value of a boolean flag of the main Deployment.
+func (e *engine) flag(name string, value bool) bool {
+	for _, arg := range argsOf(&e.core) {
+		if key, given, _ := strings.Cut(arg, "="); strings.TrimLeft(key, "-") == name {
+			value = !slices.Contains([]string{"false", "f", "0", "no"}, strings.ToLower(given))
+		}
+	}
+	return value
+}
+
+func (e *engine) enabled() bool { return ptr.Deref(e.core.Spec.Replicas, 0) > 0 }
+
+// gitOpsTool returns the tool that would undo changes to the engine's Deployments, or "".
+func (e *engine) gitOpsTool() string {
+	d := &e.core
+	switch {
+	case d.Labels["helm.toolkit.fluxcd.io/name"]+d.Labels["kustomize.toolkit.fluxcd.io/name"] != "":
+		return flux
+	case d.Annotations["argocd.argoproj.io/tracking-id"]+d.Labels["argocd.argoproj.io/instance"] != "",
+		slices.ContainsFunc(d.ManagedFields, func(f metav1.ManagedFieldsEntry) bool { return f.Manager == "argocd-controller" }):
+		return argoCD
+	}
+	return ""
+}
+
+// findEngine searches all namespaces until the migration's namespace is known.
+func (m *migration) findEngine(ctx context.Context, name string) (engine, error) {
+	e, list := engine{name: name}, &appsv1.DeploymentList{}
+	if err := m.api.List(ctx, list, client.InNamespace(m.namespace)); err != nil {
+		return e, fmt.Errorf("cannot list Deployments: %w", err)
+	}
+	for i := range list.Items {
+		e.add(&list.Items[i])
+	}
+	return e, nil
+}
+
+// scale sets the replicas of the old engine's Deployments, by name. The default is zero.
+func (m *migration) scale(ctx context.Context, replicas map[string]int32) error {
+	for _, d := range m.from.deployments {
+		patch := fmt.Appendf(nil, `{"spec":{"replicas":%d}}`, replicas[d.Name])
+		if err := m.api.Patch(ctx, d.DeepCopy(), client.RawPatch(types.MergePatchType, patch)); client.IgnoreNotFound(err) != nil {
+			return fmt.Errorf("cannot scale Deployment %s: %w", d.Name, err)
+		}
+	}
+	return nil
+}
+
+func (m *migration) stop(ctx context.Context) error {
+	if err := m.scale(ctx, nil); err != nil {
+		return err
+	}
+	return m.await(ctx, m.checkStopped)
+}
+
+// checkStopped returns an error if the old engine has a pod that can run, or is about to get one.
+func (m *migration) checkStopped(ctx context.Context) error {
+	e, err := m.findEngine(ctx, m.from.name)
+	for _, d := range e.deployments {
+		if ptr.Deref(d.Spec.Replicas, 1) > 0 {
+			return fmt.Errorf("%s's Deployment %s is not scaled to zero: suspend the tool that scales it", e.name, d.Name)
+		}
+		err = cmp.Or(err, m.each(ctx, func(pod *unstructured.Unstructured) error {
+			if phase := text(pod.Object, "status.phase"); phase == "Failed" || phase == "Succeeded" {
+				return nil
+			}
+			return errors.New("has not terminated")
+		}, selection{apiVersion: "v1", kinds: "Pod", labels: metav1.FormatLabelSelector(d.Spec.Selector)}))
+	}
+	return err
+}
+
+func (m *migration) awaitAvailable(ctx context.Context) error {
+	return m.await(ctx, func(ctx context.Context) error {
+		e, err := m.findEngine(ctx, m.to.name)
+		for _, d := range e.deployments {
+			if d.Status.AvailableReplicas < min(1, ptr.Deref(d.Spec.Replicas, 1)) {
+				return fmt.Errorf("no pod is available: see kubectl logs -n %s deployment/%s", d.Namespace, d.Name)
+			}
+		}
+		return err
+	})
+}
+
+// imageStep runs the image of a pod template once, with its pull secrets and placement. It changes
+// nothing else, so it precedes all other steps.
+func (m *migration) imageStep(template *corev1.PodSpec, arg string) Step {
+	c := template.Containers[0]
+	pod := &corev1.Pod{
+		ObjectMeta: metav1.ObjectMeta{Namespace: m.namespace, GenerateName: recordName + "-", Labels: map[string]string{labelName: recordName}},
+		Spec: corev1.PodSpec{
+			RestartPolicy: corev1.RestartPolicyNever, AutomountServiceAccountToken: new(false),
+			ServiceAccountName: template.ServiceAccountName, ImagePullSecrets: template.ImagePullSecrets, SecurityContext: template.SecurityContext,
+			NodeSelector: template.NodeSelector, Tolerations: template.Tolerations, RuntimeClassName: template.RuntimeClassName,
+			Affinity: &corev1.Affinity{NodeAffinity: ptr.Deref(template.Affinity, corev1.Affinity{}).NodeAffinity},
+			Containers: []corev1.Container{{
+				Name: recordName, Image: c.Image, ImagePullPolicy: c.ImagePullPolicy, Args: []string{arg}, SecurityContext: c.SecurityContext, Resources: c.Resources,
+			}},
+		},
+	}
+	remove := m.deleting(selection{apiVersion: "v1", kinds: "Pod", labels: labelName + "=" + recordName})
+	return step("Test image "+c.Image+" in a temporary pod", func(ctx context.Context) error {
+		if err := cmp.Or(m.runPod(ctx, pod.DeepCopy()), remove(context.WithoutCancel(ctx))); err != nil {
+			return fmt.Errorf("cannot run image %s: %w; check --image and the value imagePullSecrets", c.Image, err)
+		}
+		return nil
+	})
+}
+
+func (m *migration) runPod(ctx context.Context, pod *corev1.Pod) error {
+	if err := m.api.Create(ctx, pod); err != nil {
+		return err
+	}
+	var failure error
+	err := m.await(ctx, func(ctx context.Context) error {
+		if err := m.api.Get(ctx, client.ObjectKeyFromObject(pod), pod); err != nil {
+			return err
+		}
+		// The pod's phase would also depend on injected sidecars.
+		for _, c := range pod.Status.ContainerStatuses {
+			switch waiting, ended := c.State.Waiting, c.State.Terminated; {
+			case c.Name != recordName:
+			case waiting != nil && !slices.Contains([]string{"", "ContainerCreating", "PodInitializing"}, waiting.Reason):
+				failure = fmt.Errorf("%s: %s", waiting.Reason, waiting.Message)
+				return nil
+			case ended != nil && ended.ExitCode != 0:
+				failure = fmt.Errorf("it exited with code %d (%s)", ended.ExitCode, ended.Reason)
+				return nil
+			case ended != nil:
+				return nil
+			}
+		}
+		return fmt.Errorf("the pod is %s: see kubectl describe -n %s pod/%s", pod.Status.Phase, pod.Namespace, pod.Name)
+	})
+	return cmp.Or(err, failure)
+}

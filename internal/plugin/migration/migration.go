@@ -1,0 +1,181 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Package migration replaces Crossplane with Crosswatch, and Crosswatch with Crossplane. See
+// docs/migrate/replace-crossplane.md.
+//
+// A migration is a list of idempotent steps. Planning reads the cluster and leaves out the steps that
+// must not be repeated once the new engine has started, so a new plan completes an interrupted one.
+// No step asks Helm to uninstall or upgrade a release, so Helm never deletes an object.
+package migration
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"time"
+
+	authorizationv1 "k8s.io/api/authorization/v1"
+	"k8s.io/apimachinery/pkg/util/sets"
+	"k8s.io/apimachinery/pkg/util/wait"
+	"k8s.io/client-go/rest"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+)
+
+// Options configure a migration.
+type Options struct {
+	// Chart is the new engine's chart, in any form that Helm accepts. Without it, a rollback restores
+	// the release that the takeover archived.
+	Chart string
+	// Image replaces the chart's image.
+	Image string
+	// Values are YAML documents, which override the carried values. A null removes a value.
+	Values [][]byte
+	// Helm runs the helm program against the same cluster, and returns its standard output.
+	Helm func(ctx context.Context, stdin []byte, args ...string) ([]byte, error)
+	// Check returns an error to refuse a takeover. It receives the operator's future arguments.
+	Check func(ctx context.Context, namespace string, args []string) error
+	// Out receives findings and progress.
+	Out io.Writer
+}
+
+// A Step is one idempotent part of a migration. Run waits until its context ends.
+type Step struct {
+	// Description is an imperative sentence without a period.
+	Description string
+	Run         func(context.Context) error
+}
+
+// A Plan is what remains of a migration. Its steps must run in order, and stop at the first error.
+type Plan struct {
+	Steps []Step
+	// Result is the text to print after the last step.
+	Result string
+}
+
+// ErrDifferences means that the migration is complete, but objects changed during it.
+var ErrDifferences = errors.New("the migration is complete, but the objects above changed during it: inspect them with kubectl crosswatch trace")
+
+// migration is the state that the steps of one Plan share.
+type migration struct {
+	Options
+
+	api       client.Client
+	namespace string
+	// from and to are the engines as they were when the Plan was made.
+	from, to engine
+	record   record
+	// resumed is true if an earlier run in this direction has stopped the old engine.
+	resumed bool
+	target  target
+}
+
+func newMigration(ctx context.Context, cfg *rest.Config, o Options, from, to string) (*migration, error) {
+	cfg = rest.CopyConfig(cfg)
+	cfg.QPS, cfg.WarningHandler, cfg.WarningHandlerWithContext = -1, nil, rest.NoWarnings{}
+	api, err := client.New(cfg, client.Options{})
+	if err != nil {
+		return nil, fmt.Errorf("cannot create the API client: %w", err)
+	}
+	m := &migration{Options: o, api: client.WithFieldOwner(api, recordName)}
+	if err := m.checkPermissions(ctx); err != nil {
+		return nil, err
+	}
+	if m.from, err = m.findEngine(ctx, from); err != nil {
+		return nil, err
+	}
+	if m.to, err = m.findEngine(ctx, to); err != nil {
+		return nil, err
+	}
+	if err := m.loadRecord(ctx); err != nil {
+		return nil, err
+	}
+	namespaces := sets.New(m.record.Namespace).Delete("")
+	for _, d := range slices.Concat(m.from.deployments, m.to.deployments) {
+		namespaces.Insert(d.Namespace)
+	}
+	if len(namespaces) != 1 {
+		return nil, fmt.Errorf("expected Crossplane or Crosswatch in one namespace, but found them in %q: check the context, or see docs/migrate/beside-crossplane.md", sets.List(namespaces))
+	}
+	m.namespace = sets.List(namespaces)[0]
+	m.resumed = m.record.To == to && !m.from.enabled()
+	return m, nil
+}
+
+// complete reports whether the new engine is in control, and no migration is in progress.
+func (m *migration) complete() bool { return m.record.To == "" && m.switched() }
+
+// switched reports whether the new engine may have started, and the old one is scaled to zero.
+func (m *migration) switched() bool { return m.to.enabled() && !m.from.enabled() }
+
+// sourceRelease returns the name of the old engine's Helm release, or "" if it has none.
+func (m *migration) sourceRelease() string {
+	if m.resumed {
+		return m.record.Release
+	}
+	return m.from.core.Annotations[annotationRelease]
+}
+
+// checkPermissions asks for all resources, because charts and Compositions can contain any kind.
+func (m *migration) checkPermissions(ctx context.Context) error {
+	var missing []string
+	for _, verb := range []string{"get", "list", "create", "update", "patch", "delete", "bind", "escalate"} {
+		review := &authorizationv1.SelfSubjectAccessReview{}
+		review.Spec.ResourceAttributes = &authorizationv1.ResourceAttributes{Verb: verb, Group: "*", Resource: "*"}
+		if err := m.api.Create(ctx, review); err != nil {
+			return fmt.Errorf("cannot check your permissions: %w", err)
+		}
+		if !review.Status.Allowed {
+			missing = append(missing, verb)
+		}
+	}
+	if len(missing) > 0 {
+		return fmt.Errorf("you lack the permission to %s all resources: a migration replaces CRDs and ClusterRoles, so run it with the cluster-admin role", strings.Join(missing, ", "))
+	}
+	return nil
+}
+
+func (m *migration) printf(format string, args ...any) {
+	_, _ = fmt.Fprintf(m.Out, format+"\n", args...)
+}
+
+const (
+	pollInterval     = time.Second
+	progressInterval = 20 * time.Second
+)
+
+// await repeats check until it returns nil, and regularly prints its error.
+func (m *migration) await(ctx context.Context, check func(context.Context) error) error {
+	var last error
+	printed := time.Now()
+	err := wait.PollUntilContextCancel(ctx, pollInterval, true, func(ctx context.Context) (bool, error) {
+		err := check(ctx)
+		if ctx.Err() == nil {
+			last = err
+		}
+		if last != nil && time.Since(printed) > progressInterval {
+			m.printf("  Waiting: %v", last)
+			printed = time.Now()
+		}
+		return err == nil, nil
+	})
+	if err != nil {
+		return errors.Join(last, err)
+	}
+	return nil
+}
+
+// step returns a Step that runs the actions in order.
+func step(description string, actions ...func(context.Context) error) Step {
+	return Step{description, func(ctx context.Context) error {
+		for _, action := range actions {
+			if err := action(ctx); err != nil {
+				return err
+			}
+		}
+		return nil
+	}}
+}

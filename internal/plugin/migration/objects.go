@@ -1,0 +1,155 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package migration
+
+import (
+	"context"
+	"fmt"
+	"path"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+)
+
+const (
+	admissionAPI = "admissionregistration.k8s.io/v1"
+	rbacAPI      = "rbac.authorization.k8s.io/v1"
+	packageAPI   = "pkg.crossplane.io/v1"
+	pageSize     = 500
+)
+
+// A selection describes objects. Its zero fields select everything.
+type selection struct {
+	apiVersion string
+	// kinds and names are separated by spaces.
+	kinds, names string
+	labels       string
+	// everywhere extends the selection from the engines' namespace to all namespaces.
+	everywhere bool
+}
+
+var operatorStatus = selection{apiVersion: "crosswatch.io/v1alpha1", kinds: "DependencyWatchStatus"}
+
+// each visits the selected objects until visit fails. A kind that is not served has none.
+func (m *migration) each(ctx context.Context, visit func(*unstructured.Unstructured) error, selections ...selection) error {
+	for _, s := range selections {
+		for kind := range strings.FieldsSeq(s.kinds) {
+			if err := m.eachOfKind(ctx, visit, s, kind); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+func (m *migration) eachOfKind(ctx context.Context, visit func(*unstructured.Unstructured) error, s selection, kind string) error {
+	options := &client.ListOptions{Limit: pageSize, Raw: &metav1.ListOptions{LabelSelector: s.labels}}
+	if !s.everywhere {
+		options.Namespace = m.namespace
+	}
+	for {
+		page := &unstructured.UnstructuredList{Object: fields{"apiVersion": s.apiVersion, "kind": kind + "List"}}
+		if err := m.api.List(ctx, page, options); meta.IsNoMatchError(err) {
+			return nil
+		} else if err != nil {
+			return fmt.Errorf("cannot list kind %s: %w", kind, err)
+		}
+		for i := range page.Items {
+			if u := &page.Items[i]; s.names == "" || slices.Contains(strings.Fields(s.names), u.GetName()) {
+				if err := visit(u); err != nil {
+					return fmt.Errorf("%s: %w", describe(u), err)
+				}
+			}
+		}
+		if options.Continue = page.GetContinue(); options.Continue == "" {
+			return nil
+		}
+	}
+}
+
+// deleting returns an action that deletes the selected objects. Whatever their labels, it spares the CA,
+// the webhook that enforces Usages, and composed resources.
+func (m *migration) deleting(selections ...selection) func(context.Context) error {
+	return func(ctx context.Context) error {
+		return m.each(ctx, func(u *unstructured.Unstructured) error {
+			if u.GetName() == caSecret || u.GetName() == usageWebhook || u.GetLabels()[labelComposite] != "" {
+				return nil
+			}
+			return client.IgnoreNotFound(m.api.Delete(ctx, u))
+		}, selections...)
+	}
+}
+
+// patching returns an action that applies a JSON merge patch to the selected objects.
+func (m *migration) patching(s selection, patch string) func(context.Context) error {
+	return func(ctx context.Context) error {
+		return m.each(ctx, func(u *unstructured.Unstructured) error {
+			return client.IgnoreNotFound(m.api.Patch(ctx, u, client.RawPatch(types.MergePatchType, []byte(patch))))
+		}, s)
+	}
+}
+
+// inCategories selects the objects of the CRDs that have any of the categories.
+func (m *migration) inCategories(ctx context.Context, categories ...string) (all []selection, _ error) {
+	err := m.each(ctx, func(crd *unstructured.Unstructured) error {
+		if !sets.New(texts(crd.Object, "status.acceptedNames.categories")...).HasAny(categories...) {
+			return nil
+		}
+		var served string
+		for _, v := range items(crd.Object, "spec.versions") {
+			if v["served"] == true && (served == "" || v["storage"] == true) {
+				served = text(v, "name")
+			}
+		}
+		if served != "" {
+			all = append(all, selection{apiVersion: text(crd.Object, "spec.group") + "/" + served, kinds: text(crd.Object, "spec.names.kind"), everywhere: true})
+		}
+		return nil
+	}, selection{apiVersion: "apiextensions.k8s.io/v1", kinds: "CustomResourceDefinition"})
+	return all, err
+}
+
+func describe(u *unstructured.Unstructured) string {
+	return u.GroupVersionKind().GroupKind().String() + " " + path.Join(u.GetNamespace(), u.GetName())
+}
+
+// fields is a JSON object. Its accessors take dotted paths, and return zero values for absent fields.
+type fields = map[string]any
+
+func text(object fields, field string) string {
+	value, _, _ := unstructured.NestedString(object, strings.Split(field, ".")...)
+	return value
+}
+
+func texts(object fields, field string) []string {
+	value, _, _ := unstructured.NestedStringSlice(object, strings.Split(field, ".")...)
+	return value
+}
+
+func items(object fields, field string) (all []fields) {
+	value, _, _ := unstructured.NestedFieldNoCopy(object, strings.Split(field, ".")...)
+	list, _ := value.([]any)
+	for _, item := range list {
+		if f, ok := item.(fields); ok {
+			all = append(all, f)
+		}
+	}
+	return all
+}
+
+// condition returns nil if the object lacks the condition.
+func condition(u *unstructured.Unstructured, conditionType string) fields {
+	for _, c := range items(u.Object, "status.conditions") {
+		if c["type"] == conditionType {
+			return c
+		}
+	}
+	return nil
+}

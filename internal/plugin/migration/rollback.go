@@ -1,0 +1,318 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package migration
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/api/equality"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/util/version"
+	"k8s.io/client-go/rest"
+	"k8s.io/client-go/util/retry"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/crosswatch-io/crosswatch/internal/function"
+	"github.com/crosswatch-io/crosswatch/internal/plugin/handback"
+	pkggraph "github.com/crosswatch-io/crosswatch/internal/xpkg/graph"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
+)
+
+var (
+	// admissionObjects would reject requests while the operator is stopped.
+	admissionObjects = []selection{
+		{apiVersion: "apiregistration.k8s.io/v1", kinds: "APIService", names: "v1alpha1.query.crosswatch.io"},
+		{
+			apiVersion: admissionAPI, kinds: "ValidatingWebhookConfiguration ValidatingAdmissionPolicyBinding ValidatingAdmissionPolicy",
+			names: "crosswatch-validation crosswatch-deletion crosswatch-in-use crosswatch-keep-namespace",
+		},
+	}
+	// runtimeObjects are created by the operator. Crossplane never renews a certificate, but issues a
+	// missing one, so they include the short-lived certificates.
+	runtimeObjects = []selection{
+		operatorStatus,
+		{apiVersion: "v1", kinds: "Secret", labels: "crosswatch.io/issued,pkg.crossplane.io/function"},
+		{apiVersion: "v1", kinds: "Secret", labels: "crosswatch.io/issued", names: "crossplane-tls-client"},
+		{apiVersion: "v1", kinds: "Secret", labels: ownObjects},
+		{apiVersion: rbacAPI, kinds: "ClusterRole", labels: "crosswatch.io/aggregate-to-xr-edit"},
+		{apiVersion: "coordination.k8s.io/v1", kinds: "Lease", names: "crosswatch-leader-election crosswatch-rbac-manager"},
+		{apiVersion: "coordination.k8s.io/v1", kinds: "Lease", labels: "crosswatch.io/shard"},
+	}
+	// unlabeledRoles include the aggregated roles, which Kubernetes can recreate without their labels.
+	unlabeledRoles = selection{
+		apiVersion: rbacAPI, kinds: "ClusterRole Role",
+		names: "crosswatch crosswatch-operations crosswatch-package-manager crosswatch-composed crosswatch-xr-edit crosswatch-xr-view",
+	}
+	// installedObjects include the roles that both charts have, such as crossplane-admin.
+	installedObjects = []selection{
+		{apiVersion: rbacAPI, kinds: "ClusterRoleBinding ClusterRole RoleBinding Role", labels: ownObjects},
+		{apiVersion: admissionAPI, kinds: "ValidatingAdmissionPolicyBinding ValidatingAdmissionPolicy", labels: ownObjects},
+		{apiVersion: "v1", kinds: "ServiceAccount Service ConfigMap", labels: ownObjects},
+		{apiVersion: "networking.k8s.io/v1", kinds: "NetworkPolicy", labels: ownObjects},
+		{apiVersion: "policy/v1", kinds: "PodDisruptionBudget", labels: ownObjects},
+		{apiVersion: "scheduling.k8s.io/v1", kinds: "PriorityClass", labels: ownObjects},
+		{apiVersion: "flowcontrol.apiserver.k8s.io/v1", kinds: "FlowSchema", labels: ownObjects},
+		{apiVersion: "monitoring.coreos.com/v1", kinds: "ServiceMonitor PrometheusRule", labels: ownObjects},
+	}
+)
+
+type rollback struct {
+	*migration
+
+	clients handback.Clients
+}
+
+// Rollback checks each XR, and plans the return to Crossplane. It changes nothing. If the rollback
+// could lose data, it prints the reasons and returns handback.ErrBlocked.
+func Rollback(ctx context.Context, cfg *rest.Config, o Options) (Plan, error) {
+	m, err := newMigration(ctx, cfg, o, crosswatch, crossplane)
+	if err != nil {
+		return Plan{}, err
+	}
+	if m.complete() {
+		return Plan{Result: "Crossplane is already in control."}, nil
+	}
+	r := &rollback{migration: m}
+	if r.clients, err = handback.NewClients(cfg); err != nil {
+		return Plan{}, err
+	}
+	tool := m.from.gitOpsTool()
+	if tool == "" || m.Chart != "" {
+		if err := r.targetCrossplane(ctx); err != nil {
+			return Plan{}, err
+		}
+	}
+	// A resumed rollback meets its blockers in the step that can start the operator again.
+	if !m.resumed && !m.switched() {
+		if err := r.inspect(ctx); err != nil {
+			return Plan{}, err
+		}
+	}
+	if tool != "" {
+		return r.byCommit(tool), nil
+	}
+	return Plan{r.steps(), "Crossplane is in control."}, nil
+}
+
+func (r *rollback) steps() []Step {
+	steps := r.preparations()
+	if !r.resumed {
+		steps = append(steps, r.recordStep())
+	}
+	if !r.switched() {
+		steps = append(steps,
+			step("Stop Crosswatch, and check each XR again", r.stop, r.inspectOrRestart),
+			// The Deployments go first, so that inspectOrRestart never starts a partial installation.
+			step("Delete Crosswatch's Deployments and webhooks",
+				r.deleting(selection{apiVersion: "apps/v1", kinds: "Deployment", labels: ownObjects}), r.deleting(admissionObjects...)),
+			r.cleanupStep(),
+			step("Delete Crosswatch's permissions and Services", r.deleting(installedObjects...),
+				r.patching(selection{apiVersion: admissionAPI, kinds: "ValidatingWebhookConfiguration", names: usageWebhook}, `{"metadata":{"labels":null,"annotations":null}}`)))
+	}
+	return append(steps,
+		step("Start Crossplane as Helm release "+r.target.Name, r.start),
+		step("Wait until Crossplane has reconciled every XR", r.awaitAvailable, r.awaitResponsive),
+		step("Delete Crosswatch's Helm release and remaining roles", r.deleting(unlabeledRoles, recordsOf(r.sourceRelease()))),
+		step("Compare the objects with the record", r.compare))
+}
+
+// preparations returns the steps that precede the stop of the operator.
+func (r *rollback) preparations() (steps []Step) {
+	if r.target.pod != nil && !r.switched() {
+		steps = append(steps, r.imageStep(r.target.pod, "--help"))
+	}
+	if r.from.enabled() && r.from.core.Status.AvailableReplicas > 0 {
+		steps = append(steps, step("Pin the XRs and detach the resources that need it", func(ctx context.Context) error {
+			return handback.Prepare(ctx, r.clients, r.features(), r.Out)
+		}))
+	}
+	return steps
+}
+
+func (r *rollback) cleanupStep() Step {
+	return step("Remove Crosswatch's conditions, finalizers and certificates",
+		r.handBack, r.clearResponsive, r.deleteRevisionServices, r.deleting(runtimeObjects...),
+		// Crossplane needs the permissions that users granted only to Crosswatch.
+		r.patching(selection{apiVersion: rbacAPI, kinds: "ClusterRole", labels: "crosswatch.io/aggregate-to-crosswatch=true," + labelName + "!=crosswatch"},
+			`{"metadata":{"labels":{"rbac.crossplane.io/aggregate-to-crossplane":"true"}}}`))
+}
+
+// byCommit needs two commits, because Crossplane would start without waiting for the operator to stop.
+func (r *rollback) byCommit(tool string) Plan {
+	if r.from.enabled() {
+		return Plan{r.preparations(), tool + " manages Crosswatch. Commit these values, wait for the sync, and run this command again:\n\n" +
+			"replicas: 0\nrbacManager: {replicas: 0}"}
+	}
+	stopped := func(ctx context.Context) error { return r.await(ctx, r.checkStopped) }
+	return Plan{
+		[]Step{step("Wait until Crosswatch has stopped, and delete its webhooks", stopped, r.inspect, r.deleting(admissionObjects...)), r.cleanupStep()},
+		tool + " manages Crosswatch. In one commit, change the chart to Crossplane's, and remove the replica\n" +
+			"counts, the image and Crosswatch's own args from the values. Do not delete the release or prune a CRD.",
+	}
+}
+
+func (r *rollback) targetCrossplane(ctx context.Context) error {
+	stored, err := r.storedRelease(ctx)
+	if err != nil {
+		return err
+	}
+	source, err := r.latest(ctx, recordsOf(r.sourceRelease()))
+	if err != nil {
+		return err
+	}
+	// Once Crosswatch's release is deleted, only Crossplane's has the values.
+	if done := r.switched() && r.sourceRelease() != "" && source.Version == 0; r.Chart == "" {
+		err = r.checkRestorable(stored, source)
+	} else if !done {
+		stored, err = r.newRelease(cmp.Or(stored.Name, "crossplane"), source.Values)
+	}
+	if err != nil {
+		return err
+	}
+	if err := r.setTarget(ctx, stored); err != nil {
+		return err
+	}
+	return r.checkVersion()
+}
+
+// storedRelease returns Crossplane's release, or the zero value.
+func (r *rollback) storedRelease(ctx context.Context) (release, error) {
+	name := r.to.core.Annotations[annotationRelease]
+	if r.resumed {
+		name = r.record.TargetRelease
+	}
+	if name != "" {
+		return r.latest(ctx, recordsOf(name))
+	}
+	return r.latest(ctx, selection{apiVersion: "v1", kinds: "Secret", labels: "owner=" + ownerArchive})
+}
+
+func (r *rollback) checkRestorable(stored, source release) error {
+	switch {
+	case stored.Version == 0:
+		return errors.New("the cluster has no Helm release of Crossplane to restore: pass the path or URL of Crossplane's chart with --chart")
+	case r.Image != "" || len(r.Values) > 0:
+		return errors.New("--image and --values need --chart, because the archived release is restored as it was")
+	case source.Version > 0 && !equality.Semantic.DeepEqual(items(source.Values, "extraObjects"), items(stored.Values, "extraObjects")):
+		return fmt.Errorf("restoring Helm release %s would undo your changes to extraObjects: pass Crossplane's chart with --chart", stored.Name)
+	}
+	return nil
+}
+
+// newRelease drops the arguments, because Crossplane exits on Crosswatch's flags. It creates no
+// activation policy, because an activation cannot be undone.
+func (r *rollback) newRelease(name string, carried fields) (release, error) {
+	if len(texts(carried, "args"))+len(texts(carried, "rbacManager.args")) > 0 {
+		r.printf("The values args and rbacManager.args are not carried over. Set Crossplane's flags with --values.")
+	}
+	args := ""
+	if r.ranOperations() {
+		args = "--enable-operations"
+	}
+	values, err := r.values(carried, fmt.Sprintf("{args: [%s], rbacManager: {args: []}, provider: {defaultActivations: []}}", args))
+	return release{Name: name, Values: values}, err
+}
+
+func (r *rollback) checkVersion() error {
+	_, image := pkggraph.SplitImage(r.target.pod.Containers[0].Image)
+	for _, candidate := range []string{image.Tag, r.target.core.Labels["app.kubernetes.io/version"]} {
+		if v, err := version.ParseGeneric(candidate); err == nil && v.AtLeast(version.MajorMinor(2, 3)) {
+			return nil
+		} else if err == nil {
+			return fmt.Errorf("a rollback needs Crossplane 2.3 or later, but the chart installs %s: pass another with --chart", v)
+		}
+	}
+	return errors.New("neither the image tag nor the chart gives Crossplane's version: pass a chart of 2.3 or later with --chart")
+}
+
+func (r *rollback) features() handback.Options {
+	return handback.Options{
+		FunctionsByDigest: r.target.flag("enable-pipeline-oci-references", false),
+		DeletionPolicies:  r.target.flag("enable-function-controlled-deletion", false),
+	}
+}
+
+func (r *rollback) inspect(ctx context.Context) error {
+	plan, err := handback.Inspect(ctx, r.clients, r.features())
+	if plan.Print(r.Out); err == nil && len(plan.Blockers()) > 0 {
+		return handback.ErrBlocked
+	}
+	return err
+}
+
+// inspectOrRestart abandons the rollback on a blocker, which usually takes the operator to resolve.
+func (r *rollback) inspectOrRestart(ctx context.Context) error {
+	err := r.inspect(ctx)
+	if !errors.Is(err, handback.ErrBlocked) || r.from.core.Name == "" {
+		return err
+	}
+	r.printf("  Starting Crosswatch again.")
+	if restartErr := r.scale(ctx, r.record.Replicas); restartErr != nil {
+		return errors.Join(err, restartErr)
+	}
+	return errors.Join(err, r.deleteRecord(ctx))
+}
+
+func (r *rollback) handBack(ctx context.Context) error {
+	plan, err := handback.Inspect(ctx, r.clients, r.features())
+	if err != nil {
+		return err
+	}
+	handback.Plan{Findings: slices.Concat(plan.Preparations(), plan.Blockers())}.Print(r.Out)
+	if err := plan.Apply(ctx); err != nil {
+		return err
+	}
+	return handback.Cleanup(ctx, r.clients, r.features())
+}
+
+// deleteRevisionServices deletes the Service of each FunctionRevision, unless Crossplane calls it.
+func (r *rollback) deleteRevisionServices(ctx context.Context) error {
+	return r.each(ctx, func(revision *unstructured.Unstructured) error {
+		name := function.ServiceName(revision.GetName())
+		if strings.Contains(text(revision.Object, "status.endpoint"), "/"+name+".") {
+			return nil
+		}
+		return r.deleting(selection{apiVersion: "v1", kinds: "Service", names: name, labels: "app.kubernetes.io/managed-by=crosswatch"})(ctx)
+	}, selection{apiVersion: packageAPI, kinds: "FunctionRevision"})
+}
+
+// Crossplane sets this condition in every reconcile of an XR, even a paused or failing one. Nothing
+// else shows which engine wrote a status, so the rollback removes the condition and awaits its return.
+const typeResponsive = "Responsive"
+
+func (r *rollback) clearResponsive(ctx context.Context) error {
+	kinds, err := r.inCategories(ctx, "composite")
+	if err != nil {
+		return err
+	}
+	return retry.RetryOnConflict(retry.DefaultRetry, func() error {
+		return r.each(ctx, func(u *unstructured.Unstructured) error {
+			if condition(u, typeResponsive) == nil {
+				return nil
+			}
+			xr.New(u, false).RemoveConditions(typeResponsive)
+			return client.IgnoreNotFound(r.api.Status().Update(ctx, u))
+		}, kinds...)
+	})
+}
+
+func (r *rollback) awaitResponsive(ctx context.Context) error {
+	kinds, err := r.inCategories(ctx, "composite")
+	if err != nil {
+		return err
+	}
+	return r.await(ctx, func(ctx context.Context) error {
+		return r.each(ctx, func(u *unstructured.Unstructured) error {
+			if condition(u, typeResponsive) == nil && u.GetDeletionTimestamp() == nil {
+				return errors.New("has not been reconciled")
+			}
+			return nil
+		}, kinds...)
+	})
+}

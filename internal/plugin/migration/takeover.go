@@ -1,0 +1,163 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package migration
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/client-go/rest"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/yaml"
+)
+
+// takeoverValues keep users' access as it is, and serve the plugin.
+const takeoverValues = "{queryAPI: {enabled: true}, rbacManager: {aggregateToDefaultRoles: false}}"
+
+// Takeover checks the cluster, and plans the replacement of Crossplane. It changes nothing.
+func Takeover(ctx context.Context, cfg *rest.Config, o Options) (Plan, error) {
+	m, err := newMigration(ctx, cfg, o, crossplane, crosswatch)
+	switch {
+	case err != nil:
+		return Plan{}, err
+	case m.complete():
+		return Plan{Result: "Crosswatch is already in control."}, nil
+	case m.from.core.Name == "" && !m.resumed:
+		return Plan{}, errors.New("no Deployment runs Crossplane: if a rollback was interrupted, complete it first")
+	case m.from.gitOpsTool() != "":
+		return m.takeoverByCommit(ctx)
+	}
+	if err := m.targetCrosswatch(ctx); err != nil {
+		return Plan{}, err
+	}
+	// XRs and Compositions can change between an interruption and the next run.
+	if !m.switched() {
+		if err := m.Check(ctx, m.namespace, argsOf(&m.target.core)); err != nil {
+			return Plan{}, err
+		}
+	}
+	return Plan{m.takeoverSteps(), "Crosswatch is in control. To return to Crossplane, run: kubectl crosswatch migrate rollback"}, nil
+}
+
+func (m *migration) takeoverSteps() (steps []Step) {
+	source := m.sourceRelease()
+	if !m.switched() {
+		steps = append(steps, m.imageStep(m.target.pod, "--version"))
+	}
+	if !m.resumed {
+		steps = append(steps, m.recordStep())
+	}
+	if !m.switched() {
+		steps = append(steps,
+			step("Stop Crossplane", m.stop, m.deleting(operatorStatus,
+				selection{apiVersion: admissionAPI, kinds: "ValidatingWebhookConfiguration", names: "crossplane"},
+				// The pods are gone, so the operator need not wait for their Leases to expire.
+				selection{apiVersion: "coordination.k8s.io/v1", kinds: "Lease", names: "crossplane-leader-election-core crossplane-leader-election-rbac"})),
+			step("Archive Helm release "+source+" for a rollback", m.settingOwner(source, ownerArchive)))
+	}
+	unused := []selection{
+		{apiVersion: rbacAPI, kinds: "ClusterRoleBinding", names: "crossplane crossplane-rbac-manager"},
+		{apiVersion: "v1", kinds: "Service", names: "crossplane-webhooks"},
+	}
+	for _, d := range m.from.deployments {
+		unused = append(unused, selection{apiVersion: "apps/v1", kinds: "Deployment", names: d.Name})
+	}
+	return append(steps,
+		step("Start Crosswatch as Helm release "+m.target.Name, m.start),
+		step("Wait until Crosswatch has reconciled every XR", m.awaitAvailable, m.awaitConverged),
+		step("Delete Crossplane's Deployments, Service and role bindings", m.deleting(unused...)),
+		step("Compare the objects with the record", m.compare))
+}
+
+func (m *migration) targetCrosswatch(ctx context.Context) error {
+	source, err := m.latest(ctx, recordsOf(m.sourceRelease()))
+	switch {
+	case err != nil:
+		return err
+	case m.Chart == "":
+		return errors.New("--chart is required: pass the path or URL of Crosswatch's Helm chart")
+	case source.Version == 0:
+		return fmt.Errorf("no Secret in namespace %s holds Crossplane's Helm release: see \"Without Helm\" in docs/migrate/replace-crossplane.md", m.namespace)
+	case source.status != "deployed":
+		return fmt.Errorf("a rollback could not restore Helm release %s, which is %s: repair it with helm upgrade or helm rollback", source.Name, source.status)
+	}
+	values, err := m.crosswatchValues(source.Values)
+	if err != nil {
+		return err
+	}
+	return m.setTarget(ctx, release{Name: "crosswatch", Values: values})
+}
+
+func (m *migration) crosswatchValues(carried fields) (fields, error) {
+	values, err := m.values(carried, takeoverValues)
+	if err != nil {
+		return nil, err
+	}
+	// Crossplane stores Operations even if it does not run them. Later arguments take precedence.
+	if !m.ranOperations() {
+		prependArg(values, "--enable-operations=false")
+	}
+	if rbacManager, ok := values["rbacManager"].(fields); ok && m.namespace != "crossplane-system" {
+		prependArg(values, "--crossplane-namespace="+m.namespace)
+		prependArg(rbacManager, "--crossplane-namespace="+m.namespace)
+	}
+	return values, nil
+}
+
+func prependArg(values fields, arg string) {
+	args, _ := values["args"].([]any)
+	values["args"] = append([]any{arg}, args...)
+}
+
+func (m *migration) awaitConverged(ctx context.Context) error {
+	return m.await(ctx, func(ctx context.Context) error {
+		status := &unstructured.Unstructured{Object: fields{"apiVersion": operatorStatus.apiVersion, "kind": operatorStatus.kinds}}
+		if err := m.api.Get(ctx, client.ObjectKey{Name: "cluster"}, status); err != nil {
+			return fmt.Errorf("the operator has not published its status: %w", err)
+		}
+		if c := condition(status, "Converged"); c["status"] != "True" {
+			return fmt.Errorf("dependencywatchstatus/cluster is not Converged: %q", text(c, "message"))
+		}
+		return nil
+	})
+}
+
+// takeoverByCommit leaves the release to the GitOps tool, which would undo any change to it.
+func (m *migration) takeoverByCommit(ctx context.Context) (Plan, error) {
+	if m.Image == "" {
+		return Plan{}, fmt.Errorf("--image is required, because %s manages Crossplane", m.from.gitOpsTool())
+	}
+	values, err := m.crosswatchValues(nil)
+	if err != nil {
+		return Plan{}, err
+	}
+	document, err := yaml.Marshal(values)
+	if err != nil {
+		return Plan{}, err
+	}
+	if err := m.Check(ctx, m.namespace, texts(values, "args")); err != nil {
+		return Plan{}, err
+	}
+	pod := m.from.core.Spec.Template.Spec.DeepCopy()
+	pod.Containers[0].Image = m.Image
+	return Plan{
+		Steps: []Step{m.imageStep(pod, "--version")},
+		Result: fmt.Sprintf("%s\nKeep the namespace and your values, and add these:\n\n%s\nSee docs/operate/gitops.md#replace-crossplane.",
+			takeoverCommits[m.from.gitOpsTool()], document),
+	}, nil
+}
+
+var takeoverCommits = map[string]string{
+	argoCD: `Argo CD manages Crossplane. Do not delete its Application. In one commit, change the source to
+Crosswatch's chart, set the sync option ServerSideApply=true, and enable pruning without PruneLast.`,
+	flux: `Flux manages Crossplane. Do not delete its HelmRelease. First commit these values:
+
+replicas: 0
+rbacManager: {replicas: 0}
+secrets: {customAnnotations: {helm.sh/resource-policy: keep}}
+
+When Crossplane's pods are gone, remove them and change the chart to Crosswatch's in a second commit.`,
+}
