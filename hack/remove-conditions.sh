@@ -2,19 +2,14 @@
 # Copyright The Crosswatch Authors
 # SPDX-License-Identifier: Apache-2.0
 #
-# usage: remove-conditions.sh [CRD...]
+# usage: remove-conditions.sh CRD...
 #
 # Removes the conditions that Crossplane would never update, in the current kubectl context:
-# Reconciling and Stalled, RevisionAssigned, and Healthy of XRs and claims. Without arguments it covers
-# all XRs, claims, XRDs, packages, package revisions and Operations. Stop Crosswatch first. The script
-# can be repeated. See docs/migrate/replace-crossplane.md.
+# Reconciling and Stalled, RevisionAssigned, and Healthy of XRs and claims.
+# Stop Crosswatch first. The script can be repeated. See docs/migrate/beside-crossplane.md.
 set -euo pipefail
 
-crds=$*
-if (($# == 0)); then
-	crds=$(kubectl get crds -o jsonpath='{range .items[*]}{.metadata.name} {.status.acceptedNames.categories[*]} {"\n"}{end}' |
-		awk '/ (pkg|pkgrev|claim|composite) / || $1 ~ /^(compositeresourcedefinitions\.apiextensions|[a-z]*operations\.ops)\.crossplane\.io$/ { print $1 }')
-fi
+crds=${*:?usage: remove-conditions.sh CRD...}
 
 # remove CRD NAMESPACE/NAME TYPE... patches one object, whose conditions have the types in that order.
 # The patch fails if another client has moved a condition since it was read.
@@ -22,7 +17,7 @@ remove() {
 	local crd=$1 object=$2 index=0 patch='' type path
 	shift 2
 	for type in "$@"; do
-		if [[ $type == Reconciling || $type == Stalled || $type == RevisionAssigned || ($type == Healthy && $crd != *.pkg.crossplane.io) ]]; then
+		if [[ $type == Reconciling || $type == Stalled || $type == RevisionAssigned || $type == Healthy ]]; then
 			path=/status/conditions/$index
 			patch+=',{"op": "test", "path": "'$path'/type", "value": "'$type'"}, {"op": "remove", "path": "'$path'"}'
 		else

@@ -18,7 +18,12 @@ const (
 	crosswatch engine = "Crosswatch"
 )
 
-const guide = "migrate/replace-crossplane.md"
+const (
+	takeoverCommand = `kubectl crosswatch migrate takeover --yes --timeout=5m --chart charts/crosswatch --image "$IMG"`
+	rollbackCommand = "kubectl crosswatch migrate rollback --yes --timeout=5m"
+	// The differential test requests many reconciles, which Crossplane would throttle.
+	crossplaneArgs = "--enable-operations,--circuit-breaker-burst=100000"
+)
 
 // use puts an engine in control, and returns when the packages are healthy under it.
 func use(t *testing.T, want engine) {
@@ -26,9 +31,10 @@ func use(t *testing.T, want engine) {
 	switch have := current(t); {
 	case have == want:
 	case want == crosswatch:
-		takeOver(t)
+		// The comparisons with Crossplane must hold with the operator's default flags.
+		run(t, takeoverCommand+" --values <(echo 'args: []')")
 	default:
-		rollBack(t)
+		run(t, rollbackCommand)
 	}
 }
 
@@ -36,7 +42,7 @@ func use(t *testing.T, want engine) {
 func current(t *testing.T) engine {
 	t.Helper()
 	if run(t, "kubectl get -n kube-system configmap/crosswatch-interop --ignore-not-found -o name") == "" {
-		install(t)
+		install(t, `helm install crossplane "$CHART" -n crossplane-system --create-namespace --set 'args={`+crossplaneArgs+`}' --wait --timeout=10m ${HELM_FLAGS-}`)
 	}
 	if run(t, "kubectl get -n crossplane-system deployment/crosswatch --ignore-not-found -o name") != "" {
 		return crosswatch
@@ -44,14 +50,13 @@ func current(t *testing.T) engine {
 	return crossplane
 }
 
-// install installs Crossplane and the packages, and marks the cluster as the suite's.
-func install(t *testing.T) {
+// install installs an engine with a command, installs the packages, and marks the cluster as the suite's.
+func install(t *testing.T, command string) {
 	t.Helper()
 	if strings.Contains(run(t, "kubectl get crds -o name"), ".crossplane.io") {
 		t.Fatal("refusing to use this cluster, because it has Crossplane's CRDs and the tests replace its engine: use a disposable cluster")
 	}
-	// The differential test requests many reconciles, which Crossplane would throttle.
-	run(t, `helm install crossplane "$CHART" -n crossplane-system --create-namespace --set 'args={--enable-operations,--circuit-breaker-burst=100000}' --wait --timeout=10m ${HELM_FLAGS-}`)
+	run(t, command)
 	apply(t, readFile(t, "test/interop/testdata/packages.yaml"))
 	waitForPackages(t)
 	run(t, "kubectl create -n kube-system configmap crosswatch-interop")
@@ -60,32 +65,4 @@ func install(t *testing.T) {
 func waitForPackages(t *testing.T) {
 	t.Helper()
 	run(t, "kubectl wait --for=condition=Healthy --timeout=10m providers.pkg.crossplane.io,functions.pkg.crossplane.io --all")
-}
-
-// takeOver replaces Crossplane with Crosswatch by the guide's commands.
-func takeOver(t *testing.T) {
-	t.Helper()
-	follow(t, "Prepare")
-	follow(t, "Take over")
-	run(t, shellBlocks(t, guide, "Verify")[0])
-	waitForPackages(t)
-}
-
-// rollBack returns control to Crossplane by the guide's commands. It leaves out the last step's
-// comparison, because a test may switch engines while its objects are changing.
-func rollBack(t *testing.T) {
-	t.Helper()
-	blocks := shellBlocks(t, guide, "Roll back")
-	for _, block := range blocks[:len(blocks)-1] {
-		run(t, block)
-	}
-	waitForPackages(t)
-}
-
-// follow runs the commands of a section of the migration guide.
-func follow(t *testing.T, heading string) {
-	t.Helper()
-	for _, block := range shellBlocks(t, guide, heading) {
-		run(t, block)
-	}
 }

@@ -30,7 +30,7 @@ var (
 	// repository is the root of the checkout, and the working directory of the tests.
 	repository string
 	// workspace is the working directory of shell commands. Like a user's checkout, it has the
-	// directories config and hack, with the operator's image set to IMG.
+	// directories charts, config and hack, with the operator's image set to IMG.
 	workspace string
 	// adminConfig has cluster-admin permissions and no client-side rate limit.
 	adminConfig *rest.Config
@@ -69,8 +69,7 @@ func prepareWorkspace() error {
 		os.CopyFS(filepath.Join(workspace, "config"), os.DirFS("config")),
 		os.Symlink(filepath.Join(repository, "hack"), filepath.Join(workspace, "hack")),
 		setImage(os.Getenv("IMG")),
-		// The suite runs Crossplane with Operations, so the guide says to enable them in the overlay.
-		editWorkspace("config/overlays/replace-crossplane/kustomization.yaml", "--enable-operations=false", "--enable-operations=true"),
+		os.Symlink(filepath.Join(repository, "charts"), filepath.Join(workspace, "charts")),
 		os.Setenv("PATH", filepath.Join(repository, "bin")+string(os.PathListSeparator)+os.Getenv("PATH")),
 	)
 }

@@ -14,7 +14,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework/registry"
 )
 
-// The test follows the migration guide with the helm program in PATH.
+// The test uses the helm program in PATH.
 func TestTakeOverRollBackAndTakeOverAgain(t *testing.T) {
 	use(t, crossplane)
 	p := newPlatform(t, "m"+runID)
@@ -23,14 +23,20 @@ func TestTakeOverRollBackAndTakeOverAgain(t *testing.T) {
 	p.createInstances("crossplane")
 	release := describeRelease(t)
 
-	p.takeOver()
+	p.takeOver(func() {
+		interrupt(t, takeoverCommand, "Start Crosswatch")
+		run(t, takeoverCommand)
+	})
 	p.workUnderCrosswatch()
 
 	// The Operation has failed, so Crossplane never writes its status.
 	apply(t, p.expand("---\n{apiVersion: ops.crossplane.io/v1alpha1, kind: Operation, metadata: {name: RUN}, "+
 		"spec: {mode: Pipeline, retryLimit: 1, pipeline: [{step: one, functionRef: {name: absent}}]}}"))
 	p.run("kubectl wait --for=condition=Stalled --timeout=4m operations.ops.crossplane.io/RUN")
-	p.keep("the rollback", func() { rollBack(t) })
+	p.keep("the rollback", func() {
+		interrupt(t, rollbackCommand, "Remove Crosswatch")
+		run(t, rollbackCommand)
+	})
 	p.checkNoStaleStatus()
 	p.run("kubectl delete operations.ops.crossplane.io/RUN")
 	p.checkUsages("crossplane", "crosswatch")
@@ -39,7 +45,7 @@ func TestTakeOverRollBackAndTakeOverAgain(t *testing.T) {
 	p.apply("app.yaml", "CHANNEL", "alpha")
 	p.createInstances("rollback")
 
-	p.takeOver()
+	p.takeOver(func() { run(t, takeoverCommand) })
 	p.checkUsages("crossplane", "crosswatch", "rollback")
 	p.removeSetting("c", "crossplane-automatic", "crosswatch-automatic", "rollback-automatic")
 }
@@ -55,17 +61,13 @@ func (p *platform) createInstances(prefix string) {
 	p.run("kubectl wait -n RUN --for=condition=Ready --timeout=4m usages.protection.crossplane.io --all")
 }
 
-// takeOver follows the guide, including its verification, and checks that no pod restarts.
-func (p *platform) takeOver() {
+// takeOver runs a takeover, and checks that no pod restarts.
+func (p *platform) takeOver(action func()) {
 	p.t.Helper()
 	const pods = `kubectl get -n crossplane-system pods -l pkg.crossplane.io/revision -o custom-columns=:.metadata.name,:..restartCount`
 	before := p.run(pods)
-	p.keep("the takeover", func() {
-		takeOver(p.t)
-		p.run(`echo '{"apiVersion": "RUN.example.org/v1", "kind": "Network", "metadata": {"name": "RUN-test"}, "spec": {}}' >test.yaml`)
-		follow(p.t, "Verify")
-		p.waitFor("kubectl get nopresources,secrets -A -l crossplane.io/composite=RUN-test -o name", "^$")
-	})
+	p.keep("the takeover", action)
+	p.waitFor("helm list -n crossplane-system --short", "^crosswatch$")
 	if after := p.run(pods); after != before {
 		p.t.Errorf("the takeover restarted package pods: before\n%s\nafter\n%s", before, after)
 	}
@@ -82,12 +84,12 @@ func (p *platform) workUnderCrosswatch() {
 	// A later revision drops a resource, which the pinned XRs must keep from now on.
 	apply(p.t, p.expand("---\n{apiVersion: crosswatch.io/v1alpha1, kind: ProtectionPolicy, metadata: {name: RUN}, spec: {protect: [{resourceName: extra}]}}"))
 	p.apply("app.yaml", "CHANNEL", "beta")
-	// The rollback's first step must reveal the deletions that Crossplane would carry out.
-	waitForOutput(p.t, shellBlocks(p.t, guide, "Roll back")[0], `App \S+/crosswatch-automatic .*DeletionsHeld=True`)
+	// The rollback's dry run must reveal the deletions that Crossplane would carry out.
+	p.waitFor(rollbackCommand+" --dry-run", `\[Held\] App RUN/crosswatch-automatic`)
 	p.run("kubectl delete protectionpolicy/RUN && kubectl crosswatch prune -n RUN --yes")
 	p.waitFor("kubectl get -n RUN configmaps -o name | grep -e -extra | cut -d/ -f2 | xargs",
 		"^crossplane-manual-extra crossplane-selector-extra crosswatch-manual-extra crosswatch-selector-extra$")
-	waitForOutput(p.t, shellBlocks(p.t, guide, "Roll back")[0], "^Nothing is held")
+	p.waitFor(rollbackCommand+" --dry-run >plan.log && ! grep Preparation plan.log", "^$")
 }
 
 func (p *platform) checkUsages(prefixes ...string) {
@@ -120,25 +122,31 @@ func describeRelease(t *testing.T) string {
 // permission behind.
 func (p *platform) checkRolledBack(release string) {
 	p.t.Helper()
-	blocks := shellBlocks(p.t, guide, "Roll back")
-	run(p.t, blocks[len(blocks)-1])
 	if diff := cmp.Diff(release, describeRelease(p.t)); diff != "" {
 		p.t.Errorf("the release changed (-before +after):\n%s", diff)
 	}
+	p.checkNoLeftovers()
+
+	// A call to an endpoint that does not answer lasts until Crossplane's reconcile times out.
+	if events := p.run("kubectl get events -n RUN --field-selector=type=Warning"); strings.Contains(events, "DeadlineExceeded") {
+		p.t.Error("a function call hung after the rollback")
+	}
+	// The rollback relies on Crossplane to restart the pod whose certificate it replaced.
+	p.waitFor(`created() { kubectl get -n crossplane-system "$@" -o jsonpath='{..metadata.creationTimestamp}{"\n"}' | tr ' ' '\n'; }
+		{ created secret/RUN-function-tls-server; created pods -l pkg.crossplane.io/function=RUN-function; } | sort -c`, "^$")
+}
+
+func (p *platform) checkNoLeftovers() {
+	p.t.Helper()
 	const permissions = "kubectl auth can-i --list -n crossplane-system --as=system:serviceaccount:crossplane-system:"
 	for _, account := range []string{"crosswatch", "crosswatch-rbac-manager"} {
 		p.run("diff <(" + permissions + "nobody | sort) <(" + permissions + account + " | sort)")
 	}
 	// The label managed-by stays on objects that Crossplane continues to use.
 	p.waitFor(`kubectl get -n crossplane-system --no-headers -o custom-columns=:.kind,:.metadata.name,:.metadata.labels \
-		clusterroles,clusterrolebindings,roles,rolebindings,serviceaccounts,deployments,networkpolicies,priorityclasses,flowschemas,validatingwebhookconfigurations,validatingadmissionpolicies |
-		sed 's/managed-by:crosswatch//' | grep crosswatch | grep -v RUN-limits || true`, "^$")
-
-	// A call to an endpoint that does not answer lasts until Crossplane's reconcile times out.
-	if events := p.run("kubectl get events -n RUN --field-selector=type=Warning"); strings.Contains(events, "DeadlineExceeded") {
-		p.t.Error("a function call hung after the rollback")
-	}
-	// The guide relies on Crossplane to restart the pod whose certificate it replaced.
-	p.waitFor(`created() { kubectl get -n crossplane-system "$@" -o jsonpath='{..metadata.creationTimestamp}{"\n"}' | tr ' ' '\n'; }
-		{ created secret/RUN-function-tls-server; created pods -l pkg.crossplane.io/function=RUN-function; } | sort -c`, "^$")
+		clusterroles,clusterrolebindings,roles,rolebindings,serviceaccounts,services,secrets,configmaps,leases,pods,deployments,networkpolicies,priorityclasses,flowschemas,validatingwebhookconfigurations,validatingadmissionpolicies |
+		sed 's/managed-by:crosswatch//' | grep crosswatch | grep -v RUN || true`, "^$")
+	p.waitFor("kubectl get -n crossplane-system services -o name | grep -E -e '-[0-9a-f]{12}$' || true", "^$")
+	p.waitFor(`kubectl get claim,composite,managed,configmaps,xrds,pkg,pkgrev,rolloutpolicies -A -o jsonpath='{..metadata.finalizers}' >finalizers.log &&
+		! grep -o '[^"]*crosswatch[^"]*' finalizers.log`, "")
 }

@@ -179,6 +179,12 @@ func (p *platform) keep(what string, action func()) {
 	p.t.Helper()
 	before := p.snapshot()
 	action()
+	p.expect(what, before)
+}
+
+// expect fails the test unless the objects match a snapshot after they were reconciled.
+func (p *platform) expect(what string, before map[string]map[string]string) {
+	p.t.Helper()
 	// A reconcile that drops a reference has its effect in the next one.
 	p.reconcile()
 	p.reconcile()

@@ -91,7 +91,9 @@ func TestRehearsal(t *testing.T) {
 		must(t, rehearsal.VerifyAudit(audit))
 	})
 
-	takeOver(t)
+	waitForOutput(t, "! "+takeoverCommand, "the check did not pass")
+	waitForOutput(t, "! "+takeoverCommand+" --ignore=rbac,cross-namespace-secrets", "the rehearsal did not pass")
+	run(t, takeoverCommand+" --ignore=rbac,cross-namespace-secrets,rehearsal && exit 1 || test $? = 3")
 	waitForOutput(t, script(`kubectl get -n RUN XRS -o jsonpath='{range .items[*]}{.metadata.name}={.status.conditions[?(@.type=="Synced")].reason}{"\n"}{end}' |
 		grep =ReconcileError`), `^limited=\w+\nspy=\w+$`)
 	eventually(t, func() error { return report.Verify(before, snapshot()) })

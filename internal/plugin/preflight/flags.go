@@ -60,7 +60,7 @@ var (
 	// flagFixes describes the replacements of other flags.
 	flagFixes = map[string]string{
 		"debug":                     "Set --log-level=debug.",
-		"enable-operations":         "To run Operations, remove the patch with --enable-operations=false from the replace-crossplane overlay.",
+		"enable-operations":         "A takeover with Helm keeps Operations running. With the replace-crossplane overlay, remove its patch with --enable-operations=false.",
 		"enable-pipeline-inspector": "Set --inspect. See docs/plugin/inspect.md.",
 		"max-reconcile-rate":        "Set --max-concurrent-reconciles if 32 workers per XR kind do not suit you.",
 		"poll-interval":             "XRs are reconciled on changes and when a TTL expires. To poll, annotate them with crossplane.io/poll-interval, or lower --sync-interval.",

@@ -129,11 +129,11 @@ func (c *checker) inspectVersion(object string, candidates ...string) {
 func (c *checker) inspectDeployment(object string, d *appsv1.Deployment) {
 	if d.Namespace != defaultNamespace {
 		c.add(Warning, checkInstallation, object, "Crossplane does not run in "+defaultNamespace+".",
-			fmt.Sprintf("Set \"namespace: %s\" in config/overlays/replace-crossplane/kustomization.yaml.", d.Namespace))
+			fmt.Sprintf("Without Helm, set \"namespace: %s\" in config/overlays/replace-crossplane/kustomization.yaml.", d.Namespace))
 	}
 	if slices.ContainsFunc(slices.AppendSeq(slices.Collect(maps.Keys(d.Labels)), maps.Keys(d.Annotations)), isGitOpsKey) {
 		c.add(Warning, checkInstallation, object, "A GitOps tool manages Crossplane, and would start it again.",
-			"Suspend its Application, HelmRelease or Kustomization. Do not delete it, because that uninstalls the release.")
+			"Commit the change that migrate takeover prints. Do not delete the Application or HelmRelease, because that uninstalls the release.")
 	}
 	if pod := d.Spec.Template.Spec; len(pod.ImagePullSecrets)+len(pod.NodeSelector)+len(pod.Tolerations) > 0 || pod.HostNetwork {
 		c.add(Warning, checkInstallation, object, "Crossplane's pod sets imagePullSecrets, nodeSelector, tolerations or hostNetwork.",

@@ -47,10 +47,6 @@ func (c *checker) inspectOperations(ctx context.Context) {
 }
 
 func (c *checker) inspectOperation(ctx context.Context, object string, spec *v1alpha1.OperationSpec, invalid field.ErrorList) {
-	if !c.crossplane.flags.isOff("enable-operations") {
-		c.add(Blocker, checkOperations, object, "The replace-crossplane overlay disables Operations, so these would stop running.",
-			"Remove the patch with --enable-operations=false from the overlay, and pass --ignore=operations.")
-	}
 	for _, err := range invalid {
 		c.add(Warning, checkOperations, object, fmt.Sprintf("The object has an invalid field: %v.", err), "Correct the field.")
 	}

@@ -7,9 +7,11 @@ package install
 
 import (
 	"encoding/json"
+	"errors"
+	"fmt"
 	"os"
-	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -17,6 +19,12 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	ctrlclient "sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/google/go-cmp/cmp"
+	"k8s.io/cli-runtime/pkg/genericiooptions"
+
+	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/app"
+	"github.com/crosswatch-io/crosswatch/internal/plugin/handback"
+	"github.com/crosswatch-io/crosswatch/internal/plugin/migration"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/opstest"
 )
@@ -39,62 +47,163 @@ func shellBlocks(t *testing.T, page, heading string) []string {
 	return blocks
 }
 
-// Neither Crossplane nor Helm runs, so the test skips Helm's commands. The interop suite runs them.
-func TestMigrationGuideCommands(t *testing.T) {
-	s, dir := newTakeover(t), t.TempDir()
-	c := s.cluster
-	for _, link := range []string{"config", "hack"} {
-		s.Must(os.Symlink(framework.Path(link), filepath.Join(dir, link)))
+func TestTakeOverAndRollBack(t *testing.T) {
+	m := newMigrating(t)
+	c := m.cluster
+	services := func() string {
+		return c.kubectl("get", "services", "-A", "-l", "!app.kubernetes.io/name", "-o", "name")
 	}
-	s.Must(os.WriteFile(filepath.Join(dir, "test.yaml"), []byte(`{"apiVersion": "recorded.example.org/v1", "kind": "App", "metadata": {"name": "test"}, "spec": {}}`), 0o600))
-	follow := func(heading string) {
-		for _, block := range shellBlocks(t, "migrate/replace-crossplane.md", heading) {
-			if !strings.Contains(block, "helm ") {
-				c.bash(dir, block)
-			}
+	before := services()
+	m.runOperator = true
+	m.options.Values = [][]byte{[]byte("replicas: 2")}
+	m.migrate(takeOver)
+	const want = `{"args":["--enable-operations=false","--debug"],"image":{"ignoreTag":false,"pullPolicy":"Always","repository":"example.org:5000/crosswatch","tag":"v1"},` +
+		`"queryAPI":{"enabled":true},"rbacManager":{"aggregateToDefaultRoles":false},"replicas":2,"securityContextCrossplane":{"runAsUser":null}}`
+	if m.values != want {
+		t.Errorf("got values\n%s\nwant\n%s", m.values, want)
+	}
+	m.Eventually("a Service for a FunctionRevision", func() (bool, string) { return services() != before, before })
+
+	c.stop()
+	m.Must(m.Client.Create(t.Context(), (&opstest.Fixture{Env: m.Env}).Build("Operation", "stored", opstest.Steps(opstest.PlainStep))))
+	checkConditions := c.addStaleConditions("apps", "archives", "xarchives", "xrds", "configurations", "configurationrevisions", "operations")
+	m.options.Values = nil
+	m.migrate(migration.Rollback)
+	m.checkRemoved()
+	for revision := range strings.FieldsSeq(c.kubectl("get", "functionrevisions", "-o", "jsonpath={.items[*].metadata.name}")) {
+		if strings.Contains(services(), revision) {
+			t.Errorf("the Service of FunctionRevision %s remains", revision)
 		}
 	}
-	for _, deployment := range []string{"crossplane", "crossplane-rbac-manager"} {
-		c.kubectl("create", "deployment", deployment, "-n", crossplaneNamespace, "--image=crossplane")
+	checkConditions()
+	m.checkObservedGenerationIsDropped()
+}
+
+func TestMigrationsContinueAfterAnInterruptionAtEachStep(t *testing.T) {
+	m := newMigrating(t)
+	before := m.snapshot()
+	directions := []struct {
+		plan   planner
+		engine string
+	}{{takeOver, name}, {migration.Rollback, "crossplane"}}
+	for done, longest := 1, 2; done < longest; done++ {
+		for _, d := range directions {
+			steps := m.plan(d.plan).Steps
+			longest, steps = max(longest, len(steps)), steps[:min(done, len(steps))]
+			t.Log("Interrupting after:", steps[len(steps)-1].Description)
+			m.Must(m.run(steps))
+			m.migrate(d.plan)
+			m.checkEngine(d.engine)
+		}
+		m.checkRemoved()
+	}
+	for _, d := range directions {
+		t.Log("Killing Helm while it installs", d.engine)
+		m.killHelm, m.options.Chart = true, d.engine
+		if err := m.run(m.plan(d.plan).Steps); !errors.Is(err, errKilled) {
+			t.Fatalf("got error %v, want Helm's", err)
+		}
+		m.migrate(d.plan)
+		m.checkEngine(d.engine)
+	}
+	m.options.Chart = ""
+	for _, next := range []string{"Stop", "Start", "Wait"} {
+		t.Log("Rolling back a takeover before:", next)
+		first, _ := splitAt(m.plan(takeOver), next)
+		m.Must(m.run(first))
+		m.migrate(migration.Rollback)
+		m.checkEngine("crossplane")
+	}
+	if diff := cmp.Diff(before, m.snapshot()); diff != "" {
+		t.Errorf("the migrations changed objects (-before +after):\n%s", diff)
+	}
+}
+
+// splitAt splits a plan before the first step with the verb.
+func splitAt(plan migration.Plan, verb string) (before, after []migration.Step) {
+	i := slices.IndexFunc(plan.Steps, func(s migration.Step) bool { return strings.HasPrefix(s.Description, verb) })
+	return plan.Steps[:i], plan.Steps[i:]
+}
+
+func TestMigrationsReportProblems(t *testing.T) {
+	m := newMigrating(t)
+	c := m.cluster
+	expect := func(got any, want, engine string) {
+		t.Helper()
+		if !strings.Contains(fmt.Sprint(got), want) {
+			t.Errorf("got %v, want %q", got, want)
+		}
+		m.checkEngine(engine)
+	}
+	try := func(makePlan planner, o migration.Options) any {
+		o.Helm, o.Check, o.Out = m.helm, m.options.Check, t.Output()
+		plan, err := makePlan(t.Context(), m.config, o)
+		if err := errors.Join(err, m.run(plan.Steps)); err != nil {
+			return err
+		}
+		return plan.Result
+	}
+	command := func(args ...string) string {
+		var out strings.Builder
+		args = append([]string{"migrate", "takeover", "--image=example.org/crosswatch:v1", "--kubeconfig", c.plane.Kubeconfig(), "--cache-dir", t.TempDir()}, args...)
+		code := app.Run(t.Context(), args, genericiooptions.IOStreams{Out: &out, ErrOut: &out})
+		return fmt.Sprint(out.String(), "exit ", code)
 	}
 
-	follow("Prepare")
-	inventory, err := os.ReadFile(filepath.Join(dir, "before.txt"))
-	s.Must(err)
-	for _, want := range []string{
-		`Provider /recorded-provider-a uid=\S+ Healthy=True$`, `ProviderRevision `, `Archive recorded/recorded-invoices uid=.* Synced=True`,
-		`XArchive /recorded-invoices-`, `App recorded/manual uid=\S+ revision=recorded-app-\w+ Synced=True Ready=True$`, `Bucket /`,
-	} {
-		if !regexp.MustCompile("(?m)^" + want).Match(inventory) {
-			t.Errorf("the inventory has no line like %q:\n%s", want, inventory)
-		}
+	expect(command("--as=tenant", "--yes"), "with the cluster-admin role\nexit 1", "crossplane")
+	expect(try(takeOver, migration.Options{Image: "example.org/absent:v1"}), "ErrImagePull: not found", "crossplane")
+	expect(try(takeOver, migration.Options{Chart: "crossplane"}), "that runs Crosswatch", "crossplane")
+	downgrade := fmt.Appendf(nil, "provider: {packages: [%q]}", m.registry.Host+"/recorded/provider-a:v0.1.0")
+	expect(try(takeOver, migration.Options{Values: [][]byte{downgrade}}), "provider.packages would change it", "crossplane")
+
+	// Under a GitOps tool, the command needs no helm program.
+	c.kubectl("annotate", "-n", crossplaneNamespace, "deployment/crossplane", "argocd.argoproj.io/tracking-id=crossplane")
+	c.kubectl("set", "image", "-n", crossplaneNamespace, "deployment/crossplane", "main=example.org/crossplane:v2.2.0")
+	expect(command("--yes"), "needs Crossplane 2.3 or later", "crossplane")
+	expect(command("--yes"), "--ignore=CHECK\nexit 1", "crossplane")
+	const ignore = "--ignore=versions,rehearsal"
+	expect(command(ignore), "nothing was confirmed", "crossplane")
+	expect(command(ignore, "--dry-run"), "(dry run).\nexit 0", "crossplane")
+	expect(command(ignore, "--yes"), "Argo CD manages Crossplane", "crossplane")
+	c.kubectl("annotate", "-n", crossplaneNamespace, "deployment/crossplane", "argocd.argoproj.io/tracking-id-")
+
+	// The next run compares the objects with the record of the interrupted one.
+	first, _ := splitAt(m.plan(takeOver), "Start")
+	m.Must(m.run(first))
+	c.kubectl("delete", "configmaps", "-n", "recorded", "-l", "crossplane.io/composite=manual")
+	expect(try(takeOver, migration.Options{}), migration.ErrDifferences.Error(), name)
+
+	expect(try(migration.Rollback, migration.Options{Chart: "old"}), "the chart installs 2.2.0", name)
+	c.kubectl("label", "-n", crossplaneNamespace, "deployment/crosswatch", "helm.toolkit.fluxcd.io/name=crosswatch")
+	expect(try(migration.Rollback, migration.Options{}), "Flux manages Crosswatch. Commit", name)
+	c.kubectl("label", "-n", crossplaneNamespace, "deployment/crosswatch", "helm.toolkit.fluxcd.io/name-")
+
+	// A blocker that appears after the confirmation starts the operator again.
+	first, remaining := splitAt(m.plan(migration.Rollback), "Stop")
+	m.Must(m.run(first))
+	c.kubectl("delete", "xrd/apps.recorded.example.org", "--wait=false")
+	expect(try(migration.Rollback, migration.Options{}), handback.ErrBlocked.Error(), name)
+	if err := m.run(remaining); !errors.Is(err, handback.ErrBlocked) {
+		t.Errorf("got error %v, want a refusal", err)
 	}
-	follow("Take over")
-	s.startOperator()
-	follow("Verify")
-	c.stop()
-	s.Must(s.Client.Create(t.Context(), (&opstest.Fixture{Env: s.Env}).Build("Operation", "stored", opstest.Steps(opstest.PlainStep))))
-	checkConditions := c.addStaleConditions("apps", "archives", "xarchives", "xrds", "configurations", "configurationrevisions", "operations")
-	follow("Roll back")
-	s.checkRemoved()
-	checkConditions()
-	s.checkObservedGenerationIsDropped()
+	c.eventually(equals("1"), "get", "-n", crossplaneNamespace, "deployment/crosswatch", "-o", "jsonpath={.spec.replicas}")
+}
+
+func trueCondition(conditionType string) map[string]any {
+	return map[string]any{"type": conditionType, "status": "True", "reason": "Test", "lastTransitionTime": "2026-01-01T00:00:00Z"}
 }
 
 // addStaleConditions makes one object of each resource Reconciling and Stalled. The returned function
 // checks that all objects have lost the conditions that Crossplane does not maintain, and no others.
 func (c *testCluster) addStaleConditions(resources ...string) (check func()) {
 	c.t.Helper()
-	condition := func(conditionType string) map[string]any {
-		return map[string]any{"type": conditionType, "status": "True", "reason": "Test", "lastTransitionTime": "2026-01-01T00:00:00Z"}
-	}
 	for _, resource := range resources {
 		first := &unstructured.Unstructured{}
 		framework.Must(c.t, first.UnmarshalJSON([]byte(c.kubectl("get", resource, "-A", "-o", "jsonpath={.items[0]}"))))
 		conditions, _, _ := unstructured.NestedSlice(first.Object, "status", "conditions")
 		for _, conditionType := range []string{"Reconciling", "Set by a function", "Stalled"} {
 			if len(framework.FindCondition(first, conditionType)) == 0 {
-				conditions = append(conditions, condition(conditionType))
+				conditions = append(conditions, trueCondition(conditionType))
 			}
 		}
 		patch, err := json.Marshal(map[string]any{"status": map[string]any{"conditions": conditions}})
@@ -102,7 +211,8 @@ func (c *testCluster) addStaleConditions(resources ...string) (check func()) {
 		c.kubectl("patch", resource, first.GetName(), "--namespace="+first.GetNamespace(), "--subresource=status", "--type=merge", "-p", string(patch))
 	}
 	list := func() string {
-		return c.kubectl("get", strings.Join(resources, ","), "-A", "-o", `jsonpath={range .items[*]}{.apiVersion} {.metadata.name} {.status.conditions[*].type}{"\n"}{end}`)
+		// A rollback removes Responsive, and Crossplane appends it.
+		return strings.ReplaceAll(c.kubectl("get", strings.Join(resources, ","), "-A", "-o", `jsonpath={range .items[*]}{.apiVersion} {.metadata.name} {.status.conditions[*].type}{"\n"}{end}`), " Responsive", "")
 	}
 	want := regexp.MustCompile(` Reconciling| Stalled`).ReplaceAllString(list(), "")
 	want = regexp.MustCompile(`(example\.org/.*) Healthy`).ReplaceAllString(want, "$1")
