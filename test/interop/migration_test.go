@@ -142,10 +142,11 @@ func (p *platform) checkNoLeftovers() {
 	for _, account := range []string{"crosswatch", "crosswatch-rbac-manager"} {
 		p.run("diff <(" + permissions + "nobody | sort) <(" + permissions + account + " | sort)")
 	}
-	// The label managed-by stays on objects that Crossplane continues to use.
+	// The label managed-by stays on objects that Crossplane continues to use, and so does the label
+	// of a CA that Crosswatch issued.
 	p.waitFor(`kubectl get -n crossplane-system --no-headers -o custom-columns=:.kind,:.metadata.name,:.metadata.labels \
 		clusterroles,clusterrolebindings,roles,rolebindings,serviceaccounts,services,secrets,configmaps,leases,pods,deployments,networkpolicies,priorityclasses,flowschemas,validatingwebhookconfigurations,validatingadmissionpolicies |
-		sed 's/managed-by:crosswatch//' | grep crosswatch | grep -v RUN || true`, "^$")
+		sed 's/managed-by:crosswatch//; /crossplane-root-ca/s/crosswatch.io.issued//' | grep crosswatch | grep -v RUN || true`, "^$")
 	p.waitFor("kubectl get -n crossplane-system services -o name | grep -E -e '-[0-9a-f]{12}$' || true", "^$")
 	p.waitFor(`kubectl get claim,composite,managed,configmaps,xrds,pkg,pkgrev,rolloutpolicies -A -o jsonpath='{..metadata.finalizers}' >finalizers.log &&
 		! grep -o '[^"]*crosswatch[^"]*' finalizers.log`, "")

@@ -8,6 +8,7 @@ import (
 	"context"
 	"encoding/base64"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"maps"
@@ -21,6 +22,8 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/version"
 	"sigs.k8s.io/yaml"
+
+	"k8s.io/apimachinery/pkg/api/equality"
 
 	"github.com/crosswatch-io/crosswatch/internal/plugin/manifest"
 	pkggraph "github.com/crosswatch-io/crosswatch/internal/xpkg/graph"
@@ -86,12 +89,21 @@ type target struct {
 	// pod is the main pod template, changed so that it needs no other object of the release.
 	pod   *corev1.PodSpec
 	helm4 bool
+	// extra holds the objects of Crossplane's API, such as packages and Compositions.
+	extra []*unstructured.Unstructured
+	// installed is true if an earlier run has applied the release.
+	installed bool
+}
+
+// withoutImage removes the old engine's image from its values, in place.
+func withoutImage(carried fields) fields {
+	image, _ := carried["image"].(fields)
+	maps.DeleteFunc(image, func(key string, _ any) bool { return key != "pullPolicy" })
+	return carried
 }
 
 // values applies the user's options to the values that the migration carries over.
 func (m *migration) values(carried fields, defaults string) (fields, error) {
-	image, _ := carried["image"].(fields)
-	maps.DeleteFunc(image, func(key string, _ any) bool { return key != "pullPolicy" })
 	patches := slices.Concat([][]byte{[]byte(defaults)}, m.Values)
 	if i := strings.LastIndex(m.Image, ":"); i > strings.LastIndex(m.Image, "/") && !strings.Contains(m.Image, "@") {
 		patches = append(patches, fmt.Appendf(nil, "image: {repository: %q, tag: %q, ignoreTag: false}", m.Image[:i], m.Image[i+1:]))
@@ -160,10 +172,27 @@ func (m *migration) setTarget(ctx context.Context, r release) error {
 	if err := m.target.parse(); err != nil {
 		return fmt.Errorf("cannot use the chart of release %s: %w", r.Name, err)
 	}
-	if m.switched() {
-		return nil
+	return m.checkTarget(ctx)
+}
+
+func (m *migration) checkTarget(ctx context.Context) error {
+	// The user may have repaired the new release since an earlier run installed it.
+	live, err := m.latest(ctx, selection{apiVersion: "v1", kinds: "Secret", labels: "owner=" + ownerHelm + ",name=" + m.target.Name})
+	if m.target.installed = m.resumed && m.switched() && live.status == "deployed"; err != nil || m.target.installed {
+		return err
 	}
-	m.printf("Helm release %s/%s gets the values %v.", m.namespace, m.target.Name, slices.Sorted(maps.Keys(r.Values)))
+	for _, want := range m.target.extra {
+		err := m.each(ctx, func(have *unstructured.Unstructured) error {
+			if equality.Semantic.DeepDerivative(want.Object["spec"], have.Object["spec"]) {
+				return nil
+			}
+			return errors.New("the value extraObjects would change its spec: correct that value with --chart and --values")
+		}, selection{apiVersion: want.GetAPIVersion(), kinds: want.GetKind(), names: want.GetName()})
+		if err != nil {
+			return err
+		}
+	}
+	m.printf("Helm release %s/%s gets the values %v.", m.namespace, m.target.Name, slices.Sorted(maps.Keys(m.target.Values)))
 	return m.checkPackages(ctx)
 }
 
@@ -174,6 +203,9 @@ func (t *target) parse() error {
 	}
 	accounts := map[string]fields{}
 	for _, u := range objects {
+		if strings.Contains(u.GetAPIVersion(), ".crossplane.io/") {
+			t.extra = append(t.extra, u)
+		}
 		switch d := (&appsv1.Deployment{}); u.GetKind() {
 		case "ServiceAccount":
 			accounts[u.GetName()] = u.Object
@@ -214,7 +246,7 @@ func (m *migration) checkPackages(ctx context.Context) error {
 
 // start applies the target. It is the only action that starts an engine.
 func (m *migration) start(ctx context.Context) error {
-	if err := m.checkStopped(ctx); err != nil {
+	if err := m.checkStopped(ctx); err != nil || m.target.installed {
 		return err
 	}
 	t := &m.target

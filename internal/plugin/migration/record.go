@@ -7,11 +7,14 @@ import (
 	"bytes"
 	"compress/gzip"
 	"context"
+	"crypto/sha256"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
+	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -40,8 +43,9 @@ type record struct {
 	Release       string `json:"release"`
 	TargetRelease string `json:"targetRelease"`
 	// Operations is true if the old engine ran Operations.
-	Operations bool             `json:"operations"`
-	Replicas   map[string]int32 `json:"replicas"`
+	Operations  bool             `json:"operations"`
+	GracePeriod time.Duration    `json:"gracePeriod"`
+	Replicas    map[string]int32 `json:"replicas"`
 	// Inventory is nil if it did not fit into the ConfigMap.
 	Inventory inventory `json:"inventory"`
 }
@@ -74,11 +78,22 @@ func (m *migration) ranOperations() bool {
 	return m.from.flag("enable-operations", m.from.name == crosswatch && m.from.core.Name != "")
 }
 
+// gracePeriod returns the operator's --deletion-grace-period, or zero if it has the default.
+func (m *migration) gracePeriod() (period time.Duration) {
+	if m.resumed {
+		return m.record.GracePeriod
+	}
+	for _, match := range regexp.MustCompile(`-deletion-grace-period[= ](\S+)`).FindAllStringSubmatch(strings.Join(argsOf(&m.from.core), " "), -1) {
+		period, _ = time.ParseDuration(match[1]) // The operator does not start with an invalid value.
+	}
+	return period
+}
+
 func (m *migration) recordStep() Step {
 	return step("Record the identity, revision and health of all objects", func(ctx context.Context) (err error) {
 		m.record = record{
 			Namespace: m.namespace, To: m.to.name, Release: m.sourceRelease(), TargetRelease: m.target.Name,
-			Operations: m.ranOperations(), Replicas: map[string]int32{},
+			Operations: m.ranOperations(), GracePeriod: m.gracePeriod(), Replicas: map[string]int32{},
 		}
 		for _, d := range m.from.deployments {
 			m.record.Replicas[d.Name] = ptr.Deref(d.Spec.Replicas, 1)
@@ -145,6 +160,10 @@ func propertiesOf(u *unstructured.Unstructured) map[string]string {
 		"UID":           string(u.GetUID()),
 		"external name": u.GetAnnotations()["crossplane.io/external-name"],
 		"revision":      text(u.Object, "spec.compositionRevisionRef.name") + text(u.Object, "spec.crossplane.compositionRevisionRef.name"),
+	}
+	if u.GetName() == caSecret {
+		certificate, _, _ := unstructured.NestedString(u.Object, "data", corev1.TLSCertKey)
+		properties["certificate"] = fmt.Sprintf("%x", sha256.Sum256([]byte(certificate)))
 	}
 	conditions := []string{"Established", "Offered", "Synced", "Ready"}
 	// Only packages have a Healthy condition under both engines.

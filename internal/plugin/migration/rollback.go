@@ -18,6 +18,8 @@ import (
 	"k8s.io/client-go/util/retry"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"k8s.io/apimachinery/pkg/util/sets"
+
 	"github.com/crosswatch-io/crosswatch/internal/function"
 	"github.com/crosswatch-io/crosswatch/internal/plugin/handback"
 	pkggraph "github.com/crosswatch-io/crosswatch/internal/xpkg/graph"
@@ -90,7 +92,7 @@ func Rollback(ctx context.Context, cfg *rest.Config, o Options) (Plan, error) {
 	}
 	// A resumed rollback meets its blockers in the step that can start the operator again.
 	if !m.resumed && !m.switched() {
-		if err := r.inspect(ctx); err != nil {
+		if err := r.inspect(ctx, r.operatorRuns()); err != nil {
 			return Plan{}, err
 		}
 	}
@@ -127,7 +129,7 @@ func (r *rollback) preparations() (steps []Step) {
 	if r.target.pod != nil && !r.switched() {
 		steps = append(steps, r.imageStep(r.target.pod, "--help"))
 	}
-	if r.from.enabled() && r.from.core.Status.AvailableReplicas > 0 {
+	if r.operatorRuns() {
 		steps = append(steps, step("Pin the XRs and detach the resources that need it", func(ctx context.Context) error {
 			return handback.Prepare(ctx, r.clients, r.features(), r.Out)
 		}))
@@ -147,11 +149,12 @@ func (r *rollback) cleanupStep() Step {
 func (r *rollback) byCommit(tool string) Plan {
 	if r.from.enabled() {
 		return Plan{r.preparations(), tool + " manages Crosswatch. Commit these values, wait for the sync, and run this command again:\n\n" +
-			"replicas: 0\nrbacManager: {replicas: 0}"}
+			"replicas: 0\nrbacManager: {replicas: 0}\n\nDo not change the chart yet: the next run removes finalizers, short-lived certificates\n" +
+			"and ProtectionPolicy crosswatch-rollback."}
 	}
 	stopped := func(ctx context.Context) error { return r.await(ctx, r.checkStopped) }
 	return Plan{
-		[]Step{step("Wait until Crosswatch has stopped, and delete its webhooks", stopped, r.inspect, r.deleting(admissionObjects...)), r.cleanupStep()},
+		[]Step{step("Wait until Crosswatch has stopped, and delete its webhooks", stopped, r.inspectStopped, r.deleting(admissionObjects...)), r.cleanupStep()},
 		tool + " manages Crosswatch. In one commit, change the chart to Crossplane's, and remove the replica\n" +
 			"counts, the image and Crosswatch's own args from the values. Do not delete the release or prune a CRD.",
 	}
@@ -166,10 +169,14 @@ func (r *rollback) targetCrossplane(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	// Once Crosswatch's release is deleted, only Crossplane's has the values.
-	if done := r.switched() && r.sourceRelease() != "" && source.Version == 0; r.Chart == "" {
+	// If Crosswatch has no release, only Crossplane's has the values.
+	switch {
+	case r.Chart == "":
 		err = r.checkRestorable(stored, source)
-	} else if !done {
+	case source.Version == 0 && stored.Version > 0:
+		stored.Version = 0
+		stored.Values, err = r.values(stored.Values, "")
+	default:
 		stored, err = r.newRelease(cmp.Or(stored.Name, "crossplane"), source.Values)
 	}
 	if err != nil {
@@ -199,8 +206,15 @@ func (r *rollback) checkRestorable(stored, source release) error {
 		return errors.New("the cluster has no Helm release of Crossplane to restore: pass the path or URL of Crossplane's chart with --chart")
 	case r.Image != "" || len(r.Values) > 0:
 		return errors.New("--image and --values need --chart, because the archived release is restored as it was")
-	case source.Version > 0 && !equality.Semantic.DeepEqual(items(source.Values, "extraObjects"), items(stored.Values, "extraObjects")):
-		return fmt.Errorf("restoring Helm release %s would undo your changes to extraObjects: pass Crossplane's chart with --chart", stored.Name)
+	case source.Version == 0:
+		return nil
+	}
+	// A takeover sets the omitted values itself.
+	keys := sets.KeySet(source.Values).Union(sets.KeySet(stored.Values)).Delete("image", "args", "queryAPI", "rbacManager")
+	for _, key := range sets.List(keys) {
+		if !equality.Semantic.DeepEqual(source.Values[key], stored.Values[key]) {
+			return fmt.Errorf("restoring Helm release %s would undo your change to the value %s: pass Crossplane's chart with --chart", stored.Name, key)
+		}
 	}
 	return nil
 }
@@ -215,7 +229,7 @@ func (r *rollback) newRelease(name string, carried fields) (release, error) {
 	if r.ranOperations() {
 		args = "--enable-operations"
 	}
-	values, err := r.values(carried, fmt.Sprintf("{args: [%s], rbacManager: {args: []}, provider: {defaultActivations: []}}", args))
+	values, err := r.values(withoutImage(carried), fmt.Sprintf("{args: [%s], rbacManager: {args: []}, provider: {defaultActivations: []}}", args))
 	return release{Name: name, Values: values}, err
 }
 
@@ -233,22 +247,35 @@ func (r *rollback) checkVersion() error {
 
 func (r *rollback) features() handback.Options {
 	return handback.Options{
+		GracePeriod:       r.gracePeriod(),
 		FunctionsByDigest: r.target.flag("enable-pipeline-oci-references", false),
 		DeletionPolicies:  r.target.flag("enable-function-controlled-deletion", false),
 	}
 }
 
-func (r *rollback) inspect(ctx context.Context) error {
+func (r *rollback) inspect(ctx context.Context, operatorRuns bool) error {
 	plan, err := handback.Inspect(ctx, r.clients, r.features())
 	if plan.Print(r.Out); err == nil && len(plan.Blockers()) > 0 {
 		return handback.ErrBlocked
 	}
+	if err == nil && !operatorRuns && plan.Detaches() {
+		return errNeedsOperator
+	}
 	return err
+}
+
+// Only the operator can show what else a pipeline omits once a resource is detached.
+var errNeedsOperator = fmt.Errorf("%w: held resources can be detached only while the operator runs, so start it or pause their XRs", handback.ErrBlocked)
+
+func (r *rollback) inspectStopped(ctx context.Context) error { return r.inspect(ctx, false) }
+
+func (r *rollback) operatorRuns() bool {
+	return r.from.enabled() && r.from.core.Status.AvailableReplicas > 0
 }
 
 // inspectOrRestart abandons the rollback on a blocker, which usually takes the operator to resolve.
 func (r *rollback) inspectOrRestart(ctx context.Context) error {
-	err := r.inspect(ctx)
+	err := r.inspectStopped(ctx)
 	if !errors.Is(err, handback.ErrBlocked) || r.from.core.Name == "" {
 		return err
 	}
@@ -265,6 +292,9 @@ func (r *rollback) handBack(ctx context.Context) error {
 		return err
 	}
 	handback.Plan{Findings: slices.Concat(plan.Preparations(), plan.Blockers())}.Print(r.Out)
+	if plan.Detaches() {
+		return errNeedsOperator
+	}
 	if err := plan.Apply(ctx); err != nil {
 		return err
 	}

@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/client-go/rest"
@@ -92,7 +93,7 @@ func (m *migration) targetCrosswatch(ctx context.Context) error {
 }
 
 func (m *migration) crosswatchValues(carried fields) (fields, error) {
-	values, err := m.values(carried, takeoverValues)
+	values, err := m.values(withoutImage(carried), takeoverValues)
 	if err != nil {
 		return nil, err
 	}
@@ -130,7 +131,12 @@ func (m *migration) takeoverByCommit(ctx context.Context) (Plan, error) {
 	if m.Image == "" {
 		return Plan{}, fmt.Errorf("--image is required, because %s manages Crossplane", m.from.gitOpsTool())
 	}
-	values, err := m.crosswatchValues(nil)
+	args := m.from.core.Spec.Template.Spec.Containers[0].Args
+	carried := fields{}
+	for _, arg := range slices.Backward(args[slices.Index(args, "start")+1:]) {
+		prependArg(carried, arg)
+	}
+	values, err := m.crosswatchValues(carried)
 	if err != nil {
 		return Plan{}, err
 	}
@@ -157,7 +163,7 @@ Crosswatch's chart, set the sync option ServerSideApply=true, and enable pruning
 
 replicas: 0
 rbacManager: {replicas: 0}
-secrets: {customAnnotations: {helm.sh/resource-policy: keep}}
+secrets: {customAnnotations: {helm.sh/resource-policy: keep, kustomize.toolkit.fluxcd.io/prune: disabled}}
 
 When Crossplane's pods are gone, remove them and change the chart to Crosswatch's in a second commit.`,
 }

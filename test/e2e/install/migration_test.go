@@ -68,6 +68,10 @@ func TestTakeOverAndRollBack(t *testing.T) {
 	m.Must(m.Client.Create(t.Context(), (&opstest.Fixture{Env: m.Env}).Build("Operation", "stored", opstest.Steps(opstest.PlainStep))))
 	checkConditions := c.addStaleConditions("apps", "archives", "xarchives", "xrds", "configurations", "configurationrevisions", "operations")
 	m.options.Values = nil
+	if _, err := migration.Rollback(t.Context(), m.config, m.options); !strings.Contains(fmt.Sprint(err), "your change to the value replicas") {
+		t.Errorf("got error %v, want a refusal to restore the old values", err)
+	}
+	m.options.Chart = "crossplane"
 	m.migrate(migration.Rollback)
 	m.checkRemoved()
 	for revision := range strings.FieldsSeq(c.kubectl("get", "functionrevisions", "-o", "jsonpath={.items[*].metadata.name}")) {
