@@ -87,6 +87,12 @@ func (o object) condition(conditionType string) commonv1.Condition {
 	return status.GetCondition(conditionType)
 }
 
+// isOutdated reports whether the spec has changed since a reconcile that recorded its generation.
+func (o object) isOutdated() bool {
+	observed := o.condition(commonv1.TypeSynced).ObservedGeneration
+	return observed > 0 && observed < o.GetGeneration()
+}
+
 // severity returns Warning for a paused XR or claim, which Crossplane leaves alone, and else Blocker.
 func (o object) severity() Severity {
 	if xr.New(o.Unstructured, false).Paused() {

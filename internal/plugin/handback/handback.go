@@ -59,7 +59,7 @@ type Finding struct {
 	// Remedy describes how to resolve the finding, or how to undo a Preparation.
 	Remedy string `json:"remedy"`
 
-	// These are set for a Preparation.
+	// xr is the XR or claim whose next reconcile resolves the finding, if any. apply is set for a Preparation.
 	xr    object
 	apply func(context.Context) error
 }

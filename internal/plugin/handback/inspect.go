@@ -189,6 +189,11 @@ func (in *inspection) checkSynced(c composite) {
 	message := fmt.Sprintf("It is not synced (%s), so Crossplane may run a pipeline whose deletions and adoptions are unknown.", cmp.Or(synced.Reason, "no status"))
 	switch {
 	case synced.Status == corev1.ConditionTrue:
+		if i := slices.IndexFunc(c.selectors(), object.isOutdated); i >= 0 {
+			in.refuse("NotSynced", c, "The operator has not reconciled its last edit, so Crossplane may run a pipeline whose deletions are unknown.",
+				"Run the command again while the operator runs.")
+			in.plan.Findings[len(in.plan.Findings)-1].xr = c.selectors()[i]
+		}
 	case c.xr().Paused():
 		in.add(Warning, "NotSynced", c.String(), message, "Check what its pipeline desires before you resume it.")
 	case len(c.xr().AllRefs()) == 0:

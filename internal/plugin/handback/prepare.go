@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"time"
 
 	"k8s.io/apimachinery/pkg/util/wait"
@@ -28,7 +29,7 @@ const (
 // blockers too, and then returns ErrBlocked.
 func Prepare(ctx context.Context, clients Clients, options Options, w io.Writer) error {
 	for round := range maxRounds {
-		plan, err := Inspect(ctx, clients, options)
+		plan, err := inspectReconciled(ctx, clients, options)
 		if err != nil {
 			return err
 		}
@@ -52,6 +53,18 @@ func Prepare(ctx context.Context, clients Clients, options Options, w io.Writer)
 		}
 	}
 	return errors.New("XRs keep needing preparations: suspend the tool that undoes them, and try again")
+}
+
+// inspectReconciled is like Inspect, but waits while the only blockers are reconciles in progress.
+func inspectReconciled(ctx context.Context, clients Clients, options Options) (Plan, error) {
+	for round := 1; ; round++ {
+		plan, err := Inspect(ctx, clients, options)
+		blockers := plan.Blockers()
+		lasts := func(f Finding) bool { return f.xr.Unstructured == nil || awaitReconcile(ctx, f.xr) != nil }
+		if len(blockers) == 0 || round == maxRounds || slices.ContainsFunc(blockers, lasts) {
+			return plan, err
+		}
+	}
 }
 
 func awaitReconcile(ctx context.Context, x object) error {
