@@ -204,7 +204,7 @@ linters:
             - github.com/crosswatch-io/crosswatch/internal/version$
             - github.com/crosswatch-io/crosswatch/internal/xpkg/graph$
             - github.com/crosswatch-io/crosswatch/internal/xr$
-            - github.com/crosswatch-io/crosswatch/internal/xr/protect$
+            - github.com/crosswatch-io/crosswatch/internal/xr/health$
             - github.com/crosswatch-io/crosswatch/internal/xr/protect$
             - github.com/crosswatch-io/crosswatch/internal/xr/xcrd$
           deny:

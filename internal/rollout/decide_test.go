@@ -488,7 +488,7 @@ func TestRevertWithdrawsRevisionsThatXRsStillSelect(t *testing.T) {
 		w.publish("db-v2." + strconv.Itoa(i))
 		w.expect(api.ReasonRolloutComplete, 2)
 	}
-	w.expectRevisions("v1 v1 v2.9")
+	w.expectRevisions("v1,v1,v2.9")
 	w.expectMessage(api.TypeRolledOut, "behind: 2")
 }
 
@@ -504,7 +504,7 @@ func TestAbortEndsACatchUp(t *testing.T) {
 	w.run(time.Hour)
 	w.xrs[0].SetAnnotations(nil)
 	w.expect(api.ReasonRolloutComplete, 2)
-	w.expectRevisions("v1 v1 v3")
+	w.expectRevisions("v1,v1,v3")
 }
 
 func TestApprovalOfDeletionsLastsForOneRollout(t *testing.T) {

@@ -112,14 +112,14 @@ func TestNewLabelLiftsNeitherAHaltNorAnAbort(t *testing.T) {
 	w.halt("db-bad", 0)
 	for i := range 3 {
 		w.halt("db-bad." + strconv.Itoa(i))
-		w.expectRevisions("bad v1 v1")
+		w.expectRevisions("bad,v1,v1")
 	}
 	w.policy.Spec.Abort = &api.RolloutAbort{Revision: "db-bad.2"}
 	w.expect(api.ReasonAborted)
 	w.publish("db-bad.next")
 	w.run(time.Hour)
 	w.expect(api.ReasonAborted)
-	w.expectRevisions("v1 v1 v1")
+	w.expectRevisions("v1,v1,v1")
 
 	t.Log("An annotation that the operator interprets is a change.")
 	w.publish("db-bad.moved").Annotations = map[string]string{v1.AnnotationMoved: `{"a": "b"}`}
@@ -402,7 +402,7 @@ func TestAbortDoesNotReturnAnXRThatACompletedRolloutLeftBehind(t *testing.T) {
 	w.xrs[0].SetAnnotations(nil)
 	w.policy.Spec.Abort = &api.RolloutAbort{Revision: "db-bad"}
 	w.expect(api.ReasonAborted)
-	w.expectRevisions("v2 v3 v3")
+	w.expectRevisions("v2,v3,v3")
 }
 
 func TestRollbackOfAChannelStaysVisibleAndCanBeRetried(t *testing.T) {
@@ -416,7 +416,7 @@ func TestRollbackOfAChannelStaysVisibleAndCanBeRetried(t *testing.T) {
 	w.xrs[0].outcomes = nil
 	w.retry()
 	w.run(10 * time.Minute)
-	w.expectRevisions("v3 v3 v4")
+	w.expectRevisions("v3,v3,v4")
 }
 
 func TestLateWriteOfAConsumerRestartsTheSettlingTime(t *testing.T) {

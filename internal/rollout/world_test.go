@@ -298,14 +298,14 @@ func (w *world) halt(revision string, updated ...int) {
 	w.expect(v1alpha1.ReasonTooManyFailures, updated...)
 }
 
-// expectRevisions checks the revisions of all XRs, without the prefix and separated by spaces.
+// expectRevisions checks the revisions of all XRs, without the prefix and separated by commas.
 func (w *world) expectRevisions(want string) {
 	w.t.Helper()
 	got := make([]string, len(w.xrs))
 	for i, x := range w.xrs {
 		got[i] = strings.TrimPrefix(x.CompositionRevisionRef(), "db-")
 	}
-	if strings.Join(got, " ") != want {
+	if strings.Join(got, ",") != want {
 		w.t.Fatalf("the XRs use %v, want %s: %+v", got, want, w.policy.Status)
 	}
 }

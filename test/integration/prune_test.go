@@ -190,7 +190,7 @@ func TestDeletionWarnsOfProtectedResources(t *testing.T) {
 func TestPluginRefusesToEditFieldsThatAreInGit(t *testing.T) {
 	env := newPruneEnv(t)
 	sync := func(format string, args ...any) *unstructured.Unstructured {
-		obj := &unstructured.Unstructured{Object: env.ParseYAML(fmt.Sprintf(format, args...))}
+		obj := &unstructured.Unstructured{Object: env.ParseYAML("%s", fmt.Sprintf(format, args...))}
 		env.Must(env.Client.Apply(t.Context(), client.ApplyConfigurationFromUnstructured(obj), client.FieldOwner("kustomize-controller")))
 		return obj
 	}
