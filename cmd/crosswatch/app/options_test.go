@@ -58,7 +58,7 @@ func TestAddFlags(t *testing.T) {
 		AllowDevelopmentFunctions: true, Inspect: "unix:/i", LogLevel: LogLevelDebug, LogFormat: LogFormatConsole,
 		DeletionGracePeriod: 7 * time.Minute, ForbidAdoption: true, EnableRevisionGC: true, WebhookClientAuth: webhooks.ClientAuth{CAFile: "w", Name: "apiserver"},
 		RetryBaseDelay: got.RetryBaseDelay, RetryMaxDelay: got.RetryMaxDelay, FunctionCallTimeout: 8 * time.Minute,
-		FunctionRolloutPeriod: got.FunctionRolloutPeriod, FailureTolerance: got.FailureTolerance,
+		FunctionRolloutPeriod: got.FunctionRolloutPeriod, FailureTolerance: got.FailureTolerance, CreationGracePeriod: got.CreationGracePeriod,
 		Clock: got.Clock, Breaker: got.Breaker, WebhookLifetimes: got.WebhookLifetimes,
 		PackageRuntime: "External",
 		Registry:       RegistryOptions{CacheDir: "d", CABundlePath: "b", ServiceAccount: "a", Timeout: 6 * time.Minute, TrustedRootPath: "t"},
