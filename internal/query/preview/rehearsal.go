@@ -22,6 +22,7 @@ import (
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
+	"github.com/crosswatch-io/crosswatch/internal/gitops"
 	"github.com/crosswatch-io/crosswatch/internal/redact"
 	"github.com/crosswatch-io/crosswatch/internal/shard"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
@@ -243,6 +244,25 @@ func withoutBookkeeping(obj *unstructured.Unstructured) map[string]any {
 	delete(status, "connectionDetails")
 	view["status"] = status
 	return view
+}
+
+// takeoverView returns the view of the other objects that a sandbox writes. For a claim, it omits the
+// annotations that only keep Argo CD from pruning the XR, which every takeover adds.
+func (w *walk) takeoverView(box *Sandbox) func(*unstructured.Unstructured) map[string]any {
+	if k := w.kinds[box.key.Kind]; k == nil || !k.isClaim {
+		return withoutStatus
+	}
+	return func(obj *unstructured.Unstructured) map[string]any {
+		view := &unstructured.Unstructured{Object: withoutStatus(obj)}
+		annotations := view.GetAnnotations()
+		delete(annotations, gitops.ArgoSyncOptions)
+		delete(annotations, gitops.ArgoCompareOptions)
+		if len(annotations) == 0 {
+			annotations = nil
+		}
+		view.SetAnnotations(annotations)
+		return view.Object
+	}
 }
 
 // warnIfFailing tells the failures that a takeover would inherit from those that it would cause.

@@ -224,13 +224,13 @@ func (w *walk) commit(box *Sandbox, r *result) (changed []objectKey) {
 	for _, warning := range box.Warnings {
 		r.Warnings = append(r.Warnings, w.secrets.Text(warning))
 	}
-	ownView := onlyStatus
+	ownView, otherView := onlyStatus, withoutStatus
 	if w.takeover != nil {
-		ownView = withoutBookkeeping
+		ownView, otherView = withoutBookkeeping, w.takeoverView(box)
 		box.recordOwnChange()
 	}
 	for _, key := range slices.SortedFunc(maps.Keys(box.writes), compareKeys) {
-		c, view := w.withDelay(box, box.writes[key]), withoutStatus
+		c, view := w.withDelay(box, box.writes[key]), otherView
 		if key == box.key {
 			view = ownView
 		}

@@ -237,6 +237,8 @@ func TestRehearsalPredictsTheTakeover(t *testing.T) {
 	c.serveKubelet()
 	direct := c.setEndpoint("dns:///render.shop:9443")
 
+	// The options that the XR gains for Argo CD are not a change.
+	c.kubectl("annotate", "-n", "shop", "database/orders", "xdatabase/orders-xr", "argocd.argoproj.io/sync-wave=1")
 	const protected = `Becomes protected: resource "data" (PersistentVolumeClaim) of Composition "apps"` + "\n  App/steady (shop)\n\n"
 	if out := c.rehearse(cli.ExitOK, ""); out != protected+"Summary: 0 removed, 0 added, 0 modified. XRs: 0 changed, 13 unchanged, 0 failed.\n" {
 		t.Errorf("got output for a cluster that a takeover leaves alone:\n%s", out)
@@ -245,6 +247,7 @@ func TestRehearsalPredictsTheTakeover(t *testing.T) {
 		t.Errorf("got no remedy for a user without permissions:\n%s", out)
 	}
 
+	c.kubectl("annotate", "-n", "shop", "database/orders", "xdatabase/orders-xr", "argocd.argoproj.io/sync-wave-")
 	c.patch("app/edited", `{"spec":{"resources":{"dropped":null,"changed":{"data":{"size":"large","stale":null}},
 		"new":{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"new"},"data":{"size":"small"}}}}}`)
 	c.patch("database/orders", `{"spec":{"value":"second"}}`)
