@@ -58,8 +58,7 @@ func NewCommand(o *cli.Options) *cobra.Command {
 		Example: "  kubectl crosswatch migrate takeover --chart crosswatch-0.1.0.tgz --image registry.example.org/crosswatch:v1",
 	})
 	takeover.Flags().StringSliceVar(&c.ignore, "ignore", nil, `Checks whose findings you accept: those of "check", and "rehearsal".`)
-	cmd := &cobra.Command{Use: "migrate", Short: "Replace Crossplane with Crosswatch, or return to Crossplane"}
-	cmd.AddCommand(takeover, c.complete(migration.Rollback, &cobra.Command{
+	rollback := c.complete(migration.Rollback, &cobra.Command{
 		Use:   "rollback",
 		Short: "Replace Crosswatch with Crossplane",
 		Long: `Restore the Helm release that the takeover archived, or install Crossplane from --chart. The command
@@ -68,7 +67,10 @@ first pins or detaches what Crossplane would change or delete, or else refuses.`
 
   # On a cluster that never ran Crossplane.
   kubectl crosswatch migrate rollback --chart crossplane-2.4.0.tgz`,
-	}))
+	})
+	rollback.Flags().StringSliceVar(&c.ignore, "ignore", nil, "Checks whose blockers you accept, such as NotSynced. Crossplane may then DELETE resources.")
+	cmd := &cobra.Command{Use: "migrate", Short: "Replace Crossplane with Crosswatch, or return to Crossplane"}
+	cmd.AddCommand(takeover, rollback)
 	return cmd
 }
 
@@ -96,7 +98,7 @@ func (c *command) run(ctx context.Context, makePlan planner) error {
 	if err != nil {
 		return fmt.Errorf("cannot load the kubeconfig: %w", err)
 	}
-	o := migration.Options{Chart: c.chart, Image: c.image, Helm: c.helm, Check: c.check, Out: c.Out}
+	o := migration.Options{Chart: c.chart, Image: c.image, Helm: c.helm, Check: c.check, Ignore: c.ignore, Out: c.Out}
 	for _, file := range c.valueFiles {
 		values, err := os.ReadFile(file)
 		if err != nil {
@@ -114,6 +116,9 @@ func (c *command) run(ctx context.Context, makePlan planner) error {
 			fmt.Fprintf(c.Out, "%3d. %s\n", i+1, step.Description)
 		}
 		if c.dryRun {
+			if plan.ByCommit {
+				fmt.Fprintf(c.Out, "\nOnly after these steps have run:\n%s\n\n", plan.Result)
+			}
 			fmt.Fprintln(c.Out, "Nothing was changed (dry run).")
 			return nil
 		}

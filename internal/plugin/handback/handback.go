@@ -11,7 +11,7 @@
 //  3. Inspect again, and Apply that Plan. If it has blockers or Detaches, start the operator again.
 //  4. Cleanup, and start Crossplane.
 //
-// Where a GitOps tool replaces the operator, only the first step precedes the change.
+// Where a GitOps tool replaces the operator, one commit stops it, and a second one starts Crossplane.
 package handback
 
 import (
@@ -33,6 +33,8 @@ type Options struct {
 	GracePeriod time.Duration
 	// XRDs limits the work to the named XRDs, with their XRs and claims. Empty means the whole cluster.
 	XRDs []string
+	// Ignore names the checks whose blockers the user accepts. They become warnings.
+	Ignore []string
 }
 
 // A Severity is the effect of a Finding on the rollback.
@@ -70,7 +72,7 @@ type Plan struct {
 }
 
 // ErrBlocked is the error of applying a Plan that has blockers.
-var ErrBlocked = errors.New("a rollback to Crossplane could lose data: resolve the blockers first")
+var ErrBlocked = errors.New("a rollback to Crossplane could lose data: resolve the blockers, or accept them with --ignore=CHECK")
 
 // Blockers returns the findings that forbid the rollback.
 func (p Plan) Blockers() []Finding { return p.with(Blocker) }

@@ -122,6 +122,9 @@ func (in *inspection) composition(name string) *v1.Composition {
 }
 
 func (in *inspection) add(severity Severity, check, subject, message, remedy string) {
+	if slices.Contains(in.Ignore, check) {
+		severity = Warning
+	}
 	in.plan.Findings = append(in.plan.Findings, Finding{Severity: severity, Check: check, Object: subject, Message: message, Remedy: remedy})
 }
 

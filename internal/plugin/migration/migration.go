@@ -38,6 +38,8 @@ type Options struct {
 	Helm func(ctx context.Context, stdin []byte, args ...string) ([]byte, error)
 	// Check returns an error to refuse a takeover. It receives the operator's future arguments.
 	Check func(ctx context.Context, namespace string, args []string) error
+	// Ignore names the checks whose blockers do not stop a rollback.
+	Ignore []string
 	// Out receives findings and progress.
 	Out io.Writer
 }
@@ -54,6 +56,8 @@ type Plan struct {
 	Steps []Step
 	// Result is the text to print after the last step.
 	Result string
+	// ByCommit is true if Result describes a change that the user must commit.
+	ByCommit bool
 }
 
 // ErrDifferences means that the migration is complete, but objects changed during it.

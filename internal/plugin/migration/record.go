@@ -91,6 +91,7 @@ func (m *migration) gracePeriod() (period time.Duration) {
 
 func (m *migration) recordStep() Step {
 	return step("Record the identity, revision and health of all objects", func(ctx context.Context) (err error) {
+		earlier := m.record.Inventory
 		m.record = record{
 			Namespace: m.namespace, To: m.to.name, Release: m.sourceRelease(), TargetRelease: m.target.Name,
 			Operations: m.ranOperations(), GracePeriod: m.gracePeriod(), Replicas: map[string]int32{},
@@ -101,6 +102,8 @@ func (m *migration) recordStep() Step {
 		if m.record.Inventory, err = m.takeInventory(ctx); err != nil {
 			return err
 		}
+		// No comparison has yet reported what an unfinished migration changed.
+		maps.Copy(m.record.Inventory, earlier)
 		return m.saveRecord(ctx, m.record)
 	})
 }

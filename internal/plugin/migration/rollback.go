@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"k8s.io/apimachinery/pkg/api/equality"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/util/version"
 	"k8s.io/client-go/rest"
@@ -35,12 +36,12 @@ var (
 			names: "crosswatch-validation crosswatch-deletion crosswatch-in-use crosswatch-keep-namespace",
 		},
 	}
+	clientCertificate = selection{apiVersion: "v1", kinds: "Secret", labels: "crosswatch.io/issued", names: "crossplane-tls-client"}
 	// runtimeObjects are created by the operator. Crossplane never renews a certificate, but issues a
 	// missing one, so they include the short-lived certificates.
 	runtimeObjects = []selection{
-		operatorStatus,
 		{apiVersion: "v1", kinds: "Secret", labels: "crosswatch.io/issued,pkg.crossplane.io/function"},
-		{apiVersion: "v1", kinds: "Secret", labels: "crosswatch.io/issued", names: "crossplane-tls-client"},
+		clientCertificate,
 		{apiVersion: "v1", kinds: "Secret", labels: ownObjects},
 		{apiVersion: rbacAPI, kinds: "ClusterRole", labels: "crosswatch.io/aggregate-to-xr-edit"},
 		{apiVersion: "coordination.k8s.io/v1", kinds: "Lease", names: "crosswatch-leader-election crosswatch-rbac-manager"},
@@ -77,12 +78,12 @@ func Rollback(ctx context.Context, cfg *rest.Config, o Options) (Plan, error) {
 	if err != nil {
 		return Plan{}, err
 	}
-	if m.complete() {
-		return Plan{Result: "Crossplane is already in control."}, nil
-	}
 	r := &rollback{migration: m}
 	if r.clients, err = handback.NewClients(cfg); err != nil {
 		return Plan{}, err
+	}
+	if m.complete() {
+		return r.afterSwap(ctx)
 	}
 	tool := m.from.gitOpsTool()
 	if tool == "" || m.Chart != "" {
@@ -99,7 +100,7 @@ func Rollback(ctx context.Context, cfg *rest.Config, o Options) (Plan, error) {
 	if tool != "" {
 		return r.byCommit(tool), nil
 	}
-	return Plan{r.steps(), "Crossplane is in control."}, nil
+	return Plan{Steps: r.steps(), Result: "Crossplane is in control."}, nil
 }
 
 func (r *rollback) steps() []Step {
@@ -139,23 +140,49 @@ func (r *rollback) preparations() (steps []Step) {
 
 func (r *rollback) cleanupStep() Step {
 	return step("Remove Crosswatch's conditions, finalizers and certificates",
-		r.handBack, r.clearResponsive, r.deleteRevisionServices, r.deleting(runtimeObjects...),
+		r.handBack, r.clearResponsive, r.removeRuntimeObjects, r.deleting(operatorStatus))
+}
+
+func (r *rollback) removeRuntimeObjects(ctx context.Context) error {
+	return errors.Join(r.deleteRevisionServices(ctx), r.deleting(runtimeObjects...)(ctx),
 		// Crossplane needs the permissions that users granted only to Crosswatch.
 		r.patching(selection{apiVersion: rbacAPI, kinds: "ClusterRole", labels: "crosswatch.io/aggregate-to-crosswatch=true," + labelName + "!=crosswatch"},
-			`{"metadata":{"labels":{"rbac.crossplane.io/aggregate-to-crossplane":"true"}}}`))
+			`{"metadata":{"labels":{"rbac.crossplane.io/aggregate-to-crossplane":"true"}}}`)(ctx))
+}
+
+// afterSwap plans the cleanup that is left if another tool replaced the operator with Crossplane. The
+// operator's status shows that, so it is deleted last.
+func (r *rollback) afterSwap(ctx context.Context) (Plan, error) {
+	left := false
+	err := r.each(ctx, func(*unstructured.Unstructured) error { left = true; return nil }, operatorStatus)
+	if err != nil || !left {
+		return Plan{Result: "Crossplane is already in control."}, err
+	}
+	cleanup := func(ctx context.Context) error { return handback.Cleanup(ctx, r.clients, r.features()) }
+	// Crossplane's pod mounts this Secret, and its init container fills it if it is empty.
+	emptyCertificate := r.patching(clientCertificate,
+		`{"metadata":{"labels":{"crosswatch.io/issued":null,"`+labelName+`":null}},"data":{"ca.crt":"","tls.crt":"","tls.key":""}}`)
+	restart := r.deleting(selection{apiVersion: "v1", kinds: "Pod", labels: metav1.FormatLabelSelector(r.to.core.Spec.Selector)},
+		selection{apiVersion: "v1", kinds: "Pod", labels: "pkg.crossplane.io/function"})
+	return Plan{Result: "Crossplane is in control.", Steps: []Step{
+		step("Remove Crosswatch's webhooks, conditions, finalizers and certificates",
+			r.checkStopped, r.deleting(admissionObjects...), cleanup, emptyCertificate, r.removeRuntimeObjects),
+		step("Restart Crossplane and the functions with new certificates", restart, r.deleting(operatorStatus)),
+	}}, nil
 }
 
 // byCommit needs two commits, because Crossplane would start without waiting for the operator to stop.
 func (r *rollback) byCommit(tool string) Plan {
 	if r.from.enabled() {
-		return Plan{r.preparations(), tool + " manages Crosswatch. Commit these values, wait for the sync, and run this command again:\n\n" +
+		return Plan{ByCommit: true, Steps: r.preparations(), Result: tool + " manages Crosswatch. Commit these values, wait for the sync, and run this command again:\n\n" +
 			"replicas: 0\nrbacManager: {replicas: 0}\n\nDo not change the chart yet: the next run removes finalizers, short-lived certificates\n" +
 			"and ProtectionPolicy crosswatch-rollback."}
 	}
 	stopped := func(ctx context.Context) error { return r.await(ctx, r.checkStopped) }
 	return Plan{
-		[]Step{step("Wait until Crosswatch has stopped, and delete its webhooks", stopped, r.inspectStopped, r.deleting(admissionObjects...)), r.cleanupStep()},
-		tool + " manages Crosswatch. In one commit, change the chart to Crossplane's, and remove the replica\n" +
+		ByCommit: true,
+		Steps:    []Step{step("Wait until Crosswatch has stopped, and delete its webhooks", stopped, r.inspectStopped, r.deleting(admissionObjects...)), r.cleanupStep()},
+		Result: tool + " manages Crosswatch. In one commit, change the chart to Crossplane's, and remove the replica\n" +
 			"counts, the image and Crosswatch's own args from the values. Do not delete the release or prune a CRD.",
 	}
 }
@@ -247,6 +274,7 @@ func (r *rollback) checkVersion() error {
 
 func (r *rollback) features() handback.Options {
 	return handback.Options{
+		Ignore:            r.Ignore,
 		GracePeriod:       r.gracePeriod(),
 		FunctionsByDigest: r.target.flag("enable-pipeline-oci-references", false),
 		DeletionPolicies:  r.target.flag("enable-function-controlled-deletion", false),
@@ -258,14 +286,31 @@ func (r *rollback) inspect(ctx context.Context, operatorRuns bool) error {
 	if plan.Print(r.Out); err == nil && len(plan.Blockers()) > 0 {
 		return handback.ErrBlocked
 	}
-	if err == nil && !operatorRuns && plan.Detaches() {
+	if err == nil && !operatorRuns && r.needsOperator(plan) {
 		return errNeedsOperator
 	}
 	return err
 }
 
 // Only the operator can show what else a pipeline omits once a resource is detached.
-var errNeedsOperator = fmt.Errorf("%w: held resources can be detached only while the operator runs, so start it or pause their XRs", handback.ErrBlocked)
+var errNeedsOperator = fmt.Errorf("%w. Check Held needs the operator to detach resources safely, so start it or pause their XRs", handback.ErrBlocked)
+
+func (r *rollback) needsOperator(plan handback.Plan) bool {
+	return plan.Detaches() && !slices.Contains(r.Ignore, "Held")
+}
+
+// withRestartHint adds the command that restores the operator's deleted Deployments to a refusal.
+func (r *rollback) withRestartHint(ctx context.Context, refusal error) error {
+	if !errors.Is(refusal, handback.ErrBlocked) {
+		return refusal
+	}
+	how := "apply its manifests again"
+	source, err := r.latest(ctx, recordsOf(r.sourceRelease()))
+	if source.Version > 0 && r.from.gitOpsTool() == "" {
+		how = fmt.Sprintf("run: helm rollback %s %d -n %s --no-hooks", source.Name, source.Version, r.namespace)
+	}
+	return errors.Join(fmt.Errorf("%w\nNo engine is running. To start Crosswatch, %s", refusal, how), err)
+}
 
 func (r *rollback) inspectStopped(ctx context.Context) error { return r.inspect(ctx, false) }
 
@@ -277,7 +322,7 @@ func (r *rollback) operatorRuns() bool {
 func (r *rollback) inspectOrRestart(ctx context.Context) error {
 	err := r.inspectStopped(ctx)
 	if !errors.Is(err, handback.ErrBlocked) || r.from.core.Name == "" {
-		return err
+		return r.withRestartHint(ctx, err)
 	}
 	r.printf("  Starting Crosswatch again.")
 	if restartErr := r.scale(ctx, r.record.Replicas); restartErr != nil {
@@ -292,11 +337,11 @@ func (r *rollback) handBack(ctx context.Context) error {
 		return err
 	}
 	handback.Plan{Findings: slices.Concat(plan.Preparations(), plan.Blockers())}.Print(r.Out)
-	if plan.Detaches() {
-		return errNeedsOperator
+	if r.needsOperator(plan) {
+		return r.withRestartHint(ctx, errNeedsOperator)
 	}
 	if err := plan.Apply(ctx); err != nil {
-		return err
+		return r.withRestartHint(ctx, err)
 	}
 	return handback.Cleanup(ctx, r.clients, r.features())
 }

@@ -40,7 +40,7 @@ func Takeover(ctx context.Context, cfg *rest.Config, o Options) (Plan, error) {
 			return Plan{}, err
 		}
 	}
-	return Plan{m.takeoverSteps(), "Crosswatch is in control. To return to Crossplane, run: kubectl crosswatch migrate rollback"}, nil
+	return Plan{Steps: m.takeoverSteps(), Result: "Crosswatch is in control. To return to Crossplane, run: kubectl crosswatch migrate rollback"}, nil
 }
 
 func (m *migration) takeoverSteps() (steps []Step) {
@@ -150,7 +150,8 @@ func (m *migration) takeoverByCommit(ctx context.Context) (Plan, error) {
 	pod := m.from.core.Spec.Template.Spec.DeepCopy()
 	pod.Containers[0].Image = m.Image
 	return Plan{
-		Steps: []Step{m.imageStep(pod, "--version")},
+		ByCommit: true,
+		Steps:    []Step{m.imageStep(pod, "--version")},
 		Result: fmt.Sprintf("%s\nKeep the namespace and your values, and add these:\n\n%s\nSee docs/operate/gitops.md#replace-crossplane.",
 			takeoverCommits[m.from.gitOpsTool()], document),
 	}, nil

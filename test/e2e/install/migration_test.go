@@ -81,6 +81,16 @@ func TestTakeOverAndRollBack(t *testing.T) {
 	}
 	checkConditions()
 	m.checkObservedGenerationIsDropped()
+
+	// A GitOps tool that swaps the charts leaves the operator's status, conditions and certificates.
+	m.runOperator = false
+	m.reconcile(name)
+	checkConditions = c.addStaleConditions("xrds")
+	c.kubectl("create", "secret", "generic", "-n", crossplaneNamespace, "short-lived")
+	c.kubectl("label", "secret", "-n", crossplaneNamespace, "short-lived", "crosswatch.io/issued=true", "pkg.crossplane.io/function=render")
+	m.migrate(migration.Rollback)
+	checkConditions()
+	c.eventually(equals(""), "get", "-n", crossplaneNamespace, "secret/short-lived", "pod/crossplane", "--ignore-not-found")
 }
 
 func TestMigrationsContinueAfterAnInterruptionAtEachStep(t *testing.T) {
@@ -167,15 +177,21 @@ func TestMigrationsReportProblems(t *testing.T) {
 	expect(command("--yes"), "--ignore=CHECK\nexit 1", "crossplane")
 	const ignore = "--ignore=versions,rehearsal"
 	expect(command(ignore), "nothing was confirmed", "crossplane")
-	expect(command(ignore, "--dry-run"), "(dry run).\nexit 0", "crossplane")
+	expect(command(ignore, "--dry-run"), "#replace-crossplane.\n\nNothing was changed (dry run).\nexit 0", "crossplane")
 	expect(command(ignore, "--yes"), "Argo CD manages Crossplane", "crossplane")
 	c.kubectl("annotate", "-n", crossplaneNamespace, "deployment/crossplane", "argocd.argoproj.io/tracking-id-")
 
-	// The next run compares the objects with the record of the interrupted one.
+	// The next run compares the objects with the record of the interrupted one, in either direction.
 	first, _ := splitAt(m.plan(takeOver), "Start")
 	m.Must(m.run(first))
 	c.kubectl("delete", "configmaps", "-n", "recorded", "-l", "crossplane.io/composite=manual")
 	expect(try(takeOver, migration.Options{}), migration.ErrDifferences.Error(), name)
+	m.migrate(migration.Rollback)
+	first, _ = splitAt(m.plan(takeOver), "Start")
+	m.Must(m.run(first))
+	c.kubectl("delete", "configmaps", "-n", "recorded", "-l", "crossplane.io/composite")
+	expect(try(migration.Rollback, migration.Options{}), migration.ErrDifferences.Error(), "crossplane")
+	m.migrate(takeOver)
 
 	expect(try(migration.Rollback, migration.Options{Chart: "old"}), "the chart installs 2.2.0", name)
 	c.kubectl("label", "-n", crossplaneNamespace, "deployment/crosswatch", "helm.toolkit.fluxcd.io/name=crosswatch")
@@ -191,6 +207,15 @@ func TestMigrationsReportProblems(t *testing.T) {
 		t.Errorf("got error %v, want a refusal", err)
 	}
 	c.eventually(equals("1"), "get", "-n", crossplaneNamespace, "deployment/crosswatch", "-o", "jsonpath={.spec.replicas}")
+
+	// Once the Deployments are gone, the user can restore them or accept the blocker.
+	m.options.Ignore = []string{"DeletingXRD"}
+	first, _ = splitAt(m.plan(migration.Rollback), "Remove")
+	m.Must(m.run(first))
+	if got := try(migration.Rollback, migration.Options{}); !strings.Contains(fmt.Sprint(got), "helm rollback crosswatch 1 ") {
+		t.Errorf("got %v, want the command that starts the operator", got)
+	}
+	expect(try(migration.Rollback, m.options), "Crossplane is in control", "crossplane")
 }
 
 func trueCondition(conditionType string) map[string]any {
