@@ -66,6 +66,11 @@ func (s *scope) reportHealth(report *rollout.Report) {
 		return
 	}
 	report.Pending = healthy.Status == corev1.ConditionUnknown
+	if !report.Pending || report.Edited || s.xr.Paused() || s.xr.IsDeleting() {
+		report.LapsedAt = time.Time{}
+	} else if last := findCondition(s.before.Conditions(), commonv1.TypeHealthy); last != nil && last.Status == corev1.ConditionTrue {
+		report.LapsedAt, report.Cause = s.config.Clock.Now(), healthy.Message
+	}
 	switch report.Failing = healthy.Status == corev1.ConditionFalse; {
 	case report.Failing:
 		report.FailingSince, report.Cause = cmp.Or(report.FailingSince, s.config.Clock.Now()), healthy.Message

@@ -149,7 +149,8 @@ func (j *judgment) withhold(c *deletion.Candidate, o outlook) {
 	}
 }
 
-// protectOrphaned protects the managed resources that a skipped revision would have set to orphan.
+// protectOrphaned protects the managed resources that a skipped revision may have set to orphan. A later
+// release can remove an input that it needs, so a failure of its preview proves nothing.
 func (s *scope) protectOrphaned(ctx context.Context, source v1alpha1.RolloutObject, skipped []string, candidates []deletion.Candidate) {
 	for i, c := range candidates {
 		for j, object := range c.Objects {
@@ -158,7 +159,7 @@ func (s *scope) protectOrphaned(ctx context.Context, source v1alpha1.RolloutObje
 			}
 			for _, revision := range skipped[:min(len(skipped), maxForeseen)] {
 				switch o := s.foresee(ctx, map[v1alpha1.RolloutObject]string{source: revision}, len(candidates)); {
-				case o.Orphaning.Has(object.UID):
+				case o.Orphaning.Has(object.UID), o.failed && !o.retry && !c.FollowsEdit:
 					c.Objects[j].Reason = xr.HoldProtected
 				case o.retry:
 					candidates[i].Withheld = fmt.Sprintf("a RolloutPolicy skipped revision %q, which may orphan them and cannot be previewed", revision)

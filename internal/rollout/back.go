@@ -55,15 +55,13 @@ func (d *decision) sendBack(r *retreat, m *member) {
 	}
 }
 
-// origin returns the revision to which the member returns, or nil.
+// origin returns the revision to which the member returns, or nil. A revert with a new label is one move,
+// because a second switch would erase the record that approves its deletions.
 func (d *decision) origin(m *member) *v1.CompositionRevision {
-	if from := d.Revisions.Named(m.From); from != nil {
-		return from
-	}
-	if m.wanted == d.contentOf(m.From) {
+	if m.wanted == d.contentOf(m.From) && !d.status.Unproven(m.selected).IsWithdrawn() {
 		return d.Revisions.Named(m.selected)
 	}
-	return d.Revisions.StableFor(d.Policy, m.selector())
+	return cmp.Or(d.Revisions.Named(m.From), d.Revisions.StableFor(d.Policy, m.selector()))
 }
 
 // mayRollBack previews a return that no user has asked for.

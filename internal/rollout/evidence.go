@@ -4,6 +4,7 @@
 package rollout
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
@@ -23,6 +24,8 @@ type Report struct {
 	FailingSince     time.Time
 	Failing, Pending bool
 	Cause            string
+	// LapsedAt is set while Healthy is Unknown, if it was True before and no user caused the change.
+	LapsedAt time.Time
 	// EditedAt is when a user created or last edited the XR before FailingSince. Edited is true if the XR has
 	// not been healthy since.
 	EditedAt time.Time
@@ -41,7 +44,7 @@ type Evidence struct {
 	// ReconciledAt is the earliest of theirs, and ChangedAt the latest. Edited is the member's.
 	ReconciledAt, ChangedAt time.Time
 	Edited                  bool
-	// Broken is a consumer that has failed since the move without an edit of its own, or nil.
+	// Broken is a consumer that has failed or lapsed since the move without an edit of its own, or nil.
 	Broken *Report
 	// Unsettled is true if a consumer is Pending.
 	Unsettled bool
@@ -66,12 +69,12 @@ func (m *Member) Observe(p *v1alpha1.RolloutPolicy, own *Report, consumers []*Re
 	}
 }
 
-// broke reports whether the consumer failed after a move of the member, with no edit in between.
+// broke reports whether the consumer failed or lapsed after a move of the member, with no edit in between.
 func (m *Member) broke(consumer *Report) bool {
 	follows := func(move time.Time) bool {
 		return !consumer.FailingSince.Before(move) && consumer.EditedAt.Before(move)
 	}
-	return follows(m.LeftAt) || follows(m.StartedAt)
+	return follows(m.LeftAt) || follows(m.StartedAt) || consumer.LapsedAt.After(m.LeftAt)
 }
 
 // verdict returns the health of the member together with its consumers.
@@ -83,6 +86,14 @@ func (m *Member) verdict() Health {
 		return Failing
 	}
 	return Pending
+}
+
+// pendingSince returns when the verdict became Pending, or zero if that is unknown.
+func (m *Member) pendingSince() time.Time {
+	if m.Health == Healthy && m.Broken != nil {
+		return cmp.Or(m.Broken.LapsedAt, m.Broken.FailingSince)
+	}
+	return m.HealthSince
 }
 
 // isBeingEdited reports whether a member that is Pending only works on an edit, which is no sign of a bad

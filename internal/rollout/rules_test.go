@@ -430,3 +430,23 @@ func TestLateWriteOfAConsumerRestartsTheSettlingTime(t *testing.T) {
 	w.advance(time.Second)
 	w.expect(api.ReasonSoaking, 0)
 }
+
+func TestRevertWithANewLabelKeepsTheRecordOfTheReturn(t *testing.T) {
+	w := oneCanary(t)
+	w.halt("db-bad", 0)
+	w.publish("db-v1.chart")
+	if w.expect(api.ReasonRolloutComplete, 0, 1, 2); recordOf(w.policy, w.xrs[0].XR).Reason != api.ReasonReverted {
+		t.Errorf("the canary has the record %+v", recordOf(w.policy, w.xrs[0].XR))
+	}
+}
+
+func TestConsumerThatStaysUnknownFailsTheMoveAtTheDeadline(t *testing.T) {
+	w := oneCanary(t)
+	w.publish("db-v2")
+	w.run(9 * time.Minute)
+	w.xrs[0].consumers = []*Report{{Pending: true, LapsedAt: w.clock.Now()}}
+	w.run(29 * time.Minute)
+	w.expect(api.ReasonWaitingForHealth, 0)
+	w.advance(time.Minute)
+	w.expect(api.ReasonTooManyFailures, 0)
+}

@@ -110,7 +110,7 @@ func (d *decision) surveyRelapsed(s *survey, m *member, health Health) {
 	switch {
 	case health == Failing:
 		d.reopen(s, m)
-	case !m.HealthSince.IsZero() && d.isOverdue(m.HealthSince):
+	case !m.pendingSince().IsZero() && d.isOverdue(m.pendingSince()):
 		s.failures = append(s.failures, m.healthFailure(v1alpha1.ReasonDeadlineExceeded))
 	case !m.isBeingEdited():
 		s.lapsed = append(s.lapsed, m)
