@@ -87,10 +87,22 @@ func (o object) condition(conditionType string) commonv1.Condition {
 	return status.GetCondition(conditionType)
 }
 
-// isOutdated reports whether the spec has changed since a reconcile that recorded its generation.
+// isOutdated reports whether the spec has changed since a reconcile that recorded its generation. A pin
+// does not count, because it changes no resource and may follow the operator's stop.
 func (o object) isOutdated() bool {
 	observed := o.condition(commonv1.TypeSynced).ObservedGeneration
+	if observed > 0 && o.wasPinnedLast() {
+		observed++
+	}
 	return observed > 0 && observed < o.GetGeneration()
+}
+
+func (o object) wasPinnedLast() bool {
+	entries := o.GetManagedFields()
+	i := slices.IndexFunc(entries, func(e metav1.ManagedFieldsEntry) bool {
+		return e.Manager == fieldManager && e.Operation == metav1.ManagedFieldsOperationApply
+	})
+	return i >= 0 && !slices.ContainsFunc(entries, func(e metav1.ManagedFieldsEntry) bool { return e.Subresource == "" && entries[i].Time.Before(e.Time) })
 }
 
 // severity returns Warning for a paused XR or claim, which Crossplane leaves alone, and else Blocker.
