@@ -88,6 +88,10 @@ func (r *reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 	if err := cmp.Or(patch.Status(ctx, r.Client, before, revision), err); err != nil {
 		return reconcile.Result{}, err
 	}
+	// This follows the write, so that a reconcile from a stale cache does not repeat it.
+	if !pkgreconcile.IsEstablished(before) && pkgreconcile.IsEstablished(revision) {
+		pkgreconcile.Event(r.Events, revision, corev1.EventTypeNormal, ReasonSync, fmt.Sprintf("Synced the package's %d objects", len(status.ObjectRefs)))
+	}
 	return reconcile.Result{RequeueAfter: r.syncs.untilResync(req.Name, r.Clock.Now())}, nil
 }
 
@@ -276,12 +280,9 @@ func (r *reconciler) establish(ctx context.Context, revision pkgv1.Revision, sta
 		return err
 	}
 	status.ObjectRefs = refs
-	if !pkgreconcile.IsEstablished(revision) {
-		if len(content.Skipped) > 0 {
-			pkgreconcile.Event(r.Events, revision, corev1.EventTypeWarning, ReasonLint,
-				fmt.Sprintf("Skipped objects that a %s cannot install: %s", r.Kind.Name, strings.Join(content.Skipped, ", ")))
-		}
-		pkgreconcile.Event(r.Events, revision, corev1.EventTypeNormal, ReasonSync, fmt.Sprintf("Synced the package's %d objects", len(refs)))
+	if !pkgreconcile.IsEstablished(revision) && len(content.Skipped) > 0 {
+		pkgreconcile.Event(r.Events, revision, corev1.EventTypeWarning, ReasonLint,
+			fmt.Sprintf("Skipped objects that a %s cannot install: %s", r.Kind.Name, strings.Join(content.Skipped, ", ")))
 	}
 	status.SetConditions(commonv1.True(commonv1.TypeRevisionHealthy, commonv1.ReasonHealthyPackageRevision).WithObservedGeneration(revision.GetGeneration()))
 	return nil

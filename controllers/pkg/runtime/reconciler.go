@@ -340,8 +340,9 @@ func (r *runtimeReconciler) writeStatus(ctx context.Context, before, revision pk
 	if i := slices.IndexFunc(status.Conditions, previous.Same); i >= 0 {
 		status.Conditions[i].LastTransitionTime = previous.LastTransitionTime
 	}
-	if previous.Status != corev1.ConditionTrue && status.GetCondition(commonv1.TypeRuntimeHealthy).Status == corev1.ConditionTrue {
+	err := patch.Status(ctx, r.client, before, revision)
+	if err == nil && previous.Status != corev1.ConditionTrue && status.GetCondition(commonv1.TypeRuntimeHealthy).Status == corev1.ConditionTrue {
 		pkgreconcile.Event(r.events, revision, corev1.EventTypeNormal, ReasonSync, "The package's runtime is healthy")
 	}
-	return patch.Status(ctx, r.client, before, revision)
+	return err
 }
