@@ -126,7 +126,7 @@ func (in *inspection) protectionName() string {
 func (in *inspection) protectAll(ctx context.Context) error {
 	rules := []any{fields{"composition": "*"}}
 	if len(in.XRDs) > 0 {
-		rules = nil
+		rules = make([]any, 0, len(in.compositions))
 		for _, c := range in.compositions {
 			rules = append(rules, fields{"composition": c.Name})
 		}

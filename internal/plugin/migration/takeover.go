@@ -59,10 +59,10 @@ func (m *migration) takeoverSteps() (steps []Step) {
 				selection{apiVersion: "coordination.k8s.io/v1", kinds: "Lease", names: "crossplane-leader-election-core crossplane-leader-election-rbac"})),
 			step("Archive Helm release "+source+" for a rollback", m.settingOwner(source, ownerArchive)))
 	}
-	unused := []selection{
-		{apiVersion: rbacAPI, kinds: "ClusterRoleBinding", names: "crossplane crossplane-rbac-manager"},
-		{apiVersion: "v1", kinds: "Service", names: "crossplane-webhooks"},
-	}
+	unused := append(make([]selection, 0, 2+len(m.from.deployments)),
+		selection{apiVersion: rbacAPI, kinds: "ClusterRoleBinding", names: "crossplane crossplane-rbac-manager"},
+		selection{apiVersion: "v1", kinds: "Service", names: "crossplane-webhooks"},
+	)
 	for _, d := range m.from.deployments {
 		unused = append(unused, selection{apiVersion: "apps/v1", kinds: "Deployment", names: d.Name})
 	}
