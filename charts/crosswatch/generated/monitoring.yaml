@@ -1191,7 +1191,7 @@ data:
           ]
         },
         {
-          "id": 28,
+          "id": 31,
           "type": "timeseries",
           "title": "Expired responses",
           "description": "Whether an unchanged request returned the same or a different response after its TTL. A function without different responses is a candidate for a longer crosswatch.io/response-ttl.",
