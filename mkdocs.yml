@@ -48,6 +48,8 @@ nav:
   - composition/applying.md
   - composition/health.md
   - composition/watching.md
+  - composition/watch-memory.md
+  - composition/restricting-requirements.md
   - composition/scheduling.md
   - composition/claims.md
   - composition/operations.md
