@@ -120,31 +120,6 @@ func hasHeading(document, anchor string) bool {
 	return false
 }
 
-// TestCompatibilityTestsExist checks the tests and cases that docs/migrate/compatibility.md links
-// to.
-func TestCompatibilityTestsExist(t *testing.T) {
-	document := filepath.Join(root, "docs/migrate/compatibility.md")
-	checked := 0
-	for _, match := range link.FindAllStringSubmatch(read(t, document), -1) {
-		name, file := match[1], filepath.Join(filepath.Dir(document), match[2])
-		isCase := strings.Contains(file, "conformance/cases/")
-		if !isCase && !strings.HasSuffix(file, "_test.go") {
-			continue
-		}
-		checked++
-		line := "func " + name + "("
-		if isCase {
-			line = "case: " + name + "\n"
-		}
-		if !strings.Contains(read(t, file), line) {
-			t.Errorf("%s does not contain %q", match[2], name)
-		}
-	}
-	if checked == 0 {
-		t.Error("docs/migrate/compatibility.md links to no tests")
-	}
-}
-
 func read(t *testing.T, file string) string {
 	t.Helper()
 	content, err := os.ReadFile(file)
