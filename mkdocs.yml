@@ -107,6 +107,5 @@ nav:
   - development/testing.md
   - development/interop.md
   - development/benchmarks.md
-  - development/scaling-plan.md
   - development/documentation.md
   - development/releasing.md
