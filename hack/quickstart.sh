@@ -26,4 +26,4 @@ else
 	make --no-print-directory image PLATFORMS="$platforms" PUSH=true
 fi
 make --no-print-directory deploy CONFIG="$CONFIG"
-echo "Crosswatch is ready. Continue with docs/start/getting-started.md#create-an-xr."
+echo "Crosswatch is ready. Continue with docs/start/getting-started.md#define-an-api."

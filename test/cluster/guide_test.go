@@ -9,21 +9,26 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/crosswatch-io/crosswatch/test/framework/tutorial"
 )
 
-// TestGettingStarted runs all commands of the guide. Before the guide uninstalls Crosswatch, the
-// test also runs the platform in examples/packages.
+const guidePage = "docs/start/getting-started.md"
+
+// TestGettingStarted runs all commands of the guide. Before the guide cleans up, the test also runs
+// the platform in examples/packages.
 func TestGettingStarted(t *testing.T) {
 	requireUnusedCluster(t)
 	before := listObjects(t)
-	guide := readSections(t, "docs/start/getting-started.md")
-	install, tutorial, uninstall := guide[0], guide[1:len(guide)-1], guide[len(guide)-1]
+	guide := readSections(t, guidePage)
+	install, lessons, cleanUp := guide[0], guide[1:len(guide)-1], guide[len(guide)-1]
+	dir := tutorial.SaveFiles(t, guidePage)
 
 	step(t, install.title, install.run)
 	t.Run("first start logs the version and no error", checkStartupLogs)
 	step(t, "substitute the sample function", substituteSampleFunction)
-	for _, s := range tutorial {
-		step(t, s.title, s.run)
+	for _, s := range lessons {
+		step(t, s.title, func(t *testing.T) { runLesson(t, dir, s) })
 	}
 	step(t, "Configuration runs its dependencies as pods", installConfiguration)
 	step(t, "claim becomes Ready", createClaim)
@@ -31,11 +36,25 @@ func TestGettingStarted(t *testing.T) {
 	t.Run("plugin reaches the query API", checkPlugin)
 	t.Run("packages report pod problems", checkPodProblems)
 	step(t, "remove the Configuration", func(t *testing.T) { removePlatform(t, "platform") })
-	step(t, uninstall.title, uninstall.run)
+	step(t, cleanUp.title, func(t *testing.T) {
+		runLesson(t, dir, cleanUp)
+		run(t, regexp.MustCompile("make undeploy[^`]*").FindString(readFile(t, guidePage)))
+	})
 	step(t, "only the namespace is left", func(t *testing.T) {
 		waitForOutput(t, "kubectl delete namespace crossplane-system", "deleted")
 		waitForLeftovers(t, before)
 	})
+}
+
+// runLesson runs a section outside the checkout, with the PATH that the guide exports.
+func runLesson(t *testing.T, dir string, s section) {
+	t.Helper()
+	for _, block := range s.blocks {
+		if strings.HasPrefix(block, "kubectl crosswatch diff") {
+			block += " && exit 1 || (($? == 3))" // status 3 means that there are differences
+		}
+		run(t, "PATH=$PWD/bin:$PATH; cd '"+dir+"'\n"+block)
+	}
 }
 
 func checkStartupLogs(t *testing.T) {
@@ -55,23 +74,24 @@ func checkStartupLogs(t *testing.T) {
 	waitForOutput(t, "kubectl get pods -n crossplane-system -o jsonpath={..restartCount}", "^0 0$")
 }
 
-// sampleFunction matches the published package that the sample installs, and captures its tag.
+// sampleFunction matches the published package that the guide installs, and captures its tag.
 var sampleFunction = regexp.MustCompile(`\S+/function-go-templating:(\S+)`)
 
-// substituteSampleFunction redirects the sample to the test's template function, because the node
+// substituteSampleFunction redirects the guide to the test's template function, because the node
 // is offline. The published function is not tested.
 func substituteSampleFunction(t *testing.T) {
-	published := sampleFunction.FindStringSubmatch(run(t, "grep -rh package: config/samples"))[1]
+	published := sampleFunction.FindStringSubmatch(readFile(t, guidePage))[1]
 	push(t, "test-template-function-"+tag+":"+published, runnablePackage(t, "function", "template"))
 	apply(t, manifest(t, testdata+"imageconfig.yaml"))
 }
 
 func checkPlugin(t *testing.T) {
+	waitForOutput(t, "kubectl get dependencywatchstatus/greetings.samples.crosswatch.io -o jsonpath={.status.references.required}", "^1$")
 	const plugin = "PATH=$PWD/bin:$PATH kubectl crosswatch "
 	waitForOutput(t, plugin+"trace -n default archive/invoices", `(?s)Archive/invoices.*XArchive/.*Bucket/`)
 	waitForOutput(t, plugin+"trace -n default greeting/world", `(?s)requires.*EnvironmentConfig/greetings`)
 	waitForOutput(t, plugin+"dependents environmentconfig/greetings", `world`)
 	waitForOutput(t, plugin+"why -n default greeting/world", `EnvironmentConfig`)
-	// Like kubectl diff, the command exits with 1 if there are differences.
+	// The command exits with 3 if there are differences.
 	waitForOutput(t, "! "+plugin+"diff -f "+testdata+"environmentconfig.yaml", `Howdy, world!`)
 }

@@ -24,6 +24,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/templates"
 	"github.com/crosswatch-io/crosswatch/test/framework/installation"
 	"github.com/crosswatch-io/crosswatch/test/framework/registry"
+	"github.com/crosswatch-io/crosswatch/test/framework/tutorial"
 )
 
 // The test runs the binary, because libraries write to loggers that only main configures.
@@ -54,10 +55,7 @@ func TestHealthyRunLogsVersionAndNoErrors(t *testing.T) {
 	routeQueries("localhost")
 	framework.Must(t, installed.WaitForQueryAPI(t.Context()))
 
-	c.installSample()
-	for _, block := range append(shellBlocks(t, "start/getting-started.md", "Create an XR")[1:], shellBlocks(t, "start/getting-started.md", "Change a required resource")...) {
-		c.bash(framework.Path("."), block)
-	}
+	c.followTutorial()
 
 	const maxLines = 15
 	for _, stop := range stops {
@@ -95,14 +93,24 @@ func (c *testCluster) startProcess(binary, account string, args ...string) (stop
 	return stop
 }
 
-// installSample applies config/samples, with the Function's package in a local registry. There are
-// no nodes, so once the Function has its Deployment, calls are redirected to a local server.
-func (c *testCluster) installSample() {
+func (c *testCluster) followTutorial() {
+	c.t.Helper()
+	const page = "start/getting-started.md"
+	dir := tutorial.SaveFiles(c.t, framework.Path("docs/"+page))
+	c.installTemplateFunction(filepath.Join(dir, "function.yaml"))
+	for _, heading := range []string{"Define an API", "Install a function", "Write a Composition", "Create an XR", "Change a required resource"} {
+		c.bash(dir, strings.Join(shellBlocks(c.t, page, heading), ""))
+	}
+}
+
+// installTemplateFunction applies a Function's file, with its package in a local registry. There
+// are no nodes, so once the Function has its Deployment, calls are redirected to a local server.
+func (c *testCluster) installTemplateFunction(file string) {
 	c.t.Helper()
 	r := registry.New(c.t)
 	const function = "functions.pkg.crossplane.io/function-go-templating"
 	const source = "xpkg.crossplane.io/crossplane-contrib"
-	image := c.kubectl("create", "--dry-run=client", "-f", samples+"pkg_v1_function.yaml", "-o", "jsonpath={.spec.package}")
+	image := c.kubectl("create", "--dry-run=client", "-f", file, "-o", "jsonpath={.spec.package}")
 	r.MustPush(c.t, "mirror"+strings.TrimPrefix(image, source), registry.Package(registry.Meta(pkgv1.KindFunction, nil)))
 	c.bash(".", fmt.Sprintf(`kubectl create -f - <<<'
 apiVersion: pkg.crossplane.io/v1beta1
@@ -110,8 +118,7 @@ kind: ImageConfig
 metadata: {name: mirror}
 spec: {matchImages: [{prefix: %q}], rewriteImage: {prefix: %q}}'`, source, r.Ref("mirror")))
 
-	c.kubectl("apply", "-k", samples)
-	c.eventually(equals("True"), "get", "xrd/greetings.samples.crosswatch.io", "-o", statusOf("Established"))
+	c.kubectl("apply", "-f", file)
 	c.eventually(func(got string) bool { return strings.Contains(got, "Deployment") }, "get", function, "-o", fieldOf("Healthy", "message"))
 	c.kubectl("annotate", function, pkgv1.AnnotationRuntime+"="+pkgv1.RuntimeDevelopment,
 		pkgv1.AnnotationRuntimeDevelopmentTarget+"="+functions.Serve(c.t, templates.Handle, functions.Options{}).Target())
