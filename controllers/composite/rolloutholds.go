@@ -25,7 +25,8 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
-// maxForeseen limits the XRs and revisions that one reconcile previews before a deletion.
+// maxForeseen limits the XRs and revisions that one reconcile previews before a deletion. Beyond
+// it, the reconciler keeps the resources.
 const maxForeseen = 20
 
 // Rollouts is the part of the RolloutPolicy controller that the reconciler uses.
@@ -108,16 +109,18 @@ func omissionOf(undesired *render.Observation, c *deletion.Candidate, hold *xr.H
 func (s *scope) holdForOtherRevisions(ctx context.Context, sources []rollout.Source, candidates []deletion.Candidate, judgments []judgment) error {
 	s.expireOutlooks()
 	withheld := map[v1alpha1.RolloutObject]string{}
-	for i, source := range sources {
+	var skipped []skippedRevision
+	for _, source := range sources {
 		revisions, err := revisionsOf(ctx, s.config.Client, source.Policy.Spec.CompositionRef.Name)
 		if err != nil {
 			return err
 		}
 		withheld[source.XR] = source.Withheld(revisions)
-		if i < maxForeseen {
-			s.protectOrphaned(ctx, source.XR, source.Skipped(revisions), candidates)
+		for _, name := range source.Skipped(revisions) {
+			skipped = append(skipped, skippedRevision{source: source.XR, name: name})
 		}
 	}
+	s.protectOrphaned(ctx, skipped, candidates)
 	for i := range candidates {
 		c, j, revisions := &candidates[i], &judgments[i], map[v1alpha1.RolloutObject]string{}
 		for _, source := range sources {
@@ -149,20 +152,29 @@ func (j *judgment) withhold(c *deletion.Candidate, o outlook) {
 	}
 }
 
+type skippedRevision struct {
+	source v1alpha1.RolloutObject
+	name   string
+}
+
 // protectOrphaned protects the managed resources that a skipped revision may have set to orphan. A later
 // release can remove an input that it needs, so a failure of its preview proves nothing.
-func (s *scope) protectOrphaned(ctx context.Context, source v1alpha1.RolloutObject, skipped []string, candidates []deletion.Candidate) {
+func (s *scope) protectOrphaned(ctx context.Context, skipped []skippedRevision, candidates []deletion.Candidate) {
 	for i, c := range candidates {
 		for j, object := range c.Objects {
 			if object.External == "" || object.Effect != xr.EffectDestroys {
 				continue
 			}
-			for _, revision := range skipped[:min(len(skipped), maxForeseen)] {
-				switch o := s.foresee(ctx, map[v1alpha1.RolloutObject]string{source: revision}, len(candidates)); {
+			if len(skipped) > maxForeseen {
+				c.Objects[j].Reason = xr.HoldProtected
+				continue
+			}
+			for _, revision := range skipped {
+				switch o := s.foresee(ctx, map[v1alpha1.RolloutObject]string{revision.source: revision.name}, len(candidates)); {
 				case o.Orphaning.Has(object.UID), o.failed && !o.retry && !c.FollowsEdit:
 					c.Objects[j].Reason = xr.HoldProtected
 				case o.retry:
-					candidates[i].Withheld = fmt.Sprintf("a RolloutPolicy skipped revision %q, which may orphan them and cannot be previewed", revision)
+					candidates[i].Withheld = fmt.Sprintf("a RolloutPolicy skipped revision %q, which may orphan them and cannot be previewed", revision.name)
 				}
 			}
 		}

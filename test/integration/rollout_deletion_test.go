@@ -7,6 +7,7 @@ package integration
 
 import (
 	"fmt"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -108,6 +109,21 @@ func TestRolloutKeepsWhatASkippedRevisionOrphans(t *testing.T) {
 		env.expectKept()
 		env.data.waitHeld(env.app("db-1"), "data Protected Destroys")
 	})
+}
+
+// The reconciler previews at most 20 skipped revisions, and any of the others may orphan the resource.
+func TestRolloutProtectsResourcesAfterTooManySkippedRevisions(t *testing.T) {
+	env := newReleaseEnv(t, buckettest.CacheKind)
+	env.composition("main", dataLine)
+	env.start("data")
+	env.Govern(canaryThenApproval + ", onDeletion: Proceed")
+	for i := range 21 {
+		env.release(dataLine, versionLine("v"+strconv.Itoa(i)))
+	}
+	env.Approve(env.release(versionLine("a")), 2)
+	env.expectUpdated(2, v1alpha1.ReasonRolloutComplete, "prune")
+	env.data.waitHeld(env.app("db-1"), "data Protected Destroys")
+	env.data.expectData("db-1-data")
 }
 
 const (
