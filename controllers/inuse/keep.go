@@ -52,7 +52,7 @@ func (r *reconciler) keepNamespaces(ctx context.Context) error {
 func keepPolicySpec() *admissionv1.ValidatingAdmissionPolicySpec {
 	return &admissionv1.ValidatingAdmissionPolicySpec{
 		FailurePolicy:    ptr.To(admissionv1.Fail),
-		MatchConstraints: &admissionv1.MatchResources{ResourceRules: []admissionv1.NamedRuleWithOperations{deleteRule("", "namespaces")}},
+		MatchConstraints: &admissionv1.MatchResources{ResourceRules: []admissionv1.NamedRuleWithOperations{rule(admissionv1.Delete, "", "namespaces")}},
 		Validations: []admissionv1.Validation{{
 			Expression: "!(" + isKept + ")",
 			Reason:     ptr.To(metav1.StatusReasonForbidden),

@@ -2,7 +2,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Package inuse maintains the ValidatingAdmissionPolicy that keeps CRDs from being deleted as a side
-// effect. Deleting a CRD deletes its objects, and no finalizer prevents that.
+// effect. Deleting a CRD deletes its objects, and no finalizer prevents that. The policy also
+// keeps Crossplane from starting until a rollback has checked the XRs and deleted the policy.
 //
 // The policy exists while there are XRDs or providers. The API server enforces it without the
 // operator, and it is not part of the manifests, so deleting those does not delete it. A second

@@ -27,6 +27,7 @@ import (
 // Paths in the Git repository.
 const (
 	example         = "examples/gitops/"
+	engineFile      = example + "argocd/crosswatch.yaml"
 	compositionFile = example + "platform/apis/composition.yaml"
 	policyFile      = example + "platform/apis/policy.yaml"
 	devFile         = example + "tenants/dev.yaml"

@@ -45,6 +45,9 @@ func TestExample(t *testing.T) {
 	step("MisspelledCompositionIsDegraded", misspelledCompositionIsDegraded)
 	step("PluginRespectsGit", pluginRespectsGit)
 	step("DeleteTenantsWithAUsage", deleteTenantsWithAUsage)
+	if os.Getenv("CHART") != "" {
+		step("LeaveForCrossplane", leaveForCrossplane)
+	}
 }
 
 func policy() *unstructured.Unstructured {

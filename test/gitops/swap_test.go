@@ -27,7 +27,6 @@ const swapValues = `{args: [--enable-operations=false, --crossplane-namespace=$(
       rbacManager: {aggregateToDefaultRoles: false, args: [--crossplane-namespace=$(POD_NAMESPACE)]}}`
 
 func swapFromCrossplane(env *gitopsEnv) {
-	const engineFile = example + "argocd/crosswatch.yaml"
 	env.run(`tar -xzf "$CHART" -C charts`)
 	env.commit()
 	env.edit(engineFile, `path: charts/crosswatch\n.*`, "path: charts/crossplane")
@@ -63,6 +62,35 @@ func swapFromCrossplane(env *gitopsEnv) {
 	if diff := cmp.Diff(before, env.run(inventory)); diff != "" {
 		env.T.Errorf("the swap changed objects (-before +after):\n%s", diff)
 	}
+}
+
+// leaveForCrossplane starts while production holds a bucket.
+func leaveForCrossplane(env *gitopsEnv) {
+	const rollBack = "kubectl crosswatch migrate rollback --yes"
+	const swapBack = `kubectl patch -n argocd application/crosswatch --type=merge -p '{"spec": {"source": {"path": "charts/crossplane", "helm": null}}}'`
+
+	env.T.Log("A revert of the swap alone does not start Crossplane.")
+	env.run(swapBack)
+	env.run(`kubectl wait -n crossplane-system deployment/crossplane --for=create --timeout=5m
+		kubectl wait -n crossplane-system deployment/crossplane --for=condition=ReplicaFailure --timeout=5m
+		kubectl wait -n crossplane-system deployment/crosswatch --for=delete --timeout=5m`)
+	if out, err := env.shell(rollBack); err == nil || !strings.Contains(out, "undo the change") {
+		env.T.Fatalf("the rollback returned %v, want a refusal with its remedy:\n%s", err, out)
+	}
+	env.Consistently("the held bucket keeps its data", quietPeriod, env.dataIsIntact)
+
+	env.T.Log("With the operator, the rollback detaches the bucket. After the swap, it starts Crossplane.")
+	env.run("kubectl apply -f " + engineFile)
+	env.waitSynced("crosswatch", "Healthy")
+	env.T.Log(env.run(rollBack))
+	env.run(swapBack + `
+		kubectl wait -n crossplane-system deployment/crossplane --for=create --timeout=5m
+		kubectl wait -n crossplane-system pods -l app.kubernetes.io/name=crosswatch --for=delete --timeout=5m`)
+	env.T.Log(env.run(rollBack))
+	env.run(`kubectl annotate xstores --all crossplane.io/reconcile-requested-at=back
+		kubectl wait xstores --all --for=jsonpath={.status.lastHandledReconcileAt}=back --timeout=5m
+		kubectl wait xstores --all --for=condition=Synced --timeout=5m`)
+	env.Consistently("the detached bucket keeps its data", quietPeriod, env.dataIsIntact)
 }
 
 // expectRefusal waits until a Deployment's pod has exited because of Crossplane, without leading.

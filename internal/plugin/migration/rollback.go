@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"k8s.io/apimachinery/pkg/api/equality"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -33,9 +34,11 @@ var (
 		{apiVersion: "apiregistration.k8s.io/v1", kinds: "APIService", names: "v1alpha1.query.crosswatch.io"},
 		{
 			apiVersion: admissionAPI, kinds: "ValidatingWebhookConfiguration ValidatingAdmissionPolicyBinding ValidatingAdmissionPolicy",
-			names: "crosswatch-validation crosswatch-deletion crosswatch-in-use crosswatch-keep-namespace",
+			names: "crosswatch-validation crosswatch-deletion crosswatch-keep-namespace",
 		},
 	}
+	// inUsePolicy denies Crossplane's pods, so it must stay until the XRs are handed back.
+	inUsePolicy       = selection{apiVersion: admissionAPI, kinds: "ValidatingAdmissionPolicyBinding ValidatingAdmissionPolicy", names: "crosswatch-in-use"}
 	clientCertificate = selection{apiVersion: "v1", kinds: "Secret", labels: "crosswatch.io/issued", names: "crossplane-tls-client"}
 	// runtimeObjects are created by the operator. Crossplane never renews a certificate, but issues a
 	// missing one, so they include the short-lived certificates.
@@ -140,7 +143,7 @@ func (r *rollback) preparations() (steps []Step) {
 
 func (r *rollback) cleanupStep() Step {
 	return step("Remove Crosswatch's conditions, finalizers and certificates",
-		r.handBack, r.clearResponsive, r.removeRuntimeObjects, r.deleting(operatorStatus))
+		r.handBack, r.clearResponsive, r.removeRuntimeObjects, r.deleting(inUsePolicy, operatorStatus))
 }
 
 func (r *rollback) removeRuntimeObjects(ctx context.Context) error {
@@ -150,28 +153,39 @@ func (r *rollback) removeRuntimeObjects(ctx context.Context) error {
 			`{"metadata":{"labels":{"rbac.crossplane.io/aggregate-to-crossplane":"true"}}}`)(ctx))
 }
 
-// afterSwap plans the cleanup that is left if another tool replaced the operator with Crossplane. The
-// operator's status shows that, so it is deleted last.
+// afterSwap plans what is left if another tool replaced the operator with Crossplane. The operator's
+// status shows that, so it is deleted last.
 func (r *rollback) afterSwap(ctx context.Context) (Plan, error) {
-	left := false
-	err := r.each(ctx, func(*unstructured.Unstructured) error { left = true; return nil }, operatorStatus)
-	if err != nil || !left {
+	left := sets.New[string]()
+	err := r.each(ctx, func(u *unstructured.Unstructured) error { left.Insert(u.GetKind()); return nil }, inUsePolicy, operatorStatus)
+	if err != nil || len(left) == 0 {
 		return Plan{Result: "Crossplane is already in control."}, err
 	}
+	r.target.engine = r.to
 	cleanup := func(ctx context.Context) error { return handback.Cleanup(ctx, r.clients, r.features()) }
+	if left.Has("ValidatingAdmissionPolicyBinding") { // Crossplane has not started.
+		if err := r.inspectStopped(ctx); err != nil {
+			return Plan{}, r.withRestartHint(ctx, err)
+		}
+		cleanup = r.handBack
+	}
 	// Crossplane's pod mounts this Secret, and its init container fills it if it is empty.
 	emptyCertificate := r.patching(clientCertificate,
 		`{"metadata":{"labels":{"crosswatch.io/issued":null,"`+labelName+`":null}},"data":{"ca.crt":"","tls.crt":"","tls.key":""}}`)
-	restart := r.deleting(selection{apiVersion: "v1", kinds: "Pod", labels: metav1.FormatLabelSelector(r.to.core.Spec.Selector)},
+	pods := metav1.FormatLabelSelector(r.to.core.Spec.Selector)
+	restart := r.deleting(inUsePolicy, selection{apiVersion: "v1", kinds: "Pod", labels: pods},
 		selection{apiVersion: "v1", kinds: "Pod", labels: "pkg.crossplane.io/function"})
+	// After denials, a ReplicaSet waits for up to 17 minutes unless it changes.
+	retryPods := r.patching(selection{apiVersion: "apps/v1", kinds: "ReplicaSet", labels: pods},
+		fmt.Sprintf(`{"metadata":{"annotations":{"kubectl.kubernetes.io/restartedAt":%q}}}`, time.Now().Format(time.RFC3339)))
 	return Plan{Result: "Crossplane is in control.", Steps: []Step{
 		step("Remove Crosswatch's webhooks, conditions, finalizers and certificates",
 			r.checkStopped, r.deleting(admissionObjects...), cleanup, emptyCertificate, r.removeRuntimeObjects),
-		step("Restart Crossplane and the functions with new certificates", restart, r.deleting(operatorStatus)),
+		step("Restart Crossplane and the functions with new certificates", restart, retryPods, r.awaitAvailable, r.deleting(operatorStatus)),
 	}}, nil
 }
 
-// byCommit needs two commits, because Crossplane would start without waiting for the operator to stop.
+// byCommit needs two commits, because the XRs are handed back while neither engine runs.
 func (r *rollback) byCommit(tool string) Plan {
 	if r.from.enabled() {
 		return Plan{ByCommit: true, Steps: r.preparations(), Result: tool + " manages Crosswatch. Commit these values, wait for the sync, and run this command again:\n\n" +
@@ -306,7 +320,9 @@ func (r *rollback) withRestartHint(ctx context.Context, refusal error) error {
 	}
 	how := "apply its manifests again"
 	source, err := r.latest(ctx, recordsOf(r.sourceRelease()))
-	if source.Version > 0 && r.from.gitOpsTool() == "" {
+	if r.switched() {
+		how = "undo the change that replaced it with Crossplane"
+	} else if source.Version > 0 && r.from.gitOpsTool() == "" {
 		how = fmt.Sprintf("run: helm rollback %s %d -n %s --no-hooks", source.Name, source.Version, r.namespace)
 	}
 	return errors.Join(fmt.Errorf("%w\nNo engine is running. To start Crosswatch, %s", refusal, how), err)

@@ -93,6 +93,42 @@ func TestTakeOverAndRollBack(t *testing.T) {
 	c.eventually(equals(""), "get", "-n", crossplaneNamespace, "secret/short-lived", "pod/crossplane", "--ignore-not-found")
 }
 
+func TestCrossplaneStartsOnlyAfterARollback(t *testing.T) {
+	m := newMigrating(t)
+	c := m.cluster
+	m.runOperator = true
+	m.migrate(takeOver)
+	createPod := func(namespace string, args ...string) error {
+		_, err := c.plane.Kubectl(t.Context(), append([]string{"run", "engine", "--image=engine", "--dry-run=server", "-n", namespace}, args...)...)
+		return err
+	}
+	denied := func(args ...string) framework.Check {
+		return func() (bool, string) {
+			got := fmt.Sprint(createPod(crossplaneNamespace, args...))
+			return strings.Contains(got, "migrate rollback"), got
+		}
+	}
+	crossplane := []string{"--", "core", "start"}
+	m.Eventually("a denial of Crossplane's arguments", denied(crossplane...))
+	m.Eventually("a denial of Crossplane's command", denied("--command", "--", "crossplane", "core", "--debug", "start"))
+	m.Must(errors.Join(createPod(crossplaneNamespace), createPod(crossplaneNamespace, "--", "start"), createPod("default", crossplane...)))
+
+	t.Log("Another tool swaps the charts, although Crossplane would delete the XRs of an XRD.")
+	c.stop()
+	c.kubectl("delete", "xrd/apps.recorded.example.org", "--wait=false")
+	c.kubectl("delete", "-n", crossplaneNamespace, "deployments,pods", "-l", "app.kubernetes.io/name in (crosswatch,crosswatch-rbac-manager)")
+	m.Must(m.install("crossplane", 9, crossplaneValues))
+	if _, err := migration.Rollback(t.Context(), m.config, m.options); !errors.Is(err, handback.ErrBlocked) || !strings.Contains(err.Error(), "undo the change") {
+		t.Fatalf("got error %v, want a refusal with its remedy", err)
+	}
+	m.options.Ignore = []string{"DeletingXRD"}
+	first, _ := splitAt(m.plan(migration.Rollback), "Restart")
+	m.Must(m.run(first))
+	m.Consistently("Crossplane cannot start after an interruption", 0, denied(crossplane...))
+	m.migrate(migration.Rollback)
+	m.Eventually("Crossplane to be admitted", framework.Succeeds(func() error { return createPod(crossplaneNamespace, crossplane...) }))
+}
+
 func TestMigrationsContinueAfterAnInterruptionAtEachStep(t *testing.T) {
 	m := newMigrating(t)
 	before := m.snapshot()
