@@ -97,8 +97,9 @@ func (c *testCluster) followTutorial() {
 	c.t.Helper()
 	const page = "start/getting-started.md"
 	dir := tutorial.SaveFiles(c.t, framework.Path("docs/"+page))
+	// This replaces "Install a function", whose wait for Healthy needs a pod.
 	c.installTemplateFunction(filepath.Join(dir, "function.yaml"))
-	for _, heading := range []string{"Define an API", "Install a function", "Write a Composition", "Create an XR", "Change a required resource"} {
+	for _, heading := range []string{"Define an API", "Write a Composition", "Create an XR", "Change a required resource"} {
 		c.bash(dir, strings.Join(shellBlocks(c.t, page, heading), ""))
 	}
 }
