@@ -83,6 +83,8 @@ func TestImageLayouts(t *testing.T) {
 		"base layer below another file": registry.WithFiles(validImage, invalidFiles),
 		"first of two base layers":      registry.WithBaseLayer(validImage, registry.Layer(invalidFiles)),
 		"flattened":                     registry.WithFiles(registry.WithFiles(registry.WithFiles(empty.Image, invalidFiles), validFiles), map[string][]byte{"dir/package.yaml": nil}),
+		"at the layer limit":            registry.WithEmptyLayers(registry.WithFiles(empty.Image, validFiles), 255),
+		"base layer among many":         registry.WithEmptyLayers(validImage, 256),
 		"uncompressed":                  registry.WithBaseLayer(empty.Image, static.NewLayer(archive, types.OCIUncompressedLayer)),
 		"zstd":                          registry.WithBaseLayer(empty.Image, static.NewLayer(encoder.EncodeAll(archive, nil), types.OCILayerZStd)),
 		"index with one image":          mutate.AppendManifests(empty.Index, forPlatform("arm64", validImage)),
@@ -120,6 +122,8 @@ func TestFailedPullIsStableAndCachesNothing(t *testing.T) {
 		_ = http.NewResponseController(w).Flush()
 		registry.Hang(w, req, nil)
 	})
+	layered := registry.WithFiles(registry.WithEmptyLayers(empty.Image, 256), validFiles)
+	denyBlobs := onPath("/blobs/", registry.Status(http.StatusForbidden))
 	for name, tc := range map[string]struct {
 		image remote.Taggable
 		fault registry.Fault
@@ -128,6 +132,8 @@ func TestFailedPullIsStableAndCachesNothing(t *testing.T) {
 	}{
 		"truncated layer":        {registry.TruncatedPackage(providerMeta, crd), nil, ErrInvalid, "truncated"},
 		"bomb":                   {registry.Bomb("package.yaml"), nil, ErrInvalid, "larger than 200 MiB"},
+		"many layers":            {layered, denyBlobs, ErrInvalid, "257 layers"},
+		"many layers in index":   {mutate.AppendManifests(empty.Index, forPlatform("amd64", layered)), denyBlobs, ErrInvalid, "257 layers"},
 		"invalid content":        {registry.Package(providerMeta, crd, providerMeta), nil, ErrInvalid, "second meta object"},
 		"deleted file":           {registry.WithFiles(registry.WithFiles(empty.Image, validFiles), map[string][]byte{".wh.package.yaml": nil}), nil, ErrInvalid, "no package.yaml"},
 		"no platform":            {mutate.AppendManifests(empty.Index, forPlatform("arm", validImage), forPlatform("s390x", validImage)), nil, ErrInvalid, "linux/amd64"},

@@ -22,6 +22,9 @@ import (
 
 const (
 	layerAnnotation = "io.crossplane.xpkg"
+	// maxLayers limits the layers that are searched for package.yaml, each of which costs a request.
+	// Crossplane 2.1 has the same limit.
+	maxLayers = 256
 	// maxLayerBytes limits the uncompressed layers that are searched for package.yaml, in total.
 	// They may include a provider's binary.
 	maxLayerBytes = 2048 * mib
@@ -36,6 +39,10 @@ func (r *Repository) extract(ctx context.Context, digest string, out io.Writer) 
 	}
 	if i := slices.IndexFunc(layers, func(l v1.Descriptor) bool { return l.Annotations[layerAnnotation] == "base" }); i >= 0 {
 		layers = layers[i : i+1]
+	}
+	if len(layers) > maxLayers {
+		return fmt.Errorf("%w: the image has %d layers, and the limit is %d; merge layers, or annotate the one that has package.yaml with %s=base",
+			ErrInvalid, len(layers), maxLayers, layerAnnotation)
 	}
 	search := layerSearch{out: out, archive: limitedReader{
 		remaining: maxLayerBytes,

@@ -9,6 +9,7 @@ import (
 	"crypto"
 	"errors"
 	"net/http"
+	"slices"
 	"strings"
 	"testing"
 
@@ -180,6 +181,19 @@ func TestResultIsCachedUntilTheKeyChanges(t *testing.T) {
 	must(t, api.Update(t.Context(), keySecret(sigstore.KeySigner().PEM)))
 	if _, err := c.Pull(t.Context(), req); !errors.Is(err, xpkg.ErrVerification) {
 		t.Errorf("cached content after the key was replaced: %v", err)
+	}
+}
+
+func TestSignatureDownloadsAreLimited(t *testing.T) {
+	r := registry.NewPrivate(t)
+	req := xpkg.Request{Image: r.MustPush(t, "acme/p:v1", image)}
+	signatures := slices.Repeat([]mutate.Addendum{keySigner.Signature(otherImage)}, 3*maxCandidates)
+	r.Attach(t, "acme/p", image, registry.SignatureTag, append(signatures, keySigner.Signature(image))...)
+	c, _ := newClient(t, r, byKey("key", ""))
+	_, err := c.Pull(t.Context(), req)
+	must(t, err)
+	if n := r.Requests(); n > 2*maxCandidates {
+		t.Errorf("the pull made %d requests", n)
 	}
 }
 

@@ -16,6 +16,7 @@ import (
 
 	v1 "github.com/google/go-containerregistry/pkg/v1"
 	"github.com/google/go-containerregistry/pkg/v1/empty"
+	"github.com/google/go-containerregistry/pkg/v1/mutate"
 	"github.com/google/go-containerregistry/pkg/v1/static"
 	"github.com/google/go-containerregistry/pkg/v1/types"
 )
@@ -63,4 +64,9 @@ func OnBlob(change func(blob []byte) []byte) Fault {
 		w.Header().Set("Content-Length", strconv.Itoa(original.Body.Len()))
 		_, _ = w.Write(change(original.Body.Bytes()))
 	}
+}
+
+// WithEmptyLayers adds n layers that have no files.
+func WithEmptyLayers(image v1.Image, n int) v1.Image {
+	return must(mutate.AppendLayers(image, slices.Repeat([]v1.Layer{Layer(nil)}, n)...))
 }
