@@ -33,7 +33,14 @@ func (env *Env) installFunction(name string, handler functions.Handler) *functio
 	meta := registry.Meta(pkgv1.KindFunction, map[string]any{"capabilities": []any{"composition", "operation"}})
 	fn.Spec.Package = s.functions.MustPush(env.T, "tests/"+name+":v1", registry.Package(meta))
 	env.Create(fn)
+	return env.ServeInstalledFunction(name, handler)
+}
 
+// ServeInstalledFunction serves the handler as the pod of a Function that the shared operator
+// installs, and waits until the Function is healthy.
+func (env *Env) ServeInstalledFunction(name string, handler functions.Handler) *functions.Server {
+	env.T.Helper()
+	fn := &pkgv1.Function{ObjectMeta: metav1.ObjectMeta{Name: name}}
 	list := &appsv1.DeploymentList{}
 	env.Eventually("the Deployment of Function "+name, func() (bool, string) {
 		env.Must(env.Client.List(env.T.Context(), list, client.InNamespace(installation.Namespace), client.MatchingLabels{"pkg.crossplane.io/function": name}))
@@ -42,7 +49,7 @@ func (env *Env) installFunction(name string, handler functions.Handler) *functio
 		}
 		return true, ""
 	})
-	server, err := env.startPod(s.names, &list.Items[0], handler)
+	server, err := env.startPod(env.Cluster.Operator.names, &list.Items[0], handler)
 	env.Must(err)
 	env.T.Cleanup(server.Stop)
 	env.Must(env.markAvailable(&list.Items[0]))

@@ -15,6 +15,7 @@ import (
 
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	pkgv1beta1 "github.com/crosswatch-io/crosswatch/api/pkg/v1beta1"
+	pkgreconcile "github.com/crosswatch-io/crosswatch/internal/xpkg/reconcile"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/pkgtest"
 	"github.com/crosswatch-io/crosswatch/test/framework/registry"
@@ -177,9 +178,11 @@ func TestUnresolvableDependenciesDoNotBlockOthers(t *testing.T) {
 	}
 	c.Publish(pkgv1.Configurations, "broken:v1.0.0",
 		hanging.Needs(pkgv1.Providers, "slow", "*"), c.Needs(pkgv1.Configurations, "old", ">=v2"), c.Needs(pkgv1.Configurations, "stuck", "*"))
-	c.Install(pkgv1.Configurations, "stuck", "broken:v1.0.0") // takes the name of its dependency
+	_, unique := pkgreconcile.Names(c.Ref("stuck"))
+	pkgtest.Install(env, pkgv1.Configurations, unique, c.Ref("missing:v1.0.0"))
+	c.Install(pkgv1.Configurations, "stuck", "broken:v1.0.0") // takes the other name of its dependency
 	c.WaitProblem("old", "no tag", c.Ref("broken:v1.0.0 -> ")+c.Ref("old (>=v2)"))
-	c.WaitProblem("stuck", "Configuration", "already exists with another source")
+	c.WaitProblem("stuck", "other packages have the names", unique)
 	env.Eventually("a request to hang", func() (bool, string) { return hanging.Registry.Requests() > 0, "no request" })
 
 	c.Publish(pkgv1.Configurations, "app:v1.0.0", c.Needs(pkgv1.Configurations, "base", "*"))

@@ -116,6 +116,7 @@ func (op *operator) setUpPackages(ctx context.Context) error {
 	}
 	return mgr.Add(pkgmanager.Bootstrap{
 		Client:      c,
+		Live:        live,
 		Activations: strings.Fields(strings.ReplaceAll(o.Packages.DefaultActivations, ",", " ")),
 		Images: map[*pkgv1.PackageKind][]string{
 			pkgv1.Providers: o.Packages.Providers, pkgv1.Configurations: o.Packages.Configurations, pkgv1.Functions: o.Packages.Functions,

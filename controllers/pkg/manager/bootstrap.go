@@ -20,6 +20,8 @@ import (
 	pkgv1beta1 "github.com/crosswatch-io/crosswatch/api/pkg/v1beta1"
 	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
 	"github.com/crosswatch-io/crosswatch/internal/xpkg"
+	pkggraph "github.com/crosswatch-io/crosswatch/internal/xpkg/graph"
+	pkgreconcile "github.com/crosswatch-io/crosswatch/internal/xpkg/reconcile"
 )
 
 // +kubebuilder:rbac:groups=pkg.crossplane.io,resources=locks;deploymentruntimeconfigs,verbs=list;watch;create,roleName=crosswatch-package-manager
@@ -30,6 +32,8 @@ const bootstrapRetryInterval = 5 * time.Second
 // Bootstrap is a runnable that creates the default objects and the packages listed at install time.
 type Bootstrap struct {
 	Client client.Client
+	// Live reads from the API server, so that each package is named with regard to the previous ones.
+	Live client.Reader
 	// Activations are the patterns of the default activation policy. If empty, none is created.
 	Activations []string
 	// Images lists the packages to install.
@@ -63,8 +67,9 @@ func (b Bootstrap) steps(ctx context.Context) []func() error {
 		policy.Spec.Activate = slices.Clone(b.Activations)
 		steps = append(steps, func() error { return b.createIfAbsent(ctx, "default", policy) })
 	}
-	for kind, images := range b.Images {
-		for _, image := range images {
+	// Functions choose their names first, because pipelines refer to them by name.
+	for _, kind := range []*pkgv1.PackageKind{pkgv1.Functions, pkgv1.Providers, pkgv1.Configurations} {
+		for _, image := range b.Images[kind] {
 			steps = append(steps, func() error { return b.install(ctx, kind, image) })
 		}
 	}
@@ -85,24 +90,44 @@ func (b Bootstrap) install(ctx context.Context, kind *pkgv1.PackageKind, image s
 	if err != nil {
 		return err
 	}
-	list := kind.NewPackageList()
-	if err := b.Client.List(ctx, list); err != nil {
-		return err
-	}
-	for _, pkg := range list.Packages() {
-		if existing, err := xpkg.ParseReference(pkg.CommonSpec().Package); err == nil && existing.Repository == ref.Repository {
-			return patch.Object(ctx, b.Client, pkg, func() { pkg.CommonSpec().Package = image })
+	var existing []pkgv1.Package
+	for _, k := range pkgv1.PackageKinds() {
+		list := k.NewPackageList()
+		if err := b.Live.List(ctx, list); err != nil {
+			return err
 		}
+		existing = append(existing, list.Packages()...)
 	}
-	_, path, _ := strings.Cut(ref.Repository, "/")
-	pkg := kind.NewPackage()
-	pkg.SetName(pkgv1.DNSLabel(path))
-	if b.Client.Get(ctx, client.ObjectKeyFromObject(pkg), pkg) == nil {
-		if other := pkg.CommonSpec().Package; other != "" {
-			return fmt.Errorf("cannot install %s: %s %q already exists with the package %s", image, kind.Name, pkg.GetName(), other)
-		}
+	pkg, err := b.packageFor(kind, ref.Repository, existing)
+	if err != nil {
+		return fmt.Errorf("cannot install %s: %w", image, err)
+	}
+	if pkg.GetResourceVersion() != "" {
 		return patch.Object(ctx, b.Client, pkg, func() { pkg.CommonSpec().Package = image })
 	}
 	pkg.CommonSpec().Package = image
 	return b.Client.Create(ctx, pkg)
+}
+
+func (b Bootstrap) packageFor(kind *pkgv1.PackageKind, source string, existing []pkgv1.Package) (pkgv1.Package, error) {
+	preferred, _ := pkgreconcile.Names(source)
+	_, path, _ := strings.Cut(source, "/")
+	var ambiguous error
+	for _, pkg := range existing {
+		image := pkg.CommonSpec().Package
+		other, _ := pkggraph.SplitImage(image)
+		_, otherPath, _ := strings.Cut(other, "/")
+		switch {
+		case pkg.PackageKind() != kind:
+		case other == source:
+			return pkg, nil
+		case pkg.GetName() == preferred && otherPath == path && !slices.Contains(b.Images[kind], image):
+			// The user may have changed the registry in the list, and want no second package.
+			ambiguous = fmt.Errorf("%s %q already exists with the package %s; change its spec.package, or list both images", kind.Name, preferred, image)
+		}
+	}
+	if ambiguous != nil {
+		return nil, ambiguous
+	}
+	return pkgreconcile.PackageFor(kind, source, existing)
 }

@@ -137,7 +137,7 @@ func (r *reconciler) ensureRevision(
 	ctx context.Context, pkg pkgv1.Package, revisions []pkgv1.Revision, current pkgv1.Revision, digest string,
 ) (pkgv1.Revision, error) {
 	if recorded := digestOf(current); current == nil || recorded != "" && digest != "" && recorded != digest {
-		current = named(revisions, revisionName(pkg, digest))
+		current = cmp.Or(named(revisions, revisionName(pkg, digest)), named(revisions, uniqueRevisionName(pkg, digest)))
 	}
 	if current == nil {
 		return r.createRevision(ctx, pkg, revisions, digest)
@@ -151,15 +151,19 @@ func (r *reconciler) ensureRevision(
 
 // createRevision runs before the predecessors are deactivated, so they keep running if it fails.
 func (r *reconciler) createRevision(ctx context.Context, pkg pkgv1.Package, others []pkgv1.Revision, digest string) (pkgv1.Revision, error) {
+	name, err := r.newRevisionName(ctx, pkg, digest)
+	if err != nil {
+		return nil, err
+	}
 	revision := r.Kind.NewRevision()
-	revision.SetName(revisionName(pkg, digest))
+	revision.SetName(name)
 	revision.SetFinalizers([]string{pkgv1.FinalizerRevision})
 	setParent(revision, pkg)
 	configure(revision, pkg, others, digest)
 	if pkgreconcile.IsAutomatic(pkg) && (r.Kind == pkgv1.Functions || !slices.ContainsFunc(others, pkgreconcile.IsActive)) {
 		revision.CommonSpec().DesiredState = pkgv1.RevisionActive
 	}
-	err := r.Client.Create(ctx, revision)
+	err = r.Client.Create(ctx, revision)
 	if apierrors.IsAlreadyExists(err) {
 		// The name can also be taken by a revision that is being deleted, which must be reported.
 		if live, listErr := listRevisions(ctx, r.Live, pkg); listErr == nil && named(live, revision.GetName()) != nil {
@@ -199,6 +203,26 @@ func revisionName(pkg pkgv1.Package, digest string) string {
 	id := cmp.Or(strings.TrimPrefix(digest, "sha256:"), pkg.CommonSpec().Package)
 	sum := sha256.Sum256(fmt.Appendf(nil, "%s|%d", id, pkg.GetGeneration()))
 	return pkgv1.DNSLabel(fmt.Sprintf("%.50s-%x", pkg.GetName(), sum[:6]))
+}
+
+// uniqueRevisionName is like revisionName, but its hash also covers the package's whole name.
+func uniqueRevisionName(pkg pkgv1.Package, digest string) string {
+	return revisionName(pkg, pkg.GetName()+"|"+cmp.Or(digest, pkg.CommonSpec().Package))
+}
+
+// newRevisionName returns Crossplane's name unless another package's revision has it, as when two
+// packages have the same image and the same first 50 characters. If the cache lacks that revision,
+// the create fails and is retried.
+func (r *reconciler) newRevisionName(ctx context.Context, pkg pkgv1.Package, digest string) (string, error) {
+	name, holder := revisionName(pkg, digest), r.Kind.NewRevision()
+	err := r.Client.Get(ctx, client.ObjectKey{Name: name}, holder)
+	if client.IgnoreNotFound(err) != nil {
+		return "", fmt.Errorf("cannot get %s %q: %w", r.Kind.RevisionName, name, err)
+	}
+	if err == nil && !belongsTo(holder, pkg) {
+		return uniqueRevisionName(pkg, digest), nil
+	}
+	return name, nil
 }
 
 // digestOf returns the recorded digest, or "" if there is none or revision is nil.

@@ -20,6 +20,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/event"
 	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
 	pkggraph "github.com/crosswatch-io/crosswatch/internal/xpkg/graph"
+	pkgreconcile "github.com/crosswatch-io/crosswatch/internal/xpkg/reconcile"
 )
 
 // ReasonResolveDependencies is the reason of events on packages that the resolver creates or changes.
@@ -128,25 +129,25 @@ func (r *dependencyReconciler) install(ctx context.Context, live *state, image s
 	if kind == nil {
 		return fmt.Errorf("its kind %q is not Provider, Configuration or Function", kindName)
 	}
-	p := kind.NewPackage()
-	p.SetName(dependencyName(dependency.Package))
+	// Choose the name from the snapshot that contains the dependent. A later read could find a name
+	// unused because the dependent was deleted. If two sources choose one name, the second create
+	// fails and is retried.
+	p, err := pkgreconcile.PackageFor(kind, dependency.Package, live.nameHolders(kind))
+	if err != nil {
+		return err
+	}
+	if p.GetResourceVersion() != "" {
+		return r.upgrade(ctx, p, image, requirements)
+	}
 	p.CommonSpec().Package = image
-
-	// The parent of external revisions has no source, and becomes the dependency.
-	for _, parent := range live.packages[""] {
-		if parent.PackageKind() == kind && parent.GetName() == p.GetName() {
-			return r.upgrade(ctx, parent, image, requirements)
-		}
-	}
-	// Check the name in the snapshot that contains the dependent. A later read could find the name
-	// unused because the dependent was deleted.
-	if live.hasPackage(kind, p.GetName()) {
-		return fmt.Errorf("%s already exists with another source; change its spec.package, or install %s under another name", describe(p), image)
-	}
 	if err := r.Client.Create(ctx, p, client.FieldOwner(fieldManager)); err != nil {
 		return fmt.Errorf("cannot create %s: %w", describe(p), patch.MarkStale(apierror.Stable(err)))
 	}
 	event.Record(r.Events, p, corev1.EventTypeNormal, ReasonResolveDependencies, "Install", "Installed as a dependency of "+dependency.Dependent)
+	if preferred, _ := pkgreconcile.Names(dependency.Package); p.GetName() != preferred {
+		note := fmt.Sprintf("The name %q belongs to a package with another source; refer to this one as %q", preferred, p.GetName())
+		event.Record(r.Events, p, corev1.EventTypeWarning, ReasonResolveDependencies, "Install", note)
+	}
 	return nil
 }
 

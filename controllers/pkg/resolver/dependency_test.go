@@ -39,11 +39,11 @@ func TestDeletedDependentIsNotReplacedByItsDependency(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	if err := r.resolve(t.Context(), cached, source); err == nil || !strings.Contains(err.Error(), "already exists with another source") {
-		t.Errorf("resolve() = %v, want a name conflict", err)
+	if err := r.resolve(t.Context(), cached, source); err != nil {
+		t.Fatal(err)
 	}
 	list := &pkgv1.ConfigurationList{}
-	if err := afterDeletion.List(t.Context(), list); err != nil || len(list.Items) > 0 {
-		t.Errorf("got %d Configurations and error %v, want none", len(list.Items), err)
+	if err := afterDeletion.List(t.Context(), list); err != nil || len(list.Items) != 1 || list.Items[0].Name != "base-d9e4e3c5" {
+		t.Errorf("got %v and error %v, want only the dependency, with a hash in its name", list.Items, err)
 	}
 }

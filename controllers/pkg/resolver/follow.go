@@ -7,7 +7,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -81,14 +80,11 @@ func (r *dependencyReconciler) awaitsManualActivation(ctx context.Context, s *st
 // the manager of Crossplane's resolver, so those count only if they have a digest and no tag.
 func isAsResolved(fn *pkgv1.Function) bool {
 	source, version := pkggraph.SplitImage(fn.Spec.Package)
-	return fn.Name == dependencyName(source) && len(fn.ManagedFields) > 0 && !slices.ContainsFunc(fn.ManagedFields, func(e metav1.ManagedFieldsEntry) bool {
+	if preferred, unique := pkgreconcile.Names(source); fn.Name != preferred && fn.Name != unique {
+		return false
+	}
+	return len(fn.ManagedFields) > 0 && !slices.ContainsFunc(fn.ManagedFields, func(e metav1.ManagedFieldsEntry) bool {
 		resolver := e.Manager == fieldManager || e.Manager == v1.ClientSideManager && version.Tag == ""
 		return e.Subresource == "" && (!resolver || e.Operation != metav1.ManagedFieldsOperationUpdate)
 	})
-}
-
-// dependencyName returns the name of the package that is created for a missing source.
-func dependencyName(source string) string {
-	_, path, _ := strings.Cut(source, "/")
-	return pkgv1.DNSLabel(path)
 }

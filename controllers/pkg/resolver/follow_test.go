@@ -19,6 +19,7 @@ func TestOnlyUneditedDependenciesCountAsResolved(t *testing.T) {
 		want        bool
 	}{
 		"Ours":               {"acme-fn", digest, []string{"crosswatch"}, true},
+		"OursWithHash":       {"acme-fn-b7bf68bd", digest, []string{"crosswatch"}, true},
 		"OursByRange":        {"acme-fn", tag, []string{"crosswatch"}, true},
 		"Crossplane":         {"acme-fn", digest, []string{"crossplane"}, true},
 		"CrossplaneThenOurs": {"acme-fn", digest, []string{"crossplane", "crosswatch"}, true},

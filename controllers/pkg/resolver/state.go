@@ -4,8 +4,10 @@
 package resolver
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -17,6 +19,7 @@ import (
 	pkgv1beta1 "github.com/crosswatch-io/crosswatch/api/pkg/v1beta1"
 	pkggraph "github.com/crosswatch-io/crosswatch/internal/xpkg/graph"
 	pkglock "github.com/crosswatch-io/crosswatch/internal/xpkg/lock"
+	pkgreconcile "github.com/crosswatch-io/crosswatch/internal/xpkg/reconcile"
 )
 
 // state is a snapshot of the Lock and of the packages, which the Lock lags behind.
@@ -59,13 +62,23 @@ func (s *state) isSatisfied(source string) bool {
 	return len(requirements) == 0 || installed && requirements.SatisfiedBy(version)
 }
 
-func (s *state) hasPackage(kind *pkgv1.PackageKind, name string) bool {
-	for _, packages := range s.packages {
-		if slices.ContainsFunc(packages, func(p pkgv1.Package) bool { return p.PackageKind() == kind && p.GetName() == name }) {
-			return true
+// nameHolders returns the packages whose names a new package of the kind must avoid. For a Provider
+// they include the Functions that are yet to be created: pipelines refer to those by name, and the
+// API server detects no conflict between concurrent creates of different kinds.
+func (s *state) nameHolders(kind *pkgv1.PackageKind) []pkgv1.Package {
+	holders := slices.Concat(slices.Collect(maps.Values(s.packages))...)
+	if kind != pkgv1.Providers {
+		return holders
+	}
+	for _, source := range s.Unsatisfied() {
+		if r := s.Requirements(source)[0]; cmp.Or(r.Kind, r.Type) == pkgv1.KindFunction && len(s.packages[source]) == 0 {
+			fn := &pkgv1.Function{}
+			fn.Name, _ = pkgreconcile.Names(source)
+			fn.Spec.Package = source
+			holders = append(holders, fn)
 		}
 	}
-	return false
+	return holders
 }
 
 // blocker returns the reason why an unsatisfied source must not be installed or changed, or "".
