@@ -12,6 +12,7 @@ import (
 	"fmt"
 	"io"
 	"maps"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -36,6 +37,10 @@ const (
 	ownerHelm    = "helm"
 	ownerArchive = "crosswatch-archive"
 )
+
+// pullReport matches the lines that Helm 4.2.1 prints before the manifest of an OCI chart. See
+// https://github.com/helm/helm/issues/32215.
+var pullReport = regexp.MustCompile(`^Pulled: .*\nDigest: .*\n`)
 
 // A release is one revision of a Helm release, as Helm 3 and 4 store it in a Secret.
 type release struct {
@@ -167,7 +172,7 @@ func (m *migration) setTarget(ctx context.Context, r release) error {
 		if out, err = m.withChart(ctx, "template"); err != nil {
 			return fmt.Errorf("cannot render chart %s; to change or remove a value, pass --values: %w", m.Chart, err)
 		}
-		m.target.Manifest = string(out)
+		m.target.Manifest = pullReport.ReplaceAllString(string(out), "")
 	}
 	if err := m.target.parse(); err != nil {
 		return fmt.Errorf("cannot use the chart of release %s: %w", r.Name, err)

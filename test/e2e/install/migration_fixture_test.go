@@ -119,7 +119,9 @@ func (m *migrating) helm(ctx context.Context, stdin []byte, args ...string) ([]b
 	case args[0] == "template":
 		var values struct{ Image struct{ Repository string } }
 		m.Must(json.Unmarshal(stdin, &values))
-		return []byte(strings.ReplaceAll(m.manifest(args[2]), "ghcr.io/crosswatch-io/crosswatch", values.Image.Repository)), nil
+		// Helm 4.2.1 prints this before the manifest of an OCI chart.
+		const pulled = "Pulled: example.org/chart:1.0.0\nDigest: sha256:0123\n"
+		return []byte(pulled + strings.ReplaceAll(m.manifest(args[2]), "ghcr.io/crosswatch-io/crosswatch", values.Image.Repository)), nil
 	case args[0] == "install" && revisions == 0:
 		return nil, m.install(args[1], 1, string(stdin))
 	case args[0] == "rollback" && args[2] == strconv.Itoa(revisions):
