@@ -36,6 +36,10 @@ Exit codes: 0 success, 1 failure or refusal, 3 complete, but objects changed dur
 // rehearsalCheck is the name of the rehearsal in --ignore.
 const rehearsalCheck = "rehearsal"
 
+// releaseChart is the URL of the chart that was released with this plugin. .goreleaser.yaml sets it
+// at link time, and it is empty in other builds.
+var releaseChart string
+
 type planner func(context.Context, *rest.Config, migration.Options) (migration.Plan, error)
 
 type command struct {
@@ -49,15 +53,21 @@ type command struct {
 
 // NewCommand returns the migrate command.
 func NewCommand(o *cli.Options) *cobra.Command {
-	c := &command{Options: o}
+	c := &command{Options: o, chart: releaseChart}
 	takeover := c.complete(migration.Takeover, &cobra.Command{
 		Use:   "takeover",
 		Short: "Replace Crossplane with Crosswatch",
 		Long: `Replace Crossplane's Helm release with Crosswatch's, and carry over its values. The command first runs
 "check" and "rehearse", so it CALLS YOUR FUNCTIONS, even with --dry-run.` + commonHelp,
-		Example: "  kubectl crosswatch migrate takeover --chart crosswatch-0.1.0.tgz --image registry.example.org/crosswatch:v1",
+		Example: `  # A released plugin installs the chart of its own release.
+  kubectl crosswatch migrate takeover
+
+  # With your own build.
+  kubectl crosswatch migrate takeover --chart charts/crosswatch --image registry.example.org/crosswatch:v1`,
 	})
 	takeover.Flags().StringSliceVar(&c.ignore, "ignore", nil, `Checks whose findings you accept: those of "check", and "rehearsal".`)
+
+	c = &command{Options: o}
 	rollback := c.complete(migration.Rollback, &cobra.Command{
 		Use:   "rollback",
 		Short: "Replace Crosswatch with Crossplane",
@@ -84,7 +94,7 @@ func (c *command) complete(plan planner, cmd *cobra.Command) *cobra.Command {
 	flags.StringVar(c.Config.Impersonate, "as", "", "User to impersonate.")
 	flags.StringVar(c.Config.CacheDir, "cache-dir", *c.Config.CacheDir, "Directory of the discovery cache.")
 	flags.Lookup("cache-dir").Hidden = true
-	flags.StringVar(&c.chart, "chart", "", "Path or URL of the Helm chart to install.")
+	flags.StringVar(&c.chart, "chart", c.chart, "Path or URL of the Helm chart to install.")
 	flags.StringVar(&c.image, "image", "", "Image to run instead of the chart's.")
 	flags.StringArrayVarP(&c.valueFiles, "values", "f", nil, "File with Helm values that override the carried ones. A null removes a value. Repeatable.")
 	flags.BoolVar(&c.dryRun, "dry-run", false, "Only run the checks and print the plan. The image is not tested.")
