@@ -1,5 +1,5 @@
-# Builds the kubectl plugin's archives, its krew manifest and the checksums of a release. Run it with
-# make release, which sets the environment and builds the extra files. Nothing is published.
+# Builds the kubectl plugin's archives and its krew manifest. Run it with make release, which sets
+# the environment. Nothing is published.
 version: 2
 project_name: kubectl-crosswatch
 dist: dist/goreleaser
@@ -14,7 +14,9 @@ builds:
   goarch: [amd64, arm64]
   env: [CGO_ENABLED=0]
   flags: [-trimpath, -buildvcs=false]
-  ldflags: ['-s -w -X github.com/crosswatch-io/crosswatch/internal/version.version={{ .Env.VERSION }}']
+  ldflags:
+  - -s -w -X github.com/crosswatch-io/crosswatch/internal/version.version={{ .Env.VERSION }}
+  - -X github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/migrate.releaseChart=oci://{{ .Env.RELEASE_CHARTS }}/crosswatch:{{ .Version }}
   mod_timestamp: '{{ .CommitTimestamp }}'
 
 archives:
@@ -38,10 +40,9 @@ krews:
   repository: {owner: kubernetes-sigs, name: krew-index}
   skip_upload: true
 
+# The Makefile writes the checksums, so that they also cover the krew manifest.
 checksum:
-  name_template: checksums.txt
-  extra_files:
-  - glob: dist/release/*
+  disable: true
 
 changelog:
   disable: true

@@ -83,26 +83,43 @@ clean: ## Remove build output, except the control plane in bin/k8s, which takes 
 
 ##@ Release
 
-# GoReleaser takes minutes to compile, so an installed binary is preferred.
-GORELEASER        ?= $(or $(shell command -v goreleaser),go run github.com/goreleaser/goreleaser/v2@v2.11.2)
+# See docs/development/releasing.md. The plugin's platforms are in .goreleaser.yaml.
 RELEASE_VERSION    = $(if $(filter v%,$(VERSION)),$(VERSION),v0.0.0-g$(VERSION))
-RELEASE_IMG       ?= $(CONFIG_IMG_NAME):$(RELEASE_VERSION)
+RELEASE_REGISTRY  ?= $(CONFIG_IMG_NAME:%/crosswatch=%)
+RELEASE_IMG        = $(RELEASE_REGISTRY)/crosswatch:$(RELEASE_VERSION)
+RELEASE_CHARTS     = $(RELEASE_REGISTRY)/charts
 RELEASE_PLATFORMS ?= linux/amd64,linux/arm64
 RELEASE_URL       ?= https://github.com/crosswatch-io/crosswatch/releases/download/$(RELEASE_VERSION)
 
 .PHONY: release
-release: ## Build the images, install.yaml, Helm chart, plugin archives, krew manifest and checksums into dist/release. Publishes nothing.
+release: ## Build the images, install.yaml, Helm chart, plugin archives, krew manifest, SBOMs and checksums into dist/release. Publishes nothing.
 	@[[ '$(RELEASE_VERSION)' =~ ^v[0-9]+\.[0-9]+\.[0-9]+(-[0-9A-Za-z.-]+)?$$ && ! '$(VERSION)' =~ ^[0-9]+\. ]] || \
 		{ echo 'release: VERSION=$(VERSION) must have the form v1.2.3 or v1.2.3-rc.1' >&2; exit 1; }
-	$(GORELEASER) --version >/dev/null
+	@hash goreleaser syft || { echo 'release: install the tools in hack/release/tools.yaml' >&2; exit 1; }
 	rm -rf dist/release dist/image-*.tar
 	$(MAKE) --no-print-directory image build-installer VERSION=$(RELEASE_VERSION) IMG=$(RELEASE_IMG) PLATFORMS=$(RELEASE_PLATFORMS) PUSH=false
 	mkdir dist/release
 	cp dist/install.yaml dist/image-*.tar dist/release
 	hack/chart/package.sh $(RELEASE_VERSION) $(RELEASE_IMG) dist/release
-	VERSION=$(RELEASE_VERSION) RELEASE_URL=$(RELEASE_URL) $(GORELEASER) release --snapshot --clean --timeout=3h $(GORELEASER_FLAGS)
-	cp dist/goreleaser/{kubectl-crosswatch_v*,krew/crosswatch.yaml,checksums.txt} dist/release
-	@echo "release: built $(RELEASE_VERSION) in dist/release; see docs/development/releasing.md to publish it"
+	VERSION=$(RELEASE_VERSION) RELEASE_URL=$(RELEASE_URL) RELEASE_CHARTS=$(RELEASE_CHARTS) \
+		goreleaser release --snapshot --clean --timeout=3h $(GORELEASER_FLAGS)
+	cp dist/goreleaser/{kubectl-crosswatch_v*,krew/crosswatch.yaml} dist/release
+	cd dist/release && for archive in image-* kubectl-*; do \
+		SYFT_CHECK_FOR_APP_UPDATE=false syft scan $$archive --source-name=$$archive --source-version=$(RELEASE_VERSION) --output=spdx-json=$$archive.spdx.json; done
+	cd dist/release && shasum -a 256 * >checksums.txt
+	@echo "release: built $(RELEASE_VERSION) in dist/release"
+
+.PHONY: publish
+publish: ## Push the image and chart of make release to RELEASE_REGISTRY=, and sign them and the checksums. Keyless unless COSIGN_FLAGS= names a key.
+	hack/release/publish.sh $(RELEASE_VERSION) $(RELEASE_IMG) $(RELEASE_CHARTS) $(COSIGN_FLAGS)
+
+.PHONY: vulncheck
+vulncheck: ## Check the operator and the plugin against the Go vulnerability database.
+	$(BUILD_ENV) go run golang.org/x/vuln/cmd/govulncheck@v1.10.0 ./cmd/...
+
+.PHONY: lint-workflows
+lint-workflows: ## Lint the GitHub Actions workflows with an installed actionlint.
+	actionlint
 
 ##@ Develop
 

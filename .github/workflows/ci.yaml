@@ -50,3 +50,15 @@ jobs:
         python-version: "3.12"
     - run: pip install -r hack/docs/requirements.txt
     - run: make docs
+
+  workflows:
+    runs-on: ubuntu-latest
+    timeout-minutes: 10
+    steps:
+    - uses: actions/checkout@v4
+      with:
+        persist-credentials: false
+    - uses: mamba-org/setup-micromamba@v2
+      with:
+        environment-file: hack/release/tools.yaml
+    - run: micromamba run -n release make lint-workflows
