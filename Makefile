@@ -325,9 +325,19 @@ bin/packages/demo: build controlplane
 demo-platform: bin/packages/demo ## Install, upgrade, roll back and uninstall a platform from a local registry, and check each step.
 	@KUBEBUILDER_ASSETS=$(ASSETS) bin/packages/demo
 
-.PHONY: demo-rollout
-demo-rollout: bin/packages/demo build-plugin ## Halt a bad Composition at 1 of 30 XRs, roll out its fix, and check each step.
-	@KUBEBUILDER_ASSETS=$(ASSETS) bin/packages/demo --scenario=rollout
+.PHONY: tour
+tour: bin/packages/demo build-plugin ## Keep all data through a template bug, an XRD typo, a rename and a bad release. PAUSE=3s slows it down.
+	@KUBEBUILDER_ASSETS=$(ASSETS) bin/packages/demo --scenario=tour $(PAUSE:%=--pause=%)
+
+.PHONY: record-tour
+record-tour: bin/packages/demo build-plugin ## Record the tour into docs/start/tour.gif. Needs asciinema, VHS and ffmpeg.
+	rm -rf dist/tour && mkdir -p dist
+	KUBEBUILDER_ASSETS=$(ASSETS) asciinema rec --overwrite -c 'bin/packages/demo --scenario=tour --pause=3s' dist/tour.cast
+	grep -q 'tour: passed' dist/tour.cast
+	TMPDIR=$(CURDIR)/dist vhs hack/docs/tour.tape
+	@# VHS would write a much larger GIF, with 25 frames per second and 256 colors.
+	ffmpeg -v error -y -framerate 2 -i dist/tour/frame-text-%05d.png \
+		-vf 'pad=iw+24:ih+24:12:12:0x171717,split[a][b];[a]palettegen=32[p];[b][p]paletteuse=dither=none' docs/start/tour.gif
 
 ##@ Deploy to the current kubectl context
 

@@ -31,7 +31,11 @@ const (
 // demo holds the running components and the state that the steps share.
 type demo struct {
 	operator, plugin, binaries, dir string
-	timeout                         time.Duration
+	timeout, pause                  time.Duration
+	// config is the kustomization that installs the operator.
+	config string
+	// quiet suppresses the output of show.
+	quiet bool
 	// enforceOwnerReferences enables an admission plugin that needs up to 30 seconds to discover a kind.
 	enforceOwnerReferences bool
 	// abort ends the demo when a component fails.
@@ -42,7 +46,7 @@ type demo struct {
 	node     *node
 	cleanups []func()
 
-	// uids identifies the objects that must survive a version change.
+	// uids identifies the objects that must survive each change.
 	uids string
 	// userFile is a file in the claim's bucket.
 	userFile string
@@ -67,11 +71,18 @@ func (d *demo) manifest(name, version string) (string, error) {
 	return variables.Replace(string(content)), err
 }
 
-func (d *demo) publish(context.Context) (err error) {
+func (d *demo) startRegistry() (err error) {
 	if d.registry, err = registry.Start(registry.Options{}); err != nil {
 		return err
 	}
 	d.cleanups = append(d.cleanups, d.registry.Close)
+	return nil
+}
+
+func (d *demo) publish(context.Context) error {
+	if err := d.startRegistry(); err != nil {
+		return err
+	}
 	return errors.Join(
 		d.push("function-patch", oldVersion, "function.yaml", "/function", "patch"),
 		d.push("function-ready", oldVersion, "function.yaml", "/function", "ready"),
@@ -126,7 +137,7 @@ func (d *demo) startCluster(ctx context.Context) error {
 	d.cleanups = append(d.cleanups, d.node.start(ctx))
 	proxy.serve(d.node.resolve)
 	resolver.Register(serviceDNS{node: d.node})
-	return d.plane.ApplyKustomize(ctx, "config/default")
+	return d.plane.ApplyKustomize(ctx, d.config)
 }
 
 func (d *demo) startRBACManager(ctx context.Context) error {
@@ -139,12 +150,11 @@ func (d *demo) startRBACManager(ctx context.Context) error {
 }
 
 // startOperator runs the operator in this process, where serviceDNS applies.
-func (d *demo) startOperator(ctx context.Context) error {
+func (d *demo) startOperator(ctx context.Context, o app.Options) error {
 	cfg, err := d.plane.ServiceAccountConfig(ctx, namespace, "crosswatch")
 	if err != nil {
 		return err
 	}
-	o := app.NewOptions()
 	o.HealthProbeBindAddress = "0"
 	o.Packages.DependencyUpgrades, o.Packages.DependencyDowngrades = true, true
 	if o.Registry.CABundlePath, err = registry.WriteCA(d.dir); err != nil {

@@ -8,7 +8,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"time"
@@ -32,45 +31,10 @@ func (d *demo) apply(ctx context.Context, name, version string) error {
 // show runs kubectl and prints its output.
 func (d *demo) show(ctx context.Context, args ...string) error {
 	out, err := d.plane.Kubectl(ctx, args...)
-	printIndented(out)
-	return err
-}
-
-// showCommand prints a kubectl command and its output.
-func (d *demo) showCommand(ctx context.Context, args string) error {
-	printIndented("$ kubectl " + args + "\n")
-	return d.show(ctx, strings.Fields(args)...)
-}
-
-// showPlugin prints a command of the kubectl plugin and its output, which must contain want.
-func (d *demo) showPlugin(ctx context.Context, args string, exitCode int, want string) error {
-	printIndented("$ kubectl crosswatch " + args + "\n")
-	ctx, cancel := context.WithTimeout(ctx, d.timeout)
-	defer cancel()
-	cmd := exec.CommandContext(ctx, d.plugin, strings.Fields(args)...)
-	cmd.Env = append(os.Environ(), "KUBECONFIG="+d.plane.Kubeconfig(), "KUBECACHEDIR="+filepath.Join(d.dir, "plugin-cache"))
-	out := &transcript{}
-	cmd.Stdout, cmd.Stderr = out, out
-	err := cmd.Run()
-	switch {
-	case cmd.ProcessState == nil:
-		return err
-	case cmd.ProcessState.ExitCode() != exitCode:
-		return fmt.Errorf("the plugin ended with %s, want exit status %d", cmd.ProcessState, exitCode)
-	case !strings.Contains(out.text, want):
-		return fmt.Errorf("the plugin's output does not contain %q", want)
+	if !d.quiet {
+		printIndented(out)
 	}
-	return nil
-}
-
-// A transcript keeps a command's output, and prints each line as soon as it is complete.
-type transcript struct{ text string }
-
-func (t *transcript) Write(p []byte) (int, error) {
-	printed := strings.LastIndex(t.text, "\n") + 1
-	t.text += string(p)
-	printIndented(t.text[printed : strings.LastIndex(t.text, "\n")+1])
-	return len(p), nil
+	return err
 }
 
 func printIndented(text string) {

@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Command demo installs a platform that is distributed as packages, runs a scenario on it, and checks
-// each step. Run it from the repository root with "make demo-platform" or "make demo-rollout".
+// each step. Run it from the repository root with "make demo-platform" or "make tour".
 package main
 
 import (
@@ -22,41 +22,38 @@ import (
 
 const oldVersion, newVersion = "v1.0.0", "v1.1.0"
 
+type action func(context.Context) error
+
 type step struct {
 	title string
-	run   func(context.Context) error
+	run   action
 }
 
 func main() {
 	d := &demo{}
-	scenario := flag.String("scenario", "platform", "Scenario to run: platform or rollout.")
-	flag.StringVar(&d.plugin, "plugin", "bin/kubectl-crosswatch", "Path of the kubectl plugin, which the rollout scenario runs.")
+	scenario := flag.String("scenario", "platform", "Scenario to run: platform or tour.")
+	flag.StringVar(&d.plugin, "plugin", "bin/kubectl-crosswatch", "Path of the kubectl plugin, which the tour runs.")
 	flag.StringVar(&d.operator, "operator", "bin/crosswatch", "Path of the crosswatch binary, which runs the RBAC manager.")
 	flag.StringVar(&d.binaries, "binaries", "bin/packages", "Directory with the provider and function binaries.")
 	flag.DurationVar(&d.timeout, "timeout", 3*time.Minute, "Limit for each wait.")
+	flag.DurationVar(&d.pause, "pause", 0, "If set, the tour waits this long after each command, and clears the screen between its parts.")
 	flag.Parse()
 	if err := d.run(*scenario); err != nil {
-		fmt.Fprintf(os.Stderr, "demo-%s: %v\n", *scenario, err)
+		fmt.Fprintf(os.Stderr, "%s: %v\n", *scenario, err)
 		os.Exit(1)
 	}
-	fmt.Printf("demo-%s: passed\n", *scenario)
+	fmt.Printf("%s: passed\n", *scenario)
 }
 
 func (d *demo) run(scenario string) (err error) {
-	steps := []step{
-		{"Start a registry and push a Configuration, a Provider and two Functions", d.publish},
-		{"Start a control plane and a simulated node", d.startCluster},
-		{"Start the RBAC manager", d.startRBACManager},
-		{"Start the operator", d.startOperator},
-		{"Apply the Configuration, which installs its dependencies", func(ctx context.Context) error { return d.install(ctx, oldVersion) }},
-	}
+	var play action
 	switch scenario {
 	case "platform":
-		steps, d.enforceOwnerReferences = append(steps, d.platformSteps()...), true
-	case "rollout":
-		steps = append(steps, d.rolloutSteps()...)
+		play, d.config, d.enforceOwnerReferences = d.runPlatform, "config/default", true
+	case "tour":
+		play, d.config, d.quiet = d.runTour, "config/overlays/quickstart", true
 	default:
-		return errors.New("--scenario must be platform or rollout")
+		return errors.New("--scenario must be platform or tour")
 	}
 	ctrl.SetLogger(logr.Discard())
 	klog.SetLogger(logr.Discard())
@@ -67,14 +64,14 @@ func (d *demo) run(scenario string) (err error) {
 	if d.dir, err = os.MkdirTemp("", "crosswatch-"); err != nil {
 		return err
 	}
-	if err := errors.Join(d.runSteps(ctx, steps), d.tearDown()); err != nil {
+	if err := errors.Join(play(ctx), d.tearDown()); err != nil {
 		return fmt.Errorf("%w\nLogs are in %s", err, d.dir)
 	}
 	return os.RemoveAll(d.dir)
 }
 
-func (d *demo) runSteps(ctx context.Context, steps []step) error {
-	for _, step := range steps {
+func (d *demo) runPlatform(ctx context.Context) error {
+	for _, step := range d.platformSteps() {
 		fmt.Println("==>", step.title)
 		started := time.Now()
 		if err := step.run(ctx); err != nil {

@@ -10,16 +10,24 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+
+	"github.com/crosswatch-io/crosswatch/cmd/crosswatch/app"
 )
 
 const (
 	claim    = "archives.platform.example.org/invoices"
 	packages = "configurations,providers,functions"
+	uidsPath = `{range .items[*]}{.kind} {.metadata.name} {.metadata.uid} {.metadata.deletionTimestamp}{"\n"}{end}`
 )
 
-// platformSteps upgrades, rolls back and uninstalls the platform.
+// platformSteps installs, upgrades, rolls back and uninstalls the platform.
 func (d *demo) platformSteps() []step {
 	return []step{
+		{"Start a registry and push a Configuration, a Provider and two Functions", d.publish},
+		{"Start a control plane and a simulated node", d.startCluster},
+		{"Start the RBAC manager", d.startRBACManager},
+		{"Start the operator", func(ctx context.Context) error { return d.startOperator(ctx, app.NewOptions()) }},
+		{"Apply the Configuration, which installs its dependencies", func(ctx context.Context) error { return d.install(ctx, oldVersion) }},
 		{"Check the provider's admission webhook", d.checkWebhook},
 		{"Create a claim and wait until it is Ready", d.createClaim},
 		{"Upgrade to " + newVersion, func(ctx context.Context) error { return d.changeVersion(ctx, newVersion) }},
@@ -109,8 +117,7 @@ func (d *demo) changeVersion(ctx context.Context, version string) error {
 }
 
 func (d *demo) listUIDs(ctx context.Context) (string, error) {
-	return d.get(ctx, "crds,xrds,archives,xarchives,buckets",
-		`{range .items[*]}{.kind} {.metadata.name} {.metadata.uid} {.metadata.deletionTimestamp}{"\n"}{end}`)
+	return d.get(ctx, "crds,xrds,archives,xarchives,buckets", uidsPath)
 }
 
 func (d *demo) deleteClaim(ctx context.Context) error {

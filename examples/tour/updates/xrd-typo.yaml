@@ -19,3 +19,4 @@ spec:
             required: [description]
             properties:
               description: {type: string}
+              storge: {type: string, enum: [durable, none]}

@@ -1,4 +1,4 @@
-# The settling time and the soaks are short for the demo. Use minutes or hours in production.
+# The settling time and the soaks are short for the tour. Use minutes or hours in production.
 apiVersion: crosswatch.io/v1alpha1
 kind: RolloutPolicy
 metadata: {name: logs}

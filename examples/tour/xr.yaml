@@ -5,3 +5,4 @@ metadata:
   labels: {env: dev}
 spec:
   description: Application logs
+  storage: durable

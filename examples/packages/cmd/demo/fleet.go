@@ -1,0 +1,161 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/crosswatch-io/crosswatch/cmd/crosswatch/app"
+	"github.com/crosswatch-io/crosswatch/test/framework/installation"
+)
+
+const (
+	devXRs, prodXRs = 5, 25
+	allXRs          = devXRs + prodXRs
+
+	dataFile = "orders.log"
+)
+
+// counts maps the result of a JSONPath template to the number of objects that have it.
+type counts map[string]int
+
+// fleet maps the name of each XR of the tour to its env label.
+func fleet() map[string]string {
+	xrs := map[string]string{}
+	for env, count := range map[string]int{"dev": devXRs, "prod": prodXRs} {
+		for i := range count {
+			xrs[fmt.Sprintf("%s-%02d", env, i+1)] = env
+		}
+	}
+	return xrs
+}
+
+func data(xr string) string { return "the only copy of the orders of " + xr + "\n" }
+
+func (d *demo) publishTour(context.Context) error {
+	if err := d.startRegistry(); err != nil {
+		return err
+	}
+	return errors.Join(
+		d.push("function-template", oldVersion, "function.yaml", "/function", "template"),
+		d.push("function-ready", oldVersion, "function.yaml", "/function", "ready"),
+		d.push("provider-storage", oldVersion, "provider.yaml", "/provider"),
+	)
+}
+
+// startTourOperator starts the operator with the query API, which the plugin's diff needs.
+func (d *demo) startTourOperator(ctx context.Context) error {
+	admin, err := client.NewWithWatch(d.plane.AdminConfig(), client.Options{})
+	if err != nil {
+		return err
+	}
+	installed := &installation.Installation{Plane: d.plane, Admin: admin}
+	o := app.NewOptions()
+	// A grace period could keep the Buckets until the revert, even if the hold did not work.
+	o.DeletionGracePeriod = 0
+	if o.QueryBindAddress, err = installed.RouteQueryAPI(ctx); err != nil {
+		return err
+	}
+	if err := d.startOperator(ctx, o); err != nil {
+		return err
+	}
+	return installed.WaitForQueryAPI(ctx)
+}
+
+func (d *demo) installTour(ctx context.Context) error {
+	return errors.Join(
+		os.CopyFS(d.dir, os.DirFS("examples/tour")),
+		// This creates the provider's only encryption key.
+		os.MkdirAll(filepath.Join(d.bucketRoot(), ".keys", "logs"), 0o700),
+		d.apply(ctx, "tour.yaml", oldVersion),
+		d.apply(ctx, "providerconfig.yaml", ""),
+	)
+}
+
+func (d *demo) createXRs(ctx context.Context) error {
+	example, err := os.ReadFile(filepath.Join(d.dir, "xr.yaml"))
+	if err != nil {
+		return err
+	}
+	var xrs []byte
+	for name, env := range fleet() {
+		xrs = fmt.Appendf(xrs, "---\n%s", strings.NewReplacer("dev-01", name, "env: dev", "env: "+env).Replace(string(example)))
+	}
+	file := filepath.Join(d.dir, "xrs.yaml")
+	if err := os.WriteFile(file, xrs, 0o600); err != nil {
+		return err
+	}
+	return d.eventually(ctx, func() error {
+		_, err := d.plane.Kubectl(ctx, "apply", "--server-side", "-f", file)
+		return err
+	})
+}
+
+func (d *demo) writeData(ctx context.Context) (err error) {
+	d.uids, err = d.get(ctx, "buckets", uidsPath)
+	for name := range fleet() {
+		err = errors.Join(err, os.WriteFile(filepath.Join(d.bucketRoot(), name, dataFile), []byte(data(name)), 0o600))
+	}
+	return err
+}
+
+// checkData checks that no Bucket was deleted, replaced or emptied since writeData.
+func (d *demo) checkData(ctx context.Context) error {
+	uids, err := d.get(ctx, "buckets", uidsPath)
+	if err != nil {
+		return err
+	}
+	if uids != d.uids {
+		return fmt.Errorf("the Buckets changed; before:\n%s\nafter:\n%s", d.uids, uids)
+	}
+	for name := range fleet() {
+		got, err := os.ReadFile(filepath.Join(d.bucketRoot(), name, dataFile))
+		if err != nil {
+			return fmt.Errorf("bucket %s lost its data: %w", name, err)
+		}
+		if string(got) != data(name) {
+			return fmt.Errorf("bucket %s contains %q, want %q", name, got, data(name))
+		}
+	}
+	return nil
+}
+
+// expectMoved waits until this many XRs use the target revision, and the others the stable one.
+func (d *demo) expectMoved(moved int) action {
+	return func(ctx context.Context) error {
+		revisions, err := d.get(ctx, "rolloutpolicy/logs", "{.status.stableRevision} {.status.targetRevision}")
+		if err != nil {
+			return err
+		}
+		stable, target, _ := strings.Cut(revisions, " ")
+		want := counts{target: moved}
+		want[stable] += allXRs - moved
+		return d.expect("logstores", "{.spec.crossplane.compositionRevisionRef.name}", want)(ctx)
+	}
+}
+
+// expect waits until a JSONPath template has exactly these results for the objects of a type.
+func (d *demo) expect(objects, jsonPath string, want counts) action {
+	return func(ctx context.Context) error {
+		return d.eventually(ctx, func() error {
+			out, err := d.plane.Kubectl(ctx, "get", objects, `-o=jsonpath={range .items[*]}`+jsonPath+`{"\n"}{end}`)
+			got := counts{}
+			for result := range strings.Lines(out) {
+				got[strings.TrimSpace(result)]++
+			}
+			if err == nil && !maps.Equal(got, want) {
+				return fmt.Errorf("%s: got %#v, want %#v", objects, got, want)
+			}
+			return err
+		})
+	}
+}

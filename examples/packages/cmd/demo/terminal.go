@@ -1,0 +1,122 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package main
+
+import (
+	"bufio"
+	"context"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"time"
+)
+
+const (
+	columns = 100
+
+	// ANSI escape sequences.
+	titleStyle, noteStyle, commandStyle, resultStyle = "\x1b[1;33m", "\x1b[36m", "\x1b[1m", "\x1b[1;32m"
+	resetStyle, clearScreen                          = "\x1b[0m", "\x1b[H\x1b[2J"
+)
+
+// printLine wraps a line at spaces. It applies the style only on a terminal.
+func printLine(style, line string) {
+	text := []rune(line)
+	start, space := 0, 0
+	for i, r := range text {
+		if r == ' ' {
+			space = i
+		}
+		if i-start >= columns && space > start {
+			text[space], start = '\n', space+1
+		}
+	}
+	line = string(text)
+	if out, err := os.Stdout.Stat(); style != "" && err == nil && out.Mode()&os.ModeCharDevice != 0 {
+		line = style + line + resetStyle
+	}
+	fmt.Println(line)
+}
+
+// linger gives the reader time. No check depends on it.
+func (d *demo) linger(ctx context.Context) {
+	select {
+	case <-ctx.Done():
+	case <-time.After(d.pause):
+	}
+}
+
+func note(text string) action {
+	return func(context.Context) error {
+		fmt.Println()
+		printLine(noteStyle, "# "+text)
+		return nil
+	}
+}
+
+// shell prints and runs a command line, which must end with exitCode and print each of want.
+func (d *demo) shell(line string, exitCode int, want ...string) action {
+	return func(ctx context.Context) error {
+		printLine(commandStyle, "$ "+line)
+		ctx, cancel := context.WithTimeout(ctx, d.timeout)
+		defer cancel()
+		cmd, err := d.command(ctx, line)
+		if err != nil {
+			return err
+		}
+		out, err := stream(ctx, cmd)
+		if cmd.ProcessState == nil {
+			return err
+		}
+		if cmd.ProcessState.ExitCode() != exitCode {
+			return fmt.Errorf("%q ended with %s, want exit status %d", line, cmd.ProcessState, exitCode)
+		}
+		for _, text := range want {
+			if !strings.Contains(out, text) {
+				return fmt.Errorf("the output of %q does not contain %q", line, text)
+			}
+		}
+		d.linger(ctx)
+		return nil
+	}
+}
+
+// command returns a shell in the demo's directory, with kubectl and the plugin in its PATH.
+func (d *demo) command(ctx context.Context, line string) (*exec.Cmd, error) {
+	path := os.Getenv("PATH")
+	for _, binary := range []string{d.plane.KubectlPath(), d.plugin} {
+		dir, err := filepath.Abs(filepath.Dir(binary))
+		if err != nil {
+			return nil, err
+		}
+		path = dir + string(os.PathListSeparator) + path
+	}
+	cmd := exec.CommandContext(ctx, "bash", "-o", "pipefail", "-c", line)
+	cmd.Dir = d.dir
+	cmd.Env = append(os.Environ(), "PATH="+path, "KUBERC=off",
+		"KUBECONFIG="+d.plane.Kubeconfig(), "KUBECACHEDIR="+filepath.Join(d.dir, "shell-cache"))
+	return cmd, nil
+}
+
+// stream runs a command, prints each line of its output as soon as it is complete, and returns them.
+func stream(ctx context.Context, cmd *exec.Cmd) (string, error) {
+	pipe, err := cmd.StdoutPipe()
+	if err != nil {
+		return "", err
+	}
+	cmd.Stderr = cmd.Stdout
+	if err := cmd.Start(); err != nil {
+		return "", err
+	}
+	// The children of a killed shell can keep the pipe open.
+	defer context.AfterFunc(ctx, func() { _ = pipe.Close() })()
+	var out strings.Builder
+	for lines := bufio.NewScanner(pipe); lines.Scan(); {
+		printLine("", lines.Text())
+		fmt.Fprintln(&out, lines.Text())
+	}
+	return out.String(), cmd.Wait()
+}
