@@ -37,7 +37,7 @@ nav:
 - Home: README.md
 - Get started:
   - Tutorial: start/getting-started.md
-  - Demo: start/demo.md
+  - Demos: start/demo.md
   - start/install.md
   - start/helm.md
 - Composition:
