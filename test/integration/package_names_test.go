@@ -88,27 +88,17 @@ func TestProvidersWithCollidingNamesLeaveTheNameToAFunction(t *testing.T) {
 	}
 }
 
-func TestDependencyFromAnotherRegistryTakesOnlyDroppedObjects(t *testing.T) {
+func TestDependencyIsNotInstalledBesideItsCopyFromAnotherRegistry(t *testing.T) {
 	env := framework.Parallel(t)
 	mirror, c := pkgtest.NewCatalog(env), pkgtest.NewCatalog(env)
-	crd := registry.CRD(pkgtest.Group(env), "Bucket")
-	c.Push("base:v1.0.0", registry.Meta("Provider", nil), crd)
-	mirror.Push("base:v1.0.0", registry.Meta("Provider", nil), crd)
-	mirror.Push("base:v2.0.0", unsupportedProvider(), crd)
-	mirror.Publish(pkgv1.Providers, "base:v3.0.0")
+	c.Publish(pkgv1.Providers, "base:v1.0.0")
+	mirror.Publish(pkgv1.Providers, "base:v1.0.0")
 	original := mirror.Install(pkgv1.Providers, "base", "base:v1.0.0")
-	previous := pkgtest.WaitHealthy(env, original)
-	pkgtest.SetImage(env, original, mirror.Ref("base:v2.0.0"))
-	stepDown(env, original, previous)
+	pkgtest.WaitHealthy(env, original)
 
 	c.Publish(pkgv1.Configurations, "app:v1.0.0", c.Needs(pkgv1.Providers, "base", "*"))
-	c.Install(pkgv1.Configurations, "app", "app:v1.0.0")
-	dependency := waitDependency(env, c, "base")
-	env.WaitConditionMessage(dependency, "Healthy", "between two revisions")
-	framework.Update(env, original, ignoreVersionConstraint)
-	pkgtest.WaitHealthy(env, original)
-
-	pkgtest.SetImage(env, original, mirror.Ref("base:v3.0.0"))
-	pkgtest.WaitHealthy(env, original)
-	pkgtest.WaitHealthy(env, dependency)
+	app := c.Install(pkgv1.Configurations, "app", "app:v1.0.0")
+	c.WaitProblem("base", "Provider", "already exists with another source")
+	pkgtest.SetImage(env, original, c.Ref("base:v1.0.0"))
+	pkgtest.WaitHealthy(env, app)
 }

@@ -7,7 +7,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -98,7 +97,7 @@ func (b Bootstrap) install(ctx context.Context, kind *pkgv1.PackageKind, image s
 		}
 		existing = append(existing, list.Packages()...)
 	}
-	pkg, err := b.packageFor(kind, ref.Repository, existing)
+	pkg, err := packageFor(kind, ref.Repository, existing)
 	if err != nil {
 		return fmt.Errorf("cannot install %s: %w", image, err)
 	}
@@ -109,25 +108,11 @@ func (b Bootstrap) install(ctx context.Context, kind *pkgv1.PackageKind, image s
 	return b.Client.Create(ctx, pkg)
 }
 
-func (b Bootstrap) packageFor(kind *pkgv1.PackageKind, source string, existing []pkgv1.Package) (pkgv1.Package, error) {
-	preferred, _ := pkgreconcile.Names(source)
-	_, path, _ := strings.Cut(source, "/")
-	var ambiguous error
+func packageFor(kind *pkgv1.PackageKind, source string, existing []pkgv1.Package) (pkgv1.Package, error) {
 	for _, pkg := range existing {
-		image := pkg.CommonSpec().Package
-		other, _ := pkggraph.SplitImage(image)
-		_, otherPath, _ := strings.Cut(other, "/")
-		switch {
-		case pkg.PackageKind() != kind:
-		case other == source:
+		if other, _ := pkggraph.SplitImage(pkg.CommonSpec().Package); pkg.PackageKind() == kind && other == source {
 			return pkg, nil
-		case pkg.GetName() == preferred && otherPath == path && !slices.Contains(b.Images[kind], image):
-			// The user may have changed the registry in the list, and want no second package.
-			ambiguous = fmt.Errorf("%s %q already exists with the package %s; change its spec.package, or list both images", kind.Name, preferred, image)
 		}
-	}
-	if ambiguous != nil {
-		return nil, ambiguous
 	}
 	return pkgreconcile.PackageFor(kind, source, existing)
 }

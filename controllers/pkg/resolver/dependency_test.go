@@ -18,7 +18,7 @@ import (
 )
 
 // A package has the name that its dependency would get, and is deleted just after the resolver has
-// listed it. The deletion frees the name, but it also removes the reason to install the dependency.
+// listed it. The dependency must not take the freed name, or the package would seem to return.
 func TestDeletedDependentIsNotReplacedByItsDependency(t *testing.T) {
 	scheme := runtime.NewScheme()
 	if err := errors.Join(pkgv1.AddToScheme(scheme), pkgv1beta1.AddToScheme(scheme)); err != nil {

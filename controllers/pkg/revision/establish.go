@@ -58,7 +58,7 @@ type establisher struct {
 	safeStart bool
 	// candidate is true if the pass only checks whether the revision can replace the active one.
 	candidate bool
-	// replaceable holds the UIDs of the owners from which the revision may take objects.
+	// replaceable holds the UIDs of the controllers from which the revision may take objects.
 	replaceable sync.Map
 }
 

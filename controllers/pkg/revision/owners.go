@@ -63,10 +63,7 @@ func (e *establisher) checkControl(ctx context.Context, object metav1.Object) er
 		return errors.New("it is being deleted, and is created again once the deletion completes")
 	}
 	owner := metav1.GetControllerOf(object)
-	if owner == nil {
-		return e.checkReleased(ctx, object)
-	}
-	if owner.UID == e.revision.GetUID() {
+	if owner == nil || owner.UID == e.revision.GetUID() {
 		return nil
 	}
 	if _, ok := e.replaceable.Load(owner.UID); ok {
@@ -77,42 +74,6 @@ func (e *establisher) checkControl(ctx context.Context, object metav1.Object) er
 	}
 	e.replaceable.Store(owner.UID, nil)
 	return nil
-}
-
-// checkReleased returns an error if an object has no controller only because its package is between
-// two revisions. A copy of that package from another registry would otherwise take the object.
-func (e *establisher) checkReleased(ctx context.Context, object metav1.Object) error {
-	parent := metav1.GetControllerOfNoCopy(e.revision)
-	if isOwnedBy(object, parent.UID) {
-		return nil
-	}
-	for _, owner := range object.GetOwnerReferences() {
-		if _, ok := e.replaceable.Load(owner.UID); ok || owner.Kind != parent.Kind || owner.Name == parent.Name {
-			continue
-		}
-		list := e.Kind.NewRevisionList()
-		if err := e.Live.List(ctx, list, client.MatchingLabels{pkgv1.LabelParentPackage: owner.Name}); err != nil {
-			return fmt.Errorf("cannot list the revisions of its owner, %s %q: %w", owner.Kind, owner.Name, err)
-		}
-		if isBetweenRevisions(list.Revisions()) {
-			return fmt.Errorf("it belongs to %s %q, which is between two revisions: only one package may contain it; see that package's conditions", owner.Kind, owner.Name)
-		}
-		e.replaceable.Store(owner.UID, nil)
-	}
-	return nil
-}
-
-// isBetweenRevisions reports whether one of a package's revisions has yet to establish its objects,
-// and none controls them in the meantime.
-func isBetweenRevisions(revisions []pkgv1.Revision) bool {
-	pending := false
-	for _, r := range revisions {
-		if pkgreconcile.IsActive(r) && pkgreconcile.IsEstablished(r) {
-			return false
-		}
-		pending = pending || r.CommonSpec().DesiredState != pkgv1.RevisionInactive
-	}
-	return pending
 }
 
 // checkReplaceable accepts a deleted revision, and a revision of the same package that is not

@@ -283,7 +283,7 @@ func TestInstallAndUpgradeSurviveKillAtEachWrite(t *testing.T) {
 
 func TestCollidingPackagesSurviveKillAtEachWrite(t *testing.T) {
 	env := framework.New(t)
-	mirror, c := pkgtest.NewCatalog(env), pkgtest.NewCatalog(env)
+	c := pkgtest.NewCatalog(env)
 	operator := startOperator(env)
 	c.Lock()
 	waitEarlierTestsCleanedUp(pkgtest.NewPublisher(env))
@@ -292,21 +292,20 @@ func TestCollidingPackagesSurviveKillAtEachWrite(t *testing.T) {
 	// Two listed packages and a dependency compete for one name.
 	c.Publish(pkgv1.Configurations, "a-b:v1.0.0", c.Needs(pkgv1.Configurations, "a.b", "*"))
 	c.Publish(pkgv1.Configurations, "a.b:v1.0.0")
-	mirror.Publish(pkgv1.Configurations, "a-b:v1.0.0")
+	c.Publish(pkgv1.Configurations, "a/b:v1.0.0")
 	listed := func(o *app.Options, _ *rest.Config) {
-		o.Packages.Configurations = []string{c.Ref("a-b:v1.0.0"), mirror.Ref("a-b:v1.0.0")}
+		o.Packages.Configurations = []string{c.Ref("a-b:v1.0.0"), c.Ref("a/b:v1.0.0")}
 	}
-	installed := func() []pkgv1.Package { return append(c.Installed(), mirror.Installed()...) }
 	isPending := func(p pkgv1.Package) bool {
 		return p.CommonStatus().GetCondition("Healthy").Status != corev1.ConditionTrue
 	}
-	for kills := 0; len(installed()) != 3 || slices.ContainsFunc(installed(), isPending); kills++ {
+	for kills := 0; len(c.Installed()) != 3 || slices.ContainsFunc(c.Installed(), isPending); kills++ {
 		if kills > 200 {
-			t.Fatalf("no convergence after %d writes: %v", kills, installed())
+			t.Fatalf("no convergence after %d writes: %v", kills, c.Installed())
 		}
 		killer := &writeKiller{t: t}
 		operator := startOperator(env, listed, interceptWrites(killer.intercept))
-		env.Eventually("the next write", func() (bool, string) { return killer.killed.Load(), fmt.Sprint(installed()) })
+		env.Eventually("the next write", func() (bool, string) { return killer.killed.Load(), fmt.Sprint(c.Installed()) })
 		operator.Stop()
 	}
 	c.WaitImage(pkgv1.Configurations, "a-b", ":v1.0.0")

@@ -1,7 +1,7 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package manager
+package reconcile
 
 import (
 	"strings"
@@ -12,9 +12,8 @@ import (
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 )
 
-func TestNameOfListedFunction(t *testing.T) {
+func TestNameOfANewFunction(t *testing.T) {
 	const plain, hashed = "acme-fn", "acme-fn-b7bf68bd"
-	b := Bootstrap{Images: map[*pkgv1.PackageKind][]string{pkgv1.Functions: {"listed.org/acme/fn:v1"}}}
 	// Each case describes the package that has the plain name.
 	for name, tc := range map[string]struct {
 		kind          *pkgv1.PackageKind
@@ -22,20 +21,18 @@ func TestNameOfListedFunction(t *testing.T) {
 		deleted       *metav1.Time
 		want, wantErr string
 	}{
-		"same source":       {pkgv1.Functions, "example.org/acme/fn:v0", nil, plain, ""},
 		"parent of digests": {pkgv1.Functions, "", nil, plain, ""},
 		"Configuration":     {pkgv1.Configurations, "example.org/acme-fn:v1", nil, plain, ""},
 		"Provider":          {pkgv1.Providers, "example.org/acme-fn:v1", nil, hashed, ""},
 		"punctuation":       {pkgv1.Functions, "example.org/acme/f_n:v1", nil, hashed, ""},
-		"listed registry":   {pkgv1.Functions, "listed.org/acme/fn:v1", nil, hashed, ""},
-		"unlisted registry": {pkgv1.Functions, "old.org/acme/fn:v1", nil, "", "list both images"},
+		"other registry":    {pkgv1.Functions, "old.org/acme/fn:v1", nil, "", "already exists with another source"},
 		"being deleted":     {pkgv1.Functions, "example.org/acme-fn:v1", new(metav1.Now()), "", "waiting for the deletion"},
 	} {
 		holder := tc.kind.NewPackage()
 		holder.SetName(plain)
 		holder.SetDeletionTimestamp(tc.deleted)
 		holder.CommonSpec().Package = tc.image
-		got, err := b.packageFor(pkgv1.Functions, "example.org/acme/fn", []pkgv1.Package{holder})
+		got, err := PackageFor(pkgv1.Functions, "example.org/acme/fn", []pkgv1.Package{holder})
 		if err == nil && got.GetName() != tc.want || err != nil && (tc.wantErr == "" || !strings.Contains(err.Error(), tc.wantErr)) {
 			t.Errorf("%s: got %v and error %v, want %q", name, got, err, tc.want+tc.wantErr)
 		}
