@@ -102,14 +102,13 @@ func desiredComposite(xrd *v1.CompositeResourceDefinition, claim, composite *uns
 // copy that Crossplane or a restore wrote, and pipelines may read them. Such a copy can outlive the
 // claim's key, so the options are never withdrawn. Flux and Helm delete only objects that they applied.
 func argoOptions(claim, composite *unstructured.Unstructured) labels.Set {
-	const keep = "Delete=false,Prune=false"
 	stored := func(key string) string { return field[string](composite, "metadata", "annotations", key) }
 	hasCopy := strings.HasSuffix(stored(gitops.ArgoTrackingID), "/"+claim.GetKind()+":"+claim.GetNamespace()+"/"+claim.GetName())
-	if stored(gitops.ArgoSyncOptions) != keep && !hasCopy && !gitops.UsesArgoCD(claim) {
+	if stored(gitops.ArgoSyncOptions) != gitops.ArgoKeep && !hasCopy && !gitops.UsesArgoCD(claim) {
 		return nil
 	}
 	// Otherwise, an XR that is not pruned would leave the Application out of sync.
-	return labels.Set{gitops.ArgoSyncOptions: keep, gitops.ArgoCompareOptions: "IgnoreExtraneous"}
+	return labels.Set{gitops.ArgoSyncOptions: gitops.ArgoKeep, gitops.ArgoCompareOptions: "IgnoreExtraneous"}
 }
 
 // isUnset reports whether a field is missing, or is a reference with an empty name, as templates

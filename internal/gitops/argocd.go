@@ -19,6 +19,9 @@ const (
 	ArgoCompareOptions = argoPrefix + "compare-options"
 )
 
+// ArgoKeep is the value of ArgoSyncOptions with which Argo CD never deletes an object.
+const ArgoKeep = "Delete=false,Prune=false"
+
 // ArgoManager is the field manager of Argo CD's client-side and server-side applies.
 const ArgoManager = "argocd-controller"
 

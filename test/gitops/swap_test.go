@@ -64,7 +64,7 @@ func swapFromCrossplane(env *gitopsEnv) {
 	}
 }
 
-// leaveForCrossplane starts while production holds a bucket.
+// leaveForCrossplane starts while production holds a bucket, and Argo CD keeps trying to delete its claim.
 func leaveForCrossplane(env *gitopsEnv) {
 	const rollBack = "kubectl crosswatch migrate rollback --yes"
 	const swapBack = `kubectl patch -n argocd application/crosswatch --type=merge -p '{"spec": {"source": {"path": "charts/crossplane", "helm": null}}}'`
@@ -87,10 +87,11 @@ func leaveForCrossplane(env *gitopsEnv) {
 		kubectl wait -n crossplane-system deployment/crossplane --for=create --timeout=5m
 		kubectl wait -n crossplane-system pods -l app.kubernetes.io/name=crosswatch --for=delete --timeout=5m`)
 	env.T.Log(env.run(rollBack))
-	env.run(`kubectl annotate xstores --all crossplane.io/reconcile-requested-at=back
-		kubectl wait xstores --all --for=jsonpath={.status.lastHandledReconcileAt}=back --timeout=5m
+	// The XR observes the claim's edit only if both of Crossplane's controllers have reconciled.
+	env.run(`kubectl patch -n prod store/invoices --type=merge -p '{"spec": {"compositionUpdatePolicy": "Manual"}}'
+		kubectl wait xstores --all --for=jsonpath={.spec.compositionUpdatePolicy}=Manual --timeout=5m
 		kubectl wait xstores --all --for=condition=Synced --timeout=5m`)
-	env.Consistently("the detached bucket keeps its data", quietPeriod, env.dataIsIntact)
+	env.Consistently("production keeps its data", quietPeriod, env.dataIsIntact)
 }
 
 // expectRefusal waits until a Deployment's pod has exited because of Crossplane, without leading.

@@ -20,7 +20,9 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
+	protectionv1beta1 "github.com/crosswatch-io/crosswatch/api/protection/v1beta1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/internal/gitops"
 	"github.com/crosswatch-io/crosswatch/internal/plugin/handback"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 	"github.com/crosswatch-io/crosswatch/test/framework"
@@ -245,6 +247,33 @@ func TestHandbackReportsKeysThatOnlyAClaimsSecretHas(t *testing.T) {
 	}
 	env.MergePatch(env.password(), `{"data":{"first":null}}`)
 	env.waitFindings()
+}
+
+func TestHandbackKeepsArgoCDFromDeletingAClaimsXR(t *testing.T) {
+	env := newHandbackEnv(t, "TrackedStack", v1.ScopeLegacyCluster)
+	claim, x := env.startClaim(map[string]any{})
+	const annotate, remove = `{"metadata":{"annotations":{%q:%q}}}`, `{"metadata":{"annotations":{%q:null}}}`
+	env.MergePatch(claim, annotate, gitops.ArgoSyncOptions, "Validate=false")
+	env.waitFindings("Blocker SyncOptions")
+	env.MergePatch(claim, annotate, gitops.ArgoTrackingID, "tenants:claim")
+	env.waitFindings("Warning SyncOptions")
+	env.MergePatch(claim, annotate, protectionv1beta1.AnnotationDeletionAttempt, "Foreground")
+	env.waitFindings("Blocker SyncOptions")
+	env.MergePatch(claim, remove, gitops.ArgoSyncOptions)
+	env.waitFindings()
+
+	optionsUnderCrossplane := func() string {
+		applied := env.Object(env.kind, x.GetName())
+		applied.SetNamespace("")
+		applied.Object["spec"] = map[string]any{"claimRef": env.Field(x, "spec", "claimRef")}
+		env.Must(env.Client.Apply(t.Context(), client.ApplyConfigurationFromUnstructured(applied), client.FieldOwner(v1.ClaimFieldManager), client.DryRunAll))
+		return applied.GetAnnotations()[gitops.ArgoSyncOptions]
+	}
+	before := optionsUnderCrossplane()
+	env.Eventually("a cleanup beside the running operator", framework.Succeeds(func() error { return handback.Cleanup(t.Context(), env.clients, env.options) }))
+	if after := optionsUnderCrossplane(); before != "" || after != gitops.ArgoKeep {
+		t.Errorf("Crossplane would leave the options %q without the cleanup and %q with it, want none and %q", before, after, gitops.ArgoKeep)
+	}
 }
 
 func TestHandbackRefusesDeletionsThatItCannotList(t *testing.T) {

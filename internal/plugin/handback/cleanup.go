@@ -53,6 +53,9 @@ func Cleanup(ctx context.Context, clients Clients, options Options) error {
 	if err := in.Dynamic.Resource(protectionPolicies).Delete(ctx, in.protectionName(), metav1.DeleteOptions{}); err != nil && !apierrors.IsNotFound(err) {
 		failure = fmt.Errorf("cannot delete ProtectionPolicy %q: %w", in.protectionName(), err)
 	}
+	for _, o := range in.keptFromArgoCD {
+		failure = errors.Join(failure, o.keepArgoOptions(ctx))
+	}
 	for _, s := range in.sweeps() {
 		all, err := in.list(ctx, s.resource, s.options)
 		for _, o := range all {

@@ -41,6 +41,8 @@ type inspection struct {
 	scheduled map[types.UID]time.Time
 
 	plan Plan
+	// keptFromArgoCD has the XRs that their annotations keep Argo CD from deleting.
+	keptFromArgoCD []object
 }
 
 // A composite is an XR with its XRD, and its claim if one is bound to it.
@@ -183,6 +185,7 @@ func (in *inspection) checkComposite(ctx context.Context, c composite) {
 		in.checkSuperseded(c)
 		in.checkRevision(c)
 		in.checkMoves(c)
+		in.checkArgoOptions(c)
 	}
 }
 
