@@ -37,6 +37,18 @@ func TestMovedResourceSurvivesRenamesAndReverts(t *testing.T) {
 	check()
 }
 
+func TestMovedResourceWithAFixedNameNeedsNoEntry(t *testing.T) {
+	database := func(name string) string {
+		return movetest.Bucket(name, "") + strings.Replace(movetest.Password(name+"-password"), "metadata: {", "metadata: {name: password, ", 1)
+	}
+	env := movetest.New(framework.Parallel(t), framework.AppKind)
+	env.Start(database("db"))
+	env.Release(database("data"), `{"db": "data"}`)
+	env.ExpectKept("data")
+	env.Release(database("db"), "")
+	env.ExpectKept("db")
+}
+
 func TestMovedResourceOfAPinnedXRFollowsTheChain(t *testing.T) {
 	env := newMoveEnv(t)
 	check := env.ForbidCreates()

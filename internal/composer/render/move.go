@@ -32,7 +32,7 @@ const maxFormerNames = 20
 // it observed each object. That usually takes one call. It sets Name, Former and Unmoved in the state's
 // observations. Only the apply of an object stores its move, so an interrupted reconcile finds it again.
 func RunWithMoves(state *State, moves xr.Moves, run func(observed *fnv1.State) (desired *fnv1.State, err error)) error {
-	return newMover(moves).resolve(state.Observed, func() (map[string]*fnv1.Resource, error) {
+	return newMover(moves, state.Scope).resolve(state.Observed, func() (map[string]*fnv1.Resource, error) {
 		observed, err := state.ObservedState()
 		if err != nil {
 			return nil, err
@@ -70,6 +70,7 @@ func (m *mover) resolve(observed []*Observation, run func() (map[string]*fnv1.Re
 // A mover chooses the resource name under which a pipeline observes each object.
 type mover struct {
 	moves xr.Moves
+	scope v1.Scope
 	// trials holds the name that an object has in the next run, in place of the stored one.
 	trials map[Identity]string
 	tried  sets.Set[trial]
@@ -83,8 +84,8 @@ type trial struct {
 	isDesired bool
 }
 
-func newMover(moves xr.Moves) *mover {
-	return &mover{moves: moves, trials: map[Identity]string{}, tried: sets.New[trial]()}
+func newMover(moves xr.Moves, scope v1.Scope) *mover {
+	return &mover{moves: moves, scope: scope, trials: map[Identity]string{}, tried: sets.New[trial]()}
 }
 
 // propose sets the Name and Former of the observations for the next run.
@@ -92,7 +93,7 @@ func (m *mover) propose(observed []*Observation) {
 	for _, o := range observed {
 		o.Name, o.Former = o.storedName(), o.FormerNames()
 	}
-	for _, o := range m.movable(observed) {
+	for _, o := range nameHolders(observed) {
 		id := IdentityOf(o.Ref)
 		if path, blocked := m.pathOf(o, observed); len(path) > 0 && blocked == "" {
 			m.try(trial{id, path[len(path)-1], false})
@@ -100,7 +101,9 @@ func (m *mover) propose(observed []*Observation) {
 		if name, ok := m.trials[id]; ok {
 			// The skipped names count too, because the XR can return to a revision that it skipped.
 			all := slices.Concat([]string{o.Name}, m.moves.Chain(o.Name), o.Former)
-			o.Name, o.Former = name, nil
+			if o.Name, o.Former = name, nil; len(all) == 1 {
+				continue // Its metadata.name has moved it, which needs no record.
+			}
 			for _, former := range all {
 				if former != name && !slices.Contains(o.Former, former) && len(o.Former) < maxFormerNames {
 					o.Former = append(o.Former, former)
@@ -124,7 +127,7 @@ func (m *mover) abandonTrials(observed []*Observation) (stored []string) {
 // accept reports whether the run confirms every name.
 func (m *mover) accept(observed []*Observation, desired map[string]*fnv1.Resource) bool {
 	accepted := true
-	for _, o := range m.movable(observed) {
+	for _, o := range nameHolders(observed) {
 		switch stored := o.storedName(); {
 		case o.Name != stored && (desired[stored] != nil || !isKindOf(o, desired[o.Name])):
 			delete(m.trials, IdentityOf(o.Ref))
@@ -137,13 +140,24 @@ func (m *mover) accept(observed []*Observation, desired map[string]*fnv1.Resourc
 	return accepted
 }
 
-func (m *mover) movable(observed []*Observation) (found []*Observation) {
-	for _, o := range observed {
-		if (len(o.Former) > 0 || len(m.moves.Chain(o.Name)) > 0) && o.holdsName() {
-			found = append(found, o)
+func nameHolders(observed []*Observation) []*Observation {
+	return slices.DeleteFunc(slices.Clone(observed), func(o *Observation) bool { return !o.holdsName() })
+}
+
+// namedBy returns the one new resource name whose resource has the object's metadata.name, or nil. That
+// resource overwrites the object, so a pipeline that did not observe it would replace its passwords.
+func (m *mover) namedBy(o *Observation, desired map[string]*fnv1.Resource) (names []string) {
+	for name, resource := range desired {
+		metadata := resource.GetResource().GetFields()["metadata"].GetStructValue().GetFields()
+		sameNamespace := m.scope == v1.ScopeNamespaced || o.Ref.Namespace == "" || metadata["namespace"].GetStringValue() == o.Ref.Namespace
+		if metadata["name"].GetStringValue() == o.Ref.Name && sameNamespace && isKindOf(o, resource) {
+			names = append(names, name)
 		}
 	}
-	return found
+	if len(names) != 1 || o.HasName(names[0]) {
+		return nil
+	}
+	return names
 }
 
 // pathOf returns the names to which the annotation moves the object, up to the first that another object
@@ -168,7 +182,8 @@ func (m *mover) pathOf(o *Observation, observed []*Observation) (path []string, 
 
 // tryAnother looks for a name for an object whose stored one is undesired.
 func (m *mover) tryAnother(o *Observation, observed []*Observation, desired map[string]*fnv1.Resource) bool {
-	names, _ := m.pathOf(o, observed)
+	path, _ := m.pathOf(o, observed)
+	names := append(m.namedBy(o, desired), path...)
 	for _, former := range o.Former {
 		names = append(append(names, former), m.moves.Chain(former)...)
 	}
