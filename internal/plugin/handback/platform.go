@@ -6,11 +6,14 @@ package handback
 import (
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"k8s.io/apimachinery/pkg/labels"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
@@ -83,13 +86,28 @@ func (in *inspection) checkOperations(ctx context.Context) error {
 
 func (in *inspection) checkPolicies() {
 	for _, p := range in.policies {
-		if names := make([]string, len(p.Status.Revisions)); len(names) > 0 {
-			for i, r := range p.Status.Revisions {
-				names[i] = r.Name
+		var names []string
+		for _, r := range p.Status.Revisions {
+			if in.isNewestOfItsChannel(in.revisions.Named(r.Name)) {
+				names = append(names, r.Name)
 			}
+		}
+		if len(names) > 0 {
 			in.add(Warning, "UnprovenRevision", v1alpha1.KindRolloutPolicy+" "+p.Name,
 				fmt.Sprintf("The revisions %q have not completed a rollout. Crossplane gives a new XR the newest revision that it selects, including these.", names),
 				fmt.Sprintf("Fix or revert Composition %q, for each channel, before you create XRs.", p.Spec.CompositionRef.Name))
 		}
 	}
+}
+
+// isNewestOfItsChannel reports whether the revision exists, and no newer one has all its labels.
+func (in *inspection) isNewestOfItsChannel(r *v1.CompositionRevision) bool {
+	if r == nil {
+		return false
+	}
+	channel := maps.Clone(r.Labels)
+	delete(channel, v1.LabelCompositionHash)
+	return !slices.ContainsFunc(in.revisions, func(other v1.CompositionRevision) bool {
+		return other.Spec.Revision > r.Spec.Revision && labels.SelectorFromValidatedSet(channel).Matches(labels.Set(other.Labels))
+	})
 }
