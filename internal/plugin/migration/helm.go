@@ -197,7 +197,9 @@ func (m *migration) checkTarget(ctx context.Context) error {
 			return err
 		}
 	}
-	m.printf("Helm release %s/%s gets the values %v.", m.namespace, m.target.Name, slices.Sorted(maps.Keys(m.target.Values)))
+	if len(m.target.Values) > 0 {
+		m.printf("Helm release %s/%s gets the values %v.", m.namespace, m.target.Name, slices.Sorted(maps.Keys(m.target.Values)))
+	}
 	return m.checkPackages(ctx)
 }
 

@@ -19,7 +19,7 @@ import (
 
 var (
 	// ErrNotInstalled means that the cluster does not serve the query API.
-	ErrNotInstalled = errors.New("the Crosswatch query API is not installed: add config/components/query-api to the operator's kustomization")
+	ErrNotInstalled = errors.New("the Crosswatch query API is not installed: set the Helm value queryAPI.enabled, or add config/components/query-api to the operator's kustomization")
 	// ErrUnavailable means that the query API is installed, but no leader responds.
 	ErrUnavailable = errors.New("the Crosswatch operator is unreachable: check its pods and APIService " + v1alpha1.APIServiceName)
 )
