@@ -70,7 +70,19 @@ jobs:
       contents: write # the GitHub release
       packages: write # the image and the chart
       id-token: write # keyless signing
+    environment: release # Protect it in the repository's settings.
     steps:
+    # A rerun or a moved tag would overwrite the image and the chart. Listing the releases, unlike
+    # viewing one, distinguishes an API error from a missing release.
+    - name: Fail if the release exists
+      env:
+        GH_TOKEN: ${{ github.token }}
+      run: |
+        tags=$(gh api --paginate "repos/$GITHUB_REPOSITORY/releases" --jq '.[].tag_name')
+        if grep -Fxq -- "$VERSION" <<<"$tags"; then
+          echo "::error::Release $VERSION already exists. Tag a new version."
+          exit 1
+        fi
     - uses: actions/checkout@v4
       with:
         persist-credentials: false
