@@ -148,6 +148,14 @@ func TestChartMatchesKustomize(t *testing.T) {
 
 var certificateSecrets = []string{"Secret/crossplane-root-ca", "Secret/crossplane-tls-client"}
 
+func TestUsageWebhookIsNeverPruned(t *testing.T) {
+	t.Parallel()
+	got := render(t, source, "platform", "").get(t, `ValidatingWebhookConfiguration/crossplane-no-usages {.metadata.annotations.argocd\.argoproj\.io/sync-options}`)
+	if want := "Prune=false,Delete=false"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
 func TestTemplateKeepsTheSecretsOfCrossplanesChart(t *testing.T) {
 	t.Parallel()
 	all := render(t, source, "platform", "")

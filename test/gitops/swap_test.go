@@ -77,6 +77,9 @@ func leaveForCrossplane(env *gitopsEnv) {
 	if out, err := env.shell(rollBack); err == nil || !strings.Contains(out, "undo the change") {
 		env.T.Fatalf("the rollback returned %v, want a refusal with its remedy:\n%s", err, out)
 	}
+	if out, err := env.shell("kubectl delete -n prod store/invoices --dry-run=server"); err == nil || !strings.Contains(out, "nousages") {
+		env.T.Fatalf("a deletion returned %v, want the Usage webhook to fail closed:\n%s", err, out)
+	}
 	env.Consistently("the held bucket keeps its data", quietPeriod, env.dataIsIntact)
 
 	env.T.Log("With the operator, the rollback detaches the bucket. After the swap, it starts Crossplane.")
