@@ -79,11 +79,11 @@ nav:
   - plugin/render.md
   - plugin/inspect.md
 - Migrate:
+  - migrate/replace-crossplane.md
   - migrate/compatibility.md
   - migrate/rehearsal.md
   - migrate/check.md
   - migrate/rollback-checks.md
-  - migrate/replace-crossplane.md
   - migrate/metrics.md
   - migrate/beside-crossplane.md
 - Operate:
