@@ -90,9 +90,10 @@ func printerColumns(k Kind) []extv1.CustomResourceColumnDefinition {
 	synced := column{Name: "SYNCED", Type: "string", JSONPath: ".status.conditions[?(@.type=='Synced')].status"}
 	ready := column{Name: "READY", Type: "string", JSONPath: ".status.conditions[?(@.type=='Ready')].status"}
 	healthy := column{Name: "HEALTHY", Type: "string", JSONPath: ".status.conditions[?(@.type=='Healthy')].status"}
+	held := column{Name: "DELETIONS-HELD", Type: "string", JSONPath: ".status.conditions[?(@.type=='DeletionsHeld')].status"}
 	age := column{Name: "AGE", Type: "date", JSONPath: ".metadata.creationTimestamp"}
 	if k.IsClaim {
-		return []column{synced, ready, healthy, {Name: "CONNECTION-SECRET", Type: "string", JSONPath: ".spec.writeConnectionSecretToRef.name"}, age}
+		return []column{synced, ready, healthy, held, {Name: "CONNECTION-SECRET", Type: "string", JSONPath: ".spec.writeConnectionSecretToRef.name"}, age}
 	}
 	reserved := ".spec.crossplane"
 	if k.XRD.GetScope() == v1.ScopeLegacyCluster {
@@ -102,6 +103,7 @@ func printerColumns(k Kind) []extv1.CustomResourceColumnDefinition {
 		synced,
 		ready,
 		healthy,
+		held,
 		{Name: "COMPOSITION", Type: "string", JSONPath: reserved + ".compositionRef.name"},
 		{Name: "COMPOSITIONREVISION", Type: "string", JSONPath: reserved + ".compositionRevisionRef.name", Priority: 1},
 		age,

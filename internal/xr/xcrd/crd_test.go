@@ -251,7 +251,7 @@ func TestRenderMetadata(t *testing.T) {
 	for _, c := range crd.Spec.Versions[0].AdditionalPrinterColumns {
 		columns = append(columns, c.Name)
 	}
-	want := []string{"SIZE", "SYNCED", "READY", "HEALTHY", "COMPOSITION", "COMPOSITIONREVISION", "AGE"}
+	want := []string{"SIZE", "SYNCED", "READY", "HEALTHY", "DELETIONS-HELD", "COMPOSITION", "COMPOSITIONREVISION", "AGE"}
 	if diff := cmp.Diff(want, columns); diff != "" {
 		t.Errorf("columns (-want +got):\n%s", diff)
 	}
