@@ -438,7 +438,7 @@ func TestDeletionThatTheStableRevisionMakesTooHoldsOnlyItsXR(t *testing.T) {
 		w.publish(revision)
 		w.run(10 * time.Minute)
 		w.expect(api.ReasonRolloutComplete, 1, 2)
-		w.expectMessage(api.TypeRolledOut, "disk: 1 (destroys)")
+		w.expectMessage(api.TypeRolledOut, `1 object of resource "disk" (destroying data)`)
 		if s := w.policy.Status; s.Behind != 1 || s.Failed != 0 || len(s.Skipped) != 1 || w.xrs[0].content != "db-v1" {
 			t.Fatalf("the XR has %s, want it to be held and reported: %+v", w.xrs[0].content, s)
 		}
@@ -534,7 +534,8 @@ func TestApprovalOfDeletionsLastsForOneRollout(t *testing.T) {
 			w.run(time.Second)
 			w.publish("db-v2")
 			w.run(0)
-			w.expectMessage(api.TypeRolledOut, "would delete disk")
+			w.expectMessage(api.TypeRolledOut, "would delete")
+			w.expectMessage(api.TypeRolledOut, `resource "disk"`)
 			w.expectMessage(commonv1.TypeAccepted, "spec.approval has no effect")
 		})
 	}

@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
@@ -178,13 +177,23 @@ func (d *decision) listDeletions() []v1alpha1.RolloutDeletion {
 	return first(rows, maxDeletions)
 }
 
-// describeDeletions returns the totals of the stored entries with the state, such as "cache: 12 (destroys)".
+// describeDeletions returns the totals of the stored entries with the state.
 func (d *decision) describeDeletions(state string) string {
 	var parts []string
 	for _, row := range d.status.Deletions {
 		if row.State == state {
-			parts = append(parts, fmt.Sprintf("%s: %d (%s)", row.ResourceName, row.Total, strings.ToLower(row.Effect)))
+			parts = append(parts, describeDeletion(row))
 		}
 	}
 	return event.JoinNames(parts, 2*maxListed)
+}
+
+// describeDeletion returns, for example, `12 objects of resource "cache" (destroying data)`.
+func describeDeletion(row v1alpha1.RolloutDeletion) string {
+	noun := "objects"
+	if row.Total == 1 {
+		noun = "object"
+	}
+	effect := map[xr.Effect]string{xr.EffectDestroys: " (destroying data)", xr.EffectOrphans: " (keeping data)"}[xr.Effect(row.Effect)]
+	return fmt.Sprintf("%d %s of resource %q%s", row.Total, noun, row.ResourceName, effect)
 }

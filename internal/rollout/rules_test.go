@@ -40,10 +40,10 @@ func TestApprovalCoversOnlyTheResourceNamesThatItLists(t *testing.T) {
 	}
 	w.publish("db-v2")
 	w.expect(api.ReasonWouldDelete)
-	w.expectMessage(api.TypeRolledOut, "cache: 12 (destroys), record: 2 (destroys)")
+	w.expectMessage(api.TypeRolledOut, `12 objects of resource "cache" (destroying data), 2 objects of resource "record" (destroying data)`)
 	w.approval().Deletions = []string{"cache"}
 	w.expect(api.ReasonWouldDelete)
-	w.expectMessage(api.TypeRolledOut, "would delete record: 2")
+	w.expectMessage(api.TypeRolledOut, `would delete 2 objects of resource "record"`)
 	w.approval().Deletions = []string{"cache", "record"}
 	w.expect(api.ReasonSoaking, 0)
 }
@@ -198,7 +198,7 @@ func TestPendingDeletionKeepsAnXRFromPassingUnlessItAwaitsAPrune(t *testing.T) {
 	w.xrs[0].report.Undesired[0].AwaitsPrune = true
 	w.run(10 * time.Minute)
 	w.expect(api.ReasonRolloutComplete, 0, 1, 2)
-	w.expectMessage(api.TypeRolledOut, "await 'kubectl crosswatch prune': disk: 1")
+	w.expectMessage(api.TypeRolledOut, `await 'kubectl crosswatch prune': 1 object of resource "disk"`)
 }
 
 func TestHeldDeletionOfAConsumerHaltsUntilItIsExcluded(t *testing.T) {

@@ -95,7 +95,7 @@ func TestRolloutKeepsWhatASkippedRevisionOrphans(t *testing.T) {
 	withEachProtection(t, "renamed", func(env *releaseEnv) {
 		soakOrphaning(env, "Halt")
 		env.Approve(env.release(`renamed: {{mr "data" ""}}`), 2)
-		env.Wait(v1alpha1.ReasonWouldDelete, "data")
+		env.Wait(v1alpha1.ReasonWouldDelete, `resource "data"`)
 		env.ApproveDeletions("data")
 		env.expectUpdated(2, v1alpha1.ReasonRolloutComplete, "prune")
 		env.prune("db-1")
@@ -140,7 +140,7 @@ func TestRolloutHoldsADeletionThatNoPreviewShows(t *testing.T) {
 		env.Govern(oneCanary)
 		halt := func(version string) string {
 			target := env.release(versionLine(version), misspelledOutputLine, data)
-			env.expectUpdated(1, v1alpha1.ReasonWouldDelete, "data: 1", "db-0")
+			env.expectUpdated(1, v1alpha1.ReasonWouldDelete, `1 object of resource "data"`, "db-0")
 			return target
 		}
 		halt("a")
@@ -179,7 +179,7 @@ func TestRolloutHaltsWhenAConsumerIsHarmed(t *testing.T) {
 	withEachProtection(t, "parent deletes", func(env *releaseEnv) {
 		inner := env.composition("inner", outputLine)
 		env.composition("parent", nestedLine(inner, ""), lineIf(`observed "nested" "status.value"`, dataLine))
-		misspell(env, inner, v1alpha1.ReasonWouldDelete, "data: 1")
+		misspell(env, inner, v1alpha1.ReasonWouldDelete, `1 object of resource "data"`)
 	})
 	withEachProtection(t, "parent breaks", func(env *releaseEnv) {
 		env.data.provider.Reject("size", "none")
@@ -191,7 +191,7 @@ func TestRolloutHaltsWhenAConsumerIsHarmed(t *testing.T) {
 		inner := env.composition("inner", outputLine)
 		env.CreateXRs(framework.AppKind, "network-db", 2, func(int) map[string]any { return framework.ComposedBy(inner.Name) })
 		env.composition("reader", lineIf(`app (print "network-" (xr "metadata.name")) "status.value"`, dataLine))
-		misspell(env, inner, v1alpha1.ReasonWouldDelete, "data: 1")
+		misspell(env, inner, v1alpha1.ReasonWouldDelete, `1 object of resource "data"`)
 	})
 }
 

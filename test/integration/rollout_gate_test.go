@@ -78,7 +78,7 @@ func TestRolloutPreviewPreventsWrites(t *testing.T) {
 	}
 	env.ExpectRest()
 	env.Publish("size: m")
-	env.Wait(v1alpha1.ReasonWouldDelete, "backup: 3", "db-0")
+	env.Wait(v1alpha1.ReasonWouldDelete, `3 objects of resource "backup"`, "db-0")
 	env.ExpectRest()
 	expectWrites("")
 
@@ -99,7 +99,7 @@ func TestRolloutApprovalOfDeletionsExpiresWithARevert(t *testing.T) {
 	intact := env.Intact(backup, env.WaitUID(backup))
 
 	env.Publish("size: m")
-	env.Wait(v1alpha1.ReasonWouldDelete, approved, "db-0", "backup: 1")
+	env.Wait(v1alpha1.ReasonWouldDelete, approved, "db-0", `1 object of resource "backup"`)
 	env.ExpectRest()
 	env.WaitSizes("l,s,s")
 	if ok, state := intact(); !ok {

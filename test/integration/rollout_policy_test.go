@@ -162,7 +162,7 @@ func TestRolloutCoversNestedXRs(t *testing.T) {
 	env.Govern(oneCanary)
 	expectWrites := env.RecordWrites()
 	env.Publish(nested + ", size: m")
-	if s := env.Wait(v1alpha1.ReasonWouldDelete, "backup: 2", "db-0"); s.Updated != 0 {
+	if s := env.Wait(v1alpha1.ReasonWouldDelete, `2 objects of resource "backup"`, "db-0"); s.Updated != 0 {
 		t.Errorf("%d XRs use the deleting revision", s.Updated)
 	}
 	expectWrites("")

@@ -212,7 +212,7 @@ func TestRolloutCommands(t *testing.T) {
 
 	t.Log("Deletions and steps are approved separately.")
 	env.apply("none")
-	env.rollout("status", 3, "Deletions:", "would delete gadget: 2")
+	env.rollout("status", 3, "Deletions:", `would delete 2 objects of resource "gadget"`)
 	env.rollout("promote --yes --deletions=", 1, "nothing to approve")
 	env.rollout("promote --yes --deletions other", 1, "lists no deletion")
 	if shown := env.rollout("promote --yes", 0); !regexp.MustCompile(`gadget +Gadget +Destroys +2 +0 +Halts +no`).MatchString(shown) {
