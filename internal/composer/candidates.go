@@ -206,7 +206,9 @@ func (s *scope) addRemaining(ctx context.Context, in *deletion.Input) error {
 		return leaving.Has(o) || o.Object.GetDeletionTimestamp() != nil
 	})
 	in.Reverted = slices.ContainsFunc(tops, func(o *render.Observation) bool {
-		return in.Previous.Lists(o.Object.GetUID()) && (s.state.Controls(o.Object) || !o.Superseded) // A prune may have detached it.
+		isDetached := o.Superseded && !s.state.Controls(o.Object) // by a prune
+		desires := func(res *render.Resource) bool { return render.IdentityOf(res.Ref) == render.IdentityOf(o.Ref) }
+		return in.Previous.Lists(o.Object.GetUID()) && (!isDetached || slices.ContainsFunc(s.plan.Apply, desires))
 	})
 
 	ancestors, failure := s.ancestors(ctx)

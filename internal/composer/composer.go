@@ -273,7 +273,7 @@ type ComposedStatus struct {
 // For a deleting XR, it can return ErrOrphaned.
 // Errors of individual resources are joined, sorted by name. The error and the results are redacted.
 func (c *Composer) Compose(ctx context.Context, in Input) (Output, error) {
-	var rediscovered []dependency.Reference
+	var rediscovered []rediscovery
 	for attempt := 1; ; attempt++ {
 		r := c.newScope(in)
 		r.rediscovered = rediscovered
@@ -320,7 +320,7 @@ type scope struct {
 	key types.NamespacedName
 	out Output
 	// rediscovered are desired objects that an earlier attempt found without a reference.
-	rediscovered []dependency.Reference
+	rediscovered []rediscovery
 	// versions holds the result of Recorder.Probe for each kind that the XR references.
 	versions map[schema.GroupVersionKind]string
 	// misprobed holds the results of probeOnce that no watch will answer.

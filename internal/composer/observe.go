@@ -4,6 +4,7 @@
 package composer
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -24,7 +25,11 @@ import (
 // proof that it is the XR's. Of two objects with one resource name, functions receive the first, so
 // rediscovered objects come first.
 func (s *scope) observe(ctx context.Context) error {
-	refs := slices.Concat(s.rediscovered, s.state.ResourceRefs())
+	refs := make([]dependency.Reference, len(s.rediscovered))
+	for i, r := range s.rediscovered {
+		refs[i] = r.ref
+	}
+	refs = slices.Concat(refs, s.state.ResourceRefs())
 	if err := s.probeKinds(ctx, refs); err != nil {
 		return err
 	}
@@ -99,7 +104,8 @@ func (s *scope) addObserved(ctx context.Context, o *render.Observation) error {
 		return nil
 	}
 	o.Restored = !s.in.XR.IsDeleting() && !s.hasComposed(ref, o.Resource, object)
-	o.Superseded = s.state.IsSuperseded(object) && !s.isRediscovered(ref)
+	o.FoundAs = s.rediscoveredAs(ref)
+	o.Name, o.Superseded = cmp.Or(o.FoundAs, o.Name), s.state.IsSuperseded(object) && o.FoundAs == ""
 	if o.ConnectionDetails, err = s.connectionOf(ctx, o); err != nil {
 		return err
 	}

@@ -134,7 +134,7 @@ func (s *scope) observeIfVerified(ctx context.Context, o *render.Observation) er
 		s.state.Unverified = append(s.state.Unverified, o)
 		return nil
 	}
-	s.rediscovered = append(s.rediscovered, o.Ref)
+	s.rediscovered = append(s.rediscovered, rediscovery{o.Ref, o.Name})
 	return s.observeOne(ctx, o.Ref)
 }
 
@@ -145,21 +145,20 @@ func (s *scope) checkObservation(ctx context.Context) error {
 	if err := s.observeUnreferenced(ctx); err != nil {
 		return err
 	}
-	observed := s.state.ByName()
 	for _, res := range s.draft.Resources {
-		if err := s.observeDesired(ctx, res, observed[res.Name] != nil); err != nil {
+		if err := s.observeDesired(ctx, res); err != nil {
 			return fmt.Errorf("resource %q: %w", res.Name, err)
 		}
 	}
-	if s.rediscoverShadowed(observed) || len(s.state.Observed) > before {
+	if len(s.state.Observed) > before {
 		return errObservationIncomplete
 	}
 	return nil
 }
 
 // observeDesired observes an unreferenced object that has the resource's desired name and is marked
-// as that resource, as after a restore. sent is true if functions received the resource.
-func (s *scope) observeDesired(ctx context.Context, res *render.Resource, sent bool) error {
+// as the XR's, as after a restore.
+func (s *scope) observeDesired(ctx context.Context, res *render.Resource) error {
 	if res.Err != nil {
 		// If the XR lost its references, the kind may have objects that functions did not receive.
 		// New references would hide those objects from every later search.
@@ -177,34 +176,31 @@ func (s *scope) observeDesired(ctx context.Context, res *render.Resource, sent b
 	if existing == nil || s.state.IsForeign(existing) {
 		return nil
 	}
-	if err := s.checkProof(res.Ref, objects.Resource(), existing, "use another name"); err != nil || sent || !s.isMarkedAs(existing, res.Name) {
+	if err := s.checkProof(res.Ref, objects.Resource(), existing, "use another name"); err != nil || !s.isMarked(existing) {
 		return err
 	}
-	s.rediscovered = append(s.rediscovered, res.Ref)
+	s.rediscovered = append(s.rediscovered, rediscovery{res.Ref, res.Name})
 	return s.observeOne(ctx, res.Ref)
 }
 
-// rediscoverShadowed reports whether a desired object exists that the functions did not receive,
-// because it was superseded or shares its resource name. The next attempt sends it.
-func (s *scope) rediscoverShadowed(sent map[string]*render.Observation) (found bool) {
-	for _, o := range s.state.Observed {
-		same := func(ref dependency.Reference) bool { return render.IdentityOf(ref) == render.IdentityOf(o.Ref) }
-		if sent[o.Name] == o || o.Object.GetDeletionTimestamp() != nil || s.isRediscovered(o.Ref) {
-			continue
-		}
-		if slices.ContainsFunc(s.draft.Resources, func(res *render.Resource) bool { return res.Name == o.Name && same(res.Ref) }) {
-			s.rediscovered, found = append(s.rediscovered, o.Ref), true
+// A rediscovery is an unreferenced object, and the resource name that desires it.
+type rediscovery struct {
+	ref  dependency.Reference
+	name string
+}
+
+// rediscoveredAs returns the resource name for which the object was rediscovered, or "".
+func (s *scope) rediscoveredAs(ref dependency.Reference) string {
+	for _, r := range s.rediscovered {
+		if render.IdentityOf(r.ref) == render.IdentityOf(ref) {
+			return r.name
 		}
 	}
-	return found
+	return ""
 }
 
-func (s *scope) isRediscovered(ref dependency.Reference) bool {
-	return slices.ContainsFunc(s.rediscovered, func(r dependency.Reference) bool { return render.IdentityOf(r) == render.IdentityOf(ref) })
-}
-
-// isMarkedAs reports whether the object's label and annotation identify it as the XR's resource.
-func (s *scope) isMarkedAs(object *unstructured.Unstructured, name string) bool {
+// isMarked reports whether the object's label and annotation identify it as one of the XR's resources.
+func (s *scope) isMarked(object *unstructured.Unstructured) bool {
 	return object.GetLabels()[v1.LabelComposite] == s.in.XR.CompositeLabel() &&
-		object.GetAnnotations()[v1.AnnotationCompositionResourceName] == name
+		object.GetAnnotations()[v1.AnnotationCompositionResourceName] != ""
 }

@@ -4,7 +4,7 @@
 package render
 
 import (
-	"encoding/json"
+	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -32,14 +32,29 @@ const maxFormerNames = 20
 // it observed each object. That usually takes one call. It sets Name, Former and Unmoved in the state's
 // observations. Only the apply of an object stores its move, so an interrupted reconcile finds it again.
 func RunWithMoves(state *State, moves xr.Moves, run func(observed *fnv1.State) (desired *fnv1.State, err error)) error {
-	return newMover(moves, state.Scope).resolve(state.Observed, func() (map[string]*fnv1.Resource, error) {
-		observed, err := state.ObservedState()
+	var (
+		runs    int
+		last    view
+		desired *fnv1.State // the result for last, or nil after an error
+	)
+	runOnce := func(v view) (map[string]*fnv1.Resource, error) {
+		if desired != nil && maps.Equal(v, last) {
+			return desired.GetResources(), nil
+		}
+		if runs++; runs > maxMoveRuns {
+			return nil, fmt.Errorf("cannot match the moved resources to the desired state in %d pipeline runs: rename fewer dependent resources at once", maxMoveRuns)
+		}
+		observed, err := state.observedState(v)
 		if err != nil {
 			return nil, err
 		}
-		desired, err := run(observed)
+		last = v
+		if desired, err = run(observed); err != nil {
+			desired = nil
+		}
 		return desired.GetResources(), err
-	})
+	}
+	return newMover(moves).resolve(state.Observed, func() (map[string]*fnv1.Resource, error) { return state.runUntilObserved(runOnce) })
 }
 
 func (m *mover) resolve(observed []*Observation, run func() (map[string]*fnv1.Resource, error)) error {
@@ -47,7 +62,7 @@ func (m *mover) resolve(observed []*Observation, run func() (map[string]*fnv1.Re
 		failure  error    // of the last run with trials that had a fatal result
 		untested []string // the stored names of the objects in such trials
 	)
-	for range maxMoveRuns {
+	for {
 		m.propose(observed)
 		desired, err := run()
 		var fatal *pipeline.FatalError
@@ -64,13 +79,11 @@ func (m *mover) resolve(observed []*Observation, run func() (map[string]*fnv1.Re
 			return nil
 		}
 	}
-	return fmt.Errorf("cannot match the moved resources to the desired state in %d pipeline runs: rename fewer dependent resources at once", maxMoveRuns)
 }
 
 // A mover chooses the resource name under which a pipeline observes each object.
 type mover struct {
 	moves xr.Moves
-	scope v1.Scope
 	// trials holds the name that an object has in the next run, in place of the stored one.
 	trials map[Identity]string
 	tried  sets.Set[trial]
@@ -84,8 +97,8 @@ type trial struct {
 	isDesired bool
 }
 
-func newMover(moves xr.Moves, scope v1.Scope) *mover {
-	return &mover{moves: moves, scope: scope, trials: map[Identity]string{}, tried: sets.New[trial]()}
+func newMover(moves xr.Moves) *mover {
+	return &mover{moves: moves, trials: map[Identity]string{}, tried: sets.New[trial]()}
 }
 
 // propose sets the Name and Former of the observations for the next run.
@@ -93,24 +106,26 @@ func (m *mover) propose(observed []*Observation) {
 	for _, o := range observed {
 		o.Name, o.Former = o.storedName(), o.FormerNames()
 	}
-	for _, o := range nameHolders(observed) {
+	for _, o := range m.movable(observed) {
 		id := IdentityOf(o.Ref)
 		if path, blocked := m.pathOf(o, observed); len(path) > 0 && blocked == "" {
 			m.try(trial{id, path[len(path)-1], false})
 		}
 		if name, ok := m.trials[id]; ok {
 			// The skipped names count too, because the XR can return to a revision that it skipped.
-			all := slices.Concat([]string{o.Name}, m.moves.Chain(o.Name), o.Former)
-			if o.Name, o.Former = name, nil; len(all) == 1 {
-				continue // Its metadata.name has moved it, which needs no record.
-			}
-			for _, former := range all {
-				if former != name && !slices.Contains(o.Former, former) && len(o.Former) < maxFormerNames {
-					o.Former = append(o.Former, former)
-				}
-			}
+			o.Name, o.Former = name, formerNames(slices.Concat([]string{o.Name}, m.moves.Chain(o.Name), o.Former), name)
 		}
 	}
+}
+
+// formerNames returns the first distinct names of all that are not present ones.
+func formerNames(all []string, present ...string) (former []string) {
+	for _, name := range all {
+		if !slices.Contains(present, name) && !slices.Contains(former, name) && len(former) < maxFormerNames {
+			former = append(former, name)
+		}
+	}
+	return former
 }
 
 // abandonTrials returns the stored names of the objects that had another name in the last run.
@@ -127,7 +142,7 @@ func (m *mover) abandonTrials(observed []*Observation) (stored []string) {
 // accept reports whether the run confirms every name.
 func (m *mover) accept(observed []*Observation, desired map[string]*fnv1.Resource) bool {
 	accepted := true
-	for _, o := range nameHolders(observed) {
+	for _, o := range m.movable(observed) {
 		switch stored := o.storedName(); {
 		case o.Name != stored && (desired[stored] != nil || !isKindOf(o, desired[o.Name])):
 			delete(m.trials, IdentityOf(o.Ref))
@@ -140,24 +155,13 @@ func (m *mover) accept(observed []*Observation, desired map[string]*fnv1.Resourc
 	return accepted
 }
 
-func nameHolders(observed []*Observation) []*Observation {
-	return slices.DeleteFunc(slices.Clone(observed), func(o *Observation) bool { return !o.holdsName() })
-}
-
-// namedBy returns the one new resource name whose resource has the object's metadata.name, or nil. That
-// resource overwrites the object, so a pipeline that did not observe it would replace its passwords.
-func (m *mover) namedBy(o *Observation, desired map[string]*fnv1.Resource) (names []string) {
-	for name, resource := range desired {
-		metadata := resource.GetResource().GetFields()["metadata"].GetStructValue().GetFields()
-		sameNamespace := m.scope == v1.ScopeNamespaced || o.Ref.Namespace == "" || metadata["namespace"].GetStringValue() == o.Ref.Namespace
-		if metadata["name"].GetStringValue() == o.Ref.Name && sameNamespace && isKindOf(o, resource) {
-			names = append(names, name)
+func (m *mover) movable(observed []*Observation) (found []*Observation) {
+	for _, o := range observed {
+		if (len(o.Former) > 0 || len(m.moves.Chain(o.Name)) > 0) && o.holdsName() {
+			found = append(found, o)
 		}
 	}
-	if len(names) != 1 || o.HasName(names[0]) {
-		return nil
-	}
-	return names
+	return found
 }
 
 // pathOf returns the names to which the annotation moves the object, up to the first that another object
@@ -182,8 +186,7 @@ func (m *mover) pathOf(o *Observation, observed []*Observation) (path []string, 
 
 // tryAnother looks for a name for an object whose stored one is undesired.
 func (m *mover) tryAnother(o *Observation, observed []*Observation, desired map[string]*fnv1.Resource) bool {
-	path, _ := m.pathOf(o, observed)
-	names := append(m.namedBy(o, desired), path...)
+	names, _ := m.pathOf(o, observed)
 	for _, former := range o.Former {
 		names = append(append(names, former), m.moves.Chain(former)...)
 	}
@@ -247,26 +250,30 @@ func (o *Observation) holdsName() bool { return !o.Superseded && !xr.New(o.Objec
 
 func (o *Observation) storedName() string {
 	name, _, _ := unstructured.NestedString(o.Object.Object, "metadata", "annotations", v1.AnnotationCompositionResourceName)
-	return name
+	return cmp.Or(o.FoundAs, name)
 }
 
-// recordMoves adds their former names to the desired objects, and reports the moves that failed.
+// recordMoves adds their former names to the desired objects, and reports the moves that failed. A move
+// by metadata.name counts too, because an earlier revision may not set that name.
 func (d *Draft) recordMoves() error {
+	groups := d.byIdentity()
 	for _, o := range d.state.Observed {
 		if o.Unmoved != "" {
 			d.warn(ReasonRenameIgnored, "%s", o.Unmoved)
 		}
-		if len(o.Former) == 0 {
+		group := groups[IdentityOf(o.Ref)]
+		present := make([]string, len(group))
+		for i, res := range group {
+			present[i] = res.Name
+		}
+		former := formerNames(append([]string{o.Name}, o.Former...), present...)
+		if len(former) == 0 {
 			continue
 		}
-		encoded, err := json.Marshal(o.Former)
-		for _, res := range d.Resources {
-			if err == nil && IdentityOf(res.Ref) == IdentityOf(o.Ref) {
-				err = unstructured.SetNestedField(res.Object.Object, string(encoded), "metadata", "annotations", v1.AnnotationFormerResourceNames)
+		for _, res := range group {
+			if err := res.setList(v1.AnnotationFormerResourceNames, former); err != nil {
+				return err
 			}
-		}
-		if err != nil {
-			return err
 		}
 	}
 	return nil

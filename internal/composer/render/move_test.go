@@ -23,51 +23,46 @@ import (
 func TestMoverChoosesNames(t *testing.T) {
 	// An object is "name<former<former", followed by "!" if it is reported. The pipeline desires "name?" only
 	// while it observes it, and "other" with another kind. "#name" makes it fail while it observes that name.
-	// "name=object" sets metadata.name.
 	for name, tc := range map[string]struct {
 		moves                  xr.Moves
 		objects, desired, want string
 		runs                   int
 	}{
-		"rename":                  {xr.Moves{"a": "b"}, "a", "b", "b<a", 1},
-		"at rest":                 {xr.Moves{"a": "b"}, "b<a", "b", "b<a", 1},
-		"annotation removed":      {nil, "b<a", "b", "b<a", 1},
-		"revert":                  {nil, "b<a", "a", "a<b", 2},
-		"revert, if observed":     {nil, "b<a", "a?", "a<b", 2},
-		"dropped after a move":    {nil, "b<a", "", "b<a", 3},
-		"former name reused":      {nil, "b<a", "a b", "b<a", 1},
-		"annotation too early":    {xr.Moves{"a": "b"}, "a", "a", "a", 2},
-		"source still desired":    {xr.Moves{"a": "b"}, "a", "a b", "a", 2},
-		"too early, and fatal":    {xr.Moves{"a": "b"}, "a", "a#b", "a", 2},
-		"fatal after the move":    {xr.Moves{"a": "b"}, "a", "b#b", "error", 4},
-		"fatal hides the name":    {xr.Moves{"a": "b"}, "a", "b?#b", "error", 2},
-		"chain":                   {xr.Moves{"a": "b", "b": "c"}, "a", "c", "c<a<b", 1},
-		"middle of a chain":       {xr.Moves{"a": "b", "b": "c"}, "a", "b", "b<a<c", 3},
-		"to a skipped revision":   {xr.Moves{"a": "b"}, "c<a<b", "b", "b<c<a", 2},
-		"skipped revert":          {xr.Moves{"a": "c"}, "b<a", "c", "c<b<a", 2},
-		"pattern":                 {xr.Moves{"d-*": "v-*"}, "d-1 d-2", "v-1", "v-1<d-1 d-2", 2},
-		"both have an object":     {xr.Moves{"a": "b"}, "a b", "b", "a! b", 1},
-		"same destination":        {xr.Moves{"a": "c", "b": "c"}, "a b", "c", "a! b!", 1},
-		"leftover in a chain":     {xr.Moves{"a": "b", "b": "c"}, "a b", "c", "a! c<b", 1},
-		"fixed name":              {nil, "a", "b=a", "b", 2},
-		"fixed name, with a move": {xr.Moves{"a": "b"}, "a c", "b d=c", "b<a d", 2},
-		"another fixed name":      {nil, "a", "b=b", "a", 1},
-		"fixed name, twice":       {nil, "a", "b=a c=a", "a", 1},
-		"another kind":            {xr.Moves{"a": "other"}, "a", "other", "a!", 2},
+		"rename":                {xr.Moves{"a": "b"}, "a", "b", "b<a", 1},
+		"at rest":               {xr.Moves{"a": "b"}, "b<a", "b", "b<a", 1},
+		"annotation removed":    {nil, "b<a", "b", "b<a", 1},
+		"revert":                {nil, "b<a", "a", "a<b", 2},
+		"revert, if observed":   {nil, "b<a", "a?", "a<b", 2},
+		"dropped after a move":  {nil, "b<a", "", "b<a", 3},
+		"former name reused":    {nil, "b<a", "a b", "b<a", 1},
+		"annotation too early":  {xr.Moves{"a": "b"}, "a", "a", "a", 2},
+		"source still desired":  {xr.Moves{"a": "b"}, "a", "a b", "a", 2},
+		"too early, and fatal":  {xr.Moves{"a": "b"}, "a", "a#b", "a", 2},
+		"fatal after the move":  {xr.Moves{"a": "b"}, "a", "b#b", "error", 4},
+		"fatal hides the name":  {xr.Moves{"a": "b"}, "a", "b?#b", "error", 2},
+		"chain":                 {xr.Moves{"a": "b", "b": "c"}, "a", "c", "c<a<b", 1},
+		"middle of a chain":     {xr.Moves{"a": "b", "b": "c"}, "a", "b", "b<a<c", 3},
+		"to a skipped revision": {xr.Moves{"a": "b"}, "c<a<b", "b", "b<c<a", 2},
+		"skipped revert":        {xr.Moves{"a": "c"}, "b<a", "c", "c<b<a", 2},
+		"pattern":               {xr.Moves{"d-*": "v-*"}, "d-1 d-2", "v-1", "v-1<d-1 d-2", 2},
+		"both have an object":   {xr.Moves{"a": "b"}, "a b", "b", "a! b", 1},
+		"same destination":      {xr.Moves{"a": "c", "b": "c"}, "a b", "c", "a! b!", 1},
+		"leftover in a chain":   {xr.Moves{"a": "b", "b": "c"}, "a b", "c", "a! c<b", 1},
+		"another kind":          {xr.Moves{"a": "other"}, "a", "other", "a!", 2},
 	} {
 		t.Run(name, func(t *testing.T) {
-			state := State{}
+			state := State{XR: xr.New(&unstructured.Unstructured{}, false)}
 			for text := range strings.FieldsSeq(tc.objects) {
 				state.Observed = append(state.Observed, observationOf(t, strings.Split(text, "<")))
 			}
 			runs := 0
-			err := newMover(tc.moves, v1.ScopeCluster).resolve(state.Observed, func() (map[string]*fnv1.Resource, error) {
+			err := RunWithMoves(&state, tc.moves, func(observed *fnv1.State) (*fnv1.State, error) {
 				runs++
 				names, fatalIfObserved, _ := strings.Cut(tc.desired, "#")
-				if state.ByName()[fatalIfObserved] != nil {
+				if observed.GetResources()[fatalIfObserved] != nil {
 					return nil, &pipeline.FatalError{}
 				}
-				return desire(names, state.ByName()), nil
+				return &fnv1.State{Resources: desire(names, observed.GetResources())}, nil
 			})
 			got := make([]string, len(state.Observed))
 			for i, o := range state.Observed {
@@ -96,10 +91,9 @@ func observationOf(t *testing.T, names []string) *Observation {
 	return &Observation{Ref: dependency.Reference{GVK: schema.GroupVersionKind{Version: "v1", Kind: "Thing"}, Name: names[0]}, Object: obj}
 }
 
-func desire(names string, observed map[string]*Observation) map[string]*fnv1.Resource {
+func desire(names string, observed map[string]*fnv1.Resource) map[string]*fnv1.Resource {
 	desired := map[string]*fnv1.Resource{}
 	for text := range strings.FieldsSeq(names) {
-		text, object, _ := strings.Cut(text, "=")
 		kind := "Thing"
 		if text == "other" {
 			kind = "Other"
@@ -107,7 +101,6 @@ func desire(names string, observed map[string]*Observation) map[string]*fnv1.Res
 		if name, conditional := strings.CutSuffix(text, "?"); !conditional || observed[name] != nil {
 			desired[name] = &fnv1.Resource{Resource: &structpb.Struct{Fields: map[string]*structpb.Value{
 				"apiVersion": structpb.NewStringValue("v1"), "kind": structpb.NewStringValue(kind),
-				"metadata": structpb.NewStructValue(&structpb.Struct{Fields: map[string]*structpb.Value{"name": structpb.NewStringValue(object)}}),
 			}}}
 		}
 	}

@@ -112,7 +112,7 @@ func TestPlanOfTwoStepPipeline(t *testing.T) {
 	}}, false)}
 	must(t, state.SetController(obsolete.Object))
 
-	observed, err := state.ObservedState()
+	observed, err := state.observedState(state.byAnyName())
 	must(t, err)
 	out, err := pipeline.Run(t.Context(), pipeline.Evaluator{Caller: caller}, steps, observed, fetcher)
 	must(t, err)

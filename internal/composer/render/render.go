@@ -28,11 +28,10 @@ func (d *Draft) render() error {
 	for name, desired := range d.desired {
 		objects[name] = &unstructured.Unstructured{Object: toMap(desired.GetResource())}
 	}
-	d.named = d.namesOf(objects)
-	observed := d.holders()
+	observed := d.counterparts(objects)
 	var errs []error
 	for _, name := range slices.Sorted(maps.Keys(d.desired)) {
-		res, err := d.renderOne(name, objects[name], d.counterpart(name, objects[name], observed[name]))
+		res, err := d.renderOne(name, objects[name], observed[name])
 		if err != nil {
 			errs = append(errs, fmt.Errorf("resource %q: %w", name, err))
 			continue
@@ -40,6 +39,39 @@ func (d *Draft) render() error {
 		d.Resources = append(d.Resources, res)
 	}
 	return errors.Join(errs...)
+}
+
+// counterparts sets d.named, and returns the counterpart of each desired object. A resource without a
+// metadata.name or an object takes back one that had its resource name, and that no other resource uses.
+func (d *Draft) counterparts(objects map[string]*unstructured.Unstructured) map[string]*Observation {
+	d.named = d.namesOf(objects)
+	out, used := d.holders(), map[*Observation]bool{}
+	var vacant []string
+	for name, object := range objects {
+		o := d.counterpart(name, object, out[name])
+		if out[name] = o; o != nil && d.isSameObject(object, o) {
+			used[o] = true
+		} else if object.GetName() == "" {
+			vacant = append(vacant, name)
+		}
+	}
+	slices.Sort(vacant)
+	for _, name := range vacant {
+		i := slices.IndexFunc(d.state.Observed, func(o *Observation) bool {
+			return d.canReturn(o, name) && !used[o] && d.isSameObject(objects[name], o)
+		})
+		if i >= 0 {
+			out[name], used[d.state.Observed[i]] = d.state.Observed[i], true
+		}
+	}
+	return out
+}
+
+// canReturn reports whether the object has had the resource name. One whose own name desires another
+// kind stays for a revert, because that kind may be a typo.
+func (d *Draft) canReturn(o *Observation, name string) bool {
+	own := d.desired[o.Name]
+	return (o.Name == name || slices.Contains(o.FormerNames(), name)) && o.holdsName() && (own == nil || isKindOf(o, own))
 }
 
 // counterpart returns the observation that a desired object corresponds to, or nil. After a

@@ -17,11 +17,7 @@ import (
 // shareDuplicates sets SameAs or Conflict for resources that resolve to the same object. Scopes must
 // be resolved first.
 func (d *Draft) shareDuplicates() error {
-	groups := map[Identity][]*Resource{}
-	for _, res := range d.Resources {
-		groups[IdentityOf(res.Ref)] = append(groups[IdentityOf(res.Ref)], res)
-	}
-	for _, group := range groups {
+	for _, group := range d.byIdentity() {
 		if len(group) == 1 {
 			continue
 		}
@@ -40,6 +36,14 @@ func (d *Draft) shareDuplicates() error {
 		}
 	}
 	return nil
+}
+
+func (d *Draft) byIdentity() map[Identity][]*Resource {
+	groups := map[Identity][]*Resource{}
+	for _, res := range d.Resources {
+		groups[IdentityOf(res.Ref)] = append(groups[IdentityOf(res.Ref)], res)
+	}
+	return groups
 }
 
 // sharedContent returns the object without the fields that depend on its resource name.
@@ -64,11 +68,16 @@ func (d *Draft) share(group []*Resource) error {
 			res.SameAs, names = primary, append(names, res.Name)
 		}
 	}
+	return primary.setList(v1.AnnotationSharedResourceNames, names)
+}
+
+// setList sets an annotation of the object to a JSON list.
+func (res *Resource) setList(annotation string, names []string) error {
 	encoded, err := json.Marshal(names)
 	if err != nil {
 		return err
 	}
-	return unstructured.SetNestedField(primary.Object.Object, string(encoded), "metadata", "annotations", v1.AnnotationSharedResourceNames)
+	return unstructured.SetNestedField(res.Object.Object, string(encoded), "metadata", "annotations", annotation)
 }
 
 // sharedNames returns the object's resource names other than Name.
@@ -89,10 +98,10 @@ func (o *Observation) HasName(name string) bool {
 	return o.Name == name || slices.Contains(o.sharedNames(), name)
 }
 
-// byAnyName is like ByName, but also indexes objects under their shared names. An object that has
+// byAnyName is like byName, but also indexes objects under their shared names. An object that has
 // such a name as its own takes precedence.
 func (s *State) byAnyName() map[string]*Observation {
-	out := s.ByName()
+	out := s.byName()
 	for _, o := range s.Observed {
 		for _, name := range o.sharedNames() {
 			if out[name] == nil && !o.Superseded {
@@ -103,10 +112,10 @@ func (s *State) byAnyName() map[string]*Observation {
 	return out
 }
 
-// holders is like State.ByName, but passes an object whose own name is no longer desired to the first
+// holders is like State.byName, but passes an object whose own name is no longer desired to the first
 // of its shared names that is. Only one name holds an object, so that the others can move to new ones.
 func (d *Draft) holders() map[string]*Observation {
-	out := d.state.ByName()
+	out := d.state.byName()
 	for _, o := range d.state.Observed {
 		if d.desired[o.Name] != nil || o.Superseded {
 			continue

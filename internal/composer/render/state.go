@@ -55,8 +55,12 @@ type Observation struct {
 	// Converted is the result of pipeline.AsVersionedStruct for Object. It is optional.
 	Converted         *structpb.Struct
 	ConnectionDetails map[string][]byte
-	// Superseded is true if another object has taken over the Name. Functions do not receive this one.
+	// Superseded is true if another object has taken over the Name. Functions receive this one only
+	// while they desire it.
 	Superseded bool
+	// FoundAs is the resource name that desires an unreferenced object. It replaces the stored one, with
+	// which a forged object could pose as another resource.
+	FoundAs string
 	// Restored is true if the object has no controller, and is the XR's only by a RestoreApproval.
 	Restored bool
 	// RunWithMoves sets Former, the object's earlier resource names, and Unmoved, which explains why the object
@@ -72,8 +76,8 @@ func (o *Observation) ConnectionSecretRef() (secret types.NamespacedName, ok boo
 	return types.NamespacedName{Namespace: cmp.Or(ref["namespace"], o.Ref.Namespace), Name: ref["name"]}, ref["name"] != ""
 }
 
-// ObservedState returns the observed state for a function request.
-func (s *State) ObservedState() (*fnv1.State, error) {
+// observedState returns the observed state for a function request.
+func (s *State) observedState(v view) (*fnv1.State, error) {
 	composite, err := pipeline.AsStruct(s.XR.WithoutHealth().WithoutGuard().Unstructured)
 	if err != nil {
 		return nil, err
@@ -82,7 +86,7 @@ func (s *State) ObservedState() (*fnv1.State, error) {
 		Composite: &fnv1.Resource{Resource: composite, ConnectionDetails: s.ConnectionSecret.ConnectionDetails},
 		Resources: map[string]*fnv1.Resource{},
 	}
-	for name, o := range s.byAnyName() {
+	for name, o := range v {
 		object := o.Converted
 		if object == nil {
 			if object, err = pipeline.AsVersionedStruct(o.Object); err != nil {
@@ -154,9 +158,9 @@ func (s *State) IsSuperseded(object *unstructured.Unstructured) bool {
 	return found && mark == string(s.XR.GetUID())
 }
 
-// ByName indexes the observed resources by resource name, except superseded ones. During a
+// byName indexes the observed resources by resource name, except superseded ones. During a
 // replacement, it prefers the object that is not terminating.
-func (s *State) ByName() map[string]*Observation {
+func (s *State) byName() map[string]*Observation {
 	out := make(map[string]*Observation, len(s.Observed))
 	for _, o := range s.Observed {
 		if other, ok := out[o.Name]; o.Superseded || ok && other.Object.GetDeletionTimestamp() == nil {

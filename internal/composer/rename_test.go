@@ -1,0 +1,137 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package composer
+
+import (
+	"cmp"
+	"crypto/rand"
+	"strings"
+	"testing"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
+)
+
+// desiresPasswords makes the pipeline desire objects that get a new password unless it observes them. A
+// resource is "name" or "name=metadata.name". With "?other", it is desired only while other is observed.
+func (f *fixture) desiresPasswords(resources string) {
+	f.respond["make"] = func(req *fnv1.RunFunctionRequest) *fnv1.RunFunctionResponse {
+		desired, observed := map[string]object{}, req.GetObserved().GetResources()
+		for text := range strings.FieldsSeq(resources) {
+			text, after, isStaged := strings.Cut(text, "?")
+			name, objectName, _ := strings.Cut(text, "=")
+			password := observed[name].GetResource().GetFields()["spec"].GetStructValue().GetFields()["password"].GetStringValue()
+			if !isStaged || observed[after] != nil {
+				desired[name] = thing("", object{"password": cmp.Or(password, rand.Text())})
+				desired[name]["metadata"] = object{"namespace": namespace, "name": objectName}
+			}
+		}
+		return desiring(desired)
+	}
+}
+
+func (f *fixture) password(name string) any {
+	return nested(f.Get(things, namespace, name), "spec", "password")
+}
+
+func TestComposeKeepsThePasswordsOfNamedObjects(t *testing.T) {
+	for name, revisions := range map[string][]string{
+		"rename":                      {"old=a", "new=a", "old=a"},
+		"insertion":                   {"0=a 1=b", "0=c 1=a 2=b"},
+		"insertion of an unnamed one": {"0=a", "0 1=a"},
+		"removal and revert":          {"0=a 1=b 2=c", "0=b 1=c", "0=a 1=b 2=c"},
+		"superseded, then renamed":    {"0=a 1=b", "0=b", "0=b 1=a"},
+		"swap":                        {"0=a 1=b", "0=b 1=a", "0=a 1=b"},
+		"rotation":                    {"0=a 1=b 2=c", "0=c 1=a 2=b"},
+		"two new names":               {"old=a", "x=a y=a", "y=a"},
+		"a second name":               {"x=a", "x=a y=a"},
+		"stages":                      {"0=a 1=b 2=c", "x=a y=b?x z=c?y"},
+		"revert to no metadata.name":  {"old=a", "old", "new=a", "old"},
+		"revert of a renumbering":     {"old=a 0=b", "old 0=b", "0=a 1=b", "old 0=b"},
+		"revert of a swap":            {"0=a 1=b", "0 1=b", "0=b 1=a", "0 1=b"},
+		"revert over several renames": {"old=a", "old", "new=a", "newer=a", "old"},
+		"revert to an ignored name":   {"old=a", "old=b", "new=a", "old=b"},
+	} {
+		for _, scope := range []v1.Scope{v1.ScopeNamespaced, v1.ScopeCluster} {
+			t.Run(name+"/"+string(scope), func(t *testing.T) {
+				f, owners := newFixture(scope, "make"), map[any]string{}
+				for _, revision := range revisions {
+					f.desiresPasswords(revision)
+					out := mustCompose(t, f)
+					if strings.HasPrefix(name, "revert") && len(out.Superseded) > 0 {
+						t.Errorf("after %q, %v are out of service", revision, out.Superseded)
+					}
+					for _, ref := range f.app().AllRefs() {
+						password := f.password(ref.Name)
+						if owners[password] = cmp.Or(owners[password], ref.Name); owners[password] != ref.Name {
+							t.Errorf("after %q, %s has the password of %s", revision, ref.Name, owners[password])
+						}
+					}
+					for password, owner := range owners {
+						if f.password(owner) != password {
+							t.Fatalf("after %q, %s has lost its password", revision, owner)
+						}
+					}
+					expectRest(t, f)
+				}
+			})
+		}
+	}
+}
+
+func expectRest(t *testing.T, f *fixture) {
+	t.Helper()
+	mustCompose(t, f) // The references follow the mark of a superseded object.
+	f.writes()
+	f.recorded = nil
+	mustCompose(t, f)
+	if writes, runs := f.writes(), strings.Count(strings.Join(f.recorded, "\n"), "run make"); len(writes) > 0 || runs != 1 {
+		t.Errorf("at rest, got writes %q and %d pipeline runs, want none and 1", writes, runs)
+	}
+}
+
+func TestComposeKeepsPasswordsAfterAnInterruptedSwap(t *testing.T) {
+	for applied, name := range map[string]string{"a": "1", "b": "0"} {
+		f := newFixture(v1.ScopeNamespaced, "make")
+		f.desiresPasswords("0=a 1=b")
+		mustCompose(t, f)
+		a, b := f.password("a"), f.password("b")
+		f.Edit(things, f.Get(things, namespace, applied), "user", func(o object) {
+			o["metadata"].(object)["annotations"].(object)[v1.AnnotationCompositionResourceName] = name
+		})
+		f.restart()
+		f.desiresPasswords("0=b 1=a")
+		mustCompose(t, f)
+		if f.password("a") != a || f.password("b") != b {
+			t.Errorf("a password changed after only %s was applied", applied)
+		}
+	}
+}
+
+func TestComposeKeepsThePasswordOfARenamedUnreferencedObject(t *testing.T) {
+	f := newFixture(v1.ScopeCluster, "make")
+	f.desiresPasswords("old=a")
+	mustCompose(t, f)
+	want := f.password("a")
+	f.Edit(apps, f.bareApp(), "user", func(o object) { o["spec"] = object{} })
+	f.restart()
+	f.desiresPasswords("new=a")
+	mustCompose(t, f)
+	if got := f.password("a"); got != want {
+		t.Errorf("got the password %v, want %v", got, want)
+	}
+}
+
+func TestComposeWritesNothingIfNoRunObservesWhatItDesires(t *testing.T) {
+	f := newFixture(v1.ScopeNamespaced, "make")
+	f.desiresPasswords("old=a")
+	mustCompose(t, f)
+	f.writes()
+	f.desiresPasswords("new=a?old")
+	_, err := f.compose(t)
+	if writes := f.writes(); err == nil || len(writes) > 0 {
+		t.Fatalf("got the error %v and the writes %q, want an error and no writes", err, writes)
+	}
+	contains(t, err.Error(), `cannot determine whether resource "new" is`)
+}
