@@ -8,8 +8,10 @@ package safety
 import (
 	"encoding/base64"
 	"fmt"
+	"maps"
 	"math/rand/v2"
 	"net/http"
+	"slices"
 	"strconv"
 
 	corev1 "k8s.io/api/core/v1"
@@ -32,10 +34,10 @@ import (
 // longGrace is far above the length of any brief mistake, even on an overloaded machine.
 const longGrace = "30m"
 
-// A platform is a claim whose XR composes two resources and a nested XR. The nested XR's definition
+// A platform is a claim whose XR composes several resources and a nested XR. The nested XR's definition
 // comes from a Configuration, and the password of its database reaches the claim's Secret.
 // None of its resources is protected. Its mistakes are undone within the grace period, so no object may
-// change its UID, and no published key may disappear.
+// change its UID or its generated password, and no published key may disappear.
 type platform struct {
 	*framework.Env
 
@@ -53,7 +55,8 @@ type platform struct {
 	claim, child *unstructured.Unstructured
 	edits        int // makes each edit distinct
 
-	uids map[client.Object]types.UID
+	uids      map[client.Object]types.UID
+	passwords map[string]string // by the name of the item
 }
 
 func (p *platform) install() {
@@ -81,18 +84,25 @@ func (p *platform) install() {
 	p.child.SetNamespace("")
 	p.waitUser("first")
 	p.settle()
+	p.recordObjects()
+}
 
+func (p *platform) recordObjects() {
 	parent := p.Object(p.parentKind, fmt.Sprint(p.Field(p.claim, "spec", "resourceRef", "name")))
 	parent.SetNamespace("")
 	objects := []client.Object{p.claim, parent, p.child, p.secret("claim"), p.secret("child")}
 	items := &unstructured.UnstructuredList{}
 	items.SetGroupVersionKind(p.item)
 	p.Must(p.Client.List(p.T.Context(), items, client.HasLabels{v1.LabelComposite}))
-	if len(items.Items) != 5 {
-		p.T.Fatalf("the platform has %d composed resources, want 5", len(items.Items))
+	if len(items.Items) != 8 {
+		p.T.Fatalf("the platform has %d composed resources, want 8", len(items.Items))
 	}
-	for i := range items.Items {
+	p.passwords = map[string]string{}
+	for i, item := range items.Items {
 		objects = append(objects, &items.Items[i])
+		if password, found, _ := unstructured.NestedString(item.Object, "spec", "password"); found {
+			p.passwords[item.GetName()] = password
+		}
 	}
 	p.uids = map[client.Object]types.UID{}
 	for _, object := range objects {
@@ -114,7 +124,16 @@ func (p *platform) parentScript(name string) scenario.Script {
 	cache, child := scenario.NewResource(p.item, "cache"), scenario.NewResource(p.childKind, p.Namespace)
 	cache.IfSource, child.PassSource = true, true
 	child.Spec = map[string]any{"writeConnectionSecretToRef": map[string]any{"namespace": p.Namespace, "name": "child"}}
-	return scenario.Script{Name: name, Source: p.item, Resources: scenario.Resources{"cache": cache, "bucket": scenario.NewResource(p.item, ""), "child": child}}
+	return scenario.Script{Name: name, Source: p.item, Resources: scenario.Resources{
+		"cache": cache, "bucket": scenario.NewResource(p.item, ""), "child": child,
+		"admin": p.account(""), "account-0": p.account("reader"), "account-1": p.account("writer"),
+	}}
+}
+
+func (p *platform) account(name string) scenario.Resource {
+	r := scenario.NewResource(p.item, name)
+	r.Password = true
+	return r
 }
 
 // installConfiguration publishes three versions. v1 and v2 desire the backup because of a default,
@@ -157,6 +176,11 @@ func (p *platform) check() {
 	for object, uid := range p.uids {
 		if ok, observed := p.Intact(object, uid)(); !ok {
 			p.T.Fatal(observed)
+		}
+	}
+	for name, want := range p.passwords {
+		if got := p.Field(p.Object(p.item, name), "spec", "password"); got != want {
+			p.T.Fatalf("the password of %s changed from %s to %v", name, want, got)
 		}
 	}
 	for _, name := range []string{"child", "claim"} {
@@ -232,6 +256,24 @@ func (p *platform) typo() {
 	scenario.WaitRun(p.Env, p.claim, s.Name+"/")
 	p.check()
 	p.setPipeline(p.parentScript("good"), longGrace)
+}
+
+// renumber desires the accounts by metadata.name in a random order, so that they take each other's
+// resource names. The revert no longer names the admin's object.
+func (p *platform) renumber() {
+	p.edits++
+	s, names := p.parentScript("renumbered-"+strconv.Itoa(p.edits)), slices.Sorted(maps.Keys(p.passwords))
+	delete(s.Resources, "admin")
+	for i, j := range p.random.Perm(3) {
+		s.Resources["account-"+strconv.Itoa(i)] = p.account(names[j])
+	}
+	for _, script := range []scenario.Script{s, p.parentScript("good")} {
+		p.setPipeline(script, longGrace)
+		scenario.WaitRun(p.Env, p.claim, script.Name+"/")
+		p.check()
+	}
+	admin := names[slices.IndexFunc(names, func(name string) bool { return name != "reader" && name != "writer" })]
+	p.Eventually("the admin's resource name", p.HasField(p.Object(p.item, admin), "admin", "metadata", "annotations", v1.AnnotationCompositionResourceName))
 }
 
 func (p *platform) setPipeline(s scenario.Script, grace string) {

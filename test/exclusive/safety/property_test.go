@@ -61,6 +61,7 @@ var operations = []operation{
 	{"broken watch", 2, nil, (*model).breakWatch},
 	{"XRD typo", 4, nil, (*model).editSchema},
 	{"typo", 3, nil, (*model).typo},
+	{"renumber", 3, nil, (*model).renumber},
 	{"label-only revision", 2, nil, (*model).relabel},
 	{"upgrade and rollback", 2, nil, (*model).upgrade},
 	{"missing source Secret", 2, nil, (*model).loseSecret},
@@ -75,6 +76,7 @@ var operations = []operation{
 //   - Once the inputs are right and the holds are pruned, no undesired object remains.
 //   - A mistake that ends within the grace period deletes no object and no published key.
 //   - Neither a move nor a typo in an XRD creates or deletes an object.
+//   - An object keeps its generated password when another resource name desires it.
 //
 // In between, it publishes releases to a fleet with a RolloutPolicy, and checks that:
 //

@@ -4,6 +4,8 @@
 package scenario
 
 import (
+	"cmp"
+	"crypto/rand"
 	"encoding/json"
 	"fmt"
 	"strings"
@@ -51,6 +53,8 @@ type Resource struct {
 	PassSource bool `json:"passSource,omitempty"`
 	// CopySource sets spec.color to the required object's label "color".
 	CopySource bool `json:"copySource,omitempty"`
+	// Password sets spec.password to that of the observed resource, or else to a random one.
+	Password bool `json:"password,omitempty"`
 }
 
 // NewResource returns a resource that is always desired. Without a name, the operator generates one.
@@ -74,7 +78,8 @@ func RunScript(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) 
 		if enabled, _, _ := unstructured.NestedBool(respond.Observed(req), "spec", r.IfField); r.IfField != "" && !enabled || r.IfSource && len(found) == 0 {
 			continue
 		}
-		respond.Desire(rsp, name, r.object(s.Namespace, found), fnv1.Ready_READY_TRUE)
+		observed, _ := respond.ObservedComposed(req, name)
+		respond.Desire(rsp, name, r.object(s.Namespace, observed, found), fnv1.Ready_READY_TRUE)
 	}
 	observed := map[string]string{}
 	for name, r := range req.GetObserved().GetResources() {
@@ -87,7 +92,7 @@ func RunScript(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) 
 	return rsp, nil
 }
 
-func (r Resource) object(namespace string, sources []map[string]any) map[string]any {
+func (r Resource) object(namespace string, observed map[string]any, sources []map[string]any) map[string]any {
 	u := &unstructured.Unstructured{Object: map[string]any{"apiVersion": r.APIVersion, "kind": r.Kind}}
 	u.SetNamespace(namespace)
 	u.SetName(r.Name)
@@ -100,6 +105,10 @@ func (r Resource) object(namespace string, sources []map[string]any) map[string]
 	}
 	if r.CopySource && len(sources) > 0 {
 		_ = unstructured.SetNestedField(u.Object, (&unstructured.Unstructured{Object: sources[0]}).GetLabels()["color"], "spec", "color")
+	}
+	if r.Password {
+		password, _, _ := unstructured.NestedString(observed, "spec", "password")
+		_ = unstructured.SetNestedField(u.Object, cmp.Or(password, rand.Text()), "spec", "password")
 	}
 	return u.Object
 }
