@@ -73,8 +73,8 @@ func (c *checker) inspectCompositions(ctx context.Context) {
 	}
 	if len(c.compositions) > 0 {
 		c.add(Unknown, checkRunTime, "",
-			"Functions were not run, so the resources that they require at run time are unknown. Crosswatch must be able to list and watch them, and a namespaced XR can require Secrets only from its own namespace.",
-			"Review what your functions require. After the migration, look for XRs that are not synced, and run kubectl get dependencywatchstatuses.")
+			"Functions can require resources at run time, which this check cannot see in a Composition. Crosswatch must be able to list and watch those resources, and a namespaced XR can require Secrets only from its own namespace.",
+			"Read the result of the rehearsal, which calls your functions. \"kubectl crosswatch migrate takeover\" runs it by default once this check passes, and \"kubectl crosswatch rehearse\" runs it alone. After the migration, look for XRs that are not synced, and run kubectl get dependencywatchstatuses.")
 		c.add(Unknown, checkTTL, "",
 			"The TTLs of function responses are unknown. Without a TTL, an XR is reconciled only when it or a dependency changes, and once per hour.",
 			"Functions that read a clock or an external service must return a TTL. Otherwise annotate their XRs with "+v1.AnnotationPollInterval+".")
