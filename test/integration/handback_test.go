@@ -185,6 +185,21 @@ func TestHandbackPinsAClaimWhoseChannelEndsInAWithdrawnRevision(t *testing.T) {
 	}
 }
 
+func TestHandbackWarnsOnlyOfTheNewestUnprovenRevisionOfAChannel(t *testing.T) {
+	env := newHandbackEnv(t, "RevertedStack", v1.ScopeNamespaced)
+	env.start(map[string]any{"data": env.cache("data")}, "data")
+	env.rollout.Govern("")
+	halted := env.rollout.Retarget(func() { env.omit("data") })
+	env.rollout.Wait(v1alpha1.ReasonWouldDelete)
+	env.waitFindings("Preparation Revision", "Warning UnprovenRevision")
+
+	env.rollout.Retarget(func() { env.rollout.SetStep(framework.Step(env.FunctionName("omit"), map[string]any{})) })
+	env.waitFindings()
+	if status := env.rollout.Current().Status; status.Unproven(halted) == nil {
+		t.Errorf("got the unproven revisions %v, want %s among them after the revert", status.Revisions, halted)
+	}
+}
+
 func TestHandbackDetachesHeldResourcesAndThoseThatNeedThem(t *testing.T) {
 	env := newHandbackEnv(t, "HeldStack", v1.ScopeNamespaced)
 	x := env.start(map[string]any{
