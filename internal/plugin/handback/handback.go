@@ -29,7 +29,7 @@ type Options struct {
 	FunctionsByDigest bool
 	// DeletionPolicies is true if Crossplane runs with --enable-function-controlled-deletion.
 	DeletionPolicies bool
-	// GracePeriod is the operator's --deletion-grace-period. Zero means its default.
+	// GracePeriod is at least the operator's --deletion-grace-period. Zero means that it is unknown.
 	GracePeriod time.Duration
 	// XRDs limits the work to the named XRDs, with their XRs and claims. Empty means the whole cluster.
 	XRDs []string

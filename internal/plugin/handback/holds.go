@@ -26,11 +26,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
 )
 
-const (
-	checkHeld = "Held"
-	// defaultGracePeriod is the default of the operator's --deletion-grace-period.
-	defaultGracePeriod = 10 * time.Second
-)
+const checkHeld = "Held"
 
 func (in *inspection) loadEvents(ctx context.Context) error {
 	events, err := listAs[corev1.Event](ctx, in.Clients, corev1.SchemeGroupVersion.WithResource("events"), "reason=DeletionScheduled")
@@ -45,11 +41,17 @@ func (in *inspection) loadEvents(ctx context.Context) error {
 // checkGracePeriod relies on an event, because the operator stores no other record. If that is lost,
 // Crossplane only deletes earlier what no hold would have kept.
 func (in *inspection) checkGracePeriod(c composite) {
+	const message = "Crossplane would at once delete the resources in its DeletionScheduled event."
+	start, scheduled := in.scheduled[c.GetUID()]
 	own := cmp.Or(in.revisions.Named(c.xr().CompositionRevisionRef()), &v1.CompositionRevision{})
-	grace, err := v1.DeletionGracePeriod(own.Annotations, cmp.Or(in.GracePeriod, defaultGracePeriod))
-	if end := in.scheduled[c.GetUID()].Add(grace); err == nil && time.Now().Before(end) {
-		in.refuse("GracePeriod", c, "Crossplane would at once delete the resources in its DeletionScheduled event.",
-			fmt.Sprintf("Wait until %s, or revert the change and delete the event.", end.UTC().Format(time.RFC3339)))
+	grace, err := v1.DeletionGracePeriod(own.Annotations, in.GracePeriod)
+	switch end := start.Add(grace); {
+	case !scheduled, err != nil:
+	case in.GracePeriod == 0 && own.Annotations[v1.AnnotationDeletionGracePeriod] == "":
+		in.refuse("GracePeriod", c, message+" Their grace period may not have ended: no Deployment shows the operator's --deletion-grace-period.",
+			"Read the event with kubectl describe. If the resources are gone or may be deleted, pass --ignore=GracePeriod. Otherwise revert the change and delete the event.")
+	case time.Now().Before(end):
+		in.refuse("GracePeriod", c, message, fmt.Sprintf("Wait until %s, or revert the change and delete the event.", end.UTC().Format(time.RFC3339)))
 	}
 }
 

@@ -32,6 +32,8 @@ const (
 	recordKey  = "record.json.gz"
 	// settlingTime covers Crossplane's longest backoff, and a restart of package pods.
 	settlingTime = 3 * time.Minute
+	// defaultGracePeriod is the default of the operator's --deletion-grace-period.
+	defaultGracePeriod = 10 * time.Second
 )
 
 // A record holds the facts that a migration destroys, and that a later run needs.
@@ -78,15 +80,26 @@ func (m *migration) ranOperations() bool {
 	return m.from.flag("enable-operations", m.from.name == crosswatch && m.from.core.Name != "")
 }
 
-// gracePeriod returns the operator's --deletion-grace-period, or zero if it has the default.
-func (m *migration) gracePeriod() (period time.Duration) {
+// gracePeriod returns an upper bound of the --deletion-grace-period of the operator and its shards,
+// or zero if their Deployments do not show it.
+func (m *migration) gracePeriod() time.Duration {
 	if m.resumed {
 		return m.record.GracePeriod
 	}
-	for _, match := range regexp.MustCompile(`-deletion-grace-period[= ](\S+)`).FindAllStringSubmatch(strings.Join(argsOf(&m.from.core), " "), -1) {
-		period, _ = time.ParseDuration(match[1]) // The operator does not start with an invalid value.
+	if m.from.core.Name == "" {
+		return 0
 	}
-	return period
+	longest, flag := defaultGracePeriod, regexp.MustCompile(`-deletion-grace-period[= ](\S+)`)
+	for _, d := range m.from.deployments {
+		for _, match := range flag.FindAllStringSubmatch(strings.Join(argsOf(&d), " "), -1) {
+			period, err := time.ParseDuration(match[1])
+			if err != nil { // The value can refer to an environment variable.
+				return 0
+			}
+			longest = max(longest, period)
+		}
+	}
+	return longest
 }
 
 func (m *migration) recordStep() Step {
