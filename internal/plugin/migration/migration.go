@@ -74,7 +74,10 @@ type migration struct {
 	record   record
 	// resumed is true if an earlier run in this direction has stopped the old engine.
 	resumed bool
-	target  target
+	// cleanupPending is true if a rollback has yet to remove the operator's Deployments, status or
+	// admission policy. Crossplane's Deployment can have replicas while that policy denies its pods.
+	cleanupPending bool
+	target         target
 }
 
 func newMigration(ctx context.Context, cfg *rest.Config, o Options, from, to string) (*migration, error) {
@@ -112,8 +115,8 @@ func newMigration(ctx context.Context, cfg *rest.Config, o Options, from, to str
 // complete reports whether the new engine is in control, and no migration is in progress.
 func (m *migration) complete() bool { return m.record.To == "" && m.switched() }
 
-// switched reports whether the new engine may have started, and the old one is scaled to zero.
-func (m *migration) switched() bool { return m.to.enabled() && !m.from.enabled() }
+// switched reports whether the new engine may have started, and the old one has handed over.
+func (m *migration) switched() bool { return m.to.enabled() && !m.from.enabled() && !m.cleanupPending }
 
 // sourceRelease returns the name of the old engine's Helm release, or "" if it has none.
 func (m *migration) sourceRelease() string {

@@ -15,12 +15,11 @@ import (
 	"k8s.io/apimachinery/pkg/api/equality"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/apimachinery/pkg/util/version"
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/util/retry"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-
-	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/crosswatch-io/crosswatch/internal/function"
 	"github.com/crosswatch-io/crosswatch/internal/plugin/handback"
@@ -85,17 +84,26 @@ func Rollback(ctx context.Context, cfg *rest.Config, o Options) (Plan, error) {
 	if r.clients, err = handback.NewClients(cfg); err != nil {
 		return Plan{}, err
 	}
-	if m.complete() {
-		return r.afterSwap(ctx)
+	left := sets.New[string]()
+	if err := r.each(ctx, func(u *unstructured.Unstructured) error { left.Insert(u.GetKind()); return nil }, inUsePolicy, operatorStatus); err != nil {
+		return Plan{}, err
 	}
-	tool := m.from.gitOpsTool()
-	if tool == "" || m.Chart != "" {
+	if m.complete() {
+		return r.afterSwap(ctx, left)
+	}
+	m.cleanupPending = len(left)+len(m.from.deployments) > 0
+	return r.plan(ctx)
+}
+
+func (r *rollback) plan(ctx context.Context) (Plan, error) {
+	tool := r.from.gitOpsTool()
+	if tool == "" || r.Chart != "" {
 		if err := r.targetCrossplane(ctx); err != nil {
 			return Plan{}, err
 		}
 	}
 	// A resumed rollback meets its blockers in the step that can start the operator again.
-	if !m.resumed && !m.switched() {
+	if !r.resumed && !r.switched() {
 		if err := r.inspect(ctx, r.operatorRuns()); err != nil {
 			return Plan{}, err
 		}
@@ -111,18 +119,23 @@ func (r *rollback) steps() []Step {
 	if !r.resumed {
 		steps = append(steps, r.recordStep())
 	}
+	start := step("Start Crossplane as Helm release "+r.target.Name, r.start)
 	if !r.switched() {
+		cleanup := r.cleanupStep(inUsePolicy, operatorStatus)
+		// Crossplane would start as soon as the policy is gone, so Helm must first restore its roles.
+		if r.to.enabled() {
+			cleanup, start = r.cleanupStep(), step(start.Description, r.start, r.admitCrossplane, r.deleting(operatorStatus))
+		}
 		steps = append(steps,
 			step("Stop Crosswatch, and check each XR again", r.stop, r.inspectOrRestart),
 			// The Deployments go first, so that inspectOrRestart never starts a partial installation.
 			step("Delete Crosswatch's Deployments and webhooks",
 				r.deleting(selection{apiVersion: "apps/v1", kinds: "Deployment", labels: ownObjects}), r.deleting(admissionObjects...)),
-			r.cleanupStep(),
+			cleanup,
 			step("Delete Crosswatch's permissions and Services", r.deleting(installedObjects...),
 				r.patching(selection{apiVersion: admissionAPI, kinds: "ValidatingWebhookConfiguration", names: usageWebhook}, `{"metadata":{"labels":null,"annotations":null}}`)))
 	}
-	return append(steps,
-		step("Start Crossplane as Helm release "+r.target.Name, r.start),
+	return append(steps, start,
 		step("Wait until Crossplane has reconciled every XR", r.awaitAvailable, r.awaitResponsive),
 		step("Delete Crosswatch's Helm release and remaining roles", r.deleting(unlabeledRoles, recordsOf(r.sourceRelease()))),
 		step("Compare the objects with the record", r.compare))
@@ -141,9 +154,10 @@ func (r *rollback) preparations() (steps []Step) {
 	return steps
 }
 
-func (r *rollback) cleanupStep() Step {
+// cleanupStep hands the XRs back, and then deletes the selected objects.
+func (r *rollback) cleanupStep(last ...selection) Step {
 	return step("Remove Crosswatch's conditions, finalizers and certificates",
-		r.handBack, r.clearResponsive, r.removeRuntimeObjects, r.deleting(inUsePolicy, operatorStatus))
+		r.handBack, r.clearResponsive, r.removeRuntimeObjects, r.deleting(last...))
 }
 
 func (r *rollback) removeRuntimeObjects(ctx context.Context) error {
@@ -154,12 +168,10 @@ func (r *rollback) removeRuntimeObjects(ctx context.Context) error {
 }
 
 // afterSwap plans what is left if another tool replaced the operator with Crossplane. The operator's
-// status shows that, so it is deleted last.
-func (r *rollback) afterSwap(ctx context.Context) (Plan, error) {
-	left := sets.New[string]()
-	err := r.each(ctx, func(u *unstructured.Unstructured) error { left.Insert(u.GetKind()); return nil }, inUsePolicy, operatorStatus)
-	if err != nil || len(left) == 0 {
-		return Plan{Result: "Crossplane is already in control."}, err
+// status shows that, so it is deleted last. left has the remaining kinds of its policy and status.
+func (r *rollback) afterSwap(ctx context.Context, left sets.Set[string]) (Plan, error) {
+	if len(left) == 0 {
+		return Plan{Result: "Crossplane is already in control."}, nil
 	}
 	r.target.engine = r.to
 	cleanup := func(ctx context.Context) error { return handback.Cleanup(ctx, r.clients, r.features()) }
@@ -172,17 +184,26 @@ func (r *rollback) afterSwap(ctx context.Context) (Plan, error) {
 	// Crossplane's pod mounts this Secret, and its init container fills it if it is empty.
 	emptyCertificate := r.patching(clientCertificate,
 		`{"metadata":{"labels":{"crosswatch.io/issued":null,"`+labelName+`":null}},"data":{"ca.crt":"","tls.crt":"","tls.key":""}}`)
+	return Plan{Result: "Crossplane is in control.", Steps: []Step{
+		step("Remove Crosswatch's webhooks, conditions, finalizers and certificates",
+			r.checkStopped, r.deleting(admissionObjects...), cleanup, emptyCertificate, r.removeRuntimeObjects),
+		step("Restart Crossplane and the functions with new certificates", r.admitCrossplane, r.awaitAvailable, r.deleting(operatorStatus)),
+	}}, nil
+}
+
+// admitCrossplane deletes the policy that denies the pods of Crossplane's existing Deployment, and
+// the pods that may have loaded the operator's certificates.
+func (r *rollback) admitCrossplane(ctx context.Context) error {
 	pods := metav1.FormatLabelSelector(r.to.core.Spec.Selector)
 	restart := r.deleting(inUsePolicy, selection{apiVersion: "v1", kinds: "Pod", labels: pods},
 		selection{apiVersion: "v1", kinds: "Pod", labels: "pkg.crossplane.io/function"})
 	// After denials, a ReplicaSet waits for up to 17 minutes unless it changes.
 	retryPods := r.patching(selection{apiVersion: "apps/v1", kinds: "ReplicaSet", labels: pods},
 		fmt.Sprintf(`{"metadata":{"annotations":{"kubectl.kubernetes.io/restartedAt":%q}}}`, time.Now().Format(time.RFC3339)))
-	return Plan{Result: "Crossplane is in control.", Steps: []Step{
-		step("Remove Crosswatch's webhooks, conditions, finalizers and certificates",
-			r.checkStopped, r.deleting(admissionObjects...), cleanup, emptyCertificate, r.removeRuntimeObjects),
-		step("Restart Crossplane and the functions with new certificates", restart, retryPods, r.awaitAvailable, r.deleting(operatorStatus)),
-	}}, nil
+	if err := restart(ctx); err != nil {
+		return err
+	}
+	return retryPods(ctx)
 }
 
 // byCommit needs two commits, because the XRs are handed back while neither engine runs.
@@ -195,7 +216,7 @@ func (r *rollback) byCommit(tool string) Plan {
 	stopped := func(ctx context.Context) error { return r.await(ctx, r.checkStopped) }
 	return Plan{
 		ByCommit: true,
-		Steps:    []Step{step("Wait until Crosswatch has stopped, and delete its webhooks", stopped, r.inspectStopped, r.deleting(admissionObjects...)), r.cleanupStep()},
+		Steps:    []Step{step("Wait until Crosswatch has stopped, and delete its webhooks", stopped, r.inspectStopped, r.deleting(admissionObjects...)), r.cleanupStep(inUsePolicy, operatorStatus)},
 		Result: tool + " manages Crosswatch. In one commit, change the chart to Crossplane's, and remove the replica\n" +
 			"counts, the image and Crosswatch's own args from the values. Do not delete the release or prune a CRD.",
 	}
