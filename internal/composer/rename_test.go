@@ -51,15 +51,15 @@ func TestComposeKeepsThePasswordsOfNamedObjects(t *testing.T) {
 		"revert of a renumbering":     {"old=a 0=b", "old 0=b", "0=a 1=b", "old 0=b"},
 		"revert of a swap":            {"0=a 1=b", "0 1=b", "0=b 1=a", "0 1=b"},
 		"revert over several renames": {"old=a", "old", "new=a", "newer=a", "old"},
-		"revert to an ignored name":   {"old=a", "old=b", "new=a", "old=b"},
+		"revert of a removal":         {"0=a 1=b", "0 1=b", "0=b", "0 1=b"},
 	} {
 		for _, scope := range []v1.Scope{v1.ScopeNamespaced, v1.ScopeCluster} {
 			t.Run(name+"/"+string(scope), func(t *testing.T) {
 				f, owners := newFixture(scope, "make"), map[any]string{}
-				for _, revision := range revisions {
+				for i, revision := range revisions {
 					f.desiresPasswords(revision)
 					out := mustCompose(t, f)
-					if strings.HasPrefix(name, "revert") && len(out.Superseded) > 0 {
+					if strings.HasPrefix(name, "revert") && i == len(revisions)-1 && len(out.Superseded) > 0 {
 						t.Errorf("after %q, %v are out of service", revision, out.Superseded)
 					}
 					for _, ref := range f.app().AllRefs() {
@@ -116,10 +116,23 @@ func TestComposeKeepsThePasswordOfARenamedUnreferencedObject(t *testing.T) {
 	want := f.password("a")
 	f.Edit(apps, f.bareApp(), "user", func(o object) { o["spec"] = object{} })
 	f.restart()
-	f.desiresPasswords("new=a")
-	mustCompose(t, f)
-	if got := f.password("a"); got != want {
-		t.Errorf("got the password %v, want %v", got, want)
+	for _, revision := range []string{"new=a", "old"} {
+		f.desiresPasswords(revision)
+		mustCompose(t, f)
+		if got := f.password("a"); got != want {
+			t.Errorf("after %q, got the password %v, want %v", revision, got, want)
+		}
+	}
+}
+
+func TestComposeLetsAnotherNamedObjectReuseAFormerName(t *testing.T) {
+	f := newFixture(v1.ScopeNamespaced, "make")
+	for _, revision := range []string{"primary=a", "legacy=a", "primary=b"} {
+		f.desiresPasswords(revision)
+		mustCompose(t, f)
+	}
+	if f.Get(things, namespace, "b") == nil {
+		t.Error("b was not created")
 	}
 }
 

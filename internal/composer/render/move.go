@@ -28,6 +28,10 @@ const maxMoveRuns = 20
 // maxFormerNames limits the resource names that an object records.
 const maxFormerNames = 20
 
+// undeclared is the prefix of a former name that the object left without an entry in the Composition's
+// moves. The mover ignores such a name, so that a resource with another metadata.name can reuse it.
+const undeclared = "="
+
 // RunWithMoves calls run, which runs the pipeline, until its result confirms the resource name under which
 // it observed each object. That usually takes one call. It sets Name, Former and Unmoved in the state's
 // observations. Only the apply of an object stores its move, so an interrupted reconcile finds it again.
@@ -104,7 +108,7 @@ func newMover(moves xr.Moves) *mover {
 // propose sets the Name and Former of the observations for the next run.
 func (m *mover) propose(observed []*Observation) {
 	for _, o := range observed {
-		o.Name, o.Former = o.storedName(), o.FormerNames()
+		o.Name, o.Former = o.storedName(), o.formerEntries()
 	}
 	for _, o := range m.movable(observed) {
 		id := IdentityOf(o.Ref)
@@ -118,10 +122,10 @@ func (m *mover) propose(observed []*Observation) {
 	}
 }
 
-// formerNames returns the first distinct names of all that are not present ones.
+// formerNames returns the first distinct entries that are not among the present names.
 func formerNames(all []string, present ...string) (former []string) {
 	for _, name := range all {
-		if !slices.Contains(present, name) && !slices.Contains(former, name) && len(former) < maxFormerNames {
+		if !slices.Contains(present, strings.TrimPrefix(name, undeclared)) && !slices.Contains(former, name) && len(former) < maxFormerNames {
 			former = append(former, name)
 		}
 	}
@@ -187,7 +191,8 @@ func (m *mover) pathOf(o *Observation, observed []*Observation) (path []string, 
 // tryAnother looks for a name for an object whose stored one is undesired.
 func (m *mover) tryAnother(o *Observation, observed []*Observation, desired map[string]*fnv1.Resource) bool {
 	names, _ := m.pathOf(o, observed)
-	for _, former := range o.Former {
+	declared := slices.DeleteFunc(slices.Clone(o.Former), func(entry string) bool { return strings.HasPrefix(entry, undeclared) })
+	for _, former := range declared {
 		names = append(append(names, former), m.moves.Chain(former)...)
 	}
 	names = slices.DeleteFunc(names, func(name string) bool {
@@ -200,7 +205,7 @@ func (m *mover) tryAnother(o *Observation, observed []*Observation, desired map[
 		return true
 	}
 	// A pipeline may desire a resource only while it observes it.
-	return len(o.Former) > 0 && slices.Contains(names, o.Former[0]) && m.try(trial{id, o.Former[0], false})
+	return len(declared) > 0 && slices.Contains(names, declared[0]) && m.try(trial{id, declared[0], false})
 }
 
 func (m *mover) try(t trial) (isNew bool) {
@@ -235,6 +240,14 @@ func isKindOf(o *Observation, desired *fnv1.Resource) bool {
 
 // FormerNames returns the earlier resource names that the stored object records.
 func (o *Observation) FormerNames() []string {
+	names := o.formerEntries()
+	for i := range names {
+		names[i] = strings.TrimPrefix(names[i], undeclared)
+	}
+	return names
+}
+
+func (o *Observation) formerEntries() []string {
 	names := o.listIn(v1.AnnotationFormerResourceNames)
 	return names[:min(len(names), maxFormerNames)]
 }
@@ -266,7 +279,11 @@ func (d *Draft) recordMoves() error {
 		for i, res := range group {
 			present[i] = res.Name
 		}
-		former := formerNames(append([]string{o.Name}, o.Former...), present...)
+		left := o.Name
+		if o.FoundAs != "" {
+			left = o.Object.GetAnnotations()[v1.AnnotationCompositionResourceName]
+		}
+		former := formerNames(append([]string{undeclared + left}, o.Former...), present...)
 		if len(former) == 0 {
 			continue
 		}

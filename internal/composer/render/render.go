@@ -70,8 +70,11 @@ func (d *Draft) counterparts(objects map[string]*unstructured.Unstructured) map[
 // canReturn reports whether the object has had the resource name. One whose own name desires another
 // kind stays for a revert, because that kind may be a typo.
 func (d *Draft) canReturn(o *Observation, name string) bool {
+	if o.Name == name {
+		return o.Object.GetDeletionTimestamp() == nil
+	}
 	own := d.desired[o.Name]
-	return (o.Name == name || slices.Contains(o.FormerNames(), name)) && o.holdsName() && (own == nil || isKindOf(o, own))
+	return slices.Contains(o.FormerNames(), name) && o.holdsName() && (own == nil || isKindOf(o, own))
 }
 
 // counterpart returns the observation that a desired object corresponds to, or nil. After a
