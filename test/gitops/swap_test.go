@@ -66,7 +66,7 @@ func swapFromCrossplane(env *gitopsEnv) {
 
 // leaveForCrossplane starts while production holds a bucket, and Argo CD keeps trying to delete its claim.
 func leaveForCrossplane(env *gitopsEnv) {
-	const rollBack = "kubectl crosswatch migrate rollback --yes"
+	const rollBack = "kubectl crosswatch migrate rollback --yes --ignore=GracePeriod" // The swap deletes the Deployment with that flag.
 	const swapBack = `kubectl patch -n argocd application/crosswatch --type=merge -p '{"spec": {"source": {"path": "charts/crossplane", "helm": null}}}'`
 
 	env.T.Log("A revert of the swap alone does not start Crossplane.")

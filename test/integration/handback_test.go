@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
@@ -72,7 +73,7 @@ func newHandbackEnv(t *testing.T, kind string, scope v1.Scope) *handbackEnv {
 	env.rollout = &rollouttest.Env{Env: env.Env, Server: server, Composition: env.composition}
 	clients, err := handback.NewClients(env.Cluster.Plane.AdminConfig())
 	env.Must(err)
-	env.clients, env.options = clients, handback.Options{XRDs: []string{env.xrd.Name}}
+	env.clients, env.options = clients, handback.Options{XRDs: []string{env.xrd.Name}, GracePeriod: 10 * time.Second}
 	return env
 }
 

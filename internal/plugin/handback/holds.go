@@ -26,7 +26,11 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
 )
 
-const checkHeld = "Held"
+const (
+	checkHeld = "Held"
+	// eventTTL is the default of the API server's --event-ttl.
+	eventTTL = time.Hour
+)
 
 func (in *inspection) loadEvents(ctx context.Context) error {
 	events, err := listAs[corev1.Event](ctx, in.Clients, corev1.SchemeGroupVersion.WithResource("events"), "reason=DeletionScheduled")
@@ -38,20 +42,20 @@ func (in *inspection) loadEvents(ctx context.Context) error {
 	return err
 }
 
-// checkGracePeriod relies on an event, because the operator stores no other record. If that is lost,
-// Crossplane only deletes earlier what no hold would have kept.
+// checkGracePeriod relies on an event, because the operator stores no other record. The events do not
+// show that a period has ended if it can outlast them.
 func (in *inspection) checkGracePeriod(c composite) {
-	const message = "Crossplane would at once delete the resources in its DeletionScheduled event."
-	start, scheduled := in.scheduled[c.GetUID()]
 	own := cmp.Or(in.revisions.Named(c.xr().CompositionRevisionRef()), &v1.CompositionRevision{})
 	grace, err := v1.DeletionGracePeriod(own.Annotations, in.GracePeriod)
-	switch end := start.Add(grace); {
-	case !scheduled, err != nil:
-	case in.GracePeriod == 0 && own.Annotations[v1.AnnotationDeletionGracePeriod] == "":
-		in.refuse("GracePeriod", c, message+" Their grace period may not have ended: no Deployment shows the operator's --deletion-grace-period.",
-			"Read the event with kubectl describe. If the resources are gone or may be deleted, pass --ignore=GracePeriod. Otherwise revert the change and delete the event.")
+	isUnknown := in.GracePeriod == 0 && own.Annotations[v1.AnnotationDeletionGracePeriod] == ""
+	switch end := in.scheduled[c.GetUID()].Add(grace); {
+	case err != nil, len(c.xr().AllRefs()) == 0:
 	case time.Now().Before(end):
-		in.refuse("GracePeriod", c, message, fmt.Sprintf("Wait until %s, or revert the change and delete the event.", end.UTC().Format(time.RFC3339)))
+		in.refuse("GracePeriod", c, "Crossplane would at once delete the resources in its DeletionScheduled event.",
+			fmt.Sprintf("Wait until %s, or revert the change and delete the event.", end.UTC().Format(time.RFC3339)))
+	case isUnknown, grace > eventTTL:
+		in.refuse("GracePeriod", c, "Its deletion grace period is unknown or over an hour, so it may have undesired resources that Crossplane would delete at once.",
+			`Check that its pipeline desires every resource that you need, and pass --ignore=GracePeriod. The operator logs "Scheduled the deletion" for the others.`)
 	}
 }
 

@@ -49,6 +49,9 @@ func TestRollbackAssumesNoGracePeriod(t *testing.T) {
 	expectBlocker("--ignore=GracePeriod")
 	setPeriod("1h")
 	expectBlocker("Wait until")
+	c.kubectl("delete", "-n", "recorded", "event/scheduled") // It expires before a longer period ends.
+	setPeriod("24h")
+	expectBlocker("--ignore=GracePeriod")
 
 	t.Log("Another tool swaps the charts, which deletes the Deployment with the flag.")
 	c.kubectl("delete", "-n", crossplaneNamespace, "deployments,pods", "-l", "app.kubernetes.io/name in (crosswatch,crosswatch-rbac-manager)")

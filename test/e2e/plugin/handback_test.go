@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/cli"
 	"github.com/crosswatch-io/crosswatch/internal/plugin/handback"
@@ -35,7 +36,7 @@ func TestSecondTakeoverAfterAnAbortChangesNothing(t *testing.T) {
 	clients, err := handback.NewClients(c.plane.AdminConfig())
 	framework.Must(t, err)
 	for range 2 {
-		plan, err := handback.Inspect(t.Context(), clients, handback.Options{})
+		plan, err := handback.Inspect(t.Context(), clients, handback.Options{GracePeriod: time.Second})
 		framework.Must(t, err)
 		plan.Print(t.Output())
 		framework.Must(t, plan.Apply(t.Context()))
