@@ -81,13 +81,11 @@ func (m *migration) ranOperations() bool {
 }
 
 // gracePeriod returns an upper bound of the --deletion-grace-period of the operator and its shards,
-// or zero if their Deployments do not show it.
+// or zero if neither their Deployments nor the record show it.
 func (m *migration) gracePeriod() time.Duration {
-	if m.resumed {
+	// The record of a takeover that has yet to install the operator has the default.
+	if m.resumed || m.from.core.Name == "" {
 		return m.record.GracePeriod
-	}
-	if m.from.core.Name == "" {
-		return 0
 	}
 	longest, flag := defaultGracePeriod, regexp.MustCompile(`-deletion-grace-period[= ](\S+)`)
 	for _, d := range m.from.deployments {
