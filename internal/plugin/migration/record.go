@@ -83,8 +83,13 @@ func (m *migration) ranOperations() bool {
 // gracePeriod returns an upper bound of the --deletion-grace-period of the operator and its shards,
 // or zero if neither their Deployments nor the record show it.
 func (m *migration) gracePeriod() time.Duration {
-	// The record of a takeover that has yet to install the operator has the default.
-	if m.resumed || m.from.core.Name == "" {
+	switch {
+	case m.resumed:
+		return m.record.GracePeriod
+	case m.from.core.Name != "":
+	case m.cleanupPending: // The operator has run, with flags that a takeover does not record.
+		return 0
+	default: // The record of a takeover that has yet to install the operator has the default.
 		return m.record.GracePeriod
 	}
 	longest, flag := defaultGracePeriod, regexp.MustCompile(`-deletion-grace-period[= ](\S+)`)

@@ -32,31 +32,45 @@ func TestRollbackAssumesNoGracePeriod(t *testing.T) {
 		InvolvedObject: corev1.ObjectReference{Namespace: "recorded", UID: types.UID(uid)},
 		Reason:         "DeletionScheduled", LastTimestamp: metav1.NewTime(time.Now().Add(-time.Minute)),
 	}))
-	expectBlocker := func(want string) {
-		t.Helper()
-		o, out := m.options, &strings.Builder{}
-		o.Out = out
-		if _, err := migration.Rollback(t.Context(), m.config, o); !errors.Is(err, handback.ErrBlocked) || !strings.Contains(out.String(), want) {
-			t.Errorf("got error %v and output %q, want a blocker with %q", err, out, want)
-		}
-	}
 	setPeriod := func(period string) {
 		c.kubectl("patch", "-n", crossplaneNamespace, "deployment/crosswatch", "--type=json", "-p",
 			`[{"op":"replace","path":"/spec/template/spec/containers/0/args","value":["--deletion-grace-period=`+period+`"]}]`)
 	}
 	m.plan(migration.Rollback) // The default period has ended.
 	setPeriod("$(PERIOD)")
-	expectBlocker("--ignore=GracePeriod")
+	m.expectBlocker("--ignore=GracePeriod")
 	setPeriod("1h")
-	expectBlocker("Wait until")
+	m.expectBlocker("Wait until")
 	c.kubectl("delete", "-n", "recorded", "event/scheduled") // It expires before a longer period ends.
 	setPeriod("24h")
-	expectBlocker("--ignore=GracePeriod")
+	m.expectBlocker("--ignore=GracePeriod")
 
 	t.Log("Another tool swaps the charts, which deletes the Deployment with the flag.")
 	c.kubectl("delete", "-n", crossplaneNamespace, "deployments,pods", "-l", "app.kubernetes.io/name in (crosswatch,crosswatch-rbac-manager)")
 	m.Must(m.install("crossplane", 2, crossplaneValues))
-	expectBlocker("--ignore=GracePeriod")
+	m.expectBlocker("--ignore=GracePeriod")
 	m.options.Ignore = []string{"GracePeriod"}
 	m.migrate(migration.Rollback)
+}
+
+func TestRollbackOfAnUnfinishedTakeoverAssumesNoGracePeriod(t *testing.T) {
+	m := newMigrating(t)
+	c := m.cluster
+	m.runOperator = true
+	steps, _ := splitAt(m.plan(takeOver), "Compare")
+	m.Must(m.run(steps))
+	c.stop()
+	c.kubectl("delete", "-n", crossplaneNamespace, "deployments,pods", "-l", "app.kubernetes.io/name in (crosswatch,crosswatch-rbac-manager)")
+	m.expectBlocker("--ignore=GracePeriod")
+	m.options.Ignore = []string{"GracePeriod"}
+	m.migrate(migration.Rollback)
+}
+
+func (m *migrating) expectBlocker(want string) {
+	m.T.Helper()
+	o, out := m.options, &strings.Builder{}
+	o.Out = out
+	if _, err := migration.Rollback(m.T.Context(), m.config, o); !errors.Is(err, handback.ErrBlocked) || !strings.Contains(out.String(), want) {
+		m.T.Errorf("got error %v and output %q, want a blocker with %q", err, out, want)
+	}
 }
