@@ -18,7 +18,7 @@ func PartialMessage(page queryv1alpha1.Page) string {
 	if len(page.MissingShards) > 0 {
 		return fmt.Sprintf("the result omits the XRs of shards that did not respond: %s; check their pods", strings.Join(page.MissingShards, ", "))
 	}
-	return "the result may be incomplete, because the operator has not reconciled every XR since it started; try again shortly"
+	return "the result may be incomplete, because the operator has yet to list or reconcile some XRs; try again shortly, or see kubectl get dependencywatchstatus"
 }
 
 // QueryClient returns a client for the operator's query API.

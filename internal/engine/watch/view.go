@@ -16,7 +16,7 @@ import (
 )
 
 // A View reads any kind for the duration of one query, without changing the shared watches. A kind
-// that is not watched gets a private informer with the same policy. It is safe for concurrent use.
+// without a live watch gets a private informer with the same policy. It is safe for concurrent use.
 type View struct {
 	manager *Manager
 	ctx     context.Context
@@ -47,7 +47,8 @@ func (v *View) Close() {
 
 // Informer returns a synced informer of the kind, or an *apierror.WatchError.
 func (v *View) Informer(gvk schema.GroupVersionKind) (*store.Informer, error) {
-	if shared := v.manager.Snapshot(gvk); shared.Live {
+	// A shared informer with another policy is about to be replaced, and may omit objects.
+	if shared := v.manager.Snapshot(gvk); shared.Live && shared.Informer.Policy() == v.manager.policy(gvk) {
 		return shared.Informer, nil
 	}
 	v.mu.Lock()

@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
@@ -97,21 +98,17 @@ func (s *session) dependents(c change) []objectKey {
 
 // usersOfCompositions returns the XRs that use a proposed Composition, or could select it.
 func (s *session) usersOfCompositions() sets.Set[objectKey] {
-	keys := sets.New[objectKey]()
-	if len(s.compositions) == 0 {
-		return keys
-	}
+	keys, composed := sets.New[objectKey](), sets.New[schema.GroupKind]()
 	var candidates []v1.Composition
 	for _, c := range s.compositions {
+		composed.Insert(c.kind)
 		if c.Object != nil {
 			candidates = append(candidates, *c.Object)
 		}
 	}
-	for _, k := range s.kinds {
-		if k.isClaim || !k.isLocal() {
-			continue
-		}
-		for _, obj := range store.Summaries(k.informer.Entries("", nil)) {
+	for kind := range composed {
+		k := s.kinds[kind]
+		for _, obj := range store.Summaries(s.localXRs(k)) {
 			x := xr.New(obj, k.definition.GetScope() == v1.ScopeLegacyCluster)
 			name := revision.NamedComposition(x, k.definition)
 			if name == "" {
@@ -123,6 +120,23 @@ func (s *session) usersOfCompositions() sets.Set[objectKey] {
 		}
 	}
 	return keys
+}
+
+// localXRs returns the stored XRs of a kind that this process reconciles. It marks the result as partial
+// if no other shard would report them.
+func (s *session) localXRs(k *reconciledKind) []*store.Entry {
+	if k == nil || k.isClaim {
+		return nil
+	}
+	if !k.isLocal() {
+		s.partial.CompareAndSwap(false, shard.Assigned(k.definition) == s.peers.Topology().Self)
+		return nil
+	}
+	informer, ok := s.objectsOf(k)
+	if !ok {
+		return nil
+	}
+	return informer.Entries("", nil)
 }
 
 // lineage returns an object, followed by the stored XRs and claims above it, nearest first.
@@ -138,9 +152,8 @@ func (s *session) lineage(key objectKey) []objectKey {
 }
 
 func (s *session) parent(key objectKey) (parent objectKey, ok bool) {
-	informer, err := s.informerOf(s.kinds[key.Kind])
-	if err != nil {
-		s.partial.Store(true)
+	informer, ok := s.objectsOf(s.kinds[key.Kind])
+	if !ok {
 		return parent, false
 	}
 	entry := informer.Entry(key.Namespace, key.Name)

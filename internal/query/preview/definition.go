@@ -73,8 +73,8 @@ func (s *session) reviewSchemas(ctx context.Context, p *proposal, changes []sche
 // redefinedXRs returns this shard's XRs of the proposed XRDs. Their claims change in the same way.
 func (s *session) redefinedXRs() (keys []objectKey) {
 	for kind, k := range s.kinds {
-		if k.proposed != nil && k.isLocal() && !k.isClaim {
-			for _, entry := range k.informer.Entries("", nil) {
+		if k.proposed != nil {
+			for _, entry := range s.localXRs(k) {
 				keys = append(keys, objectKey{kind, entry.Key()})
 			}
 		}

@@ -80,11 +80,7 @@ func (s *session) propose(ctx context.Context) ([]*proposal, error) {
 	if resolving.Wait() != nil {
 		return nil, cmp.Or(errs...) // The first in request order, so that the message is stable.
 	}
-	contents, err := s.namespaceContents(ctx, proposals)
-	if err != nil {
-		return nil, err
-	}
-	proposals = append(proposals, contents...)
+	proposals = append(proposals, s.namespaceContents(ctx, proposals)...)
 	for _, p := range proposals {
 		if reflect.DeepEqual(editable(p.before), editable(p.after)) {
 			continue
@@ -220,7 +216,7 @@ func (p *proposal) resolveUnreadable() {
 }
 
 // namespaceContents returns the deletions of the XRs and claims in the deleted namespaces.
-func (s *session) namespaceContents(ctx context.Context, proposals []*proposal) (contents []*proposal, _ error) {
+func (s *session) namespaceContents(ctx context.Context, proposals []*proposal) (contents []*proposal) {
 	for _, p := range proposals {
 		name := p.manifest.GetName()
 		if !p.isDelete || keyOf(p.manifest) != namespaceKey(name) {
@@ -229,7 +225,8 @@ func (s *session) namespaceContents(ctx context.Context, proposals []*proposal) 
 		for _, k := range s.kinds {
 			kind, objects, err := s.listNamespace(ctx, k, name)
 			if err != nil {
-				return nil, p.errorf(http.StatusInternalServerError, "cannot list its objects of kind %s: %v", k.gvk.Kind, err)
+				s.partial.Store(true)
+				p.warnf("cannot list its objects of kind %s: %v", k.gvk.Kind, err)
 			}
 			for _, obj := range objects {
 				if obj.GetNamespace() == name && !s.requested.Has(keyOf(obj)) {
@@ -239,7 +236,7 @@ func (s *session) namespaceContents(ctx context.Context, proposals []*proposal) 
 		}
 	}
 	slices.SortFunc(contents, func(a, b *proposal) int { return compareKeys(keyOf(a.manifest), keyOf(b.manifest)) })
-	return contents, nil
+	return contents
 }
 
 func (s *session) resolveDelete(p *proposal) error {
@@ -357,7 +354,9 @@ func (s *session) addComposition(ctx context.Context, p *proposal) (err error) {
 	if !s.isComposition(p) {
 		return nil
 	}
-	var c Composition
+	// The reference is immutable, but the proposal may not have been validated.
+	ref, _, _ := unstructured.NestedStringMap(cmp.Or(p.before, p.manifest).Object, "spec", "compositeTypeRef")
+	c := Composition{kind: schema.FromAPIVersionAndKind(ref["apiVersion"], ref["kind"]).GroupKind()}
 	if p.after != nil {
 		c.Object = &v1.Composition{}
 		if err := runtime.DefaultUnstructuredConverter.FromUnstructured(p.after.Object, c.Object); err != nil {

@@ -136,7 +136,7 @@ func (s *session) forecast(ctx context.Context, in rollout.Input, known verdicts
 
 // readFleet sets in.Members and in.Namespaces.
 func (s *session) readFleet(ctx context.Context, k *reconciledKind, in *rollout.Input) error {
-	informer, err := s.informerOf(k)
+	informer, err := s.view.Informer(k.gvk)
 	if err != nil {
 		return err
 	}

@@ -33,6 +33,8 @@ type Reconciler func(context.Context, *Sandbox) error
 type Composition struct {
 	Object    *v1.Composition
 	Revisions []v1.CompositionRevision
+	// kind is the kind of XR that it composes.
+	kind schema.GroupKind
 }
 
 // A Sandbox is the environment of one previewed reconcile. All objects are shared and must not be
@@ -61,7 +63,7 @@ type Sandbox struct {
 	ConditionsChange bool
 
 	// controller is the running controller of the kind, and may only be read from. It is nil in a
-	// rehearsal, and for a nested XR or claim of another shard.
+	// rehearsal, and for a nested XR or claim whose controller does not run in this process.
 	controller *engine.Controller
 	informer   *store.Informer            // of the kind
 	initial    *unstructured.Unstructured // Object before the reconcile

@@ -83,7 +83,7 @@ type session struct {
 	takeover *Takeover
 	view     *engine.View
 	kinds    map[schema.GroupKind]*reconciledKind
-	// partial is true if the XRs of a kind cannot be read.
+	// partial is true if the proposal could affect XRs that cannot be read.
 	partial atomic.Bool
 
 	permissions  sync.Map            // caches isAllowed
@@ -95,9 +95,8 @@ type session struct {
 // A reconciledKind is a kind of XR or claim.
 type reconciledKind struct {
 	gvk schema.GroupVersionKind
-	// controller and informer are nil unless this process reconciles the kind.
+	// controller is nil unless this process reconciles the kind.
 	controller *engine.Controller
-	informer   *store.Informer
 	definition *v1.CompositeResourceDefinition
 	isClaim    bool
 	// proposed is set if definition is a proposed XRD.
@@ -133,22 +132,33 @@ func (s *Service) newSession(ctx context.Context, peers shard.Peers, request *qu
 		requested: sets.New[objectKey](), proposed: overlay{}, compositions: map[string]Composition{},
 	}
 	current.loadKinds(ctx)
-	current.loadRemoteKinds()
+	current.loadOtherKinds()
 	return current
 }
 
+// loadKinds adds the kinds that have a controller in this process. It reads none of their objects, so
+// that a kind that cannot be listed affects only the previews that need it.
 func (s *session) loadKinds(ctx context.Context) {
 	for _, role := range []engine.Role{engine.RoleComposite, engine.RoleClaim} {
 		for _, c := range s.config.Engine.Controllers(role) {
-			k := &reconciledKind{gvk: c.Kind(), controller: c, informer: c.Informer(), definition: &v1.CompositeResourceDefinition{}, isClaim: role == engine.RoleClaim}
-			err := s.config.Client.Get(ctx, client.ObjectKey{Name: c.Name()}, k.definition, client.UnsafeDisableDeepCopy)
-			if err != nil || k.informer == nil {
+			k := &reconciledKind{gvk: c.Kind(), controller: c, definition: &v1.CompositeResourceDefinition{}, isClaim: role == engine.RoleClaim}
+			switch err := s.config.Client.Get(ctx, client.ObjectKey{Name: c.Name()}, k.definition, client.UnsafeDisableDeepCopy); {
+			case err == nil:
+				s.kinds[c.Kind().GroupKind()] = k
+			case !apierrors.IsNotFound(err):
 				s.partial.Store(true)
-				continue
 			}
-			s.kinds[c.Kind().GroupKind()] = k
 		}
 	}
+}
+
+// objectsOf returns the informer of a kind. If the kind cannot be listed, it marks the result as partial.
+func (s *session) objectsOf(k *reconciledKind) (informer *store.Informer, ok bool) {
+	informer, err := s.view.Informer(k.gvk)
+	if err != nil {
+		s.partial.Store(true)
+	}
+	return informer, err == nil
 }
 
 func (s *session) page(ctx context.Context) (*queryv1alpha1.DiffResponse, error) {

@@ -12,10 +12,10 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 	"github.com/crosswatch-io/crosswatch/internal/shard"
-	"github.com/crosswatch-io/crosswatch/internal/xr/xcrd"
 )
 
 // The names under which shards call each other's Service methods.
@@ -197,37 +197,29 @@ func (s *session) warnOfRemoteEffects(ctx context.Context, results Results) {
 	}
 }
 
-// loadRemoteKinds adds the kinds of other shards, so that a walk can follow nested XRs into them.
-func (s *session) loadRemoteKinds() {
+// loadOtherKinds adds the kinds whose controller runs in another shard or has yet to start, so that a
+// walk can follow nested XRs into them.
+func (s *session) loadOtherKinds() {
 	t := s.peers.Topology()
 	for i := range t.XRDs {
 		xrd := &t.XRDs[i]
-		if shard.Assigned(xrd) == t.Self || xrd.Status.Controllers.CompositeResourceType.Kind == "" {
-			continue
-		}
-		for _, k := range xcrd.KindsOf(xrd) {
-			// The referenceable version of a refused XRD is not in use.
-			version := xrd.Status.Controllers.CompositeResourceType.GroupVersionKind().GroupVersion()
-			if gvk := version.WithKind(k.Names().Kind); s.kinds[gvk.GroupKind()] == nil {
-				s.kinds[gvk.GroupKind()] = &reconciledKind{gvk: gvk, definition: xrd, isClaim: k.IsClaim}
+		// The spec can name a kind or version that is not in use, as after a refusal.
+		used := xrd.Status.Controllers
+		for _, ref := range []v1.TypeReference{used.CompositeResourceType, used.CompositeResourceClaimType} {
+			if gvk := ref.GroupVersionKind(); gvk.Kind != "" && s.kinds[gvk.GroupKind()] == nil {
+				s.kinds[gvk.GroupKind()] = &reconciledKind{gvk: gvk, definition: xrd, isClaim: ref != used.CompositeResourceType}
 			}
 		}
 	}
 }
 
-// informerOf returns the informer of a kind. That of another shard's kind is started on first use.
-func (s *session) informerOf(k *reconciledKind) (*store.Informer, error) {
-	if k.isLocal() {
-		return k.informer, nil
-	}
-	return s.view.Informer(k.gvk)
-}
-
-// listNamespace returns at least the objects of a kind in the namespace. For the kind of another
-// shard, it avoids an informer, which would list all namespaces.
+// listNamespace returns at least the objects of a kind in the namespace. It starts no informer, which
+// would list all namespaces.
 func (s *session) listNamespace(ctx context.Context, k *reconciledKind, namespace string) (store.Kind, []*unstructured.Unstructured, error) {
 	if k.isLocal() {
-		return k.informer.Kind(), k.informer.List(namespace, nil), nil
+		if informer := k.controller.Informer(); informer != nil {
+			return informer.Kind(), informer.List(namespace, nil), nil
+		}
 	}
 	kind, err := store.Resolve(ctx, s.config.Discovery, k.gvk)
 	if err != nil || !kind.Namespaced {
@@ -235,7 +227,7 @@ func (s *session) listNamespace(ctx context.Context, k *reconciledKind, namespac
 	}
 	list, err := s.config.Dynamic.Resource(kind.Resource).Namespace(namespace).List(ctx, metav1.ListOptions{})
 	if err != nil {
-		return kind, nil, err
+		return kind, nil, client.IgnoreNotFound(err)
 	}
 	objects := make([]*unstructured.Unstructured, len(list.Items))
 	for i := range list.Items {

@@ -29,7 +29,7 @@ import (
 )
 
 // A Trial previews XRs on revisions that they do not use yet. It is safe for concurrent use. It keeps
-// the XRDs and informers from its start, so it should be short-lived.
+// the XRDs from its start and any informers that it starts, so it should be short-lived.
 type Trial struct{ session *session }
 
 // NewTrial returns a Trial that the caller must close. It follows nested XRs into other shards

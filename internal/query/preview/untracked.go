@@ -61,10 +61,14 @@ func (s *session) untrackedOfKind(ctx context.Context, k *reconciledKind) []obje
 	if len(inherited) == 0 {
 		return nil
 	}
-	observed := k.observedReads(complete)
+	informer, ok := s.objectsOf(k)
+	if !ok {
+		return nil
+	}
+	observed := k.observedReads(informer, complete)
 	var keys []objectKey
 	for key := range inherited {
-		obj := k.informer.Get(key.Namespace, key.Name)
+		obj := informer.Get(key.Namespace, key.Name)
 		if obj == nil {
 			continue
 		}
@@ -78,9 +82,9 @@ func (s *session) untrackedOfKind(ctx context.Context, k *reconciledKind) []obje
 }
 
 // observedReads returns the requirements of the given XRs, by the name of their revision.
-func (k *reconciledKind) observedReads(xrs sets.Set[types.NamespacedName]) map[string]readSet {
+func (k *reconciledKind) observedReads(informer *store.Informer, xrs sets.Set[types.NamespacedName]) map[string]readSet {
 	byRevision := map[string]readSet{}
-	entries := slices.DeleteFunc(slices.Clone(k.informer.Entries("", nil)), func(e *store.Entry) bool { return !xrs.Has(e.Key()) })
+	entries := slices.DeleteFunc(slices.Clone(informer.Entries("", nil)), func(e *store.Entry) bool { return !xrs.Has(e.Key()) })
 	for i, obj := range store.Summaries(entries) {
 		name := xr.New(obj, k.definition.GetScope() == v1.ScopeLegacyCluster).CompositionRevisionRef()
 		if byRevision[name] == nil {

@@ -88,7 +88,7 @@ func (w *walk) visit(ctx context.Context, key objectKey, path []queryv1alpha1.Ob
 	box, err := w.newSandbox(ctx, key)
 	if err != nil {
 		ref := queryv1alpha1.NewObjectReference(key.Kind.WithVersion(""), key.Namespace, key.Name)
-		err = fmt.Errorf("cannot read the XR of another shard: %w", err)
+		err = fmt.Errorf("cannot read the XR: %w", err)
 		w.results = append(w.results, result{XRDiff: queryv1alpha1.XRDiff{XR: ref, Error: err.Error()}, trial: trialResult{err: err}})
 		return
 	}
@@ -147,7 +147,7 @@ func (w *walk) newSandbox(ctx context.Context, key objectKey) (*Sandbox, error) 
 	if k == nil {
 		return nil, errors.New("its XRD has just changed; try again")
 	}
-	informer, err := w.informerOf(k)
+	informer, err := w.view.Informer(k.gvk)
 	if err != nil {
 		return nil, err
 	}

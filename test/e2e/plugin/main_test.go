@@ -67,6 +67,10 @@ func startSharedOperatorWith(ctx context.Context, c *framework.Cluster, edits ..
 	if err != nil {
 		return err
 	}
+	return runSharedOperator(ctx, c, cfg, edits...)
+}
+
+func runSharedOperator(ctx context.Context, c *framework.Cluster, cfg *rest.Config, edits ...func(*app.Options)) (err error) {
 	o := operatorOptions()
 	for _, edit := range edits {
 		edit(&o)
