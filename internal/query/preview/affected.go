@@ -132,7 +132,7 @@ func (s *session) localXRs(k *reconciledKind) []*store.Entry {
 		s.partial.CompareAndSwap(false, shard.Assigned(k.definition) == s.peers.Topology().Self)
 		return nil
 	}
-	informer, ok := s.objectsOf(k)
+	informer, ok := s.informerOf(k)
 	if !ok {
 		return nil
 	}
@@ -152,7 +152,7 @@ func (s *session) lineage(key objectKey) []objectKey {
 }
 
 func (s *session) parent(key objectKey) (parent objectKey, ok bool) {
-	informer, ok := s.objectsOf(s.kinds[key.Kind])
+	informer, ok := s.informerOf(s.kinds[key.Kind])
 	if !ok {
 		return parent, false
 	}

@@ -152,8 +152,8 @@ func (s *session) loadKinds(ctx context.Context) {
 	}
 }
 
-// objectsOf returns the informer of a kind. If the kind cannot be listed, it marks the result as partial.
-func (s *session) objectsOf(k *reconciledKind) (informer *store.Informer, ok bool) {
+// informerOf returns the informer of a kind. If the kind cannot be listed, it marks the result as partial.
+func (s *session) informerOf(k *reconciledKind) (informer *store.Informer, ok bool) {
 	informer, err := s.view.Informer(k.gvk)
 	if err != nil {
 		s.partial.Store(true)

@@ -61,7 +61,7 @@ func (s *session) untrackedOfKind(ctx context.Context, k *reconciledKind) []obje
 	if len(inherited) == 0 {
 		return nil
 	}
-	informer, ok := s.objectsOf(k)
+	informer, ok := s.informerOf(k)
 	if !ok {
 		return nil
 	}
