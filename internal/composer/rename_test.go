@@ -125,6 +125,24 @@ func TestComposeKeepsThePasswordOfARenamedUnreferencedObject(t *testing.T) {
 	}
 }
 
+func TestComposeRevertsADeclaredMoveToAnIgnoredName(t *testing.T) {
+	f := newFixture(v1.ScopeNamespaced, "make")
+	f.desiresPasswords("old=a")
+	mustCompose(t, f)
+	want := f.password("a")
+	f.desiresPasswords("new=a")
+	in := f.input()
+	in.Revision.Annotations = map[string]string{v1.AnnotationMoved: `{"old": "new"}`}
+	if _, err := f.composer.Compose(t.Context(), in); err != nil {
+		t.Fatal(err)
+	}
+	f.desiresPasswords("old=b")
+	mustCompose(t, f)
+	if got, b := f.password("a"), f.Get(things, namespace, "b"); got != want || b != nil {
+		t.Errorf("got the password %v and the object %v, want %v and no new object", got, b, want)
+	}
+}
+
 func TestComposeLetsAnotherNamedObjectReuseAFormerName(t *testing.T) {
 	f := newFixture(v1.ScopeNamespaced, "make")
 	for _, revision := range []string{"primary=a", "legacy=a", "primary=b"} {
