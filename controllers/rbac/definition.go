@@ -72,7 +72,11 @@ func (r *definitionReconciler) Reconcile(ctx context.Context, req reconcile.Requ
 	if err != nil {
 		return reconcile.Result{}, err
 	}
-	if err := r.syncRoles(ctx, xrd.Name, g, r.controllerRef(xrd)); err != nil {
+	owner, err := r.ownerRef(ctx, xrd)
+	if err != nil {
+		return reconcile.Result{}, err
+	}
+	if err := r.syncRoles(ctx, xrd.Name, g, owner); err != nil {
 		record(r.events, xrd, corev1.EventTypeWarning, eventApplyRoles, err.Error())
 		return reconcile.Result{}, err
 	}
@@ -82,17 +86,33 @@ func (r *definitionReconciler) Reconcile(ctx context.Context, req reconcile.Requ
 	return reconcile.Result{}, nil
 }
 
-// controllerRef returns nil while the garbage collector processes the XRD's dependents. Foreground
-// deletion would otherwise remove the roles that the operator needs to finalize the XRs.
-func (r *definitionReconciler) controllerRef(xrd *v1.CompositeResourceDefinition) *metav1.OwnerReference {
-	if xrd.DeletionTimestamp != nil && (controllerutil.ContainsFinalizer(xrd, metav1.FinalizerDeleteDependents) ||
-		controllerutil.ContainsFinalizer(xrd, metav1.FinalizerOrphanDependents)) {
-		return nil
+// ownerRef returns the owner of an XRD's roles. While the garbage collector processes the XRD's
+// dependents, that is the CRD of XRDs: the operator needs the roles to finalize the XRs, and an
+// uninstall must still delete them if the RBAC manager stops first.
+func (r *definitionReconciler) ownerRef(ctx context.Context, xrd *v1.CompositeResourceDefinition) (*metav1.OwnerReference, error) {
+	collecting := controllerutil.ContainsFinalizer(xrd, metav1.FinalizerDeleteDependents) ||
+		controllerutil.ContainsFinalizer(xrd, metav1.FinalizerOrphanDependents)
+	if xrd.DeletionTimestamp == nil || !collecting {
+		return metav1.NewControllerRef(xrd, r.group.WithKind(v1.KindCompositeResourceDefinition)), nil
 	}
-	return metav1.NewControllerRef(xrd, r.group.WithKind(v1.KindCompositeResourceDefinition))
+	crd, err := r.getCRD(ctx, schema.GroupResource{Group: string(r.group), Resource: "compositeresourcedefinitions"})
+	if err != nil {
+		return nil, err
+	}
+	// This is no controller reference, so that Crossplane can adopt the roles after a rollback.
+	return &metav1.OwnerReference{APIVersion: crdKind.GroupVersion().String(), Kind: crdKind.Kind, Name: crd.Name, UID: crd.UID}, nil
 }
 
-func (r *definitionReconciler) syncRoles(ctx context.Context, xrd string, g grants, controller *metav1.OwnerReference) (err error) {
+func (r *definitionReconciler) getCRD(ctx context.Context, resource schema.GroupResource) (*metav1.PartialObjectMetadata, error) {
+	crd := &metav1.PartialObjectMetadata{}
+	crd.SetGroupVersionKind(crdKind)
+	if err := r.client.Get(ctx, client.ObjectKey{Name: resource.String()}, crd); err != nil {
+		return nil, fmt.Errorf("cannot get CRD %q: %w", resource, err)
+	}
+	return crd, nil
+}
+
+func (r *definitionReconciler) syncRoles(ctx context.Context, xrd string, g grants, owner *metav1.OwnerReference) (err error) {
 	p := r.prefix()
 	operator := append(g.operator.rulesWithStatus(verbsAll), g.operator.rules(verbsUpdate, "/finalizers")...)
 	for _, role := range []*rbacv1.ClusterRole{
@@ -103,7 +123,7 @@ func (r *definitionReconciler) syncRoles(ctx context.Context, xrd string, g gran
 		// Tenants with Kubernetes' edit role must not be able to write status.
 		newRole(p.name(xrd, roleXREdit), g.users.rules(verbsEdit, ""), toXREdit),
 	} {
-		_, syncErr := syncRole(ctx, r.client, role, controller)
+		_, syncErr := syncRole(ctx, r.client, role, owner)
 		err = errors.Join(err, syncErr)
 	}
 	return err
@@ -112,9 +132,7 @@ func (r *definitionReconciler) syncRoles(ctx context.Context, xrd string, g gran
 func (r *definitionReconciler) grantsFor(ctx context.Context, xrd *v1.CompositeResourceDefinition) (grants, error) {
 	g := grants{operator: resources{}, users: resources{}, browse: resources{}}
 	for _, resource := range definedResources(xrd) {
-		crd := &metav1.PartialObjectMetadata{}
-		crd.SetGroupVersionKind(crdKind)
-		switch err := r.client.Get(ctx, client.ObjectKey{Name: resource.String()}, crd); {
+		switch crd, err := r.getCRD(ctx, resource); {
 		case apierrors.IsNotFound(err):
 			if r.isUnserved(ctx, resource) || r.isGranted(ctx, xrd, resource) {
 				g.operator.add(resource)
@@ -122,7 +140,7 @@ func (r *definitionReconciler) grantsFor(ctx context.Context, xrd *v1.CompositeR
 				g.recheck = true
 			}
 		case err != nil:
-			return grants{}, fmt.Errorf("cannot get CRD %q: %w", resource, err)
+			return grants{}, err
 		case metav1.IsControlledBy(crd, xrd):
 			g.operator.add(resource)
 			g.users.add(resource)

@@ -169,3 +169,35 @@ func TestOrganization(t *testing.T) {
 		}
 	}
 }
+
+func TestDefinitionRolesAlwaysHaveOneOwner(t *testing.T) {
+	const name, prefix = "xrooms.example.org", "crossplane:composite:"
+	for _, finalizer := range []string{metav1.FinalizerDeleteDependents, metav1.FinalizerOrphanDependents} {
+		t.Run(finalizer, func(t *testing.T) {
+			xrd := &v1.CompositeResourceDefinition{ObjectMeta: metav1.ObjectMeta{Name: name, UID: "xrd", Finalizers: []string{"example.org/hold", finalizer}}}
+			xrd.Spec.Group, xrd.Spec.Names = "example.org", extv1.CustomResourceDefinitionNames{Kind: "XRoom", Plural: "xrooms"}
+			c := newClient(t, xrd, &extv1.CustomResourceDefinition{ObjectMeta: controlledBy(name, "xrd")},
+				&extv1.CustomResourceDefinition{ObjectMeta: metav1.ObjectMeta{Name: "compositeresourcedefinitions.apiextensions.crossplane.io", UID: "definitions"}})
+			r := &definitionReconciler{client: c, group: v1.DefaultGroup, events: &events.FakeRecorder{}}
+			expectOwner := func(want types.UID) {
+				t.Helper()
+				if got := reconcileTwice(t, c, r, prefix, name); len(got) != 5 {
+					t.Errorf("got the roles %v, want five", got)
+				}
+				roles := &rbacv1.ClusterRoleList{}
+				must(t, c.List(t.Context(), roles))
+				for _, role := range roles.Items {
+					if owners := role.OwnerReferences; len(owners) != 1 || owners[0].UID != want {
+						t.Errorf("%s has the owners %v, want only %q", role.Name, owners, want)
+					}
+				}
+			}
+			expectOwner("xrd")
+			must(t, errors.Join(c.Delete(t.Context(), xrd), c.Get(t.Context(), client.ObjectKeyFromObject(xrd), xrd)))
+			expectOwner("definitions")
+			xrd.Finalizers = xrd.Finalizers[:1]
+			must(t, c.Update(t.Context(), xrd))
+			expectOwner("xrd")
+		})
+	}
+}

@@ -26,14 +26,14 @@ const (
 )
 
 // syncRole creates or updates a ClusterRole and reports whether it wrote. A role without rules is
-// deleted instead. controller may be nil.
-func syncRole(ctx context.Context, c client.Client, want *rbacv1.ClusterRole, controller *metav1.OwnerReference) (bool, error) {
+// deleted instead, in which case owner may be nil.
+func syncRole(ctx context.Context, c client.Client, want *rbacv1.ClusterRole, owner *metav1.OwnerReference) (bool, error) {
 	if len(want.Rules) == 0 {
 		return false, deleteRole(ctx, c, want.Name)
 	}
 	role := &rbacv1.ClusterRole{ObjectMeta: metav1.ObjectMeta{Name: want.Name}}
 	result, err := controllerutil.CreateOrUpdate(ctx, c, role, func() error {
-		setOwnership(&role.ObjectMeta, controller)
+		setOwnership(&role.ObjectMeta, owner)
 		maps.Copy(role.Labels, want.Labels)
 		delete(role.Annotations, annotationWithheld)
 		for key, value := range want.Annotations {
@@ -77,16 +77,14 @@ func syncBinding(ctx context.Context, c client.Client, name string, subjects []r
 	return result != controllerutil.OperationResultNone, nil
 }
 
-// setOwnership labels the object and replaces its controller reference. The object's name
-// identifies its owner, so any other controller is a deleted predecessor of the same name.
-func setOwnership(object *metav1.ObjectMeta, controller *metav1.OwnerReference) {
+// setOwnership labels the object and replaces the owner that the RBAC manager set: its controller,
+// or the CRD of XRDs. The object's name identifies its controller, so any other is a deleted
+// predecessor of the same name.
+func setOwnership(object *metav1.ObjectMeta, owner *metav1.OwnerReference) {
 	metav1.SetMetaDataLabel(object, labelManagedBy, managerName)
-	object.OwnerReferences = slices.DeleteFunc(object.OwnerReferences, func(ref metav1.OwnerReference) bool {
-		return ref.Controller != nil && *ref.Controller
-	})
-	if controller != nil {
-		object.OwnerReferences = append(object.OwnerReferences, *controller.DeepCopy())
-	}
+	object.OwnerReferences = append(slices.DeleteFunc(object.OwnerReferences, func(ref metav1.OwnerReference) bool {
+		return ref.Controller != nil && *ref.Controller || ref.Kind == crdKind.Kind
+	}), *owner.DeepCopy())
 }
 
 // namePrefix starts the names of the roles for one kind of owner: <prefix>:<owner>:<role>.

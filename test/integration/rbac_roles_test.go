@@ -13,6 +13,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	rbacv1 "k8s.io/api/rbac/v1"
+	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -157,9 +158,12 @@ func TestXRDForegroundDeletionCompletes(t *testing.T) {
 	role := framework.ClusterRole("crossplane:composite:" + xrd.Name + ":aggregate-to-crossplane")
 	env.AllowCascade(xrd)
 	env.Must(env.Client.Delete(t.Context(), xrd, client.PropagationPolicy(metav1.DeletePropagationForeground)))
-	env.Eventually("the role to exist without an owner", func() (bool, string) {
-		live := env.Get(role)
-		return live.GetName() != "" && len(live.GetOwnerReferences()) == 0, fmt.Sprint(live)
+	// Without an owner, the role would outlive an uninstall that stops the RBAC manager first.
+	definitions := &extv1.CustomResourceDefinition{}
+	env.Must(env.Client.Get(t.Context(), client.ObjectKey{Name: "compositeresourcedefinitions.apiextensions.crossplane.io"}, definitions))
+	env.Eventually("the role to belong to the CRD of XRDs", func() (bool, string) {
+		owners := env.Get(role).GetOwnerReferences()
+		return len(owners) == 1 && owners[0].UID == definitions.UID, fmt.Sprint(owners)
 	})
 	framework.Update(env, xr, func(xr *unstructured.Unstructured) { controllerutil.RemoveFinalizer(xr, hold) })
 	env.Eventually("the XRD to be deleted", env.HasField(xrd, nil, "metadata", "name"))
