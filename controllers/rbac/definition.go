@@ -22,6 +22,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
 	"github.com/crosswatch-io/crosswatch/internal/xr/xcrd"
 )
 
@@ -77,7 +78,9 @@ func (r *definitionReconciler) Reconcile(ctx context.Context, req reconcile.Requ
 		return reconcile.Result{}, err
 	}
 	if err := r.syncRoles(ctx, xrd.Name, g, owner); err != nil {
-		record(r.events, xrd, corev1.EventTypeWarning, eventApplyRoles, err.Error())
+		if !patch.IsStale(err) {
+			record(r.events, xrd, corev1.EventTypeWarning, eventApplyRoles, err.Error())
+		}
 		return reconcile.Result{}, err
 	}
 	if g.recheck {

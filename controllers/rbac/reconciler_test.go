@@ -14,12 +14,14 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
 	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/tools/events"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
+	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
@@ -33,7 +35,7 @@ func must(t *testing.T, err error) {
 	}
 }
 
-func newClient(t *testing.T, objects ...client.Object) client.Client {
+func newClient(t *testing.T, objects ...client.Object) client.WithWatch {
 	t.Helper()
 	s := runtime.NewScheme()
 	must(t, errors.Join(v1.AddToScheme(s), pkgv1.AddToScheme(s), extv1.AddToScheme(s), rbacv1.AddToScheme(s), appsv1.AddToScheme(s)))
@@ -199,5 +201,25 @@ func TestDefinitionRolesAlwaysHaveOneOwner(t *testing.T) {
 			must(t, c.Update(t.Context(), xrd))
 			expectOwner("xrd")
 		})
+	}
+}
+
+func TestDefinitionWarnsOnlyAboutRealFailures(t *testing.T) {
+	roles := rbacv1.Resource("clusterroles")
+	for failure, want := range map[error]int{
+		apierrors.NewAlreadyExists(roles, "role"):                    0,
+		apierrors.NewConflict(roles, "role", errors.New("modified")): 0,
+		apierrors.NewForbidden(roles, "role", errors.New("denied")):  1,
+	} {
+		xrd := &v1.CompositeResourceDefinition{ObjectMeta: metav1.ObjectMeta{Name: "xrooms.example.org", UID: "xrd"}}
+		xrd.Spec.Group, xrd.Spec.Names = "example.org", extv1.CustomResourceDefinitionNames{Kind: "XRoom", Plural: "xrooms"}
+		c := interceptor.NewClient(newClient(t, xrd, &extv1.CustomResourceDefinition{ObjectMeta: controlledBy(xrd.Name, "xrd")}), interceptor.Funcs{
+			Create: func(context.Context, client.WithWatch, client.Object, ...client.CreateOption) error { return failure },
+		})
+		recorder := events.NewFakeRecorder(10)
+		_, err := (&definitionReconciler{client: c, group: v1.DefaultGroup, events: recorder}).Reconcile(t.Context(), request(xrd.Name))
+		if !errors.Is(err, failure) || len(recorder.Events) != want {
+			t.Errorf("got the error %v and %d events, want %v and %d", err, len(recorder.Events), failure, want)
+		}
 	}
 }
