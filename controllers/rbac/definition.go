@@ -102,7 +102,7 @@ func (r *definitionReconciler) ownerRef(ctx context.Context, xrd *v1.CompositeRe
 	if err != nil {
 		return nil, err
 	}
-	// This is no controller reference, so that Crossplane can adopt the roles after a rollback.
+	// The CRD only bounds the lifetime of the roles. It does not control them.
 	return &metav1.OwnerReference{APIVersion: crdKind.GroupVersion().String(), Kind: crdKind.Kind, Name: crd.Name, UID: crd.UID}, nil
 }
 
