@@ -11,32 +11,36 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/internal/composer/deletion"
+	"github.com/crosswatch-io/crosswatch/internal/rollout"
 	"github.com/crosswatch-io/crosswatch/internal/xr/xcrd"
 )
 
 // beginDeletions starts the reconcile in the XR's queue, and tells it who changed the spec.
 func (s *scope) beginDeletions() {
 	s.deletions.queue = s.state.deletions
-	edited := s.deletions.queue.Begin(s.before, s.deletionTrigger())
-	byUser := edited && s.isEditedByUser()
-	if byUser {
+	var changes deletion.Changes
+	if s.deletions.queue.Begin(s.before, s.deletionTrigger()) {
+		changes = s.explainSpec()
+	}
+	if changes.IsOnlyEdit() {
 		s.state.rollout.recordEdit(s.config.Clock.Now())
 	}
 	// A new informer can have another schema, which changes the spec without an edit.
-	if edited && !byUser || s.state.epoch != s.epoch {
-		s.deletions.queue.Doubt()
-	}
+	changes.Other = changes.Other || s.state.epoch != s.epoch
+	s.deletions.queue.AddChanges(changes)
 	s.state.epoch = s.epoch
 }
 
-// isEditedByUser reports whether a change to the spec began at the root XR or its claim.
-func (s *scope) isEditedByUser() bool {
+// explainSpec returns where a change to the spec began.
+func (s *scope) explainSpec() deletion.Changes {
 	if !s.before.IsComposed() {
-		return true
+		return deletion.Changes{Edit: true}
 	}
 	composed := s.before.Unstructured
 	if _, key := s.before.ClaimRef(); key.Name != "" && metav1.GetControllerOfNoCopy(composed) == nil {
@@ -45,8 +49,30 @@ func (s *scope) isEditedByUser() bool {
 	return s.config.Edits.Take(composed.GetUID())
 }
 
+func (s *scope) changes() deletion.Changes {
+	return s.deletions.queue.Changes(rollout.ObjectOf(s.xr), s.revision.Name)
+}
+
 func (s *scope) passOnEdits(specs map[types.UID]uint64) {
-	s.config.Edits.PassOn(s.xr.GetUID(), specs, s.deletions.queue.FollowsEdit(s.revision.Name))
+	s.config.Edits.PassOn(s.xr.GetUID(), specs, s.changes())
+}
+
+// attributeOmissions determines which omissions follow a user's edit. If the edit coincides with a switch of
+// revisions, a preview tells them apart, so that a tenant who scales down does not halt a rollout. Without
+// a preview, none follows the edit.
+func (s *scope) attributeOmissions(ctx context.Context, facts deletion.Input) {
+	s.deletions.queue.Attribute(facts.Candidates, s.changes(), func(former deletion.Revisions) sets.Set[types.UID] {
+		// While an XRD change is pending, the edit and the revision may both depend on it.
+		if policies, _ := listPolicies(ctx, s.config.Client); len(policies) == 0 || facts.Teardown || facts.PendingDefinition != "" {
+			return nil
+		}
+		outlook, _, err := s.config.Rollouts.Foresee(ctx, rollout.ObjectOf(s.xr), former)
+		if err != nil {
+			log.FromContext(ctx).Info("Cannot preview the edit of the XR with its former revision", "error", err.Error())
+			return nil
+		}
+		return outlook.Omitted
+	})
 }
 
 // PendingDefinitions implements composer.DeletionGate.

@@ -4,36 +4,73 @@
 package deletion
 
 import (
+	"maps"
 	"sync"
 
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 )
 
-// Edits tells a nested XR whether its parent changed its spec because of a user's edit. The parent
-// records that before it writes, so the nested XR cannot see the write first. Edits covers only the
-// XRs of this process. The zero value is ready, and is safe for concurrent use.
+// Revisions has the name of a CompositionRevision for each of some XRs.
+type Revisions = map[v1alpha1.RolloutObject]string
+
+// Changes describes what happened to an XR's spec and revision between two pipeline runs. The zero value
+// means nothing.
+type Changes struct {
+	// Edit is true if a user edited the spec of the root XR or its claim.
+	Edit bool
+	// Left has the former revision of the XR if it has switched, and of each XR above it whose switch may
+	// have changed its spec. It must not be modified.
+	Left Revisions
+	// Other is true if the spec may have changed for any other reason.
+	Other bool
+}
+
+// IsOnlyEdit reports whether a user's edit is the only change.
+func (c Changes) IsOnlyEdit() bool { return c.Edit && !c.Other && len(c.Left) == 0 }
+
+// then returns the sum of c and later changes. An XR that has switched twice keeps its first revision.
+func (c Changes) then(later Changes) Changes {
+	sum := Changes{Edit: c.Edit || later.Edit, Left: c.Left, Other: c.Other || later.Other}
+	if len(later.Left) > 0 {
+		sum.Left = maps.Clone(later.Left)
+		maps.Copy(sum.Left, c.Left)
+	}
+	return sum
+}
+
+// explain returns the changes that account for a new spec of a nested XR.
+func (c Changes) explain() Changes {
+	c.Other = c.Other || !c.Edit && len(c.Left) == 0
+	return c
+}
+
+// Edits tells a nested XR why its parent changed its spec. The parent records that before it writes, so
+// the nested XR cannot see the write first. Edits covers only the XRs of this process. The zero value is
+// ready, and is safe for concurrent use.
 type Edits struct {
 	mu sync.Mutex
 	// specs holds, by parent, the hash of the desired spec of each nested XR or claim. Guarded by mu.
 	specs map[types.UID]map[types.UID]uint64
-	// byEdit has the nested objects whose desired spec has changed since their last Take. The value is
-	// true if every such change followed a user's edit. Guarded by mu.
-	byEdit map[types.UID]bool
+	// changes has the nested objects whose desired spec has changed since their last Take. Guarded by mu.
+	changes map[types.UID]Changes
 }
 
-// PassOn records the hashes of the specs that an XR is about to apply, and keeps the map.
-func (e *Edits) PassOn(parent types.UID, specs map[types.UID]uint64, followsEdit bool) {
+// PassOn records the hashes of the specs that an XR is about to apply, and keeps the map. The changes are
+// those that precede the XR's pipeline run.
+func (e *Edits) PassOn(parent types.UID, specs map[types.UID]uint64, changes Changes) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	if e.specs == nil {
-		e.specs, e.byEdit = map[types.UID]map[types.UID]uint64{}, map[types.UID]bool{}
+		e.specs, e.changes = map[types.UID]map[types.UID]uint64{}, map[types.UID]Changes{}
 	}
 	for nested, previous := range e.specs[parent] {
 		if spec, desired := specs[nested]; !desired {
-			delete(e.byEdit, nested)
+			delete(e.changes, nested)
 		} else if spec != previous {
-			earlier, pending := e.byEdit[nested]
-			e.byEdit[nested] = followsEdit && (earlier || !pending)
+			e.changes[nested] = e.changes[nested].then(changes.explain())
 		}
 	}
 	if e.specs[parent] = specs; len(specs) == 0 {
@@ -41,39 +78,46 @@ func (e *Edits) PassOn(parent types.UID, specs map[types.UID]uint64, followsEdit
 	}
 }
 
-// Take reports whether the desired spec of a nested XR or claim has changed since the last call, and
-// only because of users' edits.
-func (e *Edits) Take(nested types.UID) bool {
+// Take returns why the spec of a nested XR or claim has changed since the last call. The result is Other
+// if the parent has recorded no change.
+func (e *Edits) Take(nested types.UID) Changes {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	defer delete(e.byEdit, nested)
-	return e.byEdit[nested]
+	defer delete(e.changes, nested)
+	return e.changes[nested].explain()
 }
 
 // Forget drops what an XR has passed on.
-func (e *Edits) Forget(parent types.UID) { e.PassOn(parent, nil, false) }
+func (e *Edits) Forget(parent types.UID) { e.PassOn(parent, nil, Changes{}) }
 
-// Doubt records that the XR's spec may have changed for another reason than a user's edit.
-func (q *Queue) Doubt() { q.doubted = true }
+// AddChanges records why the XR's spec has changed.
+func (q *Queue) AddChanges(c Changes) { q.changes = q.changes.then(c) }
 
-// FollowsEdit reports whether a user's edit, and no other change to the XR's spec or revision, precedes
-// the pipeline run with the revision. Call it before Update.
-func (q *Queue) FollowsEdit(revision string) bool {
-	return q.edited && !q.doubted && q.revision == revision
+// Changes returns the changes that precede a pipeline run of the XR with the revision. Call it before Update.
+func (q *Queue) Changes(x v1alpha1.RolloutObject, revision string) Changes {
+	if q.revision == "" || q.revision == revision {
+		return q.changes
+	}
+	return q.changes.then(Changes{Left: Revisions{x: q.revision}})
 }
 
-// Attribute sets FollowsEdit in all candidates of a pipeline run. Call it before Update. An object keeps
-// the value of the run that first omitted it, so that a later edit releases nothing.
-func (q *Queue) Attribute(candidates []Candidate, revision string) {
+// Attribute sets FollowsEdit in all candidates of the pipeline run that follows the changes. An object
+// keeps the value of the run that first omitted it, so that a later edit releases nothing.
+//
+// A run can follow both an edit and switches of revisions. Attribute then calls omittedBy, at most once,
+// for the objects that the edited XR would omit with the former revisions. Only those follow the edit.
+func (q *Queue) Attribute(candidates []Candidate, changes Changes, omittedBy func(Revisions) sets.Set[types.UID]) {
 	previous := q.followsEdit
 	if q.followsEdit = nil; len(candidates) > 0 {
 		q.followsEdit = make(map[types.UID]bool, len(candidates))
 	}
+	omittedAnyway := sync.OnceValue(func() sets.Set[types.UID] { return omittedBy(changes.Left) })
 	for i, c := range candidates {
-		follows, known := previous[c.Objects[0].UID]
+		uid := c.Objects[0].UID
+		follows, known := previous[uid]
 		if !known {
-			follows = q.FollowsEdit(revision)
+			follows = changes.Edit && !changes.Other && (len(changes.Left) == 0 || omittedAnyway().Has(uid))
 		}
-		candidates[i].FollowsEdit, q.followsEdit[c.Objects[0].UID] = follows, follows
+		candidates[i].FollowsEdit, q.followsEdit[uid] = follows, follows
 	}
 }

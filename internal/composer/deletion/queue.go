@@ -54,8 +54,9 @@ type Queue struct {
 
 	// These describe the changes since the last call of Update. reselected is true if the edit
 	// changed how the XR selects its revision.
-	edited, reselected, doubted bool
-	trigger                     Trigger
+	edited, reselected bool
+	changes            Changes
+	trigger            Trigger
 
 	// revision is that of the last complete pipeline, and empty before the first.
 	revision string
@@ -138,7 +139,7 @@ func (q *Queue) Update(undesired []types.UID, revision string) {
 		p.New = !known
 		q.pending[uid] = p
 	}
-	q.edited, q.reselected, q.doubted, q.trigger, q.revision = false, false, false, Trigger{}, revision
+	q.edited, q.reselected, q.changes, q.trigger, q.revision = false, false, Changes{}, Trigger{}, revision
 	q.stalled, q.interrupted = q.stalled && len(undesired) > 0, false
 }
 

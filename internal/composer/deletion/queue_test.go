@@ -95,14 +95,3 @@ func TestTriggerIsAnEditOnlyIfAUserChangedTheSpec(t *testing.T) {
 		})
 	}
 }
-
-func TestOmissionByAnotherRevisionDoesNotFollowAnEdit(t *testing.T) {
-	for revision, want := range map[string]bool{"one": true, "two": false} {
-		f := newFixture()
-		f.xr.SetCompositionRef("second")
-		f.xr.SetGeneration(2)
-		if got := f.begin().FollowsEdit(revision); got != want {
-			t.Errorf("revision %q: got %t, want %t", revision, got, want)
-		}
-	}
-}
