@@ -167,11 +167,11 @@ func (p *previewer) work(ctx context.Context) {
 		if !ok {
 			return
 		}
-		began := config.Clock.Now()
+		began, comparison := config.Clock.Now(), trial.Compare(p.kind, types.NamespacedName(j.member.RolloutXR))
 		verdict := j.assess(func(revision string) preview.Effect {
 			ctx, cancel := context.WithTimeout(ctx, config.PreviewTimeout)
 			defer cancel()
-			return trial.Run(ctx, p.kind, types.NamespacedName(j.member.RolloutXR), revision)
+			return comparison.Run(ctx, revision)
 		})
 		if verdict.At = began; ctx.Err() == nil {
 			p.finish(j, verdict)

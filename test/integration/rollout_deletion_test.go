@@ -7,6 +7,7 @@ package integration
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -81,6 +82,60 @@ func TestRolloutAllowsDeletionsThatItDoesNotCause(t *testing.T) {
 	env.expectLost("db-0-replica", "db-1-replica")
 	env.Approve(target, 2)
 	env.expectUpdated(2, v1alpha1.ReasonRolloutComplete)
+}
+
+// One reconcile can see both a user's edit and the new revision. Only what the former revision omits too
+// follows the edit.
+func TestRolloutSeparatesAnEditFromASimultaneousMove(t *testing.T) {
+	t.Parallel()
+	replica := lineIf(`not (xr "spec.small")`, `replica: {{mr "replica" ""}}`)
+	// The omission of the data is one that no preview before the move shows.
+	faulty := lineIf(`not (and (xr "spec.faulty") resumed)`, dataLine)
+	for name, tc := range map[string]struct {
+		busy, buckets string // the XR that misses the edit, and the prefix of its buckets
+		template      func(env *releaseEnv) func(version, data string) []string
+	}{
+		"root": {"db-1", "", func(*releaseEnv) func(string, string) []string {
+			return func(version, data string) []string { return []string{versionLine(version), data, replica} }
+		}},
+		"nested": {"db-1-nested", "nested-", func(env *releaseEnv) func(string, string) []string {
+			inner := env.composition("inner", replica, lineIf(`eq (xr "spec.value") "a"`, dataLine+"{{else}}"+faulty))
+			return func(version, _ string) []string {
+				return []string{nestedLine(inner, `value: `+version+`, small: "{{xr "spec.small"}}", faulty: "{{xr "spec.faulty"}}"`)}
+			}
+		}},
+	} {
+		for outcome, isFaulty := range map[string]string{"completes": "", "halts": "true"} {
+			t.Run(name+" "+outcome, func(t *testing.T) {
+				env := newReleaseEnv(t, buckettest.CacheKind)
+				template := tc.template(env)
+				env.composition("main", template("a", dataLine)...)
+				env.start(tc.buckets+"data", tc.buckets+"replica")
+				env.Govern(canaryThenApproval)
+				target := env.release(template("b", faulty)...)
+				env.expectUpdated(1, v1alpha1.ReasonApprovalRequired)
+
+				resume := env.suspend(tc.busy)
+				env.MergePatch(env.app("db-1"), `{"spec": {"small": "true", "faulty": %q}}`, isFaulty)
+				env.Approve(target, 2)
+				env.Eventually("the move", func() (bool, string) {
+					s := env.Current().Status
+					return slices.ContainsFunc(s.Moves, func(m v1alpha1.RolloutMove) bool {
+						return m.Name == "db-1" && (m.Name == tc.busy || m.ArrivedAt != nil)
+					}), fmt.Sprintf("%+v with %v", s.Moves, s.GetCondition(v1alpha1.TypeRolledOut))
+				})
+				resume()
+
+				env.expectLost("db-1-" + tc.buckets + "replica")
+				if isFaulty == "" {
+					env.expectUpdated(2, v1alpha1.ReasonRolloutComplete)
+					return
+				}
+				env.waitDeletions("data Halts 1")
+				env.data.expectData(env.buckets...)
+			})
+		}
+	}
 }
 
 func TestRolloutKeepsWhatASkippedRevisionOrphans(t *testing.T) {

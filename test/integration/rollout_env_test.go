@@ -11,6 +11,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
+	"sync/atomic"
 	"testing"
 	"text/template"
 	"time"
@@ -40,6 +42,15 @@ type releaseEnv struct {
 	data    omissionEnv
 	kind    schema.GroupVersionKind // of the managed resources
 	buckets []string
+
+	suspension atomic.Pointer[suspension]
+	resumed    atomic.Bool
+}
+
+// A suspension blocks the next function call for one XR.
+type suspension struct {
+	xr  string
+	end chan struct{}
 }
 
 func newReleaseEnv(t *testing.T, kind schema.GroupVersionKind) *releaseEnv {
@@ -61,6 +72,9 @@ func withEachProtection(t *testing.T, name string, test func(*releaseEnv)) {
 // render executes a template of a YAML map from resource names to objects. The key "status" has the
 // XR's status instead.
 func (env *releaseEnv) render(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
+	if s := env.suspension.Load(); s != nil && s.xr == functions.XR(req).Name && env.suspension.CompareAndSwap(s, nil) {
+		<-s.end
+	}
 	rsp := respond.To(req)
 	respond.TTL(rsp, time.Hour)
 	parsed, err := template.New("").Funcs(env.templateFuncs(req, rsp)).Parse(req.GetInput().GetFields()["template"].GetStringValue())
@@ -113,6 +127,7 @@ func (env *releaseEnv) templateFuncs(req *fnv1.RunFunctionRequest, rsp *fnv1.Run
 		},
 		"unready":  func() string { respond.Ready(rsp, fnv1.Ready_READY_FALSE); return "" },
 		"shortTTL": func() string { respond.TTL(rsp, time.Second); return "" },
+		"resumed":  func() bool { respond.TTL(rsp, 0); return env.resumed.Load() },
 		"mr": func(suffix, fields string) (string, error) {
 			var spec map[string]any
 			if err := yaml.Unmarshal([]byte(fields), &spec); err != nil {
@@ -176,6 +191,18 @@ func (env *releaseEnv) start(suffixes ...string) {
 	env.Settle()
 	env.data.waitHealthy(env.app("db-0"))
 	env.data.waitHealthy(env.app("db-1"))
+}
+
+// suspend keeps the XR in a reconcile, so that the next one sees all changes until resume at once.
+func (env *releaseEnv) suspend(name string) (resume func()) {
+	env.T.Helper()
+	s := &suspension{xr: name, end: make(chan struct{})}
+	resume = sync.OnceFunc(func() { env.resumed.Store(true); close(s.end) })
+	env.T.Cleanup(resume)
+	env.suspension.Store(s)
+	env.MergePatch(env.app(name), `{"metadata": {"labels": {"suspended": "true"}}}`)
+	env.Eventually("a function call for "+name, func() (bool, string) { return env.suspension.Load() == nil, "none" })
+	return resume
 }
 
 // expectLost waits for the destruction of the buckets, and checks the data of all remaining ones.

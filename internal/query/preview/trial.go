@@ -61,20 +61,37 @@ type Effect struct {
 	Err error
 }
 
-// Run previews one XR on the revision.
-func (t Trial) Run(ctx context.Context, kind schema.GroupKind, key types.NamespacedName, revision string) (e Effect) {
-	root := objectKey{kind, key}
-	w := &walk{session: t.session, overlay: overlay{}, visited: sets.New[objectKey](), revisions: map[objectKey]string{root: revision}}
-	w.visit(ctx, root, nil)
+// A Comparison previews one XR on several revisions. It is not safe for concurrent use.
+type Comparison struct {
+	session *session
+	// xrs has the XR, followed by the nested XRs of all runs so far, parents first.
+	xrs []objectKey
+}
+
+// Compare returns a Comparison for the XR.
+func (t Trial) Compare(kind schema.GroupKind, key types.NamespacedName) *Comparison {
+	return &Comparison{session: t.session, xrs: []objectKey{{kind, key}}}
+}
+
+// Run previews the XR on the revision. It includes the nested XRs of earlier runs even if the revision
+// would not change them, because they may have errors and deletions of their own.
+func (c *Comparison) Run(ctx context.Context, revision string) (e Effect) {
+	w := &walk{session: c.session, overlay: overlay{}, visited: sets.New[objectKey](), revisions: map[objectKey]string{c.xrs[0]: revision}}
+	for _, key := range c.xrs {
+		w.visit(ctx, key, nil)
+	}
 	w.addVerdicts()
 	for i := range w.results {
+		if key := keyOfReference(w.results[i].XR); !slices.Contains(c.xrs, key) {
+			c.xrs = append(c.xrs, key)
+		}
 		e.add(&w.results[i], i == 0)
 		for _, v := range deletion.Decide(w.results[i].facts).Verdicts {
 			e.Deleted = append(e.Deleted, rollout.DeletionsOf(v.Resources)...)
 		}
 	}
-	for _, c := range w.overlay {
-		e.Settles = e.Settles || c.after != nil && health.CanLag(c.before, c.after)
+	for _, write := range w.overlay {
+		e.Settles = e.Settles || write.after != nil && health.CanLag(write.before, write.after)
 	}
 	return e
 }
