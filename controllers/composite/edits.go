@@ -7,6 +7,8 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
+	"sync"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -20,6 +22,9 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/rollout"
 	"github.com/crosswatch-io/crosswatch/internal/xr/xcrd"
 )
+
+// maxAttributions limits the attempts of one preview. Each can take a quarter of the pipeline timeout.
+const maxAttributions = 2
 
 // beginDeletions starts the reconcile in the XR's queue, and tells it who changed the spec.
 func (s *scope) beginDeletions() {
@@ -57,22 +62,47 @@ func (s *scope) passOnEdits(specs map[types.UID]uint64) {
 	s.config.Edits.PassOn(s.xr.GetUID(), specs, s.changes())
 }
 
-// attributeOmissions determines which omissions follow a user's edit. If the edit coincides with a switch of
-// revisions, a preview tells them apart, so that a tenant who scales down does not halt a rollout. Without
-// a preview, none follows the edit.
-func (s *scope) attributeOmissions(ctx context.Context, facts deletion.Input) {
-	s.deletions.queue.Attribute(facts.Candidates, s.changes(), func(former deletion.Revisions) sets.Set[types.UID] {
+// attributeOmissions determines which omissions follow a user's edit. If the edit coincides with a move, a
+// preview tells them apart: a tenant who scales down must neither halt the rollout nor release what it omits.
+// Without a preview, the edit counts only if an earlier reconcile has seen each move.
+func (s *scope) attributeOmissions(ctx context.Context, facts deletion.Input, sources []rollout.Source) {
+	changes, former := s.changes(), deletion.Revisions{}
+	sawMoves := len(changes.Left) == 0
+	for _, source := range sources {
+		if move := source.Move(); move != nil && move.From != "" {
+			former[source.XR] = move.From
+			sawMoves = sawMoves && move.ArrivedAt != nil && s.state.rollout.report.ReconciledAt.After(move.ArrivedAt.Time)
+		}
+	}
+	maps.Copy(former, changes.Left)
+	omittedAnyway := sync.OnceValues(func() (sets.Set[types.UID], bool) {
 		// While an XRD change is pending, the edit and the revision may both depend on it.
-		if policies, _ := listPolicies(ctx, s.config.Client); len(policies) == 0 || facts.Teardown || facts.PendingDefinition != "" {
-			return nil
+		if len(sources) == 0 || len(former) == 0 || len(former) > maxForeseen || facts.PendingDefinition != "" {
+			return nil, false
 		}
-		outlook, _, err := s.config.Rollouts.Foresee(ctx, rollout.ObjectOf(s.xr), former)
-		if err != nil {
-			log.FromContext(ctx).Info("Cannot preview the edit of the XR with its former revision", "error", err.Error())
-			return nil
-		}
-		return outlook.Omitted
+		return s.omittedWith(ctx, former)
 	})
+	s.deletions.queue.Attribute(facts.Candidates, func(uid types.UID) bool {
+		if !changes.Edit || changes.Other {
+			return false
+		}
+		omitted, known := omittedAnyway()
+		return known && omitted.Has(uid) || !known && sawMoves
+	})
+}
+
+// omittedWith returns the objects that the XR would omit with the revisions, and whether that is known.
+func (s *scope) omittedWith(ctx context.Context, revisions deletion.Revisions) (_ sets.Set[types.UID], known bool) {
+	for attempt := 1; ; attempt++ {
+		outlook, retry, err := s.config.Rollouts.Foresee(ctx, rollout.ObjectOf(s.xr), revisions)
+		if err == nil {
+			return outlook.Omitted, !outlook.Partial
+		}
+		if !retry || attempt == maxAttributions {
+			log.FromContext(ctx).Info("Cannot preview the edit of the XR with the former revisions", "error", err.Error())
+			return nil, false
+		}
+	}
 }
 
 // PendingDefinitions implements composer.DeletionGate.

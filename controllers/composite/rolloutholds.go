@@ -53,20 +53,25 @@ func (s *scope) mayHaveGovernedAncestor(ctx context.Context) bool {
 	return err != nil || len(policies) > 0
 }
 
+// sourcesOf returns all RolloutPolicies, and the governed XRs that can have caused the omissions.
+func (s *scope) sourcesOf(ctx context.Context, facts deletion.Input) (policies []v1alpha1.RolloutPolicy, sources []rollout.Source, err error) {
+	if len(facts.Candidates) == 0 || facts.Teardown {
+		return nil, nil, nil
+	}
+	if policies, err = listPolicies(ctx, s.config.Client); len(policies) > 0 {
+		sources, err = s.config.Rollouts.Sources(ctx, s.xr, policies)
+	}
+	return policies, sources, err
+}
+
 // holdForRollouts adds the facts about rollouts to the candidates, and returns a judgment for each.
-func (s *scope) holdForRollouts(ctx context.Context, undesired []*render.Observation, facts deletion.Input) ([]judgment, error) {
+func (s *scope) holdForRollouts(ctx context.Context, undesired []*render.Observation, facts deletion.Input,
+	policies []v1alpha1.RolloutPolicy, sources []rollout.Source,
+) ([]judgment, error) {
 	judgments := make([]judgment, len(undesired))
 	if len(undesired) == 0 || facts.Teardown {
 		s.state.rollout.outlooks = nil
 		return judgments, nil
-	}
-	policies, err := listPolicies(ctx, s.config.Client)
-	var sources []rollout.Source
-	if len(policies) > 0 {
-		sources, err = s.config.Rollouts.Sources(ctx, s.xr, policies)
-	}
-	if err != nil {
-		return nil, err
 	}
 	for i := range facts.Candidates {
 		c := &facts.Candidates[i]

@@ -107,10 +107,14 @@ func (p *phases) ProtectionRules(ctx context.Context) (*protect.Rules, error) {
 // DecideDeletions implements composer.DeletionGate. Whether the inputs are current is the only fact that
 // costs requests, so it is established last, for the objects that nothing else holds.
 func (s *scope) DecideDeletions(ctx context.Context, undesired []*render.Observation, facts deletion.Input, inputs []dependency.Input) (deletion.Decision, error) {
-	s.attributeOmissions(ctx, facts)
+	policies, sources, err := s.sourcesOf(ctx, facts)
+	if err != nil {
+		return deletion.Decision{}, err
+	}
+	s.attributeOmissions(ctx, facts, sources)
 	holdForDefinition(facts)
 	facts.Now = s.config.Clock.Now().UTC().Format(time.RFC3339Nano)
-	judgments, err := s.holdForRollouts(ctx, undesired, facts)
+	judgments, err := s.holdForRollouts(ctx, undesired, facts, policies, sources)
 	if err != nil {
 		return deletion.Decision{}, err
 	}

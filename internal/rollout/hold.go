@@ -95,6 +95,10 @@ func (s Source) exposure() (r Record, unfinished bool) {
 	return r, false
 }
 
+// Move returns the source's move if the gate has not passed it, or nil. Its effects may still be on their
+// way to the source's own pipeline and to those of its consumers.
+func (s Source) Move() *v1alpha1.RolloutMove { return moveOf(s.Policy, s.Member.UID) }
+
 // undoes reports whether the current rollout has returned the source on request, and the object was created
 // while the source was away.
 func (s Source) undoes(r Record, created time.Time) bool {

@@ -138,6 +138,27 @@ func TestRolloutSeparatesAnEditFromASimultaneousMove(t *testing.T) {
 	}
 }
 
+func TestRolloutHoldsWhatAnEditedConsumerOmitsBecauseOfAMove(t *testing.T) {
+	env := newReleaseEnv(t, buckettest.CacheKind)
+	network := env.composition("network", outputLine)
+	env.CreateXRs(framework.AppKind, "network-db", 2, func(int) map[string]any { return framework.ComposedBy(network.Name) })
+	env.composition("reader", lineIf(`app (print "network-" (xr "metadata.name")) "status.value"`, dataLine),
+		lineIf(`not (xr "spec.small")`, `replica: {{mr "replica" ""}}`))
+	env.start("data", "replica")
+	env.Composition = network
+	env.Govern(oneCanary)
+
+	resume := env.suspend("db-0")
+	env.MergePatch(env.app("db-0"), `{"spec": {"small": "true"}}`)
+	env.release(misspelledOutputLine)
+	env.Eventually("the canary to lose its output", env.HasField(env.app("network-db-0"), "", "status", "value"))
+	resume()
+
+	env.expectLost("db-0-replica")
+	env.waitDeletions("data Halts 1")
+	env.data.expectData(env.buckets...)
+}
+
 func TestRolloutKeepsWhatASkippedRevisionOrphans(t *testing.T) {
 	t.Parallel()
 	soakOrphaning := func(env *releaseEnv, onDeletion string) {

@@ -8,7 +8,6 @@ import (
 	"sync"
 
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 )
@@ -101,22 +100,18 @@ func (q *Queue) Changes(x v1alpha1.RolloutObject, revision string) Changes {
 	return q.changes.then(Changes{Left: Revisions{x: q.revision}})
 }
 
-// Attribute sets FollowsEdit in all candidates of the pipeline run that follows the changes. An object
-// keeps the value of the run that first omitted it, so that a later edit releases nothing.
-//
-// A run can follow both an edit and switches of revisions. Attribute then calls omittedBy, at most once,
-// for the objects that the edited XR would omit with the former revisions. Only those follow the edit.
-func (q *Queue) Attribute(candidates []Candidate, changes Changes, omittedBy func(Revisions) sets.Set[types.UID]) {
+// Attribute sets FollowsEdit in all candidates of a pipeline run. It calls followsEdit only for new ones. An
+// object keeps the value of the run that first omitted it, so that a later edit releases nothing.
+func (q *Queue) Attribute(candidates []Candidate, followsEdit func(types.UID) bool) {
 	previous := q.followsEdit
 	if q.followsEdit = nil; len(candidates) > 0 {
 		q.followsEdit = make(map[types.UID]bool, len(candidates))
 	}
-	omittedAnyway := sync.OnceValue(func() sets.Set[types.UID] { return omittedBy(changes.Left) })
 	for i, c := range candidates {
 		uid := c.Objects[0].UID
 		follows, known := previous[uid]
 		if !known {
-			follows = changes.Edit && !changes.Other && (len(changes.Left) == 0 || omittedAnyway().Has(uid))
+			follows = followsEdit(uid)
 		}
 		candidates[i].FollowsEdit, q.followsEdit[uid] = follows, follows
 	}

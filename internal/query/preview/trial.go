@@ -106,6 +106,8 @@ type Outlook struct {
 	Omitted sets.Set[types.UID]
 	// Orphaning has the managed resources whose policies would be changed to keep their external resources.
 	Orphaning sets.Set[types.UID]
+	// Partial is true if an XR is paused or already fails, so that the others were previewed with its stored output.
+	Partial bool
 }
 
 // Foresee previews the XRs and claims in order, on the revisions if there is one for them. It repeats that
@@ -137,6 +139,7 @@ func (o *Outlook) add(w *walk) error {
 		if r.trial.err != nil && (!r.trial.mayFail || w.revisions[keyOfReference(r.XR)] != "") {
 			return r.trial.err
 		}
+		o.Partial = o.Partial || r.trial.err != nil || r.Held != ""
 		for _, c := range r.facts.Candidates {
 			for _, object := range c.Objects {
 				if c.Incomplete == "" && (o.Omitted == nil || o.Omitted.Has(object.UID)) {

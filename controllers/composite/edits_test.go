@@ -1,0 +1,101 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package composite
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"testing"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/internal/composer/deletion"
+	"github.com/crosswatch-io/crosswatch/internal/query/preview"
+	"github.com/crosswatch-io/crosswatch/internal/rollout"
+	"github.com/crosswatch-io/crosswatch/test/framework/sample"
+)
+
+// formerPreviews finds that the object "a" is omitted, and records the revisions.
+type formerPreviews struct {
+	ungoverned
+
+	partial   bool
+	err       error
+	previewed deletion.Revisions
+}
+
+func (p *formerPreviews) Foresee(_ context.Context, _ v1alpha1.RolloutObject, revisions deletion.Revisions) (preview.Outlook, bool, error) {
+	p.previewed = revisions
+	return preview.Outlook{Omitted: sets.New[types.UID]("a"), Partial: p.partial}, false, p.err
+}
+
+func TestOmissionFollowsAnEditOnlyIfNoMoveCausedIt(t *testing.T) {
+	t.Parallel()
+	self, parent, source := rollout.ObjectOf(newFixture().app()), v1alpha1.RolloutObject{Kind: "Parent"}, v1alpha1.RolloutObject{Kind: "Source"}
+	edit, failure := deletion.Changes{Edit: true}, errors.New("fatal")
+	left := func(name string) deletion.Changes { return deletion.Changes{Left: deletion.Revisions{parent: name}} }
+	reconciled := time.Now()
+	arrived := func(offset time.Duration) []v1alpha1.RolloutMove {
+		return []v1alpha1.RolloutMove{{From: "s1", ArrivedAt: new(metav1.NewMicroTime(reconciled.Add(offset)))}}
+	}
+	type changes = []deletion.Changes
+	for name, tc := range map[string]struct {
+		changes   changes
+		switched  bool
+		moves     []v1alpha1.RolloutMove // of the source
+		previews  formerPreviews
+		previewed deletion.Revisions
+		want      string
+	}{
+		"edit":                    {changes: changes{edit}, want: "ab"},
+		"switch":                  {switched: true},
+		"edit and another cause":  {changes: changes{edit, {Other: true}}, switched: true},
+		"edit and switch":         {changes: changes{edit}, switched: true, previewed: deletion.Revisions{self: "apps-small-1"}, want: "a"},
+		"switch without preview":  {changes: changes{edit}, switched: true, previews: formerPreviews{err: failure}, previewed: deletion.Revisions{self: "apps-small-1"}},
+		"switches of a parent":    {changes: changes{left("p1"), edit, left("p2")}, previewed: deletion.Revisions{parent: "p1"}, want: "a"},
+		"paused parent":           {changes: changes{edit, left("p1")}, previews: formerPreviews{partial: true}, previewed: deletion.Revisions{parent: "p1"}},
+		"old move":                {changes: changes{edit}, moves: arrived(-time.Hour), previewed: deletion.Revisions{source: "s1"}, want: "a"},
+		"old move of a paused XR": {changes: changes{edit}, moves: arrived(-time.Hour), previews: formerPreviews{partial: true}, previewed: deletion.Revisions{source: "s1"}, want: "ab"},
+		"new move of a broken XR": {changes: changes{edit}, moves: arrived(time.Second), previews: formerPreviews{err: failure}, previewed: deletion.Revisions{source: "s1"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			f := newFixture()
+			f.reconciler.config.Rollouts = &tc.previews
+			s := &scope{Reconciler: f.reconciler, state: &xrState{}}
+			s.xr, s.revision, s.state.rollout.report.ReconciledAt = f.app(), new(sample.Revision("apps-small", 1)), reconciled
+			s.deletions.queue = deletion.NewQueue(s.xr, &deletion.Counter{}, f.reconciler.config.Clock)
+			s.deletions.queue.Update(nil, s.revision.Name)
+			if tc.switched {
+				s.revision = new(sample.Revision("apps-small", 2))
+			}
+			policy := &v1alpha1.RolloutPolicy{}
+			policy.Status.Moves = tc.moves
+			facts := deletion.Input{Candidates: []deletion.Candidate{{Objects: make([]deletion.Object, 1)}, {Objects: make([]deletion.Object, 1)}}}
+			facts.Candidates[0].Objects[0].UID, facts.Candidates[1].Objects[0].UID = "a", "b"
+
+			// A later edit changes nothing.
+			for _, run := range []changes{tc.changes, {edit}} {
+				for _, c := range run {
+					s.deletions.queue.AddChanges(c)
+				}
+				s.attributeOmissions(t.Context(), facts, []rollout.Source{{Policy: policy, XR: source}})
+				s.deletions.queue.Update(nil, s.revision.Name)
+				var got string
+				for _, c := range facts.Candidates {
+					if c.FollowsEdit {
+						got += string(c.Objects[0].UID)
+					}
+				}
+				if got != tc.want || !maps.Equal(tc.previews.previewed, tc.previewed) {
+					t.Errorf("%q follow the edit after a preview of %v, want %q and %v", got, tc.previews.previewed, tc.want, tc.previewed)
+				}
+			}
+		})
+	}
+}
