@@ -97,9 +97,22 @@ func (s *scope) candidateFor(ctx context.Context, o *render.Observation, rules *
 	if o.Unmoved != "" {
 		s.out.Unmoved = append(s.out.Unmoved, o.Unmoved)
 	}
+	s.protectDisplaced(nodes[0], &c.Objects[0])
 	c.Incomplete, c.HeldInBackup = s.incompleteFor(o), o.Restored && isMarkedHeld(o)
 	c.Unknown, err = asUnknown(err, "the resources below a nested XR or claim, all of which stay")
 	return c, err
+}
+
+// protectDisplaced protects an object that a revert may have meant to keep, unless it is exempt.
+func (s *scope) protectDisplaced(n *node, object *deletion.Object) {
+	if s.in.XR.IsDeleting() || object.Class == protect.Exempt || object.Class == protect.Protected {
+		return
+	}
+	if name := s.draft.Displacer(n.Observation, isMarkedHeld(n.Observation)); name != "" {
+		n.displaced, object.Class = true, protect.Protected
+		s.out.Unmoved = append(s.out.Unmoved, fmt.Sprintf("Resource %q was renamed from %q, which now desires another object: "+
+			"to use %s again, set metadata.name to its name", n.Name, name, n.Ref))
+	}
 }
 
 func isMarkedHeld(o *render.Observation) bool {

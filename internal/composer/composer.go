@@ -226,7 +226,7 @@ type Output struct {
 	Preparing bool
 	// Nested lists the XRs and claims that the XR keeps and that report held deletions of their own.
 	Nested []xr.XR
-	// Unmoved explains why undesired objects did not follow the Composition's moves.
+	// Unmoved explains why undesired objects did not follow a move or its revert.
 	Unmoved []string
 	// SuggestedMoves would keep objects that are replaced. Only a preview sets it.
 	SuggestedMoves xr.Moves

@@ -91,7 +91,9 @@ func (s *scope) decide(ctx context.Context, undesired []*render.Observation) (al
 	}
 	s.out.Decision, s.out.Nested = &decision, s.nestedWithHolds()
 	if !s.in.Preview {
-		s.keepUndesired(ctx, facts.Candidates)
+		if err := s.keepUndesired(ctx, facts.Candidates); err != nil {
+			return nil, err
+		}
 		return s.prepareDue(ctx, facts.Candidates), nil
 	}
 	for i, c := range facts.Candidates {
@@ -128,7 +130,8 @@ func (s *scope) nestedWithHolds() (nested []xr.XR) {
 }
 
 // keepUndesired ties the undesired objects, and their holds, to the XR across a backup and restore.
-func (s *scope) keepUndesired(ctx context.Context, candidates []deletion.Candidate) {
+// It returns an error only if no resource may be applied.
+func (s *scope) keepUndesired(ctx context.Context, candidates []deletion.Candidate) error {
 	report := func(o *render.Observation, err error) {
 		if err != nil {
 			s.deleteErrs = append(s.deleteErrs, fmt.Errorf("resource %q: cannot update %s, which is no longer desired: %w", o.Name, o.Ref, err))
@@ -139,13 +142,22 @@ func (s *scope) keepUndesired(ctx context.Context, candidates []deletion.Candida
 		if (v.NeedsConsent || o.Restored) && !v.IsDue() {
 			s.plan.GeneratedNames[o.Name] = o.Ref.Name
 		}
-		report(o, s.keepOne(ctx, o, candidates[i], v))
+		if !s.leaving[i][0].displaced || isMarkedHeld(o) || v.IsDue() {
+			report(o, s.keepOne(ctx, o, candidates[i], v))
+			continue
+		}
+		// Once its successor exists, only the mark distinguishes the object from an omitted one.
+		if err := s.patchMetadata(ctx, o, "annotations", object{v1.AnnotationHeld: candidates[i].Objects[0].Composition}); err != nil {
+			return fmt.Errorf("resource %q: cannot mark %s as held: %w", o.Name, o.Ref, err)
+		}
+		s.out.Wrote = append(s.out.Wrote, dependency.Write{Reference: o.Ref})
 	}
 	for _, o := range s.plan.Superseded {
 		if o.Restored {
 			report(o, s.adoptUndesired(ctx, o))
 		}
 	}
+	return nil
 }
 
 // keepOne adopts a restored object only once no hold depends on the fact that it was restored.

@@ -6,6 +6,7 @@ package composer
 import (
 	"cmp"
 	"crypto/rand"
+	"slices"
 	"strings"
 	"testing"
 
@@ -140,6 +141,69 @@ func TestComposeRevertsADeclaredMoveToAnIgnoredName(t *testing.T) {
 	mustCompose(t, f)
 	if got, b := f.password("a"), f.Get(things, namespace, "b"); got != want || b != nil {
 		t.Errorf("got the password %v and the object %v, want %v and no new object", got, b, want)
+	}
+}
+
+// The last revision does not name a, although an earlier one like it kept that object.
+func TestComposeKeepsAnObjectThatARevertDoesNotName(t *testing.T) {
+	for name, revisions := range map[string][]string{
+		"ignored name":                {"old=a", "old=b", "new=a", "old=b"},
+		"skipped revision":            {"old=a", "new=a", "old=b"},
+		"several renames":             {"old=a", "old=b", "new=a", "newer=a", "old=b"},
+		"insertion":                   {"0=a", "0=c", "0=b 1=a", "0=c"},
+		"insertion, then a removal":   {"0=a", "0=c", "0=b 1=a", "0=c x=b"},
+		"insertion and no name":       {"0=a", "0", "0=b 1=a", "0"},
+		"insertion of an unnamed one": {"0=a", "0", "0 1=a", "0"},
+	} {
+		for _, scope := range []v1.Scope{v1.ScopeNamespaced, v1.ScopeCluster} {
+			t.Run(name+"/"+string(scope), func(t *testing.T) {
+				f := newFixture(scope, "make")
+				f.desiresPasswords(revisions[0])
+				mustCompose(t, f)
+				want := f.password("a")
+				publish := func(revision string, held bool) {
+					f.desiresPasswords(revision)
+					mustCompose(t, f)
+					f.restart()
+					out := mustCompose(t, f)
+					if f.Get(things, namespace, "a") == nil || f.password("a") != want || len(out.Deleted) > 0 || (out.Decision.Hold != nil) != held {
+						t.Fatalf("after %q, got %v with %d deletions and the hold %v, want the password %v and a hold: %t",
+							revision, f.Get(things, namespace, "a"), len(out.Deleted), out.Decision.Hold, want, held)
+					}
+					expectRest(t, f)
+				}
+				last := len(revisions) - 1
+				for _, revision := range revisions[1:last] {
+					publish(revision, false)
+				}
+				publish(revisions[last], true)
+				publish(revisions[last]+" again=a", false)
+			})
+		}
+	}
+}
+
+func TestComposeMarksADisplacedObjectBeforeItCreatesTheSuccessor(t *testing.T) {
+	f := newFixture(v1.ScopeNamespaced, "make")
+	for _, revision := range []string{"old=a", "new=a", "old=b"} {
+		f.writes()
+		f.desiresPasswords(revision)
+		mustCompose(t, f)
+	}
+	if got, want := f.writes(), []string{"patch things/a", "apply apps/shop", "apply things/b"}; !slices.Equal(got, want) {
+		t.Errorf("got the writes %q, want %q", got, want)
+	}
+}
+
+func TestComposeDeletesTheLastOfANumberedList(t *testing.T) {
+	f := newFixture(v1.ScopeNamespaced, "make")
+	var out Output
+	for _, revision := range []string{"0=a", "0=b 1=a", "0=b"} {
+		f.desiresPasswords(revision)
+		out = mustCompose(t, f)
+	}
+	if len(out.Deleted) != 1 || out.Deleted[0].Ref.Name != "a" {
+		t.Errorf("got %d deletions and the hold %v, want a to be deleted", len(out.Deleted), out.Decision.Hold)
 	}
 }
 

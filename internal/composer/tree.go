@@ -28,6 +28,8 @@ type node struct {
 	*render.Observation
 
 	parent *node
+	// displaced is true if protectDisplaced has protected the object.
+	displaced bool
 }
 
 // maxTreeSize bounds the references that one reconcile follows, because tenants can write them.
@@ -181,7 +183,7 @@ func (s *scope) walk(ctx context.Context, top *render.Observation, read childRea
 				failure = cmp.Or(failure, fmt.Errorf("cannot read %s: %w", ref, err))
 			case child != nil && !seen.Has(child.Object.GetUID()) && s.isBelow(nodes[i].Object, child.Object):
 				seen.Insert(child.Object.GetUID())
-				nodes = append(nodes, &node{child, nodes[i]})
+				nodes = append(nodes, &node{Observation: child, parent: nodes[i]})
 			}
 		}
 	}

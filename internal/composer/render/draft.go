@@ -41,6 +41,8 @@ type Resource struct {
 
 	// generated is true if the pipeline did not name the object.
 	generated bool
+	// exact is true if the pipeline named the object, and no observed name has overruled that.
+	exact bool
 }
 
 // Status is the desired status of an XR.

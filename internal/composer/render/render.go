@@ -113,10 +113,11 @@ func (d *Draft) renderOne(name string, object *unstructured.Unstructured, observ
 	if object.GetAPIVersion() == "" || object.GetKind() == "" {
 		return nil, errors.New("it has no apiVersion or no kind")
 	}
-	generated := object.GetName() == ""
+	wanted := d.desiredRef(object)
 	if err := d.setName(object, name, observed); err != nil {
 		return nil, err
 	}
+	exact := IdentityOf(d.desiredRef(object)) == IdentityOf(wanted)
 	d.setNamespace(object, name)
 	if err := d.setMetadata(object, name, observed); err != nil {
 		return nil, err
@@ -127,7 +128,8 @@ func (d *Draft) renderOne(name string, object *unstructured.Unstructured, observ
 			GVK: object.GroupVersionKind(), Namespace: object.GetNamespace(), Name: object.GetName(),
 		},
 		Object:    object,
-		generated: generated,
+		generated: wanted.Name == "",
+		exact:     exact,
 		Ready:     d.desired[name].GetReady() == fnv1.Ready_READY_TRUE,
 	}, nil
 }

@@ -267,11 +267,22 @@ func (p *platform) renumber() {
 	for i, j := range p.random.Perm(3) {
 		s.Resources["account-"+strconv.Itoa(i)] = p.account(names[j])
 	}
-	for _, script := range []scenario.Script{s, p.parentScript("good")} {
-		p.setPipeline(script, longGrace)
+	publish := func(script scenario.Script, grace string) {
+		p.setPipeline(script, grace)
 		scenario.WaitRun(p.Env, p.claim, script.Name+"/")
 		p.check()
 	}
+	publish(s, longGrace)
+	if p.random.IntN(2) == 0 {
+		// A revert to a name that was ignored must keep the admin's object even without a grace period.
+		misnamed, other := p.parentScript("misnamed-"+strconv.Itoa(p.edits)), p.Object(p.item, "other")
+		misnamed.Resources["admin"] = p.account(other.GetName())
+		publish(misnamed, "0s")
+		p.WaitUID(other)
+		publish(s, longGrace)
+		p.Delete(other)
+	}
+	publish(p.parentScript("good"), longGrace)
 	admin := names[slices.IndexFunc(names, func(name string) bool { return name != "reader" && name != "writer" })]
 	p.Eventually("the admin's resource name", p.HasField(p.Object(p.item, admin), "admin", "metadata", "annotations", v1.AnnotationCompositionResourceName))
 }
