@@ -66,15 +66,8 @@ func (s *scope) passOnEdits(specs map[types.UID]uint64) {
 // preview tells them apart: a tenant who scales down must neither halt the rollout nor release what it omits.
 // Without a preview, the edit counts only if an earlier reconcile has seen each move.
 func (s *scope) attributeOmissions(ctx context.Context, facts deletion.Input, sources []rollout.Source) {
-	changes, former := s.changes(), deletion.Revisions{}
-	sawMoves := len(changes.Left) == 0
-	for _, source := range sources {
-		if move := source.Move(); move != nil && move.From != "" {
-			former[source.XR] = move.From
-			sawMoves = sawMoves && move.ArrivedAt != nil && s.state.rollout.report.ReconciledAt.After(move.ArrivedAt.Time)
-		}
-	}
-	maps.Copy(former, changes.Left)
+	changes := s.changes()
+	former, sawMoves := s.formerRevisions(changes, sources)
 	omittedAnyway := sync.OnceValues(func() (sets.Set[types.UID], bool) {
 		// While an XRD change is pending, the edit and the revision may both depend on it.
 		if len(sources) == 0 || len(former) == 0 || len(former) > maxForeseen || facts.PendingDefinition != "" {
@@ -89,6 +82,20 @@ func (s *scope) attributeOmissions(ctx context.Context, facts deletion.Input, so
 		omitted, known := omittedAnyway()
 		return known && omitted.Has(uid) || !known && sawMoves
 	})
+}
+
+// formerRevisions returns the revisions before the recent switches and the unfinished moves, and whether an
+// earlier reconcile has seen all of those.
+func (s *scope) formerRevisions(changes deletion.Changes, sources []rollout.Source) (former deletion.Revisions, seen bool) {
+	former, seen = deletion.Revisions{}, len(changes.Left) == 0
+	for _, source := range sources {
+		if move := source.Move(); move != nil && move.From != "" {
+			former[source.XR] = move.From
+			seen = seen && move.ArrivedAt != nil && s.state.rollout.report.ReconciledAt.After(move.ArrivedAt.Time)
+		}
+	}
+	maps.Copy(former, changes.Left)
+	return former, seen
 }
 
 // omittedWith returns the objects that the XR would omit with the revisions, and whether that is known.

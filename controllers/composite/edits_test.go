@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"maps"
+	"strings"
 	"testing"
 	"time"
 
@@ -65,6 +66,7 @@ func TestOmissionFollowsAnEditOnlyIfNoMoveCausedIt(t *testing.T) {
 		"new move of a broken XR": {changes: changes{edit}, moves: arrived(time.Second), previews: formerPreviews{err: failure}, previewed: deletion.Revisions{source: "s1"}},
 	} {
 		t.Run(name, func(t *testing.T) {
+			t.Parallel()
 			f := newFixture()
 			f.reconciler.config.Rollouts = &tc.previews
 			s := &scope{Reconciler: f.reconciler, state: &xrState{}}
@@ -86,13 +88,13 @@ func TestOmissionFollowsAnEditOnlyIfNoMoveCausedIt(t *testing.T) {
 				}
 				s.attributeOmissions(t.Context(), facts, []rollout.Source{{Policy: policy, XR: source}})
 				s.deletions.queue.Update(nil, s.revision.Name)
-				var got string
+				var got []string
 				for _, c := range facts.Candidates {
 					if c.FollowsEdit {
-						got += string(c.Objects[0].UID)
+						got = append(got, string(c.Objects[0].UID))
 					}
 				}
-				if got != tc.want || !maps.Equal(tc.previews.previewed, tc.previewed) {
+				if strings.Join(got, "") != tc.want || !maps.Equal(tc.previews.previewed, tc.previewed) {
 					t.Errorf("%q follow the edit after a preview of %v, want %q and %v", got, tc.previews.previewed, tc.want, tc.previewed)
 				}
 			}
