@@ -67,35 +67,49 @@ func (s *scope) passOnEdits(specs map[types.UID]uint64) {
 // Without a preview, the edit counts only if an earlier reconcile has seen each move.
 func (s *scope) attributeOmissions(ctx context.Context, facts deletion.Input, sources []rollout.Source) {
 	changes := s.changes()
-	former, sawMoves := s.formerRevisions(changes, sources)
+	former, unseen := s.formerRevisions(changes, sources)
 	omittedAnyway := sync.OnceValues(func() (sets.Set[types.UID], bool) {
 		// While an XRD change is pending, the edit and the revision may both depend on it.
 		if len(sources) == 0 || len(former) == 0 || len(former) > maxForeseen || facts.PendingDefinition != "" {
 			return nil, false
 		}
-		return s.omittedWith(ctx, former)
+		return s.omittedWithBoth(ctx, former, unseen)
 	})
 	s.deletions.queue.Attribute(facts.Candidates, func(uid types.UID) bool {
 		if !changes.Edit || changes.Other {
 			return false
 		}
 		omitted, known := omittedAnyway()
-		return known && omitted.Has(uid) || !known && sawMoves
+		return known && omitted.Has(uid) || !known && len(unseen) == 0
 	})
 }
 
-// formerRevisions returns the revisions before the recent switches and the unfinished moves, and whether an
-// earlier reconcile has seen all of those.
-func (s *scope) formerRevisions(changes deletion.Changes, sources []rollout.Source) (former deletion.Revisions, seen bool) {
-	former, seen = deletion.Revisions{}, len(changes.Left) == 0
+// formerRevisions returns the revisions before the recent switches and the unfinished moves. unseen has
+// those whose switch no earlier reconcile has seen.
+func (s *scope) formerRevisions(changes deletion.Changes, sources []rollout.Source) (all, unseen deletion.Revisions) {
+	all, unseen = deletion.Revisions{}, deletion.Revisions{}
 	for _, source := range sources {
 		if move := source.Move(); move != nil && move.From != "" {
-			former[source.XR] = move.From
-			seen = seen && move.ArrivedAt != nil && s.state.rollout.report.ReconciledAt.After(move.ArrivedAt.Time)
+			all[source.XR] = move.From
+			if move.ArrivedAt == nil || !s.state.rollout.report.ReconciledAt.After(move.ArrivedAt.Time) {
+				unseen[source.XR] = move.From
+			}
 		}
 	}
-	maps.Copy(former, changes.Left)
-	return former, seen
+	maps.Copy(all, changes.Left)
+	maps.Copy(unseen, changes.Left)
+	return all, unseen
+}
+
+// omittedWithBoth also previews the unseen switches alone, because the revision before an older move omits
+// everything that this move has added.
+func (s *scope) omittedWithBoth(ctx context.Context, all, unseen deletion.Revisions) (_ sets.Set[types.UID], known bool) {
+	omitted, known := s.omittedWith(ctx, all)
+	if !known || len(unseen) == 0 || len(unseen) == len(all) {
+		return omitted, known
+	}
+	also, known := s.omittedWith(ctx, unseen)
+	return omitted.Intersection(also), known
 }
 
 // omittedWith returns the objects that the XR would omit with the revisions, and whether that is known.

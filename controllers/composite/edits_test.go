@@ -26,6 +26,8 @@ import (
 type formerPreviews struct {
 	ungoverned
 
+	// addedBy is the XR without whose move "b" is omitted too.
+	addedBy   v1alpha1.RolloutObject
 	partial   bool
 	err       error
 	previewed deletion.Revisions
@@ -33,7 +35,11 @@ type formerPreviews struct {
 
 func (p *formerPreviews) Foresee(_ context.Context, _ v1alpha1.RolloutObject, revisions deletion.Revisions) (preview.Outlook, bool, error) {
 	p.previewed = revisions
-	return preview.Outlook{Omitted: sets.New[types.UID]("a"), Partial: p.partial}, false, p.err
+	omitted := sets.New[types.UID]("a")
+	if revisions[p.addedBy] != "" {
+		omitted.Insert("b")
+	}
+	return preview.Outlook{Omitted: omitted, Partial: p.partial}, false, p.err
 }
 
 func TestOmissionFollowsAnEditOnlyIfNoMoveCausedIt(t *testing.T) {
@@ -63,6 +69,7 @@ func TestOmissionFollowsAnEditOnlyIfNoMoveCausedIt(t *testing.T) {
 		"paused parent":           {changes: changes{edit, left("p1")}, previews: formerPreviews{partial: true}, previewed: deletion.Revisions{parent: "p1"}},
 		"old move":                {changes: changes{edit}, moves: arrived(-time.Hour), previewed: deletion.Revisions{source: "s1"}, want: "a"},
 		"old move of a paused XR": {changes: changes{edit}, moves: arrived(-time.Hour), previews: formerPreviews{partial: true}, previewed: deletion.Revisions{source: "s1"}, want: "ab"},
+		"old move and switch":     {changes: changes{edit}, switched: true, moves: arrived(-time.Hour), previews: formerPreviews{addedBy: source}, previewed: deletion.Revisions{self: "apps-small-1"}, want: "a"},
 		"new move of a broken XR": {changes: changes{edit}, moves: arrived(time.Second), previews: formerPreviews{err: failure}, previewed: deletion.Revisions{source: "s1"}},
 	} {
 		t.Run(name, func(t *testing.T) {
