@@ -108,10 +108,10 @@ func (s *scope) protectDisplaced(n *node, object *deletion.Object) {
 	if s.in.XR.IsDeleting() || object.Class == protect.Exempt || object.Class == protect.Protected {
 		return
 	}
-	if name := s.draft.Displacer(n.Observation, isMarkedHeld(n.Observation)); name != "" {
-		n.displaced, object.Class = true, protect.Protected
+	if n.displacer = s.draft.Displacer(n.Observation, isMarkedHeld(n.Observation)); n.displacer != nil {
+		n.isCompanion, object.Class = object.Class == protect.Companion, protect.Protected
 		s.out.Unmoved = append(s.out.Unmoved, fmt.Sprintf("Resource %q was renamed from %q, which now desires another object: "+
-			"to use %s again, set metadata.name to its name", n.Name, name, n.Ref))
+			"to use %s again, set metadata.name to its name", n.Name, n.displacer.Name, n.Ref))
 	}
 }
 

@@ -4,6 +4,7 @@
 package composer
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -91,9 +92,7 @@ func (s *scope) decide(ctx context.Context, undesired []*render.Observation) (al
 	}
 	s.out.Decision, s.out.Nested = &decision, s.nestedWithHolds()
 	if !s.in.Preview {
-		if err := s.keepUndesired(ctx, facts.Candidates); err != nil {
-			return nil, err
-		}
+		s.keepUndesired(ctx, facts.Candidates)
 		return s.prepareDue(ctx, facts.Candidates), nil
 	}
 	for i, c := range facts.Candidates {
@@ -130,8 +129,7 @@ func (s *scope) nestedWithHolds() (nested []xr.XR) {
 }
 
 // keepUndesired ties the undesired objects, and their holds, to the XR across a backup and restore.
-// It returns an error only if no resource may be applied.
-func (s *scope) keepUndesired(ctx context.Context, candidates []deletion.Candidate) error {
+func (s *scope) keepUndesired(ctx context.Context, candidates []deletion.Candidate) {
 	report := func(o *render.Observation, err error) {
 		if err != nil {
 			s.deleteErrs = append(s.deleteErrs, fmt.Errorf("resource %q: cannot update %s, which is no longer desired: %w", o.Name, o.Ref, err))
@@ -142,22 +140,27 @@ func (s *scope) keepUndesired(ctx context.Context, candidates []deletion.Candida
 		if (v.NeedsConsent || o.Restored) && !v.IsDue() {
 			s.plan.GeneratedNames[o.Name] = o.Ref.Name
 		}
-		if !s.leaving[i][0].displaced || isMarkedHeld(o) || v.IsDue() {
+		if n := s.leaving[i][0]; n.displacer != nil && !isMarkedHeld(o) && !v.IsDue() {
+			s.markDisplaced(ctx, n, candidates[i].Objects[0].Composition)
+		} else {
 			report(o, s.keepOne(ctx, o, candidates[i], v))
-			continue
 		}
-		// Once its successor exists, only the mark distinguishes the object from an omitted one.
-		if err := s.patchMetadata(ctx, o, "annotations", object{v1.AnnotationHeld: candidates[i].Objects[0].Composition}); err != nil {
-			return fmt.Errorf("resource %q: cannot mark %s as held: %w", o.Name, o.Ref, err)
-		}
-		s.out.Wrote = append(s.out.Wrote, dependency.Write{Reference: o.Ref})
 	}
 	for _, o := range s.plan.Superseded {
 		if o.Restored {
 			report(o, s.adoptUndesired(ctx, o))
 		}
 	}
-	return nil
+}
+
+// markDisplaced fails the displacing resource unless the object gets the mark of a hold. Once that
+// resource exists, only the mark distinguishes the object from an omitted one.
+func (s *scope) markDisplaced(ctx context.Context, n *node, composition string) {
+	if err := s.patchMetadata(ctx, n.Observation, "annotations", object{v1.AnnotationHeld: composition}); err != nil {
+		cmp.Or(n.displacer.SameAs, n.displacer).Conflict = fmt.Errorf("cannot mark %s, which had its resource name, as held: %w", n.Ref, err)
+		return
+	}
+	s.out.Wrote = append(s.out.Wrote, dependency.Write{Reference: n.Ref})
 }
 
 // keepOne adopts a restored object only once no hold depends on the fact that it was restored.
@@ -177,7 +180,8 @@ func (s *scope) keepOne(ctx context.Context, o *render.Observation, c deletion.C
 // isCredential reports whether the object is a held Secret or provider config, which a provider may need
 // to delete the resources that were held with it.
 func (s *scope) isCredential(o *render.Observation) bool {
-	return !s.in.Preview && s.out.Decision.Hold.Resource(o.Object.GetUID()).Reason == xr.HoldCompanion && !protect.IsManaged(o.Object)
+	isDisplaced := slices.ContainsFunc(s.leaving, func(nodes []*node) bool { return nodes[0].Observation == o && nodes[0].isCompanion })
+	return !s.in.Preview && (isDisplaced || s.out.Decision.Hold.Resource(o.Object.GetUID()).Reason == xr.HoldCompanion) && !protect.IsManaged(o.Object)
 }
 
 // needsCredentials is false for an object that was not held, which must not delay a prune.

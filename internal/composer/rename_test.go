@@ -6,12 +6,15 @@ package composer
 import (
 	"cmp"
 	"crypto/rand"
-	"slices"
+	"errors"
 	"strings"
 	"testing"
 
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
+	"github.com/crosswatch-io/crosswatch/test/framework/fakeapi"
 )
 
 // desiresPasswords makes the pipeline desire objects that get a new password unless it observes them. A
@@ -183,15 +186,32 @@ func TestComposeKeepsAnObjectThatARevertDoesNotName(t *testing.T) {
 	}
 }
 
-func TestComposeMarksADisplacedObjectBeforeItCreatesTheSuccessor(t *testing.T) {
+func TestComposeCreatesNoSuccessorUntilADisplacedObjectIsMarked(t *testing.T) {
 	f := newFixture(v1.ScopeNamespaced, "make")
-	for _, revision := range []string{"old=a", "new=a", "old=b"} {
-		f.writes()
+	for _, revision := range []string{"old=a", "new=a"} {
 		f.desiresPasswords(revision)
 		mustCompose(t, f)
 	}
-	if got, want := f.writes(), []string{"patch things/a", "apply apps/shop", "apply things/b"}; !slices.Equal(got, want) {
-		t.Errorf("got the writes %q, want %q", got, want)
+	f.Admit = func(write fakeapi.Write, _ *unstructured.Unstructured) error {
+		if write.Name == "a" {
+			return errors.New("denied")
+		}
+		return nil
+	}
+	f.desiresPasswords("old=b other=c")
+	_, err := f.compose(t)
+	if b, c := f.Get(things, namespace, "b"), f.Get(things, namespace, "c"); err == nil || b != nil || c == nil {
+		t.Fatalf("got the error %v and the objects %v and %v, want an error and only c", err, b, c)
+	}
+	contains(t, err.Error(), "cannot mark")
+
+	f.Admit = nil
+	for range 2 {
+		f.restart()
+		mustCompose(t, f)
+	}
+	if f.Get(things, namespace, "a") == nil || f.Get(things, namespace, "b") == nil {
+		t.Error("a or b does not exist")
 	}
 }
 

@@ -28,8 +28,9 @@ type node struct {
 	*render.Observation
 
 	parent *node
-	// displaced is true if protectDisplaced has protected the object.
-	displaced bool
+	// protectDisplaced sets displacer, and isCompanion if that was the object's class before.
+	displacer   *render.Resource
+	isCompanion bool
 }
 
 // maxTreeSize bounds the references that one reconcile follows, because tenants can write them.

@@ -34,7 +34,8 @@ type Resource struct {
 	// Err is the error of the ScopeLookup. If it is set, the resource must not be applied.
 	Err error
 	// Conflict is set if another resource desires other content for the same object. The resource
-	// must then not be applied, because the two would overwrite each other forever.
+	// must then not be applied, because the two would overwrite each other forever. It is also set
+	// while an object that the resource displaces cannot be marked as held.
 	Conflict error
 	// SameAs is the equal resource that is applied in place of this one, or nil.
 	SameAs *Resource

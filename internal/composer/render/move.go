@@ -296,19 +296,19 @@ func (d *Draft) recordMoves() error {
 	return nil
 }
 
-// Displacer returns a resource by which the pipeline may mean the undesired object, or "". The object left
+// Displacer returns a resource by which the pipeline may mean the undesired object, or nil. The object left
 // that resource name without a declared move, and a revert can give it no metadata.name, or one that was
 // ignored before. Only a resource that names another existing object rules that out, as in a numbered list.
 // If the object is already held, that other object may have been created in its place.
-func (d *Draft) Displacer(o *Observation, isHeld bool) string {
+func (d *Draft) Displacer(o *Observation, isHeld bool) *Resource {
 	former := o.formerEntries()
 	for _, res := range d.Resources {
 		if slices.Contains(former, undeclared+res.Name) && res.Ref.GVK.GroupKind() == o.Ref.GVK.GroupKind() &&
 			(isHeld || !res.exact || d.state.ObservedAt(res.Ref) == nil) {
-			return res.Name
+			return res
 		}
 	}
-	return ""
+	return nil
 }
 
 // generateName derives the name of a new object. An object that has moved away from the resource name
