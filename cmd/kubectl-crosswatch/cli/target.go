@@ -86,9 +86,12 @@ func (o *Options) ResolveCategories(categories ...string) ([]Target, error) {
 	}
 	slices.SortFunc(resources, func(a, b schema.GroupResource) int { return strings.Compare(a.String(), b.String()) })
 	resources = slices.Compact(resources) // A resource appears once per version.
-	targets := make([]Target, len(resources))
-	for i, resource := range resources {
-		if targets[i], err = o.resolveType(resource.String(), ""); err != nil {
+	targets := make([]Target, 0, len(resources))
+	for _, resource := range resources {
+		switch target, err := o.resolveType(resource.String(), ""); {
+		case err == nil:
+			targets = append(targets, target)
+		case !errors.Is(err, errUnknownType): // The type may have been deleted since.
 			return nil, err
 		}
 	}

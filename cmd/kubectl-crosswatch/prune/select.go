@@ -46,7 +46,8 @@ func (c *command) targets(args []string) ([]cli.Target, error) {
 	return slices.DeleteFunc(targets, func(t cli.Target) bool { return t.Namespace == "" && !c.allNamespaces }), err
 }
 
-// readSelected tolerates forbidden types, because a tenant can usually list only some.
+// readSelected tolerates forbidden types, because a tenant can usually list only some. A type that
+// the user did not name can also be deleted after its discovery.
 func (c *command) readSelected(ctx context.Context, args []string) ([]xr.XR, error) {
 	targets, err := c.targets(args)
 	if err != nil {
@@ -55,13 +56,15 @@ func (c *command) readSelected(ctx context.Context, args []string) ([]xr.XR, err
 	objects, errs := make([][]xr.XR, len(targets)), make([]error, len(targets))
 	forEach(ctx, len(targets), func(i int) { objects[i], errs[i] = c.readTarget(ctx, targets[i]) })
 	for i, err := range errs {
-		if err == nil {
-			continue
+		switch resource := targets[i].Resource.GroupResource(); {
+		case err == nil:
+		case apierrors.IsNotFound(err) && len(args) == 0:
+			c.Warnf("skipped %s, which the cluster no longer serves", resource)
+		case apierrors.IsForbidden(err) && slices.Contains(errs, nil):
+			c.Warnf("skipped %s, which you are not allowed to list", resource)
+		default:
+			return nil, fmt.Errorf("cannot read %s: %w", resource, err)
 		}
-		if !apierrors.IsForbidden(err) || !slices.Contains(errs, nil) {
-			return nil, fmt.Errorf("cannot read %s: %w", targets[i].Resource.GroupResource(), err)
-		}
-		c.Warnf("skipped %s, which you are not allowed to list", targets[i].Resource.GroupResource())
 	}
 	return slices.Concat(objects...), nil
 }
