@@ -17,8 +17,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
-// A Cause is the event that triggered a reconcile. Of several coalesced events, it is the first
-// on an object that the XR does not own or, if there is none, the first.
+// A Cause is the event that triggered a reconcile. Of several coalesced events, it is the XR's
+// creation, or else the first on an object that the XR does not own or, if there is none, the first.
 type Cause struct {
 	// Kind and Object identify the changed object, which may be the XR itself.
 	Kind   schema.GroupVersionKind
@@ -237,6 +237,7 @@ func mergeCauses(xr types.NamespacedName, earlier, later *Cause) *Cause {
 	switch {
 	case earlier == nil:
 		return later
+	case later.Created && later.exempt: // Other handlers can find a new XR in the store before its event arrives.
 	case !earlier.isOwnedBy(xr) || later.isOwnedBy(xr):
 		return earlier
 	}
