@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"slices"
 
+	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -131,6 +132,9 @@ func (s *scope) removeFinalizer(ctx context.Context) error {
 	}
 	s.recordWrite(stored)
 	s.state.finalizedVersion = s.before.GetResourceVersion()
+	if s.policyIgnored != "" {
+		s.event(corev1.EventTypeWarning, ReasonDeletionPolicyIgnored, s.policyIgnored)
+	}
 	if refs := s.before.AllRefs(); len(refs) > 0 {
 		log.FromContext(ctx).Info("Released composed resources to the garbage collector", "objects", refs, "trigger", "the deletion of the XR")
 	}

@@ -161,6 +161,8 @@ type scope struct {
 	unreadable error
 	// unresolved is true if selectRevision found no usable revision, and none is being prepared.
 	unresolved bool
+	// policyIgnored explains why a teardown bypasses the deletion policy, or is empty.
+	policyIgnored string
 
 	refresh     refreshState         // set by startRefresh
 	bypassCache bool                 // set by startRefresh

@@ -14,6 +14,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
@@ -384,6 +385,27 @@ func TestReconcileRemovesTheFinalizerOnce(t *testing.T) {
 	first, second := f.mustReconcile(t), f.mustReconcile(t)
 	if writes := f.writes(); len(writes) != 1 || first.RequeueAfter != second.RequeueAfter {
 		t.Errorf("got writes %q and results %+v and %+v, want one write and no retry", writes, first, second)
+	}
+}
+
+func TestIgnoredDeletionPolicyIsReportedOnceDespiteRetries(t *testing.T) {
+	f := newFixture()
+	f.mustReconcile(t)
+	f.Edit(apps, emptyXR(), "user", func(o object) {
+		o["metadata"].(object)["finalizers"] = []any{v1.FinalizerComposite, metav1.FinalizerOrphanDependents}
+		o["status"].(object)["crossplane"] = object{"deletionPolicy": string(v1.DeletionForeground)}
+	})
+	f.delete(t)
+	f.takeEvents()
+	f.Admit = func(fakeapi.Write, *unstructured.Unstructured) error { return errors.New("unavailable") }
+	if _, err := f.reconcile(t); err == nil {
+		t.Fatal("the removal of the finalizer did not fail")
+	}
+	f.Admit = nil
+	f.mustReconcile(t)
+	f.mustReconcile(t)
+	if events := f.takeEvents(); len(events) != 1 || !strings.Contains(events[0], ReasonDeletionPolicyIgnored) {
+		t.Errorf("got the events %q, want one %s", events, ReasonDeletionPolicyIgnored)
 	}
 }
 

@@ -82,9 +82,10 @@ func (s *scope) deleteAll(ctx context.Context) error {
 	return s.runWithoutPipeline(ctx, s.config.Composer.DeleteAll)
 }
 
+// ignorePolicy leaves its warning to removeFinalizer, because the steps before that one can be retried.
 func (s *scope) ignorePolicy(ctx context.Context, cause string) error {
-	if policy := s.xr.DeletionPolicy(); policy != v1.DeletionBackground && s.xr.HasFinalizer(v1.FinalizerComposite) {
-		s.event(corev1.EventTypeWarning, ReasonDeletionPolicyIgnored, fmt.Sprintf("Ignoring the deletion policy %s, because %s", policy, cause))
+	if policy := s.xr.DeletionPolicy(); policy != v1.DeletionBackground {
+		s.policyIgnored = fmt.Sprintf("Ignoring the deletion policy %s, because %s", policy, cause)
 	}
 	return s.release(ctx)
 }
