@@ -186,6 +186,30 @@ func TestComposeKeepsAnObjectThatARevertDoesNotName(t *testing.T) {
 	}
 }
 
+func TestComposeKeepsAMovedObjectIfARevertFindsItsFormerNameReused(t *testing.T) {
+	f := newFixture(v1.ScopeNamespaced, "make")
+	f.desiresPasswords("old=a")
+	mustCompose(t, f)
+	want := f.password("a")
+	f.desiresPasswords("new")
+	in := f.input()
+	in.Revision.Annotations = map[string]string{v1.AnnotationMoved: `{"old": "new"}`}
+	if _, err := f.composer.Compose(t.Context(), in); err != nil {
+		t.Fatal(err)
+	}
+	f.desiresPasswords("new old")
+	mustCompose(t, f)
+
+	f.desiresPasswords("old")
+	for range 2 {
+		if out := mustCompose(t, f); len(out.Deleted) > 0 || out.Decision.Hold == nil || f.password("a") != want {
+			t.Fatalf("got %d deletions and the hold %v, want a to be held", len(out.Deleted), out.Decision.Hold)
+		}
+		f.restart()
+	}
+	expectRest(t, f)
+}
+
 func TestComposeCreatesNoSuccessorUntilADisplacedObjectIsMarked(t *testing.T) {
 	f := newFixture(v1.ScopeNamespaced, "make")
 	for _, revision := range []string{"old=a", "new=a"} {

@@ -297,13 +297,13 @@ func (d *Draft) recordMoves() error {
 }
 
 // Displacer returns a resource by which the pipeline may mean the undesired object, or nil. The object left
-// that resource name without a declared move, and a revert can give it no metadata.name, or one that was
+// that resource name and has not moved back, although a revert can give it no metadata.name, or one that was
 // ignored before. Only a resource that names another existing object rules that out, as in a numbered list.
 // If the object is already held, that other object may have been created in its place.
 func (d *Draft) Displacer(o *Observation, isHeld bool) *Resource {
-	former := o.formerEntries()
+	former := o.FormerNames()
 	for _, res := range d.Resources {
-		if slices.Contains(former, undeclared+res.Name) && res.Ref.GVK.GroupKind() == o.Ref.GVK.GroupKind() &&
+		if slices.Contains(former, res.Name) && res.Ref.GVK.GroupKind() == o.Ref.GVK.GroupKind() &&
 			(isHeld || !res.exact || d.state.ObservedAt(res.Ref) == nil) {
 			return res
 		}
