@@ -19,6 +19,7 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/internal/composer/deletion"
+	"github.com/crosswatch-io/crosswatch/internal/query/preview"
 	"github.com/crosswatch-io/crosswatch/internal/rollout"
 	"github.com/crosswatch-io/crosswatch/internal/xr/xcrd"
 )
@@ -30,8 +31,8 @@ const maxAttributions = 2
 func (s *scope) beginDeletions() {
 	s.deletions.queue = s.state.deletions
 	var changes deletion.Changes
-	if s.deletions.queue.Begin(s.before, s.deletionTrigger()) {
-		changes = s.explainSpec()
+	if former := s.deletions.queue.RootSpec(); s.deletions.queue.Begin(s.before, s.deletionTrigger()) {
+		changes = s.explainSpec(former)
 	}
 	if changes.IsOnlyEdit() {
 		s.state.rollout.recordEdit(s.config.Clock.Now())
@@ -43,9 +44,9 @@ func (s *scope) beginDeletions() {
 }
 
 // explainSpec returns where a change to the spec began.
-func (s *scope) explainSpec() deletion.Changes {
+func (s *scope) explainSpec(former []byte) deletion.Changes {
 	if !s.before.IsComposed() {
-		return deletion.Changes{Edit: true}
+		return deletion.Changes{Edit: &deletion.Edit{Root: rollout.ObjectOf(s.before), Before: former}}
 	}
 	composed := s.before.Unstructured
 	if _, key := s.before.ClaimRef(); key.Name != "" && metav1.GetControllerOfNoCopy(composed) == nil {
@@ -62,66 +63,65 @@ func (s *scope) passOnEdits(specs map[types.UID]uint64) {
 	s.config.Edits.PassOn(s.xr.GetUID(), specs, s.changes())
 }
 
-// attributeOmissions determines which omissions follow a user's edit. If the edit coincides with a move, a
-// preview tells them apart: a tenant who scales down must neither halt the rollout nor release what it omits.
-// Without a preview, the edit counts only if an earlier reconcile has seen each move.
+// attributeOmissions determines which omissions follow a user's edit, and are thus exempt from the holds of
+// rollouts and of XRD changes. One reconcile can see an edit together with any other change, so previews
+// tell them apart: a tenant who scales down must neither halt a rollout nor release what it omits.
 func (s *scope) attributeOmissions(ctx context.Context, facts deletion.Input, sources []rollout.Source) {
 	changes := s.changes()
-	former, unseen := s.formerRevisions(changes, sources)
-	omittedAnyway := sync.OnceValues(func() (sets.Set[types.UID], bool) {
-		// While an XRD change is pending, the edit and the revision may both depend on it.
-		if len(sources) == 0 || len(former) == 0 || len(former) > maxForeseen || facts.PendingDefinition != "" {
-			return nil, false
-		}
-		return s.omittedWithBoth(ctx, former, unseen)
-	})
+	needsEdit := sync.OnceValue(func() omissionTest { return s.needsEdit(ctx, changes.Edit) })
+	needsNoMove := sync.OnceValue(func() omissionTest { return s.needsNoMove(ctx, changes, facts, sources) })
 	s.deletions.queue.Attribute(facts.Candidates, func(uid types.UID) bool {
-		if !changes.Edit || changes.Other {
-			return false
+		if changes.Edit == nil || changes.Other || len(sources) == 0 && facts.PendingDefinition == "" {
+			return changes.IsOnlyEdit()
 		}
-		omitted, known := omittedAnyway()
-		return known && omitted.Has(uid) || !known && len(unseen) == 0
+		return needsEdit()(uid) && needsNoMove()(uid)
 	})
 }
 
-// formerRevisions returns the revisions before the recent switches and the unfinished moves. unseen has
-// those whose switch no earlier reconcile has seen.
-func (s *scope) formerRevisions(changes deletion.Changes, sources []rollout.Source) (all, unseen deletion.Revisions) {
-	all, unseen = deletion.Revisions{}, deletion.Revisions{}
+// An omissionTest holds for some of the objects that the pipeline omits.
+type omissionTest = func(types.UID) bool
+
+// needsEdit holds for the objects that the XR would desire without the edit, and for none if that is unknown.
+func (s *scope) needsEdit(ctx context.Context, edit *deletion.Edit) omissionTest {
+	omitted, known := previewEdit(ctx, "the former spec", func() (sets.Set[types.UID], bool, error) {
+		return s.config.Rollouts.Undo(ctx, rollout.ObjectOf(s.xr), edit)
+	})
+	return func(uid types.UID) bool { return known && !omitted.Has(uid) }
+}
+
+// needsNoMove holds for the objects that the XR would also omit with the revisions before the recent switches
+// and the unfinished moves. If that is unknown, only a switch in the XR's own lineage counts against the edit,
+// so that a paused or broken source does not keep its consumers from scaling down.
+func (s *scope) needsNoMove(ctx context.Context, changes deletion.Changes, facts deletion.Input, sources []rollout.Source) omissionTest {
+	former := deletion.Revisions{}
 	for _, source := range sources {
 		if move := source.Move(); move != nil && move.From != "" {
-			all[source.XR] = move.From
-			if move.ArrivedAt == nil || !s.state.rollout.report.ReconciledAt.After(move.ArrivedAt.Time) {
-				unseen[source.XR] = move.From
-			}
+			former[source.XR] = move.From
 		}
 	}
-	maps.Copy(all, changes.Left)
-	maps.Copy(unseen, changes.Left)
-	return all, unseen
-}
-
-// omittedWithBoth also previews the unseen switches alone, because the revision before an older move omits
-// everything that this move has added.
-func (s *scope) omittedWithBoth(ctx context.Context, all, unseen deletion.Revisions) (_ sets.Set[types.UID], known bool) {
-	omitted, known := s.omittedWith(ctx, all)
-	if !known || len(unseen) == 0 || len(unseen) == len(all) {
-		return omitted, known
+	maps.Copy(former, changes.Left)
+	// While an XRD change is pending, the edit and the revision may both depend on it.
+	if len(former) > 0 && len(former) <= maxForeseen && facts.PendingDefinition == "" {
+		outlook, known := previewEdit(ctx, "the former revisions", func() (preview.Outlook, bool, error) {
+			return s.config.Rollouts.Foresee(ctx, rollout.ObjectOf(s.xr), former)
+		})
+		if known && !outlook.Partial {
+			return outlook.Omitted.Has
+		}
 	}
-	also, known := s.omittedWith(ctx, unseen)
-	return omitted.Intersection(also), known
+	return func(types.UID) bool { return len(changes.Left) == 0 }
 }
 
-// omittedWith returns the objects that the XR would omit with the revisions, and whether that is known.
-func (s *scope) omittedWith(ctx context.Context, revisions deletion.Revisions) (_ sets.Set[types.UID], known bool) {
+// previewEdit repeats a preview whose failure may be transient, and logs the last failure.
+func previewEdit[T any](ctx context.Context, with string, run func() (_ T, retry bool, _ error)) (_ T, known bool) {
 	for attempt := 1; ; attempt++ {
-		outlook, retry, err := s.config.Rollouts.Foresee(ctx, rollout.ObjectOf(s.xr), revisions)
+		result, retry, err := run()
 		if err == nil {
-			return outlook.Omitted, !outlook.Partial
+			return result, true
 		}
 		if !retry || attempt == maxAttributions {
-			log.FromContext(ctx).Info("Cannot preview the edit of the XR with the former revisions", "error", err.Error())
-			return nil, false
+			log.FromContext(ctx).Info("Cannot preview an edited XR", "with", with, "error", err.Error())
+			return result, false
 		}
 	}
 }

@@ -9,9 +9,7 @@ import (
 	"maps"
 	"strings"
 	"testing"
-	"time"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/sets"
 
@@ -22,35 +20,33 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework/sample"
 )
 
-// formerPreviews finds that the object "a" is omitted, and records the revisions.
+// formerPreviews finds that the former revisions omit the object "a", and records them.
 type formerPreviews struct {
 	ungoverned
 
-	// addedBy is the XR without whose move "b" is omitted too.
-	addedBy   v1alpha1.RolloutObject
 	partial   bool
 	err       error
 	previewed deletion.Revisions
+	// withoutEdit is an object that the former spec omits too.
+	withoutEdit types.UID
+	undoErr     error
 }
 
 func (p *formerPreviews) Foresee(_ context.Context, _ v1alpha1.RolloutObject, revisions deletion.Revisions) (preview.Outlook, bool, error) {
 	p.previewed = revisions
-	omitted := sets.New[types.UID]("a")
-	if revisions[p.addedBy] != "" {
-		omitted.Insert("b")
-	}
-	return preview.Outlook{Omitted: omitted, Partial: p.partial}, false, p.err
+	return preview.Outlook{Omitted: sets.New[types.UID]("a"), Partial: p.partial}, false, p.err
+}
+
+func (p *formerPreviews) Undo(context.Context, v1alpha1.RolloutObject, *deletion.Edit) (sets.Set[types.UID], bool, error) {
+	return sets.New(p.withoutEdit), false, p.undoErr
 }
 
 func TestOmissionFollowsAnEditOnlyIfNoMoveCausedIt(t *testing.T) {
 	t.Parallel()
 	self, parent, source := rollout.ObjectOf(newFixture().app()), v1alpha1.RolloutObject{Kind: "Parent"}, v1alpha1.RolloutObject{Kind: "Source"}
-	edit, failure := deletion.Changes{Edit: true}, errors.New("fatal")
+	edit, failure := deletion.Changes{Edit: &deletion.Edit{}}, errors.New("fatal")
 	left := func(name string) deletion.Changes { return deletion.Changes{Left: deletion.Revisions{parent: name}} }
-	reconciled := time.Now()
-	arrived := func(offset time.Duration) []v1alpha1.RolloutMove {
-		return []v1alpha1.RolloutMove{{From: "s1", ArrivedAt: new(metav1.NewMicroTime(reconciled.Add(offset)))}}
-	}
+	moving := []v1alpha1.RolloutMove{{From: "s1"}}
 	type changes = []deletion.Changes
 	for name, tc := range map[string]struct {
 		changes   changes
@@ -60,24 +56,26 @@ func TestOmissionFollowsAnEditOnlyIfNoMoveCausedIt(t *testing.T) {
 		previewed deletion.Revisions
 		want      string
 	}{
-		"edit":                    {changes: changes{edit}, want: "ab"},
-		"switch":                  {switched: true},
-		"edit and another cause":  {changes: changes{edit, {Other: true}}, switched: true},
-		"edit and switch":         {changes: changes{edit}, switched: true, previewed: deletion.Revisions{self: "apps-small-1"}, want: "a"},
-		"switch without preview":  {changes: changes{edit}, switched: true, previews: formerPreviews{err: failure}, previewed: deletion.Revisions{self: "apps-small-1"}},
-		"switches of a parent":    {changes: changes{left("p1"), edit, left("p2")}, previewed: deletion.Revisions{parent: "p1"}, want: "a"},
-		"paused parent":           {changes: changes{edit, left("p1")}, previews: formerPreviews{partial: true}, previewed: deletion.Revisions{parent: "p1"}},
-		"old move":                {changes: changes{edit}, moves: arrived(-time.Hour), previewed: deletion.Revisions{source: "s1"}, want: "a"},
-		"old move of a paused XR": {changes: changes{edit}, moves: arrived(-time.Hour), previews: formerPreviews{partial: true}, previewed: deletion.Revisions{source: "s1"}, want: "ab"},
-		"old move and switch":     {changes: changes{edit}, switched: true, moves: arrived(-time.Hour), previews: formerPreviews{addedBy: source}, previewed: deletion.Revisions{self: "apps-small-1"}, want: "a"},
-		"new move of a broken XR": {changes: changes{edit}, moves: arrived(time.Second), previews: formerPreviews{err: failure}, previewed: deletion.Revisions{source: "s1"}},
+		"edit":                   {changes: changes{edit}, want: "ab"},
+		"edit and a late output": {changes: changes{edit}, previews: formerPreviews{withoutEdit: "b"}, want: "a"},
+		"edit without preview":   {changes: changes{edit}, previews: formerPreviews{undoErr: failure}},
+		"switch":                 {switched: true},
+		"edit and another cause": {changes: changes{edit, {Other: true}}, switched: true},
+		"edit and switch":        {changes: changes{edit}, switched: true, previewed: deletion.Revisions{self: "apps-small-1"}, want: "a"},
+		"switch without preview": {changes: changes{edit}, switched: true, previews: formerPreviews{err: failure}, previewed: deletion.Revisions{self: "apps-small-1"}},
+		"switches of a parent":   {changes: changes{left("p1"), edit, left("p2")}, previewed: deletion.Revisions{parent: "p1"}, want: "a"},
+		"paused parent":          {changes: changes{edit, left("p1")}, previews: formerPreviews{partial: true}, previewed: deletion.Revisions{parent: "p1"}},
+		"move":                   {changes: changes{edit}, moves: moving, previewed: deletion.Revisions{source: "s1"}, want: "a"},
+		"move that added it":     {changes: changes{edit}, moves: moving, previews: formerPreviews{withoutEdit: "a"}, previewed: deletion.Revisions{source: "s1"}},
+		"move of a paused XR":    {changes: changes{edit}, moves: moving, previews: formerPreviews{partial: true}, previewed: deletion.Revisions{source: "s1"}, want: "ab"},
+		"move of a broken XR":    {changes: changes{edit}, moves: moving, previews: formerPreviews{err: failure, withoutEdit: "b"}, previewed: deletion.Revisions{source: "s1"}, want: "a"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			f := newFixture()
 			f.reconciler.config.Rollouts = &tc.previews
 			s := &scope{Reconciler: f.reconciler, state: &xrState{}}
-			s.xr, s.revision, s.state.rollout.report.ReconciledAt = f.app(), new(sample.Revision("apps-small", 1)), reconciled
+			s.xr, s.revision = f.app(), new(sample.Revision("apps-small", 1))
 			s.deletions.queue = deletion.NewQueue(s.xr, &deletion.Counter{}, f.reconciler.config.Clock)
 			s.deletions.queue.Update(nil, s.revision.Name)
 			if tc.switched {

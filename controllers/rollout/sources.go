@@ -11,9 +11,11 @@ import (
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/internal/composer/deletion"
 	"github.com/crosswatch-io/crosswatch/internal/composer/revision"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
 	"github.com/crosswatch-io/crosswatch/internal/function"
@@ -69,25 +71,48 @@ func appendSource(sources []rollout.Source, x xr.XR, d *v1.CompositeResourceDefi
 
 // Foresee previews an XR as if some of its sources used other revisions. retry is true if the error may
 // end without any change.
-func (c *Controller) Foresee(ctx context.Context, x v1alpha1.RolloutObject, revisions map[v1alpha1.RolloutObject]string) (_ preview.Outlook, retry bool, _ error) {
+func (c *Controller) Foresee(ctx context.Context, x v1alpha1.RolloutObject, revisions map[v1alpha1.RolloutObject]string) (o preview.Outlook, retry bool, err error) {
+	order := make([]v1alpha1.RolloutObject, 0, len(revisions)+1)
+	for _, source := range append(slices.SortedFunc(maps.Keys(revisions), compareObjects), x) {
+		order = append(order, c.lineageOf(source)...)
+	}
+	retry, err = c.withTrial(ctx, func(ctx context.Context, trial preview.Trial) (err error) {
+		o, err = trial.Foresee(ctx, order, revisions)
+		return err
+	})
+	return o, retry, err
+}
+
+// Undo returns the objects that an XR would omit without the edit, but with all other changes. retry is true
+// if the error may end without any change.
+func (c *Controller) Undo(ctx context.Context, x v1alpha1.RolloutObject, edit *deletion.Edit) (omitted sets.Set[types.UID], retry bool, err error) {
+	retry, err = c.withTrial(ctx, func(ctx context.Context, trial preview.Trial) (err error) {
+		omitted, err = trial.Undo(ctx, edit, c.lineageOf(x))
+		return err
+	})
+	return omitted, retry, err
+}
+
+// lineageOf returns the XRs and claims above the XR, parents first. The last element is the XR.
+func (c *Controller) lineageOf(x v1alpha1.RolloutObject) (lineage []v1alpha1.RolloutObject) {
+	if xrs := c.controllerOf(x); xrs != nil {
+		for _, n := range slices.Backward(xrs.Lineage(types.NamespacedName(x.RolloutXR))) {
+			lineage = append(lineage, v1alpha1.RolloutObject{RolloutXR: v1alpha1.RolloutXR(n.Key()), APIVersion: n.Kind.GroupVersion().String(), Kind: n.Kind.Kind})
+		}
+	}
+	return append(lineage, x)
+}
+
+// withTrial runs a preview within the reconcile of an XR, which must have time left for its other resources.
+func (c *Controller) withTrial(ctx context.Context, run func(context.Context, preview.Trial) error) (retry bool, _ error) {
 	topology, err := c.config.Topology(ctx)
 	if err != nil {
-		return preview.Outlook{}, true, err
+		return true, err
 	}
-	var order []v1alpha1.RolloutObject // parents first
-	for _, source := range append(slices.SortedFunc(maps.Keys(revisions), compareObjects), x) {
-		if xrs := c.controllerOf(source); xrs != nil {
-			for _, n := range slices.Backward(xrs.Lineage(types.NamespacedName(source.RolloutXR))) {
-				order = append(order, v1alpha1.RolloutObject{RolloutXR: v1alpha1.RolloutXR(n.Key()), APIVersion: n.Kind.GroupVersion().String(), Kind: n.Kind.Kind})
-			}
-		}
-		order = append(order, source)
-	}
-	// The XR's reconcile must have time left for its other resources.
 	ctx, cancel := context.WithTimeout(ctx, c.config.PreviewTimeout/4)
 	defer cancel()
 	trial := c.config.Previews.NewTrial(ctx, topology)
 	defer trial.Close()
-	outlook, err := trial.Foresee(ctx, order, revisions)
-	return outlook, err != nil && (ctx.Err() != nil || isTransient(err) || function.IsInstalling(err)), err
+	err = run(ctx, trial)
+	return err != nil && (ctx.Err() != nil || isTransient(err) || function.IsInstalling(err)), err
 }

@@ -18,7 +18,10 @@ import (
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/buckettest"
+	"github.com/crosswatch-io/crosswatch/test/framework/claimtest"
+	"github.com/crosswatch-io/crosswatch/test/framework/installation"
 	"github.com/crosswatch-io/crosswatch/test/framework/rollouttest"
+	"github.com/crosswatch-io/crosswatch/test/framework/usagetest"
 )
 
 func (env *releaseEnv) createEnvironment(data string) *unstructured.Unstructured {
@@ -157,6 +160,66 @@ func TestRolloutHoldsWhatAnEditedConsumerOmitsBecauseOfAMove(t *testing.T) {
 	env.expectLost("db-0-replica")
 	env.waitDeletions("data Halts 1")
 	env.data.expectData(env.buckets...)
+}
+
+// The canary loses its output only after the gate has passed it.
+func TestRolloutHoldsALateOmissionThatCoincidesWithAnEdit(t *testing.T) {
+	t.Parallel()
+	for _, suffix := range []string{"", "-nested"} {
+		t.Run("db-0"+suffix, func(t *testing.T) {
+			env := newReleaseEnv(t, buckettest.CacheKind)
+			network := env.composition("network", outputLine)
+			env.CreateXRs(framework.AppKind, "network-db", 2, func(int) map[string]any { return framework.ComposedBy(network.Name) })
+			reader := env.composition("reader", lineIf(`app (print "network-" (slice (xr "metadata.name") 0 4)) "status.value"`, dataLine),
+				lineIf(`not (xr "spec.small")`, `replica: {{mr "replica" ""}}`))
+			prefix := ""
+			if suffix != "" {
+				env.composition("parent", nestedLine(reader, `small: "{{xr "spec.small"}}"`))
+				prefix = "nested-"
+			}
+			env.start(prefix+"data", prefix+"replica")
+			env.Composition = network
+			env.Govern(canaryThenApproval)
+			env.release(versionLine("b"), lineIf(`not (xr "spec.faulty")`, outputLine+"{{else}}"+misspelledOutputLine))
+			env.expectUpdated(1, v1alpha1.ReasonApprovalRequired)
+
+			resume := env.suspend("db-0" + suffix)
+			env.MergePatch(env.app("db-0"), `{"spec": {"small": "true"}}`)
+			env.Eventually("the edit to arrive", env.HasField(env.app("db-0"+suffix), "true", "spec", "small"))
+			env.MergePatch(env.app("network-db-0"), `{"spec": {"faulty": "true"}}`)
+			env.Eventually("the canary to lose its output", env.HasField(env.app("network-db-0"), "", "status", "value"))
+			resume()
+
+			env.expectLost("db-0-" + prefix + "replica")
+			env.waitDeletions("data Halts 1")
+			env.data.expectData(env.buckets...)
+		})
+	}
+}
+
+func TestRolloutLetsTheClaimOfAMovedXRScaleDown(t *testing.T) {
+	env := newReleaseEnv(t, buckettest.CacheKind)
+	replica := func(version string) string {
+		return lineIf(`not (xr "spec.small")`, fmt.Sprintf(
+			`replica: {apiVersion: v1, kind: ConfigMap, metadata: {namespace: %s, name: {{xr "spec.claimRef.name"}}}, data: {version: %s}}`, env.Namespace, version))
+	}
+	env.Composition = installation.Composition(framework.XTeamKind, env.templateStep(replica("a")))
+	env.Composition.Name = env.Namespace
+	rollouttest.ShortenGracePeriod(env.Composition)
+	env.Create(env.Composition)
+	for _, name := range []string{"db-0", "db-1"} {
+		claim := env.CreateXR(framework.TeamKind, name, map[string]any{"compositionRef": claimtest.Named(env.Composition.Name)})
+		env.WaitCondition(claim, "Healthy", "True", "ResourcesHealthy")
+	}
+	env.Govern(canaryThenApproval)
+	env.release(replica("b"))
+	env.expectUpdated(1, v1alpha1.ReasonApprovalRequired)
+
+	for _, name := range []string{"db-0", "db-1"} {
+		env.MergePatch(env.Object(framework.TeamKind, name), `{"spec": {"small": "true"}}`)
+		usagetest.Fixture{Env: env.Env.Env}.WaitDeleted(env.Object(usagetest.ConfigMapKind, name))
+	}
+	env.expectUpdated(1, v1alpha1.ReasonApprovalRequired)
 }
 
 func TestRolloutKeepsWhatASkippedRevisionOrphans(t *testing.T) {

@@ -4,6 +4,7 @@
 package deletion
 
 import (
+	"cmp"
 	"maps"
 	"sync"
 
@@ -15,11 +16,18 @@ import (
 // Revisions has the name of a CompositionRevision for each of some XRs.
 type Revisions = map[v1alpha1.RolloutObject]string
 
+// An Edit is a user's change to the spec of a root XR or its claim.
+type Edit struct {
+	Root v1alpha1.RolloutObject
+	// Before is the root XR's editable spec before the change, as JSON.
+	Before []byte
+}
+
 // Changes describes what happened to an XR's spec and revision between two pipeline runs. The zero value
 // means nothing.
 type Changes struct {
-	// Edit is true if a user edited the spec of the root XR or its claim.
-	Edit bool
+	// Edit is the first edit, or nil. It must not be modified.
+	Edit *Edit
 	// Left has the former revision of the XR if it has switched, and of each XR above it whose switch may
 	// have changed its spec. It must not be modified.
 	Left Revisions
@@ -28,11 +36,11 @@ type Changes struct {
 }
 
 // IsOnlyEdit reports whether a user's edit is the only change.
-func (c Changes) IsOnlyEdit() bool { return c.Edit && !c.Other && len(c.Left) == 0 }
+func (c Changes) IsOnlyEdit() bool { return c.Edit != nil && !c.Other && len(c.Left) == 0 }
 
 // then returns the sum of c and later changes. An XR that has switched twice keeps its first revision.
 func (c Changes) then(later Changes) Changes {
-	sum := Changes{Edit: c.Edit || later.Edit, Left: c.Left, Other: c.Other || later.Other}
+	sum := Changes{Edit: cmp.Or(c.Edit, later.Edit), Left: c.Left, Other: c.Other || later.Other}
 	if len(later.Left) > 0 {
 		sum.Left = maps.Clone(later.Left)
 		maps.Copy(sum.Left, c.Left)
@@ -42,7 +50,7 @@ func (c Changes) then(later Changes) Changes {
 
 // explain returns the changes that account for a new spec of a nested XR.
 func (c Changes) explain() Changes {
-	c.Other = c.Other || !c.Edit && len(c.Left) == 0
+	c.Other = c.Other || c.Edit == nil && len(c.Left) == 0
 	return c
 }
 

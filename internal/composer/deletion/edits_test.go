@@ -26,7 +26,11 @@ func TestNestedChangeFollowsAnEditOnlyIfNoOtherIsPending(t *testing.T) {
 	} {
 		var edits Edits
 		for _, r := range tc.runs {
-			edits.PassOn("parent", map[types.UID]uint64{"nested": r.spec}, Changes{Edit: r.edit})
+			var changes Changes
+			if r.edit {
+				changes.Edit = &Edit{}
+			}
+			edits.PassOn("parent", map[types.UID]uint64{"nested": r.spec}, changes)
 		}
 		if got, again := edits.Take("nested").IsOnlyEdit(), edits.Take("nested").IsOnlyEdit(); got != tc.want || again {
 			t.Errorf("%s: got %t and then %t, want %t and then false", name, got, again, tc.want)

@@ -5,6 +5,7 @@ package deletion
 
 import (
 	"cmp"
+	"encoding/json"
 	"slices"
 	"time"
 
@@ -49,6 +50,8 @@ type Queue struct {
 	// generation, spec and selection are the baseline for detecting edits.
 	generation      int64
 	spec, selection uint64
+	// rootSpec is the spec behind that hash, as JSON. It is nil for a composed XR.
+	rootSpec []byte
 	// deleting is true if the XR is being deleted.
 	deleting bool
 
@@ -117,8 +120,17 @@ func (q *Queue) Begin(x xr.XR, trigger Trigger) (edited bool) {
 
 // SetBaseline records a version of the XR that the operator wrote, which is therefore not an edit.
 func (q *Queue) SetBaseline(x xr.XR) {
+	previous := q.spec
 	q.generation, q.spec, q.selection = x.GetGeneration(), x.SpecHash(), x.SelectionHash()
+	if x.IsComposed() {
+		q.rootSpec = nil
+	} else if q.rootSpec == nil || q.spec != previous {
+		q.rootSpec, _ = json.Marshal(x.EditableSpec()) //nolint:errchkjson // It was decoded from JSON.
+	}
 }
+
+// RootSpec returns the editable spec of the baseline as JSON, or nil if the XR was composed.
+func (q *Queue) RootSpec() []byte { return q.rootSpec }
 
 // Update replaces the queue's content with the objects that a pipeline does not desire. Call it after
 // each complete pipeline run, even if there are none. An object that was already undesired keeps its state.

@@ -6,6 +6,7 @@ package preview
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"reflect"
@@ -15,8 +16,10 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/json"
 	"k8s.io/apimachinery/pkg/util/sets"
 
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
@@ -113,9 +116,6 @@ type Outlook struct {
 // Foresee previews the XRs and claims in order, on the revisions if there is one for them. It repeats that
 // with the updates of each round, because pipelines pass values on through the status. The error is redacted.
 func (t Trial) Foresee(ctx context.Context, xrs []v1alpha1.RolloutObject, revisions map[v1alpha1.RolloutObject]string) (Outlook, error) {
-	keyFor := func(x v1alpha1.RolloutObject) objectKey {
-		return newKey(schema.FromAPIVersionAndKind(x.APIVersion, x.Kind).GroupKind(), x.Namespace, x.Name)
-	}
 	byKey, updates, o := map[objectKey]string{}, overlay{}, Outlook{Orphaning: sets.New[types.UID]()}
 	for x, revision := range revisions {
 		byKey[keyFor(x)] = revision
@@ -131,6 +131,47 @@ func (t Trial) Foresee(ctx context.Context, xrs []v1alpha1.RolloutObject, revisi
 		changed = w.carryOver(updates) && o.Omitted.Len() > 0
 	}
 	return o, nil
+}
+
+func keyFor(x v1alpha1.RolloutObject) objectKey {
+	return newKey(schema.FromAPIVersionAndKind(x.APIVersion, x.Kind).GroupKind(), x.Namespace, x.Name)
+}
+
+// Undo returns the objects that the last XR of a lineage would omit without the edit. It previews one reconcile
+// of each XR and claim, from the edited XR downward. A failure above the last XR is no error, because it leaves
+// the effects of the edit in place. The error is redacted.
+func (t Trial) Undo(ctx context.Context, edit *deletion.Edit, lineage []v1alpha1.RolloutObject) (sets.Set[types.UID], error) {
+	w, root := &walk{session: t.session, overlay: overlay{}, visited: sets.New[objectKey]()}, keyFor(edit.Root)
+	first := slices.IndexFunc(lineage, func(x v1alpha1.RolloutObject) bool { return keyFor(x) == root })
+	box, err := w.newSandbox(ctx, root)
+	if err != nil {
+		return nil, err
+	}
+	var spec any
+	if first < 0 || box.Stored == nil || json.Unmarshal(edit.Before, &spec) != nil {
+		return nil, errors.New("the XR no longer has the root XR that was edited")
+	}
+	former := xr.New(box.Stored, box.Definition.GetScope() == v1.ScopeLegacyCluster).WithEditableSpec(spec)
+	w.overlay[root] = change{before: box.Stored, after: former.Unstructured}
+	for _, x := range lineage[first:] {
+		w.visit(ctx, keyFor(x), nil)
+	}
+	return w.undesiredBy(keyFor(lineage[len(lineage)-1]))
+}
+
+func (w *walk) undesiredBy(x objectKey) (sets.Set[types.UID], error) {
+	i := slices.IndexFunc(w.results, func(r result) bool { return keyOfReference(r.XR) == x })
+	if i < 0 {
+		return nil, errors.New("the XR no longer exists")
+	}
+	r, undesired := w.results[i], sets.New[types.UID]()
+	if !r.trial.decided {
+		return nil, cmp.Or(r.trial.err, errors.New("the XR would be paused or deleted"))
+	}
+	for _, c := range r.facts.Candidates {
+		undesired.Insert(c.Objects[0].UID)
+	}
+	return undesired, nil
 }
 
 func (o *Outlook) add(w *walk) error {
@@ -202,6 +243,8 @@ type trialResult struct {
 	// mayFail is true for an XR that already fails, or is new and may have to wait for its inputs.
 	mayFail          bool
 	conditionsChange bool
+	// decided is true if the pipeline of an XR that stays has completed, even if a write then failed.
+	decided bool
 	// status is the write of the XR's status, or zero.
 	status change
 }
@@ -212,6 +255,6 @@ func newTrialResult(box *Sandbox, err error) trialResult {
 	}
 	return trialResult{
 		err: err, mayFail: box.Stored == nil || slices.ContainsFunc(xr.New(box.Stored, false).Conditions(), failing),
-		conditionsChange: box.ConditionsChange, status: box.writes[box.key],
+		conditionsChange: box.ConditionsChange, decided: box.Object != nil && box.Decision != nil, status: box.writes[box.key],
 	}
 }

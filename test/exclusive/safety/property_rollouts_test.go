@@ -17,6 +17,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	watchv1alpha1 "github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 )
@@ -166,11 +167,20 @@ func (f *fleet) provideInputs(a, b release) {
 	})
 }
 
-// releaseTypo causes an omission that no preview shows, because it takes a second reconcile.
+// releaseTypo causes an omission that no preview shows, because it takes a second reconcile. Meanwhile,
+// the consumer's user makes unrelated edits, which must release nothing.
 func (f *fleet) releaseTypo(field string) {
 	f.prepare(0, shortPeriod)
 	f.target.Typo = field
 	f.publish()
+	f.await("a halt during edits", func() bool {
+		// Edits that outpace the consumer's reconciles would keep it from reporting.
+		if x := f.Get(f.Object(f.kind, consumerName)); framework.FindCondition(x, commonv1.TypeSynced)["observedGeneration"] == x.GetGeneration() {
+			f.MergePatch(x, `{"spec":{%q:%q}}`, f.target.Field, f.nextEdit())
+		}
+		f.approveStep()
+		return f.policy.Status.Phase == watchv1alpha1.RolloutHalted
+	})
 	f.awaitHalt(watchv1alpha1.ReasonWouldDelete)
 }
 
