@@ -6,9 +6,9 @@ package composite
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"maps"
-	"sync"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -19,13 +19,12 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/internal/composer/deletion"
-	"github.com/crosswatch-io/crosswatch/internal/query/preview"
 	"github.com/crosswatch-io/crosswatch/internal/rollout"
 	"github.com/crosswatch-io/crosswatch/internal/xr/xcrd"
 )
 
-// maxAttributions limits the attempts of one preview. Each can take a quarter of the pipeline timeout.
-const maxAttributions = 2
+// errPreviewPending defers a reconcile. It omits the cause, which can belong to another tenant.
+var errPreviewPending = errors.New("cannot yet preview the XR to tell which omissions follow its edit")
 
 // beginDeletions starts the reconcile in the XR's queue, and tells it who changed the spec.
 func (s *scope) beginDeletions() {
@@ -66,64 +65,81 @@ func (s *scope) passOnEdits(specs map[types.UID]uint64) {
 // attributeOmissions determines which omissions follow a user's edit, and are thus exempt from the holds of
 // rollouts and of XRD changes. One reconcile can see an edit together with any other change, so previews
 // tell them apart: a tenant who scales down must neither halt a rollout nor release what it omits.
-func (s *scope) attributeOmissions(ctx context.Context, facts deletion.Input, sources []rollout.Source) {
-	changes := s.changes()
-	needsEdit := sync.OnceValue(func() omissionTest { return s.needsEdit(ctx, changes.Edit) })
-	needsNoMove := sync.OnceValue(func() omissionTest { return s.needsNoMove(ctx, changes, facts, sources) })
-	s.deletions.queue.Attribute(facts.Candidates, func(uid types.UID) bool {
+func (s *scope) attributeOmissions(ctx context.Context, facts deletion.Input, sources []rollout.Source) error {
+	return s.deletions.queue.Attribute(facts.Candidates, func() (func(types.UID) bool, error) {
+		changes := s.changes()
 		if changes.Edit == nil || changes.Other || len(sources) == 0 && facts.PendingDefinition == "" {
-			return changes.IsOnlyEdit()
+			return func(types.UID) bool { return changes.IsOnlyEdit() }, nil
 		}
-		return needsEdit()(uid) && needsNoMove()(uid)
+		kept, retry, err := s.config.Rollouts.Undo(ctx, rollout.ObjectOf(s.xr), changes.Edit)
+		if err != nil {
+			return func(types.UID) bool { return false }, s.previewFailed(ctx, err, retry)
+		}
+		needsNoMove, err := s.needsNoMove(ctx, changes, facts, sources)
+		return func(uid types.UID) bool { return kept.Has(uid) && needsNoMove(uid) }, err
 	})
 }
 
-// An omissionTest holds for some of the objects that the pipeline omits.
-type omissionTest = func(types.UID) bool
-
-// needsEdit holds for the objects that the XR would desire without the edit, and for none if that is unknown.
-func (s *scope) needsEdit(ctx context.Context, edit *deletion.Edit) omissionTest {
-	omitted, known := previewEdit(ctx, "the former spec", func() (sets.Set[types.UID], bool, error) {
-		return s.config.Rollouts.Undo(ctx, rollout.ObjectOf(s.xr), edit)
-	})
-	return func(uid types.UID) bool { return known && !omitted.Has(uid) }
+// needsNoMove returns a test for the omissions that the edit causes by itself, rather than in combination
+// with a move. Without a preview, the edit counts only if an earlier reconcile has seen each move.
+func (s *scope) needsNoMove(ctx context.Context, changes deletion.Changes, facts deletion.Input, sources []rollout.Source) (func(types.UID) bool, error) {
+	former, unseen := s.formerRevisions(changes, sources)
+	unknown := func(types.UID) bool { return len(unseen) == 0 }
+	// While an XRD change is pending, the edit and the revision may both depend on it.
+	if len(former) == 0 || len(former) > maxForeseen || facts.PendingDefinition != "" {
+		return unknown, nil
+	}
+	omitted, err := s.omittedWith(ctx, former)
+	if omitted != nil && len(unseen) > 0 && len(unseen) < len(former) {
+		// The revision before an older move omits everything that this move has added.
+		all := omitted
+		if omitted, err = s.omittedWith(ctx, unseen); omitted != nil {
+			omitted = omitted.Intersection(all)
+		}
+	}
+	if omitted == nil {
+		return unknown, err
+	}
+	return omitted.Has, nil
 }
 
-// needsNoMove holds for the objects that the XR would also omit with the revisions before the recent switches
-// and the unfinished moves. If that is unknown, only a switch in the XR's own lineage counts against the edit,
-// so that a paused or broken source does not keep its consumers from scaling down.
-func (s *scope) needsNoMove(ctx context.Context, changes deletion.Changes, facts deletion.Input, sources []rollout.Source) omissionTest {
-	former := deletion.Revisions{}
+// formerRevisions returns the revisions before the recent switches and the unfinished moves. unseen has
+// those whose switch no earlier reconcile has seen.
+func (s *scope) formerRevisions(changes deletion.Changes, sources []rollout.Source) (all, unseen deletion.Revisions) {
+	all, unseen = deletion.Revisions{}, deletion.Revisions{}
 	for _, source := range sources {
 		if move := source.Move(); move != nil && move.From != "" {
-			former[source.XR] = move.From
+			all[source.XR] = move.From
+			if move.ArrivedAt == nil || !s.state.rollout.report.ReconciledAt.After(move.ArrivedAt.Time) {
+				unseen[source.XR] = move.From
+			}
 		}
 	}
-	maps.Copy(former, changes.Left)
-	// While an XRD change is pending, the edit and the revision may both depend on it.
-	if len(former) > 0 && len(former) <= maxForeseen && facts.PendingDefinition == "" {
-		outlook, known := previewEdit(ctx, "the former revisions", func() (preview.Outlook, bool, error) {
-			return s.config.Rollouts.Foresee(ctx, rollout.ObjectOf(s.xr), former)
-		})
-		if known && !outlook.Partial {
-			return outlook.Omitted.Has
-		}
-	}
-	return func(types.UID) bool { return len(changes.Left) == 0 }
+	maps.Copy(all, changes.Left)
+	maps.Copy(unseen, changes.Left)
+	return all, unseen
 }
 
-// previewEdit repeats a preview whose failure may be transient, and logs the last failure.
-func previewEdit[T any](ctx context.Context, with string, run func() (_ T, retry bool, _ error)) (_ T, known bool) {
-	for attempt := 1; ; attempt++ {
-		result, retry, err := run()
-		if err == nil {
-			return result, true
-		}
-		if !retry || attempt == maxAttributions {
-			log.FromContext(ctx).Info("Cannot preview an edited XR", "with", with, "error", err.Error())
-			return result, false
-		}
+// omittedWith returns the objects that the XR would omit with the revisions, or nil if that is unknown.
+func (s *scope) omittedWith(ctx context.Context, revisions deletion.Revisions) (sets.Set[types.UID], error) {
+	outlook, retry, err := s.config.Rollouts.Foresee(ctx, rollout.ObjectOf(s.xr), revisions)
+	if err != nil {
+		return nil, s.previewFailed(ctx, err, retry)
 	}
+	if outlook.Partial {
+		return nil, nil //nolint:nilnil // An unknown result is no error.
+	}
+	return outlook.Omitted, nil
+}
+
+// previewFailed returns errPreviewPending if the failure may be transient. The XR writes nothing meanwhile, so
+// it gives up well before a deferred error would reach its status.
+func (s *scope) previewFailed(ctx context.Context, err error, retry bool) error {
+	log.FromContext(ctx).Info("Cannot preview which omissions follow the edit of the XR", "error", err.Error())
+	if since := s.state.deferredSince; retry && (since.IsZero() || s.config.Clock.Since(since) < statusGracePeriod/2) {
+		return errPreviewPending
+	}
+	return nil
 }
 
 // PendingDefinitions implements composer.DeletionGate.

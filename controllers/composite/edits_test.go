@@ -9,7 +9,9 @@ import (
 	"maps"
 	"strings"
 	"testing"
+	"time"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/sets"
 
@@ -20,25 +22,33 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework/sample"
 )
 
-// formerPreviews finds that the former revisions omit the object "a", and records them.
+// formerPreviews finds that the object "a" is omitted, and records the revisions.
 type formerPreviews struct {
 	ungoverned
 
+	// addedBy is the XR without whose move "b" is omitted too.
+	addedBy   v1alpha1.RolloutObject
 	partial   bool
 	err       error
 	previewed deletion.Revisions
+
 	// withoutEdit is an object that the former spec omits too.
 	withoutEdit types.UID
 	undoErr     error
+	retry       bool
+}
+
+func (p *formerPreviews) Undo(context.Context, v1alpha1.RolloutObject, *deletion.Edit) (sets.Set[types.UID], bool, error) {
+	return sets.New[types.UID]("a", "b").Delete(p.withoutEdit), p.retry, p.undoErr
 }
 
 func (p *formerPreviews) Foresee(_ context.Context, _ v1alpha1.RolloutObject, revisions deletion.Revisions) (preview.Outlook, bool, error) {
 	p.previewed = revisions
-	return preview.Outlook{Omitted: sets.New[types.UID]("a"), Partial: p.partial}, false, p.err
-}
-
-func (p *formerPreviews) Undo(context.Context, v1alpha1.RolloutObject, *deletion.Edit) (sets.Set[types.UID], bool, error) {
-	return sets.New(p.withoutEdit), false, p.undoErr
+	omitted := sets.New[types.UID]("a")
+	if revisions[p.addedBy] != "" {
+		omitted.Insert("b")
+	}
+	return preview.Outlook{Omitted: omitted, Partial: p.partial}, false, p.err
 }
 
 func TestOmissionFollowsAnEditOnlyIfNoMoveCausedIt(t *testing.T) {
@@ -46,7 +56,10 @@ func TestOmissionFollowsAnEditOnlyIfNoMoveCausedIt(t *testing.T) {
 	self, parent, source := rollout.ObjectOf(newFixture().app()), v1alpha1.RolloutObject{Kind: "Parent"}, v1alpha1.RolloutObject{Kind: "Source"}
 	edit, failure := deletion.Changes{Edit: &deletion.Edit{}}, errors.New("fatal")
 	left := func(name string) deletion.Changes { return deletion.Changes{Left: deletion.Revisions{parent: name}} }
-	moving := []v1alpha1.RolloutMove{{From: "s1"}}
+	reconciled := time.Now()
+	arrived := func(offset time.Duration) []v1alpha1.RolloutMove {
+		return []v1alpha1.RolloutMove{{From: "s1", ArrivedAt: new(metav1.NewMicroTime(reconciled.Add(offset)))}}
+	}
 	type changes = []deletion.Changes
 	for name, tc := range map[string]struct {
 		changes   changes
@@ -56,26 +69,28 @@ func TestOmissionFollowsAnEditOnlyIfNoMoveCausedIt(t *testing.T) {
 		previewed deletion.Revisions
 		want      string
 	}{
-		"edit":                   {changes: changes{edit}, want: "ab"},
-		"edit and a late output": {changes: changes{edit}, previews: formerPreviews{withoutEdit: "b"}, want: "a"},
-		"edit without preview":   {changes: changes{edit}, previews: formerPreviews{undoErr: failure}},
-		"switch":                 {switched: true},
-		"edit and another cause": {changes: changes{edit, {Other: true}}, switched: true},
-		"edit and switch":        {changes: changes{edit}, switched: true, previewed: deletion.Revisions{self: "apps-small-1"}, want: "a"},
-		"switch without preview": {changes: changes{edit}, switched: true, previews: formerPreviews{err: failure}, previewed: deletion.Revisions{self: "apps-small-1"}},
-		"switches of a parent":   {changes: changes{left("p1"), edit, left("p2")}, previewed: deletion.Revisions{parent: "p1"}, want: "a"},
-		"paused parent":          {changes: changes{edit, left("p1")}, previews: formerPreviews{partial: true}, previewed: deletion.Revisions{parent: "p1"}},
-		"move":                   {changes: changes{edit}, moves: moving, previewed: deletion.Revisions{source: "s1"}, want: "a"},
-		"move that added it":     {changes: changes{edit}, moves: moving, previews: formerPreviews{withoutEdit: "a"}, previewed: deletion.Revisions{source: "s1"}},
-		"move of a paused XR":    {changes: changes{edit}, moves: moving, previews: formerPreviews{partial: true}, previewed: deletion.Revisions{source: "s1"}, want: "ab"},
-		"move of a broken XR":    {changes: changes{edit}, moves: moving, previews: formerPreviews{err: failure, withoutEdit: "b"}, previewed: deletion.Revisions{source: "s1"}, want: "a"},
+		"edit":                    {changes: changes{edit}, want: "ab"},
+		"edit and a late output":  {changes: changes{edit}, previews: formerPreviews{withoutEdit: "b"}, want: "a"},
+		"edit without preview":    {changes: changes{edit}, previews: formerPreviews{undoErr: failure}},
+		"old move that added it":  {changes: changes{edit}, moves: arrived(-time.Hour), previews: formerPreviews{addedBy: source, withoutEdit: "b"}, previewed: deletion.Revisions{source: "s1"}, want: "a"},
+		"old move of a broken XR": {changes: changes{edit}, moves: arrived(-time.Hour), previews: formerPreviews{err: failure, withoutEdit: "b"}, previewed: deletion.Revisions{source: "s1"}, want: "a"},
+		"switch":                  {switched: true},
+		"edit and another cause":  {changes: changes{edit, {Other: true}}, switched: true},
+		"edit and switch":         {changes: changes{edit}, switched: true, previewed: deletion.Revisions{self: "apps-small-1"}, want: "a"},
+		"switch without preview":  {changes: changes{edit}, switched: true, previews: formerPreviews{err: failure}, previewed: deletion.Revisions{self: "apps-small-1"}},
+		"switches of a parent":    {changes: changes{left("p1"), edit, left("p2")}, previewed: deletion.Revisions{parent: "p1"}, want: "a"},
+		"paused parent":           {changes: changes{edit, left("p1")}, previews: formerPreviews{partial: true}, previewed: deletion.Revisions{parent: "p1"}},
+		"old move":                {changes: changes{edit}, moves: arrived(-time.Hour), previewed: deletion.Revisions{source: "s1"}, want: "a"},
+		"old move of a paused XR": {changes: changes{edit}, moves: arrived(-time.Hour), previews: formerPreviews{partial: true}, previewed: deletion.Revisions{source: "s1"}, want: "ab"},
+		"old move and switch":     {changes: changes{edit}, switched: true, moves: arrived(-time.Hour), previews: formerPreviews{addedBy: source}, previewed: deletion.Revisions{self: "apps-small-1"}, want: "a"},
+		"new move of a broken XR": {changes: changes{edit}, moves: arrived(time.Second), previews: formerPreviews{err: failure}, previewed: deletion.Revisions{source: "s1"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			f := newFixture()
 			f.reconciler.config.Rollouts = &tc.previews
 			s := &scope{Reconciler: f.reconciler, state: &xrState{}}
-			s.xr, s.revision = f.app(), new(sample.Revision("apps-small", 1))
+			s.xr, s.revision, s.state.rollout.report.ReconciledAt = f.app(), new(sample.Revision("apps-small", 1)), reconciled
 			s.deletions.queue = deletion.NewQueue(s.xr, &deletion.Counter{}, f.reconciler.config.Clock)
 			s.deletions.queue.Update(nil, s.revision.Name)
 			if tc.switched {
@@ -91,7 +106,9 @@ func TestOmissionFollowsAnEditOnlyIfNoMoveCausedIt(t *testing.T) {
 				for _, c := range run {
 					s.deletions.queue.AddChanges(c)
 				}
-				s.attributeOmissions(t.Context(), facts, []rollout.Source{{Policy: policy, XR: source}})
+				if err := s.attributeOmissions(t.Context(), facts, []rollout.Source{{Policy: policy, XR: source}}); err != nil {
+					t.Fatal(err)
+				}
 				s.deletions.queue.Update(nil, s.revision.Name)
 				var got []string
 				for _, c := range facts.Candidates {
@@ -104,5 +121,31 @@ func TestOmissionFollowsAnEditOnlyIfNoMoveCausedIt(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+func TestTransientPreviewFailureDefersTheAttributionForAWhile(t *testing.T) {
+	t.Parallel()
+	for _, recovers := range []bool{true, false} {
+		f, previews := newFixture(), &formerPreviews{undoErr: errors.New("unavailable"), retry: true}
+		f.reconciler.config.Rollouts = previews
+		s := &scope{Reconciler: f.reconciler, state: &xrState{}}
+		s.xr, s.revision = f.app(), new(sample.Revision("apps-small", 1))
+		s.deletions.queue = deletion.NewQueue(s.xr, &deletion.Counter{}, f.reconciler.config.Clock)
+		s.deletions.queue.AddChanges(deletion.Changes{Edit: &deletion.Edit{}})
+		facts := deletion.Input{Candidates: []deletion.Candidate{{Objects: make([]deletion.Object, 1)}}, PendingDefinition: "apps"}
+		facts.Candidates[0].Objects[0].UID = "a"
+
+		if err := s.attributeOmissions(t.Context(), facts, nil); !s.shouldDeferStatus(err) {
+			t.Fatalf("got the error %v, want one that defers the reconcile", err)
+		}
+		if recovers {
+			previews.undoErr = nil
+		} else {
+			s.state.deferredSince = s.state.deferredSince.Add(-statusGracePeriod / 2)
+		}
+		if err := s.attributeOmissions(t.Context(), facts, nil); err != nil || facts.Candidates[0].FollowsEdit != recovers {
+			t.Errorf("got the error %v and FollowsEdit=%t, want no error and %t", err, facts.Candidates[0].FollowsEdit, recovers)
+		}
 	}
 }

@@ -109,7 +109,7 @@ func (p *phases) previewPipeline(ctx context.Context, config PreviewConfig, box 
 		in.Inheritance = &composer.Inheritance{}
 	}
 	p.out, err = c.Compose(ctx, in)
-	box.Warnings = append(box.Warnings, warningsOf(p.out)...)
+	box.Kept, box.Warnings = p.out.Kept, append(box.Warnings, warningsOf(p.out)...)
 	if err == nil {
 		err = p.finishReselection(ctx)
 	}

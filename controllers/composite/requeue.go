@@ -157,7 +157,7 @@ const statusGracePeriod = time.Minute
 // or within BusyTimeout if the XR waits for its turn to call a function.
 func (s *scope) shouldDeferStatus(err error) bool {
 	now := s.config.Clock.Now()
-	transient := isFunctionBusy(err) || s.isWaitingAfterRestart(err) || isWaitingForFirstRevision(err)
+	transient := isFunctionBusy(err) || s.isWaitingAfterRestart(err) || isWaitingForFirstRevision(err) || errors.Is(err, errPreviewPending)
 	since := s.state.setDeferred(transient, now)
 	return transient && now.Sub(since) < statusGracePeriod || isFunctionBusy(err) && now.Sub(since) < s.config.BusyTimeout
 }

@@ -33,7 +33,7 @@ const maxForeseen = 20
 type Rollouts interface {
 	Sources(ctx context.Context, x xr.XR, policies []v1alpha1.RolloutPolicy) ([]rollout.Source, error)
 	Foresee(ctx context.Context, x v1alpha1.RolloutObject, revisions map[v1alpha1.RolloutObject]string) (_ preview.Outlook, retry bool, _ error)
-	Undo(ctx context.Context, x v1alpha1.RolloutObject, edit *deletion.Edit) (omitted sets.Set[types.UID], retry bool, _ error)
+	Undo(ctx context.Context, x v1alpha1.RolloutObject, edit *deletion.Edit) (kept sets.Set[types.UID], retry bool, _ error)
 	Publish(xr types.UID, report *rollout.Report)
 	Forget(xr types.UID)
 }

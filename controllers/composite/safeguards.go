@@ -111,7 +111,9 @@ func (s *scope) DecideDeletions(ctx context.Context, undesired []*render.Observa
 	if err != nil {
 		return deletion.Decision{}, err
 	}
-	s.attributeOmissions(ctx, facts, sources)
+	if err := s.attributeOmissions(ctx, facts, sources); err != nil {
+		return deletion.Decision{}, err
+	}
 	holdForDefinition(facts)
 	facts.Now = s.config.Clock.Now().UTC().Format(time.RFC3339Nano)
 	judgments, err := s.holdForRollouts(ctx, undesired, facts, policies, sources)

@@ -83,14 +83,14 @@ func (c *Controller) Foresee(ctx context.Context, x v1alpha1.RolloutObject, revi
 	return o, retry, err
 }
 
-// Undo returns the objects that an XR would omit without the edit, but with all other changes. retry is true
+// Undo returns the objects that an XR would keep without the edit, but with all other changes. retry is true
 // if the error may end without any change.
-func (c *Controller) Undo(ctx context.Context, x v1alpha1.RolloutObject, edit *deletion.Edit) (omitted sets.Set[types.UID], retry bool, err error) {
+func (c *Controller) Undo(ctx context.Context, x v1alpha1.RolloutObject, edit *deletion.Edit) (kept sets.Set[types.UID], retry bool, err error) {
 	retry, err = c.withTrial(ctx, func(ctx context.Context, trial preview.Trial) (err error) {
-		omitted, err = trial.Undo(ctx, edit, c.lineageOf(x))
+		kept, err = trial.Undo(ctx, edit, c.lineageOf(x))
 		return err
 	})
-	return omitted, retry, err
+	return kept, retry, err
 }
 
 // lineageOf returns the XRs and claims above the XR, parents first. The last element is the XR.
@@ -100,7 +100,10 @@ func (c *Controller) lineageOf(x v1alpha1.RolloutObject) (lineage []v1alpha1.Rol
 			lineage = append(lineage, v1alpha1.RolloutObject{RolloutXR: v1alpha1.RolloutXR(n.Key()), APIVersion: n.Kind.GroupVersion().String(), Kind: n.Kind.Kind})
 		}
 	}
-	return append(lineage, x)
+	if len(lineage) == 0 {
+		return []v1alpha1.RolloutObject{x}
+	}
+	return lineage
 }
 
 // withTrial runs a preview within the reconcile of an XR, which must have time left for its other resources.

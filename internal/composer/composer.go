@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/client-go/dynamic"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
@@ -188,6 +189,8 @@ type Output struct {
 	Ready *bool
 	// Resources that the pipeline desires, sorted by name.
 	Resources []ComposedStatus
+	// Kept has the observed objects that are not obsolete. Only a preview sets it, once its pipeline completes.
+	Kept sets.Set[types.UID]
 
 	// Remaining names the resources that a deleting XR controls, sorted.
 	Remaining []string

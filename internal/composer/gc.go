@@ -17,6 +17,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/client-go/dynamic"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
@@ -100,7 +101,16 @@ func (s *scope) decide(ctx context.Context, undesired []*render.Observation) (al
 			allowed = append(allowed, undesired[i])
 		}
 	}
+	s.out.Kept = uidsOf(s.state.Observed).Difference(uidsOf(s.obsolete()))
 	return allowed, nil
+}
+
+func uidsOf(objects []*render.Observation) sets.Set[types.UID] {
+	uids := make(sets.Set[types.UID], len(objects))
+	for _, o := range objects {
+		uids.Insert(o.Object.GetUID())
+	}
+	return uids
 }
 
 func (s *scope) nestedSpecs() map[types.UID]uint64 {

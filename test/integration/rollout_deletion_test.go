@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
@@ -198,27 +199,60 @@ func TestRolloutHoldsALateOmissionThatCoincidesWithAnEdit(t *testing.T) {
 }
 
 func TestRolloutLetsTheClaimOfAMovedXRScaleDown(t *testing.T) {
+	t.Parallel()
+	for name, edited := range map[string]schema.GroupVersionKind{"claim": framework.TeamKind, "composed claim": framework.AppKind} {
+		t.Run(name, func(t *testing.T) {
+			env := newReleaseEnv(t, buckettest.CacheKind)
+			root := env.composition("parent", fmt.Sprintf(`claim: {apiVersion: %s, kind: %s, metadata: {name: {{xr "metadata.name"}}},
+  spec: {compositionRef: {name: %s}, small: "{{xr "spec.small"}}"}}`, framework.TeamKind.GroupVersion(), framework.TeamKind.Kind, env.Namespace))
+			replica := func(version string) string {
+				return lineIf(`not (xr "spec.small")`, fmt.Sprintf(
+					`replica: {apiVersion: v1, kind: ConfigMap, metadata: {namespace: %s, name: {{xr "spec.claimRef.name"}}}, data: {version: %s}}`, env.Namespace, version))
+			}
+			env.Composition = installation.Composition(framework.XTeamKind, env.templateStep(replica("a")))
+			env.Composition.Name = env.Namespace
+			rollouttest.ShortenGracePeriod(env.Composition)
+			env.Create(env.Composition)
+			spec := framework.ComposedBy(root.Name)
+			if edited == framework.TeamKind {
+				spec = map[string]any{"compositionRef": claimtest.Named(env.Composition.Name)}
+			}
+			for _, name := range []string{"db-0", "db-1"} {
+				env.WaitCondition(env.CreateXR(edited, name, spec), "Healthy", "True", "ResourcesHealthy")
+			}
+			env.Govern(canaryThenApproval)
+			env.release(replica("b"))
+			env.expectUpdated(1, v1alpha1.ReasonApprovalRequired)
+
+			for _, name := range []string{"db-0", "db-1"} {
+				env.MergePatch(env.Object(edited, name), `{"spec": {"small": "true"}}`)
+				usagetest.Fixture{Env: env.Env.Env}.WaitDeleted(env.Object(usagetest.ConfigMapKind, name))
+			}
+			env.expectUpdated(1, v1alpha1.ReasonApprovalRequired)
+		})
+	}
+}
+
+// The API server would reject the nested XR's former spec.
+func TestRolloutLetsAnIrreversibleEditScaleDown(t *testing.T) {
 	env := newReleaseEnv(t, buckettest.CacheKind)
-	replica := func(version string) string {
-		return lineIf(`not (xr "spec.small")`, fmt.Sprintf(
-			`replica: {apiVersion: v1, kind: ConfigMap, metadata: {namespace: %s, name: {{xr "spec.claimRef.name"}}}, data: {version: %s}}`, env.Namespace, version))
-	}
-	env.Composition = installation.Composition(framework.XTeamKind, env.templateStep(replica("a")))
-	env.Composition.Name = env.Namespace
-	rollouttest.ShortenGracePeriod(env.Composition)
-	env.Create(env.Composition)
-	for _, name := range []string{"db-0", "db-1"} {
-		claim := env.CreateXR(framework.TeamKind, name, map[string]any{"compositionRef": claimtest.Named(env.Composition.Name)})
-		env.WaitCondition(claim, "Healthy", "True", "ResourcesHealthy")
-	}
+	env.Create(framework.XRD("Ratchet", v1.ScopeNamespaced, `{"type":"object","properties":{"spec":{"type":"object","properties":{
+		"small":{"type":"boolean","x-kubernetes-validations":[{"rule":"self || !oldSelf"}]}}}}}`))
+	kind := env.WaitEstablished("Ratchet")
+	inner := installation.Composition(kind, env.templateStep(dataLine, lineIf(`not (xr "metadata.labels.small")`, `replica: {{mr "replica" ""}}`)))
+	inner.Name = env.Namespace + "-inner"
+	rollouttest.ShortenGracePeriod(inner)
+	env.Create(inner)
+	nested := fmt.Sprintf(`nested: {apiVersion: %s, kind: Ratchet, metadata: {name: {{xr "metadata.name"}}-nested, labels: {small: "{{xr "spec.small"}}"}},
+  spec: {small: {{eq (xr "spec.small") "true"}}}}`, kind.GroupVersion())
+	env.composition("main", versionLine("a"), nested)
+	env.start("nested-data", "nested-replica")
 	env.Govern(canaryThenApproval)
-	env.release(replica("b"))
+	env.release(versionLine("b"), nested)
 	env.expectUpdated(1, v1alpha1.ReasonApprovalRequired)
 
-	for _, name := range []string{"db-0", "db-1"} {
-		env.MergePatch(env.Object(framework.TeamKind, name), `{"spec": {"small": "true"}}`)
-		usagetest.Fixture{Env: env.Env.Env}.WaitDeleted(env.Object(usagetest.ConfigMapKind, name))
-	}
+	env.MergePatch(env.app("db-0"), `{"spec": {"small": "true"}}`)
+	env.expectLost("db-0-nested-replica")
 	env.expectUpdated(1, v1alpha1.ReasonApprovalRequired)
 }
 

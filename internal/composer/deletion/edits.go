@@ -6,6 +6,7 @@ package deletion
 import (
 	"cmp"
 	"maps"
+	"slices"
 	"sync"
 
 	"k8s.io/apimachinery/pkg/types"
@@ -108,9 +109,16 @@ func (q *Queue) Changes(x v1alpha1.RolloutObject, revision string) Changes {
 	return q.changes.then(Changes{Left: Revisions{x: q.revision}})
 }
 
-// Attribute sets FollowsEdit in all candidates of a pipeline run. It calls followsEdit only for new ones. An
-// object keeps the value of the run that first omitted it, so that a later edit releases nothing.
-func (q *Queue) Attribute(candidates []Candidate, followsEdit func(types.UID) bool) {
+// Attribute sets FollowsEdit in all candidates of a pipeline run. An object keeps the value of the run that
+// first omitted it, so that a later edit releases nothing. If there are new ones, Attribute calls explain once
+// for a test. It changes nothing if explain fails.
+func (q *Queue) Attribute(candidates []Candidate, explain func() (followsEdit func(types.UID) bool, _ error)) (err error) {
+	var followsEdit func(types.UID) bool
+	if slices.ContainsFunc(candidates, func(c Candidate) bool { _, known := q.followsEdit[c.Objects[0].UID]; return !known }) {
+		if followsEdit, err = explain(); err != nil {
+			return err
+		}
+	}
 	previous := q.followsEdit
 	if q.followsEdit = nil; len(candidates) > 0 {
 		q.followsEdit = make(map[types.UID]bool, len(candidates))
@@ -123,4 +131,5 @@ func (q *Queue) Attribute(candidates []Candidate, followsEdit func(types.UID) bo
 		}
 		candidates[i].FollowsEdit, q.followsEdit[uid] = follows, follows
 	}
+	return nil
 }

@@ -137,41 +137,77 @@ func keyFor(x v1alpha1.RolloutObject) objectKey {
 	return newKey(schema.FromAPIVersionAndKind(x.APIVersion, x.Kind).GroupKind(), x.Namespace, x.Name)
 }
 
-// Undo returns the objects that the last XR of a lineage would omit without the edit. It previews one reconcile
-// of each XR and claim, from the edited XR downward. A failure above the last XR is no error, because it leaves
-// the effects of the edit in place. The error is redacted.
+// Undo returns the objects that the last XR of a lineage would keep without the edit. It previews one reconcile
+// of each XR and claim, from the edited XR downward. The error is redacted.
 func (t Trial) Undo(ctx context.Context, edit *deletion.Edit, lineage []v1alpha1.RolloutObject) (sets.Set[types.UID], error) {
-	w, root := &walk{session: t.session, overlay: overlay{}, visited: sets.New[objectKey]()}, keyFor(edit.Root)
-	first := slices.IndexFunc(lineage, func(x v1alpha1.RolloutObject) bool { return keyFor(x) == root })
-	box, err := w.newSandbox(ctx, root)
-	if err != nil {
-		return nil, err
+	var keys []objectKey
+	for _, x := range lineage {
+		if key := keyFor(x); key == keyFor(edit.Root) || len(keys) > 0 {
+			keys = append(keys, key)
+		}
 	}
 	var spec any
-	if first < 0 || box.Stored == nil || json.Unmarshal(edit.Before, &spec) != nil {
+	if len(keys) == 0 || json.Unmarshal(edit.Before, &spec) != nil {
 		return nil, errors.New("the XR no longer has the root XR that was edited")
 	}
-	former := xr.New(box.Stored, box.Definition.GetScope() == v1.ScopeLegacyCluster).WithEditableSpec(spec)
-	w.overlay[root] = change{before: box.Stored, after: former.Unstructured}
-	for _, x := range lineage[first:] {
-		w.visit(ctx, keyFor(x), nil)
+	w := &walk{session: t.session, overlay: overlay{}, visited: sets.New[objectKey](), shallow: true}
+	if err := w.simulate(ctx, keys[0], func(x xr.XR) xr.XR { return x.WithEditableSpec(spec) }); err != nil {
+		return nil, err
 	}
-	return w.undesiredBy(keyFor(lineage[len(lineage)-1]))
+	for i, child := range keys[1:] {
+		if err := w.passDown(ctx, keys[i], child); err != nil {
+			return nil, err
+		}
+	}
+	last := keys[len(keys)-1]
+	if c, written := w.overlay[last]; written && c.after == nil {
+		return nil, errors.New("the XR would be deleted")
+	}
+	r := w.run(ctx, last)
+	if r.trial.kept == nil {
+		return nil, cmp.Or(r.trial.err, errors.New("the XR is paused or deleted"))
+	}
+	return r.trial.kept, nil
 }
 
-func (w *walk) undesiredBy(x objectKey) (sets.Set[types.UID], error) {
-	i := slices.IndexFunc(w.results, func(r result) bool { return keyOfReference(r.XR) == x })
-	if i < 0 {
-		return nil, errors.New("the XR no longer exists")
+// simulate adds a version of a stored XR or claim to the overlay. Writes to it then bypass the API server.
+func (w *walk) simulate(ctx context.Context, key objectKey, version func(xr.XR) xr.XR) error {
+	box, err := w.newSandbox(ctx, key)
+	if err != nil {
+		return err
 	}
-	r, undesired := w.results[i], sets.New[types.UID]()
-	if !r.trial.decided {
-		return nil, cmp.Or(r.trial.err, errors.New("the XR would be paused or deleted"))
+	if box.Stored == nil {
+		return fmt.Errorf("%s %q no longer exists", key.Kind.Kind, key.Name)
 	}
-	for _, c := range r.facts.Candidates {
-		undesired.Insert(c.Objects[0].UID)
+	w.overlay[key] = change{before: box.Stored, after: version(xr.New(box.Stored, box.Definition.GetScope() == v1.ScopeLegacyCluster)).Unstructured}
+	return nil
+}
+
+// passDown previews the parent. A failure matters only if it keeps the parent from writing the child.
+func (w *walk) passDown(ctx context.Context, parent, child objectKey) error {
+	r := w.run(ctx, parent)
+	if _, written := w.overlay[child]; written {
+		return nil
 	}
-	return undesired, nil
+	if !r.Invalid {
+		return r.trial.err
+	}
+	// A transition rule, such as one by which a size only grows, rejects the way back.
+	if err := w.simulate(ctx, child, xr.XR.Fork); err != nil {
+		return err
+	}
+	w.run(ctx, parent)
+	return nil
+}
+
+// run visits an XR or claim of a shallow walk, even again. The result is zero if it does not exist.
+func (w *walk) run(ctx context.Context, key objectKey) result {
+	w.visited.Delete(key)
+	w.results = nil
+	if w.visit(ctx, key, nil); len(w.results) == 0 {
+		return result{}
+	}
+	return w.results[0]
 }
 
 func (o *Outlook) add(w *walk) error {
@@ -243,8 +279,8 @@ type trialResult struct {
 	// mayFail is true for an XR that already fails, or is new and may have to wait for its inputs.
 	mayFail          bool
 	conditionsChange bool
-	// decided is true if the pipeline of an XR that stays has completed, even if a write then failed.
-	decided bool
+	// kept is nil unless the pipeline has completed. A write may have failed since.
+	kept sets.Set[types.UID]
 	// status is the write of the XR's status, or zero.
 	status change
 }
@@ -255,6 +291,6 @@ func newTrialResult(box *Sandbox, err error) trialResult {
 	}
 	return trialResult{
 		err: err, mayFail: box.Stored == nil || slices.ContainsFunc(xr.New(box.Stored, false).Conditions(), failing),
-		conditionsChange: box.ConditionsChange, decided: box.Object != nil && box.Decision != nil, status: box.writes[box.key],
+		conditionsChange: box.ConditionsChange, kept: box.Kept, status: box.writes[box.key],
 	}
 }

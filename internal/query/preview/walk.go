@@ -62,6 +62,8 @@ type walk struct {
 	external []string
 	// revisions holds the Sandbox.Revision of XRs.
 	revisions map[objectKey]string
+	// shallow keeps visit from following the writes to nested XRs.
+	shallow bool
 }
 
 // preview predicts the next reconcile of the tree's members and of the XRs that they would change.
@@ -118,7 +120,7 @@ func (w *walk) visit(ctx context.Context, key objectKey, path []queryv1alpha1.Ob
 	own := len(w.results)
 	w.results = append(w.results, r)
 	for _, child := range changed {
-		if w.kinds[child.Kind] != nil {
+		if w.kinds[child.Kind] != nil && !w.shallow {
 			w.visit(ctx, child, path)
 		}
 	}
