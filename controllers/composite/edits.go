@@ -9,6 +9,8 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"strings"
+	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -25,6 +27,16 @@ import (
 
 // errPreviewPending defers a reconcile. It omits the cause, which can belong to another tenant.
 var errPreviewPending = errors.New("cannot yet preview the XR to tell which omissions follow its edit")
+
+// maxPreviewDelay is how long the previews of an edit are retried. The XR writes nothing meanwhile.
+const maxPreviewDelay = 30 * time.Second
+
+// An attribution is an attempt to explain new omissions. It spans the reconciles that errPreviewPending ends.
+type attribution struct {
+	since time.Time
+	// unfinished names the Compositions whose rollouts would have held the omissions, and may complete meanwhile.
+	unfinished []string
+}
 
 // beginDeletions starts the reconcile in the XR's queue, and tells it who changed the spec.
 func (s *scope) beginDeletions() {
@@ -66,9 +78,11 @@ func (s *scope) passOnEdits(specs map[types.UID]uint64) {
 // rollouts and of XRD changes. One reconcile can see an edit together with any other change, so previews
 // tell them apart: a tenant who scales down must neither halt a rollout nor release what it omits.
 func (s *scope) attributeOmissions(ctx context.Context, facts deletion.Input, sources []rollout.Source) error {
-	return s.deletions.queue.Attribute(facts.Candidates, func() (func(types.UID) bool, error) {
+	a := &s.state.rollout.attribution
+	a.since = cmp.Or(a.since, s.config.Clock.Now())
+	err := s.deletions.queue.Attribute(facts.Candidates, func() (func(types.UID) bool, error) {
 		changes := s.changes()
-		if changes.Edit == nil || changes.Other || len(sources) == 0 && facts.PendingDefinition == "" {
+		if changes.Edit == nil || changes.Other || len(sources)+len(a.unfinished) == 0 && facts.PendingDefinition == "" {
 			return func(types.UID) bool { return changes.IsOnlyEdit() }, nil
 		}
 		kept, retry, err := s.config.Rollouts.Undo(ctx, rollout.ObjectOf(s.xr), changes.Edit)
@@ -78,6 +92,17 @@ func (s *scope) attributeOmissions(ctx context.Context, facts deletion.Input, so
 		needsNoMove, err := s.needsNoMove(ctx, changes, facts, sources)
 		return func(uid types.UID) bool { return kept.Has(uid) && needsNoMove(uid) }, err
 	})
+	if err != nil {
+		a.unfinished = rollout.Judge(rollout.Omission{HeldFor: a.unfinished}, sources, nil).HeldFor
+		return err
+	}
+	for i, c := range facts.Candidates {
+		if !c.FollowsEdit && len(a.unfinished) > 0 {
+			facts.Candidates[i].RolloutOf = strings.Join(sets.List(sets.New(a.unfinished...).Insert(strings.Fields(c.RolloutOf)...)), " ")
+		}
+	}
+	*a = attribution{}
+	return nil
 }
 
 // needsNoMove returns a test for the omissions that the edit causes by itself, rather than in combination
@@ -132,11 +157,10 @@ func (s *scope) omittedWith(ctx context.Context, revisions deletion.Revisions) (
 	return outlook.Omitted, nil
 }
 
-// previewFailed returns errPreviewPending if the failure may be transient. The XR writes nothing meanwhile, so
-// it gives up well before a deferred error would reach its status.
+// previewFailed returns errPreviewPending if the failure may be transient, until maxPreviewDelay has passed.
 func (s *scope) previewFailed(ctx context.Context, err error, retry bool) error {
 	log.FromContext(ctx).Info("Cannot preview which omissions follow the edit of the XR", "error", err.Error())
-	if since := s.state.deferredSince; retry && (since.IsZero() || s.config.Clock.Since(since) < statusGracePeriod/2) {
+	if retry && s.config.Clock.Since(s.state.rollout.attribution.since) < maxPreviewDelay {
 		return errPreviewPending
 	}
 	return nil

@@ -133,19 +133,24 @@ func TestTransientPreviewFailureDefersTheAttributionForAWhile(t *testing.T) {
 		s.xr, s.revision = f.app(), new(sample.Revision("apps-small", 1))
 		s.deletions.queue = deletion.NewQueue(s.xr, &deletion.Counter{}, f.reconciler.config.Clock)
 		s.deletions.queue.AddChanges(deletion.Changes{Edit: &deletion.Edit{}})
-		facts := deletion.Input{Candidates: []deletion.Candidate{{Objects: make([]deletion.Object, 1)}}, PendingDefinition: "apps"}
-		facts.Candidates[0].Objects[0].UID = "a"
+		facts := deletion.Input{Candidates: []deletion.Candidate{{Objects: make([]deletion.Object, 1)}}}
+		c := &facts.Candidates[0]
+		c.Objects[0].UID = "a"
+		policy := &v1alpha1.RolloutPolicy{}
+		policy.Spec.CompositionRef.Name, policy.Status.Moves = "network", []v1alpha1.RolloutMove{{}}
 
-		if err := s.attributeOmissions(t.Context(), facts, nil); !s.shouldDeferStatus(err) {
+		if err := s.attributeOmissions(t.Context(), facts, []rollout.Source{{Policy: policy}}); !s.shouldDeferStatus(err) {
 			t.Fatalf("got the error %v, want one that defers the reconcile", err)
 		}
+		heldFor := ""
 		if recovers {
 			previews.undoErr = nil
 		} else {
-			s.state.deferredSince = s.state.deferredSince.Add(-statusGracePeriod / 2)
+			s.state.rollout.attribution.since, heldFor = s.config.Clock.Now().Add(-maxPreviewDelay), "network"
 		}
-		if err := s.attributeOmissions(t.Context(), facts, nil); err != nil || facts.Candidates[0].FollowsEdit != recovers {
-			t.Errorf("got the error %v and FollowsEdit=%t, want no error and %t", err, facts.Candidates[0].FollowsEdit, recovers)
+		// The rollout has completed, and its policy is gone.
+		if err := s.attributeOmissions(t.Context(), facts, nil); err != nil || c.FollowsEdit != recovers || c.RolloutOf != heldFor {
+			t.Errorf("got the error %v, FollowsEdit=%t and a hold for %q, want no error, %t and %q", err, c.FollowsEdit, c.RolloutOf, recovers, heldFor)
 		}
 	}
 }

@@ -24,9 +24,10 @@ const maxWritingReconciles = 5
 
 // rolloutState is what an XR keeps for rollouts. Any XR can be the consumer of one that moves.
 type rolloutState struct {
-	report   rollout.Report
-	writing  int
-	outlooks map[string]outlook // see foresee
+	report      rollout.Report
+	writing     int
+	outlooks    map[string]outlook // see foresee
+	attribution attribution
 }
 
 func (r *rolloutState) recordEdit(now time.Time) {

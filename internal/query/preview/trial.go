@@ -189,15 +189,18 @@ func (w *walk) passDown(ctx context.Context, parent, child objectKey) error {
 	if _, written := w.overlay[child]; written {
 		return nil
 	}
-	if !r.Invalid {
+	if r.trial.err == nil || r.trial.kept == nil {
 		return r.trial.err
 	}
-	// A transition rule, such as one by which a size only grows, rejects the way back.
+	// A transition rule or a webhook may reject the way back, for example if a size can only grow.
 	if err := w.simulate(ctx, child, xr.XR.Fork); err != nil {
 		return err
 	}
-	w.run(ctx, parent)
-	return nil
+	stored := w.overlay[child]
+	if r = w.run(ctx, parent); w.overlay[child].after != stored.after {
+		return nil
+	}
+	return r.trial.err
 }
 
 // run visits an XR or claim of a shallow walk, even again. The result is zero if it does not exist.
