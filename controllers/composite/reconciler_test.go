@@ -401,6 +401,10 @@ func TestIgnoredDeletionPolicyIsReportedOnceDespiteRetries(t *testing.T) {
 	if _, err := f.reconcile(t); err == nil {
 		t.Fatal("the removal of the finalizer did not fail")
 	}
+	// The recorder would merge this event with that of the retry.
+	if events := f.takeEvents(); len(events) > 0 {
+		t.Errorf("the failed attempt recorded the events %q", events)
+	}
 	f.Admit = nil
 	f.mustReconcile(t)
 	f.mustReconcile(t)
