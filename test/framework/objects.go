@@ -45,6 +45,15 @@ func (env *Env) Delete(obj client.Object) {
 	env.deleteUntil(obj, func() bool { return false })
 }
 
+// DeleteWithDependents is like Delete, but also waits until the garbage collector has deleted the object's
+// dependents. Use it for an XR of a kind that the test has defined: if the XR is gone before the collector
+// discovers its kind, the collector notices that only after a backoff, which can exceed Timeout.
+func (env *Env) DeleteWithDependents(obj client.Object) {
+	env.T.Helper()
+	env.Must(env.Client.Delete(env.T.Context(), obj, client.PropagationPolicy(metav1.DeletePropagationForeground)))
+	env.Eventually(obj.GetName()+" and its dependents to be deleted", env.Gone(obj))
+}
+
 // DeleteInstance deletes the object and waits until it no longer exists or has a new UID. Use it if a
 // controller can recreate the object.
 func (env *Env) DeleteInstance(obj client.Object) {

@@ -220,7 +220,7 @@ func TestHandbackDetachesHeldResourcesAndThoseThatNeedThem(t *testing.T) {
 	if refs := xr.New(env.Get(x), false).AllRefs(); len(refs) != 1 {
 		t.Errorf("got references %v, want only the cache", refs)
 	}
-	env.Delete(x)
+	env.DeleteWithDependents(x)
 	env.waitDestroyed("cache")
 	env.expectData("db", "replica", "inner")
 	env.expectIntact(kept...)
