@@ -9,6 +9,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"slices"
 	"strings"
 	"time"
 
@@ -22,20 +23,42 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/internal/composer/deletion"
 	"github.com/crosswatch-io/crosswatch/internal/rollout"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
 	"github.com/crosswatch-io/crosswatch/internal/xr/xcrd"
 )
 
 // errPreviewPending defers a reconcile. It omits the cause, which can belong to another tenant.
 var errPreviewPending = errors.New("cannot yet preview the XR to tell which omissions follow its edit")
 
-// maxPreviewDelay is how long the previews of an edit are retried. The XR writes nothing meanwhile.
+// maxPreviewDelay is how long the previews of an edit are retried. Meanwhile, the XR writes only its provisional hold.
 const maxPreviewDelay = 30 * time.Second
 
-// An attribution is an attempt to explain new omissions. It spans the reconciles that errPreviewPending ends.
+// An attribution is an attempt to explain new omissions. It lasts until a decision is recorded, which can take
+// several pipeline runs.
 type attribution struct {
 	since time.Time
-	// unfinished names the Compositions whose rollouts would have held the omissions, and may complete meanwhile.
-	unfinished []string
+	// heldFor names, by object, the Compositions whose rollouts hold the omission, and may complete meanwhile.
+	heldFor map[types.UID][]string
+}
+
+func (a *attribution) hold(c deletion.Candidate, compositions []string) {
+	if len(compositions) == 0 {
+		delete(a.heldFor, c.Objects[0].UID)
+		return
+	}
+	if a.heldFor == nil {
+		a.heldFor = map[types.UID][]string{}
+	}
+	a.heldFor[c.Objects[0].UID] = compositions
+}
+
+// restore adds the holds to the candidates that do not follow an edit.
+func (a *attribution) restore(candidates []deletion.Candidate) {
+	for i, c := range candidates {
+		if heldFor := a.heldFor[c.Objects[0].UID]; !c.FollowsEdit && len(heldFor) > 0 {
+			candidates[i].RolloutOf = strings.Join(sets.List(sets.New(heldFor...).Insert(strings.Fields(c.RolloutOf)...)), " ")
+		}
+	}
 }
 
 // beginDeletions starts the reconcile in the XR's queue, and tells it who changed the spec.
@@ -79,10 +102,12 @@ func (s *scope) passOnEdits(specs map[types.UID]uint64) {
 // tell them apart: a tenant who scales down must neither halt a rollout nor release what it omits.
 func (s *scope) attributeOmissions(ctx context.Context, facts deletion.Input, sources []rollout.Source) error {
 	a := &s.state.rollout.attribution
-	a.since = cmp.Or(a.since, s.config.Clock.Now())
+	if a.since = cmp.Or(a.since, s.config.Clock.Now()); facts.Teardown {
+		a.heldFor = nil
+	}
 	err := s.deletions.queue.Attribute(facts.Candidates, func() (func(types.UID) bool, error) {
 		changes := s.changes()
-		if changes.Edit == nil || changes.Other || len(sources)+len(a.unfinished) == 0 && facts.PendingDefinition == "" {
+		if changes.Edit == nil || changes.Other || len(sources)+len(a.heldFor) == 0 && facts.PendingDefinition == "" {
 			return func(types.UID) bool { return changes.IsOnlyEdit() }, nil
 		}
 		kept, retry, err := s.config.Rollouts.Undo(ctx, rollout.ObjectOf(s.xr), changes.Edit)
@@ -92,17 +117,35 @@ func (s *scope) attributeOmissions(ctx context.Context, facts deletion.Input, so
 		needsNoMove, err := s.needsNoMove(ctx, changes, facts, sources)
 		return func(uid types.UID) bool { return kept.Has(uid) && needsNoMove(uid) }, err
 	})
-	if err != nil {
-		a.unfinished = rollout.Judge(rollout.Omission{HeldFor: a.unfinished}, sources, nil).HeldFor
-		return err
+	if err == nil {
+		a.since = time.Time{}
+		a.restore(facts.Candidates)
+		return nil
 	}
-	for i, c := range facts.Candidates {
-		if !c.FollowsEdit && len(a.unfinished) > 0 {
-			facts.Candidates[i].RolloutOf = strings.Join(sets.List(sets.New(a.unfinished...).Insert(strings.Fields(c.RolloutOf)...)), " ")
-		}
+	for _, c := range facts.Candidates {
+		a.hold(c, rollout.Judge(rollout.Omission{HeldFor: a.heldFor[c.Objects[0].UID]}, sources, nil).HeldFor)
 	}
-	*a = attribution{}
-	return nil
+	facts.Candidates = slices.Clone(facts.Candidates)
+	a.restore(facts.Candidates)
+	if hold := deletion.Decide(facts).Hold; hold != nil {
+		facts.Next.Resources = hold.Resources // under a new ID, which no confirmation covers
+		s.deletions.provisional = &facts.Next
+	}
+	return err
+}
+
+// storeProvisionalHold lists the unexplained omissions in the XR's status, so that they stay held if the
+// operator restarts after their rollouts have completed. The next decision replaces the hold.
+func (s *scope) storeProvisionalHold(ctx context.Context) error {
+	hold, stored := s.deletions.provisional, cmp.Or(s.xr.OwnHold(), &xr.Hold{})
+	if hold == nil || !slices.ContainsFunc(hold.Resources, func(r xr.HeldResource) bool { return r.RolloutOf != stored.Resource(r.UID).RolloutOf }) {
+		return nil
+	}
+	// A resource that is desired again has not been applied yet, so a nested XR must not resume it.
+	hold.Resources = slices.Concat(hold.Resources, slices.DeleteFunc(stored.Resources, func(r xr.HeldResource) bool { return hold.Lists(r.UID) }))
+	status, nested := map[string]any{}, slices.DeleteFunc(s.xr.Holds(), func(h xr.Hold) bool { return h.XR.UID == hold.XR.UID })
+	xr.SetHolds(status, append([]xr.Hold{*hold}, nested...))
+	return s.patchStatus(ctx, status)
 }
 
 // needsNoMove returns a test for the omissions that the edit causes by itself, rather than in combination

@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"maps"
+	"reflect"
 	"strings"
 	"testing"
 	"time"
@@ -19,6 +20,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/composer/deletion"
 	"github.com/crosswatch-io/crosswatch/internal/query/preview"
 	"github.com/crosswatch-io/crosswatch/internal/rollout"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
 	"github.com/crosswatch-io/crosswatch/test/framework/sample"
 )
 
@@ -152,5 +154,32 @@ func TestTransientPreviewFailureDefersTheAttributionForAWhile(t *testing.T) {
 		if err := s.attributeOmissions(t.Context(), facts, nil); err != nil || c.FollowsEdit != recovers || c.RolloutOf != heldFor {
 			t.Errorf("got the error %v, FollowsEdit=%t and a hold for %q, want no error, %t and %q", err, c.FollowsEdit, c.RolloutOf, recovers, heldFor)
 		}
+	}
+}
+
+func TestProvisionalHoldIsStoredOnceAndDropsNothing(t *testing.T) {
+	t.Parallel()
+	f := newFixture()
+	resource := func(uid types.UID, rolloutOf string) []xr.HeldResource {
+		return []xr.HeldResource{{ObjectID: xr.ObjectID{UID: uid}, RolloutOf: rolloutOf}}
+	}
+	self, nested := xr.IDOf(f.app().Unstructured), xr.Hold{ID: "nested", XR: xr.ObjectID{UID: "nested"}, Resources: resource("inner", "")}
+	f.EditStatus(apps, emptyXR(), "operator", func(o object) {
+		status := object{}
+		xr.SetHolds(status, []xr.Hold{{ID: "confirmed", XR: self, Resources: resource("twin", "")}, nested})
+		o["status"] = status
+	})
+
+	for _, id := range []string{"first", "retry"} {
+		handle := f.Begin(key)
+		s := &scope{Reconciler: f.reconciler, phases: newPhases(f.reconciler.config.phaseDeps(), handle, f.app().Unstructured, apps), handle: handle}
+		s.deletions.provisional = &xr.Hold{ID: id, XR: self, Resources: resource("data", "network")}
+		if err := s.storeProvisionalHold(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+	}
+	want := []xr.Hold{{ID: "first", XR: self, Resources: append(resource("data", "network"), resource("twin", "")...)}, nested}
+	if got := f.app().Holds(); !reflect.DeepEqual(got, want) {
+		t.Errorf("got the holds %+v, want %+v", got, want)
 	}
 }

@@ -194,6 +194,9 @@ func (s *scope) report(ctx context.Context, err error) outcome {
 	case s.isOutdated(err):
 		return outdated(nil)
 	case s.shouldDeferStatus(err):
+		if err := s.storeProvisionalHold(ctx); err != nil {
+			log.FromContext(ctx).Info("Cannot store the provisional hold of undesired resources", "error", err.Error())
+		}
 		return deferred(err)
 	case err != nil && !apierror.IsWatchStarting(err):
 		s.handle.MarkTracked() // the XR reports its own failure, which must not affect Converged

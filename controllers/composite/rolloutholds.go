@@ -78,6 +78,7 @@ func (s *scope) holdForRollouts(ctx context.Context, undesired []*render.Observa
 		c := &facts.Candidates[i]
 		judgments[i].Judgment = rollout.Judge(omissionOf(undesired[i], c, facts.Previous), sources, policies)
 		c.RolloutOf = strings.Join(judgments[i].HeldFor, " ")
+		s.state.rollout.attribution.hold(*c, judgments[i].HeldFor)
 	}
 	s.deletions.policies = slices.DeleteFunc(slices.Clone(policies), func(p v1alpha1.RolloutPolicy) bool {
 		return !slices.ContainsFunc(sources, func(source rollout.Source) bool { return source.Policy.UID == p.UID })

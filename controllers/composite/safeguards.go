@@ -55,6 +55,8 @@ type deletionScope struct {
 	checked sets.Set[dependency.Input]
 	// policies holds the RolloutPolicies on which the decision is based.
 	policies []v1alpha1.RolloutPolicy
+	// provisional is the hold that applies until the omissions are attributed, or nil.
+	provisional *xr.Hold
 	// endDelayed explains why a watch delays the end of a teardown.
 	endDelayed string
 	deadline   time.Time
@@ -111,11 +113,11 @@ func (s *scope) DecideDeletions(ctx context.Context, undesired []*render.Observa
 	if err != nil {
 		return deletion.Decision{}, err
 	}
+	facts.Now = s.config.Clock.Now().UTC().Format(time.RFC3339Nano)
 	if err := s.attributeOmissions(ctx, facts, sources); err != nil {
 		return deletion.Decision{}, err
 	}
 	holdForDefinition(facts)
-	facts.Now = s.config.Clock.Now().UTC().Format(time.RFC3339Nano)
 	judgments, err := s.holdForRollouts(ctx, undesired, facts, policies, sources)
 	if err != nil {
 		return deletion.Decision{}, err
@@ -147,6 +149,7 @@ func (s *scope) DecideDeletions(ctx context.Context, undesired []*render.Observa
 		decision = deletion.Decide(facts)
 	}
 	s.deletions.queue.Record(decision)
+	s.state.rollout.attribution = attribution{}
 	s.recordUndesired(facts.Candidates, judgments, decision)
 	return decision, nil
 }

@@ -181,7 +181,7 @@ func (s *scope) keepOne(ctx context.Context, o *render.Observation, c deletion.C
 			_, err = s.update(ctx, o, object{"metadata": object{"annotations": object{v1.AnnotationHeld: c.Objects[0].Composition}}})
 		}
 	case c.Unknown != "":
-	case s.in.XR.OwnHold().Lists(o.Object.GetUID()), !v.NeedsConsent && c.Incomplete == "":
+	case v.NeedsConsent && s.in.XR.OwnHold().Lists(o.Object.GetUID()), !v.NeedsConsent && c.Incomplete == "":
 		err = s.adoptUndesired(ctx, o)
 	}
 	return err
