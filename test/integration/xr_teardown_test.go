@@ -206,6 +206,8 @@ func TestPipelineTeardownStillUsesItsCompositionAndFunction(t *testing.T) {
 	f.WaitCondition(app, "Ready", "False", "Deleting")
 	waitWarnings(2)
 	f.Patch(app, "spec: {resources: null}")
+	// The webhook fails open, so a missing warning does not show that the teardown has ended.
+	f.Eventually("the end of the teardown", f.HasField(app, []any{"example.org/hold"}, "metadata", "finalizers"))
 	waitWarnings(0)
 	f.Patch(app, usagetest.Release)
 }
