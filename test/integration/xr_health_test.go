@@ -97,6 +97,25 @@ func (env healthEnv) waitFailing(obj *unstructured.Unstructured, message string)
 	})
 }
 
+// watchCreation watches the future object "app". It first waits until the test's Compositions have
+// revisions, because an XR reports a failure while the operator's cache lacks its Composition.
+func watchCreation(env *framework.Env, kind schema.GroupVersionKind) *statuswatch.Watch {
+	env.T.Helper()
+	var compositions v1.CompositionList
+	env.Must(env.Client.List(env.T.Context(), &compositions))
+	for _, c := range compositions.Items {
+		if !strings.Contains(c.Name, env.Namespace) {
+			continue
+		}
+		env.Eventually("a revision of "+c.Name, func() (bool, string) {
+			var revisions v1.CompositionRevisionList
+			err := env.Client.List(env.T.Context(), &revisions, client.MatchingLabels{v1.LabelCompositionName: c.Name})
+			return len(revisions.Items) > 0, fmt.Sprint("none; error: ", err)
+		})
+	}
+	return statuswatch.Start(env, env.Object(kind, "app"))
+}
+
 // hasCondition accepts a version whose condition has the status for the current generation, as
 // kubectl wait does, and whose message contains the text.
 func hasCondition(conditionType, status, text string) func(statuswatch.Version) bool {
@@ -147,7 +166,7 @@ func TestHealthIsCurrentOnlyForAGenerationThatSucceeded(t *testing.T) {
 	for applied, composed := range map[schema.GroupVersionKind]schema.GroupVersionKind{framework.AppKind: framework.AppKind, framework.TeamKind: framework.XTeamKind} {
 		t.Run(applied.Kind, func(t *testing.T) {
 			env := newHealthEnv(t, composed)
-			watch := statuswatch.Start(env.Env, env.Object(applied, "app"))
+			watch := watchCreation(env.Env, applied)
 			// expect checks that the versions with the size are InProgress until done accepts one.
 			expect := func(size string, done func(statuswatch.Version) bool, want kstatus.Status) {
 				t.Helper()
@@ -216,7 +235,7 @@ func TestHealthIgnoresAnEditThatArrivesDuringThePipeline(t *testing.T) {
 		}
 		return claimtest.Compose(req)
 	})
-	watch := statuswatch.Start(env, env.Object(framework.AppKind, "app"))
+	watch := watchCreation(env, framework.AppKind)
 	xr := env.CreateXR(framework.AppKind, "app", map[string]any{"composeIn": env.Namespace})
 	env.Eventually("a call", func() (bool, string) { return len(called) > 0, "none" })
 	env.MergePatch(xr, `{"spec": {"fatal": true}}`)
@@ -250,7 +269,7 @@ func TestHealthIsPendingDuringTheFirstListOfAKind(t *testing.T) {
 	t.Cleanup(delay.Heal)
 	env.Eventually("the first list", func() (bool, string) { return delay.Hits() > 0, "none" })
 
-	watch := statuswatch.Start(env, env.Object(framework.AppKind, "app"))
+	watch := watchCreation(env, framework.AppKind)
 	env.CreateXR(framework.AppKind, "app", env.ParseYAML(`{resources: {slow: {apiVersion: %s/v1, kind: Slow, spec: {}}}}`, xrd.Spec.Group))
 	for _, v := range watch.Until("the wait", hasCondition("Synced", "Unknown", "first list")) {
 		if v.Status != kstatus.InProgressStatus || hasCondition("Synced", "False", "")(v) || hasCondition("Healthy", "False", "")(v) {
@@ -312,7 +331,7 @@ func TestHealthIsUnknownDuringTheErrorsOfACreation(t *testing.T) {
 				env.provider.SetAsync(100 * time.Millisecond)
 			}
 			env.provider.FailCreations(1000)
-			watch := statuswatch.Start(env.Env, env.Object(framework.AppKind, "app"))
+			watch := watchCreation(env.Env, framework.AppKind)
 			env.Create(env.composite("app", sizedBucket(env, "small")))
 			versions := watch.Until("the cause", hasCondition("Healthy", "Unknown", "ReconcileError at Bucket/db"))
 			env.provider.FailCreations(0)
