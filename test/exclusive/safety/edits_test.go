@@ -80,6 +80,9 @@ func editCanary(env *framework.Env) *editedCanary {
 	c.late.Store(true)
 	env.MergePatch(c.xr, `{"spec": {"small": true}}`)
 	env.WaitHold(c.xr)
+	if held := env.Condition(c.xr, commonv1.TypeDeletionsHeld); len(held) > 0 {
+		env.T.Fatalf("got the condition %v, want a provisional hold before the XR gives up the preview", held)
+	}
 	return c
 }
 
