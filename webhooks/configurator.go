@@ -144,7 +144,7 @@ func (c *configurator) Reconcile(ctx context.Context, _ reconcile.Request) (reco
 
 // validationConfiguration returns the webhooks of the default shard that do not depend on XRs.
 func (c *configurator) validationConfiguration(e endpoint, xrds []v1.CompositeResourceDefinition) []admissionv1.ValidatingWebhook {
-	all := append(validationWebhooks(e, c.validated), impactWebhook(e, c.group), bypassWebhook(e, c.group, c.operator), teardownWebhook(e, c.operator))
+	all := append(validationWebhooks(e, c.validated), impactWebhook(e, c.group), teardownWebhook(e, c.operator))
 	all = append(all, cascadeWebhooks(e, c.operator, xrds)...)
 	all = append(all, finalizerWebhooks(e, c.operator, xrds)...)
 	if c.caches[UsageName] != nil {
@@ -193,7 +193,7 @@ func (c *configurator) deletionConfiguration(e endpoint, t shard.Topology, live 
 		own[0].MatchConditions[0].Expression += orComposed
 	}
 	if t.Self != shard.Default {
-		return replaceOwn(t, live, append(own, impact, bypassWebhook(e, c.group, c.operator)))
+		return replaceOwn(t, live, append(own, impact))
 	}
 	all := replaceOwn(t, live, own)
 	if !t.IsSharded() {
@@ -207,14 +207,11 @@ func (c *configurator) deletionConfiguration(e endpoint, t shard.Topology, live 
 	return sortWebhooks(append(all, missingShardsWebhook(e, c.operator, union)))
 }
 
-// covered returns the resources whose deletion the webhooks match.
+// covered returns the resources that the webhooks match.
 func covered(webhooks ...admissionv1.ValidatingWebhook) []schema.GroupResource {
 	var all []schema.GroupResource
 	for _, webhook := range webhooks {
 		for _, rule := range webhook.Rules {
-			if !slices.Contains(rule.Operations, admissionv1.Delete) {
-				continue
-			}
 			for _, resource := range rule.Resources {
 				all = append(all, schema.GroupResource{Group: rule.APIGroups[0], Resource: resource})
 			}

@@ -24,8 +24,6 @@ type fakeEngine struct {
 	incomplete            bool
 }
 
-func (fakeEngine) Requiring(schema.GroupKind, metav1.Object) []engine.Dependent { return nil }
-
 func (e fakeEngine) DeletionEffects(schema.GroupKind, metav1.Object, metav1.DeletionPropagation) engine.Effects {
 	return e.ofObject
 }

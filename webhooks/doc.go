@@ -6,8 +6,7 @@
 //
 //   - Validation checks XRDs, Compositions, WatchPolicies, Functions and DeploymentRuntimeConfigs.
 //     Every replica serves it. Updates to an object that was already invalid are allowed.
-//     The leader also warns about the deletion of XRDs, Compositions and Functions that XRs use,
-//     and about edits that bypass a RolloutPolicy.
+//     The leader also warns about the deletion of XRDs, Compositions and Functions that XRs use.
 //   - Deletion warns about or denies the deletion of objects that XRs depend on. Only the leader
 //     serves it, from its in-memory trackers. Each shard adds its own webhooks to this
 //     configuration, so the API server calls all shards and merges their responses.

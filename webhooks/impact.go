@@ -237,29 +237,21 @@ func (h *impactHandler) isUninstalled(ctx context.Context, xrd *v1.CompositeReso
 	return packaged
 }
 
-// count returns the number of matching XRs of each XRD that has any.
+// count returns the number of matching XRs of each XRD that has any, except for deleting XRs that
+// run no pipeline.
 func (h *impactHandler) count(ctx context.Context, matches xrFilter) map[string]int {
-	counts := map[string]int{}
-	h.forEachXR(ctx, func(xrd *v1.CompositeResourceDefinition, x xr.XR) {
-		if matches(xrd, x) {
-			counts[xrd.Name]++
-		}
-	})
-	return counts
-}
-
-// forEachXR visits the cached XRs, except for deleting XRs that run no pipeline.
-func (h *impactHandler) forEachXR(ctx context.Context, visit func(*v1.CompositeResourceDefinition, xr.XR)) {
 	xrds := &v1.CompositeResourceDefinitionList{}
 	if err := h.client.List(ctx, xrds, client.UnsafeDisableDeepCopy); err != nil {
-		ctrl.LoggerFrom(ctx).Error(err, "Cannot count the XRs that the request affects")
+		ctrl.LoggerFrom(ctx).Error(err, "Cannot count the XRs that the deletion affects")
 	}
+	counts := map[string]int{}
 	for i := range xrds.Items {
 		xrd := &xrds.Items[i]
 		for _, obj := range h.xrs(xrd.Name) {
-			if x := xr.New(obj, xrd.GetScope() == v1.ScopeLegacyCluster); x.NeedsPipeline() {
-				visit(xrd, x)
+			if x := xr.New(obj, xrd.GetScope() == v1.ScopeLegacyCluster); x.NeedsPipeline() && matches(xrd, x) {
+				counts[xrd.Name]++
 			}
 		}
 	}
+	return counts
 }

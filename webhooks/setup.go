@@ -36,7 +36,6 @@ import (
 type Engine interface {
 	DeletionEffects(kind schema.GroupKind, obj metav1.Object, propagation metav1.DeletionPropagation) engine.Effects
 	NamespaceDeletionEffects(ctx context.Context, namespace string) engine.Effects
-	Requiring(kind schema.GroupKind, obj metav1.Object) []engine.Dependent
 	// AllReconciled reports whether every XR has been reconciled. No deletion is denied until then.
 	AllReconciled(ctx context.Context) bool
 	// DeniesDeletions reports whether any WatchPolicy denies the deletion of required resources.
@@ -61,7 +60,7 @@ type FunctionChecker interface {
 type Config struct {
 	// Group is the API group of XRDs and Compositions.
 	Group v1.Group
-	// Shard is the replica's shard. Any but the default serves only the webhooks that count its XRs.
+	// Shard is the replica's shard. Any but the default serves only the deletion and impact webhooks.
 	Shard    shard.Name
 	Topology shard.TopologyFunc
 	// Address is the host:port to listen on.
@@ -152,7 +151,6 @@ func Setup(mgr ctrl.Manager, c Config) error {
 		return fmt.Errorf("cannot create the webhooks' authorizer: %w", err)
 	}
 	c.registerDeletions(s, isVisible)
-	c.registerBypass(s)
 	username := newUsernameFunc(c.Client)
 	var validated []schema.GroupVersionResource
 	if c.Shard == shard.Default {

@@ -33,7 +33,6 @@ func TestShardsShareTheDeletionConfiguration(t *testing.T) {
 	}
 	want := map[string]string{
 		"deletion.crosswatch.io":         "crosswatch-webhook-leader",
-		"bypass.a.shard.crosswatch.io":   "crosswatch-webhook-leader-a",
 		"deletion.a.shard.crosswatch.io": "crosswatch-webhook-leader-a",
 		"impact.a.shard.crosswatch.io":   "crosswatch-webhook-leader-a",
 		"missing-shards.crosswatch.io":   "crosswatch-webhook",

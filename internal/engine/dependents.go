@@ -114,13 +114,6 @@ func (e *Engine) DeletionEffects(kind schema.GroupKind, obj metav1.Object, propa
 	return effects
 }
 
-// Requiring returns the XRs that require an object and do not compose it, in no order. The object
-// need not exist. It makes no request.
-func (e *Engine) Requiring(kind schema.GroupKind, obj metav1.Object) []Dependent {
-	_, requiring := e.dependentsOf(kind, obj)
-	return slices.Collect(maps.Keys(requiring))
-}
-
 // DeniesDeletions reports whether any WatchPolicy denies the deletion of required resources. The
 // channel of Referenced is closed when the result may have changed.
 func (e *Engine) DeniesDeletions() bool { return e.watches.Policies().DenyDeletions() }

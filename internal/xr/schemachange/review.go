@@ -91,15 +91,6 @@ func newlyInvalid(_ Change, t transition) inspector {
 	}
 }
 
-// ChangesDefaults reports whether the change adds, alters or removes the default of a field.
-func (c Change) ChangesDefaults() bool {
-	fields := fieldChanges{defaults: sets.New[string](), types: sets.New[string]()}
-	for _, t := range c.transitions {
-		fields.add(fieldSpec, t.from.structural, t.to.structural)
-	}
-	return fields.defaults.Len() > 0
-}
-
 // fieldChanges holds phrases of the form "PATH from OLD to NEW".
 type fieldChanges struct{ defaults, types sets.Set[string] }
 
