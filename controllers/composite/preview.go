@@ -160,10 +160,12 @@ func (p *phases) listProtected(ctx context.Context, box *preview.Sandbox) error 
 // whole rollout. A rehearsal shows the first reconcile, under the policies that a rollback left behind.
 func previewPolicies(c client.Reader, box *preview.Sandbox) policyLookup {
 	return func(ctx context.Context, composition string) (*v1alpha1.RolloutPolicy, error) {
-		if _, isProposed := box.Compositions[composition]; isProposed && !box.IsRehearsal() {
-			return nil, nil
+		policy, err := policiesIn(c)(ctx, composition)
+		if policy == nil || box.Compositions[composition].Object == nil || box.IsRehearsal() {
+			return policy, err
 		}
-		return policiesIn(c)(ctx, composition)
+		box.Governed = composition
+		return nil, nil
 	}
 }
 

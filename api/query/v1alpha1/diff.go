@@ -47,7 +47,7 @@ type DiffResponse struct {
 	// Warnings concern the proposal as a whole, and are on the first page only.
 	Warnings []string `json:"warnings,omitempty"`
 	// Rollouts is on the last page only, and is not reliable if any page was partial. XRs shows the
-	// result of the whole rollout.
+	// result of the whole rollout, and the deletions and failures that would precede it.
 	Rollouts []RolloutForecast `json:"rollouts,omitempty"`
 
 	// Done and Total count top-level XRs. Done includes earlier pages.
@@ -107,14 +107,17 @@ type ResourceChange struct {
 	// and an unchanged status. Secret values are redacted, but differ if they would change.
 	Before map[string]any `json:"before,omitempty"`
 	After  map[string]any `json:"after,omitempty"`
-	// Effect is set for a removed object: "Destroys", "Orphans" if its data stays, or "Deletes" if it has
-	// no data of its own. For an object with Holds, it is the effect once they have ended.
+	// Effect is set for a removed object: "Destroys", "Orphans" if it or its external resource stays, or
+	// "Deletes" for an XR, a claim or a Usage. For an object with Holds, it is the effect once they have ended.
 	Effect string `json:"effect,omitempty"`
 	// Holds lists the reasons for which an XR would keep a removed object: "IncompleteInputs", "InUse",
 	// "Shared" or "Protected". With the first of them, Before can be nil.
 	Holds []string `json:"holds,omitempty"`
 	// Held explains what else would delay or block a deletion.
 	Held string `json:"held,omitempty"`
+	// BeforeRollout is true for a deletion that does not wait for the rollout of a proposed Composition:
+	// the other proposed objects cause it while the XRs are on their present revisions.
+	BeforeRollout bool `json:"beforeRollout,omitempty"`
 }
 
 // A RolloutForecast predicts how the rollout of a proposed Composition would start.

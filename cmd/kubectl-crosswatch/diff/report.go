@@ -78,6 +78,8 @@ type change struct {
 	Held         string    `json:"held,omitempty"`
 	Effect       xr.Effect `json:"effect,omitempty"`
 	Holds        []string  `json:"holds,omitempty"`
+	// BeforeRollout is true for a deletion that no rollout would delay.
+	BeforeRollout bool `json:"beforeRollout,omitempty"`
 	// Diff has the keys "old" and "new" for a modified object, and otherwise "spec".
 	Diff map[string]any `json:"diff"`
 
@@ -89,7 +91,10 @@ type change struct {
 func newChange(c queryv1alpha1.ResourceChange, cause string) change {
 	result := change{
 		Type: c.Type, ObjectReference: c.ObjectReference, ResourceName: c.ResourceName, Held: c.Held, Effect: xr.Effect(c.Effect), Holds: c.Holds,
-		before: c.Before, after: c.After, cause: cause,
+		BeforeRollout: c.BeforeRollout, before: c.Before, after: c.After, cause: cause,
+	}
+	if c.BeforeRollout {
+		result.cause += " before the rollout"
 	}
 	switch c.Type {
 	case queryv1alpha1.ChangeAdded:
@@ -170,7 +175,7 @@ func summarize(changes []change) summary {
 		count[changeType]++
 	}
 	s := summary{Added: count[queryv1alpha1.ChangeAdded], Modified: count[queryv1alpha1.ChangeModified]}
-	// A deletion counts even if an XR would create the object again, because the data does not return.
+	// A deletion counts even if an XR would create the object again, because its state does not return.
 	counted := map[queryv1alpha1.ObjectReference]bool{}
 	for _, c := range changes {
 		if c.Type == queryv1alpha1.ChangeRemoved && !counted[c.ObjectReference] {

@@ -46,8 +46,8 @@ func describeRollout(f queryv1alpha1.RolloutForecast) (outcome string, details [
 	case f.Reason == v1alpha1.ReasonPreviewing:
 		return "would move XRs in steps. The first ones are unknown, because some XRs cannot be previewed yet.", nil
 	case phase.IsStalled(), phase == v1alpha1.RolloutRollingBack:
-		return "would halt before it makes these changes.", []string{f.Message}
+		return "would halt before it changes any XR.", []string{f.Message}
 	default:
-		return "would wait before it makes these changes.", []string{f.Message}
+		return "would wait before it changes any XR.", []string{f.Message}
 	}
 }

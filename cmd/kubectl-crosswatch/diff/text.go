@@ -63,7 +63,7 @@ func printSummary(w io.Writer, r *report) {
 	fmt.Fprintf(w, "%s: %d removed, %d added, %d modified. XRs: %d changed, %d unchanged, %d failed.\n", title,
 		r.Summary.Removed, r.Summary.Added, r.Summary.Modified, count[statusChanged], count[statusUnchanged], count[statusError])
 	if s := r.Summary; s.Removed > 0 {
-		fmt.Fprintf(w, "Of the removed objects: %d destroyed, %d orphaned, %d would be held, %d without data of their own.\n",
+		fmt.Fprintf(w, "Of the removed objects: %d destroyed, %d orphaned, %d would be held, %d other.\n",
 			s.Destroyed, s.Orphaned, s.Held, s.Removed-s.Destroyed-s.Orphaned-s.Held)
 	}
 	if n := count[statusUnknown]; n > 0 {

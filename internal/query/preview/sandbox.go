@@ -51,6 +51,8 @@ type Sandbox struct {
 	IncludeManual bool
 	// Revision, if set, is the revision that the XR must use.
 	Revision string
+	// The Reconciler sets Governed to the XR's Composition if that is proposed, and has a RolloutPolicy.
+	Governed string
 
 	// The Reconciler sets Held, Warnings, GracePeriod and Protected.
 	Held        string

@@ -44,6 +44,8 @@ type result struct {
 	trial     trialResult
 	// facts describes the resources that the XR would no longer desire.
 	facts deletion.Input
+	// governed is Sandbox.Governed.
+	governed string
 }
 
 func (r *result) deletes() bool {
@@ -55,9 +57,11 @@ type walk struct {
 	*session
 	// overlay holds the proposal and the writes that were predicted for this tree so far.
 	overlay overlay
-	secrets redact.Redactor
-	visited sets.Set[objectKey]
-	results []result
+	// inEffect holds the proposed Compositions that the XRs follow.
+	inEffect map[string]Composition
+	secrets  redact.Redactor
+	visited  sets.Set[objectKey]
+	results  []result
 	// external identifies the external resources of the managed resources that the tree would write.
 	external []string
 	// revisions holds the Sandbox.Revision of XRs.
@@ -68,7 +72,16 @@ type walk struct {
 
 // preview predicts the next reconcile of the tree's members and of the XRs that they would change.
 func (s *session) preview(ctx context.Context, t tree) []result {
-	w := &walk{session: s, overlay: maps.Clone(s.proposed), visited: sets.New[objectKey]()}
+	w := s.walkTree(ctx, t, s.compositions)
+	if s.takeover != nil {
+		w.propagate(ctx)
+	}
+	w.addInterim(ctx, t)
+	return w.results
+}
+
+func (s *session) walkTree(ctx context.Context, t tree, compositions map[string]Composition) *walk {
+	w := &walk{session: s, overlay: maps.Clone(s.proposed), inEffect: compositions, visited: sets.New[objectKey]()}
 	// A deleted XR loses its composed resources, even if its parent then creates it again.
 	for _, key := range t.Members {
 		if c, ok := s.proposed[key]; ok && c.after == nil {
@@ -79,10 +92,7 @@ func (s *session) preview(ctx context.Context, t tree) []result {
 		w.visit(ctx, key, nil)
 	}
 	w.addVerdicts()
-	if s.takeover != nil {
-		w.propagate(ctx)
-	}
-	return w.results
+	return w
 }
 
 // visit previews an XR or claim. The path lists the ancestors whose writes lead to it.
@@ -159,7 +169,7 @@ func (w *walk) newSandbox(ctx context.Context, key objectKey) (*Sandbox, error) 
 	}
 	box := &Sandbox{
 		Object: stored, Stored: stored, Resource: informer.Kind().Resource, Definition: k.definition, controller: k.controller,
-		Compositions: w.compositions, IncludeManual: w.request.IncludeManual, Revision: w.revisions[key],
+		Compositions: w.inEffect, IncludeManual: w.request.IncludeManual, Revision: w.revisions[key],
 		walk: w, key: key, informer: informer, readers: map[schema.GroupVersionResource]reader{}, writes: overlay{},
 	}
 	if c, ok := w.overlay[key]; ok {
@@ -222,7 +232,7 @@ func (w *walk) commit(box *Sandbox, r *result) (changed []objectKey) {
 	for _, c := range box.writes {
 		addSecrets(&w.secrets, c.before, c.after)
 	}
-	r.Held, r.Protected, r.facts = box.Held, box.Protected, box.facts
+	r.Held, r.Protected, r.facts, r.governed = box.Held, box.Protected, box.facts, box.Governed
 	for _, warning := range box.Warnings {
 		r.Warnings = append(r.Warnings, w.secrets.Text(warning))
 	}

@@ -53,7 +53,7 @@ func TestDiffTellsDestroyedOrphanedAndHeldApart(t *testing.T) {
 		return fmt.Sprintf("--- %s (%s), by Depot/%s (%[2]s); %[4]s", object, env.Namespace, by, outcome)
 	}
 
-	r.expect("diff --delete depot/shop", cli.ExitDifferences, line("Bucket/old", "old", "destroys it"), "2 destroyed, 1 orphaned, 0 would be held, 2 without")
+	r.expect("diff --delete depot/shop", cli.ExitDifferences, line("Bucket/old", "old", "destroys it"), "2 destroyed, 1 orphaned, 0 would be held, 2 other")
 	// The parent would compose everything again, but without the data.
 	r.expect("diff --delete depot/old", cli.ExitDifferences, "2 removed", "1 destroyed")
 

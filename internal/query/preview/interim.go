@@ -1,0 +1,64 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package preview
+
+import (
+	"context"
+	"maps"
+	"slices"
+
+	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/internal/rollout"
+)
+
+const interimWarning = "the other proposed objects take effect before the rollout, and do not suit the present revision: " +
+	"add to shared inputs first, and remove from them after the rollout"
+
+// addInterim adds the deletions and failures of a tree before any rollout has moved its XRs. A
+// RolloutPolicy delays only its Composition, so the present revision runs with the rest of the proposal.
+func (w *walk) addInterim(ctx context.Context, t tree) {
+	immediate := maps.Clone(w.compositions)
+	for i := range w.results {
+		delete(immediate, w.results[i].governed)
+	}
+	if delayed := len(w.compositions) - len(immediate); delayed == 0 || delayed == len(w.proposed) {
+		return
+	}
+	for _, interim := range w.walkTree(ctx, t, immediate).results {
+		i := slices.IndexFunc(w.results, func(r result) bool { return r.XR == interim.XR })
+		if i < 0 {
+			// The forecast assumes rollout.Changes for an XR that has no result.
+			i = len(w.results)
+			w.results = append(w.results, result{XRDiff: queryv1alpha1.XRDiff{XR: interim.XR, Parent: interim.Parent}, Verdict: rollout.Changes})
+		}
+		w.results[i].mergeInterim(&interim)
+	}
+}
+
+// mergeInterim keeps one deletion for each object: the first that no hold would stop.
+func (r *result) mergeInterim(interim *result) {
+	var differs bool
+	for _, c := range slices.Backward(interim.Changes) {
+		if c.Type != queryv1alpha1.ChangeRemoved {
+			continue
+		}
+		c.BeforeRollout = true
+		i := slices.IndexFunc(r.Changes, func(final queryv1alpha1.ResourceChange) bool {
+			return final.Type == c.Type && final.ObjectReference == c.ObjectReference
+		})
+		if i < 0 {
+			r.Changes, differs = slices.Insert(r.Changes, 0, c), true
+		} else if len(c.Holds) == 0 {
+			r.Changes[i] = c
+		}
+	}
+	// The failure of an XR that already fails must not block the release that repairs it.
+	if r.Error == "" && interim.Error != "" && !interim.trial.mayFail {
+		r.Error, r.Invalid, r.WaitingForFunction = "before the rollout: "+interim.Error, interim.Invalid, interim.WaitingForFunction
+		differs = true
+	}
+	if differs {
+		r.Warnings = append(r.Warnings, interimWarning)
+	}
+}
