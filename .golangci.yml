@@ -167,6 +167,11 @@ linters:
             - {pkg: github.com/crosswatch-io/crosswatch/controllers/, desc: move the shared code to internal/}
             - {pkg: github.com/crosswatch-io/crosswatch/webhooks, desc: move the shared code to internal/}
             - {pkg: github.com/crosswatch-io/crosswatch/test/, desc: only tests import test code}
+        # preview.go lets a preview run the reconciler's phases. The reconciler itself never runs a preview, so
+        # that no deletion depends on one.
+        reconciler:
+          files: ["**/controllers/composite/**", "!**/controllers/composite/preview.go", "!$test"]
+          deny: [{pkg: github.com/crosswatch-io/crosswatch/internal/query, desc: the XR reconciler calls no preview}]
         operator:
           files: ["**/{internal,controllers,webhooks,cmd/crosswatch}/**", "!**/internal/plugin/**", "!$test"]
           deny:

@@ -5,7 +5,7 @@
 # usage: remove-conditions.sh CRD...
 #
 # Removes the conditions that Crossplane would never update, in the current kubectl context:
-# Reconciling and Stalled, RevisionAssigned, and Healthy of XRs and claims.
+# Reconciling and Stalled, and Healthy of XRs and claims.
 # Stop Crosswatch first. The script can be repeated. See docs/migrate/beside-crossplane.md.
 set -euo pipefail
 
@@ -17,7 +17,7 @@ remove() {
 	local crd=$1 object=$2 index=0 patch='' type path
 	shift 2
 	for type in "$@"; do
-		if [[ $type == Reconciling || $type == Stalled || $type == RevisionAssigned || $type == Healthy ]]; then
+		if [[ $type == Reconciling || $type == Stalled || $type == Healthy ]]; then
 			path=/status/conditions/$index
 			patch+=',{"op": "test", "path": "'$path'/type", "value": "'$type'"}, {"op": "remove", "path": "'$path'"}'
 		else

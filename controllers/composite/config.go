@@ -65,9 +65,6 @@ type Config struct {
 
 	// Deletions counts the held deletions of the kind.
 	Deletions *deletion.Counter
-	// Edits is shared by all XR controllers.
-	Edits    *deletion.Edits
-	Rollouts Rollouts
 	// Converged reports whether all XRs have been reconciled since this replica became their leader.
 	Converged func() bool
 	// DeletionGracePeriod applies to Compositions that do not set their own.

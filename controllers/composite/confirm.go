@@ -39,7 +39,7 @@ func (s *scope) confirm(ctx context.Context, due []types.UID, inputs []dependenc
 	parentPending, behind := s.handle.CatchUp(ctx, d.queue.DueSince(due, d.grace))
 	unchecked := d.checked == nil || !d.checked.HasAll(inputs...)
 	if behind == nil && !unchecked {
-		behind = cmp.Or(s.checkRevisionCaches(ctx), s.checkProtectionCache(ctx), s.checkRolloutCache(ctx))
+		behind = cmp.Or(s.checkRevisionCaches(ctx), s.checkProtectionCache(ctx))
 	}
 	switch {
 	case behind != nil:

@@ -71,7 +71,7 @@ func (s *scope) healthChanged(old *commonv1.Condition, c commonv1.Condition) boo
 // Waiting is never reported, nor is FatalError, which the Synced event covers.
 func conditionChanged(old *commonv1.Condition, c commonv1.Condition) bool {
 	switch {
-	case isWaiting(c), c.IsProgress(), c.Type == commonv1.TypeRevisionAssigned, c.Reason == commonv1.ReasonFatalError:
+	case isWaiting(c), c.IsProgress(), c.Reason == commonv1.ReasonFatalError:
 		return false
 	case c.Type == commonv1.TypeSynced && c.Status != corev1.ConditionTrue:
 		return old == nil || !old.Same(c)

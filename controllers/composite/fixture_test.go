@@ -34,7 +34,6 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
 	functionrunner "github.com/crosswatch-io/crosswatch/internal/function/runner"
 	"github.com/crosswatch-io/crosswatch/internal/kube/apply"
-	"github.com/crosswatch-io/crosswatch/internal/rollout"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 	"github.com/crosswatch-io/crosswatch/test/framework/fakeapi"
 	"github.com/crosswatch-io/crosswatch/test/framework/sample"
@@ -96,7 +95,6 @@ func (f *fixture) restart() {
 	f.state = nil
 	applier := apply.NewApplier(f.Server)
 	f.reconciler = newReconciler(Config{
-		Rollouts:     ungoverned{},
 		Client:       &f.reader,
 		APIReader:    &f.reader,
 		Dynamic:      f.Server,
@@ -106,7 +104,6 @@ func (f *fixture) restart() {
 		Clock:        f.clock,
 		SyncInterval: time.Hour,
 		ForgetCalls:  func(xr types.UID) { f.forgottenCalls = append(f.forgottenCalls, xr) },
-		Edits:        &deletion.Edits{},
 		Converged:    func() bool { return true },
 		Deletions:    &deletion.Counter{},
 		Group:        v1.DefaultGroup,
@@ -428,8 +425,4 @@ func (f *fixture) Probe(_ context.Context, ref dependency.Reference, _ bool) (st
 	return ref.GVK.Version, nil
 }
 
-// ungoverned discards the reports. Its other methods are called only if a RolloutPolicy exists.
-type ungoverned struct{ Rollouts }
-
-func (ungoverned) Publish(types.UID, *rollout.Report) {}
-func (ungoverned) Forget(types.UID)                   {}
+func (ungoverned) Forget(types.UID) {}

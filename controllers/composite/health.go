@@ -116,7 +116,7 @@ func (s *scope) failurePersists() bool {
 		s.config.Clock.Since(last.LastTransitionTime.Time) >= delay
 }
 
-// finishStatus adds the health to s.conditions, and stores them, their generation and the holds in status.
+// finishStatus adds the health to s.conditions, and stores them, their generation, the holds and the records in status.
 func (s *scope) finishStatus(ctx context.Context, status map[string]any, healthy, progress commonv1.Condition) {
 	s.conditions = slices.DeleteFunc(replaceConditions(s.conditions, healthy), commonv1.Condition.IsProgress)
 	if progress.Type != "" {
@@ -124,6 +124,7 @@ func (s *scope) finishStatus(ctx context.Context, status map[string]any, healthy
 	}
 	setConditions(status, withTransitionTimes(s.conditions, s.xr.Conditions(), s.config.Clock.Now()))
 	xr.SetHolds(status, s.holds())
+	xr.SetRecords(status, s.records(healthy))
 
 	xrd := &v1.CompositeResourceDefinition{}
 	if err := s.config.Client.Get(ctx, client.ObjectKey{Name: s.config.Definition}, xrd, client.UnsafeDisableDeepCopy); err != nil {

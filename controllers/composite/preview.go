@@ -109,7 +109,7 @@ func (p *phases) previewPipeline(ctx context.Context, config PreviewConfig, box 
 		in.Inheritance = &composer.Inheritance{}
 	}
 	p.out, err = c.Compose(ctx, in)
-	box.Kept, box.Warnings = p.out.Kept, append(box.Warnings, warningsOf(p.out)...)
+	box.Warnings = append(box.Warnings, warningsOf(p.out)...)
 	if err == nil {
 		err = p.finishReselection(ctx)
 	}
@@ -131,11 +131,15 @@ type previewGate struct {
 }
 
 func (g previewGate) DecideDeletions(_ context.Context, undesired []*render.Observation, facts deletion.Input, _ []dependency.Input) (deletion.Decision, error) {
-	// A preview cannot tell which deletions would follow an edit, so it must not show any as held.
-	if facts.PendingDefinition != "" && !g.box.IsRehearsal() {
-		g.box.Warnings = append(g.box.Warnings, "deletions that do not follow an edit of the claim or root XR are held while "+pendingCause(facts.PendingDefinition))
-	}
 	return g.box.Decide(undesired, facts), nil
+}
+
+// PendingDefinitions finds none in a rehearsal, because the status of the XRDs is Crossplane's.
+func (g previewGate) PendingDefinitions(ctx context.Context) (map[schema.GroupKind]string, error) {
+	if g.box.IsRehearsal() {
+		return nil, nil
+	}
+	return g.phases.PendingDefinitions(ctx)
 }
 
 // listProtected reports, in a rehearsal, the resources that Crossplane would delete after an omission
@@ -233,7 +237,7 @@ func (p *phases) previewStatus(ctx context.Context) error {
 	owned, _ := apply.Owned(p.xr.Unstructured, v1.CompositeFieldManager, "status")["status"].(map[string]any)
 	status := map[string]any{}
 	maps.Copy(status, p.out.Status)
-	for _, field := range []string{"conditions", "claimConditionTypes", "lastHandledReconcileAt", xr.FieldDeletionHolds, connectionDetails} {
+	for _, field := range []string{"conditions", "claimConditionTypes", "lastHandledReconcileAt", xr.FieldDeletionHolds, xr.FieldRecords, connectionDetails} {
 		if value, ok := owned[field]; ok && status[field] == nil {
 			status[field] = value
 		}

@@ -77,9 +77,7 @@ func NewReconciler(config Config, controller *engine.Controller) *Reconciler {
 }
 
 func newReconciler(config Config, s xrController) *Reconciler {
-	return &Reconciler{config: config, controller: s, stores: sharedStores{
-		config.Composer.Forget, config.History.Forget, config.ForgetCalls, config.Edits.Forget, config.Rollouts.Forget,
-	}}
+	return &Reconciler{config: config, controller: s, stores: sharedStores{config.Composer.Forget, config.History.Forget, config.ForgetCalls}}
 }
 
 // Reconcile moves one XR toward the state that its pipeline desires. It returns an error only if a
@@ -88,7 +86,6 @@ func (r *Reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 	if !r.barrier.wait(ctx) {
 		return reconcile.Result{}, nil
 	}
-	began := r.config.Clock.Now()
 	epoch := r.controller.Epoch() // first, so that an old XR is never paired with a new epoch
 	handle := r.controller.Begin(req.NamespacedName)
 	stored, fresh := handle.Object()
@@ -112,7 +109,8 @@ func (r *Reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 	s.epoch = epoch
 	readErr := s.replacePlaceholder(ctx)
 	s.state = s.attachState(stored.GetUID())
-	s.beginDeletions()
+	s.deletions.queue = s.state.deletions
+	s.deletions.queue.Begin(s.before, s.deletionTrigger())
 	s.startRefresh()
 	ctx, recording := r.config.History.Start(ctx, stored, s.describeTrigger())
 	o := s.reconcile(function.WithOrigin(ctx, function.Origin{Tenant: v1.TenantOf(stored), XR: stored.GetUID()}), readErr)
@@ -120,7 +118,6 @@ func (r *Reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 	r.barrier.finish(s, o)
 	s.finishRefresh(o)
 	s.interruptUndecided(o)
-	s.publishReport(o, began)
 	handle.Finish(engine.Outcome{
 		Result:    o.result,
 		Writes:    s.writes(),
@@ -194,9 +191,6 @@ func (s *scope) report(ctx context.Context, err error) outcome {
 	case s.isOutdated(err):
 		return outdated(nil)
 	case s.shouldDeferStatus(err):
-		if err := s.storeProvisionalHold(ctx); err != nil {
-			log.FromContext(ctx).Info("Cannot store the provisional hold of undesired resources", "error", err.Error())
-		}
 		return deferred(err)
 	case err != nil && !apierror.IsWatchStarting(err):
 		s.handle.MarkTracked() // the XR reports its own failure, which must not affect Converged
@@ -241,9 +235,8 @@ func (s *scope) compose(ctx context.Context) error {
 	s.composed = s.xr
 	in := s.composerInput(s)
 	in.BypassCache, in.AlwaysApply, in.Inheritance = s.bypassCache, s.refresh.requested, &s.state.inheritance
-	in.ConfirmEnd, in.PassOn, in.Hold = s.confirmEnd, s.passOnEdits, s.deletions.queue.Hold()
+	in.ConfirmEnd, in.Hold = s.confirmEnd, s.deletions.queue.Hold()
 	in.FormerRevision = cmp.Or(s.deletions.queue.Revision(), s.state.initialRevision)
-	in.ReadTree = s.mayHaveGovernedAncestor(ctx)
 	var err error
 	s.out, err = s.config.Composer.Compose(ctx, in)
 	if s.out.Preparing {

@@ -156,9 +156,6 @@ const statusGracePeriod = time.Minute
 // shouldDeferStatus reports whether the error is transient and still within statusGracePeriod,
 // or within BusyTimeout if the XR waits for its turn to call a function.
 func (s *scope) shouldDeferStatus(err error) bool {
-	if errors.Is(err, errPreviewPending) {
-		return true // It has its own limit.
-	}
 	now := s.config.Clock.Now()
 	transient := isFunctionBusy(err) || s.isWaitingAfterRestart(err) || isWaitingForFirstRevision(err)
 	since := s.state.setDeferred(transient, now)

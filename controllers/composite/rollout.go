@@ -15,7 +15,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
-	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/composer/revision"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
@@ -30,17 +29,12 @@ type policyLookup func(ctx context.Context, composition string) (*v1alpha1.Rollo
 // policy applies to the first reconcile after a restart.
 func policiesIn(c client.Reader) policyLookup {
 	return func(ctx context.Context, composition string) (*v1alpha1.RolloutPolicy, error) {
-		all, err := listPolicies(ctx, c)
-		return rollout.Governing(all, composition), err
+		var all v1alpha1.RolloutPolicyList
+		if err := c.List(ctx, &all, client.UnsafeDisableDeepCopy); err != nil {
+			return nil, fmt.Errorf("cannot list RolloutPolicies: %w", err)
+		}
+		return rollout.Governing(all.Items, composition), nil
 	}
-}
-
-func listPolicies(ctx context.Context, c client.Reader) ([]v1alpha1.RolloutPolicy, error) {
-	var all v1alpha1.RolloutPolicyList
-	if err := c.List(ctx, &all, client.UnsafeDisableDeepCopy); err != nil {
-		return nil, fmt.Errorf("cannot list RolloutPolicies: %w", err)
-	}
-	return all.Items, nil
 }
 
 // allowedRevision returns the revision that the XR may use now.
@@ -58,18 +52,6 @@ func (p *phases) allowedRevision(ctx context.Context) (_ *v1.CompositionRevision
 		return revision.Select(p.xr, p.definition, p.composition, p.revisions)
 	}
 	return rollout.Allowed(p.rollout, p.xr, p.definition, p.revisions)
-}
-
-// assignedCondition returns the RevisionAssigned condition, or nil. It changes only once the XR's
-// reference has.
-func (s *scope) assignedCondition(previous []commonv1.Condition) *commonv1.Condition {
-	switch {
-	case s.revision == nil || s.revision.Name != s.xr.CompositionRevisionRef():
-		return findCondition(previous, commonv1.TypeRevisionAssigned)
-	case s.rollout == nil:
-		return nil
-	}
-	return new(rollout.Assigned(s.rollout, s.xr, s.revision))
 }
 
 var rolloutPolicyKind = v1alpha1.GroupVersion.WithKind(v1alpha1.KindRolloutPolicy)
@@ -130,8 +112,8 @@ func affectedByPolicy(c runningController, before, after *v1alpha1.RolloutPolicy
 }
 
 // provenOf returns a value that changes when an XR may get another revision without a move.
-func provenOf(p *v1alpha1.RolloutPolicy) [3]any {
-	return [3]any{p.Status.StableRevision, len(p.Status.Revisions), rollout.IsFrozen(p)}
+func provenOf(p *v1alpha1.RolloutPolicy) [2]any {
+	return [2]any{p.Status.StableRevision, len(p.Status.Revisions)}
 }
 
 func (h *policyHandler) Reconcile(ctx context.Context, change policyChange) (reconcile.Result, error) {

@@ -11,6 +11,10 @@ import (
 	"strings"
 	"time"
 
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/crosswatch-io/crosswatch/internal/xr/xcrd"
+
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/sets"
@@ -53,10 +57,6 @@ type deletionScope struct {
 	// checked holds the inputs whose caches have caught up in this reconcile. Once it is set, the pipeline
 	// runs without the response cache.
 	checked sets.Set[dependency.Input]
-	// policies holds the RolloutPolicies on which the decision is based.
-	policies []v1alpha1.RolloutPolicy
-	// provisional is the hold that applies until the omissions are attributed, or nil.
-	provisional *xr.Hold
 	// endDelayed explains why a watch delays the end of a teardown.
 	endDelayed string
 	deadline   time.Time
@@ -106,26 +106,32 @@ func (p *phases) ProtectionRules(ctx context.Context) (*protect.Rules, error) {
 	return protect.NewRules(all.Items), nil
 }
 
+// PendingDefinitions implements composer.DeletionGate.
+func (p *phases) PendingDefinitions(ctx context.Context) (map[schema.GroupKind]string, error) {
+	var all v1.CompositeResourceDefinitionList
+	if err := p.deps.Client.List(ctx, &all, client.UnsafeDisableDeepCopy); err != nil {
+		return nil, fmt.Errorf("cannot list CompositeResourceDefinitions: %w", err)
+	}
+	pending := map[schema.GroupKind]string{}
+	for i := range all.Items {
+		d := &all.Items[i]
+		if d.Name == p.definition.Name {
+			d = p.definition // The pipeline ran under this version, which a preview may have proposed.
+		}
+		if d.HasPendingChange() {
+			for _, k := range xcrd.KindsOf(d) {
+				pending[k.GroupVersionKind().GroupKind()] = d.Name
+			}
+		}
+	}
+	return pending, nil
+}
+
 // DecideDeletions implements composer.DeletionGate. Whether the inputs are current is the only fact that
 // costs requests, so it is established last, for the objects that nothing else holds.
 func (s *scope) DecideDeletions(ctx context.Context, undesired []*render.Observation, facts deletion.Input, inputs []dependency.Input) (deletion.Decision, error) {
-	policies, sources, err := s.sourcesOf(ctx, facts)
-	if err != nil {
-		return deletion.Decision{}, err
-	}
-	facts.Now = s.config.Clock.Now().UTC().Format(time.RFC3339Nano)
-	if err := s.attributeOmissions(ctx, facts, sources); err != nil {
-		return deletion.Decision{}, err
-	}
-	holdForDefinition(facts)
-	judgments, err := s.holdForRollouts(ctx, undesired, facts, policies, sources)
-	if err != nil {
-		return deletion.Decision{}, err
-	}
 	s.addGracePeriods(facts.Candidates)
-	if facts.PendingDefinition != "" && !s.before.HasCondition(commonv1.TypeDeletionsHeld) {
-		s.retryIn(unconfirmedRetryDelay) // heldHandler misses the XR until the cache has its condition.
-	}
+	s.awaitRecords(facts)
 	s.addRequired(undesired, facts.Candidates)
 	decision := deletion.Decide(facts)
 	s.reportScheduled(ctx, undesired, decision.Verdicts)
@@ -149,8 +155,6 @@ func (s *scope) DecideDeletions(ctx context.Context, undesired []*render.Observa
 		decision = deletion.Decide(facts)
 	}
 	s.deletions.queue.Record(decision)
-	s.state.rollout.attribution = attribution{}
-	s.recordUndesired(facts.Candidates, judgments, decision)
 	return decision, nil
 }
 
@@ -170,6 +174,9 @@ func (s *scope) addGracePeriods(candidates []deletion.Candidate) {
 	for i, c := range candidates {
 		if candidates[i].InGracePeriod = d.queue.InGracePeriod(c.Objects[0].UID, d.grace); c.Unknown != "" {
 			s.retryIn(unknownRetryDelay)
+		}
+		if c.Incomplete != "" && !s.before.HasCondition(commonv1.TypeDeletionsHeld) {
+			s.retryIn(unconfirmedRetryDelay) // heldHandler misses the XR until the cache has its condition.
 		}
 	}
 }

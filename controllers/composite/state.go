@@ -27,7 +27,6 @@ type xrState struct {
 	inheritance composer.Inheritance
 	deletions   *deletion.Queue
 	refresh     refreshState
-	rollout     rolloutState
 	health      health.Stabilizer
 	// results holds the hashes of the last function results. It is nil until a reconcile has reached
 	// recordEvents.
@@ -36,8 +35,6 @@ type xrState struct {
 	failureReported bool
 	// finalizedVersion is the resource version from which the operator removed its finalizer.
 	finalizedVersion string
-	// epoch is that of the informer from which the last reconcile read the XR.
-	epoch uint64
 	// revision is the name of the last selected revision.
 	revision string
 	// initialRevision is the one that the XR referenced before its first reconcile in this process.

@@ -109,9 +109,6 @@ func (s *scope) desiredStatus(ctx context.Context, failure error) map[string]any
 	if missing := s.claimMissingCondition(ctx); missing != nil {
 		s.conditions = append(s.conditions, *missing)
 	}
-	if assigned := s.assignedCondition(previous); assigned != nil {
-		s.conditions = append(s.conditions, *assigned)
-	}
 	if s.before.IsDeleting() {
 		s.setTeardownConditions()
 	}

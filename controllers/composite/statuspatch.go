@@ -6,6 +6,7 @@ package composite
 import (
 	"context"
 	"encoding/json"
+	"maps"
 	"reflect"
 	"slices"
 
@@ -40,31 +41,46 @@ func (s *scope) reportStatus(ctx context.Context, status map[string]any) error {
 	return s.patchConditions(ctx, status)
 }
 
-// patchConditions makes the operator's conditions and holds equal those in status. It normally finds
-// that they are, and makes no request.
+// patchConditions makes the operator's conditions, holds and records equal those in status. It normally
+// finds that they are, and makes no request.
 func (s *scope) patchConditions(ctx context.Context, status map[string]any) error {
 	desired, next := s.asXR(&unstructured.Unstructured{Object: map[string]any{"status": status}}), s.xr.Fork()
 	stored, wanted := s.xr.Conditions(), desired.Conditions()
 	var outdated []string
 	for _, c := range stored {
-		if findCondition(wanted, c.Type) == nil && (c.IsProgress() || isSafeguardCondition(c) || c.Type == commonv1.TypeRevisionAssigned) {
+		if findCondition(wanted, c.Type) == nil && (c.IsProgress() || isSafeguardCondition(c)) {
 			outdated = append(outdated, c.Type)
 		}
 	}
 	wanted = slices.DeleteFunc(wanted, func(c commonv1.Condition) bool {
 		return !commonv1.IsSystemConditionType(c.Type) || slices.ContainsFunc(stored, c.Equal)
 	})
-	if len(outdated)+len(wanted) == 0 && len(s.xr.Holds()) <= len(desired.Holds()) {
+	records, _, _ := unstructured.NestedFieldNoCopy(s.xr.Object, "status", xr.FieldRecords)
+	if len(outdated)+len(wanted) == 0 && len(s.xr.Holds()) <= len(desired.Holds()) && reflect.DeepEqual(records, status[xr.FieldRecords]) {
 		return nil
 	}
 	next.RemoveConditions(outdated...)
 	next.SetConditions(wanted...)
 	conditions, _, _ := unstructured.NestedFieldNoCopy(next.Object, "status", "conditions")
-	fields := map[string]any{"conditions": conditions, xr.FieldDeletionHolds: status[xr.FieldDeletionHolds]}
+	fields := map[string]any{"conditions": conditions, xr.FieldDeletionHolds: status[xr.FieldDeletionHolds], xr.FieldRecords: replacing(records, status[xr.FieldRecords])}
 	if generation := desired.ObservedGeneration(); generation != nil {
 		fields[xr.FieldObservedGeneration] = generation
 	}
 	return s.patchStatus(ctx, fields)
+}
+
+// replacing returns a merge patch that turns the stored value into the desired one.
+func replacing(stored, desired any) any {
+	fields, isObject := desired.(map[string]any)
+	if !isObject {
+		return desired
+	}
+	patch := maps.Clone(fields)
+	old, _ := stored.(map[string]any)
+	for name, value := range old {
+		patch[name] = replacing(value, fields[name])
+	}
+	return patch
 }
 
 // replaceRetypedFields stores the desired values of the fields whose type the pipeline has changed, and

@@ -4,7 +4,13 @@
 package rollout
 
 import (
+	"cmp"
+	"slices"
+	"sync/atomic"
 	"time"
+
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	"k8s.io/apimachinery/pkg/types"
 
@@ -22,8 +28,12 @@ type fleet struct {
 	policy      types.UID
 	composition string
 	controller  *engine.Controller
-	since       time.Time
 	previews    *previewer
+	// watchesConsumers is true while a change to an XR of any kind can matter. Any goroutine may read it.
+	watchesConsumers atomic.Bool
+
+	// since is when a reconcile first found the operator converged, or zero.
+	since time.Time
 
 	// replacedVersion is the policy's resource version before the last write.
 	replacedVersion string
@@ -31,6 +41,8 @@ type fleet struct {
 	decoded    map[types.UID]*decodedXR
 	generation int64
 	origin     types.UID
+	// consumers holds the consumers of the last reconcile, by store.Entry.ID.
+	consumers map[uint64]rollout.Consumer
 }
 
 type decodedXR struct {
@@ -51,7 +63,7 @@ func (c *Controller) fleetOf(policy *v1alpha1.RolloutPolicy, xrs *engine.Control
 	}
 	f := &fleet{
 		policy: policy.UID, composition: policy.Spec.CompositionRef.Name, controller: xrs,
-		since: c.config.Clock.Now(), previews: newPreviewer(c, policy.Name, xrs.Kind().GroupKind()),
+		previews: newPreviewer(c, policy.Name, xrs.Kind().GroupKind()),
 	}
 	c.fleets.Store(policy.Name, f)
 	return f
@@ -61,6 +73,10 @@ func (c *Controller) fleetOf(policy *v1alpha1.RolloutPolicy, xrs *engine.Control
 func (f *fleet) members(policy *v1alpha1.RolloutPolicy, xrd *v1.CompositeResourceDefinition, informer *store.Informer) []rollout.Member {
 	entries := informer.Entries("", nil)
 	decoded, members := make(map[types.UID]*decodedXR, len(entries)), make([]rollout.Member, 0, len(entries))
+	moving := sets.New[types.UID]()
+	for _, move := range policy.Status.Moves {
+		moving.Insert(move.UID)
+	}
 	for _, entry := range entries {
 		d := f.decoded[entry.GetUID()]
 		if d == nil {
@@ -72,10 +88,57 @@ func (f *fleet) members(policy *v1alpha1.RolloutPolicy, xrd *v1.CompositeResourc
 		}
 		if decoded[entry.GetUID()] = d; d.governed {
 			d.current = d.current || f.controller.HasReconciled(entry)
-			d.member.Stale = !d.current
+			d.member.Stale, d.member.Busy = !d.current, moving.Has(entry.GetUID()) && !f.controller.IsIdle(entry)
 			members = append(members, d.member)
 		}
 	}
 	f.decoded, f.generation, f.origin = decoded, xrd.Generation, policy.Status.Origin
 	return members
+}
+
+// convergedSince returns the value of rollout.Input.Since.
+func (f *fleet) convergedSince(converged bool, now time.Time) time.Time {
+	if !converged {
+		f.since = time.Time{}
+		return now
+	}
+	f.since = cmp.Or(f.since, now.Truncate(time.Microsecond))
+	return f.since
+}
+
+// observeTrials sets the consumers of the members whose trials include them, and returns their number.
+func (f *fleet) observeTrials(e *engine.Engine, policy *v1alpha1.RolloutPolicy, members []rollout.Member) int {
+	moves := slices.DeleteFunc(slices.Clone(policy.Status.Moves), func(move v1alpha1.RolloutMove) bool { return !move.WithConsumers })
+	f.watchesConsumers.Store(len(moves) > 0) // before the consumers are read, so that no event is missed
+	decoded, index := map[uint64]rollout.Consumer{}, indexOf(members)
+	for _, move := range moves {
+		m := index[move.UID]
+		if m == nil {
+			continue
+		}
+		for _, n := range f.consumersOf(e, move) {
+			c, known := f.consumers[n.ID()]
+			if !known {
+				c.XR = v1alpha1.RolloutObject{RolloutXR: v1alpha1.RolloutXR(n.Key()), APIVersion: n.Kind.GroupVersion().String(), Kind: n.Kind.Kind}
+				c.Standing = rollout.StandingOf(xr.New(n.Object(), false))
+			}
+			c.Busy = !n.Controller.IsIdle(n.Entry)
+			decoded[n.ID()], m.Consumers = c, append(m.Consumers, c)
+		}
+	}
+	f.consumers = decoded
+	return len(decoded)
+}
+
+// consumersOf adds the consumer that the move names. After a restart, the trackers lack the requirements of
+// an XR that fails before it reads them.
+func (f *fleet) consumersOf(e *engine.Engine, move v1alpha1.RolloutMove) []engine.Node {
+	nodes := f.controller.Consumers(types.NamespacedName(move.RolloutXR))
+	if c := move.Consumer; c != nil {
+		n, ok := e.Node(schema.FromAPIVersionAndKind(c.APIVersion, c.Kind).GroupKind(), types.NamespacedName(c.RolloutXR))
+		if ok && !slices.ContainsFunc(nodes, func(other engine.Node) bool { return other.GetUID() == n.GetUID() }) {
+			nodes = append(nodes, n)
+		}
+	}
+	return nodes
 }

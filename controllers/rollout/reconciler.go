@@ -115,8 +115,8 @@ func (c *Controller) advance(ctx context.Context, in rollout.Input, xrd *v1.Comp
 		}
 	}
 	in.Converged = c.config.Converged() // first, so that the trackers are complete if it is true
-	in.Members, in.Since = f.members(policy, xrd, informer), f.since
-	witnesses, consumers := c.observe(&in, xrs)
+	in.Members, in.Since = f.members(policy, xrd, informer), f.convergedSince(in.Converged, c.config.Clock.Now())
+	consumers := f.observeTrials(c.config.Engine, policy, in.Members)
 	in.Previews = f.previews.collect(in)
 
 	plan := rollout.Decide(c.config.Clock.Now(), in)
@@ -127,7 +127,6 @@ func (c *Controller) advance(ctx context.Context, in rollout.Input, xrd *v1.Comp
 		return reconcile.Result{}, err
 	}
 	f.previews.request(ctx, in, plan)
-	c.requestReconciles(plan, witnesses)
 	if plan.WakeAt.IsZero() {
 		return reconcile.Result{}, nil
 	}

@@ -2,8 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Package rollout runs RolloutPolicies. It collects the input of rollout.Decide from the caches, runs
-// the previews that it asks for, and stores the result. It writes only to policies. It also tells
-// the XR reconcilers which rollouts concern their deletions.
+// the previews that it asks for, and stores the result. It writes only to policies.
 //
 // Every shard runs the controller, for the XRDs that it owns. The default shard also reports on the
 // policies that have no XRD.
@@ -23,7 +22,6 @@ import (
 	"k8s.io/client-go/util/workqueue"
 	"k8s.io/utils/clock"
 	ctrl "sigs.k8s.io/controller-runtime"
-	"sigs.k8s.io/controller-runtime/pkg/builder"
 	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller"
@@ -81,12 +79,9 @@ type Controller struct {
 	// queue is nil until the controller has started.
 	queue atomic.Pointer[queue]
 	// fleets maps the name of each policy of this shard to its *fleet.
-	fleets sync.Map
-	// reports maps the UID of each XR of this shard to its *rollout.Report. undesired has those that list
-	// undesired resources.
-	reports, undesired sync.Map
-	tasks              chan func(context.Context)
-	watchNamespaces    func() error
+	fleets          sync.Map
+	tasks           chan func(context.Context)
+	watchNamespaces func() error
 }
 
 // Setup adds the controller to the manager.
@@ -104,7 +99,6 @@ func Setup(mgr ctrl.Manager, config Config) (*Controller, error) {
 			c.enqueue(p.GetName(), batchDelay) // It may have been deleted.
 			return p.(*v1alpha1.RolloutPolicy).Spec.CompositionRef.Name
 		})).
-		Watches(&v1alpha1.RolloutPolicy{}, handler.EnqueueRequestsFromMapFunc(c.enqueueHolders), builder.WithPredicates(affectsHolds)).
 		Watches(&v1.Composition{}, c.enqueueFor(client.Object.GetName)).
 		Watches(&v1.CompositionRevision{}, c.enqueueFor(func(r client.Object) string { return r.GetLabels()[v1.LabelCompositionName] })).
 		Watches(&v1.CompositeResourceDefinition{}, all).
@@ -155,10 +149,10 @@ func (c *Controller) functionChanged(ctx context.Context, function client.Object
 	return nil
 }
 
-// XRsChanged enqueues the policies of an XRD. It does not block.
+// XRsChanged enqueues the policies of an XRD, and those whose trials include consumers. It does not block.
 func (c *Controller) XRsChanged(definition string) {
-	for policy, f := range c.fleets.Range {
-		if f.(*fleet).controller.Name() == definition {
+	for policy, stored := range c.fleets.Range {
+		if f := stored.(*fleet); f.controller.Name() == definition || f.watchesConsumers.Load() {
 			c.enqueue(policy.(string), batchDelay)
 		}
 	}

@@ -46,7 +46,7 @@ func (j *job) assess(run func(revision string) preview.Effect) rollout.Preview {
 	case len(effect.Deleted) > 0:
 		if deleted := without(effect.Deleted, run(j.member.Revision).Deleted); len(deleted) > 0 {
 			return rollout.Preview{
-				Verdict: rollout.Deletes, Deletions: deleted, Settles: effect.Settles,
+				Verdict: rollout.Deletes, Deletions: deleted,
 				StableDeletes: j.stable == j.revision || j.stable != j.member.Revision && len(without(deleted, run(j.stable).Deleted)) == 0,
 			}
 		}
@@ -54,7 +54,7 @@ func (j *job) assess(run func(revision string) preview.Effect) rollout.Preview {
 	if !effect.Changed {
 		return rollout.Preview{Verdict: rollout.Unchanged}
 	}
-	return rollout.Preview{Verdict: rollout.Changes, Settles: effect.Settles}
+	return rollout.Preview{Verdict: rollout.Changes}
 }
 
 func (j *job) assessError(err error, run func(revision string) preview.Effect) rollout.Verdict {

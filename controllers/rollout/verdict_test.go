@@ -47,7 +47,7 @@ func TestAssessBlamesTheRevisionOnlyForItsOwnEffects(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			j, calls := tc.job, map[string]int{}
-			j.member, j.revision, j.stable, j.deadline = &rollout.Member{Record: rollout.Record{Revision: "own"}, Health: tc.health}, cmp.Or(j.revision, "new"), "stable", time.Minute
+			j.member, j.revision, j.stable, j.deadline = &rollout.Member{Revision: "own", Standing: rollout.Standing{Health: tc.health}}, cmp.Or(j.revision, "new"), "stable", time.Minute
 			got := j.assess(func(revision string) preview.Effect {
 				calls[revision]++
 				if list := tc.effects[revision]; len(list) > 0 {
@@ -80,7 +80,7 @@ func namesOf(p rollout.Preview) string {
 func TestAssessComparesDeletionsWithTheStableRevision(t *testing.T) {
 	deleted := map[string][]string{"new": {"a", "b"}, "same": {"a", "b"}, "fewer": {"a"}}
 	for stable, want := range map[string]bool{"new": true, "same": true, "fewer": false, "own": false} {
-		j := job{member: &rollout.Member{Record: rollout.Record{Revision: "own"}}, revision: "new", stable: stable}
+		j := job{member: &rollout.Member{Revision: "own"}, revision: "new", stable: stable}
 		got := j.assess(func(revision string) preview.Effect { return deletes(deleted[revision]...) })
 		if got.Verdict != rollout.Deletes || namesOf(got) != "a, b" || got.StableDeletes != want {
 			t.Errorf("with the stable revision %q, got %+v, want both deletions and StableDeletes %t", stable, got, want)

@@ -48,7 +48,7 @@ func (s *scope) gatherFacts(ctx context.Context, undesired []*render.Observation
 		}
 		in.Candidates = append(in.Candidates, c)
 	}
-	if in.Teardown || in.Previous == nil && !s.in.ReadTree && !slices.ContainsFunc(in.Candidates, dependsOnOthers) {
+	if in.Teardown || in.Previous == nil && !slices.ContainsFunc(in.Candidates, dependsOnOthers) {
 		return in, nil
 	}
 	unknown, err := asUnknown(s.addRemaining(ctx, &in), "the other resources under its root XR")
@@ -80,7 +80,6 @@ func (s *scope) candidateFor(ctx context.Context, o *render.Observation, rules *
 	nodes := []*node{{Observation: o}}
 	if !s.in.XR.IsDeleting() {
 		nodes, err = s.walk(ctx, o, s.readLeaving)
-		c.RolloutOf = s.in.Hold.Resource(o.Object.GetUID()).RolloutOf
 	}
 	s.leaving = append(s.leaving, nodes)
 	held := map[string]xr.HoldReason{}

@@ -13,7 +13,6 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/client-go/dynamic"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
@@ -139,8 +138,6 @@ type Input struct {
 	Deletions      DeletionGate
 	// Hold is that of the XR's last decision, or nil.
 	Hold *xr.Hold
-	// ReadTree makes all XRs under the same root dependencies while any resource is undesired.
-	ReadTree bool
 	// FormerRevision names the revision with which the XR was last composed, or is empty.
 	FormerRevision string
 	// Preview sends the deletions of held resources too, unless the pipeline's inputs are incomplete. It
@@ -170,9 +167,6 @@ type Input struct {
 	AlwaysApply bool
 	// ForbidAdoption fails a resource whose name is taken by an object that no XR composed.
 	ForbidAdoption bool
-	// PassOn, if set, is called before DecideDeletions with a hash of the desired spec of each nested XR
-	// and claim that exists.
-	PassOn func(specs map[types.UID]uint64)
 }
 
 // Output is the result of Compose. It is partial after an error.
@@ -189,8 +183,6 @@ type Output struct {
 	Ready *bool
 	// Resources that the pipeline desires, sorted by name.
 	Resources []ComposedStatus
-	// Kept has the observed objects that are not obsolete. Only a preview sets it, once its pipeline completes.
-	Kept sets.Set[types.UID]
 
 	// Remaining names the resources that a deleting XR controls, sorted.
 	Remaining []string
@@ -213,6 +205,8 @@ type Output struct {
 	Wrote []dependency.Write
 	// Deleted lists the objects that this call deleted.
 	Deleted []*render.Observation
+	// Observed lists the objects that the XR had before this call. It is set together with Decision.
+	Observed []*render.Observation
 	// Terminating lists the undesired objects that were already being deleted.
 	Terminating []*render.Observation
 	// Superseded lists the objects that the XR keeps although their resource names desire others. It

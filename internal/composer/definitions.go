@@ -6,14 +6,16 @@ package composer
 import (
 	"cmp"
 	"context"
+	"fmt"
 
 	"github.com/crosswatch-io/crosswatch/internal/composer/deletion"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 )
 
-// addPendingDefinition sets in.PendingDefinition. It reads the XR's ancestors, which any shard may
-// reconcile, only while some XRD has a pending change.
-func (s *scope) addPendingDefinition(ctx context.Context, in *deletion.Input) error {
+// holdForDefinitions holds all deletions while an XRD has a change that is refused or not yet checked, because a
+// Composition that expects the change reads fields that no XR has. It reads the XR's ancestors, which any shard
+// may reconcile, only while some XRD has such a change.
+func (s *scope) holdForDefinitions(ctx context.Context, in deletion.Input) error {
 	if len(in.Candidates) == 0 || in.Teardown {
 		return nil
 	}
@@ -22,13 +24,17 @@ func (s *scope) addPendingDefinition(ctx context.Context, in *deletion.Input) er
 		return err
 	}
 	refs, err := s.schemaSources(ctx)
+	var xrd, cause string
 	for _, ref := range refs {
-		// The choice is independent of the order, so that the message is stable.
-		in.PendingDefinition = max(in.PendingDefinition, pending[ref.GVK.GroupKind()])
+		xrd = max(xrd, pending[ref.GVK.GroupKind()]) // independent of the order, so that the message is stable
+	}
+	if xrd != "" {
+		cause = fmt.Sprintf("the latest change to XRD %q has not taken effect. The XRD's Established condition has the cause. "+
+			"Before you revert the XRD, revert any Composition that changed with it", xrd)
 	}
 	unknown, err := asUnknown(err, "whether the XRD of an XR above it has a pending change")
 	for i, c := range in.Candidates {
-		in.Candidates[i].Unknown = cmp.Or(c.Unknown, unknown)
+		in.Candidates[i].Incomplete, in.Candidates[i].Unknown = cmp.Or(c.Incomplete, cause), cmp.Or(c.Unknown, unknown)
 	}
 	return err
 }

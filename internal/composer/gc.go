@@ -17,7 +17,6 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/client-go/dynamic"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
@@ -28,7 +27,6 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/composer/render"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/history"
-	"github.com/crosswatch-io/crosswatch/internal/jsonhash"
 	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
@@ -79,19 +77,16 @@ func (s *scope) decide(ctx context.Context, undesired []*render.Observation) (al
 	slices.SortFunc(undesired, func(a, b *render.Observation) int { return strings.Compare(a.Ref.String(), b.Ref.String()) })
 	facts, err := s.gatherFacts(ctx, undesired)
 	if err == nil {
-		err = s.addPendingDefinition(ctx, &facts)
+		err = s.holdForDefinitions(ctx, facts)
 	}
 	if err != nil {
 		return nil, err
-	}
-	if s.in.PassOn != nil {
-		s.in.PassOn(s.nestedSpecs())
 	}
 	decision, err := s.in.Deletions.DecideDeletions(ctx, undesired, facts, s.inputs())
 	if err != nil {
 		return nil, err
 	}
-	s.out.Decision, s.out.Nested = &decision, s.nestedWithHolds()
+	s.out.Decision, s.out.Observed, s.out.Nested = &decision, s.state.Observed, s.nestedWithHolds()
 	if !s.in.Preview {
 		s.keepUndesired(ctx, facts.Candidates)
 		return s.prepareDue(ctx, facts.Candidates), nil
@@ -101,32 +96,7 @@ func (s *scope) decide(ctx context.Context, undesired []*render.Observation) (al
 			allowed = append(allowed, undesired[i])
 		}
 	}
-	s.out.Kept = uidsOf(s.state.Observed).Difference(uidsOf(s.obsolete()))
 	return allowed, nil
-}
-
-func uidsOf(objects []*render.Observation) sets.Set[types.UID] {
-	uids := make(sets.Set[types.UID], len(objects))
-	for _, o := range objects {
-		uids.Insert(o.Object.GetUID())
-	}
-	return uids
-}
-
-func (s *scope) nestedSpecs() map[types.UID]uint64 {
-	nested := map[render.Identity]types.UID{}
-	for _, o := range s.state.Observed {
-		if x := asXR(o.Object); x.HasFinalizer(v1.FinalizerComposite) || x.HasFinalizer(v1.FinalizerClaim) {
-			nested[render.IdentityOf(o.Ref)] = x.GetUID()
-		}
-	}
-	specs := make(map[types.UID]uint64, len(nested))
-	for _, res := range s.plan.Apply {
-		if uid, ok := nested[render.IdentityOf(res.Ref)]; ok {
-			specs[uid] = jsonhash.Of(res.Object.Object["spec"])
-		}
-	}
-	return specs
 }
 
 func (s *scope) nestedWithHolds() (nested []xr.XR) {

@@ -39,7 +39,7 @@ func Allowed(p *v1alpha1.RolloutPolicy, x xr.XR, d *v1.CompositeResourceDefiniti
 	selector, _ := revision.SelectorOf(x, d) // Select has checked it.
 	s := selection{policy: p, xr: x, all: all, selector: selector, newest: newest, record: recordOf(p, x), move: moveOf(p, x.GetUID())}
 	if x.IsDeleting() {
-		return cmp.Or(all.Named(x.CompositionRevisionRef()), all.Named(s.record.Revision), all.StableFor(p, selector), newest), nil
+		return cmp.Or(all.Named(x.CompositionRevisionRef()), all.Named(s.record.Name), all.StableFor(p, selector), newest), nil
 	}
 	if s.mustMove() {
 		return all.Named(s.move.Revision), nil
@@ -54,7 +54,7 @@ type selection struct {
 	all      Revisions
 	selector labels.Selector
 	newest   *v1.CompositionRevision // the newest that matches selector
-	record   Record
+	record   xr.RevisionRecord
 	move     *v1alpha1.RolloutMove // may be nil
 }
 
@@ -62,7 +62,7 @@ type selection struct {
 // with a tool that keeps applying another reference.
 func (s selection) mustMove() bool {
 	switch move := s.move; {
-	case move == nil, move.ArrivedAt != nil, s.record.Revision == move.Revision, s.all.Named(move.Revision) == nil:
+	case move == nil, move.ArrivedAt != nil, s.record.Name == move.Revision, s.all.Named(move.Revision) == nil:
 		return false
 	case s.xr.CompositionRevisionRef() == move.Revision:
 		return true // The status write that records the move has failed.
@@ -77,8 +77,6 @@ func (s selection) withoutMove() (*v1.CompositionRevision, error) {
 	name := s.currentName()
 	current, stable := s.all.Named(name), s.all.StableFor(s.policy, s.selector)
 	switch {
-	case s.isRelabeled(name, stable):
-		return stable, nil
 	case current == nil && s.xr.EverComposed() && revision.IsNameOf(name, s.policy.Spec.CompositionRef.Name):
 		// Any other revision could delete resources without a preview.
 		return nil, fmt.Errorf("cannot find CompositionRevision %q: restore it, set compositionRevisionRef, or wait until RolloutPolicy %q moves the XR",
@@ -100,27 +98,13 @@ func (s selection) mayTake(proven, current *v1.CompositionRevision) bool {
 	return isNewer(proven, current) || proven != nil && proven.Name == s.newest.Name
 }
 
-// IsFrozen reports whether the policy keeps XRs even from the revisions that need no move.
-func IsFrozen(p *v1alpha1.RolloutPolicy) bool {
-	return p.Spec.Paused || p.Status.MixedFleet || p.Status.Phase == v1alpha1.RolloutInvalid
-}
-
-// isRelabeled reports whether a newer, proven revision has the content of the XR's own, so that the
-// switch needs no move.
-func (s selection) isRelabeled(own string, proven *v1.CompositionRevision) bool {
-	if IsFrozen(s.policy) || !isNewer(proven, s.all.Named(own)) {
-		return false
-	}
-	return ContentOf(proven) == cmp.Or(ContentOf(s.all.Named(own)), s.record.Content)
-}
-
 // currentName returns the revision that the XR last used, or a newer one that its user has chosen.
 // The status records the former, because kubectl replace and tenants can change the reference.
 func (s selection) currentName() string {
-	if ref, last := s.xr.CompositionRevisionRef(), s.record.Revision; last == "" || isNewer(s.all.Named(ref), s.all.Named(last)) {
+	if ref, last := s.xr.CompositionRevisionRef(), s.record.Name; last == "" || isNewer(s.all.Named(ref), s.all.Named(last)) {
 		return ref
 	}
-	return s.record.Revision
+	return s.record.Name
 }
 
 // initial returns the revision of an XR that has not used the Composition before.

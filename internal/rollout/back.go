@@ -42,7 +42,7 @@ func (d *decision) back() bool {
 func (d *decision) sendBack(r *retreat, m *member) {
 	switch to := d.origin(m); {
 	case to == nil:
-		r.stuck = append(r.stuck, m.failure(m.returns, fmt.Sprintf("revision %q no longer exists", m.From)))
+		r.stuck = append(r.stuck, m.failure(m.returns, fmt.Sprintf("revision %q no longer exists", m.Record.From)))
 	case m.isSwitching() && m.move.Failure != "":
 		r.stuck = append(r.stuck, m.healthFailure(m.move.Failure))
 	case m.isSwitching(), d.spec.Paused && m.returns != v1alpha1.ReasonAborted:
@@ -55,13 +55,12 @@ func (d *decision) sendBack(r *retreat, m *member) {
 	}
 }
 
-// origin returns the revision to which the member returns, or nil. A revert with a new label is one move,
-// because a second switch would erase the record that approves its deletions.
+// origin returns the revision to which the member returns, or nil. A revert with a new label is one move.
 func (d *decision) origin(m *member) *v1.CompositionRevision {
-	if m.wanted == d.contentOf(m.From) && !d.status.Unproven(m.selected).IsWithdrawn() {
+	if m.wanted == d.contentOf(m.Record.From) && !d.status.Unproven(m.selected).IsWithdrawn() {
 		return d.Revisions.Named(m.selected)
 	}
-	return cmp.Or(d.Revisions.Named(m.From), d.Revisions.StableFor(d.Policy, m.selector()))
+	return cmp.Or(d.Revisions.Named(m.Record.From), d.Revisions.StableFor(d.Policy, m.selector()))
 }
 
 // mayRollBack previews a return that no user has asked for.
@@ -106,23 +105,20 @@ func (d *decision) reportRetreat(r *retreat) bool {
 func (d *decision) reportWithdrawn(stuck []v1alpha1.RolloutFailure) {
 	s := d.status
 	s.SoakStartedAt, s.Skipped, s.Deletions = nil, first(stuck, maxListed), nil // No XR can move, so no halt has to stay.
-	s.Deletions = d.listDeletions()
+	s.Deletions, s.Skipping = d.listDeletions(), 0
 	what, remedy, retry := "has failed", ", or run "+d.command("abort"), "run "+d.command("resume")
 	if d.Policy.IsAborted() {
 		what, remedy, retry = "was aborted", "", "remove spec.abort"
+		s.Failed, s.Failures = 0, nil
 	}
-	switch held := d.describeDeletions(v1alpha1.DeletionHalts); {
-	case len(stuck) > 0:
+	if len(stuck) > 0 {
 		d.report(v1alpha1.RolloutHalted, v1alpha1.ReasonCannotReturn, "Revision %q %s, and XR %s cannot return: %s. Fix or revert the Composition%s",
 			s.TargetRevision, what, stuck[0].Key(), stuck[0].Message, remedy)
-	case held != "":
-		d.report(v1alpha1.RolloutHalted, v1alpha1.ReasonCannotReturn,
-			"Revision %q %s, and the rollback would delete %s. Fix the Composition, or run 'kubectl crosswatch prune'", s.TargetRevision, what, held)
-	default:
-		d.report(v1alpha1.RolloutRolledBack, d.target().State,
-			"Revision %q %s, and the moved XRs have returned unless they are paused. Fix or revert the Composition, or %s to try again%s",
-			s.TargetRevision, what, retry, d.describeHolds())
+		return
 	}
+	d.report(v1alpha1.RolloutRolledBack, d.target().State,
+		"Revision %q %s, and the moved XRs have returned unless they are paused. Fix or revert the Composition, or %s to try again%s",
+		s.TargetRevision, what, retry, d.describeHolds())
 }
 
 func (d *decision) reportReturning(cause string) {

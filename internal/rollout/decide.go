@@ -6,8 +6,11 @@ package rollout
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
+
+	"k8s.io/utils/ptr"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -41,14 +44,12 @@ type Input struct {
 	Newest *v1.CompositionRevision
 	// Members are sorted by namespace and name, which is the order in which they move.
 	Members []Member
-	// Reports are those with undesired resources, in a stable order.
-	Reports []*Report
 	// Namespaces holds the labels of each namespace. Only namespace selectors need it.
 	Namespaces map[string]labels.Set
 	Previews   map[Subject]Preview
 	// GracePeriod is the time that the other parts of a release have to arrive.
 	GracePeriod time.Duration
-	// Since is when the caller began to observe the XRs. Earlier time counts toward no deadline.
+	// Since is when Converged became true for the caller. Earlier time counts toward no settling or deadline.
 	Since time.Time
 	// Converged is true once the consumers are known.
 	Converged bool
@@ -62,8 +63,6 @@ type Plan struct {
 	Status v1alpha1.RolloutPolicyStatus
 	// Previews lists the previews that the rollout needs next.
 	Previews []Subject
-	// Reconciles has the members that, like their consumers, must start a reconcile after the time.
-	Reconciles map[types.UID]time.Time
 	// HoldsBack is true if an XR could switch to other content without the policy.
 	HoldsBack bool
 	// WakeAt is when the plan changes without a change of the input, or zero.
@@ -75,7 +74,7 @@ func Decide(now time.Time, in Input) Plan {
 	in.Policy = in.Policy.DeepCopy()
 	d := &decision{
 		Input: in, spec: &in.Policy.Spec, status: &in.Policy.Status, now: now.Truncate(time.Microsecond),
-		plan: Plan{Reconciles: map[types.UID]time.Time{}}, members: map[types.UID]*member{}, contents: map[string]string{},
+		members: map[types.UID]*member{}, contents: map[string]string{},
 		deletions: totals{sets.New[types.UID](), map[v1alpha1.RolloutDeletion]v1alpha1.RolloutDeletion{}},
 	}
 	d.decide()
@@ -112,16 +111,19 @@ type member struct {
 	// content is that of the XR's own revision.
 	selected, wanted, content string
 	excluded                  bool
+	// differs is true if a preview of the selected revision shows a change. Even a revision with the same content
+	// can cause one, because a function can read its name.
+	differs bool
 
 	// These are set by route. returns is the reason for which the XR must go back, or "".
 	moved, inFleet bool
 	returns        string
 
-	move    *v1alpha1.RolloutMove // may be nil
-	pending []Undesired
+	move *v1alpha1.RolloutMove // may be nil
+	trial
 }
 
-func (m *member) isBehind() bool { return m.content != m.wanted }
+func (m *member) isBehind() bool { return m.content != m.wanted || m.differs }
 
 func (d *decision) decide() {
 	isChecked := d.Newest != nil && revision.IsValidated(*d.Newest)
@@ -146,10 +148,12 @@ func (d *decision) decide() {
 }
 
 func (d *decision) advance() {
-	d.route()
-	d.linkUndesired()
+	if d.route(); d.isOnlyRelabel() {
+		d.prove()
+		d.route()
+	}
 	d.reviewMoves()
-	d.countUndesired()
+	d.countStarted()
 	if d.status.MixedFleet {
 		d.report(v1alpha1.RolloutHalted, v1alpha1.ReasonMixedFleet,
 			"The policy had no status, and found XRs on different revisions. To take %q as stable and roll out %q, run %s",
@@ -163,10 +167,11 @@ func (d *decision) advance() {
 func (d *decision) loadMembers() {
 	for i := range d.Members {
 		m := &member{Member: &d.Members[i], selected: d.Revisions.SelectedBy(&d.Members[i])}
-		m.content, m.excluded = cmp.Or(d.contentOf(m.Revision), m.Content, m.Revision), d.Policy.Excludes(m.Tenant)
+		m.content, m.excluded = cmp.Or(d.contentOf(m.Revision), m.Record.Content, m.Revision), d.Policy.Excludes(m.Tenant)
 		m.wanted = cmp.Or(d.contentOf(m.selected), m.content)
+		m.differs = m.Revision != m.selected && slices.Contains([]Verdict{Changes, Deletes, Fails}, d.Previews[Subject{m.UID, m.selected}].Verdict)
 		// The Composition may return with the revision that it had.
-		d.plan.HoldsBack = d.plan.HoldsBack || m.isBehind() || d.Newest == nil && (d.status.Behind > 0 || d.Problem.Reason == "")
+		d.plan.HoldsBack = d.plan.HoldsBack || m.isBehind() || m.awaitsRelabel() || d.Newest == nil && (d.status.Behind > 0 || d.Problem.Reason == "")
 		if !m.Deleting {
 			d.all, d.members[m.UID] = append(d.all, m), m
 		}
@@ -194,7 +199,17 @@ func (d *decision) contentOf(name string) string {
 func (d *decision) finalStep() int { return len(d.spec.Steps) + 1 }
 
 func (d *decision) startStep(step int) {
-	d.status.Step, d.status.StepStartedAt, d.status.SoakStartedAt, d.status.ChangedInStep = step, d.timestamp(), nil, 0
+	s := d.status
+	s.Step, s.StepStartedAt, s.SoakStartedAt, s.ChangedInStep, s.ConsumersPassed = step, d.timestamp(), nil, 0, false
+}
+
+// approval returns the current approval, with the parts that Full implies.
+func (d *decision) approval() v1alpha1.RolloutApproval {
+	a := d.Policy.CurrentApproval()
+	if a.Full {
+		a.Step, a.AllowUnhealthy = d.finalStep(), true
+	}
+	return a
 }
 
 func (d *decision) timestamp() *metav1.MicroTime { return &metav1.MicroTime{Time: d.now} }
@@ -208,10 +223,15 @@ func (d *decision) hasElapsed(start time.Time, duration time.Duration) bool {
 	return !end.After(d.now)
 }
 
-// isOverdue reports whether the progress deadline has passed since start.
-func (d *decision) isOverdue(start time.Time) bool {
-	return d.hasElapsed(start, d.spec.ProgressDeadline.Duration) && d.hasElapsed(d.Since, d.spec.ProgressDeadline.Duration)
+// deadline returns when the progress deadline ends, if it starts at the given time.
+func (d *decision) deadline(start time.Time) time.Time {
+	return latest(start, d.Since).Add(d.spec.ProgressDeadline.Duration)
 }
+
+func latest(times ...time.Time) time.Time { return slices.MaxFunc(times, time.Time.Compare) }
+
+// timeOf returns the zero time for nil.
+func timeOf(t *metav1.MicroTime) time.Time { return ptr.Deref(t, metav1.MicroTime{}).Time }
 
 // wait reports that the input is incomplete, unless the status already describes this rollout and
 // spec. A restart therefore changes no status.
@@ -228,6 +248,7 @@ func (d *decision) report(phase v1alpha1.RolloutPhase, reason, format string, ar
 	if d.status.Phase = phase; phase == v1alpha1.RolloutComplete {
 		c.Status = corev1.ConditionTrue
 	}
+	d.status.Awaited = nil
 	d.status.SetConditions(d.stamped(c))
 }
 

@@ -8,7 +8,8 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"time"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/sets"
@@ -25,40 +26,20 @@ const maxDeletions = 200
 type Deletion struct {
 	UID                        types.UID
 	ResourceName, Kind, Effect string
-	// Protected is true if the deletion needs a prune regardless of any rollout.
-	Protected bool
+	// Protected is true if the object holds data, and NeedsPrune if no approval of a rollout deletes it.
+	Protected, NeedsPrune bool
 }
 
 // DeletionsOf describes an undesired resource and the composed resources below it.
-func DeletionsOf(resources []xr.HeldResource) (deletions []Deletion) {
-	protected := slices.ContainsFunc(resources, xr.HeldResource.NeedsPrune)
+func DeletionsOf(resources []xr.HeldResource, needsPrune bool) (deletions []Deletion) {
 	for i, r := range resources {
 		if i == 0 || r.ResourceName != "" {
-			deletions = append(deletions, Deletion{UID: r.UID, ResourceName: r.ResourceName, Kind: r.Kind, Effect: string(r.Effect), Protected: protected})
+			deletions = append(deletions, Deletion{
+				UID: r.UID, ResourceName: r.ResourceName, Kind: r.Kind, Effect: string(r.Effect), Protected: r.Reason == xr.HoldProtected, NeedsPrune: needsPrune,
+			})
 		}
 	}
 	return deletions
-}
-
-// An Undesired is an object that an XR no longer desires, as it concerns the policy of one Composition.
-type Undesired struct {
-	Deletion
-
-	Composition string
-	// Causes is as in Judgment.
-	Causes []types.UID
-	// Held is true if the XR holds the object until the policy approves it. AwaitsPrune is true if it
-	// holds the object for another reason that only a prune or a revert ends.
-	Held, AwaitsPrune bool
-	// Withheld is true if the object may be desired again once the XRs that are behind have moved.
-	Withheld      bool
-	InGracePeriod bool
-	GracePeriod   time.Duration
-}
-
-// isUnapproved checks the policy again, because the XR has yet to learn of a new approval.
-func (d *decision) isUnapproved(u Undesired) bool {
-	return u.Held && !d.Policy.AllowsDeletion(u.ResourceName)
 }
 
 // totals sums deletions by their description, and counts each object once.
@@ -67,74 +48,58 @@ type totals struct {
 	rows map[v1alpha1.RolloutDeletion]v1alpha1.RolloutDeletion
 }
 
-func (t totals) add(deletion Deletion, state string, held bool, holder v1alpha1.RolloutObject, tenant string) {
+func (t totals) add(deletion Deletion, state string, started bool, holder v1alpha1.RolloutObject, tenant string) {
 	if t.seen.Has(deletion.UID) {
 		return
 	}
 	t.seen.Insert(deletion.UID)
-	key := v1alpha1.RolloutDeletion{ResourceName: deletion.ResourceName, Kind: deletion.Kind, Effect: deletion.Effect, Protected: deletion.Protected, State: state}
+	key := v1alpha1.RolloutDeletion{
+		ResourceName: deletion.ResourceName, Kind: deletion.Kind, Effect: deletion.Effect, Protected: deletion.Protected, NeedsPrune: deletion.NeedsPrune, State: state,
+	}
 	row := cmp.Or(t.rows[key], key)
 	if row.Total++; row.Total == 1 {
 		row.Example, row.Tenant = holder, tenant
 	}
-	if held {
-		row.Held++
+	if started {
+		row.Started++
 	}
 	t.rows[key] = row
 }
 
-// linkUndesired gives each member the undesired resources that its move may have caused.
-func (d *decision) linkUndesired() {
-	for _, report := range d.Reports {
-		for _, u := range report.Undesired {
-			for _, uid := range u.Causes {
-				if m := d.members[uid]; m != nil && !u.AwaitsPrune && !d.Policy.Excludes(report.Tenant) {
-					m.pending = append(m.pending, u)
-				}
+// countStarted adds the deletions that the trials see, and all others that await a prune.
+func (d *decision) countStarted() {
+	for _, m := range d.fleet {
+		for _, o := range m.deletions {
+			if m.openMove() != nil {
+				d.addStarted(o, d.stateOf(o))
+			}
+		}
+	}
+	for _, m := range d.all {
+		for _, deletion := range m.Deletions {
+			if deletion.State == xr.DeletionAwaitsPrune {
+				d.addStarted(observed{Deletion: deletion, in: v1alpha1.RolloutObject{RolloutXR: m.RolloutXR}, tenant: m.Tenant}, v1alpha1.DeletionAwaitsPrune)
 			}
 		}
 	}
 }
 
-func (d *decision) countUndesired() {
-	for _, report := range d.Reports {
-		for _, u := range report.Undesired {
-			if u.Composition == d.spec.CompositionRef.Name {
-				d.deletions.add(u.Deletion, d.stateOf(u, report.Tenant), true, report.XR, report.Tenant)
-			}
-		}
+func (d *decision) addStarted(o observed, state string) {
+	deletion := Deletion{
+		UID: o.UID, ResourceName: o.ResourceName, Kind: o.Kind, Effect: string(o.Effect), Protected: o.Protected, NeedsPrune: o.State == xr.DeletionAwaitsPrune,
 	}
+	d.deletions.add(deletion, state, true, o.in, o.tenant)
 }
 
-func (d *decision) stateOf(u Undesired, tenant string) string {
-	isBlamed := func(uid types.UID) bool { return d.isBlamed(d.members[uid], u.GracePeriod) }
-	switch unapproved := d.isUnapproved(u); {
-	case unapproved && !u.InGracePeriod && !d.Policy.Excludes(tenant) && slices.ContainsFunc(u.Causes, isBlamed):
-		return v1alpha1.DeletionHalts
-	case u.Withheld:
-		return v1alpha1.DeletionKept
-	case unapproved:
-		return v1alpha1.DeletionUnapproved
-	case u.AwaitsPrune, u.Held && u.Protected:
-		return v1alpha1.DeletionAwaitsPrune
-	}
-	return v1alpha1.DeletionApproved
-}
-
-// isBlamed reports whether an omission follows from the member's present revision. A fix can take several
-// reconciles to desire a resource again, so it has a grace period of its own.
-func (d *decision) isBlamed(m *member, grace time.Duration) bool {
+// stateOf halts for a hold only after the grace period, because a pipeline may omit a resource briefly.
+func (d *decision) stateOf(o observed) string {
 	switch {
-	case m == nil, m.excluded:
-		return false
-	case d.target().IsWithdrawn() && d.target().State == v1alpha1.ReasonRolledBack:
-		return m.Reason == v1alpha1.ReasonRolledBack && m.move == nil && d.hasElapsed(m.StartedAt, grace)
-	case !m.inFleet || m.isBehind() || isReturn(m.Reason):
-		return false
-	case m.move == nil:
-		return d.hasElapsed(m.StartedAt, grace)
+	case o.approved:
+		return v1alpha1.DeletionApproved
+	case o.State == xr.DeletionDone, o.State != xr.DeletionPending && d.hasElapsed(o.DueAt.Time, 0):
+		return v1alpha1.DeletionHalts
 	}
-	return m.move.ArrivedAt != nil && d.hasElapsed(m.move.ArrivedAt.Time, grace) && d.isReconciled(m, m.move.ArrivedAt)
+	return v1alpha1.DeletionUnapproved
 }
 
 // countPredicted adds the deletions of a preview, and gives the unapproved ones the state.
@@ -159,15 +124,12 @@ func halts(row v1alpha1.RolloutDeletion) bool { return row.State == v1alpha1.Del
 func (d *decision) listDeletions() []v1alpha1.RolloutDeletion {
 	rows := slices.Collect(maps.Values(d.deletions.rows))
 	for _, old := range d.status.Deletions {
-		isSame := func(row v1alpha1.RolloutDeletion) bool { return row.ResourceName == old.ResourceName }
-		if !halts(old) || d.Policy.AllowsDeletion(old.ResourceName) || d.Policy.Excludes(old.Tenant) ||
-			slices.ContainsFunc(rows, func(row v1alpha1.RolloutDeletion) bool { return isSame(row) && halts(row) }) {
-			continue
+		isListed := func(row v1alpha1.RolloutDeletion) bool { return halts(row) && row.ResourceName == old.ResourceName }
+		if halts(old) && !d.Policy.AllowsDeletion(old.ResourceName) && !d.Policy.Excludes(old.Tenant) && !slices.ContainsFunc(rows, isListed) {
+			rows = append(rows, old)
 		}
-		// After a restart, the same objects are in their grace period again.
-		rows = append(slices.DeleteFunc(rows, func(row v1alpha1.RolloutDeletion) bool { return isSame(row) && row.Example == old.Example }), old)
 	}
-	order := []string{v1alpha1.DeletionHalts, v1alpha1.DeletionUnapproved, v1alpha1.DeletionAwaitsPrune, v1alpha1.DeletionKept, v1alpha1.DeletionApproved}
+	order := []string{v1alpha1.DeletionHalts, v1alpha1.DeletionUnapproved, v1alpha1.DeletionAwaitsPrune, v1alpha1.DeletionApproved}
 	slices.SortFunc(rows, func(a, b v1alpha1.RolloutDeletion) int {
 		if c := cmp.Or(cmp.Compare(slices.Index(order, a.State), slices.Index(order, b.State)), cmp.Compare(a.ResourceName, b.ResourceName)); c != 0 {
 			return c
@@ -195,5 +157,18 @@ func describeDeletion(row v1alpha1.RolloutDeletion) string {
 		noun = "object"
 	}
 	effect := map[xr.Effect]string{xr.EffectDestroys: " (destroying data)", xr.EffectOrphans: " (keeping data)"}[xr.Effect(row.Effect)]
+	if !row.Protected {
+		effect = ""
+	}
 	return fmt.Sprintf("%d %s of resource %q%s", row.Total, noun, row.ResourceName, effect)
+}
+
+// skipsRevision reports whether the member would have used other content without the policy, on its way to
+// the revision that it selects.
+func (d *decision) skipsRevision(m *member) bool {
+	own, selected := d.Revisions.Named(m.Revision), d.Revisions.Named(m.selected)
+	return slices.ContainsFunc(d.Revisions, func(r v1.CompositionRevision) bool {
+		content := d.contentOf(r.Name)
+		return content != m.content && content != m.wanted && isNewer(&r, own) && isNewer(selected, &r) && matches(m.selector(), &r)
+	})
 }

@@ -22,7 +22,7 @@ type Forecast struct {
 // Predict returns how the rollout of the newest revision would start. previewOf returns the preview
 // of a member on that revision. Only the policy, problem, revisions, members and namespaces of in are used.
 func Predict(c clock.PassiveClock, in Input, previewOf func(*Member) Preview) Forecast {
-	now := c.Now().Truncate(time.Second) // see mayStart
+	now := c.Now().Truncate(time.Microsecond) // as in Decide
 	in.Since, in.Previews, in.Newest, in.NextID, in.Converged = now, map[Subject]Preview{}, in.Revisions.Newest(), "proposed", true
 	for i := 0; in.Newest != nil && i < len(in.Members); i++ {
 		preview := previewOf(&in.Members[i])

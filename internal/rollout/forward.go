@@ -29,7 +29,7 @@ func (d *decision) forward() {
 		return
 	}
 	status.Failed, status.Failures = len(failures), first(failures, d.spec.MaxFailed+maxListed)
-	status.Skipped, status.Deletions = first(slices.Concat(s.unhealthy, s.skipped), maxListed), deletions
+	status.Skipped, status.Deletions, status.Skipping = first(slices.Concat(s.unhealthy, s.skipped), maxListed), deletions, s.skipping
 	if halted {
 		d.halt()
 	} else if !d.mustWait(s) {
@@ -40,7 +40,8 @@ func (d *decision) forward() {
 // standingFailures returns the stored failures that the spec does not excuse.
 func (d *decision) standingFailures() []v1alpha1.RolloutFailure {
 	return slices.DeleteFunc(slices.Clone(d.status.Failures), func(f v1alpha1.RolloutFailure) bool {
-		return d.Policy.Excludes(f.Tenant) || f.Reason == v1alpha1.ReasonPreviewFailed && d.Policy.CurrentApproval().WaivePreviews
+		a, ofPreview := d.approval(), f.Reason == v1alpha1.ReasonPreviewFailed
+		return d.Policy.Excludes(f.Tenant) || ofPreview && a.WaivePreviews || !ofPreview && a.Full
 	})
 }
 
@@ -58,7 +59,7 @@ func (d *decision) listFailures(current []v1alpha1.RolloutFailure) []v1alpha1.Ro
 
 func (d *decision) hasFailedBefore() bool {
 	target := d.target()
-	return target != nil && slices.ContainsFunc(d.status.Revisions, func(r v1alpha1.RolloutRevision) bool { return r.Failed && r.Content == target.Content })
+	return target != nil && !d.approval().Full && slices.ContainsFunc(d.status.Revisions, func(r v1alpha1.RolloutRevision) bool { return r.Failed && r.Content == target.Content })
 }
 
 // isIncomplete reports whether the rollout must wait for its input. All XRs are previewed before the next
@@ -124,10 +125,21 @@ func (d *decision) halt() {
 			"An earlier rollout of the content of revision %q has failed or was aborted. Fix or revert the Composition, or run %s to try again",
 			s.TargetRevision, d.command("resume"))
 	default:
-		d.report(v1alpha1.RolloutHalted, v1alpha1.ReasonWouldDelete,
-			"Revision %q would delete %s, for example in XR %s. Fix or revert the Composition, or run %s. After fixing another cause, run %s",
-			s.TargetRevision, d.describeDeletions(v1alpha1.DeletionHalts), s.Deletions[0].Example.Key(), d.command("promote"), d.command("resume"))
+		d.reportDeletions()
 	}
+}
+
+func (d *decision) reportDeletions() {
+	s, list := d.status, d.describeDeletions(v1alpha1.DeletionHalts)
+	what := fmt.Sprintf("Revision %q would delete %s, for example in XR %s", s.TargetRevision, list, s.Deletions[0].Example.Key())
+	if i := slices.IndexFunc(s.Deletions, func(row v1alpha1.RolloutDeletion) bool { return halts(row) && row.Started > 0 }); i >= 0 {
+		what = fmt.Sprintf("During a trial of revision %q, XRs such as %s stopped desiring %s", s.TargetRevision, s.Deletions[i].Example.Key(), list)
+	}
+	if s.Skipping > 0 {
+		what += fmt.Sprintf(". XRs that skip a revision, and get no Orphan policy from it: %d", s.Skipping)
+	}
+	d.report(v1alpha1.RolloutHalted, v1alpha1.ReasonWouldDelete, "%s. If that is intended, run %s. Otherwise fix or revert the Composition, or fix another cause and run %s",
+		what, d.command("promote"), d.command("resume"))
 }
 
 // mustWait reports whether no XR may move for now.
@@ -136,23 +148,26 @@ func (d *decision) mustWait(s *survey) bool {
 		s.suspects = append(s.suspects, s.lapsed...)
 	}
 	switch {
-	case d.spec.Paused && (d.target() != nil || len(s.candidates)+len(s.unchanged)+len(s.last)+count(d.fleet, (*member).awaitsRelabel) > 0):
+	case d.spec.Paused && (d.target() != nil || len(s.candidates)+len(s.unchanged)+len(s.last) > 0):
 		d.reportPaused()
 	case len(s.suspects) > 0:
-		d.reportAwaited(s.suspects[0])
+		d.reportAwaited(s.suspects[0], v1alpha1.ReasonWaitingForHealth)
 	default:
 		return false
 	}
 	return true
 }
 
-func (d *decision) reportAwaited(m *member) {
-	cause := m.healthFailure("").Message
-	if len(m.pending) > 0 {
-		cause = fmt.Sprintf("the deletion of resource %q is pending", m.pending[0].ResourceName)
+func (d *decision) reportAwaited(m *member, reason string) {
+	wait, until := m.wait, ""
+	if wait.For == "" {
+		wait.For = "XR " + m.Key() + " to pass"
 	}
-	d.report(v1alpha1.RolloutProgressing, v1alpha1.ReasonWaitingForHealth, "Step %d of %d waits until XR %s has passed on revision %q: %s",
-		d.status.Step, d.finalStep(), m.Key(), m.selected, cause)
+	if wait.Until != nil {
+		until = " until " + wait.Until.UTC().Format(time.RFC3339)
+	}
+	d.report(v1alpha1.RolloutProgressing, reason, "Step %d of %d for revision %q waits%s for %s", d.status.Step, d.finalStep(), m.selected, until, wait.For)
+	d.status.Awaited = &wait
 }
 
 func (d *decision) reportPaused() {
@@ -161,18 +176,23 @@ func (d *decision) reportPaused() {
 }
 
 func (d *decision) reportMoving() {
-	if i := slices.IndexFunc(d.fleet, func(m *member) bool { return m.isInFlight() && len(m.pending) > 0 }); i >= 0 {
-		d.reportAwaited(d.fleet[i])
-		return
+	if i := slices.IndexFunc(d.fleet, func(m *member) bool { return m.isInFlight() && len(m.deletions) > 0 }); i >= 0 {
+		d.reportAwaited(d.fleet[i], v1alpha1.ReasonWaitingForHealth)
+	} else if i := slices.IndexFunc(d.fleet, func(m *member) bool { return m.isInFlight() && m.wait.For != "" }); i >= 0 {
+		d.reportAwaited(d.fleet[i], v1alpha1.ReasonMoving)
+	} else {
+		d.report(v1alpha1.RolloutProgressing, v1alpha1.ReasonMoving, "Step %d of %d is moving XRs to revision %q",
+			d.status.Step, d.finalStep(), d.status.TargetRevision)
 	}
-	d.report(v1alpha1.RolloutProgressing, v1alpha1.ReasonMoving, "Step %d of %d is moving XRs to revision %q",
-		d.status.Step, d.finalStep(), d.status.TargetRevision)
 }
 
 // proceed runs steps until one has to wait. XRs that catch up on a proven revision have only the final step.
 func (d *decision) proceed(s *survey) {
 	if d.target() == nil || d.status.Step < 1 || d.status.Step > d.finalStep() {
 		d.status.Step = d.finalStep()
+	}
+	if d.approval().Full && d.status.Step < d.finalStep() {
+		d.startStep(d.finalStep())
 	}
 	isUnchanged := func(m *member) bool { return m.isMoving() && m.move.Reason == v1alpha1.ReasonUnchanged }
 	if !d.lacksApproval(d.finalStep()) { // No preview shows a change to a teardown.
@@ -194,9 +214,9 @@ func (d *decision) proceed(s *survey) {
 	}
 }
 
-// awaitsRelabel reports whether the XR is about to switch to a revision with the content of its own.
+// awaitsRelabel reports whether the XR has yet to switch to a revision with the content of its own.
 func (m *member) awaitsRelabel() bool {
-	return m.Revision != m.selected && !m.isBehind() && !m.Paused && !m.excluded && m.Health == Healthy
+	return m.Revision != m.selected && !m.isBehind() && !m.Paused && !m.Deleting
 }
 
 // complete proves the target. The phase is Complete only once the XRs that were created during the final
@@ -212,7 +232,7 @@ func (d *decision) complete(s *survey) {
 	case next != d.status.StableRevision:
 		d.supersede(next)
 		d.waitForPreviews()
-	case len(s.candidates)+len(s.unknown)+count(d.fleet, (*member).awaitsRelabel) > 0:
+	case len(s.candidates)+len(s.unknown)+count(d.fleet, func(m *member) bool { return m.awaitsRelabel() && !m.excluded }) > 0:
 		d.reportMoving()
 	default:
 		d.report(v1alpha1.RolloutComplete, v1alpha1.ReasonRolloutComplete, "Revision %q is stable%s%s", next, d.describeExceptions(), d.describeHolds())
@@ -232,9 +252,6 @@ func (d *decision) describeHolds() (sentences string) {
 	}
 	if list := d.describeDeletions(v1alpha1.DeletionAwaitsPrune); list != "" {
 		sentences += ". These deletions await 'kubectl crosswatch prune': " + list
-	}
-	if list := d.describeDeletions(v1alpha1.DeletionKept); list != "" {
-		sentences += ". XRs keep resources that only a withheld revision may desire: " + list
 	}
 	return sentences
 }

@@ -28,58 +28,87 @@ const (
 	Failing
 )
 
+// A Standing is what the status of an XR reports.
+type Standing struct {
+	Health Health
+	// Unhealthy is true if the Healthy condition is not True, whichever generation it describes. An edit
+	// that the XR has yet to reconcile makes Health Pending, but does not set it.
+	Unhealthy bool
+	// HealthLostAt and Deletions are as in xr.Records. Cause is the message of the Healthy condition.
+	HealthLostAt     time.Time
+	Deletions        []xr.Deletion
+	Cause            string
+	Paused, Deleting bool
+	// Tenant is the namespace of the XR or its claim, or "".
+	Tenant string
+	// Busy is true if a reconcile is about to change the status. The caller sets it for the XRs in a trial.
+	Busy bool
+}
+
+// StandingOf decodes the status of an XR of any scope.
+func StandingOf(x xr.XR) Standing {
+	healthy, records := conditionOf(x, commonv1.TypeHealthy), x.Records()
+	s := Standing{
+		Unhealthy: healthy.Status != corev1.ConditionTrue, HealthLostAt: records.HealthLostAt.Time, Deletions: records.Deletions, Cause: healthy.Message,
+		Paused: x.Paused() || healthy.Reason == commonv1.ReasonReconcilePaused, Deleting: x.IsDeleting(), Tenant: v1.TenantOf(x),
+	}
+	// A switch of revisions changes the generation, so a condition from before it never counts.
+	if healthy.ObservedGeneration == x.GetGeneration() {
+		s.Health = map[corev1.ConditionStatus]Health{corev1.ConditionTrue: Healthy, corev1.ConditionFalse: Failing}[healthy.Status]
+	}
+	return s
+}
+
+// A Consumer is an XR that composes or requires a Member, at any distance.
+type Consumer struct {
+	XR v1alpha1.RolloutObject
+	Standing
+}
+
 // A Member is an XR that a policy governs.
 type Member struct {
 	v1alpha1.RolloutXR
+	Standing
 
 	UID        types.UID
 	Generation int64
 	Created    time.Time
 	Labels     labels.Set
-	// Tenant is the namespace of the XR or its claim, or "".
-	Tenant string
 	// Selector is the XR's revision selector, or nil.
-	Selector         labels.Set
-	Paused, Deleting bool
+	Selector labels.Set
 
-	// Record has the revision that the XR uses, even if the XR has no condition yet.
-	Record
-	// Reference is the revision in the spec, which changes before Revision does.
-	Reference string
+	// Revision is the one that the XR uses, even if it has no Record yet. Reference is the one in the spec,
+	// which changes first.
+	Revision, Reference string
+	Record              xr.RevisionRecord
 
-	Health      Health
-	HealthSince time.Time
-	// Cause is the message of the Healthy condition.
-	Cause string
 	// Stale is true if the XR's status may date from before the operator started. The caller sets it.
 	Stale bool
-	// The caller sets Evidence for the members that have a move or an unfinished Record.
-	Evidence
+	// The caller sets Consumers, in a stable order, if the XR's move has WithConsumers.
+	Consumers []Consumer
 }
 
 // MemberOf returns false for an XR that the policy does not govern: it uses another Composition, has
 // the Manual update policy, or has no revision yet.
 func MemberOf(p *v1alpha1.RolloutPolicy, x xr.XR, d *v1.CompositeResourceDefinition) (Member, bool) {
-	assigned, healthy, composition := recordOf(p, x), conditionOf(x, commonv1.TypeHealthy), p.Spec.CompositionRef.Name
+	record, composition := recordOf(p, x), p.Spec.CompositionRef.Name
 	m := Member{
-		RolloutXR: v1alpha1.RolloutXR{Namespace: x.GetNamespace(), Name: x.GetName()},
-		UID:       x.GetUID(), Generation: x.GetGeneration(), Created: x.GetCreationTimestamp().Time,
-		Labels: x.GetLabels(), Tenant: v1.TenantOf(x), Selector: x.CompositionRevisionSelector(),
-		Paused: x.Paused() || healthy.Reason == commonv1.ReasonReconcilePaused,
-		Record: assigned, Deleting: x.IsDeleting(),
-		Reference: x.CompositionRevisionRef(), Cause: healthy.Message,
-	}
-	m.Revision = cmp.Or(assigned.Revision, m.Reference)
-	// The switch changes the generation, so a condition from before it never counts.
-	if healthy.ObservedGeneration == m.Generation {
-		m.Health = map[corev1.ConditionStatus]Health{corev1.ConditionTrue: Healthy, corev1.ConditionFalse: Failing}[healthy.Status]
-		m.HealthSince = healthy.LastTransitionTime.Time
+		RolloutXR: v1alpha1.RolloutXR{Namespace: x.GetNamespace(), Name: x.GetName()}, Standing: StandingOf(x),
+		UID: x.GetUID(), Generation: x.GetGeneration(), Created: x.GetCreationTimestamp().Time,
+		Labels: x.GetLabels(), Selector: x.CompositionRevisionSelector(),
+		Revision: cmp.Or(record.Name, x.CompositionRevisionRef()), Reference: x.CompositionRevisionRef(), Record: record,
 	}
 	// An XR has no Composition from kubectl replace until its next reconcile.
 	named := revision.NamedComposition(x, d)
-	uses := named == composition || named == "" && revision.IsNameOf(assigned.Revision, composition)
-	hasRevision := assigned.Revision != "" || m.Reference != "" && x.EverComposed()
+	uses := named == composition || named == "" && revision.IsNameOf(record.Name, composition)
+	hasRevision := record.Name != "" || m.Reference != "" && x.EverComposed()
 	return m, uses && hasRevision && !revision.IsManual(x, d)
+}
+
+// IsUnfinished reports whether the policy moved the XR to a revision that has not been proven since.
+func (m *Member) IsUnfinished(p *v1alpha1.RolloutPolicy) bool {
+	listed := p.Status.Unproven(m.Revision)
+	return listed != nil && !isReturn(m.Record.Reason) && !m.Record.StartedAt.Before(&listed.Since)
 }
 
 func (m *Member) selector() labels.Selector { return labels.ValidatedSetSelector(m.Selector) }
@@ -116,8 +145,6 @@ type Preview struct {
 	Deletions []Deletion
 	// StableDeletes is true if the stable revision would delete all of those resources too.
 	StableDeletes bool
-	// Settles is as in v1alpha1.RolloutMove.
-	Settles bool
 	// At is when the preview started.
 	At time.Time
 	// Fresh is true if the preview has just run. An XR moves only on a fresh preview.

@@ -5,9 +5,7 @@ package rollout
 
 import (
 	"cmp"
-	"time"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
@@ -24,9 +22,9 @@ func (d *decision) reviewMoves() {
 		switch {
 		case m != nil:
 			if m.move = &move; d.hasEnded(m) {
-				m.move = nil
+				m.move, m.trial = nil, trial{}
 			}
-		case move.Failure != "" && d.target() != nil && move.Content == d.target().Content:
+		case move.Failure != "" && d.target() != nil && move.Content == d.target().Content && !d.approval().Full:
 			d.departed = append(d.departed, move)
 		}
 	}
@@ -34,106 +32,29 @@ func (d *decision) reviewMoves() {
 
 func (d *decision) hasEnded(m *member) bool {
 	move := m.move
-	if m.content != move.Content {
+	if m.Revision != move.Revision {
 		return d.isVoid(m)
 	}
-	switch move.ArrivedAt = cmp.Or(move.ArrivedAt, d.timestamp()); {
-	case move.Reason == v1alpha1.ReasonUnchanged:
+	if move.ArrivedAt = cmp.Or(move.ArrivedAt, d.timestamp()); !d.hasTrial(m, move.Reason) {
 		return true
-	case !d.isGated(m, move.Reason):
-		return d.isOverdue(move.ArrivedAt.Time) || d.isReconciled(m, move.ArrivedAt)
-	case m.Paused, m.openMove() == nil:
+	}
+	if d.observe(m); m.Paused || m.openMove() == nil {
 		// The XR has not passed, which matters if it is resumed or its revision becomes the target again.
-		move.HealthySince, move.WaitingSince = nil, nil
+		move.HealthySince, move.SettledAt, move.WaitingSince = nil, nil, nil
 		return false
 	}
 	return !m.Stale && d.Converged && d.passes(m)
 }
 
-// isVoid reports whether a member that does not use the content of its move never will.
+// isVoid reports whether a member that does not use the revision of its move never will.
 func (d *decision) isVoid(m *member) bool {
 	move := m.move
 	isWanted := move.Reason == m.returns || m.openMove() != nil && move.Revision == m.selected
 	if move.ArrivedAt != nil || m.Reference != move.Revision && (m.Paused || !isWanted) {
 		return true
 	}
-	d.checkDeadline(move)
+	d.awaitInTime(m, "XR "+m.Key()+" to switch to the revision")
 	return false
-}
-
-// isGated reports whether the member has to become healthy after a move with the reason.
-func (d *decision) isGated(m *member, reason string) bool {
-	return !m.excluded && (reason == v1alpha1.ReasonCanary || wasUnhealthy(reason) && !d.Policy.CurrentApproval().AllowUnhealthy)
-}
-
-// passes is the gate. It fails a move whose XR does not recover or become healthy in time.
-func (d *decision) passes(m *member) bool {
-	move := m.move
-	move.Settles = move.Settles || m.ChangedAt.After(move.StartedAt.Time)
-	switch health := d.recordHealth(m); {
-	case move.FailingSince != nil:
-		// A consumer may not have seen the fix yet.
-		if move.Failure == "" && d.hasElapsed(move.FailingSince.Time, d.settlingTime()) && d.isReconciled(m, move.ArrivedAt) {
-			fail(move, v1alpha1.ReasonUnhealthy)
-		}
-	case health != Healthy:
-	case len(m.pending) > 0:
-		move.HealthySince, move.WaitingSince = nil, nil
-		return false
-	default:
-		move.HealthySince = cmp.Or(move.HealthySince, d.timestamp())
-		if move.Settles && !d.hasElapsed(d.settlingStart(m), d.settlingTime()) {
-			return false
-		}
-		if d.isReconciled(m, move.HealthySince) {
-			return true
-		}
-	}
-	d.checkDeadline(move)
-	return false
-}
-
-// settlingStart restarts the settling time at a later write. It extends it by one period at most, because
-// some pipelines never come to rest.
-func (d *decision) settlingStart(m *member) time.Time {
-	since := m.move.HealthySince.Time
-	return since.Add(min(max(0, m.ChangedAt.Sub(since)), d.settlingTime()))
-}
-
-// healthOf does not take a restart, which forgets which consumer has failed, for a recovery.
-func (d *decision) healthOf(m *member) Health {
-	if since := m.move.FailingSince; since != nil && since.Time.Before(d.Since) && m.Unsettled && m.verdict() == Healthy {
-		return Pending
-	}
-	return m.verdict()
-}
-
-func (d *decision) recordHealth(m *member) Health {
-	move, health := m.move, d.healthOf(m)
-	if health == Healthy || health == Pending && move.Recovering {
-		move.FailingSince, move.Recovering = nil, false
-	}
-	if health == Pending && !m.isBeingEdited() {
-		move.HealthySince = nil
-	}
-	if health == Failing && move.FailingSince == nil {
-		move.FailingSince, move.HealthySince, move.Settles, move.Suspect = d.timestamp(), nil, true, true
-		if move.Failure == "" {
-			d.status.SoakStartedAt = nil
-		}
-	}
-	return health
-}
-
-func (d *decision) checkDeadline(move *v1alpha1.RolloutMove) {
-	move.WaitingSince = cmp.Or(move.WaitingSince, d.timestamp())
-	start := move.WaitingSince.Time
-	if move.HealthySince != nil {
-		start = move.HealthySince.Add(2 * d.settlingTime()) // see settlingStart
-	}
-	if move.Failure == "" && d.isOverdue(start) {
-		fail(move, v1alpha1.ReasonDeadlineExceeded)
-	}
 }
 
 // fail blames the revision only if the XR is worse off than before its move.
@@ -146,22 +67,6 @@ func fail(move *v1alpha1.RolloutMove, reason string) {
 
 func hasFailed(move *v1alpha1.RolloutMove) bool {
 	return move.Failure != "" && move.Failure != v1alpha1.ReasonNotRecovered
-}
-
-func (d *decision) settlingTime() time.Duration {
-	return ptr.Deref(d.spec.SettlingTime, metav1.Duration{}).Duration
-}
-
-// isReconciled reports whether the member and its consumers have finished a reconcile that started after
-// the time. If not, the plan requests one.
-func (d *decision) isReconciled(m *member, since *metav1.MicroTime) bool {
-	if !m.ReconciledAt.Before(since.Time) {
-		return true
-	}
-	if since.After(d.plan.Reconciles[m.UID]) {
-		d.plan.Reconciles[m.UID] = since.Time
-	}
-	return d.hasElapsed(d.now, pollDelay)
 }
 
 // openMove returns the member's move if it belongs to the current rollout, or nil.
@@ -191,38 +96,35 @@ func count(members []*member, match func(*member) bool) (n int) {
 func (d *decision) move(m *member, reason string) {
 	subject := Subject{m.UID, m.selected}
 	switch preview := d.Previews[subject]; {
-	case m.isSwitching(), !d.mayStart():
+	case m.isSwitching():
 	case m.Stale && isChange(reason):
 		d.hasElapsed(d.now, pollDelay)
 	case !preview.Fresh || preview.Verdict == Unknown:
 		d.plan.Previews = append(d.plan.Previews, subject)
 	default:
-		// The provider may still be working on the change of a superseded revision.
-		settles, suspect := preview.Settles || preview.Verdict >= Fails || m.move != nil && m.move.Settles, d.isBroken(m)
+		suspect, recovering := d.isBroken(m), m.verdict() == Failing
+		consumer := ptr.Deref(m.move, v1alpha1.RolloutMove{}).Consumer // A fix has to repair it too.
 		d.addMove(m, m.selected, reason)
-		m.move.Settles, m.move.Suspect, m.move.Recovering = settles, suspect, m.verdict() == Failing
+		if m.move.Suspect, m.move.Recovering = suspect, recovering; d.hasTrial(m, reason) {
+			m.move.WithConsumers, m.move.Consumer = !d.status.ConsumersPassed || consumer != nil, consumer
+		}
 		if m.isInFlight() {
 			d.status.ChangedInStep, d.status.SoakStartedAt = d.status.ChangedInStep+1, nil
 		}
 	}
 }
 
-// mayStart is false until the first full second of the rollout. Creation timestamps have no fractions, and
-// an abort must not take a resource from before the rollout for one that was created since.
-func (d *decision) mayStart() bool {
-	return d.hasElapsed(d.status.StartedAt.Add(-1).Truncate(time.Second), time.Second)
-}
-
 // isSwitching is true while the member's move is the only record of its switch, and must not be replaced.
 func (m *member) isSwitching() bool { return m.move != nil && m.move.ArrivedAt == nil }
 
 func (d *decision) addMove(m *member, revision, reason string) {
+	m.trial = trial{}
 	m.move = &v1alpha1.RolloutMove{
 		RolloutXR: m.RolloutXR, UID: m.UID, Tenant: m.Tenant, Revision: revision, Content: d.contentOf(revision), Reason: reason,
 		From: m.Revision, LeftAt: *d.timestamp(), StartedAt: *d.timestamp(), WaitingSince: d.timestamp(),
 	}
 	if m.moved {
-		m.move.From, m.move.LeftAt = m.From, metav1.NewMicroTime(m.LeftAt)
+		m.move.From, m.move.LeftAt = m.Record.From, m.Record.LeftAt
 	}
 }
 

@@ -40,14 +40,14 @@ func (d *decision) runStep(fleet *survey) bool {
 	s := d.currentStep()
 	switch {
 	case d.lacksApproval(d.status.Step):
-		d.awaitApproval(v1alpha1.ReasonApprovalRequired, "needs approval")
+		d.awaitApproval(v1alpha1.ReasonApprovalRequired, d.describeStep()+" needs approval", "To continue, run "+d.command("promote"))
 	case d.changesNothing(fleet):
 		return d.hasNoUnhealthy(fleet)
 	case d.moveCandidates(s, fleet):
 		d.reportMoving()
 	case !d.hasNoUnhealthy(fleet):
 	case s.MovesXRs() && !s.trusted:
-		d.awaitApproval(v1alpha1.ReasonNoCanary, "has no canary, because "+d.whyNoCanary(s))
+		d.awaitEvidence(v1alpha1.ReasonNoCanary, "has no canary, because "+d.whyNoCanary(s), fleet)
 	default:
 		return s.MovesXRs() && s.passed+d.status.ChangedInStep == 0 || d.soak(s)
 	}
@@ -57,7 +57,7 @@ func (d *decision) runStep(fleet *survey) bool {
 // lacksApproval reports whether a step from the current one up to the last is Manual and not approved.
 func (d *decision) lacksApproval(last int) bool {
 	for i, s := range first(d.spec.Steps, last) {
-		if i+1 >= d.status.Step && s.Approval == v1alpha1.ApprovalManual && d.Policy.CurrentApproval().Step <= i {
+		if i+1 >= d.status.Step && s.Approval == v1alpha1.ApprovalManual && d.approval().Step <= i {
 			return true
 		}
 	}
@@ -67,9 +67,9 @@ func (d *decision) lacksApproval(last int) bool {
 // changesNothing reports whether the target needs neither a canary nor a soak. It must change and fail no
 // XR, and must work for one if there is any.
 func (d *decision) changesNothing(s *survey) bool {
-	changed := func(m *member) bool { return m.isInFlight() || m.moved && isChange(m.Reason) }
+	changed := func(m *member) bool { return m.isInFlight() || m.moved && isChange(m.Record.Reason) }
 	works := func(m *member) bool {
-		return m.isMoving() || !m.isBehind() && (m.Health == Healthy || m.Reason == v1alpha1.ReasonUnchanged)
+		return m.isMoving() || !m.isBehind() && (m.Health == Healthy || m.Record.Reason == v1alpha1.ReasonUnchanged)
 	}
 	return len(s.candidates)+len(s.unknown)+len(s.failures)+d.status.ChangedInStep+count(d.fleet, changed) == 0 &&
 		(len(d.fleet) == 0 || len(s.unchanged)+count(d.fleet, works) > 0)
@@ -77,11 +77,10 @@ func (d *decision) changesNothing(s *survey) bool {
 
 // hasNoUnhealthy keeps the final step open while the revision has not been seen to work for some XRs.
 func (d *decision) hasNoUnhealthy(s *survey) bool {
-	if d.status.Step < d.finalStep() || len(s.unhealthy) == 0 || d.Policy.CurrentApproval().AllowUnhealthy {
+	if d.status.Step < d.finalStep() || len(s.unhealthy) == 0 || d.approval().AllowUnhealthy {
 		return true
 	}
-	f := s.unhealthy[0]
-	d.awaitApproval(v1alpha1.ReasonUnhealthyXRs, fmt.Sprintf("has not been seen to work for some unhealthy XRs, such as %s: %s: %s", f.Key(), f.Reason, f.Message))
+	d.awaitEvidence(v1alpha1.ReasonUnhealthyXRs, "has not been seen to work for some unhealthy XRs", s)
 	return false
 }
 
@@ -103,8 +102,8 @@ func (d *decision) soak(s *step) bool {
 	case !d.hasElapsed(start.Time, s.Soak.Duration):
 		d.report(v1alpha1.RolloutProgressing, v1alpha1.ReasonSoaking, "Step %d of %d soaks revision %q until %s",
 			d.status.Step, d.finalStep(), d.status.TargetRevision, start.Add(s.Soak.Duration).UTC().Format(time.RFC3339))
-	case len(passed) > 0 && d.target() != nil && !slices.ContainsFunc(passed, func(m *member) bool { return m.verdict() == Healthy }):
-		d.reportAwaited(passed[0])
+	case len(passed) > 0 && d.target() != nil && !slices.ContainsFunc(passed, func(m *member) bool { return m.Health == Healthy }):
+		d.reportAwaited(passed[0], v1alpha1.ReasonWaitingForHealth)
 	default:
 		return true
 	}
@@ -112,7 +111,7 @@ func (d *decision) soak(s *step) bool {
 }
 
 func (d *decision) currentStep() *step {
-	s, approval := &step{RolloutStep: v1alpha1.RolloutStep{Percent: 100}}, d.Policy.CurrentApproval()
+	s, approval := &step{RolloutStep: v1alpha1.RolloutStep{Percent: 100}}, d.approval()
 	if d.status.Step < d.finalStep() {
 		s.RolloutStep = d.spec.Steps[d.status.Step-1]
 	}
@@ -129,10 +128,10 @@ func (d *decision) currentStep() *step {
 }
 
 func (m *member) hasChanged() bool {
-	return m.moved && m.move == nil && !m.isBehind() && isChange(m.Reason)
+	return m.moved && m.move == nil && !m.isBehind() && isChange(m.Record.Reason)
 }
 
-func (d *decision) hasPassed(m *member) bool { return m.hasChanged() && d.isGated(m, m.Reason) }
+func (d *decision) hasPassed(m *member) bool { return m.hasChanged() && d.hasTrial(m, m.Record.Reason) }
 
 // selectorOf matches everything for nil, and nothing for a selector that Validate rejects.
 func selectorOf(s *metav1.LabelSelector) labels.Selector {
@@ -151,7 +150,11 @@ func (d *decision) moveCandidates(s *step, fleet *survey) bool {
 		return inFlight > 0
 	}
 	next := d.pick(s, fleet, inFlight)
-	for _, m := range first(next, d.spec.MaxInFlight-inFlight) {
+	limit := d.spec.MaxInFlight
+	if d.approval().Full {
+		limit += maxUngated
+	}
+	for _, m := range first(next, limit-inFlight) {
 		d.move(m, d.reasonFor(m))
 	}
 	return len(next)+inFlight > 0
@@ -180,7 +183,7 @@ func (d *decision) pick(s *step, fleet *survey, inFlight int) []*member {
 		return broken
 	case len(healthy) > 0:
 		return first(healthy, room)
-	case d.Policy.CurrentApproval().AllowUnhealthy:
+	case d.approval().AllowUnhealthy:
 		return first(unhealthy, room-s.waived)
 	case fleet.unrecovered, inFlight > 0:
 		return nil
@@ -212,8 +215,21 @@ func (d *decision) rank(s *step, candidates []*member) (broken, healthy, unhealt
 	return broken, healthy, unhealthy
 }
 
-func (d *decision) awaitApproval(reason, cause string) {
-	advice := append(Ineffective(d.Policy), "To continue, run "+d.command("promote"))
-	d.report(v1alpha1.RolloutAwaitingApproval, reason, "Step %d of %d of rollout %s for revision %q %s. %s",
-		d.status.Step, d.finalStep(), d.status.ID, d.status.TargetRevision, cause, strings.Join(advice, ". "))
+func (d *decision) describeStep() string {
+	return fmt.Sprintf("Step %d of %d of rollout %s for revision %q", d.status.Step, d.finalStep(), d.status.ID, d.status.TargetRevision)
+}
+
+// awaitEvidence reports the cause first, because an approval is usually the wrong remedy.
+func (d *decision) awaitEvidence(reason, lack string, fleet *survey) {
+	state := d.describeStep() + " " + lack
+	if len(fleet.unhealthy) > 0 {
+		f := fleet.unhealthy[max(0, slices.IndexFunc(fleet.unhealthy, func(f v1alpha1.RolloutFailure) bool { return f.Reason == v1alpha1.ReasonNotRecovered }))]
+		state = fmt.Sprintf("XR %s is not healthy: %s: %s. %s", f.Key(), f.Reason, strings.TrimSuffix(f.Message, "."), state)
+	}
+	d.awaitApproval(reason, state, fmt.Sprintf("Fix that cause, or fix or revert the Composition. %s goes on without that evidence, and risks breaking the XRs that have yet to move (%d)",
+		d.command("promote"), d.status.Total-d.status.Updated))
+}
+
+func (d *decision) awaitApproval(reason, state, advice string) {
+	d.report(v1alpha1.RolloutAwaitingApproval, reason, "%s", strings.Join(slices.Concat([]string{state}, Ineffective(d.Policy), []string{advice}), ". "))
 }

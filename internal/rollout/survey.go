@@ -10,6 +10,7 @@ import (
 
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/event"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
 // maxCause limits the message of a failure, in bytes.
@@ -25,10 +26,10 @@ type survey struct {
 	// is true if one of them has moved.
 	unhealthy   []v1alpha1.RolloutFailure
 	unrecovered bool
-	// suspects stop all moves. lapsed members have passed, but are now neither healthy nor failing.
+	// suspects stop all moves. lapsed members have passed, but have been Unknown for the settling time.
 	suspects, lapsed []*member
-	// abandoned counts the members that were paused in flight.
-	abandoned int
+	// abandoned counts the members that were paused in flight. skipping is as in the status.
+	abandoned, skipping int
 	// stale is true if the health of a changed XR is not known to be current.
 	stale bool
 }
@@ -37,7 +38,9 @@ func (d *decision) survey() *survey {
 	s := &survey{stale: !d.Converged, skipped: d.stuck}
 	for i := range d.departed {
 		move := &d.departed[i]
-		d.addFailure(s, v1alpha1.RolloutFailure{RolloutXR: move.RolloutXR, Tenant: move.Tenant, Reason: move.Failure, Message: "it was deleted or pinned afterwards"})
+		d.addFailure(s, v1alpha1.RolloutFailure{
+			RolloutXR: move.RolloutXR, Tenant: move.Tenant, Consumer: move.Consumer, AfterTrial: move.AfterTrial, Reason: move.Failure, Message: "it was deleted or pinned afterwards",
+		})
 	}
 	for _, m := range d.all {
 		switch {
@@ -47,7 +50,8 @@ func (d *decision) survey() *survey {
 			d.surveyAbsent(s, m)
 		case m.isBehind():
 			d.surveyOutdated(s, m)
-		case !m.excluded && d.target() != nil:
+		default:
+			d.surveyRelabel(s, m)
 			d.surveyUpdated(s, m)
 		}
 	}
@@ -73,7 +77,7 @@ func (d *decision) surveyMoving(s *survey, m *member) {
 		if s.abandoned++; s.abandoned > maxReplacements+d.spec.MaxInFlight {
 			d.addFailure(s, m.failure(v1alpha1.ReasonUnhealthy, "like several others, it was paused before it had passed"))
 		}
-	case m.isInFlight() && (m.move.Suspect || slices.ContainsFunc(m.pending, d.isUnapproved)):
+	case m.isInFlight() && (m.move.Suspect || slices.ContainsFunc(m.deletions, isUnapproved)):
 		s.suspects = append(s.suspects, m)
 	}
 }
@@ -90,34 +94,52 @@ func (d *decision) surveyAbsent(s *survey, m *member) {
 	}
 }
 
+// surveyRelabel previews a member that has the content of the revision that it selects, but not its name. If
+// the preview shows no change, the member switches once the revision is proven.
+func (d *decision) surveyRelabel(s *survey, m *member) {
+	if m.Revision == m.selected {
+		return
+	}
+	switch known := d.previewOf(m).Verdict != Unknown; {
+	case !known && !m.excluded:
+		s.unknown = append(s.unknown, m)
+	case !known, d.target() != nil:
+	case m.excluded:
+		s.last = append(s.last, m)
+	default:
+		s.unchanged = append(s.unchanged, m)
+	}
+}
+
 // surveyUpdated checks that an XR on the target stays healthy until the rollout is complete.
 func (d *decision) surveyUpdated(s *survey, m *member) {
-	switch health := m.verdict(); {
+	switch {
+	case m.excluded, d.target() == nil:
 	case m.Stale || !d.Converged:
 		s.stale = true
-	case slices.ContainsFunc(m.pending, d.isUnapproved):
-		s.suspects = append(s.suspects, m)
 	case !d.hasPassed(m):
 		if m.Health == Failing {
 			s.unhealthy = append(s.unhealthy, m.healthFailure(v1alpha1.ReasonUnhealthy))
 		}
-	case health != Healthy:
-		d.surveyRelapsed(s, m, health)
+	case m.Health == Failing:
+		d.reopen(s, m)
+	case m.Unhealthy:
+		d.surveyLapsed(s, m)
 	}
 }
 
-func (d *decision) surveyRelapsed(s *survey, m *member, health Health) {
-	switch {
-	case health == Failing:
-		d.reopen(s, m)
-	case !m.pendingSince().IsZero() && d.isOverdue(m.pendingSince()):
+// surveyLapsed gives the member the settling time before it stops any move, because every update lapses.
+func (d *decision) surveyLapsed(s *survey, m *member) {
+	end := d.deadline(m.HealthLostAt)
+	switch m.await(m.describeHealth("become healthy"), end); {
+	case d.hasElapsed(end, 0):
 		s.failures = append(s.failures, m.healthFailure(v1alpha1.ReasonDeadlineExceeded))
-	case !m.isBeingEdited():
+	case d.hasElapsed(m.HealthLostAt, d.settlingTime()):
 		s.lapsed = append(s.lapsed, m)
 	}
 }
 
-// reopen sends an XR through the gate again. It stores only as many moves as it takes to halt, so that the
+// reopen gives an XR that has passed the time to recover. It stores only as many moves as it takes to halt, so that the
 // status does not grow with the fleet.
 func (d *decision) reopen(s *survey, m *member) {
 	switch {
@@ -127,6 +149,7 @@ func (d *decision) reopen(s *survey, m *member) {
 		s.suspects = append(s.suspects, m)
 	default:
 		d.addMove(m, m.Revision, v1alpha1.ReasonCanary)
+		m.move.AfterTrial = true
 		d.hasEnded(m)
 		d.surveyMoving(s, m)
 	}
@@ -141,26 +164,31 @@ func (d *decision) surveyOutdated(s *survey, m *member) {
 	case preview.Verdict == Unknown, d.isBlocked(s, m, preview):
 	case m.excluded:
 		s.last = append(s.last, m)
-	case preview.Verdict == Unchanged && !(m.moved && isChange(m.Reason)): // It still differs from the stable revision.
+	case preview.Verdict == Unchanged && !(m.moved && isChange(m.Record.Reason)): // It still differs from the stable revision.
 		s.unchanged = append(s.unchanged, m)
 	default:
 		s.candidates = append(s.candidates, m)
 	}
 }
 
-// previewOf returns the member's preview, or requests one. A preview that would halt the rollout or bypass
-// its steps counts only if it began after the other parts of the release had time to arrive.
+// previewOf returns the member's conclusive preview, or requests one.
 func (d *decision) previewOf(m *member) Preview {
 	subject := Subject{m.UID, m.selected}
 	preview := d.Previews[subject]
-	isChanging := preview.Verdict == Changes || preview.Verdict == Deletes && !d.needsApproval(preview)
-	if preview.Verdict != Unknown && (isChanging || !preview.At.Before(d.status.StartedAt.Add(d.GracePeriod))) {
+	if d.isConclusive(preview) {
 		return preview
 	}
 	if preview.Verdict == Unknown || d.hasElapsed(d.status.StartedAt.Time, d.GracePeriod) {
 		d.plan.Previews = append(d.plan.Previews, subject)
 	}
 	return Preview{}
+}
+
+// isConclusive accepts a preview that would halt the rollout or bypass its steps only if it began after the
+// other parts of the release had time to arrive.
+func (d *decision) isConclusive(preview Preview) bool {
+	isChanging := preview.Verdict == Changes || preview.Verdict == Deletes && !d.needsApproval(preview)
+	return preview.Verdict != Unknown && (isChanging || !preview.At.Before(d.status.StartedAt.Add(d.GracePeriod)))
 }
 
 // isBlocked reports whether its preview keeps the member from moving. That halts the rollout, unless the
@@ -171,7 +199,7 @@ func (d *decision) isBlocked(s *survey, m *member, preview Preview) bool {
 		return d.wouldDelete(s, m, preview, alone || preview.StableDeletes && !m.moved && matches(m.selector(), d.Revisions.Named(d.status.StableRevision)))
 	}
 	switch f := m.failure(v1alpha1.ReasonPreviewFailed, preview.Message); {
-	case d.Policy.CurrentApproval().WaivePreviews:
+	case d.approval().WaivePreviews:
 		return false
 	case alone:
 		s.skipped = append(s.skipped, f)
@@ -188,14 +216,19 @@ func (d *decision) wouldDelete(s *survey, m *member, preview Preview, alone bool
 	if alone && blocked {
 		state, s.skipped = v1alpha1.DeletionUnapproved, append(s.skipped, m.failure(v1alpha1.ReasonWouldDelete, "its deletions are not approved"))
 	}
+	if len(preview.Deletions) > 0 && d.skipsRevision(m) {
+		s.skipping++
+	}
 	d.countPredicted(m, preview, state)
 	return blocked
 }
 
-// isBroken reports whether an earlier target has harmed the member or its consumers.
+// isBroken reports whether the member, or its unfinished trial, has gone wrong on an earlier target.
 func (d *decision) isBroken(m *member) bool {
-	wasBetter := m.Reason == v1alpha1.ReasonCanary || m.Reason == v1alpha1.ReasonAlreadyPending && m.move != nil && m.move.FailingSince != nil
-	return m.moved && (wasBetter && m.verdict() != Healthy || slices.ContainsFunc(m.pending, d.isUnapproved))
+	reason := m.Record.Reason
+	wasBetter := reason == v1alpha1.ReasonCanary || reason == v1alpha1.ReasonAlreadyPending && m.move != nil && m.move.FailingSince != nil
+	isOmitted := func(o observed) bool { return !o.approved && o.State != xr.DeletionDone }
+	return m.moved && (wasBetter && m.verdict() != Healthy || slices.ContainsFunc(m.deletions, isOmitted))
 }
 
 func (m *member) failure(reason, message string) v1alpha1.RolloutFailure {
@@ -203,13 +236,15 @@ func (m *member) failure(reason, message string) v1alpha1.RolloutFailure {
 }
 
 func (m *member) healthFailure(reason string) v1alpha1.RolloutFailure {
-	switch c := m.Broken; {
+	switch c := m.culprit(); {
 	case m.isSwitching():
 		return m.failure(reason, "it has not switched to the revision; check its Synced condition")
-	case c != nil && m.Health != Failing:
-		f := m.failure(reason, fmt.Sprintf("its consumer %s %s fails: %s", c.XR.Kind, c.XR.Key(), c.Cause))
+	case c != nil:
+		f := m.failure(reason, fmt.Sprintf("its consumer %s %s is not healthy: %s", c.XR.Kind, c.XR.Key(), c.Cause))
 		f.Consumer, f.Tenant = new(c.XR), c.Tenant
 		return f
 	}
-	return m.failure(reason, cmp.Or(m.Cause, "it is healthy, but has not passed yet"))
+	f := m.failure(reason, cmp.Or(m.Cause, "it is healthy, but has not passed yet"))
+	f.AfterTrial = m.move == nil && m.hasChanged() || m.move != nil && m.move.AfterTrial
+	return f
 }

@@ -78,15 +78,26 @@ func (d *decision) updateStable() {
 	case d.Revisions.Named(s.StableRevision) == nil && !slices.ContainsFunc(d.all, needsStable):
 		d.deriveStable()
 	}
-	if d.isSameRelease(s.StableRevision, d.Newest.Name) {
-		d.setStable(d.Newest.Name)
+}
+
+// isOnlyRelabel reports whether the target is the stable revision with other metadata, and changes none of the
+// XRs that have its content. It then needs no steps.
+func (d *decision) isOnlyRelabel() bool {
+	s := d.status
+	mayChange := func(m *member) bool {
+		if !m.inFleet || m.content != m.wanted || m.Paused || m.excluded {
+			return false
+		}
+		return m.differs || m.moved && isChange(m.Record.Reason) || m.awaitsRelabel() && !d.isConclusive(d.Previews[Subject{m.UID, m.selected}])
 	}
+	return d.target() != nil && d.target().State == v1alpha1.RevisionUnfinished && !d.spec.Paused && !s.MixedFleet &&
+		d.isSameRelease(s.StableRevision, s.TargetRevision) && !slices.ContainsFunc(d.all, mayChange)
 }
 
 // baseline returns the last proven revision that the member used.
 func (d *decision) baseline(m *member) string {
 	if m.IsUnfinished(d.Policy) {
-		return m.From
+		return m.Record.From
 	}
 	return m.Revision
 }
@@ -163,6 +174,7 @@ func (d *decision) resume() {
 		return
 	}
 	s.LastHandledReconcileAt, s.Phase, s.MixedFleet, s.Failed, s.Failures, s.Deletions = d.resumeToken(), "", false, 0, nil, nil
+	s.ResumedAt = d.timestamp()
 	for i, r := range s.Revisions {
 		s.Revisions[i].Failed = r.Failed && r.Content != d.contentOf(s.TargetRevision)
 	}
@@ -203,7 +215,8 @@ func (d *decision) stateOfRevision(r *v1alpha1.RolloutRevision, published bool) 
 }
 
 func (d *decision) isReverted(r *v1alpha1.RolloutRevision) bool {
-	return d.Newest.Name == d.status.StableRevision &&
+	isBack := d.Newest.Name == d.status.StableRevision || r.Content != d.status.StableContent && d.isSameRelease(d.status.StableRevision, d.Newest.Name)
+	return isBack &&
 		(r.State == v1alpha1.RevisionUnfinished || r.State == v1alpha1.ReasonRolledBack && r.Name == d.status.TargetRevision)
 }
 
@@ -212,11 +225,13 @@ func (d *decision) awaitsCatchUp(r *v1alpha1.RolloutRevision) bool {
 	return r != nil && (r.State == v1alpha1.RevisionQueued || r.State == v1alpha1.ReasonRolledBack && r.Name == d.status.TargetRevision)
 }
 
-// mustRollBack is false if only previews have failed, because the moved XRs work.
+// mustRollBack counts only the XRs that have failed on trial. After a failed preview, the moved XRs work. A
+// tenant can cause any other failure, and must not be able to move the XRs of all others.
 func (d *decision) mustRollBack() bool {
-	failures := d.standingFailures()
-	return d.spec.OnFailure == v1alpha1.OnFailureRollback && len(failures) > d.spec.MaxFailed &&
-		slices.ContainsFunc(failures, func(f v1alpha1.RolloutFailure) bool { return f.Reason != v1alpha1.ReasonPreviewFailed })
+	failures := slices.DeleteFunc(d.standingFailures(), func(f v1alpha1.RolloutFailure) bool {
+		return f.Reason == v1alpha1.ReasonPreviewFailed || f.Consumer != nil || f.AfterTrial
+	})
+	return d.spec.OnFailure == v1alpha1.OnFailureRollback && len(failures) > d.spec.MaxFailed
 }
 
 // nextTarget returns the newest revision or, once that is stable, a queued one that an XR selects.
@@ -303,13 +318,14 @@ func (d *decision) forgetRevisions() {
 // has the XRs that missed the rollout of another proven revision.
 func (d *decision) route() {
 	s := d.status
-	s.Total, s.Updated, s.Behind, s.Unhealthy = 0, 0, 0, 0
+	s.Total, s.Updated, s.Behind, s.Unhealthy, d.fleet = 0, 0, 0, 0, nil
 	for _, m := range d.all {
 		selected := s.Unproven(m.selected)
+		m.inFleet, m.returns = false, ""
 		switch m.moved = m.IsUnfinished(d.Policy) && !d.wasOvertaken(m); {
 		case m.moved && selected.IsWithdrawn():
 			m.returns = selected.State
-		case m.moved && m.isBehind() && m.wanted == d.contentOf(m.From):
+		case m.moved && d.selectsOrigin(m):
 			m.returns = v1alpha1.ReasonReverted
 		case selected.IsWithdrawn(), !d.mayUseSelected(m):
 		case m.selected == s.TargetRevision, s.IsTargetStable() && selected == nil:
@@ -317,6 +333,11 @@ func (d *decision) route() {
 		}
 		d.countMember(m)
 	}
+}
+
+// selectsOrigin reports whether the Composition was reverted to what the member used before it moved.
+func (d *decision) selectsOrigin(m *member) bool {
+	return m.selected == m.Record.From || m.content != m.wanted && m.wanted == d.contentOf(m.Record.From)
 }
 
 // wasOvertaken reports whether a later rollout completed without the member, which ended its own.
@@ -334,7 +355,7 @@ func (d *decision) countMember(m *member) {
 	if m.isBehind() {
 		s.Behind++
 	}
-	if m.Health == Failing || m.Health == Pending && !m.Paused && wasUnhealthy(m.Reason) {
+	if m.Health == Failing || m.Health == Pending && !m.Paused && wasUnhealthy(m.Record.Reason) {
 		s.Unhealthy++
 	}
 }

@@ -75,11 +75,14 @@ func (x XR) RemoveConditions(conditionTypes ...string) {
 	}
 }
 
-// WithoutHealth returns a fork without the conditions that summarize the XR's health and its part in a
-// rollout. Its own pipeline does not receive them, so that reporting them causes no function call.
+// WithoutHealth returns a fork without the Records and the conditions that summarize the XR's health. Its own
+// pipeline does not receive them, so that reporting them causes no function call.
 func (x XR) WithoutHealth() XR {
 	x = x.Fork()
-	x.RemoveConditions(commonv1.TypeHealthy, commonv1.TypeReconciling, commonv1.TypeStalled, commonv1.TypeRevisionAssigned)
+	x.RemoveConditions(commonv1.TypeHealthy, commonv1.TypeReconciling, commonv1.TypeStalled)
+	if nestedValue(x.Object, "status", FieldRecords) != nil {
+		x.set(nil, "status", FieldRecords)
+	}
 	return x
 }
 

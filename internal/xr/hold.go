@@ -60,18 +60,10 @@ type HeldResource struct {
 	Below types.UID `json:"below,omitempty"`
 	// Reason is empty for an object that stays only because of another one above, below or beside it.
 	Reason HoldReason `json:"reason,omitempty"`
-	// Since is when a Hold first listed the object, in the format of RFC 3339.
-	Since string `json:"since,omitempty"`
-	// RolloutOf names the Compositions whose RolloutPolicies have yet to approve the deletion, separated by
-	// spaces.
-	RolloutOf string `json:"rolloutOf,omitempty"`
 	// Shared is true if a remaining managed resource has the same external resource.
 	Shared bool   `json:"shared,omitempty"`
 	Effect Effect `json:"effect"`
 }
-
-// NeedsPrune reports whether the object is held for a reason that no approval of a rollout ends.
-func (r HeldResource) NeedsPrune() bool { return r.Reason != "" && r.Reason != HoldRollout }
 
 // A HoldReason explains why a deletion needs a confirmation.
 type HoldReason string
@@ -81,7 +73,6 @@ const (
 	HoldProtected HoldReason = "Protected"
 	HoldCompanion HoldReason = "Companion"
 	HoldShared    HoldReason = "Shared"
-	HoldRollout   HoldReason = "Rollout"
 )
 
 // An Effect is the result of a deletion for the data behind an object.

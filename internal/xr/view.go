@@ -78,29 +78,16 @@ func withoutMessages(conditions []any) []any {
 	return out
 }
 
-// EditableSpec returns the spec without the references that the operator keeps up to date. It is read-only.
-func (x XR) EditableSpec() any {
+// SpecHash returns a hash of the spec without the references that the operator keeps up to date. Hashes are
+// comparable only within one process.
+func (x XR) SpecHash() uint64 {
 	x = x.Fork()
 	x.set(nil, x.machinery("resourceRefs")...)
 	if x.CompositionUpdatePolicy() != string(v1.UpdateManual) {
 		x.SetCompositionRevisionRef("")
 	}
-	return x.Object["spec"]
+	return jsonhash.Of(x.Object["spec"])
 }
-
-// WithEditableSpec returns a fork of x with an earlier result of EditableSpec and the present references.
-func (x XR) WithEditableSpec(spec any) XR {
-	fork := x.Fork()
-	fork.set(spec, "spec")
-	fork.set(nestedValue(x.Object, x.machinery("resourceRefs")...), x.machinery("resourceRefs")...)
-	if fork.CompositionRevisionRef() == "" {
-		fork.SetCompositionRevisionRef(x.CompositionRevisionRef())
-	}
-	return fork
-}
-
-// SpecHash returns a hash of EditableSpec. Hashes are comparable only within one process.
-func (x XR) SpecHash() uint64 { return jsonhash.Of(x.EditableSpec()) }
 
 // SelectionHash returns a hash of the fields of SpecHash that select the XR's revision.
 func (x XR) SelectionHash() uint64 {

@@ -24,9 +24,6 @@ const (
 	// TypeClaimMissing is True while an XR's claim does not exist or names another XR, and absent
 	// otherwise.
 	TypeClaimMissing = "ClaimMissing"
-	// TypeRevisionAssigned records the revision of an XR whose Composition has a RolloutPolicy, and is
-	// absent otherwise.
-	TypeRevisionAssigned = "RevisionAssigned"
 	// TypeHealthy indicates whether an object, such as a Function, is healthy.
 	TypeHealthy = "Healthy"
 	// TypeUpToDate is reserved: functions cannot set it.
@@ -115,8 +112,6 @@ const (
 	ReasonResourcesShared = "ResourcesShared"
 	// ReasonResourcesProtected means that the resources hold data, so their deletion needs a confirmation.
 	ReasonResourcesProtected = "ResourcesProtected"
-	// ReasonHeldByRollout means that a RolloutPolicy may have caused the omission.
-	ReasonHeldByRollout = "HeldByRollout"
 )
 
 // Reasons for ResourcesSuperseded.
@@ -259,7 +254,7 @@ const (
 func IsSystemConditionType(conditionType string) bool {
 	switch conditionType {
 	case TypeSynced, TypeReady, TypeResponsive, TypeDeletionsHeld, TypeResourcesSuperseded, TypeClaimMissing, TypeHealthy, TypeUpToDate,
-		TypeReconciling, TypeStalled, TypeRevisionAssigned:
+		TypeReconciling, TypeStalled:
 		return true
 	}
 	return false

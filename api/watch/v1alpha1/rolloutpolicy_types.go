@@ -56,9 +56,8 @@ type RolloutPolicySpec struct {
 	// +optional
 	ProgressDeadline metav1.Duration `json:"progressDeadline,omitzero"`
 
-	// SettlingTime is how long an XR must stay healthy after a failure, or after it changed a managed
-	// resource or another object whose status names no generation. It is also how long a failing XR has
-	// to recover.
+	// SettlingTime is how long a changed XR must stay healthy to pass its trial. It is also how long a
+	// failing XR has to recover.
 	// +kubebuilder:default="2m"
 	// +kubebuilder:validation:Type=string
 	// +kubebuilder:validation:MaxLength=32
@@ -66,15 +65,15 @@ type RolloutPolicySpec struct {
 	// +optional
 	SettlingTime *metav1.Duration `json:"settlingTime,omitempty"`
 
-	// OnFailure specifies what happens when more than maxFailed XRs fail. A rollback that would delete
-	// a resource halts instead.
+	// OnFailure specifies what happens when more than maxFailed XRs fail. Rollback counts only the XRs
+	// that fail on trial, and no consumer. A rollback that would delete a resource halts instead.
 	// +kubebuilder:default=Halt
 	// +kubebuilder:validation:Enum=Halt;Rollback
 	// +optional
 	OnFailure string `json:"onFailure,omitempty"`
 
-	// OnDeletion specifies what happens when the rollout would delete a resource that is not approved.
-	// Neither value releases a protected or shared resource.
+	// OnDeletion specifies what happens when a preview predicts a deletion that is not approved, or
+	// a trial sees one. Neither value releases a protected or shared resource.
 	// +kubebuilder:default=Halt
 	// +kubebuilder:validation:Enum=Halt;Proceed
 	// +optional
@@ -95,8 +94,8 @@ type RolloutPolicySpec struct {
 	// +optional
 	Approval *RolloutApproval `json:"approval,omitempty"`
 
-	// Abort returns the XRs that the rollout has moved, and approves the deletion of the resources that
-	// were created since. It also applies to revisions that differ from the named one only in labels.
+	// Abort returns the XRs that the rollout has moved, which deletes the unprotected resources that only
+	// the aborted revision desires. It also applies to revisions that differ from the named one only in labels.
 	// +optional
 	Abort *RolloutAbort `json:"abort,omitempty"`
 }
@@ -171,7 +170,7 @@ type RolloutApproval struct {
 	// +optional
 	Deletions []string `json:"deletions,omitempty"`
 
-	// WaivePreviews moves the XRs whose previews fail. The health gate and the holds still apply.
+	// WaivePreviews moves the XRs whose previews fail. They still have their trials.
 	// +optional
 	WaivePreviews bool `json:"waivePreviews,omitempty"`
 
@@ -179,6 +178,11 @@ type RolloutApproval struct {
 	// and lets the rollout complete with them.
 	// +optional
 	AllowUnhealthy bool `json:"allowUnhealthy,omitempty"`
+
+	// Full moves all remaining XRs without steps, soaks or trials, even if XRs have failed. Deletions and
+	// failed previews still need their own approvals, and a protected resource still awaits a prune.
+	// +optional
+	Full bool `json:"full,omitempty"`
 }
 
 // RolloutAbort names the revision to abort.

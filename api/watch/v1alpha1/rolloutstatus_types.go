@@ -70,7 +70,7 @@ const (
 	ReasonPreviewFailed    = "PreviewFailed"
 )
 
-// Reasons of an XR's RevisionAssigned condition, and of a RolloutMove.
+// Reasons of a RolloutMove, and of the revision record in an XR's status.
 const (
 	// ReasonNotMoved means that the XR got its revision by other means than a rollout.
 	ReasonNotMoved = "NotMoved"
@@ -160,9 +160,19 @@ type RolloutPolicyStatus struct {
 	// +optional
 	Unhealthy int `json:"unhealthy"`
 
-	// Consumers counts the XRs of the same shard that compose or require an XR that the unfinished
-	// rollout has moved.
+	// Consumers counts the XRs of the same shard that the current trials include as consumers.
 	Consumers int `json:"consumers,omitempty"`
+
+	// ConsumersPassed is true once an XR that has consumers has passed in the current step. The later
+	// trials of the step include no consumers.
+	ConsumersPassed bool `json:"consumersPassed,omitempty"`
+
+	// Skipping counts the XRs that would delete resources, and that skip a revision on their way to the
+	// target. Nothing that such a revision sets, such as an Orphan policy, applies to them.
+	Skipping int `json:"skipping,omitempty"`
+
+	// Awaited is set while the rollout waits for an XR.
+	Awaited *RolloutWait `json:"awaited,omitempty"`
 
 	// StartedAt is when the current rollout started.
 	StartedAt *metav1.MicroTime `json:"startedAt,omitempty"`
@@ -180,6 +190,9 @@ type RolloutPolicyStatus struct {
 	// which resumes a halted or rolled back rollout.
 	LastHandledReconcileAt string `json:"lastHandledReconcileAt,omitempty"`
 
+	// ResumedAt is when that value was handled. Trials disregard the earlier deletions that are done.
+	ResumedAt *metav1.MicroTime `json:"resumedAt,omitempty"`
+
 	// Moves lists the XRs that may switch revision and have not passed yet. It is written before they
 	// switch.
 	// +listType=atomic
@@ -194,7 +207,8 @@ type RolloutPolicyStatus struct {
 	// +listType=atomic
 	Skipped []RolloutFailure `json:"skipped,omitempty"`
 
-	// Deletions has the totals of the predicted and held deletions. Of more than 200 entries, it lists
+	// Deletions has the totals of the predicted deletions, of those in trials and of those that await a prune.
+	// Of more than 200 entries, it lists
 	// those that halt the rollout first.
 	// +listType=atomic
 	Deletions []RolloutDeletion `json:"deletions,omitempty"`
@@ -214,6 +228,15 @@ func (s *RolloutPolicyStatus) Unproven(revision string) *RolloutRevision {
 		return &s.Revisions[i]
 	}
 	return nil
+}
+
+// RolloutWait describes one thing that a rollout waits for.
+type RolloutWait struct {
+	// For names an XR and what has to happen, as a phrase that follows "waits for".
+	For string `json:"for"`
+
+	// Until is when the wait ends, with a success or a failure. It is unset if that is unknown.
+	Until *metav1.Time `json:"until,omitempty"`
 }
 
 // RolloutRevision is a revision that has not completed a rollout.
@@ -257,7 +280,7 @@ func (x RolloutXR) Key() string {
 	return x.Namespace + "/" + x.Name
 }
 
-// RolloutMove allows one XR to switch to a revision, and follows it until it has passed.
+// RolloutMove allows one XR to switch to a revision, and follows its trial until it has passed.
 type RolloutMove struct {
 	RolloutXR `json:",inline"`
 
@@ -279,7 +302,7 @@ type RolloutMove struct {
 	// LeftAt is when the XR was allowed to leave that revision.
 	LeftAt metav1.MicroTime `json:"leftAt"`
 
-	// Reason becomes the reason of the XR's RevisionAssigned condition.
+	// Reason is Unchanged, Canary, AlreadyFailing or AlreadyPending or, for a return, Aborted, RolledBack or Reverted.
 	Reason string `json:"reason"`
 
 	// StartedAt is when the move was allowed.
@@ -297,8 +320,17 @@ type RolloutMove struct {
 	// HealthySince is set while the XR is healthy on the revision.
 	HealthySince *metav1.MicroTime `json:"healthySince,omitempty"`
 
-	// Settles is true if the settling time applies.
-	Settles bool `json:"settles,omitempty"`
+	// SettledAt is set once the XR has stayed healthy for the settling time.
+	SettledAt *metav1.MicroTime `json:"settledAt,omitempty"`
+
+	// WithConsumers is true if the trial includes the XRs that compose or require this one, at any distance.
+	WithConsumers bool `json:"withConsumers,omitempty"`
+
+	// Consumer is the one that the trial waits for, until it is healthy again.
+	Consumer *RolloutObject `json:"consumer,omitempty"`
+
+	// AfterTrial is true if the XR had passed, and has failed since. Only its own health counts.
+	AfterTrial bool `json:"afterTrial,omitempty"`
 
 	// Recovering is true while the XR still reports the failure that it had before the move.
 	Recovering bool `json:"recovering,omitempty"`
@@ -319,6 +351,9 @@ type RolloutFailure struct {
 
 	// Consumer is set if the failing XR is a consumer of this one.
 	Consumer *RolloutObject `json:"consumer,omitempty"`
+
+	// AfterTrial is true if the XR failed after it had passed.
+	AfterTrial bool `json:"afterTrial,omitempty"`
 
 	// Reason is Unhealthy, DeadlineExceeded or PreviewFailed. For a skipped XR, it can also be NotRecovered,
 	// WouldDelete, RolloutPaused or the state of the revision that the XR selects.
@@ -371,8 +406,6 @@ const (
 	DeletionUnapproved = "Unapproved"
 	// DeletionAwaitsPrune is held for a reason that no approval ends.
 	DeletionAwaitsPrune = "AwaitsPrune"
-	// DeletionKept is held because a revision that the policy withholds may desire the resource.
-	DeletionKept = "Kept"
 	// DeletionApproved has yet to happen.
 	DeletionApproved = "Approved"
 )
@@ -388,17 +421,20 @@ type RolloutDeletion struct {
 	// Effect is Destroys or Orphans, or Deletes for an object without data of its own.
 	Effect string `json:"effect,omitempty"`
 
-	// Protected is true for protected and shared resources, which await a prune after an approval.
+	// Protected is true for resources that hold data.
 	Protected bool `json:"protected,omitempty"`
 
-	// State is Halts, Unapproved, AwaitsPrune, Kept or Approved.
+	// NeedsPrune is true if the resources await a prune after an approval.
+	NeedsPrune bool `json:"needsPrune,omitempty"`
+
+	// State is Halts, Unapproved, AwaitsPrune or Approved.
 	State string `json:"state"`
 
 	// Total counts the resources.
 	Total int `json:"total"`
 
-	// Held counts those that are already undesired. Previews predict the others.
-	Held int `json:"held,omitempty"`
+	// Started counts those that are already undesired or deleted. Previews predict the others.
+	Started int `json:"started,omitempty"`
 
 	// Example is one of the XRs that have such a resource.
 	Example RolloutObject `json:"example"`

@@ -64,7 +64,6 @@ type operator struct {
 	selections  *selectioncache.Cache
 	runner      *functionrunner.Runner
 	applies     *composer.ApplyLimiter
-	edits       deletion.Edits
 	history     history.Recorder
 	convergence *convergence.State  // set by setUp
 	rollouts    *rollout.Controller // set by setUp
@@ -352,8 +351,6 @@ func (op *operator) compositeReconciler(xrd *v1.CompositeResourceDefinition, c *
 
 		CreationGracePeriod: o.CreationGracePeriod,
 		Deletions:           deletions,
-		Rollouts:            op.rollouts,
-		Edits:               &op.edits,
 		Converged:           op.convergence.IsConverged,
 		DeletionGracePeriod: o.DeletionGracePeriod,
 		MaxResources:        o.MaxComposedResources,

@@ -117,9 +117,6 @@ func (r *report) printResources(out io.Writer) error {
 		if row.Shared {
 			line += ", shared with another managed resource"
 		}
-		if row.Reason == xr.HoldRollout || row.RolloutOf != "" {
-			line += ", awaiting a rollout"
-		}
 		groups[key] = append(groups[key], line)
 	}
 	for _, key := range slices.SortedFunc(maps.Keys(groups), compareGroups) {

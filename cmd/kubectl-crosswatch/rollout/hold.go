@@ -13,7 +13,6 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
-	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/rollout"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
@@ -52,7 +51,7 @@ func (c *Client) Holds(ctx context.Context) *Holds {
 // read. Errors are not reported, because tenants usually cannot read policies.
 func (h *Holds) Of(ctx context.Context, object *unstructured.Unstructured) (hold *Hold, governed bool) {
 	x := xr.New(object, xr.New(object, false).CompositionRef() == "")
-	if !slices.ContainsFunc(x.Conditions(), func(c commonv1.Condition) bool { return c.Type == commonv1.TypeRevisionAssigned }) {
+	if x.Records().Revision.Name == "" {
 		return nil, false
 	}
 	all, err := h.list()

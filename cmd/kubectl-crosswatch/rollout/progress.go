@@ -214,13 +214,13 @@ func (c *command) printDeletions(title string, deletions []v1alpha1.RolloutDelet
 		return nil
 	}
 	c.printf("%s", title)
-	rows := append(make([][]string, 0, 1+len(deletions)), []string{"RESOURCE NAME", "KIND", "EFFECT", "TOTAL", "HELD", "STATE", "NEEDS PRUNE", "EXAMPLE XR"})
+	rows := append(make([][]string, 0, 1+len(deletions)), []string{"RESOURCE NAME", "KIND", "EFFECT", "TOTAL", "STARTED", "STATE", "NEEDS PRUNE", "EXAMPLE XR"})
 	for _, d := range deletions {
 		prune := "no"
-		if d.Protected || d.State == v1alpha1.DeletionAwaitsPrune {
+		if d.NeedsPrune {
 			prune = "yes"
 		}
-		rows = append(rows, []string{d.ResourceName, d.Kind, d.Effect, strconv.Itoa(d.Total), strconv.Itoa(d.Held), d.State, prune, d.Example.Key()})
+		rows = append(rows, []string{d.ResourceName, d.Kind, d.Effect, strconv.Itoa(d.Total), strconv.Itoa(d.Started), d.State, prune, d.Example.Key()})
 	}
 	return cli.PrintTable(c.Out, rows)
 }

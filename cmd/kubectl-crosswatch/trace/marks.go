@@ -67,11 +67,7 @@ func (n *node) marks() (marks []string) {
 		marks = append(marks, "protected")
 	}
 	if n.Held != nil {
-		label := "held"
-		if n.Held.Reason == xr.HoldRollout {
-			label = "held by a rollout"
-		}
-		marks = append(marks, label+": prune "+strings.ToLower(string(n.Held.Effect))+" it")
+		marks = append(marks, "held: prune "+strings.ToLower(string(n.Held.Effect))+" it")
 	}
 	if n.Superseded {
 		marks = append(marks, "superseded")

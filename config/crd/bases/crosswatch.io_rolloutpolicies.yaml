@@ -86,8 +86,8 @@ spec:
             properties:
               abort:
                 description: |-
-                  Abort returns the XRs that the rollout has moved, and approves the deletion of the resources that
-                  were created since. It also applies to revisions that differ from the named one only in labels.
+                  Abort returns the XRs that the rollout has moved, which deletes the unprotected resources that only
+                  the aborted revision desires. It also applies to revisions that differ from the named one only in labels.
                 properties:
                   revision:
                     description: Revision is the name of a CompositionRevision, as
@@ -115,6 +115,11 @@ spec:
                       type: string
                     type: array
                     x-kubernetes-list-type: atomic
+                  full:
+                    description: |-
+                      Full moves all remaining XRs without steps, soaks or trials, even if XRs have failed. Deletions and
+                      failed previews still need their own approvals, and a protected resource still awaits a prune.
+                    type: boolean
                   rollout:
                     description: Rollout is the ID of the rollout, as in status.id.
                     minLength: 1
@@ -126,7 +131,7 @@ spec:
                     type: integer
                   waivePreviews:
                     description: WaivePreviews moves the XRs whose previews fail.
-                      The health gate and the holds still apply.
+                      They still have their trials.
                     type: boolean
                 required:
                 - rollout
@@ -172,8 +177,8 @@ spec:
               onDeletion:
                 default: Halt
                 description: |-
-                  OnDeletion specifies what happens when the rollout would delete a resource that is not approved.
-                  Neither value releases a protected or shared resource.
+                  OnDeletion specifies what happens when a preview predicts a deletion that is not approved, or
+                  a trial sees one. Neither value releases a protected or shared resource.
                 enum:
                 - Halt
                 - Proceed
@@ -181,8 +186,8 @@ spec:
               onFailure:
                 default: Halt
                 description: |-
-                  OnFailure specifies what happens when more than maxFailed XRs fail. A rollback that would delete
-                  a resource halts instead.
+                  OnFailure specifies what happens when more than maxFailed XRs fail. Rollback counts only the XRs
+                  that fail on trial, and no consumer. A rollback that would delete a resource halts instead.
                 enum:
                 - Halt
                 - Rollback
@@ -203,9 +208,8 @@ spec:
               settlingTime:
                 default: 2m
                 description: |-
-                  SettlingTime is how long an XR must stay healthy after a failure, or after it changed a managed
-                  resource or another object whose status names no generation. It is also how long a failing XR has
-                  to recover.
+                  SettlingTime is how long a changed XR must stay healthy to pass its trial. It is also how long a
+                  failing XR has to recover.
                 maxLength: 32
                 type: string
                 x-kubernetes-validations:
@@ -359,6 +363,21 @@ spec:
               RolloutPolicyStatus is the persistent state of a rollout. Its size does not depend on the number
               of XRs.
             properties:
+              awaited:
+                description: Awaited is set while the rollout waits for an XR.
+                properties:
+                  for:
+                    description: For names an XR and what has to happen, as a phrase
+                      that follows "waits for".
+                    type: string
+                  until:
+                    description: Until is when the wait ends, with a success or a
+                      failure. It is unset if that is unknown.
+                    format: date-time
+                    type: string
+                required:
+                - for
+                type: object
               behind:
                 description: Behind counts the XRs that the policy keeps off the revision
                   that they would otherwise use.
@@ -414,16 +433,21 @@ spec:
                 - type
                 x-kubernetes-list-type: map
               consumers:
-                description: |-
-                  Consumers counts the XRs of the same shard that compose or require an XR that the unfinished
-                  rollout has moved.
+                description: Consumers counts the XRs of the same shard that the current
+                  trials include as consumers.
                 type: integer
+              consumersPassed:
+                description: |-
+                  ConsumersPassed is true once an XR that has consumers has passed in the current step. The later
+                  trials of the step include no consumers.
+                type: boolean
               definition:
                 description: Definition is the name of the XRD that defines the XRs.
                 type: string
               deletions:
                 description: |-
-                  Deletions has the totals of the predicted and held deletions. Of more than 200 entries, it lists
+                  Deletions has the totals of the predicted deletions, of those in trials and of those that await a prune.
+                  Of more than 200 entries, it lists
                   those that halt the rollout first.
                 items:
                   description: RolloutDeletion counts the similar resources that a
@@ -451,24 +475,26 @@ spec:
                       required:
                       - name
                       type: object
-                    held:
-                      description: Held counts those that are already undesired. Previews
-                        predict the others.
-                      type: integer
                     kind:
                       description: Kind of the resources.
                       type: string
+                    needsPrune:
+                      description: NeedsPrune is true if the resources await a prune
+                        after an approval.
+                      type: boolean
                     protected:
-                      description: Protected is true for protected and shared resources,
-                        which await a prune after an approval.
+                      description: Protected is true for resources that hold data.
                       type: boolean
                     resourceName:
                       description: ResourceName is the resources' key in the desired
                         state.
                       type: string
+                    started:
+                      description: Started counts those that are already undesired
+                        or deleted. Previews predict the others.
+                      type: integer
                     state:
-                      description: State is Halts, Unapproved, AwaitsPrune, Kept or
-                        Approved.
+                      description: State is Halts, Unapproved, AwaitsPrune or Approved.
                       type: string
                     tenant:
                       description: Tenant is the namespace of that XR or its claim.
@@ -495,6 +521,10 @@ spec:
                   description: RolloutFailure describes an XR that failed or stays
                     behind.
                   properties:
+                    afterTrial:
+                      description: AfterTrial is true if the XR failed after it had
+                        passed.
+                      type: boolean
                     consumer:
                       description: Consumer is set if the failing XR is a consumer
                         of this one.
@@ -601,12 +631,35 @@ spec:
                   switch.
                 items:
                   description: RolloutMove allows one XR to switch to a revision,
-                    and follows it until it has passed.
+                    and follows its trial until it has passed.
                   properties:
+                    afterTrial:
+                      description: AfterTrial is true if the XR had passed, and has
+                        failed since. Only its own health counts.
+                      type: boolean
                     arrivedAt:
                       description: ArrivedAt is set once the XR has switched.
                       format: date-time
                       type: string
+                    consumer:
+                      description: Consumer is the one that the trial waits for, until
+                        it is healthy again.
+                      properties:
+                        apiVersion:
+                          description: APIVersion of the XR.
+                          type: string
+                        kind:
+                          description: Kind of the XR.
+                          type: string
+                        name:
+                          description: Name of the XR.
+                          type: string
+                        namespace:
+                          description: Namespace is empty for a cluster-scoped XR.
+                          type: string
+                      required:
+                      - name
+                      type: object
                     content:
                       description: Content of that revision.
                       type: string
@@ -639,8 +692,8 @@ spec:
                       description: Namespace is empty for a cluster-scoped XR.
                       type: string
                     reason:
-                      description: Reason becomes the reason of the XR's RevisionAssigned
-                        condition.
+                      description: Reason is Unchanged, Canary, AlreadyFailing or
+                        AlreadyPending or, for a return, Aborted, RolledBack or Reverted.
                       type: string
                     recovering:
                       description: Recovering is true while the XR still reports the
@@ -649,9 +702,11 @@ spec:
                     revision:
                       description: Revision to which the XR switches.
                       type: string
-                    settles:
-                      description: Settles is true if the settling time applies.
-                      type: boolean
+                    settledAt:
+                      description: SettledAt is set once the XR has stayed healthy
+                        for the settling time.
+                      format: date-time
+                      type: string
                     startedAt:
                       description: StartedAt is when the move was allowed.
                       format: date-time
@@ -671,6 +726,10 @@ spec:
                         which does not run while a deletion is pending.
                       format: date-time
                       type: string
+                    withConsumers:
+                      description: WithConsumers is true if the trial includes the
+                        XRs that compose or require this one, at any distance.
+                      type: boolean
                   required:
                   - content
                   - leftAt
@@ -699,6 +758,11 @@ spec:
                 type: string
               phase:
                 description: Phase summarizes the conditions.
+                type: string
+              resumedAt:
+                description: ResumedAt is when that value was handled. Trials disregard
+                  the earlier deletions that are done.
+                format: date-time
                 type: string
               revisions:
                 description: Revisions lists the revisions whose rollouts are unfinished
@@ -742,6 +806,10 @@ spec:
                   description: RolloutFailure describes an XR that failed or stays
                     behind.
                   properties:
+                    afterTrial:
+                      description: AfterTrial is true if the XR failed after it had
+                        passed.
+                      type: boolean
                     consumer:
                       description: Consumer is set if the failing XR is a consumer
                         of this one.
@@ -785,6 +853,11 @@ spec:
                   type: object
                 type: array
                 x-kubernetes-list-type: atomic
+              skipping:
+                description: |-
+                  Skipping counts the XRs that would delete resources, and that skip a revision on their way to the
+                  target. Nothing that such a revision sets, such as an Orphan policy, applies to them.
+                type: integer
               soakStartedAt:
                 description: SoakStartedAt is set while the current step soaks.
                 format: date-time

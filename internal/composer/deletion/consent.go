@@ -54,7 +54,7 @@ func (a *assessment) under(id string) Decision {
 	a.survey(id)
 	hold, d := a.Next, Decision{Verdicts: make([]Verdict, len(a.Candidates))}
 	for i, c := range a.Candidates {
-		d.Verdicts[i] = withRolloutHold(c, a.verdictOn(c))
+		d.Verdicts[i] = a.verdictOn(c)
 	}
 	a.includeTwins(d.Verdicts)
 	for _, v := range d.Verdicts {
@@ -114,14 +114,6 @@ func (a *assessment) verdictOn(c Candidate) (v Verdict) {
 	return withRestoredHold(c, v)
 }
 
-// withRolloutHold lists a resource that a rollout holds, so that a prune can release it too.
-func withRolloutHold(c Candidate, v Verdict) Verdict {
-	if r := &v.Resources[0]; c.RolloutCause() != "" {
-		v.NeedsConsent, r.Reason, r.RolloutOf = true, cmp.Or(r.Reason, xr.HoldRollout), c.RolloutOf
-	}
-	return v
-}
-
 // withRestoredHold continues a hold whose cause was not restored, or not yet.
 func withRestoredHold(c Candidate, v Verdict) Verdict {
 	if class := c.Objects[0].Class; c.HeldInBackup && !v.NeedsConsent && c.Unknown == "" && class != protect.Exempt {
@@ -143,7 +135,7 @@ func (a *assessment) describe(o Object) xr.HeldResource {
 	if r.Shared = o.External != "" && a.Remaining.Has(o.External) || r.Effect == xr.EffectDestroys && a.orphaned.Has(o.External); r.Shared {
 		r.Effect = xr.EffectOrphans
 	}
-	r.Reason, r.Since = a.reasonFor(o, r), cmp.Or(a.listed[o.UID].Since, a.Now)
+	r.Reason = a.reasonFor(o, r)
 	return r
 }
 

@@ -7,7 +7,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	"k8s.io/apimachinery/pkg/util/sets"
 
@@ -25,13 +24,12 @@ const (
 	InUse
 	Shared
 	Protected
-	Rollout
 )
 
 // A Hold keeps one deletion from happening.
 type Hold struct {
 	Kind Kind
-	// Cause follows "because" in a message. It is set for IncompleteInputs, InUse and Rollout, and no decision
+	// Cause follows "because" in a message. It is set for IncompleteInputs and InUse, and no decision
 	// depends on its text.
 	Cause string
 }
@@ -60,27 +58,10 @@ type Candidate struct {
 	// HeldInBackup is true if the resource was restored without the status that listed it as held.
 	HeldInBackup bool
 
-	// FollowsEdit is true if the resource became undesired through an edit to the spec of the root XR or its
-	// claim. It is false when in doubt: after a restart, if a revision or schema changed at the same time,
-	// or if an ancestor is on another shard.
-	FollowsEdit bool
-
 	InGracePeriod bool
 	// Incomplete is set if the pipeline might desire the resource, given all of its inputs.
 	Incomplete string
 	InUse      string
-	// RolloutOf is as in xr.HeldResource. Withheld is set if the pipeline might desire the resource, given
-	// the revisions that RolloutPolicies keep from the XR and from the XRs that it depends on.
-	RolloutOf, Withheld string
-}
-
-// RolloutCause returns the cause of the candidate's Rollout hold, or "".
-func (c Candidate) RolloutCause() string {
-	if c.Withheld != "" || strings.TrimSpace(c.RolloutOf) == "" {
-		return c.Withheld
-	}
-	return fmt.Sprintf("a rollout of Composition %q may have caused the omission. An administrator can approve it with `kubectl crosswatch rollout promote`",
-		strings.Fields(c.RolloutOf)[0])
 }
 
 // Input holds the facts about the undesired resources of one XR.
@@ -88,9 +69,6 @@ type Input struct {
 	Candidates []Candidate
 	// Teardown is true if the XR is being deleted, which is consent to all deletions.
 	Teardown bool
-	// PendingDefinition names an XRD that the XR depends on and whose spec has not reached its CRD, or is
-	// empty. The caller turns it into Incomplete, once it knows which candidates follow an edit.
-	PendingDefinition string
 
 	// Remaining has the Object.External of the other managed resources under the same root XR.
 	Remaining sets.Set[string]
@@ -109,8 +87,6 @@ type Input struct {
 	Confirmed []string
 	// Next has the fields, other than the resources, that a new xr.Hold gets.
 	Next xr.Hold
-	// Now becomes the Since of a resource that Previous does not list.
-	Now string
 }
 
 // A Verdict is the decision on one Candidate.
@@ -192,7 +168,6 @@ func (in Input) unchangedHold() *xr.Hold {
 func holdsOf(c Candidate, v Verdict, confirmed bool) (holds []Hold) {
 	unconfirmed, incomplete := v.NeedsConsent && !confirmed, cmp.Or(c.Incomplete, c.Unknown)
 	shared := slices.ContainsFunc(v.Resources, func(r xr.HeldResource) bool { return r.Shared })
-	onlyRollout := v.has(xr.HoldRollout) && !slices.ContainsFunc(v.Resources, xr.HeldResource.NeedsPrune)
 	for _, rule := range []struct {
 		hold    Hold
 		applies bool
@@ -201,8 +176,7 @@ func holdsOf(c Candidate, v Verdict, confirmed bool) (holds []Hold) {
 		{Hold{IncompleteInputs, incomplete}, incomplete != ""},
 		{Hold{InUse, c.InUse}, c.InUse != ""},
 		{Hold{Kind: Shared}, unconfirmed && shared},
-		{Hold{Kind: Protected}, unconfirmed && (!shared && !onlyRollout || v.has(xr.HoldProtected))},
-		{Hold{Rollout, c.RolloutCause()}, unconfirmed && (onlyRollout || c.RolloutCause() != "")},
+		{Hold{Kind: Protected}, unconfirmed && (!shared || v.has(xr.HoldProtected))},
 	} {
 		if rule.applies {
 			holds = append(holds, rule.hold)

@@ -38,14 +38,8 @@ func (d Decision) Reason() string {
 		return ""
 	case slices.ContainsFunc(d.Hold.Resources, func(r xr.HeldResource) bool { return r.Shared }):
 		return commonv1.ReasonResourcesShared
-	case d.isOnlyForRollouts():
-		return commonv1.ReasonHeldByRollout
 	}
 	return commonv1.ReasonResourcesProtected
-}
-
-func (d Decision) isOnlyForRollouts() bool {
-	return !slices.ContainsFunc(d.Hold.Resources, xr.HeldResource.NeedsPrune) && Verdict{Resources: d.Hold.Resources}.has(xr.HoldRollout)
 }
 
 // Causes returns one stable message for each Hold.Cause.
@@ -76,7 +70,7 @@ func (d Decision) Instructions() string {
 		}
 	}
 	// The objects that cause the hold must not be among those that a long list only counts.
-	for _, reason := range []xr.HoldReason{xr.HoldProtected, xr.HoldShared, xr.HoldCompanion, xr.HoldRollout, ""} {
+	for _, reason := range []xr.HoldReason{xr.HoldProtected, xr.HoldShared, xr.HoldCompanion, ""} {
 		for _, r := range hold.Resources {
 			if r.Reason == reason {
 				names[r.Effect] = append(names[r.Effect], nameOf(r))

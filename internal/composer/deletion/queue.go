@@ -5,7 +5,6 @@ package deletion
 
 import (
 	"cmp"
-	"encoding/json"
 	"slices"
 	"time"
 
@@ -47,26 +46,21 @@ type Queue struct {
 	// began precedes the reads of the current reconcile.
 	began time.Time
 
-	// generation, spec and selection are the baseline for detecting edits.
+	// generation, spec and selection are the baseline for detecting edits, which only events describe.
 	generation      int64
 	spec, selection uint64
-	// rootSpec is the spec behind that hash, as JSON. It is nil for a composed XR.
-	rootSpec []byte
 	// deleting is true if the XR is being deleted.
 	deleting bool
 
 	// These describe the changes since the last call of Update. reselected is true if the edit
 	// changed how the XR selects its revision.
 	edited, reselected bool
-	changes            Changes
 	trigger            Trigger
 
 	// revision is that of the last complete pipeline, and empty before the first.
 	revision string
 
 	pending map[types.UID]*Pending
-	// followsEdit has every undesired object, also those whose grace period has not started.
-	followsEdit map[types.UID]bool
 	// hold is that of the last Decision. It is more recent than the XR's status if a write has failed.
 	hold *xr.Hold
 	held int
@@ -98,13 +92,12 @@ func (q *Queue) Record(d Decision) {
 	q.setHeld(len(slices.DeleteFunc(slices.Clone(d.Verdicts), func(v Verdict) bool { return !v.IsHeld() })))
 }
 
-// Begin starts a reconcile of the XR, and reports whether its spec was written since the last one.
-// The trigger may be zero.
-func (q *Queue) Begin(x xr.XR, trigger Trigger) (edited bool) {
+// Begin starts a reconcile of the XR. The trigger may be zero.
+func (q *Queue) Begin(x xr.XR, trigger Trigger) {
 	generation, spec, selection := q.generation, q.spec, q.selection
 	q.SetBaseline(x)
 	// Both must differ: resourceRefs changes only the generation, and a new default only the spec.
-	if edited = q.revision != "" && q.generation != generation && q.spec != spec; edited {
+	if q.revision != "" && q.generation != generation && q.spec != spec {
 		q.edited, q.reselected = true, q.reselected || q.selection != selection
 	}
 	q.began = q.clock.Now()
@@ -115,22 +108,12 @@ func (q *Queue) Begin(x xr.XR, trigger Trigger) (edited bool) {
 		q.deleting, q.pending = true, nil
 		q.Record(Decision{})
 	}
-	return edited
 }
 
 // SetBaseline records a version of the XR that the operator wrote, which is therefore not an edit.
 func (q *Queue) SetBaseline(x xr.XR) {
-	previous := q.spec
 	q.generation, q.spec, q.selection = x.GetGeneration(), x.SpecHash(), x.SelectionHash()
-	if x.IsComposed() {
-		q.rootSpec = nil
-	} else if q.rootSpec == nil || q.spec != previous {
-		q.rootSpec, _ = json.Marshal(x.EditableSpec()) //nolint:errchkjson // It was decoded from JSON.
-	}
 }
-
-// RootSpec returns the editable spec of the baseline as JSON, or nil if the XR was composed.
-func (q *Queue) RootSpec() []byte { return q.rootSpec }
 
 // Update replaces the queue's content with the objects that a pipeline does not desire. Call it after
 // each complete pipeline run, even if there are none. An object that was already undesired keeps its state.
@@ -151,7 +134,7 @@ func (q *Queue) Update(undesired []types.UID, revision string) {
 		p.New = !known
 		q.pending[uid] = p
 	}
-	q.edited, q.reselected, q.changes, q.trigger, q.revision = false, false, Changes{}, Trigger{}, revision
+	q.edited, q.reselected, q.trigger, q.revision = false, false, Trigger{}, revision
 	q.stalled, q.interrupted = q.stalled && len(undesired) > 0, false
 }
 

@@ -111,6 +111,7 @@ func statusOf(out pipeline.Output) Status {
 	}
 	delete(s.Fields, "conditions")
 	delete(s.Fields, xr.FieldDeletionHolds)
+	delete(s.Fields, xr.FieldRecords)
 	delete(s.Fields, "lastHandledReconcileAt")
 	if ready := composite.GetReady(); ready == fnv1.Ready_READY_TRUE || ready == fnv1.Ready_READY_FALSE {
 		s.Ready = ptr.To(ready == fnv1.Ready_READY_TRUE)

@@ -18,7 +18,6 @@ import (
 // holdNames omits the grace period, which only delays a deletion.
 var holdNames = map[deletion.Kind]string{
 	deletion.IncompleteInputs: "IncompleteInputs", deletion.InUse: "InUse", deletion.Shared: "Shared", deletion.Protected: "Protected",
-	deletion.Rollout: "Rollout",
 }
 
 // Decide sets and returns the Decision on the undesired objects, which correspond to the candidates. It

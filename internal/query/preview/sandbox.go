@@ -12,7 +12,6 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/client-go/dynamic"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
@@ -64,8 +63,6 @@ type Sandbox struct {
 	facts    deletion.Input
 	// The Reconciler sets ConditionsChange if the status of Ready or of a function's condition would change.
 	ConditionsChange bool
-	// The Reconciler sets Kept to composer.Output.Kept.
-	Kept sets.Set[types.UID]
 
 	// controller is the running controller of the kind, and may only be read from. It is nil in a
 	// rehearsal, and for a nested XR or claim whose controller does not run in this process.

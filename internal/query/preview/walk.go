@@ -66,8 +66,6 @@ type walk struct {
 	external []string
 	// revisions holds the Sandbox.Revision of XRs.
 	revisions map[objectKey]string
-	// shallow keeps visit from following the writes to nested XRs.
-	shallow bool
 }
 
 // preview predicts the next reconcile of the tree's members and of the XRs that they would change.
@@ -130,7 +128,7 @@ func (w *walk) visit(ctx context.Context, key objectKey, path []queryv1alpha1.Ob
 	own := len(w.results)
 	w.results = append(w.results, r)
 	for _, child := range changed {
-		if w.kinds[child.Kind] != nil && !w.shallow {
+		if w.kinds[child.Kind] != nil {
 			w.visit(ctx, child, path)
 		}
 	}
@@ -363,13 +361,14 @@ func withoutStatus(obj *unstructured.Unstructured) map[string]any {
 	return view
 }
 
-// onlyStatus returns the status of an XR without its conditions and their generation.
+// onlyStatus returns the status of an XR without its records, its conditions and their generation.
 func onlyStatus(obj *unstructured.Unstructured) map[string]any {
 	stored, _ := obj.Object["status"].(map[string]any)
 	status := map[string]any{}
 	maps.Copy(status, stored)
 	delete(status, "conditions")
 	delete(status, "observedGeneration")
+	delete(status, xr.FieldRecords)
 	return map[string]any{"status": status}
 }
 

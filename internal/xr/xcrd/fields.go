@@ -62,6 +62,7 @@ func claimSpecFields(deletePolicy *v1.CompositeDeletePolicy) map[string]extv1.JS
 func statusFields(scope v1.Scope) map[string]extv1.JSONSchemaProps {
 	fields := map[string]extv1.JSONSchemaProps{
 		"conditions":    conditions(),
+		"crosswatch":    records(),
 		"deletionHolds": deletionHolds(),
 		"lastHandledReconcileAt": {
 			Type:        "string",
@@ -87,10 +88,26 @@ func statusFields(scope v1.Scope) map[string]extv1.JSONSchemaProps {
 	return fields
 }
 
+// records returns the schema of xr.Records.
+func records() extv1.JSONSchemaProps {
+	deletion := object("", nil, stringFields("apiVersion", "kind", "namespace", "name", "uid", "resourceName", "of", "effect", "state", "startedAt", "dueAt"))
+	deletion.Properties["protected"] = extv1.JSONSchemaProps{Type: "boolean"}
+	return object("The facts that rollouts and the kubectl plugin read. The XR's pipeline does not receive them.", nil, map[string]extv1.JSONSchemaProps{
+		"deletions": {
+			Type:        "array",
+			Description: "The pending, held and latest completed deletions of this XR and its nested XRs.",
+			Items:       &extv1.JSONSchemaPropsOrArray{Schema: &deletion},
+		},
+		"healthLostAt": {Type: "string", Description: "When the Healthy condition last stopped being True."},
+		"revision": object("The revision that the XR uses under a RolloutPolicy, and how the XR got it.", nil,
+			stringFields("name", "content", "reason", "from", "leftAt", "startedAt", "checksum")),
+	})
+}
+
 // deletionHolds returns the schema of a list of xr.Hold.
 func deletionHolds() extv1.JSONSchemaProps {
 	id := []string{"apiVersion", "kind", "namespace", "name", "uid"}
-	resource := object("", nil, stringFields(slices.Concat(id, []string{"resourceName", "composition", "below", "reason", "since", "rolloutOf", "effect"})...))
+	resource := object("", nil, stringFields(slices.Concat(id, []string{"resourceName", "composition", "below", "reason", "effect"})...))
 	resource.Properties["shared"] = extv1.JSONSchemaProps{Type: "boolean"}
 	hold := object("", nil, stringFields("id", "composition"))
 	hold.Properties["xr"] = object("", nil, stringFields(id...))

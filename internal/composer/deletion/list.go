@@ -1,0 +1,105 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package deletion
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/crosswatch-io/crosswatch/internal/xr"
+)
+
+// These limits keep the status of an XR writable.
+const (
+	// maxDone limits an XR's own completed deletions.
+	maxDone = 10
+	// maxNested limits the deletions that an XR repeats for the XRs below it.
+	maxNested = 100
+)
+
+// A Listing holds the facts from which an XR lists its deletions, after a complete pipeline run.
+type Listing struct {
+	// Stored is the list in the XR's status.
+	Stored   []xr.Deletion
+	Decision Decision
+	// Remaining has the XR's composed resources that are neither deleted nor terminating.
+	Remaining   []*unstructured.Unstructured
+	Now         time.Time
+	GracePeriod time.Duration
+}
+
+// Deletions returns the next value of xr.Records.Deletions.
+func (l Listing) Deletions() []xr.Deletion {
+	own, remaining := map[types.UID]xr.Deletion{}, sets.New[types.UID]()
+	for _, d := range l.Stored {
+		if d.Of == "" {
+			own[d.UID] = d
+		}
+	}
+	for _, obj := range l.Remaining {
+		remaining.Insert(obj.GetUID())
+	}
+	var open, done []xr.Deletion
+	for _, v := range l.Decision.Verdicts {
+		d := l.Decision.describe(v)
+		d.StartedAt = cmp.Or(own[d.UID].StartedAt, metav1.NewMicroTime(l.Now))
+		d.DueAt = metav1.NewMicroTime(d.StartedAt.Add(l.GracePeriod))
+		if own[d.UID] = d; remaining.Has(d.UID) {
+			open = append(open, d)
+		}
+	}
+	for _, d := range own {
+		if d.State = xr.DeletionDone; !remaining.Has(d.UID) {
+			done = append(done, d)
+		}
+	}
+	// An unlisted resource is not deleted, so held ones must not take the place of those that can go.
+	isHeld := map[xr.DeletionState]int{xr.DeletionHeld: 1, xr.DeletionAwaitsPrune: 1}
+	slices.SortStableFunc(open, func(a, b xr.Deletion) int { return isHeld[a.State] - isHeld[b.State] })
+	return slices.Concat(open[:min(len(open), MaxListed)], latest(done, maxDone), latest(l.nested(), maxNested))
+}
+
+// nested omits the unfinished deletions of a paused XR, for which a rollout would wait forever.
+func (l Listing) nested() (all []xr.Deletion) {
+	for _, obj := range l.Remaining {
+		x := xr.New(obj, false)
+		for _, d := range x.Records().Deletions {
+			if d.Of = cmp.Or(d.Of, xr.IDOf(obj).String()); d.State == xr.DeletionDone || !x.Paused() {
+				all = append(all, d)
+			}
+		}
+	}
+	return all
+}
+
+// latest returns the n deletions that started last, in a stable order. It reorders the list.
+func latest(list []xr.Deletion, n int) []xr.Deletion {
+	slices.SortStableFunc(list, func(a, b xr.Deletion) int {
+		return cmp.Or(b.StartedAt.Compare(a.StartedAt.Time), cmp.Compare(a.UID, b.UID))
+	})
+	return list[:min(len(list), n)]
+}
+
+func (d Decision) describe(v Verdict) xr.Deletion {
+	top := v.Resources[0]
+	entry := xr.Deletion{ObjectID: top.ObjectID, ResourceName: top.ResourceName, Effect: top.Effect, State: xr.DeletionPending}
+	for _, r := range v.Resources {
+		if r.Reason == xr.HoldProtected && (!entry.Protected || r.Effect == xr.EffectDestroys) {
+			entry.Effect, entry.Protected = r.Effect, true
+		}
+	}
+	switch {
+	case v.NeedsConsent && !d.Confirmed:
+		entry.State = xr.DeletionAwaitsPrune
+	case v.IsHeld():
+		entry.State = xr.DeletionHeld
+	}
+	return entry
+}

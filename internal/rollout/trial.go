@@ -1,0 +1,224 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package rollout
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
+
+	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/internal/event"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
+)
+
+// maxBusyDelay limits how long a trial waits for reconciles, because some XRs are never at rest.
+const maxBusyDelay = 30 * time.Second
+
+// A trial holds what one decision sees of a changed XR that has not passed.
+type trial struct {
+	// consumers are those that count. awaited is the least healthy one that has to recover, or nil.
+	consumers []Consumer
+	awaited   *Consumer
+	// deletions are those that keep the XR from passing.
+	deletions []observed
+	wait      v1alpha1.RolloutWait
+}
+
+// An observed is a deletion in the status of an XR.
+type observed struct {
+	xr.Deletion
+
+	in       v1alpha1.RolloutObject
+	tenant   string
+	approved bool
+}
+
+func isUnapproved(o observed) bool { return !o.approved }
+
+// hasTrial reports whether the member has to pass after a move with the reason.
+func (d *decision) hasTrial(m *member, reason string) bool {
+	a := d.approval()
+	return !m.excluded && !a.Full && (reason == v1alpha1.ReasonCanary || wasUnhealthy(reason) && !a.AllowUnhealthy)
+}
+
+// observe fills in the member's trial. Whatever goes wrong in it counts, because no status records a cause.
+func (d *decision) observe(m *member) {
+	move := m.move
+	if move.AfterTrial {
+		return
+	}
+	if move.SettledAt != nil && timeOf(move.SettledAt).Before(latest(d.Since, m.HealthLostAt)) {
+		move.SettledAt = nil
+	}
+	for _, c := range m.Consumers {
+		if move.WithConsumers && !c.Paused && !c.Deleting && !d.Policy.Excludes(c.Tenant) {
+			d.observeConsumer(m, c)
+		}
+	}
+	if d.Converged { // Before that, the awaited consumer may not be cached.
+		move.Consumer, move.WithConsumers = m.awaitedObject(), move.WithConsumers && (!d.status.ConsumersPassed || m.awaited != nil || len(m.deletions) > 0)
+	}
+	m.deletions = append(d.deletionsIn(move, v1alpha1.RolloutObject{RolloutXR: m.RolloutXR}, m.Standing), m.deletions...)
+}
+
+func (d *decision) observeConsumer(m *member, c Consumer) {
+	m.consumers, m.deletions = append(m.consumers, c), append(m.deletions, d.deletionsIn(m.move, c.XR, c.Standing)...)
+	wasAwaited := m.move.Consumer != nil && *m.move.Consumer == c.XR
+	if c.Unhealthy && (wasAwaited || isWhileSettling(m.move, c.HealthLostAt)) && (m.awaited == nil || c.Health == Failing && m.awaited.Health != Failing) {
+		m.awaited = &c
+	}
+}
+
+func (t *trial) awaitedObject() *v1alpha1.RolloutObject {
+	if t.awaited == nil {
+		return nil
+	}
+	return new(t.awaited.XR)
+}
+
+// isWhileSettling reports whether the time is between the move and the end of its settling. Later events do
+// not prolong a trial, so that busy tenants cannot keep it from ending.
+func isWhileSettling(move *v1alpha1.RolloutMove, at time.Time) bool {
+	return !at.Before(move.StartedAt.Time) && (move.SettledAt == nil || !at.After(move.SettledAt.Time))
+}
+
+// deletionsIn returns an XR's unapproved deletions since the move, and the approved ones that have yet to happen.
+func (d *decision) deletionsIn(move *v1alpha1.RolloutMove, in v1alpha1.RolloutObject, s Standing) (found []observed) {
+	for _, deletion := range s.Deletions {
+		o := observed{Deletion: deletion, in: in, tenant: s.Tenant, approved: d.Policy.AllowsDeletion(deletion.ResourceName)}
+		switch at := o.StartedAt.Time; {
+		case at.Before(move.StartedAt.Time):
+		case o.State == xr.DeletionDone && (o.approved || at.Before(timeOf(d.status.ResumedAt))):
+		case o.approved && (o.State == xr.DeletionAwaitsPrune || !isWhileSettling(move, at)):
+		default:
+			found = append(found, o)
+		}
+	}
+	return found
+}
+
+// culprit returns the awaited consumer if it is less healthy than the member itself, or nil.
+func (m *member) culprit() *Consumer {
+	if c := m.awaited; c != nil && m.Health != Failing && (c.Health == Failing || !m.Unhealthy) {
+		return c
+	}
+	return nil
+}
+
+// verdict returns the health of the member together with the consumers in its trial.
+func (m *member) verdict() Health {
+	switch c := m.culprit(); {
+	case c == nil:
+		return m.Health
+	case c.Health == Failing:
+		return Failing
+	}
+	return Pending
+}
+
+// passes reports whether the trial has ended. It fails a move whose XR or consumer is not healthy in time.
+func (d *decision) passes(m *member) bool {
+	move := m.move
+	d.recordFailure(m)
+	switch settled := d.recordSettling(m); {
+	case move.FailingSince != nil:
+		end := move.FailingSince.Add(d.settlingTime())
+		if m.await(m.describeHealth("recover"), end); move.Failure == "" && d.isOver(m, end) {
+			fail(move, v1alpha1.ReasonUnhealthy)
+		}
+	case m.Health != Healthy:
+		d.awaitInTime(m, m.describeHealth("become healthy"))
+	case len(m.deletions) > 0:
+		d.awaitDeletion(m)
+	case move.SettledAt == nil:
+		m.await("XR "+m.Key()+" to stay healthy for the settling time", settled)
+	case m.awaited != nil:
+		d.awaitInTime(m, m.describeHealth("become healthy"))
+	default:
+		d.status.ConsumersPassed = d.status.ConsumersPassed || len(m.consumers) > 0
+		return true
+	}
+	return false
+}
+
+func (d *decision) recordFailure(m *member) {
+	move, health := m.move, m.verdict()
+	if health == Healthy || health == Pending && move.Recovering {
+		move.FailingSince, move.Recovering = nil, false
+	}
+	if health == Failing && move.FailingSince == nil {
+		move.FailingSince, move.Suspect = d.timestamp(), true
+		if move.Failure == "" {
+			d.status.SoakStartedAt = nil
+		}
+	}
+}
+
+// recordSettling returns when the settling time ends. Only the member's own health and a restart start it again.
+func (d *decision) recordSettling(m *member) time.Time {
+	move := m.move
+	if m.Unhealthy || m.HealthLostAt.After(timeOf(move.HealthySince)) {
+		move.HealthySince, move.SettledAt = nil, nil
+	}
+	if m.Health != Healthy {
+		return time.Time{}
+	}
+	move.HealthySince = cmp.Or(move.HealthySince, d.timestamp())
+	end := latest(move.HealthySince.Time, d.Since).Add(d.settlingTime())
+	if move.SettledAt == nil && d.isOver(m, end) {
+		move.SettledAt = d.timestamp()
+	}
+	return end
+}
+
+// isOver reports whether the time has come, and the XRs of the trial have reacted to the changes until now.
+func (d *decision) isOver(m *member, end time.Time) bool {
+	isBusy := m.Busy || slices.ContainsFunc(m.consumers, func(c Consumer) bool { return c.Busy })
+	return d.hasElapsed(end, 0) && (!isBusy || d.hasElapsed(latest(end, d.Since), maxBusyDelay) || d.hasElapsed(d.now, pollDelay))
+}
+
+// awaitDeletion applies the progress deadline only to an approved deletion that is held. Any other ends by
+// itself, or halts the rollout.
+func (d *decision) awaitDeletion(m *member) {
+	o := m.deletions[0]
+	what := fmt.Sprintf("the deletion of resource %q in XR %s", o.ResourceName, o.in.Key())
+	if o.approved && o.State == xr.DeletionHeld {
+		d.awaitInTime(m, what+", which is held")
+		return
+	}
+	m.move.WaitingSince = nil
+	m.await(what, o.DueAt.Time)
+}
+
+// awaitInTime fails the move once its progress deadline has passed.
+func (d *decision) awaitInTime(m *member, what string) {
+	move := m.move
+	move.WaitingSince = cmp.Or(move.WaitingSince, d.timestamp())
+	end := d.deadline(latest(move.WaitingSince.Time, timeOf(move.HealthySince), timeOf(move.SettledAt)))
+	if m.await(what, end); move.Failure == "" && d.hasElapsed(end, 0) {
+		fail(move, v1alpha1.ReasonDeadlineExceeded)
+	}
+}
+
+func (t *trial) await(what string, until time.Time) {
+	t.wait = v1alpha1.RolloutWait{For: event.Truncate(what, maxCause), Until: new(metav1.NewTime(until).Rfc3339Copy())}
+}
+
+func (m *member) describeHealth(verb string) string {
+	subject, cause := "XR "+m.Key(), m.Cause
+	if c := m.culprit(); c != nil {
+		subject, cause = fmt.Sprintf("%s %s, a consumer of XR %s,", c.XR.Kind, c.XR.Key(), m.Key()), c.Cause
+	}
+	return strings.TrimSuffix(fmt.Sprintf("%s to %s: %s", subject, verb, cause), ": ")
+}
+
+func (d *decision) settlingTime() time.Duration {
+	return ptr.Deref(d.spec.SettlingTime, metav1.Duration{}).Duration
+}
