@@ -118,8 +118,8 @@ func (env *handbackEnv) dropPolicy(xrs ...*unstructured.Unstructured) {
 	env.rollout.ForceDelete(env.rollout.Policy)
 	for _, x := range xrs {
 		env.Eventually("a reconcile without the policy", func() (bool, string) {
-			c := env.Condition(x, commonv1.TypeRevisionAssigned)
-			return len(c) == 0, fmt.Sprint(c)
+			record := xr.New(env.Get(x), false).Records().Revision
+			return record.Name == "", fmt.Sprint(record)
 		})
 	}
 }

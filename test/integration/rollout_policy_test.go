@@ -14,7 +14,6 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
-	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/test/framework"
@@ -51,13 +50,13 @@ func TestRolloutHoldsOnMistakesUntilThePolicyIsGone(t *testing.T) {
 	env.Wait(v1alpha1.ReasonRolloutPaused)
 	expectWrites("")
 
-	env.WaitCondition(xrs.XR(0), commonv1.TypeRevisionAssigned, "True", v1alpha1.ReasonNotMoved)
+	env.Eventually("the revision record", env.HasField(xrs.XR(0), v1alpha1.ReasonNotMoved, "status", "crosswatch", "revision", "reason"))
 	env.Must(env.Client.Delete(t.Context(), env.Policy))
 	env.MergePatch(env.Policy, `{"metadata": {"finalizers": null}}`)
 	env.WaitSizes("m,m,m")
-	xrs.Eventually("the removal of the condition", func(xr *unstructured.Unstructured) (bool, string) {
-		c := framework.FindCondition(xr, commonv1.TypeRevisionAssigned)
-		return len(c) == 0, fmt.Sprint(c)
+	xrs.Eventually("the removal of the record", func(xr *unstructured.Unstructured) (bool, string) {
+		record, found, _ := unstructured.NestedMap(xr.Object, "status", "crosswatch", "revision")
+		return !found, fmt.Sprint(record)
 	})
 }
 
