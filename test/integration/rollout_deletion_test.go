@@ -7,8 +7,6 @@ package integration
 
 import (
 	"fmt"
-	"slices"
-	"strconv"
 	"strings"
 	"testing"
 
@@ -33,7 +31,7 @@ func (env *releaseEnv) createEnvironment(data string) *unstructured.Unstructured
 	return config
 }
 
-func TestRolloutKeepsWhatAWithheldRevisionDesires(t *testing.T) {
+func TestRolloutLosesNoProtectedDataToARenamedInput(t *testing.T) {
 	t.Parallel()
 	// rename ships a release that renames a key in both the EnvironmentConfig and the template.
 	rename := func(env *releaseEnv, bucket, text string) {
@@ -46,11 +44,11 @@ func TestRolloutKeepsWhatAWithheldRevisionDesires(t *testing.T) {
 		env.Settle()
 		env.Resume() // Under load, the two edits can be more than the grace period apart.
 		env.expectUpdated(1, v1alpha1.ReasonApprovalRequired)
-		env.waitDeletions("data Kept 1")
+		env.waitDeletions("data AwaitsPrune 1")
 		env.expectKept()
 
 		env.Abort(target)
-		env.waitDeletions("data Kept 2")
+		env.waitDeletions("data AwaitsPrune 2")
 		env.expectKept()
 
 		env.MergePatch(env.Policy, `{"spec": {"abort": null, "steps": null}}`)
@@ -59,38 +57,72 @@ func TestRolloutKeepsWhatAWithheldRevisionDesires(t *testing.T) {
 		env.data.expectData(env.buckets...)
 	}
 	const id = `value: "{{environment "before"}}"`
-	withEachProtection(t, "direct", func(env *releaseEnv) { rename(env, "data", lineIf(`environment "before"`, dataLine)) })
-	withEachProtection(t, "status", func(env *releaseEnv) { rename(env, "data", "status: {"+id+"}\n"+lineIf(`xr "status.value"`, dataLine)) })
-	withEachProtection(t, "nested", func(env *releaseEnv) {
+	t.Run("direct", func(t *testing.T) {
+		rename(newReleaseEnv(t, buckettest.BucketKind), "data", lineIf(`environment "before"`, dataLine))
+	})
+	t.Run("status", func(t *testing.T) {
+		rename(newReleaseEnv(t, buckettest.BucketKind), "data", "status: {"+id+"}\n"+lineIf(`xr "status.value"`, dataLine))
+	})
+	t.Run("nested", func(t *testing.T) {
+		env := newReleaseEnv(t, buckettest.BucketKind)
 		rename(env, "nested-data", nestedLine(env.composition("inner", lineIf(`xr "spec.value"`, dataLine)), id))
 	})
 }
 
-func TestRolloutAllowsDeletionsThatItDoesNotCause(t *testing.T) {
+func TestRolloutAtAManualStepNeitherHoldsNorHaltsForRemovedAccess(t *testing.T) {
 	env := newReleaseEnv(t, buckettest.CacheKind)
 	config := env.createEnvironment("db-0: set, db-1: set")
-	data, replica := lineIf(`environment (xr "metadata.name")`, dataLine), lineIf(`not (xr "spec.small")`, `replica: {{mr "replica" ""}}`)
-	env.composition("main", versionLine("a"), data, replica)
-	env.start("data", "replica")
+	lines := strings.Join([]string{
+		lineIf(`environment (xr "metadata.name")`, `login: {{mr "login" ""}}`),
+		lineIf(`not (xr "spec.small")`, `replica: {{mr "replica" ""}}`),
+		`status: {value: "{{xr "spec.revoked"}}"}`, lineIf(`not (xr "status.value")`, `role: {{mr "role" ""}}`),
+	}, "\n")
+	env.composition("main", versionLine("a"), dataLine, lines)
+	env.start("data", "login", "replica", "role")
 	env.Govern(canaryThenApproval)
-	target := env.release(versionLine("b"), data, replica)
+	target := env.release(versionLine("b"), dataLine, lines)
 	env.expectUpdated(1, v1alpha1.ReasonApprovalRequired)
 
-	t.Log("Both revisions omit a resource of the waiting XR.")
-	env.MergePatch(config, `{"data": {"db-1": null}}`)
-	env.expectLost("db-1-data")
+	t.Log("The canary and the waiting XR follow a change to a required object.")
+	env.MergePatch(config, `{"data": null}`)
+	env.expectLost("db-0-login", "db-1-login")
 
-	t.Log("Tenants scale down the canary and the waiting XR.")
-	env.MergePatch(env.app("db-0"), `{"spec": {"small": "true"}}`)
-	env.MergePatch(env.app("db-1"), `{"spec": {"small": "true"}}`)
-	env.expectLost("db-0-replica", "db-1-replica")
+	t.Log("They follow an edit that takes one reconcile, and one that takes two.")
+	for field, suffix := range map[string]string{"small": "replica", "revoked": "role"} {
+		env.MergePatch(env.app("db-0"), `{"spec": {%q: "true"}}`, field)
+		env.MergePatch(env.app("db-1"), `{"spec": {%q: "true"}}`, field)
+		env.expectLost("db-0-"+suffix, "db-1-"+suffix)
+	}
 	env.Approve(target, 2)
 	env.expectUpdated(2, v1alpha1.ReasonRolloutComplete)
 }
 
-// One reconcile can see both a user's edit and the new revision. Only what the former revision omits too
-// follows the edit.
-func TestRolloutSeparatesAnEditFromASimultaneousMove(t *testing.T) {
+func TestRolloutOfABrokenRevisionDelaysNoDeletion(t *testing.T) {
+	env := newReleaseEnv(t, buckettest.CacheKind)
+	grant := lineIf(`not (xr "spec.revoked")`, `grant: {{mr "grant" ""}}`)
+	env.composition("main", dataLine, grant)
+	env.start("data", "grant")
+	env.Govern(oneCanary)
+	broken := env.release("{{fatal}}", dataLine, grant)
+	env.expectUpdated(0, v1alpha1.ReasonTooManyFailures, v1alpha1.ReasonPreviewFailed)
+
+	t.Log("Tenants remove a user during the halt, and after an abort.")
+	env.MergePatch(env.app("db-0"), `{"spec": {"revoked": "true"}}`)
+	env.expectLost("db-0-grant")
+	env.Abort(broken)
+	env.MergePatch(env.app("db-1"), `{"spec": {"revoked": "true"}}`)
+	env.expectLost("db-1-grant")
+
+	t.Log("The fix drops a resource, which needs an approval but no prune.")
+	env.release(versionLine("a"), grant)
+	env.expectUpdated(0, v1alpha1.ReasonWouldDelete, `2 objects of resource "data"`, "skip a revision")
+	env.ApproveDeletions("data")
+	env.expectUpdated(2, v1alpha1.ReasonRolloutComplete)
+	env.expectLost("db-0-data", "db-1-data")
+}
+
+// One reconcile can see both a user's edit and the new revision. A trial counts the deletions of both.
+func TestRolloutHaltsForAnEditThatCoincidesWithAMove(t *testing.T) {
 	t.Parallel()
 	replica := lineIf(`not (xr "spec.small")`, `replica: {{mr "replica" ""}}`)
 	// The omission of the data is one that no preview before the move shows.
@@ -109,41 +141,36 @@ func TestRolloutSeparatesAnEditFromASimultaneousMove(t *testing.T) {
 			}
 		}},
 	} {
-		for outcome, isFaulty := range map[string]string{"completes": "", "halts": "true"} {
-			t.Run(name+" "+outcome, func(t *testing.T) {
-				env := newReleaseEnv(t, buckettest.CacheKind)
-				template := tc.template(env)
-				env.composition("main", template("a", dataLine)...)
-				env.start(tc.buckets+"data", tc.buckets+"replica")
-				env.Govern(canaryThenApproval)
-				target := env.release(template("b", faulty)...)
-				env.expectUpdated(1, v1alpha1.ReasonApprovalRequired)
+		t.Run(name, func(t *testing.T) {
+			env := newReleaseEnv(t, buckettest.BucketKind)
+			template := tc.template(env)
+			env.composition("main", template("a", dataLine)...)
+			env.start(tc.buckets+"data", tc.buckets+"replica")
+			env.Govern(canaryThenApproval)
+			target := env.release(template("b", faulty)...)
+			env.expectUpdated(1, v1alpha1.ReasonApprovalRequired)
+			env.setSettlingTime("1h")
 
-				resume := env.suspend(tc.busy)
-				env.MergePatch(env.app("db-1"), `{"spec": {"small": "true", "faulty": %q}}`, isFaulty)
-				env.Approve(target, 2)
-				env.Eventually("the move", func() (bool, string) {
-					s := env.Current().Status
-					return slices.ContainsFunc(s.Moves, func(m v1alpha1.RolloutMove) bool {
-						return m.Name == "db-1" && (m.Name == tc.busy || m.ArrivedAt != nil)
-					}), fmt.Sprintf("%+v with %v", s.Moves, s.GetCondition(v1alpha1.TypeRolledOut))
-				})
-				resume()
+			resume := env.suspend(tc.busy)
+			env.MergePatch(env.app("db-1"), `{"spec": {"small": "true", "faulty": "true"}}`)
+			env.Approve(target, 2)
+			env.waitMove("db-1", "the move", func(m v1alpha1.RolloutMove) bool { return m.Name == tc.busy || m.ArrivedAt != nil })
+			resume()
+			env.waitDeletions("data Halts 1", "replica Halts 1")
 
-				env.expectLost("db-1-" + tc.buckets + "replica")
-				if isFaulty == "" {
-					env.expectUpdated(2, v1alpha1.ReasonRolloutComplete)
-					return
-				}
-				env.waitDeletions("data Halts 1")
-				env.data.expectData(env.buckets...)
-			})
-		}
+			t.Log("Approvals end the halt, and release no protected resource.")
+			env.ApproveDeletions("replica")
+			env.waitDeletions("data Halts 1", "replica AwaitsPrune 1")
+			env.ApproveDeletions("data")
+			env.setSettlingTime("1s")
+			env.expectUpdated(2, v1alpha1.ReasonRolloutComplete, "prune")
+			env.data.expectData(env.buckets...)
+		})
 	}
 }
 
-func TestRolloutHoldsWhatAnEditedConsumerOmitsBecauseOfAMove(t *testing.T) {
-	env := newReleaseEnv(t, buckettest.CacheKind)
+func TestRolloutHaltsForTheOmissionsOfABusyConsumer(t *testing.T) {
+	env := newReleaseEnv(t, buckettest.BucketKind)
 	network := env.composition("network", outputLine)
 	env.CreateXRs(framework.AppKind, "network-db", 2, func(int) map[string]any { return framework.ComposedBy(network.Name) })
 	env.composition("reader", lineIf(`app (print "network-" (xr "metadata.name")) "status.value"`, dataLine),
@@ -158,17 +185,17 @@ func TestRolloutHoldsWhatAnEditedConsumerOmitsBecauseOfAMove(t *testing.T) {
 	env.Eventually("the canary to lose its output", env.HasField(env.app("network-db-0"), "", "status", "value"))
 	resume()
 
-	env.expectLost("db-0-replica")
-	env.waitDeletions("data Halts 1")
+	env.waitDeletions("data Halts 1", "replica Halts 1")
+	env.expectUpdated(1, v1alpha1.ReasonWouldDelete)
 	env.data.expectData(env.buckets...)
 }
 
 // The canary loses its output only after the gate has passed it.
-func TestRolloutHoldsALateOmissionThatCoincidesWithAnEdit(t *testing.T) {
+func TestRolloutLosesNoProtectedDataToAnOmissionAfterTheTrial(t *testing.T) {
 	t.Parallel()
 	for _, suffix := range []string{"", "-nested"} {
 		t.Run("db-0"+suffix, func(t *testing.T) {
-			env := newReleaseEnv(t, buckettest.CacheKind)
+			env := newReleaseEnv(t, buckettest.BucketKind)
 			network := env.composition("network", outputLine)
 			env.CreateXRs(framework.AppKind, "network-db", 2, func(int) map[string]any { return framework.ComposedBy(network.Name) })
 			reader := env.composition("reader", lineIf(`app (print "network-" (slice (xr "metadata.name") 0 4)) "status.value"`, dataLine),
@@ -191,9 +218,9 @@ func TestRolloutHoldsALateOmissionThatCoincidesWithAnEdit(t *testing.T) {
 			env.Eventually("the canary to lose its output", env.HasField(env.app("network-db-0"), "", "status", "value"))
 			resume()
 
-			env.expectLost("db-0-" + prefix + "replica")
-			env.waitDeletions("data Halts 1")
-			env.data.expectData(env.buckets...)
+			env.data.waitHeld(env.app("db-0"), "data Protected Destroys", "replica Protected Destroys")
+			env.expectKept()
+			env.expectUpdated(1, v1alpha1.ReasonApprovalRequired)
 		})
 	}
 }
@@ -256,7 +283,7 @@ func TestRolloutLetsAnIrreversibleEditScaleDown(t *testing.T) {
 	env.expectUpdated(1, v1alpha1.ReasonApprovalRequired)
 }
 
-func TestRolloutKeepsWhatASkippedRevisionOrphans(t *testing.T) {
+func TestRolloutKeepsProtectedAndSharedDataThatASkippedRevisionOrphans(t *testing.T) {
 	t.Parallel()
 	soakOrphaning := func(env *releaseEnv, onDeletion string) {
 		env.composition("main", dataLine)
@@ -268,14 +295,15 @@ func TestRolloutKeepsWhatASkippedRevisionOrphans(t *testing.T) {
 	withEachProtection(t, "renamed", func(env *releaseEnv) {
 		soakOrphaning(env, "Halt")
 		env.Approve(env.release(`renamed: {{mr "data" ""}}`), 2)
-		env.Wait(v1alpha1.ReasonWouldDelete, `resource "data"`)
+		env.Wait(v1alpha1.ReasonWouldDelete, `resource "data"`, "get no Orphan policy from it: 1")
 		env.ApproveDeletions("data")
 		env.expectUpdated(2, v1alpha1.ReasonRolloutComplete, "prune")
 		env.prune("db-1")
 		env.data.waitHeld(env.app("db-1"))
 		env.expectKept()
 	})
-	withEachProtection(t, "removed", func(env *releaseEnv) {
+	t.Run("removed", func(t *testing.T) {
+		env := newReleaseEnv(t, buckettest.BucketKind)
 		soakOrphaning(env, v1alpha1.OnDeletionProceed)
 		env.Approve(env.release(versionLine("a")), 2)
 		env.expectUpdated(2, v1alpha1.ReasonRolloutComplete, "prune")
@@ -284,52 +312,55 @@ func TestRolloutKeepsWhatASkippedRevisionOrphans(t *testing.T) {
 	})
 }
 
-// The reconciler previews at most 20 skipped revisions, and any of the others may orphan the resource.
-func TestRolloutProtectsResourcesAfterTooManySkippedRevisions(t *testing.T) {
-	env := newReleaseEnv(t, buckettest.CacheKind)
-	env.composition("main", dataLine)
-	env.start("data")
-	env.Govern(canaryThenApproval + ", onDeletion: Proceed")
-	for i := range 21 {
-		env.release(dataLine, versionLine("v"+strconv.Itoa(i)))
-	}
-	env.Approve(env.release(versionLine("a")), 2)
-	env.expectUpdated(2, v1alpha1.ReasonRolloutComplete, "prune")
-	env.data.waitHeld(env.app("db-1"), "data Protected Destroys")
-	env.data.expectData("db-1-data")
-}
-
 const (
 	outputLine           = `status: {value: "{{xr "metadata.uid"}}"}`
 	misspelledOutputLine = `status: {value: "{{xr "metadata.iud"}}"}`
 )
 
-func TestRolloutHoldsADeletionThatNoPreviewShows(t *testing.T) {
+func TestRolloutHaltsForADeletionThatNoPreviewShows(t *testing.T) {
 	t.Parallel()
-	withEachProtection(t, "status", func(env *releaseEnv) {
-		data := lineIf(`xr "status.value"`, dataLine)
+	data := lineIf(`xr "status.value"`, dataLine)
+	halt := func(env *releaseEnv, lines ...string) string {
+		env.setSettlingTime("1h")
+		target := env.release(lines...)
+		env.expectUpdated(1, v1alpha1.ReasonWouldDelete, "During a trial", `1 object of resource "data"`, "db-0")
+		return target
+	}
+	withEachProtection(t, "below the canary", func(env *releaseEnv) {
+		inner := env.composition("inner", `status: {value: "{{xr "spec.value"}}"}`, data)
+		env.composition("main", nestedLine(inner, "value: set"))
+		env.start("nested-data")
+		env.Govern(oneCanary)
+		halt(env, nestedLine(inner, "valeu: set"))
+		env.expectOmitted("db-0-nested-data")
+		env.expectUpdated(1, v1alpha1.ReasonWouldDelete)
+	})
+	withEachProtection(t, "in the canary", func(env *releaseEnv) {
 		env.composition("main", outputLine, data)
 		env.start("data")
 		env.Govern(oneCanary)
-		halt := func(version string) string {
-			target := env.release(versionLine(version), misspelledOutputLine, data)
-			env.expectUpdated(1, v1alpha1.ReasonWouldDelete, `1 object of resource "data"`, "db-0")
-			return target
-		}
-		halt("a")
-		env.expectKept()
+		halt(env, versionLine("a"), misspelledOutputLine, data)
+		env.expectOmitted("db-0-data")
+		env.expectUpdated(1, v1alpha1.ReasonWouldDelete)
 
-		env.T.Log("A fix and an abort each end the hold.")
+		env.T.Log("A fix ends the halt.")
+		env.setSettlingTime("1s")
 		env.release(versionLine("b"), outputLine, data)
 		env.expectUpdated(2, v1alpha1.ReasonRolloutComplete)
-		env.Abort(halt("c"))
+		if env.kind != buckettest.BucketKind {
+			return
+		}
+
+		env.T.Log("An abort ends the hold.")
+		env.Abort(halt(env, versionLine("c"), misspelledOutputLine, data))
 		env.data.waitHeld(env.app("db-0"))
 		env.data.expectData(env.buckets...)
 
 		env.T.Log("A prune deletes the canary's resource, and approves no other.")
-		halt("d")
+		halt(env, versionLine("d"), misspelledOutputLine, data)
 		env.prune("db-0")
 		env.expectLost("db-0-data")
+		env.setSettlingTime("1s")
 		env.expectKept()
 		env.expectUpdated(1, v1alpha1.ReasonWouldDelete)
 	})
@@ -337,34 +368,108 @@ func TestRolloutHoldsADeletionThatNoPreviewShows(t *testing.T) {
 
 func TestRolloutHaltsWhenAConsumerIsHarmed(t *testing.T) {
 	t.Parallel()
-	misspell := func(env *releaseEnv, inner *v1.Composition, reason, cause string) {
+	misspell := func(env *releaseEnv, inner *v1.Composition) {
 		env.start("data")
 		env.Composition = inner
-		env.Govern(oneCanary)
+		env.Govern(oneCanary + ", settlingTime: 1h")
 		env.release(misspelledOutputLine)
-		env.expectUpdated(1, reason, cause)
-		env.expectKept()
-		env.release(outputLine, versionLine("a"))
+	}
+	fix := func(env *releaseEnv, canary string) {
+		env.setSettlingTime("1h")
+		target := env.release(outputLine, versionLine("a"))
+		env.waitMove(canary, "the consumers to recover", func(m v1alpha1.RolloutMove) bool {
+			return m.Revision == target && m.HealthySince != nil && m.FailingSince == nil
+		})
+		env.setSettlingTime("1s")
 		env.expectUpdated(2, v1alpha1.ReasonRolloutComplete)
 		env.data.waitHeld(env.app("db-0"))
 		env.data.expectData(env.buckets...)
 	}
+	expectDeletion := func(env *releaseEnv, inner *v1.Composition, canary string) {
+		misspell(env, inner)
+		env.Wait(v1alpha1.ReasonWouldDelete, `1 object of resource "data"`)
+		env.setSettlingTime("1s")
+		env.expectOmitted("db-0-data")
+		env.expectUpdated(1, v1alpha1.ReasonWouldDelete)
+		fix(env, canary)
+	}
+	expectFailure := func(env *releaseEnv, inner *v1.Composition, canary string) {
+		env.data.provider.Reject("size", "none")
+		misspell(env, inner)
+		env.waitMove(canary, "a consumer to fail", func(m v1alpha1.RolloutMove) bool { return m.FailingSince != nil })
+		env.setSettlingTime("1s")
+		env.Wait(v1alpha1.ReasonTooManyFailures, "its consumer App "+env.Namespace+"/db-0 ")
+		env.expectKept()
+		env.expectUpdated(1, v1alpha1.ReasonTooManyFailures)
+		fix(env, canary)
+	}
+	failUnless := func(value string) string {
+		return lineIf(value, sizedLine("s")+`{{else if observed "data" "kind"}}`+sizedLine("none"))
+	}
+	// fleet creates one XR "<name>-db-<i>" for each XR "db-<i>".
+	fleet := func(env *releaseEnv, name, line string) *v1.Composition {
+		c := env.composition(name, line)
+		env.CreateXRs(framework.AppKind, name+"-db", 2, func(int) map[string]any { return framework.ComposedBy(c.Name) })
+		return c
+	}
 	withEachProtection(t, "parent deletes", func(env *releaseEnv) {
 		inner := env.composition("inner", outputLine)
 		env.composition("parent", nestedLine(inner, ""), lineIf(`observed "nested" "status.value"`, dataLine))
-		misspell(env, inner, v1alpha1.ReasonWouldDelete, `1 object of resource "data"`)
-	})
-	withEachProtection(t, "parent breaks", func(env *releaseEnv) {
-		env.data.provider.Reject("size", "none")
-		inner := env.composition("inner", outputLine)
-		env.composition("parent", nestedLine(inner, ""), lineIf(`observed "nested" "status.value"`, sizedLine("s")+`{{else if observed "data" "kind"}}`+sizedLine("none")))
-		misspell(env, inner, v1alpha1.ReasonTooManyFailures, "its consumer")
+		expectDeletion(env, inner, "db-0-nested")
 	})
 	withEachProtection(t, "reader deletes", func(env *releaseEnv) {
-		inner := env.composition("inner", outputLine)
-		env.CreateXRs(framework.AppKind, "network-db", 2, func(int) map[string]any { return framework.ComposedBy(inner.Name) })
+		network := fleet(env, "network", outputLine)
 		env.composition("reader", lineIf(`app (print "network-" (xr "metadata.name")) "status.value"`, dataLine))
-		misspell(env, inner, v1alpha1.ReasonWouldDelete, `1 object of resource "data"`)
+		expectDeletion(env, network, "network-db-0")
+	})
+	t.Run("parent breaks", func(t *testing.T) {
+		env := newReleaseEnv(t, buckettest.BucketKind)
+		inner := env.composition("inner", outputLine)
+		env.composition("parent", nestedLine(inner, ""), failUnless(`observed "nested" "status.value"`))
+		expectFailure(env, inner, "db-0-nested")
+	})
+	t.Run("reader of a reader breaks", func(t *testing.T) {
+		env := newReleaseEnv(t, buckettest.BucketKind)
+		network := fleet(env, "network", outputLine)
+		fleet(env, "cluster", `status: {value: "{{app (print "network-" (slice (xr "metadata.name") 8)) "status.value"}}"}`)
+		env.composition("app", failUnless(`app (print "cluster-" (xr "metadata.name")) "status.value"`))
+		expectFailure(env, network, "network-db-0")
+	})
+}
+
+func TestRolloutFinishesWhileTenantsChangeConsumersAfterTheFirstTrial(t *testing.T) {
+	env := newReleaseEnv(t, buckettest.CacheKind)
+	shared := env.composition("shared", outputLine, versionLine("a"))
+	env.start()
+	route := func(name string) string {
+		return lineIf(`app "`+name+`" "status.value"`, name+`: {{mr "`+name+`" ""}}`)
+	}
+	router := env.CreateXR(framework.AppKind, "router", framework.ComposedBy(env.composition("router", route("db-0"), route("db-1")).Name))
+	consumer := env.CreateXR(framework.AppKind, "shop", framework.ComposedBy(env.composition("shop", versionLine(`"{{xr "spec.value"}}"`),
+		lineIf(`and (app "db-1" "status.value") (not (xr "spec.small"))`, `replica: {{mr "replica" ""}}`), lineIf(`xr "spec.value"`, "{{unready}}")).Name))
+	for _, bucket := range []string{"router-db-0", "router-db-1", "shop-replica"} {
+		env.data.provider.Write(bucket, "rows of "+bucket)
+		env.buckets = append(env.buckets, bucket)
+	}
+	env.data.waitHealthy(router)
+	env.data.waitHealthy(consumer)
+	env.MergePatch(env.app("db-1"), `{"spec": {"slow": "true"}}`)
+	env.Settle()
+	env.Composition = shared
+	env.Govern("maxInFlight: 1")
+	env.release(outputLine, versionLine("b"), lineIf(`xr "spec.slow"`, "{{unready}}"))
+	env.waitMove("db-1", "the second trial", func(m v1alpha1.RolloutMove) bool { return m.ArrivedAt != nil })
+
+	env.MergePatch(consumer, `{"spec": {"small": "true", "value": "0"}}`)
+	env.Delete(env.app("db-0"))
+	env.expectLost("shop-replica", "router-db-0")
+	env.MergePatch(env.app("db-1"), `{"spec": {"slow": null}}`)
+	edits := 0
+	env.Eventually("the rollout to finish between edits", func() (bool, string) {
+		edits++
+		env.MergePatch(consumer, `{"spec": {"value": "%d"}}`, edits)
+		s := env.Current().Status
+		return s.Phase == v1alpha1.RolloutComplete, fmt.Sprint(s.GetCondition(v1alpha1.TypeRolledOut))
 	})
 }
 
@@ -416,7 +521,7 @@ func TestRolloutWaitsForAnApprovedDeletion(t *testing.T) {
 	env.start("data")
 	env.Govern(oneCanary + ", onDeletion: Proceed")
 	env.release(versionLine("a"))
-	env.Wait(v1alpha1.ReasonWaitingForHealth, `"data" is pending`)
+	env.Wait(v1alpha1.ReasonWaitingForHealth, `the deletion of resource "data"`)
 	env.expectKept()
 	env.expectUpdated(1, v1alpha1.ReasonWaitingForHealth)
 
@@ -439,17 +544,17 @@ func TestRolloutDoesNotWaitForAPrune(t *testing.T) {
 	env.waitDeletions("data AwaitsPrune 1")
 }
 
-func TestRolloutHoldsMakeNoRequestWhenResponsesExpire(t *testing.T) {
-	env := newReleaseEnv(t, buckettest.CacheKind)
+func TestRolloutHaltMakesNoRequestWhenResponsesExpire(t *testing.T) {
+	env := newReleaseEnv(t, buckettest.BucketKind)
 	config := env.createEnvironment("before: set")
 	data, other := lineIf(`xr "status.value"`, dataLine), `other: {{mr "other" ""}}`
 	env.composition("main", "{{shortTTL}}", outputLine, data, lineIf(`environment "before"`, other))
 	env.start("data", "other")
-	env.Govern(oneCanary)
+	env.Govern(oneCanary + ", settlingTime: 1h")
 	env.release("{{shortTTL}}", misspelledOutputLine, data, other)
 	env.Wait(v1alpha1.ReasonWouldDelete)
 	env.MergePatch(config, `{"data": {"before": null}}`)
-	env.waitDeletions("data Halts 1", "other Kept 1")
+	env.waitDeletions("data Halts 1", "other AwaitsPrune 1")
 	env.Eventually("several pipeline runs without a request", func() (bool, string) {
 		requests := env.RecordObjectRequests()
 		calls := env.Server.TotalCalls()

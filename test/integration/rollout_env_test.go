@@ -107,8 +107,8 @@ func (env *releaseEnv) templateFuncs(req *fnv1.RunFunctionRequest, rsp *fnv1.Run
 		return value
 	}
 	require := func(s respond.Selector, path string) string {
-		respond.Require(rsp, s.Kind, s)
-		if found, _ := respond.Required(req, s.Kind); len(found) > 0 {
+		respond.Require(rsp, s.Name, s)
+		if found, _ := respond.Required(req, s.Name); len(found) > 0 {
 			return field(found[0], path)
 		}
 		return ""
@@ -126,7 +126,9 @@ func (env *releaseEnv) templateFuncs(req *fnv1.RunFunctionRequest, rsp *fnv1.Run
 			return require(respond.Selector{APIVersion: framework.AppKind.GroupVersion().String(), Kind: framework.AppKind.Kind, Namespace: env.Namespace, Name: name}, path)
 		},
 		"unready":  func() string { respond.Ready(rsp, fnv1.Ready_READY_FALSE); return "" },
+		"fatal":    func() string { respond.Fatal(rsp, "the template is broken"); return "" },
 		"shortTTL": func() string { respond.TTL(rsp, time.Second); return "" },
+		"uncached": func() string { respond.TTL(rsp, 0); return "" },
 		"resumed":  func() bool { respond.TTL(rsp, 0); return env.resumed.Load() },
 		"mr": func(suffix, fields string) (string, error) {
 			var spec map[string]any
@@ -218,6 +220,32 @@ func (env *releaseEnv) expectKept() {
 	env.T.Helper()
 	env.ExpectRest()
 	env.data.expectData(env.buckets...)
+}
+
+// expectOmitted checks that a protected bucket has survived its omission, or that an unprotected one is
+// the only loss.
+func (env *releaseEnv) expectOmitted(bucket string) {
+	env.T.Helper()
+	if env.kind == buckettest.CacheKind {
+		env.expectLost(bucket)
+	}
+	env.expectKept()
+}
+
+// setSettlingTime also applies to the current trials, so "1h" keeps them open at any speed.
+func (env *releaseEnv) setSettlingTime(d string) {
+	env.T.Helper()
+	env.MergePatch(env.Policy, `{"spec": {"settlingTime": %q}}`, d)
+}
+
+// waitMove waits until the policy lists a matching move of the XR.
+func (env *releaseEnv) waitMove(name, what string, matches func(v1alpha1.RolloutMove) bool) {
+	env.T.Helper()
+	env.Eventually(what, func() (bool, string) {
+		s := env.Current().Status
+		return slices.ContainsFunc(s.Moves, func(m v1alpha1.RolloutMove) bool { return m.Name == name && matches(m) }),
+			fmt.Sprintf("%+v with %v", s.Moves, s.GetCondition(v1alpha1.TypeRolledOut))
+	})
 }
 
 func (env *releaseEnv) expectUpdated(want int, reason string, words ...string) {

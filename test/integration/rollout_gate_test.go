@@ -9,8 +9,11 @@ import (
 	"testing"
 	"time"
 
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/buckettest"
 	"github.com/crosswatch-io/crosswatch/test/framework/pkgtest"
 	"github.com/crosswatch-io/crosswatch/test/framework/rollouttest"
 )
@@ -61,15 +64,19 @@ func TestRolloutHaltsAtTheCanaryAndCompletesWithAFix(t *testing.T) {
 }
 
 func TestRolloutPreviewPreventsWrites(t *testing.T) {
-	env, _ := newRolloutEnv(t, "size: s, backup: true")
+	env, xrs := newRolloutEnv(t, "size: s, backup: true")
 	expectWrites := env.RecordWrites()
 	env.Govern("maxInFlight: 5, steps: [{count: 1, soak: 1h}, {approval: Manual}]")
 
-	t.Log("A revision that changes only a label skips the steps.")
+	t.Log("A revision that changes only a label, and no XR, skips the soak and the Manual step.")
 	labeled := env.Retarget(func() { env.MergePatch(env.Composition, `{"metadata": {"labels": {"team": "storage"}}}`) })
 	if s := env.Wait(v1alpha1.ReasonRolloutComplete, labeled); s.Updated != 3 {
 		t.Errorf("%d XRs use the revision, want 3", s.Updated)
 	}
+	xrs.Eventually("the switch", func(xr *unstructured.Unstructured) (bool, string) {
+		name, _, _ := unstructured.NestedString(xr.Object, "spec", "crossplane", "compositionRevisionRef", "name")
+		return name == labeled, name
+	})
 	expectWrites("")
 
 	env.Publish("size: m, backup: true, fatal: true")
@@ -86,6 +93,24 @@ func TestRolloutPreviewPreventsWrites(t *testing.T) {
 	env.Wait(v1alpha1.ReasonSoaking)
 	env.Eventually("the approved deletion", env.Gone(env.ConfigMap("db-0", nil, nil)))
 	env.WaitSizes("m,s,s")
+}
+
+func TestRolloutOfAnAnnotationFollowsTheStepsIfItChangesXRs(t *testing.T) {
+	env := newReleaseEnv(t, buckettest.CacheKind)
+	env.composition("main", `disk: {apiVersion: `+framework.GadgetKind.GroupVersion().String()+`, kind: Gadget, metadata: {name: {{xr "metadata.name"}} },
+  spec: {size: "{{xr "spec.crossplane.compositionRevisionRef.name"}}"}}`)
+	env.start()
+	stable := env.Govern(canaryThenApproval)
+	target := env.Retarget(func() {
+		env.MergePatch(env.Composition, `{"metadata": {"annotations": {"example.org/commit": "next"}}}`)
+	})
+	env.Wait(v1alpha1.ReasonApprovalRequired)
+	env.ExpectRest()
+	env.WaitSizes(target + "," + stable)
+
+	env.Approve(target, 2)
+	env.Wait(v1alpha1.ReasonRolloutComplete, target)
+	env.WaitSizes(target + "," + target)
 }
 
 func TestRolloutApprovalOfDeletionsExpiresWithARevert(t *testing.T) {

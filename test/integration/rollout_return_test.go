@@ -57,6 +57,21 @@ func TestRolloutRollsBackUnlessThatWouldDelete(t *testing.T) {
 	env.WaitSizes("s,s,s")
 }
 
+func TestRolloutReturnsNoXRForAFailureAfterATrial(t *testing.T) {
+	env, xrs := newRolloutEnv(t, "size: s")
+	env.Govern("steps: [{count: 2}, {approval: Manual}], onFailure: Rollback")
+	env.Publish("size: m")
+	env.Wait(v1alpha1.ReasonApprovalRequired)
+
+	env.MergePatch(xrs.XR(0), `{"spec": {"size": "rejected"}}`)
+	env.Wait(v1alpha1.ReasonTooManyFailures, "db-0")
+	env.ExpectRest()
+	if s := env.Wait(v1alpha1.ReasonTooManyFailures); s.Updated != 2 {
+		t.Errorf("%d XRs use the target, want 2", s.Updated)
+	}
+	env.WaitSizes("rejected,m,s")
+}
+
 func TestRolloutFollowsEditsWhileItIsUnfinished(t *testing.T) {
 	env, _ := newRolloutEnv(t, "size: s")
 	stable := env.Govern("steps: [{count: 1, soak: 1h}]")

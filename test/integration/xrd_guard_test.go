@@ -8,6 +8,7 @@ package integration
 import (
 	"fmt"
 	"maps"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -19,6 +20,8 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
+	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/claimtest"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions"
@@ -201,7 +204,7 @@ func rangeOver(field string, nested map[string]any) functions.Handler {
 	}
 }
 
-func TestRefusedXRDHoldsDeletionsUnlessTheyFollowAnEdit(t *testing.T) {
+func TestRefusedXRDHoldsAllDeletions(t *testing.T) {
 	a := newGuardedAPI(t, v1.ScopeNamespaced)
 	nested := a.Object(framework.AppKind, "nested")
 	spec := framework.ComposedBy(a.Compose(framework.AppKind, "inner", rangeOver("databases", nil)))
@@ -209,31 +212,51 @@ func TestRefusedXRDHoldsDeletionsUnlessTheyFollowAnEdit(t *testing.T) {
 	renamed := a.serve("renamed", rangeOver("stores", spec))
 	a.install()
 	a.waitAccepted()
-	root := a.CreateXR(a.kind, "one", a.ParseYAML(`{databases: [orders, scratch]}`))
+	a.Create(&v1alpha1.ProtectionPolicy{ObjectMeta: metav1.ObjectMeta{Name: a.Namespace}, Spec: v1alpha1.ProtectionPolicySpec{
+		Protect: []v1alpha1.ProtectionRule{{Composition: a.composition.Name, ResourceName: "one-ledger"}},
+	}})
+	root := a.CreateXR(a.kind, "one", a.ParseYAML(`{databases: [orders, scratch, ledger]}`))
 	a.WaitReady(root, nested)
-	own, below := a.ConfigMap("one-orders", nil, nil), a.ConfigMap("nested-orders", nil, nil)
-	ownIntact, belowIntact := a.Intact(own, a.WaitUID(own)), a.Intact(below, a.WaitUID(below))
+	unprotected, intact := []string{"one-orders", "one-scratch", "nested-orders", "nested-scratch"}, map[string]framework.Check{}
+	for _, name := range append(unprotected, "one-ledger") {
+		resource := a.ConfigMap(name, nil, nil)
+		intact[name] = a.Intact(resource, a.WaitUID(resource))
+	}
+	waitHeld := func(item string) {
+		for _, x := range []*unstructured.Unstructured{root, nested} {
+			a.Eventually("the hold of "+item, func() (bool, string) {
+				all := xr.New(a.Get(x), false).Records().Deletions
+				return slices.ContainsFunc(all, func(d xr.Deletion) bool {
+					return d.Name == x.GetName()+"-"+item && d.State == xr.DeletionHeld
+				}), fmt.Sprint(all)
+			})
+			a.WaitCondition(x, "DeletionsHeld", "True", "InputsIncomplete")
+		}
+	}
 	a.updateSchema("databases", "stores")
 	a.waitRefused("spec.databases from 1 XR")
 	a.Settle()
 
-	t.Log("A user's edit deletes resources, also below a nested XR.")
+	t.Log("A user's edit deletes nothing, also below a nested XR.")
 	a.MergePatch(root, `{"spec":{"databases":["orders"]}}`)
-	a.Eventually("the deletion", a.Gone(a.ConfigMap("one-scratch", nil, nil)))
-	a.Eventually("the nested deletion", a.Gone(a.ConfigMap("nested-scratch", nil, nil)))
+	waitHeld("scratch")
 
-	t.Log("A Composition that expects the refused schema does not, even after a later edit.")
+	t.Log("Neither does a Composition that expects the refused schema, even after a later edit.")
 	framework.Update(a.Env, a.composition, func(c *v1.Composition) { c.Spec.Pipeline[0].FunctionRef.Name = renamed })
-	a.WaitCondition(root, "DeletionsHeld", "True", "InputsIncomplete")
-	a.WaitCondition(nested, "DeletionsHeld", "True", "InputsIncomplete")
+	waitHeld("orders")
 	a.MergePatch(root, `{"spec":{"value":"edited"}}`)
-	a.Consistently("the resource to be intact", framework.GracePeriod+time.Second, ownIntact)
-	a.Eventually("the nested resource to be intact", belowIntact)
+	a.Consistently("the resource to be intact", framework.GracePeriod+time.Second, intact["one-orders"])
+	for name, check := range intact {
+		a.Eventually(name+" to be intact", check)
+	}
 
 	t.Log("Only the XRD's status tells the nested XR that the hold has ended.")
 	a.allowErasure("spec.databases")
-	a.Eventually("the deletion", a.Gone(own))
-	a.Eventually("the nested deletion", a.Gone(below))
+	for _, name := range unprotected {
+		a.Eventually("the deletion of "+name, a.Gone(a.ConfigMap(name, nil, nil)))
+	}
+	a.WaitCondition(root, "DeletionsHeld", "True", "ResourcesProtected")
+	a.Eventually("the protected resource to be intact", intact["one-ledger"])
 }
 
 func TestRefusedXRDHoldsTheDeletionsOfItsConsumers(t *testing.T) {
