@@ -424,5 +424,3 @@ func (f *fixture) Scope(_ context.Context, _ schema.GroupVersionKind) (namespace
 func (f *fixture) Probe(_ context.Context, ref dependency.Reference, _ bool) (string, error) {
 	return ref.GVK.Version, nil
 }
-
-func (ungoverned) Forget(types.UID) {}

@@ -9,6 +9,11 @@ import (
 	"testing"
 	"time"
 
+	"github.com/google/go-cmp/cmp"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/crosswatch-io/crosswatch/internal/xr"
+
 	"github.com/go-logr/logr/funcr"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
@@ -83,5 +88,52 @@ func TestFailedPipelineRestartsGracePeriod(t *testing.T) {
 	}
 	if !deletesAfter(grace) {
 		t.Error("the resource was not deleted after the new grace period")
+	}
+}
+
+func TestDeletionIsStoredBeforeItHappens(t *testing.T) {
+	for _, grace := range []time.Duration{0, 10 * time.Second} {
+		t.Run(grace.String(), func(t *testing.T) {
+			f := newFixture()
+			f.reconciler.config.DeletionGracePeriod = grace
+			desired := map[string]*fnv1.Resource{"db": {Resource: toStruct(object{"apiVersion": "example.org/v1", "kind": "Thing"})}}
+			f.respond = func(*fnv1.RunFunctionRequest) *fnv1.RunFunctionResponse {
+				return &fnv1.RunFunctionResponse{Desired: &fnv1.State{Resources: desired}}
+			}
+			f.mustReconcile(t)
+			things, name, start := apps.GroupVersion().WithResource("things"), f.app().ResourceRefs()[0].Name, f.clock.Now()
+			want := xr.Deletion{
+				ObjectID: xr.IDOf(f.Get(things, key.Namespace, name)), ResourceName: "db", Effect: xr.EffectDestroys,
+				StartedAt: metav1.NewMicroTime(start), DueAt: metav1.NewMicroTime(start.Add(grace)),
+			}
+			expect := func(state xr.DeletionState) reconcile.Result {
+				t.Helper()
+				result := f.mustReconcile(t)
+				want.State = state
+				if diff := cmp.Diff([]xr.Deletion{want}, f.app().Records().Deletions); diff != "" {
+					t.Fatalf("deletions (-want, +got):\n%s", diff)
+				}
+				if exists := f.Get(things, key.Namespace, name) != nil; exists != (state == xr.DeletionPending) {
+					t.Fatalf("the deletion is %s, and the existence of the resource is %t", state, exists)
+				}
+				return result
+			}
+			desired = nil
+			if result := expect(xr.DeletionPending); result.RequeueAfter != max(grace, minRequeueDelay) {
+				t.Errorf("requeued after %s", result.RequeueAfter)
+			}
+			f.restart()
+			f.reconciler.config.DeletionGracePeriod = grace
+			if f.clock.SetTime(start.Add(time.Minute)); grace > 0 {
+				expect(xr.DeletionPending)
+				f.clock.SetTime(f.clock.Now().Add(grace))
+			}
+			expect(xr.DeletionDone)
+			f.mustReconcile(t)
+			f.writes()
+			if expect(xr.DeletionDone); len(f.writes()) > 0 {
+				t.Error("an XR at rest wrote its records")
+			}
+		})
 	}
 }

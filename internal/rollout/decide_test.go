@@ -10,6 +10,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/crosswatch-io/crosswatch/internal/xr"
+
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/labels"
@@ -76,7 +78,9 @@ func TestHealthFromBeforeTheSwitchDoesNotCount(t *testing.T) {
 	w.decide()
 	w.decide()
 	w.compose(w.xrs[0])
-	w.xrs[0].SetConditions(Assigned(w.policy, w.xrs[0].XR, w.revisions.Named("db-v2")))
+	w.xrs[0].record(func(r *xr.Records) { r.Revision = Assigned(w.policy, w.xrs[0].XR, w.revisions.Named("db-v2")) })
+	w.decide()
+	w.advance(time.Minute * 3)
 	if w.decide(); w.policy.Status.InFlight != 1 || w.policy.Status.SoakStartedAt != nil {
 		t.Errorf("the canary has passed: %+v", w.policy.Status)
 	}
@@ -98,7 +102,7 @@ func TestHealthFromBeforeARestartDoesNotCount(t *testing.T) {
 
 func TestSettlingTimeStartsAgainAfterEachLapse(t *testing.T) {
 	w := oneCanary(t)
-	w.previewsOf("db-v2", Preview{Settles: true})
+	w.slow = true
 	w.publish("db-v2")
 	for _, outcome := range []Health{Healthy, Pending, Healthy} {
 		w.xrs[0].outcome = outcome
@@ -208,6 +212,8 @@ func TestUnhealthyXRCannotFailAndPassesWhenItRecovers(t *testing.T) {
 	w.run(30 * time.Minute)
 	w.expect(api.ReasonUnhealthyXRs, 0, 1, 2)
 	w.xrs[2].outcome = Healthy
+	w.expect(api.ReasonWaitingForHealth, 0, 1, 2)
+	w.settle()
 	w.expect(api.ReasonRolloutComplete, 0, 1, 2)
 }
 
@@ -246,9 +252,9 @@ func TestXRThatMovedItselfIsNoCanary(t *testing.T) {
 	w.publish("db-v2")
 	w.xrs[2].setReference("db-v2")
 	w.reconcile(w.xrs[2])
-	forged := conditionOf(w.xrs[2].XR, commonv1.TypeRevisionAssigned)
-	forged.Reason = api.ReasonCanary
-	w.xrs[2].SetConditions(forged)
+	w.xrs[2].record(func(r *xr.Records) {
+		r.Revision.Reason, r.Revision.StartedAt = api.ReasonCanary, metav1.NewMicroTime(w.clock.Now())
+	})
 	w.expect(api.ReasonSoaking, 0, 2)
 	w.xrs[2].outcome = Failing
 	w.expect(api.ReasonSoaking, 0, 2)
@@ -269,7 +275,7 @@ func TestXRNeverMovesBackByAnEdit(t *testing.T) {
 
 func TestPolicyWithoutStatusHolds(t *testing.T) {
 	w := oneCanary(t)
-	w.policy.Spec.Steps[0].Count = 2
+	w.policy.Spec.Steps[0].Count, w.policy.Spec.SettlingTime = 2, &metav1.Duration{}
 	w.publish("db-v2")
 	w.expect(api.ReasonSoaking, 0, 1)
 	w.policy.Status = api.RolloutPolicyStatus{}
@@ -383,7 +389,7 @@ func TestRemovingAStepBypassesNoApproval(t *testing.T) {
 func TestCanariesThatLeaveAreNotReplacedForever(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, 6, api.RolloutPolicySpec{})
-	w.previewsOf("db-v2", Preview{Settles: true})
+	w.slow = true
 	w.publish("db-v2")
 	for _, x := range w.xrs[:4] {
 		w.run(0)

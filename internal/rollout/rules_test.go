@@ -6,12 +6,12 @@ package rollout
 import (
 	"slices"
 	"strconv"
+	"strings"
 	"testing"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/types"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	api "github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
@@ -21,12 +21,6 @@ func (w *world) setUpdatePolicy(i int, policy string) {
 	if err := unstructured.SetNestedField(w.xrs[i].Object, policy, "spec", "crossplane", "compositionUpdatePolicy"); err != nil {
 		w.t.Fatal(err)
 	}
-}
-
-// omitted returns a resource that the move of the XR has made undesired.
-func omitted(x *simulatedXR, u Undesired) []Undesired {
-	u.Deletion, u.Composition, u.Causes = deleting("disk").Deletions[0], "db", []types.UID{x.GetUID()}
-	return []Undesired{u}
 }
 
 func TestApprovalCoversOnlyTheResourceNamesThatItLists(t *testing.T) {
@@ -189,50 +183,6 @@ func TestUnpinningAnXRDoesNotChangeTheStableRevision(t *testing.T) {
 	w.expect(api.ReasonRolloutComplete, 0, 1)
 }
 
-func TestPendingDeletionKeepsAnXRFromPassingUnlessItAwaitsAPrune(t *testing.T) {
-	w := oneCanary(t)
-	w.xrs[0].report.Undesired = omitted(w.xrs[0], Undesired{})
-	w.publish("db-v2")
-	w.run(time.Hour)
-	w.expect(api.ReasonWaitingForHealth, 0)
-	w.xrs[0].report.Undesired[0].AwaitsPrune = true
-	w.run(10 * time.Minute)
-	w.expect(api.ReasonRolloutComplete, 0, 1, 2)
-	w.expectMessage(api.TypeRolledOut, `await 'kubectl crosswatch prune': 1 object of resource "disk"`)
-}
-
-func TestHeldDeletionOfAConsumerHaltsUntilItIsExcluded(t *testing.T) {
-	w := oneCanary(t)
-	w.publish("db-v2")
-	w.expect(api.ReasonSoaking, 0)
-	consumer := &Report{Tenant: "team", Undesired: omitted(w.xrs[0], Undesired{Held: true, InGracePeriod: true})}
-	w.xrs[0].consumers = []*Report{consumer}
-	w.run(time.Hour)
-	w.expect(api.ReasonWaitingForHealth, 0)
-	consumer.Undesired[0].InGracePeriod = false
-	w.expect(api.ReasonWouldDelete, 0)
-	w.xrs[0].consumers = nil
-	w.expect(api.ReasonWouldDelete, 0)
-	w.xrs[0].consumers, w.policy.Spec.ExcludedNamespaces = []*Report{consumer}, []string{"team"}
-	w.run(10 * time.Minute)
-	w.expect(api.ReasonRolloutComplete, 0, 1, 2)
-}
-
-func TestGateBlamesOnlyConsumersThatFailAfterTheMoveWithoutAnEdit(t *testing.T) {
-	w := oneCanary(t)
-	now, before := w.clock.Now(), w.clock.Now().Add(-time.Second)
-	w.xrs[0].consumers = []*Report{{Failing: true, FailingSince: before}, {Failing: true, FailingSince: now, EditedAt: now}}
-	w.xrs[0].stuck = true
-	w.publish("db-v2")
-	w.run(time.Minute)
-	w.expect(api.ReasonMoving, 0)
-	w.xrs[0].stuck = false
-	w.expect(api.ReasonSoaking, 0)
-	w.xrs[0].consumers[1].EditedAt = before
-	w.settle()
-	w.expect(api.ReasonTooManyFailures, 0)
-}
-
 func TestWaiverOfFailedPreviewsKeepsTheGate(t *testing.T) {
 	w := oneCanary(t)
 	w.previewsOf("db-bad", Preview{Verdict: Fails})
@@ -321,55 +271,6 @@ func TestSuccessorKeepsAnAbort(t *testing.T) {
 	w.expect(api.ReasonSoaking, 0)
 }
 
-func TestJudge(t *testing.T) {
-	t.Parallel()
-	left := time.Unix(1e9, 0)
-	early, late := left.Add(-time.Minute), left.Add(time.Minute)
-	moved := Record{Revision: "db-v2", Reason: api.ReasonCanary, LeftAt: left, StartedAt: left}
-	back := func(reason string) Record {
-		return Record{Revision: "db-v1", Reason: reason, LeftAt: left, StartedAt: late, ArrivedAt: late}
-	}
-	for name, tc := range map[string]struct {
-		record       Record
-		omission     Omission
-		held, blamed bool
-	}{
-		"not moved":                  {record: Record{Revision: "db-v1"}},
-		"moved":                      {record: moved, held: true, blamed: true},
-		"approved":                   {record: moved, omission: Omission{Names: []string{"cache"}}, blamed: true},
-		"partly approved nested XR":  {record: moved, omission: Omission{Names: []string{"cache", "disk"}}, held: true, blamed: true},
-		"user's edit":                {record: moved, omission: Omission{FollowsEdit: true}},
-		"awaited a prune beforehand": {record: moved, omission: Omission{HeldSince: early, NeededPrune: true}},
-		"protected since the move":   {record: moved, omission: Omission{HeldSince: late, NeededPrune: true}, held: true, blamed: true},
-		"rollout has ended":          {record: Record{Revision: "db-v1"}, omission: Omission{HeldFor: []string{"db"}}, held: true},
-		"policy is gone":             {omission: Omission{HeldFor: []string{"other"}, Names: []string{"cache"}}, held: true},
-		"aborted, created since":     {record: back(api.ReasonAborted), omission: Omission{HeldFor: []string{"db"}, Created: left}},
-		"aborted, created before":    {record: back(api.ReasonAborted), omission: Omission{HeldFor: []string{"db"}, Created: early}, held: true},
-		"abort of an earlier rollout": {
-			record: Record{Reason: api.ReasonAborted, LeftAt: early, StartedAt: early}, omission: Omission{HeldFor: []string{"db"}, Created: early}, held: true,
-		},
-		"rolled back": {record: back(api.ReasonRolledBack), omission: Omission{Created: left}, held: true, blamed: true},
-	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			p := api.RolloutPolicy{
-				Spec: api.RolloutPolicySpec{CompositionRef: api.RolloutComposition{Name: "db"}, Approval: &api.RolloutApproval{Rollout: "r", Deletions: []string{"cache"}}},
-				Status: api.RolloutPolicyStatus{
-					ID: "r", TargetRevision: "db-v2", StartedAt: &metav1.MicroTime{Time: left},
-					Revisions: []api.RolloutRevision{{Name: "db-v2", State: api.ReasonRolledBack, Since: metav1.NewMicroTime(left)}},
-				},
-			}
-			if tc.omission.Names == nil {
-				tc.omission.Names = []string{"disk"}
-			}
-			j := Judge(tc.omission, []Source{{Policy: &p, Member: Member{Record: tc.record}}}, []api.RolloutPolicy{p})
-			if held, blamed := len(j.HeldFor) > 0, len(j.Causes) > 0; held != tc.held || blamed != tc.blamed {
-				t.Errorf("got %+v, want held %t and blamed %t", j, tc.held, tc.blamed)
-			}
-		})
-	}
-}
-
 func TestNewSelectorIsNoWayAroundARollout(t *testing.T) {
 	w := oneCanary(t)
 	w.publish("db-bad").Labels = dev
@@ -419,18 +320,6 @@ func TestRollbackOfAChannelStaysVisibleAndCanBeRetried(t *testing.T) {
 	w.expectRevisions("v3,v3,v4")
 }
 
-func TestLateWriteOfAConsumerRestartsTheSettlingTime(t *testing.T) {
-	w := oneCanary(t)
-	w.previewsOf("db-v2", Preview{Settles: true})
-	w.publish("db-v2")
-	w.run(time.Minute)
-	w.xrs[0].consumers = []*Report{{ChangedAt: w.clock.Now()}}
-	w.run(119 * time.Second)
-	w.expect(api.ReasonMoving, 0)
-	w.advance(time.Second)
-	w.expect(api.ReasonSoaking, 0)
-}
-
 func TestRevertWithANewLabelKeepsTheRecordOfTheReturn(t *testing.T) {
 	w := oneCanary(t)
 	w.halt("db-bad", 0)
@@ -440,13 +329,88 @@ func TestRevertWithANewLabelKeepsTheRecordOfTheReturn(t *testing.T) {
 	}
 }
 
-func TestConsumerThatStaysUnknownFailsTheMoveAtTheDeadline(t *testing.T) {
+func TestRevisionWithTheSameContentFollowsTheStepsIfItChangesAnXR(t *testing.T) {
 	w := oneCanary(t)
+	w.policy.Spec.Steps = steps{{Count: 1}, {Approval: api.ApprovalManual}}
+	w.publish("db-v1.label")
+	w.expect(api.ReasonRolloutComplete, 0, 1, 2)
+
+	w.previewsOf("db-v1.read", Preview{Verdict: Changes})
+	w.publish("db-v1.read")
+	w.expect(api.ReasonApprovalRequired, 0)
+	w.restart()
+	if w.decide(); !w.holdsBack {
+		t.Error("the policy does not report that it holds XRs back before it has previewed them")
+	}
+	w.expect(api.ReasonApprovalRequired, 0)
+	w.publish("db-v1.label")
+	w.expect(api.ReasonRolloutComplete, 0, 1, 2)
+	w.publish("db-v1.read")
+	w.expect(api.ReasonApprovalRequired, 0)
+	w.approve()
+	w.expect(api.ReasonRolloutComplete, 0, 1, 2)
+}
+
+func TestFullApprovalRepairsABrokenFleetWithoutStepsSoaksOrTrials(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, 6, api.RolloutPolicySpec{Steps: steps{{Count: 1, Soak: minutes(5)}, {Percent: 10, Soak: minutes(30)}, {Approval: api.ApprovalManual}}})
+	for _, x := range w.xrs {
+		x.outcomes = map[string]Health{"db-v1": Failing}
+	}
+	w.run(0)
+	w.previewsOf("db-fix", deleting("disk"), 5)
+	w.publish("db-fix")
+	w.expect(api.ReasonWouldDelete)
+	start := w.clock.Now()
+	w.approval().Full = true
+	w.expect(api.ReasonWouldDelete)
+	w.approval().Deletions = []string{"disk"}
+	if w.expect(api.ReasonRolloutComplete, 0, 1, 2, 3, 4, 5); w.clock.Since(start) != 0 {
+		t.Errorf("the rollout took %s", w.clock.Since(start))
+	}
+
+	t.Log("It also overrides a halt, but applies to one rollout.")
+	w.halt("db-bad", 0)
+	w.approval().Full = true
+	w.expect(api.ReasonRolloutComplete, 0, 1, 2, 3, 4, 5)
+}
+
+func TestMissingEvidenceIsReportedWithItsCauseAndTheRiskOfAnApproval(t *testing.T) {
+	w := oneCanary(t)
+	for _, x := range w.xrs {
+		x.outcome = Failing
+	}
+	w.run(0)
 	w.publish("db-v2")
-	w.run(9 * time.Minute)
-	w.xrs[0].consumers = []*Report{{Pending: true, LapsedAt: w.clock.Now()}}
-	w.run(29 * time.Minute)
-	w.expect(api.ReasonWaitingForHealth, 0)
-	w.advance(time.Minute)
-	w.expect(api.ReasonTooManyFailures, 0)
+	w.settle()
+	w.expect(api.ReasonNoCanary, 0)
+	if message := w.policy.Status.GetCondition(api.TypeRolledOut).Message; !strings.HasPrefix(message, "XR x000 is not healthy: NotRecovered") {
+		t.Errorf("the message %q does not start with the cause", message)
+	}
+	w.expectMessage(api.TypeRolledOut, "risks breaking the XRs that have yet to move (2)")
+}
+
+func TestHaltCallsOnlyProtectedResourcesDataAndCountsTheXRsThatSkipARevision(t *testing.T) {
+	w := oneCanary(t)
+	w.publish("db-orphan")
+	w.expect(api.ReasonSoaking, 0)
+	preview := deleting("disk", "role")
+	preview.Deletions[1].Protected = false
+	w.previewsOf("db-v3", preview)
+	w.publish("db-v3")
+	w.expect(api.ReasonWouldDelete)
+	w.expectMessage(api.TypeRolledOut, `3 objects of resource "disk" (destroying data), 3 objects of resource "role", for example`)
+	if w.expectMessage(api.TypeRolledOut, "no Orphan policy from it: 2"); w.policy.Status.Skipping != 2 {
+		t.Errorf("%d XRs skip a revision, want 2", w.policy.Status.Skipping)
+	}
+}
+
+func TestAbortListsNoReturnedXRAsFailed(t *testing.T) {
+	w := oneCanary(t)
+	w.halt("db-bad", 0)
+	w.policy.Spec.Abort = &api.RolloutAbort{Revision: "db-bad"}
+	w.expect(api.ReasonAborted)
+	if s := w.policy.Status; s.Failed+s.Unhealthy+len(s.Failures) > 0 {
+		t.Errorf("the status still has failures: %+v", s)
+	}
 }

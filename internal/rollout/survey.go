@@ -71,6 +71,8 @@ func (d *decision) addFailure(s *survey, f v1alpha1.RolloutFailure) {
 
 func (d *decision) surveyMoving(s *survey, m *member) {
 	switch s.stale = s.stale || m.Stale && !m.excluded; {
+	case m.move.Failure == v1alpha1.ReasonNotRecovered && m.move.HealthySince != nil && m.move.SettledAt == nil:
+		s.suspects = append(s.suspects, m) // It has recovered after all.
 	case m.move.Failure != "":
 		d.addFailure(s, m.healthFailure(m.move.Failure))
 	case m.Paused:

@@ -4,8 +4,11 @@
 package rollout
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
+	"maps"
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -42,13 +45,19 @@ type world struct {
 	published          int64
 	xrs                []*simulatedXR
 	created, decisions int
-	grace              time.Duration
-	holdsBack          bool
-	namespaces         map[string]labels.Set
+	// forwardMoves counts the switches of XRs other than returns.
+	forwardMoves int
+	grace        time.Duration
+	holdsBack    bool
+	namespaces   map[string]labels.Set
 	// preview returns the preview of an XR, or the zero value for the one that the contents imply.
 	preview func(x *simulatedXR, revision string) Preview
 
-	// A restart resets these.
+	// slow keeps run from skipping the settling time of a trial in which nothing has gone wrong.
+	slow   bool
+	wakeAt time.Time
+
+	// A restart resets these. since is zero until the operator has converged.
 	previews map[Subject]Preview
 	since    time.Time
 }
@@ -69,11 +78,58 @@ type simulatedXR struct {
 	health, outcome Health
 	// outcomes overrides outcome for some contents.
 	outcomes map[string]Health
-	stale    bool
-	// report is the XR's own. Its consumers are reconciled with it, unless they are stuck.
-	report    Report
-	consumers []*Report
-	stuck     bool
+	// busy is true while a reconcile of the XR is queued.
+	stale, busy bool
+	consumers   []*simulatedConsumer
+}
+
+type simulatedConsumer struct {
+	Consumer
+
+	// untracked is true while the trackers lack its requirements, because it has failed since a restart.
+	untracked bool
+}
+
+// addConsumer gives an XR a healthy consumer.
+func (w *world) addConsumer(i int) *simulatedConsumer {
+	x := w.xrs[i]
+	name := v1alpha1.RolloutXR{Namespace: "apps", Name: fmt.Sprint(x.GetName(), "-", len(x.consumers))}
+	c := &simulatedConsumer{Consumer: Consumer{
+		XR: v1alpha1.RolloutObject{RolloutXR: name, APIVersion: "example.org/v1", Kind: "App"}, Standing: Standing{Health: Healthy, Tenant: name.Namespace},
+	}}
+	x.consumers = append(x.consumers, c)
+	return c
+}
+
+func (w *world) setHealth(c *simulatedConsumer, health Health) {
+	if c.Health == Healthy && health != Healthy {
+		c.HealthLostAt = w.clock.Now()
+	}
+	c.Health, c.Unhealthy, c.Cause, c.untracked = health, health != Healthy, "no endpoint", c.untracked && health != Healthy
+}
+
+// omission returns a deletion of a protected disk that starts now.
+func (w *world) omission(state xr.DeletionState) []xr.Deletion {
+	now := w.clock.Now()
+	return []xr.Deletion{{
+		ObjectID: xr.ObjectID{Kind: "Disk", UID: types.UID(now.String())}, ResourceName: "disk", Effect: xr.EffectDestroys, Protected: true, State: state,
+		StartedAt: metav1.NewMicroTime(now), DueAt: metav1.NewMicroTime(now.Add(10 * time.Second)),
+	}}
+}
+
+// record edits the XR's records, and reports whether they have changed.
+func (x *simulatedXR) record(edit func(*xr.Records)) bool {
+	status, _ := x.Object["status"].(map[string]any)
+	r, next := x.Records(), map[string]any{}
+	edit(&r)
+	maps.Copy(next, status)
+	xr.SetRecords(next, r)
+	x.Object["status"] = next
+	return !reflect.DeepEqual(status[xr.FieldRecords], next[xr.FieldRecords])
+}
+
+func (x *simulatedXR) setDeletions(deletions []xr.Deletion) {
+	x.record(func(r *xr.Records) { r.Deletions = deletions })
 }
 
 // newWorld returns n healthy XRs on the stable revision "db-v1".
@@ -116,26 +172,44 @@ func (w *world) create() *simulatedXR {
 	return x
 }
 
+// restart loses everything but the objects.
 func (w *world) restart() {
-	w.previews, w.since = map[Subject]Preview{}, w.clock.Now()
+	w.previews, w.since = map[Subject]Preview{}, time.Time{}
 	for _, x := range w.xrs {
 		x.stale = true
+		for _, c := range x.consumers {
+			c.untracked = c.untracked || w.isAwaited(x, c) && c.Unhealthy
+		}
 	}
+}
+
+func (w *world) isAwaited(x *simulatedXR, c *simulatedConsumer) bool {
+	move := moveOf(w.policy, x.GetUID())
+	return move != nil && move.Consumer != nil && *move.Consumer == c.XR
 }
 
 func (w *world) advance(d time.Duration) { w.clock.SetTime(w.clock.Now().Add(d)) }
 
 func (w *world) input() Input {
 	w.decisions++
+	converged := !slices.ContainsFunc(w.xrs, func(x *simulatedXR) bool { return x.stale })
+	if converged {
+		w.since = cmp.Or(w.since, w.clock.Now())
+	}
 	in := Input{
 		Policy: w.policy, Problem: w.problem, Revisions: w.revisions, Newest: w.revisions.Newest(), Namespaces: w.namespaces, Previews: w.previews,
-		Since: w.since, Converged: true, NextID: fmt.Sprint("r", w.decisions), GracePeriod: w.grace,
+		Since: cmp.Or(w.since, w.clock.Now()), Converged: converged, NextID: fmt.Sprint("r", w.decisions), GracePeriod: w.grace,
 	}
 	for _, x := range w.xrs {
-		if m, ok := MemberOf(w.policy, x.XR, &w.xrd); ok {
-			m.Stale = x.stale
-			m.Observe(w.policy, &x.report, x.consumers)
-			in.Members, in.Reports = append(in.Members, m), append(append(in.Reports, &x.report), x.consumers...)
+		m, ok := MemberOf(w.policy, x.XR, &w.xrd)
+		m.Stale, m.Busy = x.stale, x.busy
+		for _, c := range x.consumers {
+			if converged && (!c.untracked || w.isAwaited(x, c)) {
+				m.Consumers = append(m.Consumers, c.Consumer)
+			}
+		}
+		if ok {
+			in.Members = append(in.Members, m)
 		}
 	}
 	return in
@@ -145,7 +219,7 @@ func (w *world) input() Input {
 func (w *world) decide() bool {
 	plan := Decide(w.clock.Now(), w.input())
 	changed := !equality.Semantic.DeepEqual(plan.Status, w.policy.Status)
-	if w.holdsBack = plan.HoldsBack; plan.Status.ID != w.policy.Status.ID {
+	if w.holdsBack, w.wakeAt = plan.HoldsBack, plan.WakeAt; plan.Status.ID != w.policy.Status.ID {
 		clear(w.previews)
 	}
 	stored, err := json.Marshal(plan.Status)
@@ -193,30 +267,33 @@ func (w *world) compose(x *simulatedXR) bool {
 		return false
 	}
 	x.SetCompositionRef("db")
+	if x.CompositionRevisionRef() != r.Name {
+		maps.DeleteFunc(w.previews, func(s Subject, _ Preview) bool { return s.UID == x.GetUID() })
+		if move := moveOf(w.policy, x.GetUID()); move != nil && !isReturn(move.Reason) {
+			w.forwardMoves++
+		}
+	}
 	if x.setReference(r.Name); x.content != contentOf(r.Name) {
 		x.content, x.health = contentOf(r.Name), Pending
-		for _, other := range w.revisions {
-			delete(w.previews, Subject{x.GetUID(), other.Name})
-		}
 	}
 	return true
 }
 
 // reconcile runs an XR's whole reconcile, and reports whether it changed the status.
 func (w *world) reconcile(x *simulatedXR) (changed bool) {
-	changed, x.stale = x.stale || !x.report.ReconciledAt.Equal(w.clock.Now()), false
-	x.report.XR, x.report.Tenant, x.report.ReconciledAt = ObjectOf(x.XR), x.GetNamespace(), w.clock.Now()
-	for _, c := range x.consumers {
-		if !x.stuck && !c.ReconciledAt.Equal(w.clock.Now()) {
-			c.ReconciledAt, changed = w.clock.Now(), true
-		}
-	}
+	changed, x.stale = x.stale, false
 	if !w.compose(x) {
 		return changed
 	}
+	changed = x.record(func(r *xr.Records) {
+		r.Revision = Assigned(w.policy, x.XR, w.revisions.Named(x.CompositionRevisionRef()))
+		if x.health != Healthy && !StandingOf(x.XR).Unhealthy {
+			r.HealthLostAt = metav1.NewMicroTime(w.clock.Now())
+		}
+	}) || changed
 	status := map[Health]corev1.ConditionStatus{Pending: corev1.ConditionUnknown, Healthy: corev1.ConditionTrue, Failing: corev1.ConditionFalse}
 	for _, c := range []commonv1.Condition{
-		Assigned(w.policy, x.XR, w.revisions.Named(x.CompositionRevisionRef())), commonv1.True(commonv1.TypeReady, commonv1.ReasonAvailable),
+		commonv1.True(commonv1.TypeReady, commonv1.ReasonAvailable),
 		{Type: commonv1.TypeHealthy, Status: status[x.health], ObservedGeneration: x.GetGeneration()},
 	} {
 		if c.LastTransitionTime = metav1.NewTime(w.clock.Now()); !conditionOf(x.XR, c.Type).Equal(c) {
@@ -248,8 +325,17 @@ func (w *world) run(d time.Duration) {
 				x.provide()
 				active = w.reconcile(x) || active
 			}
+			if !active && !w.slow && w.isOnlySettling() {
+				w.clock.SetTime(w.wakeAt)
+				active = true
+			}
 		}
 	}
+}
+
+func (w *world) isOnlySettling() bool {
+	s := &w.policy.Status
+	return s.GetCondition(v1alpha1.TypeRolledOut).Reason == v1alpha1.ReasonMoving && s.Awaited != nil && strings.Contains(s.Awaited.For, "settling time")
 }
 
 // expect runs the world, and checks the reason of RolledOut and the XRs that use the target.
@@ -313,7 +399,7 @@ func (w *world) expectRevisions(want string) {
 func deleting(names ...string) Preview {
 	p := Preview{Verdict: Deletes}
 	for _, name := range names {
-		p.Deletions = append(p.Deletions, Deletion{UID: types.UID(name), ResourceName: name, Kind: "Disk", Effect: "Destroys"})
+		p.Deletions = append(p.Deletions, Deletion{UID: types.UID(name), ResourceName: name, Kind: "Disk", Effect: "Destroys", Protected: true, NeedsPrune: true})
 	}
 	return p
 }

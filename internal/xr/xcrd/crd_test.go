@@ -136,17 +136,17 @@ func TestRenderFields(t *testing.T) {
 	}{
 		v1.ScopeNamespaced: {
 			spec: []string{"crossplane", "size"}, crossplane: reserved, refs: []string{"apiVersion", "kind", "name"},
-			status:      []string{"conditions", "crossplane", "deletionHolds", "doors", "lastHandledReconcileAt", "observedGeneration"},
+			status:      []string{"conditions", "crossplane", "crosswatch", "deletionHolds", "doors", "lastHandledReconcileAt", "observedGeneration"},
 			composition: ".spec.crossplane.compositionRef.name",
 		},
 		v1.ScopeCluster: {
 			spec: []string{"crossplane", "size"}, crossplane: reserved, refs: []string{"apiVersion", "kind", "name", "namespace"},
-			status:      []string{"conditions", "crossplane", "deletionHolds", "doors", "lastHandledReconcileAt", "observedGeneration"},
+			status:      []string{"conditions", "crossplane", "crosswatch", "deletionHolds", "doors", "lastHandledReconcileAt", "observedGeneration"},
 			composition: ".spec.crossplane.compositionRef.name",
 		},
 		v1.ScopeLegacyCluster: {
 			spec: legacy, refs: []string{"apiVersion", "kind", "name", "namespace"},
-			status:      []string{"claimConditionTypes", "conditions", "connectionDetails", "deletionHolds", "doors", "lastHandledReconcileAt", "observedGeneration"},
+			status:      []string{"claimConditionTypes", "conditions", "connectionDetails", "crosswatch", "deletionHolds", "doors", "lastHandledReconcileAt", "observedGeneration"},
 			composition: ".spec.compositionRef.name",
 		},
 	}

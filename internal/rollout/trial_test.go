@@ -1,0 +1,290 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package rollout
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	api "github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
+)
+
+// onTrial returns the world of oneCanary, one minute into the trial of a canary that has a consumer.
+func onTrial(t *testing.T) (*world, *simulatedConsumer) {
+	w := oneCanary(t)
+	w.slow = true
+	c := w.addConsumer(0)
+	w.publish("db-v2")
+	w.run(time.Minute)
+	w.expect(api.ReasonMoving, 0)
+	return w, c
+}
+
+func (w *world) expectWait(what string, left time.Duration) {
+	w.t.Helper()
+	w.run(0)
+	if got := w.policy.Status.Awaited; got == nil || !strings.Contains(got.For, what) || got.Until.Sub(w.clock.Now()) != left {
+		w.t.Fatalf("the rollout waits for %+v at %s, want %q with %s left", got, w.clock.Now(), what, left)
+	}
+	w.expectMessage(api.TypeRolledOut, what)
+}
+
+func TestTrialReportsWhatItWaitsForAndUntilWhen(t *testing.T) {
+	w, c := onTrial(t)
+	w.expectWait("XR x000 to stay healthy for the settling time", time.Minute)
+	w.setHealth(c, Pending)
+	w.expectWait("XR x000 to stay healthy for the settling time", time.Minute)
+	w.advance(time.Minute)
+	w.expectWait("App apps/x000-0, a consumer of XR x000, to become healthy: no endpoint", 30*time.Minute)
+	w.setHealth(c, Healthy)
+	if w.expect(api.ReasonSoaking, 0); w.policy.Status.Awaited != nil {
+		t.Errorf("a soak waits for %+v", w.policy.Status.Awaited)
+	}
+}
+
+func TestSettlingStartsAgainWithTheOperator(t *testing.T) {
+	w, _ := onTrial(t)
+	w.restart()
+	w.advance(time.Hour)
+	w.decide()
+	w.expectWait("settling time", 2*time.Minute)
+}
+
+func TestLapseBetweenTwoDecisionsRestartsTheSettlingTime(t *testing.T) {
+	w, _ := onTrial(t)
+	w.xrs[0].health = Pending
+	w.reconcile(w.xrs[0])
+	w.xrs[0].health = Healthy
+	w.reconcile(w.xrs[0])
+	w.expectWait("settling time", 2*time.Minute)
+}
+
+func TestTrialWaitsForQueuedReconcilesButNotForever(t *testing.T) {
+	w, c := onTrial(t)
+	c.Busy = true
+	w.run(time.Minute + maxBusyDelay - time.Second)
+	w.expect(api.ReasonMoving, 0)
+	w.advance(time.Second)
+	w.expect(api.ReasonSoaking, 0)
+}
+
+func TestRestartDoesNotEndTheWaitForAConsumer(t *testing.T) {
+	w, c := onTrial(t)
+	w.setHealth(c, Pending)
+	w.settle()
+	w.advance(10 * time.Minute)
+	w.restart()
+	w.settle()
+	w.expectWait("a consumer of XR x000", 30*time.Minute)
+	w.advance(30 * time.Minute)
+	w.expect(api.ReasonTooManyFailures, 0)
+}
+
+func TestTrialIgnoresConsumersThatLoseTheirHealthBeforeTheMoveOrAfterTheSettling(t *testing.T) {
+	w := oneCanary(t)
+	w.slow = true
+	before, during, after, paused := w.addConsumer(0), w.addConsumer(0), w.addConsumer(0), w.addConsumer(0)
+	w.setHealth(before, Failing)
+	w.advance(time.Second)
+	w.publish("db-v2")
+	w.run(time.Minute)
+	w.setHealth(during, Pending)
+	w.setHealth(paused, Pending)
+	paused.Paused = true
+	w.run(time.Minute)
+	w.advance(time.Second)
+	w.setHealth(after, Failing)
+	w.expect(api.ReasonMoving, 0)
+	w.setHealth(during, Healthy)
+	w.expect(api.ReasonSoaking, 0)
+}
+
+func TestFixHasToRepairTheConsumerToo(t *testing.T) {
+	w, c := onTrial(t)
+	w.setHealth(c, Failing)
+	w.settle()
+	w.expect(api.ReasonTooManyFailures, 0)
+	w.halt("db-v3", 0)
+	w.publish("db-v4")
+	w.run(time.Second)
+	w.setHealth(c, Healthy)
+	w.settle()
+	w.expect(api.ReasonSoaking, 0)
+}
+
+func TestOnlyTheFirstTrialOfAStepIncludesConsumers(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, 5, api.RolloutPolicySpec{Steps: steps{{Count: 3}}})
+	w.slow = true
+	consumers := []*simulatedConsumer{nil, w.addConsumer(1), w.addConsumer(2), w.addConsumer(3)}
+	w.publish("db-v2")
+	w.settle()
+	w.run(time.Second)
+	t.Log("The first XR had no consumers, so the second trial includes them.")
+	w.setHealth(consumers[1], Pending)
+	w.settle()
+	w.expect(api.ReasonMoving, 0, 1)
+	w.setHealth(consumers[1], Healthy)
+	w.run(time.Second)
+	w.setHealth(consumers[2], Failing)
+	consumers[2].Deletions = w.omission(xr.DeletionDone)
+	w.settle()
+	w.expect(api.ReasonMoving, 0, 1, 2, 3)
+	w.setHealth(consumers[3], Failing)
+	w.settle()
+	w.expect(api.ReasonTooManyFailures, 0, 1, 2, 3)
+}
+
+func TestFirstTrialKeepsItsConsumersOnlyWhileItWaitsForOne(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, 3, api.RolloutPolicySpec{MaxInFlight: 3})
+	w.slow = true
+	w.addConsumer(0)
+	early, late := w.addConsumer(1), w.addConsumer(2)
+	w.xrs[2].outcomes = map[string]Health{"db-v2": Pending}
+	w.publish("db-v2")
+	w.run(time.Minute)
+	w.setHealth(early, Pending)
+	w.run(time.Minute)
+	w.setHealth(late, Failing)
+	w.xrs[2].outcomes = nil
+	w.settle()
+	if w.expectWait("a consumer of XR x001", 28*time.Minute); len(w.policy.Status.Moves) != 1 {
+		t.Errorf("got the moves %+v, want only that of x001", w.policy.Status.Moves)
+	}
+}
+
+func TestRollbackActsOnlyOnTheFailureOfAnXROnTrial(t *testing.T) {
+	t.Parallel()
+	for name, tc := range map[string]struct {
+		harm    func(*world, *simulatedConsumer)
+		reason  string
+		updated []int
+	}{
+		"XR on trial": {func(w *world, _ *simulatedConsumer) { w.xrs[0].outcomes = map[string]Health{"db-v2": Failing} }, api.ReasonRolledBack, nil},
+		"consumer":    {func(w *world, c *simulatedConsumer) { w.setHealth(c, Failing) }, api.ReasonTooManyFailures, []int{0}},
+		"XR that has passed": {func(w *world, _ *simulatedConsumer) {
+			w.settle()
+			w.xrs[0].outcome = Failing
+		}, api.ReasonTooManyFailures, []int{0}},
+		"XR that has passed, and stays Unknown": {func(w *world, _ *simulatedConsumer) {
+			w.settle()
+			w.xrs[0].outcome = Pending
+		}, api.ReasonTooManyFailures, []int{0}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w, c := onTrial(t)
+			w.policy.Spec.OnFailure = api.OnFailureRollback
+			tc.harm(w, c)
+			w.run(time.Hour)
+			w.expect(tc.reason, tc.updated...)
+		})
+	}
+}
+
+func TestUnapprovedDeletionInATrialHaltsOnceItIsHeldOrDone(t *testing.T) {
+	t.Parallel()
+	for _, state := range []xr.DeletionState{xr.DeletionHeld, xr.DeletionAwaitsPrune, xr.DeletionDone} {
+		for _, in := range []string{"x000", "apps/x000-0"} {
+			t.Run(string(state)+" in "+in, func(t *testing.T) {
+				w, c := onTrial(t)
+				deletions := w.omission(xr.DeletionPending)
+				set := func(state xr.DeletionState) {
+					if deletions[0].State = state; in == "x000" {
+						w.xrs[0].setDeletions(deletions)
+					} else {
+						c.Deletions = deletions
+					}
+				}
+				set(xr.DeletionPending)
+				w.expectWait(`the deletion of resource "disk" in XR `+in, 10*time.Second)
+				w.run(time.Hour)
+				w.expect(api.ReasonWaitingForHealth, 0)
+				set(state)
+				w.restart()
+				w.expect(api.ReasonWouldDelete, 0)
+				w.expectMessage(api.TypeRolledOut, "XRs such as "+in+` stopped desiring 1 object of resource "disk" (destroying data)`)
+
+				w.approval().Deletions = []string{"disk"}
+				if w.settle(); state == xr.DeletionHeld {
+					w.expect(api.ReasonWaitingForHealth, 0)
+					set(xr.DeletionDone)
+				}
+				w.expect(api.ReasonSoaking, 0)
+			})
+		}
+	}
+}
+
+func TestPendingDeletionStopsAllFurtherMoves(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, 4, api.RolloutPolicySpec{MaxInFlight: 2})
+	w.slow = true
+	w.publish("db-v2")
+	w.run(time.Minute)
+	w.xrs[0].setDeletions(w.omission(xr.DeletionPending))
+	w.run(time.Hour)
+	w.expect(api.ReasonWaitingForHealth, 0, 1)
+	w.xrs[0].setDeletions(nil)
+	w.expect(api.ReasonMoving, 0, 1, 2, 3)
+}
+
+func TestBriefOmissionOfAProtectedResourceDoesNotHalt(t *testing.T) {
+	w, _ := onTrial(t)
+	w.xrs[0].setDeletions(w.omission(xr.DeletionAwaitsPrune))
+	w.run(9 * time.Second)
+	w.expect(api.ReasonWaitingForHealth, 0)
+	w.xrs[0].setDeletions(nil)
+	w.settle()
+	w.expect(api.ReasonSoaking, 0)
+}
+
+func TestDeletionsOutsideATrialDoNotHalt(t *testing.T) {
+	w := oneCanary(t)
+	c := w.addConsumer(0)
+	w.xrs[0].setDeletions(w.omission(xr.DeletionHeld))
+	w.advance(time.Second)
+	w.publish("db-v2")
+	w.expect(api.ReasonSoaking, 0)
+	w.xrs[0].setDeletions(w.omission(xr.DeletionAwaitsPrune))
+	c.Deletions = w.omission(xr.DeletionDone)
+	w.run(10 * time.Minute)
+	w.expect(api.ReasonRolloutComplete, 0, 1, 2)
+	w.expectMessage(api.TypeRolledOut, `await 'kubectl crosswatch prune': 1 object of resource "disk"`)
+}
+
+func TestHaltForADeletionStaysUntilItIsResumedOrExcluded(t *testing.T) {
+	t.Parallel()
+	for name, release := range map[string]func(*world){
+		"resumed":  (*world).retry,
+		"excluded": func(w *world) { w.policy.Spec.ExcludedNamespaces = []string{"apps"} },
+	} {
+		t.Run(name, func(t *testing.T) {
+			w, c := onTrial(t)
+			c.Deletions = w.omission(xr.DeletionDone)
+			w.expect(api.ReasonWouldDelete, 0)
+			c.Deleting = true
+			w.run(time.Second)
+			w.expect(api.ReasonWouldDelete, 0)
+			c.Deleting = false
+			release(w)
+			w.settle()
+			w.expect(api.ReasonSoaking, 0)
+		})
+	}
+}
+
+func TestOnDeletionProceedWaitsForADeletionButDoesNotHalt(t *testing.T) {
+	w, _ := onTrial(t)
+	w.policy.Spec.OnDeletion = api.OnDeletionProceed
+	deletions := w.omission(xr.DeletionPending)
+	w.xrs[0].setDeletions(deletions)
+	w.run(time.Hour)
+	w.expect(api.ReasonWaitingForHealth, 0)
+	deletions[0].State = xr.DeletionDone
+	w.xrs[0].setDeletions(deletions)
+	w.expect(api.ReasonSoaking, 0)
+}
