@@ -810,9 +810,54 @@
 - test: test/e2e/plugin.TestRolloutCommandsExplainConsumers
   fields:
   - RolloutPolicy.status.consumers
-  - RolloutPolicy.status.deletions.held
-  - XR.status.deletionHolds.resources.rolloutOf
-  - XR.status.deletionHolds.resources.since
+  - RolloutPolicy.status.deletions.started
+- test: internal/rollout.TestFullApprovalRepairsABrokenFleetWithoutStepsSoaksOrTrials
+  fields:
+  - RolloutPolicy.spec.approval.full
+- test: internal/rollout.TestTrialReportsWhatItWaitsForAndUntilWhen
+  fields:
+  - RolloutPolicy.status.awaited.for
+  - RolloutPolicy.status.awaited.until
+- test: internal/rollout.TestOnlyTheFirstTrialOfAStepIncludesConsumers
+  fields:
+  - RolloutPolicy.status.consumersPassed
+- test: internal/rollout.TestRollbackActsOnlyOnTheFailureOfAnXROnTrial
+  fields:
+  - RolloutPolicy.status.moves.afterTrial
+  - RolloutPolicy.status.failures.afterTrial
+- test: internal/rollout.TestHaltCallsOnlyProtectedResourcesDataAndCountsTheXRsThatSkipARevision
+  fields:
+  - RolloutPolicy.status.skipping
+- test: internal/rollout.TestLapseBetweenTwoDecisionsRestartsTheSettlingTime
+  fields:
+  - XR.status.crosswatch.healthLostAt
+- test: internal/rollout.TestAbortReturnsOnlyTheMovedXRsAndEachOnce
+  fields:
+  - XR.status.crosswatch.revision.name
+  - XR.status.crosswatch.revision.content
+  - XR.status.crosswatch.revision.reason
+  - XR.status.crosswatch.revision.from
+  - XR.status.crosswatch.revision.leftAt
+  - XR.status.crosswatch.revision.startedAt
+  - XR.status.crosswatch.revision.checksum
+- test: controllers/composite.TestDeletionIsStoredBeforeItHappens
+  fields:
+  - XR.status.crosswatch.deletions.apiVersion
+  - XR.status.crosswatch.deletions.kind
+  - XR.status.crosswatch.deletions.namespace
+  - XR.status.crosswatch.deletions.name
+  - XR.status.crosswatch.deletions.uid
+  - XR.status.crosswatch.deletions.resourceName
+  - XR.status.crosswatch.deletions.effect
+  - XR.status.crosswatch.deletions.state
+  - XR.status.crosswatch.deletions.startedAt
+  - XR.status.crosswatch.deletions.dueAt
+- test: internal/composer/deletion.TestListingDescribesTheDataBelowANestedXR
+  fields:
+  - XR.status.crosswatch.deletions.protected
+- test: internal/composer/deletion.TestListingRepeatsTheDeletionsOfNestedXRsUnlessAPauseHasStoppedThem
+  fields:
+  - XR.status.crosswatch.deletions.of
 - test: internal/rollout.TestPolicyWithoutStatusHolds
   fields:
   - RolloutPolicy.status.mixedFleet
@@ -842,7 +887,14 @@
   - RolloutPolicy.status.moves.reason
   - RolloutPolicy.status.moves.startedAt
   - RolloutPolicy.status.moves.healthySince
-  - RolloutPolicy.status.moves.settles
+  - RolloutPolicy.status.moves.settledAt
+  - RolloutPolicy.status.moves.withConsumers
+  - RolloutPolicy.status.moves.consumer.apiVersion
+  - RolloutPolicy.status.moves.consumer.kind
+  - RolloutPolicy.status.moves.consumer.namespace
+  - RolloutPolicy.status.moves.consumer.name
+  - RolloutPolicy.status.resumedAt
+  - RolloutPolicy.status.deletions.needsPrune
   - RolloutPolicy.status.moves.failure
   - RolloutPolicy.status.failures.namespace
   - RolloutPolicy.status.failures.name
