@@ -113,7 +113,8 @@ func TestDeletionIsStoredBeforeItHappens(t *testing.T) {
 				if diff := cmp.Diff([]xr.Deletion{want}, f.app().Records().Deletions); diff != "" {
 					t.Fatalf("deletions (-want, +got):\n%s", diff)
 				}
-				if exists := f.Get(things, key.Namespace, name) != nil; exists != (state == xr.DeletionPending) {
+				db := f.Get(things, key.Namespace, name)
+				if exists := db != nil && db.GetDeletionTimestamp() == nil; exists != (state == xr.DeletionPending) {
 					t.Fatalf("the deletion is %s, and the existence of the resource is %t", state, exists)
 				}
 				return result

@@ -246,7 +246,7 @@ func (m *member) healthFailure(reason string) v1alpha1.RolloutFailure {
 		f.Consumer, f.Tenant = new(c.XR), c.Tenant
 		return f
 	}
-	f := m.failure(reason, cmp.Or(m.Cause, "it is healthy, but has not passed yet"))
+	f := m.failure(reason, cmp.Or(m.Cause, "it is healthy, but has not passed its trial"))
 	f.AfterTrial = m.move == nil && m.hasChanged() || m.move != nil && m.move.AfterTrial
 	return f
 }

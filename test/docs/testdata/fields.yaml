@@ -940,6 +940,7 @@
   - RolloutPolicy.status.revisions.name
   - RolloutPolicy.status.revisions.since
   - RolloutPolicy.status.revisions.state
+  - RolloutPolicy.status.skipped.afterTrial
   - RolloutPolicy.status.skipped.consumer.apiVersion
   - RolloutPolicy.status.skipped.consumer.kind
   - RolloutPolicy.status.skipped.consumer.name
