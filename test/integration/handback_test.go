@@ -73,7 +73,7 @@ func newHandbackEnv(t *testing.T, kind string, scope v1.Scope) *handbackEnv {
 	env.rollout = &rollouttest.Env{Env: env.Env, Server: server, Composition: env.composition}
 	clients, err := handback.NewClients(env.Cluster.Plane.AdminConfig())
 	env.Must(err)
-	env.clients, env.options = clients, handback.Options{XRDs: []string{env.xrd.Name}, GracePeriod: 10 * time.Second}
+	env.clients, env.options = clients, handback.Options{XRDs: []string{env.xrd.Name}}
 	return env
 }
 
@@ -292,11 +292,14 @@ func TestHandbackKeepsArgoCDFromDeletingAClaimsXR(t *testing.T) {
 	}
 }
 
-func TestHandbackRefusesDeletionsThatItCannotList(t *testing.T) {
+func TestHandbackRefusesHeldAndPendingDeletions(t *testing.T) {
 	env := newHandbackEnv(t, "FailingStack", v1.ScopeNamespaced)
 	x := env.start(map[string]any{"cache": env.cache("cache")}, "cache")
 	env.desire(x, env.ParseYAML("{other: {apiVersion: missing.example.org/v1, kind: Missing}}"))
-	env.waitFindings("Blocker NotSynced", "Blocker Held")
+	cache := xr.IDOf(env.managed("cache")).String()
+	if plan := env.waitFindings("Blocker NotSynced", "Blocker Held"); !strings.Contains(fmt.Sprint(plan), cache) {
+		t.Errorf("got %v, want the name %s", plan, cache)
+	}
 	env.MergePatch(x, `{"metadata":{"annotations":{%q:"true"}}}`, v1.AnnotationPaused)
 	env.waitFindings("Warning NotSynced", "Warning Held")
 
@@ -305,7 +308,11 @@ func TestHandbackRefusesDeletionsThatItCannotList(t *testing.T) {
 	env.waitFindings()
 	env.MergePatch(env.composition, `{"metadata":{"annotations":{%q:"1h"}}}`, v1.AnnotationDeletionGracePeriod)
 	env.omit("cache")
-	env.waitFindings("Blocker GracePeriod")
+	f := env.waitFindings("Blocker GracePeriod").Findings[0]
+	due := xr.New(env.Get(x), false).Records().Deletions[0].DueAt.UTC().Format(time.RFC3339)
+	if !strings.Contains(f.Message, cache) || !strings.Contains(f.Remedy, due) {
+		t.Errorf("got %+v, want the name %s and the time %s", f, cache, due)
+	}
 }
 
 func TestHandbackRefusesUnfinishedChangesOfThePlatform(t *testing.T) {

@@ -20,7 +20,6 @@ import (
 	"fmt"
 	"io"
 	"slices"
-	"time"
 )
 
 // Options describe the Crossplane that takes over.
@@ -29,8 +28,6 @@ type Options struct {
 	FunctionsByDigest bool
 	// DeletionPolicies is true if Crossplane runs with --enable-function-controlled-deletion.
 	DeletionPolicies bool
-	// GracePeriod is at least the operator's --deletion-grace-period. Zero means that it is unknown.
-	GracePeriod time.Duration
 	// XRDs limits the work to the named XRDs, with their XRs and claims. Empty means the whole cluster.
 	XRDs []string
 	// Ignore names the checks whose blockers the user accepts. They become warnings.

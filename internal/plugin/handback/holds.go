@@ -12,59 +12,51 @@ import (
 	"strings"
 	"time"
 
-	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime/schema"
-	"k8s.io/apimachinery/pkg/types"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/internal/event"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
 )
 
 const (
 	checkHeld = "Held"
-	// eventTTL is the default of the API server's --event-ttl.
-	eventTTL = time.Hour
+	// maxNamed limits the resources that one finding names.
+	maxNamed = 10
 )
 
-func (in *inspection) loadEvents(ctx context.Context) error {
-	events, err := listAs[corev1.Event](ctx, in.Clients, corev1.SchemeGroupVersion.WithResource("events"), "reason=DeletionScheduled")
-	in.scheduled = map[types.UID]time.Time{}
-	for _, e := range events {
-		uid, series := e.InvolvedObject.UID, cmp.Or(e.Series, &corev1.EventSeries{})
-		in.scheduled[uid] = slices.MaxFunc([]time.Time{in.scheduled[uid], e.EventTime.Time, e.LastTimestamp.Time, series.LastObservedTime.Time}, time.Time.Compare)
+// checkDeletions refuses the deletions that no preparation covers, because they await no prune.
+func (in *inspection) checkDeletions(c composite) {
+	names := map[xr.DeletionState][]string{}
+	var due time.Time
+	for _, d := range c.xr().Records().Deletions {
+		if d.Of != "" {
+			continue
+		}
+		names[d.State] = append(names[d.State], d.ObjectID.String())
+		if d.State == xr.DeletionPending && d.DueAt.After(due) {
+			due = d.DueAt.Time
+		}
 	}
-	return err
-}
-
-// checkGracePeriod relies on an event, because the operator stores no other record. The events do not
-// show that a period has ended if it can outlast them.
-func (in *inspection) checkGracePeriod(c composite) {
-	own := cmp.Or(in.revisions.Named(c.xr().CompositionRevisionRef()), &v1.CompositionRevision{})
-	grace, err := v1.DeletionGracePeriod(own.Annotations, in.GracePeriod)
-	isUnknown := in.GracePeriod == 0 && own.Annotations[v1.AnnotationDeletionGracePeriod] == ""
-	switch end := in.scheduled[c.GetUID()].Add(grace); {
-	case err != nil, len(c.xr().AllRefs()) == 0:
-	case time.Now().Before(end):
-		in.refuse("GracePeriod", c, "Crossplane would at once delete the resources in its DeletionScheduled event.",
-			fmt.Sprintf("Wait until %s, or revert the change and delete the event.", end.UTC().Format(time.RFC3339)))
-	case isUnknown, grace > eventTTL:
-		in.refuse("GracePeriod", c, "Its deletion grace period is unknown or over an hour, so it may have undesired resources that Crossplane would delete at once.",
-			`Check that its pipeline desires every resource that you need, and pass --ignore=GracePeriod. The operator logs "Scheduled the deletion" for the others.`)
+	if pending := names[xr.DeletionPending]; len(pending) > 0 {
+		in.refuse("GracePeriod", c, fmt.Sprintf("Crossplane would delete %s at once.", event.JoinNames(pending, maxNamed)),
+			fmt.Sprintf("Let the operator finish the grace period, which ends at %s, or revert the change.", due.UTC().Format(time.RFC3339)))
+	}
+	// With these reasons, status.deletionHolds may not list all resources that await a prune.
+	reason := c.condition(commonv1.TypeDeletionsHeld).Reason
+	if held := names[xr.DeletionHeld]; len(held) > 0 || reason == commonv1.ReasonInputsIncomplete || reason == commonv1.ReasonRequiredByOtherXRs {
+		in.refuse(checkHeld, c, fmt.Sprintf("Crossplane would delete %s (%s).", cmp.Or(event.JoinNames(held, maxNamed), "the resources that it holds"), cmp.Or(reason, "held")),
+			"Fix the cause in its DeletionsHeld condition.")
 	}
 }
 
 func (in *inspection) checkHolds(ctx context.Context, c composite) {
-	// The status does not list the resources of these holds, whose reasons take precedence.
-	held := c.condition(commonv1.TypeDeletionsHeld)
-	if held.Reason == commonv1.ReasonInputsIncomplete || held.Reason == commonv1.ReasonRequiredByOtherXRs {
-		in.refuse(checkHeld, c, fmt.Sprintf("Crossplane would delete the resources that it holds (%s).", held.Reason), "Fix the cause in its DeletionsHeld condition.")
-	}
 	// A twin below a nested XR comes before that XR, whose detachment would resume it.
 	for _, r := range slices.Backward(cmp.Or(c.xr().OwnHold(), &xr.Hold{}).Resources) {
 		switch o, err := in.get(ctx, r.ObjectID); {

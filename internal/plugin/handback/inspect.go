@@ -10,7 +10,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -37,8 +36,6 @@ type inspection struct {
 	policies     []v1alpha1.RolloutPolicy
 	// hashes has the hash label of each Composition's present content, by its name.
 	hashes map[string]string
-	// scheduled has the time of each XR's last DeletionScheduled event.
-	scheduled map[types.UID]time.Time
 
 	plan Plan
 	// keptFromArgoCD has the XRs that their annotations keep Argo CD from deleting.
@@ -70,7 +67,7 @@ func Inspect(ctx context.Context, clients Clients, options Options) (Plan, error
 }
 
 func (in *inspection) run(ctx context.Context) error {
-	if err := errors.Join(in.load(ctx), in.loadEvents(ctx)); err != nil {
+	if err := in.load(ctx); err != nil {
 		return err
 	}
 	var claims []object
@@ -180,7 +177,7 @@ func (in *inspection) checkComposite(ctx context.Context, c composite) {
 		in.reportPrune(c.object)
 	default:
 		in.checkSynced(c)
-		in.checkGracePeriod(c)
+		in.checkDeletions(c)
 		in.checkHolds(ctx, c)
 		in.checkSuperseded(c)
 		in.checkRevision(c)

@@ -12,9 +12,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
-	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -32,8 +30,6 @@ const (
 	recordKey  = "record.json.gz"
 	// settlingTime covers Crossplane's longest backoff, and a restart of package pods.
 	settlingTime = 3 * time.Minute
-	// defaultGracePeriod is the default of the operator's --deletion-grace-period.
-	defaultGracePeriod = 10 * time.Second
 )
 
 // A record holds the facts that a migration destroys, and that a later run needs.
@@ -45,9 +41,8 @@ type record struct {
 	Release       string `json:"release"`
 	TargetRelease string `json:"targetRelease"`
 	// Operations is true if the old engine ran Operations.
-	Operations  bool             `json:"operations"`
-	GracePeriod time.Duration    `json:"gracePeriod"`
-	Replicas    map[string]int32 `json:"replicas"`
+	Operations bool             `json:"operations"`
+	Replicas   map[string]int32 `json:"replicas"`
 	// Inventory is nil if it did not fit into the ConfigMap.
 	Inventory inventory `json:"inventory"`
 }
@@ -80,37 +75,12 @@ func (m *migration) ranOperations() bool {
 	return m.from.flag("enable-operations", m.from.name == crosswatch && m.from.core.Name != "")
 }
 
-// gracePeriod returns an upper bound of the --deletion-grace-period of the operator and its shards,
-// or zero if neither their Deployments nor the record show it.
-func (m *migration) gracePeriod() time.Duration {
-	switch {
-	case m.resumed:
-		return m.record.GracePeriod
-	case m.from.core.Name != "":
-	case m.cleanupPending: // The operator has run, with flags that a takeover does not record.
-		return 0
-	default: // The record of a takeover that has yet to install the operator has the default.
-		return m.record.GracePeriod
-	}
-	longest, flag := defaultGracePeriod, regexp.MustCompile(`-deletion-grace-period[= ](\S+)`)
-	for _, d := range m.from.deployments {
-		for _, match := range flag.FindAllStringSubmatch(strings.Join(argsOf(&d), " "), -1) {
-			period, err := time.ParseDuration(match[1])
-			if err != nil { // The value can refer to an environment variable.
-				return 0
-			}
-			longest = max(longest, period)
-		}
-	}
-	return longest
-}
-
 func (m *migration) recordStep() Step {
 	return step("Record the identity, revision and health of all objects", func(ctx context.Context) (err error) {
 		earlier := m.record.Inventory
 		m.record = record{
 			Namespace: m.namespace, To: m.to.name, Release: m.sourceRelease(), TargetRelease: m.target.Name,
-			Operations: m.ranOperations(), GracePeriod: m.gracePeriod(), Replicas: map[string]int32{},
+			Operations: m.ranOperations(), Replicas: map[string]int32{},
 		}
 		for _, d := range m.from.deployments {
 			m.record.Replicas[d.Name] = ptr.Deref(d.Spec.Replicas, 1)

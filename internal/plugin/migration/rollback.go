@@ -310,7 +310,6 @@ func (r *rollback) checkVersion() error {
 func (r *rollback) features() handback.Options {
 	return handback.Options{
 		Ignore:            r.Ignore,
-		GracePeriod:       r.gracePeriod(),
 		FunctionsByDigest: r.target.flag("enable-pipeline-oci-references", false),
 		DeletionPolicies:  r.target.flag("enable-function-controlled-deletion", false),
 	}

@@ -9,51 +9,31 @@ import (
 	"errors"
 	"strings"
 	"testing"
-	"time"
-
-	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/crosswatch-io/crosswatch/internal/plugin/handback"
 	"github.com/crosswatch-io/crosswatch/internal/plugin/migration"
 )
 
-func TestRollbackAssumesNoGracePeriod(t *testing.T) {
+func TestRollbackRefusesAPendingDeletionWithoutTheOperator(t *testing.T) {
 	m := newMigrating(t)
 	c := m.cluster
 	m.runOperator = true
 	m.migrate(takeOver)
 	c.kubectl("wait", "--for=create", "--timeout=2m", "validatingadmissionpolicybinding/crosswatch-in-use")
 	c.stop()
-	uid := c.kubectl("get", "-n", "recorded", "apps/manual", "-o", "jsonpath={.metadata.uid}")
-	m.Must(m.Client.Create(t.Context(), &corev1.Event{
-		ObjectMeta:     metav1.ObjectMeta{Namespace: "recorded", Name: "scheduled"},
-		InvolvedObject: corev1.ObjectReference{Namespace: "recorded", UID: types.UID(uid)},
-		Reason:         "DeletionScheduled", LastTimestamp: metav1.NewTime(time.Now().Add(-time.Minute)),
-	}))
-	setPeriod := func(period string) {
-		c.kubectl("patch", "-n", crossplaneNamespace, "deployment/crosswatch", "--type=json", "-p",
-			`[{"op":"replace","path":"/spec/template/spec/containers/0/args","value":["--deletion-grace-period=`+period+`"]}]`)
-	}
-	m.plan(migration.Rollback) // The default period has ended.
-	setPeriod("$(PERIOD)")
-	m.expectBlocker("--ignore=GracePeriod")
-	setPeriod("1h")
-	m.expectBlocker("Wait until")
-	c.kubectl("delete", "-n", "recorded", "event/scheduled") // It expires before a longer period ends.
-	setPeriod("24h")
-	m.expectBlocker("--ignore=GracePeriod")
+	m.plan(migration.Rollback)
+	m.recordDeletion("Pending")
+	m.expectBlocker("2020-01-01T00:00:10Z") // The operator has stopped before the deletion.
 
-	t.Log("Another tool swaps the charts, which deletes the Deployment with the flag.")
+	t.Log("Another tool swaps the charts, which deletes the operator's Deployment.")
 	c.kubectl("delete", "-n", crossplaneNamespace, "deployments,pods", "-l", "app.kubernetes.io/name in (crosswatch,crosswatch-rbac-manager)")
 	m.Must(m.install("crossplane", 2, crossplaneValues))
-	m.expectBlocker("--ignore=GracePeriod")
+	m.expectBlocker("Role/alice")
 	m.options.Ignore = []string{"GracePeriod"}
 	m.migrate(migration.Rollback)
 }
 
-func TestRollbackOfAnUnfinishedTakeoverAssumesNoGracePeriod(t *testing.T) {
+func TestRollbackOfAnUnfinishedTakeoverRefusesAPendingDeletion(t *testing.T) {
 	m := newMigrating(t)
 	c := m.cluster
 	m.runOperator = true
@@ -61,9 +41,17 @@ func TestRollbackOfAnUnfinishedTakeoverAssumesNoGracePeriod(t *testing.T) {
 	m.Must(m.run(steps))
 	c.stop()
 	c.kubectl("delete", "-n", crossplaneNamespace, "deployments,pods", "-l", "app.kubernetes.io/name in (crosswatch,crosswatch-rbac-manager)")
-	m.expectBlocker("--ignore=GracePeriod")
-	m.options.Ignore = []string{"GracePeriod"}
+	m.recordDeletion("Pending")
+	m.expectBlocker("Role/alice")
+	m.recordDeletion("Done")
 	m.migrate(migration.Rollback)
+}
+
+// recordDeletion stands in for an operator that has stopped after it stored a deletion.
+func (m *migrating) recordDeletion(state string) {
+	m.cluster.kubectl("patch", "-n", "recorded", "apps/manual", "--subresource=status", "--type=merge", "-p", `{"status":{"crosswatch":{"deletions":[{
+		"apiVersion":"example.org/v1","kind":"Role","name":"alice","uid":"1","effect":"Destroys","state":"`+state+`",
+		"startedAt":"2020-01-01T00:00:00.000000Z","dueAt":"2020-01-01T00:00:10.000000Z"}]}}}`)
 }
 
 func (m *migrating) expectBlocker(want string) {

@@ -118,11 +118,10 @@ func TestCrossplaneStartsOnlyAfterARollback(t *testing.T) {
 	c.kubectl("delete", "xrd/apps.recorded.example.org", "--wait=false")
 	c.kubectl("delete", "-n", crossplaneNamespace, "deployments,pods", "-l", "app.kubernetes.io/name in (crosswatch,crosswatch-rbac-manager)")
 	m.Must(m.install("crossplane", 9, crossplaneValues))
-	m.options.Ignore = []string{"GracePeriod"} // The deleted Deployment had the flag.
 	if _, err := migration.Rollback(t.Context(), m.config, m.options); !errors.Is(err, handback.ErrBlocked) || !strings.Contains(err.Error(), "undo the change") {
 		t.Fatalf("got error %v, want a refusal with its remedy", err)
 	}
-	m.options.Ignore = []string{"DeletingXRD", "GracePeriod"}
+	m.options.Ignore = []string{"DeletingXRD"}
 	first, _ := splitAt(m.plan(migration.Rollback), "Restart")
 	m.Must(m.run(first))
 	m.Consistently("Crossplane cannot start after an interruption", 0, denied(crossplane...))

@@ -10,7 +10,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/cli"
 	"github.com/crosswatch-io/crosswatch/internal/plugin/handback"
@@ -36,14 +35,14 @@ func TestSecondTakeoverAfterAnAbortChangesNothing(t *testing.T) {
 	clients, err := handback.NewClients(c.plane.AdminConfig())
 	framework.Must(t, err)
 	for range 2 {
-		plan, err := handback.Inspect(t.Context(), clients, handback.Options{GracePeriod: time.Second})
+		plan, err := handback.Inspect(t.Context(), clients, handback.Options{})
 		framework.Must(t, err)
 		plan.Print(t.Output())
 		framework.Must(t, plan.Apply(t.Context()))
 		framework.Must(t, handback.Cleanup(t.Context(), clients, handback.Options{}))
 	}
 	left := c.output("get", "-A", "rolloutpolicies,databases,xdatabases", "-o=yaml")
-	for _, word := range []string{"RevisionAssigned", "Healthy", "stableRevision", "crosswatch.io/rollout"} {
+	for _, word := range []string{"checksum", "Healthy", "stableRevision", "crosswatch.io/rollout"} {
 		if strings.Contains(left, word) {
 			t.Errorf("the cleanup left %s:\n%s", word, left)
 		}

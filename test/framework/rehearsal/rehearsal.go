@@ -100,6 +100,7 @@ func normalize(object map[string]any) *unstructured.Unstructured {
 		{"metadata", "annotations", v1.AnnotationGeneratedNames}, {"metadata", "annotations", v1.AnnotationCopiedFrom},
 		{"metadata", "annotations", "kubectl.kubernetes.io/last-applied-configuration"},
 		{"status", "conditions"}, {"status", "observedGeneration"}, {"status", "claimConditionTypes"}, {"status", "connectionDetails"},
+		{"status", "crosswatch"},
 	} {
 		unstructured.RemoveNestedField(object, path...)
 	}
