@@ -70,7 +70,7 @@ func NewCommand(o *cli.Options) *cobra.Command {
 	flags.BoolVarP(&c.allNamespaces, "all-namespaces", "A", false, "Select XRs and claims in all namespaces, and cluster-scoped XRs.")
 	flags.BoolVar(&c.dryRun, "dry-run", false, "Show the held resources, and change nothing.")
 	flags.BoolVarP(&c.yes, "yes", "y", false, "Confirm without asking.")
-	flags.BoolVar(&c.orphan, "orphan", false, "Keep the data. Needs permission to get and patch the held resources.")
+	flags.BoolVar(&c.orphan, "orphan", false, "Orphan the held resources instead of destroying them. Needs permission to get and patch them.")
 	flags.DurationVar(&c.timeout, "timeout", 2*time.Minute, "Time limit for each wait for the operator.")
 	cmd.MarkFlagsMutuallyExclusive("namespace", "all-namespaces")
 	return cmd

@@ -129,7 +129,7 @@ func (r *report) printResources(out io.Writer) error {
 			fmt.Fprintln(w, " ", cli.SingleLine(line))
 		}
 	}
-	fmt.Fprintf(w, "\nTotal: destroys %d, orphans %d, deletes %d without data of their own.\n", r.Summary.Destroyed, r.Summary.Orphaned, r.Summary.Deleted)
+	fmt.Fprintf(w, "\nTotal: destroys %d, orphans %d, deletes %d.\n", r.Summary.Destroyed, r.Summary.Orphaned, r.Summary.Deleted)
 	return w.Flush()
 }
 

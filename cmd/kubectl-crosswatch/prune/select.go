@@ -75,7 +75,7 @@ func (c *command) readTarget(ctx context.Context, target cli.Target) (objects []
 	}
 	client := c.client.Resource(target.Resource).Namespace(target.Namespace)
 	add := func(obj *unstructured.Unstructured) {
-		if x := xr.New(obj, false); len(x.Holds()) > 0 || x.HasCondition(commonv1.TypeDeletionsHeld) {
+		if x := xr.New(obj, false); len(x.Holds())+len(x.Records().Deletions) > 0 || x.HasCondition(commonv1.TypeDeletionsHeld) {
 			objects = append(objects, x)
 		}
 	}
@@ -105,7 +105,7 @@ func (c *command) readTarget(ctx context.Context, target cli.Target) (objects []
 // of all XRs below it, so preferring the longest list keeps the holds of one tree together.
 func (c *command) rootsOf(objects []xr.XR) (roots []*root) {
 	slices.SortStableFunc(objects, func(a, b xr.XR) int { return cmp.Compare(len(b.Holds()), len(a.Holds())) })
-	assigned := sets.New[string]()
+	assigned, reported := sets.New[string](), sets.New[xr.ObjectID]()
 	for _, x := range objects {
 		r := &root{id: xr.IDOf(x.Unstructured), object: x}
 		for _, h := range x.Holds() {
@@ -117,11 +117,24 @@ func (c *command) rootsOf(objects []xr.XR) (roots []*root) {
 		if len(r.holds) > 0 {
 			roots = append(roots, r)
 		}
-		if cause := r.otherHold(); cause != "" && (len(r.holds) > 0 || c.composition == "") {
-			c.Warnf("%s has a hold that prune does not end: %s", nameOf(r.id), cause)
+		if len(r.holds) > 0 || c.composition == "" {
+			c.warnOfOthers(r, reported)
 		}
 	}
 	return roots
+}
+
+// warnOfOthers reports the deletions that no confirmation affects. An XR and its ancestors all list them.
+func (c *command) warnOfOthers(r *root, reported sets.Set[xr.ObjectID]) {
+	for _, d := range r.object.Records().Deletions {
+		if (d.State == xr.DeletionPending || d.State == xr.DeletionHeld) && !reported.Has(d.ObjectID) {
+			reported.Insert(d.ObjectID)
+			c.Warnf("prune cannot confirm the deletion of %s below %s. %s", nameOf(d.ObjectID), nameOf(r.id), cli.DescribeDeletion(d))
+		}
+	}
+	if cause := r.otherHold(); cause != "" {
+		c.Warnf("%s has a hold that prune does not end: %s", nameOf(r.id), cause)
+	}
 }
 
 func (r *root) condition(conditionType string) commonv1.Condition {

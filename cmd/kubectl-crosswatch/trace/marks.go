@@ -8,6 +8,7 @@ import (
 	"context"
 	"slices"
 	"strings"
+	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
@@ -16,6 +17,9 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
 )
+
+// maxDoneAge limits how long a table shows a completed deletion.
+const maxDoneAge = 24 * time.Hour
 
 // held describes a resource that awaits a confirmation.
 type held struct {
@@ -60,6 +64,19 @@ func heldIn(holds []xr.Hold, id xr.ObjectID) *held {
 		}
 	}
 	return nil
+}
+
+// deletions returns the deletions in the object's status that neither a child's rows nor a mark shows. A
+// claim therefore shows those of an XR that the user cannot read.
+func (n *node) deletions() []xr.Deletion {
+	var below []xr.Deletion
+	for _, child := range n.Children {
+		below = append(below, xr.New(child.Object, false).Records().Deletions...)
+	}
+	return slices.DeleteFunc(xr.New(n.Object, false).Records().Deletions, func(d xr.Deletion) bool {
+		return d.State == xr.DeletionAwaitsPrune || d.State == xr.DeletionDone && time.Since(d.DueAt.Time) > maxDoneAge ||
+			slices.ContainsFunc(below, func(other xr.Deletion) bool { return other.UID == d.UID })
+	})
 }
 
 func (n *node) marks() (marks []string) {

@@ -60,6 +60,9 @@ func tableTree(n *node, cells func(n *node) []string) *cli.Tree {
 	for _, child := range n.Children {
 		tree.Children = append(tree.Children, tableTree(child, cells))
 	}
+	for _, d := range n.deletions() {
+		tree.Add("deletes "+cli.ObjectName(d.Kind, d.Namespace, d.Name), d.ResourceName, "-", "-", cli.DescribeDeletion(d))
+	}
 	for _, r := range n.Requirements {
 		row := tree.Add("requires "+r.selector(), r.Name, "-", "-", r.origin()+": "+r.outcome())
 		for _, match := range r.shown {
