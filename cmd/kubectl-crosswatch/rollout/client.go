@@ -165,6 +165,11 @@ func isCatchingUp(p *v1alpha1.RolloutPolicy) bool {
 	return target != nil && target.State == v1alpha1.RevisionQueued
 }
 
+// isWithdrawn reports whether the XRs return from the target, or have returned.
+func isWithdrawn(p *v1alpha1.RolloutPolicy) bool {
+	return p.Status.Unproven(p.Status.TargetRevision).IsWithdrawn()
+}
+
 // isActive is false if the policy is invalid, or lacks its Composition or XRD.
 func isActive(p *v1alpha1.RolloutPolicy) bool {
 	return p.Status.Phase != v1alpha1.RolloutInvalid && p.Status.Phase != v1alpha1.RolloutWaiting

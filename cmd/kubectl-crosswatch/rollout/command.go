@@ -21,6 +21,9 @@ type command struct {
 
 	client *Client
 	name   string
+	// revision and yes are the flags of the subcommands that ask for a confirmation.
+	revision string
+	yes      bool
 }
 
 // NewCommand returns the rollout command.
@@ -55,6 +58,13 @@ func (c *command) subcommand(run func(context.Context) error, cmd *cobra.Command
 	}
 	c.AddClusterFlags(cmd)
 	cmd.Flags().Lookup("namespace").Hidden = true // Policies are cluster-scoped.
+	return cmd
+}
+
+// addConfirmationFlags adds the flags of a subcommand that calls confirm.
+func (c *command) addConfirmationFlags(cmd *cobra.Command) *cobra.Command {
+	cmd.Flags().StringVar(&c.revision, "revision", "", "Fail unless this CompositionRevision is the target.")
+	cmd.Flags().BoolVarP(&c.yes, "yes", "y", false, "Confirm without asking.")
 	return cmd
 }
 

@@ -17,8 +17,6 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/gitops"
 )
 
-const revisionUsage = "Fail unless this CompositionRevision is the target."
-
 func newPauseCommand(c *command) *cobra.Command {
 	return c.subcommand(c.pause, &cobra.Command{
 		Use:     "pause NAME",
@@ -111,41 +109,4 @@ func abortedError(p *v1alpha1.RolloutPolicy) error {
 	}
 	return fmt.Errorf(`revision %q was aborted; to roll it out again, run: kubectl patch rolloutpolicy %s --type=merge -p '{"spec":{"abort":null}}'`,
 		p.Status.TargetRevision, p.Name)
-}
-
-func newAbortCommand(c *command) *cobra.Command {
-	var revision string
-	cmd := c.subcommand(func(ctx context.Context) error { return c.abort(ctx, revision) }, &cobra.Command{
-		Use:   "abort NAME",
-		Short: "Return the XRs of an unfinished rollout to the stable revision",
-		Long: `Return the XRs of an unfinished rollout to the stable revision. This DELETES the resources that were
-created since the XRs moved, unless they are protected. It does not unset fields of external resources.
-The Composition is not changed. To stop without deleting, use pause.`,
-		Example: "  kubectl crosswatch rollout abort databases --revision databases-4f1c2ab",
-	})
-	cmd.Flags().StringVar(&revision, "revision", "", revisionUsage)
-	return cmd
-}
-
-func (c *command) abort(ctx context.Context, revision string) error {
-	p, err := c.read(ctx, revision)
-	switch {
-	case err != nil:
-		return err
-	case p.Status.TargetRevision == "":
-		return fmt.Errorf("cannot abort, because RolloutPolicy %q has no target revision. %s", c.name, describe(p))
-	case p.Status.IsTargetStable():
-		return fmt.Errorf("cannot abort revision %q, because it is already stable: revert Composition %q instead",
-			p.Status.TargetRevision, p.Spec.CompositionRef.Name)
-	}
-	if err := c.client.update(ctx, p, set("/spec/abort", v1alpha1.RolloutAbort{Revision: p.Status.TargetRevision})); err != nil {
-		return err
-	}
-	c.printf("Aborted revision %q. Its XRs return to revision %q.", p.Status.TargetRevision, p.Status.StableRevision)
-	c.printf("This deletes the resources that were created since they moved, unless those are protected.")
-	c.Warnf("if the revision set a forProvider field for the first time, late initialization keeps that value: publish a revision that sets the former value")
-	if !isActive(p) {
-		c.Warnf("no XR can move yet: %s", rolledOut(p).Message)
-	}
-	return nil
 }

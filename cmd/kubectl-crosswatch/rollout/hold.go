@@ -50,7 +50,7 @@ func (c *Client) Holds(ctx context.Context) *Holds {
 // Of returns the Hold of an XR, or nil. governed is true if the XR has a policy that the user can
 // read. Errors are not reported, because tenants usually cannot read policies.
 func (h *Holds) Of(ctx context.Context, object *unstructured.Unstructured) (hold *Hold, governed bool) {
-	x := xr.New(object, xr.New(object, false).CompositionRef() == "")
+	x := asXR(object)
 	if x.Records().Revision.Name == "" {
 		return nil, false
 	}
@@ -71,6 +71,11 @@ func (h *Holds) Of(ctx context.Context, object *unstructured.Unstructured) (hold
 		return holdOf(p, &m, newestRevision(p)), true
 	}
 	return holdOf(p, &m, h.revisionsOf(ctx, p.Spec.CompositionRef.Name).SelectedBy(&m)), true
+}
+
+// asXR infers the scope of an XR from its fields, because users often cannot read XRDs.
+func asXR(object *unstructured.Unstructured) xr.XR {
+	return xr.New(object, xr.New(object, false).CompositionRef() == "")
 }
 
 // revisionsOf returns nil if the revisions cannot be read.
@@ -106,7 +111,7 @@ func holdCause(p *v1alpha1.RolloutPolicy, m *rollout.Member) string {
 	}
 	s := &p.Status
 	for _, f := range slices.Concat(s.Failures, s.Skipped) {
-		if f.RolloutXR == m.RolloutXR {
+		if f.RolloutXR == m.RolloutXR && !isWithdrawn(p) {
 			return fmt.Sprintf("%s on %s: %s", f.Reason, s.TargetRevision, f.Message)
 		}
 	}

@@ -13,7 +13,7 @@ import (
 
 func TestHoldNamesTheSelectedRevision(t *testing.T) {
 	p := &v1alpha1.RolloutPolicy{Status: v1alpha1.RolloutPolicyStatus{Phase: v1alpha1.RolloutRollingBack, TargetRevision: "db-v1", StableRevision: "db-v1"}}
-	m := &rollout.Member{Record: rollout.Record{Revision: "db-v2"}}
+	m := &rollout.Member{Revision: "db-v2"}
 	if hold := holdOf(p, m, "db-v2"); hold != nil {
 		t.Errorf("an XR on its selected revision is %s", hold)
 	}

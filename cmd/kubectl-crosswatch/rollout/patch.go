@@ -77,6 +77,18 @@ func (c *Client) update(ctx context.Context, p *v1alpha1.RolloutPolicy, changes 
 	return err
 }
 
+// confirm asks the user about the action, and then applies the change.
+func (c *command) confirm(ctx context.Context, p *v1alpha1.RolloutPolicy, action string, change operation) error {
+	err := checkEdits(p, change) // before the prompt
+	if err == nil && !c.yes {
+		err = c.Confirm(ctx, action)
+	}
+	if err != nil {
+		return err
+	}
+	return c.client.update(ctx, p, change)
+}
+
 // checkEdits returns an error if a GitOps tool would undo one of the operations.
 func checkEdits(p *v1alpha1.RolloutPolicy, operations ...operation) error {
 	for _, o := range operations {

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/fatih/color"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -22,9 +23,12 @@ const (
 	barWidth = 20
 	// logMarks is how often the count of updated XRs alone adds a line to output that is not a terminal.
 	logMarks = 4
+	// maxLogInterval limits how long such output lags behind the wait of a rollout.
+	maxLogInterval = 5 * time.Minute
 )
 
-// progress prints a line for each stage of a rollout. On a terminal, it updates the last line in place.
+// progress prints a line for each stage of a rollout. On a terminal, it updates the last line in place,
+// and shows the current wait below it.
 type progress struct {
 	*command
 
@@ -33,6 +37,9 @@ type progress struct {
 	// id and stage identify the last line. isOpen is true if that line has no newline yet.
 	id, stage string
 	isOpen    bool
+	// awaited is the wait that was logged last, at loggedAt. stageAt is when the stage started.
+	awaited           string
+	loggedAt, stageAt time.Time
 }
 
 func newProgress(c *command, format string) *progress {
@@ -49,22 +56,51 @@ func (r *progress) update(p *v1alpha1.RolloutPolicy) {
 		r.id, r.stage = s.ID, ""
 		r.printf("%s", heading(p))
 	}
-	stage := fmt.Sprintln(s.Step, rolledOut(p).Reason, s.Failed)
-	if r.isTerminal {
-		if stage != r.stage {
-			r.endLine()
-		}
-		fmt.Fprint(r.Out, "\r\x1b[K", r.line(p))
-		r.isOpen = true
-	} else if stage += strconv.Itoa(share(s, logMarks)); stage != r.stage {
-		fmt.Fprintln(r.Out, r.line(p))
+	// The reason alternates for each XR that has a deletion.
+	stage := fmt.Sprintln(s.Step, strings.Replace(rolledOut(p).Reason, v1alpha1.ReasonWaitingForHealth, v1alpha1.ReasonMoving, 1), s.Failed)
+	awaited, waitLine := describeWait(p)
+	if !r.isTerminal {
+		r.log(stage+strconv.Itoa(share(s, logMarks)), r.line(p), awaited, waitLine)
+		return
 	}
-	r.stage = stage
+	if stage != r.stage {
+		r.endLine()
+	}
+	// Wrapping is off, so that the cursor returns to the first of the two lines.
+	fmt.Fprint(r.Out, "\r\x1b[J\x1b[?7l", r.line(p), "\n", waitLine, "\x1b[?7h\x1b[A")
+	r.stage, r.isOpen = stage, true
+}
+
+// log doubles the time between the waits that it prints in one stage, because each XR has several.
+func (r *progress) log(stage, line, awaited, waitLine string) {
+	if stage != r.stage {
+		r.stage, r.stageAt, r.loggedAt, r.awaited = stage, time.Now(), time.Time{}, ""
+		fmt.Fprintln(r.Out, line)
+	}
+	if awaited != "" && awaited != r.awaited && time.Since(r.loggedAt) >= min(max(r.loggedAt.Sub(r.stageAt), time.Second), maxLogInterval) {
+		r.awaited, r.loggedAt = awaited, time.Now()
+		fmt.Fprintln(r.Out, waitLine)
+	}
+}
+
+// describeWait returns what the rollout waits for, and a line that adds the time left. Both can be empty.
+func describeWait(p *v1alpha1.RolloutPolicy) (awaited, line string) {
+	var until time.Time
+	switch s := &p.Status; {
+	case s.Awaited != nil:
+		awaited, until = s.Awaited.For, cmp.Or(s.Awaited.Until, &metav1.Time{}).Time
+	case rolledOut(p).Reason == v1alpha1.ReasonSoaking && s.SoakStartedAt != nil && s.Step > 0 && s.Step < finalStep(p):
+		awaited, until = "the end of the soak", s.SoakStartedAt.Add(p.Spec.Steps[s.Step-1].Soak.Duration)
+	default:
+		return "", ""
+	}
+	left := time.Until(until).Round(time.Second)
+	return awaited, "    " + textIf(left > 0, left.String()+" left: ") + "waiting for " + cli.SingleLine(awaited)
 }
 
 func (r *progress) endLine() {
 	if r.isOpen {
-		fmt.Fprintln(r.Out)
+		fmt.Fprint(r.Out, "\n\x1b[K")
 		r.isOpen = false
 	}
 }
@@ -175,6 +211,9 @@ func (r *progress) finish(ctx context.Context, p *v1alpha1.RolloutPolicy) error 
 	ctx, cancel := context.WithTimeout(ctx, causeTimeout)
 	defer cancel()
 	message, failures := rolledOut(p).Message, p.Status.Failures
+	if len(failures) > 0 && isWithdrawn(p) {
+		r.printf("These XRs failed before the rollback:")
+	}
 	for _, f := range failures {
 		r.explainFailure(ctx, p, f)
 		// The condition repeats the cause of one failure.
@@ -193,8 +232,13 @@ func (r *progress) finish(ctx context.Context, p *v1alpha1.RolloutPolicy) error 
 		return err
 	}
 	phase := r.Colorize(phaseColor(p.Status.Phase), cli.SingleLine(string(p.Status.Phase))+":")
-	_, err := fmt.Fprintln(r.Out, phase, strings.ReplaceAll(cli.SingleLine(message), ". ", ".\n")+".")
+	_, err := fmt.Fprintln(r.Out, phase, sentences(message))
 	return err
+}
+
+// sentences puts each sentence of a condition's message on its own line.
+func sentences(message string) string {
+	return strings.ReplaceAll(cli.SingleLine(message), ". ", ".\n") + "."
 }
 
 func (r *progress) explainFailure(ctx context.Context, p *v1alpha1.RolloutPolicy, f v1alpha1.RolloutFailure) {
@@ -214,13 +258,10 @@ func (c *command) printDeletions(title string, deletions []v1alpha1.RolloutDelet
 		return nil
 	}
 	c.printf("%s", title)
-	rows := append(make([][]string, 0, 1+len(deletions)), []string{"RESOURCE NAME", "KIND", "EFFECT", "TOTAL", "STARTED", "STATE", "NEEDS PRUNE", "EXAMPLE XR"})
+	rows := append(make([][]string, 0, 1+len(deletions)), []string{"RESOURCE NAME", "KIND", "EFFECT", "TOTAL", "STARTED", "STATE", "PROTECTED", "NEEDS PRUNE", "EXAMPLE XR"})
+	yes := map[bool]string{true: "yes", false: "no"}
 	for _, d := range deletions {
-		prune := "no"
-		if d.NeedsPrune {
-			prune = "yes"
-		}
-		rows = append(rows, []string{d.ResourceName, d.Kind, d.Effect, strconv.Itoa(d.Total), strconv.Itoa(d.Started), d.State, prune, d.Example.Key()})
+		rows = append(rows, []string{d.ResourceName, d.Kind, d.Effect, strconv.Itoa(d.Total), strconv.Itoa(d.Started), d.State, yes[d.Protected], yes[d.NeedsPrune], d.Example.Key()})
 	}
 	return cli.PrintTable(c.Out, rows)
 }

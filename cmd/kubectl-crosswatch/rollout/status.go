@@ -165,9 +165,14 @@ func (f *follower) awaitChange(ctx context.Context, p *v1alpha1.RolloutPolicy) {
 	}
 	defer events.Stop()
 	// The watch starts with the current state, because the policy's version can expire during a soak.
-	for event := range events.ResultChan() {
-		if object, ok := event.Object.(metav1.Object); !ok || object.GetResourceVersion() != p.ResourceVersion {
-			return
+	for tick := time.Tick(time.Second); ; {
+		select {
+		case <-tick:
+			f.progress.update(p) // The time left has changed.
+		case event := <-events.ResultChan():
+			if object, ok := event.Object.(metav1.Object); !ok || object.GetResourceVersion() != p.ResourceVersion {
+				return
+			}
 		}
 	}
 }

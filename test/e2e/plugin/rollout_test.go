@@ -32,6 +32,7 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
+	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/app"
@@ -49,15 +50,26 @@ type rolloutEnv struct {
 
 	kind   schema.GroupVersionKind
 	policy *unstructured.Unstructured
+	// function is the Function that the next revision calls.
+	function string
 	// outage makes the function fail for the size "flaky".
 	outage atomic.Bool
 }
 
 // newRolloutEnv composes a Gadget with the size in the XR's spec, or else that in the input. The size
-// "none" composes nothing.
+// "none" composes nothing, "stuck" never becomes ready, and "double" adds a second Gadget.
 func newRolloutEnv(t *testing.T, base *framework.Env, kind schema.GroupVersionKind) *rolloutEnv {
 	env := &rolloutEnv{Env: base, pluginRunner: newPluginRunner(t, base.Cluster.Plane, base.Namespace), kind: kind}
-	env.ServeFunction(env.Namespace, func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
+	env.serve(env.Namespace)
+	env.apply("small")
+	t.Cleanup(func() { env.Delete(env.composition("")) })
+	env.WaitCreatable(kind)
+	return env
+}
+
+func (env *rolloutEnv) serve(function string) {
+	env.function = function
+	env.ServeFunction(function, func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 		rsp, size := respond.To(req), req.GetInput().GetFields()["size"].GetStringValue()
 		if own, found, _ := unstructured.NestedString(respond.Observed(req), "spec", "size"); found {
 			size = own
@@ -68,21 +80,20 @@ func newRolloutEnv(t *testing.T, base *framework.Env, kind schema.GroupVersionKi
 		} else if size != "none" {
 			gadget := framework.Gadget("", map[string]any{"size": size})
 			gadget["metadata"] = map[string]any{"namespace": env.Namespace, "name": functions.XR(req).Name}
-			respond.Desire(rsp, "gadget", gadget, fnv1.Ready_READY_TRUE)
+			respond.Desire(rsp, "gadget", gadget, map[bool]fnv1.Ready{false: fnv1.Ready_READY_TRUE, true: fnv1.Ready_READY_FALSE}[size == "stuck"])
+		}
+		if size == "double" {
+			respond.Desire(rsp, "spare", framework.Gadget(functions.XR(req).Name+"-spare", nil), fnv1.Ready_READY_TRUE)
 		}
 		return rsp, nil
 	})
-	env.apply("small")
-	t.Cleanup(func() { env.Delete(env.composition("")) })
-	env.WaitCreatable(kind)
-	return env
 }
 
 func (env *rolloutEnv) composition(size string) *unstructured.Unstructured {
 	return &unstructured.Unstructured{Object: env.ParseYAML(`{apiVersion: apiextensions.crossplane.io/v1, kind: Composition, metadata: {name: %s}, spec: {
 		compositeTypeRef: {apiVersion: %s, kind: %s},
 		pipeline: [{step: size, functionRef: {name: %s}, input: {apiVersion: example.org/v1, kind: Input, size: %q}}]}}`,
-		env.Namespace, env.kind.GroupVersion(), env.kind.Kind, env.FunctionName(env.Namespace), size)}
+		env.Namespace, env.kind.GroupVersion(), env.kind.Kind, env.FunctionName(env.function), size)}
 }
 
 // file returns the path of the Composition's manifest.
@@ -99,12 +110,27 @@ func (env *rolloutEnv) apply(size string) {
 	env.Must(err)
 }
 
-func (env *rolloutEnv) createHealthy(kind schema.GroupVersionKind, name, spec string) {
+func (env *rolloutEnv) createHealthy(kind schema.GroupVersionKind, name, spec string) *unstructured.Unstructured {
 	xr := env.CreateXR(kind, name, env.ParseYAML("{%s}", spec))
-	env.Eventually(name+" to be healthy", func() (bool, string) {
+	env.waitHealth(xr, true)
+	return xr
+}
+
+func (env *rolloutEnv) waitHealth(xr *unstructured.Unstructured, healthy bool) {
+	env.Eventually(fmt.Sprintf("the health of %s to be %t", xr.GetName(), healthy), func() (bool, string) {
 		c := env.Condition(xr, "Healthy")
-		return c["status"] == "True", fmt.Sprint(c)
+		return c["status"] == map[bool]string{true: "True", false: "False"}[healthy], fmt.Sprint(c)
 	})
+}
+
+// removeFunction breaks the XRs by deleting the Function of their revision. Later revisions call another.
+func (env *rolloutEnv) removeFunction(xrs ...*unstructured.Unstructured) {
+	env.Delete(&pkgv1.Function{ObjectMeta: metav1.ObjectMeta{Name: env.FunctionName(env.function)}})
+	env.Delete(&pkgv1.FunctionRevision{ObjectMeta: metav1.ObjectMeta{Name: env.FunctionName(env.function) + "-1"}})
+	env.serve(env.Namespace + "-next")
+	for _, xr := range xrs {
+		env.waitHealth(xr, false)
+	}
 }
 
 func (env *rolloutEnv) govern(steps string) {
@@ -205,7 +231,7 @@ func TestRolloutCommands(t *testing.T) {
 	t.Log("A write fails if the rollout changes, but not if only the resource version does.")
 	env.rollout("promote --revision other", 1, env.target())
 	env.rollout("promote --step 4", 1, "between 1 and 3")
-	env.rollout("abort"+env.interfering(func() { env.apply("medium"); env.rollout("status", 4) }), 1, "has just changed")
+	env.rollout("abort --yes"+env.interfering(func() { env.apply("medium"); env.rollout("status", 4) }), 1, "has just changed")
 	env.rollout("promote --yes"+env.interfering(func() { env.apply("tiny"); env.rollout("status", 4); env.apply("medium"); env.rollout("status", 4) }), 1, "has just changed")
 	env.rollout("promote --yes"+env.interfering(func() { env.MergePatch(env.policy, `{"metadata": {"labels": {"a": "b"}}}`) }), 0, "step 2 of 3", "left to move: 1 of 2")
 	env.rollout("status", 0, "2/2 XRs", env.Field(env.policy, "status", "id").(string))
@@ -215,17 +241,19 @@ func TestRolloutCommands(t *testing.T) {
 	env.rollout("status", 3, "Deletions:", `would delete 2 objects of resource "gadget"`)
 	env.rollout("promote --yes --deletions=", 1, "nothing to approve")
 	env.rollout("promote --yes --deletions other", 1, "lists no deletion")
-	if shown := env.rollout("promote --yes", 0); !regexp.MustCompile(`gadget +Gadget +Destroys +2 +0 +Halts +no`).MatchString(shown) {
+	if shown := env.rollout("promote --yes", 0); !regexp.MustCompile(`gadget +Gadget +Destroys +2 +0 +Halts +no +no`).MatchString(shown) {
 		t.Error("promote did not show the totals of the deletions")
 	}
 	env.rollout("status", 4)
 	env.rollout("pause", 0)
 	env.rollout("promote --yes --step 2", 0, "step 2 of 3")
 	env.rollout("status", 4, "Paused:")
-	env.rollout("abort", 0, env.target(), "deletes the resources", "late initialization")
+	env.rollout("promote --full", 1, "paused")
+	env.rollout("abort --yes", 0, env.target(), "XRs that return: 1.", "late initialization")
 	env.rollout("status", 3, "RolledBack:", "0/2 XRs")
 	env.rollout("resume", 0, "Unpaused")
 	env.rollout("resume", 1, "was aborted")
+	env.rollout("promote --full", 1, "was aborted")
 	env.rollout("history", 0, "Complete", "AwaitingApproval (superseded)", "RolledBack")
 
 	env.MergePatch(env.policy, `{"spec": {"steps": [{"soak": "1h"}]}}`)
@@ -235,7 +263,7 @@ func TestRolloutCommands(t *testing.T) {
 	if printed.Status.TargetRevision != env.target() {
 		t.Errorf("status printed the target %q, want %q", printed.Status.TargetRevision, env.target())
 	}
-	env.expect("rollout status --timeout 1s "+env.Namespace, 5, "soaking for 1h", "timed out")
+	env.expect("rollout status --timeout 1s "+env.Namespace, 5, "soaking for 1h", "left: waiting for the end of the soak", "timed out")
 	env.Delete(env.composition(""))
 	env.rollout("status", 2, "Waiting:", "does not exist")
 }
@@ -317,6 +345,13 @@ func TestRolloutStatusShowsTheProviderMessageOnlyToItsReaders(t *testing.T) {
 	if output := env.expect("rollout status "+env.Namespace+" --as="+viewer.Name, 3, "ReconcileError at Gadget/a"); strings.Contains(output, message) {
 		t.Errorf("a user who cannot read the Gadget got its message:\n%s", output)
 	}
+
+	t.Log("An abort asks even if it cannot list the XRs. Afterwards, the returned XR is not listed as failed.")
+	env.expect("rollout abort "+env.Namespace+" --as="+viewer.Name, 1, "cannot show the XRs that return (the status counts 1)", "not a terminal")
+	env.rollout("abort --yes", 0)
+	if output := env.rollout("status", 3, "RolledBack:"); strings.Contains(output, "✗") {
+		t.Error("status lists a failure after the abort")
+	}
 }
 
 func TestRolloutCommandsExplainConsumers(t *testing.T) {
@@ -336,21 +371,106 @@ func TestRolloutCommandsExplainConsumers(t *testing.T) {
 		return rsp, nil
 	})
 	env.createHealthy(env.kind, "a", "")
-	env.createHealthy(consumers, "r", "")
+	raft := env.createHealthy(consumers, "r", "")
+	env.Create(&v1alpha1.ProtectionPolicy{
+		ObjectMeta: metav1.ObjectMeta{Name: env.Namespace},
+		Spec:       v1alpha1.ProtectionPolicySpec{Protect: []v1alpha1.ProtectionRule{{Composition: env.Field(raft, "spec", "crossplane", "compositionRef", "name").(string)}}},
+	})
 	env.govern("{count: 1, soak: 1h}")
 
 	env.apply("huge")
 	env.rollout("status", 3, "consumers: 1", "its consumer Raft", "cannot resize the disk (ReconcileError at Gadget/rope)")
 
+	t.Log("The consumer keeps a protected resource that it omits during a trial.")
 	env.apply("tiny")
-	env.expect("trace raft/r", 0, "held by a rollout")
-	env.expect("prune raft/r --dry-run", 0, "Gadget/rope", "awaiting a rollout")
-	env.expect("prune raft/r --dry-run -o json", 0, `"rolloutOf": "`+env.Namespace, `"since": "2`)
-	env.expect("rollout status --watch=false "+env.Namespace, 3, "Deletions:", "rope")
-	if shown := env.rollout("promote --yes --deletions rope", 0); !regexp.MustCompile(`rope +Gadget +Destroys +1 +1 `).MatchString(shown) {
+	env.expect("trace raft/r", 0, "held: prune destroys it")
+	env.expect("rollout status --watch=false "+env.Namespace, 3, "Deletions:", `resource "rope" (destroying data)`)
+	if shown := env.rollout("promote --yes --deletions rope", 0); !regexp.MustCompile(`rope +Gadget +Destroys +1 +1 +Halts +yes +yes`).MatchString(shown) {
 		t.Error("promote did not show the held deletion")
 	}
-	env.expect("prune raft/r --dry-run", 0, "No resources")
+	env.expect("rollout status --watch=false "+env.Namespace, 5, "soaking")
+	env.expect("prune raft/r --dry-run", 0, "Gadget/rope")
+}
+
+func TestFullPromotionRepairsAllXRs(t *testing.T) {
+	t.Parallel()
+	base := framework.New(t)
+	env := newRolloutEnv(t, base, base.DefineKind("Ferry"))
+	env.apply("double")
+	var xrs []*unstructured.Unstructured
+	for _, name := range []string{"a", "b", "c", "d"} {
+		xrs = append(xrs, env.createHealthy(env.kind, name, ""))
+		env.expect("trace ferry/"+name, 0, "Gadget/"+name+"-spare")
+	}
+	env.govern("{count: 1, soak: 1h}, {percent: 50, soak: 1h}, {approval: Manual}")
+	env.rollout("promote --full", 1, "change the Composition")
+	env.MergePatch(env.policy, `{"spec": {"settlingTime": "1h"}}`)
+	env.removeFunction(xrs...)
+
+	env.apply("large")
+	if output := env.rollout("status", 3, `would delete 4 objects of resource "spare"`); strings.Contains(output, "data") {
+		t.Error("status calls an unprotected resource data")
+	}
+	env.rollout("promote --full", 1, "left to move: 4 of 4", "step 2: 50% of XRs, soak of 1h", "step 3: approval", "spare", "not a terminal")
+	env.rollout("promote --full --yes", 0)
+	env.rollout("status", 0, "4/4 XRs")
+	for _, xr := range xrs {
+		env.waitHealth(xr, true)
+		env.expect("trace ferry/"+xr.GetName(), 0, "deletes Gadget/"+xr.GetName()+"-spare", "Done")
+	}
+}
+
+func TestPromoteGivesTheCauseBeforeTheRiskIfTheCanaryStaysUnhealthy(t *testing.T) {
+	t.Parallel()
+	base := framework.New(t)
+	env := newRolloutEnv(t, base, base.DefineKind("Skiff"))
+	a, b := env.createHealthy(env.kind, "a", ""), env.createHealthy(env.kind, "b", "")
+	env.govern("{count: 1}")
+	env.MergePatch(env.policy, `{"spec": {"settlingTime": "1h"}}`)
+	env.removeFunction(a, b)
+
+	env.apply("stuck")
+	env.expect("rollout status --watch=false "+env.Namespace, 5, "left: waiting for XR "+env.Namespace+"/a to become healthy")
+	env.MergePatch(env.policy, `{"spec": {"progressDeadline": "1s"}}`)
+	order := regexp.MustCompile(`(?s)/a is not healthy: NotRecovered.*has no canary.*risks breaking the XRs that have yet to move \(1\)`)
+	for _, output := range []string{env.rollout("status", 4), env.rollout("promote", 1, "not a terminal")} {
+		if !order.MatchString(output) || strings.Contains(output, "To continue") {
+			t.Errorf("got %q, want the cause, then the risk, and no advice to promote", output)
+		}
+	}
+}
+
+func TestAbortShowsItsEffectAndAsks(t *testing.T) {
+	t.Parallel()
+	base := framework.New(t)
+	env := newRolloutEnv(t, base, base.DefineKind("Dinghy"))
+	env.createHealthy(env.kind, "a", "")
+	env.createHealthy(env.kind, "b", "")
+	env.govern("{count: 1}, {approval: Manual}")
+	stable := env.target()
+	env.apply("double")
+	env.rollout("status", 4)
+
+	env.rollout("abort", 1, "/a returns to revision "+stable, "probably deletes Gadget/a-spare", "XRs that return: 1.", "no preview", "not a terminal")
+	if abort := env.Field(env.policy, "spec", "abort"); abort != nil {
+		t.Errorf("abort set %v without a confirmation", abort)
+	}
+	env.rollout("abort --yes", 0)
+	env.expect("trace dinghy/a", 0, "deletes Gadget/a-spare", "Done")
+}
+
+func TestPruneAndTraceShowAPendingDeletion(t *testing.T) {
+	t.Parallel()
+	base := framework.New(t)
+	env := newRolloutEnv(t, base, base.DefineKind("Punt"))
+	env.createHealthy(env.kind, "a", "")
+	graceful := env.composition("none")
+	graceful.SetAnnotations(map[string]string{v1.AnnotationDeletionGracePeriod: "1h"})
+	patch, err := graceful.MarshalJSON()
+	env.Must(err)
+	env.MergePatch(env.composition(""), "%s", patch)
+	env.expect("prune punt/a --dry-run", 0, "No resources", "cannot confirm the deletion of Gadget/a", "Pending: due at 2")
+	env.expect("trace punt/a", 0, "deletes Gadget/a", "Pending: due at 2")
 }
 
 func TestRolloutHoldIsShownForClaim(t *testing.T) {
