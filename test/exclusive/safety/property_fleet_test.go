@@ -45,10 +45,13 @@ var members = []string{"a", "b", "c"}
 
 // A release is the input of the members' pipeline, which composes these resources:
 //
-//   - database, the only protected one
+//   - database
 //   - index, if the XR's status has the ID of the database
 //   - queue, if the required ConfigMap has Key and the XR's spec has Field
 //   - extra, if Extra is true
+//   - login, if the required ConfigMap has a key with the XR's name
+//
+// Only extra and login are unprotected.
 type release struct {
 	// Version is unique. It is the tier of the database and the index, and the XR's status.value.
 	Version string `json:"version"`
@@ -58,6 +61,8 @@ type release struct {
 	Extra bool   `json:"extra"`
 	// Typo names a status field that stays empty: "id", or "endpoint", which the consumer needs.
 	Typo string `json:"typo"`
+	// Fatal makes the pipeline fail, which its preview shows.
+	Fatal bool `json:"fatal"`
 }
 
 // A fleet is a Composition with a RolloutPolicy, its XRs, and a consumer of the first one. It has its
@@ -66,6 +71,8 @@ type fleet struct {
 	*framework.Env
 
 	random      *rand.Rand
+	restarts    *restarts
+	revocations *revocations
 	provider    *buckettest.Provider
 	kind        schema.GroupVersionKind
 	xrd         *v1.CompositeResourceDefinition
@@ -92,8 +99,9 @@ type fleet struct {
 	versions map[string]string
 }
 
-func newFleet(env *framework.Env, seed uint64) *fleet {
+func newFleet(env *framework.Env, seed uint64, restarts *restarts, revocations *revocations) *fleet {
 	f := &fleet{Env: env, random: rand.New(rand.NewPCG(seed, 1)), provider: buckettest.Start(env), data: sets.New[string]()}
+	f.restarts, f.revocations = restarts, revocations
 	f.assigned = []fleetOperation{releases[seed%uint64(len(releases))], interventions[seed%uint64(len(interventions))]}
 	f.kind = schema.GroupVersionKind{Group: f.Namespace + ".example.org", Version: "v1", Kind: "Shop"}
 	f.nested, f.target = f.toss(), release{Version: "0", Key: "key0", Field: "field0", Extra: f.toss()}
@@ -104,7 +112,15 @@ func newFleet(env *framework.Env, seed uint64) *fleet {
 	f.WaitCondition(f.xrd, commonv1.TypeEstablished, "True", commonv1.ReasonWatchingCompositeResource)
 	f.composition = f.newComposition("member")
 	f.Create(f.composition)
-	f.Create(f.newComposition(consumerName))
+	consumer := f.newComposition(consumerName)
+	f.Create(consumer)
+	f.Create(&watchv1alpha1.ProtectionPolicy{ObjectMeta: metav1.ObjectMeta{Name: f.Namespace}, Spec: watchv1alpha1.ProtectionPolicySpec{
+		Protect: []watchv1alpha1.ProtectionRule{
+			{Composition: f.composition.Name, ResourceName: "index"},
+			{Composition: f.composition.Name, ResourceName: "queue"},
+			{Composition: consumer.Name, ResourceName: "record"},
+		},
+	}})
 	f.policy = &watchv1alpha1.RolloutPolicy{Spec: watchv1alpha1.RolloutPolicySpec{
 		CompositionRef: watchv1alpha1.RolloutComposition{Name: f.composition.Name},
 		Steps: []watchv1alpha1.RolloutStep{
@@ -188,6 +204,8 @@ func (f *fleet) run(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, er
 	case stringAt(x, "metadata", "deletionTimestamp") != "":
 	case stringAt(x, "metadata", "name") == consumerName:
 		f.composeConsumer(req, rsp)
+	case input.Release.Fatal:
+		respond.Fatal(rsp, "the template is broken")
 	default:
 		f.composeMember(req, rsp, input.Release)
 	}
@@ -205,8 +223,12 @@ func (f *fleet) composeMember(req *fnv1.RunFunctionRequest, rsp *fnv1.RunFunctio
 		desire("index", buckettest.CacheKind, map[string]any{"forProvider": tier})
 	}
 	respond.Require(rsp, "settings", framework.ConfigMapSelector(f.Namespace, "settings"))
-	if found, _ := respond.Required(req, "settings"); len(found) > 0 && stringAt(found[0], "data", r.Key) != "" && stringAt(x, "spec", r.Field) != "" {
+	found, _ := respond.Required(req, "settings")
+	if len(found) > 0 && stringAt(found[0], "data", r.Key) != "" && stringAt(x, "spec", r.Field) != "" {
 		desire("queue", buckettest.CacheKind, nil)
+	}
+	if len(found) > 0 && stringAt(found[0], "data", name) != "" {
+		respond.Desire(rsp, "login", f.login(name).Object, fnv1.Ready_READY_TRUE)
 	}
 	if r.Extra {
 		desire("extra", buckettest.CacheKind, nil)

@@ -43,6 +43,8 @@ type platform struct {
 
 	random   *rand.Rand
 	restarts *restarts
+	// fleet shares the restarts, because each one makes the seed wait for all others.
+	fleet *fleet
 	// item is the kind of the required object and of the composed resources.
 	item, parentKind, childKind schema.GroupVersionKind
 	function                    string
@@ -229,7 +231,7 @@ func (p *platform) breakWatch() {
 
 func (p *platform) restart() {
 	p.duringGap(func() {
-		p.restarts.operator()
+		p.fleet.revokeOutsideTrials(true)
 		p.Reconcile(p.child)
 	})
 }

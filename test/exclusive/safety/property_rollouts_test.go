@@ -39,6 +39,8 @@ var (
 		{"release that renames a field of the XRD", func(f *fleet) { f.renameInput(&f.target.Field) }},
 		{"release with a typo in the consumer's input", func(f *fleet) { f.releaseTypo("endpoint") }},
 		{"release that the provider rejects", (*fleet).releaseRejected},
+		{"release that does not render", (*fleet).releaseFatal},
+		{"release with a long trial", (*fleet).releaseSlowly},
 	}
 	interventions = []fleetOperation{
 		{"fix or approve the release", (*fleet).finish},
@@ -61,6 +63,7 @@ func (f *fleet) step() {
 	f.T.Log("fleet:", op.name)
 	op.run(f)
 	f.verify()
+	f.revokeOutsideTrials(false)
 }
 
 func (f *fleet) patchPolicy(spec string, args ...any) {
@@ -145,7 +148,7 @@ func (f *fleet) renameInput(name *string) {
 	f.awaitManualStep()
 	f.await("the waiting XRs to keep their queues", func() bool {
 		return slices.ContainsFunc(f.policy.Status.Deletions, func(d watchv1alpha1.RolloutDeletion) bool {
-			return d.ResourceName == "queue" && d.State == watchv1alpha1.DeletionKept && d.Held == f.policy.Status.Behind
+			return d.ResourceName == "queue" && d.State == watchv1alpha1.DeletionAwaitsPrune && d.Started == f.policy.Status.Behind
 		})
 	})
 }
@@ -182,6 +185,39 @@ func (f *fleet) releaseTypo(field string) {
 		return f.policy.Status.Phase == watchv1alpha1.RolloutHalted
 	})
 	f.awaitHalt(watchv1alpha1.ReasonWouldDelete)
+}
+
+func (f *fleet) releaseFatal() {
+	f.prepare(0, shortPeriod)
+	f.target.Fatal = true
+	f.publish()
+	f.awaitHalt(watchv1alpha1.ReasonTooManyFailures)
+}
+
+// releaseSlowly revokes logins while a good release is progressing and paused. Only the revocation from
+// an XR on trial halts it.
+func (f *fleet) releaseSlowly() {
+	f.prepare(0, longGrace)
+	f.publish()
+	f.await("the trials to start", func() bool {
+		return len(f.policy.Status.Moves) == min(f.policy.Spec.Steps[0].Count, f.policy.Spec.MaxInFlight)
+	})
+	f.park()
+	f.revokeOutsideTrials(false)
+
+	f.patchPolicy(`{"paused":true}`)
+	f.await("the pause", func() bool { return f.policy.Status.Phase == watchv1alpha1.RolloutPaused })
+	f.park()
+	f.revokeOutsideTrials(false)
+
+	f.patchPolicy(`{"paused":false}`)
+	f.await("the end of the pause", func() bool { return f.policy.Status.Phase == watchv1alpha1.RolloutProgressing })
+	f.revoke(stateOnTrial, false, f.policy.Status.Moves[0].Name)
+	f.awaitHalt(watchv1alpha1.ReasonWouldDelete)
+
+	f.MergePatch(f.policy.DeepCopy(), `{"metadata":{"annotations":{%q:%q}},"spec":{"settlingTime":%q}}`,
+		v1.AnnotationReconcileRequestedAt, f.nextEdit(), shortPeriod)
+	f.awaitManualStep()
 }
 
 func (f *fleet) releaseRejected() {
@@ -258,10 +294,10 @@ func (f *fleet) tearDown() {
 
 // finish supersedes a bad or aborted release with a good one, and completes the rollout.
 func (f *fleet) finish() {
-	if f.accept != nil || f.target.Typo != "" || f.policy.IsAborted() {
+	if f.accept != nil || f.target.Typo != "" || f.target.Fatal || f.policy.IsAborted() {
 		f.recoverCanaries()
 		f.prepare(0, shortPeriod)
-		f.target.Typo = ""
+		f.target.Typo, f.target.Fatal = "", false
 		f.publish()
 	}
 	if f.dropsExtra() {

@@ -21,7 +21,10 @@ import (
 
 var firstSeed = flag.Uint64("first-seed", 1, "First of the seeds of TestDataIsLostOnlyWithConsent.")
 
-const stepsPerSeed = 12
+const (
+	defaultSeeds = 10
+	stepsPerSeed = 12
+)
 
 // stepsPerFleetStep is the number of steps, such as restarts, between two operations on the fleet.
 const stepsPerFleetStep = 3
@@ -81,21 +84,24 @@ var operations = []operation{
 // In between, it publishes releases to a fleet with a RolloutPolicy, and checks that:
 //
 //   - A revision that the provider rejects reaches at most maxFailed + maxInFlight XRs.
-//   - A resource that every release desires is never deleted, and another only after an approval.
+//   - A protected resource is never deleted, and one that a release drops only after an approval.
+//   - An unprotected resource that is omitted alone is deleted, whatever state the rollout is in.
 //   - A good release finishes.
 //   - No XR moves while a rollout is halted or aborted, or awaits an approval.
 //
 // CROSSWATCH_TEST_SEEDS sets the number of seeds. The test is not parallel, because it restarts the
 // operator.
 func TestDataIsLostOnlyWithConsent(t *testing.T) {
-	count, err := strconv.ParseUint(cmp.Or(os.Getenv("CROSSWATCH_TEST_SEEDS"), "10"), 10, 64)
+	count, err := strconv.ParseUint(cmp.Or(os.Getenv("CROSSWATCH_TEST_SEEDS"), strconv.Itoa(defaultSeeds)), 10, 64)
 	framework.Must(t, err)
-	shared := &restarts{t: t}
+	shared, revoked := &restarts{t: t}, &revocations{states: map[string]int{}}
+	t.Cleanup(func() { revoked.expectAllStates(t) })
 	for seed := *firstSeed; seed < *firstSeed+count; seed++ {
 		t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) {
 			p := &platform{Env: framework.Parallel(t), random: rand.New(rand.NewPCG(seed, 0)), restarts: shared}
 			shared.join(t)
-			f, m := newFleet(framework.New(t), seed), newModel(p)
+			f, m := newFleet(framework.New(t), seed, shared, revoked), newModel(p)
+			p.fleet = f
 			for i := int(seed % coveringSeeds); i < len(operations); i += coveringSeeds {
 				m.assigned = append(m.assigned, operations[i])
 			}
@@ -111,6 +117,7 @@ func TestDataIsLostOnlyWithConsent(t *testing.T) {
 			}
 			f.finish()
 			m.finish()
+			revoked.finish(seed)
 		})
 	}
 }
@@ -144,6 +151,7 @@ type restarts struct {
 	running int
 	waiting []chan struct{}
 	pending map[string]func() // by component
+	edits   []func()
 }
 
 // join counts the seed as running until its later cleanup functions, which need the webhooks, are done.
@@ -153,7 +161,17 @@ func (r *restarts) join(t *testing.T) {
 	t.Cleanup(func() { r.update(func() { r.running-- }) })
 }
 
-func (r *restarts) operator() { r.await("operator", framework.SharedCluster().Operator.Restart) }
+// operator calls the edits just before the restart, possibly from the goroutine of another seed.
+func (r *restarts) operator(edits ...func()) {
+	r.update(func() { r.edits = append(r.edits, edits...) })
+	r.await("operator", func() {
+		for _, edit := range r.edits {
+			edit()
+		}
+		r.edits = nil
+		framework.SharedCluster().Operator.Restart()
+	})
+}
 
 // garbageCollector makes the garbage collector discover new kinds.
 func (r *restarts) garbageCollector() {
