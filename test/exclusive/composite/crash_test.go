@@ -20,6 +20,7 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/cmd/crosswatch/app"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/scripted"
 )
@@ -90,6 +91,35 @@ func TestCrashDoesNotLeakOrDuplicateResources(t *testing.T) {
 	}
 }
 
+// Without a grace period, only the order of the writes keeps a crash from hiding a deletion.
+func TestDeletionIsStoredBeforeItHappensDespiteKills(t *testing.T) {
+	env, kind, _ := newEnvWithFunction(t, "from-spec", framework.FromSpecFunction)
+	obj := env.CreateXR(kind, "xr", map[string]any{"resources": map[string]any{"part": framework.Gadget("part", map[string]any{"size": "s"})}})
+	part := env.Object(framework.GadgetKind, "part")
+	uid := env.WaitUID(part)
+	env.Settle()
+	env.Operators[0].Stop()
+	env.MergePatch(obj, `{"spec":{"resources":null}}`)
+
+	var stored xr.Deletion
+	for kills := 0; stored.State != xr.DeletionDone; kills++ {
+		killAfterOneWrite(env.Env, "crosswatch.io/", func() string { return fmt.Sprintf("%+v", stored) }, framework.NoGracePeriod)
+		exists, _ := env.Intact(part, uid)()
+		switch all := xr.New(env.Get(obj), false).Records().Deletions; {
+		case kills == 10:
+			t.Fatalf("the deletion makes no progress: %+v", all)
+		case stored.UID == "" && !exists:
+			t.Fatalf("the resource was deleted before the status listed it: %+v", all)
+		case stored.UID != "" && (len(all) != 1 || !all[0].StartedAt.Equal(&stored.StartedAt)):
+			t.Fatalf("got the deletions %+v, want one that started at %s", all, stored.StartedAt)
+		case len(all) > 0:
+			stored = all[0]
+		}
+	}
+	env.Eventually("the resource to be deleted", env.Gone(part))
+	env.StartOperator() // for the cleanup
+}
+
 // TestSoakCrashes repeatedly crashes the operator before and after each write.
 func TestSoakCrashes(t *testing.T) {
 	if os.Getenv("SOAK") == "" {
@@ -119,20 +149,20 @@ func newCrashTest(t *testing.T) func(at int, afterWrite bool) {
 		c := &crash{namespace: env.Namespace, afterWrite: afterWrite, writesLeft: at, crashed: make(chan struct{})}
 		killed := env.StartOperator(framework.ExactCounts, c.install)
 		iteration++
-		xr := env.Object(kind, fmt.Sprintf("xr-%d", iteration))
-		xr.Object["spec"] = map[string]any{}
-		env.Must(env.Client.Create(t.Context(), xr))
+		obj := env.Object(kind, fmt.Sprintf("xr-%d", iteration))
+		obj.Object["spec"] = map[string]any{}
+		env.Must(env.Client.Create(t.Context(), obj))
 		<-c.crashed
 		killed.Stop()
 
 		next := env.StartOperator()
-		env.WaitReady(xr)
+		env.WaitReady(obj)
 		created := &corev1.ConfigMapList{}
-		env.Must(env.Client.List(t.Context(), created, client.InNamespace(env.Namespace), client.MatchingLabels{v1.LabelComposite: xr.GetName()}))
+		env.Must(env.Client.List(t.Context(), created, client.InNamespace(env.Namespace), client.MatchingLabels{v1.LabelComposite: obj.GetName()}))
 		if len(created.Items) != len(resources) {
 			t.Errorf("crash at write %d (persisted: %t): got %d composed resources, want %d", at, afterWrite, len(created.Items), len(resources))
 		}
-		env.Delete(xr)
+		env.Delete(obj)
 		next.Stop()
 	}
 }

@@ -39,10 +39,10 @@ func newStoppedRollout(t *testing.T, count int, policy string) *rollouttest.Env 
 
 // killAfterOneWrite runs an operator until it has made one write to an object of the test whose path
 // matches the regular expression.
-func killAfterOneWrite(env *framework.Env, paths string, describe func() string) {
+func killAfterOneWrite(env *framework.Env, paths string, describe func() string, options ...framework.OperatorOption) {
 	env.T.Helper()
 	var sent, stored atomic.Bool
-	operator := env.StartOperator(framework.ExactCounts, func(_ *app.Options, cfg *rest.Config) {
+	operator := env.StartOperator(append(options, framework.ExactCounts, func(_ *app.Options, cfg *rest.Config) {
 		cfg.Wrap(func(next http.RoundTripper) http.RoundTripper {
 			return framework.RoundTripperFunc(func(r *http.Request) (*http.Response, error) {
 				path := r.URL.Path
@@ -60,7 +60,7 @@ func killAfterOneWrite(env *framework.Env, paths string, describe func() string)
 				return nil, errors.New("the operator was killed")
 			})
 		})
-	})
+	})...)
 	env.Eventually("a write", func() (bool, string) { return stored.Load(), describe() })
 	operator.Stop()
 }
