@@ -17,9 +17,44 @@ import (
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/functions"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
 	"github.com/crosswatch-io/crosswatch/test/framework/rollouttest"
 )
+
+// routeReplicas composes a ConfigMap for each scheduled replica of the deployment "model-0". It also requires
+// the other deployments, which makes the XR a consumer of all.
+func routeReplicas(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
+	rsp := respond.To(req)
+	for _, name := range []string{"model-0", "model-1", "model-2"} {
+		respond.Require(rsp, name, respond.Selector{
+			APIVersion: schedulerGroup + "/v1alpha1", Kind: "ModelDeployment", Namespace: functions.XR(req).Namespace, Name: name,
+		})
+	}
+	found, _ := respond.Required(req, "model-0")
+	for _, deployment := range found {
+		scheduled, _, _ := unstructured.NestedFloat64(deployment, "status", "scheduled")
+		for i := range int(scheduled) {
+			route := map[string]any{"apiVersion": "v1", "kind": "ConfigMap", "metadata": map[string]any{"name": fmt.Sprint("route-", i)}}
+			respond.Desire(rsp, fmt.Sprint("route-", i), route, fnv1.Ready_READY_TRUE)
+		}
+	}
+	return rsp, nil
+}
+
+func labelReplicas(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
+	var input struct{ Release string }
+	if err := respond.Input(req, &input); err != nil {
+		return nil, err
+	}
+	rsp := respond.To(req)
+	for _, r := range rsp.GetDesired().GetResources() {
+		replica := unstructured.Unstructured{Object: r.GetResource().AsMap()}
+		replica.SetLabels(map[string]string{"release": input.Release})
+		r.Resource = respond.Struct(replica.Object)
+	}
+	return rsp, nil
+}
 
 func TestRolloutOfTheSchedulerFinishesWhileTenantsScale(t *testing.T) {
 	base := framework.New(t)
@@ -30,40 +65,62 @@ func TestRolloutOfTheSchedulerFinishesWhileTenantsScale(t *testing.T) {
 	version := schema.GroupVersion{Group: schedulerGroup, Version: "v1alpha1"}
 	env.Create(&unstructured.Unstructured{Object: env.ParseYAML(
 		`{apiVersion: %s, kind: InferenceCluster, metadata: {name: east, labels: {ready: "true"}}, spec: {gpus: 16}}`, version)})
-	env.ServeFunction("label", func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
-		rsp := respond.To(req)
-		for _, r := range rsp.GetDesired().GetResources() {
-			replica := unstructured.Unstructured{Object: r.GetResource().AsMap()}
-			replica.SetLabels(map[string]string{"release": "next"})
-			r.Resource = respond.Struct(replica.Object)
-		}
-		return rsp, nil
-	})
+	env.ServeFunction("label", labelReplicas)
 	xrs := env.CreateXRs(version.WithKind("ModelDeployment"), "model", 3, func(int) map[string]any {
 		return map[string]any{"replicas": int64(2), "gpusPerReplica": int64(1)}
 	})
 	xrs.WaitReady()
-	env.Govern("steps: [{count: 1, soak: 2s}]")
-	env.Retarget(func() {
-		framework.Update(base, env.Composition, func(c *v1.Composition) { c.Spec.Pipeline = append(c.Spec.Pipeline, framework.Step("label", nil)) })
-	})
+	env.ServeFunction("router", routeReplicas)
+	router := env.SharedKind(framework.Sample)
+	framework.Update(base, env.CreateComposition(router, framework.Step("router", nil)), rollouttest.ShortenGracePeriod)
+	env.CreateXR(router, "router", nil)
+	route := env.ConfigMap("route-1", nil, nil)
+	env.WaitUID(route)
+	env.Govern("maxInFlight: 1")
 
-	replicas := 3
-	env.Eventually("the rollout to finish", func() (bool, string) {
-		replicas = 4 - replicas
-		for i := range 3 {
-			env.MergePatch(xrs.XR(i), `{"spec": {"replicas": %d}}`, replicas)
-		}
-		env.Eventually("the deployments to scale", func() (bool, string) {
-			n := len(env.List(version.WithKind("ModelReplica")))
-			return n == 3*replicas, fmt.Sprintf("%d replicas with %+v", n, env.Current().Status)
+	publish := func(release string) {
+		env.Retarget(func() {
+			framework.Update(base, env.Composition, func(c *v1.Composition) {
+				c.Spec.Pipeline = append(c.Spec.Pipeline[:1], framework.Step("label", map[string]any{"release": release}))
+			})
 		})
-		s := env.Current().Status
-		return s.Phase == v1alpha1.RolloutComplete, fmt.Sprintf("%+v", s)
-	})
-	for _, replica := range env.List(version.WithKind("ModelReplica")) {
-		if replica.GetLabels()["release"] != "next" {
-			t.Errorf("replica %s has the labels %v", replica.GetName(), replica.GetLabels())
+	}
+	// finish keeps scaling the first deployments up and down, until the rollout is complete.
+	finish := func(release string, scaled int) {
+		t.Helper()
+		replicas := 3
+		env.Eventually("the rollout to finish", func() (bool, string) {
+			replicas = 4 - replicas
+			for i := range scaled {
+				env.MergePatch(xrs.XR(i), `{"spec": {"replicas": %d}}`, replicas)
+			}
+			env.Eventually("the deployments and the router to scale", func() (bool, string) {
+				n, routed := len(env.List(version.WithKind("ModelReplica"))), env.Get(route).GetUID() != ""
+				return n == scaled*replicas+(3-scaled)*2 && routed == (replicas > 1), fmt.Sprintf("%d replicas with %+v", n, env.Current().Status)
+			})
+			s := env.Current().Status
+			if s.Phase == v1alpha1.RolloutHalted {
+				t.Fatalf("the rollout halted: %+v", s)
+			}
+			return s.Phase == v1alpha1.RolloutComplete, fmt.Sprintf("%+v", s)
+		})
+		for _, replica := range env.List(version.WithKind("ModelReplica")) {
+			if replica.GetLabels()["release"] != release {
+				t.Errorf("replica %s has the labels %v", replica.GetName(), replica.GetLabels())
+			}
 		}
 	}
+
+	t.Log("After the first trial, neither the XR that has passed nor its consumer halts the rollout with a deletion.")
+	publish("second")
+	env.Eventually("the first trial to end", func() (bool, string) {
+		s := env.Current().Status
+		return s.ConsumersPassed || s.Phase == v1alpha1.RolloutComplete, fmt.Sprintf("%+v", s)
+	})
+	finish("second", 1)
+
+	t.Log("If the policy allows deletions, the XRs on trial can scale too.")
+	env.MergePatch(env.Policy, `{"spec": {"onDeletion": "Proceed", "steps": [{"count": 1, "soak": "2s"}]}}`)
+	publish("third")
+	finish("third", 3)
 }
