@@ -103,8 +103,8 @@ func (p *platform) checkUsages(prefixes ...string) {
 func (p *platform) checkNoStaleStatus() {
 	p.t.Helper()
 	p.waitFor(`kubectl get claim,composite,xrds,pkg,pkgrev,operations.ops.crossplane.io -A -o \
-		jsonpath='{range .items[*]}{.apiVersion} {.metadata.name} observed={.status.observedGeneration} {.status.conditions[*].type}{"\n"}{end}' 2>get.log |
-		awk '/observed=[-0-9]| Reconciling| Stalled/ || / Healthy/ && !/^pkg.crossplane.io/'`, "^$")
+		jsonpath='{range .items[*]}{.apiVersion} {.metadata.name} observed={.status.observedGeneration} records={.status.crosswatch} {.status.conditions[*].type}{"\n"}{end}' 2>get.log |
+		awk '/observed=[-0-9]|records=[^ ]| Reconciling| Stalled/ || / Healthy/ && !/^pkg.crossplane.io/'`, "^$")
 }
 
 // describeRelease returns the Helm release's values, and the objects that a takeover changes.

@@ -173,6 +173,10 @@ func normalizeXR(xr any) map[string]any {
 			out[kind] = get[string](c, "status")
 		}
 	}
-	out["status"] = set(set(get[any](xr, "status"), "conditions", nil), "observedGeneration", nil)
+	status := get[any](xr, "status")
+	for _, field := range []string{"conditions", "observedGeneration", "crosswatch"} { // No pipeline sets these.
+		status = set(status, field, nil)
+	}
+	out["status"] = status
 	return out
 }

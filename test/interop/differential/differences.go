@@ -103,10 +103,10 @@ func (m mismatch) isXR() bool {
 
 func (m mismatch) isClaim() bool { return strings.HasPrefix(m.object, kindClaim+" ") }
 
-// isHealth reports whether the field is in a condition that only Crosswatch sets.
+// isHealth reports whether the field is in a condition or a record that only Crosswatch sets.
 func (m mismatch) isHealth() bool {
 	return (m.isXR() || m.isClaim()) &&
-		m.below(`.status.conditions[type="Healthy"]`, `.status.conditions[type="Reconciling"]`, `.status.conditions[type="Stalled"]`)
+		m.below(".status.crosswatch", `.status.conditions[type="Healthy"]`, `.status.conditions[type="Reconciling"]`, `.status.conditions[type="Stalled"]`)
 }
 
 // hasUnsyncedXR reports whether the claim's XR has failed or is paused under Crossplane too.
