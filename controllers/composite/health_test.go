@@ -4,8 +4,11 @@
 package composite
 
 import (
+	"errors"
 	"testing"
 	"time"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 
 	corev1 "k8s.io/api/core/v1"
 
@@ -79,4 +82,26 @@ func TestUnresolvedReferenceStallsAfterADelay(t *testing.T) {
 			expectAfter(0, false)
 		})
 	}
+}
+
+func TestRecordsHaveTheLastLossOfHealthAndTheEndOfAPause(t *testing.T) {
+	f := newFixture()
+	step := func(wantNow bool) {
+		t.Helper()
+		f.clock.SetTime(f.clock.Now().Add(time.Minute))
+		_, _ = f.reconcile(t)
+		if got := f.app().Records().HealthLostAt; got.Time.Equal(f.clock.Now()) != wantNow {
+			t.Fatalf("health was lost at %s, and it is now %s", got, f.clock.Now())
+		}
+	}
+	step(false)
+	f.runErr = errors.New("unavailable")
+	step(true)
+	step(false)
+	f.annotate(v1.AnnotationPaused, "true")
+	step(false)
+	f.annotate(v1.AnnotationPaused, "false")
+	step(true)
+	f.runErr = nil
+	step(false)
 }

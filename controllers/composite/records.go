@@ -21,7 +21,7 @@ import (
 // revision changes only once the XR's reference has.
 func (s *scope) records(healthy commonv1.Condition) xr.Records {
 	r, now := s.xr.Records(), s.config.Clock.Now()
-	if last := findCondition(s.xr.Conditions(), commonv1.TypeHealthy); last != nil && last.Status == corev1.ConditionTrue && healthy.Status != corev1.ConditionTrue {
+	if last := findCondition(s.xr.Conditions(), commonv1.TypeHealthy); last != nil && losesHealth(*last, healthy) {
 		r.HealthLostAt = metav1.NewMicroTime(now)
 	}
 	if s.revision != nil && s.revision.Name == s.xr.CompositionRevisionRef() {
@@ -40,20 +40,28 @@ func (s *scope) records(healthy commonv1.Condition) xr.Records {
 	return r
 }
 
-// awaitRecords extends the grace period of each candidate that the stored status does not list yet, so that
-// no crash can hide a deletion from a rollout. A teardown must not depend on a writable status.
-func (s *scope) awaitRecords(facts deletion.Input) {
-	if len(facts.Candidates) == 0 || facts.Teardown {
-		return
+// losesHealth also counts the end of a pause, so that no deadline includes the time in which health was not assessed.
+func losesHealth(last, next commonv1.Condition) bool {
+	resumes := last.Reason == commonv1.ReasonReconcilePaused && next.Reason != last.Reason
+	return next.Status != corev1.ConditionTrue && (last.Status == corev1.ConditionTrue || resumes)
+}
+
+// decideOnRecords extends the grace period of each due resource that the stored status does not list yet, so
+// that no crash can hide a deletion from a rollout. A teardown must not depend on a writable status.
+func (s *scope) decideOnRecords(facts deletion.Input) deletion.Decision {
+	decision := deletion.Decide(facts)
+	if facts.Teardown || !slices.ContainsFunc(decision.Verdicts, deletion.Verdict.IsDue) {
+		return decision
 	}
 	listed := sets.New[types.UID]()
 	for _, d := range s.xr.Records().Deletions {
 		listed.Insert(d.UID)
 	}
-	for i, c := range facts.Candidates {
-		if !c.InGracePeriod && !listed.Has(c.Objects[0].UID) {
-			facts.Candidates[i].InGracePeriod = true
+	for i, v := range decision.Verdicts {
+		if c := &facts.Candidates[i]; v.IsDue() && !listed.Has(c.Objects[0].UID) {
+			c.InGracePeriod = true
 			s.retryIn(minRequeueDelay) // Writing the record does not enqueue the XR.
 		}
 	}
+	return deletion.Decide(facts)
 }

@@ -169,7 +169,8 @@ func (d *decision) loadMembers() {
 		m := &member{Member: &d.Members[i], selected: d.Revisions.SelectedBy(&d.Members[i])}
 		m.content, m.excluded = cmp.Or(d.contentOf(m.Revision), m.Record.Content, m.Revision), d.Policy.Excludes(m.Tenant)
 		m.wanted = cmp.Or(d.contentOf(m.selected), m.content)
-		m.differs = m.Revision != m.selected && slices.Contains([]Verdict{Changes, Deletes, Fails}, d.Previews[Subject{m.UID, m.selected}].Verdict)
+		preview := d.Previews[Subject{m.UID, m.selected}]
+		m.differs = m.Revision != m.selected && d.isConclusive(m, preview) && preview.Verdict != Unchanged && preview.Verdict != Broken
 		// The Composition may return with the revision that it had.
 		d.plan.HoldsBack = d.plan.HoldsBack || m.isBehind() || m.awaitsRelabel() || d.Newest == nil && (d.status.Behind > 0 || d.Problem.Reason == "")
 		if !m.Deleting {

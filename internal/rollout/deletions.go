@@ -71,7 +71,7 @@ func (d *decision) countStarted() {
 	for _, m := range d.fleet {
 		for _, o := range m.deletions {
 			if m.openMove() != nil {
-				d.addStarted(o, d.stateOf(o))
+				d.addStarted(o, d.stateOf(m.move, o))
 			}
 		}
 	}
@@ -89,17 +89,6 @@ func (d *decision) addStarted(o observed, state string) {
 		UID: o.UID, ResourceName: o.ResourceName, Kind: o.Kind, Effect: string(o.Effect), Protected: o.Protected, NeedsPrune: o.State == xr.DeletionAwaitsPrune,
 	}
 	d.deletions.add(deletion, state, true, o.in, o.tenant)
-}
-
-// stateOf halts for a hold only after the grace period, because a pipeline may omit a resource briefly.
-func (d *decision) stateOf(o observed) string {
-	switch {
-	case o.approved:
-		return v1alpha1.DeletionApproved
-	case o.State == xr.DeletionDone, o.State != xr.DeletionPending && d.hasElapsed(o.DueAt.Time, 0):
-		return v1alpha1.DeletionHalts
-	}
-	return v1alpha1.DeletionUnapproved
 }
 
 // countPredicted adds the deletions of a preview, and gives the unapproved ones the state.

@@ -6,8 +6,6 @@ package rollout
 import (
 	"cmp"
 
-	"k8s.io/utils/ptr"
-
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 )
 
@@ -17,7 +15,7 @@ func (d *decision) reviewMoves() {
 		m := d.members[move.UID]
 		// Otherwise each tenant that pauses, pins or deletes a broken XR would pass the revision on to the next.
 		if (m == nil || m.Paused) && move.FailingSince != nil && move.Suspect {
-			fail(&move, v1alpha1.ReasonUnhealthy)
+			fail(&move, v1alpha1.ReasonUnhealthy, move.Consumer == nil)
 		}
 		switch {
 		case m != nil:
@@ -58,11 +56,13 @@ func (d *decision) isVoid(m *member) bool {
 }
 
 // fail blames the revision only if the XR is worse off than before its move.
-func fail(move *v1alpha1.RolloutMove, reason string) {
+func fail(move *v1alpha1.RolloutMove, reason string, own bool) {
 	if move.Reason == v1alpha1.ReasonAlreadyFailing || move.Reason == v1alpha1.ReasonAlreadyPending && move.FailingSince == nil {
 		reason = v1alpha1.ReasonNotRecovered
 	}
-	move.Failure = cmp.Or(move.Failure, reason)
+	if move.Failure == "" {
+		move.Failure, move.OwnFailure = reason, own && !move.AfterTrial
+	}
 }
 
 func hasFailed(move *v1alpha1.RolloutMove) bool {
@@ -103,10 +103,13 @@ func (d *decision) move(m *member, reason string) {
 		d.plan.Previews = append(d.plan.Previews, subject)
 	default:
 		suspect, recovering := d.isBroken(m), m.verdict() == Failing
-		consumer := ptr.Deref(m.move, v1alpha1.RolloutMove{}).Consumer // A fix has to repair it too.
+		earlier := m.move
 		d.addMove(m, m.selected, reason)
 		if m.move.Suspect, m.move.Recovering = suspect, recovering; d.hasTrial(m, reason) {
-			m.move.WithConsumers, m.move.Consumer = !d.status.ConsumersPassed || consumer != nil, consumer
+			m.move.WithConsumers = !d.status.ConsumersPassed
+		}
+		if earlier != nil && !earlier.AfterTrial && m.moved {
+			m.move.TrialStartedAt = earlier.TrialStartedAt
 		}
 		if m.isInFlight() {
 			d.status.ChangedInStep, d.status.SoakStartedAt = d.status.ChangedInStep+1, nil
@@ -121,7 +124,7 @@ func (d *decision) addMove(m *member, revision, reason string) {
 	m.trial = trial{}
 	m.move = &v1alpha1.RolloutMove{
 		RolloutXR: m.RolloutXR, UID: m.UID, Tenant: m.Tenant, Revision: revision, Content: d.contentOf(revision), Reason: reason,
-		From: m.Revision, LeftAt: *d.timestamp(), StartedAt: *d.timestamp(), WaitingSince: d.timestamp(),
+		From: m.Revision, LeftAt: *d.timestamp(), StartedAt: *d.timestamp(), TrialStartedAt: *d.timestamp(), WaitingSince: d.timestamp(),
 	}
 	if m.moved {
 		m.move.From, m.move.LeftAt = m.Record.From, m.Record.LeftAt

@@ -414,3 +414,24 @@ func TestAbortListsNoReturnedXRAsFailed(t *testing.T) {
 		t.Errorf("the status still has failures: %+v", s)
 	}
 }
+
+func TestChangeByAnotherPartOfTheReleaseDoesNotSendANewLabelThroughTheSteps(t *testing.T) {
+	w := oneCanary(t)
+	w.grace = 10 * time.Second
+	w.previewsOf("db-v1.chart", Preview{Verdict: Changes})
+	w.publish("db-v1.chart")
+	w.expect(api.ReasonPreviewing)
+	w.previewsOf("db-v1.chart", Preview{})
+	w.advance(w.grace)
+	w.expect(api.ReasonRolloutComplete, 0, 1, 2)
+}
+
+func TestFullApprovalDoesNotUndoARollback(t *testing.T) {
+	w := oneCanary(t)
+	w.policy.Spec.OnFailure = api.OnFailureRollback
+	w.publish("db-bad")
+	w.settle()
+	w.expect(api.ReasonRolledBack)
+	w.approval().Full = true
+	w.expect(api.ReasonRolledBack)
+}

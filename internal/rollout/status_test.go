@@ -53,7 +53,7 @@ func TestStatusDescribesTheRollout(t *testing.T) {
 	for i := range want.Moves {
 		m := &want.Moves[i]
 		m.Tenant, m.Revision, m.Content, m.From, m.Reason, m.WithConsumers = "team", "db-v2", content, "db-v1", api.ReasonCanary, true
-		m.LeftAt, m.StartedAt, m.ArrivedAt, m.WaitingSince = start, start, &start, &start
+		m.LeftAt, m.StartedAt, m.TrialStartedAt, m.ArrivedAt, m.WaitingSince = start, start, start, &start, &start
 	}
 	if diff := cmp.Diff(want, w.policy.Status, cmpopts.IgnoreTypes([]commonv1.Condition{}, []api.RolloutRecord{})); diff != "" {
 		t.Errorf("status (-want, +got):\n%s", diff)

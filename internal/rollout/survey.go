@@ -10,7 +10,6 @@ import (
 
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/event"
-	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
 // maxCause limits the message of a failure, in bytes.
@@ -39,7 +38,7 @@ func (d *decision) survey() *survey {
 	for i := range d.departed {
 		move := &d.departed[i]
 		d.addFailure(s, v1alpha1.RolloutFailure{
-			RolloutXR: move.RolloutXR, Tenant: move.Tenant, Consumer: move.Consumer, AfterTrial: move.AfterTrial, Reason: move.Failure, Message: "it was deleted or pinned afterwards",
+			RolloutXR: move.RolloutXR, Tenant: move.Tenant, Consumer: move.Consumer, OwnFailure: move.OwnFailure, Reason: move.Failure, Message: "it was deleted or pinned afterwards",
 		})
 	}
 	for _, m := range d.all {
@@ -74,7 +73,10 @@ func (d *decision) surveyMoving(s *survey, m *member) {
 	case m.move.Failure == v1alpha1.ReasonNotRecovered && m.move.HealthySince != nil && m.move.SettledAt == nil:
 		s.suspects = append(s.suspects, m) // It has recovered after all.
 	case m.move.Failure != "":
-		d.addFailure(s, m.healthFailure(m.move.Failure))
+		f := m.healthFailure(m.move.Failure)
+		f.OwnFailure = m.move.OwnFailure
+		d.addFailure(s, f)
+		d.surveyRelabel(s, m)
 	case m.Paused:
 		if s.abandoned++; s.abandoned > maxReplacements+d.spec.MaxInFlight {
 			d.addFailure(s, m.failure(v1alpha1.ReasonUnhealthy, "like several others, it was paused before it had passed"))
@@ -99,7 +101,7 @@ func (d *decision) surveyAbsent(s *survey, m *member) {
 // surveyRelabel previews a member that has the content of the revision that it selects, but not its name. If
 // the preview shows no change, the member switches once the revision is proven.
 func (d *decision) surveyRelabel(s *survey, m *member) {
-	if m.Revision == m.selected {
+	if !m.awaitsRelabel() {
 		return
 	}
 	switch known := d.previewOf(m).Verdict != Unknown; {
@@ -177,7 +179,7 @@ func (d *decision) surveyOutdated(s *survey, m *member) {
 func (d *decision) previewOf(m *member) Preview {
 	subject := Subject{m.UID, m.selected}
 	preview := d.Previews[subject]
-	if d.isConclusive(preview) {
+	if d.isConclusive(m, preview) {
 		return preview
 	}
 	if preview.Verdict == Unknown || d.hasElapsed(d.status.StartedAt.Time, d.GracePeriod) {
@@ -187,10 +189,10 @@ func (d *decision) previewOf(m *member) Preview {
 }
 
 // isConclusive accepts a preview that would halt the rollout or bypass its steps only if it began after the
-// other parts of the release had time to arrive.
-func (d *decision) isConclusive(preview Preview) bool {
-	isChanging := preview.Verdict == Changes || preview.Verdict == Deletes && !d.needsApproval(preview)
-	return preview.Verdict != Unknown && (isChanging || !preview.At.Before(d.status.StartedAt.Add(d.GracePeriod)))
+// other parts of the release had time to arrive. Until then, those parts can also pass for a change by a new label.
+func (d *decision) isConclusive(m *member, preview Preview) bool {
+	isChanging := m.content != m.wanted && (preview.Verdict == Changes || preview.Verdict == Deletes && !d.needsApproval(preview))
+	return preview.Verdict != Unknown && (isChanging || !preview.At.Before(timeOf(d.status.StartedAt).Add(d.GracePeriod)))
 }
 
 // isBlocked reports whether its preview keeps the member from moving. That halts the rollout, unless the
@@ -229,8 +231,7 @@ func (d *decision) wouldDelete(s *survey, m *member, preview Preview, alone bool
 func (d *decision) isBroken(m *member) bool {
 	reason := m.Record.Reason
 	wasBetter := reason == v1alpha1.ReasonCanary || reason == v1alpha1.ReasonAlreadyPending && m.move != nil && m.move.FailingSince != nil
-	isOmitted := func(o observed) bool { return !o.approved && o.State != xr.DeletionDone }
-	return m.moved && (wasBetter && m.verdict() != Healthy || slices.ContainsFunc(m.deletions, isOmitted))
+	return m.moved && (wasBetter && m.verdict() != Healthy || slices.ContainsFunc(m.deletions, isUnapproved))
 }
 
 func (m *member) failure(reason, message string) v1alpha1.RolloutFailure {
@@ -246,7 +247,5 @@ func (m *member) healthFailure(reason string) v1alpha1.RolloutFailure {
 		f.Consumer, f.Tenant = new(c.XR), c.Tenant
 		return f
 	}
-	f := m.failure(reason, cmp.Or(m.Cause, "it is healthy, but has not passed its trial"))
-	f.AfterTrial = m.move == nil && m.hasChanged() || m.move != nil && m.move.AfterTrial
-	return f
+	return m.failure(reason, cmp.Or(m.Cause, "it is healthy, but its trial waits for "+cmp.Or(m.wait.For, "a retry")))
 }

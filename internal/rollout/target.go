@@ -88,7 +88,7 @@ func (d *decision) isOnlyRelabel() bool {
 		if !m.inFleet || m.content != m.wanted || m.Paused || m.excluded {
 			return false
 		}
-		return m.differs || m.moved && isChange(m.Record.Reason) || m.awaitsRelabel() && !d.isConclusive(d.Previews[Subject{m.UID, m.selected}])
+		return m.differs || m.moved && isChange(m.Record.Reason) || m.awaitsRelabel() && !d.isConclusive(m, d.Previews[Subject{m.UID, m.selected}])
 	}
 	return d.target() != nil && d.target().State == v1alpha1.RevisionUnfinished && !d.spec.Paused && !s.MixedFleet &&
 		d.isSameRelease(s.StableRevision, s.TargetRevision) && !slices.ContainsFunc(d.all, mayChange)
@@ -181,7 +181,7 @@ func (d *decision) resume() {
 	s.Moves = slices.DeleteFunc(s.Moves, func(move v1alpha1.RolloutMove) bool { return d.members[move.UID] == nil })
 	for i := range s.Moves {
 		if move := &s.Moves[i]; hasFailed(move) {
-			move.Failure, move.FailingSince, move.WaitingSince, move.Suspect = "", nil, nil, true
+			move.Failure, move.OwnFailure, move.FailingSince, move.WaitingSince, move.Consumer, move.Suspect = "", false, nil, nil, nil, true
 		}
 	}
 }
@@ -228,9 +228,7 @@ func (d *decision) awaitsCatchUp(r *v1alpha1.RolloutRevision) bool {
 // mustRollBack counts only the XRs that have failed on trial. After a failed preview, the moved XRs work. A
 // tenant can cause any other failure, and must not be able to move the XRs of all others.
 func (d *decision) mustRollBack() bool {
-	failures := slices.DeleteFunc(d.standingFailures(), func(f v1alpha1.RolloutFailure) bool {
-		return f.Reason == v1alpha1.ReasonPreviewFailed || f.Consumer != nil || f.AfterTrial
-	})
+	failures := slices.DeleteFunc(slices.Clone(d.status.Failures), func(f v1alpha1.RolloutFailure) bool { return !f.OwnFailure || d.Policy.Excludes(f.Tenant) })
 	return d.spec.OnFailure == v1alpha1.OnFailureRollback && len(failures) > d.spec.MaxFailed
 }
 

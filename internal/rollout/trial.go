@@ -38,6 +38,8 @@ type observed struct {
 	in       v1alpha1.RolloutObject
 	tenant   string
 	approved bool
+	// earlier is true if the deletion started under a superseded revision.
+	earlier bool
 }
 
 func isUnapproved(o observed) bool { return !o.approved }
@@ -58,7 +60,8 @@ func (d *decision) observe(m *member) {
 		move.SettledAt = nil
 	}
 	for _, c := range m.Consumers {
-		if move.WithConsumers && !c.Paused && !c.Deleting && !d.Policy.Excludes(c.Tenant) {
+		// A tenant's pause of a broken consumer must not pass the revision on to the next XR.
+		if move.WithConsumers && (!c.Paused && !c.Deleting || isAwaited(move, c)) && !d.Policy.Excludes(c.Tenant) {
 			d.observeConsumer(m, c)
 		}
 	}
@@ -70,10 +73,13 @@ func (d *decision) observe(m *member) {
 
 func (d *decision) observeConsumer(m *member, c Consumer) {
 	m.consumers, m.deletions = append(m.consumers, c), append(m.deletions, d.deletionsIn(m.move, c.XR, c.Standing)...)
-	wasAwaited := m.move.Consumer != nil && *m.move.Consumer == c.XR
-	if c.Unhealthy && (wasAwaited || isWhileSettling(m.move, c.HealthLostAt)) && (m.awaited == nil || c.Health == Failing && m.awaited.Health != Failing) {
+	if c.Unhealthy && (isAwaited(m.move, c) || isWhileSettling(m.move, c.HealthLostAt)) && (m.awaited == nil || c.Health == Failing && m.awaited.Health != Failing) {
 		m.awaited = &c
 	}
+}
+
+func isAwaited(move *v1alpha1.RolloutMove, c Consumer) bool {
+	return move.Consumer != nil && *move.Consumer == c.XR
 }
 
 func (t *trial) awaitedObject() *v1alpha1.RolloutObject {
@@ -83,25 +89,44 @@ func (t *trial) awaitedObject() *v1alpha1.RolloutObject {
 	return new(t.awaited.XR)
 }
 
-// isWhileSettling reports whether the time is between the move and the end of its settling. Later events do
-// not prolong a trial, so that busy tenants cannot keep it from ending.
+// isWhileSettling reports whether the time is between the start of the trial and the end of its settling. Later
+// events do not prolong it, so that busy tenants cannot keep it from ending.
 func isWhileSettling(move *v1alpha1.RolloutMove, at time.Time) bool {
-	return !at.Before(move.StartedAt.Time) && (move.SettledAt == nil || !at.After(move.SettledAt.Time))
+	return !at.Before(move.TrialStartedAt.Time) && (move.SettledAt == nil || !at.After(move.SettledAt.Time))
 }
 
-// deletionsIn returns an XR's unapproved deletions since the move, and the approved ones that have yet to happen.
+// deletionsIn returns an XR's unapproved deletions in the trial, and the approved ones that have yet to happen.
+// A failed move has none, because it can stay for as long as maxFailed tolerates it.
 func (d *decision) deletionsIn(move *v1alpha1.RolloutMove, in v1alpha1.RolloutObject, s Standing) (found []observed) {
 	for _, deletion := range s.Deletions {
-		o := observed{Deletion: deletion, in: in, tenant: s.Tenant, approved: d.Policy.AllowsDeletion(deletion.ResourceName)}
-		switch at := o.StartedAt.Time; {
-		case at.Before(move.StartedAt.Time):
-		case o.State == xr.DeletionDone && (o.approved || at.Before(timeOf(d.status.ResumedAt))):
-		case o.approved && (o.State == xr.DeletionAwaitsPrune || !isWhileSettling(move, at)):
-		default:
+		at := deletion.StartedAt.Time
+		o := observed{Deletion: deletion, in: in, tenant: s.Tenant, approved: d.Policy.AllowsDeletion(deletion.ResourceName), earlier: at.Before(move.StartedAt.Time)}
+		if move.Failure == "" && !at.Before(move.TrialStartedAt.Time) && !d.isResolved(move, o) {
 			found = append(found, o)
 		}
 	}
 	return found
+}
+
+// isResolved reports whether a deletion needs neither an approval nor more time.
+func (d *decision) isResolved(move *v1alpha1.RolloutMove, o observed) bool {
+	if o.State == xr.DeletionDone {
+		return o.approved || o.earlier && o.Recreated || o.StartedAt.Before(d.status.ResumedAt)
+	}
+	return o.approved && (o.State == xr.DeletionAwaitsPrune || !isWhileSettling(move, o.StartedAt.Time))
+}
+
+// stateOf halts for a hold only after the grace period, because a pipeline may omit a resource briefly. A fix
+// has until the end of its settling to desire a resource again.
+func (d *decision) stateOf(move *v1alpha1.RolloutMove, o observed) string {
+	switch {
+	case o.approved:
+		return v1alpha1.DeletionApproved
+	case o.State == xr.DeletionPending, o.earlier && move.SettledAt == nil:
+	case o.State == xr.DeletionDone, d.hasElapsed(o.DueAt.Time, 0):
+		return v1alpha1.DeletionHalts
+	}
+	return v1alpha1.DeletionUnapproved
 }
 
 // culprit returns the awaited consumer if it is less healthy than the member itself, or nil.
@@ -131,7 +156,7 @@ func (d *decision) passes(m *member) bool {
 	case move.FailingSince != nil:
 		end := move.FailingSince.Add(d.settlingTime())
 		if m.await(m.describeHealth("recover"), end); move.Failure == "" && d.isOver(m, end) {
-			fail(move, v1alpha1.ReasonUnhealthy)
+			fail(move, v1alpha1.ReasonUnhealthy, m.culprit() == nil)
 		}
 	case m.Health != Healthy:
 		d.awaitInTime(m, m.describeHealth("become healthy"))
@@ -142,7 +167,7 @@ func (d *decision) passes(m *member) bool {
 	case m.awaited != nil:
 		d.awaitInTime(m, m.describeHealth("become healthy"))
 	default:
-		d.status.ConsumersPassed = d.status.ConsumersPassed || len(m.consumers) > 0
+		d.status.ConsumersPassed = d.status.ConsumersPassed || slices.ContainsFunc(m.consumers, func(c Consumer) bool { return !c.Unhealthy })
 		return true
 	}
 	return false
@@ -184,13 +209,15 @@ func (d *decision) isOver(m *member, end time.Time) bool {
 	return d.hasElapsed(end, 0) && (!isBusy || d.hasElapsed(latest(end, d.Since), maxBusyDelay) || d.hasElapsed(d.now, pollDelay))
 }
 
-// awaitDeletion applies the progress deadline only to an approved deletion that is held. Any other ends by
-// itself, or halts the rollout.
+// awaitDeletion starts the progress deadline when the deletion is overdue, unless that halts the rollout anyway.
 func (d *decision) awaitDeletion(m *member) {
 	o := m.deletions[0]
 	what := fmt.Sprintf("the deletion of resource %q in XR %s", o.ResourceName, o.in.Key())
-	if o.approved && o.State == xr.DeletionHeld {
-		d.awaitInTime(m, what+", which is held")
+	if o.earlier && !o.approved {
+		what = fmt.Sprintf("XR %s to desire resource %q again", o.in.Key(), o.ResourceName)
+	}
+	if d.hasElapsed(o.DueAt.Time, 0) && d.stateOf(m.move, o) != v1alpha1.DeletionHalts {
+		d.awaitInTime(m, what)
 		return
 	}
 	m.move.WaitingSince = nil
@@ -203,7 +230,7 @@ func (d *decision) awaitInTime(m *member, what string) {
 	move.WaitingSince = cmp.Or(move.WaitingSince, d.timestamp())
 	end := d.deadline(latest(move.WaitingSince.Time, timeOf(move.HealthySince), timeOf(move.SettledAt)))
 	if m.await(what, end); move.Failure == "" && d.hasElapsed(end, 0) {
-		fail(move, v1alpha1.ReasonDeadlineExceeded)
+		fail(move, v1alpha1.ReasonDeadlineExceeded, m.isSwitching() || m.Health != Healthy && m.culprit() == nil)
 	}
 }
 

@@ -102,17 +102,73 @@ func TestTrialIgnoresConsumersThatLoseTheirHealthBeforeTheMoveOrAfterTheSettling
 	w.expect(api.ReasonSoaking, 0)
 }
 
-func TestFixHasToRepairTheConsumerToo(t *testing.T) {
-	w, c := onTrial(t)
-	w.setHealth(c, Failing)
+func TestFixHasToRepairAllConsumers(t *testing.T) {
+	w, first := onTrial(t)
+	second := w.addConsumer(0)
+	w.setHealth(first, Failing)
+	w.setHealth(second, Failing)
 	w.settle()
 	w.expect(api.ReasonTooManyFailures, 0)
-	w.halt("db-v3", 0)
+	w.publish("db-v3")
+	w.run(time.Second)
+	w.setHealth(first, Healthy)
+	w.settle()
+	w.expect(api.ReasonTooManyFailures, 0)
 	w.publish("db-v4")
 	w.run(time.Second)
-	w.setHealth(c, Healthy)
+	w.setHealth(second, Healthy)
 	w.settle()
 	w.expect(api.ReasonSoaking, 0)
+}
+
+func TestFixHasToDesireAgainWhatTheTrialHasLost(t *testing.T) {
+	t.Parallel()
+	for _, state := range []xr.DeletionState{xr.DeletionAwaitsPrune, xr.DeletionDone} {
+		t.Run(string(state), func(t *testing.T) {
+			w, c := onTrial(t)
+			c.Deletions = w.omission(state)
+			w.run(time.Minute)
+			w.expect(api.ReasonWouldDelete, 0)
+			w.publish("db-v3")
+			w.settle()
+			w.expect(api.ReasonWouldDelete, 0)
+			w.publish("db-v4")
+			w.run(time.Minute)
+			w.expect(api.ReasonWaitingForHealth, 0)
+			if c.Deletions[0].Recreated = true; state != xr.DeletionDone {
+				c.Deletions = nil
+			}
+			w.run(time.Minute)
+			w.expect(api.ReasonSoaking, 0)
+		})
+	}
+}
+
+func TestConsumerThatWasUnhealthyBeforehandDoesNotEndTheFirstTrials(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, 3, api.RolloutPolicySpec{})
+	w.slow = true
+	w.setHealth(w.addConsumer(0), Failing)
+	next := w.addConsumer(1)
+	w.advance(time.Second)
+	w.publish("db-v2")
+	w.settle()
+	w.setHealth(next, Failing)
+	w.settle()
+	w.expect(api.ReasonTooManyFailures, 0, 1)
+}
+
+func TestToleratedFailureNeitherHaltsForADeletionNorDelaysANewLabel(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, 3, api.RolloutPolicySpec{MaxFailed: 1})
+	w.xrs[0].outcomes = map[string]Health{"db-v2": Failing}
+	w.publish("db-v2")
+	w.settle()
+	w.expect(api.ReasonRolloutComplete, 0, 1, 2)
+	w.xrs[0].setDeletions(w.omission(xr.DeletionDone))
+	w.expect(api.ReasonRolloutComplete, 0, 1, 2)
+	w.publish("db-v2.label")
+	w.expect(api.ReasonRolloutComplete, 0, 1, 2)
 }
 
 func TestOnlyTheFirstTrialOfAStepIncludesConsumers(t *testing.T) {
@@ -166,6 +222,15 @@ func TestRollbackActsOnlyOnTheFailureOfAnXROnTrial(t *testing.T) {
 	}{
 		"XR on trial": {func(w *world, _ *simulatedConsumer) { w.xrs[0].outcomes = map[string]Health{"db-v2": Failing} }, api.ReasonRolledBack, nil},
 		"consumer":    {func(w *world, c *simulatedConsumer) { w.setHealth(c, Failing) }, api.ReasonTooManyFailures, []int{0}},
+		"consumer that is paused afterwards": {func(w *world, c *simulatedConsumer) {
+			w.setHealth(c, Failing)
+			w.run(time.Second)
+			c.Health, c.Paused = Pending, true
+		}, api.ReasonTooManyFailures, []int{0}},
+		"deletion that does not happen": {func(w *world, c *simulatedConsumer) {
+			c.Deletions = w.omission(xr.DeletionPending)
+			w.run(time.Minute)
+		}, api.ReasonTooManyFailures, []int{0}},
 		"XR that has passed": {func(w *world, _ *simulatedConsumer) {
 			w.settle()
 			w.xrs[0].outcome = Failing
@@ -201,10 +266,11 @@ func TestUnapprovedDeletionInATrialHaltsOnceItIsHeldOrDone(t *testing.T) {
 				}
 				set(xr.DeletionPending)
 				w.expectWait(`the deletion of resource "disk" in XR `+in, 10*time.Second)
-				w.run(time.Hour)
+				w.run(20 * time.Minute)
 				w.expect(api.ReasonWaitingForHealth, 0)
 				set(state)
 				w.restart()
+				w.run(time.Hour)
 				w.expect(api.ReasonWouldDelete, 0)
 				w.expectMessage(api.TypeRolledOut, "XRs such as "+in+` stopped desiring 1 object of resource "disk" (destroying data)`)
 
@@ -226,7 +292,7 @@ func TestPendingDeletionStopsAllFurtherMoves(t *testing.T) {
 	w.publish("db-v2")
 	w.run(time.Minute)
 	w.xrs[0].setDeletions(w.omission(xr.DeletionPending))
-	w.run(time.Hour)
+	w.run(20 * time.Minute)
 	w.expect(api.ReasonWaitingForHealth, 0, 1)
 	w.xrs[0].setDeletions(nil)
 	w.expect(api.ReasonMoving, 0, 1, 2, 3)
@@ -282,7 +348,7 @@ func TestOnDeletionProceedWaitsForADeletionButDoesNotHalt(t *testing.T) {
 	w.policy.Spec.OnDeletion = api.OnDeletionProceed
 	deletions := w.omission(xr.DeletionPending)
 	w.xrs[0].setDeletions(deletions)
-	w.run(time.Hour)
+	w.run(20 * time.Minute)
 	w.expect(api.ReasonWaitingForHealth, 0)
 	deletions[0].State = xr.DeletionDone
 	w.xrs[0].setDeletions(deletions)

@@ -34,6 +34,8 @@ type Deletion struct {
 	Effect    Effect        `json:"effect"`
 	Protected bool          `json:"protected,omitempty"`
 	State     DeletionState `json:"state"`
+	// Recreated is true if the deletion is done, and another object has the resource name.
+	Recreated bool `json:"recreated,omitempty"`
 	// StartedAt never changes. DueAt is one grace period later. The deletion can come after DueAt, because
 	// a restart repeats the wait.
 	StartedAt metav1.MicroTime `json:"startedAt,omitzero"`

@@ -308,6 +308,10 @@ type RolloutMove struct {
 	// StartedAt is when the move was allowed.
 	StartedAt metav1.MicroTime `json:"startedAt"`
 
+	// TrialStartedAt is StartedAt, or that of an earlier move whose trial has not passed. A fix has to repair
+	// what went wrong since.
+	TrialStartedAt metav1.MicroTime `json:"trialStartedAt"`
+
 	// ArrivedAt is set once the XR has switched.
 	ArrivedAt *metav1.MicroTime `json:"arrivedAt,omitempty"`
 
@@ -340,6 +344,9 @@ type RolloutMove struct {
 
 	// Failure is Unhealthy, DeadlineExceeded or NotRecovered from the time that the XR fails until it passes.
 	Failure string `json:"failure,omitempty"`
+
+	// OwnFailure is true if the XR itself failed on trial. Only such failures can cause a rollback.
+	OwnFailure bool `json:"ownFailure,omitempty"`
 }
 
 // RolloutFailure describes an XR that failed or stays behind.
@@ -352,8 +359,8 @@ type RolloutFailure struct {
 	// Consumer is set if the failing XR is a consumer of this one.
 	Consumer *RolloutObject `json:"consumer,omitempty"`
 
-	// AfterTrial is true if the XR failed after it had passed.
-	AfterTrial bool `json:"afterTrial,omitempty"`
+	// OwnFailure is as in moves.
+	OwnFailure bool `json:"ownFailure,omitempty"`
 
 	// Reason is Unhealthy, DeadlineExceeded or PreviewFailed. For a skipped XR, it can also be NotRecovered,
 	// WouldDelete, RolloutPaused or the state of the revision that the XR selects.

@@ -493,6 +493,7 @@ func (in *RolloutMove) DeepCopyInto(out *RolloutMove) {
 	out.RolloutXR = in.RolloutXR
 	in.LeftAt.DeepCopyInto(&out.LeftAt)
 	in.StartedAt.DeepCopyInto(&out.StartedAt)
+	in.TrialStartedAt.DeepCopyInto(&out.TrialStartedAt)
 	if in.ArrivedAt != nil {
 		in, out := &in.ArrivedAt, &out.ArrivedAt
 		*out = (*in).DeepCopy()

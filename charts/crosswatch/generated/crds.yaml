@@ -11124,10 +11124,6 @@ spec:
                   description: RolloutFailure describes an XR that failed or stays
                     behind.
                   properties:
-                    afterTrial:
-                      description: AfterTrial is true if the XR failed after it had
-                        passed.
-                      type: boolean
                     consumer:
                       description: Consumer is set if the failing XR is a consumer
                         of this one.
@@ -11156,6 +11152,9 @@ spec:
                     namespace:
                       description: Namespace is empty for a cluster-scoped XR.
                       type: string
+                    ownFailure:
+                      description: OwnFailure is as in moves.
+                      type: boolean
                     reason:
                       description: |-
                         Reason is Unhealthy, DeadlineExceeded or PreviewFailed. For a skipped XR, it can also be NotRecovered,
@@ -11294,6 +11293,10 @@ spec:
                     namespace:
                       description: Namespace is empty for a cluster-scoped XR.
                       type: string
+                    ownFailure:
+                      description: OwnFailure is true if the XR itself failed on trial.
+                        Only such failures can cause a rollback.
+                      type: boolean
                     reason:
                       description: Reason is Unchanged, Canary, AlreadyFailing or
                         AlreadyPending or, for a return, Aborted, RolledBack or Reverted.
@@ -11321,6 +11324,12 @@ spec:
                     tenant:
                       description: Tenant is the namespace of the XR or its claim.
                       type: string
+                    trialStartedAt:
+                      description: |-
+                        TrialStartedAt is StartedAt, or that of an earlier move whose trial has not passed. A fix has to repair
+                        what went wrong since.
+                      format: date-time
+                      type: string
                     uid:
                       description: UID of the XR.
                       type: string
@@ -11340,6 +11349,7 @@ spec:
                   - reason
                   - revision
                   - startedAt
+                  - trialStartedAt
                   - uid
                   type: object
                 type: array
@@ -11409,10 +11419,6 @@ spec:
                   description: RolloutFailure describes an XR that failed or stays
                     behind.
                   properties:
-                    afterTrial:
-                      description: AfterTrial is true if the XR failed after it had
-                        passed.
-                      type: boolean
                     consumer:
                       description: Consumer is set if the failing XR is a consumer
                         of this one.
@@ -11441,6 +11447,9 @@ spec:
                     namespace:
                       description: Namespace is empty for a cluster-scoped XR.
                       type: string
+                    ownFailure:
+                      description: OwnFailure is as in moves.
+                      type: boolean
                     reason:
                       description: |-
                         Reason is Unhealthy, DeadlineExceeded or PreviewFailed. For a skipped XR, it can also be NotRecovered,

@@ -521,10 +521,6 @@ spec:
                   description: RolloutFailure describes an XR that failed or stays
                     behind.
                   properties:
-                    afterTrial:
-                      description: AfterTrial is true if the XR failed after it had
-                        passed.
-                      type: boolean
                     consumer:
                       description: Consumer is set if the failing XR is a consumer
                         of this one.
@@ -553,6 +549,9 @@ spec:
                     namespace:
                       description: Namespace is empty for a cluster-scoped XR.
                       type: string
+                    ownFailure:
+                      description: OwnFailure is as in moves.
+                      type: boolean
                     reason:
                       description: |-
                         Reason is Unhealthy, DeadlineExceeded or PreviewFailed. For a skipped XR, it can also be NotRecovered,
@@ -691,6 +690,10 @@ spec:
                     namespace:
                       description: Namespace is empty for a cluster-scoped XR.
                       type: string
+                    ownFailure:
+                      description: OwnFailure is true if the XR itself failed on trial.
+                        Only such failures can cause a rollback.
+                      type: boolean
                     reason:
                       description: Reason is Unchanged, Canary, AlreadyFailing or
                         AlreadyPending or, for a return, Aborted, RolledBack or Reverted.
@@ -718,6 +721,12 @@ spec:
                     tenant:
                       description: Tenant is the namespace of the XR or its claim.
                       type: string
+                    trialStartedAt:
+                      description: |-
+                        TrialStartedAt is StartedAt, or that of an earlier move whose trial has not passed. A fix has to repair
+                        what went wrong since.
+                      format: date-time
+                      type: string
                     uid:
                       description: UID of the XR.
                       type: string
@@ -737,6 +746,7 @@ spec:
                   - reason
                   - revision
                   - startedAt
+                  - trialStartedAt
                   - uid
                   type: object
                 type: array
@@ -806,10 +816,6 @@ spec:
                   description: RolloutFailure describes an XR that failed or stays
                     behind.
                   properties:
-                    afterTrial:
-                      description: AfterTrial is true if the XR failed after it had
-                        passed.
-                      type: boolean
                     consumer:
                       description: Consumer is set if the failing XR is a consumer
                         of this one.
@@ -838,6 +844,9 @@ spec:
                     namespace:
                       description: Namespace is empty for a cluster-scoped XR.
                       type: string
+                    ownFailure:
+                      description: OwnFailure is as in moves.
+                      type: boolean
                     reason:
                       description: |-
                         Reason is Unhealthy, DeadlineExceeded or PreviewFailed. For a skipped XR, it can also be NotRecovered,

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"time"
 
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
@@ -37,14 +39,19 @@ type Listing struct {
 
 // Deletions returns the next value of xr.Records.Deletions.
 func (l Listing) Deletions() []xr.Deletion {
-	own, remaining := map[types.UID]xr.Deletion{}, sets.New[types.UID]()
+	own, remaining, names := map[types.UID]xr.Deletion{}, sets.New[types.UID](), sets.New[string]()
 	for _, d := range l.Stored {
 		if d.Of == "" {
 			own[d.UID] = d
 		}
 	}
+	if len(own)+len(l.Decision.Verdicts) == 0 {
+		return latest(l.nested(), maxNested)
+	}
 	for _, obj := range l.Remaining {
 		remaining.Insert(obj.GetUID())
+		name, _, _ := unstructured.NestedString(obj.Object, "metadata", "annotations", v1.AnnotationCompositionResourceName)
+		names.Insert(name)
 	}
 	var open, done []xr.Deletion
 	for _, v := range l.Decision.Verdicts {
@@ -56,7 +63,7 @@ func (l Listing) Deletions() []xr.Deletion {
 		}
 	}
 	for _, d := range own {
-		if d.State = xr.DeletionDone; !remaining.Has(d.UID) {
+		if d.State, d.Recreated = xr.DeletionDone, names.Has(d.ResourceName); !remaining.Has(d.UID) {
 			done = append(done, d)
 		}
 	}

@@ -64,6 +64,18 @@ func TestListingFollowsEachDeletionFromItsStart(t *testing.T) {
 	step([]Verdict{verdictFor("input", GracePeriod)}, all[:2], "input Pending 300", "lost Done 100", "role Done 100")
 }
 
+func TestListingMarksADeletedResourceThatExistsAgain(t *testing.T) {
+	t.Parallel()
+	successor := remainingObject("new")
+	successor.SetAnnotations(map[string]string{v1.AnnotationCompositionResourceName: "role"})
+	got := Listing{Remaining: []*unstructured.Unstructured{successor}, Stored: []xr.Deletion{
+		{ObjectID: xr.ObjectID{UID: "a"}, ResourceName: "role"}, {ObjectID: xr.ObjectID{UID: "b"}, ResourceName: "grant"},
+	}}.Deletions()
+	if len(got) != 2 || !got[0].Recreated || got[1].Recreated {
+		t.Errorf("got %+v, want only the role to be recreated", got)
+	}
+}
+
 func TestListingDescribesTheDataBelowANestedXR(t *testing.T) {
 	t.Parallel()
 	v := verdictFor("nested", Protected)

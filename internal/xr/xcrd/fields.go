@@ -92,6 +92,7 @@ func statusFields(scope v1.Scope) map[string]extv1.JSONSchemaProps {
 func records() extv1.JSONSchemaProps {
 	deletion := object("", nil, stringFields("apiVersion", "kind", "namespace", "name", "uid", "resourceName", "of", "effect", "state", "startedAt", "dueAt"))
 	deletion.Properties["protected"] = extv1.JSONSchemaProps{Type: "boolean"}
+	deletion.Properties["recreated"] = extv1.JSONSchemaProps{Type: "boolean"}
 	return object("The facts that rollouts and the kubectl plugin read. The XR's pipeline does not receive them.", nil, map[string]extv1.JSONSchemaProps{
 		"deletions": {
 			Type:        "array",

@@ -824,11 +824,18 @@
 - test: internal/rollout.TestRollbackActsOnlyOnTheFailureOfAnXROnTrial
   fields:
   - RolloutPolicy.status.moves.afterTrial
-  - RolloutPolicy.status.failures.afterTrial
+  - RolloutPolicy.status.failures.ownFailure
+  - RolloutPolicy.status.moves.ownFailure
 - test: internal/rollout.TestHaltCallsOnlyProtectedResourcesDataAndCountsTheXRsThatSkipARevision
   fields:
   - RolloutPolicy.status.skipping
-- test: internal/rollout.TestLapseBetweenTwoDecisionsRestartsTheSettlingTime
+- test: internal/rollout.TestFixHasToDesireAgainWhatTheTrialHasLost
+  fields:
+  - RolloutPolicy.status.moves.trialStartedAt
+- test: internal/composer/deletion.TestListingMarksADeletedResourceThatExistsAgain
+  fields:
+  - XR.status.crosswatch.deletions.recreated
+- test: controllers/composite.TestRecordsHaveTheLastLossOfHealthAndTheEndOfAPause
   fields:
   - XR.status.crosswatch.healthLostAt
 - test: internal/rollout.TestAbortReturnsOnlyTheMovedXRsAndEachOnce
@@ -940,7 +947,7 @@
   - RolloutPolicy.status.revisions.name
   - RolloutPolicy.status.revisions.since
   - RolloutPolicy.status.revisions.state
-  - RolloutPolicy.status.skipped.afterTrial
+  - RolloutPolicy.status.skipped.ownFailure
   - RolloutPolicy.status.skipped.consumer.apiVersion
   - RolloutPolicy.status.skipped.consumer.kind
   - RolloutPolicy.status.skipped.consumer.name
