@@ -172,6 +172,11 @@ func (r *reconciler) sync(ctx context.Context, xrd *v1.CompositeResourceDefiniti
 // writeStatus patches the status if it changed. The optimistic lock prevents overwriting newer
 // conditions. NotFound is expected after the last finalizer is removed.
 func (r *reconciler) writeStatus(ctx context.Context, before, xrd *v1.CompositeResourceDefinition) error {
+	for i, c := range xrd.Status.Conditions { // A reconcile can set a condition twice, which is no transition.
+		if old := before.Status.GetCondition(c.Type); old.Same(c) {
+			xrd.Status.Conditions[i].LastTransitionTime = old.LastTransitionTime
+		}
+	}
 	if equality.Semantic.DeepEqual(before.Status, xrd.Status) {
 		return nil
 	}

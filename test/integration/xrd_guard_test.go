@@ -293,6 +293,7 @@ func TestRefusedXRDHoldsTheDeletionsOfItsConsumers(t *testing.T) {
 	t.Log("Deleting the XRD does not end the refusal.")
 	a.Must(a.Client.Delete(t.Context(), a.xrd.DeepCopy()))
 	a.WaitConditionMessage(a.xrd, "Established", "does not apply the new schema", "waits for 2 XRs")
+	a.Consistently("the rechecks write nothing", 2*time.Second, a.HasField(a.xrd, a.Get(a.xrd).GetResourceVersion(), "metadata", "resourceVersion"))
 	for _, name := range []string{"requiring", "composing"} {
 		a.WaitCondition(a.Object(framework.AppKind, name), "DeletionsHeld", "True", "InputsIncomplete")
 	}
