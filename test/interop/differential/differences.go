@@ -25,6 +25,9 @@ const (
 // differences lists all that may differ between the engines.
 var differences = []difference{
 	{"Health of XRs and claims", func(m mismatch, _ []step) bool { return m.isHealth() && m.crossplane == "" }},
+	{"`status.crosswatch` of XRs and claims", func(m mismatch, _ []step) bool {
+		return (m.isXR() || m.isClaim()) && m.below(".status.crosswatch") && m.crossplane == ""
+	}},
 	{"`status.observedGeneration` of XRs and claims", func(m mismatch, _ []step) bool {
 		// The schema's default creates the status, so the first writer does not own that object.
 		return (m.isXR() || m.isClaim()) && m.isOwnership() &&
@@ -103,10 +106,10 @@ func (m mismatch) isXR() bool {
 
 func (m mismatch) isClaim() bool { return strings.HasPrefix(m.object, kindClaim+" ") }
 
-// isHealth reports whether the field is in a condition or a record that only Crosswatch sets.
+// isHealth reports whether the field is in a condition that only Crosswatch sets.
 func (m mismatch) isHealth() bool {
 	return (m.isXR() || m.isClaim()) &&
-		m.below(".status.crosswatch", `.status.conditions[type="Healthy"]`, `.status.conditions[type="Reconciling"]`, `.status.conditions[type="Stalled"]`)
+		m.below(`.status.conditions[type="Healthy"]`, `.status.conditions[type="Reconciling"]`, `.status.conditions[type="Stalled"]`)
 }
 
 // hasUnsyncedXR reports whether the claim's XR has failed or is paused under Crossplane too.
