@@ -9,7 +9,9 @@ import (
 	"fmt"
 	"slices"
 	"testing"
+	"time"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -61,13 +63,14 @@ func TestXRListsNestedDeletionsAndHidesThemFromItsPipeline(t *testing.T) {
 		}
 	}
 
-	t.Log("Writing them causes no function call.")
-	env.ExpectRest()
-	calls := env.Server.Calls(key)
-	env.Must(env.Client.Status().Patch(t.Context(), root,
-		client.RawPatch(types.MergePatchType, []byte(`{"status": {"crosswatch": {"healthLostAt": "2026-01-01T00:00:00.000000Z"}}}`))))
-	env.Settle()
-	if got := env.Server.Calls(key) - calls; got != 0 {
-		t.Errorf("the write caused %d function calls", got)
-	}
+	// The XRDs and policies of other tests also enqueue an XR that has a hold, so one attempt may see calls.
+	env.Eventually("a write of the records that causes no function call", func() (bool, string) {
+		env.Settle()
+		calls := env.Server.Calls(key)
+		patch := fmt.Appendf(nil, `{"status": {"crosswatch": {"healthLostAt": %q}}}`, time.Now().UTC().Format(metav1.RFC3339Micro))
+		env.Must(env.Client.Status().Patch(t.Context(), root, client.RawPatch(types.MergePatchType, patch)))
+		env.Settle()
+		calls = env.Server.Calls(key) - calls
+		return calls == 0, fmt.Sprint(calls, " calls")
+	})
 }
