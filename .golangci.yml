@@ -196,6 +196,7 @@ linters:
             - github.com/crosswatch-io/crosswatch/internal/composer/render$
             - github.com/crosswatch-io/crosswatch/internal/composer/revision$
             - github.com/crosswatch-io/crosswatch/internal/dependency$
+            - github.com/crosswatch-io/crosswatch/internal/event$
             - github.com/crosswatch-io/crosswatch/internal/function$
             - github.com/crosswatch-io/crosswatch/internal/function/openapi/document$
             - github.com/crosswatch-io/crosswatch/internal/function/pipeline$

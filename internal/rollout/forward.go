@@ -186,14 +186,19 @@ func (d *decision) reportMoving() {
 	}
 }
 
-// proceed runs steps until one has to wait. XRs that catch up on a proven revision have only the final step.
-func (d *decision) proceed(s *survey) {
-	if d.target() == nil || d.status.Step < 1 || d.status.Step > d.finalStep() {
+// skipSteps leaves only the final step for the XRs that catch up on a proven revision, and after a full approval.
+func (d *decision) skipSteps() {
+	switch step := d.status.Step; {
+	case d.target() == nil, step < 1, step > d.finalStep():
 		d.status.Step = d.finalStep()
-	}
-	if d.approval().Full && d.status.Step < d.finalStep() {
+	case d.approval().Full && step < d.finalStep():
 		d.startStep(d.finalStep())
 	}
+}
+
+// proceed runs steps until one has to wait.
+func (d *decision) proceed(s *survey) {
+	d.skipSteps()
 	isUnchanged := func(m *member) bool { return m.isMoving() && m.move.Reason == v1alpha1.ReasonUnchanged }
 	if !d.lacksApproval(d.finalStep()) { // No preview shows a change to a teardown.
 		for _, m := range first(s.unchanged, maxUngated-count(d.fleet, isUnchanged)) {

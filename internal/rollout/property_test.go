@@ -32,7 +32,6 @@ type checker struct {
 }
 
 func TestPropertiesHoldForAnyOrderOfEvents(t *testing.T) {
-	t.Parallel()
 	var soaks, saturated int
 	for seed := range uint64(150) {
 		t.Run(strconv.FormatUint(seed, 10), func(t *testing.T) {
@@ -50,7 +49,6 @@ func TestPropertiesHoldForAnyOrderOfEvents(t *testing.T) {
 }
 
 func TestRestartAtAnyPointNeverMovesARolloutFurther(t *testing.T) {
-	t.Parallel()
 	var delayed, awaitedConsumer int
 	for seed := range uint64(40) {
 		t.Run(strconv.FormatUint(seed, 10), func(t *testing.T) {

@@ -84,14 +84,15 @@ func (d *decision) updateStable() {
 // XRs that have its content. It then needs no steps.
 func (d *decision) isOnlyRelabel() bool {
 	s := d.status
-	mayChange := func(m *member) bool {
-		if !m.inFleet || m.content != m.wanted || m.Paused || m.excluded {
-			return false
-		}
-		return m.differs || m.moved && isChange(m.Record.Reason) || m.awaitsRelabel() && !d.isConclusive(m, d.Previews[Subject{m.UID, m.selected}])
-	}
 	return d.target() != nil && d.target().State == v1alpha1.RevisionUnfinished && !d.spec.Paused && !s.MixedFleet &&
-		d.isSameRelease(s.StableRevision, s.TargetRevision) && !slices.ContainsFunc(d.all, mayChange)
+		d.isSameRelease(s.StableRevision, s.TargetRevision) && !slices.ContainsFunc(d.fleet, d.mayChangeByRelabel)
+}
+
+func (d *decision) mayChangeByRelabel(m *member) bool {
+	if m.content != m.wanted || m.Paused || m.excluded {
+		return false
+	}
+	return m.differs || m.moved && isChange(m.Record.Reason) || m.awaitsRelabel() && !d.isConclusive(m, d.Previews[Subject{m.UID, m.selected}])
 }
 
 // baseline returns the last proven revision that the member used.

@@ -60,8 +60,7 @@ func (d *decision) observe(m *member) {
 		move.SettledAt = nil
 	}
 	for _, c := range m.Consumers {
-		// A tenant's pause of a broken consumer must not pass the revision on to the next XR.
-		if move.WithConsumers && (!c.Paused && !c.Deleting || isAwaited(move, c)) && !d.Policy.Excludes(c.Tenant) {
+		if d.includes(move, c) {
 			d.observeConsumer(m, c)
 		}
 	}
@@ -69,6 +68,11 @@ func (d *decision) observe(m *member) {
 		move.Consumer, move.WithConsumers = m.awaitedObject(), move.WithConsumers && (!d.status.ConsumersPassed || m.awaited != nil || len(m.deletions) > 0)
 	}
 	m.deletions = append(d.deletionsIn(move, v1alpha1.RolloutObject{RolloutXR: m.RolloutXR}, m.Standing), m.deletions...)
+}
+
+// includes keeps an awaited consumer that its tenant pauses, which must not pass the revision on to the next XR.
+func (d *decision) includes(move *v1alpha1.RolloutMove, c Consumer) bool {
+	return move.WithConsumers && (!c.Paused && !c.Deleting || isAwaited(move, c)) && !d.Policy.Excludes(c.Tenant)
 }
 
 func (d *decision) observeConsumer(m *member, c Consumer) {

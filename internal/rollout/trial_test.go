@@ -122,7 +122,6 @@ func TestFixHasToRepairAllConsumers(t *testing.T) {
 }
 
 func TestFixHasToDesireAgainWhatTheTrialHasLost(t *testing.T) {
-	t.Parallel()
 	for _, state := range []xr.DeletionState{xr.DeletionAwaitsPrune, xr.DeletionDone} {
 		t.Run(string(state), func(t *testing.T) {
 			w, c := onTrial(t)
@@ -214,7 +213,6 @@ func TestFirstTrialKeepsItsConsumersOnlyWhileItWaitsForOne(t *testing.T) {
 }
 
 func TestRollbackActsOnlyOnTheFailureOfAnXROnTrial(t *testing.T) {
-	t.Parallel()
 	for name, tc := range map[string]struct {
 		harm    func(*world, *simulatedConsumer)
 		reason  string
@@ -251,7 +249,6 @@ func TestRollbackActsOnlyOnTheFailureOfAnXROnTrial(t *testing.T) {
 }
 
 func TestUnapprovedDeletionInATrialHaltsOnceItIsHeldOrDone(t *testing.T) {
-	t.Parallel()
 	for _, state := range []xr.DeletionState{xr.DeletionHeld, xr.DeletionAwaitsPrune, xr.DeletionDone} {
 		for _, in := range []string{"x000", "apps/x000-0"} {
 			t.Run(string(state)+" in "+in, func(t *testing.T) {
@@ -323,7 +320,6 @@ func TestDeletionsOutsideATrialDoNotHalt(t *testing.T) {
 }
 
 func TestHaltForADeletionStaysUntilItIsResumedOrExcluded(t *testing.T) {
-	t.Parallel()
 	for name, release := range map[string]func(*world){
 		"resumed":  (*world).retry,
 		"excluded": func(w *world) { w.policy.Spec.ExcludedNamespaces = []string{"apps"} },

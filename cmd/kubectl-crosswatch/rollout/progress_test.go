@@ -55,7 +55,7 @@ func TestStatusShowsTheWaitAndTheTimeLeft(t *testing.T) {
 			p.Spec.Steps = []v1alpha1.RolloutStep{{Count: 1, Soak: metav1.Duration{Duration: time.Hour}}}
 			await(p, v1alpha1.ReasonMoving, "XR a to settle")
 			r.update(p)
-			time.Sleep(time.Minute)
+			time.Sleep(time.Minute) //nolint:forbidigo // synctest simulates the clock.
 			r.update(p)
 			await(p, v1alpha1.ReasonMoving, "App b to become healthy")
 			r.update(p)
@@ -79,7 +79,7 @@ func TestStatusLogsFewLinesForManyXRs(t *testing.T) {
 			for _, reason := range []string{v1alpha1.ReasonMoving, v1alpha1.ReasonWaitingForHealth} {
 				await(p, reason, fmt.Sprint("XR ", p.Status.Updated, reason))
 				r.update(p)
-				time.Sleep(time.Second)
+				time.Sleep(time.Second) //nolint:forbidigo // synctest simulates the clock.
 			}
 		}
 		if lines := strings.Count(out.String(), "\n"); lines < 10 || lines > 60 {

@@ -10,6 +10,8 @@ import (
 	"strings"
 	"time"
 
+	"k8s.io/apimachinery/pkg/util/sets"
+
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
@@ -69,13 +71,14 @@ func heldIn(holds []xr.Hold, id xr.ObjectID) *held {
 // deletions returns the deletions in the object's status that neither a child's rows nor a mark shows. A
 // claim therefore shows those of an XR that the user cannot read.
 func (n *node) deletions() []xr.Deletion {
-	var below []xr.Deletion
+	below := sets.New[xr.ObjectID]()
 	for _, child := range n.Children {
-		below = append(below, xr.New(child.Object, false).Records().Deletions...)
+		for _, d := range xr.New(child.Object, false).Records().Deletions {
+			below.Insert(d.ObjectID)
+		}
 	}
 	return slices.DeleteFunc(xr.New(n.Object, false).Records().Deletions, func(d xr.Deletion) bool {
-		return d.State == xr.DeletionAwaitsPrune || d.State == xr.DeletionDone && time.Since(d.DueAt.Time) > maxDoneAge ||
-			slices.ContainsFunc(below, func(other xr.Deletion) bool { return other.UID == d.UID })
+		return d.State == xr.DeletionAwaitsPrune || d.State == xr.DeletionDone && time.Since(d.DueAt.Time) > maxDoneAge || below.Has(d.ObjectID)
 	})
 }
 

@@ -8,6 +8,7 @@ package plugin
 import (
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -64,7 +65,7 @@ func TestDiffShowsWhatPresentRevisionsLoseToASharedInput(t *testing.T) {
 	t.Cleanup(func() { env.DeleteAll(env.kind) })
 	ref := "crossplane: {compositionRef: {name: " + env.Namespace + "}}"
 	env.apply(parts("disk role", ""), env.xr("flat", env.ParseYAML("{%s}", ref)), env.xr("outer", env.ParseYAML("{%s, nested: %s}", ref, ungoverned)))
-	env.Eventually("the Gadgets", func() (bool, string) { n := len(env.list(framework.GadgetKind)); return n == 4, fmt.Sprint(n) })
+	env.Eventually("the Gadgets", func() (bool, string) { n := len(env.list(framework.GadgetKind)); return n == 4, strconv.Itoa(n) })
 	rollout := &rollouttest.Env{Env: env.Env, Policy: rollouttest.Policy(env.Env, env.Namespace, env.Namespace, "steps: [{count: 1}, {approval: Manual}]")}
 	env.Create(rollout.Policy)
 	t.Cleanup(func() { rollout.ForceDelete(rollout.Policy) })
@@ -126,7 +127,7 @@ func TestDiffShowsWhatPresentRevisionsLoseToASharedInput(t *testing.T) {
 	env.apply(parts("disk role", "disk role cache"))
 	env.Settle()
 	env.apply(blue)
-	env.Eventually("the first XR to move", func() (bool, string) { n := len(env.list(framework.GadgetKind)); return n == 5, fmt.Sprint(n) })
+	env.Eventually("the first XR to move", func() (bool, string) { n := len(env.list(framework.GadgetKind)); return n == 5, strconv.Itoa(n) })
 	moved, waiting := "flat-role Destroys[] false", "inner-role Destroys[Protected] false"
 	if env.list(framework.GadgetKind)[0].GetName() != "flat-cache" {
 		moved, waiting = waiting, moved
