@@ -76,9 +76,13 @@ func (d *decision) countStarted() {
 		}
 	}
 	for _, m := range d.all {
+		state := v1alpha1.DeletionAwaitsPrune
+		if m.isBehind() {
+			state = v1alpha1.DeletionAwaitsMove // A prune could destroy data that the target desires.
+		}
 		for _, deletion := range m.Deletions {
 			if deletion.State == xr.DeletionAwaitsPrune {
-				d.addStarted(observed{Deletion: deletion, in: v1alpha1.RolloutObject{RolloutXR: m.RolloutXR}, tenant: m.Tenant}, v1alpha1.DeletionAwaitsPrune)
+				d.addStarted(observed{Deletion: deletion, in: v1alpha1.RolloutObject{RolloutXR: m.RolloutXR}, tenant: m.Tenant}, state)
 			}
 		}
 	}
@@ -86,7 +90,8 @@ func (d *decision) countStarted() {
 
 func (d *decision) addStarted(o observed, state string) {
 	deletion := Deletion{
-		UID: o.UID, ResourceName: o.ResourceName, Kind: o.Kind, Effect: string(o.Effect), Protected: o.Protected, NeedsPrune: o.State == xr.DeletionAwaitsPrune,
+		UID: o.UID, ResourceName: o.ResourceName, Kind: o.Kind, Effect: string(o.Effect), Protected: o.Protected,
+		NeedsPrune: o.State == xr.DeletionAwaitsPrune && state != v1alpha1.DeletionAwaitsMove,
 	}
 	d.deletions.add(deletion, state, true, o.in, o.tenant)
 }
@@ -118,7 +123,7 @@ func (d *decision) listDeletions() []v1alpha1.RolloutDeletion {
 			rows = append(rows, old)
 		}
 	}
-	order := []string{v1alpha1.DeletionHalts, v1alpha1.DeletionUnapproved, v1alpha1.DeletionAwaitsPrune, v1alpha1.DeletionApproved}
+	order := []string{v1alpha1.DeletionHalts, v1alpha1.DeletionUnapproved, v1alpha1.DeletionAwaitsPrune, v1alpha1.DeletionAwaitsMove, v1alpha1.DeletionApproved}
 	slices.SortFunc(rows, func(a, b v1alpha1.RolloutDeletion) int {
 		if c := cmp.Or(cmp.Compare(slices.Index(order, a.State), slices.Index(order, b.State)), cmp.Compare(a.ResourceName, b.ResourceName)); c != 0 {
 			return c

@@ -42,12 +42,17 @@ type pruneEnv struct {
 	binary, cacheDir string
 }
 
+// withPlugin returns a pruneEnv that can only run the plugin.
+func withPlugin(base *framework.Env) *pruneEnv {
+	base.T.Helper()
+	binary, err := pluginBinary()
+	base.Must(err)
+	return &pruneEnv{Env: base, binary: binary, cacheDir: base.T.TempDir()}
+}
+
 func newPruneEnv(t *testing.T) *pruneEnv {
 	t.Helper()
-	env := &pruneEnv{Env: framework.Parallel(t), cacheDir: t.TempDir()}
-	var err error
-	env.binary, err = pluginBinary()
-	env.Must(err)
+	env := withPlugin(framework.Parallel(t))
 	env.provider = buckettest.Start(env.Env)
 	env.ServeFunction("spec", framework.FromSpecFunction)
 	env.apps = env.CreateComposition(framework.AppKind, framework.Step("spec", nil))

@@ -44,11 +44,13 @@ func TestRolloutLosesNoProtectedDataToARenamedInput(t *testing.T) {
 		env.Settle()
 		env.Resume() // Under load, the two edits can be more than the grace period apart.
 		env.expectUpdated(1, v1alpha1.ReasonApprovalRequired)
-		env.waitDeletions("data AwaitsPrune 1")
+		env.waitDeletions("data AwaitsMove 1")
+		env.WaitHold(env.app("db-1"))
+		withPlugin(env.Env.Env).run("prune app/db-1 --dry-run", 0, "has yet to move to revision")
 		env.expectKept()
 
 		env.Abort(target)
-		env.waitDeletions("data AwaitsPrune 2")
+		env.waitDeletions("data AwaitsMove 2")
 		env.expectKept()
 
 		env.MergePatch(env.Policy, `{"spec": {"abort": null, "steps": null}}`)
@@ -554,7 +556,7 @@ func TestRolloutHaltMakesNoRequestWhenResponsesExpire(t *testing.T) {
 	env.release("{{shortTTL}}", misspelledOutputLine, data, other)
 	env.Wait(v1alpha1.ReasonWouldDelete)
 	env.MergePatch(config, `{"data": {"before": null}}`)
-	env.waitDeletions("data Halts 1", "other AwaitsPrune 1")
+	env.waitDeletions("data Halts 1", "other AwaitsMove 1")
 	env.Eventually("several pipeline runs without a request", func() (bool, string) {
 		requests := env.RecordObjectRequests()
 		calls := env.Server.TotalCalls()

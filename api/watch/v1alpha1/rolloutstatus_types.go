@@ -413,6 +413,8 @@ const (
 	DeletionUnapproved = "Unapproved"
 	// DeletionAwaitsPrune is held for a reason that no approval ends.
 	DeletionAwaitsPrune = "AwaitsPrune"
+	// DeletionAwaitsMove is held by an XR that has yet to move. The target may desire the resource again.
+	DeletionAwaitsMove = "AwaitsMove"
 	// DeletionApproved has yet to happen.
 	DeletionApproved = "Approved"
 )
@@ -434,7 +436,7 @@ type RolloutDeletion struct {
 	// NeedsPrune is true if the resources await a prune after an approval.
 	NeedsPrune bool `json:"needsPrune,omitempty"`
 
-	// State is Halts, Unapproved, AwaitsPrune or Approved.
+	// State is Halts, Unapproved, AwaitsPrune, AwaitsMove or Approved.
 	State string `json:"state"`
 
 	// Total counts the resources.

@@ -16,6 +16,8 @@ import (
 	"k8s.io/client-go/dynamic"
 
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/cli"
+	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/rollout"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
 const description = `Show the resources that XRs keep although their pipelines no longer desire them, and confirm their
@@ -101,6 +103,7 @@ func (c *command) run(ctx context.Context, args []string) error {
 	if err := r.printResources(text); err != nil {
 		return err
 	}
+	c.warnOfRollouts(ctx, objects)
 	if len(roots) > 0 && !c.dryRun {
 		if err = c.ask(ctx); err == nil {
 			c.release(ctx, roots)
@@ -111,6 +114,21 @@ func (c *command) run(ctx context.Context, args []string) error {
 		err = errors.Join(err, cli.PrintStructured(c.Out, c.output, r))
 	}
 	return err
+}
+
+// warnOfRollouts names the XRs that hold resources on an outdated revision. After a change to a shared input,
+// that revision can omit a database that the next one desires.
+func (c *command) warnOfRollouts(ctx context.Context, objects []xr.XR) {
+	policies := (&rollout.Client{Dynamic: c.client, Mapper: c.mapper}).Holds(ctx)
+	for _, x := range objects {
+		if len(x.Holds()) == 0 {
+			continue
+		}
+		if behind, _ := policies.Of(ctx, x.Unstructured); behind != nil {
+			c.Warnf("%s has yet to move to revision %q, which may desire its held resources again: finish the rollout of RolloutPolicy %q before you prune it",
+				nameOf(xr.IDOf(x.Unstructured)), behind.TargetRevision, behind.Policy)
+		}
+	}
 }
 
 // ask returns nil if the user consents.

@@ -92,7 +92,9 @@ func (c *command) printReturns(ctx context.Context, p *v1alpha1.RolloutPolicy) e
 		}
 	}
 	c.printf("XRs that return: %d%s.", count, textIf(count > maxInspected, fmt.Sprintf(", of which %d are listed", maxInspected)))
-	c.printf("The list has the resources that were created since each XR moved. It is no preview, so it can be wrong.")
+	if count > 0 {
+		c.printf("The list has the resources that were created since each XR moved. It is no preview, so it can be wrong.")
+	}
 	return nil
 }
 

@@ -494,7 +494,8 @@ spec:
                         or deleted. Previews predict the others.
                       type: integer
                     state:
-                      description: State is Halts, Unapproved, AwaitsPrune or Approved.
+                      description: State is Halts, Unapproved, AwaitsPrune, AwaitsMove
+                        or Approved.
                       type: string
                     tenant:
                       description: Tenant is the namespace of that XR or its claim.

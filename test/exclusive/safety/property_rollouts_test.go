@@ -148,7 +148,7 @@ func (f *fleet) renameInput(name *string) {
 	f.awaitManualStep()
 	f.await("the waiting XRs to keep their queues", func() bool {
 		return slices.ContainsFunc(f.policy.Status.Deletions, func(d watchv1alpha1.RolloutDeletion) bool {
-			return d.ResourceName == "queue" && d.State == watchv1alpha1.DeletionAwaitsPrune && d.Started == f.policy.Status.Behind
+			return d.ResourceName == "queue" && d.State == watchv1alpha1.DeletionAwaitsMove && d.Started == f.policy.Status.Behind
 		})
 	})
 }
