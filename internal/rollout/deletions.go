@@ -71,7 +71,7 @@ func (d *decision) countStarted() {
 	for _, m := range d.fleet {
 		for _, o := range m.deletions {
 			if m.openMove() != nil {
-				d.addStarted(o, d.stateOf(m.move, o))
+				d.addStarted(o, d.stateOf(m, o))
 			}
 		}
 	}

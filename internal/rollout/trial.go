@@ -120,14 +120,14 @@ func (d *decision) isResolved(move *v1alpha1.RolloutMove, o observed) bool {
 	return o.approved && (o.State == xr.DeletionAwaitsPrune || !isWhileSettling(move, o.StartedAt.Time))
 }
 
-// stateOf halts for a hold only after the grace period, because a pipeline may omit a resource briefly. A fix
-// has until the end of its settling to desire a resource again.
-func (d *decision) stateOf(move *v1alpha1.RolloutMove, o observed) string {
+// stateOf halts for a hold only after the grace period and the queued reconciles, because a pipeline may omit a
+// resource briefly. A fix has until the end of its settling to desire a resource again.
+func (d *decision) stateOf(m *member, o observed) string {
 	switch {
 	case o.approved:
 		return v1alpha1.DeletionApproved
-	case o.State == xr.DeletionPending, o.earlier && move.SettledAt == nil:
-	case o.State == xr.DeletionDone, d.hasElapsed(o.DueAt.Time, 0):
+	case o.State == xr.DeletionPending, o.earlier && m.move.SettledAt == nil:
+	case o.State == xr.DeletionDone, d.isOver(m, o.DueAt.Time):
 		return v1alpha1.DeletionHalts
 	}
 	return v1alpha1.DeletionUnapproved
@@ -220,7 +220,7 @@ func (d *decision) awaitDeletion(m *member) {
 	if o.earlier && !o.approved {
 		what = fmt.Sprintf("XR %s to desire resource %q again", o.in.Key(), o.ResourceName)
 	}
-	if d.hasElapsed(o.DueAt.Time, 0) && d.stateOf(m.move, o) != v1alpha1.DeletionHalts {
+	if d.hasElapsed(o.DueAt.Time, 0) && d.stateOf(m, o) != v1alpha1.DeletionHalts {
 		d.awaitInTime(m, what)
 		return
 	}

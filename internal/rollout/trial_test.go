@@ -296,11 +296,16 @@ func TestPendingDeletionStopsAllFurtherMoves(t *testing.T) {
 }
 
 func TestBriefOmissionOfAProtectedResourceDoesNotHalt(t *testing.T) {
-	w, _ := onTrial(t)
-	w.xrs[0].setDeletions(w.omission(xr.DeletionAwaitsPrune))
+	w, parent := onTrial(t)
+	parent.Deletions = w.omission(xr.DeletionAwaitsPrune)
+	w.xrs[0].setDeletions(parent.Deletions)
 	w.run(9 * time.Second)
 	w.expect(api.ReasonWaitingForHealth, 0)
 	w.xrs[0].setDeletions(nil)
+	t.Log("The parent's copy of the list lags.")
+	parent.Busy = true
+	w.run(5 * time.Second)
+	parent.Deletions, parent.Busy = nil, false
 	w.settle()
 	w.expect(api.ReasonSoaking, 0)
 }
