@@ -86,7 +86,8 @@ func (s *scope) decide(ctx context.Context, undesired []*render.Observation) (al
 	if err != nil {
 		return nil, err
 	}
-	s.out.Decision, s.out.Observed, s.out.Nested = &decision, s.state.Observed, s.nestedWithHolds()
+	s.out.Decision, s.out.Nested = &decision, s.nestedWithHolds()
+	s.out.Observed = append(slices.Clip(s.state.Observed), s.state.Unverified...)
 	if !s.in.Preview {
 		s.keepUndesired(ctx, facts.Candidates)
 		return s.prepareDue(ctx, facts.Candidates), nil

@@ -11,11 +11,13 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/composer/render"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
 // errObservationIncomplete restarts a composition: an object of the XR exists that the functions did
@@ -29,10 +31,10 @@ const maxAttempts = 20
 // observeUnreferenced observes the objects that the XR composed and no longer references, as after
 // kubectl replace. It can only find objects of watched kinds.
 func (s *scope) observeUnreferenced(ctx context.Context) error {
-	if s.in.XR.ResourceRefsAppliedBy(v1.CompositeFieldManager) {
-		return nil
-	}
 	s.state.Unverified = nil
+	if s.in.XR.ResourceRefsAppliedBy(v1.CompositeFieldManager) {
+		return s.observeListed(ctx)
+	}
 	heldErr := s.observeHeld(ctx)
 	applied, err := s.appliedObjects(ctx)
 	if err = errors.Join(heldErr, err); err != nil {
@@ -56,6 +58,33 @@ func (s *scope) observeUnreferenced(ctx context.Context) error {
 		}
 	}
 	return nil
+}
+
+// observeListed finds the unverified objects whose deletions have started. The XR never references them, so
+// only its status leads to them once it has references again.
+func (s *scope) observeListed(ctx context.Context) error {
+	if s.key.Namespace != "" || s.withoutPipeline {
+		return nil // Only a cluster-scoped XR has unverified objects, and only a pipeline can omit them.
+	}
+	for _, d := range s.in.XR.Records().Deletions {
+		ref := dependency.Reference{GVK: schema.FromAPIVersionAndKind(d.APIVersion, d.Kind), Namespace: d.Namespace, Name: d.Name}
+		if d.Of != "" || d.State == xr.DeletionDone || s.state.ObservedAt(ref) != nil {
+			continue
+		}
+		o, err := s.read(ctx, ref)
+		if err != nil && !isUnwatchable(err) {
+			return fmt.Errorf("cannot observe undesired %s: %w", ref, err)
+		}
+		if s.stillControls(o, d.UID) {
+			s.state.Unverified = append(s.state.Unverified, o)
+		}
+	}
+	return nil
+}
+
+// stillControls reports whether the object, which may be nil, has the UID, is the XR's and is not terminating.
+func (s *scope) stillControls(o *render.Observation, uid types.UID) bool {
+	return o != nil && o.Object.GetUID() == uid && s.state.Controls(o.Object) && o.Object.GetDeletionTimestamp() == nil
 }
 
 // observeHeld observes the resources of the XR's hold. Unlike an owner reference, the status cannot be
