@@ -8,6 +8,7 @@ package plugin
 import (
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -77,6 +78,10 @@ func (m *fleetModel) converge() (gadgets map[string]*unstructured.Unstructured) 
 			}
 			if got, _, _ := unstructured.NestedString(xr.Object, "status", "value"); got != fleetDigest(spec, m.color, sites) {
 				return false, fmt.Sprint(xr.Object["status"])
+			}
+			deletions, _, _ := unstructured.NestedSlice(xr.Object, "status", "crosswatch", "deletions")
+			if slices.ContainsFunc(deletions, func(d any) bool { return d.(map[string]any)["state"] != "Done" }) {
+				return false, fmt.Sprint(deletions)
 			}
 			refs, _, _ := unstructured.NestedSlice(spec, "crossplane", "resourceRefs")
 			references += len(refs)
