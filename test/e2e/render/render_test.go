@@ -170,8 +170,9 @@ func (c *exampleCluster) renderAndCompare(args ...string) ([]*unstructured.Unstr
 func compareRenderedStatus(live, rendered *unstructured.Unstructured) error {
 	serverSet := cmpopts.IgnoreMapEntries(func(key string, _ any) bool { return key == "lastTransitionTime" || key == "observedGeneration" })
 	normalize := func(u *unstructured.Unstructured) map[string]any {
-		status, _, _ := unstructured.NestedMap(u.Object, "status")
-		for _, condition := range xr.New(u, false).WithoutHealth().Conditions() {
+		x := xr.New(u, false).WithoutHealth()
+		status, _, _ := unstructured.NestedMap(x.Object, "status")
+		for _, condition := range x.Conditions() {
 			status["condition "+condition.Type] = framework.FindCondition(u, condition.Type)
 		}
 		delete(status, "conditions")
