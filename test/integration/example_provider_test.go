@@ -97,3 +97,53 @@ func TestExampleProviderManagesExternalResources(t *testing.T) {
 	p.Poll()
 	env.WaitConditionMessage(observer, "Synced", "does not exist")
 }
+
+func TestExampleProviderManagesLogins(t *testing.T) {
+	env := framework.Parallel(t)
+	p := buckettest.Start(env)
+	create := func(kind schema.GroupVersionKind, name, externalName, spec string) *unstructured.Unstructured {
+		t.Helper()
+		obj := p.Object(kind, name, externalName, env.ParseYAML("%s", spec))
+		env.Must(env.Client.Create(t.Context(), obj))
+		return obj
+	}
+	expect := func(what string, got, want any) {
+		t.Helper()
+		if got != want {
+			t.Fatalf("%s: got %v, want %v", what, got, want)
+		}
+	}
+	secret := func(name string) *unstructured.Unstructured {
+		return env.Object(corev1.SchemeGroupVersion.WithKind("Secret"), name)
+	}
+
+	t.Log("A login waits for its bucket")
+	reader := create(buckettest.LoginKind, "reader", "", `{forProvider: {bucket: db}, writeConnectionSecretToRef: {name: reader}}`)
+	env.WaitConditionMessage(reader, "Synced", `bucket "db"`)
+	expect("login without a bucket", p.LoginExists("reader"), false)
+	db := create(buckettest.BucketKind, "db", "", `{}`)
+	p.Write("db", "rows")
+	password := p.LoginPassword("reader")
+	env.Eventually("the password", env.HasField(secret("reader"), base64.StdEncoding.EncodeToString([]byte(password)), "data", "password"))
+	expect("data", p.ReadAs("reader", password), "rows")
+	expect("data with a wrong password", p.ReadAs("reader", "wrong"), "")
+
+	t.Log("An import publishes no password, and a recreated login has a different one")
+	imported := create(buckettest.LoginKind, "imported", "reader", `{forProvider: {bucket: db}, writeConnectionSecretToRef: {name: imported}}`)
+	env.WaitCondition(imported, "Ready", "True", "Available")
+	expect("imported password", env.Field(secret("imported"), "data", "password"), nil)
+	env.Delete(reader)
+	p.Poll()
+	expect("data with the old password", p.ReadAs("reader", password), "")
+	expect("data with the new password", p.ReadAs("reader", p.LoginPassword("reader")), "rows")
+
+	t.Log("An owner cannot be deleted before its bucket")
+	owner := create(buckettest.ClusterLoginKind, env.Namespace, "owner", `{forProvider: {bucket: db, owner: "true"}}`)
+	password = p.LoginPassword("owner")
+	env.Must(env.Client.Delete(t.Context(), owner))
+	env.WaitConditionMessage(owner, "Synced", "owns a bucket")
+	expect("data", p.ReadAs("owner", password), "rows")
+	env.Delete(db)
+	env.Eventually("the deletion of the owner", env.Gone(owner))
+	expect("owner exists", p.LoginExists("owner"), false)
+}

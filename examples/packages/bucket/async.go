@@ -43,7 +43,7 @@ type operation struct {
 
 // start performs the operation, or schedules it if the store is asynchronous.
 func (m *managed) start(ctx context.Context, op *operation) error {
-	async := m.bucket.store.Async
+	async := m.external.store.Async
 	if async == nil {
 		return m.perform(ctx, op)
 	}
@@ -56,7 +56,7 @@ func (m *managed) start(ctx context.Context, op *operation) error {
 // advance completes the resource's operation if it is due. It returns the Synced condition and true
 // if the operation runs, has just ended, or waits for its retry.
 func (m *managed) advance(ctx context.Context) (synced commonv1.Condition, busy bool) {
-	async := m.bucket.store.Async
+	async := m.external.store.Async
 	if async == nil {
 		return synced, false
 	}
@@ -92,7 +92,7 @@ func (m *managed) advance(ctx context.Context) (synced commonv1.Condition, busy 
 }
 
 func (m *managed) clearFailure() {
-	if m.bucket.store.Async != nil {
+	if m.external.store.Async != nil {
 		m.Status.SetConditions(commonv1.True(TypeLastAsyncOperation, "Success"))
 	}
 }

@@ -1,9 +1,9 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package bucket reconciles managed resources whose external resources are local directories. It
-// follows crossplane-runtime's managed reconciler, except that it does not poll: it corrects drift
-// when the managed resource next changes.
+// Package bucket reconciles managed resources whose external resources are local directories:
+// buckets, and logins that grant access to them. It follows crossplane-runtime's managed reconciler,
+// except that it does not poll: it corrects drift when the managed resource next changes.
 package bucket
 
 import (
@@ -27,7 +27,7 @@ import (
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 )
 
-// AnnotationExternalName names a managed resource's bucket. It defaults to the object's name.
+// AnnotationExternalName names the bucket or login. It defaults to the object's name.
 const AnnotationExternalName = "crossplane.io/external-name"
 
 const (
@@ -40,7 +40,8 @@ const (
 type Reconciler struct {
 	Client client.Client
 	// Kind must have a status subresource, only strings in spec.forProvider, and defaults for
-	// spec.managementPolicies and spec.providerConfigRef.
+	// spec.managementPolicies and spec.providerConfigRef. KindLogin manages logins, and any other
+	// kind manages buckets.
 	Kind schema.GroupVersionKind
 	// Connect returns the store for a value of spec.providerConfigRef.name.
 	Connect func(ctx context.Context, providerConfig string) (Store, error)
@@ -71,9 +72,9 @@ type managed struct {
 	*Reconciler
 	fields
 
-	object *unstructured.Unstructured
-	bucket Bucket
-	result reconcile.Result
+	object   *unstructured.Unstructured
+	external Resource
+	result   reconcile.Result
 }
 
 // Reconcile implements reconcile.Reconciler.
@@ -94,6 +95,10 @@ func (r *Reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 	if err != nil {
 		// An existing bucket still works with its previous settings, so Ready does not change.
 		synced = commonv1.False(commonv1.TypeSynced, commonv1.ReasonReconcileError, err.Error())
+	}
+	if errors.Is(err, errWaitsForBucket) {
+		// No event reports that a bucket has appeared or gone, and a backoff can grow to minutes.
+		m.result.RequeueAfter, err = bucketRetryDelay, nil
 	}
 	m.Status.SetConditions(synced.WithObservedGeneration(generation))
 	return m.result, errors.Join(err, m.writeStatus(ctx))
@@ -129,21 +134,26 @@ func (m *managed) connect(ctx context.Context) error {
 		}
 	}
 	store, err := m.Connect(ctx, m.Spec.ProviderConfigRef.Name)
-	if err == nil {
-		m.bucket, err = store.Bucket(m.externalName())
+	if err != nil {
+		return err
+	}
+	if m.Kind.Kind == KindLogin {
+		m.external, err = store.Login(m.externalName())
+	} else {
+		m.external, err = store.Bucket(m.externalName())
 	}
 	return err
 }
 
 func (m *managed) sync(ctx context.Context) error {
-	settings, exists, err := m.bucket.Observe()
+	settings, exists, err := m.external.Observe()
 	switch {
 	case err != nil:
 		return err
 	case m.deleting():
 		return m.finalize(ctx, exists)
 	case !exists && m.Spec.Policies.only(actionObserve):
-		return fmt.Errorf("cannot observe bucket %q: it does not exist", m.externalName())
+		return fmt.Errorf("cannot observe %s: it does not exist", m.external)
 	}
 	if err := m.publish(ctx, nil); err != nil {
 		return err
@@ -159,7 +169,7 @@ func (m *managed) sync(ctx context.Context) error {
 	case m.Spec.Policies.allow(actionCreate):
 		return m.create(ctx)
 	case m.Spec.Policies.allow(actionUpdate):
-		return fmt.Errorf("cannot update bucket %q: it does not exist", m.externalName())
+		return fmt.Errorf("cannot update %s: it does not exist", m.external)
 	}
 	return nil
 }
@@ -178,19 +188,19 @@ func (m *managed) create(ctx context.Context) error {
 }
 
 func (m *managed) perform(ctx context.Context, op *operation) error {
-	if admit := m.bucket.store.Admit; admit != nil {
+	if admit := m.external.store.Admit; admit != nil {
 		if err := admit(m.externalName(), op.settings, op.creates); err != nil {
 			return err
 		}
 	}
 	if !op.creates {
-		err := m.bucket.update(op.settings)
+		err := m.external.update(op.settings)
 		if err == nil {
 			m.report(op.settings)
 		}
 		return err
 	}
-	password, err := m.bucket.Create(op.settings)
+	password, err := m.external.Create(op.settings)
 	if err != nil {
 		return err
 	}
@@ -225,7 +235,7 @@ func (m *managed) update(ctx context.Context, settings map[string]string) error 
 }
 
 func (m *managed) report(settings map[string]string) {
-	m.Status.AtProvider = merge(settings, map[string]string{"path": m.bucket.Dir, "providerVersion": m.Version})
+	m.Status.AtProvider = merge(settings, map[string]string{"path": m.external.Dir, "providerVersion": m.Version})
 	m.Status.SetConditions(commonv1.True(commonv1.TypeReady, commonv1.ReasonAvailable))
 }
 
@@ -236,7 +246,7 @@ func (m *managed) finalize(ctx context.Context, exists bool) error {
 	}
 	m.Status.SetConditions(commonv1.False(commonv1.TypeReady, commonv1.ReasonDeleting, ""))
 	if exists {
-		if err := m.bucket.destroy(); err != nil {
+		if err := m.external.destroy(); err != nil {
 			return err
 		}
 	}

@@ -16,8 +16,8 @@ import (
 
 const connectionSecretType corev1.SecretType = "connection.crossplane.io/v1alpha1"
 
-// publish adds the bucket's endpoint and the details to the connection Secret, if the managed
-// resource names one. It keeps other keys, and adopts a connection Secret that has no controller.
+// publish adds the endpoint and the details to the connection Secret, if the managed resource names
+// one. It keeps other keys, and adopts a connection Secret that has no controller.
 func (m *managed) publish(ctx context.Context, details map[string][]byte) error {
 	ref := m.Spec.SecretRef
 	if ref.Name == "" {
@@ -39,7 +39,7 @@ func (m *managed) publish(ctx context.Context, details map[string][]byte) error 
 		if secret.Data == nil {
 			secret.Data = map[string][]byte{}
 		}
-		secret.Data["endpoint"] = []byte(m.bucket.Dir)
+		secret.Data["endpoint"] = []byte(m.external.Dir)
 		maps.Copy(secret.Data, details)
 		return nil
 	})

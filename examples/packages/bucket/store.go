@@ -14,11 +14,11 @@ import (
 	"regexp"
 )
 
-// Files with a special meaning in a bucket's directory.
+// Files with a special meaning in the directory of a bucket or login.
 const (
-	// PasswordFile holds the bucket's password. The provider never reads it.
+	// PasswordFile holds the password. The provider never reads it.
 	PasswordFile = ".password"
-	// ProtectionFile makes the deletion of the bucket fail for as long as it exists.
+	// ProtectionFile makes the deletion fail for as long as it exists.
 	ProtectionFile = ".deletion-protection"
 
 	settingsFile = ".settings"
@@ -36,32 +36,42 @@ type Store struct {
 	Defaults map[string]string
 	// OnDelete, if set, is called with the name of a bucket just before its data is removed.
 	OnDelete func(name string)
-	// Admit, if set, can fail the provider's creation or update of a bucket.
+	// Admit, if set, can fail the provider's creation or update of a bucket or login.
 	Admit func(name string, settings map[string]string, creates bool) error
 	// Async is nil if operations are synchronous. It must be the same in each reconcile.
 	Async *Async
 }
 
-// Bucket is an external resource, which may not exist.
-type Bucket struct {
-	// Dir is the directory that holds the bucket's data.
+// Resource is a bucket or a login, which may not exist.
+type Resource struct {
+	// Dir is the directory that holds the resource's settings, password and data.
 	Dir   string
 	store Store
+	// buckets is the store in which a login finds its bucket. It is nil for a bucket.
+	buckets *Store
+}
+
+// String returns the resource's type and external name.
+func (r Resource) String() string {
+	if r.buckets != nil {
+		return fmt.Sprintf("login %q", filepath.Base(r.Dir))
+	}
+	return fmt.Sprintf("bucket %q", filepath.Base(r.Dir))
 }
 
 // Bucket returns the bucket with an external name, or an error if the name is invalid.
-func (s Store) Bucket(name string) (Bucket, error) {
+func (s Store) Bucket(name string) (Resource, error) {
 	if !validName.MatchString(name) {
-		return Bucket{}, fmt.Errorf("external name %q must match %s", name, validName)
+		return Resource{}, fmt.Errorf("external name %q must match %s", name, validName)
 	}
-	return Bucket{Dir: filepath.Join(s.Root, name), store: s}, nil
+	return Resource{Dir: filepath.Join(s.Root, name), store: s}, nil
 }
 
-// Observe returns the bucket's settings. Any directory is a bucket, even if it has no settings.
-func (b Bucket) Observe() (settings map[string]string, exists bool, err error) {
-	raw, err := os.ReadFile(filepath.Join(b.Dir, settingsFile))
+// Observe returns the settings. A directory without settings is a resource too.
+func (r Resource) Observe() (settings map[string]string, exists bool, err error) {
+	raw, err := os.ReadFile(filepath.Join(r.Dir, settingsFile))
 	if errors.Is(err, os.ErrNotExist) {
-		exists, err = pathExists(b.Dir)
+		exists, err = pathExists(r.Dir)
 		return nil, exists, err
 	}
 	if err == nil {
@@ -70,26 +80,31 @@ func (b Bucket) Observe() (settings map[string]string, exists bool, err error) {
 	return settings, true, err
 }
 
-// Create atomically creates an empty bucket and returns its password. It fails if the bucket exists.
-func (b Bucket) Create(settings map[string]string) (password string, err error) {
-	staged := Bucket{Dir: filepath.Join(b.store.Root, ".new-"+rand.Text()), store: b.store}
+// Create atomically creates an empty resource and returns its password. It fails if the resource
+// exists.
+func (r Resource) Create(settings map[string]string) (password string, err error) {
+	staged := r
+	staged.Dir = filepath.Join(r.store.Root, ".new-"+rand.Text())
 	if err := os.MkdirAll(staged.Dir, 0o700); err != nil {
 		return "", err
 	}
 	defer func() { _ = os.RemoveAll(staged.Dir) }()
-	if err := staged.update(merge(b.store.Defaults, settings)); err != nil {
+	if err := staged.update(merge(r.store.Defaults, settings)); err != nil {
 		return "", err
 	}
 	password = rand.Text()
 	if err := os.WriteFile(filepath.Join(staged.Dir, PasswordFile), []byte(password), 0o600); err != nil {
 		return "", err
 	}
-	return password, os.Rename(staged.Dir, b.Dir)
+	return password, os.Rename(staged.Dir, r.Dir)
 }
 
-func (b Bucket) update(settings map[string]string) error {
+func (r Resource) update(settings map[string]string) error {
+	if err := r.requireBucket(settings); err != nil {
+		return err
+	}
 	if key := settings["encryptionKey"]; key != "" {
-		switch found, err := pathExists(filepath.Join(b.store.Root, ".keys", key)); {
+		switch found, err := pathExists(filepath.Join(r.store.Root, ".keys", key)); {
 		case err != nil:
 			return err
 		case !found || !validName.MatchString(key):
@@ -101,25 +116,27 @@ func (b Bucket) update(settings map[string]string) error {
 		return err
 	}
 	// Several managed resources can have the same external name, so readers can be concurrent.
-	staged := filepath.Join(b.Dir, settingsFile+rand.Text())
+	staged := filepath.Join(r.Dir, settingsFile+rand.Text())
 	if err := os.WriteFile(staged, raw, 0o600); err != nil {
 		return err
 	}
-	return os.Rename(staged, filepath.Join(b.Dir, settingsFile))
+	return os.Rename(staged, filepath.Join(r.Dir, settingsFile))
 }
 
-func (b Bucket) destroy() error {
-	name := filepath.Base(b.Dir)
-	switch protected, err := pathExists(filepath.Join(b.Dir, ProtectionFile)); {
+func (r Resource) destroy() error {
+	if err := r.requireNoOwnedBucket(); err != nil {
+		return err
+	}
+	switch protected, err := pathExists(filepath.Join(r.Dir, ProtectionFile)); {
 	case err != nil:
 		return err
 	case protected:
-		return fmt.Errorf("cannot delete bucket %q: it has deletion protection: remove its file %s", name, ProtectionFile)
+		return fmt.Errorf("cannot delete %s: it has deletion protection: remove its file %s", r, ProtectionFile)
 	}
-	if b.store.OnDelete != nil {
-		b.store.OnDelete(name)
+	if r.store.OnDelete != nil {
+		r.store.OnDelete(filepath.Base(r.Dir))
 	}
-	return os.RemoveAll(b.Dir)
+	return os.RemoveAll(r.Dir)
 }
 
 func pathExists(path string) (bool, error) {

@@ -52,6 +52,52 @@ spec:
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
+  name: logins.storage.example.org
+spec:
+  group: storage.example.org
+  names: {kind: Login, plural: logins, categories: [managed]}
+  scope: Cluster
+  versions:
+  - name: v1
+    served: true
+    storage: true
+    subresources: {status: {}}
+    schema:
+      openAPIV3Schema:
+        type: object
+        required: [spec]
+        properties:
+          spec:
+            type: object
+            required: [forProvider]
+            properties:
+              forProvider:
+                type: object
+                properties:
+                  bucket: {type: string}
+                  owner: {type: string, enum: ["true", "false"]}
+              managementPolicies:
+                type: array
+                default: ["*"]
+                items: {type: string, enum: ["*", Observe, Create, Update, Delete, LateInitialize]}
+              deletionPolicy: {type: string, default: Delete, enum: [Delete, Orphan]}
+              providerConfigRef:
+                type: object
+                default: {name: default}
+                required: [name]
+                properties:
+                  name: {type: string}
+              writeConnectionSecretToRef:
+                type: object
+                required: [namespace, name]
+                properties:
+                  namespace: {type: string}
+                  name: {type: string}
+          status: {type: object, x-kubernetes-preserve-unknown-fields: true}
+---
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata:
   name: providerconfigs.storage.example.org
 spec:
   group: storage.example.org

@@ -21,8 +21,8 @@ const DefaultRegion = "north"
 
 const dataFile = "data"
 
-// Account holds the buckets of one provider config in one test. All kinds share it. Its methods
-// take external names, and fail the test on error.
+// Account holds the buckets and logins of one provider config in one test. All kinds share it. Its
+// methods take external names, and fail the test on error.
 type Account struct {
 	faults
 
@@ -88,14 +88,45 @@ func (a *Account) Write(name, data string) {
 // Read returns the bucket's data, or "" if the bucket is empty or does not exist.
 func (a *Account) Read(name string) string {
 	a.env.T.Helper()
-	return a.read(name, dataFile)
+	return a.read(a.bucket(name), dataFile)
 }
 
 // Password returns the bucket's password, or "" if the bucket does not exist. The managed resource
 // that created the bucket has it in its connection Secret, under the key "password".
 func (a *Account) Password(name string) string {
 	a.env.T.Helper()
-	return a.read(name, bucket.PasswordFile)
+	return a.read(a.bucket(name), bucket.PasswordFile)
+}
+
+// LoginExists reports whether the login exists. It may have been recreated: use ReadAs to detect that.
+func (a *Account) LoginExists(name string) bool {
+	a.env.T.Helper()
+	_, exists, err := a.login(name).Observe()
+	a.env.Must(err)
+	return exists
+}
+
+// LoginPassword waits until the login exists, and returns its password. The managed resource that
+// created the login has it in its connection Secret, under the key "password".
+func (a *Account) LoginPassword(name string) (password string) {
+	a.env.T.Helper()
+	a.env.Eventually("login "+name, func() (bool, string) {
+		password = a.read(a.login(name), bucket.PasswordFile)
+		return password != "", "it does not exist"
+	})
+	return password
+}
+
+// ReadAs returns the data of the login's bucket. It returns "" if the login does not exist or has a
+// different password, or if the bucket is empty or does not exist.
+func (a *Account) ReadAs(login, password string) string {
+	a.env.T.Helper()
+	settings, _, err := a.login(login).Observe()
+	a.env.Must(err)
+	if settings == nil || password == "" || a.read(a.login(login), bucket.PasswordFile) != password {
+		return ""
+	}
+	return a.Read(settings[bucket.SettingBucket])
 }
 
 // BlockDeletion waits until the bucket exists, and makes its deletion fail until unblock is called.
@@ -120,11 +151,18 @@ func (a *Account) recordDeletion(name string) {
 	a.destroyed = append(a.destroyed, name)
 }
 
-func (a *Account) bucket(name string) bucket.Bucket {
+func (a *Account) bucket(name string) bucket.Resource {
 	a.env.T.Helper()
 	b, err := a.store.Bucket(name)
 	a.env.Must(err)
 	return b
+}
+
+func (a *Account) login(name string) bucket.Resource {
+	a.env.T.Helper()
+	l, err := a.store.Login(name)
+	a.env.Must(err)
+	return l
 }
 
 func (a *Account) write(name, file, data string) {
@@ -134,9 +172,9 @@ func (a *Account) write(name, file, data string) {
 	}))
 }
 
-func (a *Account) read(name, file string) string {
+func (a *Account) read(r bucket.Resource, file string) string {
 	a.env.T.Helper()
-	data, err := os.ReadFile(filepath.Join(a.bucket(name).Dir, file))
+	data, err := os.ReadFile(filepath.Join(r.Dir, file))
 	if !errors.Is(err, os.ErrNotExist) {
 		a.env.Must(err)
 	}

@@ -14,18 +14,22 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/yaml"
 
+	"github.com/crosswatch-io/crosswatch/examples/packages/bucket"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 )
 
-// The kinds that the provider serves. Buckets are protected by default, and Caches are not. As in
-// real providers, only the cluster-scoped kinds have spec.deletionPolicy.
+// The kinds that the provider serves. Buckets are protected by default, and Caches and Logins are
+// not. As in real providers, only the cluster-scoped kinds have spec.deletionPolicy. See
+// bucket.SettingBucket and bucket.SettingOwner for a Login's spec.forProvider.
 var (
 	BucketKind        = schema.GroupVersionKind{Group: "s3.aws.m.upbound.io", Version: "v1beta1", Kind: "Bucket"}
 	ClusterBucketKind = schema.GroupVersionKind{Group: "s3.aws.upbound.io", Version: "v1beta1", Kind: "Bucket"}
 	CacheKind         = schema.GroupVersionKind{Group: "cache.m.example.org", Version: "v1beta1", Kind: "Cache"}
 	ClusterCacheKind  = schema.GroupVersionKind{Group: "cache.example.org", Version: "v1beta1", Kind: "Cache"}
+	LoginKind         = schema.GroupVersionKind{Group: "access.m.example.org", Version: "v1beta1", Kind: bucket.KindLogin}
+	ClusterLoginKind  = schema.GroupVersionKind{Group: "access.example.org", Version: "v1beta1", Kind: bucket.KindLogin}
 
-	kinds = []schema.GroupVersionKind{BucketKind, ClusterBucketKind, CacheKind, ClusterCacheKind}
+	kinds = []schema.GroupVersionKind{BucketKind, ClusterBucketKind, CacheKind, ClusterCacheKind, LoginKind, ClusterLoginKind}
 )
 
 const (

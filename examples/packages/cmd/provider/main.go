@@ -1,8 +1,8 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Command provider is a small provider whose managed resource, Bucket, is a local directory. It
-// also serves an admission webhook for Buckets.
+// Command provider is a small provider whose managed resources, Bucket and Login, are local
+// directories. It also serves an admission webhook for Buckets.
 package main
 
 import (
@@ -63,10 +63,12 @@ func run() error {
 		return err
 	}
 	mgr.GetWebhookServer().Register("/validate-bucket", &admission.Webhook{Handler: admission.HandlerFunc(validateBucket)})
-	obj, c := newObject("Bucket"), mgr.GetClient()
-	r := &bucket.Reconciler{Client: c, Kind: obj.GroupVersionKind(), Connect: connector(c, *operationTime), Version: *version, CreationTime: *creationTime}
-	if err := ctrl.NewControllerManagedBy(mgr).For(obj).Complete(r); err != nil {
-		return err
+	for _, kind := range []string{"Bucket", bucket.KindLogin} {
+		obj, c := newObject(kind), mgr.GetClient()
+		r := &bucket.Reconciler{Client: c, Kind: obj.GroupVersionKind(), Connect: connector(c, *operationTime), Version: *version, CreationTime: *creationTime}
+		if err := ctrl.NewControllerManagedBy(mgr).For(obj).Complete(r); err != nil {
+			return err
+		}
 	}
 	return mgr.Start(ctrl.SetupSignalHandler())
 }
