@@ -135,7 +135,7 @@ func deletionWebhooks(r endpoint, operator string, resources []schema.GroupResou
 }
 
 // orComposed extends the first match condition of the deletion webhook to the operator's deletions
-// of composed resources. The shard that deletes one does not know the requirements of the others.
+// of composed resources. Only a WatchPolicy that denies deletions is worth these calls.
 const orComposed = " || " + ofComposedResource
 
 // ofComposedResource matches the options with which internal/composer deletes an object.

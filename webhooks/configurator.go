@@ -137,7 +137,7 @@ func (c *configurator) Reconcile(ctx context.Context, _ reconcile.Request) (reco
 		validationErr = c.apply(ctx, ValidationName, c.validationConfiguration(r, t.XRDs))
 	}
 	deletionErr := c.update(ctx, DeletionName, func(live []admissionv1.ValidatingWebhook) []admissionv1.ValidatingWebhook {
-		return c.deletionConfiguration(r, t, live, c.deletionResources(ctx, t, live, complete))
+		return c.deletionConfiguration(r, t, live, c.deletionResources(ctx, live, complete))
 	})
 	return result, errors.Join(usageErr, validationErr, deletionErr)
 }
@@ -155,11 +155,8 @@ func (c *configurator) validationConfiguration(e endpoint, xrds []v1.CompositeRe
 }
 
 // deletionResources returns the resources that this shard's deletion webhook must match.
-func (c *configurator) deletionResources(ctx context.Context, t shard.Topology, live []admissionv1.ValidatingWebhook, complete bool) []schema.GroupResource {
+func (c *configurator) deletionResources(ctx context.Context, live []admissionv1.ValidatingWebhook, complete bool) []schema.GroupResource {
 	resources, _ := c.engine.Referenced()
-	if len(resources) > 0 && c.engine.DeniesDeletions() {
-		resources = merge(resources, definedResources(t.XRDs))
-	}
 	for _, w := range live {
 		// The trackers are incomplete after a restart or failover, so keep the existing rules.
 		if !complete && w.Name == webhookName("deletion", c.endpoint.shard) {
@@ -172,7 +169,7 @@ func (c *configurator) deletionResources(ctx context.Context, t shard.Topology, 
 	return resources
 }
 
-// definedResources returns the resources of XRs and claims, whose deletion also deletes others.
+// definedResources returns the resources of XRs and claims.
 func definedResources(xrds []v1.CompositeResourceDefinition) []schema.GroupResource {
 	var all []schema.GroupResource
 	for i := range xrds {
@@ -189,7 +186,7 @@ func definedResources(xrds []v1.CompositeResourceDefinition) []schema.GroupResou
 // deletionConfiguration returns the webhooks of all shards, given the resources of this one.
 func (c *configurator) deletionConfiguration(e endpoint, t shard.Topology, live []admissionv1.ValidatingWebhook, resources []schema.GroupResource) []admissionv1.ValidatingWebhook {
 	own, impact := deletionWebhooks(e, c.operator, resources), impactWebhook(e, c.group)
-	if len(own) > 0 && t.IsSharded() && c.engine.DeniesDeletions() {
+	if len(own) > 0 && c.engine.DeniesDeletions() {
 		own[0].MatchConditions[0].Expression += orComposed
 	}
 	if t.Self != shard.Default {

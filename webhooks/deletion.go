@@ -6,7 +6,6 @@ package webhooks
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"net/http"
 	"slices"
@@ -26,6 +25,8 @@ import (
 type deletionHandler struct {
 	engine    Engine
 	isVisible visibility
+	operator  usernameFunc
+	converged func() bool
 }
 
 var namespaceKind = schema.GroupKind{Kind: "Namespace"}
@@ -36,8 +37,7 @@ func (d *deletionHandler) Handle(ctx context.Context, req admission.Request) adm
 	ctx, cancel := context.WithTimeout(ctx, deletionTimeout)
 	defer cancel()
 	obj := &metav1.PartialObjectMetadata{}
-	propagation, err := propagationOf(req)
-	if err := errors.Join(err, json.Unmarshal(req.OldObject.Raw, obj)); err != nil {
+	if err := json.Unmarshal(req.OldObject.Raw, obj); err != nil {
 		ctrl.LoggerFrom(ctx).Error(err, "Cannot decode the object being deleted")
 		return admission.Allowed("")
 	}
@@ -45,7 +45,10 @@ func (d *deletionHandler) Handle(ctx context.Context, req admission.Request) adm
 		return admission.Allowed("")
 	}
 	kind := schema.GroupKind{Group: req.Kind.Group, Kind: req.Kind.Kind}
-	impacts := []effect{{subject: kind.Kind + " " + formatName(obj.Namespace, obj.Name), kind: kind, Effects: d.engine.DeletionEffects(kind, obj, propagation)}}
+	impacts := []effect{{subject: kind.Kind + " " + formatName(obj.Namespace, obj.Name), Effects: d.engine.DeletionEffects(kind, obj)}}
+	if operator, err := d.operator(ctx); err == nil && req.UserInfo.Username == operator {
+		return d.answerOperator(impacts[0])
+	}
 	impacts[0].held = obj.Annotations[v1.AnnotationHeld] != ""
 	if kind == namespaceKind {
 		impacts = append(impacts, effect{subject: "objects in namespace " + obj.Name, plural: true, Effects: d.engine.NamespaceDeletionEffects(ctx, obj.Name)})
@@ -59,6 +62,28 @@ func (d *deletionHandler) Handle(ctx context.Context, req admission.Request) adm
 		warnings = append(warnings, e.warnings()...)
 	}
 	return admission.Allowed("").WithWarnings(warnings...)
+}
+
+// answerOperator decides on the operator's deletion of a composed resource. A denial is a conflict,
+// like that of a Usage, so the operator reports and retries it in the same way. The message ends up in
+// a condition that a tenant can read, so it neither names nor counts XRs.
+func (d *deletionHandler) answerOperator(e effect) admission.Response {
+	var cause string
+	switch {
+	case e.CoveredBy == "":
+		return admission.Allowed("")
+	// Two teardowns that require each other's resources would wait forever, also on different shards.
+	case e.Protecting.Count > e.TearingDown:
+		cause = "while another XR requires it"
+	// Requirements are not stored, so a restart would otherwise end every denial.
+	case !d.converged():
+		cause = "until the operator has reconciled all XRs after its start"
+	default:
+		return admission.Allowed("")
+	}
+	return deny(http.StatusConflict, metav1.StatusReasonConflict, fmt.Sprintf(
+		`WatchPolicy %q denies the deletion of %s %s: to delete it anyway, annotate it with %s: "true"`,
+		e.CoveredBy, e.subject, cause, v1alpha1.AnnotationAllowDeletion))
 }
 
 // redact removes the names of the XRs that the user cannot list. It uses only part of the
@@ -80,9 +105,8 @@ type effect struct {
 	engine.Effects
 
 	subject string
-	kind    schema.GroupKind // of the subject, unless it is plural
-	plural  bool             // the subject is a namespace's contents
-	held    bool             // its XR no longer desires it
+	plural  bool // the subject is a namespace's contents
+	held    bool // its XR no longer desires it
 }
 
 func (e effect) warnings() []string {
@@ -106,12 +130,8 @@ func (e effect) warnings() []string {
 }
 
 func (e effect) denial() string {
-	relation := "required by"
-	if !e.plural && !e.Required.Empty() && e.Required != e.kind {
-		relation = fmt.Sprintf("composes an object of kind %s that is required by", e.Required.Kind)
-	}
-	return fmt.Sprintf(`%s: %s %s, and WatchPolicy %q denies the deletion of required resources: delete these XRs first, or annotate the object being deleted with %s: "true"`,
-		e.subject, relation, formatDependents(e.Protecting), e.DeniedBy, v1alpha1.AnnotationAllowDeletion)
+	return fmt.Sprintf(`%s: required by %s, and WatchPolicy %q denies the deletion of required resources: delete these XRs first, or annotate the object being deleted with %s: "true"`,
+		e.subject, formatDependents(e.Protecting), e.DeniedBy, v1alpha1.AnnotationAllowDeletion)
 }
 
 // formatDependents lists the first few XRs and counts the rest.

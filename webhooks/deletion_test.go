@@ -24,7 +24,7 @@ type fakeEngine struct {
 	incomplete            bool
 }
 
-func (e fakeEngine) DeletionEffects(schema.GroupKind, metav1.Object, metav1.DeletionPropagation) engine.Effects {
+func (e fakeEngine) DeletionEffects(schema.GroupKind, metav1.Object) engine.Effects {
 	return e.ofObject
 }
 func (e fakeEngine) NamespaceDeletionEffects(context.Context, string) engine.Effects {
@@ -38,6 +38,8 @@ func (e fakeEngine) Referenced() (resources []schema.GroupResource, _ <-chan str
 }
 
 func allVisible(context.Context, admission.Request, schema.GroupResource, string) bool { return true }
+
+func operatorName(context.Context) (string, error) { return "operator", nil }
 
 func dependents(count int, names ...string) engine.Dependents {
 	d := engine.Dependents{Count: count}
@@ -84,7 +86,7 @@ func TestDeletionHandler(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			d := &deletionHandler{engine: tc.effects, isVisible: allVisible}
+			d := &deletionHandler{engine: tc.effects, isVisible: allVisible, operator: operatorName}
 			req := request(admissionv1.Delete, tc.object, "")
 			req.Kind.Kind = tc.kind
 			got := d.Handle(t.Context(), req)
@@ -93,6 +95,43 @@ func TestDeletionHandler(t *testing.T) {
 			}
 			if diff := cmp.Diff(tc.warnings, got.Warnings); diff != "" {
 				t.Errorf("warnings (-want +got):\n%s", diff)
+			}
+		})
+	}
+}
+
+func TestOperatorDeletionIsDeniedLikeAUsage(t *testing.T) {
+	const prefix, remedy = `WatchPolicy "p" denies the deletion of Wheel w `, `: to delete it anyway, annotate it with crosswatch.io/allow-deletion: "true"`
+	required := func(count, tearingDown int) engine.Effects {
+		xrs := dependents(count, "/other-tenant")
+		return engine.Effects{Requiring: xrs, Protecting: xrs, TearingDown: tearingDown, DeniedBy: "p", CoveredBy: "p"}
+	}
+	for name, tc := range map[string]struct {
+		effects  engine.Effects
+		starting bool
+		cause    string
+	}{
+		"Required":                {effects: required(1, 0), cause: "while another XR requires it"},
+		"RequiredAlsoByATeardown": {effects: required(2, 1), cause: "while another XR requires it"},
+		"RequiredOnlyByTeardowns": {effects: required(2, 2)},
+		"NotRequired":             {effects: engine.Effects{CoveredBy: "p", Composing: dependents(1, "/x")}},
+		"Starting":                {effects: engine.Effects{CoveredBy: "p"}, starting: true, cause: "until the operator has reconciled all XRs after its start"},
+		"StartingWithoutAPolicy":  {effects: engine.Effects{Requiring: dependents(1, "/x")}, starting: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			// A new XR does not suspend the check, because the operator's retries would pass sooner or later.
+			d := &deletionHandler{
+				engine: fakeEngine{ofObject: tc.effects, incomplete: true}, isVisible: allVisible, operator: operatorName,
+				converged: func() bool { return !tc.starting },
+			}
+			req := request(admissionv1.Delete, `{"metadata":{"name":"w"}}`, "")
+			req.Kind.Kind, req.UserInfo.Username = "Wheel", "operator"
+			got := d.Handle(t.Context(), req)
+			if got.Allowed != (tc.cause == "") || len(got.Warnings) > 0 {
+				t.Fatalf("got allowed %t and warnings %q, want the cause %q and no warnings", got.Allowed, got.Warnings, tc.cause)
+			}
+			if want := prefix + tc.cause + remedy; !got.Allowed && (got.Result.Reason != metav1.StatusReasonConflict || got.Result.Message != want) {
+				t.Errorf("got %v, want a conflict with the message %q", got.Result, want)
 			}
 		})
 	}

@@ -34,9 +34,9 @@ import (
 
 // Engine provides the dependencies of XRs.
 type Engine interface {
-	DeletionEffects(kind schema.GroupKind, obj metav1.Object, propagation metav1.DeletionPropagation) engine.Effects
+	DeletionEffects(kind schema.GroupKind, obj metav1.Object) engine.Effects
 	NamespaceDeletionEffects(ctx context.Context, namespace string) engine.Effects
-	// AllReconciled reports whether every XR has been reconciled. No deletion is denied until then.
+	// AllReconciled reports whether every XR has been reconciled. No user's deletion is denied until then.
 	AllReconciled(ctx context.Context) bool
 	// DeniesDeletions reports whether any WatchPolicy denies the deletion of required resources.
 	DeniesDeletions() bool
@@ -99,6 +99,8 @@ type Config struct {
 	Usages UsageIndex
 	// IsSynced reports whether the cache has synced.
 	IsSynced func() bool
+	// Converged reports whether all XRs have been reconciled since this replica became their leader.
+	Converged func() bool
 	// Functions is nil if another package manager runs Functions. Their webhooks are then disabled.
 	Functions FunctionChecker
 	// Operations enables the validation of Operations, CronOperations and WatchOperations.
@@ -112,6 +114,7 @@ func (c *Config) validate() error {
 		"configuration caches": (c.Caches[ValidationName] != nil || c.Shard != shard.Default) && c.Caches[DeletionName] != nil,
 		"an engine":            c.Engine != nil && c.XRs != nil && c.Kinds != nil && c.Informer != nil,
 		"a cache sync check":   c.IsSynced != nil,
+		"a convergence check":  c.Converged != nil,
 		"a shard":              c.Shard != "" && c.Topology != nil,
 		"a clock":              c.Clock != nil,
 		"a namespace":          c.Namespace != "",
@@ -150,8 +153,8 @@ func Setup(mgr ctrl.Manager, c Config) error {
 	if err != nil {
 		return fmt.Errorf("cannot create the webhooks' authorizer: %w", err)
 	}
-	c.registerDeletions(s, isVisible)
 	username := newUsernameFunc(c.Client)
+	c.registerDeletions(s, isVisible, username)
 	var validated []schema.GroupVersionResource
 	if c.Shard == shard.Default {
 		validated = c.register(s, isVisible, username)
@@ -169,8 +172,8 @@ func Setup(mgr ctrl.Manager, c Config) error {
 func allowSilently() admission.Response { return admission.Allowed("") }
 
 // registerDeletions registers the handlers that check deletions against this shard's XRs.
-func (c *Config) registerDeletions(s *server, isVisible visibility) {
-	deletion := withShardName(c.Shard, &deletionHandler{engine: c.Engine, isVisible: isVisible})
+func (c *Config) registerDeletions(s *server, isVisible visibility, username usernameFunc) {
+	deletion := withShardName(c.Shard, &deletionHandler{engine: c.Engine, isVisible: isVisible, operator: username, converged: c.Converged})
 	s.Register(deletionPath, &admission.Webhook{Handler: newFailOpenHandler(deletion, func() bool { return true }, allowSilently)})
 	impact := withShardName(c.Shard, &impactHandler{
 		client: c.Client, live: c.Live, mapper: c.Client.RESTMapper(), xrs: c.XRs, kinds: c.Kinds, isDefaultShard: c.Shard == shard.Default,

@@ -65,8 +65,6 @@ type Config struct {
 
 	// Deletions counts the held deletions of the kind.
 	Deletions *deletion.Counter
-	// Converged reports whether all XRs have been reconciled since this replica became their leader.
-	Converged func() bool
 	// DeletionGracePeriod applies to Compositions that do not set their own.
 	DeletionGracePeriod time.Duration
 	// MaxResources limits the composed resources of one XR. Zero means no limit.

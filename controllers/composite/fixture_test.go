@@ -104,7 +104,6 @@ func (f *fixture) restart() {
 		Clock:        f.clock,
 		SyncInterval: time.Hour,
 		ForgetCalls:  func(xr types.UID) { f.forgottenCalls = append(f.forgottenCalls, xr) },
-		Converged:    func() bool { return true },
 		Deletions:    &deletion.Counter{},
 		Group:        v1.DefaultGroup,
 		Definition:   "apps.example.org",
@@ -177,10 +176,6 @@ func (h *fakeHandle) Object() (*unstructured.Unstructured, bool) {
 		return h.cached, true
 	}
 	return h.Get(apps, h.xr.Namespace, h.xr.Name), h.lag == 0
-}
-
-func (*fakeHandle) Protections(undesired []*unstructured.Unstructured) []engine.Protection {
-	return make([]engine.Protection, len(undesired))
 }
 
 func (h *fakeHandle) Attach(create func() engine.Attachment) engine.Attachment {

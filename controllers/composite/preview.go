@@ -130,8 +130,8 @@ type previewGate struct {
 	box *preview.Sandbox
 }
 
-func (g previewGate) DecideDeletions(_ context.Context, undesired []*render.Observation, facts deletion.Input, _ []dependency.Input) (deletion.Decision, error) {
-	return g.box.Decide(undesired, facts), nil
+func (g previewGate) DecideDeletions(_ context.Context, _ []*render.Observation, facts deletion.Input, _ []dependency.Input) (deletion.Decision, error) {
+	return g.box.Decide(facts), nil
 }
 
 // PendingDefinitions finds none in a rehearsal, because the status of the XRDs is Crossplane's.

@@ -53,7 +53,6 @@ type reconcileHandle interface {
 	CatchUp(ctx context.Context, before time.Time) (parentPending bool, err error)
 	Circuit() engine.Circuit
 	ThrottleDelay() time.Duration
-	Protections(undesired []*unstructured.Unstructured) []engine.Protection
 	Finish(outcome engine.Outcome)
 }
 

@@ -131,7 +131,6 @@ func (p *phases) PendingDefinitions(ctx context.Context) (map[schema.GroupKind]s
 // costs requests, so it is established last, for the objects that nothing else holds.
 func (s *scope) DecideDeletions(ctx context.Context, undesired []*render.Observation, facts deletion.Input, inputs []dependency.Input) (deletion.Decision, error) {
 	s.addGracePeriods(facts.Candidates)
-	s.addRequired(undesired, facts.Candidates)
 	decision := s.decideOnRecords(facts)
 	s.reportScheduled(ctx, undesired, decision.Verdicts)
 

@@ -25,8 +25,8 @@ import (
 // ReasonDeletionPolicyIgnored is the reason of the warning about a deletion that bypasses the policy.
 const ReasonDeletionPolicyIgnored = "DeletionPolicyIgnored"
 
-// inUseRetryDelay is the time until a deletion that a Usage denied is retried, in case a WatchPolicy
-// ignores the removal of the in-use label.
+// inUseRetryDelay is the time until a denied deletion is retried. The end of another XR's requirement
+// is no event for this XR, and a WatchPolicy can ignore the removal of the in-use label.
 const inUseRetryDelay = time.Minute
 
 // reconcileTeardown follows the policy that a deleting XR has recorded, and then removes the finalizer.
@@ -136,7 +136,7 @@ func (s *scope) setTeardownConditions() {
 		message += ". Remaining: " + joinNames(s.out.Remaining)
 	}
 	if s.out.InUse {
-		message += ". Usages protect some of them"
+		message += ". Usages protect some of them, or other XRs require them under a WatchPolicy"
 	}
 	if s.xr.IsTearingDown() {
 		message += ". " + xr.ReleaseHint(s.resource.GroupResource(), s.key)

@@ -188,7 +188,7 @@ type Output struct {
 	Remaining []string
 	// Finished is true if the teardown is over, so that the XR's finalizer can be removed.
 	Finished bool
-	// InUse is true if a Usage denied a deletion of the teardown.
+	// InUse is true if a Usage or a WatchPolicy denied a deletion of the teardown.
 	InUse bool
 
 	// Published is true if the XR's connection Secret was written.

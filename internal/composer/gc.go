@@ -245,7 +245,7 @@ func (s *scope) remove(ctx context.Context, o *render.Observation) error {
 	}
 	s.out.DeleteNotFound = s.out.DeleteNotFound || apierrors.IsNotFound(err)
 	if s.in.XR.IsDeleting() && apierrors.IsConflict(err) && apierror.IsWebhookDenial(err) {
-		s.out.InUse = true // Usages order a teardown, so this is not a failure.
+		s.out.InUse = true // Usages and requirements order a teardown, so this is not a failure.
 		return nil
 	}
 	// In both cases the observed object was already deleted, and a watch event will follow.

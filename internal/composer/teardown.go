@@ -39,7 +39,7 @@ func (c *Composer) DeleteAll(ctx context.Context, in Input) (Output, error) {
 
 // Release leaves the resources of a deleting XR to the garbage collector, and removes their guards.
 // Under foreground propagation it deletes the guarded resources instead, because the garbage collector
-// backs off for many minutes after denials. The output is Finished unless a Usage delays that.
+// backs off for many minutes after denials. The output is Finished unless a denial delays that.
 func (c *Composer) Release(ctx context.Context, in Input) (Output, error) {
 	in.Guarded = false
 	s, err := c.find(ctx, in)

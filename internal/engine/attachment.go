@@ -50,7 +50,6 @@ func (c *Controller) replaceEntry(name types.NamespacedName, next *objectState) 
 	c.mu.Unlock()
 
 	c.forbidden.drop(name)
-	c.engine.holds.byXR.Delete(holder{c, name})
 	c.tracker.Forget(name)
 	if ok {
 		state.release()

@@ -15,6 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/sets"
 
+	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 )
@@ -57,13 +58,14 @@ type Effects struct {
 	Composing Dependents
 	// Requiring XRs require the object but do not compose it.
 	Requiring Dependents
-	// Protecting XRs require the object, or an object that is deleted with it, under a WatchPolicy
-	// that denies the deletion. DeniedBy names one such policy, and is empty if there is no such XR.
+	// Protecting XRs require the object under a WatchPolicy that denies the deletion. DeniedBy names
+	// one such policy, and is empty if there is no such XR.
 	Protecting Dependents
 	DeniedBy   string
-	// Required is the kind of an object to which DeniedBy applies.
-	Required schema.GroupKind
-	// CoveredBy names a WatchPolicy that would deny the deletion if an XR required one of the objects.
+	// TearingDown counts the Protecting XRs that are being deleted. It is zero for a namespace.
+	TearingDown int
+	// CoveredBy names the WatchPolicy that denies the deletion if an XR requires the object. It is
+	// empty for a namespace.
 	CoveredBy string
 	// Unchecked is the result of IncompleteXRs if a WatchPolicy could deny the deletion, or zero.
 	Unchecked int
@@ -83,13 +85,11 @@ func (e *Effects) add(policy *store.Policy, composing, requiring map[Dependent]b
 }
 
 // deny counts the requiring XRs of one kind as protecting, if its policy denies deletions.
-func (e *Effects) deny(kind schema.GroupKind, policy *store.Policy, requiring map[Dependent]bool) {
+func (e *Effects) deny(policy *store.Policy, requiring map[Dependent]bool) {
 	for entry, remains := range requiring {
 		if policy.Deletion == store.Deny && remains {
 			e.Protecting.add(entry)
-			if policy.Name > e.DeniedBy {
-				e.DeniedBy, e.Required = policy.Name, kind
-			}
+			e.DeniedBy = max(e.DeniedBy, policy.Name)
 		}
 	}
 }
@@ -100,16 +100,22 @@ func removeAll(from, xrs map[Dependent]bool) {
 	}
 }
 
-// DeletionEffects returns the effects of deleting an object with a propagation policy. It makes no
-// request.
-func (e *Engine) DeletionEffects(kind schema.GroupKind, obj metav1.Object, propagation metav1.DeletionPropagation) Effects {
+// DeletionEffects returns the effects of deleting an object, but not those of deleting the objects
+// that it owns. It makes no request.
+func (e *Engine) DeletionEffects(kind schema.GroupKind, obj metav1.Object) Effects {
 	var effects Effects
+	policy := e.watches.Policies().Of(kind)
 	composing, requiring := e.dependentsOf(kind, obj)
-	effects.add(e.watches.Policies().Of(kind), composing, requiring)
-	root := e.rootOf(kind, obj)
-	root.orphans = propagation == metav1.DeletePropagationOrphan
-	if e.protect(context.Background(), &effects, root); effects.CoveredBy != "" {
-		effects.Unchecked = e.IncompleteXRs()
+	effects.add(policy, composing, requiring)
+	if policy.Deletion != store.Deny || obj.GetAnnotations()[v1alpha1.AnnotationAllowDeletion] == "true" {
+		return effects
+	}
+	effects.CoveredBy, effects.Unchecked = policy.Name, e.IncompleteXRs()
+	effects.deny(policy, requiring)
+	for d, remains := range requiring {
+		if xr, _ := e.Graph().XR(d.Kind.GroupKind(), d.XR); remains && xr != nil && xr.GetDeletionTimestamp() != nil {
+			effects.TearingDown++
+		}
 	}
 	return effects
 }
@@ -139,8 +145,7 @@ func (e *Engine) dependentsOf(kind schema.GroupKind, obj metav1.Object) (composi
 }
 
 // NamespaceDeletionEffects returns the effects of deleting a namespace on XRs outside it. The cost
-// is linear in the references into the namespace and, if a WatchPolicy denies deletions, in the
-// resources of its XRs and claims. It returns no effects if ctx is canceled.
+// is linear in the references into the namespace. It returns no effects if ctx is canceled.
 func (e *Engine) NamespaceDeletionEffects(ctx context.Context, namespace string) Effects {
 	type found struct{ composing, requiring map[Dependent]bool }
 	byKind := map[schema.GroupKind]found{}
@@ -171,10 +176,7 @@ func (e *Engine) NamespaceDeletionEffects(ctx context.Context, namespace string)
 		removeAll(f.requiring, f.composing)
 		policy := e.watches.Policies().Of(kind)
 		effects.add(policy, f.composing, f.requiring)
-		effects.deny(kind, policy, f.requiring)
-	}
-	if effects.DeniedBy == "" && e.DeniesDeletions() {
-		e.protect(ctx, &effects, e.rootsIn(namespace)...)
+		effects.deny(policy, f.requiring)
 	}
 	return effects
 }

@@ -67,7 +67,6 @@ type Engine struct {
 	clock          clock.WithTicker
 	log            logr.Logger
 	metrics        *Metrics
-	holds          holdSet
 
 	// ctx is the parent of every controller's context. It is canceled before Run returns.
 	ctx    context.Context
@@ -103,7 +102,6 @@ func New(c Config) *Engine {
 		clock:          cmp.Or[clock.WithTicker](c.Clock, clock.RealClock{}),
 		log:            c.Log,
 		metrics:        metrics,
-		holds:          holdSet{outdated: make(chan struct{}, 1)},
 		ctx:            ctx,
 		cancel:         cancel,
 		controllers:    map[ID]*Controller{},
@@ -120,7 +118,6 @@ func New(c Config) *Engine {
 func (e *Engine) Run(ctx context.Context) error {
 	ticker := e.clock.NewTicker(e.sweepInterval)
 	defer ticker.Stop()
-	e.running.Go(e.recheckHolds)
 	for {
 		select {
 		case <-ticker.C():
@@ -259,7 +256,6 @@ func (e *Engine) stop(c *Controller) {
 		e.savedStates[c.id] = c.statesForRestart()
 	}
 	e.mu.Unlock()
-	e.holds.invalidate() // drops the controller's holds
 }
 
 // Remove stops the controller and drops the state of all its objects.

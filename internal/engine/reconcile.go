@@ -70,7 +70,6 @@ func (r *Reconcile) Finish(o Outcome) {
 	c := r.controller
 	c.metrics.reconciles.WithLabelValues(o.Result).Inc()
 	c.setRelated(r.key, o.Related)
-	c.engine.holds.invalidate()
 	charged := r.cause
 	// A requeued reconcile can read and revert an external change before its event is delivered.
 	if charged == nil && slices.ContainsFunc(o.Writes, func(w dependency.Write) bool { return w.DriftCorrected }) {

@@ -51,7 +51,6 @@ func (s subscriber) OnFailed(gvk schema.GroupVersionKind, waiting sets.Set[types
 // reconciles that were forbidden.
 func (e *Engine) SetPolicies(p *store.Policies) {
 	e.watches.SetPolicies(p)
-	e.holds.invalidate()
 	e.retryForbidden()
 }
 

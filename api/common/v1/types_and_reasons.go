@@ -103,8 +103,6 @@ const (
 
 // Reasons for DeletionsHeld, in order of precedence.
 const (
-	// ReasonRequiredByOtherXRs means that a WatchPolicy denies the deletion of a required resource.
-	ReasonRequiredByOtherXRs = "RequiredByOtherXRs"
 	// ReasonInputsIncomplete means that the pipeline or the operator lacks an input that could prevent
 	// the deletion.
 	ReasonInputsIncomplete = "InputsIncomplete"

@@ -110,8 +110,8 @@ type ResourceChange struct {
 	// Effect is set for a removed object: "Destroys", "Orphans" if it or its external resource stays, or
 	// "Deletes" for an XR, a claim or a Usage. For an object with Holds, it is the effect once they have ended.
 	Effect string `json:"effect,omitempty"`
-	// Holds lists the reasons for which an XR would keep a removed object: "IncompleteInputs", "InUse",
-	// "Shared" or "Protected". With the first of them, Before can be nil.
+	// Holds lists the reasons for which an XR would keep a removed object: "IncompleteInputs", "Shared"
+	// or "Protected". With the first of them, Before can be nil.
 	Holds []string `json:"holds,omitempty"`
 	// Held explains what else would delay or block a deletion.
 	Held string `json:"held,omitempty"`

@@ -62,13 +62,12 @@ const (
 	// DeletionWarn allows the deletion with a warning that lists dependent XRs.
 	DeletionWarn DeletionMode = "Warn"
 	// DeletionDeny denies the deletion of a required resource unless it has
-	// AnnotationAllowDeletion. It also denies the deletion of the XRs and claims that compose the
-	// resource, and keeps the resource if its XR no longer desires it.
+	// AnnotationAllowDeletion.
 	DeletionDeny DeletionMode = "Deny"
 )
 
-// AnnotationAllowDeletion exempts an object from DeletionDeny if "true". On a namespace, an XR
-// or a claim, it also covers the objects that are deleted with it.
+// AnnotationAllowDeletion exempts an object from DeletionDeny if "true". On a namespace, it
+// allows the deletion of the namespace with the objects in it.
 const AnnotationAllowDeletion = "crosswatch.io/allow-deletion"
 
 // ObjectSelector selects objects of a kind.

@@ -351,7 +351,6 @@ func (op *operator) compositeReconciler(xrd *v1.CompositeResourceDefinition, c *
 
 		CreationGracePeriod: o.CreationGracePeriod,
 		Deletions:           deletions,
-		Converged:           op.convergence.IsConverged,
 		DeletionGracePeriod: o.DeletionGracePeriod,
 		MaxResources:        o.MaxComposedResources,
 		ForbidAdoption:      o.ForbidAdoption,

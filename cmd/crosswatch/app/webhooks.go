@@ -54,6 +54,7 @@ func (op *operator) setUpWebhooks(ctx context.Context) error {
 		Shard:     o.Shard,
 		Topology:  op.topology,
 		IsSynced:  op.readiness.IsSynced,
+		Converged: op.convergence.IsConverged,
 		Functions: checker,
 		Usages:    usages,
 		Metadata:  op.clients.metadata,

@@ -145,7 +145,7 @@ func (r *root) condition(conditionType string) commonv1.Condition {
 // otherHold describes the holds that no confirmation ends, or returns "".
 func (r *root) otherHold() string {
 	held := r.condition(commonv1.TypeDeletionsHeld)
-	if held.Reason != commonv1.ReasonInputsIncomplete && held.Reason != commonv1.ReasonRequiredByOtherXRs {
+	if held.Reason != commonv1.ReasonInputsIncomplete {
 		return ""
 	}
 	return held.Reason + ": " + held.Message

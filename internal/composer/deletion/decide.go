@@ -21,7 +21,6 @@ type Kind int
 const (
 	GracePeriod Kind = iota
 	IncompleteInputs
-	InUse
 	Shared
 	Protected
 )
@@ -29,7 +28,7 @@ const (
 // A Hold keeps one deletion from happening.
 type Hold struct {
 	Kind Kind
-	// Cause follows "because" in a message. It is set for IncompleteInputs and InUse, and no decision
+	// Cause follows "because" in a message. It is set for IncompleteInputs, and no decision
 	// depends on its text.
 	Cause string
 }
@@ -61,7 +60,6 @@ type Candidate struct {
 	InGracePeriod bool
 	// Incomplete is set if the pipeline might desire the resource, given all of its inputs.
 	Incomplete string
-	InUse      string
 }
 
 // Input holds the facts about the undesired resources of one XR.
@@ -174,7 +172,6 @@ func holdsOf(c Candidate, v Verdict, confirmed bool) (holds []Hold) {
 	}{
 		{Hold{Kind: GracePeriod}, c.InGracePeriod},
 		{Hold{IncompleteInputs, incomplete}, incomplete != ""},
-		{Hold{InUse, c.InUse}, c.InUse != ""},
 		{Hold{Kind: Shared}, unconfirmed && shared},
 		{Hold{Kind: Protected}, unconfirmed && (!shared || v.has(xr.HoldProtected))},
 	} {

@@ -46,7 +46,6 @@ func nested(below ...Candidate) Candidate {
 func waiting(c *Candidate)    { c.InGracePeriod = true }
 func incomplete(c *Candidate) { c.Incomplete = "cause" }
 func unknown(c *Candidate)    { c.Unknown = "cause" }
-func inUse(c *Candidate)      { c.InUse = "cause" }
 func external(c *Candidate)   { c.Objects[0].External = "x" }
 func orphaning(c *Candidate)  { c.Objects[0].Effect = xr.EffectOrphans }
 func marked(c *Candidate)     { c.Objects[0].Prune = []string{xr.OrphanEntry("old")} }
@@ -66,7 +65,7 @@ func confirming(in Input) Input {
 
 // summarize returns the holds of each candidate, followed by the ID and the effects that need consent.
 func summarize(d Decision) string {
-	names := map[Kind]string{GracePeriod: "grace", IncompleteInputs: "incomplete", InUse: "used", Shared: "shared", Protected: "protected"}
+	names := map[Kind]string{GracePeriod: "grace", IncompleteInputs: "incomplete", Shared: "shared", Protected: "protected"}
 	verdicts := make([]string, 0, len(d.Verdicts))
 	for _, v := range d.Verdicts {
 		holds := make([]string, len(v.Holds))
@@ -91,7 +90,7 @@ func TestHolds(t *testing.T) {
 		want string
 	}{
 		"unprotected":           {omitting(cache()), "due"},
-		"all, in order":         {withTwin(omitting(database(waiting, incomplete, inUse, external))), "grace+incomplete+used+shared+protected,ID=new,db=Orphans"},
+		"all, in order":         {withTwin(omitting(database(waiting, incomplete, external))), "grace+incomplete+shared+protected,ID=new,db=Orphans"},
 		"protected and orphans": {omitting(database(orphaning)), "protected,ID=new,db=Orphans"},
 		"companion":             {omitting(database(), password(), cache()), "protected,protected,due,ID=new,db=Destroys,pw=Destroys"},
 		"companion alone":       {omitting(password()), "due"},
@@ -108,7 +107,7 @@ func TestHolds(t *testing.T) {
 		"restored":              {omitting(cache(func(c *Candidate) { c.HeldInBackup = true })), "protected,ID=new,cache=Destroys"},
 		"XR yet to compose":     {Input{Candidates: []Candidate{cache(external), password(), candidate("app", protect.Unprotected)}, Uncomposed: "cause"}, "incomplete,incomplete,due"},
 		"XR yet to catch up":    {Input{Candidates: []Candidate{cache(external), password()}, Outdated: "cause"}, "due,incomplete"},
-		"teardown":              {withTwin(Input{Teardown: true, Candidates: []Candidate{database(external), password(inUse)}}), "due,used"},
+		"teardown":              {withTwin(Input{Teardown: true, Candidates: []Candidate{database(external), password(incomplete)}}), "due,incomplete"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			tc.in.Next.ID = "new"
@@ -130,7 +129,7 @@ func TestHowAHoldEnds(t *testing.T) {
 		"wrong ID":              {one, Input{Candidates: one.Candidates, Confirmed: []string{"other"}}, "protected,ID=old,db=Destroys"},
 		"ID of an ended hold":   {omitting(), confirming(one), "protected,ID=new,db=Destroys"},
 		"interrupted prune":     {both, confirming(omitting(password())), "due,ID=old,pw=Destroys"},
-		"confirmed but in use":  {both, confirming(omitting(database(inUse), password())), "used,used,ID=old,db=Destroys,pw=Destroys"},
+		"confirmed, incomplete": {both, confirming(omitting(database(incomplete), password())), "incomplete,incomplete,ID=old,db=Destroys,pw=Destroys"},
 		"partly reverted":       {both, confirming(Input{Candidates: []Candidate{password()}, Reverted: true}), "protected,ID=new,pw=Destroys"},
 		"more is omitted":       {one, confirming(both), "protected,protected,ID=new,db=Destroys,pw=Destroys"},
 		"no longer orphans":     {omitting(database(orphaning)), confirming(one), "protected,ID=new,db=Destroys"},

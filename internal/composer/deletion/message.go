@@ -20,8 +20,7 @@ import (
 // maxNames limits the objects that one list in a message names.
 const maxNames = 10
 
-// Reason returns the reason of the DeletionsHeld condition, or "" if no deletion is held. InUse takes
-// precedence, because a restarted operator learns from it that other XRs had requirements.
+// Reason returns the reason of the DeletionsHeld condition, or "" if no deletion is held.
 func (d Decision) Reason() string {
 	kinds := sets.New[Kind]()
 	for _, v := range d.Verdicts {
@@ -30,8 +29,6 @@ func (d Decision) Reason() string {
 		}
 	}
 	switch {
-	case kinds.Has(InUse):
-		return commonv1.ReasonRequiredByOtherXRs
 	case kinds.Has(IncompleteInputs):
 		return commonv1.ReasonInputsIncomplete
 	case d.Hold == nil:

@@ -33,8 +33,6 @@ type Pending struct {
 	Trigger Trigger
 	// New is true if the previous call of Update did not include the object.
 	New bool
-	// Inherited is true if the object was undesired when the controller started, until Disinherit.
-	Inherited bool
 
 	since time.Time
 }
@@ -146,7 +144,7 @@ func (q *Queue) Revision() string { return q.revision }
 func (q *Queue) Interrupt() { q.interrupted = true }
 
 func (q *Queue) newPending(revision string) Pending {
-	p := Pending{since: q.clock.Now(), Inherited: q.revision == ""}
+	p := Pending{since: q.clock.Now()}
 	switch {
 	case q.deleting:
 		p.Trigger = XRDeleted
@@ -215,13 +213,6 @@ func (q *Queue) Get(uid types.UID) Pending {
 		return *p
 	}
 	return Pending{}
-}
-
-// Disinherit records that this controller knows why an object of the last Update is held.
-func (q *Queue) Disinherit(uid types.UID) {
-	if p := q.pending[uid]; p != nil {
-		p.Inherited = false
-	}
 }
 
 func (q *Queue) setHeld(n int) {

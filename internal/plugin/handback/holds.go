@@ -48,9 +48,9 @@ func (in *inspection) checkDeletions(c composite) {
 		in.refuse("GracePeriod", c, fmt.Sprintf("Crossplane would delete %s at once.", event.JoinNames(pending, maxNamed)),
 			fmt.Sprintf("Let the operator finish the grace period, which ends at %s, or revert the change.", due.UTC().Format(time.RFC3339)))
 	}
-	// With these reasons, status.deletionHolds may not list all resources that await a prune.
+	// With InputsIncomplete, status.deletionHolds may not list all resources that await a prune.
 	reason := c.condition(commonv1.TypeDeletionsHeld).Reason
-	if held := names[xr.DeletionHeld]; len(held) > 0 || reason == commonv1.ReasonInputsIncomplete || reason == commonv1.ReasonRequiredByOtherXRs {
+	if held := names[xr.DeletionHeld]; len(held) > 0 || reason == commonv1.ReasonInputsIncomplete {
 		in.refuse(checkHeld, c, fmt.Sprintf("Crossplane would delete %s (%s).", cmp.Or(event.JoinNames(held, maxNamed), "the resources that it holds"), cmp.Or(reason, "held")),
 			"Fix the cause in its DeletionsHeld condition.")
 	}

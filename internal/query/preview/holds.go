@@ -11,21 +11,17 @@ import (
 
 	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/composer/deletion"
-	"github.com/crosswatch-io/crosswatch/internal/composer/render"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
 // holdNames omits the grace period, which only delays a deletion.
 var holdNames = map[deletion.Kind]string{
-	deletion.IncompleteInputs: "IncompleteInputs", deletion.InUse: "InUse", deletion.Shared: "Shared", deletion.Protected: "Protected",
+	deletion.IncompleteInputs: "IncompleteInputs", deletion.Shared: "Shared", deletion.Protected: "Protected",
 }
 
-// Decide sets and returns the Decision on the undesired objects, which correspond to the candidates. It
-// decides as if the grace period had passed, and all watches were current.
-func (b *Sandbox) Decide(undesired []*render.Observation, facts deletion.Input) deletion.Decision {
-	for i, o := range undesired {
-		facts.Candidates[i].InUse = b.walk.denial(o.Object)
-	}
+// Decide sets and returns the Decision on the undesired objects. It decides
+// as if the grace period had passed, and all watches were current.
+func (b *Sandbox) Decide(facts deletion.Input) deletion.Decision {
 	b.facts, b.Decision = facts, new(deletion.Decide(facts))
 	return *b.Decision
 }

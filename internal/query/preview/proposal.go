@@ -186,7 +186,7 @@ func (s *session) resolve(ctx context.Context, p *proposal) error {
 		gitops.AddTrackingKeys(p.manifest, p.before)
 	}
 	if p.isDelete {
-		return s.resolveDelete(p)
+		return s.resolveDelete(ctx, p)
 	}
 	desired, err := apply.FoldStringData(p.manifest)
 	switch {
@@ -239,22 +239,26 @@ func (s *session) namespaceContents(ctx context.Context, proposals []*proposal) 
 	return contents
 }
 
-func (s *session) resolveDelete(p *proposal) error {
+func (s *session) resolveDelete(ctx context.Context, p *proposal) error {
 	if p.before == nil {
 		return p.errorf(http.StatusBadRequest, "cannot preview the deletion, because the object does not exist")
 	}
-	p.change = deletionOf(p.before)
-	p.held = cmp.Or(p.held, s.denial(p.before))
+	// The deletion webhook checks the operator's requests only if they have a composer's options.
+	p.change = s.tryDeletion(ctx, p.client, p.before, metav1.DeleteOptions{GracePeriodSeconds: new(int64(0))})
 	return nil
 }
 
-// denial explains why a WatchPolicy denies or holds the deletion of an object, or returns "".
-func (s *session) denial(obj *unstructured.Unstructured) string {
-	policy := s.config.Engine.DeletionEffects(obj.GroupVersionKind().GroupKind(), obj, metav1.DeletePropagationBackground).DeniedBy
-	if policy == "" {
-		return ""
+// tryDeletion is like deletionOf, but also reports a WatchPolicy's denial. Only a dry run reaches the
+// requirements of all shards. Its other failures do not show what the deletion would do.
+func (s *session) tryDeletion(ctx context.Context, client dynamic.ResourceInterface, obj *unstructured.Unstructured, options metav1.DeleteOptions) change {
+	c := deletionOf(obj)
+	if c.held == "" && s.config.Engine.DeniesDeletions() {
+		options.DryRun = dryRun
+		if err := client.Delete(ctx, obj.GetName(), options); apierrors.IsConflict(err) && apierror.IsWebhookDenial(err) {
+			c.held = apierror.Text(err)
+		}
 	}
-	return fmt.Sprintf("WatchPolicy %q denies the deletion while XRs require the object or its resources", policy)
+	return c
 }
 
 // validate replaces p.after with the result of a dry run, which adds defaults and validates it.

@@ -171,7 +171,7 @@ func (s *session) page(ctx context.Context) (*queryv1alpha1.DiffResponse, error)
 	if err != nil {
 		return nil, err
 	}
-	trees, untracked := s.gather(ctx, proposals)
+	trees, untracked := s.gather(ctx)
 	response := &queryv1alpha1.DiffResponse{Total: len(trees), Page: queryv1alpha1.Page{Partial: s.partial.Load()}}
 	if s.request.Continue == "" {
 		s.describeProposals(proposals, untracked, response)
@@ -179,7 +179,7 @@ func (s *session) page(ctx context.Context) (*queryv1alpha1.DiffResponse, error)
 	}
 	trees = slices.DeleteFunc(trees, func(t tree) bool { return t.id <= position.After })
 	size := min(len(trees), cmp.Or(s.request.Limit, maxPageSize), maxPageSize)
-	previews := s.previewOnOwner(ctx, proposals, trees[:size], min(max(minPageTime, 4*time.Since(start)), maxPageTime))
+	previews := s.previewOnOwner(ctx, trees[:size], min(max(minPageTime, 4*time.Since(start)), maxPageTime))
 	if len(previews) == 0 && size > 0 {
 		return nil, apierrors.NewTimeoutError(errPageTimeout.Error(), 0)
 	}

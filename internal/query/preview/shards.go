@@ -38,8 +38,6 @@ const (
 type Impact struct {
 	// Lineages lists each affected XR or claim, followed by its ancestors in any shard.
 	Lineages [][]objectKey
-	// Held explains what blocks proposed deletions, by index in the request.
-	Held map[int]string
 	// Untracked lists other XRs that could depend on the proposal. It is set on the first page.
 	Untracked []objectKey
 	Partial   bool
@@ -49,55 +47,31 @@ type Impact struct {
 func (s *Service) Impact(ctx context.Context, peers shard.Peers, request queryv1alpha1.DiffRequest) (Impact, error) {
 	current := s.newSession(ctx, peers, &request)
 	defer current.view.Close()
-	proposals, err := current.propose(ctx)
-	if err != nil {
+	if _, err := current.propose(ctx); err != nil {
 		return Impact{}, err
 	}
-	return current.impact(ctx, proposals), nil
+	return current.impact(ctx), nil
 }
 
-func (s *session) impact(ctx context.Context, proposals []*proposal) Impact {
+func (s *session) impact(ctx context.Context) Impact {
 	lineages := s.affected()
-	return Impact{Lineages: lineages, Held: s.holdsOf(proposals), Untracked: s.untracked(ctx, lineages), Partial: s.partial.Load()}
+	return Impact{Lineages: lineages, Untracked: s.untracked(ctx, lineages), Partial: s.partial.Load()}
 }
 
 // gather returns the affected trees and the untracked XRs of all shards.
-func (s *session) gather(ctx context.Context, proposals []*proposal) (trees []tree, untracked []objectKey) {
+func (s *session) gather(ctx context.Context) (trees []tree, untracked []objectKey) {
 	impacts := shard.Broadcast[Impact](ctx, s.peers, broadcastTimeout, MethodImpact, s.request)
-	impacts[s.peers.Topology().Self] = s.impact(ctx, proposals)
+	impacts[s.peers.Topology().Self] = s.impact(ctx)
 	for _, impact := range impacts {
-		s.hold(proposals, impact.Held)
 		s.partial.CompareAndSwap(false, impact.Partial)
 		untracked = append(untracked, impact.Untracked...)
 	}
 	return treesOf(impacts), untracked
 }
 
-// holdsOf omits the contents of deleted namespaces, whose indexes can differ between shards.
-func (s *session) holdsOf(proposals []*proposal) map[int]string {
-	held := map[int]string{}
-	for i, p := range proposals[:s.requested.Len()] {
-		if p.held != "" {
-			held[i] = p.held
-		}
-	}
-	return held
-}
-
-// hold marks the proposed deletions that another shard would deny.
-func (s *session) hold(proposals []*proposal, held map[int]string) {
-	for i, p := range proposals {
-		if p.held == "" && held[i] != "" && p.before != nil {
-			p.held = held[i]
-			s.proposed[keyOf(p.manifest)] = p.change
-		}
-	}
-}
-
 // A Batch asks a shard to preview trees whose roots it reconciles.
 type Batch struct {
 	Request queryv1alpha1.DiffRequest
-	Held    map[int]string
 	Trees   []tree
 	// No tree starts after Duration, and all are canceled after Timeout.
 	Duration, Timeout time.Duration
@@ -112,17 +86,15 @@ func (s *Service) Preview(ctx context.Context, peers shard.Peers, batch Batch) (
 	defer cancel()
 	current := s.newSession(ctx, peers, &batch.Request)
 	defer current.view.Close()
-	proposals, err := current.propose(ctx)
-	if err != nil {
+	if _, err := current.propose(ctx); err != nil {
 		return nil, err
 	}
-	current.hold(proposals, batch.Held)
 	return current.previewAll(ctx, batch.Trees, batch.Duration), nil
 }
 
 // previewOnOwner is like previewAll, but runs on the shard of the first tree, which has its objects
 // cached. It stops at the first tree of another shard. ctx must have a deadline.
-func (s *session) previewOnOwner(ctx context.Context, proposals []*proposal, trees []tree, duration time.Duration) Results {
+func (s *session) previewOnOwner(ctx context.Context, trees []tree, duration time.Duration) Results {
 	if len(trees) == 0 {
 		return nil
 	}
@@ -134,7 +106,7 @@ func (s *session) previewOnOwner(ctx context.Context, proposals []*proposal, tre
 		return s.previewAll(ctx, trees, duration)
 	}
 	deadline, _ := ctx.Deadline()
-	batch := Batch{Request: *s.request, Held: s.holdsOf(proposals), Trees: trees, Duration: duration, Timeout: time.Until(deadline) - responseMargin}
+	batch := Batch{Request: *s.request, Trees: trees, Duration: duration, Timeout: time.Until(deadline) - responseMargin}
 	var results Results
 	if !s.peers.Call(ctx, owner, MethodPreview, batch, &results) {
 		return make(Results, len(trees)) // Skip them. The response names the shard as missing.

@@ -67,7 +67,11 @@ func TestDiffTellsDestroyedOrphanedAndHeldApart(t *testing.T) {
 
 	env.Create(&unstructured.Unstructured{Object: env.ParseYAML(`{apiVersion: crosswatch.io/v1alpha1, kind: WatchPolicy, metadata: {name: caches},
   spec: {kinds: [{group: %s, kind: Cache}], deletion: Deny}}`, buckettest.CacheKind.Group)})
-	r.expect("diff -f -", cli.ExitDifferences, line("Cache/hot", "shop", "would be held (InUse)"), `WatchPolicy "caches" denies`)
+	env.Eventually("a denial for the operator", env.Prints("while another XR requires it", "delete", "caches."+buckettest.CacheKind.Group+"/hot",
+		"-n", env.Namespace, "--dry-run=server", "--cascade=foreground", "--as="+framework.OperatorUser))
+	denial := fmt.Sprintf(`WatchPolicy "caches" denies the deletion of Cache %s/hot while another XR requires it`, env.Namespace)
+	r.expect("diff -f -", cli.ExitDifferences, line("Cache/hot", "shop", "destroys it"), denial)
+	r.expect("diff --delete caches."+buckettest.CacheKind.Group+"/hot", cli.ExitDifferences, denial)
 
 	r.stdin = "apiVersion: crosswatch.io/v1alpha1\nkind: ProtectionPolicy\nmetadata: {name: all}\nspec: {exempt: [{managedResources: true}]}"
 	r.expect("diff -f -", cli.ExitDifferences, "a ProtectionPolicy are not previewed")

@@ -135,7 +135,7 @@ func startWebhooks(t *testing.T, trackers *dependency.Registry) *operator {
 		},
 		Address: "127.0.0.1:" + portOf(t, op.url[len("https://"):]), URL: op.url, Namespace: o.Namespace, Lifetimes: o.WebhookLifetimes, Clock: clock.RealClock{},
 		Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Caches: caches, Discovery: disco, Engine: reconciledEngine{e},
-		Group: v1.DefaultGroup, IsSynced: func() bool { return true },
+		Group: v1.DefaultGroup, IsSynced: func() bool { return true }, Converged: func() bool { return true },
 		Metadata: clients.Metadata, Dynamic: clients.Dynamic, XRs: func(string) []*unstructured.Unstructured { return nil },
 		Kinds: func(string) []schema.GroupVersionKind { return nil },
 	}))

@@ -72,7 +72,7 @@ func TestDeletionEffects(t *testing.T) {
 		func() string { return "got no effects for a namespace with a composed resource" })
 	kind := configMaps.GroupKind()
 	deleted := &metav1.ObjectMeta{Namespace: ns, Name: "a"}
-	of := func() engine.Effects { return fx.engine.DeletionEffects(kind, deleted, "") }
+	of := func() engine.Effects { return fx.engine.DeletionEffects(kind, deleted) }
 	effects := of()
 	if diff := cmp.Diff(xrs[:1], namesIn(effects.Composing)); diff != "" || effects.Composing.Count != 1 {
 		t.Errorf("composing XRs (-want +got):\n%s", diff)
@@ -80,7 +80,7 @@ func TestDeletionEffects(t *testing.T) {
 	if diff := cmp.Diff(xrs[1:4], namesIn(effects.Requiring)); diff != "" || effects.Requiring.Count != 5 {
 		t.Errorf("requiring XRs, %d in total (-want +got):\n%s", effects.Requiring.Count, diff)
 	}
-	if others := fx.engine.DeletionEffects(kind, &metav1.ObjectMeta{Namespace: "default", Name: "a"}, ""); others.Requiring.Count+others.Composing.Count != 0 {
+	if others := fx.engine.DeletionEffects(kind, &metav1.ObjectMeta{Namespace: "default", Name: "a"}); others.Requiring.Count+others.Composing.Count != 0 {
 		t.Errorf("got effects %v for an unrelated object, want none", others)
 	}
 	if all := fx.engine.NamespaceDeletionEffects(t.Context(), ns); all.Requiring.Count != 4 || all.Composing.Count != 1 {

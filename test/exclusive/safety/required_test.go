@@ -6,7 +6,6 @@
 package safety
 
 import (
-	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -70,12 +69,34 @@ func (env declaredEnv) share() sharing {
 	return sharing{env, env.Get(shared), bob}
 }
 
-func (s sharing) expectHeld(xr *unstructured.Unstructured) {
+// waitDenied waits until the webhook configuration covers the operator's deletion of the resource.
+func (s sharing) waitDenied() {
 	s.T.Helper()
-	if got := s.WaitCondition(xr, "DeletionsHeld", "True", "RequiredByOtherXRs"); !strings.Contains(got, "deny-limitranges") || strings.Contains(got, "bob") {
+	s.Eventually("a denial for the operator", s.operatorDeletion(requiredOutput))
+}
+
+func (s sharing) operatorDeletion(text string) framework.Check {
+	return s.deletion(text, "limitrange/shared", "--as="+framework.OperatorUser, "--cascade=foreground")
+}
+
+// expectReported checks the report of a denial outside a teardown.
+func (s sharing) expectReported(xr *unstructured.Unstructured) {
+	s.T.Helper()
+	s.WaitConditionMessage(xr, "Synced", requiredOutput)
+	if got := s.WaitCondition(xr, "Synced", "False", "ReconcileError"); !strings.Contains(got, "deny-limitranges") || strings.Contains(got, "bob") {
 		s.T.Errorf("got message %q, want the name of the policy and not that of the other XR", got)
 	}
-	s.Consistently("the required resource to remain", framework.GracePeriod+3*time.Second, s.Intact(s.shared, s.shared.GetUID()))
+	s.Expect(s.Intact(s.shared, s.shared.GetUID()))
+}
+
+// setDeletionPolicy edits the Composition that the XRs share.
+func (s sharing) setDeletionPolicy(policy v1.DeletionPolicy, xrs ...*unstructured.Unstructured) {
+	s.T.Helper()
+	name, _ := s.Field(xrs[0], "spec", "crossplane", "compositionRef", "name").(string)
+	s.MergePatch(&v1.Composition{ObjectMeta: metav1.ObjectMeta{Name: name}}, `{"spec":{"deletionPolicy":%q}}`, policy)
+	for _, xr := range xrs {
+		s.Eventually("the record", s.HasField(xr, string(policy), "status", "crossplane", "deletionPolicy"))
+	}
 }
 
 func (s sharing) deletion(text, target string, flags ...string) framework.Check {
@@ -83,78 +104,99 @@ func (s sharing) deletion(text, target string, flags ...string) framework.Check 
 }
 
 const (
-	aliceApp     = "apps." + framework.Group + "/alice"
-	deniedOutput = "denied the request"
-	dryRunOutput = "(server dry run)"
+	deniedOutput   = "denied the request"
+	requiredOutput = "while another XR requires it"
+	dryRunOutput   = "(server dry run)"
+	otherResource  = "other: {apiVersion: v1, kind: ConfigMap, metadata: {name: other}}"
 )
 
-// Denials are awaited, because the webhook only warns while an XR of any test is new.
+// Denials are awaited, because the webhook only warns users while an XR of any test is new.
 func TestDenyCoversComposedResources(t *testing.T) {
 	denyDeletions(framework.Parallel(t))
 
-	for name, tc := range map[string]struct {
-		resources string
-		release   func(s sharing, alice *unstructured.Unstructured)
-	}{
-		"DroppedUntilNotRequired":       {sharedLimits, func(s sharing, _ *unstructured.Unstructured) { s.Edit(s.bob, "spec: {requires: null}") }},
-		"DroppedUntilAnnotated":         {sharedLimits, func(s sharing, _ *unstructured.Unstructured) { s.Edit(s.shared, allowDeletion) }},
-		"NestedXRDroppedUntilAnnotated": {nestedLimits, func(s sharing, alice *unstructured.Unstructured) { s.Edit(alice, allowDeletion) }},
-		"NestedXRDroppedUntilDependentIsDeleting": {nestedLimits, func(s sharing, _ *unstructured.Unstructured) {
+	for name, release := range map[string]func(s sharing){
+		"DroppedUntilNotRequired": func(s sharing) { s.Edit(s.bob, "spec: {requires: null}") },
+		"DroppedUntilAnnotated":   func(s sharing) { s.Edit(s.shared, allowDeletion) },
+		"DroppedUntilDependentIsDeleting": func(s sharing) {
 			s.Edit(s.bob, "metadata: {finalizers: [example.org/hold]}")
 			s.T.Cleanup(func() {
 				s.Must(s.Client.Patch(framework.CleanupContext(s.T), s.bob, client.RawPatch(types.MergePatchType, []byte(`{"metadata":{"finalizers":null}}`))))
 			})
 			s.Must(s.Client.Delete(s.T.Context(), s.bob))
-		}},
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			env := declaredEnv{scenario.NewDeclared(framework.Parallel(t))}
-			alice := env.Declare(framework.AppKind, "alice", "$APP, resources: {%s}", tc.resources)
-			s := env.share()
+			// The XR's own requirement does not count.
+			alice := env.Declare(framework.AppKind, "alice", "$APP, resources: {%s, %s}, %s", sharedLimits, otherResource, requiresLimits)
+			s, other := env.share(), env.Object(corev1.SchemeGroupVersion.WithKind("ConfigMap"), "other")
+			s.WaitUID(other)
+			s.waitDenied()
 			s.Edit(alice, "spec: {resources: null}")
-			s.expectHeld(alice)
-			tc.release(s, alice)
+			s.Eventually("the other resource to be deleted", s.Gone(other))
+			s.expectReported(alice)
+			release(s)
 			s.Eventually("the resource to be deleted", s.Gone(s.shared))
-			s.Eventually("the condition to be removed", s.Lacks(alice, "DeletionsHeld"))
+			s.WaitCondition(alice, "Synced", "True", "ReconcileSuccess")
 		})
 	}
 
-	t.Run("XRDeleted", func(t *testing.T) {
+	t.Run("TeardownWaits", func(t *testing.T) {
 		env := declaredEnv{scenario.NewDeclared(framework.Parallel(t))}
-		alice := env.Declare(framework.AppKind, "alice", "$APP, resources: {"+nestedLimits+"}")
-		s := env.share()
-		s.Eventually("a denial", s.deletion(fmt.Sprintf("composes an object of kind LimitRange that is required by App %s/bob", s.Namespace), aliceApp))
-		s.Eventually("a denial", s.deletion(deniedOutput, "apps."+framework.Group+"/nested"))
-		s.Expect(s.deletion(dryRunOutput, aliceApp, "--cascade=orphan"))
+		alice := env.Declare(framework.AppKind, "alice", "$APP, resources: {%s, %s}, %s", sharedLimits, otherResource, requiresLimits)
+		s, other := env.share(), env.Object(corev1.SchemeGroupVersion.WithKind("ConfigMap"), "other")
+		s.WaitUID(other)
+		s.setDeletionPolicy(v1.DeletionForeground, alice)
+		s.waitDenied()
+		s.Must(s.Client.Delete(t.Context(), alice))
+		s.Eventually("the other resource to be deleted", s.Gone(other))
+		s.WaitConditionMessage(alice, "Ready", "other XRs require them")
+		s.WaitCondition(alice, "Synced", "True", "ReconcileSuccess")
+		s.Expect(s.Intact(s.shared, s.shared.GetUID()))
 
-		// The garbage collector deletes the nested XR and its resource, which have no annotation.
-		s.Edit(alice, allowDeletion)
-		s.Delete(alice)
-		s.Eventually("the resource to be deleted", s.Gone(s.shared))
+		s.Edit(s.bob, "spec: {requires: null}")
+		s.Eventually("the deletion to be allowed", s.operatorDeletion(dryRunOutput))
+		s.Edit(alice, "metadata: {labels: {retry: now}}") // The timer would take a minute.
+		s.Eventually("the XR to be deleted", s.Gone(alice))
+		s.Expect(s.Gone(s.shared))
 	})
 
 	t.Run("DependentInAPipelineTeardown", func(t *testing.T) {
 		env := declaredEnv{scenario.NewDeclared(framework.Parallel(t))}
 		alice := env.Declare(framework.AppKind, "alice", "$APP, resources: {"+sharedLimits+"}")
 		s := env.share()
-		s.Edit(s.bob, "spec: {resources: {data: {apiVersion: v1, kind: ConfigMap, metadata: {name: data}}}}")
-		name, _ := s.Field(s.bob, "spec", "crossplane", "compositionRef", "name").(string)
-		s.MergePatch(&v1.Composition{ObjectMeta: metav1.ObjectMeta{Name: name}}, `{"spec":{"deletionPolicy":"Pipeline"}}`)
-		for _, xr := range []*unstructured.Unstructured{alice, s.bob} {
-			s.Eventually("the record", s.HasField(xr, "Pipeline", "status", "crossplane", "deletionPolicy"))
-		}
+		s.Edit(s.bob, "spec: {resources: {"+otherResource+"}}")
+		s.setDeletionPolicy(v1.DeletionPipeline, alice, s.bob)
+		s.waitDenied()
 		s.Must(s.Client.Delete(t.Context(), s.bob))
 		s.WaitCondition(s.bob, "Ready", "False", "Deleting")
 		s.Eventually("a denial", s.deletion(deniedOutput, "limitrange/shared"))
-		s.Eventually("a denial", s.deletion(deniedOutput, aliceApp))
 
 		// One teardown does not hold another.
-		s.Edit(alice, allowDeletion)
 		s.Must(s.Client.Delete(t.Context(), alice))
-		s.Edit(alice, "metadata: {annotations: {crosswatch.io/allow-deletion: null}}, spec: {resources: null}")
+		s.Edit(alice, "spec: {resources: null}")
 		s.Eventually("the resource to be deleted", s.Gone(s.shared))
 		s.Edit(s.bob, "spec: {resources: null}")
 	})
+
+	// The webhook checks neither the resources of an XR nor the garbage collector's requests.
+	for name, remove := range map[string]func(s sharing, alice *unstructured.Unstructured){
+		"NestedXRDropped": func(s sharing, alice *unstructured.Unstructured) { s.Edit(alice, "spec: {resources: null}") },
+		"XRDeleted":       func(s sharing, alice *unstructured.Unstructured) { s.Must(s.Client.Delete(s.T.Context(), alice)) },
+		"XRDeletedInTheForeground": func(s sharing, alice *unstructured.Unstructured) {
+			s.Must(s.Client.Delete(s.T.Context(), alice, client.PropagationPolicy(metav1.DeletePropagationForeground)))
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			env := declaredEnv{scenario.NewDeclared(framework.Parallel(t))}
+			alice := env.Declare(framework.AppKind, "alice", "$APP, resources: {"+nestedLimits+"}")
+			s := env.share()
+			s.waitDenied()
+			remove(s, alice)
+			s.Eventually("the resource to be deleted", s.Gone(s.shared))
+			s.Eventually("the nested XR to be deleted", s.Gone(s.Object(framework.AppKind, "nested")))
+		})
+	}
 
 	t.Run("ClaimDeleted", func(t *testing.T) {
 		env, other := declaredEnv{scenario.NewDeclared(framework.Parallel(t))}, framework.New(t)
@@ -162,11 +204,10 @@ func TestDenyCoversComposedResources(t *testing.T) {
 		claim.Object["spec"] = env.Parse("$TEAM, resources: {" + sharedLimits + "}")
 		other.Create(claim)
 		s := env.share()
-		command := []string{"delete", "teams." + framework.Group + "/alice", "-n", other.Namespace, "--dry-run=server", "--cascade=orphan"}
-		s.Eventually("a denial", s.Prints(deniedOutput, command...))
-		s.Eventually("a denial", s.Prints(deniedOutput, "delete", "namespace", other.Namespace, "--dry-run=server"))
-		s.Delete(s.bob)
-		s.Eventually("the deletion to be allowed", s.Prints(dryRunOutput, command...))
+		s.waitDenied()
+		s.Expect(s.Prints(dryRunOutput, "delete", "namespace", other.Namespace, "--dry-run=server"))
+		other.Delete(claim)
+		s.Eventually("the resource to be deleted", s.Gone(s.shared))
 	})
 
 	t.Run("DependentInTheTree", func(t *testing.T) {
@@ -174,10 +215,8 @@ func TestDenyCoversComposedResources(t *testing.T) {
 		alice := env.Declare(framework.AppKind, "alice", "$APP, resources: {"+sharedLimits+
 			", user: {apiVersion: $GROUP/v1, kind: App, metadata: {name: user}, spec: {$APP, "+requiresLimits+"}}}")
 		env.WaitReady(env.Object(framework.AppKind, "user"))
-		s := env.share()
-		s.Eventually("a denial", s.deletion(fmt.Sprintf("required by App %s/bob, and WatchPolicy", s.Namespace), aliceApp))
-		s.Delete(s.bob)
-		s.Eventually("the deletion to be allowed", s.deletion(dryRunOutput, aliceApp))
+		s := sharing{declaredEnv: env, shared: env.Object(deniedKind, "shared")}
+		s.waitDenied()
 
 		// The dependent is deleted first.
 		s.Edit(alice, "spec: {resources: null}")
@@ -185,30 +224,20 @@ func TestDenyCoversComposedResources(t *testing.T) {
 	})
 }
 
-// The test is serial, because it restarts the operator and adds a shard.
-func TestRequiredResourceIsHeldWithoutTheTracker(t *testing.T) {
+// The test is serial, because it restarts the operator.
+func TestDenialOutlastsARestart(t *testing.T) {
 	env := declaredEnv{scenario.NewDeclared(framework.New(t))}
 	denyDeletions(env.Env)
 	alice := env.Declare(framework.AppKind, "alice", "$APP, resources: {"+sharedLimits+"}")
 	s := env.share()
-
-	t.Log("With shards, the webhooks also check the operator's deletions of composed resources.")
-	asOperator := []string{"--as=" + framework.OperatorUser, "--cascade=foreground"}
-	s.Eventually("a denial", s.deletion(deniedOutput, "limitrange/shared"))
-	s.Expect(s.deletion(dryRunOutput, "limitrange/shared", asOperator...))
-	sharded := framework.XRD("Elsewhere", v1.ScopeNamespaced, framework.OpenSchema)
-	sharded.Labels = map[string]string{"crosswatch.io/shard": "elsewhere"}
-	s.Create(sharded)
-	s.Eventually("a denial for the operator", s.deletion(deniedOutput, "limitrange/shared", asOperator...))
-	s.Delete(sharded)
-
-	t.Log("After a restart, the requirements of a paused XR are unknown.")
+	s.waitDenied()
 	s.Edit(alice, "spec: {resources: null}")
-	s.WaitCondition(alice, "DeletionsHeld", "True", "RequiredByOtherXRs")
-	s.Edit(s.bob, `metadata: {annotations: {crossplane.io/paused: "true"}}`)
+	s.expectReported(alice)
+
 	framework.SharedCluster().Operator.Restart()
-	s.Reconcile(alice)
-	s.expectHeld(alice)
-	s.Edit(s.bob, "metadata: {annotations: {crossplane.io/paused: null}}, spec: {requires: null}")
+	s.waitDenied()
+	s.Consistently("the required resource to remain", framework.GracePeriod+3*time.Second, s.Intact(s.shared, s.shared.GetUID()))
+	s.expectReported(alice)
+	s.Edit(s.bob, "spec: {requires: null}")
 	s.Eventually("the resource to be deleted", s.Gone(s.shared))
 }
