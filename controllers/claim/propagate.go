@@ -35,7 +35,7 @@ var (
 	localFields = []string{"resourceRef", "compositeDeletePolicy", "writeConnectionSecretToRef", "resourceRefs"}
 	// localKeys are labels and annotations that describe only the object that has them.
 	localKeys = []string{
-		v1.AnnotationPaused, v1.AnnotationGeneratedNames, v1.AnnotationRestoreAfter, v1.AnnotationSupersededRefs, v1.AnnotationReselected,
+		v1.AnnotationPaused, v1.AnnotationGeneratedNames, v1.AnnotationRestoreAfter, v1.AnnotationReselected,
 		v1.AnnotationHeld, v1.AnnotationPausedByHold, protection.LabelInUse, protection.AnnotationDeletionAttempt,
 	}
 )

@@ -109,9 +109,7 @@ func explainTerminating(ready commonv1.Condition, resources []composer.ComposedS
 		}
 		names = append(names, fmt.Sprintf("%s (resource %q)", xr.IDOf(r.Object), r.Name))
 		if spec, _ := protect.OrphanSpec(r.Object); remedy == "" && len(spec) > 0 && !protect.Orphans(r.Object) {
-			patch, _ := json.Marshal(map[string]any{"spec": spec}) //nolint:errchkjson // The values are strings.
-			remedy = fmt.Sprintf(" To save the external resource of a managed resource, note its external name and connection details for an import, and orphan it now: "+
-				"`kubectl patch %s/%s --type=merge -p '%s'`.", strings.ToLower(r.Ref.GVK.GroupKind().String()), withNamespace(r.Ref.Name, r.Ref.Namespace), patch)
+			remedy = " To save the external resource of a managed resource, note its external name for an import, and orphan it now: `" + rescueCommand(r, spec) + "`."
 		}
 	}
 	if len(names) == 0 {
@@ -121,6 +119,17 @@ func explainTerminating(ready commonv1.Condition, resources []composer.ComposedS
 		ready.Reason = commonv1.ReasonWaiting
 	}
 	return ready.WithMessage(strings.TrimSpace(fmt.Sprintf("Desired resources are being deleted, and will then be created again: %s.%s %s", joinNames(names), remedy, ready.Message)))
+}
+
+// rescueCommand detaches the connection Secret first. The garbage collector would delete it with the
+// managed resource, and a provider publishes a generated password only once.
+func rescueCommand(r composer.ComposedStatus, spec map[string]any) string {
+	patch, _ := json.Marshal(map[string]any{"spec": spec}) //nolint:errchkjson // The values are strings.
+	command := fmt.Sprintf("kubectl patch %s/%s --type=merge -p '%s'", strings.ToLower(r.Ref.GVK.GroupKind().String()), withNamespace(r.Ref.Name, r.Ref.Namespace), patch)
+	if r.Secret.Name == "" {
+		return command
+	}
+	return fmt.Sprintf(`kubectl patch secret/%s --type=merge -p '{"metadata":{"ownerReferences":null}}' && %s`, withNamespace(r.Secret.Name, r.Secret.Namespace), command)
 }
 
 // withNamespace returns the arguments that name an object for kubectl.

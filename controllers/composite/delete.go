@@ -77,7 +77,7 @@ func (s *scope) deletePaused(ctx context.Context) error {
 // references to XRs, and never deletes their resources.
 func (s *scope) switchToForeground(ctx context.Context) error {
 	finalizers := s.before.GetFinalizers()
-	if len(s.before.AllRefs()) == 0 || !slices.Contains(finalizers, v1.FinalizerComposite) ||
+	if len(s.before.ResourceRefs()) == 0 || !slices.Contains(finalizers, v1.FinalizerComposite) ||
 		slices.Contains(finalizers, metav1.FinalizerDeleteDependents) || slices.Contains(finalizers, metav1.FinalizerOrphanDependents) {
 		return nil
 	}
@@ -135,7 +135,7 @@ func (s *scope) removeFinalizer(ctx context.Context) error {
 	if s.policyIgnored != "" {
 		s.event(corev1.EventTypeWarning, ReasonDeletionPolicyIgnored, s.policyIgnored)
 	}
-	if refs := s.before.AllRefs(); len(refs) > 0 {
+	if refs := s.before.ResourceRefs(); len(refs) > 0 {
 		log.FromContext(ctx).Info("Released composed resources to the garbage collector", "objects", refs, "trigger", "the deletion of the XR")
 	}
 	return nil

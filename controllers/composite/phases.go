@@ -6,6 +6,7 @@ package composite
 import (
 	"context"
 	"slices"
+	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -43,14 +44,15 @@ type phaseDeps struct {
 	MaxResources   int
 	ForbidAdoption bool
 
-	WebhooksDisabled bool
+	DeletionGracePeriod time.Duration
+	WebhooksDisabled    bool
 }
 
 func (c *Config) phaseDeps() phaseDeps {
 	return phaseDeps{
 		Client: c.Client, Applier: c.Applier, Group: c.Group, Definition: c.Definition, Scope: c.Scope,
 		MaxResources: c.MaxResources, ForbidAdoption: c.ForbidAdoption, WebhooksDisabled: c.WebhooksDisabled,
-		Policy: policiesIn(c.Client),
+		DeletionGracePeriod: c.DeletionGracePeriod, Policy: policiesIn(c.Client),
 	}
 }
 

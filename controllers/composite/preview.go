@@ -61,7 +61,7 @@ func Preview(ctx context.Context, config PreviewConfig, box *preview.Sandbox) er
 		Client: proposedReader{config.Client, box.Compositions, box.Definition}, Applier: applier, Group: config.Group,
 		Definition: box.Definition.Name, Scope: box.Definition.GetScope(),
 		MaxResources: config.MaxResources, ForbidAdoption: config.ForbidAdoption, WebhooksDisabled: config.WebhooksDisabled,
-		Policy: previewPolicies(config.Client, box), Revision: box.Revision,
+		DeletionGracePeriod: config.DeletionGracePeriod, Policy: previewPolicies(config.Client, box), Revision: box.Revision,
 	}, box, box.Object, box.Resource)
 	// The composer has no Limiter, because the sandbox's client is not safe for concurrent use.
 	c := composer.New(composer.Config{Runner: config.Runner, Applier: applier, Client: box.Client()})
@@ -131,6 +131,7 @@ type previewGate struct {
 }
 
 func (g previewGate) DecideDeletions(_ context.Context, _ []*render.Observation, facts deletion.Input, _ []dependency.Input) (deletion.Decision, error) {
+	facts.Now, facts.Window = time.Now(), max(facts.Window, g.box.GracePeriod)
 	return g.box.Decide(facts), nil
 }
 
@@ -200,9 +201,6 @@ func warningsOf(out composer.Output) []string {
 		if result.Severity != pipeline.Normal {
 			warnings = append(warnings, result.Note())
 		}
-	}
-	if len(out.Superseded) > 0 {
-		warnings = append(warnings, supersededMessage(out.Superseded))
 	}
 	return append(warnings, holdCauses(out)...)
 }

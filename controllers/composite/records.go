@@ -20,9 +20,9 @@ import (
 // records returns the XR's next records. An incomplete pipeline leaves the deletions unchanged, and the
 // revision changes only once the XR's reference has.
 func (s *scope) records(healthy commonv1.Condition) xr.Records {
-	r, now := s.xr.Records(), s.config.Clock.Now()
+	r := s.xr.Records()
 	if last := findCondition(s.xr.Conditions(), commonv1.TypeHealthy); last != nil && losesHealth(*last, healthy) {
-		r.HealthLostAt = metav1.NewMicroTime(now)
+		r.HealthLostAt = metav1.NewMicroTime(s.config.Clock.Now())
 	}
 	if s.revision != nil && s.revision.Name == s.xr.CompositionRevisionRef() {
 		r.Revision = rollout.Assigned(s.rollout, s.xr, s.revision)
@@ -30,7 +30,7 @@ func (s *scope) records(healthy commonv1.Condition) xr.Records {
 	if s.out.Decision == nil {
 		return r
 	}
-	l := deletion.Listing{Stored: r.Deletions, Decision: *s.out.Decision, Now: now, GracePeriod: s.deletions.grace}
+	l := deletion.Listing{Stored: r.Deletions, Decision: *s.out.Decision, GracePeriod: s.deletions.grace}
 	for _, o := range s.out.Observed {
 		if o.Object.GetDeletionTimestamp() == nil && !slices.Contains(s.out.Deleted, o) {
 			l.Remaining = append(l.Remaining, o.Object)

@@ -52,12 +52,8 @@ func TestReselectionDeletesNothingAcrossARestart(t *testing.T) {
 		if c := f.condition(t, commonv1.TypeDeletionsHeld); !exists() || c.Reason != commonv1.ReasonInputsIncomplete {
 			t.Fatalf("the resource exists: %t, with condition %+v", exists(), c)
 		}
-		if refs := f.app().ResourceRefs(); len(refs) > 0 {
-			t.Errorf("Crossplane would delete the resource after a rollback, because resourceRefs is %v", refs)
-		}
 		f.restart()
 	}
-	// Another annotation holds the reference to the kept resource.
 	f.Edit(apps, emptyXR(), "user", func(o object) {
 		unstructured.RemoveNestedField(o, "metadata", "annotations", v1.AnnotationReselected)
 	})

@@ -127,11 +127,23 @@ func (p *phases) PendingDefinitions(ctx context.Context) (map[schema.GroupKind]s
 	return pending, nil
 }
 
+// GracePeriodOf implements composer.DeletionGate. An XR whose revision is missing or invalid omits nothing.
+func (p *phases) GracePeriodOf(ctx context.Context, revision string) time.Duration {
+	r := &v1.CompositionRevision{}
+	if p.deps.Client.Get(ctx, client.ObjectKey{Name: revision}, r, client.UnsafeDisableDeepCopy) != nil {
+		return 0
+	}
+	grace, _ := v1.DeletionGracePeriod(r.Annotations, p.deps.DeletionGracePeriod)
+	return grace
+}
+
 // DecideDeletions implements composer.DeletionGate. Whether the inputs are current is the only fact that
 // costs requests, so it is established last, for the objects that nothing else holds.
 func (s *scope) DecideDeletions(ctx context.Context, undesired []*render.Observation, facts deletion.Input, inputs []dependency.Input) (deletion.Decision, error) {
 	s.addGracePeriods(facts.Candidates)
+	facts.Now, facts.Window = s.config.Clock.Now(), max(facts.Window, s.deletions.grace)
 	decision := s.decideOnRecords(facts)
+	s.restartReleased(decision)
 	s.reportScheduled(ctx, undesired, decision.Verdicts)
 
 	var due []types.UID
@@ -175,6 +187,16 @@ func (s *scope) addGracePeriods(candidates []deletion.Candidate) {
 		}
 		if c.Incomplete != "" && !s.before.HasCondition(commonv1.TypeDeletionsHeld) {
 			s.retryIn(unconfirmedRetryDelay) // heldHandler misses the XR until the cache has its condition.
+		}
+	}
+}
+
+// restartReleased gives a revert time to reach the resources that were held with a protected one.
+func (s *scope) restartReleased(decision deletion.Decision) {
+	for _, v := range decision.Verdicts {
+		if v.Released {
+			s.deletions.queue.Restart(v.Resources[0].UID)
+			s.retryIn(max(s.deletions.grace, minRequeueDelay))
 		}
 	}
 }
@@ -225,24 +247,13 @@ func (s *scope) reportDeletionsAndAdoptions(ctx context.Context) {
 	}
 }
 
-// safeguardConditions returns DeletionsHeld and ResourcesSuperseded, if they apply. An incomplete
-// pipeline leaves them unchanged.
-func (s *scope) safeguardConditions(previous []commonv1.Condition) []commonv1.Condition {
-	var conditions []commonv1.Condition
-	for _, c := range []*commonv1.Condition{s.heldCondition(previous), s.supersededCondition(previous)} {
-		if c != nil {
-			conditions = append(conditions, *c)
-		}
-	}
-	return conditions
-}
-
 // isSafeguardCondition reports whether the condition is present only while it needs attention.
 func isSafeguardCondition(c commonv1.Condition) bool {
-	return c.Type == commonv1.TypeDeletionsHeld || c.Type == commonv1.TypeResourcesSuperseded || c.Type == commonv1.TypeClaimMissing
+	return c.Type == commonv1.TypeDeletionsHeld || c.Type == commonv1.TypeClaimMissing
 }
 
-// heldCondition reports the XR's own held deletions, followed by those of the XRs below it.
+// heldCondition reports the XR's own held deletions, followed by those of the XRs below it. It returns nil
+// if there are none. An incomplete pipeline leaves the condition unchanged.
 func (s *scope) heldCondition(previous []commonv1.Condition) *commonv1.Condition {
 	decision := s.out.Decision
 	if decision == nil {
@@ -300,26 +311,4 @@ func holdCauses(out composer.Output) (messages []string) {
 		messages = append(messages, "The XR deletes no composed resource while a function lacks its input: "+strings.Join(out.Withheld, "; "))
 	}
 	return append(messages, out.Decision.Causes()...)
-}
-
-func (s *scope) supersededCondition(previous []commonv1.Condition) *commonv1.Condition {
-	if !s.out.Complete {
-		return findCondition(previous, commonv1.TypeResourcesSuperseded)
-	}
-	if len(s.out.Superseded) == 0 {
-		return nil
-	}
-	c := commonv1.True(commonv1.TypeResourcesSuperseded, commonv1.ReasonResourceNameReused)
-	c.Message = supersededMessage(s.out.Superseded)
-	return &c
-}
-
-func supersededMessage(refs []dependency.Reference) string {
-	names := make([]string, len(refs))
-	for i, ref := range refs {
-		names[i] = ref.String()
-	}
-	slices.Sort(names)
-	return fmt.Sprintf("The pipeline desires another object under the resource name of %s. The XR keeps the old object until the XR is deleted. "+
-		"If the change is intended, delete the old object by hand, but first orphan its external resource if the new object uses it too", joinNames(names))
 }

@@ -105,7 +105,9 @@ func (s *scope) desiredStatus(ctx context.Context, failure error) map[string]any
 		synced.Message = s.ignoredCompositionRef()
 	}
 	s.conditions = append(s.conditions, s.responsiveCondition())
-	s.conditions = append(s.conditions, s.safeguardConditions(previous)...)
+	if held := s.heldCondition(previous); held != nil {
+		s.conditions = append(s.conditions, *held)
+	}
 	if missing := s.claimMissingCondition(ctx); missing != nil {
 		s.conditions = append(s.conditions, *missing)
 	}

@@ -103,7 +103,7 @@ func childrenOf(obj *unstructured.Unstructured) (children []protection.Target, c
 	if bound, ok := boundXR(obj); ok {
 		return []protection.Target{bound}, nil
 	}
-	for _, ref := range slices.Concat(xr.New(obj, false).ResourceRefs(), xr.New(obj, true).AllRefs()) {
+	for _, ref := range slices.Concat(xr.New(obj, false).ResourceRefs(), xr.New(obj, true).ResourceRefs()) {
 		if obj.GetNamespace() != "" {
 			ref.Namespace = obj.GetNamespace()
 		}

@@ -75,7 +75,7 @@ func (s *scope) apply(ctx context.Context) error {
 		}
 		canBeReady := task.err == nil || task.invalid || stored != nil
 		s.out.Resources = append(s.out.Resources, ComposedStatus{
-			Name: res.Name, Ref: res.Ref, Ready: res.Ready && canBeReady, Object: stored, Err: task.err,
+			Name: res.Name, Ref: res.Ref, Ready: res.Ready && canBeReady, Object: stored, Secret: s.secretOfTerminating(stored), Err: task.err,
 		})
 	}
 	return nil

@@ -10,8 +10,10 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
@@ -31,7 +33,7 @@ const holdIDLength = 10
 // objects that it reads become dependencies, so a change to one of them revises the decision.
 func (s *scope) gatherFacts(ctx context.Context, undesired []*render.Observation) (deletion.Input, error) {
 	if len(undesired) == 0 {
-		return deletion.Input{}, nil
+		return deletion.Input{Next: xr.Hold{XR: xr.ObjectID{UID: s.in.XR.GetUID()}}}, nil
 	}
 	rules, err := s.in.Deletions.ProtectionRules(ctx)
 	if err != nil {
@@ -41,29 +43,34 @@ func (s *scope) gatherFacts(ctx context.Context, undesired []*render.Observation
 		Teardown: s.in.XR.IsDeleting(), Previous: s.in.Hold, Confirmed: xr.PruneEntries(s.in.XR.Unstructured), Remaining: sets.New[string](),
 		Next: xr.Hold{ID: strings.ToLower(rand.Text()[:holdIDLength]), XR: xr.IDOf(s.in.XR.Unstructured), Composition: s.in.Revision.Labels[v1.LabelCompositionName]},
 	}
+	starts := map[types.UID]time.Time{}
+	for _, d := range s.in.XR.Records().Deletions {
+		starts[d.UID] = d.StartedAt.Time
+	}
 	for _, o := range undesired {
 		c, err := s.candidateFor(ctx, o, rules)
 		if err != nil {
 			return in, err
 		}
+		c.StartedAt = starts[o.Object.GetUID()]
 		in.Candidates = append(in.Candidates, c)
 	}
-	if in.Teardown || in.Previous == nil && !slices.ContainsFunc(in.Candidates, dependsOnOthers) {
+	if in.Teardown {
 		return in, nil
 	}
 	unknown, err := asUnknown(s.addRemaining(ctx, &in), "the other resources under its root XR")
 	for i, c := range in.Candidates {
-		if dependsOnOthers(c) {
+		if mayHaveData(c) || in.Previous.Lists(c.Objects[0].UID) {
 			in.Candidates[i].Unknown = cmp.Or(c.Unknown, unknown)
 		}
 	}
 	return in, err
 }
 
-// dependsOnOthers reports whether the other objects under the root XR can affect the decision.
-func dependsOnOthers(c deletion.Candidate) bool {
+// mayHaveData reports whether the deletion must wait until all objects under the root XR can be read.
+func mayHaveData(c deletion.Candidate) bool {
 	return slices.ContainsFunc(c.Objects, func(o deletion.Object) bool {
-		return o.External != "" || o.Reason != "" || o.Class == protect.Protected || o.Class == protect.Companion
+		return o.External != "" || o.Reason != "" || o.Class == protect.Protected
 	})
 }
 
@@ -96,27 +103,13 @@ func (s *scope) candidateFor(ctx context.Context, o *render.Observation, rules *
 	if o.Unmoved != "" {
 		s.out.Unmoved = append(s.out.Unmoved, o.Unmoved)
 	}
-	s.protectDisplaced(nodes[0], &c.Objects[0])
-	c.Incomplete, c.HeldInBackup = s.incompleteFor(o), o.Restored && isMarkedHeld(o)
+	if top := &c.Objects[0]; s.draft.ChangesKind(o) {
+		// Crossplane keeps the object, whose successor may use the same external resource. No exemption applies.
+		top.Class, top.Replaced = protect.Protected, true
+	}
+	c.Incomplete, c.HeldInBackup = s.incompleteFor(o), o.Restored && o.IsMarkedHeld()
 	c.Unknown, err = asUnknown(err, "the resources below a nested XR or claim, all of which stay")
 	return c, err
-}
-
-// protectDisplaced protects an object that a revert may have meant to keep, unless it is exempt.
-func (s *scope) protectDisplaced(n *node, object *deletion.Object) {
-	if s.in.XR.IsDeleting() || object.Class == protect.Exempt || object.Class == protect.Protected {
-		return
-	}
-	if n.displacer = s.draft.Displacer(n.Observation, isMarkedHeld(n.Observation)); n.displacer != nil {
-		n.isCompanion, object.Class = object.Class == protect.Companion, protect.Protected
-		s.out.Unmoved = append(s.out.Unmoved, fmt.Sprintf("Resource %q was renamed from %q, which now desires another object: "+
-			"to use %s again, set metadata.name to its name", n.Name, n.displacer.Name, n.Ref))
-	}
-}
-
-func isMarkedHeld(o *render.Observation) bool {
-	_, found, _ := unstructured.NestedString(o.Object.Object, "metadata", "annotations", v1.AnnotationHeld)
-	return found
 }
 
 func heldBy(n *node) []xr.HeldResource {
@@ -131,6 +124,9 @@ func (s *scope) objectFor(n *node, rules *protect.Rules) deletion.Object {
 	o := deletion.Object{
 		HeldResource: xr.HeldResource{ObjectID: xr.IDOf(n.Object), ResourceName: n.Name, Composition: former, Effect: EffectOf(n.Object)},
 		Class:        classOf(n, rules, present, former), External: protect.ExternalIdentity(n.Object), Prune: xr.PruneEntries(n.Object),
+	}
+	if protect.IsManaged(n.Object) {
+		o.ExternalName = n.Object.GetAnnotations()[v1.AnnotationExternalName]
 	}
 	if protectionv1beta1.IsUsage(n.Ref.GVK.GroupKind()) {
 		using, used := usageObject(n.Observation, "by"), usageObject(n.Observation, "of")
@@ -218,47 +214,59 @@ func (s *scope) addRemaining(ctx context.Context, in *deletion.Input) error {
 		return leaving.Has(o) || o.Object.GetDeletionTimestamp() != nil
 	})
 	in.Reverted = slices.ContainsFunc(tops, func(o *render.Observation) bool {
-		isDetached := o.Superseded && !s.state.Controls(o.Object) // by a prune
+		isDetached := s.state.HasDetached(o.Object) && !s.state.Controls(o.Object) // by a prune
 		desires := func(res *render.Resource) bool { return render.IdentityOf(res.Ref) == render.IdentityOf(o.Ref) }
 		return in.Previous.Lists(o.Object.GetUID()) && (!isDetached || slices.ContainsFunc(s.plan.Apply, desires))
 	})
 
 	ancestors, failure := s.ancestors(ctx)
+	in.Root = s.in.XR.GetUID()
 	for _, ancestor := range ancestors {
-		in.Confirmed = append(in.Confirmed, xr.PruneEntries(ancestor.Object)...)
+		in.Root, in.Confirmed = ancestor.Object.GetUID(), append(in.Confirmed, xr.PruneEntries(ancestor.Object)...)
 	}
+	read := func(ctx context.Context, parent *node, ref dependency.Reference) (*render.Observation, error) {
+		child, err := s.readRemaining(ctx, ref)
+		s.pruningElsewhere = s.pruningElsewhere || child != nil && isBeingPruned(parent, child, in.Confirmed)
+		return child, err
+	}
+	var remaining []*node
 	for _, top := range append(tops, ancestors[max(0, len(ancestors)-1):]...) {
-		nodes, err := s.walk(ctx, top, s.readRemaining)
-		failure = cmp.Or(failure, err)
-		s.addPending(ctx, nodes, in)
-		for _, n := range nodes {
-			in.Remaining.Insert(protect.ExternalIdentity(n.Object))
-			in.ProtectedElsewhere = in.ProtectedElsewhere || slices.ContainsFunc(heldBy(n), func(r xr.HeldResource) bool { return r.Reason == xr.HoldProtected })
+		nodes, err := s.walk(ctx, top, read)
+		remaining, failure = append(remaining, nodes...), cmp.Or(failure, err)
+	}
+	for _, n := range remaining {
+		in.Remaining.Insert(protect.ExternalIdentity(n.Object))
+		if s.isUncomposed(ctx, n) {
+			in.Uncomposed = cmp.Or(in.Uncomposed, awaiting(n.Ref))
 		}
 	}
+	s.addOmissions(ctx, slices.Concat(append(s.leaving, remaining)...), in)
 	return failure
 }
 
-// addPending records the XRs and claims among the nodes whose resources are about to change. An XR
-// advances the observed generation of its Ready condition only after a complete reconcile. One that wants
-// the name of an undesired object has run its pipeline, and cannot finish before the deletion.
-func (s *scope) addPending(ctx context.Context, nodes []*node, in *deletion.Input) {
+// addOmissions adds the grace periods and the protected omissions of the XRs among the nodes. An orphaned
+// resource still counts, so that pruning only its XR deletes no login that another XR holds for it.
+func (s *scope) addOmissions(ctx context.Context, nodes []*node, in *deletion.Input) {
+	in.Elsewhere = map[types.UID][]time.Time{}
 	for _, n := range nodes {
-		if n.Object.GetDeletionTimestamp() != nil || !s.composesOthers(ctx, n.Ref) {
+		if !isComposite(n.Object) {
 			continue
 		}
-		status := commonv1.ConditionedStatus{Conditions: asXR(n.Object).Conditions()}
-		switch observed := status.GetCondition(commonv1.TypeReady).ObservedGeneration; {
-		case observed == 0:
-			in.Uncomposed = cmp.Or(in.Uncomposed, awaiting(n.Ref))
-		case observed < n.Object.GetGeneration() && !slices.ContainsFunc(s.childRefs(n.Object), s.isUndesired):
-			in.Outdated = cmp.Or(in.Outdated, awaiting(n.Ref))
+		x := asXR(n.Object)
+		in.Window = max(in.Window, s.in.Deletions.GracePeriodOf(ctx, x.CompositionRevisionRef()))
+		for _, d := range x.Records().Deletions {
+			if d.Of == "" && d.Protected && (d.State != xr.DeletionDone || d.Effect == xr.EffectOrphans) {
+				in.Elsewhere[x.GetUID()] = append(in.Elsewhere[x.GetUID()], d.StartedAt.Time)
+			}
 		}
 	}
 }
 
-func (s *scope) isUndesired(ref dependency.Reference) bool {
-	return slices.ContainsFunc(s.plan.Delete, func(o *render.Observation) bool { return render.IdentityOf(o.Ref) == render.IdentityOf(ref) })
+// isUncomposed reports whether the object is an XR or claim that has yet to complete a reconcile, after
+// which its Ready condition has an observed generation.
+func (s *scope) isUncomposed(ctx context.Context, n *node) bool {
+	status := commonv1.ConditionedStatus{Conditions: asXR(n.Object).Conditions()}
+	return n.Object.GetDeletionTimestamp() == nil && status.GetCondition(commonv1.TypeReady).ObservedGeneration == 0 && s.composesOthers(ctx, n.Ref)
 }
 
 // composesOthers reports whether the object is an XR or claim to wait for. A preview waits for none.

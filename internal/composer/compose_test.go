@@ -421,8 +421,7 @@ func TestComposeFollowsNamesWhereResourcesAreNumbered(t *testing.T) {
 		return all
 	}
 	tests := map[string]struct{ before, after, writes []string }{
-		// The resource name of a is still desired, so a is only marked as superseded.
-		"Removed":  {before: []string{"a", "b"}, after: []string{"b"}, writes: []string{"apply b", "patch a"}},
+		"Removed":  {before: []string{"a", "b"}, after: []string{"b"}, writes: []string{"delete a", "apply b"}},
 		"Inserted": {before: []string{"b"}, after: []string{"a", "b"}, writes: []string{"apply " + appName, "apply a", "apply b"}},
 		"OneWithoutAName": {
 			before: []string{"b"}, after: []string{"", "b"},
@@ -474,16 +473,16 @@ func TestComposeKeepsResourceOnKindChange(t *testing.T) {
 
 	f.desires("make", map[string]object{"a": {"apiVersion": "example.org/v1", "kind": "Cluster", "metadata": object{"name": "two"}}})
 	mustCompose(t, f)
-	want := []string{"apply apps/" + appName, "apply clusters/two", "patch things/one"}
+	want := []string{"patch things/one", "apply apps/" + appName, "apply clusters/two"}
 	if diff := cmp.Diff(want, f.writes()); diff != "" {
 		t.Errorf("writes (-want +got):\n%s", diff)
 	}
 
-	// Crossplane must not find the old object in resourceRefs.
-	mustCompose(t, f)
-	if refs, old := f.app().ResourceRefs(), f.app().SupersededRefs(); len(refs) != 1 || refs[0].Name != "two" || len(old) != 1 || old[0].Name != "one" {
-		t.Errorf("got references %v and superseded references %v, want two and one", refs, old)
+	d := mustCompose(t, f).Decision
+	if refs := f.app().ResourceRefs(); len(refs) != 2 || !d.Hold.Lists(f.Get(things, namespace, "one").GetUID()) {
+		t.Fatalf("got the references %v and the hold %v, want both objects referenced, and the old one held", refs, d.Hold)
 	}
+	contains(t, d.Instructions(), "prune --orphan")
 	f.writes()
 
 	f.restart()
@@ -492,22 +491,6 @@ func TestComposeKeepsResourceOnKindChange(t *testing.T) {
 	runs := slices.DeleteFunc(f.recorded, func(entry string) bool { return entry != "run make" })
 	if writes := f.writes(); len(writes) > 0 || len(runs) != 1 {
 		t.Errorf("after a restart, got writes %q and %d pipeline runs, want none and 1", writes, len(runs))
-	}
-}
-
-// A superseded object is never applied again.
-func TestComposeUpdatesControllerVersionOfSupersededResource(t *testing.T) {
-	f := newFixture(v1.ScopeCluster, "make")
-	f.desires("make", map[string]object{"a": inNamespace(thing("one", object{}))})
-	mustCompose(t, f)
-	f.desires("make", map[string]object{"a": {"apiVersion": "example.org/v1", "kind": "Cluster", "metadata": object{"name": "two"}}})
-	mustCompose(t, f)
-	f.Edit(things, f.Get(things, namespace, "one"), "user", func(o object) {
-		o["metadata"].(object)["ownerReferences"].([]any)[0].(object)["apiVersion"] = "example.org/v1alpha1"
-	})
-	mustCompose(t, f)
-	if owners := f.Get(things, namespace, "one").GetOwnerReferences(); len(owners) != 1 || owners[0].APIVersion != "example.org/v1" {
-		t.Errorf("got owners %v, want the XR in its current version", owners)
 	}
 }
 

@@ -89,6 +89,8 @@ type DeletionGate interface {
 	PendingDefinitions(ctx context.Context) (map[schema.GroupKind]string, error)
 	// ProtectionRules is called before DecideDeletions if an object is undesired.
 	ProtectionRules(ctx context.Context) (*protect.Rules, error)
+	// GracePeriodOf returns the grace period of the XRs that use the named CompositionRevision.
+	GracePeriodOf(ctx context.Context, revision string) time.Duration
 	// DecideDeletions completes the facts, and returns the result of deletion.Decide. It is called after
 	// each completed pipeline run, even if no object is undesired. The candidates correspond to undesired.
 	// It returns ErrUnconfirmed to request another run. Any other error ends Compose before it writes.
@@ -209,9 +211,6 @@ type Output struct {
 	Observed []*render.Observation
 	// Terminating lists the undesired objects that were already being deleted.
 	Terminating []*render.Observation
-	// Superseded lists the objects that the XR keeps although their resource names desire others. It
-	// is valid if Complete is true.
-	Superseded []dependency.Reference
 	// Withheld explains the requirements whose matches were withheld. If there are any, nothing is
 	// deleted.
 	Withheld []string
@@ -261,6 +260,8 @@ type ComposedStatus struct {
 	Ready bool
 	// Object is the stored object after the apply, or nil if there is none. It must not be modified.
 	Object *unstructured.Unstructured
+	// Secret is the connection Secret of a terminating object, or empty if it has none.
+	Secret types.NamespacedName
 	// Err is set if the resource could not be applied.
 	Err error
 }
@@ -277,7 +278,7 @@ func (c *Composer) Compose(ctx context.Context, in Input) (Output, error) {
 		err := r.compose(ctx)
 		unconfirmed := errors.Is(err, ErrUnconfirmed)
 		if !unconfirmed && !errors.Is(err, errObservationIncomplete) || attempt == maxAttempts {
-			err = r.syncGuards(ctx, r.migrateUnapplied(ctx, err))
+			err = r.syncGuards(ctx, err)
 			r.compactRelated()
 			return r.out, r.out.Secrets.Error(err)
 		}
@@ -297,7 +298,7 @@ func (s *scope) compose(ctx context.Context) error {
 	for _, phase := range []func(context.Context) error{
 		s.limitReferences, s.observe, s.observeUnreferenced, s.checkOrphaned, s.observeConnection,
 		s.runPipeline, s.render, s.checkObservation, s.buildPlan, s.limitPlan,
-		s.garbageCollect, s.updateResourceRefs, s.apply, s.resume, s.markSuperseded, s.publish,
+		s.garbageCollect, s.updateResourceRefs, s.apply, s.resume, s.publish,
 	} {
 		if err := phase(ctx); err != nil {
 			return err
@@ -339,8 +340,12 @@ type scope struct {
 	informers  map[render.Identity]Objects // set by render, for each resource without an error
 	plan       *render.Plan                // set by buildPlan
 	leaving    [][]*node                   // set by gatherFacts: each undesired object, and the objects below it
-	deleteErrs []error                     // set by garbageCollect, resume and markSuperseded
+	deleteErrs []error                     // set by garbageCollect and resume
 	publishErr error                       // set by publish
+
+	// pruningElsewhere is true if another XR under the root has yet to finish deleting the resources that
+	// need credentials in a confirmed hold. gatherFacts sets it.
+	pruningElsewhere bool
 }
 
 func keyOfXR(x xr.XR) types.NamespacedName {

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/structpb"
@@ -51,6 +52,7 @@ type fixture struct {
 	composer *Composer
 	scope    v1.Scope
 	pipeline []v1.PipelineStep
+	rules    *protect.Rules
 
 	respond map[string]func(*fnv1.RunFunctionRequest) *fnv1.RunFunctionResponse
 	// watches are the kinds that can't be watched.
@@ -262,7 +264,15 @@ func (f *fixture) Probe(_ context.Context, ref dependency.Reference, _ bool) (st
 	return ref.GVK.Version, nil
 }
 
-func (*fixture) ProtectionRules(context.Context) (*protect.Rules, error) { return nil, nil }
+func (f *fixture) ProtectionRules(context.Context) (*protect.Rules, error) { return f.rules, nil }
+
+func (f *fixture) protectThings() *fixture {
+	rule := watchv1alpha1.ProtectionRule{Kinds: []watchv1alpha1.KindPattern{{Group: things.Group, Kind: "Thing"}}}
+	f.rules = protect.NewRules([]watchv1alpha1.ProtectionPolicy{{Spec: watchv1alpha1.ProtectionPolicySpec{Protect: []watchv1alpha1.ProtectionRule{rule}}}})
+	return f
+}
+
+func (*fixture) GracePeriodOf(context.Context, string) time.Duration { return 0 }
 
 func (*fixture) DecideDeletions(_ context.Context, _ []*render.Observation, facts deletion.Input, _ []dependency.Input) (deletion.Decision, error) {
 	return deletion.Decide(facts), nil

@@ -4,7 +4,6 @@
 package composer
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -29,7 +28,6 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/history"
 	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
-	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
 )
 
 // garbageCollect deletes the objects that are no longer desired, unless they are held.
@@ -39,7 +37,7 @@ func (s *scope) garbageCollect(ctx context.Context) error {
 		return err
 	}
 	var undesired []*render.Observation
-	for _, o := range s.obsolete() {
+	for _, o := range s.plan.Delete {
 		if o.Object.GetDeletionTimestamp() == nil {
 			undesired = append(undesired, o)
 		} else {
@@ -50,10 +48,7 @@ func (s *scope) garbageCollect(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	s.removeUndesired(ctx, slices.DeleteFunc(slices.Concat(allowed, s.out.Terminating), s.isCredential))
-	if !slices.ContainsFunc(slices.Concat(allowed, s.out.Terminating), s.needsCredentials) {
-		s.removeUndesired(ctx, slices.DeleteFunc(allowed, func(o *render.Observation) bool { return !s.isCredential(o) }))
-	}
+	s.removeUndesired(ctx, slices.Concat(s.withoutCredentials(allowed), s.out.Terminating))
 	return s.checkFinished(ctx)
 }
 
@@ -87,7 +82,9 @@ func (s *scope) decide(ctx context.Context, undesired []*render.Observation) (al
 		return nil, err
 	}
 	s.out.Decision, s.out.Nested = &decision, s.nestedWithHolds()
-	s.out.Observed = append(slices.Clip(s.state.Observed), s.state.Unverified...)
+	s.out.Observed = slices.DeleteFunc(slices.Concat(s.state.Observed, s.state.Unverified), func(o *render.Observation) bool {
+		return s.state.HasDetached(o.Object) && !s.state.Controls(o.Object)
+	})
 	if !s.in.Preview {
 		s.keepUndesired(ctx, facts.Candidates)
 		return s.prepareDue(ctx, facts.Candidates), nil
@@ -111,44 +108,22 @@ func (s *scope) nestedWithHolds() (nested []xr.XR) {
 
 // keepUndesired ties the undesired objects, and their holds, to the XR across a backup and restore.
 func (s *scope) keepUndesired(ctx context.Context, candidates []deletion.Candidate) {
-	report := func(o *render.Observation, err error) {
-		if err != nil {
+	for i, v := range s.out.Decision.Verdicts {
+		o := s.leaving[i][0].Observation
+		if (v.NeedsConsent || o.Restored) && !v.IsDue() && !s.draft.DesiresName(o) {
+			s.plan.GeneratedNames[o.Name] = o.Ref.Name
+		}
+		if err := s.keepOne(ctx, o, candidates[i], v); err != nil {
 			s.deleteErrs = append(s.deleteErrs, fmt.Errorf("resource %q: cannot update %s, which is no longer desired: %w", o.Name, o.Ref, err))
 		}
 	}
-	for i, v := range s.out.Decision.Verdicts {
-		o := s.leaving[i][0].Observation
-		if (v.NeedsConsent || o.Restored) && !v.IsDue() {
-			s.plan.GeneratedNames[o.Name] = o.Ref.Name
-		}
-		if n := s.leaving[i][0]; n.displacer != nil && !isMarkedHeld(o) && !v.IsDue() {
-			s.markDisplaced(ctx, n, candidates[i].Objects[0].Composition)
-		} else {
-			report(o, s.keepOne(ctx, o, candidates[i], v))
-		}
-	}
-	for _, o := range s.plan.Superseded {
-		if o.Restored {
-			report(o, s.adoptUndesired(ctx, o))
-		}
-	}
-}
-
-// markDisplaced fails the displacing resource unless the object gets the mark of a hold. Once that
-// resource exists, only the mark distinguishes the object from an omitted one.
-func (s *scope) markDisplaced(ctx context.Context, n *node, composition string) {
-	if err := s.patchMetadata(ctx, n.Observation, "annotations", object{v1.AnnotationHeld: composition}); err != nil {
-		cmp.Or(n.displacer.SameAs, n.displacer).Conflict = fmt.Errorf("cannot mark %s, which had its resource name, as held: %w", n.Ref, err)
-		return
-	}
-	s.out.Wrote = append(s.out.Wrote, dependency.Write{Reference: n.Ref})
 }
 
 // keepOne adopts a restored object only once no hold depends on the fact that it was restored.
 func (s *scope) keepOne(ctx context.Context, o *render.Observation, c deletion.Candidate, v deletion.Verdict) (err error) {
 	switch {
 	case !o.Restored:
-		if v.NeedsConsent && !v.IsDue() && !isMarkedHeld(o) {
+		if v.NeedsConsent && !v.IsDue() && !o.IsMarkedHeld() {
 			_, err = s.update(ctx, o, object{"metadata": object{"annotations": object{v1.AnnotationHeld: c.Objects[0].Composition}}})
 		}
 	case c.Unknown != "":
@@ -158,29 +133,12 @@ func (s *scope) keepOne(ctx context.Context, o *render.Observation, c deletion.C
 	return err
 }
 
-// isCredential reports whether the object is a held Secret or provider config, which a provider may need
-// to delete the resources that were held with it.
-func (s *scope) isCredential(o *render.Observation) bool {
-	isDisplaced := slices.ContainsFunc(s.leaving, func(nodes []*node) bool { return nodes[0].Observation == o && nodes[0].isCompanion })
-	return !s.in.Preview && (isDisplaced || s.out.Decision.Hold.Resource(o.Object.GetUID()).Reason == xr.HoldCompanion) && !protect.IsManaged(o.Object)
-}
-
-// needsCredentials is false for an object that was not held, which must not delay a prune.
-func (s *scope) needsCredentials(o *render.Observation) bool {
-	_, isClaim := boundXR(o.Object)
-	return (isMarkedHeld(o) || s.out.Decision.Hold.Lists(o.Object.GetUID())) && (isClaim || isComposite(o.Object) || protect.IsManaged(o.Object))
-}
-
 func (s *scope) adoptUndesired(ctx context.Context, o *render.Observation) error {
 	adopted := o.Object.DeepCopy()
 	if err := errors.Join(s.state.SetController(adopted), s.confirmXR(ctx)); err != nil {
 		return err
 	}
-	metadata := object{"ownerReferences": adopted.GetOwnerReferences()}
-	if adopted.GetAnnotations()[v1.AnnotationSuperseded] != "" {
-		metadata["annotations"] = object{v1.AnnotationSuperseded: s.in.XR.GetUID()}
-	}
-	_, err := s.update(ctx, o, object{"metadata": metadata})
+	_, err := s.update(ctx, o, object{"metadata": object{"ownerReferences": adopted.GetOwnerReferences()}})
 	return err
 }
 

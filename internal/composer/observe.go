@@ -105,7 +105,7 @@ func (s *scope) addObserved(ctx context.Context, o *render.Observation) error {
 	}
 	o.Restored = !s.in.XR.IsDeleting() && !s.hasComposed(ref, o.Resource, object)
 	o.FoundAs = s.rediscoveredAs(ref)
-	o.Name, o.Superseded = cmp.Or(o.FoundAs, o.Name), s.state.IsSuperseded(object) && o.FoundAs == ""
+	o.Name = cmp.Or(o.FoundAs, o.Name)
 	if o.ConnectionDetails, err = s.connectionOf(ctx, o); err != nil {
 		return err
 	}
@@ -131,7 +131,7 @@ func (s *scope) checkProof(ref dependency.Reference, resource schema.GroupVersio
 
 // hasComposed reports whether the XR is known to have composed the object under its current UID.
 func (s *scope) hasComposed(ref dependency.Reference, resource schema.GroupVersionResource, object *unstructured.Unstructured) bool {
-	return s.state.Controls(object) || s.state.IsSuperseded(object) || s.state.DerivesNameOf(object) || s.applier.HasApplied(s.requestFor(ref, resource))
+	return s.state.Controls(object) || s.state.HasDetached(object) || s.state.DerivesNameOf(object) || s.applier.HasApplied(s.requestFor(ref, resource))
 }
 
 // checkPredecessor returns an error if the controller is this XR under an earlier UID.

@@ -54,11 +54,11 @@ func (s *scope) syncTwins(ctx context.Context, nodes []*node, v deletion.Verdict
 	return ready, failure
 }
 
-// resume removes the mark of the objects that are desired again, and ends their pause unless an ancestor
+// resume removes the marks of the objects that are desired again, and ends their pause unless an ancestor
 // holds them. It follows the apply, so that a provider never sees the former spec.
 func (s *scope) resume(ctx context.Context) error {
 	for _, o := range s.state.Observed {
-		if !xr.IsPausedByHold(o.Object) && !isMarkedHeld(o) || slices.Contains(s.plan.Delete, o) {
+		if !xr.IsPausedByHold(o.Object) && !s.hasMark(o) || slices.Contains(s.plan.Delete, o) {
 			continue
 		}
 		if err := s.resumeOne(ctx, o); err != nil {
@@ -66,6 +66,10 @@ func (s *scope) resume(ctx context.Context) error {
 		}
 	}
 	return nil
+}
+
+func (s *scope) hasMark(o *render.Observation) bool {
+	return o.IsMarkedHeld() || s.state.HasDetached(o.Object)
 }
 
 func (s *scope) resumeOne(ctx context.Context, o *render.Observation) error {
@@ -76,9 +80,9 @@ func (s *scope) resumeOne(ctx context.Context, o *render.Observation) error {
 	if desired < 0 {
 		return nil
 	}
-	applied, patch := *o, object{"metadata": object{"annotations": object{v1.AnnotationHeld: nil}}}
+	applied, patch := *o, object{"metadata": object{"annotations": object{v1.AnnotationHeld: nil, v1.AnnotationDetached: nil}}}
 	applied.Object = s.afterApply(o)
-	if !isMarkedHeld(o) { // Otherwise the event of this patch leads to the next.
+	if !s.hasMark(o) { // Otherwise the event of this patch leads to the next.
 		if held, err := s.isHeldFromAbove(ctx, o); held || err != nil {
 			return err
 		}

@@ -14,7 +14,6 @@ import (
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	"github.com/crosswatch-io/crosswatch/internal/composer/render"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
-	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
 // maxUnservedKinds limits the failed discovery requests that an XR's references cause in one
@@ -26,17 +25,15 @@ const maxUnservedKinds = 10
 func (s *scope) probeKinds(ctx context.Context, refs []dependency.Reference) error {
 	// Tenants cannot write status. If it shows that these references worked, a missing permission
 	// is the platform's error, and the failed watch reports it to administrators.
-	synced := slices.ContainsFunc(s.in.XR.Conditions(), func(c commonv1.Condition) bool {
+	verified := slices.ContainsFunc(s.in.XR.Conditions(), func(c commonv1.Condition) bool {
 		return c.Type == commonv1.TypeSynced && c.Status == corev1.ConditionTrue && c.ObservedGeneration == s.in.XR.GetGeneration()
 	})
 	s.versions = map[schema.GroupVersionKind]string{}
-	unserved, superseded := 0, s.in.XR.SupersededRefs()
+	unserved := 0
 	for _, ref := range refs {
 		if _, ok := s.versions[ref.GVK]; ok {
 			continue
 		}
-		// The generation does not cover the references in an annotation.
-		verified := synced && !slices.ContainsFunc(superseded, func(r xr.Ref) bool { return r.Kind == ref.GVK.Kind })
 		version, err := s.probeKind(ctx, ref, !verified)
 		if err != nil && !verified {
 			return fmt.Errorf("cannot observe composed %s: %w", ref, err)

@@ -7,6 +7,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
+
+	appsv1 "k8s.io/api/apps/v1"
+	batchv1 "k8s.io/api/batch/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	protectionv1beta1 "github.com/crosswatch-io/crosswatch/api/protection/v1beta1"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -130,12 +138,48 @@ func (s *scope) detachConnectionSecret(ctx context.Context, o *render.Observatio
 }
 
 // detachPatch removes all owners, because the garbage collector would delete the object after the last of
-// them. It keeps the resource name and marks the object as superseded: its XR then observes it again after
+// them. It keeps the resource name and marks the object as detached: its XR then observes it again after
 // a revert, and any other XR needs an approval to adopt it.
 func detachPatch(o *render.Observation) object {
 	annotations := object{v1.AnnotationPrune: nil, v1.AnnotationHeld: nil}
 	if owner := metav1.GetControllerOfNoCopy(o.Object); owner != nil && o.Name != "" {
-		annotations[v1.AnnotationSuperseded] = owner.UID
+		annotations[v1.AnnotationDetached] = owner.UID
 	}
 	return object{"metadata": object{"ownerReferences": nil, "labels": object{xr.LabelTeardownGuard: nil}, "annotations": annotations}}
+}
+
+// withoutCredentials removes from the due objects those members of a confirmed hold that a provider may need,
+// such as Secrets and provider configs, for as long as a held managed resource exists. A member that can
+// block such a deletion is not delayed: a workload with open connections, a Usage, or its using object.
+func (s *scope) withoutCredentials(due []*render.Observation) []*render.Observation {
+	isHeld := func(o *render.Observation) bool { return s.out.Decision.Hold.Lists(o.Object.GetUID()) }
+	waits, blockers := s.pruningElsewhere, sets.New[string]()
+	for _, o := range s.plan.Delete {
+		waits = waits || (isHeld(o) || o.IsMarkedHeld()) && needsCredentials(o.Object)
+		if protectionv1beta1.IsUsage(o.Ref.GVK.GroupKind()) {
+			using := usageObject(o, "by")
+			blockers.Insert(xr.IDOf(o.Object).String(), using.GVK.Kind+"/"+using.Name)
+		}
+	}
+	if !waits || s.in.Preview {
+		return due
+	}
+	return slices.DeleteFunc(due, func(o *render.Observation) bool {
+		isWorkload := o.Ref.GVK.Group == appsv1.GroupName || o.Ref.GVK.Group == batchv1.GroupName
+		return isHeld(o) && !needsCredentials(o.Object) && !isWorkload && !blockers.Has(xr.IDOf(o.Object).String())
+	})
+}
+
+func needsCredentials(obj *unstructured.Unstructured) bool {
+	_, isClaim := boundXR(obj)
+	return isClaim || isComposite(obj) || protect.IsManaged(obj)
+}
+
+// isBeingPruned reports whether another XR deletes a held object that needs credentials.
+func isBeingPruned(parent *node, o *render.Observation, confirmed []string) bool {
+	if !o.IsMarkedHeld() || !needsCredentials(o.Object) {
+		return false
+	}
+	hold := asXR(parent.Object).OwnHold()
+	return o.Object.GetDeletionTimestamp() != nil || hold.Lists(o.Object.GetUID()) && slices.Contains(confirmed, hold.ID)
 }

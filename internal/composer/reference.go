@@ -28,9 +28,8 @@ func (s *scope) updateResourceRefs(ctx context.Context) error {
 	next := s.in.XR.Fork()
 	next.SetGeneratedNames(s.plan.GeneratedNames)
 	next.SetRestoreAfter(s.plan.RestoreAfter)
-	next.SetSupersededRefs(s.plan.SupersededRefs)
 	if slices.Equal(refs, s.in.XR.ResourceRefs()) && maps.Equal(next.GeneratedNames(), s.in.XR.GeneratedNames()) &&
-		slices.Equal(next.RestoreAfter(), s.in.XR.RestoreAfter()) && slices.Equal(next.SupersededRefs(), s.in.XR.SupersededRefs()) {
+		slices.Equal(next.RestoreAfter(), s.in.XR.RestoreAfter()) {
 		return nil
 	}
 	next.SetResourceRefs(refs)
@@ -92,7 +91,6 @@ func (k Kind) referencesRequest(x xr.XR, live *unstructured.Unstructured) apply.
 	desired.SetUID(x.GetUID())
 	desired.SetGeneratedNames(x.GeneratedNames())
 	desired.SetRestoreAfter(x.RestoreAfter())
-	desired.SetSupersededRefs(x.SupersededRefs())
 	if refs := x.ResourceRefs(); len(refs) > 0 {
 		desired.SetResourceRefs(refs)
 	} else if x.HasResourceRefs() {

@@ -6,15 +6,13 @@ package composer
 import (
 	"cmp"
 	"crypto/rand"
-	"errors"
 	"strings"
 	"testing"
 
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
-	"github.com/crosswatch-io/crosswatch/test/framework/fakeapi"
 )
 
 // desiresPasswords makes the pipeline desire objects that get a new password unless it observes them. A
@@ -45,7 +43,7 @@ func TestComposeKeepsThePasswordsOfNamedObjects(t *testing.T) {
 		"insertion":                   {"0=a 1=b", "0=c 1=a 2=b"},
 		"insertion of an unnamed one": {"0=a", "0 1=a"},
 		"removal and revert":          {"0=a 1=b 2=c", "0=b 1=c", "0=a 1=b 2=c"},
-		"superseded, then renamed":    {"0=a 1=b", "0=b", "0=b 1=a"},
+		"removed, then renamed":       {"0=a 1=b", "0=b", "0=b 1=a"},
 		"swap":                        {"0=a 1=b", "0=b 1=a", "0=a 1=b"},
 		"rotation":                    {"0=a 1=b 2=c", "0=c 1=a 2=b"},
 		"two new names":               {"old=a", "x=a y=a", "y=a"},
@@ -59,14 +57,14 @@ func TestComposeKeepsThePasswordsOfNamedObjects(t *testing.T) {
 	} {
 		for _, scope := range []v1.Scope{v1.ScopeNamespaced, v1.ScopeCluster} {
 			t.Run(name+"/"+string(scope), func(t *testing.T) {
-				f, owners := newFixture(scope, "make"), map[any]string{}
+				f, owners := newFixture(scope, "make").protectThings(), map[any]string{}
 				for i, revision := range revisions {
 					f.desiresPasswords(revision)
 					out := mustCompose(t, f)
-					if strings.HasPrefix(name, "revert") && i == len(revisions)-1 && len(out.Superseded) > 0 {
-						t.Errorf("after %q, %v are out of service", revision, out.Superseded)
+					if strings.HasPrefix(name, "revert") && i == len(revisions)-1 && out.Decision.Hold != nil {
+						t.Errorf("after %q, %v are out of service", revision, out.Decision.Hold.Resources)
 					}
-					for _, ref := range f.app().AllRefs() {
+					for _, ref := range f.app().ResourceRefs() {
 						password := f.password(ref.Name)
 						if owners[password] = cmp.Or(owners[password], ref.Name); owners[password] != ref.Name {
 							t.Errorf("after %q, %s has the password of %s", revision, ref.Name, owners[password])
@@ -86,7 +84,7 @@ func TestComposeKeepsThePasswordsOfNamedObjects(t *testing.T) {
 
 func expectRest(t *testing.T, f *fixture) {
 	t.Helper()
-	mustCompose(t, f) // The references follow the mark of a superseded object.
+	mustCompose(t, f)
 	f.writes()
 	f.recorded = nil
 	mustCompose(t, f)
@@ -148,7 +146,7 @@ func TestComposeRevertsADeclaredMoveToAnIgnoredName(t *testing.T) {
 }
 
 // The last revision does not name a, although an earlier one like it kept that object.
-func TestComposeKeepsAnObjectThatARevertDoesNotName(t *testing.T) {
+func TestComposeKeepsAProtectedObjectThatARevertDoesNotName(t *testing.T) {
 	for name, revisions := range map[string][]string{
 		"ignored name":                {"old=a", "old=b", "new=a", "old=b"},
 		"skipped revision":            {"old=a", "new=a", "old=b"},
@@ -160,7 +158,7 @@ func TestComposeKeepsAnObjectThatARevertDoesNotName(t *testing.T) {
 	} {
 		for _, scope := range []v1.Scope{v1.ScopeNamespaced, v1.ScopeCluster} {
 			t.Run(name+"/"+string(scope), func(t *testing.T) {
-				f := newFixture(scope, "make")
+				f := newFixture(scope, "make").protectThings()
 				f.desiresPasswords(revisions[0])
 				mustCompose(t, f)
 				want := f.password("a")
@@ -169,7 +167,7 @@ func TestComposeKeepsAnObjectThatARevertDoesNotName(t *testing.T) {
 					mustCompose(t, f)
 					f.restart()
 					out := mustCompose(t, f)
-					if f.Get(things, namespace, "a") == nil || f.password("a") != want || len(out.Deleted) > 0 || (out.Decision.Hold != nil) != held {
+					if f.Get(things, namespace, "a") == nil || f.password("a") != want || len(out.Deleted) > 0 || out.Decision.Hold.Lists(f.Get(things, namespace, "a").GetUID()) != held {
 						t.Fatalf("after %q, got %v with %d deletions and the hold %v, want the password %v and a hold: %t",
 							revision, f.Get(things, namespace, "a"), len(out.Deleted), out.Decision.Hold, want, held)
 					}
@@ -187,7 +185,7 @@ func TestComposeKeepsAnObjectThatARevertDoesNotName(t *testing.T) {
 }
 
 func TestComposeKeepsAMovedObjectIfARevertFindsItsFormerNameReused(t *testing.T) {
-	f := newFixture(v1.ScopeNamespaced, "make")
+	f := newFixture(v1.ScopeNamespaced, "make").protectThings()
 	f.desiresPasswords("old=a")
 	mustCompose(t, f)
 	want := f.password("a")
@@ -210,44 +208,63 @@ func TestComposeKeepsAMovedObjectIfARevertFindsItsFormerNameReused(t *testing.T)
 	expectRest(t, f)
 }
 
-func TestComposeCreatesNoSuccessorUntilADisplacedObjectIsMarked(t *testing.T) {
-	f := newFixture(v1.ScopeNamespaced, "make")
-	for _, revision := range []string{"old=a", "new=a"} {
-		f.desiresPasswords(revision)
-		mustCompose(t, f)
-	}
-	f.Admit = func(write fakeapi.Write, _ *unstructured.Unstructured) error {
-		if write.Name == "a" {
-			return errors.New("denied")
-		}
-		return nil
-	}
-	f.desiresPasswords("old=b other=c")
-	_, err := f.compose(t)
-	if b, c := f.Get(things, namespace, "b"), f.Get(things, namespace, "c"); err == nil || b != nil || c == nil {
-		t.Fatalf("got the error %v and the objects %v and %v, want an error and only c", err, b, c)
-	}
-	contains(t, err.Error(), "cannot mark")
-
-	f.Admit = nil
-	for range 2 {
-		f.restart()
-		mustCompose(t, f)
-	}
-	if f.Get(things, namespace, "a") == nil || f.Get(things, namespace, "b") == nil {
-		t.Error("a or b does not exist")
+func TestComposeDeletesWhatLeavesANumberedList(t *testing.T) {
+	for name, revisions := range map[string][]string{
+		"first":                  {"0=a 1=b 2=c", "0=b 1=c"},
+		"middle":                 {"0=b 1=a 2=c", "0=b 1=c"},
+		"last":                   {"0=a", "0=b 1=a", "0=b"},
+		"first, and one appends": {"0=a 1=b", "0=b 1=c"},
+		"moved, and one appends": {"0=b 1=a", "0=a", "0=b 1=a", "0=c 1=b"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			f := newFixture(v1.ScopeNamespaced, "make")
+			var out Output
+			var password any
+			for _, revision := range revisions {
+				if f.Get(things, namespace, "b") != nil {
+					password = f.password("b")
+				}
+				f.desiresPasswords(revision)
+				out = mustCompose(t, f)
+			}
+			if len(out.Deleted) != 1 || out.Deleted[0].Ref.Name != "a" || f.password("b") != password {
+				t.Errorf("got %d deletions and the hold %v, want a to be deleted, and b to keep its password", len(out.Deleted), out.Decision.Hold)
+			}
+			expectRest(t, f)
+		})
 	}
 }
 
-func TestComposeDeletesTheLastOfANumberedList(t *testing.T) {
-	f := newFixture(v1.ScopeNamespaced, "make")
-	var out Output
-	for _, revision := range []string{"0=a", "0=b 1=a", "0=b"} {
+func TestComposeRecreatesADeletedObjectInsteadOfOverwritingAHeldOne(t *testing.T) {
+	f := newFixture(v1.ScopeNamespaced, "make").protectThings()
+	for _, revision := range []string{"0=a 1=b", "0=b"} {
 		f.desiresPasswords(revision)
-		out = mustCompose(t, f)
+		mustCompose(t, f)
 	}
-	if len(out.Deleted) != 1 || out.Deleted[0].Ref.Name != "a" {
-		t.Errorf("got %d deletions and the hold %v, want a to be deleted", len(out.Deleted), out.Decision.Hold)
+	if err := f.Resource(things).Namespace(namespace).Delete(t.Context(), "b", metav1.DeleteOptions{}); err != nil {
+		t.Fatal(err)
+	}
+	f.restart()
+	out := mustCompose(t, f)
+	if f.Get(things, namespace, "b") == nil || !out.Decision.Hold.Lists(f.Get(things, namespace, "a").GetUID()) || f.password("a") == f.password("b") {
+		t.Errorf("got the hold %v, want a to stay held, and b to be created with its own password", out.Decision.Hold)
+	}
+}
+
+func TestComposeReportsThatARenamedResourceKeepsItsObject(t *testing.T) {
+	f := newFixture(v1.ScopeNamespaced, "make")
+	for i, step := range []struct {
+		revision string
+		warnings int
+	}{{"v1=job", 0}, {"v2=job", 1}, {"v2=job", 0}, {"v3=other", 0}} {
+		f.desiresPasswords(step.revision)
+		out := mustCompose(t, f)
+		if len(out.Results) != step.warnings {
+			t.Fatalf("step %d: got the results %v, want %d", i, out.Results, step.warnings)
+		}
+		for _, r := range out.Results {
+			contains(t, r.Message, "keeps that object. To replace")
+		}
 	}
 }
 

@@ -7,11 +7,15 @@ import (
 	"context"
 	"fmt"
 
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/types"
+
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/crosswatch-io/crosswatch/internal/composer/render"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
+	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
 )
 
 var secretKind = corev1.SchemeGroupVersion.WithKind("Secret")
@@ -30,4 +34,18 @@ func (s *scope) connectionOf(ctx context.Context, o *render.Observation) (map[st
 		return nil, fmt.Errorf("cannot read the connection details of resource %q: %w", o.Name, err)
 	}
 	return data, nil
+}
+
+// secretOfTerminating returns the connection Secret of a terminating object, if that Secret has data.
+// The object may be nil.
+func (s *scope) secretOfTerminating(obj *unstructured.Unstructured) (secret types.NamespacedName) {
+	if obj == nil || obj.GetDeletionTimestamp() == nil {
+		return secret
+	}
+	for _, o := range s.state.Observed {
+		if o.Object.GetUID() == obj.GetUID() && len(o.ConnectionDetails) > 0 {
+			secret, _ = protect.ConnectionSecret(obj)
+		}
+	}
+	return secret
 }

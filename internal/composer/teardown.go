@@ -120,15 +120,6 @@ func (s *scope) removeAll(ctx context.Context, objects []*render.Observation) (f
 	return failure
 }
 
-// obsolete returns the objects to delete. Functions do not receive superseded objects and cannot
-// order their deletion, so those stay until the pipeline of a deleting XR desires nothing.
-func (s *scope) obsolete() []*render.Observation {
-	if s.in.XR.IsDeleting() && len(s.plan.Apply) == 0 {
-		return slices.Concat(s.plan.Delete, s.plan.Superseded)
-	}
-	return s.plan.Delete
-}
-
 func (s *scope) checkFinished(ctx context.Context) (err error) {
 	if s.in.XR.IsDeleting() && s.in.ConfirmEnd != nil && len(s.plan.Apply)+len(s.plan.Delete)+len(s.out.Remaining)+len(s.out.Withheld) == 0 {
 		s.out.Finished, err = s.in.ConfirmEnd(ctx, s.inputs())
@@ -136,8 +127,8 @@ func (s *scope) checkFinished(ctx context.Context) (err error) {
 	return err
 }
 
-// syncGuards corrects the guard labels that no apply has corrected: those of undesired, superseded
-// and orphaned objects, and all of them if the pipeline failed. It adds its errors to failure.
+// syncGuards corrects the guard labels that no apply has corrected: those of undesired and
+// orphaned objects, and all of them if the pipeline failed. It adds its errors to failure.
 func (s *scope) syncGuards(ctx context.Context, failure error) error {
 	for _, o := range s.found {
 		object := s.afterApply(o)

@@ -28,9 +28,6 @@ type node struct {
 	*render.Observation
 
 	parent *node
-	// protectDisplaced sets displacer, and isCompanion if that was the object's class before.
-	displacer   *render.Resource
-	isCompanion bool
 }
 
 // maxTreeSize bounds the references that one reconcile follows, because tenants can write them.
@@ -210,11 +207,11 @@ func (s *scope) readLeaving(ctx context.Context, parent *node, ref dependency.Re
 // awaitsAdoption is false for a child that a prune has detached.
 func awaitsAdoption(parent *unstructured.Unstructured, child *render.Observation) bool {
 	return child.Name != "" && !owns(parent, child.Object) && metav1.GetControllerOfNoCopy(child.Object) == nil &&
-		child.Object.GetAnnotations()[v1.AnnotationSuperseded] != string(parent.GetUID())
+		child.Object.GetAnnotations()[v1.AnnotationDetached] != string(parent.GetUID())
 }
 
 // readRemaining reads only the objects that can affect a hold, and leaves out the XR itself.
-func (s *scope) readRemaining(ctx context.Context, _ *node, ref dependency.Reference) (*render.Observation, error) {
+func (s *scope) readRemaining(ctx context.Context, ref dependency.Reference) (*render.Observation, error) {
 	if !isCustom(ref) || render.IdentityOf(ref) == render.IdentityOf(referenceTo(s.in.XR.Unstructured)) {
 		return nil, nil
 	}

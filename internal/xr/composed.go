@@ -14,7 +14,7 @@ import (
 
 // EverComposed reports whether a pipeline has completed for the XR, or for the XR that it was
 // restored from. It is false for an XR that has been paused or failing since its creation.
-func (x XR) EverComposed() bool { return len(x.AllRefs()) > 0 || x.StatusShowsComposed() }
+func (x XR) EverComposed() bool { return len(x.ResourceRefs()) > 0 || x.StatusShowsComposed() }
 
 // StatusShowsComposed reports whether a completed pipeline set the Ready condition. It is false
 // after a restore without the status, until a pipeline completes again.

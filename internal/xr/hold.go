@@ -53,6 +53,8 @@ type HeldResource struct {
 
 	// ResourceName is the object's key in the desired state of the XR that composed it.
 	ResourceName string `json:"resourceName,omitempty"`
+	// ExternalName is set for a managed resource that has one.
+	ExternalName string `json:"externalName,omitempty"`
 	// Composition is the one that last desired the object.
 	Composition string `json:"composition,omitempty"`
 	// Below is the UID of the undesired XR or claim with which the object would be deleted. It is empty
@@ -71,8 +73,9 @@ type HoldReason string
 // The HoldReasons, in order of precedence.
 const (
 	HoldProtected HoldReason = "Protected"
-	HoldCompanion HoldReason = "Companion"
 	HoldShared    HoldReason = "Shared"
+	// HoldTogether applies to a resource that was omitted together with a protected one.
+	HoldTogether HoldReason = "Together"
 )
 
 // An Effect is the result of a deletion for the data behind an object.

@@ -52,7 +52,6 @@ func (x XR) OmitUserFields(live XR, manager string) {
 	for _, path := range [][]string{
 		{"metadata", "annotations", v1.AnnotationGeneratedNames},
 		{"metadata", "annotations", v1.AnnotationRestoreAfter},
-		{"metadata", "annotations", v1.AnnotationSupersededRefs},
 		x.machinery("resourceRefs"),
 	} {
 		if !reflect.DeepEqual(nestedValue(x.Object, path...), nestedValue(live.Object, path...)) || live.appliedOnlyBy(manager, path) {

@@ -5,11 +5,8 @@ package xr
 
 import (
 	"cmp"
-	"encoding/json"
 	"slices"
 	"strings"
-
-	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 )
 
 // A Ref is an entry of an XR's resourceRefs. Namespace is empty for cluster-scoped resources, and
@@ -62,36 +59,6 @@ func (x XR) HasResourceRefs() bool {
 // SetNoResourceRefs sets an explicit empty list. Omitting the field from an apply would not clear a
 // list that a user also owns.
 func (x XR) SetNoResourceRefs() { x.set([]any{}, x.machinery("resourceRefs")...) }
-
-// maxSupersededRefs keeps the annotation well below the API server's limit. An object beyond it is
-// no longer reported, and stays until its XR is deleted.
-const maxSupersededRefs = 100
-
-// SupersededRefs returns the references to superseded resources. It returns nil if the annotation is
-// absent or malformed.
-func (x XR) SupersededRefs() []Ref {
-	var refs []Ref
-	if raw := x.annotation(v1.AnnotationSupersededRefs); raw == "" || json.Unmarshal([]byte(raw), &refs) != nil {
-		return nil
-	}
-	return refs[:min(len(refs), maxSupersededRefs)]
-}
-
-// SetSupersededRefs records the references. It removes the annotation if there are none.
-func (x XR) SetSupersededRefs(refs []Ref) {
-	items := make([]any, 0, len(refs))
-	for _, ref := range refs[:min(len(refs), maxSupersededRefs)] {
-		items = append(items, ref.fields())
-	}
-	var annotation any
-	if raw, err := json.Marshal(items); err == nil && len(items) > 0 {
-		annotation = string(raw)
-	}
-	x.set(annotation, "metadata", "annotations", v1.AnnotationSupersededRefs)
-}
-
-// AllRefs returns ResourceRefs followed by SupersededRefs.
-func (x XR) AllRefs() []Ref { return append(x.ResourceRefs(), x.SupersededRefs()...) }
 
 func (r Ref) fields() map[string]any {
 	fields := map[string]any{"apiVersion": r.APIVersion, "kind": r.Kind}

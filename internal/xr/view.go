@@ -28,7 +28,7 @@ func View(u *unstructured.Unstructured) map[string]any {
 	delete(trimmed, "managedFields")
 	// Templates often copy an XR's annotations to composed resources, where these would be wrong.
 	for _, hidden := range []string{
-		corev1.LastAppliedConfigAnnotation, v1.AnnotationGeneratedNames, v1.AnnotationRestoreAfter, v1.AnnotationSupersededRefs, v1.AnnotationReselected,
+		corev1.LastAppliedConfigAnnotation, v1.AnnotationGeneratedNames, v1.AnnotationRestoreAfter, v1.AnnotationReselected,
 		v1.AnnotationCopiedFrom, // on a Secret, where it is no change to preview
 	} {
 		annotations, _ := trimmed["annotations"].(map[string]any)

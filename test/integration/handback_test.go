@@ -217,7 +217,7 @@ func TestHandbackDetachesHeldResourcesAndThoseThatNeedThem(t *testing.T) {
 	env.prepare()
 	env.Must(plan.Apply(t.Context()))
 	env.waitFindings()
-	if refs := xr.New(env.Get(x), false).AllRefs(); len(refs) != 1 {
+	if refs := xr.New(env.Get(x), false).ResourceRefs(); len(refs) != 1 {
 		t.Errorf("got references %v, want only the cache", refs)
 	}
 	env.DeleteWithDependents(x)

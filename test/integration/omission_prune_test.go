@@ -23,10 +23,10 @@ func TestDetachedObjectReturnsOnlyToItsOwnXR(t *testing.T) {
 	x := env.start(original, "db")
 	password := env.Field(env.password(), "data")
 	env.desire(x, map[string]any{})
-	id := env.waitHeld(x, "db Protected Destroys", "password Companion Destroys")
+	id := env.waitHeld(x, "db Protected Destroys", "password Together Destroys")
 	env.prune(env.managed("db"), xr.OrphanEntry(id))
 	env.prune(env.password(), xr.OrphanEntry(id))
-	env.prune(x, env.waitHeld(x, "db Protected Orphans", "password Companion Orphans"))
+	env.prune(x, env.waitHeld(x, "db Protected Orphans", "password Together Orphans"))
 	env.Eventually("no references", env.HasField(x, []any{}, "spec", "crossplane", "resourceRefs"))
 
 	other := env.composite("other", map[string]any{"password": env.password().Object})
@@ -45,8 +45,8 @@ func TestCredentialsOutliveThePrunedDatabase(t *testing.T) {
 	x := env.start(map[string]any{"db": env.database("db"), "password": env.password().Object}, "db")
 	secret, unblock := env.Get(env.password()), env.provider.BlockDeletion("db")
 	env.omit("db", "password")
-	env.prune(x, env.waitHeld(x, "db Protected Destroys", "password Companion Destroys"))
-	env.waitHeld(x, "password Companion Destroys")
+	env.prune(x, env.waitHeld(x, "db Protected Destroys", "password Together Destroys"))
+	env.waitHeld(x, "password Together Destroys")
 	env.Reconcile(x)
 	env.expectIntact(secret)
 	if message := env.WaitCondition(x, "DeletionsHeld", "True", "ResourcesProtected"); !strings.Contains(message, "is confirmed") {

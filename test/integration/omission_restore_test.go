@@ -87,7 +87,7 @@ func TestHeldResourcesSurviveARestore(t *testing.T) {
 			}
 			buckets := []string{"generated", "explicit", "inner", "twin"}
 			held := []string{
-				"generated Protected Destroys", "explicit Protected Destroys", "password Companion Destroys",
+				"generated Protected Destroys", "explicit Protected Destroys", "password Together Destroys",
 				"child - Deletes", "inner Protected Destroys", "old Shared Orphans",
 			}
 			x := env.start(original, buckets...)
@@ -132,13 +132,13 @@ func TestCompanionThatIsRestoredBeforeItsDatabaseStays(t *testing.T) {
 	env := newOmissionEnv(t, framework.RestorableKind, "0s")
 	x := env.start(map[string]any{"db": env.database("db"), "password": env.password().Object}, "db")
 	env.omit("db", "password")
-	env.waitHeld(x, "db Protected Destroys", "password Companion Destroys")
+	env.waitHeld(x, "db Protected Destroys", "password Together Destroys")
 	backup := env.backUpAndLose(x, env.password(), env.managed("db"))
 	env.ApproveRestore(env.kind)
 	env.restore(backup[:1])
 	env.WaitReady(x)
 	env.restore(backup[1:])
 	env.expectIntact(backup...)
-	env.waitHeld(x, "db Protected Destroys", "password Companion Destroys")
+	env.waitHeld(x, "db Protected Destroys", "password Together Destroys")
 	env.expectData("db")
 }

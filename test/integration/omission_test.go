@@ -36,7 +36,7 @@ func TestOmittedDatabaseAndPasswordAreHeldUntilTheRevert(t *testing.T) {
 	db, password := env.managed("db"), env.Get(env.password())
 
 	env.omit("db", "password", "grant")
-	id := env.waitHeld(x, "db Protected Destroys", "password Companion Destroys")
+	id := env.waitHeld(x, "db Protected Destroys", "password Together Destroys")
 	env.waitDestroyed("grant") // The grace period is over.
 	env.expectData("db")
 	env.Eventually("a warning event with the ID", func() (bool, string) {
@@ -345,7 +345,7 @@ func TestCompanionIsHeldWithTheDatabaseOfANestedXR(t *testing.T) {
 	x := env.start(all, "db", "grant")
 	password, nested := env.Get(env.password()), env.Object(env.kind, "child")
 	expectHeld := func() string {
-		ids := env.waitHeld(x, "password Companion Destroys", "db Protected Destroys")
+		ids := env.waitHeld(x, "password Together Destroys", "db Protected Destroys")
 		env.expectData("db")
 		env.expectIntact(password)
 		return ids

@@ -35,14 +35,9 @@ const (
 	AnnotationPollInterval = "crossplane.io/poll-interval"
 	// AnnotationCompositionResourceName is the name of a composed resource in the desired state.
 	AnnotationCompositionResourceName = "crossplane.io/composition-resource-name"
-	// AnnotationSuperseded is set by the operator on a composed resource once another object has taken
-	// over its name in the desired state. The value is the XR's UID, so a copy has no effect. The XR
-	// keeps such a resource, and functions do not observe it.
-	AnnotationSuperseded = "crosswatch.io/superseded"
-	// AnnotationSupersededRefs is set on an XR by the operator. It is a JSON list of references to its
-	// superseded resources. They are not in resourceRefs, where Crossplane would delete or overwrite
-	// them after a rollback.
-	AnnotationSupersededRefs = "crosswatch.io/superseded-refs"
+	// AnnotationDetached is set on a composed resource that a prune or a rollback has detached from its XR.
+	// The value is the XR's UID. Only that XR can adopt the object again without an approval.
+	AnnotationDetached = "crosswatch.io/detached"
 	// AnnotationSharedResourceNames is set by the operator on a composed resource that has several
 	// names in the desired state. It is a JSON array of all but the composition resource name.
 	AnnotationSharedResourceNames = "crosswatch.io/shared-resource-names"

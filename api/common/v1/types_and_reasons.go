@@ -18,9 +18,6 @@ const (
 	// TypeDeletionsHeld is True while an XR, or one below it, keeps undesired resources for longer than
 	// the grace period. It is absent otherwise.
 	TypeDeletionsHeld = "DeletionsHeld"
-	// TypeResourcesSuperseded is True while the XR keeps objects whose resource names now desire
-	// other objects, and absent otherwise.
-	TypeResourcesSuperseded = "ResourcesSuperseded"
 	// TypeClaimMissing is True while an XR's claim does not exist or names another XR, and absent
 	// otherwise.
 	TypeClaimMissing = "ClaimMissing"
@@ -110,11 +107,6 @@ const (
 	ReasonResourcesShared = "ResourcesShared"
 	// ReasonResourcesProtected means that the resources hold data, so their deletion needs a confirmation.
 	ReasonResourcesProtected = "ResourcesProtected"
-)
-
-// Reasons for ResourcesSuperseded.
-const (
-	ReasonResourceNameReused = "ResourceNameReused"
 )
 
 // Reasons for ClaimMissing.
@@ -251,7 +243,7 @@ const (
 // IsSystemConditionType reports whether the type is reserved, so that functions cannot set it.
 func IsSystemConditionType(conditionType string) bool {
 	switch conditionType {
-	case TypeSynced, TypeReady, TypeResponsive, TypeDeletionsHeld, TypeResourcesSuperseded, TypeClaimMissing, TypeHealthy, TypeUpToDate,
+	case TypeSynced, TypeReady, TypeResponsive, TypeDeletionsHeld, TypeClaimMissing, TypeHealthy, TypeUpToDate,
 		TypeReconciling, TypeStalled:
 		return true
 	}

@@ -35,7 +35,7 @@ type requirement struct {
 // XRDs, so claims and XRs are recognized by their fields.
 func (b *builder) childReferences(n *node) []queryv1alpha1.ObjectReference {
 	namespace := n.Object.GetNamespace()
-	stored := slices.Concat(xr.New(n.Object, false).ResourceRefs(), xr.New(n.Object, true).AllRefs())
+	stored := slices.Concat(xr.New(n.Object, false).ResourceRefs(), xr.New(n.Object, true).ResourceRefs())
 	if namespace != "" {
 		field := func(name string) string { return n.field("spec", "resourceRef", name) }
 		stored = append(stored, xr.Ref{APIVersion: field("apiVersion"), Kind: field("kind"), Name: field("name")})

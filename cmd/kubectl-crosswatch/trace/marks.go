@@ -38,14 +38,12 @@ func (b *builder) readRules(ctx context.Context) *protect.Rules {
 	return protect.NewRules(policies)
 }
 
-// mark records which children of an XR or claim are protected, held or superseded.
+// mark records which children of an XR or claim are protected or held.
 func (b *builder) mark(ctx context.Context, parent *node, children []*node) {
 	holds := slices.Concat(parent.inherited, xr.New(parent.Object, false).Holds())
 	composition := cmp.Or(xr.New(parent.Object, false).CompositionRef(), xr.New(parent.Object, true).CompositionRef())
 	for _, n := range children {
 		n.inherited, n.Held = holds, heldIn(holds, xr.IDOf(n.Object))
-		by := n.field("metadata", "annotations", v1.AnnotationSuperseded)
-		n.Superseded = by != "" && by == string(parent.Object.GetUID())
 		n.Protected = n.Held != nil && n.Held.Reason == xr.HoldProtected
 		if name := n.field("metadata", "annotations", v1.AnnotationCompositionResourceName); name != "" && !n.Protected {
 			b.rulesOnce.Do(func() { b.rules = b.readRules(ctx) })
@@ -87,9 +85,6 @@ func (n *node) marks() (marks []string) {
 	}
 	if n.Held != nil {
 		marks = append(marks, "held: prune "+strings.ToLower(string(n.Held.Effect))+" it")
-	}
-	if n.Superseded {
-		marks = append(marks, "superseded")
 	}
 	return marks
 }

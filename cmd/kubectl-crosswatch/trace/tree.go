@@ -34,9 +34,8 @@ type node struct {
 	// Rollout is set if a rollout holds the XR back.
 	Rollout *rollout.Hold `json:"rollout,omitempty"`
 
-	Protected  bool  `json:"protected,omitempty"`
-	Held       *held `json:"held,omitempty"`
-	Superseded bool  `json:"superseded,omitempty"`
+	Protected bool  `json:"protected,omitempty"`
+	Held      *held `json:"held,omitempty"`
 	// inherited has the holds that the object's ancestors list.
 	inherited []xr.Hold
 }

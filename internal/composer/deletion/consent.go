@@ -5,7 +5,9 @@ package deletion
 
 import (
 	"cmp"
+	"maps"
 	"slices"
+	"time"
 
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/sets"
@@ -37,9 +39,6 @@ type assessment struct {
 
 	// The remaining fields are set by survey.
 	id string
-	// anyProtected is true if a protected resource is undesired, and anyExempted if one that was held as
-	// protected is now exempt.
-	anyProtected, anyExempted bool
 	// orphaned has the Object.External of each marked or protected object whose effect is Orphans.
 	orphaned sets.Set[string]
 }
@@ -56,6 +55,10 @@ func (a *assessment) under(id string) Decision {
 	for i, c := range a.Candidates {
 		d.Verdicts[i] = a.verdictOn(c)
 	}
+	a.includeTogether(d.Verdicts)
+	for i, c := range a.Candidates {
+		continueRestoredHold(c, &d.Verdicts[i])
+	}
 	a.includeTwins(d.Verdicts)
 	for _, v := range d.Verdicts {
 		if v.NeedsConsent {
@@ -64,6 +67,38 @@ func (a *assessment) under(id string) Decision {
 	}
 	return d
 }
+
+// includeTogether extends a hold to the candidates whose omission started within Input.Window of that of a
+// protected resource. One mistake usually omits a database with its logins, which a revert could not restore.
+func (a *assessment) includeTogether(verdicts []Verdict) {
+	starts := slices.Concat(append(slices.Collect(maps.Values(a.Elsewhere)), a.protectedStarts(verdicts))...)
+	for i, c := range a.Candidates {
+		isTogether := func(start time.Time) bool { return start.Sub(a.startOf(c)).Abs() <= a.Window }
+		if v := &verdicts[i]; !a.Teardown && !v.has(xr.HoldProtected) && !c.isExempt() && slices.ContainsFunc(starts, isTogether) {
+			v.NeedsConsent, v.Resources[0].Reason = true, cmp.Or(v.Resources[0].Reason, xr.HoldTogether)
+		}
+	}
+}
+
+// isExempt reports whether exemptions match the resource, and all that is composed below it.
+func (c Candidate) isExempt() bool {
+	return c.Objects[0].Class == protect.Exempt &&
+		!slices.ContainsFunc(c.Objects, func(o Object) bool { return o.Class != protect.Exempt && o.ResourceName != "" })
+}
+
+func (in Input) startOf(c Candidate) time.Time { return cmp.Or(c.StartedAt, in.Now) }
+
+func (in Input) protectedStarts(verdicts []Verdict) (starts []time.Time) {
+	for i, v := range verdicts {
+		if v.has(xr.HoldProtected) {
+			starts = append(starts, in.startOf(in.Candidates[i]))
+		}
+	}
+	return slices.CompactFunc(starts, time.Time.Equal)
+}
+
+// ProtectedStarts returns the XR's entry for the Input.Elsewhere of the other XRs under its root.
+func ProtectedStarts(in Input) []time.Time { return in.protectedStarts(Decide(in).Verdicts) }
 
 // includeTwins extends a hold to the candidates that share an external resource with it. They wait for
 // the same confirmation, which can orphan that resource only if it names all of them.
@@ -84,11 +119,9 @@ func (a *assessment) includeTwins(verdicts []Verdict) {
 }
 
 func (a *assessment) survey(id string) {
-	a.id, a.anyProtected, a.anyExempted, a.orphaned = id, a.ProtectedElsewhere, false, sets.New[string]()
+	a.id, a.orphaned = id, sets.New[string]()
 	for _, c := range a.Candidates {
 		for _, o := range c.Objects {
-			a.anyProtected = a.anyProtected || a.isProtected(o)
-			a.anyExempted = a.anyExempted || o.Class == protect.Exempt && a.wasHeldAs(o, xr.HoldProtected)
 			if a.isMarked(o) || o.Effect == xr.EffectOrphans && a.isProtected(o) {
 				a.orphaned.Insert(o.External)
 			}
@@ -111,17 +144,14 @@ func (a *assessment) verdictOn(c Candidate) (v Verdict) {
 		v.Resources, v.NeedsConsent = append(v.Resources, r), v.NeedsConsent || r.Reason != "" || a.isMarked(o)
 	}
 	v.NeedsConsent = v.NeedsConsent && !a.Teardown
-	return withRestoredHold(c, v)
+	return v
 }
 
-// withRestoredHold continues a hold whose cause was not restored, or not yet.
-func withRestoredHold(c Candidate, v Verdict) Verdict {
-	if class := c.Objects[0].Class; c.HeldInBackup && !v.NeedsConsent && c.Unknown == "" && class != protect.Exempt {
-		if v.NeedsConsent, v.Resources[0].Reason = true, xr.HoldProtected; class == protect.Companion {
-			v.Resources[0].Reason = xr.HoldCompanion
-		}
+// continueRestoredHold continues a hold whose cause was not restored, or not yet.
+func continueRestoredHold(c Candidate, v *Verdict) {
+	if c.HeldInBackup && !v.NeedsConsent && c.Unknown == "" && c.Objects[0].Class != protect.Exempt {
+		v.NeedsConsent, v.Resources[0].Reason = true, xr.HoldProtected
 	}
-	return v
 }
 
 func (a *assessment) describe(o Object) xr.HeldResource {
@@ -145,8 +175,6 @@ func (a *assessment) reasonFor(o Object, r xr.HeldResource) xr.HoldReason {
 	switch {
 	case a.isProtected(o):
 		return xr.HoldProtected
-	case a.isNeededCompanion(o):
-		return xr.HoldCompanion
 	case r.Shared && (o.Effect == xr.EffectDestroys || a.wasHeldAs(o, xr.HoldShared)):
 		return xr.HoldShared
 	case o.Class != protect.Exempt && r.Effect == xr.EffectDestroys && a.listed[o.UID].Effect == xr.EffectOrphans:
@@ -157,10 +185,6 @@ func (a *assessment) reasonFor(o Object, r xr.HeldResource) xr.HoldReason {
 
 func (a *assessment) isProtected(o Object) bool {
 	return o.Class == protect.Protected || o.Class != protect.Exempt && a.wasHeldAs(o, xr.HoldProtected)
-}
-
-func (a *assessment) isNeededCompanion(o Object) bool {
-	return o.Class == protect.Companion && (a.anyProtected || a.wasHeldAs(o, xr.HoldCompanion) && !a.anyExempted)
 }
 
 func (a *assessment) wasHeldAs(o Object, reason xr.HoldReason) bool {

@@ -7,7 +7,9 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"time"
 
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/crosswatch-io/crosswatch/internal/xr"
@@ -44,6 +46,8 @@ type Object struct {
 	External string
 	// Prune has the entries of the object's prune annotation.
 	Prune []string
+	// Replaced is true if its resource name desires another kind.
+	Replaced bool
 	// Using and Used are the objects of a Usage, as "Kind/name".
 	Using, Used string
 }
@@ -56,6 +60,8 @@ type Candidate struct {
 	Unknown string
 	// HeldInBackup is true if the resource was restored without the status that listed it as held.
 	HeldInBackup bool
+	// StartedAt is the stored start of the omission, or zero if none is stored yet.
+	StartedAt time.Time
 
 	InGracePeriod bool
 	// Incomplete is set if the pipeline might desire the resource, given all of its inputs.
@@ -70,12 +76,18 @@ type Input struct {
 
 	// Remaining has the Object.External of the other managed resources under the same root XR.
 	Remaining sets.Set[string]
-	// ProtectedElsewhere is true if another XR under the same root holds a protected resource.
-	ProtectedElsewhere bool
-	// These are causes of holds, or empty. Uncomposed is set if another XR under the same root has never
-	// composed its resources, which may become twins. Outdated is set if one has yet to run its pipeline
-	// for its present spec, which may omit a protected resource.
-	Uncomposed, Outdated string
+	// Uncomposed is the cause of a hold, or empty. It is set if another XR under the same root has never
+	// composed its resources, which may become twins.
+	Uncomposed string
+
+	// Now is the start of the omissions that have none.
+	Now time.Time
+	// Root is the UID of the root XR, and Window the longest grace period under it.
+	Root   types.UID
+	Window time.Duration
+	// Elsewhere has the starts of the omissions of protected resources, by the UID of the other XR under
+	// that root.
+	Elsewhere map[types.UID][]time.Time
 
 	// Previous is the result of the last decision, or nil. Reverted is true if one of its resources is
 	// desired again.
@@ -95,6 +107,10 @@ type Verdict struct {
 	Resources []xr.HeldResource
 	// NeedsConsent is true if Decision.Hold lists the Resources, also once it is confirmed.
 	NeedsConsent bool
+	// Released is true if the resource has just left the Hold. The caller must restart its grace period.
+	Released bool
+	// StartedAt is the start of the omission, which the caller must store.
+	StartedAt time.Time
 }
 
 // IsDue reports whether the resource may be deleted now.
@@ -113,6 +129,8 @@ type Decision struct {
 	Hold *xr.Hold
 	// Confirmed is true if a user has confirmed the Hold.
 	Confirmed bool
+	// Replaces is true if another object may have taken over the external resource of one in the Hold.
+	Replaces bool
 }
 
 // MaxListed limits the resources of an xr.Hold, so that the status of an XR stays writable.
@@ -127,28 +145,23 @@ func Decide(in Input) Decision {
 	}
 	d.Confirmed = d.Hold != nil && slices.Contains(in.Confirmed, d.Hold.ID)
 	for i, c := range in.Candidates {
-		if d.Verdicts[i].NeedsConsent {
-			c.Unknown = cmp.Or(c.Unknown, unlisted)
-		} else if !c.InGracePeriod { // Other XRs usually catch up within it, which is not worth a condition.
-			c.Unknown = cmp.Or(c.Unknown, in.awaitedBy(c))
+		v := &d.Verdicts[i]
+		v.StartedAt, v.Released = in.startOf(c), !v.NeedsConsent && !in.Teardown && in.Previous.Lists(c.Objects[0].UID)
+		c.InGracePeriod = c.InGracePeriod || v.Released
+		if v.NeedsConsent {
+			c.Unknown, d.Replaces = cmp.Or(c.Unknown, unlisted), d.Replaces || c.Objects[0].Replaced || v.isShared()
+		} else if !c.InGracePeriod && slices.ContainsFunc(c.Objects, mayBecomeShared) {
+			// Other XRs usually catch up within the grace period, which is not worth a condition.
+			c.Unknown = cmp.Or(c.Unknown, in.Uncomposed)
 		}
-		d.Verdicts[i].Holds = holdsOf(c, d.Verdicts[i], d.Confirmed)
+		v.Holds = holdsOf(c, *v, d.Confirmed)
 	}
-	holdTogether(in.Candidates, d.Verdicts)
+	spreadHolds(in.Candidates, d.Verdicts)
 	return d
 }
 
-// awaitedBy returns a cause if the next reconcile of another XR may make the candidate need consent.
-func (in Input) awaitedBy(c Candidate) (cause string) {
-	for _, o := range c.Objects {
-		switch {
-		case o.Class == protect.Companion:
-			cause = cmp.Or(cause, in.Uncomposed, in.Outdated)
-		case o.External != "" && o.Effect == xr.EffectDestroys && o.Class != protect.Exempt:
-			cause = cmp.Or(cause, in.Uncomposed)
-		}
-	}
-	return cause
+func mayBecomeShared(o Object) bool {
+	return o.External != "" && o.Effect == xr.EffectDestroys && o.Class != protect.Exempt
 }
 
 // unchangedHold returns the previous hold, under a new ID after a revert.
@@ -165,7 +178,7 @@ func (in Input) unchangedHold() *xr.Hold {
 // holdsOf is the ordered list of holds.
 func holdsOf(c Candidate, v Verdict, confirmed bool) (holds []Hold) {
 	unconfirmed, incomplete := v.NeedsConsent && !confirmed, cmp.Or(c.Incomplete, c.Unknown)
-	shared := slices.ContainsFunc(v.Resources, func(r xr.HeldResource) bool { return r.Shared })
+	shared := v.isShared()
 	for _, rule := range []struct {
 		hold    Hold
 		applies bool
@@ -182,13 +195,17 @@ func holdsOf(c Candidate, v Verdict, confirmed bool) (holds []Hold) {
 	return holds
 }
 
+func (v Verdict) isShared() bool {
+	return slices.ContainsFunc(v.Resources, func(r xr.HeldResource) bool { return r.Shared })
+}
+
 func (v Verdict) has(reason xr.HoldReason) bool {
 	return slices.ContainsFunc(v.Resources, func(r xr.HeldResource) bool { return r.Reason == reason })
 }
 
-// holdTogether gives a candidate the holds of another one that its deletion would harm, or would have
+// spreadHolds gives a candidate the holds of another one that its deletion would harm, or would have
 // to wait for.
-func holdTogether(candidates []Candidate, verdicts []Verdict) {
+func spreadHolds(candidates []Candidate, verdicts []Verdict) {
 	kept := map[link][]Hold{}
 	for changed := true; changed; {
 		for i, c := range candidates {
@@ -208,26 +225,23 @@ func holdTogether(candidates []Candidate, verdicts []Verdict) {
 }
 
 // A link connects a held candidate to others. One field is set.
-type link struct {
-	external, using, used string
-	companion             bool
-}
+type link struct{ external, using, used string }
 
 func keeps(c Candidate, v Verdict) []link {
 	if v.IsDue() {
 		return nil
 	}
-	links := make([]link, 0, 3*len(c.Objects)+1)
+	links := make([]link, 0, 3*len(c.Objects))
 	for _, o := range c.Objects {
 		links = append(links, link{external: o.External}, link{using: o.String()}, link{used: o.Used})
 	}
-	return append(links, link{companion: v.has(xr.HoldProtected) || c.Unknown != ""})
+	return links
 }
 
 func waitsFor(c Candidate) []link {
-	links := make([]link, 0, 4*len(c.Objects))
+	links := make([]link, 0, 3*len(c.Objects))
 	for _, o := range c.Objects {
-		links = append(links, link{external: o.External}, link{using: o.Using}, link{used: o.String()}, link{companion: o.Class == protect.Companion})
+		links = append(links, link{external: o.External}, link{using: o.Using}, link{used: o.String()})
 	}
 	return links
 }

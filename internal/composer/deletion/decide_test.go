@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+	"time"
 
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/sets"
@@ -30,8 +31,26 @@ func candidate(name string, class protect.Class, options ...option) Candidate {
 }
 
 func database(options ...option) Candidate { return candidate("db", protect.Protected, options...) }
-func password(options ...option) Candidate { return candidate("pw", protect.Companion, options...) }
-func cache(options ...option) Candidate    { return candidate("cache", protect.Unprotected, options...) }
+func password(options ...option) Candidate { return candidate("pw", protect.Unprotected, options...) }
+
+// cache is omitted on its own, long after the other candidates.
+func cache(options ...option) Candidate {
+	return candidate("cache", protect.Unprotected, append(options, startedAt(time.Hour))...)
+}
+
+func startedAt(offset time.Duration) option {
+	return func(c *Candidate) { c.StartedAt = time.Time{}.Add(offset) }
+}
+
+func within(window time.Duration, in Input) Input {
+	in.Window = window
+	return in
+}
+
+func withProtectedElsewhere(in Input) Input {
+	in.Elsewhere = map[types.UID][]time.Time{"other": {{}}}
+	return in
+}
 
 func nested(below ...Candidate) Candidate {
 	c := candidate("nested", protect.Unprotected)
@@ -84,30 +103,33 @@ func summarize(d Decision) string {
 }
 
 func TestHolds(t *testing.T) {
-	usage := candidate("usage", protect.Unprotected, func(c *Candidate) { c.Objects[0].Using, c.Objects[0].Used = "Thing/db", "Thing/cache" })
+	usage := candidate("usage", protect.Unprotected, startedAt(time.Hour), func(c *Candidate) { c.Objects[0].Using, c.Objects[0].Used = "Thing/db", "Thing/cache" })
 	for name, tc := range map[string]struct {
 		in   Input
 		want string
 	}{
-		"unprotected":           {omitting(cache()), "due"},
-		"all, in order":         {withTwin(omitting(database(waiting, incomplete, external))), "grace+incomplete+shared+protected,ID=new,db=Orphans"},
-		"protected and orphans": {omitting(database(orphaning)), "protected,ID=new,db=Orphans"},
-		"companion":             {omitting(database(), password(), cache()), "protected,protected,due,ID=new,db=Destroys,pw=Destroys"},
-		"companion alone":       {omitting(password()), "due"},
-		"companion of a nested": {Input{Candidates: []Candidate{password()}, ProtectedElsewhere: true}, "protected,ID=new,pw=Destroys"},
-		"companion of unknown":  {omitting(cache(unknown), password()), "incomplete,incomplete"},
-		"shared":                {withTwin(omitting(cache(external))), "shared,ID=new,cache=Orphans"},
-		"shared and exempt":     {withTwin(omitting(cache(external, exempt))), "shared,ID=new,cache=Orphans"},
-		"shared but orphans":    {withTwin(omitting(cache(external, orphaning))), "due"},
-		"twin of a held one":    {omitting(cache(external), database(external)), "protected,protected,ID=new,cache=Destroys,db=Destroys"},
-		"twin of an orphan":     {omitting(cache(external), database(external, orphaning)), "shared,protected,ID=new,cache=Orphans,db=Orphans"},
-		"nested":                {omitting(nested(cache(), database())), "protected,ID=new,nested=Deletes,cache=Destroys,db=Destroys"},
-		"nested without data":   {omitting(nested(cache(), password())), "due"},
-		"Usage of a held one":   {omitting(cache(), usage, database()), "protected,protected,protected,ID=new,db=Destroys"},
-		"restored":              {omitting(cache(func(c *Candidate) { c.HeldInBackup = true })), "protected,ID=new,cache=Destroys"},
-		"XR yet to compose":     {Input{Candidates: []Candidate{cache(external), password(), candidate("app", protect.Unprotected)}, Uncomposed: "cause"}, "incomplete,incomplete,due"},
-		"XR yet to catch up":    {Input{Candidates: []Candidate{cache(external), password()}, Outdated: "cause"}, "due,incomplete"},
-		"teardown":              {withTwin(Input{Teardown: true, Candidates: []Candidate{database(external), password(incomplete)}}), "due,incomplete"},
+		"unprotected":            {omitting(cache()), "due"},
+		"all, in order":          {withTwin(omitting(database(waiting, incomplete, external))), "grace+incomplete+shared+protected,ID=new,db=Orphans"},
+		"protected and orphans":  {omitting(database(orphaning)), "protected,ID=new,db=Orphans"},
+		"omitted together":       {omitting(database(), password(), cache()), "protected,protected,due,ID=new,db=Destroys,pw=Destroys"},
+		"omitted alone":          {omitting(password()), "due"},
+		"at the window's ends":   {within(10, omitting(password(startedAt(1)), database(startedAt(11)), candidate("role", protect.Unprotected, startedAt(21)))), "protected,protected,protected,ID=new,pw=Destroys,db=Destroys,role=Destroys"},
+		"outside the window":     {within(9, omitting(password(startedAt(1)), database(startedAt(11)), candidate("role", protect.Unprotected, startedAt(21)))), "due,protected,due,ID=new,db=Destroys"},
+		"together with a member": {within(10, omitting(database(), password(startedAt(10)), candidate("role", protect.Unprotected, startedAt(20)))), "protected,protected,due,ID=new,db=Destroys,pw=Destroys"},
+		"together but exempt":    {omitting(database(), password(exempt)), "protected,due,ID=new,db=Destroys"},
+		"together across XRs":    {withProtectedElsewhere(omitting(password(), cache())), "protected,due,ID=new,pw=Destroys"},
+		"together with a nested": {omitting(nested(database()), password()), "protected,protected,ID=new,nested=Deletes,db=Destroys,pw=Destroys"},
+		"shared":                 {withTwin(omitting(cache(external))), "shared,ID=new,cache=Orphans"},
+		"shared and exempt":      {withTwin(omitting(cache(external, exempt))), "shared,ID=new,cache=Orphans"},
+		"shared but orphans":     {withTwin(omitting(cache(external, orphaning))), "due"},
+		"twin of a held one":     {omitting(cache(external), database(external)), "protected,protected,ID=new,cache=Destroys,db=Destroys"},
+		"twin of an orphan":      {omitting(cache(external), database(external, orphaning)), "shared,protected,ID=new,cache=Orphans,db=Orphans"},
+		"nested":                 {omitting(nested(cache(), database())), "protected,ID=new,nested=Deletes,cache=Destroys,db=Destroys"},
+		"nested without data":    {omitting(nested(cache(), password())), "due"},
+		"Usage of a held one":    {omitting(cache(), usage, database()), "protected,protected,protected,ID=new,db=Destroys"},
+		"restored":               {omitting(cache(func(c *Candidate) { c.HeldInBackup = true })), "protected,ID=new,cache=Destroys"},
+		"XR yet to compose":      {Input{Candidates: []Candidate{cache(external), password(), candidate("app", protect.Unprotected)}, Uncomposed: "cause"}, "incomplete,due,due"},
+		"teardown":               {withProtectedElsewhere(withTwin(Input{Teardown: true, Candidates: []Candidate{database(external), password()}})), "due,due"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			tc.in.Next.ID = "new"
@@ -129,15 +151,17 @@ func TestHowAHoldEnds(t *testing.T) {
 		"wrong ID":              {one, Input{Candidates: one.Candidates, Confirmed: []string{"other"}}, "protected,ID=old,db=Destroys"},
 		"ID of an ended hold":   {omitting(), confirming(one), "protected,ID=new,db=Destroys"},
 		"interrupted prune":     {both, confirming(omitting(password())), "due,ID=old,pw=Destroys"},
-		"confirmed, incomplete": {both, confirming(omitting(database(incomplete), password())), "incomplete,incomplete,ID=old,db=Destroys,pw=Destroys"},
-		"partly reverted":       {both, confirming(Input{Candidates: []Candidate{password()}, Reverted: true}), "protected,ID=new,pw=Destroys"},
+		"partly reverted":       {both, confirming(Input{Candidates: []Candidate{password()}, Reverted: true}), "grace"},
 		"more is omitted":       {one, confirming(both), "protected,protected,ID=new,db=Destroys,pw=Destroys"},
 		"no longer orphans":     {omitting(database(orphaning)), confirming(one), "protected,ID=new,db=Destroys"},
 		"marked":                {one, confirming(omitting(database(marked))), "due,ID=old,db=Orphans"},
 		"mark of an ended hold": {omitting(), omitting(database(marked)), "protected,ID=new,db=Destroys"},
 		"twin disappears":       {twin, confirming(omitting(cache(external))), "protected,ID=new,cache=Destroys"},
 		"policy disappears":     {one, omitting(candidate("db", protect.Unprotected)), "protected,ID=old,db=Destroys"},
-		"exempted":              {both, omitting(database(exempt), password()), "due,due"},
+		"exempted":              {both, omitting(database(exempt), password()), "grace,grace"},
+		"later omission":        {both, confirming(omitting(database(), password(), cache())), "due,due,due,ID=old,db=Destroys,pw=Destroys"},
+		"reverted elsewhere":    {withProtectedElsewhere(omitting(password())), omitting(password()), "grace"},
+		"unreadable elsewhere":  {withProtectedElsewhere(omitting(password())), omitting(password(unknown)), "incomplete+protected,ID=old,pw=Destroys"},
 		"unreadable":            {twin, confirming(omitting(cache(external, unknown))), "incomplete,ID=old,cache=Orphans"},
 		"more below a nested": {omitting(nested(database())), confirming(omitting(nested(database(), cache()))),
 			"protected,ID=new,nested=Deletes,db=Destroys,cache=Destroys"},
@@ -159,5 +183,24 @@ func TestHoldThatIsTooLargeToListStaysHeld(t *testing.T) {
 	}
 	if d := Decide(in); d.Hold != nil || slices.ContainsFunc(d.Verdicts, Verdict.IsDue) || len(d.Causes()) != 1 {
 		t.Errorf("got the hold %v and the causes %q, want all deletions held for one cause", d.Hold, d.Causes())
+	}
+}
+
+func TestInstructions(t *testing.T) {
+	named := func(c *Candidate) { c.Objects[0].ResourceName, c.Objects[0].ExternalName = "data", "orders" }
+	replaced := func(c *Candidate) { c.Objects[0].Replaced = true }
+	for name, tc := range map[string]struct {
+		in   Input
+		want string
+	}{
+		"external name": {omitting(database(named)), `destroys Thing/db (resource "data", external name "orders")`},
+		"access":        {omitting(database(), password()), "any access that they grant stays in effect: Thing/pw"},
+		"omitted":       {omitting(database(), password()), "confirm it with `kubectl crosswatch prune` or"},
+		"shared member": {withTwin(omitting(database(), password(external))), "run `kubectl crosswatch prune --orphan`"},
+		"another kind":  {omitting(database(replaced)), "run `kubectl crosswatch prune --orphan`"},
+	} {
+		if got := Decide(tc.in).Instructions(); !strings.Contains(got, tc.want) {
+			t.Errorf("%s: got %q, want it to contain %q", name, got, tc.want)
+		}
 	}
 }

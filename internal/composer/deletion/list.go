@@ -33,7 +33,6 @@ type Listing struct {
 	Decision Decision
 	// Remaining has the XR's composed resources that are neither deleted nor terminating.
 	Remaining   []*unstructured.Unstructured
-	Now         time.Time
 	GracePeriod time.Duration
 }
 
@@ -56,7 +55,7 @@ func (l Listing) Deletions() []xr.Deletion {
 	var open, done []xr.Deletion
 	for _, v := range l.Decision.Verdicts {
 		d := l.Decision.describe(v)
-		d.StartedAt = cmp.Or(own[d.UID].StartedAt, metav1.NewMicroTime(l.Now))
+		d.StartedAt = cmp.Or(own[d.UID].StartedAt, metav1.NewMicroTime(v.StartedAt))
 		d.DueAt = metav1.NewMicroTime(d.StartedAt.Add(l.GracePeriod))
 		if own[d.UID] = d; remaining.Has(d.UID) {
 			open = append(open, d)

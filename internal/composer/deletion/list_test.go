@@ -41,10 +41,13 @@ func describeAll(deletions []xr.Deletion) (lines []string) {
 
 func TestListingFollowsEachDeletionFromItsStart(t *testing.T) {
 	t.Parallel()
-	l := Listing{GracePeriod: 10 * time.Second}
+	l, now := Listing{GracePeriod: 10 * time.Second}, time.Unix(0, 0)
 	step := func(verdicts []Verdict, remaining []string, want ...string) {
 		t.Helper()
-		l.Now, l.Decision, l.Remaining = time.Unix(max(0, l.Now.Unix())+100, 0), Decision{Verdicts: verdicts}, nil
+		now, l.Decision, l.Remaining = now.Add(100*time.Second), Decision{Verdicts: verdicts}, nil
+		for i := range verdicts {
+			verdicts[i].StartedAt = now
+		}
 		for _, name := range remaining {
 			l.Remaining = append(l.Remaining, remainingObject(name))
 		}

@@ -60,42 +60,59 @@ func (d Decision) Causes() []string {
 // truncated.
 func (d Decision) Instructions() string {
 	hold, names := d.Hold, map[xr.Effect][]string{}
-	var nested []string
+	var nested, together []string
 	for i, r := range hold.Resources {
 		if r.Below != "" && hold.Resources[i-1].UID == r.Below {
 			nested = append(nested, hold.Resources[i-1].String())
 		}
+		if r.Reason == xr.HoldTogether {
+			together = append(together, r.String())
+		}
 	}
 	// The objects that cause the hold must not be among those that a long list only counts.
-	for _, reason := range []xr.HoldReason{xr.HoldProtected, xr.HoldShared, xr.HoldCompanion, ""} {
+	for _, reason := range []xr.HoldReason{xr.HoldProtected, xr.HoldShared, xr.HoldTogether, ""} {
 		for _, r := range hold.Resources {
 			if r.Reason == reason {
 				names[r.Effect] = append(names[r.Effect], nameOf(r))
 			}
 		}
 	}
-	sentences := []string{fmt.Sprintf("The pipeline no longer desires resources that may hold data. Revert the change, or confirm it with "+
-		"`kubectl crosswatch prune` or the annotation %s=%s on this object", v1.AnnotationPrune, hold.ID)}
-	if d.Confirmed {
-		sentences[0] = fmt.Sprintf("Hold %s is confirmed, and its deletions are in progress. If this persists, check the Synced and Healthy conditions", hold.ID)
-	}
-	for _, effect := range []xr.Effect{xr.EffectDestroys, xr.EffectOrphans, xr.EffectDeletes} {
-		if len(names[effect]) > 0 {
-			sentences = append(sentences, fmt.Sprintf("A confirmation %s %s", strings.ToLower(string(effect)), event.JoinNames(names[effect], maxNames)))
+	sentences := []string{d.advice()}
+	add := func(format string, names []string) {
+		if len(names) > 0 {
+			sentences = append(sentences, fmt.Sprintf(format, event.JoinNames(names, maxNames)))
 		}
 	}
-	if len(nested) > 0 {
-		sentences = append(sentences, fmt.Sprintf("Until then, everything below %s stays", event.JoinNames(nested, maxNames)))
-	}
+	add("A confirmation destroys %s", names[xr.EffectDestroys])
+	add("A confirmation orphans %s", names[xr.EffectOrphans])
+	add("A confirmation deletes %s", names[xr.EffectDeletes])
+	add("Until then, everything below %s stays", nested)
+	add("These were omitted together with a protected resource, and any access that they grant stays in effect: %s", together)
 	return strings.Join(sentences, ". ")
 }
 
-func nameOf(r xr.HeldResource) string {
+func (d Decision) advice() string {
 	switch {
-	case r.ResourceName == "":
-		return r.String()
-	case r.Shared:
-		return fmt.Sprintf("%s (resource %q, shared with another managed resource)", r, r.ResourceName)
+	case d.Confirmed:
+		return fmt.Sprintf("Hold %s is confirmed, and its deletions are in progress. If this persists, check the Synced and Healthy conditions", d.Hold.ID)
+	case d.Replaces:
+		return fmt.Sprintf("The pipeline has replaced resources that may hold data. Revert the change, or run `kubectl crosswatch prune --orphan`, "+
+			"which destroys nothing that their successors use. The annotation %s=%s on this object is a confirmation without --orphan", v1.AnnotationPrune, d.Hold.ID)
 	}
-	return fmt.Sprintf("%s (resource %q)", r, r.ResourceName)
+	return fmt.Sprintf("The pipeline no longer desires resources that may hold data. Revert the change, or confirm it with "+
+		"`kubectl crosswatch prune` or the annotation %s=%s on this object", v1.AnnotationPrune, d.Hold.ID)
+}
+
+func nameOf(r xr.HeldResource) string {
+	if r.ResourceName == "" {
+		return r.String()
+	}
+	details := fmt.Sprintf("resource %q", r.ResourceName)
+	if r.ExternalName != "" {
+		details += fmt.Sprintf(", external name %q", r.ExternalName)
+	}
+	if r.Shared {
+		details += ", shared with another managed resource"
+	}
+	return fmt.Sprintf("%s (%s)", r, details)
 }

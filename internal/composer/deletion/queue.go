@@ -136,6 +136,13 @@ func (q *Queue) Update(undesired []types.UID, revision string) {
 	q.stalled, q.interrupted = q.stalled && len(undesired) > 0, false
 }
 
+// Restart gives an object of the last Update a new grace period.
+func (q *Queue) Restart(uid types.UID) {
+	if p := q.pending[uid]; p != nil {
+		p.since, p.New = q.clock.Now(), true
+	}
+}
+
 // Revision returns the revision of the last Update, or "".
 func (q *Queue) Revision() string { return q.revision }
 

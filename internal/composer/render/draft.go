@@ -34,16 +34,13 @@ type Resource struct {
 	// Err is the error of the ScopeLookup. If it is set, the resource must not be applied.
 	Err error
 	// Conflict is set if another resource desires other content for the same object. The resource
-	// must then not be applied, because the two would overwrite each other forever. It is also set
-	// while an object that the resource displaces cannot be marked as held.
+	// must then not be applied, because the two would overwrite each other forever.
 	Conflict error
 	// SameAs is the equal resource that is applied in place of this one, or nil.
 	SameAs *Resource
 
 	// generated is true if the pipeline did not name the object.
 	generated bool
-	// exact is true if the pipeline named the object, and no observed name has overruled that.
-	exact bool
 }
 
 // Status is the desired status of an XR.

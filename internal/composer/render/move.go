@@ -259,7 +259,7 @@ func (s *State) DerivesNameOf(object *unstructured.Unstructured) bool {
 	return slices.ContainsFunc(append(o.FormerNames(), o.storedName()), func(name string) bool { return s.Derives(name, object.GetName()) })
 }
 
-func (o *Observation) holdsName() bool { return !o.Superseded && !xr.New(o.Object, false).IsDeleting() }
+func (o *Observation) holdsName() bool { return !o.Shadowed && !xr.New(o.Object, false).IsDeleting() }
 
 func (o *Observation) storedName() string {
 	name, _, _ := unstructured.NestedString(o.Object.Object, "metadata", "annotations", v1.AnnotationCompositionResourceName)
@@ -279,6 +279,11 @@ func (d *Draft) recordMoves() error {
 		for i, res := range group {
 			present[i] = res.Name
 		}
+		if len(group) > 0 && d.desired[o.Name] == nil && !o.HasName(group[0].Name) {
+			// Crossplane deletes the object and creates it again, which is how some platforms run a Job again.
+			d.warn(ReasonRenameIgnored, "resource %q names %s, which was resource %q, so the XR keeps that object. "+
+				"To replace an object, change its resource name and its metadata.name together, or delete it", group[0].Name, o.Ref, o.Name)
+		}
 		left := o.Name
 		if o.FoundAs != "" {
 			left = o.Object.GetAnnotations()[v1.AnnotationCompositionResourceName]
@@ -291,21 +296,6 @@ func (d *Draft) recordMoves() error {
 			if err := res.setList(v1.AnnotationFormerResourceNames, former); err != nil {
 				return err
 			}
-		}
-	}
-	return nil
-}
-
-// Displacer returns a resource by which the pipeline may mean the undesired object, or nil. The object left
-// that resource name and has not moved back, although a revert can give it no metadata.name, or one that was
-// ignored before. Only a resource that names another existing object rules that out, as in a numbered list.
-// If the object is already held, that other object may have been created in its place.
-func (d *Draft) Displacer(o *Observation, isHeld bool) *Resource {
-	former := o.FormerNames()
-	for _, res := range d.Resources {
-		if slices.Contains(former, res.Name) && res.Ref.GVK.GroupKind() == o.Ref.GVK.GroupKind() &&
-			(isHeld || !res.exact || d.state.ObservedAt(res.Ref) == nil) {
-			return res
 		}
 	}
 	return nil

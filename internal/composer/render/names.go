@@ -163,7 +163,7 @@ func (d *Draft) awaitingAdoption() map[string]dependency.Reference {
 	unowned := d.state.awaitingRestore()
 	recorded := map[string]string{}
 	for _, o := range d.state.Observed {
-		if d.state.Controls(o.Object) || o.Restored || d.state.IsSuperseded(o.Object) {
+		if d.state.Controls(o.Object) || o.Restored || d.state.HasDetached(o.Object) {
 			continue
 		}
 		unowned = append(unowned, o.Ref)

@@ -20,17 +20,11 @@ import (
 type Plan struct {
 	// Apply lists the desired resources by name, including those that are up to date.
 	Apply []*Resource
-	// Delete lists the XR's objects of which the pipeline desires neither the resource name nor the
-	// object itself. Some may be terminating already.
+	// Delete lists the XR's objects that no desired resource matches. Some may be terminating already.
 	Delete []*Observation
-	// Superseded lists the XR's objects whose resource name desires, or has desired, another object.
-	// They are never deleted: that object may be a typo, or manage the same external resource.
-	Superseded []*Observation
 
-	// These must be written to the XR before any resource is applied. SupersededRefs has the objects
-	// that are marked as superseded, and Refs all others.
+	// These must be written to the XR before any resource is applied.
 	Refs           []xr.Ref
-	SupersededRefs []xr.Ref
 	GeneratedNames map[string]string
 	RestoreAfter   []string
 
@@ -66,11 +60,7 @@ func (d *Draft) Plan() (*Plan, error) {
 		if desired[IdentityOf(o.Ref)] || !d.state.Controls(o.Object) && !o.Restored {
 			continue
 		}
-		if d.isSuperseded(o) {
-			plan.Superseded = append(plan.Superseded, o)
-		} else {
-			plan.Delete = append(plan.Delete, o)
-		}
+		plan.Delete = append(plan.Delete, o)
 		plan.Dependencies = append(plan.Dependencies, o.Ref)
 		present = append(present, o.Ref)
 	}
@@ -79,30 +69,8 @@ func (d *Draft) Plan() (*Plan, error) {
 
 	retained := slices.Collect(maps.Values(awaiting))
 	plan.Dependencies = append(plan.Dependencies, retained...)
-	plan.Refs, plan.SupersededRefs = d.splitSuperseded(d.references(slices.Concat(present, d.unwatchedRefs(), retained)), desired)
+	plan.Refs = d.references(slices.Concat(present, d.unwatchedRefs(), retained))
 	return plan, nil
-}
-
-// splitSuperseded separates the references to undesired objects that are marked as superseded, or
-// that a reselection keeps. Crossplane would delete them after a rollback if they were in resourceRefs.
-// The reference to an object that cannot be observed stays where it is.
-func (d *Draft) splitSuperseded(refs []xr.Ref, desired map[Identity]bool) (current, superseded []xr.Ref) {
-	marked := map[Identity]bool{}
-	for _, ref := range d.state.XR.SupersededRefs() {
-		marked[IdentityOf(d.state.referenceTo(ref))] = true
-	}
-	for _, o := range d.state.Observed {
-		marked[IdentityOf(o.Ref)] = d.state.IsSuperseded(o.Object) || d.state.XR.IsReselected()
-	}
-	current = refs[:0]
-	for _, ref := range refs {
-		if id := IdentityOf(d.state.referenceTo(ref)); marked[id] && !desired[id] {
-			superseded = append(superseded, ref)
-		} else {
-			current = append(current, ref)
-		}
-	}
-	return current, superseded
 }
 
 // obsoleteUnverified returns the unverified objects to delete. There are none unless everything is
@@ -112,7 +80,7 @@ func (d *Draft) obsoleteUnverified(desired map[Identity]bool) []*Observation {
 		return nil
 	}
 	return slices.DeleteFunc(slices.Clone(d.state.Unverified), func(o *Observation) bool {
-		return desired[IdentityOf(o.Ref)] || d.isSuperseded(o)
+		return desired[IdentityOf(o.Ref)] || d.DesiresName(o)
 	})
 }
 
@@ -125,16 +93,14 @@ func (d *Draft) IsReady() bool {
 	return !slices.ContainsFunc(d.Resources, func(res *Resource) bool { return !res.Ready })
 }
 
-// isSuperseded also accepts the mark of a restored object, which has the XR's former UID.
-func (d *Draft) isSuperseded(o *Observation) bool {
-	return d.state.IsSuperseded(o.Object) || d.desiresName(o) || o.Restored && o.Object.GetAnnotations()[v1.AnnotationSuperseded] != ""
+// DesiresName reports whether the pipeline desires anything under one of the object's resource names.
+func (d *Draft) DesiresName(o *Observation) bool {
+	return slices.ContainsFunc(append(o.sharedNames(), o.Name), func(name string) bool { return d.desired[name] != nil })
 }
 
-func (d *Draft) desiresName(o *Observation) bool {
-	return slices.ContainsFunc(append(o.sharedNames(), o.Name), func(name string) bool {
-		_, ok := d.desired[name]
-		return ok
-	})
+// ChangesKind reports whether the pipeline desires another kind under one of the object's resource names.
+func (d *Draft) ChangesKind(o *Observation) bool {
+	return slices.ContainsFunc(append(o.sharedNames(), o.Name), func(name string) bool { return d.desired[name] != nil && !isKindOf(o, d.desired[name]) })
 }
 
 // references returns the XR's resourceRefs, sorted and deduplicated.

@@ -85,8 +85,8 @@ func (d *Draft) counterpart(name string, object *unstructured.Unstructured, obse
 		return observed
 	}
 	for _, o := range d.state.Observed {
-		// A superseded object with another name holds other data, and must not be overwritten.
-		isOther := o.Superseded && object.GetName() != "" && object.GetName() != o.Ref.Name
+		// A shadowed object with another name holds other data, and must not be overwritten.
+		isOther := o.Shadowed && object.GetName() != "" && object.GetName() != o.Ref.Name
 		if o.Name == name && o.Ref.GVK.GroupKind() == kind && o.Object.GetDeletionTimestamp() == nil && !isOther {
 			return o
 		}
@@ -113,11 +113,10 @@ func (d *Draft) renderOne(name string, object *unstructured.Unstructured, observ
 	if object.GetAPIVersion() == "" || object.GetKind() == "" {
 		return nil, errors.New("it has no apiVersion or no kind")
 	}
-	wanted := d.desiredRef(object)
+	generated := object.GetName() == ""
 	if err := d.setName(object, name, observed); err != nil {
 		return nil, err
 	}
-	exact := IdentityOf(d.desiredRef(object)) == IdentityOf(wanted)
 	d.setNamespace(object, name)
 	if err := d.setMetadata(object, name, observed); err != nil {
 		return nil, err
@@ -128,8 +127,7 @@ func (d *Draft) renderOne(name string, object *unstructured.Unstructured, observ
 			GVK: object.GroupVersionKind(), Namespace: object.GetNamespace(), Name: object.GetName(),
 		},
 		Object:    object,
-		generated: wanted.Name == "",
-		exact:     exact,
+		generated: generated,
 		Ready:     d.desired[name].GetReady() == fnv1.Ready_READY_TRUE,
 	}, nil
 }
@@ -201,7 +199,9 @@ func (d *Draft) isSameObject(object *unstructured.Unstructured, observed *Observ
 		return false // A terminating object can be replaced.
 	}
 	isAnother := slices.ContainsFunc(d.state.Observed, func(o *Observation) bool { return IdentityOf(o.Ref) == desiredID })
-	return !isAnother && !d.named[observedID]
+	// A deleted object is created again, and does not take the place of an undesired one.
+	isMissing := slices.ContainsFunc(d.state.Missing, func(ref dependency.Reference) bool { return IdentityOf(ref) == desiredID })
+	return !isAnother && !isMissing && !d.named[observedID]
 }
 
 // keepName copies the observed name and generateName, and the namespace if the XR is
@@ -274,6 +274,7 @@ func (d *Draft) setMetadata(object *unstructured.Unstructured, name string, obse
 func dropHoldAnnotations(annotations map[string]any) {
 	delete(annotations, v1.AnnotationPrune)
 	delete(annotations, v1.AnnotationHeld)
+	delete(annotations, v1.AnnotationDetached)
 	if annotations[v1.AnnotationPausedByHold] != nil {
 		delete(annotations, v1.AnnotationPausedByHold)
 		delete(annotations, v1.AnnotationPaused)

@@ -104,7 +104,7 @@ func (s *State) byAnyName() map[string]*Observation {
 	out := s.byName()
 	for _, o := range s.Observed {
 		for _, name := range o.sharedNames() {
-			if out[name] == nil && !o.Superseded {
+			if out[name] == nil && !o.Shadowed {
 				out[name] = o
 			}
 		}
@@ -117,7 +117,7 @@ func (s *State) byAnyName() map[string]*Observation {
 func (d *Draft) holders() map[string]*Observation {
 	out := d.state.byName()
 	for _, o := range d.state.Observed {
-		if d.desired[o.Name] != nil || o.Superseded {
+		if d.desired[o.Name] != nil || o.Shadowed {
 			continue
 		}
 		names := o.sharedNames()

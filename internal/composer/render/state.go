@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/utils/ptr"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
@@ -55,9 +56,8 @@ type Observation struct {
 	// Converted is the result of pipeline.AsVersionedStruct for Object. It is optional.
 	Converted         *structpb.Struct
 	ConnectionDetails map[string][]byte
-	// Superseded is true if another object has taken over the Name. Functions receive this one only
-	// while they desire it.
-	Superseded bool
+	// Shadowed is set by State.Shadow. Functions receive such an object only while they desire it.
+	Shadowed bool
 	// FoundAs is the resource name that desires an unreferenced object. It replaces the stored one, with
 	// which a forged object could pose as another resource.
 	FoundAs string
@@ -98,11 +98,11 @@ func (s *State) observedState(v view) (*fnv1.State, error) {
 	return state, nil
 }
 
-// ResourceRefs returns the XR's valid references, including those to superseded objects. Users can
-// edit them, and one without a name would match every object, so incomplete references are dropped.
+// ResourceRefs returns the XR's valid references. Users can edit them, and one without a name would
+// match every object, so incomplete references are dropped.
 func (s *State) ResourceRefs() []dependency.Reference {
 	var out []dependency.Reference
-	for _, ref := range s.XR.AllRefs() {
+	for _, ref := range s.XR.ResourceRefs() {
 		reference := s.referenceTo(ref)
 		// An apiVersion that can't be parsed leaves no version.
 		if reference.GVK.Version != "" && reference.GVK.Kind != "" && reference.Name != "" {
@@ -152,18 +152,47 @@ func (s *State) isDetached(object *unstructured.Unstructured) bool {
 		metav1.GetControllerOfNoCopy(object) == nil && len(object.GetOwnerReferences()) > 0
 }
 
-// IsSuperseded reports whether the XR has marked the object as superseded.
-func (s *State) IsSuperseded(object *unstructured.Unstructured) bool {
-	mark, found, _ := unstructured.NestedString(object.Object, "metadata", "annotations", v1.AnnotationSuperseded)
+// HasDetached reports whether a prune or a rollback has detached the object from the XR.
+func (s *State) HasDetached(object *unstructured.Unstructured) bool {
+	mark, found, _ := unstructured.NestedString(object.Object, "metadata", "annotations", v1.AnnotationDetached)
 	return found && mark == string(s.XR.GetUID())
 }
 
-// byName indexes the observed resources by resource name, except superseded ones. During a
+// IsMarkedHeld reports whether the object has the annotation of a held resource.
+func (o *Observation) IsMarkedHeld() bool {
+	_, found, _ := unstructured.NestedString(o.Object.Object, "metadata", "annotations", v1.AnnotationHeld)
+	return found
+}
+
+// Shadow sets Shadowed for each object that is detached, or that is undesired while another has its
+// resource name, as after a change of kind or a shift in a numbered list.
+func (s *State) Shadow() {
+	listed, taken := sets.New[types.UID](), sets.New[string]()
+	for _, d := range s.XR.Records().Deletions {
+		listed.Insert(d.UID)
+	}
+	for _, o := range s.Observed {
+		o.Shadowed = o.FoundAs == "" && (o.IsMarkedHeld() || listed.Has(o.Object.GetUID()) || s.HasDetached(o.Object))
+	}
+	if !slices.ContainsFunc(s.Observed, func(o *Observation) bool { return o.Shadowed }) {
+		return
+	}
+	for _, o := range s.Observed {
+		if !o.Shadowed {
+			taken.Insert(o.Name)
+		}
+	}
+	for _, o := range s.Observed {
+		o.Shadowed = o.Shadowed && (taken.Has(o.Name) || s.HasDetached(o.Object) && !s.Controls(o.Object))
+	}
+}
+
+// byName indexes the observed resources by resource name, except shadowed ones. During a
 // replacement, it prefers the object that is not terminating.
 func (s *State) byName() map[string]*Observation {
 	out := make(map[string]*Observation, len(s.Observed))
 	for _, o := range s.Observed {
-		if other, ok := out[o.Name]; o.Superseded || ok && other.Object.GetDeletionTimestamp() == nil {
+		if other, ok := out[o.Name]; o.Shadowed || ok && other.Object.GetDeletionTimestamp() == nil {
 			continue
 		}
 		out[o.Name] = o

@@ -20,7 +20,7 @@ type view = map[string]*Observation
 
 // runUntilObserved repeats a run until each desired resource has observed the existing object that it
 // would write. Otherwise, it would replace that object's passwords, or copy those of another. The two
-// differ if a resource with a metadata.name is renamed or renumbered, or desires a superseded object.
+// differ if a resource with a metadata.name is renamed or renumbered, or desires a shadowed object.
 func (s *State) runUntilObserved(run func(view) (map[string]*fnv1.Resource, error)) (map[string]*fnv1.Resource, error) {
 	var tried []view
 	for current := s.byAnyName(); ; {

@@ -42,17 +42,6 @@ func (a *Applier) sendDespiteRemovedVersion(ctx context.Context, in Request) (*u
 	return a.sendAllowingEmpty(ctx, in)
 }
 
-// MoveToVersion moves the managed fields of an object that is no longer applied to the version of
-// in.Live, if in.FieldManager last applied it in another.
-func (a *Applier) MoveToVersion(ctx context.Context, in Request) (*unstructured.Unstructured, error) {
-	if _, version, found := appliedBy(in.Live, in.FieldManager, ""); !found || version == in.Live.GetAPIVersion() {
-		return in.Live, nil
-	}
-	return a.editEntries(ctx, in, func(live *unstructured.Unstructured) ([]metav1.ManagedFieldsEntry, error) {
-		return inVersion(live.GetManagedFields(), live.GetAPIVersion())
-	})
-}
-
 // inVersion moves the entries of all managers to the version, because any one that names a removed
 // version blocks all applies. It modifies entries. A field whose path differs between the versions
 // loses its owner and keeps its value.

@@ -106,7 +106,7 @@ func removeProgress(u *unstructured.Unstructured) {
 func removeSafeguards(u *unstructured.Unstructured) {
 	removeProgress(u)
 	xr.New(u, false).RemoveConditions(commonv1.TypeHealthy, commonv1.TypeDeletionsHeld,
-		commonv1.TypeResourcesSuperseded, commonv1.TypeClaimMissing)
+		commonv1.TypeClaimMissing)
 	unstructured.RemoveNestedField(u.Object, "status", xr.FieldDeletionHolds)
 	unstructured.RemoveNestedField(u.Object, "status", xr.FieldRecords)
 }

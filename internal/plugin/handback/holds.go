@@ -151,7 +151,7 @@ func (c composite) detach(ctx context.Context, o object) error {
 	err := o.update(ctx, func(u *unstructured.Unstructured) {
 		if metav1.IsControlledBy(u, c) {
 			u.SetOwnerReferences(nil)
-			u.SetAnnotations(labels.Merge(u.GetAnnotations(), labels.Set{v1.AnnotationSuperseded: string(c.GetUID())}))
+			u.SetAnnotations(labels.Merge(u.GetAnnotations(), labels.Set{v1.AnnotationDetached: string(c.GetUID())}))
 			unstructured.RemoveNestedField(u.Object, "metadata", "annotations", v1.AnnotationHeld)
 			unstructured.RemoveNestedField(u.Object, "metadata", "labels", xr.LabelTeardownGuard)
 		}
@@ -166,16 +166,4 @@ func (c composite) detach(ctx context.Context, o object) error {
 			}
 		}
 	})
-}
-
-func (in *inspection) checkSuperseded(c composite) {
-	refs := c.xr().SupersededRefs()
-	if len(refs) == 0 && c.xr().HasCondition(commonv1.TypeResourcesSuperseded) {
-		in.refuse("Superseded", c, "It references two objects under one resource name, which Crossplane cannot tell apart.",
-			"Wait until the new object exists, or revert the change.")
-	}
-	for _, ref := range refs {
-		in.add(Warning, "Superseded", c.String(), fmt.Sprintf("The superseded %s/%s stays until the XR is deleted, but Crossplane does not report it.", ref.Kind, ref.Name),
-			"Revert the change, or orphan and delete the old object.")
-	}
 }

@@ -179,7 +179,6 @@ func (in *inspection) checkComposite(ctx context.Context, c composite) {
 		in.checkSynced(c)
 		in.checkDeletions(c)
 		in.checkHolds(ctx, c)
-		in.checkSuperseded(c)
 		in.checkRevision(c)
 		in.checkMoves(c)
 		in.checkArgoOptions(c)
@@ -199,7 +198,7 @@ func (in *inspection) checkSynced(c composite) {
 		}
 	case c.xr().Paused():
 		in.add(Warning, "NotSynced", c.String(), message, "Check what its pipeline desires before you resume it.")
-	case len(c.xr().AllRefs()) == 0:
+	case len(c.xr().ResourceRefs()) == 0:
 		in.add(Warning, "NotSynced", c.String(), message, "It has no resources to lose. Its Synced condition has the cause.")
 	default:
 		in.refuse("NotSynced", c, message, "Fix the cause in its Synced condition.")

@@ -83,7 +83,7 @@ func (c *checker) inspectComposite(x xr.XR) {
 		c.add(Warning, checkComposites, object, "These XRs are not synced. Crosswatch continues past a resource that fails, so it may apply changes that are pending.",
 			"Resolve the errors first, or annotate the XRs with crossplane.io/paused=true.")
 	}
-	for _, reserved := range []string{"DeletionsHeld", "ResourcesSuperseded", "ClaimMissing"} {
+	for _, reserved := range []string{"DeletionsHeld", "ClaimMissing"} {
 		if conditionStatus(x.Unstructured, reserved) != "" {
 			c.add(Warning, checkComposites, object, "Crosswatch reserves the condition type "+reserved+".", "Rename the condition in the function that sets it.")
 		}

@@ -5,13 +5,13 @@ package preview
 
 import (
 	"slices"
+	"time"
 
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/composer/deletion"
-	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
 // holdNames omits the grace period, which only delays a deletion.
@@ -36,21 +36,35 @@ func (b *Sandbox) holds(uid types.UID) bool {
 // resource or hold one.
 func (w *walk) addVerdicts() {
 	written := sets.New(w.external...)
-	anyProtected := slices.ContainsFunc(w.results, func(r result) bool {
-		hold := deletion.Decide(r.facts).Hold
-		return hold != nil && slices.ContainsFunc(hold.Resources, func(res xr.HeldResource) bool { return res.Reason == xr.HoldProtected })
-	})
+	w.shareOmissions()
 	decided := map[objectKey]queryv1alpha1.ResourceChange{}
 	for i := range w.results {
 		r := &w.results[i]
 		if len(r.facts.Candidates) > 0 {
-			r.facts.Remaining, r.facts.ProtectedElsewhere = written.Union(r.facts.Remaining), r.facts.ProtectedElsewhere || anyProtected
+			r.facts.Remaining = written.Union(r.facts.Remaining)
 			r.decide(decided)
 		}
 		for j := range r.Changes {
 			c := &r.Changes[j]
 			if d, ok := decided[keyOfReference(c.ObjectReference)]; ok && c.Type == queryv1alpha1.ChangeRemoved {
 				c.Effect, c.Holds = d.Effect, d.Holds
+			}
+		}
+	}
+}
+
+// shareOmissions replaces what the XRs have stored about each other's omissions with the predictions. All new
+// omissions start at once, except that no two XRs are together without a grace period.
+func (w *walk) shareOmissions() {
+	now := time.Now()
+	for i := range w.results {
+		w.results[i].facts.Now = now
+	}
+	for _, from := range w.results {
+		uid, starts := from.facts.Next.XR.UID, deletion.ProtectedStarts(from.facts)
+		for _, to := range w.results {
+			if delete(to.facts.Elsewhere, uid); to.facts.Window > 0 && to.facts.Elsewhere != nil && to.facts.Root == from.facts.Root {
+				to.facts.Elsewhere[uid] = starts
 			}
 		}
 	}

@@ -122,7 +122,7 @@ func (s *session) declaredReads(ctx context.Context, name string) readSet {
 }
 
 func (s *session) changesResourceOf(x xr.XR) bool {
-	return slices.ContainsFunc(x.AllRefs(), func(ref xr.Ref) bool {
+	return slices.ContainsFunc(x.ResourceRefs(), func(ref xr.Ref) bool {
 		if ref.Namespace == "" {
 			ref.Namespace = x.GetNamespace()
 		}

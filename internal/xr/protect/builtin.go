@@ -27,7 +27,7 @@ var builtinKinds = sync.OnceValue(func() map[schema.GroupKind]Class {
 			class := Protected
 			kind, isCompanion := strings.CutPrefix(entry, "+")
 			if isCompanion {
-				class = Companion
+				class = Unprotected
 			}
 			classes[schema.GroupKind{Group: group, Kind: kind}] = class
 		}

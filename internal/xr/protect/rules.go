@@ -25,8 +25,6 @@ const (
 	Exempt Class = iota - 1
 	// Unprotected resources can be deleted without a confirmation.
 	Unprotected
-	// Companion resources are needed by a protected resource, and are kept together with one.
-	Companion
 	// Protected resources hold data or cannot be created again.
 	Protected
 )

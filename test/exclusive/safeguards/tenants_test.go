@@ -49,12 +49,6 @@ func TestInventedKindsAffectOnlyTheirXR(t *testing.T) {
 	env.WaitSyncError(env.CreateXR(kind, "versions", specWithRefs(versions...)), "resourceRefs", "does not serve")
 	forbidden := map[string]any{"apiVersion": "v1", "kind": "PersistentVolumeClaim", "name": "x"}
 	env.WaitSyncError(env.CreateXR(kind, "forbidden", specWithRefs(forbidden)), "forbidden to list")
-	annotated := env.CreateXR(kind, "annotated", nil)
-	env.WaitReady(annotated)
-	framework.Update(env, annotated, func(u *unstructured.Unstructured) {
-		u.SetAnnotations(map[string]string{v1.AnnotationSupersededRefs: `[{"apiVersion":"v1","kind":"PersistentVolumeClaim","name":"x"}]`})
-	})
-	env.WaitSyncError(annotated, "forbidden to list")
 	// The annotation makes the XR keep its reference, as after an approved restore.
 	env.ApproveRestore(kind)
 	retained := env.Object(kind, "retained")
@@ -64,7 +58,7 @@ func TestInventedKindsAffectOnlyTheirXR(t *testing.T) {
 	env.WaitReady(retained)
 
 	status := framework.WatchStatus(kind)
-	env.Eventually("all XRs to be counted", env.HasField(status, 6, "status", "composites", "known"))
+	env.Eventually("all XRs to be counted", env.HasField(status, 5, "status", "composites", "known"))
 	for _, name := range []string{status.Name, "cluster"} {
 		status.Name = name
 		env.WaitCondition(status, "Converged", "True", "Tracked")
