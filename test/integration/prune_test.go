@@ -133,7 +133,7 @@ func TestPruneOfRenamedNestedXRKeepsImportedData(t *testing.T) {
 	env.Eventually("the successor", env.Intact(successor, uid))
 }
 
-func TestTraceMarksProtectedHeldAndSupersededResources(t *testing.T) {
+func TestTraceMarksProtectedAndHeldResources(t *testing.T) {
 	env := newPruneEnv(t)
 	app := env.CreateXR(framework.AppKind, "shop", map[string]any{"resources": map[string]any{
 		"child": env.nested(framework.AppKind, "child", env.bucket("db", nil)), "logs": env.bucket("logs", nil),
@@ -142,18 +142,18 @@ func TestTraceMarksProtectedHeldAndSupersededResources(t *testing.T) {
 	env.provider.Write("db", "rows")
 	env.WaitReady(app)
 	env.MergePatch(app, `{"spec":{"resources":{"child":null,"cache":{"apiVersion":"v1","kind":"ConfigMap","spec":null}}}}`)
-	env.waitHeld(app, 2)
-	env.WaitCondition(app, "ResourcesSuperseded", "True", "ResourceNameReused")
+	env.waitHeld(app, 3)
 
 	out := env.run("trace app/shop", 0)
 	for object, mark := range map[string]string{
-		"Bucket/logs": "[protected]", "Bucket/db": "[protected, held: prune destroys it]", "App/child": "[held: prune deletes it]", "Cache/cache": "[superseded]",
+		"Bucket/logs": "[protected]", "Bucket/db": "[protected, held: prune destroys it]", "App/child": "[held: prune deletes it]",
+		"Cache/cache": "[protected, held: prune destroys it]",
 	} {
 		if !regexp.MustCompile(object + ".*" + regexp.QuoteMeta(mark)).MatchString(out) {
 			t.Errorf("%s lacks the mark %s:\n%s", object, mark, out)
 		}
 	}
-	env.run("trace app/shop -o json", 0, `"protected": true`, `"held": {`, `"superseded": true`)
+	env.run("trace app/shop -o json", 0, `"protected": true`, `"held": {`)
 }
 
 func TestDeletionWarnsOfProtectedResources(t *testing.T) {

@@ -25,6 +25,7 @@ import (
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
 	protectionv1beta1 "github.com/crosswatch-io/crosswatch/api/protection/v1beta1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
+	xrview "github.com/crosswatch-io/crosswatch/internal/xr"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/buckettest"
 	"github.com/crosswatch-io/crosswatch/test/framework/faults"
@@ -68,9 +69,7 @@ func TestMisspelledKindDeletesNothing(t *testing.T) {
 			env.Eventually("the undesired resource to be deleted", env.Gone(canary))
 			env.WaitReady(xr)
 			env.Eventually("the same object", env.Intact(db, uid))
-			if c := env.Condition(xr, "ResourcesSuperseded"); len(c) > 0 {
-				t.Errorf("the corrected XR still has %v", c)
-			}
+			env.waitNothingHeld(xr)
 		})
 	}
 }
@@ -94,38 +93,49 @@ func TestResourceThatChangesItsGroupKeepsOldObject(t *testing.T) {
 	scenario.EditScript(env.Env, composition, version("new", moved))
 	newUID := env.WaitUID(newBucket)
 	scenario.WaitRun(env.Env, xr, fmt.Sprintf("new/0/map[bucket:%s canary:ConfigMap]", newKind.GroupKind()))
-	message := env.WaitCondition(xr, "ResourcesSuperseded", "True", "ResourceNameReused")
-	if !strings.Contains(message, oldKind.Group) || !strings.Contains(message, "imported") || !strings.Contains(message, "orphan its external resource") {
+	env.waitHeldOnly(xr, oldUID)
+	if message := env.WaitCondition(xr, "DeletionsHeld", "True", "ResourcesProtected"); !strings.Contains(message, "imported") || !strings.Contains(message, "prune --orphan") {
 		t.Errorf("the condition lacks the old object or the remedy: %s", message)
 	}
 	env.WaitReady(xr)
-	// After a rollback, Crossplane would delete or overwrite the old object if it were referenced.
-	env.Eventually("the old object to leave resourceRefs", func() (bool, string) {
-		refs := fmt.Sprint(env.Field(xr, "spec", "resourceRefs"))
-		return strings.Contains(refs, newKind.Group) && !strings.Contains(refs, oldKind.Group), refs
-	})
 
 	t.Log("Reverting the change returns to the old object")
 	scenario.EditScript(env.Env, composition, version("old", scenario.Resources{"bucket": scenario.NewResource(oldKind, ""), "canary": moved["canary"]}))
 	scenario.WaitRun(env.Env, xr, fmt.Sprintf("old/0/map[bucket:%s canary:ConfigMap]", oldKind.GroupKind()))
-	env.Eventually("the annotation to move", env.HasField(oldBucket, nil, "metadata", "annotations", v1.AnnotationSuperseded))
-	env.Eventually("the annotation to move", env.HasField(newBucket, xr.GetUID(), "metadata", "annotations", v1.AnnotationSuperseded))
+	env.waitHeldOnly(xr, newUID)
 	env.Eventually("the old object to stay", env.Intact(oldBucket, oldUID))
 
-	t.Log("Dropping the resource deletes the current object, and keeps the superseded one as Crossplane does")
+	t.Log("Dropping the resource later deletes the current object, and keeps the held one as Crossplane does")
+	env.Eventually("a grace period to pass", func() (bool, string) {
+		deletions := xrview.New(env.Get(xr), true).Records().Deletions
+		return len(deletions) == 1 && time.Now().After(deletions[0].DueAt.Time), fmt.Sprint(deletions)
+	})
 	scenario.EditScript(env.Env, composition, version("none", nil))
 	env.Eventually("the current object to be deleted", env.deleting(oldBucket))
 	env.Eventually("the canary to be deleted", env.Gone(canary))
 	env.Reconcile(xr)
-	env.Eventually("the superseded object to stay", env.Intact(newBucket, newUID))
+	env.Eventually("the held object to stay", env.Intact(newBucket, newUID))
 	if !metav1.IsControlledBy(env.Get(newBucket), xr) {
-		t.Error("the superseded object is no longer owned")
+		t.Error("the held object is no longer owned")
 	}
 
 	t.Log("Deleting it by hand clears the condition")
 	env.Delete(newBucket)
-	env.Eventually("no condition", func() (bool, string) {
-		c := env.Condition(xr, "ResourcesSuperseded")
+	env.waitNothingHeld(xr)
+}
+
+func (env safetyEnv) waitHeldOnly(xr *unstructured.Unstructured, uid types.UID) {
+	env.T.Helper()
+	env.Eventually("one held object", func() (bool, string) {
+		hold := xrview.New(env.Get(xr), false).OwnHold()
+		return hold.Lists(uid) && len(hold.Resources) == 1, fmt.Sprint(hold)
+	})
+}
+
+func (env safetyEnv) waitNothingHeld(xr *unstructured.Unstructured) {
+	env.T.Helper()
+	env.Eventually("no hold", func() (bool, string) {
+		c := env.Condition(xr, "DeletionsHeld")
 		return len(c) == 0, fmt.Sprint(c)
 	})
 }

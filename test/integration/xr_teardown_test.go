@@ -156,28 +156,28 @@ func TestPipelineTeardownEndsOnlyAfterAnUncachedRun(t *testing.T) {
 
 func TestGuardsFollowThePolicy(t *testing.T) {
 	f := newTeardownEnv(t, "", "0s")
-	app, superseded := f.addApp(dataResource)
+	app, held := f.addApp(dataResource)
 	f.Patch(app, "spec: {resources: {data: {apiVersion: e2e.crosswatch.io/v1, kind: Gadget}}}")
-	f.Eventually("the mark", f.HasField(superseded, string(app.GetUID()), "metadata", "annotations", v1.AnnotationSuperseded))
+	f.WaitCondition(app, "DeletionsHeld", "True", "ResourcesProtected")
 	current := f.Object(framework.GadgetKind, "data")
 	for i, want := range []any{string(app.GetUID()), nil, string(app.GetUID())} {
 		f.MergePatch(f.composition, `{"spec":{"deletionPolicy":%s}}`, []string{`"Pipeline"`, "null"}[i%2])
-		f.waitGuard(superseded, want)
+		f.waitGuard(held, want)
 		f.waitGuard(current, want)
 	}
 	f.Must(f.collect(current)) // The XR is not being deleted.
 	f.WaitUID(current)
 
 	copied := f.Object(usagetest.ConfigMapKind, "copy")
-	copied.SetLabels(f.Get(superseded).GetLabels())
-	copied.SetOwnerReferences(f.Get(superseded).GetOwnerReferences())
+	copied.SetLabels(f.Get(held).GetLabels())
+	copied.SetOwnerReferences(f.Get(held).GetOwnerReferences())
 	f.Create(copied)
 	f.Patch(app, `metadata: {annotations: {crossplane.io/paused: "true"}}`)
 	f.Must(f.Client.Delete(t.Context(), app, inForeground))
 	f.WaitDeleted(copied)
-	f.assertGuarded(superseded, current)
+	f.assertGuarded(held, current)
 	f.Patch(app, "{metadata: {annotations: {crossplane.io/paused: null}}, spec: {resources: null}}")
-	f.WaitDeleted(app, superseded, current)
+	f.WaitDeleted(app, held, current)
 }
 
 func TestReleaseNeedsNoComposition(t *testing.T) {
