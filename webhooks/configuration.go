@@ -130,6 +130,12 @@ func deletionWebhooks(r endpoint, operator string, resources []schema.GroupResou
 			Name:       "not-kubernetes",
 			Expression: `!request.userInfo.username.matches("^system:(kube-controller-manager|kube-scheduler|cloud-controller-manager|node:.*|serviceaccount:kube-system:.*)$")`,
 		},
+		// A cluster can run the garbage collector under another name. After denials it backs off for many
+		// minutes, and no XR is left to report them. It sends a resourceVersion, which kubectl does not.
+		{
+			Name:       "not-the-garbage-collector",
+			Expression: `!has(oldObject.metadata.ownerReferences) || !request.?options.?preconditions.?resourceVersion.hasValue()`,
+		},
 	}
 	return []admissionv1.ValidatingWebhook{w}
 }

@@ -6,6 +6,7 @@
 package safety
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -155,8 +156,10 @@ func TestDenyCoversComposedResources(t *testing.T) {
 		s.Expect(s.Intact(s.shared, s.shared.GetUID()))
 
 		s.Edit(s.bob, "spec: {requires: null}")
-		s.Eventually("the deletion to be allowed", s.operatorDeletion(dryRunOutput))
-		s.Edit(alice, "metadata: {labels: {retry: now}}") // The timer would take a minute.
+		s.Reconcile(s.bob)
+		// The XR's next retry is up to a minute away.
+		request := fmt.Sprintf(`{"metadata":{"annotations":{%q:"now"}}}`, v1.AnnotationReconcileRequestedAt)
+		s.Must(client.IgnoreNotFound(s.Client.Patch(t.Context(), alice, client.RawPatch(types.MergePatchType, []byte(request)))))
 		s.Eventually("the XR to be deleted", s.Gone(alice))
 		s.Expect(s.Gone(s.shared))
 	})
