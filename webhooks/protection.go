@@ -31,11 +31,27 @@ func protectionValidator(mapper meta.RESTMapper) validator[v1alpha1.ProtectionPo
 		}
 		for _, rule := range slices.Concat(policy.Spec.Protect, policy.Spec.Exempt) {
 			for _, k := range rule.Kinds {
-				if !strings.Contains(k.Group+k.Kind, "*") {
-					out.warnings = append(out.warnings, warnIfNotServed(mapper, schema.GroupKind(k))...)
+				if strings.Contains(k.Group+k.Kind, "*") {
+					continue
+				}
+				if warnings := warnIfNotServed(mapper, schema.GroupKind(k)); len(warnings) > 0 && !servesNamespacedForm(mapper, k) {
+					out.warnings = append(out.warnings, warnings...)
 				}
 			}
 		}
 		return out, nil
 	}
+}
+
+// servesNamespacedForm reports whether the kind is served in a group that differs only by ".m.". A
+// cluster may activate only that form of a managed resource.
+func servesNamespacedForm(mapper meta.RESTMapper, k v1alpha1.KindPattern) bool {
+	labels := strings.Split(k.Group, ".")
+	for i := len(labels) - 1; i > 0; i-- {
+		group := strings.Join(slices.Insert(slices.Clone(labels), i, "m"), ".")
+		if _, err := mapper.RESTMapping(schema.GroupKind{Group: group, Kind: k.Kind}); err == nil {
+			return true
+		}
+	}
+	return false
 }

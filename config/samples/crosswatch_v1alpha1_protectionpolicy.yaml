@@ -11,7 +11,7 @@ spec:
       matchLabels:
         example.org/holds-data: "true"
   exempt:
-  - composition: preview-*
+  - namespaces: [preview-*]
     kinds:
     - group: ""
       kind: PersistentVolumeClaim

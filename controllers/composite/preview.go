@@ -154,7 +154,7 @@ func (p *phases) listProtected(ctx context.Context, box *preview.Sandbox) error 
 		return err
 	}
 	for _, r := range p.out.Resources {
-		if r.Object != nil && rules.Classify(protect.Subject{Object: r.Object, Composition: p.composition, ResourceName: r.Name}) == protect.Protected {
+		if r.Object != nil && rules.Classify(protect.Subject{Object: r.Object, XR: p.xr.Unstructured, Composition: p.composition, ResourceName: r.Name}) == protect.Protected {
 			box.Protected = append(box.Protected, queryv1alpha1.ProtectedResource{Composition: p.composition, ResourceName: r.Name, Kind: r.Object.GetKind()})
 		}
 	}

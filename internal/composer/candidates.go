@@ -123,7 +123,7 @@ func (s *scope) objectFor(n *node, rules *protect.Rules) deletion.Object {
 	present, former := s.compositionsOf(n)
 	o := deletion.Object{
 		HeldResource: xr.HeldResource{ObjectID: xr.IDOf(n.Object), ResourceName: n.Name, Composition: former, Effect: EffectOf(n.Object)},
-		Class:        classOf(n, rules, present, former), External: protect.ExternalIdentity(n.Object), Prune: xr.PruneEntries(n.Object),
+		Class:        s.classOf(n, rules, present, former), External: protect.ExternalIdentity(n.Object), Prune: xr.PruneEntries(n.Object),
 	}
 	if protect.IsManaged(n.Object) {
 		o.ExternalName = n.Object.GetAnnotations()[v1.AnnotationExternalName]
@@ -148,17 +148,20 @@ func (s *scope) compositionsOf(n *node) (present, former string) {
 
 // classOf returns the object's strongest protection under the Compositions, so that a switch between them
 // neither evades a rule nor gains an exemption. A rename evades no rule either.
-func classOf(n *node, rules *protect.Rules, compositions ...string) protect.Class {
+func (s *scope) classOf(n *node, rules *protect.Rules, compositions ...string) protect.Class {
 	switch {
 	case n.Name == "" && n.Ref.GVK == secretKind:
 		return protect.Unprotected // The connection Secret of a nested XR is no reason to hold that XR.
 	case n.Unmoved != "":
 		return protect.Protected // The move was meant to keep the object.
 	}
-	class := protect.Exempt
+	class, parent := protect.Exempt, s.in.XR.Unstructured
+	if n.parent != nil {
+		parent = n.parent.Object
+	}
 	for _, name := range append([]string{n.Name}, n.FormerNames()...) {
 		for _, composition := range compositions {
-			class = max(class, rules.Classify(protect.Subject{Object: n.Object, Composition: composition, ResourceName: name}))
+			class = max(class, rules.Classify(protect.Subject{Object: n.Object, XR: parent, Composition: composition, ResourceName: name}))
 		}
 		if class == protect.Exempt {
 			break

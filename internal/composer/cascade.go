@@ -49,7 +49,7 @@ func ProtectedBelow(ctx context.Context, top *unstructured.Unstructured, rules *
 			seen.Insert(child.GetUID())
 			queue = append(queue, child)
 			name := child.GetAnnotations()[v1.AnnotationCompositionResourceName]
-			if name != "" && rules.Classify(protect.Subject{Object: child, Composition: asXR(parent).CompositionRef(), ResourceName: name}) == protect.Protected {
+			if name != "" && rules.Classify(protect.Subject{Object: child, XR: parent, Composition: asXR(parent).CompositionRef(), ResourceName: name}) == protect.Protected {
 				found = append(found, xr.HeldResource{ObjectID: xr.IDOf(child), ResourceName: name, Reason: xr.HoldProtected, Effect: CascadeEffectOf(child)})
 			}
 		}

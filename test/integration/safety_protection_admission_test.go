@@ -38,6 +38,8 @@ func TestProtectionPolicyAdmission(t *testing.T) {
 		{``, "must have a rule in protect or exempt"},
 		{`exempt: [{}]`, "should have at least 1 properties"},
 		{`exempt: [{kinds: []}]`, "should have at least 1 items"},
+		{`exempt: [{namespaces: []}]`, "should have at least 1 items"},
+		{`exempt: [{namespaces: [""]}]`, "spec.exempt[0].namespaces[0]: Invalid value"},
 		{`exempt: [{composition: ""}]`, "spec.exempt[0].composition: Invalid value"},
 		{`exempt: [{selector: {matchLabels: {}}}]`, "must have a label or an expression"},
 		{`exempt: [{managedResources: false}]`, "must be true or omitted"},

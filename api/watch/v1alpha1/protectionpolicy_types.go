@@ -44,6 +44,16 @@ type ProtectionRule struct {
 	// +optional
 	Selector *metav1.LabelSelector `json:"selector,omitempty"`
 
+	// Namespaces selects resources by patterns for the namespace of their claim or namespaced XR. A
+	// resource that has neither is selected by its own namespace, if it has one.
+	// +kubebuilder:validation:MinItems=1
+	// +kubebuilder:validation:MaxItems=64
+	// +kubebuilder:validation:items:MaxLength=63
+	// +kubebuilder:validation:items:Pattern=`^[a-z0-9*-]+$`
+	// +listType=atomic
+	// +optional
+	Namespaces []string `json:"namespaces,omitempty"`
+
 	// Composition is a pattern for the name of the Composition of the resource's XR.
 	// +kubebuilder:validation:MaxLength=253
 	// +kubebuilder:validation:Pattern=`^[a-z0-9.*-]+$`
@@ -64,7 +74,8 @@ type ProtectionRule struct {
 
 // KindPattern matches kinds in all of their versions.
 type KindPattern struct {
-	// Group is a pattern for the API group, such as `rds.aws.*`. The core group is "".
+	// Group is a pattern for the API group, such as `rds.aws.*`. The core group is "". A group
+	// also matches its namespaced form, such as `rds.aws.m.upbound.io` for `rds.aws.upbound.io`.
 	// +kubebuilder:validation:MaxLength=253
 	// +kubebuilder:validation:Pattern=`^[a-z0-9.*-]*$`
 	Group string `json:"group"`

@@ -47,7 +47,7 @@ func (b *builder) mark(ctx context.Context, parent *node, children []*node) {
 		n.Protected = n.Held != nil && n.Held.Reason == xr.HoldProtected
 		if name := n.field("metadata", "annotations", v1.AnnotationCompositionResourceName); name != "" && !n.Protected {
 			b.rulesOnce.Do(func() { b.rules = b.readRules(ctx) })
-			n.Protected = b.rules.Classify(protect.Subject{Object: n.Object, Composition: composition, ResourceName: name}) == protect.Protected
+			n.Protected = b.rules.Classify(protect.Subject{Object: n.Object, XR: parent.Object, Composition: composition, ResourceName: name}) == protect.Protected
 		}
 	}
 }

@@ -68,8 +68,9 @@ spec:
                         description: KindPattern matches kinds in all of their versions.
                         properties:
                           group:
-                            description: Group is a pattern for the API group, such
-                              as `rds.aws.*`. The core group is "".
+                            description: |-
+                              Group is a pattern for the API group, such as `rds.aws.*`. The core group is "". A group
+                              also matches its namespaced form, such as `rds.aws.m.upbound.io` for `rds.aws.upbound.io`.
                             maxLength: 253
                             pattern: ^[a-z0-9.*-]*$
                             type: string
@@ -94,6 +95,18 @@ spec:
                       x-kubernetes-validations:
                       - message: must be true or omitted
                         rule: self
+                    namespaces:
+                      description: |-
+                        Namespaces selects resources by patterns for the namespace of their claim or namespaced XR. A
+                        resource that has neither is selected by its own namespace, if it has one.
+                      items:
+                        maxLength: 63
+                        pattern: ^[a-z0-9*-]+$
+                        type: string
+                      maxItems: 64
+                      minItems: 1
+                      type: array
+                      x-kubernetes-list-type: atomic
                     resourceName:
                       description: ResourceName is a pattern for the resource's key
                         in the pipeline's desired state.
@@ -181,8 +194,9 @@ spec:
                         description: KindPattern matches kinds in all of their versions.
                         properties:
                           group:
-                            description: Group is a pattern for the API group, such
-                              as `rds.aws.*`. The core group is "".
+                            description: |-
+                              Group is a pattern for the API group, such as `rds.aws.*`. The core group is "". A group
+                              also matches its namespaced form, such as `rds.aws.m.upbound.io` for `rds.aws.upbound.io`.
                             maxLength: 253
                             pattern: ^[a-z0-9.*-]*$
                             type: string
@@ -207,6 +221,18 @@ spec:
                       x-kubernetes-validations:
                       - message: must be true or omitted
                         rule: self
+                    namespaces:
+                      description: |-
+                        Namespaces selects resources by patterns for the namespace of their claim or namespaced XR. A
+                        resource that has neither is selected by its own namespace, if it has one.
+                      items:
+                        maxLength: 63
+                        pattern: ^[a-z0-9*-]+$
+                        type: string
+                      maxItems: 64
+                      minItems: 1
+                      type: array
+                      x-kubernetes-list-type: atomic
                     resourceName:
                       description: ResourceName is a pattern for the resource's key
                         in the pipeline's desired state.

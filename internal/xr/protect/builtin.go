@@ -5,39 +5,60 @@ package protect
 
 import (
 	_ "embed" // Embeds the list of kinds.
+	"slices"
 	"strings"
 	"sync"
 
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 )
 
 //go:embed kinds.txt
 var kindsFile string
 
-// builtinKinds parses kindsFile, whose header describes the format.
-var builtinKinds = sync.OnceValue(func() map[schema.GroupKind]Class {
-	classes := map[schema.GroupKind]Class{}
+// dataSuffixes end the kinds of the MRs that are protected in a group that kindsFile does not name.
+var dataSuffixes = []string{"Database", "Bucket", "Volume", "Repository"}
+
+// builtinKinds returns the kinds of each group in kindsFile, whose header describes the format.
+var builtinKinds = sync.OnceValue(func() map[string][]string {
+	groups := map[string][]string{}
 	for line := range strings.Lines(kindsFile) {
 		line, _, _ = strings.Cut(line, "#")
-		group, kinds, _ := strings.Cut(line, ":")
+		group, kinds, isEntry := strings.Cut(line, ":")
 		if group == "core" {
 			group = ""
 		}
-		for entry := range strings.FieldsSeq(kinds) {
-			class := Protected
-			kind, isCompanion := strings.CutPrefix(entry, "+")
-			if isCompanion {
-				class = Unprotected
-			}
-			classes[schema.GroupKind{Group: group, Kind: kind}] = class
+		if isEntry {
+			groups[group] = append(groups[group], strings.Fields(kinds)...)
 		}
 	}
-	return classes
+	return groups
 })
 
-func builtinClass(kind schema.GroupKind) Class {
-	classes := builtinKinds()
-	return max(classes[withoutScope(kind)], classes[schema.GroupKind{Group: "*", Kind: kind.Kind}])
+func isBuiltin(obj *unstructured.Unstructured) bool {
+	kind := withoutScope(obj.GroupVersionKind().GroupKind())
+	if kinds, isNamed := builtinKinds()[kind.Group]; isNamed {
+		return slices.Contains(kinds, kind.Kind)
+	}
+	return IsManaged(obj) && slices.ContainsFunc(dataSuffixes, func(suffix string) bool { return strings.HasSuffix(kind.Kind, suffix) })
+}
+
+// KnowsProvider reports whether the built-in list covers the provider that defines an API group. The
+// list covers a family of providers as a whole, so it knows iam.aws.upbound.io without naming it.
+func KnowsProvider(group string) bool {
+	family := familyOf(withoutScope(schema.GroupKind{Group: group}).Group)
+	for named := range builtinKinds() {
+		if familyOf(named) == family {
+			return true
+		}
+	}
+	return false
+}
+
+// familyOf returns the last three labels of a group, such as aws.upbound.io.
+func familyOf(group string) string {
+	labels := strings.Split(group, ".")
+	return strings.Join(labels[max(0, len(labels)-3):], ".")
 }
 
 // withoutScope maps the kind of a namespaced MR to that of its cluster-scoped counterpart.

@@ -4,6 +4,7 @@
 package protect
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -14,6 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 )
 
@@ -29,13 +31,15 @@ const (
 	Protected
 )
 
-// Subject is a composed resource to classify.
+// Subject is a composed resource to classify. An unknown value matches the pattern of every protect
+// rule and of no exemption.
 type Subject struct {
 	// Object is the live object. It must not be nil.
 	Object *unstructured.Unstructured
+	// XR is the XR that composed the object. If it is nil, the namespace is unknown.
+	XR *unstructured.Unstructured
 	// Composition names the Composition of the object's XR, and ResourceName is the object's key in
-	// the desired state. An empty value is unknown: it matches the pattern of every protect rule and
-	// of no exemption.
+	// the desired state. An empty value is unknown.
 	Composition, ResourceName string
 }
 
@@ -70,7 +74,9 @@ func (r *Rules) Classify(s Subject) Class {
 		kind := obj.GroupVersionKind().GroupKind()
 		c.kinds = append(c.kinds, kind)
 		c.labels = labels.Merge(obj.GetLabels(), c.labels)
-		class = max(class, builtinClass(kind))
+		if isBuiltin(obj) {
+			class = Protected
+		}
 	}
 	switch {
 	case r == nil:
@@ -116,13 +122,27 @@ func (r rule) matches(c candidate, ifUnknown bool) bool {
 		r.labels.Matches(c.labels) &&
 		matchesName(r.Composition, c.Composition, ifUnknown) &&
 		matchesName(r.ResourceName, c.ResourceName, ifUnknown) &&
+		r.matchesNamespace(c.Subject, ifUnknown) &&
 		(!r.ManagedResources || IsManaged(c.Object))
 }
 
 func (r rule) matchesKind(kind schema.GroupKind) bool {
 	return slices.ContainsFunc(r.Kinds, func(p v1alpha1.KindPattern) bool {
-		return matchesPattern(p.Group, kind.Group) && matchesPattern(p.Kind, kind.Kind)
+		return matchesPattern(p.Kind, kind.Kind) && (matchesPattern(p.Group, kind.Group) || matchesPattern(p.Group, withoutScope(kind).Group))
 	})
+}
+
+// matchesNamespace uses nothing that a tenant can write. The claim label counts only on a
+// cluster-scoped XR, where the operator overwrites the values of the claim and of the pipeline.
+func (r rule) matchesNamespace(s Subject, ifUnknown bool) bool {
+	switch {
+	case len(r.Namespaces) == 0:
+		return true
+	case s.XR == nil:
+		return ifUnknown
+	}
+	namespace := cmp.Or(v1.TenantOf(s.XR), s.Object.GetNamespace())
+	return namespace != "" && slices.ContainsFunc(r.Namespaces, func(pattern string) bool { return matchesPattern(pattern, namespace) })
 }
 
 func matchesName(pattern, name string, ifUnknown bool) bool {
@@ -166,7 +186,7 @@ func validateRules(rules []v1alpha1.ProtectionRule, list *field.Path) field.Erro
 		r, path := &rules[i], list.Index(i)
 		switch {
 		case isEmpty(r):
-			errs = append(errs, field.Required(path, "must have kinds, selector, composition, resourceName or managedResources"))
+			errs = append(errs, field.Required(path, "must have kinds, selector, namespaces, composition, resourceName or managedResources"))
 		case r.Selector != nil && !hasRequirements(r.Selector):
 			errs = append(errs, field.Required(path.Child("selector"), "must have a label or an expression"))
 		}
@@ -181,7 +201,7 @@ func validateRules(rules []v1alpha1.ProtectionRule, list *field.Path) field.Erro
 }
 
 func isEmpty(r *v1alpha1.ProtectionRule) bool {
-	return len(r.Kinds) == 0 && !hasRequirements(r.Selector) && r.Composition == "" && r.ResourceName == "" && !r.ManagedResources
+	return len(r.Kinds)+len(r.Namespaces) == 0 && !hasRequirements(r.Selector) && r.Composition == "" && r.ResourceName == "" && !r.ManagedResources
 }
 
 func hasRequirements(s *metav1.LabelSelector) bool {

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/util/sets"
 	"sigs.k8s.io/yaml"
 
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
@@ -22,6 +23,7 @@ const (
 	namespacedObject = "apiVersion: kubernetes.m.crossplane.io/v1alpha1, kind: Object"
 	volume           = "apiVersion: v1, kind: PersistentVolumeClaim"
 	secret           = "apiVersion: v1, kind: Secret"
+	managedSpec      = ", spec: {forProvider: {}}"
 )
 
 // decode parses the fields of a YAML flow mapping.
@@ -54,8 +56,7 @@ func rulesOf(t *testing.T, policies ...string) *Rules {
 
 func TestBuiltInListIsWellFormed(t *testing.T) {
 	t.Parallel()
-	format := regexp.MustCompile(`^(\*|[a-z0-9.-]+):( \+?[A-Za-z0-9]+)+\n$`)
-	entries := 0
+	format := regexp.MustCompile(`^[a-z0-9.-]+:( [A-Za-z0-9]+)*\n$`)
 	for line := range strings.Lines(kindsFile) {
 		if line == "\n" || line[0] == '#' {
 			continue
@@ -63,10 +64,11 @@ func TestBuiltInListIsWellFormed(t *testing.T) {
 		if !format.MatchString(line) || strings.Contains(line, ".m.") {
 			t.Errorf("malformed line %q", line)
 		}
-		entries += strings.Count(line, " ")
 	}
-	if got := len(builtinKinds()); got != entries {
-		t.Errorf("got %d kinds from %d entries, want no duplicates", got, entries)
+	for group, kinds := range builtinKinds() {
+		if sets.New(kinds...).Len() != len(kinds) {
+			t.Errorf("group %q has a duplicate in %q", group, kinds)
+		}
 	}
 }
 
@@ -79,9 +81,26 @@ func TestBuiltInClasses(t *testing.T) {
 			"apiVersion: azure.m.upbound.io/v1beta1, kind: ResourceGroup",
 			"apiVersion: postgresql.sql.m.crossplane.io/v1alpha1, kind: Database",
 			wrap(wrapper, volume), wrap(namespacedObject, volume), wrap(wrapper, wrap(wrapper, bucket)),
+			"apiVersion: tf.m.upbound.io/v1beta1, kind: Workspace",
+			"apiVersion: opentofu.m.upbound.io/v1beta1, kind: Workspace",
+			"apiVersion: helm.m.crossplane.io/v1beta1, kind: Release",
+			"apiVersion: mongodbatlas.m.crossplane.io/v1alpha1, kind: AdvancedCluster",
+			"apiVersion: atlas.mongodb.com/v1, kind: AtlasDeployment",
+			"apiVersion: rds.services.k8s.aws/v1alpha1, kind: DBInstance",
+			"apiVersion: sql.azure.com/v1, kind: ServersDatabase",
+			"apiVersion: sql.cnrm.cloud.google.com/v1beta1, kind: SQLInstance",
+			"apiVersion: storage.example.org/v1, kind: Bucket" + managedSpec,
+			"apiVersion: storage.m.example.org/v1, kind: BlockVolume" + managedSpec,
+			"apiVersion: example.org/v1, kind: GitRepository" + managedSpec,
+			wrap(wrapper, "apiVersion: example.org/v1, kind: Database"+managedSpec),
 		},
-		Companion: {secret, bucket + "PublicAccessBlock", wrap(wrapper, secret), "apiVersion: example.org/v1, kind: ProviderConfig"},
 		Unprotected: {
+			secret, bucket + "PublicAccessBlock", wrap(wrapper, secret), "apiVersion: example.org/v1, kind: ProviderConfig",
+			"apiVersion: storage.example.org/v1, kind: BucketPolicy" + managedSpec,
+			"apiVersion: example.org/v1, kind: Database, spec: {forProvider: {}, crossplane: {}}",
+			"apiVersion: compute.gcp.m.upbound.io/v1beta1, kind: BackendBucket" + managedSpec,
+			"apiVersion: team.github.m.upbound.io/v1alpha1, kind: TeamRepository" + managedSpec,
+			"apiVersion: sql.cnrm.cloud.google.com/v1beta1, kind: SQLUser",
 			bucket + "Policy", wrapper, wrap(wrapper, "apiVersion: apps/v1, kind: Deployment"),
 			wrap("apiVersion: example.org/v1, kind: Object", volume),
 			"apiVersion: storage.example.org/v1, kind: Bucket",
@@ -98,7 +117,18 @@ func TestBuiltInClasses(t *testing.T) {
 	}
 }
 
-// The subjects are companions, so that both lists change their class.
+func TestListKnowsWholeProviderFamilies(t *testing.T) {
+	t.Parallel()
+	for group, want := range map[string]bool{
+		"rds.aws.upbound.io": true, "iam.aws.m.upbound.io": true, "aws.m.upbound.io": true, "kubernetes.m.crossplane.io": true,
+		"users.azuread.upbound.io": false, "nop.crossplane.io": false, "example.org": false,
+	} {
+		if got := KnowsProvider(group); got != want {
+			t.Errorf("KnowsProvider(%q) = %t, want %t", group, got, want)
+		}
+	}
+}
+
 func TestRulesSelectResources(t *testing.T) {
 	t.Parallel()
 	const labeled = ", metadata: {labels: {env: prod}}"
@@ -111,6 +141,12 @@ func TestRulesSelectResources(t *testing.T) {
 		{`kinds: [{group: "", kind: Sec}]`, secret, false},
 		{`kinds: [{group: "", kind: "*"}]`, bucket + "Versioning", false},
 		{`kinds: [{group: "*.aws.*", kind: "Bucket*"}]`, namespacedBucket + "Versioning", true},
+		{`kinds: [{group: s3.aws.upbound.io, kind: "*"}]`, namespacedBucket + "Versioning", true},
+		{`kinds: [{group: "*.aws.upbound.io", kind: "*"}]`, namespacedBucket + "Versioning", true},
+		{`kinds: [{group: s3.aws.m.upbound.io, kind: "*"}]`, namespacedBucket + "Versioning", true},
+		{`kinds: [{group: s3.aws.m.upbound.io, kind: "*"}]`, bucket + "Versioning", false},
+		{`namespaces: [prod, "team-*"]`, secret, true},
+		{`namespaces: [team]`, secret, false},
 		{`kinds: [{group: "", kind: Secret}]`, wrap(wrapper, secret), true},
 		{`kinds: [{group: "kubernetes.*", kind: Object}]`, wrap(wrapper, secret), true},
 		{`selector: {matchLabels: {env: prod}}`, secret + labeled, true},
@@ -128,13 +164,40 @@ func TestRulesSelectResources(t *testing.T) {
 	} {
 		for list, want := range map[string]Class{"protect": Protected, "exempt": Exempt} {
 			if !tc.matches {
-				want = Companion
+				want = Unprotected
 			}
 			rules := rulesOf(t, "spec: {"+list+": [{"+tc.rule+"}]}")
-			if got := rules.Classify(Subject{object(t, tc.object), "app", "db/users[0]"}); got != want {
+			if got := rules.Classify(Subject{object(t, tc.object), object(t, "metadata: {namespace: team-a}"), "app", "db/users[0]"}); got != want {
 				t.Errorf("%s {%s} on %s: got class %d, want %d", list, tc.rule, tc.object, got, want)
 			}
 		}
+	}
+}
+
+func TestNamespaceIsThatOfTheClaimOrXR(t *testing.T) {
+	t.Parallel()
+	const label = "labels: {crossplane.io/claim-namespace: preview}"
+	for _, tc := range []struct {
+		name, xr, object string
+		matches          bool
+	}{
+		{"a claim", label, "", true},
+		{"a claim with a resource elsewhere", label, "namespace: shared", true},
+		{"another claim with a resource here", "labels: {crossplane.io/claim-namespace: prod}", "namespace: preview", false},
+		{"a forged label on a namespaced XR", "namespace: prod, " + label, "namespace: prod, " + label, false},
+		{"a forged label on the resource", "", label, false},
+		{"a cluster-scoped XR with a resource here", "", "namespace: preview", true},
+	} {
+		subject := Subject{Object: object(t, secret+", metadata: {"+tc.object+"}"), XR: object(t, "metadata: {"+tc.xr+"}")}
+		for _, list := range []string{"protect", "exempt"} {
+			if got := rulesOf(t, "spec: {"+list+": [{namespaces: [preview]}]}").Classify(subject) != Unprotected; got != tc.matches {
+				t.Errorf("%s: the %s rule matches: got %t, want %t", tc.name, list, got, tc.matches)
+			}
+		}
+	}
+	subject := Subject{Object: object(t, bucket), XR: object(t, "metadata: {name: platform}")}
+	if got := rulesOf(t, `spec: {exempt: [{namespaces: ["*"]}]}`).Classify(subject); got != Protected {
+		t.Errorf("a resource without a namespace: got class %d, want %d", got, Protected)
 	}
 }
 
@@ -152,14 +215,16 @@ func TestPoliciesFailSafe(t *testing.T) {
 		want     Class
 	}{
 		{"adding wins", []string{exempt, protect, exempt}, Protected},
-		{"a deleting policy exempts nothing", []string{deleting + exempt}, Companion},
+		{"a deleting policy exempts nothing", []string{deleting + exempt}, Unprotected},
 		{"a deleting policy protects", []string{deleting + protect}, Protected},
-		{"an invalid policy exempts nothing", []string{"spec: {protect: [{}], exempt: [{resourceName: db}]}"}, Companion},
+		{"an invalid policy exempts nothing", []string{"spec: {protect: [{}], exempt: [{resourceName: db}]}"}, Unprotected},
 		{"other policies still exempt", []string{"spec: {protect: [{}]}", exempt}, Exempt},
 		{"an invalid selector protects", []string{"spec: {protect: [{" + invalid + "}]}"}, Protected},
-		{"other fields limit an invalid selector", []string{"spec: {protect: [{resourceName: web, " + invalid + "}]}"}, Companion},
+		{"other fields limit an invalid selector", []string{"spec: {protect: [{resourceName: web, " + invalid + "}]}"}, Unprotected},
+		{"an unknown namespace is protected", []string{"spec: {protect: [{namespaces: [prod]}]}"}, Protected},
+		{"an unknown namespace is not exempt", []string{`spec: {exempt: [{namespaces: ["*"]}]}`}, Unprotected},
 		{"an unknown Composition is protected", []string{"spec: {protect: [{composition: app}]}"}, Protected},
-		{"an unknown Composition is not exempt", []string{"spec: {exempt: [{composition: app}]}"}, Companion},
+		{"an unknown Composition is not exempt", []string{"spec: {exempt: [{composition: app}]}"}, Unprotected},
 	} {
 		if got := rulesOf(t, tc.policies...).Classify(Subject{Object: object(t, secret), ResourceName: "db"}); got != tc.want {
 			t.Errorf("%s: got class %d, want %d", tc.name, got, tc.want)

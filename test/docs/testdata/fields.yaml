@@ -631,12 +631,14 @@
   - ProtectionPolicy.spec.protect.kinds.group
   - ProtectionPolicy.spec.protect.kinds.kind
   - ProtectionPolicy.spec.protect.selector
+  - ProtectionPolicy.spec.protect.namespaces
   - ProtectionPolicy.spec.protect.composition
   - ProtectionPolicy.spec.protect.resourceName
   - ProtectionPolicy.spec.protect.managedResources
   - ProtectionPolicy.spec.exempt.kinds.group
   - ProtectionPolicy.spec.exempt.kinds.kind
   - ProtectionPolicy.spec.exempt.selector
+  - ProtectionPolicy.spec.exempt.namespaces
   - ProtectionPolicy.spec.exempt.composition
   - ProtectionPolicy.spec.exempt.resourceName
   - ProtectionPolicy.spec.exempt.managedResources
