@@ -16,6 +16,7 @@ import (
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	pkgv1beta1 "github.com/crosswatch-io/crosswatch/api/pkg/v1beta1"
 	pkggraph "github.com/crosswatch-io/crosswatch/internal/xpkg/graph"
+	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
 )
 
 // qualifiedImage matches an image with a registry, and a tag or digest.
@@ -104,10 +105,14 @@ func (c *checker) inspectProviderRevision(u *unstructured.Unstructured) {
 	}
 	for _, ref := range objectsAt(u.Object, "status", "objectRefs") {
 		name := stringAt(ref, "name")
-		if ref["kind"] != "CustomResourceDefinition" && ref["kind"] != "ManagedResourceDefinition" || c.access.generate(name) {
+		if ref["kind"] != "CustomResourceDefinition" && ref["kind"] != "ManagedResourceDefinition" {
 			continue
 		}
 		group := schema.ParseGroupResource(name).Group
+		if c.access.generate(name) {
+			c.inspectProtection(u, group)
+			continue
+		}
 		if strings.HasSuffix(group, "crossplane.io") || strings.HasSuffix(group, "crosswatch.io") {
 			c.add(Blocker, checkPackages, describe(u), fmt.Sprintf("A package cannot define kinds in the operator's API group %s.", group),
 				"Use a version of the provider without those kinds.")
@@ -120,6 +125,21 @@ func (c *checker) inspectProviderRevision(u *unstructured.Unstructured) {
 		c.add(Warning, checkRemoved, describe(u), "Crosswatch does not grant a provider's permissionRequests.",
 			"Bind your own ClusterRole with those rules to the provider's ServiceAccount.")
 	}
+}
+
+// inspectProtection is no warning, because a cluster without Crosswatch cannot have the remedy yet.
+func (c *checker) inspectProtection(revision *unstructured.Unstructured, group string) {
+	if protect.KnowsProvider(group) {
+		return
+	}
+	object := describe(revision)
+	if name := revision.GetLabels()[pkgv1.LabelParentPackage]; name != "" {
+		object = pkgv1.KindProvider + " " + name
+	}
+	c.add(Info, checkProtection, object,
+		"The built-in list of protected kinds does not know these providers. If a pipeline omits one of their resources, "+
+			"Crosswatch holds it only if its kind ends in Database, Bucket, Volume or Repository.",
+		"If other kinds hold data, list them in a ProtectionPolicy after the migration.")
 }
 
 func (c *checker) inspectImageConfig(u *unstructured.Unstructured) {

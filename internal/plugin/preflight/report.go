@@ -42,6 +42,7 @@ const (
 	checkInstallation   Check = "installation"
 	checkOperations     Check = "operations"
 	checkPackages       Check = "packages"
+	checkProtection     Check = "protection"
 	checkRBAC           Check = "rbac"
 	checkRemoved        Check = "removed-features"
 	checkRunTime        Check = "run-time"
@@ -57,7 +58,7 @@ const (
 func Checks() []Check {
 	return []Check{
 		checkActivation, checkComposed, checkCompositions, checkSecrets, checkFlags, checkIncomplete, checkInstallation,
-		checkOperations, checkPackages, checkRBAC, checkRemoved, checkBindings, checkRunTime, checkSignatures,
+		checkOperations, checkPackages, checkProtection, checkRBAC, checkRemoved, checkBindings, checkRunTime, checkSignatures,
 		checkStoredVersions, checkTTL, checkUsages, checkVersions, checkDefinitions, checkComposites,
 	}
 }

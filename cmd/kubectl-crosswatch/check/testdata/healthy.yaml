@@ -73,11 +73,19 @@ status:
 ---
 apiVersion: pkg.crossplane.io/v1
 kind: ProviderRevision
-metadata: {name: storage-1}
+metadata: {name: storage-1, labels: {pkg.crossplane.io/package: storage}}
 spec: {desiredState: Active, image: "xpkg.example.org/acme/storage:v1.0.0", revision: 1}
 status:
   objectRefs:
   - {apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition, name: buckets.storage.example.org}
+---
+apiVersion: pkg.crossplane.io/v1
+kind: ProviderRevision
+metadata: {name: aws-iam-1, labels: {pkg.crossplane.io/package: aws-iam}}
+spec: {desiredState: Active, image: "xpkg.example.org/acme/aws-iam:v1.0.0", revision: 1}
+status:
+  objectRefs:
+  - {apiVersion: apiextensions.crossplane.io/v1alpha1, kind: ManagedResourceDefinition, name: roles.iam.aws.m.upbound.io}
 ---
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
