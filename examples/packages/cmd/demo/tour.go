@@ -66,7 +66,7 @@ func (d *demo) introduction() []action {
 		d.publishTour, d.startCluster, d.startRBACManager, d.startTourOperator, d.installTour,
 		d.expect(packages, healthyPath, counts{"True": 3}),
 		note("Each of 30 XRs composes a Bucket. The provider keeps a Bucket's data in a directory."),
-		d.shell("kubectl apply -f definition.yaml -f composition.yaml -f protection-policy.yaml", 0),
+		d.shell("kubectl apply -f definition.yaml -f composition.yaml", 0),
 		d.createXRs,
 		d.expect("logstores", xrPath, counts{healthyXR: allXRs}),
 		d.writeData,
