@@ -63,8 +63,10 @@ type HeldResource struct {
 	// Reason is empty for an object that stays only because of another one above, below or beside it.
 	Reason HoldReason `json:"reason,omitempty"`
 	// Shared is true if a remaining managed resource has the same external resource.
-	Shared bool   `json:"shared,omitempty"`
-	Effect Effect `json:"effect"`
+	Shared bool `json:"shared,omitempty"`
+	// Replaced is true if the resource name now desires another kind.
+	Replaced bool   `json:"replaced,omitempty"`
+	Effect   Effect `json:"effect"`
 }
 
 // A HoldReason explains why a deletion needs a confirmation.
@@ -127,6 +129,12 @@ func SetHolds(status map[string]any, holds []Hold) {
 
 // Lists reports whether the Hold, which may be nil, includes the object.
 func (h *Hold) Lists(uid types.UID) bool { return h.Resource(uid).UID != "" }
+
+// HasSuccessors reports whether a desired resource may use what a member of the Hold manages. Destroying
+// any member, such as a replaced grant, can then harm that resource.
+func (h *Hold) HasSuccessors() bool {
+	return slices.ContainsFunc(h.Resources, func(r HeldResource) bool { return r.Shared || r.Replaced })
+}
 
 // Resource returns the object's entry in the Hold, which may be nil, or the zero value.
 func (h *Hold) Resource(uid types.UID) HeldResource {

@@ -104,10 +104,11 @@ func (c *command) run(ctx context.Context, args []string) error {
 		return err
 	}
 	c.warnOfRollouts(ctx, objects)
+	c.adviseOrphan(roots)
 	if len(roots) > 0 && !c.dryRun {
 		if err = c.ask(ctx); err == nil {
 			c.release(ctx, roots)
-			err = r.printResults(text)
+			err = errors.Join(c.printUnowned(ctx, text, r), r.printResults(text))
 		}
 	}
 	if c.output != "default" {

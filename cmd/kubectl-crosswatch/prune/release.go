@@ -91,9 +91,11 @@ func isPrepared(r *root) bool {
 		r.fail(errors.New("another hold under the same XR or claim expired, so nothing was confirmed: run the command again"))
 	}
 	return !slices.ContainsFunc(r.with(resultUnconfirmed), func(h *hold) bool {
-		return slices.ContainsFunc(r.listed(h.ID).Resources, func(res xr.HeldResource) bool { return res.Effect == xr.EffectDestroys })
+		return slices.ContainsFunc(r.listed(h.ID).Resources, isDestroyed)
 	})
 }
+
+func isDestroyed(res xr.HeldResource) bool { return res.Effect == xr.EffectDestroys }
 
 func (c *command) confirm(ctx context.Context, r *root) error {
 	if err := c.refresh(ctx, r); err != nil {

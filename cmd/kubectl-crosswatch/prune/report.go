@@ -10,6 +10,7 @@ import (
 	"io"
 	"maps"
 	"slices"
+	"strings"
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
@@ -46,6 +47,8 @@ func newHold(h xr.Hold, orphan bool) *hold {
 	}
 	return &hold{Hold: h, Result: resultUnconfirmed}
 }
+
+func (h *hold) isReleased() bool { return h.Result == resultPruned || h.Result == resultEnded }
 
 func (h *hold) setExpired() {
 	h.Result, h.Message = resultExpired, "the hold changed or ended after it was shown: run the command again to see the resources that are held now"
@@ -113,11 +116,7 @@ func (r *report) printResources(out io.Writer) error {
 	groups := map[group][]string{}
 	for _, row := range r.rows {
 		key := group{row.Effect, row.ResourceName, schema.FromAPIVersionAndKind(row.APIVersion, row.Kind).GroupKind().String()}
-		line := nameOf(row.ObjectID) + ", held by " + nameOf(row.holder)
-		if row.Shared {
-			line += ", shared with another managed resource"
-		}
-		groups[key] = append(groups[key], line)
+		groups[key] = append(groups[key], r.describe(row))
 	}
 	for _, key := range slices.SortedFunc(maps.Keys(groups), compareGroups) {
 		heading := fmt.Sprintf("%s %d %s", key.effect, len(groups[key]), key.kind)
@@ -133,11 +132,29 @@ func (r *report) printResources(out io.Writer) error {
 	return w.Flush()
 }
 
+func (r *report) describe(row row) string {
+	parts := []string{nameOf(row.ObjectID)}
+	if row.ExternalName != "" {
+		parts = append(parts, fmt.Sprintf("external name %q", row.ExternalName))
+	}
+	parts = append(parts, "held by "+nameOf(row.holder))
+	if row.Shared {
+		parts = append(parts, "shared with another managed resource")
+	}
+	if row.Replaced {
+		parts = append(parts, "replaced by another kind")
+	}
+	if cmp.Or(row.Reason, r.rows[row.Below].Reason) == xr.HoldTogether {
+		parts = append(parts, "omitted together with a protected resource")
+	}
+	return strings.Join(parts, ", ")
+}
+
 // printResults returns an error unless every hold was released.
 func (r *report) printResults(w io.Writer) error {
 	left := 0
 	for _, h := range r.Holds {
-		if h.Result != resultPruned && h.Result != resultEnded {
+		if !h.isReleased() {
 			left++
 			fmt.Fprintln(w, cli.SingleLine(fmt.Sprintf("%s: hold %s of %s: %s", h.Result, h.ID, nameOf(h.XR), h.Message)))
 		}

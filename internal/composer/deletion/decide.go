@@ -46,8 +46,6 @@ type Object struct {
 	External string
 	// Prune has the entries of the object's prune annotation.
 	Prune []string
-	// Replaced is true if its resource name desires another kind.
-	Replaced bool
 	// Using and Used are the objects of a Usage, as "Kind/name".
 	Using, Used string
 }
@@ -129,8 +127,6 @@ type Decision struct {
 	Hold *xr.Hold
 	// Confirmed is true if a user has confirmed the Hold.
 	Confirmed bool
-	// Replaces is true if another object may have taken over the external resource of one in the Hold.
-	Replaces bool
 }
 
 // MaxListed limits the resources of an xr.Hold, so that the status of an XR stays writable.
@@ -149,7 +145,7 @@ func Decide(in Input) Decision {
 		v.StartedAt, v.Released = in.startOf(c), !v.NeedsConsent && !in.Teardown && in.Previous.Lists(c.Objects[0].UID)
 		c.InGracePeriod = c.InGracePeriod || v.Released
 		if v.NeedsConsent {
-			c.Unknown, d.Replaces = cmp.Or(c.Unknown, unlisted), d.Replaces || c.Objects[0].Replaced || v.isShared()
+			c.Unknown = cmp.Or(c.Unknown, unlisted)
 		} else if !c.InGracePeriod && slices.ContainsFunc(c.Objects, mayBecomeShared) {
 			// Other XRs usually catch up within the grace period, which is not worth a condition.
 			c.Unknown = cmp.Or(c.Unknown, in.Uncomposed)

@@ -95,7 +95,7 @@ func (d Decision) advice() string {
 	switch {
 	case d.Confirmed:
 		return fmt.Sprintf("Hold %s is confirmed, and its deletions are in progress. If this persists, check the Synced and Healthy conditions", d.Hold.ID)
-	case d.Replaces:
+	case d.Hold.HasSuccessors():
 		return fmt.Sprintf("The pipeline has replaced resources that may hold data. Revert the change, or run `kubectl crosswatch prune --orphan`, "+
 			"which destroys nothing that their successors use. The annotation %s=%s on this object is a confirmation without --orphan", v1.AnnotationPrune, d.Hold.ID)
 	}

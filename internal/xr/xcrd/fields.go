@@ -109,6 +109,7 @@ func records() extv1.JSONSchemaProps {
 func deletionHolds() extv1.JSONSchemaProps {
 	id := []string{"apiVersion", "kind", "namespace", "name", "uid"}
 	resource := object("", nil, stringFields(slices.Concat(id, []string{"resourceName", "externalName", "composition", "below", "reason", "effect"})...))
+	resource.Properties["replaced"] = extv1.JSONSchemaProps{Type: "boolean"}
 	resource.Properties["shared"] = extv1.JSONSchemaProps{Type: "boolean"}
 	hold := object("", nil, stringFields("id", "composition"))
 	hold.Properties["xr"] = object("", nil, stringFields(id...))
