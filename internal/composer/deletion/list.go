@@ -69,7 +69,21 @@ func (l Listing) Deletions() []xr.Deletion {
 	// An unlisted resource is not deleted, so held ones must not take the place of those that can go.
 	isHeld := map[xr.DeletionState]int{xr.DeletionHeld: 1, xr.DeletionAwaitsPrune: 1}
 	slices.SortStableFunc(open, func(a, b xr.Deletion) int { return isHeld[a.State] - isHeld[b.State] })
-	return slices.Concat(open[:min(len(open), MaxListed)], latest(done, maxDone), latest(l.nested(), maxNested))
+	return slices.Concat(open[:min(len(open), MaxListed)], recent(done), latest(l.nested(), maxNested))
+}
+
+// recent limits the orphaned protected resources separately. Other XRs hold the logins that were omitted
+// together with such a resource only while it is listed, so its other members must not displace it.
+func recent(done []xr.Deletion) []xr.Deletion {
+	var orphaned, others []xr.Deletion
+	for _, d := range done {
+		if d.Protected && d.Effect == xr.EffectOrphans {
+			orphaned = append(orphaned, d)
+		} else {
+			others = append(others, d)
+		}
+	}
+	return slices.Concat(latest(others, maxDone), latest(orphaned, maxDone))
 }
 
 // nested omits the unfinished deletions of a paused XR, for which a rollout would wait forever.

@@ -123,3 +123,14 @@ func TestListingIsBoundedAndHasRoomForADeletionThatCanHappen(t *testing.T) {
 		t.Errorf("got %d deletions, from %s to %s", len(got), got[0], got[len(got)-1])
 	}
 }
+
+func TestListingKeepsAnOrphanedDatabaseAmongManyDeletions(t *testing.T) {
+	t.Parallel()
+	l := Listing{Stored: []xr.Deletion{{ObjectID: xr.ObjectID{UID: "db"}, Protected: true, Effect: xr.EffectOrphans, StartedAt: metav1.NewMicroTime(time.Unix(1, 0))}}}
+	for i := range maxDone {
+		l.Stored = append(l.Stored, xr.Deletion{ObjectID: xr.ObjectID{UID: types.UID(fmt.Sprint("role", i))}, StartedAt: metav1.NewMicroTime(time.Unix(2, 0))})
+	}
+	if got := describeAll(l.Deletions()); len(got) != maxDone+1 || !slices.Contains(got, "db Done 1") {
+		t.Errorf("got %q, want the database and all roles", got)
+	}
+}
