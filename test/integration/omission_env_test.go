@@ -180,6 +180,16 @@ func (env omissionEnv) waitHeld(x client.Object, want ...string) string {
 	return strings.Join(ids, ",")
 }
 
+// outlastGracePeriods waits until the XR has been reconciled after each of its deletions was due.
+func (env omissionEnv) outlastGracePeriods(x *unstructured.Unstructured) {
+	env.T.Helper()
+	env.Eventually("the grace periods to end", func() (bool, string) {
+		deletions := xr.New(env.Get(x), false).Records().Deletions
+		return !slices.ContainsFunc(deletions, func(d xr.Deletion) bool { return d.DueAt.After(time.Now()) }), fmt.Sprint(deletions)
+	})
+	env.Reconcile(x)
+}
+
 func (env omissionEnv) prune(x client.Object, ids string) {
 	env.T.Helper()
 	env.MergePatch(x, `{"metadata":{"annotations":{%q:%q}}}`, v1.AnnotationPrune, ids)

@@ -46,7 +46,7 @@ func TestCredentialsOutliveThePrunedDatabase(t *testing.T) {
 	secret, unblock := env.Get(env.password()), env.provider.BlockDeletion("db")
 	env.omit("db", "password")
 	env.prune(x, env.waitHeld(x, "db Protected Destroys", "password Together Destroys"))
-	env.waitHeld(x, "password Together Destroys")
+	env.waitHeld(x, "password - Destroys")
 	env.Reconcile(x)
 	env.expectIntact(secret)
 	if message := env.WaitCondition(x, "DeletionsHeld", "True", "ResourcesProtected"); !strings.Contains(message, "is confirmed") {

@@ -51,7 +51,7 @@ func (env omissionEnv) restore(backup []*unstructured.Unstructured) {
 	}
 }
 
-func TestRestoredResourceThatIsUndesiredIsDeletedOrHeld(t *testing.T) {
+func TestRestoredResourcesThatAreUndesiredAreHeld(t *testing.T) {
 	env := newOmissionEnv(t, framework.RestorableKind, "0s")
 	x := env.start(map[string]any{"db": env.database("db"), "cache": env.provider.Manifest(buckettest.CacheKind, "cache", "", nil)}, "db", "cache")
 	backup := env.backUpAndLose(x, env.managed("db"), env.managed("cache"))
@@ -62,12 +62,23 @@ func TestRestoredResourceThatIsUndesiredIsDeletedOrHeld(t *testing.T) {
 	env.expectData("db", "cache")
 
 	revoke := env.ApproveRestore(env.kind)
-	env.waitDestroyed("cache")
-	id := env.waitHeld(x, "db Protected Destroys")
-	env.expectData("db")
+	id := env.waitHeld(x, "db Protected Destroys", "cache Together Destroys")
+	env.expectData("db", "cache")
 	revoke()
 	env.prune(x, id)
-	env.waitDestroyed("db")
+	env.waitDestroyed("db", "cache")
+}
+
+func TestRestoredUnprotectedResourceThatIsUndesiredIsDeleted(t *testing.T) {
+	env := newOmissionEnv(t, framework.RestorableKind, "0s")
+	x := env.start(map[string]any{"db": env.database("db"), "cache": env.provider.Manifest(buckettest.CacheKind, "cache", "", nil)}, "db", "cache")
+	backup := env.backUpAndLose(x, env.managed("db"), env.managed("cache"))
+	unstructured.RemoveNestedField(backup[0].Object, "spec", "resources", "cache")
+	slices.Reverse(backup)
+	env.restore(backup)
+	env.ApproveRestore(env.kind)
+	env.waitDestroyed("cache")
+	env.expectData("db")
 }
 
 func TestHeldResourcesSurviveARestore(t *testing.T) {
@@ -107,6 +118,9 @@ func TestHeldResourcesSurviveARestore(t *testing.T) {
 			if !tc.approveFirst {
 				revoke = env.ApproveRestore(env.kind)
 			}
+			if tc.ownersFirst && tc.approveFirst {
+				held[2] = "password Protected Destroys" // It arrives before the databases.
+			}
 			env.waitHeld(x, held...)
 			env.waitPaused(env.managed("old"))
 			env.expectData(buckets...)
@@ -128,7 +142,7 @@ func TestHeldResourcesSurviveARestore(t *testing.T) {
 	}
 }
 
-func TestCompanionThatIsRestoredBeforeItsDatabaseStays(t *testing.T) {
+func TestSecretThatIsRestoredBeforeItsDatabaseStays(t *testing.T) {
 	env := newOmissionEnv(t, framework.RestorableKind, "0s")
 	x := env.start(map[string]any{"db": env.database("db"), "password": env.password().Object}, "db")
 	env.omit("db", "password")
@@ -139,6 +153,6 @@ func TestCompanionThatIsRestoredBeforeItsDatabaseStays(t *testing.T) {
 	env.WaitReady(x)
 	env.restore(backup[1:])
 	env.expectIntact(backup...)
-	env.waitHeld(x, "db Protected Destroys", "password Together Destroys")
+	env.waitHeld(x, "db Protected Destroys", "password Protected Destroys")
 	env.expectData("db")
 }

@@ -36,9 +36,9 @@ func TestOmittedDatabaseAndPasswordAreHeldUntilTheRevert(t *testing.T) {
 	db, password := env.managed("db"), env.Get(env.password())
 
 	env.omit("db", "password", "grant")
-	id := env.waitHeld(x, "db Protected Destroys", "password Together Destroys")
-	env.waitDestroyed("grant") // The grace period is over.
-	env.expectData("db")
+	id := env.waitHeld(x, "db Protected Destroys", "password Together Destroys", "grant Together Destroys")
+	env.outlastGracePeriods(x)
+	env.expectData("db", "grant")
 	env.Eventually("a warning event with the ID", func() (bool, string) {
 		events := env.EventsFor(x)
 		return slices.ContainsFunc(events, func(e string) bool {
@@ -121,7 +121,7 @@ func TestDeletingAnXRRemovesItsPausedTwins(t *testing.T) {
 		t.Log(policy)
 		x := env.start(named("old"), "db", "inner")
 		env.desire(x, named("new"))
-		env.waitHeld(x, "old Protected Orphans", "old-child - Deletes", "old-inner Shared Orphans")
+		env.waitHeld(x, "old Protected Orphans", "old-child Together Deletes", "old-inner Shared Orphans")
 		env.waitPaused(env.managed("old"))
 		env.waitPaused(env.managed("old-inner"))
 		env.waitHealthy(x)
@@ -335,42 +335,48 @@ func TestProtectionPolicyAddsAndExemptsAndItsDeletionReleasesNothing(t *testing.
 	env.waitDestroyed("cache")
 }
 
-func TestCompanionIsHeldWithTheDatabaseOfANestedXR(t *testing.T) {
-	env := newOmissionEnv(t, framework.AppKind, "1s")
+func TestSecretIsHeldWithTheDatabaseOfANestedXR(t *testing.T) {
+	env := newOmissionEnv(t, framework.AppKind, "")
 	child := func(resources map[string]any) map[string]any {
 		resources["other"] = env.cache("other")
 		return env.composite("child", resources).Object
 	}
-	all := map[string]any{"password": env.password().Object, "grant": env.cache("grant"), "child": child(map[string]any{"db": env.database("db")})}
-	x := env.start(all, "db", "grant")
-	password, nested := env.Get(env.password()), env.Object(env.kind, "child")
-	expectHeld := func() string {
+	all := map[string]any{"password": env.password().Object, "child": child(map[string]any{"db": env.database("db")})}
+	x := env.start(all, "db")
+	password := env.Get(env.password())
+	omit := func() string {
+		env.desire(x, map[string]any{"child": child(map[string]any{})})
 		ids := env.waitHeld(x, "password Together Destroys", "db Protected Destroys")
+		env.outlastGracePeriods(x)
 		env.expectData("db")
 		env.expectIntact(password)
 		return ids
 	}
-
-	// The nested XR reconciles the omission only after its parent's grace period.
-	env.MergePatch(nested, `{"metadata":{"annotations":{%q:"true"}}}`, v1.AnnotationPaused)
-	env.waitPaused(nested)
-	env.desire(x, map[string]any{"child": child(map[string]any{})})
-	env.waitDestroyed("grant")
-	env.Settle()
-	env.expectIntact(password)
-	env.MergePatch(nested, `{"metadata":{"annotations":{%q:null}}}`, v1.AnnotationPaused)
-	expectHeld()
+	omit()
 	env.desire(x, all)
 	env.waitHeld(x)
 
-	env.desire(x, map[string]any{"child": child(map[string]any{})})
-	env.prune(x, expectHeld())
+	env.prune(x, omit())
 	env.waitDestroyed("db")
 	env.Eventually("the Secret to be deleted", env.Gone(password))
 	env.waitHeld(x)
 }
 
-func TestCompanionCanMoveIntoANestedXR(t *testing.T) {
+func TestPausedNestedXRDelaysNoDeletionOfItsParent(t *testing.T) {
+	env := newOmissionEnv(t, framework.AppKind, "1s")
+	x := env.start(map[string]any{"grant": env.cache("grant"), "child": env.composite("child", map[string]any{"db": env.database("db")}).Object}, "db", "grant")
+	nested := env.Object(env.kind, "child")
+	env.MergePatch(nested, `{"metadata":{"annotations":{%q:"true"}}}`, v1.AnnotationPaused)
+	env.waitPaused(nested)
+	env.desire(x, map[string]any{"child": env.composite("child", map[string]any{"other": env.cache("other")}).Object})
+	env.waitDestroyed("grant")
+
+	env.MergePatch(nested, `{"metadata":{"annotations":{%q:null}}}`, v1.AnnotationPaused)
+	env.waitHeld(x, "db Protected Destroys")
+	env.expectData("db")
+}
+
+func TestSecretCanMoveIntoANestedXR(t *testing.T) {
 	env := newOmissionEnv(t, framework.AppKind, "1s")
 	password := env.password()
 	x := env.start(map[string]any{"outer": password.Object, "child": env.composite("child", map[string]any{"db": env.database("db")}).Object}, "db")
@@ -389,8 +395,9 @@ func TestUsageThatIsOmittedWithAHeldResourceSurvivesTheRevert(t *testing.T) {
 	env.WaitCondition(usage, "Ready", "True", "Available")
 	before := []*unstructured.Unstructured{env.Get(db), env.Get(network), env.Get(usage)}
 
+	held := []string{"db Protected Destroys", "network Together Destroys", "usage Together Deletes"}
 	env.omit("db", "network", "usage")
-	env.waitHeld(x, "db Protected Destroys")
+	env.waitHeld(x, held...)
 	env.expectData("db", "network")
 	env.WaitReady(x)
 	env.omit()
@@ -402,7 +409,7 @@ func TestUsageThatIsOmittedWithAHeldResourceSurvivesTheRevert(t *testing.T) {
 	}
 
 	env.omit("db", "network", "usage")
-	env.prune(x, env.waitHeld(x, "db Protected Destroys"))
+	env.prune(x, env.waitHeld(x, held...))
 	env.Eventually("the using resource to be destroyed first", func() (bool, string) {
 		got := env.provider.Destroyed()
 		return slices.Equal(got, []string{"db", "network"}), fmt.Sprint(got)
