@@ -308,6 +308,7 @@
   - XR.status.deletionHolds.resources.name
   - XR.status.deletionHolds.resources.uid
   - XR.status.deletionHolds.resources.resourceName
+  - XR.status.deletionHolds.resources.externalName
   - XR.status.deletionHolds.resources.below
   - XR.status.deletionHolds.resources.reason
   - XR.status.deletionHolds.resources.shared
