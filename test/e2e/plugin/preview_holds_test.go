@@ -58,10 +58,14 @@ func TestDiffTellsDestroyedOrphanedAndHeldApart(t *testing.T) {
 	// The parent would compose everything again, but without the data.
 	r.expect("diff --delete depot/old", cli.ExitDifferences, "2 removed", "1 destroyed")
 
+	propose(map[string]any{"old": child("old")})
+	r.expect("diff -f -", cli.ExitDifferences, line("Cache/hot", "shop", "destroys it"), line("Cache/cold", "shop", "orphans it"))
+	r.expect("diff -f - -o json", cli.ExitDifferences, `"removed": 2`, `"destroyed": 1`, `"orphaned": 1`, `"effect": "Orphans"`)
+
 	propose(map[string]any{})
-	r.expect("diff -f -", cli.ExitDifferences, line("Cache/hot", "shop", "destroys it"), line("Cache/cold", "shop", "orphans it"),
+	r.expect("diff -f -", cli.ExitDifferences, line("Cache/cold", "shop", "would be held (Protected), and a later deletion orphans it"),
 		line("Bucket/old", "old", "would be held (Protected), and a later deletion destroys it"))
-	r.expect("diff -f - -o json", cli.ExitDifferences, `"removed": 4`, `"destroyed": 1`, `"orphaned": 1`, `"held": 2`, `"effect": "Orphans"`, `"holds": [`)
+	r.expect("diff -f - -o json", cli.ExitDifferences, `"removed": 4`, `"held": 4`, `"holds": [`)
 
 	propose(map[string]any{"new": child("new")})
 	r.expect("diff -f -", cli.ExitDifferences, line("Bucket/old", "old", "would be held (Shared, Protected), and a later deletion orphans it"))
@@ -73,6 +77,7 @@ func TestDiffTellsDestroyedOrphanedAndHeldApart(t *testing.T) {
 			"-n", env.Namespace, "--dry-run=server", "--cascade=foreground", "--as="+framework.OperatorUser)
 		return strings.Contains(output, "while another XR requires it"), output
 	})
+	propose(map[string]any{"old": child("old")})
 	denial := fmt.Sprintf(`WatchPolicy "caches" denies the deletion of Cache %s/hot while another XR requires it`, env.Namespace)
 	r.expect("diff -f -", cli.ExitDifferences, line("Cache/hot", "shop", "destroys it"), denial)
 	r.expect("diff --delete caches."+buckettest.CacheKind.Group+"/hot", cli.ExitDifferences, denial)
