@@ -58,7 +58,7 @@ func (s *scope) gatherFacts(ctx context.Context, undesired []*render.Observation
 	if in.Teardown {
 		return in, nil
 	}
-	unknown, err := asUnknown(s.addRemaining(ctx, &in), "the other resources under its root XR")
+	unknown, err := asUnknown(s.addRemaining(ctx, &in, rules), "the other resources under its root XR")
 	for i, c := range in.Candidates {
 		if mayHaveData(c) || in.Previous.Lists(c.Objects[0].UID) {
 			in.Candidates[i].Unknown = cmp.Or(c.Unknown, unknown)
@@ -103,13 +103,18 @@ func (s *scope) candidateFor(ctx context.Context, o *render.Observation, rules *
 	if o.Unmoved != "" {
 		s.out.Unmoved = append(s.out.Unmoved, o.Unmoved)
 	}
-	if top := &c.Objects[0]; s.draft.ChangesKind(o) {
-		// Crossplane keeps the object, whose successor may use the same external resource. No exemption applies.
-		top.Class, top.Replaced = protect.Protected, true
-	}
+	s.protectReplaced(o, &c.Objects[0])
 	c.Incomplete, c.HeldInBackup = s.incompleteFor(o), o.Restored && o.IsMarkedHeld()
 	c.Unknown, err = asUnknown(err, "the resources below a nested XR or claim, all of which stay")
 	return c, err
+}
+
+// protectReplaced protects an object whose resource has changed its kind, despite any exemption, because Crossplane
+// keeps it. Its successor may manage the same data, unless it is a built-in kind that has none.
+func (s *scope) protectReplaced(o *render.Observation, object *deletion.Object) {
+	if s.draft.ChangesKind(o) || s.in.Hold.Resource(object.UID).Replaced {
+		object.Class, object.Replaced = protect.Protected, isCustom(o.Ref) || object.Class == protect.Protected
+	}
 }
 
 func heldBy(n *node) []xr.HeldResource {
@@ -125,6 +130,7 @@ func (s *scope) objectFor(n *node, rules *protect.Rules) deletion.Object {
 		HeldResource: xr.HeldResource{ObjectID: xr.IDOf(n.Object), ResourceName: n.Name, Composition: former, Effect: EffectOf(n.Object)},
 		Class:        s.classOf(n, rules, present, former), External: protect.ExternalIdentity(n.Object), Prune: xr.PruneEntries(n.Object),
 	}
+	o.Retired = o.Class != protect.Protected && xr.IsPausedByHold(n.Object)
 	if protect.IsManaged(n.Object) {
 		o.ExternalName = n.Object.GetAnnotations()[v1.AnnotationExternalName]
 	}
@@ -205,7 +211,7 @@ func (s *scope) incompleteFor(o *render.Observation) string {
 }
 
 // addRemaining adds the facts about the objects under the root XR that this XR does not delete.
-func (s *scope) addRemaining(ctx context.Context, in *deletion.Input) error {
+func (s *scope) addRemaining(ctx context.Context, in *deletion.Input, rules *protect.Rules) error {
 	for _, res := range s.plan.Apply {
 		in.Remaining.Insert(protect.ExternalIdentity(res.Object)) // It may not exist yet.
 		if s.state.ObservedAt(res.Ref) == nil && s.composesOthers(ctx, res.Ref) {
@@ -238,7 +244,9 @@ func (s *scope) addRemaining(ctx context.Context, in *deletion.Input) error {
 		remaining, failure = append(remaining, nodes...), cmp.Or(failure, err)
 	}
 	for _, n := range remaining {
-		in.Remaining.Insert(protect.ExternalIdentity(n.Object))
+		if !xr.IsPausedByHold(n.Object) || !s.objectFor(n, rules).Retired {
+			in.Remaining.Insert(protect.ExternalIdentity(n.Object))
+		}
 		if s.isUncomposed(ctx, n) {
 			in.Uncomposed = cmp.Or(in.Uncomposed, awaiting(n.Ref))
 		}

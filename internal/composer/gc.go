@@ -38,10 +38,13 @@ func (s *scope) garbageCollect(ctx context.Context) error {
 	}
 	var undesired []*render.Observation
 	for _, o := range s.plan.Delete {
-		if o.Object.GetDeletionTimestamp() == nil {
-			undesired = append(undesired, o)
-		} else {
+		switch {
+		case o.Object.GetDeletionTimestamp() != nil:
 			s.out.Terminating = append(s.out.Terminating, o)
+		case s.in.XR.IsDeleting() && s.draft.DesiresName(o):
+			// It may manage the data of its successor, which the teardown has yet to save.
+		default:
+			undesired = append(undesired, o)
 		}
 	}
 	allowed, err := s.decide(ctx, undesired)

@@ -7,10 +7,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
 
-	appsv1 "k8s.io/api/apps/v1"
-	batchv1 "k8s.io/api/batch/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/util/sets"
 
@@ -148,27 +147,29 @@ func detachPatch(o *render.Observation) object {
 	return object{"metadata": object{"ownerReferences": nil, "labels": object{xr.LabelTeardownGuard: nil}, "annotations": annotations}}
 }
 
-// withoutCredentials removes from the due objects those members of a confirmed hold that a provider may need,
-// such as Secrets and provider configs, for as long as a held managed resource exists. A member that can
-// block such a deletion is not delayed: a workload with open connections, a Usage, or its using object.
+// withoutCredentials removes the held credentials from the due objects, for as long as a held managed resource
+// exists. Anything else goes at once, because it can block that deletion, as a load balancer does for its
+// network. So does the using object of a Usage.
 func (s *scope) withoutCredentials(due []*render.Observation) []*render.Observation {
 	isHeld := func(o *render.Observation) bool { return s.out.Decision.Hold.Lists(o.Object.GetUID()) }
-	waits, blockers := s.pruningElsewhere, sets.New[string]()
+	waits, using := s.pruningElsewhere, sets.New[string]()
 	for _, o := range s.plan.Delete {
 		waits = waits || (isHeld(o) || o.IsMarkedHeld()) && needsCredentials(o.Object)
 		if protectionv1beta1.IsUsage(o.Ref.GVK.GroupKind()) {
-			using := usageObject(o, "by")
-			blockers.Insert(xr.IDOf(o.Object).String(), using.GVK.Kind+"/"+using.Name)
+			by := usageObject(o, "by")
+			using.Insert(by.GVK.Kind + "/" + by.Name)
 		}
 	}
 	if !waits || s.in.Preview {
 		return due
 	}
 	return slices.DeleteFunc(due, func(o *render.Observation) bool {
-		isWorkload := o.Ref.GVK.Group == appsv1.GroupName || o.Ref.GVK.Group == batchv1.GroupName
-		return isHeld(o) && !needsCredentials(o.Object) && !isWorkload && !blockers.Has(xr.IDOf(o.Object).String())
+		return isHeld(o) && credentialKind.MatchString(o.Ref.GVK.Kind) && !needsCredentials(o.Object) && !using.Has(xr.IDOf(o.Object).String())
 	})
 }
+
+// credentialKind matches the kinds that configure a provider, and those that own or contain them.
+var credentialKind = regexp.MustCompile(`(Secret|ProviderConfig|^ConfigMap|^ServiceAccount|^Namespace)$`)
 
 func needsCredentials(obj *unstructured.Unstructured) bool {
 	_, isClaim := boundXR(obj)

@@ -9,8 +9,6 @@ import (
 	"strings"
 	"testing"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
 )
@@ -237,17 +235,15 @@ func TestComposeDeletesWhatLeavesANumberedList(t *testing.T) {
 
 func TestComposeRecreatesADeletedObjectInsteadOfOverwritingAHeldOne(t *testing.T) {
 	f := newFixture(v1.ScopeNamespaced, "make").protectThings()
-	for _, revision := range []string{"0=a 1=b", "0=b"} {
+	for _, revision := range []string{"0 1=b", "0=b"} {
 		f.desiresPasswords(revision)
 		mustCompose(t, f)
 	}
-	if err := f.Resource(things).Namespace(namespace).Delete(t.Context(), "b", metav1.DeleteOptions{}); err != nil {
-		t.Fatal(err)
-	}
+	f.Remove(things, namespace, "b")
 	f.restart()
 	out := mustCompose(t, f)
-	if f.Get(things, namespace, "b") == nil || !out.Decision.Hold.Lists(f.Get(things, namespace, "a").GetUID()) || f.password("a") == f.password("b") {
-		t.Errorf("got the hold %v, want a to stay held, and b to be created with its own password", out.Decision.Hold)
+	if hold := out.Decision.Hold; f.Get(things, namespace, "b") == nil || hold == nil || f.password(hold.Resources[0].Name) == f.password("b") {
+		t.Errorf("got the hold %v, want the first object to stay held, and b to be created with its own password", out.Decision.Hold)
 	}
 }
 

@@ -64,7 +64,7 @@ type HeldResource struct {
 	Reason HoldReason `json:"reason,omitempty"`
 	// Shared is true if a remaining managed resource has the same external resource.
 	Shared bool `json:"shared,omitempty"`
-	// Replaced is true if the resource name now desires another kind.
+	// Replaced is true if an object of another kind took over the resource name, and may manage the same data.
 	Replaced bool   `json:"replaced,omitempty"`
 	Effect   Effect `json:"effect"`
 }

@@ -48,7 +48,7 @@ type DeletionState string
 const (
 	// DeletionPending waits only for the grace period.
 	DeletionPending DeletionState = "Pending"
-	// DeletionHeld waits for complete inputs, or for other XRs to stop requiring the resource.
+	// DeletionHeld waits for complete inputs.
 	DeletionHeld DeletionState = "Held"
 	// DeletionAwaitsPrune is listed in a Hold that no user has confirmed.
 	DeletionAwaitsPrune DeletionState = "AwaitsPrune"

@@ -73,7 +73,7 @@ func (a *assessment) under(id string) Decision {
 func (a *assessment) includeTogether(verdicts []Verdict) {
 	starts := slices.Concat(append(slices.Collect(maps.Values(a.Elsewhere)), a.protectedStarts(verdicts))...)
 	for i, c := range a.Candidates {
-		isTogether := func(start time.Time) bool { return start.Sub(a.startOf(c)).Abs() <= a.Window }
+		isTogether := func(start time.Time) bool { return a.isTogether(c, start) }
 		if v := &verdicts[i]; !a.Teardown && !v.has(xr.HoldProtected) && !c.isExempt() && slices.ContainsFunc(starts, isTogether) {
 			v.NeedsConsent, v.Resources[0].Reason = true, cmp.Or(v.Resources[0].Reason, xr.HoldTogether)
 		}
@@ -84,6 +84,11 @@ func (a *assessment) includeTogether(verdicts []Verdict) {
 func (c Candidate) isExempt() bool {
 	return c.Objects[0].Class == protect.Exempt &&
 		!slices.ContainsFunc(c.Objects, func(o Object) bool { return o.Class != protect.Exempt && o.ResourceName != "" })
+}
+
+// isTogether is always true if the XR cannot store the starts of all its omissions.
+func (in Input) isTogether(c Candidate, start time.Time) bool {
+	return start.Sub(in.startOf(c)).Abs() <= in.Window || len(in.Candidates) > MaxListed
 }
 
 func (in Input) startOf(c Candidate) time.Time { return cmp.Or(c.StartedAt, in.Now) }
@@ -111,7 +116,7 @@ func (a *assessment) includeTwins(verdicts []Verdict) {
 			if verdicts[i].NeedsConsent || slices.ContainsFunc(c.Objects, isTwin) {
 				verdicts[i].NeedsConsent = true
 				for _, o := range c.Objects {
-					held.Insert(o.External)
+					held.Insert(o.guarded())
 				}
 			}
 		}
@@ -177,6 +182,8 @@ func (a *assessment) reasonFor(o Object, r xr.HeldResource) xr.HoldReason {
 		return xr.HoldProtected
 	case r.Shared && (o.Effect == xr.EffectDestroys || a.wasHeldAs(o, xr.HoldShared)):
 		return xr.HoldShared
+	case o.Class != protect.Exempt && o.Reason == xr.HoldTogether:
+		return xr.HoldTogether
 	case o.Class != protect.Exempt && r.Effect == xr.EffectDestroys && a.listed[o.UID].Effect == xr.EffectOrphans:
 		return xr.HoldProtected
 	}

@@ -46,8 +46,19 @@ type Object struct {
 	External string
 	// Prune has the entries of the object's prune annotation.
 	Prune []string
+	// Retired is true for an unprotected twin that a hold has paused. It does not keep its successor from being
+	// deleted, which may be the removal of a user.
+	Retired bool
 	// Using and Used are the objects of a Usage, as "Kind/name".
 	Using, Used string
+}
+
+// guarded returns the external resource that no other object may destroy while this one is held, or "".
+func (o Object) guarded() string {
+	if o.Retired {
+		return ""
+	}
+	return o.External
 }
 
 // A Candidate is an undesired resource. Its strings are causes of holds, or empty.
@@ -150,10 +161,22 @@ func Decide(in Input) Decision {
 			// Other XRs usually catch up within the grace period, which is not worth a condition.
 			c.Unknown = cmp.Or(c.Unknown, in.Uncomposed)
 		}
+		c.Unknown = cmp.Or(c.Unknown, in.unknownBeside(c))
 		v.Holds = holdsOf(c, *v, d.Confirmed)
 	}
 	spreadHolds(in.Candidates, d.Verdicts)
 	return d
+}
+
+// unknownBeside returns a cause if the candidate was omitted together with a nested XR that may have protected
+// resources which cannot be read.
+func (in Input) unknownBeside(c Candidate) string {
+	for _, other := range in.Candidates {
+		if other.Unknown != "" && other.Objects[0].Effect == xr.EffectDeletes && !c.isExempt() && in.isTogether(c, in.startOf(other)) {
+			return other.Unknown
+		}
+	}
+	return ""
 }
 
 func mayBecomeShared(o Object) bool {
@@ -229,7 +252,7 @@ func keeps(c Candidate, v Verdict) []link {
 	}
 	links := make([]link, 0, 3*len(c.Objects))
 	for _, o := range c.Objects {
-		links = append(links, link{external: o.External}, link{using: o.String()}, link{used: o.Used})
+		links = append(links, link{external: o.guarded()}, link{using: o.String()}, link{used: o.Used})
 	}
 	return links
 }

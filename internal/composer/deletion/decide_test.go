@@ -68,6 +68,7 @@ func unknown(c *Candidate)    { c.Unknown = "cause" }
 func external(c *Candidate)   { c.Objects[0].External = "x" }
 func orphaning(c *Candidate)  { c.Objects[0].Effect = xr.EffectOrphans }
 func marked(c *Candidate)     { c.Objects[0].Prune = []string{xr.OrphanEntry("old")} }
+func retired(c *Candidate)    { c.Objects[0].Retired = true }
 func exempt(c *Candidate)     { c.Objects[0].Class = protect.Exempt }
 
 func omitting(candidates ...Candidate) Input { return Input{Candidates: candidates} }
@@ -103,33 +104,38 @@ func summarize(d Decision) string {
 }
 
 func TestHolds(t *testing.T) {
+	unreadable := nested()
+	unknown(&unreadable)
+	member := func(c *Candidate) { c.Objects[0].Reason = xr.HoldTogether }
 	usage := candidate("usage", protect.Unprotected, startedAt(time.Hour), func(c *Candidate) { c.Objects[0].Using, c.Objects[0].Used = "Thing/db", "Thing/cache" })
 	for name, tc := range map[string]struct {
 		in   Input
 		want string
 	}{
-		"unprotected":            {omitting(cache()), "due"},
-		"all, in order":          {withTwin(omitting(database(waiting, incomplete, external))), "grace+incomplete+shared+protected,ID=new,db=Orphans"},
-		"protected and orphans":  {omitting(database(orphaning)), "protected,ID=new,db=Orphans"},
-		"omitted together":       {omitting(database(), password(), cache()), "protected,protected,due,ID=new,db=Destroys,pw=Destroys"},
-		"omitted alone":          {omitting(password()), "due"},
-		"at the window's ends":   {within(10, omitting(password(startedAt(1)), database(startedAt(11)), candidate("role", protect.Unprotected, startedAt(21)))), "protected,protected,protected,ID=new,pw=Destroys,db=Destroys,role=Destroys"},
-		"outside the window":     {within(9, omitting(password(startedAt(1)), database(startedAt(11)), candidate("role", protect.Unprotected, startedAt(21)))), "due,protected,due,ID=new,db=Destroys"},
-		"together with a member": {within(10, omitting(database(), password(startedAt(10)), candidate("role", protect.Unprotected, startedAt(20)))), "protected,protected,due,ID=new,db=Destroys,pw=Destroys"},
-		"together but exempt":    {omitting(database(), password(exempt)), "protected,due,ID=new,db=Destroys"},
-		"together across XRs":    {withProtectedElsewhere(omitting(password(), cache())), "protected,due,ID=new,pw=Destroys"},
-		"together with a nested": {omitting(nested(database()), password()), "protected,protected,ID=new,nested=Deletes,db=Destroys,pw=Destroys"},
-		"shared":                 {withTwin(omitting(cache(external))), "shared,ID=new,cache=Orphans"},
-		"shared and exempt":      {withTwin(omitting(cache(external, exempt))), "shared,ID=new,cache=Orphans"},
-		"shared but orphans":     {withTwin(omitting(cache(external, orphaning))), "due"},
-		"twin of a held one":     {omitting(cache(external), database(external)), "protected,protected,ID=new,cache=Destroys,db=Destroys"},
-		"twin of an orphan":      {omitting(cache(external), database(external, orphaning)), "shared,protected,ID=new,cache=Orphans,db=Orphans"},
-		"nested":                 {omitting(nested(cache(), database())), "protected,ID=new,nested=Deletes,cache=Destroys,db=Destroys"},
-		"nested without data":    {omitting(nested(cache(), password())), "due"},
-		"Usage of a held one":    {omitting(cache(), usage, database()), "protected,protected,protected,ID=new,db=Destroys"},
-		"restored":               {omitting(cache(func(c *Candidate) { c.HeldInBackup = true })), "protected,ID=new,cache=Destroys"},
-		"XR yet to compose":      {Input{Candidates: []Candidate{cache(external), password(), candidate("app", protect.Unprotected)}, Uncomposed: "cause"}, "incomplete,due,due"},
-		"teardown":               {withProtectedElsewhere(withTwin(Input{Teardown: true, Candidates: []Candidate{database(external), password()}})), "due,due"},
+		"unprotected":             {omitting(cache()), "due"},
+		"all, in order":           {withTwin(omitting(database(waiting, incomplete, external))), "grace+incomplete+shared+protected,ID=new,db=Orphans"},
+		"protected and orphans":   {omitting(database(orphaning)), "protected,ID=new,db=Orphans"},
+		"omitted together":        {omitting(database(), password(), cache()), "protected,protected,due,ID=new,db=Destroys,pw=Destroys"},
+		"omitted alone":           {omitting(password()), "due"},
+		"at the window's ends":    {within(10, omitting(password(startedAt(1)), database(startedAt(11)), candidate("role", protect.Unprotected, startedAt(21)))), "protected,protected,protected,ID=new,pw=Destroys,db=Destroys,role=Destroys"},
+		"outside the window":      {within(9, omitting(password(startedAt(1)), database(startedAt(11)), candidate("role", protect.Unprotected, startedAt(21)))), "due,protected,due,ID=new,db=Destroys"},
+		"together with a member":  {within(10, omitting(database(), password(startedAt(10)), candidate("role", protect.Unprotected, startedAt(20)))), "protected,protected,due,ID=new,db=Destroys,pw=Destroys"},
+		"together but exempt":     {omitting(database(), password(exempt)), "protected,due,ID=new,db=Destroys"},
+		"beside an unreadable XR": {omitting(unreadable, password(), cache()), "incomplete,incomplete,due"},
+		"member in a nested XR":   {omitting(nested(password(member))), "protected,ID=new,nested=Deletes,pw=Destroys"},
+		"together across XRs":     {withProtectedElsewhere(omitting(password(), cache())), "protected,due,ID=new,pw=Destroys"},
+		"together with a nested":  {omitting(nested(database()), password()), "protected,protected,ID=new,nested=Deletes,db=Destroys,pw=Destroys"},
+		"shared":                  {withTwin(omitting(cache(external))), "shared,ID=new,cache=Orphans"},
+		"shared and exempt":       {withTwin(omitting(cache(external, exempt))), "shared,ID=new,cache=Orphans"},
+		"shared but orphans":      {withTwin(omitting(cache(external, orphaning))), "due"},
+		"twin of a held one":      {omitting(cache(external), database(external)), "protected,protected,ID=new,cache=Destroys,db=Destroys"},
+		"twin of an orphan":       {omitting(cache(external), database(external, orphaning)), "shared,protected,ID=new,cache=Orphans,db=Orphans"},
+		"nested":                  {omitting(nested(cache(), database())), "protected,ID=new,nested=Deletes,cache=Destroys,db=Destroys"},
+		"nested without data":     {omitting(nested(cache(), password())), "due"},
+		"Usage of a held one":     {omitting(cache(), usage, database()), "protected,protected,protected,ID=new,db=Destroys"},
+		"restored":                {omitting(cache(func(c *Candidate) { c.HeldInBackup = true })), "protected,ID=new,cache=Destroys"},
+		"XR yet to compose":       {Input{Candidates: []Candidate{cache(external), password(), candidate("app", protect.Unprotected)}, Uncomposed: "cause"}, "incomplete,due,due"},
+		"teardown":                {withProtectedElsewhere(withTwin(Input{Teardown: true, Candidates: []Candidate{database(external), password()}})), "due,due"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			tc.in.Next.ID = "new"
@@ -161,6 +167,7 @@ func TestHowAHoldEnds(t *testing.T) {
 		"exempted":              {both, omitting(database(exempt), password()), "grace,grace"},
 		"later omission":        {both, confirming(omitting(database(), password(), cache())), "due,due,due,ID=old,db=Destroys,pw=Destroys"},
 		"reverted elsewhere":    {withProtectedElsewhere(omitting(password())), omitting(password()), "grace"},
+		"retired twin":          {withTwin(omitting(password(external))), omitting(password(external, retired), cache(external)), "protected,due,ID=new,pw=Destroys"},
 		"unreadable elsewhere":  {withProtectedElsewhere(omitting(password())), omitting(password(unknown)), "incomplete+protected,ID=old,pw=Destroys"},
 		"unreadable":            {twin, confirming(omitting(cache(external, unknown))), "incomplete,ID=old,cache=Orphans"},
 		"more below a nested": {omitting(nested(database())), confirming(omitting(nested(database(), cache()))),
@@ -181,6 +188,7 @@ func TestHoldThatIsTooLargeToListStaysHeld(t *testing.T) {
 	for i := range MaxListed + 1 {
 		in.Candidates = append(in.Candidates, candidate(strconv.Itoa(i), protect.Protected))
 	}
+	in.Candidates = append(in.Candidates, cache()) // The XR cannot store its start.
 	if d := Decide(in); d.Hold != nil || slices.ContainsFunc(d.Verdicts, Verdict.IsDue) || len(d.Causes()) != 1 {
 		t.Errorf("got the hold %v and the causes %q, want all deletions held for one cause", d.Hold, d.Causes())
 	}

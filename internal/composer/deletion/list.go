@@ -111,7 +111,7 @@ func (d Decision) describe(v Verdict) xr.Deletion {
 	top := v.Resources[0]
 	entry := xr.Deletion{ObjectID: top.ObjectID, ResourceName: top.ResourceName, Effect: top.Effect, State: xr.DeletionPending}
 	for _, r := range v.Resources {
-		if r.Reason == xr.HoldProtected && (!entry.Protected || r.Effect == xr.EffectDestroys) {
+		if r.Reason == xr.HoldProtected && (!entry.Protected || entry.Effect != xr.EffectDestroys && r.Effect != xr.EffectDeletes) {
 			entry.Effect, entry.Protected = r.Effect, true
 		}
 	}

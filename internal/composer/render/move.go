@@ -279,7 +279,8 @@ func (d *Draft) recordMoves() error {
 		for i, res := range group {
 			present[i] = res.Name
 		}
-		if len(group) > 0 && d.desired[o.Name] == nil && !o.HasName(group[0].Name) {
+		hadName := func(other *Observation) bool { return other.HasName(group[0].Name) }
+		if len(group) > 0 && d.desired[o.Name] == nil && !slices.ContainsFunc(d.state.Observed, hadName) {
 			// Crossplane deletes the object and creates it again, which is how some platforms run a Job again.
 			d.warn(ReasonRenameIgnored, "resource %q names %s, which was resource %q, so the XR keeps that object. "+
 				"To replace an object, change its resource name and its metadata.name together, or delete it", group[0].Name, o.Ref, o.Name)

@@ -100,7 +100,17 @@ func (d *Draft) DesiresName(o *Observation) bool {
 
 // ChangesKind reports whether the pipeline desires another kind under one of the object's resource names.
 func (d *Draft) ChangesKind(o *Observation) bool {
-	return slices.ContainsFunc(append(o.sharedNames(), o.Name), func(name string) bool { return d.desired[name] != nil && !isKindOf(o, d.desired[name]) })
+	return slices.ContainsFunc(d.Resources, func(res *Resource) bool {
+		return o.HasName(res.Name) && res.Ref.GVK.GroupKind() != o.Ref.GVK.GroupKind() && !d.hasShifted(res)
+	})
+}
+
+// hasShifted reports whether the resource's object was in service under another resource name, as in a
+// numbered list. It then replaces nothing.
+func (d *Draft) hasShifted(res *Resource) bool {
+	return slices.ContainsFunc(d.state.Observed, func(o *Observation) bool {
+		return IdentityOf(o.Ref) == IdentityOf(res.Ref) && !o.WasUndesired && (!o.HasName(res.Name) || len(o.Former) > 0)
+	})
 }
 
 // references returns the XR's resourceRefs, sorted and deduplicated.

@@ -80,18 +80,26 @@ func (d *Draft) canReturn(o *Observation, name string) bool {
 // counterpart returns the observation that a desired object corresponds to, or nil. After a
 // resource changes its kind, two objects have its resource name, and it may change back.
 func (d *Draft) counterpart(name string, object *unstructured.Unstructured, observed *Observation) *Observation {
-	kind := object.GroupVersionKind().GroupKind()
-	if observed != nil && observed.Ref.GVK.GroupKind() == kind {
-		return observed
+	isOfKind := func(o *Observation) bool { return o.Ref.GVK.GroupKind() == object.GroupVersionKind().GroupKind() }
+	if observed != nil && isOfKind(observed) {
+		if !isPredecessor(observed, object.GetName()) {
+			return observed
+		}
+		observed = nil
 	}
 	for _, o := range d.state.Observed {
-		// A shadowed object with another name holds other data, and must not be overwritten.
-		isOther := o.Shadowed && object.GetName() != "" && object.GetName() != o.Ref.Name
-		if o.Name == name && o.Ref.GVK.GroupKind() == kind && o.Object.GetDeletionTimestamp() == nil && !isOther {
+		if o.Name == name && isOfKind(o) && o.Object.GetDeletionTimestamp() == nil && !isPredecessor(o, object.GetName()) {
 			return o
 		}
 	}
 	return observed
+}
+
+// isPredecessor reports whether a resource with the metadata.name is a new one that reuses the resource name of an
+// undesired object. That object holds other data, and must not be overwritten. One with a generated name is
+// never a predecessor, because the pipeline may have had that metadata.name ignored before it omitted the object.
+func isPredecessor(o *Observation, objectName string) bool {
+	return o.WasUndesired && objectName != "" && objectName != o.Ref.Name && o.Object.GetGenerateName() == ""
 }
 
 // namesOf returns the identities of the explicitly named objects.

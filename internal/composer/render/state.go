@@ -56,8 +56,10 @@ type Observation struct {
 	// Converted is the result of pipeline.AsVersionedStruct for Object. It is optional.
 	Converted         *structpb.Struct
 	ConnectionDetails map[string][]byte
-	// Shadowed is set by State.Shadow. Functions receive such an object only while they desire it.
-	Shadowed bool
+	// State.MarkUndesired sets these. WasUndesired is true if an earlier reconcile found the object undesired.
+	// Shadowed is true if it is detached, or another object has its Name, as after a change of kind or a shift
+	// in a numbered list. Functions receive a shadowed object only while they desire it.
+	WasUndesired, Shadowed bool
 	// FoundAs is the resource name that desires an unreferenced object. It replaces the stored one, with
 	// which a forged object could pose as another resource.
 	FoundAs string
@@ -164,26 +166,18 @@ func (o *Observation) IsMarkedHeld() bool {
 	return found
 }
 
-// Shadow sets Shadowed for each object that is detached, or that is undesired while another has its
-// resource name, as after a change of kind or a shift in a numbered list.
-func (s *State) Shadow() {
-	listed, taken := sets.New[types.UID](), sets.New[string]()
+// MarkUndesired sets WasUndesired and Shadowed in the observations.
+func (s *State) MarkUndesired() {
+	listed := sets.New[types.UID]()
 	for _, d := range s.XR.Records().Deletions {
 		listed.Insert(d.UID)
 	}
 	for _, o := range s.Observed {
-		o.Shadowed = o.FoundAs == "" && (o.IsMarkedHeld() || listed.Has(o.Object.GetUID()) || s.HasDetached(o.Object))
-	}
-	if !slices.ContainsFunc(s.Observed, func(o *Observation) bool { return o.Shadowed }) {
-		return
+		o.WasUndesired = o.FoundAs == "" && (o.IsMarkedHeld() || listed.Has(o.Object.GetUID()) || s.HasDetached(o.Object))
 	}
 	for _, o := range s.Observed {
-		if !o.Shadowed {
-			taken.Insert(o.Name)
-		}
-	}
-	for _, o := range s.Observed {
-		o.Shadowed = o.Shadowed && (taken.Has(o.Name) || s.HasDetached(o.Object) && !s.Controls(o.Object))
+		hasItsName := func(other *Observation) bool { return other.Name == o.Name && !other.WasUndesired }
+		o.Shadowed = o.WasUndesired && (s.HasDetached(o.Object) && !s.Controls(o.Object) || slices.ContainsFunc(s.Observed, hasItsName))
 	}
 }
 

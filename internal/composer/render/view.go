@@ -50,7 +50,9 @@ func unstableError(current, next view) error {
 func (s *State) viewFor(desired map[string]*fnv1.Resource) view {
 	out, targets := s.byAnyName(), s.targetsOf(desired)
 	written := sets.New(slices.Collect(maps.Values(targets))...)
-	maps.DeleteFunc(out, func(_ string, o *Observation) bool { return written.Has(o) })
+	maps.DeleteFunc(out, func(name string, o *Observation) bool {
+		return written.Has(o) || o.WasUndesired && isKindOf(o, desired[name])
+	})
 	maps.Copy(out, targets)
 	return out
 }

@@ -1,0 +1,136 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package composer
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
+)
+
+// revisions composes one XR through several revisions, and passes each hold on to the next.
+type revisions struct {
+	*fixture
+
+	t        *testing.T
+	hold     *xr.Hold
+	deleting bool
+}
+
+func newRevisions(t *testing.T) *revisions {
+	t.Helper()
+	return &revisions{fixture: newFixture(v1.ScopeNamespaced, "make"), t: t}
+}
+
+// publish composes resources of the form "name=apiVersion/Kind/objectName", and returns the deleted kinds.
+func (r *revisions) publish(resources ...string) (deleted []string) {
+	r.t.Helper()
+	desired := map[string]object{}
+	for _, text := range resources {
+		name, path, _ := strings.Cut(text, "=")
+		parts := strings.Split(path, "/")
+		n := len(parts)
+		desired[name] = object{"apiVersion": strings.Join(parts[:n-2], "/"), "kind": parts[n-2], "metadata": object{"name": parts[n-1]}}
+		if strings.Contains(parts[0], ".") {
+			desired[name]["spec"] = object{"forProvider": object{"size": "small"}}
+		}
+	}
+	r.desires("make", desired)
+	in := r.input()
+	if in.Hold = r.hold; r.deleting {
+		in.XR.SetDeletionTimestamp(new(metav1.Now()))
+	}
+	out, err := r.composer.Compose(r.t.Context(), in)
+	if err != nil {
+		r.t.Fatal(err)
+	}
+	r.hold = out.Decision.Hold
+	for _, o := range out.Deleted {
+		deleted = append(deleted, o.Ref.GVK.Kind)
+	}
+	return deleted
+}
+
+func TestShiftInAListOfSeveralKindsReplacesNothing(t *testing.T) {
+	r := newRevisions(t)
+	r.publish("0=a.org/v1/Role/alice", "1=a.org/v1/Grant/bob")
+	if deleted := r.publish("0=a.org/v1/Grant/bob"); !slices.Equal(deleted, []string{"Role"}) {
+		t.Errorf("deleted %q with the hold %v, want the Role to be deleted", deleted, r.hold)
+	}
+}
+
+func TestOnlyAReplacedObjectThatMayHaveDataIsBestOrphaned(t *testing.T) {
+	for before, want := range map[string]bool{"a.org/v1/Grant/x": true, "v1/PersistentVolumeClaim/x": true, "apps/v1/Deployment/x": false} {
+		r := newRevisions(t)
+		r.publish("old=" + before)
+		for _, successor := range []string{"old=b.org/v1/Other/x", "renamed=b.org/v1/Other/x"} {
+			if r.publish(successor); r.hold == nil || r.hold.Resources[0].Replaced != want {
+				t.Errorf("%s, then %s: got the hold %v, want a hold with replaced=%t", before, successor, r.hold, want)
+			}
+		}
+	}
+}
+
+func TestTeardownKeepsAReplacedObjectAsLongAsItsSuccessor(t *testing.T) {
+	r := newRevisions(t)
+	r.publish("db=a.org/v1/Database/x")
+	r.publish("db=b.org/v1/Database/x")
+	r.deleting = true
+	if deleted := r.publish("db=b.org/v1/Database/x", "backup=batch/v1/Job/backup"); len(deleted) > 0 {
+		t.Fatalf("deleted %q before the backup", deleted)
+	}
+	if deleted := r.publish(); len(deleted) != 3 {
+		t.Errorf("deleted %q, want all three objects", deleted)
+	}
+}
+
+func TestPruneDeletesCredentialsLast(t *testing.T) {
+	r := newRevisions(t)
+	r.publish("db=a.org/v1/Database/x", "lb=v1/Service/x", "login=v1/Secret/x")
+	r.publish()
+	r.Edit(apps, r.app().Unstructured, "user", func(o object) {
+		o["metadata"].(object)["annotations"] = object{v1.AnnotationPrune: r.hold.ID}
+	})
+	for _, want := range [][]string{{"Database", "Service"}, nil, {"Secret"}} {
+		if slices.Contains(want, "Secret") { // The Database has been terminating until now.
+			r.Remove(schema.GroupVersionResource{Group: "a.org", Version: "v1", Resource: "databases"}, namespace, "x")
+		}
+		if deleted := slices.Sorted(slices.Values(r.publish())); !slices.Equal(deleted, want) {
+			t.Fatalf("deleted %q, want %q", deleted, want)
+		}
+	}
+}
+
+func TestNewEntryOfAListDoesNotTakeOverAHeldObject(t *testing.T) {
+	for _, steps := range [][]string{{"0=b", "", "0=d"}, {"0=a 1=b 2=c", "0=a 1=c", "0=a", "0=a 1=d"}} {
+		f := newFixture(v1.ScopeNamespaced, "make").protectThings()
+		var out Output
+		for _, revision := range steps {
+			f.desiresPasswords(revision)
+			out = mustCompose(t, f)
+		}
+		if f.Get(things, namespace, "d") == nil || f.password("d") == f.password("b") || !out.Decision.Hold.Lists(f.Get(things, namespace, "b").GetUID()) {
+			t.Errorf("%q: got the hold %v, want b to stay held, and d to be created with its own password", steps, out.Decision.Hold)
+		}
+		expectRest(t, f)
+	}
+}
+
+func TestRevertReturnsToAHeldObjectWhoseMetadataNameWasIgnored(t *testing.T) {
+	f := newFixture(v1.ScopeNamespaced, "make").protectThings()
+	var out Output
+	for _, revision := range []string{"db", "db=named", "", "db=named"} {
+		f.desiresPasswords(revision)
+		out = mustCompose(t, f)
+	}
+	if refs := f.app().ResourceRefs(); len(refs) != 1 || refs[0].Name == "named" || out.Decision.Hold != nil {
+		t.Errorf("got the references %v and the hold %v, want only the first object", refs, out.Decision.Hold)
+	}
+}
