@@ -121,6 +121,26 @@ func (r *Redactor) load() []string {
 // otherwise edited.
 func (r *Redactor) Text(text string) string { return r.Texts([]string{text})[text] }
 
+// TextExcept is like Text, but keeps each secret part that one of the public texts contains.
+func (r *Redactor) TextExcept(text string, public ...string) string {
+	if r == nil {
+		return text
+	}
+	secret := find(map[string]string{text: text}, r.load())[text]
+	if secret == nil {
+		return text
+	}
+	for start, end := 0, 0; start < len(text); start = end + 1 {
+		for end = start; end < len(text) && secret[end]; {
+			end++
+		}
+		if slices.ContainsFunc(public, func(p string) bool { return strings.Contains(p, text[start:end]) }) {
+			clear(secret[start:end])
+		}
+	}
+	return replace(text, secret)
+}
+
 // Texts maps each text to its redacted form. It is faster than a call of Text for each.
 func (r *Redactor) Texts(texts []string) map[string]string {
 	redacted := make(map[string]string, len(texts))
@@ -186,10 +206,42 @@ func (r *Redactor) Error(err error) error {
 		return nil
 	}
 	original := err.Error()
-	if message := r.Text(original); message != original {
+	if message := r.textAround(original, safeMessages(err)); message != original {
 		return &redactedError{message, err}
 	}
 	return err
+}
+
+// A SafeError has a message that holds no secret. Redactor.Error leaves it as it is, also within other errors.
+type SafeError string
+
+func (e SafeError) Error() string { return string(e) }
+
+// safeMessages returns the messages of the SafeErrors in err's tree, in order.
+func safeMessages(err error) (messages []string) {
+	switch e := err.(type) { //nolint:errorlint // walks the tree itself
+	case SafeError:
+		return []string{string(e)}
+	case interface{ Unwrap() error }:
+		return safeMessages(e.Unwrap())
+	case interface{ Unwrap() []error }:
+		for _, wrapped := range e.Unwrap() {
+			messages = append(messages, safeMessages(wrapped)...)
+		}
+	}
+	return messages
+}
+
+// textAround redacts the text between the safe parts.
+func (r *Redactor) textAround(text string, safe []string) string {
+	var out strings.Builder
+	for _, part := range safe {
+		if before, after, found := strings.Cut(text, part); found {
+			out.WriteString(r.Text(before) + part)
+			text = after
+		}
+	}
+	return out.String() + r.Text(text)
 }
 
 type redactedError struct {

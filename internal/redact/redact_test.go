@@ -104,6 +104,30 @@ func TestPartsOfValuesAreRedacted(t *testing.T) {
 	}
 }
 
+func TestOnlyPublicPartsOfATextAreSpared(t *testing.T) {
+	t.Parallel()
+	r := knowing("production-orders-a", "p4ssw0rd-Zq81")
+	for text, want := range map[string]string{
+		"production-orders-b":               "production-orders-b",
+		"p4ssw0rd-Zq81":                     Marker,
+		"production-orders-b.p4ssw0rd-Zq81": "production-orders-b." + Marker,
+	} {
+		if got := r.TextExcept(text, "production-orders-a", "p"); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
+func TestSafeErrorIsSparedWithinOtherErrors(t *testing.T) {
+	t.Parallel()
+	r := knowing("orders-7f3a")
+	err := errors.Join(errors.New("first orders-7f3a"), fmt.Errorf("db: %w", SafeError("name orders-7f3a")), errors.New("last orders-7f3a"))
+	want := "first " + Marker + "\ndb: name orders-7f3a\nlast " + Marker
+	if got := r.Error(r.Error(err)).Error(); got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
 func TestOrdinaryMessagesAreUnchanged(t *testing.T) {
 	r := knowing("", "true", "5432", "admin", "postgres", "default", "postgresql://app:Zq81mXv0@db", "shop-orders.c9x.example.org",
 		"https://vault.example.org", "{\n"+strings.Repeat(" ", 40)+"}")

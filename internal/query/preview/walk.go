@@ -121,7 +121,7 @@ func (w *walk) visit(ctx context.Context, key objectKey, path []queryv1alpha1.Ob
 	changed := w.commit(box, &r)
 	r.trial = newTrialResult(box, w.secrets.Error(err))
 	if err != nil {
-		r.Error, r.Invalid = w.secrets.Text(err.Error()), isInvalid(err)
+		r.Error, r.Invalid = w.secrets.Error(err).Error(), isInvalid(err)
 		r.WaitingForFunction = w.awaitsFunction(err)
 		w.warnIfFailing(box, &r)
 	}
