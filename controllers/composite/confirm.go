@@ -8,6 +8,7 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"slices"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -16,10 +17,12 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/sets"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/composer"
+	"github.com/crosswatch-io/crosswatch/internal/composer/deletion"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
@@ -27,28 +30,62 @@ import (
 
 // confirmEnd applies the checks of a deletion to the pipeline run that ends a teardown.
 func (s *scope) confirmEnd(ctx context.Context, inputs []dependency.Input) (confirmed bool, err error) {
-	confirmed, s.deletions.endDelayed, err = s.confirm(ctx, nil, inputs)
+	confirmed, s.deletions.endDelayed, err = s.confirm(ctx, s.deletions.queue, nil, inputs)
 	return confirmed, err
+}
+
+// confirmUpdates applies the grace period and the checks of a deletion to destructive updates. Their queue
+// exists only while one is pending.
+func (s *scope) confirmUpdates(ctx context.Context, objects []types.UID, inputs func() []dependency.Input) ([]types.UID, error) {
+	if len(objects) == 0 {
+		s.state.updates = nil
+		return nil, nil
+	}
+	queue, grace := s.state.updates, s.deletions.grace
+	if queue == nil {
+		queue = deletion.NewQueue(s.before, &deletion.Counter{}, s.config.Clock)
+		queue.Begin(s.before, deletion.Trigger{})
+		s.state.updates = queue
+	}
+	queue.Update(objects, s.revision.Name)
+	if end := queue.Deadline(grace); !end.IsZero() {
+		s.retryAt(end)
+	}
+	due := slices.DeleteFunc(slices.Clone(objects), func(uid types.UID) bool { return queue.InGracePeriod(uid, grace) })
+	if len(due) == 0 {
+		return nil, nil
+	}
+	if _, err := s.ProtectionRules(ctx); err != nil { // confirm compares the policies that were read.
+		return nil, err
+	}
+	confirmed, lag, err := s.confirm(ctx, queue, due, inputs())
+	if lag != "" {
+		log.FromContext(ctx).Info("Delaying updates that stop orphaning external resources", "cause", lag)
+	}
+	if !confirmed {
+		return nil, err
+	}
+	return due, nil
 }
 
 // confirm reports whether the pipeline run that just ended used current data. If it read an input
 // before that input's cache was checked, the error composer.ErrUnconfirmed requests another run. A watch
 // that is not current holds only the deletions, so it is not an error: lag describes it.
-func (s *scope) confirm(ctx context.Context, due []types.UID, inputs []dependency.Input) (confirmed bool, lag string, err error) {
+func (s *scope) confirm(ctx context.Context, queue *deletion.Queue, due []types.UID, inputs []dependency.Input) (confirmed bool, lag string, err error) {
 	d := &s.deletions
-	parentPending, behind := s.handle.CatchUp(ctx, d.queue.DueSince(due, d.grace))
+	parentPending, behind := s.handle.CatchUp(ctx, queue.DueSince(due, d.grace))
 	unchecked := d.checked == nil || !d.checked.HasAll(inputs...)
 	if behind == nil && !unchecked {
 		behind = cmp.Or(s.checkRevisionCaches(ctx), s.checkProtectionCache(ctx))
 	}
 	switch {
 	case behind != nil:
-		d.queue.Stall()
+		queue.Stall()
 		lag = behind.Error() + ". If this persists, check the operator's logs and its connection to the API server"
 	case unchecked:
 		d.checked = d.checked.Union(sets.New(inputs...))
 		return false, "", composer.ErrUnconfirmed
-	case d.queue.Resume(), parentPending: // A parent XR may be about to correct the spec.
+	case queue.Resume(), parentPending: // A parent XR may be about to correct the spec.
 	default:
 		if err = s.handle.ValidateCaches(ctx, true); err == nil {
 			confirmed, err = s.isXRUnchanged(ctx)

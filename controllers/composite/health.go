@@ -58,7 +58,11 @@ func (s *scope) resourceHealth() (summary health.Summary) {
 	for _, r := range s.out.Resources {
 		if r.Object == nil || !assessed[r.Object] {
 			assessed[r.Object] = true
-			summary = summary.And(assessment.OfResource(r.Object, s.readinessVerdict(r)).At(r.Ref.GVK.Kind, r.Ref.Name))
+			own := assessment.OfResource(r.Object, s.readinessVerdict(r))
+			if r.Waiting && own.IsHealthy() && !health.IsIgnored(r.Object) { // so that no rollout's trial passes before the update
+				own = health.Updating("the update that stops orphaning its external resource waits for the deletion grace period")
+			}
+			summary = summary.And(own.At(r.Ref.GVK.Kind, r.Ref.Name))
 		}
 	}
 	for _, o := range s.out.Terminating {

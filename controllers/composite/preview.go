@@ -193,7 +193,7 @@ func withheldError(box *preview.Sandbox, out composer.Output) error {
 
 // warningsOf returns what a reconcile would report in warning events and safeguard conditions.
 func warningsOf(out composer.Output) []string {
-	warnings := slices.Clone(out.Abandoned)
+	warnings := slices.Concat(out.Abandoned, out.Notes)
 	if moves, err := json.Marshal(out.SuggestedMoves); err == nil && len(out.SuggestedMoves) > 0 {
 		warnings = append(warnings, fmt.Sprintf("if resources were renamed, keep their objects by annotating the Composition with %s: '%s'", v1.AnnotationMoved, moves))
 	}

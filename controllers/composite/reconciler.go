@@ -19,6 +19,7 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
+	"github.com/crosswatch-io/crosswatch/internal/composer/deletion"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
 	"github.com/crosswatch-io/crosswatch/internal/function"
@@ -110,6 +111,9 @@ func (r *Reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 	s.state = s.attachState(stored.GetUID())
 	s.deletions.queue = s.state.deletions
 	s.deletions.queue.Begin(s.before, s.deletionTrigger())
+	if s.state.updates != nil {
+		s.state.updates.Begin(s.before, deletion.Trigger{})
+	}
 	s.startRefresh()
 	ctx, recording := r.config.History.Start(ctx, stored, s.describeTrigger())
 	o := s.reconcile(function.WithOrigin(ctx, function.Origin{Tenant: v1.TenantOf(stored), XR: stored.GetUID()}), readErr)
@@ -234,7 +238,7 @@ func (s *scope) compose(ctx context.Context) error {
 	s.composed = s.xr
 	in := s.composerInput(s)
 	in.BypassCache, in.AlwaysApply, in.Inheritance = s.bypassCache, s.refresh.requested, &s.state.inheritance
-	in.ConfirmEnd, in.Hold = s.confirmEnd, s.deletions.queue.Hold()
+	in.ConfirmEnd, in.ConfirmUpdates, in.Hold = s.confirmEnd, s.confirmUpdates, s.deletions.queue.Hold()
 	in.FormerRevision = cmp.Or(s.deletions.queue.Revision(), s.state.initialRevision)
 	var err error
 	s.out, err = s.config.Composer.Compose(ctx, in)

@@ -153,7 +153,7 @@ func (s *scope) DecideDeletions(ctx context.Context, undesired []*render.Observa
 		}
 	}
 	if len(due) > 0 {
-		confirmed, lag, err := s.confirm(ctx, due, inputs)
+		confirmed, lag, err := s.confirm(ctx, s.deletions.queue, due, inputs)
 		if err != nil {
 			return deletion.Decision{}, err
 		}
@@ -222,6 +222,7 @@ func (s *scope) reportScheduled(ctx context.Context, undesired []*render.Observa
 func (s *scope) interruptUndecided(o outcome) {
 	if s.out.Decision == nil && (!o.isAborted() || isWaitingForFirstRevision(o.err)) {
 		s.deletions.queue.Interrupt()
+		s.state.updates = nil
 	}
 }
 

@@ -26,6 +26,7 @@ type xrState struct {
 
 	inheritance composer.Inheritance
 	deletions   *deletion.Queue
+	updates     *deletion.Queue // the pending destructive updates, or nil
 	refresh     refreshState
 	health      health.Stabilizer
 	// results holds the hashes of the last function results. It is nil until a reconcile has reached

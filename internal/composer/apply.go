@@ -10,6 +10,7 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
+	"sync"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -40,11 +41,17 @@ type applyTask struct {
 	invalid bool // the API server rejected the object as invalid
 	err     error
 	writes  history.Buffer
+
+	// deferred is true if a guard kept the request from being sent. waiting is true if that was a destructive
+	// update that may still be confirmed, and undecided if confirmUpdates had not seen it.
+	deferred, waiting, undecided bool
+	keptName                     bool // the pipeline has stopped setting an external name that stays
 }
 
 // apply applies every planned resource. It continues after an error, so that a consequent failure
 // cannot hide the root cause. Results are reported in plan order, whichever request ends first.
 func (s *scope) apply(ctx context.Context) error {
+	s.rules = sync.OnceValues(func() (*protect.Rules, error) { return s.in.Deletions.ProtectionRules(ctx) })
 	tasks := make(map[*render.Resource]*applyTask, len(s.plan.Apply))
 	var stages [stageCount][]*applyTask
 	for _, res := range s.plan.Apply {
@@ -75,7 +82,7 @@ func (s *scope) apply(ctx context.Context) error {
 		}
 		canBeReady := task.err == nil || task.invalid || stored != nil
 		s.out.Resources = append(s.out.Resources, ComposedStatus{
-			Name: res.Name, Ref: res.Ref, Ready: res.Ready && canBeReady, Object: stored, Secret: s.secretOfTerminating(stored), Err: task.err,
+			Name: res.Name, Ref: res.Ref, Ready: res.Ready && canBeReady, Object: stored, Secret: s.secretOfTerminating(stored), Err: task.err, Waiting: task.waiting,
 		})
 	}
 	return nil
@@ -154,8 +161,11 @@ func (s *scope) sendOnce(ctx context.Context, task *applyTask) {
 		task.err = err
 		return
 	}
-	// A claim can create or bind the object after checkOwner has read the cache.
-	req.CreateOnly = s.isClaimable(ctx, req)
+	if req, task.err = s.guardUpdate(ctx, task, req); task.err != nil || task.deferred {
+		return
+	}
+	// After the cache was read, a claim can create or bind an XR, and a managed resource can appear.
+	req.CreateOnly = s.isClaimable(ctx, req) || !s.in.Preview && protect.IsManaged(req.Object)
 	req.Object = xr.WithoutEmptyReferences(req.Object, req.Live, req.FieldManager)
 	if req.Live == nil {
 		// A response never creates an object twice. Even an apply that fails may create it.
@@ -168,6 +178,18 @@ func (s *scope) sendOnce(ctx context.Context, task *applyTask) {
 	task.adopted = adopting
 }
 
+// guardUpdate handles the two updates that destroy data. It returns the request to send, unless it defers
+// the task.
+func (s *scope) guardUpdate(ctx context.Context, task *applyTask, req apply.Request) (_ apply.Request, err error) {
+	if req.Live == nil {
+		return req, nil
+	}
+	if req, err = s.guardExternalName(ctx, task, req); err != nil || task.deferred {
+		return req, err
+	}
+	return req, s.guardPolicy(task, req)
+}
+
 // mustNotApply reports whether an apply could undo what keeps an object's data: the removal of its
 // owner reference in a teardown, or the policy of a terminating managed resource.
 func (s *scope) mustNotApply(ref dependency.Reference, existing *unstructured.Unstructured) bool {
@@ -177,6 +199,7 @@ func (s *scope) mustNotApply(ref dependency.Reference, existing *unstructured.Un
 // report adds the effects of a finished task to the output.
 func (s *scope) report(task *applyTask) {
 	res := task.resource
+	s.reportGuards(task)
 	// A dry run keeps the resource version, so its outcome is always Unchanged.
 	if s.in.Preview || task.outcome != apply.Unchanged {
 		s.reportExternalName(res, task.request.Live, task.stored)
@@ -193,20 +216,6 @@ func (s *scope) report(task *applyTask) {
 	}
 	if task.adopted {
 		s.out.Adopted = append(s.out.Adopted, res.Ref)
-	}
-}
-
-// reportExternalName reports an apply that points a managed resource away from its external resource.
-func (s *scope) reportExternalName(res *render.Resource, before, after *unstructured.Unstructured) {
-	if before == nil || after == nil || !protect.IsManaged(before) {
-		return
-	}
-	// Providers default the external name to the object's name.
-	old, now := before.GetAnnotations()[v1.AnnotationExternalName], cmp.Or(after.GetAnnotations()[v1.AnnotationExternalName], after.GetName())
-	if old != "" && old != now {
-		s.out.Abandoned = append(s.out.Abandoned, s.out.Secrets.Text(fmt.Sprintf(
-			"resource %q: the external name of %s changes from %q to %q, which abandons the external resource and its data: revert the change to go on using them",
-			res.Name, res.Ref, old, now)))
 	}
 }
 

@@ -87,7 +87,8 @@ var ErrUnconfirmed = errors.New("cannot confirm a deletion, because the pipeline
 type DeletionGate interface {
 	// PendingDefinitions returns, by XR and claim kind, the XRDs whose spec has not reached their CRDs.
 	PendingDefinitions(ctx context.Context) (map[schema.GroupKind]string, error)
-	// ProtectionRules is called before DecideDeletions if an object is undesired.
+	// ProtectionRules is called before DecideDeletions if an object is undesired. It is also called, on any
+	// goroutine, if an apply would change an external name.
 	ProtectionRules(ctx context.Context) (*protect.Rules, error)
 	// GracePeriodOf returns the grace period of the XRs that use the named CompositionRevision.
 	GracePeriodOf(ctx context.Context, revision string) time.Duration
@@ -156,6 +157,9 @@ type Input struct {
 	// ConfirmEnd is called if the pipeline of a deleting XR desires nothing and no resource is left. It
 	// reports whether that run used current data. Its errors are those of a DeletionGate. It may be nil.
 	ConfirmEnd func(ctx context.Context, inputs []dependency.Input) (bool, error)
+	// ConfirmUpdates returns those of the objects whose destructive update may be applied now. It is called
+	// after each completed pipeline run, even if there are none. Its errors are those of a DeletionGate. It may be nil.
+	ConfirmUpdates func(ctx context.Context, objects []types.UID, inputs func() []dependency.Input) ([]types.UID, error)
 
 	// Restore is the XR's approval to adopt resources that have lost their controller.
 	Restore render.RestoreApproval
@@ -218,7 +222,8 @@ type Output struct {
 	PartlyWithheld bool
 	// Decision covers the undesired objects. It is nil if the pipeline did not complete.
 	Decision *deletion.Decision
-	// Preparing is true if a deletion is due, but waits for an object to be paused, resumed or orphaned.
+	// Preparing is true if a deletion is due, but waits for an object to be paused, resumed or orphaned,
+	// or if a destructive update needs another reconcile to be decided.
 	Preparing bool
 	// Nested lists the XRs and claims that the XR keeps and that report held deletions of their own.
 	Nested []xr.XR
@@ -228,6 +233,8 @@ type Output struct {
 	SuggestedMoves xr.Moves
 	// Abandoned describes each change that this call made to the external name of a managed resource.
 	Abandoned []string
+	// Notes describe the external names that stay and the destructive updates. Only a preview sets it.
+	Notes []string
 	// Adopted lists the objects that this call took over only because they have a desired name.
 	Adopted []dependency.Reference
 
@@ -264,6 +271,8 @@ type ComposedStatus struct {
 	Secret types.NamespacedName
 	// Err is set if the resource could not be applied.
 	Err error
+	// Waiting is true if the resource was not applied, because its destructive update awaits confirmation.
+	Waiting bool
 }
 
 // Compose runs the XR's pipeline and applies the result. It returns a *pipeline.FatalError if a
@@ -298,7 +307,7 @@ func (s *scope) compose(ctx context.Context) error {
 	for _, phase := range []func(context.Context) error{
 		s.limitReferences, s.observe, s.observeUnreferenced, s.checkOrphaned, s.observeConnection,
 		s.runPipeline, s.render, s.checkObservation, s.buildPlan, s.limitPlan,
-		s.garbageCollect, s.updateResourceRefs, s.apply, s.resume, s.publish,
+		s.confirmUpdates, s.garbageCollect, s.updateResourceRefs, s.apply, s.resume, s.publish,
 	} {
 		if err := phase(ctx); err != nil {
 			return err
@@ -333,6 +342,13 @@ type scope struct {
 	// xrDeleted is set by a concurrent apply that finds the XR deleted. No further apply is sent,
 	// because it could restore an owner reference that the garbage collector has removed.
 	xrDeleted atomic.Bool
+
+	// confirmUpdates sets observations, and updates: nil for each allowed destructive update, or else the obstacle.
+	observations map[render.Identity]*render.Observation
+	updates      map[types.UID]error
+	// apply sets rules, and deferred: the objects that a guard kept it from updating.
+	rules    func() (*protect.Rules, error)
+	deferred []render.Identity
 
 	state      render.State                // set by the observe phases
 	pipeline   pipeline.Output             // set by runPipeline

@@ -77,7 +77,7 @@ func (s *scope) resumeOne(ctx context.Context, o *render.Observation) error {
 		return s.resumeDeleted(ctx, o)
 	}
 	desired := slices.IndexFunc(s.plan.Apply, func(res *render.Resource) bool { return render.IdentityOf(res.Ref) == render.IdentityOf(o.Ref) })
-	if desired < 0 {
+	if desired < 0 || slices.Contains(s.deferred, render.IdentityOf(o.Ref)) {
 		return nil
 	}
 	applied, patch := *o, object{"metadata": object{"annotations": object{v1.AnnotationHeld: nil, v1.AnnotationDetached: nil}}}

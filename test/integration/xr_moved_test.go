@@ -149,8 +149,9 @@ func TestMovedResourceFollowsTheInputsOfARejectedRun(t *testing.T) {
 	env.ExpectKept("data")
 }
 
-func TestChangedExternalNameRecordsAWarning(t *testing.T) {
+func TestChangedExternalNameOfAnExemptResourceRecordsAWarning(t *testing.T) {
 	env := newMoveEnv(t)
+	exempt(env.Env, env.Namespace)
 	env.Release(movetest.Bucket("db", "other")+movetest.Password("db-password"), "")
 	env.Eventually("the warning", func() (bool, string) {
 		events := strings.Join(env.EventsFor(env.XR), "\n")

@@ -106,6 +106,23 @@ func (a *Applier) Apply(ctx context.Context, in Request) (*unstructured.Unstruct
 	return result, outcome, err
 }
 
+// Predict returns the object that Apply would return, or nil if that is unknown. It sends a dry run, unless
+// Apply would send nothing. in.Live is required, and must not be a Secret.
+func (a *Applier) Predict(ctx context.Context, in Request) *unstructured.Unstructured {
+	switch {
+	case hasPredecessor(in.Live, in) || restoreMarker(in.Live, in) != nil:
+		return nil // MigrateManagedFields changes what an apply removes.
+	case !in.Always && a.isApplied(in, record{key: keyOf(in), desired: hashOf(in)}):
+		return in.Live
+	}
+	options := metav1.ApplyOptions{FieldManager: in.FieldManager, Force: true, DryRun: []string{metav1.DryRunAll}}
+	result, err := a.resource(in).Apply(ctx, in.Object.GetName(), in.Object, options, subresources(in)...)
+	if err != nil {
+		return nil
+	}
+	return result
+}
+
 // actionOf classifies an apply that was sent, for the reconcile history.
 func actionOf(in Request, outcome Outcome, err error) queryv1alpha1.WriteAction {
 	switch {

@@ -38,6 +38,9 @@ const (
 // NotReady is the Summary of an object that does not exist or is not ready.
 func NotReady() Summary { return Pending(reasonNotReady, "") }
 
+// Updating is the Summary of an object whose update is not complete.
+func Updating(detail string) Summary { return Pending(reasonUpdating, detail) }
+
 // Terminating is the Summary of an object that is being deleted.
 func Terminating() Summary { return Pending(reasonTerminating, "") }
 

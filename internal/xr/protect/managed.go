@@ -13,6 +13,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
 // Spec fields of MRs.
@@ -22,6 +24,9 @@ const (
 	// objectPolicy replaces managementPolicies in v1alpha1 of provider-kubernetes's legacy Object.
 	objectPolicy = "managementPolicy"
 )
+
+// PolicyFields are the spec fields that decide whether deleting an MR destroys its external resource.
+var PolicyFields = []string{deletionPolicy, managementPolicies, objectPolicy}
 
 // IsManaged reports whether obj has the spec of an MR. An XR or a claim is never an MR, even if its
 // XRD imitates one.
@@ -81,6 +86,37 @@ func OrphanSpec(obj *unstructured.Unstructured) (spec map[string]any, ok bool) {
 		spec[managementPolicies] = []any{"Observe"}
 	}
 	return spec, len(spec) > 0
+}
+
+// MayRename reports whether an update can give a stored MR another external name without abandoning data:
+// the MR only observes, before and after, or has only ever failed to create its external resource.
+func MayRename(stored, desired *unstructured.Unstructured) bool {
+	return onlyObserves(stored) && onlyObserves(desired) || wasNeverCreated(stored)
+}
+
+func onlyObserves(obj *unstructured.Unstructured) bool {
+	if hasObjectPolicy(obj) {
+		return specString(obj, objectPolicy) == "Observe"
+	}
+	actions, _, _ := unstructured.NestedStringSlice(obj.Object, "spec", managementPolicies)
+	return len(actions) > 0 && !slices.ContainsFunc(actions, func(action string) bool { return action != "Observe" && action != "LateInitialize" })
+}
+
+// wasNeverCreated needs evidence of a failed creation, and none of an external resource. An imported MR has
+// no annotation about a creation, but has another Ready reason or an observation.
+func wasNeverCreated(obj *unstructured.Unstructured) bool {
+	status := commonv1.ConditionedStatus{Conditions: xr.New(obj, false).Conditions()}
+	observation, _, _ := unstructured.NestedFieldNoCopy(obj.Object, "status", "atProvider")
+	if fields, _ := observation.(map[string]any); len(fields) > 0 || status.GetCondition(commonv1.TypeReady).Reason != commonv1.ReasonCreating {
+		return false
+	}
+	// Upjet's creations are asynchronous, so crossplane-runtime records their start as a success. With the
+	// Terraform CLI, Upjet has one reason for failed creations and updates.
+	if reason := status.GetCondition("LastAsyncOperation").Reason; reason == "AsyncCreateFailure" || reason == "ApplyFailure" {
+		return true
+	}
+	annotations := obj.GetAnnotations()
+	return annotations["crossplane.io/external-create-failed"] != "" && annotations["crossplane.io/external-create-succeeded"] == ""
 }
 
 // ExternalIdentity returns an opaque value that is equal for MRs that may manage the same external

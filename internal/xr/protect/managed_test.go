@@ -70,6 +70,39 @@ func TestOrphaning(t *testing.T) {
 	}
 }
 
+func TestMayRename(t *testing.T) {
+	t.Parallel()
+	const (
+		manages  = "managementPolicies: ['*']"
+		observes = "managementPolicies: [Observe]"
+		failed   = "crossplane.io/external-create-failed: a, "
+		created  = "crossplane.io/external-create-succeeded: a, "
+		creating = "conditions: [{type: Ready, status: 'False', reason: Creating}]"
+		async    = "conditions: [{type: Ready, status: 'False', reason: Creating}, {type: LastAsyncOperation, status: 'False', reason: AsyncCreateFailure}]"
+	)
+	for name, tc := range map[string]struct {
+		stored, desired, annotations, status string
+		want                                 bool
+	}{
+		"observer":                       {observes, observes, "", "", true},
+		"observer that starts to manage": {observes, "", "", "", false},
+		"manager that starts to observe": {manages, observes, "", "", false},
+		"paused by its policies":         {"managementPolicies: []", "managementPolicies: []", "", "", false},
+		"creation in progress":           {manages, manages, "", creating, false},
+		"failed creation":                {manages, manages, failed, creating, true},
+		"failed asynchronous creation":   {manages, manages, created, async, true},
+		"failed second creation":         {manages, manages, failed + created, creating, false},
+		"observed before a failure":      {manages, manages, created, async + ", atProvider: {id: a}", false},
+		"imported and unavailable":       {manages, manages, failed, "conditions: [{type: Ready, status: 'False', reason: Unavailable}]", false},
+		"restored without its status":    {manages, manages, failed, "", false},
+	} {
+		stored := object(t, bucket+", metadata: {annotations: {"+tc.annotations+"}}, spec: {"+tc.stored+"}, status: {"+tc.status+"}")
+		if got := MayRename(stored, object(t, bucket+", spec: {"+tc.desired+"}")); got != tc.want {
+			t.Errorf("%s: got %t, want %t", name, got, tc.want)
+		}
+	}
+}
+
 func TestExternalIdentity(t *testing.T) {
 	t.Parallel()
 	mr := func(kind, name, config string) string {

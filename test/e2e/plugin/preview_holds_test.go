@@ -67,6 +67,10 @@ func TestDiffTellsDestroyedOrphanedAndHeldApart(t *testing.T) {
 		line("Bucket/old", "old", "would be held (Protected), and a later deletion destroys it"))
 	r.expect("diff -f - -o json", cli.ExitDifferences, `"removed": 4`, `"held": 4`, `"holds": [`)
 
+	propose(map[string]any{"old": depot("old", map[string]any{"db": provider.Manifest(buckettest.BucketKind, "old", "", nil)}).Object,
+		"hot": provider.Manifest(buckettest.CacheKind, "hot", "other", nil), "cold": provider.Manifest(buckettest.CacheKind, "cold", "cold", nil)})
+	r.expect("diff -f -", cli.ExitDifferences, `resource "db": the pipeline no longer sets the external name`, `to "other", which abandons`, "would no longer orphan")
+
 	propose(map[string]any{"new": child("new")})
 	r.expect("diff -f -", cli.ExitDifferences, line("Bucket/old", "old", "would be held (Shared, Protected), and a later deletion orphans it"))
 

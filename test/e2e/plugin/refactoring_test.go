@@ -276,14 +276,13 @@ func TestDiffWarnsOfForgottenMovesAndChangedExternalNames(t *testing.T) {
 	env := movetest.New(base, base.DefineKind("Cellar"))
 	env.Start(movetest.Database("db"))
 	r := newPluginRunner(t, env.Cluster.Plane, env.Namespace)
-	for template, want := range map[string]string{
-		movetest.Database("data"): v1.AnnotationMoved + `: '{"db":"data","db-password":"data-password"}'`,
-		movetest.Bucket("db", "other") + movetest.Password("db-password"): `to "other", which abandons`,
-	} {
+	diff := func(template string, code int, want string) {
 		manifest, err := json.Marshal(env.Composition(template, ""))
 		env.Must(err)
 		r.stdin = string(manifest)
-		r.expect("diff -f -", cli.ExitDifferences, want)
+		r.expect("diff -f -", code, want)
 	}
+	diff(movetest.Database("data"), cli.ExitDifferences, v1.AnnotationMoved+`: '{"db":"data","db-password":"data-password"}'`)
+	diff(movetest.Bucket("db", "other")+movetest.Password("db-password"), cli.ExitFailure, `from "`+env.ExternalName+`" to "other", which would abandon`)
 	env.ExpectKept("db")
 }

@@ -52,7 +52,8 @@ func (c *client) Apply(
 		return nil, apierrors.NewNotFound(k.resource, name)
 	}
 	if live == nil {
-		live = empty(obj)
+		live, obj = empty(obj), obj.DeepCopy()
+		obj.SetResourceVersion("") // The API server ignores it in an apply that creates an object.
 	}
 	if err := checkPreconditions(live, obj); err != nil {
 		return nil, apierrors.NewConflict(k.resource, name, err)

@@ -1,0 +1,160 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package composer
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	"github.com/crosswatch-io/crosswatch/internal/composer/render"
+	"github.com/crosswatch-io/crosswatch/internal/dependency"
+	"github.com/crosswatch-io/crosswatch/internal/kube/apply"
+	"github.com/crosswatch-io/crosswatch/internal/redact"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
+	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
+)
+
+// externalNameFieldManager owns an external name that the pipeline has stopped setting, so that no later
+// apply removes it, not even Crossplane's after a rollback.
+const externalNameFieldManager = "crosswatch.io/external-name"
+
+var externalNamePath = []string{"metadata", "annotations", v1.AnnotationExternalName}
+
+func externalNameOf(obj *unstructured.Unstructured) string {
+	name, _, _ := unstructured.NestedString(obj.Object, externalNamePath...)
+	return name
+}
+
+// hasApplied reports whether the request's field manager owns a field of the stored object. An apply
+// that omits such a field removes it.
+func hasApplied(req apply.Request, path ...string) bool {
+	return slices.ContainsFunc(xr.ManagedFields(req.Live), func(e xr.ManagedFieldsEntry) bool {
+		return e.Applied && e.Manager == req.FieldManager && e.Owns(path...)
+	})
+}
+
+// guardExternalName returns a request that leaves a protected managed resource on its external resource.
+// It returns an error if the pipeline desires another one. It may be called concurrently.
+func (s *scope) guardExternalName(ctx context.Context, task *applyTask, req apply.Request) (apply.Request, error) {
+	stored, desired := externalNameOf(req.Live), externalNameOf(req.Object)
+	if stored == "" || stored == desired || !protect.IsManaged(req.Live) {
+		return req, nil
+	}
+	if desired == "" {
+		req.Object = withoutEmptyExternalName(req.Object)
+	}
+	if desired == "" && !hasApplied(req, externalNamePath...) || protect.MayRename(req.Live, req.Object) {
+		return req, nil
+	}
+	rules, err := s.rules()
+	if err != nil {
+		return req, err
+	}
+	res := task.resource
+	n := &node{Observation: cmp.Or(s.observations[render.IdentityOf(res.Ref)], &render.Observation{Name: res.Name, Ref: res.Ref, Resource: req.Resource, Object: req.Live})}
+	present, former := s.compositionsOf(n)
+	switch {
+	case s.classOf(n, rules, present, former) != protect.Protected:
+		return req, nil
+	case desired == "":
+		return s.keepExternalName(ctx, task, req)
+	}
+	task.deferred = true
+	if desired == externalNameOf(n.Object) {
+		return req, nil // The pipeline has yet to observe the stored name, which it may return.
+	}
+	if former != present && !n.IsMarkedHeld() && !s.in.Preview {
+		// The next reconcile would not know the former Composition, whose rules may be the only protection.
+		err = s.patchMetadata(ctx, n.Observation, "annotations", object{v1.AnnotationHeld: former})
+	}
+	return req, cmp.Or(err, renameError(res.Ref, stored, desired, s.printableName(desired, stored)))
+}
+
+// withoutEmptyExternalName treats an empty name as omitted. A provider would fill it in after each apply.
+func withoutEmptyExternalName(obj *unstructured.Unstructured) *unstructured.Unstructured {
+	if _, found, _ := unstructured.NestedFieldNoCopy(obj.Object, externalNamePath...); found {
+		obj = obj.DeepCopy()
+		unstructured.RemoveNestedField(obj.Object, externalNamePath...)
+	}
+	return obj
+}
+
+// keepExternalName gives the stored name a second owner, so that the request only releases it.
+func (s *scope) keepExternalName(ctx context.Context, task *applyTask, req apply.Request) (_ apply.Request, err error) {
+	name := externalNameOf(req.Live)
+	task.keptName = true
+	if s.in.Preview { // A dry run would not see the second owner.
+		req.Object = req.Object.DeepCopy()
+		return req, unstructured.SetNestedField(req.Object.Object, name, externalNamePath...)
+	}
+	keep := req
+	keep.Object, keep.FieldManager, keep.Always = identityOnly(req.Live), externalNameFieldManager, true
+	keep.Object.SetAnnotations(map[string]string{v1.AnnotationExternalName: name})
+	if req.Live, _, err = s.applier.Apply(ctx, keep); err != nil {
+		return req, fmt.Errorf("cannot keep the external name of %s: %w", task.resource.Ref, err)
+	}
+	return req, nil
+}
+
+// printableName redacts a desired external name, which may come from a Secret. It spares the parts that
+// are in the XR or in a stored external name, because connection details often repeat those.
+func (s *scope) printableName(desired, stored string) string {
+	public := []string{stored, s.key.Namespace, s.key.Name, fmt.Sprint(s.in.XR.Object["spec"]), externalNameOf(s.in.XR.Unstructured)}
+	for _, o := range s.state.Observed {
+		if protect.IsManaged(o.Object) {
+			public = append(public, externalNameOf(o.Object))
+		}
+	}
+	return s.out.Secrets.TextExcept(desired, public...)
+}
+
+func renameError(ref dependency.Reference, stored, desired, printable string) error {
+	argument := shellQuote(desired)
+	if printable != desired {
+		argument = "<new name>"
+	}
+	return redact.SafeError(fmt.Sprintf("cannot change the external name of the protected %s from %q to %q, which would abandon its data: "+
+		"revert the change, or confirm it with `kubectl annotate %s --overwrite %s=%s`",
+		ref, stored, printable, kubectlTarget(ref), v1.AnnotationExternalName, argument))
+}
+
+var shellWord = regexp.MustCompile(`^[\w./:@-]+$`)
+
+// shellQuote keeps a tenant's input from adding to a command that an administrator copies.
+func shellQuote(word string) string {
+	if shellWord.MatchString(word) {
+		return word
+	}
+	return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
+}
+
+// kubectlTarget returns the arguments that name a custom resource for kubectl.
+func kubectlTarget(ref dependency.Reference) string {
+	target := strings.ToLower(ref.GVK.GroupKind().String()) + "/" + ref.Name
+	if ref.Namespace != "" {
+		target += " -n " + ref.Namespace
+	}
+	return target
+}
+
+// reportExternalName reports an apply that points a managed resource away from its external resource.
+func (s *scope) reportExternalName(res *render.Resource, before, after *unstructured.Unstructured) {
+	if before == nil || after == nil || !protect.IsManaged(before) {
+		return
+	}
+	// Providers default the external name to the object's name.
+	old, now := externalNameOf(before), cmp.Or(externalNameOf(after), after.GetName())
+	if old != "" && old != now {
+		s.out.Abandoned = append(s.out.Abandoned, s.out.Secrets.Text(fmt.Sprintf(
+			"resource %q: the external name of %s changes from %q to %q, which abandons the external resource and its data: revert the change to go on using them",
+			res.Name, res.Ref, old, now)))
+	}
+}
