@@ -18,7 +18,9 @@ import (
 	"testing"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
@@ -40,9 +42,11 @@ var (
 const guideShell = `kubectl() {
   case "$1" in
     apply) set -- "$@" --validate=false --openapi-patch=false ;;
+    create) set -- "$@" --validate=false ;;
     wait) set -- "$@" --timeout="$TIMEOUT" ;;
   esac
-  command kubectl "$@" --namespace="$NAMESPACE" || { [ $? = 3 ] && [ "$2" = diff ]; }
+  [[ " $* " == *" -n "* ]] || set -- "$@" --namespace="$NAMESPACE"
+  command kubectl "$@" || { [ $? = 3 ] && [ "$2" = diff ]; }
 }
 `
 
@@ -91,6 +95,7 @@ func TestRefactoringGuide(t *testing.T) {
 		delete(blocks, heading)
 		t.Run(heading, func(t *testing.T) {
 			r.Env = movetest.New(framework.Parallel(t), guideApp)
+			r.HasLogins = true
 			follow(r)
 			r.ExpectData()
 			if len(r.blocks) > 0 {
@@ -101,6 +106,14 @@ func TestRefactoringGuide(t *testing.T) {
 	if len(blocks) > 0 {
 		t.Errorf("no test runs %q", blocks)
 	}
+}
+
+// platform returns the templates of a Database with an owner and a reader.
+func platform(name string) string { return movetest.Database(name) + movetest.Logins(name, "") }
+
+// imported returns the templates of the managed resources that import the platform.
+func (r *recipe) imported() string {
+	return movetest.Bucket("db", r.ExternalName) + movetest.Logins("db", r.ExternalName)
 }
 
 func archiveXRD(fields ...string) *v1.CompositeResourceDefinition {
@@ -130,7 +143,7 @@ func (r *recipe) next(want ...string) {
 func (r *recipe) shell(script string, want ...string) {
 	r.T.Helper()
 	script = strings.NewReplacer("example.org", framework.Group, "composition/apps", "composition/"+r.Namespace,
-		"crosswatch prune", "crosswatch prune --yes").Replace(script)
+		"crosswatch prune", "crosswatch prune --yes", "crossplane-system", r.SecretNamespace).Replace(script)
 	ctx, cancel := context.WithTimeout(r.T.Context(), 2*framework.Timeout)
 	defer cancel()
 	cmd := exec.CommandContext(ctx, "bash", "-euo", "pipefail", "-c", guideShell+script)
@@ -144,10 +157,23 @@ func (r *recipe) shell(script string, want ...string) {
 	}
 }
 
-// expectImported waits until a new Bucket is the only one, and controls the connection Secret.
+// waitManaged waits until there are that many managed resources, and all are synced.
+func (r *recipe) waitManaged(count int) {
+	r.T.Helper()
+	r.Eventually(fmt.Sprint(count, " synced managed resources"), func() (bool, string) {
+		all := r.Provider.List()
+		isUnsettled := func(o *unstructured.Unstructured) bool {
+			return o.GetDeletionTimestamp() != nil || framework.FindCondition(o, "Synced")["status"] != "True"
+		}
+		return len(all) == count && !slices.ContainsFunc(all, isUnsettled), fmt.Sprint(all)
+	})
+}
+
+// expectImported waits until a new Bucket and its Logins are the only ones, and control the connection Secrets.
 func (r *recipe) expectImported() {
 	r.T.Helper()
 	r.Eventually("the deletion of the old Bucket", r.Gone(r.Bucket))
+	r.waitManaged(3)
 	bucket := r.WaitBuckets(1)[0]
 	r.WaitReady(bucket)
 	if name := bucket.GetAnnotations()[v1.AnnotationExternalName]; name != r.ExternalName {
@@ -156,9 +182,9 @@ func (r *recipe) expectImported() {
 }
 
 func (r *recipe) renameResource() {
-	r.Start(movetest.Database("db"))
+	r.Start(platform("db"))
 	check := r.ForbidCreates()
-	r.write("composition.yaml", r.Composition(movetest.Database("database"), movetest.Moved("db", "database")))
+	r.write("composition.yaml", r.Composition(platform("database"), movetest.Moved("db", "database")))
 	r.next("0 removed, 0 added")
 	r.Eventually("the new revision", r.Uses(r.Revision()))
 	r.ExpectKept("database")
@@ -166,40 +192,43 @@ func (r *recipe) renameResource() {
 }
 
 func (r *recipe) recoverMove() {
-	r.Start(movetest.Database("db"))
-	r.Release(movetest.Database("database"), "")
+	r.Start(platform("db"))
+	r.Release(platform("database"), "")
 	r.WaitHold(r.XR)
-	r.write("composition.yaml", r.Composition(movetest.Database("db"), ""))
+	r.write("composition.yaml", r.Composition(platform("db"), ""))
 	r.next(`resource "database"`)
-	r.write("composition.yaml", r.Composition(movetest.Database("database"), movetest.Moved("db", "database")))
+	r.write("composition.yaml", r.Composition(platform("database"), movetest.Moved("db", "database")))
 	r.next()
 	r.ExpectKept("database")
-	r.WaitBuckets(1)
+	r.waitManaged(3)
 }
 
 func (r *recipe) removeResource() {
-	r.Start(movetest.Database("db"))
+	r.Start(platform("db"))
 	r.write("composition.yaml", r.Composition("", ""))
 	r.next("would be held")
 	r.next()
-	r.WaitBuckets(0)
+	r.waitManaged(0)
 }
 
 func (r *recipe) nestResource() {
-	r.Start(movetest.Database("db"))
+	r.Start(platform("db"))
 	r.next(r.ExternalName)
-	nested := r.Nested(movetest.Bucket("db", r.ExternalName))
+	nested := r.Nested(r.imported())
 	r.write("composition.yaml", r.Composition(nested("storage")+movetest.Password("db-password"), ""))
 	r.next()
 	r.expectImported()
 }
 
 func (r *recipe) replaceClaim() {
+	r.SecretNamespace = r.Namespace + "-system"
+	r.Must(r.Client.Create(r.T.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: r.SecretNamespace}}))
+	password := strings.Replace(movetest.Password("db-password"), "metadata: {", "metadata: {name: password, ", 1)
 	legacy := strings.NewReplacer(
-		buckettest.BucketKind.Group, buckettest.ClusterBucketKind.Group,
-		"metadata: {", fmt.Sprintf("metadata: {namespace: %s, labels: {%s: %[1]s}, ", r.Namespace, buckettest.LabelTest),
-		"name: connection", "name: connection, namespace: "+r.Namespace,
-	).Replace(movetest.Database("db"))
+		buckettest.BucketKind.Group, buckettest.ClusterBucketKind.Group, buckettest.LoginKind.Group, buckettest.ClusterLoginKind.Group,
+		"metadata: {", fmt.Sprintf("metadata: {namespace: %s, labels: {%s: %s}, ", r.SecretNamespace, buckettest.LabelTest, r.Namespace),
+		"writeConnectionSecretToRef: {", "writeConnectionSecretToRef: {namespace: "+r.SecretNamespace+", ",
+	).Replace(movetest.Bucket("db", "") + movetest.Logins("db", "") + password)
 	for name, template := range map[string]string{"stores": legacy, "retired": ""} {
 		c := r.Composition(template, "")
 		c.Name, c.Spec.CompositeTypeRef.Kind = name, "XStore"
@@ -211,18 +240,21 @@ func (r *recipe) replaceClaim() {
 	r.CreateXR(guideStore, "shop", r.ParseYAML("compositionRef: {name: stores}"))
 	r.Fill()
 	r.next()
-	r.next(r.ExternalName)
-	r.Create(r.Composition(movetest.Bucket("db", r.ExternalName), ""))
+	r.next(r.ExternalName, "have no owner now:\n  Secret/password")
+	r.next()
+	r.Create(r.Composition(r.imported(), ""))
 	r.T.Cleanup(func() { r.Delete(r.XR) })
 	r.write("app.yaml", r.XR)
 	r.next()
 	r.expectImported()
+	r.ExpectCopies()
 }
 
 func (r *recipe) renameField() {
 	r.XR.SetGroupVersionKind(guideArchive)
 	template := func(value string) string {
-		return "{{ $spec := .observed.composite.resource.spec }}" + movetest.Bucket("db", "{{ "+value+" }}") + movetest.Password("password")
+		return "{{ $spec := .observed.composite.resource.spec }}" + movetest.Bucket("db", "{{ "+value+" }}") +
+			movetest.Logins("db", "{{ "+value+" }}") + movetest.Password("password")
 	}
 	writeXR := func(field string) {
 		manifest := r.XR.DeepCopy()
@@ -256,10 +288,10 @@ func (r *recipe) renameField() {
 }
 
 func (r *recipe) renameComposition() {
-	renamed := r.Composition(movetest.Database("db"), "")
+	renamed := r.Composition(platform("db"), "")
 	renamed.Name = "webapps"
 	r.T.Cleanup(func() { r.Delete(renamed) })
-	r.Start(movetest.Database("db"))
+	r.Start(platform("db"))
 	check := r.ForbidCreates()
 	r.write("webapps.yaml", renamed)
 	r.next("webapps-")

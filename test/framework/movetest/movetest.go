@@ -6,6 +6,7 @@
 package movetest
 
 import (
+	"encoding/base64"
 	"fmt"
 	"slices"
 	"strings"
@@ -53,6 +54,19 @@ func Password(name string) string {
 // Database returns the templates of the Bucket name and the Password name-password.
 func Database(name string) string { return Bucket(name, "") + Password(name+"-password") }
 
+// Logins returns the templates of the Logins name-owner and name-reader, for the Bucket name. Their
+// external names and connection Secrets are "owner" and "reader". externalName is as for Bucket.
+func Logins(name, externalName string) (template string) {
+	if externalName == "" {
+		externalName = fmt.Sprintf(`{{ with index .observed "resources" }}{{ with index . %q }}{{ .resource.metadata.name }}{{ end }}{{ end }}`, name)
+	}
+	for _, login := range []string{"owner", "reader"} {
+		template += Resource(name+"-"+login, buckettest.LoginKind, v1.AnnotationExternalName+": "+login, fmt.Sprintf(
+			`spec: {forProvider: {bucket: "%s", owner: "%t"}, writeConnectionSecretToRef: {name: %s}}`, externalName, login == "owner", login))
+	}
+	return template
+}
+
 // Moved returns the annotation that moves a Database along the names. Its Password moves by a pattern.
 func Moved(names ...string) string {
 	entries := make([]string, len(names)-1)
@@ -78,6 +92,10 @@ type Env struct {
 	// Fill sets Bucket and its ExternalName.
 	Bucket       *unstructured.Unstructured
 	ExternalName string
+	// HasLogins makes Fill wait for the Logins, and ExpectData read with their passwords.
+	HasLogins bool
+	// SecretNamespace is where Fill looks for Secrets. It defaults to the test's namespace.
+	SecretNamespace string
 
 	secrets []unstructured.Unstructured
 }
@@ -86,6 +104,7 @@ type Env struct {
 func New(base *framework.Env, kind schema.GroupVersionKind) *Env {
 	base.T.Helper()
 	env := &Env{Env: base, Provider: buckettest.Start(base), Function: base.ServeFunction(base.Namespace, templates.Handle), XR: base.Object(kind, "shop")}
+	env.SecretNamespace = env.Namespace
 	env.XR.Object["spec"] = framework.ComposedBy(env.Namespace)
 	return env
 }
@@ -121,19 +140,23 @@ func (env *Env) Start(template string) {
 	env.Fill()
 }
 
-// Fill waits for one Bucket and two Secrets, writes data to the bucket, and records the passwords.
+// Fill waits for one Bucket and its Secrets, writes data to the bucket, and records the passwords.
 func (env *Env) Fill() {
 	env.T.Helper()
 	env.Bucket = env.WaitBuckets(1)[0]
 	env.WaitReady(env.Bucket)
 	env.ExternalName = env.Get(env.Bucket).GetAnnotations()[v1.AnnotationExternalName]
 	env.Provider.Write(env.ExternalName, "rows")
-	env.Eventually("both passwords", func() (bool, string) {
+	passwords := 2
+	if env.HasLogins {
+		passwords += 2
+	}
+	env.Eventually("all passwords", func() (bool, string) {
 		list := &unstructured.UnstructuredList{}
 		list.SetGroupVersionKind(secretKind)
-		env.Must(env.Client.List(env.T.Context(), list, client.InNamespace(env.Namespace)))
+		env.Must(env.Client.List(env.T.Context(), list, client.InNamespace(env.SecretNamespace)))
 		env.secrets = slices.DeleteFunc(list.Items, func(s unstructured.Unstructured) bool { return passwordOf(&s) == "" })
-		return len(env.secrets) == 2, fmt.Sprint(env.secrets)
+		return len(env.secrets) == passwords, fmt.Sprint(env.secrets)
 	})
 }
 
@@ -142,11 +165,11 @@ func passwordOf(secret *unstructured.Unstructured) string {
 	return password
 }
 
-// WaitBuckets returns the test's managed resources once there are that many.
+// WaitBuckets returns the test's Buckets once there are that many.
 func (env *Env) WaitBuckets(count int) (all []*unstructured.Unstructured) {
 	env.T.Helper()
 	env.Eventually(fmt.Sprint(count, " Buckets"), func() (bool, string) {
-		all = env.Provider.List()
+		all = slices.DeleteFunc(env.Provider.List(), func(o *unstructured.Unstructured) bool { return o.GetKind() != buckettest.BucketKind.Kind })
 		return len(all) == count, fmt.Sprint(all, env.Field(env.XR, "status"))
 	})
 	return all
@@ -186,7 +209,8 @@ func (env *Env) Release(template, moved string) {
 	env.Eventually("the new revision", env.Uses(env.Edit(template, moved)))
 }
 
-// ExpectData checks that the data and the Secrets that Fill recorded are unchanged.
+// ExpectData checks that the data and the Secrets that Fill recorded are unchanged, and that the
+// logins read the data with the recorded passwords.
 func (env *Env) ExpectData() {
 	env.T.Helper()
 	env.Provider.Poll()
@@ -196,6 +220,23 @@ func (env *Env) ExpectData() {
 	for _, secret := range env.secrets {
 		if now := env.Get(&secret); now.GetUID() != secret.GetUID() || now.GetDeletionTimestamp() != nil || passwordOf(now) != passwordOf(&secret) {
 			env.T.Fatalf("a Secret changed from\n%v to\n%v", secret, now)
+		}
+		if login := secret.GetName(); login == "owner" || login == "reader" {
+			password, err := base64.StdEncoding.DecodeString(passwordOf(&secret))
+			env.Must(err)
+			if data := env.Provider.ReadAs(login, string(password)); data != "rows" {
+				env.T.Fatalf("login %s reads %q with its first password", login, data)
+			}
+		}
+	}
+}
+
+// ExpectCopies checks that the test's namespace has each Secret that Fill recorded, with the same password.
+func (env *Env) ExpectCopies() {
+	env.T.Helper()
+	for _, secret := range env.secrets {
+		if now := env.Get(env.Object(secretKind, secret.GetName())); passwordOf(now) != passwordOf(&secret) {
+			env.T.Fatalf("the copy of\n%v is\n%v", secret, now)
 		}
 	}
 }
