@@ -316,6 +316,9 @@
 - test: test/integration.TestSwitchingCompositionsDoesNotEvadeTheRuleForTheFormerOne
   fields:
   - XR.status.deletionHolds.resources.composition
+- test: test/integration.TestChangeOfKindKeepsDataAndAccess
+  fields:
+  - XR.status.deletionHolds.resources.replaced
 - case: an XR is Synced and Ready
   fields:
   - XR.status.conditions
