@@ -161,9 +161,14 @@ func (s *scope) sendOnce(ctx context.Context, task *applyTask) {
 		task.err = err
 		return
 	}
-	if req, task.err = s.guardUpdate(ctx, task, req); task.err != nil || task.deferred {
-		return
+	if req, task.err = s.guardUpdate(ctx, task, req); task.err == nil && !task.deferred {
+		s.write(ctx, task, req)
+		task.adopted = adopting && task.err == nil
 	}
+}
+
+// write sends a request that has passed all checks.
+func (s *scope) write(ctx context.Context, task *applyTask, req apply.Request) {
 	// After the cache was read, a claim can create or bind an XR, and a managed resource can appear.
 	req.CreateOnly = s.isClaimable(ctx, req) || !s.in.Preview && protect.IsManaged(req.Object)
 	req.Object = xr.WithoutEmptyReferences(req.Object, req.Live, req.FieldManager)
@@ -171,11 +176,10 @@ func (s *scope) sendOnce(ctx context.Context, task *applyTask) {
 		// A response never creates an object twice. Even an apply that fails may create it.
 		s.runner.Evict(req.Owner)
 	}
+	var err error
 	if task.stored, task.outcome, err = s.applier.Apply(ctx, req); err != nil {
-		task.err, task.invalid = fmt.Errorf("cannot apply %s: %w", ref, err), apierrors.IsInvalid(err)
-		return
+		task.err, task.invalid = fmt.Errorf("cannot apply %s: %w", task.resource.Ref, err), apierrors.IsInvalid(err)
 	}
-	task.adopted = adopting
 }
 
 // guardUpdate handles the two updates that destroy data. It returns the request to send, unless it defers

@@ -71,11 +71,20 @@ func (s *scope) guardExternalName(ctx context.Context, task *applyTask, req appl
 	if desired == externalNameOf(n.Object) {
 		return req, nil // The pipeline has yet to observe the stored name, which it may return.
 	}
-	if former != present && !n.IsMarkedHeld() && !s.in.Preview {
-		// The next reconcile would not know the former Composition, whose rules may be the only protection.
-		err = s.patchMetadata(ctx, n.Observation, "annotations", object{v1.AnnotationHeld: former})
+	return req, cmp.Or(s.recordFormerComposition(ctx, n), renameError(res.Ref, stored, desired, s.printableName(desired, stored)))
+}
+
+// recordFormerComposition marks the object as a hold would. The next reconcile would otherwise not know the
+// former Composition, whose rules may be the only protection.
+func (s *scope) recordFormerComposition(ctx context.Context, n *node) error {
+	present, former := s.compositionsOf(n)
+	if former == present || n.IsMarkedHeld() || s.in.Preview {
+		return nil
 	}
-	return req, cmp.Or(err, renameError(res.Ref, stored, desired, s.printableName(desired, stored)))
+	if err := s.patchMetadata(ctx, n.Observation, "annotations", object{v1.AnnotationHeld: former}); err != nil {
+		return fmt.Errorf("cannot record the former Composition of %s: %w", n.Ref, err)
+	}
+	return nil
 }
 
 // withoutEmptyExternalName treats an empty name as omitted. A provider would fill it in after each apply.
