@@ -10,7 +10,6 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
-	"sync"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -51,7 +50,6 @@ type applyTask struct {
 // apply applies every planned resource. It continues after an error, so that a consequent failure
 // cannot hide the root cause. Results are reported in plan order, whichever request ends first.
 func (s *scope) apply(ctx context.Context) error {
-	s.rules = sync.OnceValues(func() (*protect.Rules, error) { return s.in.Deletions.ProtectionRules(ctx) })
 	tasks := make(map[*render.Resource]*applyTask, len(s.plan.Apply))
 	var stages [stageCount][]*applyTask
 	for _, res := range s.plan.Apply {

@@ -43,6 +43,8 @@ func (s *scope) gatherFacts(ctx context.Context, undesired []*render.Observation
 		Teardown: s.in.XR.IsDeleting(), Previous: s.in.Hold, Confirmed: xr.PruneEntries(s.in.XR.Unstructured), Remaining: sets.New[string](),
 		Next: xr.Hold{ID: strings.ToLower(rand.Text()[:holdIDLength]), XR: xr.IDOf(s.in.XR.Unstructured), Composition: s.in.Revision.Labels[v1.LabelCompositionName]},
 	}
+	synced := (&commonv1.ConditionedStatus{Conditions: s.in.XR.Conditions()}).GetCondition(commonv1.TypeSynced)
+	in.RenameRefused, in.Failing = s.refusesName, synced.Reason == commonv1.ReasonReconcileError
 	starts := map[types.UID]time.Time{}
 	for _, d := range s.in.XR.Records().Deletions {
 		starts[d.UID] = d.StartedAt.Time
@@ -244,7 +246,8 @@ func (s *scope) addRemaining(ctx context.Context, in *deletion.Input, rules *pro
 		remaining, failure = append(remaining, nodes...), cmp.Or(failure, err)
 	}
 	for _, n := range remaining {
-		if !xr.IsPausedByHold(n.Object) || !s.objectFor(n, rules).Retired {
+		isHeld := n.parent != nil && n.IsMarkedHeld() && asXR(n.parent.Object).OwnHold().Lists(n.Object.GetUID())
+		if !isHeld || !s.objectFor(n, rules).Retired {
 			in.Remaining.Insert(protect.ExternalIdentity(n.Object))
 		}
 		if s.isUncomposed(ctx, n) {

@@ -307,7 +307,7 @@ func (s *scope) compose(ctx context.Context) error {
 	for _, phase := range []func(context.Context) error{
 		s.limitReferences, s.observe, s.observeUnreferenced, s.checkOrphaned, s.observeConnection,
 		s.runPipeline, s.render, s.checkObservation, s.buildPlan, s.limitPlan,
-		s.confirmUpdates, s.garbageCollect, s.updateResourceRefs, s.apply, s.resume, s.publish,
+		s.confirmUpdates, s.findRenames, s.garbageCollect, s.updateResourceRefs, s.apply, s.resume, s.publish,
 	} {
 		if err := phase(ctx); err != nil {
 			return err
@@ -346,8 +346,11 @@ type scope struct {
 	// confirmUpdates sets observations, and updates: nil for each allowed destructive update, or else the obstacle.
 	observations map[render.Identity]*render.Observation
 	updates      map[types.UID]error
-	// apply sets rules, and deferred: the objects that a guard kept it from updating.
-	rules    func() (*protect.Rules, error)
+	// findRenames sets these. keepsName is true if a protected resource keeps an external name that the pipeline
+	// omits or changes, and refusesName if it changes one.
+	rules                  func() (*protect.Rules, error)
+	keepsName, refusesName bool
+	// apply sets deferred: the objects that a guard kept it from updating.
 	deferred []render.Identity
 
 	state      render.State                // set by the observe phases

@@ -10,6 +10,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
@@ -41,17 +42,47 @@ func hasApplied(req apply.Request, path ...string) bool {
 	})
 }
 
-// guardExternalName returns a request that leaves a protected managed resource on its external resource.
+// abandons reports whether the request would point a managed resource away from an external resource.
+func abandons(req apply.Request) bool {
+	stored, desired := externalNameOf(req.Live), externalNameOf(req.Object)
+	return stored != "" && stored != desired && protect.IsManaged(req.Live) &&
+		(desired != "" || hasApplied(req, externalNamePath...)) && !protect.MayRename(req.Live, req.Object)
+}
+
+// findRenames sets s.keepsName and s.refusesName before any write, because the mistake that renames a database
+// usually renames or omits its logins too.
+func (s *scope) findRenames(ctx context.Context) error {
+	s.rules = sync.OnceValues(func() (*protect.Rules, error) { return s.in.Deletions.ProtectionRules(ctx) })
+	for _, res := range s.plan.Apply {
+		o := s.observations[render.IdentityOf(res.Ref)]
+		if o == nil || externalNameOf(o.Object) == externalNameOf(res.Object) {
+			continue
+		}
+		req := s.applyRequest(res.Object, o.Resource)
+		if req.Live = o.Object; !abandons(req) {
+			continue
+		}
+		rules, err := s.rules()
+		if err != nil {
+			return err
+		}
+		n := &node{Observation: o}
+		if present, former := s.compositionsOf(n); s.classOf(n, rules, present, former) == protect.Protected {
+			s.keepsName, s.refusesName = true, s.refusesName || externalNameOf(res.Object) != ""
+		}
+	}
+	return nil
+}
+
+// guardExternalName returns a request that leaves a protected managed resource on its external resource, and
+// the others of the XR while it does that.
 // It returns an error if the pipeline desires another one. It may be called concurrently.
 func (s *scope) guardExternalName(ctx context.Context, task *applyTask, req apply.Request) (apply.Request, error) {
 	stored, desired := externalNameOf(req.Live), externalNameOf(req.Object)
-	if stored == "" || stored == desired || !protect.IsManaged(req.Live) {
-		return req, nil
-	}
-	if desired == "" {
+	if stored != "" && desired == "" && protect.IsManaged(req.Live) {
 		req.Object = withoutEmptyExternalName(req.Object)
 	}
-	if desired == "" && !hasApplied(req, externalNamePath...) || protect.MayRename(req.Live, req.Object) {
+	if !abandons(req) {
 		return req, nil
 	}
 	rules, err := s.rules()
@@ -61,11 +92,17 @@ func (s *scope) guardExternalName(ctx context.Context, task *applyTask, req appl
 	res := task.resource
 	n := &node{Observation: cmp.Or(s.observations[render.IdentityOf(res.Ref)], &render.Observation{Name: res.Name, Ref: res.Ref, Resource: req.Resource, Object: req.Live})}
 	present, former := s.compositionsOf(n)
+	class := s.classOf(n, rules, present, former)
 	switch {
-	case s.classOf(n, rules, present, former) != protect.Protected:
+	case class == protect.Exempt, class == protect.Unprotected && !s.keepsName:
 		return req, nil
 	case desired == "":
 		return s.keepExternalName(ctx, task, req)
+	case class == protect.Unprotected && !s.refusesName:
+		return req, nil
+	case class == protect.Unprotected:
+		task.deferred = true // The protected resource reports the failure.
+		return req, nil
 	}
 	task.deferred = true
 	if desired == externalNameOf(n.Object) {
@@ -131,7 +168,7 @@ func renameError(ref dependency.Reference, stored, desired, printable string) er
 		argument = "<new name>"
 	}
 	return redact.SafeError(fmt.Sprintf("cannot change the external name of the protected %s from %q to %q, which would abandon its data: "+
-		"revert the change, or confirm it with `kubectl annotate %s --overwrite %s=%s`",
+		"revert the change, omit the name if the provider assigns it, or confirm it with `kubectl annotate %s --overwrite %s=%s`",
 		ref, stored, printable, kubectlTarget(ref), v1.AnnotationExternalName, argument))
 }
 

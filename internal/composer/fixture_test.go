@@ -53,6 +53,8 @@ type fixture struct {
 	scope    v1.Scope
 	pipeline []v1.PipelineStep
 	rules    *protect.Rules
+	// hold stands for the XR's status, so it survives a restart.
+	hold *xr.Hold
 
 	respond map[string]func(*fnv1.RunFunctionRequest) *fnv1.RunFunctionResponse
 	// watches are the kinds that can't be watched.
@@ -103,7 +105,11 @@ func (f *fixture) app() xr.XR {
 
 func (f *fixture) compose(t *testing.T) (Output, error) {
 	t.Helper()
-	return f.composer.Compose(t.Context(), f.input())
+	out, err := f.composer.Compose(t.Context(), f.input())
+	if out.Decision != nil {
+		f.hold = out.Decision.Hold
+	}
+	return out, err
 }
 
 func (f *fixture) input() Input {
@@ -113,6 +119,7 @@ func (f *fixture) input() Input {
 		Revision:  &v1.CompositionRevision{Spec: v1.CompositionRevisionSpec{Pipeline: f.pipeline}},
 		Record:    f,
 		Deletions: f,
+		Hold:      f.hold,
 	}
 }
 

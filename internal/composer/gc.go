@@ -51,7 +51,7 @@ func (s *scope) garbageCollect(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	s.removeUndesired(ctx, slices.Concat(s.withoutCredentials(allowed), s.out.Terminating))
+	s.removeInOrder(ctx, s.withoutCredentials(allowed))
 	return s.checkFinished(ctx)
 }
 

@@ -28,7 +28,7 @@ func (s *scope) runPipeline(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("cannot use CompositionRevision %q: %w", s.in.Revision.Name, err)
 	}
-	s.state.MarkUndesired()
+	s.state.MarkUndesired(s.in.Hold)
 	err = render.RunWithMoves(&s.state, moves, func(observed *fnv1.State) (_ *fnv1.State, err error) {
 		rejected := s.pipeline
 		s.pipeline, err = pipeline.Run(ctx, s, s.in.Revision.Spec.Pipeline, observed, s)

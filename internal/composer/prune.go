@@ -4,11 +4,15 @@
 package composer
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"regexp"
 	"slices"
+	"time"
+
+	"k8s.io/apimachinery/pkg/types"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/util/sets"
@@ -145,6 +149,35 @@ func detachPatch(o *render.Observation) object {
 		annotations[v1.AnnotationDetached] = owner.UID
 	}
 	return object{"metadata": object{"ownerReferences": nil, "labels": object{xr.LabelTeardownGuard: nil}, "annotations": annotations}}
+}
+
+// headStart is how long a confirmed deletion of data waits for the other managed resources of its hold. A provider
+// cannot delete a grant without its database, but can delete the database's owner only afterwards.
+const headStart = 10 * time.Second
+
+// removeInOrder deletes the due objects. Those that destroy protected data come last.
+func (s *scope) removeInOrder(ctx context.Context, due []*render.Observation) {
+	destroying := sets.New[types.UID]()
+	if hold := s.out.Decision.Hold; hold != nil && !s.in.Preview {
+		for _, r := range hold.Resources {
+			if r.Reason == xr.HoldProtected && r.Effect == xr.EffectDestroys {
+				destroying.Insert(cmp.Or(r.Below, r.UID))
+			}
+		}
+	}
+	isData := func(o *render.Observation) bool { return destroying.Has(o.Object.GetUID()) }
+	s.removeUndesired(ctx, slices.Concat(slices.DeleteFunc(slices.Clone(due), isData), s.out.Terminating))
+	data := slices.DeleteFunc(due, func(o *render.Observation) bool { return !isData(o) })
+	if len(data) > 0 && slices.ContainsFunc(slices.Concat(s.out.Deleted, s.out.Terminating), hasHeadStart) {
+		s.out.Preparing = true
+		return
+	}
+	s.removeUndesired(ctx, data)
+}
+
+func hasHeadStart(o *render.Observation) bool {
+	since := o.Object.GetDeletionTimestamp()
+	return o.IsMarkedHeld() && protect.IsManaged(o.Object) && (since == nil || time.Since(since.Time) < headStart)
 }
 
 // withoutCredentials removes the held credentials from the due objects, for as long as a held managed resource

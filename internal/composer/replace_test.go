@@ -12,15 +12,13 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
-	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
-// revisions composes one XR through several revisions, and passes each hold on to the next.
+// revisions composes one XR through several revisions.
 type revisions struct {
 	*fixture
 
 	t        *testing.T
-	hold     *xr.Hold
 	deleting bool
 }
 
@@ -44,7 +42,7 @@ func (r *revisions) publish(resources ...string) (deleted []string) {
 	}
 	r.desires("make", desired)
 	in := r.input()
-	if in.Hold = r.hold; r.deleting {
+	if r.deleting {
 		in.XR.SetDeletionTimestamp(new(metav1.Now()))
 	}
 	out, err := r.composer.Compose(r.t.Context(), in)
@@ -91,15 +89,16 @@ func TestTeardownKeepsAReplacedObjectAsLongAsItsSuccessor(t *testing.T) {
 	}
 }
 
-func TestPruneDeletesCredentialsLast(t *testing.T) {
+func TestPruneDeletesGrantsFirstAndCredentialsLast(t *testing.T) {
 	r := newRevisions(t)
-	r.publish("db=a.org/v1/Database/x", "lb=v1/Service/x", "login=v1/Secret/x")
+	r.publish("db=a.org/v1/Database/x", "grant=a.org/v1/Grant/x", "lb=v1/Service/x", "login=v1/Secret/x")
 	r.publish()
 	r.Edit(apps, r.app().Unstructured, "user", func(o object) {
 		o["metadata"].(object)["annotations"] = object{v1.AnnotationPrune: r.hold.ID}
 	})
-	for _, want := range [][]string{{"Database", "Service"}, nil, {"Secret"}} {
-		if slices.Contains(want, "Secret") { // The Database has been terminating until now.
+	for _, want := range [][]string{{"Grant", "Service"}, {"Database"}, nil, {"Secret"}} {
+		if slices.Contains(want, "Secret") { // Both have been terminating, for longer than the head start.
+			r.Remove(schema.GroupVersionResource{Group: "a.org", Version: "v1", Resource: "grants"}, namespace, "x")
 			r.Remove(schema.GroupVersionResource{Group: "a.org", Version: "v1", Resource: "databases"}, namespace, "x")
 		}
 		if deleted := slices.Sorted(slices.Values(r.publish())); !slices.Equal(deleted, want) {
@@ -124,13 +123,14 @@ func TestNewEntryOfAListDoesNotTakeOverAHeldObject(t *testing.T) {
 }
 
 func TestRevertReturnsToAHeldObjectWhoseMetadataNameWasIgnored(t *testing.T) {
-	f := newFixture(v1.ScopeNamespaced, "make").protectThings()
-	var out Output
-	for _, revision := range []string{"db", "db=named", "", "db=named"} {
-		f.desiresPasswords(revision)
-		out = mustCompose(t, f)
-	}
-	if refs := f.app().ResourceRefs(); len(refs) != 1 || refs[0].Name == "named" || out.Decision.Hold != nil {
-		t.Errorf("got the references %v and the hold %v, want only the first object", refs, out.Decision.Hold)
+	for _, steps := range [][]string{{"db", "db=named", "", "db=named"}, {"db=first", "db=named", "", "db=named"}, {"0", "0=named", "", "0=named"}} {
+		f := newFixture(v1.ScopeNamespaced, "make").protectThings()
+		for _, revision := range steps {
+			f.desiresPasswords(revision)
+			mustCompose(t, f)
+		}
+		if refs := f.app().ResourceRefs(); len(refs) != 1 || refs[0].Name == "named" || f.hold != nil {
+			t.Errorf("%q: got the references %v and the hold %v, want only the first object", steps, refs, f.hold)
+		}
 	}
 }

@@ -63,7 +63,7 @@ func TestPruneOrphanKeepsAndListsEveryMemberUnderTheRoot(t *testing.T) {
 	out := plugin.run("prune app/root --orphan --yes", 0,
 		fmt.Sprintf(`external name "db", held by App/storage (%s)`+"\n", env.Namespace),
 		fmt.Sprintf(`external name "reader", held by App/access (%s), omitted together with a protected resource`, env.Namespace),
-		fmt.Sprintf("have no owner now:\n  Secret/password (%s)\nNo managed resource", env.Namespace),
+		fmt.Sprintf("have no owner now:\n  Secret/password (%s)\nThe XRs no longer manage", env.Namespace),
 		"Their connection Secrets stay", `"db", formerly Bucket/`, `"owner", formerly Login/`, `"reader", formerly Login/`, "Released 3 of 3 holds")
 	if strings.Count(out, "omitted together") != 3 {
 		t.Errorf("the output does not mark exactly the logins and the Secret:\n%s", out)

@@ -61,17 +61,23 @@ func TestProtectedResourceKeepsItsExternalNameUntilAUserChangesIt(t *testing.T) 
 	db := func(name string) map[string]any {
 		return env.managedWith(name, "writeConnectionSecretToRef: {name: connection}")
 	}
-	x := env.start(map[string]any{"db": db(old), "cache": env.cache("cache-a")}, old)
+	x := env.start(map[string]any{"db": db(old), "cache": env.cache("cache-a"), "role": env.cache("role"), "user": env.cache("user")}, old, "role", "user")
 	bucket := env.managed("db")
 
-	env.desire(x, map[string]any{"db": db(next), "cache": env.cache("cache-b")})
+	env.desire(x, map[string]any{"db": db(next), "cache": env.cache("cache-b"), "user": env.cache("user")})
 	env.WaitSyncError(x, fmt.Sprintf("from %q to %q", old, next))
 	message := env.WaitCondition(x, "Healthy", "False", commonv1.ReasonResourcesFailing)
-	env.Eventually("the unprotected resource to be renamed", env.hasExternalName(env.managed("cache"), "cache-b"))
 	env.expectExternalName(x, bucket, old)
+	env.expectExternalName(x, env.managed("cache"), "cache-a")
+	env.waitHeld(x, "role Together Destroys")
 	if env.provider.Exists(next) {
 		t.Fatal("the provider created an empty bucket")
 	}
+
+	t.Log("What is omitted later still goes")
+	env.desire(x, map[string]any{"db": db(next), "cache": env.cache("cache-b")})
+	env.waitDestroyed("user")
+	env.expectData("role")
 
 	command := regexp.MustCompile("`kubectl (.*)`").FindStringSubmatch(message)
 	if command == nil {
@@ -81,6 +87,8 @@ func TestProtectedResourceKeepsItsExternalNameUntilAUserChangesIt(t *testing.T) 
 	env.Must(err)
 	env.waitHealthy(x)
 	env.expectExternalName(x, bucket, next)
+	env.expectExternalName(x, env.managed("cache"), "cache-b")
+	env.waitDestroyed("role")
 	env.expectData(old)
 }
 

@@ -52,7 +52,7 @@ func (c *command) printUnowned(ctx context.Context, out io.Writer, r *report) er
 	}
 	w := bufio.NewWriter(out)
 	printList(w, "These objects are detached, and have no owner now:", detached)
-	printList(w, "No managed resource manages these external resources now. Their connection Secrets stay:", external)
+	printList(w, "The XRs no longer manage these external resources. Their connection Secrets stay:", external)
 	return w.Flush()
 }
 

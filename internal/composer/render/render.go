@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
@@ -95,11 +96,15 @@ func (d *Draft) counterpart(name string, object *unstructured.Unstructured, obse
 	return observed
 }
 
-// isPredecessor reports whether a resource with the metadata.name is a new one that reuses the resource name of an
-// undesired object. That object holds other data, and must not be overwritten. One with a generated name is
-// never a predecessor, because the pipeline may have had that metadata.name ignored before it omitted the object.
+// numbered matches resource names such as "user0" and "user-0-grant", but not "s3-bucket".
+var numbered = regexp.MustCompile(`\d$|\b\d+\b`)
+
+// isPredecessor reports whether a resource with the metadata.name is a new entry of a numbered list, in the position
+// of an undesired object. That object holds other data, and must not be overwritten. Any other resource name
+// identifies its object, so that a revert finds it even if its metadata.name was being ignored.
 func isPredecessor(o *Observation, objectName string) bool {
-	return o.WasUndesired && objectName != "" && objectName != o.Ref.Name && o.Object.GetGenerateName() == ""
+	isNumbered := numbered.MatchString(o.Name)
+	return o.WasUndesired && isNumbered && objectName != "" && objectName != o.Ref.Name && o.Object.GetGenerateName() == ""
 }
 
 // namesOf returns the identities of the explicitly named objects.

@@ -166,14 +166,17 @@ func (o *Observation) IsMarkedHeld() bool {
 	return found
 }
 
-// MarkUndesired sets WasUndesired and Shadowed in the observations.
-func (s *State) MarkUndesired() {
+// MarkUndesired sets WasUndesired and Shadowed in the observations. hold is that of the last decision, or nil.
+func (s *State) MarkUndesired(hold *xr.Hold) {
 	listed := sets.New[types.UID]()
 	for _, d := range s.XR.Records().Deletions {
 		listed.Insert(d.UID)
 	}
+	for _, r := range cmp.Or(hold, &xr.Hold{}).Resources {
+		listed.Insert(r.UID)
+	}
 	for _, o := range s.Observed {
-		o.WasUndesired = o.FoundAs == "" && (o.IsMarkedHeld() || listed.Has(o.Object.GetUID()) || s.HasDetached(o.Object))
+		o.WasUndesired = o.FoundAs == "" && (o.Restored && o.IsMarkedHeld() || listed.Has(o.Object.GetUID()) || s.HasDetached(o.Object))
 	}
 	for _, o := range s.Observed {
 		hasItsName := func(other *Observation) bool { return other.Name == o.Name && !other.WasUndesired }

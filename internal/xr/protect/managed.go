@@ -91,7 +91,8 @@ func OrphanSpec(obj *unstructured.Unstructured) (spec map[string]any, ok bool) {
 // MayRename reports whether an update can give a stored MR another external name without abandoning data:
 // the MR only observes, before and after, or has only ever failed to create its external resource.
 func MayRename(stored, desired *unstructured.Unstructured) bool {
-	return onlyObserves(stored) && onlyObserves(desired) || wasNeverCreated(stored)
+	observesAnother := onlyObserves(stored) && onlyObserves(desired) && desired.GetAnnotations()[v1.AnnotationExternalName] != ""
+	return observesAnother || wasNeverCreated(stored)
 }
 
 func onlyObserves(obj *unstructured.Unstructured) bool {
@@ -106,6 +107,10 @@ func onlyObserves(obj *unstructured.Unstructured) bool {
 // no annotation about a creation, but has another Ready reason or an observation.
 func wasNeverCreated(obj *unstructured.Unstructured) bool {
 	status := commonv1.ConditionedStatus{Conditions: xr.New(obj, false).Conditions()}
+	// A provider defaults the name before it resolves references, and adds its finalizer before it uses that name.
+	if len(obj.GetFinalizers()) == 0 && len(status.Conditions) == 1 && status.GetCondition(commonv1.TypeSynced).Reason == commonv1.ReasonReconcileError {
+		return true
+	}
 	observation, _, _ := unstructured.NestedFieldNoCopy(obj.Object, "status", "atProvider")
 	if fields, _ := observation.(map[string]any); len(fields) > 0 || status.GetCondition(commonv1.TypeReady).Reason != commonv1.ReasonCreating {
 		return false

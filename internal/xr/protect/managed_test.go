@@ -94,12 +94,21 @@ func TestMayRename(t *testing.T) {
 		"failed second creation":         {manages, manages, failed + created, creating, false},
 		"observed before a failure":      {manages, manages, created, async + ", atProvider: {id: a}", false},
 		"imported and unavailable":       {manages, manages, failed, "conditions: [{type: Ready, status: 'False', reason: Unavailable}]", false},
+		"unresolved reference":           {manages, manages, "", "conditions: [{type: Synced, status: 'False', reason: ReconcileError}]", true},
 		"restored without its status":    {manages, manages, failed, "", false},
 	} {
 		stored := object(t, bucket+", metadata: {annotations: {"+tc.annotations+"}}, spec: {"+tc.stored+"}, status: {"+tc.status+"}")
-		if got := MayRename(stored, object(t, bucket+", spec: {"+tc.desired+"}")); got != tc.want {
+		if got := MayRename(stored, object(t, bucket+", metadata: {annotations: {crossplane.io/external-name: b}}, spec: {"+tc.desired+"}")); got != tc.want {
 			t.Errorf("%s: got %t, want %t", name, got, tc.want)
 		}
+	}
+	observer := object(t, bucket+", spec: {"+observes+"}")
+	if MayRename(observer, observer) {
+		t.Error("an observer may lose its name")
+	}
+	unreachable := object(t, bucket+", metadata: {finalizers: [a]}, spec: {"+manages+"}, status: {conditions: [{type: Synced, status: 'False', reason: ReconcileError}]}")
+	if MayRename(unreachable, unreachable) {
+		t.Error("a restored resource whose provider cannot connect may be renamed")
 	}
 }
 
