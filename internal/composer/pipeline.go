@@ -97,10 +97,13 @@ func (s *scope) startWatch(ctx context.Context, ref dependency.Reference) (names
 }
 
 func (s *scope) buildPlan(context.Context) (err error) {
-	if s.plan, err = s.draft.Plan(); err == nil && s.in.Preview {
+	if s.plan, err = s.draft.Plan(); err != nil {
+		return err
+	}
+	if s.warnOfNewSecrets(); s.in.Preview {
 		s.out.SuggestedMoves = s.draft.SuggestMoves(s.plan)
 	}
-	return err
+	return nil
 }
 
 func (s *scope) warn(reason, format string, args ...any) {

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
@@ -131,6 +132,24 @@ func TestRevertReturnsToAHeldObjectWhoseMetadataNameWasIgnored(t *testing.T) {
 		}
 		if refs := f.app().ResourceRefs(); len(refs) != 1 || refs[0].Name == "named" || f.hold != nil {
 			t.Errorf("%q: got the references %v and the hold %v, want only the first object", steps, refs, f.hold)
+		}
+	}
+}
+
+func TestSuccessorWithAnotherConnectionSecretIsReported(t *testing.T) {
+	for secret, warnings := range map[string]int{"old": 0, "new": 1} {
+		f := newFixture(v1.ScopeNamespaced, "make")
+		role := func(group, secret string) map[string]object {
+			spec := object{"forProvider": object{"size": "small"}, "writeConnectionSecretToRef": object{"name": secret}}
+			return map[string]object{"role": {"apiVersion": group + "/v1", "kind": "Role", "metadata": object{"name": "x"}, "spec": spec}}
+		}
+		stored := &unstructured.Unstructured{Object: object{"apiVersion": "v1", "kind": "Secret", "metadata": object{"name": "old", "namespace": namespace}}}
+		f.Edit(secrets, stored, "provider", func(o object) { o["data"] = object{"password": "aHVudGVyMmh1bnRlcjI="} })
+		f.desires("make", role("a.org", "old"))
+		mustCompose(t, f)
+		f.desires("make", role("a.m.org", secret))
+		if results := mustCompose(t, f).Results; len(results) != warnings {
+			t.Errorf("with the Secret %q, got the results %v, want %d", secret, results, warnings)
 		}
 	}
 }

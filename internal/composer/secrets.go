@@ -49,3 +49,22 @@ func (s *scope) secretOfTerminating(obj *unstructured.Unstructured) (secret type
 	}
 	return secret
 }
+
+// warnOfNewSecrets reports each new managed resource that takes the place of one with another connection Secret.
+// A provider that imports a login and finds no Secret may reset its password, which no revert restores.
+func (s *scope) warnOfNewSecrets() {
+	for _, o := range s.plan.Delete {
+		old, _ := protect.ConnectionSecret(o.Object)
+		if len(o.ConnectionDetails) == 0 || !protect.IsManaged(o.Object) {
+			continue
+		}
+		for _, res := range s.plan.Apply {
+			external := protect.ExternalIdentity(res.Object)
+			replaces := o.HasName(res.Name) && s.draft.ChangesKind(o) || external != "" && external == protect.ExternalIdentity(o.Object)
+			if secret, ok := protect.ConnectionSecret(res.Object); replaces && ok && secret != old && s.state.ObservedAt(res.Ref) == nil {
+				s.warn(ReasonUnpublished, "resource %q replaces %s, but has the connection Secret %q instead of %q: copy the Secret first, "+
+					"or the provider may reset its password", res.Name, o.Ref, secret, old)
+			}
+		}
+	}
+}
