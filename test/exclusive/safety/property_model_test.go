@@ -7,9 +7,11 @@ package safety
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -27,9 +29,13 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework/scenario"
 )
 
+// briefGrace is short enough for mistakes to outlast it.
+const briefGrace = 300 * time.Millisecond
+
 // A model adds a second claim to a platform, and tracks what must be true of it. The claim's XR composes
-// a nested XR, which composes a nested claim. Each of these three levels also has a protected Bucket and
-// an unprotected Cache, with fixed external names.
+// a nested XR, which composes a nested claim. Each of these three levels also has a protected Bucket, an
+// unprotected Cache, and Logins that read the Bucket, all with fixed external names. The Logins of the
+// first level are a numbered list. One Bucket also has an owner.
 type model struct {
 	*platform
 
@@ -37,9 +43,13 @@ type model struct {
 	root     *unstructured.Unstructured // the claim
 	levels   []*level
 	slots    []*slot
+	// managedKinds are those that the slots have had so far. Listing the others would slow each poll.
+	managedKinds []schema.GroupVersionKind
 
 	// seen is the state of the cluster after the last step.
 	seen snapshot
+	// seenAt follows the stored start of each omission in seen.
+	seenAt time.Time
 	// staleIDs are those of the holds that have ended.
 	staleIDs []string
 	// assigned are the operations that the seed has yet to run in any case.
@@ -51,30 +61,51 @@ type level struct {
 	composition *v1.Composition
 	// parent composes the level's XR or claim. It is nil for the first level.
 	parent *slot
+	bucket *slot
+	// grace is the grace period. It is at most briefGrace between two steps.
+	grace string
 	// version counts the edits of the Composition. An XR reports it in status.value.
 	version int
 }
 
 // A slot is one resource of a level, across its renames.
 type slot struct {
-	// name is unique. It is the external name, and the prefix of the resource name.
+	// name is unique. It is the external name. It is also the prefix of the resource name, except in the
+	// numbered list, whose resources have a metadata.name instead.
 	name     string
 	level    *level
 	resource scenario.Resource
 
 	renames         int
 	omitted, exempt bool
+	// position is the index in the numbered list as it was last published with the slot.
+	position int
+	// guards are the protected slots that one mistake omitted together with this one.
+	guards []*slot
 
-	// hasData is true from a write to the bucket until its permitted loss.
-	hasData bool
+	// hasData is true from a write to the bucket, or the saving of a login's password, until the
+	// permitted loss.
+	hasData  bool
+	password string
 	// consent is the effect on the data that a user has agreed to in this step, if any.
 	consent xr.Effect
 }
 
-func (s *slot) resourceName() string { return fmt.Sprintf("%s-%d", s.name, s.renames) }
-func (s *slot) isManaged() bool      { return s.resource.Annotations != nil }
-func (s *slot) isProtected() bool    { return s.resource.Kind == buckettest.BucketKind.Kind && !s.exempt }
-func (s *slot) isMistaken() bool     { return s.omitted || s.renames > 0 }
+func (s *slot) resourceName() string {
+	if s.isNumbered() {
+		return fmt.Sprint("user-", s.position)
+	}
+	return fmt.Sprintf("%s-%d", s.name, s.renames)
+}
+
+func (s *slot) isManaged() bool   { return s.resource.Labels != nil }
+func (s *slot) isLogin() bool     { return s.resource.Kind == bucket.KindLogin }
+func (s *slot) isOwner() bool     { return s.name == "owner" }
+func (s *slot) isReader() bool    { return s.isLogin() && !s.isOwner() }
+func (s *slot) isNumbered() bool  { return s.resource.Name != "" }
+func (s *slot) isGuarding() bool  { return s.isProtected() && !s.isDesired() }
+func (s *slot) isProtected() bool { return s.resource.Kind == buckettest.BucketKind.Kind && !s.exempt }
+func (s *slot) isMistaken() bool  { return s.omitted || s.renames > 0 }
 func (s *slot) isDesired() bool {
 	return !s.omitted && (s.level.parent == nil || s.level.parent.isDesired())
 }
@@ -84,7 +115,7 @@ func (s *slot) mayLoseData() bool {
 	switch {
 	case s.consent == xr.EffectDestroys:
 		return true
-	case s.isDesired():
+	case s.isDesired(), slices.ContainsFunc(s.guards, (*slot).isGuarding):
 		return false
 	}
 	return s.exempt || !s.isProtected() && s.consent != xr.EffectOrphans
@@ -92,21 +123,21 @@ func (s *slot) mayLoseData() bool {
 
 func newModel(p *platform) *model {
 	m := &model{platform: p, provider: buckettest.Start(p.Env)}
+	m.managedKinds = []schema.GroupVersionKind{buckettest.BucketKind, buckettest.CacheKind, buckettest.LoginKind}
 	p.install()
 	for i, kind := range []schema.GroupVersionKind{{}, p.parentKind, p.claim.GroupVersionKind()} {
-		l := &level{composition: p.newComposition(p.parentKind, scenario.Script{})}
+		l := &level{composition: p.newComposition(p.parentKind, scenario.Script{}), grace: pick(m, []string{"0s", briefGrace.String()})}
 		l.composition.Name += fmt.Sprint("-level", i)
-		l.composition.Annotations[v1.AnnotationDeletionGracePeriod] = pick(m, []string{"0s", "300ms"})
+		l.composition.Annotations[v1.AnnotationDeletionGracePeriod] = l.grace
 		if i > 0 {
-			l.parent = m.addSlot(m.levels[i-1], kind, i-1)
+			l.parent = m.addSlot(m.levels[i-1], kind, fmt.Sprint(strings.ToLower(kind.Kind), i-1))
 			l.parent.resource.Spec = p.ParseYAML("compositionRef: {name: %s}", l.composition.Name)
 		}
-		for _, managed := range []schema.GroupVersionKind{buckettest.BucketKind, buckettest.CacheKind} {
-			s := m.addSlot(l, managed, i)
-			s.resource.Spec, s.resource.Annotations = p.ParseYAML("forProvider: {}"), map[string]string{bucket.AnnotationExternalName: s.name}
-		}
+		l.bucket = m.addManaged(l, buckettest.BucketKind, fmt.Sprint("bucket", i), "")
+		m.addManaged(l, buckettest.CacheKind, fmt.Sprint("cache", i), "")
 		m.levels = append(m.levels, l)
 	}
+	m.addLogins()
 	for _, l := range m.levels {
 		l.composition.Spec = p.newComposition(p.parentKind, m.script(l)).Spec
 		p.Create(l.composition)
@@ -117,9 +148,28 @@ func newModel(p *platform) *model {
 	return m
 }
 
-func (m *model) addSlot(l *level, kind schema.GroupVersionKind, depth int) *slot {
-	s := &slot{name: fmt.Sprint(strings.ToLower(kind.Kind), depth), level: l, resource: scenario.NewResource(kind, "")}
-	if depth == 0 {
+func (m *model) addLogins() {
+	for _, name := range []string{"ann", "bob", "eve"} {
+		m.addManaged(m.levels[0], buckettest.LoginKind, name, "bucket: bucket0").resource.Name = name + "-" + m.Namespace
+	}
+	for i, l := range m.levels[1:] {
+		m.addManaged(l, buckettest.LoginKind, fmt.Sprint("reader", i+1), "bucket: "+l.bucket.name)
+	}
+	l := pick(m, m.levels)
+	m.addManaged(l, buckettest.LoginKind, "owner", `owner: "true", bucket: `+l.bucket.name)
+}
+
+func (m *model) addManaged(l *level, kind schema.GroupVersionKind, name, settings string) *slot {
+	s := m.addSlot(l, kind, name)
+	s.resource.Spec = m.ParseYAML("forProvider: {%s}", settings)
+	s.resource.Labels = map[string]string{buckettest.LabelTest: m.Namespace}
+	s.resource.Annotations = map[string]string{bucket.AnnotationExternalName: name}
+	return s
+}
+
+func (m *model) addSlot(l *level, kind schema.GroupVersionKind, name string) *slot {
+	s := &slot{name: name, level: l, resource: scenario.NewResource(kind, "")}
+	if l.parent == nil {
 		s.resource.IfField = "wanted"
 	}
 	m.slots = append(m.slots, s)
@@ -130,15 +180,32 @@ func (m *model) slotsWith(matches func(*slot) bool) []*slot {
 	return slices.DeleteFunc(slices.Clone(m.slots), func(s *slot) bool { return !matches(s) })
 }
 
-// slotOf returns the slot that has or had the resource name, or nil.
-func (m *model) slotOf(resourceName string) *slot {
-	if i := slices.IndexFunc(m.slots, func(s *slot) bool { return strings.HasPrefix(resourceName, s.name+"-") }); i >= 0 {
+// database returns the level's Bucket and its Logins.
+func (m *model) database(l *level) []*slot {
+	return m.slotsWith(func(s *slot) bool { return s == l.bucket || s.level == l && s.isLogin() })
+}
+
+// slotNamed returns the slot of the object with the resource name and the metadata.name, or nil.
+func (m *model) slotNamed(resourceName, name string) *slot {
+	if i := slices.IndexFunc(m.slots, func(s *slot) bool { return strings.HasPrefix(resourceName, s.name+"-") || name == s.resource.Name }); i >= 0 {
 		return m.slots[i]
 	}
 	return nil
 }
 
+func (m *model) slotOf(o *unstructured.Unstructured) *slot {
+	return m.slotNamed(resourceNameOf(o), o.GetName())
+}
+
+// objectsOf returns the slot's objects after the last step, whether they are desired or held.
+func (m *model) objectsOf(s *slot) []*unstructured.Unstructured {
+	return slices.DeleteFunc(slices.Clone(m.seen.objects), func(o *unstructured.Unstructured) bool { return m.slotOf(o) != s })
+}
+
 func (m *model) script(l *level) scenario.Script {
+	for i, s := range m.slotsWith(func(s *slot) bool { return s.isNumbered() && !s.omitted }) {
+		s.position = i
+	}
 	script := scenario.Script{Name: strconv.Itoa(l.version), Resources: scenario.Resources{}}
 	for _, s := range m.slotsWith(func(s *slot) bool { return s.level == l && !s.omitted }) {
 		script.Resources[s.resourceName()] = s.resource
@@ -146,14 +213,15 @@ func (m *model) script(l *level) scenario.Script {
 	return script
 }
 
-// publish writes the changed slot to its Composition, and removes any moves.
+// publish writes the level of the changed slot to its Composition, and removes any moves.
 func (m *model) publish(s *slot) { m.publishWith(s, "") }
 
 func (m *model) publishWith(s *slot, moves string) {
-	m.T.Logf("  %s, omitted=%t", s.resourceName(), s.omitted)
 	s.level.version++
+	m.T.Logf("  %s: %q, grace period %s", s.name, slices.Sorted(maps.Keys(m.script(s.level).Resources)), s.level.grace)
 	framework.Update(m.Env, s.level.composition, func(c *v1.Composition) {
 		c.Spec = m.newComposition(m.parentKind, m.script(s.level)).Spec
+		c.Annotations[v1.AnnotationDeletionGracePeriod] = s.level.grace
 		if c.Annotations[v1.AnnotationMoved] = moves; moves == "" {
 			delete(c.Annotations, v1.AnnotationMoved)
 		}
@@ -170,10 +238,13 @@ type snapshot struct {
 
 func (m *model) snapshot() snapshot {
 	s := snapshot{ids: sets.New[string]()}
-	for _, kind := range []schema.GroupVersionKind{m.root.GroupVersionKind(), m.parentKind, buckettest.BucketKind, buckettest.CacheKind} {
-		list := &unstructured.UnstructuredList{}
+	for _, kind := range append([]schema.GroupVersionKind{m.root.GroupVersionKind(), m.parentKind}, m.managedKinds...) {
+		list, selector := &unstructured.UnstructuredList{}, client.MatchingLabels{}
 		list.SetGroupVersionKind(kind)
-		m.Must(m.Client.List(m.T.Context(), list, client.InNamespace(m.Namespace)))
+		if slices.Contains(m.managedKinds, kind) {
+			selector[buckettest.LabelTest] = m.Namespace
+		}
+		m.Must(m.Client.List(m.T.Context(), list, client.InNamespace(m.Namespace), selector))
 		for i := range list.Items {
 			o := xr.New(&list.Items[i], true)
 			if o.CompositionRef() == m.composition.Name {
@@ -194,7 +265,7 @@ func (m *model) snapshot() snapshot {
 func (s snapshot) String() string {
 	var b strings.Builder
 	for _, o := range s.objects {
-		fmt.Fprintf(&b, "\n%s (%s)", xr.IDOf(o), resourceNameOf(o))
+		fmt.Fprintf(&b, "\n%s %s (%s)", o.GetAPIVersion(), xr.IDOf(o), resourceNameOf(o))
 		if o.GetDeletionTimestamp() != nil {
 			fmt.Fprint(&b, " terminating ", o.GetFinalizers())
 		}
@@ -232,7 +303,8 @@ func (m *model) desiredObjects(s snapshot) (desired sets.Set[types.UID], missing
 			})
 		}
 		found[want] = find(func(o *unstructured.Unstructured) bool {
-			return owner != nil && metav1.IsControlledBy(o, owner) && resourceNameOf(o) == want.resourceName()
+			return owner != nil && metav1.IsControlledBy(o, owner) && resourceNameOf(o) == want.resourceName() &&
+				m.slotOf(o) == want && o.GetAPIVersion() == want.resource.APIVersion
 		})
 		if found[want] == nil {
 			return nil, want.resourceName()
@@ -264,15 +336,17 @@ func (m *model) mismatch(s snapshot) string {
 	for _, o := range s.objects {
 		r, isHeld := held[o.GetUID()]
 		delete(held, o.GetUID())
-		in, synced := m.slotOf(resourceNameOf(o)), framework.FindCondition(o, commonv1.TypeSynced)
+		in, synced := m.slotOf(o), framework.FindCondition(o, commonv1.TypeSynced)
 		isTwin := isHeld && in != nil && in.isManaged() && in.isDesired()
+		isReplaced := in != nil && o.GetAPIVersion() != in.resource.APIVersion
 		for problem, applies := range map[string]bool{
 			"is terminating":                      o.GetDeletionTimestamp() != nil,
 			"is neither desired nor held":         !isHeld && !desired.Has(o.GetUID()),
 			"is both desired and held":            isHeld && desired.Has(o.GetUID()),
 			"is not in service":                   !isHeld && (synced["status"] != "True" || xr.New(o, true).Paused()),
 			"has not run the current Composition": !m.isCurrent(o),
-			"is protected despite its exemption":  r.Reason == xr.HoldProtected && in.exempt,
+			"is protected despite its exemption":  r.Reason == xr.HoldProtected && in.exempt && !isReplaced,
+			"has another external name":           in != nil && in.isManaged() && o.GetAnnotations()[bucket.AnnotationExternalName] != in.name,
 			"is a twin that is not paused":        isTwin && synced["reason"] != commonv1.ReasonReconcilePaused,
 			"would destroy desired data":          isTwin && r.Effect != xr.EffectOrphans,
 		} {
@@ -294,14 +368,23 @@ func (m *model) isCurrent(o *unstructured.Unstructured) bool {
 	})
 }
 
+// isReadable reports whether the slot has its data, or can read its bucket's with the saved password.
+func (m *model) isReadable(s *slot) bool {
+	if s.isLogin() {
+		return m.provider.ReadAs(s.name, s.password) == s.level.bucket.name
+	}
+	return m.provider.Read(s.name) == s.name
+}
+
 // await polls the cluster until pending returns "". It fails at once if data is lost without consent.
 func (m *model) await(what string, pending func(snapshot) string) (s snapshot) {
 	m.T.Helper()
 	m.Eventually(what, func() (bool, string) {
 		s = m.snapshot()
-		for _, lost := range m.slotsWith(func(in *slot) bool { return in.hasData && m.provider.Read(in.name) != in.name }) {
-			if !lost.mayLoseData() {
-				m.T.Fatalf("the data of %s was lost without consent (protected=%t, desired=%t)%s", lost.name, lost.isProtected(), lost.isDesired(), s)
+		for _, lost := range m.slotsWith(func(in *slot) bool { return in.hasData && !m.isReadable(in) }) {
+			// A login can read nothing once the data is lost, which is the bucket's failure.
+			if !lost.mayLoseData() && (!lost.isLogin() || m.isReadable(lost.level.bucket)) {
+				m.T.Fatalf("the data or password of %s was lost without consent (protected=%t, desired=%t)%s", lost.name, lost.isProtected(), lost.isDesired(), s)
 			}
 			lost.hasData = false
 		}
@@ -311,7 +394,8 @@ func (m *model) await(what string, pending func(snapshot) string) (s snapshot) {
 	return s
 }
 
-// verify ends a step: it waits until the cluster matches the model, and fills the new buckets.
+// verify ends a step: it waits until the cluster matches the model, fills the new buckets, and saves
+// the passwords of the new logins.
 func (m *model) verify() {
 	m.T.Helper()
 	m.settle()
@@ -319,9 +403,15 @@ func (m *model) verify() {
 	m.Settle()
 	now := m.await("the settled cluster to match the model", m.mismatch)
 	m.staleIDs, m.seen = append(m.staleIDs, sets.List(m.seen.ids.Difference(now.ids))...), now
+	m.seenAt = time.Now()
 	for _, s := range m.slots {
 		s.consent = ""
-		if s.isManaged() && s.isDesired() && !s.hasData {
+		s.guards = slices.DeleteFunc(s.guards, func(guard *slot) bool { return s.isDesired() || !guard.isGuarding() })
+		switch {
+		case !s.isManaged() || !s.isDesired() || s.hasData:
+		case s.isLogin():
+			s.password, s.hasData = m.provider.LoginPassword(s.name), true
+		default:
 			m.provider.Write(s.name, s.name)
 			s.hasData = true
 		}

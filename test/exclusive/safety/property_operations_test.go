@@ -25,40 +25,81 @@ import (
 )
 
 func (m *model) hasHolds() bool    { return len(m.seen.holds) > 0 }
-func (m *model) desiresAny() bool  { return slices.ContainsFunc(m.slots, (*slot).isDesired) }
+func (m *model) canMove() bool     { return slices.ContainsFunc(m.slots, (*slot).isMovable) }
 func (m *model) hasMistakes() bool { return slices.ContainsFunc(m.slots, (*slot).isMistaken) }
 
+func (s *slot) isRenamable() bool { return !s.isOwner() && !s.isNumbered() }
+func (s *slot) isMovable() bool   { return s.isRenamable() && s.isDesired() }
+
+// omit sometimes drops two resources of a level. It never drops the owner without its Bucket, because
+// the owner would stay Terminating.
 func (m *model) omit() {
-	s := pick(m, m.slots)
-	s.omitted = true
-	m.publish(s)
+	first := pick(m, m.slotsWith(func(s *slot) bool { return !s.isLogin() || s.isReader() && !s.isNumbered() }))
+	chosen := []*slot{first}
+	if m.random.IntN(3) == 0 {
+		chosen = append(chosen, pick(m, m.slotsWith(func(s *slot) bool { return s.level == first.level && !s.isOwner() })))
+	}
+	m.omitTogether(chosen...)
+}
+
+// omitTogether drops slots of one level in one edit, and a Bucket's Logins with it. It returns the slots
+// that the level had until now.
+func (m *model) omitTogether(chosen ...*slot) (omitted []*slot) {
+	l := chosen[0].level
+	omitted = m.slotsWith(func(s *slot) bool {
+		return !s.omitted && (slices.Contains(chosen, s) || s.level == l && s.isLogin() && slices.Contains(chosen, l.bucket))
+	})
+	affected := m.slotsWith(func(s *slot) bool {
+		for s != nil && !s.omitted && !slices.Contains(omitted, s) {
+			s = s.level.parent
+		}
+		return slices.Contains(omitted, s)
+	})
+	for _, s := range affected {
+		s.guards = m.slotsWith(func(guard *slot) bool { return guard.isProtected() && slices.Contains(affected, guard) })
+	}
+	for _, s := range omitted {
+		s.omitted = true
+	}
+	m.publish(chosen[0])
+	return omitted
+}
+
+// restore desires slots of one level again, in one edit.
+func (m *model) restore(slots ...*slot) {
+	for _, s := range slots {
+		s.omitted = false
+	}
+	m.publish(slots[0])
 }
 
 func (m *model) rename() {
-	s := pick(m, m.slots)
+	s := pick(m, m.slotsWith((*slot).isRenamable))
 	s.renames++
 	m.publish(s)
 }
 
+// revert restores a Bucket and its Logins together, because a Login needs its Bucket.
 func (m *model) revert() {
 	s := pick(m, m.slotsWith((*slot).isMistaken))
-	s.omitted, s.renames = false, 0
-	m.publish(s)
+	s.renames = 0
+	if database := m.database(s.level); s.level.bucket.omitted && slices.Contains(database, s) {
+		m.restore(database...)
+	} else {
+		m.restore(s)
+	}
 }
 
 // flicker reverts an omission without waiting for the operator.
 func (m *model) flicker() {
 	if choices := m.slotsWith(func(s *slot) bool { return s.isProtected() && !s.omitted }); len(choices) > 0 {
-		s := pick(m, choices)
-		for _, s.omitted = range []bool{true, false} {
-			m.publish(s)
-		}
+		m.restore(m.omitTogether(pick(m, choices))...)
 	}
 }
 
 // move renames a resource with the annotation, and sometimes reverts that. No object may come or go.
 func (m *model) move() {
-	s := pick(m, m.slotsWith((*slot).isDesired))
+	s := pick(m, m.slotsWith((*slot).isMovable))
 	before, renames, from := m.seen, s.renames, s.resourceName()
 	s.renames = 100 * (s.level.version + 1) // No object has this name.
 	m.publishWith(s, fmt.Sprintf(`{%q: %q}`, from, s.resourceName()))
@@ -100,8 +141,11 @@ func (m *model) editSchema() {
 	m.expectObjectsOf(before)
 }
 
+// exempt skips the owner's Bucket. The owner would be deleted while a twin keeps that Bucket held.
 func (m *model) exempt() {
-	choices := m.slotsWith((*slot).isProtected)
+	choices := m.slotsWith(func(s *slot) bool {
+		return s.isProtected() && !slices.ContainsFunc(m.database(s.level), (*slot).isOwner)
+	})
 	if len(choices) == 0 {
 		return
 	}
@@ -123,7 +167,7 @@ func (m *model) confirm(hold xr.Hold) {
 	var effects []string
 	for _, r := range hold.Resources {
 		effects = append(effects, fmt.Sprint(r.Effect, " ", r.ResourceName))
-		if s := m.slotOf(r.ResourceName); s != nil && s.consent != xr.EffectOrphans {
+		if s := m.slotNamed(r.ResourceName, r.Name); s != nil && s.consent != xr.EffectOrphans {
 			s.consent = r.Effect
 		}
 	}
@@ -146,14 +190,10 @@ func (m *model) awaitEnd(hold xr.Hold, interrupted func() bool) {
 	})
 }
 
-func (m *model) prune() {
-	hold := pick(m, m.seen.holds)
-	m.confirm(hold)
-	m.awaitEnd(hold, nil)
-}
+func (m *model) prune()  { m.pruneHold(pick(m, m.seen.holds)) }
+func (m *model) orphan() { m.pruneHold(m.markOrphans(pick(m, m.seen.holds))) }
 
-func (m *model) orphan() {
-	hold := m.markOrphans(pick(m, m.seen.holds))
+func (m *model) pruneHold(hold xr.Hold) {
 	m.confirm(hold)
 	m.awaitEnd(hold, nil)
 }
@@ -215,10 +255,11 @@ func (m *model) createClaim() {
 	m.Must(m.Client.Create(m.T.Context(), m.root))
 }
 
-// deleteClaim consents to the loss of all data, except what was orphaned earlier.
-func (m *model) deleteClaim() {
+// deleteClaim consents to the loss of all data, except that of the kept slots and what was orphaned
+// earlier.
+func (m *model) deleteClaim(kept ...*slot) {
 	for _, o := range m.seen.objects {
-		if s := m.slotOf(resourceNameOf(o)); s != nil {
+		if s := m.slotOf(o); s != nil && !slices.Contains(kept, s) {
 			s.consent = xr.EffectDestroys
 		}
 	}

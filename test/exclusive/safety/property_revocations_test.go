@@ -11,13 +11,17 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	watchv1alpha1 "github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
+	"github.com/crosswatch-io/crosswatch/test/framework"
 )
 
 // These states are counted in addition to the phases of a rollout.
@@ -83,6 +87,16 @@ func (f *fleet) revokeOutsideTrials(restart bool) {
 	f.verify()
 }
 
+// mayHoldRevocation reports whether a login that the XR omits now could be held together with a protected
+// resource. A status that predates the login's reference may not list that resource yet.
+func mayHoldRevocation(x unstructured.Unstructured) bool {
+	grace, _ := time.ParseDuration(shortPeriod)
+	return framework.FindCondition(&x, commonv1.TypeSynced)["observedGeneration"] != x.GetGeneration() ||
+		slices.ContainsFunc(xr.New(&x, false).Records().Deletions, func(d xr.Deletion) bool {
+			return d.Protected && time.Since(d.StartedAt.Time) <= grace
+		})
+}
+
 // revoke gives each member a login through the required ConfigMap, removes it from there, and checks
 // that the login is deleted. If restart is true, the operator restarts just after the removal.
 func (f *fleet) revoke(state string, restart bool, names ...string) {
@@ -103,6 +117,7 @@ func (f *fleet) revoke(state string, restart bool, names ...string) {
 	}
 	f.Must(set(`"true"`))
 	f.await("the logins to be created", allExist(true))
+	f.await("the protected omissions to be older than the grace period", func() bool { return !slices.ContainsFunc(f.xrs, mayHoldRevocation) })
 	if restart {
 		var err error
 		f.restarts.operator(func() { err = set("null") })

@@ -50,7 +50,7 @@ var operations = []operation{
 	{"rename", 8, nil, (*model).rename},
 	{"revert", 6, (*model).hasMistakes, (*model).revert},
 
-	{"move", 6, (*model).desiresAny, (*model).move},
+	{"move", 6, (*model).canMove, (*model).move},
 	{"prune", 4, (*model).hasHolds, (*model).prune},
 	{"prune with a kill", 4, (*model).hasHolds, (*model).pruneWithKill},
 	{"orphan", 3, (*model).hasHolds, (*model).orphan},
@@ -72,10 +72,30 @@ var operations = []operation{
 	{"restart", 2, nil, (*model).restart},
 }
 
+// openings are operations that need a Bucket without twins, and check their own outcome. Consecutive
+// seeds start with consecutive entries, so the default seeds run them all. They also occur at random.
+var openings = [defaultSeeds]operation{
+	{"omit a database, and revert", 1, (*model).hasProtectedDatabase, (*model).omitAndRevert},
+	{"omit a database, and prune", 1, (*model).hasProtectedDatabase, (*model).omitAndPrune},
+	{"omit a database, orphan it, and import it", 1, (*model).hasProtectedDatabase, (*model).omitAndOrphan},
+	{"omit a database, and revert all but a reader", 1, (*model).hasProtectedDatabase, (*model).revertPartly},
+	{"omit across XRs", 1, (*model).hasAllDatabases, (*model).omitAcrossXRs},
+	{"revoke during a hold", 1, (*model).hasAllDatabases, (*model).revokeDuringHold},
+	{"shorten the numbered list", 2, (*model).hasList, (*model).shortenList},
+	{"change the kinds", 2, (*model).hasDatabase, (*model).changeKinds},
+	{"change an external name", 1, (*model).hasProtectedDatabase, (*model).changeExternalName},
+	{"stop orphaning, and delete the claim", 1, (*model).hasAllDatabases, (*model).stopOrphaning},
+}
+
 // TestDataIsLostOnlyWithConsent applies random sequences of operations, and checks that:
 //
 //   - Protected data is lost only after a prune that listed it as Destroys, an exemption, or the deletion
 //     of its XR. Other data is lost only while no pipeline desires it.
+//   - A resource that is omitted together with protected data is as safe as that data. After a revert or
+//     an import, each login reads the data with its old password.
+//   - A login that is removed alone is deleted, also from a numbered list, and during a hold.
+//   - Another kind or external name loses no data, nor does an update that stops orphaning just before
+//     the deletion of the claim.
 //   - Once the inputs are right and the holds are pruned, no undesired object remains.
 //   - A mistake that ends within the grace period deletes no object and no published key.
 //   - Neither a move nor a typo in an XRD creates or deletes an object.
@@ -109,7 +129,10 @@ func TestDataIsLostOnlyWithConsent(t *testing.T) {
 				if step%stepsPerFleetStep == 0 {
 					f.step()
 				}
-				op := m.nextOperation()
+				op := openings[seed%defaultSeeds]
+				if step > 0 {
+					op = m.nextOperation()
+				}
 				t.Log(op.name)
 				op.run(m)
 				m.verify()
@@ -131,7 +154,7 @@ func (m *model) nextOperation() operation {
 		return op
 	}
 	var choices []operation
-	for _, op := range operations {
+	for _, op := range slices.Concat(operations, openings[:]) {
 		if isEnabled(op) {
 			choices = append(choices, slices.Repeat([]operation{op}, op.weight)...)
 		}

@@ -28,14 +28,15 @@ import (
 // The tests in this file are serial, because they restart the operator.
 
 // A canary is the only XR of a Composition whose rollouts have a Manual step after the first. It composes
-// the protected "data", and the unprotected "replica" unless spec.small is true.
+// the protected "data" and the unprotected "replica". With spec.small, it omits the replica, and version
+// "b" omits the data too.
 type canary struct {
 	*rollouttest.Env
 
 	provider *buckettest.Provider
 	xr       *unstructured.Unstructured
-	// late makes version "b" omit the data.
-	late atomic.Bool
+	// fixed makes all versions desire the data.
+	fixed atomic.Bool
 }
 
 func (c *canary) run(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
@@ -46,10 +47,11 @@ func (c *canary) run(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, e
 	rsp, spec := respond.To(req), map[string]any{"forProvider": map[string]any{"version": input.Version}}
 	respond.TTL(rsp, 0)
 	respond.Status(rsp, map[string]any{"value": input.Version})
-	if input.Version != "b" || !c.late.Load() {
+	small, _, _ := unstructured.NestedBool(respond.Observed(req), "spec", "small")
+	if input.Version != "b" || !small || c.fixed.Load() {
 		respond.Desire(rsp, "data", c.provider.Manifest(buckettest.BucketKind, "", "data", spec), fnv1.Ready_READY_TRUE)
 	}
-	if small, _, _ := unstructured.NestedBool(respond.Observed(req), "spec", "small"); !small {
+	if !small {
 		respond.Desire(rsp, "replica", c.provider.Manifest(buckettest.CacheKind, "", "replica", spec), fnv1.Ready_READY_TRUE)
 	}
 	return rsp, nil
@@ -89,19 +91,16 @@ func (c *canary) waitDeletion(resourceName string, states ...xr.DeletionState) (
 	return found
 }
 
-func TestEditBeforeARestartDeletesOnlyTheUnprotectedResource(t *testing.T) {
+func TestOmissionsStayTogetherAfterARestart(t *testing.T) {
 	c := newCanary(t)
 	c.release()
 	c.Wait(v1alpha1.ReasonApprovalRequired)
 
-	// The edit omits the replica just as the new revision starts to omit the data.
-	c.late.Store(true)
 	c.MergePatch(c.xr, `{"spec": {"small": true}}`)
 	before := c.waitDeletion("data", xr.DeletionAwaitsPrune)
 	framework.SharedCluster().Operator.Restart()
-	c.waitDeletion("replica", xr.DeletionDone)
-	c.Eventually("the replica to be destroyed", func() (bool, string) { return !c.provider.Exists("replica"), "it exists" })
 	c.Reconcile(c.xr)
+	c.waitDeletion("replica", xr.DeletionAwaitsPrune)
 	if after := c.waitDeletion("data", xr.DeletionAwaitsPrune); !after.StartedAt.Equal(&before.StartedAt) {
 		t.Errorf("the restart changed the start of the deletion from %s to %s", before.StartedAt, after.StartedAt)
 	}
@@ -109,6 +108,15 @@ func TestEditBeforeARestartDeletesOnlyTheUnprotectedResource(t *testing.T) {
 	t.Log("The XR has passed, so its deletions do not halt the rollout.")
 	c.Promote(func(a *v1alpha1.RolloutApproval) { a.Step = 2 })
 	c.Wait(v1alpha1.ReasonRolloutComplete)
+	if got := c.provider.Read("replica"); got != "rows" {
+		t.Errorf("got the replica's data %q while the data is held", got)
+	}
+
+	t.Log("Without the protected resource, the hold ends.")
+	c.fixed.Store(true)
+	c.Reconcile(c.xr)
+	c.waitDeletion("replica", xr.DeletionDone)
+	c.Eventually("the replica to be destroyed", func() (bool, string) { return !c.provider.Exists("replica"), "it exists" })
 	c.provider.Poll()
 	if got := c.provider.Read("data"); got != "rows" {
 		t.Errorf("got the data %q; the provider destroyed %q", got, c.provider.Destroyed())

@@ -44,6 +44,7 @@ type Resource struct {
 	Kind        string            `json:"kind"`
 	Name        string            `json:"name,omitempty"`
 	Spec        map[string]any    `json:"spec,omitempty"`
+	Labels      map[string]string `json:"labels,omitempty"`
 	Annotations map[string]string `json:"annotations,omitempty"`
 	// IfSource desires the resource only while the required object exists, and IfField only while the
 	// named field of the XR's spec is true.
@@ -96,6 +97,7 @@ func (r Resource) object(namespace string, observed map[string]any, sources []ma
 	u := &unstructured.Unstructured{Object: map[string]any{"apiVersion": r.APIVersion, "kind": r.Kind}}
 	u.SetNamespace(namespace)
 	u.SetName(r.Name)
+	u.SetLabels(r.Labels)
 	u.SetAnnotations(r.Annotations)
 	if r.Spec != nil {
 		u.Object["spec"] = r.Spec
