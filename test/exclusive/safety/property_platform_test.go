@@ -24,6 +24,7 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
+	watchv1alpha1 "github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/faults"
 	"github.com/crosswatch-io/crosswatch/test/framework/installation"
@@ -36,7 +37,7 @@ const longGrace = "30m"
 
 // A platform is a claim whose XR composes several resources and a nested XR. The nested XR's definition
 // comes from a Configuration, and the password of its database reaches the claim's Secret.
-// None of its resources is protected. Its mistakes are undone within the grace period, so no object may
+// Only the admin's account is protected. The mistakes are undone within the grace period, so no object may
 // change its UID or its generated password, and no published key may disappear.
 type platform struct {
 	*framework.Env
@@ -74,6 +75,9 @@ func (p *platform) install() {
 	p.xrd.Spec.ClaimNames = &extv1.CustomResourceDefinitionNames{Kind: "Stack", Plural: "stacks"}
 	p.composition = p.newComposition(p.parentKind, p.parentScript("good"))
 	p.Create(p.composition.DeepCopy())
+	p.Create(&watchv1alpha1.ProtectionPolicy{ObjectMeta: metav1.ObjectMeta{Name: p.Namespace}, Spec: watchv1alpha1.ProtectionPolicySpec{
+		Protect: []watchv1alpha1.ProtectionRule{{Composition: p.composition.Name, ResourceName: "admin"}},
+	}})
 	p.Create(p.xrd.DeepCopy())
 	scenario.CreateSource(p.Env, p.item)
 	p.writeSource(map[string]string{"password": "only", "user": "first"})
@@ -276,11 +280,12 @@ func (p *platform) renumber() {
 	}
 	publish(s, longGrace)
 	if p.random.IntN(2) == 0 {
-		// A revert to a name that was ignored must keep the admin's object even without a grace period.
+		// A revert to a name that was ignored must hold the admin's object, which has another resource name now.
 		misnamed, other := p.parentScript("misnamed-"+strconv.Itoa(p.edits)), p.Object(p.item, "other")
 		misnamed.Resources["admin"] = p.account(other.GetName())
 		publish(misnamed, "0s")
 		p.WaitUID(other)
+		p.WaitHold(p.claim)
 		publish(s, longGrace)
 		p.Delete(other)
 	}
