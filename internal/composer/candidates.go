@@ -224,11 +224,7 @@ func (s *scope) addRemaining(ctx context.Context, in *deletion.Input, rules *pro
 	tops := slices.DeleteFunc(slices.Clone(s.state.Observed), func(o *render.Observation) bool {
 		return leaving.Has(o) || o.Object.GetDeletionTimestamp() != nil
 	})
-	in.Reverted = slices.ContainsFunc(tops, func(o *render.Observation) bool {
-		isDetached := s.state.HasDetached(o.Object) && !s.state.Controls(o.Object) // by a prune
-		desires := func(res *render.Resource) bool { return render.IdentityOf(res.Ref) == render.IdentityOf(o.Ref) }
-		return in.Previous.Lists(o.Object.GetUID()) && (!isDetached || slices.ContainsFunc(s.plan.Apply, desires))
-	})
+	in.Reverted = slices.ContainsFunc(tops, s.isReverted)
 
 	ancestors, failure := s.ancestors(ctx)
 	in.Root = s.in.XR.GetUID()
@@ -246,8 +242,7 @@ func (s *scope) addRemaining(ctx context.Context, in *deletion.Input, rules *pro
 		remaining, failure = append(remaining, nodes...), cmp.Or(failure, err)
 	}
 	for _, n := range remaining {
-		isHeld := n.parent != nil && n.IsMarkedHeld() && asXR(n.parent.Object).OwnHold().Lists(n.Object.GetUID())
-		if !isHeld || !s.objectFor(n, rules).Retired {
+		if !s.isRetiredElsewhere(n, rules) {
 			in.Remaining.Insert(protect.ExternalIdentity(n.Object))
 		}
 		if s.isUncomposed(ctx, n) {
@@ -256,6 +251,18 @@ func (s *scope) addRemaining(ctx context.Context, in *deletion.Input, rules *pro
 	}
 	s.addOmissions(ctx, slices.Concat(append(s.leaving, remaining)...), in)
 	return failure
+}
+
+// isReverted reports whether an object that is not undesired was held, and has not been detached by a prune.
+func (s *scope) isReverted(o *render.Observation) bool {
+	isDetached := s.state.HasDetached(o.Object) && !s.state.Controls(o.Object)
+	desires := func(res *render.Resource) bool { return render.IdentityOf(res.Ref) == render.IdentityOf(o.Ref) }
+	return s.in.Hold.Lists(o.Object.GetUID()) && (!isDetached || slices.ContainsFunc(s.plan.Apply, desires))
+}
+
+// isRetiredElsewhere reports whether another XR holds the object as a retired twin; see deletion.Object.
+func (s *scope) isRetiredElsewhere(n *node, rules *protect.Rules) bool {
+	return n.parent != nil && n.IsMarkedHeld() && asXR(n.parent.Object).OwnHold().Lists(n.Object.GetUID()) && s.objectFor(n, rules).Retired
 }
 
 // addOmissions adds the grace periods and the protected omissions of the XRs among the nodes. An orphaned

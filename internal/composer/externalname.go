@@ -62,12 +62,10 @@ func (s *scope) findRenames(ctx context.Context) error {
 		if req.Live = o.Object; !abandons(req) {
 			continue
 		}
-		rules, err := s.rules()
-		if err != nil {
+		switch class, err := s.classOfOwn(o); {
+		case err != nil:
 			return err
-		}
-		n := &node{Observation: o}
-		if present, former := s.compositionsOf(n); s.classOf(n, rules, present, former) == protect.Protected {
+		case class == protect.Protected:
 			s.keepsName, s.refusesName = true, s.refusesName || externalNameOf(res.Object) != ""
 		}
 	}
@@ -78,50 +76,44 @@ func (s *scope) findRenames(ctx context.Context) error {
 // the others of the XR while it does that.
 // It returns an error if the pipeline desires another one. It may be called concurrently.
 func (s *scope) guardExternalName(ctx context.Context, task *applyTask, req apply.Request) (apply.Request, error) {
-	stored, desired := externalNameOf(req.Live), externalNameOf(req.Object)
-	if stored != "" && desired == "" && protect.IsManaged(req.Live) {
+	if externalNameOf(req.Live) != "" && externalNameOf(req.Object) == "" && protect.IsManaged(req.Live) {
 		req.Object = withoutEmptyExternalName(req.Object)
 	}
 	if !abandons(req) {
 		return req, nil
 	}
-	rules, err := s.rules()
-	if err != nil {
-		return req, err
-	}
 	res := task.resource
-	n := &node{Observation: cmp.Or(s.observations[render.IdentityOf(res.Ref)], &render.Observation{Name: res.Name, Ref: res.Ref, Resource: req.Resource, Object: req.Live})}
-	present, former := s.compositionsOf(n)
-	class := s.classOf(n, rules, present, former)
+	o := cmp.Or(s.observations[render.IdentityOf(res.Ref)], &render.Observation{Name: res.Name, Ref: res.Ref, Resource: req.Resource, Object: req.Live})
+	class, err := s.classOfOwn(o)
 	switch {
-	case class == protect.Exempt, class == protect.Unprotected && !s.keepsName:
-		return req, nil
-	case desired == "":
+	case err != nil, class == protect.Exempt:
+		return req, err
+	case externalNameOf(req.Object) == "" && (class == protect.Protected || s.keepsName):
 		return s.keepExternalName(ctx, task, req)
-	case class == protect.Unprotected && !s.refusesName:
-		return req, nil
-	case class == protect.Unprotected:
-		task.deferred = true // The protected resource reports the failure.
-		return req, nil
+	case class == protect.Protected:
+		task.deferred = true
+		return req, s.refuseRename(ctx, o, externalNameOf(req.Live), externalNameOf(req.Object))
 	}
-	task.deferred = true
-	if desired == externalNameOf(n.Object) {
-		return req, nil // The pipeline has yet to observe the stored name, which it may return.
-	}
-	return req, cmp.Or(s.recordFormerComposition(ctx, n), renameError(res.Ref, stored, desired, s.printableName(desired, stored)))
+	task.deferred = s.refusesName // The protected resource reports the failure.
+	return req, nil
 }
 
-// recordFormerComposition marks the object as a hold would. The next reconcile would otherwise not know the
-// former Composition, whose rules may be the only protection.
-func (s *scope) recordFormerComposition(ctx context.Context, n *node) error {
+func (s *scope) classOfOwn(o *render.Observation) (protect.Class, error) {
+	rules, err := s.rules()
+	n := &node{Observation: o}
 	present, former := s.compositionsOf(n)
-	if former == present || n.IsMarkedHeld() || s.in.Preview {
-		return nil
+	return s.classOf(n, rules, present, former), err
+}
+
+func (s *scope) refuseRename(ctx context.Context, o *render.Observation, stored, desired string) (err error) {
+	if desired == externalNameOf(o.Object) {
+		return nil // The pipeline has yet to observe the stored name, which it may return.
 	}
-	if err := s.patchMetadata(ctx, n.Observation, "annotations", object{v1.AnnotationHeld: former}); err != nil {
-		return fmt.Errorf("cannot record the former Composition of %s: %w", n.Ref, err)
+	if present, former := s.compositionsOf(&node{Observation: o}); former != present && !o.IsMarkedHeld() && !s.in.Preview {
+		// The next reconcile would not know the former Composition, whose rules may be the only protection.
+		err = s.patchMetadata(ctx, o, "annotations", object{v1.AnnotationHeld: former})
 	}
-	return nil
+	return cmp.Or(err, renameError(o.Ref, stored, desired, s.printableName(desired, stored)))
 }
 
 // withoutEmptyExternalName treats an empty name as omitted. A provider would fill it in after each apply.

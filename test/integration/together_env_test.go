@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strconv"
 	"testing"
 	"time"
 
@@ -44,7 +45,7 @@ func (env accessEnv) login(kind schema.GroupVersionKind, name string) map[string
 		secret["namespace"] = env.Namespace
 	}
 	return env.provider.Manifest(kind, "", name, map[string]any{
-		"forProvider":                map[string]any{bucket.SettingBucket: "db", bucket.SettingOwner: fmt.Sprint(name == "owner")},
+		"forProvider":                map[string]any{bucket.SettingBucket: "db", bucket.SettingOwner: strconv.FormatBool(name == "owner")},
 		"writeConnectionSecretToRef": secret,
 	})
 }

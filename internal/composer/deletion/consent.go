@@ -77,11 +77,14 @@ func (a *assessment) includeTogether(verdicts []Verdict) {
 	}
 	for i, c := range a.Candidates {
 		isTogether := func(start time.Time) bool { return a.isTogether(c, start) }
-		joins := slices.ContainsFunc(starts, isTogether) || a.RenameRefused && a.listed[c.Objects[0].UID].Reason == xr.HoldTogether
-		if v := &verdicts[i]; joins && !a.Teardown && !v.has(xr.HoldProtected) && !c.isExempt() {
+		if v := &verdicts[i]; a.mayJoin(c, *v) && (slices.ContainsFunc(starts, isTogether) || a.RenameRefused && a.wasHeldAs(c.Objects[0], xr.HoldTogether)) {
 			v.NeedsConsent, v.Resources[0].Reason = true, cmp.Or(v.Resources[0].Reason, xr.HoldTogether)
 		}
 	}
+}
+
+func (in Input) mayJoin(c Candidate, v Verdict) bool {
+	return !in.Teardown && !v.has(xr.HoldProtected) && !c.isExempt()
 }
 
 // isExempt reports whether exemptions match the resource, and all that is composed below it.

@@ -56,15 +56,15 @@ func Database(name string) string { return Bucket(name, "") + Password(name+"-pa
 
 // Logins returns the templates of the Logins name-owner and name-reader, for the Bucket name. Their
 // external names and connection Secrets are "owner" and "reader". externalName is as for Bucket.
-func Logins(name, externalName string) (template string) {
+func Logins(name, externalName string) string {
 	if externalName == "" {
 		externalName = fmt.Sprintf(`{{ with index .observed "resources" }}{{ with index . %q }}{{ .resource.metadata.name }}{{ end }}{{ end }}`, name)
 	}
-	for _, login := range []string{"owner", "reader"} {
-		template += Resource(name+"-"+login, buckettest.LoginKind, v1.AnnotationExternalName+": "+login, fmt.Sprintf(
+	template := func(login string) string {
+		return Resource(name+"-"+login, buckettest.LoginKind, v1.AnnotationExternalName+": "+login, fmt.Sprintf(
 			`spec: {forProvider: {bucket: "%s", owner: "%t"}, writeConnectionSecretToRef: {name: %s}}`, externalName, login == "owner", login))
 	}
-	return template
+	return template("owner") + template("reader")
 }
 
 // Moved returns the annotation that moves a Database along the names. Its Password moves by a pattern.
