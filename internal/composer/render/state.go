@@ -168,13 +168,7 @@ func (o *Observation) IsMarkedHeld() bool {
 
 // MarkUndesired sets WasUndesired and Shadowed in the observations. hold is that of the last decision, or nil.
 func (s *State) MarkUndesired(hold *xr.Hold) {
-	listed := sets.New[types.UID]()
-	for _, d := range s.XR.Records().Deletions {
-		listed.Insert(d.UID)
-	}
-	for _, r := range cmp.Or(hold, &xr.Hold{}).Resources {
-		listed.Insert(r.UID)
-	}
+	listed := s.listedDeletions(hold)
 	for _, o := range s.Observed {
 		o.WasUndesired = o.FoundAs == "" && (o.Restored && o.IsMarkedHeld() || listed.Has(o.Object.GetUID()) || s.HasDetached(o.Object))
 	}
@@ -182,6 +176,17 @@ func (s *State) MarkUndesired(hold *xr.Hold) {
 		hasItsName := func(other *Observation) bool { return other.Name == o.Name && !other.WasUndesired }
 		o.Shadowed = o.WasUndesired && (s.HasDetached(o.Object) && !s.Controls(o.Object) || slices.ContainsFunc(s.Observed, hasItsName))
 	}
+}
+
+func (s *State) listedDeletions(hold *xr.Hold) sets.Set[types.UID] {
+	listed := sets.New[types.UID]()
+	for _, d := range s.XR.Records().Deletions {
+		listed.Insert(d.UID)
+	}
+	for _, r := range cmp.Or(hold, &xr.Hold{}).Resources {
+		listed.Insert(r.UID)
+	}
+	return listed
 }
 
 // byName indexes the observed resources by resource name, except shadowed ones. During a
