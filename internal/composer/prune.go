@@ -12,8 +12,6 @@ import (
 	"slices"
 	"time"
 
-	"k8s.io/apimachinery/pkg/types"
-
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/util/sets"
 
@@ -151,28 +149,42 @@ func detachPatch(o *render.Observation) object {
 	return object{"metadata": object{"ownerReferences": nil, "labels": object{xr.LabelTeardownGuard: nil}, "annotations": annotations}}
 }
 
-// headStart is how long a confirmed deletion of data waits for the other managed resources of its hold. A provider
+// headStart is how long each stage of a prune waits for the managed resources of the previous one. A provider
 // cannot delete a grant without its database, but can delete the database's owner only afterwards.
 const headStart = 10 * time.Second
 
-// removeInOrder deletes the due objects. Those that destroy protected data come last.
+// removeInOrder deletes the due objects. Those of a confirmed hold go in three stages: managed resources and
+// XRs without protected data, those with it, and the other objects, which they may need.
 func (s *scope) removeInOrder(ctx context.Context, due []*render.Observation) {
-	destroying := sets.New[types.UID]()
-	if hold := s.out.Decision.Hold; hold != nil && !s.in.Preview {
-		for _, r := range hold.Resources {
-			if r.Reason == xr.HoldProtected && r.Effect == xr.EffectDestroys {
-				destroying.Insert(cmp.Or(r.Below, r.UID))
-			}
+	var stages [3][]*render.Observation
+	for _, o := range due {
+		stage := s.pruneStageOf(o)
+		stages[stage] = append(stages[stage], o)
+	}
+	s.removeUndesired(ctx, slices.Concat(stages[0], s.out.Terminating))
+	for _, stage := range stages[1:] {
+		if len(stage) > 0 && slices.ContainsFunc(slices.Concat(s.out.Deleted, s.out.Terminating), hasHeadStart) {
+			s.out.Preparing = true
+			return
 		}
+		s.removeUndesired(ctx, stage)
 	}
-	isData := func(o *render.Observation) bool { return destroying.Has(o.Object.GetUID()) }
-	s.removeUndesired(ctx, slices.Concat(slices.DeleteFunc(slices.Clone(due), isData), s.out.Terminating))
-	data := slices.DeleteFunc(due, func(o *render.Observation) bool { return !isData(o) })
-	if len(data) > 0 && slices.ContainsFunc(slices.Concat(s.out.Deleted, s.out.Terminating), hasHeadStart) {
-		s.out.Preparing = true
-		return
+}
+
+func (s *scope) pruneStageOf(o *render.Observation) int {
+	hold, uid := s.out.Decision.Hold, o.Object.GetUID()
+	isItsData := func(r xr.HeldResource) bool {
+		return cmp.Or(r.Below, r.UID) == uid && r.Reason == xr.HoldProtected && r.Effect == xr.EffectDestroys
 	}
-	s.removeUndesired(ctx, data)
+	switch {
+	case s.in.Preview, !hold.Lists(uid), protectionv1beta1.IsUsage(o.Ref.GVK.GroupKind()):
+		return 0
+	case !needsCredentials(o.Object):
+		return 2
+	case slices.ContainsFunc(hold.Resources, isItsData):
+		return 1
+	}
+	return 0
 }
 
 func hasHeadStart(o *render.Observation) bool {
@@ -181,8 +193,8 @@ func hasHeadStart(o *render.Observation) bool {
 }
 
 // withoutCredentials removes the held credentials from the due objects, for as long as a held managed resource
-// exists. Anything else goes at once, because it can block that deletion, as a load balancer does for its
-// network. So does the using object of a Usage.
+// exists. Nothing else waits that long, because it can block that deletion, as a load balancer does for its
+// network, or the using object of a Usage.
 func (s *scope) withoutCredentials(due []*render.Observation) []*render.Observation {
 	isHeld := func(o *render.Observation) bool { return s.out.Decision.Hold.Lists(o.Object.GetUID()) }
 	waits, using := s.pruningElsewhere, sets.New[string]()

@@ -97,7 +97,7 @@ func TestPruneDeletesGrantsFirstAndCredentialsLast(t *testing.T) {
 	r.Edit(apps, r.app().Unstructured, "user", func(o object) {
 		o["metadata"].(object)["annotations"] = object{v1.AnnotationPrune: r.hold.ID}
 	})
-	for _, want := range [][]string{{"Grant", "Service"}, {"Database"}, nil, {"Secret"}} {
+	for _, want := range [][]string{{"Grant"}, {"Database"}, {"Service"}, nil, {"Secret"}} {
 		if slices.Contains(want, "Secret") { // Both have been terminating, for longer than the head start.
 			r.Remove(schema.GroupVersionResource{Group: "a.org", Version: "v1", Resource: "grants"}, namespace, "x")
 			r.Remove(schema.GroupVersionResource{Group: "a.org", Version: "v1", Resource: "databases"}, namespace, "x")
