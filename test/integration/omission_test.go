@@ -139,21 +139,41 @@ func TestDeletingAnXRRemovesItsPausedTwins(t *testing.T) {
 
 func TestTwinsThatAreBothOmittedCanBeOrphaned(t *testing.T) {
 	env := newOmissionEnv(t, framework.AppKind, "0s")
-	x := env.start(map[string]any{"old": env.cache("db")}, "db")
-	env.desire(x, map[string]any{"new": env.cache("db")})
-	shared := env.waitHeld(x, "old Shared Orphans")
+	x := env.start(map[string]any{"old": env.database("db")}, "db")
+	env.desire(x, map[string]any{"new": env.database("db")})
+	shared := env.waitHeld(x, "old Protected Orphans")
 	env.waitHealthy(x)
 
 	env.omit("new")
-	id := env.waitHeld(x, "old Protected Destroys", "new - Destroys")
+	id := env.waitHeld(x, "old Protected Destroys", "new Protected Destroys")
 	env.prune(x, shared)
 	env.expectData("db")
 
 	env.prune(env.managed("old"), xr.OrphanEntry(id))
-	env.waitHeld(x, "old Protected Orphans", "new Shared Orphans")
+	env.waitHeld(x, "old Protected Orphans", "new Protected Orphans")
 	env.prune(x, id)
 	env.waitHeld(x)
 	env.expectData("db")
+}
+
+func TestUserIsRemovedAlthoughItsFormerObjectAwaitsAPrune(t *testing.T) {
+	for _, isNested := range []bool{false, true} {
+		t.Run(fmt.Sprint("nested=", isNested), func(t *testing.T) {
+			env := newOmissionEnv(t, framework.AppKind, "0s")
+			x := env.start(map[string]any{"old": env.cache("user")}, "user")
+			successor := map[string]any{"new": env.cache("user")}
+			if isNested {
+				successor = map[string]any{"child": env.composite("child", successor).Object}
+			}
+			env.desire(x, successor)
+			env.waitHeld(x, "old Shared Orphans")
+			env.waitPaused(env.managed("old"))
+			env.waitHealthy(x)
+
+			env.omit("new")
+			env.waitDestroyed("user")
+		})
+	}
 }
 
 func TestUnservedDesiredKindHoldsEveryDeletion(t *testing.T) {

@@ -10,7 +10,10 @@ import (
 	"strings"
 	"testing"
 
+	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+
 	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/scenario"
 )
 
 func TestPruneAcrossXRsDeletesManagedResourcesBeforeTheirCredentials(t *testing.T) {
@@ -21,8 +24,7 @@ func TestPruneAcrossXRsDeletesManagedResourcesBeforeTheirCredentials(t *testing.
 	} {
 		t.Run(name, func(t *testing.T) {
 			env := newAccessEnv(t, framework.AppKind)
-			// Like a provider config, a Gadget is a custom resource that is not managed.
-			config := env.Object(framework.GadgetKind, "config")
+			config := env.Object(scenario.PrivateKind(env.Env, "sql", "ProviderConfig", extv1.NamespaceScoped), "config")
 			parent, child := env.resources(tc.parent...), env.resources(tc.child...)
 			for _, resources := range []map[string]any{parent, child} {
 				if resources["password"] != nil {

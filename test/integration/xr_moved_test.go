@@ -6,9 +6,12 @@
 package integration
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 	"time"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
@@ -105,7 +108,11 @@ func TestMovedResourceIsHeldIfBothNamesHaveAnObject(t *testing.T) {
 		return movetest.Resource(name, buckettest.CacheKind, v1.AnnotationExternalName+": "+name, "spec: {forProvider: {}}")
 	}
 	env.Release(movetest.Database("db")+cache("old")+cache("new"), "")
-	before := env.WaitBuckets(3)
+	var before []*unstructured.Unstructured
+	env.Eventually("3 managed resources", func() (bool, string) {
+		before = env.Provider.List()
+		return len(before) == 3, fmt.Sprint(before)
+	})
 
 	env.Release(movetest.Database("db")+cache("new"), `{"old": "new"}`)
 	if held := env.WaitHold(env.XR).Resources; len(held) != 1 || held[0].ResourceName != "old" {

@@ -32,6 +32,7 @@ func TestXRListsNestedDeletionsAndHidesThemFromItsPipeline(t *testing.T) {
 	claimed.Name = env.Namespace
 	rollouttest.ShortenGracePeriod(claimed)
 	env.Create(claimed)
+	exempt(env.Env.Env, claimed.Name) // The replica is omitted together with the data.
 	const small = `small: "{{xr "spec.small"}}"`
 	parent := env.composition("parent", "{{uncached}}", nestedLine(env.composition("inner", lineIf(isLarge, dataLine)), small),
 		fmt.Sprintf("claim: {apiVersion: %s, kind: Team, metadata: {name: team}, spec: {compositionRef: {name: %s}, %s}}", framework.TeamKind.GroupVersion(), claimed.Name, small),
