@@ -125,19 +125,11 @@ func explainTerminating(ready commonv1.Condition, resources []composer.ComposedS
 // managed resource, and a provider publishes a generated password only once.
 func rescueCommand(r composer.ComposedStatus, spec map[string]any) string {
 	patch, _ := json.Marshal(map[string]any{"spec": spec}) //nolint:errchkjson // The values are strings.
-	command := fmt.Sprintf("kubectl patch %s/%s --type=merge -p '%s'", strings.ToLower(r.Ref.GVK.GroupKind().String()), withNamespace(r.Ref.Name, r.Ref.Namespace), patch)
+	command := fmt.Sprintf("kubectl patch %s --type=merge -p '%s'", composer.KubectlTarget(r.Ref), patch)
 	if r.Secret.Name == "" {
 		return command
 	}
-	return fmt.Sprintf(`kubectl patch secret/%s --type=merge -p '{"metadata":{"ownerReferences":null}}' && %s`, withNamespace(r.Secret.Name, r.Secret.Namespace), command)
-}
-
-// withNamespace returns the arguments that name an object for kubectl.
-func withNamespace(name, namespace string) string {
-	if namespace == "" {
-		return name
-	}
-	return name + " -n " + namespace
+	return fmt.Sprintf(`kubectl patch secret/%s -n %s --type=merge -p '{"metadata":{"ownerReferences":null}}' && %s`, r.Secret.Name, r.Secret.Namespace, command)
 }
 
 func unreadyNames(resources []composer.ComposedStatus) []string {

@@ -197,7 +197,7 @@ func (s *scope) guardPolicy(task *applyTask, req apply.Request) error {
 		return nil
 	}
 	return fmt.Errorf("cannot update %s so that its deletion destroys its external resource: %w. "+
-		"To confirm the update, change the policy with `kubectl edit %s`", task.resource.Ref, verdict, kubectlTarget(task.resource.Ref))
+		"To confirm the update, change the policy with `kubectl edit %s`", task.resource.Ref, verdict, KubectlTarget(task.resource.Ref))
 }
 
 // reportGuards adds the effects of guardExternalName and guardPolicy to the output.

@@ -161,7 +161,7 @@ func renameError(ref dependency.Reference, stored, desired, printable string) er
 	}
 	return redact.SafeError(fmt.Sprintf("cannot change the external name of the protected %s from %q to %q, which would abandon its data: "+
 		"revert the change, omit the name if the provider assigns it, or confirm it with `kubectl annotate %s --overwrite %s=%s`",
-		ref, stored, printable, kubectlTarget(ref), v1.AnnotationExternalName, argument))
+		ref, stored, printable, KubectlTarget(ref), v1.AnnotationExternalName, argument))
 }
 
 var shellWord = regexp.MustCompile(`^[\w./:@-]+$`)
@@ -174,8 +174,8 @@ func shellQuote(word string) string {
 	return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
 }
 
-// kubectlTarget returns the arguments that name a custom resource for kubectl.
-func kubectlTarget(ref dependency.Reference) string {
+// KubectlTarget returns the arguments that name an object for kubectl, as in "kind.group/name -n namespace".
+func KubectlTarget(ref dependency.Reference) string {
 	target := strings.ToLower(ref.GVK.GroupKind().String()) + "/" + ref.Name
 	if ref.Namespace != "" {
 		target += " -n " + ref.Namespace
