@@ -7,16 +7,27 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"path/filepath"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/envtest"
 )
 
 // startControllerManager starts the controllers that tests need and waits until they are ready.
 func (c *ControlPlane) startControllerManager(ctx context.Context) error {
+	// Admission recognizes the garbage collector by this user name.
+	user, err := c.servers.AddUser(envtest.User{Name: "system:kube-controller-manager", Groups: []string{"system:masters"}}, nil)
+	if err != nil {
+		return fmt.Errorf("cannot create kube-controller-manager's certificate: %w", err)
+	}
+	kubeconfig := filepath.Join(c.dir, "controller-manager.kubeconfig")
+	if err := c.WriteKubeconfig(kubeconfig, user.Config()); err != nil {
+		return err
+	}
 	manager, err := startProcess(c.dir, c.binaries.controllerManager,
 		"--controllers=garbage-collector-controller,namespace-controller,"+
 			"clusterrole-aggregation-controller,serviceaccount-controller",
-		"--kubeconfig="+c.Kubeconfig(),
+		"--kubeconfig="+kubeconfig,
 		"--leader-elect=false",
 		"--secure-port=0",
 		"--kube-api-qps=1000",
