@@ -12,8 +12,10 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/client-go/rest"
 
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
 	"github.com/crosswatch-io/crosswatch/internal/xr/xcrd"
 )
 
@@ -28,6 +30,7 @@ const (
 // pause.
 func (s *scope) writeStatus(ctx context.Context, synced commonv1.Condition) error {
 	status := s.desiredStatus(synced)
+	s.copyProtectedData(ctx, status)
 	if reflect.DeepEqual(s.claim.Object["status"], status) {
 		return nil
 	}
@@ -64,6 +67,24 @@ func (s *scope) desiredStatus(synced commonv1.Condition) map[string]any {
 	}
 	status["conditions"] = s.desiredConditions(synced, healthy, progress)
 	return status
+}
+
+// copyProtectedData updates the protected data of a claim that is paused, or that failed before it read its
+// XR. Deleting such a claim still deletes the XR.
+func (s *scope) copyProtectedData(ctx context.Context, status map[string]any) {
+	name := compositeName(s.claim)
+	if s.composite != nil || s.claim.GetDeletionTimestamp() != nil || name == "" || len(rest.IsValidPathSegmentName(name)) > 0 {
+		return
+	}
+	informer, err := s.depend(ctx, s.compositeRef(name))
+	if err != nil {
+		return // The watch enqueues the claim when it recovers.
+	}
+	if composite, _ := informer.Read(ctx, "", name); isBound(s.claim, composite) {
+		records := legacy(s.claim).Records()
+		records.ProtectedData = legacy(composite).Records().ProtectedData
+		xr.SetRecords(status, records)
+	}
 }
 
 func (s *scope) desiredConditions(synced, healthy, progress commonv1.Condition) []any {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/dynamic"
 	"k8s.io/client-go/tools/events"
@@ -27,6 +28,7 @@ type Composer interface {
 	Compose(ctx context.Context, in composer.Input) (composer.Output, error)
 	DeleteAll(ctx context.Context, in composer.Input) (composer.Output, error)
 	DeletePaused(ctx context.Context, in composer.Input) (composer.Output, error)
+	ReadResources(ctx context.Context, in composer.Input, selects func(schema.GroupKind) bool) (found []*unstructured.Unstructured, complete bool)
 	Release(ctx context.Context, in composer.Input) (composer.Output, error)
 	SyncGuards(ctx context.Context, in composer.Input) (composer.Output, error)
 	// Forget drops the in-memory state of an XR that the controller no longer reconciles.

@@ -128,7 +128,7 @@ func (s *scope) finishStatus(ctx context.Context, status map[string]any, healthy
 	}
 	setConditions(status, withTransitionTimes(s.conditions, s.xr.Conditions(), s.config.Clock.Now()))
 	xr.SetHolds(status, s.holds())
-	xr.SetRecords(status, s.records(healthy))
+	xr.SetRecords(status, s.records(ctx, healthy))
 
 	xrd := &v1.CompositeResourceDefinition{}
 	if err := s.config.Client.Get(ctx, client.ObjectKey{Name: s.config.Definition}, xrd, client.UnsafeDisableDeepCopy); err != nil {

@@ -14,7 +14,7 @@ import (
 
 const pausedMessage = "Reconciliation is paused by an annotation."
 
-// reconcilePaused changes no value other than Synced, Responsive and the health.
+// reconcilePaused changes no value other than Synced, Responsive, the health and the protected data.
 func (s *scope) reconcilePaused(ctx context.Context) error {
 	s.handle.MarkTracked()
 	if err := s.migrate(ctx); err != nil {

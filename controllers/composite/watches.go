@@ -74,7 +74,7 @@ func SetupWatches(ctx context.Context, mgr ctrl.Manager, config WatchConfig) err
 	err = ctrl.NewControllerManagedBy(mgr).
 		Named("enqueue-by-protection").
 		Watches(&v1alpha1.ProtectionPolicy{}, &handler.EnqueueRequestForObject{}).
-		Complete(&heldHandler{base, protectionPolicyKind})
+		Complete(&protectionHandler{base})
 	if err != nil {
 		return fmt.Errorf("cannot watch ProtectionPolicies: %w", err)
 	}
@@ -197,8 +197,26 @@ var deleteOnly = predicate.Funcs{
 
 var protectionPolicyKind = v1alpha1.GroupVersion.WithKind(v1alpha1.KindProtectionPolicy)
 
-// heldHandler enqueues the XRs with held deletions when a ProtectionPolicy or an XRD changes. Any other
-// XR reads those when a grace period ends.
+// protectionHandler enqueues all XRs when a ProtectionPolicy changes, because their status lists their
+// protected data.
+type protectionHandler struct{ enqueuer }
+
+func (h *protectionHandler) Reconcile(ctx context.Context, req reconcile.Request) (reconcile.Result, error) {
+	return reconcile.Result{}, h.enqueue(ctx, protectionPolicyKind, req.NamespacedName, func(_ *v1.CompositeResourceDefinition, xrs []xr.XR) []types.NamespacedName {
+		return keysOf(xrs)
+	})
+}
+
+func keysOf(xrs []xr.XR) []types.NamespacedName {
+	keys := make([]types.NamespacedName, 0, len(xrs))
+	for _, x := range xrs {
+		keys = append(keys, keyOf(x))
+	}
+	return keys
+}
+
+// heldHandler enqueues the XRs with held deletions when an XRD changes. Any other XR reads the XRDs
+// when a grace period ends.
 type heldHandler struct {
 	enqueuer
 
@@ -226,11 +244,7 @@ func (h *definitionHandler) Reconcile(ctx context.Context, req reconcile.Request
 		if d.Name != req.Name {
 			return nil
 		}
-		all := make([]types.NamespacedName, 0, len(xrs))
-		for _, x := range xrs {
-			all = append(all, keyOf(x))
-		}
-		return all
+		return keysOf(xrs)
 	})
 }
 

@@ -120,7 +120,7 @@ func (s *scope) protectReplaced(o *render.Observation, object *deletion.Object) 
 }
 
 func heldBy(n *node) []xr.HeldResource {
-	if hold := asXR(n.Object).OwnHold(); hold != nil {
+	if hold := xr.Of(n.Object).OwnHold(); hold != nil {
 		return hold.Resources
 	}
 	return nil
@@ -147,11 +147,11 @@ func (s *scope) objectFor(n *node, rules *protect.Rules) deletion.Object {
 func (s *scope) compositionsOf(n *node) (present, former string) {
 	marked := n.Object.GetAnnotations()[v1.AnnotationHeld]
 	if n.parent != nil {
-		present = compositionOf(asXR(n.parent.Object).CompositionRevisionRef())
+		present = xr.CompositionOf(xr.Of(n.parent.Object).CompositionRevisionRef())
 		return present, cmp.Or(marked, present)
 	}
 	present = s.in.Revision.Labels[v1.LabelCompositionName]
-	return present, cmp.Or(s.in.Hold.Resource(n.Object.GetUID()).Composition, marked, compositionOf(s.in.FormerRevision), present)
+	return present, cmp.Or(s.in.Hold.Resource(n.Object.GetUID()).Composition, marked, xr.CompositionOf(s.in.FormerRevision), present)
 }
 
 // classOf returns the object's strongest protection under the Compositions, so that a switch between them
@@ -178,18 +178,12 @@ func (s *scope) classOf(n *node, rules *protect.Rules, compositions ...string) p
 	return class
 }
 
-// compositionOf returns the Composition in the name of a revision, or "". A pinned XR can reference
-// another Composition than the one that it uses.
-func compositionOf(revision string) string {
-	return revision[:max(0, strings.LastIndex(revision, "-"))]
-}
-
 // EffectOf returns the effect of deleting the object as it is.
 func EffectOf(obj *unstructured.Unstructured) xr.Effect {
 	switch _, isClaim := boundXR(obj); {
 	case protect.Orphans(obj):
 		return xr.EffectOrphans
-	case isClaim && asXR(obj).HasFinalizer(v1.FinalizerClaim), isComposite(obj), protectionv1beta1.IsUsage(obj.GroupVersionKind().GroupKind()):
+	case isClaim && xr.Of(obj).HasFinalizer(v1.FinalizerClaim), isComposite(obj), protectionv1beta1.IsUsage(obj.GroupVersionKind().GroupKind()):
 		return xr.EffectDeletes
 	}
 	return xr.EffectDestroys
@@ -262,7 +256,7 @@ func (s *scope) isReverted(o *render.Observation) bool {
 
 // isRetiredElsewhere reports whether another XR holds the object as a retired twin; see deletion.Object.
 func (s *scope) isRetiredElsewhere(n *node, rules *protect.Rules) bool {
-	return n.parent != nil && n.IsMarkedHeld() && asXR(n.parent.Object).OwnHold().Lists(n.Object.GetUID()) && s.objectFor(n, rules).Retired
+	return n.parent != nil && n.IsMarkedHeld() && xr.Of(n.parent.Object).OwnHold().Lists(n.Object.GetUID()) && s.objectFor(n, rules).Retired
 }
 
 // addOmissions adds the grace periods and the protected omissions of the XRs among the nodes. An orphaned
@@ -273,7 +267,7 @@ func (s *scope) addOmissions(ctx context.Context, nodes []*node, in *deletion.In
 		if !isComposite(n.Object) {
 			continue
 		}
-		x := asXR(n.Object)
+		x := xr.Of(n.Object)
 		in.Window = max(in.Window, s.in.Deletions.GracePeriodOf(ctx, x.CompositionRevisionRef()))
 		for _, d := range x.Records().Deletions {
 			if d.Of == "" && d.Protected && (d.State != xr.DeletionDone || d.Effect == xr.EffectOrphans) {
@@ -286,7 +280,7 @@ func (s *scope) addOmissions(ctx context.Context, nodes []*node, in *deletion.In
 // isUncomposed reports whether the object is an XR or claim that has yet to complete a reconcile, after
 // which its Ready condition has an observed generation.
 func (s *scope) isUncomposed(ctx context.Context, n *node) bool {
-	status := commonv1.ConditionedStatus{Conditions: asXR(n.Object).Conditions()}
+	status := commonv1.ConditionedStatus{Conditions: xr.Of(n.Object).Conditions()}
 	return n.Object.GetDeletionTimestamp() == nil && status.GetCondition(commonv1.TypeReady).ObservedGeneration == 0 && s.composesOthers(ctx, n.Ref)
 }
 

@@ -9,6 +9,7 @@ import (
 	"fmt"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
@@ -23,7 +24,7 @@ type GetFunc func(context.Context, dependency.Reference) (*unstructured.Unstruct
 // CascadeEffectOf returns the effect on an object of deleting its XR. The XR first orphans the twins
 // that a hold has paused.
 func CascadeEffectOf(obj *unstructured.Unstructured) xr.Effect {
-	if _, canOrphan := protect.OrphanSpec(obj); canOrphan && xr.IsPausedByHold(obj) {
+	if protect.OrphansWithXR(obj) {
 		return xr.EffectOrphans
 	}
 	return EffectOf(obj)
@@ -49,10 +50,31 @@ func ProtectedBelow(ctx context.Context, top *unstructured.Unstructured, rules *
 			seen.Insert(child.GetUID())
 			queue = append(queue, child)
 			name := child.GetAnnotations()[v1.AnnotationCompositionResourceName]
-			if name != "" && rules.Classify(protect.Subject{Object: child, XR: parent, Composition: asXR(parent).CompositionRef(), ResourceName: name}) == protect.Protected {
+			if name != "" && rules.Classify(protect.Subject{Object: child, XR: parent, Composition: xr.Of(parent).CompositionRef(), ResourceName: name}) == protect.Protected {
 				found = append(found, xr.HeldResource{ObjectID: xr.IDOf(child), ResourceName: name, Reason: xr.HoldProtected, Effect: CascadeEffectOf(child)})
 			}
 		}
 	}
 	return found, failure
+}
+
+// ReadResources returns the objects of the selected kinds that an XR references, without running its
+// pipeline. They become dependencies. It continues after a failed read, and then reports false.
+func (c *Composer) ReadResources(ctx context.Context, in Input, selects func(schema.GroupKind) bool) (found []*unstructured.Unstructured, complete bool) {
+	s := c.newScope(in)
+	if s.limitReferences(ctx) != nil {
+		return nil, false
+	}
+	complete = true
+	for _, ref := range s.state.ResourceRefs() {
+		if !selects(ref.GVK.GroupKind()) {
+			continue
+		}
+		o, err := s.read(ctx, ref)
+		if o != nil {
+			found = append(found, o.Object)
+		}
+		complete = complete && err == nil
+	}
+	return found, complete
 }

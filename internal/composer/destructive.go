@@ -167,7 +167,7 @@ func (s *scope) checkAncestors(ctx context.Context) error {
 // composed child, because the parent's may be gone too.
 func (s *scope) mayBeParent(ctx context.Context, ref dependency.Reference, child *unstructured.Unstructured) bool {
 	return isCustom(ref) && (child.GetNamespace() == "" || child.GetNamespace() == ref.Namespace) &&
-		(asXR(child).IsComposed() || s.composesOthers(ctx, ref))
+		(xr.Of(child).IsComposed() || s.composesOthers(ctx, ref))
 }
 
 // readParent returns nil if the object or its kind does not exist.

@@ -102,8 +102,8 @@ func (s *scope) decide(ctx context.Context, undesired []*render.Observation) (al
 
 func (s *scope) nestedWithHolds() (nested []xr.XR) {
 	for _, o := range s.state.Observed {
-		if asXR(o.Object).HasCondition(commonv1.TypeDeletionsHeld) && !slices.Contains(s.plan.Delete, o) {
-			nested = append(nested, asXR(o.Object))
+		if xr.Of(o.Object).HasCondition(commonv1.TypeDeletionsHeld) && !slices.Contains(s.plan.Delete, o) {
+			nested = append(nested, xr.Of(o.Object))
 		}
 	}
 	return nested

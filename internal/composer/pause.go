@@ -45,7 +45,7 @@ func (s *scope) syncTwins(ctx context.Context, nodes []*node, v deletion.Verdict
 				_, err = s.update(ctx, n.Observation, pausePatch(false))
 				ready = false
 			}
-		case !r.Shared, !v.NeedsConsent, v.IsDue(), asXR(n.Object).Paused():
+		case !r.Shared, !v.NeedsConsent, v.IsDue(), xr.Of(n.Object).Paused():
 		case n.parent == nil || s.in.XR.OwnHold().Lists(r.UID): // A nested XR resumes what no status lists.
 			_, err = s.update(ctx, n.Observation, pausePatch(true))
 		}
@@ -102,7 +102,7 @@ func (s *scope) resumeOne(ctx context.Context, o *render.Observation) error {
 func (s *scope) isHeldFromAbove(ctx context.Context, o *render.Observation) (bool, error) {
 	ancestors, err := s.ancestors(ctx)
 	return s.in.XR.IsDeleting() || slices.ContainsFunc(ancestors, func(a *render.Observation) bool {
-		return asXR(a.Object).IsDeleting() || asXR(a.Object).OwnHold().Lists(o.Object.GetUID())
+		return xr.Of(a.Object).IsDeleting() || xr.Of(a.Object).OwnHold().Lists(o.Object.GetUID())
 	}), err
 }
 
@@ -134,7 +134,7 @@ func replacePolicies(patch object, o *render.Observation, spec object) error {
 // resumePatch undoes a pause and an unfinished prune, except in the fields that the pipeline sets.
 func resumePatch(o *render.Observation, desired *unstructured.Unstructured) object {
 	patch := pausePatch(false)
-	if asXR(desired).Paused() {
+	if xr.Of(desired).Paused() {
 		unstructured.RemoveNestedField(patch, "metadata", "annotations", v1.AnnotationPaused)
 	}
 	var former object

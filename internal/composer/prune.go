@@ -12,16 +12,14 @@ import (
 	"slices"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/util/sets"
 
-	protectionv1beta1 "github.com/crosswatch-io/crosswatch/api/protection/v1beta1"
-
-	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
+	protectionv1beta1 "github.com/crosswatch-io/crosswatch/api/protection/v1beta1"
 	"github.com/crosswatch-io/crosswatch/internal/composer/render"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
@@ -76,7 +74,7 @@ func above(nodes []*node, matches func(i int) bool) map[*node]bool {
 // stopPipeline keeps a nested XR or claim from restoring the policies and owner references of its resources.
 // The XR's own report of the pause proves that no reconcile of it is still in progress.
 func (s *scope) stopPipeline(ctx context.Context, o *render.Observation, destroysData bool) (stopped bool, err error) {
-	x := asXR(o.Object)
+	x := xr.Of(o.Object)
 	status := commonv1.ConditionedStatus{Conditions: x.Conditions()}
 	switch {
 	case x.IsDeleting():
@@ -100,7 +98,7 @@ func (s *scope) stopPipeline(ctx context.Context, o *render.Observation, destroy
 func (s *scope) orphan(ctx context.Context, o *render.Observation) (done bool, err error) {
 	spec, isManaged := protect.OrphanSpec(o.Object)
 	switch orphans := protect.Orphans(o.Object); {
-	case orphans && asXR(o.Object).Paused():
+	case orphans && xr.Of(o.Object).Paused():
 		return s.detachConnectionSecret(ctx, o)
 	case !orphans && !isManaged:
 		s.applier.ForgetObject(s.applyRequest(o.Object, o.Resource))
@@ -226,6 +224,6 @@ func isBeingPruned(parent *node, o *render.Observation, confirmed []string) bool
 	if !o.IsMarkedHeld() || !needsCredentials(o.Object) {
 		return false
 	}
-	hold := asXR(parent.Object).OwnHold()
+	hold := xr.Of(parent.Object).OwnHold()
 	return o.Object.GetDeletionTimestamp() != nil || hold.Lists(o.Object.GetUID()) && slices.Contains(confirmed, hold.ID)
 }

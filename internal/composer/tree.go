@@ -38,14 +38,8 @@ var errUnserved = errors.New("the API server does not serve its kind")
 // isUnwatchable reports whether an error of read shows that the object is no XR.
 func isUnwatchable(err error) bool { return errors.Is(err, errUnserved) || apierrors.IsForbidden(err) }
 
-// asXR also recognizes the XRs of other shards and of Crossplane, by the location of their fields.
-func asXR(obj *unstructured.Unstructured) xr.XR {
-	_, modern, _ := unstructured.NestedFieldNoCopy(obj.Object, "spec", "crossplane")
-	return xr.New(obj, !modern)
-}
-
 func isComposite(obj *unstructured.Unstructured) bool {
-	return asXR(obj).HasResourceRefs() || asXR(obj).HasFinalizer(v1.FinalizerComposite)
+	return xr.Of(obj).HasResourceRefs() || xr.Of(obj).HasFinalizer(v1.FinalizerComposite)
 }
 
 // boundXR returns the XR that a claim names, or false for any other object.
@@ -77,7 +71,7 @@ func storedRefs(obj *unstructured.Unstructured) []dependency.Reference {
 	if !isComposite(obj) {
 		return nil
 	}
-	state := render.State{XR: asXR(obj)}
+	state := render.State{XR: xr.Of(obj)}
 	if obj.GetNamespace() != "" {
 		state.Scope = v1.ScopeNamespaced
 	}
@@ -90,11 +84,11 @@ func (s *scope) childRefs(obj *unstructured.Unstructured) []dependency.Reference
 	if !isComposite(obj) {
 		return refs
 	}
-	if secret := asXR(obj).ConnectionSecretRef(); secret.Namespace != "" {
+	if secret := xr.Of(obj).ConnectionSecretRef(); secret.Namespace != "" {
 		refs = append(refs, dependency.Reference{GVK: secretKind, Namespace: secret.Namespace, Name: secret.Name})
 	}
 	// The garbage collector also deletes the objects whose references the XR has lost.
-	lost := !asXR(obj).ResourceRefsAppliedBy(v1.CompositeFieldManager)
+	lost := !xr.Of(obj).ResourceRefsAppliedBy(v1.CompositeFieldManager)
 	for _, child := range s.in.Record.ControlledBy(obj.GetUID()) {
 		if child.GetNamespace() == obj.GetNamespace() || obj.GetNamespace() == "" && lost {
 			refs = append(refs, referenceTo(child))
@@ -225,7 +219,7 @@ func (s *scope) readRemaining(ctx context.Context, ref dependency.Reference) (*r
 // ancestors returns the XRs and nested claims above the XR, the root last. A tenant can write any owner
 // reference, so each of them must also reference its child.
 func (s *scope) ancestors(ctx context.Context) (found []*render.Observation, _ error) {
-	for child := s.in.XR.Unstructured; asXR(child).IsComposed() && len(found) < 2*maxOwnerDepth; child = found[len(found)-1].Object {
+	for child := s.in.XR.Unstructured; xr.Of(child).IsComposed() && len(found) < 2*maxOwnerDepth; child = found[len(found)-1].Object {
 		ref := parentRef(child)
 		if !isCustom(ref) {
 			break

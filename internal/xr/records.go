@@ -4,6 +4,9 @@
 package xr
 
 import (
+	"fmt"
+	"strings"
+
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 )
@@ -11,15 +14,33 @@ import (
 // FieldRecords is the status field that holds an XR's Records. A claim has a copy of its XR's.
 const FieldRecords = "crosswatch"
 
-// Records holds the facts that rollouts and the plugin read from an XR, and that must outlast a restart.
+// Records holds the facts that admission, rollouts and the plugin read from an XR, and that must outlast a restart.
 // The XR's own pipeline does not receive them, and writing them does not enqueue the XR.
 type Records struct {
 	// Deletions has the XR's own deletions, followed by those of the XRs below it.
 	Deletions []Deletion `json:"deletions,omitempty"`
 	// HealthLostAt is when the Healthy condition last stopped being True.
 	HealthLostAt metav1.MicroTime `json:"healthLostAt,omitzero"`
+	// ProtectedData is what deleting the XR would destroy. An admission policy reads it.
+	ProtectedData ProtectedData `json:"protectedData,omitzero"`
 	// Revision is set only while the XR's Composition has a RolloutPolicy.
 	Revision RevisionRecord `json:"revision,omitzero"`
+}
+
+// ProtectedData summarizes protected resources, at any depth.
+type ProtectedData struct {
+	Count int `json:"count"`
+	// Resources has "Kind/name" of the first few, sorted.
+	Resources []string `json:"resources"`
+}
+
+// String lists the resources, and counts those that are not listed.
+func (d ProtectedData) String() string {
+	names := strings.Join(d.Resources, ", ")
+	if others := d.Count - len(d.Resources); others > 0 {
+		return fmt.Sprintf("%s and %d more", names, others)
+	}
+	return names
 }
 
 // A Deletion describes a composed resource that a pipeline has stopped desiring. It is stored before the

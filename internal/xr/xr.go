@@ -6,6 +6,7 @@ package xr
 import (
 	"cmp"
 	"maps"
+	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
@@ -156,4 +157,16 @@ func (x XR) connectionSecretFields() types.NamespacedName {
 	return types.NamespacedName{
 		Namespace: nestedString(x.Object, x.machinery(field, "namespace")...), Name: nestedString(x.Object, x.machinery(field, "name")...),
 	}
+}
+
+// Of is like New for an object whose XRD is unknown. It recognizes a LegacyCluster XR by the location of its fields.
+func Of(obj *unstructured.Unstructured) XR {
+	_, modern, _ := unstructured.NestedFieldNoCopy(obj.Object, "spec", "crossplane")
+	return New(obj, !modern)
+}
+
+// CompositionOf returns the Composition in the name of a revision, or "". A pinned XR can reference
+// another Composition than the one that it uses.
+func CompositionOf(revision string) string {
+	return revision[:max(0, strings.LastIndex(revision, "-"))]
 }

@@ -93,13 +93,18 @@ func records() extv1.JSONSchemaProps {
 	deletion := object("", nil, stringFields("apiVersion", "kind", "namespace", "name", "uid", "resourceName", "of", "effect", "state", "startedAt", "dueAt"))
 	deletion.Properties["protected"] = extv1.JSONSchemaProps{Type: "boolean"}
 	deletion.Properties["recreated"] = extv1.JSONSchemaProps{Type: "boolean"}
-	return object("The facts that rollouts and the kubectl plugin read. The XR's pipeline does not receive them.", nil, map[string]extv1.JSONSchemaProps{
+	return object("The facts that admission, rollouts and the kubectl plugin read. The XR's pipeline does not receive them.", nil, map[string]extv1.JSONSchemaProps{
 		"deletions": {
 			Type:        "array",
 			Description: "The pending, held and latest completed deletions of this XR and its nested XRs.",
 			Items:       &extv1.JSONSchemaPropsOrArray{Schema: &deletion},
 		},
 		"healthLostAt": {Type: "string", Description: "When the Healthy condition last stopped being True."},
+		"protectedData": object("The protected resources that deleting the XR would destroy. If there are any, its deletion needs a confirmation.", nil,
+			map[string]extv1.JSONSchemaProps{
+				"count":     {Type: "integer"},
+				"resources": {Type: "array", Items: &extv1.JSONSchemaPropsOrArray{Schema: &extv1.JSONSchemaProps{Type: "string"}}},
+			}),
 		"revision": object("The revision that the XR uses under a RolloutPolicy, and how the XR got it.", nil,
 			stringFields("name", "content", "reason", "from", "leftAt", "startedAt", "checksum")),
 	})

@@ -1,0 +1,151 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package protect
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
+)
+
+// The rule in this file is published in docs/composition/data-loss.md. The admission policy in
+// controllers/inuse repeats DeniedData and its message in CEL.
+
+const (
+	maxNamedResources = 3
+	// maxCount ends the counting in a cycle of XRs, which a tenant can build from owner references.
+	maxCount = 1000
+)
+
+// IsConfirmed reports whether the object's own deletion is confirmed.
+func IsConfirmed(obj metav1.Object) bool {
+	return obj.GetAnnotations()[v1alpha1.AnnotationAllowDeletion] == "true"
+}
+
+// IsCascading reports whether the object is being deleted with its dependents. A second request can
+// turn an orphaning deletion into that, so it is checked like the first.
+func IsCascading(obj metav1.Object) bool {
+	return obj.GetDeletionTimestamp() != nil && !slices.Contains(obj.GetFinalizers(), metav1.FinalizerOrphanDependents)
+}
+
+// DeniedData returns the data because of which admission denies the deletion of an XR or claim. It is
+// zero for any other object, and if the deletion is allowed. The policy may be empty.
+func DeniedData(obj *unstructured.Unstructured, policy metav1.DeletionPropagation) xr.ProtectedData {
+	if IsConfirmed(obj) || IsCascading(obj) || orphansResources(obj, policy) {
+		return xr.ProtectedData{}
+	}
+	return xr.New(obj, false).Records().ProtectedData
+}
+
+// orphansResources is false for a claim, which deletes its XR with every propagation policy.
+func orphansResources(obj *unstructured.Unstructured, policy metav1.DeletionPropagation) bool {
+	return policy == metav1.DeletePropagationOrphan && !slices.Contains(obj.GetFinalizers(), v1.FinalizerClaim)
+}
+
+// DataOf returns what deleting an XR would destroy, given its resources. Of two versions of a resource,
+// the first counts. A nested XR or claim contributes the summary in its status.
+func (r *Rules) DataOf(parent *unstructured.Unstructured, resources []*unstructured.Unstructured) (data xr.ProtectedData) {
+	subject, seen := newParent(parent), sets.New(parent.GetUID())
+	for _, obj := range resources {
+		if seen.Has(obj.GetUID()) {
+			continue
+		}
+		if seen.Insert(obj.GetUID()); obj.GetDeletionTimestamp() != nil || !metav1.IsControlledBy(obj, parent) {
+			continue
+		}
+		if nested := xr.New(obj, false).Records().ProtectedData; nested.Count > 0 {
+			data.Count, data.Resources = data.Count+min(nested.Count, maxCount), append(data.Resources, nested.Resources...)
+		} else if r.losesData(subject, obj) {
+			data.Count, data.Resources = data.Count+1, append(data.Resources, xr.IDOf(obj).String())
+		}
+	}
+	slices.Sort(data.Resources)
+	return xr.ProtectedData{Count: min(data.Count, maxCount), Resources: data.Resources[:min(len(data.Resources), maxNamedResources)]}
+}
+
+// LosesData reports whether deleting an XR destroys its resource, and that resource is protected.
+func (r *Rules) LosesData(parent, resource *unstructured.Unstructured) bool {
+	return r.losesData(newParent(parent), resource)
+}
+
+// A parentXR has what is read once for all resources of an XR.
+type parentXR struct {
+	object      *unstructured.Unstructured
+	composition string
+	hold        *xr.Hold
+}
+
+func newParent(obj *unstructured.Unstructured) parentXR {
+	x := xr.Of(obj)
+	return parentXR{obj, xr.CompositionOf(x.CompositionRevisionRef()), x.OwnHold()}
+}
+
+// losesData follows the XR's hold, which also knows a resource's former Composition, name and kind.
+func (r *Rules) losesData(parent parentXR, obj *unstructured.Unstructured) bool {
+	name := obj.GetAnnotations()[v1.AnnotationCompositionResourceName]
+	isProtected := parent.hold.Resource(obj.GetUID()).Reason == xr.HoldProtected ||
+		r.Classify(Subject{Object: obj, XR: parent.object, Composition: parent.composition, ResourceName: name}) == Protected
+	return isProtected && !OrphansWithXR(obj)
+}
+
+// OrphansWithXR is like Orphans for the deletion of an MR's XR, which first orphans the twins that a hold
+// has paused.
+func OrphansWithXR(obj *unstructured.Unstructured) bool {
+	_, canOrphan := OrphanSpec(obj)
+	return Orphans(obj) || canOrphan && xr.IsPausedByHold(obj)
+}
+
+// MayProtect is false if no object of the kind can be classified as Protected.
+func (r *Rules) MayProtect(kind schema.GroupKind) bool {
+	return strings.Contains(kind.Group, ".") || slices.Contains(builtinKinds()[kind.Group], kind.Kind) || r != nil && len(r.protect) > 0
+}
+
+// Denial returns the message with which admission denies the deletion of an XR, a claim or a composed
+// resource, or "". parent is the XR that controls the object, or nil. The policy may be empty.
+func (r *Rules) Denial(obj, parent *unstructured.Unstructured, policy metav1.DeletionPropagation) string {
+	if IsConfirmed(obj) || parent != nil && IsCascading(parent) {
+		return ""
+	}
+	subject := fmt.Sprintf("%s %q", obj.GetKind(), obj.GetName())
+	if data := DeniedData(obj, policy); data.Count > 0 {
+		return fmt.Sprintf("deleting %s would destroy protected data: %s. %s. To keep the data, run '%s'",
+			subject, data, HowToConfirm(obj.GetKind()), orphanCommand(obj))
+	}
+	if parent == nil || obj.GetDeletionTimestamp() != nil || Orphans(obj) || xr.Of(obj).HasResourceRefs() && orphansResources(obj, policy) {
+		return ""
+	}
+	var loss string
+	switch p := newParent(parent); {
+	case p.hold.Resource(obj.GetUID()).Shared, xr.IsPausedByHold(obj) && IsManaged(obj):
+		loss = "an external resource that another resource also manages"
+	case r.losesData(p, obj):
+		loss = "its protected data"
+	default:
+		return ""
+	}
+	return fmt.Sprintf("deleting %s of %s %q would destroy %s. %s. To keep the data, let the pipeline omit the %s, and then run '%s'",
+		subject, parent.GetKind(), parent.GetName(), loss, HowToConfirm(obj.GetKind()), obj.GetKind(), orphanCommand(parent))
+}
+
+// HowToConfirm returns the sentence, without a period, that every denial has.
+func HowToConfirm(kind string) string {
+	return fmt.Sprintf("To confirm that, first annotate the %s with %s=true", kind, v1alpha1.AnnotationAllowDeletion)
+}
+
+func orphanCommand(x *unstructured.Unstructured) string {
+	command := fmt.Sprintf("kubectl crosswatch prune --orphan %s/%s", strings.ToLower(x.GroupVersionKind().GroupKind().String()), x.GetName())
+	if x.GetNamespace() != "" {
+		command += " -n " + x.GetNamespace()
+	}
+	return command
+}
