@@ -157,7 +157,7 @@ linters:
           files: ["**/internal/**", "!**/internal/{query,composer,function,kube,history}/**", "!$test"]
           deny: [{pkg: github.com/crosswatch-io/crosswatch/internal/history, desc: this folder records no history}]
         xr:
-          files: ["**/internal/**", "!**/internal/{plugin,query,rollout,composer,function,engine,kube,xr}/**", "!$test"]
+          files: ["**/internal/**", "!**/internal/{plugin,query,rollout,composer,consent,function,engine,kube,xr}/**", "!$test"]
           deny: [{pkg: github.com/crosswatch-io/crosswatch/internal/xr, desc: xr is above this folder}]
         # Only the command imports controllers and webhooks, so no controller imports another.
         libraries:

@@ -37,6 +37,8 @@ const (
 const (
 	validationTimeout = 3 * time.Second
 	deletionTimeout   = time.Second
+	// dataTimeout is longer, because a late denial allows a deletion that destroys data.
+	dataTimeout = 5 * time.Second
 )
 
 const deletionPath = "/deletion"
@@ -110,32 +112,29 @@ func validatedFieldChanged() admissionv1.MatchCondition {
 	}
 }
 
+// kubernetesUsers matches nodes, and the control plane components that delete objects. Other ServiceAccounts
+// in kube-system are users: Argo CD manages a remote cluster through one.
+const kubernetesUsers = `^system:(kube-controller-manager|kube-scheduler|cloud-controller-manager|node:.*|serviceaccount:kube-system:(` +
+	`(namespace|node|deployment|replicaset|replication|statefulset|daemon-set|job|cronjob|ttl-after-finished|endpoint.*|resource-claim|certificate)-controller|` +
+	`.*-garbage-collector|.*-cleaner|persistent-volume-binder))$`
+
 // deletionWebhooks returns the webhook for deletions of the given resources, which must be sorted
-// by group. It excludes the system namespaces, the operator's namespace, and requests from the
-// operator, control plane components, nodes and kube-system ServiceAccounts.
+// by group. It excludes the requests of the operator and of Kubernetes. In the system namespaces and the
+// operator's namespace, it matches only composed resources.
 func deletionWebhooks(r endpoint, operator string, resources []schema.GroupResource) []admissionv1.ValidatingWebhook {
 	if len(resources) == 0 {
 		return nil
 	}
 	w := newLeaderWebhook(r, "deletion", deletionPath)
+	w.TimeoutSeconds = new(int32(dataTimeout.Seconds()))
 	w.MatchPolicy = ptr.To(admissionv1.Exact) // the rules match all versions
 	w.Rules = deleteRules(resources[:min(len(resources), maxResources)])
-	w.NamespaceSelector.MatchExpressions = []metav1.LabelSelectorRequirement{{
-		Key: "kubernetes.io/metadata.name", Operator: metav1.LabelSelectorOpNotIn,
-		Values: []string{metav1.NamespaceSystem, metav1.NamespacePublic, "kube-node-lease", r.namespace},
-	}}
 	w.MatchConditions = []admissionv1.MatchCondition{
 		{Name: "not-the-operator", Expression: fmt.Sprintf("request.userInfo.username != %q", operator)},
-		{
-			Name:       "not-kubernetes",
-			Expression: `!request.userInfo.username.matches("^system:(kube-controller-manager|kube-scheduler|cloud-controller-manager|node:.*|serviceaccount:kube-system:.*)$")`,
-		},
-		// A cluster can run the garbage collector under another name. After denials it backs off for many
-		// minutes, and no XR is left to report them. It sends a resourceVersion, which kubectl does not.
-		{
-			Name:       "not-the-garbage-collector",
-			Expression: `!has(oldObject.metadata.ownerReferences) || !request.?options.?preconditions.?resourceVersion.hasValue()`,
-		},
+		{Name: "not-kubernetes", Expression: fmt.Sprintf("!request.userInfo.username.matches(%q)", kubernetesUsers)},
+		{Name: "not-a-system-object", Expression: fmt.Sprintf(
+			`!(request.?namespace.orValue("") in [%q, %q, "kube-node-lease", %q]) || oldObject.metadata.?annotations[?%q].hasValue()`,
+			metav1.NamespaceSystem, metav1.NamespacePublic, r.namespace, v1.AnnotationCompositionResourceName)},
 	}
 	return []admissionv1.ValidatingWebhook{w}
 }

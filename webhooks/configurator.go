@@ -30,6 +30,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/source"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	"github.com/crosswatch-io/crosswatch/internal/consent"
 	"github.com/crosswatch-io/crosswatch/internal/engine/watch"
 	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
 	"github.com/crosswatch-io/crosswatch/internal/shard"
@@ -58,7 +59,7 @@ type configurator struct {
 	certificates *Certificates
 	validated    []schema.GroupVersionResource
 	endpoint     endpoint // bundle is not set
-	username     usernameFunc
+	username     consent.UsernameFunc
 	operator     string // the result of username
 }
 
@@ -145,7 +146,6 @@ func (c *configurator) Reconcile(ctx context.Context, _ reconcile.Request) (reco
 // validationConfiguration returns the webhooks of the default shard that do not depend on XRs.
 func (c *configurator) validationConfiguration(e endpoint, xrds []v1.CompositeResourceDefinition) []admissionv1.ValidatingWebhook {
 	all := append(validationWebhooks(e, c.validated), impactWebhook(e, c.group), teardownWebhook(e, c.operator))
-	all = append(all, cascadeWebhooks(e, c.operator, xrds)...)
 	all = append(all, finalizerWebhooks(e, c.operator, xrds)...)
 	if c.caches[UsageName] != nil {
 		all = append(all, namespaceUsagesWebhook(e))

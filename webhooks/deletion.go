@@ -6,26 +6,32 @@ package webhooks
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"net/http"
 	"slices"
 	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	utiljson "k8s.io/apimachinery/pkg/util/json"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
-	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/internal/consent"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
+	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
 )
 
-// deletionHandler warns about or denies the deletion of objects that XRs depend on.
+// deletionHandler denies the deletions that would destroy protected data, and warns about or denies the
+// deletion of objects that XRs require.
 type deletionHandler struct {
+	denial    func(context.Context, *unstructured.Unstructured, metav1.DeletionPropagation) (string, error)
 	engine    Engine
 	isVisible visibility
-	operator  usernameFunc
+	operator  consent.UsernameFunc
 	converged func() bool
 }
 
@@ -34,7 +40,7 @@ var namespaceKind = schema.GroupKind{Kind: "Namespace"}
 // Handle implements admission.Handler. It takes the name from the old object, because a
 // deletecollection request has none.
 func (d *deletionHandler) Handle(ctx context.Context, req admission.Request) admission.Response {
-	ctx, cancel := context.WithTimeout(ctx, deletionTimeout)
+	ctx, cancel := context.WithTimeout(ctx, dataTimeout-deletionTimeout)
 	defer cancel()
 	obj := &metav1.PartialObjectMetadata{}
 	if err := json.Unmarshal(req.OldObject.Raw, obj); err != nil {
@@ -49,19 +55,36 @@ func (d *deletionHandler) Handle(ctx context.Context, req admission.Request) adm
 	if operator, err := d.operator(ctx); err == nil && req.UserInfo.Username == operator {
 		return d.answerOperator(impacts[0])
 	}
-	impacts[0].held = obj.Annotations[v1.AnnotationHeld] != ""
+	var warnings []string
+	switch denial, err := d.checkData(ctx, req); {
+	case denial != "":
+		return deny(http.StatusForbidden, metav1.StatusReasonForbidden, denial)
+	case err != nil:
+		// The error can name an object that the user may not see.
+		ctrl.LoggerFrom(ctx).Error(err, "Cannot check a deletion for protected data", "object", impacts[0].subject)
+		warnings = append(warnings, impacts[0].subject+": the deletion could not be checked for protected data")
+	}
 	if kind == namespaceKind {
-		impacts = append(impacts, effect{subject: "objects in namespace " + obj.Name, plural: true, Effects: d.engine.NamespaceDeletionEffects(ctx, obj.Name)})
+		impacts = append(impacts, effect{subject: "objects in namespace " + obj.Name, Effects: d.engine.NamespaceDeletionEffects(ctx, obj.Name)})
 	}
 	d.redact(ctx, req, impacts)
-	var warnings []string
 	for _, e := range impacts {
-		if e.DeniedBy != "" && obj.Annotations[v1alpha1.AnnotationAllowDeletion] != "true" && d.engine.AllReconciled(ctx) {
+		if e.DeniedBy != "" && !protect.IsConfirmed(obj) && d.engine.AllReconciled(ctx) {
 			return deny(http.StatusForbidden, metav1.StatusReasonForbidden, e.denial())
 		}
 		warnings = append(warnings, e.warnings()...)
 	}
 	return admission.Allowed("").WithWarnings(warnings...)
+}
+
+func (d *deletionHandler) checkData(ctx context.Context, req admission.Request) (string, error) {
+	obj := &unstructured.Unstructured{}
+	policy, err := propagationOf(req)
+	if err := errors.Join(err, utiljson.Unmarshal(req.OldObject.Raw, &obj.Object)); err != nil {
+		return "", err
+	}
+	obj.SetGroupVersionKind(schema.GroupVersionKind(req.Kind))
+	return d.denial(ctx, obj, policy)
 }
 
 // answerOperator decides on the operator's deletion of a composed resource. A denial is a conflict,
@@ -92,7 +115,7 @@ func (d *deletionHandler) redact(ctx context.Context, req admission.Request, eff
 	ctx, cancel := context.WithTimeout(ctx, deletionTimeout/2)
 	defer cancel()
 	for i := range effects {
-		for _, xrs := range []*engine.Dependents{&effects[i].Protecting, &effects[i].Requiring, &effects[i].Composing} {
+		for _, xrs := range []*engine.Dependents{&effects[i].Protecting, &effects[i].Requiring} {
 			xrs.First = slices.DeleteFunc(slices.Clone(xrs.First), func(x engine.Dependent) bool {
 				return !d.isVisible(ctx, req, schema.GroupResource{Group: x.Kind.Group, Resource: x.Resource}, x.XR.Namespace)
 			})
@@ -105,23 +128,12 @@ type effect struct {
 	engine.Effects
 
 	subject string
-	plural  bool // the subject is a namespace's contents
-	held    bool // its XR no longer desires it
 }
 
 func (e effect) warnings() []string {
 	var all []string
 	if e.Requiring.Count > 0 {
 		all = append(all, fmt.Sprintf("%s: required by %s", e.subject, formatDependents(e.Requiring)))
-	}
-	if e.Composing.Count > 0 {
-		consequence := "which will recreate it"
-		if e.plural {
-			consequence = "which cannot recreate them without the namespace"
-		} else if e.held {
-			consequence = "which keeps it for its data, and will not recreate it: use kubectl crosswatch prune instead"
-		}
-		all = append(all, fmt.Sprintf("%s: composed by %s, %s", e.subject, formatDependents(e.Composing), consequence))
 	}
 	if e.Unchecked > 0 {
 		all = append(all, fmt.Sprintf("%s: deletion protection did not consider %s, whose requirements are unknown", e.subject, plural(e.Unchecked, "new, failing or paused XR")))

@@ -11,6 +11,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	admissionv1 "k8s.io/api/admission/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
@@ -41,6 +42,10 @@ func allVisible(context.Context, admission.Request, schema.GroupResource, string
 
 func operatorName(context.Context) (string, error) { return "operator", nil }
 
+func noData(context.Context, *unstructured.Unstructured, metav1.DeletionPropagation) (string, error) {
+	return "", nil
+}
+
 func dependents(count int, names ...string) engine.Dependents {
 	d := engine.Dependents{Count: count}
 	for _, name := range names {
@@ -62,12 +67,8 @@ func TestDeletionHandler(t *testing.T) {
 	}{
 		"NoDependents": {kind: "Wheel", object: `{"metadata":{"name":"w"}}`},
 		"Required":     {kind: "Wheel", object: `{"metadata":{"name":"w"}}`, effects: fakeEngine{ofObject: required}, warnings: []string{"Wheel w: required by App a/x"}},
-		"Composed": {
-			kind: "Wheel", object: `{"metadata":{"namespace":"n","name":"w"}}`, effects: fakeEngine{ofObject: engine.Effects{Composing: dependents(1, "/x")}},
-			warnings: []string{"Wheel n/w: composed by App x, which will recreate it"},
-		},
-		"Terminating": {kind: "Wheel", object: `{"metadata":{"name":"w","deletionTimestamp":"2026-01-01T00:00:00Z"}}`, effects: fakeEngine{ofObject: denied}},
-		"Denied":      {kind: "Wheel", object: `{"metadata":{"name":"w"}}`, effects: fakeEngine{ofObject: denied}, rejected: "Wheel w: required by App a/y, and WatchPolicy \"p\""},
+		"Terminating":  {kind: "Wheel", object: `{"metadata":{"name":"w","deletionTimestamp":"2026-01-01T00:00:00Z"}}`, effects: fakeEngine{ofObject: denied}},
+		"Denied":       {kind: "Wheel", object: `{"metadata":{"name":"w"}}`, effects: fakeEngine{ofObject: denied}, rejected: "Wheel w: required by App a/y, and WatchPolicy \"p\""},
 		"Allowed": {
 			kind: "Wheel", object: `{"metadata":{"name":"w","annotations":{"crosswatch.io/allow-deletion":"true"}}}`, effects: fakeEngine{ofObject: denied},
 			warnings: []string{"Wheel w: required by App a/x, App a/y, App b/x, and 2 more"},
@@ -78,15 +79,15 @@ func TestDeletionHandler(t *testing.T) {
 			warnings: []string{"Wheel w: required by App a/x, App a/y, App b/x, and 2 more"},
 		},
 		"Namespace": {
-			kind: "Namespace", object: `{"metadata":{"name":"n"}}`, effects: fakeEngine{ofObject: required, ofNamespace: engine.Effects{Composing: dependents(1, "/x")}},
-			warnings: []string{"Namespace n: required by App a/x", "objects in namespace n: composed by App x, which cannot recreate them without the namespace"},
+			kind: "Namespace", object: `{"metadata":{"name":"n"}}`, effects: fakeEngine{ofObject: required, ofNamespace: required},
+			warnings: []string{"Namespace n: required by App a/x", "objects in namespace n: required by App a/x"},
 		},
 		"NamespaceDenied": {kind: "Namespace", object: `{"metadata":{"name":"n"}}`, effects: fakeEngine{ofNamespace: denied}, rejected: "objects in namespace n: required by"},
 		"Unreadable":      {kind: "Wheel", object: `{"metadata":1}`, effects: fakeEngine{ofObject: denied}},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			d := &deletionHandler{engine: tc.effects, isVisible: allVisible, operator: operatorName}
+			d := &deletionHandler{denial: noData, engine: tc.effects, isVisible: allVisible, operator: operatorName}
 			req := request(admissionv1.Delete, tc.object, "")
 			req.Kind.Kind = tc.kind
 			got := d.Handle(t.Context(), req)
@@ -114,7 +115,7 @@ func TestOperatorDeletionIsDeniedLikeAUsage(t *testing.T) {
 		"Required":                {effects: required(1, 0), cause: "while another XR requires it"},
 		"RequiredAlsoByATeardown": {effects: required(2, 1), cause: "while another XR requires it"},
 		"RequiredOnlyByTeardowns": {effects: required(2, 2)},
-		"NotRequired":             {effects: engine.Effects{CoveredBy: "p", Composing: dependents(1, "/x")}},
+		"NotRequired":             {effects: engine.Effects{CoveredBy: "p"}},
 		"Starting":                {effects: engine.Effects{CoveredBy: "p"}, starting: true, cause: "until the operator has reconciled all XRs after its start"},
 		"StartingWithoutAPolicy":  {effects: engine.Effects{Requiring: dependents(1, "/x")}, starting: true},
 	} {

@@ -26,8 +26,8 @@ import (
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	"github.com/crosswatch-io/crosswatch/api/pkg/v1beta1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/internal/consent"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
-	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 	"github.com/crosswatch-io/crosswatch/internal/shard"
 	"github.com/crosswatch-io/crosswatch/internal/xr/validation"
 )
@@ -92,9 +92,8 @@ type Config struct {
 	// XRs returns the store.Summaries of an XRD's XRs. A standby replica has none.
 	XRs func(xrd string) []*unstructured.Unstructured
 	// Kinds returns the kinds that an XRD's XRs compose or require.
-	Kinds func(xrd string) []schema.GroupVersionKind
-	// Informer returns the running informer of a kind, or nil.
-	Informer func(schema.GroupVersionKind) *store.Informer
+	Kinds   func(xrd string) []schema.GroupVersionKind
+	Consent *consent.Checker
 	// Usages is nil if Crossplane enforces Usages.
 	Usages UsageIndex
 	// IsSynced reports whether the cache has synced.
@@ -112,7 +111,7 @@ func (c *Config) validate() error {
 		"clients":              c.Client != nil && c.Live != nil && c.Discovery != nil,
 		"dynamic clients":      c.Metadata != nil && c.Dynamic != nil,
 		"configuration caches": (c.Caches[ValidationName] != nil || c.Shard != shard.Default) && c.Caches[DeletionName] != nil,
-		"an engine":            c.Engine != nil && c.XRs != nil && c.Kinds != nil && c.Informer != nil,
+		"an engine":            c.Engine != nil && c.XRs != nil && c.Kinds != nil && c.Consent != nil,
 		"a cache sync check":   c.IsSynced != nil,
 		"a convergence check":  c.Converged != nil,
 		"a shard":              c.Shard != "" && c.Topology != nil,
@@ -153,7 +152,7 @@ func Setup(mgr ctrl.Manager, c Config) error {
 	if err != nil {
 		return fmt.Errorf("cannot create the webhooks' authorizer: %w", err)
 	}
-	username := newUsernameFunc(c.Client)
+	username := consent.NewUsernameFunc(c.Client)
 	c.registerDeletions(s, isVisible, username)
 	var validated []schema.GroupVersionResource
 	if c.Shard == shard.Default {
@@ -172,8 +171,8 @@ func Setup(mgr ctrl.Manager, c Config) error {
 func allowSilently() admission.Response { return admission.Allowed("") }
 
 // registerDeletions registers the handlers that check deletions against this shard's XRs.
-func (c *Config) registerDeletions(s *server, isVisible visibility, username usernameFunc) {
-	deletion := withShardName(c.Shard, &deletionHandler{engine: c.Engine, isVisible: isVisible, operator: username, converged: c.Converged})
+func (c *Config) registerDeletions(s *server, isVisible visibility, username consent.UsernameFunc) {
+	deletion := withShardName(c.Shard, &deletionHandler{engine: c.Engine, denial: c.Consent.Denial, isVisible: isVisible, operator: username, converged: c.Converged})
 	s.Register(deletionPath, &admission.Webhook{Handler: newFailOpenHandler(deletion, func() bool { return true }, allowSilently)})
 	impact := withShardName(c.Shard, &impactHandler{
 		client: c.Client, live: c.Live, mapper: c.Client.RESTMapper(), xrs: c.XRs, kinds: c.Kinds, isDefaultShard: c.Shard == shard.Default,
@@ -182,7 +181,7 @@ func (c *Config) registerDeletions(s *server, isVisible visibility, username use
 }
 
 // register registers the cluster-wide handlers and returns the validated resources.
-func (c *Config) register(s *server, isVisible visibility, username usernameFunc) []schema.GroupVersionResource {
+func (c *Config) register(s *server, isVisible visibility, username consent.UsernameFunc) []schema.GroupVersionResource {
 	type validated struct {
 		kind    schema.GroupVersionResource
 		handler admission.Handler
@@ -214,8 +213,6 @@ func (c *Config) register(s *server, isVisible visibility, username usernameFunc
 		kinds = append(kinds, item.kind)
 	}
 	s.Register(missingShardsPath, &admission.Webhook{Handler: newFailOpenHandler(missingShardsHandler(c.Topology), c.IsSynced, allowSilently)})
-	cascade := &cascadeHandler{client: c.Client, live: c.Live, informer: c.Informer, topology: c.Topology, isVisible: isVisible}
-	s.Register(cascadePath, &admission.Webhook{Handler: newFailOpenHandler(cascade, c.IsSynced, allowSilently)})
 	teardown := &teardownHandler{xrds: c.Client, client: c.Dynamic}
 	s.Register(teardownPath, &admission.Webhook{Handler: teardown})
 	s.Register(finalizerPath, &admission.Webhook{Handler: admission.HandlerFunc(keepFinalizer)})

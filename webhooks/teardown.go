@@ -22,6 +22,7 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
+	"github.com/crosswatch-io/crosswatch/internal/consent"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
@@ -117,8 +118,8 @@ func (h *teardownHandler) guardOf(ctx context.Context, obj client.Object) (*guar
 	if ref == nil || obj.GetLabels()[xr.LabelTeardownGuard] != string(ref.UID) {
 		return nil, nil
 	}
-	xrs, err := h.clientFor(ctx, schema.FromAPIVersionAndKind(ref.APIVersion, ref.Kind).GroupKind(), obj.GetNamespace())
-	if xrs == nil {
+	xrs, scope, err := consent.ClientFor(ctx, h.xrds, h.client, schema.FromAPIVersionAndKind(ref.APIVersion, ref.Kind).GroupKind(), obj.GetNamespace())
+	if xrs == nil || scope == v1.ScopeLegacyCluster {
 		return nil, err
 	}
 	stored, err := xrs.Get(ctx, ref.Name, metav1.GetOptions{})
@@ -140,28 +141,6 @@ func mayCompose(x xr.XR, obj client.Object) bool {
 	return !x.ResourceRefsAppliedBy(v1.CompositeFieldManager) || slices.ContainsFunc(x.ResourceRefs(), func(r xr.Ref) bool {
 		return r.Name == obj.GetName() && r.Kind == obj.GetObjectKind().GroupVersionKind().Kind && (r.Namespace == "" || r.Namespace == obj.GetNamespace())
 	})
-}
-
-// clientFor returns nil unless the kind is that of an XR that can have a deletion policy.
-func (h *teardownHandler) clientFor(ctx context.Context, kind schema.GroupKind, namespace string) (dynamic.ResourceInterface, error) {
-	var xrds v1.CompositeResourceDefinitionList
-	if err := h.xrds.List(ctx, &xrds, client.UnsafeDisableDeepCopy); err != nil {
-		return nil, err
-	}
-	for i := range xrds.Items {
-		xrd := &xrds.Items[i]
-		// The status has a kind only if the XRD has had a controller, unlike a rejected duplicate.
-		running := xrd.Status.Controllers.CompositeResourceType
-		gvk := schema.FromAPIVersionAndKind(running.APIVersion, running.Kind)
-		if gvk.GroupKind() != kind || xrd.GetScope() == v1.ScopeLegacyCluster {
-			continue
-		}
-		if xrd.GetScope() != v1.ScopeNamespaced {
-			namespace = ""
-		}
-		return h.client.Resource(gvk.GroupVersion().WithResource(xrd.Spec.Names.Plural)).Namespace(namespace), nil
-	}
-	return nil, nil
 }
 
 // startTeardown deletes the outermost guarding XR in a terminating namespace. The namespace controller

@@ -20,6 +20,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
 	"github.com/crosswatch-io/crosswatch/api/protection/v1beta1"
+	"github.com/crosswatch-io/crosswatch/internal/consent"
 	"github.com/crosswatch-io/crosswatch/internal/kube/protection"
 )
 
@@ -62,7 +63,7 @@ type usageHandler struct {
 	client    metadata.Interface
 	isSynced  func() bool
 	isVisible visibility
-	operator  usernameFunc
+	operator  consent.UsernameFunc
 	teardown  *teardownHandler
 }
 

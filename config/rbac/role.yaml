@@ -16,6 +16,7 @@ rules:
   - admissionregistration.k8s.io
   resourceNames:
   - crosswatch-in-use
+  - crosswatch-protected-data
   resources:
   - validatingadmissionpolicies
   - validatingadmissionpolicybindings

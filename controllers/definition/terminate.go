@@ -171,7 +171,6 @@ func (r *reconciler) serveStorageVersion(ctx context.Context, crd *extv1.CustomR
 	return nil
 }
 
-// deleteCRD sends no resourceVersion, by which the admission policy recognizes the garbage collector.
 func (r *reconciler) deleteCRD(ctx context.Context, k *kind) error {
 	if err := r.releaseAll(ctx, k); err != nil {
 		return err

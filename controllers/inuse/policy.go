@@ -14,20 +14,19 @@ import (
 	"k8s.io/utils/ptr"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	"github.com/crosswatch-io/crosswatch/internal/consent"
 )
 
-// Name is the name of the policy and of its binding.
-const Name = "crosswatch-in-use"
+// The names of the policies and of their bindings.
+const (
+	Name     = "crosswatch-in-use"
+	DataName = "crosswatch-protected-data"
+)
 
 const (
 	policyKind  = "ValidatingAdmissionPolicy"
 	bindingKind = "ValidatingAdmissionPolicyBinding"
 )
-
-// isGarbageCollector is a CEL expression. A cluster can run the garbage collector under another name.
-// It is then recognized by its resourceVersion precondition, which kubectl does not send.
-const isGarbageCollector = `request.userInfo.username in ["system:kube-controller-manager", "system:serviceaccount:kube-system:generic-garbage-collector"] || ` +
-	`request.?options.?preconditions.?resourceVersion.hasValue()`
 
 // These CEL expressions recognize Crossplane by its command line, because distributions change
 // names, labels and images.
@@ -60,18 +59,29 @@ func policySpec(group v1.Group, namespace string) *admissionv1.ValidatingAdmissi
 			Message: "Crosswatch's CRDs and namespace cannot be deleted while XRDs or providers exist, because that would delete XRs and managed resources: " +
 				"apply the manifests again if the operator was deleted, and delete the XRDs and providers first if you want to uninstall it",
 		}, {
-			// The garbage collector deletes the CRDs of an XRD that is deleted in the foreground.
-			Expression: fmt.Sprintf(isPod+` || !(`+isGarbageCollector+`) || `+
-				`!oldObject.metadata.?ownerReferences.orValue([]).exists(o, o.kind == %q && o.apiVersion.startsWith(%q))`,
-				v1.KindCompositeResourceDefinition, string(group)+"/"),
-			Reason:  ptr.To(metav1.StatusReasonForbidden),
-			Message: "the CRD of an XRD is not garbage collected: Crosswatch deletes it once it has no objects",
-		}, {
 			Expression: `!(` + isPod + `) || !` + runsCrossplane,
 			Reason:     ptr.To(metav1.StatusReasonForbidden),
 			Message: "Crossplane cannot start yet, because it would delete the resources that Crosswatch holds and skip its rollouts: " +
 				"run 'kubectl crosswatch migrate rollback'",
 		}},
+	}
+}
+
+// dataPolicySpec denies the unconfirmed deletion of XRs, claims and CRDs. It matches whole API groups, so
+// that most new XRDs do not change it.
+func (c Config) dataPolicySpec(operator string, groups []string) *admissionv1.ValidatingAdmissionPolicySpec {
+	rules := []admissionv1.NamedRuleWithOperations{rule(admissionv1.Delete, extv1.GroupName, "customresourcedefinitions")}
+	if len(groups) > 0 {
+		xrs := rule(admissionv1.Delete, "", "*")
+		xrs.APIGroups, xrs.APIVersions = groups, []string{"*"}
+		rules = append(rules, xrs)
+	}
+	return &admissionv1.ValidatingAdmissionPolicySpec{
+		FailurePolicy:    ptr.To(admissionv1.Fail),
+		ParamKind:        &admissionv1.ParamKind{APIVersion: admissionv1.SchemeGroupVersion.String(), Kind: bindingKind},
+		MatchConstraints: &admissionv1.MatchResources{ResourceRules: rules},
+		MatchConditions:  []admissionv1.MatchCondition{{Name: "not-confirmed", Expression: consent.NotConfirmed}},
+		Validations:      append(consent.CRDValidations(operator, c.Group, c.Providers), consent.CompositeValidation(operator)),
 	}
 }
 
@@ -82,11 +92,11 @@ func rule(operation admissionv1.OperationType, group, resource string, names ...
 	}}
 }
 
-// bindingSpec makes the binding its own parameter. The API server reloads policies only once per
+// bindingSpec makes the binding called Name the parameter of a policy. The API server reloads policies only once per
 // second, but it sees at once that a parameter is gone, so an uninstallation need not wait.
-func bindingSpec() *admissionv1.ValidatingAdmissionPolicyBindingSpec {
+func bindingSpec(policy string) *admissionv1.ValidatingAdmissionPolicyBindingSpec {
 	return &admissionv1.ValidatingAdmissionPolicyBindingSpec{
-		PolicyName:        Name,
+		PolicyName:        policy,
 		ParamRef:          &admissionv1.ParamRef{Name: Name, ParameterNotFoundAction: ptr.To(admissionv1.AllowAction)},
 		ValidationActions: []admissionv1.ValidationAction{admissionv1.Deny},
 	}

@@ -1,13 +1,13 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package inuse maintains the ValidatingAdmissionPolicy that keeps CRDs from being deleted as a side
-// effect. Deleting a CRD deletes its objects, and no finalizer prevents that. The policy also
-// keeps Crossplane from starting until a rollback has checked the XRs and deleted the policy.
+// Package inuse maintains the ValidatingAdmissionPolicies that deny deletions even while the operator is
+// down. One keeps the operator's CRDs from being deleted as a side effect, because deleting a CRD deletes
+// its objects. It also keeps Crossplane from starting until a rollback has checked the XRs. Another
+// denies the unconfirmed deletion of XRs and claims with protected data, and of the CRDs of XRDs and providers.
 //
-// The policy exists while there are XRDs or providers. The API server enforces it without the
-// operator, and it is not part of the manifests, so deleting those does not delete it. A second
-// policy keeps the namespace even when nothing is in use.
+// Both exist while there are XRDs or providers. They are not part of the manifests, so deleting those
+// does not delete them. A third policy keeps the namespace even when nothing is in use.
 package inuse
 
 import (
@@ -25,6 +25,9 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/sets"
+	"k8s.io/apimachinery/pkg/util/validation"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -38,7 +41,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
 )
 
-// +kubebuilder:rbac:groups=admissionregistration.k8s.io,resources=validatingadmissionpolicies;validatingadmissionpolicybindings,resourceNames=crosswatch-in-use,verbs=list;watch;create;patch;delete
+// +kubebuilder:rbac:groups=admissionregistration.k8s.io,resources=validatingadmissionpolicies;validatingadmissionpolicybindings,resourceNames=crosswatch-in-use;crosswatch-protected-data,verbs=list;watch;create;patch;delete
 
 // The author of a policy must be able to read all objects of its paramKind.
 // +kubebuilder:rbac:groups=admissionregistration.k8s.io,resources=validatingadmissionpolicybindings,verbs=get
@@ -53,8 +56,10 @@ type Config struct {
 	Providers bool
 	// KeepNamespace is false if the manifests lack the Namespace, so that uninstalling cannot delete it.
 	KeepNamespace bool
-	// Policy and Binding each cache the one object that is called Name.
-	Policy, Binding cache.Cache
+	// Policies and Bindings have a single-object cache for each of Name and DataName.
+	Policies, Bindings map[string]cache.Cache
+	// Username returns the operator's user name.
+	Username func(context.Context) (string, error)
 }
 
 type reconciler struct {
@@ -74,9 +79,11 @@ func Setup(mgr ctrl.Manager, c Config) error {
 	b := ctrl.NewControllerManagedBy(mgr).
 		Named("inuse").
 		Watches(&v1.CompositeResourceDefinition{}, enqueue).
-		WatchesMetadata(&extv1.CustomResourceDefinition{}, enqueue).
-		WatchesRawSource(source.Kind[client.Object](c.Policy, &admissionv1.ValidatingAdmissionPolicy{}, enqueue)).
-		WatchesRawSource(source.Kind[client.Object](c.Binding, &admissionv1.ValidatingAdmissionPolicyBinding{}, enqueue))
+		WatchesMetadata(&extv1.CustomResourceDefinition{}, enqueue)
+	for name := range c.Policies {
+		b = b.WatchesRawSource(source.Kind[client.Object](c.Policies[name], &admissionv1.ValidatingAdmissionPolicy{}, enqueue)).
+			WatchesRawSource(source.Kind[client.Object](c.Bindings[name], &admissionv1.ValidatingAdmissionPolicyBinding{}, enqueue))
+	}
 	if c.Providers {
 		b = b.Watches(&pkgv1.ProviderRevision{}, enqueue).Watches(&extv1alpha1.ManagedResourceDefinition{}, enqueue)
 	}
@@ -86,51 +93,77 @@ func Setup(mgr ctrl.Manager, c Config) error {
 	return nil
 }
 
-// Reconcile maintains both policies.
+// Reconcile maintains all policies.
 func (r *reconciler) Reconcile(ctx context.Context, _ reconcile.Request) (reconcile.Result, error) {
 	return reconcile.Result{}, errors.Join(r.keepNamespaces(ctx), r.syncInUse(ctx))
 }
 
-// syncInUse creates the policy and its binding if the installation is in use, and deletes them
+// syncInUse creates the policies and their bindings if the installation is in use, and deletes them
 // otherwise.
 func (r *reconciler) syncInUse(ctx context.Context) error {
-	used, err := r.isInUse(ctx)
+	groups, err := r.compositeGroups(ctx)
 	if err != nil {
-		return fmt.Errorf("cannot list XRDs and providers: %w", err)
+		return fmt.Errorf("cannot list XRDs and their CRDs: %w", err)
 	}
-	key := client.ObjectKey{Name: Name}
-	policy, binding := &admissionv1.ValidatingAdmissionPolicy{}, &admissionv1.ValidatingAdmissionPolicyBinding{}
-	if err := errors.Join(client.IgnoreNotFound(r.Policy.Get(ctx, key, policy)), client.IgnoreNotFound(r.Binding.Get(ctx, key, binding))); err != nil {
+	hasProviders, err := r.hasProviders(ctx)
+	if err != nil {
+		return fmt.Errorf("cannot list providers: %w", err)
+	}
+	if len(groups) == 0 && !hasProviders {
+		return errors.Join(r.sync(ctx, Name, nil), r.sync(ctx, DataName, nil))
+	}
+	operator, err := r.Username(ctx)
+	if err != nil {
 		return err
 	}
-	if !used {
-		return errors.Join(r.delete(ctx, binding), r.delete(ctx, policy))
-	}
-	return errors.Join(
-		r.apply(ctx, policyKind, Name, policySpec(r.Group, r.Namespace), &policy.Spec),
-		r.apply(ctx, bindingKind, Name, bindingSpec(), &binding.Spec),
-	)
+	// One invalid XRD must not make the API server reject the policy.
+	groups = slices.DeleteFunc(groups, func(group string) bool { return len(validation.IsDNS1123Subdomain(group)) > 0 })
+	return errors.Join(r.sync(ctx, Name, policySpec(r.Group, r.Namespace)), r.sync(ctx, DataName, r.dataPolicySpec(operator, groups)))
 }
 
-// isInUse reports whether one of the operator's kinds has an object that can own a CRD.
-func (r *reconciler) isInUse(ctx context.Context) (bool, error) {
-	lists := []client.ObjectList{&v1.CompositeResourceDefinitionList{}}
-	if r.Providers {
-		lists = append(lists, &pkgv1.ProviderRevisionList{}, &extv1alpha1.ManagedResourceDefinitionList{})
+// sync applies a policy and its binding, or deletes them if spec is nil.
+func (r *reconciler) sync(ctx context.Context, name string, spec *admissionv1.ValidatingAdmissionPolicySpec) error {
+	key := client.ObjectKey{Name: name}
+	policy, binding := &admissionv1.ValidatingAdmissionPolicy{}, &admissionv1.ValidatingAdmissionPolicyBinding{}
+	if err := errors.Join(client.IgnoreNotFound(r.Policies[name].Get(ctx, key, policy)), client.IgnoreNotFound(r.Bindings[name].Get(ctx, key, binding))); err != nil {
+		return err
 	}
-	for _, list := range lists {
+	if spec == nil {
+		return errors.Join(r.delete(ctx, binding), r.delete(ctx, policy))
+	}
+	return errors.Join(r.apply(ctx, policyKind, name, spec, &policy.Spec), r.apply(ctx, bindingKind, name, bindingSpec(name), &binding.Spec))
+}
+
+// compositeGroups returns the sorted API groups of all XRs and claims.
+func (r *reconciler) compositeGroups(ctx context.Context) ([]string, error) {
+	xrds, crds := &v1.CompositeResourceDefinitionList{}, &metav1.PartialObjectMetadataList{}
+	crds.SetGroupVersionKind(extv1.SchemeGroupVersion.WithKind("CustomResourceDefinitionList"))
+	err := errors.Join(r.client.List(ctx, xrds, client.UnsafeDisableDeepCopy), r.client.List(ctx, crds, client.UnsafeDisableDeepCopy))
+	groups := sets.New[string]()
+	for i := range xrds.Items {
+		groups.Insert(xrds.Items[i].Spec.Group)
+	}
+	// A CRD outlives its XRD if a user removes the XRD's finalizers.
+	for i := range crds.Items {
+		owner := metav1.GetControllerOfNoCopy(&crds.Items[i])
+		if owner != nil && owner.Kind == v1.KindCompositeResourceDefinition && strings.HasPrefix(owner.APIVersion, string(r.Group)+"/") {
+			groups.Insert(schema.ParseGroupResource(crds.Items[i].Name).Group)
+		}
+	}
+	return sets.List(groups), err
+}
+
+// hasProviders reports whether the package manager has an object that can own a CRD.
+func (r *reconciler) hasProviders(ctx context.Context) (bool, error) {
+	if !r.Providers {
+		return false, nil
+	}
+	for _, list := range []client.ObjectList{&pkgv1.ProviderRevisionList{}, &extv1alpha1.ManagedResourceDefinitionList{}} {
 		if err := r.client.List(ctx, list, client.Limit(1), client.UnsafeDisableDeepCopy); err != nil || meta.LenList(list) > 0 {
 			return err == nil, err
 		}
 	}
-	// A CRD outlives its XRD if a user removes the XRD's finalizers.
-	crds := &metav1.PartialObjectMetadataList{}
-	crds.SetGroupVersionKind(extv1.SchemeGroupVersion.WithKind("CustomResourceDefinitionList"))
-	err := r.client.List(ctx, crds, client.UnsafeDisableDeepCopy)
-	return slices.ContainsFunc(crds.Items, func(crd metav1.PartialObjectMetadata) bool {
-		owner := metav1.GetControllerOfNoCopy(&crd)
-		return owner != nil && owner.Kind == v1.KindCompositeResourceDefinition && strings.HasPrefix(owner.APIVersion, string(r.Group)+"/")
-	}), err
+	return false, nil
 }
 
 // apply applies the desired spec, unless the current one already has its fields.
@@ -156,7 +189,7 @@ func (r *reconciler) delete(ctx context.Context, cached client.Object) error {
 		return nil
 	}
 	if err := r.client.Delete(ctx, cached); err != nil && !apierrors.IsNotFound(err) {
-		return fmt.Errorf("cannot delete the admission policy %q: %w", Name, err)
+		return fmt.Errorf("cannot delete the admission policy %q: %w", cached.GetName(), err)
 	}
 	return nil
 }

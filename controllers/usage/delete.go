@@ -11,12 +11,14 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	"github.com/crosswatch-io/crosswatch/api/protection/v1beta1"
+	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	watchv1alpha1 "github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/kube/protection"
@@ -107,12 +109,33 @@ func (s *scope) unlabel(ctx context.Context, target protection.Target, replay bo
 	if !replay || !slices.Contains(policies, policy) || obj.DeletionTimestamp != nil {
 		return nil
 	}
+	return s.replay(ctx, used, obj.UID, policy)
+}
+
+// replay repeats a recorded deletion. Admission exempts the operator, so it first checks for protected data,
+// and discards an attempt that a user would have to confirm.
+func (s *scope) replay(ctx context.Context, used *watched, uid types.UID, policy metav1.DeletionPropagation) error {
 	s.step = eventReplay
+	target := used.Target
 	// The cache may lack a new Usage, and the webhook is not called for an unlabeled object.
 	if others, err := s.Index.ProtectingLive(ctx, target.Key()); err != nil || len(others) > 0 {
 		return err
 	}
-	err = used.client.Delete(ctx, used.Name, metav1.DeleteOptions{PropagationPolicy: &policy, Preconditions: &metav1.Preconditions{UID: &obj.UID}})
+	obj, err := s.Dynamic.Resource(used.informer.Kind().Resource).Namespace(used.Namespace).Get(ctx, used.Name, metav1.GetOptions{})
+	if err != nil {
+		return fmt.Errorf("cannot read %s: %w", target, apierror.Stable(err))
+	}
+	switch denial, err := s.Denial(ctx, obj, policy); {
+	case err != nil:
+		// The cause is not wrapped, because a denied or missing object would end the retries.
+		return fmt.Errorf("cannot check the deletion of %s for protected data: %s", target, err.Error())
+	case denial != "":
+		s.event(corev1.EventTypeWarning, eventReplay, fmt.Sprintf("Did not delete %s, because that needs a confirmation: annotate it with %s=true, and delete it again",
+			target, v1alpha1.AnnotationAllowDeletion))
+		_, err = protection.UpdateMetadata(ctx, used.client, used.Name, func(m *metav1.ObjectMeta) { delete(m.Annotations, v1beta1.AnnotationDeletionAttempt) })
+		return apierror.Stable(err)
+	}
+	err = used.client.Delete(ctx, used.Name, metav1.DeleteOptions{PropagationPolicy: &policy, Preconditions: &metav1.Preconditions{UID: &uid}})
 	if err != nil {
 		return fmt.Errorf("cannot replay the deletion of %s: %w", target, apierror.Stable(err))
 	}

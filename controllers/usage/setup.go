@@ -13,6 +13,8 @@ import (
 	"strings"
 	"time"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/client-go/dynamic"
 	"k8s.io/client-go/metadata"
@@ -35,6 +37,8 @@ type Config struct {
 	Dynamic  dynamic.Interface
 	Metadata metadata.Interface
 	Events   events.EventRecorder
+	// Denial returns the message with which admission would deny a user's deletion, or "".
+	Denial func(context.Context, *unstructured.Unstructured, metav1.DeletionPropagation) (string, error)
 	// Options returns the options of a kind's controller, except for its reconciler.
 	Options func(schema.GroupVersionKind) engine.ControllerOptions
 	// SyncInterval is the time between two resyncs of a Usage.

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/sets"
@@ -54,8 +55,6 @@ func (d *Dependents) add(entry Dependent) {
 
 // Effects lists the XRs that a deletion affects.
 type Effects struct {
-	// Composing XRs would recreate the object. They may also require it.
-	Composing Dependents
 	// Requiring XRs require the object but do not compose it.
 	Requiring Dependents
 	// Protecting XRs require the object under a WatchPolicy that denies the deletion. DeniedBy names
@@ -72,12 +71,9 @@ type Effects struct {
 }
 
 // add counts the dependents of one kind, unless its policy ignores deletions.
-func (e *Effects) add(policy *store.Policy, composing, requiring map[Dependent]bool) {
+func (e *Effects) add(policy *store.Policy, requiring map[Dependent]bool) {
 	if policy.Deletion == store.Ignore {
 		return
-	}
-	for entry := range composing {
-		e.Composing.add(entry)
 	}
 	for entry := range requiring {
 		e.Requiring.add(entry)
@@ -105,8 +101,8 @@ func removeAll(from, xrs map[Dependent]bool) {
 func (e *Engine) DeletionEffects(kind schema.GroupKind, obj metav1.Object) Effects {
 	var effects Effects
 	policy := e.watches.Policies().Of(kind)
-	composing, requiring := e.dependentsOf(kind, obj)
-	effects.add(policy, composing, requiring)
+	_, requiring := e.dependentsOf(kind, obj)
+	effects.add(policy, requiring)
 	if policy.Deletion != store.Deny || obj.GetAnnotations()[v1alpha1.AnnotationAllowDeletion] == "true" {
 		return effects
 	}
@@ -171,14 +167,45 @@ func (e *Engine) NamespaceDeletionEffects(ctx context.Context, namespace string)
 	}
 	isInside := func(entry Dependent, _ bool) bool { return entry.XR.Namespace == namespace }
 	for kind, f := range byKind {
-		maps.DeleteFunc(f.composing, isInside)
 		maps.DeleteFunc(f.requiring, isInside)
 		removeAll(f.requiring, f.composing)
 		policy := e.watches.Policies().Of(kind)
-		effects.add(policy, f.composing, f.requiring)
+		effects.add(policy, f.requiring)
 		effects.deny(policy, f.requiring)
 	}
 	return effects
+}
+
+// ObjectsIn returns the XRs and claims in a namespace, and the objects in it that XRs outside it compose.
+// The objects are read-only, and those of core kinds may have only metadata. After an error it also returns
+// those that it could read.
+func (e *Engine) ObjectsIn(ctx context.Context, namespace string) (found []*unstructured.Unstructured, failure error) {
+	read := func(informer *store.Informer, name string) {
+		obj, err := informer.Get(namespace, name), error(nil)
+		if obj != nil && obj.GroupVersionKind().Group != "" {
+			obj, err = informer.Read(ctx, namespace, name)
+		}
+		if failure = cmp.Or(failure, err); obj != nil {
+			found = append(found, obj)
+		}
+	}
+	for _, c := range append(e.Controllers(RoleComposite), e.Controllers(RoleClaim)...) {
+		informer, _ := c.lastInformer()
+		switch {
+		case informer == nil:
+		case informer.Kind().Namespaced:
+			for _, entry := range informer.UnsortedEntries(namespace, nil) {
+				read(informer, entry.GetName())
+			}
+		default:
+			for _, ref := range c.tracker.ReferencesIn(namespace) {
+				if composed := e.watches.Snapshot(ref.GVK).Informer; composed != nil && len(c.tracker.Composing(nil, ref)) > 0 {
+					read(composed, ref.Name)
+				}
+			}
+		}
+	}
+	return found, failure
 }
 
 // addDependents maps each XR to whether it remains, that is, still needs its pipeline.

@@ -18,6 +18,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 )
 
 // Create creates the object and deletes it when the test ends. An XRD is then deleted with its XRs.
@@ -39,7 +40,25 @@ func (env *Env) AllowCascade(xrd client.Object) {
 	env.Must(client.IgnoreNotFound(env.Client.Patch(CleanupContext(env.T), xrd, client.RawPatch(types.MergePatchType, patch))))
 }
 
-// Delete deletes the object and waits until it no longer exists.
+// ConfirmDeletion annotates the object, if it exists, so that admission allows a deletion that destroys data.
+func (env *Env) ConfirmDeletion(obj client.Object) {
+	env.T.Helper()
+	patch := fmt.Appendf(nil, `{"metadata":{"annotations":{%q:"true"}}}`, v1alpha1.AnnotationAllowDeletion)
+	env.Must(client.IgnoreNotFound(env.Client.Patch(CleanupContext(env.T), obj, client.RawPatch(types.MergePatchType, patch))))
+}
+
+// DeleteConfirmed sends a delete request, and repeats it with a confirmation if admission asks for one.
+func (env *Env) DeleteConfirmed(obj client.Object, options ...client.DeleteOption) error {
+	env.T.Helper()
+	err := env.Client.Delete(CleanupContext(env.T), obj, options...)
+	if err == nil || !strings.Contains(err.Error(), v1alpha1.AnnotationAllowDeletion+"=true") {
+		return err
+	}
+	env.ConfirmDeletion(obj)
+	return env.Client.Delete(CleanupContext(env.T), obj, options...)
+}
+
+// Delete deletes the object, with a confirmation if it needs one, and waits until it no longer exists.
 func (env *Env) Delete(obj client.Object) {
 	env.T.Helper()
 	env.deleteUntil(obj, func() bool { return false })
@@ -50,7 +69,7 @@ func (env *Env) Delete(obj client.Object) {
 // discovers its kind, the collector notices that only after a backoff, which can exceed Timeout.
 func (env *Env) DeleteWithDependents(obj client.Object) {
 	env.T.Helper()
-	env.Must(env.Client.Delete(env.T.Context(), obj, client.PropagationPolicy(metav1.DeletePropagationForeground)))
+	env.Must(env.DeleteConfirmed(obj, client.PropagationPolicy(metav1.DeletePropagationForeground)))
 	env.Eventually(obj.GetName()+" and its dependents to be deleted", env.Gone(obj))
 }
 
@@ -68,7 +87,7 @@ func (env *Env) DeleteInstance(obj client.Object) {
 func (env *Env) deleteUntil(obj client.Object, replaced func() bool) {
 	env.T.Helper()
 	ctx := CleanupContext(env.T)
-	env.Must(client.IgnoreNotFound(env.Client.Delete(ctx, obj)))
+	env.Must(client.IgnoreNotFound(env.DeleteConfirmed(obj)))
 	env.Eventually(fmt.Sprintf("%T %s to be deleted", obj, obj.GetName()), func() (bool, string) {
 		if err := env.Client.Get(ctx, client.ObjectKeyFromObject(obj), obj); err != nil {
 			return apierrors.IsNotFound(err), err.Error()
@@ -86,7 +105,7 @@ func (env *Env) DeleteAll(kind schema.GroupVersionKind) {
 	list.SetGroupVersionKind(kind)
 	env.Must(env.Client.List(ctx, list, client.InNamespace(env.Namespace)))
 	env.Concurrently(len(list.Items), func(i int) error {
-		return client.IgnoreNotFound(env.Client.Delete(ctx, env.Object(kind, list.Items[i].Name)))
+		return client.IgnoreNotFound(env.DeleteConfirmed(env.Object(kind, list.Items[i].Name)))
 	})
 }
 

@@ -66,8 +66,8 @@ const (
 	DeletionDeny DeletionMode = "Deny"
 )
 
-// AnnotationAllowDeletion exempts an object from DeletionDeny if "true". On a namespace, it
-// allows the deletion of the namespace with the objects in it.
+// AnnotationAllowDeletion confirms the deletion of the object that has it, if "true". Admission then
+// allows that deletion even if it destroys protected data, or if DeletionDeny applies.
 const AnnotationAllowDeletion = "crosswatch.io/allow-deletion"
 
 // ObjectSelector selects objects of a kind.

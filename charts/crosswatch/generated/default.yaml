@@ -400,6 +400,7 @@ rules:
   - admissionregistration.k8s.io
   resourceNames:
   - crosswatch-in-use
+  - crosswatch-protected-data
   resources:
   - validatingadmissionpolicies
   - validatingadmissionpolicybindings

@@ -29,6 +29,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/controllers/watchstatus"
 	"github.com/crosswatch-io/crosswatch/internal/composer"
 	"github.com/crosswatch-io/crosswatch/internal/composer/deletion"
+	"github.com/crosswatch-io/crosswatch/internal/consent"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
 	"github.com/crosswatch-io/crosswatch/internal/engine/convergence"
@@ -263,15 +264,15 @@ func (op *operator) collectorConfig() composition.CollectorConfig {
 	}
 }
 
-// setUpInUsePolicy adds the controller of the admission policy that protects CRDs.
+// setUpInUsePolicy adds the controller of the admission policies that deny deletions.
 func (op *operator) setUpInUsePolicy(ctx context.Context) error {
-	policy, policyErr := op.newSingleCache(ctx, &admissionv1.ValidatingAdmissionPolicy{}, inuse.Name)
-	binding, bindingErr := op.newSingleCache(ctx, &admissionv1.ValidatingAdmissionPolicyBinding{}, inuse.Name)
+	policies, policyErr := op.addCaches(ctx, &admissionv1.ValidatingAdmissionPolicy{}, inuse.Name, inuse.DataName)
+	bindings, bindingErr := op.addCaches(ctx, &admissionv1.ValidatingAdmissionPolicyBinding{}, inuse.Name, inuse.DataName)
 	if err := errors.Join(policyErr, bindingErr); err != nil {
-		return fmt.Errorf("cannot watch ValidatingAdmissionPolicy %q: %w", inuse.Name, err)
+		return fmt.Errorf("cannot watch the admission policies: %w", err)
 	}
 	return inuse.Setup(op.mgr, inuse.Config{
-		Group: op.options.APIGroup, Namespace: op.options.Namespace, Policy: policy, Binding: binding,
+		Group: op.options.APIGroup, Namespace: op.options.Namespace, Policies: policies, Bindings: bindings, Username: consent.NewUsernameFunc(op.mgr.GetClient()),
 		Providers: op.options.PackageManager != PackageManagerExternal, KeepNamespace: op.options.KeepNamespace,
 	})
 }

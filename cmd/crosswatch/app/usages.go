@@ -5,8 +5,14 @@ package app
 
 import (
 	"context"
+	"errors"
+	"fmt"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	protectionv1beta1 "github.com/crosswatch-io/crosswatch/api/protection/v1beta1"
+	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/controllers/usage"
 	"github.com/crosswatch-io/crosswatch/internal/kube/protection"
 )
@@ -22,9 +28,12 @@ func (op *operator) setUpUsages(ctx context.Context) error {
 		return err
 	}
 	op.usages = index
+	checker := op.newChecker()
+	checker.ObjectsIn = op.allObjectsIn
 	return usage.Setup(op.mgr, usage.Config{
 		Engine:         op.engine,
 		Index:          index,
+		Denial:         checker.Denial,
 		Dynamic:        op.clients.dynamic,
 		Metadata:       op.clients.metadata,
 		Events:         op.mgr.GetEventRecorder("crosswatch"),
@@ -32,4 +41,19 @@ func (op *operator) setUpUsages(ctx context.Context) error {
 		SyncInterval:   op.options.SyncInterval,
 		WebhookEnabled: op.options.WebhookBindAddress != "0",
 	})
+}
+
+// allObjectsIn is like Engine.ObjectsIn, but fails unless this replica knows all XRs. The replay of a
+// deletion bypasses the webhooks of the other shards.
+func (op *operator) allObjectsIn(ctx context.Context, namespace string) ([]*unstructured.Unstructured, error) {
+	switch t, err := op.topology(ctx); {
+	case err != nil:
+		return nil, err
+	case t.IsSharded():
+		return nil, fmt.Errorf("the XRs of other shards may have protected data in namespace %q: annotate it with %s=true to delete it, or remove its annotation %s to keep it",
+			namespace, v1alpha1.AnnotationAllowDeletion, protectionv1beta1.AnnotationDeletionAttempt)
+	case !op.convergence.IsConverged():
+		return nil, errors.New("the operator has yet to reconcile all XRs after its start")
+	}
+	return op.engine.ObjectsIn(ctx, namespace)
 }

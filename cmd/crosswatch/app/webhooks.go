@@ -11,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	pkgruntime "github.com/crosswatch-io/crosswatch/controllers/pkg/runtime"
+	"github.com/crosswatch-io/crosswatch/internal/consent"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 	"github.com/crosswatch-io/crosswatch/webhooks"
@@ -61,7 +62,7 @@ func (op *operator) setUpWebhooks(ctx context.Context) error {
 		Dynamic:   op.clients.dynamic,
 		XRs:       op.cachedXRs,
 		Kinds:     op.referencedKinds,
-		Informer:  op.engine.SharedInformer,
+		Consent:   op.newChecker(),
 
 		ClientAuth: o.WebhookClientAuth,
 		Operations: o.runsOperations(),
@@ -80,4 +81,8 @@ func (op *operator) referencedKinds(xrd string) []schema.GroupVersionKind {
 		return c.Tracker().GVKs()
 	}
 	return nil
+}
+
+func (op *operator) newChecker() *consent.Checker {
+	return &consent.Checker{Cache: op.mgr.GetClient(), Live: op.clients.dynamic, ObjectsIn: op.engine.ObjectsIn}
 }

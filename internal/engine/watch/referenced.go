@@ -9,25 +9,20 @@ import (
 	"strings"
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
-
-	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 )
 
-var namespaces = schema.GroupKind{Kind: "Namespace"}
-
 // Referenced returns the sorted resources whose deletion can affect XRs: all referenced kinds and,
-// if there are any, namespaces. Kinds whose policy ignores deletions are omitted, and unreferenced
-// kinds remain until the next sweep. The channel is closed when the result may have changed.
+// if there are any, namespaces. Unreferenced kinds remain until the next sweep.
+// The channel is closed when the result may have changed.
 func (m *Manager) Referenced() (resources []schema.GroupResource, changed <-chan struct{}) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	isIgnored := func(kind schema.GroupKind) bool { return m.policies.Load().Of(kind).Deletion == store.Ignore }
-	for gvk, w := range m.watches {
-		if w.referenced && w.informer != nil && !isIgnored(gvk.GroupKind()) {
+	for _, w := range m.watches {
+		if w.referenced && w.informer != nil {
 			resources = append(resources, w.informer.Kind().Resource.GroupResource())
 		}
 	}
-	if len(resources) > 0 && !isIgnored(namespaces) {
+	if len(resources) > 0 {
 		resources = append(resources, schema.GroupResource{Resource: "namespaces"})
 	}
 	slices.SortFunc(resources, CompareResources)

@@ -64,31 +64,28 @@ func TestDeletionEffects(t *testing.T) {
 	local := types.NamespacedName{Namespace: ns, Name: "local"}
 	fx.reconcile(c, local, nil, requires(dependency.Reference{GVK: configMaps, Namespace: ns}))
 
-	if none := fx.engine.NamespaceDeletionEffects(t.Context(), ns); none.Requiring.Count+none.Composing.Count != 0 {
+	if none := fx.engine.NamespaceDeletionEffects(t.Context(), ns); none.Requiring.Count != 0 {
 		t.Errorf("got effects %v for an empty namespace, want none", none)
 	}
 	fx.create(configMaps, ns, "a", nil)
-	fx.eventually(func() bool { return fx.engine.NamespaceDeletionEffects(t.Context(), ns).Composing.Count > 0 },
-		func() string { return "got no effects for a namespace with a composed resource" })
+	fx.eventually(func() bool { return fx.engine.NamespaceDeletionEffects(t.Context(), ns).Requiring.Count > 0 },
+		func() string { return "got no effects for a namespace with a required object" })
 	kind := configMaps.GroupKind()
 	deleted := &metav1.ObjectMeta{Namespace: ns, Name: "a"}
 	of := func() engine.Effects { return fx.engine.DeletionEffects(kind, deleted) }
 	effects := of()
-	if diff := cmp.Diff(xrs[:1], namesIn(effects.Composing)); diff != "" || effects.Composing.Count != 1 {
-		t.Errorf("composing XRs (-want +got):\n%s", diff)
-	}
 	if diff := cmp.Diff(xrs[1:4], namesIn(effects.Requiring)); diff != "" || effects.Requiring.Count != 5 {
 		t.Errorf("requiring XRs, %d in total (-want +got):\n%s", effects.Requiring.Count, diff)
 	}
-	if others := fx.engine.DeletionEffects(kind, &metav1.ObjectMeta{Namespace: "default", Name: "a"}); others.Requiring.Count+others.Composing.Count != 0 {
+	if others := fx.engine.DeletionEffects(kind, &metav1.ObjectMeta{Namespace: "default", Name: "a"}); others.Requiring.Count != 0 {
 		t.Errorf("got effects %v for an unrelated object, want none", others)
 	}
-	if all := fx.engine.NamespaceDeletionEffects(t.Context(), ns); all.Requiring.Count != 4 || all.Composing.Count != 1 {
-		t.Errorf("got %d requiring and %d composing XRs in other namespaces, want 4 and 1", all.Requiring.Count, all.Composing.Count)
+	if all := fx.engine.NamespaceDeletionEffects(t.Context(), ns); all.Requiring.Count != 4 {
+		t.Errorf("got %d requiring XRs in other namespaces, want 4", all.Requiring.Count)
 	}
 
 	for deletion, want := range map[store.Deletion]engine.Effects{
-		store.Deny:   {Requiring: engine.Dependents{Count: 5}, Composing: engine.Dependents{Count: 1}, DeniedBy: "p"},
+		store.Deny:   {Requiring: engine.Dependents{Count: 5}, DeniedBy: "p"},
 		store.Ignore: {},
 	} {
 		fx.setPolicy(&store.Policy{Name: "p", Deletion: deletion, Mode: store.Full})

@@ -1,7 +1,7 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package webhooks
+package consent
 
 import (
 	"context"
@@ -12,11 +12,11 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// A usernameFunc returns the operator's username. It is safe for concurrent use.
-type usernameFunc func(ctx context.Context) (string, error)
+// A UsernameFunc returns the operator's username. It is safe for concurrent use.
+type UsernameFunc func(ctx context.Context) (string, error)
 
-// newUsernameFunc returns a usernameFunc that calls the API server until it has succeeded once.
-func newUsernameFunc(c client.Writer) usernameFunc {
+// NewUsernameFunc returns a UsernameFunc that calls the API server until it has succeeded once.
+func NewUsernameFunc(c client.Writer) UsernameFunc {
 	var cached atomic.Pointer[string]
 	return func(ctx context.Context) (string, error) {
 		if name := cached.Load(); name != nil {

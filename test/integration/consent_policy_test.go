@@ -1,0 +1,45 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+//go:build integration
+
+package integration
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/crosswatch-io/crosswatch/internal/xr"
+	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
+	"github.com/crosswatch-io/crosswatch/test/framework"
+)
+
+// The admission policy repeats the operator's rule in CEL.
+func TestAdmissionPolicyAndOperatorGiveTheSameDenial(t *testing.T) {
+	env := newOmissionEnv(t, framework.AppKind, "")
+	resources := map[string]any{"cache": env.cache("cache")}
+	for _, name := range []string{"a", "b", "c", "d"} {
+		resources[name] = env.database(name)
+	}
+	x := env.start(resources, "a", "b", "c", "d")
+	env.Eventually("all databases in the status", env.HasField(x, int64(4), "status", xr.FieldRecords, "protectedData", "count"))
+
+	want := protect.NewRules(nil).Denial(env.Get(x), nil, "")
+	if !strings.Contains(want, " and 1 more. ") {
+		t.Fatalf("got the denial %q, want one that counts the fourth database", want)
+	}
+	env.Eventually("the denial "+want, func() (bool, string) {
+		err := env.Client.Delete(t.Context(), x, client.DryRunAll)
+		return apierrors.IsForbidden(err) && strings.HasSuffix(err.Error(), "'crosswatch-protected-data' denied request: "+want), fmt.Sprint(err)
+	})
+	env.Must(env.Client.Delete(t.Context(), x, client.DryRunAll, client.PropagationPolicy(metav1.DeletePropagationOrphan)))
+	time.Sleep(2 * time.Second)
+	env.ConfirmDeletion(x)
+	env.Must(env.Client.Delete(t.Context(), x, client.DryRunAll))
+}
