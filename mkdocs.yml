@@ -53,6 +53,7 @@ nav:
   - composition/scheduling.md
   - composition/claims.md
   - composition/operations.md
+  - composition/data-loss.md
   - composition/deletion-safeguards.md
   - composition/refactoring.md
   - composition/deletion-policies.md

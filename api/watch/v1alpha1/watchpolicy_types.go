@@ -51,7 +51,7 @@ const (
 	RequirableFromSameNamespace RequirableFrom = "SameNamespace"
 )
 
-// DeletionMode determines how the webhook handles the deletion of an object that XRs depend on.
+// DeletionMode determines how the webhook handles the deletion of an object that XRs require.
 // +kubebuilder:validation:Enum=Ignore;Warn;Deny
 type DeletionMode string
 
@@ -160,7 +160,7 @@ type WatchPolicySpec struct {
 	RequirableFrom RequirableFrom `json:"requirableFrom,omitempty"`
 
 	// Deletion determines how the admission webhook handles the deletion of an object that XRs
-	// depend on. Defaults to Warn. Deny is best effort: deletions can succeed while the operator is
+	// require. Defaults to Warn. Deny is best effort: deletions can succeed while the operator is
 	// unavailable or has not yet tracked all XRs.
 	// +optional
 	Deletion DeletionMode `json:"deletion,omitempty"`

@@ -844,6 +844,10 @@
 - test: controllers/composite.TestRecordsHaveTheLastLossOfHealthAndTheEndOfAPause
   fields:
   - XR.status.crosswatch.healthLostAt
+- test: test/integration.TestAdmissionPolicyAndOperatorGiveTheSameDenial
+  fields:
+  - XR.status.crosswatch.protectedData.count
+  - XR.status.crosswatch.protectedData.resources
 - test: internal/rollout.TestAbortReturnsOnlyTheMovedXRsAndEachOnce
   fields:
   - XR.status.crosswatch.revision.name
