@@ -44,7 +44,7 @@ func TestDeletionWarningsAndDenials(t *testing.T) {
 	cases := map[string][]string{
 		"required":      {"configmap", "settings", "-n", "shop-common"},
 		"composed":      {"configmap", "art-page", "-n", "shop"},
-		"collection":    {"--raw", "/api/v1/namespaces/shop/configmaps?dryRun=All&labelSelector=crossplane.io/composite=art"},
+		"collection":    {"--raw", "/api/v1/namespaces/shop-common/configmaps?dryRun=All&fieldSelector=metadata.name=settings"},
 		"namespace":     {"namespace", "shop-common"},
 		"by-kubernetes": {"configmap", "settings", "-n", "shop-common", "--as=system:serviceaccount:kube-system:generic-garbage-collector", "--as-group=system:masters"},
 		"no-dependents": {"configmap", "kube-root-ca.crt", "-n", "shop", "--ignore-not-found"},
@@ -86,8 +86,9 @@ func TestDeletionWarningsAndDenials(t *testing.T) {
 
 	t.Run("ignored", func(t *testing.T) {
 		create(t, policy(v1alpha1.DeletionIgnore))
-		framework.Eventually(t, "ConfigMaps to be removed from the webhook rules", func() (bool, string) {
-			return !covers(configuration(t, webhooks.DeletionName), "configmaps"), ""
+		framework.Eventually(t, "the warning to end", func() (bool, string) {
+			output := dryRunDelete(t, cases["required"]...)
+			return !strings.Contains(output, "Warning:") && strings.Contains(output, "deleted"), output
 		})
 	})
 }
@@ -125,8 +126,8 @@ func TestDeletionWebhookFailsOpen(t *testing.T) {
 	defer listener.Close()
 	try()
 	for _, webhook := range configuration(t, webhooks.DeletionName) {
-		if got := *webhook.TimeoutSeconds; got != 1 {
-			t.Errorf("webhook %s has a timeout of %d seconds, want 1", webhook.Name, got)
+		if got := *webhook.TimeoutSeconds; got != 5 {
+			t.Errorf("webhook %s has a timeout of %d seconds, want 5", webhook.Name, got)
 		}
 	}
 
