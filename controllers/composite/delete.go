@@ -68,7 +68,7 @@ func (s *scope) deletePaused(ctx context.Context) error {
 		return nil
 	}
 	_, err := s.config.Composer.DeletePaused(ctx, s.inputWithoutPipeline())
-	s.handle.Fail() // The XR keeps its other dependencies.
+	s.keepsDependencies = true
 	return err
 }
 

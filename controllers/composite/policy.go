@@ -92,7 +92,7 @@ func (s *scope) syncGuards(ctx context.Context, failure error) error {
 	}
 	var err error
 	s.out, err = s.config.Composer.SyncGuards(ctx, s.inputWithoutPipeline())
-	s.handle.Fail()
+	s.keepsDependencies = true
 	if errors.Is(err, composer.ErrOrphaned) {
 		return err
 	}

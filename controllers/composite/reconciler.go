@@ -117,6 +117,9 @@ func (r *Reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 	s.startRefresh()
 	ctx, recording := r.config.History.Start(ctx, stored, s.describeTrigger())
 	o := s.reconcile(function.WithOrigin(ctx, function.Origin{Tenant: v1.TenantOf(stored), XR: stored.GetUID()}), readErr)
+	if s.keepsDependencies {
+		handle.Fail() // only once, because a second call would drop what preceded the first
+	}
 	recording.End(s.historyOutcome(o))
 	r.barrier.finish(s, o)
 	s.finishRefresh(o)
@@ -161,6 +164,8 @@ type scope struct {
 	unreadable error
 	// unresolved is true if selectRevision found no usable revision, and none is being prepared.
 	unresolved bool
+	// keepsDependencies is true if the reconcile has read only some of the XR's dependencies.
+	keepsDependencies bool
 	// policyIgnored explains why a teardown bypasses the deletion policy, or is empty.
 	policyIgnored string
 
@@ -250,7 +255,7 @@ func (s *scope) compose(ctx context.Context) error {
 		s.recordWrite(s.out.XR.Unstructured)
 	}
 	if err != nil {
-		s.handle.Fail()
+		s.keepsDependencies = true
 		return err
 	}
 	s.handle.Track(append(s.out.Composed, s.out.Related...), s.out.Required)

@@ -65,7 +65,7 @@ func (s *scope) resources(ctx context.Context, rules *protect.Rules) (found []*u
 	if !s.out.Complete {
 		holds := s.xr.OwnHold() != nil
 		found, complete = s.config.Composer.ReadResources(ctx, s.inputWithoutPipeline(), func(kind schema.GroupKind) bool { return holds || rules.MayProtect(kind) })
-		s.handle.Fail() // The XR keeps its other dependencies.
+		s.keepsDependencies = true
 		// kubectl replace removes the references, and only a run of the pipeline restores them.
 		return found, complete && s.xr.ResourceRefsAppliedBy(v1.CompositeFieldManager)
 	}

@@ -105,7 +105,7 @@ func (s *scope) runWithoutPipeline(ctx context.Context, run func(context.Context
 	s.out, err = run(ctx, s.inputWithoutPipeline())
 	s.reportDeletionsAndAdoptions(ctx)
 	if err != nil {
-		s.handle.Fail()
+		s.keepsDependencies = true
 		return err
 	}
 	s.handle.Track(s.out.Composed, nil)
