@@ -31,6 +31,7 @@ import (
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	protectionv1beta1 "github.com/crosswatch-io/crosswatch/api/protection/v1beta1"
 	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
+	"github.com/crosswatch-io/crosswatch/internal/managedkind"
 )
 
 // +kubebuilder:rbac:groups=protection.crossplane.io,resources=clusterusages,verbs=list;watch;create;patch;delete,roleName=crosswatch-package-manager
@@ -95,12 +96,12 @@ func (r *protectionReconciler) Reconcile(ctx context.Context, req reconcile.Requ
 		return reconcile.Result{}, r.protect(ctx, crd, provider)
 	}
 	// An empty cache may be stale, so only the API server's response removes the protection.
-	list, err := r.metadata.Resource(resource).List(ctx, metav1.ListOptions{Limit: 1})
+	count, err := managedkind.Count(ctx, r.metadata, resource)
 	if err != nil {
-		return reconcile.Result{}, fmt.Errorf("cannot list %s: %w", crd.Name, err)
+		return reconcile.Result{}, err
 	}
 	r.informers.ensure(resource)
-	if len(list.Items) == 0 {
+	if count == 0 {
 		return reconcile.Result{}, r.unprotect(ctx, crd.Name)
 	}
 	if err := r.protect(ctx, crd, provider); err != nil {
@@ -128,22 +129,9 @@ func (r *protectionReconciler) subjectOf(ctx context.Context, crd *metav1.Partia
 		if err := r.live.Get(ctx, key, live); err != nil {
 			return "", resource, client.IgnoreNotFound(err)
 		}
-		for _, v := range live.Spec.Versions {
-			mrd.Spec.Versions = append(mrd.Spec.Versions, extv1alpha1.ManagedResourceVersion{Name: v.Name, Served: v.Served, Storage: v.Storage})
-		}
+		return provider, managedkind.OfCRD(live), nil
 	}
-	resource.Version = servedVersion(mrd)
-	return provider, resource, nil
-}
-
-// servedVersion prefers the storage version, which needs no conversion webhook.
-func servedVersion(mrd *extv1alpha1.ManagedResourceDefinition) (version string) {
-	for _, v := range mrd.Spec.Versions {
-		if v.Served && (v.Storage || version == "") {
-			version = v.Name
-		}
-	}
-	return version
+	return provider, managedkind.OfMRD(mrd), nil
 }
 
 // hadDefinition distinguishes a CRD whose MRD was deleted from a provider's other CRDs, such as that

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	extv1alpha1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/internal/managedkind"
 )
 
 func TestCachedDefinitionIsSmall(t *testing.T) {
@@ -39,7 +40,7 @@ func TestCachedDefinitionIsSmall(t *testing.T) {
 	if encoded, err := json.Marshal(cached); err != nil || len(encoded) > 1024 {
 		t.Errorf("the cached MRD has %d bytes (%v), want at most 1024", len(encoded), err)
 	}
-	if !mrd.IsActive() || servedVersion(mrd) != "v2" {
+	if !mrd.IsActive() || managedkind.OfMRD(mrd).Version != "v2" {
 		t.Errorf("the cached MRD lost its state or versions: %+v", mrd.Spec)
 	}
 }

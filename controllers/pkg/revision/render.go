@@ -15,6 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 
 	extv1alpha1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/internal/managedkind"
 	"github.com/crosswatch-io/crosswatch/internal/xpkg"
 )
 
@@ -22,9 +23,6 @@ const (
 	kindCRD = "CustomResourceDefinition"
 	kindMRD = extv1alpha1.ManagedResourceDefinitionKind
 )
-
-// providerConfigKinds are not managed resources, so they stay CRDs.
-var providerConfigKinds = []string{"ProviderConfig", "ClusterProviderConfig", "ProviderConfigUsage", "ClusterProviderConfigUsage"}
 
 // reservedGroups hold the operator's own CRDs. These have no controller, so a package could
 // otherwise adopt them, and uninstalling it would delete them.
@@ -53,7 +51,7 @@ func (e *establisher) render(source xpkg.Object) (*unstructured.Unstructured, er
 			return nil, fmt.Errorf("the API group %s is reserved for the operator", group)
 		}
 		kind, _, _ := unstructured.NestedString(object.Object, "spec", "names", "kind")
-		if gvk.GroupVersion() == extv1.SchemeGroupVersion && !slices.Contains(providerConfigKinds, kind) {
+		if gvk.GroupVersion() == extv1.SchemeGroupVersion && managedkind.IsManaged(kind) {
 			object.SetGroupVersionKind(extv1alpha1.GroupVersion.WithKind(kindMRD))
 		}
 	case "CompositeResourceDefinition", "Composition":
