@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -107,6 +108,11 @@ func (e *establisher) release(ctx context.Context) error {
 	return forEach(ctx, e.revision.CommonStatus().ObjectRefs, func(ref pkgv1.ObjectReference) error {
 		object := &metav1.PartialObjectMetadata{TypeMeta: metav1.TypeMeta{APIVersion: ref.APIVersion, Kind: ref.Kind}}
 		err := e.Live.Get(ctx, client.ObjectKey{Name: ref.Name}, object)
+		if ref.Kind == kindMRD && (apierrors.IsNotFound(err) || object.DeletionTimestamp != nil) {
+			// The revision is the last owner of a CRD whose MRD was deleted, so pruning would delete the CRD.
+			object = crdMetadata()
+			err = e.Live.Get(ctx, client.ObjectKey{Name: ref.Name}, object)
+		}
 		if err == nil && needsRelease(object, e.revision) {
 			err = patch.Object(ctx, e.Client, object, func() { object.OwnerReferences = owners(object, e.revision) })
 		}
