@@ -61,6 +61,8 @@ type configurator struct {
 	endpoint     endpoint // bundle is not set
 	username     consent.UsernameFunc
 	operator     string // the result of username
+
+	checksProviders bool
 }
 
 func (c *configurator) setUp(mgr ctrl.Manager) error {
@@ -147,6 +149,9 @@ func (c *configurator) Reconcile(ctx context.Context, _ reconcile.Request) (reco
 func (c *configurator) validationConfiguration(e endpoint, xrds []v1.CompositeResourceDefinition) []admissionv1.ValidatingWebhook {
 	all := append(validationWebhooks(e, c.validated), impactWebhook(e, c.group), teardownWebhook(e, c.operator))
 	all = append(all, finalizerWebhooks(e, c.operator, xrds)...)
+	if c.checksProviders {
+		all = append(all, providerWebhook(e, c.operator))
+	}
 	if c.caches[UsageName] != nil {
 		all = append(all, namespaceUsagesWebhook(e))
 		all = append(all, orderingWebhooks(e, c.operator, xrds)...)

@@ -16,6 +16,8 @@
 //   - The teardown webhook keeps Kubernetes from deleting the resources of an XR with the Pipeline
 //     deletion policy too early. Every replica serves it, and it fails closed. Another, which fails
 //     open, keeps users from removing the finalizer of an XR during its teardown.
+//   - The provider webhook denies the deletion of a Provider, revision or ManagedResourceDefinition
+//     that has managed resources. Every replica serves it from live lists, and it fails closed.
 //
 // The other webhooks have short timeouts and fail open. Correctness does not depend on them, because
 // controllers report invalid objects in status conditions.

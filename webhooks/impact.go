@@ -12,11 +12,8 @@ import (
 	"slices"
 
 	admissionv1 "k8s.io/api/admissionregistration/v1"
-	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
-	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/utils/ptr"
 	ctrl "sigs.k8s.io/controller-runtime"
@@ -31,24 +28,23 @@ import (
 
 const impactPath = "/impact"
 
-// impactWebhook matches deletions of definitions, packages and RolloutPolicies. Only the leader caches XRs.
+// impactWebhook matches deletions of definitions, Configurations, Functions and RolloutPolicies. Only
+// the leader caches XRs.
 func impactWebhook(e endpoint, group v1.Group) admissionv1.ValidatingWebhook {
 	w := newLeaderWebhook(e, "impact", impactPath)
 	w.Rules = []admissionv1.RuleWithOperations{
 		deleteRule(string(group), "compositeresourcedefinitions", "compositionrevisions", "compositions"),
-		deleteRule(pkgv1.GroupVersion.Group, "configurations", "functions", "providers"),
+		deleteRule(pkgv1.GroupVersion.Group, "configurations", "functions"),
 		deleteRule(v1alpha1.GroupVersion.Group, "rolloutpolicies"),
 	}
 	return w
 }
 
 // impactHandler warns about the deletion of a definition or a package that XRs use. It denies the
-// deletion of a Composition, revision, Function or Provider whose XRs keep a deleted XRD waiting.
+// deletion of a Composition, revision or Function whose XRs keep a deleted XRD waiting.
 type impactHandler struct {
 	client, live client.Reader
 	xrs          func(xrd string) []*unstructured.Unstructured
-	kinds        func(xrd string) []schema.GroupVersionKind
-	mapper       meta.RESTMapper
 	// isDefaultShard is true on the one shard that returns the warnings that count no XRs.
 	isDefaultShard bool
 }
@@ -67,12 +63,10 @@ func (h *impactHandler) Handle(ctx context.Context, req admission.Request) admis
 	switch kind := req.Kind.Kind; {
 	case kind == v1alpha1.KindRolloutPolicy:
 		return h.checkRollout(ctx, subject, req.OldObject.Raw)
-	case kind != v1.KindCompositeResourceDefinition && kind != pkgv1.KindConfiguration && kind != pkgv1.KindProvider:
+	case kind != v1.KindCompositeResourceDefinition && kind != pkgv1.KindConfiguration:
 		return h.checkUsers(ctx, subject, kind, obj)
 	case isOrphaning(req):
 		return admission.Allowed("")
-	case kind == pkgv1.KindProvider:
-		return h.checkProvider(ctx, subject, obj)
 	}
 	return admission.Allowed("").WithWarnings(h.definitionWarnings(ctx, subject, obj)...)
 }
@@ -103,44 +97,6 @@ func (h *impactHandler) checkUsers(ctx context.Context, subject, kind string, ob
 		return admission.Allowed("")
 	}
 	return admission.Allowed("").WithWarnings(fmt.Sprintf("%s: in use by %s, which cannot be reconciled without it", subject, plural(total, "XR")))
-}
-
-// checkProvider checks the deletion of a Provider, which deletes its CRDs.
-func (h *impactHandler) checkProvider(ctx context.Context, subject string, provider metav1.Object) admission.Response {
-	owned := map[string]bool{} // by revision name, so that each revision is read once
-	defines := func(kind schema.GroupVersionKind) bool {
-		name := h.revisionOf(ctx, kind)
-		if _, ok := owned[name]; !ok && name != "" {
-			revision := &pkgv1.ProviderRevision{}
-			owned[name] = h.live.Get(ctx, client.ObjectKey{Name: name}, revision) == nil && metav1.IsControlledBy(revision, provider)
-		}
-		return owned[name]
-	}
-	counts := h.count(ctx, func(*v1.CompositeResourceDefinition, xr.XR) bool { return true })
-	for _, xrd := range slices.Sorted(maps.Keys(counts)) {
-		if slices.ContainsFunc(h.kinds(xrd), defines) && h.isWaiting(ctx, xrd) {
-			return deny(http.StatusForbidden, metav1.StatusReasonForbidden, fmt.Sprintf(
-				"%s: in use by XRs for which the deletion of XRD %s is waiting: delete it after them", subject, xrd))
-		}
-	}
-	if !h.isDefaultShard {
-		return admission.Allowed("")
-	}
-	return admission.Allowed("").WithWarnings(subject + ": its CRDs will be deleted with all their managed resources")
-}
-
-// revisionOf returns the name of the ProviderRevision that controls the kind's CRD, or "".
-func (h *impactHandler) revisionOf(ctx context.Context, kind schema.GroupVersionKind) string {
-	mapping, err := h.mapper.RESTMapping(kind.GroupKind(), kind.Version)
-	crd := &metav1.PartialObjectMetadata{}
-	crd.SetGroupVersionKind(extv1.SchemeGroupVersion.WithKind("CustomResourceDefinition"))
-	if err != nil || h.client.Get(ctx, client.ObjectKey{Name: mapping.Resource.GroupResource().String()}, crd) != nil {
-		return ""
-	}
-	if owner := metav1.GetControllerOfNoCopy(crd); owner != nil && owner.Kind == pkgv1.KindProviderRevision {
-		return owner.Name
-	}
-	return ""
 }
 
 // definitionWarnings returns the warnings for an XRD or a Configuration.

@@ -9,12 +9,9 @@ import (
 	"slices"
 	"testing"
 
-	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
-	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -25,7 +22,7 @@ import (
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 )
 
-// ownedMeta returns metadata whose UID is the name. owner is a package or a revision.
+// ownedMeta returns metadata whose UID is the name. owner is a package.
 func ownedMeta(name, ownerKind, owner string) metav1.ObjectMeta {
 	m := metav1.ObjectMeta{Name: name, UID: types.UID(name)}
 	if owner != "" {
@@ -42,32 +39,24 @@ func terminatingMeta(m metav1.ObjectMeta, finalizer string) metav1.ObjectMeta {
 }
 
 // reviewImpact reviews a deletion. The cache has an XRD of Configuration "base". Its one XR uses
-// Composition "aws" of Configuration "extra", and a kind of Provider "storage".
+// Composition "aws" of Configuration "extra".
 func reviewImpact(t *testing.T, kind, name string, live ...client.Object) admission.Response {
 	t.Helper()
 	scheme := runtime.NewScheme()
 	raw, err := json.Marshal(&metav1.PartialObjectMetadata{ObjectMeta: ownedMeta(name, "", "")})
-	if err := errors.Join(err, v1.AddToScheme(scheme), pkgv1.AddToScheme(scheme), extv1.AddToScheme(scheme)); err != nil {
+	if err := errors.Join(err, v1.AddToScheme(scheme), pkgv1.AddToScheme(scheme)); err != nil {
 		t.Fatal(err)
 	}
-	bucket := schema.GroupVersionKind{Group: "example.org", Version: "v1", Kind: "Bucket"}
-	mapper := meta.NewDefaultRESTMapper(nil)
-	mapper.Add(bucket, meta.RESTScopeRoot)
 	composition := map[string]any{"compositionRef": map[string]any{"name": "aws"}}
 	h := &impactHandler{
 		client: fake.NewClientBuilder().WithScheme(scheme).WithObjects(
 			&v1.CompositeResourceDefinition{ObjectMeta: ownedMeta("apps", pkgv1.KindConfiguration, "base")},
 			&v1.Composition{ObjectMeta: ownedMeta("aws", pkgv1.KindConfiguration, "extra")},
-			&extv1.CustomResourceDefinition{ObjectMeta: ownedMeta("buckets.example.org", pkgv1.KindProviderRevision, "storage-1")},
 		).Build(),
-		live: fake.NewClientBuilder().WithScheme(scheme).WithObjects(live...).WithObjects(
-			&pkgv1.ProviderRevision{ObjectMeta: ownedMeta("storage-1", pkgv1.KindProvider, "storage")},
-		).Build(),
-		mapper: mapper,
+		live: fake.NewClientBuilder().WithScheme(scheme).WithObjects(live...).Build(),
 		xrs: func(string) []*unstructured.Unstructured {
 			return []*unstructured.Unstructured{{Object: map[string]any{"spec": composition}}} // the default scope is LegacyCluster
 		},
-		kinds: func(string) []schema.GroupVersionKind { return []schema.GroupVersionKind{bucket} },
 	}
 	var req admission.Request
 	req.Kind.Kind, req.OldObject.Raw = kind, raw
@@ -98,13 +87,11 @@ func TestDependenciesAreKeptBeforeTheCacheSeesTheXRDsDeletion(t *testing.T) {
 				}
 				return reviewImpact(t, kind, name, live...)
 			}
-			for kind, name := range map[string]string{v1.KindComposition: "aws", pkgv1.KindProvider: "storage"} {
-				if got := review(kind, name); got.Allowed == tc.denied {
-					t.Errorf("the deletion of the %s is allowed: %t; %v", kind, got.Allowed, got.Result)
-				}
+			if got := review(v1.KindComposition, "aws"); got.Allowed == tc.denied {
+				t.Errorf("the deletion of the Composition is allowed: %t; %v", got.Allowed, got.Result)
 			}
-			if got := review(pkgv1.KindProvider, "unused"); !got.Allowed {
-				t.Errorf("the deletion of an unused Provider is denied: %v", got.Result)
+			if got := review(v1.KindComposition, "unused"); !got.Allowed {
+				t.Errorf("the deletion of an unused Composition is denied: %v", got.Result)
 			}
 		})
 	}

@@ -55,8 +55,8 @@ type FunctionChecker interface {
 	CheckConfig(ctx context.Context, config *v1beta1.DeploymentRuntimeConfig) (violations, warnings []string, err error)
 }
 
-// Config configures the webhooks. All fields except URL, ClientAuth, Secret, Functions and Usages
-// are required.
+// Config configures the webhooks. All fields except URL, ClientAuth, Secret, Functions, Providers
+// and Usages are required.
 type Config struct {
 	// Group is the API group of XRDs and Compositions.
 	Group v1.Group
@@ -91,8 +91,8 @@ type Config struct {
 	Engine    Engine
 	// XRs returns the store.Summaries of an XRD's XRs. A standby replica has none.
 	XRs func(xrd string) []*unstructured.Unstructured
-	// Kinds returns the kinds that an XRD's XRs compose or require.
-	Kinds   func(xrd string) []schema.GroupVersionKind
+	// Consent serves the deletion webhook. It should have no Providers, whose lists can outlast that
+	// webhook's timeout.
 	Consent *consent.Checker
 	// Usages is nil if Crossplane enforces Usages.
 	Usages UsageIndex
@@ -102,6 +102,8 @@ type Config struct {
 	Converged func() bool
 	// Functions is nil if another package manager runs Functions. Their webhooks are then disabled.
 	Functions FunctionChecker
+	// Providers is nil if another package manager runs Providers. Their webhook is then disabled.
+	Providers *consent.Providers
 	// Operations enables the validation of Operations, CronOperations and WatchOperations.
 	Operations bool
 }
@@ -111,7 +113,7 @@ func (c *Config) validate() error {
 		"clients":              c.Client != nil && c.Live != nil && c.Discovery != nil,
 		"dynamic clients":      c.Metadata != nil && c.Dynamic != nil,
 		"configuration caches": (c.Caches[ValidationName] != nil || c.Shard != shard.Default) && c.Caches[DeletionName] != nil,
-		"an engine":            c.Engine != nil && c.XRs != nil && c.Kinds != nil && c.Consent != nil,
+		"an engine":            c.Engine != nil && c.XRs != nil && c.Consent != nil,
 		"a cache sync check":   c.IsSynced != nil,
 		"a convergence check":  c.Converged != nil,
 		"a shard":              c.Shard != "" && c.Topology != nil,
@@ -159,7 +161,7 @@ func Setup(mgr ctrl.Manager, c Config) error {
 		validated = c.register(s, isVisible, username)
 	}
 	reconciler := &configurator{
-		client: c.Client, caches: c.Caches, engine: c.Engine, certificates: certs, validated: validated,
+		client: c.Client, caches: c.Caches, engine: c.Engine, certificates: certs, validated: validated, checksProviders: c.Providers != nil,
 		endpoint: endpoint{namespace: c.Namespace, url: c.URL, shard: c.Shard}, group: c.Group, topology: c.Topology, username: username,
 	}
 	if err := errors.Join(mgr.Add(s), mgr.AddReadyzCheck("webhooks", s.ready), reconciler.setUp(mgr)); err != nil {
@@ -175,7 +177,7 @@ func (c *Config) registerDeletions(s *server, isVisible visibility, username con
 	deletion := withShardName(c.Shard, &deletionHandler{engine: c.Engine, denial: c.Consent.Denial, isVisible: isVisible, operator: username, converged: c.Converged})
 	s.Register(deletionPath, &admission.Webhook{Handler: newFailOpenHandler(deletion, func() bool { return true }, allowSilently)})
 	impact := withShardName(c.Shard, &impactHandler{
-		client: c.Client, live: c.Live, mapper: c.Client.RESTMapper(), xrs: c.XRs, kinds: c.Kinds, isDefaultShard: c.Shard == shard.Default,
+		client: c.Client, live: c.Live, xrs: c.XRs, isDefaultShard: c.Shard == shard.Default,
 	})
 	s.Register(impactPath, &admission.Webhook{Handler: newFailOpenHandler(impact, c.IsSynced, allowSilently)})
 }
@@ -216,6 +218,9 @@ func (c *Config) register(s *server, isVisible visibility, username consent.User
 	teardown := &teardownHandler{xrds: c.Client, client: c.Dynamic}
 	s.Register(teardownPath, &admission.Webhook{Handler: teardown})
 	s.Register(finalizerPath, &admission.Webhook{Handler: admission.HandlerFunc(keepFinalizer)})
+	if c.Providers != nil {
+		s.Register(providerPath, &admission.Webhook{Handler: providerHandler(c.Providers)})
+	}
 	if c.Usages != nil {
 		usages := &usageHandler{usages: c.Usages, client: c.Metadata, isSynced: c.IsSynced, isVisible: isVisible, operator: username, teardown: teardown}
 		s.Register(usagePath, &admission.Webhook{Handler: usages})

@@ -26,6 +26,7 @@ import (
 
 	extv1alpha1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1alpha1"
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
+	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/kube/adopt"
 	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
@@ -49,6 +50,7 @@ func renderCRD(mrd *extv1alpha1.ManagedResourceDefinition) (*extv1.CustomResourc
 	if slices.ContainsFunc(mrd.OwnerReferences, func(o metav1.OwnerReference) bool { return o.Kind == pkgv1.KindProvider }) {
 		crd.Labels, crd.Annotations = mrd.Labels, maps.Clone(mrd.Annotations)
 		delete(crd.Annotations, corev1.LastAppliedConfigAnnotation)
+		delete(crd.Annotations, v1alpha1.AnnotationAllowDeletion) // it confirms only the MRD's deletion
 	}
 	spec, err := json.Marshal(mrd.Spec)
 	if err == nil {

@@ -30,7 +30,8 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
 )
 
-// A Checker applies the rule to stored objects. All fields are required. It is safe for concurrent use.
+// A Checker applies the rule to stored objects. All fields except Providers are required. It is safe
+// for concurrent use.
 type Checker struct {
 	// Cache reads XRDs and ProtectionPolicies.
 	Cache client.Reader
@@ -40,6 +41,8 @@ type Checker struct {
 	// ObjectsIn returns the XRs and claims in a namespace, and the objects in it that XRs outside it compose.
 	// It returns an error if there may be more.
 	ObjectsIn func(ctx context.Context, namespace string) ([]*unstructured.Unstructured, error)
+	// Providers is nil if the deletions of Providers, their revisions and MRDs are not checked.
+	Providers *Providers
 }
 
 // maxNamedObjects limits the objects that the denial of a namespace's deletion names.
@@ -90,6 +93,9 @@ func (k *check) denial(ctx context.Context, obj *unstructured.Unstructured, poli
 		return k.namespaceDenial(ctx, obj)
 	case crdKind:
 		return crdDenial(obj), nil
+	}
+	if k.Providers != nil {
+		return k.Providers.Denial(ctx, obj, policy), nil
 	}
 	return "", nil
 }

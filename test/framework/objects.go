@@ -18,6 +18,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	extv1alpha1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1alpha1"
+	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 )
 
@@ -50,6 +52,10 @@ func (env *Env) ConfirmDeletion(obj client.Object) {
 // DeleteConfirmed sends a delete request, and repeats it with a confirmation if admission asks for one.
 func (env *Env) DeleteConfirmed(obj client.Object, options ...client.DeleteOption) error {
 	env.T.Helper()
+	// Admission would list the managed resources, to which the operator may have no access yet.
+	if gvk, _ := env.Client.GroupVersionKindFor(obj); gvk.Kind == pkgv1.KindProvider || gvk.Kind == extv1alpha1.ManagedResourceDefinitionKind {
+		env.ConfirmDeletion(obj)
+	}
 	err := env.Client.Delete(CleanupContext(env.T), obj, options...)
 	if err == nil || !strings.Contains(err.Error(), v1alpha1.AnnotationAllowDeletion+"=true") {
 		return err

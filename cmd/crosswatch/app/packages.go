@@ -21,6 +21,7 @@ import (
 	pkgmanager "github.com/crosswatch-io/crosswatch/controllers/pkg/manager"
 	"github.com/crosswatch-io/crosswatch/controllers/pkg/resolver"
 	pkgrevision "github.com/crosswatch-io/crosswatch/controllers/pkg/revision"
+	"github.com/crosswatch-io/crosswatch/internal/consent"
 	"github.com/crosswatch-io/crosswatch/internal/xpkg"
 	pkglock "github.com/crosswatch-io/crosswatch/internal/xpkg/lock"
 )
@@ -74,6 +75,15 @@ func packageKinds() []client.Object {
 		&pkgv1beta1.Lock{}, &pkgv1beta1.ImageConfig{}, &pkgv1beta1.DeploymentRuntimeConfig{},
 		&extv1alpha1.ManagedResourceDefinition{}, &extv1alpha1.ManagedResourceActivationPolicy{},
 	}
+}
+
+// providerCheck returns the check for deletions of Providers, or nil if the cluster has another
+// package manager.
+func (op *operator) providerCheck() *consent.Providers {
+	if op.options.PackageManager == PackageManagerExternal {
+		return nil
+	}
+	return &consent.Providers{Cache: op.mgr.GetClient(), Live: op.mgr.GetAPIReader(), Metadata: op.clients.metadata}
 }
 
 // setUpPackages adds the package manager, unless the cluster has another one.

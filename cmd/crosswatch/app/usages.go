@@ -29,7 +29,7 @@ func (op *operator) setUpUsages(ctx context.Context) error {
 	}
 	op.usages = index
 	checker := op.newChecker()
-	checker.ObjectsIn = op.allObjectsIn
+	checker.ObjectsIn, checker.Providers = op.allObjectsIn, op.providerCheck()
 	return usage.Setup(op.mgr, usage.Config{
 		Engine:         op.engine,
 		Index:          index,

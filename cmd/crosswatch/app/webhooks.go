@@ -8,7 +8,6 @@ import (
 
 	admissionv1 "k8s.io/api/admissionregistration/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	pkgruntime "github.com/crosswatch-io/crosswatch/controllers/pkg/runtime"
 	"github.com/crosswatch-io/crosswatch/internal/consent"
@@ -57,11 +56,11 @@ func (op *operator) setUpWebhooks(ctx context.Context) error {
 		IsSynced:  op.readiness.IsSynced,
 		Converged: op.convergence.IsConverged,
 		Functions: checker,
+		Providers: op.providerCheck(),
 		Usages:    usages,
 		Metadata:  op.clients.metadata,
 		Dynamic:   op.clients.dynamic,
 		XRs:       op.cachedXRs,
-		Kinds:     op.referencedKinds,
 		Consent:   op.newChecker(),
 
 		ClientAuth: o.WebhookClientAuth,
@@ -72,13 +71,6 @@ func (op *operator) setUpWebhooks(ctx context.Context) error {
 func (op *operator) cachedXRs(xrd string) []*unstructured.Unstructured {
 	if c, ok := op.engine.Controller(engine.CompositeID(xrd)); ok {
 		return store.Summaries(c.XRs())
-	}
-	return nil
-}
-
-func (op *operator) referencedKinds(xrd string) []schema.GroupVersionKind {
-	if c, ok := op.engine.Controller(engine.CompositeID(xrd)); ok {
-		return c.Tracker().GVKs()
 	}
 	return nil
 }

@@ -19,7 +19,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/fields"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/client-go/discovery"
 	"k8s.io/client-go/util/workqueue"
 	"k8s.io/utils/clock"
@@ -137,7 +136,6 @@ func startWebhooks(t *testing.T, trackers *dependency.Registry) *operator {
 		Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Caches: caches, Discovery: disco, Engine: reconciledEngine{e},
 		Group: v1.DefaultGroup, IsSynced: func() bool { return true }, Converged: func() bool { return true },
 		Metadata: clients.Metadata, Dynamic: clients.Dynamic, XRs: func(string) []*unstructured.Unstructured { return nil },
-		Kinds: func(string) []schema.GroupVersionKind { return nil },
 	}))
 	framework.Must(t, mgr.Add(manager.RunnableFunc(e.Run)))
 	done := make(chan error, 1)

@@ -1,0 +1,58 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package webhooks
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"time"
+
+	admissionv1 "k8s.io/api/admissionregistration/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
+	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
+
+	extv1alpha1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1alpha1"
+	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
+	"github.com/crosswatch-io/crosswatch/internal/consent"
+)
+
+const providerPath = "/providers"
+
+// providerTimeout leaves time to respond with a remedy after a list has timed out.
+const providerTimeout = consent.ProviderTimeout + 2*time.Second
+
+// providerWebhook matches deletions of the objects that own the CRDs of managed resources, and fails
+// closed. The requests that its match conditions exclude also succeed while the operator is down.
+func providerWebhook(e endpoint, operator string) admissionv1.ValidatingWebhook {
+	w := newWebhook("providers", providerTimeout, e.clientConfig(validationService, providerPath))
+	w.FailurePolicy = ptr.To(admissionv1.Fail)
+	w.Rules = []admissionv1.RuleWithOperations{
+		deleteRule(extv1alpha1.GroupVersion.Group, "managedresourcedefinitions"),
+		deleteRule(pkgv1.GroupVersion.Group, "providerrevisions", "providers"),
+	}
+	w.MatchConditions = []admissionv1.MatchCondition{
+		{Name: "not-confirmed", Expression: consent.NotConfirmed},
+		{Name: "not-a-cascade", Expression: consent.NotACascade(operator)},
+		{Name: "not-orphaning", Expression: "!" + consent.IsOrphaning},
+	}
+	return w
+}
+
+// providerHandler denies the deletion of a Provider, a revision or an MRD that has managed resources.
+func providerHandler(providers *consent.Providers) admission.HandlerFunc {
+	return func(ctx context.Context, req admission.Request) admission.Response {
+		obj := &metav1.PartialObjectMetadata{}
+		if err := json.Unmarshal(req.OldObject.Raw, obj); err != nil {
+			return admission.Errored(http.StatusBadRequest, fmt.Errorf("cannot decode the object being deleted: %w", err))
+		}
+		// The match conditions exclude the only propagation policy that changes the decision.
+		if denial := providers.Denial(ctx, obj, metav1.DeletePropagationBackground); denial != "" {
+			return deny(http.StatusForbidden, metav1.StatusReasonForbidden, denial)
+		}
+		return admission.Allowed("")
+	}
+}
