@@ -66,7 +66,7 @@ func TestActiveMRDMaintainsItsCRD(t *testing.T) {
 	framework.Update(env, mrd, func(d *extv1alpha1.ManagedResourceDefinition) { d.Annotations = nil })
 	want.Spec.Conversion = &extv1.CustomResourceConversion{Strategy: extv1.NoneConverter}
 	env.Eventually("the webhook to be removed", matches)
-	env.Must(env.Client.Delete(t.Context(), crd))
+	env.Must(env.DeleteConfirmed(crd))
 	env.Eventually("the CRD to be created again", matches)
 
 	framework.Update(env, mrd, func(d *extv1alpha1.ManagedResourceDefinition) { d.Spec.PreserveUnknownFields = true })

@@ -16,7 +16,6 @@ import (
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -56,20 +55,6 @@ func withPackageManager(o *app.Options, _ *rest.Config) {
 func startOperator(env *framework.Env, options ...framework.OperatorOption) *framework.Operator {
 	env.T.Helper()
 	return env.StartOperator(append([]framework.OperatorOption{withPackageManager}, options...)...)
-}
-
-// webhookConfiguration returns a webhook configuration that matches no request.
-func webhookConfiguration(p *pkgtest.Publisher, name string) *unstructured.Unstructured {
-	return p.Decode(`
-apiVersion: admissionregistration.k8s.io/v1
-kind: ValidatingWebhookConfiguration
-metadata: {name: %s}
-webhooks:
-- name: validate.example.org
-  sideEffects: None
-  admissionReviewVersions: [v1]
-  clientConfig: {service: {name: webhook-service, namespace: system, path: /validate}}
-`, name)
 }
 
 // waitEarlierTestsCleanedUp waits until deleted packages have no revisions left. Removing their

@@ -88,7 +88,7 @@ func TestRegistryOutageLeavesPackagesHealthy(t *testing.T) {
 	converted.Spec.Conversion = &extv1.CustomResourceConversion{
 		Strategy: extv1.WebhookConverter, Webhook: &extv1.WebhookConversion{ConversionReviewVersions: []string{"v1"}},
 	}
-	provider := p.Install(pkgv1.Providers, "provider:v1", converted, webhookConfiguration(p, "packaged"))
+	provider := p.Install(pkgv1.Providers, "provider:v1", converted, p.WebhookConfiguration("packaged"))
 	packages := []pkgv1.Package{
 		provider, p.Install(pkgv1.Functions, "function:v1"),
 		p.Install(pkgv1.Configurations, "platform:v1", p.XRD(), p.Composition("app", p.Namespace)),
@@ -166,7 +166,7 @@ func TestTwentyPackagesAreSilentAtRest(t *testing.T) {
 	for i := range 20 {
 		name, kind := fmt.Sprintf("p%d", i), pkgv1.PackageKinds()[i%3]
 		objects := map[*pkgv1.PackageKind][]any{
-			pkgv1.Providers: {p.CRD("Kind" + name), webhookConfiguration(p, name)}, pkgv1.Configurations: {p.Composition(name, "one")},
+			pkgv1.Providers: {p.CRD("Kind" + name), p.WebhookConfiguration(name)}, pkgv1.Configurations: {p.Composition(name, "one")},
 		}
 		packages = append(packages, p.Install(kind, name+":v1", objects[kind]...))
 	}

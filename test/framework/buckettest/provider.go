@@ -68,7 +68,7 @@ func Start(env *framework.Env) *Provider {
 		cancel()
 		p.queue.ShutDown()
 		running.Wait()
-		p.removeAll()
+		p.Abandon(p.List()...)
 	})
 	for _, kind := range kinds {
 		informer := p.informer(kind)
@@ -104,8 +104,14 @@ func (p *Provider) Object(kind schema.GroupVersionKind, name, externalName strin
 // that. Call it before asserting that the provider left a bucket alone.
 func (p *Provider) Poll() {
 	p.env.T.Helper()
+	p.Reconcile(p.List()...)
+}
+
+// Reconcile is like Poll, for the given managed resources. They can have a kind that the test defines,
+// which the provider does not watch.
+func (p *Provider) Reconcile(objects ...*unstructured.Unstructured) {
 	var done sync.WaitGroup
-	for _, obj := range p.List() {
+	for _, obj := range objects {
 		done.Add(1)
 		p.queue.Add(request{kind: obj.GroupVersionKind(), key: client.ObjectKeyFromObject(obj), done: &done})
 	}
@@ -183,8 +189,9 @@ func (p *Provider) work(ctx context.Context) {
 	}
 }
 
-func (p *Provider) removeAll() {
-	ctx, all := framework.CleanupContext(p.env.T), p.List()
+// Abandon deletes the managed resources, if they exist, without finalizing them.
+func (p *Provider) Abandon(all ...*unstructured.Unstructured) {
+	ctx := framework.CleanupContext(p.env.T)
 	p.env.Concurrently(len(all), func(i int) error {
 		err := p.env.Client.Patch(ctx, all[i], client.RawPatch(types.MergePatchType, []byte(`{"metadata":{"finalizers":null}}`)))
 		if err == nil {

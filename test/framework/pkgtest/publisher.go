@@ -93,6 +93,20 @@ spec:
 `, name, p.Group, functionName)
 }
 
+// WebhookConfiguration returns a webhook configuration that matches no request.
+func (p *Publisher) WebhookConfiguration(name string) *unstructured.Unstructured {
+	return p.Decode(`
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingWebhookConfiguration
+metadata: {name: %s}
+webhooks:
+- name: validate.example.org
+  sideEffects: None
+  admissionReviewVersions: [v1]
+  clientConfig: {service: {name: webhook-service, namespace: system, path: /validate}}
+`, name)
+}
+
 // CreateResource creates an object of a provider's kind, as soon as the kind is served.
 func (p *Publisher) CreateResource(kind string) *unstructured.Unstructured {
 	p.T.Helper()
