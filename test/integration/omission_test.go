@@ -127,7 +127,7 @@ func TestDeletingAnXRRemovesItsPausedTwins(t *testing.T) {
 		env.waitHealthy(x)
 		env.expectData("db", "inner")
 
-		env.Must(env.Client.Delete(t.Context(), x, client.PropagationPolicy(policy)))
+		env.Must(env.DeleteConfirmed(x, client.PropagationPolicy(policy)))
 		env.Eventually("the XR to be deleted", env.Gone(x))
 		env.Eventually("its resources to be deleted", func() (bool, string) {
 			left := env.provider.List()

@@ -156,7 +156,7 @@ func TestTraceMarksProtectedAndHeldResources(t *testing.T) {
 	env.run("trace app/shop -o json", 0, `"protected": true`, `"held": {`)
 }
 
-func TestDeletionWarnsOfProtectedResources(t *testing.T) {
+func TestDenialNamesOnlyTheDataThatADeletionDestroys(t *testing.T) {
 	env := newPruneEnv(t)
 	env.CreateXR(framework.TeamKind, "team", map[string]any{"resources": map[string]any{
 		"child": env.nested(framework.AppKind, "child", env.bucket("db", nil)), "cache": env.provider.Manifest(buckettest.CacheKind, "cache", "cache", nil),
@@ -169,20 +169,19 @@ func TestDeletionWarnsOfProtectedResources(t *testing.T) {
 	forged.Object["spec"] = env.ParseYAML("crossplane: {resourceRefs: [{apiVersion: %s, kind: Bucket, name: db}]}", buckettest.BucketKind.GroupVersion())
 	env.Create(forged)
 
-	destroys := "destroys 1 protected resource: Bucket " + env.Namespace + `/db (resource "data")`
+	destroys := "would destroy protected data: Bucket/db. "
 	for _, tc := range []struct{ args, want string }{
 		{"team/team", destroys},
-		{"team/team", "orphans 1 protected resource: Bucket " + env.Namespace + "/logs"},
 		{"team/team --cascade=orphan", destroys},
-		{"team/team " + env.tenant(), `destroys 1 protected resource: Bucket (resource "data")`},
+		{"team/team " + env.tenant(), destroys},
 		{"app/child", destroys},
 		{"app/child --cascade=orphan", ""},
 		{"app/forged", ""},
 	} {
 		args := strings.Fields("delete --dry-run=server -n " + env.Namespace + " " + strings.Replace(tc.args, "/", "."+framework.Group+"/", 1))
-		env.Eventually(fmt.Sprintf("the warning %q for %s", tc.want, tc.args), func() (bool, string) {
+		env.Eventually(fmt.Sprintf("the denial %q for %s", tc.want, tc.args), func() (bool, string) {
 			out, err := env.Cluster.Plane.KubectlCombinedOutput(t.Context(), args...)
-			return err == nil && strings.Contains(out, tc.want) && strings.Contains(out, "protected") == (tc.want != ""), out
+			return (err == nil) == (tc.want == "") && strings.Contains(out, tc.want), out
 		})
 	}
 }

@@ -173,7 +173,7 @@ func TestGuardsFollowThePolicy(t *testing.T) {
 	copied.SetOwnerReferences(f.Get(held).GetOwnerReferences())
 	f.Create(copied)
 	f.Patch(app, `metadata: {annotations: {crossplane.io/paused: "true"}}`)
-	f.Must(f.Client.Delete(t.Context(), app, inForeground))
+	f.Must(f.DeleteConfirmed(app, inForeground))
 	f.WaitDeleted(copied)
 	f.assertGuarded(held, current)
 	f.Patch(app, "{metadata: {annotations: {crossplane.io/paused: null}}, spec: {resources: null}}")
