@@ -57,7 +57,7 @@ func (env *Env) DeleteConfirmed(obj client.Object, options ...client.DeleteOptio
 		env.ConfirmDeletion(obj)
 	}
 	err := env.Client.Delete(CleanupContext(env.T), obj, options...)
-	if err == nil || !strings.Contains(err.Error(), v1alpha1.AnnotationAllowDeletion+"=true") {
+	if !NeedsConfirmation(err) {
 		return err
 	}
 	env.ConfirmDeletion(obj)

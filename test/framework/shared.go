@@ -121,10 +121,19 @@ func (s *SharedOperator) start(ctx context.Context, c *Cluster) (err error) {
 }
 
 // Restart stops the operator and starts a new one. No parallel test may be running.
-func (s *SharedOperator) Restart() {
+func (s *SharedOperator) Restart() { s.RestartAfter(func() {}) }
+
+// RestartAfter is like Restart, and calls during while no operator runs.
+func (s *SharedOperator) RestartAfter(during func()) {
 	if s.running != nil {
 		s.running.Stop()
 	}
+	// Later tests need the operator, even if during stops this one.
+	defer s.run()
+	during()
+}
+
+func (s *SharedOperator) run() {
 	s.running = RunOperator(s.Proxy.Config(), s.options, func(format string, args ...any) { panic(fmt.Sprintf(format, args...)) })
 }
 

@@ -1,0 +1,54 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package framework
+
+import (
+	"fmt"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
+)
+
+// NamespaceObject returns the test's namespace with only its name.
+func (env *Env) NamespaceObject() *corev1.Namespace {
+	return &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: env.Namespace}}
+}
+
+// NeedsConfirmation reports whether err is the denial of a deletion that lacks a confirmation.
+func NeedsConfirmation(err error) bool {
+	return err != nil && strings.Contains(err.Error(), v1alpha1.AnnotationAllowDeletion+"=true")
+}
+
+// WaitDeletionDenied waits until a dry run of the deletion needs a confirmation, and returns the message.
+func (env *Env) WaitDeletionDenied(obj client.Object, options ...client.DeleteOption) (message string) {
+	env.T.Helper()
+	env.Eventually("the deletion of "+obj.GetName()+" to be denied", func() (bool, string) {
+		err := env.Client.Delete(env.T.Context(), obj, append(options, client.DryRunAll)...)
+		message = fmt.Sprint(err)
+		return NeedsConfirmation(err), "the error " + message
+	})
+	return message
+}
+
+// WaitDeletionAllowed waits until a dry run of the deletion succeeds.
+func (env *Env) WaitDeletionAllowed(obj client.Object, options ...client.DeleteOption) {
+	env.T.Helper()
+	env.Eventually("the deletion of "+obj.GetName()+" to be allowed", Succeeds(func() error {
+		return env.Client.Delete(env.T.Context(), obj, append(options, client.DryRunAll)...)
+	}))
+}
+
+// ExpectDeletionDenied calls WaitDeletionDenied, and then sends the deletion, which must be denied too.
+func (env *Env) ExpectDeletionDenied(obj client.Object, options ...client.DeleteOption) (message string) {
+	env.T.Helper()
+	message = env.WaitDeletionDenied(obj, options...)
+	if err := env.Client.Delete(env.T.Context(), obj, options...); !NeedsConfirmation(err) {
+		env.T.Fatalf("deleting %s: got the error %v, want a denial", obj.GetName(), err)
+	}
+	return message
+}
