@@ -1,0 +1,316 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+//go:build integration
+
+package integration
+
+import (
+	"testing"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
+	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/buckettest"
+	"github.com/crosswatch-io/crosswatch/test/framework/claimtest"
+	"github.com/crosswatch-io/crosswatch/test/framework/pkgtest"
+)
+
+const (
+	inBackground = client.PropagationPolicy(metav1.DeletePropagationBackground)
+	withOrphans  = client.PropagationPolicy(metav1.DeletePropagationOrphan)
+
+	// gitOpsUser is the identity with which Argo CD manages a remote cluster.
+	gitOpsUser = "system:serviceaccount:kube-system:argocd-manager"
+)
+
+func TestUnconfirmedDeletionOfAnXROrClaimIsDenied(t *testing.T) {
+	t.Parallel()
+	for name, kind := range rootKinds {
+		t.Run(name, func(t *testing.T) {
+			env := newConsentEnv(t, kind)
+			x := env.startWithLogins(env.stack(), "reader")
+			db := env.managed("db")
+			env.expectMentions(env.ExpectDeletionDenied(x), "Bucket/"+db.GetName(), "prune --orphan", "/root", "-n "+env.Namespace)
+			env.ExpectDeletionDenied(x, inForeground)
+			env.ExpectDeletionDenied(env.xrOf(x))
+			env.expectCollectionDenied(x)
+			env.expectMentions(env.ExpectDeletionDenied(env.NamespaceObject()), "root")
+
+			t.Log("A ServiceAccount in kube-system is not a cascade.")
+			gitOps := env.as(gitOpsUser, "system:masters")
+			gitOps.ExpectDeletionDenied(x, inForeground)
+			gitOps.ExpectDeletionDenied(db, inForeground)
+			gitOps.ExpectDeletionDenied(env.NamespaceObject(), inForeground)
+
+			t.Log(`Only "true" confirms, and only on the target.`)
+			env.annotate(x, v1alpha1.AnnotationAllowDeletion, "false")
+			env.ConfirmDeletion(db)
+			env.Settle()
+			env.ExpectDeletionDenied(x)
+
+			t.Log("A claim deletes its XR with every propagation policy.")
+			if kind == framework.XTeamKind {
+				env.ExpectDeletionDenied(x, withOrphans)
+			} else {
+				env.Must(env.Client.Delete(t.Context(), x, withOrphans))
+				env.Eventually("the XR to be deleted", env.Gone(x))
+			}
+			env.expectIntact(db)
+			env.expectAccess("reader")
+		})
+	}
+}
+
+func TestNestedAndHeldDataDenyADeletion(t *testing.T) {
+	env := newConsentEnv(t, framework.AppKind)
+	claims := env.forClaims()
+	claim := claims.composite("claim", claims.stack())
+	claim.SetKind(framework.TeamKind.Kind)
+	child := env.composite("child", map[string]any{"claim": claim.Object, "inner": env.database("inner")})
+	x := env.startWithLogins(map[string]any{"child": child.Object}, "reader")
+	env.provider.Write("inner", "rows of inner")
+	for o, count := range map[*unstructured.Unstructured]int{x: 2, child: 2, claim: 1} {
+		env.waitProtected(o, count)
+	}
+	env.expectMentions(env.ExpectDeletionDenied(x), env.managed("db").GetName(), env.managed("inner").GetName())
+
+	t.Log("A confirmation below does not count for the parent or its namespace.")
+	env.ConfirmDeletion(child)
+	env.WaitDeletionAllowed(child)
+	env.Settle()
+	env.waitProtected(x, 2)
+	env.ExpectDeletionDenied(env.NamespaceObject())
+
+	t.Log("The XR holds a resource, and then a nested XR.")
+	for _, omitted := range []string{"inner", "child"} {
+		env.omit(omitted)
+		env.Eventually("a hold of "+omitted, func() (bool, string) {
+			hold := env.WaitHold(x)
+			return (hold.XR.Name == x.GetName()) == (omitted == "child"), hold.XR.Name + " has the hold"
+		})
+		env.Settle()
+		env.waitProtected(x, 2)
+		env.ExpectDeletionDenied(env.managed("inner"))
+	}
+	env.expectData("db", "inner")
+	env.expectAccess("reader")
+
+	t.Log("The namespace needs only the confirmation of its root XR.")
+	env.ConfirmDeletion(x)
+	env.WaitDeletionAllowed(env.NamespaceObject())
+}
+
+func TestProtectedDataIsCountedInEveryState(t *testing.T) {
+	t.Parallel()
+	paused := func(env consentEnv, x *unstructured.Unstructured) { env.pause(x) }
+	pausedWithXR := func(env consentEnv, x *unstructured.Unstructured) { env.pause(env.xrOf(x)); env.pause(x) }
+	fatal := func(env consentEnv, x *unstructured.Unstructured) {
+		env.MergePatch(x, `{"spec":{"fatal":true}}`)
+		env.WaitSyncError(x, "the template is broken")
+	}
+	withoutComposition := func(env consentEnv, x *unstructured.Unstructured) {
+		env.Delete(env.composition)
+		env.WaitSyncError(x, env.composition.Name)
+	}
+	for name, tc := range map[string]struct {
+		root  string
+		enter func(consentEnv, *unstructured.Unstructured)
+	}{
+		"HealthyXR":           {"XR", func(consentEnv, *unstructured.Unstructured) {}},
+		"PausedXR":            {"XR", paused},
+		"FatalResult":         {"XR", fatal},
+		"MissingComposition":  {"XR", withoutComposition},
+		"PausedClaim":         {"Claim", paused},
+		"PausedClaimAndItsXR": {"Claim", pausedWithXR},
+	} {
+		t.Run(name, func(t *testing.T) {
+			env := newConsentEnv(t, rootKinds[tc.root])
+			x := env.startWithLogins(env.stack(), "reader")
+			db := env.managed("db")
+			tc.enter(env, x)
+			env.waitProtected(x, 1)
+
+			t.Log("The count follows a ProtectionPolicy.")
+			all := []v1alpha1.ProtectionRule{{Namespaces: []string{env.Namespace}}}
+			policy := env.addPolicy(v1alpha1.ProtectionPolicySpec{Exempt: all})
+			env.waitProtected(x, 0)
+			framework.Update(env.Env, policy, func(p *v1alpha1.ProtectionPolicy) { p.Spec = v1alpha1.ProtectionPolicySpec{Protect: all} })
+			env.waitProtected(x, 2)
+			env.Delete(policy)
+			env.waitProtected(x, 1)
+
+			t.Log("The count follows the policies of the managed resource.")
+			env.MergePatch(db, `{"spec":{"managementPolicies":["Observe"]}}`)
+			env.waitProtected(x, 0)
+			env.MergePatch(db, `{"spec":{"managementPolicies":["*"]}}`)
+			env.waitProtected(x, 1)
+
+			env.provider.Poll()
+			if got := env.RequestsDuring(func() { env.annotate(db, "marker", "1") }); len(got) > 0 {
+				t.Errorf("a change that keeps the count caused the requests %q", got)
+			}
+			env.expectAccess("reader")
+		})
+	}
+}
+
+func TestClaimThatOrphansItsDataNeedsNoConfirmation(t *testing.T) {
+	env := newConsentEnv(t, framework.XTeamKind)
+	withPolicy := func(policy string) map[string]any {
+		return map[string]any{"db": env.provider.Manifest(buckettest.ClusterBucketKind, "", "db", map[string]any{"deletionPolicy": policy})}
+	}
+	claim := env.start(withPolicy("Delete"), "db")
+	db := env.managed("db")
+	env.waitProtected(claim, 1)
+	env.desire(claim, withPolicy("Orphan"))
+	env.waitProtected(claim, 0)
+	env.WaitDeletionAllowed(db)
+	env.Must(env.Client.Delete(t.Context(), claim))
+	env.Eventually("the managed resource to be deleted", env.Gone(db))
+	env.expectData("db")
+}
+
+func TestUnconfirmedDeletionOfAComposedResourceIsDenied(t *testing.T) {
+	env := newConsentEnv(t, framework.AppKind)
+	resources := env.stack()
+	resources["cache"] = env.cache("cache")
+	x := env.startWithLogins(resources, "reader")
+	env.provider.Write("cache", "rows of cache")
+	db, cache := env.managed("db"), env.managed("cache")
+	env.expectMentions(env.ExpectDeletionDenied(db), db.GetName())
+	env.WaitDeletionAllowed(cache)
+
+	t.Log("A managed resource does not orphan because of the propagation policy, and its XR cannot confirm for it.")
+	env.ExpectDeletionDenied(db, withOrphans)
+	env.ConfirmDeletion(x)
+	env.Settle()
+	env.ExpectDeletionDenied(db)
+	env.expectCollectionDenied(db)
+
+	t.Log("An unprotected resource shares its external resource with its successor.")
+	resources["renamed"] = resources["cache"]
+	delete(resources, "cache")
+	env.desire(x, resources)
+	env.waitHeld(x, "cache Shared Orphans")
+	env.expectMentions(env.ExpectDeletionDenied(cache), "--orphan")
+	env.expectData("db", "cache")
+	env.expectAccess("reader")
+
+	t.Log("After a confirmed deletion, the XR recreates the resource without the data or the confirmation.")
+	env.ConfirmDeletion(db)
+	env.Must(env.Client.Delete(t.Context(), db))
+	env.Eventually("an empty bucket", func() (bool, string) {
+		return env.provider.Read("db") == "" && env.provider.Exists("db"), env.provider.Read("db")
+	})
+	env.ExpectDeletionDenied(env.managed("db"))
+}
+
+func TestResourceOfAClusterScopedXRDeniesTheDeletionOfItsNamespace(t *testing.T) {
+	env := newConsentEnv(t, framework.ClusterAppKind)
+	x := env.composite(env.Namespace, env.resources("db"))
+	x.SetNamespace("")
+	env.Create(x)
+	env.provider.Write("db", "rows of db")
+	db := env.managed("db")
+	env.expectMentions(env.ExpectDeletionDenied(env.NamespaceObject()), db.GetName())
+	env.ExpectDeletionDenied(x)
+	env.expectData("db")
+
+	env.ConfirmDeletion(db)
+	env.WaitDeletionAllowed(env.NamespaceObject())
+}
+
+func TestUnconfirmedDeletionOfACRDIsDenied(t *testing.T) {
+	t.Parallel()
+	t.Run("XRD", func(t *testing.T) {
+		env := framework.Parallel(t)
+		provider, xrd := buckettest.Start(env), claimtest.XRD(env.Namespace+".example.org", "Store")
+		env.ServeFunction("omit", omittingFunction)
+		claims := &claimtest.Env{Env: env, Function: env.FunctionName("omit")}
+		claim := claims.Offer(xrd)
+		env.SetSpecFields(claim, map[string]any{"resources": map[string]any{"db": provider.Manifest(buckettest.BucketKind, "", "db", nil)}})
+		provider.Write("db", "rows")
+		env.ExpectDeletionDenied(claim)
+		for _, plural := range []string{"stores", "xstores"} {
+			crd := claimtest.CRD(xrd, plural)
+			env.ExpectDeletionDenied(crd)
+			env.ExpectDeletionDenied(crd, withOrphans)
+			env.ConfirmDeletion(crd)
+			env.WaitDeletionAllowed(crd)
+		}
+		env.Settle()
+		provider.Poll()
+		if got := provider.Read("db"); got != "rows" {
+			t.Errorf("the bucket has the data %q", got)
+		}
+	})
+	t.Run("Provider", func(t *testing.T) {
+		p := pkgtest.NewPublisher(framework.Parallel(t))
+		managed := p.CRD("Bucket")
+		managed.Spec.Names.Categories = []string{"managed"}
+		// Only the CRD of a managed resource has an MRD.
+		p.Install(pkgv1.Providers, "storage:v1", managed, p.CRD("ProviderConfig"))
+		for _, kind := range []string{"Bucket", "ProviderConfig"} {
+			o := p.CreateResource(kind)
+			p.ExpectDeletionDenied(p.CRD(kind))
+			if ok, observed := p.Intact(o, o.GetUID())(); !ok {
+				t.Error(observed)
+			}
+			p.ConfirmDeletion(p.CRD(kind))
+			p.Must(p.Client.Delete(t.Context(), p.CRD(kind)))
+			p.WaitDeleted(o)
+		}
+	})
+}
+
+func TestXRGoesWithItsOwner(t *testing.T) {
+	env := newConsentEnv(t, framework.AppKind)
+	x, owner := env.startWithLogins(env.stack(), "reader"), env.ConfigMap("owner", nil, nil)
+	env.Create(owner)
+	framework.Update(env.Env, x, func(x *unstructured.Unstructured) {
+		x.SetOwnerReferences([]metav1.OwnerReference{*metav1.NewControllerRef(owner, corev1.SchemeGroupVersion.WithKind("ConfigMap"))})
+	})
+
+	t.Log("A controller that deletes the XR itself is denied, even with the garbage collector's preconditions.")
+	env.ExpectDeletionDenied(x)
+	env.Settle()
+	live := env.Get(x)
+	env.ExpectDeletionDenied(x, inBackground, client.Preconditions{UID: new(live.GetUID()), ResourceVersion: new(live.GetResourceVersion())})
+	env.expectAccess("reader")
+
+	env.Must(env.Client.Delete(t.Context(), owner))
+	env.waitNothingLeft("db")
+}
+
+func TestExemptNamespaceNeedsNoConfirmation(t *testing.T) {
+	env := newConsentEnv(t, framework.XTeamKind)
+	env.addPolicy(v1alpha1.ProtectionPolicySpec{Exempt: []v1alpha1.ProtectionRule{{Namespaces: []string{env.Namespace + "*"}}}})
+	production := framework.New(t)
+	addClaim := func(in *framework.Env, name string) *unstructured.Unstructured {
+		claim := env.composite(name, map[string]any{name: env.provider.Manifest(buckettest.ClusterBucketKind, "", name, nil)})
+		claim.SetKind(framework.TeamKind.Kind)
+		claim.SetNamespace(in.Namespace)
+		in.Create(claim)
+		env.provider.Write(name, "rows of "+name)
+		return claim
+	}
+	kept, preview := addClaim(production, "kept"), addClaim(env.Env, "preview")
+	env.startWithLogins(env.stack(), "reader")
+	env.waitProtected(kept, 1)
+	env.waitProtected(preview, 0)
+	env.WaitDeletionAllowed(env.managed("preview"))
+
+	env.Must(env.Client.Delete(t.Context(), preview))
+	env.waitDestroyed("preview")
+	env.Must(env.Client.Delete(t.Context(), env.NamespaceObject()))
+	env.waitDestroyed("db")
+	env.expectData("kept")
+	production.Delete(kept)
+	env.waitNothingLeft()
+}
