@@ -258,12 +258,14 @@ func (m *model) createClaim() {
 // deleteClaim consents to the loss of all data, except that of the kept slots and what was orphaned
 // earlier.
 func (m *model) deleteClaim(kept ...*slot) {
-	for _, o := range m.seen.objects {
-		if s := m.slotOf(o); s != nil && !slices.Contains(kept, s) {
-			s.consent = xr.EffectDestroys
-		}
-	}
+	m.confirmIfProtected(m.root)
+	m.consentTo(m.seen.objects, kept...)
 	m.Must(m.Client.Delete(m.T.Context(), m.root))
+	m.awaitNoObjects()
+}
+
+func (m *model) awaitNoObjects() {
+	m.T.Helper()
 	m.await("the deletion of the claim's objects", func(s snapshot) string {
 		if len(s.objects) > 0 {
 			return "some remain"
@@ -288,5 +290,4 @@ func (m *model) finish() {
 		m.prune()
 		m.verify()
 	}
-	m.deleteClaim()
 }

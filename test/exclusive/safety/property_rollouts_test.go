@@ -278,6 +278,7 @@ func (f *fleet) tearDown() {
 		f.verify()
 	}
 	name := members[1+f.random.IntN(len(members)-1)]
+	f.ExpectDeletionDenied(f.Object(f.kind, name))
 	f.Delete(f.Object(f.kind, name))
 	for resource := range f.resources() {
 		if !strings.HasPrefix(resource, name+"-") {

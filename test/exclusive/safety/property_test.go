@@ -57,6 +57,7 @@ var operations = []operation{
 	{"prune with wrong and stale IDs", 3, (*model).hasHolds, (*model).pruneWrongly},
 	{"exempt", 2, nil, (*model).exempt},
 	{"delete the claim", 1, (*model).hasHolds, (*model).recreateClaim},
+	{"delete a composed resource", 4, nil, (*model).deleteComposed},
 
 	// These are undone within the step.
 	{"omit for a moment", 2, nil, (*model).flicker},
@@ -89,8 +90,10 @@ var openings = [defaultSeeds]operation{
 
 // TestDataIsLostOnlyWithConsent applies random sequences of operations, and checks that:
 //
-//   - Protected data is lost only after a prune that listed it as Destroys, an exemption, or the deletion
-//     of its XR. Other data is lost only while no pipeline desires it.
+//   - Protected data is lost only after a prune that listed it as Destroys, an exemption, or a confirmed
+//     deletion. Other data is lost only while no pipeline desires it, or if a user deletes it.
+//   - After each step, an unconfirmed deletion of a Bucket, an XR, a claim, the namespace or a CRD is
+//     denied if it would destroy protected data. A confirmed one finishes.
 //   - A resource that is omitted together with protected data is as safe as that data. After a revert or
 //     an import, each login reads the data with its old password.
 //   - A login that is removed alone is deleted, also from a numbered list, and during a hold.
@@ -136,10 +139,12 @@ func TestDataIsLostOnlyWithConsent(t *testing.T) {
 				t.Log(op.name)
 				op.run(m)
 				m.verify()
+				m.deleteUnconfirmed()
 				f.verify()
 			}
 			f.finish()
 			m.finish()
+			endings[seed%uint64(len(endings))](m)
 			revoked.finish(seed)
 		})
 	}
