@@ -233,13 +233,18 @@ func TestClaimsAtRestMakeNoRequests(t *testing.T) {
 	env := newEnv(t)
 	resyncOften := func(o *app.Options, _ *rest.Config) { o.SyncInterval = 2 * time.Second }
 	env.restartOperator(resyncOften, framework.ExactCounts)
+	env.ProtectComposition(databaseXRD().Name)
 	claims := make([]*unstructured.Unstructured, count)
 	env.Concurrently(count, func(i int) error {
 		claims[i] = env.Object(env.Kind, "db-"+strconv.Itoa(i))
 		claims[i].Object["spec"] = object{"size": "s", "tags": object{}, "writeConnectionSecretToRef": claimtest.Named(claims[i].GetName())}
+		if i%2 == 0 { // Half of the claims have protected data.
+			claims[i].Object["spec"].(object)["composeIn"] = env.Namespace
+		}
 		return env.Client.Create(t.Context(), claims[i])
 	})
 	env.WaitReady(claims...)
+	env.WaitDeletionDenied(claims[0])
 	reconciles := func(labels map[string]string) int {
 		return int(framework.Metric(t, "crosswatch_reconciles_total", labels))
 	}

@@ -84,7 +84,7 @@ func TestXRLifecycleRequestAndCallCounts(t *testing.T) {
 	reconcileTotal := func() float64 {
 		return framework.Metric(env.T, "crosswatch_reconciles_total", map[string]string{"result": "synced"})
 	}
-	status := []string{"patch samples/status"}
+	status, transition := []string{"patch samples/status"}, []string{"create events", "patch samples/status"}
 	for _, s := range []lifecycleStep{
 		{
 			// One call discovers the requirements, one receives them, and one observes the new
@@ -132,6 +132,17 @@ func TestXRLifecycleRequestAndCallCounts(t *testing.T) {
 				env.StartOperator(framework.ExactCounts)
 			},
 			calls: 2,
+		},
+		{
+			name: "XR paused", action: func() { env.MergePatch(xr, `{"metadata":{"annotations":{%q:"true"}}}`, v1.AnnotationPaused) },
+			requests: transition,
+		},
+		{name: "update of a paused XR", action: func() { env.MergePatch(xr, `{"metadata":{"labels":{"seen":"yes"}}}`) }},
+		{
+			name: "XR resumed", action: func() {
+				env.MergePatch(xr, `{"metadata":{"annotations":{%q:null},"labels":{"seen":null}}}`, v1.AnnotationPaused)
+			},
+			requests: transition, calls: 2,
 		},
 		{name: "XR deleted", action: func() { env.Delete(xr) }, requests: []string{"patch samples"}},
 	} {
