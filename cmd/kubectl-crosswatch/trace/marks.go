@@ -6,14 +6,17 @@ package trace
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/cli"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
@@ -50,6 +53,15 @@ func (b *builder) mark(ctx context.Context, parent *node, children []*node) {
 			n.Protected = b.rules.Classify(protect.Subject{Object: n.Object, XR: parent.Object, Composition: composition, ResourceName: name}) == protect.Protected
 		}
 	}
+}
+
+// denial needs only the object's status, so it is also correct for a tenant.
+func (n *node) denial() string {
+	data := protect.DeniedData(n.Object, metav1.DeletePropagationBackground)
+	if data.Count == 0 {
+		return ""
+	}
+	return fmt.Sprintf("Deleting %s would destroy %s, and is denied without the annotation %s=true.", n.reference(), data, v1alpha1.AnnotationAllowDeletion)
 }
 
 func heldIn(holds []xr.Hold, id xr.ObjectID) *held {

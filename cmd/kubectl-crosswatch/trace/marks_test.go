@@ -4,6 +4,7 @@
 package trace
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -43,5 +44,25 @@ func TestDeletionsAppearOnceBelowTheLowestReadableXR(t *testing.T) {
 		"└─ deletes Role/done Done: undesired since " + now.Format(time.RFC3339),
 	}, got); diff != "" {
 		t.Errorf("rows (-want, +got):\n%s", diff)
+	}
+}
+
+func TestTraceReportsADeletionThatNeedsAConfirmation(t *testing.T) {
+	const data = `"status":{"crosswatch":{"protectedData":{"count":2,"resources":["Bucket/files"]}}}`
+	for patch, denied := range map[string]bool{
+		`{}`:             false,
+		`{` + data + `}`: true,
+		`{` + data + `,"metadata":{"annotations":{"crosswatch.io/allow-deletion":"true"}}}`: false,
+	} {
+		for _, format := range []string{"default", "json"} {
+			c, client, out := newTestCommand(t, "Database/orders -o "+format)
+			_, err := client.Resource(c.targets[0].Resource).Namespace("shop").Patch(t.Context(), "orders", types.MergePatchType, []byte(patch), metav1.PatchOptions{})
+			must(t, err)
+			must(t, c.run(t.Context()))
+			got := out.take()
+			if strings.Contains(got, "Bucket/files and 1 more") != denied || strings.Contains(got, "allow-deletion=true") != denied {
+				t.Errorf("after the patch %s, want denied=%t in:\n%s", patch, denied, got)
+			}
+		}
 	}
 }

@@ -5,6 +5,7 @@ package trace
 
 import (
 	"cmp"
+	"fmt"
 	"io"
 	"slices"
 	"strings"
@@ -52,7 +53,11 @@ func (c *command) printTable(w io.Writer, roots []*node) error {
 			rows[i] = slices.Delete(rows[i], 1, 2) // RESOURCE or PACKAGE
 		}
 	}
-	return cli.PrintTable(w, rows)
+	err := cli.PrintTable(w, rows)
+	if err == nil && c.named() && roots[0].DeletionDenied != "" {
+		_, err = fmt.Fprintf(w, "\n%s\n", cli.SingleLine(roots[0].DeletionDenied))
+	}
+	return err
 }
 
 func tableTree(n *node, cells func(n *node) []string) *cli.Tree {

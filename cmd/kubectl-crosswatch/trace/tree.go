@@ -36,6 +36,8 @@ type node struct {
 
 	Protected bool  `json:"protected,omitempty"`
 	Held      *held `json:"held,omitempty"`
+	// DeletionDenied is set for a top XR or claim whose deletion needs a confirmation.
+	DeletionDenied string `json:"deletionDenied,omitempty"`
 	// inherited has the holds that the object's ancestors list.
 	inherited []xr.Hold
 }
@@ -94,6 +96,7 @@ func (c *command) trace(ctx context.Context) (*snapshot, error) {
 	roots := make([]*node, len(objects))
 	workqueue.ParallelizeUntil(ctx, c.concurrency, len(objects), func(i int) {
 		roots[i] = &node{Object: objects[i]}
+		roots[i].DeletionDenied = roots[i].denial()
 		b.expand(ctx, roots[i], nil, map[cli.ObjectKey]bool{})
 	})
 	if err := ctx.Err(); err != nil {
