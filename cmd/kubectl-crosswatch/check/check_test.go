@@ -167,3 +167,16 @@ func TestCheckAndRehearsalReportChangedFeatures(t *testing.T) {
 		}
 	}
 }
+
+func TestCheckListsTheDeletionsThatWillNeedAConfirmation(t *testing.T) {
+	report, err := preflight.Run(t.Context(), &rest.Config{Host: fixture{files: []string{"healthy", "protected-data"}}.serve(t)}, preflight.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	want := []string{"App shop/claiming", "App shop/nested", "App shop/top", "Store shop/files", "XStore files-x1"}
+	if !slices.ContainsFunc(report.Findings, func(f preflight.Finding) bool {
+		return f.Check == "protection" && strings.Contains(f.Fix, "exempt") && slices.Equal(f.Objects, want)
+	}) {
+		t.Errorf("got the findings %v, want one with an exemption for %q", report.Findings, want)
+	}
+}

@@ -12,9 +12,14 @@ import (
 	rbacv1 "k8s.io/api/rbac/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
+	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
 )
 
 const secretsPolicyFix = "To lift the restriction for all tenants, " +
@@ -23,7 +28,31 @@ const secretsPolicyFix = "To lift the restriction for all tenants, " +
 var secretKind = corev1.SchemeGroupVersion.WithKind("Secret")
 
 // composite is the part of an XR that stays in memory while its resources are listed.
-type composite struct{ object, namespace string }
+type composite struct {
+	object, namespace string
+	key               objectKey
+	// claim describes the XR's claim, if it has one, and claimKey identifies it.
+	claim    string
+	claimKey objectKey
+	// confirmed is true if the XR's deletion is confirmed. Crossplane copies that annotation from a claim.
+	confirmed bool
+}
+
+type objectKey struct {
+	schema.GroupKind
+	types.NamespacedName
+}
+
+func newComposite(x xr.XR) *composite {
+	c := &composite{
+		object: describe(x.Unstructured), namespace: x.GetNamespace(), confirmed: protect.IsConfirmed(x),
+		key: objectKey{x.GroupVersionKind().GroupKind(), types.NamespacedName{Namespace: x.GetNamespace(), Name: x.GetName()}},
+	}
+	if kind, name := x.ClaimRef(); name.Name != "" {
+		c.claim, c.claimKey = kind.Kind+" "+name.String(), objectKey{kind, name}
+	}
+	return c
+}
 
 // composedObjects maps the composed objects of one kind to their XRs.
 type composedObjects map[types.NamespacedName]*composite
@@ -56,6 +85,30 @@ func (c *checker) inspectComposedObject(u *unstructured.Unstructured, parent *co
 	if u.GroupVersionKind().Group == rbacv1.GroupName {
 		c.inspectComposedRole(u)
 	}
+	// The built-in list needs nothing from the XR.
+	if u.GetDeletionTimestamp() == nil && protect.NewRules(nil).LosesData(&unstructured.Unstructured{}, u) {
+		c.reportProtectedData(parent, sets.New[*composite]())
+	}
+}
+
+// reportProtectedData reports an XR that has protected data, and the XRs and claims above it. Like
+// inspectProtection, it gives no warning.
+func (c *checker) reportProtectedData(x *composite, seen sets.Set[*composite]) {
+	if x == nil || seen.Has(x) {
+		return
+	}
+	seen.Insert(x)
+	if !x.confirmed {
+		for _, object := range []string{x.object, x.claim} {
+			c.add(Info, checkProtection, object,
+				"These XRs and claims have protected data, so Crosswatch denies their deletion, and that of their namespaces, until it is confirmed. "+
+					"It also denies a controller that deletes them directly, such as a GitOps tool, but not the garbage collector.",
+				"Annotate those that automation must delete with "+v1alpha1.AnnotationAllowDeletion+"=true. For preview environments, "+
+					`apply a ProtectionPolicy with "exempt: [{namespaces: [preview-*]}]" after the migration.`)
+		}
+	}
+	c.reportProtectedData(c.parents[x.key], seen)
+	c.reportProtectedData(c.parents[x.claimKey], seen)
 }
 
 // inspectComposedRole checks wildcard verbs, which Kubernetes lets the operator grant only if it

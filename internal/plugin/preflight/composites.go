@@ -116,7 +116,7 @@ func (c *checker) inspectSelection(x xr.XR, d *v1.CompositeResourceDefinition) {
 }
 
 func (c *checker) inspectResourceRefs(ctx context.Context, x xr.XR) {
-	parent := &composite{object: describe(x.Unstructured), namespace: x.GetNamespace()}
+	parent := newComposite(x)
 	seen := sets.New[xr.Ref]()
 	for _, ref := range x.ResourceRefs() {
 		if ref.Name == "" {
@@ -138,6 +138,6 @@ func (c *checker) inspectResourceRefs(ctx context.Context, x xr.XR) {
 		if c.composed[gvk] == nil {
 			c.composed[gvk] = composedObjects{}
 		}
-		c.composed[gvk][key] = parent
+		c.composed[gvk][key], c.parents[objectKey{gvk.GroupKind(), key}] = parent, parent
 	}
 }

@@ -49,7 +49,9 @@ type checker struct {
 	// compositions and revisions are indexed by name.
 	compositions, revisions map[string]*composition
 	composed                map[schema.GroupVersionKind]composedObjects
-	xrs                     int
+	// parents has the XR of each composed object, in any of its API versions.
+	parents map[objectKey]*composite
+	xrs     int
 }
 
 // Run checks the cluster. It returns an error if the cluster is unreachable or lacks Crossplane's
@@ -96,6 +98,7 @@ func inspectAccess(ctx context.Context, cfg *rest.Config, o Options) (*checker, 
 		cluster:    cluster,
 		discovered: map[schema.GroupVersion][]metav1.APIResource{extensionsV1: resources},
 		composed:   map[schema.GroupVersionKind]composedObjects{},
+		parents:    map[objectKey]*composite{},
 	}
 	c.inspectCluster(ctx)
 	c.inspectInstallation(ctx, o.Namespace)

@@ -1,0 +1,56 @@
+# XRs with and without protected data, added to healthy.yaml.
+apiVersion: shop.example.org/v1
+kind: App
+metadata: {name: top, namespace: shop}
+spec: {crossplane: {compositionRef: {name: apps}, resourceRefs: [{apiVersion: shop.example.org/v1, kind: App, name: confirmed}]}}
+---
+apiVersion: shop.example.org/v1
+kind: App
+metadata: {name: confirmed, namespace: shop, annotations: {crosswatch.io/allow-deletion: "true"}}
+spec: {crossplane: {compositionRef: {name: apps}, resourceRefs: [{apiVersion: shop.example.org/v1, kind: App, name: nested}]}}
+---
+apiVersion: shop.example.org/v1
+kind: App
+metadata: {name: nested, namespace: shop}
+spec: {crossplane: {compositionRef: {name: apps}, resourceRefs: [{apiVersion: storage.example.org/v1, kind: Bucket, name: nested}]}}
+---
+apiVersion: storage.example.org/v1
+kind: Bucket
+metadata: {name: nested, namespace: shop}
+spec: {forProvider: {}}
+---
+apiVersion: shop.example.org/v1
+kind: App
+metadata: {name: orphaning, namespace: shop}
+spec: {crossplane: {compositionRef: {name: apps}, resourceRefs: [{apiVersion: storage.example.org/v1, kind: Bucket, name: orphaning}]}}
+---
+apiVersion: storage.example.org/v1
+kind: Bucket
+metadata: {name: orphaning, namespace: shop}
+spec: {forProvider: {}, managementPolicies: [Observe]}
+---
+apiVersion: apiextensions.crossplane.io/v1
+kind: CompositeResourceDefinition
+metadata: {name: xstores.shop.example.org}
+spec:
+  group: shop.example.org
+  names: {kind: XStore, plural: xstores}
+  claimNames: {kind: Store, plural: stores}
+  versions: [{name: v1, served: true, referenceable: true, schema: {openAPIV3Schema: {type: object}}}]
+---
+apiVersion: shop.example.org/v1
+kind: XStore
+metadata: {name: files-x1}
+spec:
+  claimRef: {apiVersion: shop.example.org/v1, kind: Store, namespace: shop, name: files}
+  resourceRefs: [{apiVersion: storage.example.org/v1, kind: Bucket, namespace: shop, name: files}]
+---
+apiVersion: storage.example.org/v1
+kind: Bucket
+metadata: {name: files, namespace: shop}
+spec: {forProvider: {}}
+---
+apiVersion: shop.example.org/v1
+kind: App
+metadata: {name: claiming, namespace: shop}
+spec: {crossplane: {compositionRef: {name: apps}, resourceRefs: [{apiVersion: shop.example.org/v1, kind: Store, name: files}]}}
