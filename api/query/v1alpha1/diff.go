@@ -115,6 +115,9 @@ type ResourceChange struct {
 	Holds []string `json:"holds,omitempty"`
 	// Held explains what else would delay or block a deletion.
 	Held string `json:"held,omitempty"`
+	// Denied is set for a requested deletion that admission would deny until a user confirms it. It names the
+	// data and the remedies. The other changes are those of the confirmed deletion.
+	Denied string `json:"denied,omitempty"`
 	// BeforeRollout is true for a deletion that does not wait for the rollout of a proposed Composition:
 	// the other proposed objects cause it while the XRs are on their present revisions.
 	BeforeRollout bool `json:"beforeRollout,omitempty"`

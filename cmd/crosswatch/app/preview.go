@@ -21,6 +21,8 @@ func (op *operator) newPreviewService() *preview.Service {
 		Client:           op.mgr.GetClient(), Group: o.APIGroup, DeletionGracePeriod: o.DeletionGracePeriod, ForbidAdoption: o.ForbidAdoption,
 		MaxResources: o.MaxComposedResources, Runner: op.runner.ForPreview(op.connections.previews),
 	}
+	checker := op.newChecker()
+	checker.Providers = op.providerCheck()
 	return preview.NewService(preview.Config{
 		Engine:    op.engine,
 		Client:    op.mgr.GetClient(),
@@ -33,6 +35,7 @@ func (op *operator) newPreviewService() *preview.Service {
 		Composite: func(ctx context.Context, box *preview.Sandbox) error {
 			return composite.Preview(ctx, config, box)
 		},
+		Consent: checker, WebhooksDisabled: config.WebhooksDisabled,
 	})
 }
 

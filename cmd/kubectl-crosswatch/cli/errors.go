@@ -15,7 +15,7 @@ const (
 	ExitOK = 0
 	// ExitFailure means that the command failed.
 	ExitFailure = 1
-	// ExitInvalid means that an object is invalid against its schema.
+	// ExitInvalid means that an object is invalid against its schema, or that admission would deny a change.
 	ExitInvalid = 2
 	// ExitDifferences means that the command succeeded and found differences.
 	ExitDifferences = 3

@@ -25,8 +25,8 @@ import (
 const description = `Run the pipelines that a change would affect, and show the resources that they would delete, create
 and modify. Nothing is stored. This command needs permission to create diffs.query.crosswatch.io.
 
-Exit codes: 0 no differences, 1 failure, 2 an object is invalid, 3 differences, 4 the change cannot be
-previewed until its new Functions or kinds are installed.`
+Exit codes: 0 no differences, 1 failure, 2 an object is invalid or a deletion would be denied,
+3 differences, 4 the change cannot be previewed until its new Functions or kinds are installed.`
 
 // pageFunc requests one page of a preview.
 type pageFunc func(context.Context, queryv1alpha1.DiffRequest) (*queryv1alpha1.DiffResponse, error)

@@ -92,6 +92,8 @@ func TestExitCodes(t *testing.T) {
 		"proposed XR":      {pages: `[{proposed: [{type: added, name: a}], xrs: [{xr: {name: a}, changes: [{type: modified, name: a}]}]}]`, want: 3, message: "1 added, 0 modified. XRs: 1 changed"},
 		"invalid resource": {pages: `[{xrs: [{error: a, invalid: true}]}]`, want: 2},
 		"invalid proposal": {failure: apierrors.NewInvalid(schema.GroupKind{Kind: "App"}, "web", nil), want: 2, message: `"web" is invalid`},
+		"denied deletion":  {pages: `[{proposed: [{type: removed, denied: a}]}]`, want: 2, message: "a deletion would be denied"},
+		"denied, failing":  {pages: `[{proposed: [{type: removed, denied: a}], xrs: [{error: b}]}]`, want: 1, message: "1 of 1"},
 		"failed XR":        {pages: `[{xrs: [{error: a, invalid: true}, {error: b}]}]`, want: 1, message: "2 of 2"},
 		"new function":     {pages: `[{xrs: [{error: a, waitingForFunction: true}]}]`, want: 4, message: "Cannot preview: a"},
 		"partly broken":    {pages: `[{xrs: [{error: a, waitingForFunction: true}, {error: b}]}]`, want: 1, message: "1 failed"},
@@ -105,6 +107,25 @@ func TestExitCodes(t *testing.T) {
 				t.Errorf("want exit code %d and %q, got %d and:\n%s%s", tc.want, tc.message, code, stdout, stderr)
 			}
 		})
+	}
+}
+
+func TestEachFormatShowsADenialAndWhatItPrevents(t *testing.T) {
+	const pages = `[{proposed: [{type: removed, kind: App, name: web, effect: Deletes, denied: the remedy}],
+  xrs: [{xr: {kind: App, name: web}, changes: [{type: removed, kind: Disk, name: data, effect: Destroys}]}]}]`
+	lines := []string{"--- App/web, proposed; would be denied", "Denied: the remedy", "--- Disk/data, by App/web; destroys it"}
+	for format, wanted := range map[string][]string{
+		"diff":     lines,
+		"markdown": append([]string{"### Crosswatch: this change would be denied"}, lines...),
+		"json":     {`"denied": true`, `"message": "the remedy"`, `"destroyed": 1`},
+		"yaml":     {"denied: true", "message: the remedy", "destroyed: 1"},
+	} {
+		stdout, _, _ := run(t, "-o "+format, pages, nil)
+		for _, want := range wanted {
+			if !strings.Contains(stdout, want) {
+				t.Errorf("-o %s lacks %q:\n%s", format, want, stdout)
+			}
+		}
 	}
 }
 

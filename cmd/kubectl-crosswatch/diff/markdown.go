@@ -55,6 +55,8 @@ func (c change) isRemoval() bool { return c.Type == queryv1alpha1.ChangeRemoved 
 
 func headline(r *report) string {
 	switch {
+	case r.denials() > 0:
+		return "this change would be denied, because it destroys resources"
 	case r.Summary.Destroyed > 0:
 		return "this change destroys resources"
 	case slices.ContainsFunc(r.Errors, func(e reportError) bool { return !e.CannotPreview }):

@@ -5,6 +5,7 @@ package diff
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -56,6 +57,8 @@ type reportError struct {
 	Message    string `json:"message"`
 	// CannotPreview is true if a function or kind is yet to be installed, and the change may be correct.
 	CannotPreview bool `json:"cannotPreview,omitempty"`
+	// Denied is true if the object's deletion needs a confirmation.
+	Denied bool `json:"denied,omitempty"`
 
 	invalid bool
 }
@@ -85,13 +88,14 @@ type change struct {
 
 	before, after map[string]any
 	// cause is "proposed", or names the XR that would make the change.
-	cause string
+	cause  string
+	denied bool
 }
 
 func newChange(c queryv1alpha1.ResourceChange, cause string) change {
 	result := change{
 		Type: c.Type, ObjectReference: c.ObjectReference, ResourceName: c.ResourceName, Held: c.Held, Effect: xr.Effect(c.Effect), Holds: c.Holds,
-		BeforeRollout: c.BeforeRollout, before: c.Before, after: c.After, cause: cause,
+		BeforeRollout: c.BeforeRollout, before: c.Before, after: c.After, cause: cause, denied: c.Denied != "",
 	}
 	if c.BeforeRollout {
 		result.cause += " before the rollout"
@@ -119,6 +123,9 @@ func newReport(response queryv1alpha1.DiffResponse, err error) *report {
 	}
 	for _, c := range response.Proposed {
 		r.Proposed = append(r.Proposed, newChange(c, "proposed"))
+		if c.Denied != "" {
+			r.Errors = append(r.Errors, reportError{ResourceID: c.ObjectReference.String(), Message: c.Denied, Denied: true, invalid: true})
+		}
 	}
 	for _, x := range response.XRs {
 		r.addXR(x)
@@ -198,7 +205,7 @@ func (s *summary) addRemoval(c change) {
 	}
 }
 
-// exitError ranks a failure first, then an invalid object, a missing preview, and differences.
+// exitError ranks a failure first, then an invalid object or a denial, a missing preview, and differences.
 func (r *report) exitError() error {
 	if len(r.Errors) == 0 {
 		if r.Summary == (summary{}) {
@@ -215,8 +222,21 @@ func (r *report) exitError() error {
 	if slices.ContainsFunc(failures, func(e reportError) bool { return !e.invalid }) {
 		exit.Code = cli.ExitFailure
 	}
-	if exit.Err == nil {
-		exit.Err = fmt.Errorf("%d of %d affected XRs would fail or could not be previewed", len(r.Errors), len(r.XRs))
+	switch failed := len(r.Errors) - r.denials(); {
+	case exit.Err != nil:
+	case failed > 0:
+		exit.Err = fmt.Errorf("%d of %d affected XRs would fail or could not be previewed", failed, len(r.XRs))
+	default:
+		exit.Err = errors.New("a deletion would be denied: confirm it in an earlier change, or keep the object")
 	}
 	return exit
+}
+
+func (r *report) denials() (n int) {
+	for _, e := range r.Errors {
+		if e.Denied {
+			n++
+		}
+	}
+	return n
 }

@@ -79,9 +79,12 @@ func (p *Printer) printHeading(w io.Writer, group []change) {
 			return
 		}
 		line := fmt.Sprintf("%s %s, %s", heading.marker, member.ObjectReference, member.cause)
-		if effect := strings.ToLower(string(member.Effect)); len(member.Holds) > 0 {
+		switch effect := strings.ToLower(string(member.Effect)); {
+		case member.denied:
+			line += "; would be denied, and a confirmed deletion " + effect + " it"
+		case len(member.Holds) > 0:
 			line += fmt.Sprintf("; would be held (%s), and a later deletion %s it", strings.Join(member.Holds, ", "), effect)
-		} else if effect != "" {
+		case effect != "":
 			line += "; " + effect + " it"
 		}
 		if member.Held != "" && len(member.Holds) == 0 {
@@ -178,6 +181,8 @@ func (r *report) notes() []note {
 	for _, e := range r.Errors {
 		switch {
 		case e.ResourceID == "":
+		case e.Denied:
+			notes = append(notes, note{e.ResourceID, "Denied: " + e.Message, color.FgRed})
 		case e.CannotPreview:
 			notes = append(notes, note{e.ResourceID, "Cannot preview: " + e.Message, color.FgYellow})
 		default:

@@ -48,6 +48,8 @@ type change struct {
 	before, after *unstructured.Unstructured
 	// held explains what would delay or block a deletion.
 	held string
+	// denied is the message with which admission would deny a requested deletion.
+	denied string
 	// cascades is true for an object that is deleted with its XR.
 	cascades bool
 }

@@ -24,6 +24,7 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/internal/consent"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 	"github.com/crosswatch-io/crosswatch/internal/redact"
@@ -61,6 +62,9 @@ type Config struct {
 	Revisions func(context.Context, client.Reader, v1.Group, *v1.Composition) ([]v1.CompositionRevision, error)
 	// Collected returns those of the revisions that would be garbage collected. Only Diff needs it.
 	Collected func(context.Context, *v1.Composition, []v1.CompositionRevision) ([]v1.CompositionRevision, error)
+	// Consent and WebhooksDisabled predict the denial of a user's deletion. Only Diff needs them.
+	Consent          *consent.Checker
+	WebhooksDisabled bool
 }
 
 // A Service serves diff requests on the leader. It is safe for concurrent use.
@@ -174,6 +178,7 @@ func (s *session) page(ctx context.Context) (*queryv1alpha1.DiffResponse, error)
 	trees, untracked := s.gather(ctx)
 	response := &queryv1alpha1.DiffResponse{Total: len(trees), Page: queryv1alpha1.Page{Partial: s.partial.Load()}}
 	if s.request.Continue == "" {
+		s.addDenials(ctx, proposals)
 		s.describeProposals(proposals, untracked, response)
 		response.Warnings = append(response.Warnings, s.collectionWarnings(ctx)...)
 	}

@@ -336,7 +336,7 @@ func describe(c change, view func(*unstructured.Unstructured) map[string]any, se
 	}
 	obj := cmp.Or(c.after, c.before)
 	out := queryv1alpha1.ResourceChange{
-		Type: queryv1alpha1.ChangeModified, ObjectReference: identify(obj), Held: c.held,
+		Type: queryv1alpha1.ChangeModified, ObjectReference: identify(obj), Held: c.held, Denied: c.denied,
 		ResourceName: obj.GetAnnotations()[v1.AnnotationCompositionResourceName],
 	}
 	switch {
