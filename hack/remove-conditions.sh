@@ -5,17 +5,19 @@
 # usage: remove-conditions.sh CRD...
 #
 # Removes the conditions that Crossplane would never update, in the current kubectl context:
-# Reconciling and Stalled, and Healthy of XRs and claims.
+# Reconciling and Stalled, and Healthy of XRs and claims. Also removes status.crosswatch,
+# because the admission policy denies deletions by it for as long as Crosswatch has an XRD in the same group.
 # Stop Crosswatch first. The script can be repeated. See docs/migrate/beside-crossplane.md.
 set -euo pipefail
 
 crds=${*:?usage: remove-conditions.sh CRD...}
 
-# remove CRD NAMESPACE/NAME TYPE... patches one object, whose conditions have the types in that order.
+# remove CRD NAMESPACE/NAME HAS_RECORDS TYPE... patches one object, whose conditions have the types in that order.
 # The patch fails if another client has moved a condition since it was read.
 remove() {
 	local crd=$1 object=$2 index=0 patch='' type path
-	shift 2
+	[[ $3 == false ]] || patch=',{"op": "remove", "path": "/status/crosswatch"}'
+	shift 3
 	for type in "$@"; do
 		if [[ $type == Reconciling || $type == Stalled || $type == Healthy ]]; then
 			path=/status/conditions/$index
@@ -28,7 +30,7 @@ remove() {
 }
 
 # A function can choose any type, so urlquery makes it one word. A failure does not stop the other objects.
-line='{{or .metadata.namespace ""}}/{{.metadata.name}}{{range .status.conditions}} {{or .type "-" | urlquery}}{{end}}'
+line='{{or .metadata.namespace ""}}/{{.metadata.name}} {{if .status.crosswatch}}true{{else}}false{{end}}{{range .status.conditions}} {{or .type "-" | urlquery}}{{end}}'
 failed=0
 for crd in $crds; do
 	objects=$(kubectl get "$crd" --all-namespaces -o go-template="{{range .items}}$line{{println}}{{end}}") || { failed=1 && continue; }

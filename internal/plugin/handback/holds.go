@@ -105,7 +105,8 @@ func (in *inspection) checkAttachment(c composite, r xr.HeldResource, o object) 
 		in.refuse(checkHeld, c, message, "Make the pipeline desire it again.")
 		return
 	}
-	in.prepare(checkHeld, c, message+" The rollback detaches it, so it stays until you delete it, even without the XR.",
+	in.prepare(checkHeld, c, message+" The rollback detaches it, so it stays until you delete it, even without the XR. "+
+		"Until the rollback ends, ProtectionPolicy "+in.protectionName()+" protects all resources, so deleting any XR needs a confirmation.",
 		"To undo that, pause the XR, add the object to its resourceRefs, make the pipeline desire it again, and resume the XR.",
 		func(ctx context.Context) error {
 			if err := in.protectAll(ctx); err != nil {

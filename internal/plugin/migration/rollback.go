@@ -33,7 +33,7 @@ var (
 		{apiVersion: "apiregistration.k8s.io/v1", kinds: "APIService", names: "v1alpha1.query.crosswatch.io"},
 		{
 			apiVersion: admissionAPI, kinds: "ValidatingWebhookConfiguration ValidatingAdmissionPolicyBinding ValidatingAdmissionPolicy",
-			names: "crosswatch-validation crosswatch-deletion crosswatch-keep-namespace",
+			names: "crosswatch-validation crosswatch-deletion crosswatch-keep-namespace crosswatch-protected-data",
 		},
 	}
 	// inUsePolicy denies Crossplane's pods, so it must stay until the XRs are handed back.

@@ -89,8 +89,12 @@ func migrateAndBack(t *testing.T, manifests string, crds ...string) {
 	back["hack"]()
 	s.stop()
 	checkConditions := s.addStaleConditions(crds...)
+	s.kubectl("patch", "database/one", "--subresource=status", "--type=merge", "-p", `{"status":{"crosswatch":{"protectedData":{"count":1,"resources":["Bucket/data"]}}}}`)
+	probe := []string{"database/one", "--as=dry-run", "--as-group=system:masters"} // The audit log does not mark a dry run.
+	s.waitDenied(confirmation, probe...)
 	back["scale"]()
 	checkConditions()
+	s.waitDeletable(probe...)
 	crossplane()
 	back["uid"]()
 	s.resize("huge")
@@ -98,7 +102,7 @@ func migrateAndBack(t *testing.T, manifests string, crds ...string) {
 	s.stop()
 	crosswatch()
 	s.eventually(equals(""), "get", "compositeresourcedefinitions.apiextensions.crosswatch.io", "-o", "name")
-	s.kubectl("wait", "--for=delete", "--timeout=2m", "validatingadmissionpolicy/crosswatch-in-use")
+	s.kubectl("wait", "--for=delete", "--timeout=2m", "validatingadmissionpolicy/crosswatch-in-use", "validatingadmissionpolicy/crosswatch-protected-data")
 	s.stop()
 	crossplane()
 	s.resize("small")
@@ -111,7 +115,7 @@ func migrateAndBack(t *testing.T, manifests string, crds ...string) {
 		t.Errorf("the operator made %d requests for Usages beside Crossplane (error: %v)", len(usageRequests), err)
 	}
 	deletions, err := log.Entries(func(e *auditv1.Event) bool {
-		return strings.HasPrefix(e.Verb, "delete") && e.ObjectRef != nil &&
+		return strings.HasPrefix(e.Verb, "delete") && e.ObjectRef != nil && (e.ImpersonatedUser == nil || e.ImpersonatedUser.Username != "dry-run") &&
 			slices.Contains([]string{"databases", "xdatabases", "configmaps", "customresourcedefinitions"}, e.ObjectRef.Resource)
 	}, "delete")
 	if err != nil {
@@ -167,7 +171,7 @@ func (c *testCluster) startCrossplane() {
 	cfg := c.plane.AdminConfig()
 	cfg.Wrap(func(next http.RoundTripper) http.RoundTripper {
 		return roundTripper(func(request *http.Request) (*http.Response, error) {
-			if request.Method == http.MethodPatch && strings.HasSuffix(request.URL.Path, "/crosswatch-in-use") {
+			if request.Method == http.MethodPatch && strings.Contains(request.URL.Path, "/validatingadmissionpolic") {
 				request = request.Clone(request.Context())
 				request.URL.RawQuery += "&dryRun=All"
 			}

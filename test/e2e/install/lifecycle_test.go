@@ -27,7 +27,11 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework/installation"
 )
 
-const exampleDir = "../../../examples/scheduler/manifests"
+const (
+	exampleDir = "../../../examples/scheduler/manifests"
+	// confirmation is part of each denial of a deletion that would destroy data.
+	confirmation = "crosswatch.io/allow-deletion=true"
+)
 
 // testCluster is a control plane on which a test runs the commands in docs/start/install.md.
 type testCluster struct {
@@ -63,6 +67,25 @@ func (c *testCluster) eventually(isWanted func(string) bool, args ...string) str
 		return err == nil && isWanted(got), fmt.Sprintf("%q, error %v", got, err)
 	})
 	return got
+}
+
+func (c *testCluster) protectAll() {
+	c.t.Helper()
+	c.bash(".", `kubectl create -f - <<<'{"apiVersion": "crosswatch.io/v1alpha1", "kind": "ProtectionPolicy", "metadata": {"name": "all"}, "spec": {"protect": [{"composition": "*"}]}}'`)
+}
+
+// waitDenied waits until a dry run of the deletion fails with the text. Admission changes take effect after a delay.
+func (c *testCluster) waitDenied(text string, object ...string) {
+	c.t.Helper()
+	framework.Eventually(c.t, fmt.Sprintf("a denial of deleting %s with %q", object, text), func() (bool, string) {
+		_, err := c.plane.Kubectl(c.t.Context(), append([]string{"delete", "--dry-run=server"}, object...)...)
+		return strings.Contains(fmt.Sprint(err), text), fmt.Sprint(err)
+	})
+}
+
+func (c *testCluster) waitDeletable(object ...string) {
+	c.t.Helper()
+	c.eventually(func(string) bool { return true }, append([]string{"delete", "--dry-run=server"}, object...)...)
 }
 
 func equals(want string) func(string) bool { return func(got string) bool { return got == want } }
@@ -254,6 +277,8 @@ func TestUpgradeAndUninstall(t *testing.T) {
 	s.kubectl("label", "inferencecluster", "west", "ready=true", "--overwrite")
 	s.waitScheduled(2)
 	s.createManagedResource()
+	s.protectAll()
+	s.waitDenied(confirmation, "-n", "team-a", "modeldeployment/chat")
 
 	// Removing the operator leaves composed resources in place.
 	s.stop()
@@ -264,14 +289,14 @@ func TestUpgradeAndUninstall(t *testing.T) {
 
 	s.deleteInstallationByMistake()
 
-	// Cascading deletes the XRs and composed resources. Only user-created objects remain.
+	// Cascading deletes the XRs and composed resources, although they are protected. Only user-created objects remain.
 	s.kubectl("annotate", "xrd", "--all", "crosswatch.io/cascade-deletion=true")
 	s.kubectl("delete", "xrd", "--all", "--timeout=2m")
 	s.eventually(equals("modelreplica.inference.example.org/notebook"), "get", "-A", "modelreplicas", "-o", "name")
 	s.eventually(func(got string) bool { return strings.Contains(got, "crosswatch-in-use") }, "get", "validatingadmissionpolicybindings", "-o", "name")
 	s.kubectl("delete", "managedresourcedefinitions", "--all")
 	s.kubectl("wait", "--for=delete", "--timeout=2m", "crd/buckets.storage.example.org")
-	s.kubectl("wait", "--for=delete", "--timeout=2m", "validatingadmissionpolicy/crosswatch-in-use")
+	s.kubectl("wait", "--for=delete", "--timeout=2m", "validatingadmissionpolicy/crosswatch-in-use", "validatingadmissionpolicy/crosswatch-protected-data")
 	s.stop()
 	s.uninstall()
 	left := s.kubectl("get", "crds,namespaces,clusterroles,clusterrolebindings,flowschemas,priorityclasses,"+

@@ -93,6 +93,32 @@ func TestTakeOverAndRollBack(t *testing.T) {
 	c.eventually(equals(""), "get", "-n", crossplaneNamespace, "secret/short-lived", "pod/crossplane", "--ignore-not-found")
 }
 
+func TestRollbackLeavesNoDenialBehind(t *testing.T) {
+	m := newMigrating(t)
+	c := m.cluster
+	m.runOperator, m.servesWebhooks = true, true
+	m.migrate(takeOver)
+	c.protectAll()
+	const provider, buckets = "provider/recorded-provider-b", "buckets.recorded-provider-b.example.org"
+	objects := [][]string{
+		{"archives", "--all", "-A"}, {"xarchives", "--all"}, {provider}, {"mrd/" + buckets}, {"crd/" + buckets}, {"crd/xarchives.recorded.example.org"},
+	}
+	for _, object := range objects {
+		c.waitDenied(confirmation, object...)
+	}
+	c.stop()
+	c.waitDenied("failed calling webhook", provider)
+
+	m.migrate(migration.Rollback)
+	m.checkRemoved()
+	for _, object := range objects {
+		c.waitDeletable(object...)
+	}
+	if records := c.kubectl("get", "archives,xarchives", "-A", "-o", "jsonpath={.items[*].status.crosswatch}"); strings.TrimSpace(records) != "" {
+		t.Errorf("the status still has %s", records)
+	}
+}
+
 func TestCrossplaneStartsOnlyAfterARollback(t *testing.T) {
 	m := newMigrating(t)
 	c := m.cluster
@@ -343,6 +369,9 @@ func (s *takeover) checkRemoved() {
 		if !apierrors.IsNotFound(err) && (len(left.GetLabels()) > 0 || strings.Contains(left.GetName(), name)) {
 			t.Errorf("%s %s remains after the rollback (error: %v)", left.GetKind(), left.GetName(), err)
 		}
+	}
+	if policies := c.kubectl("get", "validatingadmissionpolicies,validatingadmissionpolicybindings", "-o", "name"); strings.Contains(policies, name) {
+		t.Errorf("admission policies remain:\n%s", policies)
 	}
 	if roles := c.kubectl("get", "clusterroles", "-o", "name"); strings.Contains(roles, "xr-edit") {
 		t.Errorf("roles that only Crosswatch generates remain:\n%s", roles)

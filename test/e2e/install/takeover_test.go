@@ -61,6 +61,8 @@ type takeover struct {
 	ca       crossplaneCA
 	packages []*installedPackage
 	objects  []ctrlclient.Object
+	// servesWebhooks applies to the next operator that starts.
+	servesWebhooks bool
 }
 
 func newTakeover(t *testing.T) *takeover {
@@ -136,6 +138,10 @@ func (s *takeover) startOperator() {
 	cfg, err := s.cluster.plane.ServiceAccountConfig(ctx, crossplaneNamespace, name)
 	s.Must(err)
 	o.Namespace, o.StatusInterval = crossplaneNamespace, time.Second
+	if s.servesWebhooks {
+		o.WebhookBindAddress = framework.FreeAddress(s.T)
+		o.WebhookURL = "https://" + strings.Replace(o.WebhookBindAddress, "127.0.0.1", "localhost", 1)
+	}
 	o.Registry.CABundlePath, err = registry.WriteCA(s.T.TempDir())
 	s.Must(err)
 	stopRBAC, err := installation.StartRBACManager(ctx, s.cluster.plane, o)
