@@ -326,7 +326,7 @@ demo-platform: bin/packages/demo ## Install, upgrade, roll back and uninstall a 
 	@KUBEBUILDER_ASSETS=$(ASSETS) bin/packages/demo
 
 .PHONY: tour
-tour: bin/packages/demo build-plugin ## Keep all data through a template bug, an XRD typo, a rename and a bad release. PAUSE=3s slows it down.
+tour: bin/packages/demo build-plugin ## Keep all data through a template bug, an XRD typo, a rename, a bad release and a pruned XR. PAUSE=3s slows it down.
 	@KUBEBUILDER_ASSETS=$(ASSETS) bin/packages/demo --scenario=tour $(PAUSE:%=--pause=%)
 
 .PHONY: record-tour
@@ -353,13 +353,13 @@ quickstart: require-image ## Build image IMG, push it or load it into KIND_CLUST
 install: ## Install the CRDs.
 	$(KUSTOMIZE) build config/crd | $(KUBECTL) apply --server-side -f -
 
-# The operator deletes this policy after the last XRD and provider, unless it is stopped first.
-IN_USE_POLICY := validatingadmissionpolicybinding,validatingadmissionpolicy crosswatch-in-use
+# The operator deletes these policies after the last XRD and provider, unless it is stopped first.
+IN_USE_POLICIES := validatingadmissionpolicybinding,validatingadmissionpolicy crosswatch-in-use crosswatch-protected-data
 
 .PHONY: uninstall
 uninstall: ## Delete the CRDs and all their objects. Delete all XRDs, Usages and packages first.
 	$(KUSTOMIZE) build config/crd | hack/check-uninstall.sh $(KUBECTL)
-	$(KUBECTL) delete --ignore-not-found $(IN_USE_POLICY)
+	$(KUBECTL) delete --ignore-not-found $(IN_USE_POLICIES)
 	$(KUSTOMIZE) build config/crd | $(KUBECTL) delete --ignore-not-found -f -
 
 .PHONY: deploy
@@ -370,7 +370,7 @@ deploy: require-image build-installer ## Install the CRDs and the operator from 
 .PHONY: undeploy
 undeploy: ## Delete the operator and CRDs in CONFIG=config/default, and all their objects, but not crossplane-system. Delete all XRDs, Usages and packages first.
 	$(KUSTOMIZE) build $(CONFIG) | hack/check-uninstall.sh $(KUBECTL)
-	$(KUBECTL) delete --ignore-not-found $(IN_USE_POLICY)
+	$(KUBECTL) delete --ignore-not-found $(IN_USE_POLICIES)
 	@# An APIService without a server blocks the deletion of all namespaces, even if CONFIG omits it.
 	$(KUBECTL) delete apiservice v1alpha1.query.crosswatch.io --ignore-not-found
 	$(KUSTOMIZE) build $(CONFIG) | $(KUBECTL) delete --ignore-not-found --selector='crosswatch.io/keep!=true' -f -

@@ -103,6 +103,7 @@ func checkPodProblems(t *testing.T) {
 // removePlatform deletes the claim first, because only the provider can finalize its Bucket.
 func removePlatform(t *testing.T, configuration string) {
 	t.Helper()
+	run(t, "kubectl annotate --overwrite -n default archive/invoices crosswatch.io/allow-deletion=true")
 	run(t, "kubectl delete -n default archive/invoices")
 	waitForOutput(t, "kubectl get xarchives,buckets -o name", "^$")
 	run(t, "kubectl delete --cascade=foreground configuration/"+configuration)

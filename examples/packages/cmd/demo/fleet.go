@@ -86,16 +86,18 @@ func (d *demo) createXRs(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	var xrs []byte
+	dir := filepath.Join(d.dir, "xrs")
+	err = os.Mkdir(dir, 0o700)
 	for name, env := range fleet() {
-		xrs = fmt.Appendf(xrs, "---\n%s", strings.NewReplacer("dev-01", name, "env: dev", "env: "+env).Replace(string(example)))
+		xr := strings.NewReplacer("dev-01", name, "env: dev", "env: "+env).Replace(string(example))
+		err = errors.Join(err, os.WriteFile(filepath.Join(dir, name+".yaml"), []byte(xr), 0o600))
 	}
-	file := filepath.Join(d.dir, "xrs.yaml")
-	if err := os.WriteFile(file, xrs, 0o600); err != nil {
+	if err != nil {
 		return err
 	}
 	return d.eventually(ctx, func() error {
-		_, err := d.plane.Kubectl(ctx, "apply", "--server-side", "-f", file)
+		// kubectl prunes only objects that it has applied on the client side.
+		_, err := d.plane.Kubectl(ctx, "apply", "-f", dir)
 		return err
 	})
 }

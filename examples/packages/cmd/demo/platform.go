@@ -32,7 +32,7 @@ func (d *demo) platformSteps() []step {
 		{"Create a claim and wait until it is Ready", d.createClaim},
 		{"Upgrade to " + newVersion, func(ctx context.Context) error { return d.changeVersion(ctx, newVersion) }},
 		{"Roll back to " + oldVersion, func(ctx context.Context) error { return d.changeVersion(ctx, oldVersion) }},
-		{"Delete the claim", d.deleteClaim},
+		{"Confirm the deletion of the claim, and delete it", d.deleteClaim},
 		{"Uninstall the packages", d.uninstall},
 	}
 }
@@ -121,6 +121,13 @@ func (d *demo) listUIDs(ctx context.Context) (string, error) {
 }
 
 func (d *demo) deleteClaim(ctx context.Context) error {
+	const confirmation = "crosswatch.io/allow-deletion=true"
+	if out, _ := d.plane.KubectlCombinedOutput(ctx, "delete", "--wait=false", claim); !strings.Contains(out, confirmation) {
+		return fmt.Errorf("the API server did not deny the unconfirmed deletion of %s: %s", claim, out)
+	}
+	if err := d.show(ctx, "annotate", claim, confirmation); err != nil {
+		return err
+	}
 	if err := d.show(ctx, "delete", "--wait=false", claim); err != nil {
 		return err
 	}

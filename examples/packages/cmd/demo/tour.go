@@ -13,8 +13,8 @@ import (
 const (
 	rolloutStatus = "kubectl crosswatch rollout status logs"
 
-	// Exit codes of diff(1), of the plugin's diff, and of its rollout status.
-	exitDiffers, exitChanges, exitHalted, exitWaiting = 1, 3, 3, 4
+	// Exit codes of diff(1), of kubectl, of the plugin's diff, and of its rollout status.
+	exitDiffers, exitDenied, exitWouldBeDenied, exitChanges, exitHalted, exitWaiting = 1, 1, 2, 3, 3, 4
 
 	readyPath   = `{.status.conditions[?(@.type=="Ready")].status}`
 	healthyPath = `{.status.conditions[?(@.type=="Healthy")].status}`
@@ -38,11 +38,12 @@ type chapter struct {
 func (d *demo) runTour(ctx context.Context) error {
 	for _, c := range []chapter{
 		{"Crosswatch: change your platform without losing data", d.introduction()},
-		{"1/4  A template bug is held", d.templateBug()},
-		{"2/4  An XRD typo is refused", d.xrdTypo()},
-		{"3/4  A rename keeps its object", d.rename()},
-		{"4/4  A bad release stops at one XR", d.badRelease()},
-		{"4/4  The fix rolls out in steps", d.fix()},
+		{"1/5  A template bug is held", d.templateBug()},
+		{"2/5  An XRD typo is refused", d.xrdTypo()},
+		{"3/5  A rename keeps its object", d.rename()},
+		{"4/5  A bad release stops at one XR", d.badRelease()},
+		{"4/5  The fix rolls out in steps", d.fix()},
+		{"5/5  A pruned XR is not deleted", d.prunedXR()},
 	} {
 		if d.pause > 0 {
 			fmt.Print(clearScreen)
@@ -70,7 +71,7 @@ func (d *demo) introduction() []action {
 		d.createXRs,
 		d.expect("logstores", xrPath, counts{healthyXR: allXRs}),
 		d.writeData,
-		d.shell("kubectl crosswatch trace logstore/prod-01", 0, "[protected]"),
+		d.shell("kubectl crosswatch trace logstore/prod-01", 0, "[protected]", "is denied"),
 		d.shell("cat buckets/prod-01/"+dataFile, 0, data("prod-01")),
 	}
 }
@@ -148,5 +149,21 @@ func (d *demo) fix() []action {
 		d.expectMoved(allXRs),
 		d.expect("logstores", xrPath, counts{healthyXR: allXRs}),
 		d.expect("buckets", bucketPath, counts{repairedBucket: 1, updatedBucket: allXRs - 1}),
+	}
+}
+
+func (d *demo) prunedXR() []action {
+	const sync = "kubectl apply -f xrs --prune -l env --prune-allowlist=platform.example.org/v1/LogStore >/dev/null"
+	return []action{
+		note("A manifest goes missing, so the next sync prunes its XR."),
+		d.shell("mv xrs/prod-01.yaml .", 0),
+		d.shell(sync, exitDenied, "Bucket/", "crosswatch.io/allow-deletion=true"),
+		note("The API server denies the deletion until you confirm it, so a revert is enough."),
+		d.shell("mv prod-01.yaml xrs   # revert", 0),
+		d.shell(sync, 0),
+		d.expect("logstores", xrPath+"{.metadata.deletionTimestamp}", counts{healthyXR: allXRs}),
+		d.shell("cat buckets/prod-01/"+dataFile, 0, data("prod-01")),
+		note("A Provider is protected too, and a preview finds such a mistake before it is merged."),
+		d.shell("kubectl crosswatch diff --delete provider/provider-storage --compact 2>&1 | grep -e ---", exitWouldBeDenied, "would be denied"),
 	}
 }
