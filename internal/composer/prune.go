@@ -96,7 +96,7 @@ func (s *scope) stopPipeline(ctx context.Context, o *render.Observation, destroy
 // orphan takes the next step to keep the data of an object. A detached object is never done, and is
 // absent from the next decision.
 func (s *scope) orphan(ctx context.Context, o *render.Observation) (done bool, err error) {
-	spec, isManaged := protect.OrphanSpec(o.Object)
+	_, isManaged := protect.OrphanSpec(o.Object)
 	switch orphans := protect.Orphans(o.Object); {
 	case orphans && xr.Of(o.Object).Paused():
 		return s.detachConnectionSecret(ctx, o)
@@ -105,12 +105,9 @@ func (s *scope) orphan(ctx context.Context, o *render.Observation) (done bool, e
 		_, err = s.update(ctx, o, detachPatch(o))
 		return false, err
 	}
-	// The pause keeps the provider from restoring the owner reference of the connection Secret.
-	patch := pausePatch(true)
-	if !protect.Orphans(o.Object) {
-		if err := replacePolicies(patch, o, spec); err != nil {
-			return false, err
-		}
+	patch, err := OrphanPatch(o.Object)
+	if err != nil {
+		return false, err
 	}
 	stored, err := s.update(ctx, o, patch)
 	if stored != nil && !protect.Orphans(stored) {
@@ -138,9 +135,9 @@ func (s *scope) detachConnectionSecret(ctx context.Context, o *render.Observatio
 
 // detachPatch removes all owners, because the garbage collector would delete the object after the last of
 // them. It keeps the resource name and marks the object as detached: its XR then observes it again after
-// a revert, and any other XR needs an approval to adopt it.
+// a revert, and any other XR needs an approval to adopt it. No Usage replays an earlier attempt to delete it.
 func detachPatch(o *render.Observation) object {
-	annotations := object{v1.AnnotationPrune: nil, v1.AnnotationHeld: nil}
+	annotations := object{v1.AnnotationPrune: nil, v1.AnnotationHeld: nil, protectionv1beta1.AnnotationDeletionAttempt: nil}
 	if owner := metav1.GetControllerOfNoCopy(o.Object); owner != nil && o.Name != "" {
 		annotations[v1.AnnotationDetached] = owner.UID
 	}
