@@ -12,6 +12,7 @@ import (
 	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -39,11 +40,23 @@ func forEach(ctx context.Context, n int, f func(i int)) {
 	workqueue.ParallelizeUntil(context.WithoutCancel(ctx), concurrency, n, f)
 }
 
-func (c *command) clientFor(id xr.ObjectID) (dynamic.ResourceInterface, error) {
+// mappingFor falls back to the preferred version, because a reference can outlive its version.
+func (c *command) mappingFor(id xr.ObjectID) (*meta.RESTMapping, error) {
 	gvk := schema.FromAPIVersionAndKind(id.APIVersion, id.Kind)
 	mapping, err := c.mapper.RESTMapping(gvk.GroupKind(), gvk.Version)
+	if meta.IsNoMatchError(err) {
+		return c.mapper.RESTMapping(gvk.GroupKind())
+	}
+	return mapping, err
+}
+
+func (c *command) clientFor(id xr.ObjectID) (dynamic.ResourceInterface, error) {
+	mapping, err := c.mappingFor(id)
 	if err != nil {
 		return nil, err
+	}
+	if mapping.Scope.Name() == meta.RESTScopeNameRoot {
+		id.Namespace = ""
 	}
 	return c.client.Resource(mapping.Resource).Namespace(id.Namespace), nil
 }

@@ -3,17 +3,21 @@
 
 // Package prune implements "kubectl crosswatch prune", which shows held resources and confirms their
 // deletion. It only sets annotations, with the user's credentials. The operator orphans and deletes.
+//
+// With --all-resources, the command itself orphans the resources of one XR or claim, and then deletes it.
 package prune
 
 import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/client-go/dynamic"
+	authorizationclient "k8s.io/client-go/kubernetes/typed/authorization/v1"
 
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/cli"
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/rollout"
@@ -24,17 +28,22 @@ const description = `Show the resources that XRs keep although their pipelines n
 deletion. An XR or claim includes the XRs below it. Without an argument, the command covers the XRs
 and claims of one namespace.
 
-Exit codes: 0 every hold has ended, or --dry-run; 1 otherwise.`
+With --orphan --all-resources, delete one XR or claim instead, and keep all of its external resources,
+connection Secrets and other objects. If that is interrupted, run it again.
+
+Exit codes: 0 every hold has ended, the XR or claim is deleted, or --dry-run; 1 otherwise.`
 
 type command struct {
 	*cli.Options
 
 	composition, selector, output      string
 	allNamespaces, dryRun, yes, orphan bool
+	allResources                       bool
 	timeout                            time.Duration
 
-	client dynamic.Interface
-	mapper meta.RESTMapper
+	client  dynamic.Interface
+	mapper  meta.RESTMapper
+	reviews authorizationclient.SelfSubjectAccessReviewsGetter
 }
 
 // NewCommand returns the prune command.
@@ -46,6 +55,7 @@ func NewCommand(o *cli.Options) *cobra.Command {
 		Long:  description,
 		Example: `  kubectl crosswatch prune app/shop -n team-a
   kubectl crosswatch prune app/shop -n team-a --orphan
+  kubectl crosswatch prune app/shop -n team-a --orphan --all-resources
   kubectl crosswatch prune --composition apps --all-namespaces --dry-run`,
 		ValidArgsFunction: o.CompleteTarget,
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -58,8 +68,14 @@ func NewCommand(o *cli.Options) *cobra.Command {
 					return cli.UsageError(cmd, fmt.Errorf("--%s must not be empty", name))
 				}
 			}
+			if c.allResources && !c.orphan {
+				return cli.UsageError(cmd, errors.New("--all-resources needs --orphan: to destroy the resources of an XR or claim, use kubectl delete"))
+			}
 			if err := c.connect(); err != nil {
 				return fmt.Errorf("cannot load the kubeconfig: %w", err)
+			}
+			if c.allResources {
+				return c.retire(cmd.Context(), args)
 			}
 			return c.run(cmd.Context(), args)
 		},
@@ -73,8 +89,12 @@ func NewCommand(o *cli.Options) *cobra.Command {
 	flags.BoolVar(&c.dryRun, "dry-run", false, "Show the held resources, and change nothing.")
 	flags.BoolVarP(&c.yes, "yes", "y", false, "Confirm without asking.")
 	flags.BoolVar(&c.orphan, "orphan", false, "Orphan the held resources instead of destroying them. Needs permission to get and patch them.")
+	flags.BoolVar(&c.allResources, "all-resources", false, "With --orphan, orphan all resources of the named XR or claim, held or not, and then delete it.")
 	flags.DurationVar(&c.timeout, "timeout", 2*time.Minute, "Time limit for each wait for the operator.")
 	cmd.MarkFlagsMutuallyExclusive("namespace", "all-namespaces")
+	for _, name := range []string{"all-namespaces", "composition", "selector", "output"} {
+		cmd.MarkFlagsMutuallyExclusive("all-resources", name)
+	}
 	return cmd
 }
 
@@ -84,6 +104,9 @@ func (c *command) connect() error {
 		return err
 	}
 	if c.mapper, err = c.Config.ToRESTMapper(); err != nil {
+		return err
+	}
+	if c.reviews, err = authorizationclient.NewForConfig(config); err != nil {
 		return err
 	}
 	c.client, err = dynamic.NewForConfig(config)
@@ -105,8 +128,11 @@ func (c *command) run(ctx context.Context, args []string) error {
 	}
 	c.warnOfRollouts(ctx, objects)
 	c.adviseOrphan(roots)
+	if c.orphan && len(roots) == 0 && strings.Contains(strings.Join(args, "/"), "/") {
+		fmt.Fprintln(c.ErrOut, "To delete the XR or claim itself and keep all of its data, add --all-resources.")
+	}
 	if len(roots) > 0 && !c.dryRun {
-		if err = c.ask(ctx); err == nil {
+		if err = c.ask(ctx, "prune these resources"); err == nil {
 			c.release(ctx, roots)
 			err = errors.Join(c.printUnowned(ctx, text, r), r.printResults(text))
 		}
@@ -133,9 +159,9 @@ func (c *command) warnOfRollouts(ctx context.Context, objects []xr.XR) {
 }
 
 // ask returns nil if the user consents.
-func (c *command) ask(ctx context.Context) error {
+func (c *command) ask(ctx context.Context, action string) error {
 	if c.yes {
 		return nil
 	}
-	return c.Confirm(ctx, "prune these resources")
+	return c.Confirm(ctx, action)
 }

@@ -132,18 +132,27 @@ func (c *command) confirm(ctx context.Context, r *root) error {
 
 // annotationTarget returns the root, or its claim if that would overwrite the root's annotation.
 func (c *command) annotationTarget(ctx context.Context, r *root) (xr.ObjectID, error) {
-	ref, _, _ := unstructured.NestedStringMap(r.object.Object, "spec", "claimRef")
-	if ref["name"] == "" || r.id.Namespace != "" {
-		return r.id, nil
+	claim, err := c.claimOf(ctx, r.object.Unstructured)
+	if claim == nil || xr.New(claim, true).Paused() {
+		return r.id, err
+	}
+	return xr.IDOf(claim), nil
+}
+
+// claimOf returns the claim that an XR is bound to, or nil.
+func (c *command) claimOf(ctx context.Context, obj *unstructured.Unstructured) (*unstructured.Unstructured, error) {
+	ref, _, _ := unstructured.NestedStringMap(obj.Object, "spec", "claimRef")
+	if ref["name"] == "" || obj.GetNamespace() != "" {
+		return nil, nil
 	}
 	claim, err := c.get(ctx, xr.ObjectID{APIVersion: ref["apiVersion"], Kind: ref["kind"], Namespace: ref["namespace"], Name: ref["name"]})
 	if claim == nil {
-		return r.id, err
+		return nil, err
 	}
-	if bound, _, _ := unstructured.NestedString(claim.Object, "spec", "resourceRef", "name"); bound != r.id.Name || xr.New(claim, true).Paused() {
-		return r.id, nil
+	if bound, _, _ := unstructured.NestedString(claim.Object, "spec", "resourceRef", "name"); bound != obj.GetName() {
+		return nil, nil
 	}
-	return xr.IDOf(claim), nil
+	return claim, nil
 }
 
 // isFinished sets the result of each confirmed hold that has ended, and reports whether all have.

@@ -1,0 +1,120 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package prune
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	authorizationv1 "k8s.io/api/authorization/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	protectionv1beta1 "github.com/crosswatch-io/crosswatch/api/protection/v1beta1"
+	"github.com/crosswatch-io/crosswatch/internal/gitops"
+	"github.com/crosswatch-io/crosswatch/internal/kube/protection"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
+)
+
+// preflight returns an error if the command could not finish. It changes nothing.
+func (r *retirement) preflight(ctx context.Context) error {
+	root := r.tree[0]
+	if root.isLeaving() {
+		return r.tree.checkKept()
+	}
+	if err := r.checkIsRoot(ctx, root); err != nil {
+		return err
+	}
+	if err := gitops.CheckEdit(root, "true", "metadata", "annotations", v1.AnnotationPaused); err != nil && !root.Paused() {
+		return err
+	}
+	errs := make([]error, len(r.tree))
+	forEach(ctx, len(r.tree), func(i int) { errs[i] = cmp.Or(r.checkUsages(ctx, r.tree[i]), r.checkPermissions(ctx, r.tree[i])) })
+	return errors.Join(append(errs, r.tree.checkNested())...)
+}
+
+// checkKept returns an error unless the deletion of the root, which has started, loses nothing.
+func (t tree) checkKept() error {
+	if i := slices.IndexFunc(t, (*node).isAtRisk); i >= 0 {
+		return fmt.Errorf("its deletion has already started, and does not keep %s", t[i])
+	}
+	return nil
+}
+
+func (t tree) checkNested() error {
+	for _, n := range t[1:].with(roleComposite) {
+		if n.IsDeleting() {
+			return fmt.Errorf("%s is being deleted: wait until it is gone", n)
+		}
+	}
+	return nil
+}
+
+// checkIsRoot refuses an object that its XR or claim would create again.
+func (r *retirement) checkIsRoot(ctx context.Context, n *node) error {
+	if owner := metav1.GetControllerOfNoCopy(n); owner != nil && r.composites.Has(schema.FromAPIVersionAndKind(owner.APIVersion, owner.Kind).GroupKind()) {
+		return fmt.Errorf("%s/%s composes it: name the outermost XR or claim, or remove it from the Composition and prune that XR's hold with --orphan", owner.Kind, owner.Name)
+	}
+	claim, err := r.claimOf(ctx, n.Unstructured)
+	if claim != nil {
+		return fmt.Errorf("it belongs to the claim %s: name that claim instead", nameOf(xr.IDOf(claim)))
+	}
+	return err
+}
+
+// checkUsages refuses to delete an object that only Usages outside the tree protect.
+func (r *retirement) checkUsages(ctx context.Context, n *node) error {
+	protects := func(usage *node) bool {
+		u, err := protection.Decode(usage.Unstructured)
+		return err == nil && u.Used().Kind == n.GetKind() && u.Used().Name == n.GetName()
+	}
+	if n.role == roleOther || !protection.IsLabeled(n) || slices.ContainsFunc(r.tree.with(roleUsage), protects) {
+		return nil
+	}
+	// A Usage that an earlier run deleted may have removed the label while the tree was read.
+	obj, err := r.get(ctx, n.id())
+	if obj == nil || !protection.IsLabeled(obj) {
+		return err
+	}
+	return fmt.Errorf("%s has the label %s of a Usage that is not composed with it: delete that Usage first", n, protectionv1beta1.LabelInUse)
+}
+
+func (r *retirement) checkPermissions(ctx context.Context, n *node) error {
+	switch {
+	case n.role == roleOther && !n.isAtRisk():
+		return nil
+	case n.role == roleOther:
+		return r.authorize(ctx, n, "patch", "")
+	case n.role == roleComposite && n.DeletionPolicy() == v1.DeletionPipeline:
+		if err := r.authorize(ctx, n, "patch", "status"); err != nil {
+			return err
+		}
+	}
+	return cmp.Or(r.authorize(ctx, n, "patch", ""), r.authorize(ctx, n, "delete", ""))
+}
+
+func (r *retirement) authorize(ctx context.Context, n *node, verb, subresource string) error {
+	mapping, err := r.mappingFor(n.id())
+	if err != nil {
+		return err
+	}
+	review := &authorizationv1.SelfSubjectAccessReview{}
+	review.Spec.ResourceAttributes = &authorizationv1.ResourceAttributes{
+		Verb: verb, Group: mapping.Resource.Group, Resource: mapping.Resource.Resource, Subresource: subresource, Namespace: n.GetNamespace(), Name: n.GetName(),
+	}
+	if review, err = r.reviews.SelfSubjectAccessReviews().Create(ctx, review, metav1.CreateOptions{}); err != nil {
+		return fmt.Errorf("cannot check your permissions: %w", err)
+	}
+	if subresource != "" {
+		verb += " the " + subresource + " of"
+	}
+	if !review.Status.Allowed {
+		return fmt.Errorf("you lack the permission to %s %s: ask an administrator to run the command", verb, n)
+	}
+	return nil
+}

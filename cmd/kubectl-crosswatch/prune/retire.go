@@ -1,0 +1,340 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package prune
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
+	"k8s.io/apimachinery/pkg/util/wait"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
+	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/cli"
+	"github.com/crosswatch-io/crosswatch/internal/apierror"
+	"github.com/crosswatch-io/crosswatch/internal/composer"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
+	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
+)
+
+// roundInterval is shorter than pollInterval, because a retirement reads one tree and waits many times.
+const roundInterval = 250 * time.Millisecond
+
+// A retirement deletes an XR or claim, and keeps the data below it.
+//
+// It stores nothing of its own: each round reads the tree and takes the first step that is left. It
+// deletes no managed resource itself, so until its last write, resuming the root undoes every step.
+// That write deletes the root, and the operator does the rest. The command never confirms the deletion,
+// so admission denies it for as long as any protected resource would be destroyed.
+type retirement struct {
+	*command
+
+	// composites has the kinds of all XRs and claims.
+	composites sets.Set[schema.GroupKind]
+	// tree is the last one that was read, with the results of later patches.
+	tree tree
+}
+
+// A step returns what it waits for, or "" if the next step can follow.
+type step func(context.Context) (waitsFor string, err error)
+
+func (c *command) retire(ctx context.Context, args []string) error {
+	r, err := c.newRetirement(ctx, args)
+	if err != nil {
+		return err
+	}
+	root := r.tree[0].String()
+	if err := r.tree.printPlan(c.Out); err != nil {
+		return err
+	}
+	if err := r.preflight(ctx); err != nil {
+		return fmt.Errorf("cannot orphan %s, so nothing was changed: %w", root, err)
+	}
+	if c.dryRun {
+		return nil
+	}
+	if err := c.ask(ctx, "delete "+root+" and keep its data"); err != nil {
+		return err
+	}
+	if err := r.repeat(ctx, r.advance); err != nil {
+		return fmt.Errorf("cannot orphan %s, which may remain paused until you run the command again: %w", root, err)
+	}
+	if err := r.tree.printKept(c.Out); err != nil {
+		return err
+	}
+	if err := r.repeat(ctx, r.awaitDeletion); err != nil {
+		return fmt.Errorf("the deletion of %s continues, and keeps its data: %w", root, err)
+	}
+	_, err = fmt.Fprintf(c.Out, "Deleted %s.\n", root)
+	return err
+}
+
+func (c *command) newRetirement(ctx context.Context, args []string) (*retirement, error) {
+	// This also refreshes the discovery cache, in which a removed version would hide its objects.
+	kinds, err := c.ResolveCategories("claim", "composite")
+	if err != nil {
+		return nil, err
+	}
+	r := &retirement{command: c, composites: sets.New[schema.GroupKind]()}
+	for _, kind := range kinds {
+		r.composites.Insert(kind.GVK.GroupKind())
+	}
+	target, err := c.ResolveObject(args...)
+	if err != nil {
+		return nil, err
+	}
+	if !r.composites.Has(target.GVK.GroupKind()) {
+		return nil, fmt.Errorf("%s is neither an XR nor a claim", target)
+	}
+	r.tree, err = r.readTree(ctx, xr.ObjectID{APIVersion: target.GVK.GroupVersion().String(), Kind: target.GVK.Kind, Namespace: target.Namespace, Name: target.Name})
+	switch {
+	case apierrors.IsForbidden(err):
+		return nil, fmt.Errorf("%w: ask an administrator to run the command", err)
+	case err == nil && r.tree == nil:
+		return nil, fmt.Errorf("%s does not exist", target)
+	}
+	return r, err
+}
+
+// repeat runs a step until it waits for nothing. Each new wait is printed, and has its own timeout.
+func (r *retirement) repeat(ctx context.Context, run step) error {
+	seen, deadline := sets.New[string](), time.Time{}
+	return wait.PollUntilContextCancel(ctx, roundInterval, true, func(ctx context.Context) (bool, error) {
+		waitsFor, err := run(ctx)
+		if errors.Is(err, errChanged) {
+			waitsFor, err = "an object to stop changing", nil
+		}
+		switch {
+		case err != nil || waitsFor == "":
+			return true, err
+		case !seen.Has(waitsFor):
+			seen.Insert(waitsFor)
+			deadline = time.Now().Add(r.timeout)
+			fmt.Fprintln(r.ErrOut, "Waiting for", cli.SingleLine(waitsFor))
+		case time.Now().After(deadline):
+			return false, fmt.Errorf("timed out waiting for %s", waitsFor)
+		}
+		return false, nil
+	})
+}
+
+// advance is done once the root is being deleted. A GitOps tool may delete it as soon as admission
+// allows that, so orphanManaged, which ends the denial, follows all other changes.
+func (r *retirement) advance(ctx context.Context) (string, error) {
+	t, err := r.readTree(ctx, r.tree[0].id())
+	if err != nil {
+		return "", err
+	}
+	if t == nil || t[0].isLeaving() {
+		return "", cmp.Or(t.checkKept(), r.tree.checkKept())
+	}
+	if err := t.checkNested(); err != nil {
+		return "", err
+	}
+	r.tree = t
+	for _, run := range []step{r.pause, r.skipTeardowns, r.deleteUsages, r.detach, r.orphanManaged, r.awaitProviders, r.awaitAdmission, r.deleteRoot} {
+		if waitsFor, err := run(ctx); waitsFor != "" || err != nil {
+			return waitsFor, err
+		}
+	}
+	return "", nil
+}
+
+// pause works from the top down, because a running XR resumes the objects that it composes.
+func (r *retirement) pause(ctx context.Context) (waitsFor string, _ error) {
+	stopped := sets.New[*node](nil)
+	for _, n := range r.tree.with(roleComposite) {
+		switch {
+		case !stopped.Has(n.parent):
+			continue
+		case !n.isMarked() && !n.IsDeleting(): // The mark would resume a deleted root.
+			if err := r.patch(ctx, "pause", n, composer.PausePatch()); err != nil {
+				return "", err
+			}
+		case n.hasStopped():
+			stopped.Insert(n)
+			continue
+		}
+		waitsFor = cmp.Or(waitsFor, fmt.Sprintf("the operator to pause %s", n))
+	}
+	return waitsFor, nil
+}
+
+// skipTeardowns keeps a pipeline from running again. It could create a managed resource that destroys.
+func (r *retirement) skipTeardowns(ctx context.Context) (string, error) {
+	for _, n := range r.tree.with(roleComposite) {
+		if n.DeletionPolicy() == v1.DeletionPipeline {
+			body := object{"status": object{"crossplane": object{"deletionPolicy": v1.DeletionBackground}}}
+			if err := r.patch(ctx, "skip the teardown of", n, body, "status"); err != nil {
+				return "", err
+			}
+		}
+	}
+	return "", nil
+}
+
+// deleteUsages removes the label with which a deleted Usage would wait for its using object.
+func (r *retirement) deleteUsages(ctx context.Context) (waitsFor string, err error) {
+	for _, n := range r.tree.with(roleUsage) {
+		if replays, _, _ := unstructured.NestedBool(n.Object, "spec", "replayDeletion"); replays || n.GetLabels()[v1.LabelComposite] != "" {
+			err = r.patch(ctx, "release", n, object{"metadata": object{"labels": object{v1.LabelComposite: nil}}, "spec": object{"replayDeletion": nil}})
+		}
+		if err == nil && !n.IsDeleting() {
+			err = r.delete(ctx, n, metav1.DeleteOptions{})
+		}
+		if err != nil {
+			return "", err
+		}
+		waitsFor = "the operator to remove the composed Usages"
+	}
+	return waitsFor, nil
+}
+
+func (r *retirement) detach(ctx context.Context) (string, error) {
+	for _, n := range r.tree.with(roleOther) {
+		if n.isAtRisk() {
+			if err := r.patch(ctx, "detach", n, composer.DetachPatch(n.Unstructured)); err != nil {
+				return "", err
+			}
+		}
+	}
+	return "", nil
+}
+
+// orphanManaged changes the resources for which admission denies the root's deletion last.
+func (r *retirement) orphanManaged(ctx context.Context) (waitsFor string, _ error) {
+	managed, denied := r.tree.with(roleManaged), r.tree[0].Records().ProtectedData.Resources
+	slices.SortStableFunc(managed, func(a, b *node) int {
+		return slices.Index(denied, a.id().String()) - slices.Index(denied, b.id().String())
+	})
+	for _, n := range managed {
+		if n.isMarked() && !n.isAtRisk() {
+			continue
+		}
+		body, err := composer.OrphanPatch(n.Unstructured)
+		if err == nil {
+			err = r.patch(ctx, "orphan", n, body)
+		}
+		if err == nil && n.isAtRisk() {
+			err = fmt.Errorf("the API server did not store the policy of %s: check the admission webhooks and the CRD of the kind", n)
+		}
+		if err != nil {
+			return "", err
+		}
+		waitsFor = "the managed resources to be paused"
+	}
+	return waitsFor, nil
+}
+
+// awaitProviders lets detach see the last write of each connection Secret, which may have restored its owner.
+func (r *retirement) awaitProviders(context.Context) (string, error) {
+	for _, n := range r.tree.with(roleManaged) {
+		if _, publishes := protect.ConnectionSecret(n.Unstructured); publishes && len(n.GetFinalizers()) > 0 && !n.hasStopped() {
+			return fmt.Sprintf("the provider to pause %s", n), nil
+		}
+	}
+	return "", nil
+}
+
+// awaitAdmission tries every deletion. The operator resumes a managed resource whose deletion is denied,
+// and its provider would then own the connection Secret again.
+func (r *retirement) awaitAdmission(ctx context.Context) (string, error) {
+	// The operator may know of resources that the XRs no longer reference.
+	if data := r.tree[0].Records().ProtectedData; data.Count > 0 {
+		return fmt.Sprintf("the status of %s to stop listing %s as protected data", r.tree[0], data), nil
+	}
+	deleted := r.tree.deleted()
+	errs := make([]error, len(deleted))
+	forEach(ctx, len(deleted), func(i int) {
+		errs[i] = r.delete(ctx, deleted[i], metav1.DeleteOptions{DryRun: []string{metav1.DryRunAll}})
+	})
+	if err := cmp.Or(errs...); err != nil {
+		return "admission to allow the deletion: " + err.Error(), nil //nolint:nilerr // A denial can outlast its cause.
+	}
+	return "", nil
+}
+
+func (r *retirement) deleteRoot(ctx context.Context) (string, error) {
+	root := r.tree[0]
+	if root.IsDeleting() {
+		return "", r.patch(ctx, "resume", root, composer.PausePatch())
+	}
+	return "", r.delete(ctx, root, metav1.DeleteOptions{Preconditions: &metav1.Preconditions{ResourceVersion: new(root.GetResourceVersion())}})
+}
+
+// awaitDeletion describes the deepest object that is left, because the others may be waiting for it.
+func (r *retirement) awaitDeletion(ctx context.Context) (string, error) {
+	for r.tree = r.tree.deleted(); len(r.tree) > 0; r.tree = r.tree[:len(r.tree)-1] {
+		last := r.tree[len(r.tree)-1]
+		obj, err := r.get(ctx, last.id())
+		if err != nil {
+			return "", err
+		}
+		if obj == nil {
+			continue
+		}
+		waitsFor := fmt.Sprintf("%s to be deleted (%d left)", last, len(r.tree))
+		if last.Unstructured = obj; last.synced().Reason == commonv1.ReasonReconcileError {
+			waitsFor += ": " + last.synced().Message
+		}
+		return waitsFor, nil
+	}
+	return "", nil
+}
+
+// An object is a JSON object.
+type object = map[string]any
+
+// errChanged ends a round whose tree is outdated.
+var errChanged = errors.New("the object has changed")
+
+// patch applies a JSON merge patch to the version that was read, and updates the node.
+func (r *retirement) patch(ctx context.Context, action string, n *node, body object, subresources ...string) error {
+	client, err := r.clientFor(n.id())
+	if err != nil {
+		return err
+	}
+	if err := unstructured.SetNestedField(body, n.GetResourceVersion(), "metadata", "resourceVersion"); err != nil {
+		return err
+	}
+	data, err := json.Marshal(body)
+	if err != nil {
+		return err
+	}
+	stored, err := client.Patch(ctx, n.GetName(), types.MergePatchType, data, metav1.PatchOptions{FieldManager: fieldManager}, subresources...)
+	if err == nil {
+		n.Unstructured = stored
+	}
+	return writeError(action, n, err)
+}
+
+func (r *retirement) delete(ctx context.Context, n *node, options metav1.DeleteOptions) error {
+	client, err := r.clientFor(n.id())
+	if err != nil {
+		return err
+	}
+	options.Preconditions = cmp.Or(options.Preconditions, metav1.NewUIDPreconditions(string(n.GetUID())))
+	return writeError("delete", n, client.Delete(ctx, n.GetName(), options))
+}
+
+func writeError(action string, n *node, err error) error {
+	switch {
+	case err == nil:
+		return nil
+	case apierrors.IsNotFound(err), apierrors.IsConflict(err) && !apierror.IsWebhookDenial(err):
+		err = errChanged
+	}
+	return fmt.Errorf("cannot %s %s: %w", action, n, err)
+}

@@ -1,0 +1,182 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package prune
+
+import (
+	"bufio"
+	"cmp"
+	"context"
+	"fmt"
+	"io"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/sets"
+	"k8s.io/client-go/discovery"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
+	protectionv1beta1 "github.com/crosswatch-io/crosswatch/api/protection/v1beta1"
+	"github.com/crosswatch-io/crosswatch/internal/composer"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
+	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
+)
+
+// A role decides what --all-resources does with an object.
+type role int
+
+const (
+	// roleOther objects are detached. They include managed resources that have no policy to orphan.
+	roleOther role = iota
+	// roleManaged objects are deleted without their external resources.
+	roleManaged
+	// roleComposite objects are XRs and claims.
+	roleComposite
+	roleUsage
+)
+
+// A node is an XR or claim, or an object that is deleted with it unless it is detached.
+type node struct {
+	xr.XR
+
+	role   role
+	parent *node
+}
+
+func (n *node) id() xr.ObjectID { return xr.IDOf(n.Unstructured) }
+
+func (n *node) String() string { return nameOf(n.id()) }
+
+func (n *node) synced() commonv1.Condition {
+	return (&commonv1.ConditionedStatus{Conditions: n.Conditions()}).GetCondition(commonv1.TypeSynced)
+}
+
+// hasStopped reports whether the object's controller has reported a pause, which proves that no
+// reconcile of it is still in progress.
+func (n *node) hasStopped() bool {
+	return n.GetAnnotations()[v1.AnnotationPaused] == "true" && n.synced().Reason == commonv1.ReasonReconcilePaused
+}
+
+// isMarked reports whether the object has a pause that ends with its deletion.
+func (n *node) isMarked() bool {
+	return n.GetAnnotations()[v1.AnnotationPaused] == "true" && xr.IsPausedByHold(n.Unstructured)
+}
+
+// isLeaving reports whether the operator is deleting an XR or claim.
+func (n *node) isLeaving() bool { return n.IsDeleting() && !n.Paused() }
+
+// isAtRisk reports whether the deletion of the tree would lose the object's data.
+func (n *node) isAtRisk() bool {
+	return n.role == roleOther && len(n.GetOwnerReferences()) > 0 || n.role == roleManaged && !protect.Orphans(n.Unstructured)
+}
+
+// A tree lists parents before their children, and was read in that order.
+type tree []*node
+
+func (t tree) with(roles ...role) tree {
+	return slices.DeleteFunc(slices.Clone(t), func(n *node) bool { return !slices.Contains(roles, n.role) })
+}
+
+// deleted returns the objects that do not stay.
+func (t tree) deleted() tree { return t.with(roleComposite, roleManaged, roleUsage) }
+
+func (r *retirement) newNode(obj *unstructured.Unstructured, parent *node) *node {
+	n, kind := &node{XR: xr.New(obj, false), parent: parent}, obj.GroupVersionKind().GroupKind()
+	switch _, canOrphan := protect.OrphanSpec(obj); {
+	case parent != nil && !composer.Owns(parent.Unstructured, obj):
+	case r.composites.Has(kind):
+		n.role = roleComposite
+	case protectionv1beta1.IsUsage(kind):
+		n.role = roleUsage
+	case canOrphan:
+		n.role = roleManaged
+	}
+	return n
+}
+
+// readTree returns nil if the root does not exist. Tenants can write references, so it includes only
+// the objects that their parents own, and those without an owner, which the command never changes.
+func (r *retirement) readTree(ctx context.Context, root xr.ObjectID) (tree, error) {
+	obj, err := r.get(ctx, root)
+	if obj == nil {
+		return nil, err
+	}
+	t, seen := tree{r.newNode(obj, nil)}, sets.New(obj.GetUID())
+	for i := 0; i < len(t); i++ {
+		ids := childrenOf(t[i])
+		children, errs := make([]*unstructured.Unstructured, len(ids)), make([]error, len(ids))
+		forEach(ctx, len(ids), func(j int) { children[j], errs[j] = r.getIfServed(ctx, ids[j]) })
+		if err := cmp.Or(errs...); err != nil {
+			return nil, err
+		}
+		for _, child := range children {
+			if child != nil && !seen.Has(child.GetUID()) && (composer.Owns(t[i].Unstructured, child) || len(child.GetOwnerReferences()) == 0) {
+				seen.Insert(child.GetUID())
+				t = append(t, r.newNode(child, t[i]))
+			}
+		}
+	}
+	return t, nil
+}
+
+func childrenOf(n *node) (ids []xr.ObjectID) {
+	if n.role == roleComposite {
+		for _, ref := range composer.StoredRefs(n.Unstructured) {
+			ids = append(ids, xr.ObjectID{APIVersion: ref.GVK.GroupVersion().String(), Kind: ref.GVK.Kind, Namespace: ref.Namespace, Name: ref.Name})
+		}
+	}
+	if secret, ok := protect.ConnectionSecret(n.Unstructured); ok && n.role != roleOther {
+		ids = append(ids, xr.ObjectID{APIVersion: "v1", Kind: "Secret", Namespace: secret.Namespace, Name: secret.Name})
+	}
+	return ids
+}
+
+// getIfServed returns nil for an unknown kind, unless the discovery of its group has failed.
+func (r *retirement) getIfServed(ctx context.Context, id xr.ObjectID) (*unstructured.Unstructured, error) {
+	obj, err := r.get(ctx, id)
+	if !meta.IsNoMatchError(err) {
+		return obj, err
+	}
+	client, err := r.Config.ToDiscoveryClient()
+	if err == nil {
+		_, _, err = client.ServerGroupsAndResources()
+	}
+	failed, isPartial := discovery.GroupDiscoveryFailedErrorGroups(err)
+	if err == nil || isPartial && failed[schema.FromAPIVersionAndKind(id.APIVersion, id.Kind).GroupVersion()] == nil {
+		return nil, nil
+	}
+	return nil, fmt.Errorf("cannot look up the kind of %s: %w", nameOf(id), err)
+}
+
+func (t tree) printPlan(out io.Writer) error {
+	lines := map[role]sets.Set[string]{roleOther: {}, roleManaged: {}, roleComposite: {}, roleUsage: {}}
+	for _, n := range t {
+		line := n.String()
+		if name := n.GetAnnotations()[v1.AnnotationExternalName]; name != "" && n.role == roleManaged {
+			line += fmt.Sprintf(", external name %q", name)
+		}
+		lines[n.role].Insert(line)
+	}
+	w := bufio.NewWriter(out)
+	printList(w, "Deletes these managed resources, and keeps their external resources:", lines[roleManaged])
+	printList(w, "Detaches and keeps:", lines[roleOther])
+	printList(w, "Deletes:", lines[roleComposite].Union(lines[roleUsage]))
+	fmt.Fprintf(w, "\nTotal: destroys 0, orphans %d, deletes %d.\n", len(t.with(roleManaged, roleOther)), len(t.with(roleComposite, roleUsage)))
+	return w.Flush()
+}
+
+func (t tree) printKept(out io.Writer) error {
+	detached, external := sets.New[string](), sets.New[string]()
+	for _, n := range t.with(roleOther) {
+		detached.Insert(n.String())
+	}
+	for _, n := range t.with(roleManaged) {
+		if name := n.GetAnnotations()[v1.AnnotationExternalName]; name != "" {
+			external.Insert(describeExternal(xr.HeldResource{ObjectID: n.id(), ExternalName: name}))
+		}
+	}
+	return printKept(out, detached, external)
+}
