@@ -87,6 +87,7 @@ func TestRefactoringGuide(t *testing.T) {
 		"Recover from a forgotten move":       (*recipe).recoverMove,
 		"Remove a resource and keep its data": (*recipe).removeResource,
 		"Move a resource into a nested XR":    (*recipe).nestResource,
+		"Rename an XR or claim":               (*recipe).renameXR,
 		"Move a claim to a namespaced XR":     (*recipe).replaceClaim,
 		"Rename an XRD field":                 (*recipe).renameField,
 		"Rename a Composition":                (*recipe).renameComposition,
@@ -143,7 +144,7 @@ func (r *recipe) next(want ...string) {
 func (r *recipe) shell(script string, want ...string) {
 	r.T.Helper()
 	script = strings.NewReplacer("example.org", framework.Group, "composition/apps", "composition/"+r.Namespace,
-		"crosswatch prune", "crosswatch prune --yes", "crossplane-system", r.SecretNamespace).Replace(script)
+		"crosswatch prune", "crosswatch prune --yes", "crossplane-system", r.SecretNamespace, "team-a", r.Namespace).Replace(script)
 	ctx, cancel := context.WithTimeout(r.T.Context(), 2*framework.Timeout)
 	defer cancel()
 	cmd := exec.CommandContext(ctx, "bash", "-euo", "pipefail", "-c", guideShell+script)
@@ -220,27 +221,42 @@ func (r *recipe) nestResource() {
 	r.expectImported()
 }
 
+// namedPassword returns the template of the Secret "password".
+func namedPassword() string {
+	return strings.Replace(movetest.Password("db-password"), "metadata: {", "metadata: {name: password, ", 1)
+}
+
+func (r *recipe) renameXR() {
+	renamed := r.XR.DeepCopy()
+	renamed.SetName("store")
+	r.Start(movetest.Bucket("db", "invoices") + movetest.Logins("db", "invoices") + namedPassword())
+	r.next("Deleted App/shop")
+	r.XR = renamed
+	r.T.Cleanup(func() { r.Delete(renamed) })
+	r.write("store.yaml", renamed)
+	r.next()
+	r.Eventually("the new XR to stop", func() (bool, string) {
+		synced := fmt.Sprint(framework.FindCondition(r.Get(renamed), "Synced"))
+		return strings.Contains(synced, v1.AnnotationApproveRestore), synced
+	})
+	r.next()
+	r.expectImported()
+}
+
 func (r *recipe) replaceClaim() {
 	r.SecretNamespace = r.Namespace + "-system"
 	r.Must(r.Client.Create(r.T.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: r.SecretNamespace}}))
-	password := strings.Replace(movetest.Password("db-password"), "metadata: {", "metadata: {name: password, ", 1)
 	legacy := strings.NewReplacer(
 		buckettest.BucketKind.Group, buckettest.ClusterBucketKind.Group, buckettest.LoginKind.Group, buckettest.ClusterLoginKind.Group,
 		"metadata: {", fmt.Sprintf("metadata: {namespace: %s, labels: {%s: %s}, ", r.SecretNamespace, buckettest.LabelTest, r.Namespace),
 		"writeConnectionSecretToRef: {", "writeConnectionSecretToRef: {namespace: "+r.SecretNamespace+", ",
-	).Replace(movetest.Bucket("db", "") + movetest.Logins("db", "") + password)
-	for name, template := range map[string]string{"stores": legacy, "retired": ""} {
-		c := r.Composition(template, "")
-		c.Name, c.Spec.CompositeTypeRef.Kind = name, "XStore"
-		r.Create(c)
-	}
-	r.T.Cleanup(func() {
-		r.Delete(r.Object(schema.FromAPIVersionAndKind("crosswatch.io/v1alpha1", "ProtectionPolicy"), "retired"))
-	})
+	).Replace(movetest.Bucket("db", "") + movetest.Logins("db", "") + namedPassword())
+	c := r.Composition(legacy, "")
+	c.Name, c.Spec.CompositeTypeRef.Kind = "stores", "XStore"
+	r.Create(c)
 	r.CreateXR(guideStore, "shop", r.ParseYAML("compositionRef: {name: stores}"))
 	r.Fill()
-	r.next()
-	r.next(r.ExternalName, "have no owner now:\n  Secret/password")
+	r.next(r.ExternalName, "Secret/password", "Deleted Store/shop")
 	r.next()
 	r.Create(r.Composition(r.imported(), ""))
 	r.T.Cleanup(func() { r.Delete(r.XR) })
