@@ -73,7 +73,7 @@ func CompositeValidation(operator string) admissionv1.Validation {
 			`"deleting " + string(oldObject.kind) + " \"" + string(oldObject.metadata.name) + "\" would destroy protected data: " + DATA.resources.join(", ") + ` +
 				`(DATA.count > size(DATA.resources) ? " and " + string(DATA.count - size(DATA.resources)) + " more" : "") + ". CONFIRM. ` +
 				`To keep the data, run 'kubectl crosswatch prune --orphan " + (request.kind.kind + "." + request.kind.group).lowerAscii() + "/" + ` +
-				`string(oldObject.metadata.name) + (has(oldObject.metadata.namespace) ? " -n " + string(oldObject.metadata.namespace) : "") + "'"`),
+				`string(oldObject.metadata.name) + (has(oldObject.metadata.namespace) ? " -n " + string(oldObject.metadata.namespace) : "") + " --all-resources'"`),
 	}
 }
 

@@ -67,9 +67,9 @@ const (
 	// AnnotationHeld is set by the operator on a resource whose deletion awaits a confirmation, so that the
 	// hold survives a backup. The value is the Composition that last desired the resource.
 	AnnotationHeld = "crosswatch.io/held"
-	// AnnotationPausedByHold is set by the operator, together with AnnotationPaused, on a held resource.
-	// The operator removes both when the resource is desired again or deleted. The value is "true", or a
-	// JSON object with the policies that a prune has replaced.
+	// AnnotationPausedByHold is set by the operator, together with AnnotationPaused, on a held resource,
+	// and by the plugin on the objects of an XR that it orphans. The operator removes both when the resource is
+	// desired again or deleted. The value is "true", or a JSON object with the policies that a prune has replaced.
 	AnnotationPausedByHold = "crosswatch.io/paused-by-hold"
 	// AnnotationApproveRestore is set on an XRD by an administrator. It is a comma-separated list of
 	// the namespaces whose XRs may adopt resources without a controller and reuse recorded names, or

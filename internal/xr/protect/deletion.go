@@ -118,7 +118,7 @@ func (r *Rules) Denial(obj, parent *unstructured.Unstructured, policy metav1.Del
 	}
 	subject := fmt.Sprintf("%s %q", obj.GetKind(), obj.GetName())
 	if data := DeniedData(obj, policy); data.Count > 0 {
-		return fmt.Sprintf("deleting %s would destroy protected data: %s. %s. To keep the data, run '%s'",
+		return fmt.Sprintf("deleting %s would destroy protected data: %s. %s. To keep the data, run '%s --all-resources'",
 			subject, data, HowToConfirm(obj.GetKind()), orphanCommand(obj))
 	}
 	if parent == nil || obj.GetDeletionTimestamp() != nil || Orphans(obj) || xr.Of(obj).HasResourceRefs() && orphansResources(obj, policy) {
