@@ -196,7 +196,9 @@ func TestOrphaningAWholeXRResumesAfterACrashAtEveryWrite(t *testing.T) {
 	usages[0].Object["spec"].(map[string]any)["by"] = map[string]any{"apiVersion": "v1", "kind": "ConfigMap", "resourceRef": map[string]any{"name": "settings"}}
 	nested := env.app("nested", resources)
 	env.start(env.app("shop", map[string]any{"nested": nested.Object, "settings": settings.Object, "a": usages[0].Object, "b": usages[1].Object}), settings)
-	env.WaitReady(usages[0], usages[1])
+	for _, usage := range usages {
+		env.WaitCondition(usage, "Ready", "True", "Available")
+	}
 	env.Eventually("the policy", env.HasField(nested, "Pipeline", "status", "crossplane", "deletionPolicy"))
 	if env.Client.Delete(t.Context(), settings) == nil {
 		t.Fatal("the Usage allowed the deletion, so it has none to replay")
@@ -275,7 +277,7 @@ func TestOrphaningAWholeXRChangesNothingUntilItCanFinish(t *testing.T) {
 
 	usage := env.usageOf(resources["reader"].(map[string]any), "reader")
 	env.Create(usage)
-	env.WaitReady(usage)
+	env.WaitCondition(usage, "Ready", "True", "Available")
 	env.run(orphanAll+"--yes app/shop", 1, "delete that Usage first")
 	if root := xr.New(env.Get(env.root), false); root.Paused() || root.IsDeleting() || len(env.atRisk()) != 4 {
 		t.Errorf("only %q are unchanged below %v", env.atRisk(), root)
