@@ -206,14 +206,15 @@ func TestOrphaningAWholeXRResumesAfterACrashAtEveryWrite(t *testing.T) {
 
 	crashes := 0
 	for writes := 0; env.runUntil(func(*http.Request) bool { writes++; return writes > 1 }); writes = 0 {
-		crashes++
-		env.Settle()
+		if crashes++; crashes > 100 {
+			t.Fatalf("the command makes no progress on %q", env.atRisk())
+		}
 		env.expectIntact()
 		if names := env.atRisk(); len(names) > 0 && env.tryDelete() == nil {
 			t.Fatalf("after crash %d, admission allows a deletion that loses %q", crashes, names)
 		}
 	}
-	if crashes < 13 {
+	if crashes < 15 {
 		t.Errorf("the command crashed only %d times", crashes)
 	}
 	env.expectRetired()

@@ -35,7 +35,7 @@ const roundInterval = 250 * time.Millisecond
 // A retirement deletes an XR or claim, and keeps the data below it.
 //
 // It stores nothing of its own: each round reads the tree and takes the first step that is left. It
-// deletes no managed resource itself, so until its last write, resuming the root undoes every step.
+// deletes no managed resource itself, so until its last write, the user can cancel by ending the pauses.
 // That write deletes the root, and the operator does the rest. The command never confirms the deletion,
 // so admission denies it for as long as any protected resource would be destroyed.
 type retirement struct {
@@ -144,7 +144,7 @@ func (r *retirement) advance(ctx context.Context) (string, error) {
 		return "", err
 	}
 	r.tree = t
-	for _, run := range []step{r.pause, r.skipTeardowns, r.deleteUsages, r.detach, r.orphanManaged, r.awaitProviders, r.awaitAdmission, r.deleteRoot} {
+	for _, run := range []step{r.pause, r.pausePublishers, r.skipTeardowns, r.deleteUsages, r.detach, r.orphanManaged, r.awaitAdmission, r.deleteRoot} {
 		if waitsFor, err := run(ctx); waitsFor != "" || err != nil {
 			return waitsFor, err
 		}
@@ -168,6 +168,25 @@ func (r *retirement) pause(ctx context.Context) (waitsFor string, _ error) {
 			continue
 		}
 		waitsFor = cmp.Or(waitsFor, fmt.Sprintf("the operator to pause %s", n))
+	}
+	return waitsFor, nil
+}
+
+// pausePublishers keeps providers from restoring the owners of connection Secrets. It does not mark the
+// pause, because that would end the denial of the root's deletion.
+func (r *retirement) pausePublishers(ctx context.Context) (waitsFor string, _ error) {
+	for _, n := range r.tree.with(roleManaged) {
+		if _, publishes := protect.ConnectionSecret(n.Unstructured); !publishes || n.hasStopped() {
+			continue
+		}
+		if !n.hasPause() {
+			if err := r.patch(ctx, "pause", n, object{"metadata": object{"annotations": object{v1.AnnotationPaused: "true"}}}); err != nil {
+				return "", err
+			}
+		}
+		if len(n.GetFinalizers()) > 0 { // Otherwise, it may have no provider.
+			waitsFor = cmp.Or(waitsFor, fmt.Sprintf("the provider to pause %s", n))
+		}
 	}
 	return waitsFor, nil
 }
@@ -214,7 +233,7 @@ func (r *retirement) detach(ctx context.Context) (string, error) {
 }
 
 // orphanManaged changes the resources for which admission denies the root's deletion last.
-func (r *retirement) orphanManaged(ctx context.Context) (waitsFor string, _ error) {
+func (r *retirement) orphanManaged(ctx context.Context) (string, error) {
 	managed, denied := r.tree.with(roleManaged), r.tree[0].Records().ProtectedData.Resources
 	slices.SortStableFunc(managed, func(a, b *node) int {
 		return slices.Index(denied, a.id().String()) - slices.Index(denied, b.id().String())
@@ -232,17 +251,6 @@ func (r *retirement) orphanManaged(ctx context.Context) (waitsFor string, _ erro
 		}
 		if err != nil {
 			return "", err
-		}
-		waitsFor = "the managed resources to be paused"
-	}
-	return waitsFor, nil
-}
-
-// awaitProviders lets detach see the last write of each connection Secret, which may have restored its owner.
-func (r *retirement) awaitProviders(context.Context) (string, error) {
-	for _, n := range r.tree.with(roleManaged) {
-		if _, publishes := protect.ConnectionSecret(n.Unstructured); publishes && len(n.GetFinalizers()) > 0 && !n.hasStopped() {
-			return fmt.Sprintf("the provider to pause %s", n), nil
 		}
 	}
 	return "", nil

@@ -54,15 +54,17 @@ func (n *node) synced() commonv1.Condition {
 	return (&commonv1.ConditionedStatus{Conditions: n.Conditions()}).GetCondition(commonv1.TypeSynced)
 }
 
+func (n *node) hasPause() bool { return n.GetAnnotations()[v1.AnnotationPaused] == "true" }
+
 // hasStopped reports whether the object's controller has reported a pause, which proves that no
 // reconcile of it is still in progress.
 func (n *node) hasStopped() bool {
-	return n.GetAnnotations()[v1.AnnotationPaused] == "true" && n.synced().Reason == commonv1.ReasonReconcilePaused
+	return n.hasPause() && n.synced().Reason == commonv1.ReasonReconcilePaused
 }
 
 // isMarked reports whether the object has a pause that ends with its deletion.
 func (n *node) isMarked() bool {
-	return n.GetAnnotations()[v1.AnnotationPaused] == "true" && xr.IsPausedByHold(n.Unstructured)
+	return n.hasPause() && xr.IsPausedByHold(n.Unstructured)
 }
 
 // isLeaving reports whether the operator is deleting an XR or claim.
