@@ -210,7 +210,8 @@ func TestOrphaningAWholeXRResumesAfterACrashAtEveryWrite(t *testing.T) {
 			t.Fatalf("the command makes no progress on %q", env.atRisk())
 		}
 		env.expectIntact()
-		if names := env.atRisk(); len(names) > 0 && env.tryDelete() == nil {
+		// The denial ends soon after the Bucket orphans.
+		if names := env.atRisk(); len(names) > 0 && (!slices.Contains(names, "Bucket/shop-db") || env.tryDelete() == nil) {
 			t.Fatalf("after crash %d, admission allows a deletion that loses %q", crashes, names)
 		}
 	}
