@@ -6,16 +6,13 @@ package webhooks
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"net/http"
 	"slices"
 	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
-	utiljson "k8s.io/apimachinery/pkg/util/json"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
@@ -25,10 +22,8 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
 )
 
-// deletionHandler denies the deletions that would destroy protected data, and warns about or denies the
-// deletion of objects that XRs require.
+// deletionHandler warns about or denies the deletion of objects that XRs require.
 type deletionHandler struct {
-	denial    func(context.Context, *unstructured.Unstructured, metav1.DeletionPropagation) (string, error)
 	engine    Engine
 	isVisible visibility
 	operator  consent.UsernameFunc
@@ -40,7 +35,7 @@ var namespaceKind = schema.GroupKind{Kind: "Namespace"}
 // Handle implements admission.Handler. It takes the name from the old object, because a
 // deletecollection request has none.
 func (d *deletionHandler) Handle(ctx context.Context, req admission.Request) admission.Response {
-	ctx, cancel := context.WithTimeout(ctx, dataTimeout-deletionTimeout)
+	ctx, cancel := context.WithTimeout(ctx, deletionTimeout)
 	defer cancel()
 	obj := &metav1.PartialObjectMetadata{}
 	if err := json.Unmarshal(req.OldObject.Raw, obj); err != nil {
@@ -55,19 +50,11 @@ func (d *deletionHandler) Handle(ctx context.Context, req admission.Request) adm
 	if operator, err := d.operator(ctx); err == nil && req.UserInfo.Username == operator {
 		return d.answerOperator(impacts[0])
 	}
-	var warnings []string
-	switch denial, err := d.checkData(ctx, req); {
-	case denial != "":
-		return deny(http.StatusForbidden, metav1.StatusReasonForbidden, denial)
-	case err != nil:
-		// The error can name an object that the user may not see.
-		ctrl.LoggerFrom(ctx).Error(err, "Cannot check a deletion for protected data", "object", impacts[0].subject)
-		warnings = append(warnings, impacts[0].subject+": the deletion could not be checked for protected data")
-	}
 	if kind == namespaceKind {
 		impacts = append(impacts, effect{subject: "objects in namespace " + obj.Name, Effects: d.engine.NamespaceDeletionEffects(ctx, obj.Name)})
 	}
 	d.redact(ctx, req, impacts)
+	var warnings []string
 	for _, e := range impacts {
 		if e.DeniedBy != "" && !protect.IsConfirmed(obj) && d.engine.AllReconciled(ctx) {
 			return deny(http.StatusForbidden, metav1.StatusReasonForbidden, e.denial())
@@ -75,16 +62,6 @@ func (d *deletionHandler) Handle(ctx context.Context, req admission.Request) adm
 		warnings = append(warnings, e.warnings()...)
 	}
 	return admission.Allowed("").WithWarnings(warnings...)
-}
-
-func (d *deletionHandler) checkData(ctx context.Context, req admission.Request) (string, error) {
-	obj := &unstructured.Unstructured{}
-	policy, err := propagationOf(req)
-	if err := errors.Join(err, utiljson.Unmarshal(req.OldObject.Raw, &obj.Object)); err != nil {
-		return "", err
-	}
-	obj.SetGroupVersionKind(schema.GroupVersionKind(req.Kind))
-	return d.denial(ctx, obj, policy)
 }
 
 // answerOperator decides on the operator's deletion of a composed resource. A denial is a conflict,

@@ -11,7 +11,6 @@ import (
 	"github.com/google/go-cmp/cmp"
 	admissionv1 "k8s.io/api/admission/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
@@ -41,10 +40,6 @@ func (e fakeEngine) Referenced() (resources []schema.GroupResource, _ <-chan str
 func allVisible(context.Context, admission.Request, schema.GroupResource, string) bool { return true }
 
 func operatorName(context.Context) (string, error) { return "operator", nil }
-
-func noData(context.Context, *unstructured.Unstructured, metav1.DeletionPropagation) (string, error) {
-	return "", nil
-}
 
 func dependents(count int, names ...string) engine.Dependents {
 	d := engine.Dependents{Count: count}
@@ -87,7 +82,7 @@ func TestDeletionHandler(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			d := &deletionHandler{denial: noData, engine: tc.effects, isVisible: allVisible, operator: operatorName}
+			d := &deletionHandler{engine: tc.effects, isVisible: allVisible, operator: operatorName}
 			req := request(admissionv1.Delete, tc.object, "")
 			req.Kind.Kind = tc.kind
 			got := d.Handle(t.Context(), req)

@@ -8,9 +8,9 @@
 //     Every replica serves it. Updates to an object that was already invalid are allowed.
 //     The leader also warns about the deletion of XRDs, Compositions and Functions that XRs use.
 //   - Deletion denies the deletion of composed resources and namespaces with protected data, and warns
-//     about or denies that of objects that XRs require. Only the leader
-//     serves it, from its in-memory trackers. Each shard adds its own webhooks to this
-//     configuration, so the API server calls all shards and merges their responses.
+//     about or denies that of objects that XRs require. Only the leader serves it, because it needs
+//     the trackers. Each shard adds its own webhooks to this configuration, so the API server calls
+//     all shards and merges their responses.
 //   - Usage denies the deletion of objects that Usages protect. Every replica serves it from the
 //     stored Usages, and it fails closed.
 //   - The teardown webhook keeps Kubernetes from deleting the resources of an XR with the Pipeline
@@ -19,7 +19,7 @@
 //   - The provider webhook denies the deletion of a Provider, revision or ManagedResourceDefinition
 //     that has managed resources. Every replica serves it from live lists, and it fails closed.
 //
-// The other webhooks have short timeouts and fail open. Correctness does not depend on them, because
+// The other webhooks have short timeouts and fail open. Validation is not needed for correctness, because
 // controllers report invalid objects in status conditions.
 //
 // Serving certificates are self-managed or read from an external Secret. The leader injects the CA

@@ -43,7 +43,7 @@ func FuzzReviews(f *testing.F) {
 		return out, nil
 	})}
 	denied := engine.Effects{Protecting: dependents(1, "a/x"), DeniedBy: "p"}
-	objects := &admission.Webhook{Handler: &deletionHandler{denial: noData, isVisible: allVisible, operator: operatorName, engine: fakeEngine{ofObject: denied, ofNamespace: denied}}}
+	objects := &admission.Webhook{Handler: &deletionHandler{isVisible: allVisible, operator: operatorName, engine: fakeEngine{ofObject: denied, ofNamespace: denied}}}
 	f.Fuzz(func(t *testing.T, body []byte) {
 		if request, rejected := deniedBy(t, policies, body); rejected {
 			p := &v1alpha1.WatchPolicy{}

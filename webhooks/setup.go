@@ -174,8 +174,11 @@ func allowSilently() admission.Response { return admission.Allowed("") }
 
 // registerDeletions registers the handlers that check deletions against this shard's XRs.
 func (c *Config) registerDeletions(s *server, isVisible visibility, username consent.UsernameFunc) {
-	deletion := withShardName(c.Shard, &deletionHandler{engine: c.Engine, denial: c.Consent.Denial, isVisible: isVisible, operator: username, converged: c.Converged})
-	s.Register(deletionPath, &admission.Webhook{Handler: newFailOpenHandler(deletion, func() bool { return true }, allowSilently)})
+	required := &deletionHandler{engine: c.Engine, isVisible: isVisible, operator: username, converged: c.Converged}
+	s.Register(deletionPath, &admission.Webhook{Handler: withShardName(c.Shard, &dataHandler{
+		next:   newFailOpenHandler(required, func() bool { return true }, allowSilently),
+		denial: c.Consent.Denial, operator: username, converged: c.Converged, slots: make(chan struct{}, maxInFlight),
+	})})
 	impact := withShardName(c.Shard, &impactHandler{
 		client: c.Client, live: c.Live, xrs: c.XRs, isDefaultShard: c.Shard == shard.Default,
 	})
