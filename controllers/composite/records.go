@@ -53,6 +53,9 @@ func (s *scope) protectedData(ctx context.Context, stored xr.ProtectedData) xr.P
 	if err != nil || s.before.IsDeleting() {
 		return stored
 	}
+	if s.config.Group != v1.DefaultGroup {
+		rules = rules.BesideCrossplane(func(kind schema.GroupKind) bool { return s.isXROrClaim(ctx, kind) })
+	}
 	resources, complete := s.resources(ctx, rules)
 	if data := rules.DataOf(s.xr.Unstructured, resources); complete || data.Count >= stored.Count {
 		return data
