@@ -80,11 +80,15 @@ func (s *scope) copyProtectedData(ctx context.Context, status map[string]any) {
 	if err != nil {
 		return // The watch enqueues the claim when it recovers.
 	}
-	if composite, _ := informer.Read(ctx, "", name); isBound(s.claim, composite) {
-		records := legacy(s.claim).Records()
-		records.ProtectedData = legacy(composite).Records().ProtectedData
-		xr.SetRecords(status, records)
+	composite, err := informer.Read(ctx, "", name)
+	if err != nil {
+		return
 	}
+	records := legacy(s.claim).Records()
+	if records.ProtectedData = (xr.ProtectedData{}); isBound(s.claim, composite) {
+		records.ProtectedData = legacy(composite).Records().ProtectedData
+	}
+	xr.SetRecords(status, records)
 }
 
 func (s *scope) desiredConditions(synced, healthy, progress commonv1.Condition) []any {

@@ -6,6 +6,7 @@ package composer
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -74,7 +75,7 @@ func (c *Composer) ReadResources(ctx context.Context, in Input, selects func(sch
 		if o != nil {
 			found = append(found, o.Object)
 		}
-		complete = complete && err == nil
+		complete = complete && (err == nil || errors.Is(err, errUnserved))
 	}
 	return found, complete
 }
