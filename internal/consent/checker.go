@@ -154,12 +154,9 @@ func (k *check) namespaceDenial(ctx context.Context, namespace *unstructured.Uns
 		return "", nil
 	}
 	objects, failure := k.ObjectsIn(ctx, namespace.GetName())
-	inside, denied := sets.New[types.UID](), sets.New[string]()
+	denied := sets.New[string]()
 	for _, obj := range objects {
-		inside.Insert(obj.GetUID())
-	}
-	for _, obj := range objects {
-		if owner := metav1.GetControllerOfNoCopy(obj); owner != nil && inside.Has(owner.UID) {
+		if parent, _, _ := k.parentOf(ctx, obj); parent != nil && parent.GetNamespace() != "" {
 			continue
 		}
 		denial, err := k.denial(ctx, obj, "")

@@ -45,7 +45,7 @@ var crdKind = extv1.SchemeGroupVersion.WithKind("CustomResourceDefinition").Grou
 var crdOwners = []string{v1.KindCompositeResourceDefinition, pkgv1.KindProviderRevision, extv1alpha1.ManagedResourceDefinitionKind}
 
 var crdMessage = "deleting the CRD of an XRD or a provider would delete all its objects, and destroy their data. " +
-	protect.HowToConfirm("CRD") + ". To keep the data, delete the XRD or the Provider instead, which removes the CRD once it has no objects"
+	protect.HowToConfirm("CRD") + ". To keep the data, keep the CRD until you have orphaned or moved its objects"
 
 func crdDenial(crd metav1.Object) string {
 	if crd.GetDeletionTimestamp() == nil && slices.ContainsFunc(crd.GetOwnerReferences(), func(o metav1.OwnerReference) bool { return slices.Contains(crdOwners, o.Kind) }) {

@@ -6,13 +6,11 @@ package app
 import (
 	"context"
 	"errors"
-	"fmt"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
-	protectionv1beta1 "github.com/crosswatch-io/crosswatch/api/protection/v1beta1"
-	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/controllers/usage"
 	"github.com/crosswatch-io/crosswatch/internal/kube/protection"
 )
@@ -28,12 +26,10 @@ func (op *operator) setUpUsages(ctx context.Context) error {
 		return err
 	}
 	op.usages = index
-	checker := op.newChecker()
-	checker.ObjectsIn, checker.Providers = op.allObjectsIn, op.providerCheck()
 	return usage.Setup(op.mgr, usage.Config{
 		Engine:         op.engine,
 		Index:          index,
-		Denial:         checker.Denial,
+		Denial:         op.replayDenial,
 		Dynamic:        op.clients.dynamic,
 		Metadata:       op.clients.metadata,
 		Events:         op.mgr.GetEventRecorder("crosswatch"),
@@ -43,6 +39,19 @@ func (op *operator) setUpUsages(ctx context.Context) error {
 	})
 }
 
+var errSharded = errors.New("the XRs of other shards may have protected data in the namespace")
+
+// replayDenial checks the replay of a deletion by a Usage.
+func (op *operator) replayDenial(ctx context.Context, obj *unstructured.Unstructured, policy metav1.DeletionPropagation) (string, error) {
+	checker := op.newChecker()
+	checker.ObjectsIn, checker.Providers = op.allObjectsIn, op.providerCheck()
+	denial, err := checker.Denial(ctx, obj, policy)
+	if errors.Is(err, errSharded) { // A retry cannot help.
+		return err.Error(), nil
+	}
+	return denial, err
+}
+
 // allObjectsIn is like Engine.ObjectsIn, but fails unless this replica knows all XRs. The replay of a
 // deletion bypasses the webhooks of the other shards.
 func (op *operator) allObjectsIn(ctx context.Context, namespace string) ([]*unstructured.Unstructured, error) {
@@ -50,8 +59,7 @@ func (op *operator) allObjectsIn(ctx context.Context, namespace string) ([]*unst
 	case err != nil:
 		return nil, err
 	case t.IsSharded():
-		return nil, fmt.Errorf("the XRs of other shards may have protected data in namespace %q: annotate it with %s=true to delete it, or remove its annotation %s to keep it",
-			namespace, v1alpha1.AnnotationAllowDeletion, protectionv1beta1.AnnotationDeletionAttempt)
+		return nil, errSharded
 	case !op.convergence.IsConverged():
 		return nil, errors.New("the operator has yet to reconcile all XRs after its start")
 	}
