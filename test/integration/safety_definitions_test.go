@@ -323,12 +323,9 @@ func TestWaitingXRDKeepsTheProviderOfItsResources(t *testing.T) {
 	a.instance.Object["spec"] = map[string]any{}
 	a.Eventually("the kind to be served", framework.Succeeds(func() error { return a.Client.Create(t.Context(), a.instance) }))
 	a.WaitReady(a.instance)
-	a.Eventually("a warning", func() (bool, string) {
-		got := a.deletionWarnings(provider)
-		return strings.Contains(got, "managed resources"), got
-	})
+	expectNeedsConfirmation(t, a.Client.Delete(t.Context(), provider), "1 buckets."+a.kind.Group)
 	a.Must(a.Client.Delete(t.Context(), a.xrd))
-	a.waitDeletionDenied(provider)
+	expectNeedsConfirmation(t, a.Client.Delete(t.Context(), provider), "1 buckets."+a.kind.Group)
 }
 
 func TestXRDWithoutInstancesIsDeletedUnderAnyPolicy(t *testing.T) {
