@@ -147,7 +147,7 @@ func TestBackupExample(t *testing.T) {
 			_, err := plane.Kubectl(t.Context(), "apply", "-n", f.Namespace, "-f", dir+"/backups.yaml", "-f", dir+"/xr.yaml")
 			f.Must(err)
 			d := waitForDatabase(f, "orders")
-			f.Must(f.Client.Delete(t.Context(), d.xr, client.PropagationPolicy(propagation)))
+			f.Must(f.DeleteConfirmed(d.xr, client.PropagationPolicy(propagation)))
 			f.WaitConditionMessage(d.xr, "Ready", "Job/orders")
 			f.Eventually("the metric", func() (bool, string) { return framework.Metric(f.T, "crosswatch_composites_deleting", nil) == 1, "" })
 			// A user retries a backup by deleting its Job.
@@ -158,7 +158,7 @@ func TestBackupExample(t *testing.T) {
 
 	run("NamespaceDeleted", func(f usagetest.Fixture) {
 		d, namespace := addDatabase(f, "orders"), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: f.Namespace}}
-		f.Must(f.Client.Delete(t.Context(), namespace))
+		f.Must(f.DeleteConfirmed(namespace))
 		f.WaitCondition(namespace, "NamespaceDeletionContentFailure", "True", "ContentDeletionFailed")
 		f.WaitSyncError(d.xr, "namespace that is being deleted")
 		d.assertIntact()
@@ -176,7 +176,7 @@ func TestBackupExample(t *testing.T) {
 		}
 		env.restart(framework.NoGracePeriod, framework.ExactCounts, killAtWrite(databases))
 		for i := range 2 * maxWrites {
-			f.Must(f.Client.Delete(t.Context(), databases[name(i)].xr, client.PropagationPolicy(propagations[i%2])))
+			f.Must(f.DeleteConfirmed(databases[name(i)].xr, client.PropagationPolicy(propagations[i%2])))
 		}
 		survivors := 0
 		for _, d := range databases {
@@ -204,7 +204,7 @@ func TestBackupExample(t *testing.T) {
 		orphaned, deleted := addDatabase(f, "orphaned"), addDatabase(f, "deleted")
 		env.operator.Stop()
 		f.Must(f.Client.Delete(t.Context(), deleted.service, client.DryRunAll)) // A user's request needs no webhook.
-		f.Must(f.Client.Delete(t.Context(), deleted.xr, client.PropagationPolicy(metav1.DeletePropagationForeground)))
+		f.Must(f.DeleteConfirmed(deleted.xr, client.PropagationPolicy(metav1.DeletePropagationForeground)))
 		f.Must(f.Client.Delete(t.Context(), orphaned.xr, client.PropagationPolicy(metav1.DeletePropagationOrphan)))
 		f.Eventually("the orphan finalizer to be removed", f.HasField(orphaned.xr, []any{v1.FinalizerComposite}, "metadata", "finalizers"))
 		env.restart(framework.NoGracePeriod)
@@ -219,10 +219,10 @@ func TestBackupExample(t *testing.T) {
 		env.restart(framework.NoGracePeriod, func(o *app.Options, _ *rest.Config) { o.WebhookBindAddress, o.WebhookURL = "0", "" })
 		defer env.restart(framework.NoGracePeriod)
 		background, foreground := addDatabase(f, "background"), addDatabase(f, "foreground")
-		f.Must(f.Client.Delete(t.Context(), background.xr))
+		f.Must(f.DeleteConfirmed(background.xr))
 		background.finish()
 		f.Patch(foreground.volume, usagetest.Hold)
-		f.Must(f.Client.Delete(t.Context(), foreground.xr, client.PropagationPolicy(metav1.DeletePropagationForeground)))
+		f.Must(f.DeleteConfirmed(foreground.xr, client.PropagationPolicy(metav1.DeletePropagationForeground)))
 		f.WaitEvent(foreground.xr, "DeletionPolicyIgnored")
 		f.Patch(foreground.volume, usagetest.Release)
 		f.WaitDeleted(foreground.xr)
