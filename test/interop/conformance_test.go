@@ -81,7 +81,9 @@ func deleteConformanceObjects(t *testing.T, prefix string) {
 		for _, o := range objects {
 			errs = append(errs, fmt.Errorf("%s %s still exists", o.Kind, o.Name))
 			if o.DeletionTimestamp == nil {
-				errs = append(errs, c.Delete(ctx, &o))
+				// Some cases compose a Namespace, which is protected.
+				confirm := client.RawPatch(types.MergePatchType, []byte(`{"metadata":{"annotations":{"crosswatch.io/allow-deletion":"true"}}}`))
+				errs = append(errs, c.Patch(ctx, &o, confirm), c.Delete(ctx, &o))
 			} else if o.GroupVersionKind().Group == conformanceGroup { // The cases leave paused and held XRs.
 				errs = append(errs, c.Patch(ctx, &o, client.RawPatch(types.MergePatchType, []byte(`{"metadata":{"finalizers":null}}`))))
 			}
