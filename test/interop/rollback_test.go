@@ -30,7 +30,7 @@ func TestRollBackDuringAHaltedRolloutWithAHeldDatabase(t *testing.T) {
 	p.createInstances("one")
 	p.run(`kubectl patch -n RUN configmap/one-automatic-extra configmap/one-manual-extra -p '{"data":{"rows":"42"}}'`)
 	apply(t, p.expand(`---
-{apiVersion: crosswatch.io/v1alpha1, kind: ProtectionPolicy, metadata: {name: RUN}, spec: {protect: [{resourceName: extra}]}}
+{apiVersion: crosswatch.io/v1alpha1, kind: ProtectionPolicy, metadata: {name: RUN}, spec: {protect: [{resourceName: extra}, {resourceName: instance}]}}
 ---
 {apiVersion: crosswatch.io/v1alpha1, kind: RolloutPolicy, metadata: {name: RUN}, spec: {compositionRef: {name: RUN-app}, steps: [{count: 1}]}}`))
 	p.run("kubectl wait --for=condition=RolledOut --timeout=4m rolloutpolicy/RUN")
@@ -39,6 +39,14 @@ func TestRollBackDuringAHaltedRolloutWithAHeldDatabase(t *testing.T) {
 	p.run(`bad=$(kubectl get compositionrevisions.apiextensions.crossplane.io -l crossplane.io/composition-name=RUN-app,channel=beta -o jsonpath='{.items[0].metadata.name}')
 		kubectl patch -n RUN apps.RUN.example.org/one-manual --type=merge -p "spec: {crossplane: {compositionRevisionRef: {name: $bad}}}"
 		kubectl wait -n RUN --for=condition=DeletionsHeld --timeout=4m apps.RUN.example.org/one-manual`)
+
+	protected := []string{
+		"apps.RUN.example.org/one-selector", "databases.RUN.example.org/RUN-one-claim", "configmap/one-selector-extra", "namespace/RUN",
+		"providers.pkg.crossplane.io/provider-nop", "crd/nopresources.nop.crossplane.io", "crd/apps.RUN.example.org",
+	}
+	for _, object := range protected {
+		p.waitFor("! kubectl delete -n RUN --dry-run=server "+object, "crosswatch.io/allow-deletion")
+	}
 
 	p.keep("the dry run", func() {
 		p.waitFor(rollbackCommand+" --dry-run", `Preparation \[Revision\] App RUN/one-automatic`)
@@ -49,6 +57,9 @@ func TestRollBackDuringAHaltedRolloutWithAHeldDatabase(t *testing.T) {
 	run(t, rollbackCommand)
 	p.expect("the rollback", want)
 	p.checkNoLeftovers()
+
+	// Other tests need the Provider. The cleanup deletes the platform without a confirmation.
+	p.run("kubectl delete -n RUN --dry-run=server " + strings.Join(protected, " "))
 }
 
 func TestRollBackAClusterThatBeganOnCrosswatch(t *testing.T) {
