@@ -11,13 +11,17 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/crosswatch-io/crosswatch/test/framework"
 )
+
+const refresh = "argocd.argoproj.io/refresh"
 
 var applications = []string{"crosswatch", "platform", "tenants"}
 
@@ -92,7 +96,6 @@ func (env *gitopsEnv) revert(name string) {
 // last commit, has the health, and runs no sync that would block the next commit.
 func (env *gitopsEnv) waitSynced(name, health string) {
 	env.T.Helper()
-	const refresh = "argocd.argoproj.io/refresh"
 	head := env.run("git rev-parse HEAD")
 	var requested time.Time
 	env.Eventually("Application "+name+" to be synced and "+health, func() (bool, string) {
@@ -105,6 +108,19 @@ func (env *gitopsEnv) waitSynced(name, health string) {
 		return app.GetAnnotations()[refresh] == "" && app.Object["operation"] == nil && text(app, "status", "sync", "revision") == head &&
 			text(app, "status", "sync", "status") == "Synced" && text(app, "status", "health", "status") == health, describe(app)
 	})
+}
+
+// waitReported requests a refresh, and waits until the Application's last result or its errors
+// contain all the words. It returns their description.
+func (env *gitopsEnv) waitReported(name string, words ...string) (state string) {
+	env.T.Helper()
+	env.MergePatch(application(name), `{"metadata": {"annotations": {%q: "normal"}}}`, refresh)
+	env.Eventually(fmt.Sprintf("Application %s to report %q", name, words), func() (bool, string) {
+		state = describe(env.Get(application(name)))
+		return !slices.ContainsFunc(words, func(word string) bool { return !strings.Contains(state, word) }), state
+	})
+	env.T.Log(state)
+	return state
 }
 
 // describe returns an Application's last result, its errors, and its objects that need attention.

@@ -30,7 +30,9 @@ const (
 	engineFile      = example + "argocd/crosswatch.yaml"
 	compositionFile = example + "platform/apis/composition.yaml"
 	policyFile      = example + "platform/apis/policy.yaml"
+	providerFile    = example + "platform/packages/provider.yaml"
 	devFile         = example + "tenants/dev.yaml"
+	prodFile        = example + "tenants/prod.yaml"
 )
 
 // gitopsEnv is a cluster with Argo CD and a provider. Its working directory is the Git repository.
@@ -99,7 +101,7 @@ func (env *gitopsEnv) createRepository(checkout string) {
 	env.edit(example+"values.yaml", `repository: .*`, "repository: "+os.Getenv("IMG")+"\n  ignoreTag: true")
 	env.edit(example+"values.yaml", `\z`, "args: [--deletion-grace-period=2s]\n")
 	env.edit(policyFile, `settlingTime: 2m`, "settlingTime: 2s")
-	env.edit(example+"platform/packages/provider.yaml", `provider-aws-s3:.*`, "provider-nop:v0.4.0")
+	env.edit(providerFile, `provider-aws-s3:.*`, "provider-nop:v0.4.0")
 	// Argo CD waits for the health of a wave only if another wave follows.
 	env.Must(os.WriteFile(example+"platform/later.yaml", []byte(`apiVersion: v1
 kind: ConfigMap

@@ -44,6 +44,11 @@ func TestExample(t *testing.T) {
 	step("ApproveAndPruneInGit", approveAndPruneInGit)
 	step("MisspelledCompositionIsDegraded", misspelledCompositionIsDegraded)
 	step("PluginRespectsGit", pluginRespectsGit)
+	step("RemoveAClaimAndRevert", removeAClaimAndRevert)
+	step("RemoveAProviderAndRevert", removeAProviderAndRevert)
+	step("RetireATenantInTwoCommits", retireATenantInTwoCommits)
+	step("RemoveATenantAndKeepItsData", removeATenantAndKeepItsData)
+	step("DeleteApplicationsAndRecover", deleteApplicationsAndRecover)
 	step("DeleteTenantsWithAUsage", deleteTenantsWithAUsage)
 	if os.Getenv("CHART") != "" {
 		step("LeaveForCrossplane", leaveForCrossplane)
@@ -172,14 +177,4 @@ func pluginRespectsGit(env *gitopsEnv) {
 	}
 	env.MergePatch(policy(), `{"spec": {"paused": true}}`)
 	env.Eventually("self-heal to undo a pause", env.HasField(policy(), false, "spec", "paused"))
-}
-
-func deleteTenantsWithAUsage(env *gitopsEnv) {
-	env.deleteApplication("tenants")
-	env.Eventually("the Usage to deny the deletion", func() (bool, string) {
-		state := describe(env.Get(application("tenants")))
-		return strings.Contains(state, "production data"), state
-	})
-	env.waitDestroyed("dev/data")
-	env.Consistently("production keeps its data", quietPeriod, env.dataIsIntact)
 }
