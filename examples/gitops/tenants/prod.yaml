@@ -15,7 +15,7 @@ metadata:
 spec:
   region: eu-west-1
 ---
-# Denies the deletion of the claim, by any tool or user.
+# Denies even a confirmed deletion of the claim, by any tool or user.
 apiVersion: protection.crossplane.io/v1beta1
 kind: Usage
 metadata:
