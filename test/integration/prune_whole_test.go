@@ -339,6 +339,34 @@ func TestOrphaningAWholeXRCoversItsHoldWhileItFailsOrIsPaused(t *testing.T) {
 }
 
 // A GitOps tool creates the renamed XR before it prunes the old one.
+func TestOrphaningRescuesAPausedXRThatIsBeingDeleted(t *testing.T) {
+	env := &wholeEnv{pruneEnv: newPruneEnv(t)}
+	resources, empty := env.database(buckettest.BucketKind, buckettest.LoginKind, "shop"), env.app("empty", map[string]any{})
+	resources["empty"] = empty.DeepCopy().Object
+	env.start(env.app("shop", resources))
+	env.WaitCondition(empty, "Synced", "True", "ReconcileSuccess")
+	env.MergePatch(env.root, `{"metadata":{"annotations":{"crossplane.io/paused":"true"}}}`)
+	env.Must(env.DeleteConfirmed(env.root))
+	env.run(orphanAll+"--yes app/shop", 0, "destroys 0")
+	env.expectRetired()
+}
+
+func TestOrphaningRefusesAnXRThatHasLostItsReferences(t *testing.T) {
+	env := &wholeEnv{pruneEnv: newPruneEnv(t)}
+	env.start(env.app("shop", env.database(buckettest.BucketKind, buckettest.LoginKind, "shop")))
+	env.MergePatch(env.root, `{"metadata":{"annotations":{"crossplane.io/paused":"true"}}}`)
+	env.WaitCondition(env.root, "Synced", "False", "ReconcilePaused")
+	env.MergePatch(env.root, `{"spec":{"crossplane":{"resourceRefs":null}}}`)
+	env.run(orphanAll+"--yes app/shop", 1, "may be incomplete")
+	env.Eventually("the operator to see the edit", func() (bool, string) {
+		x := env.Get(env.root)
+		synced := framework.FindCondition(x, "Synced")
+		return synced["observedGeneration"] == x.GetGeneration(), fmt.Sprint(synced)
+	})
+	env.waitDenied()
+	env.MergePatch(env.root, `{"metadata":{"annotations":{"crossplane.io/paused":null}}}`)
+}
+
 func TestAdviceOfADeniedPruneKeepsTheDataOfARenamedXR(t *testing.T) {
 	env := &wholeEnv{pruneEnv: newPruneEnv(t)}
 	env.start(env.app("shop", env.database(buckettest.BucketKind, buckettest.LoginKind, "shop")))

@@ -15,6 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	protectionv1beta1 "github.com/crosswatch-io/crosswatch/api/protection/v1beta1"
 	"github.com/crosswatch-io/crosswatch/internal/gitops"
 	"github.com/crosswatch-io/crosswatch/internal/kube/protection"
@@ -34,7 +35,9 @@ func (r *retirement) preflight(ctx context.Context) error {
 		return err
 	}
 	errs := make([]error, len(r.tree))
-	forEach(ctx, len(r.tree), func(i int) { errs[i] = cmp.Or(r.checkUsages(ctx, r.tree[i]), r.checkPermissions(ctx, r.tree[i])) })
+	forEach(ctx, len(r.tree), func(i int) {
+		errs[i] = cmp.Or(r.tree[i].checkReconciled(), r.checkUsages(ctx, r.tree[i]), r.checkPermissions(ctx, r.tree[i]))
+	})
 	return errors.Join(append(errs, r.tree.checkNested())...)
 }
 
@@ -51,6 +54,22 @@ func (t tree) checkNested() error {
 		if n.IsDeleting() {
 			return fmt.Errorf("%s is being deleted: wait until it is gone", n)
 		}
+	}
+	return nil
+}
+
+// checkReconciled refuses an XR or claim whose deletion the operator would not finish, or whose resources may
+// be missing from the tree.
+func (n *node) checkReconciled() error {
+	switch x := xr.Of(n.Unstructured); {
+	case n.role != roleComposite:
+		return nil
+	case !n.HasCondition(commonv1.TypeHealthy):
+		return fmt.Errorf("%s has no Healthy condition, so Crosswatch does not reconcile it: if Crossplane does, orphan its resources by hand", n)
+	case n.HasFinalizer(v1.FinalizerClaim), len(x.ResourceRefs())+x.Records().ProtectedData.Count == 0:
+		return nil
+	case !x.ResourceRefsAppliedBy(v1.CompositeFieldManager):
+		return fmt.Errorf("the resourceRefs of %s may be incomplete, as after kubectl replace: let its pipeline succeed once, or delete it with --cascade=orphan", n)
 	}
 	return nil
 }

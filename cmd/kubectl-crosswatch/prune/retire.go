@@ -131,7 +131,7 @@ func (r *retirement) repeat(ctx context.Context, run step) error {
 }
 
 // advance is done once the root is being deleted. A GitOps tool may delete it as soon as admission
-// allows that, so orphanManaged, which ends the denial, follows all other changes.
+// allows that, so keepAll, which ends the denial, follows all other changes.
 func (r *retirement) advance(ctx context.Context) (string, error) {
 	t, err := r.readTree(ctx, r.tree[0].id())
 	if err != nil {
@@ -144,7 +144,7 @@ func (r *retirement) advance(ctx context.Context) (string, error) {
 		return "", err
 	}
 	r.tree = t
-	for _, run := range []step{r.pause, r.pausePublishers, r.skipTeardowns, r.deleteUsages, r.detach, r.orphanManaged, r.awaitAdmission, r.deleteRoot} {
+	for _, run := range []step{r.pause, r.pausePublishers, r.skipTeardowns, r.deleteUsages, r.keepAll, r.awaitAdmission, r.deleteRoot} {
 		if waitsFor, err := run(ctx); waitsFor != "" || err != nil {
 			return waitsFor, err
 		}
@@ -221,46 +221,42 @@ func (r *retirement) deleteUsages(ctx context.Context) (waitsFor string, err err
 	return waitsFor, nil
 }
 
-func (r *retirement) detach(ctx context.Context) (string, error) {
-	for _, n := range r.tree.with(roleOther) {
-		if n.isAtRisk() {
-			if err := r.patch(ctx, "detach", n, composer.DetachPatch(n.Unstructured)); err != nil {
-				return "", err
-			}
-		}
-	}
-	return "", nil
-}
-
-// orphanManaged changes the resources for which admission denies the root's deletion last.
-func (r *retirement) orphanManaged(ctx context.Context) (string, error) {
-	managed, denied := r.tree.with(roleManaged), r.tree[0].Records().ProtectedData.Resources
-	slices.SortStableFunc(managed, func(a, b *node) int {
+// keepAll changes the objects for which admission denies the root's deletion last.
+func (r *retirement) keepAll(ctx context.Context) (string, error) {
+	kept, denied := append(r.tree.with(roleOther), r.tree.with(roleManaged)...), r.tree[0].Records().ProtectedData.Resources
+	slices.SortStableFunc(kept, func(a, b *node) int {
 		return slices.Index(denied, a.id().String()) - slices.Index(denied, b.id().String())
 	})
-	for _, n := range managed {
-		if n.isMarked() && !n.isAtRisk() {
-			continue
-		}
-		body, err := composer.OrphanPatch(n.Unstructured)
-		if err == nil {
-			err = r.patch(ctx, "orphan", n, body)
-		}
-		if err == nil && n.isAtRisk() {
-			err = fmt.Errorf("the API server did not store the policy of %s: check the admission webhooks and the CRD of the kind", n)
-		}
-		if err != nil {
+	for _, n := range kept {
+		if err := r.keep(ctx, n); err != nil {
 			return "", err
 		}
 	}
 	return "", nil
 }
 
+func (r *retirement) keep(ctx context.Context, n *node) error {
+	switch {
+	case !n.isAtRisk() && (n.role == roleOther || n.isMarked()):
+		return nil
+	case n.role == roleOther:
+		return r.patch(ctx, "detach", n, composer.DetachPatch(n.Unstructured))
+	}
+	body, err := composer.OrphanPatch(n.Unstructured)
+	if err == nil {
+		err = r.patch(ctx, "orphan", n, body)
+	}
+	if err == nil && n.isAtRisk() {
+		err = fmt.Errorf("the API server did not store the policy of %s: check the admission webhooks and the CRD of the kind", n)
+	}
+	return err
+}
+
 // awaitAdmission tries every deletion. The operator resumes a managed resource whose deletion is denied,
 // and its provider would then own the connection Secret again.
 func (r *retirement) awaitAdmission(ctx context.Context) (string, error) {
-	// The operator may know of resources that the XRs no longer reference.
-	if data := r.tree[0].Records().ProtectedData; data.Count > 0 {
+	// The operator may know of resources that the XRs no longer reference. It does not update a deleted root's list.
+	if data := r.tree[0].Records().ProtectedData; data.Count > 0 && !r.tree[0].IsDeleting() {
 		return fmt.Sprintf("the status of %s to stop listing %s as protected data", r.tree[0], data), nil
 	}
 	deleted := r.tree.deleted()
