@@ -116,7 +116,7 @@ func TestEachFormatShowsADenialAndWhatItPrevents(t *testing.T) {
 	lines := []string{"--- App/web, proposed; would be denied", "Denied: the remedy", "--- Disk/data, by App/web; destroys it"}
 	for format, wanted := range map[string][]string{
 		"diff":     lines,
-		"markdown": append([]string{"### Crosswatch: this change would be denied"}, lines...),
+		"markdown": append([]string{"### Crosswatch: this change destroys resources, and a deletion would be denied"}, lines...),
 		"json":     {`"denied": true`, `"message": "the remedy"`, `"destroyed": 1`},
 		"yaml":     {"denied: true", "message: the remedy", "destroyed: 1"},
 	} {

@@ -55,8 +55,10 @@ func (c change) isRemoval() bool { return c.Type == queryv1alpha1.ChangeRemoved 
 
 func headline(r *report) string {
 	switch {
+	case r.denials() > 0 && r.Summary.Destroyed > 0:
+		return "this change destroys resources, and a deletion would be denied"
 	case r.denials() > 0:
-		return "this change would be denied, because it destroys resources"
+		return "a deletion would be denied"
 	case r.Summary.Destroyed > 0:
 		return "this change destroys resources"
 	case slices.ContainsFunc(r.Errors, func(e reportError) bool { return !e.CannotPreview }):
