@@ -169,6 +169,6 @@ func (k *check) namespaceDenial(ctx context.Context, namespace *unstructured.Uns
 	}
 	data := xr.ProtectedData{Count: denied.Len(), Resources: sets.List(denied)[:min(denied.Len(), maxNamedObjects)]}
 	return fmt.Sprintf("deleting Namespace %q would destroy the protected data of %s. %s. "+
-		"To keep the data, first delete these objects one by one, and follow the advice in each denial",
+		"To keep the data, follow the advice that the deletion of each of these objects prints, and then copy the volumes and Secrets out of the namespace",
 		namespace.GetName(), data, protect.HowToConfirm(namespaceKind.Kind)), nil
 }

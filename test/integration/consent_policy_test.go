@@ -9,7 +9,6 @@ import (
 	"fmt"
 	"strings"
 	"testing"
-	"time"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -39,7 +38,6 @@ func TestAdmissionPolicyAndOperatorGiveTheSameDenial(t *testing.T) {
 		return apierrors.IsForbidden(err) && strings.HasSuffix(err.Error(), "'crosswatch-protected-data' denied request: "+want), fmt.Sprint(err)
 	})
 	env.Must(env.Client.Delete(t.Context(), x, client.DryRunAll, client.PropagationPolicy(metav1.DeletePropagationOrphan)))
-	time.Sleep(2 * time.Second)
 	env.ConfirmDeletion(x)
 	env.Must(env.Client.Delete(t.Context(), x, client.DryRunAll))
 }
