@@ -12642,7 +12642,7 @@ spec:
               deletion:
                 description: |-
                   Deletion determines how the admission webhook handles the deletion of an object that XRs
-                  depend on. Defaults to Warn. Deny is best effort: deletions can succeed while the operator is
+                  require. Defaults to Warn. Deny is best effort: deletions can succeed while the operator is
                   unavailable or has not yet tracked all XRs.
                 enum:
                 - Ignore
