@@ -180,10 +180,10 @@ func (s *scope) classOf(n *node, rules *protect.Rules, compositions ...string) p
 
 // EffectOf returns the effect of deleting the object as it is.
 func EffectOf(obj *unstructured.Unstructured) xr.Effect {
-	switch _, isClaim := boundXR(obj); {
+	switch _, isClaim := render.BoundXR(obj); {
 	case protect.Orphans(obj):
 		return xr.EffectOrphans
-	case isClaim && xr.Of(obj).HasFinalizer(v1.FinalizerClaim), isComposite(obj), protectionv1beta1.IsUsage(obj.GroupVersionKind().GroupKind()):
+	case isClaim && xr.Of(obj).HasFinalizer(v1.FinalizerClaim), render.IsComposite(obj), protectionv1beta1.IsUsage(obj.GroupVersionKind().GroupKind()):
 		return xr.EffectDeletes
 	}
 	return xr.EffectDestroys
@@ -264,7 +264,7 @@ func (s *scope) isRetiredElsewhere(n *node, rules *protect.Rules) bool {
 func (s *scope) addOmissions(ctx context.Context, nodes []*node, in *deletion.Input) {
 	in.Elsewhere = map[types.UID][]time.Time{}
 	for _, n := range nodes {
-		if !isComposite(n.Object) {
+		if !render.IsComposite(n.Object) {
 			continue
 		}
 		x := xr.Of(n.Object)

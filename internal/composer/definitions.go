@@ -9,6 +9,7 @@ import (
 	"fmt"
 
 	"github.com/crosswatch-io/crosswatch/internal/composer/deletion"
+	"github.com/crosswatch-io/crosswatch/internal/composer/render"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 )
 
@@ -42,7 +43,7 @@ func (s *scope) holdForDefinitions(ctx context.Context, in deletion.Input) error
 // schemaSources returns the objects whose fields can reach the pipeline: the XR, what it requires or
 // composes, its ancestors, and what those compose. After an error it returns a part of them.
 func (s *scope) schemaSources(ctx context.Context) ([]dependency.Reference, error) {
-	refs := []dependency.Reference{referenceTo(s.in.XR.Unstructured), parentRef(s.in.XR.Unstructured)}
+	refs := []dependency.Reference{render.ReferenceTo(s.in.XR.Unstructured), parentRef(s.in.XR.Unstructured)}
 	for _, r := range s.pipeline.Requirements {
 		refs = append(refs, r.Reference)
 	}
@@ -51,7 +52,7 @@ func (s *scope) schemaSources(ctx context.Context) ([]dependency.Reference, erro
 	}
 	ancestors, err := s.ancestors(ctx)
 	for _, ancestor := range ancestors {
-		refs = append(append(refs, parentRef(ancestor.Object)), storedRefs(ancestor.Object)...)
+		refs = append(append(refs, parentRef(ancestor.Object)), render.StoredRefs(ancestor.Object)...)
 	}
 	return refs, err
 }

@@ -155,7 +155,7 @@ func (s *scope) checkAncestors(ctx context.Context) error {
 			return nil // The operator can read every XR and claim.
 		case err != nil:
 			return fmt.Errorf("cannot read an XR or claim above the XR: %w", err)
-		case parent == nil || !owns(parent, child):
+		case parent == nil || !render.Owns(parent, child):
 			return errBelowDeletion
 		}
 		child = parent

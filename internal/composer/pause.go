@@ -24,14 +24,6 @@ import (
 // The XR that holds an object pauses it, at any depth. The XR that controls the object resumes it, so a
 // pause also ends if the holder or its status is lost.
 
-func pausePatch(paused bool) object {
-	var value any
-	if paused {
-		value = "true"
-	}
-	return object{"metadata": object{"annotations": object{v1.AnnotationPaused: value, v1.AnnotationPausedByHold: value}}}
-}
-
 // syncTwins keeps held managed resources from enforcing their old spec on a shared external resource.
 // It resumes those that are about to be destroyed, because resumeDeleted would orphan them, and reports
 // whether there was none. A teardown does not look for twins, so it orphans all that is paused.
@@ -42,12 +34,12 @@ func (s *scope) syncTwins(ctx context.Context, nodes []*node, v deletion.Verdict
 		switch r := v.Resources[i]; {
 		case xr.IsPausedByHold(n.Object):
 			if v.IsDue() && r.Effect == xr.EffectDestroys && !s.in.XR.IsDeleting() {
-				_, err = s.update(ctx, n.Observation, pausePatch(false))
+				_, err = s.update(ctx, n.Observation, render.PausePatch(false))
 				ready = false
 			}
 		case !r.Shared, !v.NeedsConsent, v.IsDue(), xr.Of(n.Object).Paused():
 		case n.parent == nil || s.in.XR.OwnHold().Lists(r.UID): // A nested XR resumes what no status lists.
-			_, err = s.update(ctx, n.Observation, pausePatch(true))
+			_, err = s.update(ctx, n.Observation, render.PausePatch(true))
 		}
 		failure = errors.Join(failure, wrapFor("pause or resume", n, err))
 	}
@@ -108,32 +100,21 @@ func (s *scope) isHeldFromAbove(ctx context.Context, o *render.Observation) (boo
 
 // resumeBoundXR resumes the XR of a nested claim, which no XR controls.
 func (s *scope) resumeBoundXR(ctx context.Context, claim *render.Observation) (resumed bool, err error) {
-	ref, isClaim := boundXR(claim.Object)
+	ref, isClaim := render.BoundXR(claim.Object)
 	if !isClaim {
 		return true, nil
 	}
 	bound, err := s.read(ctx, ref)
-	if bound == nil || !owns(claim.Object, bound.Object) || !xr.IsPausedByHold(bound.Object) {
+	if bound == nil || !render.Owns(claim.Object, bound.Object) || !xr.IsPausedByHold(bound.Object) {
 		return err == nil, err
 	}
-	stored, err := s.update(ctx, bound, pausePatch(false))
+	stored, err := s.update(ctx, bound, render.PausePatch(false))
 	return stored != nil, err
-}
-
-// replacePolicies adds spec fields to a pausePatch, and records their former values for resumePatch.
-func replacePolicies(patch object, o *render.Observation, spec object) error {
-	former := object{}
-	for field := range spec {
-		former[field], _, _ = unstructured.NestedFieldNoCopy(o.Object.Object, "spec", field)
-	}
-	encoded, err := json.Marshal(former)
-	patch["spec"] = spec
-	return errors.Join(err, unstructured.SetNestedField(patch, string(encoded), "metadata", "annotations", v1.AnnotationPausedByHold))
 }
 
 // resumePatch undoes a pause and an unfinished prune, except in the fields that the pipeline sets.
 func resumePatch(o *render.Observation, desired *unstructured.Unstructured) object {
-	patch := pausePatch(false)
+	patch := render.PausePatch(false)
 	if xr.Of(desired).Paused() {
 		unstructured.RemoveNestedField(patch, "metadata", "annotations", v1.AnnotationPaused)
 	}
@@ -153,7 +134,7 @@ func (s *scope) resumeDeleted(ctx context.Context, o *render.Observation) error 
 	if !xr.IsPausedByHold(o.Object) {
 		return nil
 	}
-	patch := pausePatch(false)
+	patch := render.PausePatch(false)
 	if spec, _ := protect.OrphanSpec(o.Object); len(spec) > 0 && EffectOf(o.Object) == xr.EffectDestroys {
 		patch["spec"] = spec
 	}

@@ -80,7 +80,7 @@ func (s *scope) stopPipeline(ctx context.Context, o *render.Observation, destroy
 	case x.IsDeleting():
 		return false, errors.New("it is being deleted: wait until it is gone")
 	case !x.Paused():
-		_, err = s.update(ctx, o, pausePatch(true))
+		_, err = s.update(ctx, o, render.PausePatch(true))
 	case status.GetCondition(commonv1.TypeSynced).Reason != commonv1.ReasonReconcilePaused:
 	case x.EffectiveDeletionPolicy() != v1.DeletionPipeline:
 		return true, nil
@@ -102,10 +102,10 @@ func (s *scope) orphan(ctx context.Context, o *render.Observation) (done bool, e
 		return s.detachConnectionSecret(ctx, o)
 	case !orphans && !isManaged:
 		s.applier.ForgetObject(s.applyRequest(o.Object, o.Resource))
-		_, err = s.update(ctx, o, detachPatch(o))
+		_, err = s.update(ctx, o, render.DetachPatch(o))
 		return false, err
 	}
-	patch, err := OrphanPatch(o.Object)
+	patch, err := render.OrphanPatch(o.Object)
 	if err != nil {
 		return false, err
 	}
@@ -129,19 +129,8 @@ func (s *scope) detachConnectionSecret(ctx context.Context, o *render.Observatio
 	if secret.Object, err = s.readLive(ctx, secret.Ref, secret.Resource); err != nil || secret.Object == nil || !metav1.IsControlledBy(secret.Object, o.Object) {
 		return err == nil, err
 	}
-	stored, err := s.update(ctx, secret, detachPatch(secret))
+	stored, err := s.update(ctx, secret, render.DetachPatch(secret))
 	return stored != nil, err
-}
-
-// detachPatch removes all owners, because the garbage collector would delete the object after the last of
-// them. It keeps the resource name and marks the object as detached: its XR then observes it again after
-// a revert, and any other XR needs an approval to adopt it. No Usage replays an earlier attempt to delete it.
-func detachPatch(o *render.Observation) object {
-	annotations := object{v1.AnnotationPrune: nil, v1.AnnotationHeld: nil, protectionv1beta1.AnnotationDeletionAttempt: nil}
-	if owner := metav1.GetControllerOfNoCopy(o.Object); owner != nil && o.Name != "" {
-		annotations[v1.AnnotationDetached] = owner.UID
-	}
-	return object{"metadata": object{"ownerReferences": nil, "labels": object{xr.LabelTeardownGuard: nil}, "annotations": annotations}}
 }
 
 // headStart is how long each stage of a prune waits for the managed resources of the previous one. A provider
@@ -212,8 +201,8 @@ func (s *scope) withoutCredentials(due []*render.Observation) []*render.Observat
 var credentialKind = regexp.MustCompile(`(Secret|ProviderConfig|^ConfigMap|^ServiceAccount|^Namespace)$`)
 
 func needsCredentials(obj *unstructured.Unstructured) bool {
-	_, isClaim := boundXR(obj)
-	return isClaim || isComposite(obj) || protect.IsManaged(obj)
+	_, isClaim := render.BoundXR(obj)
+	return isClaim || render.IsComposite(obj) || protect.IsManaged(obj)
 }
 
 // isBeingPruned reports whether another XR deletes a held object that needs credentials.

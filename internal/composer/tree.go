@@ -38,50 +38,15 @@ var errUnserved = errors.New("the API server does not serve its kind")
 // isUnwatchable reports whether an error of read shows that the object is no XR.
 func isUnwatchable(err error) bool { return errors.Is(err, errUnserved) || apierrors.IsForbidden(err) }
 
-func isComposite(obj *unstructured.Unstructured) bool {
-	return xr.Of(obj).HasResourceRefs() || xr.Of(obj).HasFinalizer(v1.FinalizerComposite)
-}
-
-// boundXR returns the XR that a claim names, or false for any other object.
-func boundXR(obj *unstructured.Unstructured) (dependency.Reference, bool) {
-	ref := referenceIn(obj, "resourceRef")
-	ref.Namespace = ""
-	return ref, ref.Name != "" && obj.GetNamespace() != "" && ref.GVK.Group == obj.GroupVersionKind().Group
-}
-
-func referenceIn(obj *unstructured.Unstructured, field string) dependency.Reference {
-	ref, _, _ := unstructured.NestedStringMap(obj.Object, "spec", field)
-	return dependency.Reference{GVK: schema.FromAPIVersionAndKind(ref["apiVersion"], ref["kind"]), Namespace: ref["namespace"], Name: ref["name"]}
-}
-
-func referenceTo(obj *unstructured.Unstructured) dependency.Reference {
-	return dependency.Reference{GVK: obj.GroupVersionKind(), Namespace: obj.GetNamespace(), Name: obj.GetName()}
-}
-
 // isCustom reports whether the kind can be that of an XR, a claim or a managed resource.
 func isCustom(ref dependency.Reference) bool {
 	return strings.Contains(ref.GVK.Group, ".") && !strings.HasSuffix(ref.GVK.Group, ".k8s.io")
 }
 
-// storedRefs returns the references of an XR or claim, and nothing for any other object.
-func storedRefs(obj *unstructured.Unstructured) []dependency.Reference {
-	if ref, isClaim := boundXR(obj); isClaim && !isComposite(obj) {
-		return []dependency.Reference{ref}
-	}
-	if !isComposite(obj) {
-		return nil
-	}
-	state := render.State{XR: xr.Of(obj)}
-	if obj.GetNamespace() != "" {
-		state.Scope = v1.ScopeNamespaced
-	}
-	return state.ResourceRefs()
-}
-
 // childRefs adds the other objects that are deleted with an XR to its storedRefs.
 func (s *scope) childRefs(obj *unstructured.Unstructured) []dependency.Reference {
-	refs := storedRefs(obj)
-	if !isComposite(obj) {
+	refs := render.StoredRefs(obj)
+	if !render.IsComposite(obj) {
 		return refs
 	}
 	if secret := xr.Of(obj).ConnectionSecretRef(); secret.Namespace != "" {
@@ -91,15 +56,10 @@ func (s *scope) childRefs(obj *unstructured.Unstructured) []dependency.Reference
 	lost := !xr.Of(obj).ResourceRefsAppliedBy(v1.CompositeFieldManager)
 	for _, child := range s.in.Record.ControlledBy(obj.GetUID()) {
 		if child.GetNamespace() == obj.GetNamespace() || obj.GetNamespace() == "" && lost {
-			refs = append(refs, referenceTo(child))
+			refs = append(refs, render.ReferenceTo(child))
 		}
 	}
 	return distinct(refs)
-}
-
-// owns reports whether a child that the parent references is deleted with it.
-func owns(parent, child *unstructured.Unstructured) bool {
-	return metav1.IsControlledBy(child, parent) || render.IdentityOf(referenceIn(child, "claimRef")) == render.IdentityOf(referenceTo(parent))
 }
 
 // read returns an object, or nil if it does not exist. It ignores the namespace if the kind is
@@ -183,7 +143,7 @@ func (s *scope) walk(ctx context.Context, top *render.Observation, read childRea
 }
 
 func (s *scope) isBelow(parent, child *unstructured.Unstructured) bool {
-	return owns(parent, child) && (child.GetDeletionTimestamp() == nil || len(s.childRefs(child)) > 0)
+	return render.Owns(parent, child) && (child.GetDeletionTimestamp() == nil || len(s.childRefs(child)) > 0)
 }
 
 // readLeaving reads an object below an undesired resource.
@@ -200,13 +160,13 @@ func (s *scope) readLeaving(ctx context.Context, parent *node, ref dependency.Re
 
 // awaitsAdoption is false for a child that a prune has detached.
 func awaitsAdoption(parent *unstructured.Unstructured, child *render.Observation) bool {
-	return child.Name != "" && !owns(parent, child.Object) && metav1.GetControllerOfNoCopy(child.Object) == nil &&
+	return child.Name != "" && !render.Owns(parent, child.Object) && metav1.GetControllerOfNoCopy(child.Object) == nil &&
 		child.Object.GetAnnotations()[v1.AnnotationDetached] != string(parent.GetUID())
 }
 
 // readRemaining reads only the objects that can affect a hold, and leaves out the XR itself.
 func (s *scope) readRemaining(ctx context.Context, ref dependency.Reference) (*render.Observation, error) {
-	if !isCustom(ref) || render.IdentityOf(ref) == render.IdentityOf(referenceTo(s.in.XR.Unstructured)) {
+	if !isCustom(ref) || render.IdentityOf(ref) == render.IdentityOf(render.ReferenceTo(s.in.XR.Unstructured)) {
 		return nil, nil
 	}
 	child, err := s.read(ctx, ref)
@@ -229,9 +189,9 @@ func (s *scope) ancestors(ctx context.Context) (found []*render.Observation, _ e
 			return found, fmt.Errorf("cannot read %s: %w", ref, err)
 		}
 		isChild := func(r dependency.Reference) bool {
-			return render.IdentityOf(r) == render.IdentityOf(referenceTo(child))
+			return render.IdentityOf(r) == render.IdentityOf(render.ReferenceTo(child))
 		}
-		if parent == nil || !owns(parent.Object, child) || !slices.ContainsFunc(s.childRefs(parent.Object), isChild) {
+		if parent == nil || !render.Owns(parent.Object, child) || !slices.ContainsFunc(s.childRefs(parent.Object), isChild) {
 			break
 		}
 		found = append(found, parent)
@@ -243,7 +203,7 @@ func parentRef(obj *unstructured.Unstructured) dependency.Reference {
 	if owner := metav1.GetControllerOfNoCopy(obj); owner != nil {
 		return dependency.Reference{GVK: schema.FromAPIVersionAndKind(owner.APIVersion, owner.Kind), Namespace: obj.GetNamespace(), Name: owner.Name}
 	}
-	return referenceIn(obj, "claimRef")
+	return render.ReferenceIn(obj, "claimRef")
 }
 
 // compactRelated removes duplicates, and the XR's own resources, from Output.Related.

@@ -12,13 +12,13 @@ import (
 
 	authorizationv1 "k8s.io/api/authorization/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	protectionv1beta1 "github.com/crosswatch-io/crosswatch/api/protection/v1beta1"
 	"github.com/crosswatch-io/crosswatch/internal/gitops"
-	"github.com/crosswatch-io/crosswatch/internal/kube/protection"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
@@ -38,7 +38,7 @@ func (r *retirement) preflight(ctx context.Context) error {
 	forEach(ctx, len(r.tree), func(i int) {
 		errs[i] = cmp.Or(r.tree[i].checkReconciled(), r.checkUsages(ctx, r.tree[i]), r.checkPermissions(ctx, r.tree[i]))
 	})
-	return errors.Join(append(errs, r.tree.checkNested())...)
+	return errors.Join(errors.Join(errs...), r.tree.checkNested())
 }
 
 // checkKept returns an error unless the deletion of the root, which has started, loses nothing.
@@ -89,15 +89,17 @@ func (r *retirement) checkIsRoot(ctx context.Context, n *node) error {
 // checkUsages refuses to delete an object that only Usages outside the tree protect.
 func (r *retirement) checkUsages(ctx context.Context, n *node) error {
 	protects := func(usage *node) bool {
-		u, err := protection.Decode(usage.Unstructured)
-		return err == nil && u.Used().Kind == n.GetKind() && u.Used().Name == n.GetName()
+		kind, _, _ := unstructured.NestedString(usage.Object, "spec", "of", "kind")
+		name, _, _ := unstructured.NestedString(usage.Object, "spec", "of", "resourceRef", "name")
+		return kind == n.GetKind() && name == n.GetName()
 	}
-	if n.role == roleOther || !protection.IsLabeled(n) || slices.ContainsFunc(r.tree.with(roleUsage), protects) {
+	isUsed := func(obj metav1.Object) bool { return obj.GetLabels()[protectionv1beta1.LabelInUse] == "true" }
+	if n.role == roleOther || !isUsed(n) || slices.ContainsFunc(r.tree.with(roleUsage), protects) {
 		return nil
 	}
 	// A Usage that an earlier run deleted may have removed the label while the tree was read.
 	obj, err := r.get(ctx, n.id())
-	if obj == nil || !protection.IsLabeled(obj) {
+	if obj == nil || !isUsed(obj) {
 		return err
 	}
 	return fmt.Errorf("%s has the label %s of a Usage that is not composed with it: delete that Usage first", n, protectionv1beta1.LabelInUse)

@@ -24,7 +24,7 @@ import (
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/cli"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
-	"github.com/crosswatch-io/crosswatch/internal/composer"
+	"github.com/crosswatch-io/crosswatch/internal/composer/render"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
 )
@@ -160,7 +160,7 @@ func (r *retirement) pause(ctx context.Context) (waitsFor string, _ error) {
 		case !stopped.Has(n.parent):
 			continue
 		case !n.isMarked() && !n.IsDeleting(): // The mark would resume a deleted root.
-			if err := r.patch(ctx, "pause", n, composer.PausePatch()); err != nil {
+			if err := r.patch(ctx, "pause", n, render.PausePatch(true)); err != nil {
 				return "", err
 			}
 		case n.hasStopped():
@@ -240,9 +240,9 @@ func (r *retirement) keep(ctx context.Context, n *node) error {
 	case !n.isAtRisk() && (n.role == roleOther || n.isMarked()):
 		return nil
 	case n.role == roleOther:
-		return r.patch(ctx, "detach", n, composer.DetachPatch(n.Unstructured))
+		return r.patch(ctx, "detach", n, render.DetachPatch(&render.Observation{Name: n.GetAnnotations()[v1.AnnotationCompositionResourceName], Object: n.Unstructured}))
 	}
-	body, err := composer.OrphanPatch(n.Unstructured)
+	body, err := render.OrphanPatch(n.Unstructured)
 	if err == nil {
 		err = r.patch(ctx, "orphan", n, body)
 	}
@@ -273,7 +273,7 @@ func (r *retirement) awaitAdmission(ctx context.Context) (string, error) {
 func (r *retirement) deleteRoot(ctx context.Context) (string, error) {
 	root := r.tree[0]
 	if root.IsDeleting() {
-		return "", r.patch(ctx, "resume", root, composer.PausePatch())
+		return "", r.patch(ctx, "resume", root, render.PausePatch(true))
 	}
 	return "", r.delete(ctx, root, metav1.DeleteOptions{Preconditions: &metav1.Preconditions{ResourceVersion: new(root.GetResourceVersion())}})
 }

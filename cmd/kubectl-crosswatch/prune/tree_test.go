@@ -36,11 +36,12 @@ func TestPlanChangesOnlyWhatTheXROwns(t *testing.T) {
 		objects = append(objects, obj)
 	}
 	const managed = `forProvider: {}, managementPolicies: ["*"], `
-	refs := "{apiVersion: example.org/v1alpha1, kind: Bucket, name: unserved-version}"
-	for _, name := range []string{"twin", "no-policy", "foreign", "unowned", "missing"} {
-		refs += ", {apiVersion: example.org/v1, kind: Bucket, name: " + name + "}"
+	names := []string{"twin", "no-policy", "foreign", "unowned", "missing"}
+	refs := append(make([]string, 0, len(names)+1), "{apiVersion: example.org/v1alpha1, kind: Bucket, name: unserved-version}")
+	for _, name := range names {
+		refs = append(refs, "{apiVersion: example.org/v1, kind: Bucket, name: "+name+"}")
 	}
-	add("App", "shop", "", "crossplane: {resourceRefs: ["+refs+"]}")
+	add("App", "shop", "", "crossplane: {resourceRefs: ["+strings.Join(refs, ", ")+"]}")
 	add("Bucket", "unserved-version", "shop", managed)
 	add("Bucket", "twin", "shop", managed+"writeConnectionSecretToRef: {name: of-foreign}")
 	add("Bucket", "no-policy", "shop", "forProvider: {}, writeConnectionSecretToRef: {name: of-no-policy}")
