@@ -18,7 +18,6 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	"github.com/crosswatch-io/crosswatch/api/protection/v1beta1"
-	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	watchv1alpha1 "github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/kube/protection"
@@ -131,7 +130,7 @@ func (s *scope) replay(ctx context.Context, used *watched, uid types.UID, policy
 		return fmt.Errorf("cannot check the deletion of %s for protected data: %s", target, err.Error())
 	case denial != "":
 		s.event(corev1.EventTypeWarning, eventReplay, fmt.Sprintf("Did not delete %s, because that needs a confirmation: annotate it with %s=true, and delete it again",
-			target, v1alpha1.AnnotationAllowDeletion))
+			target, watchv1alpha1.AnnotationAllowDeletion))
 		_, err = protection.UpdateMetadata(ctx, used.client, used.Name, func(m *metav1.ObjectMeta) { delete(m.Annotations, v1beta1.AnnotationDeletionAttempt) })
 		return apierror.Stable(err)
 	}

@@ -137,9 +137,11 @@ func (p *Providers) crdsOf(ctx context.Context, kind string, target metav1.Objec
 	if kind == extv1alpha1.ManagedResourceDefinitionKind {
 		crd, err := p.Metadata.Resource(crdResource).Get(ctx, target.GetName(), metav1.GetOptions{})
 		switch {
-		case client.IgnoreNotFound(err) != nil:
+		case apierrors.IsNotFound(err):
+			return nil, nil
+		case err != nil:
 			return nil, fmt.Errorf("cannot get its CRD: %w", err)
-		case err != nil || !isOwnedBy(crd, target.GetUID()):
+		case !isOwnedBy(crd, target.GetUID()):
 			return nil, nil
 		}
 		return []string{crd.Name}, nil

@@ -289,7 +289,7 @@ func TestOrphaningAWholeXRChangesNothingUntilItCanFinish(t *testing.T) {
 func TestInterruptedOrphaningOfAWholeXRLosesNothing(t *testing.T) {
 	for name, then := range map[string]func(*wholeEnv){
 		"resumed": func(env *wholeEnv) {
-			env.MergePatch(env.root, fmt.Sprintf(`{"metadata":{"annotations":{%q:null,%q:null}}}`, v1.AnnotationPaused, v1.AnnotationPausedByHold))
+			env.MergePatch(env.root, `{"metadata":{"annotations":{%q:null,%q:null}}}`, v1.AnnotationPaused, v1.AnnotationPausedByHold)
 			for _, obj := range env.provider.List() {
 				env.Eventually("the former policy", env.HasField(obj, []any{"*"}, "spec", "managementPolicies"))
 				env.WaitCondition(obj, "Synced", "True", "ReconcileSuccess")
@@ -331,7 +331,7 @@ func TestOrphaningAWholeXRCoversItsHoldWhileItFailsOrIsPaused(t *testing.T) {
 			})
 			env.waitHeld(env.root, 2)
 			env.WaitCondition(&unstructured.Unstructured{Object: resources["db"].(map[string]any)}, "Synced", "False", "ReconcilePaused")
-			env.MergePatch(env.root, patch)
+			env.MergePatch(env.root, "%s", patch)
 			env.run(env.waitDenied()+" --yes", 0, "destroys 0, orphans 5, deletes 1")
 			env.expectRetired()
 		})

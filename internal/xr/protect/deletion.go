@@ -135,17 +135,23 @@ func (r *Rules) Denial(obj, parent *unstructured.Unstructured, policy metav1.Del
 	if parent == nil || obj.GetDeletionTimestamp() != nil || Orphans(obj) || xr.Of(obj).HasResourceRefs() && orphansResources(obj, policy) {
 		return ""
 	}
-	var loss string
-	switch p := newParent(parent); {
-	case p.hold.Resource(obj.GetUID()).Shared, xr.IsPausedByHold(obj) && IsManaged(obj):
-		loss = "an external resource that another resource also manages"
-	case r.losesData(p, obj):
-		loss = "its protected data"
-	default:
+	loss := r.lossOf(newParent(parent), obj)
+	if loss == "" {
 		return ""
 	}
 	return fmt.Sprintf("deleting %s of %s %q would destroy %s. %s. To keep the data, let the pipeline omit the %s, and then run '%s'",
 		subject, parent.GetKind(), parent.GetName(), loss, HowToConfirm(obj.GetKind()), obj.GetKind(), orphanCommand(parent))
+}
+
+// lossOf describes what the direct deletion of a composed resource destroys, or returns "".
+func (r *Rules) lossOf(parent parentXR, obj *unstructured.Unstructured) string {
+	switch {
+	case parent.hold.Resource(obj.GetUID()).Shared, xr.IsPausedByHold(obj) && IsManaged(obj):
+		return "an external resource that another resource also manages"
+	case r.losesData(parent, obj):
+		return "its protected data"
+	}
+	return ""
 }
 
 // HowToConfirm returns the sentence, without a period, that every denial has.
