@@ -106,11 +106,12 @@ func removeATenantAndKeepItsData(env *gitopsEnv) {
 	delete(env.buckets, "kept/data")
 }
 
-// Without sync options and waves, Argo CD deletes all objects of an Application at once.
+// Without sync options and waves, Argo CD deletes all objects of an Application at once. The
+// Composition keeps its options, because its deletion would race with the XRD's, which protects it.
 func deleteApplicationsAndRecover(env *gitopsEnv) {
 	xrd := object("apiextensions.crossplane.io/v1", "CompositeResourceDefinition", "", "xstores.platform.example.org")
 	intact := env.intact(claim("dev"), claim("prod"), object("v1", "Namespace", "", "dev"), object("v1", "Namespace", "", "prod"), provider(), nopResource())
-	env.run(`sed -i 's/Delete=false/Delete=true/; s/sync-wave: "[12]"/sync-wave: "0"/' $(find ` + example + `{platform,tenants} -type f)`)
+	env.run(`sed -i 's/Delete=false/Delete=true/; s/sync-wave: "[12]"/sync-wave: "0"/' $(find ` + example + `{platform,tenants} -type f ! -name composition.yaml)`)
 	env.push("platform")
 	env.waitSynced("tenants", "Healthy")
 
