@@ -11,6 +11,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/utils/ptr"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
@@ -83,6 +84,14 @@ func (c Config) dataPolicySpec(operator string, groups []string) *admissionv1.Va
 		MatchConditions:  []admissionv1.MatchCondition{{Name: "not-confirmed", Expression: consent.NotConfirmed}},
 		Validations:      append(consent.CRDValidations(operator, c.Group, c.Providers), consent.CompositeValidation(operator)),
 	}
+}
+
+func matchedGroups(policy *admissionv1.ValidatingAdmissionPolicy) sets.Set[string] {
+	groups := sets.New[string]()
+	for _, r := range ptr.Deref(policy.Spec.MatchConstraints, admissionv1.MatchResources{}).ResourceRules {
+		groups.Insert(r.APIGroups...)
+	}
+	return groups
 }
 
 func rule(operation admissionv1.OperationType, group, resource string, names ...string) admissionv1.NamedRuleWithOperations {

@@ -101,7 +101,7 @@ func (r *reconciler) Reconcile(ctx context.Context, _ reconcile.Request) (reconc
 // syncInUse creates the policies and their bindings if the installation is in use, and deletes them
 // otherwise.
 func (r *reconciler) syncInUse(ctx context.Context) error {
-	groups, err := r.compositeGroups(ctx)
+	groups, served, err := r.apiGroups(ctx)
 	if err != nil {
 		return fmt.Errorf("cannot list XRDs and their CRDs: %w", err)
 	}
@@ -116,9 +116,15 @@ func (r *reconciler) syncInUse(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	stored := &admissionv1.ValidatingAdmissionPolicy{}
+	if err := r.Policies[DataName].Get(ctx, client.ObjectKey{Name: DataName}, stored); client.IgnoreNotFound(err) != nil {
+		return err
+	}
+	// A group stays while it has CRDs, because an XRD that is deleted with --cascade=orphan leaves its XRs behind.
+	groups = groups.Union(served.Intersection(matchedGroups(stored)))
 	// One invalid XRD must not make the API server reject the policy.
-	groups = slices.DeleteFunc(groups, func(group string) bool { return len(validation.IsDNS1123Subdomain(group)) > 0 })
-	return errors.Join(r.sync(ctx, Name, policySpec(r.Group, r.Namespace)), r.sync(ctx, DataName, r.dataPolicySpec(operator, groups)))
+	valid := slices.DeleteFunc(sets.List(groups), func(group string) bool { return len(validation.IsDNS1123Subdomain(group)) > 0 })
+	return errors.Join(r.sync(ctx, Name, policySpec(r.Group, r.Namespace)), r.sync(ctx, DataName, r.dataPolicySpec(operator, valid)))
 }
 
 // sync applies a policy and its binding, or deletes them if spec is nil.
@@ -134,23 +140,24 @@ func (r *reconciler) sync(ctx context.Context, name string, spec *admissionv1.Va
 	return errors.Join(r.apply(ctx, policyKind, name, spec, &policy.Spec), r.apply(ctx, bindingKind, name, bindingSpec(name), &binding.Spec))
 }
 
-// compositeGroups returns the sorted API groups of all XRs and claims.
-func (r *reconciler) compositeGroups(ctx context.Context) ([]string, error) {
+// apiGroups returns the API groups of all XRDs, and those of all CRDs.
+func (r *reconciler) apiGroups(ctx context.Context) (groups, served sets.Set[string], _ error) {
 	xrds, crds := &v1.CompositeResourceDefinitionList{}, &metav1.PartialObjectMetadataList{}
 	crds.SetGroupVersionKind(extv1.SchemeGroupVersion.WithKind("CustomResourceDefinitionList"))
 	err := errors.Join(r.client.List(ctx, xrds, client.UnsafeDisableDeepCopy), r.client.List(ctx, crds, client.UnsafeDisableDeepCopy))
-	groups := sets.New[string]()
+	groups, served = sets.New[string](), sets.New[string]()
 	for i := range xrds.Items {
 		groups.Insert(xrds.Items[i].Spec.Group)
 	}
 	// A CRD outlives its XRD if a user removes the XRD's finalizers.
 	for i := range crds.Items {
-		owner := metav1.GetControllerOfNoCopy(&crds.Items[i])
+		owner, group := metav1.GetControllerOfNoCopy(&crds.Items[i]), schema.ParseGroupResource(crds.Items[i].Name).Group
+		served.Insert(group)
 		if owner != nil && owner.Kind == v1.KindCompositeResourceDefinition && strings.HasPrefix(owner.APIVersion, string(r.Group)+"/") {
-			groups.Insert(schema.ParseGroupResource(crds.Items[i].Name).Group)
+			groups.Insert(group)
 		}
 	}
-	return sets.List(groups), err
+	return groups, served, err
 }
 
 // hasProviders reports whether the package manager has an object that can own a CRD.

@@ -6,6 +6,8 @@
 package integration
 
 import (
+	"strconv"
+	"strings"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
@@ -19,6 +21,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework/buckettest"
 	"github.com/crosswatch-io/crosswatch/test/framework/claimtest"
 	"github.com/crosswatch-io/crosswatch/test/framework/pkgtest"
+	"github.com/crosswatch-io/crosswatch/test/framework/scenario"
 )
 
 const (
@@ -267,6 +270,34 @@ func TestUnconfirmedDeletionOfACRDIsDenied(t *testing.T) {
 			p.WaitDeleted(o)
 		}
 	})
+}
+
+// A GitOps tool can retry a denied prune while a user recovers the XRD.
+func TestClaimStaysProtectedWhileItsXRDIsOrphaned(t *testing.T) {
+	env := framework.Parallel(t)
+	provider, xrd := buckettest.Start(env), claimtest.XRD(env.Namespace+".example.org", "Store")
+	env.ExpectForbidden("xstores") // The XRD's roles go with it.
+	env.ExpectForbidden("stores")
+	env.ServeFunction("omit", omittingFunction)
+	claim := (&claimtest.Env{Env: env, Function: env.FunctionName("omit")}).Offer(xrd)
+	env.SetSpecFields(claim, map[string]any{"resources": map[string]any{"db": provider.Manifest(buckettest.BucketKind, "", "db", nil)}})
+	provider.Write("db", "rows")
+	env.ExpectDeletionDenied(claim)
+	env.Must(env.Client.Delete(t.Context(), xrd, withOrphans))
+	env.Eventually("the XRD to be deleted", env.Gone(xrd))
+
+	later, groups := claimtest.XRD("later."+xrd.Spec.Group, "Note"), ""
+	env.Create(later)
+	env.Eventually("a later version of the policy", func() (bool, string) {
+		groups = scenario.Declared{Env: env}.Output("get", "validatingadmissionpolicy/crosswatch-protected-data", "-o", "jsonpath={.spec.matchConstraints}")
+		return strings.Contains(groups, strconv.Quote(later.Spec.Group)), groups
+	})
+	if !strings.Contains(groups, strconv.Quote(xrd.Spec.Group)) {
+		t.Errorf("the policy matches only %s", groups)
+	}
+	env.ExpectDeletionDenied(claim)
+	env.Must(env.Client.Create(t.Context(), claimtest.XRD(xrd.Spec.Group, "Store")))
+	env.WaitCondition(xrd, "Established", "True", "WatchingCompositeResource")
 }
 
 func TestXRGoesWithItsOwner(t *testing.T) {
