@@ -18,6 +18,7 @@ import (
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	"github.com/crosswatch-io/crosswatch/controllers/inuse"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
+	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
 	"github.com/crosswatch-io/crosswatch/test/framework/claimtest"
 )
 
@@ -63,7 +64,7 @@ func (m *model) isTwin(o *unstructured.Unstructured) bool {
 func (m *model) hasProtectedData(top *unstructured.Unstructured) bool {
 	return slices.ContainsFunc(m.tree(top), func(o *unstructured.Unstructured) bool {
 		s := m.slotOf(o)
-		return s != nil && s.isProtected() && !m.isTwin(o)
+		return s != nil && s.isProtected() && !m.isTwin(o) && !protect.Orphans(o)
 	})
 }
 

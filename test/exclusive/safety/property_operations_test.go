@@ -258,7 +258,7 @@ func (m *model) createClaim() {
 // deleteClaim consents to the loss of all data, except that of the kept slots and what was orphaned
 // earlier.
 func (m *model) deleteClaim(kept ...*slot) {
-	m.confirmIfProtected(m.root)
+	m.confirmIfProtected(m.Get(m.root))
 	m.consentTo(m.seen.objects, kept...)
 	m.Must(m.Client.Delete(m.T.Context(), m.root))
 	m.awaitNoObjects()
