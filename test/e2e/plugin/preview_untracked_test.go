@@ -68,5 +68,13 @@ func TestPreviewWarnsOnlyOfXRsThatCouldBeAffected(t *testing.T) {
 	expect("kind that is not required", newXR, false)
 	expect("namespace that is not required", proposeDelete(foreign), false)
 	expect("required kind", relabel(site), true)
-	expect("composed resource", proposeDelete(&env.list(framework.GadgetKind)[0]), true)
+
+	// A paused XR tracks the resources that may be protected, so the result has it instead of the warning.
+	composed := proposeDelete(&env.list(framework.GadgetKind)[0])
+	expect("composed resource", composed, false)
+	page, err := queryclient.Do[v1alpha1.DiffResponse](t.Context(), env.queries, v1alpha1.Diffs, composed)
+	env.Must(err)
+	if len(page.XRs) != 1 || page.XRs[0].XR.Name != paused.GetName() {
+		t.Errorf("got the XRs %v, want the paused one", page.XRs)
+	}
 }

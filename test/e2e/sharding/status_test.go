@@ -131,7 +131,7 @@ func TestStatusesAndDeletionChecksCoverAllShards(t *testing.T) {
 	t.Log("Every shard warns and denies, and names only the XRs that the user may list.")
 	env.waitDeletion(admin, settings, "required by Stack "+shop+" (shard west)", "required by Tier "+shop+" (shard east)")
 	env.waitDeletion(tenant, settings, "required by 1 XR (shard west)", "required by 1 XR (shard east)")
-	env.waitDeletion(admin, env.Object(framework.GadgetKind, "shop"), "required by Probe "+shop, "composed by Tier "+shop)
+	env.waitDeletion(admin, env.Object(framework.GadgetKind, "shop"), "required by Probe "+shop)
 	env.waitDeletion(admin, xrdOf(p.tier), "in use by 1 XR, whose XRD will remain until they are deleted (shard east)")
 	framework.Update(env.Env, policy, func(p *v1alpha1.WatchPolicy) { p.Spec.Deletion = v1alpha1.DeletionDeny })
 	env.waitDeletion(admin, limits, `"deletion.east.shard.crosswatch.io" denied the request`)
