@@ -43,7 +43,7 @@ func isCustom(ref dependency.Reference) bool {
 	return strings.Contains(ref.GVK.Group, ".") && !strings.HasSuffix(ref.GVK.Group, ".k8s.io")
 }
 
-// childRefs adds the other objects that are deleted with an XR to its storedRefs.
+// childRefs adds the other objects that are deleted with an XR to its stored references.
 func (s *scope) childRefs(obj *unstructured.Unstructured) []dependency.Reference {
 	refs := render.StoredRefs(obj)
 	if !render.IsComposite(obj) {

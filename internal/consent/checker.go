@@ -39,7 +39,7 @@ type Checker struct {
 	// converged operator.
 	Live dynamic.Interface
 	// ObjectsIn returns the XRs and claims in a namespace, and the objects in it that XRs outside it compose.
-	// It returns an error if there may be more.
+	// An error makes the check fail, unless one of the returned objects already denies the deletion.
 	ObjectsIn func(ctx context.Context, namespace string) ([]*unstructured.Unstructured, error)
 	// Providers is nil if the deletions of Providers, their revisions and MRDs are not checked.
 	Providers *Providers

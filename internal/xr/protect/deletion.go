@@ -18,8 +18,8 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
-// The rule in this file is published in docs/composition/data-loss.md. The admission policy in
-// controllers/inuse repeats DeniedData and its message in CEL.
+// The rule in this file is published in docs/composition/data-loss.md. For the admission policy,
+// consent.CompositeValidation repeats DeniedData and its message in CEL.
 
 const (
 	maxNamedResources = 3
