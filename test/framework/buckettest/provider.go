@@ -7,6 +7,7 @@ package buckettest
 
 import (
 	"context"
+	"fmt"
 	"maps"
 	"sync"
 	"time"
@@ -24,6 +25,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
+	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/examples/packages/bucket"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 )
@@ -189,11 +191,13 @@ func (p *Provider) work(ctx context.Context) {
 	}
 }
 
-// Abandon deletes the managed resources, if they exist, without finalizing them.
+// Abandon deletes the managed resources, if they exist, without finalizing them. It confirms each
+// deletion, because the garbage collector may not have reached the resource's XR yet.
 func (p *Provider) Abandon(all ...*unstructured.Unstructured) {
 	ctx := framework.CleanupContext(p.env.T)
+	patch := fmt.Appendf(nil, `{"metadata":{"finalizers":null,"annotations":{%q:"true"}}}`, v1alpha1.AnnotationAllowDeletion)
 	p.env.Concurrently(len(all), func(i int) error {
-		err := p.env.Client.Patch(ctx, all[i], client.RawPatch(types.MergePatchType, []byte(`{"metadata":{"finalizers":null}}`)))
+		err := p.env.Client.Patch(ctx, all[i], client.RawPatch(types.MergePatchType, patch))
 		if err == nil {
 			err = p.env.Client.Delete(ctx, all[i])
 		}
