@@ -196,6 +196,9 @@ func (w *retryWatcher) Stop() {
 	w.once.Do(func() { close(w.stopped) })
 	w.source.Stop()
 	<-w.done
+	// controller-runtime filters its metadata watches in a goroutine that ends only once its last event is read.
+	for range w.source.ResultChan() { //nolint:revive // The events are discarded.
+	}
 }
 
 var (
