@@ -18,6 +18,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/config"
 	"sigs.k8s.io/controller-runtime/pkg/log"
+	"sigs.k8s.io/controller-runtime/pkg/manager"
 
 	extv1alpha1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/controllers/managed"
@@ -51,7 +52,7 @@ func clientConfig(cfg *rest.Config, requests *transport.Counter) *rest.Config {
 }
 
 // newManager returns a manager that uses identity for leader election.
-func newManager(cfg *rest.Config, o Options, identity string, monitor *store.Monitor, logger logr.Logger) (ctrl.Manager, error) {
+func newManager(cfg *rest.Config, o Options, identity string, monitor *store.Monitor, logger logr.Logger, base manager.BaseContextFunc) (ctrl.Manager, error) {
 	scheme, err := NewScheme(o.APIGroup)
 	if err != nil {
 		return nil, err
@@ -64,6 +65,7 @@ func newManager(cfg *rest.Config, o Options, identity string, monitor *store.Mon
 	mgr, err := ctrl.NewManager(cfg, ctrl.Options{
 		Scheme:                              scheme,
 		Logger:                              logger,
+		BaseContext:                         base,
 		NewCache:                            kubecache.New,
 		Cache:                               cacheOptions(o, monitor.Informers(logger, scheme)),
 		Metrics:                             metricsOptions(o, o.Metrics.Registry),

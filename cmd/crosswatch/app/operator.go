@@ -70,7 +70,7 @@ type operator struct {
 	rollouts    *rollout.Controller // set by setUp
 }
 
-func newOperator(mgr ctrl.Manager, o Options, identity string, monitor *store.Monitor, traces tracing.Provider) (*operator, error) {
+func newOperator(mgr ctrl.Manager, o Options, identity string, monitor *store.Monitor, traces tracing.Provider, readiness *kubecache.Readiness) (*operator, error) {
 	c, err := newClients(mgr, o)
 	if err != nil {
 		return nil, err
@@ -83,6 +83,7 @@ func newOperator(mgr ctrl.Manager, o Options, identity string, monitor *store.Mo
 		AllowDevelopment: o.AllowDevelopmentFunctions,
 		CallTimeout:      o.FunctionCallTimeout,
 		MessageLimit:     o.FunctionMessageLimit,
+		Dial:             o.DialFunction,
 		DialOptions:      traces.DialOptions,
 		Metrics:          o.Metrics.function,
 		// A hung function must not occupy most of a namespace's workers.
@@ -113,7 +114,7 @@ func newOperator(mgr ctrl.Manager, o Options, identity string, monitor *store.Mo
 	return &operator{
 		options:     o,
 		identity:    identity,
-		readiness:   &kubecache.Readiness{},
+		readiness:   readiness,
 		monitor:     monitor,
 		mgr:         mgr,
 		clients:     c,

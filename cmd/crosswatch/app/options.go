@@ -5,7 +5,9 @@ package app
 
 import (
 	"cmp"
+	"context"
 	"flag"
+	"net"
 	"time"
 
 	"k8s.io/utils/clock"
@@ -161,6 +163,8 @@ type Options struct {
 	WebhookLifetimes webhooks.Lifetimes
 	// Breaker configures the throttling of XRs that are in an update loop.
 	Breaker breaker.Settings
+	// DialFunction, if set, replaces DNS and TCP for calls to functions. It receives a host:port.
+	DialFunction func(ctx context.Context, address string) (net.Conn, error)
 	// OnEngine, if set, receives each engine before it starts. Tests use it to wait until it is idle.
 	OnEngine func(*engine.Engine)
 }

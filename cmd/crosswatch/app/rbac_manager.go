@@ -17,6 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/config"
 	"sigs.k8s.io/controller-runtime/pkg/healthz"
 	"sigs.k8s.io/controller-runtime/pkg/log"
+	"sigs.k8s.io/controller-runtime/pkg/manager"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/controllers/rbac"
@@ -53,7 +54,8 @@ func RunRBACManager(ctx context.Context, cfg *rest.Config, o Options) error {
 
 func runRBACManager(ctx context.Context, cfg *rest.Config, o Options, monitor *store.Monitor) error {
 	logger := logr.FromContextOrDiscard(ctx)
-	mgr, err := newRBACManager(cfg, o, monitor, logger)
+	readiness := &kubecache.Readiness{}
+	mgr, err := newRBACManager(cfg, o, monitor, logger, readiness.BaseContext(ctx))
 	if err != nil {
 		return fmt.Errorf("cannot create the RBAC manager: %w", err)
 	}
@@ -72,19 +74,17 @@ func runRBACManager(ctx context.Context, cfg *rest.Config, o Options, monitor *s
 	}
 	err = errors.Join(
 		rbac.SetupDefinitions(mgr, o.APIGroup),
+		mgr.Add(readiness),
 		mgr.AddHealthzCheck("ping", healthz.Ping),
 		mgr.AddReadyzCheck("ping", healthz.Ping),
 	)
 	if err != nil {
 		return err
 	}
-	if err := mgr.Start(ctx); err != nil {
-		return fmt.Errorf("RBAC manager stopped: %w", err)
-	}
-	return nil
+	return startManager(ctx, mgr, readiness)
 }
 
-func newRBACManager(cfg *rest.Config, o Options, monitor *store.Monitor, logger logr.Logger) (ctrl.Manager, error) {
+func newRBACManager(cfg *rest.Config, o Options, monitor *store.Monitor, logger logr.Logger, base manager.BaseContextFunc) (ctrl.Manager, error) {
 	scheme, err := NewScheme(o.APIGroup)
 	if err != nil {
 		return nil, err
@@ -101,9 +101,10 @@ func newRBACManager(cfg *rest.Config, o Options, monitor *store.Monitor, logger 
 		return nil, err
 	}
 	mgr, err := ctrl.NewManager(cfg, ctrl.Options{
-		Scheme:   scheme,
-		Logger:   logger,
-		NewCache: kubecache.New,
+		Scheme:      scheme,
+		Logger:      logger,
+		BaseContext: base,
+		NewCache:    kubecache.New,
 		Cache: cache.Options{
 			NewInformer:       monitor.Informers(logger, scheme),
 			DefaultNamespaces: map[string]cache.Config{o.Namespace: {}},

@@ -10,9 +10,11 @@ import (
 	"github.com/go-logr/logr"
 	"go.uber.org/zap/zapcore"
 	"k8s.io/client-go/rest"
+	"sigs.k8s.io/controller-runtime/pkg/manager"
 
 	"github.com/crosswatch-io/crosswatch/internal/engine/restore"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
+	kubecache "github.com/crosswatch-io/crosswatch/internal/kube/cache"
 	"github.com/crosswatch-io/crosswatch/internal/kube/transport"
 	"github.com/crosswatch-io/crosswatch/internal/leader"
 	"github.com/crosswatch-io/crosswatch/internal/logging"
@@ -48,7 +50,8 @@ func runOperator(ctx context.Context, cfg *rest.Config, o Options, monitor *stor
 		// The default field manager ends at the slash, so all shards share it.
 		cfg.UserAgent += "/shard-" + string(o.Shard)
 	}
-	mgr, err := newManager(cfg, o, identity, monitor, logger)
+	readiness := &kubecache.Readiness{}
+	mgr, err := newManager(cfg, o, identity, monitor, logger, readiness.BaseContext(ctx))
 	if err != nil {
 		return err
 	}
@@ -60,7 +63,7 @@ func runOperator(ctx context.Context, cfg *rest.Config, o Options, monitor *stor
 	}
 	traces, stopTracing := startTracing(ctx, identity)
 	defer stopTracing()
-	op, err := newOperator(mgr, o, identity, monitor, traces)
+	op, err := newOperator(mgr, o, identity, monitor, traces, readiness)
 	if err != nil {
 		return err
 	}
@@ -74,7 +77,13 @@ func runOperator(ctx context.Context, cfg *rest.Config, o Options, monitor *stor
 	if err := addProbes(mgr, op.readiness, api); err != nil {
 		return err
 	}
-	if err := mgr.Start(ctx); err != nil {
+	return startManager(ctx, mgr, readiness)
+}
+
+// startManager runs the manager until ctx ends. A shutdown before the cache has synced cancels all
+// runnables at once, so their errors do not count.
+func startManager(ctx context.Context, mgr manager.Manager, readiness *kubecache.Readiness) error {
+	if err := mgr.Start(ctx); err != nil && !readiness.IsAborted() {
 		return fmt.Errorf("manager stopped: %w", err)
 	}
 	return nil

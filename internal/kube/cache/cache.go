@@ -53,7 +53,8 @@ func AddSingle(ctx context.Context, mgr manager.Manager, newInformer newInformer
 // would block forever when shutting down with an unsynced cache.
 type cancelableCache struct{ cache.Cache }
 
-// New is like cache.New, but its cache does not block a shutdown before it has synced.
+// New is like cache.New, but its cache does not block a shutdown before it has synced. The manager
+// also needs Readiness.BaseContext for that.
 func New(cfg *rest.Config, o cache.Options) (cache.Cache, error) {
 	c, err := cache.New(cfg, o)
 	return cancelableCache{c}, err
@@ -67,10 +68,26 @@ func (c cancelableCache) WaitForCacheSync(ctx context.Context) bool {
 // Readiness reports whether the manager's cache has synced. It ignores dependency watches, because
 // one unwatchable kind must not make the operator unready. It is safe for concurrent use.
 type Readiness struct {
-	synced atomic.Bool
+	synced, aborted atomic.Bool
 }
 
 var errNotSynced = errors.New("informer caches have not synced yet")
+
+// BaseContext returns the base context of the manager's runnables. It is canceled if ctx ends before the
+// cache has synced. The manager would otherwise spin until the cache syncs, which it may never do.
+func (r *Readiness) BaseContext(ctx context.Context) manager.BaseContextFunc {
+	base, cancel := context.WithCancel(context.Background())
+	context.AfterFunc(ctx, func() {
+		if !r.IsSynced() {
+			r.aborted.Store(true)
+			cancel()
+		}
+	})
+	return func() context.Context { return base }
+}
+
+// IsAborted reports whether the BaseContext has been canceled.
+func (r *Readiness) IsAborted() bool { return r.aborted.Load() }
 
 // Start implements manager.Runnable: the manager calls it when its cache has synced.
 func (r *Readiness) Start(context.Context) error {
