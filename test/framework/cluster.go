@@ -14,7 +14,9 @@ import (
 
 	"github.com/go-logr/logr"
 	"k8s.io/apimachinery/pkg/util/sets"
+	"k8s.io/apimachinery/pkg/util/wait"
 	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/crosswatch-io/crosswatch/test/framework/controlplane"
 	"github.com/crosswatch-io/crosswatch/test/framework/installation"
@@ -55,7 +57,7 @@ func DefaultOptions() Options {
 	}
 }
 
-// Cluster is the control plane that Main starts. It is not safe for concurrent use.
+// Cluster is the control plane that Main starts, or the simulated one of a Scenario. It is not safe for concurrent use.
 type Cluster struct {
 	*installation.Installation
 
@@ -66,6 +68,7 @@ type Cluster struct {
 	// SharedKinds holds the XR kinds that Env.SharedKind has defined.
 	SharedKinds sets.Set[string]
 
+	simulation        *simulation            // nil on a real server
 	expectedForbidden sets.Set[string]       // resource names
 	forbiddenMu       sync.Mutex             // guards expectedForbidden while tests run
 	binary            func() (string, error) // builds the operator on first use
@@ -76,6 +79,26 @@ var shared *Cluster
 
 // SharedCluster returns the cluster that Main started.
 func SharedCluster() *Cluster { return shared }
+
+// Await reads the object until ok returns true, or for Timeout.
+func (c *Cluster) Await(ctx context.Context, obj client.Object, ok func() bool) error {
+	err := wait.PollUntilContextTimeout(ctx, pollInterval, Timeout, true, func(ctx context.Context) (bool, error) {
+		err := c.Admin.Get(ctx, client.ObjectKeyFromObject(obj), obj)
+		return err == nil && ok(), client.IgnoreNotFound(err)
+	})
+	if err != nil {
+		return fmt.Errorf("cannot wait for %T %s: %w", obj, obj.GetName(), err)
+	}
+	return nil
+}
+
+// RestartGarbageCollector makes the garbage collector discover new kinds. The simulated one needs no restart.
+func (c *Cluster) RestartGarbageCollector(ctx context.Context) error {
+	if c.IsSimulated() {
+		return nil
+	}
+	return c.Plane.RestartControllerManager(ctx)
+}
 
 // Main starts a cluster, runs the tests of a package and returns the exit code.
 func Main(m *testing.M, o Options) int {

@@ -142,6 +142,7 @@ func (env *Env) SetSpecFields(xr *unstructured.Unstructured, fields map[string]a
 // binding.
 func (env *Env) AdmissionPolicy(kind, resource, policySpec, bindingSpec string) client.Object {
 	env.T.Helper()
+	requireRealServer(env.T, "admission")
 	const header = "{apiVersion: admissionregistration.k8s.io/v1, kind: %s, metadata: {name: %s}, spec: {"
 	env.Create(&unstructured.Unstructured{Object: env.ParseYAML(header+`matchConstraints: {
 		namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: %[2]s}},

@@ -27,6 +27,7 @@ func NeedsConfirmation(err error) bool {
 // WaitDeletionDenied waits until a dry run of the deletion needs a confirmation, and returns the message.
 func (env *Env) WaitDeletionDenied(obj client.Object, options ...client.DeleteOption) (message string) {
 	env.T.Helper()
+	requireRealServer(env.T, "admission")
 	env.Eventually("the deletion of "+obj.GetName()+" to be denied", func() (bool, string) {
 		err := env.Client.Delete(env.T.Context(), obj, append(options, client.DryRunAll)...)
 		message = fmt.Sprint(err)
@@ -38,6 +39,7 @@ func (env *Env) WaitDeletionDenied(obj client.Object, options ...client.DeleteOp
 // WaitDeletionAllowed waits until a dry run of the deletion succeeds.
 func (env *Env) WaitDeletionAllowed(obj client.Object, options ...client.DeleteOption) {
 	env.T.Helper()
+	requireRealServer(env.T, "admission")
 	env.Eventually("the deletion of "+obj.GetName()+" to be allowed", Succeeds(func() error {
 		return env.Client.Delete(env.T.Context(), obj, append(options, client.DryRunAll)...)
 	}))

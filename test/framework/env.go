@@ -35,19 +35,20 @@ type Env struct {
 	compositions map[schema.GroupKind]string
 }
 
-// New creates a namespace for the test on the cluster that Main started.
+// New creates a namespace for the test on its cluster.
 func New(t *testing.T) *Env {
 	t.Helper()
-	env := &Env{T: t, Cluster: shared, Client: shared.Admin, functions: map[string]string{}, compositions: map[schema.GroupKind]string{}}
+	cluster := clusterOf(t)
+	env := &Env{T: t, Cluster: cluster, Client: cluster.Admin, functions: map[string]string{}, compositions: map[schema.GroupKind]string{}}
 	// This cleanup runs last, because only a running operator removes finalizers.
 	t.Cleanup(func() {
 		for _, o := range env.Operators {
 			o.Stop()
 		}
 	})
-	if shared.AuditLog.Path != "" {
+	if cluster.AuditLog.Path != "" || cluster.IsSimulated() {
 		var err error
-		env.AuditLog, err = shared.AuditLog.FromNow()
+		env.AuditLog, err = cluster.AuditLog.FromNow()
 		env.Must(err)
 	}
 	ns := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{GenerateName: "e2e-"}}

@@ -27,6 +27,7 @@ import (
 // name or label name fails the test.
 func Metric(t *testing.T, name string, labels map[string]string) float64 {
 	t.Helper()
+	requireRealServer(t, "metrics")
 	sum, err := sumMetric(name, labels)
 	Must(t, err)
 	return sum

@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -33,9 +34,10 @@ func OperatorOptions() app.Options {
 type Operator struct {
 	cancel context.CancelFunc
 	done   chan struct{}
+	engine atomic.Pointer[engine.Engine] // nil until the operator has created it
 }
 
-// running maps each Operator that has not exited to its *engine.Engine.
+// running has each *Operator on a real server that has not exited.
 var running sync.Map
 
 // RunOperator starts an operator, which the caller must stop. If the operator fails or exits early,
@@ -46,29 +48,42 @@ func RunOperator(cfg *rest.Config, o app.Options, errorf func(string, ...any)) *
 	if err != nil {
 		errorf("cannot create the operator's logger: %v", err)
 	}
-	ctx, cancel := context.WithCancel(logr.NewContext(context.Background(), logger))
-	op := &Operator{cancel: cancel, done: make(chan struct{})}
-	o.OnEngine = func(e *engine.Engine) { running.Store(op, e) }
+	return runObserved(logr.NewContext(context.Background(), logger), cfg, o, errorf)
+}
+
+// runObserved starts an operator that Metric and Settle can see.
+func runObserved(ctx context.Context, cfg *rest.Config, o app.Options, errorf func(string, ...any)) *Operator {
 	o.Metrics = app.NewMetrics()
 	operatorSeries.add(o.Metrics.Registry)
-	go func() {
-		defer close(op.done)
-		defer running.Delete(op)
-		err := app.Run(ctx, cfg, o)
+	op := &Operator{}
+	running.Store(op, nil)
+	op.run(ctx, cfg, o, errorf, func() {
+		running.Delete(op)
 		if err := operatorSeries.retire(o.Metrics.Registry); err != nil {
 			errorf("cannot gather the operator's metrics: %v", err)
 		}
-		if ctx.Err() == nil || err != nil && !errors.Is(err, context.Canceled) {
-			errorf("the operator exited: %v", err)
-		}
-	}()
+	})
 	return op
 }
 
+// run starts the operator with the logger in ctx, and calls exited when it has ended.
+func (op *Operator) run(ctx context.Context, cfg *rest.Config, o app.Options, errorf func(string, ...any), exited func()) {
+	ctx, op.cancel = context.WithCancel(ctx)
+	op.done, o.OnEngine = make(chan struct{}), op.engine.Store
+	go func() {
+		defer close(op.done)
+		defer exited()
+		err := app.Run(ctx, cfg, o)
+		if ctx.Err() == nil || err != nil && !errors.Is(err, context.Canceled) && !errors.Is(context.Cause(ctx), errCrashed) {
+			errorf("the operator exited: %v", err)
+		}
+	}()
+}
+
 // Stop shuts the operator down and waits for it. It is idempotent.
-func (o *Operator) Stop() {
-	o.cancel()
-	<-o.done
+func (op *Operator) Stop() {
+	op.cancel()
+	<-op.done
 }
 
 // OperatorOption changes the options or the client configuration of an operator.

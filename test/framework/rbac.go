@@ -71,6 +71,7 @@ func (env *Env) GrantedVerbs(role, group, resource string) []string {
 // ClientFor returns a client that has the configuration's identity.
 func (env *Env) ClientFor(cfg *rest.Config) client.Client {
 	env.T.Helper()
+	requireRealServer(env.T, "RBAC")
 	c, err := client.New(cfg, client.Options{Scheme: env.Cluster.Scheme, Mapper: env.Client.RESTMapper()})
 	env.Must(err)
 	return c

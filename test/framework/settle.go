@@ -33,7 +33,11 @@ import (
 // for the effect of such a change first.
 func (env *Env) Settle(namespaces ...string) {
 	env.T.Helper()
-	client, err := metadata.NewForConfig(env.Cluster.Plane.AdminConfig())
+	if env.Cluster.IsSimulated() {
+		env.Eventually("the operator to settle", env.Cluster.simulation.isSettled)
+		return
+	}
+	client, err := metadata.NewForConfig(env.Cluster.AdminConfig())
 	env.Must(err)
 	b := &barrier{env: env, client: client, namespaces: append(namespaces, env.Namespace)}
 	var before map[types.UID]string
@@ -151,8 +155,10 @@ func (b *barrier) owns(o metav1.Object) bool {
 }
 
 func runningEngines() (engines []*engine.Engine) {
-	for _, e := range running.Range {
-		engines = append(engines, e.(*engine.Engine))
+	for op := range running.Range {
+		if e := op.(*Operator).engine.Load(); e != nil {
+			engines = append(engines, e)
+		}
 	}
 	return engines
 }

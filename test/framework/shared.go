@@ -9,10 +9,17 @@ import (
 	"fmt"
 	"net"
 	"os"
+	"sync/atomic"
 	"testing"
 
+	"github.com/go-logr/logr"
+	admissionv1 "k8s.io/api/admissionregistration/v1"
+	corev1 "k8s.io/api/core/v1"
 	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/client-go/rest"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/cmd/crosswatch/app"
@@ -38,14 +45,22 @@ var (
 var GracePeriod = app.NewOptions().DeletionGracePeriod
 
 // SharedOperator is one operator for all tests of a package. It has the shipped defaults, RBAC and
-// admission webhooks, and installs each test's Functions from a registry.
+// admission webhooks, and installs each test's Functions from a registry. A simulated cluster has its
+// own, without those.
 type SharedOperator struct {
 	// Proxy forwards all of the operator's requests. A parallel test may disturb only the requests
 	// for its own objects and kinds.
 	Proxy *faults.Proxy
 
-	options   app.Options
-	running   *Operator
+	// options change only while no operator runs.
+	options app.Options
+	// launch starts the operator, which runs until ctx ends. halt stops it for good.
+	launch func(ctx context.Context, cfg *rest.Config) *Operator
+	halt   func()
+	// crash and failCall are nil unless a scenario has injected those faults.
+	crash    atomic.Pointer[crashPlan]
+	failCall atomic.Pointer[func() bool]
+
 	dir       string
 	functions *registry.Registry
 	names     *nameserver.Server
@@ -58,7 +73,7 @@ func SharedOperatorOptions(setup func(context.Context, *Cluster) error) Options 
 	setStore, s := o.Setup, &SharedOperator{}
 	o.Setup = func(ctx context.Context, c *Cluster) error {
 		c.Operator = s
-		for _, step := range []func(context.Context, *Cluster) error{setStore, s.start, defineSharedKinds, setup} {
+		for _, step := range []func(context.Context, *Cluster) error{setStore, s.start, DefineSharedKinds, setup} {
 			if step == nil {
 				continue
 			}
@@ -66,16 +81,22 @@ func SharedOperatorOptions(setup func(context.Context, *Cluster) error) Options 
 				return err
 			}
 		}
-		return c.Plane.RestartControllerManager(ctx)
+		webhooks := &admissionv1.ValidatingWebhookConfiguration{ObjectMeta: metav1.ObjectMeta{Name: "crossplane-no-usages"}}
+		err := c.Await(ctx, webhooks, func() bool {
+			return len(webhooks.Webhooks) > 0 && *webhooks.Webhooks[0].FailurePolicy == admissionv1.Fail
+		})
+		return errors.Join(err, c.Plane.RestartControllerManager(ctx))
 	}
 	o.Teardown = s.stop
 	return o
 }
 
-// Parallel marks the test as parallel and creates its namespace.
+// Parallel marks the test as parallel, unless it is the body of a Scenario, and creates its namespace.
 func Parallel(t *testing.T) *Env {
 	t.Helper()
-	t.Parallel()
+	if _, isScenario := scenarios.Load(t); !isScenario {
+		t.Parallel()
+	}
 	return New(t)
 }
 
@@ -115,8 +136,15 @@ func (s *SharedOperator) start(ctx context.Context, c *Cluster) (err error) {
 	if s.Proxy, err = faults.Start(cfg, 1); err != nil {
 		return err
 	}
+	logger, err := app.NewLogger(o)
+	if err != nil {
+		return err
+	}
 	s.options = o
-	s.Restart()
+	s.launch = func(ctx context.Context, cfg *rest.Config) *Operator {
+		return runObserved(logr.NewContext(ctx, logger), cfg, s.options, func(format string, args ...any) { panic(fmt.Sprintf(format, args...)) })
+	}
+	s.supervise()
 	return nil
 }
 
@@ -125,43 +153,44 @@ func (s *SharedOperator) Restart() { s.RestartAfter(func() {}) }
 
 // RestartAfter is like Restart, and calls during while no operator runs.
 func (s *SharedOperator) RestartAfter(during func()) {
-	if s.running != nil {
-		s.running.Stop()
-	}
+	s.halt()
 	// Later tests need the operator, even if during stops this one.
-	defer s.run()
+	defer s.supervise()
 	during()
 }
 
-func (s *SharedOperator) run() {
-	s.running = RunOperator(s.Proxy.Config(), s.options, func(format string, args ...any) { panic(fmt.Sprintf(format, args...)) })
+// Configure restarts the operator with changed options. They stay, so only a test that is alone in its
+// package may call it.
+func (s *SharedOperator) Configure(change func(*app.Options)) {
+	s.RestartAfter(func() { change(&s.options) })
 }
 
 func (s *SharedOperator) stop() error {
-	s.running.Stop()
+	s.halt()
 	s.names.Close()
 	s.functions.Close()
 	return errors.Join(s.Proxy.Stop(), os.RemoveAll(s.dir))
 }
 
-func defineSharedKinds(ctx context.Context, c *Cluster) error {
+// DefineSharedKinds creates the XRDs of AppKind and the other shared kinds, unless they exist, and waits
+// until they are served.
+func DefineSharedKinds(ctx context.Context, c *Cluster) error {
 	teams := XRD(XTeamKind.Kind, v1.ScopeLegacyCluster, OpenSchema)
 	teams.Spec.ClaimNames = &extv1.CustomResourceDefinitionNames{Kind: TeamKind.Kind, Plural: "teams"}
-	err := errors.Join(
-		c.Admin.Create(ctx, teams),
-		c.Admin.Create(ctx, XRD(AppKind.Kind, v1.ScopeNamespaced, OpenSchema)),
-		c.Admin.Create(ctx, XRD(RestorableKind.Kind, v1.ScopeNamespaced, OpenSchema)),
-		c.Admin.Create(ctx, XRD(ClusterAppKind.Kind, v1.ScopeCluster, OpenSchema)),
-	)
-	if err != nil {
-		return err
+	xrds := []*v1.CompositeResourceDefinition{
+		teams, XRD(AppKind.Kind, v1.ScopeNamespaced, OpenSchema), XRD(RestorableKind.Kind, v1.ScopeNamespaced, OpenSchema),
+		XRD(ClusterAppKind.Kind, v1.ScopeCluster, OpenSchema),
 	}
-	for _, condition := range [][]string{
-		{"--for=condition=Established", "xrd", "--all"},
-		{"--for=condition=Offered", "xrd", teams.Name},
-		{"--for=jsonpath={.webhooks[0].failurePolicy}=Fail", "validatingwebhookconfiguration/crossplane-no-usages"},
-	} {
-		if _, err := c.Plane.Kubectl(ctx, append([]string{"wait", "--timeout=2m"}, condition...)...); err != nil {
+	for _, xrd := range xrds {
+		if err := c.Admin.Create(ctx, xrd); client.IgnoreAlreadyExists(err) != nil {
+			return err
+		}
+	}
+	for _, xrd := range xrds {
+		is := func(condition string) bool {
+			return xrd.Status.GetCondition(condition).Status == corev1.ConditionTrue
+		}
+		if err := c.Await(ctx, xrd, func() bool { return is("Established") && (xrd != teams || is("Offered")) }); err != nil {
 			return err
 		}
 	}

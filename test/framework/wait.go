@@ -35,7 +35,11 @@ type Check = func() (ok bool, observed string)
 // cleanup functions.
 func Eventually(t *testing.T, what string, check Check) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(CleanupContext(t), Timeout)
+	sim, timeout := simulationOf(t), Timeout
+	if sim != nil {
+		timeout = sim.timeout()
+	}
+	ctx, cancel := context.WithTimeout(CleanupContext(t), timeout)
 	defer cancel()
 	var ok bool
 	var observed string
@@ -44,6 +48,9 @@ func Eventually(t *testing.T, what string, check Check) {
 	var cost time.Duration
 	began := time.Now()
 	delay := wait.DelayFunc(func() time.Duration {
+		if sim != nil {
+			return sim.pause(time.Since(began))
+		}
 		return min(max(minPollInterval, time.Since(began)/5, 2*cost), maxPollInterval)
 	})
 	err := delay.Until(ctx, true, true, func(context.Context) (bool, error) {

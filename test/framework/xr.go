@@ -22,14 +22,18 @@ import (
 // refer to it by the name. Its Function is called FunctionName(name).
 func (env *Env) ServeFunction(name string, handler functions.Handler) *functions.Server {
 	env.T.Helper()
-	if env.Cluster.Operator != nil {
-		env.functions[name] = name + "-" + env.Namespace
-		return env.installFunction(env.functions[name], handler)
+	serve := env.Cluster.Serve
+	if s := env.Cluster.Operator; s != nil {
+		env.functions[name], handler = name+"-"+env.Namespace, s.unreliable(handler)
+		if !env.Cluster.IsSimulated() {
+			return env.installFunction(env.functions[name], handler)
+		}
+		serve = env.Cluster.simulation.serve
 	}
-	server, err := env.Cluster.Serve(env.T.Context(), handler)
+	server, err := serve(env.T.Context(), handler)
 	env.Must(err)
 	env.T.Cleanup(server.Stop)
-	env.RegisterFunction(name, server.Target())
+	env.RegisterFunction(env.FunctionName(name), server.Target())
 	return server
 }
 

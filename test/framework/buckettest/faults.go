@@ -7,10 +7,12 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"math/rand/v2"
 	"slices"
 	"time"
 
 	"github.com/crosswatch-io/crosswatch/examples/packages/bucket"
+	"github.com/crosswatch-io/crosswatch/test/framework"
 )
 
 type setting struct{ key, value string }
@@ -98,4 +100,11 @@ func (a *Account) admit(name string, settings map[string]string, creates bool) e
 		return errors.New("a dependency of the bucket is not available yet")
 	}
 	return nil
+}
+
+// Slow is a framework.Disturbance that delays each reconcile of the provider.
+func (p *Provider) Slow(_ *framework.Env, random *rand.Rand) (what string, end func()) {
+	delay := time.Duration(random.IntN(500)) * time.Millisecond
+	p.SetDelay(delay)
+	return fmt.Sprint("the provider needs ", delay, " for each reconcile"), func() { p.SetDelay(0) }
 }

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	rbacv1 "k8s.io/api/rbac/v1"
+	"k8s.io/apiextensions-apiserver/pkg/apihelpers"
 	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -84,7 +85,7 @@ func plural(kind schema.GroupVersionKind) string { return strings.ToLower(kind.K
 func Install(ctx context.Context, c *framework.Cluster) error {
 	role := framework.ClusterRole(roleName)
 	role.Labels = map[string]string{"crosswatch.io/aggregate-to-crosswatch": "true"}
-	wait := []string{"wait", "--timeout=2m", "--for=condition=Established", "crd"}
+	crds := make([]*extv1.CustomResourceDefinition, 0, len(kinds))
 	for _, kind := range kinds {
 		scope, fields := extv1.ClusterScoped, clusterFields
 		if namespaced(kind) {
@@ -97,14 +98,16 @@ func Install(ctx context.Context, c *framework.Cluster) error {
 		if err := c.Admin.Create(ctx, crd); client.IgnoreAlreadyExists(err) != nil {
 			return err
 		}
-		wait = append(wait, crd.Name)
+		crds = append(crds, crd)
 		role.Rules = append(role.Rules, rbacv1.PolicyRule{
 			APIGroups: []string{kind.Group}, Resources: []string{plural(kind)},
 			Verbs: []string{"get", "list", "watch", "create", "update", "patch", "delete"},
 		})
 	}
-	if _, err := c.Plane.Kubectl(ctx, wait...); err != nil {
-		return err
+	for _, crd := range crds {
+		if err := c.Await(ctx, crd, func() bool { return apihelpers.IsCRDConditionTrue(crd, extv1.Established) }); err != nil {
+			return err
+		}
 	}
 	return client.IgnoreAlreadyExists(c.Admin.Create(ctx, role))
 }
@@ -113,7 +116,7 @@ func ensureInstalled(env *framework.Env) {
 	env.T.Helper()
 	if env.Get(framework.ClusterRole(roleName)).GetName() == "" {
 		env.Must(Install(env.T.Context(), env.Cluster))
-		env.Must(env.Cluster.Plane.RestartControllerManager(env.T.Context()))
+		env.Must(env.Cluster.RestartGarbageCollector(env.T.Context()))
 	}
 	env.WaitAllowed("watch", BucketKind.Group, plural(BucketKind))
 }

@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"maps"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -43,6 +44,9 @@ type Provider struct {
 	root string
 	// A controller-runtime controller would add to the metrics of an operator in the same process.
 	queue workqueue.TypedRateLimitingInterface[request]
+
+	// delay is a time.Duration that precedes each reconcile.
+	delay atomic.Int64
 
 	mu       sync.Mutex // guards accounts
 	accounts map[string]*Account
@@ -120,6 +124,9 @@ func (p *Provider) Reconcile(objects ...*unstructured.Unstructured) {
 	done.Wait()
 }
 
+// SetDelay makes the provider wait before each reconcile.
+func (p *Provider) SetDelay(d time.Duration) { p.delay.Store(int64(d)) }
+
 // List reads the test's managed resources of all kinds from the API server.
 func (p *Provider) List() []*unstructured.Unstructured {
 	p.env.T.Helper()
@@ -144,7 +151,7 @@ func (p *Provider) scope(kind schema.GroupVersionKind) (namespace string, select
 }
 
 func (p *Provider) informer(kind schema.GroupVersionKind) cache.Controller {
-	c, err := dynamic.NewForConfig(p.env.Cluster.Plane.AdminConfig())
+	c, err := dynamic.NewForConfig(p.env.Cluster.AdminConfig())
 	p.env.Must(err)
 	namespace, selector := p.scope(kind)
 	resource := c.Resource(kind.GroupVersion().WithResource(plural(kind))).Namespace(namespace)
@@ -173,6 +180,10 @@ func (p *Provider) work(ctx context.Context) {
 		req, stopped := p.queue.Get()
 		if stopped {
 			return
+		}
+		select {
+		case <-time.After(time.Duration(p.delay.Load())):
+		case <-ctx.Done():
 		}
 		r := bucket.Reconciler{Client: p.env.Client, Kind: req.kind, Connect: connect}
 		retry := request{kind: req.kind, key: req.key}

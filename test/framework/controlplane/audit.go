@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"slices"
 	"time"
 
 	auditv1 "k8s.io/apiserver/pkg/apis/audit/v1"
@@ -22,6 +23,8 @@ const maxAuditLine = 1 << 20
 type AuditLog struct {
 	// Path is the path of the log file.
 	Path string
+	// Memory, if set, replaces the file. It returns the requests received since a time.
+	Memory func(since time.Time) []auditv1.Event
 
 	// since excludes requests received earlier. from is the file offset at that time; seeking to it
 	// saves seconds of decoding.
@@ -33,6 +36,9 @@ type AuditLog struct {
 // earlier request may be logged after its effects are visible.
 func (l AuditLog) FromNow() (AuditLog, error) {
 	since := time.Now()
+	if l.Memory != nil {
+		return AuditLog{Memory: l.Memory, since: since}, nil
+	}
 	info, err := os.Stat(l.Path)
 	if err != nil {
 		return AuditLog{}, fmt.Errorf("cannot stat the audit log: %w", err)
@@ -43,6 +49,11 @@ func (l AuditLog) FromNow() (AuditLog, error) {
 // Entries returns the entries that match. Lines that lack any of the words are skipped without
 // decoding.
 func (l AuditLog) Entries(match func(*auditv1.Event) bool, words ...string) ([]auditv1.Event, error) {
+	if l.Memory != nil {
+		return slices.DeleteFunc(l.Memory(l.since), func(entry auditv1.Event) bool {
+			return !hasAll([]byte(entry.RequestURI+entry.User.Username+string(entry.ResponseStatus.Reason)), words) || !match(&entry)
+		}), nil
+	}
 	log, err := os.Open(l.Path)
 	if err != nil {
 		return nil, fmt.Errorf("cannot open the audit log: %w", err)

@@ -5,6 +5,7 @@
 //
 // Call [Start] and give [Proxy.Config] to the client under test. The proxy forwards requests
 // unchanged, including credentials, and supports HTTP/2 and streaming watches.
+// [InProcess] returns a proxy that needs no network instead.
 //   - [Proxy.Down] closes and refuses connections until [Proxy.Up].
 //   - [Proxy.Cut] terminates open watches.
 //   - [Proxy.Freeze] keeps watches open but forwards nothing.

@@ -11,7 +11,7 @@ import (
 	"time"
 )
 
-// A Fault describes a failure. Set at least one of Delay, Hang, Status and DropResponse. Delay
+// A Fault describes a failure. Set at least one of Delay, Lag, Hang, Status and DropResponse. Delay
 // applies first.
 type Fault struct {
 	// On selects the affected requests. Nil matches all.
@@ -21,6 +21,8 @@ type Fault struct {
 
 	// Delay is the latency added to the request.
 	Delay time.Duration
+	// Lag delays each read from an open watch.
+	Lag time.Duration
 	// Hang blocks responses and events of open watches until Heal, which aborts them.
 	Hang bool
 	// Status is an HTTP error code to return without forwarding the request.
@@ -83,34 +85,35 @@ func (p *Proxy) hits(r Request) []*Injection {
 	return hits
 }
 
-// apply applies the fault and reports whether the request should still be forwarded.
-func (i *Injection) apply(w http.ResponseWriter, r *http.Request, request Request) bool {
+// apply applies the fault and reports whether the request should still be forwarded. An error means
+// that the client gets no response.
+func (i *Injection) apply(w http.ResponseWriter, r *http.Request, request Request) (forward bool, err error) {
 	i.hits.Add(1)
-	if i.fault.Delay > 0 && !i.delay(r) {
-		panic(http.ErrAbortHandler)
+	if i.fault.Delay > 0 && !i.wait(i.fault.Delay, r.Context().Done()) {
+		return false, r.Context().Err()
 	}
 	if i.fault.Hang {
 		select {
 		case <-i.healed:
 		case <-r.Context().Done():
 		}
-		panic(http.ErrAbortHandler)
+		return false, errDropped
 	}
 	if i.fault.Status != 0 {
 		writeError(w, request, i.fault.Status, i.fault.RetryAfter)
-		return false
+		return false, nil
 	}
-	return true
+	return true, nil
 }
 
-// delay waits for the delay or until Heal. It returns false if the request is canceled.
-func (i *Injection) delay(r *http.Request) bool {
-	timer := time.NewTimer(i.fault.Delay)
+// wait waits for the duration or until Heal. It returns false if the request is canceled.
+func (i *Injection) wait(d time.Duration, canceled <-chan struct{}) bool {
+	timer := time.NewTimer(d)
 	defer timer.Stop()
 	select {
 	case <-timer.C:
 	case <-i.healed:
-	case <-r.Context().Done():
+	case <-canceled:
 		return false
 	}
 	return true

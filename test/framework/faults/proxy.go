@@ -207,15 +207,25 @@ func (s *serving) stop() {
 
 // handle applies matching faults and forwards the request unless a fault terminates it.
 func (p *Proxy) handle(w http.ResponseWriter, r *http.Request) {
-	request := requestOf(r)
+	forward, err := p.disturb(w, r)
+	if err != nil {
+		panic(http.ErrAbortHandler)
+	}
+	if forward != nil {
+		p.forward.ServeHTTP(w, forward)
+	}
+}
+
+// disturb applies the matching faults. It returns the request to forward, or nil if it has responded.
+func (p *Proxy) disturb(w http.ResponseWriter, r *http.Request) (*http.Request, error) {
+	request := RequestOf(r)
 	hits := p.hits(request)
 	for _, hit := range hits {
-		if !hit.apply(w, r, request) {
-			return
+		if forward, err := hit.apply(w, r, request); !forward {
+			return nil, err
 		}
 	}
-	ctx := context.WithValue(r.Context(), requestStateKey{}, requestState{request: request, hits: hits})
-	p.forward.ServeHTTP(w, r.WithContext(ctx))
+	return r.WithContext(context.WithValue(r.Context(), requestStateKey{}, requestState{request: request, hits: hits})), nil
 }
 
 // requestState passes data from handle to modifyResponse through the request context.

@@ -46,6 +46,11 @@ func Writes(r Request) bool {
 	return false
 }
 
+// Persists matches the writes that can change the state of the cluster: not dry runs, reviews or events.
+func Persists(r Request) bool {
+	return Writes(r) && !r.DryRun && r.Resource != "events" && !strings.HasSuffix(r.Resource, "reviews")
+}
+
 // Continuing matches watches and lists that depend on an earlier resource version.
 func Continuing(r Request) bool { return r.Continues }
 
@@ -78,7 +83,8 @@ var requestInfo = &request.RequestInfoFactory{
 	GrouplessAPIPrefixes: sets.NewString("api"),
 }
 
-func requestOf(r *http.Request) Request {
+// RequestOf returns the attributes of a request.
+func RequestOf(r *http.Request) Request {
 	out := Request{Verb: strings.ToLower(r.Method), Path: r.URL.Path}
 	info, err := requestInfo.NewRequestInfo(r)
 	if err != nil {

@@ -80,12 +80,12 @@ func (p *Proxy) open(r Request, response *http.Response) io.ReadCloser {
 	return s
 }
 
-// findHang returns the Hang injection that matches a request, or nil.
-func (p *Proxy) findHang(r Request) *Injection {
+// find returns the first injection of a type that matches a request, or nil.
+func (p *Proxy) find(r Request, is func(Fault) bool) *Injection {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for _, i := range p.injections {
-		if i.fault.Hang && i.fault.On.matches(r) {
+		if is(i.fault) && i.fault.On.matches(r) {
 			return i
 		}
 	}
@@ -148,7 +148,10 @@ func (s *stream) Read(into []byte) (int, error) {
 		case <-s.clientDone:
 		}
 	}
-	if held := s.proxy.findHang(s.request); held != nil {
+	if lagging := s.proxy.find(s.request, func(f Fault) bool { return f.Lag > 0 }); lagging != nil {
+		lagging.wait(lagging.fault.Lag, s.clientDone)
+	}
+	if held := s.proxy.find(s.request, func(f Fault) bool { return f.Hang }); held != nil {
 		select {
 		case <-held.healed:
 			return 0, errCut

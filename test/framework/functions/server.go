@@ -35,6 +35,8 @@ type Options struct {
 	TLS *tls.Config
 	// Address is the host:port to listen on. It defaults to a free loopback port.
 	Address string
+	// Listen, if set, replaces TCP.
+	Listen func(address string) net.Listener
 	// MaxMessageSize limits requests, in bytes. It defaults to 64 MiB.
 	MaxMessageSize int
 	// CountOnly disables request recording, which would distort benchmarks.
@@ -162,12 +164,10 @@ func (s *Server) Restart() error {
 	if s.running != nil {
 		return nil
 	}
-	var config net.ListenConfig
-	listener, err := config.Listen(context.Background(), "tcp", s.address)
+	listener, err := s.listen()
 	if err != nil {
-		return fmt.Errorf("listen at %s: %w", s.address, err)
+		return err
 	}
-	s.address = listener.Addr().String()
 
 	transport := insecure.NewCredentials()
 	if s.options.TLS != nil {
@@ -185,6 +185,19 @@ func (s *Server) Restart() error {
 		_ = running.Serve(listener)
 	}()
 	return nil
+}
+
+// listen requires runLock to be held.
+func (s *Server) listen() (net.Listener, error) {
+	if s.options.Listen != nil {
+		return s.options.Listen(s.address), nil
+	}
+	listener, err := new(net.ListenConfig).Listen(context.Background(), "tcp", s.address)
+	if err != nil {
+		return nil, fmt.Errorf("listen at %s: %w", s.address, err)
+	}
+	s.address = listener.Addr().String()
+	return listener, nil
 }
 
 // service adapts a Server to the gRPC service interface.

@@ -33,12 +33,13 @@ const (
 // Installation is a control plane with the operator's manifests applied. It is safe for concurrent
 // use.
 type Installation struct {
-	Plane  *controlplane.ControlPlane
-	Scheme *runtime.Scheme  // includes all types that the operator uses
-	Admin  client.WithWatch // has cluster-admin permissions
+	Plane  *controlplane.ControlPlane // nil after Connect
+	Scheme *runtime.Scheme            // includes all types that the operator uses
+	Admin  client.WithWatch           // has cluster-admin permissions
 	// StopRBACManager stops the RBAC manager, which otherwise runs until the control plane stops.
 	StopRBACManager func() error
 
+	config   *rest.Config
 	function certificates.Bundle // serving certificate for functions
 }
 
@@ -50,19 +51,34 @@ func Install(ctx context.Context, plane *controlplane.ControlPlane, kustomizatio
 			return nil, err
 		}
 	}
+	i, err := Connect(ctx, plane.AdminConfig())
+	if err != nil {
+		return nil, err
+	}
+	i.Plane = plane
+	return i, i.RestartRBACManager(ctx)
+}
+
+// Connect issues the certificates on a server that already has the operator's namespace.
+func Connect(ctx context.Context, adminConfig *rest.Config) (*Installation, error) {
 	scheme, err := app.NewScheme(v1.DefaultGroup)
 	if err != nil {
 		return nil, err
 	}
-	admin, err := client.NewWithWatch(plane.AdminConfig(), client.Options{Scheme: scheme})
+	admin, err := client.NewWithWatch(adminConfig, client.Options{Scheme: scheme})
 	if err != nil {
 		return nil, fmt.Errorf("cannot create the admin's client: %w", err)
 	}
-	i := &Installation{Plane: plane, Scheme: scheme, Admin: admin}
-	if err := i.RestartRBACManager(ctx); err != nil {
-		return nil, err
-	}
+	i := &Installation{Scheme: scheme, Admin: admin, config: adminConfig}
 	return i, i.issueCertificates(ctx)
+}
+
+// AdminConfig returns a copy of the cluster-admin configuration.
+func (i *Installation) AdminConfig() *rest.Config {
+	if i.Plane != nil {
+		return i.Plane.AdminConfig()
+	}
+	return rest.CopyConfig(i.config)
 }
 
 func (i *Installation) issueCertificates(ctx context.Context) error {
