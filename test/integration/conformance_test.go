@@ -18,7 +18,7 @@ func TestConformance(t *testing.T) {
 	env.Must(env.Cluster.Plane.ApplyKustomize(t.Context(), framework.Path("test/conformance/access")))
 	env.WaitAllowed("create", "", "namespaces")
 	env.ServeFunction("scripted", scripted.Handle)
-	suite, err := conformance.New(env.Cluster.Plane.AdminConfig(), conformance.Options{Function: env.FunctionName("scripted"), Timeout: framework.Timeout})
+	suite, err := conformance.New(env.Cluster.AdminConfig(), conformance.Options{Function: env.FunctionName("scripted"), Timeout: framework.Timeout})
 	env.Must(err)
 	cases, err := suite.Prepare(t.Context())
 	env.Must(err)

@@ -110,7 +110,7 @@ func (env consentEnv) pause(x *unstructured.Unstructured) {
 // as returns an environment whose client impersonates the user.
 func (env consentEnv) as(user string, groups ...string) *framework.Env {
 	env.T.Helper()
-	cfg := env.Cluster.Plane.AdminConfig()
+	cfg := env.Cluster.AdminConfig()
 	cfg.Impersonate = rest.ImpersonationConfig{UserName: user, Groups: groups}
 	c, err := client.NewWithWatch(cfg, client.Options{Scheme: env.Cluster.Scheme, Mapper: env.Client.RESTMapper()})
 	env.Must(err)

@@ -1,7 +1,7 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-//go:build integration
+//go:build integration || sim
 
 package integration
 
@@ -230,4 +230,60 @@ func (env omissionEnv) waitDestroyed(buckets ...string) {
 func (env omissionEnv) waitPaused(o client.Object) {
 	env.T.Helper()
 	env.WaitCondition(o, "Synced", "False", commonv1.ReasonReconcilePaused)
+}
+
+// managedWith returns a Bucket with a generated name, and the spec in YAML.
+func (env omissionEnv) managedWith(external, spec string) map[string]any {
+	return env.provider.Manifest(buckettest.BucketKind, "", external, env.ParseYAML("%s", spec))
+}
+
+// expectExternalName reconciles the XR and the managed resource, and then checks the name.
+func (env omissionEnv) expectExternalName(x, o client.Object, name string) {
+	env.T.Helper()
+	env.Reconcile(x)
+	env.provider.Poll()
+	env.expectField(o, name, "metadata", "annotations", v1.AnnotationExternalName)
+}
+
+func (env omissionEnv) waitSynced(x *unstructured.Unstructured) {
+	env.T.Helper()
+	env.WaitCondition(x, "Synced", "True", commonv1.ReasonReconcileSuccess)
+}
+
+// observeWhileConfigured makes the resource "db" observe only while the ConfigMap "config" exists.
+func observeWhileConfigured(namespace string) func(*fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
+	return func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
+		rsp, err := omittingFunction(req)
+		db := rsp.GetDesired().GetResources()["db"]
+		if db == nil {
+			return rsp, err
+		}
+		respond.Require(rsp, "config", respond.Selector{APIVersion: "v1", Kind: "ConfigMap", Namespace: namespace, Name: "config"})
+		object, policy := db.GetResource().AsMap(), "*"
+		if found, _ := respond.Required(req, "config"); len(found) > 0 {
+			policy = "Observe"
+		}
+		object["spec"].(map[string]any)["managementPolicies"] = []any{policy}
+		respond.Desire(rsp, "db", object, fnv1.Ready_READY_TRUE)
+		return rsp, nil
+	}
+}
+
+func newConfiguredEnv(t *testing.T, kind schema.GroupVersionKind, policy v1.DeletionPolicy) omissionEnv {
+	t.Helper()
+	env := newOmissionEnv(t, kind, "0s")
+	env.ServeFunction("configured", observeWhileConfigured(env.Namespace))
+	framework.Update(env.Env, env.composition, func(c *v1.Composition) {
+		c.Spec.DeletionPolicy, c.Spec.Pipeline[0] = policy, framework.Step(env.FunctionName("configured"), map[string]any{})
+	})
+	env.provider.Create("db", nil)
+	env.provider.Write("db", "rows of db")
+	return env
+}
+
+func (env omissionEnv) expectField(o client.Object, want any, path ...string) {
+	env.T.Helper()
+	if ok, observed := env.HasField(o, want, path...)(); !ok {
+		env.T.Fatalf("%s of %s: got %s, want %v", strings.Join(path, "."), o.GetName(), observed, want)
+	}
 }

@@ -146,7 +146,7 @@ func (w *operationWarnings) HandleWarningHeaderWithContext(_ context.Context, _ 
 func TestAdmission(t *testing.T) {
 	f := &opstest.Fixture{Env: framework.Parallel(t)}
 	incapable := installIncapableFunction(f.Env)
-	warnings, cfg := &operationWarnings{}, f.Cluster.Plane.AdminConfig()
+	warnings, cfg := &operationWarnings{}, f.Cluster.AdminConfig()
 	cfg.WarningHandlerWithContext = warnings
 	c, err := client.New(cfg, client.Options{})
 	f.Must(err)

@@ -38,7 +38,7 @@ func rbacUser(env *framework.Env, name, role string, clusterWide bool) client.Cl
 	} else {
 		env.Create(&rbacv1.RoleBinding{ObjectMeta: metav1.ObjectMeta{Namespace: env.Namespace, Name: name}, Subjects: subjects, RoleRef: ref})
 	}
-	cfg := env.Cluster.Plane.AdminConfig()
+	cfg := env.Cluster.AdminConfig()
 	cfg.Impersonate.UserName = name
 	return env.ClientFor(cfg)
 }

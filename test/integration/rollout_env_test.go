@@ -1,7 +1,7 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-//go:build integration
+//go:build integration || sim
 
 package integration
 
@@ -65,7 +65,11 @@ func newReleaseEnv(t *testing.T, kind schema.GroupVersionKind) *releaseEnv {
 func withEachProtection(t *testing.T, name string, test func(*releaseEnv)) {
 	t.Helper()
 	for _, kind := range []schema.GroupVersionKind{buckettest.BucketKind, buckettest.CacheKind} {
-		t.Run(name+" "+kind.Kind, func(t *testing.T) { test(newReleaseEnv(t, kind)) })
+		t.Run(name+" "+kind.Kind, func(t *testing.T) {
+			framework.Scenario(t, func(t *testing.T) {
+				test(newReleaseEnv(t, kind))
+			})
+		})
 	}
 }
 
@@ -271,4 +275,25 @@ func (env *releaseEnv) waitDeletions(want ...string) {
 func (env *releaseEnv) prune(name string) {
 	env.T.Helper()
 	env.data.prune(env.app(name), env.WaitHold(env.app(name)).ID)
+}
+
+func (env *releaseEnv) createEnvironment(data string) *unstructured.Unstructured {
+	env.T.Helper()
+	config := &unstructured.Unstructured{Object: env.ParseYAML(
+		"{apiVersion: apiextensions.crossplane.io/v1beta1, kind: EnvironmentConfig, metadata: {name: %s}, data: {%s}}", env.Namespace, data)}
+	env.Create(config)
+	return config
+}
+
+const (
+	oneCanary          = "maxInFlight: 5, steps: [{count: 1}]"
+	canaryThenApproval = "maxInFlight: 5, steps: [{count: 1}, {approval: Manual}]"
+)
+
+// newRolloutEnv creates three healthy Apps, and no policy yet.
+func newRolloutEnv(t *testing.T, input string) (*rollouttest.Env, *framework.XRSet) {
+	t.Helper()
+	env := rollouttest.New(framework.Parallel(t))
+	env.Define(framework.AppKind, env.Step(input))
+	return env, env.CreateFleet(framework.AppKind, 3)
 }

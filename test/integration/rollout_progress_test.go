@@ -6,89 +6,13 @@
 package integration
 
 import (
-	"fmt"
 	"testing"
-	"time"
 
 	rbacv1 "k8s.io/api/rbac/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	kstatus "sigs.k8s.io/cli-utils/pkg/kstatus/status"
 
-	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
-	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/buckettest"
-	"github.com/crosswatch-io/crosswatch/test/framework/installation"
-	"github.com/crosswatch-io/crosswatch/test/framework/rollouttest"
-	"github.com/crosswatch-io/crosswatch/test/framework/statuswatch"
 )
-
-// waitSettling waits until the canary looks healthy, and checks that it does not pass for that.
-func (env *releaseEnv) waitSettling() {
-	env.T.Helper()
-	isSettling := func() (bool, string) {
-		s := env.Current().Status
-		return s.Updated == 1 && len(s.Moves) == 1 && s.Moves[0].HealthySince != nil, fmt.Sprintf("%+v", s)
-	}
-	env.Eventually("the canary to look healthy", isSettling)
-	env.Consistently("the canary has not passed", time.Second, isSettling)
-}
-
-func TestRolloutWaitsForALatePhase(t *testing.T) {
-	env := newReleaseEnv(t, buckettest.CacheKind)
-	gadget := func(size string) string {
-		return fmt.Sprintf(`disk: {apiVersion: %s, kind: Gadget, metadata: {name: {{xr "metadata.name"}} }, spec: {size: %s}}`,
-			framework.GadgetKind.GroupVersion(), size) + lineIf(`eq (observed "disk" "status.reading") "Failed"`, "{{unready}}")
-	}
-	report := func(name, phase string) {
-		g := env.Get(env.Object(framework.GadgetKind, name))
-		g.Object["status"] = map[string]any{"reading": phase}
-		env.Must(env.Client.Status().Update(t.Context(), g))
-		env.Settle()
-	}
-	env.composition("main", gadget("s"))
-	env.start()
-	report("db-0", "Running")
-	report("db-1", "Running")
-	env.Govern(oneCanary + ", settlingTime: 1h")
-	env.release(gadget("bad"))
-	env.waitSettling()
-	report("db-0", "Failed")
-	env.MergePatch(env.Policy, `{"spec": {"settlingTime": "1s", "progressDeadline": "1s"}}`)
-	env.expectUpdated(1, v1alpha1.ReasonTooManyFailures, "db-0")
-	env.WaitSizes("bad,s")
-}
-
-func TestRolloutToleratesErrorsDuringCreation(t *testing.T) {
-	env := newReleaseEnv(t, buckettest.BucketKind)
-	env.composition("main", versionLine("a"))
-	env.start()
-	env.Govern(oneCanary)
-	accept := env.data.provider.Reject("size", "s")
-	env.release(versionLine("a"), sizedLine("s"))
-	env.WaitConditionMessage(env.data.managed("data"), "Synced", "not supported")
-	env.Consistently("the rollout waits", 2*time.Second, env.HasField(env.Policy, "Progressing", "status", "phase"))
-	env.expectUpdated(1, v1alpha1.ReasonMoving)
-	accept()
-	env.data.provider.Poll()
-	env.expectUpdated(2, v1alpha1.ReasonRolloutComplete)
-}
-
-func TestRolloutStaysHaltedWhileAnAsynchronousUpdateIsRetried(t *testing.T) {
-	env := newReleaseEnv(t, buckettest.BucketKind)
-	env.composition("main", sizedLine("s"))
-	env.start("data")
-	env.Govern("steps: [{count: 1, soak: 1h}]")
-	env.data.provider.RejectAfter("size", "bad", 2*time.Second)
-	env.release(sizedLine("bad"))
-	env.Wait(v1alpha1.ReasonTooManyFailures, "db-0")
-	env.Consistently("the halt stays", 3*time.Second, env.HasField(env.Policy, "Halted", "status", "phase"))
-
-	t.Log("A retry is no recovery, even without the soak and after a resume.")
-	env.MergePatch(env.Policy, `{"spec": {"steps": [{"count": 1}]}}`)
-	env.Resume()
-	env.expectUpdated(1, v1alpha1.ReasonTooManyFailures, "db-0")
-}
 
 func TestRolloutOfARoleAndItsBindingFinishesWithWaivedPreviews(t *testing.T) {
 	env := newReleaseEnv(t, buckettest.CacheKind)
@@ -108,84 +32,4 @@ func TestRolloutOfARoleAndItsBindingFinishesWithWaivedPreviews(t *testing.T) {
 	env.Promote(func(a *v1alpha1.RolloutApproval) { a.WaivePreviews = true })
 	env.expectUpdated(2, v1alpha1.ReasonRolloutComplete)
 	env.WaitUID(env.Object(rbacv1.SchemeGroupVersion.WithKind("RoleBinding"), "db-1"))
-}
-
-func TestRolloutLetsTeardownsFinishWithARecreatedComposition(t *testing.T) {
-	env := newReleaseEnv(t, buckettest.CacheKind)
-	c := env.composition("main", lineIf(`not (xr "spec.backup")`, dataLine))
-	env.MergePatch(c, `{"spec": {"deletionPolicy": "Pipeline"}}`)
-	env.start("data")
-	stable := &v1.CompositionRevision{ObjectMeta: metav1.ObjectMeta{Name: env.Govern(canaryThenApproval)}}
-	env.Delete(c)
-	env.Delete(stable)
-	env.Wait(v1alpha1.ReasonCompositionNotFound)
-	for _, name := range []string{"db-0", "db-1"} {
-		env.Must(env.Client.Delete(t.Context(), env.app(name)))
-		env.MergePatch(env.app(name), `{"spec": {"backup": "done"}}`)
-	}
-	env.data.expectData(env.buckets...)
-	env.Create(&v1.Composition{ObjectMeta: metav1.ObjectMeta{Name: c.Name, Annotations: c.Annotations, Labels: map[string]string{"chart": "next"}}, Spec: c.Spec})
-	env.Eventually("the first teardown", env.Gone(env.app("db-0")))
-	env.Eventually("the second teardown", env.Gone(env.app("db-1")))
-	env.expectLost("db-0-data", "db-1-data")
-}
-
-func TestRolloutFinishesEachOfTwoChannels(t *testing.T) {
-	env, xrs := newRolloutEnv(t, "size: s")
-	publish := func(channel, input string) {
-		framework.Update(env.Env, env.Composition, func(c *v1.Composition) {
-			c.Labels, c.Spec.Pipeline[0] = map[string]string{"channel": channel}, env.Step(input)
-		})
-	}
-	for i, channel := range []string{"slow", "slow", "fast"} {
-		publish(channel, "size: s")
-		env.MergePatch(xrs.XR(i), `{"spec": {"crossplane": {"compositionRevisionSelector": {"matchLabels": {"channel": %q}}}}}`, channel)
-		env.Settle()
-		env.WaitReady(xrs.XR(i))
-	}
-	env.Govern(oneCanary)
-	env.Retarget(func() { publish("slow", "size: m") })
-	newest := env.Retarget(func() { publish("fast", "size: l") })
-	env.WaitSizes("m,m,l")
-	env.Wait(v1alpha1.ReasonRolloutComplete, newest)
-	env.ExpectRest()
-}
-
-func TestRolloutPolicyIsCurrentInEveryPhase(t *testing.T) {
-	env := rollouttest.New(framework.Parallel(t))
-	watch := statuswatch.Start(env.Env, env.Policy)
-	expect := func(phase v1alpha1.RolloutPhase) {
-		t.Helper()
-		watch.Until(string(phase), func(v statuswatch.Version) bool {
-			status, _ := v.Object["status"].(map[string]any)
-			if status["observedGeneration"] != v.GetGeneration() {
-				return false
-			}
-			if v.Status != kstatus.CurrentStatus {
-				t.Error(v)
-			}
-			return status["phase"] == string(phase)
-		})
-	}
-	env.Create(rollouttest.Policy(env.Env, env.Namespace, env.Namespace, canaryThenApproval))
-	expect(v1alpha1.RolloutWaiting)
-	env.Composition = installation.Composition(framework.AppKind, env.Step("size: s"))
-	env.Composition.Name = env.Namespace
-	env.Create(env.Composition)
-	expect(v1alpha1.RolloutComplete)
-	env.CreateXR(framework.AppKind, "db", framework.ComposedBy(env.Namespace))
-	env.WaitCondition(env.Object(framework.GadgetKind, "db"), "Synced", "True", "ReconcileSuccess")
-	env.Settle()
-
-	env.Publish("size: m")
-	expect(v1alpha1.RolloutProgressing)
-	expect(v1alpha1.RolloutAwaitingApproval)
-	env.MergePatch(env.Policy, `{"spec": {"paused": true}}`)
-	expect(v1alpha1.RolloutPaused)
-	env.MergePatch(env.Policy, `{"spec": {"paused": false}}`)
-	bad := env.Publish("size: rejected")
-	expect(v1alpha1.RolloutHalted)
-	env.Abort(bad)
-	expect(v1alpha1.RolloutRollingBack)
-	expect(v1alpha1.RolloutRolledBack)
 }

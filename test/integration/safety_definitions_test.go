@@ -149,7 +149,7 @@ func (a *definedAPI) expectReconciled(value string, intact framework.Check) {
 func (a *definedAPI) deletionWarnings(object client.Object) string {
 	a.T.Helper()
 	var warnings warningText
-	cfg := a.Cluster.Plane.AdminConfig()
+	cfg := a.Cluster.AdminConfig()
 	cfg.WarningHandler, cfg.WarningHandlerWithContext = &warnings, nil
 	c, err := client.New(cfg, client.Options{Scheme: a.Client.Scheme(), Mapper: a.Client.RESTMapper()})
 	a.Must(err)

@@ -25,11 +25,6 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework/usagetest"
 )
 
-func newUsageFixture(t *testing.T) usagetest.Fixture {
-	t.Helper()
-	return usagetest.Fixture{Env: framework.Parallel(t)}
-}
-
 // allowEnvironmentUsages lets the operator protect EnvironmentConfigs, which serve as cluster-scoped
 // used objects. The role is never deleted, because the operator's watch outlasts the test.
 func allowEnvironmentUsages(f usagetest.Fixture) {

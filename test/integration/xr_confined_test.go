@@ -77,7 +77,7 @@ func TestSecretsOfOtherNamespacesAreWithheldAndNothingIsDeleted(t *testing.T) {
 	}
 
 	// The XR does not count as a dependent of an object that it cannot read.
-	cfg, warnings := rest.CopyConfig(env.Cluster.Plane.AdminConfig()), &warningLog{}
+	cfg, warnings := rest.CopyConfig(env.Cluster.AdminConfig()), &warningLog{}
 	cfg.WarningHandler = warnings
 	env.Must(env.ClientFor(cfg).Delete(t.Context(), foreign))
 	if len(warnings.texts) > 0 {

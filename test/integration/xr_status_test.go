@@ -16,17 +16,8 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
 	"github.com/crosswatch-io/crosswatch/test/framework"
-	"github.com/crosswatch-io/crosswatch/test/framework/functions"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
 )
-
-func reporting(status map[string]any) functions.Handler {
-	return func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
-		rsp := respond.To(req)
-		respond.Status(rsp, status)
-		return rsp, nil
-	}
-}
 
 func TestXRReportsAndRecoversWhenAStatusFieldChangesItsType(t *testing.T) {
 	env := framework.Parallel(t)

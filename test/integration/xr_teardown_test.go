@@ -14,7 +14,6 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -24,49 +23,9 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/claimtest"
-	"github.com/crosswatch-io/crosswatch/test/framework/functions"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
-	"github.com/crosswatch-io/crosswatch/test/framework/installation"
-	"github.com/crosswatch-io/crosswatch/test/framework/scenario"
 	"github.com/crosswatch-io/crosswatch/test/framework/usagetest"
 )
-
-const (
-	inForeground = client.PropagationPolicy(metav1.DeletePropagationForeground)
-	dataResource = "resources: {data: {apiVersion: v1, kind: ConfigMap}}"
-)
-
-// teardownEnv has a Composition that calls Echo, so a test drives a teardown by editing the XR.
-type teardownEnv struct {
-	usagetest.Fixture
-
-	composition *v1.Composition
-	function    *functions.Server
-}
-
-func newTeardownEnv(t *testing.T, policy v1.DeletionPolicy, grace string) teardownEnv {
-	t.Helper()
-	f := teardownEnv{Fixture: newUsageFixture(t)}
-	f.function = f.ServeFunction("echo", usagetest.Echo)
-	f.composition = installation.Composition(framework.AppKind, framework.Step(f.FunctionName("echo"), nil))
-	f.composition.Name, f.composition.Spec.DeletionPolicy = f.Namespace, policy
-	f.composition.Annotations = map[string]string{v1.AnnotationDeletionGracePeriod: grace}
-	f.Create(f.composition)
-	return f
-}
-
-// addApp returns a new XR and the ConfigMap named data, which it must compose at some depth.
-func (f teardownEnv) addApp(resources string) (app, data *unstructured.Unstructured) {
-	app, data = f.Add(framework.AppKind, "xr", "%s", usagetest.XRSpec(f.composition.Name, resources)), f.Object(usagetest.ConfigMapKind, "data")
-	f.WaitAvailable(app)
-	f.WaitUID(data)
-	return app, data
-}
-
-func (f teardownEnv) waitGuard(obj *unstructured.Unstructured, want any) {
-	f.T.Helper()
-	f.Eventually("the guard of "+obj.GetName(), f.HasField(obj, want, "metadata", "labels", xr.LabelTeardownGuard))
-}
 
 // collect sends the request that the garbage collector would.
 func (f teardownEnv) collect(obj *unstructured.Unstructured) error {
@@ -212,35 +171,6 @@ func TestPipelineTeardownStillUsesItsCompositionAndFunction(t *testing.T) {
 	f.Patch(app, usagetest.Release)
 }
 
-func TestPipelineTeardownReportsANameThatIsTaken(t *testing.T) {
-	f := newTeardownEnv(t, v1.DeletionPipeline, "0s")
-	app, data := f.addApp(dataResource)
-	taken := f.Add(usagetest.ConfigMapKind, "backup", "data: {}")
-	f.Must(f.Client.Delete(t.Context(), app))
-	f.WaitCondition(app, "Ready", "False", "Deleting")
-	f.Patch(app, "spec: {resources: {backup: {apiVersion: v1, kind: ConfigMap}}}")
-	f.WaitSyncError(app, "a deleting XR adopts nothing")
-	f.Patch(app, "spec: {resources: null}")
-	f.WaitDeleted(app, data)
-	f.WaitOwners(taken)
-	f.AssertIntact(taken)
-}
-
-func TestOrphaningIgnoresTheDeletionPolicy(t *testing.T) {
-	for _, policy := range []v1.DeletionPolicy{v1.DeletionForeground, v1.DeletionPipeline} {
-		t.Run(string(policy), func(t *testing.T) {
-			f := newTeardownEnv(t, policy, "0s")
-			app, data := f.addApp(dataResource)
-			f.Must(f.Client.Delete(t.Context(), app, client.PropagationPolicy(metav1.DeletePropagationOrphan)))
-			f.WaitDeleted(app)
-			f.WaitEvent(app, "DeletionPolicyIgnored")
-			f.WaitOwners(data)
-			f.waitGuard(data, nil)
-			f.AssertIntact(data)
-		})
-	}
-}
-
 // The nested XR sorts first, so the namespace controller never gets to delete its parent.
 func TestNamespaceDeletionTearsDownNestedXRsInOrder(t *testing.T) {
 	f := newTeardownEnv(t, v1.DeletionPipeline, "0s")
@@ -352,47 +282,4 @@ func TestDeletionPolicyOfALegacyXRGetsAWarning(t *testing.T) {
 	}
 	env.MergePatch(composition, `{"spec":{"deletionPolicy":"Pipeline"}}`)
 	waitWarning("compositeresourcedefinitions.v1.apiextensions.crossplane.io/"+xrd.Name, `{"defaultCompositionUpdatePolicy":"Manual"}`, true)
-}
-
-func TestManagedResourceKeepsItsDependentsUntilItIsGone(t *testing.T) {
-	t.Parallel()
-	for name, tc := range map[string]struct {
-		policy                   v1.DeletionPolicy
-		nested, deleted, omitted bool
-	}{
-		"Foreground": {policy: v1.DeletionForeground, deleted: true},
-		"Nested":     {policy: v1.DeletionForeground, deleted: true, nested: true},
-		"Pipeline":   {policy: v1.DeletionPipeline, deleted: true, omitted: true},
-		"Omitted":    {omitted: true},
-	} {
-		t.Run(name, func(t *testing.T) {
-			f := newTeardownEnv(t, tc.policy, "0s")
-			kind := scenario.PrivateKind(f.Env, "provider", "Grant", extv1.NamespaceScoped)
-			resources := "resources: {managed: {apiVersion: " + kind.GroupVersion().String() + ", kind: Grant, spec: {forProvider: {size: s}}}}"
-			if tc.nested {
-				resources = "resources: {nested: {apiVersion: e2e.crosswatch.io/v1, kind: App, " + usagetest.XRSpec(f.composition.Name, resources) + "}}"
-			}
-			app, managed := f.Add(framework.AppKind, "xr", "%s", usagetest.XRSpec(f.composition.Name, resources)), f.Object(kind, "managed")
-			f.WaitUID(managed)
-			f.Patch(managed, usagetest.Hold)
-			usage := f.Object(usagetest.ConfigMapKind, "provider-config-usage")
-			usage.SetOwnerReferences([]metav1.OwnerReference{*metav1.NewControllerRef(managed, kind)})
-			f.Create(usage)
-
-			if tc.deleted {
-				f.Must(f.Client.Delete(t.Context(), app))
-			}
-			if tc.omitted {
-				f.Patch(app, "spec: {resources: null}")
-			}
-			f.WaitTerminating(managed)
-			// The garbage collector removes this finalizer only after it has deleted the dependents.
-			if xr.New(f.Get(managed), false).HasFinalizer(metav1.FinalizerDeleteDependents) {
-				t.Error("the managed resource was deleted with foreground propagation")
-			}
-			f.AssertIntact(usage)
-			f.Patch(managed, usagetest.Release)
-			f.WaitDeleted(managed)
-		})
-	}
 }

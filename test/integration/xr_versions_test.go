@@ -87,7 +87,7 @@ func TestComposedKindRemovesTheAppliedVersion(t *testing.T) {
 	env.Eventually("the XR to omit v1", omitsV1(env, xr, kind.Group))
 
 	t.Log("The migration of an XR takes effect although a user's entry names the removed version")
-	migrated, err := apply.NewApplier(dynamic.NewForConfigOrDie(env.Cluster.Plane.AdminConfig())).MigrateXR(t.Context(), kind.GroupVersion().WithResource("disks"), env.Get(earlier))
+	migrated, err := apply.NewApplier(dynamic.NewForConfigOrDie(env.Cluster.AdminConfig())).MigrateXR(t.Context(), kind.GroupVersion().WithResource("disks"), env.Get(earlier))
 	env.Must(err)
 	if !slices.ContainsFunc(migrated.GetManagedFields(), func(e metav1.ManagedFieldsEntry) bool {
 		return e.Manager == v1.CompositeFieldManager && e.APIVersion == migrated.GetAPIVersion()

@@ -112,7 +112,7 @@ func TestConversionWithInjectedCABundleCanBeRemoved(t *testing.T) {
 	})
 	env.Eventually("the conversion", env.HasField(crd, "Webhook", "spec", "conversion", "strategy"))
 	framework.Update(env, crd, func(c *apiextensionsv1.CustomResourceDefinition) {
-		c.Spec.Conversion.Webhook.ClientConfig.CABundle = env.Cluster.Plane.AdminConfig().CAData
+		c.Spec.Conversion.Webhook.ClientConfig.CABundle = env.Cluster.AdminConfig().CAData
 	})
 	framework.Update(env, xrd, func(d *v1.CompositeResourceDefinition) { d.Spec.Conversion = nil })
 	env.Eventually("the conversion webhook to be removed", env.HasField(crd, "map[strategy:None]", "spec", "conversion"))

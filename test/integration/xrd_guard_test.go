@@ -167,7 +167,7 @@ func TestAdmissionWarnsOfSchemaChanges(t *testing.T) {
 	a.install()
 	a.createStore()
 	var warnings warningText
-	cfg := a.Cluster.Plane.AdminConfig()
+	cfg := a.Cluster.AdminConfig()
 	cfg.WarningHandler, cfg.WarningHandlerWithContext = &warnings, nil
 	c, before := a.ClientFor(cfg), a.xrd.DeepCopy()
 	a.editSchema("databases", "databses", `"boolean"`, `"boolean","default":true`, "integer", "string")

@@ -1,7 +1,7 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-//go:build integration
+//go:build sim
 
 package integration
 
@@ -13,7 +13,6 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/claimtest"
@@ -25,11 +24,6 @@ const crossplaneXRManager = "apiextensions.crossplane.io/composite"
 
 func crossplaneComposedManager(xr *unstructured.Unstructured) string {
 	return fmt.Sprintf("apiextensions.crossplane.io/composed/%x", sha256.Sum256([]byte(xr.GetName()+xr.GetKind()+"."+xr.GroupVersionKind().Group)))
-}
-
-func dryRunApply(env *framework.Env, obj *unstructured.Unstructured, manager string) {
-	env.T.Helper()
-	env.Must(env.Client.Apply(env.T.Context(), client.ApplyConfigurationFromUnstructured(obj), client.FieldOwner(manager), client.ForceOwnership, client.DryRunAll))
 }
 
 // survivesRollback is a check that applying only resourceRefs, at the path, changes nothing in the XR
@@ -69,18 +63,22 @@ func createPinnedXR(env *framework.Env, name string) *unstructured.Unstructured 
 }
 
 func TestRollbackKeepsSelectionAndRemovesFields(t *testing.T) {
-	env, _ := newAppEnv(t, "from-spec", framework.FromSpecFunction)
-	xr := createPinnedXR(env, "xr")
-	env.Eventually("the XR to survive a rollback", survivesRollback(env, xr, "spec", "crossplane", "resourceRefs"))
-	env.Eventually("the key to be removable", losesKeyAfterRollback(env, xr))
+	framework.Scenario(t, func(t *testing.T) {
+		env, _ := newAppEnv(t, "from-spec", framework.FromSpecFunction)
+		xr := createPinnedXR(env, "xr")
+		env.Eventually("the XR to survive a rollback", survivesRollback(env, xr, "spec", "crossplane", "resourceRefs"))
+		env.Eventually("the key to be removable", losesKeyAfterRollback(env, xr))
+	})
 }
 
 // The operator also chooses the connection Secret of a claim's XR.
 func TestRollbackKeepsSelectionOfAClaimsXR(t *testing.T) {
-	env := newClaimEnv(t)
-	claim := env.CreateClaim("db", map[string]any{
-		"size": "s", "compositionUpdatePolicy": "Manual", "composeIn": env.Namespace, "writeConnectionSecretToRef": claimtest.Named("login"),
+	framework.Scenario(t, func(t *testing.T) {
+		env := newClaimEnv(t)
+		claim := env.CreateClaim("db", map[string]any{
+			"size": "s", "compositionUpdatePolicy": "Manual", "composeIn": env.Namespace, "writeConnectionSecretToRef": claimtest.Named("login"),
+		})
+		env.WaitReady(claim)
+		env.Eventually("the XR to survive a rollback", survivesRollback(env.Env.Env, env.XROf(claim), "spec", "resourceRefs"))
 	})
-	env.WaitReady(claim)
-	env.Eventually("the XR to survive a rollback", survivesRollback(env.Env.Env, env.XROf(claim), "spec", "resourceRefs"))
 }

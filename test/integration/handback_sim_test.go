@@ -1,0 +1,359 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+//go:build sim
+
+package integration
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
+	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
+	protectionv1beta1 "github.com/crosswatch-io/crosswatch/api/protection/v1beta1"
+	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/internal/gitops"
+	"github.com/crosswatch-io/crosswatch/internal/plugin/handback"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
+	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/buckettest"
+	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
+	"github.com/crosswatch-io/crosswatch/test/framework/installation"
+	"github.com/crosswatch-io/crosswatch/test/framework/rollouttest"
+)
+
+// handbackEnv has its own XRD, so that a plan covers only the test's XRs.
+type handbackEnv struct {
+	omissionEnv
+
+	rollout *rollouttest.Env
+	xrd     *v1.CompositeResourceDefinition
+	clients handback.Clients
+	options handback.Options
+}
+
+// handbackFunction is omittingFunction, but desires "replica" only while it observes "db". It publishes
+// the connection detail that spec.key names.
+func handbackFunction(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
+	rsp, err := omittingFunction(req)
+	if _, ok := respond.ObservedComposed(req, "db"); !ok {
+		delete(rsp.GetDesired().GetResources(), "replica")
+	}
+	if key, _, _ := unstructured.NestedString(respond.Observed(req), "spec", "key"); key != "" {
+		respond.Connection(rsp, key, []byte("value"))
+	}
+	return rsp, err
+}
+
+func newHandbackEnv(t *testing.T, kind string, scope v1.Scope) *handbackEnv {
+	t.Helper()
+	env := &handbackEnv{omissionEnv: omissionEnv{Env: framework.Parallel(t)}, xrd: framework.XRD(kind, scope, framework.OpenSchema)}
+	if scope == v1.ScopeLegacyCluster {
+		env.xrd.Spec.ClaimNames = &extv1.CustomResourceDefinitionNames{Kind: kind + "Claim", Plural: strings.ToLower(kind) + "claims"}
+	}
+	env.provider = buckettest.Start(env.Env)
+	server := env.ServeFunction("omit", handbackFunction)
+	env.Create(env.xrd)
+	env.kind = env.WaitEstablished(kind)
+	env.composition = installation.Composition(env.kind, framework.Step(env.FunctionName("omit"), map[string]any{}))
+	env.composition.Name, env.composition.Spec.WriteConnectionSecretsToNamespace = env.Namespace, &env.Namespace
+	env.composition.Annotations = map[string]string{v1.AnnotationDeletionGracePeriod: "0s"}
+	env.Create(env.composition)
+	env.rollout = &rollouttest.Env{Env: env.Env, Server: server, Composition: env.composition}
+	clients, err := handback.NewClients(env.Cluster.AdminConfig())
+	env.Must(err)
+	env.clients, env.options = clients, handback.Options{XRDs: []string{env.xrd.Name}}
+	return env
+}
+
+func (env *handbackEnv) startClaim(spec map[string]any) (claim, composite *unstructured.Unstructured) {
+	env.T.Helper()
+	env.WaitCondition(env.xrd, commonv1.TypeOffered, "True", commonv1.ReasonWatchingCompositeResourceClaim)
+	claim = env.Object(env.kind.GroupVersion().WithKind(env.xrd.Spec.ClaimNames.Kind), "root")
+	claim.Object["spec"] = spec
+	env.Create(claim)
+	env.waitHealthy(claim)
+	composite = env.Object(env.kind, env.Field(claim, "spec", "resourceRef", "name").(string))
+	composite.SetNamespace("")
+	return claim, composite
+}
+
+// waitFindings waits for a plan with exactly these "<severity> <check>".
+func (env *handbackEnv) waitFindings(want ...string) (plan handback.Plan) {
+	env.T.Helper()
+	env.Eventually(fmt.Sprintf("the findings %q", want), func() (bool, string) {
+		var err error
+		plan, err = handback.Inspect(env.T.Context(), env.clients, env.options)
+		env.Must(err)
+		got := make([]string, len(plan.Findings))
+		for i, f := range plan.Findings {
+			got[i] = fmt.Sprint(f.Severity, " ", f.Check)
+		}
+		var text strings.Builder
+		plan.Print(&text)
+		return slices.Equal(slices.Sorted(slices.Values(got)), slices.Sorted(slices.Values(want))), text.String()
+	})
+	return plan
+}
+
+func (env *handbackEnv) prepare() {
+	env.T.Helper()
+	env.Must(handback.Prepare(env.T.Context(), env.clients, env.options, env.T.Output()))
+}
+
+// dropPolicy makes the operator select revisions as Crossplane does.
+func (env *handbackEnv) dropPolicy(xrs ...*unstructured.Unstructured) {
+	env.T.Helper()
+	env.rollout.ForceDelete(env.rollout.Policy)
+	for _, x := range xrs {
+		env.Eventually("a reconcile without the policy", func() (bool, string) {
+			record := xr.New(env.Get(x), false).Records().Revision
+			return record.Name == "", fmt.Sprint(record)
+		})
+	}
+}
+
+func TestHandbackPinsNestedXRsDuringAHaltOrAnAbort(t *testing.T) {
+	framework.Scenario(t, func(t *testing.T) {
+		env := newHandbackEnv(t, "HaltedStack", v1.ScopeNamespaced)
+		child := env.composite("child", map[string]any{"data": env.cache("inner")})
+		resources := map[string]any{"data": env.cache("outer"), "child": child.Object}
+		policy := []string{"spec", "crossplane", "compositionUpdatePolicy"}
+		env.Must(unstructured.SetNestedField(child.Object, "Automatic", policy...))
+		x := env.start(resources, "inner", "outer")
+		stable := env.rollout.Govern("")
+		env.waitFindings()
+
+		target := env.rollout.Retarget(func() { env.omit("data") })
+		env.rollout.Wait(v1alpha1.ReasonWouldDelete)
+		plan := env.waitFindings("Blocker Revision", "Preparation Revision", "Warning UnprovenRevision")
+		if err := plan.Apply(t.Context()); !errors.Is(err, handback.ErrBlocked) || env.Field(x, policy...) == "Manual" {
+			t.Fatalf("got %v, want no change while the parent would undo a pin", err)
+		}
+
+		env.rollout.Abort(target)
+		unstructured.RemoveNestedField(child.Object, policy...)
+		env.desire(x, resources)
+		plan = env.waitFindings("Preparation Revision", "Preparation Revision", "Warning UnprovenRevision")
+		env.prepare()
+		env.Must(plan.Apply(t.Context()))
+		env.dropPolicy(x, child)
+		env.waitFindings()
+		env.expectData("inner", "outer")
+		env.Eventually("the pin", env.HasField(child, stable, "spec", "crossplane", "compositionRevisionRef", "name"))
+	})
+}
+
+func TestHandbackPinsAClaimWhoseChannelEndsInAWithdrawnRevision(t *testing.T) {
+	framework.Scenario(t, func(t *testing.T) {
+		env := newHandbackEnv(t, "ChannelStack", v1.ScopeLegacyCluster)
+		publish := func(channel string, omit ...string) {
+			framework.Update(env.Env, env.composition, func(c *v1.Composition) {
+				c.Labels = map[string]string{"channel": channel}
+				c.Spec.Pipeline[0] = framework.Step(env.FunctionName("omit"), map[string]any{"omit": omit})
+			})
+		}
+		publish("stable")
+		claim, x := env.startClaim(map[string]any{
+			"compositionUpdatePolicy": "Automatic", "compositionRevisionSelector": env.ParseYAML("{matchLabels: {channel: stable}}"),
+			"resources": map[string]any{"data": env.cache("data")},
+		})
+		env.provider.Write("data", "rows of data")
+		own := env.rollout.Govern("")
+		env.rollout.Retarget(func() { publish("edge", "other") })
+		env.rollout.Wait(v1alpha1.ReasonRolloutComplete)
+		env.waitFindings()
+		env.rollout.Retarget(func() { publish("stable", "data") })
+		env.rollout.Wait(v1alpha1.ReasonWouldDelete)
+		env.rollout.Retarget(func() { publish("edge", "other") })
+
+		env.waitFindings("Preparation Revision", "Warning UnprovenRevision")
+		env.prepare()
+		env.dropPolicy(x)
+		env.expectData("data")
+		for _, o := range []client.Object{claim, x} {
+			if live := xr.New(env.Get(o), true); live.CompositionUpdatePolicy() != "Manual" || live.CompositionRevisionRef() != own {
+				t.Errorf("got %v, want a pin to %s", live.Object["spec"], own)
+			}
+		}
+	})
+}
+
+func TestHandbackWarnsOnlyOfTheNewestUnprovenRevisionOfAChannel(t *testing.T) {
+	framework.Scenario(t, func(t *testing.T) {
+		env := newHandbackEnv(t, "RevertedStack", v1.ScopeNamespaced)
+		env.start(map[string]any{"data": env.cache("data")}, "data")
+		env.rollout.Govern("")
+		halted := env.rollout.Retarget(func() { env.omit("data") })
+		env.rollout.Wait(v1alpha1.ReasonWouldDelete)
+		env.waitFindings("Preparation Revision", "Warning UnprovenRevision")
+
+		env.rollout.Retarget(func() { env.rollout.SetStep(framework.Step(env.FunctionName("omit"), map[string]any{})) })
+		env.waitFindings()
+		if status := env.rollout.Current().Status; status.Unproven(halted) == nil {
+			t.Errorf("got the unproven revisions %v, want %s among them after the revert", status.Revisions, halted)
+		}
+	})
+}
+
+func TestHandbackDetachesHeldResourcesAndThoseThatNeedThem(t *testing.T) {
+	framework.Scenario(t, func(t *testing.T) {
+		env := newHandbackEnv(t, "HeldStack", v1.ScopeNamespaced)
+		x := env.start(map[string]any{
+			"db": env.database("db"), "replica": env.cache("replica"), "password": env.password().Object, "cache": env.cache("cache"),
+			"child": env.composite("child", map[string]any{"inner": env.database("inner")}).Object,
+		}, "db", "replica", "inner", "cache")
+		kept := []*unstructured.Unstructured{env.managed("db"), env.managed("replica"), env.managed("inner"), env.Get(env.password())}
+		env.omit("db", "password", "child")
+		plan := env.waitFindings("Preparation Held", "Preparation Held", "Preparation Held")
+		if err := handback.Cleanup(t.Context(), env.clients, env.options); err == nil {
+			t.Fatal("the cleanup erased the holds of attached resources")
+		}
+
+		env.prepare()
+		env.Must(plan.Apply(t.Context()))
+		env.waitFindings()
+		if refs := xr.New(env.Get(x), false).ResourceRefs(); len(refs) != 1 {
+			t.Errorf("got references %v, want only the cache", refs)
+		}
+		env.DeleteWithDependents(x)
+		env.waitDestroyed("cache")
+		env.expectData("db", "replica", "inner")
+		env.expectIntact(kept...)
+	})
+}
+
+func TestHandbackKeepsTwinsFromDestroyingSharedData(t *testing.T) {
+	framework.Scenario(t, func(t *testing.T) {
+		env := newHandbackEnv(t, "TwinStack", v1.ScopeNamespaced)
+		named := func(name string) map[string]any {
+			return map[string]any{name: env.database("db"), name + "-child": env.composite(name, map[string]any{name + "-inner": env.cache("inner")}).Object}
+		}
+		x := env.start(named("old"), "db", "inner")
+		env.desire(x, named("new"))
+		env.waitFindings("Preparation Held", "Preparation Held", "Preparation Shared", "Preparation Shared")
+		env.prepare()
+		env.Settle()
+
+		env.MergePatch(env.Object(env.kind, "old"), `{"metadata":{"annotations":{%q:"true"}}}`, v1.AnnotationPaused)
+		env.waitPaused(env.Object(env.kind, "old"))
+		for _, twin := range []*unstructured.Unstructured{env.managed("old"), env.managed("old-inner")} {
+			if !xr.New(twin, false).Paused() || xr.IsPausedByHold(twin) {
+				t.Errorf("got annotations %v, want a pause that the operator does not end", twin.GetAnnotations())
+			}
+			env.Must(env.Client.Delete(t.Context(), twin))
+			env.MergePatch(twin, `{"metadata":{"annotations":{%q:null}}}`, v1.AnnotationPaused)
+		}
+		env.expectData("db", "inner")
+		env.MergePatch(env.Object(env.kind, "old"), `{"metadata":{"annotations":{%q:null}}}`, v1.AnnotationPaused)
+	})
+}
+
+func TestHandbackReportsKeysThatOnlyAClaimsSecretHas(t *testing.T) {
+	framework.Scenario(t, func(t *testing.T) {
+		env := newHandbackEnv(t, "KeyStack", v1.ScopeLegacyCluster)
+		claim, x := env.startClaim(env.ParseYAML("{key: first, writeConnectionSecretToRef: {name: password}}"))
+		env.MergePatch(claim, `{"spec":{"key":"second"}}`)
+		env.Eventually("the second key", env.HasField(env.password(), "dmFsdWU=", "data", "second"))
+		env.waitFindings()
+
+		env.Must(env.Client.Delete(t.Context(), env.Object(corev1.SchemeGroupVersion.WithKind("Secret"), string(env.Get(x).GetUID()))))
+		if f := env.waitFindings("Blocker RetainedKeys").Findings[0]; !strings.Contains(f.Message, `["first"]`) {
+			t.Errorf("got %q, want only the first key", f.Message)
+		}
+		env.MergePatch(env.password(), `{"data":{"first":null}}`)
+		env.waitFindings()
+	})
+}
+
+func TestHandbackKeepsArgoCDFromDeletingAClaimsXR(t *testing.T) {
+	framework.Scenario(t, func(t *testing.T) {
+		env := newHandbackEnv(t, "TrackedStack", v1.ScopeLegacyCluster)
+		claim, x := env.startClaim(map[string]any{})
+		const annotate, remove = `{"metadata":{"annotations":{%q:%q}}}`, `{"metadata":{"annotations":{%q:null}}}`
+		env.MergePatch(claim, annotate, gitops.ArgoSyncOptions, "Validate=false")
+		env.waitFindings("Blocker SyncOptions")
+		env.MergePatch(claim, annotate, gitops.ArgoTrackingID, "tenants:claim")
+		env.waitFindings("Warning SyncOptions")
+		env.MergePatch(claim, annotate, protectionv1beta1.AnnotationDeletionAttempt, "Foreground")
+		env.waitFindings("Blocker SyncOptions")
+		env.MergePatch(claim, remove, gitops.ArgoSyncOptions)
+		env.waitFindings()
+
+		optionsUnderCrossplane := func() string {
+			applied := env.Object(env.kind, x.GetName())
+			applied.SetNamespace("")
+			applied.Object["spec"] = map[string]any{"claimRef": env.Field(x, "spec", "claimRef")}
+			env.Must(env.Client.Apply(t.Context(), client.ApplyConfigurationFromUnstructured(applied), client.FieldOwner(v1.ClaimFieldManager), client.DryRunAll))
+			return applied.GetAnnotations()[gitops.ArgoSyncOptions]
+		}
+		before := optionsUnderCrossplane()
+		env.Eventually("a cleanup beside the running operator", framework.Succeeds(func() error { return handback.Cleanup(t.Context(), env.clients, env.options) }))
+		if after := optionsUnderCrossplane(); before != "" || after != gitops.ArgoKeep {
+			t.Errorf("Crossplane would leave the options %q without the cleanup and %q with it, want none and %q", before, after, gitops.ArgoKeep)
+		}
+	})
+}
+
+func TestHandbackRefusesHeldAndPendingDeletions(t *testing.T) {
+	framework.Scenario(t, func(t *testing.T) {
+		env := newHandbackEnv(t, "FailingStack", v1.ScopeNamespaced)
+		x := env.start(map[string]any{"cache": env.cache("cache")}, "cache")
+		env.desire(x, env.ParseYAML("{other: {apiVersion: missing.example.org/v1, kind: Missing}}"))
+		cache := xr.IDOf(env.managed("cache")).String()
+		if plan := env.waitFindings("Blocker NotSynced", "Blocker Held"); !strings.Contains(fmt.Sprint(plan), cache) {
+			t.Errorf("got %v, want the name %s", plan, cache)
+		}
+		env.MergePatch(x, `{"metadata":{"annotations":{%q:"true"}}}`, v1.AnnotationPaused)
+		env.waitFindings("Warning NotSynced", "Warning Held")
+
+		env.desire(x, map[string]any{"cache": env.cache("cache")})
+		env.MergePatch(x, `{"metadata":{"annotations":{%q:null}}}`, v1.AnnotationPaused)
+		env.waitFindings()
+		env.MergePatch(env.composition, `{"metadata":{"annotations":{%q:"1h"}}}`, v1.AnnotationDeletionGracePeriod)
+		env.omit("cache")
+		f := env.waitFindings("Blocker GracePeriod").Findings[0]
+		due := xr.New(env.Get(x), false).Records().Deletions[0].DueAt.UTC().Format(time.RFC3339)
+		if !strings.Contains(f.Message, cache) || !strings.Contains(f.Remedy, due) {
+			t.Errorf("got %+v, want the name %s and the time %s", f, cache, due)
+		}
+	})
+}
+
+func TestHandbackRefusesUnfinishedChangesOfThePlatform(t *testing.T) {
+	framework.Scenario(t, func(t *testing.T) {
+		env := newHandbackEnv(t, "ChangingStack", v1.ScopeNamespaced)
+		env.MergePatch(env.composition, `{"spec":{"deletionPolicy":"Pipeline"}}`)
+		x := env.start(map[string]any{"cache": env.cache("cache")}, "cache")
+		env.waitFindings("Warning DeletionPolicy")
+		env.options.DeletionPolicies = true
+
+		setSchema := func(openAPI string) {
+			framework.Update(env.Env, env.xrd, func(d *v1.CompositeResourceDefinition) {
+				d.Spec.Versions = framework.XRD(env.kind.Kind, v1.ScopeNamespaced, openAPI).Spec.Versions
+			})
+		}
+		setSchema(`{"type":"object","properties":{"spec":{"type":"object"}}}`)
+		env.waitFindings("Blocker PendingXRD")
+		setSchema(framework.OpenSchema)
+
+		env.Eventually("the deletion policy", env.HasField(x, "Pipeline", "status", "crossplane", "deletionPolicy"))
+		env.Must(env.Client.Delete(t.Context(), x))
+		env.waitFindings("Blocker Teardown")
+		env.AllowCascade(env.xrd)
+		env.Must(env.Client.Delete(t.Context(), env.xrd))
+		env.waitFindings("Blocker Teardown", "Blocker DeletingXRD")
+		env.omit("cache")
+	})
+}

@@ -1,0 +1,163 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+//go:build sim
+
+package integration
+
+import (
+	"encoding/base64"
+	"slices"
+	"testing"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
+	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
+)
+
+func (env safetyEnv) plainSecret(name string, data map[string]string) *corev1.Secret {
+	return &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: env.Namespace, Name: name}, StringData: data}
+}
+
+// waitSecretData waits until each of the Secrets has exactly the data.
+func (env safetyEnv) waitSecretData(data map[string]string, names ...string) {
+	env.T.Helper()
+	encoded := map[string]string{}
+	for key, value := range data {
+		encoded[key] = base64.StdEncoding.EncodeToString([]byte(value))
+	}
+	for _, name := range names {
+		env.Eventually("the data of Secret "+name, env.HasField(env.plainSecret(name, nil), encoded, "data"))
+	}
+}
+
+// passOnDetails publishes the connection details of a composed resource, which are in Secret "source".
+func (env safetyEnv) passOnDetails(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
+	rsp := respond.To(req)
+	database := framework.Gadget("database", map[string]any{"writeConnectionSecretToRef": map[string]any{"name": "source"}})
+	database["metadata"].(map[string]any)["namespace"] = env.Namespace
+	respond.Desire(rsp, "database", database, fnv1.Ready_READY_TRUE)
+	for key, value := range req.GetObserved().GetResources()["database"].GetConnectionDetails() {
+		respond.Connection(rsp, key, value)
+	}
+	return rsp, nil
+}
+
+// createPublisher creates a paused XR that publishes Secret "source" as Secret "published".
+func (env safetyEnv) createPublisher() *unstructured.Unstructured {
+	env.T.Helper()
+	composite := env.Object(framework.XTeamKind, env.Namespace)
+	composite.SetNamespace("")
+	composite.SetAnnotations(map[string]string{v1.AnnotationPaused: "true"})
+	composite.Object["spec"] = map[string]any{
+		"compositionRef":             map[string]any{"name": env.Compose(framework.XTeamKind, "pass-on", env.passOnDetails)},
+		"writeConnectionSecretToRef": map[string]any{"namespace": env.Namespace, "name": "published"},
+	}
+	env.Create(composite)
+	return composite
+}
+
+func TestPublishedKeysOutliveTheirSource(t *testing.T) {
+	framework.Scenario(t, func(t *testing.T) {
+		env := safetyEnv{framework.Parallel(t)}
+		source := env.plainSecret("source", map[string]string{"password": "only", "port": "1", "user": "ann"})
+		env.Create(source)
+		composite := env.createPublisher()
+		env.MergePatch(composite, `{"metadata":{"annotations":null}}`)
+		env.WaitReady(composite)
+		env.CreateXR(framework.TeamKind, "claim", map[string]any{
+			"resourceRef":                map[string]any{"apiVersion": composite.GetAPIVersion(), "kind": composite.GetKind(), "name": composite.GetName()},
+			"writeConnectionSecretToRef": map[string]any{"name": "copy"},
+		})
+		env.waitSecretData(map[string]string{"password": "only", "port": "1", "user": "ann"}, "published", "copy")
+
+		t.Log("The source is deleted, and rewritten without two keys")
+		env.Delete(source)
+		env.Reconcile(composite)
+		source = env.plainSecret("source", map[string]string{"user": "bob"})
+		env.Create(source)
+		env.waitSecretData(map[string]string{"password": "only", "port": "1", "user": "bob"}, "published", "copy")
+
+		t.Log("A user removes a key from the XR's Secret")
+		env.MergePatch(env.plainSecret("published", nil), `{"data":{"port":null}}`)
+		env.Reconcile(composite)
+		env.waitSecretData(map[string]string{"password": "only", "user": "bob"}, "published", "copy")
+
+		t.Log("The XR's Secret is deleted, so the claim's has the last copy")
+		env.DeleteInstance(env.plainSecret("published", nil))
+		for _, user := range []string{"cat", "dan"} {
+			env.MergePatch(source, `{"stringData":{"user":%q}}`, user)
+			env.waitSecretData(map[string]string{"user": user}, "published")
+			env.waitSecretData(map[string]string{"password": "only", "user": user}, "copy")
+		}
+
+		t.Log("A user removes the last copy")
+		env.MergePatch(env.plainSecret("copy", nil), `{"data":{"password":null}}`)
+		env.MergePatch(source, `{"stringData":{"user":"eve"}}`)
+		env.waitSecretData(map[string]string{"user": "eve"}, "copy")
+	})
+}
+
+func TestTakeoverRemovesNoPublishedKey(t *testing.T) {
+	framework.Scenario(t, func(t *testing.T) {
+		env := safetyEnv{framework.Parallel(t)}
+		source := env.plainSecret("source", map[string]string{"user": "bob"})
+		env.Create(source)
+		composite := env.createPublisher()
+		published := env.plainSecret("published", map[string]string{"password": "only", "user": "ann"})
+		published.Type = xr.SecretTypeConnection
+		published.OwnerReferences = []metav1.OwnerReference{*metav1.NewControllerRef(composite, framework.XTeamKind)}
+		env.Must(env.Client.Create(t.Context(), published, client.FieldOwner(v1.ClientSideManager)))
+
+		env.MergePatch(composite, `{"metadata":{"annotations":null}}`)
+		env.waitSecretData(map[string]string{"password": "only", "user": "bob"}, "published")
+		env.MergePatch(source, `{"stringData":{"user":"cat"}}`)
+		env.waitSecretData(map[string]string{"password": "only", "user": "cat"}, "published")
+	})
+}
+
+func TestComposedSecretKeepsKeysThatLeaveStringData(t *testing.T) {
+	framework.Scenario(t, func(t *testing.T) {
+		env := safetyEnv{framework.Parallel(t)}
+		spec := framework.ComposedBy(env.Compose(framework.AppKind, "secret", func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
+			rsp := respond.To(req)
+			secret, _, _ := unstructured.NestedMap(respond.Observed(req), "spec", "secret")
+			secret["apiVersion"], secret["kind"], secret["metadata"] = "v1", "Secret", map[string]any{"name": "login"}
+			respond.Desire(rsp, "login", secret, fnv1.Ready_READY_TRUE)
+			return rsp, nil
+		}))
+		spec["secret"] = map[string]any{"stringData": map[string]any{"password": "only", "user": "ann"}, "data": map[string]any{"port": "MQ=="}}
+		composite := env.CreateXR(framework.AppKind, "app", spec)
+		env.waitSecretData(map[string]string{"password": "only", "port": "1", "user": "ann"}, "login")
+
+		env.MergePatch(composite, `{"spec":{"secret":{"stringData":{"password":null,"user":"bob"}}}}`)
+		env.waitSecretData(map[string]string{"password": "only", "port": "1", "user": "bob"}, "login")
+
+		t.Log("A key that leaves data is removed, and takes no other key with it")
+		env.MergePatch(composite, `{"spec":{"secret":{"data":null}}}`)
+		env.waitSecretData(map[string]string{"password": "only", "user": "bob"}, "login")
+
+		t.Log("Drift is corrected")
+		env.MergePatch(env.plainSecret("login", nil), `{"stringData":{"user":"eve"}}`)
+		env.waitSecretData(map[string]string{"password": "only", "user": "bob"}, "login")
+
+		t.Log("A binary key without an owner, as after a restore, stays too")
+		env.MergePatch(env.plainSecret("login", nil), `{"data":{"key":"/w=="}}`)
+		env.MergePatch(composite, `{"spec":{"secret":{"data":{"host":"MQ=="}}}}`)
+		env.waitSecretData(map[string]string{"password": "only", "user": "bob", "key": "\xff", "host": "1"}, "login")
+		framework.Update(env.Env, env.plainSecret("login", nil), func(s *corev1.Secret) {
+			s.ManagedFields = slices.DeleteFunc(s.ManagedFields, func(e metav1.ManagedFieldsEntry) bool {
+				return e.Operation != metav1.ManagedFieldsOperationApply
+			})
+		})
+		env.MergePatch(composite, `{"spec":{"secret":{"data":null}}}`)
+		env.waitSecretData(map[string]string{"password": "only", "user": "bob", "key": "\xff"}, "login")
+	})
+}

@@ -1,0 +1,55 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+//go:build sim
+
+package integration
+
+import (
+	"testing"
+
+	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+
+	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/scenario"
+)
+
+func TestPruneAcrossXRsDeletesManagedResourcesBeforeTheirCredentials(t *testing.T) {
+	t.Parallel()
+	for name, tc := range map[string]struct{ parent, child []string }{
+		"credentials with the database": {parent: []string{"owner", "reader"}, child: []string{"db", "password"}},
+		"credentials in the parent":     {parent: []string{"password"}, child: []string{"db", "owner", "reader"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			framework.Scenario(t, func(t *testing.T) {
+				env := newAccessEnv(t, framework.AppKind)
+				config := env.Object(scenario.PrivateKind(env.Env, "sql", "ProviderConfig", extv1.NamespaceScoped), "config")
+				parent, child := env.resources(tc.parent...), env.resources(tc.child...)
+				for _, resources := range []map[string]any{parent, child} {
+					if resources["password"] != nil {
+						resources["config"] = config.Object
+					}
+				}
+				x := env.startWithLogins(env.nest(parent, "storage", child), "owner", "reader")
+				secret, config, unblock := env.Get(env.password()), env.Get(config), env.provider.BlockDeletion("db")
+				env.omit("db", "owner", "reader", "password", "config")
+				env.prune(x, env.waitHeld(x, "db Protected Destroys", "owner Together Destroys", "reader Together Destroys",
+					"password Together Destroys", "config Together Destroys"))
+
+				env.waitRevoked("reader")
+				env.waitHeld(x, "password - Destroys", "config - Destroys")
+				env.waitOverdue(x)
+				env.Settle()
+				env.expectIntact(secret, config)
+
+				unblock()
+				env.provider.Poll()
+				env.Eventually("the deletion of the Secret", env.Gone(secret))
+				env.Eventually("the deletion of the config", env.Gone(config))
+				if left := env.provider.List(); len(left) > 0 || env.provider.Exists("db") || env.provider.LoginExists("owner") {
+					t.Errorf("the credentials were deleted, but the bucket or its owner remains; the managed resources are %v", left)
+				}
+			})
+		})
+	}
+}
