@@ -1,0 +1,250 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+//go:build sim
+
+package integration
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"os"
+	"slices"
+	"strconv"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
+	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/buckettest"
+	"github.com/crosswatch-io/crosswatch/test/framework/faults"
+)
+
+// A crashCase prepares a platform, and returns the change during which the operator crashes. The change
+// waits for its outcome, and checks the data.
+type crashCase func(*testing.T) (env *framework.Env, change func())
+
+// TestCrashAtEveryWriteEndsInTheSameState runs each change once to count the operator's writes, and then
+// again with a crash before and after each of them. It samples the writes unless CRASH_EVERY=1 is set.
+func TestCrashAtEveryWriteEndsInTheSameState(t *testing.T) { //nolint:tparallel // On a real cluster, a crash would disturb all other tests.
+	for name, c := range map[string]crashCase{
+		"hold": crashDuringHold, "prune": crashDuringPrune, "orphaning": crashDuringOrphaning, "move": crashDuringMove,
+		"teardown": crashDuringTeardown, "binding": crashDuringBinding, "rollout": crashDuringRollout,
+	} {
+		t.Run(name, func(t *testing.T) {
+			if framework.IsSimulated() {
+				t.Parallel()
+			}
+			want, writes := runWithCrash(t, c, framework.Crash{}, "")
+			t.Logf("the change takes %d writes", writes)
+			for _, crash := range sampleCrashes(writes) {
+				t.Run(crash.String(), func(t *testing.T) {
+					if framework.IsSimulated() {
+						t.Parallel()
+					}
+					runWithCrash(t, c, crash, want)
+				})
+			}
+		})
+	}
+}
+
+// sampleCrashes returns every nth crash, starting at one that depends on the seed. A real cluster gets two.
+func sampleCrashes(writes int) (crashes []framework.Crash) {
+	every, downtimes := 5, []time.Duration{0, time.Minute} // An odd n alternates between before and after.
+	if !framework.IsSimulated() {
+		every, downtimes = writes|1, downtimes[:1]
+	}
+	if n, err := strconv.Atoi(os.Getenv("CRASH_EVERY")); err == nil {
+		every = n
+	}
+	random := rand.New(rand.NewPCG(framework.FirstSeed, 0))
+	for i := random.IntN(every); i < 2*writes; i += every {
+		crashes = append(crashes, framework.Crash{Write: 1 + i/2, After: i%2 == 1, Downtime: downtimes[random.IntN(len(downtimes))]})
+	}
+	return crashes
+}
+
+// runWithCrash returns the final state, and compares it with want unless that is empty.
+func runWithCrash(t *testing.T, c crashCase, crash framework.Crash, want string) (state string, writes int) {
+	t.Helper()
+	framework.SeededScenario(t, framework.FirstSeed, func(t *testing.T) {
+		env, change := c(t)
+		env.Settle()
+		end := env.PlanCrash(crash)
+		defer end()
+		change()
+		env.Settle()
+		writes = end()
+		env.WaitAtRest()
+		state = env.Describe(framework.AppKind, framework.TeamKind, framework.XTeamKind, buckettest.BucketKind, buckettest.CacheKind, buckettest.LoginKind,
+			corev1.SchemeGroupVersion.WithKind("Secret"), corev1.SchemeGroupVersion.WithKind("ConfigMap"), v1alpha1.GroupVersion.WithKind(v1alpha1.KindRolloutPolicy))
+		if want != "" && state != want {
+			t.Errorf("the state differs (-no crash +crash):\n%s", cmp.Diff(want, state))
+		}
+	})
+	return state, writes
+}
+
+// newCrashEnv starts an XR with a database, its owner and reader, a generated password, and a second
+// bucket that no change concerns.
+func newCrashEnv(t *testing.T) (accessEnv, *unstructured.Unstructured) {
+	t.Helper()
+	env := newAccessEnv(t, framework.AppKind)
+	resources := env.resources("db", "owner", "reader", "password")
+	resources["other"] = env.database("other")
+	x := env.startWithLogins(resources, "owner", "reader")
+	env.provider.Write("other", "rows of other")
+	return env, x
+}
+
+// holdDatabase returns the ID of the hold.
+func (env accessEnv) holdDatabase(x *unstructured.Unstructured) string {
+	env.omit("db", "owner", "reader", "password")
+	env.WaitHold(x)
+	env.waitOverdue(x)
+	return env.WaitHold(x).ID
+}
+
+func crashDuringHold(t *testing.T) (*framework.Env, func()) {
+	t.Helper()
+	env, x := newCrashEnv(t)
+	password := env.Get(env.password())
+	return env.Env, func() {
+		env.holdDatabase(x)
+		env.expectAccess("owner", "reader")
+		env.expectIntact(password)
+		env.expectData("db", "other")
+	}
+}
+
+func crashDuringPrune(t *testing.T) (*framework.Env, func()) {
+	t.Helper()
+	env, x := newCrashEnv(t)
+	id := env.holdDatabase(x)
+	return env.Env, func() {
+		env.prune(x, id)
+		env.waitDestroyed("db")
+		env.waitRevoked("owner", "reader")
+		env.waitHeld(x)
+		env.expectData("other")
+	}
+}
+
+func crashDuringOrphaning(t *testing.T) (*framework.Env, func()) {
+	t.Helper()
+	env, x := newCrashEnv(t)
+	id := env.holdDatabase(x)
+	return env.Env, func() {
+		for _, name := range []string{"db", "owner", "reader"} {
+			env.prune(env.managed(name), xr.OrphanEntry(id))
+		}
+		env.prune(env.password(), xr.OrphanEntry(id))
+		env.Eventually("the hold to destroy nothing", func() (bool, string) {
+			hold := env.WaitHold(x)
+			return !slices.ContainsFunc(hold.Resources, func(r xr.HeldResource) bool { return r.Effect == xr.EffectDestroys }), fmt.Sprint(hold)
+		})
+		env.prune(x, id)
+		env.waitManaged(1)
+		env.waitHeld(x)
+		env.expectAccess("owner", "reader")
+		env.expectData("db", "other")
+	}
+}
+
+func crashDuringMove(t *testing.T) (*framework.Env, func()) {
+	t.Helper()
+	env := newReleaseEnv(t, buckettest.BucketKind)
+	c := env.composition("main", dataLine, versionLine("a"))
+	env.start("data")
+	before := env.data.provider.List()
+	return env.Env.Env, func() {
+		framework.Update(env.Env.Env, c, func(c *v1.Composition) {
+			c.Annotations[v1.AnnotationMoved] = `{"data": "database"}`
+			c.Spec.Pipeline[0] = env.templateStep(`database: {{mr "data" ""}}`, versionLine("b"))
+		})
+		for _, o := range before {
+			env.Eventually("the new resource name", env.HasField(o, "database", "metadata", "annotations", v1.AnnotationCompositionResourceName))
+		}
+		env.expectKept()
+		env.data.expectIntact(before...)
+	}
+}
+
+// crashDuringTeardown deletes an XR whose pipeline drops a login first, and then a bucket that orphans.
+func crashDuringTeardown(t *testing.T) (*framework.Env, func()) {
+	t.Helper()
+	env := newAccessEnv(t, framework.AppKind)
+	framework.Update(env.Env, env.composition, func(c *v1.Composition) { c.Spec.DeletionPolicy = v1.DeletionPipeline })
+	resources := env.resources("reader", "password")
+	resources["db"] = env.provider.Manifest(buckettest.BucketKind, "", "db", map[string]any{"managementPolicies": []any{"Observe", "Create", "Update"}})
+	x := env.startWithLogins(env.nest(resources, "nested", map[string]any{"cache": env.cache("cache")}), "reader")
+	db := env.managed("db")
+	return env.Env, func() {
+		defer env.omit("reader", "password", "db", "nested", "cache")
+		env.Must(env.DeleteConfirmed(x))
+		env.omit("reader")
+		env.waitRevoked("reader")
+		env.expectIntact(db)
+		env.omit("reader", "password", "db", "nested", "cache")
+		env.Eventually("the teardown to finish", env.Gone(x))
+		env.waitDestroyed("cache")
+		env.waitManaged(0)
+		env.expectData("db")
+	}
+}
+
+func crashDuringBinding(t *testing.T) (*framework.Env, func()) {
+	t.Helper()
+	env := newAccessEnv(t, framework.XTeamKind)
+	return env.Env, func() {
+		env.startWithLogins(env.resources("db", "reader", "password"), "reader")
+		env.waitManaged(2)
+		env.expectAccess("reader")
+	}
+}
+
+// crashDuringRollout releases a new output, which the bucket of a consumer takes seconds to apply.
+// The second XR must not move before that.
+func crashDuringRollout(t *testing.T) (*framework.Env, func()) {
+	t.Helper()
+	env := newReleaseEnv(t, buckettest.BucketKind)
+	network := env.composition("network", `status: {value: small}`)
+	env.CreateXRs(framework.AppKind, "network-db", 2, func(int) map[string]any { return framework.ComposedBy(network.Name) }).WaitValue("small")
+	env.composition("reader", `data: {{mr "data" (print "forProvider: {size: '" (app (print "network-" (xr "metadata.name")) "status.value") "'}")}}`)
+	env.start("data")
+	env.data.provider.SetDelay(4 * time.Second)
+	env.Composition = network
+	env.Govern(oneCanary)
+	return env.Env.Env, func() {
+		env.release(`status: {value: large}`)
+		env.Eventually("the second XR to move", env.HasField(env.app("network-db-1"), "large", "status", "value"))
+		if size := env.data.provider.Settings("db-0-data")["size"]; size != "large" {
+			t.Fatalf("the second XR has moved while the consumer of the first has the size %q", size)
+		}
+		env.data.provider.SetDelay(0)
+		env.expectUpdated(2, v1alpha1.ReasonRolloutComplete)
+		env.data.expectData(env.buckets...)
+	}
+}
+
+// TestOperatorStopsBeforeItsCacheHasSynced is not parallel, because it restarts the operator.
+func TestOperatorStopsBeforeItsCacheHasSynced(t *testing.T) {
+	framework.SeededScenario(t, framework.FirstSeed, func(t *testing.T) {
+		env := framework.New(t)
+		operator := env.Cluster.Operator
+		var outage *faults.Injection
+		operator.RestartAfter(func() {
+			outage = operator.Proxy.Inject(faults.Fault{On: faults.Resource(v1alpha1.GroupVersion.Group, "protectionpolicies"), Hang: true})
+		})
+		env.Eventually("the operator to list", func() (bool, string) { return outage.Hits() > 0, "it has not" })
+		operator.RestartAfter(outage.Heal)
+		env.Settle()
+	})
+}
