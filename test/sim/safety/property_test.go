@@ -1,25 +1,19 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-//go:build exclusive
+//go:build sim
 
 package safety
 
 import (
-	"cmp"
-	"flag"
 	"fmt"
 	"math/rand/v2"
-	"os"
 	"slices"
-	"strconv"
 	"sync"
 	"testing"
 
 	"github.com/crosswatch-io/crosswatch/test/framework"
 )
-
-var firstSeed = flag.Uint64("first-seed", 1, "First of the seeds of TestDataIsLostOnlyWithConsent.")
 
 const (
 	defaultSeeds = 10
@@ -69,7 +63,7 @@ var operations = []operation{
 	{"label-only revision", 2, nil, (*model).relabel},
 	{"upgrade and rollback", 2, nil, (*model).upgrade},
 	{"missing source Secret", 2, nil, (*model).loseSecret},
-	{"XRD deletion", 1, nil, (*model).deleteDefinition},
+	{"XRD deletion", 1, func(m *model) bool { return !m.Cluster.IsSimulated() }, (*model).deleteDefinition},
 	{"restart", 2, nil, (*model).restart},
 }
 
@@ -112,42 +106,68 @@ var openings = [defaultSeeds]operation{
 //   - A good release finishes.
 //   - No XR moves while a rollout is halted or aborted, or awaits an approval.
 //
-// CROSSWATCH_TEST_SEEDS sets the number of seeds. The test is not parallel, because it restarts the
-// operator.
+// On a simulated cluster, each step also has random faults, and the operator must come to rest. Only a
+// real cluster has the denials, the package and the deletion of the XRD. Fewer seeds run there, and share
+// the restarts of its operator. SEEDS sets their number.
 func TestDataIsLostOnlyWithConsent(t *testing.T) {
-	count, err := strconv.ParseUint(cmp.Or(os.Getenv("CROSSWATCH_TEST_SEEDS"), strconv.Itoa(defaultSeeds)), 10, 64)
-	framework.Must(t, err)
-	shared, revoked := &restarts{t: t}, &revocations{states: map[string]int{}}
+	count := uint64(defaultSeeds)
+	if !framework.IsSimulated() {
+		count = coveringSeeds
+	}
+	shared, revoked := &restarts{}, &revocations{states: map[string]int{}}
 	t.Cleanup(func() { revoked.expectAllStates(t) })
-	for seed := *firstSeed; seed < *firstSeed+count; seed++ {
+	for _, seed := range framework.Seeds(count) {
 		t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) {
-			p := &platform{Env: framework.Parallel(t), random: rand.New(rand.NewPCG(seed, 0)), restarts: shared}
-			shared.join(t)
-			f, m := newFleet(framework.New(t), seed, shared, revoked), newModel(p)
-			p.fleet = f
-			for i := int(seed % coveringSeeds); i < len(operations); i += coveringSeeds {
-				m.assigned = append(m.assigned, operations[i])
-			}
-			for step := range stepsPerSeed {
-				if step%stepsPerFleetStep == 0 {
-					f.step()
+			t.Parallel()
+			framework.SeededScenario(t, seed, func(t *testing.T) {
+				p := &platform{Env: framework.New(t), random: rand.New(rand.NewPCG(seed, 0)), restarts: shared}
+				if p.Cluster.IsSimulated() {
+					p.restarts = &restarts{}
 				}
-				op := openings[seed%defaultSeeds]
-				if step > 0 {
-					op = m.nextOperation()
-				}
-				t.Log(op.name)
-				op.run(m)
-				m.verify()
-				m.deleteUnconfirmed()
-				f.verify()
-			}
-			f.finish()
-			m.finish()
-			endings[seed%uint64(len(endings))](m)
-			revoked.finish(seed)
+				p.restarts.join(p.Env)
+				p.fleet = newFleet(framework.New(t), seed, p.restarts, revoked)
+				newModel(p).run(seed)
+				revoked.finish(seed)
+			})
 		})
 	}
+}
+
+func (m *model) run(seed uint64) {
+	for i := int(seed % coveringSeeds); i < len(operations); i += coveringSeeds {
+		m.assigned = append(m.assigned, operations[i])
+	}
+	weather := rand.New(rand.NewPCG(seed, 2))
+	disturbed := func(choices []framework.Disturbance, do func()) {
+		if m.Cluster.IsSimulated() {
+			defer m.Disturb(weather, choices...)()
+		}
+		do()
+	}
+	all := slices.Concat(framework.Delays, framework.Failures, []framework.Disturbance{m.provider.Slow})
+	for step := range stepsPerSeed {
+		if step%stepsPerFleetStep == 0 {
+			// A failure of a canary would rightly halt a good release.
+			disturbed(framework.Delays, m.fleet.step)
+		}
+		op := openings[seed%defaultSeeds]
+		if step > 0 {
+			op = m.nextOperation()
+		}
+		m.T.Log(op.name)
+		m.Cluster.Notef("STEP: %s", op.name)
+		disturbed(all, func() {
+			op.run(m)
+			m.verify()
+		})
+		m.deleteUnconfirmed()
+		m.fleet.verify()
+	}
+	m.fleet.finish()
+	m.WaitAtRest()
+	m.finish()
+	disturbed(all, func() { endings[seed%uint64(len(endings))](m) })
+	m.WaitAtRest()
 }
 
 func (m *model) nextOperation() operation {
@@ -172,10 +192,9 @@ func pick[T any](m *model, choices []T) T { return choices[m.random.IntN(len(cho
 // restarts delays a restart until every running seed has requested one. A seed alone therefore
 // determines the steps that a restart interrupts, and the seeds share its cost.
 type restarts struct {
-	t *testing.T
-
 	// mu guards the other fields. It is held during a restart, so that no seed starts in the meantime.
 	mu      sync.Mutex
+	cluster *framework.Cluster
 	running int
 	waiting []chan struct{}
 	pending map[string]func() // by component
@@ -183,10 +202,9 @@ type restarts struct {
 }
 
 // join counts the seed as running until its later cleanup functions, which need the webhooks, are done.
-func (r *restarts) join(t *testing.T) {
-	t.Helper()
-	r.update(func() { r.running++ })
-	t.Cleanup(func() { r.update(func() { r.running-- }) })
+func (r *restarts) join(env *framework.Env) {
+	r.update(func() { r.cluster, r.running = env.Cluster, r.running+1 })
+	env.T.Cleanup(func() { r.update(func() { r.running-- }) })
 }
 
 // operator calls the edits just before the restart, possibly from the goroutine of another seed.
@@ -197,15 +215,15 @@ func (r *restarts) operator(edits ...func()) {
 			edit()
 		}
 		r.edits = nil
-		framework.SharedCluster().Operator.Restart()
+		r.cluster.Operator.Restart()
 	})
 }
 
 // garbageCollector makes the garbage collector discover new kinds.
-func (r *restarts) garbageCollector() {
+func (r *restarts) garbageCollector(env *framework.Env) {
 	r.await("garbage collector", func() {
-		if err := framework.SharedCluster().Plane.RestartControllerManager(framework.CleanupContext(r.t)); err != nil {
-			r.t.Error(err)
+		if err := r.cluster.RestartGarbageCollector(framework.CleanupContext(env.T)); err != nil {
+			env.T.Error(err)
 		}
 	})
 }

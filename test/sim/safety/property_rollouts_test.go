@@ -1,7 +1,7 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-//go:build exclusive
+//go:build sim
 
 package safety
 
@@ -61,6 +61,7 @@ func (f *fleet) step() {
 	}
 	op := choices[f.random.IntN(len(choices))]
 	f.T.Log("fleet:", op.name)
+	f.Cluster.Notef("FLEET STEP: %s", op.name)
 	op.run(f)
 	f.verify()
 	f.revokeOutsideTrials(false)
@@ -278,7 +279,9 @@ func (f *fleet) tearDown() {
 		f.verify()
 	}
 	name := members[1+f.random.IntN(len(members)-1)]
-	f.ExpectDeletionDenied(f.Object(f.kind, name))
+	if !f.Cluster.IsSimulated() {
+		f.ExpectDeletionDenied(f.Object(f.kind, name))
+	}
 	f.Delete(f.Object(f.kind, name))
 	for resource := range f.resources() {
 		if !strings.HasPrefix(resource, name+"-") {

@@ -1,7 +1,7 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-//go:build exclusive
+//go:build sim
 
 package differential
 
@@ -9,8 +9,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"flag"
-	"fmt"
+	"os"
 	"strings"
 	"sync"
 	"testing"
@@ -24,25 +23,36 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/cmd/crosswatch/app"
 	"github.com/crosswatch-io/crosswatch/test/framework"
-	"github.com/crosswatch-io/crosswatch/test/framework/controlplane"
 	"github.com/crosswatch-io/crosswatch/test/framework/installation"
 )
 
-var (
-	firstSeed = flag.Uint64("first-seed", 1, "First random seed.")
-	seeds     = flag.Uint64("seeds", 20, "Number of consecutive random seeds.")
-	restarts  = flag.Int("restarts", 2, "Number of operator restarts.")
-	timeout   = flag.Duration("checkpoint-timeout", framework.Timeout, "Time for the operator to match the reference.")
-)
+const restarts = 2
 
+// TestOperatorMatchesReference runs fewer seeds on a real cluster. It needs one for the defaults and the
+// validation of built-in kinds.
 func TestOperatorMatchesReference(t *testing.T) {
-	cluster := install(t)
-	stop := startOperator(t, cluster)
-	defineXR(t, cluster)
+	count := uint64(8)
+	if framework.IsSimulated() {
+		count = 12
+	}
+	framework.SeededScenario(t, framework.FirstSeed, func(t *testing.T) { compareWithReference(framework.New(t), framework.Seeds(count)) })
+	if !framework.IsSimulated() {
+		expectCacheHits(t)
+	}
+}
 
-	var scenarios []*scenario
-	for i := range *seeds {
-		scenarios = append(scenarios, newScenario(cluster.Admin, *firstSeed+i))
+func compareWithReference(env *framework.Env, seeds []uint64) {
+	t, operator := env.T, env.Cluster.Operator
+	operator.Configure(func(o *app.Options) {
+		framework.NoGracePeriod(o, nil)
+		framework.ExactCounts(o, nil)
+		// A retry or an expired response would hide a missed event.
+		o.RetryBaseDelay, o.RetryMaxDelay, o.DefaultResponseTTL = time.Hour, time.Hour, time.Hour
+	})
+	install(env)
+	scenarios := make([]*scenario, 0, len(seeds))
+	for _, seed := range seeds {
+		scenarios = append(scenarios, newScenario(env.Client, seed))
 	}
 	// Scenarios share the operator, so they synchronize at each restart. A scenario ends at its
 	// first failure.
@@ -57,23 +67,20 @@ func TestOperatorMatchesReference(t *testing.T) {
 	}
 	all((*scenario).create)
 	all((*scenario).whileRunning)
-	for range *restarts {
-		stop()
-		all((*scenario).whileStopped)
-		stop = startOperator(t, cluster)
+	for range restarts {
+		operator.RestartAfter(func() { all((*scenario).whileStopped) })
 		all((*scenario).whileRunning)
 	}
-	stop()
-	all((*scenario).compare)
-
+	operator.RestartAfter(func() { all((*scenario).compare) })
 	for _, s := range scenarios {
-		t.Run(fmt.Sprintf("seed=%d", s.seed), func(t *testing.T) {
-			t.Logf("operations:\n%s", strings.Join(s.history, "\n"))
-			if s.err != nil {
-				t.Errorf("%v\nrepeat with -first-seed=%d -seeds=1", s.err, s.seed)
-			}
-		})
+		if s.err != nil {
+			t.Errorf("%v\noperations:\n%s\nrepeat with SEED=%d SEEDS=1", s.err, strings.Join(s.history, "\n"), s.seed)
+		}
 	}
+}
+
+func expectCacheHits(t *testing.T) {
+	t.Helper()
 	hits := framework.Metric(t, "function_run_function_response_cache_hits_total", nil)
 	t.Logf("response cache hits: %v", hits)
 	if hits == 0 {
@@ -88,7 +95,7 @@ func TestOperatorMatchesReference(t *testing.T) {
 
 // eventually retries check until it succeeds, and returns its last error after a timeout.
 func eventually(ctx context.Context, check func(context.Context) error) error {
-	deadline, cancel := context.WithTimeout(ctx, *timeout)
+	deadline, cancel := context.WithTimeout(ctx, framework.Timeout)
 	defer cancel()
 	var last error
 	backoff := wait.Backoff{Duration: 100 * time.Millisecond, Factor: 2, Steps: 4}
@@ -99,25 +106,20 @@ func eventually(ctx context.Context, check func(context.Context) error) error {
 	return errors.Join(err, last)
 }
 
-func install(t *testing.T) *installation.Installation {
-	t.Helper()
-	plane := framework.StartControlPlane(t, controlplane.Config{ControllerManager: true})
-	cluster, err := installation.Install(t.Context(), plane, "../../../config/default", "manifests")
-	framework.Must(t, err)
-	for _, step := range pipeline {
-		server, err := cluster.Serve(t.Context(), step.handler)
-		framework.Must(t, err)
-		t.Cleanup(server.Stop)
-		_, err = cluster.RegisterFunction(t.Context(), step.name, server.Target())
-		framework.Must(t, err)
+// install creates the fixtures, the XRD and its Compositions, and waits until the XR kind is served.
+func install(env *framework.Env) {
+	t, cluster, ctx := env.T, env.Cluster, env.T.Context()
+	for _, file := range []string{"manifests/access.yaml", "manifests/crds.yaml"} {
+		manifests, err := os.ReadFile(file)
+		env.Must(err)
+		for manifest := range strings.SplitSeq(string(manifests), "\n---\n") {
+			env.Must(env.Client.Create(ctx, &object{Object: fromYAML[map[string]any](manifest)}))
+		}
 	}
-	return cluster
-}
-
-// defineXR creates the XRD and its Compositions, and waits until the XR kind is served.
-func defineXR(t *testing.T, cluster *installation.Installation) {
-	t.Helper()
-	ctx := t.Context()
+	env.WaitAllowed("watch", group, "widgets")
+	for _, step := range pipeline {
+		env.ServeFunction(step.name, step.handler)
+	}
 	crd := &apiextensionsv1.CustomResourceDefinition{}
 	framework.Must(t, cluster.Admin.Get(ctx, client.ObjectKey{Name: "referenceapps." + group}, crd))
 	schema, err := json.Marshal(crd.Spec.Versions[0].Schema.OpenAPIV3Schema)
@@ -132,7 +134,7 @@ func defineXR(t *testing.T, cluster *installation.Installation) {
 		for _, step := range pipeline {
 			composition.Spec.Pipeline = append(composition.Spec.Pipeline, v1.PipelineStep{
 				Step:        step.name,
-				FunctionRef: v1.FunctionReference{Name: step.name},
+				FunctionRef: v1.FunctionReference{Name: env.FunctionName(step.name)},
 				Input:       &runtime.RawExtension{Raw: []byte(toJSON(stepInput(name)))},
 			})
 		}
@@ -142,20 +144,4 @@ func defineXR(t *testing.T, cluster *installation.Installation) {
 		_, err := namespace{Client: cluster.Admin, name: "default", xrKind: operatorXR}.list(ctx)
 		return err
 	}))
-}
-
-func startOperator(t *testing.T, cluster *installation.Installation) (stop func()) {
-	t.Helper()
-	cfg, err := cluster.OperatorConfig(t.Context())
-	framework.Must(t, err)
-	o := framework.OperatorOptions()
-	framework.NoGracePeriod(&o, nil)
-	framework.ExactCounts(&o, nil)
-	o.PackageManager = app.PackageManagerExternal
-	// A retry would hide a missed event.
-	o.RetryBaseDelay, o.RetryMaxDelay = time.Hour, time.Hour
-
-	stop = framework.RunOperator(cfg, o, t.Errorf).Stop
-	t.Cleanup(stop)
-	return stop
 }

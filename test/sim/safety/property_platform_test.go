@@ -1,7 +1,7 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-//go:build exclusive
+//go:build sim
 
 package safety
 
@@ -53,8 +53,8 @@ type platform struct {
 	xrd          *v1.CompositeResourceDefinition
 	composition  *v1.Composition
 	pkg          *pkgv1.Configuration
-	images       map[string]string // by version
-	version      string            // of the package
+	registry     *registry.Registry
+	version      string // of the package
 	claim, child *unstructured.Unstructured
 	edits        int // makes each edit distinct
 
@@ -68,7 +68,7 @@ func (p *platform) install() {
 	p.childKind = p.parentKind.GroupVersion().WithKind("XDatabase")
 	p.ServeFunction("script", scenario.RunScript)
 	p.function = p.FunctionName("script")
-	p.installConfiguration()
+	p.installVersion("v1")
 
 	p.xrd = installation.Definition(p.parentKind.Group, p.parentKind.Kind, v1.ScopeLegacyCluster, framework.OpenSchema)
 	p.xrd.SetGroupVersionKind(v1.DefaultGroup.WithKind(v1.KindCompositeResourceDefinition))
@@ -142,30 +142,49 @@ func (p *platform) account(name string) scenario.Resource {
 	return r
 }
 
-// installConfiguration publishes three versions. v1 and v2 desire the backup because of a default,
-// whose field v2 renames. The version "faulty" does not desire it.
-func (p *platform) installConfiguration() {
-	r := registry.New(p.T)
-	p.images = map[string]string{}
-	for version, field := range map[string]string{"v1": "backup", "v2": "backups", "faulty": "backup"} {
-		database, replica, backup := scenario.NewResource(p.item, ""), scenario.NewResource(p.item, "replica"), scenario.NewResource(p.item, "backup")
-		database.Spec = map[string]any{"writeConnectionSecretToRef": map[string]any{"name": "source"}}
-		replica.IfField, backup.IfField = "enabled", field
-		s := scenario.Script{Name: version, Resources: scenario.Resources{"database": database, "replica": replica, "backup": backup}}
-		xrd := installation.Definition(p.childKind.Group, p.childKind.Kind, v1.ScopeLegacyCluster, fmt.Sprintf(`{"type":"object","properties":{
-			"spec":{"type":"object","properties":{"enabled":{"type":"boolean"},%q:{"type":"boolean","default":true}}},
-			"status":{"type":"object","properties":{"value":{"type":"string"}}}}}`, field))
-		xrd.SetGroupVersionKind(v1.DefaultGroup.WithKind(v1.KindCompositeResourceDefinition))
-		xrd.Annotations = map[string]string{v1.AnnotationAllowErasure: "spec.backup,spec.backups"}
-		if version == "faulty" {
-			delete(s.Resources, "backup")
-		}
-		p.images[version] = r.MustPush(p.T, "acme/database:"+version,
-			registry.Package(registry.Meta(pkgv1.KindConfiguration, nil), p.newComposition(p.childKind, s), xrd))
+// packaged returns the objects of a version of the Configuration. v1 and v2 desire the backup because of
+// a default, whose field v2 renames. The version "faulty" does not desire it.
+func (p *platform) packaged(version string) (*v1.CompositeResourceDefinition, *v1.Composition) {
+	field := map[string]string{"v1": "backup", "v2": "backups", "faulty": "backup"}[version]
+	database, replica, backup := scenario.NewResource(p.item, ""), scenario.NewResource(p.item, "replica"), scenario.NewResource(p.item, "backup")
+	database.Spec = map[string]any{"writeConnectionSecretToRef": map[string]any{"name": "source"}}
+	replica.IfField, backup.IfField = "enabled", field
+	s := scenario.Script{Name: version, Resources: scenario.Resources{"database": database, "replica": replica, "backup": backup}}
+	xrd := installation.Definition(p.childKind.Group, p.childKind.Kind, v1.ScopeLegacyCluster, fmt.Sprintf(`{"type":"object","properties":{
+		"spec":{"type":"object","properties":{"enabled":{"type":"boolean"},%q:{"type":"boolean","default":true}}},
+		"status":{"type":"object","properties":{"value":{"type":"string"}}}}}`, field))
+	xrd.SetGroupVersionKind(v1.DefaultGroup.WithKind(v1.KindCompositeResourceDefinition))
+	xrd.Annotations = map[string]string{v1.AnnotationAllowErasure: "spec.backup,spec.backups"}
+	if version == "faulty" {
+		delete(s.Resources, "backup")
 	}
-	p.pkg, p.version = &pkgv1.Configuration{ObjectMeta: metav1.ObjectMeta{Name: p.Namespace}}, "v1"
-	p.pkg.Spec.Package = p.images[p.version]
-	p.Create(p.pkg)
+	return xrd, p.newComposition(p.childKind, s)
+}
+
+// installVersion installs or upgrades the Configuration. A simulated cluster has no packages, so the test
+// writes the same objects in the package manager's order.
+func (p *platform) installVersion(version string) {
+	xrd, composition := p.packaged(version)
+	isFirst := p.version == ""
+	p.version = version
+	switch {
+	case p.Cluster.IsSimulated() && isFirst:
+		p.Create(xrd)
+		p.Create(composition)
+	case p.Cluster.IsSimulated():
+		framework.Update(p.Env, xrd.DeepCopy(), func(d *v1.CompositeResourceDefinition) { d.Spec.Versions = xrd.Spec.Versions })
+		framework.Update(p.Env, composition.DeepCopy(), func(c *v1.Composition) { c.Spec = composition.Spec })
+	case isFirst:
+		p.registry, p.pkg = registry.New(p.T), &pkgv1.Configuration{ObjectMeta: metav1.ObjectMeta{Name: p.Namespace}}
+		p.pkg.Spec.Package = p.push(xrd, composition)
+		p.Create(p.pkg)
+	default:
+		p.MergePatch(p.pkg, `{"spec":{"package":%q}}`, p.push(xrd, composition))
+	}
+}
+
+func (p *platform) push(xrd *v1.CompositeResourceDefinition, composition *v1.Composition) string {
+	return p.registry.MustPush(p.T, "acme/database:"+p.version, registry.Package(registry.Meta(pkgv1.KindConfiguration, nil), composition, xrd))
 }
 
 // settle waits until the platform has recovered, and checks the properties.
@@ -222,12 +241,12 @@ func (p *platform) gap() { p.duringGap(p.check) }
 func (p *platform) breakWatch() {
 	var outage *faults.Injection
 	p.duringGap(func() {
-		outage = framework.SharedCluster().Operator.Proxy.Inject(faults.Fault{On: scenario.WatchesOf(p.item), Status: http.StatusServiceUnavailable})
+		outage = p.Cluster.Operator.Proxy.Inject(faults.Fault{On: scenario.WatchesOf(p.item), Status: http.StatusServiceUnavailable})
 		p.T.Cleanup(outage.Heal)
-		framework.SharedCluster().Operator.Proxy.Cut(faults.CutMode(p.random.IntN(3)), scenario.WatchesOf(p.item))
+		p.Cluster.Operator.Proxy.Cut(faults.CutMode(p.random.IntN(3)), scenario.WatchesOf(p.item))
 	})
 	p.Eventually("an attempt to reconnect", func() (bool, string) {
-		framework.SharedCluster().Operator.Proxy.Cut(faults.Abruptly, scenario.WatchesOf(p.item)) // a watch may have been opening during the first cut
+		p.Cluster.Operator.Proxy.Cut(faults.Abruptly, scenario.WatchesOf(p.item)) // a watch may have been opening during the first cut
 		return outage.Hits() > 0, "none"
 	})
 	outage.Heal()
@@ -315,8 +334,7 @@ func (p *platform) relabel() {
 
 func (p *platform) upgrade() {
 	for _, version := range []string{[]string{"v1", "v2", "faulty"}[p.random.IntN(3)], []string{"v1", "v2"}[p.random.IntN(2)]} {
-		p.version = version
-		p.MergePatch(p.pkg, `{"spec":{"package":%q}}`, p.images[version])
+		p.installVersion(version)
 		scenario.WaitRun(p.Env, p.child, version+"/")
 		p.check()
 	}

@@ -1,7 +1,7 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-//go:build exclusive
+//go:build sim
 
 package safety
 
@@ -142,7 +142,7 @@ func newModel(p *platform) *model {
 		l.composition.Spec = p.newComposition(p.parentKind, m.script(l)).Spec
 		p.Create(l.composition)
 	}
-	p.restarts.garbageCollector()
+	p.restarts.garbageCollector(p.Env)
 	m.createClaim()
 	m.verify()
 	return m
@@ -244,7 +244,8 @@ func (m *model) snapshot() snapshot {
 		if slices.Contains(m.managedKinds, kind) {
 			selector[buckettest.LabelTest] = m.Namespace
 		}
-		m.Must(m.Client.List(m.T.Context(), list, client.InNamespace(m.Namespace), selector))
+		// One ending deletes the CRD of the claims.
+		m.Must(client.IgnoreNotFound(m.Client.List(m.T.Context(), list, client.InNamespace(m.Namespace), selector)))
 		for i := range list.Items {
 			o := xr.New(&list.Items[i], true)
 			if o.CompositionRef() == m.composition.Name {

@@ -11,5 +11,5 @@
 //
 // Seeds are independent of each other. To repeat one, or to try others:
 //
-//	go test -tags exclusive ./test/exclusive/differential -first-seed=7 -seeds=1
+//	make test-sim RUN=TestOperatorMatchesReference SEED=7 SEEDS=1
 package differential

@@ -1,7 +1,0 @@
-# Copyright The Crosswatch Authors
-# SPDX-License-Identifier: Apache-2.0
-apiVersion: kustomize.config.k8s.io/v1beta1
-kind: Kustomization
-resources:
-- access.yaml
-- crds.yaml
