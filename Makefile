@@ -192,15 +192,15 @@ packages = $(patsubst github.com/crosswatch-io/crosswatch/%,./%,$(or \
 go-test = $(if $(1),$(3) KUBEBUILDER_ASSETS=$(ASSETS) $(GOTESTSUM) --format pkgname --jsonfile dist/test/$@$(4).json -- \
 	$(4) -vet=off -ldflags='-s -w' -timeout 40m -p $(JOBS) $(if $(RUN),-run '$(value RUN)') $(TESTFLAGS) $(2) $(1))
 
-# $(call run-tests,packages,flags) tests each package once, with or without the race detector.
+# $(call run-tests,packages,flags,environment) tests each package once, with or without the race detector.
 define run-tests
 @rm -f dist/test/$@.json dist/test/$@-race.json
-@$(call go-test,$(filter $(RACED),$(1)),$(2),$(RACE_ENV),-race)
-@$(call go-test,$(filter-out $(RACED),$(1)),$(2),$(BUILD_ENV),)
+@$(call go-test,$(filter $(RACED),$(1)),$(2),$(3) $(RACE_ENV),-race)
+@$(call go-test,$(filter-out $(RACED),$(1)),$(2),$(3) $(BUILD_ENV),)
 endef
 
 UNCACHED   = $(if $(findstring -count,$(TESTFLAGS)),,-count 1)
-SLOW_TAGS := -tags exclusive,e2e
+SLOW_TAGS := -tags exclusive,e2e,sim
 
 # A package is concurrent if it starts a goroutine or imports a sync package.
 UNTAGGED   = $(call packages,./...)
@@ -209,21 +209,22 @@ TOOLING    = $(filter-out ./test/docs,$(filter ./examples/% ./hack ./hack/% ./te
 UNIT       = $(filter-out $(TOOLING),$(UNTAGGED))
 
 # Each package of the slower tiers has its own control plane, and JOBS of them run at once. The
-# slowest start first; go test ignores the duplicates. They share the operator binary.
+# slowest start first; go test ignores the duplicates. They share the operator binary. The properties in
+# test/sim run here too, for admission, packages and the defaults of built-in kinds.
 JOBS      ?= 3
-SLOWEST   := ./test/e2e/install ./test/exclusive/safety ./test/e2e/sharding ./test/e2e/plugin ./test/exclusive/composite \
-	./test/exclusive/differential ./test/exclusive/operator ./test/e2e/outage ./test/e2e/restore
-EXCLUSIVE  = $(call packages,$(SLOW_TAGS) ./test/exclusive/... ./test/framework/controlplane)
+SLOWEST   := ./test/e2e/install ./test/e2e/sharding ./test/e2e/plugin ./test/sim/safety ./test/exclusive/composite \
+	./test/exclusive/operator ./test/e2e/outage ./test/e2e/restore
+EXCLUSIVE  = $(call packages,$(SLOW_TAGS) ./test/exclusive/... ./test/sim/... ./test/framework/controlplane)
 E2E        = $(call packages,$(SLOW_TAGS) ./test/e2e/...)
 test-all test-e2e: export CROSSWATCH_TEST_OPERATOR := $(CURDIR)/bin/crosswatch
 
 .PHONY: test
-test: test-unit test-integration ## Run the unit and integration tiers. RACE=true enables the race detector in any tier.
+test: test-unit test-sim test-integration ## Run the unit, simulation and integration tiers. RACE=true enables the race detector in any tier.
 
 # One go test command runs both tiers, so that neither waits for the other's slowest package.
 .PHONY: test-all
 test-all: test test-tooling build controlplane ## Run make test, make test-tooling, and the exclusive and end-to-end tiers.
-	$(call run-tests,$(SLOWEST) $(EXCLUSIVE) $(E2E),$(UNCACHED) $(SLOW_TAGS))
+	$(call run-tests,$(SLOWEST) $(EXCLUSIVE) $(E2E),$(UNCACHED) $(SLOW_TAGS),SERVER=real)
 
 .PHONY: test-tooling
 test-tooling: ## Test the test harness, examples, hack, the image, the Helm chart, the alerts and the Argo CD health script.
@@ -237,13 +238,23 @@ test-tooling: ## Test the test harness, examples, hack, the image, the Helm char
 test-unit: ## Run the tests of the operator, the plugin and the documentation that need no control plane.
 	$(call run-tests,$(UNIT))
 
+# Simulations are bound by the CPU, so only RACE=true uses the race detector for them.
+test-sim: RACED_ci =
+.PHONY: test-sim
+test-sim: $(if $(filter real,$(SERVER)),controlplane) ## Run the scenarios in simulated time, with SEED=1. DURATION=30m tries further seeds. SERVER=real uses a control plane.
+ifdef DURATION
+	@hack/simulate.sh $(DURATION) $(MAKE) --no-print-directory test-sim DURATION=
+else
+	$(call run-tests,./test/integration $(call packages,-tags sim ./test/sim/...),$(UNCACHED) -tags sim)
+endif
+
 .PHONY: test-integration
 test-integration: controlplane ## Run the tests that share one operator with the shipped defaults. RUN=regexp selects tests in any tier.
 	$(call run-tests,./test/integration,$(UNCACHED) -tags integration)
 
 .PHONY: test-exclusive
 test-exclusive: controlplane ## Run the tests that need their own operator or options.
-	$(call run-tests,$(EXCLUSIVE),$(UNCACHED) $(SLOW_TAGS))
+	$(call run-tests,$(EXCLUSIVE),$(UNCACHED) $(SLOW_TAGS),SERVER=real)
 
 .PHONY: test-e2e
 test-e2e: build controlplane ## Test installation, restore, outages, failover, sharding and the plugin.

@@ -15,7 +15,12 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        target: [test-all, test-soak, fuzz]
+        include:
+        - {name: all, make: test-all RACE=true}
+        - {name: simulated, make: test-sim DURATION=3h CRASH_EVERY=1}
+        - {name: scenarios-on-a-real-server, make: test-sim SERVER=real SEEDS=10}
+        - {name: soak, make: test-soak RACE=true}
+        - {name: fuzz, make: fuzz RACE=true FUZZTIME=5m}
     steps:
     - uses: actions/checkout@v4
       with:
@@ -29,12 +34,12 @@ jobs:
       with:
         path: bin/k8s
         key: controlplane-${{ runner.os }}-${{ hashFiles('hack/controlplane/go.mod', 'hack/controlplane/build.sh') }}
-    - run: make ${{ matrix.target }} RACE=true FUZZTIME=5m
+    - run: make ${{ matrix.make }}
     - name: Keep the test results and failing fuzz inputs
       if: ${{ !cancelled() }}
       uses: actions/upload-artifact@v4
       with:
-        name: ${{ matrix.target }}-results
+        name: ${{ matrix.name }}-results
         path: |
           dist/test
           **/testdata/fuzz
