@@ -34,7 +34,6 @@ func (env *Env) Disturb(random *rand.Rand, choices ...Disturbance) (end func()) 
 	var ends []func()
 	for _, i := range random.Perm(len(choices))[:min(random.IntN(3), len(choices))] {
 		what, end := choices[i](env, random)
-		env.T.Logf("  fault: %s, for up to %s", what, duration)
 		env.Cluster.Notef("FAULT: %s", what)
 		ends = append(ends, end, func() { env.Cluster.Notef("END OF FAULT: %s", what) })
 	}

@@ -9,6 +9,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"math/rand/v2"
 	"os"
 	"strings"
 	"sync"
@@ -54,6 +55,9 @@ func compareWithReference(env *framework.Env, seeds []uint64) {
 	for _, seed := range seeds {
 		scenarios = append(scenarios, newScenario(env.Client, seed))
 	}
+	if env.Cluster.IsSimulated() {
+		defer keepDisturbing(env)()
+	}
 	// Scenarios share the operator, so they synchronize at each restart. A scenario ends at its
 	// first failure.
 	all := func(phase func(*scenario, context.Context) error) {
@@ -76,6 +80,26 @@ func compareWithReference(env *framework.Env, seeds []uint64) {
 		if s.err != nil {
 			t.Errorf("%v\noperations:\n%s\nrepeat with SEED=%d SEEDS=1", s.err, strings.Join(s.history, "\n"), s.seed)
 		}
+	}
+}
+
+// keepDisturbing crashes the operator and disturbs its watches until stop is called. A failed write would
+// wait for its retry, which this test has turned off.
+func keepDisturbing(env *framework.Env) (stop func()) {
+	ctx, cancel := context.WithCancel(env.T.Context())
+	random := rand.New(rand.NewPCG(framework.FirstSeed, 1))
+	var disturbing sync.WaitGroup
+	disturbing.Go(func() {
+		end := func() {}
+		wait.UntilWithContext(ctx, func(context.Context) {
+			end()
+			end = env.Disturb(random, framework.Delays...)
+		}, 2*time.Second)
+		end()
+	})
+	return func() {
+		cancel()
+		disturbing.Wait()
 	}
 }
 
