@@ -23,7 +23,7 @@ type Disturbance func(env *Env, random *rand.Rand) (what string, end func())
 
 // Delays are the disturbances that make no reconcile fail, and Failures are the others.
 var (
-	Delays   = []Disturbance{crashOperator, lagWatches, expireWatches, slowGarbageCollector}
+	Delays   = []Disturbance{crashOperator, LagWatches, expireWatches, slowGarbageCollector}
 	Failures = []Disturbance{rejectWrites, dropResponses, failCalls}
 )
 
@@ -67,7 +67,8 @@ func someWatches(random *rand.Rand) faults.Predicate {
 	}
 }
 
-func lagWatches(env *Env, random *rand.Rand) (string, func()) {
+// LagWatches is a Disturbance that delays the events, and the first lists, of some kinds.
+func LagWatches(env *Env, random *rand.Rand) (string, func()) {
 	lag := []time.Duration{10 * time.Millisecond, 100 * time.Millisecond, time.Second}[random.IntN(3)]
 	return fmt.Sprint("some watches lag by ", lag), env.Cluster.Operator.Proxy.Inject(faults.Fault{On: someWatches(random), Lag: lag}).Heal
 }

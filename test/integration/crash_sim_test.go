@@ -79,6 +79,10 @@ func runWithCrash(t *testing.T, c crashCase, crash framework.Crash, want string)
 		env.Settle()
 		end := env.PlanCrash(crash)
 		defer end()
+		if crash.Write > 0 && env.Cluster.IsSimulated() {
+			// The next operator must not rely on the order in which its caches fill.
+			env.Disturb(rand.New(rand.NewPCG(framework.FirstSeed, uint64(crash.Write))), framework.LagWatches)
+		}
 		change()
 		env.Settle()
 		writes = end()
