@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -50,11 +51,47 @@ func (env *Env) PlanCrash(c Crash) (end func() (writes int)) {
 	}
 }
 
+// CrashAfterEachWrite stops the operator, calls change, and starts new operators until done passes.
+// Each crashes after its first write to an object that has the test's namespace in its path, except
+// Compositions, Functions and their revisions. done is called only while no operator runs, so it
+// sees each intermediate state. An operator is running again when CrashAfterEachWrite returns.
+func (env *Env) CrashAfterEachWrite(change func(), done Check) {
+	env.T.Helper()
+	const maxCrashes = 40
+	s := env.Cluster.Operator
+	runUntilCrash := func(state string) {
+		plan := &crashPlan{Crash: Crash{Write: 1, After: true, Downtime: time.Hour}, cluster: env.Cluster, on: func(r faults.Request) bool {
+			return strings.Contains(r.Path, env.Namespace) && r.Group != "apiextensions.crossplane.io" && r.Group != "pkg.crossplane.io"
+		}}
+		s.crash.Store(plan)
+		defer s.crash.Store(nil)
+		s.supervise()
+		defer s.halt()
+		env.Eventually("a write", func() (bool, string) { return plan.crashed.Load(), state })
+	}
+	s.RestartAfter(func() {
+		change()
+		for crashes := 0; ; crashes++ {
+			ok, state := done()
+			if ok {
+				env.T.Logf("the change took %d crashes", crashes)
+				return
+			}
+			if crashes == maxCrashes {
+				env.T.Fatalf("the change has not finished after %d crashes: %s", crashes, state)
+			}
+			runUntilCrash(state)
+		}
+	})
+}
+
 type crashPlan struct {
 	Crash
 
 	cluster *Cluster
+	on      faults.Predicate // selects the writes that count; nil matches all
 	writes  atomic.Int64
+	crashed atomic.Bool // set once the last write has ended
 }
 
 var errCrashed = errors.New("the operator has crashed")
@@ -111,10 +148,11 @@ func (m mortal) RoundTrip(r *http.Request) (*http.Response, error) {
 		return nil, errCrashed
 	}
 	plan := m.shared.crash.Load()
-	if plan == nil || !faults.Persists(faults.RequestOf(r)) || plan.writes.Add(1) != int64(plan.Write) {
+	if plan == nil || !faults.All(faults.Persists, plan.on)(faults.RequestOf(r)) || plan.writes.Add(1) != int64(plan.Write) {
 		return m.next.RoundTrip(r)
 	}
 	plan.cluster.Notef("FAULT: %s, which is %s %s", plan.Crash, r.Method, r.URL.Path)
+	defer plan.crashed.Store(true)
 	m.downtime.Store(int64(plan.Downtime))
 	m.end(errCrashed)
 	if plan.After {

@@ -111,6 +111,16 @@ func Scenario(t *testing.T, test func(*testing.T)) {
 	SeededScenario(t, FirstSeed, test)
 }
 
+// ExclusiveScenario is like Scenario, for a test that crashes or restarts the operator. On a real
+// cluster, it does not run in parallel.
+func ExclusiveScenario(t *testing.T, test func(*testing.T)) {
+	t.Helper()
+	if IsSimulated() {
+		t.Parallel()
+	}
+	SeededScenario(t, FirstSeed, test)
+}
+
 // SeededScenario is like Scenario, but does not mark the test as parallel. The seed selects the UIDs and
 // the latencies of a simulated cluster. A test that crashes the operator must be alone on a real one.
 func SeededScenario(t *testing.T, seed uint64, test func(*testing.T)) {

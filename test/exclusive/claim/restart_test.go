@@ -9,7 +9,6 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
-	"errors"
 	"io"
 	"net/http"
 	"reflect"
@@ -19,7 +18,6 @@ import (
 	"testing"
 	"time"
 
-	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/client-go/rest"
@@ -58,89 +56,6 @@ func TestRequiredResourceReachesTheClaimWithoutPolling(t *testing.T) {
 		env.WaitField(claim, value, "status", "value")
 		env.WaitSecret("login", value)
 	}
-}
-
-// A crashPoint cuts the claim controller off from one claim, which is named after its namespace.
-type crashPoint struct {
-	env   *testEnv
-	claim *unstructured.Unstructured
-	// afterWrite lets the last write reach the API server, and drops its response.
-	afterWrite bool
-	writesLeft atomic.Int64
-	crashed    atomic.Bool
-}
-
-var errKilled = errors.New("the operator was killed")
-
-func (p *crashPoint) roundTrip(r *http.Request, next http.RoundTripper) (*http.Response, error) {
-	if p.crashed.Load() || !p.afterWrite && p.writesLeft.Load() == 0 {
-		p.crashed.Store(true)
-		return nil, errKilled
-	}
-	rsp, err := next.RoundTrip(r)
-	if err != nil || rsp.StatusCode >= http.StatusBadRequest || p.writesLeft.Add(-1) >= 0 {
-		return rsp, err
-	}
-	p.crashed.Store(true)
-	return nil, errors.Join(errKilled, rsp.Body.Close())
-}
-
-// Each claim stops at a different write. The operator is then replaced, and loses its state.
-func TestCrashAtEachWriteLeavesOneXR(t *testing.T) {
-	// Both exceed the number of writes, which crashAll verifies. A reconcile from a stale cache can
-	// repeat the last of the three deletion writes.
-	const creationWrites, deletionWrites = 16, 5
-	env := newEnv(t)
-	points := make([]*crashPoint, 2*creationWrites)
-	for i := range points {
-		points[i] = &crashPoint{env: newEnv(t), afterWrite: i%2 == 1}
-	}
-	crashAll := func(writes int, start func(int, *crashPoint), done func(*crashPoint) bool) {
-		env.restartOperator(framework.RetryAfter(time.Second), intercept(func(r *http.Request, next http.RoundTripper) (*http.Response, error) {
-			for _, p := range points {
-				if isClaimWrite(r) && strings.Contains(r.URL.Path, p.env.Namespace) {
-					return p.roundTrip(r, next)
-				}
-			}
-			return next.RoundTrip(r)
-		}))
-		for i, p := range points {
-			p.crashed.Store(false)
-			p.writesLeft.Store(int64(i / 2 % writes))
-		}
-		for i, p := range points {
-			start(i, p)
-		}
-		for i, p := range points {
-			env.Eventually("a crash or completion", func() (bool, string) { return p.crashed.Load() || done(p), p.env.Namespace })
-			if at := i / 2 % writes; at == 0 && !p.crashed.Load() || at == writes-1 && p.crashed.Load() {
-				t.Errorf("write %d: crashed is %t, so the test does not cover every write", at, p.crashed.Load())
-			}
-		}
-		env.restartOperator()
-	}
-
-	crashAll(creationWrites, func(i int, p *crashPoint) {
-		p.claim = p.env.CreateClaim(p.env.Namespace, object{
-			"size": "s", "composeIn": p.env.Namespace, "writeConnectionSecretToRef": claimtest.Named("login"),
-			"compositeDeletePolicy": []string{"Background", "Foreground"}[i/2/deletionWrites%2],
-		})
-	}, func(p *crashPoint) bool { return env.Condition(p.claim, "Ready")["status"] == "True" })
-	var created []client.Object
-	for i, p := range points {
-		env.WaitReady(p.claim)
-		p.env.WaitSecret("login", "s")
-		xrs, composed := p.env.Claimed(env.XRKind), p.env.Composed()
-		if len(xrs) != 1 || len(composed) != 1 {
-			t.Fatalf("crash point %d: got %d XRs and %d composed resources, want one of each", i, len(xrs), len(composed))
-		}
-		source := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: claimtest.SecretNamespace, Name: string(xrs[0].GetUID())}}
-		created = append(created, p.claim, &xrs[0], &composed[0], source, p.env.Secret("login"))
-	}
-
-	crashAll(deletionWrites, func(_ int, p *crashPoint) { env.Must(env.Client.Delete(t.Context(), p.claim)) },
-		func(p *crashPoint) bool { return env.Get(p.claim).GetName() == "" })
-	env.WaitDeleted(created...)
 }
 
 // The informer receives only a version of the claim that has no resourceRef yet.

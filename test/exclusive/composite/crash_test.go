@@ -20,7 +20,6 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/cmd/crosswatch/app"
-	"github.com/crosswatch-io/crosswatch/internal/xr"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/scripted"
 )
@@ -82,45 +81,8 @@ func (c *crash) count(r *http.Request) (last, dead bool) {
 // resource references, three composed resources and the status.
 const crashWrites = 6
 
-// The operator crashes at each write of an XR's first reconcile. After a restart, it must find the
-// existing resources and create no duplicates.
-func TestCrashDoesNotLeakOrDuplicateResources(t *testing.T) {
-	crashAt := newCrashTest(t)
-	for at := range crashWrites {
-		crashAt(at, at%2 == 0)
-	}
-}
-
-// Without a grace period, only the order of the writes keeps a crash from hiding a deletion.
-func TestDeletionIsStoredBeforeItHappensDespiteKills(t *testing.T) {
-	env, kind, _ := newEnvWithFunction(t, "from-spec", framework.FromSpecFunction)
-	obj := env.CreateXR(kind, "xr", map[string]any{"resources": map[string]any{"part": framework.Gadget("part", map[string]any{"size": "s"})}})
-	part := env.Object(framework.GadgetKind, "part")
-	uid := env.WaitUID(part)
-	env.Settle()
-	env.Operators[0].Stop()
-	env.MergePatch(obj, `{"spec":{"resources":null}}`)
-
-	var stored xr.Deletion
-	for kills := 0; stored.State != xr.DeletionDone; kills++ {
-		killAfterOneWrite(env.Env, "crosswatch.io/", func() string { return fmt.Sprintf("%+v", stored) }, framework.NoGracePeriod)
-		exists, _ := env.Intact(part, uid)()
-		switch all := xr.New(env.Get(obj), false).Records().Deletions; {
-		case kills == 10:
-			t.Fatalf("the deletion makes no progress: %+v", all)
-		case stored.UID == "" && !exists:
-			t.Fatalf("the resource was deleted before the status listed it: %+v", all)
-		case stored.UID != "" && (len(all) != 1 || !all[0].StartedAt.Equal(&stored.StartedAt)):
-			t.Fatalf("got the deletions %+v, want one that started at %s", all, stored.StartedAt)
-		case len(all) > 0:
-			stored = all[0]
-		}
-	}
-	env.Eventually("the resource to be deleted", env.Gone(part))
-	env.StartOperator() // for the cleanup
-}
-
-// TestSoakCrashes repeatedly crashes the operator before and after each write.
+// TestSoakCrashes repeatedly crashes the operator before and after each write of an XR's first
+// reconcile. After a restart, it must find the existing resources and create no duplicates.
 func TestSoakCrashes(t *testing.T) {
 	if os.Getenv("SOAK") == "" {
 		t.Skip("set SOAK, or run make test-soak")

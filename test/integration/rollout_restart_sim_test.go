@@ -1,9 +1,9 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-//go:build exclusive
+//go:build sim
 
-package safety
+package integration
 
 import (
 	"fmt"
@@ -24,8 +24,6 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
 	"github.com/crosswatch-io/crosswatch/test/framework/rollouttest"
 )
-
-// The tests in this file are serial, because they restart the operator.
 
 // A canary is the only XR of a Composition whose rollouts have a Manual step after the first. It composes
 // the protected "data" and the unprotected "replica". With spec.small, it omits the replica, and version
@@ -92,68 +90,76 @@ func (c *canary) waitDeletion(resourceName string, states ...xr.DeletionState) (
 }
 
 func TestOmissionsStayTogetherAfterARestart(t *testing.T) {
-	c := newCanary(t)
-	c.release()
-	c.Wait(v1alpha1.ReasonApprovalRequired)
+	framework.ExclusiveScenario(t, func(t *testing.T) {
+		c := newCanary(t)
+		c.release()
+		c.Wait(v1alpha1.ReasonApprovalRequired)
 
-	c.MergePatch(c.xr, `{"spec": {"small": true}}`)
-	before := c.waitDeletion("data", xr.DeletionAwaitsPrune)
-	framework.SharedCluster().Operator.Restart()
-	c.Reconcile(c.xr)
-	c.waitDeletion("replica", xr.DeletionAwaitsPrune)
-	if after := c.waitDeletion("data", xr.DeletionAwaitsPrune); !after.StartedAt.Equal(&before.StartedAt) {
-		t.Errorf("the restart changed the start of the deletion from %s to %s", before.StartedAt, after.StartedAt)
-	}
+		c.MergePatch(c.xr, `{"spec": {"small": true}}`)
+		before := c.waitDeletion("data", xr.DeletionAwaitsPrune)
+		c.Cluster.Operator.Restart()
+		c.Reconcile(c.xr)
+		c.waitDeletion("replica", xr.DeletionAwaitsPrune)
+		if after := c.waitDeletion("data", xr.DeletionAwaitsPrune); !after.StartedAt.Equal(&before.StartedAt) {
+			t.Errorf("the restart changed the start of the deletion from %s to %s", before.StartedAt, after.StartedAt)
+		}
 
-	t.Log("The XR has passed, so its deletions do not halt the rollout.")
-	c.Promote(func(a *v1alpha1.RolloutApproval) { a.Step = 2 })
-	c.Wait(v1alpha1.ReasonRolloutComplete)
-	if got := c.provider.Read("replica"); got != "rows" {
-		t.Errorf("got the replica's data %q while the data is held", got)
-	}
+		t.Log("The XR has passed, so its deletions do not halt the rollout.")
+		c.Promote(func(a *v1alpha1.RolloutApproval) { a.Step = 2 })
+		c.Wait(v1alpha1.ReasonRolloutComplete)
+		if got := c.provider.Read("replica"); got != "rows" {
+			t.Errorf("got the replica's data %q while the data is held", got)
+		}
 
-	t.Log("Without the protected resource, the hold ends.")
-	c.fixed.Store(true)
-	c.Reconcile(c.xr)
-	c.waitDeletion("replica", xr.DeletionDone)
-	c.Eventually("the replica to be destroyed", func() (bool, string) { return !c.provider.Exists("replica"), "it exists" })
-	c.provider.Poll()
-	if got := c.provider.Read("data"); got != "rows" {
-		t.Errorf("got the data %q; the provider destroyed %q", got, c.provider.Destroyed())
-	}
+		t.Log("Without the protected resource, the hold ends.")
+		c.fixed.Store(true)
+		c.Reconcile(c.xr)
+		c.waitDeletion("replica", xr.DeletionDone)
+		c.Eventually("the replica to be destroyed", func() (bool, string) { return !c.provider.Exists("replica"), "it exists" })
+		c.provider.Poll()
+		if got := c.provider.Read("data"); got != "rows" {
+			t.Errorf("got the data %q; the provider destroyed %q", got, c.provider.Destroyed())
+		}
+	})
 }
 
 func TestTrialKeepsWaitingForAConsumerAfterARestart(t *testing.T) {
-	c := newCanary(t)
-	spec := framework.ComposedBy(c.Compose(framework.AppKind, "consumer", func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
-		rsp, ready := respond.To(req), fnv1.Ready_READY_FALSE
-		respond.Require(rsp, "db", respond.Selector{APIVersion: c.xr.GetAPIVersion(), Kind: c.xr.GetKind(), Namespace: c.Namespace, Name: c.xr.GetName()})
-		if found, _ := respond.Required(req, "db"); len(found) > 0 && stringAt(found[0], "status", "value") == stringAt(respond.Observed(req), "spec", "value") {
-			ready = fnv1.Ready_READY_TRUE
+	framework.ExclusiveScenario(t, func(t *testing.T) {
+		c := newCanary(t)
+		spec := framework.ComposedBy(c.Compose(framework.AppKind, "consumer", func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
+			rsp, ready := respond.To(req), fnv1.Ready_READY_FALSE
+			respond.Require(rsp, "db", respond.Selector{APIVersion: c.xr.GetAPIVersion(), Kind: c.xr.GetKind(), Namespace: c.Namespace, Name: c.xr.GetName()})
+			want, _, _ := unstructured.NestedString(respond.Observed(req), "spec", "value")
+			found, _ := respond.Required(req, "db")
+			for _, db := range found {
+				if got, _, _ := unstructured.NestedString(db, "status", "value"); got == want {
+					ready = fnv1.Ready_READY_TRUE
+				}
+			}
+			respond.Ready(rsp, ready)
+			return rsp, nil
+		}))
+		spec["value"] = "a"
+		consumer := c.CreateXR(framework.AppKind, "app", spec)
+		c.WaitCondition(consumer, commonv1.TypeHealthy, "True", commonv1.ReasonResourcesHealthy)
+
+		// Once the canary has settled, only the consumer keeps it from passing.
+		expectWait := func(since time.Time) {
+			t.Helper()
+			c.Eventually("the settled canary to wait for its consumer", func() (bool, string) {
+				s := c.Current().Status
+				return slices.ContainsFunc(s.Moves, func(m v1alpha1.RolloutMove) bool {
+					return m.SettledAt != nil && m.SettledAt.After(since) && m.Failure == "" && m.Consumer != nil && m.Consumer.Name == consumer.GetName()
+				}), fmt.Sprintf("%+v", s)
+			})
 		}
-		respond.Ready(rsp, ready)
-		return rsp, nil
-	}))
-	spec["value"] = "a"
-	consumer := c.CreateXR(framework.AppKind, "app", spec)
-	c.WaitCondition(consumer, commonv1.TypeHealthy, "True", commonv1.ReasonResourcesHealthy)
+		c.release()
+		expectWait(time.Time{})
+		restarted := time.Now()
+		c.Cluster.Operator.Restart()
+		expectWait(restarted)
 
-	// Once the canary has settled, only the consumer keeps it from passing.
-	expectWait := func(since time.Time) {
-		t.Helper()
-		c.Eventually("the settled canary to wait for its consumer", func() (bool, string) {
-			s := c.Current().Status
-			return slices.ContainsFunc(s.Moves, func(m v1alpha1.RolloutMove) bool {
-				return m.SettledAt != nil && m.SettledAt.After(since) && m.Failure == "" && m.Consumer != nil && m.Consumer.Name == consumer.GetName()
-			}), fmt.Sprintf("%+v", s)
-		})
-	}
-	c.release()
-	expectWait(time.Time{})
-	restarted := time.Now()
-	framework.SharedCluster().Operator.Restart()
-	expectWait(restarted)
-
-	c.MergePatch(consumer, `{"spec": {"value": "b"}}`)
-	c.Wait(v1alpha1.ReasonApprovalRequired)
+		c.MergePatch(consumer, `{"spec": {"value": "b"}}`)
+		c.Wait(v1alpha1.ReasonApprovalRequired)
+	})
 }
