@@ -23,6 +23,7 @@ import (
 	"k8s.io/apiextensions-apiserver/pkg/apiserver/schema/pruning"
 	"k8s.io/apiextensions-apiserver/pkg/apiserver/validation"
 	"k8s.io/apiextensions-apiserver/pkg/controller/openapi/builder"
+	apivalidation "k8s.io/apimachinery/pkg/api/validation"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -109,11 +110,26 @@ func asCRD(content map[string]any) *extv1.CustomResourceDefinition {
 	return crd
 }
 
-func validateCRD(content, _ map[string]any) field.ErrorList {
-	if _, err := definitionOf(content); err != nil {
-		return field.ErrorList{field.Invalid(field.NewPath("spec"), field.OmitValueType{}, err.Error())}
+func validateCRD(content, old map[string]any) (errs field.ErrorList) {
+	at := field.NewPath("spec")
+	d, err := definitionOf(content)
+	if err != nil {
+		return field.ErrorList{field.Invalid(at, field.OmitValueType{}, err.Error())}
 	}
-	return nil
+	if name := metadataOf(content)["name"]; name != d.String() {
+		errs = append(errs, field.Invalid(field.NewPath("metadata", "name"), name, "must be "+d.String()))
+	}
+	if old == nil {
+		return errs
+	}
+	crd, previous := asCRD(content), asCRD(old)
+	for _, stored := range crd.Status.StoredVersions {
+		if !slices.ContainsFunc(crd.Spec.Versions, func(v extv1.CustomResourceDefinitionVersion) bool { return v.Name == stored }) {
+			errs = append(errs, field.Invalid(field.NewPath("status", "storedVersions"), stored, "must appear in spec.versions"))
+		}
+	}
+	return slices.Concat(errs, apivalidation.ValidateImmutableField(crd.Spec.Scope, previous.Spec.Scope, at.Child("scope")),
+		apivalidation.ValidateImmutableField(crd.Spec.Names.Kind, previous.Spec.Names.Kind, at.Child("names", "kind")))
 }
 
 func definitionOf(content map[string]any) (*definition, error) {

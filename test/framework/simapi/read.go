@@ -8,6 +8,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"maps"
 	"net/http"
 	"slices"
 	"strconv"
@@ -19,6 +20,8 @@ import (
 	"k8s.io/apimachinery/pkg/fields"
 	"k8s.io/apimachinery/pkg/labels"
 )
+
+var errCompacted = apierrors.NewResourceExpired("the resource version has been compacted")
 
 func (s *Server) get(r *request) (response, error) {
 	o, err := r.target()
@@ -55,18 +58,45 @@ func (r *resource) selected(matches func(*object) bool) (found []*object) {
 	return found
 }
 
-// list always reads the present. A continue token has the version of the first page, and the last key.
+// snapshot returns the resource with the objects that it had at the version.
+func (r *resource) snapshot(version string) (*resource, error) {
+	at, _ := strconv.ParseUint(version, 10, 64)
+	if at < r.compacted {
+		return nil, errCompacted
+	}
+	past := &resource{objects: maps.Clone(r.objects)}
+	for _, c := range slices.Backward(r.history) {
+		switch {
+		case c.version <= at:
+			return past, nil
+		case c.before == nil:
+			delete(past.objects, c.after.key())
+		default:
+			past.objects[c.before.key()] = c.before
+		}
+	}
+	return past, nil
+}
+
+// list reads the present, except for an exact version or a later page. A continue token has the version
+// of the first page, and the last key.
 func (s *Server) list(r *request) (response, error) {
 	matches, err := r.selector()
 	if err != nil {
 		return response{}, err
 	}
+	version, last, _ := strings.Cut(r.query.Get("continue"), " ")
 	if r.query.Get("resourceVersionMatch") == string(metav1.ResourceVersionMatchExact) {
-		return response{}, apierrors.NewResourceExpired("the server keeps no snapshots")
+		version = r.query.Get("resourceVersion")
 	}
-	first, last, _ := strings.Cut(r.query.Get("continue"), " ")
-	items := r.resource.selected(func(o *object) bool { return matches(o) && (last == "" || o.key().String() > last) })
-	meta := metav1.ListMeta{ResourceVersion: cmp.Or(first, strconv.FormatUint(s.version, 10))}
+	source := r.resource
+	if version != "" {
+		if source, err = source.snapshot(version); err != nil {
+			return response{}, err
+		}
+	}
+	items := source.selected(func(o *object) bool { return matches(o) && (last == "" || o.key().String() > last) })
+	meta := metav1.ListMeta{ResourceVersion: cmp.Or(version, strconv.FormatUint(s.version, 10))}
 	if limit, _ := strconv.Atoi(r.query.Get("limit")); limit > 0 && len(items) > limit {
 		meta.RemainingItemCount, meta.Continue = new(int64(len(items)-limit)), meta.ResourceVersion+" "+items[limit-1].key().String()
 		items = items[:limit]

@@ -12,7 +12,6 @@ import (
 	"strconv"
 	"time"
 
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/watch"
 )
@@ -56,7 +55,7 @@ func (s *Server) watch(r *request) (response, error) {
 			w.send(watch.Bookmark, s.endOfList(r.version), time.Now().Add(s.latency()))
 		}
 	case from < r.resource.compacted:
-		status := statusOf(apierrors.NewResourceExpired("the resource version has been compacted"))
+		status := statusOf(errCompacted)
 		w.pending, w.ended = []event{{kind: watch.Error, object: func() []byte { return encode(status) }}}, true
 	default:
 		for _, c := range r.resource.history {

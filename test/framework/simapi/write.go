@@ -163,8 +163,12 @@ func (r *request) decode(body []byte, old *object) (map[string]any, error) {
 	return r.resource.fieldManager(r.version, r.Subresource).UpdateNoErrors(r.live(old), u, r.manager()).(*unstructured.Unstructured).Object, nil
 }
 
-// coerce prunes and defaults the content.
+// coerce prunes and defaults the content. It rejects a name or namespace that differs from the path.
 func (r *request) coerce(content map[string]any) error {
+	u := &unstructured.Unstructured{Object: content}
+	if r.Name != "" && u.GetName() != r.Name || r.resource.namespaced && cmp.Or(u.GetNamespace(), r.Namespace) != r.Namespace {
+		return apierrors.NewBadRequest(fmt.Sprintf("the object %s/%s does not match the path %s", u.GetNamespace(), u.GetName(), r.Path))
+	}
 	unknown, err := r.version.prune(content)
 	if err != nil {
 		return apierrors.NewBadRequest(err.Error())
