@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 
+	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/sets"
@@ -37,7 +38,9 @@ func (env *Env) Describe(kinds ...schema.GroupVersionKind) string {
 	for _, kind := range kinds {
 		list := &unstructured.UnstructuredList{}
 		list.SetGroupVersionKind(kind)
-		env.Must(env.Client.List(env.T.Context(), list))
+		if err := env.Client.List(env.T.Context(), list); !meta.IsNoMatchError(err) {
+			env.Must(err)
+		}
 		for _, o := range list.Items {
 			if v1.TenantOf(&o) != env.Namespace && o.GetName() != env.Namespace {
 				continue

@@ -26,6 +26,9 @@ import (
 // Create creates the object and deletes it when the test ends. An XRD is then deleted with its XRs.
 func (env *Env) Create(obj client.Object) {
 	env.T.Helper()
+	if c, ok := obj.(*v1.Composition); ok && env.Cluster.IsSimulated() {
+		env.Must(env.Cluster.defineSharedKind(env.T.Context(), schema.FromAPIVersionAndKind(c.Spec.CompositeTypeRef.APIVersion, c.Spec.CompositeTypeRef.Kind)))
+	}
 	env.Must(env.Client.Create(env.T.Context(), obj))
 	env.T.Cleanup(func() {
 		if gvk, _ := env.Client.GroupVersionKindFor(obj); gvk.Kind == v1.KindCompositeResourceDefinition {

@@ -22,6 +22,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	"github.com/crosswatch-io/crosswatch/cmd/crosswatch/app"
 	"github.com/crosswatch-io/crosswatch/test/framework/controlplane"
 	"github.com/crosswatch-io/crosswatch/test/framework/faults"
@@ -30,7 +31,8 @@ import (
 )
 
 // The XR and claim kinds of a shared operator. They have OpenSchema, and exist before the garbage
-// collector starts, which takes up to 30 seconds to discover a later kind.
+// collector starts, which takes up to 30 seconds to discover a later kind. A simulated cluster defines
+// each when Env.Create creates the first Composition for it, which takes longer than most scenarios.
 var (
 	AppKind        = schema.GroupVersionKind{Group: Group, Version: "v1", Kind: "App"}        // namespaced
 	ClusterAppKind = schema.GroupVersionKind{Group: Group, Version: "v1", Kind: "ClusterApp"} // cluster-scoped
@@ -73,7 +75,7 @@ func SharedOperatorOptions(setup func(context.Context, *Cluster) error) Options 
 	setStore, s := o.Setup, &SharedOperator{}
 	o.Setup = func(ctx context.Context, c *Cluster) error {
 		c.Operator = s
-		for _, step := range []func(context.Context, *Cluster) error{setStore, s.start, DefineSharedKinds, setup} {
+		for _, step := range []func(context.Context, *Cluster) error{setStore, s.start, defineSharedKinds, setup} {
 			if step == nil {
 				continue
 			}
@@ -172,27 +174,31 @@ func (s *SharedOperator) stop() error {
 	return errors.Join(s.Proxy.Stop(), os.RemoveAll(s.dir))
 }
 
-// DefineSharedKinds creates the XRDs of AppKind and the other shared kinds, unless they exist, and waits
-// until they are served.
-func DefineSharedKinds(ctx context.Context, c *Cluster) error {
-	teams := XRD(XTeamKind.Kind, v1.ScopeLegacyCluster, OpenSchema)
-	teams.Spec.ClaimNames = &extv1.CustomResourceDefinitionNames{Kind: TeamKind.Kind, Plural: "teams"}
-	xrds := []*v1.CompositeResourceDefinition{
-		teams, XRD(AppKind.Kind, v1.ScopeNamespaced, OpenSchema), XRD(RestorableKind.Kind, v1.ScopeNamespaced, OpenSchema),
-		XRD(ClusterAppKind.Kind, v1.ScopeCluster, OpenSchema),
-	}
-	for _, xrd := range xrds {
-		if err := c.Admin.Create(ctx, xrd); client.IgnoreAlreadyExists(err) != nil {
-			return err
-		}
-	}
-	for _, xrd := range xrds {
-		is := func(condition string) bool {
-			return xrd.Status.GetCondition(condition).Status == corev1.ConditionTrue
-		}
-		if err := c.Await(ctx, xrd, func() bool { return is("Established") && (xrd != teams || is("Offered")) }); err != nil {
+func defineSharedKinds(ctx context.Context, c *Cluster) error {
+	for kind := range sharedScopes {
+		if err := c.defineSharedKind(ctx, kind); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+var sharedScopes = map[schema.GroupVersionKind]v1.Scope{
+	AppKind: v1.ScopeNamespaced, RestorableKind: v1.ScopeNamespaced, ClusterAppKind: v1.ScopeCluster, XTeamKind: v1.ScopeLegacyCluster,
+}
+
+// defineSharedKind waits until the kind is served. It ignores a kind that is not shared.
+func (c *Cluster) defineSharedKind(ctx context.Context, kind schema.GroupVersionKind) error {
+	scope, isShared := sharedScopes[kind]
+	if !isShared {
+		return nil
+	}
+	xrd, last := XRD(kind.Kind, scope, OpenSchema), commonv1.TypeEstablished
+	if kind == XTeamKind {
+		xrd.Spec.ClaimNames, last = &extv1.CustomResourceDefinitionNames{Kind: TeamKind.Kind, Plural: "teams"}, commonv1.TypeOffered
+	}
+	if err := c.Admin.Create(ctx, xrd); err != nil {
+		return client.IgnoreAlreadyExists(err)
+	}
+	return c.Await(ctx, xrd, func() bool { return xrd.Status.GetCondition(last).Status == corev1.ConditionTrue })
 }

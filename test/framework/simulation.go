@@ -13,6 +13,8 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"runtime"
+	"runtime/debug"
 	"strconv"
 	"strings"
 	"sync"
@@ -66,15 +68,14 @@ func Seeds(count uint64) (seeds []uint64) {
 var scenarios sync.Map
 
 // MainForScenarios runs the tests of a package that consists of scenarios, and returns the exit code.
-// With SERVER=real in the environment, they share a real control plane and an operator. The setup
-// functions run once on each cluster, after the operator has started.
-func MainForScenarios(m *testing.M, setup ...func(context.Context, *Cluster) error) int {
-	setups = setup
+// With SERVER=real in the environment, they share a real control plane and an operator. setup is then
+// passed to SharedOperatorOptions.
+func MainForScenarios(m *testing.M, setup func(context.Context, *Cluster) error) int {
 	switch server := os.Getenv("SERVER"); server {
 	case "real":
 		// The scenarios now mostly wait, so more of them run at once than there are CPUs.
 		utilruntime.Must(flag.Set("test.parallel", "12"))
-		return Main(m, SharedOperatorOptions(runSetups))
+		return Main(m, SharedOperatorOptions(setup))
 	case "", "simulated":
 	default:
 		fmt.Fprintf(os.Stderr, "SERVER=%s must be simulated or real\n", server)
@@ -85,18 +86,6 @@ func MainForScenarios(m *testing.M, setup ...func(context.Context, *Cluster) err
 	// One default handler sleeps until a time that it has read from the clock of another bubble.
 	utilruntime.ErrorHandlers = nil //nolint:reassign // The package offers no other way.
 	return m.Run()
-}
-
-// setups is set by MainForScenarios before the first test runs.
-var setups []func(context.Context, *Cluster) error
-
-func runSetups(ctx context.Context, c *Cluster) error {
-	for _, setup := range setups {
-		if err := setup(ctx, c); err != nil {
-			return err
-		}
-	}
-	return nil
 }
 
 // IsSimulated reports whether the scenarios of this process run on simulated clusters.
@@ -130,11 +119,35 @@ func SeededScenario(t *testing.T, seed uint64, test func(*testing.T)) {
 		test(t)
 		return
 	}
+	var bubble string
+	defer func() { reportLeaks(t, recover(), bubble) }()
 	synctest.Test(t, func(t *testing.T) {
+		bubble = bubbleID.FindString(string(debug.Stack()))
 		sim := simulate(t, seed)
 		defer func() { sim.ended = time.Now() }()
 		test(t)
 	})
+}
+
+// bubbleID matches the part of a goroutine's stack trace that names its bubble.
+var bubbleID = regexp.MustCompile(`synctest bubble \d+\b`)
+
+// reportLeaks fails only the one test if goroutines outlive it, instead of ending the process.
+func reportLeaks(t *testing.T, panicked any, bubble string) {
+	t.Helper()
+	if panicked == nil {
+		return
+	}
+	if !strings.Contains(fmt.Sprint(panicked), "blocked goroutines remain") {
+		panic(panicked)
+	}
+	stacks := make([]byte, 64<<20)
+	for stack := range strings.SplitSeq(string(stacks[:runtime.Stack(stacks, true)]), "\n\n") {
+		// controller-runtime 0.25 leaves these behind if a cache stops before it has synced.
+		if bubbleID.FindString(stack) == bubble && !strings.Contains(stack, "cache.newMultiNamespaceInformer") {
+			t.Errorf("a goroutine has outlived the scenario: %s", stack)
+		}
+	}
 }
 
 func register(t *testing.T, c *Cluster) {
@@ -249,7 +262,6 @@ func simulate(t *testing.T, seed uint64) *simulation {
 	register(t, sim.cluster)
 	operator.supervise()
 	t.Cleanup(func() { operator.halt() })
-	Must(t, runSetups(ctx, sim.cluster))
 	return sim
 }
 

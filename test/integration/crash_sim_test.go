@@ -238,9 +238,8 @@ func crashDuringRollout(t *testing.T) (*framework.Env, func()) {
 	}
 }
 
-// TestOperatorStopsBeforeItsCacheHasSynced is not parallel, because it restarts the operator.
 func TestOperatorStopsBeforeItsCacheHasSynced(t *testing.T) {
-	framework.SeededScenario(t, framework.FirstSeed, func(t *testing.T) {
+	framework.ExclusiveScenario(t, func(t *testing.T) {
 		env := framework.New(t)
 		operator := env.Cluster.Operator
 		var outage *faults.Injection

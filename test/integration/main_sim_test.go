@@ -13,6 +13,4 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework/buckettest"
 )
 
-func TestMain(m *testing.M) {
-	os.Exit(framework.MainForScenarios(m, framework.DefineSharedKinds, buckettest.Install))
-}
+func TestMain(m *testing.M) { os.Exit(framework.MainForScenarios(m, buckettest.Install)) }

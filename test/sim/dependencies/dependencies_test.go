@@ -27,7 +27,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
 )
 
-func TestMain(m *testing.M) { os.Exit(framework.MainForScenarios(m, framework.DefineSharedKinds)) }
+func TestMain(m *testing.M) { os.Exit(framework.MainForScenarios(m, nil)) }
 
 const roundsPerSeed = 60
 

@@ -12,4 +12,4 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework"
 )
 
-func TestMain(m *testing.M) { os.Exit(framework.MainForScenarios(m)) }
+func TestMain(m *testing.M) { os.Exit(framework.MainForScenarios(m, nil)) }

@@ -22,7 +22,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework"
 )
 
-func TestMain(m *testing.M) { os.Exit(framework.MainForScenarios(m)) }
+func TestMain(m *testing.M) { os.Exit(framework.MainForScenarios(m, nil)) }
 
 const (
 	held     = `metadata: {finalizers: [example.org/hold]}`
@@ -63,11 +63,6 @@ func scenario(t *testing.T, test func(*fixture)) {
 	t.Helper()
 	framework.Scenario(t, func(t *testing.T) {
 		env := framework.New(t)
-		if env.Cluster.IsSimulated() {
-			// These tests can end before the operator's cache has synced. controller-runtime v0.25.2 then
-			// leaks a goroutine of each multi-namespace informer, which fails the bubble.
-			env.Settle()
-		}
 		test(&fixture{Env: env, kind: framework.GadgetKind})
 	})
 }
