@@ -96,9 +96,9 @@ type crashPlan struct {
 
 var errCrashed = errors.New("the operator has crashed")
 
-func (s *SharedOperator) unreliable(handler functions.Handler) functions.Handler {
+func (env *Env) unreliable(handler functions.Handler) functions.Handler {
 	return func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
-		if fail := s.failCall.Load(); fail != nil && (*fail)() {
+		if fail := env.failCall.Load(); fail != nil && (*fail)() {
 			return nil, status.Error(codes.Unavailable, "this fault was injected")
 		}
 		return handler(req)

@@ -8,6 +8,7 @@ import (
 	"hash/fnv"
 	"math/rand/v2"
 	"net/http"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -21,7 +22,8 @@ import (
 // that ends it.
 type Disturbance func(env *Env, random *rand.Rand) (what string, end func())
 
-// Delays are the disturbances that make no reconcile fail, and Failures are the others.
+// Delays affect the whole operator, but make no reconcile fail. Failures affect only the functions and
+// objects of one Env, and RolloutPolicies, because a canary that fails would rightly halt a good release.
 var (
 	Delays   = []Disturbance{crashOperator, LagWatches, expireWatches, slowGarbageCollector}
 	Failures = []Disturbance{rejectWrites, dropResponses, failCalls}
@@ -93,20 +95,24 @@ func slowGarbageCollector(env *Env, random *rand.Rand) (string, func()) {
 	return fmt.Sprint("the garbage collector needs ", delay, " for each write"), func() { env.Cluster.SlowGarbageCollector(0) }
 }
 
+func (env *Env) ownWrites(r faults.Request) bool {
+	return faults.Persists(r) && (strings.Contains(r.Path, env.Namespace) || r.Resource == "rolloutpolicies")
+}
+
 func rejectWrites(env *Env, random *rand.Rand) (string, func()) {
 	code := []int{http.StatusInternalServerError, http.StatusServiceUnavailable, http.StatusGatewayTimeout, http.StatusConflict}[random.IntN(4)]
-	return fmt.Sprint("some writes fail with status ", code), env.Cluster.Operator.Proxy.Inject(faults.Fault{On: faults.Persists, Probability: 0.25, Status: code}).Heal
+	return fmt.Sprint("some writes fail with status ", code), env.Cluster.Operator.Proxy.Inject(faults.Fault{On: env.ownWrites, Probability: 0.25, Status: code}).Heal
 }
 
 func dropResponses(env *Env, _ *rand.Rand) (string, func()) {
-	return "some writes succeed with an error", env.Cluster.Operator.Proxy.Inject(faults.Fault{On: faults.Persists, Probability: 0.25, DropResponse: true}).Heal
+	return "some writes succeed with an error", env.Cluster.Operator.Proxy.Inject(faults.Fault{On: env.ownWrites, Probability: 0.25, DropResponse: true}).Heal
 }
 
 func failCalls(env *Env, random *rand.Rand) (string, func()) {
 	var calls atomic.Int64
 	period := 2 + random.Int64N(3)
-	env.Cluster.Operator.failCall.Store(new(func() bool { return calls.Add(1)%period == 0 }))
-	return fmt.Sprintf("1 in %d function calls fails", period), func() { env.Cluster.Operator.failCall.Store(nil) }
+	env.failCall.Store(new(func() bool { return calls.Add(1)%period == 0 }))
+	return fmt.Sprintf("1 in %d function calls fails", period), func() { env.failCall.Store(nil) }
 }
 
 // WaitAtRest waits until the operator stops writing. On a simulated cluster it must not write for longer

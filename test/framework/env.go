@@ -5,6 +5,7 @@ package framework
 
 import (
 	"context"
+	"sync/atomic"
 	"testing"
 
 	"golang.org/x/sync/errgroup"
@@ -33,6 +34,8 @@ type Env struct {
 	// With a shared operator, these hold the names that ServeFunction and CreateComposition chose.
 	functions    map[string]string
 	compositions map[schema.GroupKind]string
+	// failCall, if set, selects the calls of the test's functions that fail.
+	failCall atomic.Pointer[func() bool]
 }
 
 // New creates a namespace for the test on its cluster.

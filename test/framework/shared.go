@@ -59,9 +59,7 @@ type SharedOperator struct {
 	// launch starts the operator, which runs until ctx ends. halt stops it for good.
 	launch func(ctx context.Context, cfg *rest.Config) *Operator
 	halt   func()
-	// crash and failCall are nil unless a scenario has injected those faults.
-	crash    atomic.Pointer[crashPlan]
-	failCall atomic.Pointer[func() bool]
+	crash  atomic.Pointer[crashPlan] // nil unless a crash is planned
 
 	dir       string
 	functions *registry.Registry

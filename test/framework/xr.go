@@ -23,8 +23,8 @@ import (
 func (env *Env) ServeFunction(name string, handler functions.Handler) *functions.Server {
 	env.T.Helper()
 	serve := env.Cluster.Serve
-	if s := env.Cluster.Operator; s != nil {
-		env.functions[name], handler = name+"-"+env.Namespace, s.unreliable(handler)
+	if env.Cluster.Operator != nil {
+		env.functions[name], handler = name+"-"+env.Namespace, env.unreliable(handler)
 		if !env.Cluster.IsSimulated() {
 			return env.installFunction(env.functions[name], handler)
 		}

@@ -138,17 +138,16 @@ func (m *model) run(seed uint64) {
 		m.assigned = append(m.assigned, operations[i])
 	}
 	weather := rand.New(rand.NewPCG(seed, 2))
-	disturbed := func(choices []framework.Disturbance, do func()) {
+	choices := slices.Concat(framework.Delays, framework.Failures, []framework.Disturbance{m.provider.Slow})
+	disturbed := func(do func()) {
 		if m.Cluster.IsSimulated() {
 			defer m.Disturb(weather, choices...)()
 		}
 		do()
 	}
-	all := slices.Concat(framework.Delays, framework.Failures, []framework.Disturbance{m.provider.Slow})
 	for step := range stepsPerSeed {
 		if step%stepsPerFleetStep == 0 {
-			// A failure of a canary would rightly halt a good release.
-			disturbed(framework.Delays, m.fleet.step)
+			disturbed(m.fleet.step)
 		}
 		op := openings[seed%defaultSeeds]
 		if step > 0 {
@@ -156,7 +155,7 @@ func (m *model) run(seed uint64) {
 		}
 		m.T.Log(op.name)
 		m.Cluster.Notef("STEP: %s", op.name)
-		disturbed(all, func() {
+		disturbed(func() {
 			op.run(m)
 			m.verify()
 		})
@@ -166,7 +165,7 @@ func (m *model) run(seed uint64) {
 	m.fleet.finish()
 	m.WaitAtRest()
 	m.finish()
-	disturbed(all, func() { endings[seed%uint64(len(endings))](m) })
+	disturbed(func() { endings[seed%uint64(len(endings))](m) })
 	m.WaitAtRest()
 }
 
