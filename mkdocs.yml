@@ -106,6 +106,7 @@ nav:
 - Development:
   - development/architecture.md
   - development/testing.md
+  - development/simulation.md
   - development/interop.md
   - development/benchmarks.md
   - development/documentation.md

@@ -34,15 +34,18 @@ type Env struct {
 	// With a shared operator, these hold the names that ServeFunction and CreateComposition chose.
 	functions    map[string]string
 	compositions map[schema.GroupKind]string
-	// failCall, if set, selects the calls of the test's functions that fail.
-	failCall atomic.Pointer[func() bool]
+	// failCall, unless it holds nil, selects the calls of the test's functions that fail.
+	failCall *atomic.Pointer[func() bool]
 }
 
 // New creates a namespace for the test on its cluster.
 func New(t *testing.T) *Env {
 	t.Helper()
 	cluster := clusterOf(t)
-	env := &Env{T: t, Cluster: cluster, Client: cluster.Admin, functions: map[string]string{}, compositions: map[schema.GroupKind]string{}}
+	env := &Env{
+		T: t, Cluster: cluster, Client: cluster.Admin,
+		functions: map[string]string{}, compositions: map[schema.GroupKind]string{}, failCall: &atomic.Pointer[func() bool]{},
+	}
 	// This cleanup runs last, because only a running operator removes finalizers.
 	t.Cleanup(func() {
 		for _, o := range env.Operators {
