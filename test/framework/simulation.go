@@ -44,6 +44,9 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework/simapi"
 )
 
+// SimulatedTimeout replaces Timeout in simulated time. It outlasts several downtimes and backoffs.
+const SimulatedTimeout = 10 * time.Minute
+
 // FirstSeed is the seed of each Scenario, and the first one of a test that has several. The environment
 // variable SEED sets it.
 var FirstSeed = func() uint64 {
@@ -168,7 +171,7 @@ func clusterOf(t *testing.T) *Cluster {
 }
 
 // simulationOf returns nil unless the test runs in simulated time.
-func simulationOf(t *testing.T) *simulation { //nolint:thelper // It cannot fail.
+func simulationOf(t *testing.T) *simulation {
 	if c, ok := scenarios.Load(t); ok {
 		return c.(*Cluster).simulation
 	}
@@ -265,11 +268,12 @@ func simulate(t *testing.T, seed uint64) *simulation {
 	return sim
 }
 
-// options turns off the resync and the default TTL, because either would hide a missed event within the
-// time that a scenario waits.
+// options turns off the resync, the default TTL and the expiry of a new Function's responses, because each
+// would hide a missed event within the time that a scenario waits.
 func (sim *simulation) options() app.Options {
 	o := OperatorOptions()
-	o.PackageManager, o.DialFunction, o.DefaultResponseTTL = app.PackageManagerExternal, sim.dial, o.SyncInterval
+	o.PackageManager, o.DialFunction = app.PackageManagerExternal, sim.dial
+	o.DefaultResponseTTL, o.FunctionRolloutPeriod = o.SyncInterval, 0
 	return o
 }
 
@@ -326,7 +330,7 @@ func (sim *simulation) dial(ctx context.Context, address string) (net.Conn, erro
 // is neither in transit nor in a queue can only be waiting for a timer.
 func (sim *simulation) isSettled() (bool, string) {
 	<-time.After(time.Nanosecond)
-	if !sim.server.IsIdle() {
+	if !sim.server.IsIdle() || sim.cluster.Operator.Proxy.IsLagging() {
 		return false, "a request or an event is in transit"
 	}
 	e := sim.operator.Load().engine.Load()
@@ -346,7 +350,7 @@ func (sim *simulation) timeout() time.Duration {
 	if sim.t.Failed() {
 		return time.Second
 	}
-	return 10 * time.Minute
+	return SimulatedTimeout
 }
 
 // pause returns the time between two checks. A check costs CPU time, and waiting does not.

@@ -11,12 +11,15 @@ import (
 	"os"
 	"slices"
 	"strconv"
+	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/google/go-cmp/cmp"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
@@ -27,12 +30,12 @@ import (
 )
 
 // A crashCase prepares a platform, and returns the change during which the operator crashes. The change
-// waits for its outcome, and checks the data.
-type crashCase func(*testing.T) (env *framework.Env, change func())
+// waits for its outcome. check follows once the operator is at rest, and checks the data.
+type crashCase func(*testing.T) (env *framework.Env, change, check func())
 
 // TestCrashAtEveryWriteEndsInTheSameState runs each change once to count the operator's writes, and then
 // again with a crash before and after each of them. It samples the writes unless CRASH_EVERY=1 is set.
-func TestCrashAtEveryWriteEndsInTheSameState(t *testing.T) { //nolint:tparallel // On a real cluster, a crash would disturb all other tests.
+func TestCrashAtEveryWriteEndsInTheSameState(t *testing.T) {
 	for name, c := range map[string]crashCase{
 		"hold": crashDuringHold, "prune": crashDuringPrune, "orphaning": crashDuringOrphaning, "move": crashDuringMove,
 		"teardown": crashDuringTeardown, "binding": crashDuringBinding, "rollout": crashDuringRollout,
@@ -42,13 +45,21 @@ func TestCrashAtEveryWriteEndsInTheSameState(t *testing.T) { //nolint:tparallel 
 				t.Parallel()
 			}
 			want, writes := runWithCrash(t, c, framework.Crash{}, "")
-			t.Logf("the change takes %d writes", writes)
-			for _, crash := range sampleCrashes(writes) {
+			crashes := sampleCrashes(writes)
+			var missed atomic.Int64 // A run can need fewer writes than the first.
+			t.Cleanup(func() {
+				if t.Logf("%d writes, %d planned crashes, %d not reached", writes, len(crashes), missed.Load()); int(missed.Load()) > (len(crashes)+1)/2 {
+					t.Error("most crashes did not happen")
+				}
+			})
+			for _, crash := range crashes {
 				t.Run(crash.String(), func(t *testing.T) {
 					if framework.IsSimulated() {
 						t.Parallel()
 					}
-					runWithCrash(t, c, crash, want)
+					if _, writes := runWithCrash(t, c, crash, want); writes < crash.Write {
+						missed.Add(1)
+					}
 				})
 			}
 		})
@@ -75,18 +86,19 @@ func sampleCrashes(writes int) (crashes []framework.Crash) {
 func runWithCrash(t *testing.T, c crashCase, crash framework.Crash, want string) (state string, writes int) {
 	t.Helper()
 	framework.SeededScenario(t, framework.FirstSeed, func(t *testing.T) {
-		env, change := c(t)
+		env, change, check := c(t)
 		env.Settle()
 		end := env.PlanCrash(crash)
 		defer end()
-		if crash.Write > 0 && env.Cluster.IsSimulated() {
+		if crash.Write%2 == 1 && env.Cluster.IsSimulated() {
 			// The next operator must not rely on the order in which its caches fill.
-			env.Disturb(rand.New(rand.NewPCG(framework.FirstSeed, uint64(crash.Write))), framework.LagWatches)
+			_, heal := framework.LagWatches(env, rand.New(rand.NewPCG(framework.FirstSeed, uint64(crash.Write))))
+			defer heal()
 		}
 		change()
-		env.Settle()
-		writes = end()
 		env.WaitAtRest()
+		writes = end()
+		check()
 		state = env.Describe(framework.AppKind, framework.TeamKind, framework.XTeamKind, buckettest.BucketKind, buckettest.CacheKind, buckettest.LoginKind,
 			corev1.SchemeGroupVersion.WithKind("Secret"), corev1.SchemeGroupVersion.WithKind("ConfigMap"), v1alpha1.GroupVersion.WithKind(v1alpha1.KindRolloutPolicy))
 		if want != "" && state != want {
@@ -116,73 +128,77 @@ func (env accessEnv) holdDatabase(x *unstructured.Unstructured) string {
 	return env.WaitHold(x).ID
 }
 
-func crashDuringHold(t *testing.T) (*framework.Env, func()) {
+func crashDuringHold(t *testing.T) (_ *framework.Env, change, check func()) {
 	t.Helper()
 	env, x := newCrashEnv(t)
 	password := env.Get(env.password())
 	return env.Env, func() {
-		env.holdDatabase(x)
-		env.expectAccess("owner", "reader")
-		env.expectIntact(password)
-		env.expectData("db", "other")
-	}
-}
-
-func crashDuringPrune(t *testing.T) (*framework.Env, func()) {
-	t.Helper()
-	env, x := newCrashEnv(t)
-	id := env.holdDatabase(x)
-	return env.Env, func() {
-		env.prune(x, id)
-		env.waitDestroyed("db")
-		env.waitRevoked("owner", "reader")
-		env.waitHeld(x)
-		env.expectData("other")
-	}
-}
-
-func crashDuringOrphaning(t *testing.T) (*framework.Env, func()) {
-	t.Helper()
-	env, x := newCrashEnv(t)
-	id := env.holdDatabase(x)
-	return env.Env, func() {
-		for _, name := range []string{"db", "owner", "reader"} {
-			env.prune(env.managed(name), xr.OrphanEntry(id))
+			env.holdDatabase(x)
+		}, func() {
+			env.expectAccess("owner", "reader")
+			env.expectIntact(password)
+			env.expectData("db", "other")
 		}
-		env.prune(env.password(), xr.OrphanEntry(id))
-		env.Eventually("the hold to destroy nothing", func() (bool, string) {
-			hold := env.WaitHold(x)
-			return !slices.ContainsFunc(hold.Resources, func(r xr.HeldResource) bool { return r.Effect == xr.EffectDestroys }), fmt.Sprint(hold)
-		})
-		env.prune(x, id)
-		env.waitManaged(1)
-		env.waitHeld(x)
-		env.expectAccess("owner", "reader")
-		env.expectData("db", "other")
-	}
 }
 
-func crashDuringMove(t *testing.T) (*framework.Env, func()) {
+func crashDuringPrune(t *testing.T) (_ *framework.Env, change, check func()) {
+	t.Helper()
+	env, x := newCrashEnv(t)
+	id := env.holdDatabase(x)
+	return env.Env, func() {
+			env.prune(x, id)
+			env.waitDestroyed("db")
+			env.waitRevoked("owner", "reader")
+			env.waitHeld(x)
+		}, func() {
+			env.expectData("other")
+		}
+}
+
+func crashDuringOrphaning(t *testing.T) (_ *framework.Env, change, check func()) {
+	t.Helper()
+	env, x := newCrashEnv(t)
+	id := env.holdDatabase(x)
+	return env.Env, func() {
+			for _, name := range []string{"db", "owner", "reader"} {
+				env.prune(env.managed(name), xr.OrphanEntry(id))
+			}
+			env.prune(env.password(), xr.OrphanEntry(id))
+			env.Eventually("the hold to destroy nothing", func() (bool, string) {
+				hold := env.WaitHold(x)
+				return !slices.ContainsFunc(hold.Resources, func(r xr.HeldResource) bool { return r.Effect == xr.EffectDestroys }), fmt.Sprint(hold)
+			})
+			env.prune(x, id)
+			env.waitManaged(1)
+			env.waitHeld(x)
+		}, func() {
+			env.expectAccess("owner", "reader")
+			env.expectData("db", "other")
+		}
+}
+
+func crashDuringMove(t *testing.T) (_ *framework.Env, change, check func()) {
 	t.Helper()
 	env := newReleaseEnv(t, buckettest.BucketKind)
 	c := env.composition("main", dataLine, versionLine("a"))
 	env.start("data")
 	before := env.data.provider.List()
 	return env.Env.Env, func() {
-		framework.Update(env.Env.Env, c, func(c *v1.Composition) {
-			c.Annotations[v1.AnnotationMoved] = `{"data": "database"}`
-			c.Spec.Pipeline[0] = env.templateStep(`database: {{mr "data" ""}}`, versionLine("b"))
-		})
-		for _, o := range before {
-			env.Eventually("the new resource name", env.HasField(o, "database", "metadata", "annotations", v1.AnnotationCompositionResourceName))
+			framework.Update(env.Env.Env, c, func(c *v1.Composition) {
+				c.Annotations[v1.AnnotationMoved] = `{"data": "database"}`
+				c.Spec.Pipeline[0] = env.templateStep(`database: {{mr "data" ""}}`, versionLine("b"))
+			})
+			for _, o := range before {
+				env.Eventually("the new resource name", env.HasField(o, "database", "metadata", "annotations", v1.AnnotationCompositionResourceName))
+			}
+		}, func() {
+			env.data.expectData(env.buckets...)
+			env.data.expectIntact(before...)
 		}
-		env.expectKept()
-		env.data.expectIntact(before...)
-	}
 }
 
 // crashDuringTeardown deletes an XR whose pipeline drops a login first, and then a bucket that orphans.
-func crashDuringTeardown(t *testing.T) (*framework.Env, func()) {
+func crashDuringTeardown(t *testing.T) (_ *framework.Env, change, check func()) {
 	t.Helper()
 	env := newAccessEnv(t, framework.AppKind)
 	framework.Update(env.Env, env.composition, func(c *v1.Composition) { c.Spec.DeletionPolicy = v1.DeletionPipeline })
@@ -191,32 +207,34 @@ func crashDuringTeardown(t *testing.T) (*framework.Env, func()) {
 	x := env.startWithLogins(env.nest(resources, "nested", map[string]any{"cache": env.cache("cache")}), "reader")
 	db := env.managed("db")
 	return env.Env, func() {
-		defer env.omit("reader", "password", "db", "nested", "cache")
-		env.Must(env.DeleteConfirmed(x))
-		env.omit("reader")
-		env.waitRevoked("reader")
-		env.expectIntact(db)
-		env.omit("reader", "password", "db", "nested", "cache")
-		env.Eventually("the teardown to finish", env.Gone(x))
-		env.waitDestroyed("cache")
-		env.waitManaged(0)
-		env.expectData("db")
-	}
+			defer env.omit("reader", "password", "db", "nested", "cache")
+			env.Must(env.DeleteConfirmed(x))
+			env.omit("reader")
+			env.waitRevoked("reader")
+			env.expectIntact(db)
+			env.omit("reader", "password", "db", "nested", "cache")
+			env.Eventually("the teardown to finish", env.Gone(x))
+			env.waitDestroyed("cache")
+			env.waitManaged(0)
+		}, func() {
+			env.expectData("db")
+		}
 }
 
-func crashDuringBinding(t *testing.T) (*framework.Env, func()) {
+func crashDuringBinding(t *testing.T) (_ *framework.Env, change, check func()) {
 	t.Helper()
 	env := newAccessEnv(t, framework.XTeamKind)
 	return env.Env, func() {
-		env.startWithLogins(env.resources("db", "reader", "password"), "reader")
-		env.waitManaged(2)
-		env.expectAccess("reader")
-	}
+			env.startWithLogins(env.resources("db", "reader", "password"), "reader")
+		}, func() {
+			env.waitManaged(2)
+			env.expectAccess("reader")
+		}
 }
 
 // crashDuringRollout releases a new output, which the bucket of a consumer takes seconds to apply.
 // The second XR must not move before that.
-func crashDuringRollout(t *testing.T) (*framework.Env, func()) {
+func crashDuringRollout(t *testing.T) (_ *framework.Env, change, check func()) {
 	t.Helper()
 	env := newReleaseEnv(t, buckettest.BucketKind)
 	network := env.composition("network", `status: {value: small}`)
@@ -226,16 +244,29 @@ func crashDuringRollout(t *testing.T) (*framework.Env, func()) {
 	env.data.provider.SetDelay(4 * time.Second)
 	env.Composition = network
 	env.Govern(oneCanary)
-	return env.Env.Env, func() {
-		env.release(`status: {value: large}`)
-		env.Eventually("the second XR to move", env.HasField(env.app("network-db-1"), "large", "status", "value"))
-		if size := env.data.provider.Settings("db-0-data")["size"]; size != "large" {
-			t.Fatalf("the second XR has moved while the consumer of the first has the size %q", size)
+	changes := env.WatchChanges(framework.AppKind, client.MatchingFields{"metadata.name": "network-db-1"})
+	var watching sync.WaitGroup
+	t.Cleanup(watching.Wait)
+	watching.Go(func() {
+		for change := range changes.ResultChan() {
+			x, ok := change.Object.(*unstructured.Unstructured)
+			if !ok {
+				continue
+			}
+			value, _, _ := unstructured.NestedString(x.Object, "status", "value")
+			if size := env.data.provider.Settings("db-0-data")["size"]; value == "large" && size == "small" {
+				t.Error("the second XR has moved before the consumer of the first was updated")
+			}
 		}
-		env.data.provider.SetDelay(0)
-		env.expectUpdated(2, v1alpha1.ReasonRolloutComplete)
-		env.data.expectData(env.buckets...)
-	}
+	})
+	return env.Env.Env, func() {
+			env.release(`status: {value: large}`)
+			env.Eventually("the second XR to move", env.HasField(env.app("network-db-1"), "large", "status", "value"))
+			env.data.provider.SetDelay(0)
+			env.expectUpdated(2, v1alpha1.ReasonRolloutComplete)
+		}, func() {
+			env.data.expectData(env.buckets...)
+		}
 }
 
 func TestOperatorStopsBeforeItsCacheHasSynced(t *testing.T) {

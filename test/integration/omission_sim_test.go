@@ -6,14 +6,11 @@
 package integration
 
 import (
-	"encoding/json"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
 
-	rbacv1 "k8s.io/api/rbac/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -219,68 +216,6 @@ func TestHoldShowsTheEffectThatTheProviderHas(t *testing.T) {
 		env.waitDestroyed("overridden")
 		env.expectData("orphan", "no-delete")
 	})
-}
-
-func TestTenantConfirmsADeletionOnItsClaim(t *testing.T) {
-	for name, nested := range map[string]bool{"in its XR": false, "in a nested XR": true} {
-		t.Run(name, func(t *testing.T) {
-			framework.Scenario(t, func(t *testing.T) {
-				env := newOmissionEnv(t, framework.XTeamKind, "0s")
-				resources := func(db any) map[string]any {
-					own := map[string]any{"db": db, "other": env.database("other")}
-					if nested {
-						return map[string]any{"child": env.composite(env.Namespace, own).Object}
-					}
-					return own
-				}
-				claim, tenant := env.start(resources(env.database("db")), "db", "other"), env.asTenant()
-				setDatabase := func(db any) {
-					patch, err := json.Marshal(resources(db))
-					env.Must(err)
-					tenant.MergePatch(claim, `{"spec":{"resources":%s}}`, patch)
-				}
-				remove := func() string {
-					setDatabase(nil)
-					message := tenant.WaitCondition(claim, commonv1.TypeDeletionsHeld, "True", commonv1.ReasonResourcesProtected)
-					id := regexp.MustCompile(v1.AnnotationPrune + `=(\w+).*destroys Bucket/` + env.managed("db").GetName()).FindStringSubmatch(message)
-					if id == nil {
-						t.Fatalf("the condition lacks the ID or the database: %s", message)
-					}
-					return id[1]
-				}
-
-				earlier := remove()
-				tenant.prune(claim, "true,*,"+earlier[1:]+","+xr.OrphanEntry(earlier))
-				env.expectData("db")
-				setDatabase(env.database("db"))
-				tenant.waitHeld(claim)
-
-				tenant.prune(claim, earlier)
-				id := remove()
-				env.expectData("db")
-
-				tenant.prune(claim, id)
-				env.waitDestroyed("db")
-				tenant.waitHeld(claim)
-				env.expectData("other")
-			})
-		})
-	}
-}
-
-// asTenant returns an environment whose client can only get and patch the test's claims.
-func (env omissionEnv) asTenant() omissionEnv {
-	env.T.Helper()
-	meta := metav1.ObjectMeta{Namespace: env.Namespace, Name: "tenant"}
-	env.Create(&rbacv1.Role{ObjectMeta: meta, Rules: []rbacv1.PolicyRule{{APIGroups: []string{framework.Group}, Resources: []string{"teams"}, Verbs: []string{"get", "patch"}}}})
-	env.Create(&rbacv1.RoleBinding{ObjectMeta: meta, RoleRef: rbacv1.RoleRef{Kind: "Role", Name: meta.Name}, Subjects: []rbacv1.Subject{{Kind: "User", Name: env.Namespace}}})
-	cfg := env.Cluster.AdminConfig()
-	cfg.Impersonate.UserName = env.Namespace
-	c, err := client.NewWithWatch(cfg, client.Options{Scheme: env.Cluster.Scheme, Mapper: env.Client.RESTMapper()})
-	env.Must(err)
-	claim := env.Object(framework.TeamKind, "root")
-	env.Eventually("the tenant's permissions", framework.Succeeds(func() error { return c.Get(env.T.Context(), client.ObjectKeyFromObject(claim), claim) }))
-	return omissionEnv{Env: &framework.Env{T: env.T, Client: c}}
 }
 
 func TestPipelineCannotConfirmADeletion(t *testing.T) {

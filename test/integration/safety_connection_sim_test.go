@@ -6,11 +6,8 @@
 package integration
 
 import (
-	"encoding/base64"
-	"slices"
 	"testing"
 
-	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -21,22 +18,6 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
 )
-
-func (env safetyEnv) plainSecret(name string, data map[string]string) *corev1.Secret {
-	return &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: env.Namespace, Name: name}, StringData: data}
-}
-
-// waitSecretData waits until each of the Secrets has exactly the data.
-func (env safetyEnv) waitSecretData(data map[string]string, names ...string) {
-	env.T.Helper()
-	encoded := map[string]string{}
-	for key, value := range data {
-		encoded[key] = base64.StdEncoding.EncodeToString([]byte(value))
-	}
-	for _, name := range names {
-		env.Eventually("the data of Secret "+name, env.HasField(env.plainSecret(name, nil), encoded, "data"))
-	}
-}
 
 // passOnDetails publishes the connection details of a composed resource, which are in Secret "source".
 func (env safetyEnv) passOnDetails(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
@@ -120,44 +101,5 @@ func TestTakeoverRemovesNoPublishedKey(t *testing.T) {
 		env.waitSecretData(map[string]string{"password": "only", "user": "bob"}, "published")
 		env.MergePatch(source, `{"stringData":{"user":"cat"}}`)
 		env.waitSecretData(map[string]string{"password": "only", "user": "cat"}, "published")
-	})
-}
-
-func TestComposedSecretKeepsKeysThatLeaveStringData(t *testing.T) {
-	framework.Scenario(t, func(t *testing.T) {
-		env := safetyEnv{framework.Parallel(t)}
-		spec := framework.ComposedBy(env.Compose(framework.AppKind, "secret", func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
-			rsp := respond.To(req)
-			secret, _, _ := unstructured.NestedMap(respond.Observed(req), "spec", "secret")
-			secret["apiVersion"], secret["kind"], secret["metadata"] = "v1", "Secret", map[string]any{"name": "login"}
-			respond.Desire(rsp, "login", secret, fnv1.Ready_READY_TRUE)
-			return rsp, nil
-		}))
-		spec["secret"] = map[string]any{"stringData": map[string]any{"password": "only", "user": "ann"}, "data": map[string]any{"port": "MQ=="}}
-		composite := env.CreateXR(framework.AppKind, "app", spec)
-		env.waitSecretData(map[string]string{"password": "only", "port": "1", "user": "ann"}, "login")
-
-		env.MergePatch(composite, `{"spec":{"secret":{"stringData":{"password":null,"user":"bob"}}}}`)
-		env.waitSecretData(map[string]string{"password": "only", "port": "1", "user": "bob"}, "login")
-
-		t.Log("A key that leaves data is removed, and takes no other key with it")
-		env.MergePatch(composite, `{"spec":{"secret":{"data":null}}}`)
-		env.waitSecretData(map[string]string{"password": "only", "user": "bob"}, "login")
-
-		t.Log("Drift is corrected")
-		env.MergePatch(env.plainSecret("login", nil), `{"stringData":{"user":"eve"}}`)
-		env.waitSecretData(map[string]string{"password": "only", "user": "bob"}, "login")
-
-		t.Log("A binary key without an owner, as after a restore, stays too")
-		env.MergePatch(env.plainSecret("login", nil), `{"data":{"key":"/w=="}}`)
-		env.MergePatch(composite, `{"spec":{"secret":{"data":{"host":"MQ=="}}}}`)
-		env.waitSecretData(map[string]string{"password": "only", "user": "bob", "key": "\xff", "host": "1"}, "login")
-		framework.Update(env.Env, env.plainSecret("login", nil), func(s *corev1.Secret) {
-			s.ManagedFields = slices.DeleteFunc(s.ManagedFields, func(e metav1.ManagedFieldsEntry) bool {
-				return e.Operation != metav1.ManagedFieldsOperationApply
-			})
-		})
-		env.MergePatch(composite, `{"spec":{"secret":{"data":null}}}`)
-		env.waitSecretData(map[string]string{"password": "only", "user": "bob", "key": "\xff"}, "login")
 	})
 }

@@ -7,6 +7,7 @@ package integration
 
 import (
 	"crypto/rand"
+	"encoding/base64"
 	"fmt"
 
 	corev1 "k8s.io/api/core/v1"
@@ -104,4 +105,20 @@ func (env safetyEnv) settledRevision(xr *unstructured.Unstructured) string {
 	env.Reconcile(xr)
 	env.WaitCondition(xr, "Synced", "True", "ReconcileSuccess")
 	return fmt.Sprint(env.Field(xr, "spec", "crossplane", "compositionRevisionRef", "name"))
+}
+
+// waitSecretData waits until each of the Secrets has exactly the data.
+func (env safetyEnv) waitSecretData(data map[string]string, names ...string) {
+	env.T.Helper()
+	encoded := map[string]string{}
+	for key, value := range data {
+		encoded[key] = base64.StdEncoding.EncodeToString([]byte(value))
+	}
+	for _, name := range names {
+		env.Eventually("the data of Secret "+name, env.HasField(env.plainSecret(name, nil), encoded, "data"))
+	}
+}
+
+func (env safetyEnv) plainSecret(name string, data map[string]string) *corev1.Secret {
+	return &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: env.Namespace, Name: name}, StringData: data}
 }

@@ -9,6 +9,7 @@ import (
 	"crypto/rand"
 	"encoding/base64"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -104,4 +105,41 @@ func TestClusterScopedXRReceivesOnlyItsOwnSecret(t *testing.T) {
 	if !strings.Contains(requests, encoded[b]) || strings.Contains(requests, encoded[a]) {
 		t.Errorf("the third XR's requests must contain only Secret %s/db, got %s", b, requests)
 	}
+}
+
+func TestComposedSecretKeepsKeysThatLeaveStringData(t *testing.T) {
+	env := safetyEnv{framework.Parallel(t)}
+	spec := framework.ComposedBy(env.Compose(framework.AppKind, "secret", func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
+		rsp := respond.To(req)
+		secret, _, _ := unstructured.NestedMap(respond.Observed(req), "spec", "secret")
+		secret["apiVersion"], secret["kind"], secret["metadata"] = "v1", "Secret", map[string]any{"name": "login"}
+		respond.Desire(rsp, "login", secret, fnv1.Ready_READY_TRUE)
+		return rsp, nil
+	}))
+	spec["secret"] = map[string]any{"stringData": map[string]any{"password": "only", "user": "ann"}, "data": map[string]any{"port": "MQ=="}}
+	composite := env.CreateXR(framework.AppKind, "app", spec)
+	env.waitSecretData(map[string]string{"password": "only", "port": "1", "user": "ann"}, "login")
+
+	env.MergePatch(composite, `{"spec":{"secret":{"stringData":{"password":null,"user":"bob"}}}}`)
+	env.waitSecretData(map[string]string{"password": "only", "port": "1", "user": "bob"}, "login")
+
+	t.Log("A key that leaves data is removed, and takes no other key with it")
+	env.MergePatch(composite, `{"spec":{"secret":{"data":null}}}`)
+	env.waitSecretData(map[string]string{"password": "only", "user": "bob"}, "login")
+
+	t.Log("Drift is corrected")
+	env.MergePatch(env.plainSecret("login", nil), `{"stringData":{"user":"eve"}}`)
+	env.waitSecretData(map[string]string{"password": "only", "user": "bob"}, "login")
+
+	t.Log("A binary key without an owner, as after a restore, stays too")
+	env.MergePatch(env.plainSecret("login", nil), `{"data":{"key":"/w=="}}`)
+	env.MergePatch(composite, `{"spec":{"secret":{"data":{"host":"MQ=="}}}}`)
+	env.waitSecretData(map[string]string{"password": "only", "user": "bob", "key": "\xff", "host": "1"}, "login")
+	framework.Update(env.Env, env.plainSecret("login", nil), func(s *corev1.Secret) {
+		s.ManagedFields = slices.DeleteFunc(s.ManagedFields, func(e metav1.ManagedFieldsEntry) bool {
+			return e.Operation != metav1.ManagedFieldsOperationApply
+		})
+	})
+	env.MergePatch(composite, `{"spec":{"secret":{"data":null}}}`)
+	env.waitSecretData(map[string]string{"password": "only", "user": "bob", "key": "\xff"}, "login")
 }

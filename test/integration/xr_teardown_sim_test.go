@@ -10,7 +10,6 @@ import (
 
 	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
@@ -33,23 +32,6 @@ func TestPipelineTeardownReportsANameThatIsTaken(t *testing.T) {
 		f.WaitOwners(taken)
 		f.AssertIntact(taken)
 	})
-}
-
-func TestOrphaningIgnoresTheDeletionPolicy(t *testing.T) {
-	for _, policy := range []v1.DeletionPolicy{v1.DeletionForeground, v1.DeletionPipeline} {
-		t.Run(string(policy), func(t *testing.T) {
-			framework.Scenario(t, func(t *testing.T) {
-				f := newTeardownEnv(t, policy, "0s")
-				app, data := f.addApp(dataResource)
-				f.Must(f.Client.Delete(t.Context(), app, client.PropagationPolicy(metav1.DeletePropagationOrphan)))
-				f.WaitDeleted(app)
-				f.WaitEvent(app, "DeletionPolicyIgnored")
-				f.WaitOwners(data)
-				f.waitGuard(data, nil)
-				f.AssertIntact(data)
-			})
-		})
-	}
 }
 
 func TestManagedResourceKeepsItsDependentsUntilItIsGone(t *testing.T) {

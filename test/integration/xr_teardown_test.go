@@ -283,3 +283,18 @@ func TestDeletionPolicyOfALegacyXRGetsAWarning(t *testing.T) {
 	env.MergePatch(composition, `{"spec":{"deletionPolicy":"Pipeline"}}`)
 	waitWarning("compositeresourcedefinitions.v1.apiextensions.crossplane.io/"+xrd.Name, `{"defaultCompositionUpdatePolicy":"Manual"}`, true)
 }
+
+func TestOrphaningIgnoresTheDeletionPolicy(t *testing.T) {
+	for _, policy := range []v1.DeletionPolicy{v1.DeletionForeground, v1.DeletionPipeline} {
+		t.Run(string(policy), func(t *testing.T) {
+			f := newTeardownEnv(t, policy, "0s")
+			app, data := f.addApp(dataResource)
+			f.Must(f.Client.Delete(t.Context(), app, client.PropagationPolicy(metav1.DeletePropagationOrphan)))
+			f.WaitDeleted(app)
+			f.WaitEvent(app, "DeletionPolicyIgnored")
+			f.WaitOwners(data)
+			f.waitGuard(data, nil)
+			f.AssertIntact(data)
+		})
+	}
+}

@@ -5,6 +5,7 @@ package app
 
 import (
 	"context"
+	"errors"
 	"fmt"
 
 	"github.com/go-logr/logr"
@@ -81,9 +82,9 @@ func runOperator(ctx context.Context, cfg *rest.Config, o Options, monitor *stor
 }
 
 // startManager runs the manager until ctx ends. A shutdown before the cache has synced cancels all
-// runnables at once, so their errors do not count.
+// runnables at once, so their errors do not count. A runnable that has not stopped in time still does.
 func startManager(ctx context.Context, mgr manager.Manager, readiness *kubecache.Readiness) error {
-	if err := mgr.Start(ctx); err != nil && !readiness.IsAborted() {
+	if err := mgr.Start(ctx); err != nil && (!readiness.IsAborted() || errors.Is(err, context.DeadlineExceeded)) {
 		return fmt.Errorf("manager stopped: %w", err)
 	}
 	return nil

@@ -196,8 +196,8 @@ func (w *retryWatcher) Stop() {
 	w.once.Do(func() { close(w.stopped) })
 	w.source.Stop()
 	<-w.done
-	// controller-runtime filters its metadata watches in a goroutine that ends only once its last event is read.
-	for range w.source.ResultChan() { //nolint:revive // The events are discarded.
+	// controller-runtime 0.25 filters metadata watches in a goroutine that ends only once its last event is read.
+	for range w.source.ResultChan() {
 	}
 }
 

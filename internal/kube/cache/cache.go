@@ -89,9 +89,10 @@ func (r *Readiness) BaseContext(ctx context.Context) manager.BaseContextFunc {
 // IsAborted reports whether the BaseContext has been canceled.
 func (r *Readiness) IsAborted() bool { return r.aborted.Load() }
 
-// Start implements manager.Runnable: the manager calls it when its cache has synced.
-func (r *Readiness) Start(context.Context) error {
-	r.synced.Store(true)
+// Start implements manager.Runnable: the manager calls it when its cache has synced, or with a canceled
+// context after an abort.
+func (r *Readiness) Start(ctx context.Context) error {
+	r.synced.Store(ctx.Err() == nil)
 	return nil
 }
 

@@ -16,6 +16,7 @@ import (
 	"net/http/httputil"
 	"net/url"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"k8s.io/client-go/rest"
@@ -32,6 +33,7 @@ type Proxy struct {
 	identity  tls.Certificate
 	transport *http.Transport
 	forward   *httputil.ReverseProxy
+	lagging   atomic.Int64 // reads that a Lag is holding back
 
 	// serveLock guards serving. It is held during shutdown so that concurrent Down calls also wait.
 	serveLock sync.Mutex

@@ -67,6 +67,9 @@ func (p *Proxy) Watching(on Predicate) int {
 	return n
 }
 
+// IsLagging reports whether a Lag is holding back an event.
+func (p *Proxy) IsLagging() bool { return p.lagging.Load() > 0 }
+
 // open wraps and registers the body of a watch response so that it can be cut.
 func (p *Proxy) open(r Request, response *http.Response) io.ReadCloser {
 	s := &stream{
@@ -149,7 +152,9 @@ func (s *stream) Read(into []byte) (int, error) {
 		}
 	}
 	if lagging := s.proxy.find(s.request, func(f Fault) bool { return f.Lag > 0 }); lagging != nil {
+		s.proxy.lagging.Add(1)
 		lagging.wait(lagging.fault.Lag, s.clientDone)
+		s.proxy.lagging.Add(-1)
 	}
 	if held := s.proxy.find(s.request, func(f Fault) bool { return f.Hang }); held != nil {
 		select {

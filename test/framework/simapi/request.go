@@ -79,7 +79,7 @@ func (t transport) RoundTrip(in *http.Request) (*http.Response, error) {
 	}
 	var out response
 	s.locked(func() { out = s.serve(r) })
-	var body io.ReadCloser = io.NopCloser(bytes.NewReader(out.body))
+	body := io.NopCloser(bytes.NewReader(out.body))
 	if out.watcher != nil {
 		body = out.watcher.open(ctx)
 	} else if err := sleep(ctx, back); err != nil {

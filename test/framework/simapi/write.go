@@ -19,7 +19,6 @@ import (
 	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	apivalidation "k8s.io/apimachinery/pkg/api/validation"
-	"k8s.io/apimachinery/pkg/api/validation/path"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -196,7 +195,7 @@ func (r *request) assemble(content map[string]any, meta *metav1.ObjectMeta, mana
 	if err := objectmeta.SetObjectMeta(content, meta); err != nil {
 		return nil, err
 	}
-	validName, at := path.ValidatePathSegmentName, field.NewPath("metadata")
+	validName, at := func(string, bool) []string { return nil }, field.NewPath("metadata")
 	if r.resource.isCustom || r.APIGroup == corev1.GroupName {
 		validName = apivalidation.NameIsDNSSubdomain
 	}

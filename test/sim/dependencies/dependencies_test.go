@@ -40,6 +40,7 @@ var (
 // TestNoChangeOfADependencyIsMissed makes a few changes within milliseconds, and then waits until each XR
 // reflects the present. No resync, TTL or later change can repair a missed event.
 func TestNoChangeOfADependencyIsMissed(t *testing.T) {
+	t.Parallel()
 	count := uint64(4)
 	if !framework.IsSimulated() {
 		count = 1

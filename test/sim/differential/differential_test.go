@@ -78,7 +78,7 @@ func compareWithReference(env *framework.Env, seeds []uint64) {
 	operator.RestartAfter(func() { all((*scenario).compare) })
 	for _, s := range scenarios {
 		if s.err != nil {
-			t.Errorf("%v\noperations:\n%s\nrepeat with SEED=%d SEEDS=1", s.err, strings.Join(s.history, "\n"), s.seed)
+			t.Errorf("%v\noperations of seed %d:\n%s", s.err, s.seed, strings.Join(s.history, "\n"))
 		}
 	}
 }
@@ -119,10 +119,14 @@ func expectCacheHits(t *testing.T) {
 
 // eventually retries check until it succeeds, and returns its last error after a timeout.
 func eventually(ctx context.Context, check func(context.Context) error) error {
-	deadline, cancel := context.WithTimeout(ctx, framework.Timeout)
+	timeout := framework.Timeout
+	if framework.IsSimulated() {
+		timeout = framework.SimulatedTimeout
+	}
+	deadline, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	var last error
-	backoff := wait.Backoff{Duration: 100 * time.Millisecond, Factor: 2, Steps: 4}
+	backoff := wait.Backoff{Duration: 100 * time.Millisecond, Factor: 2, Steps: 6}
 	err := backoff.DelayFunc().Until(deadline, true, true, func(context.Context) (bool, error) {
 		last = check(ctx)
 		return last == nil, nil

@@ -9,7 +9,8 @@
 // The test performs the same edits, drift and deletions in both namespaces. After every operation
 // and every restart of the operator, both must hold the same objects.
 //
-// Seeds are independent of each other. To repeat one, or to try others:
+// The seeds of a run share one operator, and the first one selects its faults. To repeat only the
+// operations of one seed:
 //
 //	make test-sim RUN=TestOperatorMatchesReference SEED=7 SEEDS=1
 package differential

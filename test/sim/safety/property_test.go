@@ -110,6 +110,7 @@ var openings = [defaultSeeds]operation{
 // real cluster has the denials, the package and the deletion of the XRD. Fewer seeds run there, and share
 // the restarts of its operator. SEEDS sets their number.
 func TestDataIsLostOnlyWithConsent(t *testing.T) {
+	t.Parallel()
 	count := uint64(defaultSeeds)
 	if !framework.IsSimulated() {
 		count = coveringSeeds
