@@ -328,6 +328,8 @@ type scope struct {
 	out Output
 	// rediscovered are desired objects that an earlier attempt found without a reference.
 	rediscovered []rediscovery
+	// uncachedDeletions are the observed objects whose deletion has started, and has yet to reach the cache.
+	uncachedDeletions []types.UID
 	// versions holds the result of Recorder.Probe for each kind that the XR references.
 	versions map[schema.GroupVersionKind]string
 	// misprobed holds the results of probeOnce that no watch will answer.

@@ -193,6 +193,10 @@ func (s *scope) inputs() []dependency.Input {
 func (s *scope) remove(ctx context.Context, o *render.Observation) error {
 	s.applier.ForgetObject(s.applyRequest(o.Object, o.Resource))
 	if o.Object.GetDeletionTimestamp() != nil {
+		if slices.Contains(s.uncachedDeletions, o.Object.GetUID()) {
+			// The cached copy would put the object back into its hold, which would then need a new confirmation.
+			s.applier.MarkDeleted(s.applyRequest(o.Object, o.Resource))
+		}
 		return s.resumeDeleted(ctx, o)
 	}
 	write := history.StartWrite(ctx, "delete", o.Object, "")

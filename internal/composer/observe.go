@@ -171,6 +171,9 @@ func (s *scope) latest(ctx context.Context, objects Objects, ref dependency.Refe
 		return nil, apierror.Stable(err)
 	}
 	s.applier.ObserveLive(in, live)
+	if live != nil && cached != nil && live.GetDeletionTimestamp() != nil && cached.GetDeletionTimestamp() == nil {
+		s.uncachedDeletions = append(s.uncachedDeletions, live.GetUID())
+	}
 	s.out.CacheStale = s.out.CacheStale || stale && (live != nil || cached != nil)
 	return live, nil
 }

@@ -27,6 +27,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/buckettest"
 	"github.com/crosswatch-io/crosswatch/test/framework/faults"
+	"github.com/crosswatch-io/crosswatch/test/framework/scenario"
 )
 
 // A crashCase prepares a platform, and returns the change during which the operator crashes. The change
@@ -280,5 +281,26 @@ func TestOperatorStopsBeforeItsCacheHasSynced(t *testing.T) {
 		env.Eventually("the operator to list", func() (bool, string) { return outage.Hits() > 0, "it has not" })
 		operator.RestartAfter(outage.Heal)
 		env.Settle()
+	})
+}
+
+// A held resource that seems to return after its deletion would give the hold a new ID.
+func TestConfirmedPruneContinuesAfterAWatchLags(t *testing.T) {
+	framework.ExclusiveScenario(t, func(t *testing.T) {
+		env, x := newCrashEnv(t)
+		id, owner := env.holdDatabase(x), env.managed("owner")
+		env.Settle()
+		proxy, logins := env.Cluster.Operator.Proxy, scenario.WatchesOf(buckettest.LoginKind)
+		proxy.Freeze(logins)
+		t.Cleanup(func() { proxy.Cut(faults.Abruptly, logins) })
+		env.prune(x, id)
+		env.Eventually("the owner to terminate", func() (bool, string) { return env.Get(owner).GetDeletionTimestamp() != nil, "it does not" })
+		for range 3 {
+			env.Reconcile(x)
+		}
+		proxy.Cut(faults.Abruptly, logins)
+		env.waitDestroyed("db")
+		env.waitHeld(x)
+		env.expectData("other")
 	})
 }
