@@ -74,7 +74,7 @@ func (s *Server) Log(until time.Time) (lines []string) {
 			lines = append(lines, prefix+e.note)
 		case ref != nil && ref.Resource != "events" && !slices.Contains([]string{"get", "list", verbWatch}, e.Verb):
 			lines = append(lines, fmt.Sprintf("%s%s %s %s %d %.*s", prefix, e.User.Username[strings.LastIndex(e.User.Username, ":")+1:],
-				e.Verb, path.Join(ref.Resource, ref.Name, ref.Subresource), e.ResponseStatus.Code, maxDetail, e.detail()))
+				e.Verb, path.Join(ref.Namespace, ref.Resource, ref.Name, ref.Subresource), e.ResponseStatus.Code, maxDetail, e.detail()))
 		}
 	}
 	return lines
