@@ -229,6 +229,7 @@ func TestNestedXRWaitsForThrottledParent(t *testing.T) {
 		// The parent also reconciles for the child's status, which would reveal the restored object.
 		env.Reconcile(child)
 		env.Reconcile(parent)
+		env.Consistently("the parent's delayed reconciles change nothing", time.Second, env.HasField(child, false, "spec", "enabled"))
 		scenario.CreateSource(env.Env, source)
 		env.Eventually("the parent to recover", env.HasField(child, true, "spec", "enabled"))
 		env.Reconcile(child)
