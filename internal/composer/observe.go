@@ -171,11 +171,16 @@ func (s *scope) latest(ctx context.Context, objects Objects, ref dependency.Refe
 		return nil, apierror.Stable(err)
 	}
 	s.applier.ObserveLive(in, live)
-	if live != nil && cached != nil && live.GetDeletionTimestamp() != nil && cached.GetDeletionTimestamp() == nil {
+	if lacksDeletion(cached, live) {
 		s.uncachedDeletions = append(s.uncachedDeletions, live.GetUID())
 	}
 	s.out.CacheStale = s.out.CacheStale || stale && (live != nil || cached != nil)
 	return live, nil
+}
+
+// lacksDeletion reports whether only the live object is terminating. Either may be nil.
+func lacksDeletion(cached, live *unstructured.Unstructured) bool {
+	return live != nil && cached != nil && live.GetDeletionTimestamp() != nil && cached.GetDeletionTimestamp() == nil
 }
 
 func isUnserved(err error) bool {
