@@ -142,21 +142,13 @@ func diff(path string, want, got any) (lines []string) {
 	}
 	wantFields, _ := want.(map[string]any)
 	gotFields, _ := got.(map[string]any)
-	// A known difference: managed fields show an empty map like an atomic one. If another manager has
-	// added exactly the entries that are now desired, the operator skips the apply that would co-own them.
-	if strings.Contains(path, ".ownedFields.") && len(wantFields) > 0 && gotFields != nil && len(gotFields) == 0 {
-		return nil
-	}
-	if len(wantFields) == 0 || len(gotFields) == 0 {
-		return []string{path, "  reference: " + toJSON(want), "  operator:  " + toJSON(got)}
-	}
-	for _, key := range sets.List(sets.KeySet(wantFields).Union(sets.KeySet(gotFields))) {
-		if _, ok := wantFields[key]; !ok && gotFields[key] == nil {
-			lines = append(lines, path+"."+key, "  only the operator has it, as null")
-		} else if _, ok := gotFields[key]; !ok && wantFields[key] == nil {
-			lines = append(lines, path+"."+key, "  only the reference has it, as null")
+	if len(wantFields) > 0 && len(gotFields) > 0 {
+		for _, key := range sets.List(sets.KeySet(wantFields).Union(sets.KeySet(gotFields))) {
+			lines = append(lines, diff(path+"."+key, wantFields[key], gotFields[key])...)
 		}
-		lines = append(lines, diff(path+"."+key, wantFields[key], gotFields[key])...)
 	}
-	return lines
+	if len(lines) > 0 {
+		return lines
+	}
+	return []string{path, "  reference: " + toJSON(want), "  operator:  " + toJSON(got)}
 }
