@@ -146,6 +146,7 @@ func trimFields(obj *unstructured.Unstructured) {
 	for _, e := range entries {
 		if entry, ok := e.(map[string]any); ok && isRelevantEntry(entry, finalizers) {
 			delete(entry, "time") // never read
+			markEntry(entry, entries)
 			own = append(own, entry)
 		}
 	}
@@ -154,6 +155,34 @@ func trimFields(obj *unstructured.Unstructured) {
 		return
 	}
 	metadata["managedFields"] = own
+}
+
+// markEntry calls markEmptyMaps for an entry that the operator has applied.
+func markEntry(entry map[string]any, all []any) {
+	if manager, _ := entry["manager"].(string); !v1.IsOwner(manager) {
+		return
+	}
+	for _, e := range all {
+		if other, ok := e.(map[string]any); ok && other["manager"] != entry["manager"] {
+			markEmptyMaps(entry["fieldsV1"], other["fieldsV1"])
+		}
+	}
+}
+
+// markEmptyMaps rewrites {} as the equivalent {".": {}} where another manager owns fields below it. Once
+// that manager's entry is dropped, a map that was applied empty would look like an atomic one.
+func markEmptyMaps(own, other any) {
+	ownFields, _ := own.(map[string]any)
+	otherFields, _ := other.(map[string]any)
+	if ownFields != nil && len(ownFields) == 0 && len(otherFields) > 0 {
+		ownFields["."] = map[string]any{}
+		return
+	}
+	for key, child := range ownFields {
+		if otherChild, ok := otherFields[key]; ok {
+			markEmptyMaps(child, otherChild)
+		}
+	}
 }
 
 // trimLastApplied removes kubectl's last-applied annotation, which duplicates the object, including

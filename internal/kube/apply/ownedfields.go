@@ -35,6 +35,9 @@ func (f fields) at(key string) fields {
 	return child
 }
 
+// isLeaf also accepts the form in which informers store an empty map that another manager has filled.
+func (f fields) isLeaf() bool { return len(f) == 0 || len(f) == 1 && f[itself] != nil }
+
 func (f fields) parts() []string {
 	return slices.DeleteFunc(sortedKeys(f), func(key string) bool { return key == itself })
 }
@@ -149,7 +152,7 @@ func hashFields(set fields, live, desired any) uint64 {
 
 func hashValue(set fields, live, desired any) uint64 {
 	switch {
-	case len(set) > 0:
+	case !set.isLeaf():
 		return hashFields(set, live, desired)
 	case isContainer(live) && isContainer(desired) && isEmpty(desired):
 		return jsonhash.EmptyMap
@@ -176,8 +179,8 @@ func first(values []any) any {
 // order. Empty differs from absent: an empty selector matches everything, while an absent one may
 // match nothing.
 func covers(set fields, desired, live any) bool {
-	if len(set) == 0 {
-		return isSame(desired, live)
+	if set.isLeaf() {
+		return len(set) == 0 && isSame(desired, live)
 	}
 	parts := set.partsOf(desired)
 	if len(parts) != length(desired) {
