@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
 	"github.com/crosswatch-io/crosswatch/test/framework/buckettest"
 )
 
@@ -27,8 +28,13 @@ func TestRolloutLosesNoProtectedDataToARenamedInput(t *testing.T) {
 		env.Resume() // Under load, the two edits can be more than the grace period apart.
 		env.expectUpdated(1, v1alpha1.ReasonApprovalRequired)
 		env.waitDeletions("data AwaitsMove 1")
-		env.WaitHold(env.app("db-1"))
-		withPlugin(env.Env.Env).run("prune app/db-1 --dry-run", 0, "has yet to move to revision")
+		// The new input makes each XR unhealthy for a moment, so either one can be the canary.
+		behind := env.app("db-1")
+		if xr.Of(env.Get(behind)).CompositionRevisionRef() == target {
+			behind = env.app("db-0")
+		}
+		env.WaitHold(behind)
+		withPlugin(env.Env.Env).run("prune app/"+behind.GetName()+" --dry-run", 0, "has yet to move to revision")
 		env.expectKept()
 
 		env.Abort(target)
