@@ -73,5 +73,6 @@ func (m *Manager) waitForSyncLocked(ctx context.Context, w *watch, x waiter) err
 	if w.live {
 		return nil
 	}
+	w.overdue = w.overdue || w.state == Starting
 	return ctx.Err()
 }

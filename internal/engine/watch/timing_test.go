@@ -6,6 +6,7 @@ package watch
 import (
 	"context"
 	"net/http"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -124,4 +125,21 @@ func TestRecordReleasesWorker(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestReconcileThatWaitsAgainAfterATimeoutIsEnqueued(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		m, s := startWatch(t, &emptyServer{hang: true}), stubSubscriber{}
+		for attempt, wantExempt := range []int{1, 0} {
+			var recording sync.WaitGroup
+			recording.Go(func() { _, _ = m.Record(t.Context(), s, types.NamespacedName{Name: "xr"}, s.Kind(), func() {}) })
+			synctest.Wait()
+			m.mu.Lock()
+			exempt := m.watches[s.Kind()].waitersLocked()[s].Len()
+			m.mu.Unlock()
+			if recording.Wait(); exempt != wantExempt {
+				t.Errorf("wait %d: the start of the watch would skip %d XRs, want %d", attempt+1, exempt, wantExempt)
+			}
+		}
+	})
 }

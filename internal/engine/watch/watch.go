@@ -62,6 +62,7 @@ type watch struct {
 	informer   *store.Informer // the last informer that synced
 	live       bool            // the informer may be read: Active, or polled
 	referenced bool            // an XR referenced the kind at or after the last sweep
+	overdue    bool            // a reconcile has stopped waiting for the watch to start
 	waiting    map[waiter]int
 	changed    chan struct{} // closed and replaced when state changes
 }
@@ -129,8 +130,12 @@ func (w *watch) setLocked(s State, message string) bool {
 	return true
 }
 
-// waitersLocked returns the keys of blocked reconciles by subscriber. Manager.mu must be held.
+// waitersLocked returns the keys of blocked reconciles by subscriber. It returns none once the watch is overdue: a
+// reconcile that waits for it a second time has already failed, and needs another. Manager.mu must be held.
 func (w *watch) waitersLocked() map[Subscriber]sets.Set[types.NamespacedName] {
+	if w.overdue {
+		return nil
+	}
 	waiters := map[Subscriber]sets.Set[types.NamespacedName]{}
 	for x := range w.waiting {
 		if waiters[x.subscriber] == nil {
