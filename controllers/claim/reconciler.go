@@ -27,7 +27,6 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
-	"github.com/crosswatch-io/crosswatch/internal/engine/watch"
 	"github.com/crosswatch-io/crosswatch/internal/event"
 	"github.com/crosswatch-io/crosswatch/internal/kube/apply"
 	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
@@ -240,7 +239,7 @@ func (s *scope) finish(result string, err error) (reconcile.Result, error) {
 }
 
 func isOutdated(err error) bool {
-	return errors.Is(err, errOutdated) || errors.Is(err, watch.ErrStaleCache)
+	return errors.Is(err, errOutdated) || errors.Is(err, apierror.ErrStaleCache)
 }
 
 func (s *scope) event(eventType, reason, note string) {

@@ -5,14 +5,11 @@ package composite
 
 import (
 	"context"
-	"fmt"
 
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/crosswatch-io/crosswatch/internal/apierror"
-	"github.com/crosswatch-io/crosswatch/internal/composer"
+	"github.com/crosswatch-io/crosswatch/internal/composer/cluster"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
@@ -78,87 +75,10 @@ func (h handleAdapter) Require(ctx context.Context, r dependency.Requirement) (p
 	return referenceReader{informer, h, r.Reference}, nil
 }
 
-// clusterReader reads required objects of a cluster-scoped kind, ignoring the namespace.
-type clusterReader struct{ referenceReader }
-
-func (r clusterReader) Get(ctx context.Context, _, name string) (*unstructured.Unstructured, error) {
-	return r.referenceReader.Get(ctx, "", name)
-}
-
-func (r clusterReader) List(ctx context.Context, _ string, match map[string]string) ([]*unstructured.Unstructured, error) {
-	return r.referenceReader.List(ctx, "", match)
-}
-
-var _ pipeline.NameLister = clusterReader{}
-
-func (r clusterReader) Names() ([]string, error) {
-	entries := r.Entries("", nil)
-	r.handle.RecordRead(r.reference, entries...)
-	names := make([]string, 0, len(entries))
-	for _, entry := range entries {
-		names = append(names, entry.GetName())
-	}
-	return names, r.wrapError(r.CheckCoversAll("", nil))
-}
-
-func (h handleAdapter) Depend(ctx context.Context, composed dependency.Reference) (composer.Objects, error) {
+func (h handleAdapter) Depend(ctx context.Context, composed dependency.Reference) (cluster.Objects, error) {
 	informer, err := h.Reconcile.Depend(ctx, composed)
 	if err != nil {
 		return nil, err
 	}
 	return composedReader{referenceReader{informer, h, composed}}, nil
 }
-
-// referenceReader reads the objects that match one reference of an XR. If verification is enabled,
-// it reports them to the controller.
-type referenceReader struct {
-	*store.Informer
-
-	handle    handleAdapter
-	reference dependency.Reference
-}
-
-func (r referenceReader) Get(ctx context.Context, namespace, name string) (*unstructured.Unstructured, error) {
-	return r.get(ctx, namespace, name, (*store.Entry).Object)
-}
-
-func (r referenceReader) get(ctx context.Context, namespace, name string, decode store.DecodeFunc) (*unstructured.Unstructured, error) {
-	if r.handle.Verifies() && name == r.reference.Name && namespace == r.reference.Namespace {
-		r.handle.RecordRead(r.reference, r.Entry(namespace, name))
-	}
-	found, err := r.ReadWith(ctx, namespace, name, decode)
-	if err != nil || r.handle.barrier == nil || name == "" {
-		return found, r.wrapError(err)
-	}
-	var cached []*unstructured.Unstructured
-	if found != nil {
-		cached = append(cached, found)
-	}
-	current, err := r.handle.barrier.read(ctx, r.Kind(), dependency.Reference{Namespace: namespace, Name: name}, cached)
-	if len(current) == 0 {
-		return nil, r.wrapError(err)
-	}
-	return current[0], nil
-}
-
-func (r referenceReader) List(ctx context.Context, namespace string, match map[string]string) ([]*unstructured.Unstructured, error) {
-	if r.handle.Verifies() {
-		r.handle.RecordRead(r.reference, r.Entries(namespace, match)...)
-	}
-	found, err := r.ReadAll(ctx, namespace, match)
-	if err == nil && r.handle.barrier != nil {
-		found, err = r.handle.barrier.read(ctx, r.Kind(), dependency.Reference{Namespace: namespace, Labels: match}, found)
-	}
-	return found, r.wrapError(err)
-}
-
-// wrapError adds the reference to a read error.
-func (r referenceReader) wrapError(err error) error {
-	if err == nil {
-		return nil
-	}
-	return fmt.Errorf("cannot read %s: %w", r.reference, apierror.Stable(err))
-}
-
-func (r referenceReader) Resource() schema.GroupVersionResource { return r.Kind().Resource }
-func (r referenceReader) Namespaced() bool                      { return r.Kind().Namespaced }

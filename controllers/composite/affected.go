@@ -6,11 +6,9 @@ package composite
 import (
 	"slices"
 
-	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
-	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	"github.com/crosswatch-io/crosswatch/internal/composer/revision"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
@@ -28,7 +26,7 @@ func affectedByRevisions(
 			continue
 		}
 		selected, err := revision.Select(x, d, composition, revisions)
-		if err == nil && isSynced(x) && x.CompositionRevisionRef() == selected.Name && revision.CheckUsable(selected) == nil {
+		if err == nil && x.IsSynced() && x.CompositionRevisionRef() == selected.Name && revision.CheckUsable(selected) == nil {
 			continue
 		}
 		out = append(out, keyOf(x))
@@ -41,16 +39,11 @@ func affectedByRevisions(
 func usingRevisions(xrs []xr.XR, revisions map[string]bool, onlyUnsynced bool) []types.NamespacedName {
 	var out []types.NamespacedName
 	for _, x := range xrs {
-		if revisions[x.CompositionRevisionRef()] && !(onlyUnsynced && isSynced(x)) {
+		if revisions[x.CompositionRevisionRef()] && !(onlyUnsynced && x.IsSynced()) {
 			out = append(out, keyOf(x))
 		}
 	}
 	return out
-}
-
-func isSynced(x xr.XR) bool {
-	c := findCondition(x.Conditions(), commonv1.TypeSynced)
-	return c != nil && c.Status == corev1.ConditionTrue
 }
 
 func keyOf(x xr.XR) types.NamespacedName {

@@ -45,10 +45,6 @@ func isSetback(old, current *unstructured.Unstructured) bool {
 		!reflect.DeepEqual(appliedFields(old), appliedFields(current))
 }
 
-// isUrgent reports whether the XR's next reconcile must not wait for a burst. A retry has its own
-// delay, and a grace period must see every moment in which its resource is desired again.
-func (s *scope) isUrgent(o outcome) bool { return o.needsRetry() || !s.deletions.deadline.IsZero() }
-
 func appliedFields(obj *unstructured.Unstructured) (sets []any) {
 	value, _, _ := unstructured.NestedFieldNoCopy(obj.Object, "metadata", "managedFields")
 	entries, _ := value.([]any)

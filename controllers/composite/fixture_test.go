@@ -6,6 +6,7 @@ package composite
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -28,7 +29,10 @@ import (
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
 	"github.com/crosswatch-io/crosswatch/internal/composer"
-	"github.com/crosswatch-io/crosswatch/internal/composer/deletion"
+	"github.com/crosswatch-io/crosswatch/internal/composer/cluster"
+	"github.com/crosswatch-io/crosswatch/internal/composer/model"
+	"github.com/crosswatch-io/crosswatch/internal/composer/report"
+	"github.com/crosswatch-io/crosswatch/internal/composer/selection"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
 	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
@@ -93,21 +97,13 @@ func newFixture() *fixture {
 // restart discards the reconciler's in-memory state.
 func (f *fixture) restart() {
 	f.state = nil
-	applier := apply.NewApplier(f.Server)
 	f.reconciler = newReconciler(Config{
-		Client:       &f.reader,
-		APIReader:    &f.reader,
-		Dynamic:      f.Server,
-		Composer:     composer.New(composer.Config{Runner: uncachedRunner{f}, Applier: applier, Client: f.Server}),
-		Applier:      applier,
-		Events:       f,
-		Clock:        f.clock,
+		Clients:      cluster.Clients{Cache: &f.reader, APIReader: &f.reader, Dynamic: f.Server, Applier: apply.NewApplier(f.Server), Runner: uncachedRunner{f}},
+		Settings:     model.Settings{Group: v1.DefaultGroup, Definition: "apps.example.org", Scope: v1.ScopeNamespaced},
+		Composer:     composer.Composer{Reporter: report.Reporter{Events: f}, Clock: f.clock},
 		SyncInterval: time.Hour,
 		ForgetCalls:  func(xr types.UID) { f.forgottenCalls = append(f.forgottenCalls, xr) },
-		Deletions:    &deletion.Counter{},
-		Group:        v1.DefaultGroup,
-		Definition:   "apps.example.org",
-		Scope:        v1.ScopeNamespaced,
+		Deletions:    &Counter{},
 	}, f)
 }
 
@@ -233,7 +229,7 @@ func (f *fixture) Require(_ context.Context, r dependency.Requirement) (pipeline
 
 func (f *fixture) ValidateCaches(context.Context, bool) error { return nil }
 
-func (f *fixture) Depend(_ context.Context, ref dependency.Reference) (composer.Objects, error) {
+func (f *fixture) Depend(_ context.Context, ref dependency.Reference) (cluster.Objects, error) {
 	f.Tracker.Depend(key, ref)
 	return &fakeObjects{f, ref.GVK.GroupVersion().WithResource(strings.ToLower(ref.GVK.Kind) + "s")}, nil
 }
@@ -253,7 +249,7 @@ func (o *fakeObjects) Resource() schema.GroupVersionResource { return o.resource
 func (o *fakeObjects) Epoch() uint64                         { return 1 }
 func (o *fakeObjects) Namespaced() bool                      { return true }
 
-// Run implements composer.StepRunner; each step requires all clusters.
+// Run implements cluster.StepRunner; each step requires all clusters.
 func (f *fixture) Run(ctx context.Context, step functionrunner.Step) (*pipeline.StepResult, error) {
 	f.calls++
 	clusters := dependency.Requirement{Step: step.Name, Name: "clusters", Reference: dependency.Reference{
@@ -356,7 +352,7 @@ func (r *fakeReader) List(_ context.Context, list client.ObjectList, opts ...cli
 		}
 	case *v1.CompositionRevisionList:
 		for _, have := range r.revisions {
-			if o.FieldSelector.Matches(fields.Set{compositionIndex: have.Labels[v1.LabelCompositionName]}) {
+			if o.FieldSelector.Matches(fields.Set{selection.CompositionIndex: have.Labels[v1.LabelCompositionName]}) {
 				list.Items = append(list.Items, have)
 			}
 		}
@@ -402,7 +398,7 @@ func (f *fixture) expires() time.Time {
 	return f.clock.Now().Add(f.ttl)
 }
 
-// uncachedRunner adapts a fixture to composer.StepRunner.
+// uncachedRunner adapts a fixture to cluster.StepRunner.
 type uncachedRunner struct{ *fixture }
 
 func (uncachedRunner) Evict(types.UID)  {}
@@ -418,4 +414,12 @@ func (f *fixture) Scope(_ context.Context, _ schema.GroupVersionKind) (namespace
 
 func (f *fixture) Probe(_ context.Context, ref dependency.Reference, _ bool) (string, error) {
 	return ref.GVK.Version, nil
+}
+
+func findCondition(conditions []commonv1.Condition, conditionType string) *commonv1.Condition {
+	i := slices.IndexFunc(conditions, func(c commonv1.Condition) bool { return c.Type == conditionType })
+	if i < 0 {
+		return nil
+	}
+	return &conditions[i]
 }

@@ -8,17 +8,17 @@ import (
 	"testing"
 	"time"
 
-	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
-
 	corev1 "k8s.io/api/core/v1"
 
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
+	"github.com/crosswatch-io/crosswatch/internal/composer/report"
 )
 
 func TestHealthFailsByATimerAfterTheCreationGracePeriod(t *testing.T) {
 	f := newFixture()
-	f.reconciler.config.CreationGracePeriod, f.reconciler.config.SyncInterval = 5*time.Minute, 1000*time.Hour
+	f.reconciler.config.Composer.Reporter.CreationGracePeriod, f.reconciler.config.SyncInterval = 5*time.Minute, 1000*time.Hour
 	disk := emptyXR()
 	disk.SetKind("Disk")
 	f.respond = func(*fnv1.RunFunctionRequest) *fnv1.RunFunctionResponse {
@@ -53,14 +53,14 @@ func TestUnresolvedReferenceStallsAfterADelay(t *testing.T) {
 		ready  bool
 		delay  time.Duration
 	}{
-		"Composition": {object{"compositionRef": misspelled}, true, stallDelay},
-		"revision":    {object{"compositionUpdatePolicy": "Manual", "compositionRevisionRef": misspelled}, true, stallDelay},
-		"selector":    {object{"compositionRevisionSelector": object{"matchLabels": misspelled}}, true, stallDelay},
+		"Composition": {object{"compositionRef": misspelled}, true, report.StallDelay},
+		"revision":    {object{"compositionUpdatePolicy": "Manual", "compositionRevisionRef": misspelled}, true, report.StallDelay},
+		"selector":    {object{"compositionRevisionSelector": object{"matchLabels": misspelled}}, true, report.StallDelay},
 		"new XR":      {object{"compositionRef": misspelled}, false, 5 * time.Minute},
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := newFixture()
-			f.reconciler.config.CreationGracePeriod = 5 * time.Minute
+			f.reconciler.config.Composer.Reporter.CreationGracePeriod = 5 * time.Minute
 			if tc.ready {
 				f.mustReconcile(t)
 			}

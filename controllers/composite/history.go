@@ -10,6 +10,9 @@ import (
 
 	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
+	"github.com/crosswatch-io/crosswatch/internal/composer/model"
+	"github.com/crosswatch-io/crosswatch/internal/composer/report"
+	"github.com/crosswatch-io/crosswatch/internal/engine"
 	"github.com/crosswatch-io/crosswatch/internal/event"
 	"github.com/crosswatch-io/crosswatch/internal/history"
 )
@@ -20,11 +23,10 @@ const (
 	messageWatchStarting   = "waiting for a watch to start"
 )
 
-// describeTrigger returns the cause of the reconcile.
-func (s *scope) describeTrigger() queryv1alpha1.Trigger {
-	now, cause := s.config.Clock.Now(), s.trigger
+// describeTrigger returns the cause of a reconcile. last is the state before it.
+func describeTrigger(cause *engine.Cause, last refreshState, refresh model.Refresh, now time.Time) queryv1alpha1.Trigger {
 	if cause == nil {
-		return queryv1alpha1.Trigger{Reason: s.requeueReason(s.state.refresh, now)}
+		return queryv1alpha1.Trigger{Reason: requeueReason(last, refresh, now)}
 	}
 	trigger := queryv1alpha1.Trigger{
 		Reason: queryv1alpha1.TriggerChanged,
@@ -41,14 +43,14 @@ func (s *scope) describeTrigger() queryv1alpha1.Trigger {
 }
 
 // requeueReason infers why the work queue released an XR for which there was no event.
-func (s *scope) requeueReason(last refreshState, now time.Time) queryv1alpha1.TriggerReason {
+func requeueReason(last refreshState, refresh model.Refresh, now time.Time) queryv1alpha1.TriggerReason {
 	isDue := func(t time.Time) bool { return !t.IsZero() && !now.Before(t) }
 	switch {
 	case !last.reconciled:
 		return queryv1alpha1.TriggerStartup
 	case last.failed:
 		return queryv1alpha1.TriggerRetry
-	case s.bypassCache && !s.refresh.requested:
+	case refresh.BypassCache && !refresh.AlwaysApply:
 		return queryv1alpha1.TriggerPoll
 	case isDue(last.expires):
 		return queryv1alpha1.TriggerResponseExpired
@@ -60,17 +62,17 @@ func (s *scope) requeueReason(last refreshState, now time.Time) queryv1alpha1.Tr
 
 // historyOutcome describes the finished reconcile. Every reader of the XR can read its history, so
 // an error is included only if Synced reports it, or if it is a busy function or pending revision.
-func (s *scope) historyOutcome(o outcome) history.Outcome {
-	out := history.Outcome{Result: o.result}
-	if s.revision != nil {
-		out.Revision = s.revision.Name
+func historyOutcome(t *model.Trace, o report.Outcome) history.Outcome {
+	out := history.Outcome{Result: o.Result}
+	if t.Selection.Revision != nil {
+		out.Revision = t.Selection.Revision.Name
 	}
 	switch {
-	case o.err == nil:
-	case o.ending == endDeferred && apierror.IsWatchStarting(o.err):
+	case o.Err == nil:
+	case o.Ending == report.Deferred && apierror.IsWatchStarting(o.Err):
 		out.Error = messageWatchStarting // the error may name a required resource
-	case o.isReported() || o.ending == endDeferred:
-		out.Error = event.Truncate(o.err.Error(), maxMessage)
+	case o.IsReported() || o.Ending == report.Deferred:
+		out.Error = event.Truncate(o.Err.Error(), report.MaxMessage)
 	default:
 		out.Error = messageUnreportedError
 	}

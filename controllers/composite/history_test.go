@@ -9,6 +9,8 @@ import (
 	"time"
 
 	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/internal/composer/model"
+	"github.com/crosswatch-io/crosswatch/internal/composer/report"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
 	"github.com/crosswatch-io/crosswatch/internal/history"
 )
@@ -50,8 +52,8 @@ func TestHistoryTriggers(t *testing.T) {
 }
 
 func TestHistoryOmitsErrorThatSyncedDoesNotReport(t *testing.T) {
-	o := failed(endUnreported, errors.New("cannot write the status: invalid value hunter2"))
-	if got := (&scope{}).historyOutcome(o).Error; got != messageUnreportedError {
+	o := report.Outcome{Ending: report.Unreported, Err: errors.New("cannot write the status: invalid value hunter2")}
+	if got := historyOutcome(&model.Trace{}, o).Error; got != messageUnreportedError {
 		t.Errorf("got error %q", got)
 	}
 }

@@ -4,12 +4,12 @@
 package composite
 
 import (
-	"cmp"
 	"context"
-	"errors"
+	"fmt"
+	"reflect"
 	"time"
 
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
@@ -17,14 +17,40 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
-	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
+	"github.com/crosswatch-io/crosswatch/internal/composer"
+	"github.com/crosswatch-io/crosswatch/internal/composer/cluster"
 	"github.com/crosswatch-io/crosswatch/internal/composer/deletion"
+	"github.com/crosswatch-io/crosswatch/internal/composer/model"
+	"github.com/crosswatch-io/crosswatch/internal/composer/render"
+	"github.com/crosswatch-io/crosswatch/internal/composer/report"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
+	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 	"github.com/crosswatch-io/crosswatch/internal/function"
+	"github.com/crosswatch-io/crosswatch/internal/history"
+	"github.com/crosswatch-io/crosswatch/internal/selectioncache"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
+
+// Config holds the dependencies of a Reconciler. All fields are required.
+type Config struct {
+	cluster.Clients
+	model.Settings
+	Composer composer.Composer
+	// Selections shares encoded required resources between XRs.
+	Selections *selectioncache.Cache
+	// History records reconciles, unless it is zero.
+	History history.Recorder
+	// ForgetCalls drops an XR's data from the connections to functions.
+	ForgetCalls func(xr types.UID)
+	// Deletions counts the held deletions of the kind.
+	Deletions *Counter
+	// SyncInterval is the time between two resyncs of an XR.
+	SyncInterval time.Duration
+	// HasPredecessor is true if a controller, in any process, has reconciled the kind before.
+	HasPredecessor bool
+}
 
 // A Reconciler reconciles the XRs of one kind.
 type Reconciler struct {
@@ -45,24 +71,17 @@ type xrController interface {
 
 // reconcileHandle is the part of engine.Reconcile that the reconciler uses.
 type reconcileHandle interface {
-	host
-	dependencyTracker
+	cluster.Host
+	composer.Engine
 	Object() (obj *unstructured.Unstructured, fresh bool)
 	Attach(create func() engine.Attachment) engine.Attachment
 	Lag() time.Duration
 	Cause() *engine.Cause
-	CatchUp(ctx context.Context, before time.Time) (parentPending bool, err error)
 	Circuit() engine.Circuit
 	ThrottleDelay() time.Duration
-	Finish(outcome engine.Outcome)
-}
-
-// dependencyTracker commits or discards the dependencies that a reconcile recorded.
-type dependencyTracker interface {
-	Track(composed []dependency.Reference, required []dependency.Requirement)
-	MarkTracked()
 	Fail()
 	Forget()
+	Finish(outcome engine.Outcome)
 }
 
 // NewReconciler returns the reconciler of a controller's XRs.
@@ -76,8 +95,8 @@ func NewReconciler(config Config, controller *engine.Controller) *Reconciler {
 	return r
 }
 
-func newReconciler(config Config, s xrController) *Reconciler {
-	return &Reconciler{config: config, controller: s, stores: sharedStores{config.Composer.Forget, config.History.Forget, config.ForgetCalls}}
+func newReconciler(config Config, c xrController) *Reconciler {
+	return &Reconciler{config: config, controller: c, stores: sharedStores{config.Applier.Forget, config.Runner.Forget, config.History.Forget, config.ForgetCalls}}
 }
 
 // Reconcile moves one XR toward the state that its pipeline desires. It returns an error only if a
@@ -96,47 +115,29 @@ func (r *Reconciler) Reconcile(ctx context.Context, req reconcile.Request) (reco
 	case !fresh:
 		return r.requeueStale(ctx, handle, req.NamespacedName, resource)
 	}
-	trigger := handle.Cause()
-	logStart(ctx, trigger)
+	cause := handle.Cause()
+	logStart(ctx, cause)
 	if stored == nil {
 		handle.Forget()
 		r.barrier.reset()
-		handle.Finish(engine.Outcome{Result: resultForgotten})
+		handle.Finish(engine.Outcome{Result: report.ResultForgotten})
 		return reconcile.Result{}, nil
 	}
 
-	s := &scope{Reconciler: r, phases: newPhases(r.config.phaseDeps(), handle, stored, resource), handle: handle, trigger: trigger}
-	s.epoch = epoch
-	readErr := s.replacePlaceholder(ctx)
-	s.state = s.attachState(stored.GetUID())
-	s.deletions.queue = s.state.deletions
-	s.deletions.queue.Begin(s.before, s.deletionTrigger())
-	if s.state.updates != nil {
-		s.state.updates.Begin(s.before, deletion.Trigger{})
-	}
-	s.startRefresh()
-	ctx, recording := r.config.History.Start(ctx, stored, s.describeTrigger())
-	o := s.reconcile(function.WithOrigin(ctx, function.Origin{Tenant: v1.TenantOf(stored), XR: stored.GetUID()}), readErr)
-	if s.keepsDependencies {
+	request := newRequest(ctx, cluster.NewClient(r.config.Clients, r.config.Settings, handle, stored, resource, epoch), handle, cause)
+	state := r.attachState(handle, request.Client.XR.Before)
+	last := state.refresh
+	request.Memory, request.Refresh = &state.memory, r.startRefresh(&state.refresh, request.Client.XR.Before)
+	ctx, recording := r.config.History.Start(ctx, stored, describeTrigger(cause, last, request.Refresh, r.now()))
+	o := r.config.Composer.Reconcile(function.WithOrigin(ctx, function.Origin{Tenant: v1.TenantOf(stored), XR: stored.GetUID()}), request)
+	if request.Partial {
 		handle.Fail() // only once, because a second call would drop what preceded the first
 	}
-	recording.End(s.historyOutcome(o))
-	r.barrier.finish(s, o)
-	s.finishRefresh(o)
-	s.interruptUndecided(o)
-	handle.Finish(engine.Outcome{
-		Result:    o.result,
-		Writes:    s.writes(),
-		Related:   s.out.Related,
-		Urgent:    s.isUrgent(o),
-		Exempt:    s.recordRevision(),
-		Aborted:   o.isAborted(),
-		Forbidden: isForbidden(o.err),
-	})
-	result, err := s.requeue(o)
-	result.RequeueAfter = min(result.RequeueAfter, r.config.SyncInterval)
-	return result, err
+	recording.End(historyOutcome(&request.Trace, o))
+	return r.finish(handle, state, request, o, cause != nil)
 }
+
+func (r *Reconciler) now() time.Time { return r.config.Composer.Clock.Now() }
 
 // logStart logs the trigger of a reconcile at debug level.
 func logStart(ctx context.Context, trigger *engine.Cause) {
@@ -151,136 +152,72 @@ func logStart(ctx context.Context, trigger *engine.Cause) {
 	logger.Info("Reconciling without a triggering event")
 }
 
-// scope holds the state of one reconcile.
-type scope struct {
-	*Reconciler
-	phases
-
-	handle reconcileHandle
-	state  *xrState
-	// trigger is the event that enqueued the XR, or nil.
-	trigger *engine.Cause
-	// unreadable is set if the XR exceeds the limits for decoding it.
-	unreadable error
-	// unresolved is true if selectRevision found no usable revision, and none is being prepared.
-	unresolved bool
-	// keepsDependencies is true if the reconcile has read only some of the XR's dependencies.
-	keepsDependencies bool
-	// policyIgnored explains why a teardown bypasses the deletion policy, or is empty.
-	policyIgnored string
-
-	refresh     refreshState         // set by startRefresh
-	bypassCache bool                 // set by startRefresh
-	conditions  []commonv1.Condition // set by writeStatus
-	composed    xr.XR                // the XR that the pipeline received; set by compose
-	deletions   deletionScope
-	// healthExpires is when Healthy changes without an event, or zero. resourceHealth sets it.
-	healthExpires time.Time
-	// pipelineOwnsGeneration is true if the XRD defines status.observedGeneration. finishStatus sets it.
-	pipelineOwnsGeneration bool
-}
-
-// reconcile handles a paused, deleted or normal XR. readErr is the error of replacePlaceholder.
-func (s *scope) reconcile(ctx context.Context, readErr error) outcome {
-	switch {
-	case readErr != nil:
-		return s.conclude(resultFailed, readErr)
-	case s.xr.Paused():
-		return s.conclude(resultPaused, s.reconcilePaused(ctx))
-	case s.before.IsDeleting():
-		return s.reconcileTeardown(ctx)
+func newRequest(ctx context.Context, c *cluster.Client, handle reconcileHandle, cause *engine.Cause) *composer.Request {
+	x := c.XR.Before
+	request := &composer.Request{
+		Client: c, Engine: handle, Responsive: responsiveCondition(handle.Circuit(), x.GetNamespace()), Unreadable: store.CheckReadable(x.Unstructured),
 	}
-	return s.report(ctx, s.reconcileNormal(ctx))
-}
-
-// report returns the outcome of a reconcile that reports its error in the XR's status.
-func (s *scope) report(ctx context.Context, err error) outcome {
-	switch {
-	case s.isOutdated(err):
-		return outdated(nil)
-	case s.shouldDeferStatus(err):
-		return deferred(err)
-	case err != nil && !apierror.IsWatchStarting(err):
-		s.handle.MarkTracked() // the XR reports its own failure, which must not affect Converged
+	if request.Unreadable != nil {
+		request.ReadErr = replacePlaceholder(ctx, &c.XR)
 	}
-	o := s.writeStatus(ctx, err)
-	s.recordEvents(o)
-	return o
-}
-
-// conclude returns the outcome of a reconcile that does not report its error in the XR's status.
-func (s *scope) conclude(success string, err error) outcome {
-	switch {
-	case err == nil:
-		return succeeded(success)
-	case errors.Is(err, errXRNotFound):
-		return notFound(success)
-	case s.isOutdated(err):
-		return outdated(nil)
-	}
-	return failed(endUnreported, err)
-}
-
-// reconcileNormal runs the phases in order and stops at the first error.
-func (s *scope) reconcileNormal(ctx context.Context) error {
-	if err := s.migrate(ctx); err != nil {
-		return err
-	}
-	if s.unreadable != nil {
-		return s.unreadable
-	}
-	for _, phase := range []func(context.Context) error{s.selectRevision, s.initialize, s.prepareDeletions, s.compose} {
-		if err := phase(ctx); err != nil {
-			return err
+	if cause != nil {
+		const prefix = "a change to "
+		request.Trigger = deletion.Trigger{
+			Log: prefix + cause.String(), Event: prefix + cause.Describe(x.GetNamespace()), OnXR: cause.Object == keyOf(x) && cause.Kind == x.GroupVersionKind(),
 		}
 	}
-	return nil
+	return request
 }
 
-// compose runs the pipeline and commits the XR's dependencies to the tracker. After a failure, the
-// tracker also retains the previous dependencies.
-func (s *scope) compose(ctx context.Context) error {
-	s.composed = s.xr
-	in := s.composerInput(s)
-	in.BypassCache, in.AlwaysApply, in.Inheritance = s.bypassCache, s.refresh.requested, &s.state.inheritance
-	in.ConfirmEnd, in.ConfirmUpdates, in.Hold = s.confirmEnd, s.confirmUpdates, s.deletions.queue.Hold()
-	in.FormerRevision = cmp.Or(s.deletions.queue.Revision(), s.state.initialRevision)
-	var err error
-	s.out, err = s.config.Composer.Compose(ctx, in)
-	if s.out.Preparing {
-		s.retryIn(unconfirmedRetryDelay)
+// replacePlaceholder reads an XR from the API server because the cache has only a placeholder. Such an XR is not
+// composed, but writing its status from the placeholder would remove the fields that the pipeline set. The
+// error is apierror.ErrStaleCache if the XR has changed.
+func replacePlaceholder(ctx context.Context, x *cluster.XR) error {
+	live, err := x.API.Get(ctx, x.Before.GetName(), metav1.GetOptions{})
+	switch {
+	case apierror.IsObjectNotFound(err):
+		return apierror.ErrStaleCache
+	case err != nil:
+		return fmt.Errorf("cannot read the XR: %w", apierror.Stable(err))
 	}
-	s.reportDeletionsAndAdoptions(ctx)
-	if s.out.XR.Unstructured != s.xr.Unstructured {
-		s.recordWrite(s.out.XR.Unstructured)
-	}
-	if err != nil {
-		s.keepsDependencies = true
-		return err
-	}
-	s.handle.Track(append(s.out.Composed, s.out.Related...), s.out.Required)
-	// After a conflict, the XR's next reconcile tries again.
-	if err := s.finishReselection(ctx); !apierrors.IsConflict(err) {
-		return err
+	cached := x.Before.GetResourceVersion()
+	if x.Before, x.Latest = x.As(live), x.As(live); live.GetResourceVersion() != cached {
+		return apierror.ErrStaleCache
 	}
 	return nil
 }
 
-// recordRevision stores the selected revision and reports whether it changed. A new revision
-// explains this reconcile's writes, so the circuit breaker does not count them. Restoring a removed
-// reference to the same revision is not a change.
-func (s *scope) recordRevision() bool {
-	return s.revision != nil && s.state.setRevision(s.revision.Name)
+// finish passes the outcome to the engine, and schedules the next reconcile.
+func (r *Reconciler) finish(handle reconcileHandle, state *xrState, request *composer.Request, o report.Outcome, triggered bool) (reconcile.Result, error) {
+	t, now, writes := &request.Trace, r.now(), writesOf(request)
+	cacheStale := r.barrier.finish(&t.Results, o, writes) || t.Observed.CacheStale || t.Results.CacheStale
+	deadline := report.Deadline(t, now)
+	state.finish(request, o, now)
+	handle.Finish(engine.Outcome{
+		Result: o.Result, Writes: writes, Related: t.Related(), Aborted: o.IsAborted(), Forbidden: isForbidden(o.Err),
+		// A retry has its own delay, and a grace period must see every moment in which its resource is desired again.
+		Urgent: o.NeedsRetry() || !deadline.IsZero(),
+		// A new revision explains this reconcile's writes, so the circuit breaker does not count them.
+		Exempt: state.setRevision(t.Selection.Revision),
+	})
+	result, isRetry, err := retry(handle, &t.Results, o)
+	if !isRetry {
+		result = atLowPriority(soonest(
+			until(t.Desired.Pipeline.Expires, now), until(deadline, now), until(o.Wake, now), until(state.refresh.nextResync, now),
+			state.refresh.untilPoll(request, now), state.untilRecheck(handle, cacheStale, triggered || len(t.Results.Wrote) == 0),
+		))
+	}
+	result.RequeueAfter = min(result.RequeueAfter, r.config.SyncInterval)
+	return result, err
 }
 
-// writes returns the objects that this reconcile changed, for the circuit breaker.
-func (s *scope) writes() []dependency.Write {
-	wrote := s.out.Wrote
-	if s.written.object && !s.wroteOnlyHealth() {
-		wrote = append(wrote, dependency.Write{
-			Reference:      dependency.Reference{GVK: s.before.GroupVersionKind(), Namespace: s.key.Namespace, Name: s.key.Name},
-			DriftCorrected: s.written.driftCorrected,
-		})
+// writesOf returns the objects that a reconcile has changed, for the circuit breaker.
+func writesOf(request *composer.Request) []dependency.Write {
+	x, wrote := &request.Client.XR, request.Trace.Results.Wrote
+	// A nested XR with many resources writes its health many times, which is not an update loop.
+	if !x.Written || x.Latest.IsSynced() && !x.DriftCorrected &&
+		reflect.DeepEqual(xr.View(x.Before.WithoutHealth().Unstructured), xr.View(x.Latest.WithoutHealth().Unstructured)) {
+		return wrote
 	}
-	return wrote
+	return append(wrote, dependency.Write{Reference: render.ReferenceTo(x.Before.Unstructured), DriftCorrected: x.DriftCorrected})
 }

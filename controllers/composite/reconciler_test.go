@@ -24,6 +24,7 @@ import (
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
+	"github.com/crosswatch-io/crosswatch/internal/composer/report"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
 	"github.com/crosswatch-io/crosswatch/internal/engine/watch"
 	"github.com/crosswatch-io/crosswatch/internal/function"
@@ -287,7 +288,7 @@ func TestReconcileDefersStatusForBusyFunction(t *testing.T) {
 			t.Errorf("%s, but Synced is %+v", why, c)
 		}
 	}
-	f.clock.SetTime(f.clock.Now().Add(statusGracePeriod))
+	f.clock.SetTime(f.clock.Now().Add(report.StatusGracePeriod))
 	reported("the grace period expired")
 
 	f.runErr = nil
@@ -299,7 +300,7 @@ func TestReconcileDefersStatusForBusyFunction(t *testing.T) {
 // The XRs of a slow function take turns, which can take several minutes.
 func TestReconcileWaitsForBusyFunctionUntilBusyTimeout(t *testing.T) {
 	f := newFixture()
-	f.reconciler.config.BusyTimeout = 10 * time.Minute
+	f.reconciler.config.Composer.Reporter.BusyTimeout = 10 * time.Minute
 	f.mustReconcile(t)
 	f.runErr = &function.CallError{Function: "f", Throttled: true}
 	for _, want := range []corev1.ConditionStatus{corev1.ConditionTrue, corev1.ConditionTrue, corev1.ConditionFalse} {
@@ -333,7 +334,7 @@ func TestReconcileDefersStatusAfterRestart(t *testing.T) {
 		}},
 		"GracePeriodExpired": {reason: "The grace period has expired.", reported: true, since: func(f *fixture) {
 			f.mustReconcile(t)
-			f.clock.SetTime(f.clock.Now().Add(statusGracePeriod))
+			f.clock.SetTime(f.clock.Now().Add(report.StatusGracePeriod))
 		}},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -348,8 +349,8 @@ func TestReconcileDefersStatusAfterRestart(t *testing.T) {
 			if wrote := len(f.writes()) > 0; reported != tc.reported || wrote != tc.reported {
 				t.Errorf("%s Reported: %t, written: %t", tc.reason, reported, wrote)
 			}
-			if !tc.reported && result.RequeueAfter != statusGracePeriod {
-				t.Errorf("the XR is requeued after %s, want %s", result.RequeueAfter, statusGracePeriod)
+			if !tc.reported && result.RequeueAfter != report.StatusGracePeriod {
+				t.Errorf("the XR is requeued after %s, want %s", result.RequeueAfter, report.StatusGracePeriod)
 			}
 		})
 	}
@@ -408,8 +409,8 @@ func TestIgnoredDeletionPolicyIsReportedOnceDespiteRetries(t *testing.T) {
 	f.Admit = nil
 	f.mustReconcile(t)
 	f.mustReconcile(t)
-	if events := f.takeEvents(); len(events) != 1 || !strings.Contains(events[0], ReasonDeletionPolicyIgnored) {
-		t.Errorf("got the events %q, want one %s", events, ReasonDeletionPolicyIgnored)
+	if events := f.takeEvents(); len(events) != 1 || !strings.Contains(events[0], report.ReasonDeletionPolicyIgnored) {
+		t.Errorf("got the events %q, want one %s", events, report.ReasonDeletionPolicyIgnored)
 	}
 }
 
@@ -453,7 +454,7 @@ func TestReconcilePause(t *testing.T) {
 
 	f.annotate(v1.AnnotationPaused, "false")
 	f.mustReconcile(t)
-	want := []string{"Normal ReconcilePaused: Synced is False: " + pausedMessage, "Normal ReconcileSuccess: Synced is True"}
+	want := []string{"Normal ReconcilePaused: Synced is False: " + report.PausedMessage, "Normal ReconcileSuccess: Synced is True"}
 	if diff := cmp.Diff(want, f.takeEvents()); diff != "" {
 		t.Errorf("events (-want +got):\n%s", diff)
 	}
@@ -584,65 +585,24 @@ func TestReconcileRecordsNoEventForRoutineChange(t *testing.T) {
 	}
 }
 
-func TestConditionChanged(t *testing.T) {
-	condition := func(conditionType string, status corev1.ConditionStatus, reason, message string) commonv1.Condition {
-		return commonv1.Condition{Type: conditionType, Status: status, Reason: reason, Message: message}
-	}
-	var (
-		synced  = condition("Synced", corev1.ConditionTrue, "ReconcileSuccess", "")
-		failed  = condition("Synced", corev1.ConditionFalse, "ReconcileError", "a")
-		waiting = condition("Synced", corev1.ConditionUnknown, "WaitingForWatch", "a")
-		ready   = condition("Ready", corev1.ConditionTrue, "Available", "")
-		unready = condition("Ready", corev1.ConditionFalse, "Creating", "a")
-	)
-	tests := map[string]struct {
-		old  *commonv1.Condition
-		now  commonv1.Condition
-		want bool
-	}{
-		"FirstSuccess":            {now: synced},
-		"FirstFailure":            {now: failed, want: true},
-		"FirstUnready":            {now: unready},
-		"BecameReady":             {old: &unready, now: ready, want: true},
-		"StillReady":              {old: &ready, now: ready},
-		"MessageChanged":          {old: &unready, now: unready.WithMessage("b")},
-		"OtherFailure":            {old: &failed, now: failed.WithMessage("b"), want: true},
-		"SameFailure":             {old: &failed, now: failed},
-		"Recovered":               {old: &failed, now: synced, want: true},
-		"StartsWaiting":           {old: &synced, now: waiting},
-		"WaitedAndSucceeded":      {old: &waiting, now: synced},
-		"WaitedAndFailed":         {old: &waiting, now: failed, want: true},
-		"UnknownAfterFatalResult": {old: &ready, now: condition("Ready", corev1.ConditionUnknown, "FatalError", "")},
-		"FirstThrottled":          {now: condition("Responsive", corev1.ConditionFalse, "WatchCircuitOpen", "a"), want: true},
-		"OtherReasonForFalse":     {old: &unready, now: condition("Ready", corev1.ConditionFalse, "Deleting", "a"), want: true},
-	}
-	for name, tc := range tests {
-		t.Run(name, func(t *testing.T) {
-			if got := conditionChanged(tc.old, tc.now); got != tc.want {
-				t.Errorf("got %t, want %t", got, tc.want)
-			}
-		})
-	}
-}
-
 func TestReconcileCountsResults(t *testing.T) {
 	f := newFixture()
 	steps := []struct {
 		want string
 		set  func()
 	}{
-		{resultSynced, func() {}},
-		{resultFatal, func() {
+		{report.ResultSynced, func() {}},
+		{report.ResultFatal, func() {
 			f.respond = func(*fnv1.RunFunctionRequest) *fnv1.RunFunctionResponse {
 				return &fnv1.RunFunctionResponse{Results: []*fnv1.Result{{Severity: fnv1.Severity_SEVERITY_FATAL, Message: "no"}}}
 			}
 		}},
-		{resultFailed, func() { f.runErr = errors.New("unreachable") }},
-		{resultWaiting, func() { f.runErr = &apierror.WatchError{State: watch.Starting} }},
-		{resultPaused, func() { f.annotate("crossplane.io/paused", "true") }},
-		{resultPaused, func() { f.delete(t) }},
-		{resultDeleting, func() { f.annotate("crossplane.io/paused", "false") }},
-		{resultForgotten, func() {}},
+		{report.ResultFailed, func() { f.runErr = errors.New("unreachable") }},
+		{report.ResultWaiting, func() { f.runErr = &apierror.WatchError{State: watch.Starting} }},
+		{report.ResultPaused, func() { f.annotate("crossplane.io/paused", "true") }},
+		{report.ResultPaused, func() { f.delete(t) }},
+		{report.ResultDeleting, func() { f.annotate("crossplane.io/paused", "false") }},
+		{report.ResultForgotten, func() {}},
 	}
 	for _, s := range steps {
 		s.set()
@@ -831,7 +791,7 @@ func TestReconcileDefersStatusForNewComposition(t *testing.T) {
 				t.Errorf("the first reconcile writes %q and records events %q", writes, reported)
 			}
 
-			f.clock.SetTime(f.clock.Now().Add(statusGracePeriod))
+			f.clock.SetTime(f.clock.Now().Add(report.StatusGracePeriod))
 			_, _ = f.reconcile(t)
 			if c := f.condition(t, commonv1.TypeSynced); c.Status != corev1.ConditionFalse || len(f.takeEvents()) == 0 {
 				t.Errorf("want Synced=False and an event after the grace period: %+v", c)

@@ -4,8 +4,6 @@
 package composite
 
 import (
-	"errors"
-	"fmt"
 	"strconv"
 	"testing"
 	"time"
@@ -13,9 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"pgregory.net/rapid"
 
-	"github.com/crosswatch-io/crosswatch/internal/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
-	"github.com/crosswatch-io/crosswatch/internal/engine/watch"
 	"github.com/crosswatch-io/crosswatch/internal/kube/apply"
 )
 
@@ -72,28 +68,6 @@ func TestResyncsAreSpreadEvenly(t *testing.T) {
 		if many > 2*xrs/resyncSlots {
 			t.Errorf("%d of %d XRs share the slot at %s", many, xrs, wait)
 		}
-	}
-}
-
-func TestIsOnlyWatchErrors(t *testing.T) {
-	watch := &apierror.WatchError{State: watch.Forbidden}
-	other := errors.New("other")
-	cases := map[string]struct {
-		err  error
-		want bool
-	}{
-		"Watch":   {err: watch, want: true},
-		"Wrapped": {err: fmt.Errorf("step: %w", watch), want: true},
-		"Joined":  {err: fmt.Errorf("all: %w", errors.Join(watch, fmt.Errorf("one: %w", watch))), want: true},
-		"Mixed":   {err: errors.Join(watch, other)},
-		"Other":   {err: fmt.Errorf("step: %w", other)},
-	}
-	for name, tc := range cases {
-		t.Run(name, func(t *testing.T) {
-			if got := isOnlyWatchErrors(tc.err); got != tc.want {
-				t.Errorf("got %v, want %v", got, tc.want)
-			}
-		})
 	}
 }
 

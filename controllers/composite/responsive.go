@@ -11,9 +11,9 @@ import (
 )
 
 // responsiveCondition reports whether the XR's reconciles are throttled.
-func (s *scope) responsiveCondition() commonv1.Condition {
-	if circuit := s.handle.Circuit(); circuit.Open {
-		return commonv1.False(commonv1.TypeResponsive, commonv1.ReasonWatchCircuitOpen, loopMessage(circuit, s.key.Namespace))
+func responsiveCondition(circuit engine.Circuit, namespace string) commonv1.Condition {
+	if circuit.Open {
+		return commonv1.False(commonv1.TypeResponsive, commonv1.ReasonWatchCircuitOpen, loopMessage(circuit, namespace))
 	}
 	return commonv1.True(commonv1.TypeResponsive, commonv1.ReasonWatchCircuitClosed)
 }

@@ -5,7 +5,6 @@ package composite
 
 import (
 	"context"
-	"fmt"
 	"slices"
 
 	"k8s.io/apimachinery/pkg/types"
@@ -18,41 +17,8 @@ import (
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/composer/revision"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
-	"github.com/crosswatch-io/crosswatch/internal/rollout"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
-
-// A policyLookup returns the RolloutPolicy of a Composition, which must not be modified, or nil.
-type policyLookup func(ctx context.Context, composition string) (*v1alpha1.RolloutPolicy, error)
-
-// policiesIn returns a policyLookup for a cache. The cache syncs before any controller starts, so a
-// policy applies to the first reconcile after a restart.
-func policiesIn(c client.Reader) policyLookup {
-	return func(ctx context.Context, composition string) (*v1alpha1.RolloutPolicy, error) {
-		var all v1alpha1.RolloutPolicyList
-		if err := c.List(ctx, &all, client.UnsafeDisableDeepCopy); err != nil {
-			return nil, fmt.Errorf("cannot list RolloutPolicies: %w", err)
-		}
-		return rollout.Governing(all.Items, composition), nil
-	}
-}
-
-// allowedRevision returns the revision that the XR may use now.
-func (p *phases) allowedRevision(ctx context.Context) (_ *v1.CompositionRevision, err error) {
-	if name := p.deps.Revision; name != "" {
-		if r := rollout.Revisions(p.revisions).Named(name); r != nil {
-			return r, nil
-		}
-		return nil, fmt.Errorf("cannot find revision %q of Composition %q", name, p.composition)
-	}
-	if p.rollout, err = p.deps.Policy(ctx, p.composition); err != nil {
-		return nil, err
-	}
-	if p.rollout == nil {
-		return revision.Select(p.xr, p.definition, p.composition, p.revisions)
-	}
-	return rollout.Allowed(p.rollout, p.xr, p.definition, p.revisions)
-}
 
 var rolloutPolicyKind = v1alpha1.GroupVersion.WithKind(v1alpha1.KindRolloutPolicy)
 
@@ -104,7 +70,7 @@ func affectedByPolicy(c runningController, before, after *v1alpha1.RolloutPolicy
 	}
 	for _, obj := range store.Summaries(c.XRs()) {
 		x := xr.New(obj, xr.New(obj, false).CompositionRef() == "")
-		if !isSynced(x) || x.CompositionRef() == after.Spec.CompositionRef.Name && x.CompositionRevisionRef() != after.Status.StableRevision {
+		if !x.IsSynced() || x.CompositionRef() == after.Spec.CompositionRef.Name && x.CompositionRevisionRef() != after.Status.StableRevision {
 			keys = append(keys, keyOf(x))
 		}
 	}

@@ -9,19 +9,18 @@ import (
 	"testing"
 	"time"
 
+	"github.com/go-logr/logr/funcr"
 	"github.com/google/go-cmp/cmp"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-
-	"github.com/crosswatch-io/crosswatch/internal/xr"
-
-	"github.com/go-logr/logr/funcr"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
+	"github.com/crosswatch-io/crosswatch/internal/composer/report"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
 // The trigger must survive a failed reconcile and the grace period.
@@ -55,7 +54,7 @@ func TestDeletionReportsOriginalTrigger(t *testing.T) {
 		t.Errorf("the log does not name the deletion and its trigger: %s", logged)
 	}
 	events := strings.Join(f.takeEvents(), "\n")
-	if !strings.Contains(events, ReasonResourceDeleted) || !strings.Contains(events, "ConfigMap") || strings.Contains(events, "private") {
+	if !strings.Contains(events, report.ReasonResourceDeleted) || !strings.Contains(events, "ConfigMap") || strings.Contains(events, "private") {
 		t.Errorf("want a deletion event with only the kind of the trigger, got: %s", events)
 	}
 }
@@ -72,7 +71,7 @@ func TestFailedPipelineRestartsGracePeriod(t *testing.T) {
 	deletesAfter := func(wait time.Duration) bool {
 		f.clock.SetTime(f.clock.Now().Add(wait))
 		f.mustReconcile(t)
-		return strings.Contains(strings.Join(f.takeEvents(), "\n"), ReasonResourceDeleted)
+		return strings.Contains(strings.Join(f.takeEvents(), "\n"), report.ReasonResourceDeleted)
 	}
 	f.mustReconcile(t)
 	desired = nil

@@ -15,7 +15,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
-	"github.com/crosswatch-io/crosswatch/internal/composer"
+	"github.com/crosswatch-io/crosswatch/internal/composer/model"
+	"github.com/crosswatch-io/crosswatch/internal/composer/report"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 	"github.com/crosswatch-io/crosswatch/internal/jsonhash"
@@ -112,25 +113,26 @@ func (b *writeBarrier) read(ctx context.Context, kind store.Kind, ref dependency
 	return live, nil
 }
 
-// finish invalidates the reads that a reconcile's writes may have affected.
-func (b *writeBarrier) finish(s *scope, o outcome) {
+// finish invalidates the reads that a reconcile's writes may have affected. It reports whether the reconcile found
+// a stale cache: a relist may skip the state that was read, in which case no event reports its end.
+func (b *writeBarrier) finish(results *model.Results, o report.Outcome, writes []dependency.Write) (cacheStale bool) {
 	if b == nil {
-		return
+		return false
 	}
-	// A relist may skip the state that was read, in which case no event reports its end.
-	s.out.CacheStale, b.cacheStale = s.out.CacheStale || b.cacheStale, false
-	// o.err omits the errors of composed resources if the XR was deleted meanwhile.
-	isUnknown := func(r composer.ComposedStatus) bool { return apierror.IsOutcomeUnknown(r.Err) }
-	if apierror.IsOutcomeUnknown(o.err) || slices.ContainsFunc(s.out.Resources, isUnknown) {
+	// o.Err omits the errors of composed resources if the XR was deleted meanwhile.
+	isUnknown := func(r model.Applied) bool { return apierror.IsOutcomeUnknown(r.Err) }
+	if apierror.IsOutcomeUnknown(o.Err) || slices.ContainsFunc(results.Resources, isUnknown) {
 		b.notBefore = time.Now().Add(abandonedWriteDelay)
 	}
-	if !o.isSynced() || s.out.Published {
+	if !o.IsSynced() || results.Published {
 		b.reset() // The list of writes may be incomplete.
 	}
-	for _, write := range s.writes() {
+	for _, write := range writes {
 		delete(b.confirmed, readScopeOf(write.Reference))
 		delete(b.confirmed, readScope{kind: write.GVK.GroupKind()})
 	}
+	cacheStale, b.cacheStale = b.cacheStale, false
+	return cacheStale
 }
 
 // reset invalidates all reads. They are not recorded by XR, so this also frees those of a deleted one.

@@ -4,16 +4,17 @@
 package composite
 
 import (
-	"hash/fnv"
+	"sync/atomic"
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
 
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/internal/composer"
-	"github.com/crosswatch-io/crosswatch/internal/composer/deletion"
+	"github.com/crosswatch-io/crosswatch/internal/composer/model"
+	"github.com/crosswatch-io/crosswatch/internal/composer/report"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
-	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
-	"github.com/crosswatch-io/crosswatch/internal/xr/health"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
 // xrState is the state of one XR between reconciles. It is attached to the engine's entry for the XR,
@@ -21,41 +22,36 @@ import (
 // events and timing, and can delay a deletion but never allow one.
 type xrState struct {
 	// The state can outlive its controller, so it must not refer to it or to its caches.
-	stores sharedStores
-	uid    types.UID
+	stores  sharedStores
+	counter *Counter
+	uid     types.UID
 
-	inheritance composer.Inheritance
-	deletions   *deletion.Queue
-	updates     *deletion.Queue // the pending destructive updates, or nil
-	refresh     refreshState
-	health      health.Stabilizer
-	// results holds the hashes of the last function results. It is nil until a reconcile has reached
-	// recordEvents.
-	results map[uint64]struct{}
-	// failureReported is true from a Synced=False event until the recovery event.
-	failureReported bool
-	// finalizedVersion is the resource version from which the operator removed its finalizer.
-	finalizedVersion string
+	memory  composer.Memory
+	refresh refreshState
+	// held is the XR's share of counter.
+	held int
 	// revision is the name of the last selected revision.
 	revision string
-	// initialRevision is the one that the XR referenced before its first reconcile in this process.
-	initialRevision string
 	// rechecks counts consecutive requeues for writes that the cache had not yet observed.
 	rechecks uint8
-	// deferredSince is when status updates were first deferred, or zero if they are not deferred.
-	deferredSince time.Time
 }
 
 // sharedStores has the function that removes an XR from each store. They are safe for concurrent use.
 type sharedStores []func(xr types.UID)
 
-// attachState returns the state of the XR with the UID, and creates it in the first reconcile.
-func (s *scope) attachState(uid types.UID) *xrState {
-	return s.handle.Attach(func() engine.Attachment {
-		return &xrState{
-			stores: s.stores, uid: uid, initialRevision: s.before.CompositionRevisionRef(),
-			deletions: deletion.NewQueue(s.before, s.config.Deletions, s.config.Clock),
-		}
+// A Counter sums the held deletions of the XRs of one kind. It is safe for concurrent use, and the
+// zero value is ready for use.
+type Counter struct{ held atomic.Int64 }
+
+// Held returns the number of undesired resources that wait for more than their grace period.
+func (c *Counter) Held() int { return int(c.held.Load()) }
+
+// attachState returns the state of the XR, and creates it in the first reconcile.
+func (r *Reconciler) attachState(handle reconcileHandle, x xr.XR) *xrState {
+	return handle.Attach(func() engine.Attachment {
+		s := &xrState{stores: r.stores, counter: r.config.Deletions, uid: x.GetUID(), memory: composer.Memory{Plan: model.NewMemory(x)}}
+		s.setHeld(s.memory.Plan.Deletions.Held())
+		return s
 	}).(*xrState)
 }
 
@@ -63,61 +59,77 @@ func (s *scope) attachState(uid types.UID) *xrState {
 // A store is shared only if it has a common size limit or is used by other goroutines, such as those
 // of concurrent applies, previews and the query API.
 func (s *xrState) Release() {
-	s.deletions.Release()
+	s.setHeld(0)
 	for _, forget := range s.stores {
 		forget(s.uid)
 	}
 }
 
-// swapResults stores the hashes of results and returns the previous hashes, or nil on the first
-// call.
-func (s *xrState) swapResults(results []pipeline.Result) map[uint64]struct{} {
-	before := s.results
-	s.results = make(map[uint64]struct{}, len(results))
-	for _, result := range results {
-		s.results[hashOf(result)] = struct{}{}
-	}
-	return before
+func (s *xrState) setHeld(n int) {
+	s.counter.held.Add(int64(n - s.held))
+	s.held = n
 }
 
-// setDeferred records whether the status update is deferred, and returns when the deferral began.
-func (s *xrState) setDeferred(isDeferred bool, now time.Time) (since time.Time) {
-	switch {
-	case !isDeferred:
-		s.deferredSince = time.Time{}
-	case s.deferredSince.IsZero():
-		s.deferredSince = now
+// finish records what a reconcile has held and refreshed.
+func (s *xrState) finish(request *composer.Request, o report.Outcome, now time.Time) {
+	s.setHeld(s.memory.Plan.Deletions.Held())
+	if request.Refresh.BypassCache && request.Trace.Results.Complete {
+		s.refresh.requested, s.refresh.lastPoll = false, now
 	}
-	return s.deferredSince
+	s.refresh.reconciled, s.refresh.failed, s.refresh.expires = true, o.NeedsRetry(), request.Trace.Desired.Pipeline.Expires
 }
 
-// maxRechecks caps the exponent of the recheck backoff, which by then is several hours.
-const maxRechecks = 10
-
-// countRecheck returns the number of consecutive rechecks so far, or zero if reset is true. It then
-// increments the count if recheck is true, and clears it otherwise.
-func (s *xrState) countRecheck(reset, recheck bool) (before int) {
-	if reset {
-		s.rechecks = 0
+// setRevision records the selected revision, which may be nil, and reports whether it changed. Restoring a removed
+// reference to the same revision is not a change.
+func (s *xrState) setRevision(selected *v1.CompositionRevision) (changed bool) {
+	if selected != nil {
+		changed, s.revision = s.revision != selected.Name, selected.Name
 	}
-	before = int(s.rechecks)
-	if s.rechecks = min(s.rechecks+1, maxRechecks); !recheck {
-		s.rechecks = 0
-	}
-	return before
-}
-
-// setRevision records the selected revision and reports whether it changed.
-func (s *xrState) setRevision(revision string) (changed bool) {
-	changed, s.revision = s.revision != revision, revision
 	return changed
 }
 
-func hashOf(r pipeline.Result) uint64 {
-	h := fnv.New64a()
-	for _, part := range []string{string('0' + rune(r.Severity)), r.Reason, r.Step, r.Message} {
-		_, _ = h.Write([]byte(part))
-		_, _ = h.Write([]byte{0})
+// refreshState records when an XR's cached results were last refreshed. The work queue merges
+// requests and does not report why it released one, so a reconcile derives from this state whether
+// it is a resync, a poll or a requested reconcile.
+type refreshState struct {
+	// nextResync is zero before the first reconcile, and if resyncs are disabled.
+	nextResync time.Time
+	// lastPoll is when the pipeline last completed without the response cache.
+	lastPoll time.Time
+	// requested is true from a request by annotation until the pipeline has completed, so that the
+	// retries after a failure still honor the request.
+	requested bool
+
+	// reconciled is false before the first reconcile, and failed is true if the last needs a retry.
+	reconciled, failed bool
+	// expires is when the first of the last reconcile's function responses expires, or zero.
+	expires time.Time
+}
+
+// startRefresh decides which cached results a reconcile must not use.
+func (r *Reconciler) startRefresh(s *refreshState, x xr.XR) model.Refresh {
+	now, token := r.now(), x.ReconcileRequestedAt()
+	s.requested = s.requested || token != "" && token != x.LastHandledReconcileAt()
+	resync := r.config.SyncInterval > 0 && !now.Before(s.nextResync)
+	if resync {
+		s.nextResync = now.Add(untilResync(now, x.GetUID(), r.config.SyncInterval))
 	}
-	return h.Sum64()
+	if resync || s.requested {
+		r.config.Applier.Expire(x.GetUID())
+	}
+	interval, polls := x.PollInterval()
+	return model.Refresh{BypassCache: s.requested || polls && now.Sub(s.lastPoll) >= interval, AlwaysApply: s.requested}
+}
+
+// untilPoll returns the time until the XR's next poll, or zero if it has no poll interval.
+// Reconciles that were served from the cache do not postpone the poll.
+func (s *refreshState) untilPoll(request *composer.Request, now time.Time) time.Duration {
+	interval, polls := request.Client.XR.Latest.PollInterval()
+	switch {
+	case !polls:
+		return 0
+	case request.Refresh.BypassCache:
+		return max(minRequeueDelay, interval)
+	}
+	return until(s.lastPoll.Add(interval), now)
 }

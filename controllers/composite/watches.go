@@ -25,6 +25,7 @@ import (
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/internal/composer/selection"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 	"github.com/crosswatch-io/crosswatch/internal/function"
@@ -47,7 +48,7 @@ type WatchConfig struct {
 // CompositionRevision, ProtectionPolicy, RolloutPolicy or Function changes. It also registers the cache
 // index that Reconciler needs.
 func SetupWatches(ctx context.Context, mgr ctrl.Manager, config WatchConfig) error {
-	if err := IndexRevisions(ctx, mgr.GetFieldIndexer()); err != nil {
+	if err := selection.IndexRevisions(ctx, mgr.GetFieldIndexer()); err != nil {
 		return err
 	}
 	base := enqueuer{group: config.Group, client: config.Client, controllers: func() []runningController { return running(config.Engine, engine.RoleComposite) }}
@@ -252,7 +253,7 @@ func (h *definitionHandler) Reconcile(ctx context.Context, req reconcile.Request
 type revisionHandler struct{ enqueuer }
 
 func (h *revisionHandler) Reconcile(ctx context.Context, req reconcile.Request) (reconcile.Result, error) {
-	revisions, err := revisionsOf(ctx, h.client, req.Name)
+	revisions, err := selection.RevisionsOf(ctx, h.client, req.Name)
 	if err != nil {
 		return reconcile.Result{}, err
 	}

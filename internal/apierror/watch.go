@@ -35,3 +35,10 @@ func IsWatchStarting(err error) bool {
 	var watchErr *WatchError
 	return errors.As(err, &watchErr) && watchErr.Waiting()
 }
+
+// ErrStaleCache means that a reconcile read from a cache that is no longer valid. The caller must
+// discard its results and retry.
+var ErrStaleCache = errors.New("the cache is out of date and is being rebuilt")
+
+// ErrBehind is a reason why a cache is not current. It can follow "the watch of a kind".
+var ErrBehind = errors.New("has not caught up with the API server")

@@ -28,6 +28,7 @@ import (
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
 	watchv1alpha1 "github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
+	"github.com/crosswatch-io/crosswatch/internal/composer/model"
 	"github.com/crosswatch-io/crosswatch/internal/composer/render"
 	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
 	"github.com/crosswatch-io/crosswatch/internal/kube/adopt"
@@ -886,7 +887,7 @@ func TestComposeK1NamesAreStable(t *testing.T) {
 	}
 }
 
-func mustCompose(t *testing.T, f *fixture) Output {
+func mustCompose(t *testing.T, f *fixture) output {
 	t.Helper()
 	out, err := f.compose(t)
 	if err != nil {
@@ -907,7 +908,7 @@ func inNamespace(o object) object {
 // Crossplane names the manager after the SHA-256 of the XR's name, kind and group.
 func TestFieldManagerIsCrossplanes(t *testing.T) {
 	const want = "apiextensions.crossplane.io/composed/df84695c88001d62f47bb1489822fb0831ce846398068ad889f1006ca1efd080"
-	if got := fieldManagerOf(schema.GroupKind{Group: "example.org", Kind: "App"}, "shop"); got != want {
+	if got := model.FieldManagerOf(newFixture(v1.ScopeNamespaced).app()); got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
@@ -918,14 +919,14 @@ func TestDeletedXRStopsApplyingWhenItFindsAnOrphan(t *testing.T) {
 	if _, err := f.compose(t); err != nil {
 		t.Fatal(err)
 	}
-	stale := f.input()
+	stale := f.app()
 	f.Remove(apps, namespace, appName)
 	// The cache has seen the garbage collector orphan "a", but not "b", which needs an update.
 	f.Edit(things, f.Get(things, namespace, "a"), "garbage-collector", func(o object) { delete(o["metadata"].(object), "ownerReferences") })
 	f.desires("render", map[string]object{"a": thing("a", object{"n": 1}), "b": thing("b", object{"n": 2})})
 	f.writes()
 
-	out, err := f.composer.Compose(t.Context(), stale)
+	out, err := f.composeXR(t.Context(), stale)
 	if !errors.Is(err, adopt.ErrOwnerDeleted) || out.Complete {
 		t.Errorf("got error %v and Complete=%t, want ErrOwnerDeleted and false", err, out.Complete)
 	}

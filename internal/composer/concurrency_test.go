@@ -6,8 +6,6 @@ package composer
 import (
 	"context"
 	"fmt"
-	"strings"
-	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -21,6 +19,7 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/internal/composer/execute"
 	"github.com/crosswatch-io/crosswatch/internal/history"
 	"github.com/crosswatch-io/crosswatch/internal/kube/apply"
 	"github.com/crosswatch-io/crosswatch/test/framework/fakeapi"
@@ -53,7 +52,7 @@ func (c delayingClient) Apply(ctx context.Context, name string, obj *unstructure
 
 func (f *fixture) delayApplies(concurrency int, delays map[string]time.Duration) {
 	client := delayingClient{server: f, delays: delays}
-	f.composer = New(Config{Runner: f, Applier: apply.NewApplier(client), Client: client, Limiter: NewApplyLimiter(concurrency)})
+	f.clients.Dynamic, f.clients.Applier, f.limiter = client, apply.NewApplier(client), execute.NewLimiter(concurrency)
 }
 
 func TestConcurrentAppliesReportLikeSequentialOnes(t *testing.T) {
@@ -75,7 +74,7 @@ func TestConcurrentAppliesReportLikeSequentialOnes(t *testing.T) {
 			}
 			recorder := history.Recorder{Store: history.NewStore(history.DefaultBytes, history.NewMetrics(nil))}
 			ctx, recording := recorder.Start(t.Context(), f.app().Unstructured, queryv1alpha1.Trigger{})
-			out, err := f.composer.Compose(ctx, f.input())
+			out, err := f.composeXR(ctx, f.app())
 			recording.End(history.Outcome{})
 
 			recorded := recorder.Store.Reconciles(f.app().GetUID())[0].Writes
@@ -121,61 +120,4 @@ func TestConcurrentAppliesFollowReferencesAndStages(t *testing.T) {
 			t.Errorf("unexpected writes: %q", got)
 		}
 	})
-}
-
-func TestApplyLimiterBoundsWithoutBlockingOtherXRs(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		const perXR, resources = 3, 10
-		limiter, release := NewApplyLimiter(perXR), make(chan struct{})
-		var started atomic.Int64
-		inFlight := []int64{3, 6, 9, 12, 13, 14}
-		for i, want := range inFlight {
-			go limiter.run(resources, func(int) func() {
-				return func() {
-					started.Add(1)
-					<-release
-				}
-			})
-			synctest.Wait()
-			if got := started.Load(); got != want {
-				t.Errorf("%d XRs have %d applies in flight, want %d", i+1, got, want)
-			}
-		}
-		close(release)
-		synctest.Wait()
-		if got := int(started.Load()); got != resources*len(inFlight) {
-			t.Errorf("%d applies ran, want %d", got, resources*len(inFlight))
-		}
-	})
-}
-
-func TestApplyLimiterPanicsAfterOtherAppliesEnd(t *testing.T) {
-	for name, prepare := range map[string]func() func(){
-		"Prepare": func() func() { panic("bug") },
-		"Send":    func() func() { return func() { panic("bug") } },
-	} {
-		t.Run(name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
-				limiter := NewApplyLimiter(2)
-				var ended atomic.Bool
-				defer func() {
-					if cause := fmt.Sprint(recover()); !strings.HasPrefix(cause, "bug") || !ended.Load() {
-						t.Errorf("recovered %q; the other apply has ended: %t", cause, ended.Load())
-					}
-					if !limiter.goroutines.TryAcquire(2 * fullSpeedXRs) {
-						t.Error("the shared budget leaked")
-					}
-				}()
-				limiter.run(2, func(i int) func() {
-					if i == 1 {
-						return prepare()
-					}
-					return func() {
-						<-time.After(time.Second)
-						ended.Store(true)
-					}
-				})
-			})
-		})
-	}
 }

@@ -12,27 +12,34 @@ import (
 
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/structpb"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/clock"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
 	watchv1alpha1 "github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
+	"github.com/crosswatch-io/crosswatch/internal/composer/cluster"
 	"github.com/crosswatch-io/crosswatch/internal/composer/deletion"
-	"github.com/crosswatch-io/crosswatch/internal/composer/render"
+	"github.com/crosswatch-io/crosswatch/internal/composer/execute"
+	"github.com/crosswatch-io/crosswatch/internal/composer/model"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
 	functionrunner "github.com/crosswatch-io/crosswatch/internal/function/runner"
 	"github.com/crosswatch-io/crosswatch/internal/kube/apply"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
-	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
 	"github.com/crosswatch-io/crosswatch/test/framework/fakeapi"
 )
 
 // object is JSON, as tests write it.
+type object = map[string]any
 
 var (
 	things   = schema.GroupVersionResource{Group: "example.org", Version: "v1", Resource: "things"}
@@ -49,10 +56,13 @@ const (
 // fixture provides an XR with a fake API server, informers and functions.
 type fixture struct {
 	*fakeapi.Server
-	composer *Composer
+	clients  cluster.Clients
+	limiter  *execute.Limiter
 	scope    v1.Scope
 	pipeline []v1.PipelineStep
-	rules    *protect.Rules
+	// annotations are those of the revision.
+	annotations map[string]string
+	policies    []watchv1alpha1.ProtectionPolicy
 	// hold stands for the XR's status, so it survives a restart.
 	hold *xr.Hold
 
@@ -67,6 +77,14 @@ type fixture struct {
 	tracked []dependency.ResolvedReference
 	// recorded logs dependencies and function calls in order.
 	recorded []string
+	// calls is the response cache of one composeXR.
+	calls []call
+}
+
+type call struct {
+	step     string
+	request  *fnv1.RunFunctionRequest
+	response *fnv1.RunFunctionResponse
 }
 
 func newFixture(scope v1.Scope, steps ...string) *fixture {
@@ -86,7 +104,7 @@ func newFixture(scope v1.Scope, steps ...string) *fixture {
 
 // restart drops all in-memory state.
 func (f *fixture) restart() {
-	f.composer = New(Config{Runner: f, Applier: apply.NewApplier(f), Client: f})
+	f.clients = cluster.Clients{Cache: policyReader{f}, APIReader: policyReader{f}, Dynamic: f, Applier: apply.NewApplier(f), Runner: f}
 }
 
 func (f *fixture) bareApp() *unstructured.Unstructured {
@@ -101,26 +119,6 @@ func (f *fixture) bareApp() *unstructured.Unstructured {
 func (f *fixture) app() xr.XR {
 	bare := f.bareApp()
 	return xr.New(f.Get(apps, bare.GetNamespace(), bare.GetName()), f.scope == v1.ScopeLegacyCluster)
-}
-
-func (f *fixture) compose(t *testing.T) (Output, error) {
-	t.Helper()
-	out, err := f.composer.Compose(t.Context(), f.input())
-	if out.Decision != nil {
-		f.hold = out.Decision.Hold
-	}
-	return out, err
-}
-
-func (f *fixture) input() Input {
-	return Input{
-		XR:        f.app(),
-		Kind:      Kind{Resource: apps, Scope: f.scope},
-		Revision:  &v1.CompositionRevision{Spec: v1.CompositionRevisionSpec{Pipeline: f.pipeline}},
-		Record:    f,
-		Deletions: f,
-		Hold:      f.hold,
-	}
 }
 
 // desires makes a step return these resources, which are ready.
@@ -163,10 +161,15 @@ func (f *fixture) writes() []string {
 	return out
 }
 
-// Run implements StepRunner.
+// Run implements cluster.StepRunner.
 func (f *fixture) Run(_ context.Context, step functionrunner.Step) (*pipeline.StepResult, error) {
 	f.recorded = append(f.recorded, "run "+step.Name)
-	return &pipeline.StepResult{Response: f.respond[step.Name](roundTrip(step.Request)), Requirements: step.Bootstrap}, nil
+	request := roundTrip(step.Request)
+	i := slices.IndexFunc(f.calls, func(c call) bool { return c.step == step.Name && proto.Equal(c.request, request) })
+	if i < 0 || step.BypassCache {
+		i, f.calls = len(f.calls), append(f.calls, call{step.Name, request, f.respond[step.Name](request)})
+	}
+	return &pipeline.StepResult{Response: f.calls[i].response, Requirements: step.Bootstrap}, nil
 }
 
 // roundTrip encodes and decodes a request.
@@ -182,13 +185,13 @@ func roundTrip(req *fnv1.RunFunctionRequest) *fnv1.RunFunctionRequest {
 	return seen
 }
 
-// Requirements implements Recorder.
+// Requirements implements cluster.Host.
 func (f *fixture) Requirements(string) []dependency.Requirement { return nil }
 
 func (f *fixture) Evict(types.UID)  {}
 func (f *fixture) Forget(types.UID) {}
 
-// Require implements Recorder.
+// Require implements cluster.Host.
 func (f *fixture) Require(_ context.Context, r dependency.Requirement) (pipeline.Reader, error) {
 	f.recorded = append(f.recorded, "require "+r.Reference.String())
 	return f.watch(r.Reference.GVK)
@@ -196,8 +199,8 @@ func (f *fixture) Require(_ context.Context, r dependency.Requirement) (pipeline
 
 func (f *fixture) ValidateCaches(context.Context, bool) error { return nil }
 
-// Depend implements Recorder.
-func (f *fixture) Depend(_ context.Context, ref dependency.Reference) (Objects, error) {
+// Depend implements cluster.Host.
+func (f *fixture) Depend(_ context.Context, ref dependency.Reference) (cluster.Objects, error) {
 	f.recorded = append(f.recorded, "depend "+ref.String())
 	return f.watch(ref.GVK)
 }
@@ -271,20 +274,103 @@ func (f *fixture) Probe(_ context.Context, ref dependency.Reference, _ bool) (st
 	return ref.GVK.Version, nil
 }
 
-func (f *fixture) ProtectionRules(context.Context) (*protect.Rules, error) { return f.rules, nil }
-
 func (f *fixture) protectThings() *fixture {
 	rule := watchv1alpha1.ProtectionRule{Kinds: []watchv1alpha1.KindPattern{{Group: things.Group, Kind: "Thing"}}}
-	f.rules = protect.NewRules([]watchv1alpha1.ProtectionPolicy{{Spec: watchv1alpha1.ProtectionPolicySpec{Protect: []watchv1alpha1.ProtectionRule{rule}}}})
+	f.policies = []watchv1alpha1.ProtectionPolicy{{Spec: watchv1alpha1.ProtectionPolicySpec{Protect: []watchv1alpha1.ProtectionRule{rule}}}}
 	return f
 }
 
-func (*fixture) GracePeriodOf(context.Context, string) time.Duration { return 0 }
+// output is the part of a trace that the tests check.
+type output struct {
+	results
 
-func (*fixture) DecideDeletions(_ context.Context, _ []*render.Observation, facts deletion.Input, _ []dependency.Input) (deletion.Decision, error) {
-	return deletion.Decide(facts), nil
+	Decision   *model.Deletions
+	Results    []pipeline.Result
+	Composed   []dependency.Reference
+	Required   []dependency.Requirement
+	Status     object
+	Ready      *bool
+	Conditions []commonv1.Condition
 }
 
-func (*fixture) PendingDefinitions(context.Context) (map[schema.GroupKind]string, error) {
-	return map[schema.GroupKind]string{}, nil
+type results = model.Results
+
+func (f *fixture) compose(t *testing.T) (output, error) {
+	t.Helper()
+	return f.composeXR(t.Context(), f.app())
+}
+
+func (f *fixture) newRequest(x xr.XR) *Request {
+	settings := model.Settings{Group: v1.DefaultGroup, Scope: f.scope}
+	r := &Request{Client: cluster.NewClient(f.clients, settings, f, x.Unstructured, apps, 0), Engine: f, Memory: &Memory{}}
+	r.Memory.Plan.Deletions.Record(deletion.Decision{Hold: f.hold})
+	selected := &r.Trace.Selection
+	selected.XRD, selected.Revision = &v1.CompositeResourceDefinition{}, &v1.CompositionRevision{}
+	selected.Revision.Annotations, selected.Revision.Spec.Pipeline = f.annotations, f.pipeline
+	return r
+}
+
+// withDeletions returns the XR with the status that an earlier reconcile would have stored, because a plan
+// deletes only what that lists.
+func (f *fixture) withDeletions(ctx context.Context, c *Composer, x xr.XR) xr.XR {
+	defer func(recorded []string) { f.recorded = recorded }(slices.Clone(f.recorded))
+	r := f.newRequest(x)
+	r.Trace.Job, _ = r.newJob()
+	_ = c.attempt(ctx, r)
+	var records xr.Records
+	if d := r.Trace.Plan.Deletions; d != nil {
+		for _, v := range d.Verdicts {
+			if !v.IsHeld() {
+				records.Deletions = append(records.Deletions, xr.Deletion{ObjectID: v.Resources[0].ObjectID})
+			}
+		}
+	}
+	if len(records.Deletions) == 0 {
+		return x
+	}
+	listed, status := x.DeepCopy(), object{}
+	xr.SetRecords(status, records)
+	listed.Object["status"] = status
+	return r.Client.XR.As(listed)
+}
+
+// composeXR runs the stages from observe to execute, without a grace period.
+func (f *fixture) composeXR(ctx context.Context, x xr.XR) (output, error) {
+	f.calls = nil
+	c := &Composer{Limiter: f.limiter, Clock: clock.RealClock{}}
+	r := f.newRequest(f.withDeletions(ctx, c, x))
+	t, err := &r.Trace, c.Compose(ctx, r)
+	if t.Plan.Deletions != nil {
+		f.hold = t.Plan.Deletions.Hold
+	}
+	out := output{
+		results: t.Results, Decision: t.Plan.Deletions, Results: t.Messages(), Composed: t.Plan.Dependencies, Required: t.Required(),
+		Status: t.Desired.Status.Fields, Ready: t.Desired.Status.Ready, Conditions: t.Desired.Status.Conditions,
+	}
+	out.CacheStale = out.CacheStale || t.Observed.CacheStale
+	return out, err
+}
+
+func (*fixture) Wrote(*unstructured.Unstructured)                       {}
+func (*fixture) Track([]dependency.Reference, []dependency.Requirement) {}
+func (*fixture) MarkTracked()                                           {}
+func (*fixture) CatchUp(context.Context, time.Time) (bool, error)       { return false, nil }
+
+// policyReader is a client.Reader for the fixture's ProtectionPolicies, and an XRD without a name.
+type policyReader struct{ f *fixture }
+
+func (policyReader) Get(_ context.Context, key client.ObjectKey, _ client.Object, _ ...client.GetOption) error {
+	return apierrors.NewNotFound(schema.GroupResource{}, key.Name)
+}
+
+func (r policyReader) List(_ context.Context, list client.ObjectList, _ ...client.ListOption) error {
+	switch list := list.(type) {
+	case *watchv1alpha1.ProtectionPolicyList:
+		list.Items = r.f.policies
+	case *metav1.PartialObjectMetadataList:
+		if list.Kind != watchv1alpha1.KindProtectionPolicy+"List" || len(r.f.policies) > 0 {
+			list.Items = make([]metav1.PartialObjectMetadata, 1)
+		}
+	}
+	return nil
 }

@@ -15,7 +15,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 )
 
-func requires(out Output, from dependency.Source, name string) bool {
+func requires(out output, from dependency.Source, name string) bool {
 	return slices.ContainsFunc(out.Required, func(r dependency.Requirement) bool {
 		return r.From == from && r.Reference.Name == name
 	})

@@ -131,11 +131,9 @@ func TestComposeRevertsADeclaredMoveToAnIgnoredName(t *testing.T) {
 	mustCompose(t, f)
 	want := f.password("a")
 	f.desiresPasswords("new=a")
-	in := f.input()
-	in.Revision.Annotations = map[string]string{v1.AnnotationMoved: `{"old": "new"}`}
-	if _, err := f.composer.Compose(t.Context(), in); err != nil {
-		t.Fatal(err)
-	}
+	f.annotations = map[string]string{v1.AnnotationMoved: `{"old": "new"}`}
+	mustCompose(t, f)
+	f.annotations = nil
 	f.desiresPasswords("old=b")
 	mustCompose(t, f)
 	if got, b := f.password("a"), f.Get(things, namespace, "b"); got != want || b != nil {
@@ -188,11 +186,9 @@ func TestComposeKeepsAMovedObjectIfARevertFindsItsFormerNameReused(t *testing.T)
 	mustCompose(t, f)
 	want := f.password("a")
 	f.desiresPasswords("new")
-	in := f.input()
-	in.Revision.Annotations = map[string]string{v1.AnnotationMoved: `{"old": "new"}`}
-	if _, err := f.composer.Compose(t.Context(), in); err != nil {
-		t.Fatal(err)
-	}
+	f.annotations = map[string]string{v1.AnnotationMoved: `{"old": "new"}`}
+	mustCompose(t, f)
+	f.annotations = nil
 	f.desiresPasswords("new old")
 	mustCompose(t, f)
 
@@ -216,7 +212,7 @@ func TestComposeDeletesWhatLeavesANumberedList(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := newFixture(v1.ScopeNamespaced, "make")
-			var out Output
+			var out output
 			var password any
 			for _, revision := range revisions {
 				if f.Get(things, namespace, "b") != nil {

@@ -8,7 +8,6 @@ import (
 	"strings"
 	"testing"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
@@ -19,8 +18,7 @@ import (
 type revisions struct {
 	*fixture
 
-	t        *testing.T
-	deleting bool
+	t *testing.T
 }
 
 func newRevisions(t *testing.T) *revisions {
@@ -42,15 +40,10 @@ func (r *revisions) publish(resources ...string) (deleted []string) {
 		}
 	}
 	r.desires("make", desired)
-	in := r.input()
-	if r.deleting {
-		in.XR.SetDeletionTimestamp(new(metav1.Now()))
-	}
-	out, err := r.composer.Compose(r.t.Context(), in)
+	out, err := r.compose(r.t)
 	if err != nil {
 		r.t.Fatal(err)
 	}
-	r.hold = out.Decision.Hold
 	for _, o := range out.Deleted {
 		deleted = append(deleted, o.Ref.GVK.Kind)
 	}
@@ -81,7 +74,7 @@ func TestTeardownKeepsAReplacedObjectAsLongAsItsSuccessor(t *testing.T) {
 	r := newRevisions(t)
 	r.publish("db=a.org/v1/Database/x")
 	r.publish("db=b.org/v1/Database/x")
-	r.deleting = true
+	r.Edit(apps, r.bareApp(), "user", func(o object) { o["metadata"].(object)["deletionTimestamp"] = "2026-01-01T00:00:00Z" })
 	if deleted := r.publish("db=b.org/v1/Database/x", "backup=batch/v1/Job/backup"); len(deleted) > 0 {
 		t.Fatalf("deleted %q before the backup", deleted)
 	}
@@ -111,7 +104,7 @@ func TestPruneDeletesGrantsFirstAndCredentialsLast(t *testing.T) {
 func TestNewEntryOfAListDoesNotTakeOverAHeldObject(t *testing.T) {
 	for _, steps := range [][]string{{"0=b", "", "0=d"}, {"0=a 1=b 2=c", "0=a 1=c", "0=a", "0=a 1=d"}} {
 		f := newFixture(v1.ScopeNamespaced, "make").protectThings()
-		var out Output
+		var out output
 		for _, revision := range steps {
 			f.desiresPasswords(revision)
 			out = mustCompose(t, f)

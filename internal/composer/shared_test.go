@@ -10,6 +10,7 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
+	"github.com/crosswatch-io/crosswatch/internal/composer/model"
 )
 
 func TestEqualResourcesShareOneObject(t *testing.T) {
@@ -21,7 +22,7 @@ func TestEqualResourcesShareOneObject(t *testing.T) {
 	}
 	for _, want := range [][]string{{"apps", "things", "things"}, nil} {
 		out, err := f.compose(t)
-		if err != nil || len(out.Resources) != 3 || slices.ContainsFunc(out.Resources, func(r ComposedStatus) bool { return !r.Ready }) {
+		if err != nil || len(out.Resources) != 3 || slices.ContainsFunc(out.Resources, func(r model.Applied) bool { return !r.Ready }) {
 			t.Fatalf("got %+v and error %v, want three ready resources", out.Resources, err)
 		}
 		if got := f.writes(); len(got) != len(want) {

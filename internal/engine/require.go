@@ -120,7 +120,7 @@ func (e *Engine) authorize(xr types.NamespacedName, r dependency.Requirement) er
 		r.Reference, origin, kindText(r.Reference.GVK), remedy)
 }
 
-// ValidateCaches returns an error wrapping watch.ErrStaleCache if the XR's reconcile in progress may have
+// ValidateCaches returns an error wrapping apierror.ErrStaleCache if the XR's reconcile in progress may have
 // read the XR or a dependency from an invalid cache. Call it after reading and before writing.
 //
 // Unless deleting is true, it relies on CRD events and normally makes no request. Those events may

@@ -131,3 +131,8 @@ func encodeCondition(c commonv1.Condition) map[string]any {
 	}
 	return fields
 }
+
+// IsSynced reports whether the XR's Synced condition is True.
+func (x XR) IsSynced() bool {
+	return (&commonv1.ConditionedStatus{Conditions: x.Conditions()}).GetCondition(commonv1.TypeSynced).Status == corev1.ConditionTrue
+}

@@ -5,7 +5,7 @@ package app
 
 import (
 	"github.com/crosswatch-io/crosswatch/internal/function"
-	"github.com/crosswatch-io/crosswatch/internal/query/preview"
+	"github.com/crosswatch-io/crosswatch/internal/preview"
 )
 
 // functionConnections holds separate pools for XRs, Operations and previews. An Operation's call may

@@ -28,7 +28,10 @@ import (
 	"github.com/crosswatch-io/crosswatch/controllers/watchpolicy"
 	"github.com/crosswatch-io/crosswatch/controllers/watchstatus"
 	"github.com/crosswatch-io/crosswatch/internal/composer"
-	"github.com/crosswatch-io/crosswatch/internal/composer/deletion"
+	"github.com/crosswatch-io/crosswatch/internal/composer/cluster"
+	"github.com/crosswatch-io/crosswatch/internal/composer/execute"
+	"github.com/crosswatch-io/crosswatch/internal/composer/model"
+	"github.com/crosswatch-io/crosswatch/internal/composer/report"
 	"github.com/crosswatch-io/crosswatch/internal/consent"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
@@ -64,7 +67,7 @@ type operator struct {
 	responses   *functionrunner.Responses
 	selections  *selectioncache.Cache
 	runner      *functionrunner.Runner
-	applies     *composer.ApplyLimiter
+	applies     *execute.Limiter
 	history     history.Recorder
 	convergence *convergence.State  // set by setUp
 	rollouts    *rollout.Controller // set by setUp
@@ -123,7 +126,7 @@ func newOperator(mgr ctrl.Manager, o Options, identity string, monitor *store.Mo
 		responses:   responses,
 		selections:  selections,
 		runner:      runner,
-		applies:     composer.NewApplyLimiter(o.MaxConcurrentApplies),
+		applies:     execute.NewLimiter(o.MaxConcurrentApplies),
 		history:     history.Recorder{Store: newHistoryStore(o), Tracer: traces.Tracer},
 		engine: engine.New(engine.Config{
 			Clients:          c.store,
@@ -299,7 +302,7 @@ func (op *operator) setUpDefinitions() error {
 // controllerOptions returns the options for the controller of an XR or claim kind.
 func (op *operator) controllerOptions(k xcrd.Kind) engine.ControllerOptions {
 	options := op.baseControllerOptions(k.GroupVersionKind())
-	deletions := &deletion.Counter{}
+	deletions := &composite.Counter{}
 	options.HeldDeletions = deletions.Held
 	options.Serial = !k.IsClaim && k.XRD.IsSerial()
 	if !k.IsClaim {
@@ -329,35 +332,34 @@ func (op *operator) baseControllerOptions(kind schema.GroupVersionKind) engine.C
 	}
 }
 
-func (op *operator) compositeReconciler(xrd *v1.CompositeResourceDefinition, c *engine.Controller, deletions *deletion.Counter) reconcile.Reconciler {
+func (op *operator) compositeReconciler(xrd *v1.CompositeResourceDefinition, c *engine.Controller, deletions *composite.Counter) reconcile.Reconciler {
 	o := op.options
-	// A restarted controller must not trust the previous one's records, so each has its own applier.
-	applier := apply.NewApplier(op.clients.dynamic)
 	config := composite.Config{
-		Client:       op.mgr.GetClient(),
-		APIReader:    op.mgr.GetAPIReader(),
-		Dynamic:      op.clients.dynamic,
-		Composer:     composer.New(composer.Config{Runner: op.runner, Applier: applier, Client: op.clients.dynamic, Limiter: op.applies}),
-		Applier:      applier,
-		Events:       op.mgr.GetEventRecorder("crosswatch"),
-		Clock:        o.Clock,
-		Selections:   op.selections,
-		History:      op.history,
-		ForgetCalls:  op.connections.composites.ForgetXR,
-		SyncInterval: o.SyncInterval,
-		BusyTimeout:  o.pipelineTimeout(),
-		Group:        o.APIGroup,
-		Definition:   xrd.Name,
-		Scope:        xrd.GetScope(),
-		Claim:        op.claimLookup(xrd.Name),
-
-		CreationGracePeriod: o.CreationGracePeriod,
-		Deletions:           deletions,
-		DeletionGracePeriod: o.DeletionGracePeriod,
-		MaxResources:        o.MaxComposedResources,
-		ForbidAdoption:      o.ForbidAdoption,
-		WebhooksDisabled:    o.WebhookBindAddress == "0",
-		HasPredecessor:      xrd.Status.Controllers.CompositeResourceType.Kind != "",
+		Clients: cluster.Clients{
+			Cache: op.mgr.GetClient(), APIReader: op.mgr.GetAPIReader(), Dynamic: op.clients.dynamic, Runner: op.runner,
+			// A restarted controller must not trust the previous one's records, so each has its own applier.
+			Applier: apply.NewApplier(op.clients.dynamic),
+		},
+		Settings: op.compositeSettings(),
+		Composer: composer.Composer{Limiter: op.applies, Clock: o.Clock, Reporter: report.Reporter{
+			Events: op.mgr.GetEventRecorder("crosswatch"), Claim: op.claimLookup(xrd.Name), BusyTimeout: o.pipelineTimeout(), CreationGracePeriod: o.CreationGracePeriod,
+		}},
+		Selections:     op.selections,
+		History:        op.history,
+		ForgetCalls:    op.connections.composites.ForgetXR,
+		Deletions:      deletions,
+		SyncInterval:   o.SyncInterval,
+		HasPredecessor: xrd.Status.Controllers.CompositeResourceType.Kind != "",
 	}
+	config.Definition, config.Scope = xrd.Name, xrd.GetScope()
 	return composite.NewReconciler(config, c)
+}
+
+// compositeSettings returns the settings of all kinds of XRs, for reconciles and previews.
+func (op *operator) compositeSettings() model.Settings {
+	o := op.options
+	return model.Settings{
+		Group: o.APIGroup, DeletionGracePeriod: o.DeletionGracePeriod, MaxResources: o.MaxComposedResources,
+		ForbidAdoption: o.ForbidAdoption, WebhooksDisabled: o.WebhookBindAddress == "0",
+	}
 }

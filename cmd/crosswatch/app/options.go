@@ -13,7 +13,8 @@ import (
 	"k8s.io/utils/clock"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
-	"github.com/crosswatch-io/crosswatch/internal/composer"
+	"github.com/crosswatch-io/crosswatch/internal/composer/execute"
+	"github.com/crosswatch-io/crosswatch/internal/composer/model"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
 	"github.com/crosswatch-io/crosswatch/internal/engine/breaker"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
@@ -212,10 +213,10 @@ func NewOptions() Options {
 		FunctionCacheBytes:       functionrunner.DefaultBytes,
 		SelectionCacheBytes:      selectioncache.DefaultBytes,
 		MaxDecodedObjectBytes:    store.DefaultMaxDecodedBytes,
-		MaxComposedResources:     composer.DefaultMaxResources,
+		MaxComposedResources:     model.DefaultMaxResources,
 		FunctionMessageLimit:     function.DefaultMessageLimit,
 		MaxConcurrentReconciles:  32,
-		MaxConcurrentApplies:     composer.DefaultConcurrentApplies,
+		MaxConcurrentApplies:     execute.DefaultConcurrentApplies,
 		PackageManager:           PackageManagerBuiltin,
 		PackageRuntime:           packageRuntimeDeployment,
 		Registry:                 defaultRegistryOptions(),

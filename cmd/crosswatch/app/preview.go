@@ -8,19 +8,14 @@ import (
 
 	"github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/controllers/claim"
-	"github.com/crosswatch-io/crosswatch/controllers/composite"
 	"github.com/crosswatch-io/crosswatch/controllers/composition"
+	"github.com/crosswatch-io/crosswatch/internal/preview"
 	"github.com/crosswatch-io/crosswatch/internal/query"
-	"github.com/crosswatch-io/crosswatch/internal/query/preview"
 )
 
 func (op *operator) newPreviewService() *preview.Service {
 	o := op.options
-	config := composite.PreviewConfig{
-		WebhooksDisabled: op.options.WebhookBindAddress == "0",
-		Client:           op.mgr.GetClient(), Group: o.APIGroup, DeletionGracePeriod: o.DeletionGracePeriod, ForbidAdoption: o.ForbidAdoption,
-		MaxResources: o.MaxComposedResources, Runner: op.runner.ForPreview(op.connections.previews),
-	}
+	config := preview.CompositeConfig{Settings: op.compositeSettings(), Cache: op.mgr.GetClient(), Runner: op.runner.ForPreview(op.connections.previews)}
 	checker := op.newChecker()
 	checker.Providers = op.providerCheck()
 	return preview.NewService(preview.Config{
@@ -32,10 +27,8 @@ func (op *operator) newPreviewService() *preview.Service {
 		Claim:     claim.Preview,
 		Revisions: composition.PreviewRevisions,
 		Collected: op.collectorConfig().Preview,
-		Composite: func(ctx context.Context, box *preview.Sandbox) error {
-			return composite.Preview(ctx, config, box)
-		},
-		Consent: checker, WebhooksDisabled: config.WebhooksDisabled,
+		Composite: config,
+		Consent:   checker, WebhooksDisabled: config.WebhooksDisabled,
 	})
 }
 

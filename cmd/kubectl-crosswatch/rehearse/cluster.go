@@ -26,7 +26,7 @@ import (
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/cli"
-	"github.com/crosswatch-io/crosswatch/controllers/composite"
+	"github.com/crosswatch-io/crosswatch/internal/composer/selection"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 	"github.com/crosswatch-io/crosswatch/internal/engine/storepolicy"
 	"github.com/crosswatch-io/crosswatch/internal/function"
@@ -150,7 +150,7 @@ func startCache(ctx context.Context, running *sync.WaitGroup, cfg *rest.Config, 
 			return nil, fmt.Errorf("cannot watch Crossplane's API; check its version with kubectl crosswatch check: %w", err)
 		}
 	}
-	if err := composite.IndexRevisions(ctx, informers); err != nil {
+	if err := selection.IndexRevisions(ctx, informers); err != nil {
 		return nil, err
 	}
 	running.Go(func() { fail(informers.Start(ctx)) })

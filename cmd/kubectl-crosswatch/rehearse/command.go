@@ -18,8 +18,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/cli"
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/diff"
-	"github.com/crosswatch-io/crosswatch/controllers/composite"
-	"github.com/crosswatch-io/crosswatch/internal/composer"
+	"github.com/crosswatch-io/crosswatch/internal/composer/model"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 	"github.com/crosswatch-io/crosswatch/internal/engine/storepolicy"
 	"github.com/crosswatch-io/crosswatch/internal/function"
@@ -45,7 +44,7 @@ type command struct {
 	policyFiles []string
 
 	// These hold the operator's flags.
-	composite       composite.PreviewConfig
+	composite       model.Settings
 	connections     function.ConnectionsConfig
 	maxDecodedBytes int64
 }
@@ -89,7 +88,7 @@ func (c *command) addFlags(cmd *cobra.Command) {
 	const same = OperatorFlagUsage
 	flags.DurationVar(&c.composite.DeletionGracePeriod, "deletion-grace-period", 10*time.Second, same+"how long a resource must be undesired before it is deleted.")
 	flags.BoolVar(&c.composite.ForbidAdoption, "forbid-adoption", false, same+"fail instead of adopting an existing object.")
-	flags.IntVar(&c.composite.MaxResources, "max-composed-resources", composer.DefaultMaxResources, same+"the most resources that one XR can reference.")
+	flags.IntVar(&c.composite.MaxResources, "max-composed-resources", model.DefaultMaxResources, same+"the most resources that one XR can reference.")
 	flags.Int64Var(&c.maxDecodedBytes, "max-decoded-object-bytes", store.DefaultMaxDecodedBytes, same+"the largest estimated memory of one object.")
 	flags.IntVar(&c.connections.MessageLimit, "function-message-limit", function.DefaultMessageLimit, same+"the largest request or response, in bytes.")
 	flags.DurationVar(&c.connections.CallTimeout, "function-call-timeout", function.DefaultCallTimeout, same+"the time limit of one function call.")

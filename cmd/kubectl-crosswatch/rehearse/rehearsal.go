@@ -19,7 +19,6 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/controllers/claim"
-	"github.com/crosswatch-io/crosswatch/controllers/composite"
 	"github.com/crosswatch-io/crosswatch/controllers/composition"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
@@ -29,7 +28,7 @@ import (
 	functionrunner "github.com/crosswatch-io/crosswatch/internal/function/runner"
 	"github.com/crosswatch-io/crosswatch/internal/plugin/portforward"
 	"github.com/crosswatch-io/crosswatch/internal/plugin/preflight"
-	"github.com/crosswatch-io/crosswatch/internal/query/preview"
+	"github.com/crosswatch-io/crosswatch/internal/preview"
 	"github.com/crosswatch-io/crosswatch/internal/xr/xcrd"
 )
 
@@ -124,8 +123,6 @@ func (c *command) newService(ctx context.Context, cfg *rest.Config, cached clien
 	if err != nil {
 		return nil, err
 	}
-	config := c.composite
-	config.Client, config.Group, config.Runner = reader, v1.DefaultGroup, functionrunner.NewPreviewRunner(cached, schemas, connections)
 	e := engine.New(engine.Config{Clients: clients, Discovery: disco, Trackers: dependency.NewRegistry(), Log: logr.Discard()})
 	e.SetPolicies(policies)
 	return preview.NewService(preview.Config{
@@ -136,6 +133,6 @@ func (c *command) newService(ctx context.Context, cfg *rest.Config, cached clien
 		Group:     v1.DefaultGroup,
 		Claim:     claim.Preview,
 		Revisions: composition.PreviewRevisions,
-		Composite: func(ctx context.Context, box *preview.Sandbox) error { return composite.Preview(ctx, config, box) },
+		Composite: preview.CompositeConfig{Settings: c.composite, Cache: reader, Runner: functionrunner.NewPreviewRunner(cached, schemas, connections)},
 	}), nil
 }

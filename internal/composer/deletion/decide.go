@@ -16,22 +16,22 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
 )
 
-// A Kind is a kind of hold.
-type Kind int
+// A Kind is a kind of hold. Its value is the name that diff prints.
+type Kind string
 
 // The kinds of holds, in the order in which a Verdict lists them.
 const (
-	GracePeriod Kind = iota
-	IncompleteInputs
-	Shared
-	Protected
+	GracePeriod      Kind = "GracePeriod"
+	IncompleteInputs Kind = "IncompleteInputs"
+	Shared           Kind = "Shared"
+	Protected        Kind = "Protected"
 )
 
-// A Hold keeps one deletion from happening.
+// A Hold is one reason for which one deletion waits. In contrast, an xr.Hold lists all objects that wait for a prune.
 type Hold struct {
 	Kind Kind
-	// Cause follows "because" in a message. It is set for IncompleteInputs, and no decision
-	// depends on its text.
+	// Cause follows "because" in a message. It is set for a hold that no prune ends, other than GracePeriod.
+	// No decision depends on its text.
 	Cause string
 }
 

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/utils/clock"
 
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
@@ -28,21 +27,16 @@ func publicTrigger(text string) Trigger { return Trigger{Log: text, Event: text}
 // XRDeleted is the trigger of every deletion in a teardown.
 var XRDeleted = publicTrigger("the deletion of the XR")
 
-// Pending is the state of one undesired object.
+// Pending describes one undesired object.
 type Pending struct {
 	Trigger Trigger
-	// New is true if the previous call of Update did not include the object.
+	// New is true if the object's grace period first started in this reconcile.
 	New bool
-
-	since time.Time
 }
 
-// A Queue holds the pending deletions of one XR. Only that XR's reconcile may use it.
+// A Queue holds the pending deletions of one XR: their grace periods, what caused them, and the last hold.
 type Queue struct {
-	counter *Counter
-	clock   clock.PassiveClock
-	// began precedes the reads of the current reconcile.
-	began time.Time
+	Periods
 
 	// generation, spec and selection are the baseline for detecting edits, which only events describe.
 	generation      int64
@@ -58,54 +52,50 @@ type Queue struct {
 	// revision is that of the last complete pipeline, and empty before the first.
 	revision string
 
-	pending map[types.UID]*Pending
+	pending map[types.UID]Pending
 	// hold is that of the last Decision. It is more recent than the XR's status if a write has failed.
 	hold *xr.Hold
 	held int
-	// stalled is true from Stall until Resume.
-	stalled bool
-	// interrupted is true from Interrupt until the next Update.
-	interrupted bool
 }
 
-// NewQueue returns the queue of an XR, with the hold in its status. The caller keeps it between
-// reconciles, and must call Release when the XR no longer exists.
-func NewQueue(x xr.XR, counter *Counter, c clock.PassiveClock) *Queue {
-	q := &Queue{counter: counter, clock: c, hold: x.OwnHold()}
+// NewQueue returns the queue of an XR, with the hold in its status.
+func NewQueue(x xr.XR) Queue {
+	q := Queue{hold: x.OwnHold()}
 	if q.hold != nil {
-		q.setHeld(len(slices.DeleteFunc(slices.Clone(q.hold.Resources), func(r xr.HeldResource) bool { return r.Below != "" })))
+		q.held = len(slices.DeleteFunc(slices.Clone(q.hold.Resources), func(r xr.HeldResource) bool { return r.Below != "" }))
 	}
 	return q
 }
 
-// Release removes the queue's held deletions from its Counter.
-func (q *Queue) Release() { q.setHeld(0) }
-
 // Hold returns the Decision.Hold that was last recorded, or nil.
 func (q *Queue) Hold() *xr.Hold { return q.hold }
 
+// Held returns the number of undesired resources that wait for more than their grace period.
+func (q *Queue) Held() int { return q.held }
+
 // Record stores the latest decision.
 func (q *Queue) Record(d Decision) {
-	q.hold = d.Hold
-	q.setHeld(len(slices.DeleteFunc(slices.Clone(d.Verdicts), func(v Verdict) bool { return !v.IsHeld() })))
+	q.hold, q.held = d.Hold, len(slices.DeleteFunc(slices.Clone(d.Verdicts), func(v Verdict) bool { return !v.IsHeld() }))
 }
 
 // Begin starts a reconcile of the XR. The trigger may be zero.
-func (q *Queue) Begin(x xr.XR, trigger Trigger) {
+func (q *Queue) Begin(x xr.XR, trigger Trigger, now time.Time) {
 	generation, spec, selection := q.generation, q.spec, q.selection
 	q.SetBaseline(x)
 	// Both must differ: resourceRefs changes only the generation, and a new default only the spec.
 	if q.revision != "" && q.generation != generation && q.spec != spec {
 		q.edited, q.reselected = true, q.reselected || q.selection != selection
 	}
-	q.began = q.clock.Now()
 	if q.trigger.Log == "" || trigger.Log != "" && !trigger.OnXR {
 		q.trigger = trigger
 	}
 	if x.IsDeleting() && !q.deleting {
-		q.deleting, q.pending = true, nil
-		q.Record(Decision{})
+		q.deleting, q.since, q.pending, q.hold, q.held = true, nil, nil, nil, 0
 	}
+	for uid, p := range q.pending {
+		q.pending[uid] = Pending{Trigger: p.Trigger}
+	}
+	q.Periods.Begin(now)
 }
 
 // SetBaseline records a version of the XR that the operator wrote, which is therefore not an edit.
@@ -115,114 +105,41 @@ func (q *Queue) SetBaseline(x xr.XR) {
 
 // Update replaces the queue's content with the objects that a pipeline does not desire. Call it after
 // each complete pipeline run, even if there are none. An object that was already undesired keeps its state.
-func (q *Queue) Update(undesired []types.UID, revision string) {
+func (q *Queue) Update(undesired []types.UID, revision string, now time.Time) {
+	q.Periods.Update(undesired, now)
 	previous := q.pending
-	q.pending = nil
-	var added Pending
-	if len(undesired) > 0 {
-		q.pending, added = make(map[types.UID]*Pending, len(undesired)), q.newPending(revision)
+	if q.pending = nil; len(undesired) > 0 {
+		q.pending = make(map[types.UID]Pending, len(undesired))
 	}
 	for _, uid := range undesired {
-		p, known := previous[uid]
-		if !known {
-			p = new(added)
-		} else if q.interrupted {
-			p.since = added.since
-		}
-		p.New = !known
-		q.pending[uid] = p
+		q.pending[uid] = cmp.Or(previous[uid], Pending{Trigger: q.triggerOf(revision), New: true})
 	}
 	q.edited, q.reselected, q.trigger, q.revision = false, false, Trigger{}, revision
-	q.stalled, q.interrupted = q.stalled && len(undesired) > 0, false
+}
+
+func (q *Queue) triggerOf(revision string) Trigger {
+	switch {
+	case q.deleting:
+		return XRDeleted
+	case q.revision == "":
+		return publicTrigger("a change before the XR's controller started")
+	case q.revision != revision && !q.reselected:
+		return publicTrigger("the switch to CompositionRevision " + revision)
+	case q.edited:
+		return publicTrigger("an edit of the XR")
+	}
+	return cmp.Or(q.trigger, publicTrigger("a new function response"))
 }
 
 // Restart gives an object of the last Update a new grace period.
-func (q *Queue) Restart(uid types.UID) {
-	if p := q.pending[uid]; p != nil {
-		p.since, p.New = q.clock.Now(), true
+func (q *Queue) Restart(uid types.UID, now time.Time) {
+	if p, ok := q.pending[uid]; ok {
+		q.since[uid], q.pending[uid] = now, Pending{Trigger: p.Trigger, New: true}
 	}
 }
 
 // Revision returns the revision of the last Update, or "".
 func (q *Queue) Revision() string { return q.revision }
 
-// Interrupt records that a reconcile did not learn what the pipeline desires. The next Update
-// restarts all grace periods, because the objects may have been desired in between.
-func (q *Queue) Interrupt() { q.interrupted = true }
-
-func (q *Queue) newPending(revision string) Pending {
-	p := Pending{since: q.clock.Now()}
-	switch {
-	case q.deleting:
-		p.Trigger = XRDeleted
-	case q.revision == "":
-		p.Trigger = publicTrigger("a change before the XR's controller started")
-	case q.revision != revision && !q.reselected:
-		p.Trigger = publicTrigger("the switch to CompositionRevision " + revision)
-	case q.edited:
-		p.Trigger = publicTrigger("an edit of the XR")
-	default:
-		p.Trigger = cmp.Or(q.trigger, publicTrigger("a new function response"))
-	}
-	return p
-}
-
-// Deadline returns when the next grace period ends, or the zero time if none is running.
-func (q *Queue) Deadline(grace time.Duration) time.Time {
-	var first time.Time
-	for _, p := range q.pending {
-		if end := p.since.Add(grace); !q.hasWaited(p, grace) && (first.IsZero() || end.Before(first)) {
-			first = end
-		}
-	}
-	return first
-}
-
-func (q *Queue) hasWaited(p *Pending, grace time.Duration) bool {
-	return grace == 0 || q.began.Sub(p.since) >= grace
-}
-
-// InGracePeriod reports whether the object's grace period had not ended when the reconcile began. It has
-// yet to start for an object that the last Update did not include.
-func (q *Queue) InGracePeriod(uid types.UID, grace time.Duration) bool {
-	p := q.pending[uid]
-	return p == nil || !q.hasWaited(p, grace)
-}
-
-// DueSince returns when the last grace period of the objects ended.
-func (q *Queue) DueSince(due []types.UID, grace time.Duration) time.Time {
-	var last time.Time
-	for _, uid := range due {
-		if end := q.pending[uid].since.Add(grace); end.After(last) {
-			last = end
-		}
-	}
-	return last
-}
-
-// Stall records that the pipeline's inputs are not current.
-func (q *Queue) Stall() { q.stalled = true }
-
-// Resume records that the inputs are current. After Stall, it restarts all grace periods and returns
-// true: the objects may have been desired unnoticed, and parent XRs need time to catch up too.
-func (q *Queue) Resume() (restarted bool) {
-	if restarted, q.stalled = q.stalled, false; restarted {
-		for _, p := range q.pending {
-			p.since = q.clock.Now()
-		}
-	}
-	return restarted
-}
-
 // Get returns the state of an object, or the zero value if the last Update did not include it.
-func (q *Queue) Get(uid types.UID) Pending {
-	if p := q.pending[uid]; p != nil {
-		return *p
-	}
-	return Pending{}
-}
-
-func (q *Queue) setHeld(n int) {
-	q.counter.held.Add(int64(n - q.held))
-	q.held = n
-}
+func (q *Queue) Get(uid types.UID) Pending { return q.pending[uid] }

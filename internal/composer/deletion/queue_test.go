@@ -34,21 +34,23 @@ func newFixture() *fixture {
 	return f
 }
 
-func (f *fixture) restart() { f.queue = NewQueue(f.xr, &Counter{}, f.clock) }
+func (f *fixture) restart() { f.queue = new(NewQueue(f.xr)) }
 
 func (f *fixture) begin() *Queue {
-	f.queue.Begin(f.xr, Trigger{})
+	f.queue.Begin(f.xr, Trigger{}, f.clock.Now())
 	return f.queue
 }
 
-func (f *fixture) omit(undesired ...types.UID) { f.begin().Update(undesired, f.revision) }
+func (f *fixture) omit(undesired ...types.UID) {
+	f.begin().Update(undesired, f.revision, f.clock.Now())
+}
 
 func TestGracePeriodRestarts(t *testing.T) {
 	for name, interrupt := range map[string]func(*fixture){
 		"desired again":    func(f *fixture) { f.omit() },
 		"operator restart": (*fixture).restart,
 		"failed pipeline":  func(f *fixture) { f.queue.Interrupt() },
-		"stalled watch":    func(f *fixture) { f.queue.Stall(); f.queue.Resume() },
+		"stalled watch":    func(f *fixture) { f.queue.Stall(); f.queue.Resume(f.clock.Now()) },
 		"teardown":         func(f *fixture) { f.xr.SetDeletionTimestamp(new(metav1.Now())) },
 	} {
 		t.Run(name, func(t *testing.T) {

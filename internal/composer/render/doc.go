@@ -1,10 +1,7 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package render turns an XR, its observed resources and a pipeline's output into a Plan. It
-// performs no I/O of its own.
-//
-// Rendering has two stages. Render names the desired resources and resolves their scopes, and
-// Draft.Plan decides which objects to delete and to reference. The scope lookup can start new
-// watches, so between the stages the operator checks their caches for unobserved objects.
+// Package render gives the resources that a pipeline desires their identity: it decides under which resource
+// name the pipeline observes each object (Naming), converts the pipeline's output to objects that the XR
+// owns (Draft), and pairs those with the existing ones (Match). It performs no I/O.
 package render

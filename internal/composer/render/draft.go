@@ -4,7 +4,6 @@
 package render
 
 import (
-	"context"
 	"slices"
 	"strings"
 
@@ -31,7 +30,7 @@ type Resource struct {
 	Ref    dependency.Reference
 	Object *unstructured.Unstructured
 	Ready  bool
-	// Err is the error of the ScopeLookup. If it is set, the resource must not be applied.
+	// Err is set if the kind cannot be watched. The resource must then not be applied.
 	Err error
 	// Conflict is set if another resource desires other content for the same object. The resource
 	// must then not be applied, because the two would overwrite each other forever.
@@ -66,9 +65,9 @@ type Draft struct {
 	named   map[Identity]bool // the objects that the pipeline named explicitly
 }
 
-// Render converts the output of a successful pipeline. The Draft is never nil, but after an error
-// only its Status and Results are valid.
-func Render(ctx context.Context, state *State, out pipeline.Output, lookup ScopeLookup) (*Draft, error) {
+// Render converts the output of a successful pipeline. The caller must resolve the scope of each resource, and
+// then call Finish. The Draft is never nil, but after an error only its Status and Results are valid.
+func Render(state *State, out pipeline.Output) (*Draft, error) {
 	d := &Draft{state: state, desired: out.Desired.GetResources(), Status: statusOf(out)}
 	if err := d.render(); err != nil {
 		return d, err
@@ -76,16 +75,15 @@ func Render(ctx context.Context, state *State, out pipeline.Output, lookup Scope
 	if err := d.checkEchoedNames(); err != nil {
 		return d, err
 	}
-	if err := d.restoreNames(); err != nil {
-		return d, err
-	}
-	if err := d.resolveScopes(ctx, lookup); err != nil {
-		return d, err
-	}
+	return d, d.restoreNames()
+}
+
+// Finish records the moves of the resources, and finds those that are the same object.
+func (d *Draft) Finish() error {
 	if err := d.recordMoves(); err != nil {
-		return d, err
+		return err
 	}
-	return d, d.shareDuplicates()
+	return d.shareDuplicates()
 }
 
 // statusOf extracts the status of the desired XR. A response's own conditions take precedence over

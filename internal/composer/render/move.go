@@ -5,7 +5,6 @@ package render
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -17,13 +16,9 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
-	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
 )
-
-// maxMoveRuns limits the pipeline runs that moves cause. Tenants may be able to edit former names.
-const maxMoveRuns = 20
 
 // maxFormerNames limits the resource names that an object records.
 const maxFormerNames = 20
@@ -31,59 +26,6 @@ const maxFormerNames = 20
 // undeclared is the prefix of a former name that the object left without an entry in the Composition's
 // moves. The mover ignores such a name, so that a resource with another metadata.name can reuse it.
 const undeclared = "="
-
-// RunWithMoves calls run, which runs the pipeline, until its result confirms the resource name under which
-// it observed each object. That usually takes one call. It sets Name, Former and Unmoved in the state's
-// observations. Only the apply of an object stores its move, so an interrupted reconcile finds it again.
-func RunWithMoves(state *State, moves xr.Moves, run func(observed *fnv1.State) (desired *fnv1.State, err error)) error {
-	var (
-		runs    int
-		last    view
-		desired *fnv1.State // the result for last, or nil after an error
-	)
-	runOnce := func(v view) (map[string]*fnv1.Resource, error) {
-		if desired != nil && maps.Equal(v, last) {
-			return desired.GetResources(), nil
-		}
-		if runs++; runs > maxMoveRuns {
-			return nil, fmt.Errorf("cannot match the moved resources to the desired state in %d pipeline runs: rename fewer dependent resources at once", maxMoveRuns)
-		}
-		observed, err := state.observedState(v)
-		if err != nil {
-			return nil, err
-		}
-		last = v
-		if desired, err = run(observed); err != nil {
-			desired = nil
-		}
-		return desired.GetResources(), err
-	}
-	return newMover(moves).resolve(state.Observed, func() (map[string]*fnv1.Resource, error) { return state.runUntilObserved(runOnce) })
-}
-
-func (m *mover) resolve(observed []*Observation, run func() (map[string]*fnv1.Resource, error)) error {
-	var (
-		failure  error    // of the last run with trials that had a fatal result
-		untested []string // the stored names of the objects in such trials
-	)
-	for {
-		m.propose(observed)
-		desired, err := run()
-		var fatal *pipeline.FatalError
-		switch {
-		case errors.As(err, &fatal) && len(m.trials) > 0:
-			// The pipeline may need to observe the objects under their stored names.
-			failure, untested = err, append(untested, m.abandonTrials(observed)...)
-		case err != nil:
-			return err
-		case !m.accept(observed, desired):
-		case slices.ContainsFunc(observed, func(o *Observation) bool { return desired[o.Name] == nil && slices.Contains(untested, o.Name) }):
-			return failure // A failed run does not show that the other name is undesired too.
-		default:
-			return nil
-		}
-	}
-}
 
 // A mover chooses the resource name under which a pipeline observes each object.
 type mover struct {
@@ -99,10 +41,6 @@ type trial struct {
 	object    Identity
 	name      string
 	isDesired bool
-}
-
-func newMover(moves xr.Moves) *mover {
-	return &mover{moves: moves, trials: map[Identity]string{}, tried: sets.New[trial]()}
 }
 
 // propose sets the Name and Former of the observations for the next run.
@@ -313,15 +251,15 @@ func (d *Draft) generateName(resourceName, prefix string) string {
 	}
 }
 
-// SuggestMoves returns the moves that would keep each object that the plan replaces with one of the same
+// SuggestMoves returns the moves that would keep each object that the match replaces with one of the same
 // kind. Among several of a kind, it pairs those with the same external name, or the same end of their
 // resource names.
-func (d *Draft) SuggestMoves(plan *Plan) xr.Moves {
-	added := slices.DeleteFunc(slices.Clone(plan.Apply), func(res *Resource) bool { return d.state.ObservedAt(res.Ref) != nil })
+func (d *Draft) SuggestMoves(m *Match) xr.Moves {
+	added := slices.DeleteFunc(slices.Clone(m.Apply), func(res *Resource) bool { return d.state.ObservedAt(res.Ref) != nil })
 	moves, sources := xr.Moves{}, map[string]int{}
-	for _, o := range plan.Delete {
+	for _, o := range m.Delete {
 		kind := o.Ref.GVK.GroupKind()
-		others := slices.ContainsFunc(plan.Delete, func(other *Observation) bool { return other != o && other.Ref.GVK.GroupKind() == kind })
+		others := slices.ContainsFunc(m.Delete, func(other *Observation) bool { return other != o && other.Ref.GVK.GroupKind() == kind })
 		matches := slices.DeleteFunc(slices.Clone(added), func(res *Resource) bool { return res.Ref.GVK.GroupKind() != kind })
 		if others || len(matches) > 1 {
 			matches = slices.DeleteFunc(matches, func(res *Resource) bool { return !resembles(o, res) })

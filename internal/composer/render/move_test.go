@@ -56,7 +56,7 @@ func TestMoverChoosesNames(t *testing.T) {
 				state.Observed = append(state.Observed, observationOf(t, strings.Split(text, "<")))
 			}
 			runs := 0
-			err := RunWithMoves(&state, tc.moves, func(observed *fnv1.State) (*fnv1.State, error) {
+			err := runNaming(NewNaming(&state, tc.moves), func(observed *fnv1.State) (*fnv1.State, error) {
 				runs++
 				names, fatalIfObserved, _ := strings.Cut(tc.desired, "#")
 				if observed.GetResources()[fatalIfObserved] != nil {
@@ -115,6 +115,18 @@ func TestMovedObjectKeepsItsProofOfOwnership(t *testing.T) {
 		obj.SetName(xr.ComposedName(uid, "a", "shop"))
 		if got := state.DerivesNameOf(obj); got != want {
 			t.Errorf("a name derived from UID %q: got %t, want %t", uid, got, want)
+		}
+	}
+}
+
+func runNaming(n *Naming, run func(observed *fnv1.State) (*fnv1.State, error)) error {
+	for {
+		observed, err := n.Observed()
+		if err != nil {
+			return err
+		}
+		if done, err := n.Accept(run(observed)); done {
+			return err
 		}
 	}
 }

@@ -65,7 +65,9 @@ type Observation struct {
 	FoundAs string
 	// Restored is true if the object has no controller, and is the XR's only by a RestoreApproval.
 	Restored bool
-	// RunWithMoves sets Former, the object's earlier resource names, and Unmoved, which explains why the object
+	// DeletionUncached is true if the object is terminating, and its cached copy is not.
+	DeletionUncached bool
+	// A Naming sets Former, the object's earlier resource names, and Unmoved, which explains why the object
 	// cannot follow the Composition's moves.
 	Former  []string
 	Unmoved string
@@ -159,6 +161,9 @@ func (s *State) HasDetached(object *unstructured.Unstructured) bool {
 	mark, found, _ := unstructured.NestedString(object.Object, "metadata", "annotations", v1.AnnotationDetached)
 	return found && mark == string(s.XR.GetUID())
 }
+
+// IsTerminating reports whether the object's deletion has started.
+func (o *Observation) IsTerminating() bool { return o.Object.GetDeletionTimestamp() != nil }
 
 // IsMarkedHeld reports whether the object has the annotation of a held resource.
 func (o *Observation) IsMarkedHeld() bool {
@@ -256,4 +261,15 @@ type Identity struct {
 // IdentityOf returns the identity of the referenced object.
 func IdentityOf(ref dependency.Reference) Identity {
 	return Identity{kind: ref.GVK.GroupKind(), namespace: ref.Namespace, name: ref.Name}
+}
+
+// CheckScope returns an error if the XR cannot compose the object, given the scope of its kind.
+func (s *State) CheckScope(ref dependency.Reference, namespaced bool) error {
+	switch {
+	case namespaced && ref.Namespace == "":
+		return fmt.Errorf("it has no namespace, and %s is namespaced", ref.GVK.Kind)
+	case !namespaced && s.Scope == v1.ScopeNamespaced:
+		return fmt.Errorf("%s is cluster-scoped, and a namespaced XR composes in its own namespace only", ref.GVK.Kind)
+	}
+	return nil
 }

@@ -21,11 +21,8 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
 )
 
-// Reasons why a cache is not current. Each can follow "the watch of a kind".
-var (
-	ErrDisconnected = errors.New("is disconnected")
-	ErrBehind       = errors.New("has not caught up with the API server")
-)
+// ErrDisconnected is a reason why a cache is not current. It can follow "the watch of a kind".
+var ErrDisconnected = errors.New("is disconnected")
 
 // catchUpTimeout limits how long CatchUp waits for events that are on their way.
 const catchUpTimeout = time.Second
@@ -43,7 +40,7 @@ func (i *Informer) Connected() bool {
 
 // CatchUp returns nil once the cache has every change that was made before the call to the named
 // object or, without a name, to the objects that have the labels. It lists their metadata, because
-// an open watch can lag by any amount without a sign. The error wraps ErrBehind.
+// an open watch can lag by any amount without a sign. The error wraps apierror.ErrBehind.
 func (i *Informer) CatchUp(ctx context.Context, namespace, name string, match map[string]string) error {
 	if !i.kind.Namespaced {
 		namespace = ""
@@ -58,11 +55,11 @@ func (i *Informer) CatchUp(ctx context.Context, namespace, name string, match ma
 		q := query{namespace: cmp.Or(namespace, n.namespace), name: name, match: match}
 		live, err := i.listMetadata(ctx, q)
 		if err != nil {
-			return fmt.Errorf("%w: %w", ErrBehind, apierror.Stable(err))
+			return fmt.Errorf("%w: %w", apierror.ErrBehind, apierror.Stable(err))
 		}
 		isCurrent := func(context.Context) (bool, error) { return i.hasPassed(n, live) || i.matches(q, live), nil }
 		if wait.PollUntilContextTimeout(ctx, catchUpTimeout/50, catchUpTimeout, true, isCurrent) != nil {
-			return ErrBehind
+			return apierror.ErrBehind
 		}
 	}
 	return nil

@@ -5,7 +5,6 @@ package watch
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"strings"
 	"time"
@@ -33,10 +32,6 @@ const (
 	// deletionDelay is how long after an informer's sync deletions wait for that sign.
 	deletionDelay = 3 * time.Second
 )
-
-// ErrStaleCache means that a reconcile read from a cache that is no longer valid. The caller must
-// discard its result and retry.
-var ErrStaleCache = errors.New("the cache is out of date and is being rebuilt")
 
 // crdRevision identifies the spec of a CRD. It is zero for a kind without a CRD.
 type crdRevision struct {
@@ -99,14 +94,14 @@ func (w *watch) suspectsSchemaLag() bool {
 	return true
 }
 
-// ValidateCache returns ErrStaleCache if the kind's cache was invalid at any time since began. With
+// ValidateCache returns apierror.ErrStaleCache if the kind's cache was invalid at any time since began. With
 // deleting, it gets the kind's CRD instead of relying on CRD events, and may block for seconds.
 func (m *Manager) ValidateCache(ctx context.Context, gvk schema.GroupVersionKind, began time.Time, deleting bool) error {
 	m.mu.Lock()
 	w, ok := m.watches[gvk]
 	if !ok {
 		m.mu.Unlock()
-		return ErrStaleCache // only a stopped controller has references without a watch
+		return apierror.ErrStaleCache // only a stopped controller has references without a watch
 	}
 	informer, crd, syncedAt := w.informer, w.crd, w.syncedAt
 	needsRequest := w.live && crd != crdRevision{} && (deleting || w.hasUncheckedCRDEvent())
@@ -127,17 +122,17 @@ func (m *Manager) ValidateCache(ctx context.Context, gvk schema.GroupVersionKind
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if !w.invalidatedAt.Before(began) {
-		return ErrStaleCache
+		return apierror.ErrStaleCache
 	}
 	return nil
 }
 
-// confirmCRDRevision returns ErrStaleCache and has the informer replaced if the CRD has changed.
+// confirmCRDRevision returns apierror.ErrStaleCache and has the informer replaced if the CRD has changed.
 func (m *Manager) confirmCRDRevision(ctx context.Context, w *watch, kind store.Kind, want crdRevision) error {
 	got, err := m.getCRDRevision(ctx, kind)
 	if err != nil || got == want {
 		return err
 	}
 	w.notifyCRDEvent()
-	return ErrStaleCache
+	return apierror.ErrStaleCache
 }

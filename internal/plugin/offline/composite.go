@@ -20,9 +20,13 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
+	"github.com/crosswatch-io/crosswatch/internal/composer/model"
+	"github.com/crosswatch-io/crosswatch/internal/composer/plan"
 	"github.com/crosswatch-io/crosswatch/internal/composer/render"
 	"github.com/crosswatch-io/crosswatch/internal/composer/revision"
+	"github.com/crosswatch-io/crosswatch/internal/composer/run"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
+	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
@@ -41,8 +45,7 @@ type CompositeInput struct {
 type Composite struct {
 	original *unstructured.Unstructured // with defaults, but without the operator's changes
 	legacy   bool
-	steps    []v1.PipelineStep
-	moves    xr.Moves
+	revision v1.CompositionRevision
 	state    render.State
 	secrets  []*unstructured.Unstructured
 }
@@ -62,7 +65,7 @@ func NewComposite(in CompositeInput) (*Composite, error) {
 	if err != nil {
 		return nil, err
 	}
-	moves, err := xr.ParseMoves(composition.Annotations)
+	_, err = xr.ParseMoves(composition.Annotations)
 	if err = errors.Join(err, validateSteps(composition.Spec.Pipeline)); err != nil {
 		return nil, fmt.Errorf("cannot use Composition %q: %w", composition.Name, err)
 	}
@@ -75,7 +78,8 @@ func NewComposite(in CompositeInput) (*Composite, error) {
 	x.SetCompositionRef(composition.Name)
 	x.DefaultConnectionSecretRef(ptr.Deref(composition.Spec.WriteConnectionSecretsToNamespace, ""))
 
-	c := &Composite{original: original, legacy: legacy, steps: composition.Spec.Pipeline, moves: moves, state: render.State{XR: x, Scope: v1.ScopeCluster}}
+	c := &Composite{original: original, legacy: legacy, state: render.State{XR: x, Scope: v1.ScopeCluster}}
+	c.revision.Annotations, c.revision.Spec.Pipeline = composition.Annotations, composition.Spec.Pipeline
 	c.state.Restore.Granted = true // The user vouches for the observed resources.
 	c.setDeletionPolicy(composition.Spec.DeletionPolicy)
 	if x.GetNamespace() != "" {
@@ -113,43 +117,33 @@ func (c *Composite) setDeletionPolicy(policy v1.DeletionPolicy) {
 		x.SetFinalizers(append(x.GetFinalizers(), v1.FinalizerComposite))
 	}
 	if x.EffectiveDeletionPolicy() != v1.DeletionPipeline {
-		c.steps = nil
+		c.revision.Spec.Pipeline = nil
 	}
 }
 
 // Steps returns the steps that Render runs. A deleting XR has none, unless its policy is Pipeline.
-func (c *Composite) Steps() []v1.PipelineStep { return c.steps }
+func (c *Composite) Steps() []v1.PipelineStep { return c.revision.Spec.Pipeline }
 
 // Render runs the pipeline. A fatal result is returned as a *pipeline.FatalError.
 func (c *Composite) Render(ctx context.Context, env Environment) (*Output, error) {
 	if err := c.observeConnections(ctx, Environment{Required: slices.Concat(env.Required, env.Credentials, c.secrets)}); err != nil {
 		return nil, err
 	}
-	state := c.state
-	var run *pipelineRun
-	err := render.RunWithMoves(&state, c.moves, func(observed *fnv1.State) (_ *fnv1.State, err error) {
-		if run, err = env.run(ctx, c.steps, observed); err != nil {
-			return nil, err
-		}
-		return run.Desired, nil
-	})
-	if err != nil {
+	files, t := &runEnvironment{env: env}, &model.Trace{Surroundings: &model.Surroundings{}}
+	t.Job = model.Job{Settings: model.Settings{Mode: model.Preview, Scope: c.state.Scope}, XR: c.state.XR, Revision: &c.revision}
+	var err error
+	if t.Observed.State, t.Desired, err = run.Pipeline(ctx, files, &c.revision, c.state); err != nil {
 		return nil, err
 	}
-	draft, err := render.Render(ctx, &state, run.Output, guessScope)
-	if err != nil {
-		return nil, err
+	if !t.Job.XR.IsDeleting() {
+		t.Observed.Observed = nil // Omit the references to resources that would be deleted.
 	}
-	if !state.XR.IsDeleting() {
-		state.Observed = nil // Omit the references to resources that would be deleted.
-	}
-	plan, err := draft.Plan()
-	if err != nil {
+	if t.Plan, err = plan.Make(plan.Input{Trace: t}); err != nil {
 		return nil, err
 	}
 
 	var resources []*unstructured.Unstructured
-	for _, resource := range plan.Apply {
+	for _, resource := range t.Plan.Apply {
 		if resource.Conflict != nil {
 			return nil, resource.Conflict
 		}
@@ -157,8 +151,8 @@ func (c *Composite) Render(ctx context.Context, env Environment) (*Output, error
 			resources = append(resources, resource.Object)
 		}
 	}
-	out := run.newOutput(c.withStatus(plan, run.ClaimConditionTypes), resources, slices.Concat(run.Results, draft.Results))
-	c.setRefs(out, plan.Refs)
+	out := files.last.newOutput(c.withStatus(t), resources, slices.Concat(t.Desired.Pipeline.Results, t.Desired.Draft.Results))
+	c.setRefs(out, t.Plan.References.Refs)
 	return out, nil
 }
 
@@ -170,39 +164,52 @@ func (c *Composite) setRefs(out *Output, refs []xr.Ref) {
 	}
 }
 
-// guessScope is a render.ScopeLookup that trusts the pipeline, because there is no API discovery.
-func guessScope(_ context.Context, ref dependency.Reference) (bool, error) {
+// runEnvironment implements run.Environment with the objects of an Environment.
+type runEnvironment struct {
+	env  Environment
+	last *pipelineRun
+}
+
+func (e *runEnvironment) Run(ctx context.Context, steps []v1.PipelineStep, observed *fnv1.State) (_ pipeline.Output, err error) {
+	if e.last, err = e.env.run(ctx, steps, observed); err != nil {
+		return pipeline.Output{}, err
+	}
+	return e.last.Output, nil
+}
+
+// Watch trusts the pipeline, because there is no API discovery.
+func (*runEnvironment) Watch(_ context.Context, ref dependency.Reference) (namespaced bool, _ error) {
 	return ref.Namespace != "", nil
 }
 
 // withStatus returns a copy of the original XR with the status that the operator would apply.
-func (c *Composite) withStatus(plan *render.Plan, claimConditionTypes []string) *unstructured.Unstructured {
+func (c *Composite) withStatus(t *model.Trace) *unstructured.Unstructured {
 	status := map[string]any{}
-	maps.Copy(status, plan.Status.Fields)
+	maps.Copy(status, t.Desired.Status.Fields)
 	if c.legacy {
-		render.AddClaimConditionTypes(status, claimConditionTypes)
+		render.AddClaimConditionTypes(status, t.Desired.Pipeline.ClaimConditionTypes)
 	}
 	x := xr.New(c.original.DeepCopy(), c.legacy)
 	x.Object["status"] = status
 	x.SetLastHandledReconcileAt(x.ReconcileRequestedAt())
 	x.SetConditions(commonv1.True(commonv1.TypeResponsive, commonv1.ReasonWatchCircuitClosed))
-	x.SetConditions(plan.Status.Conditions...)
+	x.SetConditions(t.Desired.Status.Conditions...)
 	x.SetConditions(
 		commonv1.True(commonv1.TypeSynced, commonv1.ReasonReconcileSuccess).WithObservedGeneration(x.GetGeneration()),
-		render.ReadyCondition(plan.Status.Ready, listUnready(plan.Apply)).WithObservedGeneration(x.GetGeneration()),
+		render.ReadyCondition(t.Desired.Status.Ready, listUnready(t.Plan.Apply)).WithObservedGeneration(x.GetGeneration()),
 	)
 	x.SetDeletionPolicy(c.state.XR.DeletionPolicy())
 	if x.IsDeleting() {
-		c.markDeleting(x, plan)
+		c.markDeleting(x, &t.Plan)
 	}
 	return x.Unstructured
 }
 
 // markDeleting sets the Ready condition of a deleting XR, and its finalizer if the teardown goes on.
-func (c *Composite) markDeleting(x xr.XR, plan *render.Plan) {
+func (c *Composite) markDeleting(x xr.XR, p *model.Plan) {
 	finalizers, message := c.state.XR.GetFinalizers(), ""
-	if c.state.XR.IsTearingDown() && len(plan.Refs) > 0 {
-		message = fmt.Sprintf("Waiting for the teardown of the composed resources: %d desired, %d to delete", len(plan.Apply), len(plan.Delete))
+	if c.state.XR.IsTearingDown() && len(p.References.Refs) > 0 {
+		message = fmt.Sprintf("Waiting for the teardown of the composed resources: %d desired, %d to delete", len(p.Apply), len(p.Deletions.Undesired))
 	} else {
 		finalizers = slices.DeleteFunc(finalizers, func(f string) bool { return f == v1.FinalizerComposite })
 	}

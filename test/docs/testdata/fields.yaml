@@ -242,7 +242,7 @@
 - test: internal/composer/revision.TestDefaultRevisionSelector
   fields:
   - CompositeResourceDefinition.spec.defaultCompositionRevisionSelector
-- test: controllers/composite.TestFindComposition
+- test: internal/composer/selection.TestFindComposition
   fields:
   - CompositeResourceDefinition.spec.defaultCompositionRef.name
   - CompositeResourceDefinition.spec.enforcedCompositionRef.name

@@ -13,7 +13,7 @@ import (
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/crosswatch-io/crosswatch/internal/engine/watch"
+	"github.com/crosswatch-io/crosswatch/internal/apierror"
 )
 
 // An API server that loads a CRD update late closes the watches that it served with the old schema.
@@ -39,7 +39,7 @@ func TestWatchClosedSoonAfterCRDUpdateInvalidatesCache(t *testing.T) {
 	}
 	watches.mu.Unlock()
 	fx.expect(xr)
-	if err := c.For(xr).ValidateCaches(t.Context(), false); !errors.Is(err, watch.ErrStaleCache) {
+	if err := c.For(xr).ValidateCaches(t.Context(), false); !errors.Is(err, apierror.ErrStaleCache) {
 		t.Errorf("validating a reconcile that read the old cache: got %v, want ErrStaleCache", err)
 	}
 	c.Begin(xr)

@@ -1,0 +1,153 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package composite
+
+import (
+	"context"
+	"fmt"
+
+	"google.golang.org/protobuf/types/known/structpb"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/crosswatch-io/crosswatch/internal/apierror"
+	"github.com/crosswatch-io/crosswatch/internal/composer/cluster"
+	"github.com/crosswatch-io/crosswatch/internal/dependency"
+	"github.com/crosswatch-io/crosswatch/internal/engine/store"
+	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
+)
+
+// referenceReader reads the objects that match one reference of an XR. If verification is enabled,
+// it reports them to the controller.
+type referenceReader struct {
+	*store.Informer
+
+	handle    handleAdapter
+	reference dependency.Reference
+}
+
+func (r referenceReader) Get(ctx context.Context, namespace, name string) (*unstructured.Unstructured, error) {
+	return r.get(ctx, namespace, name, (*store.Entry).Object)
+}
+
+func (r referenceReader) get(ctx context.Context, namespace, name string, decode store.DecodeFunc) (*unstructured.Unstructured, error) {
+	if r.handle.Verifies() && name == r.reference.Name && namespace == r.reference.Namespace {
+		r.handle.RecordRead(r.reference, r.Entry(namespace, name))
+	}
+	found, err := r.ReadWith(ctx, namespace, name, decode)
+	if err != nil || r.handle.barrier == nil || name == "" {
+		return found, r.wrapError(err)
+	}
+	var cached []*unstructured.Unstructured
+	if found != nil {
+		cached = append(cached, found)
+	}
+	current, err := r.handle.barrier.read(ctx, r.Kind(), dependency.Reference{Namespace: namespace, Name: name}, cached)
+	if len(current) == 0 {
+		return nil, r.wrapError(err)
+	}
+	return current[0], nil
+}
+
+func (r referenceReader) List(ctx context.Context, namespace string, match map[string]string) ([]*unstructured.Unstructured, error) {
+	if r.handle.Verifies() {
+		r.handle.RecordRead(r.reference, r.Entries(namespace, match)...)
+	}
+	found, err := r.ReadAll(ctx, namespace, match)
+	if err == nil && r.handle.barrier != nil {
+		found, err = r.handle.barrier.read(ctx, r.Kind(), dependency.Reference{Namespace: namespace, Labels: match}, found)
+	}
+	return found, r.wrapError(err)
+}
+
+// wrapError adds the reference to a read error.
+func (r referenceReader) wrapError(err error) error {
+	if err == nil {
+		return nil
+	}
+	return fmt.Errorf("cannot read %s: %w", r.reference, apierror.Stable(err))
+}
+
+func (r referenceReader) Resource() schema.GroupVersionResource { return r.Kind().Resource }
+func (r referenceReader) Namespaced() bool                      { return r.Kind().Namespaced }
+
+var _ pipeline.SharedReader = referenceReader{}
+
+// ReadShared implements pipeline.SharedReader. It serves only reads that the informer can satisfy
+// alone. Get and List handle those that need the API server or are forbidden.
+func (r referenceReader) ReadShared() (*pipeline.Resources, error) {
+	entries, covered := r.coveredEntries()
+	if !covered || !r.handle.barrier.confirms(r.reference, entries) {
+		return nil, nil
+	}
+	found, err := r.handle.selections.Encode(r.reference, entries)
+	if found != nil && r.handle.Verifies() {
+		r.handle.RecordRead(r.reference, store.SortEntries(entries)...)
+	}
+	return found, err
+}
+
+// coveredEntries returns the entries that the reference matches, in any order, and whether the
+// informer is certain to have all of them.
+func (r referenceReader) coveredEntries() (entries []*store.Entry, covered bool) {
+	// Check first: a namespace that has just become readable may still be syncing.
+	ref := r.reference
+	if ref.Name == "" {
+		covered = r.CheckCoversAll(ref.Namespace, ref.Labels) == nil
+		return r.UnsortedEntries(ref.Namespace, ref.Labels), covered
+	}
+	covered = r.CheckCovers(ref.Namespace, ref.Name) == nil
+	if entry := r.Entry(ref.Namespace, ref.Name); entry != nil {
+		entries = append(entries, entry)
+	}
+	return entries, covered
+}
+
+// clusterReader reads required objects of a cluster-scoped kind, ignoring the namespace.
+type clusterReader struct{ referenceReader }
+
+func (r clusterReader) Get(ctx context.Context, _, name string) (*unstructured.Unstructured, error) {
+	return r.referenceReader.Get(ctx, "", name)
+}
+
+func (r clusterReader) List(ctx context.Context, _ string, match map[string]string) ([]*unstructured.Unstructured, error) {
+	return r.referenceReader.List(ctx, "", match)
+}
+
+var _ pipeline.NameLister = clusterReader{}
+
+func (r clusterReader) Names() ([]string, error) {
+	entries := r.Entries("", nil)
+	r.handle.RecordRead(r.reference, entries...)
+	names := make([]string, 0, len(entries))
+	for _, entry := range entries {
+		names = append(names, entry.GetName())
+	}
+	return names, r.wrapError(r.CheckCoversAll("", nil))
+}
+
+// composedReader reads a composed resource, and reuses the work done for the same version.
+type composedReader struct{ referenceReader }
+
+var _ cluster.CachedObjects = composedReader{}
+
+func (r composedReader) Get(ctx context.Context, namespace, name string) (*unstructured.Unstructured, error) {
+	return r.get(ctx, namespace, name, r.decode)
+}
+
+func (r composedReader) decode(entry *store.Entry) *unstructured.Unstructured {
+	found, ok := r.handle.decoded[entry]
+	if !ok {
+		found = r.handle.selections.Decode(r.reference.GVK, entry)
+		r.handle.decoded[entry] = found
+	}
+	return found.Object
+}
+
+func (r composedReader) Converted(obj *unstructured.Unstructured) *structpb.Struct {
+	if found := r.handle.decoded[r.Entry(obj.GetNamespace(), obj.GetName())]; found.Object == obj {
+		return found.Struct
+	}
+	return nil
+}

@@ -1,0 +1,310 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package execute
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	protectionv1beta1 "github.com/crosswatch-io/crosswatch/api/protection/v1beta1"
+	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/internal/apierror"
+	"github.com/crosswatch-io/crosswatch/internal/composer/cluster"
+	"github.com/crosswatch-io/crosswatch/internal/composer/model"
+	"github.com/crosswatch-io/crosswatch/internal/composer/render"
+	"github.com/crosswatch-io/crosswatch/internal/dependency"
+	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
+	"github.com/crosswatch-io/crosswatch/internal/history"
+	"github.com/crosswatch-io/crosswatch/internal/kube/apply"
+	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
+	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
+)
+
+// ReasonInvalidResource is the reason of the warning about a resource that the API server rejects.
+const ReasonInvalidResource = "InvalidResource"
+
+// Resources are applied in stages, so that an object does not race with one that its admission or
+// its Pods depend on.
+const (
+	stageNamespaces = iota
+	stagePrerequisites
+	stageOther
+	stageCount
+)
+
+func stageOf(kind schema.GroupKind) int {
+	switch kind.String() {
+	case "Namespace":
+		return stageNamespaces
+	case "ConfigMap", "Secret", "ServiceAccount", "LimitRange", "ResourceQuota",
+		"Role.rbac.authorization.k8s.io", "ClusterRole.rbac.authorization.k8s.io",
+		"PriorityClass.scheduling.k8s.io", "RuntimeClass.node.k8s.io", "StorageClass.storage.k8s.io",
+		"IngressClass.networking.k8s.io", "NetworkPolicy.networking.k8s.io":
+		return stagePrerequisites
+	}
+	return stageOther
+}
+
+// A task is the apply of one resource. Only send may run on another goroutine.
+type task struct {
+	resource *render.Resource
+	// observed is the object as the pipeline received it, or nil.
+	observed *render.Observation
+	objects  cluster.Objects
+	request  apply.Request
+
+	stored  *unstructured.Unstructured // nil unless the apply succeeded
+	outcome apply.Outcome
+	adopted bool
+	invalid bool // the API server rejected the object as invalid
+	err     error
+	writes  history.Buffer
+
+	// deferred is true if a guard kept the request from being sent. waiting is true if that was a destructive
+	// update that may still be confirmed, and unplanned if the plan had not seen it.
+	deferred, waiting, unplanned bool
+	keptName                     bool // the pipeline has stopped setting an external name that stays
+}
+
+// apply applies every planned resource. It continues after an error, so that a consequent failure
+// cannot hide the root cause. Results are reported in plan order, whichever request ends first.
+func (e *executor) apply(ctx context.Context) error {
+	resources, observed := e.trace.Plan.Apply, e.trace.Observed.ByIdentity()
+	tasks := make(map[*render.Resource]*task, len(resources))
+	var stages [stageCount][]*task
+	for _, res := range resources {
+		t := &task{resource: res, observed: observed[render.IdentityOf(res.Ref)], err: cmp.Or(res.Err, res.Conflict)}
+		if tasks[res] = t; t.err == nil && res.SameAs == nil {
+			stage := stageOf(res.Ref.GVK.GroupKind())
+			stages[stage] = append(stages[stage], t)
+		}
+	}
+	for _, stage := range stages {
+		e.limiter.run(len(stage), func(i int) func() {
+			e.prepare(ctx, stage[i], e.client.Informer(stage[i].resource.Ref))
+			return func() { e.send(ctx, stage[i]) }
+		})
+		for _, t := range stage {
+			t.writes.Flush()
+		}
+	}
+	for _, res := range resources {
+		e.record(tasks[res])
+		t := tasks[cmp.Or(res.SameAs, res)]
+		// A failed update leaves the existing resource as ready as the pipeline found it. As in
+		// Crossplane, the pipeline also decides for an invalid resource.
+		stored := t.stored
+		if stored == nil {
+			stored = e.trace.Observed.ObservedAt(res.Ref)
+		}
+		e.results.Resources = append(e.results.Resources, model.Applied{
+			Name: res.Name, Ref: res.Ref, Ready: res.Ready && (t.err == nil || t.invalid || stored != nil), Object: stored, Err: t.err, Waiting: t.waiting,
+		})
+	}
+	return nil
+}
+
+// prepare builds the request. It is separate from send because Objects need not be safe for
+// concurrent use.
+func (e *executor) prepare(ctx context.Context, t *task, objects cluster.Objects) {
+	res := t.resource
+	req := e.client.Request(res.Object, objects.Resource())
+	req.Epoch, req.Always, req.OptimisticLock = objects.Epoch(), e.trace.Job.AlwaysApply, true
+	req.Live, t.err = objects.Get(ctx, res.Ref.Namespace, res.Ref.Name)
+	if e.client.Applier.IsStale(req) {
+		req.Live = e.trace.Observed.ObservedAt(res.Ref)
+	}
+	t.objects, t.request = objects, req
+}
+
+// maxApplyAttempts limits the attempts to apply a resource that another controller keeps updating.
+const maxApplyAttempts = 10
+
+// send makes the task's API requests, if any are needed. Of the executor, it modifies only xrDeleted.
+//
+// An update is conditional on the version whose owner references were checked. Otherwise it could
+// restore a reference that the garbage collector has just removed to orphan the object.
+func (e *executor) send(ctx context.Context, t *task) {
+	ctx = t.writes.Capture(ctx)
+	for attempt := 1; t.err == nil && !e.xrDeleted.Load(); attempt++ {
+		if t.err = e.sendOnce(ctx, t); !patch.IsStale(t.err) || attempt == maxApplyAttempts {
+			return
+		}
+		t.request.Live, t.err = e.client.Live(ctx, t.resource.Ref, t.request.Resource)
+	}
+}
+
+func (e *executor) sendOnce(ctx context.Context, t *task) (err error) {
+	ref, req := t.resource.Ref, t.request
+	existing := req.Live
+	if existing == nil && e.trace.Job.ForbidAdoption { // The object may not be cached yet.
+		if existing, err = e.client.Live(ctx, ref, req.Resource); err != nil {
+			return err
+		}
+	}
+	adopting := false
+	if existing != nil {
+		check := e.client.Existing(&e.trace.Observed.State, ref, req.Resource, existing)
+		if check.MustNotApply() {
+			return nil
+		}
+		if adopting, err = check.CheckOwner(e.trace.Job.ForbidAdoption); err != nil {
+			return err
+		}
+	}
+	if req.Live, err = e.takeOver(ctx, ref, req, existing); err != nil {
+		return err
+	}
+	if req, err = e.guardUpdate(ctx, t, req); err != nil || t.deferred {
+		return err
+	}
+	err = e.applyChecked(ctx, t, req)
+	t.adopted = adopting && err == nil
+	return err
+}
+
+// takeOver removes the traces of other controllers from an object, and returns the latest version of req.Live.
+func (e *executor) takeOver(ctx context.Context, ref dependency.Reference, req apply.Request, existing *unstructured.Unstructured) (_ *unstructured.Unstructured, err error) {
+	if req.Live, err = e.client.Applier.MigrateManagedFields(ctx, req); err != nil {
+		return nil, fmt.Errorf("cannot take over the fields of %s: %w", ref, err)
+	}
+	if existing = cmp.Or(req.Live, existing); existing != nil && !e.trace.Observed.Controls(existing) {
+		if err := e.confirmXR(ctx); err != nil {
+			return nil, fmt.Errorf("cannot adopt %s: %w", ref, err)
+		}
+	}
+	return e.forgetDeletionAttempt(ctx, ref, req)
+}
+
+// forgetDeletionAttempt keeps a Usage from replaying a controller's deletion of an object that is
+// desired again. It returns the latest version of req.Live.
+//
+// Our Usage webhook does not record the operator's attempts, but Crossplane's does. They have the
+// Foreground policy, like those of Crossplane's XR controller. An attempt on an object that the XR
+// is about to adopt can be the garbage collector's, for a previous owner.
+func (e *executor) forgetDeletionAttempt(ctx context.Context, ref dependency.Reference, req apply.Request) (*unstructured.Unstructured, error) {
+	if req.Live == nil {
+		return nil, nil
+	}
+	policy := deletionAttemptOf(req.Live)
+	isOutdated := policy == metav1.DeletePropagationForeground || policy != "" && !e.trace.Observed.Controls(req.Live)
+	if !isOutdated || deletionAttemptOf(req.Object) != "" { // the apply would restore it
+		return req.Live, nil
+	}
+	body := fmt.Appendf(nil, `{"metadata":{"resourceVersion":%q,"annotations":{%q:null}}}`,
+		req.Live.GetResourceVersion(), protectionv1beta1.AnnotationDeletionAttempt)
+	write := history.StartWrite(ctx, "patch", req.Live, "")
+	stored, err := e.client.For(ref.Namespace, req.Resource).Patch(ctx, ref.Name, types.MergePatchType, body, metav1.PatchOptions{})
+	write.End(queryv1alpha1.WriteUpdate, err)
+	if err != nil {
+		return nil, fmt.Errorf("cannot cancel the denied deletion of %s: %w", ref, apierror.Stable(err))
+	}
+	return stored, nil
+}
+
+func deletionAttemptOf(obj *unstructured.Unstructured) metav1.DeletionPropagation {
+	policy, _, _ := unstructured.NestedString(obj.Object, "metadata", "annotations", protectionv1beta1.AnnotationDeletionAttempt)
+	return metav1.DeletionPropagation(policy)
+}
+
+// applyChecked sends a request that has passed all checks.
+func (e *executor) applyChecked(ctx context.Context, t *task, req apply.Request) (err error) {
+	// After the cache was read, a claim can create or bind an XR, and a managed resource can appear.
+	req.CreateOnly = e.isClaimable(ctx, req) || !e.trace.Job.IsPreview() && protect.IsManaged(req.Object)
+	req.Object = xr.WithoutEmptyReferences(req.Object, req.Live, req.FieldManager)
+	if req.Live == nil {
+		// A response never creates an object twice. Even an apply that fails may create it.
+		e.client.Runner.Evict(req.Owner)
+	}
+	if t.stored, t.outcome, err = e.client.Applier.Apply(ctx, req); err != nil {
+		t.invalid = apierrors.IsInvalid(err)
+		return fmt.Errorf("cannot apply %s: %w", t.resource.Ref, err)
+	}
+	return nil
+}
+
+// isClaimable reports whether the request creates or adopts an XR that a claim could bind.
+func (e *executor) isClaimable(ctx context.Context, req apply.Request) bool {
+	if req.Object.GetNamespace() != "" || req.Live != nil && e.trace.Observed.Controls(req.Live) {
+		return false
+	}
+	xrd := &v1.CompositeResourceDefinition{}
+	err := e.client.Cache.Get(ctx, client.ObjectKey{Name: req.Resource.GroupResource().String()}, xrd, client.UnsafeDisableDeepCopy)
+	return err == nil && xrd.GetScope() == v1.ScopeLegacyCluster
+}
+
+// record adds the effects of a finished task to the results.
+func (e *executor) record(t *task) {
+	res, out := t.resource, &e.results
+	e.recordGuards(t)
+	if t.outcome != apply.Unchanged {
+		if cache, ok := t.objects.(cluster.CachedObjects); ok {
+			cache.Wrote(t.stored)
+		}
+		out.CacheStale, out.Wrote = true, append(out.Wrote, dependency.Write{Reference: res.Ref, DriftCorrected: t.outcome == apply.DriftCorrected})
+	}
+	if t.invalid {
+		out.Warnings = append(out.Warnings, pipeline.Warningf(ReasonInvalidResource, "resource %q: %s", res.Name, t.err))
+	}
+	if t.adopted {
+		out.Adopted = append(out.Adopted, res.Ref)
+	}
+}
+
+// publish writes the connection Secret. Errors are handled like those of a composed resource.
+func (e *executor) publish(ctx context.Context) error {
+	secret := e.trace.Plan.Secret
+	if secret == nil {
+		return nil
+	}
+	err := secret.Err
+	if err == nil {
+		err = e.applySecret(ctx, secret)
+	}
+	if apierror.IsWatchStarting(err) || ctx.Err() != nil {
+		return fmt.Errorf("connection Secret %q: %w", e.trace.Job.XR.ConnectionSecretRef(), errors.Join(err, ctx.Err()))
+	}
+	if err != nil {
+		e.errs = append(e.errs, fmt.Errorf("cannot publish connection details: %w", err))
+	}
+	return nil
+}
+
+func (e *executor) applySecret(ctx context.Context, secret *render.Resource) error {
+	ref := secret.Ref
+	secrets, err := e.client.Host.Depend(ctx, ref)
+	if err != nil {
+		return err
+	}
+	cached, err := secrets.Get(ctx, ref.Namespace, ref.Name)
+	if cached != nil {
+		existing := e.client.Existing(&e.trace.Observed.State, ref, secrets.Resource(), cached)
+		if err = existing.CheckSecretProof(); !existing.MayPublishTo() {
+			err = fmt.Errorf("%s already exists and does not belong to this XR: name another Secret in spec.writeConnectionSecretToRef", ref)
+		}
+	}
+	if err != nil {
+		return err
+	}
+	t := &task{resource: secret}
+	e.prepare(ctx, t, secrets)
+	// A pipeline omits a detail whose source is missing, and this Secret may hold the last copy.
+	t.request.KeepSecretKeys = true
+	e.send(ctx, t)
+	t.writes.Flush()
+	e.record(t)
+	e.results.Published = t.outcome != apply.Unchanged
+	return t.err
+}

@@ -1,0 +1,115 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Package execute is the stage that writes. It sends the writes of a plan in their order, and refuses one whose
+// object has changed in a way that package guard forbids. A failure to write one resource does not affect the others.
+package execute
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync/atomic"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/crosswatch-io/crosswatch/internal/composer/cluster"
+	"github.com/crosswatch-io/crosswatch/internal/composer/model"
+	"github.com/crosswatch-io/crosswatch/internal/composer/render"
+	"github.com/crosswatch-io/crosswatch/internal/dependency"
+	"github.com/crosswatch-io/crosswatch/internal/kube/adopt"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
+)
+
+// An executor builds one model.Results.
+type executor struct {
+	client  *cluster.Client
+	limiter *Limiter
+	trace   *model.Trace
+
+	results model.Results
+	// errs has the errors of all writes but the applies.
+	errs []error
+	// deferred has the objects that a guard kept from being applied.
+	deferred []render.Identity
+	// xrDeleted is set by a concurrent apply that finds the XR deleted. No further apply is sent,
+	// because it could restore an owner reference that the garbage collector has removed.
+	xrDeleted atomic.Bool
+}
+
+// Plan executes the plan of a pipeline. It returns adopt.ErrOwnerDeleted if it finds that the XR was deleted.
+// Errors of individual resources are joined, in a stable order. The limiter may be nil.
+func Plan(ctx context.Context, c *cluster.Client, limiter *Limiter, t *model.Trace) (model.Results, error) {
+	e := &executor{client: c, limiter: limiter, trace: t}
+	for _, write := range []func(context.Context) error{e.remove, e.writeReferences, e.apply, e.resume, e.publish} {
+		if err := write(ctx); err != nil {
+			return e.results, err
+		}
+		if e.xrDeleted.Load() {
+			return e.results, adopt.ErrOwnerDeleted
+		}
+	}
+	e.results.Complete = true
+	var errs []error
+	for _, res := range e.results.Resources {
+		if res.Err != nil {
+			errs = append(errs, fmt.Errorf("resource %q: %w", res.Name, res.Err))
+		}
+	}
+	if err := errors.Join(append(errs, e.errs...)...); err != nil || !t.Plan.EndsReselection {
+		return e.results, err
+	}
+	return e.results, endReselection(ctx, c)
+}
+
+// Removals executes a plan that has nothing but removals.
+func Removals(ctx context.Context, c *cluster.Client, t *model.Trace) (model.Results, error) {
+	e := &executor{client: c, trace: t}
+	err := e.remove(ctx)
+	return e.results, errors.Join(append(e.errs, err)...)
+}
+
+// TeardownLabels corrects the teardown guards that no apply has corrected: those of undesired and orphaned objects, and
+// all of them if the pipeline failed. It returns the trace's results with its own writes.
+func TeardownLabels(ctx context.Context, c *cluster.Client, t *model.Trace) (_ model.Results, failure error) {
+	e := &executor{client: c, trace: t, results: t.Results}
+	for _, o := range t.Observed.Found {
+		object := e.afterApply(o).Object
+		want := t.Job.Guarded && t.Observed.Controls(object)
+		if want == xr.IsGuardedBy(object, t.Job.XR) || object.GetDeletionTimestamp() != nil || t.Results.HasDeleted(o) {
+			continue
+		}
+		labels := map[string]any{xr.LabelTeardownGuard: nil}
+		if want {
+			labels[xr.LabelTeardownGuard] = t.Job.XR.GetUID()
+		}
+		if _, err := e.patch(ctx, model.Write{Object: o, Patch: model.MetadataPatch("labels", labels)}, false); err != nil {
+			failure = errors.Join(failure, fmt.Errorf("resource %q: cannot update the label %s of %s: %w", o.Name, xr.LabelTeardownGuard, o.Ref, err))
+			continue
+		}
+		e.results.Wrote = append(e.results.Wrote, dependency.Write{Reference: o.Ref})
+	}
+	return e.results, failure
+}
+
+// afterApply returns the latest version of the object that this reconcile has received.
+func (e *executor) afterApply(o *render.Observation) *render.Observation {
+	for _, res := range e.results.Resources {
+		if res.Object != nil && render.IdentityOf(res.Ref) == render.IdentityOf(o.Ref) {
+			applied := *o
+			applied.Object = res.Object
+			return &applied
+		}
+	}
+	return o
+}
+
+// confirmXR returns adopt.ErrOwnerDeleted if the cache has yet to see the XR's deletion. It may be called concurrently.
+func (e *executor) confirmXR(ctx context.Context) error {
+	x := e.trace.Job.XR
+	err := adopt.ConfirmOwnerFunc(x, func() (metav1.Object, error) { return e.client.XR.API.Get(ctx, x.GetName(), metav1.GetOptions{}) })
+	if errors.Is(err, adopt.ErrOwnerDeleted) {
+		e.xrDeleted.Store(true)
+	}
+	return err
+}

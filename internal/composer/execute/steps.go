@@ -1,0 +1,184 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package execute
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/internal/apierror"
+	"github.com/crosswatch-io/crosswatch/internal/composer/guard"
+	"github.com/crosswatch-io/crosswatch/internal/composer/model"
+	"github.com/crosswatch-io/crosswatch/internal/composer/render"
+	"github.com/crosswatch-io/crosswatch/internal/dependency"
+	"github.com/crosswatch-io/crosswatch/internal/history"
+	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
+	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
+)
+
+// remove executes the removals. It is the only place where a reconcile deletes a composed resource.
+func (e *executor) remove(ctx context.Context) error {
+	var (
+		wave       int
+		headStart  bool // an earlier deletion has a head start
+		unprepared bool // a Secret of the confirmed hold is not detached yet
+	)
+	for _, step := range e.trace.Plan.Removals {
+		if step.InPrune && unprepared {
+			continue
+		}
+		if step.Wave > wave && headStart {
+			e.results.Postponed = true
+			break
+		}
+		if done := e.run(ctx, step); !done && slices.ContainsFunc(step.Writes, func(w model.Write) bool { return w.Op == model.DetachSecret }) {
+			unprepared, e.results.Postponed = true, true
+		}
+		wave, headStart = step.Wave, headStart || step.HeadStart && (step.Object.IsTerminating() || e.results.HasDeleted(step.Object))
+	}
+	return nil
+}
+
+// resume executes the resumes on the versions that the applies returned. An object stays paused while its apply
+// is deferred.
+func (e *executor) resume(ctx context.Context) error {
+	for _, step := range e.trace.Plan.Resumes {
+		if !step.Object.IsTerminating() && slices.Contains(e.deferred, render.IdentityOf(step.Object.Ref)) {
+			continue
+		}
+		step.Writes = slices.Clone(step.Writes)
+		for i, w := range step.Writes {
+			if w.Op != model.Patch { // That is for a terminating object, whose successor the apply may have created.
+				step.Writes[i].Object = e.afterApply(w.Object)
+			}
+		}
+		e.run(ctx, step)
+	}
+	return nil
+}
+
+// run reports whether all writes of the step have succeeded.
+func (e *executor) run(ctx context.Context, step model.Step) (done bool) {
+	done, err := step.Err == nil, step.Err
+	for i := 0; done && i < len(step.Writes); i++ {
+		done, err = e.write(ctx, step.Writes[i])
+	}
+	if err != nil {
+		e.errs = append(e.errs, fmt.Errorf("%s: %w", step.Failure, err))
+	}
+	return done
+}
+
+// write returns false without an error if the object has changed. The event of that change enqueues the XR.
+func (e *executor) write(ctx context.Context, w model.Write) (done bool, err error) {
+	switch w.Op {
+	case model.Delete, model.Release:
+		return e.delete(ctx, w)
+	case model.DetachSecret:
+		return e.detachSecret(ctx, w.Object)
+	case model.ConfirmXR:
+		err = e.confirmXR(ctx)
+	case model.Patch:
+		_, err = e.patch(ctx, w, false)
+	case model.Resume:
+		w.Patch = guard.ResumePatch(w.Object.Object, w.Desired)
+		return e.update(ctx, w)
+	case model.Update, model.Orphan, model.Detach:
+		return e.update(ctx, w)
+	}
+	return err == nil, err
+}
+
+func (e *executor) delete(ctx context.Context, w model.Write) (done bool, err error) {
+	o, req := w.Object, e.client.Request(w.Object.Object, w.Object.Resource)
+	e.client.Applier.ForgetObject(req)
+	if o.IsTerminating() {
+		if o.DeletionUncached {
+			// The cached copy would put the object back into its hold, which would then need a new confirmation.
+			e.client.Applier.MarkDeleted(req)
+		}
+		return true, nil
+	}
+	write := history.StartWrite(ctx, "delete", o.Object, "")
+	err = e.client.For(o.Ref.Namespace, o.Resource).Delete(ctx, o.Ref.Name, w.Options)
+	switch write.End(queryv1alpha1.WriteDelete, err); {
+	case err == nil:
+		e.results.Wrote, e.results.Deleted = append(e.results.Wrote, dependency.Write{Reference: o.Ref}), append(e.results.Deleted, o)
+		e.client.Applier.MarkDeleted(req)
+		return true, nil
+	case e.trace.Job.XR.IsDeleting() && apierrors.IsConflict(err) && apierror.IsWebhookDenial(err):
+		e.results.InUse = true // Usages and requirements order a teardown, so this is not a failure.
+		return w.Op == model.Release, nil
+	case apierrors.IsNotFound(err), patch.IsStale(err): // The observed object was already deleted.
+		e.results.DeleteNotFound = e.results.DeleteNotFound || apierrors.IsNotFound(err)
+		return false, nil
+	}
+	return false, apierror.Stable(err)
+}
+
+func (e *executor) detachSecret(ctx context.Context, o *render.Observation) (done bool, err error) {
+	name, ok := protect.ConnectionSecret(o.Object)
+	if !ok {
+		return true, nil
+	}
+	secret := &render.Observation{Ref: model.SecretRef(name), Resource: corev1.SchemeGroupVersion.WithResource("secrets")}
+	if secret.Object, err = e.client.Live(ctx, secret.Ref, secret.Resource); secret.Object == nil || !metav1.IsControlledBy(secret.Object, o.Object) {
+		return err == nil, err
+	}
+	return e.update(ctx, model.Write{Op: model.Update, Object: secret, Patch: render.DetachPatch(secret)})
+}
+
+func (e *executor) update(ctx context.Context, w model.Write) (done bool, err error) {
+	if w.Op == model.Detach {
+		e.client.Applier.ForgetObject(e.client.Request(w.Object.Object, w.Object.Resource))
+	}
+	stored, err := e.patch(ctx, w, true)
+	if patch.IsStale(err) {
+		e.results.CacheStale = true
+		return false, nil
+	}
+	if stored == nil {
+		return false, err
+	}
+	e.results.Wrote = append(e.results.Wrote, dependency.Write{Reference: w.Object.Ref})
+	if w.Op == model.Orphan && !protect.Orphans(stored) {
+		return false, errors.New("the API server did not store the policy: check the admission webhooks and the CRD of the kind")
+	}
+	return true, nil
+}
+
+// patch sends a JSON merge patch, and returns the stored object or nil. The UID protects a recreated
+// object. An object that no longer exists is not an error.
+func (e *executor) patch(ctx context.Context, w model.Write, onlyObservedVersion bool) (*unstructured.Unstructured, error) {
+	o, body, metadata := w.Object, maps.Clone(w.Patch), map[string]any{"uid": w.Object.Object.GetUID()}
+	if onlyObservedVersion {
+		metadata["resourceVersion"] = o.Object.GetResourceVersion()
+	}
+	planned, _ := body["metadata"].(map[string]any)
+	maps.Copy(metadata, planned)
+	body["metadata"] = metadata
+	data, err := json.Marshal(body)
+	if err != nil {
+		return nil, err
+	}
+	write := history.StartWrite(ctx, "patch", o.Object, w.Subresource)
+	stored, err := e.client.For(o.Ref.Namespace, o.Resource).Patch(ctx, o.Ref.Name, types.MergePatchType, data, metav1.PatchOptions{}, strings.Fields(w.Subresource)...)
+	if write.End(queryv1alpha1.WriteUpdate, err); err != nil {
+		return nil, apierror.Stable(client.IgnoreNotFound(err))
+	}
+	return stored, nil
+}

@@ -1,0 +1,114 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package guard
+
+import (
+	"fmt"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	"github.com/crosswatch-io/crosswatch/internal/composer/render"
+	"github.com/crosswatch-io/crosswatch/internal/dependency"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
+	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
+)
+
+// Existing is an object that an XR would use as one of its own.
+type Existing struct {
+	*render.State
+
+	Ref    dependency.Reference
+	Object *unstructured.Unstructured
+	// Applied is true if this process has applied the object for the XR. It matters only if the XR does not control it.
+	Applied bool
+}
+
+// CheckProof returns an error if the object may be a composed resource of this XR or of another, so
+// that it is safe neither to adopt it nor to replace it. Labels, annotations, references and managed
+// fields prove nothing, because a tenant can copy them. otherwise is the remedy if it is another's.
+func (e Existing) CheckProof(otherwise string) error {
+	switch {
+	case e.Controls(e.Object), e.Object.GetAnnotations()[v1.AnnotationCompositionResourceName] == "":
+		return nil
+	case e.IsForeign(e.Object):
+		return e.checkPredecessor(metav1.GetControllerOfNoCopy(e.Object))
+	case e.WasComposed():
+		return nil // The owner reference was removed.
+	}
+	return e.Restore.Require(e.Ref.String()+", which has no controller,", otherwise)
+}
+
+// WasComposed reports whether the XR is known to have composed the object under its current UID.
+func (e Existing) WasComposed() bool {
+	return e.Controls(e.Object) || e.Applied || e.HasDetached(e.Object) || e.DerivesNameOf(e.Object)
+}
+
+// checkPredecessor returns an error if the controller is this XR under an earlier UID.
+func (e Existing) checkPredecessor(controller *metav1.OwnerReference) error {
+	if controller == nil {
+		return nil // The object is the XR of a claim.
+	}
+	kind := schema.FromAPIVersionAndKind(controller.APIVersion, controller.Kind).GroupKind()
+	if kind != e.XR.GroupVersionKind().GroupKind() || controller.Name != e.XR.GetName() {
+		return nil
+	}
+	return fmt.Errorf("%s is controlled by an earlier XR of this name: wait for the garbage collector to delete it, "+
+		"or remove its owner reference to keep it", e.Ref)
+}
+
+// CheckOwner returns an error if the XR is not allowed to write the object. It reports whether a
+// write would adopt an object only because it has the desired name.
+func (e Existing) CheckOwner(forbidAdoption bool) (adopting bool, err error) {
+	switch {
+	case e.Controls(e.Object):
+		return false, nil
+	case e.IsForeign(e.Object):
+		return false, e.foreignError()
+	case e.XR.IsDeleting():
+		return false, fmt.Errorf("%s already exists, and a deleting XR adopts nothing: delete that object, or use another name", e.Ref)
+	case e.ObservedAt(e.Ref) != nil, e.Applied:
+		return false, nil // It has passed CheckProof or CheckSecretProof.
+	case forbidAdoption && e.Object.GetLabels()[v1.LabelComposite] != string(e.XR.GetUID()):
+		// The label must have the UID, because a tenant can give its XR any name.
+		return false, fmt.Errorf("%s already exists and the operator runs with --forbid-adoption: use another name, or label the object %s=%s",
+			e.Ref, v1.LabelComposite, e.XR.GetUID())
+	}
+	return true, e.CheckProof("use another name")
+}
+
+// foreignError does not name a claim, which may belong to another tenant.
+func (e Existing) foreignError() error {
+	if controller := metav1.GetControllerOfNoCopy(e.Object); controller != nil {
+		return fmt.Errorf("%s is controlled by %s %q", e.Ref, controller.Kind, controller.Name)
+	}
+	return fmt.Errorf("%s already exists and belongs to a claim: use another name, or ask an administrator to check its spec.claimRef", e.Ref)
+}
+
+// MustNotApply reports whether an apply could undo what keeps the object's data: the policy of a terminating
+// managed resource, or the removal of its owner reference, with which a user keeps it out of a teardown.
+func (e Existing) MustNotApply() bool {
+	if e.Controls(e.Object) {
+		return e.Object.GetDeletionTimestamp() != nil && protect.Orphans(e.Object)
+	}
+	return e.XR.IsDeleting() && e.ObservedAt(e.Ref) != nil
+}
+
+// MayPublishTo reports whether the XR may read and write a Secret as its connection Secret. The XR's author can
+// name any Secret, so it must be the XR's own, or a connection Secret that lost its owner references
+// in a restore.
+func (e Existing) MayPublishTo() bool {
+	return e.Controls(e.Object) || !e.IsForeign(e.Object) && e.Object.Object["type"] == xr.SecretTypeConnection
+}
+
+// CheckSecretProof returns an error if a tenant may have named another XR's orphaned Secret. A claim
+// cannot name its XR's Secret, but a Composition can derive that of a nested XR from a claim.
+func (e Existing) CheckSecretProof() error {
+	if e.Controls(e.Object) || metav1.GetControllerOfNoCopy(e.XR) == nil || e.Applied {
+		return nil
+	}
+	return e.Restore.Require(e.Ref.String()+", which has no controller,", "name another Secret in spec.writeConnectionSecretToRef")
+}

@@ -1,0 +1,163 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package model
+
+import (
+	"errors"
+	"slices"
+	"time"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	"github.com/crosswatch-io/crosswatch/internal/composer/render"
+	"github.com/crosswatch-io/crosswatch/internal/dependency"
+	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
+	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
+)
+
+// ErrOrphaned means that a deleting XR has composed resources, but controls none of them. That is
+// the only evidence of an orphaning deletion once the garbage collector has removed its finalizer.
+var ErrOrphaned = errors.New("the XR's resources were orphaned")
+
+// Observed is the result of the observe stage. It is partial after an error.
+type Observed struct {
+	render.State
+	// Found has the referenced objects that exist, whatever controls them. It is empty for an XR without a
+	// deletion policy.
+	Found []*render.Observation
+	// Rediscovered lists the desired objects that were found without a reference.
+	Rediscovered []Rediscovery
+	// Versions has the served version of each kind that the XR references, or "" if there is none.
+	Versions map[schema.GroupVersionKind]string
+	// Required lists the connection Secrets that were read, and Related the other objects outside resourceRefs.
+	Required []dependency.Requirement
+	Related  []dependency.Reference
+	// CacheStale is true if an informer lacks one of the XR's earlier writes.
+	CacheStale bool
+
+	// The remaining fields are read after the pipeline has run.
+
+	// Adoptable has the objects that exist under a desired name, and that the pipeline did not observe.
+	Adoptable map[render.Identity]*unstructured.Unstructured
+	// MatchLost is true if a match that the previous pipeline may have received is now withheld.
+	MatchLost bool
+	// Rules are compiled from the ProtectionPolicies whose resource versions are in Policies, by name.
+	Rules    *protect.Rules
+	Policies map[string]string
+}
+
+// A Rediscovery is an unreferenced object, and the resource name that desires it.
+type Rediscovery struct {
+	Ref  dependency.Reference
+	Name string
+}
+
+// Controlled returns the objects in Found that the XR controls.
+func (o *Observed) Controlled() []*render.Observation {
+	return slices.DeleteFunc(slices.Clone(o.Found), func(found *render.Observation) bool { return !o.Controls(found.Object) })
+}
+
+// Own returns the XR's objects, except those that a prune has detached.
+func (o *Observed) Own() []*render.Observation {
+	return slices.DeleteFunc(slices.Concat(o.Observed, o.Unverified), func(own *render.Observation) bool {
+		return o.HasDetached(own.Object) && !o.Controls(own.Object)
+	})
+}
+
+// ByIdentity indexes the objects that the pipeline can observe.
+func (o *Observed) ByIdentity() map[render.Identity]*render.Observation {
+	index := make(map[render.Identity]*render.Observation, len(o.Observed))
+	for _, observed := range o.Observed {
+		index[render.IdentityOf(observed.Ref)] = observed
+	}
+	return index
+}
+
+// Desired is the result of the run stage. It is partial after an error.
+type Desired struct {
+	Pipeline pipeline.Output
+	// Status is what the pipeline desires for the XR. After a failure of the pipeline, it has only conditions.
+	Status render.Status
+	// Draft has the desired resources. It is nil if the pipeline failed.
+	Draft *render.Draft
+}
+
+// Needs lists the objects whose Surroundings a plan needs.
+type Needs struct {
+	// Undesired objects may be deleted. Staying lists the XR's other objects if there are any of those.
+	Undesired, Staying []*render.Observation
+	// Usages are undesired too, and wait for their using objects.
+	Usages []*render.Observation
+	// Paused objects are desired, but a hold has paused them.
+	Paused []*render.Observation
+	// Updates may make managed resources destroy their external resources on deletion.
+	Updates []Overwrite
+}
+
+// An Overwrite is a desired resource, and the object that it overwrites.
+type Overwrite struct {
+	*render.Resource
+	Live *unstructured.Unstructured
+}
+
+// Surroundings are the objects beyond an XR's own on which a decision depends. Only those that Needs asks
+// for are set. A failed read is a value, because it holds only the writes that depend on it.
+type Surroundings struct {
+	// Leaving has the tree below each undesired object, by its UID.
+	Leaving map[types.UID]Tree
+	// Remaining has the objects under the root XR that this XR does not delete. Referenced also has the
+	// terminating and foreign objects that those reference.
+	Remaining  Tree
+	Referenced []*Node
+	// Ancestors has the XRs and nested claims above the XR, the root last.
+	Ancestors Lookup
+	// Definitions has all XRDs, and GracePeriods those of the XRs in the trees, by the names of their revisions.
+	Definitions  Definitions
+	GracePeriods map[string]time.Duration
+
+	// Users has the using object of each Usage, followed by its controllers. Bound has the XR of each paused
+	// claim. Both are indexed by the UID of the object in Needs.
+	Users, Bound map[types.UID]Lookup
+
+	// StillOrphaning has the objects that a default, another field manager or admission keeps orphaning despite
+	// their update. Obstacle is set if the XR must make no other such update.
+	StillOrphaning sets.Set[types.UID]
+	Obstacle       error
+
+	// Related lists all objects that were read.
+	Related []dependency.Reference
+}
+
+// A Node is an object under the XR's root. Its parent is the XR that composed it, or its claim.
+type Node struct {
+	*render.Observation
+
+	Parent *Node
+}
+
+// A Tree lists objects, parents first and without terminating descendants. If Err is set, some may be missing.
+type Tree struct {
+	Nodes []*Node
+	Err   error
+}
+
+// A Lookup lists the objects that were found before Err, if that is set.
+type Lookup struct {
+	Objects []*render.Observation
+	Err     error
+}
+
+// Definitions is a list of XRDs.
+type Definitions []v1.CompositeResourceDefinition
+
+// Defines reports whether the kind is that of an XR or claim.
+func (all Definitions) Defines(kind schema.GroupKind) bool {
+	return slices.ContainsFunc(all, func(d v1.CompositeResourceDefinition) bool {
+		return d.Spec.Group == kind.Group && (d.Spec.Names.Kind == kind.Kind || d.Spec.ClaimNames != nil && d.Spec.ClaimNames.Kind == kind.Kind)
+	})
+}

@@ -1,0 +1,198 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package model
+
+import (
+	"errors"
+	"slices"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/crosswatch-io/crosswatch/internal/composer/deletion"
+	"github.com/crosswatch-io/crosswatch/internal/composer/render"
+	"github.com/crosswatch-io/crosswatch/internal/dependency"
+	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
+)
+
+// RetryDelay is the time until an unconfirmed or unprepared deletion is planned again. No event announces
+// that a watch has reconnected.
+const RetryDelay = 2 * time.Second
+
+// A Plan is the result of the plan stage.
+type Plan struct {
+	// If Needs or Irreversible is set, the plan has no writes. The driver must supply the Surroundings or the
+	// Confirmation, and plan again.
+	Needs        *Needs
+	Irreversible *Irreversible
+	// Memory replaces the XR's.
+	Memory Memory
+
+	// Deletions is the decision on the undesired objects. It is nil until the plan has writes.
+	Deletions *Deletions
+
+	// The writes, in their order.
+
+	// Removals prepare and delete the undesired objects.
+	Removals   []Step
+	References render.References
+	// Apply lists the desired resources by name, including those that are up to date. Guards apply to each.
+	Apply  []*render.Resource
+	Guards Guards
+	// Resumes end the holds of objects that are desired again. They follow the applies, so that a provider
+	// never sees the former spec.
+	Resumes []Step
+	// Secret is the connection Secret of a LegacyCluster XR, or nil.
+	Secret *render.Resource
+	// EndsReselection removes the XR's mark, and EndsTeardown its finalizer, if all other writes succeed.
+	EndsReselection, EndsTeardown bool
+
+	// Dependencies lists the composed resources whose changes affect the XR.
+	Dependencies []dependency.Reference
+	// Wake is when the plan changes without an event, or zero.
+	Wake time.Time
+	// Warnings are not redacted.
+	Warnings []pipeline.Result
+}
+
+// IsFinal reports whether the plan of a pipeline has its writes, and asks for nothing more.
+func (p *Plan) IsFinal() bool { return p.Deletions != nil }
+
+// Irreversible describes the writes that are due, and need a Confirmation. It lists none if only the end of a
+// teardown does.
+type Irreversible struct {
+	Deletions, Updates []types.UID
+	// Since is when the last of their grace periods ended.
+	Since time.Time
+	// Inputs are all that the pipeline and the plan have read, except the XR, its revision and the policies.
+	Inputs []dependency.Input
+}
+
+// A Confirmation says whether a plan was made from the present state of the cluster. It comes from the driver, and
+// is unrelated to a user's confirmation of a hold.
+type Confirmation struct {
+	At time.Time
+	// Current is true if it was. Otherwise Lag describes a watch that is behind, or is empty if the XR is changing.
+	Current bool
+	Lag     string
+}
+
+// Deletions is the decision on the objects that the pipeline no longer desires.
+type Deletions struct {
+	deletion.Decision
+	// Facts are the input of the decision.
+	Facts deletion.Input
+	// Undesired lists all of the objects. The decision leaves out those that are terminating.
+	Undesired []*render.Observation
+	// Scheduled lists the objects whose grace period has just started, and that nothing else holds.
+	Scheduled []*render.Observation
+	// Nested lists the XRs and claims that the XR keeps and that report held deletions of their own.
+	Nested []xr.XR
+	// Unmoved explains why objects did not follow a move or its revert.
+	Unmoved []string
+	// SuggestedMoves would keep objects that are replaced. Only a preview sets it.
+	SuggestedMoves xr.Moves
+	// EndDelayed explains why a watch delays the end of a teardown.
+	EndDelayed string
+}
+
+// Terminating returns the undesired objects that were already being deleted.
+func (d *Deletions) Terminating() []*render.Observation {
+	return slices.DeleteFunc(slices.Clone(d.Undesired), func(o *render.Observation) bool { return !o.IsTerminating() })
+}
+
+// A Step is a sequence of writes for one object. It ends at the first write that fails or that finds its
+// object changed. A failure does not affect other steps.
+type Step struct {
+	Object *render.Observation
+	Writes []Write
+	// Err, if set, fails the step without a write. Failure is the text that precedes any error of the step.
+	Err     error
+	Failure string
+
+	// InPrune is true for a deletion that a user has confirmed. Those start only after every DetachSecret has succeeded.
+	InPrune bool
+	// Wave orders those deletions. A wave does not start after the deletion of an object with a HeadStart.
+	Wave      int
+	HeadStart bool
+}
+
+// A Write is one request.
+type Write struct {
+	Op     Op
+	Object *render.Observation
+	// Patch is the JSON merge patch of an Op that changes the object, or its Subresource if that is set.
+	Patch       map[string]any
+	Subresource string
+	// Options are those of a Delete, and Desired is the desired object of a Resume.
+	Options metav1.DeleteOptions
+	Desired *unstructured.Unstructured
+}
+
+// An Op is a kind of Write.
+type Op string
+
+const (
+	// Patch changes any version of the object. It succeeds if the object is gone.
+	Patch Op = "patch"
+	// Update changes only the observed version.
+	Update Op = "update"
+	// Orphan is an Update after which the managed resource must orphan its external resource.
+	Orphan Op = "orphan"
+	// Resume is an Update with the guard.ResumePatch of the version that the object's apply has returned.
+	Resume Op = "resume"
+	// Detach is an Update that removes the object from the XR.
+	Detach Op = "detach"
+	// DetachSecret removes the connection Secret from a managed resource, if that controls it.
+	DetachSecret Op = "detach the Secret of"
+	// Delete deletes the object, unless it is terminating already.
+	Delete Op = "delete"
+	// Release is a Delete that also succeeds if a Usage denies it, because the garbage collector repeats it.
+	Release Op = "release"
+	// ConfirmXR writes nothing. It ends the reconcile if the XR has been deleted.
+	ConfirmXR Op = "confirm the XR of"
+)
+
+// ErrWaiting is the verdict on a destructive update that may still be confirmed. It is never reported.
+var ErrWaiting = errors.New("the update is not confirmed yet")
+
+// Guards are the plan's decisions on the two updates that destroy data. The execute stage applies them to the
+// version of each object that it overwrites.
+type Guards struct {
+	// Updates has nil for each object that may stop orphaning its external resource, and otherwise the obstacle.
+	Updates map[types.UID]error
+	// KeepsNames is true if a protected resource keeps an external name that the pipeline omits or changes, and
+	// RefusesNames if the pipeline changes one.
+	KeepsNames, RefusesNames bool
+}
+
+// Memory is what one plan passes to the next. It is not persisted: losing it can delay a deletion, but never
+// allow one.
+type Memory struct {
+	Deletions deletion.Queue
+	// Updates has the grace periods of the destructive updates.
+	Updates     deletion.Periods
+	Inheritance Inheritance
+	// InitialRevision is the one that the XR referenced before its first reconcile in this process.
+	InitialRevision string
+}
+
+// NewMemory returns the Memory of an XR that this process has not reconciled yet.
+func NewMemory(x xr.XR) Memory {
+	return Memory{Deletions: deletion.NewQueue(x), InitialRevision: x.CompositionRevisionRef()}
+}
+
+// An Inheritance remembers the objects that may have been composed from matches that are now withheld,
+// until a pipeline desires them again. Crossplane, which withholds nothing, might keep them. They are
+// the objects that an XR has at its first complete pipeline in this process, and whenever a match
+// becomes withheld.
+type Inheritance struct {
+	Started bool
+	Objects []render.Identity
+	// Received has the names of each pipeline.ConfinedMatch of the latest complete pipeline, by key.
+	Received map[string][]string
+}

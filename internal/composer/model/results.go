@@ -1,0 +1,107 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package model
+
+import (
+	"slices"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/crosswatch-io/crosswatch/internal/composer/render"
+	"github.com/crosswatch-io/crosswatch/internal/dependency"
+	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
+)
+
+// Results is the result of the execute stage. It is partial after an error.
+type Results struct {
+	// Complete is true if the whole plan of a pipeline was attempted. Individual writes may still have failed.
+	Complete bool
+	// Resources has the desired resources, sorted by name.
+	Resources []Applied
+	// Wrote lists the modified objects. It includes the XR if its references changed.
+	Wrote   []dependency.Write
+	Deleted []*render.Observation
+	// Adopted lists the objects that the XR took over only because they have a desired name.
+	Adopted []dependency.Reference
+	// Abandoned describes each change to the external name of a managed resource.
+	Abandoned []string
+	// Notes describe the external names that stay and the destructive updates. Only a preview sets them.
+	Notes []string
+	// Warnings are not redacted.
+	Warnings []pipeline.Result
+
+	// Published is true if the XR's connection Secret was written.
+	Published bool
+	// Postponed is true if a deletion or a destructive update must be planned again after RetryDelay.
+	Postponed bool
+	// InUse is true if a Usage or a WatchPolicy denied a deletion of a teardown.
+	InUse bool
+	// DeleteNotFound is true if deleting a cached object returned NotFound. The object may still
+	// exist, because a starting API server returns NotFound for kinds that it does not serve yet.
+	DeleteNotFound bool
+	// CacheStale is true if informers have not yet observed a write to a composed resource. If the
+	// write is reverted while the watch is down, the relist produces no event.
+	CacheStale bool
+}
+
+// Applied is the result of applying one desired resource.
+type Applied struct {
+	// Name of the resource in the desired state.
+	Name  string
+	Ref   dependency.Reference
+	Ready bool
+	// Object is the stored object after the apply, or nil if there is none.
+	Object *unstructured.Unstructured
+	// Err is set if the resource could not be applied.
+	Err error
+	// Waiting is true if the resource was not applied, because its destructive update awaits confirmation.
+	Waiting bool
+}
+
+// HasDeleted reports whether the object is in Deleted.
+func (r *Results) HasDeleted(o *render.Observation) bool {
+	return slices.ContainsFunc(r.Deleted, func(d *render.Observation) bool { return d.Object.GetUID() == o.Object.GetUID() })
+}
+
+// A Trace holds the values of one reconcile. Those of the stages that it did not reach are zero.
+type Trace struct {
+	Selection    Selection
+	Job          Job
+	Observed     Observed
+	Desired      Desired
+	Surroundings *Surroundings
+	Confirmation *Confirmation
+	Plan         Plan
+	Results      Results
+}
+
+// Messages returns the functions' results, followed by the warnings of the later stages. All are redacted.
+func (t *Trace) Messages() []pipeline.Result {
+	warnings := slices.Concat(t.Plan.Warnings, t.Results.Warnings)
+	if t.Desired.Draft != nil {
+		warnings = slices.Concat(t.Desired.Draft.Results, warnings)
+	}
+	for i := range warnings {
+		warnings[i].Message = t.Desired.Pipeline.Secrets.Text(warnings[i].Message)
+	}
+	return slices.Concat(t.Desired.Pipeline.Results, warnings)
+}
+
+// Required returns the XR's requirements. They are complete only on success.
+func (t *Trace) Required() []dependency.Requirement {
+	return slices.Concat(t.Observed.Required, t.Desired.Pipeline.Requirements)
+}
+
+// Related returns the objects on which a decision depends, except the XR's own resources.
+func (t *Trace) Related() []dependency.Reference {
+	related := t.Observed.Related
+	if t.Surroundings != nil {
+		related = slices.Concat(related, t.Surroundings.Related)
+	}
+	if len(related) == 0 {
+		return nil
+	}
+	own := Distinct(slices.Concat(t.Observed.ResourceRefs(), t.Plan.Dependencies))
+	return Distinct(slices.Concat(own, related))[len(own):]
+}

@@ -1,0 +1,271 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Package observe is the stage that reads the cluster: an XR's objects before and after its pipeline runs, and
+// the surroundings that a plan needs. It writes nothing. Every object is recorded as a dependency before it is read.
+package observe
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	"github.com/crosswatch-io/crosswatch/internal/apierror"
+	"github.com/crosswatch-io/crosswatch/internal/composer/cluster"
+	"github.com/crosswatch-io/crosswatch/internal/composer/model"
+	"github.com/crosswatch-io/crosswatch/internal/composer/render"
+	"github.com/crosswatch-io/crosswatch/internal/dependency"
+	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
+	"github.com/crosswatch-io/crosswatch/internal/kube/apply"
+)
+
+// Resources returns the objects that the pipeline receives. rediscovered is that of the previous attempt, if
+// any. For a deleting XR, it can return model.ErrOrphaned.
+func Resources(ctx context.Context, c *cluster.Client, job *model.Job, rediscovered []model.Rediscovery) (model.Observed, error) {
+	o := newObserver(c, job, model.Observed{State: job.State(), Rediscovered: rediscovered})
+	err := o.observeAll(ctx)
+	if err == nil {
+		err = o.observeConnection(ctx)
+	}
+	o.MarkUndesired(job.Hold)
+	return o.result(), err
+}
+
+// Found is like Resources for an XR whose pipeline does not run, and only sets Observed.Found.
+func Found(ctx context.Context, c *cluster.Client, job *model.Job) (model.Observed, error) {
+	o := newObserver(c, job, model.Observed{State: job.State()})
+	o.foundOnly = true
+	err := o.observeAll(ctx)
+	return o.result(), err
+}
+
+// An observer builds one model.Observed.
+type observer struct {
+	observed
+	reader
+
+	job *model.Job
+	// desired is empty until the pipeline has run.
+	desired   []*render.Resource
+	foundOnly bool
+}
+
+// observed lets an observer embed the value, which has a field of the same name as its type.
+type observed = model.Observed
+
+func newObserver(c *cluster.Client, job *model.Job, known model.Observed) *observer {
+	return &observer{observed: known, reader: reader{client: c}, job: job}
+}
+
+func (o *observer) result() model.Observed {
+	o.Related = append(o.Related, o.related...)
+	return o.observed
+}
+
+func (o *observer) observeAll(ctx context.Context) error {
+	if err := checkLimit(o.job); err != nil {
+		return err
+	}
+	if err := o.observeReferenced(ctx); err != nil {
+		return err
+	}
+	if err := o.observeUnreferenced(ctx); err != nil {
+		return err
+	}
+	isOrphan := func(f *render.Observation) bool { return f.Name != "" && !f.IsTerminating() && !o.IsForeign(f.Object) }
+	if o.XR.IsDeleting() && len(o.Controlled()) == 0 && slices.ContainsFunc(o.Found, isOrphan) {
+		return model.ErrOrphaned
+	}
+	return nil
+}
+
+// checkLimit runs before any reference is tracked, because tenants can write resourceRefs.
+func checkLimit(job *model.Job) error {
+	if limit := job.MaxResources; limit > 0 && len(job.XR.ResourceRefs()) > limit {
+		return fmt.Errorf("resourceRefs has more than %d entries: remove those of objects that do not exist, or raise --max-composed-resources", limit)
+	}
+	return nil
+}
+
+// observeReferenced reads the XR's referenced resources. Users can edit the references, so each object needs
+// proof that it is the XR's. Of two objects with one resource name, functions receive the first, so
+// rediscovered objects come first.
+func (o *observer) observeReferenced(ctx context.Context) error {
+	refs := make([]dependency.Reference, len(o.Rediscovered))
+	for i, r := range o.Rediscovered {
+		refs[i] = r.Ref
+	}
+	refs = slices.Concat(refs, o.ResourceRefs())
+	if err := o.probeKinds(ctx, refs); err != nil {
+		return err
+	}
+	for _, ref := range model.Distinct(refs) {
+		if o.Versions[ref.GVK] == "" {
+			o.Missing = append(o.Missing, ref)
+			continue
+		}
+		ref.GVK.Version = o.Versions[ref.GVK]
+		if err := o.observeOne(ctx, ref); err != nil {
+			return err
+		}
+	}
+	if o.XR.IsDeleting() {
+		return nil
+	}
+	return o.AwaitNestedXRs()
+}
+
+func (o *observer) observeOne(ctx context.Context, ref dependency.Reference) error {
+	objects, ref, err := o.depend(ctx, ref)
+	var found *render.Observation
+	if err == nil {
+		found, err = o.latest(ctx, objects, ref)
+	} else if isUnserved(err) {
+		err = nil
+	}
+	switch {
+	case err != nil:
+		return fmt.Errorf("cannot observe composed %s: %w", ref, err)
+	case found == nil:
+		o.Missing = append(o.Missing, ref)
+		return nil
+	}
+	if cache, ok := objects.(cluster.CachedObjects); ok {
+		found.Converted = cache.Converted(found.Object)
+	}
+	if o.addFound(found); o.foundOnly {
+		return nil
+	}
+	return o.add(ctx, found)
+}
+
+func (o *observer) addFound(found *render.Observation) {
+	isSame := func(other *render.Observation) bool {
+		return render.IdentityOf(other.Ref) == render.IdentityOf(found.Ref)
+	}
+	if (o.XR.DeletionPolicy() != "" || o.Guarded) && !slices.ContainsFunc(o.Found, isSame) {
+		o.Found = append(o.Found, found)
+	}
+}
+
+// add adds an object to the state that functions receive, if it is the XR's.
+func (o *observer) add(ctx context.Context, found *render.Observation) error {
+	existing := o.client.Existing(&o.State, found.Ref, found.Resource, found.Object)
+	if err := existing.CheckProof("remove it from resourceRefs"); err != nil || o.IsForeign(found.Object) {
+		if o.XR.IsDeleting() {
+			return nil // A deleting XR adopts nothing, so the object must not block it.
+		}
+		return err
+	}
+	if found.Name == "" {
+		if o.Controls(found.Object) {
+			o.Nameless = append(o.Nameless, found.Ref)
+		}
+		return nil
+	}
+	found.Restored, found.FoundAs = !o.XR.IsDeleting() && !existing.WasComposed(), o.rediscoveredAs(found.Ref)
+	found.Name = cmp.Or(found.FoundAs, found.Name)
+	if err := o.observeDetails(ctx, found); err != nil {
+		return err
+	}
+	o.Observed = append(o.Observed, found)
+	return nil
+}
+
+// latest returns the cached object, or reads it from the API server if the cache predates this XR's
+// last write. Functions must observe the creations and deletions of earlier reconciles.
+//
+// A deleting XR always reads the API server: a cached object may have been orphaned since, and a
+// missing one ends the teardown.
+func (o *observer) latest(ctx context.Context, objects cluster.Objects, ref dependency.Reference) (*render.Observation, error) {
+	cached, err := objects.Get(ctx, ref.Namespace, ref.Name)
+	if err != nil {
+		return nil, err
+	}
+	req := o.requestFor(ref, objects.Resource())
+	req.Live = cached
+	stale := o.client.Applier.IsStale(req)
+	if !stale && !o.XR.IsDeleting() {
+		return observationOf(ref, objects, cached), nil
+	}
+	live, err := o.client.For(ref.Namespace, req.Resource).Get(ctx, ref.Name, metav1.GetOptions{})
+	switch {
+	case apierror.IsObjectNotFound(err):
+		o.client.Applier.ObserveLive(req, nil)
+		o.CacheStale = o.CacheStale || stale && cached != nil
+		return nil, nil
+	case err != nil:
+		return nil, apierror.Stable(err)
+	}
+	o.client.Applier.ObserveLive(req, live)
+	found := observationOf(ref, objects, live)
+	found.DeletionUncached, o.CacheStale = lacksDeletion(cached, live), o.CacheStale || stale
+	return found, nil
+}
+
+// lacksDeletion reports whether only the live object is terminating. The cached one may be nil.
+func lacksDeletion(cached, live *unstructured.Unstructured) bool {
+	return cached != nil && cached.GetDeletionTimestamp() == nil && live.GetDeletionTimestamp() != nil
+}
+
+// requestFor returns a request that only identifies an object, to look up the Applier's record of it.
+func (o *observer) requestFor(ref dependency.Reference, resource schema.GroupVersionResource) apply.Request {
+	named := &unstructured.Unstructured{Object: map[string]any{}}
+	named.SetNamespace(ref.Namespace)
+	named.SetName(ref.Name)
+	return o.client.Request(named, resource)
+}
+
+// observeDetails reads the connection Secret of a resource, if it has one.
+func (o *observer) observeDetails(ctx context.Context, found *render.Observation) (err error) {
+	secret, ok := found.ConnectionSecretRef()
+	if !ok {
+		return nil
+	}
+	requirement := pipeline.SecretRequirement(dependency.Connection, "", found.Name, secret)
+	o.Required = append(o.Required, requirement)
+	if found.ConnectionDetails, err = pipeline.ReadSecret(ctx, o.client.Host, requirement); err != nil {
+		return fmt.Errorf("cannot read the connection details of resource %q: %w", found.Name, err)
+	}
+	return nil
+}
+
+// observeConnection reads the connection details that a LegacyCluster XR has published. A failure
+// ends the reconcile: a function that receives no details may generate new credentials.
+func (o *observer) observeConnection(ctx context.Context) error {
+	name := o.XR.ConnectionSecretRef()
+	if o.Scope != v1.ScopeLegacyCluster || name.Namespace == "" {
+		return nil
+	}
+	secret, err := o.dependOnLatest(ctx, model.SecretRef(name))
+	if err != nil {
+		return fmt.Errorf("cannot observe connection Secret %q: %w", name, err)
+	}
+	if secret == nil {
+		return nil
+	}
+	existing := o.client.Existing(&o.State, secret.Ref, secret.Resource, secret.Object)
+	if !existing.MayPublishTo() {
+		return nil
+	}
+	if err := existing.CheckSecretProof(); err != nil {
+		return err
+	}
+	o.ConnectionSecret = render.Observation{Ref: secret.Ref, Object: secret.Object}
+	o.ConnectionSecret.ConnectionDetails, err = pipeline.DecodeSecretData(secret.Object)
+	return err
+}
+
+func (o *observer) dependOnLatest(ctx context.Context, ref dependency.Reference) (*render.Observation, error) {
+	objects, err := o.client.Host.Depend(ctx, ref)
+	if err != nil {
+		return nil, err
+	}
+	return o.latest(ctx, objects, ref)
+}

@@ -1,0 +1,258 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package plan
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
+	"github.com/crosswatch-io/crosswatch/internal/composer/deletion"
+	"github.com/crosswatch-io/crosswatch/internal/composer/guard"
+	"github.com/crosswatch-io/crosswatch/internal/composer/model"
+	"github.com/crosswatch-io/crosswatch/internal/composer/render"
+	"github.com/crosswatch-io/crosswatch/internal/dependency"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
+	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
+	"github.com/crosswatch-io/crosswatch/internal/xr/xcrd"
+)
+
+// gatherFacts returns the input of deletion.Decide, except for the grace periods. The candidates are in the order
+// of the undesired objects.
+func (p *planner) gatherFacts(undesired []*render.Observation, renameRefused bool) deletion.Input {
+	x := p.Job.XR
+	in := deletion.Input{Now: p.Now, Window: p.Job.GracePeriod, Next: xr.Hold{XR: xr.ObjectID{UID: x.GetUID()}}}
+	if len(undesired) == 0 {
+		return in
+	}
+	in.Teardown, in.Previous, in.Confirmed, in.Remaining = x.IsDeleting(), p.Job.Hold, xr.PruneEntries(x.Unstructured), sets.New[string]()
+	in.Next = xr.Hold{ID: p.HoldID, XR: xr.IDOf(x.Unstructured), Composition: p.Job.Revision.Labels[v1.LabelCompositionName]}
+	in.RenameRefused, in.Failing = renameRefused, conditionOf(x.Unstructured, commonv1.TypeSynced).Reason == commonv1.ReasonReconcileError
+	starts := map[types.UID]time.Time{}
+	for _, d := range x.Records().Deletions {
+		starts[d.UID] = d.StartedAt.Time
+	}
+	for _, o := range undesired {
+		c := p.candidateFor(o)
+		c.StartedAt = starts[o.Object.GetUID()]
+		in.Candidates = append(in.Candidates, c)
+	}
+	if !in.Teardown {
+		p.addRemaining(&in)
+		p.addUnknown(in)
+	}
+	return in
+}
+
+func conditionOf(obj *unstructured.Unstructured, conditionType string) commonv1.Condition {
+	return (&commonv1.ConditionedStatus{Conditions: xr.Of(obj).Conditions()}).GetCondition(conditionType)
+}
+
+// treeOf returns the undesired object and what is below it. A teardown does not look below.
+func (p *planner) treeOf(o *render.Observation) model.Tree {
+	if tree, ok := p.around.Leaving[o.Object.GetUID()]; ok {
+		return tree
+	}
+	return model.Tree{Nodes: []*model.Node{{Observation: o}}}
+}
+
+// unknown turns a failed read into the cause of a hold, so that creates and updates go on.
+func unknown(subject string, err error) string {
+	if err == nil {
+		return ""
+	}
+	return fmt.Sprintf("it cannot determine %s: %s", subject, err)
+}
+
+func (p *planner) candidateFor(o *render.Observation) deletion.Candidate {
+	tree := p.treeOf(o)
+	c := deletion.Candidate{
+		Incomplete: p.incompleteFor(o), HeldInBackup: o.Restored && o.IsMarkedHeld(),
+		Unknown: unknown("the resources below a nested XR or claim, all of which stay", tree.Err),
+	}
+	held := map[types.UID]xr.HoldReason{}
+	for _, n := range tree.Nodes {
+		object := p.objectFor(n)
+		if object.Reason = held[object.UID]; n.Parent != nil {
+			object.Below = o.Object.GetUID()
+		}
+		c.Objects = append(c.Objects, object)
+		for _, r := range cmp.Or(xr.Of(n.Object).OwnHold(), &xr.Hold{}).Resources {
+			held[r.UID] = r.Reason
+		}
+	}
+	// An object whose resource has changed its kind is protected despite any exemption, because Crossplane keeps it.
+	// Its successor may manage the same data, unless it is a built-in kind that has none.
+	if top := &c.Objects[0]; p.Desired.Draft.ChangesKind(o) || p.Job.Hold.Resource(top.UID).Replaced {
+		top.Class, top.Replaced = protect.Protected, model.IsCustom(o.Ref) || top.Class == protect.Protected
+	}
+	return c
+}
+
+func (p *planner) objectFor(n *model.Node) deletion.Object {
+	_, former := guard.CompositionsOf(&p.Job, n)
+	o := deletion.Object{
+		HeldResource: xr.HeldResource{ObjectID: xr.IDOf(n.Object), ResourceName: n.Name, Composition: former, Effect: model.EffectOf(n.Object)},
+		Class:        guard.ClassOf(&p.Job, p.Observed.Rules, n), External: protect.ExternalIdentity(n.Object), Prune: xr.PruneEntries(n.Object),
+	}
+	o.Retired = o.Class != protect.Protected && xr.IsPausedByHold(n.Object)
+	if protect.IsManaged(n.Object) {
+		o.ExternalName = guard.ExternalNameOf(n.Object)
+	}
+	if isUsage(n.Observation) {
+		o.Using, o.Used = usageObject(n.Observation, "by"), usageObject(n.Observation, "of")
+	}
+	return o
+}
+
+// incompleteFor returns the reason to doubt that the pipeline's omission of the object is final, or "".
+func (p *planner) incompleteFor(o *render.Observation) string {
+	if p.Job.XR.IsReselected() {
+		return fmt.Sprintf("the operator selected Composition %q again after a reference was emptied. To accept that, remove the annotation %s from the XR",
+			p.Job.XR.CompositionRef(), v1.AnnotationReselected)
+	}
+	if i := slices.IndexFunc(p.Apply, func(res *render.Resource) bool { return res.Err != nil }); i >= 0 {
+		res := p.Apply[i]
+		return fmt.Sprintf("kind %q of %s, which resource %q needs, is not served or cannot be watched. The XR's Synced condition has the cause",
+			res.Ref.GVK.Kind, res.Ref.GVK.GroupVersion(), res.Name)
+	}
+	if o.Restored && !p.Desired.Draft.IsReady() {
+		return "it was restored, and its pipeline may desire more resources once the present ones are ready"
+	}
+	return p.withheldFor(o)
+}
+
+// addRemaining adds the facts about the objects under the root XR that this XR does not delete.
+func (p *planner) addRemaining(in *deletion.Input) {
+	for _, res := range p.Apply {
+		in.Remaining.Insert(protect.ExternalIdentity(res.Object)) // It may not exist yet.
+		if p.Observed.ObservedAt(res.Ref) == nil {
+			in.Uncomposed = cmp.Or(in.Uncomposed, p.awaiting(res.Ref))
+		}
+	}
+	in.Root, in.Reverted = p.Job.XR.GetUID(), slices.ContainsFunc(p.staying(), p.isReverted)
+	for _, ancestor := range p.around.Ancestors.Objects {
+		in.Root, in.Confirmed = ancestor.Object.GetUID(), append(in.Confirmed, xr.PruneEntries(ancestor.Object)...)
+	}
+	in.Elsewhere = map[types.UID][]time.Time{}
+	for _, c := range in.Candidates {
+		p.addOmissions(in, p.around.Leaving[c.Objects[0].UID].Nodes)
+	}
+	p.addOmissions(in, p.around.Remaining.Nodes)
+	for _, n := range p.around.Remaining.Nodes {
+		if !p.isRetiredElsewhere(n) {
+			in.Remaining.Insert(protect.ExternalIdentity(n.Object))
+		}
+		// The Ready condition of an XR or claim has an observed generation once it has completed a reconcile.
+		if !n.IsTerminating() && conditionOf(n.Object, commonv1.TypeReady).ObservedGeneration == 0 {
+			in.Uncomposed = cmp.Or(in.Uncomposed, p.awaiting(n.Ref))
+		}
+	}
+}
+
+// awaiting returns the cause of a hold if the object is an XR or claim. A preview waits for none.
+func (p *planner) awaiting(ref dependency.Reference) string {
+	if p.Job.IsPreview() || !model.IsCustom(ref) || !p.around.Definitions.Defines(ref.GVK.GroupKind()) {
+		return ""
+	}
+	return fmt.Sprintf("%s/%s has yet to compose its resources, which may need them. If this persists, check the Synced conditions of both objects", ref.GVK.Kind, ref.Name)
+}
+
+// isReverted reports whether an object that is not undesired was held, and has not been detached by a prune.
+func (p *planner) isReverted(o *render.Observation) bool {
+	isDetached := p.Observed.HasDetached(o.Object) && !p.Observed.Controls(o.Object)
+	return p.Job.Hold.Lists(o.Object.GetUID()) && (!isDetached || p.desiredAs(o) != nil)
+}
+
+// isRetiredElsewhere reports whether another XR holds the object as a retired twin; see deletion.Object.
+func (p *planner) isRetiredElsewhere(n *model.Node) bool {
+	return n.Parent != nil && n.IsMarkedHeld() && xr.Of(n.Parent.Object).OwnHold().Lists(n.Object.GetUID()) && p.objectFor(n).Retired
+}
+
+// addOmissions adds the grace periods and the protected omissions of the XRs among the nodes. An orphaned
+// resource still counts, so that pruning only its XR deletes no login that another XR holds for it.
+func (p *planner) addOmissions(in *deletion.Input, nodes []*model.Node) {
+	for _, n := range nodes {
+		if !render.IsComposite(n.Object) {
+			continue
+		}
+		x := xr.Of(n.Object)
+		in.Window = max(in.Window, p.around.GracePeriods[x.CompositionRevisionRef()])
+		for _, d := range x.Records().Deletions {
+			if d.Of == "" && d.Protected && (d.State != xr.DeletionDone || d.Effect == xr.EffectOrphans) {
+				in.Elsewhere[x.GetUID()] = append(in.Elsewhere[x.GetUID()], d.StartedAt.Time)
+			}
+		}
+	}
+}
+
+// addUnknown holds the candidates that may have data until all objects under the root XR can be read. It holds all
+// of them while an XRD has a change that is refused or not yet checked, because a Composition that expects the
+// change reads fields that no XR has.
+func (p *planner) addUnknown(in deletion.Input) {
+	mayHaveData := func(o deletion.Object) bool {
+		return o.External != "" || o.Reason != "" || o.Class == protect.Protected
+	}
+	incomplete, unknownXRD := p.pendingDefinition()
+	for i := range in.Candidates {
+		c := &in.Candidates[i]
+		if slices.ContainsFunc(c.Objects, mayHaveData) || in.Previous.Lists(c.Objects[0].UID) {
+			c.Unknown = cmp.Or(c.Unknown, unknown("the other resources under its root XR", p.around.Remaining.Err))
+		}
+		c.Incomplete, c.Unknown = cmp.Or(c.Incomplete, incomplete), cmp.Or(c.Unknown, unknownXRD)
+	}
+}
+
+// pendingDefinition returns the causes of holds if an XRD whose fields can reach the pipeline has, or may have, a
+// change that has not reached its CRDs. A rehearsal finds none, because the status of the XRDs is Crossplane's.
+func (p *planner) pendingDefinition() (incomplete, unknownXRD string) {
+	pending := map[schema.GroupKind]string{}
+	for i := range p.around.Definitions {
+		d := &p.around.Definitions[i]
+		if d.Name == p.Job.XRD.Name {
+			d = p.Job.XRD // The pipeline ran under this version, which a preview may have proposed.
+		}
+		if d.HasPendingChange() && p.Job.Mode != model.Rehearsal {
+			for _, k := range xcrd.KindsOf(d) {
+				pending[k.GroupVersionKind().GroupKind()] = d.Name
+			}
+		}
+	}
+	if len(pending) == 0 {
+		return "", ""
+	}
+	var xrd string
+	for _, ref := range p.schemaSources() {
+		xrd = max(xrd, pending[ref.GVK.GroupKind()]) // independent of the order, so that the message is stable
+	}
+	if xrd != "" {
+		incomplete = fmt.Sprintf("the latest change to XRD %q has not taken effect. The XRD's Established condition has the cause. "+
+			"Before you revert the XRD, revert any Composition that changed with it", xrd)
+	}
+	return incomplete, unknown("whether the XRD of an XR above it has a pending change", p.around.Ancestors.Err)
+}
+
+// schemaSources returns the objects whose fields can reach the pipeline: the XR, what it requires or
+// composes, its ancestors, and what those compose.
+func (p *planner) schemaSources() []dependency.Reference {
+	refs := []dependency.Reference{render.ReferenceTo(p.Job.XR.Unstructured), model.ParentRef(p.Job.XR.Unstructured)}
+	for _, r := range p.Desired.Pipeline.Requirements {
+		refs = append(refs, r.Reference)
+	}
+	for _, o := range p.Observed.Observed {
+		refs = append(refs, o.Ref)
+	}
+	for _, ancestor := range p.around.Ancestors.Objects {
+		refs = append(append(refs, model.ParentRef(ancestor.Object)), render.StoredRefs(ancestor.Object)...)
+	}
+	return refs
+}

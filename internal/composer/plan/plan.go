@@ -1,0 +1,157 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Package plan is the stage that decides. From what was observed and what the pipeline desires, it derives the
+// ordered writes of a reconcile, and the holds of its deletions.
+//
+// It is pure: it has no client, clock or context. The time, random IDs and the XR's memory are inputs.
+package plan
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	"github.com/crosswatch-io/crosswatch/internal/composer/model"
+	"github.com/crosswatch-io/crosswatch/internal/composer/render"
+	"github.com/crosswatch-io/crosswatch/internal/dependency"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
+)
+
+// Input holds all that a plan depends on. Make does not modify it.
+type Input struct {
+	// Trace has the values of the earlier stages. Its Surroundings and Confirmation are nil until a plan asks for them.
+	*model.Trace
+	Memory model.Memory
+	Now    time.Time
+	// HoldID is a random ID for a new hold.
+	HoldID string
+}
+
+// A planner derives one plan.
+type planner struct {
+	Input
+	*render.Match
+
+	// around is never nil. wait collects what the parts of the plan wait for.
+	around *model.Surroundings
+	wait   waiting
+}
+
+// Make returns the plan of an XR whose pipeline has completed. It fails if applying the desired state could
+// duplicate a resource, or exceed a limit.
+func Make(in Input) (model.Plan, error) {
+	match, err := in.Desired.Draft.Match(in.Observed.State)
+	if err != nil {
+		return model.Plan{Memory: in.Memory}, err
+	}
+	if limit := in.Job.MaxResources; limit > 0 && len(match.Refs) > limit { // The observe stage would reject the references.
+		return model.Plan{Memory: in.Memory}, fmt.Errorf("the XR would have more than %d composed resources: split it into nested XRs, or raise --max-composed-resources", limit)
+	}
+	p := &planner{Input: in, Match: match, around: cmp.Or(in.Surroundings, &model.Surroundings{})}
+	observed := in.Observed.ByIdentity()
+	undesired, overwrites := p.undesired(), p.mayBeDestructive(observed)
+	if needs := p.needs(undesired, overwrites); needs != nil && in.Surroundings == nil {
+		return model.Plan{Needs: needs, Memory: in.Memory}, nil
+	}
+
+	guards := p.findRenames(observed)
+	guards.Updates = p.decideUpdates(overwrites)
+	deletions, omissions := p.decideDeletions(undesired, guards.RefusesNames)
+	ends := p.endsTeardown(deletions)
+	if irreversible := p.wait.irreversible; irreversible != nil {
+		irreversible.Inputs = p.inputs()
+		return model.Plan{Irreversible: irreversible, Memory: p.Memory}, nil
+	}
+	p.Memory.Deletions.Record(deletions.Decision)
+
+	plan := model.Plan{
+		Memory: p.Memory, Deletions: deletions, Removals: p.removals(deletions, omissions), References: p.references(omissions),
+		Apply: p.Apply, Guards: guards, Resumes: p.resumes(), Secret: p.connectionSecret(),
+		EndsTeardown: ends, EndsReselection: p.endsReselection(deletions), Warnings: p.warnings(),
+	}
+	plan.Dependencies, plan.Wake = p.dependencies(plan.Secret), p.wait.wake
+	return plan, nil
+}
+
+// undesired returns the objects on whose deletion the plan decides, in a stable order.
+func (p *planner) undesired() []*render.Observation {
+	undesired := slices.DeleteFunc(slices.Clone(p.Delete), func(o *render.Observation) bool {
+		// In a teardown, an object may manage the data of its successor, which the teardown has yet to save.
+		return o.IsTerminating() || p.Job.XR.IsDeleting() && p.Desired.Draft.DesiresName(o)
+	})
+	slices.SortFunc(undesired, func(a, b *render.Observation) int { return strings.Compare(a.Ref.String(), b.Ref.String()) })
+	return undesired
+}
+
+// staying returns the XR's objects that are neither undesired nor terminating.
+func (p *planner) staying() []*render.Observation {
+	leaving := sets.New(p.Delete...)
+	return slices.DeleteFunc(slices.Clone(p.Observed.Observed), func(o *render.Observation) bool { return leaving.Has(o) || o.IsTerminating() })
+}
+
+// needs returns nil if the XR's own objects suffice. A teardown is consent to all deletions, whatever is below them.
+func (p *planner) needs(undesired []*render.Observation, overwrites []model.Overwrite) *model.Needs {
+	needs := model.Needs{Updates: overwrites}
+	if len(undesired) > 0 && !p.Job.XR.IsDeleting() {
+		needs.Undesired, needs.Staying = undesired, p.staying()
+	}
+	for _, o := range p.Delete {
+		if isComposedUsage(o) {
+			needs.Usages = append(needs.Usages, o)
+		}
+	}
+	for _, o := range p.Observed.Observed {
+		if xr.IsPausedByHold(o.Object) && !p.hasMark(o) && !o.IsTerminating() && p.desiredAs(o) != nil {
+			needs.Paused = append(needs.Paused, o)
+		}
+	}
+	if len(needs.Undesired)+len(needs.Usages)+len(needs.Paused)+len(needs.Updates) == 0 {
+		return nil
+	}
+	return &needs
+}
+
+// desiredAs returns the resource that writes the object, or nil.
+func (p *planner) desiredAs(o *render.Observation) *render.Resource {
+	for _, res := range p.Apply {
+		if render.IdentityOf(res.Ref) == render.IdentityOf(o.Ref) {
+			return res
+		}
+	}
+	return nil
+}
+
+// references also records the names of the objects that a hold keeps, for a backup and restore.
+func (p *planner) references(omissions []omission) render.References {
+	for _, o := range omissions {
+		if top := o.top(); !p.Job.IsPreview() && (o.NeedsConsent || top.Restored) && !o.IsDue() && !p.Desired.Draft.DesiresName(top) {
+			p.GeneratedNames[top.Name] = top.Ref.Name
+		}
+	}
+	return p.References
+}
+
+// dependencies leaves out the kinds that are neither served nor desired. The XR may keep such a reference after
+// a restore, but must not track it.
+func (p *planner) dependencies(secret *render.Resource) []dependency.Reference {
+	refs := slices.DeleteFunc(p.Dependencies, func(ref dependency.Reference) bool {
+		version, probed := p.Observed.Versions[ref.GVK]
+		return probed && version == "" && !slices.ContainsFunc(p.Apply, func(res *render.Resource) bool { return res.Ref.GVK == ref.GVK })
+	})
+	if secret != nil && secret.Ref.Namespace != "" {
+		refs = append(refs, secret.Ref)
+	}
+	return refs
+}
+
+// endsReselection removes the mark once it keeps nothing. It waits until all resources are ready,
+// because a pipeline with several stages may drop a resource only when its replacement is.
+func (p *planner) endsReselection(deletions *model.Deletions) bool {
+	return p.Job.XR.IsReselected() && len(deletions.Verdicts)+len(p.Desired.Pipeline.Withheld) == 0 && p.Desired.Draft.IsReady() &&
+		!slices.ContainsFunc(p.Apply, func(res *render.Resource) bool { return !res.Ready })
+}

@@ -1,0 +1,172 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package plan
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"time"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
+	"github.com/crosswatch-io/crosswatch/internal/composer/model"
+	"github.com/crosswatch-io/crosswatch/internal/composer/render"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
+	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
+)
+
+// prepare makes the deletion of an undesired object have the effects that the verdict lists for it and the
+// objects below it. It takes one step in each reconcile, and reports ready only if it finds nothing left to do but
+// detach Secrets. The deletion therefore follows a read of every change, and an interrupted preparation continues
+// where it stopped.
+func (p *planner) prepare(o omission) (steps []model.Step, ready bool) {
+	if steps, ready = p.syncTwins(o); !ready || !o.IsDue() || !o.NeedsConsent {
+		return steps, ready
+	}
+	aboveOrphan := o.above(func(r xr.HeldResource) bool { return r.Effect == xr.EffectOrphans })
+	aboveData := o.above(func(r xr.HeldResource) bool { return r.Effect == xr.EffectDestroys && r.Reason == xr.HoldProtected })
+	for _, n := range o.nodes {
+		if !aboveOrphan[n] {
+			continue
+		}
+		if writes, stopped, err := stopPipeline(n.Observation, aboveData[n]); !stopped {
+			return append(steps, o.step("stop the pipeline of", n, err, writes...)), false
+		}
+	}
+	for i, n := range o.nodes {
+		if o.Resources[i].Effect == xr.EffectOrphans {
+			write, err := orphan(n.Observation)
+			steps, ready = append(steps, o.step("orphan", n, err, write)), ready && write.Op == model.DetachSecret
+		}
+	}
+	return steps, ready
+}
+
+func (o *omission) step(action string, n *model.Node, err error, writes ...model.Write) model.Step {
+	return model.Step{
+		Object: n.Observation, Writes: writes, Err: err,
+		Failure: fmt.Sprintf("resource %q, which is no longer desired: cannot %s %s", o.top().Name, action, n.Ref),
+	}
+}
+
+// above returns the ancestors of the nodes whose resource matches.
+func (o *omission) above(matches func(xr.HeldResource) bool) map[*model.Node]bool {
+	found := map[*model.Node]bool{}
+	for i, n := range o.nodes {
+		for parent := n.Parent; parent != nil && matches(o.Resources[i]); parent = parent.Parent {
+			found[parent] = true
+		}
+	}
+	return found
+}
+
+// stopPipeline keeps a nested XR or claim from restoring the policies and owner references of its resources.
+// The XR's own report of the pause proves that no reconcile of it is still in progress.
+func stopPipeline(o *render.Observation, destroysData bool) (writes []model.Write, stopped bool, err error) {
+	switch x := xr.Of(o.Object); {
+	case x.IsDeleting():
+		return nil, false, errors.New("it is being deleted: wait until it is gone")
+	case !x.Paused():
+		return []model.Write{update(o, render.PausePatch(true))}, false, nil
+	case conditionOf(o.Object, commonv1.TypeSynced).Reason != commonv1.ReasonReconcilePaused:
+		return nil, false, nil
+	case x.EffectiveDeletionPolicy() != v1.DeletionPipeline:
+		return nil, true, nil
+	case destroysData:
+		return nil, false, errors.New("its teardown could destroy the resources to orphan, and may have to back up the others: run `kubectl crosswatch prune --orphan`, " +
+			"or have an administrator set its status.crossplane.deletionPolicy to Background")
+	}
+	write := update(o, map[string]any{"status": map[string]any{"crossplane": map[string]any{"deletionPolicy": v1.DeletionBackground}}})
+	write.Subresource = "status"
+	return []model.Write{write}, false, nil
+}
+
+// orphan returns the next write that keeps the data of an object. The last one keeps the Secret of a managed
+// resource, which may be the only copy of a generated password. A detached object is absent from the next decision.
+func orphan(o *render.Observation) (model.Write, error) {
+	_, isManaged := protect.OrphanSpec(o.Object)
+	switch orphans := protect.Orphans(o.Object); {
+	case orphans && xr.Of(o.Object).Paused():
+		return model.Write{Op: model.DetachSecret, Object: o}, nil
+	case !orphans && !isManaged:
+		return model.Write{Op: model.Detach, Object: o, Patch: render.DetachPatch(o)}, nil
+	}
+	patch, err := render.OrphanPatch(o.Object)
+	return model.Write{Op: model.Orphan, Object: o, Patch: patch}, err
+}
+
+// headStart is how long each wave of a prune waits for the managed resources of the previous one. A provider
+// cannot delete a grant without its database, but can delete the database's owner only afterwards.
+const headStart = 10 * time.Second
+
+// inWaves deletes the due objects. Those of a confirmed hold go in three waves: managed resources and
+// XRs without protected data, those with it, and the other objects, which they may need.
+func (p *planner) inWaves(deletions *model.Deletions, free, confirmed []*render.Observation) []model.Step {
+	steps := p.deleteAll(slices.Concat(free, confirmed, deletions.Terminating()))
+	for i := range steps {
+		step := &steps[i]
+		since := step.Object.Object.GetDeletionTimestamp()
+		step.HeadStart = step.Object.IsMarkedHeld() && protect.IsManaged(step.Object.Object) && (since == nil || p.Now.Sub(since.Time) < headStart)
+		if step.InPrune = slices.Contains(confirmed, step.Object); step.InPrune {
+			step.Wave = waveOf(deletions.Hold, step.Object)
+		}
+	}
+	slices.SortStableFunc(steps, func(a, b model.Step) int { return a.Wave - b.Wave })
+	return steps
+}
+
+func waveOf(hold *xr.Hold, o *render.Observation) int {
+	isItsData := func(r xr.HeldResource) bool {
+		return cmp.Or(r.Below, r.UID) == o.Object.GetUID() && r.Reason == xr.HoldProtected && r.Effect == xr.EffectDestroys
+	}
+	switch {
+	case !hold.Lists(o.Object.GetUID()), isUsage(o):
+		return 0
+	case !needsCredentials(o.Object):
+		return 2
+	case slices.ContainsFunc(hold.Resources, isItsData):
+		return 1
+	}
+	return 0
+}
+
+// withoutCredentials removes the credentials from the confirmed objects, for as long as a held managed resource
+// exists under the root XR. Nothing else waits that long, because it can block that deletion, as a load balancer
+// does for its network, or the using object of a Usage.
+func (p *planner) withoutCredentials(deletions *model.Deletions, confirmed []*render.Observation) []*render.Observation {
+	isHeld := func(o *render.Observation) bool { return deletions.Hold.Lists(o.Object.GetUID()) }
+	waits := slices.ContainsFunc(p.around.Referenced, func(n *model.Node) bool { return isBeingPruned(n, deletions.Facts.Confirmed) })
+	using := sets.New[string]()
+	for _, o := range p.Delete {
+		if waits = waits || (isHeld(o) || o.IsMarkedHeld()) && needsCredentials(o.Object); isUsage(o) {
+			using.Insert(usageObject(o, "by"))
+		}
+	}
+	return slices.DeleteFunc(confirmed, func(o *render.Observation) bool {
+		return waits && isHeld(o) && credentialKind.MatchString(o.Ref.GVK.Kind) && !needsCredentials(o.Object) && !using.Has(xr.IDOf(o.Object).String())
+	})
+}
+
+// credentialKind matches the kinds that configure a provider, and those that own or contain them.
+var credentialKind = regexp.MustCompile(`(Secret|ProviderConfig|^ConfigMap|^ServiceAccount|^Namespace)$`)
+
+func needsCredentials(obj *unstructured.Unstructured) bool {
+	_, isClaim := render.BoundXR(obj)
+	return isClaim || render.IsComposite(obj) || protect.IsManaged(obj)
+}
+
+// isBeingPruned reports whether another XR deletes a held object that needs credentials.
+func isBeingPruned(n *model.Node, confirmed []string) bool {
+	if !n.IsMarkedHeld() || !needsCredentials(n.Object) {
+		return false
+	}
+	hold := xr.Of(n.Parent.Object).OwnHold()
+	return n.IsTerminating() || hold.Lists(n.Object.GetUID()) && slices.Contains(confirmed, hold.ID)
+}

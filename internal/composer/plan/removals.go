@@ -1,0 +1,158 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package plan
+
+import (
+	"fmt"
+	"slices"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	protectionv1beta1 "github.com/crosswatch-io/crosswatch/api/protection/v1beta1"
+	"github.com/crosswatch-io/crosswatch/internal/composer/model"
+	"github.com/crosswatch-io/crosswatch/internal/composer/render"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
+	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
+)
+
+// removals returns the writes to the undesired objects: it marks those that are held, prepares the confirmed
+// deletions, and deletes what is due. It deletes no object that a user has confirmed until all of those that are due
+// are prepared.
+func (p *planner) removals(deletions *model.Deletions, omissions []omission) (steps []model.Step) {
+	var free, confirmed []*render.Observation
+	if p.Job.IsPreview() {
+		for _, o := range omissions {
+			if o.facts.Incomplete == "" {
+				free = append(free, o.top())
+			}
+		}
+		return p.deleteAll(slices.Concat(free, deletions.Terminating()))
+	}
+	for _, o := range omissions {
+		steps = append(steps, p.keep(o)...)
+	}
+	prepared := true
+	for _, o := range omissions {
+		if o.facts.Unknown != "" {
+			continue
+		}
+		preparations, ready := p.prepare(o)
+		switch steps = append(steps, preparations...); {
+		case !o.IsDue():
+		case !ready:
+			prepared = false
+		case o.NeedsConsent:
+			confirmed = append(confirmed, o.top())
+		default:
+			free = append(free, o.top())
+		}
+	}
+	if !prepared {
+		confirmed = nil
+		p.wakeIn(model.RetryDelay)
+	}
+	return append(steps, p.inWaves(deletions, free, p.withoutCredentials(deletions, confirmed))...)
+}
+
+// keep ties an undesired object, and its hold, to the XR across a backup and restore. It adopts a restored object
+// only once no hold depends on the fact that it was restored.
+func (p *planner) keep(o omission) []model.Step {
+	top := o.top()
+	step := model.Step{Object: top, Failure: fmt.Sprintf("resource %q: cannot update %s, which is no longer desired", top.Name, top.Ref)}
+	switch {
+	case !top.Restored && o.NeedsConsent && !o.IsDue() && !top.IsMarkedHeld():
+		step.Writes = []model.Write{update(top, model.MetadataPatch("annotations", map[string]any{v1.AnnotationHeld: o.facts.Objects[0].Composition}))}
+	case top.Restored && o.facts.Unknown == "" && p.mayAdopt(o):
+		adopted := top.Object.DeepCopy()
+		step.Err = p.Observed.SetController(adopted)
+		step.Writes = []model.Write{{Op: model.ConfirmXR, Object: top}, update(top, model.MetadataPatch("ownerReferences", adopted.GetOwnerReferences()))}
+	default:
+		return nil
+	}
+	return []model.Step{step}
+}
+
+func (p *planner) mayAdopt(o omission) bool {
+	if o.NeedsConsent {
+		return p.Job.XR.OwnHold().Lists(o.top().Object.GetUID())
+	}
+	return o.facts.Incomplete == ""
+}
+
+func update(o *render.Observation, patch map[string]any) model.Write {
+	return model.Write{Op: model.Update, Object: o, Patch: patch}
+}
+
+func (p *planner) deleteAll(objects []*render.Observation) []model.Step {
+	steps := make([]model.Step, len(objects))
+	for i, o := range objects {
+		step := &steps[i]
+		step.Object, step.Failure = o, fmt.Sprintf("resource %q: cannot delete %s, which is no longer desired", o.Name, o.Ref)
+		step.Writes, step.Err = p.detachUsage(o)
+		step.Writes = append(step.Writes, deleteWrites(&p.Job, model.Delete, o)...)
+	}
+	return steps
+}
+
+// deleteWrites deletes an object, and then lets its controller finish that.
+func deleteWrites(job *model.Job, op model.Op, o *render.Observation) []model.Write {
+	return append([]model.Write{{Op: op, Object: o, Options: deleteOptions(job, o.Object)}}, resumeDeleted(o)...)
+}
+
+// deleteOptions returns the options for deleting a composed resource. The UID protects a recreated one. The
+// admission webhooks tell these requests from the operator's others by their foreground propagation or, failing
+// that, by their grace period, which custom resources ignore.
+func deleteOptions(job *model.Job, obj *unstructured.Unstructured) metav1.DeleteOptions {
+	options := *metav1.NewPreconditionDeleteOptions(string(obj.GetUID()))
+	options.PropagationPolicy = new(metav1.DeletePropagationForeground)
+	if needsDependents(job, obj) {
+		options.PropagationPolicy, options.GracePeriodSeconds = new(metav1.DeletePropagationBackground), new(int64(0))
+	}
+	return options
+}
+
+// needsDependents reports whether the garbage collector must leave the object's dependents alone
+// while its controller finalizes it. An XR with a deletion policy deletes them itself. A managed
+// resource owns the ProviderConfigUsage that keeps its ProviderConfig.
+func needsDependents(job *model.Job, obj *unstructured.Unstructured) bool {
+	x := xr.New(obj, false)
+	switch policy := x.EffectiveDeletionPolicy(); {
+	case policy == v1.DeletionPipeline:
+		return true
+	case obj.GetLabels()[protectionv1beta1.LabelInUse] == "true" && !job.XR.IsDeleting():
+		return false // A Usage denies the request, and the execute stage must recognize its record if the object returns.
+	case x.HasFinalizer(v1.FinalizerComposite), x.HasFinalizer(v1.FinalizerClaim):
+		return policy == v1.DeletionForeground
+	}
+	return protect.IsManaged(obj)
+}
+
+func isUsage(o *render.Observation) bool { return protectionv1beta1.IsUsage(o.Ref.GVK.GroupKind()) }
+
+func isComposedUsage(o *render.Observation) bool {
+	return isUsage(o) && o.Object.GetLabels()[v1.LabelComposite] != ""
+}
+
+// usageObject returns the object in a Usage's spec.by or spec.of, as "Kind/name".
+func usageObject(usage *render.Observation, side string) string {
+	ref := model.UsageObject(usage, side)
+	return ref.GVK.Kind + "/" + ref.Name
+}
+
+// detachUsage removes the labels that mark an undesired Usage as composed. With them, its deletion
+// waits for its using object. They therefore stay while that object, or one of its controllers, is on its way
+// out too, so that the used object outlives it. Other kinds keep the labels, which saves a write.
+func (p *planner) detachUsage(o *render.Observation) ([]model.Write, error) {
+	users := p.around.Users[o.Object.GetUID()]
+	isLeaving := func(user *render.Observation) bool {
+		return slices.ContainsFunc(p.Delete, func(o *render.Observation) bool { return o.Object.GetUID() == user.Object.GetUID() })
+	}
+	if !isComposedUsage(o) || slices.ContainsFunc(users.Objects, isLeaving) {
+		return nil, nil
+	}
+	labels := map[string]any{v1.LabelComposite: nil, v1.LabelClaimName: nil, v1.LabelClaimNamespace: nil}
+	return []model.Write{{Op: model.Patch, Object: o, Patch: model.MetadataPatch("labels", labels)}}, users.Err
+}

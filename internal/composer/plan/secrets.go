@@ -1,0 +1,80 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package plan
+
+import (
+	"encoding/base64"
+	"errors"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/types"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	"github.com/crosswatch-io/crosswatch/internal/composer/model"
+	"github.com/crosswatch-io/crosswatch/internal/composer/render"
+	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
+	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
+)
+
+// ReasonUnpublished is the reason of the warnings about connection details.
+const ReasonUnpublished = "ConnectionDetailsNotPublished"
+
+// connectionSecret returns the Secret that a LegacyCluster XR publishes, or nil. It has only the keys that the
+// XRD lists, if that lists any.
+func (p *planner) connectionSecret() *render.Resource {
+	name := p.Job.XR.ConnectionSecretRef()
+	if p.Job.Scope != v1.ScopeLegacyCluster || name == (types.NamespacedName{}) {
+		return nil
+	}
+	secret := &render.Resource{Name: "connection details", Ref: model.SecretRef(name)}
+	if name.Namespace == "" {
+		secret.Err = errors.New("spec.writeConnectionSecretToRef has no namespace: set one, or set writeConnectionSecretsToNamespace in the Composition")
+		return secret
+	}
+	data, keys := map[string]any{}, p.Job.XRD.Spec.ConnectionSecretKeys
+	for key, value := range p.Desired.Pipeline.Desired.GetComposite().GetConnectionDetails() {
+		if len(keys) == 0 || slices.Contains(keys, key) {
+			data[key] = base64.StdEncoding.EncodeToString(value)
+		}
+	}
+	secret.Object = &unstructured.Unstructured{Object: map[string]any{"type": xr.SecretTypeConnection}}
+	if len(data) > 0 {
+		secret.Object.Object["data"] = data
+	}
+	secret.Object.SetGroupVersionKind(secret.Ref.GVK)
+	secret.Object.SetNamespace(name.Namespace)
+	secret.Object.SetName(name.Name)
+	secret.Err = p.Observed.SetController(secret.Object)
+	return secret
+}
+
+func (p *planner) warnings() (warnings []pipeline.Result) {
+	for _, o := range p.Delete {
+		if len(o.ConnectionDetails) > 0 && protect.IsManaged(o.Object) {
+			warnings = append(warnings, p.warnOfNewSecrets(o)...)
+		}
+	}
+	if p.Job.Scope != v1.ScopeLegacyCluster && len(p.Desired.Pipeline.Desired.GetComposite().GetConnectionDetails()) > 0 {
+		warnings = append(warnings, pipeline.Warningf(ReasonUnpublished,
+			"the pipeline returned connection details, which are published for LegacyCluster XRs only: compose a Secret with them"))
+	}
+	return warnings
+}
+
+// warnOfNewSecrets reports each new managed resource that takes the object's place with another connection Secret.
+// A provider that imports a login and finds no Secret may reset its password, which no revert restores.
+func (p *planner) warnOfNewSecrets(o *render.Observation) (warnings []pipeline.Result) {
+	old, _ := protect.ConnectionSecret(o.Object)
+	for _, res := range p.Apply {
+		external := protect.ExternalIdentity(res.Object)
+		replaces := o.HasName(res.Name) && p.Desired.Draft.ChangesKind(o) || external != "" && external == protect.ExternalIdentity(o.Object)
+		if secret, ok := protect.ConnectionSecret(res.Object); replaces && ok && secret != old && p.Observed.ObservedAt(res.Ref) == nil {
+			warnings = append(warnings, pipeline.Warningf(ReasonUnpublished, "resource %q replaces %s, but has the connection Secret %q instead of %q: "+
+				"copy the Secret first, or the provider may reset its password", res.Name, o.Ref, secret, old))
+		}
+	}
+	return warnings
+}

@@ -1,0 +1,92 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Package run is the stage that runs an XR's pipeline, and returns the desired state as Kubernetes objects.
+package run
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
+	"github.com/crosswatch-io/crosswatch/internal/apierror"
+	"github.com/crosswatch-io/crosswatch/internal/composer/model"
+	"github.com/crosswatch-io/crosswatch/internal/composer/render"
+	"github.com/crosswatch-io/crosswatch/internal/dependency"
+	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
+)
+
+// An Environment is a cluster, or the files that the render command receives.
+type Environment interface {
+	// Run runs the steps once; see pipeline.Run.
+	Run(ctx context.Context, steps []v1.PipelineStep, observed *fnv1.State) (pipeline.Output, error)
+	// Watch reports whether the kind of a desired object is namespaced. It is called with the final reference
+	// of every resource that can be applied, so it can also record dependencies.
+	Watch(ctx context.Context, ref dependency.Reference) (namespaced bool, err error)
+}
+
+// Pipeline runs the revision's pipeline, several times if objects have moved to other resource names. It also
+// returns a copy of the state, with the names under which the last run observed the objects. A function's fatal
+// result is a *pipeline.FatalError.
+func Pipeline(ctx context.Context, env Environment, revision *v1.CompositionRevision, state render.State) (render.State, model.Desired, error) {
+	var desired model.Desired
+	moves, err := xr.ParseMoves(revision.Annotations)
+	if err != nil {
+		return state, desired, fmt.Errorf("cannot use CompositionRevision %q: %w", revision.Name, err)
+	}
+	state.Observed = clone(state.Observed)
+	for naming, done := render.NewNaming(&state, moves), false; !done && err == nil; {
+		var observed *fnv1.State
+		if observed, err = naming.Observed(); err == nil {
+			rejected := desired.Pipeline
+			desired.Pipeline, err = env.Run(ctx, revision.Spec.Pipeline, observed)
+			desired.Pipeline.DependOn(rejected)
+			done, err = naming.Accept(desired.Pipeline.Desired, err)
+		}
+	}
+	if desired.Status.Conditions = desired.Pipeline.Conditions; err != nil {
+		return state, desired, err
+	}
+	desired.Draft, err = render.Render(&state, desired.Pipeline)
+	if desired.Status = desired.Draft.Status; err == nil {
+		err = resolveScopes(ctx, env, &state, desired.Draft.Resources)
+	}
+	if err == nil {
+		err = desired.Draft.Finish()
+	}
+	return state, desired, err
+}
+
+func clone(observed []*render.Observation) []*render.Observation {
+	copies := make([]*render.Observation, len(observed))
+	for i, o := range observed {
+		copies[i] = new(*o)
+	}
+	return copies
+}
+
+// resolveScopes fails if the XR is not allowed to compose one of the resources. A failed watch
+// affects only that resource. The exception is a watch that is still starting: it will enqueue the
+// XR, and a worker must not wait for more than one.
+func resolveScopes(ctx context.Context, env Environment, state *render.State, resources []*render.Resource) error {
+	var invalid []error
+	for _, res := range resources {
+		namespaced, err := env.Watch(ctx, res.Ref)
+		switch {
+		case apierror.IsWatchStarting(err), ctx.Err() != nil:
+			return fmt.Errorf("resource %q: %w", res.Name, errors.Join(err, ctx.Err()))
+		case err != nil:
+			res.Err = err
+		case state.CheckScope(res.Ref, namespaced) != nil:
+			invalid = append(invalid, fmt.Errorf("resource %q: %w", res.Name, state.CheckScope(res.Ref, namespaced)))
+		case !namespaced && res.Ref.Namespace != "":
+			res.Ref.Namespace = ""
+			res.Object.SetNamespace("")
+			_, res.Err = env.Watch(ctx, res.Ref)
+		}
+	}
+	return errors.Join(invalid...)
+}

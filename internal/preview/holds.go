@@ -1,0 +1,87 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package preview
+
+import (
+	"slices"
+	"time"
+
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/internal/composer/deletion"
+)
+
+// holds reports whether the XR would keep an undesired object.
+func (b *Sandbox) holds(uid types.UID) bool {
+	return b.deletions != nil && slices.ContainsFunc(b.deletions.Verdicts, func(v deletion.Verdict) bool { return v.IsHeld() && v.Resources[0].UID == uid })
+}
+
+// addVerdicts adds the holds and effects to the deletions of a finished walk. It repeats each decision,
+// as the XR would before the deletion is due, because the XRs that were previewed later can import a
+// resource or hold one.
+func (w *walk) addVerdicts() {
+	written := sets.New(w.external...)
+	w.shareOmissions()
+	decided := map[objectKey]queryv1alpha1.ResourceChange{}
+	for i := range w.results {
+		r := &w.results[i]
+		if len(r.facts.Candidates) > 0 {
+			r.facts.Remaining = written.Union(r.facts.Remaining)
+			r.decide(decided)
+		}
+		for j := range r.Changes {
+			c := &r.Changes[j]
+			if d, ok := decided[keyOfReference(c.ObjectReference)]; ok && c.Type == queryv1alpha1.ChangeRemoved {
+				c.Effect, c.Holds = d.Effect, d.Holds
+			}
+		}
+	}
+}
+
+// shareOmissions replaces what the XRs have stored about each other's omissions with the predictions. All new
+// omissions start at once, except that no two XRs are together without a grace period.
+func (w *walk) shareOmissions() {
+	now := time.Now()
+	for i := range w.results {
+		w.results[i].facts.Now = now
+	}
+	for _, from := range w.results {
+		uid, starts := from.facts.Next.XR.UID, deletion.ProtectedStarts(from.facts)
+		for _, to := range w.results {
+			if delete(to.facts.Elsewhere, uid); to.facts.Window > 0 && to.facts.Elsewhere != nil && to.facts.Root == from.facts.Root {
+				to.facts.Elsewhere[uid] = starts
+			}
+		}
+	}
+}
+
+// decide adds the XR's deletions to decided, unless an ancestor has decided on them.
+func (r *result) decide(decided map[objectKey]queryv1alpha1.ResourceChange) {
+	for i, v := range deletion.Decide(r.facts).Verdicts {
+		var holds []string
+		for _, h := range v.Holds {
+			holds = append(holds, string(h.Kind))
+		}
+		for _, res := range v.Resources {
+			ref := queryv1alpha1.ObjectReference{APIVersion: res.APIVersion, Kind: res.Kind, Namespace: res.Namespace, Name: res.Name}
+			if _, ok := decided[keyOfReference(ref)]; ok {
+				continue
+			}
+			c := queryv1alpha1.ResourceChange{
+				Type: queryv1alpha1.ChangeRemoved, ObjectReference: ref, ResourceName: res.ResourceName, Effect: string(res.Effect), Holds: holds,
+			}
+			decided[keyOfReference(ref)] = c
+			// The sandbox does not follow a deletion that complete inputs might not cause.
+			if r.facts.Candidates[i].Incomplete != "" {
+				r.Changes = slices.Insert(r.Changes, 0, c)
+			}
+		}
+	}
+}
+
+func keyOfReference(ref queryv1alpha1.ObjectReference) objectKey {
+	return newKey(ref.GroupVersionKind().GroupKind(), ref.Namespace, ref.Name)
+}

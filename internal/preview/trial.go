@@ -1,0 +1,117 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package preview
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
+
+	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
+	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/internal/composer/deletion"
+	"github.com/crosswatch-io/crosswatch/internal/rollout"
+	"github.com/crosswatch-io/crosswatch/internal/shard"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
+)
+
+// A Trial previews XRs on revisions that they do not use yet. It is safe for concurrent use. It keeps
+// the XRDs from its start and any informers that it starts, so it should be short-lived.
+type Trial struct{ session *session }
+
+// NewTrial returns a Trial that the caller must close. It follows nested XRs into other shards
+// without calling them.
+func (s *Service) NewTrial(ctx context.Context, topology shard.Topology) Trial {
+	return Trial{s.newSession(ctx, unreachablePeers{topology: topology}, &queryv1alpha1.DiffRequest{})}
+}
+
+type unreachablePeers struct {
+	noPeers
+
+	topology shard.Topology
+}
+
+func (p unreachablePeers) Topology() shard.Topology { return p.topology }
+
+// Close stops the Trial's informers. No other call may be in progress.
+func (t Trial) Close() { t.session.view.Close() }
+
+// An Effect summarizes the next reconcile of an XR and of the nested XRs that it would change.
+type Effect struct {
+	// Changed is true if any object would be created or changed, including the XR's status and readiness.
+	Changed bool
+	// Deleted lists the objects that would be undesired, whether or not they would be held.
+	Deleted []rollout.Deletion
+	// Err is the first failure. It is redacted.
+	Err error
+}
+
+// A Comparison previews one XR on several revisions. It is not safe for concurrent use.
+type Comparison struct {
+	session *session
+	// xrs has the XR, followed by the nested XRs of all runs so far, parents first.
+	xrs []objectKey
+}
+
+// Compare returns a Comparison for the XR.
+func (t Trial) Compare(kind schema.GroupKind, key types.NamespacedName) *Comparison {
+	return &Comparison{session: t.session, xrs: []objectKey{{kind, key}}}
+}
+
+// Run previews the XR on the revision. It includes the nested XRs of earlier runs even if the revision
+// would not change them, because they may have errors and deletions of their own.
+func (c *Comparison) Run(ctx context.Context, revision string) (e Effect) {
+	w := &walk{session: c.session, overlay: overlay{}, visited: sets.New[objectKey](), revisions: map[objectKey]string{c.xrs[0]: revision}}
+	for _, key := range c.xrs {
+		w.visit(ctx, key, nil)
+	}
+	w.addVerdicts()
+	for i := range w.results {
+		if key := keyOfReference(w.results[i].XR); !slices.Contains(c.xrs, key) {
+			c.xrs = append(c.xrs, key)
+		}
+		e.add(&w.results[i], i == 0)
+		for _, v := range deletion.Decide(w.results[i].facts).Verdicts {
+			e.Deleted = append(e.Deleted, rollout.DeletionsOf(v.Resources, v.NeedsConsent)...)
+		}
+	}
+	return e
+}
+
+func (e *Effect) add(r *result, isRoot bool) {
+	writes := slices.ContainsFunc(r.Changes, func(c queryv1alpha1.ResourceChange) bool { return c.Type != queryv1alpha1.ChangeRemoved })
+	e.Changed = e.Changed || writes || r.trial.conditionsChange
+	switch {
+	case e.Err != nil:
+	case isRoot && r.Held != "":
+		e.Err = fmt.Errorf("the XR is %s", r.Held)
+	case isRoot:
+		e.Err = r.trial.err
+	case r.trial.err != nil && !r.trial.mayFail:
+		e.Err = fmt.Errorf("%s: %w", r.XR, r.trial.err)
+	}
+}
+
+// trialResult is the part of a result that only a Trial needs.
+type trialResult struct {
+	err error
+	// mayFail is true for an XR that already fails, or is new and may have to wait for its inputs.
+	mayFail          bool
+	conditionsChange bool
+}
+
+func newTrialResult(box *Sandbox, err error) trialResult {
+	failing := func(c commonv1.Condition) bool {
+		return c.Type == commonv1.TypeSynced && c.Status == corev1.ConditionFalse
+	}
+	return trialResult{
+		err: err, mayFail: box.Stored == nil || slices.ContainsFunc(xr.New(box.Stored, false).Conditions(), failing),
+		conditionsChange: box.conditionsChange,
+	}
+}

@@ -1,0 +1,378 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package preview
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"reflect"
+	"slices"
+	"strings"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/sets"
+	"k8s.io/utils/ptr"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
+	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/internal/composer/deletion"
+	"github.com/crosswatch-io/crosswatch/internal/composer/model"
+	"github.com/crosswatch-io/crosswatch/internal/function"
+	"github.com/crosswatch-io/crosswatch/internal/redact"
+	"github.com/crosswatch-io/crosswatch/internal/rollout"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
+	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
+)
+
+// maxTreeSize bounds the memory for a Composition that recursively composes several XRs.
+const maxTreeSize = 5000
+
+// A result is the preview of one XR or claim.
+type result struct {
+	queryv1alpha1.XRDiff
+	// Verdict covers the nested XRs too.
+	Verdict rollout.Verdict
+	// unchecked lists the writes that XRs of other shards may require.
+	unchecked []Write
+	trial     trialResult
+	// facts describes the resources that the XR would no longer desire.
+	facts deletion.Input
+	// governed is Sandbox.governed.
+	governed string
+}
+
+func (r *result) deletes() bool {
+	return slices.ContainsFunc(r.Changes, func(c queryv1alpha1.ResourceChange) bool { return c.Type == queryv1alpha1.ChangeRemoved })
+}
+
+// A walk previews one tree, depth first. It is not safe for concurrent use.
+type walk struct {
+	*session
+	// overlay holds the proposal and the writes that were predicted for this tree so far.
+	overlay overlay
+	// inEffect holds the proposed Compositions that the XRs follow.
+	inEffect map[string]Composition
+	secrets  redact.Redactor
+	visited  sets.Set[objectKey]
+	results  []result
+	// external identifies the external resources of the managed resources that the tree would write.
+	external []string
+	// revisions holds the revisions that XRs must use.
+	revisions map[objectKey]string
+}
+
+// preview predicts the next reconcile of the tree's members and of the XRs that they would change.
+func (s *session) preview(ctx context.Context, t tree) []result {
+	w := s.walkTree(ctx, t, s.compositions)
+	if s.takeover != nil {
+		w.propagate(ctx)
+	}
+	w.addInterim(ctx, t)
+	return w.results
+}
+
+func (s *session) walkTree(ctx context.Context, t tree, compositions map[string]Composition) *walk {
+	w := &walk{session: s, overlay: maps.Clone(s.proposed), inEffect: compositions, visited: sets.New[objectKey]()}
+	// A deleted XR loses its composed resources, even if its parent then creates it again.
+	for _, key := range t.Members {
+		if c, ok := s.proposed[key]; ok && c.after == nil {
+			w.visit(ctx, key, nil)
+		}
+	}
+	for _, key := range t.Members {
+		w.visit(ctx, key, nil)
+	}
+	w.addVerdicts()
+	return w
+}
+
+// visit previews an XR or claim. The path lists the ancestors whose writes lead to it.
+func (w *walk) visit(ctx context.Context, key objectKey, path []queryv1alpha1.ObjectReference) {
+	box, err := w.newSandbox(ctx, key)
+	if err != nil {
+		ref := queryv1alpha1.NewObjectReference(key.Kind.WithVersion(""), key.Namespace, key.Name)
+		err = fmt.Errorf("cannot read the XR: %w", err)
+		w.results = append(w.results, result{XRDiff: queryv1alpha1.XRDiff{XR: ref, Error: err.Error()}, trial: trialResult{err: err}})
+		return
+	}
+	if box.Object == nil && box.Stored == nil {
+		return // It was deleted during the request.
+	}
+	r := result{XRDiff: queryv1alpha1.XRDiff{XR: identify(cmp.Or(box.Object, box.Stored))}}
+	if len(path) > 0 {
+		r.Parent = ptr.To(path[len(path)-1])
+	}
+	if w.visited.Has(key) && !slices.Contains(path, r.XR) {
+		return
+	}
+	w.visited.Insert(key)
+	path = append(slices.Clip(path), r.XR)
+	err = cmp.Or(context.Cause(ctx), w.checkNesting(path))
+	if err == nil {
+		err = recovering(ctx, func() error { return w.reconcile(ctx, box) })
+	}
+	changed := w.commit(box, &r)
+	r.trial = newTrialResult(box, w.secrets.Error(err))
+	if err != nil {
+		r.Error, r.Invalid = w.secrets.Error(err).Error(), isInvalid(err)
+		r.WaitingForFunction = w.awaitsFunction(err)
+		w.warnIfFailing(box, &r)
+	}
+	own := len(w.results)
+	w.results = append(w.results, r)
+	for _, child := range changed {
+		if w.kinds[child.Kind] != nil {
+			w.visit(ctx, child, path)
+		}
+	}
+	w.results[own].Verdict = verdictOf(w.results[own:])
+}
+
+// awaitsFunction reports whether the error is due to a function that is starting, or that the
+// proposal would install.
+func (w *walk) awaitsFunction(err error) bool {
+	if missing, ok := errors.AsType[function.NotInstalledError](err); ok {
+		key := objectKey{Kind: schema.GroupKind{Group: pkgv1.GroupVersion.Group, Kind: pkgv1.Functions.Name}}
+		key.Name = missing.Name
+		return w.proposed[key].after != nil
+	}
+	return function.IsInstalling(err)
+}
+
+// isInvalid reports whether an object does not match its schema. Server-side apply reports unknown
+// fields and wrong types as an internal error.
+func isInvalid(err error) bool {
+	return apierrors.IsInvalid(err) || strings.Contains(err.Error(), "failed to create typed patch object")
+}
+
+func (w *walk) newSandbox(ctx context.Context, key objectKey) (*Sandbox, error) {
+	k := w.kinds[key.Kind]
+	if k == nil {
+		return nil, errors.New("its XRD has just changed; try again")
+	}
+	informer, err := w.view.Informer(k.gvk)
+	if err != nil {
+		return nil, err
+	}
+	stored, err := informer.Read(ctx, key.Namespace, key.Name)
+	if err != nil {
+		return nil, err
+	}
+	box := &Sandbox{
+		Object: stored, Stored: stored, Resource: informer.Kind().Resource, Definition: k.definition, controller: k.controller,
+		walk: w, key: key, informer: informer, readers: map[schema.GroupVersionResource]reader{}, writes: overlay{},
+	}
+	if c, ok := w.overlay[key]; ok {
+		box.Object = inVersion(c.after, k.gvk)
+		if c.before == nil {
+			box.Stored = nil
+		}
+	}
+	if k.proposed != nil && box.Object != nil {
+		box.Object = k.proposed.Apply(box.Object)
+	}
+	box.initial = box.Object
+	return box, nil
+}
+
+// checkNesting returns an error if the last XR of the path must not be followed.
+func (w *walk) checkNesting(path []queryv1alpha1.ObjectReference) error {
+	names := make([]string, len(path))
+	for i, o := range path {
+		names[i] = o.Kind + "/" + o.Name
+	}
+	depth, limit := len(path)-1, cmp.Or(w.request.MaxNestedDepth, queryv1alpha1.DefaultMaxNestedDepth)
+	switch {
+	case slices.Contains(path[:depth], path[depth]):
+		return fmt.Errorf("the XRs compose each other in a cycle: %s", strings.Join(names, " -> "))
+	case depth > limit:
+		return fmt.Errorf("XRs are nested more than %d levels deep: %s; check the Compositions for a cycle, or raise --max-nested-depth",
+			limit, strings.Join(names, " -> "))
+	case len(w.results) >= maxTreeSize:
+		return fmt.Errorf("%s has more than %d nested XRs: check the Compositions for a cycle", names[0], maxTreeSize)
+	}
+	return nil
+}
+
+func (w *walk) reconcile(ctx context.Context, box *Sandbox) error {
+	reconcile := func(ctx context.Context, box *Sandbox) error { return box.previewComposite(ctx) }
+	if w.kinds[box.key.Kind].isClaim {
+		reconcile = w.config.Claim
+	}
+	if xr.New(cmp.Or(box.Object, box.Stored), false).Paused() {
+		box.held = "paused by the annotation " + v1.AnnotationPaused
+	}
+	switch {
+	case box.Object == nil:
+		if c, ok := w.overlay[namespaceKey(box.key.Namespace)]; ok && c.after == nil && box.deletionPolicy() == v1.DeletionPipeline {
+			box.Warnings = append(box.Warnings, "its teardown cannot create resources in a namespace that is being deleted: delete the XR first")
+		}
+		return errors.Join(reconcile(ctx, box), box.collectGarbage(ctx))
+	case box.Object.GetDeletionTimestamp() != nil && box.deletionPolicy() == v1.DeletionBackground:
+		box.held = "being deleted"
+	case box.held == "":
+		return reconcile(ctx, box)
+	}
+	return nil
+}
+
+// commit adds the sandbox's writes to the result and the overlay. It returns the changed objects,
+// other than the sandbox's own.
+func (w *walk) commit(box *Sandbox, r *result) (changed []objectKey) {
+	for _, c := range box.writes {
+		addSecrets(&w.secrets, c.before, c.after)
+	}
+	if r.Held, r.Protected, r.governed = box.held, box.protected, box.governed; box.deletions != nil {
+		r.facts = box.deletions.Facts
+	}
+	for _, warning := range box.Warnings {
+		r.Warnings = append(r.Warnings, w.secrets.Text(warning))
+	}
+	ownView, otherView := onlyStatus, withoutStatus
+	if w.takeover != nil {
+		ownView, otherView = withoutBookkeeping, w.takeoverView(box)
+		box.recordOwnChange()
+	}
+	for _, key := range slices.SortedFunc(maps.Keys(box.writes), compareKeys) {
+		c, view := w.withDelay(box, box.writes[key]), otherView
+		if key == box.key {
+			view = ownView
+		}
+		described, differs := describe(c, view, &w.secrets)
+		if !differs {
+			continue
+		}
+		r.Changes = append(r.Changes, described)
+		w.checkIndirectEffects(r, box.key, c)
+		if c.before == nil {
+			w.visited.Delete(key) // It may replace a deleted XR.
+		}
+		if c.after != nil && box.Object != nil {
+			w.external = append(w.external, protect.ExternalIdentity(c.after))
+		}
+		if key != box.key {
+			w.overlay[key], changed = c, append(changed, key)
+		}
+	}
+	r.Warnings = slices.Compact(r.Warnings) // Changes to objects of one kind repeat a warning.
+	order := []queryv1alpha1.ChangeType{queryv1alpha1.ChangeRemoved, queryv1alpha1.ChangeModified, queryv1alpha1.ChangeAdded}
+	slices.SortStableFunc(r.Changes, func(a, b queryv1alpha1.ResourceChange) int {
+		return cmp.Compare(slices.Index(order, a.Type), slices.Index(order, b.Type))
+	})
+	return changed
+}
+
+// withDelay adds the reason that would delay the change, if it is a deletion.
+func (w *walk) withDelay(box *Sandbox, c change) change {
+	if c.after != nil {
+		return c
+	}
+	c.held, c.cascades = joinReasons(c.held, w.deletionDelay(box)), box.Object == nil
+	return c
+}
+
+func (w *walk) deletionDelay(box *Sandbox) string {
+	switch {
+	case box.Object == nil && w.overlay[box.key].held != "":
+		return "waits for the deletion of its owner"
+	case box.Object == nil && box.deletionPolicy() == v1.DeletionPipeline:
+		return "waits until the pipeline of the deleted XR no longer desires it"
+	case box.gracePeriod > 0:
+		return fmt.Sprintf("waits for the deletion grace period of %s", box.gracePeriod)
+	}
+	return ""
+}
+
+func joinReasons(a, b string) string {
+	if a == "" || b == "" {
+		return a + b
+	}
+	return a + "; " + b
+}
+
+// checkIndirectEffects adds a warning if a predicted write would enqueue XRs other than its writer
+// and the writer's ancestors. Their result depends on the order of reconciles.
+func (w *walk) checkIndirectEffects(r *result, writer objectKey, c change) {
+	lineage := w.lineage(writer)
+	if w.enqueuesOthers(c, lineage) {
+		r.Warnings = append(r.Warnings, indirectWarning(cmp.Or(c.after, c.before).GetKind()))
+		return
+	}
+	for _, obj := range []*unstructured.Unstructured{c.before, c.after} {
+		if obj != nil && w.peers.Topology().IsSharded() {
+			r.unchecked = append(r.unchecked, Write{Object: identify(obj), Labels: obj.GetLabels(), Writer: lineage})
+		}
+	}
+}
+
+func (s *session) enqueuesOthers(c change, except []objectKey) bool {
+	return slices.ContainsFunc(s.dependents(c), func(key objectKey) bool { return !slices.Contains(except, key) })
+}
+
+func indirectWarning(kind string) string {
+	return fmt.Sprintf("other XRs require a %s that this XR would change; their reaction is not previewed", kind)
+}
+
+// addSecrets ignores objects that are nil or not Secrets.
+func addSecrets(secrets *redact.Redactor, objects ...*unstructured.Unstructured) {
+	for _, obj := range objects {
+		if obj != nil && obj.GetKind() == "Secret" {
+			secrets.Add(redact.Values(obj.Object)...)
+		}
+	}
+}
+
+// describe returns the redacted form of a change, or false if the view of the object is unchanged.
+func describe(c change, view func(*unstructured.Unstructured) map[string]any, secrets *redact.Redactor) (queryv1alpha1.ResourceChange, bool) {
+	before, after := view(c.before), view(c.after)
+	if reflect.DeepEqual(before, after) {
+		return queryv1alpha1.ResourceChange{}, false
+	}
+	obj := cmp.Or(c.after, c.before)
+	out := queryv1alpha1.ResourceChange{
+		Type: queryv1alpha1.ChangeModified, ObjectReference: identify(obj), Held: c.held, Denied: c.denied,
+		ResourceName: obj.GetAnnotations()[v1.AnnotationCompositionResourceName],
+	}
+	switch {
+	case c.before == nil:
+		out.Type = queryv1alpha1.ChangeAdded
+	case c.after == nil:
+		out.Type, out.Effect = queryv1alpha1.ChangeRemoved, string(model.EffectOf(c.before))
+		if c.cascades {
+			out.Effect = string(model.CascadeEffectOf(c.before))
+		}
+	case reflect.DeepEqual(before["status"], after["status"]):
+		delete(before, "status")
+		delete(after, "status")
+	}
+	out.Before, out.After = secrets.Diff(before, after)
+	return out, true
+}
+
+func withoutStatus(obj *unstructured.Unstructured) map[string]any {
+	view := editable(obj)
+	delete(view, "status")
+	return view
+}
+
+// onlyStatus returns the status of an XR without its records, its conditions and their generation.
+func onlyStatus(obj *unstructured.Unstructured) map[string]any {
+	stored, _ := obj.Object["status"].(map[string]any)
+	status := map[string]any{}
+	maps.Copy(status, stored)
+	delete(status, "conditions")
+	delete(status, "observedGeneration")
+	delete(status, xr.FieldRecords)
+	return map[string]any{"status": status}
+}
+
+func identify(obj *unstructured.Unstructured) queryv1alpha1.ObjectReference {
+	return queryv1alpha1.ObjectReference{APIVersion: obj.GetAPIVersion(), Kind: obj.GetKind(), Namespace: obj.GetNamespace(), Name: obj.GetName()}
+}
