@@ -1,0 +1,9 @@
+# An unprotected resource is deleted after its grace period and a confirmation.
+observed:
+  config: {apiVersion: v1, kind: ConfigMap}
+  other: {apiVersion: v1, kind: ConfigMap}
+reconciles:
+- {desired: {config: {}, other: {}}}
+- {desired: {other: {}}}
+- {desired: {other: {}}, after: 9s}
+- {desired: {other: {}}, after: 1s}
