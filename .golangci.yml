@@ -75,6 +75,8 @@ linters:
           msg: GOGC, GOMEMLIMIT and GOMAXPROCS are set by the user; read them from runtime/metrics
         - pattern: ^time\.Sleep$
           msg: wait for a condition, or use a clock from k8s.io/utils/clock
+        - pattern: ^(time\.(Now|Since|Until|After|NewTimer)|v1\.Now(Micro)?)$
+          msg: the time is an input of the plan
     godox:
       keywords: [TODO, FIXME, XXX, HACK]
     govet:
@@ -129,20 +131,23 @@ linters:
         query:
           files: ["**/internal/**", "!**/internal/query/**", "!$test"]
           deny: [{pkg: github.com/crosswatch-io/crosswatch/internal/query, desc: query is above this folder}]
+        preview:
+          files: ["**/internal/**", "**/controllers/composite/**", "!**/internal/preview/**", "!$test"]
+          deny: [{pkg: github.com/crosswatch-io/crosswatch/internal/preview, desc: no reconcile of an XR depends on a preview}]
         selectioncache:
           files: ["**/internal/**", "!$test"]
           deny: [{pkg: github.com/crosswatch-io/crosswatch/internal/selectioncache, desc: only controllers join informers and functions}]
         rollout:
-          files: ["**/internal/**", "!**/internal/{plugin,query,rollout}/**", "!$test"]
+          files: ["**/internal/**", "!**/internal/{plugin,preview,rollout,composer/selection}/**", "!$test"]
           deny: [{pkg: github.com/crosswatch-io/crosswatch/internal/rollout, desc: rollout is above this folder}]
         composer:
-          files: ["**/internal/**", "!**/internal/{plugin,query,rollout,composer}/**", "!$test"]
+          files: ["**/internal/**", "!**/internal/{plugin,query,preview,rollout,composer}/**", "!$test"]
           deny: [{pkg: github.com/crosswatch-io/crosswatch/internal/composer, desc: composer is above this folder}]
         function:
-          files: ["**/internal/**", "!**/internal/{plugin,query,selectioncache,composer,function}/**", "!$test"]
+          files: ["**/internal/**", "!**/internal/{plugin,query,preview,selectioncache,composer,function}/**", "!$test"]
           deny: [{pkg: github.com/crosswatch-io/crosswatch/internal/function, desc: function is above this folder}]
         engine:
-          files: ["**/internal/**", "!**/internal/{leader,query,selectioncache,engine}/**", "!$test"]
+          files: ["**/internal/**", "!**/internal/{leader,query,preview,selectioncache,engine}/**", "!$test"]
           deny: [{pkg: github.com/crosswatch-io/crosswatch/internal/engine, desc: this folder does not depend on watches}]
         xpkg:
           files: ["**/internal/**", "!**/internal/{plugin,xpkg}/**", "!$test"]
@@ -151,13 +156,13 @@ linters:
           files: ["**/internal/**", "!**/internal/{plugin,ops}/**", "!$test"]
           deny: [{pkg: github.com/crosswatch-io/crosswatch/internal/ops, desc: this folder does not depend on Operations}]
         kube:
-          files: ["**/internal/**", "!**/internal/{leader,query,composer,engine,xpkg,ops,kube}/**", "!$test"]
+          files: ["**/internal/**", "!**/internal/{leader,query,preview,composer,engine,xpkg,ops,kube}/**", "!$test"]
           deny: [{pkg: github.com/crosswatch-io/crosswatch/internal/kube, desc: this folder does not write objects}]
         history:
           files: ["**/internal/**", "!**/internal/{query,composer,function,kube,history}/**", "!$test"]
           deny: [{pkg: github.com/crosswatch-io/crosswatch/internal/history, desc: this folder records no history}]
         xr:
-          files: ["**/internal/**", "!**/internal/{plugin,query,rollout,composer,consent,function,engine,kube,xr}/**", "!$test"]
+          files: ["**/internal/**", "!**/internal/{plugin,query,preview,rollout,composer,consent,function,engine,kube,xr}/**", "!$test"]
           deny: [{pkg: github.com/crosswatch-io/crosswatch/internal/xr, desc: xr is above this folder}]
         # Only the command imports controllers and webhooks, so no controller imports another.
         libraries:
@@ -167,11 +172,20 @@ linters:
             - {pkg: github.com/crosswatch-io/crosswatch/controllers/, desc: move the shared code to internal/}
             - {pkg: github.com/crosswatch-io/crosswatch/webhooks, desc: move the shared code to internal/}
             - {pkg: github.com/crosswatch-io/crosswatch/test/, desc: only tests import test code}
-        # preview.go lets a preview run the reconciler's phases. The reconciler itself never runs a preview, so
-        # that no deletion depends on one.
+        # Only the driver, in package composer, calls a stage.
+        stages:
+          files: ["**/internal/composer/*/*.go", "!$test"]
+          deny:
+            - {pkg: github.com/crosswatch-io/crosswatch/internal/composer$, desc: a stage does not call the driver}
+            - {pkg: github.com/crosswatch-io/crosswatch/internal/composer/selection$, desc: stages exchange only the values of package model}
+            - {pkg: github.com/crosswatch-io/crosswatch/internal/composer/observe$, desc: stages exchange only the values of package model}
+            - {pkg: github.com/crosswatch-io/crosswatch/internal/composer/run$, desc: stages exchange only the values of package model}
+            - {pkg: github.com/crosswatch-io/crosswatch/internal/composer/plan$, desc: stages exchange only the values of package model}
+            - {pkg: github.com/crosswatch-io/crosswatch/internal/composer/execute$, desc: stages exchange only the values of package model}
+            - {pkg: github.com/crosswatch-io/crosswatch/internal/composer/report$, desc: stages exchange only the values of package model}
         reconciler:
-          files: ["**/controllers/composite/**", "!**/controllers/composite/preview.go", "!$test"]
-          deny: [{pkg: github.com/crosswatch-io/crosswatch/internal/query, desc: the XR reconciler calls no preview}]
+          files: ["**/controllers/composite/**", "**/internal/composer/**", "!$test"]
+          deny: [{pkg: github.com/crosswatch-io/crosswatch/internal/shard, desc: the path of an XR knows nothing of shards}]
         operator:
           files: ["**/{internal,controllers,webhooks,cmd/crosswatch}/**", "!**/internal/plugin/**", "!$test"]
           deny:
@@ -194,8 +208,11 @@ linters:
             - github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/
             - github.com/crosswatch-io/crosswatch/internal/apierror$
             - github.com/crosswatch-io/crosswatch/internal/composer/contenthash$
+            - github.com/crosswatch-io/crosswatch/internal/composer/model$
+            - github.com/crosswatch-io/crosswatch/internal/composer/plan$
             - github.com/crosswatch-io/crosswatch/internal/composer/render$
             - github.com/crosswatch-io/crosswatch/internal/composer/revision$
+            - github.com/crosswatch-io/crosswatch/internal/composer/run$
             - github.com/crosswatch-io/crosswatch/internal/dependency$
             - github.com/crosswatch-io/crosswatch/internal/event$
             - github.com/crosswatch-io/crosswatch/internal/function$
@@ -220,14 +237,27 @@ linters:
         # No Kubernetes client, gRPC or metrics.
         pure:
           list-mode: strict
-          files: ["**/internal/{function/pipeline,composer/render,composer/revision,rollout,xr/protect,xr/xcrd,xpkg/graph,ops/schedule}/**", "!$test"]
+          files: ["**/internal/{function/pipeline,composer/deletion,composer/guard,composer/model,composer/plan,composer/render,composer/revision,composer/run,rollout,xr/protect,xr/xcrd,xpkg/graph,ops/schedule}/**", "!$test"]
           allow: [$gostd, github.com/Masterminds/semver/, github.com/robfig/cron/v3$, google.golang.org/protobuf/,
             k8s.io/api/, k8s.io/apiextensions-apiserver/pkg/apis/, k8s.io/apimachinery/, k8s.io/utils/,
             github.com/crosswatch-io/crosswatch/api/, github.com/crosswatch-io/crosswatch/internal/apierror$,
             github.com/crosswatch-io/crosswatch/internal/dependency$, github.com/crosswatch-io/crosswatch/internal/function/pipeline$,
             github.com/crosswatch-io/crosswatch/internal/jsonhash$, github.com/crosswatch-io/crosswatch/internal/redact$,
             github.com/crosswatch-io/crosswatch/internal/composer/revision$, github.com/crosswatch-io/crosswatch/internal/event$,
-            github.com/crosswatch-io/crosswatch/internal/xr$, github.com/crosswatch-io/crosswatch/internal/xr/protect$]
+            github.com/crosswatch-io/crosswatch/internal/composer/deletion$, github.com/crosswatch-io/crosswatch/internal/composer/guard$,
+            github.com/crosswatch-io/crosswatch/internal/composer/model$, github.com/crosswatch-io/crosswatch/internal/composer/render$,
+            github.com/crosswatch-io/crosswatch/internal/xr$, github.com/crosswatch-io/crosswatch/internal/xr/protect$,
+            github.com/crosswatch-io/crosswatch/internal/xr/xcrd$]
+        # The plan, and the packages with which it decides. The time and random IDs are its inputs; see forbidigo.
+        plan:
+          files: ["**/internal/composer/{plan,model,guard,deletion,render}/**", "!$test"]
+          deny:
+            - {pkg: context, desc: the plan makes no request}
+            - {pkg: net, desc: the plan makes no request}
+            - {pkg: os, desc: the plan reads only its input}
+            - {pkg: k8s.io/utils/clock, desc: the time is an input of the plan}
+            - {pkg: crypto/rand, desc: random IDs are inputs of the plan}
+            - {pkg: math/rand, desc: random IDs are inputs of the plan}
         # The packages that pure ones import.
         base:
           list-mode: strict
@@ -275,6 +305,12 @@ linters:
         linters: [cyclop, errchkjson, funlen, gocognit, noctx, prealloc, unparam]
       - path: ^test/integration/ # The linter does not see that framework.Parallel calls t.Parallel.
         linters: [tparallel]
+      - path-except: ^internal/composer/(plan|model|guard|deletion|render)/
+        linters: [forbidigo]
+        text: the time is an input of the plan
+      - path: _test\.go$
+        linters: [forbidigo]
+        text: the time is an input of the plan
       - path: _test\.go$
         linters: [revive]
         text: exported|package-comments
