@@ -107,6 +107,20 @@ func (env *handbackEnv) waitFindings(want ...string) (plan handback.Plan) {
 	return plan
 }
 
+// waitLeftovers waits for one leftover of this test for each "<check>: <start of the remedy>", in order.
+func (env *handbackEnv) waitLeftovers(want ...string) {
+	env.T.Helper()
+	env.Eventually(fmt.Sprintf("the leftovers %q", want), func() (bool, string) {
+		left, err := handback.Leftovers(env.T.Context(), env.clients, env.options)
+		own := slices.DeleteFunc(left.Findings, func(f handback.Finding) bool {
+			return strings.Contains(f.Object, "/") && !strings.Contains(f.Object, " "+env.Namespace+"/")
+		})
+		return err == nil && slices.EqualFunc(own, want, func(f handback.Finding, start string) bool {
+			return strings.HasPrefix(f.Check+": "+f.Remedy, start)
+		}), fmt.Sprint(own, err)
+	})
+}
+
 func (env *handbackEnv) prepare() {
 	env.T.Helper()
 	env.Must(handback.Prepare(env.T.Context(), env.clients, env.options, env.T.Output()))
@@ -178,7 +192,10 @@ func TestHandbackPinsAClaimWhoseChannelEndsInAWithdrawnRevision(t *testing.T) {
 		env.rollout.Wait(v1alpha1.ReasonWouldDelete)
 		env.rollout.Retarget(func() { publish("edge", "other") })
 
-		env.waitFindings("Preparation Revision", "Warning UnprovenRevision")
+		advice := env.waitFindings("Preparation Revision", "Warning UnprovenRevision").Preparations()[0].Remedy
+		if !strings.Contains(advice, "Do not unpin") || !strings.Contains(advice, "with the labels channel=stable") {
+			t.Errorf("got %q, want the advice to publish to the stable channel first", advice)
+		}
 		env.prepare()
 		env.dropPolicy(x)
 		env.expectData("data")
@@ -187,6 +204,15 @@ func TestHandbackPinsAClaimWhoseChannelEndsInAWithdrawnRevision(t *testing.T) {
 				t.Errorf("got %v, want a pin to %s", live.Object["spec"], own)
 			}
 		}
+
+		env.waitLeftovers("Pinned: Do not unpin")
+		publish("stable", "another")
+		env.waitLeftovers("Pinned: Do not unpin")
+		publish("stable")
+		env.waitLeftovers("Pinned: The newest revision")
+		env.MergePatch(claim, `{"spec":{"compositionUpdatePolicy":"Automatic"}}`)
+		env.waitLeftovers()
+		env.expectData("data")
 	})
 }
 
@@ -231,6 +257,32 @@ func TestHandbackDetachesHeldResourcesAndThoseThatNeedThem(t *testing.T) {
 		env.waitDestroyed("cache")
 		env.expectData("db", "replica", "inner")
 		env.expectIntact(kept...)
+	})
+}
+
+func TestDeletingADetachedLeftoverKeepsTheLiveDatabase(t *testing.T) {
+	framework.Scenario(t, func(t *testing.T) {
+		env := newHandbackEnv(t, "LeftoverStack", v1.ScopeNamespaced)
+		named := func(name string) map[string]any {
+			return map[string]any{name: env.database("db"), name + "-child": env.composite(name, map[string]any{name + "-inner": env.database("inner")}).Object}
+		}
+		x := env.start(named("old"), "db", "inner")
+		leftovers := []*unstructured.Unstructured{env.managed("old"), env.Get(env.Object(env.kind, "old")), env.managed("old-inner")}
+		env.desire(x, map[string]any{"cache": env.cache("cache")})
+		env.waitFindings("Preparation Held", "Preparation Held")
+		env.prepare()
+		env.waitLeftovers("Detached", "Detached")
+
+		// The revert generates other names, so it composes a second object for each database.
+		env.desire(x, named("new"))
+		env.waitLeftovers("Detached", "Shared: It is set to orphan", "Detached", "Shared: It is set to orphan")
+		env.DeleteWithDependents(leftovers[0])
+		env.DeleteWithDependents(leftovers[1])
+		for _, o := range leftovers {
+			env.Eventually("the deletion of "+o.GetName(), env.Gone(o))
+		}
+		env.expectData("db", "inner")
+		env.waitLeftovers()
 	})
 }
 

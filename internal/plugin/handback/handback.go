@@ -10,6 +10,7 @@
 //  2. Stop the operator, and delete its webhook configurations and admission policies.
 //  3. Inspect again, and Apply that Plan. If it has blockers or Detaches, start the operator again.
 //  4. Cleanup, and start Crossplane.
+//  5. Show the Leftovers.
 //
 // Where a GitOps tool replaces the operator, one commit stops it, and a second one starts Crossplane.
 package handback

@@ -84,10 +84,17 @@ func (in *inspection) checkPause(c composite, r xr.HeldResource, o object) {
 
 // retireTwin turns the operator's pause into a user's, which no engine ends.
 func retireTwin(u *unstructured.Unstructured) {
-	if spec, ok := u.Object["spec"].(fields); ok && xr.IsPausedByHold(u) {
+	if xr.IsPausedByHold(u) {
+		orphan(u)
+		unstructured.RemoveNestedField(u.Object, "metadata", "annotations", v1.AnnotationPausedByHold)
+	}
+}
+
+// orphan makes a managed resource leave its external resource when it is deleted. It changes no other object.
+func orphan(u *unstructured.Unstructured) {
+	if spec, ok := u.Object["spec"].(fields); ok && !protect.Orphans(u) {
 		policies, _ := protect.OrphanSpec(u)
 		maps.Copy(spec, policies)
-		unstructured.RemoveNestedField(u.Object, "metadata", "annotations", v1.AnnotationPausedByHold)
 	}
 }
 
@@ -106,14 +113,46 @@ func (in *inspection) checkAttachment(c composite, r xr.HeldResource, o object) 
 		return
 	}
 	in.prepare(checkHeld, c, message+" The rollback detaches it, so it stays until you delete it, even without the XR. "+
+		"A managed resource, or each one below a nested XR, is also set to orphan. "+
 		"Until the rollback ends, ProtectionPolicy "+in.protectionName()+" protects all resources, so deleting any XR needs a confirmation.",
-		"To undo that, pause the XR, add the object to its resourceRefs, make the pipeline desire it again, and resume the XR.",
+		"To undo that, see \"Attach a resource again\" in docs/migrate/rollback-checks.md.",
 		func(ctx context.Context) error {
 			if err := in.protectAll(ctx); err != nil {
 				return err
 			}
+			// The detachment ends the finding, so it comes last.
+			if err := in.orphanBelow(ctx, c, o); err != nil {
+				return err
+			}
 			return c.detach(ctx, o)
 		})
+}
+
+// orphanBelow orphans the managed resources that would be deleted with a held XR or claim. Some tenants
+// can write the hold that lists them, so each object must name its owner itself.
+func (in *inspection) orphanBelow(ctx context.Context, c composite, top object) error {
+	if !metav1.IsControlledBy(top, c) {
+		return nil
+	}
+	var listed []object
+	for _, r := range c.xr().OwnHold().Resources {
+		if r.Below != top.GetUID() {
+			continue
+		}
+		o, err := in.get(ctx, r.ObjectID)
+		if err != nil {
+			return err
+		}
+		if o.Unstructured != nil {
+			listed = append(listed, o)
+		}
+	}
+	for _, o := range newForest(listed).tree(top)[1:] {
+		if err := o.update(ctx, orphan); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 func (in *inspection) protectionName() string {
@@ -148,9 +187,13 @@ func (c composite) refersTo(o object) func(xr.Ref) bool {
 // detach removes all owners, because the garbage collector would delete the object after the last of
 // them. The mark lets the operator adopt it again without an approval. Some tenants can write an XR's
 // status, so only the controller reference proves that the object is the XR's.
+//
+// After a revert, the pipeline may compose a second object for the same external resource. The detached
+// one then looks like a leftover, so deleting it must destroy nothing.
 func (c composite) detach(ctx context.Context, o object) error {
 	err := o.update(ctx, func(u *unstructured.Unstructured) {
 		if metav1.IsControlledBy(u, c) {
+			orphan(u)
 			u.SetOwnerReferences(nil)
 			u.SetAnnotations(labels.Merge(u.GetAnnotations(), labels.Set{v1.AnnotationDetached: string(c.GetUID())}))
 			unstructured.RemoveNestedField(u.Object, "metadata", "annotations", v1.AnnotationHeld)

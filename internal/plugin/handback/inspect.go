@@ -73,9 +73,12 @@ func (in *inspection) run(ctx context.Context) error {
 	var claims []object
 	for i := range in.xrds {
 		in.checkDefinition(&in.xrds[i])
-		found, err := in.checkInstances(ctx, &in.xrds[i])
+		composites, found, err := in.instances(ctx, &in.xrds[i])
 		if err != nil {
 			return err
+		}
+		for _, c := range composites {
+			in.checkComposite(ctx, c)
 		}
 		claims = append(claims, found...)
 	}
@@ -143,14 +146,14 @@ func (in *inspection) refuse(check string, c composite, message, remedy string) 
 	in.add(c.severity(), check, c.String(), message, remedy)
 }
 
-// checkInstances checks the XRs of an XRD, and returns its claims.
-func (in *inspection) checkInstances(ctx context.Context, xrd *v1.CompositeResourceDefinition) (claims []object, err error) {
+// instances returns the XRs and the claims of an XRD.
+func (in *inspection) instances(ctx context.Context, xrd *v1.CompositeResourceDefinition) (composites []composite, claims []object, _ error) {
 	xrs, err := in.list(ctx, xcrd.CompositeKind(xrd).Resource(), metav1.ListOptions{})
 	if err == nil && xrd.Spec.ClaimNames != nil {
 		claims, err = in.list(ctx, xcrd.ClaimKind(xrd).Resource(), metav1.ListOptions{})
 	}
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	byName := make(map[types.NamespacedName]*object, len(claims))
 	for i, claim := range claims {
@@ -161,9 +164,9 @@ func (in *inspection) checkInstances(ctx context.Context, xrd *v1.CompositeResou
 		if _, name := c.xr().ClaimRef(); byName[name] != nil && c.xr().ClaimMissing(byName[name].Unstructured) == "" {
 			c.claim = byName[name]
 		}
-		in.checkComposite(ctx, c)
+		composites = append(composites, c)
 	}
-	return claims, nil
+	return composites, claims, nil
 }
 
 func (in *inspection) checkComposite(ctx context.Context, c composite) {

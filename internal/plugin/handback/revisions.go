@@ -27,14 +27,14 @@ const (
 	fieldRevision = "compositionRevisionRef"
 )
 
-// selectedByCrossplane returns the revision to which Crossplane would move the XR, or nil. Unlike the
-// operator, Crossplane ignores RolloutPolicies and the validity of a revision, and applies a selector
-// only if the XR itself has the Automatic policy. An XRD's default policy is a default of the CRD, and
-// its default selector does not reach an XR that has a revision.
-func (in *inspection) selectedByCrossplane(c composite) (selected *v1.CompositionRevision) {
+// selectedByCrossplane returns the revision to which Crossplane would move the XR if it had the policy, or
+// nil. Unlike the operator, Crossplane ignores RolloutPolicies and the validity of a revision, and applies
+// a selector only if the XR itself has the Automatic policy. An XRD's default policy is a default of the
+// CRD, and its default selector does not reach an XR that has a revision.
+func (in *inspection) selectedByCrossplane(c composite, policy v1.UpdatePolicy) (selected *v1.CompositionRevision) {
 	x, selector := c.xr(), labels.Everything()
 	composition := in.composition(revision.NamedComposition(x, c.xrd))
-	switch policy := v1.UpdatePolicy(x.CompositionUpdatePolicy()); {
+	switch {
 	case composition == nil, policy == v1.UpdateManual:
 		return nil
 	case policy == v1.UpdateAutomatic:
@@ -55,23 +55,51 @@ func (in *inspection) selectedByCrossplane(c composite) (selected *v1.Compositio
 	return selected
 }
 
-func (in *inspection) checkRevision(c composite) {
+// moveByCrossplane is like selectedByCrossplane, but returns nil if the XR's pipeline would not change.
+func (in *inspection) moveByCrossplane(c composite, policy v1.UpdatePolicy) *v1.CompositionRevision {
 	name := c.xr().CompositionRevisionRef()
-	own, selected := in.revisions.Named(name), in.selectedByCrossplane(c)
+	own, selected := in.revisions.Named(name), in.selectedByCrossplane(c, policy)
 	if name == "" || selected == nil || selected == own || rollout.ContentOf(selected) == rollout.ContentOf(own) {
+		return nil
+	}
+	return selected
+}
+
+func (in *inspection) checkRevision(c composite) {
+	selected := in.moveByCrossplane(c, v1.UpdatePolicy(c.xr().CompositionUpdatePolicy()))
+	if selected == nil {
 		return
 	}
+	name := c.xr().CompositionRevisionRef()
 	message := fmt.Sprintf("Crossplane would move it from revision %q to %q, and delete what that omits.", name, selected.Name)
 	switch author := c.authorOfSelection(); {
-	case own == nil:
+	case in.revisions.Named(name) == nil:
 		in.refuse("Revision", c, message+" Its own revision is gone.", "Restore that revision, or set "+fieldRevision+" to another.")
 	case author != "":
 		in.refuse("Revision", c, message+" A pin would not last, because "+author+" sets the update policy or the revision.",
 			fmt.Sprintf("Set %s: Manual and %s: {name: %s} there, or finish or revert the rollout.", fieldPolicy, fieldRevision, name))
 	default:
-		in.prepare("Revision", c, message+" The rollback pins it to its revision.",
-			fmt.Sprintf("To undo that once the Composition is right, set %s of %s to Automatic.", strings.Join(c.pathOf(fieldPolicy), "."), c.selectors()[0]), c.pin)
+		in.prepare("Revision", c, message+" The rollback pins it to its revision.", in.howToUnpin(c, c.xr().Records().ProtectedData.String()), c.pin)
 	}
+}
+
+// howToUnpin says what must be published before a pin is removed. A Composition can be right while the
+// newest revision of the XR's channel is not. data names the XR's protected resources, if any.
+func (in *inspection) howToUnpin(c composite, data string) string {
+	unpin := fmt.Sprintf("set %s of %s to Automatic.", strings.Join(c.pathOf(fieldPolicy), "."), c.selectors()[0])
+	selected := in.moveByCrossplane(c, v1.UpdateAutomatic)
+	if selected == nil {
+		return "The newest revision that it selects equals its own. To unpin it, " + unpin
+	}
+	publish := fmt.Sprintf("Composition %q", revision.NamedComposition(c.xr(), c.xrd))
+	if selector := c.xr().CompositionRevisionSelector(); len(selector) > 0 {
+		publish += " with the labels " + labels.Set(selector).String()
+	}
+	if data != "" {
+		data = ", which can include " + data
+	}
+	return fmt.Sprintf("Do not unpin it yet: Crossplane would select revision %q, and delete what that omits%s. "+
+		"Unless you want that revision, first publish a correct %s. Then %s", selected.Name, data, publish, unpin)
 }
 
 // selectors returns the objects whose specs select the revision. A claim overwrites its XR, so it is first.

@@ -19,7 +19,7 @@ import (
 	"k8s.io/client-go/tools/pager"
 )
 
-// apiServer is the package's only access to the cluster. It sends only GET requests.
+// apiServer sends only GET requests.
 type apiServer struct {
 	rest     rest.Interface
 	pageSize int64

@@ -70,6 +70,7 @@ func Run(ctx context.Context, cfg *rest.Config, o Options) (*Report, error) {
 	c.inspectComposed(ctx)
 	c.inspectUsages(ctx)
 	c.inspectOperations(ctx)
+	c.inspectLeftovers(ctx, cfg)
 	if err := ctx.Err(); err != nil {
 		return nil, fmt.Errorf("the check was interrupted: %w", err)
 	}

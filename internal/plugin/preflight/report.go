@@ -45,6 +45,7 @@ const (
 	checkProtection     Check = "protection"
 	checkRBAC           Check = "rbac"
 	checkRemoved        Check = "removed-features"
+	checkRollback       Check = "rollback"
 	checkRunTime        Check = "run-time"
 	checkSecrets        Check = "cross-namespace-secrets"
 	checkSignatures     Check = "signatures"
@@ -58,8 +59,8 @@ const (
 func Checks() []Check {
 	return []Check{
 		checkActivation, checkComposed, checkCompositions, checkSecrets, checkFlags, checkIncomplete, checkInstallation,
-		checkOperations, checkPackages, checkProtection, checkRBAC, checkRemoved, checkBindings, checkRunTime, checkSignatures,
-		checkStoredVersions, checkTTL, checkUsages, checkVersions, checkDefinitions, checkComposites,
+		checkOperations, checkPackages, checkProtection, checkRBAC, checkRemoved, checkBindings, checkRollback, checkRunTime,
+		checkSignatures, checkStoredVersions, checkTTL, checkUsages, checkVersions, checkDefinitions, checkComposites,
 	}
 }
 
