@@ -175,6 +175,34 @@ func (m *migration) await(ctx context.Context, check func(context.Context) error
 	return nil
 }
 
+// outageTimeout limits the reads that follow a failed step, whose own context may have ended.
+const outageTimeout = 5 * time.Second
+
+// reportingOutage makes the error of each step say whether it has left the cluster without an engine.
+func (m *migration) reportingOutage(steps []Step) []Step {
+	for i, s := range steps {
+		steps[i].Run = func(ctx context.Context) error {
+			err := s.Run(ctx)
+			if err == nil {
+				return nil
+			}
+			ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), outageTimeout)
+			defer cancel()
+			if m.isDown(ctx, m.from.name) && m.isDown(ctx, m.to.name) {
+				return fmt.Errorf("%w\nNeither %s nor %s is running, so nothing reconciles your XRs until this migration is complete", err, m.from.name, m.to.name)
+			}
+			return err
+		}
+	}
+	return steps
+}
+
+// isDown reports whether the engine is known to have no available pod.
+func (m *migration) isDown(ctx context.Context, name string) bool {
+	e, err := m.findEngine(ctx, name)
+	return err == nil && (!e.enabled() || e.core.Status.AvailableReplicas == 0)
+}
+
 // step returns a Step that runs the actions in order.
 func step(description string, actions ...func(context.Context) error) Step {
 	return Step{description, func(ctx context.Context) error {

@@ -6,6 +6,7 @@ package migration
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
@@ -111,7 +112,7 @@ func (r *rollback) plan(ctx context.Context) (Plan, error) {
 	if tool != "" {
 		return r.byCommit(tool), nil
 	}
-	return Plan{Steps: r.steps(), Result: "Crossplane is in control."}, nil
+	return Plan{Steps: r.reportingOutage(r.steps()), Result: "Crossplane is in control."}, nil
 }
 
 func (r *rollback) steps() []Step {
@@ -138,7 +139,18 @@ func (r *rollback) steps() []Step {
 	return append(steps, start,
 		step("Wait until Crossplane has reconciled every XR", r.awaitAvailable, r.awaitResponsive),
 		step("Delete Crosswatch's Helm release and remaining roles", r.deleting(unlabeledRoles, recordsOf(r.sourceRelease()))),
-		step("Compare the objects with the record", r.compare))
+		step("Compare the objects with the record", func(ctx context.Context) error {
+			return errors.Join(r.compare(ctx), r.printLeftovers(ctx))
+		}))
+}
+
+func (r *rollback) printLeftovers(ctx context.Context) error {
+	left, err := handback.Leftovers(ctx, r.clients, handback.Options{})
+	if len(left.Findings) > 0 {
+		r.printf("\nLeft to do. To see this list again, run: kubectl crosswatch check")
+		left.Print(r.Out)
+	}
+	return err
 }
 
 // preparations returns the steps that precede the stop of the operator.
@@ -187,7 +199,7 @@ func (r *rollback) afterSwap(ctx context.Context, left sets.Set[string]) (Plan, 
 	return Plan{Result: "Crossplane is in control.", Steps: []Step{
 		step("Remove Crosswatch's webhooks, conditions, finalizers and certificates",
 			r.checkStopped, r.deleting(admissionObjects...), cleanup, emptyCertificate, r.removeRuntimeObjects),
-		step("Restart Crossplane and the functions with new certificates", r.admitCrossplane, r.awaitAvailable, r.deleting(operatorStatus)),
+		step("Restart Crossplane and the functions with new certificates", r.admitCrossplane, r.awaitAvailable, r.deleting(operatorStatus), r.printLeftovers),
 	}}, nil
 }
 
@@ -214,9 +226,13 @@ func (r *rollback) byCommit(tool string) Plan {
 			"and ProtectionPolicy crosswatch-rollback."}
 	}
 	stopped := func(ctx context.Context) error { return r.await(ctx, r.checkStopped) }
+	cleanup := r.cleanupStep(inUsePolicy, operatorStatus)
 	return Plan{
 		ByCommit: true,
-		Steps:    []Step{step("Wait until Crosswatch has stopped, and delete its webhooks", stopped, r.inspectStopped, r.deleting(admissionObjects...)), r.cleanupStep(inUsePolicy, operatorStatus)},
+		Steps: []Step{
+			step("Wait until Crosswatch has stopped, and delete its webhooks", stopped, r.inspectStopped, r.deleting(admissionObjects...)),
+			step(cleanup.Description, cleanup.Run, r.printLeftovers),
+		},
 		Result: tool + " manages Crosswatch. In one commit, change the chart to Crossplane's, and remove the replica\n" +
 			"counts, the image and Crosswatch's own args from the values. Do not delete the release or prune a CRD.",
 	}
@@ -239,7 +255,7 @@ func (r *rollback) targetCrossplane(ctx context.Context) error {
 		stored.Version = 0
 		stored.Values, err = r.values(stored.Values, "")
 	default:
-		stored, err = r.newRelease(cmp.Or(stored.Name, "crossplane"), source.Values)
+		stored, err = r.newRelease(stored, source.Values)
 	}
 	if err != nil {
 		return err
@@ -273,26 +289,32 @@ func (r *rollback) checkRestorable(stored, source release) error {
 	}
 	// A takeover sets the omitted values itself.
 	keys := sets.KeySet(source.Values).Union(sets.KeySet(stored.Values)).Delete("image", "args", "queryAPI", "rbacManager")
-	for _, key := range sets.List(keys) {
-		if !equality.Semantic.DeepEqual(source.Values[key], stored.Values[key]) {
-			return fmt.Errorf("restoring Helm release %s would undo your change to the value %s: pass Crossplane's chart with --chart", stored.Name, key)
-		}
+	changed := slices.DeleteFunc(sets.List(keys), func(key string) bool { return equality.Semantic.DeepEqual(source.Values[key], stored.Values[key]) })
+	if len(changed) > 0 {
+		r.printf("Helm release %s is restored as it was archived, without your later changes to these values: %s. To keep them, pass Crossplane's chart with --chart.",
+			stored.Name, strings.Join(changed, ", "))
 	}
 	return nil
 }
 
-// newRelease drops the arguments, because Crossplane exits on Crosswatch's flags. It creates no
-// activation policy, because an activation cannot be undone.
-func (r *rollback) newRelease(name string, carried fields) (release, error) {
+// newRelease takes the arguments from the stored release, which may be the zero value, because Crossplane
+// exits on Crosswatch's flags. It creates no activation policy, because an activation cannot be undone.
+func (r *rollback) newRelease(stored release, carried fields) (release, error) {
+	args, rbacArgs := texts(stored.Values, "args"), texts(stored.Values, "rbacManager.args")
+	if r.ranOperations() && !slices.Contains(args, "--enable-operations") {
+		args = append(args, "--enable-operations")
+	}
 	if len(texts(carried, "args"))+len(texts(carried, "rbacManager.args")) > 0 {
-		r.printf("The values args and rbacManager.args are not carried over. Set Crossplane's flags with --values.")
+		r.printf("Crosswatch's args are not carried over. Crossplane gets the args %q, and its RBAC manager %q. To change them, use --values.", args, rbacArgs)
 	}
-	args := ""
-	if r.ranOperations() {
-		args = "--enable-operations"
+	defaults, err := json.Marshal(fields{
+		"args": append([]string{}, args...), "rbacManager": fields{"args": append([]string{}, rbacArgs...)}, "provider": fields{"defaultActivations": []string{}},
+	})
+	if err != nil {
+		return release{}, err
 	}
-	values, err := r.values(withoutImage(carried), fmt.Sprintf("{args: [%s], rbacManager: {args: []}, provider: {defaultActivations: []}}", args))
-	return release{Name: name, Values: values}, err
+	values, err := r.values(withoutImage(carried), string(defaults))
+	return release{Name: cmp.Or(stored.Name, "crossplane"), Values: values}, err
 }
 
 func (r *rollback) checkVersion() error {

@@ -40,7 +40,7 @@ func Takeover(ctx context.Context, cfg *rest.Config, o Options) (Plan, error) {
 			return Plan{}, err
 		}
 	}
-	return Plan{Steps: m.takeoverSteps(), Result: "Crosswatch is in control. To return to Crossplane, run: kubectl crosswatch migrate rollback"}, nil
+	return Plan{Steps: m.reportingOutage(m.takeoverSteps()), Result: "Crosswatch is in control. To return to Crossplane, run: kubectl crosswatch migrate rollback"}, nil
 }
 
 func (m *migration) takeoverSteps() (steps []Step) {

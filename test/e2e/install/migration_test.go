@@ -7,6 +7,7 @@ package install
 
 import (
 	"encoding/json"
+	"context"
 	"errors"
 	"fmt"
 	"os"
@@ -68,11 +69,17 @@ func TestTakeOverAndRollBack(t *testing.T) {
 	m.Must(m.Client.Create(t.Context(), (&opstest.Fixture{Env: m.Env}).Build("Operation", "stored", opstest.Steps(opstest.PlainStep))))
 	checkConditions := c.addStaleConditions("apps", "archives", "xarchives", "xrds", "configurations", "configurationrevisions", "operations")
 	m.options.Values = nil
-	if _, err := migration.Rollback(t.Context(), m.config, m.options); !strings.Contains(fmt.Sprint(err), "your change to the value replicas") {
-		t.Errorf("got error %v, want a refusal to restore the old values", err)
+	var out strings.Builder
+	offered := m.options
+	offered.Out = &out
+	if _, err := migration.Rollback(t.Context(), m.config, offered); err != nil || !strings.Contains(out.String(), "without your later changes to these values: replicas.") {
+		t.Errorf("got error %v and the output %q, want an offer to restore the old values", err, &out)
 	}
 	m.options.Chart = "crossplane"
 	m.migrate(migration.Rollback)
+	if !strings.Contains(m.values, `"args":["--debug"]`) || !strings.Contains(m.values, `"replicas":2`) {
+		t.Errorf("got values %s, want Crossplane's former args and the changed replicas", m.values)
+	}
 	m.checkRemoved()
 	for revision := range strings.FieldsSeq(c.kubectl("get", "functionrevisions", "-o", "jsonpath={.items[*].metadata.name}")) {
 		if strings.Contains(services(), revision) {
@@ -214,8 +221,13 @@ func TestMigrationsContinueAfterAnInterruptionAtEachStep(t *testing.T) {
 	m.options.Chart = ""
 	for _, next := range []string{"Stop", "Start", "Wait"} {
 		t.Log("Rolling back a takeover before:", next)
-		first, _ := splitAt(m.plan(takeOver), next)
+		first, rest := splitAt(m.plan(takeOver), next)
 		m.Must(m.run(first))
+		interrupted, interrupt := context.WithCancel(t.Context())
+		interrupt()
+		if err := rest[0].Run(interrupted); err == nil || strings.Contains(err.Error(), "nothing reconciles") != (next == "Start") {
+			t.Errorf("got error %v, want one that reports an outage only while neither engine runs", err)
+		}
 		m.migrate(migration.Rollback)
 		m.checkEngine("crossplane")
 	}
