@@ -20,6 +20,7 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
+	protection "github.com/crosswatch-io/crosswatch/api/protection/v1beta1"
 	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/gitops"
@@ -246,32 +247,41 @@ func withoutBookkeeping(obj *unstructured.Unstructured) map[string]any {
 	return view
 }
 
-// takeoverView returns the view of the other objects that a sandbox writes. For a claim, it omits the
-// annotations that only keep Argo CD from pruning the XR, which every takeover adds.
+// takeoverView returns the view of the other objects that a sandbox writes. For a claim, it omits what
+// every takeover changes on the XR without an effect: the annotations that keep Argo CD from pruning it,
+// and the marks of a Usage of the claim, which only Crossplane copies.
 func (w *walk) takeoverView(box *Sandbox) func(*unstructured.Unstructured) map[string]any {
 	if k := w.kinds[box.key.Kind]; k == nil || !k.isClaim {
 		return withoutStatus
 	}
 	return func(obj *unstructured.Unstructured) map[string]any {
 		view := &unstructured.Unstructured{Object: withoutStatus(obj)}
-		annotations := view.GetAnnotations()
-		delete(annotations, gitops.ArgoSyncOptions)
-		delete(annotations, gitops.ArgoCompareOptions)
-		if len(annotations) == 0 {
-			annotations = nil
-		}
-		view.SetAnnotations(annotations)
+		view.SetAnnotations(without(view.GetAnnotations(), gitops.ArgoSyncOptions, gitops.ArgoCompareOptions, protection.AnnotationDeletionAttempt))
+		view.SetLabels(without(view.GetLabels(), protection.LabelInUse))
 		return view.Object
 	}
 }
 
-// warnIfFailing tells the failures that a takeover would inherit from those that it would cause.
-func (w *walk) warnIfFailing(box *Sandbox, r *result) {
+// without deletes the keys, and returns nil instead of an empty map.
+func without(m map[string]string, keys ...string) map[string]string {
+	for _, key := range keys {
+		delete(m, key)
+	}
+	if len(m) == 0 {
+		return nil
+	}
+	return m
+}
+
+// excuseInherited turns a failure into a warning if the XR fails under Crossplane too, because a takeover
+// does not cause it. The XR's changes still count.
+func (w *walk) excuseInherited(box *Sandbox, r *result) {
 	if w.takeover == nil || box.Stored == nil {
 		return
 	}
 	status := commonv1.ConditionedStatus{Conditions: xr.New(box.Stored, false).Conditions()}
-	if status.GetCondition(commonv1.TypeSynced).Status == corev1.ConditionFalse {
-		r.Warnings = append(r.Warnings, "it is not synced under Crossplane either")
+	if status.GetCondition(commonv1.TypeSynced).Reason == commonv1.ReasonReconcileError {
+		r.Warnings = append(r.Warnings, "it fails under Crossplane, and would still fail: "+r.Error)
+		r.Error, r.Invalid, r.WaitingForFunction = "", false, false
 	}
 }

@@ -123,7 +123,7 @@ func (w *walk) visit(ctx context.Context, key objectKey, path []queryv1alpha1.Ob
 	if err != nil {
 		r.Error, r.Invalid = w.secrets.Error(err).Error(), isInvalid(err)
 		r.WaitingForFunction = w.awaitsFunction(err)
-		w.warnIfFailing(box, &r)
+		w.excuseInherited(box, &r)
 	}
 	own := len(w.results)
 	w.results = append(w.results, r)

@@ -93,7 +93,7 @@ func TestRehearsal(t *testing.T) {
 
 	waitForOutput(t, "! "+takeoverCommand, "the check did not pass")
 	waitForOutput(t, "! "+takeoverCommand+" --ignore=rbac,cross-namespace-secrets", "the rehearsal did not pass")
-	run(t, takeoverCommand+" --ignore=rbac,cross-namespace-secrets,rehearsal && exit 1 || test $? = 3")
+	run(t, takeoverCommand+" --ignore='rbac,cross-namespace-secrets,*/*,*/*/*' && exit 1 || test $? = 3")
 	waitForOutput(t, script(`kubectl get -n RUN XRS -o jsonpath='{range .items[*]}{.metadata.name}={.status.conditions[?(@.type=="Synced")].reason}{"\n"}{end}' |
 		grep =ReconcileError`), `^limited=\w+\nspy=\w+$`)
 	eventually(t, func() error { return report.Verify(before, snapshot()) })

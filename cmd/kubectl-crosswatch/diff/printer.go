@@ -7,6 +7,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"path"
+	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -22,6 +24,10 @@ type Source func(ctx context.Context, emit func(*queryv1alpha1.DiffResponse)) er
 // A Printer prints the progress and the results of a preview. Set Options and call AddFlags first.
 type Printer struct {
 	*cli.Options
+
+	// Accepted has patterns of the form KIND/NAMESPACE/NAME or KIND/NAME, as for path.Match. The
+	// results of the matching XRs and claims are printed, but do not affect the exit code.
+	Accepted []string
 
 	filter              filter
 	timeout             time.Duration
@@ -56,7 +62,8 @@ func (p *Printer) Run(ctx context.Context, source Source) error {
 	case err == nil && response.Partial:
 		err = errors.New(cli.PartialMessage(response.Page))
 	}
-	r := newReport(p.filter.apply(response), err)
+	response = p.filter.apply(response)
+	r := newReport(response, err)
 	switch p.output {
 	case "diff":
 		err = p.printText(r)
@@ -68,7 +75,15 @@ func (p *Printer) Run(ctx context.Context, source Source) error {
 	if err != nil {
 		return err
 	}
-	return r.exitError()
+	response.XRs = slices.DeleteFunc(response.XRs, p.accepts)
+	return newReport(response, r.err).exitError()
+}
+
+func (p *Printer) accepts(x queryv1alpha1.XRDiff) bool {
+	return slices.ContainsFunc(p.Accepted, func(pattern string) bool {
+		matches, _ := path.Match(pattern, path.Join(x.XR.Kind, x.XR.Namespace, x.XR.Name)) // A malformed pattern accepts nothing.
+		return matches
+	})
 }
 
 // collect merges all pages. After an error, it also returns the earlier pages.

@@ -33,9 +33,6 @@ release, it only checks and prepares, and prints the change to commit.
 
 Exit codes: 0 success, 1 failure or refusal, 3 complete, but objects changed during the migration.`
 
-// rehearsalCheck is the name of the rehearsal in --ignore.
-const rehearsalCheck = "rehearsal"
-
 // releaseChart is the URL of the chart that was released with this plugin. .goreleaser.yaml sets it
 // at link time, and it is empty in other builds.
 var releaseChart string
@@ -65,7 +62,8 @@ func NewCommand(o *cli.Options) *cobra.Command {
   # With your own build.
   kubectl crosswatch migrate takeover --chart charts/crosswatch --image registry.example.org/crosswatch:v1`,
 	})
-	takeover.Flags().StringSliceVar(&c.ignore, "ignore", nil, `Checks whose findings you accept: those of "check", and "rehearsal".`)
+	takeover.Flags().StringSliceVar(&c.ignore, "ignore", nil,
+		`What you accept: the names of checks, as for "check", and XRs or claims such as App/shop/books, as for "rehearse".`)
 
 	c = &command{Options: o}
 	rollback := c.complete(migration.Rollback, &cobra.Command{
@@ -181,7 +179,14 @@ func (c *command) helm(ctx context.Context, stdin []byte, args ...string) ([]byt
 
 // check runs the check and rehearse commands with the operator's future settings.
 func (c *command) check(ctx context.Context, namespace string, operatorArgs []string) error {
-	ignore := slices.DeleteFunc(slices.Clone(c.ignore), func(name string) bool { return name == rehearsalCheck })
+	var ignore, objects []string
+	for _, name := range c.ignore {
+		if strings.Contains(name, "/") {
+			objects = append(objects, name)
+		} else {
+			ignore = append(ignore, name)
+		}
+	}
 	if slices.Contains(operatorArgs, "--default-activations=") {
 		ignore = append(ignore, "activation")
 	}
@@ -190,13 +195,10 @@ func (c *command) check(ctx context.Context, namespace string, operatorArgs []st
 	if err := runCommand(ctx, check.NewCommand(c.Options), where, "--ignore="+strings.Join(ignore, ",")); err != nil {
 		return fmt.Errorf("the check did not pass (%w): resolve its blockers, or accept them with --ignore=CHECK", err)
 	}
-	if slices.Contains(c.ignore, rehearsalCheck) {
-		return nil
-	}
 	fmt.Fprintln(c.Out, "Rehearsing the takeover.")
 	cmd := rehearse.NewCommand(c.Options)
-	if err := runCommand(ctx, cmd, append(sharedArgs(cmd, operatorArgs), where, "--compact")...); err != nil {
-		return fmt.Errorf("the rehearsal did not pass (%w): resolve its failures and changes, or accept them with --ignore=%s", err, rehearsalCheck)
+	if err := runCommand(ctx, cmd, append(sharedArgs(cmd, operatorArgs), where, "--compact", "--ignore="+strings.Join(objects, ","))...); err != nil {
+		return fmt.Errorf("the rehearsal did not pass (%w): resolve its failures and changes, or accept those of an XR with --ignore=KIND/NAMESPACE/NAME", err)
 	}
 	return nil
 }

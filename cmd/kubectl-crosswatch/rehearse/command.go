@@ -77,6 +77,8 @@ func NewCommand(o *cli.Options) *cobra.Command {
 	}
 	o.AddClusterFlags(cmd)
 	printer.AddFlags(cmd, 0)
+	cmd.Flags().StringSliceVar(&printer.Accepted, "ignore", nil,
+		"XRs and claims whose changes and failures do not affect the exit code, as KIND/NAMESPACE/NAME or KIND/NAME. A * matches within one part.")
 	c.addFlags(cmd)
 	return cmd
 }

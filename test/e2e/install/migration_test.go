@@ -6,8 +6,8 @@
 package install
 
 import (
-	"encoding/json"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
@@ -278,7 +278,9 @@ func TestMigrationsReportProblems(t *testing.T) {
 	c.kubectl("set", "image", "-n", crossplaneNamespace, "deployment/crossplane", "main=example.org/crossplane:v2.2.0")
 	expect(command("--yes"), "needs Crossplane 2.3 or later", "crossplane")
 	expect(command("--yes"), "--ignore=CHECK\nexit 1", "crossplane")
-	const ignore = "--ignore=versions,rehearsal"
+	expect(command("--yes", "--ignore=versions,rehearsal"), `unknown check "rehearsal"`, "crossplane")
+	const ignore = "--ignore=versions,*/*,*/*/*"
+	expect(command(ignore), "Rehearsing the takeover", "crossplane")
 	expect(command(ignore), "nothing was confirmed", "crossplane")
 	expect(command(ignore, "--dry-run"), "#replace-crossplane.\n\nNothing was changed (dry run).\nexit 0", "crossplane")
 	expect(command(ignore, "--yes"), "Argo CD manages Crossplane", "crossplane")

@@ -32,7 +32,9 @@ import (
 	"k8s.io/streaming/pkg/httpstream"
 	"k8s.io/streaming/pkg/httpstream/spdy"
 
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
+	protectionv1beta1 "github.com/crosswatch-io/crosswatch/api/protection/v1beta1"
 	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
 	operatorapp "github.com/crosswatch-io/crosswatch/cmd/crosswatch/app"
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/app"
@@ -237,7 +239,8 @@ func TestRehearsalPredictsTheTakeover(t *testing.T) {
 	c.serveKubelet()
 	direct := c.setEndpoint("dns:///render.shop:9443")
 
-	// The options that the XR gains for Argo CD are not a change.
+	// The options that the XR gains for Argo CD are not a change, nor is the mark of a Usage that it loses.
+	c.labelAsClaimController("xdatabase/orders-xr", protectionv1beta1.LabelInUse)
 	c.kubectl("annotate", "-n", "shop", "database/orders", "xdatabase/orders-xr", "argocd.argoproj.io/sync-wave=1")
 	const protected = `Becomes protected: resource "data" (PersistentVolumeClaim) of Composition "apps"` + "\n  App/steady (shop)\n\n"
 	if out := c.rehearse(cli.ExitOK, ""); out != protected+"Summary: 0 removed, 0 added, 0 modified. XRs: 0 changed, 13 unchanged, 0 failed.\n" {
@@ -248,6 +251,7 @@ func TestRehearsalPredictsTheTakeover(t *testing.T) {
 	}
 
 	c.kubectl("annotate", "-n", "shop", "database/orders", "xdatabase/orders-xr", "argocd.argoproj.io/sync-wave-")
+	c.kubectl("label", "xdatabase/orders-xr", protectionv1beta1.LabelInUse+"-")
 	c.patch("app/edited", `{"spec":{"resources":{"dropped":null,"changed":{"data":{"size":"large","stale":null}},
 		"new":{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"new"},"data":{"size":"small"}}}}}`)
 	c.patch("database/orders", `{"spec":{"value":"second"}}`)
@@ -296,6 +300,8 @@ func TestRehearsalPredictsTheTakeover(t *testing.T) {
 		t.Errorf("got %+v, want it to be held", x)
 	}
 
+	c.checkAcceptedFindings()
+
 	// The second policy must not hide the XRs in other namespaces.
 	allowed := c.report(cli.ExitFailure, `
 {apiVersion: crosswatch.io/v1alpha1, kind: WatchPolicy, metadata: {name: secrets}, spec: {kinds: [{group: "", kind: Secret}], requirableFrom: Cluster}}
@@ -331,6 +337,38 @@ func TestRehearsalPredictsTheTakeover(t *testing.T) {
 	c.checkStoredPolicyIsUsed()
 }
 
+// labelAsClaimController adds a label that the next apply of the claim controller removes.
+func (c *rehearsalCluster) labelAsClaimController(object, label string) {
+	c.t.Helper()
+	managers := strings.Fields(c.output("get", object, "--show-managed-fields", "-o", `jsonpath={range .metadata.managedFields[*]}{.manager}@{.subresource} {end}`))
+	c.kubectl("label", object, label+"=true")
+	managed := strings.Fields(c.output("get", object, "--show-managed-fields", "-o", `jsonpath={range .metadata.managedFields[*]}{.manager}@{.subresource} {end}`))
+	claim, kubectl := slices.Index(managed, v1.ClaimFieldManager+"@"), slices.IndexFunc(managed, func(m string) bool { return !slices.Contains(managers, m) })
+	c.kubectl("patch", object, "--type=json", "-p", fmt.Sprintf(`[{"op":"add","path":"/metadata/managedFields/%d/fieldsV1/f:metadata/f:labels/f:%s","value":{}},
+		{"op":"remove","path":"/metadata/managedFields/%d"}]`, claim, strings.ReplaceAll(label, "/", "~1"), kubectl))
+}
+
+func (c *rehearsalCluster) checkAcceptedFindings() {
+	c.t.Helper()
+	const others = "--ignore=App/shop/un*,App/shop/collector"
+	c.rehearse(cli.ExitFailure, "", others)
+	if out := c.rehearse(cli.ExitDifferences, "", others, "--ignore=App/shop/spy"); !strings.Contains(out, "App/spy (shop)") {
+		c.t.Errorf("the output omits an accepted failure:\n%s", out)
+	}
+
+	setSynced := func(status, reason string) {
+		types := strings.Fields(c.output("get", "-n", "shop", "app/spy", "-o", "jsonpath={.status.conditions[*].type}"))
+		c.kubectl("patch", "-n", "shop", "app/spy", "--subresource=status", "--type=json", "-p", fmt.Sprintf(
+			`[{"op":"replace","path":"/status/conditions/%[1]d/status","value":%[2]q},{"op":"replace","path":"/status/conditions/%[1]d/reason","value":%[3]q}]`,
+			slices.Index(types, "Synced"), status, reason))
+	}
+	setSynced("False", "ReconcileError")
+	if out := c.rehearse(cli.ExitDifferences, "", others); !strings.Contains(out, "it fails under Crossplane") {
+		c.t.Errorf("the output omits an inherited failure:\n%s", out)
+	}
+	setSynced("True", "ReconcileSuccess")
+}
+
 func (c *rehearsalCluster) checkOnlyInheritedResourceIsHeld() {
 	c.t.Helper()
 	c.patch("app/collector", `{"spec":{"resources":null}}`)
@@ -350,8 +388,9 @@ func (c *rehearsalCluster) checkStoredPolicyIsUsed() {
 	file := filepath.Join(c.t.TempDir(), "policy.yaml")
 	framework.Must(c.t, os.WriteFile(file, fmt.Appendf([]byte("---\n"), policy, "Secret"), 0o600))
 	c.eventually("apply", "--server-side", "-f", file)
-	if failure := c.report(cli.ExitFailure, "").Failures()["spy"]; failure != "" {
-		c.t.Errorf("got %q, want the stored WatchPolicy to allow the Secret", failure)
+	c.eventually("wait", "--for=condition=Synced", "--timeout=20s", "-n", "shop", "app/spy")
+	if x := c.report(cli.ExitOK, "").Of("spy"); len(x.Warnings) > 0 {
+		c.t.Errorf("got %q, want the stored WatchPolicy to allow the Secret", x.Warnings)
 	}
 	if c.report(cli.ExitFailure, "---\n"+fmt.Sprintf(policy, "ConfigMap"), "--watch-policy=-").Failures()["spy"] == "" {
 		c.t.Error("the given WatchPolicy did not replace the stored one")
