@@ -101,6 +101,7 @@ nav:
   - reference/annotations.md
   - reference/conditions.md
   - reference/flags.md
+  - reference/glossary.md
   - reference/metrics.md
   - reference/query-api.md
 - Development:
