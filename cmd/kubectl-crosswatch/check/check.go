@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
+	corev1 "k8s.io/api/core/v1"
 	utilruntime "k8s.io/apimachinery/pkg/util/runtime"
 
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/cli"
@@ -28,8 +29,11 @@ type command struct {
 }
 
 // NewCommand returns the check command.
-func NewCommand(o *cli.Options) *cobra.Command {
-	c := &command{Options: o}
+func NewCommand(o *cli.Options) *cobra.Command { return ForTakeover(o, nil) }
+
+// ForTakeover is like NewCommand, but omits the settings that the operator's future pod already has.
+func ForTakeover(o *cli.Options, successor *corev1.PodSpec) *cobra.Command {
+	c := &command{Options: o, preflight: preflight.Options{Successor: successor}}
 	cmd := &cobra.Command{
 		Use:   "check",
 		Short: "Report what would block a migration from Crossplane, or behave differently",

@@ -7,6 +7,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"maps"
 	"net/http"
 	"net/http/httptest"
@@ -16,6 +17,7 @@ import (
 	"strings"
 	"testing"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -164,6 +166,33 @@ func TestCheckAndRehearsalReportChangedFeatures(t *testing.T) {
 		}
 		if len(operator.Warnings) != 1 || !strings.Contains(operator.Warnings[0], want) {
 			t.Errorf("got the rehearsal warnings %q, want one with %q", operator.Warnings, want)
+		}
+	}
+}
+
+func TestTakeoverReportsOnlySettingsThatItDoesNotCarryOver(t *testing.T) {
+	cfg := &rest.Config{Host: fixture{files: []string{"healthy", "problems"}}.serve(t)}
+	messages := func(successor *corev1.PodSpec) string {
+		report, err := preflight.Run(t.Context(), cfg, preflight.Options{Successor: successor})
+		if err != nil {
+			t.Fatal(err)
+		}
+		return fmt.Sprint(report.Findings)
+	}
+	different := messages(&corev1.PodSpec{Containers: []corev1.Container{{Args: []string{"--sync-interval=1h"}}}})
+	same := messages(&corev1.PodSpec{
+		HostNetwork: true, ImagePullSecrets: []corev1.LocalObjectReference{{Name: "registry"}},
+		Containers: []corev1.Container{{
+			Args: []string{"--sync-interval=10m", "--enable-operations", "--token=hidden"},
+			Env:  []corev1.EnvVar{{Name: "HTTPS_PROXY", Value: "http://user:hidden@proxy"}},
+		}},
+	})
+	for finding, needsAction := range map[string]bool{
+		"runs with --sync-interval": false, "runs with --enable-operations": false, "HTTPS_PROXY": false, "hostNetwork": false,
+		"imagePullSecrets of its ServiceAccount": false, "cloud identity": true, "runs with --token": true,
+	} {
+		if !strings.Contains(different, finding) || strings.Contains(same, finding) != needsAction {
+			t.Errorf("want %q in\n%s\nand, only if it needs action (%t), in\n%s", finding, different, needsAction, same)
 		}
 	}
 }

@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/client-go/rest"
 
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/check"
@@ -178,7 +179,8 @@ func (c *command) helm(ctx context.Context, stdin []byte, args ...string) ([]byt
 }
 
 // check runs the check and rehearse commands with the operator's future settings.
-func (c *command) check(ctx context.Context, namespace string, operatorArgs []string) error {
+func (c *command) check(ctx context.Context, namespace string, operator *corev1.PodSpec) error {
+	operatorArgs := operator.Containers[0].Args
 	var ignore, objects []string
 	for _, name := range c.ignore {
 		if strings.Contains(name, "/") {
@@ -191,8 +193,8 @@ func (c *command) check(ctx context.Context, namespace string, operatorArgs []st
 		ignore = append(ignore, "activation")
 	}
 	where := "--crossplane-namespace=" + namespace
-	fmt.Fprintln(c.Out, "Checking the cluster. Settings that come from Helm values are carried over, and need no fix.")
-	if err := runCommand(ctx, check.NewCommand(c.Options), where, "--ignore="+strings.Join(ignore, ",")); err != nil {
+	fmt.Fprintln(c.Out, "Checking the cluster.")
+	if err := runCommand(ctx, check.ForTakeover(c.Options, operator), where, "--ignore="+strings.Join(ignore, ",")); err != nil {
 		return fmt.Errorf("the check did not pass (%w): resolve its blockers, or accept them with --ignore=CHECK", err)
 	}
 	fmt.Fprintln(c.Out, "Rehearsing the takeover.")

@@ -19,6 +19,7 @@ import (
 	"time"
 
 	authorizationv1 "k8s.io/api/authorization/v1"
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/apimachinery/pkg/util/wait"
 	"k8s.io/client-go/rest"
@@ -36,8 +37,9 @@ type Options struct {
 	Values [][]byte
 	// Helm runs the helm program against the same cluster, and returns its standard output.
 	Helm func(ctx context.Context, stdin []byte, args ...string) ([]byte, error)
-	// Check returns an error to refuse a takeover. It receives the operator's future arguments.
-	Check func(ctx context.Context, namespace string, args []string) error
+	// Check returns an error to refuse a takeover. It receives what is known of the operator's future
+	// pod, whose first container is the operator.
+	Check func(ctx context.Context, namespace string, operator *corev1.PodSpec) error
 	// Ignore names the checks whose blockers do not stop a rollback.
 	Ignore []string
 	// Out receives findings and progress.

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"slices"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -36,7 +37,7 @@ func Takeover(ctx context.Context, cfg *rest.Config, o Options) (Plan, error) {
 	}
 	// XRs and Compositions can change between an interruption and the next run.
 	if !m.switched() {
-		if err := m.Check(ctx, m.namespace, argsOf(&m.target.core)); err != nil {
+		if err := m.Check(ctx, m.namespace, m.target.pod); err != nil {
 			return Plan{}, err
 		}
 	}
@@ -144,7 +145,7 @@ func (m *migration) takeoverByCommit(ctx context.Context) (Plan, error) {
 	if err != nil {
 		return Plan{}, err
 	}
-	if err := m.Check(ctx, m.namespace, texts(values, "args")); err != nil {
+	if err := m.Check(ctx, m.namespace, &corev1.PodSpec{Containers: []corev1.Container{{Args: texts(values, "args")}}}); err != nil {
 		return Plan{}, err
 	}
 	pod := m.from.core.Spec.Template.Spec.DeepCopy()

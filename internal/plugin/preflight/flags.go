@@ -75,6 +75,8 @@ func (c *checker) inspectFlags(object string) {
 		switch {
 		case name == flagDeletionPolicies, name == flagRevisionGC:
 			continue // See inspectFeatures.
+		case c.successor.hasFlag(name, value) && (name == "enable-operations" || slices.Contains(sameFlags, name)):
+			continue
 		case slices.Contains(sameFlags, name):
 			fix = fmt.Sprintf("Add --%s=%s to the args of Deployment crosswatch.", name, value)
 		case flagFixes[name] != "":
@@ -91,7 +93,7 @@ func (c *checker) inspectFlags(object string) {
 }
 
 func (c *checker) inspectEnvironment(object string, container *corev1.Container) {
-	for _, env := range container.Env {
+	for _, env := range slices.DeleteFunc(slices.Clone(container.Env), c.successor.hasEnv) {
 		switch strings.ToUpper(env.Name) {
 		case "CA_BUNDLE_PATH", "SSL_CERT_FILE", "SSL_CERT_DIR", "HTTP_PROXY", "HTTPS_PROXY", "NO_PROXY", "PACKAGE_RUNTIME":
 			fix := "Copy it to Deployment crosswatch, with any volume that it refers to."

@@ -127,7 +127,7 @@ func (c *checker) inspectVersion(object string, candidates ...string) {
 }
 
 func (c *checker) inspectDeployment(object string, d *appsv1.Deployment) {
-	if d.Namespace != defaultNamespace {
+	if d.Namespace != defaultNamespace && c.successor.pod == nil { // A takeover keeps the namespace.
 		c.add(Warning, checkInstallation, object, "Crossplane does not run in "+defaultNamespace+".",
 			fmt.Sprintf("Without Helm, set \"namespace: %s\" in config/overlays/replace-crossplane/kustomization.yaml.", d.Namespace))
 	}
@@ -135,7 +135,8 @@ func (c *checker) inspectDeployment(object string, d *appsv1.Deployment) {
 		c.add(Warning, checkInstallation, object, "A GitOps tool manages Crossplane, and would start it again.",
 			"Commit the change that migrate takeover prints. Do not delete the Application or HelmRelease, because that uninstalls the release.")
 	}
-	if pod := d.Spec.Template.Spec; len(pod.ImagePullSecrets)+len(pod.NodeSelector)+len(pod.Tolerations) > 0 || pod.HostNetwork {
+	pod := &d.Spec.Template.Spec
+	if (len(pod.ImagePullSecrets)+len(pod.NodeSelector)+len(pod.Tolerations) > 0 || pod.HostNetwork) && !c.successor.hasPlacement(pod) {
 		c.add(Warning, checkInstallation, object, "Crossplane's pod sets imagePullSecrets, nodeSelector, tolerations or hostNetwork.",
 			"Copy the settings that you need to Crosswatch's Deployments.")
 	}
@@ -149,7 +150,7 @@ func (c *checker) inspectServiceAccount(object string, account *corev1.ServiceAc
 	if account.Name != c.crossplane.serviceAccount {
 		return
 	}
-	if len(account.ImagePullSecrets) > 0 {
+	if len(account.ImagePullSecrets) > 0 && !c.successor.hasPullSecrets(account.ImagePullSecrets) { // One Helm value sets both.
 		c.add(Warning, checkInstallation, object, "Crossplane pulls packages with the imagePullSecrets of its ServiceAccount.",
 			"Add them to ServiceAccount crosswatch.")
 	}

@@ -13,6 +13,7 @@ import (
 	"errors"
 	"fmt"
 
+	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -34,6 +35,9 @@ type Options struct {
 	Ignore []Check
 	// PageSize is the number of objects per list request. Zero disables pagination.
 	PageSize int64
+	// Successor is the operator's future pod, if a takeover has rendered it. The settings that it
+	// shares with Crossplane's pod need no action, so they are not reported.
+	Successor *corev1.PodSpec
 }
 
 // checker holds the state of one run. It is not safe for concurrent use.
@@ -44,6 +48,7 @@ type checker struct {
 	discovered map[schema.GroupVersion][]metav1.APIResource
 
 	crossplane  installation
+	successor   successor
 	access      access
 	definitions []*v1.CompositeResourceDefinition
 	// compositions and revisions are indexed by name.
@@ -96,6 +101,7 @@ func inspectAccess(ctx context.Context, cfg *rest.Config, o Options) (*checker, 
 	c := &checker{
 		findings:   findings{},
 		access:     newAccess(),
+		successor:  successor{o.Successor},
 		cluster:    cluster,
 		discovered: map[schema.GroupVersion][]metav1.APIResource{extensionsV1: resources},
 		composed:   map[schema.GroupVersionKind]composedObjects{},

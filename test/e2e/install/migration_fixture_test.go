@@ -67,7 +67,7 @@ func newMigrating(t *testing.T) *migrating {
 	t.Helper()
 	m := &migrating{takeover: newTakeover(t), charts: map[string][]*unstructured.Unstructured{}}
 	m.config = m.cluster.plane.AdminConfig()
-	m.options = migration.Options{Helm: m.helm, Out: t.Output(), Check: func(context.Context, string, []string) error { return nil }}
+	m.options = migration.Options{Helm: m.helm, Out: t.Output(), Check: func(context.Context, string, *corev1.PodSpec) error { return nil }}
 	for _, object := range render(t, replaceDir) {
 		if object.GetKind() != "CustomResourceDefinition" && object.GetKind() != "APIService" {
 			m.charts[name] = append(m.charts[name], object.DeepCopy())
