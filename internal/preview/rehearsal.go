@@ -280,8 +280,8 @@ func (w *walk) excuseInherited(box *Sandbox, r *result) {
 		return
 	}
 	status := commonv1.ConditionedStatus{Conditions: xr.New(box.Stored, false).Conditions()}
-	if status.GetCondition(commonv1.TypeSynced).Reason == commonv1.ReasonReconcileError {
-		r.Warnings = append(r.Warnings, "it fails under Crossplane, and would still fail: "+r.Error)
+	if synced := status.GetCondition(commonv1.TypeSynced); synced.Reason == commonv1.ReasonReconcileError {
+		r.Warnings = append(r.Warnings, fmt.Sprintf("it fails under Crossplane (%s), and would still fail: %s", w.secrets.Text(synced.Message), r.Error))
 		r.Error, r.Invalid, r.WaitingForFunction = "", false, false
 	}
 }

@@ -15,6 +15,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -264,20 +265,24 @@ func TestDeletingADetachedLeftoverKeepsTheLiveDatabase(t *testing.T) {
 	framework.Scenario(t, func(t *testing.T) {
 		env := newHandbackEnv(t, "LeftoverStack", v1.ScopeNamespaced)
 		named := func(name string) map[string]any {
-			return map[string]any{name: env.database("db"), name + "-child": env.composite(name, map[string]any{name + "-inner": env.database("inner")}).Object}
+			inner := env.database("inner") // The nested XR would undo a change of this policy.
+			env.Must(unstructured.SetNestedStringSlice(inner, []string{"*"}, "spec", "managementPolicies"))
+			return map[string]any{name: env.database("db"), name + "-child": env.composite(name, map[string]any{name + "-inner": inner}).Object}
 		}
 		x := env.start(named("old"), "db", "inner")
 		leftovers := []*unstructured.Unstructured{env.managed("old"), env.Get(env.Object(env.kind, "old")), env.managed("old-inner")}
 		env.desire(x, map[string]any{"cache": env.cache("cache")})
 		env.waitFindings("Preparation Held", "Preparation Held")
 		env.prepare()
-		env.waitLeftovers("Detached", "Detached")
+		env.Settle()
+		env.waitLeftovers("Detached", "Detached", "Orphaning", "Orphaning")
 
 		// The revert generates other names, so it composes a second object for each database.
 		env.desire(x, named("new"))
-		env.waitLeftovers("Detached", "Shared: It is set to orphan", "Detached", "Shared: It is set to orphan")
+		env.waitLeftovers("Detached", "Detached", "Shared: It is set to orphan", "Shared: It is set to orphan")
 		env.DeleteWithDependents(leftovers[0])
-		env.DeleteWithDependents(leftovers[1])
+		env.Must(env.DeleteConfirmed(leftovers[1], client.PropagationPolicy(metav1.DeletePropagationForeground)))
+		env.MergePatch(leftovers[1], `{"metadata":{"annotations":{%q:null}}}`, v1.AnnotationPaused)
 		for _, o := range leftovers {
 			env.Eventually("the deletion of "+o.GetName(), env.Gone(o))
 		}

@@ -113,7 +113,7 @@ func (in *inspection) checkAttachment(c composite, r xr.HeldResource, o object) 
 		return
 	}
 	in.prepare(checkHeld, c, message+" The rollback detaches it, so it stays until you delete it, even without the XR. "+
-		"A managed resource, or each one below a nested XR, is also set to orphan. "+
+		"A managed resource, or each one below a nested XR, is also set to orphan. A nested XR whose pipeline would undo that is paused. "+
 		"Until the rollback ends, ProtectionPolicy "+in.protectionName()+" protects all resources, so deleting any XR needs a confirmation.",
 		"To undo that, see \"Attach a resource again\" in docs/migrate/rollback-checks.md.",
 		func(ctx context.Context) error {
@@ -147,12 +147,39 @@ func (in *inspection) orphanBelow(ctx context.Context, c composite, top object) 
 			listed = append(listed, o)
 		}
 	}
-	for _, o := range newForest(listed).tree(top)[1:] {
-		if err := o.update(ctx, orphan); err != nil {
-			return err
+	owned := newForest(listed)
+	for _, parent := range owned.tree(top) {
+		for _, o := range owned[parent.GetUID()] {
+			if err := orphanComposed(ctx, parent, o); err != nil {
+				return err
+			}
 		}
 	}
 	return nil
+}
+
+// orphanComposed first pauses an XR whose pipeline would restore the policies.
+func orphanComposed(ctx context.Context, parent, o object) error {
+	isPipeline := func(manager string) bool { return strings.HasPrefix(manager, v1.ComposedFieldManagerPrefix) }
+	if protect.IsManaged(o.Unstructured) && !protect.Orphans(o.Unstructured) && slices.ContainsFunc(o.policyManagers(), isPipeline) {
+		err := parent.update(ctx, func(u *unstructured.Unstructured) {
+			u.SetAnnotations(labels.Merge(u.GetAnnotations(), labels.Set{v1.AnnotationPaused: "true"}))
+		})
+		if err != nil {
+			return err
+		}
+	}
+	return o.update(ctx, orphan)
+}
+
+// policyManagers returns the managers of the fields that decide whether a managed resource orphans.
+func (o object) policyManagers() (managers []string) {
+	for _, e := range xr.ManagedFields(o.Unstructured) {
+		if slices.ContainsFunc(protect.PolicyFields, func(field string) bool { return e.Owns("spec", field) }) {
+			managers = append(managers, e.Manager)
+		}
+	}
+	return managers
 }
 
 func (in *inspection) protectionName() string {

@@ -10,6 +10,8 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/internal/composer/render"
@@ -18,9 +20,9 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
 )
 
-// Leftovers returns a Warning for each XR that a rollback has pinned, and for each detached XR, claim
-// and managed resource. It only reads, needs neither engine, and reads no Secrets. It returns an error
-// if it cannot list a kind.
+// Leftovers returns a Warning for each XR, claim and managed resource that is pinned, detached or set to
+// orphan since a rollback. It only reads, needs neither engine, and reads no Secrets. A kind of managed
+// resource that it cannot list is a Warning too, and any other failure is an error.
 func Leftovers(ctx context.Context, clients Clients, options Options) (Plan, error) {
 	in := &inspection{Clients: clients, Options: options}
 	if err := in.load(ctx); err != nil {
@@ -47,7 +49,7 @@ func Leftovers(ctx context.Context, clients Clients, options Options) (Plan, err
 	for _, c := range pinned {
 		in.add(Warning, "Pinned", c.String(), "A rollback has pinned it, so it follows no change of its Composition.", in.howToUnpin(c, protectedData(owned.tree(c.object))))
 	}
-	in.reportDetached(all, owned)
+	in.reportResources(all, owned)
 	return in.plan, nil
 }
 
@@ -65,7 +67,8 @@ func (in *inspection) listManaged(ctx context.Context) (all []object, _ error) {
 			}
 			found, err := in.list(ctx, schema.FromAPIVersionAndKind(list.GroupVersion, r.Kind).GroupVersion().WithResource(r.Name), metav1.ListOptions{})
 			if err != nil {
-				return nil, err
+				in.add(Warning, "Unlisted", r.Kind+" of "+list.GroupVersion, fmt.Sprintf("This list may lack objects of that kind: %v.", err),
+					"Resolve the error, and run kubectl crosswatch check before you delete a detached resource.")
 			}
 			all = append(all, found...)
 		}
@@ -119,34 +122,43 @@ func protectedData(tree []object) string {
 	return event.JoinNames(names, maxNamed)
 }
 
-func (in *inspection) reportDetached(all []object, owned forest) {
-	byExternal := map[string][]object{}
+func (in *inspection) reportResources(all []object, owned forest) {
+	detached, byExternal := sets.New[types.UID](), map[string][]object{}
 	for _, o := range all {
 		if identity := protect.ExternalIdentity(o.Unstructured); identity != "" {
 			byExternal[identity] = append(byExternal[identity], o)
 		}
-	}
-	for _, detached := range all {
-		if detached.GetAnnotations()[v1.AnnotationDetached] == "" || metav1.GetControllerOf(detached) != nil {
+		if o.GetAnnotations()[v1.AnnotationDetached] == "" || metav1.GetControllerOf(o) != nil {
 			continue
 		}
-		in.add(Warning, "Detached", detached.String(), "It was detached from its XR, and stays until you delete it.",
-			"Attach it again or delete it, as in \"After a rollback\" in docs/migrate/rollback-checks.md.")
-		for _, o := range owned.tree(detached) {
-			in.reportTwin(o, byExternal[protect.ExternalIdentity(o.Unstructured)])
+		in.add(Warning, "Detached", o.String(), "It was detached from its XR, and stays until you delete it.", "Attach it again or delete it. "+afterRollback)
+		for _, member := range owned.tree(o) {
+			detached.Insert(member.GetUID())
+		}
+	}
+	for _, o := range all {
+		same := byExternal[protect.ExternalIdentity(o.Unstructured)]
+		twin := slices.IndexFunc(same, func(other object) bool { return other.GetUID() != o.GetUID() })
+		switch {
+		case twin >= 0 && detached.Has(o.GetUID()):
+			in.add(Warning, "Shared", o.String(), fmt.Sprintf("It has the same external resource as %s.", same[twin]), howToRemoveTwin(o))
+		case protect.Orphans(o.Unstructured) && slices.Contains(o.policyManagers(), fieldManager):
+			in.add(Warning, "Orphaning", o.String(),
+				"A rollback has set it to orphan. Its provider may apply no changes, and deleting it neither destroys data nor revokes access.",
+				"Restore its policies to manage or destroy its external resource. "+afterRollback)
 		}
 	}
 }
 
-// reportTwin reports a managed resource unless it is the only one for its external resource.
-func (in *inspection) reportTwin(o object, same []object) {
-	i := slices.IndexFunc(same, func(other object) bool { return other.GetUID() != o.GetUID() })
-	if i < 0 {
-		return
+const afterRollback = `See "After a rollback" in docs/migrate/rollback-checks.md.`
+
+func howToRemoveTwin(o object) string {
+	switch owner := metav1.GetControllerOf(o); {
+	case protect.Orphans(o.Unstructured):
+		return "It is set to orphan, so deleting it leaves the external resource. Do not restore its policies."
+	case owner != nil:
+		return fmt.Sprintf("Deleting it or its XR would DESTROY that external resource. Pause %s %s, set this object to orphan, "+
+			"and delete that XR before you resume it.", owner.Kind, owner.Name)
 	}
-	remedy := "It is set to orphan, so deleting it leaves the external resource. Do not restore its policies."
-	if !protect.Orphans(o.Unstructured) {
-		remedy = "Deleting it would DESTROY that external resource. Set it to orphan first."
-	}
-	in.add(Warning, "Shared", o.String(), fmt.Sprintf("It has the same external resource as %s.", same[i]), remedy)
+	return "Deleting it would DESTROY that external resource. Set it to orphan first."
 }

@@ -144,13 +144,15 @@ func (r *rollback) steps() []Step {
 		}))
 }
 
+// printLeftovers never fails, because the rollback does not depend on it.
 func (r *rollback) printLeftovers(ctx context.Context) error {
-	left, err := handback.Leftovers(ctx, r.clients, handback.Options{})
-	if len(left.Findings) > 0 {
+	if left, err := handback.Leftovers(ctx, r.clients, handback.Options{}); err != nil {
+		r.printf("\nCannot list what is left to do: %v. Run kubectl crosswatch check later.", err)
+	} else if len(left.Findings) > 0 {
 		r.printf("\nLeft to do. To see this list again, run: kubectl crosswatch check")
 		left.Print(r.Out)
 	}
-	return err
+	return nil
 }
 
 // preparations returns the steps that precede the stop of the operator.
@@ -290,6 +292,12 @@ func (r *rollback) checkRestorable(stored, source release) error {
 	// A takeover sets the omitted values itself.
 	keys := sets.KeySet(source.Values).Union(sets.KeySet(stored.Values)).Delete("image", "args", "queryAPI", "rbacManager")
 	changed := slices.DeleteFunc(sets.List(keys), func(key string) bool { return equality.Semantic.DeepEqual(source.Values[key], stored.Values[key]) })
+	for _, key := range changed {
+		// These values create objects, so they could restore a revoked permission or an old Composition.
+		if slices.Contains([]string{"extraObjects", "provider", "configuration", "function"}, key) {
+			return fmt.Errorf("restoring Helm release %s would undo your change to the value %s: pass Crossplane's chart with --chart", stored.Name, key)
+		}
+	}
 	if len(changed) > 0 {
 		r.printf("Helm release %s is restored as it was archived, without your later changes to these values: %s. To keep them, pass Crossplane's chart with --chart.",
 			stored.Name, strings.Join(changed, ", "))

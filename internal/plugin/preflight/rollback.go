@@ -5,6 +5,7 @@ package preflight
 
 import (
 	"context"
+	"fmt"
 
 	"k8s.io/client-go/rest"
 
@@ -24,7 +25,7 @@ func (c *checker) inspectLeftovers(ctx context.Context, cfg *rest.Config) {
 		left, err = handback.Leftovers(ctx, clients, handback.Options{})
 	}
 	if err != nil {
-		c.unreadable("XRs, claims and managed resources", err)
+		c.add(Unknown, checkRollback, "", fmt.Sprintf("Cannot list what an earlier rollback has left to do: %v.", err), "Resolve the error and run the command again.")
 	}
 	for _, f := range left.Findings {
 		c.add(Warning, checkRollback, f.Object, f.Message, f.Remedy)
