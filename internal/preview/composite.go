@@ -66,7 +66,7 @@ func (b *Sandbox) previewComposite(ctx context.Context) error {
 // previewDeletion runs the first reconcile of a Pipeline teardown. The caller adds the deletion of
 // the composed resources, which is the end of every policy.
 func (b *Sandbox) previewDeletion(ctx context.Context) error {
-	if b.held != "" || b.deletionPolicy() != v1.DeletionPipeline {
+	if b.skipped != "" || b.deletionPolicy() != v1.DeletionPipeline {
 		return nil
 	}
 	b.Object = b.Stored.DeepCopy()
@@ -114,7 +114,7 @@ func (b *Sandbox) selectRevision(ctx context.Context, r *composer.Request) (err 
 		x.Latest.SetCompositionRevisionRef(s.Revision.Name)
 	}
 	if slices.ContainsFunc(proposed, isNewer) {
-		b.held = fmt.Sprintf("pinned to CompositionRevision %q by its Manual update policy, its revision selector or its teardown", s.Revision.Name)
+		b.skipped = fmt.Sprintf("pinned to CompositionRevision %q by its Manual update policy, its revision selector or its teardown", s.Revision.Name)
 	}
 	return nil
 }

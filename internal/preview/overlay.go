@@ -46,8 +46,8 @@ func (k objectKey) String() string { return k.Kind.String() + " " + k.Namespaced
 // is. The objects may be shared with an informer and must not be modified.
 type change struct {
 	before, after *unstructured.Unstructured
-	// held explains what would delay or block a deletion.
-	held string
+	// delay explains what would delay or block a deletion.
+	delay string
 	// denied is the message with which admission would deny a requested deletion.
 	denied string
 	// cascades is true for an object that is deleted with its XR.
@@ -56,7 +56,7 @@ type change struct {
 
 func deletionOf(obj *unstructured.Unstructured) change {
 	if obj.GetLabels()[protection.LabelInUse] != "" {
-		return change{before: obj, held: "denied while a Usage protects the object"}
+		return change{before: obj, delay: "denied while a Usage protects the object"}
 	}
 	return change{before: obj}
 }

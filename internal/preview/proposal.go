@@ -252,10 +252,10 @@ func (s *session) resolveDelete(ctx context.Context, p *proposal) error {
 // requirements of all shards. Its other failures do not show what the deletion would do.
 func (s *session) tryDeletion(ctx context.Context, client dynamic.ResourceInterface, obj *unstructured.Unstructured, options metav1.DeleteOptions) change {
 	c := deletionOf(obj)
-	if c.held == "" && s.config.Engine.DeniesDeletions() {
+	if c.delay == "" && s.config.Engine.DeniesDeletions() {
 		options.DryRun = dryRun
 		if err := client.Delete(ctx, obj.GetName(), options); apierrors.IsConflict(err) && apierror.IsWebhookDenial(err) {
-			c.held = apierror.Text(err)
+			c.delay = apierror.Text(err)
 		}
 	}
 	return c

@@ -188,7 +188,7 @@ func (w *walk) propagate(ctx context.Context) {
 	for i := range w.results {
 		r := &w.results[i]
 		key := newKey(r.XR.GroupVersionKind().GroupKind(), r.XR.Namespace, r.XR.Name)
-		if k := w.kinds[key.Kind]; k == nil || !k.isClaim || r.Held != "" || r.Error != "" {
+		if k := w.kinds[key.Kind]; k == nil || !k.isClaim || r.Skipped != "" || r.Error != "" {
 			continue
 		}
 		box, err := w.newSandbox(ctx, key)
@@ -224,7 +224,7 @@ func (b *Sandbox) withoutDeletedRefs() xr.XR {
 	kept := slices.DeleteFunc(x.ResourceRefs(), func(ref xr.Ref) bool {
 		kind := schema.FromAPIVersionAndKind(ref.APIVersion, ref.Kind).GroupKind()
 		c, written := b.writes[newKey(kind, cmp.Or(b.key.Namespace, ref.Namespace), ref.Name)]
-		return written && c.after == nil && c.held == "" && !b.holds(c.before.GetUID())
+		return written && c.after == nil && c.delay == "" && !b.holds(c.before.GetUID())
 	})
 	if len(kept) < len(x.ResourceRefs()) {
 		x = x.Fork()

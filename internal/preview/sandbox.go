@@ -48,8 +48,8 @@ type Sandbox struct {
 	// Warnings are shown with the object's changes.
 	Warnings []string
 
-	// held explains why the object would not be reconciled as proposed, or is empty.
-	held string
+	// skipped explains why the object would not be reconciled as proposed, or is empty.
+	skipped string
 	// governed is the XR's Composition if that is proposed, and has a RolloutPolicy.
 	governed string
 	// deletions is the plan's decision, or nil. It is made as if gracePeriod had passed, and all watches were current.

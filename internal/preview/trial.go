@@ -89,8 +89,8 @@ func (e *Effect) add(r *result, isRoot bool) {
 	e.Changed = e.Changed || writes || r.trial.conditionsChange
 	switch {
 	case e.Err != nil:
-	case isRoot && r.Held != "":
-		e.Err = fmt.Errorf("the XR is %s", r.Held)
+	case isRoot && r.Skipped != "":
+		e.Err = fmt.Errorf("the XR is %s", r.Skipped)
 	case isRoot:
 		e.Err = r.trial.err
 	case r.trial.err != nil && !r.trial.mayFail:

@@ -207,7 +207,7 @@ func (w *walk) reconcile(ctx context.Context, box *Sandbox) error {
 		reconcile = w.config.Claim
 	}
 	if xr.New(cmp.Or(box.Object, box.Stored), false).Paused() {
-		box.held = "paused by the annotation " + v1.AnnotationPaused
+		box.skipped = "paused by the annotation " + v1.AnnotationPaused
 	}
 	switch {
 	case box.Object == nil:
@@ -216,8 +216,8 @@ func (w *walk) reconcile(ctx context.Context, box *Sandbox) error {
 		}
 		return errors.Join(reconcile(ctx, box), box.collectGarbage(ctx))
 	case box.Object.GetDeletionTimestamp() != nil && box.deletionPolicy() == v1.DeletionBackground:
-		box.held = "being deleted"
-	case box.held == "":
+		box.skipped = "being deleted"
+	case box.skipped == "":
 		return reconcile(ctx, box)
 	}
 	return nil
@@ -229,7 +229,7 @@ func (w *walk) commit(box *Sandbox, r *result) (changed []objectKey) {
 	for _, c := range box.writes {
 		addSecrets(&w.secrets, c.before, c.after)
 	}
-	if r.Held, r.Protected, r.governed = box.held, box.protected, box.governed; box.deletions != nil {
+	if r.Skipped, r.Protected, r.governed = box.skipped, box.protected, box.governed; box.deletions != nil {
 		r.facts = box.deletions.Facts
 	}
 	for _, warning := range box.Warnings {
@@ -274,13 +274,13 @@ func (w *walk) withDelay(box *Sandbox, c change) change {
 	if c.after != nil {
 		return c
 	}
-	c.held, c.cascades = joinReasons(c.held, w.deletionDelay(box)), box.Object == nil
+	c.delay, c.cascades = joinReasons(c.delay, w.deletionDelay(box)), box.Object == nil
 	return c
 }
 
 func (w *walk) deletionDelay(box *Sandbox) string {
 	switch {
-	case box.Object == nil && w.overlay[box.key].held != "":
+	case box.Object == nil && w.overlay[box.key].delay != "":
 		return "waits for the deletion of its owner"
 	case box.Object == nil && box.deletionPolicy() == v1.DeletionPipeline:
 		return "waits until the pipeline of the deleted XR no longer desires it"
@@ -337,7 +337,7 @@ func describe(c change, view func(*unstructured.Unstructured) map[string]any, se
 	}
 	obj := cmp.Or(c.after, c.before)
 	out := queryv1alpha1.ResourceChange{
-		Type: queryv1alpha1.ChangeModified, ObjectReference: identify(obj), Held: c.held, Denied: c.denied,
+		Type: queryv1alpha1.ChangeModified, ObjectReference: identify(obj), Delay: c.delay, Denied: c.denied,
 		ResourceName: obj.GetAnnotations()[v1.AnnotationCompositionResourceName],
 	}
 	switch {

@@ -65,8 +65,8 @@ type XRDiff struct {
 	Parent *ObjectReference `json:"parent,omitempty"`
 	// Changes lists deletions first.
 	Changes []ResourceChange `json:"changes,omitempty"`
-	// Held explains why the XR would not follow the proposal: it is paused, or pinned to a revision.
-	Held string `json:"held,omitempty"`
+	// Skipped explains why the XR would not follow the proposal: it is paused, or pinned to a revision.
+	Skipped string `json:"skipped,omitempty"`
 	// Protected lists the desired resources that are protected. Only a rehearsal sets it.
 	Protected []ProtectedResource `json:"protected,omitempty"`
 	// Warnings include those that functions returned.
@@ -113,8 +113,8 @@ type ResourceChange struct {
 	// Holds lists the reasons for which an XR would keep a removed object: "IncompleteInputs", "Shared"
 	// or "Protected". With the first of them, Before can be nil.
 	Holds []string `json:"holds,omitempty"`
-	// Held explains what else would delay or block a deletion.
-	Held string `json:"held,omitempty"`
+	// Delay explains what else would delay or block a deletion.
+	Delay string `json:"delay,omitempty"`
 	// Denied is set for a requested deletion that admission would deny until a user confirms it. It names the
 	// data and the remedies. The other changes are those of the confirmed deletion.
 	Denied string `json:"denied,omitempty"`

@@ -35,7 +35,7 @@ func outsideCode(t *testing.T, document string) string {
 func TestMarkdownConfinesUntrustedTextToCodeBlocks(t *testing.T) {
 	t.Setenv("CLICOLOR_FORCE", "1")
 	const attack = "a\n```\n@team\r````\r</details><img src=x>\n`````\n@team"
-	pages := fmt.Sprintf(`[{continue: "1", warnings: [%q], xrs: [{xr: {name: %[1]q}, error: %[1]q, held: %[1]q,
+	pages := fmt.Sprintf(`[{continue: "1", warnings: [%q], xrs: [{xr: {name: %[1]q}, error: %[1]q, skipped: %[1]q,
 changes: [{type: removed, name: %[1]q}, {type: added, kind: %[1]q, after: {a: %[1]q}}]}]}]`, attack)
 	stdout, _, _ := run(t, "-o markdown", pages, errors.New(attack))
 	outside := outsideCode(t, stdout)

@@ -69,7 +69,7 @@ type xrReport struct {
 	Status    string                            `json:"status"`
 	Summary   summary                           `json:"summary"`
 	Changes   []change                          `json:"changes"`
-	Held      string                            `json:"held,omitempty"`
+	Skipped   string                            `json:"skipped,omitempty"`
 	Warnings  []string                          `json:"warnings,omitempty"`
 	Protected []queryv1alpha1.ProtectedResource `json:"protected,omitempty"`
 }
@@ -78,7 +78,7 @@ type change struct {
 	Type queryv1alpha1.ChangeType `json:"type"`
 	queryv1alpha1.ObjectReference
 	ResourceName string    `json:"resourceName,omitempty"`
-	Held         string    `json:"held,omitempty"`
+	Delay        string    `json:"delay,omitempty"`
 	Effect       xr.Effect `json:"effect,omitempty"`
 	Holds        []string  `json:"holds,omitempty"`
 	// BeforeRollout is true for a deletion that no rollout would delay.
@@ -94,7 +94,7 @@ type change struct {
 
 func newChange(c queryv1alpha1.ResourceChange, cause string) change {
 	result := change{
-		Type: c.Type, ObjectReference: c.ObjectReference, ResourceName: c.ResourceName, Held: c.Held, Effect: xr.Effect(c.Effect), Holds: c.Holds,
+		Type: c.Type, ObjectReference: c.ObjectReference, ResourceName: c.ResourceName, Delay: c.Delay, Effect: xr.Effect(c.Effect), Holds: c.Holds,
 		BeforeRollout: c.BeforeRollout, before: c.Before, after: c.After, cause: cause, denied: c.Denied != "",
 	}
 	if c.BeforeRollout {
@@ -135,7 +135,7 @@ func newReport(response queryv1alpha1.DiffResponse, err error) *report {
 }
 
 func (r *report) addXR(x queryv1alpha1.XRDiff) {
-	entry := xrReport{XR: x.XR, Parent: x.Parent, Status: statusUnchanged, Changes: []change{}, Held: x.Held, Warnings: x.Warnings, Protected: x.Protected}
+	entry := xrReport{XR: x.XR, Parent: x.Parent, Status: statusUnchanged, Changes: []change{}, Skipped: x.Skipped, Warnings: x.Warnings, Protected: x.Protected}
 	for _, c := range x.Changes {
 		cause := "by " + x.XR.String()
 		if c.ObjectReference == x.XR {

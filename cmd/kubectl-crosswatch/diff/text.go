@@ -87,8 +87,8 @@ func (p *Printer) printHeading(w io.Writer, group []change) {
 		case effect != "":
 			line += "; " + effect + " it"
 		}
-		if member.Held != "" && len(member.Holds) == 0 {
-			line += "; " + member.Held
+		if member.Delay != "" && len(member.Holds) == 0 {
+			line += "; " + member.Delay
 		}
 		fmt.Fprintln(w, p.Colorize(heading.color, cli.SingleLine(line)))
 	}
@@ -167,8 +167,8 @@ type note struct {
 func (r *report) notes() []note {
 	var notes []note
 	for _, x := range r.XRs {
-		if x.Held != "" {
-			notes = append(notes, note{x.XR.String(), "Held: " + x.Held, color.FgYellow})
+		if x.Skipped != "" {
+			notes = append(notes, note{x.XR.String(), "Skipped: " + x.Skipped, color.FgYellow})
 		}
 		for _, p := range x.Protected {
 			text := fmt.Sprintf("Becomes protected: resource %q (%s) of Composition %q", p.ResourceName, p.Kind, p.Composition)

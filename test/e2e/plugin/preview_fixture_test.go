@@ -170,12 +170,12 @@ func (env *previewEnv) expect(request v1alpha1.DiffRequest, want ...string) {
 					name = c.Kind
 				}
 				if c.ObjectReference != xr.XR {
-					parts = append(parts, strings.TrimSuffix(fmt.Sprintf("%s %s (%s)", c.Type, name, c.Held), " ()"))
+					parts = append(parts, strings.TrimSuffix(fmt.Sprintf("%s %s (%s)", c.Type, name, c.Delay), " ()"))
 				}
 			}
 			slices.Sort(parts)
-			held, _, _ := strings.Cut(xr.Held, " ")
-			got = append(got, strings.Join(parts, ", ")+held+xr.Error)
+			skipped, _, _ := strings.Cut(xr.Skipped, " ")
+			got = append(got, strings.Join(parts, ", ")+skipped+xr.Error)
 		}
 		return fmt.Sprintf("%q", got) == fmt.Sprintf("%q", want), fmt.Sprintf("%q", got)
 	})

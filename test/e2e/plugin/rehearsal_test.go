@@ -296,8 +296,8 @@ func TestRehearsalPredictsTheTakeover(t *testing.T) {
 	if x := report.Of("read-only"); len(x.Warnings) != 1 || !strings.Contains(x.Warnings[0], "create, patch, delete limitranges") {
 		t.Errorf("got %+v, want a warning about the verbs that a later change needs", x)
 	}
-	if x := report.Of("paused"); !strings.Contains(x.Held, "paused") {
-		t.Errorf("got %+v, want it to be held", x)
+	if x := report.Of("paused"); !strings.Contains(x.Skipped, "paused") {
+		t.Errorf("got %+v, want it to be skipped", x)
 	}
 
 	c.checkAcceptedFindings()

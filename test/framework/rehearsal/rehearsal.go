@@ -29,7 +29,7 @@ type Report struct {
 // An XR is the prediction for one XR or claim.
 type XR struct {
 	XR           queryv1alpha1.ObjectReference
-	Status, Held string
+	Status, Skipped string
 	Warnings     []string
 	Changes      []struct {
 		queryv1alpha1.ObjectReference

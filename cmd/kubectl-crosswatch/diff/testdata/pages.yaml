@@ -29,7 +29,7 @@
       name: small
       effect: Destroys
       holds: [Protected]
-      held: the grace period is 10s
+      delay: the grace period is 10s
       before: {metadata: {name: small}, spec: {bytes: 1000000000}}
     - type: added
       apiVersion: example.org/v1
@@ -65,6 +65,6 @@
       name: uploads
       after: {metadata: {name: uploads, labels: {crossplane.io/composite: api}}, spec: {bytes: 2000000000}}
   - xr: {apiVersion: example.org/v1, kind: App, namespace: blog, name: paused}
-    held: reconciliation is paused
+    skipped: reconciliation is paused
   - xr: {apiVersion: example.org/v1, kind: App, namespace: blog, name: broken}
     error: step "size" returned a fatal result
