@@ -50,12 +50,12 @@ func xrdValidator(checker *validation.XRDChecker, reader client.Reader, objects 
 func schemaWarnings(ctx context.Context, objects dynamic.Interface, xrd *v1.CompositeResourceDefinition) (warnings []string) {
 	ctx, cancel := context.WithTimeout(ctx, handlerTimeout/2)
 	defer cancel()
-	var refusal string
+	var erased schemachange.Erasures
 	changes, err := schemachange.Load(ctx, objects, xrd)
 	if err == nil {
-		refusal, warnings, err = schemachange.Review(ctx, schemachange.Stored(objects), changes)
+		erased, warnings, err = schemachange.Review(ctx, schemachange.Stored(objects), changes)
 	}
-	if refusal != "" {
+	if refusal := erased.Refusal(); refusal != "" {
 		warnings = slices.Insert(warnings, 0, refusal)
 	}
 	if err != nil {

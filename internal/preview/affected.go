@@ -34,7 +34,7 @@ type tree struct {
 func (s *session) affected() [][]objectKey {
 	keys := s.usersOfCompositions().Insert(s.redefinedXRs()...)
 	for key, c := range s.proposed {
-		if s.kinds[key.Kind].isLocal() {
+		if s.covers(s.kinds[key.Kind]) {
 			keys.Insert(key)
 		}
 		keys.Insert(s.dependents(c)...)
@@ -83,6 +83,9 @@ func (s *session) dependents(c change) []objectKey {
 		if obj == nil {
 			continue
 		}
+		if s.baseline != nil {
+			keys = append(keys, s.baseline.dependents(obj)...)
+		}
 		for controller, names := range s.view.Matching(obj) {
 			kind := controller.Kind().GroupKind()
 			if s.kinds[kind] == nil {
@@ -128,7 +131,7 @@ func (s *session) localXRs(k *reconciledKind) []*store.Entry {
 	if k == nil || k.isClaim {
 		return nil
 	}
-	if !k.isLocal() {
+	if !s.covers(k) {
 		s.partial.CompareAndSwap(false, shard.Assigned(k.definition) == s.peers.Topology().Self)
 		return nil
 	}

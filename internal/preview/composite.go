@@ -34,7 +34,8 @@ import (
 
 // CompositeConfig holds what the stages of an XR's reconcile need in a preview.
 type CompositeConfig struct {
-	// Settings are the operator's. Each preview sets the mode, the group and the fields of the XR's kind.
+	// Settings are the operator's. Each preview sets the group and the fields of the XR's kind, and the mode unless
+	// that is model.Crossplane.
 	model.Settings
 	// Cache reads XRDs, Compositions, their revisions and policies.
 	Cache  client.Reader
@@ -77,8 +78,8 @@ func (b *Sandbox) previewDeletion(ctx context.Context) error {
 
 func (b *Sandbox) newRequest() *composer.Request {
 	config := b.walk.config.Composite
-	config.Mode, config.Group, config.Definition, config.Scope = model.Preview, b.walk.config.Group, b.Definition.Name, b.Definition.GetScope()
-	if b.isRehearsal() {
+	config.Group, config.Definition, config.Scope = b.walk.config.Group, b.Definition.Name, b.Definition.GetScope()
+	if config.Mode = cmp.Or(config.Mode, model.Preview); b.isRehearsal() {
 		config.Mode = model.Rehearsal
 	}
 	clients := cluster.Clients{Cache: proposedReader{config.Cache, b}, Dynamic: b.Client(), Applier: apply.NewApplier(b.Client()), Runner: config.Runner}
@@ -130,7 +131,11 @@ func (b *Sandbox) compose(ctx context.Context, r *composer.Request) error {
 		return err
 	}
 	// The composer has no Limiter, because the sandbox's client is not safe for concurrent use.
-	t, err := &r.Trace, (&composer.Composer{Clock: clock.RealClock{}}).Compose(ctx, r)
+	compose := (&composer.Composer{Clock: clock.RealClock{}}).Compose
+	if b.walk.predictsCrossplane() {
+		compose = b.composeAsCrossplane
+	}
+	t, err := &r.Trace, compose(ctx, r)
 	b.gracePeriod, b.deletions, b.Warnings = t.Job.GracePeriod, t.Plan.Deletions, append(b.Warnings, report.Warnings(t)...)
 	if !t.Results.Complete || b.Stored == nil {
 		return err

@@ -57,12 +57,14 @@ func (s *session) reviewSchemas(ctx context.Context, p *proposal, changes []sche
 	if s.request.Continue != "" {
 		return nil
 	}
-	refusal, warnings, err := schemachange.Review(ctx, schemachange.Stored(s.config.Dynamic), changes)
+	erased, warnings, err := schemachange.Review(ctx, schemachange.Stored(s.config.Dynamic), changes)
 	switch {
-	case refusal != "":
-		return p.errorf(http.StatusUnprocessableEntity, "%s", refusal)
+	case erased.Refusal() != "" && !s.predictsCrossplane():
+		return p.errorf(http.StatusUnprocessableEntity, "%s", erased.Refusal())
 	case err != nil:
 		return p.errorf(http.StatusInternalServerError, "%v", err)
+	case erased.Loss() != "":
+		p.warnf("%s", erased.Loss())
 	}
 	for _, warning := range warnings {
 		p.warnf("%s", warning)

@@ -14,7 +14,7 @@ import (
 // the operator's requests. The other proposals confirm nothing, because the deletion may come before them.
 func (s *session) addDenials(ctx context.Context, proposals []*proposal) {
 	for _, p := range proposals {
-		if !p.isDelete || !s.requested.Has(keyOf(p.manifest)) {
+		if s.config.Consent == nil || !p.isDelete || !s.requested.Has(keyOf(p.manifest)) {
 			continue
 		}
 		var err error

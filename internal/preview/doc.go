@@ -12,6 +12,9 @@
 // With several shards, each lists its own affected XRs. The shard of a tree's root previews the
 // whole tree, including nested XRs of other shards.
 //
+// Outside the operator, no tracker knows which XRs a proposal affects. DiffStandalone finds out by previewing the
+// XRs without it. It can also predict Crossplane; see crossplane.go.
+//
 // A rehearsal previews every XR and claim instead, without a proposal and outside the operator. See
 // docs/migrate/rehearsal.md.
 //

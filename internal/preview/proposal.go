@@ -91,7 +91,14 @@ func (s *session) propose(ctx context.Context) ([]*proposal, error) {
 			return nil, err
 		}
 	}
-	return proposals, nil
+	if !s.predictsCrossplane() {
+		return proposals, nil
+	}
+	effects, err := s.definitionEffects()
+	for _, p := range effects {
+		s.proposed[keyOf(p.manifest)] = p.change
+	}
+	return append(proposals, effects...), err
 }
 
 func proposalsOf(request *queryv1alpha1.DiffRequest) ([]*proposal, error) {
@@ -311,8 +318,12 @@ func (p *proposal) dryRun(ctx context.Context) (*unstructured.Unstructured, erro
 }
 
 // isAllowed reports whether the operator may make a request. It needs only read access to required
-// kinds, and a denied attempt would look like an intrusion in the audit log.
+// kinds, and a denied attempt would look like an intrusion in the audit log. A user's request is always
+// sent, so that its error names the permission.
 func (s *session) isAllowed(ctx context.Context, verb string, p *proposal) (bool, error) {
+	if s.baseline != nil {
+		return true, nil
+	}
 	attributes := authorizationv1.ResourceAttributes{
 		Verb: verb, Group: p.kind.Resource.Group, Resource: p.kind.Resource.Resource, Namespace: p.manifest.GetNamespace(),
 	}
@@ -341,6 +352,7 @@ func (s *session) warnOfLimits(p *proposal) {
 	})
 	switch {
 	case s.editsDefinition(p): // See addDefinition.
+	case s.predictsCrossplane() && p.isDelete && kind == s.config.Group.WithKind(v1.KindCompositeResourceDefinition).GroupKind(): // See definitionEffects.
 	case isPlatform && slices.Contains(configurationKinds, kind.Kind):
 		p.warnf("the effects of changing or deleting a %s are not previewed, except on XRs that require it", kind.Kind)
 	case p.isDelete && kind == namespaceKey("").Kind:

@@ -19,7 +19,6 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
-	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	protection "github.com/crosswatch-io/crosswatch/api/protection/v1beta1"
 	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
@@ -61,28 +60,8 @@ func (s *Service) Rehearse(ctx context.Context, takeover Takeover, emit func(*qu
 	if err != nil {
 		return err
 	}
-	first.Total = len(trees)
-	emit(first)
-	for done := 0; done < len(trees); {
-		previews := current.previewAll(ctx, trees[done:], minPageTime)
-		if err := ctx.Err(); err != nil {
-			return err // The errors of this page would blame the XRs.
-		}
-		done += len(previews)
-		page := &queryv1alpha1.DiffResponse{Done: done, Total: len(trees)}
-		for _, r := range slices.Concat(previews...) {
-			page.XRs = append(page.XRs, r.XRDiff)
-		}
-		emit(page)
-	}
-	return ctx.Err()
+	return current.stream(ctx, nil, trees, first, emit)
 }
-
-// noPeers is the topology of a new installation, which has one shard.
-type noPeers struct{}
-
-func (noPeers) Topology() shard.Topology                                { return shard.Topology{Self: shard.Default} }
-func (noPeers) Call(context.Context, shard.Name, string, any, any) bool { return false }
 
 // reviseCompositions proposes each Composition whose latest revision the operator would replace.
 func (s *session) reviseCompositions(ctx context.Context, page *queryv1alpha1.DiffResponse) error {
@@ -247,10 +226,10 @@ func withoutBookkeeping(obj *unstructured.Unstructured) map[string]any {
 	return view
 }
 
-// takeoverView returns the view of the other objects that a sandbox writes. For a claim, it omits what
-// every takeover changes on the XR without an effect: the annotations that keep Argo CD from pruning it,
-// and the marks of a Usage of the claim, which only Crossplane copies.
-func (w *walk) takeoverView(box *Sandbox) func(*unstructured.Unstructured) map[string]any {
+// sharedView returns the view of the other objects that a sandbox writes while Crossplane is in control. For a
+// claim, it omits what the engines write differently to the XR without an effect: the annotations that keep Argo CD
+// from pruning it, and the marks of a Usage of the claim, which only Crossplane copies.
+func (w *walk) sharedView(box *Sandbox) func(*unstructured.Unstructured) map[string]any {
 	if k := w.kinds[box.key.Kind]; k == nil || !k.isClaim {
 		return withoutStatus
 	}
@@ -279,9 +258,8 @@ func (w *walk) excuseInherited(box *Sandbox, r *result) {
 	if w.takeover == nil || box.Stored == nil {
 		return
 	}
-	status := commonv1.ConditionedStatus{Conditions: xr.New(box.Stored, false).Conditions()}
-	if synced := status.GetCondition(commonv1.TypeSynced); synced.Reason == commonv1.ReasonReconcileError {
-		r.Warnings = append(r.Warnings, fmt.Sprintf("it fails under Crossplane (%s), and would still fail: %s", w.secrets.Text(synced.Message), r.Error))
+	if message, fails := storedFailure(box.Stored); fails {
+		r.Warnings = append(r.Warnings, fmt.Sprintf("it fails under Crossplane (%s), and would still fail: %s", w.secrets.Text(message), r.Error))
 		r.Error, r.Invalid, r.WaitingForFunction = "", false, false
 	}
 }

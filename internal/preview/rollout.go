@@ -82,7 +82,7 @@ func (v verdicts) previewOf(kind schema.GroupKind, m *rollout.Member) rollout.Pr
 // forecasts for the applied Compositions that have a RolloutPolicy.
 func (s *session) forecastRollouts(ctx context.Context, proposals []*proposal, position *cursor, page []result, response *queryv1alpha1.DiffResponse) error {
 	var policies v1alpha1.RolloutPolicyList
-	if err := s.config.Client.List(ctx, &policies, client.UnsafeDisableDeepCopy); err != nil {
+	if err := s.config.Composite.Cache.List(ctx, &policies, client.UnsafeDisableDeepCopy); err != nil {
 		return fmt.Errorf("cannot list RolloutPolicies: %w", err)
 	}
 	var governing []*v1alpha1.RolloutPolicy

@@ -58,12 +58,15 @@ type Sandbox struct {
 	protected   []queryv1alpha1.ProtectedResource
 	// conditionsChange is true if the status of Ready or of a function's condition would change.
 	conditionsChange bool
+	// recreated has the desired objects that Crossplane would create again after it has deleted them.
+	recreated []*unstructured.Unstructured
 
-	// controller is the running controller of the kind, and may only be read from. It is nil in a
-	// rehearsal, and for a nested XR or claim whose controller does not run in this process.
+	// controller is the running controller of the kind, and may only be read from. It is nil outside
+	// the operator, and for a nested XR or claim whose controller does not run in this process.
 	controller *engine.Controller
 	informer   *store.Informer            // of the kind
 	initial    *unstructured.Unstructured // Object before the reconcile
+	tracker    *dependency.Tracker        // nil unless a baseline records the dependencies
 
 	walk    *walk
 	key     objectKey
@@ -95,7 +98,7 @@ func (*Sandbox) Wrote(*unstructured.Unstructured) {}
 // Require implements cluster.Host.
 func (b *Sandbox) Require(ctx context.Context, r dependency.Requirement) (pipeline.Reader, error) {
 	informer, confinedTo, err := b.walk.view.RequireConfined(b.key.NamespacedName, r)
-	if err != nil || confinedTo != "" {
+	if b.track(r.Reference, informer); err != nil || confinedTo != "" {
 		err = cmp.Or(b.walk.redactWithheld(ctx, r.Reference), err)
 	}
 	if err != nil {
@@ -117,7 +120,7 @@ func (b *Sandbox) Require(ctx context.Context, r dependency.Requirement) (pipeli
 // Depend implements cluster.Host.
 func (b *Sandbox) Depend(_ context.Context, composed dependency.Reference) (cluster.Objects, error) {
 	informer, err := b.walk.view.Depend(composed)
-	if err != nil {
+	if b.track(composed, informer); err != nil {
 		return nil, err
 	}
 	if err := b.walk.takeover.checkWatch(informer, composed.Namespace); err != nil {

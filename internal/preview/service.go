@@ -48,7 +48,7 @@ const (
 
 var errPageTimeout = fmt.Errorf("the preview did not finish within %s: check the latency of the functions, or propose fewer objects", pageTimeout)
 
-// Config holds the dependencies of a Service. All fields are required.
+// Config holds the dependencies of a Service.
 type Config struct {
 	Engine *engine.Engine
 	// Client reads XRDs, revisions and policies from a cache, and sends access reviews.
@@ -63,7 +63,7 @@ type Config struct {
 	Revisions func(context.Context, client.Reader, v1.Group, *v1.Composition) ([]v1.CompositionRevision, error)
 	// Collected returns those of the revisions that would be garbage collected. Only Diff needs it.
 	Collected func(context.Context, *v1.Composition, []v1.CompositionRevision) ([]v1.CompositionRevision, error)
-	// Consent and WebhooksDisabled predict the denial of a user's deletion. Only Diff needs them.
+	// Consent and WebhooksDisabled predict the denial of a user's deletion. If Consent is nil, none is denied.
 	Consent          *consent.Checker
 	WebhooksDisabled bool
 }
@@ -86,6 +86,8 @@ type session struct {
 	request *queryv1alpha1.DiffRequest
 	// takeover is nil unless the session is a rehearsal.
 	takeover *Takeover
+	// baseline is nil unless the session is a diff outside the operator.
+	baseline *baseline
 	view     *engine.View
 	kinds    map[schema.GroupKind]*reconciledKind
 	// partial is true if the proposal could affect XRs that cannot be read.
@@ -109,6 +111,9 @@ type reconciledKind struct {
 }
 
 func (k *reconciledKind) isLocal() bool { return k != nil && k.controller != nil }
+
+// covers reports whether this session, and not that of another shard, finds the affected objects of a kind.
+func (s *session) covers(k *reconciledKind) bool { return k.isLocal() || k != nil && s.baseline != nil }
 
 // Diff returns one page of the proposal's effects. It does not authorize the caller. An error in the
 // request is an *apierrors.StatusError. No work continues after Diff returns.

@@ -118,7 +118,9 @@ func (w *walk) visit(ctx context.Context, key objectKey, path []queryv1alpha1.Ob
 	if err == nil {
 		err = recovering(ctx, func() error { return w.reconcile(ctx, box) })
 	}
+	w.baseline.dropUnrelated(ctx, box)
 	changed := w.commit(box, &r)
+	box.addRecreations(&r)
 	r.trial = newTrialResult(box, w.secrets.Error(err))
 	if err != nil {
 		r.Error, r.Invalid = w.secrets.Error(err).Error(), isInvalid(err)
@@ -236,8 +238,11 @@ func (w *walk) commit(box *Sandbox, r *result) (changed []objectKey) {
 		r.Warnings = append(r.Warnings, w.secrets.Text(warning))
 	}
 	ownView, otherView := onlyStatus, withoutStatus
+	if w.takeover != nil || w.predictsCrossplane() {
+		otherView = w.sharedView(box)
+	}
 	if w.takeover != nil {
-		ownView, otherView = withoutBookkeeping, w.takeoverView(box)
+		ownView = withoutBookkeeping
 		box.recordOwnChange()
 	}
 	for _, key := range slices.SortedFunc(maps.Keys(box.writes), compareKeys) {

@@ -40,6 +40,8 @@ type DiffRequest struct {
 type DiffResponse struct {
 	Page `json:",inline"`
 
+	// Crossplane is true if the page predicts Crossplane instead of Crosswatch. Only the plugin sets it.
+	Crossplane bool `json:"crossplane,omitempty"`
 	// Proposed lists the changes to the proposed objects themselves, on the first page only.
 	Proposed []ResourceChange `json:"proposed,omitempty"`
 	// XRs lists the affected XRs and claims, including unchanged ones. A parent precedes its children.

@@ -37,7 +37,7 @@ func updateOf(req apply.Request) guard.Update {
 // guardUpdate applies the plan's guards to the version on which the apply is conditional. It returns the request
 // to send, unless it defers the task. It may be called concurrently.
 func (e *executor) guardUpdate(ctx context.Context, t *task, req apply.Request) (_ apply.Request, err error) {
-	if req.Live == nil {
+	if req.Live == nil || e.trace.Job.Mode == model.Crossplane {
 		return req, nil
 	}
 	if req, err = e.guardExternalName(ctx, t, req); err != nil || t.deferred || !updateOf(req).IsDestructive() {
@@ -173,7 +173,7 @@ func notesOf(t *task) (notes []string) {
 	}
 	if protect.Orphans(t.request.Live) && !guard.OrphansAfterResume(t.stored, res.Object) {
 		notes = append(notes, fmt.Sprintf(
-			"resource %q: deleting %s would no longer orphan its external resource, but destroy it. The update waits for the deletion grace period", res.Name, res.Ref))
+			"resource %q: deleting %s would no longer orphan its external resource, but destroy it", res.Name, res.Ref))
 	}
 	return notes
 }

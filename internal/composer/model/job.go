@@ -26,6 +26,8 @@ const (
 	Preview
 	// Rehearsal is the Preview of the first reconcile after a takeover from Crossplane.
 	Rehearsal
+	// Crossplane predicts what Crossplane would write, through the same client as a Preview.
+	Crossplane
 )
 
 // DefaultMaxResources is the default for Settings.MaxResources. It is more than a function can observe

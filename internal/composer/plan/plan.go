@@ -78,6 +78,12 @@ func Make(in Input) (model.Plan, error) {
 	return plan, nil
 }
 
+// AsCrossplane returns the writes that Crossplane would make for a trace from run.AsCrossplane. It holds nothing.
+func AsCrossplane(t *model.Trace) model.Plan {
+	p := &planner{Input: Input{Trace: t}, Match: t.Desired.Draft.MatchAsCrossplane(&t.Observed.State), around: &model.Surroundings{}}
+	return model.Plan{Removals: p.deleteAll(p.Delete), References: p.References, Apply: p.Apply, Secret: p.connectionSecret()}
+}
+
 // undesired returns the objects on whose deletion the plan decides, in a stable order.
 func (p *planner) undesired() []*render.Observation {
 	undesired := slices.DeleteFunc(slices.Clone(p.Delete), func(o *render.Observation) bool {

@@ -60,6 +60,22 @@ func Pipeline(ctx context.Context, env Environment, revision *v1.CompositionRevi
 	return state, desired, err
 }
 
+// AsCrossplane runs the revision's pipeline once, on the state that Crossplane would observe.
+func AsCrossplane(ctx context.Context, env Environment, revision *v1.CompositionRevision, state render.State) (desired model.Desired, _ error) {
+	observed, err := state.ObservedByCrossplane()
+	if err != nil {
+		return desired, err
+	}
+	if desired.Pipeline, err = env.Run(ctx, revision.Spec.Pipeline, observed); err != nil {
+		return desired, err
+	}
+	desired.Draft, err = render.AsCrossplane(&state, desired.Pipeline)
+	if desired.Status = desired.Draft.Status; err != nil {
+		return desired, err
+	}
+	return desired, resolveScopes(ctx, env, &state, desired.Draft.Resources)
+}
+
 func clone(observed []*render.Observation) []*render.Observation {
 	copies := make([]*render.Observation, len(observed))
 	for i, o := range observed {

@@ -171,6 +171,17 @@ func (e Erasures) Refusal() string {
 	return ""
 }
 
+// Loss describes the values that are erased if the change is not refused, or returns "" if there are none.
+func (e Erasures) Loss() string {
+	switch {
+	case len(e.Refused) > 0:
+		return "the new schema erases " + describe(e.Refused, "from")
+	case e.unchecked.Len() > 0:
+		return fmt.Sprintf("the new schema may erase %s in a version that is not served", join(sets.List(e.unchecked)))
+	}
+	return ""
+}
+
 func describe(findings []Finding, preposition string) string {
 	parts := make([]string, len(findings))
 	for i, f := range findings {

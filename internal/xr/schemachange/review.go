@@ -42,9 +42,9 @@ func Load(ctx context.Context, client dynamic.Interface, xrd *v1.CompositeResour
 	return changes, nil
 }
 
-// Review returns Erasures.Refusal, and warnings about the effects that the operator does not refuse.
+// Review returns the erasures, and warnings about the effects that the operator does not refuse.
 // They quote no value of an object. After an error, the results are valid but incomplete.
-func Review(ctx context.Context, source Source, changes []Change) (refusal string, warnings []string, _ error) {
+func Review(ctx context.Context, source Source, changes []Change) (_ Erasures, warnings []string, _ error) {
 	fields := fieldChanges{sets.New[string](), sets.New[string]()}
 	for _, c := range changes {
 		for _, t := range c.transitions {
@@ -60,12 +60,12 @@ func Review(ctx context.Context, source Source, changes []Change) (refusal strin
 	warn("the new schema changes the type of %s; stored values are not converted", join(sets.List(fields.types)))
 	erased, err := Erased(ctx, source, changes)
 	if err != nil {
-		return "", warnings, err
+		return Erasures{}, warnings, err
 	}
 	warn("the new schema erases %s, as the annotation "+v1.AnnotationAllowErasure+" allows", describe(erased.Allowed, "from"))
 	invalid, err := scan(ctx, source, changes, newlyInvalid)
 	warn("the new schema makes %s invalid, which can block updates; CEL rules were not checked", describe(invalid, "of"))
-	return erased.Refusal(), warnings, err
+	return erased, warnings, err
 }
 
 // newlyInvalid finds the top-level fields that only the new schema rejects. Deeper paths would quote
