@@ -192,17 +192,17 @@ linters:
             - {pkg: github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch, desc: the operator does not link the plugin}
             - {pkg: github.com/crosswatch-io/crosswatch/internal/plugin/, desc: the operator does not link the plugin}
             - {pkg: github.com/crosswatch-io/crosswatch/test/, desc: only tests import test code}
-        # The plugin runs on workstations. It links no registry client or API server, and only rehearse
+        # The plugin runs on workstations. It links no registry client or API server, and only standalone
         # links controllers.
-        rehearse:
-          files: ["**/cmd/kubectl-crosswatch/rehearse/**", "!$test"]
+        standalone:
+          files: ["**/cmd/kubectl-crosswatch/standalone/**", "!$test"]
           deny:
             - {pkg: github.com/crosswatch-io/crosswatch/cmd/crosswatch/, desc: the plugin does not link the whole operator}
             - {pkg: github.com/crosswatch-io/crosswatch/controllers/pkg/, desc: the plugin links no registry client}
             - {pkg: k8s.io/apiserver/, desc: the plugin links no API server}
         plugin:
           list-mode: lax
-          files: ["**/{cmd/kubectl-crosswatch,internal/plugin}/**", "!**/cmd/kubectl-crosswatch/rehearse/**", "!$test"]
+          files: ["**/{cmd/kubectl-crosswatch,internal/plugin}/**", "!**/cmd/kubectl-crosswatch/standalone/**", "!$test"]
           allow:
             - github.com/crosswatch-io/crosswatch/api/
             - github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/

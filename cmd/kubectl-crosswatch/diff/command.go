@@ -1,8 +1,8 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package diff implements "kubectl crosswatch diff", which sends proposed changes to the operator
-// and prints their predicted effects.
+// Package diff implements "kubectl crosswatch diff", which prints the predicted effects of proposed changes. The operator
+// predicts them if it serves the query API, and otherwise the plugin does.
 package diff
 
 import (
@@ -19,11 +19,17 @@ import (
 
 	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/cli"
+	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/standalone"
 	queryclient "github.com/crosswatch-io/crosswatch/internal/query/client"
 )
 
 const description = `Run the pipelines that a change would affect, and show the resources that they would delete, create
-and modify. Nothing is stored. This command needs permission to create diffs.query.crosswatch.io.
+and modify. Nothing is stored, but your functions are called.
+
+On a Crossplane cluster, the command shows what Crossplane would do, and needs nothing installed. It
+sends reads and dry runs with your permissions, and reaches the functions through port forwarding.
+If Crosswatch serves its query API, the operator runs the preview, and you need permission to create
+diffs.query.crosswatch.io instead.
 
 Exit codes: 0 no differences, 1 failure, 2 an object is invalid or a deletion would be denied,
 3 differences, 4 the change cannot be previewed until its new Functions or kinds are installed.`
@@ -37,6 +43,7 @@ type command struct {
 	files, deletions []string
 	request          queryv1alpha1.DiffRequest
 	recursive        bool
+	engineNamespace  string
 }
 
 // NewCommand returns the diff command, with the subcommands xr and comp of crossplane-diff.
@@ -72,6 +79,9 @@ func newCommand(o *cli.Options, use, short string) *cobra.Command {
 			if err != nil {
 				return err
 			}
+			if client.IsMissing(cmd.Context()) {
+				return c.Run(cmd.Context(), c.previewStandalone)
+			}
 			return c.run(cmd.Context(), func(ctx context.Context, request queryv1alpha1.DiffRequest) (*queryv1alpha1.DiffResponse, error) {
 				return queryclient.Do[queryv1alpha1.DiffResponse](ctx, client, queryv1alpha1.Diffs, request)
 			})
@@ -83,7 +93,7 @@ func newCommand(o *cli.Options, use, short string) *cobra.Command {
 }
 
 func (c *command) addFlags(cmd *cobra.Command) {
-	c.AddFlags(cmd, time.Minute)
+	c.AddFlags(cmd, 5*time.Minute)
 	flags := cmd.Flags()
 	flags.StringSliceVarP(&c.files, "filename", "f", nil, "File or directory with objects to apply, or - for standard input. Repeatable.")
 	flags.BoolVarP(&c.recursive, "recursive", "R", false, "Read the subdirectories of directories too.")
@@ -92,6 +102,7 @@ func (c *command) addFlags(cmd *cobra.Command) {
 	flags.StringSliceVar(&c.filter.resources, "resource", nil, "Show only this XR, as [NAMESPACE/]NAME, and its nested XRs. Repeatable.")
 	flags.BoolVar(&c.request.IncludeManual, "include-manual", false, "Preview a Composition for XRs with the Manual update policy too.")
 	flags.IntVar(&c.request.MaxNestedDepth, "max-nested-depth", queryv1alpha1.DefaultMaxNestedDepth, "Maximum number of levels of nested XRs to follow.")
+	flags.StringVar(&c.engineNamespace, "crossplane-namespace", "", "Namespace of Crossplane's or Crosswatch's Deployment. By default, all namespaces are searched.")
 	utilruntime.Must(cmd.MarkFlagFilename("filename", "yaml", "yml", "json"))
 	utilruntime.Must(cmd.RegisterFlagCompletionFunc("delete", func(cmd *cobra.Command, _ []string, prefix string) ([]string, cobra.ShellCompDirective) {
 		return c.CompleteTarget(cmd, nil, prefix)
@@ -144,6 +155,18 @@ func (c *command) run(ctx context.Context, nextPage pageFunc) error {
 			}
 		}
 	})
+}
+
+func (c *command) previewStandalone(ctx context.Context, emit func(*queryv1alpha1.DiffResponse)) error {
+	cfg, err := c.Config.ToRESTConfig()
+	if err != nil {
+		return fmt.Errorf("cannot load the kubeconfig: %w", err)
+	}
+	progress := func(done, total int) { c.printProgress("Found the dependencies of", done, total) }
+	if err := standalone.Diff(ctx, cfg, c.engineNamespace, &c.request, progress, emit); err != nil {
+		return explain(err)
+	}
+	return nil
 }
 
 // explain adds the remedy to the error of a request.

@@ -88,15 +88,14 @@ func (p *Printer) accepts(x queryv1alpha1.XRDiff) bool {
 
 // collect merges all pages. After an error, it also returns the earlier pages.
 func (p *Printer) collect(ctx context.Context, source Source) (queryv1alpha1.DiffResponse, error) {
-	progress := "Previewed %d of %d XRs\n"
 	if printers.IsTerminal(p.ErrOut) {
-		progress = "\rPreviewed %d of %d XRs"
 		fmt.Fprint(p.ErrOut, "Previewing...")
 		defer fmt.Fprintln(p.ErrOut)
 	}
 	var all queryv1alpha1.DiffResponse
 	err := source(ctx, func(page *queryv1alpha1.DiffResponse) {
-		fmt.Fprintf(p.ErrOut, progress, page.Done, page.Total)
+		p.printProgress("Previewed", page.Done, page.Total)
+		all.Crossplane = page.Crossplane
 		all.Proposed = append(all.Proposed, page.Proposed...)
 		all.XRs = append(all.XRs, page.XRs...)
 		all.Warnings = append(all.Warnings, page.Warnings...)
@@ -104,4 +103,13 @@ func (p *Printer) collect(ctx context.Context, source Source) (queryv1alpha1.Dif
 		all.MergeIncomplete(page.Page)
 	})
 	return all, err
+}
+
+// printProgress overwrites the previous line on a terminal.
+func (p *Printer) printProgress(action string, done, total int) {
+	format := "%s %d of %d XRs\n"
+	if printers.IsTerminal(p.ErrOut) {
+		format = "\r\x1b[K%s %d of %d XRs"
+	}
+	fmt.Fprintf(p.ErrOut, format, action, done, total)
 }

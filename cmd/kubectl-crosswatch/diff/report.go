@@ -26,6 +26,9 @@ const (
 
 // report is the result of a preview. Its JSON form extends that of "crossplane-diff xr".
 type report struct {
+	// Crossplane is true if the report predicts Crossplane instead of Crosswatch.
+	Crossplane bool `json:"crossplane,omitempty"`
+
 	Summary summary       `json:"summary"`
 	Errors  []reportError `json:"errors"`
 	XRs     []xrReport    `json:"xrs"`
@@ -113,7 +116,7 @@ func newChange(c queryv1alpha1.ResourceChange, cause string) change {
 
 // newReport summarizes a response. err is why the response is incomplete, or nil.
 func newReport(response queryv1alpha1.DiffResponse, err error) *report {
-	r := &report{Errors: []reportError{}, XRs: []xrReport{}, Warnings: response.Warnings, Partial: err != nil, err: err}
+	r := &report{Crossplane: response.Crossplane, Errors: []reportError{}, XRs: []xrReport{}, Warnings: response.Warnings, Partial: err != nil, err: err}
 	if err != nil {
 		r.Errors = append(r.Errors, reportError{
 			Message: err.Error(), invalid: apierrors.IsInvalid(err), CannotPreview: apierrors.ReasonForError(err) == queryv1alpha1.ReasonCannotPreview,

@@ -11,10 +11,12 @@ import (
 
 	"github.com/aymanbagabas/go-udiff"
 	"github.com/fatih/color"
+	"k8s.io/apimachinery/pkg/util/sets"
 	"sigs.k8s.io/yaml"
 
 	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/cli"
+	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
 // maxListed limits the names that are printed for one group. Deletions are always listed in full.
@@ -66,9 +68,28 @@ func printSummary(w io.Writer, r *report) {
 		fmt.Fprintf(w, "Of the removed objects: %d destroyed, %d orphaned, %d would be held, %d other.\n",
 			s.Destroyed, s.Orphaned, s.Held, s.Removed-s.Destroyed-s.Orphaned-s.Held)
 	}
+	if r.Crossplane && r.Summary.Destroyed > 0 {
+		fmt.Fprintf(w, "Crossplane would destroy: %s.\n", destroyedKinds(r))
+	}
 	if n := count[statusUnknown]; n > 0 {
 		fmt.Fprintf(w, "Cannot preview %d of %d XRs.\n", n, len(r.XRs))
 	}
+}
+
+// destroyedKinds counts the destroyed objects by kind, as in "30 Database, 2 Role".
+func destroyedKinds(r *report) string {
+	byKind, counted := map[string]int{}, sets.New[queryv1alpha1.ObjectReference]()
+	for _, c := range r.changes() {
+		if c.isRemoval() && c.Effect == xr.EffectDestroys && !counted.Has(c.ObjectReference) {
+			counted.Insert(c.ObjectReference)
+			byKind[notInKind.ReplaceAllString(c.Kind, "")]++
+		}
+	}
+	parts := make([]string, 0, len(byKind))
+	for _, kind := range sets.List(sets.KeySet(byKind)) {
+		parts = append(parts, fmt.Sprintf("%d %s", byKind[kind], kind))
+	}
+	return strings.Join(parts, ", ")
 }
 
 func (p *Printer) printHeading(w io.Writer, group []change) {

@@ -1,15 +1,13 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package rehearse implements "kubectl crosswatch rehearse". No operator runs before a takeover, so
-// this is the only command that links the XR and claim controllers.
+// Package rehearse implements "kubectl crosswatch rehearse".
 package rehearse
 
 import (
 	"context"
 	"errors"
 	"fmt"
-	"time"
 
 	"github.com/spf13/cobra"
 	utilruntime "k8s.io/apimachinery/pkg/util/runtime"
@@ -18,10 +16,9 @@ import (
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/cli"
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/diff"
-	"github.com/crosswatch-io/crosswatch/internal/composer/model"
+	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/standalone"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 	"github.com/crosswatch-io/crosswatch/internal/engine/storepolicy"
-	"github.com/crosswatch-io/crosswatch/internal/function"
 	"github.com/crosswatch-io/crosswatch/internal/plugin/manifest"
 )
 
@@ -40,18 +37,13 @@ const OperatorFlagUsage = "As the operator's flag: "
 type command struct {
 	*cli.Options
 
-	namespace   string
+	operator    standalone.Options
 	policyFiles []string
-
-	// These hold the operator's flags.
-	composite       model.Settings
-	connections     function.ConnectionsConfig
-	maxDecodedBytes int64
 }
 
 // NewCommand returns the rehearse command.
 func NewCommand(o *cli.Options) *cobra.Command {
-	c, printer := &command{Options: o}, &diff.Printer{Options: o}
+	c, printer := &command{Options: o, operator: standalone.DefaultOptions()}, &diff.Printer{Options: o}
 	cmd := &cobra.Command{
 		Use:   "rehearse",
 		Short: "Preview a takeover from Crossplane; calls the installed functions",
@@ -66,12 +58,15 @@ func NewCommand(o *cli.Options) *cobra.Command {
 			if *o.Config.Namespace != "" {
 				return cli.UsageError(cmd, errors.New("the rehearsal covers all namespaces: use --crossplane-namespace to say where Crossplane runs"))
 			}
-			rules, err := c.loadPolicies()
+			cfg, err := o.Config.ToRESTConfig()
 			if err != nil {
+				return fmt.Errorf("cannot load the kubeconfig: %w", err)
+			}
+			if c.operator.Policies, err = c.loadPolicies(); err != nil {
 				return err
 			}
 			return printer.Run(cmd.Context(), func(ctx context.Context, emit func(*queryv1alpha1.DiffResponse)) error {
-				return c.rehearse(ctx, rules, emit)
+				return standalone.Rehearse(ctx, cfg, c.operator, emit)
 			})
 		},
 	}
@@ -84,16 +79,16 @@ func NewCommand(o *cli.Options) *cobra.Command {
 }
 
 func (c *command) addFlags(cmd *cobra.Command) {
-	flags := cmd.Flags()
-	flags.StringVar(&c.namespace, "crossplane-namespace", "", "Namespace of Crossplane's Deployment. By default, all namespaces are searched.")
+	flags, o := cmd.Flags(), &c.operator
+	flags.StringVar(&o.Namespace, "crossplane-namespace", "", "Namespace of Crossplane's Deployment. By default, all namespaces are searched.")
 	flags.StringSliceVar(&c.policyFiles, "watch-policy", nil, "File or directory with the WatchPolicies that you will create, or - for standard input. Repeatable.")
 	const same = OperatorFlagUsage
-	flags.DurationVar(&c.composite.DeletionGracePeriod, "deletion-grace-period", 10*time.Second, same+"how long a resource must be undesired before it is deleted.")
-	flags.BoolVar(&c.composite.ForbidAdoption, "forbid-adoption", false, same+"fail instead of adopting an existing object.")
-	flags.IntVar(&c.composite.MaxResources, "max-composed-resources", model.DefaultMaxResources, same+"the most resources that one XR can reference.")
-	flags.Int64Var(&c.maxDecodedBytes, "max-decoded-object-bytes", store.DefaultMaxDecodedBytes, same+"the largest estimated memory of one object.")
-	flags.IntVar(&c.connections.MessageLimit, "function-message-limit", function.DefaultMessageLimit, same+"the largest request or response, in bytes.")
-	flags.DurationVar(&c.connections.CallTimeout, "function-call-timeout", function.DefaultCallTimeout, same+"the time limit of one function call.")
+	flags.DurationVar(&o.Composite.DeletionGracePeriod, "deletion-grace-period", o.Composite.DeletionGracePeriod, same+"how long a resource must be undesired before it is deleted.")
+	flags.BoolVar(&o.Composite.ForbidAdoption, "forbid-adoption", false, same+"fail instead of adopting an existing object.")
+	flags.IntVar(&o.Composite.MaxResources, "max-composed-resources", o.Composite.MaxResources, same+"the most resources that one XR can reference.")
+	flags.Int64Var(&o.MaxDecodedBytes, "max-decoded-object-bytes", o.MaxDecodedBytes, same+"the largest estimated memory of one object.")
+	flags.IntVar(&o.Connections.MessageLimit, "function-message-limit", o.Connections.MessageLimit, same+"the largest request or response, in bytes.")
+	flags.DurationVar(&o.Connections.CallTimeout, "function-call-timeout", o.Connections.CallTimeout, same+"the time limit of one function call.")
 	utilruntime.Must(flags.MarkHidden("namespace"))
 	utilruntime.Must(cmd.MarkFlagFilename("watch-policy", "yaml", "yml"))
 }

@@ -104,6 +104,26 @@ func (m *migration) findEngine(ctx context.Context, name string) (engine, error)
 	return e, nil
 }
 
+// FindEngine reports whether Crossplane or Crosswatch reconciles Crossplane's API, and the namespace in which it
+// runs. An empty namespace searches all. If both are installed, it is Crossplane unless that is scaled to zero.
+func FindEngine(ctx context.Context, api client.Client, namespace string) (isCrossplane bool, foundIn string, _ error) {
+	list, theirs, ours := &appsv1.DeploymentList{}, engine{name: crossplane}, engine{name: crosswatch}
+	if err := api.List(ctx, list, client.InNamespace(namespace)); err != nil {
+		return false, "", fmt.Errorf("cannot list Deployments: %w", err)
+	}
+	for i := range list.Items {
+		theirs.add(&list.Items[i])
+		ours.add(&list.Items[i])
+	}
+	switch {
+	case ours.core.Name != "" && !theirs.enabled():
+		return false, ours.core.Namespace, nil
+	case theirs.core.Name != "":
+		return true, theirs.core.Namespace, nil
+	}
+	return false, "", errors.New("found no Deployment of Crossplane or Crosswatch: check the kubeconfig context and --crossplane-namespace")
+}
+
 // scale sets the replicas of the old engine's Deployments, by name. The default is zero.
 func (m *migration) scale(ctx context.Context, replicas map[string]int32) error {
 	for _, d := range m.from.deployments {

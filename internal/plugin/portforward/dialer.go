@@ -71,6 +71,9 @@ func (d *Dialer) forward(ctx context.Context, address string) (net.Conn, error) 
 		return nil, err
 	}
 	session, err := d.upgrade(namespace, pod)
+	if err != nil && strings.Contains(err.Error(), "is forbidden") { // The library drops the status and the end of the message.
+		return nil, fmt.Errorf("you need the permission to get and create pods/portforward in namespace %s", namespace)
+	}
 	if err != nil {
 		return nil, err
 	}

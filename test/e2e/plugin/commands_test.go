@@ -172,14 +172,14 @@ func TestCommandsWithoutOperator(t *testing.T) {
 			return err
 		}))
 	}
-	expectMessage := func(message string) {
+	expectMessage := func(message, ofDiff string) {
 		r := newPluginRunner(t, plane, "default")
 		r.expect("trace loop/outer", 0, "└─ ConfigMap/settings", "Error: cycle", "Warning: required resources are not shown", message)
 		r.expect("dependents cm/settings", 1, message)
-		r.expect("diff --delete cm/settings", 1, message)
+		r.expect("diff --delete cm/settings", 1, ofDiff)
 	}
 	apply("testdata/without-operator.yaml")
-	expectMessage("query API is not installed")
+	expectMessage("query API is not installed", "found no Deployment of Crossplane or Crosswatch")
 	apply(framework.Path("config/components/query-api/api_service.yaml"))
-	expectMessage("operator is unreachable")
+	expectMessage("operator is unreachable", "operator is unreachable")
 }

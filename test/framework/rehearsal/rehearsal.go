@@ -1,7 +1,7 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package rehearsal compares the output of "kubectl crosswatch rehearse" with a real takeover.
+// Package rehearsal compares the output of "kubectl crosswatch rehearse" or "diff" with what really happens.
 package rehearsal
 
 import (
@@ -28,16 +28,19 @@ type Report struct {
 
 // An XR is the prediction for one XR or claim.
 type XR struct {
-	XR           queryv1alpha1.ObjectReference
+	XR              queryv1alpha1.ObjectReference
 	Status, Skipped string
-	Warnings     []string
-	Changes      []struct {
-		queryv1alpha1.ObjectReference
+	Warnings        []string
+	Changes         []Change
+}
 
-		Type  queryv1alpha1.ChangeType
-		Holds []string
-		Diff  struct{ Spec, New map[string]any }
-	}
+// A Change is the prediction for one object.
+type Change struct {
+	queryv1alpha1.ObjectReference
+
+	Type  queryv1alpha1.ChangeType
+	Holds []string
+	Diff  struct{ Spec, New map[string]any }
 }
 
 // Of returns the prediction for the XR or claim of the name, or the zero value.
@@ -112,8 +115,8 @@ func normalize(object map[string]any) *unstructured.Unstructured {
 	return &unstructured.Unstructured{Object: object}
 }
 
-// Verify returns an error unless the snapshots differ by exactly the predicted changes. The
-// predicted content of a Secret is redacted, and so is not compared.
+// Verify returns an error unless the snapshots differ by exactly the predicted changes. An object that is created
+// again counts as added. The predicted content of a Secret is redacted, and so is not compared.
 func (r *Report) Verify(before, after Snapshot) error {
 	actual := map[string]queryv1alpha1.ChangeType{}
 	var details []string
@@ -121,7 +124,7 @@ func (r *Report) Verify(before, after Snapshot) error {
 		actual[id] = queryv1alpha1.ChangeRemoved
 	}
 	for id, object := range after {
-		if before[id] == nil {
+		if before[id] == nil || before[id].GetUID() != object.GetUID() {
 			actual[id] = queryv1alpha1.ChangeAdded
 		} else if diff := cmp.Diff(before[id], object); diff != "" {
 			actual[id], details = queryv1alpha1.ChangeModified, append(details, id+diff)
@@ -160,10 +163,10 @@ func (r *Report) verifyContent(after Snapshot) error {
 	return errors.Join(errs...)
 }
 
-// VerifyAudit returns an error unless the log has reads and dry runs of a rehearsal, and no other
+// VerifyAudit returns an error unless the log has reads and dry runs of a preview in the plugin, and no other
 // request of one.
 func VerifyAudit(log controlplane.AuditLog) error {
-	const agent = "kubectl-crosswatch/rehearse"
+	const agent = "kubectl-crosswatch/preview"
 	requests, err := log.Entries(func(e *auditv1.Event) bool { return e.UserAgent == agent }, agent)
 	if err != nil {
 		return err
@@ -176,11 +179,11 @@ func VerifyAudit(log controlplane.AuditLog) error {
 		case strings.Contains(e.RequestURI, "dryRun=All"):
 			dryRuns++
 		default:
-			return fmt.Errorf("the rehearsal sent %s %s", e.Verb, e.RequestURI)
+			return fmt.Errorf("the preview sent %s %s", e.Verb, e.RequestURI)
 		}
 	}
 	if reads == 0 || dryRuns == 0 {
-		return fmt.Errorf("the audit log has %d reads and %d dry runs of the rehearsal, want both", reads, dryRuns)
+		return fmt.Errorf("the audit log has %d reads and %d dry runs of the preview, want both", reads, dryRuns)
 	}
 	return nil
 }

@@ -1,13 +1,12 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package rehearse
+package standalone
 
 import (
 	"context"
 	"errors"
 	"fmt"
-	"net/http"
 	"slices"
 	"sync"
 
@@ -32,40 +31,9 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/function"
 )
 
-// readOnly returns a copy of cfg whose clients cannot persist anything.
-func readOnly(cfg *rest.Config) *rest.Config {
-	cfg = rest.CopyConfig(cfg)
-	cfg.Wrap(func(next http.RoundTripper) http.RoundTripper { return readOnlyTransport{next} })
-	return cfg
-}
-
-type readOnlyTransport struct{ next http.RoundTripper }
-
-// RoundTrip rejects writes other than dry runs. It also turns a forbidden read into a plain error,
-// because the engine would advise granting the permission to the operator instead of the user.
-func (t readOnlyTransport) RoundTrip(r *http.Request) (*http.Response, error) {
-	isRead := r.Method == http.MethodGet
-	if !isRead && r.URL.Query().Get("dryRun") != metav1.DryRunAll {
-		if r.Body != nil {
-			_ = r.Body.Close()
-		}
-		return nil, errors.New("internal error: a rehearsal sends only reads and dry runs")
-	}
-	response, err := t.next.RoundTrip(r)
-	if err == nil && isRead && response.StatusCode == http.StatusForbidden {
-		_ = response.Body.Close()
-		return nil, fmt.Errorf("you are not allowed to read %s: run the rehearsal as a cluster administrator", r.URL.Path)
-	}
-	return response, err
-}
-
-// withStoredPolicies adds the rules of the cluster's WatchPolicies, which a rollback can leave behind.
+// withStoredPolicies adds the rules of the cluster's WatchPolicies.
 // A given policy replaces the stored one of the same name.
-func withStoredPolicies(ctx context.Context, cfg *rest.Config, given []store.Rule) ([]store.Rule, error) {
-	objects, err := dynamic.NewForConfig(cfg)
-	if err != nil {
-		return nil, fmt.Errorf("cannot create the API client: %w", err)
-	}
+func withStoredPolicies(ctx context.Context, objects dynamic.Interface, given []store.Rule) ([]store.Rule, error) {
 	stored, err := objects.Resource(v1alpha1.GroupVersion.WithResource("watchpolicies")).List(ctx, metav1.ListOptions{})
 	if apierrors.IsNotFound(err) {
 		return given, nil
@@ -88,8 +56,8 @@ func withStoredPolicies(ctx context.Context, cfg *rest.Config, given []store.Rul
 	return rules, nil
 }
 
-// policyReader serves each kind of policy from one list. No cache can, because the cluster has their
-// CRDs only after a rollback.
+// policyReader serves each kind of policy from one list. No cache can, because the cluster may lack
+// their CRDs.
 type policyReader struct {
 	client.Reader
 
@@ -97,25 +65,24 @@ type policyReader struct {
 	rollouts    v1alpha1.RolloutPolicyList
 }
 
-func newPolicyReader(ctx context.Context, cached client.Reader, objects dynamic.Interface) (*policyReader, error) {
-	r := &policyReader{Reader: cached}
+func (r *policyReader) load(ctx context.Context, objects dynamic.Interface) error {
 	stored, err := objects.Resource(v1alpha1.GroupVersion.WithResource("rolloutpolicies")).List(ctx, metav1.ListOptions{})
 	if err == nil {
 		err = runtime.DefaultUnstructuredConverter.FromUnstructured(stored.UnstructuredContent(), &r.rollouts)
 	}
 	if client.IgnoreNotFound(err) != nil {
-		return nil, fmt.Errorf("cannot list RolloutPolicies: %w", err)
+		return fmt.Errorf("cannot list RolloutPolicies: %w", err)
 	}
 	r.protections, err = cli.ProtectionPolicies(ctx, objects)
-	return r, err
+	return err
 }
 
 func (r *policyReader) List(ctx context.Context, list client.ObjectList, options ...client.ListOption) error {
 	switch list := list.(type) {
 	case *v1alpha1.ProtectionPolicyList:
-		list.Items = r.protections
+		list.Items = slices.Clone(r.protections)
 	case *v1alpha1.RolloutPolicyList:
-		list.Items = r.rollouts.Items
+		list.Items = slices.Clone(r.rollouts.Items)
 	default:
 		return r.Reader.List(ctx, list, options...)
 	}

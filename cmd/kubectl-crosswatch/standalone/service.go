@@ -1,0 +1,243 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Package standalone runs the operator's preview service in the plugin, for clusters that cannot serve it. It is
+// the only part of the plugin that links controllers.
+package standalone
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/go-logr/logr"
+	corev1 "k8s.io/api/core/v1"
+	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/client-go/discovery"
+	clientgoscheme "k8s.io/client-go/kubernetes/scheme"
+	"k8s.io/client-go/metadata"
+	"k8s.io/client-go/rest"
+	"k8s.io/utils/clock"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
+	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/controllers/claim"
+	"github.com/crosswatch-io/crosswatch/controllers/composition"
+	"github.com/crosswatch-io/crosswatch/internal/composer/model"
+	"github.com/crosswatch-io/crosswatch/internal/consent"
+	"github.com/crosswatch-io/crosswatch/internal/dependency"
+	"github.com/crosswatch-io/crosswatch/internal/engine"
+	"github.com/crosswatch-io/crosswatch/internal/engine/store"
+	"github.com/crosswatch-io/crosswatch/internal/function"
+	"github.com/crosswatch-io/crosswatch/internal/function/openapi"
+	functionrunner "github.com/crosswatch-io/crosswatch/internal/function/runner"
+	"github.com/crosswatch-io/crosswatch/internal/plugin/migration"
+	"github.com/crosswatch-io/crosswatch/internal/plugin/portforward"
+	"github.com/crosswatch-io/crosswatch/internal/plugin/preflight"
+	"github.com/crosswatch-io/crosswatch/internal/preview"
+	"github.com/crosswatch-io/crosswatch/internal/xr/xcrd"
+)
+
+const (
+	// UserAgent identifies a preview's requests in the audit log.
+	UserAgent = "kubectl-crosswatch/preview"
+	// connectTimeout is longer than the operator's, because port forwarding takes several round trips.
+	connectTimeout = 15 * time.Second
+	pageSize       = 500
+)
+
+// Options describe the engine to predict.
+type Options struct {
+	// Namespace is that of the engine's Deployment. If it is empty, all namespaces are searched.
+	Namespace string
+	// Policies are added to the cluster's WatchPolicies.
+	Policies []store.Rule
+
+	// The remaining fields are the operator's flags.
+	Composite       model.Settings
+	Connections     function.ConnectionsConfig
+	MaxDecodedBytes int64
+}
+
+// DefaultOptions returns the defaults of the operator's flags.
+func DefaultOptions() Options {
+	return Options{
+		Composite:       model.Settings{DeletionGracePeriod: 10 * time.Second, MaxResources: model.DefaultMaxResources},
+		Connections:     function.ConnectionsConfig{MessageLimit: function.DefaultMessageLimit, CallTimeout: function.DefaultCallTimeout},
+		MaxDecodedBytes: store.DefaultMaxDecodedBytes,
+	}
+}
+
+// A run is one preview.
+type run struct {
+	Options
+	guard
+
+	// direct can also forward ports. guarded sends only reads and dry runs.
+	direct, guarded *rest.Config
+}
+
+func newRun(cfg *rest.Config, o Options) *run {
+	r := &run{Options: o, direct: rest.CopyConfig(cfg)}
+	r.direct.UserAgent, r.direct.WarningHandler = UserAgent, rest.NoWarnings{}
+	r.guarded = rest.CopyConfig(r.direct)
+	r.guarded.Wrap(r.wrap)
+	return r
+}
+
+// Rehearse previews a takeover; see preview.Service.Rehearse.
+func Rehearse(ctx context.Context, cfg *rest.Config, o Options, emit func(*queryv1alpha1.DiffResponse)) error {
+	r := newRun(cfg, o)
+	operator, err := preflight.PredictOperator(ctx, r.direct, preflight.Options{Namespace: o.Namespace, PageSize: pageSize})
+	if err != nil {
+		return err
+	}
+	r.Namespace = operator.Namespace
+	takeover := preview.Takeover{Allows: operator.Allows, Propagate: claim.PreviewPropagation, Warnings: operator.Warnings}
+	err = r.serve(ctx, func(ctx context.Context, s *preview.Service) error {
+		return s.Rehearse(ctx, takeover, groupingDenials(emit))
+	})
+	return cmp.Or(r.err(), err)
+}
+
+// Diff previews a change for the engine that runs in the cluster; see preview.Service.DiffStandalone.
+func Diff(ctx context.Context, cfg *rest.Config, namespace string, request *queryv1alpha1.DiffRequest, progress func(done, total int), emit func(*queryv1alpha1.DiffResponse)) error {
+	r := newRun(cfg, DefaultOptions())
+	err := r.findEngine(ctx, namespace)
+	if err == nil {
+		err = r.serve(ctx, func(ctx context.Context, s *preview.Service) error {
+			return s.DiffStandalone(ctx, request, progress, groupingDenials(emit))
+		})
+	}
+	return cmp.Or(r.err(), err)
+}
+
+func (r *run) findEngine(ctx context.Context, namespace string) error {
+	api, err := client.New(r.guarded, client.Options{Scheme: clientgoscheme.Scheme})
+	if err != nil {
+		return fmt.Errorf("cannot create the API client: %w", err)
+	}
+	isCrossplane, namespace, err := migration.FindEngine(ctx, api, namespace)
+	if r.Namespace = namespace; isCrossplane {
+		// Crossplane has no limits, and lets functions require the Secrets of any namespace.
+		secrets := *store.Default(corev1.SchemeGroupVersion.WithKind("Secret").GroupKind())
+		secrets.OwnNamespaceOnly = false
+		r.Composite, r.MaxDecodedBytes, r.Policies = model.Settings{Mode: model.Crossplane}, 0, []store.Rule{{Kind: "Secret", Policy: &secrets}}
+	}
+	return err
+}
+
+// groupingDenials gives all XRs whose preview lacks a permission the same error. That of the run lists the permissions.
+func groupingDenials(emit func(*queryv1alpha1.DiffResponse)) func(*queryv1alpha1.DiffResponse) {
+	return func(page *queryv1alpha1.DiffResponse) {
+		for i := range page.XRs {
+			if x := &page.XRs[i]; strings.Contains(x.Error, forbiddenText) {
+				x.Error = "you lack a permission that the preview needs"
+			}
+		}
+		emit(page)
+	}
+}
+
+// serve calls use with a service that works until use returns.
+func (r *run) serve(ctx context.Context, use func(context.Context, *preview.Service) error) error {
+	dialer, err := portforward.NewDialer(r.direct)
+	if err != nil {
+		return err
+	}
+	var running sync.WaitGroup
+	defer running.Wait()
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	cached, err := startCache(ctx, &running, r.guarded, r.Namespace)
+	if err != nil {
+		return err
+	}
+	config := r.Connections
+	config.Reader, config.Namespace, config.Dial = cached, r.Namespace, dialer.Dial
+	config.ConnectTimeout, config.HangingCalls = connectTimeout, preview.MaxWorkers
+	connections, err := function.NewConnections(config)
+	if err != nil {
+		return err
+	}
+	defer connections.Close()
+	service, err := r.newService(ctx, cached, connections)
+	if err != nil {
+		return err
+	}
+	return use(ctx, service)
+}
+
+// newService returns a service whose engine never runs, and so has no controllers or goroutines.
+func (r *run) newService(ctx context.Context, cached client.Client, connections *function.Connections) (*preview.Service, error) {
+	clients, clientsErr := store.NewClients(r.guarded, nil, r.MaxDecodedBytes)
+	disco, discoveryErr := discovery.NewDiscoveryClientForConfig(r.guarded)
+	if err := errors.Join(clientsErr, discoveryErr); err != nil {
+		return nil, fmt.Errorf("cannot create the API clients: %w", err)
+	}
+	schemas, err := openapi.NewSchemas(openapi.SchemasConfig{Published: disco.OpenAPIV3(), Clock: clock.RealClock{}})
+	if err != nil {
+		return nil, err
+	}
+	e := engine.New(engine.Config{Clients: clients, Discovery: disco, Trackers: dependency.NewRegistry(), Log: logr.Discard()})
+	reader, rules := &policyReader{Reader: cached}, r.Policies
+	config := preview.Config{
+		Engine: e, Client: cached, Dynamic: clients.Dynamic, Discovery: disco, Group: v1.DefaultGroup,
+		Claim: claim.Preview, Revisions: composition.PreviewRevisions,
+		Composite: preview.CompositeConfig{Settings: r.Composite, Cache: reader, Runner: functionrunner.NewPreviewRunner(cached, schemas, connections)},
+	}
+	if r.Composite.Mode != model.Crossplane { // Crossplane ignores the policies that a rollback leaves behind.
+		var rulesErr, checkerErr error
+		rules, rulesErr = withStoredPolicies(ctx, clients.Dynamic, rules)
+		config.Consent = &consent.Checker{Cache: reader, Live: clients.Dynamic, ObjectsIn: e.ObjectsIn}
+		config.Consent.Providers, checkerErr = newProviderCheck(r.guarded)
+		if err := cmp.Or(rulesErr, checkerErr, reader.load(ctx, clients.Dynamic)); err != nil {
+			return nil, err
+		}
+	}
+	policies, err := effectivePolicies(ctx, cached, rules)
+	if err != nil {
+		return nil, err
+	}
+	e.SetPolicies(policies)
+	return preview.NewService(config), nil
+}
+
+// newProviderCheck returns a check that reads CRDs in place of MRDs, which its scheme lacks.
+func newProviderCheck(cfg *rest.Config) (*consent.Providers, error) {
+	scheme := runtime.NewScheme()
+	schemeErr := errors.Join(extv1.AddToScheme(scheme), pkgv1.AddToScheme(scheme))
+	live, liveErr := client.New(cfg, client.Options{Scheme: scheme})
+	objects, metadataErr := metadata.NewForConfig(cfg)
+	if err := errors.Join(schemeErr, liveErr, metadataErr); err != nil {
+		return nil, fmt.Errorf("cannot create the API clients: %w", err)
+	}
+	return &consent.Providers{Cache: live, Live: live, Metadata: objects}, nil
+}
+
+// effectivePolicies caches the kinds of XRs and claims in full, as their controllers do regardless of
+// WatchPolicies.
+func effectivePolicies(ctx context.Context, cached client.Reader, rules []store.Rule) (*store.Policies, error) {
+	var xrds v1.CompositeResourceDefinitionList
+	if err := cached.List(ctx, &xrds); err != nil {
+		return nil, fmt.Errorf("cannot list XRDs: %w", err)
+	}
+	given := store.NewPolicies(rules)
+	var overrides []store.Rule
+	for i := range xrds.Items {
+		for _, k := range xcrd.KindsOf(&xrds.Items[i]) {
+			kind := k.GroupVersionKind().GroupKind()
+			policy := *given.Of(kind)
+			policy.Mode, policy.Selection = store.Full, store.Selection{}
+			overrides = append(overrides, store.Rule{Group: kind.Group, Kind: kind.Kind, Policy: &policy})
+		}
+	}
+	return store.NewPolicies(append(overrides, rules...)), nil // The first of two equal rules wins.
+}

@@ -1,0 +1,135 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+//go:build e2e
+
+package plugin
+
+import (
+	"encoding/json"
+	"maps"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/cli"
+	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/installation"
+	"github.com/crosswatch-io/crosswatch/test/framework/rehearsal"
+)
+
+const (
+	// withoutVolume drops the volume of App steady, and keeps its other resources.
+	withoutVolume = `
+apiVersion: shop.example.org/v1
+kind: App
+metadata: {name: steady, namespace: shop}
+spec:
+  crossplane: {compositionUpdatePolicy: Manual}
+  value: steady
+  resources:
+    settings: {apiVersion: v1, kind: ConfigMap}
+    child: {apiVersion: shop.example.org/v1, kind: App, metadata: {name: nested}, spec: {resources: {settings: {apiVersion: v1, kind: ConfigMap}}}}`
+	// withRename gives a named object another resource name.
+	withRename = `
+apiVersion: shop.example.org/v1
+kind: App
+metadata: {name: edited, namespace: shop}
+spec:
+  resources:
+    changed: {apiVersion: v1, kind: ConfigMap, metadata: {name: changed}, data: {size: small, stale: "true"}}
+    renamed: {apiVersion: v1, kind: ConfigMap, metadata: {name: dropped}}`
+	withoutResourcesField = `
+apiVersion: apiextensions.crossplane.io/v2
+kind: CompositeResourceDefinition
+metadata: {name: apps.shop.example.org}
+spec:
+  group: shop.example.org
+  scope: Namespaced
+  names: {kind: App, plural: apps}
+  versions:
+  - name: v1
+    served: true
+    referenceable: true
+    schema:
+      openAPIV3Schema:
+        type: object
+        properties:
+          spec: {type: object, properties: {secretNamespace: {type: string}, value: {type: string}}}
+          status: {type: object, properties: {value: {type: string}}}`
+	withToken       = `{apiVersion: v1, kind: Secret, metadata: {name: token, namespace: shop}, stringData: {token: password-first}}`
+	withForeignSpy  = `{apiVersion: shop.example.org/v1, kind: App, metadata: {name: spy, namespace: shop}, spec: {secretNamespace: default}}`
+	withNewRevision = `{apiVersion: apiextensions.crossplane.io/v1, kind: Composition, metadata: {name: apps},
+  spec: {compositeTypeRef: {apiVersion: shop.example.org/v1, kind: App}, mode: Pipeline, pipeline: [{step: renamed, functionRef: {name: render}}]}}`
+)
+
+// TestDiffWithoutQueryAPI previews the same changes for both engines. TestDiffPredictsCrossplane, in test/interop,
+// compares the predictions for Crossplane with the real one.
+func TestDiffWithoutQueryAPI(t *testing.T) {
+	t.Parallel()
+	c := startRehearsalCluster(t)
+	operator := c.startOperator()
+	c.eventually("apply", "-f", "testdata/rehearsal.yaml")
+	c.eventually("wait", "--for=condition=Ready", "--timeout=20s", "-n", "shop", "apps,databases", "--all")
+	c.eventually("wait", "--for=condition=Ready", "--timeout=20s", "-n", "shop", "app/nested")
+	c.eventually("create", "-f", "testdata/rollout-policy.yaml")
+	c.eventually("wait", "--for=jsonpath={.status.phase}=Complete", "--timeout=20s", "rolloutpolicy/apps")
+	r := newPluginRunner(t, c.plane, "shop")
+	diff := func(manifest string, code int, want ...string) string {
+		t.Helper()
+		r.stdin = "---\n" + manifest
+		return r.expect("diff --compact -f -", code, want...)
+	}
+
+	r.expect("diff -f testdata/rehearsal.yaml", cli.ExitOK, "0 removed, 0 added, 0 modified")
+	diff(withoutVolume, cli.ExitDifferences, "would be held (Protected)")
+	diff(withRename, cli.ExitDifferences, "Summary: 0 removed, 0 added, 2 modified")
+	diff(withoutResourcesField, cli.ExitInvalid, "the operator keeps the present CRD")
+	diff(withForeignSpy, cli.ExitFailure, "requirableFrom: Cluster")
+	diff(withNewRevision, cli.ExitDifferences, "RolloutPolicy", "Skipped: pinned")
+	r.expect("diff --delete app/steady", cli.ExitInvalid, "would be denied")
+
+	operator.Stop()
+	c.kubectl("delete", "validatingadmissionpolicybindings,validatingwebhookconfigurations", "--all")
+	c.eventually("create", "deployment", "-n", installation.Namespace, "crossplane", "--image=crossplane", "--", "core", "start")
+	c.serveKubelet()
+	c.setEndpoint("dns:///render.shop:9443")
+	// The XRs have yet to repair the ConfigMaps, and to create a new one. Those writes do not belong to any change.
+	c.patch("configmap/changed", `{"data":{"size":"drifted"}}`)
+	c.patch("app/spy", `{"spec":{"resources":{"new":{"apiVersion":"v1","kind":"ConfigMap","data":{"size":"small"}}}}}`)
+	before := c.snapshot()
+
+	diff(withoutVolume, cli.ExitDifferences, "by App/steady (shop); destroys it\n", "Crossplane would destroy: 1 PersistentVolumeClaim.")
+	diff(withRename, cli.ExitDifferences, "--- ConfigMap/dropped (shop)", "+++ ConfigMap/dropped (shop)", "Summary: 1 removed, 1 added, 1 modified")
+	diff(withoutResourcesField, cli.ExitDifferences, "the new schema erases spec.resources", "1 PersistentVolumeClaim", "~~~ App/edited (shop), proposed")
+	diff(withForeignSpy, cli.ExitDifferences, "0 failed")
+	if out := diff(withNewRevision, cli.ExitDifferences, "Summary: 0 removed, 0 added, 1 modified"); strings.Contains(out, "RolloutPolicy") {
+		t.Errorf("the preview follows a RolloutPolicy that Crossplane ignores:\n%s", out)
+	}
+	out := diff(withToken, cli.ExitDifferences, "Found the dependencies of 13 of 13 XRs", "Summary: 0 removed, 1 added, 0 modified. XRs: 0 changed, 1 unchanged")
+	if strings.Contains(out, "password-first") {
+		t.Errorf("the output contains a Secret's value:\n%s", out)
+	}
+	r.expect("diff --delete app/steady -o markdown", cli.ExitDifferences, "this change destroys resources", "Crossplane would destroy: 2 ConfigMap, 1 PersistentVolumeClaim.")
+	report := &rehearsal.Report{}
+	framework.Must(t, json.Unmarshal([]byte(r.expect("diff --delete xrd/xdatabases.shop.example.org -o json", cli.ExitDifferences, `"crossplane": true`)), report))
+	if removed := slices.Collect(maps.Keys(report.Changes())); !slices.Contains(removed, "Database/orders (shop)") || !slices.Contains(removed, "XDatabase/orders-xr") {
+		t.Errorf("got the changes %q, want the XRD's claims and XRs", removed)
+	}
+
+	c.kubectl("create", "clusterrole", "reader", "--verb=get,list,watch", "--resource=*.*")
+	c.kubectl("create", "clusterrolebinding", "reader", "--clusterrole=reader", "--user=reader")
+	r.expect("diff -f - --as=guest", cli.ExitFailure, "you lack these permissions", "\n  list deployments.apps cluster-wide")
+	r.expect("diff -f - --as=reader", cli.ExitFailure, "you lack these permissions", "\n  create secrets in namespace shop")
+	r.expect("diff --delete secret/login --as=reader", cli.ExitFailure, "get and create pods/portforward in namespace shop")
+	c.kubectl("create", "-n", "shop", "role", "forwarder", "--verb=get,create", "--resource=pods/portforward")
+	c.kubectl("create", "-n", "shop", "rolebinding", "forwarder", "--role=forwarder", "--user=reader")
+	r.expect("diff --delete secret/login --as=reader", cli.ExitFailure, "you lack these permissions", "\n  patch configmaps in namespace shop")
+
+	framework.Must(t, rehearsal.VerifyAudit(c.audit))
+	if diff := cmp.Diff(before, c.snapshot()); diff != "" {
+		t.Errorf("the previews changed the cluster (-before +after):\n%s", diff)
+	}
+}
