@@ -59,7 +59,7 @@ func (h *impactHandler) checkRollout(ctx context.Context, subject string, raw []
 	}
 	warning := fmt.Sprintf("%s: each revision of Composition %s will reach all its XRs at once", subject, composition)
 	if slices.Contains(policy.Finalizers, v1alpha1.FinalizerRollout) {
-		warning = fmt.Sprintf("%s: stays in force while it holds XRs back. %s", subject, rollout.DeletionHint(policy))
+		warning = fmt.Sprintf("%s: stays in force while XRs have yet to move. %s", subject, rollout.DeletionHint(policy))
 	}
 	return admission.Allowed("").WithWarnings(warning)
 }

@@ -1,4 +1,4 @@
-# Denies the deletion of the namespaces that hold credentials. See docs/start/install.md.
+# Denies the deletion of the namespaces that contain credentials. See docs/start/install.md.
 #
 # No server exists, so every request that matches fails. The operator creates an admission policy
 # with the same name and rule, which outlives these manifests. A policy cannot replace this object:

@@ -9,7 +9,7 @@ spec:
   protect:
   - selector:
       matchLabels:
-        example.org/holds-data: "true"
+        example.org/stores-data: "true"
   exempt:
   - namespaces: [preview-*]
     kinds:

@@ -162,7 +162,7 @@ func (h *handoff) holderExpired(ctx context.Context, xrd *v1.CompositeResourceDe
 	requested := h.clock.Now()
 	err := h.live.Get(ctx, client.ObjectKey{Namespace: h.Namespace, Name: holder.LeaseName()}, lease)
 	if client.IgnoreNotFound(err) != nil {
-		return false, fmt.Errorf("cannot get the Lease of shard %q, which holds XRD %q: %w", holder, xrd.Name, err)
+		return false, fmt.Errorf("cannot get the Lease of shard %q, which has acquired XRD %q: %w", holder, xrd.Name, err)
 	}
 	stored, _ := h.waiting.Load(xrd.Name)
 	last, _ := stored.(leaseObservation)

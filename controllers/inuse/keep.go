@@ -56,7 +56,7 @@ func keepPolicySpec() *admissionv1.ValidatingAdmissionPolicySpec {
 		Validations: []admissionv1.Validation{{
 			Expression: "!(" + isKept + ")",
 			Reason:     ptr.To(metav1.StatusReasonForbidden),
-			Message: "Crosswatch keeps this namespace, because it can hold credentials: " +
+			Message: "Crosswatch keeps this namespace, because it can contain credentials: " +
 				"to delete it with all its Secrets, label it " + labelKeep + "=false",
 		}},
 	}

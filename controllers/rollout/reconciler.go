@@ -214,7 +214,7 @@ func (c *Controller) store(ctx context.Context, cached *v1alpha1.RolloutPolicy, 
 	return nil
 }
 
-// syncFinalizer gives the policy a finalizer only while it holds XRs back, so that any other policy can be
+// syncFinalizer gives the policy a finalizer only while XRs have yet to move, so that any other policy can be
 // deleted without the operator.
 func (c *Controller) syncFinalizer(ctx context.Context, policy *v1alpha1.RolloutPolicy, wanted bool) error {
 	has := controllerutil.ContainsFinalizer(policy, v1alpha1.FinalizerRollout)

@@ -19,7 +19,7 @@ type Metrics struct {
 // NewMetrics registers the metrics with r, unless r is nil.
 func NewMetrics(r prometheus.Registerer) *Metrics {
 	m := &Metrics{running: prometheus.NewDesc("crosswatch_shard_running",
-		"1 if a shard that has XRDs holds its Lease, otherwise 0.", []string{"shard"}, nil)}
+		"1 if a shard that has XRDs has a leader, otherwise 0.", []string{"shard"}, nil)}
 	if r != nil {
 		r.MustRegister(m)
 	}

@@ -133,7 +133,7 @@ func (r *reconciler) condition(xrd *v1.CompositeResourceDefinition, running map[
 		return commonv1.False(TypeShardReady, ReasonInvalidShard, fmt.Sprintf("correct the label %s: %s", shard.Label, err))
 	case !running[name]:
 		return commonv1.False(TypeShardReady, ReasonShardNotRunning, fmt.Sprintf(
-			"no replica of shard %q holds Lease %q, so this XRD and its XRs are neither reconciled nor deleted: "+
+			"no replica of shard %q has acquired Lease %q, so this XRD and its XRs are neither reconciled nor deleted: "+
 				"run the operator with --shard=%[1]s, or change the label %[3]s", name, r.leaseKey(name), shard.Label))
 	case !name.Owns(xrd):
 		return commonv1.False(TypeShardReady, ReasonWaitingForHandoff, fmt.Sprintf(

@@ -110,7 +110,7 @@ func (m *mutualTLS) loadSecret(ctx context.Context) (*tls.Config, error) {
 	}
 	authorities := x509.NewCertPool()
 	if !authorities.AppendCertsFromPEM(secret.Data[keyCA]) {
-		return nil, errors.New(keyCA + " holds no certificate")
+		return nil, errors.New(keyCA + " contains no certificate")
 	}
 	return &tls.Config{
 		MinVersion:   tls.VersionTLS13,

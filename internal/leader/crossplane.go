@@ -24,7 +24,7 @@ const (
 func CheckCrossplaneStopped(ctx context.Context, reader client.Reader, namespace, name string, clock clock.PassiveClock) error {
 	held, err := isHeld(ctx, reader, namespace, name, clock)
 	if held {
-		return fmt.Errorf("cannot start while Crossplane is running: it holds lease %q in namespace %q; "+
+		return fmt.Errorf("cannot start while Crossplane is running: it has acquired lease %q in namespace %q; "+
 			"stop it, for example by scaling its Deployment to 0, and wait until the lease has expired; "+
 			"or install Crosswatch with config/overlays/beside-crossplane",
 			name, namespace)

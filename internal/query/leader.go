@@ -49,7 +49,7 @@ func (h LeaseHolder) Address(ctx context.Context) (string, error) {
 	}
 	address := lease.Annotations[shard.AnnotationQueryAddress]
 	if ptr.Deref(lease.Spec.HolderIdentity, "") == "" || address == "" {
-		return "", fmt.Errorf("no replica that serves the query API holds Lease %q", h.Lease)
+		return "", fmt.Errorf("no replica that serves the query API has acquired Lease %q", h.Lease)
 	}
 	return address, nil
 }

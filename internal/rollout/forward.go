@@ -171,7 +171,7 @@ func (d *decision) reportAwaited(m *member, reason string) {
 }
 
 func (d *decision) reportPaused() {
-	d.report(v1alpha1.RolloutPaused, v1alpha1.ReasonRolloutPaused, "spec.paused holds revision %q. To continue, run %s",
+	d.report(v1alpha1.RolloutPaused, v1alpha1.ReasonRolloutPaused, "spec.paused has stopped the rollout of revision %q. To continue, run %s",
 		d.status.TargetRevision, d.command("resume"))
 }
 

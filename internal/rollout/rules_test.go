@@ -160,11 +160,11 @@ func TestChangeThatNoPreviewShowsWaitsForAManualStep(t *testing.T) {
 	w.expect(api.ReasonApprovalRequired)
 	w.approve()
 	if w.expect(api.ReasonRolloutComplete, 0, 1); !w.holdsBack {
-		t.Error("the policy does not report that it holds the deleting XR back")
+		t.Error("the policy does not report that the deleting XR has yet to move")
 	}
 	w.xrs[2].setReference("db-v1+teardown")
 	if w.expect(api.ReasonRolloutComplete, 0, 1, 2); w.holdsBack {
-		t.Error("the policy reports that it holds an XR back")
+		t.Error("the policy reports that an XR has yet to move")
 	}
 }
 
@@ -340,7 +340,7 @@ func TestRevisionWithTheSameContentFollowsTheStepsIfItChangesAnXR(t *testing.T) 
 	w.expect(api.ReasonApprovalRequired, 0)
 	w.restart()
 	if w.decide(); !w.holdsBack {
-		t.Error("the policy does not report that it holds XRs back before it has previewed them")
+		t.Error("the policy does not report that XRs have yet to move before it has previewed them")
 	}
 	w.expect(api.ReasonApprovalRequired, 0)
 	w.publish("db-v1.label")

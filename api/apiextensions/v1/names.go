@@ -12,7 +12,7 @@ const (
 
 // Labels.
 const (
-	// LabelComposite holds the name of the root XR. It is set on the XR and on all of its composed
+	// LabelComposite contains the name of the root XR. It is set on the XR and on all of its composed
 	// resources, including nested XRs.
 	LabelComposite = "crossplane.io/composite"
 	// LabelClaimName and LabelClaimNamespace are set on an XR that is bound to a claim,

@@ -8,7 +8,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// EnvironmentConfig holds data that XRs share. It has no controller; functions read it as a
+// EnvironmentConfig contains data that XRs share. It has no controller; functions read it as a
 // required resource.
 // +kubebuilder:object:root=true
 // +kubebuilder:storageversion

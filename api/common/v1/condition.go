@@ -55,7 +55,7 @@ func (c Condition) WithObservedGeneration(generation int64) Condition {
 	return c
 }
 
-// ConditionedStatus is the part of a status that holds conditions, at most one of each type.
+// ConditionedStatus is the part of a status that contains conditions, at most one of each type.
 type ConditionedStatus struct {
 	// Conditions of the object.
 	// +listType=map

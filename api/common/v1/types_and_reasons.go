@@ -105,7 +105,7 @@ const (
 	ReasonInputsIncomplete = "InputsIncomplete"
 	// ReasonResourcesShared means that another managed resource has the same external resource.
 	ReasonResourcesShared = "ResourcesShared"
-	// ReasonResourcesProtected means that the resources hold data, so their deletion needs a confirmation.
+	// ReasonResourcesProtected means that the resources store data, so their deletion needs a confirmation.
 	ReasonResourcesProtected = "ResourcesProtected"
 )
 

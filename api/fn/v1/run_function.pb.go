@@ -553,7 +553,7 @@ type Credentials_CredentialData struct {
 
 func (*Credentials_CredentialData) isCredentials_Source() {}
 
-// CredentialData holds the data of a Secret.
+// CredentialData contains the data of a Secret.
 type CredentialData struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Data          map[string][]byte      `protobuf:"bytes,1,rep,name=data,proto3" json:"data,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
@@ -643,7 +643,7 @@ func (x *Resources) GetItems() []*Resource {
 	return nil
 }
 
-// Schema holds the schema of one kind.
+// Schema contains the schema of one kind.
 type Schema struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The OpenAPI v3 schema, with references resolved; absent if the kind is unknown.
@@ -1119,7 +1119,7 @@ func (x *SchemaSelector) GetKind() string {
 	return ""
 }
 
-// State holds an XR and its composed resources.
+// State contains an XR and its composed resources.
 type State struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The XR.

@@ -12,7 +12,7 @@ const (
 	KindWatchOperation = "WatchOperation"
 )
 
-// Labels that hold the name of the object that created an Operation.
+// Labels that contain the name of the object that created an Operation.
 const (
 	LabelCronOperation  = "ops.crossplane.io/cronoperation"
 	LabelWatchOperation = "ops.crossplane.io/watchoperation"

@@ -96,7 +96,7 @@ type OperationStatus struct {
 	// Failures is the number of failed attempts.
 	Failures int64 `json:"failures,omitempty"`
 
-	// Pipeline holds the latest output of each step that returned one.
+	// Pipeline contains the latest output of each step that returned one.
 	Pipeline []PipelineStepStatus `json:"pipeline,omitempty"`
 
 	// AppliedResourceRefs lists the objects that any attempt applied.

@@ -20,7 +20,7 @@ const (
 	ConcurrencyReplace ConcurrencyPolicy = "Replace"
 )
 
-// OperationSetSpec holds the spec fields that CronOperations and WatchOperations share.
+// OperationSetSpec contains the spec fields that CronOperations and WatchOperations share.
 type OperationSetSpec struct {
 	// ConcurrencyPolicy applies if an Operation is due while others are unfinished. Allow creates
 	// it, Forbid waits for the others, and Replace deletes them.
@@ -57,7 +57,7 @@ type TemplateMetadata struct {
 	Annotations map[string]string `json:"annotations,omitempty"`
 }
 
-// OperationSetStatus holds the status fields that CronOperations and WatchOperations share.
+// OperationSetStatus contains the status fields that CronOperations and WatchOperations share.
 type OperationSetStatus struct {
 	commonv1.ObservedStatus `json:",inline"`
 

@@ -161,11 +161,11 @@ type RevisionRuntimeSpec struct {
 	// +optional
 	RuntimeConfigRef *RuntimeConfigReference `json:"runtimeConfigRef,omitempty"`
 
-	// TLSServerSecretName names the Secret that holds the package's serving certificate.
+	// TLSServerSecretName names the Secret that contains the package's serving certificate.
 	// +optional
 	TLSServerSecretName *string `json:"tlsServerSecretName,omitempty"`
 
-	// TLSClientSecretName names the Secret that holds the package's client certificate.
+	// TLSClientSecretName names the Secret that contains the package's client certificate.
 	// +optional
 	TLSClientSecretName *string `json:"tlsClientSecretName,omitempty"`
 }
@@ -205,11 +205,11 @@ type RevisionStatus struct {
 
 // RevisionRuntimeStatus is the observed state of a revision's runtime.
 type RevisionRuntimeStatus struct {
-	// TLSServerSecretName names the Secret that holds the package's serving certificate.
+	// TLSServerSecretName names the Secret that contains the package's serving certificate.
 	// +optional
 	TLSServerSecretName *string `json:"tlsServerSecretName,omitempty"`
 
-	// TLSClientSecretName names the Secret that holds the package's client certificate.
+	// TLSClientSecretName names the Secret that contains the package's client certificate.
 	// +optional
 	TLSClientSecretName *string `json:"tlsClientSecretName,omitempty"`
 }

@@ -11,7 +11,7 @@ const (
 	LabelInUse = "crossplane.io/in-use"
 	// AnnotationDetails summarizes a Usage for the DETAILS column.
 	AnnotationDetails = "crossplane.io/usage-details"
-	// AnnotationDeletionAttempt holds the propagation policy of a used object's denied deletion.
+	// AnnotationDeletionAttempt contains the propagation policy of a used object's denied deletion.
 	AnnotationDeletionAttempt = "usage.crossplane.io/deletion-attempt-with-policy"
 )
 
@@ -23,7 +23,7 @@ const (
 	// AnnotationUsing identifies the object in spec.by, as JSON, so that its owner reference can be
 	// removed after spec.by changes.
 	AnnotationUsing = "crosswatch.io/using-object"
-	// AnnotationReleased holds the Usage's own UID once it is being deleted and no longer protects
+	// AnnotationReleased contains the Usage's own UID once it is being deleted and no longer protects
 	// its object. A copy of the Usage has a different UID, so it does not inherit that state.
 	AnnotationReleased = "crosswatch.io/usage-released"
 )

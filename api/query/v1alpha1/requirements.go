@@ -39,7 +39,7 @@ type Requirement struct {
 	Restricted bool `json:"restricted,omitempty"`
 	// Error says why the matches are unknown.
 	Error string `json:"error,omitempty"`
-	// Continued is true if this item holds more matches of the previous page's last item.
+	// Continued is true if this item contains more matches of the previous page's last item.
 	Continued bool `json:"continued,omitempty"`
 }
 

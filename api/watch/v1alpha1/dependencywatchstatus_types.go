@@ -46,7 +46,7 @@ type CompositeCounts struct {
 	Unhealthy int64 `json:"unhealthy"`
 }
 
-// ReferenceCounts counts references, each once for every XR that holds it.
+// ReferenceCounts counts references, each once for every XR that has it.
 type ReferenceCounts struct {
 	// Total is the sum of Composed and Required.
 	Total int64 `json:"total"`
@@ -99,7 +99,7 @@ type KindStatus struct {
 	// Kind of the objects.
 	Kind string `json:"kind"`
 
-	// References to objects of the kind, each once for every XR that holds it.
+	// References to objects of the kind, each once for every XR that has it.
 	References int64 `json:"references"`
 
 	// Dependents is the number of XRs that reference the kind.

@@ -12,7 +12,7 @@ import (
 // KindRolloutPolicy is the kind of RolloutPolicy.
 const KindRolloutPolicy = "RolloutPolicy"
 
-// FinalizerRollout keeps a deleted RolloutPolicy in force while it holds any XR back.
+// FinalizerRollout keeps a deleted RolloutPolicy in force while any XR has yet to move.
 const FinalizerRollout = "crosswatch.io/rollout"
 
 // Values of the enumerations in a RolloutPolicySpec.

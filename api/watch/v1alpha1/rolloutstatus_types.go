@@ -430,7 +430,7 @@ type RolloutDeletion struct {
 	// Effect is Destroys or Orphans, or Deletes for an object without data of its own.
 	Effect string `json:"effect,omitempty"`
 
-	// Protected is true for resources that hold data.
+	// Protected is true for resources that store data.
 	Protected bool `json:"protected,omitempty"`
 
 	// NeedsPrune is true if the resources await a prune after an approval.

@@ -146,7 +146,7 @@ func (c *command) run(ctx context.Context, args []string) error {
 // warnOfRollouts names the XRs that hold resources on an outdated revision. After a change to a shared input,
 // that revision can omit a database that the next one desires.
 func (c *command) warnOfRollouts(ctx context.Context, objects []xr.XR) {
-	policies := (&rollout.Client{Dynamic: c.client, Mapper: c.mapper}).Holds(ctx)
+	policies := (&rollout.Client{Dynamic: c.client, Mapper: c.mapper}).Delays(ctx)
 	for _, x := range objects {
 		if len(x.Holds()) == 0 {
 			continue

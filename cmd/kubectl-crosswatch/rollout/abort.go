@@ -80,7 +80,7 @@ func (c *command) printReturns(ctx context.Context, p *v1alpha1.RolloutPolicy) e
 		return err
 	}
 	policies, _ := cli.ProtectionPolicies(ctx, c.client.Dynamic) // Without them, fewer resources count as protected.
-	rules, revisions, count := protect.NewRules(policies), c.client.Holds(ctx).revisionsOf(ctx, p.Spec.CompositionRef.Name), 0
+	rules, revisions, count := protect.NewRules(policies), c.client.Delays(ctx).revisionsOf(ctx, p.Spec.CompositionRef.Name), 0
 	for _, object := range list.Items {
 		m, isMember := rollout.MemberOf(p, asXR(&object), &v1.CompositeResourceDefinition{})
 		if !isMember || m.Deleting || !m.IsUnfinished(p) || !p.Aborts(revisions.SelectedBy(&m)) {

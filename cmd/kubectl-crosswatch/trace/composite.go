@@ -124,13 +124,13 @@ func (b *builder) queryRequirements(ctx context.Context, ref queryv1alpha1.Objec
 	return status
 }
 
-// addHold records whether a rollout keeps the XR from a new revision.
-func (b *builder) addHold(ctx context.Context, n *node) {
+// addDelay records whether a rollout keeps the XR from a new revision.
+func (b *builder) addDelay(ctx context.Context, n *node) {
 	if !n.hasPipeline() {
 		return
 	}
 	var governed bool
-	if n.Rollout, governed = b.holds.Of(ctx, n.Object); governed {
+	if n.Rollout, governed = b.delays.Of(ctx, n.Object); governed {
 		b.reader.markSelected(collection{resource: rollout.Policies}) // for --watch
 	}
 }

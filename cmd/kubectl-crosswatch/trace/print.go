@@ -141,7 +141,7 @@ func graphLabel(n *node) []string {
 		lines = append(lines, n.status())
 	}
 	if n.Rollout != nil {
-		lines = append(lines, "Held by RolloutPolicy/"+n.Rollout.Policy)
+		lines = append(lines, "Kept on its revision by RolloutPolicy/"+n.Rollout.Policy)
 	}
 	return append(lines, n.marks()...)
 }

@@ -31,8 +31,8 @@ type node struct {
 	Requirements []requirement              `json:"requirements,omitempty"`
 	// Partial is true if requirements may be missing.
 	Partial bool `json:"partial,omitempty"`
-	// Rollout is set if a rollout holds the XR back.
-	Rollout *rollout.Hold `json:"rollout,omitempty"`
+	// Rollout is set if a rollout keeps the XR on an earlier revision.
+	Rollout *rollout.Delay `json:"rollout,omitempty"`
 
 	Protected bool  `json:"protected,omitempty"`
 	Held      *held `json:"held,omitempty"`
@@ -75,8 +75,8 @@ type snapshot struct {
 type builder struct {
 	*command
 
-	holds *rollout.Holds
-	retry atomic.Bool
+	delays *rollout.Delays
+	retry  atomic.Bool
 	// queryFailed prevents further requests to a query API that is missing or unavailable.
 	queryFailed atomic.Bool
 
@@ -88,7 +88,7 @@ type builder struct {
 // trace fails only if the target itself cannot be read. Other errors become part of the snapshot.
 func (c *command) trace(ctx context.Context) (*snapshot, error) {
 	policies := &rollout.Client{Dynamic: c.reader.client, Mapper: c.reader.mapper}
-	b := &builder{command: c, holds: policies.Holds(ctx)}
+	b := &builder{command: c, delays: policies.Delays(ctx)}
 	objects, err := b.readRoots(ctx)
 	if err != nil {
 		return nil, err
@@ -117,7 +117,7 @@ func (b *builder) expand(ctx context.Context, n *node, ancestors []cli.ObjectKey
 		children = b.readAll(ctx, b.childReferences(n))
 		b.mark(ctx, n, children)
 		b.addRequirements(ctx, n)
-		b.addHold(ctx, n)
+		b.addDelay(ctx, n)
 	}
 	for _, child := range children {
 		dependency := b.tracesPackages() && pkgv1.PackageKindNamed(child.Object.GetKind()) != nil

@@ -28,15 +28,15 @@ var triggerDescriptions = map[v1alpha1.TriggerReason]string{
 	v1alpha1.TriggerRequeue:         "requeued without an event",
 }
 
-func (o *options) print(history *v1alpha1.HistoryStatus, hold *rollout.Hold, now time.Time) error {
+func (o *options) print(history *v1alpha1.HistoryStatus, delay *rollout.Delay, now time.Time) error {
 	if o.output != "default" {
 		return cli.PrintStructured(o.Out, o.output, struct {
 			*v1alpha1.HistoryStatus
-			Rollout *rollout.Hold `json:"rollout,omitempty"`
-		}{history, hold})
+			Rollout *rollout.Delay `json:"rollout,omitempty"`
+		}{history, delay})
 	}
-	if hold != nil {
-		fmt.Fprintf(o.Out, "%s\n\n", o.Colorize(color.FgYellow, cli.SingleLine(fmt.Sprintf("%s is %s", history.XR, hold))))
+	if delay != nil {
+		fmt.Fprintf(o.Out, "%s\n\n", o.Colorize(color.FgYellow, cli.SingleLine(fmt.Sprintf("%s is %s", history.XR, delay))))
 	}
 	if len(history.Reconciles) == 0 {
 		fmt.Fprintf(o.ErrOut, "No reconciles of %s are recorded. The operator has not reconciled it yet, or its --history-bytes is too small.\n", history.XR)

@@ -66,7 +66,7 @@ func (o *options) run(ctx context.Context, args []string) error {
 	if err != nil {
 		return fmt.Errorf("cannot get the reconciles of %s: %w", target, err)
 	}
-	return o.print(history, o.findHold(ctx, history.XR), time.Now())
+	return o.print(history, o.findDelay(ctx, history.XR), time.Now())
 }
 
 // findHistory follows controller references up to the nearest XR or claim. Every request has the
@@ -109,8 +109,8 @@ func (o *options) resolveOwner(ctx context.Context, ref *metav1.OwnerReference) 
 	return owner, err
 }
 
-// findHold returns nil if no rollout holds the XR back, or if the user cannot read the XR or its policy.
-func (o *options) findHold(ctx context.Context, ref v1alpha1.ObjectReference) *rollout.Hold {
+// findDelay returns nil if no rollout delays the XR, or if the user cannot read the XR or its policy.
+func (o *options) findDelay(ctx context.Context, ref v1alpha1.ObjectReference) *rollout.Delay {
 	client, err := rollout.Connect(o.Options)
 	if err != nil {
 		return nil
@@ -123,6 +123,6 @@ func (o *options) findHold(ctx context.Context, ref v1alpha1.ObjectReference) *r
 	if err != nil {
 		return nil
 	}
-	hold, _ := client.Holds(ctx).Of(ctx, object)
-	return hold
+	delay, _ := client.Delays(ctx).Of(ctx, object)
+	return delay
 }

@@ -1,4 +1,4 @@
-# These rules equal Crossplane's, because a composed Role can grant only what the operator holds.
+# These rules equal Crossplane's, because a composed Role can grant only what the operator has.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:

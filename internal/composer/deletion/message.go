@@ -96,10 +96,10 @@ func (d Decision) advice() string {
 	case d.Confirmed:
 		return fmt.Sprintf("Hold %s is confirmed, and its deletions are in progress. If this persists, check the Synced and Healthy conditions", d.Hold.ID)
 	case d.Hold.HasSuccessors():
-		return fmt.Sprintf("The pipeline has replaced resources that may hold data. Revert the change, or run `kubectl crosswatch prune --orphan`, "+
+		return fmt.Sprintf("The pipeline has replaced resources that may contain data. Revert the change, or run `kubectl crosswatch prune --orphan`, "+
 			"which destroys nothing that their successors use. The annotation %s=%s on this object is a confirmation without --orphan", v1.AnnotationPrune, d.Hold.ID)
 	}
-	return fmt.Sprintf("The pipeline no longer desires resources that may hold data. Revert the change, or confirm it with "+
+	return fmt.Sprintf("The pipeline no longer desires resources that may contain data. Revert the change, or confirm it with "+
 		"`kubectl crosswatch prune` or the annotation %s=%s on this object", v1.AnnotationPrune, d.Hold.ID)
 }
 

@@ -82,7 +82,7 @@ func (m *migration) targetCrosswatch(ctx context.Context) error {
 	case m.Chart == "":
 		return errors.New("--chart is required: pass the path or URL of Crosswatch's Helm chart")
 	case source.Version == 0:
-		return fmt.Errorf("no Secret in namespace %s holds Crossplane's Helm release: see \"Without Helm\" in docs/migrate/replace-crossplane.md", m.namespace)
+		return fmt.Errorf("no Secret in namespace %s contains Crossplane's Helm release: see \"Without Helm\" in docs/migrate/replace-crossplane.md", m.namespace)
 	case source.status != "deployed":
 		return fmt.Errorf("a rollback could not restore Helm release %s, which is %s: repair it with helm upgrade or helm rollback", source.Name, source.status)
 	}

@@ -139,7 +139,7 @@ func (c *checker) inspectProtection(revision *unstructured.Unstructured, group s
 	c.add(Info, checkProtection, object,
 		"The built-in list of protected kinds does not know these providers. If a pipeline omits one of their resources, "+
 			"Crosswatch holds it only if its kind ends in Database, Bucket, Volume or Repository.",
-		"If other kinds hold data, list them in a ProtectionPolicy after the migration.")
+		"If other kinds store data, list them in a ProtectionPolicy after the migration.")
 }
 
 func (c *checker) inspectImageConfig(u *unstructured.Unstructured) {

@@ -138,7 +138,7 @@ func (env *rolloutEnv) govern(steps string) {
 		"{metadata: {name: %[1]s}, spec: {compositionRef: {name: %[1]s}, settlingTime: 0s, steps: [%s]}}", env.Namespace, steps)}
 	env.policy.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind(v1alpha1.KindRolloutPolicy))
 	env.Create(env.policy)
-	env.t.Cleanup(func() { // A policy that holds XRs back would outlast its deletion.
+	env.t.Cleanup(func() { // A policy with XRs left to move would outlast its deletion.
 		ctx, release := framework.CleanupContext(env.T), client.RawPatch(types.MergePatchType, []byte(`{"metadata": {"finalizers": null}}`))
 		env.Must(env.Client.Delete(ctx, env.policy))
 		env.Must(client.IgnoreNotFound(env.Client.Patch(ctx, env.policy, release)))
@@ -169,7 +169,7 @@ func (env *rolloutEnv) rollout(line string, wantCode int, want ...string) string
 
 func (env *rolloutEnv) expectNoHold(line string) {
 	env.t.Helper()
-	if code, output := env.once(line); code != 0 || regexp.MustCompile(`held on|rolloutpolicies|checksum`).MatchString(output) {
+	if code, output := env.once(line); code != 0 || regexp.MustCompile(`kept on|rolloutpolicies|checksum`).MatchString(output) {
 		env.t.Errorf("%q exited with %d, and must report neither a hold nor an error about policies:\n%s", line, code, output)
 	}
 }
@@ -305,7 +305,7 @@ func TestDiffTraceAndWhyExplainRollout(t *testing.T) {
 	env.createHealthy(env.kind, "selective", fmt.Sprintf("crossplane: {compositionRevisionSelector: {matchLabels: {%s: %q}}}", v1.LabelCompositionHash, hash))
 	userConfig(base, "tenant", rbacv1.PolicyRule{APIGroups: []string{env.kind.Group}, Resources: []string{"caravans"}, Verbs: []string{"get"}})
 	for _, command := range []string{"trace", "why"} {
-		t.Log(env.expect(command+" caravan/c", 0, "held on revision", "is awaiting approval at step 2 of 3"))
+		t.Log(env.expect(command+" caravan/c", 0, "kept on revision", "is awaiting approval at step 2 of 3"))
 		env.expect(command+" caravan/c -o json", 0, `"targetRevision": "`+env.target())
 		for _, name := range []string{"b", "manual", "selective"} {
 			env.expectNoHold(command + " caravan/" + name)
@@ -484,6 +484,6 @@ func TestRolloutHoldIsShownForClaim(t *testing.T) {
 	env.createHealthy(env.kind.GroupVersion().WithKind("Flotilla"), "shop", "")
 	env.govern("{approval: Manual}")
 	env.apply("large")
-	env.expect("trace flotilla/shop", 0, "held on revision", "awaiting approval")
-	env.expect("why flotilla/shop", 0, "held on revision", "awaiting approval")
+	env.expect("trace flotilla/shop", 0, "kept on revision", "awaiting approval")
+	env.expect("why flotilla/shop", 0, "kept on revision", "awaiting approval")
 }

@@ -103,7 +103,7 @@ func (env *Env) Govern(spec string) string {
 	return env.Wait(v1alpha1.ReasonRolloutComplete).StableRevision
 }
 
-// ForceDelete deletes a policy, if it exists, even if it holds XRs back.
+// ForceDelete deletes a policy, if it exists, even if XRs have yet to move.
 func (env *Env) ForceDelete(policy client.Object) {
 	env.T.Helper()
 	ctx := framework.CleanupContext(env.T)

@@ -8,7 +8,7 @@ resources:
 components:
 - ../../../components/query-api
 patches:
-# This namespace holds no credentials and no package pods, so it is deleted with the overlay.
+# This namespace contains no credentials and no package pods, so it is deleted with the overlay.
 - patch: |-
     apiVersion: v1
     kind: Namespace

@@ -18,8 +18,8 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
-// A Hold explains why an XR does not use the revision that it would use without a RolloutPolicy.
-type Hold struct {
+// A Delay explains why an XR does not use the revision that it would use without a RolloutPolicy.
+type Delay struct {
 	Policy string                `json:"policy"`
 	Phase  v1alpha1.RolloutPhase `json:"phase"`
 	// Revision is the one that the XR uses.
@@ -28,33 +28,33 @@ type Hold struct {
 	Cause          string `json:"cause"`
 }
 
-func (h *Hold) String() string {
-	return fmt.Sprintf("held on revision %s by RolloutPolicy/%s: %s", h.Revision, h.Policy, h.Cause)
+func (d *Delay) String() string {
+	return fmt.Sprintf("kept on revision %s by RolloutPolicy/%s: %s", d.Revision, d.Policy, d.Cause)
 }
 
-// Holds finds the Holds of XRs, as of its first request. It is safe for concurrent use.
-type Holds struct {
+// Delays finds the Delays of XRs, as of its first request. It is safe for concurrent use.
+type Delays struct {
 	client *Client
 	list   func() (*v1alpha1.RolloutPolicyList, error)
 	// revisions caches the rollout.Revisions of each Composition, by its name.
 	revisions sync.Map
 }
 
-// Holds returns a Holds that lists the policies with ctx, once an XR shows that it has one.
-func (c *Client) Holds(ctx context.Context) *Holds {
-	return &Holds{client: c, list: sync.OnceValues(func() (*v1alpha1.RolloutPolicyList, error) {
+// Delays returns a Delays that lists the policies with ctx, once an XR shows that it has one.
+func (c *Client) Delays(ctx context.Context) *Delays {
+	return &Delays{client: c, list: sync.OnceValues(func() (*v1alpha1.RolloutPolicyList, error) {
 		return decode[v1alpha1.RolloutPolicyList](c.Dynamic.Resource(Policies).List(ctx, metav1.ListOptions{}))
 	})}
 }
 
-// Of returns the Hold of an XR, or nil. governed is true if the XR has a policy that the user can
+// Of returns the Delay of an XR, or nil. governed is true if the XR has a policy that the user can
 // read. Errors are not reported, because tenants usually cannot read policies.
-func (h *Holds) Of(ctx context.Context, object *unstructured.Unstructured) (hold *Hold, governed bool) {
+func (d *Delays) Of(ctx context.Context, object *unstructured.Unstructured) (delay *Delay, governed bool) {
 	x := asXR(object)
 	if x.Records().Revision.Name == "" {
 		return nil, false
 	}
-	all, err := h.list()
+	all, err := d.list()
 	if err != nil {
 		return nil, false
 	}
@@ -68,9 +68,9 @@ func (h *Holds) Of(ctx context.Context, object *unstructured.Unstructured) (hold
 		return nil, true
 	}
 	if len(m.Selector) == 0 {
-		return holdOf(p, &m, newestRevision(p)), true
+		return delayOf(p, &m, newestRevision(p)), true
 	}
-	return holdOf(p, &m, h.revisionsOf(ctx, p.Spec.CompositionRef.Name).SelectedBy(&m)), true
+	return delayOf(p, &m, d.revisionsOf(ctx, p.Spec.CompositionRef.Name).SelectedBy(&m)), true
 }
 
 // asXR infers the scope of an XR from its fields, because users often cannot read XRDs.
@@ -79,33 +79,33 @@ func asXR(object *unstructured.Unstructured) xr.XR {
 }
 
 // revisionsOf returns nil if the revisions cannot be read.
-func (h *Holds) revisionsOf(ctx context.Context, name string) (found rollout.Revisions) {
-	if cached, ok := h.revisions.Load(name); ok {
+func (d *Delays) revisionsOf(ctx context.Context, name string) (found rollout.Revisions) {
+	if cached, ok := d.revisions.Load(name); ok {
 		return cached.(rollout.Revisions)
 	}
-	if composition, err := h.client.composition(ctx, name); err == nil {
+	if composition, err := d.client.composition(ctx, name); err == nil {
 		options := metav1.ListOptions{LabelSelector: v1.LabelCompositionName + "=" + name}
-		if list, err := decode[v1.CompositionRevisionList](h.client.revisions(composition).List(ctx, options)); err == nil {
+		if list, err := decode[v1.CompositionRevisionList](d.client.revisions(composition).List(ctx, options)); err == nil {
 			found = list.Items
 		}
 	}
-	h.revisions.Store(name, found)
+	d.revisions.Store(name, found)
 	return found
 }
 
-// holdOf returns nil if the member uses the revision that it selects.
-func holdOf(p *v1alpha1.RolloutPolicy, m *rollout.Member, selected string) *Hold {
+// delayOf returns nil if the member uses the revision that it selects.
+func delayOf(p *v1alpha1.RolloutPolicy, m *rollout.Member, selected string) *Delay {
 	if m.Revision == selected {
 		return nil
 	}
-	hold := &Hold{Policy: p.Name, Phase: p.Status.Phase, Revision: m.Revision, TargetRevision: selected, Cause: holdCause(p, m)}
+	delay := &Delay{Policy: p.Name, Phase: p.Status.Phase, Revision: m.Revision, TargetRevision: selected, Cause: delayCause(p, m)}
 	if selected != p.Status.TargetRevision {
-		hold.Cause = fmt.Sprintf("the XR selects %s, which is not being rolled out; see 'kubectl crosswatch rollout history %s'", selected, p.Name)
+		delay.Cause = fmt.Sprintf("the XR selects %s, which is not being rolled out; see 'kubectl crosswatch rollout history %s'", selected, p.Name)
 	}
-	return hold
+	return delay
 }
 
-func holdCause(p *v1alpha1.RolloutPolicy, m *rollout.Member) string {
+func delayCause(p *v1alpha1.RolloutPolicy, m *rollout.Member) string {
 	if m.Paused {
 		return "the XR is paused"
 	}
