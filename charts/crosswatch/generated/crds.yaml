@@ -145,7 +145,7 @@ spec:
             - message: set spec.by, spec.reason or both
               rule: has(self.by) || has(self.reason)
           status:
-            description: ConditionedStatus is the part of a status that holds conditions,
+            description: ConditionedStatus is the part of a status that contains conditions,
               at most one of each type.
             properties:
               conditions:
@@ -3089,7 +3089,7 @@ spec:
                       type: integer
                     references:
                       description: References to objects of the kind, each once for
-                        every XR that holds it.
+                        every XR that has it.
                       format: int64
                       type: integer
                     store:
@@ -7379,7 +7379,7 @@ spec:
     schema:
       openAPIV3Schema:
         description: |-
-          EnvironmentConfig holds data that XRs share. It has no controller; functions read it as a
+          EnvironmentConfig contains data that XRs share. It has no controller; functions read it as a
           required resource.
         properties:
           apiVersion:
@@ -7561,12 +7561,12 @@ spec:
                   its dependencies.
                 type: boolean
               tlsClientSecretName:
-                description: TLSClientSecretName names the Secret that holds the package's
-                  client certificate.
+                description: TLSClientSecretName names the Secret that contains the
+                  package's client certificate.
                 type: string
               tlsServerSecretName:
-                description: TLSServerSecretName names the Secret that holds the package's
-                  serving certificate.
+                description: TLSServerSecretName names the Secret that contains the
+                  package's serving certificate.
                 type: string
             required:
             - desiredState
@@ -7688,12 +7688,12 @@ spec:
                 description: RevisionEndpoint reaches only this revision's pods.
                 type: string
               tlsClientSecretName:
-                description: TLSClientSecretName names the Secret that holds the package's
-                  client certificate.
+                description: TLSClientSecretName names the Secret that contains the
+                  package's client certificate.
                 type: string
               tlsServerSecretName:
-                description: TLSServerSecretName names the Secret that holds the package's
-                  serving certificate.
+                description: TLSServerSecretName names the Secret that contains the
+                  package's serving certificate.
                 type: string
             type: object
         type: object
@@ -7832,12 +7832,12 @@ spec:
                   its dependencies.
                 type: boolean
               tlsClientSecretName:
-                description: TLSClientSecretName names the Secret that holds the package's
-                  client certificate.
+                description: TLSClientSecretName names the Secret that contains the
+                  package's client certificate.
                 type: string
               tlsServerSecretName:
-                description: TLSServerSecretName names the Secret that holds the package's
-                  serving certificate.
+                description: TLSServerSecretName names the Secret that contains the
+                  package's serving certificate.
                 type: string
             required:
             - desiredState
@@ -7959,12 +7959,12 @@ spec:
                 description: RevisionEndpoint reaches only this revision's pods.
                 type: string
               tlsClientSecretName:
-                description: TLSClientSecretName names the Secret that holds the package's
-                  client certificate.
+                description: TLSClientSecretName names the Secret that contains the
+                  package's client certificate.
                 type: string
               tlsServerSecretName:
-                description: TLSServerSecretName names the Secret that holds the package's
-                  serving certificate.
+                description: TLSServerSecretName names the Secret that contains the
+                  package's serving certificate.
                 type: string
             type: object
         type: object
@@ -8809,7 +8809,7 @@ spec:
               type: object
             type: array
           status:
-            description: ConditionedStatus is the part of a status that holds conditions,
+            description: ConditionedStatus is the part of a status that contains conditions,
               at most one of each type.
             properties:
               conditions:
@@ -9772,8 +9772,8 @@ spec:
                 format: int64
                 type: integer
               pipeline:
-                description: Pipeline holds the latest output of each step that returned
-                  one.
+                description: Pipeline contains the latest output of each step that
+                  returned one.
                 items:
                   description: PipelineStepStatus is the output of one step.
                   properties:
@@ -10256,12 +10256,12 @@ spec:
                   its dependencies.
                 type: boolean
               tlsClientSecretName:
-                description: TLSClientSecretName names the Secret that holds the package's
-                  client certificate.
+                description: TLSClientSecretName names the Secret that contains the
+                  package's client certificate.
                 type: string
               tlsServerSecretName:
-                description: TLSServerSecretName names the Secret that holds the package's
-                  serving certificate.
+                description: TLSServerSecretName names the Secret that contains the
+                  package's serving certificate.
                 type: string
             required:
             - desiredState
@@ -10376,12 +10376,12 @@ spec:
                 description: ResolvedImage is the image that is used for spec.image.
                 type: string
               tlsClientSecretName:
-                description: TLSClientSecretName names the Secret that holds the package's
-                  client certificate.
+                description: TLSClientSecretName names the Secret that contains the
+                  package's client certificate.
                 type: string
               tlsServerSecretName:
-                description: TLSServerSecretName names the Secret that holds the package's
-                  serving certificate.
+                description: TLSServerSecretName names the Secret that contains the
+                  package's serving certificate.
                 type: string
             type: object
         type: object
@@ -11112,7 +11112,7 @@ spec:
                         after an approval.
                       type: boolean
                     protected:
-                      description: Protected is true for resources that hold data.
+                      description: Protected is true for resources that store data.
                       type: boolean
                     resourceName:
                       description: ResourceName is the resources' key in the desired
@@ -11701,7 +11701,7 @@ spec:
             - message: set spec.by, spec.reason or both
               rule: has(self.by) || has(self.reason)
           status:
-            description: ConditionedStatus is the part of a status that holds conditions,
+            description: ConditionedStatus is the part of a status that contains conditions,
               at most one of each type.
             properties:
               conditions:
@@ -11886,7 +11886,7 @@ spec:
             - message: set spec.by, spec.reason or both
               rule: has(self.by) || has(self.reason)
           status:
-            description: ConditionedStatus is the part of a status that holds conditions,
+            description: ConditionedStatus is the part of a status that contains conditions,
               at most one of each type.
             properties:
               conditions:
@@ -12096,7 +12096,7 @@ spec:
               rule: has(self.by) || (!has(self.of.resourceRef) || !has(self.of.resourceRef.__namespace__))
                 && (!has(self.of.resourceSelector) || !has(self.of.resourceSelector.__namespace__))
           status:
-            description: ConditionedStatus is the part of a status that holds conditions,
+            description: ConditionedStatus is the part of a status that contains conditions,
               at most one of each type.
             properties:
               conditions:

@@ -520,7 +520,7 @@ data:
           "id": 8,
           "type": "timeseries",
           "title": "References",
-          "description": "Dependency references, counted once per XR that holds them.",
+          "description": "Dependency references, counted once per XR that has them.",
           "datasource": {
             "type": "prometheus",
             "uid": "${datasource}"

@@ -26,7 +26,7 @@ spec:
     schema:
       openAPIV3Schema:
         description: |-
-          EnvironmentConfig holds data that XRs share. It has no controller; functions read it as a
+          EnvironmentConfig contains data that XRs share. It has no controller; functions read it as a
           required resource.
         properties:
           apiVersion:

@@ -149,7 +149,7 @@ spec:
             - message: set spec.by, spec.reason or both
               rule: has(self.by) || has(self.reason)
           status:
-            description: ConditionedStatus is the part of a status that holds conditions,
+            description: ConditionedStatus is the part of a status that contains conditions,
               at most one of each type.
             properties:
               conditions:
@@ -334,7 +334,7 @@ spec:
             - message: set spec.by, spec.reason or both
               rule: has(self.by) || has(self.reason)
           status:
-            description: ConditionedStatus is the part of a status that holds conditions,
+            description: ConditionedStatus is the part of a status that contains conditions,
               at most one of each type.
             properties:
               conditions:

@@ -213,7 +213,7 @@ spec:
                       type: integer
                     references:
                       description: References to objects of the kind, each once for
-                        every XR that holds it.
+                        every XR that has it.
                       format: int64
                       type: integer
                     store:

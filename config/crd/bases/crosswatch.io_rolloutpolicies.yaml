@@ -483,7 +483,7 @@ spec:
                         after an approval.
                       type: boolean
                     protected:
-                      description: Protected is true for resources that hold data.
+                      description: Protected is true for resources that store data.
                       type: boolean
                     resourceName:
                       description: ResourceName is the resources' key in the desired

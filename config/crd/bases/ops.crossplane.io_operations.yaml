@@ -314,8 +314,8 @@ spec:
                 format: int64
                 type: integer
               pipeline:
-                description: Pipeline holds the latest output of each step that returned
-                  one.
+                description: Pipeline contains the latest output of each step that
+                  returned one.
                 items:
                   description: PipelineStepStatus is the output of one step.
                   properties:

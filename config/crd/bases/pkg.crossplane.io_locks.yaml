@@ -110,7 +110,7 @@ spec:
               type: object
             type: array
           status:
-            description: ConditionedStatus is the part of a status that holds conditions,
+            description: ConditionedStatus is the part of a status that contains conditions,
               at most one of each type.
             properties:
               conditions:

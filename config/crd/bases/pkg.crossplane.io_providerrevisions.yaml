@@ -148,12 +148,12 @@ spec:
                   its dependencies.
                 type: boolean
               tlsClientSecretName:
-                description: TLSClientSecretName names the Secret that holds the package's
-                  client certificate.
+                description: TLSClientSecretName names the Secret that contains the
+                  package's client certificate.
                 type: string
               tlsServerSecretName:
-                description: TLSServerSecretName names the Secret that holds the package's
-                  serving certificate.
+                description: TLSServerSecretName names the Secret that contains the
+                  package's serving certificate.
                 type: string
             required:
             - desiredState
@@ -268,12 +268,12 @@ spec:
                 description: ResolvedImage is the image that is used for spec.image.
                 type: string
               tlsClientSecretName:
-                description: TLSClientSecretName names the Secret that holds the package's
-                  client certificate.
+                description: TLSClientSecretName names the Secret that contains the
+                  package's client certificate.
                 type: string
               tlsServerSecretName:
-                description: TLSServerSecretName names the Secret that holds the package's
-                  serving certificate.
+                description: TLSServerSecretName names the Secret that contains the
+                  package's serving certificate.
                 type: string
             type: object
         type: object

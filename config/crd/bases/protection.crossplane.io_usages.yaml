@@ -154,7 +154,7 @@ spec:
               rule: has(self.by) || (!has(self.of.resourceRef) || !has(self.of.resourceRef.__namespace__))
                 && (!has(self.of.resourceSelector) || !has(self.of.resourceSelector.__namespace__))
           status:
-            description: ConditionedStatus is the part of a status that holds conditions,
+            description: ConditionedStatus is the part of a status that contains conditions,
               at most one of each type.
             properties:
               conditions:
