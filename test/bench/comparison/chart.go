@@ -10,20 +10,17 @@ import (
 	"time"
 )
 
-// chartRows names the figures of the chart. Each row belongs to one scenario.
+// chartRows names the figures of the chart. The table has all others.
 var chartRows = [][]string{
-	{"create_time", "create_requests", "create_operator_cpu", "create_function_cpu"},
-	{"rest_memory", "rest_requests", "rest_operator_cpu", "rest_function_cpu"},
-	{"long_ttl_pipeline_runs", "long_ttl_requests", "long_ttl_operator_cpu", "long_ttl_function_cpu"},
-	{"change_time", "change_requests", "change_operator_cpu", "change_function_cpu"},
-	{"edit_one", "create_one", "staged"},
+	{"create_time", "create_requests", "create_operator_cpu"},
+	{"rest_requests", "rest_memory", "change_time"},
 }
 
 // Sizes are in pixels.
 const (
 	margin     = 24
-	panelWidth = 204
-	chartWidth = 2*margin + 4*panelWidth
+	panelWidth = 256
+	chartWidth = 2*margin + 3*panelWidth
 	barLength  = 124
 	barPitch   = 19
 	header     = 72
@@ -60,9 +57,14 @@ func Chart(results []*Result) []byte {
 	for i, row := range chartRows {
 		y := header + i*rowHeight
 		c.addf(`<path d="M%d %d.5H%d" stroke="#d1d9e0"/>`, margin, y, chartWidth-margin)
-		c.addf(`<text x="%d" y="%d" font-size="14" font-weight="bold">%s</text>`, margin, y+24, last.figure(row[0]).scenario)
+		var previous string
 		for j, name := range row {
-			c.panel(margin+j*panelWidth, y+45, name)
+			x, scenario := margin+j*panelWidth, last.figure(name).scenario
+			if scenario != previous {
+				c.addf(`<text x="%d" y="%d" font-size="14" font-weight="bold">%s</text>`, x, y+24, scenario)
+			}
+			previous = scenario
+			c.panel(x, y+45, name)
 		}
 	}
 	c.caption(margin, height-16, fmt.Sprintf("Shorter is better. Kubernetes %s, %s, %s.", last.Kubernetes, last.Machine, last.Date.Format(time.DateOnly)))
