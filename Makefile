@@ -341,9 +341,9 @@ tour: bin/packages/demo build-plugin ## Keep all data through a template bug, an
 	@KUBEBUILDER_ASSETS=$(ASSETS) bin/packages/demo --scenario=tour $(PAUSE:%=--pause=%)
 
 .PHONY: record-tour
-record-tour: bin/packages/demo build-plugin ## Record the tour into docs/start/tour.gif. Needs asciinema, VHS and ffmpeg.
+record-tour: bin/packages/demo build-plugin ## Record three scenes of the tour into docs/start/tour.gif. Needs asciinema, VHS and ffmpeg.
 	rm -rf dist/tour && mkdir -p dist
-	KUBEBUILDER_ASSETS=$(ASSETS) asciinema rec --overwrite -c 'bin/packages/demo --scenario=tour --pause=3s' dist/tour.cast
+	KUBEBUILDER_ASSETS=$(ASSETS) asciinema rec --overwrite -c 'bin/packages/demo --scenario=tour --pause=2s' dist/tour.cast
 	grep -q 'tour: passed' dist/tour.cast
 	TMPDIR=$(CURDIR)/dist vhs hack/docs/tour.tape
 	@# VHS would write a much larger GIF, with 25 frames per second and 256 colors.

@@ -38,7 +38,7 @@ type chapter struct {
 func (d *demo) runTour(ctx context.Context) error {
 	for _, c := range []chapter{
 		{"Crosswatch: change your platform without losing data", d.introduction()},
-		{"1/5  A template bug is held", d.templateBug()},
+		{"1/5  A template bug deletes nothing", d.templateBug()},
 		{"2/5  An XRD typo is refused", d.xrdTypo()},
 		{"3/5  A rename keeps its object", d.rename()},
 		{"4/5  A bad release stops at one XR", d.badRelease()},
