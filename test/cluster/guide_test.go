@@ -27,8 +27,17 @@ func TestGettingStarted(t *testing.T) {
 	step(t, install.title, install.run)
 	t.Run("first start logs the version and no error", checkStartupLogs)
 	step(t, "substitute the sample function", substituteSampleFunction)
+	apply(t, manifest(t, testdata+"volume.yaml"))
+	checks := databaseChecks()
 	for _, s := range lessons {
 		step(t, s.title, func(t *testing.T) { runLesson(t, dir, s) })
+		if check, ok := checks[s.title]; ok {
+			step(t, "check the database", check)
+			delete(checks, s.title)
+		}
+	}
+	for title := range checks {
+		t.Errorf("%s has no section %q with commands", guidePage, title)
 	}
 	step(t, "Configuration runs its dependencies as pods", installConfiguration)
 	step(t, "claim becomes Ready", createClaim)
@@ -53,7 +62,36 @@ func runLesson(t *testing.T, dir string, s section) {
 		if strings.HasPrefix(block, "kubectl crosswatch diff") {
 			block += " && exit 1 || (($? == 3))" // status 3 means that there are differences
 		}
+		// The prompt needs a terminal.
+		block = strings.Replace(block, "kubectl crosswatch prune", "kubectl crosswatch prune --yes", 1)
 		run(t, "PATH=$PWD/bin:$PATH; cd '"+dir+"'\n"+block)
+	}
+}
+
+// databaseChecks returns the checks to run after sections of the guide, by title. They also check the
+// volume in volume.yaml, because Kubernetes releases a volume, and may erase it, when its PVC is deleted.
+func databaseChecks() map[string]func(*testing.T) {
+	const (
+		getPVC    = "kubectl get -n default pvc/world-database --ignore-not-found -o jsonpath={.metadata.uid}{.metadata.deletionTimestamp}"
+		getVolume = "kubectl get pv/world-database -o jsonpath='{.status.phase} {.spec.claimRef.uid}'"
+		getHold   = `kubectl get -n default greeting/world -o jsonpath='{.status.conditions[?(@.type=="DeletionsHeld")].message}'`
+	)
+	var uid string
+	return map[string]func(*testing.T){
+		"Add a database": func(t *testing.T) {
+			uid = run(t, getPVC)
+			waitForOutput(t, getVolume, "^Bound "+uid+"$")
+		},
+		"Omit the database by mistake": func(t *testing.T) {
+			waitForOutput(t, getHold, "^$")
+			waitForOutput(t, getPVC, "^"+uid+"$")
+			waitForOutput(t, getVolume, "^Bound "+uid+"$")
+		},
+		"Delete the database on purpose": func(t *testing.T) {
+			waitForOutput(t, getPVC, "^$")
+			waitForOutput(t, getVolume, "^Released "+uid+"$")
+			run(t, "kubectl delete pv/world-database")
+		},
 	}
 }
 

@@ -99,8 +99,17 @@ func (c *testCluster) followTutorial() {
 	dir := tutorial.SaveFiles(c.t, framework.Path("docs/"+page))
 	// This replaces "Install a function", whose wait for Healthy needs a pod.
 	c.installTemplateFunction(filepath.Join(dir, "function.yaml"))
-	for _, heading := range []string{"Define an API", "Write a Composition", "Create an XR", "Change a required resource"} {
-		c.bash(dir, strings.Join(shellBlocks(c.t, page, heading), ""))
+	run := func(heading string) { c.bash(dir, strings.Join(shellBlocks(c.t, page, heading), "")) }
+	for _, heading := range []string{"Define an API", "Write a Composition", "Create an XR", "Change a required resource", "Add a database"} {
+		run(heading)
+	}
+
+	getPVC := []string{"get", "-n", "default", "pvc/world-database", "-o", "jsonpath={.metadata.uid}{.metadata.deletionTimestamp}"}
+	before := c.kubectl(getPVC...)
+	run("Omit the database by mistake")
+	c.eventually(equals(""), "get", "-n", "default", "greeting/world", "-o", fieldOf("DeletionsHeld", "message"))
+	if after := c.kubectl(getPVC...); after != before {
+		c.t.Errorf("the PVC was deleted: its UID and deletion timestamp are %q, want %q", after, before)
 	}
 }
 
