@@ -71,7 +71,9 @@ func createClaim(t *testing.T) {
 	waitForOutput(t, "kubectl get -n default archive/invoices -o jsonpath={.status.bucket.description}", "^billing on platform")
 }
 
+// checkUsage confirms the deletion of the Bucket, which is protected, so that only the Usage denies it.
 func checkUsage(t *testing.T) {
+	run(t, "kubectl annotate buckets.storage.example.org --all crosswatch.io/allow-deletion=true")
 	apply(t, manifest(t, testdata+"usage.yaml"))
 	run(t, "kubectl wait --for=condition=Ready --timeout=5m clusterusage/keep-invoices")
 	if out := run(t, "! kubectl delete --wait=false buckets.storage.example.org --all"); !strings.Contains(out, "invoices must be retained") {
@@ -79,6 +81,8 @@ func checkUsage(t *testing.T) {
 	}
 	run(t, "kubectl delete clusterusage/keep-invoices")
 	waitForOutput(t, "kubectl delete --dry-run=server buckets.storage.example.org --all", "deleted")
+	run(t, "kubectl annotate buckets.storage.example.org --all crosswatch.io/allow-deletion-")
+	waitForOutput(t, "! kubectl delete --dry-run=server buckets.storage.example.org --all", "allow-deletion=true")
 }
 
 func checkPodProblems(t *testing.T) {
@@ -103,6 +107,7 @@ func checkPodProblems(t *testing.T) {
 // removePlatform deletes the claim first, because only the provider can finalize its Bucket.
 func removePlatform(t *testing.T, configuration string) {
 	t.Helper()
+	waitForOutput(t, "! kubectl delete --dry-run=server -n default archive/invoices", "would destroy protected data: Bucket/")
 	run(t, "kubectl annotate --overwrite -n default archive/invoices crosswatch.io/allow-deletion=true")
 	run(t, "kubectl delete -n default archive/invoices")
 	waitForOutput(t, "kubectl get xarchives,buckets -o name", "^$")
