@@ -106,6 +106,8 @@ func (c *testCluster) followTutorial() {
 
 	getPVC := []string{"get", "-n", "default", "pvc/world-database", "-o", "jsonpath={.metadata.uid}{.metadata.deletionTimestamp}"}
 	before := c.kubectl(getPVC...)
+	// Otherwise, the grace period alone would keep the PVC until the revert.
+	c.kubectl("annotate", "composition/greetings", "crosswatch.io/deletion-grace-period=0s")
 	run("Omit the database by mistake")
 	c.eventually(equals(""), "get", "-n", "default", "greeting/world", "-o", fieldOf("DeletionsHeld", "message"))
 	if after := c.kubectl(getPVC...); after != before {
