@@ -131,12 +131,12 @@ func (c dryRunClient) applyToOther(ctx context.Context, name string, desired *un
 		return nil, err
 	}
 	current, simulated, err := c.state(ctx, name)
-	redefined := c.box.walk.isRedefined(keyOf(desired).Kind)
+	local := c.box.mergesLocally(keyOf(desired).Kind)
 	switch {
 	case err != nil:
-	case current.after != nil && (simulated || redefined):
+	case current.after != nil && (simulated || local):
 		current.after, err = merge(apply.Owned(current.after, o.FieldManager, ""), folded, current.after)
-	case redefined, c.isNamespaceNew():
+	case local, c.isNamespaceNew():
 		current.after = asCreated(folded)
 	default:
 		if current.after, err = c.server().Apply(ctx, name, desired, o, subresources...); c.lacksProposedNamespace(err) {
@@ -176,7 +176,7 @@ func (c dryRunClient) applyToSelf(ctx context.Context, desired *unstructured.Uns
 	}
 	var result *unstructured.Unstructured
 	var err error
-	if written, ok := box.writes[box.key]; ok || box.walk.isRedefined(box.key.Kind) {
+	if written, ok := box.writes[box.key]; ok || box.mergesLocally(box.key.Kind) {
 		current := cmp.Or(written.after, box.Object)
 		result, err = merge(apply.Owned(current, o.FieldManager, "status"), desired, current)
 	} else {
@@ -209,7 +209,7 @@ func (c dryRunClient) Patch(ctx context.Context, name string, pt types.PatchType
 		return nil, err
 	}
 	current, simulated, err := c.state(ctx, name)
-	if err == nil && !simulated {
+	if err == nil && !simulated && c.box.tracker == nil {
 		o.DryRun = dryRun
 		current.after, err = c.server().Patch(ctx, name, pt, data, o, subresources...)
 	}

@@ -59,6 +59,7 @@ func (b *Sandbox) composeAsCrossplane(ctx context.Context, r *composer.Request) 
 			}
 		}
 	}
+	addSecrets(b.walk.secrets, b.recreated...)
 	return err
 }
 
@@ -66,8 +67,7 @@ func (b *Sandbox) composeAsCrossplane(ctx context.Context, r *composer.Request) 
 // The XRs among them are not followed.
 func (b *Sandbox) addRecreations(r *result) {
 	for _, obj := range b.recreated {
-		addSecrets(&b.walk.secrets, obj)
-		created, _ := describe(change{after: asCreated(obj)}, withoutStatus, &b.walk.secrets)
+		created, _ := describe(change{after: asCreated(obj)}, withoutStatus, b.walk.secrets)
 		r.Changes = append(r.Changes, created)
 	}
 }

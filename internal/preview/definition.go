@@ -84,7 +84,9 @@ func (s *session) redefinedXRs() (keys []objectKey) {
 	return keys
 }
 
-// isRedefined reports whether the kind's XRD is proposed. A dry run would then use the wrong schema.
-func (s *session) isRedefined(kind schema.GroupKind) bool {
-	return s.kinds[kind] != nil && s.kinds[kind].proposed != nil
+// mergesLocally reports whether applies to the kind are simulated. A dry run would use the wrong schema if the kind's
+// XRD is proposed, and is not needed to find dependencies.
+func (b *Sandbox) mergesLocally(kind schema.GroupKind) bool {
+	k := b.walk.kinds[kind]
+	return b.tracker != nil || k != nil && k.proposed != nil
 }

@@ -107,7 +107,7 @@ func (b *Sandbox) Require(ctx context.Context, r dependency.Requirement) (pipeli
 	if err := b.walk.takeover.checkWatch(informer, cmp.Or(confinedTo, r.Reference.Namespace)); err != nil {
 		return nil, err
 	}
-	objects := reader{informer, b.walk.overlay, &b.walk.secrets}
+	objects := reader{informer, b.walk.overlay, b.walk.secrets}
 	if confinedTo == "" {
 		return objects, nil
 	}
@@ -127,7 +127,7 @@ func (b *Sandbox) Depend(_ context.Context, composed dependency.Reference) (clus
 		return nil, err
 	}
 	b.warnOfPermissions(informer.Kind(), composed.Namespace)
-	r := reader{informer, b.walk.overlay, &b.walk.secrets}
+	r := reader{informer, b.walk.overlay, b.walk.secrets}
 	b.readers[r.Resource()] = r
 	return r, nil
 }
@@ -195,5 +195,5 @@ func (b *Sandbox) read(ctx context.Context, ref dependency.Reference) (*unstruct
 	if err != nil {
 		return nil, err
 	}
-	return reader{informer, b.walk.overlay, &b.walk.secrets}.Get(ctx, ref.Namespace, ref.Name)
+	return reader{informer, b.walk.overlay, b.walk.secrets}.Get(ctx, ref.Namespace, ref.Name)
 }

@@ -185,7 +185,7 @@ func (s *session) page(ctx context.Context) (*queryv1alpha1.DiffResponse, error)
 	response := &queryv1alpha1.DiffResponse{Total: len(trees), Page: queryv1alpha1.Page{Partial: s.partial.Load()}}
 	if s.request.Continue == "" {
 		s.addDenials(ctx, proposals)
-		s.describeProposals(proposals, untracked, response)
+		s.describeProposals(proposals, untracked, &redact.Redactor{}, response)
 		response.Warnings = append(response.Warnings, s.collectionWarnings(ctx)...)
 	}
 	trees = slices.DeleteFunc(trees, func(t tree) bool { return t.id <= position.After })
@@ -209,8 +209,7 @@ func (s *session) page(ctx context.Context) (*queryv1alpha1.DiffResponse, error)
 	return response, err
 }
 
-func (s *session) describeProposals(proposals []*proposal, untracked []objectKey, response *queryv1alpha1.DiffResponse) {
-	secrets := &redact.Redactor{}
+func (s *session) describeProposals(proposals []*proposal, untracked []objectKey, secrets *redact.Redactor, response *queryv1alpha1.DiffResponse) {
 	for _, p := range proposals {
 		addSecrets(secrets, p.before, p.after)
 	}

@@ -21,12 +21,13 @@ import (
 	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
+	"github.com/crosswatch-io/crosswatch/internal/redact"
 	"github.com/crosswatch-io/crosswatch/internal/shard"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
 // DiffStandalone is like Diff, for a Service outside the operator whose clients are the user's. It passes each page
-// to emit. Before the first, it may preview all XRs and claims without the proposal, and reports how many of them are
+// to emit. Before the first, it previews all XRs and claims without the proposal, and reports how many of them are
 // done to progress. It calls both functions on the caller's goroutine.
 func (s *Service) DiffStandalone(ctx context.Context, request *queryv1alpha1.DiffRequest, progress func(done, total int), emit func(*queryv1alpha1.DiffResponse)) error {
 	var xrds v1.CompositeResourceDefinitionList
@@ -41,19 +42,21 @@ func (s *Service) DiffStandalone(ctx context.Context, request *queryv1alpha1.Dif
 		return err
 	}
 	var untracked []objectKey
-	if current.mayBeRequired() {
+	if len(current.proposed) > 0 {
 		if untracked, err = current.baseline.track(ctx, progress); err != nil {
 			return err
 		}
 	}
 	lineages := current.affected()
-	for _, key := range untracked { // Their previews report why they failed.
-		lineages = append(lineages, current.lineage(key))
+	if current.mayBeRequired() {
+		for _, key := range untracked { // Their previews report why they failed.
+			lineages = append(lineages, current.lineage(key))
+		}
 	}
 	trees := treesOf(map[shard.Name]Impact{shard.Default: {Lineages: lineages}})
 	first := &queryv1alpha1.DiffResponse{Page: queryv1alpha1.Page{Partial: current.partial.Load()}}
 	current.addDenials(ctx, proposals)
-	current.describeProposals(proposals, nil, first)
+	current.describeProposals(proposals, nil, &current.baseline.secrets, first)
 	return current.stream(ctx, proposals, trees, first, emit)
 }
 
@@ -105,8 +108,9 @@ type baseline struct {
 	session *session
 	// trackers has the dependencies that track has found, by the kind of the XR or claim.
 	trackers map[schema.GroupKind]*dependency.Tracker
-	// pending maps the key of an XR or claim to the overlay that its preview returned.
-	pending sync.Map
+	// settled has the XRs and claims for which track has found no write. secrets has the Secrets that they all read.
+	settled sync.Map
+	secrets redact.Redactor
 }
 
 // newBaseline must precede propose, which modifies the session's kinds.
@@ -140,7 +144,10 @@ func (b *baseline) track(ctx context.Context, progress func(done, total int)) (u
 		previews.SetLimit(MaxWorkers)
 		for i, key := range keys {
 			previews.Go(func() error {
-				_, known[i] = b.preview(ctx, key, b.trackers[key.Kind])
+				var writes overlay
+				if writes, known[i] = b.preview(ctx, key, b.trackers[key.Kind]); len(writes) == 0 {
+					b.settled.Store(key, true)
+				}
 				finished <- struct{}{}
 				return nil
 			})
@@ -162,11 +169,11 @@ func (b *baseline) track(ctx context.Context, progress func(done, total int)) (u
 	return untracked, ctx.Err()
 }
 
-// preview returns the writes that the XR or claim would make anyway, and records its dependencies unless the tracker
-// is nil. An XR that fails in the cluster makes none. ok is false if it fails only in the preview.
+// preview returns the writes that the XR or claim would make anyway. One that fails in the cluster makes none. ok is
+// false if it fails only in the preview. With a tracker, preview records the dependencies and sends no dry run, so
+// that the user needs no permission to write the objects of unaffected XRs.
 func (b *baseline) preview(ctx context.Context, key objectKey, tracker *dependency.Tracker) (writes overlay, ok bool) {
-	defer func() { b.pending.Store(key, writes) }()
-	w := &walk{session: b.session, overlay: overlay{}}
+	w := &walk{session: b.session, overlay: overlay{}, secrets: &b.secrets}
 	box, err := w.newSandbox(ctx, key)
 	if err != nil || box.Object == nil || ctx.Err() != nil {
 		return nil, err == nil
@@ -189,28 +196,20 @@ func storedFailure(obj *unstructured.Unstructured) (message string, fails bool) 
 // dropUnrelated removes the writes that the sandbox's object would also make without the proposal. It keeps all
 // deletions, so that no error of the baseline can hide one. A nil baseline does nothing.
 func (b *baseline) dropUnrelated(ctx context.Context, box *Sandbox) {
-	if b == nil {
+	if b == nil || len(box.writes) == 0 {
 		return
 	}
+	if _, settled := b.settled.Load(box.key); settled {
+		return
+	}
+	anyway, _ := b.preview(ctx, box.key, nil)
 	maps.DeleteFunc(box.writes, func(key objectKey, c change) bool {
 		view := withoutStatus
 		if key == box.key {
 			view = onlyStatus
 		}
-		if c.after == nil || c.before != nil && reflect.DeepEqual(view(c.before), view(c.after)) {
-			return false
-		}
-		anyway := b.writesOf(ctx, box.key)[key].after
-		return anyway != nil && reflect.DeepEqual(view(anyway), view(c.after))
+		return c.after != nil && anyway[key].after != nil && reflect.DeepEqual(view(anyway[key].after), view(c.after))
 	})
-}
-
-func (b *baseline) writesOf(ctx context.Context, key objectKey) overlay {
-	if writes, ok := b.pending.Load(key); ok {
-		return writes.(overlay)
-	}
-	writes, _ := b.preview(ctx, key, nil)
-	return writes
 }
 
 // dependents returns the XRs and claims that track has seen read the object, in any version.

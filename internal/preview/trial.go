@@ -16,6 +16,7 @@ import (
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/composer/deletion"
+	"github.com/crosswatch-io/crosswatch/internal/redact"
 	"github.com/crosswatch-io/crosswatch/internal/rollout"
 	"github.com/crosswatch-io/crosswatch/internal/shard"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
@@ -67,7 +68,7 @@ func (t Trial) Compare(kind schema.GroupKind, key types.NamespacedName) *Compari
 // Run previews the XR on the revision. It includes the nested XRs of earlier runs even if the revision
 // would not change them, because they may have errors and deletions of their own.
 func (c *Comparison) Run(ctx context.Context, revision string) (e Effect) {
-	w := &walk{session: c.session, overlay: overlay{}, visited: sets.New[objectKey](), revisions: map[objectKey]string{c.xrs[0]: revision}}
+	w := &walk{session: c.session, overlay: overlay{}, secrets: &redact.Redactor{}, visited: sets.New[objectKey](), revisions: map[objectKey]string{c.xrs[0]: revision}}
 	for _, key := range c.xrs {
 		w.visit(ctx, key, nil)
 	}

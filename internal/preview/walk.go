@@ -59,7 +59,7 @@ type walk struct {
 	overlay overlay
 	// inEffect holds the proposed Compositions that the XRs follow.
 	inEffect map[string]Composition
-	secrets  redact.Redactor
+	secrets  *redact.Redactor
 	visited  sets.Set[objectKey]
 	results  []result
 	// external identifies the external resources of the managed resources that the tree would write.
@@ -79,7 +79,7 @@ func (s *session) preview(ctx context.Context, t tree) []result {
 }
 
 func (s *session) walkTree(ctx context.Context, t tree, compositions map[string]Composition) *walk {
-	w := &walk{session: s, overlay: maps.Clone(s.proposed), inEffect: compositions, visited: sets.New[objectKey]()}
+	w := &walk{session: s, overlay: maps.Clone(s.proposed), inEffect: compositions, secrets: &redact.Redactor{}, visited: sets.New[objectKey]()}
 	// A deleted XR loses its composed resources, even if its parent then creates it again.
 	for _, key := range t.Members {
 		if c, ok := s.proposed[key]; ok && c.after == nil {
@@ -229,7 +229,7 @@ func (w *walk) reconcile(ctx context.Context, box *Sandbox) error {
 // other than the sandbox's own.
 func (w *walk) commit(box *Sandbox, r *result) (changed []objectKey) {
 	for _, c := range box.writes {
-		addSecrets(&w.secrets, c.before, c.after)
+		addSecrets(w.secrets, c.before, c.after)
 	}
 	if r.Skipped, r.Protected, r.governed = box.skipped, box.protected, box.governed; box.deletions != nil {
 		r.facts = box.deletions.Facts
@@ -250,7 +250,7 @@ func (w *walk) commit(box *Sandbox, r *result) (changed []objectKey) {
 		if key == box.key {
 			view = ownView
 		}
-		described, differs := describe(c, view, &w.secrets)
+		described, differs := describe(c, view, w.secrets)
 		if !differs {
 			continue
 		}

@@ -95,7 +95,8 @@ func TestDiffPredictsCrossplane(t *testing.T) {
 	r := &platformFiles{t: t, manifests: readFile(t, "test/interop/testdata/rehearsal.yaml"), file: filepath.Join(t.TempDir(), "platform.yaml")}
 	r.expand = strings.NewReplacer("RUN", ns, "XRS", fmt.Sprintf("apps.%[1]s.example.org,databases.%[1]s.example.org", ns)).Replace
 	t.Cleanup(func() {
-		run(t, r.expand(`kubectl delete --ignore-not-found xrd/apps.RUN.example.org xrd/xdatabases.RUN.example.org composition/RUN-apps composition/RUN-databases
+		run(t, r.expand(`kubectl delete -n RUN apps.RUN.example.org --all # Crossplane does not delete them with their XRD.
+			kubectl delete --ignore-not-found xrd/apps.RUN.example.org xrd/xdatabases.RUN.example.org composition/RUN-apps composition/RUN-databases
 			kubectl delete environmentconfig/RUN clusterrolebinding/RUN clusterrole/RUN secret/RUN namespace/RUN -n default --wait=false`))
 	})
 	r.edit()

@@ -125,13 +125,19 @@ func (r *run) findEngine(ctx context.Context, namespace string) error {
 		return fmt.Errorf("cannot create the API client: %w", err)
 	}
 	isCrossplane, namespace, err := migration.FindEngine(ctx, api, namespace)
+	if err != nil {
+		return err
+	}
+	if _, err := api.RESTMapper().RESTMapping(v1.DefaultGroup.WithKind(v1.KindCompositeResourceDefinition).GroupKind(), "v2"); err != nil {
+		return fmt.Errorf("the preview needs the API of Crossplane v2: %w", err)
+	}
 	if r.Namespace = namespace; isCrossplane {
 		// Crossplane has no limits, and lets functions require the Secrets of any namespace.
 		secrets := *store.Default(corev1.SchemeGroupVersion.WithKind("Secret").GroupKind())
 		secrets.OwnNamespaceOnly = false
 		r.Composite, r.MaxDecodedBytes, r.Policies = model.Settings{Mode: model.Crossplane}, 0, []store.Rule{{Kind: "Secret", Policy: &secrets}}
 	}
-	return err
+	return nil
 }
 
 // groupingDenials gives all XRs whose preview lacks a permission the same error. That of the run lists the permissions.

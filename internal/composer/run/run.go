@@ -73,7 +73,11 @@ func AsCrossplane(ctx context.Context, env Environment, revision *v1.Composition
 	if desired.Status = desired.Draft.Status; err != nil {
 		return desired, err
 	}
-	return desired, resolveScopes(ctx, env, &state, desired.Draft.Resources)
+	// For other XRs, Crossplane notices a wrong scope only when it applies the resource, after its deletions.
+	if err := resolveScopes(ctx, env, &state, desired.Draft.Resources); state.Scope == v1.ScopeNamespaced {
+		return desired, err
+	}
+	return desired, ctx.Err()
 }
 
 func clone(observed []*render.Observation) []*render.Observation {
@@ -97,7 +101,8 @@ func resolveScopes(ctx context.Context, env Environment, state *render.State, re
 		case err != nil:
 			res.Err = err
 		case state.CheckScope(res.Ref, namespaced) != nil:
-			invalid = append(invalid, fmt.Errorf("resource %q: %w", res.Name, state.CheckScope(res.Ref, namespaced)))
+			res.Err = state.CheckScope(res.Ref, namespaced)
+			invalid = append(invalid, fmt.Errorf("resource %q: %w", res.Name, res.Err))
 		case !namespaced && res.Ref.Namespace != "":
 			res.Ref.Namespace = ""
 			res.Object.SetNamespace("")

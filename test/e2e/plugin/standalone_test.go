@@ -126,7 +126,8 @@ func TestDiffWithoutQueryAPI(t *testing.T) {
 	r.expect("diff --delete secret/login --as=reader", cli.ExitFailure, "get and create pods/portforward in namespace shop")
 	c.kubectl("create", "-n", "shop", "role", "forwarder", "--verb=get,create", "--resource=pods/portforward")
 	c.kubectl("create", "-n", "shop", "rolebinding", "forwarder", "--role=forwarder", "--user=reader")
-	r.expect("diff --delete secret/login --as=reader", cli.ExitFailure, "you lack these permissions", "\n  patch configmaps in namespace shop")
+	r.expect("diff --delete secret/login --as=reader", cli.ExitDifferences, "0 failed") // The XRs with pending writes are not affected.
+	r.expect("diff --delete configmap/dropped --as=reader", cli.ExitFailure, "you lack these permissions", "\n  patch configmaps in namespace shop")
 
 	framework.Must(t, rehearsal.VerifyAudit(c.audit))
 	if diff := cmp.Diff(before, c.snapshot()); diff != "" {
