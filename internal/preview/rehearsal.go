@@ -226,11 +226,11 @@ func withoutBookkeeping(obj *unstructured.Unstructured) map[string]any {
 	return view
 }
 
-// sharedView returns the view of the other objects that a sandbox writes while Crossplane is in control. For a
-// claim, it omits what the engines write differently to the XR without an effect: the annotations that keep Argo CD
+// viewOfOthers returns the view of the other objects that a sandbox writes. For a claim that Crossplane
+// reconciles, it omits what the engines write differently to the XR without an effect: the annotations that keep Argo CD
 // from pruning it, and the marks of a Usage of the claim, which only Crossplane copies.
-func (w *walk) sharedView(box *Sandbox) func(*unstructured.Unstructured) map[string]any {
-	if k := w.kinds[box.key.Kind]; k == nil || !k.isClaim {
+func (w *walk) viewOfOthers(box *Sandbox) func(*unstructured.Unstructured) map[string]any {
+	if k := w.kinds[box.key.Kind]; k == nil || !k.isClaim || w.takeover == nil && !w.predictsCrossplane() {
 		return withoutStatus
 	}
 	return func(obj *unstructured.Unstructured) map[string]any {

@@ -237,10 +237,7 @@ func (w *walk) commit(box *Sandbox, r *result) (changed []objectKey) {
 	for _, warning := range box.Warnings {
 		r.Warnings = append(r.Warnings, w.secrets.Text(warning))
 	}
-	ownView, otherView := onlyStatus, withoutStatus
-	if w.takeover != nil || w.predictsCrossplane() {
-		otherView = w.sharedView(box)
-	}
+	ownView, otherView := onlyStatus, w.viewOfOthers(box)
 	if w.takeover != nil {
 		ownView = withoutBookkeeping
 		box.recordOwnChange()

@@ -17,8 +17,6 @@ import (
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/cli"
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/diff"
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/standalone"
-	"github.com/crosswatch-io/crosswatch/internal/engine/store"
-	"github.com/crosswatch-io/crosswatch/internal/engine/storepolicy"
 	"github.com/crosswatch-io/crosswatch/internal/plugin/manifest"
 )
 
@@ -62,7 +60,7 @@ func NewCommand(o *cli.Options) *cobra.Command {
 			if err != nil {
 				return fmt.Errorf("cannot load the kubeconfig: %w", err)
 			}
-			if c.operator.Policies, err = c.loadPolicies(); err != nil {
+			if err := c.loadPolicies(); err != nil {
 				return err
 			}
 			return printer.Run(cmd.Context(), func(ctx context.Context, emit func(*queryv1alpha1.DiffResponse)) error {
@@ -93,25 +91,22 @@ func (c *command) addFlags(cmd *cobra.Command) {
 	utilruntime.Must(cmd.MarkFlagFilename("watch-policy", "yaml", "yml"))
 }
 
-func (c *command) loadPolicies() ([]store.Rule, error) {
+func (c *command) loadPolicies() error {
 	objects, err := manifest.Load(c.In, c.policyFiles...)
 	if err != nil {
-		return nil, err
+		return err
 	}
-	var rules []store.Rule
 	for _, object := range objects {
 		if object.GroupVersionKind() != v1alpha1.GroupVersion.WithKind("WatchPolicy") {
-			return nil, fmt.Errorf("--watch-policy: %s %q is not a WatchPolicy of %s", object.GetKind(), object.GetName(), v1alpha1.GroupVersion)
+			return fmt.Errorf("--watch-policy: %s %q is not a WatchPolicy of %s", object.GetKind(), object.GetName(), v1alpha1.GroupVersion)
 		}
 		policy := &v1alpha1.WatchPolicy{}
 		if err := manifest.Decode(object.Object, policy); err != nil {
-			return nil, fmt.Errorf("cannot decode WatchPolicy %q: %w", object.GetName(), err)
+			return fmt.Errorf("cannot decode WatchPolicy %q: %w", object.GetName(), err)
 		}
-		compiled, err := storepolicy.Compile(policy)
-		if err != nil {
-			return nil, fmt.Errorf("cannot use WatchPolicy %q: %w", policy.Name, err)
+		if err := c.operator.AddPolicy(policy); err != nil {
+			return fmt.Errorf("cannot use WatchPolicy %q: %w", policy.Name, err)
 		}
-		rules = append(rules, compiled...)
 	}
-	return rules, nil
+	return nil
 }

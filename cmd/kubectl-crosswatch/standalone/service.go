@@ -28,6 +28,7 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/controllers/claim"
 	"github.com/crosswatch-io/crosswatch/controllers/composition"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
@@ -35,6 +36,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
+	"github.com/crosswatch-io/crosswatch/internal/engine/storepolicy"
 	"github.com/crosswatch-io/crosswatch/internal/function"
 	"github.com/crosswatch-io/crosswatch/internal/function/openapi"
 	functionrunner "github.com/crosswatch-io/crosswatch/internal/function/runner"
@@ -57,8 +59,8 @@ const (
 type Options struct {
 	// Namespace is that of the engine's Deployment. If it is empty, all namespaces are searched.
 	Namespace string
-	// Policies are added to the cluster's WatchPolicies.
-	Policies []store.Rule
+	// policies are added to the cluster's WatchPolicies.
+	policies []store.Rule
 
 	// The remaining fields are the operator's flags.
 	Composite       model.Settings
@@ -73,6 +75,15 @@ func DefaultOptions() Options {
 		Connections:     function.ConnectionsConfig{MessageLimit: function.DefaultMessageLimit, CallTimeout: function.DefaultCallTimeout},
 		MaxDecodedBytes: store.DefaultMaxDecodedBytes,
 	}
+}
+
+// AddPolicy adds a WatchPolicy, which replaces a stored one of the same name. It fails if the policy is invalid.
+func (o *Options) AddPolicy(policy *v1alpha1.WatchPolicy) error {
+	rules, err := storepolicy.Compile(policy)
+	if err == nil {
+		o.policies = append(o.policies, rules...)
+	}
+	return err
 }
 
 // A run is one preview.
@@ -135,7 +146,7 @@ func (r *run) findEngine(ctx context.Context, namespace string) error {
 		// Crossplane has no limits, and lets functions require the Secrets of any namespace.
 		secrets := *store.Default(corev1.SchemeGroupVersion.WithKind("Secret").GroupKind())
 		secrets.OwnNamespaceOnly = false
-		r.Composite, r.MaxDecodedBytes, r.Policies = model.Settings{Mode: model.Crossplane}, 0, []store.Rule{{Kind: "Secret", Policy: &secrets}}
+		r.Composite, r.MaxDecodedBytes, r.policies = model.Settings{Mode: model.Crossplane}, 0, []store.Rule{{Kind: "Secret", Policy: &secrets}}
 	}
 	return nil
 }
@@ -193,7 +204,7 @@ func (r *run) newService(ctx context.Context, cached client.Client, connections 
 		return nil, err
 	}
 	e := engine.New(engine.Config{Clients: clients, Discovery: disco, Trackers: dependency.NewRegistry(), Log: logr.Discard()})
-	reader, rules := &policyReader{Reader: cached}, r.Policies
+	reader, rules := &policyReader{Reader: cached}, r.policies
 	config := preview.Config{
 		Engine: e, Client: cached, Dynamic: clients.Dynamic, Discovery: disco, Group: v1.DefaultGroup,
 		Claim: claim.Preview, Revisions: composition.PreviewRevisions,
