@@ -19,6 +19,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/client-go/util/csaupgrade"
 	"k8s.io/utils/ptr"
@@ -37,11 +38,12 @@ const crdFieldManager = "apiextensions.crossplane.io/managed"
 
 var crdKind = extv1.SchemeGroupVersion.WithKind("CustomResourceDefinition")
 
-// renderCRD returns the defaulted CRD of an MRD.
-func renderCRD(mrd *extv1alpha1.ManagedResourceDefinition) (*extv1.CustomResourceDefinition, error) {
-	crd := &extv1.CustomResourceDefinition{ObjectMeta: metav1.ObjectMeta{
-		Name: mrd.Name, OwnerReferences: []metav1.OwnerReference{ownerReference(mrd)},
-	}}
+// noResourceVersion matches no object, so an apply with it can only create one.
+const noResourceVersion = "1"
+
+// renderMetadata returns the metadata of an MRD's CRD.
+func renderMetadata(mrd *extv1alpha1.ManagedResourceDefinition) metav1.ObjectMeta {
+	crd := metav1.ObjectMeta{Name: mrd.Name, OwnerReferences: []metav1.OwnerReference{ownerReference(mrd)}}
 	if owner := metav1.GetControllerOf(mrd); owner != nil {
 		crd.OwnerReferences = append(crd.OwnerReferences, *owner)
 	}
@@ -52,6 +54,12 @@ func renderCRD(mrd *extv1alpha1.ManagedResourceDefinition) (*extv1.CustomResourc
 		delete(crd.Annotations, corev1.LastAppliedConfigAnnotation)
 		delete(crd.Annotations, v1alpha1.AnnotationAllowDeletion) // it confirms only the MRD's deletion
 	}
+	return crd
+}
+
+// renderCRD returns the defaulted CRD of an MRD that has its schemas.
+func renderCRD(mrd *extv1alpha1.ManagedResourceDefinition) (*extv1.CustomResourceDefinition, error) {
+	crd := &extv1.CustomResourceDefinition{ObjectMeta: renderMetadata(mrd)}
 	spec, err := json.Marshal(mrd.Spec)
 	if err == nil {
 		err = json.Unmarshal(spec, &crd.Spec)
@@ -70,28 +78,70 @@ func ownerReference(mrd *extv1alpha1.ManagedResourceDefinition) metav1.OwnerRefe
 	}
 }
 
-// syncCRD returns the MRD's CRD, after applying it if it is missing or differs.
+// syncCRD applies the CRD of a cached MRD if it is missing or differs. It returns the CRD's metadata
+// and status, or nil if it has created the CRD.
 func (r *definitionReconciler) syncCRD(ctx context.Context, mrd *extv1alpha1.ManagedResourceDefinition) (*extv1.CustomResourceDefinition, error) {
-	desired, err := renderCRD(mrd)
-	if err != nil {
-		return nil, err
+	synced := r.synced.get(mrd)
+	live, err := r.getCRD(ctx, mrd.Name, synced)
+	if err != nil || live.DeletionTimestamp != nil {
+		return live, err
 	}
-	live := &extv1.CustomResourceDefinition{}
-	switch err := r.live.Get(ctx, client.ObjectKeyFromObject(mrd), live); {
-	case apierrors.IsNotFound(err):
-		return r.applyCRD(ctx, desired, "")
-	case err != nil:
+	exists := live.UID != ""
+	sameSpec := synced != nil && synced.UID == live.UID && synced.Generation == live.Generation
+	if !sameSpec || !hasMetadata(live, renderMetadata(mrd)) {
+		if live, err = r.writeCRD(ctx, mrd, live); err != nil {
+			return nil, err
+		}
+	}
+	r.synced.set(mrd, live)
+	if !exists {
+		return nil, nil
+	}
+	return live, nil
+}
+
+// getCRD returns the CRD, which has no UID if it does not exist. It reads from the API server only
+// if the cache has a version other than synced, which may be nil.
+func (r *definitionReconciler) getCRD(ctx context.Context, name string, synced *extv1.CustomResourceDefinition) (*extv1.CustomResourceDefinition, error) {
+	key, cached, live := client.ObjectKey{Name: name}, crdMetadata(), &extv1.CustomResourceDefinition{}
+	err := r.client.Get(ctx, key, cached)
+	if synced == nil && apierrors.IsNotFound(err) {
+		return live, nil
+	}
+	if synced != nil && synced.ResourceVersion == cached.ResourceVersion {
+		return synced, nil
+	}
+	if err := r.live.Get(ctx, key, live); client.IgnoreNotFound(err) != nil {
 		return nil, fmt.Errorf("cannot get the CRD: %w", apierror.Stable(err))
-	case live.DeletionTimestamp != nil || isUpToDate(live, desired):
+	}
+	return live, nil
+}
+
+// writeCRD reads the MRD's schemas, and applies its CRD unless live already matches.
+//
+// Even a change of owners is applied with the spec. After a patch, another field manager would own the
+// new controller reference, so Crossplane could not replace it in the first upgrade after a rollback.
+func (r *definitionReconciler) writeCRD(ctx context.Context, cached *extv1alpha1.ManagedResourceDefinition, live *extv1.CustomResourceDefinition) (*extv1.CustomResourceDefinition, error) {
+	mrd := &extv1alpha1.ManagedResourceDefinition{}
+	// This read follows that of the CRD, so it also confirms that the MRD may adopt the CRD.
+	err := adopt.ConfirmOwnerFunc(cached, func() (metav1.Object, error) { return mrd, r.live.Get(ctx, client.ObjectKeyFromObject(cached), mrd) })
+	if err != nil {
+		return nil, fmt.Errorf("cannot write the CRD: %w", err)
+	}
+	if mrd.Generation != cached.Generation || isPaused(mrd) {
+		return nil, patch.ErrStale
+	}
+	desired, err := renderCRD(mrd)
+	switch {
+	case err != nil:
+		return nil, err
+	case live.UID == "":
+		return r.applyCRD(ctx, desired, noResourceVersion)
+	case hasMetadata(live, desired.ObjectMeta) && equality.Semantic.DeepEqual(live.Spec, desired.Spec):
 		return live, nil
 	}
 	if err := r.checkController(ctx, live, mrd); err != nil {
 		return nil, err
-	}
-	if !slices.ContainsFunc(live.OwnerReferences, func(o metav1.OwnerReference) bool { return o.UID == mrd.UID }) {
-		if err := adopt.ConfirmOwner(ctx, r.live, mrd); err != nil {
-			return nil, fmt.Errorf("cannot adopt the CRD: %w", err)
-		}
 	}
 	if err := r.takeOver(ctx, live, desired); err != nil {
 		return nil, fmt.Errorf("cannot take over the CRD: %w", apierror.Stable(err))
@@ -99,9 +149,8 @@ func (r *definitionReconciler) syncCRD(ctx context.Context, mrd *extv1alpha1.Man
 	return r.applyCRD(ctx, desired, live.ResourceVersion)
 }
 
-// isUpToDate tolerates additional owners. That saves a write per CRD during an upgrade, when the MRD
-// briefly has no controller.
-func isUpToDate(live, desired *extv1.CustomResourceDefinition) bool {
+// hasMetadata tolerates additional owners. That saves a write per CRD while its MRD has no controller.
+func hasMetadata(live *extv1.CustomResourceDefinition, desired metav1.ObjectMeta) bool {
 	for _, want := range desired.OwnerReferences {
 		if !slices.ContainsFunc(live.OwnerReferences, func(got metav1.OwnerReference) bool {
 			return got.UID == want.UID && ptr.Deref(got.Controller, false) == ptr.Deref(want.Controller, false)
@@ -110,8 +159,7 @@ func isUpToDate(live, desired *extv1.CustomResourceDefinition) bool {
 		}
 	}
 	appliedLabels, appliedAnnotations := appliedMetadata(live)
-	return maps.Equal(appliedLabels, desired.Labels) && maps.Equal(appliedAnnotations, desired.Annotations) &&
-		equality.Semantic.DeepEqual(live.Spec, desired.Spec)
+	return maps.Equal(appliedLabels, desired.Labels) && maps.Equal(appliedAnnotations, desired.Annotations)
 }
 
 // appliedMetadata returns the CRD's labels and annotations that crdFieldManager owns.
@@ -186,25 +234,16 @@ func (r *definitionReconciler) takeOver(ctx context.Context, live, desired *extv
 	return patch.Changes(ctx, r.client, before, live)
 }
 
-// applyCRD applies the CRD if it still has the resource version, which is empty for a new CRD.
+// applyCRD applies the CRD if it still has the resource version, and returns the response.
 func (r *definitionReconciler) applyCRD(ctx context.Context, desired *extv1.CustomResourceDefinition, resourceVersion string) (*extv1.CustomResourceDefinition, error) {
-	spec, err := runtime.DefaultUnstructuredConverter.ToUnstructured(&desired.Spec)
+	desired.ResourceVersion = resourceVersion
+	body, err := json.Marshal(map[string]any{"apiVersion": crdKind.GroupVersion().String(), "kind": crdKind.Kind, "metadata": desired.ObjectMeta, "spec": desired.Spec})
 	if err != nil {
 		return nil, fmt.Errorf("cannot encode the CRD: %w", err)
 	}
-	object := &unstructured.Unstructured{Object: map[string]any{"spec": spec}}
-	object.SetGroupVersionKind(crdKind)
-	object.SetName(desired.Name)
-	object.SetLabels(desired.Labels)
-	object.SetAnnotations(desired.Annotations)
-	object.SetResourceVersion(resourceVersion)
-	object.SetOwnerReferences(desired.OwnerReferences)
-	if err := r.client.Apply(ctx, client.ApplyConfigurationFromUnstructured(object), client.FieldOwner(crdFieldManager), client.ForceOwnership); err != nil {
+	stored := &extv1.CustomResourceDefinition{ObjectMeta: metav1.ObjectMeta{Name: desired.Name}}
+	if err := r.client.Patch(ctx, stored, client.RawPatch(types.ApplyPatchType, body), client.FieldOwner(crdFieldManager), client.ForceOwnership); err != nil {
 		return nil, fmt.Errorf("cannot apply the CRD: %w", apierror.Stable(err))
-	}
-	stored := &extv1.CustomResourceDefinition{}
-	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(object.Object, stored); err != nil {
-		return nil, fmt.Errorf("cannot decode the CRD: %w", err)
 	}
 	return stored, nil
 }

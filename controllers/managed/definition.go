@@ -28,17 +28,15 @@ import (
 type definitionReconciler struct {
 	client client.Client
 	live   client.Reader
+	synced syncedCRDs
 }
 
 // Reconcile implements reconcile.Reconciler.
 func (r *definitionReconciler) Reconcile(ctx context.Context, req reconcile.Request) (reconcile.Result, error) {
 	mrd := &extv1alpha1.ManagedResourceDefinition{}
 	err := r.client.Get(ctx, req.NamespacedName, mrd)
-	if err == nil && mrd.IsActive() {
-		mrd = &extv1alpha1.ManagedResourceDefinition{}
-		err = r.live.Get(ctx, req.NamespacedName, mrd) // the cache has no schemas
-	}
 	if err != nil {
+		r.synced.forget(req.Name)
 		return reconcile.Result{}, client.IgnoreNotFound(err)
 	}
 	if r.isStatusDeferred(ctx, mrd) {
@@ -48,7 +46,7 @@ func (r *definitionReconciler) Reconcile(ctx context.Context, req reconcile.Requ
 	setPaused(mrd, &mrd.Status)
 	if !isPaused(mrd) {
 		var condition commonv1.Condition
-		if condition, err = r.establish(ctx, mrd); patch.IsStale(err) {
+		if condition, err = r.establish(ctx, mrd); patch.IsStale(err) || condition.Type == "" {
 			return reconcile.Result{}, err
 		}
 		mrd.Status.SetConditions(condition.WithObservedGeneration(mrd.Generation))
@@ -56,7 +54,8 @@ func (r *definitionReconciler) Reconcile(ctx context.Context, req reconcile.Requ
 	return reconcile.Result{}, errors.Join(err, patch.Status(ctx, r.client, before, mrd))
 }
 
-// establish applies the CRD of an active MRD. It returns the Established condition even on error.
+// establish applies the CRD of an active MRD. It returns the Established condition even on error. It
+// returns no condition for a CRD that it has just created, whose event enqueues the MRD again.
 func (r *definitionReconciler) establish(ctx context.Context, mrd *extv1alpha1.ManagedResourceDefinition) (commonv1.Condition, error) {
 	const established, pending = commonv1.TypeEstablished, commonv1.ReasonPendingManagedResource
 	if mrd.DeletionTimestamp != nil {
@@ -69,6 +68,8 @@ func (r *definitionReconciler) establish(ctx context.Context, mrd *extv1alpha1.M
 	switch {
 	case err != nil:
 		return commonv1.False(established, pending, err.Error()), patch.MarkStale(err)
+	case crd == nil:
+		return commonv1.Condition{}, nil
 	case crd.DeletionTimestamp != nil:
 		return commonv1.Unknown(established, pending, "The CRD is being deleted and will be created again"), nil
 	case apihelpers.IsCRDConditionTrue(crd, extv1.Established):

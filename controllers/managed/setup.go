@@ -7,6 +7,7 @@
 package managed
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"slices"
@@ -17,7 +18,9 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/util/workqueue"
 	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller"
+	"sigs.k8s.io/controller-runtime/pkg/event"
 	"sigs.k8s.io/controller-runtime/pkg/handler"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
@@ -26,6 +29,7 @@ import (
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
+	"github.com/crosswatch-io/crosswatch/internal/managedkind"
 )
 
 // +kubebuilder:rbac:groups=apiextensions.crossplane.io,resources=managedresourcedefinitions,verbs=get;list;watch;patch,roleName=crosswatch-package-manager
@@ -37,6 +41,10 @@ import (
 
 const concurrency = 5
 
+// batchDelay lets one reconcile handle a burst of events. The API server writes the status of a new
+// CRD twice, and a provider creates hundreds of MRDs that match one policy.
+const batchDelay = time.Second
+
 // Setup adds the MRD and activation policy controllers to the manager, whose cache should transform
 // MRDs with StripDefinition.
 func Setup(mgr ctrl.Manager) error {
@@ -46,14 +54,14 @@ func Setup(mgr ctrl.Manager) error {
 		ctrl.NewControllerManagedBy(mgr).
 			Named("mrd/managedresourcedefinition").
 			For(&extv1alpha1.ManagedResourceDefinition{}).
-			WatchesMetadata(&extv1.CustomResourceDefinition{}, &handler.EnqueueRequestForObject{}).
+			WatchesMetadata(&extv1.CustomResourceDefinition{}, enqueueBatched(sameName)).
 			Watches(&pkgv1.ProviderRevision{}, handler.Funcs{UpdateFunc: enqueueInstalled}).
 			WithOptions(controllerOptions()).
 			Complete(patch.RequeueStale(definitions)),
 		ctrl.NewControllerManagedBy(mgr).
 			Named("mrap/managedresourceactivationpolicy").
 			For(&extv1alpha1.ManagedResourceActivationPolicy{}).
-			Watches(&extv1alpha1.ManagedResourceDefinition{}, handler.EnqueueRequestsFromMapFunc(policies.matching)).
+			Watches(&extv1alpha1.ManagedResourceDefinition{}, enqueueBatched(policies.matching)).
 			WithOptions(controllerOptions()).
 			Complete(patch.RequeueStale(policies)),
 	)
@@ -61,6 +69,25 @@ func Setup(mgr ctrl.Manager) error {
 		return fmt.Errorf("cannot set up the ManagedResourceDefinition controllers: %w", err)
 	}
 	return nil
+}
+
+// enqueueBatched enqueues the requests for a changed object after batchDelay.
+func enqueueBatched(requests handler.MapFunc) handler.Funcs {
+	type queue = workqueue.TypedRateLimitingInterface[reconcile.Request]
+	add := func(ctx context.Context, object client.Object, q queue) {
+		for _, request := range requests(ctx, object) {
+			q.AddAfter(request, batchDelay)
+		}
+	}
+	return handler.Funcs{
+		CreateFunc: func(ctx context.Context, e event.CreateEvent, q queue) { add(ctx, e.Object, q) },
+		UpdateFunc: func(ctx context.Context, e event.UpdateEvent, q queue) { add(ctx, e.ObjectNew, q) },
+		DeleteFunc: func(ctx context.Context, e event.DeleteEvent, q queue) { add(ctx, e.Object, q) },
+	}
+}
+
+func sameName(_ context.Context, object client.Object) []reconcile.Request {
+	return []reconcile.Request{{NamespacedName: client.ObjectKeyFromObject(object)}}
 }
 
 func controllerOptions() controller.Options {
@@ -71,16 +98,20 @@ func controllerOptions() controller.Options {
 }
 
 // StripDefinition is a cache transform that drops the large fields of an MRD, because a provider can
-// have thousands. A cached MRD may be patched, but must never be sent in an update.
-func StripDefinition(object any) (any, error) {
-	if mrd, ok := object.(*extv1alpha1.ManagedResourceDefinition); ok {
-		mrd.ManagedFields, mrd.Spec.Conversion, mrd.Spec.ConnectionDetails = nil, nil, nil
-		delete(mrd.Annotations, corev1.LastAppliedConfigAnnotation)
-		for i, v := range mrd.Spec.Versions {
-			mrd.Spec.Versions[i] = extv1alpha1.ManagedResourceVersion{Name: v.Name, Served: v.Served, Storage: v.Storage}
-		}
+// have thousands. It first sets SpecDigest. A cached MRD may be patched, but must never be sent in an
+// update.
+func StripDefinition(object any) (_ any, err error) {
+	mrd, ok := object.(*extv1alpha1.ManagedResourceDefinition)
+	if !ok || mrd.SpecDigest != "" {
+		return object, nil
 	}
-	return object, nil
+	mrd.SpecDigest, err = managedkind.Digest(mrd.Spec)
+	mrd.ManagedFields, mrd.Spec.Conversion, mrd.Spec.ConnectionDetails = nil, nil, nil
+	delete(mrd.Annotations, corev1.LastAppliedConfigAnnotation)
+	for i, v := range mrd.Spec.Versions {
+		mrd.Spec.Versions[i] = extv1alpha1.ManagedResourceVersion{Name: v.Name, Served: v.Served, Storage: v.Storage}
+	}
+	return mrd, err
 }
 
 func isPaused(object metav1.Object) bool {

@@ -1,11 +1,14 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package managedkind recognizes the kinds of managed resources, and counts their objects.
+// Package managedkind recognizes the kinds of managed resources, compares their definitions, and
+// counts their objects.
 package managedkind
 
 import (
 	"context"
+	"crypto/sha256"
+	"encoding/json"
 	"fmt"
 	"slices"
 
@@ -22,6 +25,15 @@ var providerConfigKinds = []string{"ProviderConfig", "ClusterProviderConfig", "P
 
 // IsManaged reports whether a kind of a provider's package is that of a managed resource.
 func IsManaged(kind string) bool { return !slices.Contains(providerConfigKinds, kind) }
+
+// Digest returns a hash of everything in an MRD's spec except its state. It does not normalize
+// schemas, so equivalent specs can have different digests.
+func Digest(spec extv1alpha1.ManagedResourceDefinitionSpec) (string, error) {
+	spec.State = ""
+	hash := sha256.New()
+	err := json.NewEncoder(hash).Encode(spec)
+	return string(hash.Sum(nil)), err
+}
 
 // OfMRD returns the resource to list. It prefers the storage version, which needs no conversion
 // webhook. The version is empty if none is served.

@@ -39,6 +39,9 @@ type ManagedResourceDefinition struct {
 	Spec ManagedResourceDefinitionSpec `json:"spec,omitempty"`
 	// Status reports whether the CRD is established.
 	Status commonv1.ConditionedStatus `json:"status,omitempty"`
+
+	// SpecDigest is not part of the API. The operator's cache sets it before it drops the schemas.
+	SpecDigest string `json:"-"`
 }
 
 // IsActive reports whether the MRD has been activated.
