@@ -108,7 +108,11 @@ func (r *runtimeReconciler) reconcileActive(ctx context.Context, parent owner) (
 	}
 	r.setSharedEndpoint(parent.revision, s)
 	var notYetValid *caNotYetValidError
+	var running *predecessorRunningError
 	switch {
+	case errors.As(err, &running):
+		r.setUnhealthy(parent.revision, running.Error())
+		return sooner(certs.renewAfter, running.gracePeriod), nil // The pod's events enqueue the package.
 	case errors.As(err, &notYetValid):
 		r.reportFailure(parent.revision, notYetValid.Error())
 		return notYetValid.notBefore.Sub(r.clock.Now()), nil
@@ -218,6 +222,9 @@ func (r *runtimeReconciler) applySharedServices(ctx context.Context, parent owne
 func (r *runtimeReconciler) runWorkload(ctx context.Context, parent owner, s settings, certs mountedCertificates, existing []*appsv1.Deployment) error {
 	revision := parent.revision
 	awaiting, err := awaitsActivation(ctx, r.client, revision)
+	if len(existing) == 0 {
+		err = cmp.Or(err, r.checkPredecessors(ctx, parent))
+	}
 	if err != nil {
 		return err
 	}
