@@ -7,11 +7,15 @@ import (
 	"context"
 	"strings"
 
+	"k8s.io/apimachinery/pkg/api/equality"
 	"k8s.io/client-go/tools/events"
 	"k8s.io/utils/clock"
 	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/builder"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/event"
 	"sigs.k8s.io/controller-runtime/pkg/handler"
+	"sigs.k8s.io/controller-runtime/pkg/predicate"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
@@ -57,7 +61,7 @@ func Setup(mgr ctrl.Manager, c Config) error {
 		Watches(&pkgv1beta1.ImageConfig{}, handler.EnqueueRequestsFromMapFunc(r.allPackages)).
 		WithOptions(pkgreconcile.Options())
 	if c.Kind == pkgv1.Providers {
-		b = b.Watches(&extv1alpha1.ManagedResourceDefinition{}, handler.EnqueueRequestsFromMapFunc(r.providersWithCRDProblem))
+		b = b.Watches(&extv1alpha1.ManagedResourceDefinition{}, handler.EnqueueRequestsFromMapFunc(r.owningPackages), builder.WithPredicates(affectsHealth))
 	}
 	if c.Kind == pkgv1.Configurations {
 		b = b.Watches(&v1.CompositeResourceDefinition{}, handler.EnqueueRequestsFromMapFunc(r.owningPackages))
@@ -65,14 +69,15 @@ func Setup(mgr ctrl.Manager, c Config) error {
 	return b.Complete(patch.RequeueStale(r))
 }
 
-// providersWithCRDProblem maps an MRD that has a problem to its Providers. An update maps both the
-// old and the new object, so the end of a problem is reported too.
-func (r *reconciler) providersWithCRDProblem(ctx context.Context, object client.Object) []reconcile.Request {
-	mrd, ok := object.(*extv1alpha1.ManagedResourceDefinition)
-	if !ok || crdProblem(mrd) == "" {
-		return nil
-	}
-	return r.owningPackages(ctx, mrd)
+// affectsHealth passes the events of an MRD that can change the result of definitionProblem.
+var affectsHealth = predicate.Funcs{
+	CreateFunc: func(e event.CreateEvent) bool {
+		return crdProblem(e.Object.(*extv1alpha1.ManagedResourceDefinition)) != ""
+	},
+	UpdateFunc: func(e event.UpdateEvent) bool {
+		before, after := e.ObjectOld.(*extv1alpha1.ManagedResourceDefinition), e.ObjectNew.(*extv1alpha1.ManagedResourceDefinition)
+		return crdProblem(before) != crdProblem(after) || !equality.Semantic.DeepEqual(before.OwnerReferences, after.OwnerReferences)
+	},
 }
 
 func (r *reconciler) allPackages(ctx context.Context, _ client.Object) []reconcile.Request {

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	extv1alpha1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1alpha1"
@@ -133,8 +134,9 @@ func (r *reconciler) revisionProblem(revision pkgv1.Revision) string {
 	return problem
 }
 
-// definitionProblem reports the first MRD of the revision whose CRD is not up to date. The revision's
-// own conditions omit this, because one such CRD must not keep the provider from starting.
+// definitionProblem reports the first MRD of the revision whose CRD is not up to date, or that still has
+// another controller. The revision's own conditions omit this, because neither must keep the provider
+// from starting.
 func (r *reconciler) definitionProblem(ctx context.Context, revision pkgv1.Revision) string {
 	for _, ref := range revision.CommonStatus().ObjectRefs {
 		mrd := &extv1alpha1.ManagedResourceDefinition{}
@@ -143,6 +145,9 @@ func (r *reconciler) definitionProblem(ctx context.Context, revision pkgv1.Revis
 		}
 		if problem := crdProblem(mrd); problem != "" {
 			return fmt.Sprintf("%s: CRD %q is not up to date: %s", describe(revision), ref.Name, problem)
+		}
+		if owner := metav1.GetControllerOfNoCopy(mrd); owner != nil && owner.UID != revision.GetUID() && pkgreconcile.IsActive(revision) {
+			return describe(revision) + " has not taken control of all its ManagedResourceDefinitions yet: see its events"
 		}
 	}
 	return ""

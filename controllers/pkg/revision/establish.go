@@ -56,6 +56,7 @@ type establisher struct {
 	revision  pkgv1.Revision
 	server    *webhookServer
 	safeStart bool
+	policies  []extv1alpha1.ManagedResourceActivationPolicy
 	// candidate is true if the pass only checks whether the revision can replace the active one.
 	candidate bool
 	// replaceable holds the UIDs of the controllers from which the revision may take objects.
@@ -107,7 +108,7 @@ func (e *establisher) establish(ctx context.Context, content *xpkg.Package) ([]p
 	return refs, nil
 }
 
-// dryRun returns a target for each of the package's objects, after a dry run of its write.
+// dryRun returns a target for each of the package's objects, after a dry run of its write, if it needs one.
 func (e *establisher) dryRun(ctx context.Context, content *xpkg.Package) ([]*target, error) {
 	e.safeStart = pkgv1.HasCapability(content.Capabilities, pkgv1.CapabilitySafeStart)
 	objects, err := content.Objects()
@@ -115,6 +116,9 @@ func (e *establisher) dryRun(ctx context.Context, content *xpkg.Package) ([]*tar
 		return nil, err
 	}
 	targets := e.targets(ctx, objects)
+	if err := cmp.Or(e.skipUnchanged(ctx, targets), e.listPolicies(ctx)); err != nil {
+		return nil, err
+	}
 	return targets, e.writeAll(ctx, client.NewDryRunClient(e.Client), targets)
 }
 
@@ -171,8 +175,7 @@ func (e *establisher) write(ctx context.Context, writer client.Writer, t *target
 	}
 	t.ref = pkgv1.ObjectReference{APIVersion: desired.GetAPIVersion(), Kind: desired.GetKind(), Name: desired.GetName()}
 	t.xrKind = xrKindOf(desired)
-	// An existing object is read again after its dry run, because the previous revision releases it
-	// concurrently and a conflicting update costs more than a read.
+	// An existing object is read again after its dry run, so that the pass holds few objects in memory.
 	live := &unstructured.Unstructured{}
 	if !t.absent {
 		if live, err = e.get(ctx, t.ref); err != nil {
@@ -255,7 +258,8 @@ func keepAllowedErasures(desired, live *unstructured.Unstructured) {
 	}
 }
 
-// setState activates an MRD if the provider cannot run without its CRD or if it is already in use.
+// setState activates an MRD if the provider cannot run without its CRD, if it is already in use, or if
+// it is new and a policy matches it.
 func (e *establisher) setState(ctx context.Context, desired, live *unstructured.Unstructured) error {
 	state, exists, _ := unstructured.NestedString(live.Object, "spec", "state")
 	active := !e.safeStart || state == string(extv1alpha1.StateActive)
@@ -268,7 +272,7 @@ func (e *establisher) setState(ctx context.Context, desired, live *unstructured.
 		if err := e.checkControl(ctx, crd); err != nil {
 			return err
 		}
-		active = active || crd.UID != ""
+		active = active || crd.UID != "" || e.matchesPolicy(ctx, desired.GetName())
 	}
 	if !active {
 		return nil

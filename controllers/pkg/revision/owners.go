@@ -4,6 +4,7 @@
 package revision
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -14,9 +15,11 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/util/workqueue"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	extv1alpha1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1alpha1"
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	"github.com/crosswatch-io/crosswatch/internal/kube/adopt"
 	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
@@ -102,10 +105,83 @@ func (e *establisher) checkReplaceable(ctx context.Context, owner *metav1.OwnerR
 	return nil
 }
 
+// takeControl makes an established revision the controller of the MRDs that establish skipped. The
+// package owns them meanwhile, so the delay cannot cause their deletion.
+func (e *establisher) takeControl(ctx context.Context) (err error) {
+	for refs := range slices.Chunk(e.revision.CommonStatus().ObjectRefs, concurrency) {
+		batch := e.uncontrolled(ctx, refs)
+		if len(batch) == 0 {
+			continue
+		}
+		if err := e.confirmCurrent(ctx); err != nil {
+			return err
+		}
+		err = cmp.Or(err, e.setOwners(ctx, batch))
+	}
+	return err
+}
+
+// uncontrolled returns the metadata of the cached MRDs that the package owns, and that the revision
+// does not control.
+func (e *establisher) uncontrolled(ctx context.Context, refs []pkgv1.ObjectReference) (objects []*metav1.PartialObjectMetadata) {
+	for _, ref := range refs {
+		mrd := &extv1alpha1.ManagedResourceDefinition{}
+		if ref.Kind == kindMRD && e.Client.Get(ctx, client.ObjectKey{Name: ref.Name}, mrd) == nil &&
+			mrd.DeletionTimestamp == nil && e.isOwnedByPackage(mrd) && !metav1.IsControlledBy(mrd, e.revision) {
+			objects = append(objects, &metav1.PartialObjectMetadata{TypeMeta: metav1.TypeMeta{APIVersion: ref.APIVersion, Kind: ref.Kind}, ObjectMeta: mrd.ObjectMeta})
+		}
+	}
+	return objects
+}
+
+func (e *establisher) isOwnedByPackage(object metav1.Object) bool {
+	return isOwnedBy(object, metav1.GetControllerOfNoCopy(e.revision).UID)
+}
+
+// confirmCurrent is like adopt.ConfirmOwner, and also returns a stale error if the revision has been
+// deactivated or has lost its package.
+func (e *establisher) confirmCurrent(ctx context.Context) error {
+	live := e.Kind.NewRevision()
+	err := adopt.ConfirmOwnerFunc(e.revision, func() (metav1.Object, error) {
+		return live, e.Live.Get(ctx, client.ObjectKeyFromObject(e.revision), live)
+	})
+	if err == nil && (!pkgreconcile.IsActive(live) || !e.isOwnedByPackage(live)) {
+		return patch.ErrStale
+	}
+	return err
+}
+
+// setOwners patches each object that has not changed since it was read.
+func (e *establisher) setOwners(ctx context.Context, objects []*metav1.PartialObjectMetadata) error {
+	errs := make([]error, len(objects))
+	workqueue.ParallelizeUntil(ctx, concurrency, len(objects), func(i int) {
+		object := objects[i]
+		err := e.checkControl(ctx, object)
+		if err == nil {
+			err = patch.Object(ctx, e.Client, object, func() { object.OwnerReferences = owners(object, e.revision) })
+		}
+		if err != nil {
+			errs[i] = fmt.Errorf("cannot take control of %s %q: %w", kindMRD, object.Name, err)
+		}
+	})
+	return cmp.Or(ctx.Err(), cmp.Or(errs...))
+}
+
 // release makes an inactive revision a plain owner of the objects that it controls. It also restores
 // their reference to the package, which they lose if the package is orphan-deleted and recreated.
-func (e *establisher) release(ctx context.Context) error {
-	return forEach(ctx, e.revision.CommonStatus().ObjectRefs, func(ref pkgv1.ObjectReference) error {
+func (e *establisher) release(ctx context.Context, refs []pkgv1.ObjectReference) error {
+	if len(refs) == 0 {
+		return nil
+	}
+	definitions, err := e.listDefinitions(ctx)
+	if err != nil {
+		return err
+	}
+	refs = slices.DeleteFunc(slices.Clone(refs), func(ref pkgv1.ObjectReference) bool {
+		mrd := definitions[ref.Name]
+		return ref.Kind == kindMRD && mrd != nil && mrd.DeletionTimestamp == nil && !needsRelease(mrd, e.revision)
+	})
+	return forEach(ctx, refs, func(ref pkgv1.ObjectReference) error {
 		object := &metav1.PartialObjectMetadata{TypeMeta: metav1.TypeMeta{APIVersion: ref.APIVersion, Kind: ref.Kind}}
 		err := e.Live.Get(ctx, client.ObjectKey{Name: ref.Name}, object)
 		if ref.Kind == kindMRD && (apierrors.IsNotFound(err) || object.DeletionTimestamp != nil) {
@@ -145,5 +221,5 @@ func (r *reconciler) retainObjects(ctx context.Context, revision pkgv1.Revision)
 	}
 	inactive := pkgreconcile.Copy(revision)
 	inactive.CommonSpec().DesiredState = pkgv1.RevisionInactive
-	return r.newEstablisher(inactive, nil).release(ctx)
+	return r.newEstablisher(inactive, nil).release(ctx, revision.CommonStatus().ObjectRefs)
 }

@@ -18,6 +18,7 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
@@ -109,7 +110,19 @@ func (r *reconciler) sync(ctx context.Context, revision pkgv1.Revision, status *
 	case isInactive(revision):
 		return r.deactivate(ctx, revision)
 	}
-	return r.install(ctx, revision, status)
+	return errors.Join(r.install(ctx, revision, status), r.takeControl(ctx, revision))
+}
+
+// takeControl waits until the revision's stored status is healthy, because that starts its pods.
+func (r *reconciler) takeControl(ctx context.Context, revision pkgv1.Revision) error {
+	if !pkgreconcile.IsActive(revision) || !pkgreconcile.IsEstablished(revision) {
+		return nil
+	}
+	err := r.newEstablisher(revision, nil).takeControl(ctx)
+	if err != nil && !patch.IsStale(err) && ctx.Err() == nil {
+		pkgreconcile.Event(r.Events, revision, corev1.EventTypeWarning, ReasonSync, apierror.Text(err))
+	}
+	return err
 }
 
 func (r *reconciler) finalize(ctx context.Context, revision pkgv1.Revision) error {
@@ -123,14 +136,48 @@ func (r *reconciler) finalize(ctx context.Context, revision pkgv1.Revision) erro
 
 // deactivate leaves the Lock and gives up control of the revision's objects. It needs no registry.
 func (r *reconciler) deactivate(ctx context.Context, revision pkgv1.Revision) error {
-	_, err := r.syncs.run(revision, "release", r.Clock.Now(), func() ([]pkgv1.ObjectReference, error) {
-		return nil, r.newEstablisher(revision, nil).release(ctx)
-	})
-	err = errors.Join(err, r.Lock.Leave(ctx, revision.GetName()))
+	err := errors.Join(r.Lock.Leave(ctx, revision.GetName()), r.releaseOmitted(ctx, revision))
 	if err != nil && !patch.IsStale(err) {
 		pkgreconcile.Event(r.Events, revision, corev1.EventTypeWarning, ReasonDeactivate, apierror.Text(err))
 	}
 	return err
+}
+
+// releaseOmitted releases the objects that no successor takes over. Releasing the others would cost a
+// write each, while the provider has no pod.
+func (r *reconciler) releaseOmitted(ctx context.Context, revision pkgv1.Revision) error {
+	siblings, err := r.siblings(ctx, revision)
+	if err != nil {
+		return err
+	}
+	taken := sets.New[string]()
+	for _, other := range siblings {
+		switch healthy := pkgreconcile.CurrentCondition(other, commonv1.TypeRevisionHealthy).Status; {
+		case isInactive(other) || other.GetDeletionTimestamp() != nil:
+		case healthy == corev1.ConditionUnknown:
+			return nil // A change to its status enqueues the revision.
+		case healthy == corev1.ConditionTrue && pkgreconcile.IsActive(other):
+			for _, ref := range other.CommonStatus().ObjectRefs {
+				taken.Insert(ref.Kind + " " + ref.Name)
+			}
+		}
+	}
+	refs := slices.DeleteFunc(slices.Clone(revision.CommonStatus().ObjectRefs), func(ref pkgv1.ObjectReference) bool { return taken.Has(ref.Kind + " " + ref.Name) })
+	_, err = r.syncs.run(revision, fmt.Sprint("release", sets.List(taken)), r.Clock.Now(), func() ([]pkgv1.ObjectReference, error) {
+		return nil, r.newEstablisher(revision, nil).release(ctx, refs)
+	})
+	return err
+}
+
+// siblings returns the cached revisions of the same package. They must not be modified.
+func (r *reconciler) siblings(ctx context.Context, revision metav1.Object) ([]pkgv1.Revision, error) {
+	list := r.Kind.NewRevisionList()
+	if err := r.Client.List(ctx, list, client.UnsafeDisableDeepCopy); err != nil {
+		return nil, fmt.Errorf("cannot list %ss: %w", r.Kind.RevisionName, err)
+	}
+	return slices.DeleteFunc(list.Revisions(), func(other pkgv1.Revision) bool {
+		return other.GetName() == revision.GetName() || packageName(other) != packageName(revision)
+	}), nil
 }
 
 func (r *reconciler) install(ctx context.Context, revision pkgv1.Revision, status *pkgv1.RevisionStatus) error {

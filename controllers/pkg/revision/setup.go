@@ -36,6 +36,7 @@ import (
 // +kubebuilder:rbac:groups=apiextensions.k8s.io,resources=customresourcedefinitions,verbs=get;create;update;patch;delete,roleName=crosswatch-package-manager
 // +kubebuilder:rbac:groups=admissionregistration.k8s.io,resources=validatingwebhookconfigurations;mutatingwebhookconfigurations,verbs=get;create;update;patch;delete,roleName=crosswatch-package-manager
 // +kubebuilder:rbac:groups=apiextensions.crossplane.io,resources=compositeresourcedefinitions;compositions;managedresourcedefinitions;managedresourceactivationpolicies,verbs=get;create;update;patch;delete,roleName=crosswatch-package-manager
+// +kubebuilder:rbac:groups=apiextensions.crossplane.io,resources=managedresourcedefinitions;managedresourceactivationpolicies,verbs=list,roleName=crosswatch-package-manager
 // +kubebuilder:rbac:groups=ops.crossplane.io,resources=operations;cronoperations;watchoperations,verbs=get;create;update;patch;delete,roleName=crosswatch-package-manager
 
 // Config holds the dependencies of the controller for one kind of revision.
@@ -65,6 +66,7 @@ func Setup(mgr ctrl.Manager, c Config) error {
 	b := ctrl.NewControllerManagedBy(mgr).
 		Named("packages/"+strings.ToLower(c.Kind.RevisionName)+".pkg.crossplane.io").
 		For(c.Kind.NewRevision()).
+		Watches(c.Kind.NewRevision(), handler.EnqueueRequestsFromMapFunc(r.predecessors)).
 		Watches(&pkgv1beta1.Lock{}, r.enqueueIf(dependsOnLock)).
 		Watches(&pkgv1beta1.ImageConfig{}, r.enqueueIf(always)).
 		Watches(&corev1.Secret{}, r.enqueueIf(usesSecret)).
@@ -86,6 +88,16 @@ func (r *reconciler) enqueueIf(affected func(pkgv1.Revision, client.Object) bool
 			return isInactive(revision) || !affected(revision, changed)
 		}))
 	})
+}
+
+// predecessors returns the inactive revisions of the same package, which may be waiting to release
+// their objects.
+func (r *reconciler) predecessors(ctx context.Context, revision client.Object) []reconcile.Request {
+	siblings, err := r.siblings(ctx, revision)
+	if err != nil {
+		ctrl.LoggerFrom(ctx).Error(err, "Cannot enqueue revisions")
+	}
+	return pkgreconcile.Requests(slices.DeleteFunc(siblings, func(other pkgv1.Revision) bool { return !isInactive(other) }))
 }
 
 func always(pkgv1.Revision, client.Object) bool { return true }

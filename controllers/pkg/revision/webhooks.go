@@ -63,25 +63,33 @@ func (r *reconciler) webhookServer(ctx context.Context, revision pkgv1.Revision)
 
 // configure points the admission and conversion webhooks in desired at the server.
 func (s *webhookServer) configure(desired, live *unstructured.Unstructured) error {
-	configs := clientConfigs(desired)
-	if len(configs) == 0 {
+	if len(clientConfigs(desired)) == 0 {
 		return nil
 	}
 	if s.certificate == "" && !s.optional {
 		return fmt.Errorf("it uses a webhook, so Secret %s/%s must contain the provider's tls.crt", s.namespace, s.secret)
 	}
-	// The bundle is the serving certificate, as in Crossplane. After a renewal it also has the CA,
-	// because pods present the previous certificate until they are replaced.
-	bundle := base64.StdEncoding.EncodeToString([]byte(s.certificate))
+	bundle, renewed := s.bundles()
 	if slices.ContainsFunc(clientConfigs(live), func(config map[string]any) bool { return config["caBundle"] != bundle }) {
-		bundle = base64.StdEncoding.EncodeToString([]byte(s.certificate + s.ca))
+		bundle = renewed
 	}
-	for _, config := range configs {
+	s.setClientConfigs(desired, bundle)
+	return nil
+}
+
+// bundles returns the two valid CA bundles. The first is the serving certificate, as in Crossplane.
+// After a renewal it also has the CA, because pods present the previous certificate until they are
+// replaced.
+func (s *webhookServer) bundles() (initial, renewed string) {
+	return base64.StdEncoding.EncodeToString([]byte(s.certificate)), base64.StdEncoding.EncodeToString([]byte(s.certificate + s.ca))
+}
+
+func (s *webhookServer) setClientConfigs(desired *unstructured.Unstructured, bundle string) {
+	for _, config := range clientConfigs(desired) {
 		delete(config, "url")
 		config["caBundle"] = bundle
 		maps.Copy(child(config, "service"), map[string]any{"name": s.service, "namespace": s.namespace, "port": webhookPort})
 	}
-	return nil
 }
 
 // clientConfigs returns the clientConfig of each webhook in the object, without copying it.

@@ -1,0 +1,207 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+//go:build exclusive
+
+package pkg_test
+
+import (
+	"fmt"
+	"maps"
+	"net/http"
+	"path"
+	"strings"
+	"sync"
+	"testing"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	auditv1 "k8s.io/apiserver/pkg/apis/audit/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
+	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/pkgtest"
+	"github.com/crosswatch-io/crosswatch/test/framework/registry"
+)
+
+// largeProvider is a safe-start provider. Every second CRD has a conversion webhook.
+type largeProvider struct {
+	*pkgtest.Publisher
+	crds []*extv1.CustomResourceDefinition
+	pkg  pkgv1.Package
+}
+
+func newLargeProvider(env *framework.Env, size int) *largeProvider {
+	p := &largeProvider{Publisher: pkgtest.NewPublisher(env)}
+	for i := range size {
+		crd := p.CRD(fmt.Sprint("Kind", i))
+		crd.Spec.Versions[0].Schema.OpenAPIV3Schema.Description = "<a & b> é"
+		if i%2 == 1 {
+			crd.Spec.Conversion = &extv1.CustomResourceConversion{
+				Strategy: extv1.WebhookConverter, Webhook: &extv1.WebhookConversion{ConversionReviewVersions: []string{"v1"}},
+			}
+		}
+		p.crds = append(p.crds, crd)
+	}
+	return p
+}
+
+// release publishes the current CRDs, and installs or upgrades the provider.
+func (p *largeProvider) release(tag string) {
+	meta := registry.Meta(pkgv1.KindProvider, map[string]any{"capabilities": []string{"safe-start"}})
+	meta["metadata"] = map[string]any{"name": tag}
+	objects := []any{meta}
+	for _, crd := range p.crds {
+		objects = append(objects, crd)
+	}
+	image := p.Registry.MustPush(p.T, "acme/large:"+tag, registry.Package(objects...))
+	if p.pkg == nil {
+		p.pkg = pkgtest.Install(p.Env, pkgv1.Providers, p.Namespace, image)
+	} else {
+		pkgtest.SetImage(p.Env, p.pkg, image)
+	}
+}
+
+// waitInstalled waits until the current revision controls every MRD and CRD, and returns it.
+func (p *largeProvider) waitInstalled() pkgv1.Revision {
+	p.T.Helper()
+	revision := pkgtest.WaitHealthy(p.Env, p.pkg)
+	for _, crd := range p.crds {
+		pkgtest.WaitMRDEstablished(p.Env, crd.Name)
+		p.WaitControlledBy(revision, pkgtest.MRD(crd.Name), crd.DeepCopy())
+	}
+	return revision
+}
+
+// requests counts the operator's requests while it installs a release: by type those that name one of
+// the provider's MRDs or CRDs, and all others together.
+func (p *largeProvider) requests(tag string) (definitions map[string]int, others int) {
+	p.T.Helper()
+	log, err := p.AuditLog.FromNow()
+	p.Must(err)
+	p.release(tag)
+	p.waitInstalled()
+	p.Settle()
+	entries, err := log.Entries(func(e *auditv1.Event) bool {
+		return framework.IsOperatorRequest(e) && e.ObjectRef != nil && e.Verb != "watch" && e.ObjectRef.Resource != "leases"
+	})
+	p.Must(err)
+	definitions = map[string]int{}
+	for _, e := range entries {
+		kind := map[string]string{"managedresourcedefinitions": "MRD", "customresourcedefinitions": "CRD"}[e.ObjectRef.Resource]
+		switch {
+		case kind == "" || e.Verb == "list":
+			others++
+		case strings.Contains(e.RequestURI, "dryRun"):
+			definitions["dry run "+kind]++
+		default:
+			definitions[e.Verb+" "+path.Join(kind, e.ObjectRef.Subresource)]++
+		}
+	}
+	p.T.Logf("%s, %d CRDs: %v, and %d other requests", tag, len(p.crds), definitions, others)
+	return definitions, others
+}
+
+func TestProviderRequestsPerCRD(t *testing.T) {
+	const n = 60
+	p := newLargeProvider(framework.New(t), n)
+	startOperator(p.Env)
+	pkgtest.WaitHealthy(p.Env, p.Install(pkgv1.Configurations, "marker:v1"))
+	waitEarlierTestsCleanedUp(p.Publisher)
+	waitSummaries(p.Env)
+	expect := func(tag string, want map[string]int) {
+		t.Helper()
+		got, others := p.requests(tag)
+		// Some requests are repeated after a conflict, or if the API server is slow to establish a CRD.
+		// One more request for each CRD fails the test.
+		repeated := 0
+		for request, count := range got {
+			repeated += max(0, count-want[request])
+		}
+		if repeated >= n || got["dry run MRD"] != want["dry run MRD"] || got["patch CRD"] < n {
+			t.Errorf("%s: got the requests %v, want %v", tag, got, want)
+		}
+		if others > 2*n {
+			t.Errorf("%s: got %d other requests, want at most %d", tag, others, 2*n)
+		}
+	}
+	expect("v1", map[string]int{"dry run MRD": n, "create MRD": n, "get MRD": n, "patch CRD": n, "get CRD": n, "patch MRD/status": n})
+	unchanged := map[string]int{"patch MRD": n, "get MRD": n, "patch CRD": n}
+	expect("v2", unchanged)
+	t.Log("The next upgrade also deletes the first revision.")
+	expect("v3", unchanged)
+	for _, crd := range p.crds {
+		p.Expect(pkgtest.MRD(crd.Name), "metadata.generation", 1)
+		p.Expect(crd, "metadata.generation", 1)
+	}
+}
+
+func TestUpgradeStartsProviderBeforeItWritesUnchangedMRDs(t *testing.T) {
+	p := newLargeProvider(framework.New(t), 5)
+	changed, edited, editedCRD, unchanged := p.crds[0], p.crds[1], p.crds[2], p.crds[3:]
+	var blocked sync.Map // MRD names
+	startOperator(p.Env, interceptWrites(func(next http.RoundTripper, req *http.Request) (*http.Response, error) {
+		if _, ok := blocked.Load(path.Base(req.URL.Path)); ok {
+			return nil, fmt.Errorf("the test blocks %s", req.Method)
+		}
+		return next.RoundTrip(req)
+	}))
+	p.release("v1")
+	old := p.waitInstalled()
+	resource := p.CreateResource("Kind0")
+	deployment := pkgtest.RuntimeObject(&appsv1.Deployment{}, old.GetName())
+	p.Must(p.Client.Get(t.Context(), client.ObjectKeyFromObject(deployment), deployment))
+	pod := pkgtest.RuntimeObject(&corev1.Pod{ObjectMeta: deployment.Spec.Template.ObjectMeta, Spec: deployment.Spec.Template.Spec}, old.GetName())
+	p.Create(pod)
+
+	addDescription := client.RawPatch(types.JSONPatchType, []byte(`[{"op":"add","path":"/spec/versions/0/schema/openAPIV3Schema/title","value":"edited"}]`))
+	p.Must(p.Client.Patch(t.Context(), pkgtest.MRD(edited.Name), addDescription))
+	p.Must(p.Client.Patch(t.Context(), editedCRD.DeepCopy(), addDescription))
+	for _, crd := range unchanged {
+		blocked.Store(crd.Name, nil)
+	}
+	changed.Spec.Versions[0].Schema.OpenAPIV3Schema.Description = "" // A comparison of subsets would miss this.
+	p.release("v2")
+	current := pkgtest.WaitEstablished(p.Env, p.pkg)
+
+	t.Log("The new version waits for the pod of the old one.")
+	p.WaitDeleted(deployment)
+	p.WaitConditionMessage(current, "RuntimeHealthy", "have stopped", old.GetName())
+	if got := p.Get(pkgtest.RuntimeObject(&appsv1.Deployment{}, current.GetName())); got.GetUID() != "" {
+		t.Errorf("Deployment %s exists beside a pod of the previous revision", got.GetName())
+	}
+	p.Delete(pod)
+
+	t.Log("It then starts with the package's schemas, although no unchanged MRD can be written.")
+	p.Eventually("the provider to run", func() (bool, string) {
+		pkgtest.MarkDeploymentsAvailable(p.Env, current)
+		return p.Condition(current, "RuntimeHealthy")["status"] == "True", fmt.Sprint(p.Condition(current, "RuntimeHealthy"))
+	})
+	for _, want := range []*extv1.CustomResourceDefinition{changed, edited, editedCRD} {
+		p.Eventually("the schema of "+want.Name, func() (bool, string) {
+			got := &extv1.CustomResourceDefinition{}
+			p.Must(p.Client.Get(t.Context(), client.ObjectKeyFromObject(want), got))
+			schema := got.Spec.Versions[0].Schema.OpenAPIV3Schema
+			return metav1.IsControlledBy(got, current) && schema.Title == "" && schema.Description == want.Spec.Versions[0].Schema.OpenAPIV3Schema.Description, fmt.Sprint(got)
+		})
+	}
+	p.WaitConditionMessage(p.pkg, "Healthy", "has not taken control")
+	pkgtest.WaitEvent(p.Env, current, "Warning", "SyncPackage", "the test blocks PATCH")
+
+	blocked.Clear()
+	p.waitInstalled()
+	p.ExpectSameUID(resource)
+	for _, crd := range unchanged {
+		owners := map[types.UID]bool{}
+		for _, owner := range p.Get(pkgtest.MRD(crd.Name)).GetOwnerReferences() {
+			owners[owner.UID] = *owner.Controller
+		}
+		if want := map[types.UID]bool{old.GetUID(): false, current.GetUID(): true, p.pkg.GetUID(): false}; !maps.Equal(owners, want) {
+			t.Errorf("MRD %s has the owners %v, want %v", crd.Name, owners, want)
+		}
+	}
+}
