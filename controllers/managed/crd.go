@@ -79,14 +79,13 @@ func ownerReference(mrd *extv1alpha1.ManagedResourceDefinition) metav1.OwnerRefe
 }
 
 // syncCRD applies the CRD of a cached MRD if it is missing or differs. It returns the CRD's metadata
-// and status, or nil if it has created the CRD.
+// and status.
 func (r *definitionReconciler) syncCRD(ctx context.Context, mrd *extv1alpha1.ManagedResourceDefinition) (*extv1.CustomResourceDefinition, error) {
 	synced := r.synced.get(mrd)
 	live, err := r.getCRD(ctx, mrd.Name, synced)
 	if err != nil || live.DeletionTimestamp != nil {
 		return live, err
 	}
-	exists := live.UID != ""
 	sameSpec := synced != nil && synced.UID == live.UID && synced.Generation == live.Generation
 	if !sameSpec || !hasMetadata(live, renderMetadata(mrd)) {
 		if live, err = r.writeCRD(ctx, mrd, live); err != nil {
@@ -94,9 +93,6 @@ func (r *definitionReconciler) syncCRD(ctx context.Context, mrd *extv1alpha1.Man
 		}
 	}
 	r.synced.set(mrd, live)
-	if !exists {
-		return nil, nil
-	}
 	return live, nil
 }
 

@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apiextensions-apiserver/pkg/apihelpers"
 	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -46,16 +47,18 @@ func (r *definitionReconciler) Reconcile(ctx context.Context, req reconcile.Requ
 	setPaused(mrd, &mrd.Status)
 	if !isPaused(mrd) {
 		var condition commonv1.Condition
-		if condition, err = r.establish(ctx, mrd); patch.IsStale(err) || condition.Type == "" {
+		if condition, err = r.establish(ctx, mrd); patch.IsStale(err) {
 			return reconcile.Result{}, err
+		}
+		if condition.Status == corev1.ConditionUnknown && len(before.Status.Conditions) == 0 {
+			return reconcile.Result{}, nil // A missing condition means the same, and a write costs as much as creating the MRD.
 		}
 		mrd.Status.SetConditions(condition.WithObservedGeneration(mrd.Generation))
 	}
 	return reconcile.Result{}, errors.Join(err, patch.Status(ctx, r.client, before, mrd))
 }
 
-// establish applies the CRD of an active MRD. It returns the Established condition even on error. It
-// returns no condition for a CRD that it has just created, whose event enqueues the MRD again.
+// establish applies the CRD of an active MRD. It returns the Established condition even on error.
 func (r *definitionReconciler) establish(ctx context.Context, mrd *extv1alpha1.ManagedResourceDefinition) (commonv1.Condition, error) {
 	const established, pending = commonv1.TypeEstablished, commonv1.ReasonPendingManagedResource
 	if mrd.DeletionTimestamp != nil {
@@ -68,8 +71,6 @@ func (r *definitionReconciler) establish(ctx context.Context, mrd *extv1alpha1.M
 	switch {
 	case err != nil:
 		return commonv1.False(established, pending, err.Error()), patch.MarkStale(err)
-	case crd == nil:
-		return commonv1.Condition{}, nil
 	case crd.DeletionTimestamp != nil:
 		return commonv1.Unknown(established, pending, "The CRD is being deleted and will be created again"), nil
 	case apihelpers.IsCRDConditionTrue(crd, extv1.Established):

@@ -20,7 +20,6 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller"
-	"sigs.k8s.io/controller-runtime/pkg/event"
 	"sigs.k8s.io/controller-runtime/pkg/handler"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
@@ -28,6 +27,7 @@ import (
 	extv1alpha1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1alpha1"
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
+	"github.com/crosswatch-io/crosswatch/internal/kube/batch"
 	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
 	"github.com/crosswatch-io/crosswatch/internal/managedkind"
 )
@@ -41,10 +41,6 @@ import (
 
 const concurrency = 5
 
-// batchDelay lets one reconcile handle a burst of events. The API server writes the status of a new
-// CRD twice, and a provider creates hundreds of MRDs that match one policy.
-const batchDelay = time.Second
-
 // Setup adds the MRD and activation policy controllers to the manager, whose cache should transform
 // MRDs with StripDefinition.
 func Setup(mgr ctrl.Manager) error {
@@ -54,14 +50,15 @@ func Setup(mgr ctrl.Manager) error {
 		ctrl.NewControllerManagedBy(mgr).
 			Named("mrd/managedresourcedefinition").
 			For(&extv1alpha1.ManagedResourceDefinition{}).
-			WatchesMetadata(&extv1.CustomResourceDefinition{}, enqueueBatched(sameName)).
+			// The API server writes the status of a new CRD twice.
+			WatchesMetadata(&extv1.CustomResourceDefinition{}, batch.Enqueue(sameName)).
 			Watches(&pkgv1.ProviderRevision{}, handler.Funcs{UpdateFunc: enqueueInstalled}).
 			WithOptions(controllerOptions()).
 			Complete(patch.RequeueStale(definitions)),
 		ctrl.NewControllerManagedBy(mgr).
 			Named("mrap/managedresourceactivationpolicy").
 			For(&extv1alpha1.ManagedResourceActivationPolicy{}).
-			Watches(&extv1alpha1.ManagedResourceDefinition{}, enqueueBatched(policies.matching)).
+			Watches(&extv1alpha1.ManagedResourceDefinition{}, batch.Enqueue(policies.matching)).
 			WithOptions(controllerOptions()).
 			Complete(patch.RequeueStale(policies)),
 	)
@@ -69,21 +66,6 @@ func Setup(mgr ctrl.Manager) error {
 		return fmt.Errorf("cannot set up the ManagedResourceDefinition controllers: %w", err)
 	}
 	return nil
-}
-
-// enqueueBatched enqueues the requests for a changed object after batchDelay.
-func enqueueBatched(requests handler.MapFunc) handler.Funcs {
-	type queue = workqueue.TypedRateLimitingInterface[reconcile.Request]
-	add := func(ctx context.Context, object client.Object, q queue) {
-		for _, request := range requests(ctx, object) {
-			q.AddAfter(request, batchDelay)
-		}
-	}
-	return handler.Funcs{
-		CreateFunc: func(ctx context.Context, e event.CreateEvent, q queue) { add(ctx, e.Object, q) },
-		UpdateFunc: func(ctx context.Context, e event.UpdateEvent, q queue) { add(ctx, e.ObjectNew, q) },
-		DeleteFunc: func(ctx context.Context, e event.DeleteEvent, q queue) { add(ctx, e.Object, q) },
-	}
 }
 
 func sameName(_ context.Context, object client.Object) []reconcile.Request {

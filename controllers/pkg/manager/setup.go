@@ -7,15 +7,11 @@ import (
 	"context"
 	"strings"
 
-	"k8s.io/apimachinery/pkg/api/equality"
 	"k8s.io/client-go/tools/events"
 	"k8s.io/utils/clock"
 	ctrl "sigs.k8s.io/controller-runtime"
-	"sigs.k8s.io/controller-runtime/pkg/builder"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/controller-runtime/pkg/event"
 	"sigs.k8s.io/controller-runtime/pkg/handler"
-	"sigs.k8s.io/controller-runtime/pkg/predicate"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
@@ -23,6 +19,7 @@ import (
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	pkgv1beta1 "github.com/crosswatch-io/crosswatch/api/pkg/v1beta1"
 	"github.com/crosswatch-io/crosswatch/internal/kube/adopt"
+	"github.com/crosswatch-io/crosswatch/internal/kube/batch"
 	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
 	pkgreconcile "github.com/crosswatch-io/crosswatch/internal/xpkg/reconcile"
 )
@@ -61,23 +58,12 @@ func Setup(mgr ctrl.Manager, c Config) error {
 		Watches(&pkgv1beta1.ImageConfig{}, handler.EnqueueRequestsFromMapFunc(r.allPackages)).
 		WithOptions(pkgreconcile.Options())
 	if c.Kind == pkgv1.Providers {
-		b = b.Watches(&extv1alpha1.ManagedResourceDefinition{}, handler.EnqueueRequestsFromMapFunc(r.owningPackages), builder.WithPredicates(affectsHealth))
+		b = b.Watches(&extv1alpha1.ManagedResourceDefinition{}, batch.Enqueue(r.owningPackages))
 	}
 	if c.Kind == pkgv1.Configurations {
 		b = b.Watches(&v1.CompositeResourceDefinition{}, handler.EnqueueRequestsFromMapFunc(r.owningPackages))
 	}
 	return b.Complete(patch.RequeueStale(r))
-}
-
-// affectsHealth passes the events of an MRD that can change the result of definitionProblem.
-var affectsHealth = predicate.Funcs{
-	CreateFunc: func(e event.CreateEvent) bool {
-		return crdProblem(e.Object.(*extv1alpha1.ManagedResourceDefinition)) != ""
-	},
-	UpdateFunc: func(e event.UpdateEvent) bool {
-		before, after := e.ObjectOld.(*extv1alpha1.ManagedResourceDefinition), e.ObjectNew.(*extv1alpha1.ManagedResourceDefinition)
-		return crdProblem(before) != crdProblem(after) || !equality.Semantic.DeepEqual(before.OwnerReferences, after.OwnerReferences)
-	},
 }
 
 func (r *reconciler) allPackages(ctx context.Context, _ client.Object) []reconcile.Request {

@@ -23,6 +23,7 @@ import (
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	"github.com/crosswatch-io/crosswatch/api/pkg/v1beta1"
 	"github.com/crosswatch-io/crosswatch/internal/kube/adopt"
+	"github.com/crosswatch-io/crosswatch/internal/kube/batch"
 	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
 )
 
@@ -45,10 +46,7 @@ func (r *runtimeReconciler) setupWithManager(mgr ctrl.Manager) error {
 		Watches(&v1beta1.DeploymentRuntimeConfig{}, all).
 		Watches(&v1beta1.ImageConfig{}, all)
 	if r.kind == pkgv1.Providers {
-		b = b.Watches(&extv1alpha1.ManagedResourceDefinition{}, byPackage, builder.WithPredicates(predicate.NewPredicateFuncs(func(object client.Object) bool {
-			mrd, ok := object.(*extv1alpha1.ManagedResourceDefinition)
-			return ok && mrd.IsActive()
-		})))
+		b = b.Watches(&extv1alpha1.ManagedResourceDefinition{}, batch.Enqueue(r.requestsForObject))
 	}
 	return b.WithOptions(options()).Complete(patch.RequeueStale(r))
 }
