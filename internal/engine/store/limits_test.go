@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"github.com/go-logr/logr/funcr"
+	"github.com/google/go-cmp/cmp"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/watch"
@@ -48,15 +49,21 @@ func listOf(objects ...string) string {
 	return `{"apiVersion":"v1","kind":"ConfigMapList","items":[` + strings.Join(objects, ",") + `]}`
 }
 
-// serving returns a client whose requests all have the response.
-func serving(t *testing.T, response string) dynamic.ResourceInterface {
+// respondingWith starts a server that sends the response to every request.
+func respondingWith(t *testing.T, response string) *rest.Config {
 	t.Helper()
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		w.Header().Set("Content-Type", "application/json")
 		_, _ = io.WriteString(w, response)
 	}))
 	t.Cleanup(server.Close)
-	c, err := NewClients(&rest.Config{Host: server.URL}, nil, DefaultMaxDecodedBytes)
+	return &rest.Config{Host: server.URL}
+}
+
+// serving returns a client whose requests all have the response.
+func serving(t *testing.T, response string) dynamic.ResourceInterface {
+	t.Helper()
+	c, err := NewClients(respondingWith(t, response), nil, DefaultMaxDecodedBytes)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -140,5 +147,33 @@ func TestCRDsHaveNoSizeLimit(t *testing.T) {
 	crd, _ := newScanner(strings.NewReader(hostileObjects["zeros"].object)).value()
 	if got := (limits{DefaultMaxDecodedBytes}).apply(crd, "CustomResourceDefinition"); len(got) < len(crd.data) {
 		t.Errorf("got %d of %d bytes", len(got), len(crd.data))
+	}
+}
+
+func TestWatchDecodesLikeDynamicClient(t *testing.T) {
+	for name, event := range map[string]string{
+		"object":       `{"type":"MODIFIED","object":` + rawWidget("a b", "{}", `[1, 1.5, "c d", null]`) + `}`,
+		"items":        `{"type":"ADDED","object":{"apiVersion":"example.org/v1","kind":"Cart","items":[{}]}}`,
+		"bookmark":     `{"type":"BOOKMARK","object":{"apiVersion":"v1","kind":"ConfigMap","metadata":{"resourceVersion":"7"}}}`,
+		"expired":      `{"type":"ERROR","object":{"apiVersion":"v1","kind":"Status","status":"Failure","reason":"Expired","code":410}}`,
+		"custom kind":  `{"type":"ADDED","object":{"apiVersion":"example.org/v1","kind":"Status"}}`,
+		"no kind":      `{"type":"ADDED","object":{"apiVersion":"v1"}}`,
+		"no version":   `{"type":"ADDED","object":{"kind":"ConfigMap"}}`,
+		"unknown type": `{"type":"RENAMED","object":{"apiVersion":"v1","kind":"ConfigMap"}}`,
+	} {
+		t.Run(name, func(t *testing.T) {
+			receive := func(c dynamic.ResourceInterface) watch.Event {
+				w, err := c.Watch(t.Context(), metav1.ListOptions{})
+				if err != nil {
+					t.Fatal(err)
+				}
+				defer w.Stop()
+				return <-w.ResultChan()
+			}
+			want := receive(dynamic.NewForConfigOrDie(respondingWith(t, event)).Resource(schema.GroupVersionResource{Version: "v1", Resource: "configmaps"}))
+			if diff := cmp.Diff(want, receive(serving(t, event))); diff != "" {
+				t.Errorf("event differs (-want +got):\n%s", diff)
+			}
+		})
 	}
 }

@@ -9,6 +9,8 @@ import (
 	"io"
 	"strings"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/client-go/tools/cache"
@@ -27,8 +29,8 @@ type limitingSerializer struct {
 func (s limitingSerializer) SupportedMediaTypes() []runtime.SerializerInfo {
 	info, _ := runtime.SerializerInfoForMediaType(s.NegotiatedSerializer.SupportedMediaTypes(), runtime.ContentTypeJSON)
 	stream := *info.StreamSerializer
-	stream.Framer = limitingFramer{stream.Framer, s.limits}
-	info.Serializer, info.StreamSerializer = trimmingSerializer{info.Serializer}, &stream
+	stream.Framer, stream.Serializer = limitingFramer{stream.Framer, s.limits}, eventSerializer{stream.Serializer}
+	info.Serializer, info.StreamSerializer = trimmingSerializer{objectSerializer{info.Serializer}}, &stream
 	return []runtime.SerializerInfo{info}
 }
 
@@ -43,7 +45,8 @@ func (f limitingFramer) NewFrameReader(body io.ReadCloser) io.ReadCloser {
 	return &eventReader{Closer: body, events: newScanner(body), limits: f.limits}
 }
 
-// An eventReader returns one watch event per frame, with the limits applied to its object.
+// An eventReader returns one watch event per frame, with the limits applied to its object. A frame
+// is the event's type, a space and the object, so that eventSerializer need not parse it again.
 type eventReader struct {
 	io.Closer
 
@@ -62,7 +65,7 @@ func (r *eventReader) Read(p []byte) (int, error) {
 		if err != nil {
 			return 0, err
 		}
-		r.rest = fmt.Appendf(nil, `{"type":%s,"object":%s}`, event["type"].data, r.limits.apply(event["object"], ""))
+		r.rest = fmt.Appendf(nil, "%s %s", event["type"].text(), r.limits.apply(event["object"], ""))
 	}
 	n := copy(p, r.rest)
 	if r.rest = r.rest[n:]; len(r.rest) > 0 {
@@ -70,6 +73,38 @@ func (r *eventReader) Read(p []byte) (int, error) {
 	}
 	r.rest = nil
 	return n, nil
+}
+
+// An eventSerializer decodes the frames of an eventReader.
+type eventSerializer struct{ runtime.Serializer }
+
+// Decode implements runtime.Decoder. The caller validates the event's type, and decodes its object.
+func (eventSerializer) Decode(frame []byte, _ *schema.GroupVersionKind, into runtime.Object) (runtime.Object, *schema.GroupVersionKind, error) {
+	event, ok := into.(*metav1.WatchEvent)
+	if !ok {
+		return nil, nil, fmt.Errorf("cannot decode a watch event into a %T", into)
+	}
+	eventType, object, _ := bytes.Cut(frame, []byte(" "))
+	event.Type, event.Object.Raw = string(eventType), bytes.Clone(object) // The caller reuses the frame.
+	return event, nil, nil
+}
+
+// An objectSerializer parses an unstructured object once. The embedded serializer parses it three
+// times: to find its kind, to find its end, and to decode it.
+type objectSerializer struct{ runtime.Serializer }
+
+// Decode implements runtime.Decoder. It leaves lists, a Status and errors to the embedded serializer.
+func (s objectSerializer) Decode(data []byte, defaults *schema.GroupVersionKind, into runtime.Object) (runtime.Object, *schema.GroupVersionKind, error) {
+	obj, isObject := into.(*unstructured.Unstructured)
+	if into == nil {
+		obj, isObject = &unstructured.Unstructured{}, true
+	}
+	if isObject && obj.UnmarshalJSON(data) == nil {
+		if kind := obj.GroupVersionKind(); kind.Version != "" && kind.Kind != "Status" {
+			return obj, &kind, nil
+		}
+	}
+	return s.Serializer.Decode(data, defaults, into)
 }
 
 // A trimmingSerializer decodes an object or a list, if necessary without the managed fields entries
