@@ -203,5 +203,13 @@ func TestUpgradeStartsProviderBeforeItWritesUnchangedMRDs(t *testing.T) {
 		if want := map[types.UID]bool{old.GetUID(): false, current.GetUID(): true, p.pkg.GetUID(): false}; !maps.Equal(owners, want) {
 			t.Errorf("MRD %s has the owners %v, want %v", crd.Name, owners, want)
 		}
+		// After a rollback, Crossplane applies the next revision as the controller. That is invalid
+		// unless its field manager owns the current controller reference.
+		next := p.Get(crd)
+		next.SetManagedFields(nil)
+		next.SetResourceVersion("")
+		next.SetOwnerReferences([]metav1.OwnerReference{{APIVersion: "pkg.crossplane.io/v1", Kind: pkgv1.KindProviderRevision, Name: "next", UID: "next", Controller: new(true)}})
+		p.Must(p.Client.Apply(t.Context(), client.ApplyConfigurationFromUnstructured(next),
+			client.FieldOwner("apiextensions.crossplane.io/managed"), client.ForceOwnership, client.DryRunAll))
 	}
 }
