@@ -10,11 +10,12 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
-	pkgreconcile "github.com/crosswatch-io/crosswatch/internal/xpkg/reconcile"
 )
 
 // +kubebuilder:rbac:groups="",namespace=crossplane-system,resources=pods,verbs=list;watch
@@ -22,24 +23,18 @@ import (
 // podProblem explains why a pod of the revision does not run, or returns "". The text omits pod names
 // and restart counts, so that it is stable while the kubelet retries.
 func (r *runtimeReconciler) podProblem(ctx context.Context, revision pkgv1.Revision) (string, error) {
-	pods, err := r.podsOf(ctx, revision)
-	var problem string
-	for i := range pods {
-		problem = max(problem, diagnosePod(&pods[i])) // independent of the list's order
-	}
-	if problem == "" {
-		return "", err
-	}
-	return problem + "; " + describePodsHint(r.objects.namespace, revision.GetName()), nil
-}
-
-// podsOf returns the revision's cached pods that have not finished. They must not be modified.
-func (r *runtimeReconciler) podsOf(ctx context.Context, revision pkgv1.Revision) ([]corev1.Pod, error) {
 	pods, namespace := &corev1.PodList{}, r.objects.namespace
 	if err := r.client.List(ctx, pods, client.InNamespace(namespace), client.MatchingLabels(selectorOf(revision)), client.UnsafeDisableDeepCopy); err != nil {
-		return nil, fmt.Errorf("cannot list pods in namespace %q: %w", namespace, err)
+		return "", fmt.Errorf("cannot list pods in namespace %q: %w", namespace, err)
 	}
-	return slices.DeleteFunc(pods.Items, func(pod corev1.Pod) bool { return hasFinished(&pod) }), nil
+	var problem string
+	for i := range pods.Items {
+		problem = max(problem, diagnosePod(&pods.Items[i])) // independent of the list's order
+	}
+	if problem == "" {
+		return "", nil
+	}
+	return problem + "; " + describePodsHint(namespace, revision.GetName()), nil
 }
 
 // hasFinished is true of evicted pods, for example, which remain after they have been replaced.
@@ -47,40 +42,36 @@ func hasFinished(pod *corev1.Pod) bool {
 	return pod.Status.Phase == corev1.PodFailed || pod.Status.Phase == corev1.PodSucceeded
 }
 
-// predecessorRunningError means that a provider must not start, because another version still runs.
-type predecessorRunningError struct {
-	revision, namespace string
-	// gracePeriod is the time until its pod is killed, or zero if the pod has not been deleted yet.
-	gracePeriod time.Duration
+// podDeletionTimeout is how long a new provider revision waits for the deletion of its predecessor's
+// pods to begin. The pods of a paused revision are never deleted.
+const podDeletionTimeout = time.Minute
+
+// predecessorRunningError means that a provider must not start for at most the remaining time.
+type predecessorRunningError struct{ remaining time.Duration }
+
+func (*predecessorRunningError) Error() string {
+	return "the Deployment is created once the pods of the previous revision have stopped"
 }
 
-func (e *predecessorRunningError) Error() string {
-	return fmt.Sprintf("the Deployment is created once the pods of revision %q have stopped; %s", e.revision, describePodsHint(e.namespace, e.revision))
-}
-
-// checkPredecessors returns a predecessorRunningError while an inactive revision of the provider has a
-// pod. A pod whose grace period has ended does not count, because an unreachable node never removes it.
-func (r *runtimeReconciler) checkPredecessors(ctx context.Context, parent owner) error {
-	for _, other := range parent.all {
-		if isFunction(other) || packageOf(other) != packageOf(parent.revision) || pkgreconcile.IsActive(other) {
-			continue
-		}
-		pods, err := r.podsOf(ctx, other)
-		if err != nil {
-			return err
-		}
-		running := &predecessorRunningError{revision: other.GetName(), namespace: r.objects.namespace}
-		for i := range pods {
-			deadline := pods[i].DeletionTimestamp
-			if deadline == nil {
-				return running
-			}
-			if running.gracePeriod = deadline.Sub(r.clock.Now()); running.gracePeriod > 0 {
-				return running
-			}
+// checkPredecessors returns a predecessorRunningError while another revision of the provider has a pod.
+// A pod whose grace period has ended does not count, because an unreachable node never removes it.
+func (r *runtimeReconciler) checkPredecessors(ctx context.Context, revision pkgv1.Revision) error {
+	pods, namespace := &corev1.PodList{}, r.objects.namespace
+	if err := r.client.List(ctx, pods, client.InNamespace(namespace), client.MatchingLabels{labelProvider: packageOf(revision)}, client.UnsafeDisableDeepCopy); err != nil {
+		return fmt.Errorf("cannot list pods in namespace %q: %w", namespace, err)
+	}
+	established := revision.CommonStatus().GetCondition(commonv1.TypeRevisionHealthy).LastTransitionTime
+	var remaining time.Duration
+	for i := range pods.Items {
+		if pod := &pods.Items[i]; pod.Labels[LabelRevision] != revision.GetName() && !hasFinished(pod) {
+			deadline := ptr.Deref(pod.DeletionTimestamp, metav1.NewTime(established.Add(podDeletionTimeout)))
+			remaining = max(remaining, deadline.Sub(r.clock.Now()))
 		}
 	}
-	return nil
+	if remaining == 0 {
+		return nil
+	}
+	return &predecessorRunningError{remaining}
 }
 
 func describePodsHint(namespace, revision string) string {

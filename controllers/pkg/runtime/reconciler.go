@@ -112,7 +112,7 @@ func (r *runtimeReconciler) reconcileActive(ctx context.Context, parent owner) (
 	switch {
 	case errors.As(err, &running):
 		r.setUnhealthy(parent.revision, running.Error())
-		return sooner(certs.renewAfter, running.gracePeriod), nil // The pod's events enqueue the package.
+		return sooner(certs.renewAfter, running.remaining), nil // The pod's events enqueue the package.
 	case errors.As(err, &notYetValid):
 		r.reportFailure(parent.revision, notYetValid.Error())
 		return notYetValid.notBefore.Sub(r.clock.Now()), nil
@@ -222,8 +222,8 @@ func (r *runtimeReconciler) applySharedServices(ctx context.Context, parent owne
 func (r *runtimeReconciler) runWorkload(ctx context.Context, parent owner, s settings, certs mountedCertificates, existing []*appsv1.Deployment) error {
 	revision := parent.revision
 	awaiting, err := awaitsActivation(ctx, r.client, revision)
-	if len(existing) == 0 {
-		err = cmp.Or(err, r.checkPredecessors(ctx, parent))
+	if len(existing) == 0 && !isFunction(revision) {
+		err = cmp.Or(err, r.checkPredecessors(ctx, revision))
 	}
 	if err != nil {
 		return err
