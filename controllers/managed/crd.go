@@ -38,7 +38,7 @@ const crdFieldManager = "apiextensions.crossplane.io/managed"
 
 var crdKind = extv1.SchemeGroupVersion.WithKind("CustomResourceDefinition")
 
-// noResourceVersion matches no object, so an apply with it can only create one.
+// noResourceVersion conflicts with any existing CRD. The API server ignores it in an apply that creates one.
 const noResourceVersion = "1"
 
 // renderMetadata returns the metadata of an MRD's CRD.

@@ -7,7 +7,6 @@ import (
 	"context"
 	"errors"
 
-	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apiextensions-apiserver/pkg/apihelpers"
 	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -24,6 +23,8 @@ import (
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
 )
+
+const waitingMessage = "Waiting for the API server to establish the CRD"
 
 // definitionReconciler maintains the CRD and status of an MRD. It never deletes a CRD.
 type definitionReconciler struct {
@@ -50,7 +51,7 @@ func (r *definitionReconciler) Reconcile(ctx context.Context, req reconcile.Requ
 		if condition, err = r.establish(ctx, mrd); patch.IsStale(err) {
 			return reconcile.Result{}, err
 		}
-		if condition.Status == corev1.ConditionUnknown && len(before.Status.Conditions) == 0 {
+		if condition.Message == waitingMessage && len(before.Status.Conditions) == 0 {
 			return reconcile.Result{}, nil // A missing condition means the same, and a write costs as much as creating the MRD.
 		}
 		mrd.Status.SetConditions(condition.WithObservedGeneration(mrd.Generation))
@@ -78,7 +79,7 @@ func (r *definitionReconciler) establish(ctx context.Context, mrd *extv1alpha1.M
 	case apihelpers.IsCRDConditionFalse(crd, extv1.NamesAccepted):
 		return commonv1.False(established, pending, "The CRD's names conflict with another CRD: "+apihelpers.FindCRDCondition(crd, extv1.NamesAccepted).Message), nil
 	}
-	return commonv1.Unknown(established, pending, "Waiting for the API server to establish the CRD"), nil
+	return commonv1.Unknown(established, pending, waitingMessage), nil
 }
 
 // isStatusDeferred reports whether the MRD is inactive and its revision is still creating objects. A

@@ -7,11 +7,16 @@ import (
 	"context"
 	"strings"
 
+	"k8s.io/apimachinery/pkg/api/equality"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/tools/events"
 	"k8s.io/utils/clock"
 	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/builder"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/event"
 	"sigs.k8s.io/controller-runtime/pkg/handler"
+	"sigs.k8s.io/controller-runtime/pkg/predicate"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
@@ -19,7 +24,6 @@ import (
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	pkgv1beta1 "github.com/crosswatch-io/crosswatch/api/pkg/v1beta1"
 	"github.com/crosswatch-io/crosswatch/internal/kube/adopt"
-	"github.com/crosswatch-io/crosswatch/internal/kube/batch"
 	"github.com/crosswatch-io/crosswatch/internal/kube/patch"
 	pkgreconcile "github.com/crosswatch-io/crosswatch/internal/xpkg/reconcile"
 )
@@ -58,12 +62,41 @@ func Setup(mgr ctrl.Manager, c Config) error {
 		Watches(&pkgv1beta1.ImageConfig{}, handler.EnqueueRequestsFromMapFunc(r.allPackages)).
 		WithOptions(pkgreconcile.Options())
 	if c.Kind == pkgv1.Providers {
-		b = b.Watches(&extv1alpha1.ManagedResourceDefinition{}, batch.Enqueue(r.owningPackages))
+		b = b.Watches(&extv1alpha1.ManagedResourceDefinition{}, handler.EnqueueRequestsFromMapFunc(r.providersWithCRDProblem)).
+			Watches(&extv1alpha1.ManagedResourceDefinition{}, handler.EnqueueRequestsFromMapFunc(r.providersInControl), builder.WithPredicates(ownersChanged))
 	}
 	if c.Kind == pkgv1.Configurations {
 		b = b.Watches(&v1.CompositeResourceDefinition{}, handler.EnqueueRequestsFromMapFunc(r.owningPackages))
 	}
 	return b.Complete(patch.RequeueStale(r))
+}
+
+// providersWithCRDProblem maps an MRD that has a problem to its Providers. An update maps both the
+// old and the new object, so the end of a problem is reported too.
+func (r *reconciler) providersWithCRDProblem(ctx context.Context, object client.Object) []reconcile.Request {
+	mrd, ok := object.(*extv1alpha1.ManagedResourceDefinition)
+	if !ok || crdProblem(mrd) == "" {
+		return nil
+	}
+	return r.owningPackages(ctx, mrd)
+}
+
+var ownersChanged = predicate.Funcs{
+	CreateFunc: func(event.CreateEvent) bool { return false },
+	UpdateFunc: func(e event.UpdateEvent) bool {
+		return !equality.Semantic.DeepEqual(e.ObjectOld.GetOwnerReferences(), e.ObjectNew.GetOwnerReferences())
+	},
+}
+
+// providersInControl maps an MRD to its Providers once its revision controls all its MRDs. A reconcile
+// for each of hundreds of MRDs could query the registry as often.
+func (r *reconciler) providersInControl(ctx context.Context, mrd client.Object) []reconcile.Request {
+	owner, revision := metav1.GetControllerOfNoCopy(mrd), r.Kind.NewRevision()
+	if owner == nil || r.Client.Get(ctx, client.ObjectKey{Name: owner.Name}, revision, client.UnsafeDisableDeepCopy) != nil ||
+		!pkgreconcile.IsActive(revision) || r.isTakingControl(ctx, revision) {
+		return nil
+	}
+	return r.owningPackages(ctx, mrd)
 }
 
 func (r *reconciler) allPackages(ctx context.Context, _ client.Object) []reconcile.Request {

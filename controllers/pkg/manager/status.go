@@ -8,6 +8,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
@@ -146,11 +147,20 @@ func (r *reconciler) definitionProblem(ctx context.Context, revision pkgv1.Revis
 		if problem := crdProblem(mrd); problem != "" {
 			return fmt.Sprintf("%s: CRD %q is not up to date: %s", describe(revision), ref.Name, problem)
 		}
-		if owner := metav1.GetControllerOfNoCopy(mrd); owner != nil && owner.UID != revision.GetUID() && pkgreconcile.IsActive(revision) {
-			return describe(revision) + " has not taken control of all its ManagedResourceDefinitions yet: see its events"
-		}
+	}
+	if pkgreconcile.IsActive(revision) && r.isTakingControl(ctx, revision) {
+		return describe(revision) + " has not taken control of all its ManagedResourceDefinitions yet: see its events"
 	}
 	return ""
+}
+
+// isTakingControl reports whether one of the revision's MRDs still has another controller.
+func (r *reconciler) isTakingControl(ctx context.Context, revision pkgv1.Revision) bool {
+	return slices.ContainsFunc(revision.CommonStatus().ObjectRefs, func(ref pkgv1.ObjectReference) bool {
+		mrd := &extv1alpha1.ManagedResourceDefinition{}
+		return ref.Kind == extv1alpha1.ManagedResourceDefinitionKind && r.Client.Get(ctx, client.ObjectKey{Name: ref.Name}, mrd, client.UnsafeDisableDeepCopy) == nil &&
+			metav1.GetControllerOfNoCopy(mrd) != nil && !metav1.IsControlledBy(mrd, revision)
+	})
 }
 
 // crdProblem returns the reason why an MRD's CRD was rejected or still has an earlier spec, or "".
