@@ -4,17 +4,18 @@
 package revision
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/json"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -28,15 +29,16 @@ import (
 	pkgreconcile "github.com/crosswatch-io/crosswatch/internal/xpkg/reconcile"
 )
 
-// listDefinitions reads the metadata of all MRDs from the API server, and returns it by name.
-func (e *establisher) listDefinitions(ctx context.Context) (map[string]*metav1.PartialObjectMetadata, error) {
+// listMetadata reads the metadata of all MRDs or CRDs from the API server, and returns it by name. Only
+// providers have either.
+func (e *establisher) listMetadata(ctx context.Context, kind schema.GroupVersionKind) (map[string]*metav1.PartialObjectMetadata, error) {
 	if e.Kind != pkgv1.Providers {
 		return nil, nil
 	}
 	list := &metav1.PartialObjectMetadataList{}
-	list.SetGroupVersionKind(extv1alpha1.GroupVersion.WithKind(kindMRD + "List"))
+	list.SetGroupVersionKind(kind.GroupVersion().WithKind(kind.Kind + "List"))
 	if err := e.Live.List(ctx, list); err != nil {
-		return nil, fmt.Errorf("cannot list ManagedResourceDefinitions: %w", apierror.Stable(err))
+		return nil, fmt.Errorf("cannot list %ss: %w", kind.Kind, apierror.Stable(err))
 	}
 	byName := make(map[string]*metav1.PartialObjectMetadata, len(list.Items))
 	for i := range list.Items {
@@ -45,13 +47,25 @@ func (e *establisher) listDefinitions(ctx context.Context) (map[string]*metav1.P
 	return byName, nil
 }
 
+// specDigests concatenates the digests of the cached MRDs.
+func (r *reconciler) specDigests(ctx context.Context, refs []pkgv1.ObjectReference) string {
+	var digests strings.Builder
+	for _, ref := range refs {
+		mrd := &extv1alpha1.ManagedResourceDefinition{}
+		if ref.Kind == kindMRD && r.Client.Get(ctx, client.ObjectKey{Name: ref.Name}, mrd, client.UnsafeDisableDeepCopy) == nil {
+			digests.WriteString(mrd.SpecDigest)
+		}
+	}
+	return digests.String()
+}
+
 // skipUnchanged completes the targets whose MRDs need at most a new controller. They need no dry run,
 // and takeControl writes them once the provider is starting.
 func (e *establisher) skipUnchanged(ctx context.Context, targets []*target) error {
 	if !pkgreconcile.IsActive(e.revision) {
 		return nil
 	}
-	definitions, err := e.listDefinitions(ctx)
+	definitions, err := e.listMetadata(ctx, extv1alpha1.GroupVersion.WithKind(kindMRD))
 	for _, t := range targets {
 		if live := definitions[t.source.Name]; live != nil && e.isOwnedByPackage(live) && e.isUnchanged(ctx, t.source, live) {
 			t.outdated, t.ref = false, pkgv1.ObjectReference{APIVersion: extv1alpha1.GroupVersion.String(), Kind: kindMRD, Name: live.Name, UID: new(live.UID)}
@@ -69,14 +83,10 @@ func (e *establisher) isUnchanged(ctx context.Context, source xpkg.Object, live 
 		return false
 	}
 	desired, versions, err := e.renderWithoutVersions(source)
-	if err != nil || desired.GetKind() != kindMRD || !e.hasMetadata(live, desired) {
+	if err != nil || desired.GetKind() != kindMRD {
 		return false
 	}
-	initial, renewed := e.server.bundles()
-	return slices.ContainsFunc([]string{initial, renewed}, func(bundle string) bool {
-		e.server.setClientConfigs(desired, bundle)
-		return e.hasSpec(cached, desired, versions)
-	}) && e.checkControl(ctx, live) == nil
+	return e.hasMetadata(live, desired) && e.hasState(cached, desired) && e.hasSpec(cached, desired, versions) && e.checkControl(ctx, live) == nil
 }
 
 // mustCheckCRD reports whether a candidate has to dry-run the CRD even of an unchanged MRD.
@@ -110,18 +120,32 @@ func (e *establisher) hasMetadata(live, desired metav1.Object) bool {
 	return has(live.GetLabels(), desired.GetLabels()) && has(live.GetAnnotations(), desired.GetAnnotations())
 }
 
+// hasState is false if the package activates the MRD, as in setState.
+func (e *establisher) hasState(cached *extv1alpha1.ManagedResourceDefinition, desired *unstructured.Unstructured) bool {
+	state, _, _ := unstructured.NestedString(desired.Object, "spec", "state")
+	return cached.IsActive() || e.safeStart && state != string(extv1alpha1.StateActive)
+}
+
+// hasSpec accepts either valid CA bundle. It modifies desired.
 func (e *establisher) hasSpec(cached *extv1alpha1.ManagedResourceDefinition, desired *unstructured.Unstructured, versions []extv1alpha1.ManagedResourceVersion) bool {
-	mrd := &extv1alpha1.ManagedResourceDefinition{}
-	decodeErr := runtime.DefaultUnstructuredConverter.FromUnstructured(desired.Object, mrd)
-	mrd.Spec.Versions = versions
-	digest, err := managedkind.Digest(mrd.Spec)
-	needsActivation := !cached.IsActive() && (mrd.IsActive() || !e.safeStart)
-	return cmp.Or(decodeErr, err) == nil && digest == cached.SpecDigest && !needsActivation
+	initial, renewed := e.server.bundles()
+	for _, bundle := range []string{initial, renewed} {
+		e.server.setClientConfigs(desired, bundle)
+		mrd := &extv1alpha1.ManagedResourceDefinition{}
+		if runtime.DefaultUnstructuredConverter.FromUnstructured(desired.Object, mrd) != nil {
+			return false
+		}
+		mrd.Spec.Versions = versions
+		if digest, err := managedkind.Digest(mrd.Spec); err == nil && digest == cached.SpecDigest {
+			return true
+		}
+	}
+	return false
 }
 
 // listPolicies reads the activation policies that are in effect from the API server.
 func (e *establisher) listPolicies(ctx context.Context) error {
-	if !e.safeStart {
+	if !e.safeStart || e.candidate {
 		return nil
 	}
 	list := &extv1alpha1.ManagedResourceActivationPolicyList{}

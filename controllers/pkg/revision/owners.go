@@ -11,7 +11,6 @@ import (
 	"slices"
 	"strings"
 
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
@@ -52,13 +51,12 @@ func owners(object metav1.Object, revision pkgv1.Revision) []metav1.OwnerReferen
 	return refs
 }
 
-// confirmAdoption returns adopt.ErrOwnerDeleted if an existing object would gain an owner reference
-// and the revision is being deleted.
+// confirmAdoption calls confirmCurrent if an existing object would gain an owner reference.
 func (e *establisher) confirmAdoption(ctx context.Context, object metav1.Object) error {
 	if object.GetUID() == "" || len(owners(object, e.revision)) == len(object.GetOwnerReferences()) {
 		return nil
 	}
-	return adopt.ConfirmOwner(ctx, e.Live, e.revision)
+	return e.confirmCurrent(ctx)
 }
 
 // checkControl returns an error unless the revision controls the object or may take control of it.
@@ -107,7 +105,8 @@ func (e *establisher) checkReplaceable(ctx context.Context, owner *metav1.OwnerR
 
 // takeControl makes an established revision the controller of the MRDs that establish skipped. The
 // package owns them meanwhile, so the delay cannot cause their deletion.
-func (e *establisher) takeControl(ctx context.Context) (err error) {
+func (e *establisher) takeControl(ctx context.Context) error {
+	var firstErr error
 	for refs := range slices.Chunk(e.revision.CommonStatus().ObjectRefs, concurrency) {
 		batch := e.uncontrolled(ctx, refs)
 		if len(batch) == 0 {
@@ -116,9 +115,9 @@ func (e *establisher) takeControl(ctx context.Context) (err error) {
 		if err := e.confirmCurrent(ctx); err != nil {
 			return err
 		}
-		err = cmp.Or(err, e.setOwners(ctx, batch))
+		firstErr = cmp.Or(firstErr, e.setOwners(ctx, batch))
 	}
-	return err
+	return firstErr
 }
 
 // uncontrolled returns the metadata of the cached MRDs that the package owns, and that the revision
@@ -138,14 +137,14 @@ func (e *establisher) isOwnedByPackage(object metav1.Object) bool {
 	return isOwnedBy(object, metav1.GetControllerOfNoCopy(e.revision).UID)
 }
 
-// confirmCurrent is like adopt.ConfirmOwner, and also returns a stale error if the revision has been
-// deactivated or has lost its package.
+// confirmCurrent is like adopt.ConfirmOwner, and also returns a stale error if the revision's spec
+// has changed, as in a revert, or if it has lost its package.
 func (e *establisher) confirmCurrent(ctx context.Context) error {
-	live := e.Kind.NewRevision()
+	live := e.revision.PackageKind().NewRevision()
 	err := adopt.ConfirmOwnerFunc(e.revision, func() (metav1.Object, error) {
 		return live, e.Live.Get(ctx, client.ObjectKeyFromObject(e.revision), live)
 	})
-	if err == nil && (!pkgreconcile.IsActive(live) || !e.isOwnedByPackage(live)) {
+	if err == nil && (live.GetGeneration() != e.revision.GetGeneration() || !e.isOwnedByPackage(live)) {
 		return patch.ErrStale
 	}
 	return err
@@ -170,25 +169,13 @@ func (e *establisher) setOwners(ctx context.Context, objects []*metav1.PartialOb
 // release makes an inactive revision a plain owner of the objects that it controls. It also restores
 // their reference to the package, which they lose if the package is orphan-deleted and recreated.
 func (e *establisher) release(ctx context.Context, refs []pkgv1.ObjectReference) error {
-	if len(refs) == 0 {
-		return nil
-	}
-	definitions, err := e.listDefinitions(ctx)
+	refs, err := e.expandDefinitions(ctx, refs)
 	if err != nil {
 		return err
 	}
-	refs = slices.DeleteFunc(slices.Clone(refs), func(ref pkgv1.ObjectReference) bool {
-		mrd := definitions[ref.Name]
-		return ref.Kind == kindMRD && mrd != nil && mrd.DeletionTimestamp == nil && !needsRelease(mrd, e.revision)
-	})
 	return forEach(ctx, refs, func(ref pkgv1.ObjectReference) error {
 		object := &metav1.PartialObjectMetadata{TypeMeta: metav1.TypeMeta{APIVersion: ref.APIVersion, Kind: ref.Kind}}
 		err := e.Live.Get(ctx, client.ObjectKey{Name: ref.Name}, object)
-		if ref.Kind == kindMRD && (apierrors.IsNotFound(err) || object.DeletionTimestamp != nil) {
-			// The revision is the last owner of a CRD whose MRD was deleted, so pruning would delete the CRD.
-			object = crdMetadata()
-			err = e.Live.Get(ctx, client.ObjectKey{Name: ref.Name}, object)
-		}
 		if err == nil && needsRelease(object, e.revision) {
 			err = patch.Object(ctx, e.Client, object, func() { object.OwnerReferences = owners(object, e.revision) })
 		}
@@ -197,6 +184,28 @@ func (e *establisher) release(ctx context.Context, refs []pkgv1.ObjectReference)
 		}
 		return nil
 	})
+}
+
+// expandDefinitions drops the references to MRDs that need no release, and adds those to CRDs that no
+// MRD owns. The revision is the last owner of a CRD whose MRD was deleted, so pruning would delete it.
+func (e *establisher) expandDefinitions(ctx context.Context, refs []pkgv1.ObjectReference) ([]pkgv1.ObjectReference, error) {
+	if !slices.ContainsFunc(refs, func(ref pkgv1.ObjectReference) bool { return ref.Kind == kindMRD }) {
+		return refs, nil
+	}
+	crds, crdErr := e.listMetadata(ctx, crdMetadata().GroupVersionKind())
+	mrds, mrdErr := e.listMetadata(ctx, extv1alpha1.GroupVersion.WithKind(kindMRD))
+	var expanded []pkgv1.ObjectReference
+	for _, ref := range refs {
+		crd, mrd := crds[ref.Name], mrds[ref.Name]
+		exists := mrd != nil && mrd.DeletionTimestamp == nil
+		if ref.Kind != kindMRD || exists && needsRelease(mrd, e.revision) {
+			expanded = append(expanded, ref)
+		}
+		if ref.Kind == kindMRD && crd != nil && (!exists || !isOwnedBy(crd, mrd.UID)) {
+			expanded = append(expanded, pkgv1.ObjectReference{APIVersion: crdMetadata().APIVersion, Kind: kindCRD, Name: ref.Name})
+		}
+	}
+	return expanded, cmp.Or(crdErr, mrdErr)
 }
 
 func needsRelease(object metav1.Object, revision pkgv1.Revision) bool {

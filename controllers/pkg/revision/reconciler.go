@@ -152,8 +152,10 @@ func (r *reconciler) releaseOmitted(ctx context.Context, revision pkgv1.Revision
 	}
 	taken := sets.New[string]()
 	for _, other := range siblings {
+		if isInactive(other) || other.GetDeletionTimestamp() != nil {
+			continue
+		}
 		switch healthy := pkgreconcile.CurrentCondition(other, commonv1.TypeRevisionHealthy).Status; {
-		case isInactive(other) || other.GetDeletionTimestamp() != nil:
 		case healthy == corev1.ConditionUnknown:
 			return nil // A change to its status enqueues the revision.
 		case healthy == corev1.ConditionTrue && pkgreconcile.IsActive(other):
@@ -317,7 +319,9 @@ func (r *reconciler) establish(ctx context.Context, revision pkgv1.Revision, sta
 	if server.secret != "" && server.certificate == "" && r.HasRuntime {
 		return nil // the runtime controller creates the Secret, or reports why it cannot
 	}
-	refs, err := r.syncs.run(revision, content.Digest+server.certificate+server.ca, r.Clock.Now(), func() ([]pkgv1.ObjectReference, error) {
+	// The MRDs are part of the input, because a reverted revision can still be writing those that this one skips.
+	input := content.Digest + server.certificate + server.ca + r.specDigests(ctx, status.ObjectRefs)
+	refs, err := r.syncs.run(revision, input, r.Clock.Now(), func() ([]pkgv1.ObjectReference, error) {
 		if r.Kind == pkgv1.Functions {
 			return nil, nil
 		}

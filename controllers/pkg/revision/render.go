@@ -65,6 +65,9 @@ func (e *establisher) render(source xpkg.Object) (*unstructured.Unstructured, er
 // revision has written the object, so fields that only live has are defaults, unless another client
 // has edited it since. A false result is checked with a dry run.
 func isUpToDate(desired, live *unstructured.Unstructured) bool {
+	if live.GetKind() == kindMRD {
+		return false // takeControl changes its owners without writing it, and isUnchanged has compared it.
+	}
 	edited := slices.ContainsFunc(live.GetManagedFields(), func(entry metav1.ManagedFieldsEntry) bool {
 		return entry.Manager != fieldManager && entry.FieldsV1 != nil && editsContent(entry.FieldsV1.GetRawString())
 	})

@@ -33,7 +33,7 @@ import (
 // The OwnerReferencesPermissionEnforcement admission plugin requires update on the owner's
 // finalizers, and delete on an object whose owner references change.
 // +kubebuilder:rbac:groups=pkg.crossplane.io,resources=providerrevisions/finalizers;configurationrevisions/finalizers;functionrevisions/finalizers,verbs=update,roleName=crosswatch-package-manager
-// +kubebuilder:rbac:groups=apiextensions.k8s.io,resources=customresourcedefinitions,verbs=get;create;update;patch;delete,roleName=crosswatch-package-manager
+// +kubebuilder:rbac:groups=apiextensions.k8s.io,resources=customresourcedefinitions,verbs=get;list;create;update;patch;delete,roleName=crosswatch-package-manager
 // +kubebuilder:rbac:groups=admissionregistration.k8s.io,resources=validatingwebhookconfigurations;mutatingwebhookconfigurations,verbs=get;create;update;patch;delete,roleName=crosswatch-package-manager
 // +kubebuilder:rbac:groups=apiextensions.crossplane.io,resources=compositeresourcedefinitions;compositions;managedresourcedefinitions;managedresourceactivationpolicies,verbs=get;create;update;patch;delete,roleName=crosswatch-package-manager
 // +kubebuilder:rbac:groups=apiextensions.crossplane.io,resources=managedresourcedefinitions;managedresourceactivationpolicies,verbs=list,roleName=crosswatch-package-manager

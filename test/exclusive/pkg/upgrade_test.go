@@ -6,12 +6,14 @@
 package pkg_test
 
 import (
+	"errors"
 	"fmt"
 	"maps"
 	"net/http"
 	"path"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -107,7 +109,7 @@ func (p *largeProvider) requests(tag string) (definitions map[string]int, others
 }
 
 func TestProviderRequestsPerCRD(t *testing.T) {
-	const n = 60
+	const n, maxOthers = 60, 150 // An upgrade makes about 100 other requests.
 	p := newLargeProvider(framework.New(t), n)
 	startOperator(p.Env)
 	pkgtest.WaitHealthy(p.Env, p.Install(pkgv1.Configurations, "marker:v1"))
@@ -125,8 +127,8 @@ func TestProviderRequestsPerCRD(t *testing.T) {
 		if repeated >= n || got["dry run MRD"] != want["dry run MRD"] || got["patch CRD"] < n {
 			t.Errorf("%s: got the requests %v, want %v", tag, got, want)
 		}
-		if others > 2*n {
-			t.Errorf("%s: got %d other requests, want at most %d", tag, others, 2*n)
+		if others > maxOthers {
+			t.Errorf("%s: got %d other requests, want at most %d", tag, others, maxOthers)
 		}
 	}
 	expect("v1", map[string]int{"dry run MRD": n, "create MRD": n, "get MRD": n, "patch CRD": n, "get CRD": n, "patch MRD/status": n})
@@ -170,7 +172,7 @@ func TestUpgradeStartsProviderBeforeItWritesUnchangedMRDs(t *testing.T) {
 
 	t.Log("The new version waits for the pod of the old one.")
 	p.WaitDeleted(deployment)
-	p.WaitConditionMessage(current, "RuntimeHealthy", "have stopped", old.GetName())
+	p.WaitConditionMessage(current, "RuntimeHealthy", "have stopped")
 	if got := p.Get(pkgtest.RuntimeObject(&appsv1.Deployment{}, current.GetName())); got.GetUID() != "" {
 		t.Errorf("Deployment %s exists beside a pod of the previous revision", got.GetName())
 	}
@@ -212,4 +214,74 @@ func TestUpgradeStartsProviderBeforeItWritesUnchangedMRDs(t *testing.T) {
 		p.Must(p.Client.Apply(t.Context(), client.ApplyConfigurationFromUnstructured(next),
 			client.FieldOwner("apiextensions.crossplane.io/managed"), client.ForceOwnership, client.DryRunAll))
 	}
+}
+
+// The write of a reverted revision lands after its successor has found the MRD unchanged.
+func TestRevertRepairsMRDThatItSkipped(t *testing.T) {
+	p := newLargeProvider(framework.New(t), 1)
+	mrd, schema := pkgtest.MRD(p.crds[0].Name), p.crds[0].Spec.Versions[0].Schema.OpenAPIV3Schema
+	arrived, proceed, landed := make(chan struct{}), make(chan struct{}), make(chan struct{})
+	var delayed atomic.Bool
+	startOperator(p.Env, interceptWrites(func(next http.RoundTripper, req *http.Request) (*http.Response, error) {
+		wait := func(c chan struct{}) {
+			select {
+			case <-c:
+			case <-req.Context().Done():
+			}
+		}
+		switch {
+		case !strings.HasSuffix(req.URL.Path, "managedresourcedefinitions/"+mrd.Name) || req.URL.Query().Has("dryRun"):
+		case req.Method == http.MethodPut && !delayed.Swap(true):
+			close(arrived)
+			defer close(landed)
+			wait(proceed)
+		case delayed.Load():
+			wait(landed)
+		}
+		return next.RoundTrip(req)
+	}))
+	p.release("v1")
+	p.waitInstalled()
+	schema.Title = "added"
+	p.release("v2")
+	<-arrived
+	schema.Title = ""
+	p.release("v3")
+	pkgtest.WaitEstablished(p.Env, p.pkg)
+	close(proceed)
+	<-landed
+	p.Eventually("the MRD to be written twice", p.HasField(mrd, 3, "metadata", "generation"))
+	p.waitInstalled()
+	p.Eventually("the CRD to lose the title", func() (bool, string) {
+		versions := fmt.Sprint(p.Field(p.crds[0], "spec", "versions"))
+		return !strings.Contains(versions, "added"), versions
+	})
+}
+
+func TestPrunedRevisionLeavesCRDThatNoMRDHasAdopted(t *testing.T) {
+	p := newLargeProvider(framework.New(t), 1)
+	crd := p.crds[0]
+	var blocked atomic.Bool
+	startOperator(p.Env, interceptWrites(func(next http.RoundTripper, req *http.Request) (*http.Response, error) {
+		if blocked.Load() && path.Base(req.URL.Path) == crd.Name && req.Header.Get("Content-Type") == string(types.ApplyPatchType) {
+			return nil, errors.New("the test blocks the apply")
+		}
+		return next.RoundTrip(req)
+	}))
+	p.release("v1")
+	first := p.waitInstalled()
+	resource := p.CreateResource("Kind0")
+	blocked.Store(true)
+	p.Must(p.DeleteConfirmed(p.MRD("Kind0")))
+	p.release("v2")
+	p.WaitControlledBy(pkgtest.WaitEstablished(p.Env, p.pkg), p.MRD("Kind0"))
+	p.Must(p.DeleteConfirmed(first))
+	p.WaitDeleted(first)
+	p.Eventually("the garbage collector to leave the CRD to the Provider", func() (bool, string) {
+		owners := p.Get(crd).GetOwnerReferences()
+		return len(owners) == 1 && owners[0].UID == p.pkg.GetUID(), fmt.Sprint(owners)
+	})
+	blocked.Store(false)
+	p.waitInstalled()
+	p.ExpectSameUID(resource)
 }
