@@ -9,7 +9,7 @@ cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
 list() {
 	cat <<-END
-		platform     XRS=200 XRs with managed resources, locally or on the engine in CLUSTER (7 minutes)
+		platform     WORKLOADS=xrs,chain,wide,provider, locally or on the engine in CLUSTER (15 minutes)
 		chart        A chart and a table of the platform results in the files RESULTS
 		micro        Go benchmarks that match RUN=., with their allocations
 		tracker      The tracker's memory, event matching, updates and contention (2 minutes)
@@ -50,9 +50,10 @@ case ${1:-} in
 list) list ;;
 platform)
 	flags=(platform ${XRS:+"--xrs=$XRS"} ${REST:+"--rest=$REST"} ${OUT:+"--out=$OUT"} ${NOTE:+"--note=$NOTE"}
-		${BEFORE:+"--before=$BEFORE"} ${PROFILES:+"--profiles=$PROFILES"})
+		${BEFORE:+"--before=$BEFORE"} ${PROFILES:+"--profiles=$PROFILES"} ${WORKLOADS:+"--workloads=$WORKLOADS"}
+		${CHAIN:+"--chain=$CHAIN"} ${WIDTH:+"--width=$WIDTH"} ${CRDS:+"--crds=$CRDS"} ${CRD_COUNT:+"--crd-count=$CRD_COUNT"})
 	if [[ -n ${CLUSTER:-} ]]; then
-		bench "${flags[@]}" --cluster="$CLUSTER" --audit-log="${AUDIT_LOG:-}"
+		bench "${flags[@]}" --cluster="$CLUSTER" --audit-log="${AUDIT_LOG:-}" --registry="${REGISTRY:-}" --label="${LABEL:-}"
 	else
 		go build -o bin/bench-provider ./examples/packages/cmd/provider
 		operator "${flags[@]}"

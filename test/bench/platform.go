@@ -10,12 +10,14 @@ import (
 	"flag"
 	"fmt"
 	"os"
+	"path/filepath"
 	"runtime"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
+	"github.com/google/go-containerregistry/pkg/v1/remote"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -47,31 +49,65 @@ const (
 var apps = &subject{kind: "App", resource: schema.GroupVersionResource{Group: group, Version: "v1", Resource: "apps"}}
 
 type platformOptions struct {
-	operator, before, provider string
-	cluster, auditLog          string
-	out, profiles, note        string
-	xrs                        int
-	rest                       time.Duration
+	operator, before, provider  string
+	cluster, auditLog, registry string
+	out, profiles, note, label  string
+	workloads                   []string
+	xrs, chain, width, crds     int
+	crdFiles                    []string // nil if the CRDs are generated
+	rest                        time.Duration
 }
 
-func runPlatform(ctx context.Context, args []string) error {
-	var o platformOptions
+func parsePlatformOptions(args []string) (o platformOptions, err error) {
 	flags := flag.NewFlagSet("bench platform", flag.ContinueOnError)
 	flags.StringVar(&o.operator, "operator", "bin/crosswatch", "Path to the operator binary.")
 	flags.StringVar(&o.before, "before", "", "Path to an earlier operator binary to compare with.")
 	flags.StringVar(&o.provider, "provider", "bin/bench-provider", "Path to the example provider's binary.")
 	flags.StringVar(&o.cluster, "cluster", "", "Kubeconfig of a disposable cluster on this machine. If set, its engine is measured.")
 	flags.StringVar(&o.auditLog, "audit-log", "", "Path to that cluster's audit log.")
+	flags.StringVar(&o.registry, "registry", "", "Registry that the large provider is pushed to, for that cluster.")
+	flags.StringVar(&o.label, "label", "", "Name of that cluster's engine in the results. Defaults to Crossplane or Crosswatch.")
 	flags.StringVar(&o.out, "out", platformOut, "Directory for the results.")
 	flags.StringVar(&o.profiles, "profiles", "", "Directory for CPU profiles. If empty, none are recorded.")
 	flags.StringVar(&o.note, "note", "", "Text to record with the results, such as how the programs were built.")
+	names := flags.String("workloads", strings.Join(comparison.Workloads, ","), "Comma-separated workloads to run.")
 	flags.IntVar(&o.xrs, "xrs", 200, "Number of XRs.")
 	flags.DurationVar(&o.rest, "rest", 2*time.Minute, "Duration of each phase at rest.")
+	flags.IntVar(&o.chain, "chain", 50, "Number of resources in the chain.")
+	flags.IntVar(&o.width, "width", 1000, "Number of resources of the wide XR.")
+	flags.IntVar(&o.crds, "crd-count", 442, "Number of CRDs of the large provider.")
+	crdDir := flags.String("crds", "", "Directory of YAML files with one CRD each. If empty, the CRDs are generated.")
 	if err := flags.Parse(args); err != nil {
-		return err
+		return o, err
 	}
-	if o.xrs < 1 {
-		return errors.New("--xrs must be at least 1")
+	if min(o.xrs, o.chain, o.width, o.crds) < 1 {
+		return o, errors.New("--xrs, --chain, --width and --crd-count must be at least 1")
+	}
+	o.workloads = strings.Split(*names, ",")
+	for _, name := range o.workloads {
+		if !slices.Contains(comparison.Workloads, name) {
+			return o, fmt.Errorf("--workloads: %q is not one of %s", name, comparison.Workloads)
+		}
+	}
+	if *crdDir != "" {
+		if o.crdFiles, err = filepath.Glob(filepath.Join(*crdDir, "*.yaml")); len(o.crdFiles) < o.crds {
+			return o, errors.Join(err, fmt.Errorf("%s has %d YAML files, but --crd-count is %d", *crdDir, len(o.crdFiles), o.crds))
+		}
+	}
+	return o, nil
+}
+
+func (o *platformOptions) runs(workload string) bool { return slices.Contains(o.workloads, workload) }
+
+// composes reports whether any workload needs the functions.
+func (o *platformOptions) composes() bool {
+	return o.runs(comparison.XRs) || o.runs(comparison.Chain) || o.runs(comparison.Wide)
+}
+
+func runPlatform(ctx context.Context, args []string) error {
+	o, err := parsePlatformOptions(args)
+	if err != nil {
+		return err
 	}
 	if o.cluster != "" {
 		return measureClusterPlatform(ctx, o)
@@ -108,16 +144,18 @@ type platformRun struct {
 	platformOptions
 
 	env      *environment // has only a client and an audit log
+	config   *rest.Config
 	admin    client.Client
 	kube     kubernetes.Interface
 	observer *statusObserver
 	result   *comparison.Result
 	warmedUp time.Time
 
-	// The local or the cluster mode sets these fields before it calls measure.
+	// The local or the cluster mode sets these fields before it measures a workload.
 	engine         *monitoredOperator // has only a process in a cluster
 	serviceAccount string             // of the engine
 	functions      []scraper          // in pipeline order
+	pushOptions    []remote.Option    // for the registry
 }
 
 func newPlatformRun(o platformOptions, cfg *rest.Config) (*platformRun, error) {
@@ -133,11 +171,14 @@ func newPlatformRun(o platformOptions, cfg *rest.Config) (*platformRun, error) {
 		return nil, fmt.Errorf("cannot reach the API server: %w", err)
 	}
 	return &platformRun{
-		platformOptions: o, admin: admin, kube: kube,
+		platformOptions: o, config: cfg, admin: admin, kube: kube,
 		env: &environment{client: objects, audit: controlplane.AuditLog{Path: o.auditLog}},
 		result: &comparison.Result{
 			Date: time.Now().UTC().Truncate(time.Second), Kubernetes: version.GitVersion, Machine: machine, Note: o.note,
-			Parameters: comparison.Parameters{XRs: o.xrs, RestSeconds: o.rest.Seconds()},
+			Workloads: o.workloads,
+			Parameters: comparison.Parameters{
+				XRs: o.xrs, RestSeconds: o.rest.Seconds(), Chain: o.chain, Width: o.width, CRDs: o.crds, GeneratedCRDs: o.crdFiles == nil,
+			},
 		},
 	}, nil
 }
@@ -155,18 +196,30 @@ func describeMachine() (string, error) {
 	return fmt.Sprintf("%d CPUs (%s%s), %.0f GiB", runtime.NumCPU(), runtime.GOARCH, model, kib/(1<<20)), nil
 }
 
-// measure runs the workload with the managed resources of a provider, and saves the result.
-func (r *platformRun) measure(ctx context.Context, provider string) error {
+// measureCompositions runs the selected workloads that create XRs. Each leaves its XRs paused.
+func (r *platformRun) measureCompositions(ctx context.Context) error {
 	ctx, stopObserver := context.WithCancel(ctx)
 	defer stopObserver()
-	r.result.Parameters.Provider = provider
-	for _, step := range []func(context.Context) error{
-		r.warmUp, r.measureStaged, r.measurePhases, r.checkSecrets, r.measureLatencies, r.measureLongTTL,
-	} {
+	steps := []func(context.Context) error{r.warmUp}
+	if r.runs(comparison.XRs) {
+		steps = append(steps, r.measureStaged, r.measurePhases, r.checkSecrets, r.measureLatencies, r.measureLongTTL, r.pauseAll)
+	}
+	if r.runs(comparison.Chain) {
+		steps = append(steps, r.measureChain)
+	}
+	if r.runs(comparison.Wide) {
+		steps = append(steps, r.measureWide)
+	}
+	for _, step := range steps {
 		if err := step(ctx); err != nil {
 			return err
 		}
 	}
+	return nil
+}
+
+// save prints the result's figures, and writes the result to a file that is named after the engine.
+func (r *platformRun) save() error {
 	fmt.Print(string(r.result.Figures(r.engine.build.suffix)))
 	raw, err := json.MarshalIndent(r.result, "", "  ")
 	if err != nil {
@@ -209,6 +262,14 @@ func (r *platformRun) pause(ctx context.Context, name string) error {
 	return r.patch(ctx, apps.resource, name, `{"metadata":{"annotations":{"crossplane.io/paused":"true"}}}`)
 }
 
+func (r *platformRun) pauseAll(ctx context.Context) error {
+	list, err := r.env.objects(apps).List(ctx, metav1.ListOptions{})
+	if err != nil {
+		return err
+	}
+	return r.env.each(len(list.Items), func(_ string, i int) error { return r.pause(ctx, list.Items[i].GetName()) })
+}
+
 // measureStaged times XRs with dependent stages, one at a time, on an idle engine.
 func (r *platformRun) measureStaged(ctx context.Context) error {
 	ctx, stopObserver := context.WithCancel(ctx)
@@ -236,7 +297,7 @@ func (r *platformRun) measureStaged(ctx context.Context) error {
 }
 
 func (r *platformRun) measurePhases(ctx context.Context) error {
-	if err := r.runPhase(ctx, platformPhase{name: "create", result: &r.result.Create, action: r.createAll, settle: true}); err != nil {
+	if err := r.runPhase(ctx, platformPhase{name: "create", result: &r.result.Create, action: r.createAll, settle: r.waitQuiet}); err != nil {
 		return err
 	}
 	// All responses of a new function expire at the end of its rollout period, which is not a cost at rest.
@@ -246,7 +307,7 @@ func (r *platformRun) measurePhases(ctx context.Context) error {
 	if err := r.runPhase(ctx, platformPhase{name: "rest", result: &r.result.Rest, action: r.idle}); err != nil {
 		return err
 	}
-	return r.runPhase(ctx, platformPhase{name: "change", result: &r.result.Change, action: r.changeEnvironment, settle: true})
+	return r.runPhase(ctx, platformPhase{name: "change", result: &r.result.Change, action: r.changeEnvironment, settle: r.waitQuiet})
 }
 
 // measureLongTTL repeats the phase at rest with responses that do not expire during it.

@@ -4,6 +4,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -13,12 +14,15 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/google/go-containerregistry/pkg/authn"
+	"github.com/google/go-containerregistry/pkg/v1/remote"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/client-go/tools/clientcmd"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/crosswatch-io/crosswatch/test/bench/comparison"
 	"github.com/crosswatch-io/crosswatch/test/framework/installation"
 )
 
@@ -31,6 +35,9 @@ var engineNames = map[string]string{"crossplane": "Crossplane", installation.Ser
 func measureClusterPlatform(ctx context.Context, o platformOptions) error {
 	if o.before != "" || o.profiles != "" {
 		return errors.New("--before and --profiles cannot be used with --cluster")
+	}
+	if o.runs(comparison.Provider) && o.registry == "" {
+		return errors.New("the provider workload pushes a package: set REGISTRY, or select other WORKLOADS")
 	}
 	log, err := os.Open(o.auditLog)
 	if err != nil {
@@ -46,18 +53,26 @@ func measureClusterPlatform(ctx context.Context, o platformOptions) error {
 	if err != nil {
 		return err
 	}
-	if err := r.findEngine(ctx); err != nil {
-		return err
+	r.result.Parameters.Provider = "nop"
+	r.pushOptions = []remote.Option{remote.WithAuthFromKeychain(authn.DefaultKeychain)}
+	return r.measureCluster(ctx)
+}
+
+// measureCluster installs the large provider last, because its CRDs slow the API server down.
+func (r *platformRun) measureCluster(ctx context.Context) error {
+	steps := []func(context.Context) error{r.findEngine}
+	if r.composes() {
+		steps = append(steps, r.installPackages, r.findFunctions, r.measureCompositions)
 	}
-	if err := r.installPackages(ctx); err != nil {
-		return err
+	if r.runs(comparison.Provider) {
+		steps = append(steps, r.measureProvider)
 	}
-	for _, name := range platformFunctions {
-		if err := retrySetup(ctx, func() error { return r.findFunction(ctx, name) }); err != nil {
-			return fmt.Errorf("cannot find Function %s: %w", name, err)
+	for _, step := range steps {
+		if err := step(ctx); err != nil {
+			return err
 		}
 	}
-	return r.measure(ctx, "nop")
+	return r.save()
 }
 
 // onlyPod returns the one running pod in the engine's namespace that matches.
@@ -84,7 +99,7 @@ func (r *platformRun) findEngine(ctx context.Context) error {
 	}
 	container := pod.Spec.Containers[0]
 	r.engine, r.serviceAccount = &monitoredOperator{process: &process{pid: pid}}, pod.Spec.ServiceAccountName
-	r.result.Engine, r.result.Version = engineNames[r.serviceAccount], container.Image
+	r.result.Engine, r.result.Version = cmp.Or(r.label, engineNames[r.serviceAccount]), container.Image
 	r.result.Args, r.result.Limits = container.Args, container.Resources.Limits
 	return nil
 }
@@ -108,6 +123,15 @@ func findPID(pod *corev1.Pod) (int, error) {
 		}
 	}
 	return 0, fmt.Errorf("cannot find the process of pod %s: run the benchmark on the Linux machine that runs the pod", pod.Name)
+}
+
+func (r *platformRun) findFunctions(ctx context.Context) error {
+	for _, name := range platformFunctions {
+		if err := retrySetup(ctx, func() error { return r.findFunction(ctx, name) }); err != nil {
+			return fmt.Errorf("cannot find Function %s: %w", name, err)
+		}
+	}
+	return nil
 }
 
 func (r *platformRun) findFunction(ctx context.Context, name string) error {

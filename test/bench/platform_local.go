@@ -17,54 +17,103 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/client-go/rest"
 
+	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	"github.com/crosswatch-io/crosswatch/test/bench/comparison"
 	"github.com/crosswatch-io/crosswatch/test/framework/controlplane"
 	"github.com/crosswatch-io/crosswatch/test/framework/installation"
+	"github.com/crosswatch-io/crosswatch/test/framework/registry"
 )
 
 // localPlatform runs the operator, the functions and the example provider as child processes.
 type localPlatform struct {
 	*platformRun
 
+	build    build
 	local    *environment
 	children []*process
 }
 
-// measureLocalPlatform measures a build on a new control plane.
-func measureLocalPlatform(ctx context.Context, o platformOptions, name string, b build) (_ *comparison.Result, err error) {
+// measureLocalPlatform measures a build. The large provider gets a control plane of its own, because
+// the functions of the other workloads run without the package manager.
+func measureLocalPlatform(ctx context.Context, o platformOptions, name string, b build) (*comparison.Result, error) {
 	version, versionErr := exec.CommandContext(ctx, b.path, "--version").Output()
 	_, providerErr := exec.LookPath(o.provider)
 	if err := errors.Join(versionErr, providerErr); err != nil {
 		return nil, fmt.Errorf("cannot run the operator and the provider: %w", err)
 	}
+	l := &localPlatform{build: b}
+	var steps []func(context.Context) error
+	if o.composes() {
+		steps = append(steps, l.runCompositions)
+	}
+	if o.runs(comparison.Provider) {
+		steps = append(steps, l.runProvider)
+	}
+	for _, step := range steps {
+		if err := l.onNewPlane(ctx, o, func() error {
+			l.result.Engine, l.result.Version, l.result.Parameters.Provider = name, strings.TrimSpace(string(version)), "example"
+			return step(ctx)
+		}); err != nil {
+			return nil, err
+		}
+	}
+	return l.result, l.save()
+}
+
+// onNewPlane runs action on a new control plane, and keeps the result of earlier calls.
+func (l *localPlatform) onNewPlane(ctx context.Context, o platformOptions, action func() error) (err error) {
 	env, err := newEnvironment(ctx, auditedPlane)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	defer func() { err = errors.Join(err, env.close()) }()
 	o.auditLog = env.audit.Path
 	r, err := newPlatformRun(o, env.Plane.AdminConfig())
 	if err != nil {
-		return nil, err
+		return err
 	}
-	r.result.Engine, r.result.Version = name, strings.TrimSpace(string(version))
-	l := &localPlatform{platformRun: r, local: env}
-	defer func() { err = l.stopChildren(err) }()
-	if err := env.WriteFunctionCertificates(env.dir); err != nil {
-		return nil, err
+	if l.platformRun != nil {
+		r.result = l.result
+	}
+	l.platformRun, l.local, l.children = r, env, nil
+	return l.stopChildren(action())
+}
+
+func (l *localPlatform) runCompositions(ctx context.Context) error {
+	if err := l.local.WriteFunctionCertificates(l.local.dir); err != nil {
+		return err
 	}
 	for _, function := range platformFunctions {
 		if err := l.startFunction(ctx, function); err != nil {
-			return nil, fmt.Errorf("cannot start %s: %w", function, err)
+			return fmt.Errorf("cannot start %s: %w", function, err)
 		}
 	}
 	if err := l.startProvider(ctx); err != nil {
-		return nil, fmt.Errorf("cannot start the provider: %w", err)
+		return fmt.Errorf("cannot start the provider: %w", err)
 	}
-	if err := l.startEngine(ctx, b); err != nil {
-		return nil, fmt.Errorf("cannot start the operator: %w", err)
+	if err := l.startEngine(ctx, "--package-manager=External"); err != nil {
+		return fmt.Errorf("cannot start the operator: %w", err)
 	}
-	return r.result, r.measure(ctx, "example")
+	return l.measureCompositions(ctx)
+}
+
+func (l *localPlatform) runProvider(ctx context.Context) error {
+	server, err := registry.Start(registry.Options{})
+	if err != nil {
+		return err
+	}
+	defer server.Close()
+	l.registry, l.pushOptions = server.Host, server.RemoteOptions()
+	// The package manager issues its own certificates, and could not pull the environment's Function.
+	ca, err := registry.WriteCA(l.local.dir)
+	if err := errors.Join(err, l.local.RemoveClientSecret(ctx),
+		l.local.Admin.DeleteAllOf(ctx, &pkgv1.Function{}), l.local.Admin.DeleteAllOf(ctx, &pkgv1.FunctionRevision{})); err != nil {
+		return err
+	}
+	if err := l.startEngine(ctx, "--ca-bundle-path="+ca, "--xpkg-cache-dir="+filepath.Join(l.local.dir, "packages")); err != nil {
+		return fmt.Errorf("cannot start the operator: %w", err)
+	}
+	return l.measureProvider(ctx)
 }
 
 func (l *localPlatform) startChild(name, program string, args ...string) (*process, error) {
@@ -123,7 +172,7 @@ func (l *localPlatform) startProvider(ctx context.Context) error {
 }
 
 // startEngine starts the operator. Unlike the other benchmarks, it does not extend response TTLs.
-func (l *localPlatform) startEngine(ctx context.Context, b build) error {
+func (l *localPlatform) startEngine(ctx context.Context, flags ...string) error {
 	cfg, err := l.local.OperatorConfig(ctx)
 	if err != nil {
 		return err
@@ -138,15 +187,15 @@ func (l *localPlatform) startEngine(ctx context.Context, b build) error {
 	if err := errors.Join(metricsErr, pprofErr, clientErr, l.local.Plane.WriteKubeconfig(kubeconfig, cfg)); err != nil {
 		return err
 	}
-	p, err := l.startChild("operator", b.path, "--kubeconfig="+kubeconfig, "--namespace="+installation.Namespace,
-		"--leader-elect", "--package-manager=External", "--health-probe-bind-address=0",
-		"--metrics-bind-address="+metricsAddress, "--pprof-bind-address="+pprofAddress)
+	p, err := l.startChild("operator", l.build.path, append(flags, "--kubeconfig="+kubeconfig, "--namespace="+installation.Namespace,
+		"--leader-elect", "--health-probe-bind-address=0",
+		"--metrics-bind-address="+metricsAddress, "--pprof-bind-address="+pprofAddress)...)
 	if err != nil {
 		return err
 	}
 	l.serviceAccount = installation.ServiceAccount
 	l.engine = &monitoredOperator{
-		process: p, build: b, client: client, profiles: l.profiles,
+		process: p, build: l.build, client: client, profiles: l.profiles,
 		metricsURL: "https://" + metricsAddress + "/metrics", pprofURL: "http://" + pprofAddress + "/debug/pprof/",
 	}
 	return l.engine.waitIdle(ctx)

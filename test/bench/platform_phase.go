@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"math"
 	"path"
+	"strings"
 	"time"
 
 	auditv1 "k8s.io/apiserver/pkg/apis/audit/v1"
@@ -26,6 +27,8 @@ const (
 	// the responses of different XRs expire at different times, so quietLimit ends the wait.
 	quietPeriod = 5 * time.Second
 	quietLimit  = 20 * time.Second
+	// requestsLimit ends the wait for a quietPeriod without requests.
+	requestsLimit = 3 * time.Minute
 )
 
 // A scraper returns the metrics of one process.
@@ -35,7 +38,8 @@ type platformPhase struct {
 	name   string
 	result *comparison.Phase
 	action func(context.Context) (time.Duration, error)
-	settle bool // whether to count work after the action, until the engine is quiet
+	// settle, if set, extends the counts after the action. It reports whether the engine became quiet.
+	settle func(context.Context) (bool, error)
 }
 
 // platformCounters are totals since each process started. CPU times are in seconds.
@@ -88,8 +92,8 @@ func (r *platformRun) measurePhase(ctx context.Context, p platformPhase) error {
 	started := time.Now()
 	took, err := p.action(ctx)
 	quiet := true
-	if err == nil && p.settle {
-		quiet, err = r.waitQuiet(ctx)
+	if err == nil && p.settle != nil {
+		quiet, err = p.settle(ctx)
 	}
 	if err != nil {
 		return err
@@ -98,14 +102,13 @@ func (r *platformRun) measurePhase(ctx context.Context, p platformPhase) error {
 	after, afterErr := r.readCounters(ctx)
 	resident, residentErr := r.engine.memory()
 	peak, peakErr := r.engine.peakMemory()
-	user := "system:serviceaccount:" + installation.Namespace + ":" + r.serviceAccount
+	user := r.engineUser()
 	entries, logErr := log.Entries(func(e *auditv1.Event) bool {
 		return e.User.Username == user && e.RequestReceivedTimestamp.Time.Before(ended)
 	}, user)
 	if err := errors.Join(afterErr, residentErr, peakErr, logErr); err != nil {
 		return err
 	}
-	round := func(value float64) float64 { return math.Round(value*100) / 100 }
 	*p.result = comparison.Phase{
 		Seconds: round(took.Seconds()), CountedSeconds: round(ended.Sub(started).Seconds()), NeverQuiet: !quiet,
 		PipelineRuns: after.runs - before.runs, FunctionCalls: after.calls - before.calls, Reconciles: after.reconciles - before.reconciles,
@@ -113,14 +116,20 @@ func (r *platformRun) measurePhase(ctx context.Context, p platformPhase) error {
 		APIServerCPU: round(after.apiServerCPU - before.apiServerCPU), ResidentMiB: round(resident), PeakMiB: round(peak),
 	}
 	p.result.Requests, p.result.RequestsByType = countRequests(entries)
-	if p.settle && p.result.Requests == 0 {
+	if p.settle != nil && p.result.Requests == 0 {
 		return fmt.Errorf("%s has no requests of %s: log all requests at level Metadata, without rotation", log.Path, user)
 	}
 	return nil
 }
 
+func round(value float64) float64 { return math.Round(value*100) / 100 }
+
+func (r *platformRun) engineUser() string {
+	return "system:serviceaccount:" + installation.Namespace + ":" + r.serviceAccount
+}
+
 // countRequests counts completed requests, except watches and those for Leases, in total and by verb
-// and resource.
+// and resource. Dry runs have keys of their own.
 func countRequests(entries []auditv1.Event) (total float64, byType map[string]int) {
 	byType = map[string]int{}
 	for i := range entries {
@@ -129,11 +138,29 @@ func countRequests(entries []auditv1.Event) (total float64, byType map[string]in
 			resource = path.Join(entry.ObjectRef.Resource, entry.ObjectRef.Subresource)
 		}
 		if entry.Stage == auditv1.StageResponseComplete && entry.Verb != "watch" && resource != "leases" {
+			if strings.Contains(entry.RequestURI, "dryRun=") {
+				resource += comparison.DryRunSuffix
+			}
 			total++
 			byType[entry.Verb+" "+resource]++
 		}
 	}
 	return total, byType
+}
+
+// waitNoRequests reports whether, within requestsLimit, the user sent no request for a quietPeriod.
+func (r *platformRun) waitNoRequests(ctx context.Context, user string) (bool, error) {
+	for started := time.Now(); time.Since(started) < requestsLimit; {
+		log, err := r.env.audit.FromNow()
+		if err := errors.Join(err, sleep(ctx, quietPeriod)); err != nil {
+			return false, err
+		}
+		entries, err := log.Entries(func(e *auditv1.Event) bool { return e.User.Username == user }, user)
+		if total, _ := countRequests(entries); err != nil || total == 0 {
+			return err == nil, err
+		}
+	}
+	return false, nil
 }
 
 // waitQuiet reports whether the engine became quiet within quietLimit.

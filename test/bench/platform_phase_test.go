@@ -16,11 +16,12 @@ func TestRequestsAreCountedOnceWithoutLeasesAndWatches(t *testing.T) {
 	total, got := countRequests([]auditv1.Event{
 		{Stage: auditv1.StageRequestReceived, Verb: "patch", ObjectRef: status},
 		{Stage: auditv1.StageResponseComplete, Verb: "patch", ObjectRef: status},
+		{Stage: auditv1.StageResponseComplete, Verb: "patch", ObjectRef: status, RequestURI: "/status?dryRun=All"},
 		{Stage: auditv1.StageResponseComplete, Verb: "get"},
 		{Stage: auditv1.StageResponseComplete, Verb: "watch", ObjectRef: &auditv1.ObjectReference{Resource: "apps"}},
 		{Stage: auditv1.StageResponseComplete, Verb: "update", ObjectRef: &auditv1.ObjectReference{Resource: "leases"}},
 	})
-	if want := map[string]int{"patch apps/status": 1, "get non-resource": 1}; total != 2 || !maps.Equal(got, want) {
-		t.Errorf("got %v requests, %v; want 2, %v", total, got, want)
+	if want := map[string]int{"patch apps/status": 1, "patch apps/status (dry run)": 1, "get non-resource": 1}; total != 3 || !maps.Equal(got, want) {
+		t.Errorf("got %v requests, %v; want 3, %v", total, got, want)
 	}
 }

@@ -14,6 +14,8 @@ import (
 var chartRows = [][]string{
 	{"create_time", "create_requests", "create_operator_cpu"},
 	{"rest_requests", "rest_memory", "change_time"},
+	{"create_one", "chain_time", "wide_time"},
+	{"install_time", "upgrade_time", "upgrade_gap"},
 }
 
 // Sizes are in pixels.
@@ -33,33 +35,34 @@ text { fill: #e6edf3 } .muted { fill: #9ea7b3 } .card { fill: #0d1117 } .card, p
 }</style>`
 
 type chart struct {
-	results []*Result
+	columns []column
 	svg     []byte
 }
 
-// Chart returns an SVG bar chart of one or more results with equal parameters, and highlights the
-// last. Each panel has its own linear scale, which starts at zero.
+// Chart returns an SVG bar chart of one or more results with equal parameters, with the medians of
+// each engine, and highlights the last engine. Each panel has its own linear scale, which starts at zero.
 func Chart(results []*Result) []byte {
-	c, last := &chart{results: results}, results[len(results)-1]
-	rowHeight := 62 + barPitch*len(results)
-	height := header + rowHeight*len(chartRows) + footer
-	title := fmt.Sprintf("%d XRs, each with five managed resources and a Secret", last.Parameters.XRs)
+	c, last := &chart{columns: columns(results)}, results[len(results)-1]
+	rows := c.measuredRows()
+	rowHeight := 62 + barPitch*len(c.columns)
+	height := header + rowHeight*len(rows) + footer
+	const title = "Composing resources and installing a provider"
 	c.addf(`<svg xmlns="http://www.w3.org/2000/svg" width="%[1]d" height="%[2]d" viewBox="0 0 %[1]d %[2]d" role="img" `+
 		`font-family="Helvetica, Arial, sans-serif" font-size="13" fill="#1f2328">`, chartWidth, height)
 	c.addf("<title>%s</title>\n%s", title, style)
 	c.addf(`<rect class="card" x="0.5" y="0.5" width="%d" height="%d" rx="8" fill="#fff" stroke="#d1d9e0"/>`, chartWidth-1, height-1)
 	c.addf(`<text x="%d" y="33" font-size="17" font-weight="bold">%s</text>`, margin, title)
-	for i, r := range results {
+	for i, column := range c.columns {
 		x := margin + i*panelWidth
 		c.addf(`<rect x="%d" y="46" width="13" height="13" rx="2" fill="%s"/>`, x, c.color(i))
-		c.addf(`<text x="%d" y="57">%s</text>`, x+19, html.EscapeString(r.Engine))
+		c.addf(`<text x="%d" y="57">%s</text>`, x+19, html.EscapeString(column.engine))
 	}
-	for i, row := range chartRows {
+	for i, row := range rows {
 		y := header + i*rowHeight
 		c.addf(`<path d="M%d %d.5H%d" stroke="#d1d9e0"/>`, margin, y, chartWidth-margin)
 		var previous string
 		for j, name := range row {
-			x, scenario := margin+j*panelWidth, last.figure(name).scenario
+			x, scenario := margin+j*panelWidth, c.columns[0].figure(name).scenario
 			if scenario != previous {
 				c.addf(`<text x="%d" y="%d" font-size="14" font-weight="bold">%s</text>`, x, y+24, scenario)
 			}
@@ -72,14 +75,26 @@ func Chart(results []*Result) []byte {
 	return c.svg
 }
 
-func (c *chart) panel(x, y int, name string) {
-	c.caption(x, y, c.results[0].figure(name).title)
-	var largest float64
-	for _, r := range c.results {
-		largest = max(largest, r.figure(name).value)
+// measuredRows returns chartRows without the figures of workloads that did not run.
+func (c *chart) measuredRows() [][]string {
+	var rows [][]string
+	for _, row := range chartRows {
+		row = slices.DeleteFunc(slices.Clone(row), func(name string) bool { return c.columns[0].figure(name).name == "" })
+		if len(row) > 0 {
+			rows = append(rows, row)
+		}
 	}
-	for i, r := range c.results {
-		f, top, length := r.figure(name), y+8+i*barPitch, 1.0 // zero is a hairline
+	return rows
+}
+
+func (c *chart) panel(x, y int, name string) {
+	c.caption(x, y, c.columns[0].figure(name).title)
+	var largest float64
+	for _, column := range c.columns {
+		largest = max(largest, column.figure(name).value)
+	}
+	for i, column := range c.columns {
+		f, top, length := column.figure(name), y+8+i*barPitch, 1.0 // zero is a hairline
 		if largest > 0 {
 			length = max(length, f.value/largest*barLength)
 		}
@@ -93,7 +108,7 @@ func (c *chart) caption(x, y int, text string) {
 }
 
 func (c *chart) color(i int) string {
-	if i == len(c.results)-1 {
+	if i == len(c.columns)-1 {
 		return "#2f81f7"
 	}
 	others := []string{"#98a1ab", "#e69f00", "#009e73"}
@@ -104,7 +119,10 @@ func (c *chart) addf(format string, args ...any) {
 	c.svg = append(fmt.Appendf(c.svg, format, args...), '\n')
 }
 
-func (r *Result) figure(name string) figure {
-	all := r.figures()
-	return all[slices.IndexFunc(all, func(f figure) bool { return f.name == name })]
+// figure returns the zero value if the column has no figure with the name.
+func (c column) figure(name string) figure {
+	if i := slices.IndexFunc(c.figures, func(f figure) bool { return f.name == name }); i >= 0 {
+		return c.figures[i]
+	}
+	return figure{}
 }

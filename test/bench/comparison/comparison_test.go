@@ -13,8 +13,8 @@ import (
 )
 
 var pair = []*Result{
-	{Engine: "A & B", Create: Phase{Requests: 2000}, EditOne: []float64{90, 10, 20}, Staged: []float64{9, 4, 5}, LongTTL: Phase{OperatorCPU: 10}},
-	{Engine: "C", Create: Phase{Requests: 500}, EditOne: []float64{40}, Staged: []float64{6}, LongTTL: Phase{OperatorCPU: 0.5}},
+	{Engine: "A & B", Workloads: Workloads, Create: Phase{Requests: 2000}, EditOne: []float64{90, 10, 20}, Staged: []float64{9, 4, 5}, LongTTL: Phase{OperatorCPU: 10}},
+	{Engine: "C", Workloads: Workloads, Create: Phase{Requests: 500}, EditOne: []float64{40}, Staged: []float64{6}, LongTTL: Phase{OperatorCPU: 0.5}},
 }
 
 func TestTableDividesTheLastResultByTheFirst(t *testing.T) {
@@ -27,6 +27,32 @@ func TestTableDividesTheLastResultByTheFirst(t *testing.T) {
 		if !strings.Contains(table, want) {
 			t.Errorf("the table lacks %q:\n%s", want, table)
 		}
+	}
+}
+
+func TestTableTakesTheMediansOfEachEngine(t *testing.T) {
+	t.Parallel()
+	chain := func(engine string, seconds float64) *Result {
+		return &Result{Engine: engine, Workloads: []string{Chain}, Chain: Phase{Seconds: seconds, TimedOut: seconds == 120}}
+	}
+	provider := func(engine string) *Result {
+		requests := map[string]int{"get a": 1, "list a": 2, "patch a": 4, "patch a" + DryRunSuffix: 8}
+		return &Result{Engine: engine, Workloads: []string{Provider}, Upgrade: Phase{RequestsByType: requests}}
+	}
+	table := string(Table([]*Result{
+		chain("A", 120), chain("B", 12), chain("C", 9), chain("C", 1), chain("C", 6),
+		provider("A"), provider("B"), provider("C"), {Engine: "C", Workloads: []string{XRs}},
+	}))
+	for _, want := range []string{
+		"| A | B | C | C / A | C / B |", "| over 120.0 s | 12.0 s | 6.0 s | under 0.05 | 0.50 |",
+		"| Reads | 3 |", "| Writes | 4 |", "| Dry runs | 8 |",
+	} {
+		if !strings.Contains(table, want) {
+			t.Errorf("the table lacks %q:\n%s", want, table)
+		}
+	}
+	if strings.Contains(table, "at rest") {
+		t.Errorf("the table has a workload that only one engine ran:\n%s", table)
 	}
 }
 

@@ -18,6 +18,20 @@ import (
 	corev1 "k8s.io/api/core/v1"
 )
 
+// These are the names of the workloads.
+const (
+	XRs      = "xrs"
+	Chain    = "chain"
+	Wide     = "wide"
+	Provider = "provider"
+)
+
+// Workloads lists the workloads in the order in which they run.
+var Workloads = []string{XRs, Chain, Wide, Provider}
+
+// DryRunSuffix ends the keys of dry runs in Phase.RequestsByType.
+const DryRunSuffix = " (dry run)"
+
 // Result is one run of one engine.
 type Result struct {
 	Engine string `json:"engine"`
@@ -32,17 +46,27 @@ type Result struct {
 	Date       time.Time           `json:"date"`
 	Note       string              `json:"note,omitempty"`
 	Parameters Parameters          `json:"parameters"`
+	// Workloads names the workloads that ran. The measurements of the others are empty.
+	Workloads []string `json:"workloads"`
 
-	Create Phase `json:"create"`
-	Rest   Phase `json:"rest"`
-	Change Phase `json:"change"`
+	Create Phase `json:"create,omitzero"`
+	Rest   Phase `json:"rest,omitzero"`
+	Change Phase `json:"change,omitzero"`
 	// LongTTL is like Rest, with a TTL of hours on every function. For Crossplane, it is a copy of Rest.
-	LongTTL Phase `json:"longTTL"`
+	LongTTL Phase `json:"longTTL,omitzero"`
 	// Staged holds the times that single XRs took for four dependent stages, beside a slow resource.
-	Staged []float64 `json:"stagedSeconds"`
+	Staged []float64 `json:"stagedSeconds,omitempty"`
 	// EditOne and CreateOne are the latencies of single XRs while the others are idle.
-	EditOne   []float64 `json:"editOneMilliseconds"`
-	CreateOne []float64 `json:"createOneMilliseconds"`
+	EditOne   []float64 `json:"editOneMilliseconds,omitempty"`
+	CreateOne []float64 `json:"createOneMilliseconds,omitempty"`
+
+	Chain Phase `json:"chain,omitzero"`
+	Wide  Phase `json:"wide,omitzero"`
+
+	Install Phase `json:"install,omitzero"`
+	Upgrade Phase `json:"upgrade,omitzero"`
+	// UpgradeGap is the time during Upgrade in which the provider had no Deployment.
+	UpgradeGap float64 `json:"upgradeGapSeconds,omitempty"`
 }
 
 // Parameters describe the workload. Only results with equal parameters are comparable.
@@ -50,12 +74,19 @@ type Parameters struct {
 	XRs         int     `json:"xrs"`
 	RestSeconds float64 `json:"restSeconds"`
 	Provider    string  `json:"provider"`
+	// Chain and Width are numbers of composed resources.
+	Chain         int  `json:"chain"`
+	Width         int  `json:"width"`
+	CRDs          int  `json:"crds"`
+	GeneratedCRDs bool `json:"generatedCRDs"`
 }
 
-// Phase is the cost of one phase for all XRs.
+// Phase is the cost of one phase of a workload.
 type Phase struct {
-	// Seconds is the time until the last XR showed the expected state.
-	Seconds float64 `json:"seconds"`
+	// Seconds is the time until the last object showed the expected state, or the time limit if
+	// TimedOut is set.
+	Seconds  float64 `json:"seconds"`
+	TimedOut bool    `json:"timedOut,omitempty"`
 	// CountedSeconds is the interval that the counts and CPU times cover. It ends when the engine
 	// is quiet, or at a time limit if NeverQuiet is set.
 	CountedSeconds float64 `json:"countedSeconds"`
@@ -72,6 +103,7 @@ type Phase struct {
 	FunctionCPU  float64 `json:"functionCPUSeconds"`
 	APIServerCPU float64 `json:"apiServerCPUSeconds"`
 	// ResidentMiB is the operator's memory after the phase, and PeakMiB its maximum since it started.
+	// For Install and Upgrade, PeakMiB is the maximum during the phase.
 	ResidentMiB float64 `json:"residentMiB"`
 	PeakMiB     float64 `json:"peakMiB"`
 }
@@ -86,6 +118,21 @@ func (p *Phase) String() string {
 		lines = append(lines, fmt.Sprintf("%8d %s", p.RequestsByType[key], key))
 	}
 	return strings.Join(lines, "\n")
+}
+
+// splitRequests divides the requests into reads, writes and dry runs.
+func (p *Phase) splitRequests() (reads, writes, dryRuns float64) {
+	for key, count := range p.RequestsByType {
+		switch verb, _, _ := strings.Cut(key, " "); {
+		case strings.HasSuffix(key, DryRunSuffix):
+			dryRuns += float64(count)
+		case verb == "get" || verb == "list":
+			reads += float64(count)
+		default:
+			writes += float64(count)
+		}
+	}
+	return reads, writes, dryRuns
 }
 
 // Read reads one or more JSON files. It fails unless they share their parameters, machine and

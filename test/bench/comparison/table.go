@@ -4,7 +4,9 @@
 package comparison
 
 import (
+	"cmp"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 )
@@ -13,37 +15,132 @@ import (
 type figure struct {
 	name, scenario, title, unit string
 	value                       float64
+	timedOut                    bool // whether the value is only a lower bound
+}
+
+// figureList collects figures, each for the scenario that was started last.
+type figureList struct {
+	all              []figure
+	prefix, scenario string
+	timedOut         bool
+}
+
+func (l *figureList) start(prefix, scenario string) {
+	l.prefix, l.scenario, l.timedOut = prefix, scenario, false
+}
+
+func (l *figureList) add(name, title, unit string, value float64) {
+	l.all = append(l.all, figure{l.prefix + name, l.scenario, title, unit, value, l.timedOut})
 }
 
 // figures returns the same list, with different values, for all results with equal parameters.
-func (r *Result) figures() []figure {
-	var all []figure
-	phase := func(name, scenario, timeTitle string, p *Phase) {
+func (r *Result) figures(workload string) []figure {
+	l := &figureList{}
+	switch workload {
+	case XRs:
+		r.addXRs(l)
+	case Chain:
+		l.addLargeXR("chain_", fmt.Sprintf("A chain of %s resources", count(float64(r.Parameters.Chain))), &r.Chain)
+	case Wide:
+		l.addLargeXR("wide_", fmt.Sprintf("One XR with %s resources", count(float64(r.Parameters.Width))), &r.Wide)
+	case Provider:
+		l.addProvider("install_", fmt.Sprintf("Install a provider with %d CRDs", r.Parameters.CRDs), &r.Install)
+		l.addProvider("upgrade_", "Upgrade the provider, with the same CRDs", &r.Upgrade)
+		l.add("gap", "Time without a provider Deployment", "s", r.UpgradeGap)
+	}
+	return l.all
+}
+
+func (r *Result) addXRs(l *figureList) {
+	phase := func(prefix, scenario, timeTitle string, p *Phase) {
+		l.start(prefix, scenario)
 		if timeTitle != "" {
-			all = append(all, figure{name + "_time", scenario, timeTitle, "s", p.Seconds})
+			l.add("time", timeTitle, "s", p.Seconds)
 		}
-		all = append(all,
-			figure{name + "_requests", scenario, "API requests", "", p.Requests},
-			figure{name + "_pipeline_runs", scenario, "Pipeline runs", "", p.PipelineRuns})
+		l.add("requests", "API requests", "", p.Requests)
+		l.add("pipeline_runs", "Pipeline runs", "", p.PipelineRuns)
 		if r.Parameters.Provider == "example" {
-			all = append(all, figure{name + "_reconciles", scenario, "Reconciles", "", p.Reconciles})
+			l.add("reconciles", "Reconciles", "", p.Reconciles)
 		}
-		all = append(all,
-			figure{name + "_operator_cpu", scenario, "Operator CPU", "s", p.OperatorCPU},
-			figure{name + "_function_cpu", scenario, "Function CPU", "s", p.FunctionCPU},
-			figure{name + "_apiserver_cpu", scenario, "API server CPU", "s", p.APIServerCPU})
+		l.add("operator_cpu", "Operator CPU", "s", p.OperatorCPU)
+		l.add("function_cpu", "Function CPU", "s", p.FunctionCPU)
+		l.add("apiserver_cpu", "API server CPU", "s", p.APIServerCPU)
 	}
 	atRest := fmt.Sprintf("%g seconds at rest", r.Parameters.RestSeconds)
-	phase("create", fmt.Sprintf("Create %d XRs", r.Parameters.XRs), "Time until all are Ready", &r.Create)
-	phase("rest", atRest, "", &r.Rest)
-	all = append(all, figure{"rest_memory", atRest, "Operator memory", "MiB", r.Rest.ResidentMiB})
-	phase("long_ttl", atRest+", with long TTLs in Crosswatch", "", &r.LongTTL)
-	phase("change", "Change the EnvironmentConfig", "Time until all show it", &r.Change)
-	return append(all,
-		figure{"edit_one", "One XR", "Time to apply an edit", "ms", median(r.EditOne)},
-		figure{"create_one", "One XR", "Time from creation to Ready", "ms", median(r.CreateOne)},
-		figure{"staged", "One XR", "Time for four dependent stages", "s", median(r.Staged)},
-		figure{"peak_memory", "All phases", "Peak operator memory", "MiB", max(r.Change.PeakMiB, r.LongTTL.PeakMiB)})
+	phase("create_", fmt.Sprintf("Create %d XRs", r.Parameters.XRs), "Time until all are Ready", &r.Create)
+	phase("rest_", atRest, "", &r.Rest)
+	l.add("memory", "Operator memory", "MiB", r.Rest.ResidentMiB)
+	phase("long_ttl_", atRest+", with long TTLs in Crosswatch", "", &r.LongTTL)
+	phase("change_", "Change the EnvironmentConfig", "Time until all show it", &r.Change)
+	l.start("", "One XR")
+	l.add("edit_one", "Time to apply an edit", "ms", median(r.EditOne))
+	l.add("create_one", "Time from creation to Ready", "ms", median(r.CreateOne))
+	l.add("staged", "Time for four dependent stages", "s", median(r.Staged))
+	l.start("", "All phases above")
+	l.add("peak_memory", "Peak operator memory", "MiB", max(r.Change.PeakMiB, r.LongTTL.PeakMiB))
+}
+
+func (l *figureList) addLargeXR(prefix, scenario string, p *Phase) {
+	l.start(prefix, scenario)
+	l.timedOut = p.TimedOut
+	l.add("time", "Time until the XR is Ready", "s", p.Seconds)
+	l.add("requests", "API requests", "", p.Requests)
+	l.add("operator_cpu", "Operator CPU", "s", p.OperatorCPU)
+}
+
+func (l *figureList) addProvider(prefix, scenario string, p *Phase) {
+	reads, writes, dryRuns := p.splitRequests()
+	l.start(prefix, scenario)
+	l.add("time", "Time until it is healthy", "s", p.Seconds)
+	l.add("requests", "API requests", "", p.Requests)
+	l.add("reads", "Reads", "", reads)
+	l.add("writes", "Writes", "", writes)
+	l.add("dry_runs", "Dry runs", "", dryRuns)
+	l.add("operator_cpu", "Operator CPU", "s", p.OperatorCPU)
+	l.add("apiserver_cpu", "API server CPU", "s", p.APIServerCPU)
+	l.add("peak_memory", "Peak operator memory", "MiB", p.PeakMiB)
+}
+
+// A column holds the median of each figure over the runs of one engine.
+type column struct {
+	engine  string
+	figures []figure
+}
+
+// columns returns a column for each engine, in the order of their first results. It omits a workload
+// unless every engine ran it, so all columns list the same figures.
+func columns(results []*Result) []column {
+	var all []column
+	for _, r := range results {
+		if !slices.ContainsFunc(all, func(c column) bool { return c.engine == r.Engine }) {
+			all = append(all, column{engine: r.Engine})
+		}
+	}
+	for _, workload := range Workloads {
+		runs := map[string][][]figure{} // by engine
+		for _, r := range results {
+			if slices.Contains(r.Workloads, workload) {
+				runs[r.Engine] = append(runs[r.Engine], r.figures(workload))
+			}
+		}
+		if len(runs) < len(all) {
+			continue
+		}
+		for i := range all {
+			all[i].figures = append(all[i].figures, medianFigures(runs[all[i].engine])...)
+		}
+	}
+	return all
+}
+
+// medianFigures returns the median of each figure. Like median, it takes the higher of two middle values.
+func medianFigures(runs [][]figure) []figure {
+	medians := make([]figure, len(runs[0]))
+	for i := range medians {
+		slices.SortFunc(runs, func(a, b []figure) int { return cmp.Compare(a[i].value, b[i].value) })
+		medians[i] = runs[len(runs)/2][i]
+	}
+	return medians
 }
 
 func median(samples []float64) float64 {
@@ -55,35 +152,61 @@ func median(samples []float64) float64 {
 
 // text returns the rounded value with its unit.
 func (f figure) text() string {
+	text := strings.TrimSpace(count(f.value) + " " + f.unit)
 	if f.unit == "s" {
-		return fmt.Sprintf("%.1f s", f.value)
+		text = fmt.Sprintf("%.1f s", f.value)
 	}
-	digits := fmt.Sprintf("%.0f", f.value)
+	if f.timedOut {
+		return "over " + text
+	}
+	return text
+}
+
+// count returns the rounded value with thousands separators.
+func count(value float64) string {
+	digits := fmt.Sprintf("%.0f", value)
 	for i := len(digits) - 3; i > 0; i -= 3 {
 		digits = digits[:i] + "," + digits[i:]
 	}
-	return strings.TrimSpace(digits + " " + f.unit)
+	return digits
+}
+
+// ratio divides the figure by another.
+func (f figure) ratio(to figure) string {
+	switch {
+	case to.value == 0 || f.timedOut:
+		return "n/a"
+	case to.timedOut:
+		return fmt.Sprintf("under %.2f", math.Ceil(100*f.value/to.value)/100)
+	default:
+		return fmt.Sprintf("%.2f", f.value/to.value)
+	}
 }
 
 // Figures returns lines of the form "figure name=value unit", with the suffix appended to each name.
 func (r *Result) Figures(suffix string) []byte {
 	var out []byte
-	for _, f := range r.figures() {
+	for _, f := range columns([]*Result{r})[0].figures {
+		if f.timedOut {
+			out = fmt.Appendf(out, "timed out: platform_%s%s is a lower bound\n", f.name, suffix)
+		}
 		if f.unit != "" {
 			out = fmt.Appendf(out, "figure platform_%s%s=%.2f %s\n", f.name, suffix, f.value, f.unit)
 			continue
 		}
 		out = fmt.Appendf(out, "figure platform_%s%s=%.0f count\n", f.name, suffix, f.value)
-		out = fmt.Appendf(out, "figure platform_%s_per_xr%s=%.2f count\n", f.name, suffix, f.value/float64(r.Parameters.XRs))
+		if slices.Contains(r.figures(XRs), f) {
+			out = fmt.Appendf(out, "figure platform_%s_per_xr%s=%.2f count\n", f.name, suffix, f.value/float64(r.Parameters.XRs))
+		}
 	}
 	return out
 }
 
-// Ratios is like Figures for the ratios to an earlier result with equal parameters.
+// Ratios is like Figures for the ratios to an earlier result with equal parameters and workloads.
 func (r *Result) Ratios(before *Result) []byte {
 	var out []byte
-	current := r.figures()
-	for i, f := range before.figures() {
+	current := columns([]*Result{r})[0].figures
+	for i, f := range columns([]*Result{before})[0].figures {
 		if f.value > 0 {
 			out = fmt.Appendf(out, "figure platform_%s_ratio_to_before=%.3f ratio\n", f.name, current[i].value/f.value)
 		}
@@ -91,29 +214,33 @@ func (r *Result) Ratios(before *Result) []byte {
 	return out
 }
 
-// Table returns a Markdown table of one or more results with equal parameters. Its final column
-// divides the last result by the first.
+// Table returns a Markdown table of one or more results with equal parameters, with the medians of
+// each engine. Its final columns divide the last engine's figures by those of each other engine.
 func Table(results []*Result) []byte {
-	first, last := results[0], results[len(results)-1]
+	all := columns(results)
+	others, last := all[:len(all)-1], all[len(all)-1]
 	out := []byte("| Scenario | Measure |")
-	for _, r := range results {
-		out = fmt.Appendf(out, " %s |", r.Engine)
+	for _, c := range all {
+		out = fmt.Appendf(out, " %s |", c.engine)
 	}
-	out = fmt.Appendf(out, " %s / %s |\n|---|---|%s\n", last.Engine, first.Engine, strings.Repeat("--:|", len(results)+1))
+	for _, c := range others {
+		out = fmt.Appendf(out, " %s / %s |", last.engine, c.engine)
+	}
+	out = fmt.Appendf(out, "\n|---|---|%s\n", strings.Repeat("--:|", len(all)+len(others)))
 	var previous string
-	for i, f := range first.figures() {
-		scenario, ratio := "", "n/a"
+	for i, f := range last.figures {
+		scenario := ""
 		if f.scenario != previous {
 			scenario, previous = f.scenario, f.scenario
 		}
 		out = fmt.Appendf(out, "| %s | %s |", scenario, f.title)
-		for _, r := range results {
-			out = fmt.Appendf(out, " %s |", r.figures()[i].text())
+		for _, c := range all {
+			out = fmt.Appendf(out, " %s |", c.figures[i].text())
 		}
-		if f.value > 0 {
-			ratio = fmt.Sprintf("%.2f", last.figures()[i].value/f.value)
+		for _, c := range others {
+			out = fmt.Appendf(out, " %s |", f.ratio(c.figures[i]))
 		}
-		out = fmt.Appendf(out, " %s |\n", ratio)
+		out = append(out, '\n')
 	}
 	return out
 }
