@@ -39,10 +39,13 @@ const (
 	platformName = "platform"
 	platformOut  = "bin/platform"
 	newDomain    = "new.example.org"
-	// latencySamples is small enough that all samples are taken within one response TTL of the
+	// latencySamples is small enough that all edits are made within one response TTL of the
 	// change phase, while the other XRs are idle.
 	latencySamples = 7
 	stagedSamples  = 5
+	// providerPause follows each sample that waits for the provider, so that the provider's client
+	// rate limit does not delay the next one.
+	providerPause = 5 * time.Second
 )
 
 // apps are the XRs of the platform. They are cluster-scoped, so the subject has no name.
@@ -202,7 +205,7 @@ func (r *platformRun) measureCompositions(ctx context.Context) error {
 	defer stopObserver()
 	steps := []func(context.Context) error{r.warmUp}
 	if r.runs(comparison.XRs) {
-		steps = append(steps, r.measureStaged, r.measurePhases, r.checkSecrets, r.measureLatencies, r.measureLongTTL, r.pauseAll)
+		steps = append(steps, r.measureStaged, r.measureCreations, r.measurePhases, r.checkSecrets, r.measureEdits, r.measureLongTTL, r.pauseAll)
 	}
 	if r.runs(comparison.Chain) {
 		steps = append(steps, r.measureChain)
@@ -287,12 +290,27 @@ func (r *platformRun) measureStaged(ctx context.Context) error {
 			return err
 		}
 		took, err := observer.latencies(ctx, started, 1)
-		if err := errors.Join(err, r.pause(ctx, name), sleep(ctx, time.Second)); err != nil {
+		if err := errors.Join(err, r.pause(ctx, name), sleep(ctx, providerPause)); err != nil {
 			return fmt.Errorf("staged XR: %w", err)
 		}
 		r.result.Staged = append(r.result.Staged, float64(took[0].Milliseconds())/1000)
 	}
 	fmt.Printf("%s: staged: %v s\n", r.result.Engine, r.result.Staged)
+	return nil
+}
+
+// measureCreations times single XRs before the others exist. Later, it would time the provider's
+// queue: provider-nop a5a8bf2 panics at the end of each reconcile, and so retries each resource every
+// minute. For 1,000 resources, that takes 17 of the 20 writes per second that its client allows.
+func (r *platformRun) measureCreations(ctx context.Context) error {
+	for i := range latencySamples {
+		name := "lone-" + strconv.Itoa(i)
+		took, err := r.createOne(ctx, name)
+		if err := errors.Join(err, r.pause(ctx, name), sleep(ctx, providerPause)); err != nil {
+			return fmt.Errorf("creation of one XR: %w", err)
+		}
+		r.result.CreateOne = append(r.result.CreateOne, milliseconds(took))
+	}
 	return nil
 }
 
@@ -396,19 +414,14 @@ func (r *platformRun) checkSecrets(ctx context.Context) error {
 	return nil
 }
 
-// measureLatencies uses another XR for each sample, so that every change is an isolated one.
-func (r *platformRun) measureLatencies(ctx context.Context) error {
+// measureEdits uses another XR for each sample, so that every change is an isolated one.
+func (r *platformRun) measureEdits(ctx context.Context) error {
 	for i := range min(latencySamples, r.xrs) {
 		edit, err := r.editOne(ctx, "xr-"+strconv.Itoa(i))
 		if err := errors.Join(err, sleep(ctx, time.Second)); err != nil {
 			return fmt.Errorf("edit of one XR: %w", err)
 		}
-		creation, err := r.createOne(ctx, "lone-"+strconv.Itoa(i))
-		if err := errors.Join(err, sleep(ctx, time.Second)); err != nil {
-			return fmt.Errorf("creation of one XR: %w", err)
-		}
 		r.result.EditOne = append(r.result.EditOne, milliseconds(edit))
-		r.result.CreateOne = append(r.result.CreateOne, milliseconds(creation))
 	}
 	return nil
 }

@@ -56,7 +56,8 @@ type Result struct {
 	LongTTL Phase `json:"longTTL,omitzero"`
 	// Staged holds the times that single XRs took for four dependent stages, beside a slow resource.
 	Staged []float64 `json:"stagedSeconds,omitempty"`
-	// EditOne and CreateOne are the latencies of single XRs while the others are idle.
+	// EditOne and CreateOne are the latencies of single XRs: an edit while the others are idle, and a
+	// creation before they exist.
 	EditOne   []float64 `json:"editOneMilliseconds,omitempty"`
 	CreateOne []float64 `json:"createOneMilliseconds,omitempty"`
 
