@@ -63,7 +63,7 @@ func generateFields(path string, depth int) extv1.JSONSchemaProps {
 	object := extv1.JSONSchemaProps{Type: "object", Properties: map[string]extv1.JSONSchemaProps{}}
 	for i := range 6 {
 		name := fmt.Sprint("field", i)
-		description := path + "." + name + " is a setting of the external resource. If it is omitted, the service chooses a value. A change replaces the resource."
+		description := path + "." + name + " is a setting of the external resource. If it is omitted, the service chooses a value."
 		object.Properties[name] = extv1.JSONSchemaProps{Type: "string", Description: description}
 	}
 	if depth > 0 {

@@ -29,7 +29,7 @@ func (r *platformRun) measureLargeXR(ctx context.Context, name string, count int
 	if err := r.createFile(ctx, "test/bench/testdata/configmaps.yaml", "WORKLOAD", name, "COUNT", strconv.Itoa(count)); err != nil {
 		return err
 	}
-	if _, err := r.waitNoRequests(ctx, r.engineUser()); err != nil {
+	if _, err := r.waitNoRequests(ctx); err != nil {
 		return err
 	}
 	var timedOut bool

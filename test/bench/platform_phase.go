@@ -148,8 +148,9 @@ func countRequests(entries []auditv1.Event) (total float64, byType map[string]in
 	return total, byType
 }
 
-// waitNoRequests reports whether, within requestsLimit, the user sent no request for a quietPeriod.
-func (r *platformRun) waitNoRequests(ctx context.Context, user string) (bool, error) {
+// waitNoRequests reports whether, within requestsLimit, the engine sent no request for a quietPeriod.
+func (r *platformRun) waitNoRequests(ctx context.Context) (bool, error) {
+	user := r.engineUser()
 	for started := time.Now(); time.Since(started) < requestsLimit; {
 		log, err := r.env.audit.FromNow()
 		if err := errors.Join(err, sleep(ctx, quietPeriod)); err != nil {

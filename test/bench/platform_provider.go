@@ -62,7 +62,7 @@ func (r *platformRun) measureProvider(ctx context.Context) error {
 		return err
 	}
 	p := &providerRun{platformRun: r, cache: reader}
-	if _, err := r.waitNoRequests(ctx, r.engineUser()); err != nil {
+	if _, err := r.waitNoRequests(ctx); err != nil {
 		return err
 	}
 	if p.otherCRDs, err = p.establishedCRDs(ctx); err != nil {
@@ -131,8 +131,7 @@ func (p *providerRun) measureVersion(ctx context.Context, phase string, result *
 		})
 		return time.Since(started), err
 	}
-	settle := func(ctx context.Context) (bool, error) { return p.waitNoRequests(ctx, p.engineUser()) }
-	err := p.runPhase(ctx, platformPhase{name: phase, result: result, action: action, settle: settle})
+	err := p.runPhase(ctx, platformPhase{name: phase, result: result, action: action, settle: p.waitNoRequests})
 	result.PeakMiB = max(round(peak), result.ResidentMiB)
 	return gap, err
 }
