@@ -79,3 +79,32 @@ func TestRollBackAClusterThatBeganOnCrosswatch(t *testing.T) {
 	p.checkUsages("crosswatch")
 	p.createInstances("crossplane")
 }
+
+// Each change to the spec creates a revision with the same CRDs.
+func TestCrossplaneUpgradesAProviderThatCrosswatchUpgraded(t *testing.T) {
+	use(t, crosswatch)
+	p := newPlatform(t, "u"+runID)
+	p.apply("platform.yaml")
+	p.apply("app.yaml", "CHANNEL", "stable")
+	p.createInstances("one")
+	const provider = "providers.pkg.crossplane.io/provider-nop"
+	upgrade := func(spec string) {
+		t.Helper()
+		previous := strings.TrimSpace(run(t, "kubectl get "+provider+" -o jsonpath='{.status.currentRevision}'"))
+		run(t, "kubectl patch "+provider+" --type=merge -p 'spec: "+spec+"'")
+		waitForOutput(t, `current=$(kubectl get `+provider+` -o jsonpath='{.status.currentRevision}')
+			controllers=$(kubectl get {mrd,crd}/nopresources.nop.crossplane.io -o jsonpath='{.items[*].metadata.ownerReferences[?(@.controller==true)].name}')
+			[[ $current != `+previous+` && $controllers == "$current $current" ]] && echo controlled`, "controlled")
+		run(t, "kubectl wait --for=condition=Healthy --timeout=4m "+provider)
+		run(t, "kubectl wait --for=condition=Established --timeout=4m mrd/nopresources.nop.crossplane.io")
+	}
+	resources := "kubectl get nopresources -o jsonpath='{.items[*].metadata.uid}'"
+	before := run(t, resources)
+
+	upgrade("{ignoreCrossplaneConstraints: true}")
+	use(t, crossplane)
+	upgrade("{ignoreCrossplaneConstraints: false}")
+	if after := run(t, resources); before == "" || after != before {
+		t.Errorf("the managed resources have the UIDs %q, want %q", after, before)
+	}
+}
