@@ -126,6 +126,10 @@ func (m *Manager) runInformer(ctx context.Context, w *watch, kind store.Kind) er
 			return ctx.Err()
 		}
 	}
+	if w.crd != crd && crd == (crdRevision{}) {
+		// The API server still served the kind of a deleted CRD, and may never end this watch.
+		w.requestRecheck()
+	}
 	m.activate(w, informer, crd)
 	if m.policy(w.gvk) != informer.Policy() {
 		return errReplaced // the policy changed during the initial sync

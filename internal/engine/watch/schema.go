@@ -72,6 +72,9 @@ func (m *Manager) isObsolete(ctx context.Context, w *watch, informer *store.Info
 		}
 	}
 	kind, err := m.resolve(ctx, w)
+	if apierrors.IsNotFound(err) && w.crd == (crdRevision{}) {
+		return true // Only discovery can show that a kind without a CRD is gone.
+	}
 	return err == nil && kind != informer.Kind() || m.policy(w.gvk) != informer.Policy()
 }
 
