@@ -245,6 +245,9 @@ func (m *Manager) fail(ctx context.Context, w *watch, resource string, err error
 	w.served = servedVersion(err)
 	changed := w.setLocked(state, message)
 	waiters, subscribers := w.waitersLocked(), *w.subscribers.Load()
+	if w.informer != nil {
+		waiters = nil // they may already have read from the previous informer
+	}
 	m.mu.Unlock()
 
 	if !changed || state == Starting {
