@@ -66,7 +66,7 @@ func (e *establisher) render(source xpkg.Object) (*unstructured.Unstructured, er
 // has edited it since. A false result is checked with a dry run.
 func isUpToDate(desired, live *unstructured.Unstructured) bool {
 	if live.GetKind() == kindMRD {
-		return false // takeControl changes its owners without writing it, and isUnchanged has compared it.
+		return false // Its owners prove nothing, because takeControl sets them without writing its spec.
 	}
 	edited := slices.ContainsFunc(live.GetManagedFields(), func(entry metav1.ManagedFieldsEntry) bool {
 		return entry.Manager != fieldManager && entry.FieldsV1 != nil && editsContent(entry.FieldsV1.GetRawString())
