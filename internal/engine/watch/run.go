@@ -245,9 +245,6 @@ func (m *Manager) fail(ctx context.Context, w *watch, resource string, err error
 	w.served = servedVersion(err)
 	changed := w.setLocked(state, message)
 	waiters, subscribers := w.waitersLocked(), *w.subscribers.Load()
-	if w.informer != nil {
-		waiters = nil // they may already have read from the previous informer
-	}
 	m.mu.Unlock()
 
 	if !changed || state == Starting {
@@ -258,15 +255,14 @@ func (m *Manager) fail(ctx context.Context, w *watch, resource string, err error
 	}
 }
 
-// activate publishes a synced informer and notifies subscribers. Reconciles that are blocked on the
-// watch's first informer are about to read it, and need not be enqueued.
+// activate publishes a synced informer and notifies subscribers.
 func (m *Manager) activate(w *watch, informer *store.Informer, crd crdRevision) {
 	m.mu.Lock()
 	if w.state == Stopping {
 		m.mu.Unlock()
 		return
 	}
-	isFirst := w.informer == nil
+	waiters, subscribers := w.waitersLocked(), *w.subscribers.Load()
 	w.informer, w.live = informer, true
 	w.crd, w.syncedAt = crd, time.Now()
 	m.notifyReferencedLocked()
@@ -274,10 +270,6 @@ func (m *Manager) activate(w *watch, informer *store.Informer, crd crdRevision) 
 		w.setLocked(Active, "")
 	} else {
 		w.setLocked(Unwatchable, messagePolled)
-	}
-	waiters, subscribers := w.waitersLocked(), *w.subscribers.Load()
-	if !isFirst {
-		waiters = nil // they may already have read from the previous informer
 	}
 	m.mu.Unlock()
 

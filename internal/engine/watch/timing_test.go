@@ -17,6 +17,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/client-go/discovery"
 	"k8s.io/client-go/rest"
+
+	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 )
 
 // stubSubscriber reconciles one kind and ignores all notifications.
@@ -142,4 +144,44 @@ func TestReconcileThatWaitsAgainAfterATimeoutIsEnqueued(t *testing.T) {
 			}
 		}
 	})
+}
+
+// failureRecorder keeps the XRs that the last failure need not enqueue.
+type failureRecorder struct {
+	stubSubscriber
+
+	skipped sets.Set[types.NamespacedName]
+}
+
+func (r *failureRecorder) OnFailed(_ schema.GroupVersionKind, waiting sets.Set[types.NamespacedName]) {
+	r.skipped = waiting
+}
+
+// A reconcile that waits for a replacement may already have read from the previous informer.
+func TestFailureEnqueuesReconcileThatWaitsForAReplacementInformer(t *testing.T) {
+	for name, tc := range map[string]struct {
+		previous    *store.Informer
+		wantSkipped int
+	}{
+		"FirstInformer":       {wantSkipped: 1},
+		"ReplacementInformer": {previous: &store.Informer{}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				m, s := startWatch(t, &emptyServer{hang: true}), &failureRecorder{}
+				m.Subscribe(s)
+				var recording sync.WaitGroup
+				recording.Go(func() { _, _ = m.Record(t.Context(), s, types.NamespacedName{Name: "xr"}, s.Kind(), func() {}) })
+				synctest.Wait()
+				m.mu.Lock()
+				w := m.watches[s.Kind()]
+				w.informer = tc.previous
+				m.mu.Unlock()
+				m.fail(t.Context(), w, "widgets", errUnlistable)
+				if recording.Wait(); s.skipped.Len() != tc.wantSkipped {
+					t.Errorf("the failure skips %d XRs, want %d", s.skipped.Len(), tc.wantSkipped)
+				}
+			})
+		})
+	}
 }

@@ -130,10 +130,11 @@ func (w *watch) setLocked(s State, message string) bool {
 	return true
 }
 
-// waitersLocked returns the keys of blocked reconciles by subscriber. It returns none once the watch is overdue: a
-// reconcile that waits for it a second time has already failed, and needs another. Manager.mu must be held.
+// waitersLocked returns the keys of the blocked reconciles that need not be enqueued, by subscriber. It
+// returns none once any reconcile has received an informer or a timeout from the watch, because a blocked
+// reconcile may already have acted on that result. Manager.mu must be held.
 func (w *watch) waitersLocked() map[Subscriber]sets.Set[types.NamespacedName] {
-	if w.overdue {
+	if w.overdue || w.informer != nil {
 		return nil
 	}
 	waiters := map[Subscriber]sets.Set[types.NamespacedName]{}
