@@ -4,17 +4,17 @@
 package runtime
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
 	"time"
 
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 )
 
@@ -42,36 +42,40 @@ func hasFinished(pod *corev1.Pod) bool {
 	return pod.Status.Phase == corev1.PodFailed || pod.Status.Phase == corev1.PodSucceeded
 }
 
-// podDeletionTimeout is how long a new provider revision waits for the deletion of its predecessor's
-// pods to begin. The pods of a paused revision are never deleted.
-const podDeletionTimeout = time.Minute
-
-// predecessorRunningError means that a provider must not start for at most the remaining time.
-type predecessorRunningError struct{ remaining time.Duration }
-
-func (*predecessorRunningError) Error() string {
-	return "the Deployment is created once the pods of the previous revision have stopped"
+// predecessorRunningError means that a provider must not start, because another revision has a pod.
+type predecessorRunningError struct {
+	revision string
+	// remaining is the rest of the pod's grace period, or zero if the pod is not being deleted.
+	remaining time.Duration
 }
 
-// checkPredecessors returns a predecessorRunningError while another revision of the provider has a pod.
-// A pod whose grace period has ended does not count, because an unreachable node never removes it.
-func (r *runtimeReconciler) checkPredecessors(ctx context.Context, revision pkgv1.Revision) error {
+func (e *predecessorRunningError) Error() string {
+	return fmt.Sprintf("the Deployment is created once the pods of revision %q have stopped; if they keep running, delete their Deployment", e.revision)
+}
+
+// checkPredecessors returns a predecessorRunningError if a provider's revision has no Deployment yet,
+// and another revision has a pod. A pod whose grace period has ended does not count, because an
+// unreachable node never removes it.
+func (r *runtimeReconciler) checkPredecessors(ctx context.Context, revision pkgv1.Revision, existing []*appsv1.Deployment) error {
+	if len(existing) > 0 || isFunction(revision) {
+		return nil
+	}
 	pods, namespace := &corev1.PodList{}, r.objects.namespace
 	if err := r.client.List(ctx, pods, client.InNamespace(namespace), client.MatchingLabels{labelProvider: packageOf(revision)}, client.UnsafeDisableDeepCopy); err != nil {
 		return fmt.Errorf("cannot list pods in namespace %q: %w", namespace, err)
 	}
-	established := revision.CommonStatus().GetCondition(commonv1.TypeRevisionHealthy).LastTransitionTime
-	var remaining time.Duration
+	slices.SortFunc(pods.Items, func(a, b corev1.Pod) int { return cmp.Compare(a.Name, b.Name) }) // for a stable message
 	for i := range pods.Items {
-		if pod := &pods.Items[i]; pod.Labels[LabelRevision] != revision.GetName() && !hasFinished(pod) {
-			deadline := ptr.Deref(pod.DeletionTimestamp, metav1.NewTime(established.Add(podDeletionTimeout)))
-			remaining = max(remaining, deadline.Sub(r.clock.Now()))
+		pod, now := &pods.Items[i], r.clock.Now()
+		switch other := pod.Labels[LabelRevision]; {
+		case other == revision.GetName() || hasFinished(pod):
+		case pod.DeletionTimestamp == nil:
+			return &predecessorRunningError{revision: other}
+		case pod.DeletionTimestamp.After(now):
+			return &predecessorRunningError{revision: other, remaining: pod.DeletionTimestamp.Sub(now)}
 		}
 	}
-	if remaining == 0 {
-		return nil
-	}
-	return &predecessorRunningError{remaining}
+	return nil
 }
 
 func describePodsHint(namespace, revision string) string {

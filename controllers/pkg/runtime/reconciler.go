@@ -222,9 +222,6 @@ func (r *runtimeReconciler) applySharedServices(ctx context.Context, parent owne
 func (r *runtimeReconciler) runWorkload(ctx context.Context, parent owner, s settings, certs mountedCertificates, existing []*appsv1.Deployment) error {
 	revision := parent.revision
 	awaiting, err := awaitsActivation(ctx, r.client, revision)
-	if len(existing) == 0 && !isFunction(revision) {
-		err = cmp.Or(err, r.checkPredecessors(ctx, revision))
-	}
 	if err != nil {
 		return err
 	}
@@ -232,7 +229,8 @@ func (r *runtimeReconciler) runWorkload(ctx context.Context, parent owner, s set
 	if awaiting {
 		want.Spec.Replicas = ptr.To[int32](0)
 	}
-	if err := r.applyServiceAccount(ctx, parent, s, want); err != nil {
+	// The revision owns a shared ServiceAccount before it waits, because its predecessor may be pruned meanwhile.
+	if err := cmp.Or(r.applyServiceAccount(ctx, parent, s, want), r.checkPredecessors(ctx, revision, existing)); err != nil {
 		return err
 	}
 	d, err := r.objects.applyDeployment(ctx, parent, want, s, certs)

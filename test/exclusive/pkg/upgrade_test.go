@@ -53,7 +53,7 @@ func newLargeProvider(env *framework.Env, size int) *largeProvider {
 }
 
 // release publishes the current CRDs, and installs or upgrades the provider.
-func (p *largeProvider) release(tag string) {
+func (p *largeProvider) release(tag string, edits ...func(pkgv1.Package)) {
 	meta := registry.Meta(pkgv1.KindProvider, map[string]any{"capabilities": []string{"safe-start"}})
 	meta["metadata"] = map[string]any{"name": tag}
 	objects := []any{meta}
@@ -62,7 +62,7 @@ func (p *largeProvider) release(tag string) {
 	}
 	image := p.Registry.MustPush(p.T, "acme/large:"+tag, registry.Package(objects...))
 	if p.pkg == nil {
-		p.pkg = pkgtest.Install(p.Env, pkgv1.Providers, p.Namespace, image)
+		p.pkg = pkgtest.Install(p.Env, pkgv1.Providers, p.Namespace, image, edits...)
 	} else {
 		pkgtest.SetImage(p.Env, p.pkg, image)
 	}
@@ -77,6 +77,15 @@ func (p *largeProvider) waitInstalled() pkgv1.Revision {
 		p.WaitControlledBy(revision, pkgtest.MRD(crd.Name), crd.DeepCopy())
 	}
 	return revision
+}
+
+// startPod creates a pod of the revision's Deployment, which remains until the test deletes it.
+func (p *largeProvider) startPod(revision pkgv1.Revision) (*appsv1.Deployment, *corev1.Pod) {
+	deployment := pkgtest.RuntimeObject(&appsv1.Deployment{}, revision.GetName())
+	p.Must(p.Client.Get(p.T.Context(), client.ObjectKeyFromObject(deployment), deployment))
+	pod := pkgtest.RuntimeObject(&corev1.Pod{ObjectMeta: deployment.Spec.Template.ObjectMeta, Spec: deployment.Spec.Template.Spec}, revision.GetName())
+	p.Create(pod)
+	return deployment, pod
 }
 
 // requests counts the operator's requests while it installs a release: by type those that name one of
@@ -155,10 +164,7 @@ func TestUpgradeStartsProviderBeforeItWritesUnchangedMRDs(t *testing.T) {
 	p.release("v1")
 	old := p.waitInstalled()
 	resource := p.CreateResource("Kind0")
-	deployment := pkgtest.RuntimeObject(&appsv1.Deployment{}, old.GetName())
-	p.Must(p.Client.Get(t.Context(), client.ObjectKeyFromObject(deployment), deployment))
-	pod := pkgtest.RuntimeObject(&corev1.Pod{ObjectMeta: deployment.Spec.Template.ObjectMeta, Spec: deployment.Spec.Template.Spec}, old.GetName())
-	p.Create(pod)
+	deployment, pod := p.startPod(old)
 
 	addDescription := client.RawPatch(types.JSONPatchType, []byte(`[{"op":"add","path":"/spec/versions/0/schema/openAPIV3Schema/title","value":"edited"}]`))
 	p.Must(p.Client.Patch(t.Context(), pkgtest.MRD(edited.Name), addDescription))
@@ -216,11 +222,31 @@ func TestUpgradeStartsProviderBeforeItWritesUnchangedMRDs(t *testing.T) {
 	}
 }
 
+// The ServiceAccount can have annotations from other tools, such as those that grant cloud credentials.
+func TestNamedServiceAccountSurvivesPruningWhileThePreviousPodRuns(t *testing.T) {
+	p := newLargeProvider(framework.New(t), 1)
+	startOperator(p.Env)
+	_, useConfig := pkgtest.CreateRuntimeConfig(p.Env)
+	p.release("v1", useConfig)
+	first := p.waitInstalled()
+	account := p.Get(pkgtest.RuntimeObject(&corev1.ServiceAccount{}, p.Namespace))
+	_, pod := p.startPod(first)
+
+	p.release("v2")
+	pkgtest.WaitOnlyOwner(p.Env, account, pkgtest.WaitEstablished(p.Env, p.pkg))
+	p.release("v3")
+	p.WaitDeleted(first)
+	p.WaitConditionMessage(pkgtest.WaitEstablished(p.Env, p.pkg), "RuntimeHealthy", first.GetName(), "have stopped")
+	p.Delete(pod)
+	pkgtest.WaitOnlyOwner(p.Env, account, p.waitInstalled())
+	p.ExpectSameUID(account)
+}
+
 // The write of a reverted revision lands after its successor has found the MRD unchanged.
 func TestRevertRepairsMRDThatItSkipped(t *testing.T) {
 	p := newLargeProvider(framework.New(t), 1)
 	mrd, schema := pkgtest.MRD(p.crds[0].Name), p.crds[0].Spec.Versions[0].Schema.OpenAPIV3Schema
-	arrived, proceed, landed := make(chan struct{}), make(chan struct{}), make(chan struct{})
+	proceed, landed := make(chan struct{}), make(chan struct{})
 	var delayed atomic.Bool
 	startOperator(p.Env, interceptWrites(func(next http.RoundTripper, req *http.Request) (*http.Response, error) {
 		wait := func(c chan struct{}) {
@@ -232,7 +258,6 @@ func TestRevertRepairsMRDThatItSkipped(t *testing.T) {
 		switch {
 		case !strings.HasSuffix(req.URL.Path, "managedresourcedefinitions/"+mrd.Name) || req.URL.Query().Has("dryRun"):
 		case req.Method == http.MethodPut && !delayed.Swap(true):
-			close(arrived)
 			defer close(landed)
 			wait(proceed)
 		case delayed.Load():
@@ -244,12 +269,11 @@ func TestRevertRepairsMRDThatItSkipped(t *testing.T) {
 	p.waitInstalled()
 	schema.Title = "added"
 	p.release("v2")
-	<-arrived
+	p.Eventually("the second revision to write the MRD", func() (bool, string) { return delayed.Load(), "no write" })
 	schema.Title = ""
 	p.release("v3")
 	pkgtest.WaitEstablished(p.Env, p.pkg)
 	close(proceed)
-	<-landed
 	p.Eventually("the MRD to be written twice", p.HasField(mrd, 3, "metadata", "generation"))
 	p.waitInstalled()
 	p.Eventually("the CRD to lose the title", func() (bool, string) {
