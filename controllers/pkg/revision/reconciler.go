@@ -110,7 +110,12 @@ func (r *reconciler) sync(ctx context.Context, revision pkgv1.Revision, status *
 	case isInactive(revision):
 		return r.deactivate(ctx, revision)
 	}
-	return errors.Join(r.install(ctx, revision, status), r.takeControl(ctx, revision))
+	// Until control has passed, a predecessor can still write an MRD. So install compares the MRDs afterwards.
+	err := r.takeControl(ctx, revision)
+	if patch.IsStale(err) {
+		return err
+	}
+	return errors.Join(err, r.install(ctx, revision, status))
 }
 
 // takeControl waits until the revision's stored status is healthy, because that starts its pods.
