@@ -8,12 +8,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	extv1alpha1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1alpha1"
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
@@ -139,13 +137,9 @@ func (r *reconciler) revisionProblem(revision pkgv1.Revision) string {
 // another controller. The revision's own conditions omit this, because neither must keep the provider
 // from starting.
 func (r *reconciler) definitionProblem(ctx context.Context, revision pkgv1.Revision) string {
-	for _, ref := range revision.CommonStatus().ObjectRefs {
-		mrd := &extv1alpha1.ManagedResourceDefinition{}
-		if ref.Kind != extv1alpha1.ManagedResourceDefinitionKind || r.Client.Get(ctx, client.ObjectKey{Name: ref.Name}, mrd, client.UnsafeDisableDeepCopy) != nil {
-			continue
-		}
+	for mrd := range pkgreconcile.Definitions(ctx, r.Client, revision.CommonStatus().ObjectRefs) {
 		if problem := crdProblem(mrd); problem != "" {
-			return fmt.Sprintf("%s: CRD %q is not up to date: %s", describe(revision), ref.Name, problem)
+			return fmt.Sprintf("%s: CRD %q is not up to date: %s", describe(revision), mrd.Name, problem)
 		}
 	}
 	if pkgreconcile.IsActive(revision) && r.isTakingControl(ctx, revision) {
@@ -156,11 +150,12 @@ func (r *reconciler) definitionProblem(ctx context.Context, revision pkgv1.Revis
 
 // isTakingControl reports whether one of the revision's MRDs still has another controller.
 func (r *reconciler) isTakingControl(ctx context.Context, revision pkgv1.Revision) bool {
-	return slices.ContainsFunc(revision.CommonStatus().ObjectRefs, func(ref pkgv1.ObjectReference) bool {
-		mrd := &extv1alpha1.ManagedResourceDefinition{}
-		return ref.Kind == extv1alpha1.ManagedResourceDefinitionKind && r.Client.Get(ctx, client.ObjectKey{Name: ref.Name}, mrd, client.UnsafeDisableDeepCopy) == nil &&
-			metav1.GetControllerOfNoCopy(mrd) != nil && !metav1.IsControlledBy(mrd, revision)
-	})
+	for mrd := range pkgreconcile.Definitions(ctx, r.Client, revision.CommonStatus().ObjectRefs) {
+		if metav1.GetControllerOfNoCopy(mrd) != nil && !metav1.IsControlledBy(mrd, revision) {
+			return true
+		}
+	}
+	return false
 }
 
 // crdProblem returns the reason why an MRD's CRD was rejected or still has an earlier spec, or "".

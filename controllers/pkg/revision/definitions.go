@@ -50,11 +50,8 @@ func (e *establisher) listMetadata(ctx context.Context, kind schema.GroupVersion
 // specDigests concatenates the digests of the cached MRDs.
 func (r *reconciler) specDigests(ctx context.Context, refs []pkgv1.ObjectReference) string {
 	var digests strings.Builder
-	for _, ref := range refs {
-		mrd := &extv1alpha1.ManagedResourceDefinition{}
-		if ref.Kind == kindMRD && r.Client.Get(ctx, client.ObjectKey{Name: ref.Name}, mrd, client.UnsafeDisableDeepCopy) == nil {
-			digests.WriteString(mrd.SpecDigest)
-		}
+	for mrd := range pkgreconcile.Definitions(ctx, r.Client, refs) {
+		digests.WriteString(mrd.SpecDigest)
 	}
 	return digests.String()
 }

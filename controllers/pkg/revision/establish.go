@@ -191,7 +191,7 @@ func (e *establisher) write(ctx context.Context, writer client.Writer, t *target
 	}
 	if !pkgreconcile.IsActive(e.revision) {
 		// A reference to an object that is not the package's would delete it with the package.
-		if t.outdated = isOwnedBy(live, metav1.GetControllerOfNoCopy(e.revision).UID); !t.outdated {
+		if t.outdated = e.isOwnedByPackage(live); !t.outdated {
 			return nil
 		}
 		return patch.Object(ctx, writer, live, func() { live.SetOwnerReferences(owners(live, e.revision)) })

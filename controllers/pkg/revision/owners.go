@@ -123,11 +123,10 @@ func (e *establisher) takeControl(ctx context.Context) error {
 // uncontrolled returns the metadata of the cached MRDs that the package owns, and that the revision
 // does not control.
 func (e *establisher) uncontrolled(ctx context.Context, refs []pkgv1.ObjectReference) (objects []*metav1.PartialObjectMetadata) {
-	for _, ref := range refs {
-		mrd := &extv1alpha1.ManagedResourceDefinition{}
-		if ref.Kind == kindMRD && e.Client.Get(ctx, client.ObjectKey{Name: ref.Name}, mrd) == nil &&
-			mrd.DeletionTimestamp == nil && e.isOwnedByPackage(mrd) && !metav1.IsControlledBy(mrd, e.revision) {
-			objects = append(objects, &metav1.PartialObjectMetadata{TypeMeta: metav1.TypeMeta{APIVersion: ref.APIVersion, Kind: ref.Kind}, ObjectMeta: mrd.ObjectMeta})
+	kind := metav1.TypeMeta{APIVersion: extv1alpha1.GroupVersion.String(), Kind: kindMRD}
+	for mrd := range pkgreconcile.Definitions(ctx, e.Client, refs) {
+		if mrd.DeletionTimestamp == nil && e.isOwnedByPackage(mrd) && !metav1.IsControlledBy(mrd, e.revision) {
+			objects = append(objects, &metav1.PartialObjectMetadata{TypeMeta: kind, ObjectMeta: *mrd.ObjectMeta.DeepCopy()})
 		}
 	}
 	return objects

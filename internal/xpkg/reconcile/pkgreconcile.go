@@ -9,6 +9,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"iter"
 	"slices"
 	"time"
 
@@ -20,6 +21,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	extv1alpha1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1alpha1"
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	"github.com/crosswatch-io/crosswatch/internal/event"
@@ -85,6 +87,19 @@ func CurrentCondition(revision pkgv1.Revision, conditionType string) commonv1.Co
 		return commonv1.Unknown(conditionType, "", "")
 	}
 	return c
+}
+
+// Definitions yields the MRDs that refs names and the cache contains. They must not be modified.
+func Definitions(ctx context.Context, cache client.Reader, refs []pkgv1.ObjectReference) iter.Seq[*extv1alpha1.ManagedResourceDefinition] {
+	return func(yield func(*extv1alpha1.ManagedResourceDefinition) bool) {
+		for _, ref := range refs {
+			mrd := &extv1alpha1.ManagedResourceDefinition{}
+			if ref.Kind == extv1alpha1.ManagedResourceDefinitionKind &&
+				cache.Get(ctx, client.ObjectKey{Name: ref.Name}, mrd, client.UnsafeDisableDeepCopy) == nil && !yield(mrd) {
+				return
+			}
+		}
+	}
 }
 
 // Copy returns a deep copy of the object.
