@@ -44,13 +44,14 @@ func hasFinished(pod *corev1.Pod) bool {
 
 // predecessorRunningError means that a provider must not start, because another revision has a pod.
 type predecessorRunningError struct {
-	revision string
+	namespace, revision string
 	// remaining is the rest of the pod's grace period, or zero if the pod is not being deleted.
 	remaining time.Duration
 }
 
 func (e *predecessorRunningError) Error() string {
-	return fmt.Sprintf("the Deployment is created once the pods of revision %q have stopped; if they keep running, delete their Deployment", e.revision)
+	return fmt.Sprintf("the Deployment is created once the pods of revision %q have stopped; "+
+		"if they keep running, run kubectl delete deployments,replicasets,pods -n %s -l %s=%[1]s", e.revision, e.namespace, LabelRevision)
 }
 
 // checkPredecessors returns a predecessorRunningError if a provider's revision has no Deployment yet,
@@ -70,9 +71,9 @@ func (r *runtimeReconciler) checkPredecessors(ctx context.Context, revision pkgv
 		switch other := pod.Labels[LabelRevision]; {
 		case other == revision.GetName() || hasFinished(pod):
 		case pod.DeletionTimestamp == nil:
-			return &predecessorRunningError{revision: other}
+			return &predecessorRunningError{namespace: namespace, revision: other}
 		case pod.DeletionTimestamp.After(now):
-			return &predecessorRunningError{revision: other, remaining: pod.DeletionTimestamp.Sub(now)}
+			return &predecessorRunningError{namespace: namespace, revision: other, remaining: pod.DeletionTimestamp.Sub(now)}
 		}
 	}
 	return nil

@@ -52,8 +52,8 @@ func TestProviderWaitsForThePodsOfOtherRevisions(t *testing.T) {
 		edit func(*corev1.Pod)
 		want *predecessorRunningError
 	}{
-		"NotDeleted":       {edit: func(*corev1.Pod) {}, want: &predecessorRunningError{revision: "old"}},
-		"Terminating":      {edit: killedIn(time.Minute), want: &predecessorRunningError{revision: "old", remaining: time.Minute}},
+		"NotDeleted":       {edit: func(*corev1.Pod) {}, want: &predecessorRunningError{namespace: testNamespace, revision: "old"}},
+		"Terminating":      {edit: killedIn(time.Minute), want: &predecessorRunningError{namespace: testNamespace, revision: "old", remaining: time.Minute}},
 		"GracePeriodEnded": {edit: killedIn(0)},
 		"Evicted":          {edit: func(pod *corev1.Pod) { pod.Status.Phase = corev1.PodFailed }},
 		"SameRevision":     {edit: func(pod *corev1.Pod) { pod.Labels[LabelRevision] = revision.Name }},
