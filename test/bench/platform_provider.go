@@ -131,9 +131,25 @@ func (p *providerRun) measureVersion(ctx context.Context, phase string, result *
 		})
 		return time.Since(started), err
 	}
-	err := p.runPhase(ctx, platformPhase{name: phase, result: result, action: action, settle: p.waitNoRequests})
+	err := p.runPhase(ctx, platformPhase{name: phase, result: result, action: action, settle: p.settle})
 	result.PeakMiB = max(round(peak), result.ResidentMiB)
 	return gap, err
+}
+
+// settle is like waitNoRequests, but first waits until the revisions record the kinds of their objects.
+// Crossplane 2d040d2 does that in its second pass, and never completes an upgrade that starts earlier.
+func (p *providerRun) settle(ctx context.Context) (bool, error) {
+	err := wait.PollUntilContextTimeout(ctx, providerPoll, providerTimeout, true, func(ctx context.Context) (bool, error) {
+		list := &pkgv1.ProviderRevisionList{}
+		err := p.cache.List(ctx, list)
+		return !slices.ContainsFunc(list.Revisions(), func(revision pkgv1.Revision) bool {
+			return slices.ContainsFunc(revision.CommonStatus().ObjectRefs, func(ref pkgv1.ObjectReference) bool { return ref.Kind == "" })
+		}), err
+	})
+	if err != nil {
+		return false, fmt.Errorf("the revision has not recorded the kinds of its objects: %w", err)
+	}
+	return p.waitNoRequests(ctx)
 }
 
 // checkDeployment reports whether the provider has a Deployment that asks for a pod. A local control
