@@ -44,7 +44,7 @@ func (r *Result) figures(workload string) []figure {
 	case Wide:
 		l.addLargeXR("wide_", fmt.Sprintf("One XR with %s resources", count(float64(r.Parameters.Width))), &r.Wide)
 	case Provider:
-		l.addProvider("install_", fmt.Sprintf("Install a provider with %d CRDs", r.Parameters.CRDs), &r.Install)
+		l.addProvider("install_", fmt.Sprintf("Install a %d-CRD provider", r.Parameters.CRDs), &r.Install)
 		l.addProvider("upgrade_", "Upgrade the provider, with the same CRDs", &r.Upgrade)
 		l.add("gap", "Time without a provider Deployment", "s", r.UpgradeGap)
 	}
