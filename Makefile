@@ -7,7 +7,7 @@ SHELL := /usr/bin/env bash
 
 # The binaries, the tests, the tools, the linter and hack/controlplane all use BUILD_ENV, so only the
 # race detector compiles the dependencies again. -trimpath lets all checkouts share the build cache.
-export GOFLAGS := $(sort $(GOFLAGS) $(shell go env GOFLAGS) -trimpath)
+export GOFLAGS := $(sort $(GOFLAGS) $(shell go env GOFLAGS) -trimpath -gcflags=all=-dwarf=false)
 BUILD_ENV := CGO_ENABLED=0
 GO_BUILD  := $(BUILD_ENV) go build
 
