@@ -39,7 +39,6 @@ WAIT               ?= 5m
 
 FUZZTIME ?= 60s
 BENCH    ?= platform
-SOAK     ?= 20m
 FUNCTION ?= scripted
 
 ##@ General
@@ -295,15 +294,11 @@ test-gitops: require-image build-plugin ## Run examples/gitops under real Argo C
 	$(BUILD_ENV) CLUSTER='$(abspath $(CLUSTER))' ARGOCD='$(abspath $(ARGOCD))' CHART='$(abspath $(CHART))' CROSSWATCH_TEST_TIMEOUT=$(or $(CROSSWATCH_TEST_TIMEOUT),10m) \
 		go test -tags interop -count 1 -timeout 60m -vet=off -ldflags='-s -w' -v $(if $(RUN),-run '$(value RUN)') ./test/gitops
 
-# These tests need throughput, so they run without the race detector.
-SOAKS := TestSoak(Storm|Engine|Operator)
-
+# TestSoakStorm needs throughput, so it runs without the race detector.
 .PHONY: test-soak
-test-soak: controlplane ## Run each soak test for SOAK=20m and check that they detect an injected ordering bug. SEED reproduces a run.
-	KUBEBUILDER_ASSETS=$(ASSETS) $(RACE_ENV) go test -tags soak -race -count 1 -p 1 -timeout 30m -skip '$(SOAKS)' ./test/soak/...
-	$(BUILD_ENV) go test -tags soak,brokenordering -count 1 -timeout 5m -v -run IsDetected ./test/soak/engine
-	SOAK=$(SOAK) KUBEBUILDER_ASSETS=$(ASSETS) $(RACE_ENV) go test -tags exclusive,e2e -race -count 1 -p 1 -timeout 0 -v -run Soak -skip '$(SOAKS)' ./test/exclusive/composite ./test/e2e/outage ./test/exclusive/engine
-	SOAK=$(SOAK) KUBEBUILDER_ASSETS=$(ASSETS) $(BUILD_ENV) go test -tags exclusive,soak -count 1 -p 1 -timeout 0 -v -run '$(SOAKS)' ./test/exclusive/composite ./test/soak/...
+test-soak: controlplane ## Run the long tests of event storms, crashes, outages and leaks.
+	SOAK=true KUBEBUILDER_ASSETS=$(ASSETS) $(RACE_ENV) go test -tags exclusive,e2e -race -count 1 -p 1 -timeout 0 -v -run Soak -skip TestSoakStorm ./test/exclusive/composite ./test/e2e/outage ./test/exclusive/engine
+	SOAK=true KUBEBUILDER_ASSETS=$(ASSETS) $(BUILD_ENV) go test -tags exclusive -count 1 -p 1 -timeout 0 -v -run TestSoakStorm ./test/exclusive/composite
 
 .PHONY: fuzz
 fuzz: ## Run each fuzz target for FUZZTIME=60s.

@@ -69,7 +69,6 @@ func (s *scope) depend(ctx context.Context, ref dependency.Reference) (*store.In
 
 // read returns an object from the informer, or nil if the API server confirms that it is absent.
 func (s *scope) read(ctx context.Context, informer *store.Informer, ref dependency.Reference) (*unstructured.Unstructured, error) {
-	s.handle.RecordRead(ref, informer.Entry(ref.Namespace, ref.Name))
 	obj, err := informer.Read(ctx, ref.Namespace, ref.Name)
 	// An XR that exceeds the limits can be corrected only through its claim.
 	if _, unreadable := errors.AsType[*store.UnreadableError](err); unreadable || err == nil && obj == nil {

@@ -18,8 +18,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
 )
 
-// referenceReader reads the objects that match one reference of an XR. If verification is enabled,
-// it reports them to the controller.
+// referenceReader reads the objects that match one reference of an XR.
 type referenceReader struct {
 	*store.Informer
 
@@ -32,9 +31,6 @@ func (r referenceReader) Get(ctx context.Context, namespace, name string) (*unst
 }
 
 func (r referenceReader) get(ctx context.Context, namespace, name string, decode store.DecodeFunc) (*unstructured.Unstructured, error) {
-	if r.handle.Verifies() && name == r.reference.Name && namespace == r.reference.Namespace {
-		r.handle.RecordRead(r.reference, r.Entry(namespace, name))
-	}
 	found, err := r.ReadWith(ctx, namespace, name, decode)
 	if err != nil || r.handle.barrier == nil || name == "" {
 		return found, r.wrapError(err)
@@ -51,9 +47,6 @@ func (r referenceReader) get(ctx context.Context, namespace, name string, decode
 }
 
 func (r referenceReader) List(ctx context.Context, namespace string, match map[string]string) ([]*unstructured.Unstructured, error) {
-	if r.handle.Verifies() {
-		r.handle.RecordRead(r.reference, r.Entries(namespace, match)...)
-	}
 	found, err := r.ReadAll(ctx, namespace, match)
 	if err == nil && r.handle.barrier != nil {
 		found, err = r.handle.barrier.read(ctx, r.Kind(), dependency.Reference{Namespace: namespace, Labels: match}, found)
@@ -81,11 +74,7 @@ func (r referenceReader) ReadShared() (*pipeline.Resources, error) {
 	if !covered || !r.handle.barrier.confirms(r.reference, entries) {
 		return nil, nil
 	}
-	found, err := r.handle.selections.Encode(r.reference, entries)
-	if found != nil && r.handle.Verifies() {
-		r.handle.RecordRead(r.reference, store.SortEntries(entries)...)
-	}
-	return found, err
+	return r.handle.selections.Encode(r.reference, entries)
 }
 
 // coveredEntries returns the entries that the reference matches, in any order, and whether the
@@ -119,7 +108,6 @@ var _ pipeline.NameLister = clusterReader{}
 
 func (r clusterReader) Names() ([]string, error) {
 	entries := r.Entries("", nil)
-	r.handle.RecordRead(r.reference, entries...)
 	names := make([]string, 0, len(entries))
 	for _, entry := range entries {
 		names = append(names, entry.GetName())

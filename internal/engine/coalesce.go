@@ -103,11 +103,7 @@ func (c *Controller) burstDelay(request reconcile.Request) time.Duration {
 	if !ok || state.pending.hasUserEdit() {
 		return 0
 	}
-	wait := max(0, state.pending.due.Sub(c.engine.clock.Now()))
-	if wait > 0 {
-		c.observer.postponed(request.NamespacedName, state.pending.due)
-	}
-	return wait
+	return max(0, state.pending.due.Sub(c.engine.clock.Now()))
 }
 
 // flushBursts keeps bursts from delaying the next reconcile of each XR.

@@ -87,7 +87,6 @@ type Controller struct {
 
 	metrics   controllerMetrics
 	causes    causes
-	observer  observer
 	forbidden forbiddenSet
 	large     largeReconciles
 	held      func() int // may be nil
@@ -156,13 +155,9 @@ func newController(e *Engine, id ID, o ControllerOptions) *Controller {
 		inFlight:   newInFlight(),
 		queueReady: make(chan struct{}),
 		states:     map[types.NamespacedName]*objectState{},
-		observer:   noopObserver{},
 	}
 	if o.Serial {
 		c.workers = 1
-	}
-	if e.verifyInterval > 0 {
-		c.observer = newVerifier(c, e.verifyInterval)
 	}
 	return c
 }
@@ -209,8 +204,6 @@ func (c *Controller) wrap(r reconcile.Reconciler) reconcile.Reconciler {
 			return reconcile.Result{RequeueAfter: wait.Jitter(largeRetryDelay, 3), Priority: ptr.To(PriorityLow)}, nil
 		}
 		defer done()
-		c.observer.started(req.NamespacedName)
-		defer c.observer.finished(req.NamespacedName)
 		defer c.forbidden.begin(req.NamespacedName)()
 		result, err := r.Reconcile(ctx, req)
 		if err == nil && errors.Is(ctx.Err(), context.DeadlineExceeded) {

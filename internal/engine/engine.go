@@ -23,8 +23,8 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/engine/watch"
 )
 
-// Config configures an Engine. AwaitPolicies, VerifyInterval, Timing, Breaker, Clock, Metrics and
-// Remedy are optional.
+// Config configures an Engine. AwaitPolicies, Timing, Breaker, Clock, Metrics and Remedy are
+// optional.
 type Config struct {
 	Clients   store.Clients
 	Discovery store.Discovery
@@ -39,15 +39,12 @@ type Config struct {
 	SweepInterval time.Duration
 	// FailureTolerance is how long an Active watch may fail without progress before it is Failed.
 	FailureTolerance time.Duration
-	// VerifyInterval is the time between checks for missed changes. Zero disables them. It must
-	// exceed the worst-case event delivery latency. Verification uses extra memory per XR.
-	VerifyInterval time.Duration
 	// Timing limits the API requests of watches. Zero fields take their defaults.
 	Timing store.Timing
 	// Breaker configures the throttling of XRs in update loops. The zero value disables it.
 	Breaker breaker.Settings
-	// Clock drives sweeps, verification and throttling, and must be monotonic. Nil means the real
-	// clock. Work queues and watches always use the real clock.
+	// Clock drives sweeps and throttling, and must be monotonic. Nil means the real clock.
+	// Work queues and watches always use the real clock.
 	Clock   clock.WithTicker
 	Metrics *Metrics
 	Log     logr.Logger
@@ -59,14 +56,13 @@ const DefaultFailureTolerance = time.Minute
 // Engine runs XR controllers and the watches they share. Its methods may be
 // called concurrently.
 type Engine struct {
-	watches        *watch.Manager
-	trackers       *dependency.Registry
-	sweepInterval  time.Duration
-	verifyInterval time.Duration
-	breaker        breaker.Settings
-	clock          clock.WithTicker
-	log            logr.Logger
-	metrics        *Metrics
+	watches       *watch.Manager
+	trackers      *dependency.Registry
+	sweepInterval time.Duration
+	breaker       breaker.Settings
+	clock         clock.WithTicker
+	log           logr.Logger
+	metrics       *Metrics
 
 	// ctx is the parent of every controller's context. It is canceled before Run returns.
 	ctx    context.Context
@@ -78,7 +74,7 @@ type Engine struct {
 	// savedStates holds the XR states of stopped controllers until they are restarted or removed.
 	savedStates map[ID]map[types.NamespacedName]*objectState
 	stopped     bool
-	running     sync.WaitGroup // controllers and their observers; added to under mu while not stopped
+	running     sync.WaitGroup // controllers; added to under mu while not stopped
 }
 
 // New returns an engine without controllers. The caller must call Run, which handles shutdown.
@@ -95,17 +91,16 @@ func New(c Config) *Engine {
 			Metrics:          metrics.watches,
 			Log:              c.Log,
 		}),
-		trackers:       c.Trackers,
-		sweepInterval:  c.SweepInterval,
-		verifyInterval: c.VerifyInterval,
-		breaker:        c.Breaker,
-		clock:          cmp.Or[clock.WithTicker](c.Clock, clock.RealClock{}),
-		log:            c.Log,
-		metrics:        metrics,
-		ctx:            ctx,
-		cancel:         cancel,
-		controllers:    map[ID]*Controller{},
-		savedStates:    map[ID]map[types.NamespacedName]*objectState{},
+		trackers:      c.Trackers,
+		sweepInterval: c.SweepInterval,
+		breaker:       c.Breaker,
+		clock:         cmp.Or[clock.WithTicker](c.Clock, clock.RealClock{}),
+		log:           c.Log,
+		metrics:       metrics,
+		ctx:           ctx,
+		cancel:        cancel,
+		controllers:   map[ID]*Controller{},
+		savedStates:   map[ID]map[types.NamespacedName]*objectState{},
 	}
 	if !c.AwaitPolicies {
 		e.SetPolicies(nil)
@@ -216,7 +211,6 @@ func (e *Engine) launch(c *Controller, run func(context.Context) error) error {
 	e.controllers[c.id] = c
 	c.metrics.starts.Inc()
 	e.watches.Subscribe(subscriber{c})
-	e.running.Go(func() { c.observer.run(ctx) })
 	e.running.Go(func() {
 		defer close(c.done)
 		defer c.metrics.recordStop()

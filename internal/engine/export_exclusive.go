@@ -7,7 +7,6 @@ package engine
 
 import (
 	"slices"
-	"time"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
@@ -23,9 +22,6 @@ func (c *Controller) For(key types.NamespacedName) *Reconcile {
 // OnXR delivers an XR event and reports whether it enqueued the XR.
 func OnXR(c *Controller, old, current *unstructured.Unstructured) bool { return c.onXR(old, current) }
 
-// DropState makes the XR look as if it had never been reconciled.
-func DropState(c *Controller, xr types.NamespacedName) { c.For(xr).Forget() }
-
 // HavePendingCauses reports whether an event has enqueued each XR since its last reconcile started.
 func HavePendingCauses(c *Controller, xrs []types.NamespacedName) bool {
 	c.causes.mu.Lock()
@@ -34,18 +30,4 @@ func HavePendingCauses(c *Controller, xrs []types.NamespacedName) bool {
 		_, ok := c.causes.byXR[xr]
 		return !ok
 	})
-}
-
-// IsQueued reports whether the verifier considers the XR queued.
-func IsQueued(c *Controller, xr types.NamespacedName) bool {
-	v := c.observer.(*verifier)
-	v.mu.Lock()
-	defer v.mu.Unlock()
-	entry, ok := v.byXR[xr]
-	return ok && entry.queued
-}
-
-// SimulateLostRequest notifies the verifier of a request without adding it to the queue.
-func SimulateLostRequest(c *Controller, xr types.NamespacedName) {
-	c.observer.enqueued([]types.NamespacedName{xr}, time.Now())
 }

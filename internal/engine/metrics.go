@@ -21,7 +21,7 @@ const (
 // deleted together with its tracker, except for the counts of starts and stops. Metrics without the
 // prefix crosswatch_ have the names, labels and label values of Crossplane's.
 type Metrics struct {
-	eventsMatched, missedChanges, reconciles                   *prometheus.CounterVec
+	eventsMatched, reconciles                                  *prometheus.CounterVec
 	circuitEvents, circuitOpens, circuitCloses                 *prometheus.CounterVec
 	controllerStarts, controllerStops, watchStarts, watchStops *prometheus.CounterVec
 
@@ -42,10 +42,6 @@ func NewMetrics(r prometheus.Registerer) *Metrics {
 			Name:    "crosswatch_event_to_reconcile_seconds",
 			Help:    "Time from the first event that enqueues an XR to the start of its reconcile.",
 			Buckets: prometheus.ExponentialBuckets(0.0005, 2, 18),
-		}, []string{labelController}),
-		missedChanges: with.NewCounterVec(prometheus.CounterOpts{
-			Name: "crosswatch_missed_changes_total",
-			Help: "Total number of missed changes detected by the verifier. Always zero without --verify-interval.",
 		}, []string{labelController}),
 		reconciles: with.NewCounterVec(prometheus.CounterOpts{
 			Name: "crosswatch_reconciles_total",
@@ -89,9 +85,9 @@ func NewMetrics(r prometheus.Registerer) *Metrics {
 
 // controllerMetrics caches a controller's series to avoid a label lookup per event.
 type controllerMetrics struct {
-	matched, missed prometheus.Counter
-	latency         prometheus.Observer
-	reconciles      *prometheus.CounterVec // by result
+	matched    prometheus.Counter
+	latency    prometheus.Observer
+	reconciles *prometheus.CounterVec // by result
 
 	// Enqueued requests, by the decision of the circuit breaker.
 	allowed, halfOpenAllowed, delayed prometheus.Counter
@@ -111,7 +107,6 @@ func (m *Metrics) forController(controller string) controllerMetrics {
 	labels := prometheus.Labels{labelController: controller}
 	return controllerMetrics{
 		matched:    m.eventsMatched.With(labels),
-		missed:     m.missedChanges.With(labels),
 		latency:    m.eventLatency.With(labels),
 		reconciles: m.reconciles.MustCurryWith(labels),
 
@@ -131,7 +126,6 @@ func (m *Metrics) dropController(controller string) {
 	labels := prometheus.Labels{labelController: controller}
 	m.eventsMatched.DeletePartialMatch(labels)
 	m.eventLatency.DeletePartialMatch(labels)
-	m.missedChanges.DeletePartialMatch(labels)
 	m.reconciles.DeletePartialMatch(labels)
 	m.circuitEvents.DeletePartialMatch(labels)
 	m.circuitOpens.DeletePartialMatch(labels)

@@ -67,7 +67,6 @@ func (c *Controller) addAfter(after time.Duration, priority int, xrs ...types.Na
 	default:
 		return // every XR is enqueued once the controller has started
 	}
-	c.observer.enqueued(xrs, c.engine.clock.Now().Add(after))
 	requests := make([]reconcile.Request, 0, len(xrs))
 	for _, xr := range xrs {
 		requests = append(requests, reconcile.Request{NamespacedName: xr})

@@ -188,7 +188,6 @@ func (r *Reconcile) Track(composed []dependency.Reference, required []dependency
 	c := r.controller
 	required = c.engine.withClusterScoped(required)
 	c.tracker.Track(r.key, composed, required)
-	c.observer.tracked(r.key, composed, required)
 	c.mu.Lock()
 	if state, ok := c.states[r.key]; ok {
 		state.succeeded, state.inherited = true, false
@@ -208,7 +207,6 @@ func (r *Reconcile) Fail() {
 // may call it.
 func (r *Reconcile) Forget() {
 	r.controller.replaceEntry(r.key, nil)
-	r.controller.observer.forgotten(r.key)
 }
 
 // MarkTracked counts the XR as settled. Call it instead of Track for an XR that is paused, is being

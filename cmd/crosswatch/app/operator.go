@@ -135,7 +135,6 @@ func newOperator(mgr ctrl.Manager, o Options, identity string, monitor *store.Mo
 			Trackers:         dependency.NewRegistry(),
 			SweepInterval:    o.SweepInterval,
 			AwaitPolicies:    true,
-			VerifyInterval:   o.VerifyInterval,
 			FailureTolerance: o.FailureTolerance,
 			Timing:           store.Timing{Sync: o.WatchSyncTimeout},
 			Breaker:          o.Breaker,
@@ -178,7 +177,7 @@ func newRunner(mgr ctrl.Manager, o Options, c clients, config functionrunner.Con
 // setUp adds all controllers, webhooks and runnables to the manager.
 func (op *operator) setUp(ctx context.Context) error {
 	mgr := op.mgr
-	if err := errors.Join(mgr.Add(manager.RunnableFunc(op.engine.Run)), mgr.Add(manager.RunnableFunc(op.monitorWatches))); err != nil {
+	if err := errors.Join(mgr.Add(manager.RunnableFunc(op.engine.Run)), mgr.Add(manager.RunnableFunc(op.exportIdleTime))); err != nil {
 		return fmt.Errorf("cannot set up the engine: %w", err)
 	}
 	var err error
@@ -227,14 +226,10 @@ func (op *operator) setUp(ctx context.Context) error {
 	})
 }
 
-// monitorWatches exports the idle time of watches and, with --verify-interval, compares the caches
-// with the API server. It runs on the leader until ctx is canceled.
-func (op *operator) monitorWatches(ctx context.Context) error {
+// exportIdleTime exports the idle time of watches. It runs on the leader until ctx is canceled.
+func (op *operator) exportIdleTime(ctx context.Context) error {
 	stop := op.options.Metrics.store.ExportIdleTime(op.monitor)
 	defer stop()
-	if interval := op.options.VerifyInterval; interval > 0 {
-		op.monitor.Verify(ctx, interval, op.mgr.GetLogger().WithName("verifier"), op.engine.ReportStaleCache)
-	}
 	<-ctx.Done()
 	return nil
 }

@@ -82,8 +82,6 @@ type Options struct {
 	MaxBurstDelay time.Duration
 	// SweepInterval is how often unused watches are stopped.
 	SweepInterval time.Duration
-	// VerifyInterval is how often to check for missed dependency changes. Zero disables the check.
-	VerifyInterval time.Duration
 	// StatusInterval is the minimum interval between updates of a DependencyWatchStatus.
 	StatusInterval time.Duration
 	// DefaultResponseTTL replaces the TTL of function responses that state none, or the function SDKs' default of 60 s.
@@ -275,8 +273,6 @@ func (o *Options) AddFlags(fs *flag.FlagSet) {
 		"Maximum time that the writes to a new, unready managed resource wait to share one reconcile of an XR. Set to 0 to reconcile without waiting.")
 	fs.DurationVar(&o.SweepInterval, "sweep-interval", o.SweepInterval,
 		"How often unused watches are stopped.")
-	fs.DurationVar(&o.VerifyInterval, "verify-interval", o.VerifyInterval,
-		"How often to check for dependency changes that did not trigger a reconcile. Uses extra memory. Set to 0 to disable the check.")
 	fs.DurationVar(&o.StatusInterval, "status-interval", o.StatusInterval,
 		"Minimum interval between updates of a DependencyWatchStatus.")
 	fs.DurationVar(&o.DefaultResponseTTL, "default-response-ttl", o.DefaultResponseTTL,

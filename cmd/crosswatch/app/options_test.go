@@ -28,7 +28,7 @@ func TestAddFlags(t *testing.T) {
 		"--webhook-bind-address=:4", "--webhook-url=https://u", "--webhook-certificate-secret=s", "--pod-name=p", "--crossplane-namespace=x",
 		"--leader-elect-lease-duration=30s", "--leader-elect-renew-deadline=20s", "--leader-elect-retry-period=2s",
 		"--max-burst-delay=7s",
-		"--sync-interval=1m", "--sweep-interval=2m", "--verify-interval=5m", "--status-interval=3m", "--default-response-ttl=4m",
+		"--sync-interval=1m", "--sweep-interval=2m", "--status-interval=3m", "--default-response-ttl=4m",
 		"--max-concurrent-applies=3", "--selection-cache-bytes=9", "--max-decoded-object-bytes=10", "--max-composed-resources=11",
 		"--metrics-secure=false", "--shard=a", "--query-bind-address=:5", "--query-advertise-host=h",
 		"--function-cache-bytes=6", "--history-bytes=8", "--function-message-limit=7", "--max-concurrent-reconciles=5", "--package-manager=External",
@@ -50,7 +50,7 @@ func TestAddFlags(t *testing.T) {
 		WebhookBindAddress: ":4", WebhookURL: "https://u", WebhookCertificateSecret: "s", PodName: "p", CrossplaneNamespace: "x",
 		LeaderElectLeaseDuration: 30 * time.Second, LeaderElectRenewDeadline: 20 * time.Second, LeaderElectRetryPeriod: 2 * time.Second,
 		MaxBurstDelay: 7 * time.Second,
-		SyncInterval:  time.Minute, SweepInterval: 2 * time.Minute, VerifyInterval: 5 * time.Minute, StatusInterval: 3 * time.Minute,
+		SyncInterval:  time.Minute, SweepInterval: 2 * time.Minute, StatusInterval: 3 * time.Minute,
 		DefaultResponseTTL:   4 * time.Minute,
 		MaxConcurrentApplies: 3, SelectionCacheBytes: 9, MaxDecodedObjectBytes: 10, MaxComposedResources: 11,
 		Shard: "a", QueryBindAddress: ":5", QueryAdvertiseHost: "h",
@@ -140,12 +140,11 @@ func TestValidate(t *testing.T) {
 		},
 		"All": {
 			change: func(o *Options) {
-				o.VerifyInterval = time.Nanosecond
 				o.SyncInterval, o.SweepInterval, o.StatusInterval, o.DefaultResponseTTL = 0, -1, time.Nanosecond, -1
 				o.PackageManager, o.LogLevel, o.LogFormat = "Pod", "loud", "xml"
 			},
 			want: []string{
-				"--sync-interval", "--sweep-interval", "--verify-interval", "--status-interval", "--default-response-ttl",
+				"--sync-interval", "--sweep-interval", "--status-interval", "--default-response-ttl",
 				"--package-manager", "--log-level", "--log-format",
 			},
 		},

@@ -42,7 +42,6 @@ func (o *Options) Validate() error {
 		validateInterval("--sync-interval", o.SyncInterval),
 		validateOptionalInterval("--max-burst-delay", o.MaxBurstDelay),
 		validateInterval("--sweep-interval", o.SweepInterval),
-		validateOptionalInterval("--verify-interval", o.VerifyInterval),
 		o.validateStatusInterval(),
 		validateOptionalInterval("--default-response-ttl", o.DefaultResponseTTL),
 		validateOptionalInterval("--deletion-grace-period", o.DeletionGracePeriod),

@@ -11,10 +11,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/go-logr/logr"
 	"golang.org/x/sync/errgroup"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/resourceversion"
 	"k8s.io/apimachinery/pkg/util/sets"
 )
@@ -86,39 +84,10 @@ func (m *Monitor) Relist(ctx context.Context, timeout time.Duration) error {
 	return errors.Join(lists.Wait(), m.Err())
 }
 
-// Verify compares the caches with the API server until ctx is canceled. If a change has not reached
-// a cache after one interval, Verify calls onStale and reconnects the watch.
-func (m *Monitor) Verify(ctx context.Context, interval time.Duration, log logr.Logger, onStale func(schema.GroupKind)) {
-	var previous map[*probe]sets.Set[difference]
-	for {
-		select {
-		case <-time.After(interval): // a ticker could shorten the interval
-		case <-ctx.Done():
-			return
-		}
-		current := map[*probe]sets.Set[difference]{}
-		for _, p := range m.synced() {
-			found, err := p.compare(ctx)
-			switch stale := found.Intersection(previous[p]); {
-			case err != nil:
-				log.V(1).Info("Cannot verify a cache", "error", err.Error())
-			case stale.Len() > 0:
-				log.Error(nil, "A watch is not delivering changes, reconnecting; check the proxies in front of the API server",
-					"kind", p.kind.String(), "staleObjects", stale.Len())
-				onStale(p.kind)
-				p.client.requestReconnect()
-			default:
-				current[p] = found
-			}
-		}
-		previous = current
-	}
-}
-
 // add monitors an informer that has not started yet.
 func (m *Monitor) add(p *probe) {
 	p.monitor, p.lastEvent = m, time.Now()
-	p.client.probe, p.client.reconnect = p, make(chan struct{})
+	p.client.probe = p
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.probes.Insert(p)

@@ -37,9 +37,8 @@ type retryClient struct {
 	// ended, if set, is called when a watch ends that had delivered its initial events.
 	ended func()
 
-	// probe and reconnect are nil unless the informer has a Monitor.
-	probe     *probe
-	reconnect chan struct{}
+	// probe is nil unless the informer has a Monitor.
+	probe *probe
 
 	emptyWatches   atomic.Int32 // consecutive watches that failed without an event
 	healthyWatches atomic.Int64 // healthy watches that have ended
@@ -55,14 +54,6 @@ func (r *retryClient) listOnce(ctx context.Context, o metav1.ListOptions) (runti
 	defer cancel()
 	r.selection.applyTo(&o)
 	return r.list(ctx, o)
-}
-
-// requestReconnect ends the current watch if it is waiting for an event.
-func (r *retryClient) requestReconnect() {
-	select {
-	case r.reconnect <- struct{}{}:
-	default:
-	}
 }
 
 // Watch implements a reflector's watch. A watch that is interrupted or exceeds Timing.Idle appears
@@ -264,8 +255,6 @@ func (w *retryWatcher) forwardAll() (delivered bool, watchErr error) {
 			}
 			delivered = delivered || event.Type != watch.Bookmark
 			idle.Reset(w.retryClient.timing.Idle)
-		case <-w.retryClient.reconnect:
-			return delivered, nil
 		case <-idle.C:
 			// The connection may be dead although it is open. Start a new watch.
 			return delivered, nil

@@ -118,17 +118,6 @@ func (m *Manager) Snapshot(gvk schema.GroupVersionKind) Snapshot {
 // isRelisting reports whether the watch is replacing an informer that had synced. Manager.mu must be held.
 func (w *watch) isRelisting() bool { return w.state == Starting && w.informer != nil }
 
-// LastDelivered returns the resource version of the kind's last event that all subscribers have
-// handled, or "" if there is none.
-func (m *Manager) LastDelivered(gvk schema.GroupVersionKind) string {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	if w, ok := m.watches[gvk]; ok {
-		return w.lastDelivered()
-	}
-	return ""
-}
-
 // Subscribers returns the subscribers of each watched version of a kind. The slices are read-only.
 func (m *Manager) Subscribers(kind schema.GroupKind) map[schema.GroupVersionKind][]Subscriber {
 	m.mu.Lock()

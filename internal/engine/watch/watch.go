@@ -41,8 +41,6 @@ type watch struct {
 	kind atomic.Pointer[store.Kind]
 	// policy is the policy of the current informer.
 	policy atomic.Pointer[store.Policy]
-	// delivered is the resource version of the last event that OnEvent finished.
-	delivered atomic.Pointer[string]
 
 	// crdEvents counts notifications about the kind's CRD. crdEventsChecked is its value when the
 	// informer was last known to match the CRD.
@@ -168,14 +166,4 @@ func (w *watch) OnEvent(event *store.Event) {
 	for _, s := range *w.subscribers.Load() {
 		s.OnEvent(w.gvk, policy, event)
 	}
-	version := event.Latest().GetResourceVersion()
-	w.delivered.Store(&version)
-}
-
-// lastDelivered returns the resource version of the last delivered event, or "".
-func (w *watch) lastDelivered() string {
-	if version := w.delivered.Load(); version != nil {
-		return *version
-	}
-	return ""
 }

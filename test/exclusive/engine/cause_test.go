@@ -137,7 +137,6 @@ func TestControllerMetricsLifecycle(t *testing.T) {
 		"engine_watches_started_total":          2,
 		"engine_watches_stopped_total":          0,
 		"crosswatch_circuits_open":              0,
-		"crosswatch_missed_changes_total":       0,
 	}
 	var diff string
 	fx.eventually(func() bool { // other tests' Secrets may still be queued
