@@ -65,7 +65,7 @@ func TestClassifyChanges(t *testing.T) {
 }
 
 func TestGracePeriodsAndRetriesDoNotWaitForBursts(t *testing.T) {
-	f := newFixture()
+	f := newFixture(t)
 	f.reconciler.config.DeletionGracePeriod = 10 * time.Second
 	database := map[string]*fnv1.Resource{"db": {Resource: toStruct(object{
 		"apiVersion": "example.org/v1", "kind": "Thing", "spec": object{"forProvider": object{"size": "small"}},

@@ -13,6 +13,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/structpb"
+	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -39,8 +40,8 @@ import (
 	functionrunner "github.com/crosswatch-io/crosswatch/internal/function/runner"
 	"github.com/crosswatch-io/crosswatch/internal/kube/apply"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
-	"github.com/crosswatch-io/crosswatch/test/framework/fakeapi"
 	"github.com/crosswatch-io/crosswatch/test/framework/sample"
+	"github.com/crosswatch-io/crosswatch/test/framework/simapi"
 )
 
 type object = map[string]any
@@ -50,10 +51,26 @@ var (
 	key  = types.NamespacedName{Namespace: "team", Name: "shop"}
 )
 
+var crds = []*simapi.CRD{
+	simapi.OpenCRD(apps.GroupVersion().WithKind("Thing"), extv1.NamespaceScoped, ""),
+	simapi.OpenCRD(apps.GroupVersion().WithKind("Disk"), extv1.NamespaceScoped, ""),
+	simapi.OpenCRD(apps.GroupVersion().WithKind("App"), extv1.NamespaceScoped, `
+status:
+  type: object
+  x-kubernetes-preserve-unknown-fields: true
+  properties:
+    conditions:
+      type: array
+      x-kubernetes-list-type: map
+      x-kubernetes-list-map-keys: [type]
+      items: {type: object, x-kubernetes-preserve-unknown-fields: true, properties: {type: {type: string}}}
+`),
+}
+
 // fixture provides a fake API server with one XR, its XRD and Composition, a fake function, and an
 // xrController backed by a real tracker.
 type fixture struct {
-	*fakeapi.Server
+	*simapi.Client
 	*dependency.Tracker
 	reader     fakeReader
 	reconciler *Reconciler
@@ -76,12 +93,13 @@ type fixture struct {
 	calls   int
 }
 
-func newFixture() *fixture {
+func newFixture(t *testing.T) *fixture {
+	t.Helper()
 	f := &fixture{
-		Server:  fakeapi.New(),
+		Client:  simapi.NewClient(t, crds, key.Namespace),
 		Tracker: dependency.NewTracker(),
 		sent:    map[string]bool{},
-		clock:   clocktesting.NewFakePassiveClock(time.Date(2026, 1, 2, 3, 0, 0, 0, time.UTC)),
+		clock:   clocktesting.NewFakePassiveClock(time.Now().UTC().Truncate(time.Second)),
 		respond: func(*fnv1.RunFunctionRequest) *fnv1.RunFunctionResponse { return &fnv1.RunFunctionResponse{} },
 	}
 	f.ttl = 2 * time.Hour
@@ -98,7 +116,7 @@ func newFixture() *fixture {
 func (f *fixture) restart() {
 	f.state = nil
 	f.reconciler = newReconciler(Config{
-		Clients:      cluster.Clients{Cache: &f.reader, APIReader: &f.reader, Dynamic: f.Server, Applier: apply.NewApplier(f.Server), Runner: uncachedRunner{f}},
+		Clients:      cluster.Clients{Cache: &f.reader, APIReader: &f.reader, Dynamic: f.Client, Applier: apply.NewApplier(f.Client), Runner: uncachedRunner{f}},
 		Settings:     model.Settings{Group: v1.DefaultGroup, Definition: "apps.example.org", Scope: v1.ScopeNamespaced},
 		Composer:     composer.Composer{Reporter: report.Reporter{Events: f}, Clock: f.clock},
 		SyncInterval: time.Hour,
@@ -149,7 +167,7 @@ func (f *fixture) annotate(name, value string) {
 
 func (f *fixture) delete(t *testing.T) {
 	t.Helper()
-	if err := f.Server.Resource(apps).Namespace(key.Namespace).Delete(t.Context(), key.Name, metav1.DeleteOptions{}); err != nil {
+	if err := f.Client.Resource(apps).Namespace(key.Namespace).Delete(t.Context(), key.Name, metav1.DeleteOptions{}); err != nil {
 		t.Fatal(err)
 	}
 }

@@ -17,7 +17,7 @@ import (
 )
 
 func TestHealthFailsByATimerAfterTheCreationGracePeriod(t *testing.T) {
-	f := newFixture()
+	f := newFixture(t)
 	f.reconciler.config.Composer.Reporter.CreationGracePeriod, f.reconciler.config.SyncInterval = 5*time.Minute, 1000*time.Hour
 	disk := emptyXR()
 	disk.SetKind("Disk")
@@ -25,8 +25,9 @@ func TestHealthFailsByATimerAfterTheCreationGracePeriod(t *testing.T) {
 		return &fnv1.RunFunctionResponse{Desired: &fnv1.State{Resources: map[string]*fnv1.Resource{"disk": {Resource: toStruct(disk.Object)}}}}
 	}
 	f.mustReconcile(t)
-	f.Edit(apps.GroupVersion().WithResource("disks"), disk.DeepCopy(), "provider", func(o object) {
-		o["metadata"].(object)["creationTimestamp"] = f.clock.Now().Add(-time.Minute).Format(time.RFC3339)
+	disks := apps.GroupVersion().WithResource("disks")
+	f.clock.SetTime(f.Get(disks, key.Namespace, key.Name).GetCreationTimestamp().Add(time.Minute))
+	f.EditStatus(disks, disk, "provider", func(o object) {
 		o["status"] = object{"conditions": []any{object{"type": "Synced", "status": "False", "reason": "Denied"}}}
 	})
 	for _, want := range []struct {
@@ -59,7 +60,7 @@ func TestUnresolvedReferenceStallsAfterADelay(t *testing.T) {
 		"new XR":      {object{"compositionRef": misspelled}, false, 5 * time.Minute},
 	} {
 		t.Run(name, func(t *testing.T) {
-			f := newFixture()
+			f := newFixture(t)
 			f.reconciler.config.Composer.Reporter.CreationGracePeriod = 5 * time.Minute
 			if tc.ready {
 				f.mustReconcile(t)
@@ -85,7 +86,7 @@ func TestUnresolvedReferenceStallsAfterADelay(t *testing.T) {
 }
 
 func TestRecordsHaveTheLastLossOfHealthAndTheEndOfAPause(t *testing.T) {
-	f := newFixture()
+	f := newFixture(t)
 	step := func(wantNow bool) {
 		t.Helper()
 		f.clock.SetTime(f.clock.Now().Add(time.Minute))

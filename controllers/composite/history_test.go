@@ -16,7 +16,7 @@ import (
 )
 
 func TestHistoryTriggers(t *testing.T) {
-	f, store := newFixture(), history.NewStore(history.DefaultBytes, history.NewMetrics(nil))
+	f, store := newFixture(t), history.NewStore(history.DefaultBytes, history.NewMetrics(nil))
 	config := f.reconciler.config
 	config.History.Store = store
 	f.reconciler = newReconciler(config, f)

@@ -29,12 +29,12 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/engine/watch"
 	"github.com/crosswatch-io/crosswatch/internal/function"
 	"github.com/crosswatch-io/crosswatch/internal/kube/apply"
-	"github.com/crosswatch-io/crosswatch/test/framework/fakeapi"
 	"github.com/crosswatch-io/crosswatch/test/framework/sample"
+	"github.com/crosswatch-io/crosswatch/test/framework/simapi"
 )
 
 func TestReconcileConverges(t *testing.T) {
-	f := newFixture()
+	f := newFixture(t)
 	f.respond = withStatus(object{"replicas": 2})
 	f.mustReconcile(t)
 	if diff := cmp.Diff([]string{"patch apps", "apply apps/status"}, f.writes()); diff != "" {
@@ -70,7 +70,7 @@ func TestReconcileConverges(t *testing.T) {
 // Each reconcile reads the status that the previous one wrote. Every hop takes one reconcile, and
 // the final reconcile writes nothing.
 func TestReconcileStatusFeedbackConverges(t *testing.T) {
-	f := newFixture()
+	f := newFixture(t)
 	f.respond = func(req *fnv1.RunFunctionRequest) *fnv1.RunFunctionResponse {
 		status, _ := req.GetObserved().GetComposite().GetResource().AsMap()["status"].(object)
 		next := object{"first": "a"}
@@ -97,7 +97,7 @@ func TestReconcileStatusFeedbackConverges(t *testing.T) {
 }
 
 func TestReconcileDoesNotPersistRequirements(t *testing.T) {
-	f := newFixture()
+	f := newFixture(t)
 	f.mustReconcile(t)
 	stored, err := json.Marshal(f.app().Object)
 	if err != nil {
@@ -112,7 +112,7 @@ func TestReconcileDoesNotPersistRequirements(t *testing.T) {
 }
 
 func TestReconcileFatal(t *testing.T) {
-	f := newFixture()
+	f := newFixture(t)
 	f.respond = func(req *fnv1.RunFunctionRequest) *fnv1.RunFunctionResponse {
 		r := withStatus(object{"replicas": 2})(req)
 		r.Conditions = []*fnv1.Condition{
@@ -200,7 +200,7 @@ func TestReconcileErrors(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			f := newFixture()
+			f := newFixture(t)
 			f.runErr = tc.err
 			_, err := f.reconcile(t)
 			if got := err != nil; got != tc.retried {
@@ -221,7 +221,7 @@ func TestReconcileErrors(t *testing.T) {
 
 // If a watch fails before it delivers a new object, it may never deliver the object's deletion.
 func TestReconcileRequeuesForUnobservedWrites(t *testing.T) {
-	f := newFixture()
+	f := newFixture(t)
 	f.respond = func(*fnv1.RunFunctionRequest) *fnv1.RunFunctionResponse {
 		return &fnv1.RunFunctionResponse{Desired: &fnv1.State{Resources: map[string]*fnv1.Resource{
 			"a": {Resource: toStruct(object{"apiVersion": "example.org/v1", "kind": "Thing", "metadata": object{"name": "a"}})},
@@ -246,8 +246,8 @@ func TestReconcileRequeuesForUnobservedWrites(t *testing.T) {
 
 // An XR migrated from Crossplane stays Ready even if its first reconcile fails.
 func TestReconcilePreservesReadyAfterMigration(t *testing.T) {
-	f := newFixture()
-	f.Edit(apps, emptyXR(), "crossplane", func(o object) {
+	f := newFixture(t)
+	f.EditStatus(apps, emptyXR(), "crossplane", func(o object) {
 		o["status"] = object{"conditions": []any{object{"type": "Ready", "status": "True", "reason": "Available"}}}
 	})
 	f.runErr = errors.New("unreachable")
@@ -264,7 +264,7 @@ func TestReconcilePreservesReadyAfterMigration(t *testing.T) {
 
 // A function at its concurrency limit may be healthy, so the XR is retried without a status update.
 func TestReconcileDefersStatusForBusyFunction(t *testing.T) {
-	f := newFixture()
+	f := newFixture(t)
 	f.mustReconcile(t)
 	f.writes()
 	f.annotate("touched", "true")
@@ -299,7 +299,7 @@ func TestReconcileDefersStatusForBusyFunction(t *testing.T) {
 
 // The XRs of a slow function take turns, which can take several minutes.
 func TestReconcileWaitsForBusyFunctionUntilBusyTimeout(t *testing.T) {
-	f := newFixture()
+	f := newFixture(t)
 	f.reconciler.config.Composer.Reporter.BusyTimeout = 10 * time.Minute
 	f.mustReconcile(t)
 	f.runErr = &function.CallError{Function: "f", Throttled: true}
@@ -329,7 +329,7 @@ func TestReconcileDefersStatusAfterRestart(t *testing.T) {
 			f.runErr = waiting
 		}},
 		"Changed": {reason: "The spec has changed.", reported: true, since: func(f *fixture) {
-			f.Edit(apps, emptyXR(), "user", func(o object) { o["metadata"].(object)["generation"] = int64(7) })
+			f.Edit(apps, emptyXR(), "user", func(o object) { o["spec"].(object)["size"] = int64(7) })
 			f.writes()
 		}},
 		"GracePeriodExpired": {reason: "The grace period has expired.", reported: true, since: func(f *fixture) {
@@ -338,7 +338,7 @@ func TestReconcileDefersStatusAfterRestart(t *testing.T) {
 		}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			f := newFixture()
+			f := newFixture(t)
 			f.mustReconcile(t)
 			f.writes()
 			f.restart()
@@ -357,7 +357,7 @@ func TestReconcileDefersStatusAfterRestart(t *testing.T) {
 }
 
 func TestReconcileDeletion(t *testing.T) {
-	f := newFixture()
+	f := newFixture(t)
 	f.mustReconcile(t)
 	f.writes()
 	runs := f.calls
@@ -378,7 +378,7 @@ func TestReconcileDeletion(t *testing.T) {
 }
 
 func TestReconcileRemovesTheFinalizerOnce(t *testing.T) {
-	f := newFixture()
+	f := newFixture(t)
 	f.mustReconcile(t)
 	f.delete(t)
 	f.writes()
@@ -390,15 +390,17 @@ func TestReconcileRemovesTheFinalizerOnce(t *testing.T) {
 }
 
 func TestIgnoredDeletionPolicyIsReportedOnceDespiteRetries(t *testing.T) {
-	f := newFixture()
+	f := newFixture(t)
 	f.mustReconcile(t)
 	f.Edit(apps, emptyXR(), "user", func(o object) {
 		o["metadata"].(object)["finalizers"] = []any{v1.FinalizerComposite, metav1.FinalizerOrphanDependents}
+	})
+	f.EditStatus(apps, emptyXR(), "user", func(o object) {
 		o["status"].(object)["crossplane"] = object{"deletionPolicy": string(v1.DeletionForeground)}
 	})
 	f.delete(t)
 	f.takeEvents()
-	f.Admit = func(fakeapi.Write, *unstructured.Unstructured) error { return errors.New("unavailable") }
+	f.Admit = func(simapi.Write, *unstructured.Unstructured) error { return errors.New("unavailable") }
 	if _, err := f.reconcile(t); err == nil {
 		t.Fatal("the removal of the finalizer did not fail")
 	}
@@ -416,10 +418,10 @@ func TestIgnoredDeletionPolicyIsReportedOnceDespiteRetries(t *testing.T) {
 
 // An API server that just started returns NotFound for kinds that it does not serve yet.
 func TestReconcileRequeuesOnNotFound(t *testing.T) {
-	f := newFixture()
+	f := newFixture(t)
 	f.mustReconcile(t)
 	f.delete(t)
-	f.Admit = func(write fakeapi.Write, _ *unstructured.Unstructured) error {
+	f.Admit = func(write simapi.Write, _ *unstructured.Unstructured) error {
 		return apierrors.NewNotFound(schema.GroupResource{Resource: write.Resource}, write.Name)
 	}
 	if result := f.mustReconcile(t); result.RequeueAfter != apply.StaleCacheTimeout {
@@ -433,7 +435,7 @@ func TestReconcileRequeuesOnNotFound(t *testing.T) {
 }
 
 func TestReconcilePause(t *testing.T) {
-	f := newFixture()
+	f := newFixture(t)
 	f.respond = withStatus(object{"replicas": 2})
 	f.mustReconcile(t)
 	f.writes()
@@ -462,7 +464,7 @@ func TestReconcilePause(t *testing.T) {
 
 // A failure event is followed by a recovery event, even if the XR waited for a watch in between.
 func TestReconcileRecordsRecoveryEvent(t *testing.T) {
-	f := newFixture()
+	f := newFixture(t)
 	var reported []string
 	for _, err := range []error{errors.New("unreachable"), &apierror.WatchError{State: watch.Starting}, nil, nil} {
 		f.runErr = err
@@ -480,7 +482,7 @@ func TestReconcileRecordsRecoveryEvent(t *testing.T) {
 }
 
 func TestReconcileSkipsEventsForUnwrittenConditions(t *testing.T) {
-	f := newFixture()
+	f := newFixture(t)
 	status := fnv1.Status_STATUS_CONDITION_TRUE
 	f.respond = func(*fnv1.RunFunctionRequest) *fnv1.RunFunctionResponse {
 		return &fnv1.RunFunctionResponse{Conditions: []*fnv1.Condition{{Type: "Placed", Status: status, Reason: "Moved"}}}
@@ -489,7 +491,7 @@ func TestReconcileSkipsEventsForUnwrittenConditions(t *testing.T) {
 	f.takeEvents()
 
 	status = fnv1.Status_STATUS_CONDITION_FALSE
-	f.Admit = func(write fakeapi.Write, _ *unstructured.Unstructured) error {
+	f.Admit = func(write simapi.Write, _ *unstructured.Unstructured) error {
 		if write.Subresource == "status" {
 			return apierrors.NewServiceUnavailable("busy")
 		}
@@ -512,7 +514,7 @@ func TestReconcileSkipsEventsForUnwrittenConditions(t *testing.T) {
 
 // After a conflict, the reconcile is aborted, so that the engine passes the trigger to the retry.
 func TestReconcilePreservesTriggerOnConflict(t *testing.T) {
-	f := newFixture()
+	f := newFixture(t)
 	f.mustReconcile(t)
 	f.takeEvents()
 	if f.outcome(t).Aborted {
@@ -521,7 +523,7 @@ func TestReconcilePreservesTriggerOnConflict(t *testing.T) {
 	f.respond = withStatus(object{"replicas": 2})
 	trigger := &engine.Cause{Kind: schema.GroupVersionKind{Kind: "Cluster"}, Object: types.NamespacedName{Name: "east"}}
 	f.trigger = trigger
-	f.Admit = func(write fakeapi.Write, _ *unstructured.Unstructured) error {
+	f.Admit = func(write simapi.Write, _ *unstructured.Unstructured) error {
 		return apierrors.NewConflict(schema.GroupResource{Resource: write.Resource}, write.Name, errors.New("it was modified"))
 	}
 	f.mustReconcile(t)
@@ -536,7 +538,7 @@ func TestReconcilePreservesTriggerOnConflict(t *testing.T) {
 }
 
 func TestReconcileAcknowledgesRequests(t *testing.T) {
-	f := newFixture()
+	f := newFixture(t)
 	f.annotate(v1.AnnotationReconcileRequestedAt, "token")
 	f.mustReconcile(t)
 	if got := f.app().LastHandledReconcileAt(); got != "token" {
@@ -545,7 +547,7 @@ func TestReconcileAcknowledgesRequests(t *testing.T) {
 }
 
 func TestReconcileDeduplicatesResultEvents(t *testing.T) {
-	f := newFixture()
+	f := newFixture(t)
 	f.respond = func(*fnv1.RunFunctionRequest) *fnv1.RunFunctionResponse {
 		return &fnv1.RunFunctionResponse{Results: []*fnv1.Result{
 			{Severity: fnv1.Severity_SEVERITY_WARNING, Message: "hot"},
@@ -572,7 +574,7 @@ func TestReconcileDeduplicatesResultEvents(t *testing.T) {
 }
 
 func TestReconcileRecordsNoEventForRoutineChange(t *testing.T) {
-	f := newFixture()
+	f := newFixture(t)
 	f.mustReconcile(t)
 	f.takeEvents()
 	f.outcome(t)
@@ -586,7 +588,7 @@ func TestReconcileRecordsNoEventForRoutineChange(t *testing.T) {
 }
 
 func TestReconcileCountsResults(t *testing.T) {
-	f := newFixture()
+	f := newFixture(t)
 	steps := []struct {
 		want string
 		set  func()
@@ -614,9 +616,9 @@ func TestReconcileCountsResults(t *testing.T) {
 }
 
 func TestReconcileRejectedStatus(t *testing.T) {
-	f := newFixture()
+	f := newFixture(t)
 	f.respond = withStatus(object{"replicas": "many"})
-	f.Admit = func(write fakeapi.Write, obj *unstructured.Unstructured) error {
+	f.Admit = func(write simapi.Write, obj *unstructured.Unstructured) error {
 		if _, found, _ := unstructured.NestedString(obj.Object, "status", "replicas"); write.Subresource == "status" && found {
 			return apierrors.NewInvalid(schema.GroupKind{Kind: "App"}, key.Name, nil)
 		}
@@ -634,38 +636,38 @@ func TestReconcileConflicts(t *testing.T) {
 	conflict := apierrors.NewConflict(schema.GroupResource{Resource: "any"}, "any", errors.New("it was modified"))
 	cases := map[string]struct {
 		reason string
-		write  fakeapi.Write
+		write  simapi.Write
 		err    error // returned by the function
 		quiet  bool
 		status bool // whether the status is written
 	}{
 		"Initialize": {
 			reason: "A conflict on the XR is requeued without an error.",
-			write:  fakeapi.Write{Verb: "patch", Resource: "apps", Name: key.Name}, quiet: true,
+			write:  simapi.Write{Verb: "patch", Resource: "apps", Name: key.Name}, quiet: true,
 		},
 		"Status": {
 			reason: "A conflict on the status is requeued without an error.",
-			write:  fakeapi.Write{Verb: "apply", Resource: "apps", Name: key.Name, Subresource: "status"}, quiet: true,
+			write:  simapi.Write{Verb: "apply", Resource: "apps", Name: key.Name, Subresource: "status"}, quiet: true,
 		},
 		"StatusOfAFailure": {
 			reason: "The function error must still be returned.",
-			write:  fakeapi.Write{Verb: "apply", Resource: "apps", Name: key.Name, Subresource: "status"}, err: errors.New("unreachable"),
+			write:  simapi.Write{Verb: "apply", Resource: "apps", Name: key.Name, Subresource: "status"}, err: errors.New("unreachable"),
 		},
 		"Composed": {
 			reason: "A conflict on a composed resource is an ordinary error.",
-			write:  fakeapi.Write{Verb: "apply", Resource: "things", Name: "a"}, status: true,
+			write:  simapi.Write{Verb: "apply", Resource: "things", Name: "a"}, status: true,
 		},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			f := newFixture()
+			f := newFixture(t)
 			f.runErr = tc.err
 			f.respond = func(*fnv1.RunFunctionRequest) *fnv1.RunFunctionResponse {
 				return &fnv1.RunFunctionResponse{Desired: &fnv1.State{Resources: map[string]*fnv1.Resource{
 					"a": {Resource: toStruct(object{"apiVersion": "example.org/v1", "kind": "Thing", "metadata": object{"name": "a"}})},
 				}}}
 			}
-			f.Admit = func(write fakeapi.Write, _ *unstructured.Unstructured) error {
+			f.Admit = func(write simapi.Write, _ *unstructured.Unstructured) error {
 				if write == tc.write {
 					return conflict
 				}
@@ -690,7 +692,7 @@ func TestReconcileConflicts(t *testing.T) {
 
 // A rejected status must not hide other errors.
 func TestReconcileConflictWithRejectedStatus(t *testing.T) {
-	f := newFixture()
+	f := newFixture(t)
 	f.respond = func(*fnv1.RunFunctionRequest) *fnv1.RunFunctionResponse {
 		r := withStatus(object{"replicas": "many"})(nil)
 		r.Desired.Resources = map[string]*fnv1.Resource{
@@ -698,7 +700,7 @@ func TestReconcileConflictWithRejectedStatus(t *testing.T) {
 		}
 		return r
 	}
-	f.Admit = func(write fakeapi.Write, obj *unstructured.Unstructured) error {
+	f.Admit = func(write simapi.Write, obj *unstructured.Unstructured) error {
 		switch _, found, _ := unstructured.NestedString(obj.Object, "status", "replicas"); {
 		case write.Resource == "things":
 			return apierrors.NewConflict(schema.GroupResource{Resource: "things"}, "a", errors.New("it was modified"))
@@ -719,7 +721,7 @@ func TestReconcileConflictWithRejectedStatus(t *testing.T) {
 
 // A failed reconcile preserves the status that was written through an older API version.
 func TestReconcileKeepsStatusAcrossVersions(t *testing.T) {
-	f := newFixture()
+	f := newFixture(t)
 	f.respond = withStatus(object{"replicas": 2})
 	f.mustReconcile(t)
 	f.Edit(apps, emptyXR(), "user", func(o object) {
@@ -735,7 +737,7 @@ func TestReconcileKeepsStatusAcrossVersions(t *testing.T) {
 }
 
 func TestReconcileDropsUnnamedReferences(t *testing.T) {
-	f := newFixture()
+	f := newFixture(t)
 	f.Edit(apps, emptyXR(), "user", func(o object) {
 		o["spec"].(object)["crossplane"] = object{"resourceRefs": []any{object{"apiVersion": "example.org/v1", "kind": "Thing"}}}
 	})
@@ -751,7 +753,7 @@ func TestReconcileDropsUnnamedReferences(t *testing.T) {
 
 // A missing Composition causes one status write, and the XR recovers when it is recreated.
 func TestReconcileS2WithoutComposition(t *testing.T) {
-	f := newFixture()
+	f := newFixture(t)
 	f.mustReconcile(t)
 	compositions := f.reader.compositions
 	f.reader.compositions = nil
@@ -781,7 +783,7 @@ func TestReconcileDefersStatusForNewComposition(t *testing.T) {
 	unchecked.Status.Conditions = nil
 	for name, revisions := range map[string][]v1.CompositionRevision{"WithoutRevision": nil, "Unchecked": {unchecked}} {
 		t.Run(name, func(t *testing.T) {
-			f := newFixture()
+			f := newFixture(t)
 			f.reader.revisions = revisions
 			f.writes()
 			if result, err := f.reconcile(t); err != nil || result.RequeueAfter == 0 || result.RequeueAfter > 2*busyRetryDelay {
@@ -801,7 +803,7 @@ func TestReconcileDefersStatusForNewComposition(t *testing.T) {
 }
 
 func TestReconcileFollowsANewRevision(t *testing.T) {
-	f := newFixture()
+	f := newFixture(t)
 	f.mustReconcile(t)
 	f.writes()
 	f.reader.revisions = append(f.reader.revisions, sample.Revision("apps-small", 2))
@@ -815,7 +817,7 @@ func TestReconcileFollowsANewRevision(t *testing.T) {
 }
 
 func TestReconcileDoesNotRecreateDeletedXR(t *testing.T) {
-	f := newFixture()
+	f := newFixture(t)
 	f.respond = func(*fnv1.RunFunctionRequest) *fnv1.RunFunctionResponse {
 		f.Remove(apps, key.Namespace, key.Name)
 		return withStatus(object{"replicas": 1})(nil)

@@ -72,7 +72,7 @@ func TestResyncsAreSpreadEvenly(t *testing.T) {
 }
 
 func TestReconcileRequeue(t *testing.T) {
-	f := newFixture()
+	f := newFixture(t)
 	resync := untilResync(f.clock.Now(), f.app().GetUID(), time.Hour)
 	if result := f.mustReconcile(t); result.RequeueAfter != resync || result.Priority == nil || *result.Priority != engine.PriorityLow {
 		t.Errorf("want a resync in %s at low priority: %+v", resync, result)
@@ -96,7 +96,7 @@ func TestReconcileRequeue(t *testing.T) {
 
 // The XR is read from the API server once the cache has been stale for StaleCacheTimeout.
 func TestReconcileRecoversFromStaleCache(t *testing.T) {
-	f := newFixture()
+	f := newFixture(t)
 	f.lag = apply.StaleCacheTimeout - time.Second
 	if result := f.mustReconcile(t); f.lag == 0 || len(f.writes()) > 0 || result.RequeueAfter != apply.StaleCacheTimeout {
 		t.Fatalf("want a requeue while the informer catches up: %v", result)

@@ -17,7 +17,7 @@ import (
 
 // An empty reference moves a Manual XR to a revision that drops its resource.
 func TestReselectionDeletesNothingAcrossARestart(t *testing.T) {
-	f := newFixture()
+	f := newFixture(t)
 	edit := func(fields object) {
 		f.Edit(apps, emptyXR(), "user", func(o object) {
 			for name, value := range fields {

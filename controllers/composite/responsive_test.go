@@ -29,7 +29,7 @@ var updateLoop = engine.Circuit{Open: true, Loop: breaker.Loop{
 }}
 
 func TestReconcileReportsThrottling(t *testing.T) {
-	f := newFixture()
+	f := newFixture(t)
 	f.mustReconcile(t)
 	if c := f.condition(t, commonv1.TypeResponsive); c.Status != corev1.ConditionTrue {
 		t.Fatalf("before throttling: Responsive = %+v", c)
@@ -63,7 +63,7 @@ func TestReconcileReportsThrottling(t *testing.T) {
 }
 
 func TestReconcileUpdatesResponsiveWhilePaused(t *testing.T) {
-	f := newFixture()
+	f := newFixture(t)
 	f.circuit = updateLoop
 	f.mustReconcile(t)
 	f.annotate(v1.AnnotationPaused, "true")
@@ -79,7 +79,7 @@ func TestReconcileUpdatesResponsiveWhilePaused(t *testing.T) {
 }
 
 func TestReconcileReportsWrites(t *testing.T) {
-	f := newFixture()
+	f := newFixture(t)
 	f.mustReconcile(t)
 	f.outcome(t)
 	f.respond = withStatus(object{"replicas": 2})
@@ -95,7 +95,7 @@ func TestReconcileReportsWrites(t *testing.T) {
 
 // Writes caused by a new revision are not attributed to the trigger.
 func TestRevisionChangeIsNotAttributedToTrigger(t *testing.T) {
-	f := newFixture()
+	f := newFixture(t)
 	expectExempt := func(change string, want bool) {
 		t.Helper()
 		f.trigger = &engine.Cause{Kind: emptyXR().GroupVersionKind(), Object: key}

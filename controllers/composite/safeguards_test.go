@@ -25,7 +25,7 @@ import (
 
 // The trigger must survive a failed reconcile and the grace period.
 func TestDeletionReportsOriginalTrigger(t *testing.T) {
-	f := newFixture()
+	f := newFixture(t)
 	f.reconciler.config.DeletionGracePeriod = 2 * time.Second
 	desired := map[string]*fnv1.Resource{"db": {Resource: toStruct(object{"apiVersion": "example.org/v1", "kind": "Thing"})}}
 	f.respond = func(*fnv1.RunFunctionRequest) *fnv1.RunFunctionResponse {
@@ -62,7 +62,7 @@ func TestDeletionReportsOriginalTrigger(t *testing.T) {
 // An input is deleted, restored with a mistake that fails the pipeline, and deleted again.
 func TestFailedPipelineRestartsGracePeriod(t *testing.T) {
 	const grace = 10 * time.Second
-	f := newFixture()
+	f := newFixture(t)
 	f.reconciler.config.DeletionGracePeriod = grace
 	desired := map[string]*fnv1.Resource{"db": {Resource: toStruct(object{"apiVersion": "example.org/v1", "kind": "Thing"})}}
 	f.respond = func(*fnv1.RunFunctionRequest) *fnv1.RunFunctionResponse {
@@ -93,7 +93,7 @@ func TestFailedPipelineRestartsGracePeriod(t *testing.T) {
 func TestDeletionIsStoredBeforeItHappens(t *testing.T) {
 	for _, grace := range []time.Duration{0, 10 * time.Second} {
 		t.Run(grace.String(), func(t *testing.T) {
-			f := newFixture()
+			f := newFixture(t)
 			f.reconciler.config.DeletionGracePeriod = grace
 			desired := map[string]*fnv1.Resource{"db": {Resource: toStruct(object{"apiVersion": "example.org/v1", "kind": "Thing"})}}
 			f.respond = func(*fnv1.RunFunctionRequest) *fnv1.RunFunctionResponse {

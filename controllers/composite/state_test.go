@@ -16,7 +16,7 @@ import (
 // These stores have entries only for XRs that fail or are held. The other stores are
 // covered by TestNoStateRemainsAfterDeletionOrHandoff.
 func TestReleaseFreesSharedStores(t *testing.T) {
-	f := newFixture()
+	f := newFixture(t)
 	f.EditStatus(apps, emptyXR(), "earlier-operator", func(o object) {
 		o["status"] = object{xr.FieldDeletionHolds: []any{
 			object{"id": "a", "xr": object{"uid": o["metadata"].(object)["uid"]}, "resources": []any{object{"name": "db"}}},
@@ -38,7 +38,7 @@ func TestReleaseFreesSharedStores(t *testing.T) {
 
 // An XR whose finalizer was removed by hand disappears without a reconcile of its deletion.
 func TestMissingXRFreesConfirmedReads(t *testing.T) {
-	f := newFixture()
+	f := newFixture(t)
 	f.reconciler.barrier = &writeBarrier{confirmed: map[readScope]map[string]uint64{{name: "required"}: {}}}
 	missing := reconcile.Request{NamespacedName: types.NamespacedName{Namespace: key.Namespace, Name: "missing"}}
 	if _, err := f.reconciler.Reconcile(t.Context(), missing); err != nil {

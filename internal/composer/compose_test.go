@@ -34,11 +34,11 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/kube/adopt"
 	"github.com/crosswatch-io/crosswatch/internal/kube/apply"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
-	"github.com/crosswatch-io/crosswatch/test/framework/fakeapi"
+	"github.com/crosswatch-io/crosswatch/test/framework/simapi"
 )
 
 func TestComposeCreatesDesiredResources(t *testing.T) {
-	f := newFixture(v1.ScopeNamespaced, "make")
+	f := newFixture(t, v1.ScopeNamespaced, "make")
 	f.desires("make", map[string]object{"db": thing("", object{"size": 3}), "web": thing("front", object{"port": 80})})
 
 	out, err := f.compose(t)
@@ -80,7 +80,7 @@ func TestComposeCreatesDesiredResources(t *testing.T) {
 
 // A reconcile without changes makes no writes.
 func TestComposeE3WritesNothingWhenNothingChanged(t *testing.T) {
-	f := newFixture(v1.ScopeNamespaced, "make")
+	f := newFixture(t, v1.ScopeNamespaced, "make")
 	resources := map[string]object{}
 	for i := range 20 {
 		resources[fmt.Sprintf("r%d", i)] = thing("", object{"n": i})
@@ -113,15 +113,11 @@ func TestComposeE3WritesNothingWhenNothingChanged(t *testing.T) {
 
 // Functions observe new resources that are not cached yet, and no write is repeated.
 func TestComposeG1NoDuplicatesWithStaleCache(t *testing.T) {
-	f := newFixture(v1.ScopeNamespaced, "make")
+	f := newFixture(t, v1.ScopeNamespaced, "make")
 	resources := map[string]object{}
 	for i := range 8 {
-		resources[fmt.Sprintf("r%d", i)] = thing("", object{"n": i, "dropped": ""})
-	}
-	f.Normalize = func(o object) {
-		if spec, ok := o["spec"].(object); ok {
-			delete(spec, "dropped")
-		}
+		// The API server drops the empty string.
+		resources[fmt.Sprintf("r%d", i)] = object{"apiVersion": "v1", "kind": "Pod", "spec": object{"priority": i, "hostname": ""}}
 	}
 	observed := 0
 	f.respond["make"] = func(req *fnv1.RunFunctionRequest) *fnv1.RunFunctionResponse {
@@ -146,7 +142,7 @@ func TestComposeG1NoDuplicatesWithStaleCache(t *testing.T) {
 // distinguishes that from cache lag.
 func TestComposeReadsUncachedResourcesLive(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		f := newFixture(v1.ScopeNamespaced, "make")
+		f := newFixture(t, v1.ScopeNamespaced, "make")
 		f.desires("make", map[string]object{"a": thing("a", object{})})
 		mustCompose(t, f)
 		f.cached = map[string]*unstructured.Unstructured{"a": nil}
@@ -166,7 +162,7 @@ func TestComposeReadsUncachedResourcesLive(t *testing.T) {
 
 // A deleted object that is still cached is not observed, recreated or deleted again.
 func TestComposeG2OmitsDeletedResourcesWithStaleCache(t *testing.T) {
-	f := newFixture(v1.ScopeNamespaced, "make")
+	f := newFixture(t, v1.ScopeNamespaced, "make")
 	f.desires("make", map[string]object{"db": thing("db", object{}), "web": thing("web", object{})})
 	mustCompose(t, f)
 	f.cached = map[string]*unstructured.Unstructured{"db": f.Get(things, namespace, "db")}
@@ -193,7 +189,7 @@ func TestComposeG2OmitsDeletedResourcesWithStaleCache(t *testing.T) {
 }
 
 func TestComposeObservesExistingResources(t *testing.T) {
-	f := newFixture(v1.ScopeNamespaced, "first", "second")
+	f := newFixture(t, v1.ScopeNamespaced, "first", "second")
 	f.desires("first", map[string]object{"db": thing("", object{"size": 3})})
 	var seen *fnv1.RunFunctionRequest
 	f.respond["second"] = func(req *fnv1.RunFunctionRequest) *fnv1.RunFunctionResponse {
@@ -213,7 +209,7 @@ func TestComposeObservesExistingResources(t *testing.T) {
 }
 
 func TestComposeDeletesObsoleteResources(t *testing.T) {
-	f := newFixture(v1.ScopeNamespaced, "make")
+	f := newFixture(t, v1.ScopeNamespaced, "make")
 	f.desires("make", map[string]object{"a": thing("a", object{}), "b": thing("b", object{})})
 	mustCompose(t, f)
 	f.writes()
@@ -242,7 +238,7 @@ func TestComposeDeletesObsoleteResources(t *testing.T) {
 }
 
 func TestComposeDeletesOnlyControlledResources(t *testing.T) {
-	f := newFixture(v1.ScopeNamespaced, "make")
+	f := newFixture(t, v1.ScopeNamespaced, "make")
 	f.desires("make", map[string]object{"a": thing("a", object{}), "b": thing("b", object{})})
 	mustCompose(t, f)
 	f.Edit(things, f.Get(things, namespace, "a"), "other-manager", func(o object) { delete(o["metadata"].(object), "ownerReferences") })
@@ -260,7 +256,7 @@ func TestComposeDeletesOnlyControlledResources(t *testing.T) {
 
 // An existing object must not be replaced when its desired name changes, as after a migration.
 func TestComposePreservesExistingNames(t *testing.T) {
-	f := newFixture(v1.ScopeCluster, "make")
+	f := newFixture(t, v1.ScopeCluster, "make")
 	f.desires("make", map[string]object{"a": inNamespace(thing("one", object{}))})
 	mustCompose(t, f)
 	f.writes()
@@ -279,7 +275,7 @@ func TestComposePreservesExistingNames(t *testing.T) {
 
 // An object whose name cannot be derived is not duplicated after its kind was temporarily unserved.
 func TestComposePreservesNamesOfUnservedKinds(t *testing.T) {
-	f := newFixture(v1.ScopeNamespaced, "make")
+	f := newFixture(t, v1.ScopeNamespaced, "make")
 	f.desires("make", map[string]object{"a": thing("one", object{})})
 	mustCompose(t, f)
 	f.desires("make", map[string]object{"a": thing("", object{"size": "large"})})
@@ -304,7 +300,7 @@ func TestComposePreservesNamesOfUnservedKinds(t *testing.T) {
 
 // Objects that are referenced in an unserved version are still observed and garbage collected.
 func TestComposeFallsBackToServedVersion(t *testing.T) {
-	f := newFixture(v1.ScopeNamespaced, "make")
+	f := newFixture(t, v1.ScopeNamespaced, "make")
 	f.desires("make", map[string]object{"a": thing("one", object{}), "b": thing("two", object{})})
 	mustCompose(t, f)
 	f.Edit(apps, f.bareApp(), "user", func(o object) {
@@ -342,7 +338,7 @@ func TestComposeHandlesMissingNameAnnotation(t *testing.T) {
 		isFound bool
 	}{"Found": {desired: "one", isFound: true}, "Lost": {}} {
 		t.Run(name, func(t *testing.T) {
-			f := newFixture(v1.ScopeNamespaced, "make")
+			f := newFixture(t, v1.ScopeNamespaced, "make")
 			f.desires("make", map[string]object{"a": thing("one", object{})})
 			mustCompose(t, f)
 			f.Edit(things, f.Get(things, namespace, "one"), "other-manager", func(o object) { delete(o["metadata"].(object), "annotations") })
@@ -364,7 +360,7 @@ func TestComposeHandlesMissingNameAnnotation(t *testing.T) {
 
 // A function may return a manifest that was exported with kubectl get.
 func TestComposeStripsLastAppliedAnnotation(t *testing.T) {
-	f := newFixture(v1.ScopeNamespaced, "make")
+	f := newFixture(t, v1.ScopeNamespaced, "make")
 	exported := thing("one", object{})
 	exported["metadata"].(object)["annotations"] = object{corev1.LastAppliedConfigAnnotation: "{}"}
 	f.desires("make", map[string]object{"a": exported})
@@ -387,7 +383,7 @@ func TestComposePreservesConcurrentEdits(t *testing.T) {
 		"AnAnnotation":       {edit: func(o object) { o["metadata"].(object)["annotations"] = object{"seen": "yes"} }},
 	} {
 		t.Run(name, func(t *testing.T) {
-			f := newFixture(v1.ScopeNamespaced, "make")
+			f := newFixture(t, v1.ScopeNamespaced, "make")
 			f.Edit(apps, f.bareApp(), "default", func(o object) {
 				o["spec"].(object)["crossplane"] = object{"compositionUpdatePolicy": "Automatic"}
 			})
@@ -439,7 +435,7 @@ func TestComposeFollowsNamesWhereResourcesAreNumbered(t *testing.T) {
 			{clusters, "Cluster", "of-a-function", v1.ScopeCluster},
 		} {
 			t.Run(name+of.kind, func(t *testing.T) {
-				f := newFixture(of.scope, "make")
+				f := newFixture(t, of.scope, "make")
 				f.desires("make", numbered(of.kind, of.namespace, tc.before...))
 				mustCompose(t, f)
 				f.Writes()
@@ -467,7 +463,7 @@ func TestComposeFollowsNamesWhereResourcesAreNumbered(t *testing.T) {
 }
 
 func TestComposeKeepsResourceOnKindChange(t *testing.T) {
-	f := newFixture(v1.ScopeCluster, "make")
+	f := newFixture(t, v1.ScopeCluster, "make")
 	f.desires("make", map[string]object{"a": inNamespace(thing("one", object{}))})
 	mustCompose(t, f)
 	f.writes()
@@ -496,7 +492,7 @@ func TestComposeKeepsResourceOnKindChange(t *testing.T) {
 }
 
 func TestComposeRemovesFields(t *testing.T) {
-	f := newFixture(v1.ScopeNamespaced, "make")
+	f := newFixture(t, v1.ScopeNamespaced, "make")
 	f.desires("make", map[string]object{"a": thing("a", object{"keep": 1, "drop": 2})})
 	mustCompose(t, f)
 	f.restart()
@@ -509,12 +505,12 @@ func TestComposeRemovesFields(t *testing.T) {
 
 // Every resource is attempted, so the error includes the root cause.
 func TestComposeE1AttemptsEverything(t *testing.T) {
-	f := newFixture(v1.ScopeNamespaced, "make")
+	f := newFixture(t, v1.ScopeNamespaced, "make")
 	f.desires("make", map[string]object{
 		"a-inside": thing("inside", object{}), "b-space": thing("space", object{}), "c-apart": thing("apart", object{}),
 	})
 	invalid := apierrors.NewInvalid(schema.GroupKind{Kind: "Thing"}, "space", nil)
-	f.Admit = func(write fakeapi.Write, _ *unstructured.Unstructured) error {
+	f.Admit = func(write simapi.Write, _ *unstructured.Unstructured) error {
 		switch write.Name {
 		case "space":
 			return invalid
@@ -544,13 +540,13 @@ func TestComposeE1AttemptsEverything(t *testing.T) {
 
 // The API server lists validation errors in random order. Events and conditions must be stable.
 func TestComposeErrorsAreStable(t *testing.T) {
-	f := newFixture(v1.ScopeNamespaced, "make")
+	f := newFixture(t, v1.ScopeNamespaced, "make")
 	f.desires("make", map[string]object{"old": thing("old", object{})})
 	mustCompose(t, f)
 	f.desires("make", map[string]object{"a": thing("a", object{})})
 
 	fields := []string{"x", "y"}
-	f.Admit = func(fakeapi.Write, *unstructured.Unstructured) error {
+	f.Admit = func(simapi.Write, *unstructured.Unstructured) error {
 		var errs field.ErrorList
 		for _, f := range fields {
 			errs = append(errs, field.Required(field.NewPath("spec", f), ""))
@@ -565,7 +561,7 @@ func TestComposeErrorsAreStable(t *testing.T) {
 	}
 
 	admit := f.Admit
-	f.Admit = func(write fakeapi.Write, obj *unstructured.Unstructured) error {
+	f.Admit = func(write simapi.Write, obj *unstructured.Unstructured) error {
 		if write.Resource == apps.Resource {
 			return nil
 		}
@@ -590,7 +586,7 @@ func TestComposeDropsIncompleteReferences(t *testing.T) {
 		"SomeDesired": {"a": thing("a", object{})}, "NoneDesired": {},
 	} {
 		t.Run(name, func(t *testing.T) {
-			f := newFixture(v1.ScopeNamespaced, "make")
+			f := newFixture(t, v1.ScopeNamespaced, "make")
 			f.desires("make", desired)
 			f.Edit(apps, f.bareApp(), "user", func(o object) {
 				o["spec"].(object)["crossplane"] = object{"resourceRefs": []any{
@@ -665,7 +661,7 @@ func TestComposeRejectsInvalidResources(t *testing.T) {
 			if scope == "" {
 				scope = v1.ScopeNamespaced
 			}
-			f := newFixture(scope, "make")
+			f := newFixture(t, scope, "make")
 			f.desires("make", tc.desire)
 			out, err := f.compose(t)
 			if err == nil {
@@ -687,7 +683,7 @@ func TestComposeReportsScopeBeforeMissingPermission(t *testing.T) {
 		"Cluster is cluster-scoped": {v1.ScopeNamespaced, "Cluster"},
 		"it has no namespace":       {v1.ScopeCluster, "Thing"},
 	} {
-		f := newFixture(tc.scope, "make")
+		f := newFixture(t, tc.scope, "make")
 		f.watches[tc.kind] = watchv1alpha1.WatchForbidden
 		f.desires("make", map[string]object{"a": {"apiVersion": "example.org/v1", "kind": tc.kind}})
 		_, err := f.compose(t)
@@ -698,7 +694,7 @@ func TestComposeReportsScopeBeforeMissingPermission(t *testing.T) {
 }
 
 func TestComposeNeverAdopts(t *testing.T) {
-	f := newFixture(v1.ScopeNamespaced, "make")
+	f := newFixture(t, v1.ScopeNamespaced, "make")
 	theirs := &unstructured.Unstructured{Object: thing("theirs", object{})}
 	theirs.SetNamespace(namespace)
 	f.Edit(things, theirs, "other-manager", func(o object) {
@@ -717,7 +713,7 @@ func TestComposeNeverAdopts(t *testing.T) {
 }
 
 func TestComposeOverridesNamespaces(t *testing.T) {
-	f := newFixture(v1.ScopeNamespaced, "make")
+	f := newFixture(t, v1.ScopeNamespaced, "make")
 	elsewhere := thing("a", object{})
 	elsewhere["metadata"].(object)["namespace"] = "elsewhere"
 	f.desires("make", map[string]object{"a": elsewhere})
@@ -731,7 +727,7 @@ func TestComposeOverridesNamespaces(t *testing.T) {
 }
 
 func TestComposeDropsTheNamespaceOfAClusterScopedObject(t *testing.T) {
-	f := newFixture(v1.ScopeCluster, "make")
+	f := newFixture(t, v1.ScopeCluster, "make")
 	f.desires("make", map[string]object{"a": {
 		"apiVersion": "example.org/v1", "kind": "Cluster", "metadata": object{"name": "one", "namespace": "odd"},
 	}})
@@ -743,7 +739,7 @@ func TestComposeDropsTheNamespaceOfAClusterScopedObject(t *testing.T) {
 }
 
 func TestComposeFatal(t *testing.T) {
-	f := newFixture(v1.ScopeNamespaced, "first", "second")
+	f := newFixture(t, v1.ScopeNamespaced, "first", "second")
 	f.desires("first", map[string]object{"a": thing("a", object{})})
 	fatal := func(*fnv1.RunFunctionRequest) *fnv1.RunFunctionResponse {
 		return &fnv1.RunFunctionResponse{
@@ -778,7 +774,7 @@ func TestComposeFatal(t *testing.T) {
 }
 
 func TestComposeReturnsDesiredXRStatus(t *testing.T) {
-	f := newFixture(v1.ScopeNamespaced, "make")
+	f := newFixture(t, v1.ScopeNamespaced, "make")
 	f.respond["make"] = func(*fnv1.RunFunctionRequest) *fnv1.RunFunctionResponse {
 		return &fnv1.RunFunctionResponse{Desired: &fnv1.State{Composite: &fnv1.Resource{
 			Ready: fnv1.Ready_READY_FALSE,
@@ -798,7 +794,7 @@ func TestComposeReturnsDesiredXRStatus(t *testing.T) {
 }
 
 func TestComposeCredentials(t *testing.T) {
-	f := newFixture(v1.ScopeNamespaced, "make")
+	f := newFixture(t, v1.ScopeNamespaced, "make")
 	f.pipeline[0].Credentials = []v1.FunctionCredentials{{
 		Name: "cloud", Source: v1.CredentialsSourceSecret, SecretRef: &v1.SecretReference{Namespace: "keys", Name: "cloud-key"},
 	}}
@@ -839,7 +835,7 @@ func TestComposeWithoutAWatch(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			f := newFixture(v1.ScopeNamespaced, "make")
+			f := newFixture(t, v1.ScopeNamespaced, "make")
 			f.watches["Other"] = tc.state
 			f.desires("make", map[string]object{
 				"a": {"apiVersion": "example.org/v1", "kind": "Other"}, "b": thing("b", object{}),
@@ -863,14 +859,14 @@ func TestComposeWithoutAWatch(t *testing.T) {
 
 // Generated names are stable across retries, and are valid for any key.
 func TestComposeK1NamesAreStable(t *testing.T) {
-	f := newFixture(v1.ScopeNamespaced, "make")
+	f := newFixture(t, v1.ScopeNamespaced, "make")
 	keys := []string{"Capitals", "dots.and.dots", "bang!", strings.Repeat("long", 50)}
 	resources := map[string]object{}
 	for _, key := range keys {
 		resources[key] = thing("", object{})
 	}
 	f.desires("make", resources)
-	f.Admit = func(write fakeapi.Write, _ *unstructured.Unstructured) error {
+	f.Admit = func(write simapi.Write, _ *unstructured.Unstructured) error {
 		if write.Resource == things.Resource {
 			return apierrors.NewInternalError(errors.New("not now"))
 		}
@@ -908,13 +904,13 @@ func inNamespace(o object) object {
 // Crossplane names the manager after the SHA-256 of the XR's name, kind and group.
 func TestFieldManagerIsCrossplanes(t *testing.T) {
 	const want = "apiextensions.crossplane.io/composed/df84695c88001d62f47bb1489822fb0831ce846398068ad889f1006ca1efd080"
-	if got := model.FieldManagerOf(newFixture(v1.ScopeNamespaced).app()); got != want {
+	if got := model.FieldManagerOf(newFixture(t, v1.ScopeNamespaced).app()); got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
 
 func TestDeletedXRStopsApplyingWhenItFindsAnOrphan(t *testing.T) {
-	f := newFixture(v1.ScopeNamespaced, "render")
+	f := newFixture(t, v1.ScopeNamespaced, "render")
 	f.desires("render", map[string]object{"a": thing("a", object{"n": 1}), "b": thing("b", object{"n": 1})})
 	if _, err := f.compose(t); err != nil {
 		t.Fatal(err)

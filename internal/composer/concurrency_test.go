@@ -22,7 +22,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/composer/execute"
 	"github.com/crosswatch-io/crosswatch/internal/history"
 	"github.com/crosswatch-io/crosswatch/internal/kube/apply"
-	"github.com/crosswatch-io/crosswatch/test/framework/fakeapi"
+	"github.com/crosswatch-io/crosswatch/test/framework/simapi"
 )
 
 // delayingClient delays applies by object name.
@@ -58,7 +58,7 @@ func (f *fixture) delayApplies(concurrency int, delays map[string]time.Duration)
 func TestConcurrentAppliesReportLikeSequentialOnes(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		compose := func(concurrency int) (report, writes []string) {
-			f := newFixture(v1.ScopeNamespaced, "make")
+			f := newFixture(t, v1.ScopeNamespaced, "make")
 			resources, delays := map[string]object{}, map[string]time.Duration{}
 			for i := range 8 {
 				name := fmt.Sprintf("r%d", i)
@@ -66,7 +66,7 @@ func TestConcurrentAppliesReportLikeSequentialOnes(t *testing.T) {
 			}
 			f.desires("make", resources)
 			f.delayApplies(concurrency, delays)
-			f.Admit = func(w fakeapi.Write, _ *unstructured.Unstructured) error {
+			f.Admit = func(w simapi.Write, _ *unstructured.Unstructured) error {
 				if w.Name == "r2" || w.Name == "r5" {
 					return apierrors.NewInvalid(schema.GroupKind{Kind: "Thing"}, w.Name, nil)
 				}
@@ -102,12 +102,12 @@ func TestConcurrentAppliesReportLikeSequentialOnes(t *testing.T) {
 
 func TestConcurrentAppliesFollowReferencesAndStages(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		f := newFixture(v1.ScopeNamespaced, "make")
+		f := newFixture(t, v1.ScopeCluster, "make")
 		core := func(kind, name string) object {
-			return object{"apiVersion": "v1", "kind": kind, "metadata": object{"name": name}}
+			return object{"apiVersion": "v1", "kind": kind, "metadata": object{"name": name, "namespace": namespace}}
 		}
 		f.desires("make", map[string]object{
-			"a": thing("a", object{"n": 1}), "b": core("ServiceAccount", "b"), "c": core("ConfigMap", "c"), "d": core("Namespace", "d"),
+			"a": inNamespace(thing("a", object{"n": 1})), "b": core("ServiceAccount", "b"), "c": core("ConfigMap", "c"), "d": core("Namespace", "d"),
 		})
 		f.delayApplies(8, map[string]time.Duration{appName: time.Hour, "d": time.Minute, "b": time.Second})
 		mustCompose(t, f)

@@ -12,6 +12,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/structpb"
+	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -35,7 +36,7 @@ import (
 	functionrunner "github.com/crosswatch-io/crosswatch/internal/function/runner"
 	"github.com/crosswatch-io/crosswatch/internal/kube/apply"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
-	"github.com/crosswatch-io/crosswatch/test/framework/fakeapi"
+	"github.com/crosswatch-io/crosswatch/test/framework/simapi"
 )
 
 // object is JSON, as tests write it.
@@ -55,7 +56,7 @@ const (
 
 // fixture provides an XR with a fake API server, informers and functions.
 type fixture struct {
-	*fakeapi.Server
+	*simapi.Client
 	clients  cluster.Clients
 	limiter  *execute.Limiter
 	scope    v1.Scope
@@ -87,9 +88,28 @@ type call struct {
 	response *fnv1.RunFunctionResponse
 }
 
-func newFixture(scope v1.Scope, steps ...string) *fixture {
+// crdsFor returns the kinds that the tests compose, and an App of the scope.
+func crdsFor(scope v1.Scope) []*simapi.CRD {
+	appScope := extv1.ClusterScoped
+	if scope == v1.ScopeNamespaced {
+		appScope = extv1.NamespaceScoped
+	}
+	crds := []*simapi.CRD{
+		simapi.OpenCRD(apps.GroupVersion().WithKind("App"), appScope, ""),
+		simapi.OpenCRD(clusters.GroupVersion().WithKind("Cluster"), extv1.ClusterScoped, ""),
+	}
+	for _, kind := range []string{
+		"Thing.example.org", "Widget.example.org", "Database.a.org", "Grant.a.org", "Role.a.org", "Role.a.m.org", "Database.b.org", "Other.b.org",
+	} {
+		crds = append(crds, simapi.OpenCRD(schema.ParseGroupKind(kind).WithVersion("v1"), extv1.NamespaceScoped, ""))
+	}
+	return crds
+}
+
+func newFixture(t *testing.T, scope v1.Scope, steps ...string) *fixture {
+	t.Helper()
 	f := &fixture{
-		Server:  fakeapi.New(),
+		Client:  simapi.NewClient(t, crdsFor(scope), namespace, "keys"),
 		scope:   scope,
 		respond: map[string]func(*fnv1.RunFunctionRequest) *fnv1.RunFunctionResponse{},
 		watches: map[string]watchv1alpha1.WatchState{},
@@ -119,6 +139,15 @@ func (f *fixture) bareApp() *unstructured.Unstructured {
 func (f *fixture) app() xr.XR {
 	bare := f.bareApp()
 	return xr.New(f.Get(apps, bare.GetNamespace(), bare.GetName()), f.scope == v1.ScopeLegacyCluster)
+}
+
+// terminate starts the deletion of an object, which a finalizer blocks.
+func (f *fixture) terminate(t *testing.T, resource schema.GroupVersionResource, name string) {
+	t.Helper()
+	f.Edit(resource, f.Get(resource, namespace, name), "user", func(o object) { o["metadata"].(object)["finalizers"] = []any{"example.org/wait"} })
+	if err := f.Resource(resource).Namespace(namespace).Delete(t.Context(), name, metav1.DeleteOptions{}); err != nil {
+		t.Fatal(err)
+	}
 }
 
 // desires makes a step return these resources, which are ready.
@@ -234,7 +263,9 @@ func (f *fakeInformer) List(context.Context, string, map[string]string) ([]*unst
 }
 func (f *fakeInformer) Resource() schema.GroupVersionResource { return f.resource }
 func (f *fakeInformer) Epoch() uint64                         { return 1 }
-func (f *fakeInformer) Namespaced() bool                      { return f.resource.Resource != clusters.Resource }
+func (f *fakeInformer) Namespaced() bool {
+	return f.resource != clusters && f.resource.Resource != "namespaces"
+}
 
 // nested returns a copy of the value at a path.
 func nested(o *unstructured.Unstructured, path ...string) any {

@@ -22,7 +22,7 @@ func requires(out output, from dependency.Source, name string) bool {
 }
 
 func TestComposeRecordsConnectionSecretsBeforeItReadsThem(t *testing.T) {
-	f := newFixture(v1.ScopeNamespaced, "make")
+	f := newFixture(t, v1.ScopeNamespaced, "make")
 	f.desires("make", map[string]object{"db": thing("db", object{"writeConnectionSecretToRef": object{"name": "db-access"}})})
 	mustCompose(t, f)
 	desire := f.respond["make"]
@@ -48,7 +48,7 @@ func TestComposeRecordsConnectionSecretsBeforeItReadsThem(t *testing.T) {
 }
 
 func TestComposeTracksBootstrapRequirements(t *testing.T) {
-	f := newFixture(v1.ScopeNamespaced, "make")
+	f := newFixture(t, v1.ScopeNamespaced, "make")
 	f.pipeline[0].Requirements = &v1.FunctionRequirements{RequiredResources: []v1.RequiredResourceSelector{
 		{RequirementName: "settings", APIVersion: "v1", Kind: "ConfigMap", Namespace: ptr.To(namespace), Name: ptr.To("settings")},
 	}}

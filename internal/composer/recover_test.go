@@ -7,9 +7,7 @@ import (
 	"slices"
 	"testing"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/utils/ptr"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
@@ -33,7 +31,7 @@ func (f *fixture) replaceXR(spec any) {
 }
 
 func TestReplacedXRWaitsForASyncingWatch(t *testing.T) {
-	f := newFixture(v1.ScopeNamespaced, "make")
+	f := newFixture(t, v1.ScopeNamespaced, "make")
 	f.composeThing(t, "db")
 	f.replaceXR(object{})
 	f.desires("make", nil)
@@ -56,7 +54,7 @@ func TestReplacedXRWaitsForASyncingWatch(t *testing.T) {
 func TestReplacedXRSkipsResourcesThatCannotBeWatched(t *testing.T) {
 	for _, state := range []watchv1alpha1.WatchState{watchv1alpha1.WatchForbidden, watchv1alpha1.WatchNotFound} {
 		t.Run(string(state), func(t *testing.T) {
-			f := newFixture(v1.ScopeNamespaced, "make")
+			f := newFixture(t, v1.ScopeNamespaced, "make")
 			f.composeThing(t, "db")
 			f.replaceXR(object{})
 			f.desires("make", nil)
@@ -71,7 +69,7 @@ func TestReplacedXRSkipsResourcesThatCannotBeWatched(t *testing.T) {
 }
 
 func TestReplacedXRWritesNothingWhileADesiredKindCannotBeWatched(t *testing.T) {
-	f := newFixture(v1.ScopeNamespaced, "make")
+	f := newFixture(t, v1.ScopeNamespaced, "make")
 	login := object{"apiVersion": "v1", "kind": "Secret"}
 	f.desires("make", map[string]object{"db": thing("db", object{"size": 1}), "login": login})
 	f.tracked = append(f.tracked, dependency.ResolvedReference{Reference: mustCompose(t, f).Resources[0].Ref, Resource: things})
@@ -88,13 +86,14 @@ func TestReplacedXRWritesNothingWhileADesiredKindCannotBeWatched(t *testing.T) {
 }
 
 func TestReplacedXRObservesTheSuccessorOfATerminatingResource(t *testing.T) {
-	f := newFixture(v1.ScopeNamespaced, "make")
+	f := newFixture(t, v1.ScopeNamespaced, "make")
 	f.composeThing(t, "old")
 	oldSpec, old := nested(f.app().Unstructured, "spec"), f.Get(things, namespace, "old")
 	f.Remove(things, namespace, "old")
 	f.composeThing(t, "new")
-	old.SetDeletionTimestamp(ptr.To(metav1.Now()))
+	old.SetResourceVersion("")
 	f.Edit(things, old, "user", func(o object) { o["metadata"] = old.Object["metadata"] })
+	f.terminate(t, things, "old")
 	f.replaceXR(oldSpec)
 
 	var observed []string

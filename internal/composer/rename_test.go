@@ -55,7 +55,7 @@ func TestComposeKeepsThePasswordsOfNamedObjects(t *testing.T) {
 	} {
 		for _, scope := range []v1.Scope{v1.ScopeNamespaced, v1.ScopeCluster} {
 			t.Run(name+"/"+string(scope), func(t *testing.T) {
-				f, owners := newFixture(scope, "make").protectThings(), map[any]string{}
+				f, owners := newFixture(t, scope, "make").protectThings(), map[any]string{}
 				for i, revision := range revisions {
 					f.desiresPasswords(revision)
 					out := mustCompose(t, f)
@@ -93,7 +93,7 @@ func expectRest(t *testing.T, f *fixture) {
 
 func TestComposeKeepsPasswordsAfterAnInterruptedSwap(t *testing.T) {
 	for applied, name := range map[string]string{"a": "1", "b": "0"} {
-		f := newFixture(v1.ScopeNamespaced, "make")
+		f := newFixture(t, v1.ScopeNamespaced, "make")
 		f.desiresPasswords("0=a 1=b")
 		mustCompose(t, f)
 		a, b := f.password("a"), f.password("b")
@@ -110,7 +110,7 @@ func TestComposeKeepsPasswordsAfterAnInterruptedSwap(t *testing.T) {
 }
 
 func TestComposeKeepsThePasswordOfARenamedUnreferencedObject(t *testing.T) {
-	f := newFixture(v1.ScopeCluster, "make")
+	f := newFixture(t, v1.ScopeCluster, "make")
 	f.desiresPasswords("old=a")
 	mustCompose(t, f)
 	want := f.password("a")
@@ -126,7 +126,7 @@ func TestComposeKeepsThePasswordOfARenamedUnreferencedObject(t *testing.T) {
 }
 
 func TestComposeRevertsADeclaredMoveToAnIgnoredName(t *testing.T) {
-	f := newFixture(v1.ScopeNamespaced, "make")
+	f := newFixture(t, v1.ScopeNamespaced, "make")
 	f.desiresPasswords("old=a")
 	mustCompose(t, f)
 	want := f.password("a")
@@ -154,7 +154,7 @@ func TestComposeKeepsAProtectedObjectThatARevertDoesNotName(t *testing.T) {
 	} {
 		for _, scope := range []v1.Scope{v1.ScopeNamespaced, v1.ScopeCluster} {
 			t.Run(name+"/"+string(scope), func(t *testing.T) {
-				f := newFixture(scope, "make").protectThings()
+				f := newFixture(t, scope, "make").protectThings()
 				f.desiresPasswords(revisions[0])
 				mustCompose(t, f)
 				want := f.password("a")
@@ -181,7 +181,7 @@ func TestComposeKeepsAProtectedObjectThatARevertDoesNotName(t *testing.T) {
 }
 
 func TestComposeKeepsAMovedObjectIfARevertFindsItsFormerNameReused(t *testing.T) {
-	f := newFixture(v1.ScopeNamespaced, "make").protectThings()
+	f := newFixture(t, v1.ScopeNamespaced, "make").protectThings()
 	f.desiresPasswords("old=a")
 	mustCompose(t, f)
 	want := f.password("a")
@@ -211,7 +211,7 @@ func TestComposeDeletesWhatLeavesANumberedList(t *testing.T) {
 		"moved, and one appends": {"0=b 1=a", "0=a", "0=b 1=a", "0=c 1=b"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			f := newFixture(v1.ScopeNamespaced, "make")
+			f := newFixture(t, v1.ScopeNamespaced, "make")
 			var out output
 			var password any
 			for _, revision := range revisions {
@@ -230,7 +230,7 @@ func TestComposeDeletesWhatLeavesANumberedList(t *testing.T) {
 }
 
 func TestComposeRecreatesADeletedObjectInsteadOfOverwritingAHeldOne(t *testing.T) {
-	f := newFixture(v1.ScopeNamespaced, "make").protectThings()
+	f := newFixture(t, v1.ScopeNamespaced, "make").protectThings()
 	for _, revision := range []string{"0 1=b", "0=b"} {
 		f.desiresPasswords(revision)
 		mustCompose(t, f)
@@ -244,7 +244,7 @@ func TestComposeRecreatesADeletedObjectInsteadOfOverwritingAHeldOne(t *testing.T
 }
 
 func TestComposeReportsThatARenamedResourceKeepsItsObject(t *testing.T) {
-	f := newFixture(v1.ScopeNamespaced, "make")
+	f := newFixture(t, v1.ScopeNamespaced, "make")
 	for i, step := range []struct {
 		revision string
 		warnings int
@@ -261,7 +261,7 @@ func TestComposeReportsThatARenamedResourceKeepsItsObject(t *testing.T) {
 }
 
 func TestComposeLetsAnotherNamedObjectReuseAFormerName(t *testing.T) {
-	f := newFixture(v1.ScopeNamespaced, "make")
+	f := newFixture(t, v1.ScopeNamespaced, "make")
 	for _, revision := range []string{"primary=a", "legacy=a", "primary=b"} {
 		f.desiresPasswords(revision)
 		mustCompose(t, f)
@@ -272,7 +272,7 @@ func TestComposeLetsAnotherNamedObjectReuseAFormerName(t *testing.T) {
 }
 
 func TestComposeWritesNothingIfNoRunObservesWhatItDesires(t *testing.T) {
-	f := newFixture(v1.ScopeNamespaced, "make")
+	f := newFixture(t, v1.ScopeNamespaced, "make")
 	f.desiresPasswords("old=a")
 	mustCompose(t, f)
 	f.writes()

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -23,7 +25,7 @@ type revisions struct {
 
 func newRevisions(t *testing.T) *revisions {
 	t.Helper()
-	return &revisions{fixture: newFixture(v1.ScopeNamespaced, "make"), t: t}
+	return &revisions{fixture: newFixture(t, v1.ScopeNamespaced, "make"), t: t}
 }
 
 // publish composes resources of the form "name=apiVersion/Kind/objectName", and returns the deleted kinds.
@@ -74,7 +76,7 @@ func TestTeardownKeepsAReplacedObjectAsLongAsItsSuccessor(t *testing.T) {
 	r := newRevisions(t)
 	r.publish("db=a.org/v1/Database/x")
 	r.publish("db=b.org/v1/Database/x")
-	r.Edit(apps, r.bareApp(), "user", func(o object) { o["metadata"].(object)["deletionTimestamp"] = "2026-01-01T00:00:00Z" })
+	r.terminate(t, apps, appName)
 	if deleted := r.publish("db=b.org/v1/Database/x", "backup=batch/v1/Job/backup"); len(deleted) > 0 {
 		t.Fatalf("deleted %q before the backup", deleted)
 	}
@@ -84,26 +86,29 @@ func TestTeardownKeepsAReplacedObjectAsLongAsItsSuccessor(t *testing.T) {
 }
 
 func TestPruneDeletesGrantsFirstAndCredentialsLast(t *testing.T) {
-	r := newRevisions(t)
-	r.publish("db=a.org/v1/Database/x", "grant=a.org/v1/Grant/x", "lb=v1/Service/x", "login=v1/Secret/x")
-	r.publish()
-	r.Edit(apps, r.app().Unstructured, "user", func(o object) {
-		o["metadata"].(object)["annotations"] = object{v1.AnnotationPrune: r.hold.ID}
+	synctest.Test(t, func(t *testing.T) {
+		r := newRevisions(t)
+		r.publish("db=a.org/v1/Database/x", "grant=a.org/v1/Grant/x", "lb=v1/Service/x", "login=v1/Secret/x")
+		r.publish()
+		r.Edit(apps, r.app().Unstructured, "user", func(o object) {
+			o["metadata"].(object)["annotations"] = object{v1.AnnotationPrune: r.hold.ID}
+		})
+		for _, want := range [][]string{{"Grant"}, {"Database"}, {"Service"}, nil, {"Secret"}} {
+			if slices.Contains(want, "Secret") { // Both have been terminating, for longer than the head start.
+				r.Remove(schema.GroupVersionResource{Group: "a.org", Version: "v1", Resource: "grants"}, namespace, "x")
+				r.Remove(schema.GroupVersionResource{Group: "a.org", Version: "v1", Resource: "databases"}, namespace, "x")
+			}
+			if deleted := slices.Sorted(slices.Values(r.publish())); !slices.Equal(deleted, want) {
+				t.Fatalf("deleted %q, want %q", deleted, want)
+			}
+			<-time.After(time.Minute) // The head start of the wave ends.
+		}
 	})
-	for _, want := range [][]string{{"Grant"}, {"Database"}, {"Service"}, nil, {"Secret"}} {
-		if slices.Contains(want, "Secret") { // Both have been terminating, for longer than the head start.
-			r.Remove(schema.GroupVersionResource{Group: "a.org", Version: "v1", Resource: "grants"}, namespace, "x")
-			r.Remove(schema.GroupVersionResource{Group: "a.org", Version: "v1", Resource: "databases"}, namespace, "x")
-		}
-		if deleted := slices.Sorted(slices.Values(r.publish())); !slices.Equal(deleted, want) {
-			t.Fatalf("deleted %q, want %q", deleted, want)
-		}
-	}
 }
 
 func TestNewEntryOfAListDoesNotTakeOverAHeldObject(t *testing.T) {
 	for _, steps := range [][]string{{"0=b", "", "0=d"}, {"0=a 1=b 2=c", "0=a 1=c", "0=a", "0=a 1=d"}} {
-		f := newFixture(v1.ScopeNamespaced, "make").protectThings()
+		f := newFixture(t, v1.ScopeNamespaced, "make").protectThings()
 		var out output
 		for _, revision := range steps {
 			f.desiresPasswords(revision)
@@ -118,7 +123,7 @@ func TestNewEntryOfAListDoesNotTakeOverAHeldObject(t *testing.T) {
 
 func TestRevertReturnsToAHeldObjectWhoseMetadataNameWasIgnored(t *testing.T) {
 	for _, steps := range [][]string{{"db", "db=named", "", "db=named"}, {"db=first", "db=named", "", "db=named"}, {"0", "0=named", "", "0=named"}} {
-		f := newFixture(v1.ScopeNamespaced, "make").protectThings()
+		f := newFixture(t, v1.ScopeNamespaced, "make").protectThings()
 		for _, revision := range steps {
 			f.desiresPasswords(revision)
 			mustCompose(t, f)
@@ -131,7 +136,7 @@ func TestRevertReturnsToAHeldObjectWhoseMetadataNameWasIgnored(t *testing.T) {
 
 func TestSuccessorWithAnotherConnectionSecretIsReported(t *testing.T) {
 	for secret, warnings := range map[string]int{"old": 0, "new": 1} {
-		f := newFixture(v1.ScopeNamespaced, "make")
+		f := newFixture(t, v1.ScopeNamespaced, "make")
 		role := func(group, secret string) map[string]object {
 			spec := object{"forProvider": object{"size": "small"}, "writeConnectionSecretToRef": object{"name": secret}}
 			return map[string]object{"role": {"apiVersion": group + "/v1", "kind": "Role", "metadata": object{"name": "x"}, "spec": spec}}

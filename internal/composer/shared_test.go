@@ -14,7 +14,7 @@ import (
 )
 
 func TestEqualResourcesShareOneObject(t *testing.T) {
-	f := newFixture(v1.ScopeNamespaced, "make")
+	f := newFixture(t, v1.ScopeNamespaced, "make")
 	var observed []string
 	f.respond["make"] = func(req *fnv1.RunFunctionRequest) *fnv1.RunFunctionResponse {
 		observed = slices.Sorted(maps.Keys(req.GetObserved().GetResources()))
@@ -54,7 +54,7 @@ func TestSharedObjectOutlivesChangesOfItsResources(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			f := newFixture(v1.ScopeNamespaced, "make")
+			f := newFixture(t, v1.ScopeNamespaced, "make")
 			f.desires("make", map[string]object{"a": thing("same", small), "b": thing("same", small)})
 			if _, err := f.compose(t); err != nil {
 				t.Fatal(err)
@@ -86,7 +86,7 @@ func TestSharedObjectOutlivesChangesOfItsResources(t *testing.T) {
 }
 
 func TestNamespaceDoesNotDistinguishClusterScopedResources(t *testing.T) {
-	f := newFixture(v1.ScopeCluster, "make")
+	f := newFixture(t, v1.ScopeCluster, "make")
 	f.desires("make", map[string]object{
 		"a": {"apiVersion": "example.org/v1", "kind": "Cluster", "metadata": object{"name": "same", "namespace": "odd"}, "spec": object{"size": 1}},
 		"b": {"apiVersion": "example.org/v1", "kind": "Cluster", "metadata": object{"name": "same"}},

@@ -13,13 +13,16 @@ import (
 	"testing"
 
 	dto "github.com/prometheus/client_model/go"
+	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/client-go/dynamic"
 
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 	"github.com/crosswatch-io/crosswatch/internal/function/pipeline"
-	"github.com/crosswatch-io/crosswatch/test/framework/watchserver"
+	"github.com/crosswatch-io/crosswatch/test/framework/simapi"
 )
 
 var allPools = dependency.Reference{GVK: schema.GroupVersionKind{Group: "example.org", Version: "v1", Kind: "Pool"}}
@@ -40,19 +43,19 @@ func noError(t *testing.T, err error) {
 // resource versions, as after a schema change or an etcd restore.
 func poolEntries(t *testing.T, mode store.Mode, value string) []*store.Entry {
 	t.Helper()
-	server, err := watchserver.Start(t.Context())
-	noError(t, err)
-	defer server.Close()
-	server.Serve(watchserver.Kind{GVK: allPools.GVK, Resource: "pools"})
+	server := simapi.New(1)
+	server.Install(simapi.OpenCRD(allPools.GVK, extv1.ClusterScoped, ""))
+	config := server.Config("test")
+	pools := allPools.GVK.GroupVersion().WithResource("pools")
 	for i := range 10 {
 		obj := &unstructured.Unstructured{Object: map[string]any{"spec": map[string]any{"value": value}}}
 		obj.SetGroupVersionKind(allPools.GVK)
 		obj.SetName(fmt.Sprintf("pool-%d", i))
-		_, _, err := server.Put(obj)
+		_, err := dynamic.NewForConfigOrDie(config).Resource(pools).Create(t.Context(), obj, metav1.CreateOptions{})
 		noError(t, err)
 	}
-	kind := store.Kind{GVK: allPools.GVK, Resource: allPools.GVK.GroupVersion().WithResource("pools"), Listable: true, Watchable: true}
-	clients, err := store.NewClients(server.Config(), nil, store.DefaultMaxDecodedBytes)
+	kind := store.Kind{GVK: allPools.GVK, Resource: pools, Listable: true, Watchable: true}
+	clients, err := store.NewClients(config, nil, store.DefaultMaxDecodedBytes)
 	noError(t, err)
 	informer, err := store.Start(t.Context(), clients, kind, &store.Policy{Mode: mode}, ignoreEvents{}, store.Timing{})
 	noError(t, err)

@@ -235,7 +235,7 @@ func (tt *trustTest) condition() (commonv1.Condition, time.Duration) {
 	if err := tt.client.Create(context.Background(), tt.revision.DeepCopy()); err != nil && !apierrors.IsAlreadyExists(err) {
 		tt.t.Fatal(err)
 	}
-	r := newReconciler(tt.client, tt.clock)
+	r := newReconciler(tt.t, tt.client, tt.clock)
 	// The condition reports any error.
 	result, _ := r.Reconcile(context.Background(), requestsFor(tt.revision)[0])
 	after := &pkgv1.FunctionRevision{}
@@ -389,7 +389,7 @@ func TestCertificateForRevisionServiceIsRecognized(t *testing.T) {
 		if _, err := tt.certs.ensureRevision(t.Context(), owner{revision: tt.revision}, []string{service}); err != nil {
 			t.Fatal(err)
 		}
-		if got, err := newReconciler(tt.client, tt.clock).hasOwnCertificate(t.Context(), tt.revision); err != nil || got != want {
+		if got, err := newReconciler(t, tt.client, tt.clock).hasOwnCertificate(t.Context(), tt.revision); err != nil || got != want {
 			t.Errorf("certificate for %s: got %t, %v, want %t", service, got, err, want)
 		}
 	}

@@ -24,7 +24,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/api/pkg/v1beta1"
 	"github.com/crosswatch-io/crosswatch/internal/kube/apply"
 	"github.com/crosswatch-io/crosswatch/internal/pki"
-	"github.com/crosswatch-io/crosswatch/test/framework/fakeapi"
+	"github.com/crosswatch-io/crosswatch/test/framework/simapi"
 )
 
 const (
@@ -83,9 +83,10 @@ func unrelatedRevision() *pkgv1.FunctionRevision {
 	return revisionOf(fn, 1, pkgv1.RevisionActive)
 }
 
-func newReconciler(c client.Client, clock *testclock.FakePassiveClock) *runtimeReconciler {
+func newReconciler(t *testing.T, c client.Client, clock *testclock.FakePassiveClock) *runtimeReconciler {
+	t.Helper()
 	return &runtimeReconciler{
 		kind: pkgv1.Functions, client: c, live: c, clock: clock, events: &events.FakeRecorder{}, certificates: newCertificates(c, clock),
-		objects: &objectManager{client: c, live: c, applier: apply.NewApplier(fakeapi.New()), namespace: testNamespace},
+		objects: &objectManager{client: c, live: c, applier: apply.NewApplier(simapi.NewClient(t, nil, testNamespace)), namespace: testNamespace},
 	}
 }

@@ -21,7 +21,7 @@ import (
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	"github.com/crosswatch-io/crosswatch/api/pkg/v1beta1"
 	"github.com/crosswatch-io/crosswatch/internal/kube/apply"
-	"github.com/crosswatch-io/crosswatch/test/framework/fakeapi"
+	"github.com/crosswatch-io/crosswatch/test/framework/simapi"
 )
 
 var accounts = corev1.SchemeGroupVersion.WithResource("serviceaccounts")
@@ -29,7 +29,7 @@ var accounts = corev1.SchemeGroupVersion.WithResource("serviceaccounts")
 // sharedTest is a fixture for a ServiceAccount that several configs name.
 type sharedTest struct {
 	t   *testing.T
-	api *fakeapi.Server
+	api *simapi.Client
 }
 
 func (s *sharedTest) account() *corev1.ServiceAccount {
@@ -77,7 +77,7 @@ func (s *sharedTest) assertMetadata(labels, annotations map[string]string) {
 }
 
 func TestSharedServiceAccountMergesConfigs(t *testing.T) {
-	s := &sharedTest{t: t, api: fakeapi.New()}
+	s := &sharedTest{t: t, api: simapi.NewClient(t, nil, testNamespace)}
 	ours := map[string]string{LabelManagedBy: ManagedBy}
 	s.share("one", nil, map[string]string{"role": "reader"})
 	s.share("two", nil, nil)
@@ -89,7 +89,7 @@ func TestSharedServiceAccountMergesConfigs(t *testing.T) {
 }
 
 func TestExistingServiceAccountKeepsLabels(t *testing.T) {
-	s := &sharedTest{t: t, api: fakeapi.New()}
+	s := &sharedTest{t: t, api: simapi.NewClient(t, nil, testNamespace)}
 	existing, err := toUnstructured(&corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Namespace: testNamespace, Name: "shared"}},
 		corev1.SchemeGroupVersion.WithKind("ServiceAccount"))
 	if err != nil {
@@ -160,7 +160,7 @@ func TestUnownedObjectIsNotModified(t *testing.T) {
 			if tc.ours {
 				return
 			}
-			api := fakeapi.New()
+			api := simapi.NewClient(t, nil, testNamespace)
 			o := &objectManager{client: newClient(t), live: newClient(t, existing), applier: apply.NewApplier(api), namespace: testNamespace}
 			if err := o.applyService(t.Context(), parent, buildService(revision, "walls", configured(nil))); err == nil || len(api.Writes()) > 0 {
 				t.Errorf("with a stale cache: got error %v and writes %v", err, api.Writes())

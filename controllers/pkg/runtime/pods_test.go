@@ -65,7 +65,7 @@ func TestProviderWaitsForThePodsOfOtherRevisions(t *testing.T) {
 				Labels: map[string]string{labelProvider: provider.Name, LabelRevision: "old"},
 			}}
 			tc.edit(pod)
-			err := newReconciler(newClient(t, pod), testclock.NewFakePassiveClock(start)).checkPredecessors(t.Context(), revision, nil)
+			err := newReconciler(t, newClient(t, pod), testclock.NewFakePassiveClock(start)).checkPredecessors(t.Context(), revision, nil)
 			got, waits := errors.AsType[*predecessorRunningError](err)
 			if (err == nil) != (tc.want == nil) || err != nil && (!waits || *got != *tc.want) {
 				t.Errorf("got %#v, want %#v", err, tc.want)

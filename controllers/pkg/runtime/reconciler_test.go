@@ -44,7 +44,7 @@ func TestInactiveRevisionDrains(t *testing.T) {
 	deployment, others := runtimeObjects(revision)
 	c := newClient(t, append(others, revision, deployment)...)
 	clock := testclock.NewFakePassiveClock(start)
-	r := newReconciler(c, clock)
+	r := newReconciler(t, c, clock)
 	reconciled := func() time.Duration {
 		t.Helper()
 		result, err := r.Reconcile(context.Background(), requestsFor(revision)[0])
@@ -89,7 +89,7 @@ func TestUnownedRevisionIsIgnored(t *testing.T) {
 	byHand.Labels = map[string]string{pkgv1.LabelParentPackage: "by-hand"}
 	byHand.Spec.DesiredState, byHand.Status.Endpoint = pkgv1.RevisionActive, "dns:///elsewhere:9443"
 	c := newClient(t, byHand)
-	r := newReconciler(c, testclock.NewFakePassiveClock(start))
+	r := newReconciler(t, c, testclock.NewFakePassiveClock(start))
 	if _, err := r.Reconcile(context.Background(), reconcile.Request{NamespacedName: types.NamespacedName{Name: "by-hand"}}); err != nil {
 		t.Fatal(err)
 	}
@@ -167,7 +167,7 @@ func TestPausedRevisionIsIgnored(t *testing.T) {
 	revision := revisionOf(newFunction(imageOne), 1, pkgv1.RevisionInactive)
 	revision.Annotations = map[string]string{v1.AnnotationPaused: "true"}
 	c := newClient(t, revision)
-	if _, err := newReconciler(c, testclock.NewFakePassiveClock(start)).Reconcile(t.Context(), requestsFor(revision)[0]); err != nil {
+	if _, err := newReconciler(t, c, testclock.NewFakePassiveClock(start)).Reconcile(t.Context(), requestsFor(revision)[0]); err != nil {
 		t.Fatal(err)
 	}
 	if err := c.Get(t.Context(), client.ObjectKeyFromObject(revision), revision); err != nil || len(revision.Status.Conditions) > 0 {
@@ -204,7 +204,7 @@ func TestStaleRevisionDoesNotAdoptOrphans(t *testing.T) {
 	deployment, service := &appsv1.Deployment{ObjectMeta: meta}, &corev1.Service{ObjectMeta: meta}
 	secret, account := &corev1.Secret{ObjectMeta: meta}, &corev1.ServiceAccount{ObjectMeta: meta}
 	c := newClient(t, deployment, service, secret, account)
-	r := newReconciler(c, testclock.NewFakePassiveClock(start))
+	r := newReconciler(t, c, testclock.NewFakePassiveClock(start))
 	unchanged := func(have map[string][]byte) (map[string][]byte, time.Duration, error) { return have, 0, nil }
 	_, _, secretErr := r.certificates.ensure(t.Context(), certificateSpec{name: meta.Name, owner: &parent, data: unchanged})
 

@@ -10,15 +10,16 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"pgregory.net/rapid"
 
-	"github.com/crosswatch-io/crosswatch/test/framework/fakeapi"
+	"github.com/crosswatch-io/crosswatch/test/framework/simapi"
 )
 
 const fieldManager = "apiextensions.crossplane.io/composed/test"
 
-func requestFor(s *fakeapi.Server, spec object) Request {
+func requestFor(s *simapi.Client, spec object) Request {
 	o := &unstructured.Unstructured{Object: thing("one", spec)}
 	o.SetNamespace(namespace)
 	return Request{
@@ -26,7 +27,7 @@ func requestFor(s *fakeapi.Server, spec object) Request {
 	}
 }
 
-func applyTo(t testing.TB, a *Applier, s *fakeapi.Server, spec object) {
+func applyTo(t testing.TB, a *Applier, s *simapi.Client, spec object) {
 	t.Helper()
 	if _, _, err := a.Apply(t.Context(), requestFor(s, spec)); err != nil {
 		t.Fatal(err)
@@ -37,10 +38,10 @@ func applyTo(t testing.TB, a *Applier, s *fakeapi.Server, spec object) {
 // if the stored value differs from the desired one.
 func TestApplierConverges(t *testing.T) {
 	cases := map[string]struct {
-		reason    string
-		spec      object
-		normalize func(spec object)
-		restart   int // writes allowed after a restart
+		reason  string
+		spec    object
+		isPod   bool // Only built-in kinds drop or rewrite values.
+		restart int  // writes allowed after a restart
 	}{
 		"Plain": {
 			reason: "The object is stored unchanged.",
@@ -49,16 +50,11 @@ func TestApplierConverges(t *testing.T) {
 		"WholeFloat": {
 			reason: "A float without fraction is stored as an integer.",
 			spec:   object{"size": 3.0},
-			normalize: func(spec object) {
-				spec["size"] = int64(3)
-			},
 		},
 		"Quantity": {
-			reason: "The server normalizes quantities.",
-			spec:   object{"memory": "0.1"},
-			normalize: func(spec object) {
-				spec["memory"] = "100m"
-			},
+			reason:  "The server normalizes quantities.",
+			spec:    object{"overhead": object{"memory": "0.1"}},
+			isPod:   true,
 			restart: 1,
 		},
 		"EmptyString": {
@@ -66,42 +62,35 @@ func TestApplierConverges(t *testing.T) {
 			spec:   object{"label": "", "size": int64(1)},
 		},
 		"EmptyStringDropped": {
-			reason:    "Some kinds drop empty strings.",
-			spec:      object{"label": "", "size": int64(1)},
-			normalize: func(spec object) { delete(spec, "label") },
-			restart:   1,
+			reason:  "Some kinds drop empty strings.",
+			spec:    object{"hostname": "", "priority": int64(1)},
+			isPod:   true,
+			restart: 1,
 		},
 		"EmptyMapDropped": {
-			reason:    "An empty selector is dropped by the server.",
-			spec:      object{"selector": object{}, "size": int64(1)},
-			normalize: func(spec object) { delete(spec, "selector") },
-			restart:   1,
+			reason:  "An empty selector is dropped by the server.",
+			spec:    object{"nodeSelector": object{}, "priority": int64(1)},
+			isPod:   true,
+			restart: 1,
 		},
 		"EmptyListDropped": {
-			reason:    "An empty list likewise.",
-			spec:      object{"tags": []any{}, "other": []any{}, "size": int64(1)},
-			normalize: func(spec object) { delete(spec, "tags"); delete(spec, "other") },
-			restart:   1,
+			reason:  "An empty list likewise.",
+			spec:    object{"volumes": []any{}, "tolerations": []any{}, "priority": int64(1)},
+			isPod:   true,
+			restart: 1,
 		},
 		"NullDropped": {
-			reason:    "Null means nothing.",
-			spec:      object{"nothing": nil, "size": int64(1)},
-			normalize: func(spec object) { delete(spec, "nothing") },
+			reason: "Null means nothing.",
+			spec:   object{"affinity": nil, "priority": int64(1)},
+			isPod:  true,
 		},
 		"Defaulted": {
 			reason: "Defaulted fields are not owned.",
-			spec:   object{"size": int64(1)},
-			normalize: func(spec object) {
-				spec["policy"] = "Always"
-				spec["strategy"] = object{"type": "Rolling"}
-			},
+			spec:   object{"strategy": object{"surge": int64(1)}},
 		},
 		"DefaultedKey": {
 			reason: "A port without protocol is the TCP port.",
 			spec:   object{"ports": []any{object{"port": int64(80), "name": "web"}}},
-			normalize: func(spec object) {
-				spec["ports"].([]any)[0].(object)["protocol"] = "TCP"
-			},
 		},
 		"KeyedList": {
 			reason: "Items are identified by their keys.",
@@ -124,23 +113,26 @@ func TestApplierConverges(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			s := fakeapi.New()
-			s.Normalize = func(o object) {
-				if spec, ok := o["spec"].(object); ok && tc.normalize != nil {
-					tc.normalize(spec)
+			s := simapi.NewClient(t, crds, namespace)
+			startAndApply := func() {
+				a := NewApplier(s)
+				for range 5 {
+					in := requestFor(s, tc.spec)
+					if tc.isPod {
+						in.Object.SetGroupVersionKind(corev1.SchemeGroupVersion.WithKind("Pod"))
+						in.Resource = corev1.SchemeGroupVersion.WithResource("pods")
+						in.Live = s.Get(in.Resource, namespace, "one")
+					}
+					if _, _, err := a.Apply(t.Context(), in); err != nil {
+						t.Fatal(err)
+					}
 				}
 			}
-			a := NewApplier(s)
-			for range 5 {
-				applyTo(t, a, s, tc.spec)
-			}
+			startAndApply()
 			if got := len(s.Writes()); got != 1 {
 				t.Errorf("%s Writes: %d, want 1", tc.reason, got)
 			}
-			a = NewApplier(s)
-			for range 5 {
-				applyTo(t, a, s, tc.spec)
-			}
+			startAndApply()
 			if got := len(s.Writes()); got > tc.restart {
 				t.Errorf("%s Writes after a restart: %d, want %d", tc.reason, got, tc.restart)
 			}
@@ -204,7 +196,7 @@ func TestApplierCorrects(t *testing.T) {
 	for name, tc := range cases {
 		for _, restart := range []bool{false, true} {
 			t.Run(name+map[bool]string{true: "AfterRestart"}[restart], func(t *testing.T) {
-				s := fakeapi.New()
+				s := simapi.NewClient(t, crds, namespace)
 				a := NewApplier(s)
 				applyTo(t, a, s, spec)
 				s.Writes()
@@ -266,7 +258,7 @@ func TestApplierKeepsTheOrder(t *testing.T) {
 	for name, tc := range cases {
 		for _, restart := range []bool{false, true} {
 			t.Run(name+map[bool]string{true: "AfterRestart"}[restart], func(t *testing.T) {
-				s := fakeapi.New()
+				s := simapi.NewClient(t, crds, namespace)
 				a := NewApplier(s)
 				applyTo(t, a, s, tc.before)
 				if tc.edit != nil {
@@ -305,7 +297,7 @@ func TestApplierDistinguishesEmptyFromAbsent(t *testing.T) {
 	} {
 		for _, restart := range []bool{false, true} {
 			t.Run(name+map[bool]string{true: "AfterRestart"}[restart], func(t *testing.T) {
-				s := fakeapi.New()
+				s := simapi.NewClient(t, crds, namespace)
 				a := NewApplier(s)
 				applyTo(t, a, s, tc.before)
 				s.Writes()
@@ -324,7 +316,7 @@ func TestApplierDistinguishesEmptyFromAbsent(t *testing.T) {
 }
 
 func TestApplierEmptiesAList(t *testing.T) {
-	s := fakeapi.New()
+	s := simapi.NewClient(t, crds, namespace)
 	a := NewApplier(s)
 	applyTo(t, a, s, object{"args": []any{"a"}})
 	s.Writes()
@@ -337,7 +329,7 @@ func TestApplierEmptiesAList(t *testing.T) {
 }
 
 func TestApplierHandlesStaleCache(t *testing.T) {
-	s := fakeapi.New()
+	s := simapi.NewClient(t, crds, namespace)
 	a := NewApplier(s)
 	applyTo(t, a, s, object{"size": int64(1)})
 	old := s.Get(things, namespace, "one")
@@ -358,7 +350,7 @@ func TestApplierHandlesStaleCache(t *testing.T) {
 
 // A backup was restored that is older than the last apply.
 func TestApplierCorrectsRestoredObject(t *testing.T) {
-	s := fakeapi.New()
+	s := simapi.NewClient(t, crds, namespace)
 	a := NewApplier(s)
 	applyTo(t, a, s, object{"size": int64(1)})
 	restored := s.Get(things, namespace, "one")
@@ -375,7 +367,7 @@ func TestApplierCorrectsRestoredObject(t *testing.T) {
 
 // Tombstones must not accumulate over an XR's lifetime.
 func TestApplierPrunesTombstones(t *testing.T) {
-	s := fakeapi.New()
+	s := simapi.NewClient(t, crds, namespace)
 	a := NewApplier(s)
 	now := time.Now()
 	a.now = func() time.Time { return now }
@@ -395,7 +387,7 @@ func TestApplierPrunesTombstones(t *testing.T) {
 }
 
 func TestApplierForgets(t *testing.T) {
-	s := fakeapi.New()
+	s := simapi.NewClient(t, crds, namespace)
 	a := NewApplier(s)
 	applyTo(t, a, s, object{"size": int64(1)})
 	a.ForgetObject(requestFor(s, object{}))
@@ -412,7 +404,7 @@ func TestApplierForgets(t *testing.T) {
 // Repeating an apply is a no-op, even after a restart, and the owned fields equal the applied ones.
 func TestApplierProperties(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
-		s := fakeapi.New()
+		s := simapi.NewClient(t, crds, namespace)
 		a := NewApplier(s)
 		specs := rapid.SliceOfN(specs(), 1, 4).Draw(rt, "specs")
 		for _, spec := range specs {
@@ -471,7 +463,7 @@ func listOf(o object, field string) []any {
 }
 
 func TestOwned(t *testing.T) {
-	s := fakeapi.New()
+	s := simapi.NewClient(t, crds, namespace)
 	a := NewApplier(s)
 	spec := object{
 		"size": int64(1), "tags": []any{"a"}, "ports": []any{object{"port": int64(80), "protocol": "UDP", "name": "q"}},

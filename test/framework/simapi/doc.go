@@ -2,7 +2,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Package simapi is a Kubernetes API server in memory, for tests that run in a testing/synctest bubble.
-// Clients reach it through an http.RoundTripper, so they need no network.
+// Clients reach it through an http.RoundTripper, so they need no network. Unit tests use NewClient.
 //
 // It serves discovery, CRDs, watches, all patch types, dry runs, finalizers and garbage collection. The
 // API server's own libraries manage fields, and prune, default and validate custom resources. Each request

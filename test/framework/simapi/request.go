@@ -85,7 +85,11 @@ func (t transport) RoundTrip(in *http.Request) (*http.Response, error) {
 	} else if err := sleep(ctx, back); err != nil {
 		return nil, err
 	}
-	return &http.Response{StatusCode: out.code, Header: http.Header{"Content-Type": {runtime.ContentTypeJSON}}, Body: body, Request: in}, nil
+	return httpResponse(in, out.code, body), nil
+}
+
+func httpResponse(in *http.Request, code int, body io.ReadCloser) *http.Response {
+	return &http.Response{StatusCode: code, Header: http.Header{"Content-Type": {runtime.ContentTypeJSON}}, Body: body, Request: in}
 }
 
 func (t transport) parse(in *http.Request) (*request, error) {

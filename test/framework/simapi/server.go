@@ -64,7 +64,7 @@ type change struct {
 	before, after *object
 }
 
-// New returns a server that has the built-in kinds and no objects. The caller must call Run.
+// New returns a server that has the built-in kinds and no objects. Run collects its garbage.
 func New(seed uint64) *Server {
 	s := &Server{
 		wake: make(chan struct{}, 1), random: rand.New(rand.NewPCG(seed, seed)), version: 1,
