@@ -78,7 +78,6 @@ nav:
   - plugin/prune.md
   - plugin/rollout.md
   - plugin/history.md
-  - plugin/render.md
   - plugin/inspect.md
 - Migrate:
   - migrate/replace-crossplane.md

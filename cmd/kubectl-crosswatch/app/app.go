@@ -21,7 +21,6 @@ import (
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/migrate"
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/prune"
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/rehearse"
-	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/render"
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/rollout"
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/trace"
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/why"
@@ -89,11 +88,10 @@ func newRootCommand(o *cli.Options) *cobra.Command {
 		rollout.NewCommand(o),
 		newVersionCommand(o),
 	)
-	root.AddCommand(render.NewCommands(o)...)
-	// Crossplane's CLI has "resource trace", and formerly had "beta trace" and "beta render".
+	// Crossplane's CLI has "resource trace", and formerly had "beta trace".
 	resource, beta := &cobra.Command{Use: "resource", Hidden: true}, &cobra.Command{Use: "beta", Hidden: true}
 	resource.AddCommand(trace.NewCommand(o))
-	beta.AddCommand(trace.NewCommand(o), render.NewCompositeCommand(o))
+	beta.AddCommand(trace.NewCommand(o))
 	root.AddCommand(resource, beta)
 	return root
 }

@@ -19,7 +19,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
-// An Environment is a cluster, or the files that the render command receives.
+// An Environment does the I/O of this stage, so that the package needs no client.
 type Environment interface {
 	// Run runs the steps once; see pipeline.Run.
 	Run(ctx context.Context, steps []v1.PipelineStep, observed *fnv1.State) (pipeline.Output, error)
