@@ -14,17 +14,12 @@ import (
 type cursor struct {
 	// After is the ID of the last tree that was returned.
 	After string `json:"after"`
-	// Verdicts is empty unless a proposed Composition has a RolloutPolicy.
-	Verdicts verdicts `json:"verdicts,omitempty"`
 }
 
 func decodeCursor(token string) (*cursor, error) {
 	c := &cursor{}
 	if raw, err := base64.RawURLEncoding.DecodeString(token); token != "" && (err != nil || json.Unmarshal(raw, c) != nil) {
 		return nil, apierrors.NewBadRequest("the continue token is malformed: repeat the request without it")
-	}
-	if c.Verdicts == nil {
-		c.Verdicts = verdicts{}
 	}
 	return c, nil
 }

@@ -9,7 +9,6 @@ import (
 	"slices"
 
 	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
-	"github.com/crosswatch-io/crosswatch/internal/rollout"
 )
 
 const interimWarning = "the other proposed objects take effect before the rollout, and do not suit the present revision: " +
@@ -28,9 +27,8 @@ func (w *walk) addInterim(ctx context.Context, t tree) {
 	for _, interim := range w.walkTree(ctx, t, immediate).results {
 		i := slices.IndexFunc(w.results, func(r result) bool { return r.XR == interim.XR })
 		if i < 0 {
-			// The forecast assumes rollout.Changes for an XR that has no result.
 			i = len(w.results)
-			w.results = append(w.results, result{XRDiff: queryv1alpha1.XRDiff{XR: interim.XR, Parent: interim.Parent}, Verdict: rollout.Changes})
+			w.results = append(w.results, result{XRDiff: queryv1alpha1.XRDiff{XR: interim.XR, Parent: interim.Parent}})
 		}
 		w.results[i].mergeInterim(&interim)
 	}

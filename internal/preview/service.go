@@ -199,9 +199,6 @@ func (s *session) page(ctx context.Context) (*queryv1alpha1.DiffResponse, error)
 		response.XRs = append(response.XRs, r.XRDiff)
 	}
 	response.Done = response.Total - len(trees) + len(previews)
-	if err := s.forecastRollouts(ctx, proposals, position, results, response); err != nil {
-		return nil, err
-	}
 	if response.Done < response.Total {
 		position.After = trees[len(previews)-1].id
 		response.Continue, err = position.encode()

@@ -62,7 +62,6 @@ func (s *Service) DiffStandalone(ctx context.Context, request *queryv1alpha1.Dif
 
 // stream emits the first page, and then the previews of the trees.
 func (s *session) stream(ctx context.Context, proposals []*proposal, trees []tree, page *queryv1alpha1.DiffResponse, emit func(*queryv1alpha1.DiffResponse)) error {
-	position := &cursor{Verdicts: verdicts{}}
 	var results []result
 	for page.Total = len(trees); ; {
 		if err := ctx.Err(); err != nil {
@@ -71,9 +70,6 @@ func (s *session) stream(ctx context.Context, proposals []*proposal, trees []tre
 		page.Crossplane = s.predictsCrossplane()
 		for _, r := range results {
 			page.XRs = append(page.XRs, r.XRDiff)
-		}
-		if err := s.forecastRollouts(ctx, proposals, position, results, page); err != nil {
-			return err
 		}
 		if emit(page); page.Done == page.Total {
 			return nil

@@ -26,7 +26,6 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
 	"github.com/crosswatch-io/crosswatch/internal/function"
 	"github.com/crosswatch-io/crosswatch/internal/redact"
-	"github.com/crosswatch-io/crosswatch/internal/rollout"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
 )
@@ -37,8 +36,6 @@ const maxTreeSize = 5000
 // A result is the preview of one XR or claim.
 type result struct {
 	queryv1alpha1.XRDiff
-	// Verdict covers the nested XRs too.
-	Verdict rollout.Verdict
 	// unchecked lists the writes that XRs of other shards may require.
 	unchecked []Write
 	trial     trialResult
@@ -46,10 +43,6 @@ type result struct {
 	facts deletion.Input
 	// governed is Sandbox.governed.
 	governed string
-}
-
-func (r *result) deletes() bool {
-	return slices.ContainsFunc(r.Changes, func(c queryv1alpha1.ResourceChange) bool { return c.Type == queryv1alpha1.ChangeRemoved })
 }
 
 // A walk previews one tree, depth first. It is not safe for concurrent use.
@@ -127,14 +120,12 @@ func (w *walk) visit(ctx context.Context, key objectKey, path []queryv1alpha1.Ob
 		r.WaitingForFunction = w.awaitsFunction(err)
 		w.excuseInherited(box, &r)
 	}
-	own := len(w.results)
 	w.results = append(w.results, r)
 	for _, child := range changed {
 		if w.kinds[child.Kind] != nil {
 			w.visit(ctx, child, path)
 		}
 	}
-	w.results[own].Verdict = verdictOf(w.results[own:])
 }
 
 // awaitsFunction reports whether the error is due to a function that is starting, or that the

@@ -48,9 +48,6 @@ type DiffResponse struct {
 	XRs []XRDiff `json:"xrs,omitempty"`
 	// Warnings concern the proposal as a whole, and are on the first page only.
 	Warnings []string `json:"warnings,omitempty"`
-	// Rollouts is on the last page only, and is not reliable if any page was partial. XRs shows the
-	// result of the whole rollout, and the deletions and failures that would precede it.
-	Rollouts []RolloutForecast `json:"rollouts,omitempty"`
 
 	// Done and Total count top-level XRs. Done includes earlier pages.
 	Done  int `json:"done"`
@@ -123,23 +120,4 @@ type ResourceChange struct {
 	// BeforeRollout is true for a deletion that does not wait for the rollout of a proposed Composition:
 	// the other proposed objects cause it while the XRs are on their present revisions.
 	BeforeRollout bool `json:"beforeRollout,omitempty"`
-}
-
-// A RolloutForecast predicts how the rollout of a proposed Composition would start.
-type RolloutForecast struct {
-	Policy      string `json:"policy"`
-	Composition string `json:"composition"`
-	// Ongoing is true if the proposal starts no rollout. The other fields then describe the unfinished one.
-	Ongoing bool `json:"ongoing,omitempty"`
-	// Phase is the policy's phase after its previews. Reason and Message are from its Ready condition.
-	Phase   string `json:"phase"`
-	Reason  string `json:"reason"`
-	Message string `json:"message"`
-	// Step is the current one of Steps, which includes the final, implicit step.
-	Step  int `json:"step"`
-	Steps int `json:"steps"`
-	// Total counts the XRs that the rollout covers.
-	Total int `json:"total"`
-	// First lists the XRs that would change at once.
-	First []ObjectReference `json:"first,omitempty"`
 }

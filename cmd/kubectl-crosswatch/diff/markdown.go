@@ -97,10 +97,6 @@ func (p *Printer) printOverview(w io.Writer, r *report) {
 	section("Errors", "text", maxBlock)
 	p.printNotes(&text, &report{Warnings: r.Warnings, XRs: r.XRs})
 	section("Warnings", "text", maxBlock)
-	for _, forecast := range r.Rollouts {
-		p.printRollout(&text, forecast)
-	}
-	section("Rollouts", "text", maxBlock)
 }
 
 // fold returns a collapsed section for a group of identical changes.

@@ -99,7 +99,6 @@ func (p *Printer) collect(ctx context.Context, source Source) (queryv1alpha1.Dif
 		all.Proposed = append(all.Proposed, page.Proposed...)
 		all.XRs = append(all.XRs, page.XRs...)
 		all.Warnings = append(all.Warnings, page.Warnings...)
-		all.Rollouts = append(all.Rollouts, page.Rollouts...)
 		all.MergeIncomplete(page.Page)
 	})
 	return all, err

@@ -35,8 +35,6 @@ type report struct {
 	// Proposed lists the changes to proposed objects that are not XRs or claims.
 	Proposed []change `json:"proposed,omitempty"`
 	Warnings []string `json:"warnings,omitempty"`
-	// Rollouts is empty in a partial report, because any missing XR could halt a rollout.
-	Rollouts []queryv1alpha1.RolloutForecast `json:"rollouts,omitempty"`
 	// Partial is true if affected XRs may be missing.
 	Partial bool `json:"partial,omitempty"`
 
@@ -121,8 +119,6 @@ func newReport(response queryv1alpha1.DiffResponse, err error) *report {
 		r.Errors = append(r.Errors, reportError{
 			Message: err.Error(), invalid: apierrors.IsInvalid(err), CannotPreview: apierrors.ReasonForError(err) == queryv1alpha1.ReasonCannotPreview,
 		})
-	} else {
-		r.Rollouts = response.Rollouts
 	}
 	for _, c := range response.Proposed {
 		r.Proposed = append(r.Proposed, newChange(c, "proposed"))

@@ -46,9 +46,6 @@ func (p *Printer) printText(r *report) error {
 		fmt.Fprintln(w)
 	}
 	p.printNotes(w, r)
-	for _, forecast := range r.Rollouts {
-		p.printRollout(w, forecast)
-	}
 	printSummary(w, r)
 	return w.Flush()
 }

@@ -33,10 +33,8 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
-	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/app"
-	queryclient "github.com/crosswatch-io/crosswatch/internal/query/client"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
@@ -268,7 +266,7 @@ func TestRolloutCommands(t *testing.T) {
 	env.rollout("status", 2, "Waiting:", "does not exist")
 }
 
-func TestDiffTraceAndWhyExplainRollout(t *testing.T) {
+func TestTraceAndWhyExplainRollout(t *testing.T) {
 	t.Parallel()
 	base := framework.New(t)
 	env := newRolloutEnv(t, base, base.DefineKind("Caravan"))
@@ -277,30 +275,9 @@ func TestDiffTraceAndWhyExplainRollout(t *testing.T) {
 	env.createHealthy(env.kind, "c", fmt.Sprintf("crossplane: {compositionRevisionSelector: {matchLabels: {%s: %s}}}", v1.LabelCompositionName, env.Namespace))
 	env.createHealthy(env.kind, "manual", "crossplane: {compositionUpdatePolicy: Manual}")
 	env.govern("{count: 1, namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: " + env.Namespace + "}}}, {approval: Manual}")
-	diff := func(size string) string { return "diff --compact -f " + env.file(size) }
-
-	t.Log(env.expect(diff("large"), 3, "would change 1 of 3 XRs first, in step 1 of 3:\n  Caravan/b "))
-	env.expect(diff("none")+" -o json", 3, `"reason": "WouldDelete"`)
-	env.outage.Store(true)
-	t.Log(env.expect(diff("flaky"), 1, "would halt", "PreviewFailed"))
-
-	t.Log("The last page accounts for the XR on the first, which does not change.")
-	queries := newQueryClient(base, env.Cluster.Plane.AdminConfig())
-	request := queryv1alpha1.DiffRequest{Apply: []*unstructured.Unstructured{env.composition("large")}}
-	request.Limit = 1
-	var forecasts []queryv1alpha1.RolloutForecast
-	for more := true; more; more = request.Continue != "" {
-		page, err := queryclient.Do[queryv1alpha1.DiffResponse](t.Context(), queries, queryv1alpha1.Diffs, request)
-		env.Must(err)
-		forecasts, request.Continue = append(forecasts, page.Rollouts...), page.Continue
-	}
-	if len(forecasts) != 1 || len(forecasts[0].First) != 1 || forecasts[0].First[0].Name != "b" {
-		t.Fatalf("got %+v, want one forecast that starts with b", forecasts)
-	}
 
 	env.apply("large")
 	env.expect("rollout status "+env.Namespace, 4, "1/3 XRs") // The unchanged XR waits for the Manual step too.
-	env.expect(diff("small"), 3, "would return XRs to the stable revision")
 	hash := env.Get(&v1.CompositionRevision{ObjectMeta: metav1.ObjectMeta{Name: env.Field(env.policy, "status", "stableRevision").(string)}}).GetLabels()[v1.LabelCompositionHash]
 	env.createHealthy(env.kind, "selective", fmt.Sprintf("crossplane: {compositionRevisionSelector: {matchLabels: {%s: %q}}}", v1.LabelCompositionHash, hash))
 	userConfig(base, "tenant", rbacv1.PolicyRule{APIGroups: []string{env.kind.Group}, Resources: []string{"caravans"}, Verbs: []string{"get"}})
@@ -316,9 +293,6 @@ func TestDiffTraceAndWhyExplainRollout(t *testing.T) {
 	env.apply("none")
 	env.rollout("status", 3)
 	env.expect("trace caravan/c", 0, env.target()+" is halted (WouldDelete)")
-	t.Log(env.expect(diff("none"), 0, "stays in phase Halted", "0 removed"))
-	env.rollout("pause", 0)
-	env.expect(diff("medium"), 3, "would wait", "spec.paused")
 }
 
 func TestRolloutStatusShowsTheProviderMessageOnlyToItsReaders(t *testing.T) {
