@@ -216,6 +216,7 @@ linters:
             - github.com/crosswatch-io/crosswatch/internal/ops/schedule$
             - github.com/crosswatch-io/crosswatch/internal/ops/spec$
             - github.com/crosswatch-io/crosswatch/internal/plugin/
+            - github.com/crosswatch-io/crosswatch/internal/preview$
             - github.com/crosswatch-io/crosswatch/internal/query/client$
             - github.com/crosswatch-io/crosswatch/internal/redact$
             - github.com/crosswatch-io/crosswatch/internal/rollout$

@@ -24,7 +24,7 @@ jobs:
     - name: Preview
       env:
         KUBECONFIG: ${{ runner.temp }}/kubeconfig
-        KUBECONFIG_DATA: ${{ secrets.KUBECONFIG }} # bound to ClusterRole crosswatch-diff
+        KUBECONFIG_DATA: ${{ secrets.KUBECONFIG }} # docs/start/preview-crossplane.md lists its permissions
       run: |
         (umask 077 && printenv KUBECONFIG_DATA >"$KUBECONFIG")
         kubectl kustomize platform >"$RUNNER_TEMP/platform.yaml"

@@ -119,8 +119,6 @@ type objectState struct {
 	finished bool
 	// succeeded is true once Track has recorded all of the XR's dependencies.
 	succeeded bool
-	// inherited is true if another process reconciled the XR, and no reconcile has succeeded since.
-	inherited bool
 	// lastTriggeredByKind is when the last reconcile for each kind with a minimum interval started. May be nil.
 	lastTriggeredByKind map[schema.GroupVersionKind]time.Time
 	// breaker is nil until the XR is charged for the first time.
@@ -271,14 +269,14 @@ func (c *Controller) untrackDeleted(present map[types.NamespacedName]types.UID) 
 }
 
 // statesForRestart returns the state that survives a controller restart: each XR's UID, its last
-// written resource version, whether it is inherited, and the Attachment to release if the XR is not
+// written resource version and the Attachment to release if the XR is not
 // reconciled again.
 func (c *Controller) statesForRestart() map[types.NamespacedName]*objectState {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	out := make(map[types.NamespacedName]*objectState, len(c.states))
 	for name, state := range c.states {
-		out[name] = &objectState{uid: state.uid, writtenVersion: state.writtenVersion, inherited: state.inherited, attachment: state.attachment}
+		out[name] = &objectState{uid: state.uid, writtenVersion: state.writtenVersion, attachment: state.attachment}
 	}
 	return out
 }

@@ -14,7 +14,6 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
-	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
@@ -280,21 +279,4 @@ func (e *Engine) IncompleteXRs() int {
 		c.mu.Unlock()
 	}
 	return count
-}
-
-// Coverage returns the XRs whose dependencies are all tracked, and those whose last successful
-// reconcile may have run in another process. The latter can have resources that derive from objects
-// that the tracker does not know. They exclude deleting XRs that run no pipeline.
-func (c *Controller) Coverage() (complete, inherited sets.Set[types.NamespacedName]) {
-	complete, inherited = sets.New[types.NamespacedName](), sets.New[types.NamespacedName]()
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	for key, state := range c.states {
-		if state.succeeded {
-			complete.Insert(key)
-		} else if state.inherited && !state.retired {
-			inherited.Insert(key)
-		}
-	}
-	return complete, inherited
 }

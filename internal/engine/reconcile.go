@@ -112,7 +112,7 @@ func (c *Controller) load(name types.NamespacedName) (obj *unstructured.Unstruct
 	}
 	hash, retired := c.hash(obj), !xr.New(obj, false).NeedsPipeline()
 	if !known || state.uid != obj.GetUID() {
-		state = &objectState{uid: obj.GetUID(), retired: retired, inherited: wasReconciled(obj)}
+		state = &objectState{uid: obj.GetUID(), retired: retired}
 		c.replaceEntry(name, state)
 	}
 
@@ -131,13 +131,6 @@ func (c *Controller) load(name types.NamespacedName) (obj *unstructured.Unstruct
 		state.staleSince = now
 	}
 	return obj, false
-}
-
-// wasReconciled reports whether a controller has written the object. One that was restored from a
-// backup may have finalizers but no status.
-func wasReconciled(obj *unstructured.Unstructured) bool {
-	_, hasConditions, _ := unstructured.NestedFieldNoCopy(obj.Object, "status", "conditions")
-	return hasConditions || len(obj.GetFinalizers()) > 0
 }
 
 // metadataOf returns the metadata that a write of the status does not change.
@@ -190,7 +183,7 @@ func (r *Reconcile) Track(composed []dependency.Reference, required []dependency
 	c.tracker.Track(r.key, composed, required)
 	c.mu.Lock()
 	if state, ok := c.states[r.key]; ok {
-		state.succeeded, state.inherited = true, false
+		state.succeeded = true
 		state.dependencies = len(composed) + len(required)
 	}
 	c.mu.Unlock()

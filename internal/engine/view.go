@@ -69,15 +69,3 @@ func (v *View) ControlledBy(owner types.UID) []*unstructured.Unstructured {
 func (v *View) Policy(kind schema.GroupKind) *store.Policy {
 	return v.engine.watches.Policies().Of(kind)
 }
-
-// Matching returns, for each controller, the objects whose references match obj in any API version.
-func (v *View) Matching(obj *unstructured.Unstructured) map[*Controller][]types.NamespacedName {
-	found := map[*Controller][]types.NamespacedName{}
-	for gvk, subscribers := range v.engine.watches.Subscribers(obj.GroupVersionKind().GroupKind()) {
-		for _, s := range subscribers {
-			c := s.(subscriber).Controller
-			found[c] = c.tracker.Dependants(found[c], gvk, obj)
-		}
-	}
-	return found
-}

@@ -15,60 +15,43 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/internal/composer/revision"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
-	"github.com/crosswatch-io/crosswatch/internal/shard"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
 // A tree is an affected XR or claim and its affected descendants. They are previewed together,
-// because a parent may change its children.
-type tree struct {
-	// id orders the trees across pages.
-	id string
-	// owner is the shard that reconciles the root.
-	owner shard.Name
-	// Members lists ancestors before their descendants.
-	Members []objectKey
-}
+// because a parent may change its children. Ancestors precede their descendants.
+type tree []objectKey
 
-// affected returns the lineages of this shard's XRs and claims that the proposal would enqueue.
-func (s *session) affected() [][]objectKey {
+// affected returns the XRs and claims that the proposal would enqueue.
+func (s *session) affected() sets.Set[objectKey] {
 	keys := s.usersOfCompositions().Insert(s.redefinedXRs()...)
 	for key, c := range s.proposed {
-		if s.covers(s.kinds[key.Kind]) {
+		if s.kinds[key.Kind] != nil {
 			keys.Insert(key)
 		}
 		keys.Insert(s.dependents(c)...)
 	}
-	lineages := make([][]objectKey, 0, len(keys))
-	for key := range keys {
-		lineages = append(lineages, s.lineage(key))
-	}
-	return lineages
+	return keys
 }
 
-// treesOf groups the affected XRs and claims of all shards into trees, sorted by ID.
-func treesOf(impacts map[shard.Name]Impact) []tree {
-	owners, ancestors := map[objectKey]shard.Name{}, map[objectKey][]objectKey{}
-	for name, impact := range impacts {
-		for _, lineage := range impact.Lineages {
-			owners[lineage[0]], ancestors[lineage[0]] = name, lineage[1:]
-		}
-	}
-	depths, byRoot := map[objectKey]int{}, map[string][]objectKey{}
-	for key := range owners {
+// treesOf groups XRs and claims into trees, sorted by their roots.
+func (s *session) treesOf(keys sets.Set[objectKey]) []tree {
+	depths := map[objectKey]int{}
+	byRoot := map[objectKey]tree{}
+	for key := range keys {
 		root := key
-		for _, ancestor := range ancestors[key] {
+		for _, ancestor := range s.lineage(key)[1:] {
 			depths[key]++
-			if _, isAffected := owners[ancestor]; isAffected {
+			if keys.Has(ancestor) {
 				root = ancestor
 			}
 		}
-		byRoot[root.String()] = append(byRoot[root.String()], key)
+		byRoot[root] = append(byRoot[root], key)
 	}
 	trees := make([]tree, 0, len(byRoot))
-	for _, id := range slices.Sorted(maps.Keys(byRoot)) {
-		slices.SortFunc(byRoot[id], func(a, b objectKey) int { return cmp.Or(cmp.Compare(depths[a], depths[b]), compareKeys(a, b)) })
-		trees = append(trees, tree{id: id, owner: owners[byRoot[id][0]], Members: byRoot[id]})
+	for _, root := range slices.SortedFunc(maps.Keys(byRoot), compareKeys) {
+		slices.SortFunc(byRoot[root], func(a, b objectKey) int { return cmp.Or(cmp.Compare(depths[a], depths[b]), compareKeys(a, b)) })
+		trees = append(trees, byRoot[root])
 	}
 	return trees
 }
@@ -80,20 +63,8 @@ func compareKeys(a, b objectKey) int { return cmp.Compare(a.String(), b.String()
 func (s *session) dependents(c change) []objectKey {
 	var keys []objectKey
 	for _, obj := range []*unstructured.Unstructured{c.before, c.after} {
-		if obj == nil {
-			continue
-		}
-		if s.baseline != nil {
+		if obj != nil {
 			keys = append(keys, s.baseline.dependents(obj)...)
-		}
-		for controller, names := range s.view.Matching(obj) {
-			kind := controller.Kind().GroupKind()
-			if s.kinds[kind] == nil {
-				continue
-			}
-			for _, name := range names {
-				keys = append(keys, objectKey{kind, name})
-			}
 		}
 	}
 	return keys
@@ -111,7 +82,7 @@ func (s *session) usersOfCompositions() sets.Set[objectKey] {
 	}
 	for kind := range composed {
 		k := s.kinds[kind]
-		for _, obj := range store.Summaries(s.localXRs(k)) {
+		for _, obj := range store.Summaries(s.storedXRs(k)) {
 			x := xr.New(obj, k.definition.GetScope() == v1.ScopeLegacyCluster)
 			name := revision.NamedComposition(x, k.definition)
 			if name == "" {
@@ -125,21 +96,12 @@ func (s *session) usersOfCompositions() sets.Set[objectKey] {
 	return keys
 }
 
-// localXRs returns the stored XRs of a kind that this process reconciles. It marks the result as partial
-// if no other shard would report them.
-func (s *session) localXRs(k *reconciledKind) []*store.Entry {
+// storedXRs returns the XRs of a kind, which may be nil.
+func (s *session) storedXRs(k *reconciledKind) []*store.Entry {
 	if k == nil || k.isClaim {
 		return nil
 	}
-	if !s.covers(k) {
-		s.partial.CompareAndSwap(false, shard.Assigned(k.definition) == s.peers.Topology().Self)
-		return nil
-	}
-	informer, ok := s.informerOf(k)
-	if !ok {
-		return nil
-	}
-	return informer.Entries("", nil)
+	return k.informer.Entries("", nil)
 }
 
 // lineage returns an object, followed by the stored XRs and claims above it, nearest first.
@@ -155,11 +117,7 @@ func (s *session) lineage(key objectKey) []objectKey {
 }
 
 func (s *session) parent(key objectKey) (parent objectKey, ok bool) {
-	informer, ok := s.informerOf(s.kinds[key.Kind])
-	if !ok {
-		return parent, false
-	}
-	entry := informer.Entry(key.Namespace, key.Name)
+	entry := s.kinds[key.Kind].informer.Entry(key.Namespace, key.Name)
 	if entry == nil {
 		return parent, false
 	}

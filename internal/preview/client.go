@@ -139,9 +139,7 @@ func (c dryRunClient) applyToOther(ctx context.Context, name string, desired *un
 	case local, c.isNamespaceNew():
 		current.after = asCreated(folded)
 	default:
-		if current.after, err = c.server().Apply(ctx, name, desired, o, subresources...); c.lacksProposedNamespace(err) {
-			current.after, err = asCreated(folded), nil
-		}
+		current.after, err = c.server().Apply(ctx, name, desired, o, subresources...)
 	}
 	if err != nil {
 		return nil, err
@@ -152,12 +150,6 @@ func (c dryRunClient) applyToOther(ctx context.Context, name string, desired *un
 	}
 	c.box.writes[keyOf(desired)] = current
 	return current.after, nil
-}
-
-// lacksProposedNamespace covers a proposed namespace that is not in the overlay, because the operator
-// cannot read namespaces.
-func (c dryRunClient) lacksProposedNamespace(err error) bool {
-	return apierrors.IsNotFound(err) && c.box.walk.requested.Has(namespaceKey(c.namespace))
 }
 
 // isNamespaceNew reports whether the namespace exists only in the preview.

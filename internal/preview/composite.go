@@ -18,7 +18,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
-	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/composer"
 	"github.com/crosswatch-io/crosswatch/internal/composer/cluster"
@@ -160,7 +159,7 @@ func (b *Sandbox) listProtected(t *model.Trace) {
 	for _, r := range t.Results.Resources {
 		if r.Object != nil && !x.IsDeleting() &&
 			t.Observed.Rules.Classify(protect.Subject{Object: r.Object, XR: x.Unstructured, Composition: composition, ResourceName: r.Name}) == protect.Protected {
-			b.protected = append(b.protected, queryv1alpha1.ProtectedResource{Composition: composition, ResourceName: r.Name, Kind: r.Object.GetKind()})
+			b.protected = append(b.protected, ProtectedResource{Composition: composition, ResourceName: r.Name, Kind: r.Object.GetKind()})
 		}
 	}
 }

@@ -5,7 +5,6 @@ package preview
 
 import (
 	"context"
-	"fmt"
 	"reflect"
 	"slices"
 
@@ -23,24 +22,20 @@ func (s *Service) predictsCrossplane() bool { return s.config.Composite.Mode == 
 
 // definitionEffects returns the changes to the XRs and claims that follow from the proposed XRDs. Deleting an XRD
 // deletes them, and the API server prunes the fields that leave its schema.
-func (s *session) definitionEffects() (effects []*proposal, _ error) {
+func (s *session) definitionEffects() (effects []*proposal) {
 	for _, k := range s.kinds {
 		xrd, isProposed := s.proposed[newKey(s.config.Group.WithKind(v1.KindCompositeResourceDefinition).GroupKind(), "", k.definition.Name)]
 		if !isProposed || xrd.after != nil && k.proposed == nil {
 			continue
 		}
-		informer, err := s.view.Informer(k.gvk)
-		if err != nil {
-			return nil, fmt.Errorf("cannot preview the change to XRD %q: %w", k.definition.Name, err)
-		}
-		for _, obj := range informer.List("", nil) {
+		for _, obj := range k.informer.List("", nil) {
 			if p := k.effectOn(obj); !s.requested.Has(keyOf(obj)) && !reflect.DeepEqual(p.before, p.after) {
 				effects = append(effects, p)
 			}
 		}
 	}
 	slices.SortFunc(effects, func(a, b *proposal) int { return compareKeys(keyOf(a.manifest), keyOf(b.manifest)) })
-	return effects, nil
+	return effects
 }
 
 func (k *reconciledKind) effectOn(obj *unstructured.Unstructured) *proposal {
@@ -65,7 +60,7 @@ func (b *Sandbox) composeAsCrossplane(ctx context.Context, r *composer.Request) 
 
 // addRecreations adds the desired objects that Crossplane first deletes, because their resource names have changed.
 // The XRs among them are not followed.
-func (b *Sandbox) addRecreations(r *result) {
+func (b *Sandbox) addRecreations(r *xrResult) {
 	for _, obj := range b.recreated {
 		created, _ := describe(change{after: asCreated(obj)}, withoutStatus, b.walk.secrets)
 		r.Changes = append(r.Changes, created)

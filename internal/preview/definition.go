@@ -5,7 +5,6 @@ package preview
 
 import (
 	"context"
-	"net/http"
 
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
@@ -27,11 +26,11 @@ func (s *session) addDefinition(ctx context.Context, p *proposal) error {
 	}
 	xrd := &v1.CompositeResourceDefinition{}
 	if err := runtime.DefaultUnstructuredConverter.FromUnstructured(p.after.Object, xrd); err != nil {
-		return p.errorf(http.StatusUnprocessableEntity, "%v", err)
+		return p.invalidf("%v", err)
 	}
 	changes, err := schemachange.Load(ctx, s.config.Dynamic, xrd)
 	if err != nil {
-		return p.errorf(http.StatusBadRequest, "%v", err)
+		return p.errorf("%v", err)
 	}
 	if err := s.reviewSchemas(ctx, p, changes); err != nil {
 		return err
@@ -52,17 +51,14 @@ func (s *session) addDefinition(ctx context.Context, p *proposal) error {
 	return nil
 }
 
-// reviewSchemas lists all objects of the kinds, so it does so for the first page only.
+// reviewSchemas checks the new schemas against all stored objects of the kinds.
 func (s *session) reviewSchemas(ctx context.Context, p *proposal, changes []schemachange.Change) error {
-	if s.request.Continue != "" {
-		return nil
-	}
 	erased, warnings, err := schemachange.Review(ctx, schemachange.Stored(s.config.Dynamic), changes)
 	switch {
 	case erased.Refusal() != "" && !s.predictsCrossplane():
-		return p.errorf(http.StatusUnprocessableEntity, "%s", erased.Refusal())
+		return p.invalidf("%s", erased.Refusal())
 	case err != nil:
-		return p.errorf(http.StatusInternalServerError, "%v", err)
+		return p.errorf("%v", err)
 	case erased.Loss() != "":
 		p.warnf("%s", erased.Loss())
 	}
@@ -72,11 +68,11 @@ func (s *session) reviewSchemas(ctx context.Context, p *proposal, changes []sche
 	return nil
 }
 
-// redefinedXRs returns this shard's XRs of the proposed XRDs. Their claims change in the same way.
+// redefinedXRs returns the XRs of the proposed XRDs. Their claims change in the same way.
 func (s *session) redefinedXRs() (keys []objectKey) {
 	for kind, k := range s.kinds {
 		if k.proposed != nil {
-			for _, entry := range s.localXRs(k) {
+			for _, entry := range s.storedXRs(k) {
 				keys = append(keys, objectKey{kind, entry.Key()})
 			}
 		}

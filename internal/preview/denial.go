@@ -6,12 +6,11 @@ package preview
 import (
 	"context"
 
-	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 )
 
-// addDenials sets the denial of each requested deletion. A dry run cannot tell it, because admission allows
-// the operator's requests. The other proposals confirm nothing, because the deletion may come before them.
+// addDenials sets the denial of each requested deletion. The other proposals confirm nothing, because
+// the deletion may come before them.
 func (s *session) addDenials(ctx context.Context, proposals []*proposal) {
 	for _, p := range proposals {
 		if s.config.Consent == nil || !p.isDelete || !s.requested.Has(keyOf(p.manifest)) {
@@ -25,21 +24,16 @@ func (s *session) addDenials(ctx context.Context, proposals []*proposal) {
 }
 
 func (s *session) denial(ctx context.Context, obj *unstructured.Unstructured, proposals []*proposal) (string, error) {
-	kind := obj.GroupVersionKind().GroupKind()
-	// The admission policy needs no webhook, and covers XRs, claims and CRDs.
-	if s.config.WebhooksDisabled && s.kinds[kind] == nil && kind != extv1.Kind("CustomResourceDefinition") {
-		return "", nil
-	}
-	// Each shard's webhook checks its own XRs in a namespace. The proposals have those of all shards.
 	checker := *s.config.Consent
-	checker.ObjectsIn = func(ctx context.Context, namespace string) ([]*unstructured.Unstructured, error) {
-		objects, err := s.config.Consent.ObjectsIn(ctx, namespace)
+	// The proposals include the XRs and claims of each deleted namespace.
+	checker.ObjectsIn = func(_ context.Context, namespace string) ([]*unstructured.Unstructured, error) {
+		var objects []*unstructured.Unstructured
 		for _, p := range proposals {
-			if k := s.kinds[keyOf(p.manifest).Kind]; k != nil && !k.isLocal() && p.before != nil && p.before.GetNamespace() == namespace {
+			if s.kinds[keyOf(p.manifest).Kind] != nil && p.before != nil && p.before.GetNamespace() == namespace {
 				objects = append(objects, p.before)
 			}
 		}
-		return objects, err
+		return objects, nil
 	}
 	return checker.Denial(ctx, obj, "")
 }

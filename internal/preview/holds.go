@@ -25,7 +25,7 @@ func (b *Sandbox) holds(uid types.UID) bool {
 func (w *walk) addVerdicts() {
 	written := sets.New(w.external...)
 	w.shareOmissions()
-	decided := map[objectKey]queryv1alpha1.ResourceChange{}
+	decided := map[objectKey]ResourceChange{}
 	for i := range w.results {
 		r := &w.results[i]
 		if len(r.facts.Candidates) > 0 {
@@ -34,7 +34,7 @@ func (w *walk) addVerdicts() {
 		}
 		for j := range r.Changes {
 			c := &r.Changes[j]
-			if d, ok := decided[keyOfReference(c.ObjectReference)]; ok && c.Type == queryv1alpha1.ChangeRemoved {
+			if d, ok := decided[keyOfReference(c.ObjectReference)]; ok && c.Type == ChangeRemoved {
 				c.Effect, c.Holds = d.Effect, d.Holds
 			}
 		}
@@ -59,7 +59,7 @@ func (w *walk) shareOmissions() {
 }
 
 // decide adds the XR's deletions to decided, unless an ancestor has decided on them.
-func (r *result) decide(decided map[objectKey]queryv1alpha1.ResourceChange) {
+func (r *xrResult) decide(decided map[objectKey]ResourceChange) {
 	for i, v := range deletion.Decide(r.facts).Verdicts {
 		var holds []string
 		for _, h := range v.Holds {
@@ -70,8 +70,8 @@ func (r *result) decide(decided map[objectKey]queryv1alpha1.ResourceChange) {
 			if _, ok := decided[keyOfReference(ref)]; ok {
 				continue
 			}
-			c := queryv1alpha1.ResourceChange{
-				Type: queryv1alpha1.ChangeRemoved, ObjectReference: ref, ResourceName: res.ResourceName, Effect: string(res.Effect), Holds: holds,
+			c := ResourceChange{
+				Type: ChangeRemoved, ObjectReference: ref, ResourceName: res.ResourceName, Effect: string(res.Effect), Holds: holds,
 			}
 			decided[keyOfReference(ref)] = c
 			// The sandbox does not follow a deletion that complete inputs might not cause.

@@ -7,8 +7,6 @@ import (
 	"context"
 	"maps"
 	"slices"
-
-	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
 )
 
 const interimWarning = "the other proposed objects take effect before the rollout, and do not suit the present revision: " +
@@ -25,24 +23,24 @@ func (w *walk) addInterim(ctx context.Context, t tree) {
 		return
 	}
 	for _, interim := range w.walkTree(ctx, t, immediate).results {
-		i := slices.IndexFunc(w.results, func(r result) bool { return r.XR == interim.XR })
+		i := slices.IndexFunc(w.results, func(r xrResult) bool { return r.XR == interim.XR })
 		if i < 0 {
 			i = len(w.results)
-			w.results = append(w.results, result{XRDiff: queryv1alpha1.XRDiff{XR: interim.XR, Parent: interim.Parent}})
+			w.results = append(w.results, xrResult{XRDiff: XRDiff{XR: interim.XR, Parent: interim.Parent}})
 		}
 		w.results[i].mergeInterim(&interim)
 	}
 }
 
 // mergeInterim keeps one deletion for each object: the first that no hold would stop.
-func (r *result) mergeInterim(interim *result) {
+func (r *xrResult) mergeInterim(interim *xrResult) {
 	var differs bool
 	for _, c := range slices.Backward(interim.Changes) {
-		if c.Type != queryv1alpha1.ChangeRemoved {
+		if c.Type != ChangeRemoved {
 			continue
 		}
 		c.BeforeRollout = true
-		i := slices.IndexFunc(r.Changes, func(final queryv1alpha1.ResourceChange) bool {
+		i := slices.IndexFunc(r.Changes, func(final ResourceChange) bool {
 			return final.Type == c.Type && final.ObjectReference == c.ObjectReference
 		})
 		if i < 0 {

@@ -17,7 +17,7 @@ import (
 )
 
 // A rehearsal runs with its user's permissions, so the methods in this file deny what the API server
-// would deny the operator. A nil Takeover denies nothing: a diff's requests are the operator's own.
+// would deny the operator. A nil Takeover denies nothing.
 
 // checkWatch returns the error of the operator's watch of the informer's kind, for a reference to
 // the namespace.

@@ -7,17 +7,14 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"net/http"
 	"reflect"
 	"slices"
 	"strings"
 
 	"golang.org/x/sync/errgroup"
-	authorizationv1 "k8s.io/api/authorization/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/fields"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
@@ -25,7 +22,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
-	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/apierror"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 	"github.com/crosswatch-io/crosswatch/internal/gitops"
@@ -47,16 +43,13 @@ func (p *proposal) warnf(format string, args ...any) {
 	p.warnings = append(p.warnings, identify(p.manifest).String()+": "+fmt.Sprintf(format, args...))
 }
 
-// errorf returns an API error that names the object.
-func (p *proposal) errorf(code int32, format string, args ...any) error {
-	reasons := map[int32]metav1.StatusReason{
-		http.StatusBadRequest: metav1.StatusReasonBadRequest, http.StatusUnprocessableEntity: metav1.StatusReasonInvalid,
-		http.StatusFailedDependency: queryv1alpha1.ReasonCannotPreview,
-	}
-	return &apierrors.StatusError{ErrStatus: metav1.Status{
-		Status: metav1.StatusFailure, Code: code, Reason: reasons[code],
-		Message: identify(p.manifest).String() + ": " + fmt.Sprintf(format, args...),
-	}}
+// errorf returns an error that names the object.
+func (p *proposal) errorf(format string, args ...any) error {
+	return fmt.Errorf("%s: %w", identify(p.manifest), fmt.Errorf(format, args...))
+}
+
+func (p *proposal) invalidf(format string, args ...any) error {
+	return InvalidError{Err: p.errorf(format, args...)}
 }
 
 // propose fills the session's overlay and Compositions, and returns the proposals in request order.
@@ -70,7 +63,7 @@ func (s *session) propose(ctx context.Context) ([]*proposal, error) {
 	}
 	errs := make([]error, len(proposals))
 	var resolving errgroup.Group
-	resolving.SetLimit(MaxWorkers / maxRequests)
+	resolving.SetLimit(MaxWorkers)
 	for i, p := range proposals {
 		resolving.Go(func() error {
 			errs[i] = recovering(ctx, func() error { return s.resolve(ctx, p) })
@@ -80,7 +73,7 @@ func (s *session) propose(ctx context.Context) ([]*proposal, error) {
 	if resolving.Wait() != nil {
 		return nil, cmp.Or(errs...) // The first in request order, so that the message is stable.
 	}
-	proposals = append(proposals, s.namespaceContents(ctx, proposals)...)
+	proposals = append(proposals, s.namespaceContents(proposals)...)
 	for _, p := range proposals {
 		if reflect.DeepEqual(editable(p.before), editable(p.after)) {
 			continue
@@ -94,14 +87,14 @@ func (s *session) propose(ctx context.Context) ([]*proposal, error) {
 	if !s.predictsCrossplane() {
 		return proposals, nil
 	}
-	effects, err := s.definitionEffects()
+	effects := s.definitionEffects()
 	for _, p := range effects {
 		s.proposed[keyOf(p.manifest)] = p.change
 	}
-	return append(proposals, effects...), err
+	return append(proposals, effects...), nil
 }
 
-func proposalsOf(request *queryv1alpha1.DiffRequest) ([]*proposal, error) {
+func proposalsOf(request *Request) ([]*proposal, error) {
 	proposals := make([]*proposal, 0, len(request.Apply)+len(request.Delete))
 	for _, manifest := range request.Apply {
 		proposals = append(proposals, &proposal{manifest: &unstructured.Unstructured{Object: editable(manifest)}})
@@ -111,15 +104,12 @@ func proposalsOf(request *queryv1alpha1.DiffRequest) ([]*proposal, error) {
 			"apiVersion": o.APIVersion, "kind": o.Kind, "metadata": map[string]any{"namespace": o.Namespace, "name": o.Name},
 		}}})
 	}
-	if len(proposals) == 0 {
-		return nil, apierrors.NewBadRequest("the request proposes no change: set apply or delete")
-	}
 	for i, p := range proposals {
 		if prefix := p.manifest.GetGenerateName(); prefix != "" && p.manifest.GetName() == "" {
-			p.manifest.SetName(fmt.Sprintf("%sx%04d", prefix, i)) // The name must be the same on each page.
+			p.manifest.SetName(fmt.Sprintf("%sx%04d", prefix, i))
 		}
 		if gvk := p.manifest.GroupVersionKind(); gvk.Version == "" || gvk.Kind == "" || p.manifest.GetName() == "" {
-			return nil, apierrors.NewBadRequest(fmt.Sprintf("object %d of the request needs an apiVersion, a kind and a name", i+1))
+			return nil, fmt.Errorf("object %d of the request needs an apiVersion, a kind and a name", i+1)
 		}
 	}
 	return proposals, nil
@@ -147,7 +137,7 @@ func (s *session) locate(ctx context.Context, proposals []*proposal) error {
 		p.manifest.SetNamespace(namespace)
 		p.client = s.config.Dynamic.Resource(p.kind.Resource).Namespace(namespace)
 		if s.requested.Has(keyOf(p.manifest)) {
-			return p.errorf(http.StatusBadRequest, "the object is proposed more than once")
+			return p.errorf("the object is proposed more than once")
 		}
 		s.requested.Insert(keyOf(p.manifest))
 	}
@@ -158,9 +148,9 @@ func (s *session) locate(ctx context.Context, proposals []*proposal) error {
 func (p *proposal) notServed(all []*proposal) error {
 	gvk := p.manifest.GroupVersionKind()
 	if slices.ContainsFunc(all, func(other *proposal) bool { return defines(other.manifest, gvk) }) {
-		return p.errorf(http.StatusFailedDependency, "the same change defines its kind: apply the CRD or XRD first")
+		return p.errorf("%w", ErrKindNotInstalled)
 	}
-	return p.errorf(http.StatusBadRequest, "the API server does not serve kind %q of %s: correct the manifest, or install the CRD or XRD first",
+	return p.errorf("the API server does not serve kind %q of %s: correct the manifest, or install the CRD or XRD first",
 		gvk.Kind, gvk.GroupVersion())
 }
 
@@ -179,17 +169,13 @@ func defines(manifest *unstructured.Unstructured, gvk schema.GroupVersionKind) b
 
 // resolve sets the proposal's change.
 func (s *session) resolve(ctx context.Context, p *proposal) error {
-	if allowed, err := s.isAllowed(ctx, "list", p); err != nil || !allowed {
-		p.resolveUnreadable()
-		return err
+	// Informers drop the applied configuration.
+	stored, err := p.client.Get(ctx, p.manifest.GetName(), metav1.GetOptions{})
+	if client.IgnoreNotFound(err) != nil {
+		return p.errorf("cannot read the object: %v", err)
 	}
-	// Informers drop the applied configuration, and the operator lacks the get verb for some kinds.
-	stored, err := p.client.List(ctx, metav1.ListOptions{FieldSelector: fields.OneTermEqualSelector("metadata.name", p.manifest.GetName()).String()})
-	if err != nil {
-		return p.errorf(http.StatusInternalServerError, "cannot read the object: %v", err)
-	}
-	if len(stored.Items) > 0 {
-		p.before = &stored.Items[0]
+	if err == nil {
+		p.before = stored
 		gitops.AddTrackingKeys(p.manifest, p.before)
 	}
 	if p.isDelete {
@@ -204,7 +190,7 @@ func (s *session) resolve(ctx context.Context, p *proposal) error {
 		p.after, err = mergeManifest(desired, p.before)
 	}
 	if err != nil {
-		return p.errorf(http.StatusUnprocessableEntity, "%s", apierror.Text(err))
+		return p.invalidf("%s", apierror.Text(err))
 	}
 	if reflect.DeepEqual(editable(p.before), editable(p.after)) {
 		return nil
@@ -212,32 +198,17 @@ func (s *session) resolve(ctx context.Context, p *proposal) error {
 	return s.validate(ctx, p)
 }
 
-// resolveUnreadable handles an object that the operator is not allowed to read. No XR can require
-// such an object, but its deletion still counts as a change.
-func (p *proposal) resolveUnreadable() {
-	outcome := "skipped"
-	if p.isDelete {
-		p.before, outcome = p.manifest, "assumed to exist"
-	}
-	p.warnf("%s, because the operator is not allowed to read %s", outcome, p.kind.Resource.GroupResource())
-}
-
 // namespaceContents returns the deletions of the XRs and claims in the deleted namespaces.
-func (s *session) namespaceContents(ctx context.Context, proposals []*proposal) (contents []*proposal) {
+func (s *session) namespaceContents(proposals []*proposal) (contents []*proposal) {
 	for _, p := range proposals {
 		name := p.manifest.GetName()
 		if !p.isDelete || keyOf(p.manifest) != namespaceKey(name) {
 			continue
 		}
 		for _, k := range s.kinds {
-			kind, objects, err := s.listNamespace(ctx, k, name)
-			if err != nil {
-				s.partial.Store(true)
-				p.warnf("cannot list its objects of kind %s: %v", k.gvk.Kind, err)
-			}
-			for _, obj := range objects {
+			for _, obj := range k.informer.List(name, nil) {
 				if obj.GetNamespace() == name && !s.requested.Has(keyOf(obj)) {
-					contents = append(contents, &proposal{manifest: obj, isDelete: true, kind: kind, change: deletionOf(obj)})
+					contents = append(contents, &proposal{manifest: obj, isDelete: true, kind: k.informer.Kind(), change: deletionOf(obj)})
 				}
 			}
 		}
@@ -248,7 +219,7 @@ func (s *session) namespaceContents(ctx context.Context, proposals []*proposal) 
 
 func (s *session) resolveDelete(ctx context.Context, p *proposal) error {
 	if p.before == nil {
-		return p.errorf(http.StatusBadRequest, "cannot preview the deletion, because the object does not exist")
+		return p.errorf("cannot preview the deletion, because the object does not exist")
 	}
 	// The deletion webhook checks the operator's requests only if they have a composer's options.
 	p.change = s.tryDeletion(ctx, p.client, p.before, metav1.DeleteOptions{GracePeriodSeconds: new(int64(0))})
@@ -270,18 +241,6 @@ func (s *session) tryDeletion(ctx context.Context, client dynamic.ResourceInterf
 
 // validate replaces p.after with the result of a dry run, which adds defaults and validates it.
 func (s *session) validate(ctx context.Context, p *proposal) error {
-	verb := "patch"
-	if p.before == nil {
-		verb = "create"
-	}
-	allowed, err := s.isAllowed(ctx, verb, p)
-	if err != nil {
-		return err
-	}
-	if !allowed {
-		p.warnf("not fully validated, because the operator is not allowed to %s %s", verb, p.kind.Resource.GroupResource())
-		return s.applySchema(ctx, p)
-	}
 	admitted, err := p.dryRun(ctx)
 	switch {
 	case err == nil:
@@ -291,9 +250,9 @@ func (s *session) validate(ctx context.Context, p *proposal) error {
 		p.warnf("not fully validated, because its namespace does not exist yet")
 		return s.applySchema(ctx, p)
 	case apierrors.IsInvalid(err), apierrors.IsBadRequest(err), apierror.IsWebhookDenial(err):
-		return p.errorf(http.StatusUnprocessableEntity, "%s", p.rejection(err))
+		return p.invalidf("%s", p.rejection(err))
 	}
-	return p.errorf(http.StatusBadRequest, "the dry run failed: %s", p.rejection(err))
+	return p.errorf("the dry run failed: %s", p.rejection(err))
 }
 
 // rejection returns the text of an error, which can quote the whole object, without Secret values.
@@ -315,27 +274,6 @@ func (p *proposal) dryRun(ctx context.Context) (*unstructured.Unstructured, erro
 	}
 	return p.client.Patch(ctx, p.before.GetName(), types.MergePatchType, patch,
 		metav1.PatchOptions{DryRun: dryRun, FieldValidation: metav1.FieldValidationStrict})
-}
-
-// isAllowed reports whether the operator may make a request. It needs only read access to required
-// kinds, and a denied attempt would look like an intrusion in the audit log. A user's request is always
-// sent, so that its error names the permission.
-func (s *session) isAllowed(ctx context.Context, verb string, p *proposal) (bool, error) {
-	if s.baseline != nil {
-		return true, nil
-	}
-	attributes := authorizationv1.ResourceAttributes{
-		Verb: verb, Group: p.kind.Resource.Group, Resource: p.kind.Resource.Resource, Namespace: p.manifest.GetNamespace(),
-	}
-	if allowed, ok := s.permissions.Load(attributes); ok {
-		return allowed.(bool), nil
-	}
-	review := &authorizationv1.SelfSubjectAccessReview{Spec: authorizationv1.SelfSubjectAccessReviewSpec{ResourceAttributes: attributes.DeepCopy()}}
-	if err := s.config.Client.Create(ctx, review, client.DryRunAll); err != nil {
-		return false, fmt.Errorf("cannot check the operator's permissions: %w", err)
-	}
-	s.permissions.Store(attributes, review.Status.Allowed)
-	return review.Status.Allowed, nil
 }
 
 // configurationKinds change the behavior of the operator or the API server when they are stored.
@@ -376,7 +314,7 @@ func (s *session) addComposition(ctx context.Context, p *proposal) (err error) {
 	if p.after != nil {
 		c.Object = &v1.Composition{}
 		if err := runtime.DefaultUnstructuredConverter.FromUnstructured(p.after.Object, c.Object); err != nil {
-			return p.errorf(http.StatusUnprocessableEntity, "%v", err)
+			return p.invalidf("%v", err)
 		}
 		// The annotation is part of the hash, so a revert is recognized only with its new value.
 		if err := recordApply(c.Object, p.manifest); err != nil {

@@ -17,6 +17,7 @@ import (
 	"k8s.io/apimachinery/pkg/fields"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	protection "github.com/crosswatch-io/crosswatch/api/protection/v1beta1"
@@ -24,7 +25,6 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/gitops"
 	"github.com/crosswatch-io/crosswatch/internal/redact"
-	"github.com/crosswatch-io/crosswatch/internal/shard"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 	"github.com/crosswatch-io/crosswatch/internal/xr/xcrd"
 )
@@ -36,35 +36,36 @@ type Takeover struct {
 	Allows func(verb string, resource schema.GroupResource, namespace string) bool
 	// Propagate copies the state of a claim's XR to the claim and its connection Secret.
 	Propagate Reconciler
-	// Warnings, if any, are added to the first page.
+	// Warnings, if any, are added to the Result.
 	Warnings []string
 
 	// withheld maps a reference to Secrets to a function that reads their values once.
 	withheld *sync.Map
 }
 
-// Rehearse previews the first reconcile of every XR and claim, and passes each page of results to
-// emit. The Service's engine needs no controllers, and its clients need not be the operator's. No
-// work continues after Rehearse returns.
-func (s *Service) Rehearse(ctx context.Context, takeover Takeover, emit func(*queryv1alpha1.DiffResponse)) error {
-	current := s.newSession(ctx, noPeers{}, &queryv1alpha1.DiffRequest{})
+// Rehearse previews the first reconcile of every XR and claim. The Service's engine needs no
+// controllers, and its clients are the user's. If ctx ends, Rehearse returns the XRs that it has
+// previewed with the error. No work continues after Rehearse returns.
+func (s *Service) Rehearse(ctx context.Context, takeover Takeover, progress Progress) (Result, error) {
+	current := s.newSession(ctx, nil, &Request{})
 	defer current.view.Close()
 	takeover.withheld = &sync.Map{}
 	current.takeover = &takeover
 
-	first := &queryv1alpha1.DiffResponse{Warnings: slices.Clone(takeover.Warnings)}
-	if err := current.reviseCompositions(ctx, first); err != nil {
-		return err
+	out := Result{Warnings: slices.Clone(takeover.Warnings)}
+	if err := current.reviseCompositions(ctx, &out); err != nil {
+		return Result{}, err
 	}
-	trees, err := current.allTrees(ctx, first)
+	trees, err := current.allTrees(ctx, &out)
 	if err != nil {
-		return err
+		return Result{}, err
 	}
-	return current.stream(ctx, nil, trees, first, emit)
+	out.XRs = append(out.XRs, current.previewAll(ctx, trees, progress)...)
+	return out, ctx.Err()
 }
 
 // reviseCompositions proposes each Composition whose latest revision the operator would replace.
-func (s *session) reviseCompositions(ctx context.Context, page *queryv1alpha1.DiffResponse) error {
+func (s *session) reviseCompositions(ctx context.Context, out *Result) error {
 	var all v1.CompositionList
 	if err := s.config.Client.List(ctx, &all); err != nil {
 		return fmt.Errorf("cannot list Compositions: %w", err)
@@ -77,16 +78,16 @@ func (s *session) reviseCompositions(ctx context.Context, page *queryv1alpha1.Di
 		}
 		if next := slices.IndexFunc(revisions, func(r v1.CompositionRevision) bool { return r.UID == "" }); next >= 0 {
 			s.compositions[c.Name] = Composition{Object: c, Revisions: revisions}
-			page.Warnings = append(page.Warnings, fmt.Sprintf("CompositionRevision %q would become the latest of Composition %q", revisions[next].Name, c.Name))
+			out.Warnings = append(out.Warnings, fmt.Sprintf("CompositionRevision %q would become the latest of Composition %q", revisions[next].Name, c.Name))
 		}
 	}
-	slices.Sort(page.Warnings)
+	slices.Sort(out.Warnings)
 	return nil
 }
 
 // allTrees loads the kinds of all XRDs, and groups their objects. A kind that the operator could not
-// reconcile is reported in the page as a failure of its XRD.
-func (s *session) allTrees(ctx context.Context, page *queryv1alpha1.DiffResponse) ([]tree, error) {
+// reconcile is reported in out as a failure of its XRD.
+func (s *session) allTrees(ctx context.Context, out *Result) ([]tree, error) {
 	var all v1.CompositeResourceDefinitionList
 	if err := s.config.Client.List(ctx, &all); err != nil {
 		return nil, fmt.Errorf("cannot list XRDs: %w", err)
@@ -98,16 +99,12 @@ func (s *session) allTrees(ctx context.Context, page *queryv1alpha1.DiffResponse
 			found, err := s.loadKind(k)
 			if err != nil {
 				ref := queryv1alpha1.NewObjectReference(s.config.Group.WithKind(v1.KindCompositeResourceDefinition), "", xrd.Name)
-				page.XRs = append(page.XRs, queryv1alpha1.XRDiff{XR: ref, Error: fmt.Sprintf("cannot reconcile its %ss: %v", k.Noun(), err)})
+				out.XRs = append(out.XRs, XRDiff{XR: ref, Error: fmt.Sprintf("cannot reconcile its %ss: %v", k.Noun(), err)})
 			}
 			keys = append(keys, found...)
 		}
 	}
-	lineages := make([][]objectKey, len(keys))
-	for i, key := range keys {
-		lineages[i] = s.lineage(key)
-	}
-	return treesOf(map[shard.Name]Impact{shard.Default: {Lineages: lineages}}), nil
+	return s.treesOf(sets.New(keys...)), ctx.Err()
 }
 
 // loadKind adds a kind of XR or claim to the session, and returns its objects.
@@ -126,7 +123,7 @@ func (s *session) loadKind(k xcrd.Kind) ([]objectKey, error) {
 	if err := s.takeover.checkWatch(informer, ""); err != nil {
 		return nil, err
 	}
-	s.kinds[gvk.GroupKind()] = &reconciledKind{gvk: gvk, definition: k.XRD, isClaim: k.IsClaim}
+	s.kinds[gvk.GroupKind()] = &reconciledKind{gvk: gvk, definition: k.XRD, isClaim: k.IsClaim, informer: informer}
 	entries := informer.UnsortedEntries("", nil)
 	keys := make([]objectKey, len(entries))
 	for i, entry := range entries {
@@ -254,7 +251,7 @@ func without(m map[string]string, keys ...string) map[string]string {
 
 // excuseInherited turns a failure into a warning if the XR fails under Crossplane too, because a takeover
 // does not cause it. The XR's changes still count.
-func (w *walk) excuseInherited(box *Sandbox, r *result) {
+func (w *walk) excuseInherited(box *Sandbox, r *xrResult) {
 	if w.takeover == nil || box.Stored == nil {
 		return
 	}

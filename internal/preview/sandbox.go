@@ -15,7 +15,6 @@ import (
 	"k8s.io/client-go/dynamic"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
-	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/composer/cluster"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
 	"github.com/crosswatch-io/crosswatch/internal/composer/render"
@@ -55,7 +54,7 @@ type Sandbox struct {
 	// deletions is the plan's decision, or nil. It is made as if gracePeriod had passed, and all watches were current.
 	deletions   *model.Deletions
 	gracePeriod time.Duration
-	protected   []queryv1alpha1.ProtectedResource
+	protected   []ProtectedResource
 	// conditionsChange is true if the status of Ready or of a function's condition would change.
 	conditionsChange bool
 	// recreated has the desired objects that Crossplane would create again after it has deleted them.

@@ -6,7 +6,6 @@ package preview
 import (
 	"context"
 	"fmt"
-	"net/http"
 
 	"k8s.io/apiextensions-apiserver/pkg/apis/apiextensions"
 	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
@@ -19,7 +18,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// applySchema prunes, defaults and validates a custom resource for which a dry run is not possible.
+// applySchema prunes, defaults and validates a custom resource whose namespace does not exist yet.
 func (s *session) applySchema(ctx context.Context, p *proposal) error {
 	name := p.kind.Resource.GroupResource().String()
 	stored, err := s.config.Dynamic.Resource(extv1.SchemeGroupVersion.WithResource("customresourcedefinitions")).Get(ctx, name, metav1.GetOptions{})
@@ -55,9 +54,6 @@ func (p *proposal) conformTo(version extv1.CustomResourceDefinitionVersion) erro
 	defaulting.Default(after, structural)
 	if version.Subresources != nil && version.Subresources.Status != nil {
 		delete(after, "status")
-		if p.before != nil && p.before.Object["status"] != nil {
-			after["status"] = p.before.Object["status"]
-		}
 	}
 	return p.validate(props)
 }
@@ -68,11 +64,8 @@ func (p *proposal) validate(props *apiextensions.JSONSchemaProps) error {
 	if err != nil {
 		return fmt.Errorf("cannot use the schema of %s: %w", p.kind.GVK.Kind, err)
 	}
-	if p.before != nil && !validator.Validate(p.before.Object).IsValid() {
-		return nil // The API server tolerates invalid fields that do not change.
-	}
 	if errs := validation.ValidateCustomResource(nil, p.after.Object, validator); len(errs) > 0 {
-		return p.errorf(http.StatusUnprocessableEntity, "%v", errs.ToAggregate())
+		return p.invalidf("%v", errs.ToAggregate())
 	}
 	return nil
 }

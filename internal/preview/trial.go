@@ -13,12 +13,11 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/sets"
 
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
-	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/composer/deletion"
 	"github.com/crosswatch-io/crosswatch/internal/redact"
 	"github.com/crosswatch-io/crosswatch/internal/rollout"
-	"github.com/crosswatch-io/crosswatch/internal/shard"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
@@ -26,19 +25,11 @@ import (
 // the XRDs from its start and any informers that it starts, so it should be short-lived.
 type Trial struct{ session *session }
 
-// NewTrial returns a Trial that the caller must close. It follows nested XRs into other shards
-// without calling them.
-func (s *Service) NewTrial(ctx context.Context, topology shard.Topology) Trial {
-	return Trial{s.newSession(ctx, unreachablePeers{topology: topology}, &queryv1alpha1.DiffRequest{})}
+// NewTrial returns a Trial that the caller must close. It follows nested XRs into the kinds of
+// all the XRDs, including those of other shards.
+func (s *Service) NewTrial(ctx context.Context, xrds []v1.CompositeResourceDefinition) Trial {
+	return Trial{s.newSession(ctx, xrds, &Request{})}
 }
-
-type unreachablePeers struct {
-	noPeers
-
-	topology shard.Topology
-}
-
-func (p unreachablePeers) Topology() shard.Topology { return p.topology }
 
 // Close stops the Trial's informers. No other call may be in progress.
 func (t Trial) Close() { t.session.view.Close() }
@@ -85,8 +76,8 @@ func (c *Comparison) Run(ctx context.Context, revision string) (e Effect) {
 	return e
 }
 
-func (e *Effect) add(r *result, isRoot bool) {
-	writes := slices.ContainsFunc(r.Changes, func(c queryv1alpha1.ResourceChange) bool { return c.Type != queryv1alpha1.ChangeRemoved })
+func (e *Effect) add(r *xrResult, isRoot bool) {
+	writes := slices.ContainsFunc(r.Changes, func(c ResourceChange) bool { return c.Type != ChangeRemoved })
 	e.Changed = e.Changed || writes || r.trial.conditionsChange
 	switch {
 	case e.Err != nil:

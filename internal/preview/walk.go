@@ -33,12 +33,10 @@ import (
 // maxTreeSize bounds the memory for a Composition that recursively composes several XRs.
 const maxTreeSize = 5000
 
-// A result is the preview of one XR or claim.
-type result struct {
-	queryv1alpha1.XRDiff
-	// unchecked lists the writes that XRs of other shards may require.
-	unchecked []Write
-	trial     trialResult
+// An xrResult is the preview of one XR or claim.
+type xrResult struct {
+	XRDiff
+	trial trialResult
 	// facts describes the resources that the XR would no longer desire.
 	facts deletion.Input
 	// governed is Sandbox.governed.
@@ -54,7 +52,7 @@ type walk struct {
 	inEffect map[string]Composition
 	secrets  *redact.Redactor
 	visited  sets.Set[objectKey]
-	results  []result
+	results  []xrResult
 	// external identifies the external resources of the managed resources that the tree would write.
 	external []string
 	// revisions holds the revisions that XRs must use.
@@ -62,7 +60,7 @@ type walk struct {
 }
 
 // preview predicts the next reconcile of the tree's members and of the XRs that they would change.
-func (s *session) preview(ctx context.Context, t tree) []result {
+func (s *session) preview(ctx context.Context, t tree) []xrResult {
 	w := s.walkTree(ctx, t, s.compositions)
 	if s.takeover != nil {
 		w.propagate(ctx)
@@ -74,12 +72,12 @@ func (s *session) preview(ctx context.Context, t tree) []result {
 func (s *session) walkTree(ctx context.Context, t tree, compositions map[string]Composition) *walk {
 	w := &walk{session: s, overlay: maps.Clone(s.proposed), inEffect: compositions, secrets: &redact.Redactor{}, visited: sets.New[objectKey]()}
 	// A deleted XR loses its composed resources, even if its parent then creates it again.
-	for _, key := range t.Members {
+	for _, key := range t {
 		if c, ok := s.proposed[key]; ok && c.after == nil {
 			w.visit(ctx, key, nil)
 		}
 	}
-	for _, key := range t.Members {
+	for _, key := range t {
 		w.visit(ctx, key, nil)
 	}
 	w.addVerdicts()
@@ -92,13 +90,13 @@ func (w *walk) visit(ctx context.Context, key objectKey, path []queryv1alpha1.Ob
 	if err != nil {
 		ref := queryv1alpha1.NewObjectReference(key.Kind.WithVersion(""), key.Namespace, key.Name)
 		err = fmt.Errorf("cannot read the XR: %w", err)
-		w.results = append(w.results, result{XRDiff: queryv1alpha1.XRDiff{XR: ref, Error: err.Error()}, trial: trialResult{err: err}})
+		w.results = append(w.results, xrResult{XRDiff: XRDiff{XR: ref, Error: err.Error()}, trial: trialResult{err: err}})
 		return
 	}
 	if box.Object == nil && box.Stored == nil {
-		return // It was deleted during the request.
+		return // It was deleted during the preview.
 	}
-	r := result{XRDiff: queryv1alpha1.XRDiff{XR: identify(cmp.Or(box.Object, box.Stored))}}
+	r := xrResult{XRDiff: XRDiff{XR: identify(cmp.Or(box.Object, box.Stored))}}
 	if len(path) > 0 {
 		r.Parent = ptr.To(path[len(path)-1])
 	}
@@ -181,7 +179,7 @@ func (w *walk) checkNesting(path []queryv1alpha1.ObjectReference) error {
 	for i, o := range path {
 		names[i] = o.Kind + "/" + o.Name
 	}
-	depth, limit := len(path)-1, cmp.Or(w.request.MaxNestedDepth, queryv1alpha1.DefaultMaxNestedDepth)
+	depth, limit := len(path)-1, cmp.Or(w.request.MaxNestedDepth, DefaultMaxNestedDepth)
 	switch {
 	case slices.Contains(path[:depth], path[depth]):
 		return fmt.Errorf("the XRs compose each other in a cycle: %s", strings.Join(names, " -> "))
@@ -218,7 +216,7 @@ func (w *walk) reconcile(ctx context.Context, box *Sandbox) error {
 
 // commit adds the sandbox's writes to the result and the overlay. It returns the changed objects,
 // other than the sandbox's own.
-func (w *walk) commit(box *Sandbox, r *result) (changed []objectKey) {
+func (w *walk) commit(box *Sandbox, r *xrResult) (changed []objectKey) {
 	for _, c := range box.writes {
 		addSecrets(w.secrets, c.before, c.after)
 	}
@@ -255,8 +253,8 @@ func (w *walk) commit(box *Sandbox, r *result) (changed []objectKey) {
 		}
 	}
 	r.Warnings = slices.Compact(r.Warnings) // Changes to objects of one kind repeat a warning.
-	order := []queryv1alpha1.ChangeType{queryv1alpha1.ChangeRemoved, queryv1alpha1.ChangeModified, queryv1alpha1.ChangeAdded}
-	slices.SortStableFunc(r.Changes, func(a, b queryv1alpha1.ResourceChange) int {
+	order := []ChangeType{ChangeRemoved, ChangeModified, ChangeAdded}
+	slices.SortStableFunc(r.Changes, func(a, b ResourceChange) int {
 		return cmp.Compare(slices.Index(order, a.Type), slices.Index(order, b.Type))
 	})
 	return changed
@@ -292,25 +290,15 @@ func joinReasons(a, b string) string {
 
 // checkIndirectEffects adds a warning if a predicted write would enqueue XRs other than its writer
 // and the writer's ancestors. Their result depends on the order of reconciles.
-func (w *walk) checkIndirectEffects(r *result, writer objectKey, c change) {
+func (w *walk) checkIndirectEffects(r *xrResult, writer objectKey, c change) {
+	if w.baseline == nil {
+		return // Only a diff knows the dependencies of other XRs.
+	}
 	lineage := w.lineage(writer)
-	if w.enqueuesOthers(c, lineage) {
-		r.Warnings = append(r.Warnings, indirectWarning(cmp.Or(c.after, c.before).GetKind()))
-		return
+	if slices.ContainsFunc(w.dependents(c), func(key objectKey) bool { return !slices.Contains(lineage, key) }) {
+		kind := cmp.Or(c.after, c.before).GetKind()
+		r.Warnings = append(r.Warnings, fmt.Sprintf("other XRs require a %s that this XR would change; their reaction is not previewed", kind))
 	}
-	for _, obj := range []*unstructured.Unstructured{c.before, c.after} {
-		if obj != nil && w.peers.Topology().IsSharded() {
-			r.unchecked = append(r.unchecked, Write{Object: identify(obj), Labels: obj.GetLabels(), Writer: lineage})
-		}
-	}
-}
-
-func (s *session) enqueuesOthers(c change, except []objectKey) bool {
-	return slices.ContainsFunc(s.dependents(c), func(key objectKey) bool { return !slices.Contains(except, key) })
-}
-
-func indirectWarning(kind string) string {
-	return fmt.Sprintf("other XRs require a %s that this XR would change; their reaction is not previewed", kind)
 }
 
 // addSecrets ignores objects that are nil or not Secrets.
@@ -323,21 +311,21 @@ func addSecrets(secrets *redact.Redactor, objects ...*unstructured.Unstructured)
 }
 
 // describe returns the redacted form of a change, or false if the view of the object is unchanged.
-func describe(c change, view func(*unstructured.Unstructured) map[string]any, secrets *redact.Redactor) (queryv1alpha1.ResourceChange, bool) {
+func describe(c change, view func(*unstructured.Unstructured) map[string]any, secrets *redact.Redactor) (ResourceChange, bool) {
 	before, after := view(c.before), view(c.after)
 	if reflect.DeepEqual(before, after) {
-		return queryv1alpha1.ResourceChange{}, false
+		return ResourceChange{}, false
 	}
 	obj := cmp.Or(c.after, c.before)
-	out := queryv1alpha1.ResourceChange{
-		Type: queryv1alpha1.ChangeModified, ObjectReference: identify(obj), Delay: c.delay, Denied: c.denied,
+	out := ResourceChange{
+		Type: ChangeModified, ObjectReference: identify(obj), Delay: c.delay, Denied: c.denied,
 		ResourceName: obj.GetAnnotations()[v1.AnnotationCompositionResourceName],
 	}
 	switch {
 	case c.before == nil:
-		out.Type = queryv1alpha1.ChangeAdded
+		out.Type = ChangeAdded
 	case c.after == nil:
-		out.Type, out.Effect = queryv1alpha1.ChangeRemoved, string(model.EffectOf(c.before))
+		out.Type, out.Effect = ChangeRemoved, string(model.EffectOf(c.before))
 		if c.cascades {
 			out.Effect = string(model.CascadeEffectOf(c.before))
 		}

@@ -16,7 +16,6 @@ import (
 
 	"github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
-	"github.com/crosswatch-io/crosswatch/internal/shard"
 )
 
 // A KindResolver returns the resource and scope of a kind, or a NotFound error.
@@ -52,9 +51,6 @@ func NewCaller(u user.Info, a authorizer.UnconditionalAuthorizer, kinds KindReso
 		kinds: map[schema.GroupVersionKind]resolvedKind{}, decisions: map[permission]bool{},
 	}
 }
-
-// Peers returns the other shards. Their responses are not filtered for the caller.
-func (c *Caller) Peers() shard.Peers { return c.peers }
 
 // CheckGet validates and authorizes the subject of a query. It returns a BadRequest or Forbidden
 // error that does not depend on whether the object exists.

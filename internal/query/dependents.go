@@ -77,7 +77,7 @@ func (t *traversal) run(ctx context.Context) error {
 	for level := []*node{root}; len(level) > 0; level, t.next = t.next, nil {
 		slices.SortFunc(level, func(a, b *node) int { return compareIDs(a.id, b.id) })
 		for batch := range slices.Chunk(level, lookupBatch) {
-			remote := lookUpRemote(ctx, t.caller.Peers(), batch)
+			remote := t.caller.peers.lookUp(ctx, batch)
 			for i, via := range batch {
 				if err := t.expand(ctx, via, remote[i]); err != nil || t.page.Continue != "" {
 					return err

@@ -62,7 +62,7 @@ func peekSubject(r *http.Request) v1alpha1.ObjectReference {
 func NewEndpoint[Spec, Status any](resource v1alpha1.Resource, handle func(context.Context, *Caller, *Spec) (*Status, error)) Endpoint {
 	limiter := newTenantLimiter()
 	return Endpoint{resource: resource, handle: func(ctx context.Context, caller *Caller, body io.Reader) (any, error) {
-		spec, err := decodeSpec[Spec](resource, body, maxUntrustedBytes)
+		spec, err := decodeSpec[Spec](resource, body)
 		if err != nil {
 			return nil, err
 		}
@@ -75,23 +75,11 @@ func NewEndpoint[Spec, Status any](resource v1alpha1.Resource, handle func(conte
 	}}
 }
 
-// NewPrivilegedEndpoint is like NewEndpoint, for a resource that only administrators may create. It
-// accepts large requests, and handle must limit its own concurrency.
-func NewPrivilegedEndpoint[Spec, Status any](resource v1alpha1.Resource, handle func(context.Context, *Caller, *Spec) (*Status, error)) Endpoint {
-	return Endpoint{resource: resource, handle: func(ctx context.Context, caller *Caller, body io.Reader) (any, error) {
-		spec, err := decodeSpec[Spec](resource, body, maxRequestBytes)
-		if err != nil {
-			return nil, err
-		}
-		return handle(ctx, caller, spec)
-	}}
-}
-
-func decodeSpec[Spec any](resource v1alpha1.Resource, body io.Reader, maxBytes int64) (*Spec, error) {
+func decodeSpec[Spec any](resource v1alpha1.Resource, body io.Reader) (*Spec, error) {
 	// net/http notices a disconnected client only after the body has been read to its end.
-	data, err := io.ReadAll(http.MaxBytesReader(nil, io.NopCloser(body), maxBytes))
+	data, err := io.ReadAll(http.MaxBytesReader(nil, io.NopCloser(body), maxUntrustedBytes))
 	if err != nil {
-		return nil, apierrors.NewBadRequest(fmt.Sprintf("cannot read the %s, which is limited to %d bytes: %v", resource.Kind, maxBytes, err))
+		return nil, apierrors.NewBadRequest(fmt.Sprintf("cannot read the %s, which is limited to %d bytes: %v", resource.Kind, maxUntrustedBytes, err))
 	}
 	spec := new(Spec)
 	decoder := json.NewDecoder(bytes.NewReader(data))

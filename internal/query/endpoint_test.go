@@ -27,9 +27,6 @@ func TestEndpointLimitsRequestSize(t *testing.T) {
 			t.Errorf("%.20s: error = %v, want BadRequest", body, err)
 		}
 	}
-	if _, err := NewPrivilegedEndpoint(v1alpha1.Diffs, echo).handle(t.Context(), tenantCaller(), strings.NewReader(large)); err != nil {
-		t.Errorf("a privileged endpoint rejected a large request: %v", err)
-	}
 }
 
 func TestEndpointLimitsEachTenant(t *testing.T) {

@@ -19,8 +19,8 @@ import (
 	"github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
 )
 
-// maxRequestBytes leaves room for the manifests of a large diff.
-const maxRequestBytes = 16 << 20
+// maxRequestBytes leaves room for a batch of lookups from another shard.
+const maxRequestBytes = 2 << 20
 
 // A handlerFunc either writes a response or returns an error.
 type handlerFunc func(w http.ResponseWriter, r *http.Request, caller *Caller) error
@@ -30,9 +30,7 @@ func (s *Server) handler() http.Handler {
 	for _, e := range s.config.Endpoints {
 		mux.Handle("POST "+e.resource.Path(), s.config.Metrics.instrument(e.resource, s.authenticated(s.route(e))))
 	}
-	for name, method := range s.config.PeerMethods {
-		mux.Handle("POST "+peerPath+"{shard}/"+name, s.authenticated(s.servePeer(method)))
-	}
+	mux.Handle("POST "+lookupPath("{shard}"), s.authenticated(s.serveLookups))
 	documents := discoveryDocuments(s.config.Endpoints)
 	mux.Handle("/", s.authenticated(func(w http.ResponseWriter, r *http.Request, _ *Caller) error {
 		document, ok := documents[r.URL.Path]

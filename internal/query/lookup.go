@@ -9,11 +9,7 @@ import (
 	"time"
 
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
-	"github.com/crosswatch-io/crosswatch/internal/shard"
 )
-
-// MethodLookup is the name of the PeerMethod that Lookup returns.
-const MethodLookup = "dependents"
 
 const (
 	// lookupBatch limits the objects in one call to another shard.
@@ -38,38 +34,6 @@ func (l lookup) run(ctx context.Context, graph Graph, pipelines Pipelines) ([]de
 
 // lookupResults holds the results of lookups, by their index. Empty results are omitted.
 type lookupResults map[int][]dependency.KindDependents
-
-// Lookup returns the method through which the Dependents endpoint of another shard reads the graph.
-func Lookup(graph Graph, pipelines Pipelines) PeerMethod {
-	return NewPeerMethod(func(ctx context.Context, _ shard.Peers, lookups []lookup) (lookupResults, error) {
-		results := lookupResults{}
-		for i, l := range lookups {
-			found, err := l.run(ctx, graph, pipelines)
-			if err != nil {
-				return nil, err
-			}
-			if len(found) > 0 {
-				results[i] = found
-			}
-		}
-		return results, nil
-	})
-}
-
-// lookUpRemote returns the dependents of the nodes on all other shards.
-func lookUpRemote(ctx context.Context, others shard.Peers, nodes []*node) lookupResults {
-	lookups := make([]lookup, len(nodes))
-	for i, n := range nodes {
-		lookups[i] = lookup{n.id, n.labels}
-	}
-	all := lookupResults{}
-	for _, results := range shard.Broadcast[lookupResults](ctx, others, lookupTimeout, MethodLookup, lookups) {
-		for i, found := range results {
-			all[i] = append(all[i], found...)
-		}
-	}
-	return all
-}
 
 // mergeKinds adds more to kinds, with one element per kind. Two shards can report the same kind if
 // its XRD moves during a query.

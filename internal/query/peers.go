@@ -6,6 +6,7 @@ package query
 import (
 	"bytes"
 	"context"
+	"encoding/json"
 	"fmt"
 	"io"
 	"net/http"
@@ -13,62 +14,52 @@ import (
 	"sync"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/apimachinery/pkg/util/json" // preserves the integers in objects
 
 	"github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/shard"
 )
 
-// peerPath is outside /apis, so kube-apiserver never proxies a request to it.
-const peerPath = "/shard/v1alpha1/"
-
-// A PeerMethod serves requests from other shards. Its responses are not filtered, so the sender
-// needs the permission to query on behalf of any user.
-type PeerMethod func(ctx context.Context, peers shard.Peers, body []byte) (any, error)
-
-// NewPeerMethod returns a PeerMethod that calls handle on the leader, concurrently.
-func NewPeerMethod[Request, Response any](handle func(context.Context, shard.Peers, Request) (Response, error)) PeerMethod {
-	return func(ctx context.Context, peers shard.Peers, body []byte) (any, error) {
-		var request Request
-		if err := json.Unmarshal(body, &request); err != nil {
-			return nil, apierrors.NewBadRequest("cannot decode the request: " + err.Error())
-		}
-		return handle(ctx, peers, request)
-	}
-}
+// lookupPath is outside /apis, so kube-apiserver never proxies a request to it.
+func lookupPath(name shard.Name) string { return "/shard/v1alpha1/" + string(name) + "/dependents" }
 
 type peerResponse struct {
-	Gaps   v1alpha1.Page
-	Result any
+	Gaps    v1alpha1.Page
+	Results lookupResults
 }
 
-func (s *Server) servePeer(method PeerMethod) handlerFunc {
-	return func(w http.ResponseWriter, r *http.Request, sender *Caller) error {
-		if err := sender.check(r.Context(), forwardPermission); err != nil {
-			return err
-		}
-		others, err := s.newPeers(r.Context())
-		if err != nil {
-			return err
-		}
-		// A pod of another shard may have reused the address in a Lease.
-		if name := shard.Name(r.PathValue("shard")); name != others.topology.Self || !s.config.Leader(name).IsLocal() {
-			return apierrors.NewServiceUnavailable(fmt.Sprintf("this replica is not the leader of shard %q", name))
-		}
-		body, err := io.ReadAll(r.Body)
-		if err != nil {
-			return err
-		}
-		result, err := method(r.Context(), others, body)
-		if err != nil {
-			return err
-		}
-		writeJSON(w, r, http.StatusOK, peerResponse{Gaps: others.currentGaps(), Result: result})
-		return nil
+// serveLookups answers another shard. The response is not filtered, so the sender needs the
+// permission to query on behalf of any user.
+func (s *Server) serveLookups(w http.ResponseWriter, r *http.Request, sender *Caller) error {
+	if err := sender.check(r.Context(), forwardPermission); err != nil {
+		return err
 	}
+	others, err := s.newPeers(r.Context())
+	if err != nil {
+		return err
+	}
+	// A pod of another shard may have reused the address in a Lease.
+	if name := shard.Name(r.PathValue("shard")); name != others.topology.Self || !s.config.Leader(name).IsLocal() {
+		return apierrors.NewServiceUnavailable(fmt.Sprintf("this replica is not the leader of shard %q", name))
+	}
+	var lookups []lookup
+	if err := json.NewDecoder(r.Body).Decode(&lookups); err != nil {
+		return apierrors.NewBadRequest("cannot decode the request: " + err.Error())
+	}
+	results := lookupResults{}
+	for i, l := range lookups {
+		found, err := l.run(r.Context(), s.config.Graph, s.config.Pipelines)
+		if err != nil {
+			return err
+		}
+		if len(found) > 0 {
+			results[i] = found
+		}
+	}
+	writeJSON(w, r, http.StatusOK, peerResponse{Gaps: others.currentGaps(), Results: results})
+	return nil
 }
 
-// peers implements shard.Peers. The zero value has no other shards.
+// peers calls the leaders of the other shards during one query. The zero value has no other shards.
 type peers struct {
 	server   *Server
 	topology shard.Topology
@@ -86,32 +77,54 @@ func (s *Server) newPeers(ctx context.Context) (*peers, error) {
 	return &peers{server: s, topology: topology, gaps: v1alpha1.Page{Partial: !s.config.Converged()}}, nil
 }
 
-func (p *peers) Topology() shard.Topology { return p.topology }
-
 func (p *peers) currentGaps() v1alpha1.Page {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.gaps
 }
 
-// Call does not retry a shard, so that a query waits for at most one timeout.
-func (p *peers) Call(ctx context.Context, name shard.Name, method string, request, result any) bool {
-	if slices.Contains(p.currentGaps().MissingShards, string(name)) {
-		return false
+// lookUp returns the dependents of the nodes on all other shards that respond in time.
+func (p *peers) lookUp(ctx context.Context, nodes []*node) lookupResults {
+	ctx, cancel := context.WithTimeout(ctx, lookupTimeout)
+	defer cancel()
+	lookups := make([]lookup, len(nodes))
+	for i, n := range nodes {
+		lookups[i] = lookup{n.id, n.labels}
 	}
-	response := &peerResponse{Result: result}
-	err := p.post(ctx, name, method, request, response)
-	if err != nil {
-		p.server.config.Log.Info("Cannot query another shard", "peer", name, "method", method, "cause", err.Error())
-		response.Gaps.MissingShards = []string{string(name)}
+	others := p.topology.Others()
+	responses := make([]lookupResults, len(others))
+	var calls sync.WaitGroup
+	for i, name := range others {
+		calls.Go(func() { responses[i] = p.call(ctx, name, lookups) })
+	}
+	calls.Wait()
+	all := lookupResults{}
+	for _, results := range responses {
+		for i, found := range results {
+			all[i] = append(all[i], found...)
+		}
+	}
+	return all
+}
+
+// call records a shard that fails as missing. It does not retry that shard, so that a query waits for
+// at most one timeout.
+func (p *peers) call(ctx context.Context, name shard.Name, lookups []lookup) lookupResults {
+	if slices.Contains(p.currentGaps().MissingShards, string(name)) {
+		return nil
+	}
+	var response peerResponse
+	if err := p.post(ctx, name, lookups, &response); err != nil {
+		p.server.config.Log.Info("Cannot query another shard", "peer", name, "cause", err.Error())
+		response = peerResponse{Gaps: v1alpha1.Page{MissingShards: []string{string(name)}}}
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.gaps.MergeIncomplete(response.Gaps)
-	return err == nil
+	return response.Results
 }
 
-func (p *peers) post(ctx context.Context, name shard.Name, method string, in any, out *peerResponse) error {
+func (p *peers) post(ctx context.Context, name shard.Name, in []lookup, out *peerResponse) error {
 	if p.topology.IsMissing(name) {
 		return errShardUnavailable(name)
 	}
@@ -123,7 +136,7 @@ func (p *peers) post(ctx context.Context, name shard.Name, method string, in any
 	if err != nil {
 		return err
 	}
-	request, err := http.NewRequestWithContext(ctx, http.MethodPost, "https://"+address+peerPath+string(name)+"/"+method, bytes.NewReader(body))
+	request, err := http.NewRequestWithContext(ctx, http.MethodPost, "https://"+address+lookupPath(name), bytes.NewReader(body))
 	if err != nil {
 		return err
 	}
@@ -136,7 +149,6 @@ func (p *peers) post(ctx context.Context, name shard.Name, method string, in any
 		return err
 	}
 	if response.StatusCode != http.StatusOK {
-		// The body is omitted, because it can quote a proposed object.
 		return fmt.Errorf("the leader responded with %s", response.Status)
 	}
 	return json.Unmarshal(body, out)

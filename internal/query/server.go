@@ -65,10 +65,11 @@ type Config struct {
 	// Converged reports whether the trackers have been rebuilt since this replica was elected.
 	Converged func() bool
 	Endpoints []Endpoint
-	// PeerMethods are the methods that endpoints call on other shards, by name.
-	PeerMethods map[string]PeerMethod
-	Metrics     *Metrics
-	Log         logr.Logger
+	// Graph and Pipelines answer the lookups of other shards.
+	Graph     Graph
+	Pipelines Pipelines
+	Metrics   *Metrics
+	Log       logr.Logger
 }
 
 // Server serves the query API on one replica. It is a manager.Runnable.

@@ -16,7 +16,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/internal/preview"
 	"github.com/crosswatch-io/crosswatch/test/framework/controlplane"
 	"github.com/crosswatch-io/crosswatch/test/framework/rehearsal"
 )
@@ -73,7 +73,7 @@ func (r *platformFiles) verify(args, script string, want [3]int) {
 	}
 	var got [3]int
 	for _, change := range report.Changes() {
-		got[slices.Index([]queryv1alpha1.ChangeType{queryv1alpha1.ChangeRemoved, queryv1alpha1.ChangeAdded, queryv1alpha1.ChangeModified}, change)]++
+		got[slices.Index([]preview.ChangeType{preview.ChangeRemoved, preview.ChangeAdded, preview.ChangeModified}, change)]++
 	}
 	if got != want {
 		r.t.Fatalf("got %v removed, added and modified ConfigMaps, want %v: %v", got, want, report.Changes())

@@ -13,7 +13,7 @@ import (
 	"strings"
 	"testing"
 
-	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/internal/preview"
 	"github.com/crosswatch-io/crosswatch/test/framework/controlplane"
 	"github.com/crosswatch-io/crosswatch/test/framework/rehearsal"
 )
@@ -77,8 +77,8 @@ func TestRehearsal(t *testing.T) {
 	run(t, script(`kubectl patch -n RUN apps.RUN.example.org/edited --type=merge -p '{"spec":{"parts":{"changed":"three","dropped":null,"new":"four"}}}'`))
 	before, report = snapshot(), rehearseNamespace(t, ns)
 	changes := report.Changes()
-	for part, want := range map[string]queryv1alpha1.ChangeType{
-		"changed": queryv1alpha1.ChangeModified, "dropped": queryv1alpha1.ChangeRemoved, "new": queryv1alpha1.ChangeAdded,
+	for part, want := range map[string]preview.ChangeType{
+		"changed": preview.ChangeModified, "dropped": preview.ChangeRemoved, "new": preview.ChangeAdded,
 	} {
 		if changes[script("ConfigMap/edited-"+part+" (RUN)")] != want {
 			t.Errorf("part %q is not %s in %v", part, want, changes)

@@ -98,8 +98,7 @@ type Page struct {
 	// Continue is set if there are more results.
 	Continue string `json:"continue,omitempty"`
 	// Partial is true until the operator has reconciled every XR after a restart or failover.
-	// Results may be missing until then. It is also true if MissingShards is set, or if a diff
-	// needs XRs that cannot be listed.
+	// Results may be missing until then. It is also true if MissingShards is set.
 	Partial bool `json:"partial,omitempty"`
 	// MissingShards names the shards that did not respond. The results omit their XRs.
 	MissingShards []string `json:"missingShards,omitempty"`

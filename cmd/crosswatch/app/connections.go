@@ -9,7 +9,7 @@ import (
 )
 
 // functionConnections holds separate pools for XRs, Operations and previews. An Operation's call may
-// take minutes, and a proposed input may make a function hang. Neither must throttle the XRs that use
+// take minutes, and a rollout's new revision may make a function hang. Neither must throttle the XRs that use
 // the same function.
 type functionConnections struct {
 	composites, operations, previews *function.Connections

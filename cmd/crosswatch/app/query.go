@@ -17,7 +17,6 @@ import (
 	"github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/controllers/apiservice"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
-	"github.com/crosswatch-io/crosswatch/internal/preview"
 	"github.com/crosswatch-io/crosswatch/internal/query"
 	"github.com/crosswatch-io/crosswatch/internal/shard"
 	"github.com/crosswatch-io/crosswatch/webhooks"
@@ -57,21 +56,11 @@ func (op *operator) queryPipelines() query.Pipelines {
 	return query.Pipelines{Engine: op.engine, Client: op.mgr.GetClient(), Group: op.options.APIGroup, Operations: op.options.runsOperations()}
 }
 
-func (op *operator) queryEndpoints(previews *preview.Service) []query.Endpoint {
+func (op *operator) queryEndpoints() []query.Endpoint {
 	return []query.Endpoint{
 		query.Dependents(op.engine.Graph(), op.queryPipelines()),
-		diffEndpoint(previews),
 		query.History(op.engine.Graph(), op.history.Store),
 		query.Requirements(op.engine.Graph()),
-	}
-}
-
-func (op *operator) peerMethods(previews *preview.Service) map[string]query.PeerMethod {
-	return map[string]query.PeerMethod{
-		query.MethodLookup:     query.Lookup(op.engine.Graph(), op.queryPipelines()),
-		preview.MethodImpact:   query.NewPeerMethod(previews.Impact),
-		preview.MethodPreview:  query.NewPeerMethod(previews.Preview),
-		preview.MethodRequired: query.NewPeerMethod(previews.Required),
 	}
 }
 
@@ -86,7 +75,6 @@ func (op *operator) setUpQueryAPI(ctx context.Context) error {
 		Reader: mgr.GetAPIReader(), Writer: mgr.GetClient(), Namespace: o.Namespace, Secret: o.WebhookCertificateSecret,
 		Hosts: []string{query.ServerName(o.Namespace)}, Lifetimes: o.WebhookLifetimes, Clock: o.Clock, Log: log,
 	})
-	previews := op.newPreviewService()
 	server, err := query.NewServer(query.Config{
 		Address:      o.QueryBindAddress,
 		Namespace:    o.Namespace,
@@ -96,8 +84,9 @@ func (op *operator) setUpQueryAPI(ctx context.Context) error {
 		Leader:       op.leaderOf,
 		Kinds:        op.resolveKind,
 		Converged:    op.convergence.IsConverged,
-		Endpoints:    op.queryEndpoints(previews),
-		PeerMethods:  op.peerMethods(previews),
+		Endpoints:    op.queryEndpoints(),
+		Graph:        op.engine.Graph(),
+		Pipelines:    op.queryPipelines(),
 		Metrics:      o.Metrics.query,
 		Log:          log,
 	})

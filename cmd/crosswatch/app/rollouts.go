@@ -7,7 +7,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/controllers/rollout"
 )
 
-// setUpRollouts adds the RolloutPolicy controller. Its previews do not need the query API.
+// setUpRollouts adds the RolloutPolicy controller.
 func (op *operator) setUpRollouts() (err error) {
 	op.rollouts, err = rollout.Setup(op.mgr, rollout.Config{
 		Engine:         op.engine,

@@ -1,8 +1,7 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package diff implements "kubectl crosswatch diff", which prints the predicted effects of proposed changes. The operator
-// predicts them if it serves the query API, and otherwise the plugin does.
+// Package diff implements "kubectl crosswatch diff", which prints the predicted effects of proposed changes.
 package diff
 
 import (
@@ -14,34 +13,27 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	utilruntime "k8s.io/apimachinery/pkg/util/runtime"
 
-	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/cli"
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/standalone"
-	queryclient "github.com/crosswatch-io/crosswatch/internal/query/client"
+	"github.com/crosswatch-io/crosswatch/internal/preview"
 )
 
 const description = `Run the pipelines that a change would affect, and show the resources that they would delete, create
 and modify. Nothing is stored, but your functions are called.
 
-On a Crossplane cluster, the command shows what Crossplane would do, and needs nothing installed. It
-sends reads and dry runs with your permissions, and reaches the functions through port forwarding.
-If Crosswatch serves its query API, the operator runs the preview, and you need permission to create
-diffs.query.crosswatch.io instead.
+The command sends reads and dry runs with your permissions, and reaches the functions through port
+forwarding. On a Crossplane cluster, it shows what Crossplane would do, and needs nothing installed.
 
 Exit codes: 0 no differences, 1 failure, 2 an object is invalid or a deletion would be denied,
 3 differences, 4 the change cannot be previewed until its new Functions or kinds are installed.`
-
-// pageFunc requests one page of a preview.
-type pageFunc func(context.Context, queryv1alpha1.DiffRequest) (*queryv1alpha1.DiffResponse, error)
 
 type command struct {
 	Printer
 
 	files, deletions []string
-	request          queryv1alpha1.DiffRequest
+	request          preview.Request
 	recursive        bool
 	engineNamespace  string
 }
@@ -75,16 +67,7 @@ func newCommand(o *cli.Options, use, short string) *cobra.Command {
 			if err := c.complete(cmd, args); err != nil {
 				return err
 			}
-			client, err := o.QueryClient()
-			if err != nil {
-				return err
-			}
-			if client.IsMissing(cmd.Context()) {
-				return c.Run(cmd.Context(), c.previewStandalone)
-			}
-			return c.run(cmd.Context(), func(ctx context.Context, request queryv1alpha1.DiffRequest) (*queryv1alpha1.DiffResponse, error) {
-				return queryclient.Do[queryv1alpha1.DiffResponse](ctx, client, queryv1alpha1.Diffs, request)
-			})
+			return c.Run(cmd.Context(), c.diff)
 		},
 	}
 	o.AddClusterFlags(cmd)
@@ -101,7 +84,7 @@ func (c *command) addFlags(cmd *cobra.Command) {
 	flags.BoolVar(&c.minimizeComposition, "minimize-composition", false, "Show only the name of a changed Composition.")
 	flags.StringSliceVar(&c.filter.resources, "resource", nil, "Show only this XR, as [NAMESPACE/]NAME, and its nested XRs. Repeatable.")
 	flags.BoolVar(&c.request.IncludeManual, "include-manual", false, "Preview a Composition for XRs with the Manual update policy too.")
-	flags.IntVar(&c.request.MaxNestedDepth, "max-nested-depth", queryv1alpha1.DefaultMaxNestedDepth, "Maximum number of levels of nested XRs to follow.")
+	flags.IntVar(&c.request.MaxNestedDepth, "max-nested-depth", preview.DefaultMaxNestedDepth, "Maximum number of levels of nested XRs to follow.")
 	flags.StringVar(&c.engineNamespace, "crossplane-namespace", "", "Namespace of Crossplane's or Crosswatch's Deployment. By default, all namespaces are searched.")
 	utilruntime.Must(cmd.MarkFlagFilename("filename", "yaml", "yml", "json"))
 	utilruntime.Must(cmd.RegisterFlagCompletionFunc("delete", func(cmd *cobra.Command, _ []string, prefix string) ([]string, cobra.ShellCompDirective) {
@@ -140,39 +123,14 @@ func (c *command) complete(cmd *cobra.Command, args []string) (err error) {
 	return err
 }
 
-// run prints the results that it receives, even if a later page fails.
-func (c *command) run(ctx context.Context, nextPage pageFunc) error {
-	return c.Run(ctx, func(ctx context.Context, emit func(*queryv1alpha1.DiffResponse)) error {
-		request := c.request
-		for {
-			page, err := nextPage(ctx, request)
-			if err != nil {
-				return explain(err)
-			}
-			emit(page)
-			if request.Continue = page.Continue; request.Continue == "" {
-				return nil
-			}
-		}
-	})
-}
-
-func (c *command) previewStandalone(ctx context.Context, emit func(*queryv1alpha1.DiffResponse)) error {
+func (c *command) diff(ctx context.Context, progress preview.Progress) (preview.Result, error) {
 	cfg, err := c.Config.ToRESTConfig()
 	if err != nil {
-		return fmt.Errorf("cannot load the kubeconfig: %w", err)
+		return preview.Result{}, fmt.Errorf("cannot load the kubeconfig: %w", err)
 	}
-	progress := func(done, total int) { c.printProgress("Found the dependencies of", done, total) }
-	if err := standalone.Diff(ctx, cfg, c.engineNamespace, &c.request, progress, emit); err != nil {
-		return explain(err)
+	result, err := standalone.Diff(ctx, cfg, c.engineNamespace, &c.request, progress)
+	if err != nil {
+		return result, fmt.Errorf("cannot preview the change: %w", err)
 	}
-	return nil
-}
-
-// explain adds the remedy to the error of a request.
-func explain(err error) error {
-	if apierrors.IsForbidden(err) && strings.Contains(err.Error(), queryv1alpha1.Group) {
-		return fmt.Errorf("%w; diff has its own permission, which ClusterRole crosswatch-diff grants", err)
-	}
-	return fmt.Errorf("cannot preview the change: %w", err)
+	return result, nil
 }

@@ -8,20 +8,17 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"strconv"
 	"strings"
 	"testing"
 	"testing/fstest"
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/spf13/cobra"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/cli-runtime/pkg/genericiooptions"
 	"sigs.k8s.io/yaml"
 
-	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/cli"
+	"github.com/crosswatch-io/crosswatch/internal/preview"
 	"github.com/crosswatch-io/crosswatch/test/framework/golden"
 )
 
@@ -32,25 +29,23 @@ func must(t *testing.T, err error) {
 	}
 }
 
-// run serves a YAML list of responses to the command. A request for a missing page fails with
-// failure, or blocks if that is nil.
-func run(t *testing.T, args, responses string, failure error) (stdout, stderr string, code int) {
+// run prints a result, given as YAML, and a failure. Without either, the preview blocks.
+func run(t *testing.T, args, resultYAML string, failure error) (stdout, stderr string, code int) {
 	t.Helper()
-	var pages []*queryv1alpha1.DiffResponse
-	must(t, yaml.Unmarshal([]byte(responses), &pages))
+	var result preview.Result
+	must(t, yaml.Unmarshal([]byte(resultYAML), &result))
 	streams, _, out, errOut := genericiooptions.NewTestIOStreams()
 	c, cmd := &command{Printer: Printer{Options: cli.NewOptions(streams)}}, &cobra.Command{}
 	c.addFlags(cmd)
 	must(t, cmd.ParseFlags(strings.Fields(args)))
-	err := c.run(t.Context(), func(ctx context.Context, request queryv1alpha1.DiffRequest) (*queryv1alpha1.DiffResponse, error) {
-		if i, _ := strconv.Atoi(request.Continue); i < len(pages) {
-			return pages[i], nil
+	err := c.Run(t.Context(), func(ctx context.Context, progress preview.Progress) (preview.Result, error) {
+		if resultYAML == "" && failure == nil {
+			<-ctx.Done()
+			return result, ctx.Err()
 		}
-		if failure != nil {
-			return nil, failure
-		}
-		<-ctx.Done()
-		return nil, ctx.Err()
+		progress("Previewed", 1, 4)
+		progress("Previewed", 4, 4)
+		return result, failure
 	})
 	if exit, ok := errors.AsType[*cli.ExitError](err); ok {
 		return out.String(), errOut.String() + exit.Error() + "\n", exit.Code
@@ -61,7 +56,7 @@ func run(t *testing.T, args, responses string, failure error) (stdout, stderr st
 
 func TestOutput(t *testing.T) {
 	t.Setenv("NO_COLOR", "1")
-	pages, err := os.ReadFile("testdata/pages.yaml")
+	result, err := os.ReadFile("testdata/result.yaml")
 	must(t, err)
 	for name, args := range map[string]string{
 		"default":  "",
@@ -72,7 +67,7 @@ func TestOutput(t *testing.T) {
 		"yaml":     "-o yaml --resource paused",
 	} {
 		t.Run(name, func(t *testing.T) {
-			stdout, stderr, _ := run(t, args, string(pages), nil)
+			stdout, stderr, _ := run(t, args, string(result), nil)
 			golden.Assert(t, name, stdout+"== stderr\n"+stderr)
 		})
 	}
@@ -81,28 +76,27 @@ func TestOutput(t *testing.T) {
 func TestExitCodes(t *testing.T) {
 	const labeled = `xrs: [{changes: [{type: modified, before: {a: 1}, after: {a: 1, metadata: {labels: {a.b/c: d}}}}]}]`
 	for name, tc := range map[string]struct {
-		args, pages string
-		failure     error
-		want        int
-		message     string
+		args, result string
+		failure      error
+		want         int
+		message      string
 	}{
-		"unchanged":        {pages: `[{xrs: [{}]}]`, want: 0, message: "1 unchanged"},
-		"changed":          {pages: `[{` + labeled + `}]`, want: 3, message: "1 modified"},
-		"ignored":          {pages: `[{` + labeled + `}]`, args: "--ignore-paths metadata.labels[a.b/c]", want: 0},
-		"proposed XR":      {pages: `[{proposed: [{type: added, name: a}], xrs: [{xr: {name: a}, changes: [{type: modified, name: a}]}]}]`, want: 3, message: "1 added, 0 modified. XRs: 1 changed"},
-		"invalid resource": {pages: `[{xrs: [{error: a, invalid: true}]}]`, want: 2},
-		"invalid proposal": {failure: apierrors.NewInvalid(schema.GroupKind{Kind: "App"}, "web", nil), want: 2, message: `"web" is invalid`},
-		"denied deletion":  {pages: `[{proposed: [{type: removed, denied: a}]}]`, want: 2, message: "a deletion would be denied"},
-		"denied, failing":  {pages: `[{proposed: [{type: removed, denied: a}], xrs: [{error: b}]}]`, want: 1, message: "1 of 1"},
-		"failed XR":        {pages: `[{xrs: [{error: a, invalid: true}, {error: b}]}]`, want: 1, message: "2 of 2"},
-		"new function":     {pages: `[{xrs: [{error: a, waitingForFunction: true}]}]`, want: 4, message: "Cannot preview: a"},
-		"partly broken":    {pages: `[{xrs: [{error: a, waitingForFunction: true}, {error: b}]}]`, want: 1, message: "1 failed"},
-		"not converged":    {pages: `[{partial: true}]`, want: 1, message: "may be incomplete"},
-		"later page fails": {pages: `[{continue: "1", ` + labeled + `}]`, failure: errors.New("EOF"), want: 1, message: "Incomplete summary"},
+		"unchanged":        {result: `{xrs: [{}]}`, want: 0, message: "1 unchanged"},
+		"changed":          {result: `{` + labeled + `}`, want: 3, message: "1 modified"},
+		"ignored":          {result: `{` + labeled + `}`, args: "--ignore-paths metadata.labels[a.b/c]", want: 0},
+		"proposed XR":      {result: `{proposed: [{type: added, name: a}], xrs: [{xr: {name: a}, changes: [{type: modified, name: a}]}]}`, want: 3, message: "1 added, 0 modified. XRs: 1 changed"},
+		"invalid resource": {result: `{xrs: [{error: a, invalid: true}]}`, want: 2},
+		"invalid proposal": {failure: preview.InvalidError{Err: errors.New(`"web" is invalid`)}, want: 2, message: `"web" is invalid`},
+		"denied deletion":  {result: `{proposed: [{type: removed, denied: a}]}`, want: 2, message: "a deletion would be denied"},
+		"denied, failing":  {result: `{proposed: [{type: removed, denied: a}], xrs: [{error: b}]}`, want: 1, message: "1 of 1"},
+		"failed XR":        {result: `{xrs: [{error: a, invalid: true}, {error: b}]}`, want: 1, message: "2 of 2"},
+		"new function":     {result: `{xrs: [{error: a, waitingForFunction: true}]}`, want: 4, message: "Cannot preview: a"},
+		"partly broken":    {result: `{xrs: [{error: a, waitingForFunction: true}, {error: b}]}`, want: 1, message: "1 failed"},
+		"fails midway":     {result: `{` + labeled + `}`, failure: errors.New("EOF"), want: 1, message: "Incomplete summary"},
 		"timeout":          {args: "--timeout 1ms", want: 1, message: "raise --timeout"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			stdout, stderr, code := run(t, tc.args, tc.pages, tc.failure)
+			stdout, stderr, code := run(t, tc.args, tc.result, tc.failure)
 			if code != tc.want || !strings.Contains(stdout+stderr, tc.message) {
 				t.Errorf("want exit code %d and %q, got %d and:\n%s%s", tc.want, tc.message, code, stdout, stderr)
 			}
@@ -111,8 +105,8 @@ func TestExitCodes(t *testing.T) {
 }
 
 func TestEachFormatShowsADenialAndWhatItPrevents(t *testing.T) {
-	const pages = `[{proposed: [{type: removed, kind: App, name: web, effect: Deletes, denied: the remedy}],
-  xrs: [{xr: {kind: App, name: web}, changes: [{type: removed, kind: Disk, name: data, effect: Destroys}]}]}]`
+	const result = `{proposed: [{type: removed, kind: App, name: web, effect: Deletes, denied: the remedy}],
+  xrs: [{xr: {kind: App, name: web}, changes: [{type: removed, kind: Disk, name: data, effect: Destroys}]}]}`
 	lines := []string{"--- App/web, proposed; would be denied", "Denied: the remedy", "--- Disk/data, by App/web; destroys it"}
 	for format, wanted := range map[string][]string{
 		"diff":     lines,
@@ -120,7 +114,7 @@ func TestEachFormatShowsADenialAndWhatItPrevents(t *testing.T) {
 		"json":     {`"denied": true`, `"message": "the remedy"`, `"destroyed": 1`},
 		"yaml":     {"denied: true", "message: the remedy", "destroyed: 1"},
 	} {
-		stdout, _, _ := run(t, "-o "+format, pages, nil)
+		stdout, _, _ := run(t, "-o "+format, result, nil)
 		for _, want := range wanted {
 			if !strings.Contains(stdout, want) {
 				t.Errorf("-o %s lacks %q:\n%s", format, want, stdout)
@@ -134,7 +128,7 @@ func TestLargeGroupsListEveryDeletion(t *testing.T) {
 	for i := range 25 {
 		changes = append(changes, fmt.Sprintf("{type: added, name: a%d}, {type: removed, name: r%d}", i, i))
 	}
-	stdout, _, _ := run(t, "", "[{proposed: ["+strings.Join(changes, ",")+"]}]", nil)
+	stdout, _, _ := run(t, "", "{proposed: ["+strings.Join(changes, ",")+"]}", nil)
 	if strings.Count(stdout, "---") != 25 || !strings.Contains(stdout, "+++ and 15 more") {
 		t.Errorf("want all 25 deletions and 10 additions, got:\n%s", stdout)
 	}
@@ -147,7 +141,7 @@ func TestColor(t *testing.T) {
 	}{{"", "", false}, {"1", "", true}, {"1", "1", false}} {
 		t.Setenv("CLICOLOR_FORCE", tc.force)
 		t.Setenv("NO_COLOR", tc.noColor)
-		stdout, _, _ := run(t, "", `[{proposed: [{type: added, after: {a: b}}]}]`, nil)
+		stdout, _, _ := run(t, "", `{proposed: [{type: added, after: {a: b}}]}`, nil)
 		if strings.Contains(stdout, "\x1b[") != tc.want {
 			t.Errorf("%+v: got %q", tc, stdout)
 		}

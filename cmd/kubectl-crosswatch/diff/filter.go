@@ -10,6 +10,7 @@ import (
 	"slices"
 
 	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/internal/preview"
 )
 
 // filter selects the XRs and fields that count as differences. The zero value selects everything.
@@ -20,21 +21,21 @@ type filter struct {
 	ignored   fieldPaths
 }
 
-func (f filter) apply(response queryv1alpha1.DiffResponse) queryv1alpha1.DiffResponse {
-	all := response.XRs
-	response.Proposed, response.XRs = f.changes(response.Proposed), nil
+func (f filter) apply(result preview.Result) preview.Result {
+	all := result.XRs
+	result.Proposed, result.XRs = f.changes(result.Proposed), nil
 	selected := map[queryv1alpha1.ObjectReference]bool{}
 	for _, x := range all {
 		if f.selects(x.XR) || (x.Parent != nil && selected[*x.Parent]) {
 			selected[x.XR] = true
 			x.Changes = f.changes(x.Changes)
-			response.XRs = append(response.XRs, x)
+			result.XRs = append(result.XRs, x)
 		}
 	}
-	if omitted := len(all) - len(response.XRs); omitted > 0 {
-		response.Warnings = append(response.Warnings, fmt.Sprintf("--namespace or --resource hides %d of %d affected XRs", omitted, len(all)))
+	if omitted := len(all) - len(result.XRs); omitted > 0 {
+		result.Warnings = append(result.Warnings, fmt.Sprintf("--namespace or --resource hides %d of %d affected XRs", omitted, len(all)))
 	}
-	return response
+	return result
 }
 
 func (f filter) selects(x queryv1alpha1.ObjectReference) bool {
@@ -45,14 +46,14 @@ func (f filter) selects(x queryv1alpha1.ObjectReference) bool {
 }
 
 // changes removes the ignored fields, and the modifications that change nothing else.
-func (f filter) changes(changes []queryv1alpha1.ResourceChange) []queryv1alpha1.ResourceChange {
+func (f filter) changes(changes []preview.ResourceChange) []preview.ResourceChange {
 	if len(f.ignored) == 0 {
 		return changes
 	}
-	var kept []queryv1alpha1.ResourceChange
+	var kept []preview.ResourceChange
 	for _, c := range changes {
 		c.Before, c.After = withoutPaths(c.Before, f.ignored), withoutPaths(c.After, f.ignored)
-		if c.Type != queryv1alpha1.ChangeModified || !reflect.DeepEqual(c.Before, c.After) {
+		if c.Type != preview.ChangeModified || !reflect.DeepEqual(c.Before, c.After) {
 			kept = append(kept, c)
 		}
 	}

@@ -11,7 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
-	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/internal/preview"
 )
 
 // identityFields differ between objects that are otherwise identical.
@@ -27,7 +27,7 @@ var identityFields = fieldPaths{
 }
 
 // changeOrder puts the most dangerous changes first.
-var changeOrder = []queryv1alpha1.ChangeType{queryv1alpha1.ChangeRemoved, queryv1alpha1.ChangeAdded, queryv1alpha1.ChangeModified}
+var changeOrder = []preview.ChangeType{preview.ChangeRemoved, preview.ChangeAdded, preview.ChangeModified}
 
 // groupChanges sorts the changes by changeOrder and groups the identical ones.
 func groupChanges(changes []change) [][]change {
@@ -57,7 +57,7 @@ func groupBy[T any](items []T, keyOf func(T) string) [][]T {
 // fingerprint is equal for changes that set the same fields of a kind from and to the same values.
 func (c change) fingerprint() string {
 	before, after := c.before, c.after
-	if c.Type != queryv1alpha1.ChangeModified {
+	if c.Type != preview.ChangeModified {
 		before, after = withoutPaths(before, identityFields), withoutPaths(after, identityFields)
 	}
 	return string(appendDelta(fmt.Appendln(nil, c.Type, c.APIVersion, c.Kind), "", before, after))

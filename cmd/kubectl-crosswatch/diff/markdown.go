@@ -10,8 +10,8 @@ import (
 	"slices"
 	"strings"
 
-	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/cli"
+	"github.com/crosswatch-io/crosswatch/internal/preview"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
@@ -51,7 +51,7 @@ func (p *Printer) printMarkdown(r *report) error {
 	return err
 }
 
-func (c change) isRemoval() bool { return c.Type == queryv1alpha1.ChangeRemoved }
+func (c change) isRemoval() bool { return c.Type == preview.ChangeRemoved }
 
 func headline(r *report) string {
 	switch {

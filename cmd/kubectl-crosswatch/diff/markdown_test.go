@@ -35,9 +35,9 @@ func outsideCode(t *testing.T, document string) string {
 func TestMarkdownConfinesUntrustedTextToCodeBlocks(t *testing.T) {
 	t.Setenv("CLICOLOR_FORCE", "1")
 	const attack = "a\n```\n@team\r````\r</details><img src=x>\n`````\n@team"
-	pages := fmt.Sprintf(`[{continue: "1", warnings: [%q], xrs: [{xr: {name: %[1]q}, error: %[1]q, skipped: %[1]q,
-changes: [{type: removed, name: %[1]q}, {type: added, kind: %[1]q, after: {a: %[1]q}}]}]}]`, attack)
-	stdout, _, _ := run(t, "-o markdown", pages, errors.New(attack))
+	result := fmt.Sprintf(`{warnings: [%q], xrs: [{xr: {name: %[1]q}, error: %[1]q, skipped: %[1]q,
+changes: [{type: removed, name: %[1]q}, {type: added, kind: %[1]q, after: {a: %[1]q}}]}]}`, attack)
+	stdout, _, _ := run(t, "-o markdown", result, errors.New(attack))
 	outside := outsideCode(t, stdout)
 	if !strings.Contains(stdout, "@team") || strings.Contains(stdout, "\x1b") || strings.Contains(outside, "@") || strings.Contains(outside, "<img") {
 		t.Errorf("want the text only in code blocks, and without color, got:\n%s", stdout)
@@ -50,7 +50,7 @@ func TestMarkdownFitsInACommentAndStartsWithDestruction(t *testing.T) {
 		fmt.Fprintf(&xrs, `{error: %q, warnings: [%[1]q], changes: [{type: removed, effect: Orphans, name: %[1]q}, {type: added, after: {a: %[1]q}}]},`,
 			fmt.Sprint(i, strings.Repeat("`", 1000)))
 	}
-	stdout, _, _ := run(t, "-o markdown", "[{xrs: ["+xrs.String()+"{changes: [{type: removed, effect: Destroys, kind: DB, name: last}]}]}]", nil)
+	stdout, _, _ := run(t, "-o markdown", "{xrs: ["+xrs.String()+"{changes: [{type: removed, effect: Destroys, kind: DB, name: last}]}]}", nil)
 	if _, first, _ := strings.Cut(stdout, "--- "); len(stdout) > 65536 || !strings.HasPrefix(first, "DB/last") {
 		t.Errorf("got %d bytes, and first the deletion of %.20s", len(stdout), first)
 	}

@@ -14,12 +14,12 @@ import (
 	"github.com/spf13/cobra"
 	"k8s.io/cli-runtime/pkg/printers"
 
-	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/cli"
+	"github.com/crosswatch-io/crosswatch/internal/preview"
 )
 
-// A Source runs a preview, and calls emit with each page of results on the caller's goroutine.
-type Source func(ctx context.Context, emit func(*queryv1alpha1.DiffResponse)) error
+// A Source runs a preview. With an error, it can return an incomplete result.
+type Source func(context.Context, preview.Progress) (preview.Result, error)
 
 // A Printer prints the progress and the results of a preview. Set Options and call AddFlags first.
 type Printer struct {
@@ -45,7 +45,7 @@ func (p *Printer) AddFlags(cmd *cobra.Command, timeout time.Duration) {
 	flags.DurationVar(&p.timeout, "timeout", timeout, "Time limit for the whole preview. 0 means no limit.")
 }
 
-// Run prints the pages of the source, even if it fails later. Unless the preview finds nothing, the
+// Run prints the result of the source, even if it is incomplete. Unless the preview finds nothing, the
 // error is a *cli.ExitError.
 func (p *Printer) Run(ctx context.Context, source Source) error {
 	if p.timeout > 0 {
@@ -53,17 +53,15 @@ func (p *Printer) Run(ctx context.Context, source Source) error {
 		ctx, cancel = context.WithTimeout(ctx, p.timeout)
 		defer cancel()
 	}
-	response, err := p.collect(ctx, source)
+	result, err := p.runWithProgress(ctx, source)
 	switch {
 	case err != nil && errors.Is(ctx.Err(), context.DeadlineExceeded):
 		err = fmt.Errorf("the preview did not finish within %s: raise --timeout", p.timeout)
 	case err != nil && ctx.Err() != nil:
 		err = errors.New("the preview was canceled")
-	case err == nil && response.Partial:
-		err = errors.New(cli.PartialMessage(response.Page))
 	}
-	response = p.filter.apply(response)
-	r := newReport(response, err)
+	result = p.filter.apply(result)
+	r := newReport(result, err)
 	switch p.output {
 	case "diff":
 		err = p.printText(r)
@@ -75,33 +73,23 @@ func (p *Printer) Run(ctx context.Context, source Source) error {
 	if err != nil {
 		return err
 	}
-	response.XRs = slices.DeleteFunc(response.XRs, p.accepts)
-	return newReport(response, r.err).exitError()
+	result.XRs = slices.DeleteFunc(result.XRs, p.accepts)
+	return newReport(result, r.err).exitError()
 }
 
-func (p *Printer) accepts(x queryv1alpha1.XRDiff) bool {
+func (p *Printer) accepts(x preview.XRDiff) bool {
 	return slices.ContainsFunc(p.Accepted, func(pattern string) bool {
 		matches, _ := path.Match(pattern, path.Join(x.XR.Kind, x.XR.Namespace, x.XR.Name)) // A malformed pattern accepts nothing.
 		return matches
 	})
 }
 
-// collect merges all pages. After an error, it also returns the earlier pages.
-func (p *Printer) collect(ctx context.Context, source Source) (queryv1alpha1.DiffResponse, error) {
+func (p *Printer) runWithProgress(ctx context.Context, source Source) (preview.Result, error) {
 	if printers.IsTerminal(p.ErrOut) {
 		fmt.Fprint(p.ErrOut, "Previewing...")
 		defer fmt.Fprintln(p.ErrOut)
 	}
-	var all queryv1alpha1.DiffResponse
-	err := source(ctx, func(page *queryv1alpha1.DiffResponse) {
-		p.printProgress("Previewed", page.Done, page.Total)
-		all.Crossplane = page.Crossplane
-		all.Proposed = append(all.Proposed, page.Proposed...)
-		all.XRs = append(all.XRs, page.XRs...)
-		all.Warnings = append(all.Warnings, page.Warnings...)
-		all.MergeIncomplete(page.Page)
-	})
-	return all, err
+	return source(ctx, p.printProgress)
 }
 
 // printProgress overwrites the previous line on a terminal.

@@ -9,10 +9,9 @@ import (
 	"fmt"
 	"slices"
 
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
-
 	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/cli"
+	"github.com/crosswatch-io/crosswatch/internal/preview"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
@@ -65,18 +64,18 @@ type reportError struct {
 }
 
 type xrReport struct {
-	XR        queryv1alpha1.ObjectReference     `json:"xr"`
-	Parent    *queryv1alpha1.ObjectReference    `json:"parent,omitempty"`
-	Status    string                            `json:"status"`
-	Summary   summary                           `json:"summary"`
-	Changes   []change                          `json:"changes"`
-	Skipped   string                            `json:"skipped,omitempty"`
-	Warnings  []string                          `json:"warnings,omitempty"`
-	Protected []queryv1alpha1.ProtectedResource `json:"protected,omitempty"`
+	XR        queryv1alpha1.ObjectReference  `json:"xr"`
+	Parent    *queryv1alpha1.ObjectReference `json:"parent,omitempty"`
+	Status    string                         `json:"status"`
+	Summary   summary                        `json:"summary"`
+	Changes   []change                       `json:"changes"`
+	Skipped   string                         `json:"skipped,omitempty"`
+	Warnings  []string                       `json:"warnings,omitempty"`
+	Protected []preview.ProtectedResource    `json:"protected,omitempty"`
 }
 
 type change struct {
-	Type queryv1alpha1.ChangeType `json:"type"`
+	Type preview.ChangeType `json:"type"`
 	queryv1alpha1.ObjectReference
 	ResourceName string    `json:"resourceName,omitempty"`
 	Delay        string    `json:"delay,omitempty"`
@@ -93,7 +92,7 @@ type change struct {
 	denied bool
 }
 
-func newChange(c queryv1alpha1.ResourceChange, cause string) change {
+func newChange(c preview.ResourceChange, cause string) change {
 	result := change{
 		Type: c.Type, ObjectReference: c.ObjectReference, ResourceName: c.ResourceName, Delay: c.Delay, Effect: xr.Effect(c.Effect), Holds: c.Holds,
 		BeforeRollout: c.BeforeRollout, before: c.Before, after: c.After, cause: cause, denied: c.Denied != "",
@@ -102,38 +101,39 @@ func newChange(c queryv1alpha1.ResourceChange, cause string) change {
 		result.cause += " before the rollout"
 	}
 	switch c.Type {
-	case queryv1alpha1.ChangeAdded:
+	case preview.ChangeAdded:
 		result.Diff = map[string]any{"spec": c.After}
-	case queryv1alpha1.ChangeRemoved:
+	case preview.ChangeRemoved:
 		result.Diff = map[string]any{"spec": c.Before}
-	case queryv1alpha1.ChangeModified:
+	case preview.ChangeModified:
 		result.Diff = map[string]any{"old": c.Before, "new": c.After}
 	}
 	return result
 }
 
-// newReport summarizes a response. err is why the response is incomplete, or nil.
-func newReport(response queryv1alpha1.DiffResponse, err error) *report {
-	r := &report{Crossplane: response.Crossplane, Errors: []reportError{}, XRs: []xrReport{}, Warnings: response.Warnings, Partial: err != nil, err: err}
+// newReport summarizes a result. err is why the result is incomplete, or nil.
+func newReport(result preview.Result, err error) *report {
+	r := &report{Crossplane: result.Crossplane, Errors: []reportError{}, XRs: []xrReport{}, Warnings: result.Warnings, Partial: err != nil, err: err}
 	if err != nil {
+		_, invalid := errors.AsType[preview.InvalidError](err)
 		r.Errors = append(r.Errors, reportError{
-			Message: err.Error(), invalid: apierrors.IsInvalid(err), CannotPreview: apierrors.ReasonForError(err) == queryv1alpha1.ReasonCannotPreview,
+			Message: err.Error(), invalid: invalid, CannotPreview: errors.Is(err, preview.ErrKindNotInstalled),
 		})
 	}
-	for _, c := range response.Proposed {
+	for _, c := range result.Proposed {
 		r.Proposed = append(r.Proposed, newChange(c, "proposed"))
 		if c.Denied != "" {
 			r.Errors = append(r.Errors, reportError{ResourceID: c.ObjectReference.String(), Message: c.Denied, Denied: true, invalid: true})
 		}
 	}
-	for _, x := range response.XRs {
+	for _, x := range result.XRs {
 		r.addXR(x)
 	}
 	r.Summary = summarize(r.changes())
 	return r
 }
 
-func (r *report) addXR(x queryv1alpha1.XRDiff) {
+func (r *report) addXR(x preview.XRDiff) {
 	entry := xrReport{XR: x.XR, Parent: x.Parent, Status: statusUnchanged, Changes: []change{}, Skipped: x.Skipped, Warnings: x.Warnings, Protected: x.Protected}
 	for _, c := range x.Changes {
 		cause := "by " + x.XR.String()
@@ -170,21 +170,21 @@ func (r *report) changes() []change {
 
 // summarize counts objects. An XR can have two changes: one to its spec and one to its status.
 func summarize(changes []change) summary {
-	types := map[queryv1alpha1.ObjectReference]queryv1alpha1.ChangeType{}
+	types := map[queryv1alpha1.ObjectReference]preview.ChangeType{}
 	for _, c := range changes {
-		if types[c.ObjectReference] == "" || c.Type != queryv1alpha1.ChangeModified {
+		if types[c.ObjectReference] == "" || c.Type != preview.ChangeModified {
 			types[c.ObjectReference] = c.Type
 		}
 	}
-	count := map[queryv1alpha1.ChangeType]int{}
+	count := map[preview.ChangeType]int{}
 	for _, changeType := range types {
 		count[changeType]++
 	}
-	s := summary{Added: count[queryv1alpha1.ChangeAdded], Modified: count[queryv1alpha1.ChangeModified]}
+	s := summary{Added: count[preview.ChangeAdded], Modified: count[preview.ChangeModified]}
 	// A deletion counts even if an XR would create the object again, because its state does not return.
 	counted := map[queryv1alpha1.ObjectReference]bool{}
 	for _, c := range changes {
-		if c.Type == queryv1alpha1.ChangeRemoved && !counted[c.ObjectReference] {
+		if c.Type == preview.ChangeRemoved && !counted[c.ObjectReference] {
 			counted[c.ObjectReference] = true
 			s.addRemoval(c)
 		}

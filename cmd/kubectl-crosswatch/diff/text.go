@@ -16,19 +16,20 @@ import (
 
 	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/cli"
+	"github.com/crosswatch-io/crosswatch/internal/preview"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
 // maxListed limits the names that are printed for one group. Deletions are always listed in full.
 const maxListed = 10
 
-var headings = map[queryv1alpha1.ChangeType]struct {
+var headings = map[preview.ChangeType]struct {
 	marker string
 	color  color.Attribute
 }{
-	queryv1alpha1.ChangeRemoved:  {"---", color.FgRed},
-	queryv1alpha1.ChangeAdded:    {"+++", color.FgGreen},
-	queryv1alpha1.ChangeModified: {"~~~", color.FgYellow},
+	preview.ChangeRemoved:  {"---", color.FgRed},
+	preview.ChangeAdded:    {"+++", color.FgGreen},
+	preview.ChangeModified: {"~~~", color.FgYellow},
 }
 
 func (p *Printer) printText(r *report) error {
@@ -92,7 +93,7 @@ func destroyedKinds(r *report) string {
 func (p *Printer) printHeading(w io.Writer, group []change) {
 	heading := headings[group[0].Type]
 	for i, member := range group {
-		if i == maxListed && member.Type != queryv1alpha1.ChangeRemoved {
+		if i == maxListed && member.Type != preview.ChangeRemoved {
 			fmt.Fprintln(w, p.Colorize(heading.color, heading.marker+" "+omitted(len(group))))
 			return
 		}
@@ -120,7 +121,7 @@ func (p *Printer) showsContent(first change) bool {
 	if p.minimizeComposition && first.Kind == "Composition" {
 		return false
 	}
-	return !p.compact || first.Type != queryv1alpha1.ChangeRemoved
+	return !p.compact || first.Type != preview.ChangeRemoved
 }
 
 // printContent prints the line diff of a group's first change.

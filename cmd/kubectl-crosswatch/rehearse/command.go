@@ -12,12 +12,12 @@ import (
 	"github.com/spf13/cobra"
 	utilruntime "k8s.io/apimachinery/pkg/util/runtime"
 
-	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/cli"
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/diff"
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/standalone"
 	"github.com/crosswatch-io/crosswatch/internal/plugin/manifest"
+	"github.com/crosswatch-io/crosswatch/internal/preview"
 )
 
 const description = `Run every XR and claim through Crosswatch's pipeline while Crossplane is still in control. Show the
@@ -63,8 +63,8 @@ func NewCommand(o *cli.Options) *cobra.Command {
 			if err := c.loadPolicies(); err != nil {
 				return err
 			}
-			return printer.Run(cmd.Context(), func(ctx context.Context, emit func(*queryv1alpha1.DiffResponse)) error {
-				return standalone.Rehearse(ctx, cfg, c.operator, emit)
+			return printer.Run(cmd.Context(), func(ctx context.Context, progress preview.Progress) (preview.Result, error) {
+				return standalone.Rehearse(ctx, cfg, c.operator, progress)
 			})
 		},
 	}

@@ -1,7 +1,7 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package standalone runs the operator's preview service in the plugin, for clusters that cannot serve it. It is
+// Package standalone runs the previews of diff and rehearse, which need no running operator. It is
 // the only part of the plugin that links controllers.
 package standalone
 
@@ -27,7 +27,6 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
-	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/controllers/claim"
 	"github.com/crosswatch-io/crosswatch/controllers/composition"
@@ -104,30 +103,30 @@ func newRun(cfg *rest.Config, o Options) *run {
 }
 
 // Rehearse previews a takeover; see preview.Service.Rehearse.
-func Rehearse(ctx context.Context, cfg *rest.Config, o Options, emit func(*queryv1alpha1.DiffResponse)) error {
+func Rehearse(ctx context.Context, cfg *rest.Config, o Options, progress preview.Progress) (preview.Result, error) {
 	r := newRun(cfg, o)
 	operator, err := preflight.PredictOperator(ctx, r.direct, preflight.Options{Namespace: o.Namespace, PageSize: pageSize})
 	if err != nil {
-		return err
+		return preview.Result{}, err
 	}
 	r.Namespace = operator.Namespace
 	takeover := preview.Takeover{Allows: operator.Allows, Propagate: claim.PreviewPropagation, Warnings: operator.Warnings}
-	err = r.serve(ctx, func(ctx context.Context, s *preview.Service) error {
-		return s.Rehearse(ctx, takeover, groupingDenials(emit))
+	result, err := r.withService(ctx, func(ctx context.Context, s *preview.Service) (preview.Result, error) {
+		return s.Rehearse(ctx, takeover, progress)
 	})
-	return cmp.Or(r.err(), err)
+	return r.explainDenials(result, err)
 }
 
-// Diff previews a change for the engine that runs in the cluster; see preview.Service.DiffStandalone.
-func Diff(ctx context.Context, cfg *rest.Config, namespace string, request *queryv1alpha1.DiffRequest, progress func(done, total int), emit func(*queryv1alpha1.DiffResponse)) error {
+// Diff previews a change for the engine that runs in the cluster; see preview.Service.Diff.
+func Diff(ctx context.Context, cfg *rest.Config, namespace string, request *preview.Request, progress preview.Progress) (preview.Result, error) {
 	r := newRun(cfg, DefaultOptions())
-	err := r.findEngine(ctx, namespace)
-	if err == nil {
-		err = r.serve(ctx, func(ctx context.Context, s *preview.Service) error {
-			return s.DiffStandalone(ctx, request, progress, groupingDenials(emit))
-		})
+	if err := r.findEngine(ctx, namespace); err != nil {
+		return r.explainDenials(preview.Result{}, err)
 	}
-	return cmp.Or(r.err(), err)
+	result, err := r.withService(ctx, func(ctx context.Context, s *preview.Service) (preview.Result, error) {
+		return s.Diff(ctx, request, progress)
+	})
+	return r.explainDenials(result, err)
 }
 
 func (r *run) findEngine(ctx context.Context, namespace string) error {
@@ -151,23 +150,26 @@ func (r *run) findEngine(ctx context.Context, namespace string) error {
 	return nil
 }
 
-// groupingDenials gives all XRs whose preview lacks a permission the same error. That of the run lists the permissions.
-func groupingDenials(emit func(*queryv1alpha1.DiffResponse)) func(*queryv1alpha1.DiffResponse) {
-	return func(page *queryv1alpha1.DiffResponse) {
-		for i := range page.XRs {
-			if x := &page.XRs[i]; strings.Contains(x.Error, forbiddenText) {
-				x.Error = "you lack a permission that the preview needs"
-			}
-		}
-		emit(page)
+// explainDenials replaces err with the list of the permissions that the user lacks, if any. It gives
+// all XRs whose preview lacks one the same error, so that they are printed as a group.
+func (r *run) explainDenials(result preview.Result, err error) (preview.Result, error) {
+	denied := r.err()
+	if denied == nil {
+		return result, err
 	}
+	for i := range result.XRs {
+		if x := &result.XRs[i]; strings.Contains(x.Error, forbiddenText) {
+			x.Error = "you lack a permission that the preview needs"
+		}
+	}
+	return result, denied
 }
 
-// serve calls use with a service that works until use returns.
-func (r *run) serve(ctx context.Context, use func(context.Context, *preview.Service) error) error {
+// withService calls use with a service that works until use returns.
+func (r *run) withService(ctx context.Context, use func(context.Context, *preview.Service) (preview.Result, error)) (preview.Result, error) {
 	dialer, err := portforward.NewDialer(r.direct)
 	if err != nil {
-		return err
+		return preview.Result{}, err
 	}
 	var running sync.WaitGroup
 	defer running.Wait()
@@ -175,19 +177,19 @@ func (r *run) serve(ctx context.Context, use func(context.Context, *preview.Serv
 	defer cancel()
 	cached, err := startCache(ctx, &running, r.guarded, r.Namespace)
 	if err != nil {
-		return err
+		return preview.Result{}, err
 	}
 	config := r.Connections
 	config.Reader, config.Namespace, config.Dial = cached, r.Namespace, dialer.Dial
 	config.ConnectTimeout, config.HangingCalls = connectTimeout, preview.MaxWorkers
 	connections, err := function.NewConnections(config)
 	if err != nil {
-		return err
+		return preview.Result{}, err
 	}
 	defer connections.Close()
 	service, err := r.newService(ctx, cached, connections)
 	if err != nil {
-		return err
+		return preview.Result{}, err
 	}
 	return use(ctx, service)
 }
@@ -213,7 +215,7 @@ func (r *run) newService(ctx context.Context, cached client.Client, connections 
 	if r.Composite.Mode != model.Crossplane { // Crossplane ignores the policies that a rollback leaves behind.
 		var rulesErr, checkerErr error
 		rules, rulesErr = withStoredPolicies(ctx, clients.Dynamic, rules)
-		config.Consent = &consent.Checker{Cache: reader, Live: clients.Dynamic, ObjectsIn: e.ObjectsIn}
+		config.Consent = &consent.Checker{Cache: reader, Live: clients.Dynamic}
 		config.Consent.Providers, checkerErr = newProviderCheck(r.guarded)
 		if err := cmp.Or(rulesErr, checkerErr, reader.load(ctx, clients.Dynamic)); err != nil {
 			return nil, err

@@ -24,16 +24,3 @@ subjects:
 - apiGroup: rbac.authorization.k8s.io
   kind: Group
   name: system:authenticated
----
-# A diff runs a pipeline of the caller's choice, so this role equals the operator's read access,
-# including Secrets. It is neither bound nor aggregated into another role.
-apiVersion: rbac.authorization.k8s.io/v1
-kind: ClusterRole
-metadata:
-  name: crosswatch-diff
-  labels:
-    app.kubernetes.io/name: crosswatch
-rules:
-- apiGroups: [query.crosswatch.io]
-  resources: [diffs]
-  verbs: [create]

@@ -15,7 +15,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 )
 
-// A View reads any kind for the duration of one query, without changing the shared watches. A kind
+// A View reads any kind for the duration of one preview, without changing the shared watches. A kind
 // without a live watch gets a private informer with the same policy. It is safe for concurrent use.
 type View struct {
 	manager *Manager

@@ -65,14 +65,14 @@ func (c *Client) explain(ctx context.Context, err error) error {
 		return fmt.Errorf("%w: %w", ErrUnavailable, err)
 	}
 	// The API's RBAC rules are installed with it, so most users get Forbidden if it is missing.
-	if (apierrors.IsNotFound(err) || apierrors.IsForbidden(err)) && c.IsMissing(ctx) {
+	if (apierrors.IsNotFound(err) || apierrors.IsForbidden(err)) && c.isMissing(ctx) {
 		return ErrNotInstalled
 	}
 	return err
 }
 
-// IsMissing reports whether discovery shows that the query API is not installed. It is false after any other error.
-func (c *Client) IsMissing(ctx context.Context) bool {
+// isMissing reports whether discovery shows that the query API is not installed. It is false after any other error.
+func (c *Client) isMissing(ctx context.Context) bool {
 	return apierrors.IsNotFound(c.rest.Get().AbsPath("apis", v1alpha1.APIVersion).Do(ctx).Error())
 }
 

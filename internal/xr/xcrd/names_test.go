@@ -30,7 +30,7 @@ func TestValidateNames(t *testing.T) {
 		"Compositions":        {name: "compositions.apiextensions.crossplane.io", plural: "compositions", group: "apiextensions.crossplane.io", want: "reserved"},
 		"Functions":           {name: "functions.pkg.crossplane.io", plural: "functions", group: "pkg.crossplane.io", want: "reserved"},
 		"WatchStatuses":       {name: "x.crosswatch.io", plural: "x", group: "crosswatch.io", want: "reserved"},
-		"QueryAPI":            {name: "diffs.query.crosswatch.io", plural: "diffs", group: "query.crosswatch.io", want: "reserved"},
+		"QueryAPI":            {name: "historyqueries.query.crosswatch.io", plural: "historyqueries", group: "query.crosswatch.io", want: "reserved"},
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {

@@ -130,7 +130,7 @@ func TestTraceDependentsAndDiffCommands(t *testing.T) {
 	asTenant := " --as=system:serviceaccount:" + env.Namespace + ":tenant"
 	r.expect("trace site/shop -o wide"+asTenant, 0, `"shop-home" is forbidden`)
 	r.expect("dependents cm/hoem"+asTenant, 1, "forbidden")
-	r.expect("diff --delete cm/about"+asTenant, 1, "ClusterRole crosswatch-diff")
+	r.expect("diff --delete cm/about"+asTenant, 1, "you lack these permissions")
 
 	waitForOutput := r.start("trace site/shop --watch")
 	waitForOutput("no matches")
@@ -172,14 +172,14 @@ func TestCommandsWithoutOperator(t *testing.T) {
 			return err
 		}))
 	}
-	expectMessage := func(message, ofDiff string) {
+	expectMessage := func(message string) {
 		r := newPluginRunner(t, plane, "default")
 		r.expect("trace loop/outer", 0, "└─ ConfigMap/settings", "Error: cycle", "Warning: required resources are not shown", message)
 		r.expect("dependents cm/settings", 1, message)
-		r.expect("diff --delete cm/settings", 1, ofDiff)
+		r.expect("diff --delete cm/settings", 1, "found no Deployment of Crossplane or Crosswatch")
 	}
 	apply("testdata/without-operator.yaml")
-	expectMessage("query API is not installed", "found no Deployment of Crossplane or Crosswatch")
+	expectMessage("query API is not installed")
 	apply(framework.Path("config/components/query-api/api_service.yaml"))
-	expectMessage("operator is unreachable", "operator is unreachable")
+	expectMessage("operator is unreachable")
 }

@@ -50,7 +50,6 @@ func operatorOptions() app.Options {
 	o := framework.OperatorOptions()
 	framework.NoGracePeriod(&o, nil)
 	framework.ExactCounts(&o, nil)
-	o.FunctionCallTimeout = framework.Timeout // One test keeps calls hanging until it cancels them.
 	o.StatusInterval = 200 * time.Millisecond
 	o.PackageManager = app.PackageManagerExternal
 	o.DefaultResponseTTL = 4 * time.Hour
@@ -67,10 +66,6 @@ func startSharedOperatorWith(ctx context.Context, c *framework.Cluster, edits ..
 	if err != nil {
 		return err
 	}
-	return runSharedOperator(ctx, c, cfg, edits...)
-}
-
-func runSharedOperator(ctx context.Context, c *framework.Cluster, cfg *rest.Config, edits ...func(*app.Options)) (err error) {
 	o := operatorOptions()
 	for _, edit := range edits {
 		edit(&o)

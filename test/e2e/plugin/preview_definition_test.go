@@ -9,17 +9,13 @@ import (
 	"strings"
 	"testing"
 
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
-	"github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
-	queryclient "github.com/crosswatch-io/crosswatch/internal/query/client"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 )
 
 func TestPreviewOfXRDChanges(t *testing.T) {
-	t.Parallel()
 	env := newPreviewEnv(t, "RedefinedFleet")
 	env.WaitReady(env.CreateXR(env.kind, "a", map[string]any{"flagship": "large"}), env.CreateXR(env.kind, "b", nil))
 	stored := framework.XRD(env.kind.Kind, v1.ScopeNamespaced, framework.OpenSchema)
@@ -35,15 +31,15 @@ spec:
 	}
 	expectWarning := func(manifest *unstructured.Unstructured, want string) {
 		t.Helper()
-		page, err := queryclient.Do[v1alpha1.DiffResponse](t.Context(), env.queries, v1alpha1.Diffs, proposeApply(manifest))
-		if env.Must(err); !strings.Contains(strings.Join(page.Warnings, "\n"), want) {
-			t.Errorf("got the warnings %q, want %q", page.Warnings, want)
+		result, err := env.tryDiff(t.Context(), proposeApply(manifest))
+		if env.Must(err); !strings.Contains(strings.Join(result.Warnings, "\n"), want) {
+			t.Errorf("got the warnings %q, want %q", result.Warnings, want)
 		}
 	}
 
 	const misspelled = "flagsihp: {type: string}"
-	_, err := queryclient.Do[v1alpha1.DiffResponse](t.Context(), env.queries, v1alpha1.Diffs, proposeApply(xrd(misspelled, "")))
-	if !apierrors.IsInvalid(err) || !strings.Contains(err.Error(), "would erase spec.flagship from 1 XR") {
+	_, err := env.tryDiff(t.Context(), proposeApply(xrd(misspelled, "")))
+	if !isInvalid(err) || !strings.Contains(err.Error(), "would erase spec.flagship from 1 XR") {
 		t.Errorf("got the error %v, want the operator's refusal", err)
 	}
 	allowed := xrd(misspelled, "spec.flagship")

@@ -19,11 +19,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
-	"github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
 	watchv1alpha1 "github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/cmd/crosswatch/app"
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/cli"
-	queryclient "github.com/crosswatch-io/crosswatch/internal/query/client"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/webhooks"
 )
@@ -74,9 +72,9 @@ func TestDiffPredictsTheDenialsOfAdmission(t *testing.T) {
 func (env *previewEnv) expectDenial(obj *unstructured.Unstructured, want bool) {
 	env.T.Helper()
 	env.Eventually(fmt.Sprintf("denied=%t for the %s", want, obj.GetKind()), func() (bool, string) {
-		page, err := queryclient.Do[v1alpha1.DiffResponse](env.T.Context(), env.queries, v1alpha1.Diffs, proposeDelete(obj))
+		result, err := env.tryDiff(env.T.Context(), proposeDelete(obj))
 		env.Must(err)
-		predicted, actual := page.Proposed[0].Denied, env.Client.Delete(env.T.Context(), obj, client.DryRunAll)
+		predicted, actual := result.Proposed[0].Denied, env.Client.Delete(env.T.Context(), obj, client.DryRunAll)
 		return (predicted != "") == want && (actual != nil) == want && strings.Contains(fmt.Sprint(actual), predicted), fmt.Sprintf("predicted %q, got %v", predicted, actual)
 	})
 }

@@ -31,7 +31,7 @@ func TestPreviewDistinguishesStartingFunctionFromFailure(t *testing.T) {
 			return len(xrs) == 1 && strings.Contains(xrs[0].Error, text) && xrs[0].WaitingForFunction == waiting, fmt.Sprint(xrs)
 		})
 	}
-	expectError("--package-manager=External", false)
+	expectError("is created once a stored Composition", true)
 
 	revision := &pkgv1.FunctionRevision{ObjectMeta: metav1.ObjectMeta{Name: pkgv1.ExternalRevisionName(image)}}
 	revision.Spec.Image, revision.Spec.DesiredState = image, pkgv1.RevisionActive

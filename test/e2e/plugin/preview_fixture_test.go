@@ -6,6 +6,7 @@
 package plugin
 
 import (
+	"context"
 	"fmt"
 	"slices"
 	"strings"
@@ -19,6 +20,8 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
 	"github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/standalone"
+	"github.com/crosswatch-io/crosswatch/internal/preview"
 	queryclient "github.com/crosswatch-io/crosswatch/internal/query/client"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions"
@@ -92,7 +95,9 @@ func newPreviewEnv(t *testing.T, kind string, edits ...func(*v1.CompositeResourc
 
 func (env *previewEnv) composition(color string) *unstructured.Unstructured {
 	return &unstructured.Unstructured{Object: map[string]any{
-		"apiVersion": "apiextensions.crossplane.io/v1", "kind": "Composition", "metadata": map[string]any{"name": env.Namespace},
+		"apiVersion": "apiextensions.crossplane.io/v1", "kind": "Composition",
+		// The plugin cannot know that the shared operator has no grace period.
+		"metadata": map[string]any{"name": env.Namespace, "annotations": map[string]any{v1.AnnotationDeletionGracePeriod: "0s"}},
 		"spec": map[string]any{
 			"compositeTypeRef": map[string]any{"apiVersion": env.kind.GroupVersion().String(), "kind": env.kind.Kind},
 			"pipeline": []any{map[string]any{
@@ -133,32 +138,31 @@ func (env *previewEnv) list(kind schema.GroupVersionKind) []unstructured.Unstruc
 	return list.Items
 }
 
-func proposeApply(manifests ...*unstructured.Unstructured) v1alpha1.DiffRequest {
-	return v1alpha1.DiffRequest{Apply: manifests}
+func proposeApply(manifests ...*unstructured.Unstructured) preview.Request {
+	return preview.Request{Apply: manifests}
 }
 
-func proposeDelete(obj *unstructured.Unstructured) v1alpha1.DiffRequest {
-	return v1alpha1.DiffRequest{Delete: []v1alpha1.ObjectReference{
+func proposeDelete(obj *unstructured.Unstructured) preview.Request {
+	return preview.Request{Delete: []v1alpha1.ObjectReference{
 		{APIVersion: obj.GetAPIVersion(), Kind: obj.GetKind(), Namespace: obj.GetNamespace(), Name: obj.GetName()},
 	}}
 }
 
-// diff returns the results of all pages.
-func (env *previewEnv) diff(request v1alpha1.DiffRequest) (xrs []v1alpha1.XRDiff) {
+// tryDiff runs the plugin's diff as an administrator.
+func (env *previewEnv) tryDiff(ctx context.Context, request preview.Request) (preview.Result, error) {
+	return standalone.Diff(ctx, env.Cluster.Plane.AdminConfig(), "", &request, func(string, int, int) {})
+}
+
+func (env *previewEnv) diff(request preview.Request) []preview.XRDiff {
 	env.T.Helper()
-	for {
-		page, err := queryclient.Do[v1alpha1.DiffResponse](env.T.Context(), env.queries, v1alpha1.Diffs, request)
-		env.Must(err)
-		xrs = append(xrs, page.XRs...)
-		if request.Continue = page.Continue; request.Continue == "" {
-			return xrs
-		}
-	}
+	result, err := env.tryDiff(env.T.Context(), request)
+	env.Must(err)
+	return result.XRs
 }
 
 // expect waits until the preview has one result for each summary. A summary lists the changes to
 // composed resources and any holds, as in "added a, removed b (why)".
-func (env *previewEnv) expect(request v1alpha1.DiffRequest, want ...string) {
+func (env *previewEnv) expect(request preview.Request, want ...string) {
 	env.T.Helper()
 	env.Eventually(fmt.Sprintf("the preview %q", want), func() (bool, string) {
 		var got []string

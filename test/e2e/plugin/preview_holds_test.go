@@ -56,8 +56,7 @@ func TestDiffTellsDestroyedOrphanedAndHeldApart(t *testing.T) {
 	r.expect("diff --delete depot/shop", cli.ExitInvalid, line("Bucket/old", "old", "destroys it"), "2 destroyed, 1 orphaned, 0 would be held, 2 other")
 	// The parent would compose everything again, but without the data.
 	r.expect("diff --delete depot/old", cli.ExitInvalid, "2 removed", "1 destroyed")
-	// Only a webhook would deny this deletion, and this operator serves none.
-	r.expect("diff --delete buckets."+buckettest.BucketKind.Group+"/old", cli.ExitDifferences, "proposed; destroys it")
+	r.expect("diff --delete buckets."+buckettest.BucketKind.Group+"/old", cli.ExitInvalid, "proposed; would be denied, and a confirmed deletion destroys it")
 
 	propose(map[string]any{"old": child("old")})
 	r.expect("diff -f -", cli.ExitDifferences, line("Cache/hot", "shop", "destroys it"), line("Cache/cold", "shop", "orphans it"))

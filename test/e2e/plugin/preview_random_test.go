@@ -16,7 +16,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/internal/preview"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 )
 
@@ -42,7 +42,7 @@ func (m *fleetModel) fields(names ...string) map[string]any {
 }
 
 // next returns a random change, and a function that makes it.
-func (m *fleetModel) next() (v1alpha1.DiffRequest, func()) {
+func (m *fleetModel) next() (preview.Request, func()) {
 	name, team := m.pick("east", "north", "west"), m.pick("blue", "green")
 	var obj *unstructured.Unstructured
 	switch n := m.random.IntN(10); {
@@ -100,32 +100,8 @@ func (m *fleetModel) converge() (gadgets map[string]*unstructured.Unstructured) 
 	return gadgets
 }
 
-// waitForCachedSites waits until the operator's cache matches the model's ConfigMaps, including
-// those that no XR selects. It reads the cache by previewing a new XR for each team.
-func (m *fleetModel) waitForCachedSites() {
-	want := map[string]any{}
-	for name, site := range m.sites {
-		want[site.GetLabels()["team"]+"/"+name], _ = site.Object["data"].(map[string]any)
-	}
-	request := proposeApply(m.xr("blue", map[string]any{"team": "blue"}), m.xr("green", map[string]any{"team": "green"}))
-	m.Eventually(fmt.Sprintf("the operator to cache the ConfigMaps %v", want), func() (bool, string) {
-		got := map[string]any{}
-		for _, xr := range m.diff(request) {
-			if xr.Error != "" {
-				return false, xr.Error
-			}
-			for _, c := range xr.Changes {
-				if c.ObjectReference != xr.XR {
-					got[xr.XR.Name+"/"+c.ResourceName], _ = c.After["spec"].(map[string]any)
-				}
-			}
-		}
-		return fmt.Sprint(got) == fmt.Sprint(want), fmt.Sprint(got)
-	})
-}
-
 type gadgetWrite struct {
-	Type          v1alpha1.ChangeType
+	Type          preview.ChangeType
 	Before, After map[string]any
 }
 
@@ -140,14 +116,14 @@ func gadgetWrites(before, after map[string]*unstructured.Unstructured) map[strin
 	writes := map[string]gadgetWrite{}
 	for key, old := range before {
 		if after[key] == nil {
-			writes[key] = gadgetWrite{v1alpha1.ChangeRemoved, content(old), nil}
+			writes[key] = gadgetWrite{preview.ChangeRemoved, content(old), nil}
 		}
 	}
 	for key, current := range after {
 		if old := before[key]; old == nil {
-			writes[key] = gadgetWrite{v1alpha1.ChangeAdded, nil, content(current)}
+			writes[key] = gadgetWrite{preview.ChangeAdded, nil, content(current)}
 		} else if old.GetGeneration() != current.GetGeneration() || old.GetUID() != current.GetUID() || !cmp.Equal(content(old), content(current)) {
-			writes[key] = gadgetWrite{v1alpha1.ChangeModified, content(old), content(current)}
+			writes[key] = gadgetWrite{preview.ChangeModified, content(old), content(current)}
 		}
 	}
 	return writes
@@ -155,7 +131,6 @@ func gadgetWrites(before, after map[string]*unstructured.Unstructured) map[strin
 
 // The function ignores observed resources, so the first reconcile makes all writes.
 func TestPreviewPredictsRandomChanges(t *testing.T) {
-	t.Parallel()
 	seed := rand.Uint64()
 	t.Logf("seed %d", seed)
 	m := &fleetModel{
@@ -165,17 +140,17 @@ func TestPreviewPredictsRandomChanges(t *testing.T) {
 	for name, team := range map[string]string{"one": "blue", "two": "blue", "three": "green"} {
 		m.apply(m.xr(name, map[string]any{"team": team}))
 	}
-	before, counts := m.converge(), map[v1alpha1.ChangeType]int{}
+	before, counts := m.converge(), map[preview.ChangeType]int{}
 	// A seed that has not caused every type of write after 30 changes gets more.
 	for i := 0; i < 30 || len(counts) < 3 && i < 100; i++ {
-		// An annotation changes nothing, once the operator's caches have observed its last writes.
+		// An annotation changes nothing.
 		var annotated []*unstructured.Unstructured
 		for _, xr := range m.list(m.kind) {
 			xr.SetAnnotations(map[string]string{"example.org/note": "unused"})
 			annotated = append(annotated, &xr)
 		}
 		m.expect(proposeApply(annotated...), "", "", "")
-		m.waitForCachedSites()
+		m.Settle() // The operator must also have cached the ConfigMaps that no XR selects yet.
 
 		request, execute := m.next()
 		predicted := map[string]gadgetWrite{}

@@ -53,7 +53,6 @@ func partsFunction(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, err
 }
 
 func TestDiffShowsWhatPresentRevisionsLoseToASharedInput(t *testing.T) {
-	t.Parallel()
 	env := newPreviewEnv(t, "Armory")
 	env.function.Handle(partsFunction)
 	parts := func(red, blue string) *unstructured.Unstructured {
@@ -71,11 +70,9 @@ func TestDiffShowsWhatPresentRevisionsLoseToASharedInput(t *testing.T) {
 	t.Cleanup(func() { rollout.ForceDelete(rollout.Policy) })
 	rollout.Wait(v1alpha1.ReasonRolloutComplete)
 
-	// expect reads one tree per page.
 	expect := func(want string, manifests ...*unstructured.Unstructured) {
 		t.Helper()
 		request := proposeApply(manifests...)
-		request.Limit = 1
 		env.Eventually(fmt.Sprintf("the preview %q", want), func() (bool, string) {
 			var got []string
 			for _, x := range env.diff(request) {

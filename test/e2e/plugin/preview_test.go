@@ -9,30 +9,27 @@ import (
 	"context"
 	"encoding/base64"
 	"encoding/json"
+	"errors"
 	"fmt"
-	"os"
 	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
-	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
 	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
-	auditv1 "k8s.io/apiserver/pkg/apis/audit/v1"
 	"k8s.io/utils/ptr"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
 	"github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/preview"
-	queryclient "github.com/crosswatch-io/crosswatch/internal/query/client"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
+	"github.com/crosswatch-io/crosswatch/test/framework/rehearsal"
 )
 
 func blueTeam(int) map[string]any { return map[string]any{"team": "blue"} }
@@ -43,7 +40,6 @@ func withDeletionPolicy(composition *unstructured.Unstructured, policy string) *
 }
 
 func TestPreviewRunsTheTeardownPipeline(t *testing.T) {
-	t.Parallel()
 	env := newPreviewEnv(t, "RetiredFleet")
 	env.function.Handle(func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 		rsp, err := fleetFunction(env.Namespace)(req)
@@ -104,23 +100,9 @@ func TestPreviewHasNoSideEffects(t *testing.T) {
 	if after := state(); after != before || !strings.HasSuffix(after, "east 1\nwest 0\n") {
 		t.Errorf("the state changed from\n%s\nto\n%s", before, after)
 	}
-	writes, err := audit.Entries(func(e *auditv1.Event) bool {
-		// Reviews are not stored, and the other writes are periodic.
-		return framework.IsOperatorRequest(e) && !slices.Contains([]string{"get", "list", "watch"}, e.Verb) &&
-			!slices.Contains([]string{"subjectaccessreviews", "leases", "dependencywatchstatuses"}, e.ObjectRef.Resource)
-	})
-	env.Must(err)
-	if len(writes) == 0 {
-		t.Error("the audit log has no dry runs")
-	}
-	for _, write := range writes {
-		if !strings.Contains(write.RequestURI, "dryRun=All") {
-			t.Errorf("the operator sent %s %s", write.Verb, write.RequestURI)
-		}
-	}
+	env.Must(rehearsal.VerifyAudit(audit))
 }
 
-// This test is not parallel, because it occupies all preview workers.
 func TestPreviewIsBoundedAndCanBeCanceled(t *testing.T) {
 	env := newPreviewEnv(t, "HungFleet")
 	var hung atomic.Int32
@@ -133,15 +115,12 @@ func TestPreviewIsBoundedAndCanBeCanceled(t *testing.T) {
 	})
 	xrs := env.CreateXRs(env.kind, "xr", preview.MaxWorkers+4, blueTeam)
 	xrs.WaitReady()
-	canceled := func() float64 {
-		return framework.Metric(t, "function_run_function_response_total", map[string]string{"function_name": env.Namespace, "grpc_code": "Canceled"})
-	}
 
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	done := make(chan error, 1)
 	go func() {
-		_, err := queryclient.Do[v1alpha1.DiffResponse](ctx, env.queries, v1alpha1.Diffs, proposeApply(env.composition("hang")))
+		_, err := env.tryDiff(ctx, proposeApply(env.composition("hang")))
 		done <- err
 	}()
 	env.Eventually("all preview workers to hang", func() (bool, string) { return hung.Load() >= preview.MaxWorkers, fmt.Sprint(hung.Load(), " calls") })
@@ -151,12 +130,10 @@ func TestPreviewIsBoundedAndCanBeCanceled(t *testing.T) {
 	xrs.WaitValue(fleetDigest(blueTeam(0), "teal", nil))
 
 	cancel()
-	if err := <-done; err == nil {
-		t.Fatal("the preview finished before it was canceled")
+	if err := <-done; !errors.Is(err, context.Canceled) {
+		t.Fatalf("got %v, want the cancellation", err)
 	}
-	env.Eventually("the function calls to be canceled", func() (bool, string) { return canceled() == preview.MaxWorkers, fmt.Sprint(canceled()) })
 	request := proposeApply(env.site("east", "blue", nil))
-	request.Limit = 7
 	env.expect(request, slices.Repeat([]string{"added east"}, xrs.Count)...)
 	if got := hung.Load(); got != preview.MaxWorkers {
 		t.Errorf("the canceled preview made %d calls, want %d", got, preview.MaxWorkers)
@@ -164,7 +141,6 @@ func TestPreviewIsBoundedAndCanBeCanceled(t *testing.T) {
 }
 
 func TestPreviewFollowsNestedXRs(t *testing.T) {
-	t.Parallel()
 	env := newPreviewEnv(t, "NestedFleet")
 	parent := func(team string) *unstructured.Unstructured {
 		return env.xr("parent", map[string]any{"child": map[string]any{"team": team}})
@@ -186,7 +162,6 @@ func TestPreviewFollowsNestedXRs(t *testing.T) {
 }
 
 func TestPreviewOfNamespaces(t *testing.T) {
-	t.Parallel()
 	env := newPreviewEnv(t, "TenantFleet")
 	xr := env.xr("one", map[string]any{"flagship": "a"})
 	env.apply(xr)
@@ -200,7 +175,6 @@ func TestPreviewOfNamespaces(t *testing.T) {
 }
 
 func TestPreviewReportsHolds(t *testing.T) {
-	t.Parallel()
 	env := newPreviewEnv(t, "HeldFleet")
 	graceful := env.composition("red")
 	graceful.SetAnnotations(map[string]string{v1.AnnotationDeletionGracePeriod: "1h"})
@@ -214,8 +188,7 @@ func TestPreviewReportsHolds(t *testing.T) {
 	env.apply(paused, graceful)
 
 	request := proposeDelete(site)
-	request.Limit = 1
-	env.expect(request, "removed east (waits for the deletion grace period of 1h0m0s)", "removed east", "paused")
+	env.expect(request, "removed east (waits for the deletion grace period of 1h0m0s)", "removed east")
 	env.expect(proposeApply(env.xr("automatic", map[string]any{"team": "none"})),
 		"removed east (waits for the deletion grace period of 1h0m0s), removed flagship (waits for the deletion grace period of 1h0m0s)")
 
@@ -230,7 +203,6 @@ func TestPreviewReportsHolds(t *testing.T) {
 }
 
 func TestPreviewOfClaims(t *testing.T) {
-	t.Parallel()
 	env := newPreviewEnv(t, "ClaimedFleet", func(xrd *v1.CompositeResourceDefinition) {
 		xrd.Spec.Scope = ptr.To(v1.ScopeLegacyCluster)
 		xrd.Spec.ClaimNames = &extv1.CustomResourceDefinitionNames{Kind: "FleetClaim", Plural: "fleetclaims"}
@@ -261,7 +233,6 @@ func allowSecrets(env *framework.Env) {
 }
 
 func TestPreviewProtectsSecrets(t *testing.T) {
-	t.Parallel()
 	allowSecrets(framework.New(t))
 	env := newPreviewEnv(t, "SecretFleet")
 	env.function.Handle(framework.LoginFunction)
@@ -274,9 +245,9 @@ func TestPreviewProtectsSecrets(t *testing.T) {
 	env.WaitReady(env.CreateXR(env.kind, "one", nil))
 
 	env.Eventually("a redacted change of the Secret and of the XR's status", func() (bool, string) {
-		page, err := queryclient.Do[v1alpha1.DiffResponse](t.Context(), env.queries, v1alpha1.Diffs, proposeApply(login("second-value")))
+		result, err := env.tryDiff(t.Context(), proposeApply(login("second-value")))
 		env.Must(err)
-		encoded, err := json.Marshal(page)
+		encoded, err := json.Marshal(result)
 		env.Must(err)
 		text := string(encoded)
 		for _, value := range []string{"first-value", "second-value"} {
@@ -293,22 +264,19 @@ func TestPreviewProtectsSecrets(t *testing.T) {
 }
 
 func TestPreviewRejectsBadInput(t *testing.T) {
-	t.Parallel()
 	env := newPreviewEnv(t, "InvalidFleet")
 	site := env.site("east", "blue", nil)
 	for want, tc := range map[string]struct {
-		request v1alpha1.DiffRequest
-		is      func(error) bool
+		request preview.Request
+		invalid bool
 	}{
-		"proposes no change": {proposeApply(), apierrors.IsBadRequest},
-		"more than once":     {proposeApply(site, site), apierrors.IsBadRequest},
-		"does not exist":     {proposeDelete(site), apierrors.IsBadRequest},
-		"continue token":     {v1alpha1.DiffRequest{Continue: "?"}, apierrors.IsBadRequest},
-		"does not serve":     {proposeApply(env.Object(schema.GroupVersionKind{Group: "example.org", Version: "v1", Kind: "Typo"}, "a")), apierrors.IsBadRequest},
-		"Sometimes":          {proposeApply(env.xr("a", map[string]any{"crossplane": map[string]any{"compositionUpdatePolicy": "Sometimes"}})), apierrors.IsInvalid},
+		"more than once": {proposeApply(site, site), false},
+		"does not exist": {proposeDelete(site), false},
+		"does not serve": {proposeApply(env.Object(schema.GroupVersionKind{Group: "example.org", Version: "v1", Kind: "Typo"}, "a")), false},
+		"Sometimes":      {proposeApply(env.xr("a", map[string]any{"crossplane": map[string]any{"compositionUpdatePolicy": "Sometimes"}})), true},
 	} {
-		_, err := queryclient.Do[v1alpha1.DiffResponse](t.Context(), env.queries, v1alpha1.Diffs, tc.request)
-		if !tc.is(err) || !strings.Contains(err.Error(), want) {
+		_, err := env.tryDiff(t.Context(), tc.request)
+		if err == nil || isInvalid(err) != tc.invalid || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want an error with %q", err, want)
 		}
 	}
@@ -320,41 +288,13 @@ func TestPreviewRejectsBadInput(t *testing.T) {
 	stored := env.xr("stored", map[string]any{"team": "private"})
 	env.apply(stored)
 	stored.Object["spek"] = "typo"
-	_, err := queryclient.Do[v1alpha1.DiffResponse](t.Context(), env.queries, v1alpha1.Diffs, proposeApply(stored))
-	if !apierrors.IsInvalid(err) || !strings.Contains(err.Error(), `unknown field "spek"`) || strings.Contains(err.Error(), "private") {
+	_, err := env.tryDiff(t.Context(), proposeApply(stored))
+	if !isInvalid(err) || !strings.Contains(err.Error(), `unknown field "spek"`) || strings.Contains(err.Error(), "private") {
 		t.Errorf("got %v, want the unknown field without the object's content", err)
-	}
-
-	everything := rbacv1.PolicyRule{APIGroups: []string{"*"}, Resources: []string{"*"}, Verbs: []string{"*"}}
-	tenant := newQueryClient(env.Env, userConfig(env.Env, "tenant", everything))
-	if _, err := queryclient.Do[v1alpha1.DiffResponse](t.Context(), tenant, v1alpha1.Diffs, proposeApply(site)); !apierrors.IsForbidden(err) {
-		t.Errorf("a namespace administrator got %v, want Forbidden", err)
 	}
 }
 
-func TestMeasureDiff(t *testing.T) {
-	if os.Getenv("MEASURE") == "" {
-		t.Skip("run make bench BENCH=query")
-	}
-	env := newPreviewEnv(t, "MeasuredFleet")
-	env.apply(env.site("east", "blue", map[string]any{"size": "a"}))
-	xrs := env.CreateXRs(env.kind, "xr", 1000, blueTeam)
-	xrs.WaitReady()
-	env.Settle()
-	changed := env.site("east", "blue", map[string]any{"size": "b"})
-
-	start := time.Now()
-	results := env.diff(proposeApply(changed))
-	previewed := time.Since(start)
-	if len(results) != xrs.Count || slices.ContainsFunc(results, func(xr v1alpha1.XRDiff) bool { return len(xr.Changes) != 2 }) {
-		t.Fatalf("got %d results, want %d that each change a Gadget and the status", len(results), xrs.Count)
-	}
-
-	start = time.Now()
-	env.apply(changed)
-	xrs.WaitValue(fleetDigest(blueTeam(0), "red", map[string]any{"east": changed.Object["data"]}))
-	applied := time.Since(start)
-	t.Logf("figure diff_1000_xrs=%.2f s", previewed.Seconds())
-	t.Logf("figure apply_1000_xrs=%.2f s", applied.Seconds())
-	t.Logf("figure diff_to_apply=%.2f ratio", previewed.Seconds()/applied.Seconds())
+func isInvalid(err error) bool {
+	_, ok := errors.AsType[preview.InvalidError](err)
+	return ok
 }

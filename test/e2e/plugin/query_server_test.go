@@ -19,7 +19,6 @@ import (
 	"testing"
 	"time"
 
-	authorizationv1 "k8s.io/api/authorization/v1"
 	corev1 "k8s.io/api/core/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -66,8 +65,8 @@ func TestQueryAuthentication(t *testing.T) {
 	proxied := http.Header{"X-Remote-User": {"admin"}, "X-Remote-Group": {user.SystemPrivilegedGroup}}
 	forwarded := http.Header{"Crosswatch-Forwarded-User": {query.EncodeToken(user.DefaultInfo{Name: "admin", Groups: []string{user.SystemPrivilegedGroup}})}}
 
-	status := func(cfg *rest.Config, resource string, header http.Header) (code int) {
-		request := kubernetes.NewForConfigOrDie(cfg).RESTClient().Post().AbsPath("apis", v1alpha1.APIVersion, resource).
+	status := func(cfg *rest.Config, header http.Header) (code int) {
+		request := kubernetes.NewForConfigOrDie(cfg).RESTClient().Post().AbsPath(v1alpha1.DependentsQueries.Path()).
 			Body(fmt.Appendf(nil, `{"spec":{"object":{"apiVersion":"v1","kind":"ConfigMap","namespace":%q,"name":"a"}}}`, env.Namespace))
 		for key, values := range header {
 			request.SetHeader(key, values...)
@@ -90,42 +89,20 @@ func TestQueryAuthentication(t *testing.T) {
 		"tenant with proxy headers":          {tenant, proxied, 403, 403},
 		"tenant with a forwarded user":       {tenant, forwarded, 403, 403},
 	} {
-		aggregated, direct := status(tc.cfg, "dependentsqueries", tc.header), status(bypassAPIServer(env, tc.cfg), "dependentsqueries", tc.header)
+		aggregated, direct := status(tc.cfg, tc.header), status(bypassAPIServer(env, tc.cfg), tc.header)
 		if aggregated != tc.aggregated || direct != tc.direct {
 			t.Errorf("%s: status %d through the API server and %d directly, want %d and %d", name, aggregated, direct, tc.aggregated, tc.direct)
 		}
 	}
-	if got := status(bypassAPIServer(env, reader), "diffs", nil); got != http.StatusForbidden {
-		t.Errorf("a direct diff without permission returned status %d, want 403", got)
-	}
-}
 
-func TestQueryDiffPermissionIsSeparate(t *testing.T) {
-	t.Parallel()
-	env := framework.New(t)
-	bind := func(subject, role string) {
-		env.Must(env.Client.Get(t.Context(), client.ObjectKey{Name: role}, &rbacv1.ClusterRole{}))
-		env.Create(&rbacv1.ClusterRoleBinding{
-			ObjectMeta: metav1.ObjectMeta{Name: subject + "-" + role},
-			RoleRef:    rbacv1.RoleRef{Kind: "ClusterRole", Name: role},
-			Subjects:   []rbacv1.Subject{{Kind: rbacv1.UserKind, Name: subject}},
-		})
-	}
-	canDiff := func(subject string) (bool, string) {
-		review := &authorizationv1.SubjectAccessReview{Spec: authorizationv1.SubjectAccessReviewSpec{
-			User: subject, Groups: []string{user.AllAuthenticated},
-			ResourceAttributes: &authorizationv1.ResourceAttributes{Verb: "create", Group: v1alpha1.Group, Resource: "diffs"},
-		}}
-		env.Must(env.Client.Create(t.Context(), review))
-		return review.Status.Allowed, review.Status.Reason
-	}
-	for _, role := range []string{"view", "edit", "admin", "crosswatch-view", "crosswatch-edit", "crossplane-browse", "crossplane-view", "crossplane-edit", "crossplane-admin"} {
-		bind("query-editor", role)
-	}
-	bind("query-reviewer", "crosswatch-diff")
-	env.Eventually("the last binding to allow diffs", func() (bool, string) { return canDiff("query-reviewer") })
-	if allowed, reason := canDiff("query-editor"); allowed {
-		t.Errorf("a standard role allows diffs: %s", reason)
+	// Only the group system:authenticated may create queries, and only a forwarded user can lack it.
+	operator, err := env.Cluster.OperatorConfig(t.Context())
+	env.Must(err)
+	for group, want := range map[string]int{user.AllAuthenticated: http.StatusCreated, "other": http.StatusForbidden} {
+		identity := query.EncodeToken(user.DefaultInfo{Name: "system:serviceaccount:" + env.Namespace + ":reader", Groups: []string{group}})
+		if got := status(bypassAPIServer(env, operator), http.Header{"Crosswatch-Forwarded-User": {identity}}); got != want {
+			t.Errorf("a direct query of a reader in group %s returned status %d, want %d", group, got, want)
+		}
 	}
 }
 

@@ -35,11 +35,11 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
 	protectionv1beta1 "github.com/crosswatch-io/crosswatch/api/protection/v1beta1"
-	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
 	operatorapp "github.com/crosswatch-io/crosswatch/cmd/crosswatch/app"
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/app"
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/cli"
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/rehearse"
+	"github.com/crosswatch-io/crosswatch/internal/preview"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/controlplane"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions"
@@ -270,11 +270,11 @@ func TestRehearsalPredictsTheTakeover(t *testing.T) {
 	report := c.report(cli.ExitFailure, "")
 	framework.Must(t, rehearsal.VerifyAudit(c.audit))
 	changes := report.Changes()
-	for object, want := range map[string]queryv1alpha1.ChangeType{
-		"ConfigMap/dropped (shop)": queryv1alpha1.ChangeRemoved, "ConfigMap/new (shop)": queryv1alpha1.ChangeAdded,
-		"ConfigMap/changed (shop)": queryv1alpha1.ChangeModified, "XDatabase/orders-xr": queryv1alpha1.ChangeModified,
-		"Secret/orders (shop)": queryv1alpha1.ChangeModified, "Secret/users (shop)": queryv1alpha1.ChangeAdded,
-		"ConfigMap/copy (shop)": queryv1alpha1.ChangeModified, "ConfigMap/inherited (shop)": "",
+	for object, want := range map[string]preview.ChangeType{
+		"ConfigMap/dropped (shop)": preview.ChangeRemoved, "ConfigMap/new (shop)": preview.ChangeAdded,
+		"ConfigMap/changed (shop)": preview.ChangeModified, "XDatabase/orders-xr": preview.ChangeModified,
+		"Secret/orders (shop)": preview.ChangeModified, "Secret/users (shop)": preview.ChangeAdded,
+		"ConfigMap/copy (shop)": preview.ChangeModified, "ConfigMap/inherited (shop)": "",
 	} {
 		if changes[object] != want {
 			t.Errorf("%s is not %s in %v", object, want, changes)

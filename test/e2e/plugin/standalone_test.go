@@ -65,9 +65,9 @@ spec:
   spec: {compositeTypeRef: {apiVersion: shop.example.org/v1, kind: App}, mode: Pipeline, pipeline: [{step: renamed, functionRef: {name: render}}]}}`
 )
 
-// TestDiffWithoutQueryAPI previews the same changes for both engines. TestDiffPredictsCrossplane, in test/interop,
+// TestDiffPredictsEitherEngine previews the same changes for both engines. TestDiffPredictsCrossplane, in test/interop,
 // compares the predictions for Crossplane with the real one.
-func TestDiffWithoutQueryAPI(t *testing.T) {
+func TestDiffPredictsEitherEngine(t *testing.T) {
 	t.Parallel()
 	c := startRehearsalCluster(t)
 	operator := c.startOperator()

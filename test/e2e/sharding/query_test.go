@@ -24,8 +24,6 @@ import (
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
 	"github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
 	plugin "github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/app"
-	"github.com/crosswatch-io/crosswatch/internal/preview"
-	"github.com/crosswatch-io/crosswatch/internal/query"
 	queryclient "github.com/crosswatch-io/crosswatch/internal/query/client"
 	"github.com/crosswatch-io/crosswatch/internal/shard"
 	"github.com/crosswatch-io/crosswatch/test/framework"
@@ -134,14 +132,14 @@ func TestPluginCoversAllShards(t *testing.T) {
 	env.runPlugin(pluginCase{line: "why tier/shop", want: []string{"ConfigMap/limits"}})
 
 	p.checkTenantQueries(tenant)
-	env.checkPeerMethodsAreForbidden(tenant, westAddress)
+	env.checkLookupsAreForbidden(tenant, westAddress)
 
 	t.Log("A shard that stops is named, and the others still respond.")
 	east.Stop()
 	const missing = "shards that did not respond: east;"
 	env.runPlugin(pluginCase{line: "dependents configmap/settings", want: []string{"Stack/shop", missing}})
 	env.runPlugin(pluginCase{line: "trace stack/shop", want: []string{"settings", "Gadget/shop", missing}})
-	env.runPlugin(pluginCase{line: "diff -f -", stdin: proposeValue("settings", "blue"), code: 1, want: []string{"blue-blue-medium", missing}})
+	env.runPlugin(pluginCase{line: "diff -f -", stdin: proposeValue("settings", "blue"), code: 3, want: []string{"blue-blue-medium"}})
 	env.runPlugin(pluginCase{line: "why tier/shop", code: 1, want: []string{`shard "east" did not respond`}})
 
 	t.Log("So is a shard that holds its Lease but cannot be reached.")
@@ -182,17 +180,15 @@ func (p *platform) checkTenantQueries(tenant *rest.Config) {
 	}
 }
 
-func (env *testEnv) checkPeerMethodsAreForbidden(tenant *rest.Config, westAddress string) {
+func (env *testEnv) checkLookupsAreForbidden(tenant *rest.Config, westAddress string) {
 	direct, err := rest.HTTPClientFor(&rest.Config{BearerToken: tenant.BearerToken, TLSClientConfig: rest.TLSClientConfig{Insecure: true}})
 	env.Must(err)
 	defer direct.CloseIdleConnections()
-	for _, method := range []string{query.MethodLookup, preview.MethodImpact, preview.MethodPreview, preview.MethodRequired} {
-		response, err := direct.Post("https://"+westAddress+"/shard/v1alpha1/west/"+method, "application/json", strings.NewReader("null"))
-		env.Must(err)
-		env.Must(response.Body.Close())
-		if response.StatusCode != http.StatusForbidden {
-			env.T.Errorf("a tenant called %s and got %s, want 403", method, response.Status)
-		}
+	response, err := direct.Post("https://"+westAddress+"/shard/v1alpha1/west/dependents", "application/json", strings.NewReader("null"))
+	env.Must(err)
+	env.Must(response.Body.Close())
+	if response.StatusCode != http.StatusForbidden {
+		env.T.Errorf("a tenant sent a lookup and got %s, want 403", response.Status)
 	}
 }
 

@@ -117,9 +117,7 @@ func (h *revisionHistory) use(kind schema.GroupVersionKind, name, fields string)
 
 func TestUnusedRevisionsAreCollected(t *testing.T) {
 	env := newEnv(t)
-	address := env.installQueryAPI()
-	env.StartOperator(collectRevisions, func(o *app.Options, _ *rest.Config) { o.QueryBindAddress = address })
-	env.Must(env.Cluster.WaitForQueryAPI(t.Context()))
+	env.StartOperator(collectRevisions)
 	env.ServeFunction("compose", framework.FromSpecFunction)
 	kind := env.DefineKind("Collected")
 	h, other := env.newHistory(kind, "main", "u1 pin s1 s2 d1 d2 foreign held u2 u3 latest"), env.newHistory(kind, "other", "x y z")
@@ -134,18 +132,10 @@ func TestUnusedRevisionsAreCollected(t *testing.T) {
 	if err := env.Client.Patch(t.Context(), h.composition, negative); !apierrors.IsInvalid(err) {
 		t.Errorf("a negative limit returned %v, want Invalid", err)
 	}
-	manifest := fmt.Sprintf("apiVersion: apiextensions.crossplane.io/v1\nkind: Composition\nmetadata: {name: %s}\n", h.composition.Name)
-	preview := env.runPlugin(pluginCase{
-		line: "diff -f - -o json", stdin: manifest + "spec: {unusedRevisionHistoryLimit: 3}", code: 3, want: []string{h.names["u1"], h.names["s1"]},
-	})
-	if strings.Count(preview, "would be garbage collected") != 2 {
-		t.Errorf("want two collected revisions in:\n%s", preview)
-	}
 	h.setLimit("3")
 	env.Eventually("the oldest unused revisions to be deleted", h.has("pin s2 d1 d2 foreign held u2 u3 latest"))
 	h.setLimit("null")
 	env.Eventually("the default limit to apply", h.has("pin s2 d2 foreign held u3 latest"))
-	env.runPlugin(pluginCase{line: "diff -f -", stdin: manifest + "spec: {mode: Pipeline}"})
 
 	env.MergePatch(held, `{"metadata":{"annotations":null}}`)
 	env.MergePatch(pinned, `{"spec":{"crossplane":%s}}`, h.pin("u1"))

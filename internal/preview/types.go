@@ -1,82 +1,80 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package v1alpha1
+package preview
 
 import (
+	"errors"
+
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	queryv1alpha1 "github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
 )
 
-// Diffs previews changes. Its spec is a DiffRequest and its status a DiffResponse.
-var Diffs = Resource{Name: "diffs", Kind: "Diff"}
-
-// DefaultMaxNestedDepth is the default of DiffRequest.MaxNestedDepth.
+// DefaultMaxNestedDepth is the default of Request.MaxNestedDepth.
 const DefaultMaxNestedDepth = 10
 
-// A DiffRequest proposes changes that are made together. Nothing is stored.
-//
-// The server responds with one page of results, normally within a few seconds. Repeat the request
-// with the response's Continue token until that is empty. The status code is 422 if a proposed
-// object is invalid, and 400 for an unknown kind or the deletion of an object that does not exist.
-type DiffRequest struct {
+// A Request proposes changes that are made together. Nothing is stored.
+type Request struct {
 	// Apply lists manifests, which are merged into the stored objects as by kubectl apply.
-	Apply  []*unstructured.Unstructured `json:"apply,omitempty"`
-	Delete []ObjectReference            `json:"delete,omitempty"`
+	Apply  []*unstructured.Unstructured
+	Delete []queryv1alpha1.ObjectReference
 	// DefaultNamespace applies to objects of namespaced kinds that have no namespace.
-	DefaultNamespace string `json:"defaultNamespace,omitempty"`
+	DefaultNamespace string
 
 	// IncludeManual previews XRs with the Manual update policy as if they were moved to the revision
 	// of a proposed Composition.
-	IncludeManual bool `json:"includeManual,omitempty"`
+	IncludeManual bool
 	// MaxNestedDepth limits how many levels of nested XRs are followed. Zero means the default.
-	MaxNestedDepth int `json:"maxNestedDepth,omitempty"`
-
-	// Limit is the most top-level XRs in a page. Zero lets the server choose.
-	Limit    int    `json:"limit,omitempty"`
-	Continue string `json:"continue,omitempty"`
+	MaxNestedDepth int
 }
 
-// A DiffResponse is one page of the predicted effects of a DiffRequest.
-type DiffResponse struct {
-	Page `json:",inline"`
-
-	// Crossplane is true if the page predicts Crossplane instead of Crosswatch. Only the plugin sets it.
-	Crossplane bool `json:"crossplane,omitempty"`
-	// Proposed lists the changes to the proposed objects themselves, on the first page only.
-	Proposed []ResourceChange `json:"proposed,omitempty"`
-	// XRs lists the affected XRs and claims, including unchanged ones. A parent precedes its children.
-	XRs []XRDiff `json:"xrs,omitempty"`
-	// Warnings concern the proposal as a whole, and are on the first page only.
-	Warnings []string `json:"warnings,omitempty"`
-
-	// Done and Total count top-level XRs. Done includes earlier pages.
-	Done  int `json:"done"`
-	Total int `json:"total"`
+// A Result holds the predicted effects of a Request or a takeover.
+type Result struct {
+	// Crossplane is true if the result predicts Crossplane instead of Crosswatch.
+	Crossplane bool
+	// Proposed lists the changes to the proposed objects themselves.
+	Proposed []ResourceChange
+	// XRs lists the affected XRs and claims, including unchanged ones. A parent precedes its
+	// children. For a Composition with a RolloutPolicy, it shows the result of the whole rollout, and
+	// the deletions and failures that would precede it.
+	XRs []XRDiff
+	// Warnings concern the proposal as a whole.
+	Warnings []string
 }
 
-// ReasonCannotPreview is the reason of the API error for a request that both defines and uses a kind.
-const ReasonCannotPreview = "CannotPreview"
+// Progress receives the number of XRs that have passed a stage. The action describes the stage, as
+// in "Previewed". It is called on the goroutine that started the preview.
+type Progress func(action string, done, total int)
+
+// An InvalidError reports a proposed object that the API server or the operator would reject.
+type InvalidError struct{ Err error }
+
+func (e InvalidError) Error() string { return e.Err.Error() }
+
+// ErrKindNotInstalled means that a Request both defines and uses a kind.
+var ErrKindNotInstalled = errors.New("the same change defines its kind: apply the CRD or XRD first")
 
 // An XRDiff predicts the next reconcile of an XR or claim.
 type XRDiff struct {
-	XR ObjectReference `json:"xr"`
+	XR queryv1alpha1.ObjectReference
 	// Parent is the XR or claim whose predicted write affects this XR, if any.
-	Parent *ObjectReference `json:"parent,omitempty"`
+	Parent *queryv1alpha1.ObjectReference
 	// Changes lists deletions first.
-	Changes []ResourceChange `json:"changes,omitempty"`
+	Changes []ResourceChange
 	// Skipped explains why the XR would not follow the proposal: it is paused, or pinned to a revision.
-	Skipped string `json:"skipped,omitempty"`
+	Skipped string
 	// Protected lists the desired resources that are protected. Only a rehearsal sets it.
-	Protected []ProtectedResource `json:"protected,omitempty"`
+	Protected []ProtectedResource
 	// Warnings include those that functions returned.
-	Warnings []string `json:"warnings,omitempty"`
+	Warnings []string
 	// Error is why the reconcile would fail, or could not be predicted. Changes still apply.
-	Error string `json:"error,omitempty"`
+	Error string
 	// Invalid is true if Error reports a composed resource that fails validation.
-	Invalid bool `json:"invalid,omitempty"`
+	Invalid bool
 	// WaitingForFunction is true if Error only reports that a function is not running yet. A preview
 	// does not install the function.
-	WaitingForFunction bool `json:"waitingForFunction,omitempty"`
+	WaitingForFunction bool
 }
 
 // A ProtectedResource is a resource that its XR would keep if the pipeline omitted it.
@@ -98,26 +96,26 @@ const (
 
 // A ResourceChange is a predicted write to one object.
 type ResourceChange struct {
-	Type            ChangeType `json:"type"`
-	ObjectReference `json:",inline"`
+	Type ChangeType
+	queryv1alpha1.ObjectReference
 	// ResourceName is the object's name in the desired state, if it has one.
-	ResourceName string `json:"resourceName,omitempty"`
+	ResourceName string
 	// Before is nil for an added object, and After for a removed one. Both omit server-set metadata
 	// and an unchanged status. Secret values are redacted, but differ if they would change.
-	Before map[string]any `json:"before,omitempty"`
-	After  map[string]any `json:"after,omitempty"`
+	Before map[string]any
+	After  map[string]any
 	// Effect is set for a removed object: "Destroys", "Orphans" if it or its external resource stays, or
 	// "Deletes" for an XR, a claim or a Usage. For an object with Holds, it is the effect once they have ended.
-	Effect string `json:"effect,omitempty"`
+	Effect string
 	// Holds lists the reasons for which an XR would keep a removed object: "IncompleteInputs", "Shared"
 	// or "Protected". With the first of them, Before can be nil.
-	Holds []string `json:"holds,omitempty"`
+	Holds []string
 	// Delay explains what else would delay or block a deletion.
-	Delay string `json:"delay,omitempty"`
+	Delay string
 	// Denied is set for a requested deletion that admission would deny until a user confirms it. It names the
 	// data and the remedies. The other changes are those of the confirmed deletion.
-	Denied string `json:"denied,omitempty"`
+	Denied string
 	// BeforeRollout is true for a deletion that does not wait for the rollout of a proposed Composition:
 	// the other proposed objects cause it while the XRs are on their present revisions.
-	BeforeRollout bool `json:"beforeRollout,omitempty"`
+	BeforeRollout bool
 }
