@@ -25,15 +25,6 @@ func (x XR) LastHandledReconcileAt() string {
 	return nestedString(x.Object, "status", "lastHandledReconcileAt")
 }
 
-// SetLastHandledReconcileAt acknowledges a requested reconcile by its token.
-func (x XR) SetLastHandledReconcileAt(token string) {
-	if token == "" {
-		x.set(nil, "status", "lastHandledReconcileAt")
-		return
-	}
-	x.set(token, "status", "lastHandledReconcileAt")
-}
-
 // PollInterval returns the poll-interval annotation, and false unless it is a positive duration.
 func (x XR) PollInterval() (time.Duration, bool) {
 	interval, err := time.ParseDuration(x.annotation(v1.AnnotationPollInterval))

@@ -151,7 +151,6 @@ func setEverything(x XR) {
 		{APIVersion: "v1", Kind: "Secret", Namespace: "a", Name: "z"},
 		{APIVersion: "apps/v1", Kind: "Deployment"},
 	})
-	x.SetLastHandledReconcileAt("7")
 }
 
 func TestSet(t *testing.T) {
@@ -171,7 +170,6 @@ func TestSet(t *testing.T) {
 
 			assertEqual(t, "composition", "other", x.CompositionRef())
 			assertEqual(t, "revision", "other-7654321", x.CompositionRevisionRef())
-			assertEqual(t, "acknowledged", "7", x.LastHandledReconcileAt())
 			assertEqual(t, "references, sorted", []Ref{
 				{APIVersion: "apps/v1", Kind: "Deployment"},
 				{APIVersion: "v1", Kind: "Secret", Namespace: "a", Name: "z"},
@@ -186,12 +184,10 @@ func TestSet(t *testing.T) {
 			x.SetCompositionRef("")
 			x.SetCompositionRevisionRef("")
 			x.SetResourceRefs(nil)
-			x.SetLastHandledReconcileAt("")
 			assertEqual(t, "has a list of references after its removal", false, x.HasResourceRefs())
 			for _, field := range []string{"compositionRef", "compositionRevisionRef", "resourceRefs"} {
 				assertEqual(t, field+" after its removal", nil, nestedValue(u.Object, append(tc.path, field)...))
 			}
-			assertEqual(t, "acknowledged after its removal", "", x.LastHandledReconcileAt())
 
 			x.SetNoResourceRefs()
 			assertEqual(t, "has a list that is empty", true, x.HasResourceRefs() && len(x.ResourceRefs()) == 0)

@@ -14,7 +14,6 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
-	"github.com/crosswatch-io/crosswatch/internal/function/openapi/document"
 )
 
 // buildSchema builds a CRD's OpenAPI schema in the same way as the API server.
@@ -34,7 +33,7 @@ func buildSchema(obj *unstructured.Unstructured, subject schema.GroupVersionKind
 	if err != nil {
 		return nil, fmt.Errorf("cannot encode the OpenAPI document: %w", err)
 	}
-	content, err := document.ResolveKind(encoded, subject)
+	content, err := resolveKind(encoded, subject)
 	if err != nil {
 		return nil, err
 	}

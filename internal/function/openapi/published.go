@@ -16,7 +16,6 @@ import (
 	"k8s.io/utils/clock"
 
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
-	"github.com/crosswatch-io/crosswatch/internal/function/openapi/document"
 )
 
 const (
@@ -124,7 +123,7 @@ func (p *published) fetch(ctx context.Context, source openapi.GroupVersionWithCo
 	if err != nil {
 		return nil, err
 	}
-	content, err := document.ResolveKind(encoded, kind)
+	content, err := resolveKind(encoded, kind)
 	if err != nil {
 		return nil, err
 	}

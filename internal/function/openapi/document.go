@@ -1,9 +1,7 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package document extracts schemas from OpenAPI v3 documents. It is separate from its parent, which
-// links the API server's schema builder.
-package document
+package openapi
 
 import (
 	"encoding/json"
@@ -27,12 +25,12 @@ type openAPI struct {
 	} `json:"components"`
 }
 
-// ResolveKind returns the schema of a kind from an OpenAPI v3 document, with
+// resolveKind returns the schema of a kind from an OpenAPI v3 document, with
 // references resolved; nil if the document doesn't have the kind.
 //
 // The API server's resolver.PopulateRefs is not used, because it drops the description and the
 // default of every field that is a reference.
-func ResolveKind(document []byte, subject schema.GroupVersionKind) (map[string]any, error) {
+func resolveKind(document []byte, subject schema.GroupVersionKind) (map[string]any, error) {
 	doc := &openAPI{}
 	if err := json.Unmarshal(document, doc); err != nil {
 		return nil, fmt.Errorf("cannot decode the OpenAPI document: %w", err)

@@ -1,7 +1,7 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package document
+package openapi
 
 import (
 	"testing"
@@ -21,7 +21,7 @@ func TestRecursiveSchemaIsTruncated(t *testing.T) {
 			}},
 		"leaf": {"properties":{"tree":{"$ref":"#/components/schemas/a~1b"}}}
 	}}}`
-	got, err := ResolveKind([]byte(document), schema.GroupVersionKind{Version: "v1", Kind: "Tree"})
+	got, err := resolveKind([]byte(document), schema.GroupVersionKind{Version: "v1", Kind: "Tree"})
 	if err != nil {
 		t.Fatal(err)
 	}
