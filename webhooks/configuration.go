@@ -139,14 +139,6 @@ func deletionWebhooks(r endpoint, operator string, resources []schema.GroupResou
 	return []admissionv1.ValidatingWebhook{w}
 }
 
-// orComposed extends the first match condition of the deletion webhook to the operator's deletions
-// of composed resources. Only a WatchPolicy that denies deletions is worth these calls.
-const orComposed = " || " + ofComposedResource
-
-// ofComposedResource matches the options with which internal/composer deletes an object.
-const ofComposedResource = `(has(request.options.gracePeriodSeconds) || ` +
-	`has(request.options.propagationPolicy) && request.options.propagationPolicy == "Foreground")`
-
 // deleteRules returns one deleteRule for each group of the resources, which must be sorted by group.
 func deleteRules(resources []schema.GroupResource) (rules []admissionv1.RuleWithOperations) {
 	for _, resource := range resources {

@@ -191,9 +191,6 @@ func definedResources(xrds []v1.CompositeResourceDefinition) []schema.GroupResou
 // deletionConfiguration returns the webhooks of all shards, given the resources of this one.
 func (c *configurator) deletionConfiguration(e endpoint, t shard.Topology, live []admissionv1.ValidatingWebhook, resources []schema.GroupResource) []admissionv1.ValidatingWebhook {
 	own, impact := deletionWebhooks(e, c.operator, resources), impactWebhook(e, c.group)
-	if len(own) > 0 && c.engine.DeniesDeletions() {
-		own[0].MatchConditions[0].Expression += orComposed
-	}
 	if t.Self != shard.Default {
 		return replaceOwn(t, live, append(own, impact))
 	}

@@ -16,7 +16,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
-	"github.com/crosswatch-io/crosswatch/internal/consent"
 	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
 )
 
@@ -25,7 +24,6 @@ import (
 type dataHandler struct {
 	next      admission.Handler
 	denial    func(context.Context, *unstructured.Unstructured, metav1.DeletionPropagation) (string, error)
-	operator  consent.UsernameFunc
 	converged func() bool
 	// slots limits the concurrent checks. A request waits for one, because a GitOps tool prunes in parallel.
 	slots chan struct{}
@@ -63,9 +61,6 @@ func (h *dataHandler) Handle(ctx context.Context, req admission.Request) admissi
 func (h *dataHandler) check(ctx context.Context, req admission.Request, obj *unstructured.Unstructured) (string, error) {
 	ctx, cancel := context.WithTimeout(ctx, dataTimeout-2*deletionTimeout)
 	defer cancel()
-	if operator, err := h.operator(ctx); err != nil || req.UserInfo.Username == operator {
-		return "", err
-	}
 	policy, err := propagationOf(req)
 	if err != nil {
 		return "", err

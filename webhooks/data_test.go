@@ -19,15 +19,14 @@ func TestDeletionThatCannotBeCheckedForDataIsDenied(t *testing.T) {
 	const composed = `{"metadata":{"name":"w","ownerReferences":[{"controller":true}]}}`
 	failure := errors.New("a name in another namespace")
 	for name, tc := range map[string]struct {
-		kind, object, user string
-		denial             string
-		err                error
-		busy, starting     bool
-		want               string // in the denial or the warning
+		kind, object   string
+		denial         string
+		err            error
+		busy, starting bool
+		want           string // in the denial or the warning
 	}{
 		"WithoutData": {kind: "Wheel", object: composed},
 		"WithData":    {kind: "Wheel", object: composed, denial: "data", want: "denied: data"},
-		"ByOperator":  {kind: "Wheel", object: composed, denial: "data", user: "operator"},
 		"Failed":      {kind: "Wheel", object: composed, err: failure, want: "denied: cannot check"},
 		"Busy":        {kind: "Namespace", object: `{}`, busy: true, want: "denied: cannot check"},
 		"NotComposed": {kind: "Wheel", object: `{}`, busy: true},
@@ -36,8 +35,8 @@ func TestDeletionThatCannotBeCheckedForDataIsDenied(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			h := &dataHandler{
-				next:     admission.HandlerFunc(func(context.Context, admission.Request) admission.Response { return allowSilently() }),
-				operator: operatorName, converged: func() bool { return !tc.starting }, slots: make(chan struct{}, 1),
+				next:      admission.HandlerFunc(func(context.Context, admission.Request) admission.Response { return allowSilently() }),
+				converged: func() bool { return !tc.starting }, slots: make(chan struct{}, 1),
 				denial: func(context.Context, *unstructured.Unstructured, metav1.DeletionPropagation) (string, error) {
 					return tc.denial, tc.err
 				},
@@ -49,7 +48,7 @@ func TestDeletionThatCannotBeCheckedForDataIsDenied(t *testing.T) {
 				cancel()
 			}
 			req := request(admissionv1.Delete, tc.object, "")
-			req.Kind.Kind, req.UserInfo.Username = tc.kind, tc.user
+			req.Kind.Kind = tc.kind
 			response := h.Handle(ctx, req)
 			got := strings.Join(response.Warnings, "")
 			if !response.Allowed {

@@ -8,7 +8,7 @@
 //     Every replica serves it. Updates to an object that was already invalid are allowed.
 //     The leader also warns about the deletion of XRDs, Compositions and Functions that XRs use.
 //   - Deletion denies the deletion of composed resources and namespaces with protected data, and warns
-//     about or denies that of objects that XRs require. Only the leader serves it, because it needs
+//     about that of objects that XRs require. Only the leader serves it, because it needs
 //     the trackers. Each shard adds its own webhooks to this configuration, so the API server calls
 //     all shards and merges their responses.
 //   - Usage denies the deletion of objects that Usages protect. Every replica serves it from the

@@ -12,11 +12,9 @@ import (
 	"testing"
 
 	admissionv1 "k8s.io/api/admission/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
-	"github.com/crosswatch-io/crosswatch/internal/engine"
 	"github.com/crosswatch-io/crosswatch/internal/xr/validation"
 )
 
@@ -42,8 +40,8 @@ func FuzzReviews(f *testing.F) {
 		}
 		return out, nil
 	})}
-	denied := engine.Effects{Protecting: dependents(1, "a/x"), DeniedBy: "p"}
-	objects := &admission.Webhook{Handler: &deletionHandler{isVisible: allVisible, operator: operatorName, engine: fakeEngine{ofObject: denied, ofNamespace: denied}}}
+	required := dependents(1, "a/x")
+	objects := &admission.Webhook{Handler: &deletionHandler{isVisible: allVisible, engine: fakeEngine{ofObject: required, ofNamespace: required}}}
 	f.Fuzz(func(t *testing.T, body []byte) {
 		if request, rejected := deniedBy(t, policies, body); rejected {
 			p := &v1alpha1.WatchPolicy{}
@@ -51,11 +49,8 @@ func FuzzReviews(f *testing.F) {
 				t.Errorf("denied a valid WatchPolicy: %s", body)
 			}
 		}
-		if request, rejected := deniedBy(t, objects, body); rejected {
-			o := &metav1.PartialObjectMetadata{}
-			if err := json.Unmarshal(request.OldObject.Raw, o); err != nil || o.Annotations[v1alpha1.AnnotationAllowDeletion] == "true" {
-				t.Errorf("denied an allowed deletion: %s", body)
-			}
+		if _, rejected := deniedBy(t, objects, body); rejected {
+			t.Errorf("denied the deletion of a required object: %s", body)
 		}
 	})
 }

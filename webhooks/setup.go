@@ -34,12 +34,10 @@ import (
 
 // Engine provides the dependencies of XRs.
 type Engine interface {
-	DeletionEffects(kind schema.GroupKind, obj metav1.Object) engine.Effects
-	NamespaceDeletionEffects(ctx context.Context, namespace string) engine.Effects
-	// AllReconciled reports whether every XR has been reconciled. No user's deletion is denied until then.
+	RequiredBy(kind schema.GroupKind, obj metav1.Object) engine.Dependents
+	ContentsRequiredBy(ctx context.Context, namespace string) engine.Dependents
+	// AllReconciled reports whether every XR has been reconciled.
 	AllReconciled(ctx context.Context) bool
-	// DeniesDeletions reports whether any WatchPolicy denies the deletion of required resources.
-	DeniesDeletions() bool
 	// IncompleteXRs counts the new, paused or failing XRs whose dependencies are unknown.
 	IncompleteXRs() int
 	// Referenced returns the resources that the deletion webhook must cover, and a channel that is
@@ -155,7 +153,7 @@ func Setup(mgr ctrl.Manager, c Config) error {
 		return fmt.Errorf("cannot create the webhooks' authorizer: %w", err)
 	}
 	username := consent.NewUsernameFunc(c.Client)
-	c.registerDeletions(s, isVisible, username)
+	c.registerDeletions(s, isVisible)
 	var validated []schema.GroupVersionResource
 	if c.Shard == shard.Default {
 		validated = c.register(s, isVisible, username)
@@ -173,11 +171,11 @@ func Setup(mgr ctrl.Manager, c Config) error {
 func allowSilently() admission.Response { return admission.Allowed("") }
 
 // registerDeletions registers the handlers that check deletions against this shard's XRs.
-func (c *Config) registerDeletions(s *server, isVisible visibility, username consent.UsernameFunc) {
-	required := &deletionHandler{engine: c.Engine, isVisible: isVisible, operator: username, converged: c.Converged}
+func (c *Config) registerDeletions(s *server, isVisible visibility) {
+	required := &deletionHandler{engine: c.Engine, isVisible: isVisible}
 	s.Register(deletionPath, &admission.Webhook{Handler: withShardName(c.Shard, &dataHandler{
 		next:   newFailOpenHandler(required, func() bool { return true }, allowSilently),
-		denial: c.Consent.Denial, operator: username, converged: c.Converged, slots: make(chan struct{}, maxInFlight),
+		denial: c.Consent.Denial, converged: c.Converged, slots: make(chan struct{}, maxInFlight),
 	})})
 	impact := withShardName(c.Shard, &impactHandler{
 		client: c.Client, live: c.Live, xrs: c.XRs, isDefaultShard: c.Shard == shard.Default,

@@ -33,6 +33,10 @@ const teardownPath = "/teardown"
 // maxGuardDepth limits the search through owner references, which users can make cyclic.
 const maxGuardDepth = 10
 
+// ofComposedResource matches the options with which internal/composer deletes an object.
+const ofComposedResource = `(has(request.options.gracePeriodSeconds) || ` +
+	`has(request.options.propagationPolicy) && request.options.propagationPolicy == "Foreground")`
+
 // teardownWebhook fails closed for labeled objects, like the Usage webhook. The API server evaluates
 // the match conditions, so the requests that they exclude also succeed while the operator is down.
 func teardownWebhook(e endpoint, operator string) admissionv1.ValidatingWebhook {

@@ -15,7 +15,6 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 )
@@ -52,40 +51,13 @@ func (d *Dependents) add(entry Dependent) {
 	d.First = d.First[:min(len(d.First), maxListedDependents)]
 }
 
-// Effects lists the XRs that a deletion affects.
-type Effects struct {
-	// Requiring XRs require the object but do not compose it.
-	Requiring Dependents
-	// Protecting XRs require the object under a WatchPolicy that denies the deletion. DeniedBy names
-	// one such policy, and is empty if there is no such XR.
-	Protecting Dependents
-	DeniedBy   string
-	// TearingDown counts the Protecting XRs that are being deleted. It is zero for a namespace.
-	TearingDown int
-	// CoveredBy names the WatchPolicy that denies the deletion if an XR requires the object. It is
-	// empty for a namespace.
-	CoveredBy string
-	// Unchecked is the result of IncompleteXRs if a WatchPolicy could deny the deletion, or zero.
-	Unchecked int
-}
-
-// add counts the dependents of one kind, unless its policy ignores deletions.
-func (e *Effects) add(policy *store.Policy, requiring map[Dependent]bool) {
+// addAll counts the XRs that require objects of one kind, unless its policy ignores deletions.
+func (d *Dependents) addAll(policy *store.Policy, requiring map[Dependent]bool) {
 	if policy.Deletion == store.Ignore {
 		return
 	}
 	for entry := range requiring {
-		e.Requiring.add(entry)
-	}
-}
-
-// deny counts the requiring XRs of one kind as protecting, if its policy denies deletions.
-func (e *Effects) deny(policy *store.Policy, requiring map[Dependent]bool) {
-	for entry, remains := range requiring {
-		if policy.Deletion == store.Deny && remains {
-			e.Protecting.add(entry)
-			e.DeniedBy = max(e.DeniedBy, policy.Name)
-		}
+		d.add(entry)
 	}
 }
 
@@ -95,29 +67,14 @@ func removeAll(from, xrs map[Dependent]bool) {
 	}
 }
 
-// DeletionEffects returns the effects of deleting an object, but not those of deleting the objects
-// that it owns. It makes no request.
-func (e *Engine) DeletionEffects(kind schema.GroupKind, obj metav1.Object) Effects {
-	var effects Effects
-	policy := e.watches.Policies().Of(kind)
+// RequiredBy returns the XRs that require an object but do not compose it, or none if the kind's
+// policy ignores deletions. It makes no request.
+func (e *Engine) RequiredBy(kind schema.GroupKind, obj metav1.Object) Dependents {
+	var xrs Dependents
 	_, requiring := e.dependentsOf(kind, obj)
-	effects.add(policy, requiring)
-	if policy.Deletion != store.Deny || obj.GetAnnotations()[v1alpha1.AnnotationAllowDeletion] == "true" {
-		return effects
-	}
-	effects.CoveredBy, effects.Unchecked = policy.Name, e.IncompleteXRs()
-	effects.deny(policy, requiring)
-	for d, remains := range requiring {
-		if xr, _ := e.Graph().XR(d.Kind.GroupKind(), d.XR); remains && xr != nil && xr.GetDeletionTimestamp() != nil {
-			effects.TearingDown++
-		}
-	}
-	return effects
+	xrs.addAll(e.watches.Policies().Of(kind), requiring)
+	return xrs
 }
-
-// DeniesDeletions reports whether any WatchPolicy denies the deletion of required resources. The
-// channel of Referenced is closed when the result may have changed.
-func (e *Engine) DeniesDeletions() bool { return e.watches.Policies().DenyDeletions() }
 
 // dependentsOf returns the XRs that compose an object, and the others that require it, as by
 // addDependents. It considers all watched versions, because a client can delete through any of them.
@@ -139,15 +96,15 @@ func (e *Engine) dependentsOf(kind schema.GroupKind, obj metav1.Object) (composi
 	return composing, requiring
 }
 
-// NamespaceDeletionEffects returns the effects of deleting a namespace on XRs outside it. The cost
-// is linear in the references into the namespace. It returns no effects if ctx is canceled.
-func (e *Engine) NamespaceDeletionEffects(ctx context.Context, namespace string) Effects {
+// ContentsRequiredBy is like RequiredBy for all objects in a namespace, and omits the XRs in it.
+// The cost is linear in the references into the namespace. It returns no XRs if ctx is canceled.
+func (e *Engine) ContentsRequiredBy(ctx context.Context, namespace string) Dependents {
 	type found struct{ composing, requiring map[Dependent]bool }
 	byKind := map[schema.GroupKind]found{}
 	for _, c := range e.Controllers(RoleComposite) {
 		for _, ref := range c.tracker.ReferencesIn(namespace) {
 			if ctx.Err() != nil {
-				return Effects{}
+				return Dependents{}
 			}
 			if !e.exists(ref) {
 				continue
@@ -160,19 +117,14 @@ func (e *Engine) NamespaceDeletionEffects(ctx context.Context, namespace string)
 			c.addDependents(byKind[kind].requiring, c.tracker.Requiring(nil, ref))
 		}
 	}
-	var effects Effects
-	if e.watches.Policies().DenyDeletions() {
-		effects.Unchecked = e.IncompleteXRs()
-	}
+	var xrs Dependents
 	isInside := func(entry Dependent, _ bool) bool { return entry.XR.Namespace == namespace }
 	for kind, f := range byKind {
 		maps.DeleteFunc(f.requiring, isInside)
 		removeAll(f.requiring, f.composing)
-		policy := e.watches.Policies().Of(kind)
-		effects.add(policy, f.requiring)
-		effects.deny(policy, f.requiring)
+		xrs.addAll(e.watches.Policies().Of(kind), f.requiring)
 	}
-	return effects
+	return xrs
 }
 
 // ObjectsIn returns the XRs and claims in a namespace, and the objects in it that XRs outside it compose.
@@ -255,7 +207,7 @@ func (e *Engine) AllReconciled() bool {
 }
 
 func (c *Controller) allReconciled() bool {
-	// The last informer suffices: deletion protection must not lapse while a kind is relisted.
+	// The last informer suffices: the tracker keeps its references while a kind is relisted.
 	informer, _ := c.lastInformer()
 	if informer == nil {
 		return false

@@ -213,13 +213,13 @@ func (c dryRunClient) Patch(ctx context.Context, name string, pt types.PatchType
 
 // Delete sends no request. The dry-run option of a deletion is in the request body, so most audit
 // logs would not distinguish it from a real one.
-func (c dryRunClient) Delete(ctx context.Context, name string, options metav1.DeleteOptions, _ ...string) error {
+func (c dryRunClient) Delete(ctx context.Context, name string, _ metav1.DeleteOptions, _ ...string) error {
 	if err := c.authorize("delete"); err != nil {
 		return err
 	}
 	current, _, err := c.state(ctx, name)
 	if current.before != nil {
-		c.box.writes[keyOf(current.before)] = c.box.walk.tryDeletion(ctx, c.server(), current.before, options)
+		c.box.writes[keyOf(current.before)] = deletionOf(current.before)
 	}
 	return err
 }

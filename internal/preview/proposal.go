@@ -179,7 +179,7 @@ func (s *session) resolve(ctx context.Context, p *proposal) error {
 		gitops.AddTrackingKeys(p.manifest, p.before)
 	}
 	if p.isDelete {
-		return s.resolveDelete(ctx, p)
+		return p.resolveDelete()
 	}
 	desired, err := apply.FoldStringData(p.manifest)
 	switch {
@@ -217,26 +217,12 @@ func (s *session) namespaceContents(proposals []*proposal) (contents []*proposal
 	return contents
 }
 
-func (s *session) resolveDelete(ctx context.Context, p *proposal) error {
+func (p *proposal) resolveDelete() error {
 	if p.before == nil {
 		return p.errorf("cannot preview the deletion, because the object does not exist")
 	}
-	// The deletion webhook checks the operator's requests only if they have a composer's options.
-	p.change = s.tryDeletion(ctx, p.client, p.before, metav1.DeleteOptions{GracePeriodSeconds: new(int64(0))})
+	p.change = deletionOf(p.before)
 	return nil
-}
-
-// tryDeletion is like deletionOf, but also reports a WatchPolicy's denial. Only a dry run reaches the
-// requirements of all shards. Its other failures do not show what the deletion would do.
-func (s *session) tryDeletion(ctx context.Context, client dynamic.ResourceInterface, obj *unstructured.Unstructured, options metav1.DeleteOptions) change {
-	c := deletionOf(obj)
-	if c.delay == "" && s.config.Engine.DeniesDeletions() {
-		options.DryRun = dryRun
-		if err := client.Delete(ctx, obj.GetName(), options); apierrors.IsConflict(err) && apierror.IsWebhookDenial(err) {
-			c.delay = apierror.Text(err)
-		}
-	}
-	return c
 }
 
 // validate replaces p.after with the result of a dry run, which adds defaults and validates it.

@@ -52,7 +52,7 @@ const (
 )
 
 // DeletionMode determines how the webhook handles the deletion of an object that XRs require.
-// +kubebuilder:validation:Enum=Ignore;Warn;Deny
+// +kubebuilder:validation:Enum=Ignore;Warn
 type DeletionMode string
 
 // Deletion modes.
@@ -61,13 +61,10 @@ const (
 	DeletionIgnore DeletionMode = "Ignore"
 	// DeletionWarn allows the deletion with a warning that lists dependent XRs.
 	DeletionWarn DeletionMode = "Warn"
-	// DeletionDeny denies the deletion of a required resource unless it has
-	// AnnotationAllowDeletion.
-	DeletionDeny DeletionMode = "Deny"
 )
 
 // AnnotationAllowDeletion confirms the deletion of the object that has it, if "true". Admission then
-// allows that deletion even if it destroys protected data, or if DeletionDeny applies.
+// allows that deletion even if it destroys protected data.
 const AnnotationAllowDeletion = "crosswatch.io/allow-deletion"
 
 // ObjectSelector selects objects of a kind.
@@ -160,8 +157,7 @@ type WatchPolicySpec struct {
 	RequirableFrom RequirableFrom `json:"requirableFrom,omitempty"`
 
 	// Deletion determines how the admission webhook handles the deletion of an object that XRs
-	// require. Defaults to Warn. Deny is best effort: deletions can succeed while the operator is
-	// unavailable or has not yet tracked all XRs.
+	// require. Defaults to Warn.
 	// +optional
 	Deletion DeletionMode `json:"deletion,omitempty"`
 }

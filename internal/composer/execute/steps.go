@@ -121,7 +121,7 @@ func (e *executor) delete(ctx context.Context, w model.Write) (done bool, err er
 		e.client.Applier.MarkDeleted(req)
 		return true, nil
 	case e.trace.Job.XR.IsDeleting() && apierrors.IsConflict(err) && apierror.IsWebhookDenial(err):
-		e.results.InUse = true // Usages and requirements order a teardown, so this is not a failure.
+		e.results.InUse = true // Usages order a teardown, so this is not a failure.
 		return w.Op == model.Release, nil
 	case apierrors.IsNotFound(err), patch.IsStale(err): // The observed object was already deleted.
 		e.results.DeleteNotFound = e.results.DeleteNotFound || apierrors.IsNotFound(err)

@@ -35,7 +35,7 @@ type Results struct {
 	Published bool
 	// Postponed is true if a deletion or a destructive update must be planned again after RetryDelay.
 	Postponed bool
-	// InUse is true if a Usage or a WatchPolicy denied a deletion of a teardown.
+	// InUse is true if a Usage denied a deletion of a teardown.
 	InUse bool
 	// DeleteNotFound is true if deleting a cached object returned NotFound. The object may still
 	// exist, because a starting API server returns NotFound for kinds that it does not serve yet.

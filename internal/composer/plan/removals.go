@@ -103,7 +103,7 @@ func deleteWrites(job *model.Job, op model.Op, o *render.Observation) []model.Wr
 }
 
 // deleteOptions returns the options for deleting a composed resource. The UID protects a recreated one. The
-// admission webhooks tell these requests from the operator's others by their foreground propagation or, failing
+// teardown webhook tells these requests from the operator's others by their foreground propagation or, failing
 // that, by their grace period, which custom resources ignore.
 func deleteOptions(job *model.Job, obj *unstructured.Unstructured) metav1.DeleteOptions {
 	options := *metav1.NewPreconditionDeleteOptions(string(obj.GetUID()))

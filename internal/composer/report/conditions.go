@@ -196,7 +196,7 @@ func (w *writer) teardownCondition() commonv1.Condition {
 		message += ". Remaining: " + joinNames(remaining)
 	}
 	if w.Results.InUse {
-		message += ". Usages protect some of them, or other XRs require them under a WatchPolicy"
+		message += ". Usages protect some of them"
 	}
 	if x.IsTearingDown() {
 		message += ". " + releaseHint(&w.client.XR)

@@ -164,8 +164,8 @@ func IsOnlyWatchErrors(err error) bool {
 	return false
 }
 
-// inUseRetryDelay is the time until a denied deletion is retried. The end of another XR's requirement
-// is no event for this XR, and a WatchPolicy can ignore the removal of the in-use label.
+// inUseRetryDelay is the time until a denied deletion is retried. A WatchPolicy can ignore the
+// removal of the in-use label, which would otherwise enqueue the XR.
 const inUseRetryDelay = time.Minute
 
 // Deadline returns when a deletion or a destructive update must be planned again, or the zero time.

@@ -63,8 +63,6 @@ const (
 	Ignore Deletion = "Ignore"
 	// Warn allows the deletion with a warning that names dependent XRs.
 	Warn Deletion = "Warn"
-	// Deny rejects the deletion while XRs require the object.
-	Deny Deletion = "Deny"
 )
 
 // Differ reports whether two stored states of an object have a relevant difference. A new resource
@@ -159,8 +157,3 @@ func Default(kind schema.GroupKind) *Policy {
 // XRPolicy returns the policy for XR kinds, which are cached in full because every reconcile reads
 // them.
 func XRPolicy() *Policy { return fullPolicy }
-
-// DenyDeletions reports whether the policy of any kind is Deny.
-func (p *Policies) DenyDeletions() bool {
-	return p != nil && slices.ContainsFunc(p.rules, func(r Rule) bool { return r.Policy.Deletion == Deny })
-}

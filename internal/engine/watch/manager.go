@@ -163,7 +163,6 @@ func (m *Manager) SetPolicies(p *store.Policies) {
 	m.policies.Store(p)
 	m.policiesOnce.Do(func() { close(m.policiesLoaded) })
 	m.recheck(func(w *watch) bool { return w.live && w.informer.Policy() != m.policyLocked(w.gvk) })
-	m.notifyReferenced()
 }
 
 // Policies returns the argument of the last SetPolicies.

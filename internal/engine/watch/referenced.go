@@ -43,12 +43,6 @@ func (m *Manager) notifyReferencedLocked() {
 	m.referenced = make(chan struct{})
 }
 
-func (m *Manager) notifyReferenced() {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	m.notifyReferencedLocked()
-}
-
 // CompareResources orders resources by group and name.
 func CompareResources(a, b schema.GroupResource) int {
 	return cmp.Or(strings.Compare(a.Group, b.Group), strings.Compare(a.Resource, b.Resource))

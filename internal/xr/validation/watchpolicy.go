@@ -106,8 +106,7 @@ func storeMode(p *v1alpha1.WatchPolicy, k v1alpha1.KindSelector) v1alpha1.StoreM
 	return cmp.Or(p.Spec.Store, v1alpha1.StoreFull)
 }
 
-// WatchPolicyOverlaps returns a warning for each other policy that has the same kind selector as p,
-// or whose deletion protection p overrides with a more specific selector.
+// WatchPolicyOverlaps returns a warning for each other policy that has the same kind selector as p.
 func WatchPolicyOverlaps(p *v1alpha1.WatchPolicy, all []v1alpha1.WatchPolicy) []string {
 	var out []string
 	for i := range all {
@@ -117,21 +116,13 @@ func WatchPolicyOverlaps(p *v1alpha1.WatchPolicy, all []v1alpha1.WatchPolicy) []
 		}
 		for _, k := range p.Spec.Kinds {
 			for _, otherKind := range other.Spec.Kinds {
-				switch {
-				case k == otherKind:
+				if k == otherKind {
 					out = append(out, fmt.Sprintf("WatchPolicy %q also selects %s: %q takes precedence because its name sorts first", other.Name, formatKind(k), min(p.Name, other.Name)))
-				case isWithin(k, otherKind) && other.Spec.Deletion == v1alpha1.DeletionDeny && p.Spec.Deletion != v1alpha1.DeletionDeny:
-					out = append(out, fmt.Sprintf("%s will lose deletion protection: this policy overrides WatchPolicy %q", formatKind(k), other.Name))
 				}
 			}
 		}
 	}
 	return out
-}
-
-// isWithin reports whether other matches every kind that k matches.
-func isWithin(k, other v1alpha1.KindSelector) bool {
-	return (other.Group == wildcard || other.Group == k.Group) && (other.Kind == wildcard || other.Kind == k.Kind)
 }
 
 func formatKind(k v1alpha1.KindSelector) string {

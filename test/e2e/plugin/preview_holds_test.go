@@ -12,12 +12,9 @@ import (
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/cli"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/buckettest"
-	"github.com/crosswatch-io/crosswatch/test/framework/functions"
-	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
 )
 
 // This test is not parallel, because installing the provider's kinds restarts the controller manager.
@@ -25,20 +22,14 @@ func TestDiffTellsDestroyedOrphanedAndHeldApart(t *testing.T) {
 	env := newPreviewEnv(t, "Depot")
 	provider := buckettest.Start(env.Env)
 	t.Cleanup(func() { env.DeleteAll(env.kind) })
-	env.function.Handle(func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
-		rsp, err := framework.FromSpecFunction(req)
-		if functions.XR(req).Name == "reader" {
-			respond.Require(rsp, "cache", respond.Selector{APIVersion: buckettest.CacheKind.GroupVersion().String(), Kind: "Cache", Namespace: env.Namespace, Name: "hot"})
-		}
-		return rsp, err
-	})
+	env.function.Handle(framework.FromSpecFunction)
 	depot := func(name string, resources map[string]any) *unstructured.Unstructured {
 		return env.xr(name, map[string]any{"resources": resources})
 	}
 	child := func(name string) map[string]any {
 		return depot(name, map[string]any{"db": provider.Manifest(buckettest.BucketKind, name, "db", nil)}).Object
 	}
-	env.apply(depot("reader", map[string]any{}), depot("shop", map[string]any{
+	env.apply(depot("shop", map[string]any{
 		"old": child("old"), "hot": provider.Manifest(buckettest.CacheKind, "hot", "hot", nil),
 		"cold": provider.Manifest(buckettest.CacheKind, "cold", "cold", env.ParseYAML("managementPolicies: [Observe, Create]")),
 	}))
@@ -73,12 +64,6 @@ func TestDiffTellsDestroyedOrphanedAndHeldApart(t *testing.T) {
 
 	propose(map[string]any{"new": child("new")})
 	r.expect("diff -f -", cli.ExitDifferences, line("Bucket/old", "old", "would be held (Shared, Protected), and a later deletion orphans it"))
-
-	env.Create(&unstructured.Unstructured{Object: env.ParseYAML(`{apiVersion: crosswatch.io/v1alpha1, kind: WatchPolicy, metadata: {name: caches},
-  spec: {kinds: [{group: %s, kind: Cache}], deletion: Deny}}`, buckettest.CacheKind.Group)})
-	// This operator serves no webhooks, so the dry run is not denied, and nothing holds the required Cache.
-	propose(map[string]any{"old": child("old")})
-	r.expect("diff -f -", cli.ExitDifferences, line("Cache/hot", "shop", "destroys it"), "1 destroyed, 1 orphaned, 0 would be held")
 
 	r.stdin = "apiVersion: crosswatch.io/v1alpha1\nkind: ProtectionPolicy\nmetadata: {name: all}\nspec: {exempt: [{managedResources: true}]}"
 	r.expect("diff -f -", cli.ExitDifferences, "a ProtectionPolicy are not previewed")

@@ -116,7 +116,7 @@ func TestStatusesAndDeletionChecksCoverAllShards(t *testing.T) {
 	env.Create(policy)
 	p := env.createPlatform()
 	admin, tenant := env.Cluster.Plane.AdminConfig(), env.tenantConfig("delete", "configmaps")
-	settings, limits := env.ConfigMap("settings", nil, nil), env.ConfigMap("limits", nil, nil)
+	settings := env.ConfigMap("settings", nil, nil)
 	cluster, shop := statusNamed(v1alpha1.NameCluster), env.Namespace+"/shop"
 
 	t.Log("The totals include every shard.")
@@ -128,14 +128,11 @@ func TestStatusesAndDeletionChecksCoverAllShards(t *testing.T) {
 	env.WaitCondition(cluster, "Converged", "True", "Tracked")
 	env.waitUsage(policy.Name, "total=4 default=0 east=2 west=2")
 
-	t.Log("Every shard warns and denies, and names only the XRs that the user may list.")
+	t.Log("Every shard warns, and names only the XRs that the user may list.")
 	env.waitDeletion(admin, settings, "required by Stack "+shop+" (shard west)", "required by Tier "+shop+" (shard east)")
 	env.waitDeletion(tenant, settings, "required by 1 XR (shard west)", "required by 1 XR (shard east)")
 	env.waitDeletion(admin, env.Object(framework.GadgetKind, "shop"), "required by Probe "+shop)
 	env.waitDeletion(admin, xrdOf(p.tier), "in use by 1 XR, whose XRD will remain until they are deleted (shard east)")
-	framework.Update(env.Env, policy, func(p *v1alpha1.WatchPolicy) { p.Spec.Deletion = v1alpha1.DeletionDeny })
-	env.waitDeletion(admin, limits, `"deletion.east.shard.crosswatch.io" denied the request`)
-	framework.Update(env.Env, policy, func(p *v1alpha1.WatchPolicy) { p.Spec.Deletion = v1alpha1.DeletionWarn })
 
 	t.Log("The shards do not overwrite each other.")
 	versions, since := "", time.Now()

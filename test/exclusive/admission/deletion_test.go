@@ -12,7 +12,6 @@ import (
 
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/webhooks"
 )
@@ -36,7 +35,7 @@ func dryRunDelete(t *testing.T, args ...string) string {
 	return output
 }
 
-func TestDeletionWarningsAndDenials(t *testing.T) {
+func TestDeletionWarnings(t *testing.T) {
 	op := startOperator(t, framework.ExactCounts)
 	createApps(t, "shop", "art", "books", "coins", "dolls")
 	op.waitForWebhooks("configmaps", "namespaces")
@@ -65,27 +64,8 @@ func TestDeletionWarningsAndDenials(t *testing.T) {
 		})
 	}
 
-	t.Run("denied", func(t *testing.T) {
-		create(t, policy(v1alpha1.DeletionDeny))
-		framework.Eventually(t, "the policy to take effect", func() (bool, string) {
-			output := dryRunDelete(t, cases["required"]...)
-			return strings.Contains(output, "denied"), output
-		})
-		expectOf := func(name, file string) {
-			t.Helper()
-			expectGolden(t, file, func() string { return dryRunDelete(t, cases[name]...) })
-		}
-		expectOf("required", "testdata/deletion/denied.txt")
-		expectOf("namespace", "testdata/deletion/denied-namespace.txt")
-		expectOf("composed", "testdata/deletion/composed.txt")
-
-		_, err := cluster.Plane.Kubectl(t.Context(), "annotate", "configmap", "settings", "-n", "shop-common", v1alpha1.AnnotationAllowDeletion+"=true")
-		framework.Must(t, err)
-		expectOf("required", "testdata/deletion/required.txt")
-	})
-
 	t.Run("ignored", func(t *testing.T) {
-		create(t, policy(v1alpha1.DeletionIgnore))
+		create(t, ignoreDeletions())
 		framework.Eventually(t, "the warning to end", func() (bool, string) {
 			output := dryRunDelete(t, cases["required"]...)
 			return !strings.Contains(output, "Warning:") && strings.Contains(output, "deleted"), output
@@ -109,11 +89,10 @@ func TestDeletionWebhookCoversOnlyReferencedKinds(t *testing.T) {
 func TestDeletionWebhookFailsOpen(t *testing.T) {
 	op := startOperator(t)
 	createApps(t, "away", "art")
-	create(t, policy(v1alpha1.DeletionDeny))
 	op.waitForWebhooks("configmaps")
 	framework.Eventually(t, "the deletion webhook to be called", func() (bool, string) {
 		output := dryRunDelete(t, "configmap", "settings", "-n", "away-common")
-		return strings.Contains(output, "denied"), output
+		return strings.Contains(output, "required by App away/art"), output
 	})
 	op.Stop()
 

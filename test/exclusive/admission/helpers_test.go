@@ -62,11 +62,11 @@ func newApp(namespace, name, settings string) *unstructured.Unstructured {
 	return u
 }
 
-// policy returns a WatchPolicy for ConfigMaps.
-func policy(deletion v1alpha1.DeletionMode) *v1alpha1.WatchPolicy {
+// ignoreDeletions returns a WatchPolicy for ConfigMaps.
+func ignoreDeletions() *v1alpha1.WatchPolicy {
 	return &v1alpha1.WatchPolicy{
 		ObjectMeta: metav1.ObjectMeta{Name: "settings"},
-		Spec:       v1alpha1.WatchPolicySpec{Kinds: []v1alpha1.KindSelector{{Kind: "ConfigMap"}}, Deletion: deletion},
+		Spec:       v1alpha1.WatchPolicySpec{Kinds: []v1alpha1.KindSelector{{Kind: "ConfigMap"}}, Deletion: v1alpha1.DeletionIgnore},
 	}
 }
 

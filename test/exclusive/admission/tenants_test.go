@@ -19,7 +19,6 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/client-go/rest"
 
-	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/cmd/crosswatch/app"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/certificates"
@@ -106,10 +105,6 @@ func TestWebhooksNameOnlyWhatTheUserMayList(t *testing.T) {
 		framework.Must(t, err)
 		expectRedacted(t, body, "required by 2 XRs")
 	})
-	t.Run("denial", func(t *testing.T) {
-		create(t, policy(v1alpha1.DeletionDeny))
-		expectRedacted(t, waitForDeletionOutput(t, asTenant, "denied"), "WatchPolicy")
-	})
 	t.Run("usage", func(t *testing.T) {
 		usage := &unstructured.Unstructured{}
 		framework.Must(t, usage.UnmarshalJSON([]byte(`{"apiVersion":"protection.crossplane.io/v1beta1","kind":"Usage",
@@ -152,13 +147,12 @@ func TestWebhooksRequireClientCertificate(t *testing.T) {
 	})
 }
 
-func TestDenyWarnsAboutPausedXRsAfterRestart(t *testing.T) {
+func TestDeletionWebhookKeepsTheKindsOfPausedXRsAfterRestart(t *testing.T) {
 	op := startOperator(t)
 	createApps(t, "restarted", "art")
-	create(t, policy(v1alpha1.DeletionDeny))
 	const settings = "configmap settings -n restarted-common"
 	op.waitForWebhooks("configmaps")
-	waitForDeletionOutput(t, settings, "denied")
+	waitForDeletionOutput(t, settings, "required by App restarted/art")
 	op.Stop()
 	runKubectl(t, "annotate apps.shop.example.org art -n restarted crossplane.io/paused=true")
 
@@ -171,11 +165,8 @@ func TestDenyWarnsAboutPausedXRsAfterRestart(t *testing.T) {
 		return len(all) == 0 || *all[0].TimeoutSeconds != 9, fmt.Sprint(all)
 	})
 	op.waitForWebhooks("configmaps")
-	for _, args := range []string{settings, "namespace restarted-common"} {
-		waitForDeletionOutput(t, args, "did not consider 1 new, failing or paused XR")
-	}
 
 	runKubectl(t, "annotate apps.shop.example.org art -n restarted crossplane.io/paused-")
-	waitForDeletionOutput(t, settings, "denied")
+	waitForDeletionOutput(t, settings, "required by App restarted/art")
 	remove(t, newApp("restarted", "art", "")) // before the second operator stops
 }

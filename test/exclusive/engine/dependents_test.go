@@ -51,7 +51,7 @@ func namesIn(d engine.Dependents) []types.NamespacedName {
 	return xrs
 }
 
-func TestDeletionEffects(t *testing.T) {
+func TestRequiredBy(t *testing.T) {
 	fx := newFixture(t, admin)
 	ns := fx.namespace()
 	c := fx.start("xrs", secrets)
@@ -64,35 +64,30 @@ func TestDeletionEffects(t *testing.T) {
 	local := types.NamespacedName{Namespace: ns, Name: "local"}
 	fx.reconcile(c, local, nil, requires(dependency.Reference{GVK: configMaps, Namespace: ns}))
 
-	if none := fx.engine.NamespaceDeletionEffects(t.Context(), ns); none.Requiring.Count != 0 {
-		t.Errorf("got effects %v for an empty namespace, want none", none)
+	if none := fx.engine.ContentsRequiredBy(t.Context(), ns); none.Count != 0 {
+		t.Errorf("got dependents %v for an empty namespace, want none", none)
 	}
 	fx.create(configMaps, ns, "a", nil)
-	fx.eventually(func() bool { return fx.engine.NamespaceDeletionEffects(t.Context(), ns).Requiring.Count > 0 },
-		func() string { return "got no effects for a namespace with a required object" })
+	fx.eventually(func() bool { return fx.engine.ContentsRequiredBy(t.Context(), ns).Count > 0 },
+		func() string { return "got no dependents for a namespace with a required object" })
 	kind := configMaps.GroupKind()
 	deleted := &metav1.ObjectMeta{Namespace: ns, Name: "a"}
-	of := func() engine.Effects { return fx.engine.DeletionEffects(kind, deleted) }
-	effects := of()
-	if diff := cmp.Diff(xrs[1:4], namesIn(effects.Requiring)); diff != "" || effects.Requiring.Count != 5 {
-		t.Errorf("requiring XRs, %d in total (-want +got):\n%s", effects.Requiring.Count, diff)
+	of := func() engine.Dependents { return fx.engine.RequiredBy(kind, deleted) }
+	dependents := of()
+	if diff := cmp.Diff(xrs[1:4], namesIn(dependents)); diff != "" || dependents.Count != 5 {
+		t.Errorf("requiring XRs, %d in total (-want +got):\n%s", dependents.Count, diff)
 	}
-	if others := fx.engine.DeletionEffects(kind, &metav1.ObjectMeta{Namespace: "default", Name: "a"}); others.Requiring.Count != 0 {
-		t.Errorf("got effects %v for an unrelated object, want none", others)
+	if others := fx.engine.RequiredBy(kind, &metav1.ObjectMeta{Namespace: "default", Name: "a"}); others.Count != 0 {
+		t.Errorf("got dependents %v for an unrelated object, want none", others)
 	}
-	if all := fx.engine.NamespaceDeletionEffects(t.Context(), ns); all.Requiring.Count != 4 {
-		t.Errorf("got %d requiring XRs in other namespaces, want 4", all.Requiring.Count)
+	if all := fx.engine.ContentsRequiredBy(t.Context(), ns); all.Count != 4 {
+		t.Errorf("got %d requiring XRs in other namespaces, want 4", all.Count)
 	}
 
-	for deletion, want := range map[store.Deletion]engine.Effects{
-		store.Deny:   {Requiring: engine.Dependents{Count: 5}, DeniedBy: "p"},
-		store.Ignore: {},
-	} {
-		fx.setPolicy(&store.Policy{Name: "p", Deletion: deletion, Mode: store.Full})
-		for target, got := range map[string]engine.Effects{"object": of(), "namespace": fx.engine.NamespaceDeletionEffects(t.Context(), ns)} {
-			if got.DeniedBy != want.DeniedBy || got.Protecting.Count != got.Requiring.Count || target == "object" && got.Requiring.Count != want.Requiring.Count {
-				t.Errorf("policy %s: deleting the %s has unexpected effects %v", deletion, target, got)
-			}
+	fx.setPolicy(&store.Policy{Name: "p", Deletion: store.Ignore, Mode: store.Full})
+	for target, got := range map[string]engine.Dependents{"object": of(), "namespace": fx.engine.ContentsRequiredBy(t.Context(), ns)} {
+		if got.Count != 0 {
+			t.Errorf("got dependents %v for the %s under a policy that ignores deletions, want none", got, target)
 		}
 	}
 }

@@ -5,4 +5,4 @@ metadata:
   name: unknown-kind
 spec:
   kinds: [{kind: configmaps}]
-  deletion: Deny
+  deletion: Ignore

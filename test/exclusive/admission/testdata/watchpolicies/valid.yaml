@@ -7,4 +7,4 @@ spec:
   kinds: [{kind: ConfigMap}]
   store: Projected
   retain: [data]
-  deletion: Deny
+  deletion: Ignore
