@@ -152,10 +152,6 @@ func (c *configurator) validationConfiguration(e endpoint, xrds []v1.CompositeRe
 	if c.checksProviders {
 		all = append(all, providerWebhook(e, c.operator))
 	}
-	if c.caches[UsageName] != nil {
-		all = append(all, namespaceUsagesWebhook(e))
-		all = append(all, orderingWebhooks(e, c.operator, xrds)...)
-	}
 	return all
 }
 

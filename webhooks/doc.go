@@ -6,7 +6,8 @@
 //
 //   - Validation checks XRDs, Compositions, WatchPolicies, Functions and DeploymentRuntimeConfigs.
 //     Every replica serves it. Updates to an object that was already invalid are allowed.
-//     The leader also warns about the deletion of XRDs, Compositions and Functions that XRs use.
+//     The leader also warns if deleting an XRD deletes its XRs, and keeps the Compositions and
+//     Functions of the XRs that a deleted XRD waits for.
 //   - Deletion denies the deletion of composed resources and namespaces with protected data, and warns
 //     about that of objects that XRs require. Only the leader serves it, because it needs
 //     the trackers. Each shard adds its own webhooks to this configuration, so the API server calls

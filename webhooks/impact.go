@@ -22,31 +22,27 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
-	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 )
 
 const impactPath = "/impact"
 
-// impactWebhook matches deletions of definitions, Configurations, Functions and RolloutPolicies. Only
-// the leader caches XRs.
+// impactWebhook matches deletions of definitions, Configurations and Functions. Only the leader
+// caches XRs.
 func impactWebhook(e endpoint, group v1.Group) admissionv1.ValidatingWebhook {
 	w := newLeaderWebhook(e, "impact", impactPath)
 	w.Rules = []admissionv1.RuleWithOperations{
 		deleteRule(string(group), "compositeresourcedefinitions", "compositionrevisions", "compositions"),
 		deleteRule(pkgv1.GroupVersion.Group, "configurations", "functions"),
-		deleteRule(v1alpha1.GroupVersion.Group, "rolloutpolicies"),
 	}
 	return w
 }
 
-// impactHandler warns about the deletion of a definition or a package that XRs use. It denies the
+// impactHandler warns about a deletion that cascades from an XRD to its XRs. It denies the
 // deletion of a Composition, revision or Function whose XRs keep a deleted XRD waiting.
 type impactHandler struct {
 	client, live client.Reader
 	xrs          func(xrd string) []*unstructured.Unstructured
-	// isDefaultShard is true on the one shard that returns the warnings that count no XRs.
-	isDefaultShard bool
 }
 
 // An xrFilter selects the XRs that a deletion affects.
@@ -61,14 +57,12 @@ func (h *impactHandler) Handle(ctx context.Context, req admission.Request) admis
 	}
 	subject := req.Kind.Kind + " " + obj.Name
 	switch kind := req.Kind.Kind; {
-	case kind == v1alpha1.KindRolloutPolicy:
-		return h.checkRollout(ctx, subject, req.OldObject.Raw)
 	case kind != v1.KindCompositeResourceDefinition && kind != pkgv1.KindConfiguration:
 		return h.checkUsers(ctx, subject, kind, obj)
 	case isOrphaning(req):
 		return admission.Allowed("")
 	}
-	return admission.Allowed("").WithWarnings(h.definitionWarnings(ctx, subject, obj)...)
+	return admission.Allowed("").WithWarnings(h.cascadeWarnings(ctx, subject, obj)...)
 }
 
 func isOrphaning(req admission.Request) bool {
@@ -85,55 +79,30 @@ func (h *impactHandler) checkUsers(ctx context.Context, subject, kind string, ob
 	if uses == nil {
 		return admission.Allowed("")
 	}
-	counts, total := h.count(ctx, uses), 0
+	counts := h.count(ctx, uses)
 	for _, xrd := range slices.Sorted(maps.Keys(counts)) {
 		if h.isWaiting(ctx, xrd) {
 			return deny(http.StatusForbidden, metav1.StatusReasonForbidden, fmt.Sprintf(
 				"%s: in use by %s, for which the deletion of XRD %s is waiting: delete it after them", subject, plural(counts[xrd], "XR"), xrd))
 		}
-		total += counts[xrd]
 	}
-	if total == 0 {
-		return admission.Allowed("")
-	}
-	return admission.Allowed("").WithWarnings(fmt.Sprintf("%s: in use by %s, which cannot be reconciled without it", subject, plural(total, "XR")))
+	return admission.Allowed("")
 }
 
-// definitionWarnings returns the warnings for an XRD or a Configuration.
-func (h *impactHandler) definitionWarnings(ctx context.Context, subject string, obj metav1.Object) []string {
-	isDeleted := func(o metav1.Object) bool {
-		return o.GetUID() == obj.GetUID() ||
-			slices.ContainsFunc(o.GetOwnerReferences(), func(owner metav1.OwnerReference) bool { return owner.UID == obj.GetUID() })
+// cascadeWarnings warns if deleting an XRD, or the Configuration that owns it, also deletes XRs.
+func (h *impactHandler) cascadeWarnings(ctx context.Context, subject string, obj metav1.Object) []string {
+	isDeleted := func(owner metav1.OwnerReference) bool { return owner.UID == obj.GetUID() }
+	cascades := func(xrd *v1.CompositeResourceDefinition, _ xr.XR) bool {
+		return xrd.CascadesDeletion() && (xrd.UID == obj.GetUID() || slices.ContainsFunc(xrd.OwnerReferences, isDeleted))
 	}
-	all, compositions := &v1.CompositionList{}, sets.New[string]()
-	if err := h.client.List(ctx, all, client.UnsafeDisableDeepCopy); err != nil {
-		ctrl.LoggerFrom(ctx).Error(err, "Cannot find the Compositions that the deletion affects")
+	total := 0
+	for _, n := range h.count(ctx, cascades) {
+		total += n
 	}
-	for i := range all.Items {
-		if isDeleted(&all.Items[i]) {
-			compositions.Insert(all.Items[i].Name)
-		}
+	if total == 0 {
+		return nil
 	}
-	var warnings []string
-	warn := func(consequence string, matches xrFilter) {
-		total := 0
-		for _, n := range h.count(ctx, matches) {
-			total += n
-		}
-		if total > 0 {
-			warnings = append(warnings, fmt.Sprintf("%s: in use by %s, %s", subject, plural(total, "XR"), consequence))
-		}
-	}
-	warn("which will be deleted with all composed resources", func(xrd *v1.CompositeResourceDefinition, _ xr.XR) bool {
-		return isDeleted(xrd) && xrd.CascadesDeletion()
-	})
-	warn("whose XRD will remain until they are deleted", func(xrd *v1.CompositeResourceDefinition, _ xr.XR) bool {
-		return isDeleted(xrd) && !xrd.CascadesDeletion()
-	})
-	warn("which cannot be reconciled without its Compositions", func(xrd *v1.CompositeResourceDefinition, x xr.XR) bool {
-		return !isDeleted(xrd) && compositions.Has(x.CompositionRef())
-	})
-	return warnings
+	return []string{fmt.Sprintf("%s: in use by %s, which will be deleted with all composed resources", subject, plural(total, "XR"))}
 }
 
 // usersOf returns the filter for the XRs that use a Composition, revision or Function, or nil.

@@ -4,8 +4,8 @@
 package webhooks
 
 import (
-	"encoding/json"
 	"errors"
+	"fmt"
 	"slices"
 	"testing"
 
@@ -38,29 +38,34 @@ func terminatingMeta(m metav1.ObjectMeta, finalizer string) metav1.ObjectMeta {
 	return m
 }
 
-// reviewImpact reviews a deletion. The cache has an XRD of Configuration "base". Its one XR uses
-// Composition "aws" of Configuration "extra".
-func reviewImpact(t *testing.T, kind, name string, live ...client.Object) admission.Response {
+// newApp returns an XR that uses Composition "aws".
+func newApp() *unstructured.Unstructured {
+	selection := map[string]any{"compositionRef": map[string]any{"name": "aws"}}
+	return &unstructured.Unstructured{Object: map[string]any{"spec": map[string]any{"crossplane": selection}}}
+}
+
+// newImpactHandler returns a handler whose cache has one namespaced XRD with one XR.
+func newImpactHandler(t *testing.T, cached metav1.ObjectMeta, app *unstructured.Unstructured, live ...client.Object) *impactHandler {
 	t.Helper()
 	scheme := runtime.NewScheme()
-	raw, err := json.Marshal(&metav1.PartialObjectMetadata{ObjectMeta: ownedMeta(name, "", "")})
-	if err := errors.Join(err, v1.AddToScheme(scheme), pkgv1.AddToScheme(scheme)); err != nil {
+	if err := errors.Join(v1.AddToScheme(scheme), pkgv1.AddToScheme(scheme)); err != nil {
 		t.Fatal(err)
 	}
-	composition := map[string]any{"compositionRef": map[string]any{"name": "aws"}}
-	h := &impactHandler{
-		client: fake.NewClientBuilder().WithScheme(scheme).WithObjects(
-			&v1.CompositeResourceDefinition{ObjectMeta: ownedMeta("apps", pkgv1.KindConfiguration, "base")},
-			&v1.Composition{ObjectMeta: ownedMeta("aws", pkgv1.KindConfiguration, "extra")},
-		).Build(),
-		live: fake.NewClientBuilder().WithScheme(scheme).WithObjects(live...).Build(),
-		xrs: func(string) []*unstructured.Unstructured {
-			return []*unstructured.Unstructured{{Object: map[string]any{"spec": composition}}} // the default scope is LegacyCluster
-		},
+	xrd := &v1.CompositeResourceDefinition{ObjectMeta: cached}
+	xrd.Spec.Scope = new(v1.ScopeNamespaced)
+	return &impactHandler{
+		client: fake.NewClientBuilder().WithScheme(scheme).WithObjects(xrd).Build(),
+		live:   fake.NewClientBuilder().WithScheme(scheme).WithObjects(live...).Build(),
+		xrs:    func(string) []*unstructured.Unstructured { return []*unstructured.Unstructured{app} },
 	}
+}
+
+// deletionOf returns a request to delete an object whose UID is its name.
+func deletionOf(kind, name string) admission.Request {
 	var req admission.Request
-	req.Kind.Kind, req.OldObject.Raw = kind, raw
-	return h.Handle(t.Context(), req)
+	req.Kind.Kind = kind
+	req.OldObject.Raw = fmt.Appendf(nil, `{"metadata":{"name":%[1]q,"uid":%[1]q}}`, name)
+	return req
 }
 
 func TestDependenciesAreKeptBeforeTheCacheSeesTheXRDsDeletion(t *testing.T) {
@@ -85,7 +90,7 @@ func TestDependenciesAreKeptBeforeTheCacheSeesTheXRDsDeletion(t *testing.T) {
 				if tc.configuration.Name != "" {
 					live = append(live, &pkgv1.Configuration{ObjectMeta: tc.configuration})
 				}
-				return reviewImpact(t, kind, name, live...)
+				return newImpactHandler(t, packaged, newApp(), live...).Handle(t.Context(), deletionOf(kind, name))
 			}
 			if got := review(v1.KindComposition, "aws"); got.Allowed == tc.denied {
 				t.Errorf("the deletion of the Composition is allowed: %t; %v", got.Allowed, got.Result)
@@ -97,14 +102,38 @@ func TestDependenciesAreKeptBeforeTheCacheSeesTheXRDsDeletion(t *testing.T) {
 	}
 }
 
-func TestDeletingAConfigurationWarnsAboutItsXRs(t *testing.T) {
-	for name, want := range map[string][]string{
-		"base":   {"Configuration base: in use by 1 XR, whose XRD will remain until they are deleted"},
-		"extra":  {"Configuration extra: in use by 1 XR, which cannot be reconciled without its Compositions"},
-		"unused": nil,
-	} {
-		if got := reviewImpact(t, pkgv1.KindConfiguration, name); !got.Allowed || !slices.Equal(got.Warnings, want) {
-			t.Errorf("%s: allowed is %t with the warnings %q, want %q", name, got.Allowed, got.Warnings, want)
+func TestCompositionIsKeptUntilAPipelineTeardownEnds(t *testing.T) {
+	waiting := terminatingMeta(ownedMeta("apps", "", ""), "example.org/held")
+	for finalizer, denied := range map[string]bool{v1.FinalizerComposite: true, "example.org/held": false} {
+		app := newApp()
+		app.Object["status"] = map[string]any{"crossplane": map[string]any{"deletionPolicy": string(v1.DeletionPipeline)}}
+		app.SetDeletionTimestamp(new(metav1.Now()))
+		app.SetFinalizers([]string{finalizer})
+		h := newImpactHandler(t, waiting, app, &v1.CompositeResourceDefinition{ObjectMeta: waiting})
+		if got := h.Handle(t.Context(), deletionOf(v1.KindComposition, "aws")); got.Allowed == denied {
+			t.Errorf("with finalizer %s on the XR, the deletion is allowed: %t", finalizer, got.Allowed)
 		}
+	}
+}
+
+func TestCascadingDeletionWarnsAboutItsXRs(t *testing.T) {
+	const consequence = ": in use by 1 XR, which will be deleted with all composed resources"
+	for name, tc := range map[string]struct {
+		kind, name, cascade string
+		want                []string
+	}{
+		"XRD":                {v1.KindCompositeResourceDefinition, "apps", "true", []string{"CompositeResourceDefinition apps" + consequence}},
+		"Configuration":      {pkgv1.KindConfiguration, "base", "true", []string{"Configuration base" + consequence}},
+		"OtherConfiguration": {pkgv1.KindConfiguration, "unused", "true", nil},
+		"NotCascading":       {v1.KindCompositeResourceDefinition, "apps", "false", nil},
+	} {
+		t.Run(name, func(t *testing.T) {
+			xrd := ownedMeta("apps", pkgv1.KindConfiguration, "base")
+			xrd.Annotations = map[string]string{v1.AnnotationCascadeDeletion: tc.cascade}
+			got := newImpactHandler(t, xrd, newApp()).Handle(t.Context(), deletionOf(tc.kind, tc.name))
+			if !got.Allowed || !slices.Equal(got.Warnings, tc.want) {
+				t.Errorf("allowed is %t with the warnings %q, want %q", got.Allowed, got.Warnings, tc.want)
+			}
+		})
 	}
 }

@@ -5,14 +5,10 @@ package webhooks
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
-	"slices"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
-	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
@@ -42,24 +38,4 @@ func rolloutValidator(c client.Reader) validator[v1alpha1.RolloutPolicy] {
 		}
 		return result, client.IgnoreNotFound(err)
 	}
-}
-
-// checkRollout warns that the deletion of a Composition's last RolloutPolicy waits, or ends its protection.
-func (h *impactHandler) checkRollout(ctx context.Context, subject string, raw []byte) admission.Response {
-	policy, all := &v1alpha1.RolloutPolicy{}, &v1alpha1.RolloutPolicyList{}
-	if !h.isDefaultShard || json.Unmarshal(raw, policy) != nil {
-		return admission.Allowed("")
-	}
-	if err := h.client.List(ctx, all, client.UnsafeDisableDeepCopy); err != nil {
-		ctrl.LoggerFrom(ctx).Error(err, "Cannot find the other RolloutPolicies of the Composition")
-	}
-	composition := policy.Spec.CompositionRef.Name
-	if others := slices.DeleteFunc(all.Items, func(p v1alpha1.RolloutPolicy) bool { return p.UID == policy.UID }); rollout.Governing(others, composition) != nil {
-		return admission.Allowed("")
-	}
-	warning := fmt.Sprintf("%s: each revision of Composition %s will reach all its XRs at once", subject, composition)
-	if slices.Contains(policy.Finalizers, v1alpha1.FinalizerRollout) {
-		warning = fmt.Sprintf("%s: stays in force while XRs have yet to move. %s", subject, rollout.DeletionHint(policy))
-	}
-	return admission.Allowed("").WithWarnings(warning)
 }

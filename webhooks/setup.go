@@ -177,9 +177,7 @@ func (c *Config) registerDeletions(s *server, isVisible visibility) {
 		next:   newFailOpenHandler(required, func() bool { return true }, allowSilently),
 		denial: c.Consent.Denial, converged: c.Converged, slots: make(chan struct{}, maxInFlight),
 	})})
-	impact := withShardName(c.Shard, &impactHandler{
-		client: c.Client, live: c.Live, xrs: c.XRs, isDefaultShard: c.Shard == shard.Default,
-	})
+	impact := withShardName(c.Shard, &impactHandler{client: c.Client, live: c.Live, xrs: c.XRs})
 	s.Register(impactPath, &admission.Webhook{Handler: newFailOpenHandler(impact, c.IsSynced, allowSilently)})
 }
 
@@ -225,9 +223,6 @@ func (c *Config) register(s *server, isVisible visibility, username consent.User
 	if c.Usages != nil {
 		usages := &usageHandler{usages: c.Usages, client: c.Metadata, isSynced: c.IsSynced, isVisible: isVisible, operator: username, teardown: teardown}
 		s.Register(usagePath, &admission.Webhook{Handler: usages})
-		s.Register(namespaceUsagesPath, &admission.Webhook{Handler: newFailOpenHandler(namespaceUsagesHandler(c.Usages, isVisible), c.IsSynced, allowSilently)})
-		ordering := &orderingHandler{usages: c.Usages, cache: c.Client, live: c.Live}
-		s.Register(orderingPath, &admission.Webhook{Handler: newFailOpenHandler(ordering, c.IsSynced, allowSilently)})
 	}
 	return kinds
 }

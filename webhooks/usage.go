@@ -39,10 +39,6 @@ type UsageIndex interface {
 	Protecting(ctx context.Context, used protection.Key) ([]*protection.Usage, error)
 	// ProtectingLive reads from the API server.
 	ProtectingLive(ctx context.Context, used protection.Key) ([]*protection.Usage, error)
-	// Composed returns the Usages with a using object and the composite label from a cache.
-	Composed(ctx context.Context, composite string) ([]*protection.Usage, error)
-	// InNamespace returns the Usages of a namespace from a cache.
-	InNamespace(ctx context.Context, namespace string) ([]*protection.Usage, error)
 }
 
 // usageWebhooks returns a webhook that fails closed. Its object selector limits an outage to

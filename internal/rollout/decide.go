@@ -258,7 +258,7 @@ func (d *decision) report(phase v1alpha1.RolloutPhase, reason, format string, ar
 func (d *decision) reportAcceptance() {
 	notes := Ineffective(d.Policy)
 	if d.Policy.DeletionTimestamp != nil {
-		notes = append(notes, "The policy is deleted, but stays in force while XRs have yet to move. "+DeletionHint(d.Policy))
+		notes = append(notes, "The policy is deleted, but stays in force while XRs have yet to move. "+deletionHint(d.Policy))
 	}
 	accepted, stalled := commonv1.True(commonv1.TypeAccepted, commonv1.ReasonPolicyActive).WithMessage(strings.Join(notes, ". ")), commonv1.Condition{}
 	if d.status.Phase == v1alpha1.RolloutInvalid {
@@ -271,8 +271,8 @@ func (d *decision) reportAcceptance() {
 	d.status.Observe(d.Policy.Generation, d.stamped(stalled))
 }
 
-// DeletionHint returns a sentence with the ways to end the deletion of a policy whose XRs have yet to move.
-func DeletionHint(p *v1alpha1.RolloutPolicy) string {
+// deletionHint returns a sentence with the ways to end the deletion of a policy whose XRs have yet to move.
+func deletionHint(p *v1alpha1.RolloutPolicy) string {
 	return fmt.Sprintf("Finish or revert the rollout, create another policy, or move all XRs at once with: "+
 		`kubectl patch rolloutpolicy %s --type=merge -p '{"metadata":{"finalizers":null}}'`, p.Name)
 }

@@ -37,7 +37,6 @@ func TestRolloutPolicyAdmission(t *testing.T) {
 	// The controller keeps this field while the Composition is missing.
 	env.Output("patch", "rolloutpolicy", policy.Name, "--subresource=status", "--type=merge", "-p", `{"status":{"targetRevision":"new"}}`)
 	expect("spec.approval has no effect", `{"approval":{"rollout":"old","step":1}}`)
-	env.Eventually("a warning", env.Prints("will reach all its XRs at once", "delete", "rolloutpolicy", policy.Name, "--dry-run=server"))
 
 	create(env.Namespace + "-second")
 	expect("neither policy moves an XR", `{"maxFailed":1}`)

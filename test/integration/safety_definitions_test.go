@@ -145,22 +145,6 @@ func (a *definedAPI) expectReconciled(value string, intact framework.Check) {
 	a.Consistently("the objects to be intact", time.Second, intact)
 }
 
-// deletionWarnings returns the warnings of a dry run.
-func (a *definedAPI) deletionWarnings(object client.Object) string {
-	a.T.Helper()
-	var warnings warningText
-	cfg := a.Cluster.AdminConfig()
-	cfg.WarningHandler, cfg.WarningHandlerWithContext = &warnings, nil
-	c, err := client.New(cfg, client.Options{Scheme: a.Client.Scheme(), Mapper: a.Client.RESTMapper()})
-	a.Must(err)
-	a.Must(c.Delete(a.T.Context(), object, client.DryRunAll))
-	return warnings.String()
-}
-
-type warningText struct{ strings.Builder }
-
-func (w *warningText) HandleWarningHeader(_ int, _, text string) { w.WriteString(text) }
-
 func (a *definedAPI) waitDeletionDenied(object client.Object) {
 	a.T.Helper()
 	a.Eventually("a denial for "+object.GetName(), func() (bool, string) {
@@ -210,10 +194,6 @@ func TestDeletedConfigurationKeepsWhatItsXRsUse(t *testing.T) {
 			a, r := newDefinedAPI(safetyEnv{framework.Parallel(t)}, v1.ScopeNamespaced), registry.New(t)
 			pkg := a.installConfiguration(r)
 			intact := a.instantiate()
-			a.Eventually("a warning", func() (bool, string) {
-				got := a.deletionWarnings(a.Get(pkg))
-				return strings.Contains(got, "in use by 1 XR"), got
-			})
 			a.Must(a.Client.Delete(t.Context(), pkg, client.PropagationPolicy(policy)))
 			a.WaitCondition(a.xrd, "Established", "False", "WaitingForInstances")
 			a.Eventually("the garbage collector to process the Composition", func() (bool, string) {

@@ -6,7 +6,6 @@
 package integration
 
 import (
-	"strings"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
@@ -107,22 +106,5 @@ func TestDeniedDeletionProceedsAfterTheUsage(t *testing.T) {
 		if r.Get(r.data).GetUID() == r.data.GetUID() {
 			t.Error("the deletion was not replayed")
 		}
-	})
-}
-
-func TestDeletingANamespaceWithUsagesWarns(t *testing.T) {
-	env := declaredEnv{scenario.NewDeclared(framework.Parallel(t))}
-	env.Declare(framework.TeamKind, "db", "$TEAM")
-	usage := env.Declare(v1beta1.GroupVersion.WithKind("Usage"), "keep", "of: {apiVersion: $GROUP/v1, kind: Team, resourceRef: {name: db}}, reason: precious")
-	env.WaitCondition(usage, "Ready", "True", "Available")
-	command := []string{"delete", "namespace", env.Namespace, "--dry-run=server"}
-	env.Eventually("a warning", env.Prints(
-		`Warning: Namespace `+env.Namespace+`: contains 1 Usage, and deleting the namespace ends the protection, including that of Team "`+env.Namespace+`/db" by Usage "keep"`,
-		command...))
-
-	env.Delete(usage)
-	env.Eventually("no warning", func() (bool, string) {
-		output := env.Output(command...)
-		return strings.Contains(output, "deleted") && !strings.Contains(output, "Usage"), output
 	})
 }

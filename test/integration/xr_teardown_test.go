@@ -150,27 +150,6 @@ func TestReleaseNeedsNoComposition(t *testing.T) {
 	f.WaitDeleted(app, data)
 }
 
-func TestPipelineTeardownStillUsesItsCompositionAndFunction(t *testing.T) {
-	f := newTeardownEnv(t, v1.DeletionPipeline, "0s")
-	app, _ := f.addApp(dataResource)
-	f.Patch(app, `metadata: {finalizers: [%s, example.org/hold]}`, v1.FinalizerComposite)
-	waitWarnings := func(want int) {
-		f.Eventually(fmt.Sprint(want, " warnings"), func() (bool, string) {
-			output, err := f.Cluster.Plane.KubectlCombinedOutput(t.Context(), "delete", "--dry-run=server",
-				"compositions.apiextensions.crossplane.io/"+f.composition.Name, "functions.pkg.crossplane.io/"+f.FunctionName("echo"))
-			return err == nil && strings.Count(output, "in use by 1 XR") == want, output
-		})
-	}
-	f.Must(f.Client.Delete(t.Context(), app))
-	f.WaitCondition(app, "Ready", "False", "Deleting")
-	waitWarnings(2)
-	f.Patch(app, "spec: {resources: null}")
-	// The webhook fails open, so a missing warning does not show that the teardown has ended.
-	f.Eventually("the end of the teardown", f.HasField(app, []any{"example.org/hold"}, "metadata", "finalizers"))
-	waitWarnings(0)
-	f.Patch(app, usagetest.Release)
-}
-
 // The nested XR sorts first, so the namespace controller never gets to delete its parent.
 func TestNamespaceDeletionTearsDownNestedXRsInOrder(t *testing.T) {
 	f := newTeardownEnv(t, v1.DeletionPipeline, "0s")

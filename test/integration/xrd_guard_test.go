@@ -306,3 +306,7 @@ func TestRefusedXRDHoldsTheDeletionsOfItsConsumers(t *testing.T) {
 		a.Eventually("the deletion", a.Gone(a.ConfigMap(name+"-orders", nil, nil)))
 	}
 }
+
+type warningText struct{ strings.Builder }
+
+func (w *warningText) HandleWarningHeader(_ int, _, text string) { w.WriteString(text) }

@@ -17,7 +17,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/cache"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/api/protection/v1beta1"
 )
 
@@ -56,7 +55,7 @@ func indexValue(k Key) string { return k.Group + "/" + k.Kind + "/" + k.Namespac
 
 // Referencing returns the cached Usages of the object, including released ones, in a stable order.
 func (i *Index) Referencing(ctx context.Context, used Key) ([]*Usage, error) {
-	return list(ctx, i.cache, of(used), client.MatchingFields{usedField: indexValue(used)})
+	return list(ctx, i.cache, used, client.MatchingFields{usedField: indexValue(used)})
 }
 
 // Protecting returns the cached Usages that deny the object's deletion, in a stable order.
@@ -67,23 +66,11 @@ func (i *Index) Protecting(ctx context.Context, used Key) ([]*Usage, error) {
 
 // ProtectingLive is like Protecting, but lists all Usages from the API server.
 func (i *Index) ProtectingLive(ctx context.Context, used Key) ([]*Usage, error) {
-	all, err := list(ctx, i.live, of(used))
+	all, err := list(ctx, i.live, used)
 	return slices.DeleteFunc(all, (*Usage).IsReleased), err
 }
 
-// InNamespace returns the cached Usages in the namespace that are not released, in a stable order.
-func (i *Index) InNamespace(ctx context.Context, namespace string) ([]*Usage, error) {
-	return list(ctx, i.cache, func(u *Usage) bool { return u.Namespace == namespace && !u.IsReleased() }, client.InNamespace(namespace))
-}
-
-// Composed returns the cached Usages that have a using object and the given composite label.
-func (i *Index) Composed(ctx context.Context, composite string) ([]*Usage, error) {
-	return list(ctx, i.cache, func(u *Usage) bool { return u.Spec.By != nil && !u.IsReleased() }, client.MatchingLabels{v1.LabelComposite: composite})
-}
-
-func of(used Key) func(*Usage) bool { return func(u *Usage) bool { return u.Used().Key() == used } }
-
-func list(ctx context.Context, from client.Reader, matches func(*Usage) bool, options ...client.ListOption) ([]*Usage, error) {
+func list(ctx context.Context, from client.Reader, used Key, options ...client.ListOption) ([]*Usage, error) {
 	var found []*Usage
 	for _, kind := range v1beta1.UsageKinds() {
 		all := &unstructured.UnstructuredList{}
@@ -96,7 +83,7 @@ func list(ctx context.Context, from client.Reader, matches func(*Usage) bool, op
 			if err != nil {
 				return nil, err
 			}
-			if matches(u) && !u.UsesItself() {
+			if u.Used().Key() == used && !u.UsesItself() {
 				found = append(found, u)
 			}
 		}

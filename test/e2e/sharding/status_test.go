@@ -132,7 +132,8 @@ func TestStatusesAndDeletionChecksCoverAllShards(t *testing.T) {
 	env.waitDeletion(admin, settings, "required by Stack "+shop+" (shard west)", "required by Tier "+shop+" (shard east)")
 	env.waitDeletion(tenant, settings, "required by 1 XR (shard west)", "required by 1 XR (shard east)")
 	env.waitDeletion(admin, env.Object(framework.GadgetKind, "shop"), "required by Probe "+shop)
-	env.waitDeletion(admin, xrdOf(p.tier), "in use by 1 XR, whose XRD will remain until they are deleted (shard east)")
+	env.AllowCascade(xrdOf(p.tier))
+	env.waitDeletion(admin, xrdOf(p.tier), "in use by 1 XR, which will be deleted with all composed resources (shard east)")
 
 	t.Log("The shards do not overwrite each other.")
 	versions, since := "", time.Now()

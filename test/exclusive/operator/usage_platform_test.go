@@ -7,12 +7,10 @@ package operator
 
 import (
 	"fmt"
-	"strings"
 	"testing"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
-	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
@@ -43,7 +41,6 @@ func TestExamplePlatform(t *testing.T) {
 	data, site := f.Object(usagetest.ConfigMapKind, "books-database"), f.Object(usagetest.ConfigMapKind, "books-frontend")
 	f.Eventually("the claim's size to reach the database", f.HasField(data, "large", "data", "size"))
 	f.AssertConflict(f.Client.Delete(t.Context(), database, client.DryRunAll), "XFrontend")
-	f.assertDeletionWarnings()
 
 	f.Patch(site, usagetest.Hold)
 	f.Must(f.Client.Delete(t.Context(), claim))
@@ -75,28 +72,4 @@ func (f *usageEnv) installPlatform() {
 	f.WaitCondition(xrd("XShop"), "Offered", "True", "WatchingCompositeResourceClaim")
 	// Foreground deletion requires that the garbage collector knows the kinds.
 	f.Must(plane.RestartControllerManager(f.T.Context()))
-}
-
-// assertDeletionWarnings expects that the example platform has exactly one claim.
-func (f *usageEnv) assertDeletionWarnings() {
-	f.T.Helper()
-	var warnings strings.Builder
-	cfg := rest.CopyConfig(f.Cluster.Plane.AdminConfig())
-	cfg.WarningHandler, cfg.WarningHandlerWithContext = rest.NewWarningWriter(&warnings, rest.WarningWriterOptions{}), nil
-	c, err := client.New(cfg, client.Options{Mapper: f.Client.RESTMapper()})
-	f.Must(err)
-	unused := f.AddComposition(schema.FromAPIVersionAndKind("platform.example.org/v1", "Unused"), "unused", framework.Step("function-auto-ready", nil))
-	for _, tc := range []struct{ apiVersion, kind, name, want string }{
-		{"apiextensions.crossplane.io/v2", "CompositeResourceDefinition", "xshops.platform.example.org", "in use by 1 XR, whose XRD will remain"},
-		{"apiextensions.crossplane.io/v1", "Composition", "xdatabases.platform.example.org", "in use by 1 XR,"},
-		{"pkg.crossplane.io/v1", "Function", "function-go-templating", "in use by 3 XRs,"},
-		{"apiextensions.crossplane.io/v1", "Composition", unused, ""},
-	} {
-		// The webhook fails open, so a slow call has no warning.
-		f.Eventually("the warning for "+tc.name, func() (bool, string) {
-			warnings.Reset()
-			f.Must(c.Delete(f.T.Context(), f.Object(schema.FromAPIVersionAndKind(tc.apiVersion, tc.kind), tc.name), client.DryRunAll))
-			return strings.Contains(warnings.String(), tc.want) && (tc.want != "" || warnings.Len() == 0), warnings.String()
-		})
-	}
 }
