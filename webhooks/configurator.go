@@ -129,7 +129,7 @@ func (c *configurator) Reconcile(ctx context.Context, _ reconcile.Request) (reco
 	}
 	complete := c.engine.AllReconciled(ctx) && c.engine.IncompleteXRs() == 0
 	result := reconcile.Result{}
-	if !complete || len(t.Missing) > 0 {
+	if !complete {
 		result.RequeueAfter = recheck
 	}
 	var usageErr, validationErr error
@@ -186,30 +186,19 @@ func definedResources(xrds []v1.CompositeResourceDefinition) []schema.GroupResou
 
 // deletionConfiguration returns the webhooks of all shards, given the resources of this one.
 func (c *configurator) deletionConfiguration(e endpoint, t shard.Topology, live []admissionv1.ValidatingWebhook, resources []schema.GroupResource) []admissionv1.ValidatingWebhook {
-	own, impact := deletionWebhooks(e, c.operator, resources), impactWebhook(e, c.group)
+	own := deletionWebhooks(e, c.operator, resources)
 	if t.Self != shard.Default {
-		return replaceOwn(t, live, append(own, impact))
+		own = append(own, impactWebhook(e, c.group))
 	}
-	all := replaceOwn(t, live, own)
-	if !t.IsSharded() {
-		return all
-	}
-	union := merge(covered(all...), covered(impact))
-	if len(t.Missing) > 0 {
-		// An XRD may have moved to a missing shard, which cannot add the rules for it.
-		union = merge(union, covered(live...))
-	}
-	return sortWebhooks(append(all, missingShardsWebhook(e, c.operator, union)))
+	return replaceOwn(t, live, own)
 }
 
-// covered returns the resources that the webhooks match.
-func covered(webhooks ...admissionv1.ValidatingWebhook) []schema.GroupResource {
+// covered returns the resources that the webhook matches.
+func covered(webhook admissionv1.ValidatingWebhook) []schema.GroupResource {
 	var all []schema.GroupResource
-	for _, webhook := range webhooks {
-		for _, rule := range webhook.Rules {
-			for _, resource := range rule.Resources {
-				all = append(all, schema.GroupResource{Group: rule.APIGroups[0], Resource: resource})
-			}
+	for _, rule := range webhook.Rules {
+		for _, resource := range rule.Resources {
+			all = append(all, schema.GroupResource{Group: rule.APIGroups[0], Resource: resource})
 		}
 	}
 	return all

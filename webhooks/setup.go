@@ -213,7 +213,6 @@ func (c *Config) register(s *server, isVisible visibility, username consent.User
 		s.Register(validationPath(item.kind), &admission.Webhook{Handler: newFailOpenHandler(item.handler, c.IsSynced, validationSkipped)})
 		kinds = append(kinds, item.kind)
 	}
-	s.Register(missingShardsPath, &admission.Webhook{Handler: newFailOpenHandler(missingShardsHandler(c.Topology), c.IsSynced, allowSilently)})
 	teardown := &teardownHandler{xrds: c.Client, client: c.Dynamic}
 	s.Register(teardownPath, &admission.Webhook{Handler: teardown})
 	s.Register(finalizerPath, &admission.Webhook{Handler: admission.HandlerFunc(keepFinalizer)})

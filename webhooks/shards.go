@@ -11,14 +11,10 @@ import (
 	"strings"
 
 	admissionv1 "k8s.io/api/admissionregistration/v1"
-	"k8s.io/apimachinery/pkg/runtime/schema"
-	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
 	"github.com/crosswatch-io/crosswatch/internal/shard"
 )
-
-const missingShardsPath = "/missing-shards"
 
 // shardDomain ends the names of the webhooks of named shards: <webhook>.<shard>.shard.crosswatch.io.
 const shardDomain = ".shard.crosswatch.io"
@@ -58,36 +54,9 @@ func replaceOwn(t shard.Topology, live, own []admissionv1.ValidatingWebhook) []a
 	if t.Has(t.Self) {
 		all = append(all, own...)
 	}
-	return sortWebhooks(all)
-}
-
-// sortWebhooks sorts in place. Shards that disagreed on the order would overwrite each other forever.
-func sortWebhooks(all []admissionv1.ValidatingWebhook) []admissionv1.ValidatingWebhook {
+	// Shards that disagreed on the order would overwrite each other forever.
 	slices.SortFunc(all, func(a, b admissionv1.ValidatingWebhook) int { return cmp.Compare(a.Name, b.Name) })
 	return all
-}
-
-// missingShardsWebhook is served by every replica of the default shard. It is needed because the API
-// server tells the client nothing when it skips an unreachable webhook. resources must not be empty.
-func missingShardsWebhook(e endpoint, operator string, resources []schema.GroupResource) admissionv1.ValidatingWebhook {
-	w := deletionWebhooks(e, operator, resources)[0]
-	w.Name, w.ClientConfig = webhookName("missing-shards", shard.Default), e.clientConfig(validationService, missingShardsPath)
-	return w
-}
-
-// missingShardsHandler warns that a deletion was not checked by the shards that are not running.
-func missingShardsHandler(topology shard.TopologyFunc) admission.HandlerFunc {
-	return func(ctx context.Context, _ admission.Request) admission.Response {
-		t, err := topology(ctx)
-		if err != nil {
-			ctrl.LoggerFrom(ctx).Error(err, "Cannot determine which shards are running")
-		}
-		response := admission.Allowed("")
-		for _, name := range t.Missing {
-			response = response.WithWarnings(fmt.Sprintf("Crosswatch shard %q is not running: the deletion was not checked against its XRs", name))
-		}
-		return response
-	}
 }
 
 // withShardName adds the name of a named shard to its warnings. The API server would otherwise drop

@@ -19,7 +19,7 @@ func TestShardsShareTheDeletionConfiguration(t *testing.T) {
 	topology := shard.Topology{Shards: []shard.Name{"a", shard.Default}}
 	write := func(name shard.Name, resource string) {
 		topology.Self = name
-		live = (&configurator{engine: fakeEngine{}}).deletionConfiguration(endpoint{shard: name}, topology, live, []schema.GroupResource{{Resource: resource}})
+		live = (&configurator{}).deletionConfiguration(endpoint{shard: name}, topology, live, []schema.GroupResource{{Resource: resource}})
 	}
 	write("a", "secrets")
 	write(shard.Default, "pods")
@@ -35,7 +35,6 @@ func TestShardsShareTheDeletionConfiguration(t *testing.T) {
 		"deletion.crosswatch.io":         "crosswatch-webhook-leader",
 		"deletion.a.shard.crosswatch.io": "crosswatch-webhook-leader-a",
 		"impact.a.shard.crosswatch.io":   "crosswatch-webhook-leader-a",
-		"missing-shards.crosswatch.io":   "crosswatch-webhook",
 	}
 	if diff := cmp.Diff(want, services); diff != "" {
 		t.Fatalf("-want +got:\n%s", diff)
@@ -51,8 +50,7 @@ func TestShardsShareTheDeletionConfiguration(t *testing.T) {
 	// The XRDs of shard a move to a shard that has never run.
 	topology = shard.Topology{Shards: []shard.Name{"b", shard.Default}, Missing: []shard.Name{"b"}}
 	write(shard.Default, "pods")
-	write(shard.Default, "pods")
-	if len(live) != 2 || !slices.Contains(covered(live[1]), schema.GroupResource{Resource: "secrets"}) {
-		t.Errorf("want only the default shard's webhooks, and a warning for Secrets, but got %+v", live)
+	if len(live) != 1 || ownerOf(live[0]) != shard.Default {
+		t.Errorf("want only the default shard's webhook, but got %+v", live)
 	}
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/engine"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 	"github.com/crosswatch-io/crosswatch/internal/engine/watch"
+	"github.com/crosswatch-io/crosswatch/internal/shard"
 )
 
 // watchStates lists the states that are exported even when their count is zero.
@@ -25,7 +26,7 @@ var watchStates = []watch.State{
 type Metrics struct {
 	known, tracked, settled, converged, references, trackerBytes, held *prometheus.Desc
 	synced, ready, healthy, unhealthy, deleting                        *prometheus.Desc
-	watches, objects, storeObjects, success, interval                  *prometheus.Desc
+	watches, objects, storeObjects, success, interval, shardRunning    *prometheus.Desc
 
 	all    []*prometheus.Desc
 	source atomic.Pointer[collector] // nil unless a Publisher runs
@@ -74,6 +75,8 @@ func NewMetrics(r prometheus.Registerer) *Metrics {
 			"Unix time at which every DependencyWatchStatus was last published without error, or 0 if never."),
 		interval: describe("crosswatch_publication_interval_seconds",
 			"Minimum time between two publications of a DependencyWatchStatus."),
+		shardRunning: describe("crosswatch_shard_running",
+			"1 if a shard that has XRDs has a leader, otherwise 0.", "shard"),
 	}
 	m.all = all
 	if r != nil {
@@ -90,6 +93,20 @@ type collector struct {
 	lastSuccess atomic.Int64
 	// stalled lists the XRDs that had a CRD but no controller in the last full snapshot.
 	stalled atomic.Pointer[[]string]
+	// shards is 1 for each running shard and 0 for each missing one. Only the default shard sets it,
+	// because an alert takes the absence of the gauge to mean that the default shard has no leader.
+	shards atomic.Pointer[map[shard.Name]float64]
+}
+
+func (c *collector) setShards(t shard.Topology) {
+	shards := make(map[shard.Name]float64, len(t.Shards))
+	for _, name := range t.Shards {
+		shards[name] = 1
+	}
+	for _, name := range t.Missing {
+		shards[name] = 0
+	}
+	c.shards.Store(&shards)
 }
 
 // setStalled records the XRDs that have a CRD but no controller. They are exported as not
@@ -145,6 +162,9 @@ func (m *Metrics) Collect(ch chan<- prometheus.Metric) {
 	gauge(m.objects, float64(objects))
 	for _, mode := range []store.Mode{store.Full, store.Projected, store.OnDemand} {
 		gauge(m.storeObjects, float64(byMode[mode]), string(mode))
+	}
+	for name, running := range ptr.Deref(c.shards.Load(), nil) {
+		gauge(m.shardRunning, running, string(name))
 	}
 	gauge(m.success, time.Duration(c.lastSuccess.Load()).Seconds())
 	gauge(m.interval, c.interval.Seconds())

@@ -15,6 +15,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 	"github.com/crosswatch-io/crosswatch/internal/engine/watch"
+	"github.com/crosswatch-io/crosswatch/internal/shard"
 )
 
 // collectorFunc adapts a function to prometheus.Collector.
@@ -87,6 +88,7 @@ func TestCollectWatches(t *testing.T) {
 		{GVK: doorKind, State: watch.Active, Store: store.Full, Objects: 2}, {GVK: lampKind, State: watch.Active, Store: store.OnDemand, Objects: 3}, {GVK: podKind, State: watch.Forbidden},
 	}}}
 	c.lastSuccess.Store(time.Unix(1_700_000_000, 0).UnixNano())
+	c.setShards(shard.Topology{Shards: []shard.Name{shard.Default, "down"}, Missing: []shard.Name{"down"}})
 	c.setStalled([]xrdState{
 		{XRD: "stalled", DownReason: "not allowed"}, {XRD: "no-crd", DownReason: "not valid", NoCRD: true}, {XRD: "starting"},
 	})
@@ -100,6 +102,10 @@ crosswatch_publication_interval_seconds 30
 # HELP crosswatch_publication_success_timestamp_seconds Unix time at which every DependencyWatchStatus was last published without error, or 0 if never.
 # TYPE crosswatch_publication_success_timestamp_seconds gauge
 crosswatch_publication_success_timestamp_seconds 1.7e+09
+# HELP crosswatch_shard_running 1 if a shard that has XRDs has a leader, otherwise 0.
+# TYPE crosswatch_shard_running gauge
+crosswatch_shard_running{shard="default"} 1
+crosswatch_shard_running{shard="down"} 0
 # HELP crosswatch_store_objects Number of cached objects, by store mode.
 # TYPE crosswatch_store_objects gauge
 crosswatch_store_objects{store="Full"} 2

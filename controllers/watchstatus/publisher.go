@@ -187,6 +187,7 @@ func (p *Publisher) Publish(ctx context.Context) error {
 	p.schedule(aggregateNames(t), xrds, published)
 	var errs []error
 	if t.Self == shard.Default {
+		p.collector.setShards(t)
 		errs = append(errs, p.deleteStale(ctx, published, foreignNames(t)))
 	}
 	if len(xrds) == 0 {

@@ -26,14 +26,11 @@ func LeaseDuration(lease *coordinationv1.Lease) time.Duration {
 	return time.Duration(ptr.Deref(lease.Spec.LeaseDurationSeconds, 0)) * time.Second
 }
 
-// Expiry returns when the Lease expires by its holder's clock, or the zero time if it has no holder.
-func Expiry(lease *coordinationv1.Lease) time.Time {
-	if ptr.Deref(lease.Spec.HolderIdentity, "") == "" || lease.Spec.RenewTime == nil {
-		return time.Time{}
-	}
-	return lease.Spec.RenewTime.Add(LeaseDuration(lease))
-}
-
 // IsLive reports whether the Lease is held and has not expired. It compares the clocks of two
 // processes, so a handoff must not rely on it.
-func IsLive(lease *coordinationv1.Lease, now time.Time) bool { return Expiry(lease).After(now) }
+func IsLive(lease *coordinationv1.Lease, now time.Time) bool {
+	if ptr.Deref(lease.Spec.HolderIdentity, "") == "" || lease.Spec.RenewTime == nil {
+		return false
+	}
+	return lease.Spec.RenewTime.Add(LeaseDuration(lease)).After(now)
+}

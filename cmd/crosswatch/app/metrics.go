@@ -20,7 +20,6 @@ import (
 	"github.com/crosswatch-io/crosswatch/controllers/operation"
 	pkgmanager "github.com/crosswatch-io/crosswatch/controllers/pkg/manager"
 	"github.com/crosswatch-io/crosswatch/controllers/rollout"
-	"github.com/crosswatch-io/crosswatch/controllers/shardstatus"
 	"github.com/crosswatch-io/crosswatch/controllers/watchstatus"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
@@ -52,7 +51,6 @@ type Metrics struct {
 	query       *query.Metrics
 	rollout     *rollout.Metrics
 	selections  *selectioncache.Metrics
-	shardStatus *shardstatus.Metrics
 	store       *store.Metrics
 	watchStatus *watchstatus.Metrics
 	xpkg        *xpkg.Metrics
@@ -75,7 +73,6 @@ func NewMetrics() *Metrics {
 		query:       query.NewMetrics(r),
 		rollout:     rollout.NewMetrics(r),
 		selections:  selectioncache.NewMetrics(r),
-		shardStatus: shardstatus.NewMetrics(r),
 		store:       store.NewMetrics(r),
 		watchStatus: watchstatus.NewMetrics(r),
 		xpkg:        xpkg.NewMetrics(r),

@@ -24,7 +24,6 @@ import (
 	"github.com/crosswatch-io/crosswatch/controllers/inuse"
 	pkgruntime "github.com/crosswatch-io/crosswatch/controllers/pkg/runtime"
 	"github.com/crosswatch-io/crosswatch/controllers/rollout"
-	"github.com/crosswatch-io/crosswatch/controllers/shardstatus"
 	"github.com/crosswatch-io/crosswatch/controllers/watchpolicy"
 	"github.com/crosswatch-io/crosswatch/controllers/watchstatus"
 	"github.com/crosswatch-io/crosswatch/internal/composer"
@@ -244,7 +243,6 @@ func (op *operator) setUpGlobal(ctx context.Context) error {
 		return err
 	}
 	return errors.Join(op.setUpPackages(ctx), op.setUpOperations(), op.setUpUsages(ctx), op.setUpInUsePolicy(ctx),
-		shardstatus.Setup(mgr, op.options.Namespace, op.options.Metrics.shardStatus),
 		composition.SetupCollector(mgr, op.collectorConfig()))
 }
 

@@ -111,11 +111,10 @@ func TestMoveKillAndAddShardsUnderLoad(t *testing.T) {
 	env.underLoad(cm, xrs, func() {
 		b.Kill()
 		env.assign(inner, "c")
-		env.WaitConditionMessage(xrdOf(inner), "ShardReady", `no replica of shard "c"`, "--shard=c")
+		env.waitMissing("c")
 		c = env.startShard("c", shortLease...)
 		env.waitOwner(inner, "c")
 	})
-	env.WaitCondition(xrdOf(inner), "ShardReady", "True", "ShardRunning")
 
 	// c is paused while idle, because a request that it was already sending could not be stopped.
 	t.Log("Pause c until a has taken over")
@@ -123,14 +122,14 @@ func TestMoveKillAndAddShardsUnderLoad(t *testing.T) {
 	defer c.Signal(syscall.SIGCONT)
 	framework.Update(env.Env, cm, func(cm *corev1.ConfigMap) { cm.Data["value"] = "paused" })
 	env.assign(inner, "a")
-	env.WaitCondition(xrdOf(inner), "ShardReady", "False", "WaitingForHandoff")
+	env.WaitConditionMessage(xrdOf(inner), shard.TypeAcquired, "c")
 	xrs.WaitValue("paused")
 	c.Signal(syscall.SIGCONT)
 	env.Eventually("the resumed shard to exit", c.Exited)
 
 	steady.expectWriters(written, "a", "b", "c", "a")
 	env.expectWriters([]string{"outers", "compositionrevisions"}, shard.Default)
-	if condition := env.Condition(xrdOf(outer), "ShardReady"); len(condition) > 0 {
+	if condition := env.Condition(xrdOf(outer), shard.TypeAcquired); len(condition) > 0 {
 		t.Errorf("an unlabeled XRD has the condition %v", condition)
 	}
 }
@@ -182,9 +181,9 @@ func TestClaimsAndHeldDeletionsFollowASerialXRD(t *testing.T) {
 	a.Stop()
 	env.AllowCascade(xrd)
 	env.Must(env.Client.Delete(t.Context(), xrd))
-	env.WaitCondition(xrd, "ShardReady", "False", "ShardNotRunning")
+	env.waitMissing("a")
 	env.assign(kind, "Not_Valid")
-	env.WaitCondition(xrd, "ShardReady", "False", "InvalidShard")
+	env.waitMissing("Not_Valid")
 	if got := env.Get(claim); got.GetName() == "" || got.GetDeletionTimestamp() != nil {
 		t.Error("the claim was deleted while no shard owned its XRD")
 	}

@@ -15,6 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/internal/shard"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 )
@@ -68,4 +69,10 @@ func (env *testEnv) waitOwner(kind schema.GroupVersionKind, name shard.Name) {
 		env.Must(env.Client.Get(env.T.Context(), client.ObjectKeyFromObject(xrd), xrd))
 		return name.Owns(xrd), fmt.Sprint(xrd.Status.Conditions)
 	})
+}
+
+// waitMissing waits until the default shard reports that no replica runs the named one.
+func (env *testEnv) waitMissing(name shard.Name) {
+	env.T.Helper()
+	env.WaitConditionMessage(statusNamed(v1alpha1.NameCluster), "Converged", "the totals omit", fmt.Sprintf("%q", name))
 }

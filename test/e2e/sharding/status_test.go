@@ -151,8 +151,7 @@ func TestStatusesAndDeletionChecksCoverAllShards(t *testing.T) {
 	}
 	env.Eventually("the totals without east", env.HasCounts(cluster, 2, 3, 1, 2, 3, 0, 3))
 	env.waitUsage(policy.Name, "total=2 default=0 east=2(missing) west=2")
-	env.waitDeletion(admin, settings, "required by Stack "+shop, `shard "east" is not running`)
-	env.waitDeletion(admin, xrdOf(p.tier), `shard "east" is not running`)
+	env.waitDeletion(admin, settings, "required by Stack "+shop)
 
 	t.Log("Shards without XRDs leave nothing behind, whether or not they run.")
 	p.place(shard.Default, shard.Default)
