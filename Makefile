@@ -159,7 +159,7 @@ format: ## Format the Go code.
 .PHONY: lint
 lint: ## Lint the Go code, including nested modules.
 	$(GOLANGCI_LINT) run
-	for module in hack/image test/alerts test/argocd test/certmanager test/chart; do (cd $$module && $(GOLANGCI_LINT) run -c $(CURDIR)/.golangci.yml); done
+	for module in hack/image test/argocd test/chart test/thirdparty; do (cd $$module && $(GOLANGCI_LINT) run -c $(CURDIR)/.golangci.yml); done
 
 .PHONY: verify
 verify: generate lint ## Generate and lint, then fail if the working tree is dirty.
@@ -226,12 +226,18 @@ test-all: test test-tooling build controlplane ## Run make test, make test-tooli
 	$(call run-tests,$(SLOWEST) $(EXCLUSIVE) $(E2E),$(UNCACHED) $(SLOW_TAGS),SERVER=real)
 
 .PHONY: test-tooling
-test-tooling: ## Test the test harness, examples, hack, the image, the Helm chart, the alerts and the Argo CD health script.
+test-tooling: ## Test the test harness, examples, hack, the image, the Helm chart and the Argo CD health script.
 	$(call run-tests,$(TOOLING))
 	$(BUILD_ENV) go -C test/chart test -vet=off -count 1 ./...
 	$(BUILD_ENV) go -C hack/image test -vet=off ./...
 	$(BUILD_ENV) go -C test/argocd test -vet=off -count 1 ./...
-	$(BUILD_ENV) go -C test/alerts test -vet=off ./...
+
+# promtool reads a plain rule file, which is the spec of the PrometheusRule.
+.PHONY: test-alerts
+test-alerts: ## Test the alerting rules with an installed promtool.
+	mkdir -p dist
+	sed '1,/^spec:/d' config/prometheus/rules.yaml >dist/alerts.yaml
+	promtool test rules config/prometheus/rules_test.yaml
 
 .PHONY: test-unit
 test-unit: ## Run the tests of the operator, the plugin and the documentation that need no control plane.

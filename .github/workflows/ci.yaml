@@ -51,6 +51,17 @@ jobs:
     - run: pip install -r hack/docs/requirements.txt
     - run: make docs
 
+  alerts:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 10
+    steps:
+    - uses: actions/checkout@v4
+      with:
+        persist-credentials: false
+    - name: Install promtool
+      run: sudo apt-get update && sudo apt-get install --yes prometheus
+    - run: make test-alerts
+
   workflows:
     runs-on: ubuntu-latest
     timeout-minutes: 10

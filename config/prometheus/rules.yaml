@@ -1,5 +1,5 @@
 # docs/operate/runbook.md has a section for each alert, docs/reference/metrics.md explains the
-# metrics. test/alerts shows when each alert fires, and when it doesn't.
+# metrics. rules_test.yaml shows when each alert fires, and when it doesn't.
 #
 # Only the leader exports gauges. During a failover, Prometheus may briefly see series from two
 # replicas, so the rules use the healthier value.

@@ -79,7 +79,7 @@ func TestBesideOverlayLeavesOperationsToCrossplane(t *testing.T) {
 // The cert-manager CRDs are installed only here, because config/default must not need them.
 func TestCertManagerIsAccepted(t *testing.T) {
 	crds := filepath.Join(t.TempDir(), "crds")
-	generateCRDs(t, "../../certmanager", "github.com/cert-manager/cert-manager/pkg/apis/certmanager/v1", crds)
+	generateCRDs(t, "github.com/cert-manager/cert-manager/pkg/apis/certmanager/v1", crds)
 	files := []string{"-f", filepath.Join(crds, "cert-manager.io_certificates.yaml"), "-f", filepath.Join(crds, "cert-manager.io_issuers.yaml")}
 	kubectl(t, append(files, "apply", "--server-side")...)
 	kubectl(t, append(files, "wait", "--for=condition=Established", "--timeout=2m")...)

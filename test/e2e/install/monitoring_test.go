@@ -20,17 +20,16 @@ import (
 )
 
 const (
-	// monitoringModule requires the Prometheus operator's types, from which its CRDs are generated.
-	monitoringModule = "../../alerts"
-	monitoringTypes  = "github.com/prometheus-operator/prometheus-operator/pkg/apis/monitoring/v1"
-	toolsModfile     = "../../../hack/tools/go.mod"
+	typesModule     = "../../thirdparty"
+	monitoringTypes = "github.com/prometheus-operator/prometheus-operator/pkg/apis/monitoring/v1"
+	toolsModfile    = "../../../hack/tools/go.mod"
 )
 
 // The Prometheus operator's CRDs are installed only here, because config/default must not need
 // them.
 func TestPrometheusIsAccepted(t *testing.T) {
 	crds := filepath.Join(t.TempDir(), "crds")
-	generateCRDs(t, monitoringModule, monitoringTypes, crds)
+	generateCRDs(t, monitoringTypes, crds)
 	files := []string{
 		"-f", filepath.Join(crds, "monitoring.coreos.com_servicemonitors.yaml"),
 		"-f", filepath.Join(crds, "monitoring.coreos.com_prometheusrules.yaml"),
@@ -71,11 +70,11 @@ func TestDashboardIsInItsConfigMap(t *testing.T) {
 	}
 }
 
-// generateCRDs generates CRDs from Go types in a dependency of the module.
-func generateCRDs(t *testing.T, module, types, dir string) {
+// generateCRDs generates CRDs from Go types in a dependency of typesModule.
+func generateCRDs(t *testing.T, types, dir string) {
 	t.Helper()
 	generator := strings.TrimSpace(run(t, ".", "go", "tool", "-modfile="+toolsModfile, "-n", "controller-gen"))
-	run(t, module, generator, "crd", "paths="+types, "output:crd:dir="+dir)
+	run(t, typesModule, generator, "crd", "paths="+types, "output:crd:dir="+dir)
 }
 
 func run(t *testing.T, dir, command string, args ...string) string {

@@ -1,0 +1,521 @@
+# Tests for rules.yaml. Run them with make test-alerts.
+#
+# Each test lists the alerts that fire within an hour, with the second at which each first fires.
+# Samples are 30 seconds apart: "0+30x120" grows by 30 for an hour, and "_" is a missing sample.
+rule_files:
+- ../../dist/alerts.yaml # the spec of rules.yaml
+evaluation_interval: 30s
+tests:
+- name: healthy
+  interval: 30s
+  input_series:
+  - &leader {series: 'crosswatch_shard_running{shard="default",pod="crosswatch-0"}', values: 1x120}
+  - {series: 'crosswatch_publication_interval_seconds{pod="crosswatch-0"}', values: 30x120}
+  - {series: 'crosswatch_publication_success_timestamp_seconds{pod="crosswatch-0"}', values: 0+30x120}
+  - {series: 'crosswatch_converged{controller="xbuckets",pod="crosswatch-0"}', values: 1x120}
+  - {series: 'crosswatch_converged{controller="xclusters",pod="crosswatch-0"}', values: 1x120}
+  - {series: 'crosswatch_deletions_held{controller="xbuckets",pod="crosswatch-0"}', values: 0x120}
+  - {series: 'crosswatch_watches{state="Starting",pod="crosswatch-0"}', values: 0x120}
+  - {series: 'crosswatch_watches{state="Active",pod="crosswatch-0"}', values: 7x120}
+  - {series: 'crosswatch_watches{state="Forbidden",pod="crosswatch-0"}', values: 0x120}
+  - {series: 'crosswatch_watches{state="NotFound",pod="crosswatch-0"}', values: 0x120}
+  - {series: 'crosswatch_watches{state="Unwatchable",pod="crosswatch-0"}', values: 0x120}
+  - {series: 'crosswatch_watches{state="Failed",pod="crosswatch-0"}', values: 0x120}
+  - {series: 'crosswatch_event_to_reconcile_seconds_bucket{controller="xbuckets",le="0.1",pod="crosswatch-0"}', values: 0+10x120}
+  - {series: 'crosswatch_event_to_reconcile_seconds_bucket{controller="xbuckets",le="5",pod="crosswatch-0"}', values: 0+10x120}
+  - {series: 'crosswatch_event_to_reconcile_seconds_bucket{controller="xbuckets",le="60",pod="crosswatch-0"}', values: 0+10x120}
+  - {series: 'crosswatch_event_to_reconcile_seconds_bucket{controller="xbuckets",le="+Inf",pod="crosswatch-0"}', values: 0+10x120}
+  - {series: 'function_run_function_response_total{function_name="place",grpc_code="OK",job="crosswatch",pod="crosswatch-0"}', values: 0+100x120}
+  - {series: 'crosswatch_reconciles_total{controller="xbuckets",result="synced",pod="crosswatch-0"}', values: 0+30x120}
+  - {series: 'crosswatch_reconciles_total{controller="xclusters",result="synced",pod="crosswatch-0"}', values: 0x120}
+  - {series: 'crosswatch_api_requests_total{verb="update",reason="lease",code="200",pod="crosswatch-0"}', values: 0+100x120}
+  - {series: 'crosswatch_api_requests_total{verb="apply",reason="apply",code="409",pod="crosswatch-0"}', values: 0+10x120}
+  - {series: 'crosswatch_circuits_open{controller="xbuckets",pod="crosswatch-0"}', values: 0x120}
+  - {series: 'go_gc_heap_live_bytes{job="crosswatch",pod="crosswatch-0"}', values: 400e6x120}
+  - {series: 'go_gc_gomemlimit_bytes{job="crosswatch",pod="crosswatch-0"}', values: 1e9x120}
+  promql_expr_test:
+  - expr: &first-firing min without (alertstate, job, severity) (min_over_time(timestamp(ALERTS{alertstate="firing"})[1h:30s]))
+    eval_time: 1h
+    exp_samples: []
+
+- name: no replica leads
+  interval: 30s
+  input_series: []
+  promql_expr_test:
+  - expr: *first-firing
+    eval_time: 1h
+    exp_samples:
+    - {labels: '{alertname="CrosswatchNoLeader"}', value: 300}
+
+- name: a shard has no leader
+  interval: 30s
+  input_series:
+  - *leader
+  - {series: 'crosswatch_shard_running{shard="a",pod="crosswatch-0"}', values: 0x120}
+  - {series: 'crosswatch_shard_running{shard="b",pod="crosswatch-0"}', values: 0x4 1x116}
+  promql_expr_test:
+  - expr: *first-firing
+    eval_time: 1h
+    exp_samples:
+    - {labels: '{alertname="CrosswatchShardNotRunning",shard="a"}', value: 300}
+
+- name: failover takes two minutes
+  interval: 30s
+  input_series:
+  - {series: 'crosswatch_shard_running{shard="default",pod="crosswatch-0"}', values: 1x40}
+  - {series: 'crosswatch_publication_interval_seconds{pod="crosswatch-0"}', values: 30x40}
+  - {series: 'crosswatch_publication_success_timestamp_seconds{pod="crosswatch-0"}', values: 0+30x40}
+  - {series: 'crosswatch_shard_running{shard="default",pod="crosswatch-1"}', values: _x44 1x76}
+  - {series: 'crosswatch_publication_interval_seconds{pod="crosswatch-1"}', values: _x44 30x76}
+  - {series: 'crosswatch_publication_success_timestamp_seconds{pod="crosswatch-1"}', values: _x44 1320+30x76}
+  promql_expr_test:
+  - expr: *first-firing
+    eval_time: 1h
+    exp_samples: []
+
+- name: an XR of one XRD doesn't settle
+  interval: 30s
+  input_series:
+  - *leader
+  - {series: 'crosswatch_converged{controller="xbuckets",pod="crosswatch-0"}', values: 0x120}
+  - {series: 'crosswatch_converged{controller="xclusters",pod="crosswatch-0"}', values: 1x120}
+  promql_expr_test:
+  - expr: *first-firing
+    eval_time: 1h
+    exp_samples:
+    - {labels: '{alertname="CrosswatchNotConverged",controller="xbuckets"}', value: 900}
+
+- name: an XRD is not established and has no controller
+  interval: 30s
+  input_series:
+  - *leader
+  - {series: 'crosswatch_converged{controller="xbuckets",pod="crosswatch-0"}', values: 1x120}
+  - {series: 'crosswatch_converged{controller="xclusters",pod="crosswatch-0"}', values: 1x120}
+  - {series: 'crosswatch_converged{controller="xqueues",pod="crosswatch-0"}', values: 0x120}
+  promql_expr_test:
+  - expr: *first-firing
+    eval_time: 1h
+    exp_samples:
+    - {labels: '{alertname="CrosswatchNotConverged",controller="xqueues"}', value: 900}
+
+- name: an XRD needs ten minutes to be established
+  interval: 30s
+  input_series:
+  - *leader
+  - {series: 'crosswatch_converged{controller="xbuckets",pod="crosswatch-0"}', values: 1x120}
+  - {series: 'crosswatch_converged{controller="xclusters",pod="crosswatch-0"}', values: 1x120}
+  - {series: 'crosswatch_converged{controller="xqueues",pod="crosswatch-0"}', values: 0x20 1x100}
+  promql_expr_test:
+  - expr: *first-firing
+    eval_time: 1h
+    exp_samples: []
+
+- name: XRs need ten minutes to settle
+  interval: 30s
+  input_series:
+  - *leader
+  - {series: 'crosswatch_converged{controller="xbuckets",pod="crosswatch-0"}', values: 0x20 1x100}
+  - {series: 'crosswatch_converged{controller="xclusters",pod="crosswatch-0"}', values: 1x120}
+  promql_expr_test:
+  - expr: *first-firing
+    eval_time: 1h
+    exp_samples: []
+
+- name: XRs settle again and again
+  interval: 30s
+  input_series:
+  - *leader
+  - {series: 'crosswatch_converged{controller="xbuckets",pod="crosswatch-0"}', values: 0x10 1x10 0x10 1x10 0x10 1x10 0x10 1x10 0x10 1x10 0x10 1x10}
+  - {series: 'crosswatch_converged{controller="xclusters",pod="crosswatch-0"}', values: 1x120}
+  promql_expr_test:
+  - expr: *first-firing
+    eval_time: 1h
+    exp_samples: []
+
+- name: an XR is unhealthy while its reconciles succeed
+  interval: 30s
+  input_series:
+  - *leader
+  - {series: 'crosswatch_composites_unhealthy{controller="xbuckets",pod="crosswatch-0"}', values: 0x10 1x110}
+  promql_expr_test:
+  - expr: *first-firing
+    eval_time: 1h
+    exp_samples:
+    - {labels: '{alertname="CrosswatchCompositesUnhealthy",controller="xbuckets"}', value: 1230}
+
+- name: XRs are unhealthy for ten minutes
+  interval: 30s
+  input_series:
+  - *leader
+  - {series: 'crosswatch_composites_unhealthy{controller="xbuckets",pod="crosswatch-0"}', values: 5x20 0x100}
+  promql_expr_test:
+  - expr: *first-firing
+    eval_time: 1h
+    exp_samples: []
+
+- name: one package is unhealthy across a failover, and another installs in ten minutes
+  interval: 30s
+  input_series:
+  - *leader
+  - {series: 'crosswatch_package_unhealthy{kind="Provider",name="sql",pod="crosswatch-0"}', values: 1x20}
+  - {series: 'crosswatch_package_unhealthy{kind="Provider",name="sql",pod="crosswatch-1"}', values: _x21 1x99}
+  - {series: 'crosswatch_package_unhealthy{kind="Function",name="place",pod="crosswatch-0"}', values: 1x20 0x100}
+  promql_expr_test:
+  - expr: *first-firing
+    eval_time: 1h
+    exp_samples:
+    - {labels: '{alertname="CrosswatchPackageUnhealthy",kind="Provider",name="sql"}', value: 900}
+
+- name: XRs hold deletions
+  interval: 30s
+  input_series:
+  - *leader
+  - {series: 'crosswatch_deletions_held{controller="xbuckets",pod="crosswatch-0"}', values: 190x120}
+  promql_expr_test:
+  - expr: *first-firing
+    eval_time: 1h
+    exp_samples:
+    - {labels: '{alertname="CrosswatchDeletionsHeld",controller="xbuckets"}', value: 60}
+
+- name: a policy lacks its Composition
+  interval: 30s
+  input_series:
+  - *leader
+  - {series: 'crosswatch_rollout_phase{phase="Waiting",policy="databases",pod="crosswatch-0"}', values: 1x120}
+  promql_expr_test:
+  - expr: *first-firing
+    eval_time: 1h
+    exp_samples:
+    - {labels: '{alertname="CrosswatchRolloutHalted",phase="Waiting",policy="databases"}', value: 60}
+
+- name: one rollout halts and another waits for approval
+  interval: 30s
+  input_series:
+  - *leader
+  - {series: 'crosswatch_rollout_phase{phase="Halted",policy="databases",pod="crosswatch-0"}', values: 1x120}
+  - {series: 'crosswatch_rollout_phase{phase="Halted",policy="buckets",pod="crosswatch-0"}', values: 0x120}
+  - {series: 'crosswatch_rollout_phase{phase="AwaitingApproval",policy="buckets",pod="crosswatch-0"}', values: 1x120}
+  promql_expr_test:
+  - expr: *first-firing
+    eval_time: 1h
+    exp_samples:
+    - {labels: '{alertname="CrosswatchRolloutHalted",phase="Halted",policy="databases"}', value: 60}
+
+- name: watches fail
+  interval: 30s
+  input_series:
+  - *leader
+  - {series: 'crosswatch_watches{state="Active",pod="crosswatch-0"}', values: 7x120}
+  - {series: 'crosswatch_watches{state="Forbidden",pod="crosswatch-0"}', values: 0x10 1x110}
+  - {series: 'crosswatch_watches{state="NotFound",pod="crosswatch-0"}', values: 2x120}
+  promql_expr_test:
+  - expr: *first-firing
+    eval_time: 1h
+    exp_samples:
+    - {labels: '{alertname="CrosswatchWatchNotActive",state="Forbidden"}', value: 1230}
+    - {labels: '{alertname="CrosswatchWatchNotActive",state="NotFound"}', value: 900}
+
+- name: watches don't start
+  interval: 30s
+  input_series:
+  - *leader
+  - {series: 'crosswatch_watches{state="Active",pod="crosswatch-0"}', values: 7x120}
+  - {series: 'crosswatch_watches{state="Starting",pod="crosswatch-0"}', values: 1x120}
+  - {series: 'crosswatch_watches{state="Failed",pod="crosswatch-0"}', values: 1x120}
+  promql_expr_test:
+  - expr: *first-firing
+    eval_time: 1h
+    exp_samples:
+    - {labels: '{alertname="CrosswatchWatchNotActive",state="Starting"}', value: 900}
+    - {labels: '{alertname="CrosswatchWatchNotActive",state="Failed"}', value: 900}
+
+- name: XRs need kinds that can't be watched at all
+  interval: 30s
+  input_series:
+  - *leader
+  - {series: 'crosswatch_watches{state="Active",pod="crosswatch-0"}', values: 7x120}
+  - {series: 'crosswatch_watches{state="Unwatchable",pod="crosswatch-0"}', values: 3x120}
+  promql_expr_test:
+  - expr: *first-firing
+    eval_time: 1h
+    exp_samples:
+    - {labels: '{alertname="CrosswatchWatchNotActive",state="Unwatchable"}', value: 900}
+
+- name: a kind's CRD comes ten minutes late
+  interval: 30s
+  input_series:
+  - *leader
+  - {series: 'crosswatch_watches{state="Active",pod="crosswatch-0"}', values: 7x120}
+  - {series: 'crosswatch_watches{state="NotFound",pod="crosswatch-0"}', values: 1x20 0x100}
+  promql_expr_test:
+  - expr: *first-firing
+    eval_time: 1h
+    exp_samples: []
+
+- name: of a hundred reconciles, two start after more than five seconds
+  interval: 30s
+  input_series:
+  - *leader
+  - {series: 'crosswatch_event_to_reconcile_seconds_bucket{controller="xbuckets",le="0.1",pod="crosswatch-0"}', values: 0+980x120}
+  - {series: 'crosswatch_event_to_reconcile_seconds_bucket{controller="xbuckets",le="5",pod="crosswatch-0"}', values: 0+980x120}
+  - {series: 'crosswatch_event_to_reconcile_seconds_bucket{controller="xbuckets",le="60",pod="crosswatch-0"}', values: 0+1000x120}
+  - {series: 'crosswatch_event_to_reconcile_seconds_bucket{controller="xbuckets",le="+Inf",pod="crosswatch-0"}', values: 0+1000x120}
+  promql_expr_test:
+  - expr: *first-firing
+    eval_time: 1h
+    exp_samples:
+    - {labels: '{alertname="CrosswatchSlowToReact",controller="xbuckets"}', value: 930}
+
+- name: of a thousand reconciles, two start after more than five seconds
+  interval: 30s
+  input_series:
+  - *leader
+  - {series: 'crosswatch_event_to_reconcile_seconds_bucket{controller="xbuckets",le="0.1",pod="crosswatch-0"}', values: 0+998x120}
+  - {series: 'crosswatch_event_to_reconcile_seconds_bucket{controller="xbuckets",le="5",pod="crosswatch-0"}', values: 0+998x120}
+  - {series: 'crosswatch_event_to_reconcile_seconds_bucket{controller="xbuckets",le="60",pod="crosswatch-0"}', values: 0+1000x120}
+  - {series: 'crosswatch_event_to_reconcile_seconds_bucket{controller="xbuckets",le="+Inf",pod="crosswatch-0"}', values: 0+1000x120}
+  promql_expr_test:
+  - expr: *first-firing
+    eval_time: 1h
+    exp_samples: []
+
+- name: every fifth call of one function fails, and one of another now and then
+  interval: 30s
+  input_series:
+  - *leader
+  - {series: 'function_run_function_response_total{function_name="place",grpc_code="OK",job="crosswatch",pod="crosswatch-0"}', values: 0+100x120}
+  - {series: 'function_run_function_response_total{function_name="place",grpc_code="Unavailable",job="crosswatch",pod="crosswatch-0"}', values: 0+25x120}
+  - {series: 'function_run_function_response_total{function_name="name",grpc_code="OK",job="crosswatch",pod="crosswatch-0"}', values: 0+100x120}
+  - {series: 'function_run_function_response_total{function_name="name",grpc_code="Unknown",job="crosswatch",pod="crosswatch-0"}', values: 0+5x120}
+  promql_expr_test:
+  - expr: *first-firing
+    eval_time: 1h
+    exp_samples:
+    - {labels: '{alertname="CrosswatchFunctionErrors",function_name="place"}', value: 630}
+
+- name: all calls of a function fail, and nothing else calls it
+  interval: 30s
+  input_series:
+  - *leader
+  - {series: 'function_run_function_response_total{function_name="place",grpc_code="OK",job="crosswatch",pod="crosswatch-0"}', values: 5x120}
+  - {series: 'function_run_function_response_total{function_name="place",grpc_code="Unavailable",job="crosswatch",pod="crosswatch-0"}', values: 0+1x120}
+  promql_expr_test:
+  - expr: *first-firing
+    eval_time: 1h
+    exp_samples:
+    - {labels: '{alertname="CrosswatchFunctionErrors",function_name="place"}', value: 630}
+
+- name: a function is unavailable for three minutes
+  interval: 30s
+  input_series:
+  - *leader
+  - {series: 'function_run_function_response_total{function_name="place",grpc_code="OK",job="crosswatch",pod="crosswatch-0"}', values: 0+100x120}
+  - {series: 'function_run_function_response_total{function_name="place",grpc_code="Unavailable",job="crosswatch",pod="crosswatch-0"}', values: 0x20 0+100x6 600x94}
+  promql_expr_test:
+  - expr: *first-firing
+    eval_time: 1h
+    exp_samples: []
+
+- name: few calls of a function fail, among responses with other labels
+  interval: 30s
+  input_series:
+  - *leader
+  - {series: 'function_run_function_response_total{function_name="place",grpc_code="OK",job="crosswatch",pod="crosswatch-0"}', values: 0+100x120}
+  - {series: 'function_run_function_response_total{function_name="place",grpc_code="Unknown",function_package="place:v2",grpc_target="place",grpc_method="v1",result_severity="Normal",job="crosswatch",pod="crosswatch-0"}', values: 0+5x120}
+  promql_expr_test:
+  - expr: *first-firing
+    eval_time: 1h
+    exp_samples: []
+
+- name: no function is called
+  interval: 30s
+  input_series:
+  - *leader
+  - {series: 'function_run_function_response_total{function_name="place",grpc_code="OK",job="crosswatch",pod="crosswatch-0"}', values: 5x120}
+  promql_expr_test:
+  - expr: *first-firing
+    eval_time: 1h
+    exp_samples: []
+
+- name: a function returns a fatal result for every XR
+  interval: 30s
+  input_series:
+  - *leader
+  - {series: 'crosswatch_reconciles_total{controller="xbuckets",result="synced",pod="crosswatch-0"}', values: 5x120}
+  - {series: 'crosswatch_reconciles_total{controller="xbuckets",result="fatal",pod="crosswatch-0"}', values: 0+25x120}
+  promql_expr_test:
+  - expr: *first-firing
+    eval_time: 1h
+    exp_samples:
+    - {labels: '{alertname="CrosswatchReconcilesFail",controller="xbuckets"}', value: 630}
+
+- name: one in five reconciles fails, for one reason or another
+  interval: 30s
+  input_series:
+  - *leader
+  - {series: 'crosswatch_reconciles_total{controller="xbuckets",result="synced",pod="crosswatch-0"}', values: 0+30x120}
+  - {series: 'crosswatch_reconciles_total{controller="xbuckets",result="failed",pod="crosswatch-0"}', values: 0+4x120}
+  - {series: 'crosswatch_reconciles_total{controller="xbuckets",result="fatal",pod="crosswatch-0"}', values: 0+4x120}
+  promql_expr_test:
+  - expr: *first-firing
+    eval_time: 1h
+    exp_samples:
+    - {labels: '{alertname="CrosswatchReconcilesFail",controller="xbuckets"}', value: 690}
+
+- name: one XR fails once a minute, and nothing else happens
+  interval: 30s
+  input_series:
+  - *leader
+  - {series: 'crosswatch_reconciles_total{controller="xbuckets",result="synced",pod="crosswatch-0"}', values: 0+30x120}
+  - {series: 'crosswatch_reconciles_total{controller="xclusters",result="fatal",pod="crosswatch-0"}', values: 0+0.5x120}
+  promql_expr_test:
+  - expr: *first-firing
+    eval_time: 1h
+    exp_samples: []
+
+- name: of very many reconciles, one in twenty fails
+  interval: 30s
+  input_series:
+  - *leader
+  - {series: 'crosswatch_reconciles_total{controller="xbuckets",result="synced",pod="crosswatch-0"}', values: 0+950x120}
+  - {series: 'crosswatch_reconciles_total{controller="xbuckets",result="failed",pod="crosswatch-0"}', values: 0+50x120}
+  promql_expr_test:
+  - expr: *first-firing
+    eval_time: 1h
+    exp_samples: []
+
+- name: all XRs wait for a watch, are deleted or are paused
+  interval: 30s
+  input_series:
+  - *leader
+  - {series: 'crosswatch_reconciles_total{controller="xbuckets",result="synced",pod="crosswatch-0"}', values: 5x120}
+  - {series: 'crosswatch_reconciles_total{controller="xbuckets",result="waiting",pod="crosswatch-0"}', values: 0+30x120}
+  - {series: 'crosswatch_reconciles_total{controller="xbuckets",result="deleting",pod="crosswatch-0"}', values: 0+30x120}
+  - {series: 'crosswatch_reconciles_total{controller="xbuckets",result="paused",pod="crosswatch-0"}', values: 0+30x120}
+  promql_expr_test:
+  - expr: *first-firing
+    eval_time: 1h
+    exp_samples: []
+
+- name: two XRs are in a loop
+  interval: 30s
+  input_series:
+  - *leader
+  - {series: 'crosswatch_circuits_open{controller="xbuckets",pod="crosswatch-0"}', values: 0x10 2x110}
+  promql_expr_test:
+  - expr: *first-firing
+    eval_time: 1h
+    exp_samples:
+    - {labels: '{alertname="CrosswatchLoops",controller="xbuckets"}', value: 1230}
+
+- name: an XR is in a loop for ten minutes, then another
+  interval: 30s
+  input_series:
+  - *leader
+  - {series: 'crosswatch_circuits_open{controller="xbuckets",pod="crosswatch-0"}', values: 1x20 0x100}
+  - {series: 'crosswatch_circuits_open{controller="xclusters",pod="crosswatch-0"}', values: 0x30 1x20 0x70}
+  promql_expr_test:
+  - expr: *first-firing
+    eval_time: 1h
+    exp_samples: []
+
+- name: a mix of 429s, 503s and network errors
+  interval: 30s
+  input_series:
+  - *leader
+  - {series: 'crosswatch_api_requests_total{verb="update",reason="lease",code="200",pod="crosswatch-0"}', values: 0+100x120}
+  - {series: 'crosswatch_api_requests_total{verb="apply",reason="apply",code="409",pod="crosswatch-0"}', values: 0+10x120}
+  - {series: 'crosswatch_api_requests_total{verb="apply",reason="apply",code="429",pod="crosswatch-0"}', values: 0+3x120}
+  - {series: 'crosswatch_api_requests_total{verb="patch",reason="status",code="503",pod="crosswatch-0"}', values: 0+3x120}
+  - {series: 'crosswatch_api_requests_total{verb="update",reason="lease",code="<error>",pod="crosswatch-0"}', values: 0+3x120}
+  promql_expr_test:
+  - expr: *first-firing
+    eval_time: 1h
+    exp_samples:
+    - {labels: '{alertname="CrosswatchAPIErrors"}', value: 630}
+
+- name: client errors only
+  interval: 30s
+  input_series:
+  - *leader
+  - {series: 'crosswatch_api_requests_total{verb="update",reason="lease",code="200",pod="crosswatch-0"}', values: 0+100x120}
+  - {series: 'crosswatch_api_requests_total{verb="apply",reason="apply",code="409",pod="crosswatch-0"}', values: 0+10x120}
+  - {series: 'crosswatch_api_requests_total{verb="apply",reason="apply",code="422",pod="crosswatch-0"}', values: 0+100x120}
+  - {series: 'crosswatch_api_requests_total{verb="list",reason="read",code="403",pod="crosswatch-0"}', values: 0+100x120}
+  - {series: 'crosswatch_api_requests_total{verb="get",reason="read",code="404",pod="crosswatch-0"}', values: 0+100x120}
+  promql_expr_test:
+  - expr: *first-firing
+    eval_time: 1h
+    exp_samples: []
+
+- name: publishing has stopped
+  interval: 30s
+  input_series:
+  - *leader
+  - {series: 'crosswatch_publication_interval_seconds{pod="crosswatch-0"}', values: 30x120}
+  - {series: 'crosswatch_publication_success_timestamp_seconds{pod="crosswatch-0"}', values: 0+30x20 600x100}
+  promql_expr_test:
+  - expr: *first-firing
+    eval_time: 1h
+    exp_samples:
+    - {labels: '{alertname="CrosswatchPublicationStale"}', value: 1080}
+
+- name: nothing was ever published
+  interval: 30s
+  input_series:
+  - *leader
+  - {series: 'crosswatch_publication_interval_seconds{pod="crosswatch-0"}', values: 30x120}
+  - {series: 'crosswatch_publication_success_timestamp_seconds{pod="crosswatch-0"}', values: 0x120}
+  promql_expr_test:
+  - expr: *first-firing
+    eval_time: 1h
+    exp_samples:
+    - {labels: '{alertname="CrosswatchPublicationStale"}', value: 480}
+
+- name: every third publication succeeds
+  interval: 30s
+  input_series:
+  - *leader
+  - {series: 'crosswatch_publication_interval_seconds{pod="crosswatch-0"}', values: 30x120}
+  - {series: 'crosswatch_publication_success_timestamp_seconds{pod="crosswatch-0"}', values: 0x2 90x2 180x2 270x2 360x2 450x2 540x2 630x2 720x2 810x2 900x2 990x2 1080x2 1170x2 1260x2 1350x2 1440x2 1530x2 1620x2 1710x2 1800x2 1890x2 1980x2 2070x2 2160x2 2250x2 2340x2 2430x2 2520x2 2610x2 2700x2 2790x2 2880x2 2970x2 3060x2 3150x2 3240x2 3330x2 3420x2 3510x2 3600x2}
+  promql_expr_test:
+  - expr: *first-firing
+    eval_time: 1h
+    exp_samples: []
+
+- name: one of two replicas needs more and more memory
+  interval: 30s
+  input_series:
+  - *leader
+  - {series: 'go_gc_heap_live_bytes{job="crosswatch",pod="crosswatch-0"}', values: 400e6x120}
+  - {series: 'go_gc_gomemlimit_bytes{job="crosswatch",pod="crosswatch-0"}', values: 1e9x120}
+  - {series: 'go_gc_heap_live_bytes{pod="crosswatch-1",job="crosswatch"}', values: 800e6 810e6x119}
+  - {series: 'go_gc_gomemlimit_bytes{pod="crosswatch-1",job="crosswatch"}', values: 1e9x120}
+  promql_expr_test:
+  - expr: *first-firing
+    eval_time: 1h
+    exp_samples:
+    - {labels: '{alertname="CrosswatchMemoryNearLimit",pod="crosswatch-1"}', value: 930}
+
+- name: high resident memory with a small live heap
+  interval: 30s
+  input_series:
+  - *leader
+  - {series: 'go_gc_heap_live_bytes{job="crosswatch",pod="crosswatch-0"}', values: 400e6x120}
+  - {series: 'go_gc_gomemlimit_bytes{job="crosswatch",pod="crosswatch-0"}', values: 1e9x120}
+  - {series: 'process_resident_memory_bytes{job="crosswatch",pod="crosswatch-0"}', values: 990e6x120}
+  promql_expr_test:
+  - expr: *first-firing
+    eval_time: 1h
+    exp_samples: []
+
+- name: a replica without a limit needs much memory
+  interval: 30s
+  input_series:
+  - *leader
+  - {series: 'go_gc_heap_live_bytes{job="crosswatch",pod="crosswatch-0"}', values: 9e12x120}
+  - {series: 'go_gc_gomemlimit_bytes{job="crosswatch",pod="crosswatch-0"}', values: 9223372036854775807x120}
+  promql_expr_test:
+  - expr: *first-firing
+    eval_time: 1h
+    exp_samples: []
