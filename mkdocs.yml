@@ -86,7 +86,6 @@ nav:
   - migrate/check.md
   - migrate/rollback-checks.md
   - migrate/metrics.md
-  - migrate/beside-crossplane.md
 - Operate:
   - operate/security.md
   - operate/gitops.md
