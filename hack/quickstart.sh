@@ -12,7 +12,7 @@ die() {
 }
 
 crossplane=$("$@" get leases --all-namespaces --field-selector metadata.name=crossplane-leader-election-core -o name)
-[[ -z $crossplane ]] || die "this cluster has a Crossplane installation: see docs/migrate/replace-crossplane.md or docs/migrate/beside-crossplane.md"
+[[ -z $crossplane ]] || die "this cluster has a Crossplane installation: see docs/migrate/replace-crossplane.md"
 
 platforms=$("$@" get nodes -o jsonpath='{range .items[*]}linux/{.status.nodeInfo.architecture}{"\n"}{end}' | sort -u | paste -sd, -)
 [[ -n $platforms ]] || die "this cluster has no nodes"

@@ -55,7 +55,6 @@ type configurator struct {
 	caches       map[string]cache.Cache // single-object caches, by configuration name
 	engine       Engine
 	topology     shard.TopologyFunc
-	group        v1.Group
 	certificates *Certificates
 	validated    []schema.GroupVersionResource
 	endpoint     endpoint // bundle is not set
@@ -147,7 +146,7 @@ func (c *configurator) Reconcile(ctx context.Context, _ reconcile.Request) (reco
 
 // validationConfiguration returns the webhooks of the default shard that do not depend on XRs.
 func (c *configurator) validationConfiguration(e endpoint, xrds []v1.CompositeResourceDefinition) []admissionv1.ValidatingWebhook {
-	all := append(validationWebhooks(e, c.validated), impactWebhook(e, c.group), teardownWebhook(e, c.operator))
+	all := append(validationWebhooks(e, c.validated), impactWebhook(e), teardownWebhook(e, c.operator))
 	all = append(all, finalizerWebhooks(e, c.operator, xrds)...)
 	if c.checksProviders {
 		all = append(all, providerWebhook(e, c.operator))
@@ -188,7 +187,7 @@ func definedResources(xrds []v1.CompositeResourceDefinition) []schema.GroupResou
 func (c *configurator) deletionConfiguration(e endpoint, t shard.Topology, live []admissionv1.ValidatingWebhook, resources []schema.GroupResource) []admissionv1.ValidatingWebhook {
 	own := deletionWebhooks(e, c.operator, resources)
 	if t.Self != shard.Default {
-		own = append(own, impactWebhook(e, c.group))
+		own = append(own, impactWebhook(e))
 	}
 	return replaceOwn(t, live, own)
 }

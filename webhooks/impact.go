@@ -29,10 +29,10 @@ const impactPath = "/impact"
 
 // impactWebhook matches deletions of definitions, Configurations and Functions. Only the leader
 // caches XRs.
-func impactWebhook(e endpoint, group v1.Group) admissionv1.ValidatingWebhook {
+func impactWebhook(e endpoint) admissionv1.ValidatingWebhook {
 	w := newLeaderWebhook(e, "impact", impactPath)
 	w.Rules = []admissionv1.RuleWithOperations{
-		deleteRule(string(group), "compositeresourcedefinitions", "compositionrevisions", "compositions"),
+		deleteRule(v1.Group, "compositeresourcedefinitions", "compositionrevisions", "compositions"),
 		deleteRule(pkgv1.GroupVersion.Group, "configurations", "functions"),
 	}
 	return w

@@ -56,8 +56,6 @@ type FunctionChecker interface {
 // Config configures the webhooks. All fields except URL, ClientAuth, Secret, Functions, Providers
 // and Usages are required.
 type Config struct {
-	// Group is the API group of XRDs and Compositions.
-	Group v1.Group
 	// Shard is the replica's shard. Any but the default serves only the deletion and impact webhooks.
 	Shard    shard.Name
 	Topology shard.TopologyFunc
@@ -98,9 +96,9 @@ type Config struct {
 	IsSynced func() bool
 	// Converged reports whether all XRs have been reconciled since this replica became their leader.
 	Converged func() bool
-	// Functions is nil if another package manager runs Functions. Their webhooks are then disabled.
+	// Functions is nil if the package manager is disabled. Their webhooks are then disabled.
 	Functions FunctionChecker
-	// Providers is nil if another package manager runs Providers. Their webhook is then disabled.
+	// Providers is nil if the package manager is disabled. Their webhook is then disabled.
 	Providers *consent.Providers
 	// Operations enables the validation of Operations, CronOperations and WatchOperations.
 	Operations bool
@@ -117,7 +115,6 @@ func (c *Config) validate() error {
 		"a shard":              c.Shard != "" && c.Topology != nil,
 		"a clock":              c.Clock != nil,
 		"a namespace":          c.Namespace != "",
-		"an API group":         c.Group != "",
 	} {
 		if !isSet {
 			return fmt.Errorf("cannot serve webhooks without %s", name)
@@ -160,7 +157,7 @@ func Setup(mgr ctrl.Manager, c Config) error {
 	}
 	reconciler := &configurator{
 		client: c.Client, caches: c.Caches, engine: c.Engine, certificates: certs, validated: validated, checksProviders: c.Providers != nil,
-		endpoint: endpoint{namespace: c.Namespace, url: c.URL, shard: c.Shard}, group: c.Group, topology: c.Topology, username: username,
+		endpoint: endpoint{namespace: c.Namespace, url: c.URL, shard: c.Shard}, topology: c.Topology, username: username,
 	}
 	if err := errors.Join(mgr.Add(s), mgr.AddReadyzCheck("webhooks", s.ready), reconciler.setUp(mgr)); err != nil {
 		return fmt.Errorf("cannot set up the webhooks: %w", err)
@@ -188,8 +185,8 @@ func (c *Config) register(s *server, isVisible visibility, username consent.User
 		handler admission.Handler
 	}
 	all := []validated{
-		{c.Group.GroupVersion().WithResource("compositeresourcedefinitions"), xrdValidator(validation.NewXRDChecker(c.Client, c.Live, c.Discovery.RESTClient()), c.Client, c.Dynamic)},
-		{c.Group.GroupVersion().WithResource("compositions"), compositionValidator(c.Client, c.Discovery)},
+		{v1.GroupVersion.WithResource("compositeresourcedefinitions"), xrdValidator(validation.NewXRDChecker(c.Client, c.Live, c.Discovery.RESTClient()), c.Client, c.Dynamic)},
+		{v1.GroupVersion.WithResource("compositions"), compositionValidator(c.Client, c.Discovery)},
 		{v1alpha1.GroupVersion.WithResource("watchpolicies"), watchPolicyValidator(c.Client)},
 		{v1alpha1.GroupVersion.WithResource("rolloutpolicies"), rolloutValidator(c.Client)},
 		{v1alpha1.GroupVersion.WithResource("protectionpolicies"), protectionValidator(c.Client.RESTMapper())},

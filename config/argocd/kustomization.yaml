@@ -8,7 +8,6 @@ configMapGenerator:
     disableNameSuffixHash: true
   files:
   - resource.customizations.health.apiextensions.crossplane.io_CompositeResourceDefinition=health.lua
-  - resource.customizations.health.apiextensions.crosswatch.io_CompositeResourceDefinition=health.lua
   - resource.customizations.health.pkg.crossplane.io_Configuration=health.lua
   - resource.customizations.health.pkg.crossplane.io_Function=health.lua
   - resource.customizations.health.pkg.crossplane.io_Provider=health.lua

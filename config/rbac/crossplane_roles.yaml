@@ -5,7 +5,6 @@ metadata:
   name: crossplane
   labels:
     app.kubernetes.io/name: crosswatch
-    app.kubernetes.io/component: crossplane-roles
 aggregationRule:
   clusterRoleSelectors:
   - matchLabels:
@@ -18,7 +17,6 @@ metadata:
   name: crosswatch-crossplane
   labels:
     app.kubernetes.io/name: crosswatch
-    app.kubernetes.io/component: crossplane-roles
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -34,7 +32,6 @@ metadata:
   name: crossplane-admin
   labels:
     app.kubernetes.io/name: crosswatch
-    app.kubernetes.io/component: crossplane-roles
 aggregationRule:
   clusterRoleSelectors:
   - matchLabels:
@@ -46,7 +43,6 @@ metadata:
   name: crossplane:aggregate-to-admin
   labels:
     app.kubernetes.io/name: crosswatch
-    app.kubernetes.io/component: crossplane-roles
     rbac.crossplane.io/aggregate-to-admin: "true"
 rules:
 - apiGroups: ["", events.k8s.io]
@@ -80,7 +76,6 @@ metadata:
   name: crossplane-edit
   labels:
     app.kubernetes.io/name: crosswatch
-    app.kubernetes.io/component: crossplane-roles
 aggregationRule:
   clusterRoleSelectors:
   - matchLabels:
@@ -92,7 +87,6 @@ metadata:
   name: crossplane:aggregate-to-edit
   labels:
     app.kubernetes.io/name: crosswatch
-    app.kubernetes.io/component: crossplane-roles
     rbac.crossplane.io/aggregate-to-edit: "true"
 rules:
 - apiGroups: ["", events.k8s.io]
@@ -120,7 +114,6 @@ metadata:
   name: crossplane-view
   labels:
     app.kubernetes.io/name: crosswatch
-    app.kubernetes.io/component: crossplane-roles
 aggregationRule:
   clusterRoleSelectors:
   - matchLabels:
@@ -132,7 +125,6 @@ metadata:
   name: crossplane:aggregate-to-view
   labels:
     app.kubernetes.io/name: crosswatch
-    app.kubernetes.io/component: crossplane-roles
     rbac.crossplane.io/aggregate-to-view: "true"
 rules:
 - apiGroups: ["", events.k8s.io]
@@ -151,7 +143,6 @@ metadata:
   name: crossplane-browse
   labels:
     app.kubernetes.io/name: crosswatch
-    app.kubernetes.io/component: crossplane-roles
 aggregationRule:
   clusterRoleSelectors:
   - matchLabels:
@@ -163,7 +154,6 @@ metadata:
   name: crossplane:aggregate-to-browse
   labels:
     app.kubernetes.io/name: crosswatch
-    app.kubernetes.io/component: crossplane-roles
     rbac.crossplane.io/aggregate-to-browse: "true"
 rules:
 - apiGroups: ["", events.k8s.io]
@@ -179,7 +169,6 @@ metadata:
   name: crossplane-admin
   labels:
     app.kubernetes.io/name: crosswatch
-    app.kubernetes.io/component: crossplane-roles
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole

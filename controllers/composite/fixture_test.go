@@ -117,7 +117,7 @@ func (f *fixture) restart() {
 	f.state = nil
 	f.reconciler = newReconciler(Config{
 		Clients:      cluster.Clients{Cache: &f.reader, APIReader: &f.reader, Dynamic: f.Client, Applier: apply.NewApplier(f.Client), Runner: uncachedRunner{f}},
-		Settings:     model.Settings{Group: v1.DefaultGroup, Definition: "apps.example.org", Scope: v1.ScopeNamespaced},
+		Settings:     model.Settings{Definition: "apps.example.org", Scope: v1.ScopeNamespaced},
 		Composer:     composer.Composer{Reporter: report.Reporter{Events: f}, Clock: f.clock},
 		SyncInterval: time.Hour,
 		ForgetCalls:  func(xr types.UID) { f.forgottenCalls = append(f.forgottenCalls, xr) },

@@ -34,8 +34,6 @@ import (
 
 // WatchConfig holds the dependencies of SetupWatches. All fields are required.
 type WatchConfig struct {
-	// Group is the API group of XRDs and Compositions.
-	Group v1.Group
 	// Client reads XRDs, revisions and functions from a cache.
 	Client client.Reader
 	Engine *engine.Engine
@@ -51,7 +49,7 @@ func SetupWatches(ctx context.Context, mgr ctrl.Manager, config WatchConfig) err
 	if err := selection.IndexRevisions(ctx, mgr.GetFieldIndexer()); err != nil {
 		return err
 	}
-	base := enqueuer{group: config.Group, client: config.Client, controllers: func() []runningController { return running(config.Engine, engine.RoleComposite) }}
+	base := enqueuer{client: config.Client, controllers: func() []runningController { return running(config.Engine, engine.RoleComposite) }}
 	withClaims := base
 	withClaims.controllers = func() []runningController {
 		return append(base.controllers(), running(config.Engine, engine.RoleClaim)...)
@@ -82,7 +80,7 @@ func SetupWatches(ctx context.Context, mgr ctrl.Manager, config WatchConfig) err
 	err = ctrl.NewControllerManagedBy(mgr).
 		Named("enqueue-by-definition-change").
 		Watches(&v1.CompositeResourceDefinition{}, &handler.EnqueueRequestForObject{}, builder.WithPredicates(changeEnded)).
-		Complete(&heldHandler{base, config.Group.WithKind(v1.KindCompositeResourceDefinition)})
+		Complete(&heldHandler{base, v1.GroupVersion.WithKind(v1.KindCompositeResourceDefinition)})
 	if err != nil {
 		return fmt.Errorf("cannot watch the status of CompositeResourceDefinitions: %w", err)
 	}
@@ -133,7 +131,6 @@ func running(e *engine.Engine, role engine.Role) []runningController {
 
 // enqueuer enqueues XRs across all running XR controllers.
 type enqueuer struct {
-	group       v1.Group
 	client      client.Reader
 	controllers func() []runningController
 }
@@ -240,7 +237,7 @@ func (h *heldHandler) Reconcile(_ context.Context, req reconcile.Request) (recon
 type definitionHandler struct{ enqueuer }
 
 func (h *definitionHandler) Reconcile(ctx context.Context, req reconcile.Request) (reconcile.Result, error) {
-	kind := h.group.WithKind(v1.KindCompositeResourceDefinition)
+	kind := v1.GroupVersion.WithKind(v1.KindCompositeResourceDefinition)
 	return reconcile.Result{}, h.enqueue(ctx, kind, req.NamespacedName, func(d *v1.CompositeResourceDefinition, xrs []xr.XR) []types.NamespacedName {
 		if d.Name != req.Name {
 			return nil
@@ -262,7 +259,7 @@ func (h *revisionHandler) Reconcile(ctx context.Context, req reconcile.Request) 
 		return reconcile.Result{}, fmt.Errorf("cannot read Composition %q: %w", req.Name, err)
 	}
 	deleted := err != nil
-	composition := h.group.WithKind(v1.KindComposition)
+	composition := v1.GroupVersion.WithKind(v1.KindComposition)
 	return reconcile.Result{}, h.enqueue(ctx, composition, req.NamespacedName, func(d *v1.CompositeResourceDefinition, xrs []xr.XR) []types.NamespacedName {
 		if len(revisions) > 0 && revisions[0].Spec.CompositeTypeRef.GroupVersionKind().GroupKind() != d.GetCompositeGroupVersionKind().GroupKind() {
 			return nil

@@ -25,7 +25,7 @@ import (
 
 // +kubebuilder:rbac:groups=apiextensions.crossplane.io,resources=compositionrevisions,verbs=delete
 
-var collectorID = engine.ID{Role: "revision-gc", Name: "composition." + string(v1.DefaultGroup)}
+var collectorID = engine.ID{Role: "revision-gc", Name: "composition." + v1.Group}
 
 // Metrics counts the results of garbage collection.
 type Metrics struct{ deleted prometheus.Counter }

@@ -74,7 +74,7 @@ func TestSnapshot(t *testing.T) {
 		c.Annotations = map[string]string{"note": "x"}
 	})
 	hash := hashOf(t, c)
-	got := Snapshot(v1.DefaultGroup, c, hash, 4)
+	got := Snapshot(c, hash, 4)
 
 	if want := "rooms-" + hash[:7]; got.Name != want {
 		t.Errorf("name: want %s, got %s", want, got.Name)

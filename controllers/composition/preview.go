@@ -16,7 +16,7 @@ import (
 )
 
 // PreviewRevisions returns the validated revisions that c would have if it were stored.
-func PreviewRevisions(ctx context.Context, reader client.Reader, group v1.Group, c *v1.Composition) ([]v1.CompositionRevision, error) {
+func PreviewRevisions(ctx context.Context, reader client.Reader, c *v1.Composition) ([]v1.CompositionRevision, error) {
 	hash, err := contenthash.Of(c)
 	if err != nil {
 		return nil, err
@@ -33,7 +33,7 @@ func PreviewRevisions(ctx context.Context, reader client.Reader, group v1.Group,
 	if err := reader.List(ctx, functions); err != nil {
 		return nil, fmt.Errorf("cannot list FunctionRevisions: %w", err)
 	}
-	current := Snapshot(group, c, hash, p.number)
+	current := Snapshot(c, hash, p.number)
 	current.Status.SetConditions(validPipeline(current.Spec.Pipeline, functions.Items))
 	others := slices.DeleteFunc(revisions, func(r v1.CompositionRevision) bool { return r.Name == current.Name })
 	return append(others, *current), nil

@@ -22,7 +22,6 @@ import (
 
 // reconciler creates and numbers CompositionRevisions.
 type reconciler struct {
-	group  v1.Group
 	client client.Client
 	live   client.Reader
 }
@@ -72,7 +71,7 @@ func (r *reconciler) syncRevisions(ctx context.Context, c *v1.Composition, hash 
 		if !isOrphan(revision) {
 			continue
 		}
-		if err := adopt.Object(ctx, r.client, &revision, controllerRef(r.group, c)); err != nil {
+		if err := adopt.Object(ctx, r.client, &revision, controllerRef(c)); err != nil {
 			return fmt.Errorf("cannot adopt revision %q of Composition %q: %w", revision.Name, c.Name, err)
 		}
 	}
@@ -89,7 +88,7 @@ func listRevisions(ctx context.Context, reader client.Reader, c *v1.Composition)
 
 func (r *reconciler) applyPlan(ctx context.Context, c *v1.Composition, hash string, p plan) error {
 	if p.create {
-		revision := Snapshot(r.group, c, hash, p.number)
+		revision := Snapshot(c, hash, p.number)
 		if err := r.client.Create(ctx, revision); err != nil {
 			return fmt.Errorf("cannot create revision %q of Composition %q: %w", revision.Name, c.Name, err)
 		}
@@ -99,7 +98,7 @@ func (r *reconciler) applyPlan(ctx context.Context, c *v1.Composition, hash stri
 	changed := p.update.DeepCopy()
 	changed.Spec.Revision = p.number
 	if metav1.GetControllerOf(changed) == nil {
-		changed.OwnerReferences = append(changed.OwnerReferences, controllerRef(r.group, c))
+		changed.OwnerReferences = append(changed.OwnerReferences, controllerRef(c))
 	}
 	if err := patch.Changes(ctx, r.client, p.update, changed); err != nil {
 		return fmt.Errorf("cannot update revision %q of Composition %q: %w", changed.Name, c.Name, err)

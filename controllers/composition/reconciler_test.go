@@ -48,7 +48,7 @@ func numbers(t *testing.T, c client.Client) map[string]int64 {
 
 func TestReconcileCreatesAndRenumbersRevisions(t *testing.T) {
 	c := newClient(t, newComposition())
-	r := &reconciler{group: v1.DefaultGroup, client: c, live: c}
+	r := &reconciler{client: c, live: c}
 	steps := []struct {
 		content string
 		want    map[string]int64
@@ -77,11 +77,11 @@ func TestReconcileCreatesAndRenumbersRevisions(t *testing.T) {
 }
 
 func TestRevisionNumberingUsesLiveRead(t *testing.T) {
-	first := Snapshot(v1.DefaultGroup, newComposition(), hashOf(t, newComposition()), 1)
+	first := Snapshot(newComposition(), hashOf(t, newComposition()), 1)
 	changed := newComposition(func(c *v1.Composition) { c.Spec.Pipeline[0].Step = "floor" })
 	stored := newClient(t, changed, first)
 	stale := newClient(t, changed)
-	r := &reconciler{group: v1.DefaultGroup, client: staleClient{Client: stored, reads: stale}, live: stored}
+	r := &reconciler{client: staleClient{Client: stored, reads: stale}, live: stored}
 
 	if _, err := r.Reconcile(context.Background(), requestFor("rooms")); err != nil {
 		t.Fatalf("Reconcile: %v", err)
@@ -92,10 +92,10 @@ func TestRevisionNumberingUsesLiveRead(t *testing.T) {
 }
 
 func TestDeletedCompositionDoesNotAdoptItsOrphanedRevision(t *testing.T) {
-	orphan := Snapshot(v1.DefaultGroup, newComposition(), hashOf(t, newComposition()), 1)
+	orphan := Snapshot(newComposition(), hashOf(t, newComposition()), 1)
 	orphan.OwnerReferences = nil
 	cached := newClient(t, newComposition(), orphan)
-	r := &reconciler{group: v1.DefaultGroup, client: cached, live: newClient(t, orphan)}
+	r := &reconciler{client: cached, live: newClient(t, orphan)}
 
 	_, err := r.Reconcile(t.Context(), requestFor("rooms"))
 	if err := errors.Join(err, cached.Get(t.Context(), client.ObjectKeyFromObject(orphan), orphan)); err != nil {
@@ -118,9 +118,9 @@ func (c staleClient) List(ctx context.Context, list client.ObjectList, opts ...c
 }
 
 func TestValidatorWritesOnce(t *testing.T) {
-	c := newClient(t, Snapshot(v1.DefaultGroup, newComposition(), hashOf(t, newComposition()), 1))
+	c := newClient(t, Snapshot(newComposition(), hashOf(t, newComposition()), 1))
 	v := &validator{client: c}
-	name := Snapshot(v1.DefaultGroup, newComposition(), hashOf(t, newComposition()), 1).Name
+	name := Snapshot(newComposition(), hashOf(t, newComposition()), 1).Name
 	read := func() *v1.CompositionRevision {
 		if _, err := v.Reconcile(context.Background(), requestFor(name)); err != nil {
 			t.Fatalf("Reconcile: %v", err)

@@ -35,8 +35,6 @@ const (
 
 // Config holds the controllers' dependencies. All fields are required.
 type Config struct {
-	// Group is the API group of Compositions.
-	Group v1.Group
 	// Client reads from the cache and writes to the API server.
 	Client client.Client
 	// Live reads revisions from the API server before one is numbered.
@@ -45,8 +43,6 @@ type Config struct {
 
 func (c Config) validate() error {
 	switch {
-	case c.Group == "":
-		return errors.New("cannot reconcile Compositions without their API group")
 	case c.Client == nil:
 		return errors.New("cannot reconcile Compositions without a client")
 	case c.Live == nil:
@@ -66,7 +62,7 @@ func Setup(mgr ctrl.Manager, c Config) error {
 		For(&v1.Composition{}).
 		Watches(&v1.CompositionRevision{}, adopt.EnqueueByLabel(v1.LabelCompositionName)).
 		WithOptions(options()).
-		Complete(patch.RequeueStale(&reconciler{group: c.Group, client: c.Client, live: c.Live}))
+		Complete(patch.RequeueStale(&reconciler{client: c.Client, live: c.Live}))
 	if err != nil {
 		return fmt.Errorf("cannot set up the Composition controller: %w", err)
 	}

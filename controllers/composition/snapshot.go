@@ -16,7 +16,7 @@ import (
 const nameHashLength = 7
 
 // Snapshot returns a revision of c with the given hash and number. It shares no memory with c.
-func Snapshot(group v1.Group, c *v1.Composition, hash string, number int64) *v1.CompositionRevision {
+func Snapshot(c *v1.Composition, hash string, number int64) *v1.CompositionRevision {
 	c = c.DeepCopy()
 	labels := maps.Clone(c.Labels)
 	if labels == nil {
@@ -29,12 +29,12 @@ func Snapshot(group v1.Group, c *v1.Composition, hash string, number int64) *v1.
 			Name:            c.Name + "-" + hash[:nameHashLength],
 			Labels:          labels,
 			Annotations:     c.Annotations,
-			OwnerReferences: []metav1.OwnerReference{controllerRef(group, c)},
+			OwnerReferences: []metav1.OwnerReference{controllerRef(c)},
 		},
 		Spec: v1.SpecOf(c.Spec, number),
 	}
 }
 
-func controllerRef(group v1.Group, c *v1.Composition) metav1.OwnerReference {
-	return *metav1.NewControllerRef(c, group.WithKind(v1.KindComposition))
+func controllerRef(c *v1.Composition) metav1.OwnerReference {
+	return *metav1.NewControllerRef(c, v1.GroupVersion.WithKind(v1.KindComposition))
 }

@@ -26,7 +26,7 @@ func TestSnapshotCopiesTheCompositionSpec(t *testing.T) {
 		Pipeline:                          want.Pipeline,
 		WriteConnectionSecretsToNamespace: want.WriteConnectionSecretsToNamespace,
 	}}
-	if diff := cmp.Diff(want, Snapshot(v1.DefaultGroup, c, hashOf(t, c), 4).Spec); diff != "" {
+	if diff := cmp.Diff(want, Snapshot(c, hashOf(t, c), 4).Spec); diff != "" {
 		t.Errorf("spec (-want +got):\n%s", diff)
 	}
 }

@@ -35,5 +35,5 @@ func (r *reconciler) adoptOrReject(ctx context.Context, k *kind) error {
 }
 
 func (r *reconciler) controllerRef(xrd *v1.CompositeResourceDefinition) metav1.OwnerReference {
-	return *metav1.NewControllerRef(xrd, r.group.WithKind(v1.KindCompositeResourceDefinition))
+	return *metav1.NewControllerRef(xrd, v1.GroupVersion.WithKind(v1.KindCompositeResourceDefinition))
 }

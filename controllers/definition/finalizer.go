@@ -16,8 +16,8 @@ import (
 
 func (r *reconciler) addFinalizers(ctx context.Context, xrd *v1.CompositeResourceDefinition) error {
 	return r.patchFinalizers(ctx, xrd, "add", func(patched client.Object) bool {
-		defined := controllerutil.AddFinalizer(patched, r.group.FinalizerDefinition())
-		offered := xrd.Spec.ClaimNames != nil && controllerutil.AddFinalizer(patched, r.group.FinalizerOffered())
+		defined := controllerutil.AddFinalizer(patched, v1.FinalizerDefinition)
+		offered := xrd.Spec.ClaimNames != nil && controllerutil.AddFinalizer(patched, v1.FinalizerOffered)
 		return defined || offered
 	})
 }

@@ -78,7 +78,7 @@ func (r *reconciler) claimKinds(ctx context.Context, xrd *v1.CompositeResourceDe
 
 // formerClaimKinds returns the claim kinds that the XRD controls and no longer names, newest first.
 func (r *reconciler) formerClaimKinds(ctx context.Context, xrd *v1.CompositeResourceDefinition) ([]*kind, error) {
-	if !slices.Contains(xrd.Finalizers, r.group.FinalizerOffered()) {
+	if !slices.Contains(xrd.Finalizers, v1.FinalizerOffered) {
 		return nil, nil
 	}
 	cached := &metav1.PartialObjectMetadataList{}
@@ -128,12 +128,12 @@ func (r *reconciler) finalizeClaims(ctx context.Context, xrs *kind) (done bool, 
 		}
 	}
 	r.engine.Remove(engine.ClaimID(xrd.Name))
-	err = r.removeFinalizer(ctx, xrd, r.group.FinalizerOffered())
+	err = r.removeFinalizer(ctx, xrd, v1.FinalizerOffered)
 	return err == nil, result, err
 }
 
 // checkTransfer returns an error if only one of the two CRDs was transferred to another
-// installation. Deleting the objects of the other would destroy XRs that were meant to be moved.
+// owner. Deleting the objects of the other would destroy XRs that were meant to be moved.
 func checkTransfer(kept, moved *kind) error {
 	if !kept.controlsCRD() || moved.crd == nil || moved.controlsCRD() {
 		return nil

@@ -21,7 +21,7 @@ func TestPartialTransferBlocksXRDDeletion(t *testing.T) {
 		t.Run(moved, func(t *testing.T) {
 			xrd := roomXRD(v1.ScopeLegacyCluster, func(xrd *v1.CompositeResourceDefinition) {
 				xrd.Spec.ClaimNames = &extv1.CustomResourceDefinitionNames{Kind: "RoomClaim", Plural: "roomclaims"}
-				xrd.Finalizers = []string{v1.DefaultGroup.FinalizerDefinition(), v1.DefaultGroup.FinalizerOffered()}
+				xrd.Finalizers = []string{v1.FinalizerDefinition, v1.FinalizerOffered}
 				xrd.DeletionTimestamp = ptr.To(metav1.Now())
 			})
 			crds := []*extv1.CustomResourceDefinition{mustRender(t, xrd), mustRender(t, xrd)}
@@ -50,7 +50,7 @@ func TestPartialTransferBlocksXRDDeletion(t *testing.T) {
 
 func TestOrphaningDeletionWaitsForTheGarbageCollector(t *testing.T) {
 	xrd := roomXRD(v1.ScopeLegacyCluster, func(xrd *v1.CompositeResourceDefinition) {
-		xrd.Finalizers = []string{v1.DefaultGroup.FinalizerDefinition(), metav1.FinalizerOrphanDependents}
+		xrd.Finalizers = []string{v1.FinalizerDefinition, metav1.FinalizerOrphanDependents}
 		xrd.DeletionTimestamp = ptr.To(metav1.Now())
 	})
 	crd := mustRender(t, xrd)

@@ -42,8 +42,6 @@ type Engine interface {
 
 // Config holds the XRD controller's dependencies. All fields are required.
 type Config struct {
-	// Group is the API group of XRDs.
-	Group v1.Group
 	// Client reads XRDs and CRD metadata from the cache and writes to the API server.
 	Client client.Client
 	// Live reads CRDs from the API server, because only their metadata is cached. Handoffs also use it.
@@ -66,8 +64,6 @@ type Config struct {
 
 func (c Config) validate() error {
 	switch {
-	case c.Group == "":
-		return errors.New("cannot reconcile XRDs without their API group")
 	case c.Client == nil:
 		return errors.New("cannot reconcile XRDs without a client")
 	case c.Live == nil:
@@ -89,7 +85,6 @@ func (c Config) validate() error {
 }
 
 type reconciler struct {
-	group      v1.Group
 	client     client.Client
 	live       client.Reader
 	metadata   metadata.Interface

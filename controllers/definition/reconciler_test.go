@@ -121,7 +121,6 @@ func newFixture(t *testing.T, xrs []runtime.Object, objects ...client.Object) *f
 		}).
 		Build()
 	f.reconciler = &reconciler{
-		group:    v1.DefaultGroup,
 		client:   f.client,
 		live:     f.client,
 		metadata: metadatafake.NewSimpleMetadataClient(scheme, xrs...),

@@ -52,7 +52,7 @@ func Setup(mgr ctrl.Manager, c Config, kindChanged func(crd schema.GroupResource
 		return fmt.Errorf("cannot set up discovery for the XRD controller: %w", err)
 	}
 	r := &reconciler{
-		group: c.Group, client: c.Client, live: c.Live, metadata: c.Metadata, engine: c.Engine, controller: c.Controller, events: c.Events,
+		client: c.Client, live: c.Live, metadata: c.Metadata, engine: c.Engine, controller: c.Controller, events: c.Events,
 		api: api.RESTClient(), denials: newDenials(c.Clock), stored: schemachange.Stored(c.Dynamic),
 		handoff: &handoff{
 			ShardConfig: c.Shard, client: c.Client, live: c.Live, engine: c.Engine, clock: clock.RealClock{},

@@ -37,7 +37,7 @@ const (
 // terminate advances the deletion of an XRD without blocking and reports progress in its status.
 func (r *reconciler) terminate(ctx context.Context, xrs *kind) (reconcile.Result, error) {
 	xrd := xrs.XRD
-	if !slices.Contains(xrd.Finalizers, r.group.FinalizerDefinition()) && !slices.Contains(xrd.Finalizers, r.group.FinalizerOffered()) {
+	if !slices.Contains(xrd.Finalizers, v1.FinalizerDefinition) && !slices.Contains(xrd.Finalizers, v1.FinalizerOffered) {
 		return reconcile.Result{}, nil
 	}
 	if slices.Contains(xrd.Finalizers, metav1.FinalizerOrphanDependents) {
@@ -75,7 +75,7 @@ func (r *reconciler) finalize(ctx context.Context, xrs *kind) (reconcile.Result,
 		return r.deleteKind(ctx, xrs)
 	}
 	r.engine.Remove(xrs.id())
-	return reconcile.Result{}, r.removeFinalizer(ctx, xrs.XRD, r.group.FinalizerDefinition())
+	return reconcile.Result{}, r.removeFinalizer(ctx, xrs.XRD, v1.FinalizerDefinition)
 }
 
 // deleteKind deletes the objects of a kind whose CRD the XRD controls, and then the CRD.

@@ -5,7 +5,6 @@ package inuse
 
 import (
 	"fmt"
-	"regexp"
 
 	admissionv1 "k8s.io/api/admissionregistration/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -14,7 +13,6 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/utils/ptr"
 
-	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/internal/consent"
 )
 
@@ -36,15 +34,13 @@ const (
 	runsCrossplane = `dyn(object).spec.containers.exists(c, ["core", "start"].all(word, word in c.?command.orValue([]) + c.?args.orValue([])))`
 )
 
-func policySpec(group v1.Group, namespace string) *admissionv1.ValidatingAdmissionPolicySpec {
+// ownCRDs matches the names of the operator's CRDs.
+const ownCRDs = `^[^.]+\.((apiextensions|ops|pkg|protection)\.crossplane\.io|crosswatch\.io)$`
+
+func policySpec(namespace string) *admissionv1.ValidatingAdmissionPolicySpec {
 	rules := []admissionv1.NamedRuleWithOperations{
 		rule(admissionv1.Delete, extv1.GroupName, "customresourcedefinitions"), rule(admissionv1.Delete, "", "namespaces", namespace),
-	}
-	// Beside Crossplane, its pods must start, and the CRDs in its groups are not the operator's.
-	groups := regexp.QuoteMeta(string(group))
-	if group == v1.DefaultGroup {
-		groups = `(apiextensions|ops|pkg|protection)\.crossplane\.io`
-		rules = append(rules, rule(admissionv1.Create, "", "pods"))
+		rule(admissionv1.Create, "", "pods"),
 	}
 	return &admissionv1.ValidatingAdmissionPolicySpec{
 		FailurePolicy: ptr.To(admissionv1.Fail),
@@ -55,7 +51,7 @@ func policySpec(group v1.Group, namespace string) *admissionv1.ValidatingAdmissi
 			NamespaceSelector: &metav1.LabelSelector{MatchLabels: map[string]string{corev1.LabelMetadataName: namespace}},
 		},
 		Validations: []admissionv1.Validation{{
-			Expression: fmt.Sprintf(isPod+` || request.resource.resource != "namespaces" && !oldObject.metadata.name.matches(%q)`, `^[^.]+\.(`+groups+`|crosswatch\.io)$`),
+			Expression: fmt.Sprintf(isPod+` || request.resource.resource != "namespaces" && !oldObject.metadata.name.matches(%q)`, ownCRDs),
 			Reason:     ptr.To(metav1.StatusReasonForbidden),
 			Message: "Crosswatch's CRDs and namespace cannot be deleted while XRDs or providers exist, because that would delete XRs and managed resources: " +
 				"apply the manifests again if the operator was deleted, and delete the XRDs and providers first if you want to uninstall it",
@@ -82,7 +78,7 @@ func (c Config) dataPolicySpec(operator string, groups []string) *admissionv1.Va
 		ParamKind:        &admissionv1.ParamKind{APIVersion: admissionv1.SchemeGroupVersion.String(), Kind: bindingKind},
 		MatchConstraints: &admissionv1.MatchResources{ResourceRules: rules},
 		MatchConditions:  []admissionv1.MatchCondition{{Name: "not-confirmed", Expression: consent.NotConfirmed}},
-		Validations:      append(consent.CRDValidations(operator, c.Group, c.Providers), consent.CompositeValidation(operator)),
+		Validations:      append(consent.CRDValidations(operator, c.Providers), consent.CompositeValidation(operator)),
 	}
 }
 

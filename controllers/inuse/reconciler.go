@@ -48,8 +48,6 @@ import (
 
 // Config holds the controller's dependencies. All fields are required.
 type Config struct {
-	// Group is the API group of XRDs.
-	Group v1.Group
 	// Namespace is the operator's namespace.
 	Namespace string
 	// Providers is true if the operator runs the package manager.
@@ -124,7 +122,7 @@ func (r *reconciler) syncInUse(ctx context.Context) error {
 	groups = groups.Union(served.Intersection(matchedGroups(stored)))
 	// One invalid XRD must not make the API server reject the policy.
 	valid := slices.DeleteFunc(sets.List(groups), func(group string) bool { return len(validation.IsDNS1123Subdomain(group)) > 0 })
-	return errors.Join(r.sync(ctx, Name, policySpec(r.Group, r.Namespace)), r.sync(ctx, DataName, r.dataPolicySpec(operator, valid)))
+	return errors.Join(r.sync(ctx, Name, policySpec(r.Namespace)), r.sync(ctx, DataName, r.dataPolicySpec(operator, valid)))
 }
 
 // sync applies a policy and its binding, or deletes them if spec is nil.
@@ -153,7 +151,7 @@ func (r *reconciler) apiGroups(ctx context.Context) (groups, served sets.Set[str
 	for i := range crds.Items {
 		owner, group := metav1.GetControllerOfNoCopy(&crds.Items[i]), schema.ParseGroupResource(crds.Items[i].Name).Group
 		served.Insert(group)
-		if owner != nil && owner.Kind == v1.KindCompositeResourceDefinition && strings.HasPrefix(owner.APIVersion, string(r.Group)+"/") {
+		if owner != nil && owner.Kind == v1.KindCompositeResourceDefinition && strings.HasPrefix(owner.APIVersion, v1.Group+"/") {
 			groups.Insert(group)
 		}
 	}

@@ -30,6 +30,8 @@ import (
 // Discovery cannot be watched.
 const discoveryRecheck = 2 * time.Second
 
+const compositePrefix namePrefix = "crossplane:composite"
+
 var crdKind = extv1.SchemeGroupVersion.WithKind("CustomResourceDefinition")
 
 // definitionReconciler maintains the ClusterRoles of each XRD.
@@ -39,7 +41,6 @@ var crdKind = extv1.SchemeGroupVersion.WithKind("CustomResourceDefinition")
 // and gets them if no API serves the resource.
 type definitionReconciler struct {
 	client client.Client
-	group  v1.Group
 	events events.EventRecorder
 	// discover returns the resources that the API server serves in a group.
 	discover func(ctx context.Context, group string) ([]metav1.APIResource, error)
@@ -50,14 +51,6 @@ type grants struct {
 	operator, users, browse resources
 	// recheck is true if a resource was left out because of discovery.
 	recheck bool
-}
-
-// prefix differs beside Crossplane, where both have an XRD of the same name during a migration.
-func (r *definitionReconciler) prefix() namePrefix {
-	if r.group == v1.DefaultGroup {
-		return "crossplane:composite"
-	}
-	return "crosswatch:composite"
 }
 
 // Reconcile syncs the roles of one XRD, and deletes them after the XRD is deleted.
@@ -96,9 +89,9 @@ func (r *definitionReconciler) ownerRef(ctx context.Context, xrd *v1.CompositeRe
 	collecting := controllerutil.ContainsFinalizer(xrd, metav1.FinalizerDeleteDependents) ||
 		controllerutil.ContainsFinalizer(xrd, metav1.FinalizerOrphanDependents)
 	if xrd.DeletionTimestamp == nil || !collecting {
-		return metav1.NewControllerRef(xrd, r.group.WithKind(v1.KindCompositeResourceDefinition)), nil
+		return metav1.NewControllerRef(xrd, v1.GroupVersion.WithKind(v1.KindCompositeResourceDefinition)), nil
 	}
-	crd, err := r.getCRD(ctx, schema.GroupResource{Group: string(r.group), Resource: "compositeresourcedefinitions"})
+	crd, err := r.getCRD(ctx, schema.GroupResource{Group: v1.Group, Resource: "compositeresourcedefinitions"})
 	if err != nil {
 		return nil, err
 	}
@@ -116,15 +109,14 @@ func (r *definitionReconciler) getCRD(ctx context.Context, resource schema.Group
 }
 
 func (r *definitionReconciler) syncRoles(ctx context.Context, xrd string, g grants, owner *metav1.OwnerReference) (err error) {
-	p := r.prefix()
 	operator := append(g.operator.rulesWithStatus(verbsAll), g.operator.rules(verbsUpdate, "/finalizers")...)
 	for _, role := range []*rbacv1.ClusterRole{
-		newRole(p.name(xrd, roleOperator), operator, toCrossplane),
-		newRole(p.name(xrd, roleEdit), g.users.rulesWithStatus(verbsAll), toAdmin, toNamespaceAdmin, toEdit, toNamespaceEdit),
-		newRole(p.name(xrd, roleView), g.users.rulesWithStatus(verbsRead), toView, toNamespaceView, toXRView),
-		newRole(p.name(xrd, roleBrowse), g.browse.rulesWithStatus(verbsRead), toBrowse),
+		newRole(compositePrefix.name(xrd, roleOperator), operator, toCrossplane),
+		newRole(compositePrefix.name(xrd, roleEdit), g.users.rulesWithStatus(verbsAll), toAdmin, toNamespaceAdmin, toEdit, toNamespaceEdit),
+		newRole(compositePrefix.name(xrd, roleView), g.users.rulesWithStatus(verbsRead), toView, toNamespaceView, toXRView),
+		newRole(compositePrefix.name(xrd, roleBrowse), g.browse.rulesWithStatus(verbsRead), toBrowse),
 		// Tenants with Kubernetes' edit role must not be able to write status.
-		newRole(p.name(xrd, roleXREdit), g.users.rules(verbsEdit, ""), toXREdit),
+		newRole(compositePrefix.name(xrd, roleXREdit), g.users.rules(verbsEdit, ""), toXREdit),
 	} {
 		_, syncErr := syncRole(ctx, r.client, role, owner)
 		err = errors.Join(err, syncErr)
@@ -158,7 +150,7 @@ func (r *definitionReconciler) grantsFor(ctx context.Context, xrd *v1.CompositeR
 // grantFormerClaims keeps the access to claims that exist after claimNames was removed, so that
 // users can delete them and the operator can finalize them.
 func (r *definitionReconciler) grantFormerClaims(ctx context.Context, xrd *v1.CompositeResourceDefinition, g grants) error {
-	if !controllerutil.ContainsFinalizer(xrd, r.group.FinalizerOffered()) {
+	if !controllerutil.ContainsFinalizer(xrd, v1.FinalizerOffered) {
 		return nil
 	}
 	crds := &metav1.PartialObjectMetadataList{}
@@ -186,7 +178,7 @@ func (r *definitionReconciler) isUnserved(ctx context.Context, resource schema.G
 // the XRD's own CRD before the cache has it, which must not revoke the grant.
 func (r *definitionReconciler) isGranted(ctx context.Context, xrd *v1.CompositeResourceDefinition, resource schema.GroupResource) bool {
 	role := &rbacv1.ClusterRole{}
-	err := r.client.Get(ctx, client.ObjectKey{Name: r.prefix().name(xrd.Name, roleOperator)}, role)
+	err := r.client.Get(ctx, client.ObjectKey{Name: compositePrefix.name(xrd.Name, roleOperator)}, role)
 	return err == nil && metav1.IsControlledBy(role, xrd) && slices.ContainsFunc(role.Rules, func(rule rbacv1.PolicyRule) bool {
 		return slices.Contains(rule.Resources, resource.Resource)
 	})

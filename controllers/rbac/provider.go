@@ -32,7 +32,7 @@ const (
 	labelSystem = "rbac.crossplane.io/system"
 )
 
-var mrdKind = schema.GroupKind{Group: string(v1.DefaultGroup), Kind: "ManagedResourceDefinition"}
+var mrdKind = schema.GroupKind{Group: v1.Group, Kind: "ManagedResourceDefinition"}
 
 // providerReconciler maintains the ClusterRoles and the ClusterRoleBinding of each
 // ProviderRevision. The garbage collector deletes them with the revision.

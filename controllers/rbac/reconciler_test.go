@@ -79,11 +79,11 @@ func TestDefinitionRoles(t *testing.T) {
 	}
 	served := []metav1.APIResource{{Name: "xrooms"}, {Name: "rooms"}}
 	for title, tc := range map[string]struct {
-		objects               []client.Object
-		served                []metav1.APIResource
-		discoveryErr          error
-		beside, wildcardClaim bool
-		want                  map[string]string
+		objects       []client.Object
+		served        []metav1.APIResource
+		discoveryErr  error
+		wildcardClaim bool
+		want          map[string]string
 	}{
 		"no CRDs yet": {want: map[string]string{roleOperator: both}},
 		"controlled CRDs": {
@@ -100,10 +100,6 @@ func TestDefinitionRoles(t *testing.T) {
 		"failed discovery": {discoveryErr: errors.New("unavailable")},
 		"stale CRD cache":  {objects: []client.Object{grant("xrd")}, served: served, want: map[string]string{roleOperator: xr}},
 		"recreated XRD":    {objects: []client.Object{grant("predecessor")}, served: served},
-		"beside Crossplane": {
-			beside: true, objects: []client.Object{grant("crossplane")},
-			want: map[string]string{roleOperator: "xrooms", "crosswatch:composite:" + name + ":" + roleOperator: both},
-		},
 	} {
 		t.Run(title, func(t *testing.T) {
 			xrd := &v1.CompositeResourceDefinition{ObjectMeta: metav1.ObjectMeta{Name: name, UID: "xrd"}}
@@ -113,11 +109,8 @@ func TestDefinitionRoles(t *testing.T) {
 				xrd.Spec.ClaimNames.Plural = "*"
 			}
 			r := &definitionReconciler{
-				client: newClient(t, append(tc.objects, xrd)...), group: v1.DefaultGroup, events: &events.FakeRecorder{},
+				client: newClient(t, append(tc.objects, xrd)...), events: &events.FakeRecorder{},
 				discover: func(context.Context, string) ([]metav1.APIResource, error) { return tc.served, tc.discoveryErr },
-			}
-			if tc.beside {
-				r.group = v1.BesideGroup
 			}
 			if diff := cmp.Diff(tc.want, reconcileTwice(t, r.client, r, prefix, name), cmpopts.EquateEmpty()); diff != "" {
 				t.Errorf("roles (-want +got):\n%s", diff)
@@ -180,7 +173,7 @@ func TestDefinitionRolesAlwaysHaveOneOwner(t *testing.T) {
 			xrd.Spec.Group, xrd.Spec.Names = "example.org", extv1.CustomResourceDefinitionNames{Kind: "XRoom", Plural: "xrooms"}
 			c := newClient(t, xrd, &extv1.CustomResourceDefinition{ObjectMeta: controlledBy(name, "xrd")},
 				&extv1.CustomResourceDefinition{ObjectMeta: metav1.ObjectMeta{Name: "compositeresourcedefinitions.apiextensions.crossplane.io", UID: "definitions"}})
-			r := &definitionReconciler{client: c, group: v1.DefaultGroup, events: &events.FakeRecorder{}}
+			r := &definitionReconciler{client: c, events: &events.FakeRecorder{}}
 			expectOwner := func(want types.UID) {
 				t.Helper()
 				if got := reconcileTwice(t, c, r, prefix, name); len(got) != 5 {
@@ -217,7 +210,7 @@ func TestDefinitionWarnsOnlyAboutRealFailures(t *testing.T) {
 			Create: func(context.Context, client.WithWatch, client.Object, ...client.CreateOption) error { return failure },
 		})
 		recorder := events.NewFakeRecorder(10)
-		_, err := (&definitionReconciler{client: c, group: v1.DefaultGroup, events: recorder}).Reconcile(t.Context(), request(xrd.Name))
+		_, err := (&definitionReconciler{client: c, events: recorder}).Reconcile(t.Context(), request(xrd.Name))
 		if !errors.Is(err, failure) || len(recorder.Events) != want {
 			t.Errorf("got the error %v and %d events, want %v and %d", err, len(recorder.Events), failure, want)
 		}

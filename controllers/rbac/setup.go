@@ -36,14 +36,14 @@ const (
 	maxRetryDelay = 30 * time.Second
 )
 
-// SetupDefinitions adds the controller for the roles of the XRDs in group.
-func SetupDefinitions(mgr ctrl.Manager, group v1.Group) error {
+// SetupDefinitions adds the controller for the roles of XRDs.
+func SetupDefinitions(mgr ctrl.Manager) error {
 	api, err := discovery.NewDiscoveryClientForConfigAndClient(mgr.GetConfig(), mgr.GetHTTPClient())
 	if err != nil {
 		return fmt.Errorf("cannot set up discovery for XRD roles: %w", err)
 	}
 	r := &definitionReconciler{
-		client: mgr.GetClient(), group: group, events: mgr.GetEventRecorder(managerName),
+		client: mgr.GetClient(), events: mgr.GetEventRecorder(managerName),
 		discover: func(ctx context.Context, group string) ([]metav1.APIResource, error) {
 			return validation.ServedResources(ctx, api.RESTClient(), group)
 		},
@@ -51,7 +51,7 @@ func SetupDefinitions(mgr ctrl.Manager, group v1.Group) error {
 	err = newController(mgr, "rbac/compositeresourcedefinition.apiextensions.crossplane.io").
 		For(&v1.CompositeResourceDefinition{}).
 		WatchesMetadata(&extv1.CustomResourceDefinition{}, handler.EnqueueRequestsFromMapFunc(r.mapCRD)).
-		Watches(&rbacv1.ClusterRole{}, enqueueOwner(r.prefix())).
+		Watches(&rbacv1.ClusterRole{}, enqueueOwner(compositePrefix)).
 		Complete(patch.RequeueStale(r))
 	if err != nil {
 		return fmt.Errorf("cannot set up the controller for XRD roles: %w", err)

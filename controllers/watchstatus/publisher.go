@@ -52,8 +52,6 @@ type Engine interface {
 
 // Config holds the dependencies of a Publisher. All fields are required.
 type Config struct {
-	// Group is the API group of XRDs.
-	Group v1.Group
 	// Client reads the metadata of CRDs and DependencyWatchStatuses from the cache, and writes the latter.
 	Client   client.Client
 	Engine   Engine
@@ -69,8 +67,6 @@ type Config struct {
 
 func (c Config) validate() error {
 	switch {
-	case c.Group == "":
-		return errors.New("cannot publish dependency watch statuses without the API group of XRDs")
 	case c.Client == nil:
 		return errors.New("cannot publish dependency watch statuses without a client")
 	case c.Engine == nil:
@@ -91,7 +87,6 @@ func (c Config) validate() error {
 
 // Publisher keeps the DependencyWatchStatuses up to date, on the leader only.
 type Publisher struct {
-	group    v1.Group
 	client   client.Client
 	engine   Engine
 	topology shard.TopologyFunc
@@ -117,7 +112,7 @@ func NewPublisher(c Config) (*Publisher, error) {
 		return nil, err
 	}
 	return &Publisher{
-		group: c.Group, client: c.Client, engine: c.Engine, operator: c.Operator, interval: c.Interval, metrics: c.Metrics, clock: c.Clock, log: c.Log,
+		client: c.Client, engine: c.Engine, operator: c.Operator, interval: c.Interval, metrics: c.Metrics, clock: c.Clock, log: c.Log,
 		topology:  c.Topology,
 		collector: &collector{engine: c.Engine, interval: c.Interval},
 		due:       map[string]time.Time{},
@@ -353,7 +348,7 @@ func (p *Publisher) duePublications(ctx context.Context, aggregates []string, xr
 	desired := make([]publication, 0, len(due)+1)
 	for i, xrd := range seen {
 		if p.isDue(xrd.Name) {
-			owner := metav1.NewControllerRef(xrd, p.group.WithKind(v1.KindCompositeResourceDefinition))
+			owner := metav1.NewControllerRef(xrd, v1.GroupVersion.WithKind(v1.KindCompositeResourceDefinition))
 			desired = append(desired, publication{name: xrd.Name, owner: owner, status: statusOf(v.xrds[i], v.byKind)})
 		}
 	}

@@ -91,8 +91,8 @@ func (p *publisherTest) restart(operator v1alpha1.OperatorInfo) {
 	p.t.Helper()
 	p.metrics = prometheus.NewPedanticRegistry()
 	publisher, err := NewPublisher(Config{
-		Group: v1.DefaultGroup, Topology: topologyOf(p.client),
-		Client: p.client, Engine: p.engine, Operator: operator, Interval: interval, Metrics: NewMetrics(p.metrics),
+		Topology: topologyOf(p.client),
+		Client:   p.client, Engine: p.engine, Operator: operator, Interval: interval, Metrics: NewMetrics(p.metrics),
 		Clock: p.clock, Log: logr.Discard(),
 	})
 	if err != nil {
@@ -603,14 +603,13 @@ func TestStartPublishesUntilItIsStopped(t *testing.T) {
 func TestNewPublisherValidatesConfig(t *testing.T) {
 	p := newPublisherTest(t)
 	complete := Config{
-		Group: v1.DefaultGroup, Topology: topologyOf(p.client),
-		Client: p.client, Engine: p.engine, Operator: operator, Interval: interval, Metrics: NewMetrics(nil), Clock: p.clock, Log: logr.Discard(),
+		Topology: topologyOf(p.client),
+		Client:   p.client, Engine: p.engine, Operator: operator, Interval: interval, Metrics: NewMetrics(nil), Clock: p.clock, Log: logr.Discard(),
 	}
 	if _, err := NewPublisher(complete); err != nil {
 		t.Errorf("complete config: %v", err)
 	}
 	for missing, without := range map[string]func(*Config){
-		"group":    func(c *Config) { c.Group = "" },
 		"client":   func(c *Config) { c.Client = nil },
 		"engine":   func(c *Config) { c.Engine = nil },
 		"topology": func(c *Config) { c.Topology = nil },

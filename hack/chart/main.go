@@ -28,9 +28,8 @@ type rule struct {
 }
 
 var choices = map[string][]string{
-	"package-manager": {app.PackageManagerBuiltin, app.PackageManagerExternal},
-	"log-format":      {app.LogFormatJSON, app.LogFormatConsole},
-	"log-level":       {app.LogLevelDebug, app.LogLevelInfo, app.LogLevelError},
+	"log-format": {app.LogFormatJSON, app.LogFormatConsole},
+	"log-level":  {app.LogLevelDebug, app.LogLevelInfo, app.LogLevelError},
 }
 
 func main() {

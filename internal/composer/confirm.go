@@ -73,8 +73,9 @@ func checkProtection(ctx context.Context, r *Request) error {
 // checkSelection returns an error unless the XR's revision was selected from current objects.
 // Otherwise a correction of the Composition may be on its way.
 func checkSelection(ctx context.Context, r *Request) error {
-	s, api, group := r.Trace.Selection, r.Client.APIReader, r.Client.XR.Job().Group
-	err := checkVersions(ctx, api, group.WithKind(v1.KindCompositeResourceDefinition), client.MatchingFields{"metadata.name": s.XRD.Name},
+	s := r.Trace.Selection
+	api := r.Client.APIReader
+	err := checkVersions(ctx, api, v1.GroupVersion.WithKind(v1.KindCompositeResourceDefinition), client.MatchingFields{"metadata.name": s.XRD.Name},
 		map[string]string{s.XRD.Name: s.XRD.ResourceVersion})
 	if err != nil || s.Candidates == nil {
 		return err // A pinned revision was read by name, and its pipeline is immutable.
@@ -88,9 +89,9 @@ func checkSelection(ctx context.Context, r *Request) error {
 		revisions[s.Candidates[i].Name] = s.Candidates[i].ResourceVersion
 	}
 	return cmp.Or(
-		checkVersions(ctx, api, group.WithKind(v1.KindComposition), client.MatchingFields{"metadata.name": s.Composition},
+		checkVersions(ctx, api, v1.GroupVersion.WithKind(v1.KindComposition), client.MatchingFields{"metadata.name": s.Composition},
 			map[string]string{s.Composition: composition.ResourceVersion}),
-		checkVersions(ctx, api, group.WithKind(v1.KindCompositionRevision), client.MatchingLabels{v1.LabelCompositionName: s.Composition}, revisions),
+		checkVersions(ctx, api, v1.GroupVersion.WithKind(v1.KindCompositionRevision), client.MatchingLabels{v1.LabelCompositionName: s.Composition}, revisions),
 	)
 }
 

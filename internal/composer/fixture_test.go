@@ -332,7 +332,7 @@ func (f *fixture) compose(t *testing.T) (output, error) {
 }
 
 func (f *fixture) newRequest(x xr.XR) *Request {
-	settings := model.Settings{Group: v1.DefaultGroup, Scope: f.scope}
+	settings := model.Settings{Scope: f.scope}
 	r := &Request{Client: cluster.NewClient(f.clients, settings, f, x.Unstructured, apps, 0), Engine: f, Memory: &Memory{}}
 	r.Memory.Plan.Deletions.Record(deletion.Decision{Hold: f.hold})
 	selected := &r.Trace.Selection

@@ -77,10 +77,10 @@ func CompositeValidation(operator string) admissionv1.Validation {
 	}
 }
 
-// CRDValidations deny the unconfirmed deletion of the CRD of an XRD in the group and, with providers, of a
+// CRDValidations deny the unconfirmed deletion of the CRD of an XRD and, with providers, of a
 // provider. Only the operator deletes an XRD's CRD, because the garbage collector would do so as soon as
 // the XRD is deleted in the foreground.
-func CRDValidations(operator string, group v1.Group, providers bool) []admissionv1.Validation {
+func CRDValidations(operator string, providers bool) []admissionv1.Validation {
 	deny := func(request, owner string) admissionv1.Validation {
 		return admissionv1.Validation{
 			Expression: fmt.Sprintf(`!(request.resource.group == %q && !has(oldObject.metadata.deletionTimestamp) && %s && `+
@@ -89,7 +89,7 @@ func CRDValidations(operator string, group v1.Group, providers bool) []admission
 		}
 	}
 	all := []admissionv1.Validation{deny(fmt.Sprintf("request.userInfo.username != %q", operator),
-		fmt.Sprintf("o.kind == %q && o.apiVersion.startsWith(%q)", crdOwners[0], string(group)+"/"))}
+		fmt.Sprintf("o.kind == %q && o.apiVersion.startsWith(%q)", crdOwners[0], v1.Group+"/"))}
 	if providers {
 		all = append(all, deny(NotACascade(operator), fmt.Sprintf(`o.kind in [%q, %q] && o.apiVersion.contains(".crossplane.io/")`, crdOwners[1], crdOwners[2])))
 	}

@@ -45,9 +45,6 @@ type ConnectionsConfig struct {
 	// name a development server.
 	AllowDevelopment bool
 
-	// ExternalRuntime is true if the operator does not install the functions that steps name by digest.
-	ExternalRuntime bool
-
 	// CallTimeout limits one call, connecting included. Zero means
 	// DefaultCallTimeout.
 	CallTimeout time.Duration

@@ -44,8 +44,6 @@ func (c *Connections) digestTarget(ctx context.Context, id string) (target, erro
 	switch {
 	case err != nil:
 		return target{}, err
-	case revision == nil && c.config.ExternalRuntime:
-		return target{}, errors.New("it is not installed, and the operator runs with --package-manager=External: install a Function and use functionRef")
 	case revision == nil:
 		return target{}, fmt.Errorf("%w: FunctionRevision %q is created once a stored Composition or Operation names the digest",
 			errNoRevision, pkgv1.ExternalRevisionName(id))

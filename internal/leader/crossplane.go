@@ -25,8 +25,7 @@ func CheckCrossplaneStopped(ctx context.Context, reader client.Reader, namespace
 	held, err := isHeld(ctx, reader, namespace, name, clock)
 	if held {
 		return fmt.Errorf("cannot start while Crossplane is running: it has acquired lease %q in namespace %q; "+
-			"stop it, for example by scaling its Deployment to 0, and wait until the lease has expired; "+
-			"or install Crosswatch with config/overlays/beside-crossplane",
+			"stop it, for example by scaling its Deployment to 0, and wait until the lease has expired",
 			name, namespace)
 	}
 	return err

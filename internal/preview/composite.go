@@ -33,7 +33,7 @@ import (
 
 // CompositeConfig holds what the stages of an XR's reconcile need in a preview.
 type CompositeConfig struct {
-	// Settings are the operator's. Each preview sets the group and the fields of the XR's kind, and the mode unless
+	// Settings are the operator's. Each preview sets the fields of the XR's kind, and the mode unless
 	// that is model.Crossplane.
 	model.Settings
 	// Cache reads XRDs, Compositions, their revisions and policies.
@@ -77,7 +77,7 @@ func (b *Sandbox) previewDeletion(ctx context.Context) error {
 
 func (b *Sandbox) newRequest() *composer.Request {
 	config := b.walk.config.Composite
-	config.Group, config.Definition, config.Scope = b.walk.config.Group, b.Definition.Name, b.Definition.GetScope()
+	config.Definition, config.Scope = b.Definition.Name, b.Definition.GetScope()
 	if config.Mode = cmp.Or(config.Mode, model.Preview); b.isRehearsal() {
 		config.Mode = model.Rehearsal
 	}

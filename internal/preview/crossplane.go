@@ -24,7 +24,7 @@ func (s *Service) predictsCrossplane() bool { return s.config.Composite.Mode == 
 // deletes them, and the API server prunes the fields that leave its schema.
 func (s *session) definitionEffects() (effects []*proposal) {
 	for _, k := range s.kinds {
-		xrd, isProposed := s.proposed[newKey(s.config.Group.WithKind(v1.KindCompositeResourceDefinition).GroupKind(), "", k.definition.Name)]
+		xrd, isProposed := s.proposed[newKey(v1.GroupVersion.WithKind(v1.KindCompositeResourceDefinition).GroupKind(), "", k.definition.Name)]
 		if !isProposed || xrd.after != nil && k.proposed == nil {
 			continue
 		}

@@ -16,7 +16,7 @@ import (
 
 // editsDefinition reports whether the proposal updates an XRD.
 func (s *session) editsDefinition(p *proposal) bool {
-	return p.before != nil && p.after != nil && p.kind.GVK.GroupKind() == s.config.Group.WithKind(v1.KindCompositeResourceDefinition).GroupKind()
+	return p.before != nil && p.after != nil && p.kind.GVK.GroupKind() == v1.GroupVersion.WithKind(v1.KindCompositeResourceDefinition).GroupKind()
 }
 
 // addDefinition makes the session use a proposed XRD. It fails if the operator would refuse the change.

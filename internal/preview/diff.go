@@ -60,7 +60,7 @@ func (s *session) affectedTrees(ctx context.Context, progress Progress) ([]tree,
 // mayBeRequired is false if the proposal changes only Compositions and XRDs, whose XRs are known without a tracker.
 func (s *session) mayBeRequired() bool {
 	for key := range s.proposed {
-		if key.Kind.Group != string(s.config.Group) || key.Kind.Kind != v1.KindComposition && key.Kind.Kind != v1.KindCompositeResourceDefinition {
+		if key.Kind.Group != v1.Group || key.Kind.Kind != v1.KindComposition && key.Kind.Kind != v1.KindCompositeResourceDefinition {
 			return true
 		}
 	}

@@ -276,7 +276,7 @@ func (s *session) warnOfLimits(p *proposal) {
 	})
 	switch {
 	case s.editsDefinition(p): // See addDefinition.
-	case s.predictsCrossplane() && p.isDelete && kind == s.config.Group.WithKind(v1.KindCompositeResourceDefinition).GroupKind(): // See definitionEffects.
+	case s.predictsCrossplane() && p.isDelete && kind == v1.GroupVersion.WithKind(v1.KindCompositeResourceDefinition).GroupKind(): // See definitionEffects.
 	case isPlatform && slices.Contains(configurationKinds, kind.Kind):
 		p.warnf("the effects of changing or deleting a %s are not previewed, except on XRs that require it", kind.Kind)
 	case p.isDelete && kind == namespaceKey("").Kind:
@@ -287,7 +287,7 @@ func (s *session) warnOfLimits(p *proposal) {
 }
 
 func (s *session) isComposition(p *proposal) bool {
-	return p.kind.GVK.GroupKind() == s.config.Group.WithKind(v1.KindComposition).GroupKind()
+	return p.kind.GVK.GroupKind() == v1.GroupVersion.WithKind(v1.KindComposition).GroupKind()
 }
 
 func (s *session) addComposition(ctx context.Context, p *proposal) (err error) {
@@ -306,7 +306,7 @@ func (s *session) addComposition(ctx context.Context, p *proposal) (err error) {
 		if err := recordApply(c.Object, p.manifest); err != nil {
 			return err
 		}
-		c.Revisions, err = s.config.Revisions(ctx, s.config.Client, s.config.Group, c.Object)
+		c.Revisions, err = s.config.Revisions(ctx, s.config.Client, c.Object)
 	}
 	s.compositions[p.manifest.GetName()] = c
 	return err

@@ -72,7 +72,7 @@ func (s *session) reviseCompositions(ctx context.Context, out *Result) error {
 	}
 	for i := range all.Items {
 		c := &all.Items[i]
-		revisions, err := s.config.Revisions(ctx, s.config.Client, s.config.Group, c)
+		revisions, err := s.config.Revisions(ctx, s.config.Client, c)
 		if err != nil {
 			return err
 		}
@@ -98,7 +98,7 @@ func (s *session) allTrees(ctx context.Context, out *Result) ([]tree, error) {
 		for _, k := range xcrd.KindsOf(xrd) {
 			found, err := s.loadKind(k)
 			if err != nil {
-				ref := queryv1alpha1.NewObjectReference(s.config.Group.WithKind(v1.KindCompositeResourceDefinition), "", xrd.Name)
+				ref := queryv1alpha1.NewObjectReference(v1.GroupVersion.WithKind(v1.KindCompositeResourceDefinition), "", xrd.Name)
 				out.XRs = append(out.XRs, XRDiff{XR: ref, Error: fmt.Sprintf("cannot reconcile its %ss: %v", k.Noun(), err)})
 			}
 			keys = append(keys, found...)

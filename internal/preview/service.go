@@ -38,13 +38,12 @@ type Config struct {
 	Client    client.Client
 	Dynamic   dynamic.Interface
 	Discovery store.Discovery
-	Group     v1.Group
 
 	Composite CompositeConfig
 	Claim     Reconciler
 	// Revisions returns the revisions that a Composition would have if it were stored. A Trial
 	// does not need it.
-	Revisions func(context.Context, client.Reader, v1.Group, *v1.Composition) ([]v1.CompositionRevision, error)
+	Revisions func(context.Context, client.Reader, *v1.Composition) ([]v1.CompositionRevision, error)
 	// Consent predicts the denial of a user's deletion. Diff supplies its ObjectsIn. If it is nil, no
 	// deletion is denied.
 	Consent *consent.Checker

@@ -27,8 +27,6 @@ import (
 type Pipelines struct {
 	Engine *engine.Engine
 	Client client.Reader
-	// Group is the API group of XRDs and Compositions.
-	Group v1.Group
 	// Operations is true if Client caches CronOperations and WatchOperations.
 	Operations bool
 }
@@ -37,11 +35,11 @@ type Pipelines struct {
 func (p Pipelines) usersOf(ctx context.Context, id objectID) ([]dependency.KindDependents, error) {
 	name := id.Key.Name
 	switch id.Kind {
-	case p.Group.WithKind(v1.KindCompositeResourceDefinition).GroupKind():
+	case v1.GroupVersion.WithKind(v1.KindCompositeResourceDefinition).GroupKind():
 		return p.selectXRs(ctx, func(_ xr.XR, d *v1.CompositeResourceDefinition) bool { return d.Name == name })
-	case p.Group.WithKind(v1.KindComposition).GroupKind():
+	case v1.GroupVersion.WithKind(v1.KindComposition).GroupKind():
 		return p.selectXRs(ctx, func(x xr.XR, d *v1.CompositeResourceDefinition) bool { return revision.NamedComposition(x, d) == name })
-	case p.Group.WithKind(v1.KindCompositionRevision).GroupKind():
+	case v1.GroupVersion.WithKind(v1.KindCompositionRevision).GroupKind():
 		return p.selectXRs(ctx, func(x xr.XR, _ *v1.CompositeResourceDefinition) bool { return x.CompositionRevisionRef() == name })
 	case pkgv1.GroupVersion.WithKind(pkgv1.KindFunction).GroupKind():
 		return p.callersOf(ctx, func(step v1.PipelineStep) bool { return pkgv1.FunctionName(step.FunctionID()) == name })
@@ -83,7 +81,7 @@ func (p Pipelines) compositionsAndXRsCalling(ctx context.Context, calls func(v1.
 		return revisionNames.Has(x.CompositionRevisionRef()) ||
 			(revision.Pinned(x, d) == "" && compositionNames.Has(revision.NamedComposition(x, d)))
 	})
-	return append(xrs, templates(p.Group.WithKind(v1.KindComposition), compositionNames)), err
+	return append(xrs, templates(v1.GroupVersion.WithKind(v1.KindComposition), compositionNames)), err
 }
 
 func (p Pipelines) operationsCalling(ctx context.Context, calls func(v1.PipelineStep) bool) ([]dependency.KindDependents, error) {

@@ -156,7 +156,7 @@ func (env *environment) startOperator(binary string, cfg *rest.Config, flags ...
 		return nil, err
 	}
 	flags = append(flags, "--kubeconfig="+kubeconfig, "--namespace="+installation.Namespace,
-		"--leader-elect", "--default-response-ttl=4h", "--package-manager=External", "--health-probe-bind-address=0")
+		"--leader-elect", "--default-response-ttl=4h", "--health-probe-bind-address=0")
 	return startProcess(filepath.Join(env.dir, "operator.log"), binary, flags...)
 }
 

@@ -17,7 +17,6 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/client-go/rest"
 
-	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	"github.com/crosswatch-io/crosswatch/test/bench/comparison"
 	"github.com/crosswatch-io/crosswatch/test/framework/controlplane"
 	"github.com/crosswatch-io/crosswatch/test/framework/installation"
@@ -91,7 +90,7 @@ func (l *localPlatform) runCompositions(ctx context.Context) error {
 	if err := l.startProvider(ctx); err != nil {
 		return fmt.Errorf("cannot start the provider: %w", err)
 	}
-	if err := l.startEngine(ctx, "--package-manager=External"); err != nil {
+	if err := l.startEngine(ctx); err != nil {
 		return fmt.Errorf("cannot start the operator: %w", err)
 	}
 	return l.measureCompositions(ctx)
@@ -104,10 +103,8 @@ func (l *localPlatform) runProvider(ctx context.Context) error {
 	}
 	defer server.Close()
 	l.registry, l.pushOptions = server.Host, server.RemoteOptions()
-	// The package manager issues its own certificates, and could not pull the environment's Function.
 	ca, err := registry.WriteCA(l.local.dir)
-	if err := errors.Join(err, l.local.RemoveClientSecret(ctx),
-		l.local.Admin.DeleteAllOf(ctx, &pkgv1.Function{}), l.local.Admin.DeleteAllOf(ctx, &pkgv1.FunctionRevision{})); err != nil {
+	if err != nil {
 		return err
 	}
 	if err := l.startEngine(ctx, "--ca-bundle-path="+ca, "--xpkg-cache-dir="+filepath.Join(l.local.dir, "packages")); err != nil {

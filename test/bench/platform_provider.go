@@ -23,7 +23,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/apiutil"
 
-	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	"github.com/crosswatch-io/crosswatch/cmd/crosswatch/app"
 	"github.com/crosswatch-io/crosswatch/test/bench/comparison"
@@ -95,7 +94,7 @@ func (r *platformRun) pushProvider(version string, crds []any) (string, error) {
 // startCache starts a cache that runs until ctx is canceled. It receives CRDs as protobuf, which
 // takes little CPU time from the engine.
 func (r *platformRun) startCache(ctx context.Context) (client.Reader, error) {
-	scheme, err := app.NewScheme(v1.DefaultGroup)
+	scheme, err := app.NewScheme()
 	if err := errors.Join(err, apiutil.AddToProtobufScheme(extv1.AddToScheme)); err != nil {
 		return nil, err
 	}

@@ -69,7 +69,7 @@ func setUp(kubeconfig string) error {
 func requireUnusedCluster(t *testing.T) {
 	t.Helper()
 	for name := range strings.FieldsSeq(run(t, "kubectl get crds,namespaces -o jsonpath='{.items[*].metadata.name}'")) {
-		if strings.HasSuffix(name, ".crossplane.io") || strings.HasSuffix(name, ".crosswatch.io") || name == "crossplane-system" || name == "crosswatch-system" {
+		if strings.HasSuffix(name, ".crossplane.io") || strings.HasSuffix(name, ".crosswatch.io") || name == "crossplane-system" {
 			t.Fatalf("refusing to use this cluster, because it has %s and the test ends by uninstalling: use a disposable cluster", name)
 		}
 	}

@@ -109,7 +109,7 @@ func (env *Env) StartOperator(options ...OperatorOption) *Operator {
 	env.Must(err)
 	o := OperatorOptions()
 	o.StatusInterval = 200 * time.Millisecond
-	o.PackageManager = app.PackageManagerExternal
+	o.DisablePackageManager = true
 	o.DefaultResponseTTL = 4 * time.Hour
 	for _, apply := range options {
 		apply(&o, cfg)

@@ -14,7 +14,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/crosswatch-io/crosswatch/cmd/crosswatch/app"
 	"github.com/crosswatch-io/crosswatch/test/framework/installation"
 )
 
@@ -62,7 +61,7 @@ func (env *Env) StartProcess(flags ...string) *Process {
 	probes := FreeAddress(env.T)
 	// The process must outlive the test's context to remove finalizers during cleanup.
 	cmd := exec.Command(binary,
-		"--kubeconfig="+kubeconfig, "--namespace="+installation.Namespace, "--deletion-grace-period=0", "--leader-elect", "--package-manager="+app.PackageManagerExternal,
+		"--kubeconfig="+kubeconfig, "--namespace="+installation.Namespace, "--deletion-grace-period=0", "--leader-elect",
 		"--metrics-bind-address=0", "--health-probe-bind-address="+probes)
 	cmd.Args = append(cmd.Args, flags...)
 	cmd.Stdout, cmd.Stderr = log, log

@@ -272,7 +272,8 @@ func simulate(t *testing.T, seed uint64) *simulation {
 // would hide a missed event within the time that a scenario waits.
 func (sim *simulation) options() app.Options {
 	o := OperatorOptions()
-	o.PackageManager, o.DialFunction = app.PackageManagerExternal, sim.dial
+	o.DisablePackageManager = true
+	o.DialFunction = sim.dial
 	o.DefaultResponseTTL, o.FunctionRolloutPeriod = o.SyncInterval, 0
 	return o
 }

@@ -51,7 +51,7 @@ func newDefinedAPI(env safetyEnv, scope v1.Scope) *definedAPI {
 	a := &definedAPI{safetyEnv: env, resource: env.ConfigMap("composed", nil, nil)}
 	a.kind = schema.GroupVersionKind{Group: env.Namespace + ".example.org", Version: "v1", Kind: "XStore"}
 	a.xrd = installation.Definition(a.kind.Group, a.kind.Kind, scope, framework.OpenSchema)
-	a.xrd.SetGroupVersionKind(v1.DefaultGroup.WithKind(v1.KindCompositeResourceDefinition))
+	a.xrd.SetGroupVersionKind(v1.GroupVersion.WithKind(v1.KindCompositeResourceDefinition))
 	a.instance = env.Object(a.kind, "one")
 	switch scope {
 	case v1.ScopeLegacyCluster:
@@ -83,7 +83,7 @@ func (a *definedAPI) composeWith(name string, wanted func(spec map[string]any) b
 	})
 	a.composition = installation.Composition(a.kind, framework.Step(function, nil))
 	a.composition.Name = "store-" + a.Namespace
-	a.composition.SetGroupVersionKind(v1.DefaultGroup.WithKind(v1.KindComposition))
+	a.composition.SetGroupVersionKind(v1.GroupVersion.WithKind(v1.KindComposition))
 }
 
 func (a *definedAPI) install() {

@@ -36,8 +36,8 @@ func TestUninstallCheck(t *testing.T) {
 			t.Errorf("got error %v and output %q, want a failure that lists %s", err, out, want)
 		}
 	}
-	// Beside Crossplane, the same objects are Crossplane's and are not deleted.
-	if out, err := check("config/overlays/beside-crossplane"); err != nil {
-		t.Errorf("the check failed beside Crossplane: %v: %s", err, out)
+	// Deleting manifests without CRDs does not delete those objects.
+	if out, err := check("config/rbac"); err != nil {
+		t.Errorf("the check failed without CRDs: %v: %s", err, out)
 	}
 }

@@ -107,18 +107,3 @@ func waitForOutput(t *testing.T, script, pattern string) {
 		return nil
 	})
 }
-
-// shellBlocks returns the sh code blocks under a second-level heading of a page in docs.
-func shellBlocks(t *testing.T, page, heading string) []string {
-	t.Helper()
-	_, section, _ := strings.Cut(readFile(t, "docs/"+page), "\n## "+heading+"\n")
-	section, _, _ = strings.Cut(section, "\n## ")
-	var blocks []string
-	for _, match := range regexp.MustCompile("(?s)```sh\n(.*?)```").FindAllStringSubmatch(section, -1) {
-		blocks = append(blocks, match[1])
-	}
-	if len(blocks) == 0 {
-		t.Fatalf("%s has no commands under %q", page, heading)
-	}
-	return blocks
-}

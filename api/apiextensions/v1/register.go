@@ -3,10 +3,25 @@
 
 package v1
 
-import "k8s.io/apimachinery/pkg/runtime"
+import (
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+)
 
-// GroupVersion is the default group and version of the kinds in this package.
-var GroupVersion = DefaultGroup.GroupVersion()
+// Group is the API group of the kinds in this package.
+const Group = "apiextensions.crossplane.io"
 
-// AddToScheme registers the kinds in this package under DefaultGroup.
-func AddToScheme(s *runtime.Scheme) error { return DefaultGroup.AddToScheme(s) }
+// GroupVersion is the group and version of the kinds in this package.
+var GroupVersion = schema.GroupVersion{Group: Group, Version: "v1"}
+
+// AddToScheme registers the kinds in this package.
+func AddToScheme(s *runtime.Scheme) error {
+	s.AddKnownTypes(GroupVersion,
+		&CompositeResourceDefinition{}, &CompositeResourceDefinitionList{},
+		&Composition{}, &CompositionList{},
+		&CompositionRevision{}, &CompositionRevisionList{},
+	)
+	metav1.AddToGroupVersion(s, GroupVersion)
+	return nil
+}

@@ -19,7 +19,7 @@ var flagTopics = []struct {
 	names []string
 }{
 	{"Cluster", []string{
-		"kubeconfig", "namespace", "api-group", "crossplane-namespace",
+		"kubeconfig", "namespace", "crossplane-namespace",
 	}},
 	{"Reconciliation", []string{
 		"sync-interval", "max-concurrent-reconciles", "max-composed-resources", "max-decoded-object-bytes",
@@ -30,10 +30,10 @@ var flagTopics = []struct {
 	}},
 	{"Functions", []string{
 		"function-call-timeout", "function-message-limit", "function-cache-bytes", "default-response-ttl",
-		"function-certificate-namespace", "allow-development-functions",
+		"allow-development-functions",
 	}},
 	{"Packages", []string{
-		"package-manager", "package-runtime", "provider", "configuration", "function",
+		"package-runtime", "provider", "configuration", "function",
 		"default-activations", "enable-dependency-version-upgrades", "enable-dependency-version-downgrades",
 		"enable-provider-deletion-protection",
 	}},

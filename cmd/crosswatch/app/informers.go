@@ -44,7 +44,7 @@ func ownKinds(o Options) []client.Object {
 	if o.runsOperations() {
 		kinds = append(kinds, &opsv1alpha1.Operation{}, &opsv1alpha1.CronOperation{}, &opsv1alpha1.WatchOperation{})
 	}
-	if o.PackageManager == PackageManagerExternal {
+	if o.DisablePackageManager {
 		return append(kinds, &corev1.Secret{})
 	}
 	if !o.isDefaultShard() {

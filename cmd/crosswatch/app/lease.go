@@ -10,7 +10,6 @@ import (
 	"k8s.io/client-go/tools/leaderelection/resourcelock"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 	"github.com/crosswatch-io/crosswatch/internal/kube/transport"
 	"github.com/crosswatch-io/crosswatch/internal/leader"
@@ -21,14 +20,10 @@ import (
 // +kubebuilder:rbac:groups=apps,resources=deployments,verbs=list,roleName=crosswatch-package-manager
 
 // checkCrossplaneConflict returns an error if Crossplane would reconcile the same XRs or packages.
-// A separate API group separates XRs but not Functions.
 //
 // It checks only Crossplane's namespace and the operator's, because tenants can create Leases and
 // Deployments in their own.
 func checkCrossplaneConflict(ctx context.Context, reader client.Reader, o Options) error {
-	if o.APIGroup != v1.DefaultGroup && o.PackageManager == PackageManagerExternal {
-		return nil
-	}
 	if err := leader.CheckCrossplaneStopped(ctx, reader, o.CrossplaneNamespace, leader.CrossplaneLease, o.Clock); err != nil {
 		return err
 	}

@@ -16,7 +16,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 
-	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/internal/leader"
 )
 
@@ -43,7 +42,7 @@ func TestCheckCrossplaneConflict(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			scheme, err := NewScheme(v1.DefaultGroup)
+			scheme, err := NewScheme()
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -59,14 +58,6 @@ func TestCheckCrossplaneConflict(t *testing.T) {
 			}
 			if tc.wantErr && !strings.Contains(err.Error(), `in namespace "elsewhere"; stop it`) {
 				t.Errorf("want the lease's namespace and advice, got %q", err)
-			}
-			o.APIGroup = v1.BesideGroup
-			if err := checkCrossplaneConflict(context.Background(), reader, o); (err != nil) != tc.wantErr {
-				t.Errorf("running Functions: want error %t, got error %v", tc.wantErr, err)
-			}
-			o.PackageManager = PackageManagerExternal
-			if err := checkCrossplaneConflict(context.Background(), reader, o); err != nil {
-				t.Errorf("in another API group: %v", err)
 			}
 		})
 	}

@@ -53,7 +53,7 @@ func clientConfig(cfg *rest.Config, requests *transport.Counter) *rest.Config {
 
 // newManager returns a manager that uses identity for leader election.
 func newManager(cfg *rest.Config, o Options, identity string, monitor *store.Monitor, logger logr.Logger, base manager.BaseContextFunc) (ctrl.Manager, error) {
-	scheme, err := NewScheme(o.APIGroup)
+	scheme, err := NewScheme()
 	if err != nil {
 		return nil, err
 	}
@@ -97,8 +97,8 @@ func cacheOptions(o Options, newInformer store.NewInformer) cache.Options {
 		SyncPeriod:                  ptr.To(time.Duration(0)), // no resync: informers relist after a gap
 		ByObject:                    map[client.Object]cache.ByObject{&coordinationv1.Lease{}: shardLeases(o.Namespace)},
 	}
-	if o.PackageManager == PackageManagerExternal {
-		options.ByObject[&corev1.Secret{}] = cache.ByObject{Namespaces: map[string]cache.Config{o.certificateNamespace(): {
+	if o.DisablePackageManager {
+		options.ByObject[&corev1.Secret{}] = cache.ByObject{Namespaces: map[string]cache.Config{o.Namespace: {
 			FieldSelector: fields.OneTermEqualSelector("metadata.name", function.ClientSecretName),
 		}}}
 		return options

@@ -6,7 +6,6 @@ package app
 import (
 	"errors"
 
-	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	opsv1alpha1 "github.com/crosswatch-io/crosswatch/api/ops/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/controllers/cronoperation"
 	"github.com/crosswatch-io/crosswatch/controllers/operation"
@@ -16,9 +15,8 @@ import (
 	operationset "github.com/crosswatch-io/crosswatch/internal/ops/set"
 )
 
-// runsOperations is false beside Crossplane, where both would otherwise run each Operation.
 func (o *Options) runsOperations() bool {
-	return o.EnableOperations && o.APIGroup == v1.DefaultGroup && o.isDefaultShard()
+	return o.EnableOperations && o.isDefaultShard()
 }
 
 // setUpOperations adds the Operation, CronOperation and WatchOperation controllers, if enabled.

@@ -60,7 +60,7 @@ type operator struct {
 	mgr         ctrl.Manager
 	clients     clients
 	engine      *engine.Engine
-	usages      *protection.Index // nil beside Crossplane
+	usages      *protection.Index // nil except in the default shard
 	connections functionConnections
 	inspector   function.Inspector // nil unless --inspect is set
 	responses   *functionrunner.Responses
@@ -79,9 +79,8 @@ func newOperator(mgr ctrl.Manager, o Options, identity string, monitor *store.Mo
 	}
 	c.store.Monitor, c.store.Metrics = monitor, o.Metrics.store
 	connections, err := newFunctionConnections(function.ConnectionsConfig{
-		ExternalRuntime:  o.PackageManager == PackageManagerExternal,
 		Reader:           mgr.GetClient(),
-		Namespace:        o.certificateNamespace(),
+		Namespace:        o.Namespace,
 		AllowDevelopment: o.AllowDevelopmentFunctions,
 		CallTimeout:      o.FunctionCallTimeout,
 		MessageLimit:     o.FunctionMessageLimit,
@@ -202,18 +201,20 @@ func (op *operator) setUp(ctx context.Context) error {
 		return err
 	}
 	if err := composite.SetupWatches(ctx, mgr, composite.WatchConfig{
-		Group: op.options.APIGroup, Client: mgr.GetClient(), Engine: op.engine, RolledOut: renewed,
+		Client: mgr.GetClient(), Engine: op.engine, RolledOut: renewed,
 	}); err != nil {
 		return err
 	}
 	if err := watchpolicy.Setup(mgr, mgr.GetClient(), op.engine, op.topology, op.options.StatusInterval); err != nil {
 		return err
 	}
-	if err := errors.Join(op.setUpGlobal(ctx), op.setUpWebhooks(ctx), op.setUpQueryAPI(ctx)); err != nil {
+	if err := op.setUpGlobal(ctx); err != nil {
+		return err
+	}
+	if err := errors.Join(op.setUpWebhooks(ctx), op.setUpQueryAPI(ctx)); err != nil {
 		return err
 	}
 	return watchstatus.Setup(mgr, watchstatus.Config{
-		Group:    op.options.APIGroup,
 		Client:   mgr.GetClient(),
 		Engine:   op.engine,
 		Topology: op.topology,
@@ -239,7 +240,7 @@ func (op *operator) setUpGlobal(ctx context.Context) error {
 		return nil
 	}
 	mgr := op.mgr
-	if err := composition.Setup(mgr, composition.Config{Group: op.options.APIGroup, Client: mgr.GetClient(), Live: mgr.GetAPIReader()}); err != nil {
+	if err := composition.Setup(mgr, composition.Config{Client: mgr.GetClient(), Live: mgr.GetAPIReader()}); err != nil {
 		return err
 	}
 	return errors.Join(op.setUpPackages(ctx), op.setUpOperations(), op.setUpUsages(ctx), op.setUpInUsePolicy(ctx),
@@ -257,7 +258,7 @@ func (op *operator) collectorConfig() composition.CollectorConfig {
 		Events:      op.mgr.GetEventRecorder("crosswatch"),
 		Metrics:     o.Metrics.composition,
 		Engine:      op.engine,
-		Options:     op.baseControllerOptions(o.APIGroup.WithKind(v1.KindComposition)),
+		Options:     op.baseControllerOptions(v1.GroupVersion.WithKind(v1.KindComposition)),
 	}
 }
 
@@ -269,8 +270,8 @@ func (op *operator) setUpInUsePolicy(ctx context.Context) error {
 		return fmt.Errorf("cannot watch the admission policies: %w", err)
 	}
 	return inuse.Setup(op.mgr, inuse.Config{
-		Group: op.options.APIGroup, Namespace: op.options.Namespace, Policies: policies, Bindings: bindings, Username: consent.NewUsernameFunc(op.mgr.GetClient()),
-		Providers: op.options.PackageManager != PackageManagerExternal, KeepNamespace: op.options.KeepNamespace,
+		Namespace: op.options.Namespace, Policies: policies, Bindings: bindings, Username: consent.NewUsernameFunc(op.mgr.GetClient()),
+		Providers: !op.options.DisablePackageManager, KeepNamespace: op.options.KeepNamespace,
 	})
 }
 
@@ -278,7 +279,6 @@ func (op *operator) setUpInUsePolicy(ctx context.Context) error {
 func (op *operator) setUpDefinitions() error {
 	mgr := op.mgr
 	return definition.Setup(mgr, definition.Config{
-		Group:      op.options.APIGroup,
 		Client:     mgr.GetClient(),
 		Live:       mgr.GetAPIReader(),
 		Metadata:   op.clients.metadata,
@@ -352,7 +352,7 @@ func (op *operator) compositeReconciler(xrd *v1.CompositeResourceDefinition, c *
 func (op *operator) compositeSettings() model.Settings {
 	o := op.options
 	return model.Settings{
-		Group: o.APIGroup, DeletionGracePeriod: o.DeletionGracePeriod, MaxResources: o.MaxComposedResources,
+		DeletionGracePeriod: o.DeletionGracePeriod, MaxResources: o.MaxComposedResources,
 		ForbidAdoption: o.ForbidAdoption, WebhooksDisabled: o.WebhookBindAddress == "0",
 	}
 }

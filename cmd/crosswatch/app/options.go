@@ -4,7 +4,6 @@
 package app
 
 import (
-	"cmp"
 	"context"
 	"flag"
 	"net"
@@ -12,7 +11,6 @@ import (
 
 	"k8s.io/utils/clock"
 
-	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/internal/composer/execute"
 	"github.com/crosswatch-io/crosswatch/internal/composer/model"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
@@ -35,9 +33,6 @@ type Options struct {
 	Kubeconfig string
 	// Namespace holds the operator's Secrets, Lease and function workloads.
 	Namespace string
-	// APIGroup is the group of XRDs, Compositions and CompositionRevisions. Change it to run beside
-	// Crossplane.
-	APIGroup v1.Group
 	// CrossplaneNamespace is where Crossplane's Deployment and leader election Lease are checked.
 	CrossplaneNamespace string
 
@@ -103,13 +98,8 @@ type Options struct {
 	MaxConcurrentReconciles int
 	// MaxConcurrentApplies is how many composed resources of one XR are applied at once.
 	MaxConcurrentApplies int
-	// PackageManager is PackageManagerBuiltin or PackageManagerExternal.
-	PackageManager string
 	// PackageRuntime selects the kinds of installed package that the operator also runs.
 	PackageRuntime string
-	// FunctionCertificateNamespace is the namespace of the client certificate Secret for the
-	// external package manager. It defaults to Namespace.
-	FunctionCertificateNamespace string
 	// AllowDevelopmentFunctions allows plaintext calls to a Function's development target.
 	AllowDevelopmentFunctions bool
 
@@ -125,7 +115,7 @@ type Options struct {
 
 	// Packages configures the package manager.
 	Packages PackageOptions
-	// EnableOperations runs Operations. It has no effect beside Crossplane.
+	// EnableOperations runs Operations.
 	EnableOperations bool
 	// EnableRevisionGC deletes the unused CompositionRevisions beyond each history limit.
 	EnableRevisionGC bool
@@ -166,15 +156,12 @@ type Options struct {
 	DialFunction func(ctx context.Context, address string) (net.Conn, error)
 	// OnEngine, if set, receives each engine before it starts. Tests use it to wait until it is idle.
 	OnEngine func(*engine.Engine)
+	// DisablePackageManager lets a test supply FunctionRevisions and the client certificate itself.
+	DisablePackageManager bool
 }
 
-// Values of PackageManager, LogLevel and LogFormat.
+// Values of LogLevel and LogFormat.
 const (
-	// PackageManagerBuiltin installs Providers, Configurations and Functions.
-	PackageManagerBuiltin = "Builtin"
-	// PackageManagerExternal uses the FunctionRevisions of another package manager.
-	PackageManagerExternal = "External"
-
 	LogLevelDebug = "debug"
 	LogLevelInfo  = "info"
 	LogLevelError = "error"
@@ -188,7 +175,6 @@ func NewOptions() Options {
 	election := leader.DefaultTiming()
 	return Options{
 		Namespace:                "crossplane-system",
-		APIGroup:                 v1.DefaultGroup,
 		CrossplaneNamespace:      "crossplane-system",
 		MetricsBindAddress:       "0",
 		KeepNamespace:            true,
@@ -215,7 +201,6 @@ func NewOptions() Options {
 		FunctionMessageLimit:     function.DefaultMessageLimit,
 		MaxConcurrentReconciles:  32,
 		MaxConcurrentApplies:     execute.DefaultConcurrentApplies,
-		PackageManager:           PackageManagerBuiltin,
 		PackageRuntime:           packageRuntimeDeployment,
 		Registry:                 defaultRegistryOptions(),
 		Packages:                 PackageOptions{DefaultActivations: "*"},
@@ -239,10 +224,8 @@ func (o *Options) AddFlags(fs *flag.FlagSet) {
 		"Path to a kubeconfig file. Defaults to $KUBECONFIG, ~/.kube/config or the in-cluster configuration.")
 	fs.StringVar(&o.Namespace, "namespace", o.Namespace,
 		"Namespace for the operator's Secrets, Lease and function workloads.")
-	fs.StringVar((*string)(&o.APIGroup), "api-group", string(o.APIGroup),
-		"API group of XRDs, Compositions and CompositionRevisions. Use apiextensions.crosswatch.io to run beside Crossplane.")
 	fs.StringVar(&o.CrossplaneNamespace, "crossplane-namespace", o.CrossplaneNamespace,
-		"Namespace of Crossplane's Deployment and leader election Lease. The operator does not start while Crossplane runs there, unless installed beside Crossplane.")
+		"Namespace of Crossplane's Deployment and leader election Lease. The operator does not start while Crossplane runs there.")
 	fs.StringVar(&o.HealthProbeBindAddress, "health-probe-bind-address", o.HealthProbeBindAddress,
 		"Address that serves /healthz and /readyz. Set to 0 to disable them.")
 	fs.StringVar(&o.PprofBindAddress, "pprof-bind-address", o.PprofBindAddress,
@@ -278,12 +261,8 @@ func (o *Options) AddFlags(fs *flag.FlagSet) {
 	fs.DurationVar(&o.DefaultResponseTTL, "default-response-ttl", o.DefaultResponseTTL,
 		"TTL for function responses that have none or the SDKs' default of 60s. Set it only if functions depend solely on their request. 0 honors TTLs as returned.")
 	o.addLimitFlags(fs)
-	fs.StringVar(&o.PackageManager, "package-manager", o.PackageManager,
-		"Builtin installs Providers, Configurations and Functions. External installs none, and uses the FunctionRevisions of another package manager.")
 	fs.StringVar(&o.PackageRuntime, "package-runtime", o.PackageRuntime,
 		"Deployment runs installed packages. External leaves that to another controller. Can be set by kind: Provider=External;Function=Deployment.")
-	fs.StringVar(&o.FunctionCertificateNamespace, "function-certificate-namespace", o.FunctionCertificateNamespace,
-		"Namespace of the client certificate Secret crossplane-tls-client, for --package-manager=External. Defaults to --namespace.")
 	fs.BoolVar(&o.AllowDevelopmentFunctions, "allow-development-functions", o.AllowDevelopmentFunctions,
 		"Allow plaintext calls to the address in a Function's development annotations. Do not use on shared clusters.")
 	o.addSafeguardFlags(fs)
@@ -292,7 +271,7 @@ func (o *Options) AddFlags(fs *flag.FlagSet) {
 	o.Registry.addFlags(fs)
 	o.Packages.addFlags(fs)
 	fs.BoolVar(&o.EnableOperations, "enable-operations", o.EnableOperations,
-		"Run Operations, CronOperations and WatchOperations. Has no effect beside Crossplane.")
+		"Run Operations, CronOperations and WatchOperations.")
 	o.addDiagnosticFlags(fs)
 }
 
@@ -339,9 +318,4 @@ func (o *Options) addSafeguardFlags(fs *flag.FlagSet) {
 		"Create an admission policy that denies the deletion of the namespace, also after the operator is uninstalled.")
 	fs.BoolVar(&o.ForbidAdoption, "forbid-adoption", o.ForbidAdoption,
 		"Report an error instead of adopting an existing object that has the name of a desired resource and is not labeled with the XR's UID.")
-}
-
-// certificateNamespace returns the namespace of the client certificate for function calls.
-func (o *Options) certificateNamespace() string {
-	return cmp.Or(o.FunctionCertificateNamespace, o.Namespace)
 }

@@ -11,7 +11,6 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/webhooks"
 )
 
@@ -24,14 +23,14 @@ func TestDefaultsAreValid(t *testing.T) {
 
 func TestAddFlags(t *testing.T) {
 	args := []string{
-		"--kubeconfig=k", "--namespace=n", "--api-group=apiextensions.g", "--function-certificate-namespace=c", "--metrics-bind-address=:1", "--health-probe-bind-address=:2", "--pprof-bind-address=:3", "--leader-elect",
+		"--kubeconfig=k", "--namespace=n", "--metrics-bind-address=:1", "--health-probe-bind-address=:2", "--pprof-bind-address=:3", "--leader-elect",
 		"--webhook-bind-address=:4", "--webhook-url=https://u", "--webhook-certificate-secret=s", "--pod-name=p", "--crossplane-namespace=x",
 		"--leader-elect-lease-duration=30s", "--leader-elect-renew-deadline=20s", "--leader-elect-retry-period=2s",
 		"--max-burst-delay=7s",
 		"--sync-interval=1m", "--sweep-interval=2m", "--status-interval=3m", "--default-response-ttl=4m",
 		"--max-concurrent-applies=3", "--selection-cache-bytes=9", "--max-decoded-object-bytes=10", "--max-composed-resources=11",
 		"--metrics-secure=false", "--shard=a", "--query-bind-address=:5", "--query-advertise-host=h",
-		"--function-cache-bytes=6", "--history-bytes=8", "--function-message-limit=7", "--max-concurrent-reconciles=5", "--package-manager=External",
+		"--function-cache-bytes=6", "--history-bytes=8", "--function-message-limit=7", "--max-concurrent-reconciles=5",
 		"--function-call-timeout=8m", "--allow-development-functions", "--inspect=unix:/i", "--log-level=debug", "--log-format=console",
 		"--deletion-grace-period=7m", "--forbid-adoption", "--keep-namespace=false", "--enable-operations=false", "--enable-composition-revision-gc",
 		"--webhook-client-ca-file=w", "--webhook-client-name=apiserver",
@@ -46,7 +45,7 @@ func TestAddFlags(t *testing.T) {
 		t.Fatal(err)
 	}
 	want := Options{
-		Kubeconfig: "k", Namespace: "n", APIGroup: "apiextensions.g", FunctionCertificateNamespace: "c", MetricsBindAddress: ":1", HealthProbeBindAddress: ":2", PprofBindAddress: ":3", LeaderElect: true,
+		Kubeconfig: "k", Namespace: "n", MetricsBindAddress: ":1", HealthProbeBindAddress: ":2", PprofBindAddress: ":3", LeaderElect: true,
 		WebhookBindAddress: ":4", WebhookURL: "https://u", WebhookCertificateSecret: "s", PodName: "p", CrossplaneNamespace: "x",
 		LeaderElectLeaseDuration: 30 * time.Second, LeaderElectRenewDeadline: 20 * time.Second, LeaderElectRetryPeriod: 2 * time.Second,
 		MaxBurstDelay: 7 * time.Second,
@@ -54,7 +53,7 @@ func TestAddFlags(t *testing.T) {
 		DefaultResponseTTL:   4 * time.Minute,
 		MaxConcurrentApplies: 3, SelectionCacheBytes: 9, MaxDecodedObjectBytes: 10, MaxComposedResources: 11,
 		Shard: "a", QueryBindAddress: ":5", QueryAdvertiseHost: "h",
-		FunctionCacheBytes: 6, HistoryBytes: 8, FunctionMessageLimit: 7, MaxConcurrentReconciles: 5, PackageManager: PackageManagerExternal,
+		FunctionCacheBytes: 6, HistoryBytes: 8, FunctionMessageLimit: 7, MaxConcurrentReconciles: 5,
 		AllowDevelopmentFunctions: true, Inspect: "unix:/i", LogLevel: LogLevelDebug, LogFormat: LogFormatConsole,
 		DeletionGracePeriod: 7 * time.Minute, ForbidAdoption: true, EnableRevisionGC: true, WebhookClientAuth: webhooks.ClientAuth{CAFile: "w", Name: "apiserver"},
 		RetryBaseDelay: got.RetryBaseDelay, RetryMaxDelay: got.RetryMaxDelay, FunctionCallTimeout: 8 * time.Minute,
@@ -87,18 +86,9 @@ func TestValidate(t *testing.T) {
 		"Address":   {change: func(o *Options) { o.MetricsBindAddress = "127.0.0.1:0" }},
 		"IPv6":      {change: func(o *Options) { o.MetricsBindAddress = "[::1]:8443" }},
 		"Namespace": {change: func(o *Options) { o.Namespace = "" }, want: []string{"--namespace"}},
-		"Beside": {change: func(o *Options) {
-			o.APIGroup, o.PackageManager, o.FunctionCertificateNamespace = v1.BesideGroup, PackageManagerExternal, "crossplane-system"
-		}},
-		"Group":          {change: func(o *Options) { o.APIGroup = "crosswatch.io" }, want: []string{"--api-group"}},
-		"UppercaseGroup": {change: func(o *Options) { o.APIGroup = "apiextensions.Example.org" }, want: []string{"--api-group"}},
-		"Unused": {
-			change: func(o *Options) { o.FunctionCertificateNamespace = "crossplane-system" },
-			want:   []string{"--function-certificate-namespace"},
-		},
-		"NoPort":   {change: func(o *Options) { o.MetricsBindAddress = "localhost" }, want: []string{"--metrics-bind-address"}},
-		"BadPort":  {change: func(o *Options) { o.HealthProbeBindAddress = ":http" }, want: []string{"--health-probe-bind-address"}},
-		"Profiles": {change: func(o *Options) { o.PprofBindAddress = "6060" }, want: []string{"--pprof-bind-address"}},
+		"NoPort":    {change: func(o *Options) { o.MetricsBindAddress = "localhost" }, want: []string{"--metrics-bind-address"}},
+		"BadPort":   {change: func(o *Options) { o.HealthProbeBindAddress = ":http" }, want: []string{"--health-probe-bind-address"}},
+		"Profiles":  {change: func(o *Options) { o.PprofBindAddress = "6060" }, want: []string{"--pprof-bind-address"}},
 		"Webhooks": {change: func(o *Options) {
 			o.WebhookBindAddress, o.WebhookURL = ":9443", "https://operator.example.org/crosswatch"
 		}},
@@ -141,11 +131,11 @@ func TestValidate(t *testing.T) {
 		"All": {
 			change: func(o *Options) {
 				o.SyncInterval, o.SweepInterval, o.StatusInterval, o.DefaultResponseTTL = 0, -1, time.Nanosecond, -1
-				o.PackageManager, o.LogLevel, o.LogFormat = "Pod", "loud", "xml"
+				o.LogLevel, o.LogFormat = "loud", "xml"
 			},
 			want: []string{
 				"--sync-interval", "--sweep-interval", "--status-interval", "--default-response-ttl",
-				"--package-manager", "--log-level", "--log-format",
+				"--log-level", "--log-format",
 			},
 		},
 	}

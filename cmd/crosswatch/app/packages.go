@@ -77,19 +77,19 @@ func packageKinds() []client.Object {
 	}
 }
 
-// providerCheck returns the check for deletions of Providers, or nil if the cluster has another
-// package manager.
+// providerCheck returns the check for deletions of Providers, or nil if the package manager is
+// disabled.
 func (op *operator) providerCheck() *consent.Providers {
-	if op.options.PackageManager == PackageManagerExternal {
+	if op.options.DisablePackageManager {
 		return nil
 	}
 	return &consent.Providers{Cache: op.mgr.GetClient(), Live: op.mgr.GetAPIReader(), Metadata: op.clients.metadata}
 }
 
-// setUpPackages adds the package manager, unless the cluster has another one.
+// setUpPackages adds the package manager, unless it is disabled.
 func (op *operator) setUpPackages(ctx context.Context) error {
 	mgr, o := op.mgr, op.options
-	if o.PackageManager == PackageManagerExternal {
+	if o.DisablePackageManager {
 		return nil
 	}
 	puller, err := newPackageClient(mgr, o)
@@ -107,7 +107,7 @@ func (op *operator) setUpPackages(ctx context.Context) error {
 			}),
 			pkgrevision.Setup(mgr, pkgrevision.Config{
 				Kind: kind, Client: c, Live: live, Puller: puller, Events: recorder, Clock: o.Clock,
-				HasRuntime: hasRuntime, Lock: lock, Group: o.APIGroup, Namespace: o.Namespace, DryRunCRD: managed.CRDDryRun(c, live),
+				HasRuntime: hasRuntime, Lock: lock, Namespace: o.Namespace, DryRunCRD: managed.CRDDryRun(c, live),
 			}),
 		)
 		if err != nil {

@@ -9,14 +9,12 @@ import (
 )
 
 func (op *operator) newPreviewService() *preview.Service {
-	o := op.options
 	config := preview.CompositeConfig{Settings: op.compositeSettings(), Cache: op.mgr.GetClient(), Runner: op.runner.ForPreview(op.connections.previews)}
 	return preview.NewService(preview.Config{
 		Engine:    op.engine,
 		Client:    op.mgr.GetClient(),
 		Dynamic:   op.clients.dynamic,
 		Discovery: op.clients.discovery,
-		Group:     o.APIGroup,
 		Claim:     claim.Preview,
 		Composite: config,
 	})

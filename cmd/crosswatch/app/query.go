@@ -53,7 +53,7 @@ func (o *Options) validateQuery() error {
 }
 
 func (op *operator) queryPipelines() query.Pipelines {
-	return query.Pipelines{Engine: op.engine, Client: op.mgr.GetClient(), Group: op.options.APIGroup, Operations: op.options.runsOperations()}
+	return query.Pipelines{Engine: op.engine, Client: op.mgr.GetClient(), Operations: op.options.runsOperations()}
 }
 
 func (op *operator) queryEndpoints() []query.Endpoint {

@@ -19,7 +19,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/log"
 	"sigs.k8s.io/controller-runtime/pkg/manager"
 
-	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/controllers/rbac"
 	"github.com/crosswatch-io/crosswatch/internal/engine/store"
 	kubecache "github.com/crosswatch-io/crosswatch/internal/kube/cache"
@@ -37,7 +36,7 @@ func (o *Options) AddRBACManagerFlags(fs *flag.FlagSet) {
 	all := flag.NewFlagSet("", flag.ContinueOnError)
 	o.AddFlags(all)
 	for _, name := range []string{
-		"kubeconfig", "namespace", "api-group", "crossplane-namespace", "leader-elect",
+		"kubeconfig", "namespace", "crossplane-namespace", "leader-elect",
 		"leader-elect-lease-duration", "leader-elect-renew-deadline", "leader-elect-retry-period",
 		"metrics-bind-address", "metrics-secure", "health-probe-bind-address", "log-level", "log-format",
 	} {
@@ -59,21 +58,16 @@ func runRBACManager(ctx context.Context, cfg *rest.Config, o Options, monitor *s
 	if err != nil {
 		return fmt.Errorf("cannot create the RBAC manager: %w", err)
 	}
-	// Beside Crossplane, its RBAC manager keeps running and remains responsible for providers.
-	if o.APIGroup == v1.DefaultGroup {
-		if err := leader.CheckCrossplaneStopped(ctx, mgr.GetAPIReader(), o.CrossplaneNamespace, leader.CrossplaneRBACLease, o.Clock); err != nil {
-			return err
-		}
-		// Otherwise it would unbind the providers that run in another namespace.
-		if err := leader.CheckDeployments(ctx, mgr.GetAPIReader(), o.Namespace, o.CrossplaneNamespace); err != nil {
-			return err
-		}
-		if err := rbac.SetupProviders(mgr, o.Namespace); err != nil {
-			return err
-		}
+	if err := leader.CheckCrossplaneStopped(ctx, mgr.GetAPIReader(), o.CrossplaneNamespace, leader.CrossplaneRBACLease, o.Clock); err != nil {
+		return err
+	}
+	// Otherwise it would unbind the providers that run in another namespace.
+	if err := leader.CheckDeployments(ctx, mgr.GetAPIReader(), o.Namespace, o.CrossplaneNamespace); err != nil {
+		return err
 	}
 	err = errors.Join(
-		rbac.SetupDefinitions(mgr, o.APIGroup),
+		rbac.SetupProviders(mgr, o.Namespace),
+		rbac.SetupDefinitions(mgr),
 		mgr.Add(readiness),
 		mgr.AddHealthzCheck("ping", healthz.Ping),
 		mgr.AddReadyzCheck("ping", healthz.Ping),
@@ -85,7 +79,7 @@ func runRBACManager(ctx context.Context, cfg *rest.Config, o Options, monitor *s
 }
 
 func newRBACManager(cfg *rest.Config, o Options, monitor *store.Monitor, logger logr.Logger, base manager.BaseContextFunc) (ctrl.Manager, error) {
-	scheme, err := NewScheme(o.APIGroup)
+	scheme, err := NewScheme()
 	if err != nil {
 		return nil, err
 	}

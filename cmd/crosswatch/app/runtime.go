@@ -61,7 +61,7 @@ func (o *Options) deployedKinds() []*pkgv1.PackageKind {
 func (op *operator) runtimeConfig(rolledOut chan<- event.GenericEvent) pkgruntime.Config {
 	o := op.options
 	config := pkgruntime.Config{Client: op.mgr.GetClient(), Connections: op.connections, Responses: op.responses, RolledOut: rolledOut}
-	config.WatchRollouts = o.PackageManager == PackageManagerBuiltin
+	config.WatchRollouts = !o.DisablePackageManager
 	if config.WatchRollouts && o.isDefaultShard() {
 		config.Runtime = &pkgruntime.Workloads{
 			Live:           op.mgr.GetAPIReader(),

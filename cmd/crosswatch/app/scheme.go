@@ -20,13 +20,13 @@ import (
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 )
 
-// NewScheme returns the operator's scheme, with XRDs and Compositions registered under group.
-func NewScheme(group v1.Group) (*runtime.Scheme, error) {
+// NewScheme returns the operator's scheme.
+func NewScheme() (*runtime.Scheme, error) {
 	scheme := runtime.NewScheme()
 	err := errors.Join(
 		clientgoscheme.AddToScheme(scheme),
 		extv1.AddToScheme(scheme),
-		group.AddToScheme(scheme),
+		v1.AddToScheme(scheme),
 		extv1alpha1.AddToScheme(scheme),
 		opsv1alpha1.AddToScheme(scheme),
 		pkgv1.AddToScheme(scheme),

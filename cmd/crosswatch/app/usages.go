@@ -10,17 +10,12 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/controllers/usage"
 	"github.com/crosswatch-io/crosswatch/internal/kube/protection"
 )
 
-// setUpUsages adds the Usage controllers and sets op.usages. Beside Crossplane it does nothing,
-// because Crossplane reconciles and enforces all Usages.
+// setUpUsages adds the Usage controllers and sets op.usages.
 func (op *operator) setUpUsages(ctx context.Context) error {
-	if op.options.APIGroup != v1.DefaultGroup {
-		return nil
-	}
 	index, err := protection.NewIndex(ctx, op.mgr.GetCache(), op.mgr.GetAPIReader())
 	if err != nil {
 		return err

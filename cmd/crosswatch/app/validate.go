@@ -17,7 +17,6 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation"
 	"k8s.io/client-go/tools/leaderelection"
 
-	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/controllers/watchstatus"
 	"github.com/crosswatch-io/crosswatch/internal/function/inspect"
 )
@@ -30,7 +29,6 @@ func (o *Options) Validate() error {
 	return errors.Join(
 		validateNamespace("--namespace", o.Namespace),
 		validateNamespace("--crossplane-namespace", o.CrossplaneNamespace),
-		o.validateGroup(),
 		validateAddress("--metrics-bind-address", o.MetricsBindAddress),
 		validateAddress("--health-probe-bind-address", o.HealthProbeBindAddress),
 		validateAddress("--pprof-bind-address", o.PprofBindAddress),
@@ -50,9 +48,7 @@ func (o *Options) Validate() error {
 		validateLimit("--max-decoded-object-bytes", o.MaxDecodedObjectBytes, 1<<20),
 		validateLimit("--max-composed-resources", int64(o.MaxComposedResources), 1),
 		o.validateConcurrency(),
-		validateOneOf("--package-manager", o.PackageManager, PackageManagerBuiltin, PackageManagerExternal),
 		o.validatePackageRuntime(),
-		o.validateCertificateNamespace(),
 		o.validateInspect(),
 		validateOneOf("--log-level", o.LogLevel, LogLevelDebug, LogLevelInfo, LogLevelError),
 		validateOneOf("--log-format", o.LogFormat, LogFormatJSON, LogFormatConsole),
@@ -72,27 +68,6 @@ func validateOptionalInterval(flag string, interval time.Duration) error {
 func validateNamespace(flag, name string) error {
 	if errs := validation.IsDNS1123Label(name); len(errs) > 0 {
 		return fmt.Errorf("%s: %q is not a valid namespace name: %s", flag, name, strings.Join(errs, ", "))
-	}
-	return nil
-}
-
-func (o *Options) validateGroup() error {
-	if errs := validation.IsDNS1123Subdomain(string(o.APIGroup)); len(errs) > 0 || !o.APIGroup.IsValid() {
-		return fmt.Errorf("--api-group: %q must have the form apiextensions.<domain>, such as %s", o.APIGroup, v1.BesideGroup)
-	}
-	return nil
-}
-
-// validateCertificateNamespace rejects the flag if it is malformed or would have no effect.
-func (o *Options) validateCertificateNamespace() error {
-	switch {
-	case o.FunctionCertificateNamespace == "":
-		return nil
-	case o.PackageManager != PackageManagerExternal:
-		return fmt.Errorf("--function-certificate-namespace: has no effect when the operator runs Functions; "+
-			"remove the flag or set --package-manager=%s", PackageManagerExternal)
-	case len(validation.IsDNS1123Label(o.FunctionCertificateNamespace)) > 0:
-		return fmt.Errorf("--function-certificate-namespace: %q is not a valid namespace name", o.FunctionCertificateNamespace)
 	}
 	return nil
 }

@@ -23,23 +23,20 @@ func (op *operator) setUpWebhooks(ctx context.Context) error {
 		return nil
 	}
 	names := []string{webhooks.DeletionName}
-	if o.isDefaultShard() {
-		names = append(names, webhooks.ValidationName)
-	}
 	var usages webhooks.UsageIndex
-	if op.usages != nil {
-		names, usages = append(names, webhooks.UsageName), op.usages
+	if o.isDefaultShard() {
+		names = append(names, webhooks.ValidationName, webhooks.UsageName)
+		usages = op.usages
 	}
 	configurations, err := op.addCaches(ctx, &admissionv1.ValidatingWebhookConfiguration{}, names...)
 	if err != nil {
 		return err
 	}
 	var checker webhooks.FunctionChecker
-	if o.PackageManager == PackageManagerBuiltin {
+	if !o.DisablePackageManager {
 		checker = pkgruntime.NewChecker(mgr.GetClient(), o.Namespace, o.AllowDevelopmentFunctions)
 	}
 	return webhooks.Setup(mgr, webhooks.Config{
-		Group:     o.APIGroup,
 		Address:   o.WebhookBindAddress,
 		URL:       o.WebhookURL,
 		Namespace: o.Namespace,

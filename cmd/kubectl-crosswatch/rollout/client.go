@@ -8,14 +8,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
-	"strings"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/client-go/dynamic"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
@@ -68,33 +65,16 @@ func (c *Client) policy(ctx context.Context, name string) (*v1alpha1.RolloutPoli
 	return p, nil
 }
 
-// composition prefers any other API group to Crossplane's. Such a group exists if the operator runs
-// beside Crossplane, whose Composition can have the same name.
 func (c *Client) composition(ctx context.Context, name string) (*v1.Composition, error) {
-	standard := v1.DefaultGroup.WithKind(v1.KindComposition).GroupVersion().WithResource("compositions")
-	others, err := c.Mapper.ResourcesFor(schema.GroupVersionResource{Version: standard.Version, Resource: standard.Resource})
-	if err != nil {
-		return nil, err
-	}
-	others = slices.DeleteFunc(others, func(r schema.GroupVersionResource) bool {
-		return r == standard || !strings.HasPrefix(r.Group, "apiextensions.")
-	})
-	var found *v1.Composition
-	for _, resource := range append(others, standard) {
-		if found, err = decode[v1.Composition](c.Dynamic.Resource(resource).Get(ctx, name, metav1.GetOptions{})); !apierrors.IsNotFound(err) {
-			break
-		}
-	}
-	return found, err
+	return decode[v1.Composition](c.Dynamic.Resource(v1.GroupVersion.WithResource("compositions")).Get(ctx, name, metav1.GetOptions{}))
 }
 
-// revisions returns a client for the CompositionRevisions in the Composition's API group.
-func (c *Client) revisions(composition *v1.Composition) dynamic.ResourceInterface {
-	return c.Dynamic.Resource(composition.GroupVersionKind().GroupVersion().WithResource("compositionrevisions"))
+func (c *Client) revisions() dynamic.ResourceInterface {
+	return c.Dynamic.Resource(v1.GroupVersion.WithResource("compositionrevisions"))
 }
 
-func (c *Client) revisionLabels(ctx context.Context, composition *v1.Composition, name string) (map[string]string, error) {
-	revision, err := c.revisions(composition).Get(ctx, name, metav1.GetOptions{})
+func (c *Client) revisionLabels(ctx context.Context, name string) (map[string]string, error) {
+	revision, err := c.revisions().Get(ctx, name, metav1.GetOptions{})
 	if err != nil {
 		return nil, fmt.Errorf("cannot get CompositionRevision %q: %w", name, err)
 	}
@@ -143,7 +123,7 @@ func (c *Client) hasObservedComposition(ctx context.Context, p *v1alpha1.Rollout
 	case newest == "":
 		return false, nil
 	}
-	labels, err := c.revisionLabels(ctx, composition, newest)
+	labels, err := c.revisionLabels(ctx, newest)
 	if err != nil && !apierrors.IsNotFound(err) {
 		return false, err
 	}

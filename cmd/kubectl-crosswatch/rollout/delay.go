@@ -83,11 +83,9 @@ func (d *Delays) revisionsOf(ctx context.Context, name string) (found rollout.Re
 	if cached, ok := d.revisions.Load(name); ok {
 		return cached.(rollout.Revisions)
 	}
-	if composition, err := d.client.composition(ctx, name); err == nil {
-		options := metav1.ListOptions{LabelSelector: v1.LabelCompositionName + "=" + name}
-		if list, err := decode[v1.CompositionRevisionList](d.client.revisions(composition).List(ctx, options)); err == nil {
-			found = list.Items
-		}
+	options := metav1.ListOptions{LabelSelector: v1.LabelCompositionName + "=" + name}
+	if list, err := decode[v1.CompositionRevisionList](d.client.revisions().List(ctx, options)); err == nil {
+		found = list.Items
 	}
 	d.revisions.Store(name, found)
 	return found

@@ -93,7 +93,7 @@ func (r *policyReader) List(ctx context.Context, list client.ObjectList, options
 // cache runs until ctx ends.
 func startCache(ctx context.Context, running *sync.WaitGroup, cfg *rest.Config, namespace string) (client.Client, error) {
 	scheme := runtime.NewScheme()
-	if err := errors.Join(corev1.AddToScheme(scheme), v1.DefaultGroup.AddToScheme(scheme), pkgv1.AddToScheme(scheme)); err != nil {
+	if err := errors.Join(corev1.AddToScheme(scheme), v1.AddToScheme(scheme), pkgv1.AddToScheme(scheme)); err != nil {
 		return nil, fmt.Errorf("cannot build the scheme: %w", err)
 	}
 	syncing, fail := context.WithCancelCause(ctx)

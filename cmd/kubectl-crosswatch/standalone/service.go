@@ -138,7 +138,7 @@ func (r *run) findEngine(ctx context.Context, namespace string) error {
 	if err != nil {
 		return err
 	}
-	if _, err := api.RESTMapper().RESTMapping(v1.DefaultGroup.WithKind(v1.KindCompositeResourceDefinition).GroupKind(), "v2"); err != nil {
+	if _, err := api.RESTMapper().RESTMapping(v1.GroupVersion.WithKind(v1.KindCompositeResourceDefinition).GroupKind(), "v2"); err != nil {
 		return fmt.Errorf("the preview needs the API of Crossplane v2: %w", err)
 	}
 	if r.Namespace = namespace; isCrossplane {
@@ -208,7 +208,7 @@ func (r *run) newService(ctx context.Context, cached client.Client, connections 
 	e := engine.New(engine.Config{Clients: clients, Discovery: disco, Trackers: dependency.NewRegistry(), Log: logr.Discard()})
 	reader, rules := &policyReader{Reader: cached}, r.policies
 	config := preview.Config{
-		Engine: e, Client: cached, Dynamic: clients.Dynamic, Discovery: disco, Group: v1.DefaultGroup,
+		Engine: e, Client: cached, Dynamic: clients.Dynamic, Discovery: disco,
 		Claim: claim.Preview, Revisions: composition.PreviewRevisions,
 		Composite: preview.CompositeConfig{Settings: r.Composite, Cache: reader, Runner: functionrunner.NewPreviewRunner(cached, schemas, connections)},
 	}

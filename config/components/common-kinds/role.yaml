@@ -30,7 +30,6 @@ metadata:
   name: crosswatch-platform-kinds
   labels:
     app.kubernetes.io/name: crosswatch
-    app.kubernetes.io/component: crossplane-roles
     rbac.crossplane.io/aggregate-to-crossplane: "true"
 rules:
 - apiGroups: [apiextensions.crossplane.io, pkg.crossplane.io, ops.crossplane.io, protection.crossplane.io]

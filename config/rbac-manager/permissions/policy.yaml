@@ -34,10 +34,10 @@ spec:
     expression: >-
       variables.rules.filter(r, !has(r.apiGroups) || r.apiGroups.exists(g,
       !g.contains(".") || ("." + g).endsWith(".k8s.io") || ("." + g).endsWith(".kubernetes.io") ||
-      g in ["apiextensions.crossplane.io", "apiextensions.crosswatch.io", "pkg.crossplane.io",
+      g in ["apiextensions.crossplane.io", "pkg.crossplane.io",
       "ops.crossplane.io", "protection.crossplane.io", "crosswatch.io", "query.crosswatch.io"]))
   validations:
-  - expression: variables.target.metadata.name.matches("^(crossplane:provider|crossplane:composite|crosswatch:composite):")
+  - expression: variables.target.metadata.name.matches("^(crossplane:provider|crossplane:composite):")
     reason: Forbidden
     message: the RBAC manager may write only the roles of XRDs and providers
   - expression: variables.isDelete || !has(variables.target.aggregationRule) || variables.target.aggregationRule == null

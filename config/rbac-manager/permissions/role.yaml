@@ -12,7 +12,7 @@ rules:
 - apiGroups: [rbac.authorization.k8s.io]
   resources: [clusterrolebindings]
   verbs: [list, watch, create, update, delete]
-- apiGroups: [apiextensions.crossplane.io, apiextensions.crosswatch.io]
+- apiGroups: [apiextensions.crossplane.io]
   resources: [compositeresourcedefinitions]
   verbs: [list, watch]
 - apiGroups: [pkg.crossplane.io]
@@ -33,7 +33,7 @@ rules:
   resources: [deployments]
   verbs: [list]
 # For blockOwnerDeletion, with the OwnerReferencesPermissionEnforcement admission plugin.
-- apiGroups: [apiextensions.crossplane.io, apiextensions.crosswatch.io]
+- apiGroups: [apiextensions.crossplane.io]
   resources: [compositeresourcedefinitions/finalizers]
   verbs: [update]
 - apiGroups: [pkg.crossplane.io]

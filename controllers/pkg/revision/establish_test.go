@@ -76,7 +76,7 @@ func TestStaleRevisionDoesNotAdoptOrphans(t *testing.T) {
 	for _, remaining := range [][]metav1.OwnerReference{nil, {{UID: "package"}}, {{UID: "deleted"}}} {
 		orphan := &v1.Composition{ObjectMeta: metav1.ObjectMeta{Name: source.Name, UID: "orphan", OwnerReferences: remaining}}
 		c := fake.NewClientBuilder().WithScheme(scheme).WithObjects(orphan).Build()
-		e := &establisher{Config: Config{Client: c, Live: c, Group: "apiextensions.crossplane.io"}, revision: revision}
+		e := &establisher{Config: Config{Client: c, Live: c}, revision: revision}
 
 		if err := e.write(t.Context(), c, &target{source: source}); !errors.Is(err, adopt.ErrOwnerDeleted) {
 			t.Errorf("owners %v: write() = %v, want %v", remaining, err, adopt.ErrOwnerDeleted)

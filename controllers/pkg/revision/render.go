@@ -28,7 +28,7 @@ const (
 // otherwise adopt them, and uninstalling it would delete them.
 var reservedGroups = []string{
 	"apiextensions.crossplane.io", "ops.crossplane.io", "pkg.crossplane.io", "protection.crossplane.io",
-	"crosswatch.io", "apiextensions.crosswatch.io", "query.crosswatch.io",
+	"crosswatch.io", "query.crosswatch.io",
 }
 
 // render returns the object to establish, without the fields that depend on the live state.
@@ -45,8 +45,7 @@ func (e *establisher) render(source xpkg.Object) (*unstructured.Unstructured, er
 	object.SetLabels(objectLabels)
 	object.SetAnnotations(annotations)
 
-	switch gvk := object.GroupVersionKind(); gvk.Kind {
-	case kindCRD, kindMRD:
+	if gvk := object.GroupVersionKind(); gvk.Kind == kindCRD || gvk.Kind == kindMRD {
 		if _, group, _ := strings.Cut(source.Name, "."); slices.Contains(reservedGroups, group) {
 			return nil, fmt.Errorf("the API group %s is reserved for the operator", group)
 		}
@@ -54,9 +53,6 @@ func (e *establisher) render(source xpkg.Object) (*unstructured.Unstructured, er
 		if gvk.GroupVersion() == extv1.SchemeGroupVersion && managedkind.IsManaged(kind) {
 			object.SetGroupVersionKind(extv1alpha1.GroupVersion.WithKind(kindMRD))
 		}
-	case "CompositeResourceDefinition", "Composition":
-		gvk.Group = string(e.Group)
-		object.SetGroupVersionKind(gvk)
 	}
 	return object, nil
 }

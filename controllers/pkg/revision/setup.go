@@ -52,8 +52,6 @@ type Config struct {
 	Clock  clock.PassiveClock
 	// DryRunCRD returns an error if the CRD of an active MRD cannot be written.
 	DryRunCRD func(ctx context.Context, mrd *unstructured.Unstructured) error
-	// Group is the API group in which XRDs and Compositions are established.
-	Group v1.Group
 	// Namespace holds the Services and TLS Secrets of providers.
 	Namespace string
 	// HasRuntime is true if the operator runs pods for packages of this kind.

@@ -263,7 +263,7 @@ func TestUnownedOperatorSecretIsNotModified(t *testing.T) {
 				t.Errorf("the Secret was modified: %v", after)
 			}
 			c, _ := s.condition()
-			if want := fmt.Sprintf("cannot use Secret %q", name); !strings.Contains(c.Message, want) || !strings.Contains(c.Message, "--package-manager=External") {
+			if want := fmt.Sprintf("cannot use Secret %q", name); !strings.Contains(c.Message, want) || !strings.Contains(c.Message, "delete it") {
 				t.Errorf("the condition message is %q, want it to contain: %s, and the remedy", c.Message, want)
 			}
 		})

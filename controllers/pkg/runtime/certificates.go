@@ -204,8 +204,7 @@ func (spec certificateSpec) checkOwnership(secret *corev1.Secret) error {
 		if secret.Labels[LabelManagedBy] == ManagedBy || len(secret.Data) == 0 || len(pki.ParseBundle(secret.Data[keyCertificate])) > 0 {
 			return nil
 		}
-		return fmt.Errorf("cannot use %s, which contains no certificate and was not created by this operator: delete it or, "+
-			"if another package manager runs functions, start the operator with --package-manager=External", describe(secret))
+		return fmt.Errorf("cannot use %s, which contains no certificate and was not created by this operator: delete it", describe(secret))
 	}
 	// A Secret from a backup of Crossplane has no owner or label, but is valid as it is.
 	if metav1.GetControllerOfNoCopy(secret) == nil && !spec.owner.recognizes(secret) && spec.name != clientSecretName {

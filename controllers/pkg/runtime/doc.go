@@ -8,7 +8,7 @@
 //   - caReconciler maintains the CA and the operator's client certificate.
 //   - connectionReconciler closes a function's connection when the Function or one of its revisions
 //     changes, so that the next call dials the current endpoint without backoff. It is the only one
-//     that runs beside another package manager.
+//     that runs in every shard.
 //
 // Function upgrades do not fail calls. The old revision stays active until the new one has an
 // endpoint, and then keeps its Deployment for function.DrainPeriod. Only a call that outlasts it

@@ -39,7 +39,7 @@ type Config struct {
 	RolledOut chan<- event.GenericEvent
 	// WatchRollouts watches the Deployments of Functions even if Runtime is nil.
 	WatchRollouts bool
-	// Runtime is nil if another shard or package manager creates and runs FunctionRevisions.
+	// Runtime is nil if another shard runs the packages, or the package manager is disabled.
 	Runtime *Workloads
 }
 

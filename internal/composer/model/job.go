@@ -37,8 +37,6 @@ const DefaultMaxResources = 5000
 // Settings apply to all XRs of one kind.
 type Settings struct {
 	Mode Mode
-	// Group is the API group of XRDs and Compositions.
-	Group v1.Group
 	// Definition is the name of the XRD, and Scope the scope of its kind.
 	Definition string
 	Scope      v1.Scope
@@ -111,7 +109,7 @@ type Job struct {
 func (j *Job) State() render.State {
 	state := render.State{XR: j.XR, Scope: j.Scope, Guarded: j.Guarded}
 	if j.XRD != nil {
-		state.Restore = render.RestoreApprovalOf(j.XR, j.XRD, j.Group)
+		state.Restore = render.RestoreApprovalOf(j.XR, j.XRD)
 	}
 	return state
 }

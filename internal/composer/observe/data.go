@@ -10,7 +10,6 @@ import (
 	"slices"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
@@ -56,12 +55,6 @@ func ProtectedData(ctx context.Context, c *cluster.Client, t *model.Trace) (_ xr
 	}
 	if rules == nil || c.XR.Before.IsDeleting() {
 		return stored, false
-	}
-	if job.Group != v1.DefaultGroup {
-		rules = rules.BesideCrossplane(func(kind schema.GroupKind) bool {
-			all, err := readDefinitions(ctx, c)
-			return err != nil || all.Defines(kind)
-		})
 	}
 	if t.Results.Complete {
 		return rules.DataOf(job.XR.Unstructured, remaining(t)), false

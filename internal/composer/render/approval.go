@@ -26,14 +26,14 @@ type RestoreApproval struct {
 // anyTenant approves all XRs of an XRD, including those that belong to no namespace.
 const anyTenant = "*"
 
-// RestoreApprovalOf returns the XR's approval. group is the API group of the XRD.
-func RestoreApprovalOf(x xr.XR, d *v1.CompositeResourceDefinition, group v1.Group) RestoreApproval {
+// RestoreApprovalOf returns the XR's approval.
+func RestoreApprovalOf(x xr.XR, d *v1.CompositeResourceDefinition) RestoreApproval {
 	tenant := cmp.Or(v1.TenantOf(x), anyTenant)
 	approved := strings.Fields(strings.ReplaceAll(d.Annotations[v1.AnnotationApproveRestore], ",", " "))
 	return RestoreApproval{
 		Granted: slices.Contains(approved, tenant) || slices.Contains(approved, anyTenant),
 		// Version v2 cannot express a LegacyCluster XRD.
-		definition: "compositeresourcedefinitions.v1." + group.WithKind(v1.KindCompositeResourceDefinition).Group + "/" + d.Name,
+		definition: "compositeresourcedefinitions.v1." + v1.Group + "/" + d.Name,
 		tenant:     tenant,
 	}
 }

@@ -36,7 +36,7 @@ const (
 
 var (
 	secrets            = corev1.SchemeGroupVersion.WithResource("secrets")
-	definitions        = v1.DefaultGroup.GroupVersion().WithResource("compositeresourcedefinitions")
+	definitions        = v1.GroupVersion.WithResource("compositeresourcedefinitions")
 	rolloutPolicies    = v1alpha1.GroupVersion.WithResource("rolloutpolicies")
 	protectionPolicies = v1alpha1.GroupVersion.WithResource("protectionpolicies")
 	operations         = resourcesOf("ops.crossplane.io", "v1alpha1", "operations", "cronoperations", "watchoperations")

@@ -107,7 +107,7 @@ func newMigration(ctx context.Context, cfg *rest.Config, o Options, from, to str
 		namespaces.Insert(d.Namespace)
 	}
 	if len(namespaces) != 1 {
-		return nil, fmt.Errorf("expected Crossplane or Crosswatch in one namespace, but found them in %q: check the context, or see docs/migrate/beside-crossplane.md", sets.List(namespaces))
+		return nil, fmt.Errorf("expected Crossplane or Crosswatch in one namespace, but found them in %q: check the context", sets.List(namespaces))
 	}
 	m.namespace = sets.List(namespaces)[0]
 	m.resumed = m.record.To == to && !m.from.enabled()

@@ -15,10 +15,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/version"
 
-	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	pkggraph "github.com/crosswatch-io/crosswatch/internal/xpkg/graph"
 )
 
@@ -38,10 +36,6 @@ func (c *checker) inspectCluster(ctx context.Context) {
 	}
 	if v, err := version.ParseGeneric(text); err == nil && v.LessThan(version.MajorMinor(1, 30)) {
 		c.add(Blocker, checkVersions, "", fmt.Sprintf("Kubernetes %s is too old.", text), "Upgrade to Kubernetes 1.30 or later.")
-	}
-	if _, ok := c.resourceOf(ctx, schema.GroupVersionKind{Group: string(v1.BesideGroup), Version: "v1", Kind: "Composition"}); ok {
-		c.add(Blocker, checkInstallation, "", "Crosswatch is installed beside Crossplane.",
-			"Move its XR kinds back and remove it first. See docs/migrate/beside-crossplane.md.")
 	}
 	for name, shipped := range shippedVersions {
 		crd := c.crd(ctx, name)

@@ -23,8 +23,8 @@ import (
 )
 
 var (
-	extensionsV1       = schema.GroupVersion{Group: string(v1.DefaultGroup), Version: "v1"}
-	extensionsV1alpha1 = schema.GroupVersion{Group: string(v1.DefaultGroup), Version: "v1alpha1"}
+	extensionsV1       = schema.GroupVersion{Group: v1.Group, Version: "v1"}
+	extensionsV1alpha1 = schema.GroupVersion{Group: v1.Group, Version: "v1alpha1"}
 )
 
 // Options configure Run.

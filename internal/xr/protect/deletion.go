@@ -94,19 +94,8 @@ func newParent(obj *unstructured.Unstructured) parentXR {
 func (r *Rules) losesData(parent parentXR, obj *unstructured.Unstructured) bool {
 	name := obj.GetAnnotations()[v1.AnnotationCompositionResourceName]
 	class := r.Classify(Subject{Object: obj, XR: parent.object, Composition: parent.composition, ResourceName: name})
-	isProtected := class == Protected || parent.hold.Resource(obj.GetUID()).Reason == xr.HoldProtected || class != Exempt && r.isRunByCrossplane(obj)
+	isProtected := class == Protected || parent.hold.Resource(obj.GetUID()).Reason == xr.HoldProtected
 	return isProtected && !OrphansWithXR(obj)
-}
-
-// BesideCrossplane returns rules under which a nested XR or claim that Crossplane runs counts as protected data,
-// because its status has no summary. defines reports whether one of the operator's own XRDs defines a kind.
-func (r *Rules) BesideCrossplane(defines func(schema.GroupKind) bool) *Rules {
-	return &Rules{protect: r.protect, exempt: r.exempt, defines: defines}
-}
-
-func (r *Rules) isRunByCrossplane(obj *unstructured.Unstructured) bool {
-	x := xr.New(obj, false)
-	return r != nil && r.defines != nil && (x.HasFinalizer(v1.FinalizerComposite) || x.HasFinalizer(v1.FinalizerClaim)) && !r.defines(obj.GroupVersionKind().GroupKind())
 }
 
 // OrphansWithXR is like Orphans for the deletion of an MR's XR, which first orphans the twins that a hold

@@ -11,7 +11,6 @@ import (
 	"github.com/google/go-cmp/cmp"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 	"sigs.k8s.io/yaml"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
@@ -67,17 +66,6 @@ func TestDataOfCountsWhatTheDeletionOfAnXRDestroys(t *testing.T) {
 	})
 	if diff := cmp.Diff(xr.ProtectedData{Count: 7, Resources: []string{"A/a", "A/b", "A/c"}}, got); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
-	}
-}
-
-func TestNestedXRThatCrossplaneRunsCountsAsProtectedData(t *testing.T) {
-	const composite = "finalizers: [" + v1.FinalizerComposite + "]"
-	rules := NewRules(nil).BesideCrossplane(func(kind schema.GroupKind) bool { return kind.Kind == "App" })
-	got := rules.DataOf(stored(t, "root", "kind: App"), []*unstructured.Unstructured{
-		stored(t, "theirs", "kind: Store", ofRoot, composite), stored(t, "ours", "kind: App", ofRoot, composite), stored(t, "role", role, ofRoot),
-	})
-	if got.String() != "Store/theirs" {
-		t.Errorf("got %q, want only Crossplane's XR", got)
 	}
 }
 

@@ -47,8 +47,6 @@ type Subject struct {
 // Rules is immutable and safe for concurrent use.
 type Rules struct {
 	protect, exempt []rule
-	// defines is set by BesideCrossplane.
-	defines func(schema.GroupKind) bool
 }
 
 // NewRules compiles policies, whose order does not matter. A policy that is invalid or being deleted

@@ -8,17 +8,12 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/internal/xr/xcrd"
 )
 
 // MessageCRDNotControlled explains why an XRD cannot use an existing CRD. It must not advise
 // deleting the CRD, which would delete all of its objects.
 func MessageCRDNotControlled(k xcrd.Kind, crd metav1.Object) string {
-	if owner := metav1.GetControllerOfNoCopy(crd); owner != nil && owner.Kind == v1.KindCompositeResourceDefinition && owner.Name == k.XRD.Name {
-		return fmt.Sprintf("CRD %q is controlled by an XRD of %s: transfer the CRD as described in docs/migrate/beside-crossplane.md, or rename the %s kind",
-			crd.GetName(), owner.APIVersion, k.Noun())
-	}
 	return fmt.Sprintf("CRD %q has another owner or was not generated from this XRD: choose another group or name for the %s kind", crd.GetName(), k.Noun())
 }
 

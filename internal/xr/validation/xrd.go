@@ -80,9 +80,6 @@ func (c *XRDChecker) checkKind(ctx context.Context, k xcrd.Kind) (violations, wa
 		}
 		violations = append(violations, nameConflicts...)
 	case metav1.IsControlledBy(crd, k.XRD), k.IsAdoptable(crd):
-	case isControlledByXRD(crd, k.XRD.Name):
-		// Only warn, because the CRD may be about to be transferred from Crossplane's XRD.
-		return violations, append(warnings, MessageCRDNotControlled(k, crd)), nil
 	default:
 		return append(violations, MessageCRDNotControlled(k, crd)), warnings, nil
 	}
@@ -111,12 +108,6 @@ func (c *XRDChecker) crd(ctx context.Context, name string) (*extv1.CustomResourc
 		return nil, fmt.Errorf("cannot get CRD %q: %w", name, err)
 	}
 	return crd, nil
-}
-
-// isControlledByXRD reports whether an XRD of the name in any API group controls the CRD.
-func isControlledByXRD(crd *extv1.CustomResourceDefinition, name string) bool {
-	owner := metav1.GetControllerOfNoCopy(crd)
-	return owner != nil && owner.Kind == v1.KindCompositeResourceDefinition && owner.Name == name
 }
 
 // nameConflicts reports the XRD's names that other CRDs in its API group already use. Each match is

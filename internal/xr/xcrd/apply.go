@@ -20,8 +20,7 @@ import (
 )
 
 const (
-	// FieldManager is the field manager for generated CRDs. It does not depend on the XRD's API
-	// group, because a CRD can be transferred between groups.
+	// FieldManager is the field manager for generated CRDs.
 	FieldManager = "apiextensions.crossplane.io/definition"
 	// annotationHash holds the hash of the last applied configuration. It detects fields removed
 	// from the XRD, which would otherwise look like fields set by another manager.

@@ -65,7 +65,7 @@ func mustRender(t *testing.T, xrd *v1.CompositeResourceDefinition) *extv1.Custom
 	if err != nil {
 		t.Fatalf("ForComposite: %v", err)
 	}
-	crd.OwnerReferences = []metav1.OwnerReference{*metav1.NewControllerRef(xrd, v1.DefaultGroup.WithKind(v1.KindCompositeResourceDefinition))}
+	crd.OwnerReferences = []metav1.OwnerReference{*metav1.NewControllerRef(xrd, v1.GroupVersion.WithKind(v1.KindCompositeResourceDefinition))}
 	return crd
 }
 

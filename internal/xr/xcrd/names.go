@@ -23,7 +23,7 @@ import (
 // config/rbac-manager.
 var (
 	reservedGroups = []string{
-		string(v1.DefaultGroup), string(v1.BesideGroup), pkgv1.GroupVersion.Group, v1alpha1.GroupVersion.Group,
+		v1.Group, pkgv1.GroupVersion.Group, v1alpha1.GroupVersion.Group,
 		"ops.crossplane.io", "protection.crossplane.io", "query.crosswatch.io",
 	}
 	reservedDomains = []string{"k8s.io", "kubernetes.io"}

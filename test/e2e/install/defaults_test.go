@@ -9,16 +9,13 @@ import (
 	"context"
 	"flag"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
 	coordinationv1 "k8s.io/api/coordination/v1"
-	rbacv1 "k8s.io/api/rbac/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/utils/ptr"
@@ -56,39 +53,6 @@ func TestCrossplaneAggregationLabelGrantsAccess(t *testing.T) {
 	s.waitAllowed("create", "jobs.batch")
 }
 
-func TestBesideCrossplaneExcludesItsSystemRole(t *testing.T) {
-	role := &rbacv1.ClusterRole{}
-	for _, object := range render(t, besideDir) {
-		if object.GetKind() == "ClusterRole" && object.GetName() == "crosswatch-composed" {
-			if err := runtime.DefaultUnstructuredConverter.FromUnstructured(object.Object, role); err != nil {
-				t.Fatal(err)
-			}
-		}
-	}
-	aggregates := func(set labels.Set) bool {
-		return slices.ContainsFunc(role.AggregationRule.ClusterRoleSelectors, func(s metav1.LabelSelector) bool {
-			selector, err := metav1.LabelSelectorAsSelector(&s)
-			return err == nil && selector.Matches(set)
-		})
-	}
-	if !aggregates(labels.Set{labelAggregateToCrossplane: "true"}) {
-		t.Error("a ClusterRole that grants Crossplane a composed kind is not aggregated")
-	}
-	if aggregates(labels.Set{labelAggregateToCrossplane: "true", "crossplane.io/scope": "system"}) {
-		t.Error("Crossplane's system role is aggregated")
-	}
-}
-
-// Removing the overlay must not delete a role or binding that Crossplane needs.
-func TestBesideCrossplaneLeavesItsRolesAlone(t *testing.T) {
-	for _, object := range render(t, besideDir) {
-		if object.GroupVersionKind().Group == rbacv1.GroupName &&
-			(strings.Contains(object.GetName(), "crossplane") || object.GetName() == "crosswatch-platform-kinds") {
-			t.Errorf("the overlay installs %s %q", object.GetKind(), object.GetName())
-		}
-	}
-}
-
 // Crossplane stores the Operations of a Configuration even if it does not run them.
 func TestTakeoverStartsNoOperations(t *testing.T) {
 	if optionsOf(t, podOf(t, replaceDir)).EnableOperations {
@@ -118,7 +82,7 @@ func TestCrossplaneUserRoles(t *testing.T) {
 }
 
 func TestRBACManagerDeploymentMatchesOperator(t *testing.T) {
-	for _, dir := range []string{"default", "overlays/dev", besideDir} {
+	for _, dir := range []string{"default", "overlays/dev"} {
 		deployment, operator := &appsv1.Deployment{}, podOf(t, dir)
 		for _, object := range render(t, dir) {
 			if object.GetKind() == "Deployment" && object.GetName() == "crosswatch-rbac-manager" {
@@ -129,8 +93,8 @@ func TestRBACManagerDeploymentMatchesOperator(t *testing.T) {
 		o, flags := app.NewOptions(), flag.NewFlagSet(dir, flag.ContinueOnError)
 		o.AddRBACManagerFlags(flags)
 		framework.Must(t, flags.Parse(container.Args[1:]))
-		if container.Args[0] != app.RBACManagerCommand || container.Image != operator.Spec.Containers[0].Image || o.APIGroup != optionsOf(t, operator).APIGroup {
-			t.Errorf("config/%s runs %s %q, want the RBAC manager with the operator's image and API group", dir, container.Image, container.Args)
+		if container.Args[0] != app.RBACManagerCommand || container.Image != operator.Spec.Containers[0].Image {
+			t.Errorf("config/%s runs %s %q, want the RBAC manager with the operator's image", dir, container.Image, container.Args)
 		}
 	}
 }

@@ -7,7 +7,6 @@ package install
 
 import (
 	"errors"
-	"fmt"
 	"io"
 	"os"
 	"path/filepath"
@@ -50,29 +49,10 @@ func TestDefaultIsApplied(t *testing.T) {
 
 // The overlays are applied as dry runs on top of config/default.
 func TestOverlaysAreAccepted(t *testing.T) {
-	kubectl(t, "create", "namespace", besideNamespace)
-	for _, dir := range []string{"overlays/dev", "overlays/ha", "overlays/demo", "overlays/quickstart", besideDir} {
+	for _, dir := range []string{"overlays/dev", "overlays/ha", "overlays/demo", "overlays/quickstart"} {
 		t.Run(dir, func(t *testing.T) {
 			kubectl(t, append(strict, "apply", "--dry-run=server", "-k", filepath.Join(configDir, dir))...)
 		})
-	}
-}
-
-// Applying or deleting the overlay must not touch Crossplane's Usage CRDs or its webhook.
-func TestBesideOverlayLeavesUsagesToCrossplane(t *testing.T) {
-	for _, object := range render(t, besideDir) {
-		rules, _, _ := unstructured.NestedSlice(object.Object, "rules")
-		if strings.Contains(object.GetName(), "usages") && (object.GetName() != "crosswatch-usages" || len(rules) > 1) {
-			t.Errorf("the overlay has %s %s with rules %v", object.GetKind(), object.GetName(), rules)
-		}
-	}
-}
-
-func TestBesideOverlayLeavesOperationsToCrossplane(t *testing.T) {
-	for _, object := range render(t, besideDir) {
-		if strings.Contains(fmt.Sprint(object.GetName(), object.Object["rules"]), "operations") {
-			t.Errorf("the overlay's %s %s refers to Operations", object.GetKind(), object.GetName())
-		}
 	}
 }
 

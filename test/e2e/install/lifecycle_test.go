@@ -9,6 +9,8 @@ import (
 	"context"
 	"fmt"
 	"net"
+	"os"
+	"os/exec"
 	"path/filepath"
 	"strconv"
 	"strings"
@@ -306,5 +308,15 @@ func TestUpgradeAndUninstall(t *testing.T) {
 			strings.Contains(object, "crossplane.io") {
 			t.Errorf("left behind: %s", object)
 		}
+	}
+}
+
+func (c *testCluster) bash(dir, script string) {
+	c.t.Helper()
+	cmd := exec.CommandContext(c.t.Context(), "bash", "-euo", "pipefail", "-c", script)
+	cmd.Dir = dir
+	cmd.Env = append(os.Environ(), "KUBECONFIG="+c.plane.Kubeconfig(), "PATH="+filepath.Dir(c.plane.KubectlPath())+":"+os.Getenv("PATH"))
+	if out, err := cmd.CombinedOutput(); err != nil {
+		c.t.Fatalf("%s\n%v: %s", script, err, out)
 	}
 }

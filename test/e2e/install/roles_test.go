@@ -23,7 +23,7 @@ func TestUninstallLeavesNoRoleOfADeletedXRD(t *testing.T) {
 	c := newTestCluster(t, "")
 	installed, err := installation.Install(t.Context(), c.plane, filepath.Join(configDir, "default"))
 	framework.Must(t, err)
-	scheme, err := app.NewScheme(v1.DefaultGroup)
+	scheme, err := app.NewScheme()
 	framework.Must(t, err)
 	admin, err := ctrlclient.New(c.plane.AdminConfig(), ctrlclient.Options{Scheme: scheme})
 	framework.Must(t, err)

@@ -38,12 +38,15 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework/registry"
 )
 
-const replaceDir = "overlays/replace-crossplane"
+const (
+	replaceDir          = "overlays/replace-crossplane"
+	crossplaneNamespace = "crossplane-system"
+)
 
-func TestReplaceOverlayUsesOnlyCrossplaneNamespace(t *testing.T) {
+func TestReplaceOverlayHasNoNamespace(t *testing.T) {
 	for _, object := range render(t, replaceDir) {
-		if object.GetKind() == "Namespace" || strings.Contains(fmt.Sprint(object.Object), besideNamespace) {
-			t.Errorf("%s %q is a Namespace or refers to %s", object.GetKind(), object.GetName(), besideNamespace)
+		if object.GetKind() == "Namespace" {
+			t.Errorf("the overlay has Namespace %q", object.GetName())
 		}
 	}
 }
@@ -72,7 +75,7 @@ func newTakeover(t *testing.T) *takeover {
 	cluster.kubectl("create", "namespace", crossplaneNamespace)
 	cluster.kubectl("apply", "--server-side", "--force-conflicts", "-k", filepath.Join(configDir, replaceDir))
 	cluster.kubectl("wait", "--for=condition=Established", "--timeout=2m", "crd", "--all")
-	scheme, err := app.NewScheme(v1.DefaultGroup)
+	scheme, err := app.NewScheme()
 	framework.Must(t, err)
 	admin, err := ctrlclient.NewWithWatch(cluster.plane.AdminConfig(), ctrlclient.Options{Scheme: scheme})
 	framework.Must(t, err)

@@ -15,7 +15,6 @@ import (
 
 	"go.uber.org/goleak"
 
-	"github.com/crosswatch-io/crosswatch/cmd/crosswatch/app"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/controlplane"
 	"github.com/crosswatch-io/crosswatch/test/framework/faults"
@@ -83,7 +82,7 @@ func (c *testCluster) runOperator() {
 	framework.ExactCounts(&o, nil)
 	o.DefaultResponseTTL = 4 * time.Hour
 	o.HealthProbeBindAddress = c.probes
-	o.PackageManager = app.PackageManagerExternal
+	o.DisablePackageManager = true
 	o.StatusInterval = 200 * time.Millisecond
 	o.SweepInterval = time.Second
 	o.RetryBaseDelay, o.RetryMaxDelay = 500*time.Millisecond, 2*time.Second

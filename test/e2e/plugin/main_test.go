@@ -51,7 +51,7 @@ func operatorOptions() app.Options {
 	framework.NoGracePeriod(&o, nil)
 	framework.ExactCounts(&o, nil)
 	o.StatusInterval = 200 * time.Millisecond
-	o.PackageManager = app.PackageManagerExternal
+	o.DisablePackageManager = true
 	o.DefaultResponseTTL = 4 * time.Hour
 	o.Breaker = breaker.Settings{} // It would throttle the tests that change an XR's inputs in a loop.
 	return o

@@ -110,7 +110,8 @@ func (c *rehearsalCluster) startOperator() *framework.Operator {
 	cfg, err := c.installation.OperatorConfig(c.t.Context())
 	framework.Must(c.t, err)
 	o := framework.OperatorOptions()
-	o.PackageManager, o.DeletionGracePeriod = operatorapp.PackageManagerExternal, 0
+	o.DisablePackageManager = true
+	o.DeletionGracePeriod = 0
 	operator := framework.RunOperator(cfg, o, c.t.Errorf)
 	c.t.Cleanup(operator.Stop)
 	return operator

@@ -16,7 +16,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/wait"
@@ -24,12 +23,10 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
-	pkgruntime "github.com/crosswatch-io/crosswatch/controllers/pkg/runtime"
 	"github.com/crosswatch-io/crosswatch/internal/shard"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
-	"github.com/crosswatch-io/crosswatch/test/framework/installation"
 )
 
 // outerFunction composes an Inner XR and copies its status.value.
@@ -137,10 +134,7 @@ func TestMoveKillAndAddShardsUnderLoad(t *testing.T) {
 func TestClaimsAndHeldDeletionsFollowASerialXRD(t *testing.T) {
 	env := newEnv(t)
 	env.startShard(shard.Default)
-	// With the default runtime, a shard caches only the Secrets that the operator issued.
-	certificate := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: installation.Namespace, Name: installation.ClientSecret}}
-	framework.Update(env.Env, certificate, func(s *corev1.Secret) { s.Labels = map[string]string{pkgruntime.LabelManagedBy: pkgruntime.ManagedBy} })
-	a := env.startShard("a", "--package-manager=Builtin")
+	a := env.startShard("a")
 	xrd := framework.XRD("Vault", v1.ScopeLegacyCluster, framework.OpenSchema)
 	xrd.Annotations = map[string]string{v1.AnnotationReconcileMode: v1.ReconcileModeSerial}
 	xrd.Spec.ClaimNames = &extv1.CustomResourceDefinitionNames{Kind: "VaultClaim", Plural: "vaultclaims"}

@@ -29,7 +29,6 @@ import (
 	metricsserver "sigs.k8s.io/controller-runtime/pkg/metrics/server"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
-	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/cmd/crosswatch/app"
 	"github.com/crosswatch-io/crosswatch/internal/dependency"
 	"github.com/crosswatch-io/crosswatch/internal/engine"
@@ -105,7 +104,7 @@ func startWebhooks(t *testing.T, trackers *dependency.Registry) *operator {
 	t.Helper()
 	cfg, err := cluster.OperatorConfig(t.Context())
 	framework.Must(t, err)
-	scheme, err := app.NewScheme(v1.DefaultGroup)
+	scheme, err := app.NewScheme()
 	framework.Must(t, err)
 	mgr, err := ctrl.NewManager(cfg, ctrl.Options{Scheme: scheme, Metrics: metricsserver.Options{BindAddress: "0"}})
 	framework.Must(t, err)
@@ -134,7 +133,7 @@ func startWebhooks(t *testing.T, trackers *dependency.Registry) *operator {
 		},
 		Address: "127.0.0.1:" + portOf(t, op.url[len("https://"):]), URL: op.url, Namespace: o.Namespace, Lifetimes: o.WebhookLifetimes, Clock: clock.RealClock{},
 		Client: mgr.GetClient(), Live: mgr.GetAPIReader(), Caches: caches, Discovery: disco, Engine: reconciledEngine{e},
-		Group: v1.DefaultGroup, IsSynced: func() bool { return true }, Converged: func() bool { return true },
+		IsSynced: func() bool { return true }, Converged: func() bool { return true },
 		Metadata: clients.Metadata, Dynamic: clients.Dynamic, XRs: func(string) []*unstructured.Unstructured { return nil },
 	}))
 	framework.Must(t, mgr.Add(manager.RunnableFunc(e.Run)))

@@ -115,7 +115,8 @@ func TestCredentialsAreNotDisclosed(t *testing.T) {
 	defer log.Close()
 	logger := funcr.NewJSON(func(line string) { _, _ = fmt.Fprintln(log, line) }, funcr.Options{Verbosity: 5})
 	o, cfg := framework.OperatorOptions(), f.operatorConfig()
-	o.PackageManager, o.Inspect = app.PackageManagerExternal, "file:"+filepath.Join(dir, "calls")
+	o.DisablePackageManager = true
+	o.Inspect = "file:" + filepath.Join(dir, "calls")
 	ctx, cancel := context.WithCancel(logr.NewContext(t.Context(), logger))
 	done := make(chan error)
 	go func() { done <- app.Run(ctx, cfg, o) }()

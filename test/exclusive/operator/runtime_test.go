@@ -41,7 +41,7 @@ func newRuntimeEnv(t *testing.T, handlers map[string]functions.Handler, options 
 	removeClientSecret(t)
 	env := newEnv(t)
 	env.StartOperator(append(options, env.forbidFullSecretLists, func(o *app.Options, _ *rest.Config) {
-		o.PackageManager = app.PackageManagerBuiltin
+		o.DisablePackageManager = false
 	})...)
 	k := env.RunKubelet(handlers)
 	return env, k, k.Function

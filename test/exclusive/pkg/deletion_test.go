@@ -69,13 +69,6 @@ func TestProviderIsProtectedWhileTheOperatorIsDown(t *testing.T) {
 	p.Must(p.Client.Delete(t.Context(), pkg))
 	p.Eventually("the garbage collector to delete the revision", func() (bool, string) { return p.Get(revision).GetDeletionTimestamp() != nil, "" })
 
-	t.Log("With another package manager, the operator removes the webhook.")
-	operator = startOperator(p.Env, serve, func(o *app.Options, _ *rest.Config) {
-		o.PackageManager, o.AllowDevelopmentFunctions = app.PackageManagerExternal, false
-	})
-	p.Eventually("the deletion to be allowed", dryRun(p.MRD("Bucket"), func(err error) bool { return err == nil }))
-	operator.Stop()
-
 	startOperator(p.Env)
 	p.WaitDeleted(revision, p.MRD("Bucket"), p.CRD("Bucket"))
 }

@@ -46,7 +46,7 @@ func TestMain(m *testing.M) {
 }
 
 func withPackageManager(o *app.Options, _ *rest.Config) {
-	o.PackageManager = app.PackageManagerBuiltin
+	o.DisablePackageManager = false
 	o.AllowDevelopmentFunctions = true
 	o.Registry.CABundlePath = caBundlePath
 }

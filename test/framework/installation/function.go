@@ -12,6 +12,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	"github.com/crosswatch-io/crosswatch/test/framework/controlplane"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions"
@@ -43,7 +44,8 @@ func (i *Installation) WriteFunctionCertificates(dir string) error {
 }
 
 // RegisterFunction creates a Function and an active revision for a server at host:port, as the
-// package manager would. It returns the created objects even on error.
+// package manager would. Both are paused, so that a running package manager does not try to pull
+// their image. It returns the created objects even on error.
 func (i *Installation) RegisterFunction(ctx context.Context, name, target string) ([]client.Object, error) {
 	image := "registry.example.org/" + name + ":v1"
 	function := &pkgv1.Function{ObjectMeta: metav1.ObjectMeta{Name: name}, Spec: pkgv1.FunctionSpec{PackageSpec: pkgv1.PackageSpec{Package: image}}}
@@ -57,11 +59,13 @@ func (i *Installation) RegisterFunction(ctx context.Context, name, target string
 	}
 	var created []client.Object
 	for _, obj := range []client.Object{function, revision} {
+		obj.SetAnnotations(map[string]string{v1.AnnotationPaused: "true"})
 		if err := i.Admin.Create(ctx, obj); err != nil {
 			return created, err
 		}
 		created = append(created, obj)
 	}
+	patch := client.MergeFrom(revision.DeepCopy())
 	revision.Status.Endpoint = "dns:///" + net.JoinHostPort(FunctionHost, port)
-	return created, i.Admin.Status().Update(ctx, revision)
+	return created, i.Admin.Status().Patch(ctx, revision, patch)
 }

@@ -13,8 +13,8 @@ import (
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/cmd/crosswatch/app"
+	pkgruntime "github.com/crosswatch-io/crosswatch/controllers/pkg/runtime"
 	"github.com/crosswatch-io/crosswatch/test/framework/controlplane"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/certificates"
 )
@@ -61,7 +61,7 @@ func Install(ctx context.Context, plane *controlplane.ControlPlane, kustomizatio
 
 // Connect issues the certificates on a server that already has the operator's namespace.
 func Connect(ctx context.Context, adminConfig *rest.Config) (*Installation, error) {
-	scheme, err := app.NewScheme(v1.DefaultGroup)
+	scheme, err := app.NewScheme()
 	if err != nil {
 		return nil, err
 	}
@@ -94,8 +94,10 @@ func (i *Installation) issueCertificates(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	// The operator caches only labeled Secrets. It keeps a valid certificate, and trusts its CA.
+	labels := map[string]string{pkgruntime.LabelManagedBy: pkgruntime.ManagedBy}
 	return i.Admin.Create(ctx, &corev1.Secret{
-		ObjectMeta: metav1.ObjectMeta{Namespace: Namespace, Name: ClientSecret},
+		ObjectMeta: metav1.ObjectMeta{Namespace: Namespace, Name: ClientSecret, Labels: labels},
 		Type:       corev1.SecretTypeTLS,
 		Data:       operator.SecretData(),
 	})

@@ -71,7 +71,7 @@ func (p *platform) install() {
 	p.installVersion("v1")
 
 	p.xrd = installation.Definition(p.parentKind.Group, p.parentKind.Kind, v1.ScopeLegacyCluster, framework.OpenSchema)
-	p.xrd.SetGroupVersionKind(v1.DefaultGroup.WithKind(v1.KindCompositeResourceDefinition))
+	p.xrd.SetGroupVersionKind(v1.GroupVersion.WithKind(v1.KindCompositeResourceDefinition))
 	p.xrd.Spec.ClaimNames = &extv1.CustomResourceDefinitionNames{Kind: "Stack", Plural: "stacks"}
 	p.composition = p.newComposition(p.parentKind, p.parentScript("good"))
 	p.Create(p.composition.DeepCopy())
@@ -119,7 +119,7 @@ func (p *platform) recordObjects() {
 func (p *platform) newComposition(kind schema.GroupVersionKind, s scenario.Script) *v1.Composition {
 	s.Namespace = p.Namespace
 	c := installation.Composition(kind, s.Step(p.function))
-	c.SetGroupVersionKind(v1.DefaultGroup.WithKind(v1.KindComposition))
+	c.SetGroupVersionKind(v1.GroupVersion.WithKind(v1.KindComposition))
 	c.Name += "-" + p.Namespace
 	c.Annotations = map[string]string{v1.AnnotationDeletionGracePeriod: longGrace}
 	c.Spec.WriteConnectionSecretsToNamespace = &p.Namespace
@@ -153,7 +153,7 @@ func (p *platform) packaged(version string) (*v1.CompositeResourceDefinition, *v
 	xrd := installation.Definition(p.childKind.Group, p.childKind.Kind, v1.ScopeLegacyCluster, fmt.Sprintf(`{"type":"object","properties":{
 		"spec":{"type":"object","properties":{"enabled":{"type":"boolean"},%q:{"type":"boolean","default":true}}},
 		"status":{"type":"object","properties":{"value":{"type":"string"}}}}}`, field))
-	xrd.SetGroupVersionKind(v1.DefaultGroup.WithKind(v1.KindCompositeResourceDefinition))
+	xrd.SetGroupVersionKind(v1.GroupVersion.WithKind(v1.KindCompositeResourceDefinition))
 	xrd.Annotations = map[string]string{v1.AnnotationAllowErasure: "spec.backup,spec.backups"}
 	if version == "faulty" {
 		delete(s.Resources, "backup")

@@ -25,10 +25,6 @@ apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata: {name: deny, namespace: platform}
 ---
-apiVersion: apiextensions.crosswatch.io/v1
-kind: Composition
-metadata: {name: beside}
----
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata: {name: ingresses}

@@ -6,25 +6,14 @@ package v1
 import "testing"
 
 // These names must match the ones on objects that Crossplane created.
-func TestNamesOfTheDefaultGroup(t *testing.T) {
+func TestNamesMatchCrossplane(t *testing.T) {
 	for got, want := range map[string]string{
-		DefaultGroup.FinalizerDefinition(): "defined.apiextensions.crossplane.io",
-		CompositeFieldManager:              "apiextensions.crossplane.io/composite",
-		ComposedFieldManagerPrefix + "1f":  "apiextensions.crossplane.io/composed/1f",
+		FinalizerDefinition:               "defined.apiextensions.crossplane.io",
+		CompositeFieldManager:             "apiextensions.crossplane.io/composite",
+		ComposedFieldManagerPrefix + "1f": "apiextensions.crossplane.io/composed/1f",
 	} {
 		if got != want {
 			t.Errorf("got %s, want %s", got, want)
-		}
-	}
-}
-
-func TestGroupIsValid(t *testing.T) {
-	for group, want := range map[Group]bool{
-		DefaultGroup: true, BesideGroup: true, "apiextensions.example.org": true,
-		"": false, "apiextensions.": false, "apiextensions.k8s": false, "crossplane.io": false, "pkg.crossplane.io": false,
-	} {
-		if got := group.IsValid(); got != want {
-			t.Errorf("%q: %t, want %t", group, got, want)
 		}
 	}
 }
