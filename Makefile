@@ -316,10 +316,17 @@ bench: ## Run the benchmark BENCH=platform. BENCH=list describes them all.
 
 ##@ Demo
 
+# The demo runs the operator in its own process. One go build compiles and links in parallel.
+DEMO_BUILD = $(GO_BUILD) -ldflags '-s -w $(LDFLAGS)' -o bin/ ./examples/demo ./cmd/kubectl-crosswatch ./examples/packages/cmd/function
+
 .PHONY: bin/demo
-bin/demo: build build-plugin
+bin/demo:
 	@$(CONTROLPLANE_BUILD) $(DEMO_CONTROLPLANE)
-	$(GO_BUILD) -ldflags '-s -w' -o bin/demo ./examples/scheduler/cmd/demo
+	$(DEMO_BUILD)
+
+.PHONY: bin/provider
+bin/provider: controlplane
+	$(DEMO_BUILD) ./examples/packages/cmd/provider
 
 .PHONY: demo
 demo: bin/demo ## Run the scheduler demo on a local control plane until Ctrl-C.
@@ -327,24 +334,20 @@ demo: bin/demo ## Run the scheduler demo on a local control plane until Ctrl-C.
 
 .PHONY: demo-check
 demo-check: bin/demo ## Run the demo, check its results and measure propagation latency.
-	@KUBEBUILDER_ASSETS=$(ASSETS) bin/demo --check
-
-.PHONY: bin/packages/demo
-bin/packages/demo: build controlplane
-	$(GO_BUILD) -ldflags '-s -w' -o bin/packages/ ./examples/packages/cmd/...
+	@KUBEBUILDER_ASSETS=$(ASSETS) bin/demo --rounds=20
 
 .PHONY: demo-platform
-demo-platform: bin/packages/demo ## Install, upgrade, roll back and uninstall a platform from a local registry, and check each step.
-	@KUBEBUILDER_ASSETS=$(ASSETS) bin/packages/demo
+demo-platform: bin/provider ## Install, upgrade, roll back and uninstall a platform from a local registry, and check each step.
+	@KUBEBUILDER_ASSETS=$(ASSETS) bin/demo --scenario=platform
 
 .PHONY: tour
-tour: bin/packages/demo build-plugin ## Keep all data through a template bug, an XRD typo, a rename, a bad release and a pruned XR. PAUSE=3s slows it down.
-	@KUBEBUILDER_ASSETS=$(ASSETS) bin/packages/demo --scenario=tour $(PAUSE:%=--pause=%)
+tour: bin/provider ## Keep all data through a template bug, an XRD typo, a rename, a bad release and a pruned XR. PAUSE=3s slows it down.
+	@KUBEBUILDER_ASSETS=$(ASSETS) bin/demo --scenario=tour $(PAUSE:%=--pause=%)
 
 .PHONY: record-tour
-record-tour: bin/packages/demo build-plugin ## Record three scenes of the tour into docs/start/tour.gif. Needs asciinema, VHS and ffmpeg.
+record-tour: bin/provider ## Record three scenes of the tour into docs/start/tour.gif. Needs asciinema, VHS and ffmpeg.
 	rm -rf dist/tour && mkdir -p dist
-	KUBEBUILDER_ASSETS=$(ASSETS) asciinema rec --overwrite -c 'bin/packages/demo --scenario=tour --pause=2s' dist/tour.cast
+	KUBEBUILDER_ASSETS=$(ASSETS) asciinema rec --overwrite -c 'bin/demo --scenario=tour --pause=2s' dist/tour.cast
 	grep -q 'tour: passed' dist/tour.cast
 	TMPDIR=$(CURDIR)/dist vhs hack/docs/tour.tape
 	@# VHS would write a much larger GIF, with 25 frames per second and 256 colors.

@@ -35,8 +35,8 @@ func build(t *testing.T, dir, program string) string {
 func TestDemoRunsOnDefaultInstallation(t *testing.T) {
 	dir := t.TempDir()
 	auditLog := filepath.Join(dir, "audit.log")
-	demo := exec.CommandContext(t.Context(), build(t, dir, "./examples/scheduler/cmd/demo"), "--check", "--rounds=3",
-		"--operator="+build(t, dir, "./cmd/crosswatch"), "--config=config/default", "--plugin-dir=", "--audit-log="+auditLog)
+	build(t, dir, "./examples/packages/cmd/function")
+	demo := exec.CommandContext(t.Context(), build(t, dir, "./examples/demo"), "--rounds=3", "--binaries="+dir, "--query-api=false", "--audit-log="+auditLog)
 	demo.Dir = root
 	if out, err := demo.CombinedOutput(); err != nil {
 		t.Fatalf("the demo failed: %v\n%s", err, out)

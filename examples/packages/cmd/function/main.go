@@ -1,9 +1,9 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Command function serves one of three composition functions with mutual TLS.
+// Command function serves one of four composition functions with mutual TLS.
 //
-// Usage: function patch|ready|template
+// Usage: function patch|ready|scheduler|template
 package main
 
 import (
@@ -17,6 +17,7 @@ import (
 	"syscall"
 
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
+	"github.com/crosswatch-io/crosswatch/examples/scheduler/function/scheduler"
 	"github.com/crosswatch-io/crosswatch/examples/scheduler/function/server"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/autoready"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/patches"
@@ -40,13 +41,14 @@ func main() {
 }
 
 func run(args []string) error {
-	functions := map[string]*function{
-		"patch":    {handle: patches.Handle},
-		"ready":    {handle: autoready.Handle},
-		"template": {handle: templates.Handle},
+	functions := map[string]fnv1.FunctionRunnerServiceServer{
+		"patch":     &function{handle: patches.Handle},
+		"ready":     &function{handle: autoready.Handle},
+		"scheduler": scheduler.Server{},
+		"template":  &function{handle: templates.Handle},
 	}
 	if len(args) != 1 || functions[args[0]] == nil {
-		return errors.New("usage: function patch|ready|template")
+		return errors.New("usage: function patch|ready|scheduler|template")
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()

@@ -3,22 +3,16 @@
 
 package main
 
-import (
-	"context"
-	"errors"
-	"fmt"
-	"slices"
-)
-
 const (
 	rolloutStatus = "kubectl crosswatch rollout status logs"
 
 	// Exit codes of diff(1), of kubectl, of the plugin's diff, and of its rollout status.
 	exitDiffers, exitDenied, exitWouldBeDenied, exitChanges, exitHalted, exitWaiting = 1, 1, 2, 3, 3, 4
 
-	readyPath   = `{.status.conditions[?(@.type=="Ready")].status}`
-	healthyPath = `{.status.conditions[?(@.type=="Healthy")].status}`
-	xrPath      = `ready=` + readyPath + ` healthy=` + healthyPath + ` held={.status.deletionHolds[*].resources[*].kind}`
+	readyPath       = `{.status.conditions[?(@.type=="Ready")].status}`
+	healthyPath     = `{.status.conditions[?(@.type=="Healthy")].status}`
+	establishedPath = `{.status.conditions[?(@.type=="Established")].status}`
+	xrPath          = `ready=` + readyPath + ` healthy=` + healthyPath + ` held={.status.deletionHolds[*].resources[*].kind}`
 	// A Bucket's generation counts every change to its spec, including one that was reverted.
 	bucketPath = `generation={.metadata.generation} ready=` + readyPath + ` key={.status.atProvider.encryptionKey}`
 
@@ -28,15 +22,14 @@ const (
 	repairedBucket  = "generation=3 ready=True key=logs"
 )
 
-// A chapter is one screen of the tour.
-type chapter struct {
-	title   string
-	actions []action
-}
-
-// runTour changes a platform in several ways, and checks all of its data after each change.
-func (d *demo) runTour(ctx context.Context) error {
-	for _, c := range []chapter{
+// tour changes a platform in several ways, and checks all of its data after each change.
+func (d *demo) tour() []scene {
+	d.queryAPI = true
+	d.controllerManager = true
+	d.columns = 100 // the width of the recording
+	// A grace period could keep the Buckets until the revert, even if the hold did not work.
+	d.operator.DeletionGracePeriod = 0
+	scenes := []scene{
 		{"Crosswatch: change your platform without losing data", d.introduction()},
 		{"1/5  A template bug deletes nothing", d.templateBug()},
 		{"2/5  An XRD typo is refused", d.xrdTypo()},
@@ -44,102 +37,96 @@ func (d *demo) runTour(ctx context.Context) error {
 		{"4/5  A bad release stops at one XR", d.badRelease()},
 		{"4/5  The fix rolls out in steps", d.fix()},
 		{"5/5  A pruned XR is not deleted", d.prunedXR()},
-	} {
-		if d.pause > 0 {
-			fmt.Print(clearScreen)
-		}
-		printLine(titleStyle, c.title)
-		for _, act := range slices.Concat(c.actions, []action{d.checkData}) {
-			if err := act(ctx); err != nil {
-				return fmt.Errorf("%s: %w%s", c.title, errors.Join(err, context.Cause(ctx)), d.conditions(ctx))
-			}
-		}
-		fmt.Println()
-		printLine(resultStyle, fmt.Sprintf("✓ All %d Buckets have their original UID and data.\n", allXRs))
-		d.linger(ctx)
 	}
-	return nil
+	for i := range scenes {
+		scenes[i].play = sequence(scenes[i].play, d.checkData, d.reportData)
+	}
+	return scenes
 }
 
-func (d *demo) introduction() []action {
-	return []action{
-		note("Starting a local control plane, the operator, a provider and two functions..."),
-		d.publishTour, d.startCluster, d.startRBACManager, d.startTourOperator, d.installTour,
+func (d *demo) introduction() action {
+	return sequence(
+		d.note("Starting a local control plane, the operator, a provider and two functions..."),
+		d.startRegistry,
+		d.push("function-template", oldVersion, "function.yaml", "/function", "template"),
+		d.push("function-ready", oldVersion, "function.yaml", "/function", "ready"),
+		d.push("provider-storage", oldVersion, "provider.yaml", "/provider"),
+		d.startCluster, d.startOperator, d.installTour,
 		d.expect(packages, healthyPath, counts{"True": 3}),
-		note("Each of 30 XRs composes a Bucket. The provider keeps a Bucket's data in a directory."),
+		d.servePortForwarding,
+		d.note("Each of 30 XRs composes a Bucket. The provider keeps a Bucket's data in a directory."),
 		d.shell("kubectl apply -f definition.yaml -f composition.yaml", 0),
 		d.createXRs,
 		d.expect("logstores", xrPath, counts{healthyXR: allXRs}),
 		d.writeData,
 		d.shell("kubectl crosswatch trace logstore/prod-01", 0, "[protected]", "is denied"),
 		d.shell("cat buckets/prod-01/"+dataFile, 0, data("prod-01")),
-	}
+	)
 }
 
-func (d *demo) templateBug() []action {
-	return []action{
-		note("A typo drops the Bucket from the desired state of every XR."),
+func (d *demo) templateBug() action {
+	return sequence(
+		d.note("A typo drops the Bucket from the desired state of every XR."),
 		d.shell("diff composition.yaml updates/template-bug.yaml", exitDiffers),
 		d.shell("kubectl apply -f updates/template-bug.yaml", 0),
 		d.expect("logstores", `{.status.conditions[?(@.type=="DeletionsHeld")].reason}`, counts{"ResourcesProtected": allXRs}),
-		note("The operator keeps the Buckets until you revert the change or confirm it."),
+		d.note("The operator keeps the Buckets until you revert the change or confirm it."),
 		d.shell("kubectl crosswatch trace logstore/prod-01", 0, "held: prune destroys it"),
 		d.shell("kubectl apply -f composition.yaml   # revert", 0),
 		d.expect("logstores", xrPath, counts{healthyXR: allXRs}),
 		d.shell("cat buckets/prod-01/"+dataFile, 0, data("prod-01")),
-	}
+	)
 }
 
-func (d *demo) xrdTypo() []action {
-	const established = `{.status.conditions[?(@.type=="Established")].status}`
-	return []action{
-		note("With this schema, the API server would erase spec.storage from every XR."),
+func (d *demo) xrdTypo() action {
+	return sequence(
+		d.note("With this schema, the API server would erase spec.storage from every XR."),
 		d.shell("diff definition.yaml updates/xrd-typo.yaml", exitDiffers),
 		d.shell("kubectl apply -f updates/xrd-typo.yaml", 0),
 		d.expect("xrds", `{.status.conditions[?(@.type=="Stalled")].reason}`, counts{"ChangeRefused": 1}),
-		note("The operator does not update the CRD, so the values stay."),
+		d.note("The operator does not update the CRD, so the values stay."),
 		d.shell(`kubectl get xrds -o jsonpath='{..conditions[?(@.type=="Stalled")].reason}'`, 0, "ChangeRefused"),
 		d.shell("kubectl get logstore/prod-01 -o jsonpath='{.spec.storage}'", 0, "durable"),
 		d.shell("kubectl apply -f definition.yaml   # revert", 0),
-		d.expect("xrds", established, counts{"True": 1}),
+		d.expect("xrds", establishedPath, counts{"True": 1}),
 		d.expect("logstores", "{.spec.storage}", counts{"durable": allXRs}),
-	}
+	)
 }
 
-func (d *demo) rename() []action {
+func (d *demo) rename() action {
 	const showUID = "kubectl get buckets -l crossplane.io/composite=prod-01 -o jsonpath='{.items[*].metadata.uid}'"
-	return []action{
-		note("A new resource name normally means a new object. One annotation moves the old one instead."),
+	return sequence(
+		d.note("A new resource name normally means a new object. One annotation moves the old one instead."),
 		d.shell("diff composition.yaml updates/rename.yaml", exitDiffers),
 		d.shell("kubectl crosswatch diff -f updates/rename.yaml 2>&1 | grep Summary", exitChanges, " 0 removed, 0 added"),
-		note("The preview removes nothing, and the UID is the same before and after."),
+		d.note("The preview removes nothing, and the UID is the same before and after."),
 		d.shell(showUID, 0),
 		d.shell("kubectl apply -f updates/rename.yaml", 0),
 		d.expect("buckets", `{.metadata.annotations.crossplane\.io/composition-resource-name}`, counts{"archive": allXRs}),
 		d.expect("logstores", xrPath, counts{healthyXR: allXRs}),
 		d.shell(showUID, 0),
-	}
+	)
 }
 
-func (d *demo) badRelease() []action {
-	return []action{
-		note("A RolloutPolicy moves one dev XR, then the other four, and the rest after approval."),
+func (d *demo) badRelease() action {
+	return sequence(
+		d.note("A RolloutPolicy moves one dev XR, then the other four, and the rest after approval."),
 		d.shell("kubectl apply -f rollout-policy.yaml", 0),
 		d.expect("rolloutpolicies", `{.status.conditions[?(@.type=="RolledOut")].status}`, counts{"True": 1}),
-		note("This release is valid, but the provider has no such key."),
+		d.note("This release is valid, but the provider has no such key."),
 		d.shell("diff updates/rename.yaml updates/bad-release.yaml", exitDiffers),
 		d.shell("kubectl apply -f updates/bad-release.yaml", 0),
 		d.shell(rolloutStatus, exitHalted, `encryption key "lgos" does not exist`),
 		d.expectMoved(1),
 		d.expect("logstores", xrPath, counts{"ready=True healthy=False held=": 1, healthyXR: allXRs - 1}),
 		d.expect("buckets", bucketPath, counts{"generation=2 ready=True key=": 1, unchangedBucket: allXRs - 1}),
-		note("The other 29 XRs have not changed."),
-	}
+		d.note("The other 29 XRs have not changed."),
+	)
 }
 
-func (d *demo) fix() []action {
-	return []action{
-		note("The fix reaches the failed XR first, and then the other dev XRs."),
+func (d *demo) fix() action {
+	return sequence(
+		d.note("The fix reaches the failed XR first, and then the other dev XRs."),
 		d.shell("kubectl apply -f updates/fix.yaml", 0),
 		d.shell(rolloutStatus+" | tail -n 3", exitWaiting, "needs approval"),
 		d.expectMoved(devXRs),
@@ -149,21 +136,21 @@ func (d *demo) fix() []action {
 		d.expectMoved(allXRs),
 		d.expect("logstores", xrPath, counts{healthyXR: allXRs}),
 		d.expect("buckets", bucketPath, counts{repairedBucket: 1, updatedBucket: allXRs - 1}),
-	}
+	)
 }
 
-func (d *demo) prunedXR() []action {
+func (d *demo) prunedXR() action {
 	const sync = "kubectl apply -f xrs --prune -l env --prune-allowlist=platform.example.org/v1/LogStore >/dev/null"
-	return []action{
-		note("A manifest goes missing, so the next sync prunes its XR."),
+	return sequence(
+		d.note("A manifest goes missing, so the next sync prunes its XR."),
 		d.shell("mv xrs/prod-01.yaml .", 0),
 		d.shell(sync, exitDenied, "Bucket/", "crosswatch.io/allow-deletion=true"),
-		note("The API server denies the deletion until you confirm it, so a revert is enough."),
+		d.note("The API server denies the deletion until you confirm it, so a revert is enough."),
 		d.shell("mv prod-01.yaml xrs   # revert", 0),
 		d.shell(sync, 0),
 		d.expect("logstores", xrPath+"{.metadata.deletionTimestamp}", counts{healthyXR: allXRs}),
 		d.shell("cat buckets/prod-01/"+dataFile, 0, data("prod-01")),
-		note("A Provider is protected too, and a preview finds such a mistake before it is merged."),
+		d.note("A Provider is protected too, and a preview finds such a mistake before it is merged."),
 		d.shell("kubectl crosswatch diff --delete provider/provider-storage --compact 2>&1 | grep -e ---", exitWouldBeDenied, "would be denied"),
-	}
+	)
 }

@@ -5,7 +5,6 @@ package main
 
 import (
 	"context"
-	"errors"
 	"log/slog"
 	"os"
 	"path/filepath"
@@ -15,41 +14,54 @@ import (
 	"time"
 
 	"github.com/go-logr/logr"
-	"google.golang.org/grpc/resolver"
+	"k8s.io/client-go/dynamic"
 	"k8s.io/client-go/kubernetes"
+	"k8s.io/client-go/rest"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/crosswatch-io/crosswatch/cmd/crosswatch/app"
 	"github.com/crosswatch-io/crosswatch/test/framework/controlplane"
+	"github.com/crosswatch-io/crosswatch/test/framework/installation"
 	"github.com/crosswatch-io/crosswatch/test/framework/registry"
 )
 
 const (
 	namespace = "crossplane-system"
 	manifests = "examples/packages/manifests"
+
+	oldVersion, newVersion = "v1.0.0", "v1.1.0"
 )
 
-// demo holds the running components and the state that the steps share.
+// demo holds the settings, the running components and the state that the scenes share.
 type demo struct {
-	operator, plugin, binaries, dir string
-	timeout, pause                  time.Duration
-	// config is the kustomization that installs the operator.
-	config string
-	// quiet suppresses the output of show.
-	quiet bool
+	binaries, dir, auditLog string
+	timeout, pause          time.Duration
+	rounds                  int
+	// columns is the width at which lines wrap. With zero, they do not.
+	columns int
+
+	operator                    app.Options
+	queryAPI, controllerManager bool
 	// enforceOwnerReferences enables an admission plugin that needs up to 30 seconds to discover a kind.
 	enforceOwnerReferences bool
+
+	// interrupted is closed on Ctrl-C.
+	interrupted <-chan struct{}
 	// abort ends the demo when a component fails.
 	abort context.CancelCauseFunc
 
 	registry *registry.Registry
 	plane    *controlplane.ControlPlane
 	node     *node
+	client   dynamic.Interface
 	cleanups []func()
 
 	// uids identifies the objects that must survive each change.
 	uids string
 	// userFile is a file in the claim's bucket.
 	userFile string
+	// latencies has one sample for each round.
+	latencies samples
 }
 
 func (d *demo) tearDown() error {
@@ -71,7 +83,7 @@ func (d *demo) manifest(name, version string) (string, error) {
 	return variables.Replace(string(content)), err
 }
 
-func (d *demo) startRegistry() (err error) {
+func (d *demo) startRegistry(context.Context) (err error) {
 	if d.registry, err = registry.Start(registry.Options{}); err != nil {
 		return err
 	}
@@ -79,36 +91,24 @@ func (d *demo) startRegistry() (err error) {
 	return nil
 }
 
-func (d *demo) publish(context.Context) error {
-	if err := d.startRegistry(); err != nil {
-		return err
-	}
-	return errors.Join(
-		d.push("function-patch", oldVersion, "function.yaml", "/function", "patch"),
-		d.push("function-ready", oldVersion, "function.yaml", "/function", "ready"),
-		d.push("provider-storage", oldVersion, "provider.yaml", "/provider", "--package-version="+oldVersion),
-		d.push("provider-storage", newVersion, "provider.yaml", "/provider", "--package-version="+newVersion),
-		d.push("platform", oldVersion, "configuration.yaml"),
-		d.push("platform", newVersion, "configuration.yaml"),
-	)
-}
-
 // push builds and pushes a package image, which includes the entrypoint's binary if there is one.
-func (d *demo) push(name, version, manifest string, entrypoint ...string) error {
-	content, err := d.manifest(manifest, version)
-	if err != nil {
-		return err
-	}
-	image := registry.Package(content)
-	if len(entrypoint) > 0 {
-		binary, err := os.ReadFile(filepath.Join(d.binaries, entrypoint[0]))
+func (d *demo) push(name, version, manifest string, entrypoint ...string) action {
+	return func(context.Context) error {
+		content, err := d.manifest(manifest, version)
 		if err != nil {
 			return err
 		}
-		image = registry.WithEntrypoint(image, binary, entrypoint...)
+		image := registry.Package(content)
+		if len(entrypoint) > 0 {
+			binary, err := os.ReadFile(filepath.Join(d.binaries, entrypoint[0]))
+			if err != nil {
+				return err
+			}
+			image = registry.WithEntrypoint(image, binary, entrypoint...)
+		}
+		_, err = d.registry.Push("acme/"+name+":"+version, image)
+		return err
 	}
-	_, err = d.registry.Push("acme/"+name+":"+version, image)
-	return err
 }
 
 func (d *demo) startCluster(ctx context.Context) error {
@@ -123,40 +123,64 @@ func (d *demo) startCluster(ctx context.Context) error {
 	}
 	d.plane, err = controlplane.Start(ctx, controlplane.Config{
 		Dir:               filepath.Join(d.dir, "controlplane"),
-		ControllerManager: true,
+		ControllerManager: d.controllerManager,
+		AuditLog:          d.auditLog,
 		APIServerFlags:    flags,
 	})
 	if err != nil {
 		return err
 	}
-	admin, err := kubernetes.NewForConfig(d.plane.AdminConfig())
+	cfg := d.plane.AdminConfig()
+	cfg.WarningHandler = rest.NoWarnings{}
+	if d.client, err = dynamic.NewForConfig(cfg); err != nil {
+		return err
+	}
+	admin, err := kubernetes.NewForConfig(cfg)
 	if err != nil {
 		return err
 	}
 	d.node = &node{dir: d.dir, plane: d.plane, client: admin, registry: d.registry, abort: d.abort}
 	d.cleanups = append(d.cleanups, d.node.start(ctx))
-	proxy.serve(d.node.resolve)
-	resolver.Register(serviceDNS{node: d.node})
-	return d.plane.ApplyKustomize(ctx, d.config)
-}
-
-func (d *demo) startRBACManager(ctx context.Context) error {
-	command := []string{d.operator, app.RBACManagerCommand, "--leader-elect", "--health-probe-bind-address=0"}
-	stop, err := d.node.exec(ctx, "crosswatch-rbac-manager", command, nil)
-	if err == nil {
-		d.cleanups = append(d.cleanups, stop)
+	proxy.serve(d.node.dial)
+	if d.queryAPI {
+		return d.plane.ApplyKustomize(ctx, "config/overlays/quickstart")
 	}
-	return err
+	return d.plane.ApplyKustomize(ctx, "config/default")
 }
 
-// startOperator runs the operator in this process, where serviceDNS applies.
-func (d *demo) startOperator(ctx context.Context, o app.Options) error {
-	cfg, err := d.plane.ServiceAccountConfig(ctx, namespace, "crosswatch")
+// startOperator runs the RBAC manager and the operator in this process, under their ServiceAccounts.
+func (d *demo) startOperator(ctx context.Context) error {
+	if _, err := installation.StartRBACManager(ctx, d.plane, app.NewOptions()); err != nil {
+		return err
+	}
+	if !d.queryAPI {
+		return d.runOperator(ctx)
+	}
+	admin, err := client.NewWithWatch(d.plane.AdminConfig(), client.Options{})
 	if err != nil {
 		return err
 	}
+	installed := &installation.Installation{Plane: d.plane, Admin: admin}
+	if d.operator.QueryBindAddress, err = installed.RouteQueryAPI(ctx); err != nil {
+		return err
+	}
+	if err := d.runOperator(ctx); err != nil {
+		return err
+	}
+	return installed.WaitForQueryAPI(ctx)
+}
+
+func (d *demo) operatorLog() string { return filepath.Join(d.dir, "operator.log") }
+
+func (d *demo) runOperator(ctx context.Context) error {
+	cfg, err := d.plane.ServiceAccountConfig(ctx, namespace, installation.ServiceAccount)
+	if err != nil {
+		return err
+	}
+	o := d.operator
 	o.HealthProbeBindAddress = "0"
-	o.Packages.DependencyUpgrades, o.Packages.DependencyDowngrades = true, true
+	o.LeaderElect = true
+	o.DialFunction = d.node.dial
 	if o.Registry.CABundlePath, err = registry.WriteCA(d.dir); err != nil {
 		return err
 	}
@@ -165,7 +189,7 @@ func (d *demo) startOperator(ctx context.Context, o app.Options) error {
 	}
 	_, port, _ := strings.Cut(o.WebhookBindAddress, ":")
 	o.WebhookURL = "https://localhost:" + port
-	log, err := os.Create(filepath.Join(d.dir, "operator.log"))
+	log, err := os.Create(d.operatorLog())
 	if err != nil {
 		return err
 	}

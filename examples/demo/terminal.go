@@ -15,22 +15,20 @@ import (
 )
 
 const (
-	columns = 100
-
 	// ANSI escape sequences.
 	titleStyle, noteStyle, commandStyle, resultStyle = "\x1b[1;33m", "\x1b[36m", "\x1b[1m", "\x1b[1;32m"
 	resetStyle, clearScreen                          = "\x1b[0m", "\x1b[H\x1b[2J"
 )
 
 // printLine wraps a line at spaces. It applies the style only on a terminal.
-func printLine(style, line string) {
+func (d *demo) printLine(style, line string) {
 	text := []rune(line)
 	start, space := 0, 0
 	for i, r := range text {
 		if r == ' ' {
 			space = i
 		}
-		if i-start >= columns && space > start {
+		if d.columns > 0 && i-start >= d.columns && space > start {
 			text[space], start = '\n', space+1
 		}
 	}
@@ -49,10 +47,10 @@ func (d *demo) linger(ctx context.Context) {
 	}
 }
 
-func note(text string) action {
+func (d *demo) note(text string) action {
 	return func(context.Context) error {
 		fmt.Println()
-		printLine(noteStyle, "# "+text)
+		d.printLine(noteStyle, "# "+text)
 		return nil
 	}
 }
@@ -60,14 +58,11 @@ func note(text string) action {
 // shell prints and runs a command line, which must end with exitCode and print each of want.
 func (d *demo) shell(line string, exitCode int, want ...string) action {
 	return func(ctx context.Context) error {
-		printLine(commandStyle, "$ "+line)
+		d.printLine(commandStyle, "$ "+line)
 		ctx, cancel := context.WithTimeout(ctx, d.timeout)
 		defer cancel()
-		cmd, err := d.command(ctx, line)
-		if err != nil {
-			return err
-		}
-		out, err := stream(ctx, cmd)
+		cmd := d.command(ctx, line)
+		out, err := d.stream(ctx, cmd)
 		if cmd.ProcessState == nil {
 			return err
 		}
@@ -75,7 +70,7 @@ func (d *demo) shell(line string, exitCode int, want ...string) action {
 			return fmt.Errorf("%q ended with %s, want exit status %d", line, cmd.ProcessState, exitCode)
 		}
 		for _, text := range want {
-			if !strings.Contains(out, text) {
+			if !strings.Contains(squeeze(out), squeeze(text)) {
 				return fmt.Errorf("the output of %q does not contain %q", line, text)
 			}
 		}
@@ -84,25 +79,23 @@ func (d *demo) shell(line string, exitCode int, want ...string) action {
 	}
 }
 
+// squeeze removes the padding of table columns.
+func squeeze(text string) string { return strings.Join(strings.Fields(text), " ") }
+
 // command returns a shell in the demo's directory, with kubectl and the plugin in its PATH.
-func (d *demo) command(ctx context.Context, line string) (*exec.Cmd, error) {
-	path := os.Getenv("PATH")
-	for _, binary := range []string{d.plane.KubectlPath(), d.plugin} {
-		dir, err := filepath.Abs(filepath.Dir(binary))
-		if err != nil {
-			return nil, err
-		}
-		path = dir + string(os.PathListSeparator) + path
-	}
+func (d *demo) command(ctx context.Context, line string) *exec.Cmd {
 	cmd := exec.CommandContext(ctx, "bash", "-o", "pipefail", "-c", line)
 	cmd.Dir = d.dir
-	cmd.Env = append(os.Environ(), "PATH="+path, "KUBERC=off",
+	cmd.Env = append(os.Environ(), "PATH="+d.path()+":"+os.Getenv("PATH"), "KUBERC=off",
 		"KUBECONFIG="+d.plane.Kubeconfig(), "KUBECACHEDIR="+filepath.Join(d.dir, "shell-cache"))
-	return cmd, nil
+	return cmd
 }
 
+// path lists the directories of kubectl and the plugin, as in PATH.
+func (d *demo) path() string { return filepath.Dir(d.plane.KubectlPath()) + ":" + d.binaries }
+
 // stream runs a command, prints each line of its output as soon as it is complete, and returns them.
-func stream(ctx context.Context, cmd *exec.Cmd) (string, error) {
+func (d *demo) stream(ctx context.Context, cmd *exec.Cmd) (string, error) {
 	pipe, err := cmd.StdoutPipe()
 	if err != nil {
 		return "", err
@@ -115,7 +108,7 @@ func stream(ctx context.Context, cmd *exec.Cmd) (string, error) {
 	defer context.AfterFunc(ctx, func() { _ = pipe.Close() })()
 	var out strings.Builder
 	for lines := bufio.NewScanner(pipe); lines.Scan(); {
-		printLine("", lines.Text())
+		d.printLine("", lines.Text())
 		fmt.Fprintln(&out, lines.Text())
 	}
 	return out.String(), cmd.Wait()

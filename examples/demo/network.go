@@ -13,9 +13,6 @@ import (
 	"os"
 	"path/filepath"
 	"sync"
-
-	"google.golang.org/grpc/resolver"
-	"k8s.io/apimachinery/pkg/util/wait"
 )
 
 const egressTemplate = `apiVersion: apiserver.k8s.io/v1beta1
@@ -46,12 +43,12 @@ func listen(ctx context.Context, dir string) (p *serviceProxy, err error) {
 	return p, err
 }
 
-// serve starts to accept connections. resolve maps a Service's host:port to a local address.
-func (p *serviceProxy) serve(resolve func(context.Context, string) (string, error)) {
+// serve starts to accept connections. dial connects to a Service's host:port.
+func (p *serviceProxy) serve(dial func(context.Context, string) (net.Conn, error)) {
 	handler := http.HandlerFunc(func(w http.ResponseWriter, req *http.Request) {
-		address, err := resolve(req.Context(), req.Host)
+		to, err := dial(req.Context(), req.Host)
 		if err == nil {
-			err = tunnel(req.Context(), w, address)
+			err = tunnel(w, to)
 		}
 		if err != nil {
 			http.Error(w, err.Error(), http.StatusBadGateway)
@@ -66,42 +63,21 @@ func (p *serviceProxy) stop() {
 	p.serving.Wait()
 }
 
-func tunnel(ctx context.Context, w http.ResponseWriter, address string) error {
-	to, err := (&net.Dialer{}).DialContext(ctx, "tcp", address)
-	if err != nil {
-		return err
-	}
-	from, buffered, err := http.NewResponseController(w).Hijack()
+func tunnel(w http.ResponseWriter, to net.Conn) error {
+	// The API server sends nothing before the reply, so the buffer is empty.
+	from, _, err := http.NewResponseController(w).Hijack()
 	if err != nil {
 		return errors.Join(err, to.Close())
 	}
 	_, _ = io.WriteString(from, "HTTP/1.1 200 OK\r\n\r\n")
-	var copying sync.WaitGroup
-	copying.Go(func() { _, _ = io.Copy(from, to); _ = from.Close() })
-	copying.Go(func() { _, _ = io.Copy(to, buffered); _ = to.Close() })
-	copying.Wait()
+	relay(from, to)
 	return nil
 }
 
-// serviceDNS replaces gRPC's DNS resolver, so that the operator finds the pods of functions.
-type serviceDNS struct{ node *node }
-
-func (serviceDNS) Scheme() string { return "dns" }
-
-func (s serviceDNS) Build(target resolver.Target, conn resolver.ClientConn, _ resolver.BuildOptions) (resolver.Resolver, error) {
-	ctx, cancel := context.WithCancel(context.Background())
-	go wait.UntilWithContext(ctx, func(ctx context.Context) {
-		if address, err := s.node.resolve(ctx, target.Endpoint()); err != nil {
-			conn.ReportError(err)
-		} else {
-			_ = conn.UpdateState(resolver.State{Addresses: []resolver.Address{{Addr: address}}}) // the next poll retries
-		}
-	}, pollInterval)
-	return pollingResolver{cancel: cancel}, nil
+// relay copies in both directions until one side ends, and closes both.
+func relay(a, b io.ReadWriteCloser) {
+	var copying sync.WaitGroup
+	copying.Go(func() { _, _ = io.Copy(a, b); _ = a.Close() })
+	copying.Go(func() { _, _ = io.Copy(b, a); _ = b.Close() })
+	copying.Wait()
 }
-
-type pollingResolver struct{ cancel context.CancelFunc }
-
-func (pollingResolver) ResolveNow(resolver.ResolveNowOptions) {}
-
-func (r pollingResolver) Close() { r.cancel() }

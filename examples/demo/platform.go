@@ -10,8 +10,6 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
-
-	"github.com/crosswatch-io/crosswatch/cmd/crosswatch/app"
 )
 
 const (
@@ -20,13 +18,25 @@ const (
 	uidsPath = `{range .items[*]}{.kind} {.metadata.name} {.metadata.uid} {.metadata.deletionTimestamp}{"\n"}{end}`
 )
 
-// platformSteps installs, upgrades, rolls back and uninstalls the platform.
-func (d *demo) platformSteps() []step {
-	return []step{
-		{"Start a registry and push a Configuration, a Provider and two Functions", d.publish},
+// platform installs, upgrades, rolls back and uninstalls a platform that is distributed as packages.
+func (d *demo) platform() []scene {
+	d.queryAPI = false
+	d.controllerManager = true
+	d.enforceOwnerReferences = true
+	d.operator.Packages.DependencyUpgrades = true
+	d.operator.Packages.DependencyDowngrades = true
+	return []scene{
+		{"Start a registry and push a Configuration, a Provider and two Functions", sequence(
+			d.startRegistry,
+			d.push("function-patch", oldVersion, "function.yaml", "/function", "patch"),
+			d.push("function-ready", oldVersion, "function.yaml", "/function", "ready"),
+			d.push("provider-storage", oldVersion, "provider.yaml", "/provider", "--package-version="+oldVersion),
+			d.push("provider-storage", newVersion, "provider.yaml", "/provider", "--package-version="+newVersion),
+			d.push("platform", oldVersion, "configuration.yaml"),
+			d.push("platform", newVersion, "configuration.yaml"),
+		)},
 		{"Start a control plane and a simulated node", d.startCluster},
-		{"Start the RBAC manager", d.startRBACManager},
-		{"Start the operator", func(ctx context.Context) error { return d.startOperator(ctx, app.NewOptions()) }},
+		{"Start the RBAC manager and the operator", d.startOperator},
 		{"Apply the Configuration, which installs its dependencies", func(ctx context.Context) error { return d.install(ctx, oldVersion) }},
 		{"Check the provider's admission webhook", d.checkWebhook},
 		{"Create a claim and wait until it is Ready", d.createClaim},
@@ -48,7 +58,7 @@ func (d *demo) install(ctx context.Context, version string) error {
 	if err != nil {
 		return err
 	}
-	return d.show(ctx, "get", "pkg")
+	return d.shell("kubectl get pkg", 0)(ctx)
 }
 
 // checkWebhook proves that the API server reaches the provider and trusts its certificate.
@@ -92,7 +102,7 @@ func (d *demo) waitClaim(ctx context.Context, version string) error {
 	if err != nil {
 		return err
 	}
-	return d.show(ctx, "get", claim)
+	return d.shell("kubectl get "+claim, 0)(ctx)
 }
 
 // changeVersion installs another version and checks that no object was recreated and no data lost.
@@ -125,10 +135,10 @@ func (d *demo) deleteClaim(ctx context.Context) error {
 	if out, _ := d.plane.KubectlCombinedOutput(ctx, "delete", "--wait=false", claim); !strings.Contains(out, confirmation) {
 		return fmt.Errorf("the API server did not deny the unconfirmed deletion of %s: %s", claim, out)
 	}
-	if err := d.show(ctx, "annotate", claim, confirmation); err != nil {
+	if err := d.shell("kubectl annotate "+claim+" "+confirmation, 0)(ctx); err != nil {
 		return err
 	}
-	if err := d.show(ctx, "delete", "--wait=false", claim); err != nil {
+	if err := d.shell("kubectl delete --wait=false "+claim, 0)(ctx); err != nil {
 		return err
 	}
 	if err := d.waitFor(ctx, "archives,xarchives,buckets", "{.items[*].metadata.name}", ""); err != nil {
@@ -142,13 +152,13 @@ func (d *demo) deleteClaim(ctx context.Context) error {
 
 // uninstall deletes the Configuration first, because it would reinstall its dependencies.
 func (d *demo) uninstall(ctx context.Context) error {
-	if err := d.show(ctx, "delete", "configuration/platform"); err != nil {
+	if err := d.shell("kubectl delete configuration/platform", 0)(ctx); err != nil {
 		return err
 	}
 	if err := d.waitFor(ctx, "configurationrevisions,xrds,compositions", "{.items[*].metadata.name}", ""); err != nil {
 		return err
 	}
-	if err := d.show(ctx, "delete", "providers,functions", "--all"); err != nil {
+	if err := d.shell("kubectl delete providers,functions --all", 0)(ctx); err != nil {
 		return err
 	}
 	if err := d.waitFor(ctx, "lock/lock", "{.packages[*].name}", ""); err != nil {

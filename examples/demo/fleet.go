@@ -7,15 +7,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"os"
 	"path/filepath"
 	"strings"
-
-	"sigs.k8s.io/controller-runtime/pkg/client"
-
-	"github.com/crosswatch-io/crosswatch/cmd/crosswatch/app"
-	"github.com/crosswatch-io/crosswatch/test/framework/installation"
 )
 
 const (
@@ -24,9 +18,6 @@ const (
 
 	dataFile = "orders.log"
 )
-
-// counts maps the result of a JSONPath template to the number of objects that have it.
-type counts map[string]int
 
 // fleet maps the name of each XR of the tour to its env label.
 func fleet() map[string]string {
@@ -40,36 +31,6 @@ func fleet() map[string]string {
 }
 
 func data(xr string) string { return "the only copy of the orders of " + xr + "\n" }
-
-func (d *demo) publishTour(context.Context) error {
-	if err := d.startRegistry(); err != nil {
-		return err
-	}
-	return errors.Join(
-		d.push("function-template", oldVersion, "function.yaml", "/function", "template"),
-		d.push("function-ready", oldVersion, "function.yaml", "/function", "ready"),
-		d.push("provider-storage", oldVersion, "provider.yaml", "/provider"),
-	)
-}
-
-// startTourOperator starts the operator with the query API, which the plugin's diff needs.
-func (d *demo) startTourOperator(ctx context.Context) error {
-	admin, err := client.NewWithWatch(d.plane.AdminConfig(), client.Options{})
-	if err != nil {
-		return err
-	}
-	installed := &installation.Installation{Plane: d.plane, Admin: admin}
-	o := app.NewOptions()
-	// A grace period could keep the Buckets until the revert, even if the hold did not work.
-	o.DeletionGracePeriod = 0
-	if o.QueryBindAddress, err = installed.RouteQueryAPI(ctx); err != nil {
-		return err
-	}
-	if err := d.startOperator(ctx, o); err != nil {
-		return err
-	}
-	return installed.WaitForQueryAPI(ctx)
-}
 
 func (d *demo) installTour(ctx context.Context) error {
 	return errors.Join(
@@ -145,19 +106,8 @@ func (d *demo) expectMoved(moved int) action {
 	}
 }
 
-// expect waits until a JSONPath template has exactly these results for the objects of a type.
-func (d *demo) expect(objects, jsonPath string, want counts) action {
-	return func(ctx context.Context) error {
-		return d.eventually(ctx, func() error {
-			out, err := d.plane.Kubectl(ctx, "get", objects, `-o=jsonpath={range .items[*]}`+jsonPath+`{"\n"}{end}`)
-			got := counts{}
-			for result := range strings.Lines(out) {
-				got[strings.TrimSpace(result)]++
-			}
-			if err == nil && !maps.Equal(got, want) {
-				return fmt.Errorf("%s: got %#v, want %#v", objects, got, want)
-			}
-			return err
-		})
-	}
+func (d *demo) reportData(context.Context) error {
+	fmt.Println()
+	d.printLine(resultStyle, fmt.Sprintf("✓ All %d Buckets have their original UID and data.", allXRs))
+	return nil
 }

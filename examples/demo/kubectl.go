@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"strings"
@@ -25,22 +26,10 @@ func (d *demo) apply(ctx context.Context, name, version string) error {
 	if err := os.WriteFile(file, []byte(content), 0o600); err != nil {
 		return err
 	}
-	return d.eventually(ctx, func() error { return d.show(ctx, "apply", "-f", file) })
-}
-
-// show runs kubectl and prints its output.
-func (d *demo) show(ctx context.Context, args ...string) error {
-	out, err := d.plane.Kubectl(ctx, args...)
-	if !d.quiet {
-		printIndented(out)
-	}
-	return err
-}
-
-func printIndented(text string) {
-	for line := range strings.Lines(text) {
-		fmt.Print("    ", line)
-	}
+	return d.eventually(ctx, func() error {
+		_, err := d.plane.Kubectl(ctx, "apply", "-f", file)
+		return err
+	})
 }
 
 func (d *demo) get(ctx context.Context, objects, jsonPath string) (string, error) {
@@ -58,6 +47,26 @@ func (d *demo) waitFor(ctx context.Context, objects, jsonPath, want string) erro
 	})
 }
 
+// counts maps the result of a JSONPath template to the number of objects that have it.
+type counts map[string]int
+
+// expect waits until a JSONPath template has exactly these results for the objects of a type.
+func (d *demo) expect(objects, jsonPath string, want counts) action {
+	return func(ctx context.Context) error {
+		return d.eventually(ctx, func() error {
+			out, err := d.plane.Kubectl(ctx, "get", objects, "-A", `-o=jsonpath={range .items[*]}`+jsonPath+`{"\n"}{end}`)
+			got := counts{}
+			for result := range strings.Lines(out) {
+				got[strings.TrimSpace(result)]++
+			}
+			if err == nil && !maps.Equal(got, want) {
+				return fmt.Errorf("%s: got %#v, want %#v", objects, got, want)
+			}
+			return err
+		})
+	}
+}
+
 // eventually retries check until it succeeds, and returns its last error after the timeout.
 func (d *demo) eventually(ctx context.Context, check func() error) error {
 	var last error
@@ -68,15 +77,15 @@ func (d *demo) eventually(ctx context.Context, check func() error) error {
 	return errors.Join(last, err)
 }
 
-// conditions describes the platform's objects after a failure.
+// conditions describes the scenario's objects after a failure.
 func (d *demo) conditions(ctx context.Context) string {
 	if d.plane == nil {
 		return ""
 	}
 	var all strings.Builder
-	for _, objects := range []string{"pkg", "pkgrev", "locks", "xrds", "xarchives", "archives", "logstores", "rolloutpolicies"} {
+	for _, objects := range []string{"pkg", "pkgrev", "locks", "xrds", "xarchives", "archives", "logstores", "rolloutpolicies", "modeldeployments"} {
 		// The kind may not exist yet.
-		out, _ := d.get(ctx, objects, `{range .items[*]}{.kind} {.metadata.name}{"\n"}{range .status.conditions[*]}  {.type}={.status} {.message}{"\n"}{end}{end}`)
+		out, _ := d.plane.Kubectl(ctx, "get", objects, "-A", `-o=jsonpath={range .items[*]}{.kind} {.metadata.name}{"\n"}{range .status.conditions[*]}  {.type}={.status} {.message}{"\n"}{end}{end}`)
 		fmt.Fprintf(&all, "\n%s", out)
 	}
 	return all.String()

@@ -74,7 +74,8 @@ func (n *node) sync(ctx context.Context) error {
 		return err
 	}
 	deployments := slices.DeleteFunc(list.Items, func(d appsv1.Deployment) bool {
-		return d.Spec.Template.Labels["pkg.crossplane.io/revision"] == "" || *d.Spec.Replicas == 0
+		// Never run a program from another registry on the host.
+		return !strings.HasPrefix(d.Spec.Template.Spec.Containers[0].Image, n.registry.Host+"/") || *d.Spec.Replicas == 0
 	})
 	n.prune(deployments)
 	for i := range deployments {
@@ -119,6 +120,15 @@ func (n *node) syncDeployment(ctx context.Context, d *appsv1.Deployment) error {
 	return err
 }
 
+// dial connects to a pod of the Service at address.
+func (n *node) dial(ctx context.Context, address string) (net.Conn, error) {
+	local, err := n.resolve(ctx, address)
+	if err != nil {
+		return nil, err
+	}
+	return (&net.Dialer{}).DialContext(ctx, "tcp", local)
+}
+
 // resolve maps the DNS name or cluster IP of a Service, with a port, to the address of a pod.
 func (n *node) resolve(ctx context.Context, address string) (string, error) {
 	host, port, err := net.SplitHostPort(address)
@@ -132,13 +142,21 @@ func (n *node) resolve(ctx context.Context, address string) (string, error) {
 	for _, s := range services.Items {
 		hasHost := s.Spec.ClusterIP == host || strings.HasPrefix(host, s.Name+"."+namespace)
 		hasPort := slices.ContainsFunc(s.Spec.Ports, func(p corev1.ServicePort) bool { return strconv.Itoa(int(p.Port)) == port })
-		for _, p := range *n.pods.Load() {
-			if hasHost && hasPort && labels.SelectorFromSet(s.Spec.Selector).Matches(labels.Set(p.deployment.Spec.Template.Labels)) {
-				return p.address, nil
-			}
+		if p := n.podOf(&s); hasHost && hasPort && p != nil {
+			return p.address, nil
 		}
 	}
 	return "", fmt.Errorf("no pod serves %s", address)
+}
+
+// podOf returns a pod that the Service selects, or nil.
+func (n *node) podOf(s *corev1.Service) *pod {
+	for _, p := range *n.pods.Load() {
+		if labels.SelectorFromSet(s.Spec.Selector).Matches(labels.Set(p.deployment.Spec.Template.Labels)) {
+			return p
+		}
+	}
+	return nil
 }
 
 // exec runs a command with a token of the ServiceAccount until stop is called. The demo fails if
@@ -160,6 +178,8 @@ func (n *node) exec(ctx context.Context, account string, command, env []string) 
 	ctx, cancel := context.WithCancel(ctx)
 	cmd := exec.CommandContext(ctx, command[0], command[1:]...)
 	cmd.Env, cmd.Stdout, cmd.Stderr = append([]string{"KUBECONFIG=" + kubeconfig}, env...), log, log
+	// Ctrl-C must reach only the demo, which would otherwise report an unexpected exit.
+	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	cmd.Cancel, cmd.WaitDelay = func() error { return cmd.Process.Signal(syscall.SIGTERM) }, stopTimeout
 	if err := cmd.Start(); err != nil {
 		cancel()
