@@ -4,6 +4,7 @@
 package watchstatus
 
 import (
+	"encoding/json"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -324,4 +325,16 @@ func TestRoundBytes(t *testing.T) {
 			t.Errorf("rounded(%d) = %d, want %d", bytes, got, want)
 		}
 	}
+}
+
+// sizeOf returns the size of the object in bytes of JSON, its storage format.
+func sizeOf(tb testing.TB, status v1alpha1.DependencyWatchStatusStatus) int {
+	tb.Helper()
+	object := v1alpha1.DependencyWatchStatus{Status: status}
+	object.Name = "rooms.example.org"
+	raw, err := json.Marshal(object)
+	if err != nil {
+		tb.Fatal(err)
+	}
+	return len(raw)
 }

@@ -84,11 +84,3 @@ func TestZeroRecorderDoesNotAllocate(t *testing.T) {
 		t.Errorf("got %v allocations", n)
 	}
 }
-
-func BenchmarkRecordReconcile(b *testing.B) {
-	r := Recorder{Store: NewStore(DefaultBytes, NewMetrics(nil))}
-	b.ReportAllocs()
-	for b.Loop() {
-		recordReconcile(b.Context(), r, nil)
-	}
-}

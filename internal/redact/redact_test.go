@@ -269,16 +269,6 @@ func TestValuesAreFoundAcrossPasses(t *testing.T) {
 	}
 }
 
-func BenchmarkLargeValue(b *testing.B) {
-	value := Value{Data: []byte(randomValue(1 << 20))}
-	b.ReportAllocs()
-	for b.Loop() {
-		r := &Redactor{}
-		r.Add(value)
-		r.Text("waiting for the database to become ready")
-	}
-}
-
 func FuzzText(f *testing.F) {
 	for _, value := range values {
 		f.Add(value, `another \u12 %z value`)

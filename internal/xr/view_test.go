@@ -4,7 +4,6 @@
 package xr
 
 import (
-	"fmt"
 	"reflect"
 	"testing"
 
@@ -94,18 +93,6 @@ func TestChangeHash(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			assertEqual(t, tc.reason, tc.same, ChangeHash(decode(t, stored)) == ChangeHash(tc.other))
 		})
-	}
-}
-
-func BenchmarkChangeHash(b *testing.B) {
-	data := map[string]any{}
-	for i := range 50 {
-		data[fmt.Sprintf("key-%02d", i)] = map[string]any{"value": int64(i), "list": []any{"a", "b", true, nil}}
-	}
-	u := &unstructured.Unstructured{Object: map[string]any{"metadata": map[string]any{"name": "a"}, "spec": data}}
-	b.ReportAllocs()
-	for b.Loop() {
-		ChangeHash(u)
 	}
 }
 

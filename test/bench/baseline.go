@@ -9,7 +9,6 @@ import (
 	"crypto/x509"
 	"errors"
 	"fmt"
-	"maps"
 	"os"
 	"reflect"
 	"strings"
@@ -40,12 +39,8 @@ import (
 // kubeconfig path and the function's address.
 const baselineCommand = "baseline"
 
-const (
-	// workers matches the operator's concurrency per XR kind.
-	workers = 32
-	// pollInterval is the annotation that makes the baseline requeue an object every second.
-	pollInterval = "crossplane.io/poll-interval"
-)
+// workers matches the operator's concurrency per XR kind.
+const workers = 32
 
 var (
 	baselineGVR = schema.GroupVersionResource{Group: group, Version: "v1", Resource: "baselines"}
@@ -139,7 +134,7 @@ func (b *baseline) addHandlers(informers dynamicinformer.DynamicSharedInformerFa
 	objects, err := informers.ForResource(baselineGVR).Informer().AddEventHandler(cache.ResourceEventHandlerFuncs{
 		AddFunc: func(o any) { b.queue.Add(cache.MetaObjectToName(o.(metav1.Object))) },
 		UpdateFunc: func(old, o any) {
-			if old.(metav1.Object).GetGeneration() != o.(metav1.Object).GetGeneration() || !maps.Equal(old.(metav1.Object).GetAnnotations(), o.(metav1.Object).GetAnnotations()) {
+			if old.(metav1.Object).GetGeneration() != o.(metav1.Object).GetGeneration() {
 				b.queue.Add(cache.MetaObjectToName(o.(metav1.Object)))
 			}
 		},
@@ -157,7 +152,7 @@ func (b *baseline) addHandlers(informers dynamicinformer.DynamicSharedInformerFa
 	return []cache.DoneChecker{objects.HasSyncedChecker(), required.HasSyncedChecker()}, nil
 }
 
-// enqueueDependents uses a linear scan, which is fast enough for 1,000 objects.
+// enqueueDependents uses a linear scan, which is fast enough for 100 objects.
 func (b *baseline) enqueueDependents(o any) {
 	configMap := o.(*unstructured.Unstructured)
 	all, _ := b.objects.ByNamespace(configMap.GetNamespace()).List(labels.Everything()) // listing from a cache cannot fail
@@ -202,9 +197,6 @@ func (b *baseline) reconcile(ctx context.Context, name cache.ObjectName) error {
 		return nil // the object was deleted
 	}
 	xr := found.(*unstructured.Unstructured)
-	if xr.GetAnnotations()[pollInterval] != "" {
-		defer b.queue.AddAfter(name, time.Second)
-	}
 	req, err := b.request(xr)
 	if err != nil {
 		return err

@@ -3,16 +3,14 @@
 
 // Command bench measures the operator's latency and resource usage on a dedicated control plane.
 //
-// Each result is compared with a baseline: a minimal controller with two informers that calls the
-// same function once and applies the status. The operator and the baseline are measured alternately
-// in one run.
+// "bench propagation" compares the operator with a baseline: a minimal controller with two informers
+// that calls the same function once and applies the status.
 //
-// By default, each subject reconciles 1,000 objects that require ConfigMaps by name and by label.
+// Each subject reconciles 100 objects that require ConfigMaps by name and by label.
 // The baseline's objects have the same references and conditions as XRs, because the cost of a
-// write depends on object size. A change has propagated when it appears in an object's status. API
-// requests are counted from the audit log.
+// write depends on object size. A change has propagated when it appears in an object's status.
 //
-// "bench scale" runs the workloads in docs/development/benchmarks.md instead. It compares the
+// "bench scale" runs the workloads in docs/development/benchmarks.md. It compares the
 // operator with an earlier build of itself, if one is given.
 //
 // "bench platform" measures a realistic platform, on a dedicated control plane or on a cluster that

@@ -46,8 +46,7 @@ type environment struct {
 	audit    controlplane.AuditLog
 	client   dynamic.Interface
 	function *functions.Server
-	value    int       // last value written to a ConfigMap
-	lastCall time.Time // last function call seen by waitIdle
+	value    int // last value written to a ConfigMap
 }
 
 // planeMode selects the optional parts of the control plane.
@@ -128,8 +127,6 @@ type subject struct {
 	// kind is the reconciled kind. Its objects are in a namespace named after the subject.
 	kind     string
 	resource schema.GroupVersionResource
-	// agent is the subject's user agent prefix.
-	agent string
 	// crossplaneFields returns an object's initial spec.crossplane. It is nil if the subject writes
 	// that field itself.
 	crossplaneFields func(name string) map[string]any
@@ -138,7 +135,7 @@ type subject struct {
 
 func (env *environment) operator(binary string) *subject {
 	return &subject{
-		name: "operator", kind: "Measured", agent: "crosswatch",
+		name: "operator", kind: "Measured",
 		resource: schema.GroupVersionResource{Group: group, Version: "v1", Resource: "measureds"},
 		start: func(ctx context.Context) (*process, error) {
 			cfg, err := env.OperatorConfig(ctx)
@@ -162,7 +159,7 @@ func (env *environment) startOperator(binary string, cfg *rest.Config, flags ...
 
 func (env *environment) baseline() *subject {
 	return &subject{
-		name: "baseline", kind: "Baseline", agent: baselineCommand, resource: baselineGVR, crossplaneFields: crossplaneFields,
+		name: "baseline", kind: "Baseline", resource: baselineGVR, crossplaneFields: crossplaneFields,
 		start: func(context.Context) (*process, error) {
 			self, err := os.Executable()
 			if err != nil {
@@ -183,12 +180,9 @@ func required(all int) map[string]int {
 	return map[string]int{
 		"named-1": 1, "named-100": min(100, all), "named-all": all,
 		byLabel + "1": 1, byLabel + "100": min(100, all), byLabel + "all": all,
-		size: min(noopXRs, all),
+		size: min(20, all),
 	}
 }
-
-// noopXRs is the number of objects in the no-op reconcile benchmark.
-const noopXRs = 20
 
 // populate creates a subject's objects and their required ConfigMaps.
 func (env *environment) populate(ctx context.Context, s *subject, count int) error {

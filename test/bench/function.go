@@ -30,9 +30,6 @@ func runFunction(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error
 	xr := functions.XR(req)
 	rsp := respond.To(req)
 	spec, _ := respond.Observed(req)["spec"].(map[string]any)
-	if claim, ok := spec["claimRef"].(map[string]any); ok {
-		xr.Namespace, _ = claim["namespace"].(string)
-	}
 	shown, measure := map[string]any{}, "none"
 	wanted, _ := spec["requires"].([]any)
 	for _, want := range wanted {
@@ -48,9 +45,6 @@ func runFunction(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error
 		} else {
 			shown[name] = value
 		}
-	}
-	if value := req.GetInput().GetFields()[size].GetStringValue(); value != "" {
-		shown[size], measure = value, value
 	}
 	respond.Status(rsp, map[string]any{"shown": shown})
 	respond.Ready(rsp, fnv1.Ready_READY_TRUE)

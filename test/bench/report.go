@@ -7,18 +7,20 @@ import (
 	"fmt"
 	"io"
 	"text/tabwriter"
+	"time"
 )
 
 type result struct {
-	name, description, unit string
-	value                   float64
+	name, description string
+	value             float64
 }
 
 type results []result
 
-func (t *trial) add(name, description, unit string, value float64) {
-	fmt.Printf("%8s: %s: %.4g %s\n", t.subject.name, description, value, unit)
-	t.results = append(t.results, result{name, description, unit, value})
+func (t *trial) add(name, description string, latency time.Duration) {
+	value := milliseconds(latency)
+	fmt.Printf("%8s: %s: %.4g ms\n", t.subject.name, description, value)
+	t.results = append(t.results, result{name, description, value})
 }
 
 // report prints a comparison table, followed by one machine-readable line per result.
@@ -26,12 +28,12 @@ func report(out io.Writer, operator, baseline results) {
 	table := tabwriter.NewWriter(out, 0, 0, 2, ' ', tabwriter.AlignRight)
 	_, _ = fmt.Fprintln(table, "\noperator\tbaseline\tratio\t\t")
 	for i, f := range operator {
-		_, _ = fmt.Fprintf(table, "%.4g\t%.4g\t%s\t%s\t  %s\n", f.value, baseline[i].value, ratio(f, baseline[i]), f.unit, f.description)
+		_, _ = fmt.Fprintf(table, "%.4g\t%.4g\t%s\tms\t  %s\n", f.value, baseline[i].value, ratio(f, baseline[i]), f.description)
 	}
 	_ = table.Flush() // output is best effort
 	_, _ = fmt.Fprintln(out)
 	for i, f := range operator {
-		_, _ = fmt.Fprintf(out, "figure %s=%.4g %s\n", f.name, f.value, f.unit)
+		_, _ = fmt.Fprintf(out, "figure %s=%.4g ms\n", f.name, f.value)
 		if r := ratio(f, baseline[i]); r != "" {
 			_, _ = fmt.Fprintf(out, "figure %s_ratio_to_baseline=%s ratio\n", f.name, r)
 		}

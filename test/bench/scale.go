@@ -30,7 +30,6 @@ var workloads = map[string]func(*scaleRun, context.Context) error{
 	"wide":         (*scaleRun).measureWide,
 	"unreferenced": (*scaleRun).measureUnreferenced,
 	"fleet":        (*scaleRun).measureFleet,
-	"rollout":      (*scaleRun).measureRollout,
 }
 
 // A build is an operator binary under test.

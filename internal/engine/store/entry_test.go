@@ -143,57 +143,6 @@ func TestSummaries(t *testing.T) {
 	}
 }
 
-// composedObject is a typical composed resource as the API server returns it.
-const composedObject = `{"apiVersion": "v1", "kind": "ConfigMap", "data": {"size": "none"}, "metadata": {
-	"name": "xr-%[1]d-%[2]d", "namespace": "default", "uid": "2747717d-0e05-4b5a-%04[2]d-%012[1]d", "resourceVersion": "%[1]d%[2]d",
-	"creationTimestamp": "2026-12-17T12:11:46Z", "labels": {"crossplane.io/composite": "xr-%[1]d"},
-	"annotations": {"crossplane.io/composition-resource-name": "%[2]d"},
-	"ownerReferences": [{"apiVersion": "example.org/v1", "kind": "Gadget", "name": "xr-%[1]d", "uid": "f7-%012[1]d", "controller": true, "blockOwnerDeletion": true}],
-	"managedFields": [{
-		"apiVersion": "v1", "fieldsType": "FieldsV1", "manager": "apiextensions.crossplane.io/composed/one", "operation": "Apply", "time": "2026-12-17T12:11:46Z",
-		"fieldsV1": {"f:data": {"f:size": {}}, "f:metadata": {
-			"f:annotations": {"f:crossplane.io/composition-resource-name": {}}, "f:labels": {"f:crossplane.io/composite": {}},
-			"f:ownerReferences": {"k:{\"uid\":\"f7-%012[1]d\"}": {}}}}}]}}`
-
-// This benchmark measures the memory per composed resource, before and after transformation.
-func BenchmarkStoredObjectSize(b *testing.B) {
-	const each = 5
-	for name, keep := range map[string]func(*unstructured.Unstructured) any{
-		"whole": func(o *unstructured.Unstructured) any { return o },
-		"full": func(o *unstructured.Unstructured) any {
-			return newEntry(b, store.Transform(store.XRPolicy(), o).Object)
-		},
-		"projected": func(o *unstructured.Unstructured) any {
-			return newEntry(b, store.Transform(&store.Policy{Mode: store.Projected}, o).Object)
-		},
-	} {
-		b.Run(name, func(b *testing.B) {
-			var all []any
-			before := heap()
-			for b.Loop() {
-				obj := &unstructured.Unstructured{}
-				if err := json.Unmarshal(fmt.Appendf(nil, composedObject, len(all)/each, len(all)%each), &obj.Object); err != nil {
-					b.Fatal(err)
-				}
-				all = append(all, keep(obj))
-			}
-			fmt.Printf("figure cached_%s=%d bytes/object\n", name, (heap()-before)/len(all))
-			runtime.KeepAlive(all)
-		})
-	}
-}
-
-func BenchmarkDecodeEntry(b *testing.B) {
-	var content map[string]any
-	if err := json.Unmarshal(fmt.Appendf(nil, composedObject, 1, 1), &content); err != nil {
-		b.Fatal(err)
-	}
-	entry := newEntry(b, content)
-	for b.Loop() {
-		entry.Object()
-	}
-}
-
 // heap returns the live heap size in bytes.
 func heap() int {
 	var m runtime.MemStats

@@ -33,10 +33,8 @@ const (
 var errInvalidUTF8 = errors.New("a string is not valid UTF-8")
 
 // An encoder writes JSON values in the wire format of a protobuf Struct, with sorted keys. It is
-// about five times faster than building and marshaling messages.
-//
-// With structpb.NewStruct instead, a step that requires 1,000 objects uses about 65% more CPU time.
-// See BenchmarkRequiredResources in package function.
+// faster than building messages with structpb.NewStruct and marshaling them, which matters for a
+// step that requires many objects.
 type encoder struct {
 	out   []byte
 	keys  []string // stack of the keys of the open maps

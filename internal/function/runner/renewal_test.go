@@ -5,7 +5,6 @@ package runner
 
 import (
 	"context"
-	"strings"
 	"testing"
 	"time"
 
@@ -90,14 +89,5 @@ func TestFingerprintIgnoresOnlyTheOrderOfMapEntries(t *testing.T) {
 			t.Errorf("%s and %s have the same fingerprint", object, other)
 		}
 		seen[of(object)] = object
-	}
-}
-
-func BenchmarkFingerprint(b *testing.B) {
-	const resource = `{"apiVersion":"v1","kind":"A","metadata":{"labels":{"a":"b"}},"spec":{"forProvider":{"a":1,"b":["c","d"]}}},`
-	encoded := encodeStruct(b, `{"resources":[`+strings.Repeat(resource, 6)+`{}]}`)
-	descriptor := (&structpb.Struct{}).ProtoReflect().Descriptor()
-	for b.Loop() {
-		fingerprint(encoded, descriptor)
 	}
 }

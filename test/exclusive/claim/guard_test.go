@@ -6,21 +6,13 @@
 package claim
 
 import (
-	"context"
 	"fmt"
-	"os"
-	"runtime"
-	"strings"
 	"testing"
 	"time"
 
 	extv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
-	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/client-go/dynamic"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
-	"github.com/crosswatch-io/crosswatch/internal/xr/schemachange"
-	"github.com/crosswatch-io/crosswatch/internal/xr/xcrd"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/claimtest"
 )
@@ -71,51 +63,4 @@ func TestXRDEditedWhileTheOperatorIsStoppedErasesNothing(t *testing.T) {
 		}
 		return time.Since(since) > 3*time.Second, fmt.Sprint(last, " requests")
 	})
-}
-
-// No operator runs, so the process's memory is that of the check alone.
-func TestMeasureSchemaGuard(t *testing.T) {
-	if os.Getenv("MEASURE") == "" {
-		t.Skip("run with make bench BENCH=schema")
-	}
-	const count, mib = 2000, 1 << 20
-	env, tags := newEnv(t), map[string]any{}
-	for i := range 40 {
-		tags[fmt.Sprint("tag-", i)] = strings.Repeat("x", 60)
-	}
-	env.Concurrently(count, func(i int) error {
-		xr := env.NewXR(map[string]any{"size": "s", "tags": tags})
-		xr.SetName(fmt.Sprint("xr-", i))
-		return env.Client.Create(t.Context(), xr)
-	})
-	xrd, objects := databaseXRD(), dynamic.NewForConfigOrDie(env.Cluster.Plane.AdminConfig())
-	xrd.UID, xrd.Spec.Versions[0].Schema.OpenAPIV3Schema.Raw = env.WaitUID(xrd), []byte(misspelledSize)
-	check := func(source schemachange.Source) {
-		changes, err := schemachange.Load(t.Context(), objects, xrd)
-		env.Must(err)
-		erased, err := schemachange.Erased(t.Context(), source, changes)
-		if err != nil || len(erased.Refused) != 1 || erased.Refused[0].XRs != count {
-			t.Fatalf("got %+v and the error %v, want one path of %d XRs", erased, err, count)
-		}
-	}
-	memory := func() (m runtime.MemStats) {
-		runtime.GC()
-		runtime.ReadMemStats(&m)
-		return m
-	}
-	before, start := memory(), time.Now()
-	check(schemachange.Stored(objects))
-	fmt.Printf("figure schema_guard_time=%.2f s\n", time.Since(start).Seconds())
-	fmt.Printf("figure schema_guard_allocated=%.0f MiB\n", float64(memory().TotalAlloc-before.TotalAlloc)/mib)
-
-	base := memory().HeapAlloc
-	peak := base
-	check(func(ctx context.Context, k xcrd.Kind, version string, visit func(*unstructured.Unstructured)) error {
-		return schemachange.Stored(objects)(ctx, k, version, func(xr *unstructured.Unstructured) {
-			if visit(xr); strings.HasSuffix(xr.GetName(), "00") {
-				peak = max(peak, memory().HeapAlloc)
-			}
-		})
-	})
-	fmt.Printf("figure schema_guard_live_heap=%.1f MiB\n", float64(peak-base)/mib)
 }

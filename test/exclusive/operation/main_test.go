@@ -31,7 +31,7 @@ type (
 
 func TestMain(m *testing.M) {
 	o := framework.DefaultOptions()
-	o.Audit = os.Getenv("MEASURE") == ""
+	o.Audit = true
 	os.Exit(framework.Main(m, o))
 }
 

@@ -8,7 +8,6 @@ package safeguards
 import (
 	"context"
 	"errors"
-	"flag"
 	"net/http"
 	"os"
 	"strings"
@@ -31,8 +30,6 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/faults"
 )
-
-var burstRounds = flag.Int("burst-rounds", 4, "rounds of TestSerialSchedulerNeverOvercommits; every four cover each fault once")
 
 const schedulerGroup = "inference.example.org"
 
@@ -139,7 +136,6 @@ func TestSerialSchedulerNeverOvercommits(t *testing.T) {
 	leader := base.StartOperator(framework.NoGracePeriod, withFaults)
 	env := installScheduler(base)
 
-	var round int
 	scenarios := []struct {
 		name   string
 		submit func(*burst.Burst, context.Context) error
@@ -160,16 +156,15 @@ func TestSerialSchedulerNeverOvercommits(t *testing.T) {
 			return nil
 		}},
 		{"restart", func(b *burst.Burst, ctx context.Context) error {
-			err := errors.Join(b.Submit(ctx), b.WaitCreated(ctx, round%16))
+			err := errors.Join(b.Submit(ctx), b.WaitCreated(ctx, 3))
 			leader.Stop()
 			leader = env.StartOperator(framework.NoGracePeriod, withFaults)
 			return err
 		}},
 	}
-	for round = range *burstRounds {
-		scenario := scenarios[round%len(scenarios)]
+	for _, scenario := range scenarios {
 		b, took := env.runBurst(scenario.submit)
-		t.Logf("round %d, %s: peak %d GPUs, %d evictions, %s", round+1, scenario.name, b.PeakGPUs, b.Evictions, took)
+		t.Logf("%s: peak %d GPUs, %d evictions, %s", scenario.name, b.PeakGPUs, b.Evictions, took)
 		env.Must(b.Check())
 	}
 
