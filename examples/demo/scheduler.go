@@ -62,7 +62,11 @@ func (d *demo) installScheduler() action {
 		func(ctx context.Context) error { return d.apply(ctx, "imageconfig.yaml", "") },
 		d.startOperator,
 		d.note("Installing the example's kinds, Composition and function..."),
-		d.applyScheduler("demo"),
+		func(ctx context.Context) error {
+			_, err := d.plane.Kubectl(ctx, "apply", "-f", filepath.Join(schedulerManifests, "local", "access.yaml"))
+			return err
+		},
+		d.applyScheduler("base"),
 		d.expect("functions", healthyPath, counts{"True": 1}),
 		d.expect("xrds", establishedPath, counts{"True": 1}),
 		d.note("Cluster east is ready and runs a notebook. Cluster west is not ready."),

@@ -148,7 +148,7 @@ func (c *testCluster) serveScheduler() string {
 // installExample installs the scheduler example and creates an XR with two replicas.
 func (c *testCluster) installExample() {
 	c.t.Helper()
-	c.kubectl("apply", "-k", filepath.Join(exampleDir, "demo"))
+	c.kubectl("apply", "-k", filepath.Join(exampleDir, "local"))
 	c.kubectl("annotate", "--overwrite", "functions.pkg.crossplane.io/scheduler",
 		"render.crossplane.io/runtime-development-target="+c.serveScheduler())
 	c.kubectl("wait", "--for=condition=Established", "--timeout=2m", "xrd/modeldeployments.inference.example.org")
