@@ -37,15 +37,6 @@ func (c fakeController) HeldDeletions() int            { return 0 }
 
 func (c fakeController) ConditionCounts() store.ConditionCounts { return c.conditions }
 
-// definitionsOf returns an established XRD for each controller.
-func definitionsOf(controllers []fakeController) []*v1.CompositeResourceDefinition {
-	var xrds []*v1.CompositeResourceDefinition
-	for _, c := range controllers {
-		xrds = append(xrds, xrdWith(c.name, commonv1.True(commonv1.TypeEstablished, commonv1.ReasonWatchingCompositeResource)))
-	}
-	return xrds
-}
-
 // xrdWith returns an XRD of kind Room.
 func xrdWith(name string, conditions ...commonv1.Condition) *v1.CompositeResourceDefinition {
 	xrd := &v1.CompositeResourceDefinition{ObjectMeta: metav1.ObjectMeta{Name: name, UID: types.UID("uid of " + name)}}

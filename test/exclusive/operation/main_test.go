@@ -30,9 +30,7 @@ type (
 )
 
 func TestMain(m *testing.M) {
-	o := framework.DefaultOptions()
-	o.Audit = true
-	os.Exit(framework.Main(m, o))
+	os.Exit(framework.Main(m, framework.DefaultOptions()))
 }
 
 type fixture struct{ *opstest.Fixture }
