@@ -808,7 +808,8 @@ func TestReconcileFollowsANewRevision(t *testing.T) {
 	f.writes()
 	f.reader.revisions = append(f.reader.revisions, sample.Revision("apps-small", 2))
 	f.mustReconcile(t)
-	if diff := cmp.Diff([]string{"patch apps"}, f.writes()); diff != "" {
+	// The patch increments the generation, which the conditions then report as observed.
+	if diff := cmp.Diff([]string{"patch apps", "apply apps/status"}, f.writes()); diff != "" {
 		t.Errorf("writes (-want +got):\n%s", diff)
 	}
 	if got := f.app().CompositionRevisionRef(); got != "apps-small-2" {

@@ -453,7 +453,10 @@ func TestComposeFollowsNamesWhereResourcesAreNumbered(t *testing.T) {
 					t.Errorf("writes (-want +got):\n%s", diff)
 				}
 				for _, name := range tc.after {
-					if got := nested(f.Get(of.resource, f.bareApp().GetNamespace(), name), "spec", "is"); name != "" && got != name {
+					if name == "" {
+						continue
+					}
+					if got := nested(f.Get(of.resource, f.bareApp().GetNamespace(), name), "spec", "is"); got != name {
 						t.Errorf("%s is %v", name, got)
 					}
 				}

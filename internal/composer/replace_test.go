@@ -39,6 +39,7 @@ func (r *revisions) publish(resources ...string) (deleted []string) {
 		desired[name] = object{"apiVersion": strings.Join(parts[:n-2], "/"), "kind": parts[n-2], "metadata": object{"name": parts[n-1]}}
 		if strings.Contains(parts[0], ".") {
 			desired[name]["spec"] = object{"forProvider": object{"size": "small"}}
+			desired[name]["metadata"].(object)["finalizers"] = []any{"finalizer.managedresource.crossplane.io"}
 		}
 	}
 	r.desires("make", desired)
