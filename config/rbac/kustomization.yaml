@@ -12,7 +12,6 @@ resources:
 - composites_user_roles.yaml
 - composed_role.yaml
 - composed_role_binding.yaml
-- usages_role.yaml
 - user_roles.yaml
 - crossplane_roles.yaml
 - metrics_auth_role.yaml

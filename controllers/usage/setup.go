@@ -4,8 +4,7 @@
 // Package usage reconciles Usages, ClusterUsages and legacy Usages. It resolves their selectors,
 // labels used objects for the admission webhook, and releases them when a Usage is deleted.
 //
-// Each kind has a controller on the engine, which watches the used and using objects. The RBAC
-// rules are in config/rbac/usages_role.yaml.
+// Each kind has a controller on the engine, which watches the used and using objects.
 package usage
 
 import (
@@ -27,6 +26,10 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/engine"
 	"github.com/crosswatch-io/crosswatch/internal/kube/protection"
 )
+
+// +kubebuilder:rbac:groups=protection.crossplane.io;apiextensions.crossplane.io,resources=usages;clusterusages,verbs=get;list;watch;create;patch;delete
+// +kubebuilder:rbac:groups=protection.crossplane.io;apiextensions.crossplane.io,resources=usages/status;clusterusages/status,verbs=patch
+// +kubebuilder:rbac:groups=admissionregistration.k8s.io,resources=validatingwebhookconfigurations,resourceNames=crossplane-no-usages,verbs=list;watch;patch
 
 const role engine.Role = "usage"
 
