@@ -35,6 +35,16 @@ rules:
 - apiGroups:
   - admissionregistration.k8s.io
   resourceNames:
+  - crossplane-no-usages
+  resources:
+  - validatingwebhookconfigurations
+  verbs:
+  - list
+  - patch
+  - watch
+- apiGroups:
+  - admissionregistration.k8s.io
+  resourceNames:
   - crosswatch-deletion
   - crosswatch-validation
   resources:
@@ -84,6 +94,27 @@ rules:
   - get
   - list
   - watch
+- apiGroups:
+  - apiextensions.crossplane.io
+  - protection.crossplane.io
+  resources:
+  - clusterusages
+  - usages
+  verbs:
+  - create
+  - delete
+  - get
+  - list
+  - patch
+  - watch
+- apiGroups:
+  - apiextensions.crossplane.io
+  - protection.crossplane.io
+  resources:
+  - clusterusages/status
+  - usages/status
+  verbs:
+  - patch
 - apiGroups:
   - apiextensions.k8s.io
   resources:

@@ -12642,12 +12642,10 @@ spec:
               deletion:
                 description: |-
                   Deletion determines how the admission webhook handles the deletion of an object that XRs
-                  require. Defaults to Warn. Deny is best effort: deletions can succeed while the operator is
-                  unavailable or has not yet tracked all XRs.
+                  require. Defaults to Warn.
                 enum:
                 - Ignore
                 - Warn
-                - Deny
                 type: string
               ignore:
                 description: |-

@@ -129,7 +129,6 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
   labels:
-    app.kubernetes.io/component: crossplane-roles
     app.kubernetes.io/name: crosswatch
   name: crossplane
 ---
@@ -141,7 +140,6 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
   labels:
-    app.kubernetes.io/component: crossplane-roles
     app.kubernetes.io/name: crosswatch
   name: crossplane-admin
 ---
@@ -153,7 +151,6 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
   labels:
-    app.kubernetes.io/component: crossplane-roles
     app.kubernetes.io/name: crosswatch
   name: crossplane-browse
 ---
@@ -165,7 +162,6 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
   labels:
-    app.kubernetes.io/component: crossplane-roles
     app.kubernetes.io/name: crosswatch
   name: crossplane-edit
 ---
@@ -177,7 +173,6 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
   labels:
-    app.kubernetes.io/component: crossplane-roles
     app.kubernetes.io/name: crosswatch
   name: crossplane-view
 ---
@@ -185,7 +180,6 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
   labels:
-    app.kubernetes.io/component: crossplane-roles
     app.kubernetes.io/name: crosswatch
     rbac.crossplane.io/aggregate-to-admin: "true"
   name: crossplane:aggregate-to-admin
@@ -261,7 +255,6 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
   labels:
-    app.kubernetes.io/component: crossplane-roles
     app.kubernetes.io/name: crosswatch
     rbac.crossplane.io/aggregate-to-browse: "true"
   name: crossplane:aggregate-to-browse
@@ -288,7 +281,6 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
   labels:
-    app.kubernetes.io/component: crossplane-roles
     app.kubernetes.io/name: crosswatch
     rbac.crossplane.io/aggregate-to-edit: "true"
   name: crossplane:aggregate-to-edit
@@ -347,7 +339,6 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
   labels:
-    app.kubernetes.io/component: crossplane-roles
     app.kubernetes.io/name: crosswatch
     rbac.crossplane.io/aggregate-to-view: "true"
   name: crossplane:aggregate-to-view
@@ -419,6 +410,16 @@ rules:
 - apiGroups:
   - admissionregistration.k8s.io
   resourceNames:
+  - crossplane-no-usages
+  resources:
+  - validatingwebhookconfigurations
+  verbs:
+  - list
+  - patch
+  - watch
+- apiGroups:
+  - admissionregistration.k8s.io
+  resourceNames:
   - crosswatch-deletion
   - crosswatch-validation
   resources:
@@ -468,6 +469,27 @@ rules:
   - get
   - list
   - watch
+- apiGroups:
+  - apiextensions.crossplane.io
+  - protection.crossplane.io
+  resources:
+  - clusterusages
+  - usages
+  verbs:
+  - create
+  - delete
+  - get
+  - list
+  - patch
+  - watch
+- apiGroups:
+  - apiextensions.crossplane.io
+  - protection.crossplane.io
+  resources:
+  - clusterusages/status
+  - usages/status
+  verbs:
+  - patch
 - apiGroups:
   - apiextensions.k8s.io
   resources:
@@ -1000,7 +1022,6 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
   labels:
-    app.kubernetes.io/component: crossplane-roles
     app.kubernetes.io/name: crosswatch
     rbac.crossplane.io/aggregate-to-crossplane: "true"
   name: crosswatch-platform-kinds
@@ -1078,7 +1099,6 @@ rules:
   - delete
 - apiGroups:
   - apiextensions.crossplane.io
-  - apiextensions.crosswatch.io
   resources:
   - compositeresourcedefinitions
   verbs:
@@ -1121,7 +1141,6 @@ rules:
   - list
 - apiGroups:
   - apiextensions.crossplane.io
-  - apiextensions.crosswatch.io
   resources:
   - compositeresourcedefinitions/finalizers
   verbs:
@@ -1144,45 +1163,6 @@ rules:
   - subjectaccessreviews
   verbs:
   - create
----
-apiVersion: rbac.authorization.k8s.io/v1
-kind: ClusterRole
-metadata:
-  labels:
-    app.kubernetes.io/name: crosswatch
-  name: crosswatch-usages
-rules:
-- apiGroups:
-  - protection.crossplane.io
-  - apiextensions.crossplane.io
-  resources:
-  - usages
-  - clusterusages
-  verbs:
-  - get
-  - list
-  - watch
-  - create
-  - patch
-  - delete
-- apiGroups:
-  - protection.crossplane.io
-  - apiextensions.crossplane.io
-  resources:
-  - usages/status
-  - clusterusages/status
-  verbs:
-  - patch
-- apiGroups:
-  - admissionregistration.k8s.io
-  resourceNames:
-  - crossplane-no-usages
-  resources:
-  - validatingwebhookconfigurations
-  verbs:
-  - list
-  - watch
-  - patch
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
@@ -1319,7 +1299,6 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
 metadata:
   labels:
-    app.kubernetes.io/component: crossplane-roles
     app.kubernetes.io/name: crosswatch
   name: crossplane-admin
 roleRef:
@@ -1365,7 +1344,6 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
 metadata:
   labels:
-    app.kubernetes.io/component: crossplane-roles
     app.kubernetes.io/name: crosswatch
   name: crosswatch-crossplane
 roleRef:
@@ -1435,21 +1413,6 @@ roleRef:
 subjects:
 - kind: ServiceAccount
   name: crosswatch-rbac-manager
-  namespace: crossplane-system
----
-apiVersion: rbac.authorization.k8s.io/v1
-kind: ClusterRoleBinding
-metadata:
-  labels:
-    app.kubernetes.io/name: crosswatch
-  name: crosswatch-usages
-roleRef:
-  apiGroup: rbac.authorization.k8s.io
-  kind: ClusterRole
-  name: crosswatch-usages
-subjects:
-- kind: ServiceAccount
-  name: crosswatch
   namespace: crossplane-system
 ---
 apiVersion: v1
@@ -1730,7 +1693,7 @@ spec:
       - clusterrolebindings
       scope: '*'
   validations:
-  - expression: variables.target.metadata.name.matches("^(crossplane:provider|crossplane:composite|crosswatch:composite):")
+  - expression: variables.target.metadata.name.matches("^(crossplane:provider|crossplane:composite):")
     message: the RBAC manager may write only the roles of XRDs and providers
     reason: Forbidden
   - expression: variables.isDelete || !has(variables.target.aggregationRule) || variables.target.aggregationRule
@@ -1763,8 +1726,8 @@ spec:
     name: rules
   - expression: variables.rules.filter(r, !has(r.apiGroups) || r.apiGroups.exists(g,
       !g.contains(".") || ("." + g).endsWith(".k8s.io") || ("." + g).endsWith(".kubernetes.io")
-      || g in ["apiextensions.crossplane.io", "apiextensions.crosswatch.io", "pkg.crossplane.io",
-      "ops.crossplane.io", "protection.crossplane.io", "crosswatch.io", "query.crosswatch.io"]))
+      || g in ["apiextensions.crossplane.io", "pkg.crossplane.io", "ops.crossplane.io",
+      "protection.crossplane.io", "crosswatch.io", "query.crosswatch.io"]))
     name: reservedRules
 ---
 apiVersion: admissionregistration.k8s.io/v1

@@ -1,8 +1,6 @@
 args:
   allow-development-functions:
     type: boolean
-  api-group:
-    type: string
   c:
     type: string
   ca-bundle-path:
@@ -122,8 +120,6 @@ args:
     type: integer
   function-call-timeout:
     type: duration
-  function-certificate-namespace:
-    type: string
   function-message-limit:
     type: integer
   health-probe-bind-address:
@@ -189,11 +185,6 @@ args:
   "n":
     type: string
   namespace:
-    type: string
-  package-manager:
-    choices:
-    - Builtin
-    - External
     type: string
   package-runtime:
     type: string
@@ -269,8 +260,6 @@ args:
       any: '--user-agent: this Crossplane setting is not supported: registry requests
         always use crosswatch/VERSION, so remove the flag'
     type: string
-  verify-interval:
-    type: duration
   watch-cache-namespaced:
     rejected:
       "true": '--watch-cache-namespaced: this Crossplane setting is not supported:
@@ -300,8 +289,6 @@ args:
   xpkg-cache-dir:
     type: string
 rbacManager.args:
-  api-group:
-    type: string
   crossplane-namespace:
     type: string
   d:
