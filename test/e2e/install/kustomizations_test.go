@@ -49,7 +49,7 @@ func TestDefaultIsApplied(t *testing.T) {
 
 // The overlays are applied as dry runs on top of config/default.
 func TestOverlaysAreAccepted(t *testing.T) {
-	for _, dir := range []string{"overlays/dev", "overlays/ha", "overlays/demo", "overlays/quickstart"} {
+	for _, dir := range []string{"overlays/dev", "overlays/ha", "overlays/quickstart"} {
 		t.Run(dir, func(t *testing.T) {
 			kubectl(t, append(strict, "apply", "--dry-run=server", "-k", filepath.Join(configDir, dir))...)
 		})

@@ -23,7 +23,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework/installation"
 )
 
-// operatorTest runs operators on a control plane with config/overlays/demo installed.
+// operatorTest runs operators on a control plane with config/overlays/quickstart installed.
 type operatorTest struct {
 	plane  *controlplane.ControlPlane
 	config *rest.Config
@@ -32,7 +32,7 @@ type operatorTest struct {
 func newOperatorTest(t *testing.T) *operatorTest {
 	t.Helper()
 	plane := framework.StartControlPlane(t, controlplane.Config{ControllerManager: true})
-	if err := plane.ApplyKustomize(t.Context(), "../../../config/overlays/demo"); err != nil {
+	if err := plane.ApplyKustomize(t.Context(), "../../../config/overlays/quickstart"); err != nil {
 		t.Fatal(err)
 	}
 	config, err := plane.ServiceAccountConfig(t.Context(), "crossplane-system", "crosswatch")
