@@ -4,7 +4,7 @@ version: "2"
 
 run:
   timeout: 30m
-  build-tags: [integration, sim, exclusive, e2e, cluster, interop]
+  build-tags: [integration, ci, slow, external]
 
 linters:
   default: none

@@ -284,8 +284,8 @@ test-cluster: ## Run the getting-started guide, packages, the Helm chart and an 
 	$(if $(CLUSTER),,hack/node/node.sh check)
 	go mod download && go -C hack/image mod download && $(KUSTOMIZE) version
 	$(GO_BUILD) -ldflags '-s -w' -o bin/packages/ ./examples/packages/cmd/{function,provider}
-	$(BUILD_ENV) CLUSTER='$(abspath $(CLUSTER))' go test -tags cluster -count 1 -timeout 90m -vet=off -v \
-		$(if $(CLUSTER),,-exec '$(CURDIR)/hack/node/node.sh run') $(if $(RUN),-run '$(value RUN)') ./test/cluster
+	$(BUILD_ENV) CLUSTER='$(abspath $(CLUSTER))' go test -tags external -count 1 -timeout 90m -vet=off -v \
+		$(if $(CLUSTER),,-exec '$(CURDIR)/hack/node/node.sh run') $(if $(RUN),-run '$(value RUN)') ./test/e2e/cluster
 
 .PHONY: bin/function-scripted
 bin/function-scripted:
@@ -293,12 +293,12 @@ bin/function-scripted:
 
 .PHONY: test-interop
 test-interop: require-image build-plugin bin/function-scripted ## Test against real Crossplane from Helm chart CHART=, on kubeconfig CLUSTER= with REGISTRY= and IMG=.
-	$(BUILD_ENV) CLUSTER='$(abspath $(CLUSTER))' go test -tags interop -count 1 -timeout 120m -vet=off -v $(if $(RUN),-run '$(value RUN)') ./test/interop
+	$(BUILD_ENV) CLUSTER='$(abspath $(CLUSTER))' go test -tags external -count 1 -timeout 120m -vet=off -v $(if $(RUN),-run '$(value RUN)') ./test/e2e/interop
 
 .PHONY: test-gitops
 test-gitops: require-image build-plugin ## Run examples/gitops under real Argo CD with manifests ARGOCD=, on kubeconfig CLUSTER= with IMG=. CHART= starts on Crossplane.
 	$(BUILD_ENV) CLUSTER='$(abspath $(CLUSTER))' ARGOCD='$(abspath $(ARGOCD))' CHART='$(abspath $(CHART))' CROSSWATCH_TEST_TIMEOUT=$(or $(CROSSWATCH_TEST_TIMEOUT),10m) \
-		go test -tags interop -count 1 -timeout 60m -vet=off -ldflags='-s -w' -v $(if $(RUN),-run '$(value RUN)') ./test/gitops
+		go test -tags external -count 1 -timeout 60m -vet=off -ldflags='-s -w' -v $(if $(RUN),-run '$(value RUN)') ./test/e2e/gitops
 
 # TestSoakStorm needs throughput, so it runs without the race detector.
 .PHONY: test-soak

@@ -2,7 +2,7 @@
 # Copyright The Crosswatch Authors
 # SPDX-License-Identifier: Apache-2.0
 #
-# Runs a Kubernetes cluster with one real node. It needs root. See test/cluster/README.md.
+# Runs a Kubernetes cluster with one real node. It needs root. See test/e2e/cluster/README.md.
 #
 #   node.sh check           check the prerequisites
 #   node.sh up | down       start or stop the cluster
@@ -30,7 +30,7 @@ check() {
 	((EUID == 0)) || fail "a network namespace needs root; use CLUSTER= to test on another cluster"
 	for program in ip openssl mkfs.ext4 mmdebstrap qemu-system-x86_64 docker-registry coredns etcd \
 		kubectl kubelet kube-{apiserver,controller-manager,scheduler,proxy}; do
-		command -v "$program" >/dev/null || fail "$program is not in PATH; see test/cluster/README.md"
+		command -v "$program" >/dev/null || fail "$program is not in PATH; see test/e2e/cluster/README.md"
 	done
 	[[ ! -e /run/netns/$netns ]] || fail "the cluster is already running; stop it with $0 down"
 }

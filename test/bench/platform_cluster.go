@@ -150,7 +150,7 @@ func (r *platformRun) installPackages(ctx context.Context) error {
 	if err := r.createFile(ctx, "test/bench/testdata/provider-nop.yaml"); err != nil {
 		return err
 	}
-	packages, err := readManifests("test/interop/testdata/packages.yaml")
+	packages, err := readManifests("test/e2e/interop/testdata/packages.yaml")
 	if err != nil {
 		return err
 	}

@@ -2,5 +2,5 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Package chart renders the Helm chart without a cluster. It is a separate module so that the
-// operator does not depend on Helm. TestHelm in test/cluster installs the chart.
+// operator does not depend on Helm. TestHelm in test/e2e/cluster installs the chart.
 package chart

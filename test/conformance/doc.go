@@ -6,6 +6,6 @@
 // and expected outcomes. The cases need only an API server and a Function that runs
 // cmd/function-scripted, so they can test any implementation of the API.
 //
-// TestConformance in test/integration runs them on the shared operator, the one in test/interop on
+// TestConformance in test/integration runs them on the shared operator, the one in test/e2e/interop on
 // Crossplane and Crosswatch, and cmd/conformance on any cluster.
 package conformance

@@ -27,7 +27,7 @@ func pages(t *testing.T) []string {
 // documents returns the paths of the pages and of the other Markdown files in the repository.
 func documents(t *testing.T) []string {
 	t.Helper()
-	return slices.Concat(pages(t), glob(t, "*.md"), glob(t, "docs/*.md"), glob(t, "examples/*/*.md"), glob(t, "test/*/*.md"))
+	return slices.Concat(pages(t), glob(t, "*.md"), glob(t, "docs/*.md"), glob(t, "examples/*/*.md"), glob(t, "test/e2e/*/*.md"))
 }
 
 func TestLinksResolve(t *testing.T) {

@@ -73,7 +73,7 @@ func rehearsalFunction(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse,
 }
 
 // A rehearsalCluster has its own control plane, because a rehearsal reads the whole cluster. An
-// operator stands in for Crossplane here. test/interop uses the real one.
+// operator stands in for Crossplane here. test/e2e/interop uses the real one.
 type rehearsalCluster struct {
 	crossplaneCluster
 

@@ -65,7 +65,7 @@ spec:
   spec: {compositeTypeRef: {apiVersion: shop.example.org/v1, kind: App}, mode: Pipeline, pipeline: [{step: renamed, functionRef: {name: render}}]}}`
 )
 
-// TestDiffPredictsEitherEngine previews the same changes for both engines. TestDiffPredictsCrossplane, in test/interop,
+// TestDiffPredictsEitherEngine previews the same changes for both engines. TestDiffPredictsCrossplane, in test/e2e/interop,
 // compares the predictions for Crossplane with the real one.
 func TestDiffPredictsEitherEngine(t *testing.T) {
 	t.Parallel()
