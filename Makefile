@@ -273,7 +273,7 @@ slowest-tests: ## List the 20 slowest tests of the latest run of each tier.
 conformance: ## Run the conformance cases on the cluster in kubeconfig CLUSTER= with REGISTRY=, or else on a local control plane.
 ifdef CLUSTER
 	@$(MAKE) --no-print-directory bin/function-scripted
-	$(BUILD_ENV) go run ./test/conformance/cmd/conformance --kubeconfig='$(CLUSTER)' --registry='$(REGISTRY)' --function=$(FUNCTION) --run='$(value RUN)'
+	$(BUILD_ENV) go run ./test/framework/conformance/cmd/conformance --kubeconfig='$(CLUSTER)' --registry='$(REGISTRY)' --function=$(FUNCTION) --run='$(value RUN)'
 else
 	@$(MAKE) --no-print-directory test-integration RUN='TestConformance/$(value RUN)'
 endif
@@ -289,7 +289,7 @@ test-cluster: ## Run the getting-started guide, packages, the Helm chart and an 
 
 .PHONY: bin/function-scripted
 bin/function-scripted:
-	GOOS=linux $(GO_BUILD) -ldflags '-s -w' -o $@ ./test/conformance/cmd/function-scripted
+	GOOS=linux $(GO_BUILD) -ldflags '-s -w' -o $@ ./test/framework/conformance/cmd/function-scripted
 
 .PHONY: test-interop
 test-interop: require-image build-plugin bin/function-scripted ## Test against real Crossplane from Helm chart CHART=, on kubeconfig CLUSTER= with REGISTRY= and IMG=.

@@ -8,14 +8,14 @@ package integration
 import (
 	"testing"
 
-	"github.com/crosswatch-io/crosswatch/test/conformance"
 	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/conformance"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/scripted"
 )
 
 func TestConformance(t *testing.T) {
 	env := framework.Parallel(t)
-	env.Must(env.Cluster.Plane.ApplyKustomize(t.Context(), framework.Path("test/conformance/access")))
+	env.Must(env.Cluster.Plane.ApplyKustomize(t.Context(), framework.Path("test/framework/conformance/access")))
 	env.WaitAllowed("create", "", "namespaces")
 	env.ServeFunction("scripted", scripted.Handle)
 	suite, err := conformance.New(env.Cluster.AdminConfig(), conformance.Options{Function: env.FunctionName("scripted"), Timeout: framework.Timeout})

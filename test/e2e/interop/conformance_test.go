@@ -22,7 +22,7 @@ import (
 	"k8s.io/client-go/discovery"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/crosswatch-io/crosswatch/test/conformance"
+	"github.com/crosswatch-io/crosswatch/test/framework/conformance"
 )
 
 // Crosswatch passes every case. Crossplane passes every case that states no difference, and fails

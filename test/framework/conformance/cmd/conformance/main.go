@@ -26,7 +26,7 @@ import (
 	"k8s.io/client-go/tools/clientcmd"
 	ctrl "sigs.k8s.io/controller-runtime"
 
-	"github.com/crosswatch-io/crosswatch/test/conformance"
+	"github.com/crosswatch-io/crosswatch/test/framework/conformance"
 )
 
 type options struct {
