@@ -159,7 +159,7 @@ format: ## Format the Go code.
 .PHONY: lint
 lint: ## Lint the Go code, including nested modules.
 	$(GOLANGCI_LINT) run
-	for module in hack/image test/argocd test/chart test/thirdparty; do (cd $$module && $(GOLANGCI_LINT) run -c $(CURDIR)/.golangci.yml); done
+	for module in hack/image test/argocd test/chart hack/tools/thirdparty; do (cd $$module && $(GOLANGCI_LINT) run -c $(CURDIR)/.golangci.yml); done
 
 .PHONY: verify
 verify: generate lint ## Generate and lint, then fail if the working tree is dirty.

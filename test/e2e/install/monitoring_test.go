@@ -20,7 +20,7 @@ import (
 )
 
 const (
-	typesModule     = "../../thirdparty"
+	typesModule     = "../../../hack/tools/thirdparty"
 	monitoringTypes = "github.com/prometheus-operator/prometheus-operator/pkg/apis/monitoring/v1"
 	toolsModfile    = "../../../hack/tools/go.mod"
 )
