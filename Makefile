@@ -159,7 +159,7 @@ format: ## Format the Go code.
 .PHONY: lint
 lint: ## Lint the Go code, including nested modules.
 	$(GOLANGCI_LINT) run
-	for module in hack/image test/argocd test/chart hack/tools/thirdparty; do (cd $$module && $(GOLANGCI_LINT) run -c $(CURDIR)/.golangci.yml); done
+	for module in hack/image config/argocd/test charts/test hack/tools/thirdparty; do (cd $$module && $(GOLANGCI_LINT) run -c $(CURDIR)/.golangci.yml); done
 
 .PHONY: verify
 verify: generate lint ## Generate and lint, then fail if the working tree is dirty.
@@ -228,9 +228,9 @@ test-all: test test-tooling build controlplane ## Run make test, make test-tooli
 .PHONY: test-tooling
 test-tooling: ## Test the test harness, examples, hack, the image, the Helm chart and the Argo CD health script.
 	$(call run-tests,$(TOOLING))
-	$(BUILD_ENV) go -C test/chart test -vet=off -count 1 ./...
+	$(BUILD_ENV) go -C charts/test test -vet=off -count 1 ./...
 	$(BUILD_ENV) go -C hack/image test -vet=off ./...
-	$(BUILD_ENV) go -C test/argocd test -vet=off -count 1 ./...
+	$(BUILD_ENV) go -C config/argocd/test test -vet=off -count 1 ./...
 
 # promtool reads a plain rule file, which is the spec of the PrometheusRule.
 .PHONY: test-alerts

@@ -35,7 +35,7 @@ func (w *Watch) checkHealthScript() {
 	w.env.Must(err)
 	var stderr strings.Builder
 	cmd := exec.CommandContext(context.WithoutCancel(t.Context()), "go", "run", ".")
-	cmd.Dir, cmd.Env = framework.Path("test/argocd"), append(os.Environ(), "CGO_ENABLED=0")
+	cmd.Dir, cmd.Env = framework.Path("config/argocd/test"), append(os.Environ(), "CGO_ENABLED=0")
 	cmd.Stdin, cmd.Stderr = bytes.NewReader(input), &stderr
 	output, err := cmd.Output()
 	results := strings.Fields(string(output))

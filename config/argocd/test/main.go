@@ -15,7 +15,7 @@ import (
 	lua "github.com/yuin/gopher-lua"
 )
 
-const script = "../../config/argocd/health.lua"
+const script = "../health.lua"
 
 func main() {
 	var objects []any

@@ -1,4 +1,4 @@
-module github.com/crosswatch-io/crosswatch/test/chart
+module github.com/crosswatch-io/crosswatch/charts/test
 
 go 1.26.0
 
