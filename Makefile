@@ -204,7 +204,7 @@ SLOW_TAGS := -tags exclusive,e2e,sim
 # A package is concurrent if it starts a goroutine or imports a sync package.
 UNTAGGED   = $(call packages,./...)
 CONCURRENT = $(patsubst %/,%,$(dir $(shell grep -lE '"sync|/sync/|^[[:space:]]*go ' $(UNTAGGED:%=%/*.go))))
-TOOLING    = $(filter-out ./test/docs,$(filter ./examples/% ./hack ./hack/% ./test/%,$(UNTAGGED)))
+TOOLING    = $(filter-out ./docs,$(filter ./examples/% ./hack ./hack/% ./test/%,$(UNTAGGED)))
 UNIT       = $(filter-out $(TOOLING),$(UNTAGGED))
 
 # Each package of the slower tiers has its own control plane, and JOBS of them run at once. The

@@ -4,6 +4,7 @@ site_description: A Kubernetes operator that implements Crossplane's API and wat
 repo_url: https://github.com/crosswatch-io/crosswatch
 edit_uri: edit/main/docs/
 site_dir: dist/site
+exclude_docs: "*.go"
 strict: true
 # Links name files, so the site also works without a web server.
 use_directory_urls: false

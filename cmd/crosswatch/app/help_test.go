@@ -1,24 +1,23 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package docs
+package app
 
 import (
 	"errors"
 	"flag"
 	"os"
-	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
-
-	"github.com/crosswatch-io/crosswatch/cmd/crosswatch/app"
 )
 
+const flagsPage = "../../../docs/reference/flags.md"
+
 func operatorFlags() *flag.FlagSet {
-	options := app.NewOptions()
+	options := NewOptions()
 	flags := flag.NewFlagSet("crosswatch", flag.ContinueOnError)
 	options.AddFlags(flags)
 	return flags
@@ -31,7 +30,7 @@ var flagRow = regexp.MustCompile("(?m)^\\| `--([a-z-]+)` \\| (?:`([^`]*)` )?\\|"
 // for 1h.
 func documentedFlags(t *testing.T) map[string]string {
 	t.Helper()
-	content, err := os.ReadFile(filepath.Join(root, "docs/reference/flags.md"))
+	content, err := os.ReadFile(flagsPage)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -60,13 +59,13 @@ func TestEveryFlagIsDocumentedWithItsDefault(t *testing.T) {
 // A new flag must either join a topic of --help or be documented as hidden.
 func TestHelpShowsTheDocumentedTopicsAndOmitsHiddenFlags(t *testing.T) {
 	var help strings.Builder
-	options, flags := app.NewOptions(), flag.NewFlagSet("crosswatch", flag.ContinueOnError)
+	options, flags := NewOptions(), flag.NewFlagSet("crosswatch", flag.ContinueOnError)
 	flags.SetOutput(&help)
 	if _, err := options.ParseFlags(flags, false, []string{"--help"}); !errors.Is(err, flag.ErrHelp) {
 		t.Fatalf("got error %v, want %v", err, flag.ErrHelp)
 	}
 	t.Log(help.String())
-	content, err := os.ReadFile(filepath.Join(root, "docs/reference/flags.md"))
+	content, err := os.ReadFile(flagsPage)
 	if err != nil {
 		t.Fatal(err)
 	}

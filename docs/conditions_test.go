@@ -20,7 +20,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 )
 
-const root = "../.."
+const root = ".."
 
 // sources parses the non-test Go files under dir.
 func sources(t *testing.T, dir string) []*ast.File {

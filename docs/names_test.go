@@ -62,7 +62,7 @@ func testFunctions(t *testing.T, dir string) []string {
 
 func TestNamedTestsExist(t *testing.T) {
 	var names []string
-	for _, dir := range []string{"api", "cmd", "controllers", "examples", "hack", "internal", "test", "webhooks"} {
+	for _, dir := range []string{"api", "charts", "cmd", "config", "controllers", "docs", "examples", "hack", "internal", "test", "webhooks"} {
 		names = append(names, testFunctions(t, dir)...)
 	}
 	forEachName(t, allText, `(func )?\b(?:Test|Benchmark|Fuzz)[A-Z]\w+`, func(document string, match []string) {
