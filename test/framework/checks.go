@@ -53,3 +53,12 @@ func (env *Env) Gone(obj client.Object) Check {
 		return got.GetUID() == "", fmt.Sprintf("%s exists with deletionTimestamp %v and finalizers %v", obj.GetName(), got.GetDeletionTimestamp(), got.GetFinalizers())
 	}
 }
+
+// Deleting is a check that the object is being deleted or is gone. Unlike gone, it does not wait for
+// the garbage collector to discover a new kind.
+func (env *Env) Deleting(obj client.Object) Check {
+	return func() (bool, string) {
+		got := env.Get(obj)
+		return got.GetUID() == "" || got.GetDeletionTimestamp() != nil, obj.GetName() + " is not being deleted"
+	}
+}

@@ -6,6 +6,7 @@ package framework
 import (
 	"cmp"
 	"encoding/json"
+	"fmt"
 	"maps"
 	"slices"
 
@@ -157,4 +158,12 @@ func (env *Env) WaitReady(xrs ...*unstructured.Unstructured) {
 func (env *Env) WaitSyncError(xr *unstructured.Unstructured, words ...string) {
 	env.T.Helper()
 	env.WaitConditionMessage(xr, "Synced", words...)
+}
+
+// SettledRevision returns the XR's revision after a reconcile that must succeed.
+func (env *Env) SettledRevision(xr *unstructured.Unstructured) string {
+	env.T.Helper()
+	env.Reconcile(xr)
+	env.WaitCondition(xr, "Synced", "True", "ReconcileSuccess")
+	return fmt.Sprint(env.Field(xr, "spec", "crossplane", "compositionRevisionRef", "name"))
 }

@@ -19,9 +19,9 @@ import (
 )
 
 func TestClaimsAreFinalizedAfterTheXRKindIsGone(t *testing.T) {
-	env := newClaimEnv(t)
-	xrd := claimtest.XRD(env.group(), "Topic")
-	env.expectAccessGap(xrd)
+	env := claimtest.NewTeams(t)
+	xrd := claimtest.XRD(env.Group(), "Topic")
+	expectAccessGap(env, xrd)
 	claim := env.Offer(xrd)
 	env.Merge(claim, `metadata: {annotations: {crossplane.io/paused: "true"}}`)
 	env.AllowCascade(xrd)
@@ -33,9 +33,9 @@ func TestClaimsAreFinalizedAfterTheXRKindIsGone(t *testing.T) {
 }
 
 func TestClaimsSurviveARemovedOfferAndAnOrphanedCRD(t *testing.T) {
-	env := newClaimEnv(t)
-	xrd := claimtest.XRD(env.group(), "Bucket")
-	env.expectAccessGap(xrd)
+	env := claimtest.NewTeams(t)
+	xrd := claimtest.XRD(env.Group(), "Bucket")
+	expectAccessGap(env, xrd)
 	claim := env.Offer(xrd)
 	env.Merge(xrd, `spec: {claimNames: null}`)
 	env.WaitCondition(xrd, "Offered", "False", "ClaimNamesRemoved")
@@ -50,8 +50,8 @@ func TestClaimsSurviveARemovedOfferAndAnOrphanedCRD(t *testing.T) {
 }
 
 func TestDeletingAnXRDFinalizesFormerClaims(t *testing.T) {
-	env := newClaimEnv(t)
-	xrd := claimtest.XRD(env.group(), "Tape")
+	env := claimtest.NewTeams(t)
+	xrd := claimtest.XRD(env.Group(), "Tape")
 	// The RBAC manager revokes access to a former claim kind when its CRD is gone. That can happen
 	// between the operator's read of the terminating CRD and its list of the claims.
 	env.ExpectForbidden(xrd.Spec.ClaimNames.Plural)
@@ -66,14 +66,14 @@ func TestDeletingAnXRDFinalizesFormerClaims(t *testing.T) {
 }
 
 func TestOrphaningAnXRDKeepsClaimsAndXRs(t *testing.T) {
-	env := newClaimEnv(t)
-	xrd := claimtest.XRD(env.group(), "Table")
-	env.expectAccessGap(xrd)
+	env := claimtest.NewTeams(t)
+	xrd := claimtest.XRD(env.Group(), "Table")
+	expectAccessGap(env, xrd)
 	claim := env.Offer(xrd)
 	xr := env.Get(env.XROf(claim))
 	env.Must(env.Client.Delete(t.Context(), xrd, client.PropagationPolicy(metav1.DeletePropagationOrphan)))
 	env.WaitDeleted(xrd)
-	env.Must(env.Client.Create(t.Context(), claimtest.XRD(env.group(), "Table")))
+	env.Must(env.Client.Create(t.Context(), claimtest.XRD(env.Group(), "Table")))
 	env.Merge(claim, `spec: {size: marker}`)
 	env.WaitField(claim, "marker", "status", "value")
 	env.ExpectField(xr, xr.GetUID(), "metadata", "uid")
@@ -105,7 +105,7 @@ func TestEditorsCanManageClaimsButNotTheirStatus(t *testing.T) {
 // expectAccessGap declares that the test revokes the operator's access to the XRD's kinds until the
 // RBAC manager restores it. Foreground deletion removes the XRD's roles, and they cover only the CRDs
 // that the XRD controls.
-func (env claimEnv) expectAccessGap(xrd *v1.CompositeResourceDefinition) {
+func expectAccessGap(env claimtest.Teams, xrd *v1.CompositeResourceDefinition) {
 	env.ExpectForbidden(xrd.Spec.Names.Plural)
 	env.ExpectForbidden(xrd.Spec.ClaimNames.Plural)
 }

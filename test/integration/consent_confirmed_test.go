@@ -19,6 +19,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/buckettest"
+	"github.com/crosswatch-io/crosswatch/test/framework/teardowntest"
 	"github.com/crosswatch-io/crosswatch/test/framework/usagetest"
 )
 
@@ -30,20 +31,20 @@ func TestConfirmedDeletionLeavesNothingBehind(t *testing.T) {
 		propagation client.PropagationPolicy
 	}{
 		"Background":       {v1.DeletionBackground, inBackground},
-		"Foreground":       {v1.DeletionBackground, inForeground},
+		"Foreground":       {v1.DeletionBackground, teardowntest.InForeground},
 		"ForegroundPolicy": {v1.DeletionForeground, inBackground},
-		"PipelinePolicy":   {v1.DeletionPipeline, inForeground},
+		"PipelinePolicy":   {v1.DeletionPipeline, teardowntest.InForeground},
 	} {
 		t.Run(name, func(t *testing.T) {
 			env := newConsentEnv(t, framework.AppKind)
-			framework.Update(env.Env, env.composition, func(c *v1.Composition) { c.Spec.DeletionPolicy = tc.policy })
-			resources := env.nest(env.resources("db", "reader", "password"), "child", map[string]any{"inner": env.database("inner")})
+			framework.Update(env.Env, env.Composition, func(c *v1.Composition) { c.Spec.DeletionPolicy = tc.policy })
+			resources := env.Nest(env.Resources("db", "reader", "password"), "child", map[string]any{"inner": env.Database("inner")})
 			usage := usagetest.Fixture{Env: env.Env}.Build(usagetest.Kind, "usage", fmt.Sprintf("spec: {of: %s, by: %s, replayDeletion: true}",
 				usagetest.Selector(buckettest.BucketKind, "matchControllerRef: true"), usagetest.Selector(buckettest.LoginKind, "matchControllerRef: true")))
 			resources["usage"] = usage.Object
-			x := env.startWithLogins(resources, "reader")
+			x := env.StartWithLogins(resources, "reader")
 			env.WaitCondition(usage, "Ready", "True", "Available")
-			env.provider.Write("inner", "rows")
+			env.Provider.Write("inner", "rows")
 			if tc.policy != v1.DeletionBackground {
 				env.Eventually("the deletion policy", env.HasField(x, tc.policy, "status", "crossplane", "deletionPolicy"))
 			}
@@ -65,7 +66,7 @@ func TestTenantCanConfirmTheDeletionOfItsClaim(t *testing.T) {
 				RoleRef:    rbacv1.RoleRef{Kind: "ClusterRole", Name: "edit"},
 				Subjects:   []rbacv1.Subject{{Kind: rbacv1.UserKind, Name: env.Namespace}},
 			})
-			claim, tenant := env.startWithLogins(env.stack(), "reader"), env.as(env.Namespace)
+			claim, tenant := env.StartWithLogins(env.stack(), "reader"), env.as(env.Namespace)
 			env.SetSpecFields(claim, map[string]any{"compositeDeletePolicy": policy})
 			tenant.ExpectDeletionDenied(claim)
 			tenant.ConfirmDeletion(claim)
@@ -78,8 +79,8 @@ func TestTenantCanConfirmTheDeletionOfItsClaim(t *testing.T) {
 func TestConfirmedDeletionOfANamespaceLeavesNothingBehind(t *testing.T) {
 	env := newConsentEnv(t, framework.AppKind)
 	claims := env.forClaims()
-	claim := claims.startWithLogins(claims.stack(), "reader")
-	x := env.start(env.nest(map[string]any{"outer": env.database("outer")}, "child", map[string]any{"inner": env.database("inner")}), "outer", "inner")
+	claim := claims.StartWithLogins(claims.stack(), "reader")
+	x := env.Start(env.Nest(map[string]any{"outer": env.Database("outer")}, "child", map[string]any{"inner": env.Database("inner")}), "outer", "inner")
 	env.waitProtected(claim, 1)
 	env.waitProtected(x, 2)
 
@@ -112,13 +113,13 @@ func (env consentEnv) blockCollection(objects ...*unstructured.Unstructured) {
 
 func TestUsagesReplayDeletionsBelowADeletedXR(t *testing.T) {
 	t.Parallel()
-	for name, propagation := range map[string]client.PropagationPolicy{"XRIsGone": inBackground, "XRIsDeleting": inForeground} {
+	for name, propagation := range map[string]client.PropagationPolicy{"XRIsGone": inBackground, "XRIsDeleting": teardowntest.InForeground} {
 		t.Run(name, func(t *testing.T) {
 			env := newConsentEnv(t, framework.AppKind)
 			f := usagetest.Fixture{Env: env.Env}
-			x := env.start(env.nest(env.resources("db"), "child", map[string]any{"inner": env.database("inner")}), "db", "inner")
+			x := env.Start(env.Nest(env.Resources("db"), "child", map[string]any{"inner": env.Database("inner")}), "db", "inner")
 			env.waitProtected(x, 2)
-			used := []*unstructured.Unstructured{env.managed("db"), env.Object(framework.AppKind, "child")}
+			used := []*unstructured.Unstructured{env.Managed("db"), env.Object(framework.AppKind, "child")}
 			env.blockCollection(used...)
 			var usages []*unstructured.Unstructured
 			for _, o := range used {
@@ -134,7 +135,7 @@ func TestUsagesReplayDeletionsBelowADeletedXR(t *testing.T) {
 				// Under its other name, the garbage collector reaches the Usage's webhook, which records the attempt.
 				f.AssertConflict(env.as("system:serviceaccount:kube-system:generic-garbage-collector", "system:masters").Client.Delete(t.Context(), o))
 			}
-			env.expectData("db", "inner")
+			env.ExpectData("db", "inner")
 			for _, usage := range usages {
 				env.Delete(usage)
 			}
@@ -146,7 +147,7 @@ func TestUsagesReplayDeletionsBelowADeletedXR(t *testing.T) {
 func TestUsageReplaysOnlyAConfirmedDeletion(t *testing.T) {
 	t.Parallel()
 	for name, target := range map[string]func(consentEnv) *unstructured.Unstructured{
-		"ComposedResource": func(env consentEnv) *unstructured.Unstructured { return env.managed("db") },
+		"ComposedResource": func(env consentEnv) *unstructured.Unstructured { return env.Managed("db") },
 		"XR":               func(env consentEnv) *unstructured.Unstructured { return env.Get(env.Object(framework.AppKind, "root")) },
 		"Namespace": func(env consentEnv) *unstructured.Unstructured {
 			env.Grant(rbacv1.PolicyRule{APIGroups: []string{""}, Resources: []string{"namespaces"}, ResourceNames: []string{env.Namespace}, Verbs: []string{"*"}})
@@ -157,7 +158,7 @@ func TestUsageReplaysOnlyAConfirmedDeletion(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			env := newConsentEnv(t, framework.AppKind)
 			f := usagetest.Fixture{Env: env.Env}
-			env.waitProtected(env.startWithLogins(env.stack(), "reader"), 1)
+			env.waitProtected(env.StartWithLogins(env.stack(), "reader"), 1)
 			used, kind := target(env), usagetest.Kind
 			if used.GetNamespace() == "" {
 				kind = usagetest.ClusterKind
@@ -175,11 +176,11 @@ func TestUsageReplaysOnlyAConfirmedDeletion(t *testing.T) {
 			usage := attempt("withdrawn")
 			env.annotate(used, v1alpha1.AnnotationAllowDeletion, "")
 			env.Delete(usage)
-			env.expectIntact(used)
-			env.expectAccess("reader")
+			env.ExpectIntact(used)
+			env.ExpectAccess("reader")
 
 			env.Delete(attempt("confirmed"))
-			env.Eventually("the bucket to be destroyed", func() (bool, string) { return env.provider.Read("db") == "", "it has its data" })
+			env.Eventually("the bucket to be destroyed", func() (bool, string) { return env.Provider.Read("db") == "", "it has its data" })
 		})
 	}
 }

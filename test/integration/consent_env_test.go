@@ -24,6 +24,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework/buckettest"
 	"github.com/crosswatch-io/crosswatch/test/framework/claimtest"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
+	"github.com/crosswatch-io/crosswatch/test/framework/holdtest"
 	"github.com/crosswatch-io/crosswatch/test/framework/installation"
 	"github.com/crosswatch-io/crosswatch/test/framework/usagetest"
 )
@@ -33,27 +34,27 @@ var rootKinds = map[string]schema.GroupVersionKind{"XR": framework.AppKind, "Cla
 
 // consentEnv has the fixtures of the tests in which a user deletes an object that holds data. Its
 // Composition has no grace period.
-type consentEnv struct{ accessEnv }
+type consentEnv struct{ holdtest.Access }
 
 func newConsentEnv(t *testing.T, kind schema.GroupVersionKind) consentEnv {
 	t.Helper()
-	env := omissionEnv{Env: framework.Parallel(t), kind: kind}
-	env.provider = buckettest.Start(env.Env)
+	env := holdtest.Fixture{Env: framework.Parallel(t), Kind: kind}
+	env.Provider = buckettest.Start(env.Env)
 	env.ServeFunction("omit", failingOrTearingDown)
-	env.composition = installation.Composition(kind, framework.Step(env.FunctionName("omit"), map[string]any{}))
-	env.composition.Name, env.composition.Annotations = env.Namespace, map[string]string{v1.AnnotationDeletionGracePeriod: "0s"}
-	env.Create(env.composition)
-	return consentEnv{accessEnv{omissionEnv: env, passwords: map[string]string{}}}
+	env.Composition = installation.Composition(kind, framework.Step(env.FunctionName("omit"), map[string]any{}))
+	env.Composition.Name, env.Composition.Annotations = env.Namespace, map[string]string{v1.AnnotationDeletionGracePeriod: "0s"}
+	env.Create(env.Composition)
+	return consentEnv{holdtest.Access{Fixture: env, Passwords: map[string]string{}}}
 }
 
-// failingOrTearingDown is omittingFunction, except that it fails if spec.fatal is true, and desires
+// failingOrTearingDown is holdtest.Function, except that it fails if spec.fatal is true, and desires
 // nothing for an XR that is being deleted.
 func failingOrTearingDown(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 	rsp, x := respond.To(req), &unstructured.Unstructured{Object: respond.Observed(req)}
 	if fatal, _, _ := unstructured.NestedBool(x.Object, "spec", "fatal"); fatal {
 		respond.Fatal(rsp, "the template is broken")
 	} else if x.GetDeletionTimestamp() == nil {
-		return omittingFunction(req)
+		return holdtest.Function(req)
 	}
 	return rsp, nil
 }
@@ -61,20 +62,20 @@ func failingOrTearingDown(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionRespon
 // forClaims returns a copy of the environment that has a second Composition, for claims.
 func (env consentEnv) forClaims() consentEnv {
 	env.T.Helper()
-	env.kind, env.composition = framework.XTeamKind, &v1.Composition{}
-	env.composition.Name = env.AddComposition(env.kind, "claims", framework.Step("omit", map[string]any{}))
+	env.Kind, env.Composition = framework.XTeamKind, &v1.Composition{}
+	env.Composition.Name = env.AddComposition(env.Kind, "claims", framework.Step("omit", map[string]any{}))
 	return env
 }
 
 // stack returns the bucket "db" and the login "reader". Those of a claim are cluster-scoped.
 func (env consentEnv) stack() map[string]any {
-	if env.kind == framework.XTeamKind {
+	if env.Kind == framework.XTeamKind {
 		return map[string]any{
-			"db":     env.provider.Manifest(buckettest.ClusterBucketKind, "", "db", nil),
-			"reader": env.login(buckettest.ClusterLoginKind, "reader"),
+			"db":     env.Provider.Manifest(buckettest.ClusterBucketKind, "", "db", nil),
+			"reader": env.Login(buckettest.ClusterLoginKind, "reader"),
 		}
 	}
-	return env.resources("db", "reader")
+	return env.Resources("db", "reader")
 }
 
 // xrOf returns the XR of a claim, or else the object itself.
@@ -100,7 +101,7 @@ func (env consentEnv) annotate(o client.Object, key, value string) {
 func (env consentEnv) pause(x *unstructured.Unstructured) {
 	env.T.Helper()
 	env.annotate(x, v1.AnnotationPaused, "true")
-	env.waitPaused(x)
+	env.WaitPaused(x)
 	env.T.Cleanup(func() {
 		patch := fmt.Appendf(nil, `{"metadata":{"annotations":{%q:null}}}`, v1.AnnotationPaused)
 		env.Must(env.Client.Patch(framework.CleanupContext(env.T), x, client.RawPatch(types.MergePatchType, patch)))
@@ -164,17 +165,17 @@ func (env consentEnv) expectMentions(message string, words ...string) {
 // test has no XR, claim, managed resource, Secret or Usage.
 func (env consentEnv) waitNothingLeft(buckets ...string) {
 	env.T.Helper()
-	env.waitDestroyed(buckets...)
-	env.waitRevoked("reader")
+	env.WaitDestroyed(buckets...)
+	env.WaitRevoked("reader")
 	env.Eventually("no object to be left", func() (bool, string) {
 		var left []string
-		for _, o := range env.provider.List() {
+		for _, o := range env.Provider.List() {
 			left = append(left, o.GetKind()+"/"+o.GetName())
 		}
 		for _, o := range (&claimtest.Env{Env: env.Env}).Claimed(framework.XTeamKind) {
 			left = append(left, o.GetKind()+"/"+o.GetName())
 		}
-		for _, kind := range []schema.GroupVersionKind{framework.AppKind, framework.TeamKind, usagetest.Kind, env.password().GroupVersionKind()} {
+		for _, kind := range []schema.GroupVersionKind{framework.AppKind, framework.TeamKind, usagetest.Kind, env.Password().GroupVersionKind()} {
 			list := &unstructured.UnstructuredList{}
 			list.SetGroupVersionKind(kind)
 			env.Must(env.Client.List(env.T.Context(), list, client.InNamespace(env.Namespace)))

@@ -17,16 +17,17 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 	"github.com/crosswatch-io/crosswatch/internal/xr/protect"
 	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/holdtest"
 )
 
 // The admission policy repeats the operator's rule in CEL.
 func TestAdmissionPolicyAndOperatorGiveTheSameDenial(t *testing.T) {
-	env := newOmissionEnv(t, framework.AppKind, "")
-	resources := map[string]any{"cache": env.cache("cache")}
+	env := holdtest.New(t, framework.AppKind, "")
+	resources := map[string]any{"cache": env.Cache("cache")}
 	for _, name := range []string{"a", "b", "c", "d"} {
-		resources[name] = env.database(name)
+		resources[name] = env.Database(name)
 	}
-	x := env.start(resources, "a", "b", "c", "d")
+	x := env.Start(resources, "a", "b", "c", "d")
 	env.Eventually("all databases in the status", env.HasField(x, int64(4), "status", xr.FieldRecords, "protectedData", "count"))
 
 	want := protect.NewRules(nil).Denial(env.Get(x), nil, "")

@@ -20,8 +20,10 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/buckettest"
 	"github.com/crosswatch-io/crosswatch/test/framework/claimtest"
+	"github.com/crosswatch-io/crosswatch/test/framework/holdtest"
 	"github.com/crosswatch-io/crosswatch/test/framework/pkgtest"
 	"github.com/crosswatch-io/crosswatch/test/framework/scenario"
+	"github.com/crosswatch-io/crosswatch/test/framework/teardowntest"
 )
 
 const (
@@ -37,19 +39,19 @@ func TestUnconfirmedDeletionOfAnXROrClaimIsDenied(t *testing.T) {
 	for name, kind := range rootKinds {
 		t.Run(name, func(t *testing.T) {
 			env := newConsentEnv(t, kind)
-			x := env.startWithLogins(env.stack(), "reader")
-			db := env.managed("db")
+			x := env.StartWithLogins(env.stack(), "reader")
+			db := env.Managed("db")
 			env.expectMentions(env.ExpectDeletionDenied(x), "Bucket/"+db.GetName(), "prune --orphan", "/root", "-n "+env.Namespace)
-			env.ExpectDeletionDenied(x, inForeground)
+			env.ExpectDeletionDenied(x, teardowntest.InForeground)
 			env.ExpectDeletionDenied(env.xrOf(x))
 			env.expectCollectionDenied(x)
 			env.expectMentions(env.ExpectDeletionDenied(env.NamespaceObject()), "root")
 
 			t.Log("A ServiceAccount in kube-system is not a cascade.")
 			gitOps := env.as(gitOpsUser, "system:masters")
-			gitOps.ExpectDeletionDenied(x, inForeground)
-			gitOps.ExpectDeletionDenied(db, inForeground)
-			gitOps.ExpectDeletionDenied(env.NamespaceObject(), inForeground)
+			gitOps.ExpectDeletionDenied(x, teardowntest.InForeground)
+			gitOps.ExpectDeletionDenied(db, teardowntest.InForeground)
+			gitOps.ExpectDeletionDenied(env.NamespaceObject(), teardowntest.InForeground)
 
 			t.Log(`Only "true" confirms, and only on the target.`)
 			env.annotate(x, v1alpha1.AnnotationAllowDeletion, "false")
@@ -64,8 +66,8 @@ func TestUnconfirmedDeletionOfAnXROrClaimIsDenied(t *testing.T) {
 				env.Must(env.Client.Delete(t.Context(), x, withOrphans))
 				env.Eventually("the XR to be deleted", env.Gone(x))
 			}
-			env.expectIntact(db)
-			env.expectAccess("reader")
+			env.ExpectIntact(db)
+			env.ExpectAccess("reader")
 		})
 	}
 }
@@ -73,15 +75,15 @@ func TestUnconfirmedDeletionOfAnXROrClaimIsDenied(t *testing.T) {
 func TestNestedAndHeldDataDenyADeletion(t *testing.T) {
 	env := newConsentEnv(t, framework.AppKind)
 	claims := env.forClaims()
-	claim := claims.composite("claim", claims.stack())
+	claim := claims.Composite("claim", claims.stack())
 	claim.SetKind(framework.TeamKind.Kind)
-	child := env.composite("child", map[string]any{"claim": claim.Object, "inner": env.database("inner")})
-	x := env.startWithLogins(map[string]any{"child": child.Object}, "reader")
-	env.provider.Write("inner", "rows of inner")
+	child := env.Composite("child", map[string]any{"claim": claim.Object, "inner": env.Database("inner")})
+	x := env.StartWithLogins(map[string]any{"child": child.Object}, "reader")
+	env.Provider.Write("inner", "rows of inner")
 	for o, count := range map[*unstructured.Unstructured]int{x: 2, child: 2, claim: 1} {
 		env.waitProtected(o, count)
 	}
-	env.expectMentions(env.ExpectDeletionDenied(x), env.managed("db").GetName(), env.managed("inner").GetName())
+	env.expectMentions(env.ExpectDeletionDenied(x), env.Managed("db").GetName(), env.Managed("inner").GetName())
 
 	t.Log("A confirmation below does not count for the parent or its namespace.")
 	env.ConfirmDeletion(child)
@@ -92,17 +94,17 @@ func TestNestedAndHeldDataDenyADeletion(t *testing.T) {
 
 	t.Log("The XR holds a resource, and then a nested XR.")
 	for _, omitted := range []string{"inner", "child"} {
-		env.omit(omitted)
+		env.Omit(omitted)
 		env.Eventually("a hold of "+omitted, func() (bool, string) {
 			hold := env.WaitHold(x)
 			return (hold.XR.Name == x.GetName()) == (omitted == "child"), hold.XR.Name + " has the hold"
 		})
 		env.Settle()
 		env.waitProtected(x, 2)
-		env.ExpectDeletionDenied(env.managed("inner"))
+		env.ExpectDeletionDenied(env.Managed("inner"))
 	}
-	env.expectData("db", "inner")
-	env.expectAccess("reader")
+	env.ExpectData("db", "inner")
+	env.ExpectAccess("reader")
 
 	t.Log("The namespace needs only the confirmation of its root XR.")
 	env.ConfirmDeletion(x)
@@ -118,8 +120,8 @@ func TestProtectedDataIsCountedInEveryState(t *testing.T) {
 		env.WaitSyncError(x, "the template is broken")
 	}
 	withoutComposition := func(env consentEnv, x *unstructured.Unstructured) {
-		env.Delete(env.composition)
-		env.WaitSyncError(x, env.composition.Name)
+		env.Delete(env.Composition)
+		env.WaitSyncError(x, env.Composition.Name)
 	}
 	for name, tc := range map[string]struct {
 		root  string
@@ -134,8 +136,8 @@ func TestProtectedDataIsCountedInEveryState(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			env := newConsentEnv(t, rootKinds[tc.root])
-			x := env.startWithLogins(env.stack(), "reader")
-			db := env.managed("db")
+			x := env.StartWithLogins(env.stack(), "reader")
+			db := env.Managed("db")
 			tc.enter(env, x)
 			env.waitProtected(x, 1)
 
@@ -154,11 +156,11 @@ func TestProtectedDataIsCountedInEveryState(t *testing.T) {
 			env.MergePatch(db, `{"spec":{"managementPolicies":["*"]}}`)
 			env.waitProtected(x, 1)
 
-			env.provider.Poll()
+			env.Provider.Poll()
 			if got := env.RequestsDuring(func() { env.annotate(db, "marker", "1") }); len(got) > 0 {
 				t.Errorf("a change that keeps the count caused the requests %q", got)
 			}
-			env.expectAccess("reader")
+			env.ExpectAccess("reader")
 		})
 	}
 }
@@ -166,26 +168,26 @@ func TestProtectedDataIsCountedInEveryState(t *testing.T) {
 func TestClaimThatOrphansItsDataNeedsNoConfirmation(t *testing.T) {
 	env := newConsentEnv(t, framework.XTeamKind)
 	withPolicy := func(policy string) map[string]any {
-		return map[string]any{"db": env.provider.Manifest(buckettest.ClusterBucketKind, "", "db", map[string]any{"deletionPolicy": policy})}
+		return map[string]any{"db": env.Provider.Manifest(buckettest.ClusterBucketKind, "", "db", map[string]any{"deletionPolicy": policy})}
 	}
-	claim := env.start(withPolicy("Delete"), "db")
-	db := env.managed("db")
+	claim := env.Start(withPolicy("Delete"), "db")
+	db := env.Managed("db")
 	env.waitProtected(claim, 1)
-	env.desire(claim, withPolicy("Orphan"))
+	env.Desire(claim, withPolicy("Orphan"))
 	env.waitProtected(claim, 0)
 	env.WaitDeletionAllowed(db)
 	env.Must(env.Client.Delete(t.Context(), claim))
 	env.Eventually("the managed resource to be deleted", env.Gone(db))
-	env.expectData("db")
+	env.ExpectData("db")
 }
 
 func TestUnconfirmedDeletionOfAComposedResourceIsDenied(t *testing.T) {
 	env := newConsentEnv(t, framework.AppKind)
 	resources := env.stack()
-	resources["cache"] = env.cache("cache")
-	x := env.startWithLogins(resources, "reader")
-	env.provider.Write("cache", "rows of cache")
-	db, cache := env.managed("db"), env.managed("cache")
+	resources["cache"] = env.Cache("cache")
+	x := env.StartWithLogins(resources, "reader")
+	env.Provider.Write("cache", "rows of cache")
+	db, cache := env.Managed("db"), env.Managed("cache")
 	env.expectMentions(env.ExpectDeletionDenied(db), db.GetName())
 	env.WaitDeletionAllowed(cache)
 
@@ -199,31 +201,31 @@ func TestUnconfirmedDeletionOfAComposedResourceIsDenied(t *testing.T) {
 	t.Log("An unprotected resource shares its external resource with its successor.")
 	resources["renamed"] = resources["cache"]
 	delete(resources, "cache")
-	env.desire(x, resources)
-	env.waitHeld(x, "cache Shared Orphans")
+	env.Desire(x, resources)
+	env.WaitHeld(x, "cache Shared Orphans")
 	env.expectMentions(env.ExpectDeletionDenied(cache), "--orphan")
-	env.expectData("db", "cache")
-	env.expectAccess("reader")
+	env.ExpectData("db", "cache")
+	env.ExpectAccess("reader")
 
 	t.Log("After a confirmed deletion, the XR recreates the resource without the data or the confirmation.")
 	env.ConfirmDeletion(db)
 	env.Must(env.Client.Delete(t.Context(), db))
 	env.Eventually("an empty bucket", func() (bool, string) {
-		return env.provider.Read("db") == "" && env.provider.Exists("db"), env.provider.Read("db")
+		return env.Provider.Read("db") == "" && env.Provider.Exists("db"), env.Provider.Read("db")
 	})
-	env.ExpectDeletionDenied(env.managed("db"))
+	env.ExpectDeletionDenied(env.Managed("db"))
 }
 
 func TestResourceOfAClusterScopedXRDeniesTheDeletionOfItsNamespace(t *testing.T) {
 	env := newConsentEnv(t, framework.ClusterAppKind)
-	x := env.composite(env.Namespace, env.resources("db"))
+	x := env.Composite(env.Namespace, env.Resources("db"))
 	x.SetNamespace("")
 	env.Create(x)
-	env.provider.Write("db", "rows of db")
-	db := env.managed("db")
+	env.Provider.Write("db", "rows of db")
+	db := env.Managed("db")
 	env.expectMentions(env.ExpectDeletionDenied(env.NamespaceObject()), db.GetName())
 	env.ExpectDeletionDenied(x)
-	env.expectData("db")
+	env.ExpectData("db")
 
 	env.ConfirmDeletion(db)
 	env.WaitDeletionAllowed(env.NamespaceObject())
@@ -234,7 +236,7 @@ func TestUnconfirmedDeletionOfACRDIsDenied(t *testing.T) {
 	t.Run("XRD", func(t *testing.T) {
 		env := framework.Parallel(t)
 		provider, xrd := buckettest.Start(env), claimtest.XRD(env.Namespace+".example.org", "Store")
-		env.ServeFunction("omit", omittingFunction)
+		env.ServeFunction("omit", holdtest.Function)
 		claims := &claimtest.Env{Env: env, Function: env.FunctionName("omit")}
 		claim := claims.Offer(xrd)
 		env.SetSpecFields(claim, map[string]any{"resources": map[string]any{"db": provider.Manifest(buckettest.BucketKind, "", "db", nil)}})
@@ -278,7 +280,7 @@ func TestClaimStaysProtectedWhileItsXRDIsOrphaned(t *testing.T) {
 	provider, xrd := buckettest.Start(env), claimtest.XRD(env.Namespace+".example.org", "Store")
 	env.ExpectForbidden("xstores") // The XRD's roles go with it.
 	env.ExpectForbidden("stores")
-	env.ServeFunction("omit", omittingFunction)
+	env.ServeFunction("omit", holdtest.Function)
 	claim := (&claimtest.Env{Env: env, Function: env.FunctionName("omit")}).Offer(xrd)
 	env.SetSpecFields(claim, map[string]any{"resources": map[string]any{"db": provider.Manifest(buckettest.BucketKind, "", "db", nil)}})
 	provider.Write("db", "rows")
@@ -302,7 +304,7 @@ func TestClaimStaysProtectedWhileItsXRDIsOrphaned(t *testing.T) {
 
 func TestXRGoesWithItsOwner(t *testing.T) {
 	env := newConsentEnv(t, framework.AppKind)
-	x, owner := env.startWithLogins(env.stack(), "reader"), env.ConfigMap("owner", nil, nil)
+	x, owner := env.StartWithLogins(env.stack(), "reader"), env.ConfigMap("owner", nil, nil)
 	env.Create(owner)
 	framework.Update(env.Env, x, func(x *unstructured.Unstructured) {
 		x.SetOwnerReferences([]metav1.OwnerReference{*metav1.NewControllerRef(owner, corev1.SchemeGroupVersion.WithKind("ConfigMap"))})
@@ -313,7 +315,7 @@ func TestXRGoesWithItsOwner(t *testing.T) {
 	env.Settle()
 	live := env.Get(x)
 	env.ExpectDeletionDenied(x, inBackground, client.Preconditions{UID: new(live.GetUID()), ResourceVersion: new(live.GetResourceVersion())})
-	env.expectAccess("reader")
+	env.ExpectAccess("reader")
 
 	env.Must(env.Client.Delete(t.Context(), owner))
 	env.waitNothingLeft("db")
@@ -324,24 +326,24 @@ func TestExemptNamespaceNeedsNoConfirmation(t *testing.T) {
 	env.addPolicy(v1alpha1.ProtectionPolicySpec{Exempt: []v1alpha1.ProtectionRule{{Namespaces: []string{env.Namespace + "*"}}}})
 	production := framework.New(t)
 	addClaim := func(in *framework.Env, name string) *unstructured.Unstructured {
-		claim := env.composite(name, map[string]any{name: env.provider.Manifest(buckettest.ClusterBucketKind, "", name, nil)})
+		claim := env.Composite(name, map[string]any{name: env.Provider.Manifest(buckettest.ClusterBucketKind, "", name, nil)})
 		claim.SetKind(framework.TeamKind.Kind)
 		claim.SetNamespace(in.Namespace)
 		in.Create(claim)
-		env.provider.Write(name, "rows of "+name)
+		env.Provider.Write(name, "rows of "+name)
 		return claim
 	}
 	kept, preview := addClaim(production, "kept"), addClaim(env.Env, "preview")
-	env.startWithLogins(env.stack(), "reader")
+	env.StartWithLogins(env.stack(), "reader")
 	env.waitProtected(kept, 1)
 	env.waitProtected(preview, 0)
-	env.WaitDeletionAllowed(env.managed("preview"))
+	env.WaitDeletionAllowed(env.Managed("preview"))
 
 	env.Must(env.Client.Delete(t.Context(), preview))
-	env.waitDestroyed("preview")
+	env.WaitDestroyed("preview")
 	env.Must(env.Client.Delete(t.Context(), env.NamespaceObject()))
-	env.waitDestroyed("db")
-	env.expectData("kept")
+	env.WaitDestroyed("db")
+	env.ExpectData("kept")
 	production.Delete(kept)
 	env.waitNothingLeft()
 }

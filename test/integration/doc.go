@@ -5,7 +5,4 @@
 // one control plane. All tests are parallel. Each has its own namespace, Functions and Compositions,
 // and counts only its own requests and calls. A test that needs other options, restarts a process or
 // affects other tests belongs in test/exclusive. See docs/development/testing.md.
-//
-// The files with the build tag sim have scenarios, which run in simulated time by default. They share
-// the fixtures in the files that end in _env_test.go. See docs/development/simulation.md.
 package integration

@@ -24,18 +24,19 @@ import (
 	"github.com/crosswatch-io/crosswatch/internal/xr"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/buckettest"
+	"github.com/crosswatch-io/crosswatch/test/framework/holdtest"
 )
 
 func TestXRExplainsHowToSaveADesiredResourceThatIsTerminating(t *testing.T) {
-	env := newOmissionEnv(t, framework.AppKind, "0s")
+	env := holdtest.New(t, framework.AppKind, "0s")
 	// The pipeline sets the policies, so an apply would undo the remedy.
-	x := env.start(map[string]any{"db": env.provider.Manifest(buckettest.BucketKind, "", "db", env.ParseYAML(`managementPolicies: ["*"]`))}, "db")
-	db, unblock := env.managed("db"), env.provider.BlockDeletion("db")
-	env.omit("db")
-	env.prune(x, env.waitHeld(x, "db Protected Destroys"))
+	x := env.Start(map[string]any{"db": env.Provider.Manifest(buckettest.BucketKind, "", "db", env.ParseYAML(`managementPolicies: ["*"]`))}, "db")
+	db, unblock := env.Managed("db"), env.Provider.BlockDeletion("db")
+	env.Omit("db")
+	env.Prune(x, env.WaitHeld(x, "db Protected Destroys"))
 	env.WaitCondition(db, "Ready", "False", "Deleting")
 
-	env.omit()
+	env.Omit()
 	message := env.WaitCondition(x, "Ready", "False", commonv1.ReasonWaiting)
 	command := regexp.MustCompile("being deleted.*`kubectl (.*)`").FindStringSubmatch(message)
 	if command == nil {
@@ -43,7 +44,7 @@ func TestXRExplainsHowToSaveADesiredResourceThatIsTerminating(t *testing.T) {
 	}
 	// The operator sees the patch before the provider acts on it.
 	env.MergePatch(db, `{"metadata":{"annotations":{%q:"true"}}}`, v1.AnnotationPaused)
-	env.waitPaused(db)
+	env.WaitPaused(db)
 	_, err := env.Cluster.Plane.Kubectl(t.Context(), strings.Fields(strings.ReplaceAll(command[1], "'", ""))...)
 	env.Must(err)
 	env.Settle()
@@ -51,36 +52,36 @@ func TestXRExplainsHowToSaveADesiredResourceThatIsTerminating(t *testing.T) {
 	env.MergePatch(db, `{"metadata":{"annotations":{%q:null}}}`, v1.AnnotationPaused)
 	env.WaitCondition(db, "Ready", "True", "Available")
 	env.WaitReady(x)
-	env.expectData("db")
+	env.ExpectData("db")
 }
 
 func TestUsageThatIsOmittedWithAHeldResourceSurvivesTheRevert(t *testing.T) {
-	env := newOmissionEnv(t, framework.AppKind, "0s")
-	db, network := env.provider.Object(buckettest.BucketKind, "db", "", nil), env.provider.Object(buckettest.CacheKind, "network", "", nil)
+	env := holdtest.New(t, framework.AppKind, "0s")
+	db, network := env.Provider.Object(buckettest.BucketKind, "db", "", nil), env.Provider.Object(buckettest.CacheKind, "network", "", nil)
 	usage := &unstructured.Unstructured{Object: env.ParseYAML(`{apiVersion: protection.crossplane.io/v1beta1, kind: Usage, metadata: {namespace: %s, name: usage},
 		spec: {replayDeletion: true, of: {apiVersion: %s, kind: Cache, resourceRef: {name: network}}, by: {apiVersion: %s, kind: Bucket, resourceRef: {name: db}}}}`,
 		env.Namespace, network.GetAPIVersion(), db.GetAPIVersion())}
-	x := env.start(map[string]any{"db": db.Object, "network": network.Object, "usage": usage.Object}, "db", "network")
+	x := env.Start(map[string]any{"db": db.Object, "network": network.Object, "usage": usage.Object}, "db", "network")
 	env.WaitCondition(usage, "Ready", "True", "Available")
 	before := []*unstructured.Unstructured{env.Get(db), env.Get(network), env.Get(usage)}
 
 	held := []string{"db Protected Destroys", "network Together Destroys", "usage Together Deletes"}
-	env.omit("db", "network", "usage")
-	env.waitHeld(x, held...)
-	env.expectData("db", "network")
+	env.Omit("db", "network", "usage")
+	env.WaitHeld(x, held...)
+	env.ExpectData("db", "network")
 	env.WaitReady(x)
-	env.omit()
-	env.waitHeld(x)
-	env.expectData("db", "network")
-	env.expectIntact(before...)
+	env.Omit()
+	env.WaitHeld(x)
+	env.ExpectData("db", "network")
+	env.ExpectIntact(before...)
 	if err := env.Client.Delete(t.Context(), network, client.DryRunAll); !apierrors.IsConflict(err) {
 		t.Errorf("deleting the used resource returned %v, want a conflict", err)
 	}
 
-	env.omit("db", "network", "usage")
-	env.prune(x, env.waitHeld(x, held...))
+	env.Omit("db", "network", "usage")
+	env.Prune(x, env.WaitHeld(x, held...))
 	env.Eventually("the using resource to be destroyed first", func() (bool, string) {
-		got := env.provider.Destroyed()
+		got := env.Provider.Destroyed()
 		return slices.Equal(got, []string{"db", "network"}), fmt.Sprint(got)
 	})
 	env.Eventually("the Usage to be deleted", env.Gone(usage))
@@ -89,15 +90,15 @@ func TestUsageThatIsOmittedWithAHeldResourceSurvivesTheRevert(t *testing.T) {
 func TestTenantConfirmsADeletionOnItsClaim(t *testing.T) {
 	for name, nested := range map[string]bool{"in its XR": false, "in a nested XR": true} {
 		t.Run(name, func(t *testing.T) {
-			env := newOmissionEnv(t, framework.XTeamKind, "0s")
+			env := holdtest.New(t, framework.XTeamKind, "0s")
 			resources := func(db any) map[string]any {
-				own := map[string]any{"db": db, "other": env.database("other")}
+				own := map[string]any{"db": db, "other": env.Database("other")}
 				if nested {
-					return map[string]any{"child": env.composite(env.Namespace, own).Object}
+					return map[string]any{"child": env.Composite(env.Namespace, own).Object}
 				}
 				return own
 			}
-			claim, tenant := env.start(resources(env.database("db")), "db", "other"), env.asTenant()
+			claim, tenant := env.Start(resources(env.Database("db")), "db", "other"), asTenant(env)
 			setDatabase := func(db any) {
 				patch, err := json.Marshal(resources(db))
 				env.Must(err)
@@ -106,7 +107,7 @@ func TestTenantConfirmsADeletionOnItsClaim(t *testing.T) {
 			remove := func() string {
 				setDatabase(nil)
 				message := tenant.WaitCondition(claim, commonv1.TypeDeletionsHeld, "True", commonv1.ReasonResourcesProtected)
-				id := regexp.MustCompile(v1.AnnotationPrune + `=(\w+).*destroys Bucket/` + env.managed("db").GetName()).FindStringSubmatch(message)
+				id := regexp.MustCompile(v1.AnnotationPrune + `=(\w+).*destroys Bucket/` + env.Managed("db").GetName()).FindStringSubmatch(message)
 				if id == nil {
 					t.Fatalf("the condition lacks the ID or the database: %s", message)
 				}
@@ -114,25 +115,25 @@ func TestTenantConfirmsADeletionOnItsClaim(t *testing.T) {
 			}
 
 			earlier := remove()
-			tenant.prune(claim, "true,*,"+earlier[1:]+","+xr.OrphanEntry(earlier))
-			env.expectData("db")
-			setDatabase(env.database("db"))
-			tenant.waitHeld(claim)
+			tenant.Prune(claim, "true,*,"+earlier[1:]+","+xr.OrphanEntry(earlier))
+			env.ExpectData("db")
+			setDatabase(env.Database("db"))
+			tenant.WaitHeld(claim)
 
-			tenant.prune(claim, earlier)
+			tenant.Prune(claim, earlier)
 			id := remove()
-			env.expectData("db")
+			env.ExpectData("db")
 
-			tenant.prune(claim, id)
-			env.waitDestroyed("db")
-			tenant.waitHeld(claim)
-			env.expectData("other")
+			tenant.Prune(claim, id)
+			env.WaitDestroyed("db")
+			tenant.WaitHeld(claim)
+			env.ExpectData("other")
 		})
 	}
 }
 
 // asTenant returns an environment whose client can only get and patch the test's claims.
-func (env omissionEnv) asTenant() omissionEnv {
+func asTenant(env holdtest.Fixture) holdtest.Fixture {
 	env.T.Helper()
 	meta := metav1.ObjectMeta{Namespace: env.Namespace, Name: "tenant"}
 	env.Create(&rbacv1.Role{ObjectMeta: meta, Rules: []rbacv1.PolicyRule{{APIGroups: []string{framework.Group}, Resources: []string{"teams"}, Verbs: []string{"get", "patch"}}}})
@@ -143,5 +144,5 @@ func (env omissionEnv) asTenant() omissionEnv {
 	env.Must(err)
 	claim := env.Object(framework.TeamKind, "root")
 	env.Eventually("the tenant's permissions", framework.Succeeds(func() error { return c.Get(env.T.Context(), client.ObjectKeyFromObject(claim), claim) }))
-	return omissionEnv{Env: &framework.Env{T: env.T, Client: c}}
+	return holdtest.Fixture{Env: &framework.Env{T: env.T, Client: c}}
 }

@@ -12,13 +12,14 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/scenario"
 )
 
 func TestRevisionHasCrossplanesConditionsAndFieldManager(t *testing.T) {
-	env := safetyEnv{framework.Parallel(t)}
-	composition := env.Compose(framework.AppKind, "nothing", composeNothing)
+	env := framework.Parallel(t)
+	composition := env.Compose(framework.AppKind, "nothing", scenario.ComposeNothing)
 	xr := env.CreateXR(framework.AppKind, "app", framework.ComposedBy(composition))
-	revision := &v1.CompositionRevision{ObjectMeta: metav1.ObjectMeta{Name: env.settledRevision(xr)}}
+	revision := &v1.CompositionRevision{ObjectMeta: metav1.ObjectMeta{Name: env.SettledRevision(xr)}}
 
 	env.WaitCondition(revision, "Synced", "True", "ReconcileSuccess")
 	entries := env.Get(revision).GetManagedFields()

@@ -11,10 +11,11 @@ import (
 	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/pkgtest"
+	"github.com/crosswatch-io/crosswatch/test/framework/rollouttest"
 )
 
 func TestRolloutHaltsAtTheCanaryAndCompletesWithAFix(t *testing.T) {
-	env, xrs := newRolloutEnv(t, "size: s")
+	env, xrs := rollouttest.NewFleet(t, "size: s")
 	expectWrites := env.RecordWrites()
 	waitMetric := func(name, label, value string, want float64) {
 		t.Helper()
@@ -22,7 +23,7 @@ func TestRolloutHaltsAtTheCanaryAndCompletesWithAFix(t *testing.T) {
 			return framework.Metric(t, name, map[string]string{"policy": env.Policy.GetName(), label: value}) == want, "another value"
 		})
 	}
-	env.Govern(oneCanary)
+	env.Govern(rollouttest.OneCanary)
 
 	bad := env.Publish("size: rejected")
 	env.Wait(v1alpha1.ReasonTooManyFailures, "db-0", "ReconcileError at Gadget/db-0")

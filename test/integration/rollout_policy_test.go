@@ -27,7 +27,7 @@ func TestRolloutGovernsTheUpgradeOfAConfiguration(t *testing.T) {
 		return publisher.Push(pkgv1.Configurations, "platform:"+size, env.Composition)
 	}
 	// The policy precedes its Composition, as it can when both are applied from Git.
-	env.Create(rollouttest.Policy(env.Env, env.Namespace, env.Namespace, oneCanary))
+	env.Create(rollouttest.Policy(env.Env, env.Namespace, env.Namespace, rollouttest.OneCanary))
 	env.Wait(v1alpha1.ReasonCompositionNotFound)
 	configuration := pkgtest.Install(env.Env, pkgv1.Configurations, env.Namespace, push("s"))
 	env.CreateXRs(framework.AppKind, "db", 2, func(int) map[string]any { return framework.ComposedBy(env.Namespace) }).WaitReady()

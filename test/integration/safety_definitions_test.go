@@ -27,6 +27,7 @@ import (
 	pkgv1 "github.com/crosswatch-io/crosswatch/api/pkg/v1"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/faults"
+	"github.com/crosswatch-io/crosswatch/test/framework/functions"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
 	"github.com/crosswatch-io/crosswatch/test/framework/installation"
 	"github.com/crosswatch-io/crosswatch/test/framework/registry"
@@ -36,7 +37,7 @@ import (
 // definedAPI is an XRD in the test's own API group, with a Composition and one XR. The XR composes
 // a ConfigMap and copies spec.value to its status.
 type definedAPI struct {
-	safetyEnv
+	*framework.Env
 
 	xrd         *v1.CompositeResourceDefinition
 	composition *v1.Composition
@@ -47,8 +48,8 @@ type definedAPI struct {
 }
 
 // newDefinedAPI serves the function, and creates no other object.
-func newDefinedAPI(env safetyEnv, scope v1.Scope) *definedAPI {
-	a := &definedAPI{safetyEnv: env, resource: env.ConfigMap("composed", nil, nil)}
+func newDefinedAPI(env *framework.Env, scope v1.Scope) *definedAPI {
+	a := &definedAPI{Env: env, resource: env.ConfigMap("composed", nil, nil)}
 	a.kind = schema.GroupVersionKind{Group: env.Namespace + ".example.org", Version: "v1", Kind: "XStore"}
 	a.xrd = installation.Definition(a.kind.Group, a.kind.Kind, scope, framework.OpenSchema)
 	a.xrd.SetGroupVersionKind(v1.GroupVersion.WithKind(v1.KindCompositeResourceDefinition))
@@ -70,7 +71,7 @@ func newDefinedAPI(env safetyEnv, scope v1.Scope) *definedAPI {
 
 // composeWith sets the Composition to one that desires the ConfigMap if the XR's spec is wanted.
 func (a *definedAPI) composeWith(name string, wanted func(spec map[string]any) bool) {
-	function := a.serve(name, func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
+	function := serve(a.Env, name, func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 		rsp := respond.To(req)
 		spec, _ := respond.Observed(req)["spec"].(map[string]any)
 		respond.Status(rsp, map[string]any{"value": fmt.Sprint(spec["value"]), "reading": name})
@@ -165,7 +166,7 @@ func TestDeletedXRDWaitsForItsInstances(t *testing.T) {
 		{v1.ScopeLegacyCluster, metav1.DeletePropagationForeground, "waits for 1 XR and 1 claim:"},
 	} {
 		t.Run(string(tc.scope)+string(tc.policy), func(t *testing.T) {
-			a := newDefinedAPI(safetyEnv{framework.Parallel(t)}, tc.scope)
+			a := newDefinedAPI(framework.Parallel(t), tc.scope)
 			a.install()
 			intact := a.instantiate()
 			a.Must(a.Client.Delete(t.Context(), a.xrd, client.PropagationPolicy(tc.policy)))
@@ -191,7 +192,7 @@ func TestDeletedConfigurationKeepsWhatItsXRsUse(t *testing.T) {
 	t.Parallel()
 	for _, policy := range []metav1.DeletionPropagation{metav1.DeletePropagationBackground, metav1.DeletePropagationForeground} {
 		t.Run(string(policy), func(t *testing.T) {
-			a, r := newDefinedAPI(safetyEnv{framework.Parallel(t)}, v1.ScopeNamespaced), registry.New(t)
+			a, r := newDefinedAPI(framework.Parallel(t), v1.ScopeNamespaced), registry.New(t)
 			pkg := a.installConfiguration(r)
 			intact := a.instantiate()
 			a.Must(a.Client.Delete(t.Context(), pkg, client.PropagationPolicy(policy)))
@@ -226,7 +227,7 @@ func TestDeletedXRDKeepsOrphanedCompositions(t *testing.T) {
 	t.Parallel()
 	for name, xrdFirst := range map[string]bool{"PackageFirst": false, "XRDFirst": true} {
 		t.Run(name, func(t *testing.T) {
-			a := newDefinedAPI(safetyEnv{framework.Parallel(t)}, v1.ScopeNamespaced)
+			a := newDefinedAPI(framework.Parallel(t), v1.ScopeNamespaced)
 			pkg := a.installConfiguration(registry.New(t))
 			intact := a.instantiate()
 			revision := &pkgv1.ConfigurationRevision{ObjectMeta: metav1.ObjectMeta{Name: metav1.GetControllerOf(a.Get(a.xrd)).Name}}
@@ -260,7 +261,7 @@ func TestDeletedXRDKeepsOrphanedCompositions(t *testing.T) {
 		})
 	}
 	t.Run("UnlessUninstalled", func(t *testing.T) {
-		a := newDefinedAPI(safetyEnv{framework.Parallel(t)}, v1.ScopeNamespaced)
+		a := newDefinedAPI(framework.Parallel(t), v1.ScopeNamespaced)
 		pkg := a.installConfiguration(registry.New(t))
 		intact := a.instantiate()
 		a.Must(a.Client.Delete(t.Context(), pkg))
@@ -276,7 +277,7 @@ func TestDeletedXRDKeepsOrphanedCompositions(t *testing.T) {
 }
 
 func TestRemovingAnXRDsFinalizersKeepsItsXRs(t *testing.T) {
-	a := newDefinedAPI(safetyEnv{framework.Parallel(t)}, v1.ScopeNamespaced)
+	a := newDefinedAPI(framework.Parallel(t), v1.ScopeNamespaced)
 	a.install()
 	intact := a.instantiate()
 	a.Must(a.Client.Delete(t.Context(), a.xrd))
@@ -288,13 +289,13 @@ func TestRemovingAnXRDsFinalizersKeepsItsXRs(t *testing.T) {
 }
 
 func TestWaitingXRDKeepsTheProviderOfItsResources(t *testing.T) {
-	a := newDefinedAPI(safetyEnv{framework.Parallel(t)}, v1.ScopeCluster)
+	a := newDefinedAPI(framework.Parallel(t), v1.ScopeCluster)
 	provider := &pkgv1.Provider{ObjectMeta: metav1.ObjectMeta{Name: a.Namespace}}
 	provider.Spec.Package = registry.New(t).MustPush(t, "acme/provider:v1",
 		registry.Package(registry.Meta(pkgv1.KindProvider, nil), registry.CRD(a.kind.Group, "Bucket")))
 	a.Create(provider)
 	a.ExpectForbidden("buckets") // until the provider's roles exist
-	a.composition.Spec.Pipeline[0] = framework.Step(a.serve("bucket", func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
+	a.composition.Spec.Pipeline[0] = framework.Step(serve(a.Env, "bucket", func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 		rsp := respond.To(req)
 		respond.Desire(rsp, "bucket", map[string]any{"apiVersion": a.kind.GroupVersion().String(), "kind": "Bucket"}, fnv1.Ready_READY_TRUE)
 		return rsp, nil
@@ -312,7 +313,7 @@ func TestXRDWithoutInstancesIsDeletedUnderAnyPolicy(t *testing.T) {
 	t.Parallel()
 	for _, policy := range []metav1.DeletionPropagation{metav1.DeletePropagationBackground, metav1.DeletePropagationForeground, metav1.DeletePropagationOrphan} {
 		t.Run(string(policy), func(t *testing.T) {
-			a := newDefinedAPI(safetyEnv{framework.Parallel(t)}, v1.ScopeLegacyCluster)
+			a := newDefinedAPI(framework.Parallel(t), v1.ScopeLegacyCluster)
 			a.install()
 			a.WaitCondition(a.xrd, "Offered", "True", "WatchingCompositeResourceClaim")
 			a.Must(a.Client.Delete(t.Context(), a.xrd, client.PropagationPolicy(policy)))
@@ -326,7 +327,7 @@ func TestXRDWithoutInstancesIsDeletedUnderAnyPolicy(t *testing.T) {
 
 // TestUpgradeAndUninstall in test/e2e/install deletes an installation and recovers it.
 func TestInstallationInUseCannotBeDeleted(t *testing.T) {
-	a := definedAPI{safetyEnv: safetyEnv{framework.Parallel(t)}}
+	a := definedAPI{Env: framework.Parallel(t)}
 	objects := []client.Object{&corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: installation.Namespace}}}
 	files, err := filepath.Glob(framework.Path("config/crd/bases/*.yaml"))
 	a.Must(err)
@@ -344,7 +345,7 @@ func TestInstallationInUseCannotBeDeleted(t *testing.T) {
 }
 
 func TestPackageEstablishesXRDsBeforeCompositions(t *testing.T) {
-	a, r := newDefinedAPI(safetyEnv{framework.Parallel(t)}, v1.ScopeNamespaced), registry.New(t)
+	a, r := newDefinedAPI(framework.Parallel(t), v1.ScopeNamespaced), registry.New(t)
 	a.xrd.Annotations = map[string]string{v1.AnnotationAllowErasure: "spec.original,spec.renamed"}
 	var sawNoDefault atomic.Bool
 	useField := func(field string) {
@@ -388,7 +389,7 @@ func TestPackageEstablishesXRDsBeforeCompositions(t *testing.T) {
 }
 
 func TestRevisionThatWasNeverActiveOwnsNoExistingObject(t *testing.T) {
-	a := newDefinedAPI(safetyEnv{framework.Parallel(t)}, v1.ScopeNamespaced)
+	a := newDefinedAPI(framework.Parallel(t), v1.ScopeNamespaced)
 	a.install()
 	pkg := &pkgv1.Configuration{ObjectMeta: metav1.ObjectMeta{Name: a.Namespace}}
 	pkg.Spec.Package = a.pushConfiguration(registry.New(t), "v1", a.composition, a.xrd)
@@ -404,4 +405,11 @@ func TestRevisionThatWasNeverActiveOwnsNoExistingObject(t *testing.T) {
 			t.Errorf("%s has UID %q, deletionTimestamp %v and owners %v", object.GetName(), live.GetUID(), live.GetDeletionTimestamp(), live.GetOwnerReferences())
 		}
 	}
+}
+
+// serve runs a function until the test ends, and returns the name of its Function.
+func serve(env *framework.Env, name string, handler functions.Handler) string {
+	env.T.Helper()
+	env.ServeFunction(name, handler)
+	return env.FunctionName(name)
 }

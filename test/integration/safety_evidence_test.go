@@ -11,14 +11,15 @@ import (
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/scenario"
 )
 
 // The claim gives its XR the name and the label of the deleted XR that composed the orphan.
 func TestClaimCannotAdoptAnOrphanByName(t *testing.T) {
-	env := safetyEnv{framework.Parallel(t)}
-	orphan := env.orphanedVault("vault", env.Namespace)
+	env := framework.Parallel(t)
+	orphan := scenario.OrphanedVault(env, "vault", env.Namespace)
 	claim := env.CreateXR(framework.TeamKind, "claim", map[string]any{
-		"compositionRef": map[string]any{"name": env.Compose(framework.XTeamKind, "vault", composeVault)},
+		"compositionRef": map[string]any{"name": env.Compose(framework.XTeamKind, "vault", scenario.ComposeVault)},
 		"resourceRef":    map[string]any{"apiVersion": framework.XTeamKind.GroupVersion().String(), "kind": framework.XTeamKind.Kind, "name": env.Namespace},
 		"vault":          map[string]any{"namespace": env.Namespace, "name": "vault"},
 	})
@@ -34,5 +35,5 @@ func TestClaimCannotAdoptAnOrphanByName(t *testing.T) {
 	_, err := env.Cluster.Plane.Kubectl(t.Context(), strings.Fields(strings.ReplaceAll(command, "'", ""))[1:]...)
 	env.Must(err)
 	env.WaitReady(claim)
-	env.expectAdoptedVault(orphan, composite)
+	scenario.ExpectAdoptedVault(env, orphan, composite)
 }

@@ -19,7 +19,7 @@ import (
 
 // The test registry cannot listen on port 443, so a leading zero provides the other spelling.
 func TestSignaturePolicyMatchesOtherSpellingsOfRegistry(t *testing.T) {
-	env := safetyEnv{framework.Parallel(t)}
+	env := framework.Parallel(t)
 	r := registry.New(t)
 	image := r.MustPush(t, "org/unsigned:v1", registry.Package(registry.Meta("Configuration", nil)))
 	env.Create(&pkgv1beta1.ImageConfig{ObjectMeta: metav1.ObjectMeta{Name: env.Namespace}, Spec: pkgv1beta1.ImageConfigSpec{

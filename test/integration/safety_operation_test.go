@@ -23,8 +23,8 @@ import (
 )
 
 func TestOperationDoesNotRecreateDeletedObject(t *testing.T) {
-	env := safetyEnv{framework.Parallel(t)}
-	function := env.serve("annotate", func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
+	env := framework.Parallel(t)
+	function := serve(env, "annotate", func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 		rsp := respond.To(req)
 		found, _ := respond.Required(req, opsv1alpha1.RequirementWatchedResource)
 		if len(found) == 0 {

@@ -20,14 +20,14 @@ const declaredData = "resources: {data: {apiVersion: v1, kind: ConfigMap, metada
 
 // usedResource is an XR's ConfigMap that a Usage with replayDeletion protects.
 type usedResource struct {
-	declaredEnv
+	scenario.Declared
 
 	xr, data, usage *unstructured.Unstructured
 }
 
 func newUsedResource(t *testing.T) usedResource {
 	t.Helper()
-	r := usedResource{declaredEnv: declaredEnv{scenario.NewDeclared(framework.New(t))}}
+	r := usedResource{Declared: scenario.NewDeclared(framework.New(t))}
 	r.CreateComposition(framework.RestorableKind, framework.Step("declared", nil))
 	r.xr = r.declareXR()
 	r.WaitReady(r.xr)

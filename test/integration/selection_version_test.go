@@ -28,10 +28,10 @@ func composeByVersion(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, 
 }
 
 func TestXRStopsUntilItNamesACompositionForANewVersion(t *testing.T) {
-	env := claimEnv{claimtest.Env{Env: framework.Parallel(t)}}
+	env := claimtest.Teams{Env: claimtest.Env{Env: framework.Parallel(t)}}
 	env.ServeFunction("versions", composeByVersion)
-	xrd := claimtest.XRD(env.group(), "Store")
-	old, next := schema.GroupVersion{Group: env.group(), Version: "v1"}, schema.GroupVersion{Group: env.group(), Version: "v2"}
+	xrd := claimtest.XRD(env.Group(), "Store")
+	old, next := schema.GroupVersion{Group: env.Group(), Version: "v1"}, schema.GroupVersion{Group: env.Group(), Version: "v2"}
 	env.Kind, env.XRKind = old.WithKind("Store"), old.WithKind("XStore")
 	compose := func(name string, version schema.GroupVersion, label string) *v1.Composition {
 		c := claimtest.Composition(env.Namespace+"-"+name, version.WithKind("XStore"), env.FunctionName("versions"))
@@ -88,7 +88,7 @@ func TestXRStopsUntilItNamesACompositionForANewVersion(t *testing.T) {
 		env.WaitField(obj, "v2", "status", "value")
 		env.WaitReady(obj)
 	}
-	expectNoLoop(env, claim, claimed)
+	claimtest.ExpectNoLoop(env, claim, claimed)
 	for xr, check := range intact {
 		env.Consistently("the resource of "+xr.GetName()+" stays", 0, check)
 	}

@@ -11,15 +11,16 @@ import (
 	"testing"
 
 	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/holdtest"
 )
 
 func TestPruneOrphanKeepsAndListsEveryMemberUnderTheRoot(t *testing.T) {
-	env := newAccessEnv(t, framework.AppKind)
-	platform := env.nest(env.nest(env.resources("password", "owner"), "access", env.resources("reader")), "storage", env.resources("db"))
-	x := env.startWithLogins(platform, "owner", "reader")
-	secret, plugin := env.Get(env.password()), withPlugin(env.Env)
-	env.omit("db", "owner", "reader", "password")
-	env.waitHeld(x, "db Protected Destroys", "owner Together Destroys", "reader Together Destroys", "password Together Destroys")
+	env := holdtest.NewAccess(t, framework.AppKind)
+	platform := env.Nest(env.Nest(env.Resources("password", "owner"), "access", env.Resources("reader")), "storage", env.Resources("db"))
+	x := env.StartWithLogins(platform, "owner", "reader")
+	secret, plugin := env.Get(env.Password()), withPlugin(env.Env)
+	env.Omit("db", "owner", "reader", "password")
+	env.WaitHeld(x, "db Protected Destroys", "owner Together Destroys", "reader Together Destroys", "password Together Destroys")
 
 	out := plugin.run("prune app/root --orphan --yes", 0,
 		fmt.Sprintf(`external name "db", held by App/storage (%s)`+"\n", env.Namespace),
@@ -29,22 +30,22 @@ func TestPruneOrphanKeepsAndListsEveryMemberUnderTheRoot(t *testing.T) {
 	if strings.Count(out, "omitted together") != 3 {
 		t.Errorf("the output does not mark exactly the logins and the Secret:\n%s", out)
 	}
-	env.waitManaged(0)
+	env.WaitManaged(0)
 	env.Delete(x)
-	env.expectAccess("owner", "reader")
-	env.expectIntact(secret)
+	env.ExpectAccess("owner", "reader")
+	env.ExpectIntact(secret)
 }
 
 func TestPruneOrphanOfOnlyTheDatabaseDeletesNoLoginOfAnotherXR(t *testing.T) {
-	env := newAccessEnv(t, framework.AppKind)
-	x := env.startWithLogins(env.nest(env.nest(env.resources("owner"), "access", env.resources("reader")), "storage", env.resources("db")), "owner", "reader")
-	env.omit("db", "owner", "reader")
-	env.waitHeld(x, "db Protected Destroys", "owner Together Destroys", "reader Together Destroys")
+	env := holdtest.NewAccess(t, framework.AppKind)
+	x := env.StartWithLogins(env.Nest(env.Nest(env.Resources("owner"), "access", env.Resources("reader")), "storage", env.Resources("db")), "owner", "reader")
+	env.Omit("db", "owner", "reader")
+	env.WaitHeld(x, "db Protected Destroys", "owner Together Destroys", "reader Together Destroys")
 
 	withPlugin(env.Env).run("prune app/storage --orphan --yes", 0, "destroys 0, orphans 1")
-	env.waitManaged(2)
+	env.WaitManaged(2)
 	env.Reconcile(env.Object(framework.AppKind, "access"))
 	env.Reconcile(x)
-	env.expectAccess("owner", "reader")
-	env.waitHeld(x, "owner Together Destroys", "reader Together Destroys")
+	env.ExpectAccess("owner", "reader")
+	env.WaitHeld(x, "owner Together Destroys", "reader Together Destroys")
 }

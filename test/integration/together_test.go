@@ -21,6 +21,7 @@ import (
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/buckettest"
+	"github.com/crosswatch-io/crosswatch/test/framework/holdtest"
 )
 
 func TestCommandThatSavesATerminatingResourceKeepsItsPassword(t *testing.T) {
@@ -29,9 +30,9 @@ func TestCommandThatSavesATerminatingResourceKeepsItsPassword(t *testing.T) {
 		framework.AppKind: buckettest.LoginKind, framework.XTeamKind: buckettest.ClusterLoginKind,
 	} {
 		t.Run(xrKind.Kind, func(t *testing.T) {
-			env := newAccessEnv(t, xrKind)
-			x := env.startWithLogins(map[string]any{"db": env.database("db"), "owner": env.login(loginKind, "owner")}, "owner")
-			owner, secret := env.managed("owner"), env.Get(env.secret("owner"))
+			env := holdtest.NewAccess(t, xrKind)
+			x := env.StartWithLogins(map[string]any{"db": env.Database("db"), "owner": env.Login(loginKind, "owner")}, "owner")
+			owner, secret := env.Managed("owner"), env.Get(env.Secret("owner"))
 			composite := env.Object(xrKind, metav1.GetControllerOf(owner).Name)
 			composite.SetNamespace(owner.GetNamespace())
 			env.Must(env.Client.Delete(t.Context(), owner))
@@ -52,8 +53,8 @@ func TestCommandThatSavesATerminatingResourceKeepsItsPassword(t *testing.T) {
 				return controller != nil && controller.UID != owner.GetUID(), fmt.Sprint(controller)
 			})
 			env.WaitReady(x)
-			env.expectIntact(secret)
-			env.expectAccess("owner")
+			env.ExpectIntact(secret)
+			env.ExpectAccess("owner")
 		})
 	}
 }
@@ -62,33 +63,33 @@ func TestChangeOfKindKeepsDataAndAccess(t *testing.T) {
 	t.Parallel()
 	for name, reverts := range map[string]bool{"completed": false, "reverted": true} {
 		t.Run(name, func(t *testing.T) {
-			env := newAccessEnv(t, framework.XTeamKind)
+			env := holdtest.NewAccess(t, framework.XTeamKind)
 			// As with a real grant, nothing shows that the two objects manage the same privilege.
 			legacy := map[string]any{
-				"db":    env.provider.Manifest(buckettest.ClusterBucketKind, "", "db", nil),
-				"owner": env.login(buckettest.ClusterLoginKind, "owner"), "reader": env.login(buckettest.ClusterLoginKind, "reader"),
-				"grant": env.provider.Manifest(buckettest.ClusterCacheKind, "", "old-grant", nil),
+				"db":    env.Provider.Manifest(buckettest.ClusterBucketKind, "", "db", nil),
+				"owner": env.Login(buckettest.ClusterLoginKind, "owner"), "reader": env.Login(buckettest.ClusterLoginKind, "reader"),
+				"grant": env.Provider.Manifest(buckettest.ClusterCacheKind, "", "old-grant", nil),
 			}
-			namespaced := env.resources("db", "owner", "reader")
-			namespaced["grant"] = env.cache("new-grant")
-			claim := env.startWithLogins(legacy, "owner", "reader")
-			kept, held := env.provider.List(), []string{"db Protected Orphans", "owner Protected Orphans", "reader Protected Orphans", "grant Protected Destroys"}
+			namespaced := env.Resources("db", "owner", "reader")
+			namespaced["grant"] = env.Cache("new-grant")
+			claim := env.StartWithLogins(legacy, "owner", "reader")
+			kept, held := env.Provider.List(), []string{"db Protected Orphans", "owner Protected Orphans", "reader Protected Orphans", "grant Protected Destroys"}
 
-			env.desire(claim, namespaced)
-			id := env.waitHeld(claim, held...)
+			env.Desire(claim, namespaced)
+			id := env.WaitHeld(claim, held...)
 			if message := env.WaitCondition(claim, "DeletionsHeld", "True", commonv1.ReasonResourcesShared); !strings.Contains(message, "prune --orphan`") {
 				t.Errorf("the condition does not advise --orphan: %s", message)
 			}
-			env.provider.Write("new-grant", "privilege")
+			env.Provider.Write("new-grant", "privilege")
 			unowned := `Cache.cache.example.org "old-grant"`
 			if reverts {
-				env.desire(claim, legacy)
-				env.Eventually("a hold of the new objects", func() (bool, string) { return env.waitHeld(claim, held...) != id, id })
+				env.Desire(claim, legacy)
+				env.Eventually("a hold of the new objects", func() (bool, string) { return env.WaitHeld(claim, held...) != id, id })
 				unowned = `Cache.cache.m.example.org "new-grant"`
 			} else {
-				kept = slices.DeleteFunc(env.provider.List(), func(o *unstructured.Unstructured) bool { return o.GetNamespace() == "" })
+				kept = slices.DeleteFunc(env.Provider.List(), func(o *unstructured.Unstructured) bool { return o.GetNamespace() == "" })
 			}
-			env.expectAccess("owner", "reader")
+			env.ExpectAccess("owner", "reader")
 
 			plugin := withPlugin(env.Env)
 			plugin.run("prune team/root", 1, "replaced by another kind", "run it with --orphan instead", "not a terminal")
@@ -96,11 +97,11 @@ func TestChangeOfKindKeepsDataAndAccess(t *testing.T) {
 			if strings.Count(out, "formerly") != 1 {
 				t.Errorf("the output lists an external resource that still has a managed resource:\n%s", out)
 			}
-			env.waitManaged(4)
-			env.waitHealthy(claim)
-			env.expectIntact(kept...)
-			env.expectAccess("owner", "reader")
-			if destroyed := env.provider.Destroyed(); len(destroyed) > 0 {
+			env.WaitManaged(4)
+			env.WaitHealthy(claim)
+			env.ExpectIntact(kept...)
+			env.ExpectAccess("owner", "reader")
+			if destroyed := env.Provider.Destroyed(); len(destroyed) > 0 {
 				t.Errorf("the provider destroyed %q", destroyed)
 			}
 		})

@@ -36,7 +36,7 @@ func TestOrderedTeardown(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			f := newUsageFixture(t)
+			f := usagetest.New(t)
 			s := f.AddStack(framework.AppKind, composition, tc.resources)
 			f.Patch(s.B, usagetest.Hold)
 			f.Must(f.Client.Delete(t.Context(), s.XR, client.PropagationPolicy(tc.policy)))
@@ -84,7 +84,7 @@ func TestResourceUsedByItsClaim(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			f := newUsageFixture(t)
+			f := usagetest.New(t)
 			kind := framework.TeamKind
 			claim := f.Add(kind, "team", "spec: {compositionRef: {name: %s}, %s}", composition, usagetest.StackResources(usagetest.Ref(f.Object(kind, "team"))))
 			a, b, usage := f.Object(usagetest.ConfigMapKind, "a"), f.Object(usagetest.ConfigMapKind, "b"), f.Object(usagetest.Kind, "usage")
@@ -103,7 +103,7 @@ func TestResourceUsedByItsClaim(t *testing.T) {
 }
 
 func TestUsageIsNoLongerDesired(t *testing.T) {
-	f := newUsageFixture(t)
+	f := usagetest.New(t)
 	s := f.AddStack(framework.AppKind, f.Compose(framework.AppKind, "echo", usagetest.Echo), usagetest.StackResources(usagetest.Sibling("b")))
 	f.Patch(s.XR, "spec: {resources: {usage: null}}")
 	f.WaitDeleted(s.Usage)
@@ -112,7 +112,7 @@ func TestUsageIsNoLongerDesired(t *testing.T) {
 }
 
 func TestComposedUsageIsStable(t *testing.T) {
-	f := newUsageFixture(t)
+	f := usagetest.New(t)
 	s := f.AddStack(framework.AppKind, f.Compose(framework.AppKind, "echo", usagetest.Echo), usagetest.StackResources(usagetest.Sibling("b")))
 	var log controlplane.AuditLog
 	for i := range 11 {
@@ -147,7 +147,7 @@ func TestComposedUsageIsStable(t *testing.T) {
 }
 
 func TestDeletedXRDWaitsForAUsedXR(t *testing.T) {
-	f := newUsageFixture(t)
+	f := usagetest.New(t)
 	xrd, kind := defineOwnXRD(f.Env, "Vault")
 	used, unused := f.Add(kind, "a", "spec: {}"), f.Add(kind, "b", "spec: {}")
 	u := f.AddUsage("u", "of: %s, reason: precious", usagetest.Ref(used))

@@ -44,7 +44,7 @@ func usageOwnerRef(obj *unstructured.Unstructured) string {
 }
 
 func TestSetup(t *testing.T) {
-	f := newUsageFixture(t)
+	f := usagetest.New(t)
 	a, b := f.Object(usagetest.ConfigMapKind, "a"), f.Object(usagetest.ConfigMapKind, "b")
 	u := f.Add(usagetest.Kind, "u", "spec: {of: %s, by: %s}", usagetest.Ref(a), usagetest.Ref(b))
 	f.WaitConditionMessage(u, "Ready", "spec.of", "does not exist")
@@ -80,7 +80,7 @@ func TestSelectors(t *testing.T) {
 		usagetest.Kind: usagetest.ConfigMapKind, usagetest.ClusterKind: usagetest.EnvironmentKind, usagetest.LegacyKind: usagetest.EnvironmentKind,
 	} {
 		t.Run(kind.GroupKind().String(), func(t *testing.T) {
-			f := newUsageFixture(t)
+			f := usagetest.New(t)
 			allowEnvironmentUsages(f)
 			owner := f.Add(target, "owner", "")
 			owned := fmt.Sprintf("ownerReferences: [{apiVersion: %s, kind: %s, name: %s, uid: %q, controller: true}]",
@@ -107,7 +107,7 @@ func TestSelectors(t *testing.T) {
 }
 
 func TestWebhook(t *testing.T) {
-	f := newUsageFixture(t)
+	f := usagetest.New(t)
 	a := f.AddConfigMap("a")
 	f.AddUsage("u", "of: %s, reason: production data", usagetest.Ref(a))
 
@@ -123,7 +123,7 @@ func TestWebhook(t *testing.T) {
 }
 
 func TestNamespaceDeletionIsDenied(t *testing.T) {
-	f, other := newUsageFixture(t), usagetest.Fixture{Env: framework.New(t)}
+	f, other := usagetest.New(t), usagetest.Fixture{Env: framework.New(t)}
 	used := other.AddConfigMap("a")
 	u := f.AddUsage("u", "of: {apiVersion: v1, kind: ConfigMap, resourceRef: {name: a, namespace: %s}}, by: %s, replayDeletion: true", other.Namespace, usagetest.Ref(f.AddConfigMap("b")))
 	f.Must(f.Client.Delete(t.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: other.Namespace}}))
@@ -134,7 +134,7 @@ func TestNamespaceDeletionIsDenied(t *testing.T) {
 }
 
 func TestKindsCountTogether(t *testing.T) {
-	f := newUsageFixture(t)
+	f := usagetest.New(t)
 	allowEnvironmentUsages(f)
 	a := f.Add(usagetest.EnvironmentKind, "a", "")
 	first := f.Add(usagetest.ClusterKind, "u", "spec: {of: %s, reason: first, replayDeletion: true}", usagetest.Ref(a))
@@ -146,7 +146,7 @@ func TestKindsCountTogether(t *testing.T) {
 }
 
 func TestUsagesDeletedTogetherRemoveTheLabel(t *testing.T) {
-	f := newUsageFixture(t)
+	f := usagetest.New(t)
 	a := f.AddConfigMap("a")
 	for i := range 6 {
 		f.AddUsage(fmt.Sprint("u", i), "of: %s, reason: shared", usagetest.Ref(a))
@@ -157,7 +157,7 @@ func TestUsagesDeletedTogetherRemoveTheLabel(t *testing.T) {
 }
 
 func TestEditingTheUsedObjectMovesTheLabel(t *testing.T) {
-	f := newUsageFixture(t)
+	f := usagetest.New(t)
 	a, b := f.AddConfigMap("a"), f.AddConfigMap("b")
 	u := f.AddUsage("u", "of: %s, reason: moved, replayDeletion: true", usagetest.Ref(a))
 	f.AssertDenied(a)
@@ -168,7 +168,7 @@ func TestEditingTheUsedObjectMovesTheLabel(t *testing.T) {
 }
 
 func TestEditingTheUsingObjectReplacesTheOwner(t *testing.T) {
-	f := newUsageFixture(t)
+	f := usagetest.New(t)
 	a, b, c, other := f.AddConfigMap("a"), f.AddConfigMap("b"), f.AddConfigMap("c"), f.AddConfigMap("other")
 	u := f.Add(usagetest.Kind, "u", "metadata: {ownerReferences: [%s]}, spec: {of: %s, by: %s, reason: edited}", usageOwnerRef(other), usagetest.Ref(a), usagetest.Ref(b))
 	f.WaitOwners(u, "other", "b")
@@ -179,7 +179,7 @@ func TestEditingTheUsingObjectReplacesTheOwner(t *testing.T) {
 }
 
 func TestReplayUsesTheRecordedPolicy(t *testing.T) {
-	f := newUsageFixture(t)
+	f := usagetest.New(t)
 	a := f.AddConfigMap("a")
 	child := f.Add(usagetest.ConfigMapKind, "child", "metadata: {ownerReferences: [{apiVersion: v1, kind: ConfigMap, name: a, uid: %q}]}", a.GetUID())
 	u := f.AddUsage("u", "of: %s, reason: replayed, replayDeletion: true", usagetest.Ref(a))
@@ -191,7 +191,7 @@ func TestReplayUsesTheRecordedPolicy(t *testing.T) {
 }
 
 func TestReplayIgnoresAnEarlierAttempt(t *testing.T) {
-	f := newUsageFixture(t)
+	f := usagetest.New(t)
 	a := f.Add(usagetest.ConfigMapKind, "a", "metadata: {annotations: {%s: Background}}", v1beta1.AnnotationDeletionAttempt)
 	f.Delete(f.AddUsage("u", "of: %s, reason: replayed, replayDeletion: true", usagetest.Ref(a)))
 	f.AssertIntact(a)
@@ -204,7 +204,7 @@ func TestReplayIgnoresAnEarlierAttempt(t *testing.T) {
 }
 
 func TestLiftingProtectionDeletesNothing(t *testing.T) {
-	f := newUsageFixture(t)
+	f := usagetest.New(t)
 	a := f.AddConfigMap("a")
 	u := f.AddUsage("u", "of: %s, reason: temporary", usagetest.Ref(a))
 	f.AssertDenied(a)
@@ -215,7 +215,7 @@ func TestLiftingProtectionDeletesNothing(t *testing.T) {
 }
 
 func TestInvalidUsageIsReportedAndCanBeDeleted(t *testing.T) {
-	f := newUsageFixture(t)
+	f := usagetest.New(t)
 	allowEnvironmentUsages(f)
 	a, global := f.AddConfigMap("a"), f.Add(usagetest.EnvironmentKind, "global", "metadata: {labels: {test: %s}}", f.Namespace)
 	for name, tc := range map[string]struct {
@@ -242,7 +242,7 @@ func TestInvalidUsageIsReportedAndCanBeDeleted(t *testing.T) {
 }
 
 func TestClusterUsageByNamespacedKindProtectsAndCanBeDeleted(t *testing.T) {
-	f := newUsageFixture(t)
+	f := usagetest.New(t)
 	allowEnvironmentUsages(f)
 	using := f.Add(usagetest.ConfigMapKind, "using", "metadata: {labels: {test: %s}}", f.Namespace)
 	selector := usagetest.Selector(usagetest.ConfigMapKind, "matchLabels: {test: "+f.Namespace+"}")
@@ -269,7 +269,7 @@ func TestClusterUsageByNamespacedKindProtectsAndCanBeDeleted(t *testing.T) {
 }
 
 func TestUsageInOtherNamespace(t *testing.T) {
-	f := newUsageFixture(t)
+	f := usagetest.New(t)
 	allowEnvironmentUsages(f)
 	other, secretKind := usagetest.Fixture{Env: framework.New(t)}, corev1.SchemeGroupVersion.WithKind("Secret")
 	by := f.Add(usagetest.EnvironmentKind, "by", "")
@@ -292,7 +292,7 @@ func TestUsageInOtherNamespace(t *testing.T) {
 }
 
 func TestOnlyComposedUsagesWait(t *testing.T) {
-	f := newUsageFixture(t)
+	f := usagetest.New(t)
 	a, b := f.AddConfigMap("a"), f.AddConfigMap("b")
 	f.Delete(f.AddUsage("plain", "of: %s, by: %s", usagetest.Ref(a), usagetest.Ref(b)))
 	f.Must(f.Client.Delete(t.Context(), a, client.DryRunAll))
@@ -309,7 +309,7 @@ func TestOnlyComposedUsagesWait(t *testing.T) {
 }
 
 func TestCycles(t *testing.T) {
-	f := newUsageFixture(t)
+	f := usagetest.New(t)
 	a, b, c, d := f.AddConfigMap("a"), f.AddConfigMap("b"), f.AddConfigMap("c"), f.AddConfigMap("d")
 	f.WaitConditionMessage(f.Add(usagetest.Kind, "self", "spec: {of: %s, by: %s}", usagetest.Ref(d), usagetest.Ref(d)), "Ready", "uses itself")
 
@@ -329,7 +329,7 @@ func TestCycles(t *testing.T) {
 }
 
 func TestUserRoles(t *testing.T) {
-	f := newUsageFixture(t)
+	f := usagetest.New(t)
 	for role, canWrite := range map[string]bool{"view": false, "edit": false, "admin": false, "crosswatch-edit": true} {
 		f.Create(&rbacv1.RoleBinding{
 			ObjectMeta: metav1.ObjectMeta{Namespace: f.Namespace, Name: role},

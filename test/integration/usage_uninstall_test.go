@@ -16,7 +16,7 @@ import (
 
 // TestUninstallCheck covers the precondition of "make undeploy" and "make uninstall".
 func TestUninstallCheck(t *testing.T) {
-	f := newUsageFixture(t)
+	f := usagetest.New(t)
 	f.AddUsage("remaining", "of: %s, reason: remaining", usagetest.Ref(f.AddConfigMap("a")))
 	f.ServeFunction("echo", usagetest.Echo)
 	plane, cache := f.Cluster.Plane, t.TempDir()

@@ -21,6 +21,7 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/installation"
+	"github.com/crosswatch-io/crosswatch/test/framework/scenario"
 )
 
 // defineFromSpecKind defines an XR kind in the test's own API group, which FromSpecFunction composes.
@@ -94,7 +95,7 @@ func TestEmptyKeyedListIsKeptAndRepaired(t *testing.T) {
 }
 
 func TestErrorsOmitSecretValues(t *testing.T) {
-	env, _ := newAppEnv(t, "from-spec", framework.FromSpecFunction)
+	env, _ := scenario.NewApp(t, "from-spec", framework.FromSpecFunction)
 	env.AdmissionPolicy("ValidatingAdmissionPolicy", "secrets",
 		`validations: [{expression: "false", messageExpression: '"weak: " + string(object.data.pin).substring(0, 8)'}]`, "validationActions: [Deny]")
 	env.Eventually("the policy to take effect", func() (bool, string) {
@@ -126,7 +127,7 @@ func TestErrorsOmitSecretValues(t *testing.T) {
 // Fields that Crossplane applied under a different field manager must be removed once they are no
 // longer desired.
 func TestUndesiredFieldsOfPreviousManagerAreRemoved(t *testing.T) {
-	env, _ := newAppEnv(t, "relay", framework.RelayFunction)
+	env, _ := scenario.NewApp(t, "relay", framework.RelayFunction)
 	xr := env.CreateXR(framework.AppKind, "xr", nil)
 	env.WaitReady(xr)
 

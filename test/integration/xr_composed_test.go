@@ -18,10 +18,11 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
 	"github.com/crosswatch-io/crosswatch/test/framework/installation"
+	"github.com/crosswatch-io/crosswatch/test/framework/scenario"
 )
 
 func TestValuePropagatesBetweenComposedResources(t *testing.T) {
-	env, server := newAppEnv(t, "relay", withLongTTL(framework.RelayFunction))
+	env, server := scenario.NewApp(t, "relay", scenario.WithLongTTL(framework.RelayFunction))
 	xr := env.CreateXR(framework.AppKind, "xr", nil)
 	env.WaitReady(xr)
 	env.Settle()
@@ -56,7 +57,7 @@ func TestValuePropagatesBetweenComposedResources(t *testing.T) {
 }
 
 func TestDeletedComposedResourceIsRecreated(t *testing.T) {
-	env, _ := newAppEnv(t, "relay", framework.RelayFunction)
+	env, _ := scenario.NewApp(t, "relay", framework.RelayFunction)
 	xr := env.CreateXR(framework.AppKind, "xr", nil)
 	env.WaitReady(xr)
 	env.Settle()
@@ -71,7 +72,7 @@ func TestDeletedComposedResourceIsRecreated(t *testing.T) {
 }
 
 func TestUndesiredResourceIsDeleted(t *testing.T) {
-	env, server := newAppEnv(t, "relay", framework.RelayFunction)
+	env, server := scenario.NewApp(t, "relay", framework.RelayFunction)
 	xr := env.CreateXR(framework.AppKind, "xr", nil)
 	env.WaitReady(xr)
 
@@ -93,7 +94,7 @@ func TestUndesiredResourceIsDeleted(t *testing.T) {
 }
 
 func TestDeletingXRDeletesComposedResources(t *testing.T) {
-	env, _ := newAppEnv(t, "relay", framework.RelayFunction)
+	env, _ := scenario.NewApp(t, "relay", framework.RelayFunction)
 	xr := env.CreateXR(framework.AppKind, "xr", nil)
 	env.WaitReady(xr)
 	env.Delete(xr)
@@ -102,7 +103,7 @@ func TestDeletingXRDeletesComposedResources(t *testing.T) {
 }
 
 func TestPausedXRIsNotReconciled(t *testing.T) {
-	env, server := newAppEnv(t, "relay", framework.RelayFunction)
+	env, server := scenario.NewApp(t, "relay", framework.RelayFunction)
 	xr := env.CreateXR(framework.AppKind, "xr", nil)
 	env.WaitReady(xr)
 	framework.Update(env, xr, func(u *unstructured.Unstructured) {

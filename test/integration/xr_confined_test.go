@@ -22,6 +22,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
+	"github.com/crosswatch-io/crosswatch/test/framework/scenario"
 )
 
 // copyLogins requires Secrets without a namespace, by label or by spec.name, and composes a ConfigMap
@@ -155,7 +156,7 @@ func TestResourceIsKeptWhenItsRequirementBecomesConfined(t *testing.T) {
 }
 
 func TestSecretNameWithoutNamespaceMatchesNothing(t *testing.T) {
-	env, _ := newAppEnv(t, "logins", copyLogins)
+	env, _ := scenario.NewApp(t, "logins", copyLogins)
 	env.Create(loginOf(env, framework.New(t).Namespace, "login"))
 	xr := env.CreateXR(framework.AppKind, "tenant", map[string]any{"name": "login"})
 	if message := env.WaitCondition(xr, "DeletionsHeld", "True", "InputsIncomplete"); !strings.Contains(message, "has a name but no namespace") {

@@ -18,9 +18,10 @@ import (
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions"
+	"github.com/crosswatch-io/crosswatch/test/framework/scenario"
 )
 
-// newRestoreEnv is newAppEnv for framework.RestorableKind.
+// newRestoreEnv is scenario.NewApp for framework.RestorableKind.
 func newRestoreEnv(t *testing.T, name string, handler functions.Handler) *framework.Env {
 	t.Helper()
 	env := framework.Parallel(t)
@@ -30,7 +31,7 @@ func newRestoreEnv(t *testing.T, name string, handler functions.Handler) *framew
 }
 
 func TestForegroundDeletionIsReportedInReady(t *testing.T) {
-	env, _ := newAppEnv(t, "from-spec", framework.FromSpecFunction)
+	env, _ := scenario.NewApp(t, "from-spec", framework.FromSpecFunction)
 	xr := env.CreateXR(framework.AppKind, "xr", env.ParseYAML(`resources: {a: {apiVersion: v1, kind: ConfigMap, metadata: {name: a, finalizers: [example.org/hold]}}}`))
 	env.WaitReady(xr)
 	// The garbage collector may not know the ConfigMap yet, and would then release the XR at once.
@@ -42,7 +43,7 @@ func TestForegroundDeletionIsReportedInReady(t *testing.T) {
 }
 
 func TestUserFieldsOfAnXRAreNotCoOwned(t *testing.T) {
-	env, _ := newAppEnv(t, "from-spec", framework.FromSpecFunction)
+	env, _ := scenario.NewApp(t, "from-spec", framework.FromSpecFunction)
 	a, b := env.AddComposition(framework.AppKind, "a", framework.Step("from-spec", nil)), env.AddComposition(framework.AppKind, "b", framework.Step("from-spec", nil))
 	apply := func(name, composition string, options ...client.ApplyOption) error {
 		xr := env.Object(framework.AppKind, name)
@@ -66,7 +67,7 @@ func TestUserFieldsOfAnXRAreNotCoOwned(t *testing.T) {
 	env.Must(apply("pinned", a))
 	env.Reconcile(pinned)
 	omitted := env.Object(framework.AppKind, "pinned")
-	dryRunApply(env, omitted, "gitops")
+	scenario.DryRunApply(env, omitted, "gitops")
 	if name, _, _ := unstructured.NestedString(omitted.Object, "spec", "crossplane", "compositionRef", "name"); name != a {
 		t.Errorf("the XR references Composition %q, want %q", name, a)
 	}

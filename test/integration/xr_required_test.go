@@ -24,10 +24,11 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
+	"github.com/crosswatch-io/crosswatch/test/framework/scenario"
 )
 
 func TestRequiredResourceUpdateTriggersReconcile(t *testing.T) {
-	env, _ := newAppEnv(t, "reader", framework.ReaderFunction)
+	env, _ := scenario.NewApp(t, "reader", framework.ReaderFunction)
 	cm := env.ConfigMap("settings", nil, map[string]string{"value": "one"})
 	env.Create(cm)
 	xr := env.CreateXR(framework.AppKind, "xr", map[string]any{"settings": "settings"})
@@ -39,7 +40,7 @@ func TestRequiredResourceUpdateTriggersReconcile(t *testing.T) {
 }
 
 func TestRequiredResourceCreationTriggersReconcile(t *testing.T) {
-	env, _ := newAppEnv(t, "reader", framework.ReaderFunction)
+	env, _ := scenario.NewApp(t, "reader", framework.ReaderFunction)
 	xr := env.CreateXR(framework.AppKind, "xr", map[string]any{"settings": "settings"})
 	env.Eventually("the status to report a missing resource", env.HasField(xr, "none", "status", "value"))
 
@@ -48,7 +49,7 @@ func TestRequiredResourceCreationTriggersReconcile(t *testing.T) {
 }
 
 func TestRequiredResourceDeletionTriggersReconcile(t *testing.T) {
-	env, _ := newAppEnv(t, "reader", framework.ReaderFunction)
+	env, _ := scenario.NewApp(t, "reader", framework.ReaderFunction)
 	cm := env.ConfigMap("settings", nil, map[string]string{"value": "here"})
 	env.Create(cm)
 	xr := env.CreateXR(framework.AppKind, "xr", map[string]any{"settings": "settings"})
@@ -60,7 +61,7 @@ func TestRequiredResourceDeletionTriggersReconcile(t *testing.T) {
 
 // Every change to a required resource enqueues the XR that requires it, and no other XR.
 func TestLabelSelectorTracksResourceChanges(t *testing.T) {
-	env, server := newAppEnv(t, "reader", withLongTTL(framework.ReaderFunction))
+	env, server := scenario.NewApp(t, "reader", scenario.WithLongTTL(framework.ReaderFunction))
 	color := env.Namespace + "-blue" // labels match in every namespace, and tests share the cluster
 	xr := env.CreateXR(framework.AppKind, "xr", map[string]any{"color": color})
 	unrelated := env.CreateXR(framework.AppKind, "unrelated", map[string]any{"color": env.Namespace + "-red"})
@@ -89,7 +90,7 @@ func TestLabelSelectorTracksResourceChanges(t *testing.T) {
 
 // A stable order keeps the request identical while the resources are unchanged.
 func TestRequiredResourcesAreSorted(t *testing.T) {
-	env, server := newAppEnv(t, "reader", withLongTTL(framework.ReaderFunction))
+	env, server := scenario.NewApp(t, "reader", scenario.WithLongTTL(framework.ReaderFunction))
 	other := framework.New(t)
 	color := env.Namespace
 	for _, i := range []int{3, 9, 1, 7, 5, 0, 8, 2, 6, 4} {
@@ -124,7 +125,7 @@ func TestRequiredResourcesAreSorted(t *testing.T) {
 }
 
 func TestMissingRequiredResourceHasEmptyEntry(t *testing.T) {
-	env, server := newAppEnv(t, "reader", withLongTTL(framework.ReaderFunction))
+	env, server := scenario.NewApp(t, "reader", scenario.WithLongTTL(framework.ReaderFunction))
 	// Start the watch first, because a reconcile that stops waiting for it is repeated.
 	warm := framework.ComposedBy(env.AddComposition(framework.AppKind, "warm", framework.Step("reader", nil)))
 	warm["settings"] = "other"
@@ -146,7 +147,7 @@ func TestMissingRequiredResourceHasEmptyEntry(t *testing.T) {
 }
 
 func TestRequirementsAreNotStoredInXR(t *testing.T) {
-	env, _ := newAppEnv(t, "secretive", func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
+	env, _ := scenario.NewApp(t, "secretive", func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 		rsp := respond.To(req)
 		respond.Require(rsp, "needle-requirement", framework.ConfigMapSelector(functions.XR(req).Namespace, "needle-object"))
 		respond.Ready(rsp, fnv1.Ready_READY_TRUE)
@@ -279,7 +280,7 @@ func TestSeededStepIsCalledOnce(t *testing.T) {
 	}
 	for name, tc := range cases {
 		t.Run(name, func(t *testing.T) {
-			env, server := newAppEnv(t, "seeded", func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
+			env, server := scenario.NewApp(t, "seeded", func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 				rsp := respond.To(req)
 				respond.TTL(rsp, time.Hour)
 				tc.require(rsp, functions.XR(req).Namespace)

@@ -108,7 +108,7 @@ func TestClusterScopedXRReceivesOnlyItsOwnSecret(t *testing.T) {
 }
 
 func TestComposedSecretKeepsKeysThatLeaveStringData(t *testing.T) {
-	env := safetyEnv{framework.Parallel(t)}
+	env := framework.Parallel(t)
 	spec := framework.ComposedBy(env.Compose(framework.AppKind, "secret", func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 		rsp := respond.To(req)
 		secret, _, _ := unstructured.NestedMap(respond.Observed(req), "spec", "secret")
@@ -118,28 +118,28 @@ func TestComposedSecretKeepsKeysThatLeaveStringData(t *testing.T) {
 	}))
 	spec["secret"] = map[string]any{"stringData": map[string]any{"password": "only", "user": "ann"}, "data": map[string]any{"port": "MQ=="}}
 	composite := env.CreateXR(framework.AppKind, "app", spec)
-	env.waitSecretData(map[string]string{"password": "only", "port": "1", "user": "ann"}, "login")
+	env.WaitSecretData(map[string]string{"password": "only", "port": "1", "user": "ann"}, "login")
 
 	env.MergePatch(composite, `{"spec":{"secret":{"stringData":{"password":null,"user":"bob"}}}}`)
-	env.waitSecretData(map[string]string{"password": "only", "port": "1", "user": "bob"}, "login")
+	env.WaitSecretData(map[string]string{"password": "only", "port": "1", "user": "bob"}, "login")
 
 	t.Log("A key that leaves data is removed, and takes no other key with it")
 	env.MergePatch(composite, `{"spec":{"secret":{"data":null}}}`)
-	env.waitSecretData(map[string]string{"password": "only", "user": "bob"}, "login")
+	env.WaitSecretData(map[string]string{"password": "only", "user": "bob"}, "login")
 
 	t.Log("Drift is corrected")
-	env.MergePatch(env.plainSecret("login", nil), `{"stringData":{"user":"eve"}}`)
-	env.waitSecretData(map[string]string{"password": "only", "user": "bob"}, "login")
+	env.MergePatch(env.PlainSecret("login", nil), `{"stringData":{"user":"eve"}}`)
+	env.WaitSecretData(map[string]string{"password": "only", "user": "bob"}, "login")
 
 	t.Log("A binary key without an owner, as after a restore, stays too")
-	env.MergePatch(env.plainSecret("login", nil), `{"data":{"key":"/w=="}}`)
+	env.MergePatch(env.PlainSecret("login", nil), `{"data":{"key":"/w=="}}`)
 	env.MergePatch(composite, `{"spec":{"secret":{"data":{"host":"MQ=="}}}}`)
-	env.waitSecretData(map[string]string{"password": "only", "user": "bob", "key": "\xff", "host": "1"}, "login")
-	framework.Update(env.Env, env.plainSecret("login", nil), func(s *corev1.Secret) {
+	env.WaitSecretData(map[string]string{"password": "only", "user": "bob", "key": "\xff", "host": "1"}, "login")
+	framework.Update(env, env.PlainSecret("login", nil), func(s *corev1.Secret) {
 		s.ManagedFields = slices.DeleteFunc(s.ManagedFields, func(e metav1.ManagedFieldsEntry) bool {
 			return e.Operation != metav1.ManagedFieldsOperationApply
 		})
 	})
 	env.MergePatch(composite, `{"spec":{"secret":{"data":null}}}`)
-	env.waitSecretData(map[string]string{"password": "only", "user": "bob", "key": "\xff"}, "login")
+	env.WaitSecretData(map[string]string{"password": "only", "user": "bob", "key": "\xff"}, "login")
 }

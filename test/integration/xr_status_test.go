@@ -17,6 +17,7 @@ import (
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
+	"github.com/crosswatch-io/crosswatch/test/framework/scenario"
 )
 
 func TestXRReportsAndRecoversWhenAStatusFieldChangesItsType(t *testing.T) {
@@ -29,8 +30,8 @@ func TestXRReportsAndRecoversWhenAStatusFieldChangesItsType(t *testing.T) {
 	env.Create(xrd)
 	env.WaitCondition(xrd, "Established", "True", "WatchingCompositeResource")
 	kind := xrd.GetCompositeGroupVersionKind()
-	text := env.Compose(kind, "text", reporting(map[string]any{"id": "a", "port": "80"}))
-	number := env.Compose(kind, "number", reporting(map[string]any{"id": "b", "port": 81}))
+	text := env.Compose(kind, "text", scenario.Reporting(map[string]any{"id": "a", "port": "80"}))
+	number := env.Compose(kind, "number", scenario.Reporting(map[string]any{"id": "b", "port": 81}))
 	xr := env.CreateXR(kind, "xr", framework.ComposedBy(text))
 	env.WaitReady(xr)
 
@@ -66,7 +67,7 @@ func waitForCleanConditions(env *framework.Env, xr *unstructured.Unstructured) {
 
 func TestConditionsAreRightWhicheverManagerOwnsThem(t *testing.T) {
 	env := framework.Parallel(t)
-	env.ServeFunction("empty", reporting(nil))
+	env.ServeFunction("empty", scenario.Reporting(nil))
 	working := env.AddComposition(framework.AppKind, "working", framework.Step("empty", nil))
 	for name, entries := range map[string]string{
 		"unowned": `[{"manager":"restore","operation":"Update","apiVersion":%q,"fieldsType":"FieldsV1","fieldsV1":{"f:spec":{}}}]`,
@@ -82,8 +83,8 @@ func TestConditionsAreRightWhicheverManagerOwnsThem(t *testing.T) {
 
 func TestPinnedXRReportsThatItIgnoresItsCompositionRef(t *testing.T) {
 	env := framework.Parallel(t)
-	first := env.Compose(framework.AppKind, "first", reporting(map[string]any{"value": "first"}))
-	second := env.Compose(framework.AppKind, "second", reporting(map[string]any{"value": "second"}))
+	first := env.Compose(framework.AppKind, "first", scenario.Reporting(map[string]any{"value": "first"}))
+	second := env.Compose(framework.AppKind, "second", scenario.Reporting(map[string]any{"value": "second"}))
 	xr := env.CreateXR(framework.AppKind, "xr", framework.ComposedBy(first))
 	env.WaitReady(xr)
 	env.MergePatch(xr, `{"spec":{"crossplane":{"compositionUpdatePolicy":"Manual","compositionRef":{"name":%q}}}}`, second)

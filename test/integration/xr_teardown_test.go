@@ -24,33 +24,34 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/claimtest"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
+	"github.com/crosswatch-io/crosswatch/test/framework/teardowntest"
 	"github.com/crosswatch-io/crosswatch/test/framework/usagetest"
 )
 
 // collect sends the request that the garbage collector would.
-func (f teardownEnv) collect(obj *unstructured.Unstructured) error {
+func collect(f teardowntest.Env, obj *unstructured.Unstructured) error {
 	return f.Client.Delete(f.T.Context(), obj, client.Preconditions{UID: new(f.Get(obj).GetUID())})
 }
 
-func (f teardownEnv) assertGuarded(objects ...*unstructured.Unstructured) {
+func assertGuarded(f teardowntest.Env, objects ...*unstructured.Unstructured) {
 	f.T.Helper()
 	for _, obj := range objects {
-		if err := f.collect(obj); err == nil || !strings.Contains(err.Error(), "kept for the teardown") {
+		if err := collect(f, obj); err == nil || !strings.Contains(err.Error(), "kept for the teardown") {
 			f.T.Fatalf("deleting %s: got %v, want a denial by the teardown webhook", obj.GetName(), err)
 		}
 	}
 }
 
 func TestForegroundPolicyLetsUsagesOrderNestedXRs(t *testing.T) {
-	f := newTeardownEnv(t, v1.DeletionForeground, "1h")
-	app, data := f.addApp(fmt.Sprintf(`resources: {used: {apiVersion: v1, kind: ConfigMap},
+	f := teardowntest.New(t, v1.DeletionForeground, "1h")
+	app, data := f.AddApp(fmt.Sprintf(`resources: {used: {apiVersion: v1, kind: ConfigMap},
 		nested: {apiVersion: e2e.crosswatch.io/v1, kind: App, %s},
 		usage: {apiVersion: protection.crossplane.io/v1beta1, kind: Usage, spec: {of: %s, by: %s}}}`,
-		usagetest.XRSpec(f.AddComposition(framework.AppKind, "plain", framework.Step("echo", nil)), dataResource),
+		usagetest.XRSpec(f.AddComposition(framework.AppKind, "plain", framework.Step("echo", nil)), teardowntest.DataResource),
 		usagetest.Ref(f.Object(usagetest.ConfigMapKind, "used")), usagetest.Ref(f.Object(framework.AppKind, "nested"))))
 	used, usage := f.Object(usagetest.ConfigMapKind, "used"), f.Object(usagetest.Kind, "usage")
 	f.WaitAvailable(usage)
-	f.waitGuard(used, nil)
+	f.WaitGuard(used, nil)
 	f.Patch(data, usagetest.Hold)
 	f.Must(f.Client.Delete(t.Context(), app))
 	f.WaitTerminating(data)
@@ -64,38 +65,38 @@ func TestForegroundPolicyLetsUsagesOrderNestedXRs(t *testing.T) {
 
 // The garbage collector takes the XR's owner reference off the Usage, and attempts to delete a.
 func TestPipelineTeardownWithAUsageUnderForegroundPropagation(t *testing.T) {
-	f := newTeardownEnv(t, v1.DeletionPipeline, "0s")
-	s := f.AddStack(framework.AppKind, f.composition.Name, usagetest.StackResources(usagetest.Sibling("b")))
+	f := teardowntest.New(t, v1.DeletionPipeline, "0s")
+	s := f.AddStack(framework.AppKind, f.Composition.Name, usagetest.StackResources(usagetest.Sibling("b")))
 	uid := f.WaitUID(s.A)
-	f.Must(f.Client.Delete(t.Context(), s.XR, inForeground))
+	f.Must(f.Client.Delete(t.Context(), s.XR, teardowntest.InForeground))
 	f.WaitOwners(s.Usage, "b")
 	f.Reconcile(s.XR)
 	f.WaitCondition(s.XR, "Synced", "True", "ReconcileSuccess")
 	f.Patch(s.XR, "spec: {resources: {usage: null}}")
 	f.WaitDeleted(s.Usage)
 	f.Eventually("no replay", f.Intact(s.A, uid))
-	f.assertGuarded(s.A, s.B)
+	assertGuarded(f, s.A, s.B)
 	f.Patch(s.XR, "spec: {resources: null}")
 	f.WaitDeleted(s.XR, s.A, s.B)
 }
 
 func TestPipelineTeardownWaitsForTheGracePeriod(t *testing.T) {
-	f := newTeardownEnv(t, v1.DeletionPipeline, "1h")
-	app, data := f.addApp(dataResource)
-	f.Must(f.Client.Delete(t.Context(), app, inForeground))
+	f := teardowntest.New(t, v1.DeletionPipeline, "1h")
+	app, data := f.AddApp(teardowntest.DataResource)
+	f.Must(f.Client.Delete(t.Context(), app, teardowntest.InForeground))
 	f.Patch(app, "spec: {resources: null}")
 	f.WaitEvent(app, "DeletionScheduled")
 	f.Reconcile(app)
-	f.assertGuarded(data)
-	f.MergePatch(f.composition, `{"metadata":{"annotations":{%q:"1s"}}}`, v1.AnnotationDeletionGracePeriod)
+	assertGuarded(f, data)
+	f.MergePatch(f.Composition, `{"metadata":{"annotations":{%q:"1s"}}}`, v1.AnnotationDeletionGracePeriod)
 	f.WaitDeleted(app, data)
 }
 
 func TestPipelineTeardownEndsOnlyAfterAnUncachedRun(t *testing.T) {
-	f := newTeardownEnv(t, v1.DeletionPipeline, "0s")
-	app, data := f.addApp(dataResource)
+	f := teardowntest.New(t, v1.DeletionPipeline, "0s")
+	app, data := f.AddApp(teardowntest.DataResource)
 	var answered atomic.Bool
-	f.function.Handle(func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
+	f.Function.Handle(func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 		if (&unstructured.Unstructured{Object: respond.Observed(req)}).GetDeletionTimestamp() == nil {
 			return usagetest.Echo(req)
 		}
@@ -114,17 +115,17 @@ func TestPipelineTeardownEndsOnlyAfterAnUncachedRun(t *testing.T) {
 }
 
 func TestGuardsFollowThePolicy(t *testing.T) {
-	f := newTeardownEnv(t, "", "0s")
-	app, held := f.addApp(dataResource)
+	f := teardowntest.New(t, "", "0s")
+	app, held := f.AddApp(teardowntest.DataResource)
 	f.Patch(app, "spec: {resources: {data: {apiVersion: e2e.crosswatch.io/v1, kind: Gadget}}}")
 	f.WaitCondition(app, "DeletionsHeld", "True", "ResourcesProtected")
 	current := f.Object(framework.GadgetKind, "data")
 	for i, want := range []any{string(app.GetUID()), nil, string(app.GetUID())} {
-		f.MergePatch(f.composition, `{"spec":{"deletionPolicy":%s}}`, []string{`"Pipeline"`, "null"}[i%2])
-		f.waitGuard(held, want)
-		f.waitGuard(current, want)
+		f.MergePatch(f.Composition, `{"spec":{"deletionPolicy":%s}}`, []string{`"Pipeline"`, "null"}[i%2])
+		f.WaitGuard(held, want)
+		f.WaitGuard(current, want)
 	}
-	f.Must(f.collect(current)) // The XR is not being deleted.
+	f.Must(collect(f, current)) // The XR is not being deleted.
 	f.WaitUID(current)
 
 	copied := f.Object(usagetest.ConfigMapKind, "copy")
@@ -132,28 +133,28 @@ func TestGuardsFollowThePolicy(t *testing.T) {
 	copied.SetOwnerReferences(f.Get(held).GetOwnerReferences())
 	f.Create(copied)
 	f.Patch(app, `metadata: {annotations: {crossplane.io/paused: "true"}}`)
-	f.Must(f.DeleteConfirmed(app, inForeground))
+	f.Must(f.DeleteConfirmed(app, teardowntest.InForeground))
 	f.WaitDeleted(copied)
-	f.assertGuarded(held, current)
+	assertGuarded(f, held, current)
 	f.Patch(app, "{metadata: {annotations: {crossplane.io/paused: null}}, spec: {resources: null}}")
 	f.WaitDeleted(app, held, current)
 }
 
 func TestReleaseNeedsNoComposition(t *testing.T) {
-	f := newTeardownEnv(t, v1.DeletionPipeline, "0s")
-	app, data := f.addApp(dataResource)
-	f.Delete(f.composition)
-	f.Must(f.Client.Delete(t.Context(), app, inForeground))
+	f := teardowntest.New(t, v1.DeletionPipeline, "0s")
+	app, data := f.AddApp(teardowntest.DataResource)
+	f.Delete(f.Composition)
+	f.Must(f.Client.Delete(t.Context(), app, teardowntest.InForeground))
 	f.WaitSyncError(app, "cannot find Composition", "kubectl patch")
-	f.assertGuarded(data)
+	assertGuarded(f, data)
 	f.RunReleaseCommand(app)
 	f.WaitDeleted(app, data)
 }
 
 // The nested XR sorts first, so the namespace controller never gets to delete its parent.
 func TestNamespaceDeletionTearsDownNestedXRsInOrder(t *testing.T) {
-	f := newTeardownEnv(t, v1.DeletionPipeline, "0s")
-	app, data := f.addApp("resources: {nested: {apiVersion: e2e.crosswatch.io/v1, kind: App, " + usagetest.XRSpec(f.composition.Name, dataResource) + "}}")
+	f := teardowntest.New(t, v1.DeletionPipeline, "0s")
+	app, data := f.AddApp("resources: {nested: {apiVersion: e2e.crosswatch.io/v1, kind: App, " + usagetest.XRSpec(f.Composition.Name, teardowntest.DataResource) + "}}")
 	nested, namespace := f.Object(framework.AppKind, "nested"), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: f.Namespace}}
 	f.Must(f.Client.Delete(t.Context(), namespace))
 	f.WaitCondition(namespace, "NamespaceDeletionContentFailure", "True", "ContentDeletionFailed")
@@ -161,16 +162,16 @@ func TestNamespaceDeletionTearsDownNestedXRsInOrder(t *testing.T) {
 	f.AssertIntact(nested, data)
 	f.Patch(app, "spec: {resources: null}")
 	f.WaitCondition(nested, "Ready", "False", "Deleting")
-	f.assertGuarded(data)
+	assertGuarded(f, data)
 	f.Patch(nested, "spec: {resources: null}")
 	f.WaitDeleted(app, nested, data)
 }
 
 // The teardown then needs no webhook.
 func TestDroppedNestedXRIsNotExposedToTheGarbageCollector(t *testing.T) {
-	f := newTeardownEnv(t, v1.DeletionPipeline, "0s")
+	f := teardowntest.New(t, v1.DeletionPipeline, "0s")
 	parent := f.Add(framework.AppKind, "xr", "%s", usagetest.XRSpec(f.AddComposition(framework.AppKind, "plain", framework.Step("echo", nil)),
-		"resources: {nested: {apiVersion: e2e.crosswatch.io/v1, kind: App, "+usagetest.XRSpec(f.composition.Name, dataResource)+"}}"))
+		"resources: {nested: {apiVersion: e2e.crosswatch.io/v1, kind: App, "+usagetest.XRSpec(f.Composition.Name, teardowntest.DataResource)+"}}"))
 	nested, data := f.Object(framework.AppKind, "nested"), f.Object(usagetest.ConfigMapKind, "data")
 	f.WaitUID(data)
 	f.Patch(parent, "spec: {resources: null}")
@@ -183,8 +184,8 @@ func TestDroppedNestedXRIsNotExposedToTheGarbageCollector(t *testing.T) {
 }
 
 // startHeldTeardown deletes an XR whose teardown cannot end until the ConfigMap is released.
-func (f teardownEnv) startHeldTeardown() (app, data *unstructured.Unstructured) {
-	app, data = f.addApp(dataResource)
+func startHeldTeardown(f teardowntest.Env) (app, data *unstructured.Unstructured) {
+	app, data = f.AddApp(teardowntest.DataResource)
 	f.Patch(data, usagetest.Hold)
 	f.Must(f.Client.Delete(f.T.Context(), app))
 	f.WaitCondition(app, "Ready", "False", "Deleting")
@@ -195,24 +196,24 @@ func TestOnlyAnExplicitPolicyEndsATeardown(t *testing.T) {
 	t.Parallel()
 	for _, policy := range []v1.DeletionPolicy{v1.DeletionForeground, v1.DeletionPipeline} {
 		t.Run(string(policy), func(t *testing.T) {
-			f := revisionEnv{newTeardownEnv(t, policy, "0s")}
-			app, data := f.startHeldTeardown()
-			own := f.publish("own")
+			f := teardowntest.Revisions{Env: teardowntest.New(t, policy, "0s")}
+			app, data := startHeldTeardown(f.Env)
+			own := f.Publish("own")
 			if policy == v1.DeletionPipeline {
-				f.Eventually("the move to a revision with a policy", f.uses(app, own.Name))
+				f.Eventually("the move to a revision with a policy", f.Uses(app, own.Name))
 			}
-			f.MergePatch(f.composition, `{"spec":{"deletionPolicy":null}}`)
-			f.waitSynced(f.add("marker", ""), f.publish("unset"))
+			f.MergePatch(f.Composition, `{"spec":{"deletionPolicy":null}}`)
+			f.WaitSynced(f.AddXR("marker", ""), f.Publish("unset"))
 			f.Reconcile(app)
 			f.Consistently("the record stays", 0, f.HasField(app, string(policy), "status", "crossplane", "deletionPolicy"))
 			if policy == v1.DeletionPipeline {
-				f.assertGuarded(data)
-				f.Consistently("the revision stays", 0, f.uses(app, own.Name))
+				assertGuarded(f.Env, data)
+				f.Consistently("the revision stays", 0, f.Uses(app, own.Name))
 				f.Delete(own)
 				f.WaitSyncError(app, own.Name, "has no deletionPolicy")
 			}
 
-			f.MergePatch(f.composition, `{"spec":{"deletionPolicy":"Background"}}`)
+			f.MergePatch(f.Composition, `{"spec":{"deletionPolicy":"Background"}}`)
 			f.WaitDeleted(app)
 			f.Patch(data, usagetest.Release)
 		})
@@ -223,10 +224,10 @@ func TestReplaceCannotEndATeardown(t *testing.T) {
 	t.Parallel()
 	for _, policy := range []v1.DeletionPolicy{v1.DeletionForeground, v1.DeletionPipeline} {
 		t.Run(string(policy), func(t *testing.T) {
-			f := newTeardownEnv(t, policy, "0s")
-			app, data := f.startHeldTeardown()
+			f := teardowntest.New(t, policy, "0s")
+			app, data := startHeldTeardown(f)
 			f.Eventually("a denial with the release command", func() (bool, string) {
-				manifest := f.Build(framework.AppKind, app.GetName(), usagetest.XRSpec(f.composition.Name, dataResource))
+				manifest := f.Build(framework.AppKind, app.GetName(), usagetest.XRSpec(f.Composition.Name, teardowntest.DataResource))
 				manifest.SetResourceVersion(f.Get(app).GetResourceVersion())
 				message := fmt.Sprint(f.Client.Update(t.Context(), manifest, client.DryRunAll))
 				return strings.Contains(message, "/xr -n "+f.Namespace+" --subresource=status"), message
@@ -266,13 +267,13 @@ func TestDeletionPolicyOfALegacyXRGetsAWarning(t *testing.T) {
 func TestOrphaningIgnoresTheDeletionPolicy(t *testing.T) {
 	for _, policy := range []v1.DeletionPolicy{v1.DeletionForeground, v1.DeletionPipeline} {
 		t.Run(string(policy), func(t *testing.T) {
-			f := newTeardownEnv(t, policy, "0s")
-			app, data := f.addApp(dataResource)
+			f := teardowntest.New(t, policy, "0s")
+			app, data := f.AddApp(teardowntest.DataResource)
 			f.Must(f.Client.Delete(t.Context(), app, client.PropagationPolicy(metav1.DeletePropagationOrphan)))
 			f.WaitDeleted(app)
 			f.WaitEvent(app, "DeletionPolicyIgnored")
 			f.WaitOwners(data)
-			f.waitGuard(data, nil)
+			f.WaitGuard(data, nil)
 			f.AssertIntact(data)
 		})
 	}

@@ -21,10 +21,11 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
+	"github.com/crosswatch-io/crosswatch/test/framework/scenario"
 )
 
 func TestReferenceToAnotherXRsOrphanStopsTheXR(t *testing.T) {
-	env, _ := newAppEnv(t, "parts", func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
+	env, _ := scenario.NewApp(t, "parts", func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 		observed, _ := respond.ObservedComposed(req, "0")
 		if name, _, _ := unstructured.NestedString(observed, "metadata", "name"); name == "victim-0" && functions.XR(req).Name != "victim" {
 			t.Errorf("XR %s observed the orphan", functions.XR(req))
@@ -57,7 +58,7 @@ func TestReferenceToAnotherXRsOrphanStopsTheXR(t *testing.T) {
 
 func TestEventsOmitNamesFromOtherNamespaces(t *testing.T) {
 	// Each selected ConfigMap replaces the composed resource, and the event of a deletion gives its cause.
-	env, _ := newAppEnv(t, "reader", func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
+	env, _ := scenario.NewApp(t, "reader", func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 		rsp, err := framework.ReaderFunction(req)
 		found, _ := respond.Required(req, "colored")
 		respond.Desire(rsp, strconv.Itoa(len(found)), map[string]any{"apiVersion": "v1", "kind": "ConfigMap"}, fnv1.Ready_READY_TRUE)

@@ -18,31 +18,32 @@ import (
 
 	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/holdtest"
 )
 
 func TestProtectedResourceKeepsItsExternalNameUntilAUserChangesIt(t *testing.T) {
-	env := newOmissionEnv(t, framework.AppKind, "0s")
+	env := holdtest.New(t, framework.AppKind, "0s")
 	const old, next = "production-orders-a", "production-orders-b" // The connection details have the first.
 	db := func(name string) map[string]any {
-		return env.managedWith(name, "writeConnectionSecretToRef: {name: connection}")
+		return env.ManagedWith(name, "writeConnectionSecretToRef: {name: connection}")
 	}
-	x := env.start(map[string]any{"db": db(old), "cache": env.cache("cache-a"), "role": env.cache("role"), "user": env.cache("user")}, old, "role", "user")
-	bucket := env.managed("db")
+	x := env.Start(map[string]any{"db": db(old), "cache": env.Cache("cache-a"), "role": env.Cache("role"), "user": env.Cache("user")}, old, "role", "user")
+	bucket := env.Managed("db")
 
-	env.desire(x, map[string]any{"db": db(next), "cache": env.cache("cache-b"), "user": env.cache("user")})
+	env.Desire(x, map[string]any{"db": db(next), "cache": env.Cache("cache-b"), "user": env.Cache("user")})
 	env.WaitSyncError(x, fmt.Sprintf("from %q to %q", old, next))
 	message := env.WaitCondition(x, "Healthy", "False", commonv1.ReasonResourcesFailing)
-	env.expectExternalName(x, bucket, old)
-	env.expectExternalName(x, env.managed("cache"), "cache-a")
-	env.waitHeld(x, "role Together Destroys")
-	if env.provider.Exists(next) {
+	env.ExpectExternalName(x, bucket, old)
+	env.ExpectExternalName(x, env.Managed("cache"), "cache-a")
+	env.WaitHeld(x, "role Together Destroys")
+	if env.Provider.Exists(next) {
 		t.Fatal("the provider created an empty bucket")
 	}
 
 	t.Log("What is omitted later still goes")
-	env.desire(x, map[string]any{"db": db(next), "cache": env.cache("cache-b")})
-	env.waitDestroyed("user")
-	env.expectData("role")
+	env.Desire(x, map[string]any{"db": db(next), "cache": env.Cache("cache-b")})
+	env.WaitDestroyed("user")
+	env.ExpectData("role")
 
 	command := regexp.MustCompile("`kubectl (.*)`").FindStringSubmatch(message)
 	if command == nil {
@@ -50,11 +51,11 @@ func TestProtectedResourceKeepsItsExternalNameUntilAUserChangesIt(t *testing.T) 
 	}
 	_, err := env.Cluster.Plane.Kubectl(t.Context(), strings.Fields(command[1])...)
 	env.Must(err)
-	env.waitHealthy(x)
-	env.expectExternalName(x, bucket, next)
-	env.expectExternalName(x, env.managed("cache"), "cache-b")
-	env.waitDestroyed("role")
-	env.expectData(old)
+	env.WaitHealthy(x)
+	env.ExpectExternalName(x, bucket, next)
+	env.ExpectExternalName(x, env.Managed("cache"), "cache-b")
+	env.WaitDestroyed("role")
+	env.ExpectData(old)
 }
 
 func TestDeletingARootKeepsTheDataThatItsConfigurationOrphans(t *testing.T) {
@@ -68,18 +69,18 @@ func TestDeletingARootKeepsTheDataThatItsConfigurationOrphans(t *testing.T) {
 		"claims":     {framework.XTeamKind, framework.TeamKind, metav1.DeletePropagationBackground},
 	} {
 		t.Run(name, func(t *testing.T) {
-			env := newConfiguredEnv(t, tc.xr, "")
+			env := holdtest.NewConfigured(t, tc.xr, "")
 			nested := func(name string, resources map[string]any) *unstructured.Unstructured {
-				x := env.composite(name, resources)
+				x := env.Composite(name, resources)
 				x.SetKind(tc.composed.Kind)
 				x.SetNamespace(env.Namespace)
 				return x
 			}
-			leaf := nested("leaf", map[string]any{"db": env.cache("db")})
+			leaf := nested("leaf", map[string]any{"db": env.Cache("db")})
 			middle := nested("middle", map[string]any{"leaf": leaf.Object})
 			config := env.Object(schema.FromAPIVersionAndKind("v1", "ConfigMap"), "config")
-			root := env.start(map[string]any{"config": config.Object, "middle": middle.Object}, "db")
-			db := env.managed("db")
+			root := env.Start(map[string]any{"config": config.Object, "middle": middle.Object}, "db")
+			db := env.Managed("db")
 			env.Eventually("the observer", env.HasField(db, []any{"Observe"}, "spec", "managementPolicies"))
 			owner := metav1.GetControllerOf(db)
 			composite := env.Object(tc.xr, owner.Name)
@@ -94,7 +95,7 @@ func TestDeletingARootKeepsTheDataThatItsConfigurationOrphans(t *testing.T) {
 
 			env.Delete(usage)
 			env.Eventually("the managed resource to be deleted", env.Gone(db))
-			env.expectData("db")
+			env.ExpectData("db")
 		})
 	}
 }

@@ -98,8 +98,8 @@ func TestComposedKindRemovesTheAppliedVersion(t *testing.T) {
 
 // The fields must move before the version is removed, because they would block a user's applies.
 func TestXRsAndClaimsLeaveTheirPreviousVersion(t *testing.T) {
-	env := newClaimEnv(t)
-	xrd := claimtest.XRD(env.group(), "Store")
+	env := claimtest.NewTeams(t)
+	xrd := claimtest.XRD(env.Group(), "Store")
 	env.Create(xrd)
 	env.WaitOffered(xrd)
 	xrKind := xrd.GetCompositeGroupVersionKind()
@@ -123,8 +123,8 @@ func TestXRsAndClaimsLeaveTheirPreviousVersion(t *testing.T) {
 		patch := fmt.Appendf(nil, `{"spec":{"compositionRef":{"name":"v2.%s"}}}`, xrd.Name)
 		return env.Client.Patch(t.Context(), claim, client.RawPatch(types.MergePatchType, patch), client.FieldOwner("user"))
 	}))
-	composed := env.Object(coreConfigMap, env.ComposedConfigMaps()["data"][0])
+	composed := env.Object(scenario.ConfigMapKind, env.ComposedConfigMaps()["data"][0])
 	for _, obj := range []*unstructured.Unstructured{claim, xr, composed, env.Get(env.Secret("login"))} {
-		env.Eventually(obj.GetKind()+" to omit v1", omitsV1(env.Env.Env, obj, env.group()))
+		env.Eventually(obj.GetKind()+" to omit v1", omitsV1(env.Env.Env, obj, env.Group()))
 	}
 }

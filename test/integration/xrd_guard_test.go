@@ -40,7 +40,7 @@ const storeSchema = `{"type":"object","properties":{"status":{"type":"object","p
 // newGuardedAPI returns an API with storeSchema that composes its resource for spec.databases.
 func newGuardedAPI(t *testing.T, scope v1.Scope) *definedAPI {
 	t.Helper()
-	a := newDefinedAPI(safetyEnv{framework.Parallel(t)}, scope)
+	a := newDefinedAPI(framework.Parallel(t), scope)
 	a.editSchema()
 	a.composeWith("databases", func(spec map[string]any) bool { return spec["databases"] != nil })
 	return a
@@ -208,8 +208,8 @@ func TestRefusedXRDHoldsAllDeletions(t *testing.T) {
 	a := newGuardedAPI(t, v1.ScopeNamespaced)
 	nested := a.Object(framework.AppKind, "nested")
 	spec := framework.ComposedBy(a.Compose(framework.AppKind, "inner", rangeOver("databases", nil)))
-	a.composition.Spec.Pipeline[0].FunctionRef.Name = a.serve("outer", rangeOver("databases", spec))
-	renamed := a.serve("renamed", rangeOver("stores", spec))
+	a.composition.Spec.Pipeline[0].FunctionRef.Name = serve(a.Env, "outer", rangeOver("databases", spec))
+	renamed := serve(a.Env, "renamed", rangeOver("stores", spec))
 	a.install()
 	a.waitAccepted()
 	a.Create(&v1alpha1.ProtectionPolicy{ObjectMeta: metav1.ObjectMeta{Name: a.Namespace}, Spec: v1alpha1.ProtectionPolicySpec{
@@ -280,7 +280,7 @@ func TestRefusedXRDHoldsTheDeletionsOfItsConsumers(t *testing.T) {
 			return rsp, err
 		}
 	}
-	composition, renamed := a.Compose(framework.AppKind, "consumer", consume("databases")), a.serve("renamed", consume("stores"))
+	composition, renamed := a.Compose(framework.AppKind, "consumer", consume("databases")), serve(a.Env, "renamed", consume("stores"))
 	for _, name := range []string{"requiring", "composing", "unrelated"} {
 		spec := framework.ComposedBy(composition)
 		spec["databases"] = []any{"orders"}

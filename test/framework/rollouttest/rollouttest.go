@@ -8,6 +8,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"strings"
+	"testing"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -274,4 +275,18 @@ func (env *Env) RecordObjectRequests() func() []auditv1.Event {
 		env.Must(err)
 		return entries
 	}
+}
+
+// Policy specs for Govern.
+const (
+	OneCanary          = "maxInFlight: 5, steps: [{count: 1}]"
+	CanaryThenApproval = "maxInFlight: 5, steps: [{count: 1}, {approval: Manual}]"
+)
+
+// NewFleet creates three healthy Apps, and no policy yet.
+func NewFleet(t *testing.T, input string) (*Env, *framework.XRSet) {
+	t.Helper()
+	env := New(framework.Parallel(t))
+	env.Define(framework.AppKind, env.Step(input))
+	return env, env.CreateFleet(framework.AppKind, 3)
 }

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"testing"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -210,4 +211,10 @@ func (f Fixture) AuditFromNow() controlplane.AuditLog {
 	log, err := f.AuditLog.FromNow()
 	f.Must(err)
 	return log
+}
+
+// New starts a parallel test on the shared operator.
+func New(t *testing.T) Fixture {
+	t.Helper()
+	return Fixture{Env: framework.Parallel(t)}
 }

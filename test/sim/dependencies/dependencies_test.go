@@ -1,8 +1,6 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-//go:build sim
-
 package dependencies
 
 import (

@@ -1,0 +1,7 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Package scenarios tests holds, moves, teardown, claims, rollouts, crashes and other behavior that
+// involves waiting. Each test has its own operator, in simulated time. See
+// docs/development/simulation.md.
+package scenarios

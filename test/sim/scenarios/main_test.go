@@ -1,0 +1,14 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package scenarios
+
+import (
+	"os"
+	"testing"
+
+	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/buckettest"
+)
+
+func TestMain(m *testing.M) { os.Exit(framework.MainForScenarios(m, buckettest.Install)) }

@@ -1,0 +1,159 @@
+// Copyright The Crosswatch Authors
+// SPDX-License-Identifier: Apache-2.0
+
+package scenarios
+
+import (
+	"fmt"
+	"os"
+	"testing"
+	"time"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"sigs.k8s.io/yaml"
+
+	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
+	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
+	"github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
+	"github.com/crosswatch-io/crosswatch/examples/scheduler/function/scheduler"
+	"github.com/crosswatch-io/crosswatch/test/framework"
+	"github.com/crosswatch-io/crosswatch/test/framework/functions"
+	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
+	"github.com/crosswatch-io/crosswatch/test/framework/rollouttest"
+)
+
+const schedulerGroup = "inference.example.org"
+
+// installScheduler installs the scheduler example, and returns its Composition.
+func installScheduler(env *framework.Env) *v1.Composition {
+	env.T.Helper()
+	read := func(file string, into any) {
+		content, err := os.ReadFile(framework.Path("examples/scheduler/manifests/base/" + file + ".yaml"))
+		env.Must(err)
+		env.Must(yaml.Unmarshal(content, into))
+	}
+	env.ServeFunction("scheduler", func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
+		return scheduler.Server{}.RunFunction(env.T.Context(), req)
+	})
+	var last *unstructured.Unstructured
+	for _, file := range []string{"access", "inferencecluster", "modelreplica", "modeldeployment"} {
+		last = &unstructured.Unstructured{}
+		read(file, last)
+		env.Create(last)
+	}
+	env.WaitCondition(last, "Established", "True", "WatchingCompositeResource")
+	env.WaitCreatable(schema.GroupVersionKind{Group: schedulerGroup, Kind: "ModelDeployment"})
+	// A shared operator's watches of these kinds outlive the test's ClusterRoles.
+	for _, resource := range []string{"inferenceclusters", "modelreplicas", "modeldeployments"} {
+		env.ExpectForbidden(resource)
+	}
+	c := &v1.Composition{}
+	read("composition", c)
+	c.Spec.Pipeline[0].FunctionRef.Name = env.FunctionName("scheduler")
+	rollouttest.ShortenGracePeriod(c)
+	env.Create(c)
+	return c
+}
+
+// routeReplicas composes a ConfigMap for each scheduled replica of the deployment "model-0". It also requires
+// the other deployments, which makes the XR a consumer of all.
+func routeReplicas(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
+	rsp := respond.To(req)
+	for _, name := range []string{"model-0", "model-1", "model-2"} {
+		respond.Require(rsp, name, respond.Selector{
+			APIVersion: schedulerGroup + "/v1alpha1", Kind: "ModelDeployment", Namespace: functions.XR(req).Namespace, Name: name,
+		})
+	}
+	found, _ := respond.Required(req, "model-0")
+	for _, deployment := range found {
+		scheduled, _, _ := unstructured.NestedFloat64(deployment, "status", "scheduled")
+		for i := range int(scheduled) {
+			route := map[string]any{"apiVersion": "v1", "kind": "ConfigMap", "metadata": map[string]any{"name": fmt.Sprint("route-", i)}}
+			respond.Desire(rsp, fmt.Sprint("route-", i), route, fnv1.Ready_READY_TRUE)
+		}
+	}
+	return rsp, nil
+}
+
+func labelReplicas(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
+	var input struct{ Release string }
+	if err := respond.Input(req, &input); err != nil {
+		return nil, err
+	}
+	rsp := respond.To(req)
+	for _, r := range rsp.GetDesired().GetResources() {
+		replica := unstructured.Unstructured{Object: r.GetResource().AsMap()}
+		replica.SetLabels(map[string]string{"release": input.Release})
+		r.Resource = respond.Struct(replica.Object)
+	}
+	return rsp, nil
+}
+
+func TestRolloutOfTheSchedulerFinishesWhileTenantsScale(t *testing.T) {
+	framework.Scenario(t, func(t *testing.T) {
+		base := framework.New(t)
+		env := &rollouttest.Env{Env: base, Composition: installScheduler(base)}
+		version := schema.GroupVersion{Group: schedulerGroup, Version: "v1alpha1"}
+		env.Create(&unstructured.Unstructured{Object: env.ParseYAML(
+			`{apiVersion: %s, kind: InferenceCluster, metadata: {name: east, labels: {ready: "true"}}, spec: {gpus: 16}}`, version)})
+		env.ServeFunction("label", labelReplicas)
+		xrs := env.CreateXRs(version.WithKind("ModelDeployment"), "model", 3, func(int) map[string]any {
+			return map[string]any{"replicas": int64(2), "gpusPerReplica": int64(1)}
+		})
+		xrs.WaitReady()
+		env.ServeFunction("router", routeReplicas)
+		framework.Update(base, env.CreateComposition(framework.AppKind, framework.Step("router", nil)), rollouttest.ShortenGracePeriod)
+		env.CreateXR(framework.AppKind, "router", nil)
+		route := env.ConfigMap("route-1", nil, nil)
+		env.WaitUID(route)
+		env.Govern("maxInFlight: 1")
+
+		publish := func(release string) {
+			env.Retarget(func() {
+				framework.Update(base, env.Composition, func(c *v1.Composition) {
+					c.Spec.Pipeline = append(c.Spec.Pipeline[:1], framework.Step(env.FunctionName("label"), map[string]any{"release": release}))
+				})
+			})
+		}
+		// finish keeps scaling the first deployments up and down, until the rollout is complete.
+		finish := func(release string, scaled int) {
+			t.Helper()
+			// The pauses of Eventually grow, and would give the rollout a quiet period.
+			for replicas, start := 1, time.Now(); ; replicas = 4 - replicas {
+				for i := range scaled {
+					env.MergePatch(xrs.XR(i), `{"spec": {"replicas": %d}}`, replicas)
+				}
+				env.Eventually("the deployments and the router to scale", func() (bool, string) {
+					n, routed := len(env.List(version.WithKind("ModelReplica"))), env.Get(route).GetUID() != ""
+					return n == scaled*replicas+(3-scaled)*2 && routed == (replicas > 1), fmt.Sprintf("%d replicas with %+v", n, env.Current().Status)
+				})
+				s := env.Current().Status
+				if s.Phase == v1alpha1.RolloutComplete {
+					break
+				}
+				if s.Phase == v1alpha1.RolloutHalted || time.Since(start) > framework.Timeout {
+					t.Fatalf("the rollout does not finish: %+v", s)
+				}
+			}
+			for _, replica := range env.List(version.WithKind("ModelReplica")) {
+				if replica.GetLabels()["release"] != release {
+					t.Errorf("replica %s has the labels %v", replica.GetName(), replica.GetLabels())
+				}
+			}
+		}
+
+		t.Log("After the first trial, neither the XR that has passed nor its consumer halts the rollout with a deletion.")
+		publish("second")
+		env.Eventually("the first trial to end", func() (bool, string) {
+			s := env.Current().Status
+			return s.ConsumersPassed || s.Phase == v1alpha1.RolloutComplete, fmt.Sprintf("%+v", s)
+		})
+		finish("second", 1)
+
+		t.Log("If the policy allows deletions, the XRs on trial can scale too.")
+		env.MergePatch(env.Policy, `{"spec": {"onDeletion": "Proceed", "steps": [{"count": 1, "soak": "2s"}]}}`)
+		publish("third")
+		finish("third", 3)
+	})
+}
