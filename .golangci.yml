@@ -288,7 +288,7 @@ linters:
           files: ["**/test/framework/**", "!$test"]
           allow: [github.com/crosswatch-io/crosswatch/api/, github.com/crosswatch-io/crosswatch/cmd/crosswatch/app$,
             github.com/crosswatch-io/crosswatch/internal/engine, github.com/crosswatch-io/crosswatch/internal/xr$,
-            github.com/crosswatch-io/crosswatch/internal/composer/contenthash$,
+            github.com/crosswatch-io/crosswatch/internal/composer/contenthash$, github.com/crosswatch-io/crosswatch/examples/scheduler/function/server$,
             github.com/crosswatch-io/crosswatch/examples/packages/bucket$, github.com/crosswatch-io/crosswatch/test/framework]
           deny: [{pkg: github.com/crosswatch-io/crosswatch/, desc: use the operator through package app}]
 
