@@ -58,7 +58,7 @@ func TestEachRejectedCrossplaneFlagNamesItsEquivalent(t *testing.T) {
 }
 
 func TestCrossplaneFlagsAreDocumented(t *testing.T) {
-	page, err := os.ReadFile("../../../docs/reference/flags.md")
+	page, err := os.ReadFile(flagsPage)
 	if err != nil {
 		t.Fatal(err)
 	}
