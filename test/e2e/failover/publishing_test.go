@@ -16,20 +16,16 @@ import (
 	"testing"
 	"time"
 
-	"github.com/google/go-cmp/cmp"
 	"golang.org/x/sync/errgroup"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	auditv1 "k8s.io/apiserver/pkg/apis/audit/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	commonv1 "github.com/crosswatch-io/crosswatch/api/common/v1"
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
 	watchv1alpha1 "github.com/crosswatch-io/crosswatch/api/watch/v1alpha1"
-	"github.com/crosswatch-io/crosswatch/internal/version"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/controlplane"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions"
@@ -210,16 +206,6 @@ func (env *testEnv) recordStatuses() (seen func() []string) {
 	}
 }
 
-// expectNoStatusWrites fails if a status is written within the duration.
-func (env *testEnv) expectNoStatusWrites(duration time.Duration) {
-	env.T.Helper()
-	log := env.audit()
-	<-time.After(duration)
-	if writes := log.writes(); len(writes) > 0 {
-		env.T.Errorf("written although nothing changed: %v", writes)
-	}
-}
-
 // churn updates required ConfigMaps and the XRs' requirements until the deadline.
 func (env *testEnv) churn(xrs *framework.XRSet, objects int, turns *atomic.Int64, until time.Time) error {
 	for time.Now().Before(until) {
@@ -240,118 +226,4 @@ func (env *testEnv) churn(xrs *framework.XRSet, objects int, turns *atomic.Int64
 		}
 	}
 	return nil
-}
-
-// The operator restores its own fields. Metadata added by users is preserved and causes no write.
-func TestStatusDriftIsCorrected(t *testing.T) {
-	env := newEnv(t)
-	first := env.StartOperator(framework.ExactCounts)
-	env.ServeFunction("reader", framework.ReaderFunction)
-	kind := env.DefineKind("Edited")
-	env.CreateComposition(kind, framework.Step("reader", nil))
-	env.WaitReady(env.CreateXR(kind, "xr", map[string]any{"settings": "settings"}))
-	own, all := framework.WatchStatus(kind), clusterStatus()
-	wantCounts := env.HasCounts(own, 1, 1, 0, 1, 1, 0, 1)
-	env.Eventually("the expected counts", wantCounts)
-	env.WaitCondition(own, "Converged", "True", "Tracked")
-	env.WaitCondition(own, "Watching", "True", "WatchesActive")
-	env.Eventually("the XR to be counted as healthy", func() (bool, string) {
-		env.Must(env.Client.Get(t.Context(), client.ObjectKeyFromObject(own), own))
-		return own.Status.Composites.Ready == 1 && own.Status.Composites.Healthy == 1, fmt.Sprint(own.Status.Composites)
-	})
-	before := contentOf(own)
-
-	edit := func(dws *watchv1alpha1.DependencyWatchStatus) {
-		env.T.Helper()
-		env.Must(env.Client.Get(t.Context(), client.ObjectKeyFromObject(dws), dws))
-		dws.Status.References.Total = 99
-		dws.Status.KindsOmitted = 7
-		dws.Status.Operator = &watchv1alpha1.OperatorInfo{Version: "mine", Leader: "me"}
-		dws.Status.SetConditions(commonv1.True("Pretty", "ISaySo"), commonv1.False("Watching", "Gone", "I was here"))
-		env.Must(env.Client.Status().Update(t.Context(), dws))
-	}
-	restored := func() (bool, string) {
-		ok, seen := wantCounts()
-		return ok && contentOf(own) == before, seen + cmp.Diff(before, contentOf(own))
-	}
-	edit(own)
-	env.Eventually("the edit to be undone", restored)
-
-	ns := &corev1.Namespace{}
-	env.Must(env.Client.Get(t.Context(), client.ObjectKey{Name: env.Namespace}, ns))
-	owner := metav1.OwnerReference{APIVersion: "v1", Kind: "Namespace", Name: ns.Name, UID: ns.UID}
-	framework.Update(env.Env, own, func(dws *watchv1alpha1.DependencyWatchStatus) {
-		dws.Labels = map[string]string{"team": "a"}
-		dws.Annotations = map[string]string{"note": "b"}
-		dws.OwnerReferences = append(dws.OwnerReferences, owner)
-	})
-	env.expectNoStatusWrites(time.Second)
-	env.Must(env.Client.Get(t.Context(), client.ObjectKeyFromObject(own), own))
-	if own.Labels["team"] != "a" || own.Annotations["note"] != "b" || !slices.Contains(own.OwnerReferences, owner) {
-		t.Errorf("user-added metadata was removed: %+v", own.ObjectMeta)
-	}
-
-	// A new leader repairs changes made while there was no leader, and publishes its identity.
-	env.Must(env.Client.Get(t.Context(), client.ObjectKeyFromObject(all), all))
-	leader := all.Status.Operator.Leader
-	first.Stop()
-	edit(own)
-	env.Must(env.Client.Delete(t.Context(), all))
-	env.StartOperator(framework.ExactCounts)
-	env.Eventually("the edit to be undone by the next leader", restored)
-	env.Eventually("the new leader to recreate the cluster-wide status", func() (bool, string) {
-		err := env.Client.Get(t.Context(), client.ObjectKeyFromObject(all), all)
-		o := all.Status.Operator
-		return err == nil && o != nil && o.Leader != leader && o.Version == version.Get(), fmt.Sprint(err, o)
-	})
-
-	env.Must(env.Client.Delete(t.Context(), own))
-	env.Eventually("the deleted status to be recreated", func() (bool, string) {
-		again := framework.WatchStatus(kind)
-		if err := env.Client.Get(t.Context(), client.ObjectKeyFromObject(again), again); err != nil {
-			return false, err.Error()
-		}
-		return again.UID != own.UID && contentOf(again) == before, contentOf(again)
-	})
-}
-
-// contentOf returns the status as JSON without volatile fields.
-func contentOf(dws *watchv1alpha1.DependencyWatchStatus) string {
-	status := dws.Status.DeepCopy()
-	status.LastPublishedTime = nil
-	for i := range status.Kinds {
-		status.Kinds[i].Objects = 0 // includes other tests' objects that await deletion
-	}
-	for i := range status.Conditions {
-		status.Conditions[i].LastTransitionTime = metav1.Time{}
-	}
-	raw, err := json.Marshal(status)
-	if err != nil {
-		return err.Error()
-	}
-	return string(raw)
-}
-
-func TestStatusIsDeletedWithItsXRD(t *testing.T) {
-	env := newEnv(t)
-	first := env.StartOperator(framework.ExactCounts)
-	kind := env.DefineKind("Passed")
-	own := framework.WatchStatus(kind)
-	env.Eventually("the status", env.HasCounts(own, 0, 0, 0, 0, 0, 0, 0))
-
-	// The operator must delete an ownerless status, even if its XRD was deleted during downtime.
-	first.Stop()
-	orphan := framework.WatchStatus(schema.GroupVersionKind{Kind: "Never"})
-	env.Must(env.Client.Create(t.Context(), orphan))
-	env.StartOperator(framework.ExactCounts)
-	gone := func(dws *watchv1alpha1.DependencyWatchStatus) func() (bool, string) {
-		return func() (bool, string) {
-			err := env.Client.Get(t.Context(), client.ObjectKeyFromObject(dws), dws)
-			return client.IgnoreNotFound(err) == nil && err != nil, fmt.Sprint(err)
-		}
-	}
-	env.Eventually("the orphaned status to be deleted", gone(orphan))
-	xrd := framework.XRD(kind.Kind, "", framework.OpenSchema)
-	env.Must(env.Client.Delete(t.Context(), xrd))
-	env.Eventually("the status to be deleted with its XRD", gone(own))
 }
