@@ -3,7 +3,7 @@
 
 //go:build e2e
 
-package sharding
+package replicas
 
 import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"

@@ -3,7 +3,7 @@
 
 //go:build e2e
 
-package sharding
+package replicas
 
 import (
 	"fmt"
@@ -22,7 +22,7 @@ import (
 
 func TestMain(m *testing.M) { os.Exit(framework.Main(m, framework.DefaultOptions())) }
 
-// shortLease holds the flags of a shard whose Lease a test lets expire. Shorter values would
+// shortLease holds the flags of a replica whose Lease a test lets expire. Shorter values would
 // also shorten the timeout of each Lease request.
 var shortLease = []string{"--leader-elect-lease-duration=20s", "--leader-elect-renew-deadline=10s"}
 

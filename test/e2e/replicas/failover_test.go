@@ -3,7 +3,7 @@
 
 //go:build e2e
 
-package failover
+package replicas
 
 import (
 	"fmt"
@@ -140,20 +140,20 @@ func (env *testEnv) waitWatchStates(leader string, want map[string]watchv1alpha1
 func TestFailoverUnderLoadRestoresWatchesAndMissesNoChange(t *testing.T) {
 	const xrs = 200
 	env := newEnv(t)
-	first := env.StartProcess("--status-interval=1s", "--leader-elect-lease-duration=20s", "--leader-elect-renew-deadline=10s")
+	first := env.StartProcess(append([]string{"--status-interval=1s"}, shortLease...)...)
 	firstName := env.waitNewLeader("")
 	second := env.StartProcess("--status-interval=1s")
 
 	p := &callMonitor{}
 	env.ServeFunction("reader", p.handle)
-	kind := env.SharedKind(framework.Sample)
+	kind := env.DefineKind(framework.Sample)
 	env.CreateComposition(kind, framework.Step("reader", nil))
 	cm := env.ConfigMap("settings", nil, map[string]string{"value": "none yet"})
 	env.Create(cm)
 	all := env.CreateXRs(kind, "xr", xrs, func(int) map[string]any { return map[string]any{"settings": "settings"} })
 	all.WaitReady()
 	env.ServeFunction("late-kind", framework.LateFunction)
-	other := env.SharedKind(framework.Bystander)
+	other := env.DefineKind(framework.Bystander)
 	env.CreateComposition(other, framework.Step("late-kind", nil))
 	env.WaitSyncError(env.CreateXR(other, "failing", nil), framework.LateKind.Kind)
 	watches := map[string]watchv1alpha1.WatchState{"ConfigMap": watchv1alpha1.WatchActive, framework.LateKind.Kind: watchv1alpha1.WatchNotFound}

@@ -3,7 +3,7 @@
 
 //go:build e2e
 
-package sharding
+package replicas
 
 import (
 	"bytes"

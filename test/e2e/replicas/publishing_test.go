@@ -3,7 +3,7 @@
 
 //go:build e2e
 
-package failover
+package replicas
 
 import (
 	"bytes"
@@ -31,13 +31,6 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework/functions"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
 )
-
-// clusterStatus returns an empty object with the name of the cluster-wide status.
-func clusterStatus() *watchv1alpha1.DependencyWatchStatus {
-	dws := &watchv1alpha1.DependencyWatchStatus{}
-	dws.Name = watchv1alpha1.NameCluster
-	return dws
-}
 
 // audit counts DependencyWatchStatus writes since start.
 type audit struct {
@@ -119,7 +112,7 @@ func TestStatusIsSmallRateLimitedAndOmitsSecrets(t *testing.T) {
 	xrSet := env.CreateXRs(kind, "hoarder", xrs, func(i int) map[string]any {
 		return map[string]any{"settings": fmt.Sprintf("hoarded-%d", i), "everything": i < wideXRs}
 	})
-	own, all := framework.WatchStatus(kind), clusterStatus()
+	own, all := framework.WatchStatus(kind), statusNamed(watchv1alpha1.NameCluster)
 	wantCounts := []int64{xrs, xrs + 2*wideXRs, 0, xrs + 2*wideXRs, xrs + wideXRs, wideXRs, 2}
 	env.Eventually("the XR kind's counts", env.HasCounts(own, wantCounts...))
 	env.Eventually("the cluster-wide counts", env.HasCounts(all, wantCounts...))
