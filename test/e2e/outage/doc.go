@@ -7,4 +7,7 @@
 // Most tests share one operator behind a fault-injecting proxy. Tests bypass the proxy to modify
 // objects. Each XR must then converge without a resync or poll. Set SOAK to also run the long
 // variants.
+//
+// The restore tests copy objects into a new control plane, as a backup tool does. See
+// docs/operate/backup-restore.md.
 package outage

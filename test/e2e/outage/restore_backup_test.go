@@ -3,7 +3,7 @@
 
 //go:build e2e
 
-package restore
+package outage
 
 import (
 	"errors"
@@ -30,7 +30,7 @@ func keyOf(o *unstructured.Unstructured) string {
 }
 
 // export returns the objects of every kind, except those that Kubernetes itself maintains.
-func (c *cluster) export() backup {
+func (c *restoreCluster) export() backup {
 	c.t.Helper()
 	lists, err := discovery.NewDiscoveryClientForConfigOrDie(c.plane.AdminConfig()).ServerPreferredResources()
 	framework.Must(c.t, err)
@@ -92,7 +92,7 @@ func strip(o *unstructured.Unstructured) *unstructured.Unstructured {
 // restore creates the objects in order and skips those that exist. An object whose namespace or CRD
 // is missing is retried after the others. Any other error, such as a denial by an admission
 // webhook, fails the test.
-func (c *cluster) restore(objects backup, managedFields bool) {
+func (c *restoreCluster) restore(objects backup, managedFields bool) {
 	c.t.Helper()
 	c.eventually(func() error {
 		var pending error
@@ -109,7 +109,7 @@ func (c *cluster) restore(objects backup, managedFields bool) {
 	})
 }
 
-func (c *cluster) create(original *unstructured.Unstructured, managedFields bool) error {
+func (c *restoreCluster) create(original *unstructured.Unstructured, managedFields bool) error {
 	o := strip(original)
 	if err := c.client.Create(c.t.Context(), o, client.FieldOwner("backup-tool")); err != nil {
 		return fmt.Errorf("cannot restore %s: %w", keyOf(o), err)

@@ -3,7 +3,7 @@
 
 //go:build e2e
 
-package restore
+package outage
 
 import (
 	"errors"
@@ -27,9 +27,9 @@ import (
 	"github.com/crosswatch-io/crosswatch/webhooks"
 )
 
-// cluster is a control plane that runs until the test ends. Only one can exist at a time, because
-// it replaces the DNS server of the process.
-type cluster struct {
+// restoreCluster is a control plane that runs until the test ends. Only one can exist at a time,
+// because it replaces the DNS server of the process.
+type restoreCluster struct {
 	t      *testing.T
 	plane  *controlplane.ControlPlane
 	client client.Client
@@ -40,9 +40,9 @@ type cluster struct {
 	calls sync.Map
 }
 
-func newCluster(t *testing.T) *cluster {
+func newRestoreCluster(t *testing.T) *restoreCluster {
 	t.Helper()
-	c := &cluster{t: t, dns: nameserver.Start(t), pods: map[string]bool{}}
+	c := &restoreCluster{t: t, dns: nameserver.Start(t), pods: map[string]bool{}}
 	scheme, err := app.NewScheme()
 	framework.Must(c.t, err)
 	c.plane = framework.StartControlPlane(t, controlplane.Config{ControllerManager: true})
@@ -51,25 +51,25 @@ func newCluster(t *testing.T) *cluster {
 	return c
 }
 
-func (c *cluster) kubectl(args ...string) {
+func (c *restoreCluster) kubectl(args ...string) {
 	c.t.Helper()
 	_, err := c.plane.Kubectl(c.t.Context(), args...)
 	framework.Must(c.t, err)
 }
 
-func (c *cluster) eventually(check func() error) {
+func (c *restoreCluster) eventually(check func() error) {
 	c.t.Helper()
 	framework.Eventually(c.t, "the cluster to converge", framework.Succeeds(check))
 }
 
-func (c *cluster) install() {
+func (c *restoreCluster) install() {
 	c.t.Helper()
 	framework.Must(c.t, c.plane.ApplyKustomize(c.t.Context(), "../../../config/default"))
 }
 
 // startOperator runs the operator with the shipped RBAC, and waits until it has configured its
 // admission webhooks.
-func (c *cluster) startOperator() {
+func (c *restoreCluster) startOperator() {
 	c.t.Helper()
 	cfg, err := c.plane.ServiceAccountConfig(c.t.Context(), installation.Namespace, installation.ServiceAccount)
 	framework.Must(c.t, err)
@@ -96,7 +96,7 @@ func (c *cluster) startOperator() {
 	})
 }
 
-func (c *cluster) list(gvk schema.GroupVersionKind, opts ...client.ListOption) ([]unstructured.Unstructured, error) {
+func (c *restoreCluster) list(gvk schema.GroupVersionKind, opts ...client.ListOption) ([]unstructured.Unstructured, error) {
 	list := &unstructured.UnstructuredList{}
 	list.SetGroupVersionKind(gvk)
 	err := c.client.List(c.t.Context(), list, opts...)
@@ -105,7 +105,7 @@ func (c *cluster) list(gvk schema.GroupVersionKind, opts ...client.ListOption) (
 
 // waitHealthy runs the function pods and waits until all XRDs, Functions, XRs, claims and Usages
 // are healthy, except those with the given names.
-func (c *cluster) waitHealthy(except ...string) {
+func (c *restoreCluster) waitHealthy(except ...string) {
 	c.t.Helper()
 	kinds := []struct {
 		apiVersion, kind string

@@ -3,7 +3,7 @@
 
 //go:build e2e
 
-package restore
+package outage
 
 import (
 	"crypto/rand"
@@ -33,7 +33,7 @@ import (
 const labelFunction = "pkg.crossplane.io/function"
 
 // handlers returns the implementation of each Function by name.
-func (c *cluster) handlers() map[string]functions.Handler {
+func (c *restoreCluster) handlers() map[string]functions.Handler {
 	return map[string]functions.Handler{
 		"function-patch-and-transform": patches.Handle,
 		"function-go-templating":       templates.Handle,
@@ -51,7 +51,7 @@ func (c *cluster) handlers() map[string]functions.Handler {
 type databaseCall struct{ xr, version string }
 
 // composeDatabase implements the Compositions in testdata/platform.yaml.
-func (c *cluster) composeDatabase(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
+func (c *restoreCluster) composeDatabase(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
 	rsp, xr := respond.To(req), unstructured.Unstructured{Object: respond.Observed(req)}
 	if xr.GetKind() == "Stack" {
 		respond.Desire(rsp, "database", map[string]any{
@@ -79,7 +79,7 @@ func (c *cluster) composeDatabase(req *fnv1.RunFunctionRequest) (*fnv1.RunFuncti
 }
 
 // runPods stands in for the kubelet: it serves each function Deployment and marks it available.
-func (c *cluster) runPods() {
+func (c *restoreCluster) runPods() {
 	c.t.Helper()
 	list := &appsv1.DeploymentList{}
 	framework.Must(c.t, c.client.List(c.t.Context(), list, client.HasLabels{labelFunction}))
@@ -105,7 +105,7 @@ func (c *cluster) runPods() {
 }
 
 // serverTLS reads the Secret on each handshake, in place of a rollout after a certificate changes.
-func (c *cluster) serverTLS(key client.ObjectKey) *tls.Config {
+func (c *restoreCluster) serverTLS(key client.ObjectKey) *tls.Config {
 	return &tls.Config{GetConfigForClient: func(hello *tls.ClientHelloInfo) (*tls.Config, error) {
 		secret := &corev1.Secret{}
 		if err := c.client.Get(hello.Context(), key, secret); err != nil {

@@ -3,7 +3,7 @@
 
 //go:build e2e
 
-package restore
+package outage
 
 import (
 	"errors"
@@ -41,7 +41,7 @@ const (
 func TestRestore(t *testing.T) {
 	var original backup
 	t.Run("Backup", func(t *testing.T) {
-		c := newCluster(t)
+		c := newRestoreCluster(t)
 		c.populate()
 		original = c.export()
 	})
@@ -50,7 +50,7 @@ func TestRestore(t *testing.T) {
 	}
 
 	t.Run("OperatorStartedLast", func(t *testing.T) {
-		c := newCluster(t)
+		c := newRestoreCluster(t)
 		c.restore(shuffled(original, 20), false)
 		c.startOperator()
 		c.checkAwaitsApproval(original)
@@ -62,7 +62,7 @@ func TestRestore(t *testing.T) {
 	})
 
 	t.Run("OperatorRunningDependentsFirst", func(t *testing.T) {
-		c := newCluster(t)
+		c := newRestoreCluster(t)
 		c.install()
 		c.startOperator()
 		owners, dependents := shuffled(original, 1).split(func(o *unstructured.Unstructured) bool {
@@ -76,7 +76,7 @@ func TestRestore(t *testing.T) {
 	})
 
 	t.Run("OperatorRunningOwnersFirst", func(t *testing.T) {
-		c := newCluster(t)
+		c := newRestoreCluster(t)
 		c.install()
 		c.startOperator()
 		// The nested XR counts as an owner: its parent does not become healthy without it.
@@ -98,7 +98,7 @@ func TestRestore(t *testing.T) {
 }
 
 // populate installs the operator, both examples and testdata, and creates a revision history.
-func (c *cluster) populate() {
+func (c *restoreCluster) populate() {
 	c.t.Helper()
 	const compositions, scheduler = "../../../examples/compositions/", "../../../examples/scheduler/manifests/"
 	c.install()
@@ -130,7 +130,7 @@ func (c *cluster) populate() {
 		"dws/stacks.example.org", "dws/websites.example.org", "dws/modeldeployments.inference.example.org")
 }
 
-func (c *cluster) apply(files ...string) {
+func (c *restoreCluster) apply(files ...string) {
 	c.t.Helper()
 	args := []string{"apply", "--server-side"}
 	for _, file := range files {
@@ -139,21 +139,21 @@ func (c *cluster) apply(files ...string) {
 	c.kubectl(args...)
 }
 
-func (c *cluster) setVersion(version string) {
+func (c *restoreCluster) setVersion(version string) {
 	c.t.Helper()
 	c.kubectl("patch", "composition/databases", "--type=json", "-p",
 		`[{"op":"replace","path":"/spec/pipeline/0/input/version","value":"`+version+`"}]`)
 }
 
 // approve sets the approval of all XRDs, as in docs/operate/backup-restore.md.
-func (c *cluster) approve(namespaces string) {
+func (c *restoreCluster) approve(namespaces string) {
 	c.t.Helper()
 	c.kubectl("annotate", "--overwrite", "--all", "compositeresourcedefinitions.v1.apiextensions.crossplane.io", v1.AnnotationApproveRestore+"="+namespaces)
 }
 
 // checkAwaitsApproval checks that every XR with resources stops and says how to approve, and that
 // no XR, composed resource or connection Secret was created, changed or deleted.
-func (c *cluster) checkAwaitsApproval(original backup) {
+func (c *restoreCluster) checkAwaitsApproval(original backup) {
 	c.t.Helper()
 	xrs, _ := original.split(func(o *unstructured.Unstructured) bool {
 		return len(xr.New(o, true).ResourceRefs())+len(xr.New(o, false).ResourceRefs()) > 0
@@ -183,7 +183,7 @@ func (c *cluster) checkAwaitsApproval(original backup) {
 
 // checkRestored checks that everything becomes healthy, that the same objects exist with the same
 // owners, and that no XR was reconciled with a different revision than before, even briefly.
-func (c *cluster) checkRestored(original backup) {
+func (c *restoreCluster) checkRestored(original backup) {
 	c.t.Helper()
 	c.waitHealthy()
 	c.eventually(func() error { return diff(original, c.export(), backup.owners) })
@@ -207,7 +207,7 @@ func (c *cluster) checkRestored(original backup) {
 
 // checkFieldsCanBeRemoved checks that the backup tool's field ownership does not keep a field that
 // the operator stops applying.
-func (c *cluster) checkFieldsCanBeRemoved() {
+func (c *restoreCluster) checkFieldsCanBeRemoved() {
 	c.t.Helper()
 	c.kubectl("label", "compositeresourcedefinitions.v1.apiextensions.crossplane.io/databases.example.org", labelOptional+"-")
 	c.kubectl("label", "--namespace=default", "databaseclaims.example.org/orders", labelOptional+"-")
