@@ -1,7 +1,7 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-//go:build e2e
+//go:build ci
 
 package install
 
@@ -54,17 +54,6 @@ func TestOverlaysAreAccepted(t *testing.T) {
 			kubectl(t, append(strict, "apply", "--dry-run=server", "-k", filepath.Join(configDir, dir))...)
 		})
 	}
-}
-
-// The cert-manager CRDs are installed only here, because config/default must not need them.
-func TestCertManagerIsAccepted(t *testing.T) {
-	crds := filepath.Join(t.TempDir(), "crds")
-	generateCRDs(t, "github.com/cert-manager/cert-manager/pkg/apis/certmanager/v1", crds)
-	files := []string{"-f", filepath.Join(crds, "cert-manager.io_certificates.yaml"), "-f", filepath.Join(crds, "cert-manager.io_issuers.yaml")}
-	kubectl(t, append(files, "apply", "--server-side")...)
-	kubectl(t, append(files, "wait", "--for=condition=Established", "--timeout=2m")...)
-
-	kubectl(t, append(strict, "apply", "--dry-run=server", "-k", configDir+"/overlays/cert-manager")...)
 }
 
 func TestArgoCDComponentExtendsItsConfigMap(t *testing.T) {

@@ -1,7 +1,7 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-//go:build e2e
+//go:build ci
 
 package install
 
@@ -319,4 +319,11 @@ func (c *testCluster) bash(dir, script string) {
 	if out, err := cmd.CombinedOutput(); err != nil {
 		c.t.Fatalf("%s\n%v: %s", script, err, out)
 	}
+}
+
+// statusOf returns a kubectl output format that prints a condition's status.
+func statusOf(condition string) string { return fieldOf(condition, "status") }
+
+func fieldOf(condition, field string) string {
+	return "jsonpath={.status.conditions[?(@.type=='" + condition + "')]." + field + "}"
 }

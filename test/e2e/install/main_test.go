@@ -1,7 +1,7 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-//go:build e2e
+//go:build ci
 
 package install
 
@@ -20,6 +20,8 @@ const (
 	configDir = "../../../config"
 	namespace = "crossplane-system"
 	name      = "crosswatch"
+
+	operatorUser = "system:serviceaccount:" + namespace + ":" + name
 )
 
 // All tests share a cluster on which config/default is installed.

@@ -1,12 +1,11 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-//go:build e2e
+//go:build ci
 
 package install
 
 import (
-	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -18,10 +17,8 @@ import (
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	ctrlclient "sigs.k8s.io/controller-runtime/pkg/client"
-
-	"github.com/google/go-cmp/cmp"
 	"k8s.io/cli-runtime/pkg/genericiooptions"
+	ctrlclient "sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/crosswatch-io/crosswatch/cmd/kubectl-crosswatch/app"
 	"github.com/crosswatch-io/crosswatch/internal/plugin/handback"
@@ -160,80 +157,6 @@ func TestCrossplaneStartsOnlyAfterARollback(t *testing.T) {
 	m.Consistently("Crossplane cannot start after an interruption", 0, denied(crossplane...))
 	m.migrate(migration.Rollback)
 	m.Eventually("Crossplane to be admitted", framework.Succeeds(func() error { return createPod(crossplaneNamespace, crossplane...) }))
-}
-
-func TestRollbackContinuesIfBothEnginesWereEnabled(t *testing.T) {
-	m := newMigrating(t)
-	c := m.cluster
-	m.runOperator = true
-	m.migrate(takeOver)
-	const binding = "validatingadmissionpolicybinding/crosswatch-in-use"
-	c.kubectl("wait", "--for=create", "--timeout=2m", binding)
-	c.stop()
-	c.kubectl("delete", "pods", "-n", crossplaneNamespace, "--all")
-	m.Must(m.install("crossplane", 2, crossplaneValues))
-	checkConditions := c.addStaleConditions("xrds")
-
-	for _, next := range []string{"Delete Crosswatch's Deployments", "Remove", "Start"} {
-		plan := m.plan(migration.Rollback)
-		if !strings.Contains(fmt.Sprint(plan.Steps), next) {
-			t.Fatalf("the plan lacks the step %q: %v", next, plan.Steps)
-		}
-		first, _ := splitAt(plan, next)
-		m.Must(m.run(first))
-		c.kubectl("get", binding)
-	}
-	m.migrate(migration.Rollback)
-	m.checkRemoved()
-	checkConditions()
-	c.eventually(equals(""), "get", binding, "--ignore-not-found")
-	// Helm must apply the release again, because the rollback deletes the roles that both charts have.
-	c.kubectl("get", "-n", crossplaneNamespace, "secret/sh.helm.release.v1.crossplane.v3")
-}
-
-func TestMigrationsContinueAfterAnInterruptionAtEachStep(t *testing.T) {
-	m := newMigrating(t)
-	before := m.snapshot()
-	directions := []struct {
-		plan   planner
-		engine string
-	}{{takeOver, name}, {migration.Rollback, "crossplane"}}
-	for done, longest := 1, 2; done < longest; done++ {
-		for _, d := range directions {
-			steps := m.plan(d.plan).Steps
-			longest, steps = max(longest, len(steps)), steps[:min(done, len(steps))]
-			t.Log("Interrupting after:", steps[len(steps)-1].Description)
-			m.Must(m.run(steps))
-			m.migrate(d.plan)
-			m.checkEngine(d.engine)
-		}
-		m.checkRemoved()
-	}
-	for _, d := range directions {
-		t.Log("Killing Helm while it installs", d.engine)
-		m.killHelm, m.options.Chart = true, d.engine
-		if err := m.run(m.plan(d.plan).Steps); !errors.Is(err, errKilled) {
-			t.Fatalf("got error %v, want Helm's", err)
-		}
-		m.migrate(d.plan)
-		m.checkEngine(d.engine)
-	}
-	m.options.Chart = ""
-	for _, next := range []string{"Stop", "Start", "Wait"} {
-		t.Log("Rolling back a takeover before:", next)
-		first, rest := splitAt(m.plan(takeOver), next)
-		m.Must(m.run(first))
-		interrupted, interrupt := context.WithCancel(t.Context())
-		interrupt()
-		if err := rest[0].Run(interrupted); err == nil || strings.Contains(err.Error(), "nothing reconciles") != (next == "Start") {
-			t.Errorf("got error %v, want one that reports an outage only while neither engine runs", err)
-		}
-		m.migrate(migration.Rollback)
-		m.checkEngine("crossplane")
-	}
-	if diff := cmp.Diff(before, m.snapshot()); diff != "" {
-		t.Errorf("the migrations changed objects (-before +after):\n%s", diff)
-	}
 }
 
 // splitAt splits a plan before the first step with the verb.

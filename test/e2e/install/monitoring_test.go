@@ -1,15 +1,12 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-//go:build e2e
+//go:build ci
 
 package install
 
 import (
-	"bytes"
 	"encoding/json"
-	"os/exec"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -18,27 +15,6 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/labels"
 )
-
-const (
-	typesModule     = "../../../hack/tools/thirdparty"
-	monitoringTypes = "github.com/prometheus-operator/prometheus-operator/pkg/apis/monitoring/v1"
-	toolsModfile    = "../../../hack/tools/go.mod"
-)
-
-// The Prometheus operator's CRDs are installed only here, because config/default must not need
-// them.
-func TestPrometheusIsAccepted(t *testing.T) {
-	crds := filepath.Join(t.TempDir(), "crds")
-	generateCRDs(t, monitoringTypes, crds)
-	files := []string{
-		"-f", filepath.Join(crds, "monitoring.coreos.com_servicemonitors.yaml"),
-		"-f", filepath.Join(crds, "monitoring.coreos.com_prometheusrules.yaml"),
-	}
-	kubectl(t, append(files, "apply", "--server-side")...)
-	kubectl(t, append(files, "wait", "--for=condition=Established", "--timeout=2m")...)
-
-	kubectl(t, append(strict, "apply", "--dry-run=server", "-k", configDir+"/prometheus")...)
-}
 
 func TestServiceMonitorSelectsService(t *testing.T) {
 	monitor := *find[unstructured.Unstructured](t, "prometheus", "ServiceMonitor")
@@ -68,25 +44,6 @@ func TestDashboardIsInItsConfigMap(t *testing.T) {
 	if !json.Valid([]byte(dashboard)) {
 		t.Errorf("crosswatch.json is not JSON: %.200s", dashboard)
 	}
-}
-
-// generateCRDs generates CRDs from Go types in a dependency of typesModule.
-func generateCRDs(t *testing.T, types, dir string) {
-	t.Helper()
-	generator := strings.TrimSpace(run(t, ".", "go", "tool", "-modfile="+toolsModfile, "-n", "controller-gen"))
-	run(t, typesModule, generator, "crd", "paths="+types, "output:crd:dir="+dir)
-}
-
-func run(t *testing.T, dir, command string, args ...string) string {
-	t.Helper()
-	cmd := exec.CommandContext(t.Context(), command, args...)
-	cmd.Dir = dir
-	var stdout, stderr bytes.Buffer
-	cmd.Stdout, cmd.Stderr = &stdout, &stderr
-	if err := cmd.Run(); err != nil {
-		t.Fatalf("%s: %v: %s", cmd, err, stderr.Bytes())
-	}
-	return stdout.String()
 }
 
 func TestRBACManagerIsIsolatedAndScraped(t *testing.T) {

@@ -1,7 +1,7 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-//go:build e2e
+//go:build slow
 
 package install
 
@@ -58,13 +58,6 @@ func (o *operatorTest) expect(t *testing.T, want string, args ...string) {
 		got, err := o.plane.Kubectl(t.Context(), args...)
 		return err == nil && strings.TrimSpace(got) == want, fmt.Sprintf("%q, error %v", got, err)
 	})
-}
-
-// statusOf returns a kubectl output format that prints a condition's status.
-func statusOf(condition string) string { return fieldOf(condition, "status") }
-
-func fieldOf(condition, field string) string {
-	return "jsonpath={.status.conditions[?(@.type=='" + condition + "')]." + field + "}"
 }
 
 func TestRun(t *testing.T) {

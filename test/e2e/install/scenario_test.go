@@ -1,7 +1,7 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-//go:build e2e
+//go:build slow
 
 package install
 
@@ -15,11 +15,6 @@ import (
 
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/controlplane"
-)
-
-const (
-	root         = "../../.."
-	operatorUser = "system:serviceaccount:" + namespace + ":" + name
 )
 
 // build builds a program as make does, and returns its path.
@@ -37,7 +32,7 @@ func TestDemoRunsOnDefaultInstallation(t *testing.T) {
 	auditLog := filepath.Join(dir, "audit.log")
 	build(t, dir, "./examples/packages/cmd/function")
 	demo := exec.CommandContext(t.Context(), build(t, dir, "./examples/demo"), "--rounds=3", "--binaries="+dir, "--query-api=false", "--audit-log="+auditLog)
-	demo.Dir = root
+	demo.Dir = framework.Path(".")
 	if out, err := demo.CombinedOutput(); err != nil {
 		t.Fatalf("the demo failed: %v\n%s", err, out)
 	}

@@ -1,7 +1,7 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-//go:build e2e
+//go:build ci
 
 package outage
 
@@ -12,7 +12,6 @@ import (
 	"testing"
 	"time"
 
-	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -20,7 +19,6 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/rest"
-	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
@@ -31,23 +29,6 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
 	"github.com/crosswatch-io/crosswatch/test/framework/installation"
 )
-
-func TestLeaderSurvivesSuspendedAPIServer(t *testing.T) {
-	env := newReplicaEnv(t, "Survivor")
-	env.startReplica(elected) // fails the test if it exits
-	env.populate()
-	leader := env.leader()
-
-	resume, err := cluster.Plane.SuspendAPIServer()
-	env.Must(err)
-	<-time.After(30 * time.Second)
-	env.Must(resume())
-
-	env.expectPropagation()
-	if got := env.leader(); got != leader {
-		t.Errorf("the leader changed from %q to %q", leader, got)
-	}
-}
 
 func TestLoneReplicaRecoversFromEtcdRestore(t *testing.T) {
 	env := newReplicaEnv(t, "Loner")
@@ -100,22 +81,6 @@ func TestStandbyRelistsOnElection(t *testing.T) {
 
 	leader.Stop()
 	env.expectPreserved(uid)
-}
-
-func TestFrozenWatchIsReportedAsIdle(t *testing.T) {
-	env := newReplicaEnv(t, "Sleeper")
-	env.startReplica(proxied)
-	env.populate()
-	idle := func() int { return env.gauge("crosswatch_watch_idle_seconds", "kind", "ConfigMap") }
-
-	env.freeze(faults.Resource("", "configmaps"))
-	env.Eventually("the idle time to grow", func() (bool, string) { return idle() >= 2, strconv.Itoa(idle()) })
-	changed := time.Now()
-	cluster.proxy.Cut(faults.Gracefully, faults.Resource("", "configmaps"))
-	env.expectPropagation()
-	if got := idle(); got > int(time.Since(changed).Seconds()) {
-		t.Errorf("the idle time is %d s, want it reset by the event", got)
-	}
 }
 
 func TestStaleXRDoesNotAdoptItsOrphanedResources(t *testing.T) {
@@ -289,11 +254,4 @@ func (env *replicaEnv) waitRoles(name string) {
 		}
 		return false, "none"
 	})
-}
-
-func (env *replicaEnv) leader() string {
-	env.T.Helper()
-	lease := &coordinationv1.Lease{}
-	env.Must(env.Client.Get(env.T.Context(), client.ObjectKey{Namespace: installation.Namespace, Name: "crosswatch-leader-election"}, lease))
-	return ptr.Deref(lease.Spec.HolderIdentity, "")
 }

@@ -1,7 +1,7 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-//go:build e2e
+//go:build slow
 
 package plugin
 
@@ -27,14 +27,6 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/controlplane"
 )
-
-// crossplaneCluster has the objects of a Crossplane installation. It needs its own control plane,
-// because check reads the whole cluster and must work without Crosswatch.
-type crossplaneCluster struct {
-	t     *testing.T
-	plane *controlplane.ControlPlane
-	audit controlplane.AuditLog
-}
 
 func startCrossplaneCluster(t *testing.T) *crossplaneCluster {
 	t.Helper()
@@ -67,12 +59,6 @@ func startCrossplaneCluster(t *testing.T) *crossplaneCluster {
 		}
 	}
 	return c
-}
-
-func (c *crossplaneCluster) kubectl(args ...string) {
-	c.t.Helper()
-	_, err := c.plane.Kubectl(c.t.Context(), args...)
-	framework.Must(c.t, err)
 }
 
 // check runs the command as the user "auditor" in a group.

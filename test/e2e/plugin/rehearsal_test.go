@@ -1,7 +1,7 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-//go:build e2e
+//go:build ci
 
 package plugin
 
@@ -415,4 +415,18 @@ func TestRehearsalFlagsHaveTheOperatorsDefaults(t *testing.T) {
 	if shared == 0 {
 		t.Error("no flag refers to the operator's")
 	}
+}
+
+// crossplaneCluster has the objects of a Crossplane installation. It needs its own control plane,
+// because check reads the whole cluster and must work without Crosswatch.
+type crossplaneCluster struct {
+	t     *testing.T
+	plane *controlplane.ControlPlane
+	audit controlplane.AuditLog
+}
+
+func (c *crossplaneCluster) kubectl(args ...string) {
+	c.t.Helper()
+	_, err := c.plane.Kubectl(c.t.Context(), args...)
+	framework.Must(c.t, err)
 }
