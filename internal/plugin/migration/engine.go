@@ -16,6 +16,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/util/sets"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
@@ -106,6 +107,7 @@ func (m *migration) findEngine(ctx context.Context, name string) (engine, error)
 
 // FindEngine reports whether Crossplane or Crosswatch reconciles Crossplane's API, and the namespace in which it
 // runs. An empty namespace searches all. If both are installed, it is Crossplane unless that is scaled to zero.
+// It fails if several namespaces match, because a tenant's Deployment can look like either engine.
 func FindEngine(ctx context.Context, api client.Client, namespace string) (isCrossplane bool, foundIn string, _ error) {
 	list, theirs, ours := &appsv1.DeploymentList{}, engine{name: crossplane}, engine{name: crosswatch}
 	if err := api.List(ctx, list, client.InNamespace(namespace)); err != nil {
@@ -115,7 +117,13 @@ func FindEngine(ctx context.Context, api client.Client, namespace string) (isCro
 		theirs.add(&list.Items[i])
 		ours.add(&list.Items[i])
 	}
+	namespaces := sets.New[string]()
+	for _, d := range slices.Concat(theirs.deployments, ours.deployments) {
+		namespaces.Insert(d.Namespace)
+	}
 	switch {
+	case namespaces.Len() > 1:
+		return false, "", fmt.Errorf("found Deployments of Crossplane or Crosswatch in namespaces %q: select one with --crossplane-namespace", sets.List(namespaces))
 	case ours.core.Name != "" && !theirs.enabled():
 		return false, ours.core.Namespace, nil
 	case theirs.core.Name != "":
