@@ -19,8 +19,9 @@ import (
 	"github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
 )
 
-// maxRequestBytes leaves room for a batch of lookups from another shard.
-const maxRequestBytes = 2 << 20
+// maxRequestBytes leaves room for a batch of lookups from another shard. Each lookup includes all
+// labels of its object.
+const maxRequestBytes = 16 << 20
 
 // A handlerFunc either writes a response or returns an error.
 type handlerFunc func(w http.ResponseWriter, r *http.Request, caller *Caller) error
