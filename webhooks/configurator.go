@@ -132,10 +132,8 @@ func (c *configurator) Reconcile(ctx context.Context, _ reconcile.Request) (reco
 		result.RequeueAfter = recheck
 	}
 	var usageErr, validationErr error
-	if c.caches[UsageName] != nil {
-		usageErr = c.apply(ctx, UsageName, usageWebhooks(r))
-	}
 	if t.Self == shard.Default {
+		usageErr = c.apply(ctx, UsageName, usageWebhooks(r))
 		validationErr = c.apply(ctx, ValidationName, c.validationConfiguration(r, t.XRDs))
 	}
 	deletionErr := c.update(ctx, DeletionName, func(live []admissionv1.ValidatingWebhook) []admissionv1.ValidatingWebhook {

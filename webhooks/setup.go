@@ -78,8 +78,8 @@ type Config struct {
 	Client client.Client
 	// Live reads from the API server.
 	Live client.Reader
-	// Caches holds a single-object cache for each of ValidationName, DeletionName and, if Usages is
-	// set, UsageName. A named shard needs only DeletionName.
+	// Caches holds a single-object cache for each of ValidationName, DeletionName and UsageName.
+	// A named shard needs only DeletionName.
 	Caches    map[string]cache.Cache
 	Discovery *discovery.DiscoveryClient
 	Metadata  metadata.Interface
@@ -90,7 +90,7 @@ type Config struct {
 	// Consent serves the deletion webhook. It should have no Providers, whose lists can outlast that
 	// webhook's timeout.
 	Consent *consent.Checker
-	// Usages is nil if Crossplane enforces Usages.
+	// Usages is required in the default shard, and unused in the others.
 	Usages UsageIndex
 	// IsSynced reports whether the cache has synced.
 	IsSynced func() bool
@@ -216,9 +216,7 @@ func (c *Config) register(s *server, isVisible visibility, username consent.User
 	if c.Providers != nil {
 		s.Register(providerPath, &admission.Webhook{Handler: providerHandler(c.Providers)})
 	}
-	if c.Usages != nil {
-		usages := &usageHandler{usages: c.Usages, client: c.Metadata, isSynced: c.IsSynced, isVisible: isVisible, operator: username, teardown: teardown}
-		s.Register(usagePath, &admission.Webhook{Handler: usages})
-	}
+	usages := &usageHandler{usages: c.Usages, client: c.Metadata, isSynced: c.IsSynced, isVisible: isVisible, operator: username, teardown: teardown}
+	s.Register(usagePath, &admission.Webhook{Handler: usages})
 	return kinds
 }
