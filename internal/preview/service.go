@@ -34,8 +34,8 @@ const (
 // Config holds the dependencies of a Service.
 type Config struct {
 	Engine *engine.Engine
-	// Client reads XRDs, revisions and policies from a cache.
-	Client    client.Client
+	// Client reads XRDs, Compositions and revisions from a cache.
+	Client    client.Reader
 	Dynamic   dynamic.Interface
 	Discovery store.Discovery
 
