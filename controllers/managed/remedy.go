@@ -18,7 +18,7 @@ import (
 func Remedy(ctx context.Context, reader client.Reader, kind schema.GroupKind) string {
 	list := &extv1alpha1.ManagedResourceDefinitionList{}
 	if err := reader.List(ctx, list, client.UnsafeDisableDeepCopy); err != nil {
-		// Another package manager is in charge, so the operator does not watch MRDs.
+		// A process that does not run the package manager may not cache MRDs.
 		return "install its CRD, activate its ManagedResourceDefinition with a ManagedResourceActivationPolicy, or correct the apiVersion and kind"
 	}
 	for i := range list.Items {

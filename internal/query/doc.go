@@ -11,6 +11,6 @@
 // The package uses the delegating authenticator and authorizer of k8s.io/apiserver, but not its
 // generic server, because there is no storage, admission or conversion.
 //
-// Any authenticated user can call the endpoints, which only read. An endpoint must not let objects that the
-// Caller cannot read influence its response, including counts, continue tokens and errors.
+// Any authenticated user can call the endpoints, which only read. An endpoint must not let objects
+// that the Caller cannot read influence its response, including counts, continue tokens and errors.
 package query

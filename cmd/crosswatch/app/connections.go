@@ -9,8 +9,8 @@ import (
 )
 
 // functionConnections holds separate pools for XRs, Operations and previews. An Operation's call may
-// take minutes, and a rollout's new revision may make a function hang. Neither must throttle the XRs that use
-// the same function.
+// take minutes, and a rollout's new revision may make a function hang. Neither must throttle the
+// XRs that use the same function.
 type functionConnections struct {
 	composites, operations, previews *function.Connections
 }
