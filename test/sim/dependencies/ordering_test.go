@@ -38,7 +38,6 @@ func followPointer(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, err
 // The new ConfigMap starts with the value of the previous one, so a reconcile that misses the edit
 // writes nothing. A write would cause another reconcile, which would hide the miss.
 func TestChangeDuringTheFirstReadIsNotMissed(t *testing.T) {
-	t.Parallel()
 	framework.Scenario(t, func(t *testing.T) {
 		env := framework.New(t)
 		env.ServeFunction("follow", followPointer)
