@@ -12,5 +12,5 @@
 // The seeds of a run share one operator, and the first one selects its faults. To repeat only the
 // operations of one seed:
 //
-//	make test-sim RUN=TestOperatorMatchesReference SEED=7 SEEDS=1
+//	SEED=7 SEEDS=1 go test ./test/sim/differential
 package differential

@@ -1,7 +1,7 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package server
+package scenarios
 
 import (
 	"fmt"
@@ -18,9 +18,9 @@ func ownedBy(owner *unstructured.Unstructured, blocks bool) metav1.OwnerReferenc
 	return metav1.OwnerReference{APIVersion: owner.GetAPIVersion(), Kind: owner.GetKind(), Name: owner.GetName(), UID: owner.GetUID(), BlockOwnerDeletion: &blocks}
 }
 
-func TestFinalizerDelaysRemoval(t *testing.T) {
-	scenario(t, func(f *fixture) {
-		a := f.create("a", held)
+func TestAPIServerFinalizerDelaysRemoval(t *testing.T) {
+	serverScenario(t, func(f *serverFixture) {
+		a := f.create("a", withFinalizer)
 		f.Must(f.Client.Delete(f.T.Context(), a))
 		f.waitTerminating(a)
 		terminating := f.Get(a)
@@ -28,13 +28,13 @@ func TestFinalizerDelaysRemoval(t *testing.T) {
 		f.Must(f.patch(a, `metadata: {deletionTimestamp: null}`))
 		f.equal("the terminating object", f.Get(a), terminating)
 		f.fails("a new finalizer", f.patch(a, `metadata: {finalizers: [example.org/other]}`), metav1.StatusReasonInvalid)
-		f.Must(f.patch(a, released))
+		f.Must(f.patch(a, withoutFinalizers))
 		f.fails("a second deletion", f.Client.Delete(f.T.Context(), a), metav1.StatusReasonNotFound)
 	})
 }
 
-func TestBackgroundDeletion(t *testing.T) {
-	scenario(t, func(f *fixture) {
+func TestAPIServerBackgroundDeletion(t *testing.T) {
+	serverScenario(t, func(f *serverFixture) {
 		owner, other := f.create("owner", `{}`), f.create("other", `{}`)
 		child := f.create("child", `{}`, ownedBy(owner, true))
 		grandchild := f.create("grandchild", `{}`, ownedBy(child, true))
@@ -49,24 +49,24 @@ func TestBackgroundDeletion(t *testing.T) {
 	})
 }
 
-func TestForegroundDeletion(t *testing.T) {
-	scenario(t, func(f *fixture) {
+func TestAPIServerForegroundDeletion(t *testing.T) {
+	serverScenario(t, func(f *serverFixture) {
 		owner := f.create("owner", `{}`)
 		child := f.create("child", `{}`, ownedBy(owner, true))
-		grandchild := f.create("grandchild", held, ownedBy(child, true))
-		nonBlocking := f.create("non-blocking", held, ownedBy(owner, false))
+		grandchild := f.create("grandchild", withFinalizer, ownedBy(child, true))
+		nonBlocking := f.create("non-blocking", withFinalizer, ownedBy(owner, false))
 		f.Must(f.Client.Delete(f.T.Context(), owner, client.PropagationPolicy(metav1.DeletePropagationForeground)))
 		f.waitTerminating(grandchild)
 		f.waitTerminating(nonBlocking)
 		f.has(owner, `[foregroundDeletion]`, "metadata", "finalizers")
 		f.has(child, `[foregroundDeletion]`, "metadata", "finalizers")
-		f.Must(f.patch(grandchild, released))
+		f.Must(f.patch(grandchild, withoutFinalizers))
 		f.waitGone(child, owner)
 	})
 }
 
-func TestOrphanDeletion(t *testing.T) {
-	scenario(t, func(f *fixture) {
+func TestAPIServerOrphanDeletion(t *testing.T) {
+	serverScenario(t, func(f *serverFixture) {
 		owner := f.create("owner", `{}`)
 		child := f.create("child", `{}`, ownedBy(owner, true))
 		f.Must(f.Client.Delete(f.T.Context(), owner, client.PropagationPolicy(metav1.DeletePropagationOrphan)))
@@ -76,20 +76,20 @@ func TestOrphanDeletion(t *testing.T) {
 	})
 }
 
-func TestNamespaceDeletion(t *testing.T) {
-	scenario(t, func(f *fixture) {
+func TestAPIServerNamespaceDeletion(t *testing.T) {
+	serverScenario(t, func(f *serverFixture) {
 		namespace := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: f.Namespace}}
 		f.deleteContainer(namespace, func(err error) bool { return apierrors.HasStatusCause(err, corev1.NamespaceTerminatingCause) })
 	})
 }
 
-func TestCRDDeletion(t *testing.T) {
-	scenario(t, func(f *fixture) { f.deleteContainer(f.define(), apierrors.IsForbidden) })
+func TestAPIServerCRDDeletion(t *testing.T) {
+	serverScenario(t, func(f *serverFixture) { f.deleteContainer(f.define(), apierrors.IsForbidden) })
 }
 
 // deleteContainer checks that a namespace or CRD deletes its objects, rejects new ones, and waits for finalizers.
-func (f *fixture) deleteContainer(container client.Object, isRejection func(error) bool) {
-	a, b := f.create("a", held), f.create("b", `{}`)
+func (f *serverFixture) deleteContainer(container client.Object, isRejection func(error) bool) {
+	a, b := f.create("a", withFinalizer), f.create("b", `{}`)
 	f.Must(f.DeleteConfirmed(container))
 	f.waitGone(b)
 	f.waitTerminating(a)
@@ -98,6 +98,6 @@ func (f *fixture) deleteContainer(container client.Object, isRejection func(erro
 		return isRejection(err), fmt.Sprint(err)
 	})
 	f.waitTerminating(container)
-	f.Must(f.patch(a, released))
+	f.Must(f.patch(a, withoutFinalizers))
 	f.waitGone(container)
 }

@@ -1,7 +1,7 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package server
+package scenarios
 
 import (
 	"testing"
@@ -12,8 +12,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-func TestNoOpWritesAndDryRunsStoreNothing(t *testing.T) {
-	scenario(t, func(f *fixture) {
+func TestAPIServerNoOpWritesAndDryRunsStoreNothing(t *testing.T) {
+	serverScenario(t, func(f *serverFixture) {
 		ctx := f.T.Context()
 		f.Must(f.apply("one", "a", `spec: {size: s}`))
 		before := f.list().Items
@@ -34,8 +34,8 @@ func TestNoOpWritesAndDryRunsStoreNothing(t *testing.T) {
 	})
 }
 
-func TestPreconditions(t *testing.T) {
-	scenario(t, func(f *fixture) {
+func TestAPIServerPreconditions(t *testing.T) {
+	serverScenario(t, func(f *serverFixture) {
 		ctx, stale := f.T.Context(), f.create("a", `{}`)
 		f.Must(f.patch(stale.DeepCopy(), `spec: {size: s}`))
 		version := stale.GetResourceVersion()
@@ -64,8 +64,8 @@ func TestPreconditions(t *testing.T) {
 	})
 }
 
-func TestBodyMustMatchThePath(t *testing.T) {
-	scenario(t, func(f *fixture) {
+func TestAPIServerBodyMustMatchThePath(t *testing.T) {
+	serverScenario(t, func(f *serverFixture) {
 		f.create("existing", `{}`)
 		for _, name := range []string{"existing", "missing"} {
 			for _, metadata := range []string{"{name: other}", "{name: " + name + ", namespace: default}"} {
@@ -77,8 +77,8 @@ func TestBodyMustMatchThePath(t *testing.T) {
 	})
 }
 
-func TestApplyTracksOwnership(t *testing.T) {
-	scenario(t, func(f *fixture) {
+func TestAPIServerApplyTracksOwnership(t *testing.T) {
+	serverScenario(t, func(f *serverFixture) {
 		f.define()
 		a := f.object("a", `{}`)
 		f.Must(f.apply("one", "a", `spec: {size: 1, color: blue, tags: [a]}`))
@@ -92,8 +92,8 @@ func TestApplyTracksOwnership(t *testing.T) {
 	})
 }
 
-func TestSchemaPrunesDefaultsAndValidates(t *testing.T) {
-	scenario(t, func(f *fixture) {
+func TestAPIServerSchemaPrunesDefaultsAndValidates(t *testing.T) {
+	serverScenario(t, func(f *serverFixture) {
 		f.define()
 		a := f.create("a", `spec: {size: 1, tags: null, unknown: 1}`)
 		f.has(a, `{size: 1, color: red}`, "spec")
@@ -107,14 +107,14 @@ func TestSchemaPrunesDefaultsAndValidates(t *testing.T) {
 	})
 }
 
-func TestStatusAndGeneration(t *testing.T) {
-	scenario(t, func(f *fixture) {
+func TestAPIServerStatusAndGeneration(t *testing.T) {
+	serverScenario(t, func(f *serverFixture) {
 		a := f.create("a", `{spec: {size: s}, status: {reading: created}}`)
 		f.has(a, `null`, "status")
 		f.Must(f.Client.Status().Patch(f.T.Context(), a, f.merge(`{metadata: {labels: {a: b}}, spec: {size: m}, status: {reading: high}}`)))
 		f.has(a, `null`, "metadata", "labels")
 		f.has(a, `{size: s}`, "spec")
-		f.Must(f.patch(a, held))
+		f.Must(f.patch(a, withFinalizer))
 		f.has(a, `1`, "metadata", "generation")
 		f.Must(f.patch(a, `{spec: {size: m}, status: {reading: low}}`))
 		f.has(a, `{reading: high}`, "status")
@@ -124,8 +124,8 @@ func TestStatusAndGeneration(t *testing.T) {
 	})
 }
 
-func TestCRDCannotStrandItsObjects(t *testing.T) {
-	scenario(t, func(f *fixture) {
+func TestAPIServerCRDCannotStrandItsObjects(t *testing.T) {
+	serverScenario(t, func(f *serverFixture) {
 		crd := f.define()
 		f.WaitCondition(crd, "Established", "True", "InitialNamesAccepted")
 		f.fails("a change of scope", f.patch(crd, `spec: {scope: Cluster}`), metav1.StatusReasonInvalid)

@@ -1,7 +1,7 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package server
+package scenarios
 
 import (
 	"fmt"
@@ -18,7 +18,7 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework"
 )
 
-func (f *fixture) watch(raw metav1.ListOptions, options ...client.ListOption) watch.Interface {
+func (f *serverFixture) watch(raw metav1.ListOptions, options ...client.ListOption) watch.Interface {
 	f.T.Helper()
 	w, err := f.Client.Watch(f.T.Context(), f.emptyList(), (&client.ListOptions{Namespace: f.Namespace, Raw: &raw}).ApplyOptions(options))
 	f.Must(err)
@@ -27,7 +27,7 @@ func (f *fixture) watch(raw metav1.ListOptions, options ...client.ListOption) wa
 }
 
 // next describes the next event by its type, name, state label and initial-events-end annotation.
-func (f *fixture) next(w watch.Interface) string {
+func (f *serverFixture) next(w watch.Interface) string {
 	f.T.Helper()
 	select {
 	case e, open := <-w.ResultChan():
@@ -46,19 +46,19 @@ func (f *fixture) next(w watch.Interface) string {
 	}
 }
 
-func (f *fixture) receives(w watch.Interface, events ...string) {
+func (f *serverFixture) receives(w watch.Interface, events ...string) {
 	f.T.Helper()
 	for _, want := range events {
 		f.equal("the event", f.next(w), want)
 	}
 }
 
-func TestWatchResumesAndSelects(t *testing.T) {
-	scenario(t, func(f *fixture) {
+func TestAPIServerWatchResumesAndSelects(t *testing.T) {
+	serverScenario(t, func(f *serverFixture) {
 		a := f.create("a", `{}`)
 		from := metav1.ListOptions{ResourceVersion: f.list().GetResourceVersion()}
 		selected := f.watch(from, client.MatchingLabels{"state": "in"})
-		for _, patch := range []string{`metadata: {labels: {state: in}}`, held, `metadata: {labels: {state: out}}`} {
+		for _, patch := range []string{`metadata: {labels: {state: in}}`, withFinalizer, `metadata: {labels: {state: out}}`} {
 			f.Must(f.patch(a, patch))
 		}
 		f.Must(f.Client.Delete(f.T.Context(), a))
@@ -71,8 +71,8 @@ func TestWatchResumesAndSelects(t *testing.T) {
 	})
 }
 
-func TestWatchSendsInitialEvents(t *testing.T) {
-	scenario(t, func(f *fixture) {
+func TestAPIServerWatchSendsInitialEvents(t *testing.T) {
+	serverScenario(t, func(f *serverFixture) {
 		f.Must(f.patch(f.create("a", `{}`), `metadata: {labels: {state: new}}`))
 		plain := f.watch(metav1.ListOptions{})
 		streamed := f.watch(metav1.ListOptions{
@@ -85,8 +85,8 @@ func TestWatchSendsInitialEvents(t *testing.T) {
 	})
 }
 
-func TestSchemaChangeExpiresWatches(t *testing.T) {
-	scenario(t, func(f *fixture) {
+func TestAPIServerSchemaChangeExpiresWatches(t *testing.T) {
+	serverScenario(t, func(f *serverFixture) {
 		crd, a := f.define(), f.create("a", `spec: {size: 1}`)
 		from := metav1.ListOptions{ResourceVersion: a.GetResourceVersion()}
 		w := f.watch(from)
@@ -102,8 +102,8 @@ func TestSchemaChangeExpiresWatches(t *testing.T) {
 	})
 }
 
-func TestPagesAreOneSnapshot(t *testing.T) {
-	scenario(t, func(f *fixture) {
+func TestAPIServerPagesAreOneSnapshot(t *testing.T) {
+	serverScenario(t, func(f *serverFixture) {
 		c, b := f.create("c", `{}`), f.create("b", `{}`)
 		f.create("a", `{}`)
 		want, first := f.list().Items, f.list(client.Limit(1))

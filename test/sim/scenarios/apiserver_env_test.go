@@ -1,10 +1,9 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-package server
+package scenarios
 
 import (
-	"os"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -20,11 +19,9 @@ import (
 	"github.com/crosswatch-io/crosswatch/test/framework"
 )
 
-func TestMain(m *testing.M) { os.Exit(framework.MainForScenarios(m, nil)) }
-
 const (
-	held     = `metadata: {finalizers: [example.org/hold]}`
-	released = `metadata: {finalizers: null}`
+	withFinalizer     = `metadata: {finalizers: [example.org/hold]}`
+	withoutFinalizers = `metadata: {finalizers: null}`
 )
 
 const widgets = `
@@ -49,24 +46,24 @@ versions:
         status: {type: object, properties: {phase: {type: string}}}
 `
 
-// A fixture has a kind, which is Gadget until define replaces it. Its methods take objects and patches
+// A serverFixture has a kind, which is Gadget until define replaces it. Its methods take objects and patches
 // as YAML.
-type fixture struct {
+type serverFixture struct {
 	*framework.Env
 
 	kind schema.GroupVersionKind
 }
 
-func scenario(t *testing.T, test func(*fixture)) {
+func serverScenario(t *testing.T, test func(*serverFixture)) {
 	t.Helper()
 	framework.Scenario(t, func(t *testing.T) {
 		env := framework.New(t)
-		test(&fixture{Env: env, kind: framework.GadgetKind})
+		test(&serverFixture{Env: env, kind: framework.GadgetKind})
 	})
 }
 
 // define switches to a Widget kind that no other test uses.
-func (f *fixture) define() *extv1.CustomResourceDefinition {
+func (f *serverFixture) define() *extv1.CustomResourceDefinition {
 	f.T.Helper()
 	f.kind = schema.GroupVersionKind{Group: f.Namespace + ".example.org", Version: "v1", Kind: "Widget"}
 	crd := &extv1.CustomResourceDefinition{ObjectMeta: metav1.ObjectMeta{Name: "widgets." + f.kind.Group}}
@@ -77,14 +74,14 @@ func (f *fixture) define() *extv1.CustomResourceDefinition {
 	return crd
 }
 
-func (f *fixture) json(manifest string) []byte {
+func (f *serverFixture) json(manifest string) []byte {
 	f.T.Helper()
 	encoded, err := yaml.YAMLToJSON([]byte(manifest))
 	f.Must(err)
 	return encoded
 }
 
-func (f *fixture) object(name, manifest string) *unstructured.Unstructured {
+func (f *serverFixture) object(name, manifest string) *unstructured.Unstructured {
 	f.T.Helper()
 	u := &unstructured.Unstructured{}
 	f.Must(yaml.Unmarshal([]byte(manifest), &u.Object))
@@ -94,7 +91,7 @@ func (f *fixture) object(name, manifest string) *unstructured.Unstructured {
 	return u
 }
 
-func (f *fixture) create(name, manifest string, owners ...metav1.OwnerReference) *unstructured.Unstructured {
+func (f *serverFixture) create(name, manifest string, owners ...metav1.OwnerReference) *unstructured.Unstructured {
 	f.T.Helper()
 	u := f.object(name, manifest)
 	u.SetOwnerReferences(owners)
@@ -102,35 +99,35 @@ func (f *fixture) create(name, manifest string, owners ...metav1.OwnerReference)
 	return u
 }
 
-func (f *fixture) merge(manifest string) client.Patch {
+func (f *serverFixture) merge(manifest string) client.Patch {
 	f.T.Helper()
 	return client.RawPatch(types.MergePatchType, f.json(manifest))
 }
 
-func (f *fixture) patch(obj client.Object, manifest string, options ...client.PatchOption) error {
+func (f *serverFixture) patch(obj client.Object, manifest string, options ...client.PatchOption) error {
 	f.T.Helper()
 	return f.Client.Patch(f.T.Context(), obj, f.merge(manifest), options...)
 }
 
-func (f *fixture) apply(manager, name, manifest string, options ...client.ApplyOption) error {
+func (f *serverFixture) apply(manager, name, manifest string, options ...client.ApplyOption) error {
 	f.T.Helper()
 	return f.Client.Apply(f.T.Context(), client.ApplyConfigurationFromUnstructured(f.object(name, manifest)), append(options, client.FieldOwner(manager))...)
 }
 
-func (f *fixture) emptyList() *unstructured.UnstructuredList {
+func (f *serverFixture) emptyList() *unstructured.UnstructuredList {
 	list := &unstructured.UnstructuredList{}
 	list.SetGroupVersionKind(f.kind.GroupVersion().WithKind(f.kind.Kind + "List"))
 	return list
 }
 
-func (f *fixture) list(options ...client.ListOption) *unstructured.UnstructuredList {
+func (f *serverFixture) list(options ...client.ListOption) *unstructured.UnstructuredList {
 	f.T.Helper()
 	list := f.emptyList()
 	f.Must(f.Client.List(f.T.Context(), list, append(options, client.InNamespace(f.Namespace))...))
 	return list
 }
 
-func (f *fixture) equal(what string, got, want any) {
+func (f *serverFixture) equal(what string, got, want any) {
 	f.T.Helper()
 	if diff := cmp.Diff(want, got); diff != "" {
 		f.T.Errorf("%s (-want +got):\n%s", what, diff)
@@ -138,26 +135,26 @@ func (f *fixture) equal(what string, got, want any) {
 }
 
 // has compares a field of the stored object with YAML.
-func (f *fixture) has(obj client.Object, want string, path ...string) {
+func (f *serverFixture) has(obj client.Object, want string, path ...string) {
 	f.T.Helper()
 	got, err := yaml.Marshal(f.Field(obj, path...))
 	f.Must(err)
 	f.equal(obj.GetName()+"'s "+path[len(path)-1], string(f.json(string(got))), string(f.json(want)))
 }
 
-func (f *fixture) fails(what string, err error, want metav1.StatusReason) {
+func (f *serverFixture) fails(what string, err error, want metav1.StatusReason) {
 	f.T.Helper()
 	if apierrors.ReasonForError(err) != want {
 		f.T.Errorf("%s returned %v, want the reason %s", what, err, want)
 	}
 }
 
-func (f *fixture) waitTerminating(obj client.Object) {
+func (f *serverFixture) waitTerminating(obj client.Object) {
 	f.T.Helper()
 	f.Eventually(obj.GetName()+" to terminate", func() (bool, string) { return f.Get(obj).GetDeletionTimestamp() != nil, "no deletionTimestamp" })
 }
 
-func (f *fixture) waitGone(objects ...client.Object) {
+func (f *serverFixture) waitGone(objects ...client.Object) {
 	f.T.Helper()
 	for _, obj := range objects {
 		f.Eventually(obj.GetName()+" to be removed", f.Gone(obj))
