@@ -1,9 +1,9 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-//go:build exclusive
+//go:build integration
 
-package safety
+package integration
 
 import (
 	"testing"

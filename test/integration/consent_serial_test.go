@@ -1,9 +1,9 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-//go:build exclusive
+//go:build integration
 
-package safety
+package integration
 
 import (
 	"testing"
@@ -74,9 +74,11 @@ func TestUnconfirmedDeletionsKeepTheDataAcrossAnOutage(t *testing.T) {
 	}
 }
 
-// No other test of this package uses the kind, so only this XR can add it to the webhook's rules.
+// The test is serial, so it precedes the parallel tests that use the kind. Only this XR can then add
+// the kind to the webhook's rules.
 func TestIgnoringDeletionsDoesNotEndProtection(t *testing.T) {
-	env, kind := framework.Parallel(t), buckettest.ClusterCacheKind
+	env := framework.New(t)
+	kind := buckettest.ClusterCacheKind
 	provider := buckettest.Start(env)
 	policy := &v1alpha1.WatchPolicy{
 		ObjectMeta: metav1.ObjectMeta{Name: env.Namespace},

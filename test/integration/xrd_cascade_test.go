@@ -1,9 +1,9 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-//go:build exclusive
+//go:build integration
 
-package safety
+package integration
 
 import (
 	"testing"
@@ -55,6 +55,7 @@ func (s store) crd() *extv1.CustomResourceDefinition {
 	return &extv1.CustomResourceDefinition{ObjectMeta: metav1.ObjectMeta{Name: s.xrd.Name}}
 }
 
+// The test is serial, because it stops the garbage collector.
 func TestCascadingXRDOutlivesComposedResources(t *testing.T) {
 	stores := []store{newStore(framework.New(t), v1.ScopeNamespaced), newStore(framework.New(t), v1.ScopeLegacyCluster)}
 	plane := framework.SharedCluster().Plane
