@@ -1,7 +1,7 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-//go:build integration
+//go:build ci
 
 package integration
 
@@ -13,29 +13,13 @@ import (
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/utils/ptr"
 
 	v1 "github.com/crosswatch-io/crosswatch/api/apiextensions/v1"
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
 	"github.com/crosswatch-io/crosswatch/test/framework"
 	"github.com/crosswatch-io/crosswatch/test/framework/functions/respond"
-	"github.com/crosswatch-io/crosswatch/test/framework/installation"
 )
-
-// ownXRD returns a namespaced XRD in the test's API group.
-func ownXRD(env *framework.Env, kind string) *v1.CompositeResourceDefinition {
-	return installation.Definition(env.Namespace+".example.org", kind, v1.ScopeNamespaced, framework.OpenSchema)
-}
-
-// defineOwnXRD creates ownXRD and waits until it is established.
-func defineOwnXRD(env *framework.Env, kind string) (*v1.CompositeResourceDefinition, schema.GroupVersionKind) {
-	env.T.Helper()
-	xrd := ownXRD(env, kind)
-	env.Create(xrd)
-	env.WaitCondition(xrd, "Established", "True", "WatchingCompositeResource")
-	return xrd, xrd.GetCompositeGroupVersionKind()
-}
 
 // readWithoutTTL is ReaderFunction with responses that are not cached. No expiry then enqueues an XR,
 // which would hide a missed event.
