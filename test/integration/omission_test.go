@@ -88,6 +88,7 @@ func TestUsageThatIsOmittedWithAHeldResourceSurvivesTheRevert(t *testing.T) {
 }
 
 func TestTenantConfirmsADeletionOnItsClaim(t *testing.T) {
+	t.Parallel()
 	for name, nested := range map[string]bool{"in its XR": false, "in a nested XR": true} {
 		t.Run(name, func(t *testing.T) {
 			env := holdtest.New(t, framework.XTeamKind, "0s")

@@ -287,6 +287,7 @@ func TestOrphaningAWholeXRChangesNothingUntilItCanFinish(t *testing.T) {
 }
 
 func TestInterruptedOrphaningOfAWholeXRLosesNothing(t *testing.T) {
+	t.Parallel()
 	for name, then := range map[string]func(*wholeEnv){
 		"resumed": func(env *wholeEnv) {
 			env.MergePatch(env.root, `{"metadata":{"annotations":{%q:null,%q:null}}}`, v1.AnnotationPaused, v1.AnnotationPausedByHold)
@@ -317,6 +318,7 @@ func TestInterruptedOrphaningOfAWholeXRLosesNothing(t *testing.T) {
 }
 
 func TestOrphaningAWholeXRCoversItsHoldWhileItFailsOrIsPaused(t *testing.T) {
+	t.Parallel()
 	for name, patch := range map[string]string{
 		"failing": `{"spec":{"crossplane":{"compositionRef":{"name":"missing"}}}}`,
 		"paused":  `{"metadata":{"annotations":{"crossplane.io/paused":"true"}}}`,

@@ -265,6 +265,7 @@ func TestDeletionPolicyOfALegacyXRGetsAWarning(t *testing.T) {
 }
 
 func TestOrphaningIgnoresTheDeletionPolicy(t *testing.T) {
+	t.Parallel()
 	for _, policy := range []v1.DeletionPolicy{v1.DeletionForeground, v1.DeletionPipeline} {
 		t.Run(string(policy), func(t *testing.T) {
 			f := teardowntest.New(t, policy, "0s")
