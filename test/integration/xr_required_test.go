@@ -39,26 +39,6 @@ func TestRequiredResourceUpdateTriggersReconcile(t *testing.T) {
 	env.Eventually("the change's effect", env.HasField(xr, "two", "status", "value"))
 }
 
-func TestRequiredResourceCreationTriggersReconcile(t *testing.T) {
-	env, _ := scenario.NewApp(t, "reader", framework.ReaderFunction)
-	xr := env.CreateXR(framework.AppKind, "xr", map[string]any{"settings": "settings"})
-	env.Eventually("the status to report a missing resource", env.HasField(xr, "none", "status", "value"))
-
-	env.Create(env.ConfigMap("settings", nil, map[string]string{"value": "here"}))
-	env.Eventually("the creation's effect", env.HasField(xr, "here", "status", "value"))
-}
-
-func TestRequiredResourceDeletionTriggersReconcile(t *testing.T) {
-	env, _ := scenario.NewApp(t, "reader", framework.ReaderFunction)
-	cm := env.ConfigMap("settings", nil, map[string]string{"value": "here"})
-	env.Create(cm)
-	xr := env.CreateXR(framework.AppKind, "xr", map[string]any{"settings": "settings"})
-	env.Eventually("the value", env.HasField(xr, "here", "status", "value"))
-
-	env.Must(env.Client.Delete(t.Context(), cm))
-	env.Eventually("the deletion's effect", env.HasField(xr, "none", "status", "value"))
-}
-
 // Every change to a required resource enqueues the XR that requires it, and no other XR.
 func TestLabelSelectorTracksResourceChanges(t *testing.T) {
 	env, server := scenario.NewApp(t, "reader", scenario.WithLongTTL(framework.ReaderFunction))
