@@ -117,7 +117,7 @@ func TestMoveKillAndAddShardsUnderLoad(t *testing.T) {
 	defer c.Signal(syscall.SIGCONT)
 	framework.Update(env.Env, cm, func(cm *corev1.ConfigMap) { cm.Data["value"] = "paused" })
 	env.assign(inner, "a")
-	env.WaitConditionMessage(xrdOf(inner), shard.TypeAcquired, "c")
+	env.waitOwner(inner, "a")
 	xrs.WaitValue("paused")
 	c.Signal(syscall.SIGCONT)
 	env.Eventually("the resumed shard to exit", c.Exited)
