@@ -47,15 +47,6 @@ func TestDefaultIsApplied(t *testing.T) {
 	}
 }
 
-// The overlays are applied as dry runs on top of config/default.
-func TestOverlaysAreAccepted(t *testing.T) {
-	for _, dir := range []string{"overlays/dev", "overlays/ha", "overlays/quickstart"} {
-		t.Run(dir, func(t *testing.T) {
-			kubectl(t, append(strict, "apply", "--dry-run=server", "-k", filepath.Join(configDir, dir))...)
-		})
-	}
-}
-
 func TestArgoCDComponentExtendsItsConfigMap(t *testing.T) {
 	dir := t.TempDir()
 	framework.Must(t, os.CopyFS(filepath.Join(dir, "crosswatch"), os.DirFS(configDir+"/argocd")))

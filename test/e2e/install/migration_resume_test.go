@@ -90,3 +90,22 @@ func TestMigrationsContinueAfterAnInterruptionAtEachStep(t *testing.T) {
 		t.Errorf("the migrations changed objects (-before +after):\n%s", diff)
 	}
 }
+
+func TestRollbackRefusesAPendingDeletionWithoutTheOperator(t *testing.T) {
+	m := newMigrating(t)
+	c := m.cluster
+	m.runOperator = true
+	m.migrate(takeOver)
+	c.kubectl("wait", "--for=create", "--timeout=2m", "validatingadmissionpolicybinding/crosswatch-in-use")
+	c.stop()
+	m.plan(migration.Rollback)
+	m.recordDeletion("Pending")
+	m.expectBlocker("2020-01-01T00:00:10Z") // The operator has stopped before the deletion.
+
+	t.Log("Another tool swaps the charts, which deletes the operator's Deployment.")
+	c.kubectl("delete", "-n", crossplaneNamespace, "deployments,pods", "-l", "app.kubernetes.io/name in (crosswatch,crosswatch-rbac-manager)")
+	m.Must(m.install("crossplane", 2, crossplaneValues))
+	m.expectBlocker("Role/alice")
+	m.options.Ignore = []string{"GracePeriod"}
+	m.migrate(migration.Rollback)
+}

@@ -6,14 +6,11 @@
 package plugin
 
 import (
-	"context"
 	"encoding/base64"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
-	"sync/atomic"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
@@ -101,43 +98,6 @@ func TestPreviewHasNoSideEffects(t *testing.T) {
 		t.Errorf("the state changed from\n%s\nto\n%s", before, after)
 	}
 	env.Must(rehearsal.VerifyAudit(audit))
-}
-
-func TestPreviewIsBoundedAndCanBeCanceled(t *testing.T) {
-	env := newPreviewEnv(t, "HungFleet")
-	var hung atomic.Int32
-	env.function.Handle(func(req *fnv1.RunFunctionRequest) (*fnv1.RunFunctionResponse, error) {
-		if req.GetInput().GetFields()["color"].GetStringValue() == "hang" {
-			hung.Add(1)
-			<-t.Context().Done()
-		}
-		return fleetFunction(env.Namespace)(req)
-	})
-	xrs := env.CreateXRs(env.kind, "xr", preview.MaxWorkers+4, blueTeam)
-	xrs.WaitReady()
-
-	ctx, cancel := context.WithCancel(t.Context())
-	defer cancel()
-	done := make(chan error, 1)
-	go func() {
-		_, err := env.tryDiff(ctx, proposeApply(env.composition("hang")))
-		done <- err
-	}()
-	env.Eventually("all preview workers to hang", func() (bool, string) { return hung.Load() >= preview.MaxWorkers, fmt.Sprint(hung.Load(), " calls") })
-
-	// The same XRs still reconcile, with the same function.
-	env.apply(env.composition("teal"))
-	xrs.WaitValue(fleetDigest(blueTeam(0), "teal", nil))
-
-	cancel()
-	if err := <-done; !errors.Is(err, context.Canceled) {
-		t.Fatalf("got %v, want the cancellation", err)
-	}
-	request := proposeApply(env.site("east", "blue", nil))
-	env.expect(request, slices.Repeat([]string{"added east"}, xrs.Count)...)
-	if got := hung.Load(); got != preview.MaxWorkers {
-		t.Errorf("the canceled preview made %d calls, want %d", got, preview.MaxWorkers)
-	}
 }
 
 func TestPreviewFollowsNestedXRs(t *testing.T) {

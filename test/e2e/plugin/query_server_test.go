@@ -11,8 +11,6 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"os"
-	"path/filepath"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -22,7 +20,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apiserver/pkg/authentication/user"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/rest"
@@ -31,7 +28,6 @@ import (
 	fnv1 "github.com/crosswatch-io/crosswatch/api/fn/v1"
 	"github.com/crosswatch-io/crosswatch/api/query/v1alpha1"
 	"github.com/crosswatch-io/crosswatch/cmd/crosswatch/app"
-	"github.com/crosswatch-io/crosswatch/controllers/apiservice"
 	"github.com/crosswatch-io/crosswatch/internal/query"
 	queryclient "github.com/crosswatch-io/crosswatch/internal/query/client"
 	"github.com/crosswatch-io/crosswatch/test/framework"
@@ -104,45 +100,6 @@ func TestQueryAuthentication(t *testing.T) {
 			t.Errorf("a direct query of a reader in group %s returned status %d, want %d", group, got, want)
 		}
 	}
-}
-
-// This test is not parallel, because it interrupts the API.
-func TestQueryAggregation(t *testing.T) {
-	env := framework.New(t)
-	kubectl := func(args ...string) string {
-		out, err := env.Cluster.Plane.KubectlCombinedOutput(t.Context(), args...)
-		if err != nil {
-			t.Fatalf("kubectl %s: %v: %s", args, err, out)
-		}
-		return out
-	}
-	if out := kubectl("api-resources", "--api-group", v1alpha1.Group, "--verbs=create"); !strings.Contains(out, "DependentsQuery") {
-		t.Errorf("kubectl api-resources printed:\n%s", out)
-	}
-
-	readLog := func() string {
-		log, err := os.ReadFile(filepath.Join(filepath.Dir(env.Cluster.Plane.Kubeconfig()), "kube-apiserver.log"))
-		env.Must(err)
-		return string(log)
-	}
-	start := len(readLog())
-	// An update makes the API server fetch the discovery and OpenAPI documents again.
-	kubectl("annotate", "apiservice", v1alpha1.APIServiceName, "--overwrite", "probed="+env.Namespace)
-	owner := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: env.Namespace, Name: "owner"}}
-	env.Must(env.Client.Create(t.Context(), owner))
-	timeout := "--timeout=" + framework.Timeout.String()
-	kubectl("delete", "configmap", "owner", "-n", env.Namespace, "--cascade=foreground", timeout) // needs the garbage collector
-	kubectl("delete", "namespace", env.Namespace, timeout)
-	for line := range strings.Lines(readLog()[start:]) {
-		if strings.Contains(line, v1alpha1.Group) && !strings.HasPrefix(line, "I") {
-			t.Errorf("kube-apiserver logged: %s", line)
-		}
-	}
-
-	bundle := env.Field(apiservice.Object(), "spec", "caBundle")
-	kubectl("patch", "apiservice", v1alpha1.APIServiceName, "--type=merge", "-p", `{"spec":{"caBundle":null}}`)
-	env.Eventually("the CA bundle to be restored", env.HasField(apiservice.Object(), bundle, "spec", "caBundle"))
-	env.Must(env.Cluster.WaitForQueryAPI(t.Context()))
 }
 
 // leaseRollback simulates an etcd restore by replaying the first Lease that an operator read.

@@ -63,3 +63,12 @@ func run(t *testing.T, dir, command string, args ...string) string {
 	}
 	return stdout.String()
 }
+
+// The overlays are applied as dry runs on top of config/default.
+func TestOverlaysAreAccepted(t *testing.T) {
+	for _, dir := range []string{"overlays/dev", "overlays/ha", "overlays/quickstart"} {
+		t.Run(dir, func(t *testing.T) {
+			kubectl(t, append(strict, "apply", "--dry-run=server", "-k", filepath.Join(configDir, dir))...)
+		})
+	}
+}
