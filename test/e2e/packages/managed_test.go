@@ -3,7 +3,7 @@
 
 //go:build exclusive
 
-package pkg_test
+package packages
 
 import (
 	"crypto/sha256"
