@@ -1,6 +1,6 @@
 // Copyright The Crosswatch Authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Package composite tests XR reconciliation against a real API server: requirements, applies,
-// ownership, response caching and loop protection.
+// Package composite tests XRs and claims with an operator for each test: applies, response caching,
+// deletion safeguards, serial reconciliation and tenant isolation.
 package composite

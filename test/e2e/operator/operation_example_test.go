@@ -3,7 +3,7 @@
 
 //go:build exclusive
 
-package operation
+package operator
 
 import (
 	"fmt"
@@ -19,7 +19,7 @@ import (
 
 // Resync and the response TTL are hours, so only the Secret's watch event can update the XR.
 func TestRotationExample(t *testing.T) {
-	f := newFixture(t)
+	f := newOperationFixture(t)
 	f.serve("function-go-templating", templates.Handle)
 	f.StartOperator(framework.ExactCounts)
 	kubectl := func(args ...string) {
@@ -31,7 +31,10 @@ func TestRotationExample(t *testing.T) {
 	kubectl("apply", "-k", dir)
 	kubectl("wait", "--for=condition=Established", "--timeout=2m", "xrd/consumers.operations.example.org")
 	kubectl("apply", "-f", dir+"/xr.yaml")
-	defer kubectl("delete", "-f", dir+"/xr.yaml", "-f", dir+"/rotation.yaml", "-f", dir+"/audit.yaml")
+	defer func() {
+		kubectl("delete", "-f", dir+"/xr.yaml", "-f", dir+"/rotation.yaml", "-f", dir+"/audit.yaml")
+		kubectl("delete", "--timeout=2m", "--ignore-not-found", "-k", dir)
+	}()
 
 	named := func(name string) metav1.ObjectMeta { return metav1.ObjectMeta{Namespace: "rotation", Name: name} }
 	source, composed := &corev1.Secret{ObjectMeta: named("api-token")}, &corev1.Secret{ObjectMeta: named("shop-token")}

@@ -3,7 +3,7 @@
 
 //go:build exclusive
 
-package claim
+package composite
 
 import (
 	"bytes"
@@ -46,7 +46,7 @@ func isClaimWrite(r *http.Request) bool {
 }
 
 func TestRequiredResourceReachesTheClaimWithoutPolling(t *testing.T) {
-	env := newEnv(t)
+	env := newClaimEnv(t)
 	settings := env.ConfigMap("settings", nil, map[string]string{"value": "first"})
 	env.Create(settings)
 	env.restartOperator(framework.RetryAfter(4*time.Hour), framework.ExactCounts)
@@ -60,7 +60,7 @@ func TestRequiredResourceReachesTheClaimWithoutPolling(t *testing.T) {
 
 // The informer receives only a version of the claim that has no resourceRef yet.
 func TestStaleClaimDoesNotCreateASecondXR(t *testing.T) {
-	env := newEnv(t)
+	env := newClaimEnv(t)
 	env.restartOperator()
 	stale := env.CreateClaim("db", nil).DeepCopy()
 	env.WaitReady(stale)
@@ -104,7 +104,7 @@ func serveSnapshot(r *http.Request, obj *unstructured.Unstructured) *http.Respon
 }
 
 func TestXRWrittenByClientSideCrossplaneIsTakenOver(t *testing.T) {
-	env := newEnv(t)
+	env := newClaimEnv(t)
 	xr := env.NewXR(object{
 		"size": "s", "tags": object{"a": "1", "b": "2"}, "composeIn": env.Namespace, "compositionRef": claimtest.Named(databaseXRD().Name),
 		"claimRef":     object{"apiVersion": framework.Group + "/v1", "kind": "Database", "namespace": env.Namespace, "name": "db"},
@@ -145,7 +145,7 @@ func TestXRWrittenByClientSideCrossplaneIsTakenOver(t *testing.T) {
 
 func TestClaimsAtRestMakeNoRequests(t *testing.T) {
 	const count = 20
-	env := newEnv(t)
+	env := newClaimEnv(t)
 	resyncOften := func(o *app.Options, _ *rest.Config) { o.SyncInterval = 2 * time.Second }
 	env.restartOperator(resyncOften, framework.ExactCounts)
 	env.ProtectComposition(databaseXRD().Name)

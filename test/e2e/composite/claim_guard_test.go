@@ -3,7 +3,7 @@
 
 //go:build exclusive
 
-package claim
+package composite
 
 import (
 	"fmt"
@@ -21,7 +21,7 @@ const misspelledSize = `{"type":"object","properties":{"spec":{"type":"object","
 	"sise":{"type":"string"},"tags":{"type":"object","additionalProperties":{"type":"string"}}}}}}`
 
 func TestXRDEditedWhileTheOperatorIsStoppedErasesNothing(t *testing.T) {
-	env := newEnv(t)
+	env := newClaimEnv(t)
 	operator := env.StartOperator()
 	xrd := claimtest.XRD(env.Namespace+".example.org", "Vault")
 	narrow := xrd.Spec.Versions[0].DeepCopy()

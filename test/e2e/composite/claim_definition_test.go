@@ -3,7 +3,7 @@
 
 //go:build exclusive
 
-package claim
+package composite
 
 import (
 	"testing"
@@ -16,7 +16,7 @@ import (
 
 // This operator has no validation webhook, which would deny these XRDs.
 func TestCollidingClaimNamesDeleteNothing(t *testing.T) {
-	env := newEnv(t)
+	env := newClaimEnv(t)
 	env.restartOperator()
 	claim := env.CreateClaim("db", nil)
 	gadget := env.CreateXR(framework.GadgetKind, "gadget", nil)
@@ -39,7 +39,7 @@ func TestCollidingClaimNamesDeleteNothing(t *testing.T) {
 }
 
 func TestClaimsAreReconciledAfterClaimNamesIsRemoved(t *testing.T) {
-	env := newEnv(t)
+	env := newClaimEnv(t)
 	env.restartOperator()
 	xrd := claimtest.XRD(framework.Group, "Volume")
 	claim := env.Offer(xrd)

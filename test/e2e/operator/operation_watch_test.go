@@ -3,7 +3,7 @@
 
 //go:build exclusive
 
-package operation
+package operator
 
 import (
 	"bytes"
@@ -42,7 +42,7 @@ func watched(req request) object {
 }
 
 func TestFailedCreateKeepsItsChangeAndBlocksNoOther(t *testing.T) {
-	f := newFixture(t)
+	f := newOperationFixture(t)
 	var healed atomic.Bool
 	f.StartOperator(framework.RetryAfter(time.Hour), intercept(func(next http.RoundTripper, req *http.Request) (*http.Response, error) {
 		if req.Method == http.MethodPost && !healed.Load() {
@@ -67,9 +67,9 @@ func TestFailedCreateKeepsItsChangeAndBlocksNoOther(t *testing.T) {
 	f.WaitCondition(owner, "Synced", "True", "ReconcileSuccess")
 }
 
-func TestThousandChanges(t *testing.T) {
+func TestWatchOperationKeepsUpWithAThousandChanges(t *testing.T) {
 	const objects, changes = 10, 100
-	f := newFixture(t)
+	f := newOperationFixture(t)
 	f.StartOperator()
 	var processed sync.Map // "policy/name" of each final state
 	f.Function.Handle(func(req request) (response, error) {
@@ -107,8 +107,8 @@ func TestThousandChanges(t *testing.T) {
 	}
 }
 
-func TestWatchRecoversAndStops(t *testing.T) {
-	f := newFixture(t)
+func TestWatchOperationRecoversAndStops(t *testing.T) {
+	f := newOperationFixture(t)
 	f.StartOperator(framework.RetryAfter(time.Hour), func(o *app.Options, _ *rest.Config) { o.SweepInterval = time.Hour })
 	f.ExpectForbidden("limitranges")
 	f.Create(f.Object(corev1.SchemeGroupVersion.WithKind("LimitRange"), "a"))
@@ -148,8 +148,8 @@ func TestWatchRecoversAndStops(t *testing.T) {
 	waitCounts("0 0")
 }
 
-func TestWatchPolicy(t *testing.T) {
-	f := newFixture(t)
+func TestWatchOperationFollowsWatchPolicy(t *testing.T) {
+	f := newOperationFixture(t)
 	policy := &unstructured.Unstructured{Object: f.Decode(`{apiVersion: crosswatch.io/v1alpha1, kind: WatchPolicy, metadata: {name: $NS},
 		spec: {kinds: [{kind: ConfigMap}], ignore: [.data.heartbeat]}}`)}
 	f.Create(policy)

@@ -3,7 +3,7 @@
 
 //go:build exclusive
 
-package operation
+package operator
 
 import (
 	"context"
@@ -29,7 +29,7 @@ import (
 // No operator runs, so an Operation stays unfinished until the test finishes it. The fake date is in
 // the future, so the API server stamps every Operation before its slot.
 type cronFixture struct {
-	*fixture
+	*operationFixture
 
 	owner      object
 	reconciler *cronoperation.Reconciler
@@ -39,7 +39,7 @@ const cronDate = "2080-01-01T"
 
 // newCron creates a CronOperation that last ran at 10:00.
 func newCron(t *testing.T, spec string) *cronFixture {
-	f := &cronFixture{fixture: &fixture{&opstest.Fixture{Env: framework.New(t)}}}
+	f := &cronFixture{operationFixture: &operationFixture{&opstest.Fixture{Env: framework.New(t)}}}
 	cfg := f.operatorConfig()
 	cfg.QPS = -1
 	c, err := client.New(cfg, client.Options{Scheme: f.Client.Scheme()})

@@ -3,7 +3,7 @@
 
 //go:build exclusive
 
-package operation
+package operator
 
 import (
 	"context"
@@ -33,7 +33,7 @@ import (
 // More slow calls than the function's concurrency limit must not use up attempts.
 func TestThrottlingIsNotAFailure(t *testing.T) {
 	const count = 12
-	f := newFixture(t)
+	f := newOperationFixture(t)
 	f.StartOperator(func(o *app.Options, _ *rest.Config) { o.MaxConcurrentReconciles = 8 })
 	release := f.BlockCalls()
 	rejected := func() float64 {
@@ -53,7 +53,7 @@ func TestThrottlingIsNotAFailure(t *testing.T) {
 }
 
 func TestOperationBackoff(t *testing.T) {
-	f := newFixture(t)
+	f := newOperationFixture(t)
 	first := f.StartOperator()
 	times := make(chan time.Time, 100)
 	f.Function.Handle(func(req request) (response, error) {
@@ -86,7 +86,7 @@ func TestOperationBackoff(t *testing.T) {
 }
 
 func TestResultSurvivesEditAndFailedWrite(t *testing.T) {
-	f := newFixture(t)
+	f := newOperationFixture(t)
 	var writes atomic.Int32
 	f.StartOperator(framework.RetryAfter(10*time.Millisecond), intercept(func(next http.RoundTripper, req *http.Request) (*http.Response, error) {
 		if req.Method == http.MethodPatch && strings.HasSuffix(req.URL.Path, f.Namespace+"-op/status") && writes.Add(1) <= 2 {
@@ -107,7 +107,7 @@ func TestResultSurvivesEditAndFailedWrite(t *testing.T) {
 func TestCredentialsAreNotDisclosed(t *testing.T) {
 	const password = "correct-horse-battery"
 	encoded := base64.StdEncoding.EncodeToString([]byte(password))
-	f := newFixture(t)
+	f := newOperationFixture(t)
 	f.CreateLogin(password)
 	dir := t.TempDir()
 	log, err := os.Create(filepath.Join(dir, "log"))

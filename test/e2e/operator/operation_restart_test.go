@@ -3,7 +3,7 @@
 
 //go:build exclusive
 
-package operation
+package operator
 
 import (
 	"bytes"
@@ -62,13 +62,13 @@ func observeWrites(cases map[string]*crashCase, limited bool) framework.Operator
 	})
 }
 
-func TestRestartAtEachWrite(t *testing.T) { testHandover(t, false) }
+func TestOperationsSurviveARestartAtEachWrite(t *testing.T) { testHandover(t, false) }
 
-func TestFailoverAtEachWrite(t *testing.T) { testHandover(t, true) }
+func TestOperationsSurviveAFailoverAtEachWrite(t *testing.T) { testHandover(t, true) }
 
 func testHandover(t *testing.T, failover bool) {
 	const maxWrites = 9 // A run takes seven writes without conflicts.
-	f := newFixture(t)
+	f := newOperationFixture(t)
 	f.CreateLogin("a")
 	cases := map[string]*crashCase{}
 	for kind, spec := range map[string]string{"CronOperation": "schedule: '@yearly', successfulHistoryLimit: 0", "WatchOperation": opstest.Watching("Secret", "")} {

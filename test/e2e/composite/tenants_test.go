@@ -3,7 +3,7 @@
 
 //go:build exclusive
 
-package safeguards
+package composite
 
 import (
 	"crypto/rand"

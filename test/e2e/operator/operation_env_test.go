@@ -3,11 +3,10 @@
 
 //go:build exclusive
 
-package operation
+package operator
 
 import (
 	"net/http"
-	"os"
 	"testing"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -29,15 +28,11 @@ type (
 	response = *fnv1.RunFunctionResponse
 )
 
-func TestMain(m *testing.M) {
-	os.Exit(framework.Main(m, framework.DefaultOptions()))
-}
+type operationFixture struct{ *opstest.Fixture }
 
-type fixture struct{ *opstest.Fixture }
-
-// newFixture serves the test's function. It starts no operator.
-func newFixture(t *testing.T) *fixture {
-	f := &fixture{&opstest.Fixture{Env: framework.New(t)}}
+// newOperationFixture serves the test's function. It starts no operator.
+func newOperationFixture(t *testing.T) *operationFixture {
+	f := &operationFixture{&opstest.Fixture{Env: framework.New(t)}}
 	f.Function = f.serve(opstest.FunctionName, scripted.Handle)
 	f.WaitAllowed("patch", "", "secrets")
 	return f
@@ -45,7 +40,7 @@ func newFixture(t *testing.T) *fixture {
 
 // serve registers a Function that has both capabilities. Its server records no requests, which would
 // distort the benchmark.
-func (f *fixture) serve(name string, handler functions.Handler) *functions.Server {
+func (f *operationFixture) serve(name string, handler functions.Handler) *functions.Server {
 	f.T.Helper()
 	tlsConfig, err := f.Cluster.FunctionTLS()
 	f.Must(err)
@@ -55,7 +50,7 @@ func (f *fixture) serve(name string, handler functions.Handler) *functions.Serve
 	return server
 }
 
-func (f *fixture) operatorConfig() *rest.Config {
+func (f *operationFixture) operatorConfig() *rest.Config {
 	cfg, err := f.Cluster.OperatorConfig(f.T.Context())
 	f.Must(err)
 	return cfg
